@@ -146,6 +146,8 @@ NO_POLICY = {
     "voice.EmergencyPhones": "its one page asks for the verb and the place",
     "voice.RateRule": "public rules with their source, shown to everybody",
     "reports.MonthNote": "what the office writes about a month; its pages ask for the verb and the place",
+    "rounds.Attempt": "reached only from its stop, which has a policy",
+    "rounds.Answer": "reached only from its stop, which has a policy",
     "voice.Round": "reached only from its matter, which has a policy",
     "voice.Route": "who answers for what where, with its source; no person in it",
     "voice.Category": "names and words of categories, shown to everybody",

@@ -21,6 +21,8 @@ UNWATCHED = {
         "care.Helper.away_until",
         "care.Visit.ends_at",
         "sharing.Loan.confirm_by",
+        "rounds.Round.keep_until",
+        "sheets.Fill.kept_until",
     },
     "it runs out and nobody owes anything": {
         "sessions.Session.expire_date",

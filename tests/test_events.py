@@ -29,6 +29,7 @@ APPS = {
     "notifications",
     "checklist",
     "diary",
+    "rounds",
     "worklog",
 }
 EVENTS = {name: kind for name, kind in vars(events).items() if isinstance(kind, type) and is_dataclass(kind)}

@@ -24,7 +24,8 @@ NAMING = ("register",)  # asks for staff, units and programs only where its late
 
 
 @pytest.fixture
-def town(requests_inside: None) -> None:
+def town(requests_inside: None, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("mulin.bench.pages.rounds.STOP_COUNT", 60)
     build.seed_database(build.DemoOptions(TODAY, seed=SEED, residents=TINY.residents, communities=("GH",)))
 
 
@@ -48,6 +49,7 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
     }
     assert targets["residents_grid.ratio_to_list"] == targets["residents_grid_alone.ratio_to_list"] == 2
     assert (targets["matter_detail.ratio_to_list"], targets["intake_post.ratio_to_list"]) == (4, None)
+    assert targets["round_table.ratio_to_list"] == targets["round_door.ratio_to_list"] == 4
     few = {figure.name: figure.value for figure in found if figure.name.endswith(".queries")}
     assert {name.partition(".")[0] for name in few} >= LISTS
 

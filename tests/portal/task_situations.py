@@ -5,7 +5,6 @@ from __future__ import annotations
 from datetime import timedelta
 from uuid import uuid4
 
-from mulin.apps.care.actions import rounds
 from mulin.apps.care.models import Helper
 from mulin.apps.collective.actions import assets, books
 from mulin.apps.collective.models import Asset, Books, Contract
@@ -34,6 +33,7 @@ from tests.apps.care.test_action_permissions import pair_both
 from tests.apps.collective.test_action_permissions import open_books
 from tests.apps.deliberation.test_action_permissions import open_session, put_to_the_vote
 from tests.apps.governance.meeting_setup import Sitting, serve, supervisor
+from tests.apps.rounds.test_action_permissions import start_round
 from tests.apps.voice.test_action_permissions import open_matter
 from tests.core.records.test_archive_disposal import DUE, answered
 from tests.grids import add_grid
@@ -174,9 +174,7 @@ def let_training_expire(s: Scene) -> None:
 
 
 def plan_round(kind: str, s: Scene) -> None:
-    rounds.create_visiting_rounds(
-        kind=kind, people=[s.world.wang], title="高温探访", due_on=s.today, handler="", by=s.worker, now=s.now
-    )
+    start_round(s, kind)
 
 
 def let_hour_rules_expire(s: Scene) -> None:

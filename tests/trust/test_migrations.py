@@ -30,6 +30,10 @@ REVIEWED: dict[str, str] = {
         f"voice/0025_reports_move_out.py: DeleteModel {name}": "in Django's state only; `reports` takes the table"
         for name in ("Brief", "MonthNote", "Topic")
     },
+    **{
+        f"care/0016_rounds_move_out.py: DeleteModel {name}": "in Django's state only; `rounds` takes the table"
+        for name in ("Round", "Stop")
+    },
 }
 TAKES_AWAY = {"RemoveField", "DeleteModel", "RenameField", "RenameModel", "AlterModelTable", "RunSQL"}
 

@@ -346,6 +346,29 @@ class ContactsChanged:
 
 
 @dataclass(frozen=True)
+class FaultFound:
+    """Event: an answer on a round names a fault at a place; `person` is the uuid of whose stop it is, if anybody's."""
+
+    answer: str
+    words: str
+    place_path: str
+    person: str
+    photo: bytes
+    urgent: bool
+    found_at: datetime
+    by: str
+    at: datetime
+
+
+@dataclass(frozen=True)
+class FaultReported:
+    """Event: the fault in the answer with this uuid was registered as a report."""
+
+    answer: str
+    number: str
+
+
+@dataclass(frozen=True)
 class HomeVisitNoted:
     """Event: a worker entered a visit that she made herself, in a list of visits; `person` is the resident's uuid."""
 

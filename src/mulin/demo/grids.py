@@ -1,18 +1,18 @@
-"""The demo's grids, a few saved lists, and a round of visits that is half done."""
+"""The demo's grids and a few saved lists."""
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta
+from datetime import datetime
 
 from django.urls import reverse
 
-from mulin.apps.care.actions.rounds import create_visiting_rounds, record_round_stop_outcomes
 from mulin.core.access.actions.grids import create_grid
 from mulin.core.access.actions.saved_views import create_saved_view
 from mulin.core.people.facts import Condition, Selection
 from mulin.core.places.models import Grid, Kind, Place
 from mulin.core.places.normalization import build_natural_sort_key
 from mulin.demo.context import DemoContext
+from mulin.demo.door_rounds import seed_door_rounds
 
 GRIDS = 3
 HOME = "GH"
@@ -43,10 +43,9 @@ def _build_management_grid_filter(grid: Grid) -> Condition:
 
 
 def seed_grids_and_saved_lists(stage: DemoContext, now: datetime) -> None:
-    """Divide each community into management grids; seed saved lists and a round of visits in the first."""
+    """Divide each community into management grids; seed saved lists and rounds in the first."""
     grids = {code: _create_management_grids(stage, code, now) for code in stage.ground.communities}[HOME]
     worker = stage.cast.get_worker(HOME, 0)
-    yesterday = now - timedelta(days=1)
     lists = {
         f"{grids[-1].name}独居": (_build_management_grid_filter(grids[-1]), Condition("mark", ("alone",))),
         "久未走访的高龄老人": (VERY_OLD, Condition("last_visit", ("over-90",))),
@@ -57,12 +56,4 @@ def seed_grids_and_saved_lists(stage: DemoContext, now: datetime) -> None:
             create_saved_view(
                 name=name, path=reverse("people:list"), query=Selection(conditions).to_query().urlencode(), by=viewer
             )
-    if people := list(Selection((VERY_OLD, _build_management_grid_filter(grids[0]))).run(worker, yesterday).people):
-        due = stage.today + timedelta(days=6)
-        (made,) = create_visiting_rounds(
-            kind="visit", title="高龄老人探访", people=people, due_on=due, by=worker, now=yesterday
-        )
-        stops = list(made.stops.select_related("round").order_by("pk"))
-        record_round_stop_outcomes(
-            stops=stops[: len(stops) // 2], outcome="reached", by=worker, now=yesterday + timedelta(hours=3)
-        )
+    seed_door_rounds(stage, HOME, now)

@@ -6,6 +6,7 @@ from django.http import HttpResponse
 from django.shortcuts import render
 
 from mulin.apps.mediation.queries import list_own_open_mediations
+from mulin.apps.rounds.queries.own import find_stop_to_answer
 from mulin.apps.voice.queries import voices
 from mulin.core.places.queries import list_cached_communities
 from mulin.core.web.pages import Request, declare_page_access
@@ -24,6 +25,7 @@ def show_home_page(request: Request) -> HttpResponse:
         "mine": mine,
         "mediations": list_own_open_mediations(viewer) if viewer.person else [],
         "to_judge": [voice for voice in mine if voice.to_judge][:1],  # type: ignore[attr-defined]
+        "stop_to_answer": find_stop_to_answer(viewer) if viewer.person else None,
         "homes": [] if hers else list_cached_communities(),
     }
     return render(request, "portal/home.html", context)

@@ -115,6 +115,7 @@ INSTALLED_APPS = [
     "mulin.apps.collective",
     "mulin.apps.nearby",
     "mulin.apps.care",
+    "mulin.apps.rounds",
     "mulin.apps.timebank",
     "mulin.apps.sharing",
     "mulin.apps.culture",

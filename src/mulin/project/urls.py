@@ -50,6 +50,7 @@ urlpatterns: list[URLPattern | URLResolver] = [
     path("", include("mulin.apps.collective.urls")),
     path("", include("mulin.apps.nearby.urls")),
     path("", include("mulin.apps.care.urls")),
+    path("", include("mulin.apps.rounds.urls")),
     path("", include("mulin.apps.timebank.urls")),
     path("", include("mulin.apps.sharing.urls")),
     path("", include("mulin.apps.culture.urls")),

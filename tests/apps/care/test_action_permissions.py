@@ -21,7 +21,6 @@ from mulin.apps.care.actions import (
     pairing_job,
     past_visits,
     portraits,
-    rounds,
     visits,
     weekly_visits,
     wrong_person,
@@ -275,25 +274,6 @@ def test_outcomes_of_an_urgent_follow_up(s: Scene) -> None:
     do(follow_up_outcomes.pause_visits, person=pair.person, until=s.today + timedelta(days=14))
     do(follow_up_outcomes.resume_visits, person=pair.person)
     do(follow_up_outcomes.report_resident_death, row=follow_ups.create_follow_up("nobody", pair, s.now), on=s.today)
-
-
-@who_may(
-    {
-        rounds.create_visiting_rounds: WORKER,
-        rounds.update_visiting_round: WORKER,
-        rounds.record_round_stop_outcomes: WORKER,
-        rounds.close_or_reopen_visiting_round: WORKER,
-        rounds.delete_visiting_round: WORKER,
-    }
-)
-def test_rounds(s: Scene) -> None:
-    do = partial(s.do, by=s.worker)
-    terms = {"title": "高温探访", "due_on": s.today, "handler": ""}
-    (made,) = do(rounds.create_visiting_rounds, kind="visit", people=[s.world.wang], **terms)
-    do(rounds.update_visiting_round, round_=made, **terms)
-    do(rounds.record_round_stop_outcomes, stops=list(made.stops.all()), outcome="")
-    do(rounds.close_or_reopen_visiting_round, round_=made, closed=True)
-    do(rounds.delete_visiting_round, round_=made)
 
 
 @who_may({existing_pairs.record_existing_pair: WORKER, past_visits.record_past_visit: "care.work but not helper"})

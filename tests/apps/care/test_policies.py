@@ -9,9 +9,7 @@ from mulin.apps.care.models import (
     FollowUp,
     Helper,
     Pair,
-    Round,
     Run,
-    Stop,
     Visit,
 )
 from mulin.apps.care.queries import contacts, my_care, pairs, weekly_visits
@@ -268,14 +266,3 @@ def test_emergency(town):
         "opener unknown": open_door("", NOW + HOUR),
         "reviewed": open_door(town.ref("other_worker"), NOW - HOUR, seen_at=NOW),
     }
-
-
-@access_table(
-    (Round, Stop),
-    """
-    visible: list read | may: read care.work
-        any     STAFF
-    """,
-)
-def test_round_and_stop(town):
-    return {"round": town.make(Round), "stop": town.make(Stop, person=town.resident)}

@@ -23,7 +23,7 @@ NOBODY = {
     "places.Place": "streets, houses and doors; who lives there is said by people.Person",
     "places.Grid": "a name, a public telephone and a reference to a login",
     "places.GridPlace": "which places belong to a grid",
-    "care.Round": "a name and a day; who is in it is said by care.Stop",
+    "rounds.Round": "a name, a day and questions; who is in it is said by rounds.Stop",
     "places.Survey": "ways of a map",
     "places.WayEdit": "gates, paths and stairs; who set them is a reference to a login",
     "places.MapVersion": "a random token",

@@ -26,7 +26,6 @@ class CareConfig(AppConfig):
             profile,
             public_texts,
             retention,
-            rounds,
             summary,
             tasks,
         )
@@ -61,7 +60,6 @@ class CareConfig(AppConfig):
         news.register_news()
         checks.register_checks()
         tasks.register_tasks()
-        rounds.register_visiting_rounds()
         pair_ending.register_event_handlers()
         events.subscribe(events.HelpReviewed, visits.on_timebank_hours_reviewed)
         events.subscribe(events.HelpMoved, wrong_person.on_timebank_hours_corrected)

@@ -49,9 +49,6 @@ life_events.register(
             ),
             build_dormant_link("care.Ask.person", "it leaves the list of those who wait for an answer"),
             build_unchanged_link("care.Emergency.person", "the look at her details must still be reviewed"),
-            build_dormant_link(
-                "care.Stop.person", "an open stop leaves its round, and a settled one stays counted", OnMerge.ONE
-            ),
             build_unchanged_link("care.Ban.person", "it holds again if she returns"),
         ),
         preview=_describe_roles_ended_by_departure,

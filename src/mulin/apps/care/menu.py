@@ -9,14 +9,6 @@ register(
         "care:desk", pgettext_lazy("menu", "结对帮扶"), MenuGroup.CARE, 10, verbs=("care.work",), tasks=("care.",)
     ),
     MenuEntry(
-        "care:rounds",
-        pgettext_lazy("menu", "走访和电话名单"),
-        MenuGroup.CARE,
-        15,
-        verbs=("care.work",),
-        tasks=("rounds.",),
-    ),
-    MenuEntry(
         "care:confirming",
         pgettext_lazy("menu", "走访核实"),
         MenuGroup.CARE,

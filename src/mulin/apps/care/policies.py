@@ -103,7 +103,8 @@ class FollowUpPolicy:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
         path = Coalesce("pair__person__place_path", "contact__person__place_path")
-        return rows.annotate(resident_path=path).filter(viewer.build_scope_filter(CARE_PERMISSION, "resident_path"))
+        with_paths: QuerySet[Any] = rows.annotate(resident_path=path)
+        return with_paths.filter(viewer.build_scope_filter(CARE_PERMISSION, "resident_path"))
 
     def may(self, viewer: Viewer, verb: str, row: FollowUp) -> bool:
         """Check a permission at the resident's place; reading needs the care permission."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from django.db.models import Exists, OuterRef, Q
 from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
@@ -53,5 +54,11 @@ def _build_care_profile_section(person: Person, viewer: Viewer, now: datetime) -
     )
 
 
+def _build_assessed_filter(person_column: str, since_column: str) -> Q:
+    has_stood = Q(ended_at=None) | Q(ended_at__gte=OuterRef(since_column))
+    return Q(Exists(Assessment.objects.filter(has_stood, person=OuterRef(person_column))))
+
+
 def register_profile() -> None:
+    profile.register_care_recipient_condition("care", _build_assessed_filter)
     profile.register("care", _build_care_profile_section)

@@ -1,13 +1,12 @@
-"""The work summary's sentences on helpers' visits and on visiting rounds."""
+"""The work summary's sentences on helpers' visits."""
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterator
 
 from django.db.models import Q
 
-from mulin.apps.care.models import Assessment, Pair, Round, Stop, Visit
+from mulin.apps.care.models import Assessment, Pair, Visit
 from mulin.apps.care.models.pairing import OPEN
 from mulin.apps.care.rules.participants import get_actor_uuid
 from mulin.core.publications import work_summary
@@ -29,15 +28,6 @@ def _describe_helper_visits(scope: SummaryScope) -> SummaryPart:
     return SummaryPart(SummaryTopic.VISITS, [sentence] if count else [], problems)
 
 
-def _describe_rounds(scope: SummaryScope) -> SummaryPart:
-    chosen = scope.build_filter(at="noted_at", path="person__place_path", actor=Q(noted_by=scope.viewer.ref))
-    kinds = Counter(Stop.objects.filter(chosen, outcome=Stop.Outcome.REACHED).values_list("round__kind", flat=True))
-    sentences = join_counted_clauses(
-        (kinds[Round.Kind.VISIT], "上门{}人次"), (kinds[Round.Kind.CALL], "电话联系{}人次"), opening="集中走访中，"
-    )
-    return SummaryPart(SummaryTopic.VISITS, sentences)
-
-
 def _describe_unpaired_residents(scope: SummaryScope) -> SummaryPart:
     needing = Assessment.objects.filter(ended_at=None, person__left_on=None, person__place_path__startswith=scope.path)
     unpaired = needing.exclude(person__in=Pair.objects.filter(state__in=OPEN).values("person")).count()
@@ -48,7 +38,6 @@ def _describe_unpaired_residents(scope: SummaryScope) -> SummaryPart:
 
 def _list_summary_parts(scope: SummaryScope) -> Iterator[SummaryPart]:
     yield _describe_helper_visits(scope)
-    yield _describe_rounds(scope)
     if not scope.own_work:
         yield _describe_unpaired_residents(scope)
 

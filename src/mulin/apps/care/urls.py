@@ -13,8 +13,6 @@ from mulin.apps.care.desk import (
     pairing_runs,
     pairs,
     people,
-    round_stops,
-    rounds,
     weekly_visits,
 )
 from mulin.apps.care.desk import contacts as contacts_desk
@@ -31,9 +29,6 @@ urlpatterns = [
     path("help/<uuid:uuid>/plan/", my_care.plan_own_visit, name="plan"),
     path("help/face/<uuid:uuid>/", my_care.show_helper_portrait, name="face"),
     path("desk/care/", overview.show_care_overview, name="desk"),
-    path("desk/rounds/", rounds.list_visiting_rounds, name="rounds"),
-    path("desk/rounds/new/<slug:kind>/", rounds.start_visiting_round, name="new_round"),
-    path("desk/rounds/<uuid:uuid>/", round_stops.show_visiting_round, name="round"),
     path("desk/care/confirm/", lists.list_visits_to_confirm, name="confirming"),
     path("desk/care/pairing/", pairing_runs.list_pairing_runs, name="runs"),
     path("desk/care/pairing/<uuid:uuid>/", pairing_runs.review_pairing_run, name="run"),

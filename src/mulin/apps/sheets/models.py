@@ -60,6 +60,8 @@ class Fill(models.Model):
     For one day it holds the `file` and, in `answers`, the residents that its rows refer to. A file that
     names people is encrypted (`sealed`) with a key that only the worker's browser has. `figures` are the
     cells of a count table that a community submitted.
+
+    While a round asks for its gaps, the file is held to `kept_until`, for all colleagues, under the server's key.
     """
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
@@ -79,6 +81,7 @@ class Fill(models.Model):
     made_at = models.DateTimeField(db_index=True)
     done_at = models.DateTimeField(null=True, blank=True)
     rows = models.PositiveIntegerField(default=0)
+    kept_until = models.DateField(null=True, blank=True)
 
     def __str__(self) -> str:
         return self.title

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
+from django.db.models import Q
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
@@ -27,7 +28,8 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 
 def _erase_person_from_fills(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
     # A fill refers to the person by uuid inside its JSON answers, not by a foreign key.
-    Fill.objects.filter(answers__contains=str(person.uuid)).update(answers="", file=b"", file_name="")
+    names_her = Q(answers__contains=str(person.uuid)) | Q(listed__person=person, sealed=True, kept_until__isnull=False)
+    Fill.objects.filter(names_her).update(answers="", file=b"", file_name="")
     return ErasureResult(Listed.objects.filter(person=person).delete()[0])
 
 

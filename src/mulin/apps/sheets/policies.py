@@ -28,11 +28,12 @@ class FillPolicy:
     """The policy for filled forms: a draft is private to its creator; a finished one is visible at its place."""
 
     def visible(self, rows: QuerySet[Fill], viewer: Viewer, purpose: str) -> QuerySet[Fill]:  # noqa: ARG002
-        return rows.filter(viewer.build_scope_filter(FILL_PERMISSION), Q(made_by=viewer.ref) | Q(done_at__isnull=False))
+        is_shared = Q(done_at__isnull=False) | Q(kept_until__isnull=False)
+        return rows.filter(viewer.build_scope_filter(FILL_PERMISSION), Q(made_by=viewer.ref) | is_shared)
 
     def may(self, viewer: Viewer, verb: str, row: Fill) -> bool:
-        """Allow reading a finished form fill; only its creator may change one or open its file."""
-        shared = verb == "read" and row.done_at is not None
+        """Allow reading a finished form fill; only its creator may change one, unless it is kept for a round."""
+        shared = row.kept_until is not None or (verb == "read" and row.done_at is not None)
         return viewer.can(FILL_PERMISSION, row.place_path) and (shared or row.made_by == viewer.ref)
 
 

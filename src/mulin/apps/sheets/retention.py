@@ -9,6 +9,7 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.sheets.models import Collection, Fill
+from mulin.core.dates import to_local_date
 from mulin.core.records import retention
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
@@ -17,13 +18,15 @@ OVER_A_YEAR = 400  # a yearly form is compared with last year's
 
 def _list_expired_uploads(now: datetime, days: int) -> QuerySet[Fill]:
     held = Q(done_at=None) | ~Q(file_name="")
-    return Fill.objects.filter(held, made_at__lt=compute_retention_cutoff(now, days)).defer("file").order_by("pk")
+    cutoff = compute_retention_cutoff(now, days)
+    is_over = Q(kept_until=None, made_at__lt=cutoff) | Q(kept_until__lte=to_local_date(cutoff))
+    return Fill.objects.filter(held, is_over).defer("file").order_by("pk")
 
 
 def _delete_drafts_and_files(rows: Sequence[Fill], now: datetime) -> int:  # noqa: ARG001
     due = Fill.objects.filter(pk__in=[row.pk for row in rows])
     due.filter(done_at=None).delete()
-    due.update(file=b"", file_name="", answers="")
+    due.update(file=b"", file_name="", answers="", kept_until=None)
     return len(rows)
 
 

@@ -39,6 +39,7 @@ class VoiceConfig(AppConfig):
             alarms,
             classifier_training,
             consent,
+            faults,
             meetings,
             notifying,
             projection,
@@ -83,6 +84,7 @@ class VoiceConfig(AppConfig):
         deadline_tasks.register_deadline_tasks()
         meetings.subscribe_to_meeting_events()
         speakers.subscribe_to_people_events()
+        events.subscribe(events.FaultFound, faults.on_fault_found)
         events.subscribe(events.ConsentWithdrawn, consent.on_consent_withdrawn)
         register_meeting_input(self.label, pre_meeting_input.list_pre_meeting_voices)
         people.register_phone_lookup(self.label, voices.list_speakers_by_given_phone)

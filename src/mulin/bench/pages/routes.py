@@ -15,7 +15,7 @@ from mulin.apps.election.actions.counting import compute_counting_seat_access_co
 from mulin.apps.election.models import Seat
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules.matter import LIVE
-from mulin.bench.pages import activities, baseline_views, elections
+from mulin.bench.pages import activities, baseline_views, elections, rounds
 from mulin.bench.pages.simulated_browsers import Browser, build_browser_with_receipt_access, build_signed_in_browser
 from mulin.core.access.models import Login
 from mulin.core.dates import to_local_date
@@ -139,6 +139,7 @@ def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
             _build_page_benchmark("meeting_detail", resident, path, baseline_views.build_baseline_meeting_view(number))
         )
     found += _list_roll_pages_to_benchmark(gh, worker, office)
+    found += _list_round_pages_to_benchmark(office)
     return found + _list_election_pages_to_benchmark(office, resident) + _list_activity_pages_to_benchmark(resident)
 
 
@@ -159,6 +160,17 @@ def _list_roll_pages_to_benchmark(gh: Place, worker: Browser, office: Browser) -
         benchmark = _build_page_benchmark(name, browser, path, view, COMBINED_PAGE_RATIO)
         benchmarks.append(replace(benchmark, yardstick=yardstick, most_ratio=FILTER_RATIO) if yardstick else benchmark)
     return benchmarks
+
+
+def _list_round_pages_to_benchmark(office: Browser) -> list[BenchmarkedPage]:
+    """Return the table of a round of 3,000, and one of its open doors."""
+    round_ = rounds.create_large_round()
+    stop = round_.stops.filter(outcome="").earliest("pk")
+    view = partial(rounds.list_baseline_stops, round_)
+    return [
+        _build_page_benchmark("round_table", office, reverse("rounds:round", args=[round_.uuid]), view),
+        _build_page_benchmark("round_door", office, reverse("rounds:door", args=[stop.uuid]), view),
+    ]
 
 
 def _list_activity_pages_to_benchmark(resident: Browser) -> list[BenchmarkedPage]:

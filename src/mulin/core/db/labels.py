@@ -22,6 +22,8 @@ MOVED = {
     "reports.MonthNote": "voice.MonthNote",
     "reports.Topic": "voice.Topic",
     "reports.Topic_voices": "voice.Topic_voices",
+    "rounds.Round": "care.Round",
+    "rounds.Stop": "care.Stop",
     "surveys.Invitation": "voice.Invitation",
     "surveys.PopulationFigure": "voice.PopulationFigure",
     "surveys.Survey": "voice.Survey",

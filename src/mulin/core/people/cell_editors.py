@@ -10,14 +10,12 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.people.actions.dwellings import update_dwelling
-from mulin.core.people.actions.households import require_single_head
 from mulin.core.people.actions.marks import LONGEST_VALUE, set_resident_column
-from mulin.core.people.actions.personal_details import update_personal_details
-from mulin.core.people.choices import DoorUse, Relation
+from mulin.core.people.choices import DoorUse
+from mulin.core.people.fact_editing import write_fact
 from mulin.core.people.facts import YES, Fact
 from mulin.core.people.marks import read_column_values
 from mulin.core.people.models import SENSITIVE, MarkKind, Person
-from mulin.core.people.queries import list_current_residents
 from mulin.core.people.residence_models import Dwelling
 from mulin.core.places.models import Kind, Place
 from mulin.core.workbench import CellEditor
@@ -30,17 +28,10 @@ def _get_editable_resident(person: Person, viewer: Viewer, verb: str) -> Person 
 
 def build_detail_editor(fact: Fact, viewer: Viewer) -> CellEditor:
     """Build the editor of a personal detail that has choices."""
-
-    def write_detail(person: Person, value: str) -> None:
-        if fact.column == "relation" and person.household_id:
-            others = list_current_residents().filter(household=person.household_id).exclude(pk=person.pk)
-            require_single_head([value, *others.values_list("relation", flat=True)] if value == Relation.HEAD else ())
-        update_personal_details(person=person, values={fact.column: value}, by=viewer, now=timezone.now())
-
     return CellEditor(
         subject=lambda person: _get_editable_resident(person, viewer, "people.edit"),
         read=lambda person: str(getattr(person, fact.column)),
-        write=write_detail,
+        write=lambda person, value: write_fact(person, fact, value, viewer, timezone.now()),
         choices=[(choice.code, choice.label) for choice in fact.choices],
     )
 

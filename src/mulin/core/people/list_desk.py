@@ -27,7 +27,7 @@ ROWS = 25
 LEFT = "left"
 LIST_NAME = "residents"
 MAIN_FILTERS = ("q", "community", "grid", "building", "age", "mark")
-VISIT_ROUND_KINDS = {  # what a list can become; the pages are those of care
+VISIT_ROUND_KINDS = {  # what a list can become; the pages are those of rounds
     "visit": (gettext_lazy("安排走访"), "calendar-days"),
     "call": (gettext_lazy("逐个打电话"), "phone"),
     "pairing": (gettext_lazy("列为结对候选"), "hand-heart"),
@@ -64,10 +64,10 @@ def list_more_resident_views(viewer: Viewer) -> list[ListTab]:
 
 
 def _build_resident_bulk_actions(viewer: Viewer) -> dict[str, BulkAction]:
-    if not viewer.can_somewhere("care.work") or not get_feature_switches().is_enabled_for("care:new_round", viewer):
+    if not viewer.can_somewhere("care.work") or not get_feature_switches().is_enabled_for("rounds:new", viewer):
         return {}
     return {
-        kind: BulkAction(label, href=reverse("care:new_round", args=[kind]), icon=icon)
+        kind: BulkAction(label, href=reverse("rounds:new", args=[kind]), icon=icon)
         for kind, (label, icon) in VISIT_ROUND_KINDS.items()
     }
 

@@ -55,10 +55,12 @@ ProfileSource = Callable[[Person, Viewer, datetime], ProfileSection]
 VisitSource = Callable[[Sequence[Person], Viewer, datetime], Iterable[tuple[int, datetime]]]
 VisitCondition = Callable[[Viewer, datetime | None], Q]
 CaseSource = Callable[[Sequence[Person], Viewer], Iterable[OpenCase]]
+CareRecipientCondition = Callable[[str, str], Q]
 _profiles: Registry[str, ProfileSource] = Registry()
 _visits: Registry[str, tuple[str, VisitSource]] = Registry()
 _visited: Registry[str, VisitCondition] = Registry()
 _cases: Registry[str, CaseSource] = Registry()
+_care_recipients: Registry[str, CareRecipientCondition] = Registry()
 
 
 def register(name: str, source: ProfileSource) -> None:
@@ -80,6 +82,17 @@ def register_visit_source(name: str, source: VisitSource, *, verb: str, since: V
 def register_open_case_source(name: str, source: CaseSource) -> None:
     """Register a function that lists residents' open cases."""
     _cases.add(name, source)
+
+
+def register_care_recipient_condition(name: str, condition: CareRecipientCondition) -> None:
+    """Register who is looked after: given the columns of a person and a time, a `Q` for being so at any time since."""
+    _care_recipients.add(name, condition)
+
+
+def build_care_recipient_filter(person_column: str, since_column: str) -> Q:
+    """Return a `Q` for the rows whose person has been registered for care at any time since the row's time."""
+    conditions = (condition(person_column, since_column) for condition in _care_recipients.values())
+    return reduce(or_, conditions, Q(pk__in=[]))
 
 
 def build_resident_profile(person: Person, viewer: Viewer, now: datetime) -> ProfileSection:

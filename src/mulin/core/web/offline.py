@@ -53,13 +53,18 @@ class OfflineShell:
     templates: tuple[str, ...]
 
 
+def get_draft_owner(login_ref: str) -> str:
+    """Return the uuid in a login's reference, which marks the drafts on a device that it may see and send."""
+    return login_ref.removeprefix("login:")
+
+
 @lru_cache(maxsize=8)
 def _compute_cache_version(shell: OfflineShell) -> str:
     """Return a hash of all cached assets, so that any change replaces the device's old cache."""
     kept = hashlib.sha256(__version__.encode())
     for name in (*SHARED_ASSETS, *shell.files):
         kept.update(Path(cast("str", finders.find(name))).read_bytes())
-    for name in ("frame/worker.js", *shell.templates):
+    for name in ("frame/worker.js", "frame/offline.html", *shell.templates):
         kept.update(cast("Any", get_template(name)).template.source.encode())
     return kept.hexdigest()[:16]
 

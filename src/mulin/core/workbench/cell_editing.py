@@ -39,6 +39,14 @@ class CellChange(NamedTuple):
     was: str
 
 
+class CellWrite(NamedTuple):
+    """A cell's value before and after a change, and what its editor has to say about it."""
+
+    old: str
+    stored: str
+    remark: str
+
+
 class CellConflict(Changed):
     """Raised when a cell no longer holds the value that a change was to replace."""
 
@@ -60,16 +68,15 @@ def _lock_subject(subject: Model) -> Model:
     return locked
 
 
-def _write_cell(editor: CellEditor, subject: Model, value: str, was: str | None) -> tuple[str, str]:
-    """Store a value if the cell still holds `was`, or with None in any case; return the old and the stored value."""
+def _write_cell(editor: CellEditor, subject: Model, value: str, was: str | None) -> CellWrite:
+    """Store a value if the cell still holds `was`, or with None in any case."""
     with transaction.atomic():
         locked = _lock_subject(subject)
         old = editor.read(locked)
         if was is not None and old not in {was, value}:
             raise CellConflict(editor, old, value)
-        if old != value:
-            editor.write(locked, value)
-        return old, editor.read(_lock_subject(subject))
+        remark = editor.write(locked, value) if old != value else None
+        return CellWrite(old, editor.read(_lock_subject(subject)), remark if isinstance(remark, str) else "")
 
 
 def _parse_changes(text: str) -> list[CellChange]:
@@ -94,14 +101,15 @@ def _apply_change(asked: ListRequest, row: Any, change: CellChange) -> dict[str,
 
     try:
         value = _build_value_field(column, editor).clean(change.value.encode("utf-8", "replace").decode())
-        _old, stored = _write_cell(editor, subject, value, change.was)
+        _old, stored, remark = _write_cell(editor, subject, value, change.was)
     except ValidationError as error:
         return {"error": " ".join(error.messages)}
     except CellConflict as conflict:
         return {"error": str(conflict), "value": conflict.stored, "text": editor.describe(conflict.stored)}
     except Refusal as refusal:
         return {"error": str(refusal)}
-    return {"value": stored, "text": editor.describe(stored)}
+    result = {"value": stored, "text": editor.describe(stored)}
+    return {**result, "remark": remark} if remark else result
 
 
 def save_posted_cells(asked: ListRequest) -> HttpResponse:
@@ -156,13 +164,18 @@ def _build_fill_action(asked: ListRequest, column: Column, editor: CellEditor, r
     def fill_cells(form: forms.Form) -> None:
         require(keys, _("所选的记录都不能改这一项。"))
         undo = []
+        remarks: list[str] = []
         with transaction.atomic():
             for subject in sorted(keys, key=lambda subject: subject.pk):
-                old, stored = _write_cell(editor, subject, form.cleaned_data["value"], None)
+                old, stored, remark = _write_cell(editor, subject, form.cleaned_data["value"], None)
+                if remark:
+                    remarks.append(remark)
                 if old != stored:
                     undo.append(CellChange(keys[subject], column.name, old, stored))
 
         messages.success(asked.request, _("已修改 %(n)s 项。") % {"n": len(undo)})
+        for remark in dict.fromkeys(remarks):
+            messages.warning(asked.request, remark)
         if skipped := subjects.count(None):
             messages.warning(asked.request, _("%(n)s 条记录不能改这一项，已跳过。") % {"n": skipped})
         if undo:

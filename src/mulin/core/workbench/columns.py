@@ -80,6 +80,7 @@ class CellEditor:
 
     `subject` returns the database row that holds a list row's value, or None if the viewer cannot change it. `read`
     returns the subject's value as text, and `write` stores a text or raises `Refusal`; both get it locked and fresh.
+    A text that `write` returns is shown to the user.
     A cell shows its value, or with `choices` that value's label.
     """
 

@@ -8,6 +8,7 @@ from mulin.portal.first_steps.step import FirstStep
 
 STEPS = (
     FirstStep(("access:looks",), _("工作人员看了您的电话、住址这些资料，都会记在这里。"), _("看隐私说明"), "privacy"),
+    FirstStep(("rounds:own",), _("社区上门问过您什么，都写在这里。"), _("有事找谁"), "care:near"),
     FirstStep(("care:mine",), _("谁来照应您，您照应谁，都写在这里。"), _("有事找谁"), "care:near"),
     FirstStep(
         ("collective:overview",),

@@ -54,7 +54,12 @@ STEPS = (
         "imports:helpers",
         verbs=("care.work",),
     ),
-    FirstStep(("care:rounds",), _("从居民档案筛出一份名单，逐户走访或打电话。"), _("从居民档案筛选"), "people:list"),
+    FirstStep(
+        ("rounds:list", "rounds:doors"),
+        _("挨户上门或打电话，问到的直接记进档案和上级的表。"),
+        _("从居民档案筛选"),
+        "people:list",
+    ),
     FirstStep(
         ("culture:desk",), _("发布活动和课程，登记报名和到场。"), _("发布活动"), "culture:new", verbs=("activity.run",)
     ),

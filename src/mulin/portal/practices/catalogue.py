@@ -48,6 +48,15 @@ PRACTICES = (
         ("press.unreviewed",),
         at_start=True,
     ),
+    Practice(
+        "rounds",
+        pgettext_lazy("menu", "上门任务"),
+        _("挨户上门或打电话，问到的直接记进档案和上级的表。"),
+        NEEDS_RESIDENT_LIST,
+        ("rounds",),
+        ("rounds.conflict", "rounds.reply"),
+        at_start=True,
+    ),
     _build_switchable_feature(
         "diary",
         pgettext_lazy("menu", "民情日记"),
@@ -77,7 +86,7 @@ PRACTICES = (
         pgettext_lazy("menu", "结对帮扶"),
         _("给需要照看的居民安排帮扶人和走访。"),
         NEEDS_RESIDENT_LIST,
-        "care rounds. imports:helpers imports:homes imports:pairs",
+        "care imports:helpers imports:homes imports:pairs",
         lasting="care.danger care.follow_up care.found care.ask care.emergency",
     ),
     _build_switchable_feature(

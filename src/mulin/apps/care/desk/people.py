@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import timedelta
 from functools import partial
 from typing import Any
@@ -202,7 +203,9 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
     if action == "leave" and enlisted is None:
         raise Http404
     if action:
-        return serve_action(request, record, actions[action])
+        back = request.GET.get("back", "")  # a round of candidates leads here, and she goes on there
+        is_local = back.startswith("/desk/") and back.isprintable()
+        return serve_action(request, replace(record, url=back) if is_local else record, actions[action])
     next_step = "resume" if stands and stands.paused_until else "enlist" if helper and not stands else "assess"
     links = [
         Link(_("设置回避"), reverse("care:apart_from", args=[uuid])),

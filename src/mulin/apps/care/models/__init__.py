@@ -4,7 +4,6 @@ from mulin.apps.care.models.assessments import Assessment, Ban, Helper
 from mulin.apps.care.models.contacts import Ask, Contact, Emergency
 from mulin.apps.care.models.follow_ups import URGENT, FollowUp
 from mulin.apps.care.models.pairing import OPEN, Pair, Run
-from mulin.apps.care.models.rounds import Round, Stop
 from mulin.apps.care.models.visits import Visit
 
 __all__ = [
@@ -18,8 +17,6 @@ __all__ = [
     "FollowUp",
     "Helper",
     "Pair",
-    "Round",
     "Run",
-    "Stop",
     "Visit",
 ]

@@ -33,11 +33,6 @@ SHELL = OfflineShell(
 )
 
 
-def get_offline_draft_owner_id(viewer: Viewer) -> str:
-    """Return the uuid of the viewer's login, which marks the drafts on a phone that the viewer may see and send."""
-    return viewer.ref.removeprefix("login:")
-
-
 def build_form_error_response(form: Form) -> JsonResponse:
     """Return a 422 JSON response with each field's error."""
     wrong = [
@@ -57,7 +52,7 @@ def show_signed_in_worker(request: Request) -> HttpResponse:
     else:
         answer = JsonResponse(
             {
-                "owner": get_offline_draft_owner_id(viewer),
+                "owner": offline.get_draft_owner(viewer.ref),
                 "name": viewer.name,
                 "token": get_token(request),
                 "communities": [[place.path, place.title] for place in list_communities_allowed_for_intake(viewer)],
@@ -73,7 +68,7 @@ def receive_diary_entry(request: Request) -> HttpResponse:
     """Accept an entry from a phone: 200 when saved, 422 with the reason, 409 if it is another worker's."""
     viewer = request.viewer
     now = timezone.now()
-    if request.POST.get("owner") != get_offline_draft_owner_id(viewer):
+    if request.POST.get("owner") != offline.get_draft_owner(viewer.ref):
         return JsonResponse({"error": _("这条是另一位同事的，没有送。")}, status=409)
     form = DiaryForm(request.POST, communities=list_communities_allowed_for_intake(viewer))
     if not form.is_valid():

@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.diary.actions import entries as actions
 from mulin.apps.diary.actions.entries import DiaryInput
 from mulin.apps.diary.desk.entries import get_default_community_path
-from mulin.apps.diary.desk.offline_sync import build_form_error_response, get_offline_draft_owner_id
+from mulin.apps.diary.desk.offline_sync import build_form_error_response
 from mulin.apps.diary.forms import QuickNoteForm
 from mulin.apps.diary.models import DiaryEntry, VisitResult
 from mulin.apps.diary.visit_results import infer_visit_result
@@ -37,7 +37,6 @@ SHELL = offline.OfflineShell(
     "^/desk/diary/note/",
     ("diary/note.js", "js/photos.js", "js/recorder.js"),
     (
-        "diary/shell.html",
         "diary/note_shell.html",
         "diary/note_form.html",
         "diary/outbox.html",
@@ -127,7 +126,7 @@ def take_quick_note(request: Request) -> HttpResponse:
 def receive_quick_note(request: Request) -> HttpResponse:
     """Accept a note from a phone: 200 when saved, 422 with the reason, 409 if it is another worker's."""
     viewer = request.viewer
-    if request.POST.get("owner") != get_offline_draft_owner_id(viewer):
+    if request.POST.get("owner") != offline.get_draft_owner(viewer.ref):
         return JsonResponse({"error": _("这条是另一位同事的，没有送。")}, status=409)
     form = QuickNoteForm(request.POST, request.FILES, communities=list_communities_allowed_for_intake(viewer))
     if not form.is_valid():

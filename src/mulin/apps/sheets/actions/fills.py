@@ -17,12 +17,12 @@ from django.utils.translation import gettext as _
 from mulin.apps.sheets import encryption
 from mulin.apps.sheets.models import Fill, Listed, RememberedForm
 from mulin.apps.sheets.queries import files, initial_setup
-from mulin.apps.sheets.queries.fills import LISTS
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm, may_contain_personal_data, parse_form_file
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
 from mulin.apps.sheets.queries.row_subjects import list_withheld_form_fields
 from mulin.apps.sheets.rules.setup import (
+    LISTS,
     FormSetup,
     RowMode,
     hash_form_headings,
@@ -34,6 +34,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.people.data_handovers import log_data_handover
+from mulin.core.people.encryption import encrypt_file
 from mulin.core.people.models import Person
 from mulin.core.people.sensitive_reads import split_into_batches
 from mulin.core.places.models import Place
@@ -149,6 +150,19 @@ def update_form_fill(
     fill.day = day or fill.day
     fill.answers = json.dumps({**json.loads(fill.answers or "{}"), **(answers or {})}, ensure_ascii=False)
     fill.save(update_fields=["setup", "day", "place", "place_path", "answers"])
+
+
+def keep_fill_for_round(*, fill: Fill, opened: OpenForm, plan: FillPlan, until: date, by: Viewer) -> None:
+    """Hold a form's file until a day, so that any colleague can download it once its gaps have been asked."""
+    gate.require_permission(by, "change", fill)
+    with transaction.atomic():
+        fill.file = encrypt_file(opened.data)
+        fill.kept_until = until
+        fill.save(update_fields=["file", "kept_until"])
+
+        # The file may name them, and has to go when one of them is erased.
+        named = {line.item.person for line in plan.lines if line.item.person} if fill.sealed else set()
+        Listed.objects.bulk_create([Listed(fill=fill, person=person) for person in named], ignore_conflicts=True)
 
 
 def _extract_blank_form(fill: Fill, opened: OpenForm) -> bytes:

@@ -23,6 +23,7 @@ from mulin.apps.sheets.policies import COLLECT_PERMISSION
 from mulin.apps.sheets.queries.files import Download
 from mulin.apps.sheets.queries.fills import compare_with_previous_list, open_stored_form_file
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm, parse_form_file
+from mulin.apps.sheets.queries.gaps import can_have_gaps, compute_form_key, list_form_gaps
 from mulin.apps.sheets.queries.initial_setup import propose_form_setup
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
@@ -31,6 +32,7 @@ from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.exports.disclosure import NOBODY, Disclosure, mark_as_download
+from mulin.core.exports.form_gaps import FormGap, GappedForm, GapRound, get_gap_filler
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import find_community_of_path
 from mulin.core.web.pages import Request, declare_page_access
@@ -68,6 +70,36 @@ class FillPage:
     def asks(self) -> bool:
         """Return whether any guessed code or layout still needs a worker's confirmation."""
         return bool(self.plan.new_codes or self.opened.doubts)
+
+    @cached_property
+    def gaps(self) -> list[FormGap]:
+        """Return the columns that could be asked at the doors."""
+        return list(list_form_gaps(self.opened, self.plan.lines))
+
+    @cached_property
+    def rounds(self) -> list[GapRound]:
+        """Return the rounds that have asked, or are asking, for this form."""
+        if not can_have_gaps(self.opened):
+            return []
+        return get_gap_filler().list_rounds(compute_form_key(self.opened), self.opened.place.path, self.viewer)
+
+    def build_gapped_form(self) -> GappedForm:
+        """Return what a round needs to know of the form."""
+        opened = self.opened
+        people = [line.item.person for line in self.plan.lines if line.item.person]
+        return GappedForm(
+            key=compute_form_key(opened),
+            url=self.request.path,
+            title=self.fill.title,
+            file_name=self.fill.file_name,
+            column_count=sum(bool(slot.column and slot.heads and not slot.column.hidden) for slot in opened.slots),
+            people={person.pk: person.place_path for person in people if person.left_on is None},
+            selection="" if opened.has_rows else self.setup.query or "",
+            gaps=self.gaps,
+            keep=lambda until: fills.keep_fill_for_round(
+                fill=self.fill, opened=opened, plan=self.plan, until=until, by=self.viewer
+            ),
+        )
 
     def save_selection(self, form: ResidentSelectionForm) -> None:
         """Store the selection of residents, the reference date and the place."""
@@ -199,6 +231,10 @@ class FillPage:
             "purpose": setup.purpose or self.fill.title,
         }
         actions = self.build_correction_actions()
+        if asking := get_gap_filler().build_action(self.request, self.build_gapped_form):
+            is_being_asked = any(gap_round.is_running for gap_round in self.rounds)
+            actions["round"] = replace(asking, offered=bool(self.gaps) and not is_being_asked)
+
         one_press = not self.find_next_step()
         actions["download"] = Action(
             _("换个单位或用途下载") if one_press else _("下载填好的表"),
@@ -265,6 +301,7 @@ class FillPage:
             "kind": source.title if source else MODES.get(RowMode(self.setup.mode), ""),
             "one_press": not self.find_next_step(),
             "most": SHOWN_NAMES,
+            "rounds": self.rounds,
         }
         if self.request.method != "POST" and "do" not in self.request.GET:
             context["changes"] = compare_with_previous_list(self.fill, opened, self.plan)

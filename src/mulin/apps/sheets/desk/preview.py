@@ -169,6 +169,11 @@ class FillPreview:
             if (some := self.plan.missing.get(slot.key))
         ]
 
+    def _is_answered(self, slot: Slot) -> bool:
+        """Return whether a column that the roll does not fill has answers from the doors."""
+        is_unassigned = self.opened.setup.get(slot).source in {EMPTY, TYPED} and not self.opened.setup.get(slot).text
+        return bool(slot.column) and is_unassigned and any(line.is_filled(slot) for line in self.plan.lines)
+
     @property
     def empty_slots(self) -> list[tuple[str, bool]]:
         """Return the label of each form field that nothing fills, with whether the form requires it."""
@@ -182,6 +187,7 @@ class FillPreview:
             if setup.get(slot).source == TYPED or not (slot.blank and setup.mode != RowMode.ONE)
             if setup.get(slot).source in {EMPTY, TYPED} and not setup.get(slot).text
             if not (self.opened.has_rows and slot.column and slot.column.number not in gaps)
+            if not self._is_answered(slot)
         ]
 
     @property
@@ -300,6 +306,8 @@ class FillPreview:
                 words = _("不改动")
             elif one.source.startswith((AS_LABELLED, COUNT)):
                 words = self.plan.readings.get(slot.key) or _("留空")
+            elif self._is_answered(slot):
+                words = _("上门问到的回答")
             elif self.is_counts and one.fact in opened.catalogue:
                 words = str(opened.catalogue[one.fact].label)
             else:

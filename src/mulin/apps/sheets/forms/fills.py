@@ -12,9 +12,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.sheets.forms.setup import LAST_HEAD_ROW
-from mulin.apps.sheets.queries import row_subjects, sources
+from mulin.apps.sheets.queries import row_subjects
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm
 from mulin.apps.sheets.rules.setup import FormSetup, RowMode
+from mulin.core.access.saved_lists import list_saved_resident_lists
 from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import Condition, FactType, Selection
@@ -123,7 +124,7 @@ class ResidentSelectionForm(forms.Form):
         nothing = [("", _("不限"))]
         flags = {key: fact.label for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO}
         here = [one for one in grids.list_grids(opened.viewer) if one.place_path.startswith(opened.place.path)]
-        saved = [(query or EVERYBODY, name) for query, name in sources.list_saved_resident_lists(opened.viewer)]
+        saved = [(query or EVERYBODY, name) for query, name in list_saved_resident_lists(opened.viewer)]
         choices: dict[str, Sequence[tuple[str, Any]]] = {
             "saved": [("", _("不用")), *saved] if saved else [],
             "sex": [*nothing, *((one.code, one.label) for one in opened.catalogue["sex"].choices)],

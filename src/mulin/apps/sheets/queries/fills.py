@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
@@ -14,28 +15,45 @@ from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
 from mulin.apps.sheets.queries.initial_setup import list_completed_form_fills
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.row_subjects import PURPOSE, sort_in_roll_order
-from mulin.apps.sheets.rules.setup import FormSetup, RowMode
+from mulin.apps.sheets.rules.setup import LISTS, FormSetup
 from mulin.core import gate
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.access_log import log_person_access
+from mulin.core.people.encryption import decrypt_file
 from mulin.core.people.models import SENSITIVE, Person
 from mulin.core.refusals import catch_refusal
 
 OPEN_FOR = timedelta(days=1)
-LISTS = (RowMode.PEOPLE, RowMode.HOUSEHOLDS, RowMode.MEMBERS)
+
+
+def _read_stored_file(fill: Fill, now: datetime, secret: str) -> bytes:
+    """Return a fill's file, or empty bytes if it has expired or its key is not at hand."""
+    data = bytes(fill.file)
+    if fill.kept_until is not None:
+        with suppress(OSError):
+            return decrypt_file(data) if to_local_date(now) <= fill.kept_until else b""
+        return b""
+
+    if now - fill.made_at >= OPEN_FOR:
+        return b""
+    return encryption.decrypt_upload(data, secret) if fill.sealed and data else data
 
 
 def open_stored_form_file(fill: Fill, viewer: Viewer, now: datetime, secret: str = "") -> OpenForm | None:
     """Open the file of a form being filled; None if it is another worker's, expired, or the browser has no key."""
-    if not gate.has_permission(viewer, "change", fill) or now - fill.made_at >= OPEN_FOR:
+    data = _read_stored_file(fill, now, secret) if gate.has_permission(viewer, "change", fill) else b""
+    if not data:
         return None
-    data = bytes(fill.file)
-    if not (data := encryption.decrypt_upload(data, secret) if fill.sealed and data else data):
-        return None
+
     setup = FormSetup.from_json(fill.setup)
     answers = json.loads(fill.answers or "{}")
-    return OpenForm(data, parse_form_file(data, setup, viewer), setup, fill.place, fill.day, viewer, now, answers)
+    form = parse_form_file(data, setup, viewer)
+
+    # A list "as of today" that has waited for a round is still as of today, so that whoever has died since drops out.
+    is_of_today = fill.kept_until and fill.day == to_local_date(fill.made_at) and not (form.day or fill.collection_id)
+    day = to_local_date(now) if is_of_today else fill.day
+    return OpenForm(data, form, setup, fill.place, day, viewer, now, answers)
 
 
 @dataclass(frozen=True)

@@ -6,8 +6,10 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import date
+from functools import cached_property
 from uuid import UUID
 
+from mulin.apps.sheets.queries import gaps
 from mulin.apps.sheets.queries.count_tables import CountCell
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.matching import RowMatch
@@ -31,6 +33,10 @@ class PlannedRow:
     row: int = 0
     figures: dict[str, CountCell] = field(default_factory=dict)
     part: int = 0  # of `Layout.parts`
+
+    def is_filled(self, slot: Slot) -> bool:
+        """Return whether something is written into the row's cell."""
+        return self.cells.get(slot.key) is not None
 
 
 @dataclass(frozen=True)
@@ -108,6 +114,10 @@ class CellFormatter:
     def format_slot_value(self, item: RowSubject, slot: Slot, *, report: bool = True) -> WrittenValue:
         """Return a person's or record's value formatted for a form field; None leaves the cell empty."""
         assignment = self.opened.setup.get(slot)
+        answer = self._find_door_answer(item, slot) if report else None
+        if answer is not None:
+            return self._format_door_answer(slot, answer)
+
         reads = bool(assignment.fact) or assignment.source in {MARKS, *item.values}
         if not reads or slot.key in self.withheld:
             return self.get_constant_value(slot)
@@ -133,6 +143,24 @@ class CellFormatter:
         if report:
             self._record_new_code_or_missing_value(item, slot, value, spelt, is_yes_no=is_yes_no)
         return spelt.value
+
+    @cached_property
+    def _door_answers(self) -> dict[int, dict[str, str | bool]]:
+        return gaps.load_door_answers(self.opened)
+
+    def _find_door_answer(self, item: RowSubject, slot: Slot) -> str | bool | None:
+        """Return what a resident answered at the door for a cell that the roll leaves empty."""
+        answer = self._door_answers.get(item.person.pk, {}).get(slot.key) if item.person else None
+        if answer is None or slot.key in self.withheld or not gaps.is_open_to_answers(self.opened, slot):
+            return None
+        return answer if item.values.get(self.opened.setup.get(slot).source) is None else None
+
+    def _format_door_answer(self, slot: Slot, answer: str | bool) -> WrittenValue:  # noqa: FBT001 - a value
+        if isinstance(answer, str) and not (slot.column and slot.column.tick and answer):
+            return answer if answer in slot.choices else value_formats.parse_typed_cell_value(answer)
+
+        is_yes = answer is True or answer in value_formats.YES
+        return value_formats.format_value_for_form_field(is_yes, slot, self.opened.setup.get(slot)).value
 
     def _is_private_column(self, slot: Slot) -> bool:
         return self.opened.setup.get(slot).fact in self.private

@@ -138,7 +138,7 @@ def _complete_existing_row(speller: CellFormatter, row: Row, item: RowSubject, *
         assignment = opened.setup.get(slot)
         if number in row.open and assignment.source == BY_ROW:
             answer = opened.answers.get(f"cell:{row.number}:{number}")
-            line.cells[slot.key] = answer if answer in slot.choices else None
+            line.cells[slot.key] = answer if answer in slot.choices else speller.format_slot_value(item, slot)
         elif number in row.open and known:
             line.cells[slot.key] = speller.format_slot_value(item, slot)
         elif known and assignment.fact and (theirs := row.values.get(number)) not in {None, "", speller.nothing}:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries.count_tables import HOUSEHOLDS, ResidentCounter
@@ -10,28 +9,12 @@ from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules import setup as sources
 from mulin.apps.sheets.rules.labels import Measure
 from mulin.apps.sheets.rules.setup import RowMode, Slot
-from mulin.core.access.models import SavedView
-from mulin.core.gate import Viewer
+from mulin.core.access.saved_lists import list_saved_resident_lists
 from mulin.core.people.facts import Condition, FactType, Selection
-from mulin.core.refusals import catch_refusal
 
 Choices = list[tuple[str, str]]
 _OF_HEADS = ("id_number", "phone", "sex", "birth_date", "age")
 _BANDS = ((None, 17), (18, 59), (60, None), (60, 69), (60, 79), (65, None), (70, 79), (80, None), (80, 89), (90, None))
-_HARMLESS = {"sort", "page", "on", "also", "age_from", "age_to"}  # other parameters of the residents' list
-
-
-def list_saved_resident_lists(viewer: Viewer) -> Choices:
-    """Return (query, name) of the viewer's saved resident lists that filter only on resident data fields."""
-    rows = SavedView.objects.filter(path=reverse("people:list"), login__uuid=viewer.ref.removeprefix("login:"))
-    found = []
-    for view in rows.order_by("name") if viewer.ref.startswith("login:") else ():
-        with catch_refusal():
-            selection = Selection.from_query(view.query)
-            asked = {part.partition("=")[0] for part in view.query.split("&") if part.partition("=")[2]}
-            if asked - _HARMLESS <= {one.key for one in selection.conditions}:
-                found.append((Selection(selection.conditions).to_query().urlencode(), view.name))
-    return found
 
 
 def _list_resident_count_choices(opened: OpenForm) -> Choices:

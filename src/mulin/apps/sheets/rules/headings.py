@@ -40,6 +40,8 @@ _HUKOU_CHOICES = {
     FACT + "hukou": re.compile("本地|流动|外来|人户|境外"),
     FACT + "hukou_area": re.compile("农业|农村|非农|城镇"),
 }
+_CONTACT = "mark.contact"
+_CONTACT_PHONE = "mark.contact_phone"
 _BESIDE_A_NAME = re.compile(".*关系|称谓|.*单位|职务|职业")
 
 
@@ -127,6 +129,22 @@ def propose_data_sources_for_fields(slots: Sequence[Slot], find: FindFact) -> di
         elif owner == "other" and not _BESIDE_A_NAME.fullmatch(heading) and not is_about_third_party(slot):
             owner = ""
         proposed[slot.key] = source if slot.writable else EMPTY
+    return proposed | _propose_emergency_contact(slots, find)
+
+
+def _propose_emergency_contact(slots: Sequence[Slot], find: FindFact) -> dict[str, str]:
+    """Propose the one third party whom the roll knows; a bare "phone" right after her name is hers."""
+    proposed = {}
+    previous_key = ""
+    for slot in slots:
+        heading = slot.heads[-1] if slot.heads else ""
+        key = find("".join(slot.heads)) if slot.writable and "及" not in heading else ""
+        if previous_key == _CONTACT and slot.writable and find(heading) == "phone":
+            key = "" if _is_heading_about_listed_resident(slot) else _CONTACT_PHONE
+
+        if key in {_CONTACT, _CONTACT_PHONE}:
+            proposed[slot.key] = FACT + key
+        previous_key = key
     return proposed
 
 

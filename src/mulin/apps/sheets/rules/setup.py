@@ -30,6 +30,8 @@ class RowMode(StrEnum):
     SOURCE = "source"
 
 
+LISTS = (RowMode.PEOPLE, RowMode.HOUSEHOLDS, RowMode.MEMBERS)
+
 # What a slot is filled with. Those that end in a colon are followed by the key of a fact, or by a query.
 EMPTY = ""
 TYPED = "typed"

@@ -216,6 +216,11 @@ class SelectionResult:
             self._people_lacking_data if self.selection.uncounted else self._people_meeting_conditions
         )
 
+    @property
+    def unlogged_people(self) -> QuerySet[Person]:
+        """The people who meet every condition, for a count that is shown without them."""
+        return self._people_meeting_conditions
+
     @cached_property
     def uncounted(self) -> QuerySet[Person]:
         """The people who fail no condition but lack the data for at least one."""

@@ -63,7 +63,7 @@
       for (const other of cellsOf(table)) other.classList.toggle("editable--saved", other === cell && !result.error);
       if (result.error) return;
       saved.push({ cell, was, value: result.value });
-      status.textContent = `${words.saved}${describe(cell)} → ${result.text || words.blank}`;
+      status.textContent = `${words.saved}${describe(cell)} → ${result.text || words.blank} ${result.remark || ""}`.trim();
       undoButton.hidden = false;
     });
   }

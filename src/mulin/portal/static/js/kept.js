@@ -93,7 +93,7 @@ window.kept = (() => {
 (async () => {
   const forms = [...document.querySelectorAll("form[data-kept-owner]")], store = window.kept; // the menu page has two
   if (!forms.length || !window.indexedDB) return;
-  const owner = forms[0].dataset.keptOwner, PAGES = ["who", "room"]; // what opens without a connection, each with its owner
+  const owner = forms[0].dataset.keptOwner, PAGES = ["who", "room", "doors"]; // what opens without a connection, each with its owner
   let settled = false;
   forms.forEach((form) => form.addEventListener("submit", async (event) => {
     if (settled) return;

@@ -1,0 +1,185 @@
+"""Storing one answer with its consequences: a fact goes into the roll, and a fault becomes a report."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from datetime import datetime
+from uuid import UUID
+
+from django.utils import translation
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.actions.roll_updates import FactChange, RollField
+from mulin.apps.rounds.models import Answer, Attempt
+from mulin.apps.rounds.queries.roll_values import is_shown_value
+from mulin.apps.rounds.queries.stops import load_people_at_stops
+from mulin.apps.rounds.rules.questions import (
+    LONGEST_ANSWER,
+    NO_VALUE,
+    NOTHING,
+    UNCHANGED,
+    Consequence,
+    RoundQuestion,
+    parse_answer,
+)
+from mulin.apps.rounds.sealing import seal_value
+from mulin.core import events
+from mulin.core.gate import Viewer
+from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
+from mulin.core.people.fact_editing import mask_fact_text, parse_fact_text
+from mulin.core.people.facts import Fact, FactType
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.records.attachments import sanitize_upload
+from mulin.core.refusals import Refusal, catch_refusal, require
+
+SAID_NOTHING = (NOTHING, "无")
+
+
+@dataclass(frozen=True)
+class AnswerInput:
+    """An answer as it was chosen or typed; `shown` is the digest of the roll's value that the page showed."""
+
+    value: str
+    note: str = ""
+    shown: str = ""
+    photo: bytes = b""
+
+
+class AnswerRefusal(Refusal):
+    """Raised for one answer of a form that can still be corrected."""
+
+    def __init__(self, stop_uuid: UUID, question: str, why: str) -> None:
+        super().__init__(why)
+        self.stop_uuid = stop_uuid
+        self.question = question
+
+
+def clean_answer(question: RoundQuestion, fact: Fact | None, typed: str) -> str:
+    """Return an answer's whole value, or raise `Refusal`."""
+    text = collapse_whitespace(typed)
+    if fact is None:
+        return text if question.fact and text in {UNCHANGED, NOTHING} else parse_answer(question, text)
+    if text in {*NO_VALUE, UNCHANGED}:
+        return text
+    if text in SAID_NOTHING and fact.type is FactType.TEXT:
+        return NOTHING
+    return parse_fact_text(fact, text)
+
+
+def _clean_note(text: str) -> str:
+    return mask_identity_numbers_in_text(collapse_whitespace(text))[:LONGEST_ANSWER]
+
+
+@dataclass
+class AnswerWriter:
+    """The writer of one attempt's answers, in a transaction that has locked the stop's person.
+
+    `stop_uuid` is the stop that the page named, and `known_at` the time at which the answers were heard. Unless
+    `strict`, an answer that cannot be taken is kept with its cause, since nobody is there to correct it.
+    """
+
+    attempt: Attempt
+    stop_uuid: UUID
+    facts: dict[str, Fact]
+    known_at: datetime
+    by: Viewer
+    now: datetime
+    strict: bool
+    remarks: list[str] = field(default_factory=list)
+
+    def store(self, question: RoundQuestion, given: AnswerInput, at: datetime) -> None:
+        """Store an answer that holds from a time, and act on it."""
+        fact = self.facts.get(question.fact)
+        answer = Answer(attempt=self.attempt, question=question.key, note=_clean_note(given.note), at=at)
+
+        with catch_refusal() as tried:
+            value = clean_answer(question, fact, given.value)
+            answer.value = value
+            if fact and value not in NO_VALUE:
+                self._update_roll(RollField(self.attempt.stop, question, fact, self.by, self.now), answer, given)
+
+        if tried.refusal and self.strict:
+            raise AnswerRefusal(self.stop_uuid, question.key, tried.why)
+        if tried.refusal:
+            answer.value = _clean_note(given.value)
+            answer.state = Answer.State.REFUSED
+            answer.problem = _clean_note(tried.why)
+            self.remarks.append(_("“%(question)s”没能保存，已列入待办。") % {"question": question.title})
+
+        answer.save()
+        self._report(question, answer, given.photo)
+
+    def _update_roll(self, roll: RollField, answer: Answer, given: AnswerInput) -> None:
+        """Apply a fact's answer if the roll still has what the page showed; otherwise keep both for a worker."""
+        require(self.by.can("people.edit", roll.stop.home.path), _("这位居民的档案已经转到别的社区。"))
+        stored = roll.read()
+        was_shown = is_shown_value(given.shown, roll.fact.key, stored)
+        if answer.value == UNCHANGED:
+            if was_shown:
+                roll.confirm()
+            return
+
+        text = "" if answer.value == NOTHING else answer.value
+        answer.value = mask_fact_text(roll.fact, text) or NOTHING
+        is_newest = was_shown and not roll.has_changed_since(self.known_at)
+
+        if roll.is_same(text, stored):
+            roll.confirm()
+        elif is_newest or roll.is_own_earlier_answer(answer, stored):
+            roll.apply(answer, text)
+        else:
+            answer.state = Answer.State.CONFLICT
+            answer.sealed = seal_value(FactChange(text))
+            self.remarks.append(
+                _("“%(question)s”在档案里后来改过，没有覆盖，请核实。") % {"question": roll.question.title}
+            )
+
+    def _report(self, question: RoundQuestion, answer: Answer, photo: bytes) -> None:
+        """Have a fault registered as a report, once for a stop; so too a call for help where nobody is registered."""
+        stop = self.attempt.stop
+        consequences = question.list_consequences(answer.value)
+        is_nameless_call = Consequence.HELP in consequences and not load_people_at_stops([stop])[stop.pk]
+        if Consequence.FAULT not in consequences and not is_nameless_call:
+            return
+
+        reported = Answer.objects.filter(attempt__stop=stop, question=question.key).exclude(report_number="")
+        if number := reported.values_list("report_number", flat=True).first():
+            Answer.objects.filter(pk=answer.pk).update(report_number=number)
+            self.remarks.append(
+                _("“%(question)s”已经登记过诉求 %(number)s。") % {"question": question.title, "number": number}
+            )
+            return
+
+        with translation.override("zh-hans"):
+            words = f"{stop.round.get_kind_display()}：{question.label.rstrip('？?')}，{answer.value}。{answer.note}"
+        events.publish_event(
+            events.FaultFound(
+                answer=str(answer.uuid),
+                words=words,
+                place_path=stop.home.path,
+                person=str(stop.person.uuid) if stop.person else "",
+                photo=self._check_photo(question, photo),
+                urgent=is_nameless_call,
+                found_at=answer.at,
+                by=self.by.ref,
+                at=self.now,
+            )
+        )
+        answer.refresh_from_db(fields=["report_number"])
+        self.remarks.append(_("已登记为诉求，编号 %(number)s。") % {"number": answer.report_number})
+
+    def _check_photo(self, question: RoundQuestion, photo: bytes) -> bytes:
+        """Return a usable photo. An unusable one is refused at the door, and left out of a late answer."""
+        with catch_refusal() as tried:
+            require(not photo or sanitize_upload(photo)[1] == "image/jpeg", _("照片请用 JPG、PNG 或 WebP 格式。"))
+            return photo
+
+        if self.strict:
+            raise AnswerRefusal(self.stop_uuid, question.key, tried.why)
+        self.remarks.append(tried.why)
+        return b""
+
+
+def on_fault_reported(event: events.FaultReported) -> None:
+    """Give an answer the number of the report that was made from it."""
+    Answer.objects.filter(uuid=event.answer).update(report_number=event.number)

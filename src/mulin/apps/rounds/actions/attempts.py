@@ -1,0 +1,163 @@
+"""Recording what happened at a door, for all its rounds at once. A visit that arrives twice counts once."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import date, datetime, timedelta
+from uuid import UUID, uuid4
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.actions.answers import AnswerInput, AnswerWriter
+from mulin.apps.rounds.actions.projection import refresh_stops
+from mulin.apps.rounds.models import ROUND_PERMISSION, Attempt, Channel, Round, Stop
+from mulin.apps.rounds.queries.roll_values import get_asked_facts
+from mulin.apps.rounds.queries.stops import RELATED, find_kept_stop
+from mulin.core.dates import start_of_day, to_local_date
+from mulin.core.gate import Viewer
+from mulin.core.people.actions.marks import confirm_resident_marks_still_true
+from mulin.core.people.fact_editing import get_mark_code
+from mulin.core.people.models import Mark, Person
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records import idempotency
+from mulin.core.refusals import require
+
+MAX_AGE = timedelta(days=366)
+NOON = timedelta(hours=12)
+Outcome = Attempt.Outcome
+
+
+@dataclass(frozen=True)
+class VisitTime:
+    """When a visit took place. Of a day on paper the hour is unknown, so the roll is compared from its beginning."""
+
+    at: datetime
+    known_at: datetime
+
+    @classmethod
+    def from_day(cls, day: date | None, moment: datetime) -> VisitTime:
+        """Return the time of a visit on an earlier day, or at the given moment if no other day is named."""
+        today = to_local_date(moment)
+        if day is None or day == today:
+            return cls(moment, moment)
+
+        require(today - MAX_AGE <= day < today, _("日期要在今天以前的一年以内。"))
+        return cls(start_of_day(day) + NOON, start_of_day(day))
+
+
+@dataclass(frozen=True)
+class StopInput:
+    """The result of a visit at one stop, with the answers by the key of their question."""
+
+    stop_uuid: UUID
+    outcome: str = Outcome.REACHED
+    answers: Mapping[str, AnswerInput] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, kw_only=True)
+class DoorVisit:
+    """One knock or call; its `uuid` is made where it is entered."""
+
+    time: VisitTime
+    stops: Sequence[StopInput]
+    channel: str = Channel.VISIT
+    uuid: UUID = field(default_factory=uuid4)
+
+
+def lock_stops(stop_uuids: Iterable[UUID], viewer: Viewer) -> dict[UUID, Stop]:
+    """Lock stops with their people, in the order that a merge does; each uuid gives the stop that stands for it now."""
+    stops = Stop.objects.filter(uuid__in=list(stop_uuids))
+    people = Person.records.filter(pk__in=stops.values("person"))
+    kept_people = Person.records.filter(pk__in=people.values("merged_into"))
+    list((people | kept_people).order_by("pk").select_for_update(no_key=True).values_list("pk"))
+
+    kept = {stop.uuid: find_kept_stop(stop) for stop in stops.select_related(*RELATED)}
+    for stop in kept.values():
+        require_permission_at(viewer, ROUND_PERMISSION, stop.round.place_path)
+    locked = Stop.objects.filter(pk__in=[stop.pk for stop in kept.values()]).order_by("pk").select_for_update()
+    list(locked.values_list("pk"))
+    return kept
+
+
+def record_door_visit(*, visit: DoorVisit, by: Viewer, now: datetime, strict: bool = True) -> list[str]:
+    """Record a visit and act on its answers; return what the worker should be told.
+
+    It is taken even if its round was closed since, or its resident has died or was merged. With `strict` an answer
+    that cannot be taken raises `AnswerRefusal`, and nothing is stored.
+    """
+    with transaction.atomic():
+        stops = lock_stops((entry.stop_uuid for entry in visit.stops), by)
+        is_repeat = idempotency.claim_form_token(f"round-{visit.uuid}", now=now) is not None
+        if is_repeat or Attempt.objects.filter(visit=visit.uuid).exists():
+            return []
+
+        remarks = []
+        receipts_before = dict(
+            Stop.objects.filter(uuid__in=[stop.uuid for stop in stops.values()]).values_list("pk", "receipt_count")
+        )
+        for entry in visit.stops:
+            if entry.stop_uuid in stops:
+                remarks += _record_attempt(stops[entry.stop_uuid], entry, visit, by, now, strict=strict)
+            else:
+                remarks.append(_("有一项任务或一位居民的资料已经删除，这部分回答没有保存。"))
+        refresh_stops(receipts_before, now, [visit.uuid])
+
+        for pk, count in Stop.objects.filter(pk__in=receipts_before).values_list("pk", "receipt_count"):
+            if count > max(1, receipts_before[pk]):
+                remarks.append(_("这是第 %(n)s 次领取，表里已标出。") % {"n": count})
+    return list(dict.fromkeys(remarks))
+
+
+def _record_attempt(
+    stop: Stop, entry: StopInput, visit: DoorVisit, by: Viewer, now: datetime, *, strict: bool
+) -> list[str]:
+    require(entry.outcome in Outcome.values, _("请选择结果。"))
+    attempt = Attempt.objects.create(
+        stop=stop, visit=visit.uuid, at=visit.time.at, channel=visit.channel, outcome=entry.outcome, recorded_by=by.ref
+    )
+
+    facts = get_asked_facts(stop.round.questions)
+    writer = AnswerWriter(attempt, entry.stop_uuid, facts, visit.time.known_at, by, now, strict)
+    for question in stop.round.questions:
+        if question.key in entry.answers:
+            writer.store(question, entry.answers[question.key], visit.time.at)
+    return writer.remarks
+
+
+def _confirm_checked_marks(stops: Sequence[Stop], by: Viewer, now: datetime) -> None:
+    """Renew the tags and columns that a check asks for, of people at whose door nothing had changed."""
+    checks = [stop for stop in stops if stop.round.kind == Round.Kind.CHECK]
+    facts = get_asked_facts(question for stop in checks for question in stop.round.questions)
+    marks = Mark.objects.in_force_on(to_local_date(now)).filter(
+        person__in=[stop.person_id for stop in checks], kind__in=list(map(get_mark_code, facts.values()))
+    )
+    confirm_resident_marks_still_true(marks=list(marks), by=by, now=now)
+
+
+def record_stop_outcomes(
+    *, stops: Sequence[Stop], outcome: str, by: Viewer, now: datetime, day: date | None = None, channel: str = ""
+) -> int:
+    """Record one result without answers for several stops, and return for how many; those that are done stay."""
+    time = VisitTime.from_day(day, now)
+    with transaction.atomic():
+        locked = lock_stops((stop.uuid for stop in stops), by)
+        unfinished = Stop.objects.filter(pk__in=[stop.pk for stop in locked.values()]).exclude(
+            outcome=Stop.Outcome.REACHED
+        )
+
+        attempts = []
+        for stop in unfinished.select_related("round"):
+            is_pairing = stop.round.kind == Round.Kind.PAIRING
+            require(outcome in ([Outcome.SKIPPED] if is_pairing else Outcome.values), _("请选择结果。"))
+            own_channel = Channel.CALL if stop.round.kind == Round.Kind.CALL else channel or Channel.VISIT
+            attempts.append(
+                Attempt(stop=stop, visit=uuid4(), at=time.at, channel=own_channel, outcome=outcome, recorded_by=by.ref)
+            )
+
+        Attempt.objects.bulk_create(attempts)
+        if outcome == Outcome.REACHED:
+            _confirm_checked_marks([attempt.stop for attempt in attempts], by, now)
+        refresh_stops((attempt.stop_id for attempt in attempts), now, [attempt.visit for attempt in attempts])
+    return len(attempts)

@@ -1,0 +1,156 @@
+"""Changing one answer in the table, taking an attempt back, and settling an answer that differs from the roll."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date, datetime
+from uuid import uuid4
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.actions.answers import AnswerInput, AnswerWriter
+from mulin.apps.rounds.actions.attempts import VisitTime, lock_stops
+from mulin.apps.rounds.actions.projection import refresh_stops
+from mulin.apps.rounds.actions.roll_updates import FactChange, RollField
+from mulin.apps.rounds.models import Answer, Attempt, Channel, Stop
+from mulin.apps.rounds.queries.roll_values import get_asked_facts
+from mulin.apps.rounds.queries.stops import load_progress
+from mulin.apps.rounds.rules.progress import UNRESOLVED, StopProgress
+from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.rounds.sealing import open_value
+from mulin.core.dates import to_local_date
+from mulin.core.gate import Viewer
+from mulin.core.people.fact_editing import mask_fact_text
+from mulin.core.refusals import Refusal, catch_refusal, require
+
+
+def _lock_stop(stop: Stop, by: Viewer) -> Stop:
+    locked = lock_stops([stop.uuid], by).get(stop.uuid)
+    if locked is None:
+        raise Refusal(_("这一行已经删除了。"))
+    return locked
+
+
+def _find_roll_field(stop: Stop, key: str, by: Viewer, now: datetime) -> RollField | None:
+    questions = [question for question in stop.round.questions if question.key == key]
+    facts = get_asked_facts(questions)
+    return RollField(stop, questions[0], facts[questions[0].fact], by, now) if facts else None
+
+
+def _withdraw_answers(stop: Stop, answers: Sequence[Answer], by: Viewer, now: datetime) -> list[str]:
+    """Take answers out of the roll again, the latest first; return what could not be undone."""
+    remarks = []
+    for answer in reversed(answers):
+        roll = _find_roll_field(stop, answer.question, by, now) if answer.state == Answer.State.APPLIED else None
+        if roll and not roll.revert(answer):
+            remarks.append(_("“%(question)s”在档案里后来又改过，没有改回去。") % {"question": roll.question.title})
+        if answer.report_number:
+            remarks.append(_("诉求 %(number)s 还在，不需要的请到诉求里撤回。") % {"number": answer.report_number})
+    return remarks
+
+
+def withdraw_attempt(*, attempt: Attempt, by: Viewer, now: datetime) -> list[str]:
+    """Take back an attempt with its answers, its contact and its alarm; return what could not be undone."""
+    with transaction.atomic():
+        stop = _lock_stop(attempt.stop, by)
+        answers = list(Answer.objects.filter(attempt=attempt.pk).order_by("pk"))
+        remarks = _withdraw_answers(stop, answers, by, now)
+
+        Attempt.objects.filter(pk=attempt.pk).delete()
+        refresh_stops([stop.pk], now, [attempt.visit])
+    return remarks
+
+
+def _restores_roll(roll: RollField | None, answer: Answer, value: str) -> bool:
+    """Return whether a cell's new value is the one that an answer hid or replaced, as after 撤销."""
+    if roll is None:
+        return False
+    with catch_refusal():
+        was_applied = answer.state == Answer.State.APPLIED
+        before = FactChange(*open_value(answer.sealed)).before if was_applied else roll.read()
+        return value == mask_fact_text(roll.fact, before)
+    return False
+
+
+def _get_or_create_attempt(
+    progress: StopProgress, day: date | None, channel: str, by: Viewer, now: datetime
+) -> Attempt:
+    """Return a cell's attempt: the latest that reached somebody, on the paper's day if one is named."""
+    for attempt in reversed(progress.attempts):
+        if attempt.outcome == Attempt.Outcome.REACHED and day in {None, to_local_date(attempt.at)}:
+            attempt.stop = progress.stop
+            return attempt
+
+    return Attempt.objects.create(
+        stop=progress.stop,
+        visit=uuid4(),
+        at=VisitTime.from_day(day, now).at,
+        channel=channel,
+        outcome=Attempt.Outcome.REACHED,
+        recorded_by=by.ref,
+        from_table=True,
+    )
+
+
+def set_answer(
+    *,
+    stop: Stop,
+    question: RoundQuestion,
+    value: str,
+    by: Viewer,
+    now: datetime,
+    day: date | None = None,
+    channel: str = Channel.VISIT,
+) -> list[str]:
+    """Make a value the only answer to a question, or with "" take its answers back; `day` is that of the paper."""
+    time = VisitTime.from_day(day, now)
+    with transaction.atomic():
+        stop = _lock_stop(stop, by)
+        progress = load_progress([stop])[stop.pk]
+        earlier = [answer for answer in progress.answers if answer.question == question.key]
+        roll = _find_roll_field(stop, question.key, by, now)
+        visits = {attempt.visit for attempt in progress.attempts}
+
+        if earlier and _restores_roll(roll, earlier[-1], value):
+            remarks = _withdraw_answers(stop, earlier[-1:], by, now)
+            Answer.objects.filter(pk=earlier[-1].pk).delete()
+        elif not value:
+            require(roll is None, _("要清空档案里的这一项，请写“没有”，或者到居民档案里改。"))
+            remarks = _withdraw_answers(stop, earlier, by, now)
+            Answer.objects.filter(pk__in=[answer.pk for answer in earlier]).update(replaced=True)
+        else:
+            # A fact's earlier answers stay, so that each change to the roll can be taken back in turn.
+            replaced = [answer.pk for answer in earlier if roll is None or answer.state in UNRESOLVED]
+            Answer.objects.filter(pk__in=replaced).update(replaced=True)
+
+            attempt = _get_or_create_attempt(progress, day, channel, by, now)
+            writer = AnswerWriter(attempt, stop.uuid, get_asked_facts([question]), time.known_at, by, now, strict=True)
+            writer.store(question, AnswerInput(value), max([time.at, *(answer.at for answer in earlier)]))
+            remarks = writer.remarks
+            visits.add(attempt.visit)
+
+        standing = Answer.objects.filter(attempt__stop=stop, replaced=False).values("attempt")
+        stop.attempts.filter(from_table=True).exclude(pk__in=standing).delete()
+        refresh_stops([stop.pk], now, visits)
+    return remarks
+
+
+def resolve_answer(*, answer: Answer, accept: bool, by: Viewer, now: datetime) -> None:
+    """Put an answer that differs from the roll into it after all, or keep the roll; a refused one is dismissed."""
+    with transaction.atomic():
+        stop = _lock_stop(answer.attempt.stop, by)
+        stored = Answer.objects.filter(pk=answer.pk, state__in=UNRESOLVED, replaced=False).first()
+        if stored is None:
+            raise Refusal(_("这件事已经有人办完了。"))
+
+        roll = _find_roll_field(stop, stored.question, by, now)
+        if stored.state == Answer.State.REFUSED:
+            stored.replaced = True
+        elif accept and roll:
+            roll.apply(stored, FactChange(*open_value(stored.sealed)).given)
+        else:
+            stored.state = Answer.State.KEPT
+            stored.sealed = b""
+        stored.save()
+        refresh_stops([stop.pk], now)

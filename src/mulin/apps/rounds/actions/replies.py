@@ -1,0 +1,118 @@
+"""Residents' own answers, which count once a worker has confirmed them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import datetime
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.actions.answers import AnswerInput, AnswerRefusal, clean_answer
+from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit
+from mulin.apps.rounds.actions.rounds import add_stop
+from mulin.apps.rounds.models import ROUND_PERMISSION, Channel, Reply, Round, Stop
+from mulin.apps.rounds.queries.roll_values import get_asked_facts
+from mulin.apps.rounds.queries.stops import build_resident_filter
+from mulin.apps.rounds.queries.targets import Target
+from mulin.apps.rounds.rules.questions import Consequence
+from mulin.apps.rounds.sealing import open_value, seal_value
+from mulin.core.gate import Viewer
+from mulin.core.people.queries import list_residents_by_name, narrow_namesakes
+from mulin.core.places.normalization import clean_typed_name, collapse_whitespace
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.queries import find_place_by_address
+from mulin.core.records import idempotency
+from mulin.core.refusals import Refusal, catch_refusal, require
+
+SPARE_REPLIES = 200  # that may wait beyond one for each stop
+
+
+def _match_stop(round_: Round, name: str, door: str) -> Stop | None:
+    """Return the one stop that a typed name and door mean; the sender is never told whether there is one."""
+    people = narrow_namesakes(list(list_residents_by_name(name, round_.place_path)), door)
+    if len(people) == 1:
+        return round_.stops.filter(build_resident_filter(people[0])).first()
+
+    place = find_place_by_address(round_.place_path, door)
+    stops = list(round_.stops.filter(place=place)) if place else []
+    return stops[0] if len(stops) == 1 else None
+
+
+def receive_reply(
+    *,
+    round_: Round,
+    name: str,
+    door: str,
+    answers: Mapping[str, AnswerInput],
+    now: datetime,
+    own_stop: Stop | None = None,
+    key: str = "",
+) -> None:
+    """Keep a resident's answers for a worker; with her card she answers for `own_stop`, and replaces what she sent."""
+    require(round_.takes_replies, _("这项登记已经结束了。"))
+    require(answers, _("还没有回答任何问题。"))
+
+    facts = get_asked_facts(round_.questions)
+    needs_help = False
+    for question in round_.questions:
+        if question.key in answers:
+            with catch_refusal() as tried:
+                value = clean_answer(question, facts.get(question.fact), answers[question.key].value)
+                needs_help |= Consequence.HELP in question.list_consequences(value)
+            if tried.refusal:
+                raise AnswerRefusal(round_.uuid, question.key, tried.why)
+
+    with transaction.atomic():
+        if idempotency.claim_form_token(key, now=now) is not None:
+            return
+        has_room = round_.replies.count() < round_.stops.count() + SPARE_REPLIES
+        require(has_room or own_stop, _("现在填的人太多，请过一会儿再试，或者打电话给社区。"))
+
+        if own_stop:
+            own_stop.replies.filter(by_card=True, name=name).delete()
+        Reply.objects.create(
+            round=round_,
+            stop=own_stop or _match_stop(round_, clean_typed_name(name), door),
+            name=clean_typed_name(name),
+            door=collapse_whitespace(door)[:60],
+            by_card=own_stop is not None,
+            needs_help=needs_help,
+            sealed=seal_value({key: [given.value, given.note, given.shown] for key, given in answers.items()}),
+            received_at=now,
+        )
+
+
+def read_reply(reply: Reply) -> dict[str, AnswerInput]:
+    """Return a reply's answers by the key of their question, or raise `Refusal`."""
+    return {key: AnswerInput(*stored) for key, stored in open_value(reply.sealed).items()}
+
+
+def assign_reply(*, reply: Reply, target: Target, by: Viewer) -> None:
+    """Say whose a reply is; somebody who was not on the round is added to it."""
+    with transaction.atomic():
+        stop = add_stop(round_=reply.round, target=target, by=by)
+        Reply.objects.filter(pk=reply.pk).update(stop=stop)
+
+
+def confirm_reply(*, reply: Reply, by: Viewer, now: datetime) -> list[str]:
+    """Record a reply as the answers at its stop, which saves the knock; return what the worker should be told."""
+    require_permission_at(by, ROUND_PERMISSION, reply.round.place_path)
+    if reply.stop is None:
+        raise Refusal(_("请先指定是谁填的。"))
+
+    visit = DoorVisit(
+        uuid=reply.uuid,
+        time=VisitTime(reply.received_at, reply.received_at),
+        channel=Channel.MESSAGE,
+        stops=[StopInput(reply.stop.uuid, answers=read_reply(reply))],
+    )
+    with transaction.atomic():
+        require(Reply.objects.filter(pk=reply.pk).delete()[0], _("这件事已经有人办完了。"))
+        return record_door_visit(visit=visit, by=by, now=now, strict=False)
+
+
+def discard_reply(*, reply: Reply, by: Viewer) -> None:
+    """Delete a reply that is not taken; its stop waits for a visit as before."""
+    require_permission_at(by, ROUND_PERMISSION, reply.round.place_path)
+    Reply.objects.filter(pk=reply.pk).delete()

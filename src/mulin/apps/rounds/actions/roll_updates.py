@@ -1,0 +1,102 @@
+"""Carrying an answer into the roll, field by field and never over a newer value, and taking it out again."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import NamedTuple
+
+from django.db import transaction
+
+from mulin.apps.rounds.models import Answer, Stop
+from mulin.apps.rounds.queries.roll_values import load_roll_values
+from mulin.apps.rounds.queries.stops import RELATED
+from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.rounds.sealing import open_value, seal_value
+from mulin.core.dates import to_local_date
+from mulin.core.gate import Viewer
+from mulin.core.people.actions.dwellings import update_dwelling
+from mulin.core.people.actions.marks import confirm_resident_marks_still_true
+from mulin.core.people.fact_editing import find_fact_change_time, get_mark_code, write_fact
+from mulin.core.people.facts import NO, Fact, FactType
+from mulin.core.refusals import catch_refusal
+
+
+class FactChange(NamedTuple):
+    """What `Answer.sealed` holds: the text that was given, and the roll's before and after it was applied."""
+
+    given: str
+    before: str = ""
+    after: str = ""
+
+
+class RollField:
+    """One fact of the roll at one stop, for a transaction that has locked the stop's person."""
+
+    def __init__(self, stop: Stop, question: RoundQuestion, fact: Fact, viewer: Viewer, now: datetime) -> None:
+        self.stop = stop
+        self.question = question
+        self.fact = fact
+        self.viewer = viewer
+        self.now = now
+
+    def _reload_stop(self) -> Stop:
+        """Return the stop as it is stored now; an earlier answer may have changed its person."""
+        return Stop.objects.select_related(*RELATED).get(pk=self.stop.pk)
+
+    def read(self) -> str:
+        """Return the roll's text."""
+        stop = self._reload_stop()
+        return load_roll_values([stop], self.viewer, self.now, log=False).get_text(stop, self.question)
+
+    def _write(self, text: str) -> None:
+        stop = self._reload_stop()
+        if stop.person:
+            write_fact(stop.person, self.fact, text, self.viewer, self.now)
+        else:
+            update_dwelling(door=stop.home, use=text, by=self.viewer, now=self.now)
+
+    def is_same(self, given: str, stored: str) -> bool:
+        """Return whether the roll says what was given; it does not record that somebody never had a tag."""
+        return given == stored or (self.fact.type is FactType.YES_NO and given == NO and not stored)
+
+    def has_changed_since(self, moment: datetime) -> bool:
+        """Return whether the roll's value was replaced after a time."""
+        changed_at = find_fact_change_time(self.stop.person, self.fact) if self.stop.person else None
+        return changed_at is not None and changed_at > moment
+
+    def is_own_earlier_answer(self, answer: Answer, stored: str) -> bool:
+        """Return whether the roll holds what the same worker noted here before, so that this is her correction."""
+        earlier = Answer.objects.filter(
+            attempt__stop=self.stop,
+            attempt__recorded_by=self.viewer.ref,
+            question=answer.question,
+            state=Answer.State.APPLIED,
+            at__lte=answer.at,
+        )
+        last = earlier.order_by("at", "pk").last()
+        with catch_refusal():
+            return last is not None and FactChange(*open_value(last.sealed)).after == stored
+        return False
+
+    def confirm(self) -> None:
+        """Renew the day on which a tag or column was last checked."""
+        if self.stop.person and (code := get_mark_code(self.fact)):
+            marks = self.stop.person.marks.in_force_on(to_local_date(self.now)).filter(kind=code)
+            confirm_resident_marks_still_true(marks=list(marks), by=self.viewer, now=self.now)
+
+    def apply(self, answer: Answer, given: str) -> None:
+        """Store a text in the roll and remember in the answer what it replaced; the caller saves the answer."""
+        before = self.read()
+        with transaction.atomic():
+            self._write(given)
+        answer.state = Answer.State.APPLIED
+        answer.sealed = seal_value(FactChange(given, before, self.read()))
+
+    def revert(self, answer: Answer) -> bool:
+        """Give the roll back what an answer replaced, unless it has changed again; return whether that was done."""
+        with catch_refusal(), transaction.atomic():
+            change = FactChange(*open_value(answer.sealed))
+            if self.read() == change.after:
+                self._write(change.before)
+                return True
+        return False

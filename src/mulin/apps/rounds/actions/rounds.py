@@ -1,0 +1,218 @@
+"""Starting, changing, closing and deleting a round."""
+
+from __future__ import annotations
+
+import secrets
+from collections import defaultdict
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date, datetime, timedelta
+from typing import Any
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.actions.projection import refresh_stops
+from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Round, Stop
+from mulin.apps.rounds.queries.targets import Target, TargetList, require_no_ethnic_group
+from mulin.apps.rounds.rules.kinds import PERIODS
+from mulin.apps.rounds.rules.questions import RoundQuestion, dump_questions, validate_questions
+from mulin.core.access.grid_workers import list_grid_worker_candidates
+from mulin.core.dates import add_months, to_local_date
+from mulin.core.gate import Viewer
+from mulin.core.people.facts.dwellings import DOOR_USE
+from mulin.core.people.mark_rules import find_forbidden_topic_in_text
+from mulin.core.places.actions import clean_place_name
+from mulin.core.places.normalization import build_natural_sort_key
+from mulin.core.places.permission import require_permission_at
+from mulin.core.places.queries import get_community_path
+from mulin.core.records import idempotency
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.refusals import require
+
+LONGEST_TITLE = 40
+LONGEST_PURPOSE = 60
+MOST_STOPS = 5000  # of one community
+MAX_ROUND_DURATION = timedelta(days=366)
+
+
+@dataclass(frozen=True, kw_only=True)
+class RoundTerms:
+    """What a worker decides about a round besides its targets."""
+
+    title: str
+    due_on: date
+    purpose: str
+    keep_months: int = 12
+    handler: str = ""
+    questions: Sequence[RoundQuestion] = ()
+
+
+def _clean_terms(terms: RoundTerms, target: str) -> dict[str, Any]:
+    """Return the columns that a round's terms give, refusing a subject that no round may have."""
+    title = clean_place_name(terms.title, LONGEST_TITLE)
+    purpose = clean_place_name(terms.purpose, LONGEST_PURPOSE)
+    subject = find_forbidden_topic_in_text(f"{title}。{purpose}")
+    require(not subject, _("上门不问%(subject)s。") % {"subject": subject})
+    require_no_ethnic_group(title, purpose)
+    require(terms.keep_months in PERIODS, _("请从列表里选一项。"))
+
+    validate_questions(terms.questions)
+    of_doors = {DOOR_USE.key} if target != Round.Target.BUILDINGS else set()
+    personal = [question.title for question in terms.questions if question.fact not in {"", *of_doors}]
+    why = _("对象不是居民的，不能问：%(questions)s。请去掉这几项，或者改选居民。")
+    require(target == Round.Target.PEOPLE or not personal, why % {"questions": _("、").join(personal)})
+
+    return {
+        "title": title,
+        "purpose": purpose,
+        "due_on": terms.due_on,
+        "handler": terms.handler,
+        "keep_months": terms.keep_months,
+        "keep_until": add_months(terms.due_on, terms.keep_months),
+        "stored_questions": dump_questions(terms.questions),
+    }
+
+
+def _validate_deadline(due_on: date, today: date) -> None:
+    require(today <= due_on <= today + MAX_ROUND_DURATION, _("完成期限要在今天到一年以内。"))
+
+
+def _validate_handler(handler: str, home: str, by: Viewer, today: date) -> None:
+    is_known = handler in {"", by.ref} or handler in list_grid_worker_candidates([home], today)[home]
+    require(is_known, _("这位同事现在不在这个社区工作，请另选一位。"))
+
+
+def _build_stop(round_: Round, target: Target) -> Stop:
+    return Stop(
+        round=round_,
+        person_id=target.person_id,
+        place_id=target.place_id,
+        household_id=target.household_id,
+        prefilled=target.prefilled,
+    )
+
+
+def create_rounds(
+    *,
+    kind: str,
+    terms: RoundTerms,
+    targets: TargetList,
+    by: Viewer,
+    now: datetime,
+    form: tuple[str, str] = ("", ""),
+    key: str = "",
+) -> list[Round]:
+    """Create a round for each community of the targets; `form` is the key and address of a superior's form."""
+    by_community = defaultdict[str, list[Target]](list)
+    for target in sorted(
+        targets.targets, key=lambda target: (build_natural_sort_key(target.path), target.person_id or 0)
+    ):
+        require_permission_at(by, ROUND_PERMISSION, target.path)
+        by_community[get_community_path(target.path)].append(target)
+
+    require(kind in Round.Kind.values and by_community, _("所选的范围里没有对象，请另选。"))
+    too_many = _("一个社区一次最多 %(n)s 个对象，请按楼栋分几次安排。") % {"n": MOST_STOPS}
+    require(max(map(len, by_community.values())) <= MOST_STOPS, too_many)
+    _validate_deadline(terms.due_on, to_local_date(now))
+    columns = _clean_terms(terms, targets.target)
+
+    with transaction.atomic():
+        if earlier := idempotency.claim_form_token(key, now=now):
+            return list(Round.objects.filter(uuid=earlier))
+
+        rounds = []
+        for home, own_targets in by_community.items():
+            _validate_handler(terms.handler, home, by, to_local_date(now))
+            round_ = Round.objects.create(
+                kind=kind,
+                place_path=home,
+                target=targets.target,
+                selection=targets.selection,
+                areas=" ".join(area for area in targets.areas if area.startswith(home)),
+                form_key=form[0],
+                form_url=form[1],
+                made_at=now,
+                made_by=by.ref,
+                **columns,
+            )
+            Stop.objects.bulk_create(_build_stop(round_, target) for target in own_targets)
+            rounds.append(round_)
+        idempotency.store_form_token_result(key, str(rounds[0].uuid))
+    return rounds
+
+
+def _lock_round(round_: Round, by: Viewer) -> Round:
+    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
+    return lock_row_or_404(Round, pk=round_.pk)
+
+
+def update_round(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime) -> None:
+    """Change a round's terms. A question that has answers stays; a new one reopens the stops that were done."""
+    today = to_local_date(now)
+    with transaction.atomic():
+        stored = _lock_round(round_, by)
+        if terms.due_on != stored.due_on:
+            _validate_deadline(terms.due_on, today)
+        if terms.handler != stored.handler:
+            _validate_handler(terms.handler, stored.place_path, by, today)
+        columns = _clean_terms(terms, stored.target)
+
+        kept_keys = {question.key for question in terms.questions}
+        answers = Answer.objects.filter(attempt__stop__round=stored)
+        answered = set(answers.filter(replaced=False).values_list("question", flat=True))
+        for question in stored.questions:
+            why = _("“%(question)s”已经有人回答，不能去掉。") % {"question": question.title}
+            require(question.key in kept_keys or question.key not in answered, why)
+
+        answers.exclude(question__in=kept_keys).delete()
+        Round.objects.filter(pk=stored.pk).update(**columns)
+        if columns["stored_questions"] != stored.stored_questions:
+            refresh_stops(stored.stops.exclude(outcome="").values_list("pk", flat=True), now)
+
+
+def turn_calls_into_visits(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime) -> None:
+    """Have those on a round of calls who were not reached visited."""
+    with transaction.atomic():
+        require(_lock_round(round_, by).kind == Round.Kind.CALL, _("这项任务已经改为上门了。"))
+        Round.objects.filter(pk=round_.pk).update(kind=Round.Kind.VISIT)
+        update_round(round_=round_, terms=terms, by=by, now=now)
+        refresh_stops(round_.stops.filter(outcome=Stop.Outcome.MISSED).values_list("pk", flat=True), now)
+
+
+def add_stop(*, round_: Round, target: Target, by: Viewer) -> Stop:
+    """Return a round's stop for a target, adding it if the round was made without it."""
+    with transaction.atomic():
+        stored = _lock_round(round_, by)
+        require(target.path.startswith(stored.place_path), _("这个对象不在本社区。"))
+
+        same = stored.stops.filter(person=target.person_id, place=target.place_id, household=target.household_id)
+        if stop := same.first():
+            return stop
+        stop = _build_stop(stored, target)
+        stop.save()
+    return stop
+
+
+def set_round_closed(*, round_: Round, closed: bool, by: Viewer, now: datetime) -> None:
+    """Close a round although some targets were not reached, or reopen it."""
+    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
+    Round.objects.filter(pk=round_.pk).update(closed_at=now if closed else None)
+
+
+def set_round_link(*, round_: Round, enabled: bool, by: Viewer) -> None:
+    """Give a round the link through which residents answer, unless it has one, or end that link."""
+    with transaction.atomic():
+        stored = _lock_round(round_, by)
+        require(stored.takes_replies or not enabled, _("这项任务不能由居民自己填写。"))
+        stored.link_code = (stored.link_code or secrets.token_urlsafe(9)) if enabled else ""
+        stored.save(update_fields=["link_code"])
+
+
+def delete_round(*, round_: Round, by: Viewer) -> None:
+    """Delete a round that was created by mistake; one with results can only be closed."""
+    with transaction.atomic():
+        stored = _lock_round(round_, by)
+        has_results = Attempt.objects.filter(stop__round=stored).exists() or stored.replies.exists()
+        require(not has_results, _("已经登记过结果，不能删除。可以提前结束。"))
+        stored.delete()

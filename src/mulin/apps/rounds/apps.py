@@ -1,0 +1,27 @@
+"""The `AppConfig` of `rounds`."""
+
+from django.apps import AppConfig
+
+
+class RoundsConfig(AppConfig):
+    """App configuration of rounds (上门任务)."""
+
+    name = "mulin.apps.rounds"
+    label = "rounds"
+    verbose_name = "上门任务"
+
+    def ready(self) -> None:
+        """Register the policies, tasks, history, personal data, merging, retention and the filling of forms' gaps."""
+        from mulin.apps.rounds import history, merging, personal_data, policies, retention, tasks  # noqa: PLC0415
+        from mulin.apps.rounds.actions import answers  # noqa: PLC0415
+        from mulin.apps.rounds.desk import form_rounds  # noqa: PLC0415
+        from mulin.core import events  # noqa: PLC0415
+
+        policies.register_policies()
+        tasks.register_tasks()
+        history.register_history()
+        personal_data.register_personal_data()
+        merging.register_merging()
+        retention.register_retention()
+        form_rounds.register_gap_filler()
+        events.subscribe(events.FaultReported, answers.on_fault_reported)

@@ -1,0 +1,250 @@
+"""The columns of a round's table: the target, an editable cell for each question, the state and the buttons."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime
+from functools import partial
+from typing import NamedTuple
+
+from django.urls import reverse
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy, ngettext
+
+from mulin.apps.rounds.actions.corrections import set_answer
+from mulin.apps.rounds.models import Attempt, Round, Stop
+from mulin.apps.rounds.queries.doors import read_channel, read_day
+from mulin.apps.rounds.queries.roll_values import RollValues, get_asked_facts, load_roll_values
+from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, load_progress, log_round_access
+from mulin.apps.rounds.rules.progress import StopProgress
+from mulin.apps.rounds.rules.questions import (
+    DECLINED,
+    LONGEST_ANSWER,
+    NO_VALUE,
+    Consequence,
+    RoundQuestion,
+    translate_wording,
+)
+from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.dates import to_local_date
+from mulin.core.i18n.language import format_short_date
+from mulin.core.people.call_button import build_call_cell
+from mulin.core.people.fact_editing import list_fact_choices
+from mulin.core.people.models import Person
+from mulin.core.questions import ONE
+from mulin.core.web.pages import Request
+from mulin.core.workbench import Cell, CellEditor, Column
+from mulin.core.workbench.action_pages import Text
+
+Outcome = Attempt.Outcome
+MOST_NAMES = 3
+_STYLES = {Stop.Outcome.REACHED: "tag tag--brand", Stop.Outcome.SKIPPED: "tag"}
+
+
+def name_outcomes(round_: Round) -> dict[str, Text]:
+    """Return the results that can be noted without answers, in the words of a kind of round."""
+    if round_.kind == Round.Kind.PAIRING:
+        return {Outcome.SKIPPED: _("不需要")}
+    if round_.kind == Round.Kind.CALL:
+        outcomes = {Outcome.REACHED: _("打通了"), Outcome.MISSED: _("没打通"), Outcome.SKIPPED: _("不用打")}
+    elif round_.questions:
+        outcomes = {Outcome.REACHED: _("无变化"), Outcome.MISSED: _("没人"), Outcome.SKIPPED: _("不用去")}
+    else:
+        outcomes = {Outcome.REACHED: _("见到了"), Outcome.MISSED: _("没见到"), Outcome.SKIPPED: _("不用去")}
+
+    if not all(question.fact and question.optional for question in round_.questions):
+        del outcomes[Outcome.REACHED]  # only answers finish such a stop
+    return {str(outcome): label for outcome, label in outcomes.items()}
+
+
+class StopRow(NamedTuple):
+    """A row of the table."""
+
+    progress: StopProgress
+    people: list[Person]
+    roll: RollValues
+    noted_by: str
+
+    @property
+    def stop(self) -> Stop:
+        """The row's stop."""
+        return self.progress.stop
+
+    @property
+    def is_open(self) -> bool:
+        """Whether something is still to be done at the stop."""
+        return bool(vars(self.stop)["is_open"])
+
+
+class RoundColumns:
+    """The builder of one round's rows and columns for a request."""
+
+    def __init__(self, request: Request, round_: Round, now: datetime) -> None:
+        self.request = request
+        self.viewer = request.viewer
+        self.round = round_
+        self.now = now
+        self.outcomes = name_outcomes(round_)
+        self.facts = get_asked_facts(round_.questions)
+        self.door_query = {name: request.GET[name] for name in ("grid", "day", "how") if request.GET.get(name)}
+        self.door_query = {"grid": "all", **self.door_query, "round": str(round_.uuid)}
+
+    def build_rows(self, stops: list[Stop]) -> list[StopRow]:
+        """Look up the answers, the roll's values and the residents of some stops at once."""
+        for stop in stops:
+            stop.round = self.round
+        progress = load_progress(stops)
+        people = load_people_at_stops(stops)
+        roll = load_roll_values(stops, self.viewer, self.now)
+        names = get_public_actor_names(stop.noted_by for stop in stops)
+
+        log_round_access((person for shown in people.values() for person in shown), self.viewer, self.now)
+        return [StopRow(progress[stop.pk], people[stop.pk], roll, names.get(stop.noted_by, "")) for stop in stops]
+
+    def _build_stop_url(self, stop: Stop) -> str:
+        if self.round.kind == Round.Kind.PAIRING and stop.person:
+            return reverse("people:person", args=[stop.person.uuid])
+        return reverse("rounds:door", args=[stop.uuid], query=self.door_query)
+
+    def _list_target_columns(self) -> list[Column]:
+        if self.round.target == Round.Target.PEOPLE:
+            return [
+                Column(
+                    gettext_lazy("姓名"), lambda row: Cell(row.stop.person.name, href=self._build_stop_url(row.stop))
+                ),
+                Column(gettext_lazy("门牌"), "stop__home"),
+            ]
+
+        place = Column(gettext_lazy("门牌"), lambda row: Cell(row.stop.home, href=self._build_stop_url(row.stop)))
+        if self.round.target in {Round.Target.SHOPS, Round.Target.BUILDINGS}:
+            return [place]
+        residents = Column(gettext_lazy("住户"), lambda row: _("、").join(map(str, row.people[:MOST_NAMES])))
+        return [place, residents]
+
+    def _read_cell(self, question: RoundQuestion, locked: Stop) -> str:
+        stop = Stop.objects.select_related(*RELATED).get(pk=locked.pk)
+        answer = load_progress([stop])[stop.pk].current.get(question.key)
+        return load_roll_values([stop], self.viewer, self.now, log=False).get_cell_value(stop, question, answer)
+
+    def _write_cell(self, question: RoundQuestion, stop: Stop, value: str) -> str:
+        query = self.request.GET
+        remarks = set_answer(
+            stop=stop,
+            question=question,
+            value=value,
+            day=read_day(query),
+            channel=read_channel(query),
+            by=self.viewer,
+            now=self.now,
+        )
+        return "".join(remarks)
+
+    def _list_cell_choices(self, question: RoundQuestion) -> list[tuple[str, Text]]:
+        if question.fact in self.facts:
+            choices = list_fact_choices(self.facts[question.fact])
+            others = list(reversed(NO_VALUE))
+        else:
+            choices = [(option, translate_wording(option)) for option in question.options if question.kind == ONE]
+            others = question.other_answers
+        return [*choices, *((word, translate_wording(word)) for word in others)] if choices else []
+
+    def _build_question_column(self, question: RoundQuestion) -> Column:
+        editor = CellEditor(
+            subject=lambda stop: stop if question.fact or question.key not in stop.prefilled.split() else None,
+            read=partial(self._read_cell, question),
+            write=partial(self._write_cell, question),
+            choices=self._list_cell_choices(question),
+            max_length=LONGEST_ANSWER,
+        )
+
+        def build_cell(row: StopRow) -> Cell:
+            if editor.subject(row.stop) is None:
+                return Cell(_("表里已有"), style="soft", value="")
+            value = row.roll.get_cell_value(row.stop, question, row.progress.current.get(question.key))
+            # A file could be filtered into a list of those who declined.
+            return Cell(editor.describe(value), value="" if value == DECLINED else None)
+
+        return Column(question.title, build_cell, name=question.key, editor=editor)
+
+    def _build_note_cell(self, row: StopRow) -> Cell:
+        answers = row.progress.current.values()
+        notes = _("；").join(answer.note for answer in answers if answer.note)
+        return Cell(notes, note=" ".join(answer.report_number for answer in answers if answer.report_number))
+
+    def _describe_state(self, row: StopRow) -> tuple[Text, str]:
+        stop = row.stop
+        if stop.outcome == Stop.Outcome.PARTIAL and row.is_open:
+            count = len(row.progress.open_questions)
+            return ngettext("还差 %(n)s 项", "还差 %(n)s 项", count) % {"n": count}, "tag tag--gold"
+        if stop.person and stop.person.left_on:
+            return _("已迁出或去世"), "tag"
+        if not stop.outcome and self.round.kind == Round.Kind.PAIRING:
+            return (_("待评估"), "soft") if row.is_open else (_("已评估"), "tag tag--brand")
+        if not stop.outcome:
+            return _("未登记"), "soft"
+
+        is_plain = stop.outcome != Stop.Outcome.REACHED or not self.round.questions
+        label = self.outcomes.get(stop.outcome) if is_plain else None
+        return label or stop.get_outcome_display(), _STYLES.get(Stop.Outcome(stop.outcome), "tag tag--gold")
+
+    def _build_state_cell(self, row: StopRow) -> Cell:
+        stop = row.stop
+        label, style = self._describe_state(row)
+        tags = []
+        if stop.receipt_count > 1:
+            tags.append((_("领了 %(n)s 次") % {"n": stop.receipt_count}, "urgent"))
+        if stop.has_conflict:
+            tags.append((_("待核实"), "urgent"))
+
+        note = (
+            f"{format_short_date(to_local_date(stop.noted_at))} {row.noted_by.rpartition(' · ')[2]}"
+            if stop.noted_at
+            else ""
+        )
+        return Cell(label, style=style, tags=tuple(tags), note=note)
+
+    def _build_button_cell(self, outcome: str, row: StopRow) -> Cell:
+        """Return a result's button; a finished row has only 撤回, in the first of these columns."""
+        is_first = outcome == next(iter(self.outcomes))
+        if not row.is_open and not (is_first and row.progress.attempts and not row.progress.answers):
+            return Cell()
+
+        query = self.request.GET.copy()
+        query["stop"] = str(row.stop.uuid)
+        query["outcome"] = outcome if row.is_open else ""
+        return Cell(
+            self.outcomes[outcome] if row.is_open else _("撤回"), post=f"{self.request.path}?{query.urlencode()}"
+        )
+
+    def _build_assessment_cell(self, row: StopRow) -> Cell:
+        if not row.is_open:
+            return Cell()
+        return Cell(_("登记帮扶需求"), href=f"{self.request.path}?assess={row.stop.uuid}", style="button")
+
+    def _build_phone_cell(self, row: StopRow) -> Cell:
+        person = row.stop.person
+        return build_call_cell(person, self.viewer) if person and person.phone else Cell(_("未留电话"))
+
+    def _list_button_columns(self) -> list[Column]:
+        cells: list[tuple[Text, Callable[[StopRow], Cell]]] = []
+        if self.round.kind == Round.Kind.PAIRING:
+            cells.append((_("评估"), self._build_assessment_cell))
+        elif not self.round.questions:
+            cells.append((_("电话"), self._build_phone_cell))
+
+        for outcome, label in self.outcomes.items():
+            if outcome != Outcome.SKIPPED or not self.round.questions:
+                cells.append((label, partial(self._build_button_cell, outcome)))
+        return [Column(label, build_cell, exported=False) for label, build_cell in cells]
+
+    def list_columns(self) -> list[Column]:
+        """Return the table's columns."""
+        consequences = {consequence for question in self.round.questions for consequence in question.consequences}
+        has_notes = bool(consequences - {Consequence.RECEIPT})
+        return [
+            *self._list_target_columns(),
+            *map(self._build_question_column, self.round.questions),
+            *([Column(gettext_lazy("说明"), self._build_note_cell)] if has_notes else []),
+            Column(gettext_lazy("结果"), self._build_state_cell),
+            *self._list_button_columns(),
+        ]

@@ -1,0 +1,253 @@
+"""The page of one door, with the questions of all its open rounds."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import timedelta
+from functools import cached_property
+from typing import Any
+from uuid import UUID
+
+from django.contrib import messages
+from django.db.models import Q
+from django.http import HttpResponse, JsonResponse, QueryDict
+from django.shortcuts import redirect, render
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.actions.answers import AnswerRefusal
+from mulin.apps.rounds.actions.corrections import resolve_answer, withdraw_attempt
+from mulin.apps.rounds.desk.offline import build_outbox_context
+from mulin.apps.rounds.desk.saving import save_door_and_continue
+from mulin.apps.rounds.forms.door import DoorSection, SentDoor, VisitForm, build_sections, is_one_press_door
+from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Channel, Reply, Round, Stop
+from mulin.apps.rounds.queries.doors import Walk, list_stops_at_door, read_channel, read_day
+from mulin.apps.rounds.queries.roll_values import RollValues, describe_answers, load_roll_values
+from mulin.apps.rounds.queries.stops import (
+    RELATED,
+    find_kept_stop,
+    load_people_at_stops,
+    load_progress,
+    log_round_access,
+)
+from mulin.apps.rounds.rules.questions import RECEIVED
+from mulin.core import gate
+from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.dates import to_local_date
+from mulin.core.parsing import parse_uuid
+from mulin.core.people.call_button import may_call_person, reveal_phone
+from mulin.core.people.cells import describe_age
+from mulin.core.people.models import Person
+from mulin.core.places.naming import name_place
+from mulin.core.refusals import Refusal, catch_refusal
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_message
+
+RECENT_RECEIPTS = timedelta(days=60)
+MOST_NAMES = 4
+
+
+@dataclass(frozen=True)
+class Conflict:
+    """An answer that a worker has to look at, beside what the roll says."""
+
+    answer: Answer
+    subject: str
+    question: str
+    given: str
+    stored: str
+
+
+@dataclass(frozen=True)
+class PastAttempt:
+    """An earlier attempt at the door, in words."""
+
+    attempt: Attempt
+    stop: Stop
+    answers: str
+    worker: str
+
+
+class DoorPage:
+    """One door with its stops, for a request."""
+
+    def __init__(self, request: Request, stop: Stop) -> None:
+        self.request = request
+        self.viewer = request.viewer
+        self.now = timezone.now()
+        self.stop = stop
+        self.walk = Walk(self.viewer, request.GET)
+        self.stops = list_stops_at_door(stop, self.viewer)
+        self.progress = load_progress(self.stops)
+
+    @cached_property
+    def asked_stops(self) -> list[Stop]:
+        """The stops that are open, and the one that the address names, which may be asked again."""
+        return [stop for stop in self.stops if vars(stop)["is_open"] or stop.pk == self.stop.pk]
+
+    @cached_property
+    def people(self) -> list[Person]:
+        """Those who are visited here."""
+        by_stop = load_people_at_stops(self.asked_stops or [self.stop])
+        return list(dict.fromkeys(person for people in by_stop.values() for person in people))[:MOST_NAMES]
+
+    def _list_conflicts(self, roll: RollValues) -> Iterator[Conflict]:
+        for stop in self.stops:
+            questions = {question.key: question for question in stop.round.questions}
+            for answer in self.progress[stop.pk].unresolved:
+                question = questions[answer.question]
+                stored = roll.describe(question, roll.get_masked_text(stop, question))
+                subject = stop.person.name if stop.person else ""
+                yield Conflict(answer, subject, question.title, roll.describe(question, answer.value), stored)
+
+    def _list_past_attempts(self, roll: RollValues) -> list[PastAttempt]:
+        attempts = [(attempt, stop) for stop in self.stops for attempt in self.progress[stop.pk].attempts]
+        names = get_public_actor_names(attempt.recorded_by for attempt, _stop in attempts)
+
+        past = []
+        for attempt, stop in sorted(attempts, key=lambda pair: (pair[0].at, pair[0].pk), reverse=True):
+            words = describe_answers(stop.round, self.progress[stop.pk].list_answers(attempt), roll.facts)
+            past.append(PastAttempt(attempt, stop, words, names.get(attempt.recorded_by, "")))
+        return past
+
+    def _list_recent_receipts(self) -> list[Answer]:
+        """Return what those at the door were given lately, on any round, if something is handed out here now."""
+        if not any(stop.round.kind == Round.Kind.HANDOUT for stop in self.asked_stops):
+            return []
+
+        theirs = Q(attempt__stop__person__place=self.stop.home) | Q(attempt__stop__place=self.stop.home)
+        if self.stop.door_key[1]:
+            theirs = Q(attempt__stop__person=self.stop.person_id)
+        receipts = Answer.objects.filter(theirs, value=RECEIVED, replaced=False, at__gte=self.now - RECENT_RECEIPTS)
+        return list(receipts.select_related("attempt__stop__round", "attempt__stop__person").order_by("at", "pk"))
+
+    def _build_visit_form(self, data: QueryDict | None) -> VisitForm:
+        query = self.request.GET
+        is_only_rung = {stop.round.kind for stop in self.asked_stops} == {Round.Kind.CALL}
+        return VisitForm(
+            data, initial={"day": read_day(query), "how": Channel.CALL if is_only_rung else read_channel(query)}
+        )
+
+    def render(self, data: QueryDict | None = None, refusal: Refusal | None = None, **more: Any) -> HttpResponse:
+        """Render the page, with what was sent and why it was refused, if it is shown again."""
+        roll = load_roll_values(self.stops, self.viewer, self.now)
+        sections = build_sections([self.progress[stop.pk] for stop in self.asked_stops], roll, data)
+        visit_form = self._build_visit_form(data)
+        if refusal:
+            _add_refusal(refusal, sections, visit_form)
+        log_round_access([*self.people, *(stop.person for stop in self.stops if stop.person)], self.viewer, self.now)
+
+        today = to_local_date(self.now)
+        previous = parse_uuid(self.request.GET.get("previous", ""))
+        context = {
+            "door": name_place(self.stop.home),
+            "people": [(person, describe_age(person, today)) for person in self.people],
+            "callable_people": [person for person in self.people if person.phone and not person.left_on],
+            "sections": sections,
+            "names_sections": len({section.stop.person_id for section in sections}) > 1,
+            "visit_form": visit_form,
+            "one_press": is_one_press_door(self.asked_stops),
+            "has_questions": any(stop.round.questions for stop in self.asked_stops),
+            "conflicts": list(self._list_conflicts(roll)),
+            "receipts": self._list_recent_receipts(),
+            "replies": Reply.objects.filter(stop__in=[stop.pk for stop in self.stops]).defer("sealed"),
+            "past_attempts": self._list_past_attempts(roll),
+            "list_url": self.walk.build_list_url(),
+            "previous_url": self.walk.build_door_url(previous) if previous else "",
+            "waiting_count": self.walk.count_waiting_doors(),
+            **build_outbox_context(self.walk),
+            **more,
+        }
+        return render(self.request, "rounds/door.html", context)
+
+    def save(self) -> HttpResponse:
+        """Record the visit and open the next door."""
+        request = self.request
+        sent = SentDoor(request.POST, request.FILES)
+        with catch_refusal() as tried:
+            if sent.is_valid():
+                return redirect(save_door_and_continue(request, sent, self.walk, self.now))
+
+        response = self.render(request.POST, tried.refusal, lost_photos=bool(request.FILES))
+        response.status_code = INVALID_FORM_STATUS
+        return response
+
+    def call(self) -> HttpResponse:
+        """Give the script a resident's number, or show the page again with it and with all that was entered."""
+        request = self.request
+        number = ""
+        with catch_refusal() as tried:
+            person = next((person for person in self.people if str(person.uuid) == request.POST["call"]), None)
+            if person is None or not may_call_person(self.viewer, person):
+                raise Refusal(_("这一位已经不在名单里了。"))
+            number = reveal_phone(person, self.viewer, self.now)
+
+        if not request.accepts("text/html"):
+            return JsonResponse({"number": number, "error": tried.why})
+
+        data = request.POST.copy()
+        if number:
+            data["how"] = Channel.CALL
+        return self.render(data, number=number, call_error=tried.why)
+
+    def correct(self) -> HttpResponse:
+        """Take an attempt back, or settle an answer that differs from the roll."""
+        request = self.request
+        sent = request.POST
+        with refusal_as_message(request, messages.WARNING):
+            if "withdraw" in sent:
+                self._withdraw(parse_uuid(sent["withdraw"]))
+            else:
+                self._resolve(parse_uuid(sent.get("accept") or sent.get("keep") or ""), accept="accept" in sent)
+        return redirect(self.walk.build_door_url(self.stop.uuid))
+
+    def _withdraw(self, attempt_uuid: UUID | None) -> None:
+        attempt = Attempt.objects.filter(stop__in=self.stops, uuid__in=[attempt_uuid]).first()
+        if attempt is None:
+            raise Refusal(_("这条记录已经撤回了。"))
+
+        for remark in withdraw_attempt(attempt=attempt, by=self.viewer, now=self.now):
+            messages.warning(self.request, remark)
+        messages.success(self.request, _("已撤回。"))
+
+    def _resolve(self, answer_uuid: UUID | None, *, accept: bool) -> None:
+        answer = Answer.objects.filter(attempt__stop__in=self.stops, uuid__in=[answer_uuid]).first()
+        if answer is None:
+            raise Refusal(_("这条记录已经撤回了。"))
+
+        resolve_answer(answer=answer, accept=accept, by=self.viewer, now=self.now)
+        messages.success(self.request, _("已保存。"))
+
+
+def _add_refusal(refusal: Refusal, sections: list[DoorSection], visit_form: VisitForm) -> None:
+    """Show a refusal beside the answer that it is about, or else above the form."""
+    if isinstance(refusal, AnswerRefusal):
+        for section in sections:
+            form = section.form
+            if section.stop.uuid == refusal.stop_uuid and form.is_bound and refusal.question in form.fields:
+                form.is_valid()
+                form.add_error(refusal.question, str(refusal))
+                return
+
+    visit_form.is_valid()
+    visit_form.add_error(None, str(refusal))
+
+
+@declare_page_access(verb=ROUND_PERMISSION, post=True)
+def show_door(request: Request, uuid: UUID) -> HttpResponse:
+    """Show the door of a stop, or take what one of its buttons sends."""
+    stop = find_kept_stop(
+        gate.get_visible_or_404(Stop.objects.select_related(*RELATED), request.viewer, "read", uuid=uuid)
+    )
+    if stop.round.kind == Round.Kind.PAIRING:
+        return redirect("rounds:round", stop.round.uuid)
+
+    page = DoorPage(request, stop)
+    if request.method != "POST":
+        return page.render()
+    if "call" in request.POST:
+        return page.call()
+    if request.POST.keys() & {"withdraw", "accept", "keep"}:
+        return page.correct()
+    return page.save()

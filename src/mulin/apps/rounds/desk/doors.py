@@ -1,0 +1,125 @@
+"""A worker's doors for all open rounds, in walking order."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass
+from itertools import groupby
+
+from django.core.paginator import Paginator
+from django.http import HttpResponse
+from django.shortcuts import render
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.desk.offline import build_outbox_context
+from mulin.apps.rounds.desk.printing import render_sheet
+from mulin.apps.rounds.models import ROUND_PERMISSION, Reply, Round, Stop
+from mulin.apps.rounds.queries.doors import DONE, EVERYBODYS, MINE, MISSED, WAITING, Door, Walk
+from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, log_round_access, select_open_stops
+from mulin.core.dates import to_local_date
+from mulin.core.places.grids import build_grid_choices, list_grids
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.naming import name_places
+from mulin.core.web.pages import Request, declare_page_access
+
+DOORS_PER_PAGE = 100
+MOST_NAMES = 3
+
+
+@dataclass(frozen=True)
+class DoorRow:
+    """A door in the list, under the name of its building."""
+
+    building: str
+    number: str
+    names: str
+    rounds: Sequence[Round]
+    url: str
+    stop_uuid: str
+    has_reply: bool
+
+
+def _name_in_building(home: Place, building: Place) -> str:
+    """Return a place's name without that of the building under which it is listed."""
+    if home.kind != Kind.DOOR:
+        return home.title
+    return home.title.removeprefix(building.title) if home.title.startswith(building.title) else home.code
+
+
+def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
+    shown_ids = [stop.pk for door in doors for stop in door.open_stops or door.stops]
+    stops = Stop.objects.select_related(*RELATED).in_bulk(shown_ids)
+    people = load_people_at_stops(list(stops.values()))
+    replied = set(Reply.objects.filter(stop__in=shown_ids).values_list("stop", flat=True))
+    parents = Place.objects.defer("shape").in_bulk({stop.home.parent_id for stop in stops.values()})
+    names = name_places([*parents.values(), *(stop.home for stop in stops.values())])
+
+    rows = []
+    named = []
+    for door in doors:
+        own_stops = [stops[stop.pk] for stop in door.open_stops or door.stops]
+        home = own_stops[0].home
+        residents = list(dict.fromkeys(person for stop in own_stops for person in people[stop.pk]))[:MOST_NAMES]
+        named += residents
+
+        building = parents[home.parent_id] if home.parent_id and not door.person_id else home
+        rows.append(
+            DoorRow(
+                building=names[building.path],
+                number="" if door.person_id else _name_in_building(home, building),
+                names=_("、").join(person.name for person in residents),
+                rounds=list(dict.fromkeys(stop.round for stop in own_stops)),
+                url=walk.build_door_url(door.first_stop.uuid),
+                stop_uuid=door.first_stop.uuid.hex,
+                has_reply=any(stop.pk in replied for stop in own_stops),
+            )
+        )
+    log_round_access(named, walk.viewer, timezone.now())
+    return rows
+
+
+def _list_due_rounds(doors: Sequence[Door]) -> list[tuple[Round, int]]:
+    """Return the rounds that end today or are overdue, each with the number of its doors that are left."""
+    counts = Counter(round_id for door in doors for round_id in {stop.round_id for stop in door.open_stops})
+    due = Round.objects.filter(pk__in=counts, due_on__lte=to_local_date(timezone.now())).order_by("due_on", "pk")
+    return [(round_, counts[round_.pk]) for round_ in due]
+
+
+@declare_page_access(verb=ROUND_PERMISSION)
+def list_doors(request: Request) -> HttpResponse:
+    """List the doors of a walk, each once, or print them."""
+    walk = Walk(request.viewer, request.GET)
+    if "print" in request.GET:
+        return render_sheet(request, walk.filter_stops(select_open_stops(request.viewer)))
+
+    doors = walk.list_doors()
+    counts = Counter(door.state for door in doors)
+    page = Paginator([door for door in doors if door.state == walk.state], DOORS_PER_PAGE).get_page(
+        request.GET.get("page")
+    )
+    rows = _build_door_rows(list(page), walk)
+
+    states = {WAITING: _("待上门"), MISSED: _("没人"), DONE: _("已完成")}
+    scopes = {
+        MINE: _("我的"),
+        EVERYBODYS: _("全部"),
+        **dict(build_grid_choices(list_grids(request.viewer, ROUND_PERMISSION))),
+    }
+    context = {
+        "walk": walk,
+        "page": page,
+        "tabs": [
+            (label, counts[state], walk.build_list_url(state=state), state == walk.state)
+            for state, label in states.items()
+        ],
+        "scope": scopes.get(walk.scope, _("未划入网格")),
+        "scopes": [(label, walk.build_list_url(grid=value)) for value, label in scopes.items()],
+        "due_rounds": _list_due_rounds(doors),
+        "buildings": [(name, list(own_rows)) for name, own_rows in groupby(rows, key=lambda row: row.building)],
+        "has_open_doors": counts[WAITING] + counts[MISSED] > 0,
+        "today": to_local_date(timezone.now()),
+        **build_outbox_context(walk),
+    }
+    return render(request, "rounds/doors.html", context)

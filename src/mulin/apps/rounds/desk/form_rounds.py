@@ -1,0 +1,182 @@
+"""Rounds for a superior's form: its gaps become the questions, and the answers fill its columns."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from datetime import timedelta
+from functools import cached_property
+from typing import Any
+
+from django.db import transaction
+from django.db.models import Count, Q, QuerySet
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.actions.rounds import LONGEST_TITLE, create_rounds
+from mulin.apps.rounds.desk.starting import build_created_url, build_initial_terms, list_handlers
+from mulin.apps.rounds.forms.rounds import OfferedQuestion, RoundChoices, RoundForm
+from mulin.apps.rounds.models import ROUND_PERMISSION, Round
+from mulin.apps.rounds.queries.stops import load_progress, select_stops
+from mulin.apps.rounds.queries.targets import Target, TargetList, require_no_ethnic_group, require_permitted_selection
+from mulin.apps.rounds.rules.kinds import TEMPLATES
+from mulin.apps.rounds.rules.questions import DECLINED, NOTHING, UNSURE, RoundQuestion, explain_refused_subject
+from mulin.core import gate
+from mulin.core.exports import form_gaps
+from mulin.core.exports.form_gaps import FormGap, GapFiller, GappedForm, GapRound
+from mulin.core.gate import Viewer
+from mulin.core.people.facts import NO, YES, Selection, list_facts
+from mulin.core.places.queries import get_community_path
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.questions import LONGEST_LABEL, MOST_OPTIONS, ONE, TEXT
+from mulin.core.refusals import require
+from mulin.core.web.pages import Request
+from mulin.core.workbench import Action
+
+FILE_KEPT_AFTER_DEADLINE = timedelta(days=31)
+
+
+def _offer_gap(number: int, gap: FormGap, people_count: int) -> OfferedQuestion:
+    options = tuple(dict.fromkeys(gap.options))
+    if gap.fact or not 1 < len(options) <= MOST_OPTIONS:
+        options = ()
+    label = gap.label[:LONGEST_LABEL]
+    question = RoundQuestion(f"c{number}", ONE if options else TEXT, label, options, fact=gap.fact, column=gap.column)
+
+    is_unknown_to_roll = not gap.fact and len(gap.people) == people_count
+    remark = _("档案里没有此项") if is_unknown_to_roll else _("缺 %(n)s 人") % {"n": len(gap.people)}
+    return OfferedQuestion(question, gap.proposed, remark, explain_refused_subject(question))
+
+
+class FormRoundStart:
+    """The action 上门补齐 on a form's page; the form is read only when the action is opened."""
+
+    def __init__(self, request: Request, read_form: Callable[[], GappedForm]) -> None:
+        self.viewer = request.viewer
+        self.now = timezone.now()
+        self.read_form = read_form
+
+    @cached_property
+    def gapped(self) -> GappedForm:
+        """The form with its gaps."""
+        return self.read_form()
+
+    def build_form(self, *sent: Any) -> RoundForm:
+        """Build the round's form, with a question for each gap."""
+        gapped = self.gapped
+        homes = sorted(set(map(get_community_path, gapped.people.values())))
+        choices = RoundChoices(
+            handlers=list_handlers(self.viewer, homes, self.now),
+            offers=[_offer_gap(number, gap, len(gapped.people)) for number, gap in enumerate(gapped.gaps, 1)],
+            facts=list_facts(self.viewer, internal=True),
+        )
+        initial = build_initial_terms(Round.Kind.FORM, self.viewer, homes, self.now)
+        initial |= {
+            "title": gapped.title[:LONGEST_TITLE],
+            "file": {
+                "name": gapped.file_name,
+                "columns": gapped.column_count,
+                "filled": gapped.column_count - len(gapped.gaps),
+                "gaps": len(gapped.gaps),
+                "people": len(gapped.people),
+            },
+        }
+        return RoundForm(*sent, choices=choices, initial=initial)
+
+    def _list_targets(self, questions: Sequence[RoundQuestion]) -> list[Target]:
+        """Return those on the form who lack an answer to at least one of the questions."""
+        lacking = {gap.column: gap.people for gap in self.gapped.gaps}
+        targets = []
+        for person_id, path in self.gapped.people.items():
+            prefilled = [
+                question.key for question in questions if question.column and person_id not in lacking[question.column]
+            ]
+            if len(prefilled) < len(questions):
+                targets.append(Target(path, person_id, prefilled=" ".join(prefilled)))
+        return targets
+
+    def create(self, form: RoundForm) -> str:
+        """Create the rounds, have the form's file kept for them, and return the address that shows them."""
+        gapped = self.gapped
+        terms = form.read_terms()
+        require(terms.questions, _("请至少留一个问题。"))
+        require_permitted_selection(Selection.from_query(gapped.selection))
+        require_no_ethnic_group(gapped.title)
+
+        with transaction.atomic():
+            rounds = create_rounds(
+                kind=Round.Kind.FORM,
+                terms=terms,
+                targets=TargetList(Round.Target.PEOPLE, self._list_targets(terms.questions)),
+                form=(gapped.key, gapped.url),
+                by=self.viewer,
+                now=self.now,
+                key=form.cleaned_data["key"],
+            )
+            gapped.keep(terms.due_on + FILE_KEPT_AFTER_DEADLINE)
+        return build_created_url(rounds)
+
+
+def _build_action(request: Request, read_form: Callable[[], GappedForm]) -> Action | None:
+    viewer = request.viewer
+    if not (viewer.can_somewhere(ROUND_PERMISSION) and get_feature_switches().is_enabled_for("rounds:new", viewer)):
+        return None
+
+    start = FormRoundStart(request, read_form)
+    return Action(
+        _("上门补齐"),
+        start.create,
+        start.build_form,
+        note=TEMPLATES[Round.Kind.FORM].note,
+        button=_("建立任务"),
+        success=_("任务已建立。"),
+        icon="door-open",
+        frequent=True,
+        fields="rounds/round_fields.html",
+    )
+
+
+def _select_form_rounds(form_key: str, place_path: str, viewer: Viewer) -> QuerySet[Round]:
+    rounds = Round.objects.filter(form_key=form_key, place_path__startswith=place_path)
+    return gate.filter_visible(rounds, viewer, "list").order_by("pk")
+
+
+def _list_rounds(form_key: str, place_path: str, viewer: Viewer) -> list[GapRound]:
+    rounds = list(_select_form_rounds(form_key, place_path, viewer))
+    stops = select_stops(viewer).filter(round__in=rounds).values_list("round")
+    counted = stops.annotate(total=Count("pk"), waiting=Count("pk", filter=Q(is_open=True)))
+    counts = {round_id: (total, waiting) for round_id, total, waiting in counted}
+
+    listed = []
+    for round_ in rounds:
+        total, waiting = counts.get(round_.pk, (0, 0))
+        url = reverse("rounds:round", args=[round_.uuid])
+        listed.append(GapRound(round_.title, url, total - waiting, total, bool(waiting) and round_.closed_at is None))
+    return listed
+
+
+def _convert_for_form(question: RoundQuestion, value: str) -> str | bool | None:
+    """Return what an answer writes into a cell that the roll leaves empty; None if that is the roll's to fill."""
+    if value == DECLINED or (value == UNSURE and value not in question.options):
+        return ""
+    if not question.fact:
+        return value
+    return {YES: True, NO: False, NOTHING: "无"}.get(value)  # type: ignore[return-value]
+
+
+def _load_answers(form_key: str, place_path: str, viewer: Viewer) -> dict[int, dict[str, str | bool]]:
+    rounds = list(_select_form_rounds(form_key, place_path, viewer))
+    stops = select_stops(viewer).filter(round__in=rounds).exclude(outcome="").prefetch_related("round")
+
+    answers: dict[int, dict[str, str | bool]] = {}
+    for progress in load_progress(list(stops.order_by("round", "pk"))).values():
+        for question in progress.stop.round.questions:
+            answer = progress.current.get(question.key)
+            value = _convert_for_form(question, answer.value) if answer and question.column else None
+            if value is not None and progress.stop.person_id:
+                answers.setdefault(progress.stop.person_id, {})[question.column] = value
+    return answers
+
+
+def register_gap_filler() -> None:
+    form_gaps.register(GapFiller(_build_action, _list_rounds, _load_answers))

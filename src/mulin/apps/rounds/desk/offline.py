@@ -1,0 +1,204 @@
+"""Doors without a connection: what a phone may keep of a walk, and receiving the answers that waited on it.
+
+A phone keeps door numbers, purposes and questions. It keeps no name, no value of the roll and no round's title.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import datetime, timedelta
+from typing import Any
+
+from django import forms
+from django.core.files.uploadedfile import SimpleUploadedFile, UploadedFile
+from django.db.models import Q
+from django.http import Http404, HttpResponse, JsonResponse, QueryDict
+from django.middleware.csrf import get_token
+from django.shortcuts import render
+from django.template.loader import render_to_string
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.cache import patch_cache_control
+from django.utils.datastructures import MultiValueDict
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.actions.attempts import MAX_AGE, record_door_visit
+from mulin.apps.rounds.desk.saving import save_door_and_continue
+from mulin.apps.rounds.forms.answers import AnswersForm, AnswerSheet
+from mulin.apps.rounds.forms.door import SentDoor, is_one_press_door, list_door_sheets
+from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
+from mulin.apps.rounds.queries.doors import DONE, Walk, group_stops_by_door
+from mulin.apps.rounds.queries.roll_values import load_roll_values
+from mulin.apps.rounds.queries.stops import RELATED, select_open_stops
+from mulin.apps.rounds.sealing import get_public_key, open_phone_part
+from mulin.core.places.naming import name_places
+from mulin.core.refusals import Refusal, require
+from mulin.core.web import offline
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import INVALID_FORM_STATUS
+
+MOST_KEPT_DOORS = 1000
+STOP_PLACEHOLDER = "__stop__"
+SHELL = offline.OfflineShell(
+    "doors",
+    "rounds:shell",
+    "^/desk/rounds/doors/",
+    ("rounds/outbox.js", "rounds/doors.js", "js/photos.js"),
+    ("rounds/shell.html", "rounds/outbox.html", "rounds/offline.html"),
+)
+
+
+def build_outbox_context(walk: Walk) -> dict[str, str]:
+    """Return what the script of a page of this walk needs."""
+    query = walk.build_query(state="")
+    return {"pack_url": reverse("rounds:pack", query=query), "public_key": get_public_key()}
+
+
+class _SectionTemplates:
+    """The distinct sections of a walk as HTML, in which the script puts a stop's name for `STOP_PLACEHOLDER`."""
+
+    def __init__(self) -> None:
+        self.html: list[str] = []
+        self._numbers: dict[object, int] = {}
+
+    def add(self, stop: Stop, sheet: AnswerSheet) -> int:
+        """Return the number of a stop's section, rendering it if none like it was."""
+        shape = (stop.round_id, tuple(sheet.questions), tuple(sheet.known), sheet.one_press)
+        if shape not in self._numbers:
+            blind = replace(sheet, known=dict.fromkeys(sheet.known, _("有网时显示")), shown={})
+            context = {"round": stop.round, "title": stop.round.get_kind_display(), "stop_key": STOP_PLACEHOLDER}
+            form = AnswersForm(sheet=blind, prefix=STOP_PLACEHOLDER)
+            self._numbers[shape] = len(self.html)
+            self.html.append(render_to_string("rounds/section.html", {**context, "form": form}))
+        return self._numbers[shape]
+
+
+def _name_person_without_name(stop: Stop, at_door: Sequence[Stop]) -> str:
+    people = list(dict.fromkeys(other.person_id for other in at_door if other.person_id))
+    if len(people) < 2 or not stop.person_id:
+        return ""
+    return _("第 %(n)s 位（年长的在前）") % {"n": people.index(stop.person_id) + 1}
+
+
+@declare_page_access(verb=ROUND_PERMISSION)
+def download_pack(request: Request) -> HttpResponse:
+    """Return the open doors of a walk for the phone to keep; a resident without a door is left out."""
+    viewer = request.viewer
+    walk = Walk(viewer, request.GET)
+    doors = [door for door in walk.list_doors() if door.state != DONE and not door.person_id][:MOST_KEPT_DOORS]
+    states = {door.path: door.state for door in doors}
+
+    open_stops = select_open_stops(viewer).exclude(round__kind=Round.Kind.PAIRING).filter(Q(path__in=states))
+    stops = [stop for stop in open_stops.select_related(*RELATED) if not stop.door_key[1]]
+    roll = load_roll_values(stops, viewer, timezone.now(), log=False)
+    names = name_places(stop.home for stop in stops)
+    templates = _SectionTemplates()
+
+    packed = []
+    for at_door in group_stops_by_door(stops):
+        path = at_door[0].home.path
+        sections = [
+            {
+                "stop": stop.uuid.hex,
+                "who": _name_person_without_name(stop, at_door),
+                "template": templates.add(stop, sheet),
+                "shown": sheet.shown,
+            }
+            for stop, sheet in zip(at_door, list_door_sheets(at_door, roll), strict=True)
+        ]
+        packed.append(
+            {
+                "label": names[path],
+                "url": walk.build_door_url(at_door[0].uuid),
+                "state": states[path],
+                "onePress": is_one_press_door(at_door),
+                "sections": sections,
+            }
+        )
+
+    owner = offline.get_draft_owner(viewer.ref)
+    return JsonResponse({"owner": owner, "key": get_public_key(), "doors": packed, "templates": templates.html})
+
+
+class EnvelopeForm(forms.Form):
+    """What a phone says about the answers that it sends; the times are milliseconds by its own clock.
+
+    `key` is empty where the browser cannot encrypt. `walk` is sent while the worker is still at the door.
+    """
+
+    uuid = forms.UUIDField()
+    key = forms.CharField(required=False, max_length=200)
+    heard_at = forms.IntegerField()
+    sent_at = forms.IntegerField()
+    live = forms.BooleanField(required=False)
+    walk = forms.CharField(required=False, max_length=500)
+
+    def compute_moment(self, now: datetime) -> datetime:
+        """Return when the answers were given, by the server's clock."""
+        waited = self.cleaned_data["sent_at"] - self.cleaned_data["heard_at"]
+        return now - timedelta(milliseconds=min(max(waited, 0), MAX_AGE // timedelta(milliseconds=1)))
+
+
+def _open_envelope(parts: MultiValueDict[str, UploadedFile], phone_key: str) -> SentDoor:
+    """Return the door's form from its parts: `fields`, and a part for each photo."""
+    contents = {name: files[-1].read() for name, files in parts.lists()}
+    if phone_key:
+        contents = {name: open_phone_part(sealed, phone_key) for name, sealed in contents.items()}
+
+    fields = QueryDict(contents.pop("fields", b""))
+    photos: dict[str, Any] = {name: [SimpleUploadedFile("photo", data)] for name, data in contents.items()}
+    return SentDoor(fields, MultiValueDict(photos))
+
+
+def _record_envelope(request: Request, envelope: EnvelopeForm) -> dict[str, str]:
+    now = timezone.now()
+    require(envelope.is_valid(), _("这份回答不完整，没有保存。"))
+    values = envelope.cleaned_data
+    sent = _open_envelope(request.FILES, values["key"])
+
+    if values["live"]:
+        require(sent.is_valid(), _("这份回答不完整，没有保存。"))
+        walk = Walk(request.viewer, QueryDict(values["walk"]))
+        return {"url": save_door_and_continue(request, sent, walk, now, values["uuid"])}
+
+    visit = sent.build_visit(envelope.compute_moment(now), values["uuid"])
+    return {"remarks": " ".join(record_door_visit(visit=visit, by=request.viewer, now=now, strict=False))}
+
+
+@declare_page_access(verb=ROUND_PERMISSION, get=False, post=True)
+def receive_visit(request: Request) -> HttpResponse:
+    """Accept a door's answers from a phone: 200 when saved, 422 with the reason, 409 if they are another worker's."""
+    if request.POST.get("owner") != offline.get_draft_owner(request.viewer.ref):
+        return JsonResponse({"error": _("这条是另一位同事的，没有送。")}, status=409)
+
+    try:
+        return JsonResponse(_record_envelope(request, EnvelopeForm(request.POST)))
+    except Refusal as refusal:
+        return JsonResponse({"error": str(refusal)}, status=INVALID_FORM_STATUS)
+    except Http404:  # a 404 would make the phone wait for a sign-in, and hold back the doors behind this one
+        return JsonResponse({"error": _("您现在不在这个社区工作，这份回答没有保存。")}, status=INVALID_FORM_STATUS)
+
+
+@declare_page_access(everybody=True)
+def show_signed_in_worker(request: Request) -> HttpResponse:
+    """Tell the phone who is signed in before it sends; the owner is empty if no worker is."""
+    viewer = request.viewer
+    is_worker = viewer.can_somewhere(ROUND_PERMISSION)
+    response = JsonResponse(
+        {"owner": offline.get_draft_owner(viewer.ref), "token": get_token(request)} if is_worker else {"owner": ""}
+    )
+    patch_cache_control(response, private=True, no_store=True)
+    return response
+
+
+@declare_page_access(everybody=True)
+def show_offline_page(request: Request) -> HttpResponse:
+    """Return the page that a phone caches for when there is no connection; it holds no personal data."""
+    return render(request, "rounds/shell.html")
+
+
+@declare_page_access(everybody=True)
+def serve_service_worker(request: Request) -> HttpResponse:
+    """Return the service worker of the doors' pages."""
+    return offline.serve_service_worker(request, SHELL)

@@ -1,0 +1,104 @@
+"""The sheet (上门单) that a worker takes to the doors. It may be left lying around, so it has no title and no tags."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+from django.db.models import QuerySet
+from django.http import HttpResponse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
+
+from mulin.apps.rounds.forms.answers import MOST_BUTTONS, AnswerSheet
+from mulin.apps.rounds.forms.door import list_door_sheets
+from mulin.apps.rounds.models import Round, Stop
+from mulin.apps.rounds.queries.doors import group_stops_by_door
+from mulin.apps.rounds.queries.roll_values import load_roll_values
+from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops, load_progress
+from mulin.apps.rounds.rules.progress import StopProgress
+from mulin.apps.rounds.rules.questions import DECLINED, UNCHANGED, translate_wording
+from mulin.core.exports.disclosure import Disclosure, render_printout
+from mulin.core.people.fact_editing import PHONE, get_mark_code, list_fact_choices
+from mulin.core.people.facts import load_fact_values
+from mulin.core.places.naming import name_places
+from mulin.core.places.queries import get_community_title
+from mulin.core.web.pages import Request
+
+PRINTED = gettext_noop("打印走访或电话名单")
+RUNG_KINDS = (Round.Kind.CALL, Round.Kind.WELFARE)
+
+
+@dataclass(frozen=True)
+class PrintedQuestion:
+    """A question on paper: what the roll says, boxes to tick, and perhaps a line to write on."""
+
+    label: str
+    known: str
+    boxes: Sequence[str]
+    has_line: bool
+
+
+@dataclass(frozen=True)
+class PrintedStop:
+    """A line of the sheet; a person on several rounds has one."""
+
+    door: str
+    name: str
+    phone: str
+    questions: list[PrintedQuestion]
+
+
+def _list_printed_questions(sheet: AnswerSheet, progress: StopProgress) -> Iterator[PrintedQuestion]:
+    if not progress.stop.round.questions:
+        yield PrintedQuestion("", "", [_("联系上了"), _("不用去")], has_line=False)
+
+    for question in sheet.questions:
+        if question.key in progress.current:
+            continue
+
+        fact = sheet.facts.get(question.fact)
+        options = [str(label) for _text, label in list_fact_choices(fact)] if fact else list(question.options)
+        options = options if not fact or len(options) <= MOST_BUTTONS else []
+        # A tag is asked afresh: even 无变化 beside its name would tell that she has it.
+        is_shown = fact is not None and question.key in sheet.known and not (get_mark_code(fact) and options)
+        known = sheet.known[question.key] if is_shown and fact and fact.key != "ethnicity" else ""
+
+        others = [UNCHANGED, DECLINED] if known else question.other_answers
+        boxes = [translate_wording(word) for word in (*options, *others)]
+        yield PrintedQuestion(question.title, known, boxes, has_line=not options)
+
+
+def render_sheet(request: Request, waiting: QuerySet[Stop]) -> HttpResponse:
+    """Render open stops in walking order, with the questions that are left at each."""
+    viewer = request.viewer
+    now = timezone.now()
+    stops = list(waiting.select_related(*RELATED))
+    progress = load_progress(stops)
+    people = load_people_at_stops(stops)
+    roll = load_roll_values(stops, viewer, now)
+    door_names = name_places(stop.home for stop in stops)
+    to_ring = {stop.person for stop in stops if stop.person and stop.round.kind in RUNG_KINDS}
+    phones = load_fact_values(to_ring, [PHONE], viewer=viewer, now=now, purpose=PRINTED)
+
+    lines: dict[object, PrintedStop] = {}
+    for at_door in group_stops_by_door(stops):
+        for stop, sheet in zip(at_door, list_door_sheets(at_door, roll), strict=True):
+            name = people[stop.pk][0].name if people[stop.pk] else ""
+            phone = str(phones.get(stop.person_id or 0, {}).get(PHONE) or "")
+            line = PrintedStop(door_names[stop.home.path], name, phone, [])
+            line = lines.setdefault((stop.person_id, stop.place_id, stop.household_id), line)
+            line.questions.extend(_list_printed_questions(sheet, progress[stop.pk]))
+
+    rounds = sorted({stop.round for stop in stops}, key=lambda round_: round_.pk)
+    context: dict[str, object] = {
+        "lines": lines.values(),
+        "purposes": dict.fromkeys(round_.purpose_text for round_ in rounds),
+        "due_on": min((round_.due_on for round_ in rounds), default=None),
+    }
+    if len({round_.place_path for round_ in rounds}) == 1:
+        context["community"] = get_community_title(rounds[0].place_path)
+
+    named = [shown[0].uuid for shown in people.values() if shown]
+    return render_printout(request, "rounds/sheet.html", context, discloses=Disclosure(named, "address", PRINTED))

@@ -1,0 +1,102 @@
+"""The page on which a worker confirms what a resident has answered by herself."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from functools import partial
+from typing import Any
+from uuid import UUID
+
+from django.contrib import messages
+from django.http import HttpResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
+
+from mulin.apps.rounds.actions.replies import assign_reply, confirm_reply, discard_reply, read_reply
+from mulin.apps.rounds.desk.round_actions import is_round_of_places, resolve_target
+from mulin.apps.rounds.forms.rounds import TargetForm
+from mulin.apps.rounds.models import ROUND_PERMISSION, Reply, Stop
+from mulin.apps.rounds.queries.roll_values import RollValues, get_asked_facts, load_roll_values
+from mulin.apps.rounds.queries.stops import load_people_at_stops, log_round_access
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.people.fact_editing import mask_fact_text
+from mulin.core.refusals import catch_refusal
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, Link, Record, serve_record
+
+
+def _build_context(reply: Reply, viewer: Viewer, now: datetime) -> dict[str, Any]:
+    """Return each answer beside the roll's value, and who can be rung about it."""
+    stop = reply.stop
+    questions = reply.round.questions
+    roll = load_roll_values([stop], viewer, now) if stop else RollValues(get_asked_facts(questions), {})
+    people = load_people_at_stops([stop])[stop.pk] if stop else []
+    log_round_access(people, viewer, now)
+
+    answers = {}
+    with catch_refusal() as tried:
+        answers = read_reply(reply)
+
+    lines = []
+    for question in questions:
+        if given := answers.get(question.key):
+            fact = roll.facts.get(question.fact)
+            value = roll.describe(question, mask_fact_text(fact, given.value) if fact else given.value)
+            stored = roll.describe(question, roll.get_masked_text(stop, question)) if stop else ""
+            lines.append((question.title, value, given.note, stored))
+
+    is_done = stop is not None and stop.outcome == Stop.Outcome.REACHED
+    return {"reply": reply, "lines": lines, "people": people, "is_done": is_done, "unreadable": tried.why}
+
+
+@declare_page_access(verb=ROUND_PERMISSION, post=True)
+def show_reply(request: Request, uuid: UUID) -> HttpResponse:
+    """Show a resident's own answers, and confirm, reassign or discard them."""
+    viewer = request.viewer
+    now = timezone.now()
+    replies = Reply.objects.select_related("round", "stop__round", "stop__person__place", "stop__place")
+    reply = gate.get_visible_or_404(replies, viewer, "read", uuid=uuid)
+    round_ = reply.round
+    round_url = reverse("rounds:round", args=[round_.uuid])
+
+    def find_next_url() -> str:
+        following = round_.replies.order_by("-needs_help", "pk").first()
+        return reverse("rounds:reply", args=[following.uuid]) if following else round_url
+
+    def confirm(_form: object) -> str:
+        for remark in confirm_reply(reply=reply, by=viewer, now=now):
+            messages.warning(request, remark)
+        return find_next_url()
+
+    def discard(_form: object) -> str:
+        discard_reply(reply=reply, by=viewer)
+        return find_next_url()
+
+    is_place = is_round_of_places(round_)
+    actions = {
+        "confirm": Action(
+            _("确认"), confirm, offered=reply.stop is not None, success=_("已确认，不用再上门。"), in_menu=False
+        ),
+        "assign": Action(
+            _("指定是谁填的"),
+            lambda form: assign_reply(reply=reply, target=resolve_target(round_, form, viewer), by=viewer),
+            partial(TargetForm, is_place=is_place, typed=reply.door if is_place else reply.name),
+            note=_("不在名单里的，会加进这项任务。"),
+            button=_("保存"),
+        ),
+        "discard": Action(
+            pgettext("reply", "不采用"), discard, note=_("这份回答删除，这一户照旧上门。"), success=_("已删除。")
+        ),
+    }
+    record = Record(
+        title=_("%(name)s自己填的回答") % {"name": reply.name},
+        url=request.path,
+        parent=Link(round_.title, round_url),
+        template="rounds/reply.html",
+        facts="rounds/reply_facts.html",
+        context=partial(_build_context, reply, viewer, now),
+    )
+    return serve_record(request, record, actions, next_step="" if reply.stop else "assign")

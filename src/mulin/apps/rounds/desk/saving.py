@@ -1,0 +1,31 @@
+"""Saving what a door's page sent, and finding the page that follows."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from uuid import UUID
+
+from django.contrib import messages
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.actions.attempts import record_door_visit
+from mulin.apps.rounds.forms.door import SentDoor
+from mulin.apps.rounds.queries.doors import Walk
+from mulin.core.places.naming import name_place
+from mulin.core.web.pages import Request
+
+
+def save_door_and_continue(
+    request: Request, sent: SentDoor, walk: Walk, now: datetime, visit_uuid: UUID | None = None
+) -> str:
+    """Record a visit that is being entered now, say so, and return the address of the next door or of the list."""
+    remarks = record_door_visit(visit=sent.build_visit(now, visit_uuid), by=request.viewer, now=now)
+    for remark in remarks:
+        messages.warning(request, remark)
+    if not sent.sections:
+        return walk.build_list_url()
+
+    stop = sent.sections[0].stop
+    messages.success(request, _("已保存：%(door)s") % {"door": name_place(stop.home)})
+    following = walk.find_next_door(stop)
+    return walk.build_door_url(following.first_stop.uuid, previous=stop.uuid) if following else walk.build_list_url()

@@ -1,0 +1,290 @@
+"""The page that starts a round: a kind brings its targets, questions, purpose and period."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import datetime, timedelta
+from functools import cached_property, partial
+from typing import Any
+
+from django.contrib import messages
+from django.db.models import QuerySet
+from django.http import Http404, HttpResponse, QueryDict
+from django.shortcuts import redirect
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.actions.rounds import create_rounds
+from mulin.apps.rounds.forms.rounds import OfferedQuestion, RoundChoices, RoundForm
+from mulin.apps.rounds.models import ROUND_PERMISSION, Round
+from mulin.apps.rounds.queries.stops import log_round_access, select_stops
+from mulin.apps.rounds.queries.targets import (
+    Target,
+    TargetList,
+    count_targets,
+    find_targets,
+    list_person_targets,
+    require_permitted_selection,
+)
+from mulin.apps.rounds.rules.kinds import TARGETS, TEMPLATES
+from mulin.core import gate, parsing
+from mulin.core.access.grid_workers import list_grid_worker_candidates
+from mulin.core.access.saved_lists import list_saved_resident_lists
+from mulin.core.dates import to_local_date
+from mulin.core.gate import Viewer
+from mulin.core.i18n.language import format_short_date
+from mulin.core.people.facts import list_facts
+from mulin.core.people.list_query import ResidentQuery
+from mulin.core.people.models import Person
+from mulin.core.places.grids import list_grids
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.naming import name_places
+from mulin.core.places.normalization import build_natural_sort_key
+from mulin.core.places.queries import list_permitted_communities
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.refusals import catch_refusal, require
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, ActionSubject, serve_action
+from mulin.core.workbench.action_pages import Text
+from mulin.core.workbench.list_request import ALL_PAGES, AS_SHOWN, FILL_COLUMN
+
+PREVIEW_COUNT = 12  # people beside the form
+LISTED = "listed"  # the residents' list from which the page was opened
+REPEATED = "repeat"
+SAVED = "saved:"
+TILES = (Round.Kind.CHECK, Round.Kind.WELFARE, Round.Kind.HANDOUT, Round.Kind.INSPECTION, Round.Kind.FORM)
+
+
+def list_handlers(viewer: Viewer, homes: Sequence[str], now: datetime) -> dict[str, str]:
+    """Return who can be given a round in these communities: the viewer, and in a single one her colleagues."""
+    colleagues = list_grid_worker_candidates(homes, to_local_date(now))[homes[0]] if len(homes) == 1 else {}
+    return {viewer.ref: viewer.name} | colleagues
+
+
+def build_initial_terms(kind: str, viewer: Viewer, homes: Sequence[str], now: datetime) -> dict[str, Any]:
+    """Return what a kind of round proposes; visits go to the grids' workers if there are any."""
+    template = TEMPLATES[kind]
+    today = to_local_date(now)
+    has_grid_workers = any(grid.worker for grid in list_grids(viewer, ROUND_PERMISSION))
+    is_by_grid = len(homes) > 1 or (has_grid_workers and kind != Round.Kind.CALL)
+    return {
+        "title": _("%(day)s%(kind)s") % {"day": format_short_date(today), "kind": Round.Kind(kind).label},
+        "due_on": today + timedelta(days=template.days),
+        "handler": "" if is_by_grid else viewer.ref,
+        "purpose": template.purpose,
+        "keep_months": template.keep_months,
+    }
+
+
+def build_created_url(rounds: Sequence[Round]) -> str:
+    """Return the address of a new round, or of the list if each community got one."""
+    return reverse("rounds:round", args=[rounds[0].uuid]) if len(rounds) == 1 else reverse("rounds:list")
+
+
+def _label_targets(label: Text, count: int, target: str) -> str:
+    return _("%(label)s（%(n)s %(unit)s）") % {"label": label, "n": count, "unit": Round.Target(target).label}
+
+
+class ListedResidents:
+    """The residents whom the address carries over from their list: the ticked ones, or all that its filters find."""
+
+    def __init__(self, request: Request, now: datetime) -> None:
+        query = request.GET.copy()
+        self.ticked = [parsing.parse_uuid(text) for text in query.pop("id", [])]
+        self.viewer = request.viewer
+        self.list_query = ResidentQuery(request, now)
+        self.is_searched = bool(query.get("q"))
+
+        is_filtered = self.list_query.selection.conditions or self.list_query.refusal
+        self.is_given = bool(self.ticked or self.is_searched or is_filtered or ALL_PAGES in query)
+        for name in ("do", "page", ALL_PAGES, AS_SHOWN, FILL_COLUMN):
+            query.pop(name, None)
+        self.url = reverse("people:list", query=query)
+
+    @cached_property
+    def people(self) -> QuerySet[Person]:
+        """Those of them who live where the viewer makes rounds."""
+        people = self.list_query.select_people().filter(self.viewer.build_scope_filter(ROUND_PERMISSION), left_on=None)
+        return people.filter(uuid__in=list(filter(None, self.ticked))) if self.ticked else people
+
+    def find_targets(self) -> TargetList:
+        """Return them as targets; a list that is only filtered can be chosen again when the round is repeated."""
+        selection = self.list_query.selection
+        require_permitted_selection(selection)
+        is_picked = self.ticked or self.is_searched or selection.uncounted
+        query = None if is_picked else selection.to_query().urlencode()
+        return TargetList(Round.Target.PEOPLE, list_person_targets(self.people), query)
+
+
+class StartPage:
+    """The form that starts a round of one kind, perhaps from a list of residents or as the repetition of a round."""
+
+    def __init__(self, request: Request, kind: str) -> None:
+        self.request = request
+        self.viewer = request.viewer
+        self.now = timezone.now()
+        self.kind = kind
+        self.template = TEMPLATES[kind]
+        self.listed = ListedResidents(request, self.now)
+        self.homes = [place.path for place in list_permitted_communities(self.viewer, ROUND_PERMISSION)]
+
+        self.earlier = None
+        if earlier_uuid := parsing.parse_uuid(request.GET.get(REPEATED, "")):
+            self.earlier = gate.get_visible_or_404(
+                Round.objects.filter(kind=kind), self.viewer, "read", uuid=earlier_uuid
+            )
+            self.homes = [self.earlier.place_path]
+
+    def _find_repeated_targets(self, earlier: Round) -> TargetList:
+        """Choose the earlier round's targets again, so that newcomers join; hand-picked ones stay the same."""
+        if earlier.selection is not None:
+            areas = earlier.areas.split() or [earlier.place_path]
+            return find_targets(earlier.target, earlier.selection, areas, self.viewer, self.now)
+
+        stops = select_stops(self.viewer).filter(round=earlier, person__left_on=None)
+        columns: Any = ("path", "person", "place", "household")
+        return TargetList(earlier.target, [Target(*values) for values in stops.values_list(*columns)])
+
+    @cached_property
+    def target_choices(self) -> list[tuple[str, Text]]:
+        """The targets on offer, the proposed ones first."""
+        if self.earlier:
+            return [(REPEATED, _("和上一轮一样选"))]
+        if self.listed.is_given:
+            return [(LISTED, _label_targets(_("所选的居民"), self.listed.people.count(), Round.Target.PEOPLE))]
+
+        counted = []
+        for name in self.template.targets:
+            label, target, selection = TARGETS[name]
+            count = count_targets(target, selection, self.viewer, self.now)
+            counted.append((not count, name, _label_targets(label, count, target)))
+        choices: list[tuple[str, Text]] = [
+            (name, label) for _is_empty, name, label in sorted(counted, key=lambda row: row[0])
+        ]
+
+        saved = list_saved_resident_lists(self.viewer)
+        return choices + [(SAVED + query, _("我的名单：%(name)s") % {"name": name}) for query, name in saved]
+
+    def _list_area_choices(self) -> list[tuple[str, Text]]:
+        """Return the communities, or the buildings of a single one."""
+        if self.earlier or self.listed.is_given:
+            return []
+
+        places = list(list_permitted_communities(self.viewer, ROUND_PERMISSION))
+        if len(places) == 1:
+            places = list(Place.objects.filter(kind=Kind.BUILDING, path__below=places[0].path).defer("shape"))
+        names = name_places(places)
+        return [(path, names[path]) for path in sorted(names, key=build_natural_sort_key)]
+
+    def _list_offers(self) -> list[OfferedQuestion] | None:
+        if self.kind == Round.Kind.PAIRING:
+            return None
+        if self.earlier:
+            return [OfferedQuestion(question) for question in self.earlier.questions]
+
+        spare = [OfferedQuestion(question, ticked=False) for question in self.template.spare_questions]
+        return [*map(OfferedQuestion, self.template.questions), *spare]
+
+    def _find_targets(self, chosen: str, areas: Sequence[str]) -> TargetList:
+        if self.earlier:
+            return self._find_repeated_targets(self.earlier)
+        if chosen == LISTED:
+            return self.listed.find_targets()
+        if chosen.startswith(SAVED):
+            return find_targets(Round.Target.PEOPLE, chosen.removeprefix(SAVED), areas, self.viewer, self.now)
+
+        _label, target, selection = TARGETS[chosen]
+        return find_targets(target, selection, areas, self.viewer, self.now)
+
+    def create(self, form: RoundForm) -> str:
+        """Create the rounds and return the address that shows them."""
+        terms = form.read_terms()
+        require(terms.questions or not self.template.questions, _("请至少留一个问题。"))
+        if self.kind == Round.Kind.CHECK:
+            terms = replace(terms, questions=[replace(asked, optional=bool(asked.fact)) for asked in terms.questions])
+
+        values = form.cleaned_data
+        targets = self._find_targets(values["targets"], values.get("areas", ()))
+        rounds = create_rounds(
+            kind=self.kind, terms=terms, targets=targets, by=self.viewer, now=self.now, key=values["key"]
+        )
+        return build_created_url(rounds)
+
+    def build_action(self) -> Action:
+        """Return the action of the page."""
+        initial = build_initial_terms(self.kind, self.viewer, self.homes, self.now)
+        initial["targets"] = self.target_choices[0][0]
+        if self.earlier:
+            initial |= {
+                "purpose": self.earlier.purpose or self.template.purpose,
+                "keep_months": self.earlier.keep_months,
+            }
+
+        choices = RoundChoices(
+            handlers=list_handlers(self.viewer, self.homes, self.now),
+            offers=self._list_offers(),
+            facts=list_facts(self.viewer, internal=True),
+            targets=self.target_choices,
+            areas=self._list_area_choices(),
+        )
+        return Action(
+            _("新建上门任务"),
+            self.create,
+            partial(RoundForm, choices=choices, initial=initial),
+            note=self.template.note or _("每个对象都列入经办人的待办，直到登记了结果。居民不会收到通知。"),
+            button=_("建立任务") if initial["handler"] else _("分派给网格员"),
+            success=_("任务已建立。"),
+            intro="rounds/kinds.html",
+            fields="rounds/round_fields.html",
+        )
+
+    def _list_tiles(self) -> list[dict[str, Any]]:
+        query = QueryDict() if self.earlier else self.request.GET
+        tiles = []
+        for kind in TILES:
+            url = reverse("rounds:new", args=[kind.value], query=query)
+            if kind == Round.Kind.FORM:
+                url = reverse("sheets:forms", query={"do": "upload"})
+            if get_feature_switches().should_show_link(url, self.request):
+                tiles.append(
+                    {"label": kind.label, "template": TEMPLATES[kind], "url": url, "is_current": kind == self.kind}
+                )
+        return tiles
+
+    def build_context(self) -> dict[str, object]:
+        """Return the kinds to choose from and, for a list of residents, the first of them."""
+        context: dict[str, object] = {"tiles": self._list_tiles()}
+        if self.listed.is_given:
+            people = list(self.listed.people.select_related("place").order_by("place_path", "pk")[:PREVIEW_COUNT])
+            log_round_access(people, self.viewer, self.now)
+            count = self.listed.people.count()
+            uncounted = 0 if self.listed.ticked else self.listed.list_query.count_with_missing_data()
+            context |= {"people": people, "count": count, "more": count > PREVIEW_COUNT, "uncounted": uncounted}
+        return context
+
+
+@declare_page_access(verb=ROUND_PERMISSION, post=True)
+def start_round(request: Request, kind: str) -> HttpResponse:
+    """Start a round of a kind; a superior's form starts one from its own page."""
+    if kind not in Round.Kind.values or kind == Round.Kind.FORM:
+        raise Http404
+
+    page = StartPage(request, kind)
+    listed = page.listed
+    if listed.is_given:
+        with catch_refusal() as tried:
+            require_permitted_selection(listed.list_query.selection)
+            require(listed.people.exists(), _("名单里没有在住的居民。"))
+        if tried.refusal:
+            messages.warning(request, tried.why)
+            return redirect(listed.url)
+
+    subject = ActionSubject(
+        title=_("居民档案") if listed.is_given else _("上门任务"),
+        url=listed.url if listed.is_given else reverse("rounds:list"),
+        facts="rounds/listed_people.html" if listed.is_given else "",
+        context=page.build_context,
+    )
+    return serve_action(request, subject, page.build_action())

@@ -1,0 +1,293 @@
+"""The page of one round: how far each grid has come, and the table in which answers are typed."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from functools import cached_property, partial
+from typing import Any
+from uuid import UUID
+
+from django.contrib import messages
+from django.db.models import Q, QuerySet
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.http import urlencode
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
+
+from mulin.apps.rounds.actions.attempts import record_stop_outcomes
+from mulin.apps.rounds.actions.corrections import withdraw_attempt
+from mulin.apps.rounds.desk.columns import RoundColumns, name_outcomes
+from mulin.apps.rounds.desk.printing import render_sheet
+from mulin.apps.rounds.desk.round_actions import build_round_actions
+from mulin.apps.rounds.desk.rounds import TITLE
+from mulin.apps.rounds.forms.door import VisitForm
+from mulin.apps.rounds.forms.rounds import StopOutcomeForm
+from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
+from mulin.apps.rounds.queries.doors import read_channel, read_day
+from mulin.apps.rounds.queries.stops import load_people_at_stops, select_stops
+from mulin.core import gate, parsing
+from mulin.core.access.grid_workers import get_grid_worker_names
+from mulin.core.dates import to_local_date
+from mulin.core.exports.disclosure import Disclosure
+from mulin.core.i18n.language import format_short_date
+from mulin.core.places.grid_filters import GridListing
+from mulin.core.places.grids import NO_GRID, get_grid_title
+from mulin.core.web.charts import render_meter
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
+from mulin.core.workbench import (
+    Action,
+    BulkAction,
+    ChoiceFilter,
+    Export,
+    Link,
+    Listing,
+    ListTab,
+    SearchFilter,
+    build_any_choice_filter,
+    serve_list,
+)
+from mulin.core.workbench.list_request import ListRequest
+
+EXPORTED = gettext_noop("导出走访或电话名单")
+STATES = {
+    "open": Q(is_open=True),
+    "missed": Q(is_open=True, outcome__in=(Stop.Outcome.MISSED, Stop.Outcome.UNANSWERED)),
+    "done": Q(is_open=False),
+    "review": Q(has_conflict=True) | Q(receipt_count__gt=1),
+}
+
+
+@dataclass(frozen=True)
+class GridProgress:
+    """How far one grid has come. Grids stand in their own order, and are never ranked."""
+
+    title: str
+    done: int
+    total: int
+    url: str
+    is_current: bool
+
+    @property
+    def meter(self) -> str:
+        """The bar of the share that is done."""
+        return render_meter(100 * self.done // self.total, "meter--wide")
+
+
+def _list_exported_people(stops: QuerySet[Stop]) -> Iterator[UUID]:
+    for people in load_people_at_stops(list(stops)).values():
+        yield from (person.uuid for person in people)
+
+
+class RoundPage:
+    """A round as one request asks for it."""
+
+    def __init__(self, request: Request, round_: Round, now: datetime) -> None:
+        self.request = request
+        self.viewer = request.viewer
+        self.round = round_
+        self.now = now
+        self.stops = select_stops(self.viewer).filter(round=round_)
+        self.grids = GridListing(request, ROUND_PERMISSION, "path")
+        self.grids.grids = [grid for grid in self.grids.grids if grid.place_path == round_.place_path]
+        self.kept_query = {name: request.GET[name] for name in ("grid", "day", "how") if request.GET.get(name)}
+
+    @cached_property
+    def counts_by_grid(self) -> dict[str, Counter[str]]:
+        """The number of stops in each state, by the grid's value; "" counts all states."""
+        columns: Any = ("path", "is_open", "outcome", "has_conflict", "receipt_count")
+        grid_values = {str(grid.pk): str(grid.uuid) for grid in self.grids.grids}
+
+        counts = defaultdict[str, Counter[str]](Counter)
+        for path, is_open, outcome, has_conflict, receipt_count in self.stops.values_list(*columns):
+            grid = self.grids.map.find_grid(path) if grid_values else None
+            count = counts[grid_values.get(str(grid.pk), NO_GRID) if grid else NO_GRID]
+            count[""] += 1
+            count["open" if is_open else "done"] += 1
+            if outcome:
+                count["tried"] += 1
+                count["missed"] += is_open and outcome != Stop.Outcome.PARTIAL
+                count["review"] += has_conflict or receipt_count > 1
+                count["received"] += receipt_count > 0
+        return counts
+
+    def count_stops(self, grid_values: Sequence[str] = ()) -> Counter[str]:
+        """Return the number of stops in each state, in some grids or in all."""
+        chosen = (count for value, count in self.counts_by_grid.items() if value in grid_values or not grid_values)
+        return sum(chosen, Counter())
+
+    def _build_url(self, **changes: str) -> str:
+        parameters = {name: value for name, value in (self.kept_query | changes).items() if value}
+        return f"?{urlencode(parameters)}"
+
+    def list_grid_progress(self) -> list[GridProgress]:
+        """Return the progress of each grid that has stops, unless there is only one."""
+        workers = get_grid_worker_names(self.grids.grids, to_local_date(self.now))
+        titles = {
+            str(grid.uuid): " · ".join(filter(None, (get_grid_title(grid), workers.get(grid.pk))))
+            for grid in self.grids.grids
+        }
+
+        progress = []
+        for value, title in (titles | {NO_GRID: _("未划入网格")}).items():
+            if count := self.counts_by_grid.get(value):
+                is_current = self.request.GET.getlist("grid") == [value]
+                url = self._build_url(grid="" if is_current else value)
+                progress.append(GridProgress(title, count["done"], count[""], url, is_current))
+        return progress if len(progress) > 1 else []
+
+    def _describe_progress(self) -> str:
+        count = self.count_stops()
+        values = {"done": count["done"], "total": count[""], "unit": self.round.get_target_display()}
+        parts = [self.round.get_kind_display(), _("已完成 %(done)s / %(total)s %(unit)s") % values]
+        if self.round.kind == Round.Kind.HANDOUT:
+            parts.append(_("已领取 %(n)s") % {"n": count["received"]})
+        return " · ".join([*parts, _("%(day)s截止") % {"day": format_short_date(self.round.due_on)}])
+
+    def _build_bulk_action(self, stops: list[Stop]) -> Action:
+        query = self.request.GET
+        return Action(
+            _("登记结果"),
+            lambda form: record_stop_outcomes(
+                stops=stops, channel=read_channel(query), by=self.viewer, now=self.now, **form.cleaned_data
+            ),
+            partial(
+                StopOutcomeForm,
+                outcomes=name_outcomes(self.round),
+                initial={"day": read_day(query) or to_local_date(self.now)},
+            ),
+            note=_("已经完成的不变。"),
+        )
+
+    def _get_primary_link(self) -> Link | str:
+        if self.round.form_url:
+            return Link(_("导出上级表格"), self.round.form_url, "download")
+        if self.round.kind == Round.Kind.PAIRING:
+            return Link(_("结对方案"), reverse("care:runs"), "hand-heart")
+        if self.round.closed_at or not self.count_stops()["open"]:
+            return ""
+        return Link(
+            _("去上门"), reverse("rounds:doors", query={**self.kept_query, "round": self.round.uuid}), "door-open"
+        )
+
+    def build_listing(self) -> Listing:
+        """Return the table."""
+        columns = RoundColumns(self.request, self.round, self.now)
+        whole = self.count_stops()
+        count = self.count_stops(list(filter(None, self.request.GET.getlist("grid"))))
+        states = {"open": _("待完成"), "missed": _("没联系上"), "done": _("已完成"), "review": _("待核实")}
+        tabs = [
+            ListTab(label, self._build_url(state=state), count[state])
+            for state, label in {"": _("全部"), **states}.items()
+            if count[state] or state != "review"
+        ]
+
+        return Listing(
+            title=self.round.title,
+            subtitle=self._describe_progress(),
+            parent=Link(TITLE, reverse("rounds:list")),
+            rows=self.stops.select_related("person__place", "place")
+            .defer("person__place__shape", "place__shape")
+            .order_by("pk"),
+            prepare=columns.build_rows,
+            views=tabs,
+            filters=[
+                SearchFilter(_("姓名或门牌"), ["person__name", "person__place__name", "place__name"]),
+                ChoiceFilter("state", _("状态"), states.items(), apply=build_any_choice_filter(STATES.__getitem__)),
+                self.grids.build_filter(counts=False),
+            ],
+            columns=columns.list_columns(),
+            key="uuid",
+            bulk={"note": BulkAction(_("登记结果"), self._build_bulk_action, icon="check")},
+            actions=build_round_actions(self.round, self.viewer, self.now, waiting=whole["open"], tried=whole["tried"]),
+            primary=self._get_primary_link(),
+            export=Export(lambda stops: Disclosure(_list_exported_people(stops), "dealings", EXPORTED)),
+            empty=_("名单上的人都已经不在这里住了。"),
+        )
+
+    def build_context(self, listing: Listing) -> dict[str, object]:
+        """Return what stands above the table."""
+        round_ = self.round
+        menu = [(f"?do={name}", action.label) for name, action in listing.actions.items() if action.offered]
+        if round_.takes_replies or round_.link_code:
+            menu.insert(1, (reverse("rounds:link", args=[round_.uuid]), _("请居民自己填")))
+        if round_.kind != Round.Kind.FORM:
+            menu.insert(1, (reverse("rounds:new", args=[round_.kind], query={"repeat": round_.uuid}), _("再来一轮")))
+
+        replies = list(round_.replies.order_by("-needs_help", "pk").values_list("uuid", flat=True))
+        return {
+            "round": round_,
+            "count": self.count_stops(),
+            "menu": menu,
+            "grids": self.list_grid_progress(),
+            "replies": replies,
+            "paper_day": read_day(self.request.GET),
+            "paper_form": VisitForm(initial={"day": read_day(self.request.GET), "how": read_channel(self.request.GET)}),
+        }
+
+    def submit_outcome(self) -> HttpResponse:
+        """Note the result that a row's button names, or with an empty one take the row's last result back."""
+        request = self.request
+        query = request.GET.copy()
+        stop_uuid = parsing.parse_uuid(query.pop("stop")[-1])
+        outcome = query.pop("outcome", [""])[-1]
+
+        stop = self.stops.filter(uuid=stop_uuid).first() if stop_uuid else None
+        if stop is None:
+            messages.warning(request, _("这一位已经不在名单里了。"))
+        else:
+            with refusal_as_message(request, messages.WARNING):
+                result = self._record_outcome(stop, outcome)
+                messages.success(
+                    request, _("%(act)s：%(subject)s") % {"act": stop.person or stop.home, "subject": result}
+                )
+        return redirect(f"{request.path}?{query.urlencode()}".removesuffix("?"))
+
+    def _record_outcome(self, stop: Stop, outcome: str) -> str:
+        if not outcome:
+            last = stop.attempts.order_by("pk").last()
+            remarks = withdraw_attempt(attempt=last, by=self.viewer, now=self.now) if last else []
+            return " ".join([_("已撤回"), *remarks])
+
+        query = self.request.GET
+        was_recorded = record_stop_outcomes(
+            stops=[stop],
+            outcome=outcome,
+            day=read_day(query),
+            channel=read_channel(query),
+            by=self.viewer,
+            now=self.now,
+        )
+        return str(name_outcomes(self.round).get(outcome, "")) if was_recorded else _("已经登记过联系上了，没有改动")
+
+    def redirect_to_assessment(self) -> HttpResponse:
+        """Lead to the assessment of a candidate for pairing, also with a form that was filled in here."""
+        stop_uuid = parsing.parse_uuid(self.request.GET["assess"])
+        stop = self.stops.filter(uuid=stop_uuid).first() if stop_uuid else None
+        if stop is None or stop.person is None:
+            raise Http404
+        url = reverse("care:assess", args=[stop.person.uuid], query={"back": self.request.path})
+        return redirect(url, preserve_request=self.request.method == "POST")
+
+
+@declare_page_access(verb=ROUND_PERMISSION, post=True)
+def show_round(request: Request, uuid: UUID) -> HttpResponse:
+    """Show a round's table or its sheet for printing, or serve one of its actions."""
+    round_ = gate.get_visible_or_404(Round.objects.all(), request.viewer, "read", uuid=uuid)
+    page = RoundPage(request, round_, timezone.now())
+    if request.method == "POST" and "stop" in request.GET:
+        return page.submit_outcome()
+    if "assess" in request.GET:
+        return page.redirect_to_assessment()
+
+    listing = page.build_listing()
+    if "print" in request.GET:
+        waiting: Any = ListRequest(request, listing).select_rows(page.stops.filter(STATES["open"]))
+        return render_sheet(request, waiting)
+    return serve_list(request, listing, "rounds/round.html", page.build_context(listing))

@@ -1,0 +1,234 @@
+"""The form for the answers at one stop. The actions check the answers, since a phone may send them days later."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any
+
+from django import forms
+from django.core.files.uploadedfile import UploadedFile
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.actions.answers import AnswerInput
+from mulin.apps.rounds.models import Attempt
+from mulin.apps.rounds.rules.questions import (
+    DECLINED,
+    LONGEST_ANSWER,
+    NOTHING,
+    SEPARATOR,
+    UNCHANGED,
+    UNSURE,
+    Consequence,
+    RoundQuestion,
+    find_consequence,
+    translate_wording,
+)
+from mulin.core.forms.fields import TickedKeysField
+from mulin.core.people.fact_editing import is_phone_fact, list_fact_choices
+from mulin.core.people.facts import Fact, FactType
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.questions import MANY, NUMBER
+
+MOST_BUTTONS = 8  # more choices become a drop-down
+
+
+class _MarksConsequences(forms.widgets.ChoiceWidget):
+    """A choice widget that marks the options after which a note is asked for."""
+
+    def create_option(self, name: str, value: Any, *args: Any, **kwargs: Any) -> dict[str, Any]:
+        """Return an option, with `data-more` if it calls for help or reports a fault."""
+        option = super().create_option(name, value, *args, **kwargs)
+        if find_consequence(str(value)) in {Consequence.HELP, Consequence.FAULT}:
+            option["attrs"]["data-more"] = True
+        return option
+
+
+class AnswerRadios(_MarksConsequences, forms.RadioSelect):
+    """The buttons of a question with one answer."""
+
+
+class AnswerCheckboxes(_MarksConsequences, forms.CheckboxSelectMultiple):
+    """The buttons of a question with several answers."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class AnswerSheet:
+    """What one form asks and shows; the mappings are by question key.
+
+    `known` has what the roll says to the facts that are to be confirmed, `shown` the digests of the roll's values, and
+    `earlier` the answers so far. With `one_press` the page's own button confirms the known facts.
+    """
+
+    questions: Sequence[RoundQuestion]
+    facts: Mapping[str, Fact]
+    known: Mapping[str, str] = field(default_factory=dict)
+    shown: Mapping[str, str] = field(default_factory=dict)
+    earlier: Mapping[str, str] = field(default_factory=dict)
+    one_press: bool = False
+    by_resident: bool = False
+
+
+@dataclass(frozen=True)
+class QuestionFields:
+    """One question with its bound fields, for the template."""
+
+    question: RoundQuestion
+    answer: forms.BoundField
+    other: forms.BoundField | None
+    note: forms.BoundField | None
+    photo: forms.BoundField | None
+    known: str
+    earlier: str
+
+
+def _build_radio_field(label: str, choices: Sequence[tuple[str, Any]]) -> forms.CharField:
+    return forms.CharField(label=label, required=False, widget=AnswerRadios(choices=choices))
+
+
+def _name_words(*words: str) -> list[tuple[str, str]]:
+    return [(word, translate_wording(word)) for word in words]
+
+
+class AnswersForm(forms.Form):
+    """The answers at one stop. No answer is preselected, and a blank one is not recorded."""
+
+    def __init__(self, data: Any = None, files: Any = None, *, sheet: AnswerSheet, prefix: str) -> None:
+        super().__init__(data, files, prefix=prefix)
+        self.sheet = sheet
+
+        confirmations = _name_words(DECLINED) if sheet.one_press else _name_words(UNCHANGED, DECLINED)
+        self.fields["facts"] = _build_radio_field(_("档案里的内容对吗？"), confirmations)
+        self.fields["listed"] = forms.CharField(required=False, initial=" ".join(sheet.known), widget=forms.HiddenInput)
+        results = [(Attempt.Outcome.REACHED, _("见到了")), (Attempt.Outcome.MISSED, _("没见到"))]
+        self.fields["result"] = _build_radio_field(_("结果"), [*results, (Attempt.Outcome.SKIPPED, _("不用去"))])
+
+        for question in sheet.questions:
+            self._add_answer_fields(question, sheet.facts.get(question.fact))
+            self._add_detail_fields(question)
+
+    def _add_answer_fields(self, question: RoundQuestion, fact: Fact | None) -> None:
+        key = question.key
+        choices = list_fact_choices(fact) if fact else _name_words(*question.options)
+        others = _name_words(*question.other_answers)
+        if fact and key in self.sheet.known:
+            others = []  # one press declines all that is listed
+        elif fact:
+            others = _name_words(*([NOTHING] if fact.type is FactType.TEXT else []), UNSURE, DECLINED)
+
+        if question.kind == MANY and not fact:
+            self.fields[key] = TickedKeysField(label=question.title, required=False, widget=AnswerCheckboxes)
+            self.fields[key].widget.choices = choices
+        elif len(choices) > MOST_BUTTONS:
+            widget = forms.Select(choices=[("", ""), *choices])
+            self.fields[key] = forms.CharField(label=question.title, required=False, widget=widget)
+        elif choices:
+            self.fields[key] = _build_radio_field(question.title, [*choices, *others])
+            others = []
+        else:
+            self.fields[key] = self._build_text_field(question, fact)
+
+        if others:
+            self.fields[f"{key}-other"] = _build_radio_field(question.title, others)
+
+    def _build_text_field(self, question: RoundQuestion, fact: Fact | None) -> forms.CharField:
+        attributes = {"autocomplete": "off", "maxlength": LONGEST_ANSWER, "data-draft-skip": True}
+        if question.kind == NUMBER:
+            attributes["inputmode"] = "numeric"
+        elif fact and is_phone_fact(fact):
+            attributes["inputmode"] = "tel"
+        elif fact and fact.type is FactType.DAY:
+            attributes["placeholder"] = "1946-03-08"
+        return forms.CharField(label=question.title, required=False, widget=forms.TextInput(attributes))
+
+    def _add_detail_fields(self, question: RoundQuestion) -> None:
+        key = question.key
+        if question.fact:
+            digest = self.sheet.shown.get(key, "")
+            self.fields[f"{key}-shown"] = forms.CharField(required=False, initial=digest, widget=forms.HiddenInput)
+
+        if question.consequences & {Consequence.HELP, Consequence.FAULT}:
+            is_fault = Consequence.FAULT in question.consequences
+            label = _("哪里有问题？会登记为诉求") if is_fault else _("需要什么？危急时先打 120")
+            widget = forms.TextInput({"autocomplete": "off", "maxlength": LONGEST_ANSWER, "data-draft-skip": True})
+            self.fields[f"{key}-note"] = forms.CharField(label=label, required=False, widget=widget)
+
+        if Consequence.FAULT in question.consequences and not self.sheet.by_resident:
+            self.fields[f"{key}-photo"] = forms.FileField(
+                label=_("照片（承办单位看得到）"), required=False, widget=forms.FileInput({"accept": "image/*"})
+            )
+
+    def _find_field(self, name: str) -> forms.BoundField | None:
+        return self[name] if name in self.fields else None
+
+    def _list_question_fields(self, *, known: bool) -> list[QuestionFields]:
+        return [
+            QuestionFields(
+                question,
+                self[question.key],
+                self._find_field(f"{question.key}-other"),
+                self._find_field(f"{question.key}-note"),
+                self._find_field(f"{question.key}-photo"),
+                self.sheet.known.get(question.key, ""),
+                self.sheet.earlier.get(question.key, ""),
+            )
+            for question in self.sheet.questions
+            if (question.key in self.sheet.known) == known
+        ]
+
+    @property
+    def listed_questions(self) -> list[QuestionFields]:
+        """The facts that the roll knows, which are confirmed together."""
+        return self._list_question_fields(known=True)
+
+    @property
+    def asked_questions(self) -> list[QuestionFields]:
+        """The questions that are asked one by one."""
+        return self._list_question_fields(known=False)
+
+    @property
+    def has_changes(self) -> bool:
+        """Whether something is typed for a fact that the roll knows."""
+        return any(fields.answer.value() for fields in self.listed_questions)
+
+    def read_text(self, name: str) -> str:
+        """Return what was sent for a field, whether or not the form is valid."""
+        value = self[name].value() if name in self.fields else None
+        return (SEPARATOR.join(value) if isinstance(value, list) else value or "").strip()
+
+    def clean(self) -> dict[str, Any]:
+        """Ask which is meant if a question has both an answer and 不愿回答 or the like."""
+        for question in self.sheet.questions:
+            if self.read_text(question.key) and self.read_text(f"{question.key}-other"):
+                self.add_error(question.key, _("既写了回答，又选了下面一项，请去掉一个。"))
+        return self.cleaned_data
+
+    def read_answers(self, *, all_unchanged: bool = False) -> dict[str, AnswerInput]:
+        """Return the answers by question key; a change to one listed fact confirms the others."""
+        typed = {
+            question.key: self.read_text(f"{question.key}-other") or self.read_text(question.key)
+            for question in self.sheet.questions
+        }
+        listed = [question.key for question in self.sheet.questions if question.fact]
+        listed = [key for key in listed if key in self.read_text("listed").split()]
+
+        confirmation = self.read_text("facts")
+        if confirmation != DECLINED:
+            is_confirmed = all_unchanged or confirmation == UNCHANGED or any(typed[key] for key in listed)
+            confirmation = UNCHANGED if is_confirmed else ""
+        typed |= {key: confirmation for key in listed if not typed[key]}
+
+        return {
+            key: AnswerInput(
+                value,
+                self.read_text(f"{key}-note"),
+                collapse_whitespace(self.read_text(f"{key}-shown")),
+                self._read_photo(key),
+            )
+            for key, value in typed.items()
+            if value
+        }
+
+    def _read_photo(self, key: str) -> bytes:
+        photo = self[f"{key}-photo"].data if f"{key}-photo" in self.fields else None
+        return photo.read() if isinstance(photo, UploadedFile) else b""

@@ -1,0 +1,182 @@
+"""The form of one door: a section for each of its stops, and when and how the visit took place."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from typing import Any
+from uuid import UUID, uuid4
+
+from django import forms
+from django.http import QueryDict
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.rounds.actions.answers import AnswerInput
+from mulin.apps.rounds.actions.attempts import DoorVisit, Outcome, StopInput, VisitTime
+from mulin.apps.rounds.forms.answers import AnswersForm, AnswerSheet
+from mulin.apps.rounds.models import Channel, Stop
+from mulin.apps.rounds.queries.roll_values import RollValues, compute_value_digest, get_asked_facts
+from mulin.apps.rounds.queries.stops import RELATED
+from mulin.apps.rounds.rules.progress import StopProgress
+from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.core.forms.fields import DayField
+from mulin.core.parsing import parse_uuid
+from mulin.core.people.facts import FactType
+from mulin.core.refusals import require
+
+NOBODY_HOME = "missed"
+ALL_UNCHANGED = "unchanged"
+MOST_SECTIONS = 100
+CHANNELS = [(Channel.VISIT.value, gettext_lazy("上门")), (Channel.CALL.value, gettext_lazy("电话"))]
+
+
+class VisitForm(forms.Form):
+    """When and how a door was visited; `uuid` makes a second sending harmless."""
+
+    uuid = forms.UUIDField(required=False, initial=uuid4, widget=forms.HiddenInput)
+    how = forms.ChoiceField(label=gettext_lazy("方式"), choices=CHANNELS, required=False, widget=forms.RadioSelect)
+    day = DayField(label=gettext_lazy("日期"), required=False, help_text=gettext_lazy("今天的不用填。"))
+
+
+@dataclass(frozen=True)
+class DoorSection:
+    """One stop on a door's page, with its form."""
+
+    stop: Stop
+    form: AnswersForm
+
+
+def is_one_press_door(stops: Sequence[Stop]) -> bool:
+    """Return whether nothing is asked at a door beyond confirming the roll."""
+    return all(question.fact and question.optional for stop in stops for question in stop.round.questions)
+
+
+def build_answer_sheet(stop: Stop, roll: RollValues, questions: Sequence[RoundQuestion]) -> AnswerSheet:
+    """Return a stop's questions with what the roll says to them; a check also lists a tag that she does not have."""
+    known = {}
+    shown = {}
+    for question in questions:
+        fact = roll.facts.get(question.fact)
+        if fact is None:
+            continue
+
+        shown[question.key] = compute_value_digest(fact.key, roll.get_text(stop, question))
+        if text := roll.get_masked_text(stop, question):
+            known[question.key] = roll.describe(question, text)
+        elif question.optional and fact.type is FactType.YES_NO:
+            known[question.key] = _("未登记")
+    return AnswerSheet(questions=questions, facts=roll.facts, known=known, shown=shown)
+
+
+def list_door_sheets(stops: Sequence[Stop], roll: RollValues) -> list[AnswerSheet]:
+    """Return the sheet of each stop at a door; a fact that several rounds want is asked in the first of them."""
+    one_press = is_one_press_door(stops)
+    asked = set[tuple[int | None, str]]()
+    sheets = []
+    for stop in stops:
+        questions = [question for question in stop.asked_questions if (stop.person_id, question.fact) not in asked]
+        asked |= {(stop.person_id, question.fact) for question in questions if question.fact}
+        sheets.append(replace(build_answer_sheet(stop, roll, questions), one_press=one_press))
+    return sheets
+
+
+def build_sections(
+    progress: Sequence[StopProgress], roll: RollValues, data: QueryDict | None = None
+) -> list[DoorSection]:
+    """Build the sections of a door's page, filled with `data` if the page is shown again."""
+    sheets = list_door_sheets([stop_progress.stop for stop_progress in progress], roll)
+    sent = set(data.getlist("stop")) if data else set()
+
+    sections = []
+    for stop_progress, sheet in zip(progress, sheets, strict=True):
+        stop = stop_progress.stop
+        earlier = {
+            question.key: roll.describe(question, stop_progress.current[question.key].value)
+            for question in sheet.questions
+            if question.key in stop_progress.current
+        }
+        own_data = data if stop.uuid.hex in sent else None
+        sections.append(
+            DoorSection(stop, AnswersForm(own_data, sheet=replace(sheet, earlier=earlier), prefix=stop.uuid.hex))
+        )
+    return sections
+
+
+class SentDoor:
+    """What was sent from a door's page, read for the stops that the page had, whatever has happened to them since."""
+
+    def __init__(self, data: QueryDict, files: Any) -> None:
+        self.pressed = data.get("do", "")
+        self.visit_form = VisitForm(data)
+        self.stop_uuids = list(dict.fromkeys(filter(None, map(parse_uuid, data.getlist("stop")))))[:MOST_SECTIONS]
+
+        stops = list(Stop.objects.filter(uuid__in=self.stop_uuids).select_related(*RELATED).order_by("pk"))
+        facts = get_asked_facts(question for stop in stops for question in stop.round.questions)
+        self.sections = []
+        for stop in stops:
+            sheet = AnswerSheet(questions=stop.round.questions, facts=facts)
+            self.sections.append(DoorSection(stop, AnswersForm(data, files, sheet=sheet, prefix=stop.uuid.hex)))
+
+    def is_valid(self) -> bool:
+        """Return whether nothing that was sent needs correcting."""
+        return self.visit_form.is_valid() and all(section.form.is_valid() for section in self.sections)
+
+    def _read_answers(self) -> dict[int, dict[str, AnswerInput]]:
+        """Return the answers by stop, with each fact given to every round that asks for it."""
+        all_unchanged = self.pressed == ALL_UNCHANGED
+        answers = {section.stop.pk: section.form.read_answers(all_unchanged=all_unchanged) for section in self.sections}
+        asked_facts = [
+            (section.stop, question)
+            for section in self.sections
+            for question in section.stop.round.questions
+            if question.fact
+        ]
+
+        given = {
+            (stop.person_id, question.fact): answers[stop.pk][question.key]
+            for stop, question in asked_facts
+            if question.key in answers[stop.pk]
+        }
+        for stop, question in asked_facts:
+            if shared := given.get((stop.person_id, question.fact)):
+                answers[stop.pk].setdefault(question.key, shared)
+        return answers
+
+    def _list_stop_inputs(self) -> list[StopInput]:
+        answers = self._read_answers()
+        seen_people = {section.stop.person_id for section in self.sections if answers[section.stop.pk]}
+
+        inputs = []
+        for section in self.sections:
+            stop = section.stop
+            result = section.form.read_text("result")
+            was_seen_anyway = not stop.round.questions and stop.person_id in seen_people
+
+            if answers[stop.pk]:
+                inputs.append(StopInput(stop.uuid, Outcome.REACHED, answers[stop.pk]))
+            elif result in Outcome.values:
+                inputs.append(StopInput(stop.uuid, result))
+            elif was_seen_anyway or self.pressed == ALL_UNCHANGED:
+                inputs.append(StopInput(stop.uuid))
+            elif self.pressed == NOBODY_HOME and stop.person_id not in seen_people:
+                inputs.append(StopInput(stop.uuid, Outcome.MISSED))
+        return inputs
+
+    def build_visit(self, moment: datetime, uuid: UUID | None = None) -> DoorVisit:
+        """Return the visit, which took place at `moment` unless the form names a day."""
+        self.visit_form.is_valid()
+        values = self.visit_form.cleaned_data
+
+        existing = {section.stop.uuid for section in self.sections}
+        deleted = [StopInput(stop_uuid) for stop_uuid in self.stop_uuids if stop_uuid not in existing]
+        inputs = self._list_stop_inputs()
+        require(inputs or deleted, _("还没有选任何回答。家里没人的，请按“没人，下一户”。"))
+
+        return DoorVisit(
+            uuid=uuid or values.get("uuid") or uuid4(),
+            time=VisitTime.from_day(values.get("day"), moment),
+            channel=values.get("how") or Channel.VISIT,
+            stops=[*inputs, *deleted],
+        )

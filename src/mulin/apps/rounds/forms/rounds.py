@@ -1,0 +1,243 @@
+"""The forms that start and change a round, and note a result for several of its stops."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any, cast
+from uuid import uuid4
+
+from django import forms
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.rounds.actions.rounds import LONGEST_PURPOSE, LONGEST_TITLE, RoundTerms
+from mulin.apps.rounds.rules.kinds import PERIODS
+from mulin.apps.rounds.rules.questions import RoundQuestion, split_options, translate_wording
+from mulin.core.forms.fields import DayField, TokenForm
+from mulin.core.people.fact_editing import is_editable_fact, list_fact_choices
+from mulin.core.people.facts import Fact, find_fact_by_heading
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.questions import LONGEST_LABEL, MANY, NUMBER, ONE, TEXT
+from mulin.core.workbench.action_pages import Text
+
+BLANK_ROWS = 3
+OPTION_SEPARATOR = " / "
+KINDS = {
+    ONE: gettext_lazy("单选"),
+    MANY: gettext_lazy("多选"),
+    NUMBER: gettext_lazy("数字"),
+    TEXT: gettext_lazy("文字"),
+}
+
+
+@dataclass(frozen=True)
+class OfferedQuestion:
+    """A question on the form; one with a `refusal` is only listed, and `remark` says what the roll has of it."""
+
+    question: RoundQuestion
+    ticked: bool = True
+    remark: str = ""
+    refusal: str = ""
+
+
+@dataclass(frozen=True)
+class QuestionRow:
+    """A question with its fields, for the template; a fact of the roll has none to edit."""
+
+    offer: OfferedQuestion
+    answers: str
+    tick: forms.BoundField | None
+    edits: list[forms.BoundField]
+
+
+@dataclass(frozen=True, kw_only=True)
+class RoundChoices:
+    """What a round's form offers. Without `offers` the round has no questions, and without `targets` they are fixed."""
+
+    handlers: Mapping[str, str]
+    offers: Sequence[OfferedQuestion] | None = None
+    facts: Sequence[Fact] = ()
+    targets: Sequence[tuple[str, Text]] = ()
+    areas: Sequence[tuple[str, Text]] = ()
+
+
+class RoundForm(TokenForm):
+    """A round's terms, targets and questions. What an older page does not send keeps its initial value."""
+
+    title = forms.CharField(label=gettext_lazy("任务名称"), max_length=LONGEST_TITLE)
+    targets = forms.ChoiceField(label=gettext_lazy("对象"))
+    due_on = DayField(label=gettext_lazy("完成期限"))
+    areas = forms.MultipleChoiceField(
+        label=gettext_lazy("只去这些地方"), required=False, widget=forms.CheckboxSelectMultiple
+    )
+    handler = forms.ChoiceField(label=gettext_lazy("经办人"), required=False)
+    purpose = forms.CharField(
+        label=gettext_lazy("用途"), max_length=LONGEST_PURPOSE, help_text=gettext_lazy("上门时要告诉居民。")
+    )
+    keep_months = forms.TypedChoiceField(
+        label=gettext_lazy("保存期限"),
+        choices=list(PERIODS.items()),
+        coerce=int,
+        help_text=gettext_lazy("从完成期限算起，到期后名单和回答自动删除。"),
+    )
+    has_questions = forms.BooleanField(required=False, initial=True, widget=forms.HiddenInput)
+
+    def __init__(self, data: Any = None, files: Any = None, *, choices: RoundChoices, initial: dict[str, Any]) -> None:
+        super().__init__(data, files, initial=dict(initial))
+        self.choices = choices
+        self.offers = choices.offers or ()
+
+        self._set_choices("handler", [("", _("各网格的网格员")), *choices.handlers.items()])
+        self._set_choices("targets", choices.targets)
+        self._set_choices("areas", choices.areas)
+        for name in ("targets", "purpose", "keep_months"):
+            if data is not None and name in self.fields and name not in data:
+                self.fields[name].disabled = True
+
+        for offer in self.offers:
+            if not offer.refusal:
+                self.fields[f"ask_{offer.question.key}"] = forms.BooleanField(
+                    label=offer.question.title, required=False, initial=offer.ticked
+                )
+            if not (offer.refusal or offer.question.fact):
+                self._add_question_fields(offer.question)
+        for question in self.blank_questions:
+            self._add_question_fields(question)
+
+    def _set_choices(self, name: str, choices: Sequence[tuple[str, Text]]) -> None:
+        if choices:
+            cast("forms.ChoiceField", self.fields[name]).choices = list(choices)
+        else:
+            del self.fields[name]
+
+    @property
+    def blank_questions(self) -> list[RoundQuestion]:
+        """The rows in which further questions are typed."""
+        row_count = 0 if self.choices.offers is None else BLANK_ROWS
+        return [RoundQuestion(f"new{number}", ONE, "") for number in range(1, row_count + 1)]
+
+    def _add_question_fields(self, question: RoundQuestion) -> None:
+        key = question.key
+        self.fields[f"label_{key}"] = forms.CharField(
+            label=_("问题"), required=False, max_length=LONGEST_LABEL, initial=question.label
+        )
+        self.fields[f"kind_{key}"] = forms.ChoiceField(
+            label=_("题型"), required=False, choices=list(KINDS.items()), initial=question.kind
+        )
+        self.fields[f"options_{key}"] = forms.CharField(
+            label=_("选项"),
+            required=False,
+            max_length=2000,
+            initial=OPTION_SEPARATOR.join(question.options),
+            widget=forms.TextInput({"placeholder": _("已装 / 未装")}),
+        )
+
+    def _list_edit_fields(self, question: RoundQuestion) -> list[forms.BoundField]:
+        names = (f"{part}_{question.key}" for part in ("label", "kind", "options"))
+        return [self[name] for name in names if name in self.fields]
+
+    def _describe_answers(self, question: RoundQuestion) -> str:
+        fact = next((fact for fact in self.choices.facts if fact.key == question.fact), None)
+        if fact:
+            labels = [str(label) for _text, label in list_fact_choices(fact)]
+            return OPTION_SEPARATOR.join(labels) if 0 < len(labels) <= BLANK_ROWS + 1 else _("更新档案")
+        return OPTION_SEPARATOR.join(map(translate_wording, question.options)) or str(KINDS[question.kind])
+
+    @property
+    def question_rows(self) -> list[QuestionRow]:
+        """The offered questions."""
+        return [
+            QuestionRow(
+                offer,
+                offer.refusal or self._describe_answers(offer.question),
+                None if offer.refusal else self[f"ask_{offer.question.key}"],
+                self._list_edit_fields(offer.question),
+            )
+            for offer in self.offers
+        ]
+
+    @property
+    def blank_rows(self) -> list[list[forms.BoundField]]:
+        """The fields of the questions that can be added."""
+        return [self._list_edit_fields(question) for question in self.blank_questions]
+
+    @property
+    def terms_summary(self) -> str:
+        """The purpose and the period in a few words."""
+        periods = {str(months): label for months, label in PERIODS.items()}
+        period = _("保存 %(period)s") % {"period": periods.get(str(self["keep_months"].value()), "")}
+        return f"{translate_wording(self['purpose'].value() or '')} · {period}"
+
+    def _read_question(self, question: RoundQuestion) -> RoundQuestion:
+        """Return a question as it was edited; typed options make it a choice, and a choice without any is a text."""
+        if question.fact:
+            return question
+
+        label, kind, typed_options = (self.cleaned_data[field.name] for field in self._list_edit_fields(question))
+        is_untouched = typed_options == OPTION_SEPARATOR.join(question.options)
+        options = question.options if is_untouched else split_options(typed_options)
+        kind = kind or question.kind
+        if kind in {NUMBER, TEXT} and is_untouched:
+            options = ()
+        elif kind in {NUMBER, TEXT} and options:
+            kind = ONE
+        elif kind in {ONE, MANY} and not options:
+            kind = TEXT
+        return replace(question, label=collapse_whitespace(label), kind=kind, options=options)
+
+    def _read_added_question(self, blank: RoundQuestion) -> RoundQuestion:
+        """Return a typed question under a key of its own; one that names a fact of the roll asks for that fact."""
+        question = replace(self._read_question(blank), key=f"q{uuid4().hex[:6]}")
+        fact = find_fact_by_heading(question.label.rstrip("？?"), filter(is_editable_fact, self.choices.facts))
+        return replace(question, kind=TEXT, fact=fact.key) if fact and not question.options else question
+
+    def _read_questions(self) -> list[RoundQuestion]:
+        if not self.cleaned_data["has_questions"]:
+            return [offer.question for offer in self.offers if offer.ticked and not offer.refusal]
+
+        ticked = [offer.question for offer in self.offers if self.cleaned_data.get(f"ask_{offer.question.key}")]
+        typed = [
+            blank
+            for blank in self.blank_questions
+            if self.cleaned_data[f"label_{blank.key}"] or self.cleaned_data[f"options_{blank.key}"]
+        ]
+        return [*map(self._read_question, ticked), *map(self._read_added_question, typed)]
+
+    def read_terms(self) -> RoundTerms:
+        """Return the terms of a valid form."""
+        names = ("title", "due_on", "purpose", "keep_months", "handler")
+        return RoundTerms(questions=self._read_questions(), **{name: self.cleaned_data[name] for name in names})
+
+
+class StopOutcomeForm(forms.Form):
+    """A form for entering one outcome for several stops, from the printed list."""
+
+    outcome = forms.ChoiceField(label=gettext_lazy("结果"), widget=forms.RadioSelect)
+    day = DayField(label=gettext_lazy("日期"))
+
+    def __init__(self, *args: Any, outcomes: Mapping[str, Text], initial: dict[str, Any]) -> None:
+        super().__init__(*args)
+        self.initial = initial
+        cast("forms.ChoiceField", self.fields["outcome"]).choices = list(outcomes.items())
+
+
+class TargetForm(forms.Form):
+    """A form that names one more target: a resident, or for a round of places an address."""
+
+    target = forms.CharField(max_length=120)
+
+    def __init__(self, *args: Any, is_place: bool, typed: str = "") -> None:
+        super().__init__(*args)
+        self.initial = {"target": typed}
+        self.fields["target"].label = _("门牌或楼栋") if is_place else _("居民")
+        self.fields["target"].help_text = _("像 3-201 这样写。") if is_place else _("写姓名；同名的加上门牌。")
+
+
+class SenderForm(TokenForm):
+    """Who answers through the link for the group."""
+
+    name = forms.CharField(
+        label=gettext_lazy("姓名"), max_length=60, help_text=gettext_lazy("替家里人填的，写他的姓名。")
+    )
+    door = forms.CharField(label=gettext_lazy("门牌"), max_length=60, help_text=gettext_lazy("像 3-201 这样写。"))

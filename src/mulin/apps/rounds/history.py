@@ -1,0 +1,33 @@
+"""What a resident answered on rounds, as items of her history; the contact record has the visits themselves."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from django.urls import reverse
+
+from mulin.apps.rounds.models import Stop
+from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
+from mulin.apps.rounds.queries.stops import build_resident_filter, load_progress
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.people import history
+from mulin.core.people.history import HistoryItem
+from mulin.core.people.models import Person
+
+
+def _list_answer_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+    tried = Stop.objects.filter(build_resident_filter(person), noted_at__isnull=False).select_related("round")
+    stops = list(gate.filter_visible(tried, viewer, "list").order_by("-noted_at", "-pk")[:most])
+    facts = get_asked_facts(question for stop in stops for question in stop.round.questions)
+
+    for progress in load_progress(stops).values():
+        stop = progress.stop
+        if stop.noted_at and progress.current:
+            answers = describe_answers(stop.round, progress.current.values(), facts)
+            url = reverse("rounds:door", args=[stop.uuid])
+            yield HistoryItem(stop.noted_at, stop.round.title, answers, url=url, icon="list-checks")
+
+
+def register_history() -> None:
+    history.register("rounds", _list_answer_history, history.Topic.VISITS)

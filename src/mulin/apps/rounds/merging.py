@@ -1,0 +1,29 @@
+"""Merging two records of one person who are on the same round."""
+
+from __future__ import annotations
+
+from mulin.apps.rounds.actions.projection import refresh_stops
+from mulin.apps.rounds.models import Attempt, Stop
+from mulin.core.people import merging
+from mulin.core.people.merging import MergeContext, MergeRules
+
+
+def _join_stops(work: MergeContext) -> None:
+    """Give the kept record's stop the attempts and replies of the other's; that stop stays behind, empty."""
+    kept_stops = {stop.round_id: stop for stop in Stop.objects.filter(person=work.kept)}
+    for stop in Stop.objects.filter(person=work.other, round__in=kept_stops).order_by("pk"):
+        work.update_rows(stop.attempts.all(), stop=kept_stops[stop.round_id])
+        work.update_rows(stop.replies.all(), stop=kept_stops[stop.round_id])
+
+
+def _refresh_both_records(work: MergeContext) -> None:
+    stops = Stop.objects.filter(person__in=(work.kept, work.other))
+    visits = set(Attempt.objects.filter(stop__in=stops).values_list("visit", flat=True))
+    refresh_stops(stops.values_list("pk", flat=True), work.now, visits)
+
+
+def register_merging() -> None:
+    rules = MergeRules(
+        moves=("rounds.Stop.person",), settle=_join_stops, joined=_refresh_both_records, parted=_refresh_both_records
+    )
+    merging.register("rounds", rules)

@@ -1,0 +1,207 @@
+"""Models of rounds: targets and questions, the attempts at each target, and the answers."""
+
+from __future__ import annotations
+
+import uuid
+from functools import cached_property
+
+from django.db import models
+from django.utils.translation import gettext_lazy as _
+from django.utils.translation import pgettext_lazy
+
+from mulin.apps.rounds.rules.questions import RoundQuestion, load_questions, translate_wording
+from mulin.core.people.models import ContactRecord
+from mulin.core.places.models import Kind as PlaceKind
+from mulin.core.places.models import Place
+
+ROUND_PERMISSION = "care.work"
+Channel = ContactRecord.Channel
+
+
+class Round(models.Model):
+    """A round in one community; `handler` names its assignee, or is empty for the grid workers.
+
+    `selection` and `areas` chose its targets, and choose them again when it is repeated; `selection` is None if they
+    were picked by hand. It is deleted with its answers after `keep_until`, which rounds of earlier versions lack.
+    A round for a superior's form has that form's `form_key` and the address of its file. `link_code` is in the link
+    through which residents answer.
+    """
+
+    class Kind(models.TextChoices):
+        """The kind of work that a round does."""
+
+        CHECK = "check", _("信息核对")
+        WELFARE = "welfare", _("寒潮叫应")
+        HANDOUT = "handout", _("物资发放")
+        INSPECTION = "inspection", _("安全检查")
+        FORM = "form", _("按上级表格")
+        VISIT = "visit", _("上门走访")
+        CALL = "call", _("电话联系")
+        PAIRING = "pairing", _("结对候选")
+
+    class Target(models.TextChoices):
+        """What one stop of a round stands for; the label is the word by which they are counted."""
+
+        PEOPLE = "people", _("人")
+        HOUSEHOLDS = "households", pgettext_lazy("unit of counting", "户")
+        DOORS = "doors", _("处房屋")
+        SHOPS = "shops", _("家商铺")
+        BUILDINGS = "buildings", _("幢楼")
+
+    uuid = models.UUIDField(unique=True, default=uuid.uuid4)
+    kind = models.CharField(max_length=10, choices=Kind.choices)
+    title = models.CharField(max_length=40)
+    place_path = models.CharField(max_length=120, db_index=True)
+    due_on = models.DateField()
+    handler = models.CharField(max_length=60, blank=True)
+    made_at = models.DateTimeField()
+    made_by = models.CharField(max_length=60)
+    closed_at = models.DateTimeField(null=True, blank=True)
+    target = models.CharField(max_length=10, choices=Target.choices, default=Target.PEOPLE, db_default=Target.PEOPLE)
+    selection = models.TextField(null=True, blank=True)  # noqa: DJ001 - "" selects everybody
+    areas = models.TextField(blank=True, default="", db_default="")
+    stored_questions = models.TextField(default="[]", db_default="[]")
+    purpose = models.CharField(max_length=60, blank=True, default="", db_default="")
+    keep_months = models.PositiveSmallIntegerField(default=24, db_default=24)
+    keep_until = models.DateField(null=True, blank=True)
+    form_key = models.CharField(max_length=64, blank=True, default="", db_default="")
+    form_url = models.CharField(max_length=120, blank=True, default="", db_default="")
+    link_code = models.CharField(max_length=32, blank=True, default="", db_default="")
+
+    class Meta:
+        db_table = "care_round"
+
+    def __str__(self) -> str:
+        return self.title
+
+    @cached_property
+    def questions(self) -> list[RoundQuestion]:
+        """The round's questions, in order."""
+        return load_questions(self.stored_questions)
+
+    @property
+    def purpose_text(self) -> str:
+        """The round's purpose in the reader's language, if it is ready-made."""
+        return translate_wording(self.purpose) or self.get_kind_display()
+
+    @property
+    def takes_replies(self) -> bool:
+        """Whether residents can answer by themselves; nobody confirms her own hand-out."""
+        is_about_residents = self.kind != self.Kind.HANDOUT and self.target != self.Target.BUILDINGS
+        return self.closed_at is None and is_about_residents and bool(self.questions)
+
+
+class Stop(models.Model):
+    """One target of a round: a `person`, or a `place` with perhaps one `household` at it.
+
+    `prefilled` are the keys of the questions that a superior's form has answered for this target. The columns from
+    `outcome` on are computed from its attempts by `actions.projection`.
+    """
+
+    class Outcome(models.TextChoices):
+        """How far the work at a target has come; empty if nobody has tried."""
+
+        REACHED = "reached", _("已完成")
+        PARTIAL = "partial", _("没问完")
+        MISSED = "missed", _("没人")
+        UNANSWERED = "unanswered", _("没打通")
+        SKIPPED = "skipped", _("不用去")
+
+    uuid = models.UUIDField(unique=True, default=uuid.uuid4)
+    round = models.ForeignKey(Round, on_delete=models.CASCADE, related_name="stops")
+    person = models.ForeignKey("people.Person", on_delete=models.CASCADE, null=True, blank=True, related_name="+")
+    place = models.ForeignKey(Place, on_delete=models.CASCADE, null=True, blank=True, related_name="+")
+    household = models.ForeignKey(
+        "people.Household", on_delete=models.SET_NULL, null=True, blank=True, related_name="+"
+    )
+    prefilled = models.TextField(blank=True, default="", db_default="")
+    outcome = models.CharField(max_length=10, choices=Outcome.choices, blank=True)
+    noted_at = models.DateTimeField(null=True, blank=True)
+    noted_by = models.CharField(max_length=60, blank=True)
+    has_conflict = models.BooleanField(default=False, db_default=False)
+    receipt_count = models.PositiveSmallIntegerField(default=0, db_default=0)
+
+    class Meta:
+        db_table = "care_stop"
+        constraints = [models.UniqueConstraint(fields=["round", "person"], name="once_in_a_round")]
+
+    @property
+    def home(self) -> Place:
+        """The place to go to: the target itself, or where its person lives now."""
+        return self.person.place if self.person else self.place  # type: ignore[return-value]
+
+    @property
+    def door_key(self) -> tuple[int, int | None]:
+        """What the stops at one door share; a person without a door is a door of her own."""
+        return self.home.pk, None if self.home.kind == PlaceKind.DOOR else self.person_id
+
+    @property
+    def asked_questions(self) -> list[RoundQuestion]:
+        """The questions for this target; what the roll knows is shown to be confirmed, even if the form has it."""
+        prefilled = self.prefilled.split()
+        return [question for question in self.round.questions if question.fact or question.key not in prefilled]
+
+
+class Attempt(models.Model):
+    """One knock or call at a stop. The attempts of one knock for several rounds share their `visit`.
+
+    `from_table` means that it exists only because a cell of the table was filled in.
+    """
+
+    class Outcome(models.TextChoices):
+        """The result of an attempt."""
+
+        REACHED = "reached", _("联系上了")
+        MISSED = "missed", _("没联系上")
+        SKIPPED = "skipped", _("不用去")
+
+    uuid = models.UUIDField(unique=True, default=uuid.uuid4)
+    stop = models.ForeignKey(Stop, on_delete=models.CASCADE, related_name="attempts")
+    visit = models.UUIDField(db_index=True)
+    at = models.DateTimeField()
+    channel = models.CharField(max_length=8, choices=Channel.choices)
+    outcome = models.CharField(max_length=8, choices=Outcome.choices)
+    recorded_by = models.CharField(max_length=60)
+    from_table = models.BooleanField(default=False)
+
+
+class Answer(models.Model):
+    """The answer to one question, as it held `at` a time; a corrected one stays, `replaced`.
+
+    `value` is an option, typed text, the code of a fact's choice, or one of the words of `rules.questions`. Telephone
+    and identity numbers are masked in it; `sealed` holds a fact's whole value and the roll's before it, encrypted.
+    """
+
+    class State(models.TextChoices):
+        """What became of an answer; empty if it needed nothing."""
+
+        APPLIED = "applied", _("已更新档案")
+        CONFLICT = "conflict", _("和档案不一致")
+        KEPT = "kept", _("保留档案")
+        REFUSED = "refused", _("没能保存")
+
+    uuid = models.UUIDField(unique=True, default=uuid.uuid4)
+    attempt = models.ForeignKey(Attempt, on_delete=models.CASCADE, related_name="answers")
+    question = models.CharField(max_length=20)
+    value = models.TextField()
+    note = models.CharField(max_length=200, blank=True)
+    at = models.DateTimeField()
+    sealed = models.BinaryField(default=b"")
+    state = models.CharField(max_length=8, choices=State.choices, blank=True)
+    problem = models.CharField(max_length=200, blank=True)
+    report_number = models.CharField(max_length=40, blank=True)
+    replaced = models.BooleanField(default=False)
+
+
+class Reply(models.Model):
+    """A resident's own answers, encrypted, until a worker confirms them; `stop` is the target that she seems to be."""
+
+    uuid = models.UUIDField(unique=True, default=uuid.uuid4)
+    round = models.ForeignKey(Round, on_delete=models.CASCADE, related_name="replies")
+    stop = models.ForeignKey(Stop, on_delete=models.CASCADE, null=True, blank=True, related_name="replies")
+    name = models.CharField(max_length=120)
+    door = models.CharField(max_length=60, blank=True)
+    by_card = models.BooleanField(default=False)
+    needs_help = models.BooleanField(default=False)
+    sealed = models.BinaryField()
+    received_at = models.DateTimeField()

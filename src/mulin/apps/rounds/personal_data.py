@@ -1,0 +1,85 @@
+"""Export and erasure of what rounds hold about a resident."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime
+
+from django.db.models import Q, QuerySet, Value
+from django.db.models.functions import Replace
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.rounds.models import Answer, Reply, Stop
+from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
+from mulin.apps.rounds.queries.stops import build_resident_filter, load_progress
+from mulin.core.gate import Viewer
+from mulin.core.people import personal_data
+from mulin.core.people.models import Person
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.places.queries import get_community_path
+
+REDACTED_NAME = "某人"
+SHARED = gettext_lazy("这是全户的记录，已去掉您的姓名，到期删除")
+
+
+def _select_shared_stops(person: Person) -> QuerySet[Stop]:
+    """Return the stops of her household and her door at which something was noted."""
+    return Stop.objects.filter(build_resident_filter(person), person=None).exclude(outcome="")
+
+
+def _select_replies(person: Person) -> QuerySet[Reply]:
+    unassigned = Q(stop__person=None, name=person.name, round__place_path=get_community_path(person.place_path))
+    return Reply.objects.filter(Q(stop__person=person) | unassigned)
+
+
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
+    where = _("上门任务")
+    stops = list(
+        (Stop.objects.filter(person=person) | _select_shared_stops(person)).select_related("round").order_by("pk")
+    )
+    facts = get_asked_facts(question for stop in stops for question in stop.round.questions)
+
+    for progress in load_progress(stops).values():
+        stop = progress.stop
+        parts = (stop.round.title, stop.get_outcome_display(), describe_answers(stop.round, progress.answers, facts))
+        stays = "" if stop.person_id else str(SHARED)
+        when = stop.noted_at or stop.round.made_at
+        yield PersonalDataRow(when, stop.round.purpose_text, " ".join(filter(None, parts)), where, stays)
+
+    for reply in _select_replies(person).select_related("round").order_by("pk"):
+        yield PersonalDataRow(reply.received_at, _("自己填的回答，等社区确认"), reply.round.title, where)
+
+
+def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(Stop.objects.filter(person=person))
+    yield ErasureOutcome(_select_replies(person))
+    yield ErasureOutcome(_select_shared_stops(person), str(SHARED))
+
+
+def _erase_round_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+    shared_count = _select_shared_stops(person).count()
+    own_stops = Stop.objects.filter(person=person)
+    gone_count = _select_replies(person).delete()[0] + own_stops.count()
+    own_stops.delete()
+
+    # She may have signed for somebody at her door.
+    at_door = Q(attempt__stop__place=person.place_id) | Q(attempt__stop__person__place=person.place_id)
+    named = Q(value__contains=person.name) | Q(note__contains=person.name)
+    if len(person.name) > 1:
+        redacted = {column: Replace(column, Value(person.name), Value(REDACTED_NAME)) for column in ("value", "note")}
+        Answer.objects.filter(at_door, named).update(**redacted)
+
+    return ErasureResult(gone_count, ((shared_count, str(SHARED)),) if shared_count else ())
+
+
+def register_personal_data() -> None:
+    personal_data.register(
+        "rounds",
+        gettext_lazy("上门任务"),
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_outcomes,
+        erase=_erase_round_data,
+        covers=["rounds.Stop", "rounds.Attempt", "rounds.Answer", "rounds.Reply"],
+        rank=56,
+    )

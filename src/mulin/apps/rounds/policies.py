@@ -1,0 +1,40 @@
+"""Permissions of rounds: the care workers of the community, and a resident for her own stops."""
+
+from __future__ import annotations
+
+from django.db.models import Exists, OuterRef, Q, QuerySet
+
+from mulin.apps.rounds.models import ROUND_PERMISSION, Reply, Round, Stop
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.people.queries import list_current_residents
+from mulin.core.places.models import Kind
+
+OWN = "own"
+
+
+class StopPolicy:
+    """Access to stops: the workers where the target is now; for the purpose `own`, who is or lives in that target."""
+
+    def visible(self, rows: QuerySet[Stop], viewer: Viewer, purpose: str) -> QuerySet[Stop]:
+        if purpose == OWN:
+            return rows.filter(self._build_own_filter(viewer)) if viewer.person else rows.none()
+
+        of_person = viewer.build_scope_filter(ROUND_PERMISSION, "person__place_path")
+        of_round = viewer.build_scope_filter(ROUND_PERMISSION, "round__place_path")
+        return rows.filter(of_round, Q(person=None) | of_person if of_person else Q())
+
+    def _build_own_filter(self, viewer: Viewer) -> Q:
+        at_door = list_current_residents().filter(uuid=viewer.person, place=OuterRef("place"), place__kind=Kind.DOOR)
+        of_door = Q(household=None) & Exists(at_door)
+        return Q(person__uuid=viewer.person) | of_door | Exists(at_door.filter(household=OuterRef("household")))
+
+    def may(self, viewer: Viewer, verb: str, row: Stop) -> bool:  # noqa: ARG002
+        """Allow anything to the workers who see the stop."""
+        return self.visible(Stop.objects.filter(pk=row.pk), viewer, "read").exists()
+
+
+def register_policies() -> None:
+    gate.register(Round, gate.PermissionPolicy(ROUND_PERMISSION))
+    gate.register(Stop, StopPolicy())
+    gate.register(Reply, gate.PermissionPolicy(ROUND_PERMISSION, "round__place_path"))

@@ -1,0 +1,190 @@
+"""The doors that a worker has to go to, each once, in walking order."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from datetime import date
+from functools import cached_property, reduce
+from operator import or_
+from typing import Any, NamedTuple
+from uuid import UUID
+
+from django.db.models import Q, QuerySet
+from django.db.models.functions import Coalesce
+from django.http import QueryDict
+from django.urls import reverse
+
+from mulin.apps.rounds.models import Channel, Round, Stop
+from mulin.apps.rounds.queries.stops import RELATED, select_open_stops, select_stops
+from mulin.core.gate import Viewer
+from mulin.core.parsing import parse_typed_date, parse_uuid
+from mulin.core.places.grids import GridMap
+from mulin.core.places.models import Kind
+from mulin.core.places.normalization import build_natural_sort_key
+from mulin.core.refusals import catch_refusal
+
+WAITING = "waiting"
+MISSED = "missed"
+DONE = "done"
+MINE = "mine"
+EVERYBODYS = "all"
+_PARAMETERS = ("grid", "round", "state", "day", "how")
+
+
+class DoorStop(NamedTuple):
+    """What the list of doors needs of a stop."""
+
+    pk: int
+    uuid: UUID
+    round_id: int
+    outcome: str
+    is_open: bool
+
+
+@dataclass
+class Door:
+    """A door, shop or building with its stops; `person_id` is set for a resident whose door is not known."""
+
+    path: str
+    person_id: int | None
+    stops: list[DoorStop] = field(default_factory=list)
+
+    @property
+    def open_stops(self) -> list[DoorStop]:
+        """The stops at which something is still to be done."""
+        return [stop for stop in self.stops if stop.is_open]
+
+    @property
+    def state(self) -> str:
+        """Whether the door waits for a first knock, was knocked on in vain, or is done."""
+        outcomes = {stop.outcome for stop in self.open_stops}
+        if not outcomes:
+            return DONE
+        return MISSED if outcomes == {Stop.Outcome.MISSED} else WAITING
+
+    @property
+    def first_stop(self) -> DoorStop:
+        """The stop by which an address names the door."""
+        return (self.open_stops or self.stops)[0]
+
+    @property
+    def walking_key(self) -> tuple[list[str], int]:
+        """The door's position on the way."""
+        return build_natural_sort_key(self.path), self.person_id or 0
+
+
+def read_day(query: QueryDict) -> date | None:
+    """Return the day of the paper that is being typed in, if a page's address names one."""
+    with catch_refusal():
+        return parse_typed_date(query["day"]) if query.get("day") else None  # type: ignore[arg-type]
+    return None
+
+
+def read_channel(query: QueryDict) -> str:
+    """Return whether the paper that is being typed in was filled in at doors or on the telephone."""
+    return Channel.CALL if query.get("how") == Channel.CALL else Channel.VISIT
+
+
+class Walk:
+    """The doors that an address chooses: the viewer's own, a grid's or everybody's, perhaps for one round."""
+
+    def __init__(self, viewer: Viewer, query: QueryDict) -> None:
+        self.viewer = viewer
+        self.query = query
+        self.grid_map = GridMap()
+        self.state = query["state"] if query.get("state") in {MISSED, DONE} else WAITING
+
+    def _select_door_stops(self, stops: QuerySet[Stop]) -> QuerySet[Stop]:
+        stops = stops.exclude(round__kind=Round.Kind.PAIRING)
+        round_uuid = parse_uuid(self.query.get("round", ""))
+        return stops.filter(round__uuid=round_uuid) if round_uuid else stops
+
+    @cached_property
+    def _own_filter(self) -> Q:
+        own_grids = {str(grid.uuid) for grid in self.grid_map.by_path.values() if grid.worker == self.viewer.ref}
+        in_grids = reduce(or_, (self.grid_map.build_condition(grid, "path") for grid in own_grids), Q(pk__in=[]))
+        return Q(round__handler=self.viewer.ref) | (Q(round__handler="") & in_grids)
+
+    @cached_property
+    def scope(self) -> str:
+        """`MINE`, `EVERYBODYS` or a grid's value; by default the viewer's own doors if she has any."""
+        if chosen := self.query.get("grid"):
+            return chosen
+        has_own = self._select_door_stops(select_open_stops(self.viewer)).filter(self._own_filter).exists()
+        return MINE if has_own else EVERYBODYS
+
+    def filter_stops(self, stops: QuerySet[Stop]) -> QuerySet[Stop]:
+        """Narrow the stops of `select_stops` to this walk."""
+        stops = self._select_door_stops(stops)
+        if self.scope == EVERYBODYS:
+            return stops
+        return stops.filter(
+            self._own_filter if self.scope == MINE else self.grid_map.build_condition(self.scope, "path")
+        )
+
+    def list_doors(self) -> list[Door]:
+        """Return the doors of the rounds that are under way."""
+        running = Round.objects.filter(pk__in=select_open_stops(self.viewer).values("round"))
+        stops = self.filter_stops(select_stops(self.viewer).filter(round__in=running))
+        columns: list[Any] = [*DoorStop._fields, "path", "person", Coalesce("person__place__kind", "place__kind")]
+
+        doors: dict[tuple[str, int | None], Door] = {}
+        for *stop, path, person_id, kind in stops.order_by("pk").values_list(*columns):
+            key = (path, None if kind == Kind.DOOR else person_id)
+            doors.setdefault(key, Door(*key)).stops.append(DoorStop(*stop))
+        return sorted(doors.values(), key=lambda door: door.walking_key)
+
+    def count_waiting_doors(self) -> int:
+        """Count the places that nobody has knocked on yet."""
+        waiting = self.filter_stops(select_open_stops(self.viewer)).exclude(outcome=Stop.Outcome.MISSED)
+        return waiting.values("path").distinct().count()  # type: ignore[misc]
+
+    def find_next_door(self, after: Stop) -> Door | None:
+        """Return the next door on the way that is in the state being worked through."""
+        position = Door(after.home.path, after.door_key[1]).walking_key
+        state = MISSED if self.state == MISSED else WAITING
+        return next((door for door in self.list_doors() if door.state == state and door.walking_key > position), None)
+
+    def build_query(self, **changes: object) -> dict[str, str]:
+        """Return the parameters that continue this walk; an empty change drops one."""
+        parameters = {name: self.query.get(name, "") for name in _PARAMETERS} | {"grid": self.scope} | changes
+        return {name: str(value) for name, value in parameters.items() if value}
+
+    def build_list_url(self, **changes: object) -> str:
+        """Return the address of this walk's list of doors."""
+        return reverse("rounds:doors", query=self.build_query(**changes))
+
+    def build_door_url(self, stop_uuid: UUID, **changes: object) -> str:
+        """Return the address of a door on this walk."""
+        return reverse("rounds:door", args=[stop_uuid], query=self.build_query(**changes))
+
+
+def list_stops_at_door(stop: Stop, viewer: Viewer) -> list[Stop]:
+    """Return the stops at the same door as this one, of all rounds that were not closed, and this one in any case."""
+    door_id, person_id = stop.door_key
+    here = Q(person=person_id) if person_id else Q(place=door_id) | Q(person__in=stop.home.people.values("pk"))
+    if not person_id and stop.home.kind != Kind.DOOR:
+        here = Q(place=door_id)
+
+    stops = select_stops(viewer).filter(here, Q(round__closed_at=None) | Q(pk=stop.pk))
+    return sort_stops_at_door(stops.exclude(round__kind=Round.Kind.PAIRING).select_related(*RELATED))
+
+
+def sort_stops_at_door(stops: Iterable[Stop]) -> list[Stop]:
+    """Sort one door's stops: the eldest person first, then the door itself, each by the round's deadline."""
+
+    def get_position(stop: Stop) -> tuple[object, ...]:
+        born = (stop.person.birth_year or date.max.year, stop.person.pk) if stop.person else ()
+        return stop.person is None, born, stop.round.due_on, stop.pk
+
+    return sorted(stops, key=get_position)
+
+
+def group_stops_by_door(stops: Iterable[Stop]) -> list[list[Stop]]:
+    """Group stops by their door, in walking order."""
+    by_door = defaultdict[tuple[int, int | None], list[Stop]](list)
+    for stop in sorted(stops, key=lambda stop: Door(stop.home.path, stop.door_key[1]).walking_key):
+        by_door[stop.door_key].append(stop)
+    return [sort_stops_at_door(at_door) for at_door in by_door.values()]

@@ -1,0 +1,55 @@
+"""A resident's own stops: what she is being asked, and what was noted."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from django.db.models import QuerySet
+
+from mulin.apps.rounds.models import Attempt, Reply, Stop
+from mulin.apps.rounds.policies import OWN
+from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
+from mulin.apps.rounds.queries.stops import SETTLED, load_progress
+from mulin.core import gate
+from mulin.core.gate import Viewer
+
+
+@dataclass(frozen=True)
+class OwnStop:
+    """A stop as its resident reads it, with each attempt and its answers in words."""
+
+    stop: Stop
+    attempts: list[tuple[Attempt, str]]
+    has_reply: bool
+
+    @property
+    def can_answer(self) -> bool:
+        """Whether her own answers would save a knock."""
+        return self.stop.round.takes_replies and self.stop.outcome not in SETTLED
+
+
+def _select_own_stops(viewer: Viewer) -> QuerySet[Stop]:
+    return gate.filter_visible(Stop.objects.select_related("round"), viewer, OWN).order_by("-round__made_at", "-pk")
+
+
+def list_own_stops(viewer: Viewer) -> list[OwnStop]:
+    """Return the viewer's stops, the latest first."""
+    stops = list(_select_own_stops(viewer))
+    facts = get_asked_facts(question for stop in stops for question in stop.round.questions)
+    replied = set(Reply.objects.filter(stop__in=stops, by_card=True).values_list("stop", flat=True))
+
+    own_stops = []
+    for progress in load_progress(stops).values():
+        stop = progress.stop
+        attempts = [
+            (attempt, describe_answers(stop.round, progress.list_answers(attempt), facts))
+            for attempt in progress.attempts
+        ]
+        own_stops.append(OwnStop(stop, attempts, stop.pk in replied))
+    return own_stops
+
+
+def find_stop_to_answer(viewer: Viewer) -> Stop | None:
+    """Return a stop whose questions the viewer could answer now and has not."""
+    waiting = _select_own_stops(viewer).filter(round__closed_at=None, replies=None).exclude(outcome__in=SETTLED)
+    return next((stop for stop in waiting if stop.round.takes_replies), None)

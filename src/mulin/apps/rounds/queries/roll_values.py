@@ -1,0 +1,110 @@
+"""What the roll says to the questions of a round that ask for its facts."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+
+from django.utils.crypto import salted_hmac
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.models import Answer, Round, Stop
+from mulin.apps.rounds.queries.stops import PURPOSE
+from mulin.apps.rounds.rules.questions import NO_VALUE, NOTHING, SEPARATOR, RoundQuestion, translate_wording
+from mulin.core.gate import Viewer
+from mulin.core.people.fact_editing import format_fact_text, list_fact_choices, mask_fact_text
+from mulin.core.people.facts import NO, Fact, get_facts, load_fact_values
+from mulin.core.people.facts.dwellings import DOOR_USE
+from mulin.core.people.residence_models import Dwelling
+from mulin.core.questions import MANY, ONE
+
+SALT_LENGTH = 8
+
+
+def get_asked_facts(questions: Iterable[RoundQuestion]) -> dict[str, Fact]:
+    """Return the facts that questions ask for, by key; a column that was retired since is left out."""
+    return get_facts({question.fact for question in questions if question.fact})
+
+
+def compute_value_digest(fact_key: str, text: str, salt: str = "") -> str:
+    """Return the mark by which a page says which value it showed; it is salted, so that equal values do not show."""
+    salt = salt or secrets.token_hex(SALT_LENGTH // 2)
+    return salt + salted_hmac("rounds.shown", f"{salt} {fact_key} {text}", algorithm="sha256").hexdigest()[:12]
+
+
+def is_shown_value(digest: str, fact_key: str, text: str) -> bool:
+    """Return whether a page that sent this digest showed this text; a page that showed none sends none."""
+    return not digest or digest == compute_value_digest(fact_key, text, digest[:SALT_LENGTH])
+
+
+def describe_value(question: RoundQuestion, fact: Fact | None, value: str) -> str:
+    """Return an answer's value, or a masked text of the roll, in the reader's language."""
+    choices = dict(list_fact_choices(fact)) if fact else {}
+    if value in choices:
+        return str(choices[value])
+    if question.kind == MANY:
+        return SEPARATOR.join(map(translate_wording, value.split(SEPARATOR)))
+    return translate_wording(value) if question.kind == ONE or question.fact or value in NO_VALUE else value
+
+
+def describe_answers(round_: Round, answers: Iterable[Answer], facts: Mapping[str, Fact]) -> str:
+    """Return some answers of a round as one line, each after its question."""
+    questions = {question.key: question for question in round_.questions}
+    parts = []
+    for answer in answers:
+        question = questions[answer.question]
+        value = describe_value(question, facts.get(question.fact), answer.value)
+        details = " ".join(filter(None, (answer.note, answer.report_number)))
+        if details:
+            value = _("%(name)s（%(title)s）") % {"name": value, "title": details}
+        parts.append(_("%(act)s：%(subject)s") % {"act": question.title.rstrip("？?"), "subject": value})
+    return _("；").join(parts)
+
+
+@dataclass(frozen=True)
+class RollValues:
+    """The asked facts by key, and their texts by stop and key."""
+
+    facts: dict[str, Fact]
+    texts: dict[int, dict[str, str]]
+
+    def get_text(self, stop: Stop, question: RoundQuestion) -> str:
+        """Return the roll's whole text for a question at a stop; "" if it has none."""
+        return self.texts.get(stop.pk, {}).get(question.fact, "")
+
+    def get_masked_text(self, stop: Stop, question: RoundQuestion) -> str:
+        """Return the roll's text for a question at a stop as a page may show it."""
+        fact = self.facts.get(question.fact)
+        return mask_fact_text(fact, self.get_text(stop, question)) if fact else ""
+
+    def get_cell_value(self, stop: Stop, question: RoundQuestion, answer: Answer | None) -> str:
+        """Return what the table holds for a question: the roll's value where there is one, else the answer."""
+        value = answer.value if answer else ""
+        if question.fact not in self.facts or value in NO_VALUE:
+            return value
+        return self.get_masked_text(stop, question) or (value if value in {NO, NOTHING} else "")
+
+    def describe(self, question: RoundQuestion, value: str) -> str:
+        """Return a question's value in the reader's language."""
+        return describe_value(question, self.facts.get(question.fact), value)
+
+
+def load_roll_values(stops: Sequence[Stop], viewer: Viewer, now: datetime, *, log: bool = True) -> RollValues:
+    """Load the facts that these stops ask for; without `log` no value may be shown."""
+    asking = [stop for stop in stops if any(question.fact for question in stop.round.questions)]
+    facts = get_asked_facts(question for stop in asking for question in stop.round.questions)
+    texts = {}
+
+    if people := {stop.person.pk: stop.person for stop in asking if stop.person}:
+        values = load_fact_values(people.values(), facts, viewer=viewer, now=now, purpose=PURPOSE, log=log)
+        for stop in asking:
+            if stop.person_id:
+                texts[stop.pk] = {key: format_fact_text(value) for key, value in values[stop.person_id].items()}
+
+    if doors := {stop.pk: stop.place_id for stop in asking if stop.place_id}:
+        uses = dict(Dwelling.objects.filter(door__in=doors.values()).values_list("door", "use"))
+        texts |= {stop_id: {DOOR_USE.key: uses.get(door_id, "")} for stop_id, door_id in doors.items()}
+
+    return RollValues(facts, texts)

@@ -1,0 +1,108 @@
+"""Queries for the stops of rounds, their attempts and answers, and the people at them."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+from datetime import datetime
+
+from django.db.models import BooleanField, Case, Exists, F, OuterRef, Q, QuerySet, When
+from django.db.models.functions import Coalesce
+from django.utils.translation import gettext_noop
+
+from mulin.apps.rounds.models import Answer, Attempt, Round, Stop
+from mulin.apps.rounds.rules.progress import StopProgress
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.people import profile
+from mulin.core.people.access_log import log_person_access
+from mulin.core.people.models import Person
+from mulin.core.people.queries import list_current_residents
+from mulin.core.places.models import Kind as PlaceKind
+
+PURPOSE = gettext_noop("上门走访和日常服务")
+SETTLED = (Stop.Outcome.REACHED, Stop.Outcome.SKIPPED)
+RELATED = ("round", "person__place", "place", "household")
+
+
+def _build_present_filter() -> Q:
+    """Return a `Q` for the stops whose person or household has not left the round's community."""
+    members = list_current_residents().filter(household=OuterRef("household"), place=OuterRef("place"))
+    place_stands = Q(person=None) & (Q(household=None) | Exists(members))
+    return place_stands | Q(person__left_on=None, person__place_path__startswith=F("round__place_path"))
+
+
+def select_stops(viewer: Viewer) -> QuerySet[Stop]:
+    """Return the visible stops with their `path` and `is_open`; who has left stays only if she has answered."""
+    present = _build_present_filter()
+    is_looked_after = Q(round__kind=Round.Kind.PAIRING) & profile.build_care_recipient_filter(
+        "person", "round__made_at"
+    )
+    is_open = Case(
+        When(Q(outcome__in=SETTLED) | is_looked_after, then=False),
+        When(present, then=True),
+        default=False,
+        output_field=BooleanField(),
+    )
+    stops = Stop.objects.filter(Q(outcome__in=(*SETTLED, Stop.Outcome.PARTIAL)) | present, person__merged_into=None)
+    stops = stops.annotate(path=Coalesce("person__place_path", "place__path"), is_open=is_open)
+    return gate.filter_visible(stops, viewer, "list")
+
+
+def select_open_stops(viewer: Viewer) -> QuerySet[Stop]:
+    """Return the stops at which something is still to be done, of the rounds that were not closed."""
+    return select_stops(viewer).filter(round__closed_at=None).filter(Q(is_open=True))
+
+
+def build_resident_filter(person: Person, prefix: str = "") -> Q:
+    """Return a `Q` for the stops about a resident: hers, her household's and her door's."""
+    own = Q((f"{prefix}person", person))
+    if person.left_on or person.place.kind != PlaceKind.DOOR:
+        return own
+
+    of_household = Q((f"{prefix}household", None)) | Q((f"{prefix}household", person.household_id))
+    return own | (Q((f"{prefix}place", person.place_id)) & of_household)
+
+
+def find_kept_stop(stop: Stop) -> Stop:
+    """Return the stop that stands for one whose person was merged into another on the same round."""
+    if stop.person is None or stop.person.merged_into_id is None:
+        return stop
+    kept = Stop.objects.select_related(*RELATED).filter(round=stop.round_id, person=stop.person.merged_into_id)
+    return kept.first() or stop
+
+
+def load_progress(stops: Sequence[Stop]) -> dict[int, StopProgress]:
+    """Return the attempts and answers of stops by primary key, in two queries."""
+    attempts = defaultdict[int, list[Attempt]](list)
+    stop_ids = {}
+    for attempt in Attempt.objects.filter(stop__in=[stop.pk for stop in stops]).order_by("at", "pk"):
+        attempts[attempt.stop_id].append(attempt)
+        stop_ids[attempt.pk] = attempt.stop_id
+
+    answers = defaultdict[int, list[Answer]](list)
+    for answer in Answer.objects.filter(attempt__in=stop_ids, replaced=False).order_by("at", "pk"):
+        answers[stop_ids[answer.attempt_id]].append(answer)
+
+    return {stop.pk: StopProgress(stop, attempts[stop.pk], answers[stop.pk]) for stop in stops}
+
+
+def load_people_at_stops(stops: Sequence[Stop]) -> dict[int, list[Person]]:
+    """Return by stop its person, or those who live in its household or at its door, the eldest first."""
+    doors = {stop.place_id for stop in stops if stop.place and stop.place.kind == PlaceKind.DOOR}
+    residents = defaultdict[int, list[Person]](list)
+    for person in list_current_residents().filter(place__in=doors).order_by(F("birth_year").asc(nulls_last=True), "pk"):
+        residents[person.place_id].append(person)
+
+    people = {}
+    for stop in stops:
+        at_door = residents[stop.place_id] if stop.place_id else []
+        members = [person for person in at_door if stop.household_id in {None, person.household_id}]
+        people[stop.pk] = [stop.person] if stop.person else members
+    return people
+
+
+def log_round_access(people: Iterable[Person], viewer: Viewer, now: datetime) -> None:
+    """Log that the viewer is shown these people as targets of a round."""
+    subjects = {person.uuid for person in people}
+    log_person_access(subjects, field="dealings", purpose=PURPOSE, viewer=viewer, now=now)

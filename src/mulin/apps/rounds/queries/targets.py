@@ -1,0 +1,117 @@
+"""Finding the targets of a new round: people, households, doors, shops or buildings."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from functools import reduce
+from operator import or_
+from typing import Any, NamedTuple
+
+from django.db.models import Q, QuerySet
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.models import ROUND_PERMISSION, Round
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.people.choices import ETHNICITIES
+from mulin.core.people.facts import Selection
+from mulin.core.people.facts.marks import PREFIX
+from mulin.core.people.facts.selection import SelectionResult
+from mulin.core.people.mark_kinds import get_resident_mark_kinds_by_code
+from mulin.core.people.models import Person
+from mulin.core.people.queries import list_current_residents
+from mulin.core.places.models import Kind, Place
+from mulin.core.refusals import require
+
+_ETHNIC_GROUP = re.compile("|".join(("民族", *ETHNICITIES)))
+
+
+class Target(NamedTuple):
+    """A target that is about to become a stop; `prefilled` are the keys of the questions that it need not be asked."""
+
+    path: str
+    person_id: int | None = None
+    place_id: int | None = None
+    household_id: int | None = None
+    prefilled: str = ""
+
+
+@dataclass(frozen=True)
+class TargetList:
+    """The targets of a new round, and how they were chosen; see `Round`."""
+
+    target: str
+    targets: Sequence[Target]
+    selection: str | None = None
+    areas: Sequence[str] = ()
+
+
+def require_no_ethnic_group(*texts: str) -> None:
+    """Refuse words that single out an ethnic group."""
+    require(not any(map(_ETHNIC_GROUP.search, texts)), _("上门任务不按民族选人。"))
+
+
+def require_permitted_selection(selection: Selection) -> None:
+    """Refuse a selection by 民族, also through a community's own tag."""
+    keys = {condition.key for condition in selection.conditions}
+    require("ethnicity" not in keys, _("上门任务不按民族选人。"))
+
+    codes = {key.split(".")[1] for key in keys if key.startswith(f"{PREFIX}.")}
+    codes |= {code for condition in selection.conditions if condition.key == PREFIX for code in condition.values}
+    if codes:
+        require_no_ethnic_group(
+            *(kind.name for code, kind in get_resident_mark_kinds_by_code().items() if code in codes)
+        )
+
+
+def _build_area_filter(viewer: Viewer, areas: Sequence[str], column: str) -> Q:
+    within = reduce(or_, (Q((f"{column}__below", path)) for path in areas), Q())
+    return viewer.build_scope_filter(ROUND_PERMISSION, column) & within
+
+
+def _run_selection(query: str, areas: Sequence[str], viewer: Viewer, now: datetime) -> SelectionResult:
+    selection = Selection(Selection.from_query(query).conditions)
+    require_permitted_selection(selection)
+    residents = list_current_residents().filter(_build_area_filter(viewer, areas, "place_path"))
+    return selection.run(viewer, now, among=residents)
+
+
+def _select_places(target: str, use: str, areas: Sequence[str], viewer: Viewer) -> QuerySet[Place]:
+    kind = Kind.BUILDING if target == Round.Target.BUILDINGS else Kind.DOOR
+    places = Place.objects.filter(_build_area_filter(viewer, areas, "path"), kind=kind)
+    return gate.filter_visible(places.filter(dwelling__use=use) if use else places, viewer, "list")
+
+
+def _select_households(people: QuerySet[Person]) -> QuerySet[Any, Any]:
+    at_doors = people.filter(place__kind=Kind.DOOR).order_by()
+    return at_doors.values_list("place_path", "place", "household").distinct()
+
+
+def count_targets(target: str, selection: str, viewer: Viewer, now: datetime) -> int:
+    """Count the targets in all of the viewer's places; this names nobody, so no look is logged."""
+    if target not in {Round.Target.PEOPLE, Round.Target.HOUSEHOLDS}:
+        return _select_places(target, selection, (), viewer).count()
+
+    people = _run_selection(selection, (), viewer, now).unlogged_people
+    return (people if target == Round.Target.PEOPLE else _select_households(people)).count()
+
+
+def list_person_targets(people: QuerySet[Person]) -> list[Target]:
+    """Return these people as targets."""
+    return [Target(path, person_id) for path, person_id in people.values_list("place_path", "pk")]
+
+
+def find_targets(target: str, selection: str, areas: Sequence[str], viewer: Viewer, now: datetime) -> TargetList:
+    """Find the targets that a selection of residents, or a use of doors, gives within some places, or within all."""
+    if target == Round.Target.PEOPLE:
+        targets = list_person_targets(_run_selection(selection, areas, viewer, now).people)
+    elif target == Round.Target.HOUSEHOLDS:
+        households = _select_households(_run_selection(selection, areas, viewer, now).people)
+        targets = [Target(path, None, door_id, household_id) for path, door_id, household_id in households]
+    else:
+        places = _select_places(target, selection, areas, viewer).values_list("path", "pk")
+        targets = [Target(path, place_id=place_id) for path, place_id in places]
+    return TargetList(target, targets, selection, areas)

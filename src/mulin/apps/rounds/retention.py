@@ -1,0 +1,46 @@
+"""Retention of rounds: each has a period of its own, and those of earlier versions keep the common one."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from django.db.models import QuerySet
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.rounds.models import Round
+from mulin.core.dates import to_local_date
+from mulin.core.records import retention
+from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
+
+TWO_YEARS = 731
+
+
+def _select_expired_rounds(now: datetime, days: int) -> QuerySet[Round]:
+    return Round.objects.filter(keep_until__lte=to_local_date(compute_retention_cutoff(now, days))).order_by("pk")
+
+
+def _select_expired_earlier_rounds(now: datetime, days: int) -> QuerySet[Round]:
+    cutoff = to_local_date(compute_retention_cutoff(now, days))
+    return Round.objects.filter(keep_until=None, due_on__lt=cutoff).order_by("pk")
+
+
+def register_retention() -> None:
+    own_period = _("每项任务建立时定下保存期限，过后一天删除（个人信息保护法第十九条）")
+    retention.register(
+        RetentionCategory(
+            "rounds.answers",
+            _("过了保存期限的上门任务"),
+            1,
+            own_period,
+            _select_expired_rounds,
+            retention.delete_rows,
+            most=1,
+        )
+    )
+
+    ground = _("事情办完就不该再留（个人信息保护法第十九条），天数是本地定的")
+    retention.register(
+        RetentionCategory(
+            "care.rounds", _("走访和电话名单"), TWO_YEARS, ground, _select_expired_earlier_rounds, retention.delete_rows
+        )
+    )

@@ -1,0 +1,82 @@
+"""Folding a stop's attempts into its present answers and its outcome, whatever the order in which they arrived."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import cached_property
+
+from mulin.apps.rounds.models import Answer, Attempt, Channel, Round, Stop
+from mulin.apps.rounds.rules.questions import RECEIVED, Consequence, RoundQuestion
+
+UNRESOLVED = (Answer.State.CONFLICT, Answer.State.REFUSED)
+
+
+@dataclass(frozen=True)
+class StopProgress:
+    """A stop with its attempts and its answers that were not replaced, each the earliest first."""
+
+    stop: Stop
+    attempts: Sequence[Attempt]
+    answers: Sequence[Answer]
+
+    @cached_property
+    def current(self) -> dict[str, Answer]:
+        """The latest answer to each question, by key; what was handed out stays so whatever she says later."""
+        counted = [answer for answer in self.answers if answer.state != Answer.State.REFUSED]
+        return {answer.question: answer for answer in (*counted, *self.receipts)}
+
+    @cached_property
+    def receipts(self) -> list[Answer]:
+        """The answers that say that something was handed out, one for each attempt."""
+        return list({answer.attempt_id: answer for answer in self.answers if answer.value == RECEIVED}.values())
+
+    @property
+    def unresolved(self) -> list[Answer]:
+        """The answers that a worker has to look at."""
+        return [answer for answer in self.answers if answer.state in UNRESOLVED]
+
+    @property
+    def open_questions(self) -> list[RoundQuestion]:
+        """The questions that must still be answered."""
+        settled = {*self.stop.prefilled.split(), *self.current}
+        return [
+            question for question in self.stop.round.questions if not question.optional and question.key not in settled
+        ]
+
+    def list_answers(self, attempt: Attempt) -> list[Answer]:
+        """Return the answers that were given at one attempt."""
+        return [answer for answer in self.answers if answer.attempt_id == attempt.pk]
+
+    def needs_help(self, attempt: Attempt) -> bool:
+        """Return whether an answer at this attempt calls for help."""
+        values = {answer.question: answer.value for answer in self.list_answers(attempt)}
+        return any(
+            Consequence.HELP in question.list_consequences(values.get(question.key, ""))
+            for question in self.stop.round.questions
+        )
+
+    @property
+    def outcome(self) -> str:
+        """How far the work at the stop has come."""
+        outcomes = {attempt.outcome for attempt in self.attempts}
+        was_reached = Attempt.Outcome.REACHED in outcomes
+
+        if was_reached and not self.open_questions:
+            return Stop.Outcome.REACHED
+        if Attempt.Outcome.SKIPPED in outcomes:
+            return Stop.Outcome.SKIPPED
+        if was_reached:
+            return Stop.Outcome.PARTIAL
+        if not outcomes:
+            return ""
+
+        was_only_rung = all(attempt.channel == Channel.CALL for attempt in self.attempts)
+        is_visit_owed = was_only_rung and self.stop.round.kind != Round.Kind.CALL
+        return Stop.Outcome.UNANSWERED if is_visit_owed else Stop.Outcome.MISSED
+
+    @property
+    def deciding_attempt(self) -> Attempt | None:
+        """The latest attempt at which somebody was reached, or else the latest of all."""
+        reached = [attempt for attempt in self.attempts if attempt.outcome == Attempt.Outcome.REACHED]
+        return next(reversed(reached or self.attempts), None)

@@ -1,0 +1,163 @@
+"""The questions of a round, the answers that every question allows, and what follows from an answer."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
+
+from mulin.core.people.mark_rules import find_forbidden_topic_in_text
+from mulin.core.people.personal_details import clean_unencrypted_text
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.questions import MANY, NUMBER, ONE, TEXT, Question, parse_question_answer, require_valid_question
+from mulin.core.refusals import Refusal, require
+
+DECLINED = gettext_noop("不愿回答")
+UNSURE = gettext_noop("不清楚")
+NOTHING = gettext_noop("没有")  # she has no telephone, say
+UNCHANGED = gettext_noop("无变化")
+RECEIVED = gettext_noop("已领取")
+NO_VALUE = (DECLINED, UNSURE)
+KINDS = (ONE, MANY, NUMBER, TEXT)
+SEPARATOR = "、"
+LONGEST_ANSWER = 200
+_STORED_FIELDS = ("key", "kind", "label", "options", "fact", "optional", "column")
+_NEGATED = re.compile(r"^(?:不需?[要用]|无|没|未|暂不|暂无)")
+_HELP = re.compile("帮助|帮忙|不舒服")
+_FAULT = re.compile("隐患|故障|损坏|不合格")
+_SECRET_NUMBERS = re.compile("身份证|证件号|银行|卡号|账号|帐号|密码")
+
+
+class Consequence(StrEnum):
+    """What follows from choosing an option."""
+
+    HELP = "help"  # an urgent task
+    FAULT = "fault"  # a report
+    RECEIPT = "receipt"  # counted, so that a second one shows
+
+
+def find_consequence(option: str) -> Consequence | None:
+    """Return what an option's wording sets off, so that a question which a worker wrote has it too.
+
+    >>> [find_consequence(option) for option in ("需要帮助", "不需要帮助", "有隐患", "无隐患")]
+    [<Consequence.HELP: 'help'>, None, <Consequence.FAULT: 'fault'>, None]
+    """
+    if option == RECEIVED:
+        return Consequence.RECEIPT
+    if _NEGATED.match(option):
+        return None
+    if _HELP.search(option):
+        return Consequence.HELP
+    return Consequence.FAULT if _FAULT.search(option) else None
+
+
+def translate_wording(text: str) -> str:
+    """Return a ready-made question, option or purpose in the reader's language, and any other text as it is."""
+    return _(text) if text else ""
+
+
+@dataclass(frozen=True)
+class RoundQuestion(Question):
+    """A question of a round. It asks for a `fact` of the roll, or its answers stay with the round.
+
+    An `optional` one may stay blank. `column` is the column of a superior's form that its answers fill.
+    """
+
+    fact: str = ""
+    optional: bool = False
+    column: str = ""
+
+    @property
+    def title(self) -> str:
+        """The question in the reader's language."""
+        return translate_wording(self.label)
+
+    @property
+    def consequences(self) -> set[Consequence]:
+        """All that the question's options may set off."""
+        return set(filter(None, map(find_consequence, self.options)))
+
+    @property
+    def other_answers(self) -> list[str]:
+        """The answers that the question allows besides its own."""
+        is_plain = not self.optional and not self.consequences - {Consequence.FAULT}
+        words = [UNSURE, DECLINED] if is_plain else [DECLINED]
+        return [word for word in words if word not in self.options]
+
+    def list_consequences(self, value: str) -> set[Consequence]:
+        """Return what an answer to this question sets off; typed text sets off nothing."""
+        if self.kind == MANY:
+            chosen = [option for option in self.options if f"、{option}、" in f"、{value}、"]
+        else:
+            chosen = [value] if self.kind == ONE and not self.fact else []
+        return set(filter(None, map(find_consequence, chosen)))
+
+
+def dump_questions(questions: Iterable[RoundQuestion]) -> str:
+    """Return questions as the JSON that a round stores."""
+    stored = [{name: getattr(question, name) for name in _STORED_FIELDS} for question in questions]
+    return json.dumps(stored, ensure_ascii=False)
+
+
+def load_questions(text: str) -> list[RoundQuestion]:
+    """Return the questions in a round's stored JSON."""
+    return [RoundQuestion(**{**stored, "options": tuple(stored["options"])}) for stored in json.loads(text)]
+
+
+def explain_refused_subject(question: RoundQuestion) -> str:
+    """Return why a question may not be asked at a door, or ""."""
+    if question.fact:
+        return ""
+    if subject := find_forbidden_topic_in_text("。".join(question.texts)):
+        return _("上门不问%(subject)s。") % {"subject": subject}
+    if _SECRET_NUMBERS.search(question.label):
+        return _("证件号码和银行账号不能不加密保存。")
+    return ""
+
+
+def validate_questions(questions: Sequence[RoundQuestion]) -> None:
+    """Refuse questions that are malformed, doubled or about a subject that the roll refuses."""
+    for position, question in enumerate(questions):
+        earlier = questions[:position]
+        try:
+            require(question.kind in KINDS, _("请从列表里选一项。"))
+            require_valid_question(question, earlier)
+            require(question.label not in [other.label for other in earlier], _("这个问题写了两遍。"))
+            if why := explain_refused_subject(question):
+                raise Refusal(why)  # noqa: TRY301 - named with its question below
+        except Refusal as refusal:
+            raise Refusal(_("%(act)s：%(subject)s") % {"act": question.title, "subject": refusal}) from refusal
+
+
+def split_options(text: str) -> tuple[str, ...]:
+    """Return the options in a typed line.
+
+    >>> split_options("已装 / 未装"), split_options("米、油、面"), split_options("够，不多了／没有")
+    (('已装', '未装'), ('米', '油', '面'), ('够，不多了', '没有'))
+    """
+    separator = next((signs for signs in (" / ", "[/／|]", "[、，,;；]") if re.search(signs, text)), r"\s")
+    return tuple(filter(None, map(collapse_whitespace, re.split(separator, text))))
+
+
+def parse_answer(question: RoundQuestion, typed: str) -> str:
+    """Return an answer that stays with the round as it is stored; options may be given by their numbers."""
+    text = collapse_whitespace(typed)
+    if text in (*NO_VALUE, *question.options):
+        return text
+    if question.kind == TEXT:
+        return clean_unencrypted_text(text, LONGEST_ANSWER)
+    if question.kind == NUMBER:
+        return str(parse_question_answer(question, text)[0])
+
+    chosen = [
+        option for option in question.options if option in split_options(text) or f"、{option}、" in f"、{text}、"
+    ]
+    if len(SEPARATOR.join(chosen)) < len(SEPARATOR.join(split_options(text))):
+        chosen = [question.options[number - 1] for number in parse_question_answer(question, text)]
+    require(chosen and (question.kind == MANY or len(chosen) == 1), _("请从列表里选一项。"))
+    return SEPARATOR.join(chosen)

@@ -1,0 +1,103 @@
+"""Tasks of rounds: open stops, answers that differ from the roll, and residents' own answers."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+from functools import partial
+from typing import Any
+from uuid import UUID
+
+from django.db.models import QuerySet, TextField, Value
+from django.db.models.functions import Cast, Coalesce, Concat
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.rounds.models import ROUND_PERMISSION, Reply, Round
+from mulin.apps.rounds.queries.stops import select_open_stops, select_stops
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.records import tasks
+from mulin.core.records.tasks import TaskType
+
+STOP_COLUMNS: dict[str, Any] = {
+    "text": "round__title",
+    "key": Concat(Cast("round__uuid", TextField()), Value("/"), Cast("uuid", TextField()), output_field=TextField()),
+    "by": "round__handler",
+    "place": "path",
+    "person": "person__uuid",
+    "sensitive": "dealings",
+}
+REPLY_COLUMNS: dict[str, Any] = {
+    "day": "received_at",
+    "text": "round__title",
+    "key": "uuid",
+    "url": lambda key: reverse("rounds:reply", args=[UUID(key)]),
+    "by": "round__handler",
+    "place": Coalesce("stop__person__place_path", "stop__place__path", "round__place_path"),
+    "person": "stop__person__uuid",
+    "sensitive": "dealings",
+    "icon": "door-open",
+}
+
+
+def _build_door_url(key: str) -> str:
+    return reverse("rounds:door", args=[UUID(key.partition("/")[2])])
+
+
+def _select_replies(viewer: Viewer, _now: datetime, *, needs_help: bool) -> QuerySet[Reply]:
+    return gate.filter_visible(Reply.objects.filter(needs_help=needs_help), viewer, "list")
+
+
+def register_tasks() -> None:
+    tasks.register(
+        TaskType(
+            "rounds.visit",
+            _("上门任务"),
+            ROUND_PERMISSION,
+            lambda viewer, _now: select_open_stops(viewer).exclude(round__kind=Round.Kind.PAIRING),
+            day="round__due_on",
+            url=_build_door_url,
+            pile_url=partial(reverse, "rounds:doors"),
+            covers=("rounds.Round.due_on",),
+            icon="door-open",
+            **STOP_COLUMNS,
+        ),
+        TaskType(
+            "rounds.pairing",
+            _("评估并安排结对"),
+            ROUND_PERMISSION,
+            lambda viewer, _now: select_open_stops(viewer).filter(round__kind=Round.Kind.PAIRING),
+            day="round__due_on",
+            url=lambda key: reverse("rounds:round", args=[UUID(key.partition("/")[0])]),
+            pile_url=partial(reverse, "rounds:list", query={"kind": Round.Kind.PAIRING.value, "state": "running"}),
+            icon="hand-heart",
+            **STOP_COLUMNS,
+        ),
+        TaskType(
+            "rounds.conflict",
+            _("核实上门记录"),
+            ROUND_PERMISSION,
+            lambda viewer, _now: select_stops(viewer).filter(has_conflict=True),
+            day="noted_at",
+            due=lambda day: day + timedelta(days=3),
+            url=_build_door_url,
+            icon="door-open",
+            **STOP_COLUMNS | {"by": "noted_by"},
+        ),
+        TaskType(
+            "rounds.reply",
+            _("确认居民填的回答"),
+            ROUND_PERMISSION,
+            partial(_select_replies, needs_help=False),
+            due=lambda day: day + timedelta(days=1),
+            **REPLY_COLUMNS,
+        ),
+        TaskType(
+            "rounds.help",
+            _("居民说需要帮助"),
+            ROUND_PERMISSION,
+            partial(_select_replies, needs_help=True),
+            urgent=True,
+            **REPLY_COLUMNS,
+        ),
+    )

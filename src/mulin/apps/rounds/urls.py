@@ -1,0 +1,25 @@
+"""URLs of `rounds`. The service worker's scope is everything below `desk/rounds/doors/`."""
+
+from django.urls import path
+
+from mulin.apps.rounds import views
+from mulin.apps.rounds.desk import door, doors, offline, replies, round_actions, rounds, starting, table
+
+app_name = "rounds"
+urlpatterns = [
+    path("rounds/", views.show_own_rounds, name="own"),
+    path("rounds/<uuid:uuid>/", views.reply_by_card, name="reply_by_card"),
+    path("rounds/link/<slug:code>/", views.reply_by_link, name="reply_by_link"),
+    path("desk/rounds/", rounds.list_rounds, name="list"),
+    path("desk/rounds/new/<slug:kind>/", starting.start_round, name="new"),
+    path("desk/rounds/<uuid:uuid>/", table.show_round, name="round"),
+    path("desk/rounds/<uuid:uuid>/link/", round_actions.show_group_link, name="link"),
+    path("desk/rounds/replies/<uuid:uuid>/", replies.show_reply, name="reply"),
+    path("desk/rounds/doors/", doors.list_doors, name="doors"),
+    path("desk/rounds/doors/<uuid:uuid>/", door.show_door, name="door"),
+    path("desk/rounds/doors/pack.json", offline.download_pack, name="pack"),
+    path("desk/rounds/doors/send/", offline.receive_visit, name="send"),
+    path("desk/rounds/doors/who/", offline.show_signed_in_worker, name="who"),
+    path("desk/rounds/doors/offline/", offline.show_offline_page, name="shell"),
+    path("desk/rounds/doors/worker.js", offline.serve_service_worker, name="worker"),
+]

@@ -1,0 +1,116 @@
+"""Residents' pages of rounds: what was noted about her, and answering with her card or through the group's link."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import timedelta
+from uuid import UUID
+
+from django.contrib import messages
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect, render
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.rounds.actions.answers import AnswerRefusal
+from mulin.apps.rounds.actions.replies import receive_reply
+from mulin.apps.rounds.forms.answers import AnswersForm, AnswerSheet
+from mulin.apps.rounds.forms.door import build_answer_sheet
+from mulin.apps.rounds.forms.rounds import SenderForm
+from mulin.apps.rounds.models import Round, Stop
+from mulin.apps.rounds.policies import OWN
+from mulin.apps.rounds.queries.own import list_own_stops
+from mulin.apps.rounds.queries.roll_values import get_asked_facts, load_roll_values
+from mulin.apps.rounds.queries.stops import RELATED
+from mulin.core import gate
+from mulin.core.access.rate_limits import consume_rate_limit_attempt, get_client_ip
+from mulin.core.forms.fields import TokenForm
+from mulin.core.people.models import SENSITIVE
+from mulin.core.people.queries import get_signed_in_resident
+from mulin.core.places.queries import get_community_title
+from mulin.core.refusals import Refusal, catch_refusal, require
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code
+
+REPLIES_PER_HOUR = 120  # from one address, which a whole estate may share
+PREFIX = "reply"
+
+
+def _show_refusal(refusal: Refusal | None, sender: TokenForm, answers: AnswersForm) -> None:
+    if isinstance(refusal, AnswerRefusal):
+        answers.add_error(refusal.question, str(refusal))
+    elif refusal:
+        sender.add_error(None, str(refusal))
+
+
+def _render_reply_form(request: Request, round_: Round, sender: TokenForm, answers: AnswersForm) -> HttpResponse:
+    context = {"round": round_, "home": get_community_title(round_.place_path), "sender": sender, "form": answers}
+    return render(request, "rounds/reply_form.html", context, status=get_form_status_code(request))
+
+
+@declare_page_access(signed_in=True)
+def show_own_rounds(request: Request) -> HttpResponse:
+    """Show a resident what she is being asked, and what was noted about her."""
+    get_signed_in_resident(request.viewer)
+    return render(request, "rounds/own.html", {"stops": list_own_stops(request.viewer)})
+
+
+@declare_page_access(signed_in=True, post=True)
+def reply_by_card(request: Request, uuid: UUID) -> HttpResponse:
+    """Take the answers of a resident who is signed in; she is shown what the roll says of her."""
+    viewer = request.viewer
+    now = timezone.now()
+    person = get_signed_in_resident(viewer)
+    stop = gate.get_visible_or_404(Stop.objects.select_related(*RELATED), viewer, OWN, uuid=uuid)
+    if not stop.round.takes_replies:
+        messages.warning(request, _("这项登记已经结束了。"))
+        return redirect("rounds:own")
+
+    herself = viewer.with_grant("people.edit", person.place_path).with_grant(SENSITIVE, person.place_path)
+    roll = load_roll_values([stop], herself, now, log=False)
+    sheet = replace(build_answer_sheet(stop, roll, stop.asked_questions), by_resident=True)
+    data = request.POST if request.method == "POST" else None
+    sender = TokenForm(data)
+    answers = AnswersForm(data, sheet=sheet, prefix=PREFIX)
+
+    if sender.is_valid() and answers.is_valid():
+        with catch_refusal() as tried:
+            receive_reply(
+                round_=stop.round,
+                own_stop=stop,
+                name=person.name,
+                door=person.place.name,
+                answers=answers.read_answers(),
+                now=now,
+                key=sender.cleaned_data["key"],
+            )
+            messages.success(request, _("收到了，谢谢您。社区确认以后就不再上门问这些。"))
+            return redirect("rounds:own")
+        _show_refusal(tried.refusal, sender, answers)
+    return _render_reply_form(request, stop.round, sender, answers)
+
+
+@declare_page_access(everybody=True, post=True)
+def reply_by_link(request: Request, code: str) -> HttpResponse:
+    """Take anybody's answers. The page shows nothing that is stored, not even whether she is on the round."""
+    now = timezone.now()
+    round_ = Round.objects.filter(link_code=code).first()
+    if round_ is None:
+        raise Http404
+    if "sent" in request.GET or (request.method != "POST" and not round_.takes_replies):
+        return render(request, "rounds/reply_sent.html", {"round": round_, "was_sent": "sent" in request.GET})
+
+    sheet = AnswerSheet(questions=round_.questions, facts=get_asked_facts(round_.questions), by_resident=True)
+    data = request.POST if request.method == "POST" else None
+    sender = SenderForm(data)
+    answers = AnswersForm(data, sheet=sheet, prefix=PREFIX)
+
+    if sender.is_valid() and answers.is_valid():
+        with catch_refusal() as tried:
+            bucket = f"round-reply:{get_client_ip(request)}"
+            is_allowed = consume_rate_limit_attempt(bucket, limit=REPLIES_PER_HOUR, window=timedelta(hours=1), now=now)
+            require(is_allowed, _("现在填的人太多，请过一会儿再试，或者打电话给社区。"))
+            receive_reply(round_=round_, answers=answers.read_answers(), now=now, **sender.cleaned_data)
+            return redirect(f"{request.path}?sent=1")
+        _show_refusal(tried.refusal, sender, answers)
+    return _render_reply_form(request, round_, sender, answers)

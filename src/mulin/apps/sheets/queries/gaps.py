@@ -1,0 +1,112 @@
+"""The cells of a list that the roll leaves empty, and the answers that were collected for them at the doors."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Iterator, Sequence
+from typing import Protocol
+
+from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.queries.row_subjects import RowSubject, list_withheld_form_fields
+from mulin.apps.sheets.rules.setup import (
+    BY_ROW,
+    EMPTY,
+    FACT,
+    HEAD,
+    IS,
+    LISTS,
+    TYPED,
+    Slot,
+    hash_form_headings,
+    strip_dates_from_title,
+)
+from mulin.core.exports.form_gaps import FormGap, get_gap_filler
+from mulin.core.people.fact_editing import is_editable_fact
+
+_FROM_BIRTH_DATE = ("age", "birth_year", "birthday")
+# What follows from where she is registered, or from the records; nobody at the door can say it.
+_NOT_ASKED = ("address", "street", "community", "compound", "building", "door", "grid", "state", "lacks", "last_visit")
+_FOR_STAFF = re.compile(
+    "备注|意见|签[字名收]|盖章|手印|金额|标准|编号|日期$|时间$|(?:填[表报]|经办|审核|录入|调查|负责)[人员]|网格员"
+)
+
+
+class Row(Protocol):
+    """A planned row, as far as its gaps depend on it."""
+
+    item: RowSubject
+    row: int
+
+    def is_filled(self, slot: Slot) -> bool:
+        """Return whether something is written into the row's cell."""
+
+
+def compute_form_key(opened: OpenForm) -> str:
+    """Return what names a form in every upload of it: its headings, and its title without dates."""
+    identity = f"{hash_form_headings(opened.slots)} {strip_dates_from_title(opened.form.title)}"
+    return hashlib.sha256(identity.encode()).hexdigest()
+
+
+def can_have_gaps(opened: OpenForm) -> bool:
+    """Return whether a form lists residents and is not for the wall, where no answer belongs."""
+    return opened.setup.mode in LISTS and not opened.setup.wall
+
+
+def load_door_answers(opened: OpenForm) -> dict[int, dict[str, str | bool]]:
+    """Return what rounds have collected for a form, by person and column."""
+    if not can_have_gaps(opened):
+        return {}
+    return get_gap_filler().load_answers(compute_form_key(opened), opened.place.path, opened.viewer)
+
+
+def is_open_to_answers(opened: OpenForm, slot: Slot) -> bool:
+    """Return whether a column's empty cells may be filled by an answer."""
+    assignment = opened.setup.get(slot)
+    if assignment.fact:
+        return assignment.source.startswith((FACT, HEAD, IS)) and assignment.fact not in _NOT_ASKED
+    return assignment.source in {EMPTY, BY_ROW, TYPED} and not assignment.text
+
+
+def _find_editable_fact(opened: OpenForm, slot: Slot) -> str:
+    """Return the fact of her own record that would fill a column, or ""."""
+    assignment = opened.setup.get(slot)
+    key = "birth_date" if assignment.fact in _FROM_BIRTH_DATE else assignment.fact
+    fact = opened.catalogue.get(key)
+    return key if fact and is_editable_fact(fact) and not assignment.source.startswith(HEAD) else ""
+
+
+def _list_options(slot: Slot) -> tuple[str, ...]:
+    is_yes_or_no = "是否" in slot.label or bool(slot.column and slot.column.tick)
+    return slot.choices or (("是", "否") if is_yes_or_no else ())
+
+
+def list_form_gaps(opened: OpenForm, rows: Sequence[Row]) -> Iterator[FormGap]:
+    """Yield each column that is empty for somebody who was not asked yet; columns of one fact are one gap."""
+    answers = load_door_answers(opened)
+    withheld = list_withheld_form_fields(opened)
+    open_columns = {row.number: row.open for row in opened.layout.rows} if opened.layout else {}
+    asked_facts = set()
+
+    for slot in opened.slots if can_have_gaps(opened) else ():
+        column = slot.column
+        if not (column and slot.heads and slot.writable) or column.hidden or slot.key in withheld:
+            continue
+        fact = _find_editable_fact(opened, slot)
+        if not is_open_to_answers(opened, slot) or fact in asked_facts:
+            continue
+
+        source = opened.setup.get(slot).source
+        people = frozenset(
+            person.pk
+            for row in rows
+            if (person := row.item.person) and person.left_on is None and slot.key not in answers.get(person.pk, {})
+            if row.item.values.get(source) is None and not row.is_filled(slot)
+            if not row.row or column.number in open_columns[row.row]
+        )
+        if people:
+            asked_facts |= {fact} - {""}
+            label = str(opened.catalogue[fact].headings[0]) if fact else slot.label
+            yield FormGap(
+                slot.key, label, people, _list_options(slot), fact, bool(fact) or not _FOR_STAFF.search(label)
+            )

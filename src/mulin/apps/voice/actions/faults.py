@@ -1,0 +1,35 @@
+"""Registering a fault that a worker found on a round as a report."""
+
+from __future__ import annotations
+
+from mulin.apps.voice.actions import intake
+from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.actions.location import ProblemLocation
+from mulin.apps.voice.actions.photos import Photo
+from mulin.apps.voice.models import Channel
+from mulin.core import events
+from mulin.core.gate import Grant, Viewer
+from mulin.core.people.models import Person
+from mulin.core.places.models import Kind, Place
+
+
+def on_fault_found(event: events.FaultFound) -> None:
+    """Record the fault as a report at its door or building, and give its number back."""
+    place = Place.objects.get(path=event.place_path)
+    spot = place if place.kind in {Kind.DOOR, Kind.BUILDING} else None
+    person = Person.objects.filter(uuid=event.person, left_on=None).first() if event.person else None
+
+    receipt = intake.record_voice(
+        by=Viewer(ref=event.by, grants=(Grant("voice.record", place.path),)),
+        now=event.at,
+        words=event.words,
+        channel=Channel.VISIT,
+        place=place,
+        speaker=Speaker(person=person),
+        where=ProblemLocation(place=spot, for_unit=True),
+        photos=[Photo(event.photo)] if event.photo else (),
+        heard_at=event.found_at,
+        urgent=event.urgent,
+        with_slip=False,
+    )
+    events.publish_event(events.FaultReported(event.answer, receipt.voice.thread.number))

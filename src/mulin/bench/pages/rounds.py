@@ -1,0 +1,68 @@
+"""Benchmark data for rounds: one of 3,000 residents, a third done, in a community of its own."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from django.db import transaction
+from django.http import HttpRequest, HttpResponse
+from django.utils import timezone
+
+from mulin.apps.rounds.actions.attempts import record_stop_outcomes
+from mulin.apps.rounds.actions.rounds import RoundTerms, create_rounds
+from mulin.apps.rounds.models import Attempt, Round
+from mulin.apps.rounds.queries.targets import find_targets
+from mulin.apps.rounds.rules.kinds import TEMPLATES
+from mulin.core.dates import to_local_date
+from mulin.core.gate import SYSTEM
+from mulin.core.people.actions import add_person
+from mulin.core.places.actions import add_place
+from mulin.core.places.models import Kind, Place
+
+TITLE = "全社区信息核对"
+STOP_COUNT = 3000
+DOORS_PER_BUILDING = 30
+NAMES = ("赵东", "钱西")  # at every door
+
+
+def _add_community() -> Place:
+    street = Place.objects.get(kind=Kind.STREET)
+    community = add_place(
+        parent=street, kind=Kind.COMMUNITY, code="RD", name="三千人社区", by=SYSTEM, now=timezone.now()
+    )
+
+    for number in range(1, STOP_COUNT // (DOORS_PER_BUILDING * len(NAMES)) + 1):
+        _add_building(community, number)
+    return community
+
+
+def _add_building(community: Place, number: int) -> None:
+    now = timezone.now()
+    building = add_place(parent=community, kind=Kind.BUILDING, code=str(number), name=f"{number}幢", by=SYSTEM, now=now)
+    for code in range(101, 101 + DOORS_PER_BUILDING):
+        door = add_place(parent=building, kind=Kind.DOOR, code=str(code), name=f"{number}幢{code}", by=SYSTEM, now=now)
+        for name in NAMES:
+            add_person(name=name, place=door, birth_year=1950, phone=f"138{number:04}{code:04}", by=SYSTEM, now=now)
+
+
+def create_large_round() -> Round:
+    """Create the round with its community, once, and return it."""
+    if existing := Round.objects.filter(title=TITLE).first():
+        return existing
+
+    now = timezone.now()
+    check = TEMPLATES[Round.Kind.CHECK]
+    due_on = to_local_date(now) + timedelta(days=check.days)
+    terms = RoundTerms(title=TITLE, due_on=due_on, purpose=check.purpose, questions=check.questions)
+    with transaction.atomic():
+        targets = find_targets(Round.Target.PEOPLE, "", [_add_community().path], SYSTEM, now)
+        (round_,) = create_rounds(kind=Round.Kind.CHECK, terms=terms, targets=targets, by=SYSTEM, now=now)
+        done = list(round_.stops.order_by("pk"))[::3]
+        record_stop_outcomes(stops=done, outcome=Attempt.Outcome.REACHED, by=SYSTEM, now=now)
+    return round_
+
+
+def list_baseline_stops(round_: Round, _request: HttpRequest) -> HttpResponse:
+    """Return the names and doors of a round's first fifty stops, with no permission check and no frame."""
+    stops = round_.stops.select_related("person__place").order_by("pk")[:50]
+    return HttpResponse("".join(f"<li>{stop.person} {stop.home} {stop.outcome}" for stop in stops))

@@ -1,0 +1,59 @@
+"""The demo's two rounds that are under way and meet at the same doors: a check of the roll and one of gas alarms."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+
+from mulin.apps.rounds.actions.answers import AnswerInput
+from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit
+from mulin.apps.rounds.actions.rounds import RoundTerms, create_rounds
+from mulin.apps.rounds.models import Round, Stop
+from mulin.apps.rounds.queries.doors import group_stops_by_door
+from mulin.apps.rounds.queries.stops import RELATED
+from mulin.apps.rounds.queries.targets import find_targets
+from mulin.apps.rounds.rules.kinds import TEMPLATES
+from mulin.apps.rounds.rules.questions import DECLINED, UNCHANGED, UNSURE, RoundQuestion
+from mulin.core.questions import ONE
+from mulin.demo.context import DemoContext
+
+VERY_OLD = "age=80"
+HOME_QUESTIONS = (
+    RoundQuestion("alarm", ONE, "装燃气报警器了吗？", ("已装", "未装")),
+    RoundQuestion("meals", ONE, "需要助餐吗？", ("需要", "不需要")),
+)
+HOME_ANSWERS = (("已装", "需要"), ("未装", "不需要"), ("已装", "不需要"), (UNSURE, "需要"), ("未装", DECLINED))
+MINUTES_PER_DOOR = 6
+
+
+def _answer_stop(stop: Stop, turn: int) -> StopInput:
+    if stop.round.kind == Round.Kind.CHECK:
+        values = [UNCHANGED] * len(stop.round.questions)
+    else:
+        values = list(HOME_ANSWERS[turn % len(HOME_ANSWERS)])
+    answers = {question.key: AnswerInput(value) for question, value in zip(stop.round.questions, values, strict=True)}
+    return StopInput(stop.uuid, answers=answers)
+
+
+def seed_door_rounds(stage: DemoContext, code: str, now: datetime) -> None:
+    """Start both rounds in a community the day before, and answer every third door."""
+    worker = stage.cast.get_worker(code, 0)
+    yesterday = now - timedelta(days=1)
+    targets = find_targets(Round.Target.PEOPLE, VERY_OLD, [stage.ground.communities[code].path], worker, yesterday)
+    if not targets.targets:
+        return
+
+    check = TEMPLATES[Round.Kind.CHECK]
+    plans = (
+        (Round.Kind.VISIT, "高龄老人居家情况", "居家养老服务", HOME_QUESTIONS, 6),
+        (Round.Kind.CHECK, "高龄老人信息核对", check.purpose, check.questions[:3], 13),
+    )
+    rounds = []
+    for kind, title, purpose, questions, days in plans:
+        terms = RoundTerms(title=title, purpose=purpose, questions=questions, due_on=stage.today + timedelta(days=days))
+        rounds += create_rounds(kind=kind, terms=terms, targets=targets, by=worker, now=yesterday)
+
+    doors = group_stops_by_door(Stop.objects.filter(round__in=rounds).select_related(*RELATED))
+    for turn, stops in enumerate(doors[::3]):
+        at = yesterday + timedelta(minutes=MINUTES_PER_DOOR * (turn + 1))
+        visit = DoorVisit(time=VisitTime(at, at), stops=[_answer_stop(stop, turn) for stop in stops])
+        record_door_visit(visit=visit, by=worker, now=at)

@@ -1,0 +1,96 @@
+"""Who may call each action of rounds."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import partial
+
+from mulin.apps.rounds.actions import attempts, corrections, replies, rounds
+from mulin.apps.rounds.actions.answers import AnswerInput
+from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime
+from mulin.apps.rounds.actions.rounds import RoundTerms
+from mulin.apps.rounds.models import Answer, Attempt, Reply, Round
+from mulin.apps.rounds.queries.targets import Target, TargetList
+from mulin.apps.rounds.rules.kinds import TEMPLATES
+from mulin.apps.rounds.rules.questions import RoundQuestion
+from tests.actions.scenarios import Scene, who_may
+
+WORKER = "care.work"
+
+
+def build_terms(s: Scene, questions: Sequence[RoundQuestion] = ()) -> RoundTerms:
+    return RoundTerms(title="高温探访", purpose="高温关爱", due_on=s.today, questions=questions)
+
+
+def build_target(s: Scene) -> Target:
+    return Target(s.world.wang.place_path, s.world.wang.pk)
+
+
+def start_round(s: Scene, kind: str) -> Round:
+    terms = build_terms(s, TEMPLATES[kind].questions)
+    targets = TargetList(Round.Target.PEOPLE, [build_target(s)])
+    return rounds.create_rounds(kind=kind, terms=terms, targets=targets, by=s.worker, now=s.now)[0]
+
+
+@who_may(
+    {
+        rounds.create_rounds: WORKER,
+        rounds.update_round: WORKER,
+        rounds.turn_calls_into_visits: WORKER,
+        rounds.add_stop: WORKER,
+        rounds.set_round_closed: WORKER,
+        rounds.delete_round: WORKER,
+    }
+)
+def test_planning(s: Scene) -> None:
+    targets = TargetList(Round.Target.PEOPLE, [build_target(s)])
+    (round_,) = s.do(rounds.create_rounds, kind="call", terms=build_terms(s), targets=targets, by=s.worker)
+
+    do = partial(s.do, round_=round_, by=s.worker)
+    do(rounds.update_round, terms=build_terms(s))
+    do(rounds.turn_calls_into_visits, terms=build_terms(s))
+    do(rounds.add_stop, target=build_target(s))
+    do(rounds.set_round_closed, closed=True)
+    do(rounds.delete_round)
+
+
+@who_may(
+    {
+        attempts.record_door_visit: WORKER,
+        attempts.record_stop_outcomes: WORKER,
+        corrections.set_answer: WORKER,
+        corrections.resolve_answer: WORKER,
+        corrections.withdraw_attempt: WORKER,
+    }
+)
+def test_answering(s: Scene) -> None:
+    do = partial(s.do, by=s.worker)
+    round_ = start_round(s, "check")
+    stop = round_.stops.get()
+    do(attempts.record_stop_outcomes, stops=[stop], outcome="missed")
+    do(corrections.withdraw_attempt, attempt=Attempt.objects.get())
+
+    stale = StopInput(stop.uuid, answers={"contact": AnswerInput("王小明", shown="an older value")})
+    do(attempts.record_door_visit, visit=DoorVisit(time=VisitTime(s.now, s.now), stops=[stale]))
+    do(corrections.resolve_answer, answer=Answer.objects.get(), accept=False)
+    do(corrections.set_answer, stop=stop, question=round_.questions[0], value="不愿回答")
+
+
+@who_may(
+    {
+        rounds.set_round_link: WORKER,
+        replies.assign_reply: WORKER,
+        replies.confirm_reply: WORKER,
+        replies.discard_reply: WORKER,
+    }
+)
+def test_replying(s: Scene) -> None:
+    do = partial(s.do, by=s.worker)
+    round_ = start_round(s, "welfare")
+    do(rounds.set_round_link, round_=round_, enabled=True)
+
+    for name, heating in ((s.world.wang.name, "需要帮助"), ("路人", "正常")):
+        replies.receive_reply(round_=round_, name=name, door="", answers={"heating": AnswerInput(heating)}, now=s.now)
+    do(replies.assign_reply, reply=Reply.objects.get(needs_help=True), target=build_target(s))
+    do(replies.confirm_reply, reply=Reply.objects.get(needs_help=True))
+    do(replies.discard_reply, reply=Reply.objects.get())

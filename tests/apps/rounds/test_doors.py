@@ -1,0 +1,298 @@
+"""Going from door to door: one knock serves every open round, and the answers have consequences."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+from time_machine import TimeMachineFixture
+
+from mulin.apps.rounds.models import Answer, Attempt, Round
+from mulin.apps.voice.models import Voice
+from mulin.core.gate import SYSTEM
+from mulin.core.people import actions as people
+from mulin.core.people.erasure import erase_person
+from mulin.core.people.models import ContactRecord
+from mulin.core.places.actions import add_place
+from mulin.core.records.retention import delete_all_expired
+from tests.browsing import Page
+from tests.contact_pages import add_resident, list_urgent_tasks, mark_as_alone, read_last_visit
+from tests.new_street import NOW, NewStreet, build_photo, list_verify_findings, street
+from tests.roll_pages import add_neighbouring_community, get_person, open_record, read_columns, read_csv
+from tests.round_pages import (
+    answer_door,
+    get_stop,
+    knock,
+    list_walk,
+    pick,
+    read_heading,
+    read_table,
+    start_round,
+)
+
+__all__ = ["street"]
+
+ALL_WELL = {"身体还好": "还好", "取暖": "正常"}
+NO_FAULT = {"燃气": "正常", "电线": "正常", "消防": "正常"}
+
+
+def read_phone(street: NewStreet, name: str) -> str:
+    return open_record(street, name).press("拨打").main.xpath('string(.//a[starts-with(@href, "tel:")]/@href)')[4:]
+
+
+def press_correction(door: Page, label: str) -> Page:
+    button = door.main.xpath(
+        './/button[@form="door-corrections"][starts-with(normalize-space(), $label)]', label=label
+    )[0]
+    return Page(door.client, door.url, {button.get("name"): button.get("value")})
+
+
+def test_a_cold_wave_round_starts_in_three_presses(street: NewStreet) -> None:
+    mark_as_alone("高立群", "钱美芳")
+
+    table = street.open("/desk/rounds/", "worker").follow("新建任务").press("建立任务")
+
+    assert read_heading(table) == "12月28日寒潮叫应"
+    assert list(read_table(table)) == ["高立群", "钱美芳"]
+    assert "用途：寒潮关爱。 名单和回答保存到 2027年3月28日" in table.text
+
+
+def test_a_door_is_knocked_on_once_for_all_rounds(street: NewStreet) -> None:
+    welfare = start_round(street, "welfare", "高立群", "贺敏")
+    check = start_round(street, "check", "高立群", "程嘉敏")
+    assert list_walk(street) == ["101", "102", "201"]
+
+    door = knock(street, "高立群")
+    assert "用途：寒潮关爱" in door.text
+    following = answer_door(door, ALL_WELL | {"电话": "13800138000"})
+
+    assert read_heading(following) == "3幢102"
+    assert list_walk(street) == ["102", "201"]
+    assert "还好 正常 已完成" in read_table(welfare)["高立群"]
+    assert "已完成" in read_table(check)["高立群"]
+    assert ContactRecord.objects.count() == 1
+    assert (read_last_visit(street, "高立群"), read_phone(street, "高立群")) == ("今天", "13800138000")
+    assert list_verify_findings() == []
+
+
+def test_a_door_with_nothing_changed_is_one_press(street: NewStreet) -> None:
+    table = start_round(street, "check", "高立群", "贺敏")
+
+    following = knock(street, "高立群").press("无变化，下一户")
+
+    assert read_heading(following) == "3幢102"
+    assert "已完成" in read_table(table)["高立群"]
+
+
+def test_a_form_that_is_sent_twice_counts_once(street: NewStreet) -> None:
+    start_round(street, "handout", "高立群")
+    door = knock(street, "高立群")
+
+    for _time in range(2):
+        answer_door(door, {"领到": "已领取"})
+
+    assert (Attempt.objects.count(), get_stop("高立群").receipt_count) == (1, 1)
+
+
+def test_a_second_hand_out_is_shown(street: NewStreet) -> None:
+    table = start_round(street, "handout", "高立群")
+    colleagues_door = knock(street, "高立群", "colleague")
+    answer_door(knock(street, "高立群"), {"领到": "已领取", "数量": "2"})
+
+    assert "这是第 2 次领取" in answer_door(colleagues_door, {"领到": "已领取"}).text
+    assert "领了 2 次" in read_table(table)["高立群"]
+
+    start_round(street, "handout", "高立群", title="春节慰问")
+    assert "高立群12月28日已领取：12月28日物资发放" in knock(street, "高立群").text
+
+
+def test_a_call_for_help_is_urgent_until_it_is_taken_back(street: NewStreet) -> None:
+    start_round(street, "welfare", "高立群")
+    answer_door(knock(street, "高立群"), ALL_WELL | {"取暖": "需要帮助"})
+    assert [name for name, _cause in list_urgent_tasks(street)] == ["高立群"]
+
+    press_correction(knock(street, "高立群"), "撤回")
+
+    assert list_urgent_tasks(street) == []
+    assert (list_walk(street), read_last_visit(street, "高立群")) == (["101"], "无走访记录")
+
+
+def test_no_answer_is_urgent_only_from_somebody_at_risk(street: NewStreet) -> None:
+    mark_as_alone("高立群")
+    start_round(street, "check", "高立群", "贺敏")
+
+    knock(street, "高立群").press("没人，下一户").press("没人，下一户")
+
+    assert [name for name, _cause in list_urgent_tasks(street)] == ["高立群"]
+    assert (list_walk(street), list_walk(street, query="?state=missed")) == ([], ["101", "102"])
+
+
+def test_declining_finishes_the_door_and_has_no_consequence(street: NewStreet) -> None:
+    mark_as_alone("高立群")
+    table = start_round(street, "welfare", "高立群")
+
+    answer_door(knock(street, "高立群"), dict.fromkeys(ALL_WELL, "不愿回答"))
+
+    assert (list_walk(street), list_urgent_tasks(street)) == ([], [])
+    assert read_csv(table.follow("CSV"))[1][:4] == ["高立群", "3幢101", "", ""]
+
+
+def test_a_fault_becomes_one_report_with_its_photo(street: NewStreet) -> None:
+    start_round(street, "inspection", targets="homes")
+    door = street.open("/desk/rounds/doors/", "worker").main.xpath('.//ul[@class="walk"]//@href')[0]
+    page = street.open(door, "worker")
+    (gas,) = pick(page, {"燃气": "有隐患"})
+    details = {f"{gas}-note": "软管开裂", f"{gas}-photo": build_photo()}
+
+    saved = answer_door(page, NO_FAULT | {"燃气": "有隐患"}, **details)
+    again = answer_door(street.open(door, "colleague"), {"燃气": "有隐患"})
+
+    voice = Voice.objects.get()
+    assert (voice.words.text, voice.thread.attachments.count()) == ("安全检查：燃气软管和阀门，有隐患。软管开裂", 1)
+    assert f"已登记为诉求，编号 {voice.thread.number}" in saved.text
+    assert "已经登记过诉求" in again.text
+    assert list_verify_findings() == []
+
+
+def test_a_building_is_inspected_and_the_round_repeated_with_a_new_one(street: NewStreet) -> None:
+    table = start_round(street, "inspection", targets="buildings")
+    answer_door(table.follow("3幢"), NO_FAULT)
+    add_place(parent=street.community, kind="building", code="4", name="4幢", by=SYSTEM, now=timezone.now())
+
+    repeated = table.follow("再来一轮").submit()
+
+    assert list(read_table(repeated)) == ["3幢", "4幢"]
+    assert "正常 正常 正常 已完成" in read_table(table)["3幢"]
+    assert not ContactRecord.objects.exists()
+
+
+@pytest.mark.parametrize(("button", "phone"), [("保留档案", "13900139000"), ("改成问到的", "13800138000")])
+def test_an_answer_does_not_replace_a_newer_value(street: NewStreet, button: str, phone: str) -> None:
+    start_round(street, "check", "高立群")
+    stale_door = knock(street, "高立群")
+    answer_door(knock(street, "高立群", "colleague"), {"电话": "13900139000"})
+
+    saved = answer_door(stale_door, {"电话": "13800138000", "独居": "是"})
+
+    assert "“电话”在档案里后来改过，没有覆盖" in saved.text
+    assert (read_phone(street, "高立群"), list(read_columns("高立群"))) == ("13900139000", ["alone"])
+    assert "核实上门记录" in street.open("/desk/", "worker").text
+
+    press_correction(knock(street, "高立群"), button)
+    assert read_phone(street, "高立群") == phone
+    assert "核实上门记录" not in street.open("/desk/", "worker").text
+    assert not Answer.objects.filter(value__contains="13800138000").exists()
+
+
+def test_taking_a_visit_back_restores_the_roll(street: NewStreet) -> None:
+    add_resident(street, "周德明", "501", 1940, "13700137000")
+    start_round(street, "check", "周德明")
+    answer_door(knock(street, "周德明"), {"电话": "13800138000", "独居": "是"})
+
+    press_correction(knock(street, "周德明"), "撤回")
+
+    assert (read_phone(street, "周德明"), read_columns("周德明")) == ("13700137000", {})
+
+
+def test_a_wrong_answer_is_shown_again_with_everything_typed(street: NewStreet) -> None:
+    start_round(street, "check", "高立群")
+
+    refused = answer_door(knock(street, "高立群"), {"紧急联系人": "高小明", "电话": "1380013800"})
+
+    assert refused.status == 422
+    assert {"高小明", "1380013800"} <= set(refused.main.xpath(".//input/@value"))
+    assert (Attempt.objects.count(), read_columns("高立群")) == (0, {})
+
+
+def test_dialling_keeps_the_answers_and_makes_the_contact_a_call(street: NewStreet) -> None:
+    add_resident(street, "周德明", "501", 1940, "13700137000")
+    start_round(street, "welfare", "周德明")
+    door = knock(street, "周德明")
+
+    dialled = door.press("拨打", **pick(door, {"身体还好": "还好"}))
+    answer_door(dialled, {"取暖": "正常"})
+
+    assert "13700137000" in dialled.text
+    assert (get_stop("周德明").outcome, ContactRecord.objects.get().channel) == ("reached", "call")
+
+
+def test_an_answer_is_kept_although_she_died_or_the_round_was_closed(street: NewStreet) -> None:
+    table = start_round(street, "welfare", "高立群", "贺敏", "段建军")
+    doors = [knock(street, name) for name in ("高立群", "贺敏")]
+    people.record_departure(person=get_person("高立群"), by=SYSTEM, now=timezone.now())
+    table.follow("提前结束").submit()
+
+    for door in doors:
+        answer_door(door, ALL_WELL)
+
+    assert [get_stop(name).outcome for name in ("高立群", "贺敏", "段建军")] == ["reached", "reached", ""]
+
+
+def test_an_answer_follows_a_merge_and_does_not_revive_somebody_erased(street: NewStreet) -> None:
+    double = add_resident(street, "高力群", "101", 1950)
+    start_round(street, "welfare", "高力群", "贺敏")
+    doors = [knock(street, name) for name in ("高力群", "贺敏")]
+    people.merge_people(keep=get_person("高立群"), other=double, by=SYSTEM, now=timezone.now())
+    erase_person(person=get_person("贺敏"), by=SYSTEM, now=timezone.now())
+
+    for door in doors:
+        answer_door(door, ALL_WELL)
+
+    assert list(ContactRecord.objects.values_list("person__name", flat=True)) == ["高立群"]
+    assert Attempt.objects.get().stop == get_stop("高立群")
+
+
+def test_a_worker_of_another_community_cannot_answer(street: NewStreet) -> None:
+    add_neighbouring_community(street)
+    start_round(street, "welfare", "高立群")
+
+    assert knock(street, "高立群", "neighbour").status == 404
+    assert list_walk(street, "neighbour") == []
+
+
+@pytest.mark.parametrize(
+    ("typed", "cause"),
+    [
+        ({"label_new1": "信什么宗教？"}, "上门不问"),
+        ({"label_new1": "身体情况", "options_new1": "健康 / 精神分裂症"}, "上门不问"),
+        ({"title": "上访人员摸排"}, "上门不问"),
+        ({"title": "回族居民走访"}, "不按民族选人"),
+        ({"label_new1": "银行卡号"}, "银行账号不能不加密保存"),
+        ({"purpose": ""}, "用途"),
+    ],
+)
+def test_a_refused_subject_makes_no_round(street: NewStreet, typed: dict[str, str], cause: str) -> None:
+    refused = street.open("/desk/rounds/new/welfare/", "worker").send(targets="people", **typed)
+
+    assert (refused.status, Round.objects.count()) == (422, 0)
+    assert cause in refused.text
+
+
+def test_no_round_selects_by_ethnic_group(street: NewStreet) -> None:
+    assert "不按民族选人" in street.open("/desk/rounds/new/visit/?ethnicity=回族", "worker").text
+
+
+def test_a_new_question_reopens_the_doors_and_an_answered_one_stays(street: NewStreet) -> None:
+    table = start_round(street, "welfare", "高立群")
+    answer_door(knock(street, "高立群"), ALL_WELL)
+
+    assert "已经有人回答，不能去掉" in table.follow("编辑任务").send(ask_well="").text
+    table.follow("编辑任务").submit(label_new1="要棉被吗？", options_new1="要、不要")
+
+    assert "还差 1 项" in read_table(table)["高立群"]
+    answer_door(knock(street, "高立群"), {"要棉被": "要"})
+    assert "还好 正常 要 已完成" in read_table(table)["高立群"]
+
+
+@pytest.mark.parametrize(("days", "kept"), [(90, 1), (92, 0)])
+def test_answers_go_after_the_period_and_the_visit_stays(
+    street: NewStreet, time_machine: TimeMachineFixture, days: int, kept: int
+) -> None:
+    start_round(street, "welfare", "高立群")
+    answer_door(knock(street, "高立群"), ALL_WELL)
+    time_machine.move_to(NOW + timedelta(days=days))
+
+    list(delete_all_expired(now=timezone.now()))
+
+    assert (Round.objects.count(), Answer.objects.count(), ContactRecord.objects.count()) == (kept, 2 * kept, 1)

@@ -1,0 +1,169 @@
+"""A list of residents becomes a round of visits, a call list or candidates for pairing, and is worked to its end."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from django.test import Client
+from django.utils import timezone
+
+from mulin.apps.rounds.actions import rounds
+from mulin.apps.rounds.models import Round, Stop
+from mulin.core.access.models import Login
+from mulin.core.access.viewers import build_login_viewer
+from mulin.core.dates import to_local_date
+from mulin.core.gate import SYSTEM
+from mulin.core.people import actions as people
+from mulin.core.people.erasure import erase_person
+from mulin.core.people.models import Person
+from mulin.core.places.models import Grid
+from mulin.portal.todo.rows import list_task_items
+from tests.core.street_setup import client
+from tests.grids import build_grids
+from tests.prebuilt import prebuilt
+from tests.queries import no_query_per_row
+from tests.sample_residents import Roll, build_roll
+from tests.staff_pages import read_rows
+from tests.world import World, build
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+@prebuilt
+def world() -> World:
+    made = build()
+    Person.objects.all().delete()
+    return made
+
+
+@pytest.fixture
+def roll(world: World) -> Roll:
+    return build_roll(world)
+
+
+@pytest.fixture
+def worker(world: World, roll: Roll) -> Client:
+    return client("worker", world.gh)
+
+
+def start(browser: Client, kind: str, query: str, **changes: str) -> str:
+    url = f"/desk/rounds/new/{kind}/?{query}"
+    answer = browser.post(url, browser.get(url).context["form"].initial | changes)
+    assert answer.status_code == 302
+    return answer["Location"]
+
+
+def note(browser: Client, url: str, person: Person, outcome: str) -> None:
+    stop = Stop.objects.get(person=person, round__uuid=url.split("/")[-2])
+    assert browser.post(f"{url}?stop={stop.uuid}&outcome={outcome}")["Location"] == url
+
+
+def list_tasks() -> list[tuple[str, bool]]:
+    viewer = build_login_viewer(Login.objects.get(username="worker-gh"), today=to_local_date(timezone.now()))
+    items = [item for item in list_task_items(viewer, timezone.now()) if item.task.kind.name.startswith("rounds.")]
+    return sorted((Person.objects.get(uuid=item.task.person).name, item.is_mine) for item in items)
+
+
+def list_names(browser: Client, url: str) -> list[str]:
+    return [row[0] for row in read_rows(browser.get(url).text)]
+
+
+def test_a_round_of_visits_goes_to_the_grids_and_ends_with_its_last_stop(
+    world: World, roll: Roll, worker: Client
+) -> None:
+    _first, second = build_grids(world.gh, roll)
+    Grid.objects.filter(pk=second.pk).update(worker=f"login:{Login.objects.get(username='worker-gh').uuid}")
+    url = start(worker, "visit", "age=85..&on=2026-06-30")
+    with no_query_per_row():
+        assert list_names(worker, url) == ["周德明", "沈桂英", "蒋宝林"]
+    assert list_tasks() == [("周德明", False), ("沈桂英", False), ("蒋宝林", True)]
+    for key, outcome in (("zhou", "reached"), ("shen91", "missed"), ("jiang", "skipped"), ("zhou", "missed")):
+        note(worker, url, roll[key], outcome)
+    assert list_tasks() == [("沈桂英", False)]
+    assert list_names(worker, "/desk/people/?last_visit=within-30") == ["周德明"]
+    assert "今天" in read_rows(worker.get("/desk/people/?last_visit=within-30").text)[0]
+    note(worker, url, roll["shen91"], "reached")
+    assert "已经全部完成" in worker.get(url).text
+    assert list_names(worker, "/desk/rounds/?state=running") == []
+    note(worker, url, roll["zhou"], "")
+    assert list_tasks() == [("周德明", False)]
+    assert list_names(worker, "/desk/people/?last_visit=within-30") == ["沈桂英"]
+    assert "已经登记过结果" in worker.post(url, {"do": "remove"}).text
+
+
+def test_those_not_reached_by_telephone_are_visited(roll: Roll, worker: Client) -> None:
+    url = start(worker, "call", f"do=call&id={roll['lu'].uuid}&id={roll['gu'].uuid}&id={roll['xu'].uuid}")
+    assert list_tasks() == [("陆阿根", True), ("顾秀珍", True)]
+    note(worker, url, roll["lu"], "reached")
+    assert list_names(worker, "/desk/people/?last_visit=within-30") == []
+    sheet = read_rows(worker.get(f"{url}?print=1").text)
+    assert [row[0] for row in sheet] == ["102 顾秀珍 13800000003"]
+    sent = worker.get(f"{url}?do=visit").context["form"].initial | {"do": "visit"}
+    assert list_names(worker, worker.post(url, sent)["Location"] + "?state=open") == ["顾秀珍"]
+    assert Round.objects.get().kind == "visit"
+    assert list_tasks() == [("顾秀珍", True)]
+
+
+def test_results_are_typed_from_paper_with_their_day(roll: Roll, worker: Client) -> None:
+    url = start(worker, "visit", "mark=dibao")
+    today = to_local_date(timezone.now())
+    ticked = "&".join(f"id={stop.uuid}" for stop in Stop.objects.all())
+    for days, status in ((-1, 422), (400, 422), (3, 302)):
+        sent = {"do": "note", "outcome": "reached", "day": today - timedelta(days=days)}
+        assert worker.post(f"{url}?{ticked}", sent).status_code == status
+    assert ["3 天前" in row for row in read_rows(worker.get("/desk/people/?mark=dibao&cols=visit").text)] == [True] * 4
+
+
+def test_a_candidate_is_done_when_assessed_from_the_list(roll: Roll, worker: Client) -> None:
+    url = start(worker, "pairing", "mark=alone&on=2026-06-30")
+    assess_url = f"{url}?assess={Stop.objects.get(person=roll['shen91']).uuid}"
+    expires_on = to_local_date(timezone.now()) + timedelta(days=90)
+    need = {"needs": "company", "risk": 3, "every": 7, "expires_on": expires_on}
+    assert worker.post(assess_url, need, follow=True).status_code == 422  # not without her consent
+    assert worker.post(assess_url, need | {"agreed": "on"}, follow=True).redirect_chain[-1] == (url, 302)
+    assert [row[2] for row in read_rows(worker.get(url).text)] == ["已评估", "待评估"]
+    note(worker, url, roll["shen68"], "reached")
+    assert list_tasks() == [("沈桂英", True)]
+    note(worker, url, roll["shen68"], "skipped")
+    assert "已经全部完成" in worker.get(url).text
+    assert list_tasks() == []
+
+
+def test_who_leaves_moves_is_merged_or_erased_no_longer_waits(world: World, roll: Roll, worker: Client) -> None:
+    now = timezone.now()
+    double = people.add_person(name="周德明", place=roll["zhou"].place, by=SYSTEM, now=now)
+    url = start(worker, "visit", "building=BG/GH/BY/2/&building=BG/GH/XC/1/")
+    note(worker, url, double, "reached")
+    people.merge_people(keep=roll["zhou"], other=double, by=SYSTEM, now=now)
+    people.record_departure(person=roll["wu"], by=SYSTEM, now=now)
+    Person.objects.filter(pk=roll["son"].pk).update(place=roll.hb, place_path=roll.hb.path, household=None)
+    erase_person(person=roll["gu"], by=SYSTEM, now=now)
+    assert [name for name, _mine in list_tasks()] == ["沈桂英", "陆阿根"]
+    assert list_names(worker, url) == ["周德明", "沈桂英", "陆阿根"]
+    worker.post(url, {"do": "close"})
+    assert list_tasks() == []
+    worker.post(url, {"do": "reopen"})
+    assert len(list_tasks()) == 2
+
+
+def test_the_office_makes_one_round_for_each_community(world: World, roll: Roll, worker: Client) -> None:
+    office = client("office", world.street)
+    assert start(office, "visit", "mark=alone&on=2026-06-30") == "/desk/rounds/"
+    theirs = Round.objects.get(place_path=roll.hb.path)
+    assert (len(list_names(office, "/desk/rounds/")), len(list_names(worker, "/desk/rounds/"))) == (2, 1)
+    assert worker.get(f"/desk/rounds/{theirs.uuid}/").status_code == 404
+
+
+@pytest.mark.parametrize("query", ["mark=gone", "id=x", "state=left", "age=150.."])
+def test_no_round_is_made_of_nobody(worker: Client, query: str) -> None:
+    assert worker.get(f"/desk/rounds/new/visit/?{query}")["Location"].startswith("/desk/people/")
+
+
+def test_a_round_is_made_once_and_not_too_long(roll: Roll, worker: Client, monkeypatch: pytest.MonkeyPatch) -> None:
+    assert start(worker, "call", "mark=dibao", key="k" * 22) == start(worker, "call", "mark=dibao", key="k" * 22)
+    monkeypatch.setattr(rounds, "MOST_STOPS", 3)
+    url = "/desk/rounds/new/call/?mark=dibao"
+    assert "最多 3 个对象" in worker.post(url, worker.get(url).context["form"].initial).text
+    assert Round.objects.count() == 1

@@ -1,0 +1,82 @@
+"""A round on paper: the printed sheet, and typing it into the table later."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from time_machine import TimeMachineFixture
+
+from mulin.apps.rounds.models import Attempt
+from mulin.core.people.models import ContactRecord
+from tests.contact_pages import list_urgent_tasks, mark_as_alone, read_last_visit
+from tests.new_street import NOW, NewStreet, street
+from tests.roll_pages import read_columns
+from tests.round_pages import answer_door, knock, list_walk, read_table, start_round, type_cell
+
+__all__ = ["street"]
+
+
+def test_the_sheet_is_in_walking_order_and_names_no_round_or_tag(street: NewStreet) -> None:
+    mark_as_alone("钱美芳")
+    start_round(street, "check", "钱美芳", "贺敏", title="低保户核对")
+    start_round(street, "welfare", "钱美芳", "高立群")
+    answer_door(knock(street, "高立群"), {"身体还好": "还好"})
+
+    sheet = street.open("/desk/rounds/doors/", "worker").follow("打印")
+    lines = [" ".join(row.text_content().split()) for row in sheet.main.xpath(".//tbody/tr")]
+
+    assert [line.split()[1] for line in lines] == ["高立群", "贺敏", "钱美芳"]
+    assert lines[0] == "3幢101 高立群 取暖、用水正常吗？ □ 正常 □ 需要帮助 □ 不愿回答 □ 没人"
+    assert ["独居 □ 是 □ 否 □ 不愿回答" in line for line in lines[1:]] == [True, True]
+    assert "低保" not in sheet.text
+
+
+def test_cells_finish_a_stop_and_can_be_emptied_again(street: NewStreet) -> None:
+    table = start_round(street, "welfare", "高立群")
+
+    type_cell(table, "高立群", "well", "还好")
+    assert "还差 1 项" in read_table(table)["高立群"]
+    type_cell(table, "高立群", "heating", "需要帮助")
+    assert (list_walk(street), len(list_urgent_tasks(street))) == ([], 1)
+
+    type_cell(table, "高立群", "heating", "", was="需要帮助")
+    type_cell(table, "高立群", "well", "", was="还好")
+    assert (list_walk(street), list_urgent_tasks(street)) == (["101"], [])
+    assert (Attempt.objects.count(), ContactRecord.objects.count()) == (0, 0)
+
+
+def test_a_cell_that_a_colleague_has_filled_is_not_overwritten(street: NewStreet) -> None:
+    table = start_round(street, "welfare", "高立群")
+    answer_door(knock(street, "高立群", "colleague"), {"身体还好": "不舒服"})
+
+    assert type_cell(table, "高立群", "well", "还好")["error"]
+    assert "不舒服" in read_table(table)["高立群"]
+
+
+def test_a_cell_updates_the_roll_and_its_undo_restores_it(street: NewStreet) -> None:
+    table = start_round(street, "check", "高立群")
+
+    type_cell(table, "高立群", "contact", "高小明")
+    type_cell(table, "高立群", "contact", "高小红", was="高小明")
+    assert read_columns("高立群") == {"contact": "高小红"}
+
+    type_cell(table, "高立群", "contact", "高小明", was="高小红")
+    type_cell(table, "高立群", "contact", "", was="高小明")
+    assert (read_columns("高立群"), Attempt.objects.count()) == ({}, 0)
+
+
+def test_an_old_sheet_gets_its_day_and_does_not_undo_a_newer_correction(
+    street: NewStreet, time_machine: TimeMachineFixture
+) -> None:
+    url = start_round(street, "check", "高立群", "贺敏").url
+    time_machine.move_to(NOW + timedelta(days=2))
+    street.sign_everybody_out()
+    answer_door(knock(street, "贺敏", "colleague"), {"紧急联系人": "贺军"})
+    table = street.open(f"{url}?day=2026-12-28", "worker")
+
+    type_cell(table, "高立群", "contact", "高小明")
+    type_cell(table, "贺敏", "contact", "贺平", was="贺军")
+
+    assert (read_columns("高立群"), read_columns("贺敏")) == ({"contact": "高小明"}, {"contact": "贺军"})
+    assert read_last_visit(street, "高立群") == "2 天前"
+    assert "待核实" in read_table(table)["贺敏"]

@@ -1,0 +1,96 @@
+"""A resident saves the knock by answering with her card or through the group's link."""
+
+from __future__ import annotations
+
+import re
+
+from mulin.apps.rounds.models import Attempt, Reply
+from tests.apps.care.town import by_card
+from tests.browsing import Page
+from tests.contact_pages import add_resident, read_last_visit
+from tests.new_street import NewStreet, street
+from tests.roll_pages import get_person, read_columns
+from tests.round_pages import answer_door, knock, list_walk, pick, read_table, start_round
+
+__all__ = ["street"]
+
+ALL_WELL = {"身体还好": "还好", "取暖": "正常"}
+
+
+def open_link(street: NewStreet, table: Page) -> Page:
+    post = table.follow("请居民自己填").press("生成链接")
+    return street.open(re.findall(r"/rounds/link/\S+", post.text)[0], "")
+
+
+def test_an_answer_by_card_counts_once_a_worker_has_confirmed_it(street: NewStreet) -> None:
+    table = start_round(street, "check", "高立群")
+    form = Page(by_card(get_person("高立群")), "/rounds/").follow("自己填，不用上门")
+
+    sent = form.submit(**pick(form, {"紧急联系人": "高小明"}))
+    assert "您填的回答收到了，等社区确认" in sent.text
+    assert (read_columns("高立群"), list_walk(street)) == ({}, ["101"])
+
+    table.open(table.url).follow("去确认").press("确认")
+    assert (read_columns("高立群"), list_walk(street)) == ({"contact": "高小明"}, [])
+    assert read_last_visit(street, "高立群") == "无走访记录"
+
+
+def test_she_reads_what_was_noted_about_her_and_nothing_of_others(street: NewStreet) -> None:
+    start_round(street, "welfare", "高立群", "贺敏")
+    answer_door(knock(street, "高立群"), ALL_WELL)
+    answer_door(knock(street, "贺敏"), ALL_WELL | {"身体还好": "不舒服"})
+
+    own = Page(by_card(get_person("高立群")), "/rounds/")
+
+    assert "寒潮关爱 身体还好吗：还好；取暖、用水正常吗：正常" in own.text
+    assert "不舒服" not in own.text
+    assert own.open(knock(street, "贺敏").url.replace("/desk/rounds/doors/", "/rounds/")).status == 404
+
+
+def test_the_link_shows_nothing_stored_and_answers_a_stranger_alike(street: NewStreet) -> None:
+    add_resident(street, "周德明", "501", 1940, "13700137000")
+    form = open_link(street, start_round(street, "check", "周德明", title="低保户核对"))
+    answers = pick(form, {"紧急联系人": "周小明"})
+
+    thanks = [
+        form.submit(name=name, door="3-501", key=key * 22, **answers).text
+        for name, key in (("周德明", "a"), ("路人", "b"))
+    ]
+
+    assert not re.search("周德明|137|低保", form.text)
+    assert thanks[0] == thanks[1]
+    assert [reply.stop is not None for reply in Reply.objects.order_by("pk")] == [True, False]
+    assert read_columns("周德明") == {}
+
+
+def test_a_reply_of_somebody_not_on_the_round_is_assigned_or_discarded(street: NewStreet) -> None:
+    table = start_round(street, "welfare", "高立群")
+    form = open_link(street, table)
+    for name, key in (("贺敏", "a"), ("路人", "b")):
+        form.submit(name=name, door="3-102", key=key * 22, **pick(form, ALL_WELL))
+
+    following = table.open(table.url).follow("去确认").follow("指定是谁填的").submit().press("确认")
+    following.follow("不采用").submit()
+
+    assert "还好 正常 已完成" in read_table(table)["贺敏"]
+    assert (Reply.objects.count(), Attempt.objects.count()) == (0, 1)
+
+
+def test_a_call_for_help_is_urgent_before_it_is_confirmed(street: NewStreet) -> None:
+    form = open_link(street, start_round(street, "welfare", "高立群"))
+
+    form.submit(name="高立群", door="3-101", **pick(form, {"取暖": "需要帮助"}))
+
+    (row,) = street.open("/desk/", "worker").main.xpath('.//tr[contains(@class, "is-urgent")]')
+    assert "居民说需要帮助" in row.text_content()
+
+
+def test_the_link_ends_with_the_round_or_when_it_is_switched_off(street: NewStreet) -> None:
+    table = start_round(street, "welfare", "高立群")
+    form = open_link(street, table)
+
+    table.follow("提前结束").submit()
+    assert "已经结束了" in form.send(name="高立群", door="3-101", **pick(form, ALL_WELL)).text
+
+    table.follow("请居民自己填").press("停用链接")
+    assert (form.open(form.url).status, Reply.objects.count()) == (404, 0)

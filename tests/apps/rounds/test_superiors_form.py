@@ -1,0 +1,146 @@
+"""A superior's form is completed at the doors, and its own file comes out."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+from time_machine import TimeMachineFixture
+
+from mulin.apps.sheets.models import Fill
+from mulin.core.gate import SYSTEM
+from mulin.core.people import actions as people
+from mulin.core.people.erasure import erase_person
+from mulin.core.places.actions import add_place
+from mulin.core.places.models import Place
+from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows
+from tests.browsing import Page
+from tests.grids import add_grid
+from tests.new_street import NOW, NewStreet, street
+from tests.roll_pages import get_person, import_list, read_columns
+from tests.round_pages import answer_door, knock, list_walk, start_round, type_cell
+
+__all__ = ["street"]
+
+ROLL = """姓名,住址,性别,出生日期,电话,户籍类别
+周德明,1-101,男,1940-03-08,13700137001,本地户籍
+沈桂英,2-101,女,1938-05-01,13700137002,本地户籍
+蒋宝林,4-101,男,1941-07-09,,本地户籍
+顾秀珍,5-101,女,1942-11-30,13700137004,本地户籍
+"""
+HEADINGS = "序号 姓名 性别 出生日期 年龄 所在社区 家庭住址 联系电话 紧急联系人 是否安装燃气报警器 取暖方式 助餐需求"
+ROLES = {"1": "worker", "2": "colleague", "4": "secretary", "5": "office"}
+ANSWERS = {"紧急联系人": "周小明", "是否安装": "是", "取暖方式": "空调", "助餐需求": "午餐"}
+
+
+def import_roll(street: NewStreet) -> None:
+    for code in ROLES:
+        add_place(parent=street.community, kind="building", code=code, name=f"{code}幢", by=SYSTEM, now=timezone.now())
+    import_list(street, ROLL)
+
+
+def upload_form(street: NewStreet, headings: str = HEADINGS) -> Page:
+    desk = Desk(street.open("/desk/", "worker").client)
+    desk.upload(build_sheet("80周岁以上老年人花名册", headings, lists={"K": "空调,电暖器,无"}))
+    return street.open(desk.url, "worker")
+
+
+def download(street: NewStreet, table_url: str, role: str) -> list[str]:
+    form = street.open(table_url, role).follow("导出上级表格")
+    desk = Desk(form.client)
+    desk.url = form.url
+    return [row.replace(" 00:00:00", "") for row in read_rows(desk.download())]
+
+
+@pytest.fixture
+def form(street: NewStreet) -> Page:
+    """The office's form, in a community whose four grids each have one resident for it."""
+    import_roll(street)
+    for code, role in ROLES.items():
+        building = Place.objects.get(kind="building", code=code)
+        add_grid(street.community, f"第{code}网格", building, worker=f"login:{street.logins[role].uuid}")
+    return upload_form(street)
+
+
+def test_four_grid_workers_complete_the_offices_own_file(
+    street: NewStreet, form: Page, time_machine: TimeMachineFixture
+) -> None:
+    start = form.follow("上门补齐")
+    assert "4 人，共 12 列：7 列不用问，5 列有缺项" in start.text
+    url = start.submit().url
+    start_round(street, "welfare", "周德明", handler="")
+
+    time_machine.move_to(NOW + timedelta(days=3))
+    street.sign_everybody_out()
+    assert [list_walk(street, role) for role in ROLES.values()] == [["101"]] * 4
+    answer_door(knock(street, "周德明"), ANSWERS | {"身体还好": "还好", "取暖、": "正常"})
+    answer_door(
+        knock(street, "沈桂英", "colleague"),
+        {"紧急联系人": "没有", "是否安装": "否", "取暖方式": "无", "助餐需求": "不愿回答"},
+    )
+    answer_door(knock(street, "蒋宝林", "secretary"), ANSWERS | {"紧急联系人": "蒋丽", "电话": "13700137003"})
+    for column, value in (("c2", "顾伟"), ("c3", "是"), ("c4", "电暖器"), ("c5", "=1+1")):
+        type_cell(street.open(url, "office"), "顾秀珍", column, value)
+
+    assert list_walk(street, query="?grid=all") == []
+    assert read_columns("蒋宝林") == {"contact": "蒋丽"}
+    assert download(street, url, "colleague") == [
+        "1 周德明 男 1940-03-08 86 桂花社区 1幢101 13700137001 周小明 是 空调 午餐",
+        "2 沈桂英 女 1938-05-01 88 桂花社区 2幢101 13700137002 无 否 无 _",
+        "3 蒋宝林 男 1941-07-09 85 桂花社区 4幢101 13700137003 蒋丽 是 空调 午餐",
+        "4 顾秀珍 女 1942-11-30 84 桂花社区 5幢101 13700137004 顾伟 是 电暖器 =1+1",
+    ]
+
+
+def test_who_dies_meanwhile_leaves_the_walk_and_the_file(
+    street: NewStreet, form: Page, time_machine: TimeMachineFixture
+) -> None:
+    url = form.follow("上门补齐").submit().url
+    time_machine.move_to(NOW + timedelta(days=2))
+    street.sign_everybody_out()
+
+    people.record_departure(person=get_person("沈桂英"), by=SYSTEM, now=timezone.now())
+
+    assert list_walk(street, "colleague", "?grid=mine") == []
+    assert [row.split()[1] for row in download(street, url, "worker")] == ["周德明", "蒋宝林", "顾秀珍"]
+
+
+def test_the_same_form_next_month_has_the_answers_and_asks_only_the_rest(
+    street: NewStreet, form: Page, time_machine: TimeMachineFixture
+) -> None:
+    table = form.follow("上门补齐").submit()
+    answer_door(knock(street, "周德明"), ANSWERS)
+    table.follow("提前结束").submit()
+    time_machine.move_to(NOW + timedelta(days=31))
+    street.sign_everybody_out()
+
+    url = upload_form(street).follow("上门补齐").submit().url
+
+    assert len(list_walk(street, query="?grid=all")) == 3
+    assert download(street, url, "worker")[0].endswith("周小明 是 空调 午餐")
+
+
+def test_a_refused_subject_on_the_form_is_not_asked(street: NewStreet) -> None:
+    import_roll(street)
+
+    start = upload_form(street, "序号 姓名 住址 宗教信仰 银行卡号 助餐需求 备注").follow("上门补齐")
+    start.submit()
+
+    assert "上门不问" in start.text
+    assert knock(street, "周德明").main.xpath('.//fieldset[contains(@class, "question")]/legend/label/text()') == [
+        "助餐需求"
+    ]
+
+
+def test_a_kept_file_is_encrypted_and_goes_when_somebody_in_it_is_erased(street: NewStreet) -> None:
+    import_roll(street)
+    desk = Desk(street.open("/desk/", "worker").client)
+    desk.upload(build_sheet("助餐摸底表", "序号 姓名 住址 助餐需求", "1 周德明 1-101 _", "2 沈桂英 2-101 午餐", free=0))
+    street.open(desk.url, "worker").follow("上门补齐").submit()
+
+    assert len(list_walk(street)) == 1
+    assert not bytes(Fill.objects.get().file).startswith(b"PK")
+
+    erase_person(person=get_person("沈桂英"), by=SYSTEM, now=timezone.now())
+    assert not Fill.objects.get().file

@@ -1,0 +1,153 @@
+"""Two phones answer doors in a stairwell without signal; nothing is lost or doubled."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+from django.utils import timezone
+from playwright.sync_api import Page, Playwright
+from pytest_django.live_server_helper import LiveServer
+
+from mulin.apps.rounds.actions.rounds import RoundTerms, create_rounds
+from mulin.apps.rounds.models import Answer, Attempt, Stop
+from mulin.apps.rounds.queries.targets import TargetList, list_person_targets
+from mulin.apps.rounds.rules.kinds import TEMPLATES
+from mulin.core.dates import to_local_date
+from mulin.core.gate import SYSTEM
+from mulin.core.people import actions as people
+from mulin.core.people.models import ContactRecord, Person
+from mulin.core.places.actions import get_or_create_door
+from mulin.core.places.models import Place
+from tests.pages.offline_phone import Phone, cut_off
+from tests.pages.test_diary_without_a_connection import town
+
+__all__ = ["town"]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+
+DOORS = {"周德明": "701", "沈桂英": "702", "蒋宝林": "703", "蒋保林": "704"}
+STORED_TEXT = """async () => {
+  const pack = await kept.noted("doors"), drafts = await kept.of(pack.owner, "/desk/rounds/doors/");
+  const parts = drafts.flatMap((draft) => draft.parts.map((part) => new TextDecoder().decode(part.bytes)));
+  return JSON.stringify([pack, drafts, parts]);
+}"""
+
+
+@pytest.fixture
+def phones(
+    playwright: Playwright, browser_type_launch_args: dict[str, Any], town: LiveServer, tmp_path: Path
+) -> Iterator[list[Phone]]:
+    both = [Phone(playwright, tmp_path / name, browser_type_launch_args, town.url) for name in ("first", "second")]
+    yield both
+    for phone in both:
+        phone.context.close()
+
+
+def start_round(kind: str) -> None:
+    now = timezone.now()
+    community = Place.objects.get(path="BG/GH/")
+    for name, number in DOORS.items():
+        door = get_or_create_door(community=community, text=f"3-{number}", by=SYSTEM, now=now)
+        people.add_person(name=name, place=door, birth_year=1940, phone="13700137000", by=SYSTEM, now=now)
+
+    questions = TEMPLATES[kind].questions
+    terms = RoundTerms(title="低保老人", purpose="冬季关爱", due_on=to_local_date(now), questions=questions)
+    targets = TargetList("people", list_person_targets(Person.objects.filter(name__in=DOORS)))
+    create_rounds(kind=kind, terms=terms, targets=targets, by=SYSTEM, now=now)
+
+
+def open_walk(phone: Phone) -> Page:
+    page = phone.page()
+    page.goto(f"{phone.url}/desk/rounds/doors/")
+    page.wait_for_selector("[data-offline][data-ready]", state="attached")
+    return page
+
+
+def go_into_stairwell(phone: Phone, login: str) -> Page:
+    phone.sign_in(login)
+    page = open_walk(phone)
+    page.evaluate("async () => { await navigator.serviceWorker.ready; }")
+    cut_off(page)
+    return open_walk(phone)
+
+
+def answer(page: Page, number: str, *options: str) -> None:
+    page.wait_for_selector(f"h1:has-text('{number}')")
+    for option in options:
+        page.locator(".knock label", has_text=option).first.click()
+    page.click(".knock .button--primary")
+
+
+def wait_for_arrivals(page: Page, count: int) -> None:
+    page.wait_for_selector(f"[data-doors-arrived] p:nth-child({count})")
+    page.wait_for_selector("[data-door-outbox]", state="hidden")
+
+
+@pytest.mark.parametrize("order", [(0, 1), (1, 0)])
+def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
+    phones: list[Phone], order: tuple[int, int]
+) -> None:
+    start_round("welfare")
+    logins = ("gh-worker", "gh-colleague")
+    first, second = (go_into_stairwell(phone, login) for phone, login in zip(phones, logins, strict=True))
+
+    first.click(".walk a:has-text('701')")
+    for number in ("701", "702", "703"):
+        answer(first, number, "还好", "正常")
+    first.wait_for_selector("[data-door-outbox]:has-text('703')")
+    second.click(".walk a:has-text('702')")
+    answer(second, "702", "不舒服", "正常")
+    second.wait_for_selector("h1:has-text('703')")
+    second.click("button[value=missed]")
+    answer(second, "704", "还好", "正常")
+    second.wait_for_selector("[data-door-outbox]:has-text('704')")
+
+    stored = second.evaluate(STORED_TEXT)
+    assert [word for word in (*DOORS, "低保老人", "137001", "%E4%B8%8D%E8%88%92") if word in stored] == []
+    assert not Attempt.objects.exists()
+
+    system: dict[str, Any] = {"by": SYSTEM, "now": timezone.now()}
+    people.record_departure(person=Person.objects.get(name="周德明"), **system)
+    people.merge_people(keep=Person.objects.get(name="蒋宝林"), other=Person.objects.get(name="蒋保林"), **system)
+
+    for index in order:
+        phone = phones[index]
+        phone.context.clear_cookies()  # the login has ended meanwhile
+        phone.context.set_offline(False)
+        phone.page().wait_for_selector("[data-door-outbox] a[href*='/in/']")
+        phone.sign_in(logins[index])
+        wait_for_arrivals(open_walk(phone), 3)
+        open_walk(phone)
+
+    assert sorted(Attempt.objects.values_list("stop__person__name", "outcome")) == [
+        ("周德明", "reached"),
+        ("沈桂英", "reached"),
+        ("沈桂英", "reached"),
+        ("蒋宝林", "missed"),
+        ("蒋宝林", "reached"),
+        ("蒋宝林", "reached"),
+    ]
+    assert (Answer.objects.count(), ContactRecord.objects.count()) == (10, 6)
+    assert Stop.objects.filter(outcome="reached").count() == 3
+    assert list(ContactRecord.objects.filter(finding="help").values_list("person__name", flat=True)) == ["沈桂英"]
+
+
+def test_saving_opens_the_next_door_and_dialling_keeps_her_place(phones: list[Phone]) -> None:
+    start_round("inspection")
+    phone = phones[0]
+    phone.sign_in("gh-worker")
+    page = open_walk(phone)
+    page.click(".walk a:has-text('701')")
+    page.wait_for_selector("[data-door][data-door*='701'] >> nth=0")
+    page.wait_for_selector("[data-offline][data-ready]", state="attached")
+
+    for question in page.locator(".question").all():
+        question.locator("label", has_text="正常").click()
+    page.click("button[name=call]")
+    page.wait_for_selector("[data-number] a:has-text('13700137000')")
+    page.click(".knock .button--primary")
+
+    page.wait_for_selector("h1:has-text('702')")
+    assert list(Answer.objects.values_list("value", "attempt__channel")) == [("正常", "call")] * 3

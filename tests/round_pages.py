@@ -1,0 +1,73 @@
+"""Starting a new street's rounds and answering at their doors, through the pages."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+from mulin.apps.rounds.models import Stop
+from tests.browsing import Page
+from tests.new_street import NewStreet
+from tests.roll_pages import get_person
+
+
+def start_round(street: NewStreet, kind: str, *names: str, role: str = "worker", **typed: Any) -> Page:
+    """Start a round for these residents, or for the targets that it proposes, and return its table."""
+    ticked = "&".join(f"id={get_person(name).uuid}" for name in names)
+    return street.open(f"/desk/rounds/new/{kind}/?{ticked}", role).submit(**typed)
+
+
+def get_stop(name: str, kind: str = "") -> Stop:
+    """Return a resident's latest stop, on a round of this kind if one is named."""
+    return Stop.objects.filter(person__name=name, round__kind__startswith=kind).latest("pk")
+
+
+def knock(street: NewStreet, name: str, role: str = "worker", kind: str = "") -> Page:
+    """Open the door at which a resident has a stop."""
+    return street.open(f"/desk/rounds/doors/{get_stop(name, kind).uuid}/", role)
+
+
+def pick(page: Page, answers: dict[str, str]) -> dict[str, str]:
+    """Return the form's values for answers given by the first words of their questions: an option, or typed text."""
+    values = {}
+    for question, answer in answers.items():
+        fieldsets = page.main.xpath(".//fieldset[starts-with(normalize-space(legend), $words)]", words=question)
+        assert fieldsets, f"no question {question} in: {page.text}"
+        options = fieldsets[0].xpath(".//label[normalize-space()=$answer]//input", answer=answer)
+        field = (options or fieldsets[0].xpath('.//input[@type="text"]'))[0]
+        values[field.name] = field.get("value") if options else answer
+    return values
+
+
+def answer_door(door: Page, answers: dict[str, str], **more: Any) -> Page:
+    """Answer questions at a door and press its main button; return the page that follows."""
+    (button,) = door.main.xpath('.//form[@data-door]//button[contains(@class, "button--primary")]')
+    return door.send(do=button.get("value"), **pick(door, answers), **more)
+
+
+def type_cell(table: Page, name: str, column: str, value: str, was: str = "") -> dict[str, str]:
+    """Send one cell of a round's table as its script does, and return the result."""
+    stop = Stop.objects.get(person__name=name, round__uuid=table.url.split("/")[3])
+    data = {"do": "cells", "changes": json.dumps([[str(stop.uuid), column, value, was]])}
+    return table.client.post(table.url, data, headers={"Accept": "application/json"}).json()["results"][0]
+
+
+def read_table(table: Page) -> dict[str, str]:
+    """Open a round's table again and return the text of each row by its first cell."""
+    page = table.open(table.url)
+    for hidden in page.main.find_class("visually-hidden"):
+        hidden.drop_tree()
+
+    rows = page.main.xpath(".//tbody/tr")
+    cells = ([" ".join(cell.text_content().split()) for cell in row.xpath("./*[not(.//input)]")] for row in rows)
+    return {first: " ".join(filter(None, others)) for first, *others in cells}
+
+
+def list_walk(street: NewStreet, role: str = "worker", query: str = "") -> list[str]:
+    """Return the numbers of the doors that a worker has to go to."""
+    return street.open(f"/desk/rounds/doors/{query}", role).main.xpath('.//ul[@class="walk"]/li/a/b/text()')
+
+
+def read_heading(page: Page) -> str:
+    """Return a page's first heading."""
+    return str(page.main.xpath("normalize-space(.//h1)"))
