@@ -169,7 +169,8 @@ def test_a_building_is_inspected_and_the_round_repeated_with_a_new_one(street: N
 
 @pytest.mark.parametrize(("button", "phone"), [("保留档案", "13900139000"), ("改成问到的", "13800138000")])
 def test_an_answer_does_not_replace_a_newer_value(street: NewStreet, button: str, phone: str) -> None:
-    start_round(street, "check", "高立群")
+    for title in ("信息核对", "年底核对"):
+        start_round(street, "check", "高立群", title=title)
     stale_door = knock(street, "高立群")
     answer_door(knock(street, "高立群", "colleague"), {"电话": "13900139000"})
 
@@ -188,11 +189,13 @@ def test_an_answer_does_not_replace_a_newer_value(street: NewStreet, button: str
 def test_taking_a_visit_back_restores_the_roll(street: NewStreet) -> None:
     add_resident(street, "周德明", "501", 1940, "13700137000")
     start_round(street, "check", "周德明")
-    answer_door(knock(street, "周德明"), {"电话": "13800138000", "独居": "是"})
+    start_round(street, "welfare", "周德明")
+    answer_door(knock(street, "周德明"), ALL_WELL | {"电话": "13800138000", "独居": "是"})
 
     press_correction(knock(street, "周德明"), "撤回")
 
     assert (read_phone(street, "周德明"), read_columns("周德明")) == ("13700137000", {})
+    assert not Attempt.objects.exists()
 
 
 def test_a_wrong_answer_is_shown_again_with_everything_typed(street: NewStreet) -> None:

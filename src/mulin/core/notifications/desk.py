@@ -112,7 +112,9 @@ def list_residents_to_notify(request: Request) -> HttpResponse:
             ),
             Column(_("联系"), _build_call_or_visit_cell),
             Column(_("联系上"), partial(_build_contact_outcome_button, pgettext("notification", "已通知"), "told")),
-            Column(_("没联系上"), partial(_build_contact_outcome_button, _("未联系上"), "missed")),
+            Column(
+                pgettext("notification", "没联系上"), partial(_build_contact_outcome_button, _("未联系上"), "missed")
+            ),
         ],
         key="number",
         bulk={

@@ -136,6 +136,15 @@ def set_answer(
     return remarks
 
 
+def _accept_answer(roll: RollField, answer: Answer) -> None:
+    given = FactChange(*open_value(answer.sealed)).given
+    if roll.is_same(given, roll.read()):  # another round's answer has put it there
+        answer.state = ""
+        answer.sealed = b""
+    else:
+        roll.apply(answer, given)
+
+
 def resolve_answer(*, answer: Answer, accept: bool, by: Viewer, now: datetime) -> None:
     """Put an answer that differs from the roll into it after all, or keep the roll; a refused one is dismissed."""
     with transaction.atomic():
@@ -148,7 +157,7 @@ def resolve_answer(*, answer: Answer, accept: bool, by: Viewer, now: datetime) -
         if stored.state == Answer.State.REFUSED:
             stored.replaced = True
         elif accept and roll:
-            roll.apply(stored, FactChange(*open_value(stored.sealed)).given)
+            _accept_answer(roll, stored)
         else:
             stored.state = Answer.State.KEPT
             stored.sealed = b""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import timedelta
@@ -10,6 +11,7 @@ from typing import Any
 from uuid import UUID
 
 from django.contrib import messages
+from django.db import transaction
 from django.db.models import Q
 from django.http import HttpResponse, JsonResponse, QueryDict
 from django.shortcuts import redirect, render
@@ -31,7 +33,7 @@ from mulin.apps.rounds.queries.stops import (
     load_progress,
     log_round_access,
 )
-from mulin.apps.rounds.rules.questions import RECEIVED
+from mulin.apps.rounds.rules.questions import RECEIVED, RoundQuestion
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
@@ -60,12 +62,13 @@ class Conflict:
 
 
 @dataclass(frozen=True)
-class PastAttempt:
-    """An earlier attempt at the door, in words."""
+class PastVisit:
+    """An earlier knock or call for one target, whatever rounds it served; `attempt` is its first."""
 
     attempt: Attempt
     stop: Stop
     answers: str
+    rounds: str
     worker: str
 
 
@@ -92,24 +95,49 @@ class DoorPage:
         by_stop = load_people_at_stops(self.asked_stops or [self.stop])
         return list(dict.fromkeys(person for people in by_stop.values() for person in people))[:MOST_NAMES]
 
-    def _list_conflicts(self, roll: RollValues) -> Iterator[Conflict]:
+    def _group_unresolved_answers(self) -> list[list[tuple[Stop, RoundQuestion, Answer]]]:
+        """Group the answers that need a worker; one that was given to several rounds is settled once."""
+        groups = defaultdict[object, list[tuple[Stop, RoundQuestion, Answer]]](list)
         for stop in self.stops:
             questions = {question.key: question for question in stop.round.questions}
             for answer in self.progress[stop.pk].unresolved:
                 question = questions[answer.question]
-                stored = roll.describe(question, roll.get_masked_text(stop, question))
-                subject = stop.person.name if stop.person else ""
-                yield Conflict(answer, subject, question.title, roll.describe(question, answer.value), stored)
+                same_fact = (stop.person_id, question.fact, answer.at, answer.value, answer.state)
+                groups[same_fact if question.fact else answer.pk].append((stop, question, answer))
+        return list(groups.values())
 
-    def _list_past_attempts(self, roll: RollValues) -> list[PastAttempt]:
-        attempts = [(attempt, stop) for stop in self.stops for attempt in self.progress[stop.pk].attempts]
-        names = get_public_actor_names(attempt.recorded_by for attempt, _stop in attempts)
+    def _list_conflicts(self, roll: RollValues) -> Iterator[Conflict]:
+        for (stop, question, answer), *_same in self._group_unresolved_answers():
+            stored = roll.describe(question, roll.get_masked_text(stop, question))
+            subject = stop.person.name if stop.person else ""
+            yield Conflict(answer, subject, question.title, roll.describe(question, answer.value), stored)
 
-        past = []
-        for attempt, stop in sorted(attempts, key=lambda pair: (pair[0].at, pair[0].pk), reverse=True):
-            words = describe_answers(stop.round, self.progress[stop.pk].list_answers(attempt), roll.facts)
-            past.append(PastAttempt(attempt, stop, words, names.get(attempt.recorded_by, "")))
-        return past
+    def _group_attempts(self) -> list[list[tuple[Stop, Attempt]]]:
+        """Group the attempts by knock and target, the latest first."""
+        groups = defaultdict[object, list[tuple[Stop, Attempt]]](list)
+        for stop in self.stops:
+            for attempt in self.progress[stop.pk].attempts:
+                groups[attempt.visit, stop.person_id, stop.household_id].append((stop, attempt))
+        return sorted(groups.values(), key=lambda group: (group[0][1].at, group[0][1].pk), reverse=True)
+
+    def _list_past_visits(self, roll: RollValues) -> list[PastVisit]:
+        groups = self._group_attempts()
+        names = get_public_actor_names(group[0][1].recorded_by for group in groups)
+
+        visits = []
+        for group in groups:
+            lines = (
+                describe_answers(stop.round, [answer], roll.facts)
+                for stop, attempt in group
+                for answer in self.progress[stop.pk].list_answers(attempt)
+            )
+            answers = _("；").join(dict.fromkeys(lines))
+            titles = _("、").join(dict.fromkeys(stop.round.title for stop, _attempt in group))
+            first_stop, first_attempt = group[0]
+            visits.append(
+                PastVisit(first_attempt, first_stop, answers, titles, names.get(first_attempt.recorded_by, ""))
+            )
+        return visits
 
     def _list_recent_receipts(self) -> list[Answer]:
         """Return what those at the door were given lately, on any round, if something is handed out here now."""
@@ -152,7 +180,7 @@ class DoorPage:
             "conflicts": list(self._list_conflicts(roll)),
             "receipts": self._list_recent_receipts(),
             "replies": Reply.objects.filter(stop__in=[stop.pk for stop in self.stops]).defer("sealed"),
-            "past_attempts": self._list_past_attempts(roll),
+            "past_visits": self._list_past_visits(roll),
             "list_url": self.walk.build_list_url(),
             "previous_url": self.walk.build_door_url(previous) if previous else "",
             "waiting_count": self.walk.count_waiting_doors(),
@@ -203,20 +231,26 @@ class DoorPage:
         return redirect(self.walk.build_door_url(self.stop.uuid))
 
     def _withdraw(self, attempt_uuid: UUID | None) -> None:
-        attempt = Attempt.objects.filter(stop__in=self.stops, uuid__in=[attempt_uuid]).first()
-        if attempt is None:
+        groups = ([attempt for _stop, attempt in group] for group in self._group_attempts())
+        attempts = next((group for group in groups if attempt_uuid in [attempt.uuid for attempt in group]), None)
+        if attempts is None:
             raise Refusal(_("这条记录已经撤回了。"))
 
-        for remark in withdraw_attempt(attempt=attempt, by=self.viewer, now=self.now):
-            messages.warning(self.request, remark)
+        with transaction.atomic():
+            for attempt in attempts:
+                for remark in withdraw_attempt(attempt=attempt, by=self.viewer, now=self.now):
+                    messages.warning(self.request, remark)
         messages.success(self.request, _("已撤回。"))
 
     def _resolve(self, answer_uuid: UUID | None, *, accept: bool) -> None:
-        answer = Answer.objects.filter(attempt__stop__in=self.stops, uuid__in=[answer_uuid]).first()
-        if answer is None:
-            raise Refusal(_("这条记录已经撤回了。"))
+        groups = ([answer for _stop, _question, answer in group] for group in self._group_unresolved_answers())
+        answers = next((group for group in groups if answer_uuid in [answer.uuid for answer in group]), None)
+        if answers is None:
+            raise Refusal(_("这件事已经有人办完了。"))
 
-        resolve_answer(answer=answer, accept=accept, by=self.viewer, now=self.now)
+        with transaction.atomic():
+            for answer in answers:
+                resolve_answer(answer=answer, accept=accept, by=self.viewer, now=self.now)
         messages.success(self.request, _("已保存。"))
 
 

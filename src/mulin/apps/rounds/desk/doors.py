@@ -45,7 +45,9 @@ def _name_in_building(home: Place, building: Place) -> str:
     """Return a place's name without that of the building under which it is listed."""
     if home.kind != Kind.DOOR:
         return home.title
-    return home.title.removeprefix(building.title) if home.title.startswith(building.title) else home.code
+    if not home.title.startswith(building.title):
+        return home.code
+    return home.title.removeprefix(building.title).lstrip("-, ")
 
 
 def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:

@@ -94,7 +94,7 @@ def render_sheet(request: Request, waiting: QuerySet[Stop]) -> HttpResponse:
     rounds = sorted({stop.round for stop in stops}, key=lambda round_: round_.pk)
     context: dict[str, object] = {
         "lines": lines.values(),
-        "purposes": dict.fromkeys(round_.purpose_text for round_ in rounds),
+        "purposes": _("；").join(dict.fromkeys(round_.purpose_text for round_ in rounds)),
         "due_on": min((round_.due_on for round_ in rounds), default=None),
     }
     if len({round_.place_path for round_ in rounds}) == 1:

@@ -138,7 +138,7 @@ class AnswersForm(forms.Form):
         elif fact and is_phone_fact(fact):
             attributes["inputmode"] = "tel"
         elif fact and fact.type is FactType.DAY:
-            attributes["placeholder"] = "1946-03-08"
+            attributes["placeholder"] = _("年-月-日")
         return forms.CharField(label=question.title, required=False, widget=forms.TextInput(attributes))
 
     def _add_detail_fields(self, question: RoundQuestion) -> None:

@@ -121,7 +121,7 @@ TEMPLATES: dict[str, RoundTemplate] = {
     Round.Kind.FORM: RoundTemplate(
         hint=_("补齐表里缺的项"),
         icon="upload",
-        purpose=gettext_noop("填写上级的表格"),
+        purpose=gettext_noop("按上级要求登记、报送居民情况"),
         days=7,
         note=_("只去有缺项的人家。回答会填进这张表，档案里有的项目同时更新档案。"),
     ),

@@ -7,6 +7,8 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Protocol
 
+from django.utils import translation
+
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.row_subjects import RowSubject, list_withheld_form_fields
 from mulin.apps.sheets.rules.setup import (
@@ -23,6 +25,7 @@ from mulin.apps.sheets.rules.setup import (
 )
 from mulin.core.exports.form_gaps import FormGap, get_gap_filler
 from mulin.core.people.fact_editing import is_editable_fact
+from mulin.core.people.facts import Fact
 
 _FROM_BIRTH_DATE = ("age", "birth_year", "birthday")
 # What follows from where she is registered, or from the records; nobody at the door can say it.
@@ -76,6 +79,11 @@ def _find_editable_fact(opened: OpenForm, slot: Slot) -> str:
     return key if fact and is_editable_fact(fact) and not assignment.source.startswith(HEAD) else ""
 
 
+def _name_fact(fact: Fact) -> str:
+    with translation.override("zh-hans"):  # a question is stored in Chinese, and translated when it is shown
+        return str(fact.label)
+
+
 def _list_options(slot: Slot) -> tuple[str, ...]:
     is_yes_or_no = "是否" in slot.label or bool(slot.column and slot.column.tick)
     return slot.choices or (("是", "否") if is_yes_or_no else ())
@@ -106,7 +114,7 @@ def list_form_gaps(opened: OpenForm, rows: Sequence[Row]) -> Iterator[FormGap]:
         )
         if people:
             asked_facts |= {fact} - {""}
-            label = str(opened.catalogue[fact].headings[0]) if fact else slot.label
+            label = _name_fact(opened.catalogue[fact]) if fact else slot.label
             yield FormGap(
                 slot.key, label, people, _list_options(slot), fact, bool(fact) or not _FOR_STAFF.search(label)
             )

@@ -1,0 +1,49 @@
+"""What earlier versions stored of visits becomes attempts and contacts."""
+
+from __future__ import annotations
+
+from importlib import import_module
+
+from django.apps import apps
+from django.db import connection
+from django.utils import timezone
+
+from mulin.apps.rounds.models import Round, Stop
+from tests.contact_pages import list_urgent_tasks, mark_as_alone, read_last_visit
+from tests.new_street import NewStreet, street
+from tests.roll_pages import get_person
+from tests.round_pages import list_walk, read_table
+
+__all__ = ["street"]
+
+
+def test_the_results_of_an_earlier_round_stay_and_can_be_taken_back(street: NewStreet) -> None:
+    now = timezone.now()
+    mark_as_alone("贺敏")
+    round_ = Round.objects.create(kind="visit", title="春节走访", place_path="BG/GH/", due_on=now.date(), made_at=now)
+    for name, outcome in (("高立群", "reached"), ("贺敏", "missed"), ("段建军", "skipped")):
+        Stop.objects.create(round=round_, person=get_person(name), outcome=outcome, noted_at=now)
+    Stop.objects.create(round=round_, person=get_person("程嘉敏"))
+
+    import_module("mulin.apps.rounds.migrations.0003_attempts_of_stops").write_attempts(
+        apps, connection.schema_editor()
+    )
+
+    table = street.open(f"/desk/rounds/{round_.uuid}/")
+    assert [row.split()[1][:3] for row in read_table(table).values()] == ["见到了", "没见到", "不用去", "未登记"]
+    assert [read_last_visit(street, name) for name in ("高立群", "贺敏")] == ["今天", "无走访记录"]
+    assert (list_walk(street), list_urgent_tasks(street)) == (["201"], [])
+
+    (withdrawal, *_others) = table.main.xpath('.//button[starts-with(normalize-space(), "撤回")]/@formaction')
+    table.client.post(withdrawal)
+    assert (list_walk(street), read_last_visit(street, "高立群")) == (["101", "201"], "无走访记录")
+
+
+def test_an_earlier_note_counts_for_its_author_only(street: NewStreet) -> None:
+    street.open("/desk/diary/note/", "worker").submit(text="敲门没人应", door="3-101")
+    mark_as_alone("高立群")
+
+    import_module("mulin.apps.diary.migrations.0005_private_contacts").write_contacts(apps, connection.schema_editor())
+
+    assert [read_last_visit(street, "高立群", role) for role in ("worker", "secretary")] == ["今天", "无走访记录"]
+    assert list_urgent_tasks(street) == []
