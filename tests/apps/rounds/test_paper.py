@@ -8,7 +8,9 @@ from time_machine import TimeMachineFixture
 
 from mulin.apps.rounds.models import Attempt
 from mulin.core.people.models import ContactRecord
+from mulin.core.places.models import Place
 from tests.contact_pages import list_urgent_tasks, mark_as_alone, read_last_visit
+from tests.grids import add_grid
 from tests.new_street import NOW, NewStreet, street
 from tests.roll_pages import read_columns
 from tests.round_pages import answer_door, knock, list_walk, read_table, start_round, type_cell
@@ -80,3 +82,17 @@ def test_an_old_sheet_gets_its_day_and_does_not_undo_a_newer_correction(
     assert (read_columns("高立群"), read_columns("贺敏")) == ({"contact": "高小明"}, {"contact": "贺军"})
     assert read_last_visit(street, "高立群") == "2 天前"
     assert "待核实" in read_table(table)["贺敏"]
+
+
+def test_the_table_counts_each_grid_and_each_state(street: NewStreet) -> None:
+    doors = Place.objects.filter(code__in=("101", "102"))
+    add_grid(street.community, "第1网格", *doors, worker=f"login:{street.logins['colleague'].uuid}")
+    table = start_round(street, "check", "高立群", "贺敏", "段建军", "程嘉敏", "陆文华")
+    knock(street, "高立群").press("无变化")
+    for name in ("段建军", "程嘉敏"):
+        knock(street, name).press("没人")
+
+    text = table.open(table.url).text
+
+    assert "第1网格 · 李娜 1 / 2 人 未划入网格 0 / 3 人" in text
+    assert "全部 5 待完成 4 没联系上 2 已完成 1" in text

@@ -11,11 +11,12 @@ from django.utils import timezone
 from mulin.apps.rounds.actions.attempts import record_stop_outcomes
 from mulin.apps.rounds.actions.rounds import RoundTerms, create_rounds
 from mulin.apps.rounds.models import Attempt, Round
-from mulin.apps.rounds.queries.targets import find_targets
+from mulin.apps.rounds.queries.targets import TargetList, list_person_targets
 from mulin.apps.rounds.rules.kinds import TEMPLATES
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person
+from mulin.core.people.models import Person
 from mulin.core.places.actions import add_place
 from mulin.core.places.models import Kind, Place
 
@@ -55,7 +56,8 @@ def create_large_round() -> Round:
     due_on = to_local_date(now) + timedelta(days=check.days)
     terms = RoundTerms(title=TITLE, due_on=due_on, purpose=check.purpose, questions=check.questions)
     with transaction.atomic():
-        targets = find_targets(Round.Target.PEOPLE, "", [_add_community().path], SYSTEM, now)
+        residents = Person.objects.filter(place_path__startswith=_add_community().path)
+        targets = TargetList(Round.Target.PEOPLE, list_person_targets(residents))
         (round_,) = create_rounds(kind=Round.Kind.CHECK, terms=terms, targets=targets, by=SYSTEM, now=now)
         done = list(round_.stops.order_by("pk"))[::3]
         record_stop_outcomes(stops=done, outcome=Attempt.Outcome.REACHED, by=SYSTEM, now=now)

@@ -11,7 +11,7 @@ from typing import Any
 from uuid import UUID
 
 from django.contrib import messages
-from django.db.models import Q, QuerySet
+from django.db.models import Count, Q, QuerySet, Value
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
@@ -101,20 +101,21 @@ class RoundPage:
     @cached_property
     def counts_by_grid(self) -> dict[str, Counter[str]]:
         """The number of stops in each state, by the grid's value; "" counts all states."""
-        columns: Any = ("path", "is_open", "outcome", "has_conflict", "receipt_count")
-        grid_values = {str(grid.pk): str(grid.uuid) for grid in self.grids.grids}
+        grid_values = {grid.pk: str(grid.uuid) for grid in self.grids.grids}
+        columns: Any = ("path" if grid_values else Value(""), "is_open", "outcome", "has_conflict", "receipt_count")
 
         counts = defaultdict[str, Counter[str]](Counter)
-        for path, is_open, outcome, has_conflict, receipt_count in self.stops.values_list(*columns):
-            grid = self.grids.map.find_grid(path) if grid_values else None
-            count = counts[grid_values.get(str(grid.pk), NO_GRID) if grid else NO_GRID]
-            count[""] += 1
-            count["open" if is_open else "done"] += 1
+        alike = self.stops.values_list(*columns).annotate(stop_count=Count("pk"))
+        for path, is_open, outcome, has_conflict, receipt_count, stop_count in alike:
+            grid = self.grids.map.find_grid(path) if path else None
+            count = counts[grid_values.get(grid.pk, NO_GRID) if grid else NO_GRID]
+            count[""] += stop_count
+            count["open" if is_open else "done"] += stop_count
             if outcome:
-                count["tried"] += 1
-                count["missed"] += is_open and outcome != Stop.Outcome.PARTIAL
-                count["review"] += has_conflict or receipt_count > 1
-                count["received"] += receipt_count > 0
+                count["tried"] += stop_count
+                count["missed"] += stop_count * (is_open and outcome != Stop.Outcome.PARTIAL)
+                count["review"] += stop_count * (has_conflict or receipt_count > 1)
+                count["received"] += stop_count * (receipt_count > 0)
         return counts
 
     def count_stops(self, grid_values: Sequence[str] = ()) -> Counter[str]:

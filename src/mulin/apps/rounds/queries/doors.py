@@ -102,6 +102,10 @@ class Walk:
         return stops.filter(round__uuid=round_uuid) if round_uuid else stops
 
     @cached_property
+    def _open_stops(self) -> QuerySet[Stop]:
+        return select_open_stops(self.viewer)
+
+    @cached_property
     def _own_filter(self) -> Q:
         own_grids = {str(grid.uuid) for grid in self.grid_map.by_path.values() if grid.worker == self.viewer.ref}
         in_grids = reduce(or_, (self.grid_map.build_condition(grid, "path") for grid in own_grids), Q(pk__in=[]))
@@ -112,7 +116,7 @@ class Walk:
         """`MINE`, `EVERYBODYS` or a grid's value; by default the viewer's own doors if she has any."""
         if chosen := self.query.get("grid"):
             return chosen
-        has_own = self._select_door_stops(select_open_stops(self.viewer)).filter(self._own_filter).exists()
+        has_own = self._select_door_stops(self._open_stops).filter(self._own_filter).exists()
         return MINE if has_own else EVERYBODYS
 
     def filter_stops(self, stops: QuerySet[Stop]) -> QuerySet[Stop]:
@@ -126,7 +130,7 @@ class Walk:
 
     def list_doors(self) -> list[Door]:
         """Return the doors of the rounds that are under way."""
-        running = Round.objects.filter(pk__in=select_open_stops(self.viewer).values("round"))
+        running = Round.objects.filter(pk__in=self._open_stops.values("round"))
         stops = self.filter_stops(select_stops(self.viewer).filter(round__in=running))
         columns: list[Any] = [*DoorStop._fields, "path", "person", Coalesce("person__place__kind", "place__kind")]
 
@@ -138,7 +142,7 @@ class Walk:
 
     def count_waiting_doors(self) -> int:
         """Count the places that nobody has knocked on yet."""
-        waiting = self.filter_stops(select_open_stops(self.viewer)).exclude(outcome=Stop.Outcome.MISSED)
+        waiting = self.filter_stops(self._open_stops).exclude(outcome=Stop.Outcome.MISSED)
         return waiting.values("path").distinct().count()  # type: ignore[misc]
 
     def find_next_door(self, after: Stop) -> Door | None:
