@@ -37,7 +37,8 @@ def test_only_what_the_viewer_may_open_and_no_empty_group() -> None:
     assert titles(Viewer()) == {}
     assert titles(holder("care.work", "hours.keep", "rules.set")) == {
         "工作台": ["待办"],
-        "关爱帮扶": ["结对帮扶", "走访和电话名单", "爱心储蓄卡", "强制报告"],
+        "居民与网格": ["上门任务"],
+        "关爱帮扶": ["结对帮扶", "爱心储蓄卡", "强制报告"],
         "设置": ["规则设置"],
     }
 

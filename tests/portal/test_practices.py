@@ -66,9 +66,13 @@ def test_a_community_overrides_the_street_until_the_street_is_switched(town: wor
     disable_optional_features(street=town.street, now=timezone.now())
     switch("election", town.gh, on=True)
     found = state.get_feature_switches()
-    assert [one.code for one in list_switchable_features() if found.is_on(one.code, "BG/NEW/")] == ["basics", "notices"]
+    assert [one.code for one in list_switchable_features() if found.is_on(one.code, "BG/NEW/")] == [
+        "basics",
+        "notices",
+        "rounds",
+    ]
     on = [one.code for one in list_switchable_features() if found.is_on(one.code, "BG/GH/3/")]
-    assert on == ["basics", "notices", "meetings", "election"]
+    assert on == ["basics", "notices", "rounds", "meetings", "election"]
     switch("meetings", town.street, on=False)
     assert not state.get_feature_switches().is_on_within("election", "")
     assert list(checks.run_integrity_checks()) == []

@@ -129,7 +129,7 @@ def test_an_urgent_row_leads_to_the_helper_and_to_the_result(world: World) -> No
     colleague = signed_in("gh-colleague", "worker", world.gh)
     links = lxml.html.fromstring(colleague.get("/desk/").text).xpath("//tr[@class='is-urgent']//a[@class='button']")
     helper, result = (colleague.get(link.get("href")).text for link in links)
-    assert [link.text for link in links] == ["帮扶人", "填结果"]
+    assert [link.text for link in links] == ["联系人", "填结果"]
     assert "李志强" in lxml.html.fromstring(helper).get_element_by_id("contacts").text_content()
     assert "保存结果" in result
 

@@ -33,6 +33,8 @@ PRIVATE = {
     "places.Place": ["name"],
     "records.Attachment": ["caption"],
     "records.Sealed": ["text"],
+    "rounds.Answer": ["value", "note", "problem"],
+    "rounds.Reply": ["name", "door"],
     "sharing.Loan": ["words", "answer", "look_out", "look_back"],
     "timebank.Application": ["words", "why"],
     "timebank.Help": ["words", "why", "objection_words", "answer", "insurance", "late_why"],
@@ -145,6 +147,9 @@ OPEN = {
     "diary.DiaryEntry.versions": "shown with the text; not plain text",
     "voice.Posted.attributes": "not plain text",
     "surveys.SurveyAnswer.values": "figures",
+    "rounds.Answer.report_number": "a reference number",
+    "people.ContactRecord.source": "the name of an app",
+    "rounds.Stop.prefilled": "keys of questions",
     "election.Seat.device": "a MAC",
     "reports.Topic.place": "the name of a community",
 }

@@ -63,6 +63,8 @@ OFFLINE_EQUIVALENTS = {
     "care:plan": OfflineEquivalent("care:pair", printed="care:slip"),
     "care:away": OfflineEquivalent("care:away_for", "say"),
     "care:ask": OfflineEquivalent("care:ask_for", printed="care:door"),
+    "rounds:reply_by_card": OfflineEquivalent("rounds:door", printed="rounds:doors"),
+    "rounds:reply_by_link": OfflineEquivalent("rounds:door", printed="rounds:doors"),
     "care:here": OfflineEquivalent("care:pair_act", printed="care:slip"),
     "timebank:mine": OfflineEquivalent("timebank:plan", "say"),
     "timebank:certify": OfflineEquivalent("timebank:account", "say"),

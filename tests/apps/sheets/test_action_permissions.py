@@ -6,6 +6,7 @@ from mulin.apps.sheets.actions import collections, fills
 from mulin.apps.sheets.models import Answer, Fill
 from mulin.apps.sheets.queries.fills import open_stored_form_file
 from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
 from tests.actions.scenarios import Scene, who_may
 from tests.apps.sheets.form_filling import build_sheet
 
@@ -24,6 +25,7 @@ def read(s: Scene, fill: Fill, by) -> dict[str, Fill | OpenForm | None]:
         fills.update_form_fill: MAKER,
         fills.remember_form_setup: MAKER,
         fills.hand_over_filled_form: MAKER,
+        fills.keep_fill_for_round: MAKER,
         fills.delete_remembered_form: "maker and people.edit anywhere or people.edit anywhere and office.see anywhere",
     }
 )
@@ -35,6 +37,7 @@ def test_a_fill(s: Scene) -> None:
     form = s.do(fills.remember_form_setup, **given)
     s.do(fills.hand_over_filled_form, recipient="民政办", purpose="发津贴", **given)
     s.do(fills.delete_remembered_form, form=form, by=s.worker)
+    s.do(fills.keep_fill_for_round, plan=compute_form_fill_values(given["opened"]), until=s.today, **given)
 
 
 @who_may(

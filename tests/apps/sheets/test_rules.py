@@ -27,7 +27,7 @@ def build_slot(heading: str, number: int = 1, **more) -> Slot:
 @pytest.mark.parametrize(
     ("heads", "expected"),
     [
-        ("姓名 紧急联系人 关系 联系电话 是否独居", "name - - - mark.alone"),
+        ("姓名 紧急联系人 关系 联系电话 是否独居", "name mark.contact - - mark.alone"),
         ("姓名 电话 代办人姓名 身份证号 电话", "name phone - - -"),
         ("姓名 配偶姓名 配偶身份证号 本人电话", "name - - phone"),
         ("姓名 监护人/姓名 监护人/电话 家庭住址", "name - - address"),

@@ -17,6 +17,7 @@ from django.test import Client, override_settings
 from django.utils import timezone
 
 from mulin.apps.diary.models import DiaryEntry
+from mulin.apps.rounds.models import Stop
 from mulin.apps.surveys.models import Survey, SurveyWords
 from mulin.apps.voice.actions import paper_forms
 from mulin.apps.voice.models import Channel, Sheet, WeChatMessage
@@ -29,6 +30,7 @@ from tests.apps.surveys import surveys
 from tests.apps.voice.open311.conftest import INSIDE, square, token
 from tests.apps.voice.wechat import fake_wechat
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.world import NOON, World
 
 CALLS = re.compile(r"\bintake\.record_voice\(")
@@ -53,6 +55,7 @@ class Door(ABC):
     gives_back = True  # what was refused stands in the answer; a program and a chat still have it
     bound = ""  # what holds the number of its senders down, as "module.NAME"
     refused = "说的太多了"
+    lead = ""  # what Mulin writes before the words
 
     def __init__(self, world: World, folder: Path) -> None:
         self.world = world
@@ -178,6 +181,25 @@ class Diary(Line):
         entry = DiaryEntry.objects.get(uuid=uuid)
         drawn = {"words": words, "kind": "complaint", "person": "", "key": uuid4().hex}
         return self.send(self.client, f"/desk/diary/{entry.uuid}/draw/", drawn)
+
+
+class Inspection(Door):
+    """A fault that a worker notes on a round."""
+
+    module = "apps.voice.actions.faults"
+    channel = Channel.VISIT
+    longest = "200"
+    has_name = False
+    lead = "安全检查：消防通道，有隐患。"
+
+    def prepare(self) -> None:
+        self.client = signed_in("gh-worker", "worker", self.world.gh)
+
+    def say(self, words: str, name: str = "") -> Answer:
+        Page(self.client, f"/desk/rounds/new/inspection/?id={self.world.wang.uuid}").submit()
+        stop = Stop.objects.latest("pk").uuid
+        sent = {"stop": stop.hex, f"{stop.hex}-exits": "有隐患", f"{stop.hex}-exits-note": words}
+        return self.send(self.client, f"/desk/rounds/doors/{stop}/", sent)
 
 
 class Web(Door):
@@ -330,7 +352,7 @@ class OfficialAccount(Door):
 
 
 DOORS: tuple[type[Door], ...] = (
-    Line, Phone, Visit, Talk, Box, Stack, TypedForm, Diary, Web, SignedIn, UnitSays, FreeWords,
+    Line, Inspection, Phone, Visit, Talk, Box, Stack, TypedForm, Diary, Web, SignedIn, UnitSays, FreeWords,
     FreeWordsAtHome, FromFile, Program, HotlineTicket, ChatGroup, PastedChat, OfficialAccount,
 )  # fmt: skip
 

@@ -45,7 +45,7 @@ def test_fifty_thousand_characters(door: Door) -> None:
 
 def test_emoji_alone(door: Door) -> None:
     assert door.say(EMOJI).taken
-    assert Voice.objects.get().words.text == EMOJI
+    assert Voice.objects.get().words.text == door.lead + EMOJI
 
 
 def test_a_telephone_number_where_the_name_belongs(door: Door) -> None:
@@ -69,7 +69,7 @@ def test_signs_that_no_database_keeps(door: Door) -> None:
     answer = door.say(BROKEN, "王\x00阿姨" if door.has_name else "")
     assert answer.taken, answer.said
     voice = Voice.objects.select_related("words", "speaker").get()
-    assert voice.words.text.replace("�", "") == "楼道灯坏了"
+    assert voice.words.text.replace("�", "") == door.lead + "楼道灯坏了"
     if door.has_name:
         assert (voice.speaker.name if voice.speaker else voice.speaker_name) == "王阿姨"
 

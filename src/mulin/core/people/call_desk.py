@@ -29,7 +29,7 @@ class CallResultForm(TokenForm):
     finding = forms.ChoiceField(
         choices=[(finding.value, finding.label) for finding in (Finding.REACHED, Finding.MISSED)]
     )
-    back = forms.CharField(required=False)
+    back = forms.CharField(required=False, max_length=4000)
 
 
 @declare_page_access(verb=CONTACT_PERMISSION, get=False, post=True)

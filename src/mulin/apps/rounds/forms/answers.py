@@ -33,6 +33,18 @@ from mulin.core.questions import MANY, NUMBER
 MOST_BUTTONS = 8  # more choices become a drop-down
 
 
+class TypedAnswerField(forms.CharField):
+    """A typed line, from which characters that cannot be stored are dropped."""
+
+    def __init__(self, label: str, **attributes: object) -> None:
+        widget = forms.TextInput({"autocomplete": "off", "data-draft-skip": True, **attributes})
+        super().__init__(label=label, required=False, max_length=LONGEST_ANSWER, widget=widget)
+
+    def to_python(self, value: object) -> str:
+        """Return the line with single blanks."""
+        return collapse_whitespace(super().to_python(value) or "")
+
+
 class _MarksConsequences(forms.widgets.ChoiceWidget):
     """A choice widget that marks the options after which a note is asked for."""
 
@@ -83,7 +95,7 @@ class QuestionFields:
 
 
 def _build_radio_field(label: str, choices: Sequence[tuple[str, Any]]) -> forms.CharField:
-    return forms.CharField(label=label, required=False, widget=AnswerRadios(choices=choices))
+    return forms.CharField(label=label, required=False, max_length=LONGEST_ANSWER, widget=AnswerRadios(choices=choices))
 
 
 def _name_words(*words: str) -> list[tuple[str, str]]:
@@ -99,7 +111,9 @@ class AnswersForm(forms.Form):
 
         confirmations = _name_words(DECLINED) if sheet.one_press else _name_words(UNCHANGED, DECLINED)
         self.fields["facts"] = _build_radio_field(_("档案里的内容对吗？"), confirmations)
-        self.fields["listed"] = forms.CharField(required=False, initial=" ".join(sheet.known), widget=forms.HiddenInput)
+        self.fields["listed"] = forms.CharField(
+            required=False, max_length=2000, initial=" ".join(sheet.known), widget=forms.HiddenInput
+        )
         results = [(Attempt.Outcome.REACHED, _("见到了")), (Attempt.Outcome.MISSED, _("没见到"))]
         self.fields["result"] = _build_radio_field(_("结果"), [*results, (Attempt.Outcome.SKIPPED, _("不用去"))])
 
@@ -121,7 +135,9 @@ class AnswersForm(forms.Form):
             self.fields[key].widget.choices = choices
         elif len(choices) > MOST_BUTTONS:
             widget = forms.Select(choices=[("", ""), *choices])
-            self.fields[key] = forms.CharField(label=question.title, required=False, widget=widget)
+            self.fields[key] = forms.CharField(
+                label=question.title, required=False, max_length=LONGEST_ANSWER, widget=widget
+            )
         elif choices:
             self.fields[key] = _build_radio_field(question.title, [*choices, *others])
             others = []
@@ -132,26 +148,27 @@ class AnswersForm(forms.Form):
             self.fields[f"{key}-other"] = _build_radio_field(question.title, others)
 
     def _build_text_field(self, question: RoundQuestion, fact: Fact | None) -> forms.CharField:
-        attributes = {"autocomplete": "off", "maxlength": LONGEST_ANSWER, "data-draft-skip": True}
+        attributes = {}
         if question.kind == NUMBER:
             attributes["inputmode"] = "numeric"
         elif fact and is_phone_fact(fact):
             attributes["inputmode"] = "tel"
         elif fact and fact.type is FactType.DAY:
             attributes["placeholder"] = _("年-月-日")
-        return forms.CharField(label=question.title, required=False, widget=forms.TextInput(attributes))
+        return TypedAnswerField(question.title, **attributes)
 
     def _add_detail_fields(self, question: RoundQuestion) -> None:
         key = question.key
         if question.fact:
             digest = self.sheet.shown.get(key, "")
-            self.fields[f"{key}-shown"] = forms.CharField(required=False, initial=digest, widget=forms.HiddenInput)
+            self.fields[f"{key}-shown"] = forms.CharField(
+                required=False, max_length=40, initial=digest, widget=forms.HiddenInput
+            )
 
         if question.consequences & {Consequence.HELP, Consequence.FAULT}:
             is_fault = Consequence.FAULT in question.consequences
             label = _("哪里有问题？会登记为诉求") if is_fault else _("需要什么？危急时先打 120")
-            widget = forms.TextInput({"autocomplete": "off", "maxlength": LONGEST_ANSWER, "data-draft-skip": True})
-            self.fields[f"{key}-note"] = forms.CharField(label=label, required=False, widget=widget)
+            self.fields[f"{key}-note"] = TypedAnswerField(label)
 
         if Consequence.FAULT in question.consequences and not self.sheet.by_resident:
             self.fields[f"{key}-photo"] = forms.FileField(
@@ -194,7 +211,7 @@ class AnswersForm(forms.Form):
     def read_text(self, name: str) -> str:
         """Return what was sent for a field, whether or not the form is valid."""
         value = self[name].value() if name in self.fields else None
-        return (SEPARATOR.join(value) if isinstance(value, list) else value or "").strip()
+        return collapse_whitespace(SEPARATOR.join(value) if isinstance(value, list) else value or "")
 
     def clean(self) -> dict[str, Any]:
         """Ask which is meant if a question has both an answer and 不愿回答 or the like."""
@@ -222,7 +239,7 @@ class AnswersForm(forms.Form):
             key: AnswerInput(
                 value,
                 self.read_text(f"{key}-note"),
-                collapse_whitespace(self.read_text(f"{key}-shown")),
+                self.read_text(f"{key}-shown"),
                 self._read_photo(key),
             )
             for key, value in typed.items()

@@ -150,7 +150,7 @@
       fields.community.replaceChildren(...who.communities.map(([value, textContent]) => node("option", { value, textContent })));
       if (who.communities.some(([value]) => value === who.community)) fields.community.value = who.community;
       form.querySelector("[data-community]").hidden = who.communities.length < 2;
-      const asked = new URLSearchParams(location.search); // 记走访, pressed just as the connection went
+      const asked = new URLSearchParams(location.search); // a visit's note, opened just as the connection went
       if (asked.has("visit")) fill({ values: { door: asked.get("door") || "", visit: asked.get("visit") }, photos: [] });
     }
     const unfinished = await store.noted(typing);
