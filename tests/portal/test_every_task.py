@@ -159,11 +159,13 @@ CASES = {
     "resolutions.objections": Case("apps.deliberation:a_resolution", Step(orders="1")),
     "resolutions.post": Case("apps.deliberation:a_resolution", Step("do=post"), before="post_resolution"),
     "resolutions.slips": Case("apps.deliberation:a_resolution", ends_by="the last day of the posting"),
-    "rounds.conflict": Case("apps.rounds:answering", Step("keep=")),
+    "rounds.conflict": Case("apps.rounds:answering", Step("keep=", keep=choose_first)),
     "rounds.help": Case("apps.rounds:replying", Step("do=confirm")),
     "rounds.pairing": Case("", Step("outcome="), then=partial(situations.plan_round, "pairing")),
     "rounds.reply": Case("apps.rounds:replying", Step("do=discard")),
-    "rounds.visit": Case("", Step("do=unchanged"), then=partial(situations.plan_round, "visit")),
+    "rounds.visit": Case(
+        "", Step("do=.*unchanged", do="unchanged", call=[]), then=partial(situations.plan_round, "visit")
+    ),
     "sharing.asked": Case("apps.sharing:reserving_a_tool", Step(ROW, "do=agree")),
     "sharing.box": Case("apps.sharing:keeping_a_station", Step(ROW, "do=move")),
     "sharing.late": Case("apps.sharing:lending_a_book", Step(ROW, "do=look"), days=45),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from hashlib import sha256
 from importlib import import_module
 
 from django.apps import apps
@@ -9,10 +10,13 @@ from django.db import connection
 from django.utils import timezone
 
 from mulin.apps.rounds.models import Round, Stop
+from mulin.core.access.models import TakenTask
+from mulin.core.access.viewers import build_login_viewer
+from mulin.core.records.tasks import list_open_tasks
 from tests.contact_pages import list_urgent_tasks, mark_as_alone, read_last_visit
-from tests.new_street import NewStreet, street
+from tests.new_street import NOW, NewStreet, street
 from tests.roll_pages import get_person
-from tests.round_pages import list_walk, read_table
+from tests.round_pages import list_walk, read_table, start_round
 
 __all__ = ["street"]
 
@@ -47,3 +51,15 @@ def test_an_earlier_note_counts_for_its_author_only(street: NewStreet) -> None:
 
     assert [read_last_visit(street, "高立群", role) for role in ("worker", "secretary")] == ["今天", "无走访记录"]
     assert list_urgent_tasks(street) == []
+
+
+def test_a_call_stays_with_the_worker_who_had_taken_it(street: NewStreet) -> None:
+    start_round(street, "call", "高立群", handler="")
+    viewer = build_login_viewer(street.logins["worker"], today=NOW.date())
+    (task,) = list_open_tasks(viewer, now=timezone.now(), only="rounds.visit")
+    earlier_mark = sha256(f"rounds.call {task.key}".encode()).hexdigest()
+    TakenTask.objects.create(mark=earlier_mark, login=street.logins["colleague"], at=timezone.now())
+
+    import_module("mulin.apps.rounds.migrations.0003_attempts_of_stops").move_claims(apps, connection.schema_editor())
+
+    assert "我的 1" in street.open("/desk/", "colleague").text

@@ -1,5 +1,6 @@
 """Turns each stop's result into an attempt, and into a contact if somebody was tried. No alarm is raised."""
 
+from hashlib import sha256
 from uuid import uuid5
 
 from django.db import migrations
@@ -55,7 +56,27 @@ def delete_attempts(apps, editor):
     stops.filter(outcome="unanswered").update(outcome="missed")
 
 
-class Migration(migrations.Migration):
-    dependencies = [("rounds", "0002_questions_and_answers"), ("people", "0014_contact_records")]
+def move_claims(apps, editor):
+    """Keep a call with the worker who had taken it; its task now has the type of the visits."""
+    database = editor.connection.alias
+    claims = apps.get_model("access", "TakenTask").objects.using(database)
+    marks = set(claims.values_list("mark", flat=True))
+    calls = apps.get_model("rounds", "Stop").objects.using(database).filter(round__kind="call")
+    for round_uuid, stop_uuid in calls.values_list("round__uuid", "uuid"):
+        for key in (f"{round_uuid}/{stop_uuid}", f"{round_uuid.hex}/{stop_uuid.hex}"):  # by PostgreSQL, by SQLite
+            old, new = (sha256(f"rounds.{kind} {key}".encode()).hexdigest() for kind in ("call", "visit"))
+            if old in marks:
+                claims.filter(mark=old).update(mark=new)
 
-    operations = [migrations.RunPython(write_attempts, delete_attempts)]
+
+class Migration(migrations.Migration):
+    dependencies = [
+        ("rounds", "0002_questions_and_answers"),
+        ("people", "0014_contact_records"),
+        ("access", "0007_taken_task"),
+    ]
+
+    operations = [
+        migrations.RunPython(write_attempts, delete_attempts),
+        migrations.RunPython(move_claims, migrations.RunPython.noop),
+    ]
