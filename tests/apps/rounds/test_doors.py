@@ -15,6 +15,7 @@ from mulin.core.people import actions as people
 from mulin.core.people.erasure import erase_person
 from mulin.core.people.models import ContactRecord
 from mulin.core.places.actions import add_place
+from mulin.core.practices.actions import disable_optional_features
 from mulin.core.records.retention import delete_all_expired
 from tests.browsing import Page
 from tests.contact_pages import add_resident, list_urgent_tasks, mark_as_alone, read_last_visit
@@ -116,6 +117,18 @@ def test_a_call_for_help_is_urgent_until_it_is_taken_back(street: NewStreet) -> 
 
     assert list_urgent_tasks(street) == []
     assert (list_walk(street), read_last_visit(street, "高立群")) == (["101"], "无走访记录")
+
+
+def test_the_alarm_says_what_is_needed_although_helpers_are_switched_off(street: NewStreet) -> None:
+    disable_optional_features(street=street.street, now=timezone.now())
+    start_round(street, "welfare", "高立群")
+    note = {f"{get_stop('高立群').uuid.hex}-heating-note": "水管冻住了"}
+    answer_door(knock(street, "高立群"), {"取暖": "需要帮助"}, **note)
+
+    alarm = street.open("/desk/").open_first_row()
+
+    assert "需要帮助（水管冻住了）" in alarm.text
+    assert "没有启用" not in alarm.text
 
 
 def test_no_answer_is_urgent_only_from_somebody_at_risk(street: NewStreet) -> None:
