@@ -44,7 +44,7 @@ SHELL = offline.OfflineShell(
     "doors",
     "rounds:shell",
     "^/desk/rounds/doors/",
-    ("rounds/outbox.js", "rounds/doors.js", "js/photos.js"),
+    ("rounds/rounds.css", "rounds/outbox.js", "rounds/doors.js", "js/photos.js"),
     ("rounds/shell.html", "rounds/outbox.html", "rounds/offline.html"),
 )
 
