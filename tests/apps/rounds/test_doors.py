@@ -20,6 +20,7 @@ from mulin.core.records.retention import delete_all_expired
 from tests.browsing import Page
 from tests.contact_pages import add_resident, list_urgent_tasks, mark_as_alone, read_last_visit
 from tests.new_street import NOW, NewStreet, build_photo, list_verify_findings, street
+from tests.queries import no_query_per_row
 from tests.roll_pages import add_neighbouring_community, get_person, open_record, read_columns, read_csv
 from tests.round_pages import (
     answer_door,
@@ -57,6 +58,15 @@ def test_a_cold_wave_round_starts_in_three_presses(street: NewStreet) -> None:
     assert read_heading(table) == "12月28日寒潮叫应"
     assert list(read_table(table)) == ["高立群", "钱美芳"]
     assert "用途：寒潮关爱。 名单和回答保存到 2027年3月28日" in table.text
+
+
+@pytest.mark.parametrize("kind", ["check", "welfare", "handout", "inspection"])
+def test_the_targets_on_offer_are_counted_without_repeating_a_query(street: NewStreet, kind: str) -> None:
+    mark_as_alone("高立群", "钱美芳")
+    rounds = street.open("/desk/rounds/", "worker")
+
+    with no_query_per_row():
+        assert "独居（2 人）" in rounds.open(f"new/{kind}/").text
 
 
 def test_a_door_is_knocked_on_once_for_all_rounds(street: NewStreet) -> None:

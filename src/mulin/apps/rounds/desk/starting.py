@@ -158,8 +158,9 @@ class StartPage:
         counted = []
         for name in self.template.targets:
             label, target, selection = TARGETS[name]
-            count = count_targets(target, selection, self.viewer, self.now)
-            counted.append((not count, name, _label_targets(label, count, target)))
+            with catch_refusal():  # a tag is not offered to a worker who may not read tags
+                count = count_targets(target, selection, self.viewer, self.now)
+                counted.append((not count, name, _label_targets(label, count, target)))
         choices: list[tuple[str, Text]] = [
             (name, label) for _is_empty, name, label in sorted(counted, key=lambda row: row[0])
         ]

@@ -20,7 +20,7 @@ from mulin.core.people.choices import ETHNICITIES
 from mulin.core.people.facts import Selection
 from mulin.core.people.facts.marks import PREFIX
 from mulin.core.people.facts.selection import SelectionResult
-from mulin.core.people.mark_kinds import get_resident_mark_kinds_by_code
+from mulin.core.people.mark_kinds import BUILTIN_KINDS, get_resident_mark_kinds_by_code
 from mulin.core.people.models import Person
 from mulin.core.people.queries import list_current_residents
 from mulin.core.places.models import Kind, Place
@@ -61,7 +61,7 @@ def require_permitted_selection(selection: Selection) -> None:
 
     codes = {key.split(".")[1] for key in keys if key.startswith(f"{PREFIX}.")}
     codes |= {code for condition in selection.conditions if condition.key == PREFIX for code in condition.values}
-    if codes:
+    if codes - BUILTIN_KINDS.keys():
         require_no_ethnic_group(
             *(kind.name for code, kind in get_resident_mark_kinds_by_code().items() if code in codes)
         )

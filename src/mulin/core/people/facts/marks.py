@@ -123,6 +123,9 @@ def _build_community_mark_filter(kind: MarkKind, reading: FactContext) -> Condit
 
 
 def _get_resident_mark_kind_title(code: str, reading: FactContext) -> str:
+    if code in mark_kinds.BUILTIN_KINDS and reading.viewer.can_somewhere(SENSITIVE):
+        return mark_kinds.BUILTIN_KINDS[code].title
+
     kind = reading.load_once(load_visible_resident_mark_kinds).get(code)
     return kind.title if kind else ""
 
