@@ -95,8 +95,9 @@
       sections.lastElementChild.querySelector("[data-who]").textContent = section.who;
       for (const [key, digest] of Object.entries(section.shown)) form.elements[`${section.stop}-${key}-shown`].value = digest;
     }
+    const button = form.querySelector("[data-unchanged]");
+    button.classList.add("button--primary"); // the page's own filled button is gone now
     if (door.onePress) {
-      const button = form.querySelector("[data-unchanged]");
       button.value = "unchanged";
       button.textContent = button.dataset.unchanged;
     }
