@@ -12,9 +12,11 @@ from mulin.apps.rounds.models import Answer, Attempt, Round
 from mulin.apps.voice.models import Voice
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions as people
+from mulin.core.people.actions.dwellings import update_dwelling
 from mulin.core.people.erasure import erase_person
 from mulin.core.people.models import ContactRecord
-from mulin.core.places.actions import add_place
+from mulin.core.people.residence_models import Dwelling
+from mulin.core.places.actions import add_place, get_or_create_door
 from mulin.core.practices.actions import disable_optional_features
 from mulin.core.records.retention import delete_all_expired
 from tests.browsing import Page
@@ -322,3 +324,26 @@ def test_answers_go_after_the_period_and_the_visit_stays(
     list(delete_all_expired(now=timezone.now()))
 
     assert (Round.objects.count(), Answer.objects.count(), ContactRecord.objects.count()) == (kept, 2 * kept, 1)
+
+
+def test_a_shop_without_residents_is_inspected(street: NewStreet) -> None:
+    system = {"by": SYSTEM, "now": timezone.now()}
+    update_dwelling(door=get_or_create_door(community=street.community, text="3-105", **system), use="shop", **system)
+    table = start_round(street, "inspection", targets="shops")
+
+    answer_door(table.follow("3幢105"), NO_FAULT | {"消防": "有隐患"})
+
+    assert list(read_table(table)) == ["3幢105"]
+    assert Voice.objects.get().words.text == "安全检查：消防通道，有隐患。"
+
+
+def test_the_use_of_an_empty_flat_is_recorded_and_taken_back(street: NewStreet) -> None:
+    flat = get_or_create_door(community=street.community, text="3-105", by=SYSTEM, now=timezone.now())
+    personal = dict.fromkeys(("ask_phone", "ask_alone", "ask_contact", "ask_contact_phone"), "")
+    table = start_round(street, "check", targets="doors", ask_door_use="on", **personal)
+
+    answer_door(table.follow("3幢105"), {"房屋使用": "出租"})
+    assert list(Dwelling.objects.filter(use="let").values_list("door", flat=True)) == [flat.pk]
+
+    press_correction(table.follow("3幢105"), "撤回")
+    assert not Dwelling.objects.filter(use="let").exists()
