@@ -125,7 +125,7 @@ def require_valid_question(asked: Question, before: Sequence[Question]) -> None:
         require(asked.rule in {TICKS, SHARES}, _("请选按哪种办法定。"))
         amounts.validate_costed_options(list(zip(asked.options, asked.costs, strict=True)), asked.money, asked.unit)
     if asked.kind in {BUDGET, AGREE}:
-        long = sum(one.kind in {BUDGET, AGREE} for one in before)
+        long = sum(question.kind in {BUDGET, AGREE} for question in before)
         require(
             long < MAX_LONG_QUESTIONS,
             _("“先办哪几样”和“同意不同意”的题，合起来最多 %(n)s 道。") % {"n": MAX_LONG_QUESTIONS},
@@ -138,7 +138,7 @@ def require_valid_question(asked: Question, before: Sequence[Question]) -> None:
 
 def _require_valid_question_dependency(asked: Question, before: Sequence[Question]) -> None:
     if asked.when:
-        earlier = next((one for one in before if one.key == asked.when), None)
+        earlier = next((question for question in before if question.key == asked.when), None)
         if earlier is None or earlier.kind not in {ONE, MANY, SCALE}:
             raise Refusal(_("只能看前面一道选择题怎么答，来定这道要不要问。"))
         if not asked.among or not set(asked.among) <= set(range(1, earlier.top + 1)):
@@ -206,9 +206,9 @@ def _split_unspaced_option_numbers(typed: str, top: int) -> list[str]:
     """Split option numbers typed without spaces, refusing input that two-digit options make ambiguous."""
     ways = _list_digit_splits(typed, top) if len(typed) <= MOST_DIGITS else []
     if len(ways) > 1:
-        said = {"typed": typed, "one": " ".join(ways[0]), "other": " ".join(ways[-1])}
+        readings = {"typed": typed, "one": " ".join(ways[0]), "other": " ".join(ways[-1])}
         raise Refusal(
-            _("“%(typed)s”分不清是 %(one)s 还是 %(other)s。选几项的用空格分开，只选一项的在后面加一点。") % said
+            _("“%(typed)s”分不清是 %(one)s 还是 %(other)s。选几项的用空格分开，只选一项的在后面加一点。") % readings
         )
     return ways[0] if ways else [typed]
 
@@ -216,12 +216,12 @@ def _split_unspaced_option_numbers(typed: str, top: int) -> list[str]:
 def _refuse_ambiguous_range(text: str, top: int) -> None:
     """Refuse input like 1-3, which may mean 1 and 3 or 1 to 3; 1-2 and 1-3-5 are unambiguous."""
     for piece in re.split(r"[\s,、.。;/+]+", re.sub(r"\s*[-~〜到至]+\s*", "-", text)):
-        ends = [parse_natural_number(one) or 0 for one in piece.strip("-").split("-")]
+        ends = [parse_natural_number(end) or 0 for end in piece.strip("-").split("-")]
         if len(ends) == 2 and 1 <= ends[0] < ends[1] - 1 < top:
             first, last = ends
-            said = _("分不清是 %(first)s 和 %(last)s，还是 %(first)s 到 %(last)s。请打 %(two)s，或者 %(all)s。")
+            message = _("分不清是 %(first)s 和 %(last)s，还是 %(first)s 到 %(last)s。请打 %(two)s，或者 %(all)s。")
             every = " ".join(map(str, range(first, last + 1)))
-            raise Refusal(said % {"first": first, "last": last, "two": f"{first} {last}", "all": every})
+            raise Refusal(message % {"first": first, "last": last, "two": f"{first} {last}", "all": every})
 
 
 def _parse_option_numbers(asked: Question, raw: str | Sequence[str]) -> list[int]:
@@ -235,11 +235,11 @@ def _parse_option_numbers(asked: Question, raw: str | Sequence[str]) -> list[int
         pieces = list(pieces[0])
     elif isinstance(raw, str) and asked.kind in {*MULTI_SELECT_KINDS, RANK} and re.fullmatch(r"\d{2,}", text.strip()):
         pieces = _split_unspaced_option_numbers(text.strip(), asked.top)
-    found = [parse_natural_number(piece) for piece in pieces]
-    for piece, number in zip(pieces, found, strict=True):
+    parsed_numbers = [parse_natural_number(piece) for piece in pieces]
+    for piece, number in zip(pieces, parsed_numbers, strict=True):
         if number is None or not 1 <= number <= asked.top:
             raise Refusal(_("“%(typed)s”不是选项的号码，请写 1 到 %(top)s。") % {"typed": piece[:20], "top": asked.top})
-    numbers = [number for number in found if number is not None]
+    numbers = [number for number in parsed_numbers if number is not None]
     if len(set(numbers)) != len(numbers):
         raise Refusal(_("同一个号码写了两次。"))
     return numbers

@@ -177,7 +177,7 @@ class AnswerForm(TokenForm):
             self.fields["name"] = NameField(label=_("怎么称呼您"), required=False, max_length=120)
         for number, asked in enumerate(questions, 1):
             self.fields |= _build_question_fields(asked, questions[: number - 1], typed=typed)
-        if any(one.kind == TEXT for one in questions):
+        if any(question.kind == TEXT for question in questions):
             label = (
                 _("纸上勾了：自己写的话要答复") if typed else _("我写的话，请给我答复（给您编号和回执，当一件事来办）")
             )
@@ -221,7 +221,7 @@ class AnswerForm(TokenForm):
     def to_filled_form(self) -> FilledForm:
         """Return the cleaned data as a `FilledForm` for recording."""
         data = self.cleaned_data
-        texts = {one.key for one in self.questions if one.kind == TEXT}
+        texts = {question.key for question in self.questions if question.kind == TEXT}
         return FilledForm(
             age=self.groups[int(data["age"]) - 1],
             values={one.key: data[one.key] for one in self.questions if one.key not in texts},

@@ -80,7 +80,7 @@ def _build_printed_questionnaire_fields(survey: Survey) -> list[typeset.Blank | 
             if one.kind == AGREE
             else [_build_printed_question_field(one, number, earlier)]
         )
-    return [*first, *(last if any(one.kind == TEXT for one in asked) else [])]
+    return [*first, *(last if any(question.kind == TEXT for question in asked) else [])]
 
 
 def _build_intro_paragraphs(survey: Survey) -> list[str]:

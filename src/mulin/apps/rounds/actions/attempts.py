@@ -73,12 +73,12 @@ def lock_stops(stop_uuids: Iterable[UUID], viewer: Viewer) -> dict[UUID, Stop]:
     kept_people = Person.records.filter(pk__in=people.values("merged_into"))
     list((people | kept_people).order_by("pk").select_for_update(no_key=True).values_list("pk"))
 
-    kept = {stop.uuid: find_kept_stop(stop) for stop in stops.select_related(*RELATED)}
-    for stop in kept.values():
+    kept_stops = {stop.uuid: find_kept_stop(stop) for stop in stops.select_related(*RELATED)}
+    for stop in kept_stops.values():
         require_permission_at(viewer, ROUND_PERMISSION, stop.round.place_path)
-    locked = Stop.objects.filter(pk__in=[stop.pk for stop in kept.values()]).order_by("pk").select_for_update()
+    locked = Stop.objects.filter(pk__in=[stop.pk for stop in kept_stops.values()]).order_by("pk").select_for_update()
     list(locked.values_list("pk"))
-    return kept
+    return kept_stops
 
 
 def record_door_visit(*, visit: DoorVisit, by: Viewer, now: datetime, strict: bool = True) -> list[str]:

@@ -68,8 +68,8 @@ def find_kept_stop(stop: Stop) -> Stop:
     """Return the stop that stands for one whose person was merged into another on the same round."""
     if stop.person is None or stop.person.merged_into_id is None:
         return stop
-    kept = Stop.objects.select_related(*RELATED).filter(round=stop.round_id, person=stop.person.merged_into_id)
-    return kept.first() or stop
+    kept_stops = Stop.objects.select_related(*RELATED).filter(round=stop.round_id, person=stop.person.merged_into_id)
+    return kept_stops.first() or stop
 
 
 def load_progress(stops: Sequence[Stop]) -> dict[int, StopProgress]:

@@ -165,7 +165,7 @@ def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
         if not questions:
             raise Refusal(_("还没有题目。"))
         require(survey.frame_counts or not survey.yearly, _("一年一问只问抽到的户，请先抽样。"))
-        if not survey.frame_counts and any(one.kind == BUDGET for one in questions):
+        if not survey.frame_counts and any(question.kind == BUDGET for question in questions):
             raise Refusal(_("有“先办哪几样”的题，只算抽到的户，请先抽样。要问所有的户，在“抽样”里选“调查全部住户”。"))
         if survey.closes_on < to_local_date(now):
             raise Refusal(_("截止的日子已经过了，请先改日子。"))

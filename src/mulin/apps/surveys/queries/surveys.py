@@ -186,7 +186,7 @@ def compute_survey_results(survey: Survey) -> dict[str, Any]:
         raise Refusal(
             _("收到的不到 %(n)s 份，公布了就看得出是谁答的，所以不算也不公布。") % {"n": survey_results.MIN_CELL_SIZE}
         )
-    asked = [one for one in list_survey_questions(survey) if one.kind != TEXT]
+    asked = [question for question in list_survey_questions(survey) if question.kind != TEXT]
     groups = {"age": lambda one: one.age, "place": lambda one: one.place}
     tally = count_survey_responses(survey)
     sources = sorted({f"{figure.source}（{figure.starts_on}）" for figure in list_population_figures(survey)})
