@@ -6,7 +6,18 @@ Rows and columns count from 1. See `docs/engines/workbook.md`.
 from mulin.engines.workbook.book import Saved, Workbook
 from mulin.engines.workbook.detection import read_form
 from mulin.engines.workbook.filling import empty_form, fill_document, fill_sheet
-from mulin.engines.workbook.layout import Blank, Column, Document, Filled, Layout, Part, Problem, ReadBackError, Row
+from mulin.engines.workbook.layout import (
+    Blank,
+    Column,
+    Document,
+    Filled,
+    Layout,
+    ListUpdate,
+    Part,
+    Problem,
+    ReadBackError,
+    Row,
+)
 from mulin.engines.workbook.package import BadWorkbookError
 from mulin.engines.workbook.references import Area, format_cell_reference
 from mulin.engines.workbook.sheet import Cell, CellRefusedError, Sheet, Value
@@ -22,6 +33,7 @@ __all__ = [
     "Document",
     "Filled",
     "Layout",
+    "ListUpdate",
     "Part",
     "Problem",
     "ReadBackError",

@@ -22,8 +22,11 @@ _FOOTER_TEXT = re.compile(
 )
 _EXAMPLE_MARKER = re.compile(
     r"\(?(?:填[写表报])?(?:[示样范举]?例|例如|例子|如|样表|样本)\d?[:)]?|.*\([示样范]?例\)|[示样范]?例:.*|.*(?:[此本]行.*[示样]例|[示样]例.*删).*"
+    r"|\$?\{.*\}|</?JX:.*"  # a program's placeholders
 )
-_DUMMY_VALUE = re.compile(r"^(?:张三|李四|王五|赵六)$|某某|^.某$|(?<![\dX×])[X×]{2,}(?![\dX×])|^[示样]例")
+_DUMMY_VALUE = re.compile(
+    r"^(?:张三|李四|王五|赵六)$|某某|^.某$|(?<![\dX×])[X×]{2,}(?![\dX×])|^[示样]例|^测试|导入|(?<!\d)1\d\d?12345678"
+)
 _PLACE = re.compile(r"街道|乡镇|区县|社区")
 _FIRST_IS_EXAMPLE = re.compile(r"(?:第一|首)[行条].{0,6}[示样范]例")
 _DOTS = re.compile(r"[.…·]{2,}|…")

@@ -112,8 +112,7 @@ class Workbook:
     def _read_dropdown_choices(self, sheet: Sheet, source: str) -> list[str]:
         if source.startswith('"'):
             return [one.strip() for one in source[1:-1].replace('""', '"').split(",") if one.strip()]
-        names = {one.get("name", "").casefold(): one.text or "" for one in self._root.iter(f"{MAIN}definedName")}
-        found = re.fullmatch(REFERENCE, names.get(source.casefold(), source))
+        found = re.fullmatch(REFERENCE, self._resolve_defined_name(sheet, source.removeprefix("=")))
         holder = found and (self.find_sheet(unquote_sheet_name(found["sheet"])) if found["sheet"] else sheet)
         if not found or not holder:
             return []
@@ -121,6 +120,18 @@ class Workbook:
             holder.read_raw(*cell) for cell in iter_existing_cells_in_range(holder, parse_cell_range(found["range"]))
         )
         return [f"{one:f}" if isinstance(one, Decimal) else str(one) for one in values if one not in {None, ""}]
+
+    def _resolve_defined_name(self, sheet: Sheet, name: str) -> str:
+        """Return what a name stands for on a sheet: the sheet's own name rules, then the workbook's."""
+        sheet_names = [one.get("name") for one in self._root.iterfind(f"{MAIN}sheets/{MAIN}sheet")]
+        owner, _mark, bare_name = name.rpartition("!")
+        scope = unquote_sheet_name(owner) if unquote_sheet_name(owner) in sheet_names else sheet.name
+        meanings = {
+            one.get("localSheetId"): one.text or ""
+            for one in self._root.iter(f"{MAIN}definedName")
+            if one.get("name", "").casefold() == bare_name.casefold()
+        }
+        return str(meanings.get(str(sheet_names.index(scope)), meanings.get(None, name)))
 
     def insert_rows(self, sheet: Sheet, *, after: int, count: int) -> None:
         """Insert empty copies of a row below it, moving later rows down and growing ranges that end in that row.

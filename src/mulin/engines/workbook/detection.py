@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import replace
+from typing import Any
 
 from mulin.engines.workbook import hints, parts
 from mulin.engines.workbook.body import TableBody, classify_table_body_rows, is_placeholder_value
@@ -19,10 +21,13 @@ from mulin.engines.workbook.headers import (
     build_table_header,
     find_table_header,
 )
-from mulin.engines.workbook.labels import BlankLocation, FormCell, find_fillable_form_fields
+from mulin.engines.workbook.labels import BlankLocation, FormCell, find_fillable_form_fields, list_labelled_texts
 from mulin.engines.workbook.layout import Column, Document, Layout, LayoutDoubt, Row, TableKind
 from mulin.engines.workbook.package import BadWorkbookError, OfficePackage
-from mulin.engines.workbook.word import W, WordFile
+from mulin.engines.workbook.word import WordFile
+from mulin.engines.workbook.word_detection import is_table_of_rows
+from mulin.engines.workbook.word_sheets import build_workbook_of_tables, list_word_sheets
+from mulin.engines.workbook.word_tables import is_word_document
 
 _AUXILIARY_SHEET_NAME = re.compile(r"说明|须知|字典|代码|编码|选项|码表|数据源|[示样范]例|样表|封面|目录")
 _IDENTIFYING = re.compile(r"姓名|名字|身份证|身份号|证件号|工单|受理[编单]?号|(?:户主|申请人|诉求人|来电人|对象|人员)$")
@@ -34,7 +39,7 @@ _NUMBERED = {
     "楼栋": "{}幢",
     "年龄": "{}岁",
 }  # rows that are named by a number
-_SUBTOTAL_PREFIX = re.compile(r"^其中\s*:?")
+_SUBTOTAL_PREFIX = re.compile(r"^(?:其中\s*:?|#|[内含]:)")
 LONGEST_DOCUMENT = 200  # rows of a sheet for one person
 
 
@@ -50,7 +55,7 @@ def _build_single_person_form(fields: Sequence[FormCell], sheet: str = "") -> Do
     blanks = tuple(place.blank for place in find_fillable_form_fields(fields))
     title = _find_form_title(fields)
     notes = tuple(one.text.strip() for one in fields if "。" in one.text)
-    return Document(title, blanks, notes, hints.find_form_as_of_date(notes), sheet)
+    return Document(title, blanks, notes, hints.find_form_as_of_date(notes), sheet, tuple(list_labelled_texts(fields)))
 
 
 def list_single_person_form_cells(grid: SheetView) -> list[FormCell]:
@@ -86,16 +91,21 @@ def _list_rows_outside_table(grid: SheetView, layout: Layout) -> list[int]:
 
 def _read_table_row_values(grid: SheetView, number: int, columns: Sequence[Column]) -> Row:
     values = {}
+    results = {}
+    continued = []
     empty = []
     for column in columns:
         area = grid.find_area(number, column.number)
         value = grid.read_row(area.top).get(area.left) if area.left == column.number else None
         if value is not None and not is_placeholder_value(value):
             values[column.number] = value
+            continued += [column.number] if area.top < number else []
+        elif grid.sheet.has_formula(number, column.number):
+            results[column.number] = grid.sheet.read_cell(number, column.number).value
         elif area[:2] == (number, column.number) and not column.reserved:
             empty.append(column.number)
-    taking = (one for one in empty if not grid.sheet.has_formula(number, one) and not grid.is_locked(number, one))
-    return Row(number, values, tuple(taking))
+    taking = tuple(one for one in empty if not grid.is_locked(number, one))
+    return Row(number, values, taking, results=results, continued=tuple(continued))
 
 
 def _find_row_label_columns(
@@ -302,7 +312,38 @@ def detect_sheet_layout(
     elif heads is None or (kind is None and _is_single_person_form(grid, heads)):
         return _build_single_person_form(list_single_person_form_cells(grid), grid.sheet.name)
     layout = _read_table_layout(book, grid, heads, example_rows, kind)
+    layout = replace(layout, tables=tuple(candidate.sheet.name for candidate, _heads in found))
     return replace(layout, doubts=("sheet", *layout.doubts)) if len(found) > 1 else layout
+
+
+def _detect_word_form(package: OfficePackage, sheet: str | None, **answers: Any) -> Layout | Document:
+    """Detect a list or a count table in a Word document, or else the blanks of a form for one person."""
+    document = _build_single_person_form(WordFile(package).fields)
+    sheets = list_word_sheets(package)
+    book = Workbook(build_workbook_of_tables(sheets)) if sheets else None
+    is_chosen = bool(answers["head_rows"] or answers["kind"])
+    meant_name = sheet or next(iter(sheets), "")
+
+    layouts = {}
+    for name in sheets if book else ():
+        with suppress(BadWorkbookError):
+            is_meant = name == meant_name
+            layout = detect_sheet_layout(book, name, **(answers if is_meant else {"knows": answers["knows"]}))  # type: ignore[arg-type]
+            if isinstance(layout, Layout) and (
+                (is_meant and is_chosen) or is_table_of_rows(layout, sheets[name], document)
+            ):
+                layouts[name] = layout
+
+    if layouts and (not sheet or sheet in layouts):
+        layout = layouts[sheet or next(iter(layouts))]
+        doubts = ("sheet", *layout.doubts) if len(layouts) > 1 and not sheet else layout.doubts
+        title = layout.title or document.title
+        return replace(
+            layout, title=title, sheets=tuple(layouts), tables=tuple(layouts), doubts=doubts, extension="docx"
+        )
+    if not document.blanks:
+        raise BadWorkbookError("no-table")
+    return document
 
 
 def read_form(
@@ -314,7 +355,7 @@ def read_form(
     kind: TableKind | None = None,
     knows: HeadingPredicate | None = None,
 ) -> Layout | Document:
-    """Detect the table in an XLSX file, or the blanks of an XLSX or DOCX form for one person.
+    """Detect the table in an XLSX or DOCX file, or the blanks of a form for one person.
 
     Parameters
     ----------
@@ -332,11 +373,9 @@ def read_form(
 
     """
     package = OfficePackage(data)
-    if package.parse(package.main).tag == f"{W}document":
-        document = _build_single_person_form(WordFile(package).fields)
-        if not document.blanks:
-            raise BadWorkbookError("no-table")
-        return document
+    if is_word_document(package):
+        return _detect_word_form(package, sheet, head_rows=head_rows, example_rows=example_rows, kind=kind, knows=knows)
+
     book = Workbook(package)
     try:
         return detect_sheet_layout(book, sheet, head_rows=head_rows, example_rows=example_rows, kind=kind, knows=knows)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from lxml import etree
 
@@ -41,7 +41,7 @@ def apply_row_insertion(
     for part in package.list_related(sheet.part, "drawing").values():
         _shift_drawing_anchors(package.parse(part), insertion)
     for part in package.list_related(sheet.part, "vmlDrawing").values():
-        package.parts[part] = _move_comment_boxes(package.parts[part], insertion)
+        package.parts[part] = move_comment_boxes(package.parts[part], insertion.move_row)
     sheet.index_cells()
     sheet.add_copies(insertion.after, insertion.count)
     sheet.index_merges()
@@ -110,15 +110,15 @@ def _shift_drawing_anchors(root: Element, insertion: RowInsertion) -> None:
                 row.text = str(int(row.text) + insertion.count)
 
 
-def _move_comment_boxes(drawing: bytes, insertion: RowInsertion) -> bytes:
+def move_comment_boxes(drawing: bytes, move_row: Callable[[int], int]) -> bytes:
     """Shift the boxes of comments and old controls by patching their VML as text, since it is often malformed."""
 
     def move_comment_box_anchor(found: re.Match[bytes]) -> bytes:
         numbers = [int(number) for number in found[2].split(b",")]
-        if numbers[2] >= insertion.after:
-            numbers[2] += insertion.count
-            numbers[6] += insertion.count
+        distance = move_row(numbers[2] + 1) - numbers[2] - 1  # drawings count rows from 0
+        numbers[2] += distance
+        numbers[6] += distance
         return found[1] + ", ".join(map(str, numbers)).encode()
 
-    moved = _VML_ROW.sub(lambda found: found[1] + b"%d" % (insertion.move_row(int(found[2]) + 1) - 1), drawing)
+    moved = _VML_ROW.sub(lambda found: found[1] + b"%d" % (move_row(int(found[2]) + 1) - 1), drawing)
     return _VML_ANCHOR.sub(move_comment_box_anchor, moved)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import pairwise
 from typing import NamedTuple
 
 from mulin.engines.workbook.hints import (
@@ -31,6 +32,7 @@ _OTHER_PERSON = re.compile(
 )
 _DETAIL = re.compile(r"(?:联系)?(?:电话|方式|手机|地址|住址)(?:号码?)?|(?:公民)?身份证?号?码?|与.*关系|关系|工作单位")
 _UNIT_OR_HINT_ONLY = re.compile(r"[（(][^（()）]*[)）]|[元人户岁]|周岁")
+_LABELLED = re.compile(r"([\u4e00-\u9fff]{2,8})[:：] ?([^\s:：_]+)")
 FEWEST_DIGIT_CELLS = 11
 
 
@@ -182,6 +184,15 @@ def find_fillable_form_fields(fields: Sequence[FormCell]) -> list[BlankLocation]
     """Return the fields to be filled in (blanks) of a form, in reading order."""
     reader = _BlankFinder(fields)
     return [place for row in sorted(reader.rows) for place in reader.find_blanks_in_row(row)]
+
+
+def list_labelled_texts(fields: Sequence[FormCell]) -> list[tuple[str, str]]:
+    """Return each possible label with the text that follows it, in the next cell or after a colon."""
+    pairs = [(label, text) for field in fields for label, text in _LABELLED.findall(field.text)]
+    for field, following in pairwise(fields):
+        if following.area.top == field.area.top and following.text.strip() and _is_form_field_label(field):
+            pairs.append((field.text, following.text.strip()))
+    return [(split_column_heading_and_notes(label)[0], text) for label, text in pairs]
 
 
 def plan_edits_to_fill_form(

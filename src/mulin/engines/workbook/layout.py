@@ -69,6 +69,8 @@ class Row:
     heads: tuple[str, ...] = ()
     unit: str = ""  # 户 or 人, from a column 单位 or from brackets
     label: str = ""  # the heads as they are printed, with their brackets
+    results: Mapping[int, Value] = field(default_factory=dict)  # of its formulas, by column, as last computed
+    continued: tuple[int, ...] = ()  # the columns whose value stands in a merged cell that begins further up
 
 
 @dataclass(frozen=True)
@@ -124,6 +126,8 @@ class Layout:
     panels: tuple[int, ...] = (0,)  # the same columns again to the right, by their distance from the first
     parts: tuple[Part, ...] = ()  # none, or several; the caller says into which each row goes
     doubts: tuple[LayoutDoubt, ...] = ()
+    extension: Literal["xlsx", "docx"] = "xlsx"  # in a Word file each table counts as a sheet: 表1, 表2
+    tables: tuple[str, ...] = ()  # the sheets that hold a table, this one among them
 
 
 @dataclass(frozen=True)
@@ -135,11 +139,21 @@ class Document:
     notes: tuple[str, ...] = ()
     day: date | None = None
     sheet: str = ""
+    entries: tuple[tuple[str, str], ...] = ()  # each label with the text that already stands beside it
 
     @property
     def extension(self) -> str:
         """Return the form's file extension: xlsx or docx."""
         return "xlsx" if self.sheet else "docx"
+
+
+@dataclass(frozen=True)
+class ListUpdate:
+    """Changes to what a form came with, by the rows and columns of the file as it came."""
+
+    removed: frozenset[int] = frozenset()
+    changed: Mapping[tuple[int, int], Value] = field(default_factory=dict)  # written over what the cell holds
+    title: str = ""  # in place of `Layout.title`
 
 
 @dataclass(frozen=True)

@@ -91,6 +91,13 @@ class OfficePackage:
             ):
                 root[:] = [one for one in root if one.get(attribute) != value]
 
+    def remove_link(self, name: str, link: Element) -> None:
+        """Delete the outside address that a part's hyperlink stood for, unless another link of the part has it."""
+        key = link.get(RELATIONSHIP_ID)
+        if key and not any(other.get(RELATIONSHIP_ID) == key for other in self.parse(name).iter(link.tag)):
+            relationships = self.parse(_get_ooxml_relationships_path(name))
+            relationships[:] = [one for one in relationships if one.get("Id") != key]
+
     def save(self, gaps: Mapping[str, str] | None = None) -> bytes:
         """Return the package as deterministic ZIP bytes; `gaps` holds the XML for each part's `ADDED_ROWS_MARKER`."""
         out = io.BytesIO()

@@ -121,6 +121,26 @@ def copy_formula(formula: str, rows: int, columns: int = 0) -> str:
     return _rewrite_formula_cell_references(formula, shift_cell_reference)
 
 
+def move_formula_in_list(formula: str, rows: int, listed: range) -> str:
+    """Return the formula of an entry that moves within its list; references to anything else stay.
+
+    Examples
+    --------
+    >>> move_formula_in_list("D5*H1+SUM(A5:C5)+标准!B5", -2, range(3, 9))
+    'D3*H1+SUM(A3:C3)+标准!B5'
+
+    """
+
+    def shift_corner(corner: re.Match[str]) -> str:
+        moves = corner["row"] and not corner["fixed_row"] and int(corner["row"]) in listed
+        return _shift_cell_range_corner(corner, rows if moves else 0)
+
+    def shift_cell_reference(sheet: str, text: str) -> str:
+        return text if sheet else ":".join(map(shift_corner, _split_cell_range_corners(text)))
+
+    return _rewrite_formula_cell_references(formula, shift_cell_reference)
+
+
 def build_formula_copier(formula: str) -> Callable[[int], str]:
     """Return a function that acts as `copy_formula` for one formula that is copied down many times.
 

@@ -37,7 +37,7 @@ Value = str | int | Decimal | bool | date | None
 class CellRefusedError(ValueError):
     """The error for a cell that accepts no value, or a protected sheet that accepts no rows; `reason` says why."""
 
-    def __init__(self, reason: Literal["formula", "locked", "merged", "too-long"], cell: str) -> None:
+    def __init__(self, reason: Literal["formula", "locked", "merged", "too-long", "picture"], cell: str) -> None:
         super().__init__(f"{cell}: {reason}")
         self.reason = reason
         self.cell = cell

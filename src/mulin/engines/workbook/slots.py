@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from datetime import date
+from difflib import SequenceMatcher
 from itertools import pairwise
 from typing import Literal, NamedTuple
 
@@ -149,3 +150,26 @@ def apply_text_edits(text: str, edits: Sequence[TextEdit]) -> str:
     for edit in sorted(edits, reverse=True):
         text = text[: edit.start] + edit.text + text[edit.end :]
     return text
+
+
+def replace_words(text: str, old: str, new: str) -> str:
+    """Return a text in which `old` has become `new`, whatever spaces it has there; "" if it does not hold `old`.
+
+    Examples
+    --------
+    >>> replace_words("附件2 2026 年 9 月 花名册", "2026年9月花名册", "2026年10月花名册")
+    '附件2 2026 年 10 月 花名册'
+
+    """
+    positions = [position for position, sign in enumerate(text) if not sign.isspace()]
+    old_signs, new_signs = ("".join(words.split()) for words in (old, new))
+    offset = "".join(text.split()).find(old_signs)
+    if offset < 0 or not old_signs:
+        return ""
+
+    edits = []
+    for kind, start, end, first, last in SequenceMatcher(None, old_signs, new_signs).get_opcodes():
+        stop = positions[offset + end - 1] + 1 if offset + end else 0
+        if kind != "equal":
+            edits.append(TextEdit(positions[offset + start] if start < end else stop, stop, new_signs[first:last]))
+    return apply_text_edits(text, edits)

@@ -20,16 +20,17 @@ SYMBOL_BOXES = {("Wingdings", "A8"): "FE", ("Wingdings", "6F"): "FE", ("Wingding
 _WRAPPERS = {f"{W}{tag}" for tag in ("sdt", "sdtContent", "customXml", "smartTag", "hyperlink", "ins", "fldSimple")}
 
 
-def _iter_children_through_wrapper_tags(parent: Element, *tags: str) -> Iterator[Element]:
+def iter_word_children(parent: Element, *tags: str) -> Iterator[Element]:
     """Yield the child elements with the given tags, also inside content controls and tracked insertions."""
     for child in parent:
         if child.tag in _WRAPPERS:
-            yield from _iter_children_through_wrapper_tags(child, *tags)
+            yield from iter_word_children(child, *tags)
         elif child.tag in {f"{W}{tag}" for tag in tags}:
             yield child
 
 
-def _read_docx_val_attribute(element: Element, path: str, default: str) -> str | None:
+def read_word_value(element: Element, path: str, default: str) -> str | None:
+    """Return the value of a property such as tcPr/gridSpan: None if it is absent, `default` if it names no value."""
     found = element.find("/".join(f"{W}{tag}" for tag in path.split("/")))
     return None if found is None else str(found.get(f"{W}val", default))
 
@@ -65,9 +66,9 @@ class WordPassage:
         for number, paragraph in enumerate(paragraphs):
             self.text = self.text + "\n" * bool(number)
             self.plain = self.plain + "\n" * bool(number)
-            for run in _iter_children_through_wrapper_tags(paragraph, "r"):
-                underlined = _read_docx_val_attribute(run, "rPr/u", "single") not in {None, "none"}
-                for node in _iter_children_through_wrapper_tags(run, "t", "sym", "tab", "br"):
+            for run in iter_word_children(paragraph, "r"):
+                underlined = read_word_value(run, "rPr/u", "single") not in {None, "none"}
+                for node in iter_word_children(run, "t", "sym", "tab", "br"):
                     text = _read_node_text(node)
                     self._nodes.append((len(self.text), len(self.text) + len(text), node))
                     self.plain += text
@@ -89,6 +90,31 @@ class WordPassage:
                 touched.append(node)
         for node in touched:
             _convert_newlines_to_breaks(node)
+
+    def replace_text(self, text: str) -> None:
+        """Replace the whole passage by a text in the format of its first run."""
+        paragraph, *others = self.paragraphs
+        for other in others:
+            other.getparent().remove(other)
+
+        run = next(iter_word_children(paragraph, "r"), None)
+        properties = paragraph.find(f"{W}pPr/{W}rPr") if run is None else run.find(f"{W}rPr")
+        paragraph[:] = paragraph.findall(f"{W}pPr")
+        new_run = etree.SubElement(paragraph, f"{W}r")
+        if properties is not None:
+            new_run.append(deepcopy(properties))
+            etree.strip_elements(new_run, f"{W}ins", f"{W}del")
+
+        node = etree.SubElement(new_run, f"{W}t", PRESERVE)
+        node.text = NOT_XML.sub("", text)
+        _convert_newlines_to_breaks(node)
+
+    @property
+    def is_struck_through(self) -> bool:
+        """Return whether any of the passage's text is struck through."""
+        runs = (node.getparent() for _start, _end, node in self._nodes if (node.text or "").strip())
+        values = (read_word_value(run, f"rPr/{tag}", "1") for run in runs for tag in ("strike", "dstrike"))
+        return any(value in {"1", "true", "on"} for value in values)
 
     def _find_text_node_at(self, position: int) -> tuple[int, Element]:
         """Return the text node that reaches a position, or create a new run there."""
@@ -134,6 +160,16 @@ def _convert_newlines_to_breaks(node: Element) -> None:
         node.addnext(etree.Element(f"{W}br"))
 
 
+def is_word_file_protected(package: OfficePackage) -> bool:
+    """Return whether a document is locked against changes to its text."""
+    settings = [package.parse(part) for part in package.list_related(package.main, "settings").values()]
+    return any(
+        one.get(f"{W}enforcement") in {"1", "true", "on"} and one.get(f"{W}edit") in {"readOnly", "comments"}
+        for root in settings
+        for one in root.iterfind(f"{W}documentProtection")
+    )
+
+
 class WordFile:
     """A DOCX file's cells and paragraphs in reading order, each with its editable passage."""
 
@@ -142,12 +178,7 @@ class WordFile:
         self.fields: list[FormCell] = []
         self.passages: dict[str, WordPassage] = {}
         self._row = 0
-        settings = [package.parse(part) for part in package.list_related(package.main, "settings").values()]
-        self.protected = any(
-            one.get(f"{W}enforcement") in {"1", "true", "on"} and one.get(f"{W}edit") in {"readOnly", "comments"}
-            for root in settings
-            for one in root.iterfind(f"{W}documentProtection")
-        )
+        self.protected = is_word_file_protected(package)
         try:
             self._read_paragraphs_and_tables(package.parse(package.main).find(f"{W}body"))
         except (ValueError, TypeError) as error:
@@ -159,7 +190,7 @@ class WordFile:
         self.fields.append(FormCell(key, Area(self._row, left, self._row, right), self.passages[key].text, framed))
 
     def _read_paragraphs_and_tables(self, parent: Element) -> None:
-        for block in _iter_children_through_wrapper_tags(parent, "p", "tbl"):
+        for block in iter_word_children(parent, "p", "tbl"):
             if block.tag == f"{W}tbl":
                 self._read_table(block)
             else:
@@ -168,17 +199,17 @@ class WordFile:
 
     def _read_table(self, table: Element) -> None:
         above: dict[int, int] = {}  # the field that a vertical merge continues, by its first column
-        for row in _iter_children_through_wrapper_tags(table, "tr"):
+        for row in iter_word_children(table, "tr"):
             self._row += 1
-            left = 1 + int(_read_docx_val_attribute(row, "trPr/gridBefore", "0") or 0)
+            left = 1 + int(read_word_value(row, "trPr/gridBefore", "0") or 0)
             nesting = []
-            for cell in _iter_children_through_wrapper_tags(row, "tc"):
-                span = int(_read_docx_val_attribute(cell, "tcPr/gridSpan", "1") or 1)
-                paragraphs = [*_iter_children_through_wrapper_tags(cell, "p")]
-                if _read_docx_val_attribute(cell, "tcPr/vMerge", "continue") == "continue" and left in above:
+            for cell in iter_word_children(row, "tc"):
+                span = int(read_word_value(cell, "tcPr/gridSpan", "1") or 1)
+                paragraphs = [*iter_word_children(cell, "p")]
+                if read_word_value(cell, "tcPr/vMerge", "continue") == "continue" and left in above:
                     field = self.fields[above[left]]
                     self.fields[above[left]] = field._replace(area=field.area._replace(bottom=self._row))
-                elif any(True for _ in _iter_children_through_wrapper_tags(cell, "tbl")):
+                elif any(True for _ in iter_word_children(cell, "tbl")):
                     nesting.append(cell)
                 elif paragraphs:
                     above[left] = len(self.fields)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import re
 from collections.abc import Mapping, Sequence
 from datetime import date
 from decimal import Decimal
@@ -25,6 +26,7 @@ from mulin.engines.workbook.slots import (
     is_placeholder_text,
 )
 
+_TICKED_BOX = re.compile("[☑☒■√✓]")
 LONGEST_NUMBER = 10**11  # a longer one is shown as 1.38E+11, and beyond 15 digits loses them
 TALLEST_ROW = 409  # points
 DAY_WIDTHS = {False: 11, True: 15}  # digits, by whether the form has its own format, which may say 年月日
@@ -114,6 +116,10 @@ class FormWriter:
 
     def fill_placeholder_cell(self, row: int, column: int, held: str, value: Value, index: int | None) -> None:
         """Fill in a cell's preprinted tick boxes, 年 月 日 date or line."""
+        if isinstance(value, str) and _TICKED_BOX.search(value):  # copied from another copy of the form
+            self.write(row, column, value, index)
+            return
+
         slots = find_fillable_text_spans(held) or [TextSlot(0, len(held), "", "text")]
         if (edits := build_edits_to_fill_span(held, slots[0], value)) is None:
             self.record_problem("not-a-choice", row, column, index, value)

@@ -1,0 +1,120 @@
+"""Taking entries out of a list: those below move up with all they hold, as when a spreadsheet sorts."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+
+from mulin.engines.workbook.insertion import DRAWING, move_comment_boxes
+from mulin.engines.workbook.package import MAIN, OfficePackage
+from mulin.engines.workbook.references import Area, format_cell_reference, move_formula_in_list, parse_cell_range
+from mulin.engines.workbook.sheet import CELL, FORMULA, CellRefusedError, Sheet
+
+_ROW_FORMAT = ("ht", "customHeight", "hidden", "s", "customFormat", "outlineLevel")
+
+
+def plan_row_moves(groups: Sequence[Sequence[int]], removed: Collection[int]) -> dict[int, int]:
+    """Return where each row goes: within its group the others close up, and the removed ones come last.
+
+    >>> plan_row_moves([[3, 4, 5], [7, 8]], {3})
+    {4: 3, 5: 4, 3: 5, 7: 7, 8: 8}
+    """
+    moves: dict[int, int] = {}
+    for rows in groups:
+        order = sorted(rows, key=lambda row: row in removed)
+        moves |= zip(order, rows, strict=True)
+    return moves
+
+
+def find_surviving_merges(sheet: Sheet, moves: Mapping[int, int], removed: Collection[int]) -> dict[Area, list[int]]:
+    """Return each merge that begins in a moving row, with those of its rows that stay."""
+    areas = (area for area in sheet.merges if area.top in moves)
+    return {
+        area: [row for row in range(area.top, min(area.bottom, max(moves)) + 1) if row in moves and row not in removed]
+        for area in areas
+    }
+
+
+def require_movable_rows(package: OfficePackage, sheet: Sheet, rows: Collection[int]) -> None:
+    """Refuse rows that are protected, or over which a picture floats, as it would stay beside somebody else."""
+    if sheet.protected:
+        raise CellRefusedError("locked", format_cell_reference(min(rows), 1))
+
+    for part in package.list_related(sheet.part, "drawing").values():
+        for picture in package.parse(part).iter(f"{DRAWING}pic"):
+            row = int(picture.getparent().findtext(f"{DRAWING}from/{DRAWING}row", "-1")) + 1
+            if row in rows:
+                raise CellRefusedError("picture", format_cell_reference(row, 1))
+
+
+def move_rows(package: OfficePackage, sheet: Sheet, moves: Mapping[int, int], fixed_columns: Collection[int]) -> None:
+    """Move rows with their formats, formulas, links and comments; the cells of `fixed_columns` stay."""
+    changed = {old: new for old, new in moves.items() if old != new}
+    formats = {row: {name: sheet.rows[row].get(name) for name in _ROW_FORMAT} for row in changed}
+    listed = range(min(moves), max(moves) + 1)
+
+    for old, new in changed.items():
+        cells = {column: cell for column, cell in sheet.cells[old].items() if column not in fixed_columns}
+        for column, cell in cells.items():
+            cell.set("r", format_cell_reference(new, column))
+            for formula in cell.iterfind(FORMULA):
+                formula.text = move_formula_in_list(formula.text or "", new - old, listed)
+                if formula.get("ref"):
+                    formula.set("ref", cell.get("r"))
+
+        cells |= {column: cell for column, cell in sheet.cells[new].items() if column in fixed_columns}
+        row = sheet.rows[new]
+        # The cells that this row held are either moved already, or still known to `sheet.cells`.
+        row[:] = [*(cells[column] for column in sorted(cells)), *(child for child in row if child.tag != CELL)]
+        for name, value in formats[old].items():
+            row.attrib.pop(name, None)
+            row.attrib.update({name: value} if value else {})
+
+    _move_links_and_comments(package, sheet, changed)
+    sheet.index_cells()
+
+
+def _move_links_and_comments(package: OfficePackage, sheet: Sheet, moves: Mapping[int, int]) -> None:
+    kinds = ("comments", "threadedComment")
+    roots = [package.parse(part) for kind in kinds for part in package.list_related(sheet.part, kind).values()]
+    for root in (*sheet.root.iterfind(f"{MAIN}hyperlinks"), *roots):
+        for element in root.iterfind(".//*[@ref]"):
+            area = parse_cell_range(element.get("ref"))
+            if area.top == area.bottom and area.top in moves:
+                element.set("ref", str(area._replace(top=moves[area.top], bottom=moves[area.top])))
+
+    for part in package.list_related(sheet.part, "vmlDrawing").values():
+        package.parts[part] = move_comment_boxes(package.parts[part], lambda row: moves.get(row, row))
+
+
+def move_merges(sheet: Sheet, moves: Mapping[int, int], surviving: Mapping[Area, Sequence[int]]) -> None:
+    """Move the merges of moved rows; one that ran down several rows covers those of them that stay."""
+    dissolved = set()
+    for merge in sheet.root.findall(f"{MAIN}mergeCells/{MAIN}mergeCell"):
+        area = parse_cell_range(merge.get("ref"))
+        if area not in surviving:
+            continue
+
+        rows = surviving[area] or [area.top]
+        moved = area._replace(top=moves[rows[0]], bottom=moves[rows[-1]])
+        merge.set("ref", str(moved))
+        if moved[:2] == moved[2:]:
+            dissolved.add(moved)
+
+    sheet.unmerge(dissolved)
+    sheet.index_merges()
+
+
+def erase_links_and_comments(package: OfficePackage, sheet: Sheet, rows: Collection[int]) -> None:
+    """Delete the links of emptied rows with their addresses, and empty their comments."""
+    for links in sheet.root.findall(f"{MAIN}hyperlinks"):
+        for link in [link for link in links if parse_cell_range(link.get("ref")).top in rows]:
+            links.remove(link)
+            package.remove_link(sheet.part, link)
+        if not len(links):  # Excel repairs a file with an empty list
+            sheet.root.remove(links)
+
+    for kind, tag in (("comments", "{*}t"), ("threadedComment", "{*}text")):
+        for part in package.list_related(sheet.part, kind).values():
+            for comment in package.parse(part).iterfind(".//*[@ref]"):
+                for text in comment.iter(tag) if parse_cell_range(comment.get("ref")).top in rows else ():
+                    text.text = ""

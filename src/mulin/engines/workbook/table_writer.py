@@ -1,0 +1,299 @@
+"""Writing, adding and removing the rows of a form's table."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Collection, Mapping, Sequence
+
+from mulin.engines.workbook import removal
+from mulin.engines.workbook.body import is_ellipsis_cell, is_placeholder_value
+from mulin.engines.workbook.layout import Column, Layout
+from mulin.engines.workbook.references import LAST_ROW, format_cell_reference, parse_cell_range
+from mulin.engines.workbook.sheet import CellRefusedError, Value
+from mulin.engines.workbook.slots import replace_words
+from mulin.engines.workbook.writer import FormWriter
+
+Values = Mapping[int, Value]
+
+
+class TableWriter(FormWriter):
+    """The writer that fills in one output file of a spreadsheet form that has a table."""
+
+    def __init__(self, data: bytes, layout: Layout) -> None:
+        super().__init__(data, layout.sheet)
+        self.layout = layout
+        self.columns = {column.number: column for column in layout.columns}
+        self.serials = [column.number for column in layout.columns if column.serial and column.writable]
+        self.kept = [row.number for row in layout.rows]
+        self.free = list(layout.free_rows)
+        self.moves: dict[int, int] = {}  # the rows that have changed place, by their number in the file as it came
+        self.insertions: list[tuple[int, int]] = []  # after which row, and how many
+        self.added = 0
+        self.renumbered = False
+
+    def clear_existing_rows(self, *, forced: bool = False) -> None:
+        """Clear the rows that the form came with; in a statistics table, clear only the figures."""
+        counts = self.layout.kind == "counts"
+        edge = max(self.layout.label_columns, default=0)
+        codes = {one.number for one in self.layout.columns if one.serial or one.heading.endswith(("代码", "编码"))}
+        for row in (*self.layout.rows, *self.layout.total_rows):
+            whole = not counts and row.number in self.kept
+            for column, value in self.grid.read_row(row.number).items():
+                locked = self.grid.is_locked(row.number, column)
+                figure = column > edge and not isinstance(value, str) and column not in codes
+                if (figure or (whole and not is_placeholder_value(value))) and (
+                    not locked or (forced and column not in codes)
+                ):
+                    self.clear(row.number, column)
+        if not counts:
+            others = [number for number, column in self.columns.items() if not column.serial]
+            emptied = {row for row in self.kept if all(self.is_vacant(row, column) for column in others)}
+            removal.erase_links_and_comments(self.book.package, self.sheet, emptied)
+            self.kept = [row for row in self.kept if row not in emptied]
+            self.free = sorted({*self.free, *(row for row in emptied if not self.grid.is_hidden(row))})
+            self.renumbered = True
+
+    def remove_rows(self, removed: Collection[int]) -> None:
+        """Take entries out of the list; the others close up within their part, and the last rows become free."""
+        parts = self.layout.parts
+        groups = [[row for row in self.kept if part.top <= row <= part.bottom] for part in parts] or [self.kept]
+        moves = removal.plan_row_moves(groups, removed)
+        merges = removal.find_surviving_merges(self.sheet, moves, removed)
+        removal.require_movable_rows(self.book.package, self.sheet, moves)
+
+        inherited = [
+            (rows[0], area.left, self.shown[area.top].get(area.left))
+            for area, rows in merges.items()
+            if rows and area.top in removed
+        ]
+        for row in removed:
+            self.clear_entry(row)
+        removal.erase_links_and_comments(self.book.package, self.sheet, removed)
+
+        numbering = {column.number for column in self.layout.columns if column.serial}
+        merged_columns = {area.left for area in merges if area.bottom > area.top}
+        self.move_rows(moves, numbering - merged_columns)
+        removal.move_merges(self.sheet, moves, merges)
+        for row, column, value in inherited:  # what a household's rows share stood in the row that has gone
+            self.write(moves[row], column, value)
+
+        freed = sorted(moves[row] for row in removed)
+        self.kept = [row for row in self.kept if row not in freed]
+        for row in freed:
+            self.reset_freed_row(row)
+        self.free = sorted([*self.free, *freed])
+        self.renumber_entries(groups)
+
+    def clear_entry(self, row: int) -> None:
+        """Empty a row, with the formulas that were typed into it and are not its column's own."""
+        for column, cell in self.sheet.cells[row].items():
+            if column not in self.serials:
+                self.clear(row, column)
+            if column not in self.serials and not (column in self.columns and self.columns[column].formula):
+                cell[:] = []
+                cell.attrib.pop("t", None)
+
+    def move_rows(self, moves: Mapping[int, int], fixed_columns: Collection[int]) -> None:
+        """Move rows in the sheet, and with them the values expected when it is read back."""
+        removal.move_rows(self.book.package, self.sheet, moves, fixed_columns)
+        before = dict(self.shown)
+        for old, new in moves.items():
+            moving = {column: value for column, value in before[old].items() if column not in fixed_columns}
+            staying = {column: value for column, value in before[new].items() if column in fixed_columns}
+            self.shown[new] = moving | staying
+        self.moves = dict(moves)
+
+    def reset_freed_row(self, row: int) -> None:
+        """Make a row that an entry has left like the prepared ones, so that no colour passes to the next entry."""
+        self.sheet.rows[row].attrib.pop("hidden", None)
+        if self.layout.free_rows and not self.layout.open_ended:
+            self.sheet.copy_format(self.layout.free_rows[0], row)
+        for column in self.serials:
+            self.clear(row, column)
+        self.write_prefilled_values(row)
+
+    def renumber_entries(self, groups: Sequence[Sequence[int]]) -> None:
+        """Number the entries that stay from 1, in each part of the list."""
+        kept = set(self.kept)
+        for rows in groups:
+            for column in self.serials:
+                numbered = [row for row in rows if row in kept and str(self.shown[row].get(column)).isdecimal()]
+                for number, row in enumerate(numbered, 1):
+                    self.write(row, column, number)
+        self.renumbered = True
+
+    def replace_title(self, title: str) -> None:
+        """Change the words of the title that differ, leaving its spacing and whatever else its cell holds."""
+        for row in range(1, self.layout.head_rows[0]):
+            for column, text in self.grid.read_row(row).items():
+                if isinstance(text, str) and (changed := replace_words(text, self.layout.title, title)):
+                    self.write(row, column, changed)
+                    return
+
+    def find_row(self, row: int) -> int:
+        """Return the present number of a row of the file as it came."""
+        number = self.moves.get(row, row)
+        for after, count in self.insertions:
+            number += count * (number > after)
+        return number
+
+    def clear_placeholder_zeros(self) -> None:
+        """Clear a statistics table's cells whose 0 is only a placeholder, since unknown is not 0."""
+        for row in self.layout.rows if self.layout.kind == "counts" else ():
+            for column in row.open:
+                if self.shown[row.number].get(column) == 0:
+                    self.clear(row.number, column)
+
+    def is_vacant(self, row: int, column: int) -> bool:
+        """Return whether a table cell is empty or holds only a placeholder."""
+        value = self.shown.get(row, {}).get(column)
+        return value is None or is_placeholder_value(value)
+
+    def remove_examples(self) -> None:
+        """Make a form's example rows available for data, or clear and hide them if the row numbering forbids it."""
+        layout = self.layout
+        sheet = self.sheet
+        fixed = any(column.serial and not column.writable for column in layout.columns)
+        model = layout.free_rows[0] if layout.free_rows else self.grid.last + 1 if layout.open_ended else 0
+        for row in layout.example_rows:
+            if any(self.grid.is_locked(row, one.number) for one in layout.columns if one.writable):
+                continue
+            for column in self.grid.read_row(row):
+                if not self.grid.is_locked(row, column):
+                    self.clear(row, column)
+            removal.erase_links_and_comments(self.book.package, sheet, {row})
+            if fixed or self.kept:
+                if not sheet.protected:
+                    sheet.rows[row].set("hidden", "1")
+                continue
+            if model:
+                sheet.copy_format(model, row)
+            for column in list(sheet.cells[row]):
+                sheet.restyle(row, column, "black")
+            self.write_prefilled_values(row)
+            self.free = sorted([*self.free, row])
+            self.renumbered = True
+
+    def write_prefilled_values(self, row: int) -> None:
+        """Copy the text preprinted in the form's prepared rows into a new row."""
+        for column in self.layout.columns:
+            for panel in self.layout.panels if column.printed is not None and column.writable else ():
+                self.write(row, column.number + panel, column.printed)
+
+    def split_merges(self) -> None:
+        """Unmerge cells that span several prepared rows, where the form guessed the size of a household."""
+        free = set(self.free)
+        areas = {one for one in self.sheet.merges if one.top in free and one.top + 1 in free and one.bottom > one.top}
+        if not self.sheet.protected:
+            self.sheet.unmerge({one for one in areas if any(one.left <= c <= one.right for c in self.columns)})
+
+    def ensure_free_rows(self, count: int) -> None:
+        """Add rows until `count` entries fit, if the sheet allows it."""
+        layout = self.layout
+        sheet = self.sheet
+        writable = [column.number for column in layout.columns if column.writable]
+        self.free = [row for row in self.free if not all(self.grid.is_locked(row, one) for one in writable)]
+        for row in self.free[:count]:  # a row of dots stands for further rows like the prepared ones
+            if any(map(is_ellipsis_cell, self.shown.get(row, {}).values())):
+                self.write_prefilled_values(row)
+        missing = -(-count // len(layout.panels)) - len(self.free)
+        last = max([*self.kept, *self.free, *layout.example_rows, layout.head_rows[1]])
+        if missing <= 0 or not writable:
+            return
+        if layout.open_ended:
+            self.extend_open_ended_list(max(last, self.grid.last), missing, writable)
+        elif not sheet.protected and not any(
+            area.bottom > area.top for area in sheet.list_merges(last) if area.top in self.free
+        ):
+            self.insert_rows(last, missing)
+
+    def insert_rows(self, after: int, count: int) -> None:
+        self.book.insert_rows(self.sheet, after=after, count=count)
+        self.shift_expected_rows(after, count)
+        self.insertions.append((after, count))
+        self.added = count
+        self.add_free_rows(after + 1, count)
+
+    def add_free_rows(self, first: int, count: int) -> None:
+        self.free += range(first, first + count)
+        if any(column.printed is not None for column in self.layout.columns):
+            for row in range(first, first + count):
+                self.write_prefilled_values(row)
+
+    def extend_open_ended_list(self, last: int, count: int, writable: list[int]) -> None:
+        """Add rows below a list without ruled rows, growing any drop-downs and tables that end too soon."""
+        sheet = self.sheet
+        package = self.book.package
+        if all(self.grid.is_locked(last + 1, column) for column in writable):
+            return
+        first = self.layout.head_rows[1] + 1
+        areas = [area for column in writable for _, area in self.book.list_rules(sheet, first, column)]
+        areas += [
+            parse_cell_range(package.parse(part).get("ref"))
+            for part in package.list_related(sheet.part, "table").values()
+        ]
+        end = min((area.bottom for area in areas if area.bottom >= last), default=LAST_ROW)
+        if end < last + count and not sheet.protected:
+            self.add_free_rows(last + 1, end - last)
+            self.insert_rows(end, last + count - end)
+            return
+        if last not in {*self.kept, *self.free}:  # the heads are no model for a row
+            self.add_free_rows(last + 1, 1)
+            last = last + 1
+            count = count - 1
+        if count:
+            sheet.add_copies(last, count)
+            self.add_free_rows(last + 1, count)
+
+    def write_parts(self, rows: Sequence[Values], parts: Sequence[int]) -> None:
+        """Write each row into its section or panel of the table, numbering each of those from 1."""
+        whole = self.layout
+        free = self.free
+        kept = self.kept
+        added = 0
+        for number, part in enumerate(whole.parts):
+            own = [values for values, one in zip(rows, parts, strict=True) if one == number]
+            beside = any(one.panel for one in whole.parts)
+            self.layout = dataclasses.replace(whole, panels=(part.panel,), example_rows=())
+            self.free = self.free if beside else [row + added for row in free if part.top <= row <= part.bottom]
+            self.kept = [] if beside else [row + added for row in kept if part.top <= row <= part.bottom]
+            self.added = 0
+            self.renumbered = True
+            if self.free or self.kept or beside:
+                self.ensure_free_rows(len(own))
+            added += self.added
+            if self.write_rows(own, 0) < len(own):  # a further copy of the form would repeat the other parts
+                raise CellRefusedError("locked", format_cell_reference(part.top, whole.columns[0].number + part.panel))
+        self.layout = whole
+        self.added = added
+
+    def write_rows(self, rows: Sequence[Values], start: int) -> int:
+        """Write as many rows from index `start` as there is room for, and return how many were written."""
+        panels = self.layout.panels
+        columns = self.columns
+        places = [(row, panel) for panel in panels for row in self.free]
+        numbers = [self.shown[row].get(column) for row in self.kept for column in self.serials[:1]]
+        number = max((int(str(one)) for one in numbers if str(one).isdecimal()), default=len(self.kept))
+        count = min(len(places), len(rows) - start)
+        renumbering = self.renumbered or bool(self.added) or (start > 0 and not self.sheet.protected)
+        for position, (row, panel) in enumerate(places):
+            values = rows[start + position] if position < count else {}
+            for column in self.serials:
+                printed = self.shown.get(row, {}).get(column + panel) is not None
+                if values.get(column) is not None:
+                    self.write(row, column + panel, values[column], start + position)
+                elif renumbering if printed else position < count:
+                    self.write(row, column + panel, number + start + position + 1)
+            for column, value in values.items():
+                if value is not None and column not in self.serials:
+                    self.fill_table_cell(row, column + panel, columns[column], value, start + position)
+        return count
+
+    def write_cells(self, cells: Mapping[tuple[int, int], Value], *, overwrite: bool = False) -> None:
+        """Write values by row and column of the file as it came."""
+        for (row, column), value in cells.items():
+            if overwrite and not self.grid.is_locked(self.find_row(row), column):
+                self.clear(self.find_row(row), column)
+            self.fill_table_cell(
+                self.find_row(row), column, self.columns.get(column) or Column(column, ()), value, None
+            )

@@ -1,0 +1,239 @@
+"""A Word document's tables as worksheets, so that one set of rules reads and fills a table in either kind of file.
+
+Each table, with the paragraphs around it, becomes a sheet of a workbook that exists only in memory. That sheet is
+filled like any other, and what has changed in it is then copied into the document.
+"""
+
+from __future__ import annotations
+
+import io
+import re
+import zipfile
+from collections.abc import Sequence
+from copy import deepcopy
+from decimal import Decimal
+from difflib import SequenceMatcher
+from xml.sax.saxutils import escape
+
+from lxml import etree
+
+from mulin.engines.workbook.book import Workbook
+from mulin.engines.workbook.copies import NOT_XML, escape_cell_text
+from mulin.engines.workbook.layout import ReadBackError
+from mulin.engines.workbook.package import MAIN, RELATIONSHIP_ID, Element, OfficePackage
+from mulin.engines.workbook.references import Area, format_cell_reference
+from mulin.engines.workbook.sheet import CellRefusedError, Sheet
+from mulin.engines.workbook.slots import TextEdit, is_placeholder_text
+from mulin.engines.workbook.styles import read_bool_attribute
+from mulin.engines.workbook.word import W14, W, WordPassage, is_word_file_protected
+from mulin.engines.workbook.word_tables import WordCell, WordRow, WordTable, list_word_blocks
+
+Line = WordPassage | WordRow
+ORIGIN = "origin"  # an attribute of each row of a sheet, which inserted rows inherit: the line that it came from
+_TITLE = re.compile(r"(?:[一二三四五六七八九十]、|附[件表]).{0,30}|[^:：。]{2,40}[表册单账](?:[(（].*[)）])?")
+_FIGURE = re.compile(r"(?:0|[1-9][0-9]{0,8})(?:\.[0-9]{1,4})?")
+_RELATIONSHIPS = RELATIONSHIP_ID[1:].partition("}")[0]
+_SIDES = "".join(f'<{side} style="thin"/>' for side in ("left", "right", "top", "bottom"))
+# Format 1 is that of a table's cells: ruled, and text, so that a day is written out.
+_STYLES = (
+    f'<styleSheet xmlns="{MAIN[1:-1]}"><fonts><font/></fonts><borders><border/><border>{_SIDES}</border></borders>'
+    '<cellXfs><xf numFmtId="49"/><xf numFmtId="49" borderId="1"/></cellXfs></styleSheet>'
+)
+
+
+class WordSheet:
+    """One table with the paragraphs above and below it; `lines[0]` is row 1 of its sheet."""
+
+    def __init__(self, above: Sequence[WordPassage], table: WordTable) -> None:
+        self.table = table
+        self.table_top = len(above) + 1
+        self.lines: list[Line] = [*above, *table.rows]
+
+    def serialize(self) -> str:
+        """Return the sheet's XML."""
+        rows = []
+        merges = [
+            area._replace(top=area.top + self.table_top - 1, bottom=area.bottom + self.table_top - 1)
+            for area, _cell in self.table.list_areas()
+        ]
+        width = self.table.width
+        for number, line in enumerate(self.lines, 1):
+            if isinstance(line, WordPassage):
+                cells = _serialize_cell(number, 1, line.text, style=0)
+                merges.append(Area(number, 1, number, width))
+            else:
+                texts = {cell.left: cell.passage.text for cell in line.cells}
+                cells = "".join(_serialize_cell(number, at, texts.get(at, ""), style=1) for at in range(1, width + 1))
+            rows.append(f'<row r="{number}" {ORIGIN}="{number}">{cells}</row>')
+
+        merged = "".join(f'<mergeCell ref="{area}"/>' for area in merges if area[:2] != area[2:])
+        return (
+            f'<worksheet xmlns="{MAIN[1:-1]}"><sheetData>{"".join(rows)}</sheetData>'
+            f"<mergeCells>{merged}</mergeCells></worksheet>"
+        )
+
+
+def _serialize_cell(row: int, column: int, text: str, *, style: int) -> str:
+    opening = f'<c r="{format_cell_reference(row, column)}" s="{style}"'
+    if _FIGURE.fullmatch(text.strip()):
+        return f"{opening}><v>{text.strip()}</v></c>"
+    return f'{opening} t="inlineStr"><is><t>{escape(escape_cell_text(text))}</t></is></c>'
+
+
+def list_word_sheets(package: OfficePackage) -> dict[str, WordSheet]:
+    """Return a document's tables by the names 表1, 表2; a paragraph between two belongs to the next from its title."""
+    sheets: list[WordSheet] = []
+    paragraphs: list[WordPassage] = []
+    for block in list_word_blocks(package):
+        if isinstance(block, WordPassage):
+            paragraphs += [block] if block.text.strip() else []
+            continue
+
+        if sheets:
+            titles = (at for at, paragraph in enumerate(paragraphs) if _TITLE.fullmatch(paragraph.text.strip()))
+            split = next(titles, len(paragraphs))
+            sheets[-1].lines += paragraphs[:split]
+            paragraphs = paragraphs[split:]
+        sheets.append(WordSheet(paragraphs, block))
+        paragraphs = []
+
+    if sheets:
+        sheets[-1].lines += paragraphs
+    return {f"表{number}": sheet for number, sheet in enumerate(sheets, 1)}
+
+
+def build_workbook_of_tables(sheets: dict[str, WordSheet]) -> bytes:
+    """Return the workbook that stands for a document's tables. Only this engine reads it."""
+    listed = "".join(f'<sheet name="{name}" r:id="{number}"/>' for number, name in enumerate(sheets))
+    targets = [("worksheet", f"sheet{number}.xml") for number in range(len(sheets))]
+    parts = {
+        "_rels/.rels": _serialize_relationships([("officeDocument", "book.xml")]),
+        "_rels/book.xml.rels": _serialize_relationships([*targets, ("styles", "styles.xml")]),
+        "book.xml": f'<workbook xmlns="{MAIN[1:-1]}" xmlns:r="{_RELATIONSHIPS}"><sheets>{listed}</sheets></workbook>',
+        "styles.xml": _STYLES,
+    }
+    parts |= {f"sheet{number}.xml": sheet.serialize() for number, sheet in enumerate(sheets.values())}
+
+    out = io.BytesIO()
+    with zipfile.ZipFile(out, "w") as archive:
+        for name, text in parts.items():
+            archive.writestr(name, text)
+    return out.getvalue()
+
+
+def _serialize_relationships(targets: Sequence[tuple[str, str]]) -> str:
+    links = "".join(
+        f'<Relationship Id="{number}" Type="{_RELATIONSHIPS}/{kind}" Target="{target}"/>'
+        for number, (kind, target) in enumerate(targets)
+    )
+    return f"<Relationships>{links}</Relationships>"
+
+
+def copy_sheet_into_document(data: bytes, name: str, workbook: bytes) -> bytes:
+    """Return a document in which a table and its paragraphs say what their filled sheet says.
+
+    Raises
+    ------
+    CellRefusedError
+        If the document is protected against changes.
+    ReadBackError
+        If the saved table does not show what the sheet does.
+
+    """
+    package = OfficePackage(data)
+    if is_word_file_protected(package):
+        raise CellRefusedError("locked", name)
+
+    lines = list_word_sheets(package)[name].lines
+    sheet = next(sheet for sheet in Workbook(workbook).sheets if sheet.name == name)
+    expected = []
+    previous: Line | None = None
+    previous_origin = 0
+    for number, row in sheet.rows.items():
+        origin = int(row.get(ORIGIN, previous_origin))
+        line = _append_row_copy(previous) if origin == previous_origin else lines[origin - 1]
+        previous = line
+        previous_origin = origin
+
+        if isinstance(line, WordPassage):
+            _edit_passage(line, _read_sheet_text(sheet, number, 1))
+        elif read_bool_attribute(row, "hidden"):  # an example
+            line.element.getparent().remove(line.element)
+        else:
+            expected.append([_copy_cell(sheet, number, cell) for cell in line.cells])
+
+    saved = package.save()
+    _check_saved_table(saved, name, expected)
+    return saved
+
+
+def _append_row_copy(model: Line | None) -> WordRow:
+    if not isinstance(model, WordRow):
+        raise ReadBackError("A1")
+
+    element = deepcopy(model.element)
+    etree.strip_elements(element, f"{W}bookmarkStart", f"{W}bookmarkEnd", f"{W}drawing", f"{W}pict")
+    etree.strip_attributes(element, f"{W14}paraId", f"{W14}textId")  # each must be unique in a document
+    model.element.addnext(element)
+    cells = zip(model.cells, element.iter(f"{W}tc"), strict=True)
+    return WordRow(element, [cell._replace(element=copy) for cell, copy in cells])
+
+
+def _read_sheet_text(sheet: Sheet, row: int, column: int) -> str:
+    value = sheet.read_raw(row, column)
+    return "" if value is None else f"{value:f}" if isinstance(value, Decimal) else str(value)
+
+
+def _copy_cell(sheet: Sheet, row: int, cell: WordCell) -> str:
+    """Give a Word cell the text and the vertical merge of its cell in the sheet; return that text."""
+    merge = sheet.find_merge(row, cell.left)
+    is_merged = merge is not None and merge.bottom > merge.top
+    continues = merge is not None and merge.top < row
+    _set_vertical_merge(cell.element, ("continue" if continues else "restart") if is_merged else "")
+
+    text = _read_sheet_text(sheet, row, cell.left)
+    passage = cell.passage
+    if is_placeholder_text(passage.text) and text:
+        _edit_passage(passage, text)
+    elif passage.text.strip() != text.strip():
+        passage.replace_text(text)
+    return text
+
+
+def _set_vertical_merge(cell: Element, state: str) -> None:
+    merge = cell.find(f"{W}tcPr/{W}vMerge")
+    if merge is not None and state:
+        merge.set(f"{W}val", state)
+    elif merge is not None:
+        merge.getparent().remove(merge)
+    elif state:
+        properties = cell.find(f"{W}tcPr")
+        if properties is None:
+            properties = etree.Element(f"{W}tcPr")
+            cell.insert(0, properties)
+        before = [f"{W}{tag}" for tag in ("cnfStyle", "tcW", "gridSpan", "hMerge")]  # the schema's order
+        properties.insert(len([*properties.iterchildren(*before)]), etree.Element(f"{W}vMerge", {f"{W}val": state}))
+
+
+def _edit_passage(passage: WordPassage, text: str) -> None:
+    """Change only what differs, so that the rest of a passage keeps its formats."""
+    old = passage.text
+    steps = SequenceMatcher(None, old, text, autojunk=False).get_opcodes() if old.strip() != text.strip() else ()
+    edits = [TextEdit(start, end, text[first:last]) for kind, start, end, first, last in steps if kind != "equal"]
+    if any(re.search("[\n\t]", old[edit.start : edit.end]) for edit in edits):
+        passage.replace_text(text)
+    else:
+        passage.edit(edits)
+
+
+def _check_saved_table(data: bytes, name: str, expected: Sequence[Sequence[str]]) -> None:
+    def strip_layout(text: str) -> str:
+        return re.sub(r"[\s_]", "", NOT_XML.sub("", text))
+
+    rows = list_word_sheets(OfficePackage(data))[name].table.rows
+    if len(rows) != len(expected):
+        raise ReadBackError(name)
+
+    for number, (row, texts) in enumerate(zip(rows, expected, strict=True), 1):
+        if [strip_layout(cell.passage.text) for cell in row.cells] != [strip_layout(text) for text in texts]:
+            raise ReadBackError(f"{name} {number}")

@@ -1,0 +1,113 @@
+"""A Word document's body as paragraphs and tables, with each table's cells in columns as a reader sees them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from mulin.engines.workbook.package import BadWorkbookError, Element, OfficePackage
+from mulin.engines.workbook.references import Area
+from mulin.engines.workbook.word import W, WordPassage, iter_word_children, read_word_value
+
+
+class WordCell(NamedTuple):
+    """A table cell with its columns; one that `continues` is merged with the cell above it."""
+
+    element: Element
+    left: int
+    right: int
+    continues: bool
+
+    @property
+    def passage(self) -> WordPassage:
+        """Return the cell's editable text."""
+        return WordPassage([*iter_word_children(self.element, "p")])
+
+
+class WordRow(NamedTuple):
+    """A table row with its cells from left to right."""
+
+    element: Element
+    cells: list[WordCell]
+
+
+class WordTable(NamedTuple):
+    """A table of a Word document."""
+
+    rows: list[WordRow]
+
+    @property
+    def width(self) -> int:
+        """Return the number of columns."""
+        return max(cell.right for row in self.rows for cell in row.cells)
+
+    def list_areas(self) -> list[tuple[Area, WordCell]]:
+        """Return each cell that starts an area, with the rows and columns that it covers, counted from 1."""
+        areas: list[tuple[Area, WordCell]] = []
+        above: dict[int, int] = {}  # the index of the area that a merge continues, by its first column
+        for number, row in enumerate(self.rows, 1):
+            for cell in row.cells:
+                index = above.get(cell.left)
+                if cell.continues and index is not None and areas[index][0].bottom == number - 1:
+                    area, first_cell = areas[index]
+                    areas[index] = area._replace(bottom=number), first_cell
+                else:
+                    above[cell.left] = len(areas)
+                    areas.append((Area(number, cell.left, number, cell.right), cell))
+        return areas
+
+
+def is_word_document(package: OfficePackage) -> bool:
+    """Return whether an Office file is a Word document."""
+    return bool(package.parse(package.main).tag == f"{W}document")
+
+
+def list_word_blocks(package: OfficePackage) -> list[WordPassage | WordTable]:
+    """Return a document's paragraphs and tables in reading order."""
+    try:
+        return _list_blocks(package.parse(package.main).find(f"{W}body"))
+    except (ValueError, TypeError) as error:
+        raise BadWorkbookError("not-xlsx") from error
+
+
+def _list_blocks(parent: Element) -> list[WordPassage | WordTable]:
+    blocks: list[WordPassage | WordTable] = []
+    for element in iter_word_children(parent, "p", "tbl"):
+        if element.tag == f"{W}p":
+            blocks.append(WordPassage([element]))
+        elif element.find(f"{W}tr/{W}tc/{W}tbl") is not None:  # it only places the tables inside it
+            for cell in element.iterfind(f"{W}tr/{W}tc"):
+                blocks += _list_blocks(cell)
+        elif rows := [row for row in map(_read_row, iter_word_children(element, "tr")) if row.cells]:
+            blocks.append(WordTable(_align_columns(rows)))
+    return blocks
+
+
+def _read_row(element: Element) -> WordRow:
+    cells = []
+    left = 1 + int(read_word_value(element, "trPr/gridBefore", "0") or 0)
+    for cell in iter_word_children(element, "tc"):
+        span = max(1, int(read_word_value(cell, "tcPr/gridSpan", "1") or 1))
+        continues = read_word_value(cell, "tcPr/vMerge", "continue") == "continue"
+        cells.append(WordCell(cell, left, left + span - 1, continues))
+        left += span
+    return WordRow(element, cells)
+
+
+def _align_columns(rows: Sequence[WordRow]) -> list[WordRow]:
+    """Number the columns by the row with most cells; Word's own grid gains a column for every line out of true."""
+    finest = max(rows, key=lambda row: len(row.cells)).cells
+    aligned = []
+    for row in rows:
+        cells = []
+        left = 1
+        for index, cell in enumerate(row.cells):
+            last_possible = len(finest) - (len(row.cells) - index - 1)
+            distances = {
+                column: abs(finest[column - 1].right - cell.right) for column in range(left, last_possible + 1)
+            }
+            right = min(distances, key=distances.__getitem__)
+            cells.append(cell._replace(left=left, right=right))
+            left = right + 1
+        aligned.append(WordRow(row.element, cells))
+    return aligned
