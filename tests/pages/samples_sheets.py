@@ -9,7 +9,7 @@ from typing import Any
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.sheets.actions import collections, fills
+from mulin.apps.sheets.actions import collections, uploads
 from mulin.apps.sheets.models import Answer, Collection, Fill
 from mulin.apps.sheets.queries.fills import open_stored_form_file
 from mulin.core.access.models import Login
@@ -18,7 +18,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from tests.apps.sheets.form_filling import build_sheet
+from tests.apps.sheets.form_filling import build_sheet, build_workbook
 from tests.pages.samples import page
 from tests.pages.samples_voice import as_office, as_worker
 
@@ -33,12 +33,18 @@ def _find_viewer(username: str, sign_in: Callable[[Client], object]) -> Viewer:
 
 def _start(data: bytes, title: str, path: str, by: Viewer) -> Fill:
     found = Fill.objects.filter(title=title, made_by=by.ref, place_path=path).order_by("pk").first()
-    upload = fills.Upload(f"{title}.xlsx", data)
-    return found or fills.start_form_fill(upload=upload, place=Place.objects.get(path=path), by=by, now=timezone.now())
+    upload = uploads.Upload(f"{title}.xlsx", data)
+    return found or uploads.start_form_fill(
+        upload=upload, place=Place.objects.get(path=path), by=by, now=timezone.now()
+    )
 
 
 def a_fill(data: bytes, title: str) -> Callable[[], dict[str, Any]]:
     return lambda: {"uuid": _start(data, title, "BG/GH/", _find_viewer("gh-worker", as_worker)).uuid}
+
+
+def a_further_sheet() -> dict[str, Any]:
+    return {**a_fill(build_workbook(), "独居老人名单")(), "number": 2}
 
 
 def a_collection() -> dict[str, Any]:
@@ -70,6 +76,7 @@ page("sheets:fills", sign_in=as_worker, desk=True)
 for query in ("", "?do=who", "?do=columns", "?do=layout", "?do=download"):
     page("sheets:fill", a_fill(LIST, "老年人名册"), query=query, sign_in=as_worker, desk=True)
 page("sheets:fill", a_fill(COUNTS, "人口统计表"), sign_in=as_worker, desk=True)
+page("sheets:other_sheet", a_further_sheet, sign_in=as_worker, desk=True)
 page("sheets:for_person", a_resident, sign_in=as_worker, desk=True)
 page("sheets:collections", sign_in=as_office, desk=True)
 page("sheets:collection", a_collection, sign_in=as_office, desk=True)

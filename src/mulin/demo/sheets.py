@@ -10,7 +10,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any
 
-from mulin.apps.sheets.actions import fills
+from mulin.apps.sheets.actions import fills, uploads
 from mulin.apps.sheets.queries.fills import open_stored_form_file
 from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
 from mulin.demo.context import DemoContext
@@ -113,7 +113,7 @@ def seed_form_templates(stage: DemoContext, now: datetime) -> None:
     ]
     for name, data, days in plans:
         then = now - timedelta(days=days)
-        fill = fills.start_form_fill(upload=fills.Upload(name, data), place=home, by=worker, now=then)
+        fill = uploads.start_form_fill(upload=uploads.Upload(name, data), place=home, by=worker, now=then)
         opened = open_stored_form_file(fill, worker, then)
         assert opened is not None  # noqa: S101 - it was made this moment
         going = {"recipient": "街道民政办", "purpose": "发放高龄津贴"}

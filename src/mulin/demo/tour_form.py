@@ -8,7 +8,7 @@ from django.http import Http404, HttpResponse
 from django.shortcuts import redirect
 from django.utils import timezone
 
-from mulin.apps.sheets.actions.fills import Upload, start_form_fill
+from mulin.apps.sheets.actions.uploads import Upload, start_form_fill
 from mulin.apps.sheets.desk.preview import SHOWN_ROWS, format_cell_value
 from mulin.apps.sheets.models import Fill, RememberedForm
 from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file

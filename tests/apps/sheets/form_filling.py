@@ -6,6 +6,7 @@ import io
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+import docx
 import lxml.html
 import openpyxl
 from django.core.files.uploadedfile import SimpleUploadedFile
@@ -121,3 +122,59 @@ class Desk:
 def read_text(response: Any) -> str:
     page = lxml.html.fromstring(response.text)
     return " ".join(" ".join((page.xpath("//main") or [page])[0].itertext()).split())
+
+
+def build_document(*blocks: str | Sequence[str]) -> bytes:
+    """A Word file: a text is a paragraph, and a list is a table whose rows are split at blanks; _ is an empty cell."""
+    document = docx.Document()
+    for block in blocks:
+        if isinstance(block, str):
+            document.add_paragraph(block)
+            continue
+
+        rows = [row.split() for row in block]
+        table = document.add_table(len(rows), len(rows[0]))
+        for row, texts in zip(table.rows, rows, strict=True):
+            for cell, text in zip(row.cells, texts, strict=True):
+                cell.text = "" if text == "_" else text
+
+    out = io.BytesIO()
+    document.save(out)
+    return out.getvalue()
+
+
+def read_document_rows(data: bytes, table: int = 0) -> list[str]:
+    """The rows of a Word file's table that hold anything, each as its cells between blanks."""
+    rows = docx.Document(io.BytesIO(data)).tables[table].rows
+    texts = [[cell.text or "_" for cell in row.cells] for row in rows]
+    return [" ".join(cells) for cells in texts if set(cells) != {"_"}]
+
+
+def type_into(data: bytes, **cells: object) -> bytes:
+    """The workbook after a worker has typed into its first sheet, by cell names such as D3."""
+    book = openpyxl.load_workbook(io.BytesIO(data))
+    for name, value in cells.items():
+        book.worksheets[0][name] = value
+
+    out = io.BytesIO()
+    book.save(out)
+    return out.getvalue()
+
+
+def build_workbook() -> bytes:
+    """A blank workbook of three lists and a count table."""
+    book = openpyxl.load_workbook(io.BytesIO(build_sheet("独居老人名单", "序号 姓名 社区")))
+    book.worksheets[0].title = "独居"
+    for name, title, headings in (
+        ("残疾", "残疾人名单", ("序号", "姓名", "性别")),
+        ("汇总", "汇总表", ("社区", "低保", "独居")),
+        ("空巢", "空巢老人名单", ("序号", "姓名", "性别")),
+    ):
+        sheet = book.copy_worksheet(book.worksheets[0])
+        sheet.title = name
+        sheet["A1"] = title
+        sheet["A2"], sheet["B2"], sheet["C2"] = headings
+
+    out = io.BytesIO()
+    book.save(out)
+    return out.getvalue()

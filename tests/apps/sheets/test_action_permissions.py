@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from mulin.apps.sheets.actions import collections, fills
+from mulin.apps.sheets.actions import collections, fills, submissions, uploads
 from mulin.apps.sheets.models import Answer, Fill
 from mulin.apps.sheets.queries.fills import open_stored_form_file
 from mulin.apps.sheets.queries.form_loading import OpenForm
@@ -10,7 +10,7 @@ from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
 from tests.actions.scenarios import Scene, who_may
 from tests.apps.sheets.form_filling import build_sheet
 
-UPLOAD = fills.Upload("名单.xlsx", build_sheet("高龄老人名单", "序号 姓名"))
+UPLOAD = uploads.Upload("名单.xlsx", build_sheet("高龄老人名单", "序号 姓名"))
 MAKER = "maker and people.edit"
 OFFICE = "office.see at street"
 
@@ -21,7 +21,7 @@ def read(s: Scene, fill: Fill, by) -> dict[str, Fill | OpenForm | None]:
 
 @who_may(
     {
-        fills.start_form_fill: "people.edit",
+        uploads.start_form_fill: "people.edit",
         fills.update_form_fill: MAKER,
         fills.remember_form_setup: MAKER,
         fills.hand_over_filled_form: MAKER,
@@ -30,7 +30,7 @@ def read(s: Scene, fill: Fill, by) -> dict[str, Fill | OpenForm | None]:
     }
 )
 def test_a_fill(s: Scene) -> None:
-    fill = s.do(fills.start_form_fill, upload=UPLOAD, place=s.world.gh, by=s.worker)
+    fill = s.do(uploads.start_form_fill, upload=UPLOAD, place=s.world.gh, by=s.worker)
     s.party("maker", s.worker)
     given = read(s, fill, s.worker)
     s.do(fills.update_form_fill, fill=fill, setup=given["opened"].setup, by=s.worker)
@@ -44,15 +44,16 @@ def test_a_fill(s: Scene) -> None:
     {
         collections.send_form_to_communities: f"sender and people.edit at street and {OFFICE}",
         collections.start_filling_requested_form: "people.edit",
-        collections.submit_requested_form_to_office: MAKER,
-        collections.merge_submitted_community_forms: OFFICE,
-        collections.return_submitted_form_to_community: OFFICE,
+        uploads.start_completed_form_fill: "people.edit",
+        submissions.submit_requested_form_to_office: MAKER,
+        submissions.merge_submitted_community_forms: OFFICE,
+        submissions.return_submitted_form_to_community: OFFICE,
         collections.set_form_collection_deadline: OFFICE,
         collections.close_form_collection: OFFICE,
     }
 )
 def test_a_collection(s: Scene) -> None:
-    draft = fills.start_form_fill(upload=UPLOAD, place=s.world.street, by=s.clerk, now=s.now)
+    draft = uploads.start_form_fill(upload=UPLOAD, place=s.world.street, by=s.clerk, now=s.now)
     s.party("sender", s.clerk)
     sent = s.do(
         collections.send_form_to_communities,
@@ -63,11 +64,13 @@ def test_a_collection(s: Scene) -> None:
     )
     s.dismiss("sender")
     fill = s.do(collections.start_filling_requested_form, answer=Answer.objects.get(), by=s.worker)
+    completed = uploads.Upload("名单.xlsx", build_sheet("高龄老人名单", "序号 姓名", "1 甄大海"), "secret")
+    s.do(uploads.start_completed_form_fill, answer=Answer.objects.get(), upload=completed, by=s.worker)
     s.party("maker", s.worker)
-    s.do(collections.submit_requested_form_to_office, **read(s, fill, s.worker))
+    s.do(submissions.submit_requested_form_to_office, **read(s, fill, s.worker))
     s.do(
-        collections.merge_submitted_community_forms, collection=sent, recipient="区民政局", purpose="发津贴", by=s.clerk
+        submissions.merge_submitted_community_forms, collection=sent, recipient="区民政局", purpose="发津贴", by=s.clerk
     )
-    s.do(collections.return_submitted_form_to_community, answer=Answer.objects.get(), reason="少了一位", by=s.clerk)
+    s.do(submissions.return_submitted_form_to_community, answer=Answer.objects.get(), reason="少了一位", by=s.clerk)
     s.do(collections.set_form_collection_deadline, collection=sent, due_on=s.today, by=s.clerk)
     s.do(collections.close_form_collection, collection=sent, by=s.clerk)

@@ -17,7 +17,9 @@ pytestmark = pytest.mark.django_db  # a column that no field has may be a commun
 def read_columns(kind, text, answers=None, **columns):
     """The columns that are read by field, and each question with where its answer comes from."""
     draft = ask(kind, text, answers, columns=columns)
-    asked = {key.removeprefix("column:"): str(one.origin) for key, one in draft.asked.items()}
+    asked = {
+        key.removeprefix("column:"): str(one.origin) for key, one in draft.asked.items() if key.startswith("column:")
+    }
     return {code: draft.sheet.head[column] for code, column in draft.mapped.items()}, asked
 
 

@@ -109,8 +109,8 @@ def test_two_heads_at_a_door_are_two_households(street, table):
 def test_a_remark_about_a_diagnosis_is_named_and_not_stored(street):
     preview = preview_list(street, "姓名,门牌,备注\n甄一心,3-901,有高血压\n")
 
-    assert "不存：有高血压" in preview.text
-    finish_import(preview)
+    assert "存不进去：有高血压" in preview.text
+    finish_import(preview.submit(**preview.choose("照常导入，不存这些内容"), do="check"))
     assert read_columns("甄一心") == {}
 
 

@@ -92,7 +92,7 @@ def test_the_preview_shows_what_was_read_and_masks_the_numbers(town):
     assert (shown["性别"], shown["与户主关系"]) == (("2-女", "女"), ("妻子", "配偶"))
     assert shown["标签"] == ("低保户、残疾（二级）", "低保、残疾 二级")
     assert "“标记”里有 1 种写法没有对应的项，不存：党员。" in draft.sheet.told
-    assert not draft.asked
+    assert list(draft.asked) == ["dropped:标记"]
 
 
 def test_a_later_list_fills_and_corrects_and_its_undoing_puts_all_back(take):

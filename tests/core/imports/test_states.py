@@ -17,6 +17,10 @@ def ask_column(kind, head, *cells, answers=None):
     return ask(kind, f"{first},股数,{head}\n{rows}", answers)
 
 
+def list_status_questions(draft):
+    return [key for key in draft.asked if key.startswith("state:")]
+
+
 def test_every_kind_has_its_words():
     assert len(IMPORT_TYPES) == 13
     assert [kind.code for kind in IMPORT_TYPES.values() if not kind.statuses.endings] == []
@@ -29,12 +33,22 @@ def test_every_kind_has_its_words():
         ("people", "状态", "2024.3死亡", "死亡", "ended skip keep back"),
         ("people", "状态", "走了", "走了", "ended skip keep"),
         ("people", "户籍状态", "2", "2", "ended skip keep"),
-        ("people", "备注", "低保户，去年不幸病逝", "病逝", "ended skip keep back"),
-        ("people", "备注", "随儿子迁出", "迁出", "ended skip keep back"),
+        ("people", "备注", "低保户，去年不幸病逝", "低保户病逝", "ended skip keep back"),
+        ("people", "备注", "随儿子迁出", "随儿子迁出", "ended skip keep back"),
         ("people", "备注", "已搬至女儿家", "搬至", "ended skip keep back"),
         ("people", "备注信息", "已将户口迁出", "迁出", "ended skip keep back"),
-        ("people", "备注", "女，在儿子家去世", "去世", "ended skip keep back"),
-        ("people", "备注", "独自在家去世", "去世", "ended skip keep back"),
+        ("people", "备注", "女，在儿子家去世", "女在儿子家去世", "ended skip keep back"),
+        ("people", "备注", "独自在家去世", "独自在家去世", "ended skip keep back"),
+        ("people", "备注", "电话核实已死亡", "电话核实死亡", "ended skip keep back"),
+        ("people", "备注", "家属告知已去世", "家属告知去世", "ended skip keep back"),
+        ("people", "备注", "死亡停发补贴", "死亡停发补贴", "ended skip keep back"),
+        ("people", "备注", "老伴，2020年去世", "老伴去世", "ended skip keep back"),
+        ("people", "备注", "户口未迁出", "未迁出", "ended skip keep back"),
+        ("people", "备注", "亡", "亡", "ended skip keep back"),
+        ("people", "备注", "人不在了", "人不在了", "ended skip keep back"),
+        ("people", "核实意见", "已去世", "去世", "ended skip keep back"),
+        ("people", "低保状态", "注销", "注销", "ended skip keep back"),
+        ("stakes", "备注", "死亡，儿子继承", "死亡", "kept skip keep"),
         ("people", "人员类别", "死亡", "死亡", "ended skip keep back"),
         ("facilities", "备注", "春节后已关闭", "关闭", "ended skip keep"),
         ("people", "健康状况", "死亡", "死亡", "ended skip keep back"),
@@ -70,14 +84,7 @@ def test_a_word_that_may_end_a_row_is_asked_about(kind, head, cell, word, offere
     ("kind", "head", "cells"),
     [
         ("people", "状态", "正常 在住 常住 外出务工 人户分离 未迁出 — 无 正常（独居）"),
-        (
-            "people",
-            "备注",
-            "老伴去世 丧偶（丈夫2019年病故） 老伴，2020年去世 注销了低保 手机号已注销 户口未迁出 准备搬走",
-        ),
-        ("people", "备注", "2019年从荷塘村迁至本社区 因公死亡职工家属 独居 党员"),
-        ("people", "配偶状况", "去世"),
-        ("people", "低保状态", "注销 在保"),
+        ("people", "备注", "2019年从荷塘村迁至本社区 独居 党员 脑卒中 电梯故障"),
         ("people", "婚姻状态", "丧偶 离异"),
         ("people", "是否死亡", "否 无"),
         ("people", "是否在职", "否"),
@@ -96,7 +103,7 @@ def test_a_word_that_may_end_a_row_is_asked_about(kind, head, cell, word, offere
     ],
 )
 def test_a_harmless_word_is_not_asked_about(kind, head, cells):
-    assert [key for key in ask_column(kind, head, *cells.split()).asked if key.startswith("state:")] == []
+    assert list_status_questions(ask_column(kind, head, *cells.split())) == []
 
 
 def test_an_ended_lease_is_not_imported_unasked():
@@ -107,13 +114,29 @@ def test_an_ended_lease_is_not_imported_unasked():
 
 def test_thousands_of_remarks_make_one_question_for_each_word():
     remarks = [f"第{number}次走访，{('情况良好', '已去世', '已迁出')[number % 3]}" for number in range(3000)]
-    assert list(ask_column("people", "备注", *remarks).asked) == ["state:备注:去世", "state:备注:迁出"]
+    assert list_status_questions(ask_column("people", "备注", *remarks)) == ["state:备注:去世", "state:备注:迁出"]
+
+
+def test_a_widow_and_a_death_get_different_answers():
+    remarks = ("老伴2019年去世", "老伴去世", "已于2024年3月去世", "去世了")
+    draft = ask_column("people", "备注", *remarks, answers={"state:备注:老伴去世": "keep", "state:备注:去世": "ended"})
+
+    assert list_status_questions(draft) == ["state:备注:老伴去世", "state:备注:去世"]
+    assert [line for line, texts in draft.sheet.texts.items() if texts.get("ended")] == [4, 5]
+
+
+def test_rare_remarks_that_share_a_question_cannot_all_be_called_deaths():
+    draft = ask_column("people", "备注", *(f"{chr(0x4E00 + number)}某告知去世" for number in range(100, 140)))
+
+    keys = list_status_questions(draft)
+    assert len(keys) == 31
+    assert list(dict(draft.asked[keys[-1]].question.choices)) == ["skip", "keep", "back"]
 
 
 def test_the_rare_words_of_a_state_column_share_a_question_that_other_words_do_not_inherit():
     words = [f"代码{number}" for number in range(2000)]
     draft = ask_column("people", "状态", *words, "代码1999")
-    keys = list(draft.asked)
+    keys = list_status_questions(draft)
     assert (len(keys), keys[0]) == (9, "state:状态:代码1999")
     assert "等 1992 行" in draft.asked[keys[-1]].question.text
     assert keys[-1] not in ask_column("people", "状态", *words[1:]).asked
@@ -121,7 +144,7 @@ def test_the_rare_words_of_a_state_column_share_a_question_that_other_words_do_n
 
 def test_a_row_is_asked_about_once():
     draft = ask("people", "姓名,备注,死亡日期,状态\n孙一,去世,2025-03-01,死亡\n孙二,去世,,正常\n")
-    assert list(draft.asked) == ["state:状态:死亡", "state:备注:去世"]
+    assert list_status_questions(draft) == ["state:状态:死亡", "state:备注:去世"]
 
 
 def test_rows_that_are_left_out_are_named():

@@ -42,7 +42,7 @@ def bring(browser: Client, text: str) -> tuple[str, str]:
 
 def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(registry._types._items, "voices", replace(IMPORT_TYPES["voices"], batch=5))
-    rows = [f"A{n},来电人{n},1380000{n:04},桂花新村,3-201,2025/3/1 9:10:11,第 {n} 户漏水" for n in range(12)]
+    rows = [f"A2025{n:04},来电人{n},1380000{n:04},桂花新村,3-201,2025/3/1 9:10:11,第 {n} 户漏水" for n in range(12)]
     good = rows[:]
     rows[3] = rows[3].replace("2025/3/1 9:10:11", "上个月")
     rows[8] = rows[8].replace("第 8 户漏水", "")

@@ -11,10 +11,12 @@ class SheetsConfig(AppConfig):
     verbose_name = "填表"
 
     def ready(self) -> None:
-        """Register the policies, personal data, merging, retention, tasks and the link on a resident's record."""
+        """Register the policies, personal data, merging, retention, tasks, job and link on a resident's record."""
         from mulin.apps.sheets import event_forms, merging, personal_data, policies, profile, retention, tasks  # noqa: PLC0415
+        from mulin.apps.sheets.actions import uploads  # noqa: PLC0415
 
         policies.register_policies()
+        uploads.register_conversion_job()
         personal_data.register_personal_data()
         merging.register_merging()
         retention.register_retention()

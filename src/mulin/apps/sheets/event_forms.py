@@ -141,7 +141,7 @@ def _fill_record_sheet(data: bytes, row: SourceRow) -> tuple[bytes, str, list[tu
 
     unwritten = {problem.cell for problem in filled.problems}
     written = [(blank.heading, "" if blank.key in unwritten else str(answers.get(blank.key, ""))) for blank in blanks]
-    return filled.files[0], TYPES[".xlsx" if form.sheet else ".docx"], written
+    return filled.files[0], TYPES[f".{form.extension}"], written
 
 
 def _download_filled_sheet(request: Request, event: Event, token: str) -> HttpResponse:

@@ -62,6 +62,8 @@ class Fill(models.Model):
     cells of a count table that a community submitted.
 
     While a round asks for its gaps, the file is held to `kept_until`, for all colleagues, under the server's key.
+    So are an upload that waits to be converted (`unconverted`) and the rows of a completed file that a community
+    has submitted (`submitted_rows`). `gaps` counts what a submission leaves empty.
     """
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
@@ -82,6 +84,9 @@ class Fill(models.Model):
     done_at = models.DateTimeField(null=True, blank=True)
     rows = models.PositiveIntegerField(default=0)
     kept_until = models.DateField(null=True, blank=True)
+    unconverted = models.BinaryField(default=b"")
+    submitted_rows = models.BinaryField(default=b"")
+    gaps = models.TextField(blank=True, default="")
 
     def __str__(self) -> str:
         return self.title

@@ -10,6 +10,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.sheets.models import Fill, Listed
+from mulin.apps.sheets.queries import submissions
+from mulin.apps.sheets.queries.plan import PlannedRow
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
@@ -26,10 +28,21 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(Listed.objects.filter(person=person))
 
 
+def _is_row_about(row: PlannedRow, person: Person) -> bool:
+    """Return whether a submitted row is hers; one that was matched to nobody is known by her name."""
+    return person.uuid in row.item.people if row.item.people else person.name in row.cells.values()
+
+
 def _erase_person_from_fills(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
     # A fill refers to the person by uuid inside its JSON answers, not by a foreign key.
     names_her = Q(answers__contains=str(person.uuid)) | Q(listed__person=person, sealed=True, kept_until__isnull=False)
     Fill.objects.filter(names_her).update(answers="", file=b"", file_name="")
+
+    for fill in Fill.objects.filter(listed__person=person).exclude(submitted_rows=b"").defer("file"):
+        rows = submissions.decrypt_rows(bytes(fill.submitted_rows))
+        remaining = [row for row in rows or () if not _is_row_about(row, person)]
+        fill.submitted_rows = b"" if rows is None else submissions.encrypt_rows(remaining)
+        fill.save(update_fields=["submitted_rows"])
     return ErasureResult(Listed.objects.filter(person=person).delete()[0])
 
 

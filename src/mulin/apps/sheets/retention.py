@@ -13,6 +13,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.records import retention
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
+SUBMISSION_DAYS = 30  # after the deadline; the rows may hold bank accounts
 OVER_A_YEAR = 400  # a yearly form is compared with last year's
 
 
@@ -38,6 +39,16 @@ def _list_expired_collections(now: datetime, days: int) -> QuerySet[Collection]:
     return Collection.objects.filter(sent_at__lt=compute_retention_cutoff(now, days)).defer("blank").order_by("pk")
 
 
+def _list_expired_submissions(now: datetime, days: int) -> QuerySet[Fill]:
+    cutoff = compute_retention_cutoff(now, days)
+    is_over = Q(collection=None) | Q(collection__due_on__lt=to_local_date(cutoff), done_at__lt=cutoff)
+    return Fill.objects.filter(is_over).exclude(submitted_rows=b"").defer("file", "submitted_rows").order_by("pk")
+
+
+def _delete_submitted_rows(rows: Sequence[Fill], now: datetime) -> int:  # noqa: ARG001
+    return Fill.objects.filter(pk__in=[row.pk for row in rows]).update(submitted_rows=b"")
+
+
 def _delete_rows(rows: Sequence[Fill | Collection], now: datetime) -> int:  # noqa: ARG001
     for row in rows:
         row.delete()
@@ -50,6 +61,17 @@ def register_retention() -> None:
     retention.register(
         RetentionCategory(
             "sheets.files", _("上传来填的表格"), 1, shortest, _list_expired_uploads, _delete_drafts_and_files, most=1
+        )
+    )
+    retention.register(
+        RetentionCategory(
+            "sheets.submissions",
+            _("社区报送的表里的内容"),
+            SUBMISSION_DAYS,
+            _("截止以后留给街道汇总和核对；本地定的"),
+            _list_expired_submissions,
+            _delete_submitted_rows,
+            most=3 * SUBMISSION_DAYS,
         )
     )
     retention.register(

@@ -9,6 +9,7 @@ urlpatterns = [
     path("", lists.show_remembered_forms, name="forms"),
     path("fills/", lists.list_form_fills, name="fills"),
     path("fills/<uuid:uuid>/", fill.show_form_fill, name="fill"),
+    path("fills/<uuid:uuid>/<int:number>/", fill.show_other_sheet, name="other_sheet"),
     path("forms/<uuid:uuid>/again/", lists.refill_remembered_form, name="again"),
     path("people/<uuid:uuid>/", lists.list_forms_for_resident, name="for_person"),
     path("collections/", collection.list_form_collections, name="collections"),

@@ -164,6 +164,10 @@ class ImportDraft:
         self.asked[question.key] = AskedQuestion(question, answer, origin)
         return answer
 
+    def get_field(self, code: str) -> ImportField:
+        """Return the field with this code."""
+        return self._fields[code]
+
     def get_raw_text(self, line: SheetRow, code: str) -> str:
         """Return the raw text of a field in a row, or "" if the list has no such column."""
         return line.cells[self.mapped[code]].text if code in self.mapped else ""

@@ -169,6 +169,8 @@ def parse_birth_year(text: str) -> int:
     read = int(found["year"]) if found else 0
     if not found and re.match(r"\d{8}(?!\d)|\d{4}\D", written):
         read = parse_typed_date(written).year
+    if not found and not read and re.search(r"\d[-./年月]\d+[-./年月]|^\d{5,7}$", written):
+        raise build_invalid_input_refusal(_("看不懂出生日期“%(text)s”。请像 1944-03-05 这样写。"), text)
     if read not in YEARS:
         raise build_invalid_input_refusal(_("看不懂出生年份“%(text)s”。请写四位数字，像 1944 这样；不写年龄。"), text)
     return read

@@ -15,7 +15,9 @@ HOUSEHOLD_HEAD = "户主"
 # Whom a list may be about, who stands beside them with dates of their own, and of whom it has only a telephone
 SUBJECTS = (
     r"(?:家庭)?(?:成员|人员)\d?|本人|居民|村民|业主|房主|产权人|住户|租[户客]|承租人|居住人|老年?人|长者|儿童|幼儿|学生|孩子|"
-    "党员|志愿者|义工|申请人|参保人|残疾人|股东|员工|职工|(?:帮扶|服务|救助)?对象|帮扶人"
+    "党员|志愿者|义工|申[请报]人|参保人|残疾人|股东|员工|职工|会员|学员|遗属|退役[军士][人兵]|个人|流动人口|[租暂]住人|"
+    "享受人|.{0,4}对象|帮扶人|(?!.*(?:工作|服务|护理|照[料护]|帮扶|经办|填[表报]|登记|录入|调查|走访|审核|采集|联[系络]|同住))"
+    ".{1,4}[人成]员"
 )
 _FAMILY = (
     rf"{HOUSEHOLD_HEAD}|配偶|丈夫|妻子?|[男女]方|[父母]亲?|父母|家长|子女\d?|儿子|女儿|"
@@ -27,6 +29,9 @@ _CONTACTS = (
 )
 _ANYBODY = re.compile(f"{FORMER_HOMES}|{HANDLERS}")
 _ROLE = re.compile(f"{SUBJECTS}|{_FAMILY}|{_CONTACTS}")
+_HEADS_TICKS = re.compile(
+    "党员|志愿者|义工|残疾人|老年?人|[学会][生员]|儿童|租[户客]|遗属|退役..|流动人口|(?!帮扶|服务|救助).+对象|(?!家庭).+[人成]员"
+)
 _NAME = re.compile(r"(.{0,7}?)的?(?:姓名|名字)(\d?)")
 _ANY_PHONE = re.compile(r"(?:联系)?(?:电话|手机)(?:号码?)?|联系方式")
 _INSTRUCTION = re.compile(r"[必选]填[，,；;：: ]|[没无]|可填")  # （必填，没有手机的填子女的）
@@ -80,6 +85,11 @@ def is_main_person_role(role: str) -> bool:
     return re.fullmatch(SUBJECTS, role) is not None
 
 
+def is_person_role(role: str) -> bool:
+    """Return whether the words before a heading's core word name a person, whoever that is."""
+    return _ROLE.fullmatch(_normalize_role_in_heading(role)) is not None
+
+
 def is_contact_role(role: str) -> bool:
     """Return whether a role in a heading is only a contact or clerk for the row's person."""
     return re.fullmatch(_CONTACTS, role) is not None
@@ -110,10 +120,8 @@ class NameColumns:
                 self.roles[column] = _normalize_role_in_heading(named[1] + named[2]) or _find_role_in_brackets(
                     heads[column]
                 )
-            elif _ROLE.fullmatch(key) and not re.fullmatch(
-                "党员|志愿者|义工|残疾人|老(?:年)?人|学生|儿童|租[户客]", key
-            ):
-                self.roles[column] = _normalize_role_in_heading(key)  # those others head columns of ticks
+            elif _ROLE.fullmatch(key) and not _HEADS_TICKS.fullmatch(key):
+                self.roles[column] = _normalize_role_in_heading(key)
 
     def find_column_role(self, column: int, names: Collection[str]) -> str | None:
         """Return the role in a column's heading, such as 户主 for 户主电话; None if it matches none of `names`."""

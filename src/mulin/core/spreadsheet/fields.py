@@ -7,7 +7,8 @@ from itertools import chain
 
 from mulin.core.registry import Registry
 from mulin.core.spreadsheet.column_guessing import SheetHeadings
-from mulin.core.spreadsheet.column_owners import HIDDEN_SUFFIX
+from mulin.core.spreadsheet.column_owners import HIDDEN_SUFFIX, is_person_role
+from mulin.core.spreadsheet.core_words import CoreHeading, find_core_heading
 from mulin.core.spreadsheet.import_field import ImportField
 from mulin.core.spreadsheet.table import Sheet
 from mulin.core.spreadsheet.vocabulary import normalize_heading, strip_heading_hint
@@ -34,10 +35,29 @@ def get_free_text_headings() -> frozenset[str]:
 
 def analyze_headings(head: tuple[str, ...]) -> SheetHeadings:
     """Prepare a sheet's headings for guessing columns; a hidden column is never guessed."""
-    return SheetHeadings(
-        [strip_heading_hint(name) for name in head],
-        ["" if HIDDEN_SUFFIX in name else normalize_heading(name) for name in head],
-    )
+    keys = ["" if HIDDEN_SUFFIX in name else normalize_heading(name) for name in head]
+    return SheetHeadings([strip_heading_hint(name) for name in head], _reduce_to_core_words(keys))
+
+
+def _reduce_to_core_words(keys: list[str]) -> list[str]:
+    """Replace each unknown heading by its owner and core word, unless a known heading says the same."""
+    known = get_known_headings()
+    cores = [find_core_heading(key) for key in keys]
+    taken = {_get_meaning(core) for key, core in zip(keys, cores, strict=True) if core and key in known}
+
+    reduced = []
+    for key, core in zip(keys, cores, strict=True):
+        is_plain = core is not None and (not core.owner or is_person_role(core.owner))
+        if core and is_plain and key not in known and _get_meaning(core) not in taken:
+            reduced.append(core.owner + core.word)
+        else:
+            reduced.append(key)
+    return reduced
+
+
+def _get_meaning(core: CoreHeading) -> CoreHeading:
+    """Return what a heading competes for; an import reads its door from an address or from a room number."""
+    return core._replace(word="住址") if core.word in {"房号", "门牌号"} else core
 
 
 def guess_column_mapping(fields: tuple[ImportField, ...], head: tuple[str, ...]) -> dict[str, int]:

@@ -36,7 +36,7 @@ def open_spreadsheet(data: bytes, most_unpacked: int) -> list[SheetSource]:
         It is no table, or broken, or has a password. The message says what to do.
     """
     if other := _detect_non_spreadsheet(data):
-        raise BadTable(_("这是%(kind)s，不是表格。只收 Excel 表格（XLSX、XLS）和 CSV。") % {"kind": other})
+        raise BadTable(_("这是%(kind)s，不是表格。只收 Excel、CSV，和有表格的 Word、PDF。") % {"kind": other})
     try:
         if data.startswith(b"PK"):
             return _open_zip_workbook(data, most_unpacked)
@@ -65,7 +65,6 @@ def _detect_non_spreadsheet(data: bytes) -> str:
     if data[4:8] == b"ftyp":
         return _("照片或视频")
     kinds = {
-        b"%PDF": _("PDF 文件"),
         b"\xff\xd8\xff": _("图片"),
         b"\x89PNG": _("图片"),
         b"GIF8": _("图片"),
@@ -97,10 +96,10 @@ def _open_zip_workbook(data: bytes, most_unpacked: int) -> list[SheetSource]:
         raise BadTable(_("这是 OpenDocument 表格（.ods）。") + save)
     if any(name.endswith(".iwa") or name == "index.zip" for name in names):
         raise BadTable(_("这是苹果电脑的 Numbers 表格（.numbers）。请在 Numbers 里导出为 Excel 再来。"))
-    if "word/document.xml" in names or b"opendocument.text" in said:
-        raise BadTable(_("这是 Word 文档。请把里面的表格复制到 Excel，存成 .xlsx 再来。"))
+    if b"opendocument.text" in said:
+        raise BadTable(_("这是 OpenDocument 文档（.odt）。请另存为 .docx 再来。"))
     if any(name.startswith("ppt/") for name in names):
-        raise BadTable(_("这是演示文稿，不是表格。只收 Excel 表格（XLSX、XLS）和 CSV。"))
+        raise BadTable(_("这是演示文稿，不是表格。只收 Excel、CSV，和有表格的 Word、PDF。"))
     if not any(name.startswith("xl/") for name in names):
         raise BadTable(_("这是压缩包。请先解开，再上传里面的表格。"))
     return XlsxReader(data, most_unpacked).list_worksheets()
@@ -110,5 +109,5 @@ def _open_legacy_workbook(data: bytes) -> list[SheetSource]:
     if "EncryptedPackage".encode("utf-16-le") in data:
         raise BadTable(xls.get_password_protected_message())
     if "WordDocument".encode("utf-16-le") in data:
-        raise BadTable(_("这是 Word 文档。请把里面的表格复制到 Excel，存成 .xlsx 再来。"))
+        raise BadTable(_("这是旧格式的 Word 文档。请用 Word 或 WPS 另存为 .docx 再来。"))
     return xls.open_xls_workbook(data)

@@ -32,6 +32,11 @@ def is_html_document(start: str) -> bool:
     )
 
 
+def strip_xml_declaration(text: str) -> str:
+    """Return a decoded page without the line that names its encoding, which the parser would refuse."""
+    return _DECLARED.sub("", text)
+
+
 def open_html_tables(data: bytes) -> list[SheetSource]:
     """Return the tables of an HTML page as one sheet, one below the other.
 
@@ -40,8 +45,7 @@ def open_html_tables(data: bytes) -> list[SheetSource]:
     BadTable
         There is no table in it.
     """
-    text = _DECLARED.sub("", decode_unknown_encoding(data))
-    root = html.document_fromstring(text)
+    root = html.document_fromstring(strip_xml_declaration(decode_unknown_encoding(data)))
     if root.find(".//table") is None:
         raise BadTable(_("这是一个网页，里面没有表格。请用 Excel 或 WPS 打开它，另存为 .xlsx 再来。"))
     return [SheetSource("", hidden=False, grid=lambda most: _read_html_grid(root, most))]

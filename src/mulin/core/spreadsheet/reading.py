@@ -33,7 +33,7 @@ def read_spreadsheet(
     longest: int = LONGEST_CELL,
     most_bytes: int = MOST_BYTES,
 ) -> Sheet:
-    """Read the list in a file: XLSX, XLS, CSV in any encoding, or HTML and XML disguised as XLS.
+    """Read the list in a file: XLSX, XLS, CSV in any encoding, HTML and XML disguised as XLS, Word or PDF.
 
     Hidden sheets and rows are left out, and hidden columns are marked in `head`, so that they are read only when
     somebody chooses them. `told` says so, and names totals and notes. What is wrong with a cell is its `fault`, which
@@ -129,14 +129,30 @@ def read_all_sheets(data: bytes, *, most_bytes: int = MOST_BYTES) -> Iterator[tu
         yield part.name, _read_sheet_grid(part, ALL_ROWS + EXTRA_ROWS_ALLOWED).lines
 
 
-def _open_sheets(data: bytes, most_bytes: int) -> list[SheetSource]:
-    from mulin.core.spreadsheet import file_formats  # noqa: PLC0415 - its libraries are slow to load
+def convert_to_spreadsheet(data: bytes, *, most_bytes: int = MOST_BYTES) -> bytes:
+    """Return a Word or PDF file's tables as a workbook, and a spreadsheet as it is.
+
+    Every reading does this by itself. As it is slow, whoever reads a file several times converts it first.
+
+    Raises
+    ------
+    BadTable
+        The file is empty or too large, or a document without a table that can be read.
+    """
+    from mulin.core.spreadsheet import documents  # noqa: PLC0415 - its libraries are slow to load
 
     if len(data) > most_bytes:
         raise BadTable(_("文件太大了，最多 %(most)s MB。请分成几个文件。") % {"most": most_bytes // 1024 // 1024})
     if not data.strip():
         raise BadTable(_("这个文件是空的。"))
-    return file_formats.open_spreadsheet(data, MAX_UNPACK_RATIO * most_bytes)
+    return documents.convert_document_to_workbook(data)
+
+
+def _open_sheets(data: bytes, most_bytes: int) -> list[SheetSource]:
+    from mulin.core.spreadsheet import file_formats  # noqa: PLC0415 - its libraries are slow to load
+
+    table = convert_to_spreadsheet(data, most_bytes=most_bytes)
+    return file_formats.open_spreadsheet(table, MAX_UNPACK_RATIO * most_bytes)
 
 
 def _read_sheet_grid(part: SheetSource, most: int) -> RawGrid:

@@ -25,7 +25,7 @@ _EXAMPLE_MARKER = re.compile(
     r"|\$?\{.*\}|</?JX:.*"  # a program's placeholders
 )
 _DUMMY_VALUE = re.compile(
-    r"^(?:张三|李四|王五|赵六)$|某某|^.某$|(?<![\dX×])[X×]{2,}(?![\dX×])|^[示样]例|^测试|导入|(?<!\d)1\d\d?12345678"
+    r"^(?:张三|李四|王五|赵六)$|某某|^.某$|(?<![\dX×])[X×]{2,}(?![\dX×])|^[示样]例|^测试|(?<!\d)1\d\d?12345678"
 )
 _PLACE = re.compile(r"街道|乡镇|区县|社区")
 _FIRST_IS_EXAMPLE = re.compile(r"(?:第一|首)[行条].{0,6}[示样范]例")

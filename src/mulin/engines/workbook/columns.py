@@ -183,6 +183,7 @@ class _ColumnDescriber:
             date_format=grid.sheet.read_style(row, number).date or any(rule.get("type") == "date" for rule in rules),
             example=example,
             printed=printed,
+            has_dropdown=bool(listed) and not boxes,
         )
         return replace(column, date_pattern=self.find_date_pattern(column, said))
 

@@ -25,7 +25,7 @@ from mulin.engines.workbook.labels import BlankLocation, FormCell, find_fillable
 from mulin.engines.workbook.layout import Column, Document, Layout, LayoutDoubt, Row, TableKind
 from mulin.engines.workbook.package import BadWorkbookError, OfficePackage
 from mulin.engines.workbook.word import WordFile
-from mulin.engines.workbook.word_detection import is_table_of_rows
+from mulin.engines.workbook.word_detection import asks_for_one_name, is_table_of_rows
 from mulin.engines.workbook.word_sheets import build_workbook_of_tables, list_word_sheets
 from mulin.engines.workbook.word_tables import is_word_document
 
@@ -61,6 +61,16 @@ def _build_single_person_form(fields: Sequence[FormCell], sheet: str = "") -> Do
 def list_single_person_form_cells(grid: SheetView) -> list[FormCell]:
     """Return the cells of a sheet that is a form for one person rather than a table."""
     return grid.list_fields(range(1, min(grid.last, LONGEST_DOCUMENT) + 1))
+
+
+def _read_single_person_sheet(book: Workbook, grid: SheetView) -> Document:
+    """Read a sheet that is a form for one person, with the drop-down of each of its blanks."""
+    cells = list_single_person_form_cells(grid)
+    blanks = []
+    for place in find_fillable_form_fields(cells):
+        choices = () if place.fields[0].text.strip() else book.list_choices(grid.sheet, *place.fields[0].area[:2])
+        blanks.append(replace(place.blank, choices=tuple(choices)) if choices else place.blank)
+    return replace(_build_single_person_form(cells, grid.sheet.name), blanks=tuple(blanks))
 
 
 def _is_single_person_form(grid: SheetView, heads: TableHeader | None) -> bool:
@@ -310,37 +320,48 @@ def detect_sheet_layout(
             raise BadWorkbookError("no-table")
         heads = build_table_header(grid, *head_rows)
     elif heads is None or (kind is None and _is_single_person_form(grid, heads)):
-        return _build_single_person_form(list_single_person_form_cells(grid), grid.sheet.name)
+        return _read_single_person_sheet(book, grid)
     layout = _read_table_layout(book, grid, heads, example_rows, kind)
     layout = replace(layout, tables=tuple(candidate.sheet.name for candidate, _heads in found))
     return replace(layout, doubts=("sheet", *layout.doubts)) if len(found) > 1 else layout
 
 
+def _detect_word_tables(
+    package: OfficePackage, document: Document, sheet: str | None, answers: dict[str, Any]
+) -> dict[str, Layout]:
+    """Return the layouts of a document's lists and count tables; `answers` hold for `sheet`, or for the first."""
+    sheets = list_word_sheets(package)
+    if not sheets:
+        return {}
+
+    book = Workbook(build_workbook_of_tables(sheets))
+    has_own_name = asks_for_one_name(document, sheets.values())
+    layouts: dict[str, Layout] = {}
+    for name, word_sheet in sheets.items():
+        is_meant = name == sheet if sheet else not layouts
+        with suppress(BadWorkbookError):
+            layout = detect_sheet_layout(book, name, knows=answers["knows"])
+            if not isinstance(layout, Layout):
+                continue
+
+            is_chosen = len(sheets) == 1 and answers["head_rows"]
+            if is_chosen or is_table_of_rows(layout, word_sheet, has_own_name=has_own_name):
+                corrected = detect_sheet_layout(book, name, **answers) if is_meant else layout
+                layouts[name] = corrected if isinstance(corrected, Layout) else layout
+    return layouts
+
+
 def _detect_word_form(package: OfficePackage, sheet: str | None, **answers: Any) -> Layout | Document:
     """Detect a list or a count table in a Word document, or else the blanks of a form for one person."""
     document = _build_single_person_form(WordFile(package).fields)
-    sheets = list_word_sheets(package)
-    book = Workbook(build_workbook_of_tables(sheets)) if sheets else None
-    is_chosen = bool(answers["head_rows"] or answers["kind"])
-    meant_name = sheet or next(iter(sheets), "")
-
-    layouts = {}
-    for name in sheets if book else ():
-        with suppress(BadWorkbookError):
-            is_meant = name == meant_name
-            layout = detect_sheet_layout(book, name, **(answers if is_meant else {"knows": answers["knows"]}))  # type: ignore[arg-type]
-            if isinstance(layout, Layout) and (
-                (is_meant and is_chosen) or is_table_of_rows(layout, sheets[name], document)
-            ):
-                layouts[name] = layout
+    layouts = _detect_word_tables(package, document, sheet, answers)
 
     if layouts and (not sheet or sheet in layouts):
         layout = layouts[sheet or next(iter(layouts))]
         doubts = ("sheet", *layout.doubts) if len(layouts) > 1 and not sheet else layout.doubts
+        names = tuple(layouts)
         title = layout.title or document.title
-        return replace(
-            layout, title=title, sheets=tuple(layouts), tables=tuple(layouts), doubts=doubts, extension="docx"
-        )
+        return replace(layout, title=title, sheets=names, tables=names, doubts=doubts, extension="docx")
     if not document.blanks:
         raise BadWorkbookError("no-table")
     return document

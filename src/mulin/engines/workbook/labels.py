@@ -24,7 +24,7 @@ from mulin.engines.workbook.slots import (
     format_answer_text,
 )
 
-RESERVED = re.compile(r"签字|签名|签章|手印|捺印|指印|意见|照片|相片|审批|审核")
+RESERVED = re.compile(r"签字|签名|签章|手印|捺印|指印|(?<![答回]复)意见|照片|相片|审批|审核")
 _SEAL = re.compile(r"盖章|公章")
 _OWN = re.compile(r"(?:申请人|本人|个人|老人|老年人|对象)?的?(?:基本)?(?:情况|信息|资料)?")
 _OTHER_PERSON = re.compile(
@@ -80,6 +80,7 @@ def _build_fillable_field_location(
         hint=hint,
         reserved=bool(RESERVED.search(remove_spaces_nfkc("".join(labels))) or signed or sealed),
         line=line,
+        in_table=fields[0].framed,
         date_pattern=pattern if DATE_HEADING.search(heads[-1]) else "",
     )
     return BlankLocation(blank, fields, slot)

@@ -17,7 +17,7 @@ LayoutDoubt = Literal[
     "example",  # a row was taken for an example that may be somebody, or the other way round
     "second-table",  # more heads stand below the list; only the first table is filled
 ]
-ProblemReason = Literal["formula", "locked", "merged", "too-long", "not-a-choice", "differs"]
+ProblemReason = Literal["formula", "locked", "merged", "too-long", "not-a-choice", "differs", "picture"]
 
 
 @dataclass(frozen=True)
@@ -42,6 +42,7 @@ class Column:
     example: Value = None
     codes: Mapping[str, str] = field(default_factory=dict)  # 1.男 2.女 in the heading: the choice 男 is written as 1
     printed: Value = None  # what every prepared row already says, such as □是 □否
+    has_dropdown: bool = False  # the cells refuse anything but `choices`
 
     @property
     def letter(self) -> str:
@@ -95,6 +96,7 @@ class Blank:
     reserved: bool = False  # for a signature, a seal, a photograph or an opinion, or locked; never written
     line: int = 0  # from 1, in a small table such as that of the family
     date_pattern: str = ""
+    in_table: bool = True
 
     @property
     def heading(self) -> str:

@@ -34,7 +34,7 @@ class OfficePackage:
 
     def __init__(self, data: bytes) -> None:
         if not data.startswith(b"PK"):
-            raise BadWorkbookError(_detect_non_zip_format(data))
+            raise BadWorkbookError(detect_non_zip_format(data))
         try:
             with zipfile.ZipFile(io.BytesIO(data)) as file:
                 listed = [one for one in file.infolist() if not one.is_dir()]
@@ -111,7 +111,7 @@ class OfficePackage:
         return out.getvalue()
 
 
-def _detect_non_zip_format(data: bytes) -> RefusalReason:
+def detect_non_zip_format(data: bytes) -> RefusalReason:
     """Name the format of a file that is no ZIP; office systems also export XML, HTML and RTF as Office files."""
     if data.startswith(COMPOUND_FILE):
         streams: dict[str, RefusalReason] = {"EncryptedPackage": "encrypted", "Workbook": "xls", "WordDocument": "doc"}

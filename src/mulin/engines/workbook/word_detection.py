@@ -3,22 +3,33 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
+from itertools import pairwise
 
+from mulin.engines.workbook.hints import remove_spaces_nfkc
 from mulin.engines.workbook.layout import Document, Layout
 from mulin.engines.workbook.word_sheets import WordSheet
 
 _LIST_TITLE = re.compile("名单|名册|汇总|统计|一览|明细|台账|清[单册]")
-_NAME = re.compile("(?:户主|申请人|本人)?姓名|申请人|户主")
+_NAME = re.compile("(?:户主|申请人|本人)?姓名|申请人")
 _DETAIL = re.compile(r"姓名|性别|民族|出生.*|身份证.*|.*住址|.*(?:时间|地点|主题|编号)")
 _ANSWER_HEADING = re.compile(".*(?:内容|情况|信息|填写|记录|意见|说明)|备注")
 
 
-def is_table_of_rows(layout: Layout, sheet: WordSheet, document: Document) -> bool:
-    """Return whether a table, which was read as `layout`, is one of like rows; `document` is the other reading."""
-    has_own_name = any(
-        _NAME.fullmatch(blank.heading) and len(blank.heads) == 1 and not (blank.line or blank.reserved)
-        for blank in document.blanks
-    )
+def asks_for_one_name(document: Document, sheets: Iterable[WordSheet]) -> bool:
+    """Return whether a document has a blank for the name of one person, in its text or beside a label in a table."""
+    if any(_NAME.fullmatch(blank.heading) and not (blank.in_table or blank.reserved) for blank in document.blanks):
+        return True
+
+    for row in (row for sheet in sheets for row in sheet.table.rows):
+        texts = [remove_spaces_nfkc(cell.passage.text).rstrip(":") for cell in row.cells if not cell.continues]
+        if any(_NAME.fullmatch(label) and not beside for label, beside in pairwise(texts)):
+            return True
+    return False
+
+
+def is_table_of_rows(layout: Layout, sheet: WordSheet, *, has_own_name: bool) -> bool:
+    """Return whether a table that was read as `layout` is one of like rows, and not part of one person's form."""
     is_titled_list = _LIST_TITLE.search(layout.title) is not None
     is_numbered = any(column.serial for column in layout.columns)
     row_numbers = [*layout.free_rows, *layout.example_rows, *(row.number for row in layout.rows)]

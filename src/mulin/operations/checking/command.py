@@ -36,7 +36,7 @@ def run_check_command(args: argparse.Namespace) -> int:  # noqa: ARG001
     for one in found:
         sys.stdout.write(f"{one}\n")
     worst = max((one.level for one in found), default=0)
-    if not found:
+    if not worst:
         sys.stdout.write("✓ 都好 · all is well\n")
     return worst
 

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+ADVICE = 0  # it leaves the exit status alone
 WARNING = 1
 UNSAFE = 2
 
 
 @dataclass(frozen=True)
 class Finding:
-    """A problem and its remedy, in Chinese and English; `level` is `WARNING` or `UNSAFE`."""
+    """A problem and its remedy, in Chinese and English; `level` is `ADVICE`, `WARNING` or `UNSAFE`."""
 
     level: int
     code: str

@@ -12,13 +12,14 @@ from django.db import connection
 
 from mulin.core import storage
 from mulin.core.db import servers
+from mulin.core.spreadsheet.libreoffice import find_libreoffice
 from mulin.engines.typeset.fonts import FontBook, NoFont
 from mulin.operations import command_errors, server_reports
 from mulin.operations.backup import status
 from mulin.operations.backup.refusals import Unusable
 from mulin.operations.backup.snapshot import find_postgres_program
 from mulin.operations.checking import capacity
-from mulin.operations.checking.finding import UNSAFE, WARNING, Finding
+from mulin.operations.checking.finding import ADVICE, UNSAFE, WARNING, Finding
 
 LOW_DISK_BYTES = 2 * 2**30
 VERY_LOW_DISK_BYTES = 200 * 2**20
@@ -35,6 +36,7 @@ def check_server_machine(now: datetime) -> Iterator[Finding]:
     yield from check_backups(now)
     yield from _check_postgres_tools()
     yield from _check_chinese_fonts()
+    yield from check_libreoffice()
 
 
 def check_data_folder_permissions(folder: Path) -> Iterator[Finding]:
@@ -144,4 +146,14 @@ def _check_chinese_fonts() -> Iterator[Finding]:
         yield Finding(
             WARNING, "fonts", "没有中文字体，回执和公告印不出 PDF。", "No Chinese typeface: no slip or notice as PDF.",
             "请装 fonts-noto-cjk。", "Install fonts-noto-cjk.",
+        )  # fmt: skip
+
+
+def check_libreoffice() -> Iterator[Finding]:
+    """Yield advice if superiors' forms in the old Office formats cannot be converted."""
+    if find_libreoffice() is None:
+        yield Finding(
+            ADVICE, "libreoffice", "没有 LibreOffice，.xls、.doc、.et、.wps 的表要先另存为新格式才能填。",
+            "No LibreOffice: forms in .xls, .doc, .et or .wps must first be saved in a new format.",
+            "请装 libreoffice-calc 和 libreoffice-writer。", "Install libreoffice-calc and libreoffice-writer.",
         )  # fmt: skip

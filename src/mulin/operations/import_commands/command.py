@@ -178,7 +178,7 @@ def _import_list_file(args: argparse.Namespace) -> int:
     from mulin.core.imports.registry import IMPORT_TYPES  # noqa: PLC0415
     from mulin.core.imports.value_descriptions import build_parsed_preview  # noqa: PLC0415
     from mulin.core.places.queries import list_communities  # noqa: PLC0415
-    from mulin.core.spreadsheet import ALL_BYTES, ALL_ROWS, read_spreadsheet  # noqa: PLC0415
+    from mulin.core.spreadsheet import ALL_BYTES, ALL_ROWS, convert_to_spreadsheet, read_spreadsheet  # noqa: PLC0415
     from mulin.operations.import_commands import console  # noqa: PLC0415
 
     if not args.file.is_file():
@@ -186,7 +186,7 @@ def _import_list_file(args: argparse.Namespace) -> int:
     community = list_communities().filter(code=args.community).first() if args.community else None
     if args.community and community is None:
         raise BadTable(f"没有代号是 {args.community} 的社区（村）。")
-    data = args.file.read_bytes()
+    data = convert_to_spreadsheet(args.file.read_bytes(), most_bytes=ALL_BYTES)
     original = rejected_rows.strip_error_column_and_example_rows(
         read_spreadsheet(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES)
     )

@@ -10,7 +10,7 @@ from mulin.apps.collective.imports.terms import USES
 from mulin.apps.collective.models import Asset, Stake
 from mulin.core.imports.quantities import AREA, MONEY, QuantityField, build_count_measure
 from mulin.core.imports.roll.columns import DOOR
-from mulin.core.imports.steps.state_words import BELONGINGS, DEAD, MOVED, PRESENT, RELATIVE
+from mulin.core.imports.steps.state_words import DEAD, MOVED, PRESENT
 from mulin.core.imports.steps.states import ENDED, KEEP, EndedStatus, StatusVocabulary
 from mulin.core.spreadsheet import vocabulary
 from mulin.core.spreadsheet.import_field import ImportField
@@ -92,7 +92,11 @@ STAKES: tuple[ImportField, ...] = (
     ImportField("birth_year", _("出生年份"), ("出生年份", "出生日期", "出生年月"), offered=False),
     ImportField("door", _("门牌"), DOOR, numbered=True),
     QuantityField(
-        "shares", _("股数"), ("股数", "份额", "持股数", "股份", "股权份额", "shares"), required=True, measure=_SHARES
+        "shares",
+        _("股数"),
+        ("股数", "份额", "持股数", "股份", "股权份额", "合计股数", "总股数", "shares"),
+        required=True,
+        measure=_SHARES,
     ),
     ImportField("starts_on", _("确认日期"), ("确认日期", "取得日期", "起始日期")),
     ImportField("why", _("取得原因"), ("取得原因", "取得方式", "确认依据", "依据")),
@@ -146,6 +150,5 @@ STAKE_STATUSES = StatusVocabulary(
         EndedStatus(ENDED, "退[出股社]|丧失|取消|终止|已转[让出]|收回"),
         EndedStatus(ENDED, MOVED, default=KEEP, default_elsewhere=KEEP),
     ),
-    others_before=RELATIVE,
-    others=f"{BELONGINGS}|继承|受让",
+    about_people=True,
 )

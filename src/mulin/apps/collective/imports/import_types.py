@@ -7,6 +7,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.collective.imports import assets, columns, contracts, members
 from mulin.apps.collective.imports.undo import register_undo_handlers
+from mulin.apps.collective.imports.unit_prices import ask_about_unit_prices
 from mulin.apps.collective.models import Asset, Contract
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.core.imports import registry
@@ -68,7 +69,7 @@ CONTRACTS = ImportType(
     rank=91,
     has_total_rows=True,
     previews_all_rows=True,
-    steps=(contracts.read_contract_asset_names,),
+    steps=(contracts.read_contract_asset_names, ask_about_unit_prices),
     hints=_build_contract_import_column_hints,
     value_labels=lambda: {"months": dict(Contract.MONTHS), "found": dict(Contract.Found.choices)},
     value_formats={"rise": lambda increase: _format_rent_increase(*increase)},

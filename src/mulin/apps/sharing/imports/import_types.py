@@ -8,6 +8,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.sharing.imports import columns
 from mulin.apps.sharing.imports.books import BooksImport
 from mulin.apps.sharing.imports.undo import register_undo_handlers
+from mulin.apps.sharing.imports.volumes import add_volumes_to_titles, ask_about_lent_books
 from mulin.core.imports import registry
 from mulin.core.imports.hints import format_example_hint
 from mulin.core.imports.registry import Hints, ImportType
@@ -31,6 +32,8 @@ BOOKS = ImportType(
     rank=70,
     has_total_rows=True,
     previews_all_rows=True,
+    steps=(add_volumes_to_titles,),
+    last_steps=(ask_about_lent_books,),
     hints=_build_book_import_column_hints,
 )
 

@@ -8,26 +8,32 @@ from uuid import UUID
 
 from django.db.models import Count, Q
 from django.http import HttpResponse
+from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.sheets.actions import collections
+from mulin.apps.sheets import encryption
+from mulin.apps.sheets.actions import collections, submissions, uploads
 from mulin.apps.sheets.desk.fill import serve_filled_file
 from mulin.apps.sheets.desk.lists import list_form_tabs
-from mulin.apps.sheets.forms.fills import DeadlineForm, FileRecipientForm, ReturnAnswerForm
+from mulin.apps.sheets.forms.fills import DeadlineForm, FileForm, FileRecipientForm, ReturnAnswerForm
 from mulin.apps.sheets.models import Answer, Collection
 from mulin.apps.sheets.policies import COLLECT_PERMISSION
+from mulin.apps.sheets.queries.files import build_file_download
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION
+from mulin.apps.sheets.queries.submissions import SubmissionGaps, open_collected_form
 from mulin.apps.sheets.rules.setup import FormSetup, RowMode
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_uuid
+from mulin.core.places.queries import find_subdistrict
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, Link, Listing, Record, build_due_cell, serve_list, serve_record
+from mulin.engines.workbook import Filled
 
 
 def _build_deadline_cell(collection: Collection, *, done: bool = False) -> Cell:
@@ -91,7 +97,11 @@ def list_form_collections(request: Request) -> HttpResponse:
 
 
 def _build_community_submission_rows(collection: Collection, viewer: Viewer) -> list[dict[str, Any]]:
-    rows = collection.answers.select_related("place", "fill").defer("fill__file").order_by("place__kind", "place_path")
+    rows = (
+        collection.answers.select_related("place", "fill")
+        .defer("fill__file", "fill__submitted_rows")
+        .order_by("place__kind", "place_path")
+    )
     answers = list(gate.filter_visible(rows, viewer, "list"))
     called = get_public_actor_names(one.fill.made_by for one in answers if one.fill)
     return [
@@ -99,6 +109,7 @@ def _build_community_submission_rows(collection: Collection, viewer: Viewer) -> 
             "answer": one,
             "state": _build_submission_state_cell(one),
             "by": called.get(one.fill.made_by, "") if one.fill else "",
+            "gaps": SubmissionGaps.from_json(one.fill.gaps if one.fill else ""),
         }
         for one in answers
     ]
@@ -114,30 +125,50 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
     setup = FormSetup.from_json(collection.setup)
     waiting = [one["answer"].place.title for one in answers if not one["answer"].fill_id]
     is_open = collection.closed_at is None
-    of_this = {"collection": collection, "by": viewer}
 
-    def download_merged_file(form: FileRecipientForm) -> HttpResponse:
-        given = {name: form.cleaned_data.get(name, "") for name in ("recipient", "purpose")}
-        return serve_filled_file(*collections.merge_submitted_community_forms(**of_this, **given, now=now))  # type: ignore[arg-type]
+    def get_chosen_answer() -> Answer:
+        chosen = parse_uuid(request.GET.get("row", ""))
+        return gate.get_visible_or_404(collection.answers.all(), viewer, "read", uuid=chosen)
+
+    def download_merged_file(form: FileRecipientForm, only: Answer | None = None) -> HttpResponse:
+        download, people = submissions.merge_submitted_community_forms(
+            collection=collection,
+            recipient=form.cleaned_data.get("recipient", ""),
+            purpose=form.cleaned_data.get("purpose", ""),
+            by=viewer,
+            now=now,
+            only=only,
+            in_old_format=form.cleaned_data.get("old_format", False),
+        )
+        return serve_filled_file(download, people)
 
     def return_answer_to_community(form: ReturnAnswerForm) -> None:
-        answer = gate.get_visible_or_404(
-            collection.answers.all(), viewer, "read", uuid=parse_uuid(request.GET.get("row", ""))
-        )
-        collections.return_submitted_form_to_community(answer=answer, reason=form.cleaned_data["reason"], by=viewer)
+        reason = form.cleaned_data["reason"]
+        submissions.return_submitted_form_to_community(answer=get_chosen_answer(), reason=reason, by=viewer)
 
     names_people = setup.mode != RowMode.COUNTS
     initial = {"recipient": setup.recipient, "purpose": setup.purpose or collection.title}
+    top = find_subdistrict()
+    for_checking = {"recipient": top.name if top else "", "purpose": collection.title}
     lacking = _("还没有报送，不在汇总表里：%(names)s。") % {"names": _("、").join(waiting)} if waiting else ""
     actions = {
         "join": Action(
             _("下载汇总表"),
             download_merged_file,
-            partial(FileRecipientForm, initial=initial, names_people=names_people),
+            partial(FileRecipientForm, initial=initial, names_people=names_people, old_format=setup.old_format),
             offered=len(waiting) < len(answers),
             success="",
-            note=lacking + (_("名单以各社区报送的为准，各栏内容取自现在的居民档案。") if names_people else ""),
+            note=lacking
+            + (_("上传了填好的表的社区，以表里的为准；其余社区的各栏内容取自现在的居民档案。") if names_people else ""),
             icon="download",
+        ),
+        "one": Action(
+            _("下载这个社区报的表"),
+            lambda form: download_merged_file(form, get_chosen_answer()),
+            partial(FileRecipientForm, initial=for_checking, names_people=names_people),
+            offered=len(waiting) < len(answers),
+            in_menu=False,
+            success="",
         ),
         "deadline": Action(
             _("修改截止日期") if is_open else _("重新收表"),
@@ -189,7 +220,19 @@ def show_form_requested_from_community(request: Request, uuid: UUID) -> HttpResp
         fill = collections.start_filling_requested_form(answer=answer, by=viewer, now=timezone.now())
         return reverse("sheets:fill", args=[fill.uuid])
 
+    def upload_completed_file(form: FileForm) -> HttpResponse:
+        file = form.cleaned_data["file"]
+        secret = encryption.get_browser_secret(request)
+        upload = uploads.Upload(file.name, file.read(), secret)
+        fill = uploads.start_completed_form_fill(answer=answer, upload=upload, by=viewer, now=timezone.now())
+        return encryption.set_secret_cookie(redirect("sheets:fill", fill.uuid), secret)
+
+    def download_blank_form(_form: object) -> HttpResponse:
+        blank = open_collected_form(collection, viewer, timezone.now())
+        return serve_filled_file(build_file_download(blank, Filled([blank.data]), collection.file_name), [])
+
     context = {"answer": answer, "collection": collection, "state": _build_submission_state_cell(answer)}
+    context["gaps"] = SubmissionGaps.from_json(answer.fill.gaps if answer.fill else "")
     record = Record(
         title=collection.title,
         url=request.path,
@@ -198,5 +241,19 @@ def show_form_requested_from_community(request: Request, uuid: UUID) -> HttpResp
         facts="sheets/collection_facts.html",
         context=lambda: {**context, "due": _build_deadline_cell(collection, done=bool(answer.fill_id))},
     )
-    action = Action(_("开始填报"), start_filling, offered=collection.closed_at is None, success="", in_menu=False)
-    return serve_record(request, record, {"start": action})
+    is_open = collection.closed_at is None
+    actions = {
+        "start": Action(_("开始填报"), start_filling, offered=is_open, success="", in_menu=False),
+        "upload": Action(
+            _("上传填好的表"),
+            upload_completed_file,
+            FileForm,
+            offered=is_open,
+            note=_("下一步先核对，再报送。档案里有的空格会补上，您填的内容不会改。"),
+            success="",
+            icon="upload",
+            frequent=True,
+        ),
+        "blank": Action(_("下载空白表"), download_blank_form, success="", icon="download"),
+    }
+    return serve_record(request, record, actions)

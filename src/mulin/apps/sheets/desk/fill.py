@@ -7,34 +7,43 @@ from functools import cached_property, partial
 from typing import Any
 from uuid import UUID
 
-from django.http import HttpResponse
+from django.http import Http404, HttpResponse
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.sheets import encryption
-from mulin.apps.sheets.actions import collections, fills
-from mulin.apps.sheets.desk.preview import SHOWN_NAMES, FillPreview, describe_worksheet_layout_doubts
-from mulin.apps.sheets.forms.fills import FileRecipientForm, PersonForm, ResidentSelectionForm, SendToCommunitiesForm
-from mulin.apps.sheets.forms.setup import MODES, CodesForm, ColumnsForm, LayoutForm, RowsForm
+from mulin.apps.sheets.actions import collections, fills, submissions
+from mulin.apps.sheets.desk.corrections import SheetCorrections
+from mulin.apps.sheets.desk.preview import SHOWN_NAMES, FillPreview
+from mulin.apps.sheets.desk.questions import Question, list_other_sheet_questions, list_questions
+from mulin.apps.sheets.forms.fills import (
+    FileRecipientForm,
+    SendToCommunitiesForm,
+)
+from mulin.apps.sheets.forms.setup import MODES
 from mulin.apps.sheets.models import Answer, Fill
 from mulin.apps.sheets.policies import COLLECT_PERMISSION
 from mulin.apps.sheets.queries.files import Download
-from mulin.apps.sheets.queries.fills import compare_with_previous_list, open_stored_form_file
-from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm, parse_form_file
+from mulin.apps.sheets.queries.fills import compare_with_previous_list, find_conversion_job, open_stored_form_file
+from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm
 from mulin.apps.sheets.queries.gaps import can_have_gaps, compute_form_key, list_form_gaps
-from mulin.apps.sheets.queries.initial_setup import propose_form_setup
+from mulin.apps.sheets.queries.other_sheets import (
+    PlannedSheet,
+    open_other_sheets,
+    plan_other_sheets,
+)
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
-from mulin.apps.sheets.rules.setup import BY_ROW, FormSetup, RowMode
+from mulin.apps.sheets.queries.single_forms import FOR_EACH
+from mulin.apps.sheets.rules.setup import FormSetup, RowMode
+from mulin.apps.sheets.rules.titles import follow_title
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
-from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.exports.disclosure import NOBODY, Disclosure, mark_as_download
 from mulin.core.exports.form_gaps import FormGap, GappedForm, GapRound, get_gap_filler
 from mulin.core.places.models import Kind
-from mulin.core.places.queries import find_community_of_path
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, render_record, serve_record
 
@@ -54,7 +63,6 @@ class FillPage:
         self.opened = opened
         self.setup = opened.setup
         self.viewer = request.viewer
-        self.change = partial(fills.update_form_fill, fill=fill, by=request.viewer)
 
     @cached_property
     def plan(self) -> FillPlan:
@@ -64,12 +72,36 @@ class FillPage:
     @property
     def names_people(self) -> bool:
         """Return whether the filled file names people, which makes its download a logged handover."""
-        return self.setup.mode != RowMode.COUNTS
+        return any(setup.mode != RowMode.COUNTS for setup in (self.setup, *self.setup.others.values()))
+
+    @cached_property
+    def others(self) -> list[PlannedSheet]:
+        """Return the further sheets that are filled in the same go."""
+        return plan_other_sheets(self.opened)
+
+    @cached_property
+    def questions(self) -> list[Question]:
+        """Return what is unsure, or makes no sense, in any sheet."""
+        of_others = (question for sheet in self.others for question in list_other_sheet_questions(sheet))
+        return [*list_questions(self.opened, self.plan), *of_others]
 
     @property
     def asks(self) -> bool:
-        """Return whether any guessed code or layout still needs a worker's confirmation."""
-        return bool(self.plan.new_codes or self.opened.doubts)
+        """Return whether any question or guessed code still needs a worker's confirmation."""
+        return bool(self.questions or self.plan.new_codes or any(sheet.plan.new_codes for sheet in self.others))
+
+    @property
+    def purpose(self) -> str:
+        """Return what the file is handed over for, as far as it is known."""
+        return follow_title(self.setup.purpose or self.fill.title, self.setup.title, self.opened.day)
+
+    @property
+    def download_label(self) -> str:
+        """Return the words on the download button; a form left empty is not called filled."""
+        is_empty = all(
+            plan.is_empty and not plan.update for plan in (self.plan, *(sheet.plan for sheet in self.others))
+        )
+        return _("原样下载") if is_empty else _("下载填好的表")
 
     @cached_property
     def gaps(self) -> list[FormGap]:
@@ -101,50 +133,18 @@ class FillPage:
             ),
         )
 
-    def save_selection(self, form: ResidentSelectionForm) -> None:
-        """Store the selection of residents, the reference date and the place."""
-        self.change(setup=form.build_setup(), day=form.cleaned_data["day"], place=form.cleaned_data.get("place"))
-
-    def save_person(self, form: PersonForm) -> None:
-        """Store the resident that a one-person form is about, and use that resident's community."""
-        person = resolve_person_field(form, "name", self.viewer)
-        self.change(
-            setup=self.setup, place=find_community_of_path(person.place_path), answers={"person": str(person.uuid)}
-        )
-
-    def save_layout(self, form: LayoutForm) -> None:
-        """Re-read the worksheet with the chosen layout; unchanged columns keep their data unless row type changes."""
-        setup = form.build_setup()
-        opened = replace(self.opened, setup=setup, form=parse_form_file(self.opened.data, setup, self.viewer))
-        moved = {"sheet", "first", "last"} & set(form.changed_data) and "mode" not in form.changed_data
-        title = self.fill.title
-        if "sheet" in form.changed_data:  # another sheet lists other people
-            title = opened.form.title or title
-            opened = replace(opened, setup=replace(setup, query=None))
-        setup = propose_form_setup(opened, title, mode="" if moved else form.cleaned_data["mode"])
-        lists = {RowMode.PEOPLE, RowMode.HOUSEHOLDS, RowMode.MEMBERS}
-        if setup.mode == self.setup.mode or {setup.mode, self.setup.mode} <= lists:
-            kept = {key: one for key, one in self.setup.slots.items() if key in setup.slots or key.startswith("blank:")}
-            setup = replace(setup, slots={**setup.slots, **kept})
-        stale = dict.fromkeys(self.opened.answers, "") if moved else {}
-        self.change(setup=setup, answers=stale)
-
-    def save_row_answers(self, form: RowsForm) -> str:
-        """Store the worker's answers to questions on the form's rows; return the next batch's URL, if any."""
-        self.change(setup=self.setup, answers=form.answers)
-        return f"{self.request.path}?do=rows&start={form.next_start}" if form.next_start else ""
-
     def download_filled_form(self, form: FileRecipientForm) -> HttpResponse:
         """Fill in the form, log the handover and return the file."""
-        download, plan = fills.hand_over_filled_form(
+        download, people = fills.hand_over_filled_form(
             fill=self.fill,
             opened=self.opened,
             recipient=form.cleaned_data.get("recipient", ""),
             purpose=form.cleaned_data.get("purpose", ""),
             by=self.viewer,
             now=self.opened.now,
+            in_old_format=form.cleaned_data.get("old_format", False),
         )
-        return serve_filled_file(download, plan.people, self.opened.source.field if self.opened.source else "name")
+        return serve_filled_file(download, people, self.opened.source.field if self.opened.source else "name")
 
     def send(self, form: SendToCommunitiesForm) -> str:
         """Send the form to the chosen communities and return the new collection's URL."""
@@ -156,71 +156,9 @@ class FillPage:
 
     def submit_to_office(self, _form: FileRecipientForm) -> None:
         """Submit the filled form to the sub-district office as the community's answer."""
-        collections.submit_requested_form_to_office(
+        submissions.submit_requested_form_to_office(
             fill=self.fill, opened=self.opened, by=self.viewer, now=self.opened.now
         )
-
-    def build_correction_actions(self) -> dict[str, Action]:
-        """Return the actions that change what is filled in."""
-        opened = self.opened
-        collected = self.fill.collection_id is not None
-        start = self.request.GET.get("start", "")
-        by_row = any(one.source == BY_ROW for one in self.setup.slots.values())
-        listing = self.setup.mode not in {RowMode.ONE, RowMode.COUNTS, RowMode.SOURCE}
-        actions = {
-            "who": Action(
-                _("选人和日期") if listing else _("范围和日期"),
-                self.save_selection,
-                partial(ResidentSelectionForm, opened=opened, fixed_place=collected),
-                button=_("保存"),
-                note=_("什么条件都不选，就是全部居民。") if listing and not opened.has_rows else "",
-                icon="funnel",
-                edits=True,
-            ),
-            "columns": Action(
-                _("调整各列"),
-                lambda form: self.change(setup=replace(self.setup, slots=form.assignments)),
-                partial(ColumnsForm, opened=opened),
-                button=_("保存"),
-                note=_("下载以后，全街道再填这张表都会沿用；统一填写的内容只留给本社区。"),
-                fields="sheets/columns_fields.html",
-                icon="layout-list",
-                edits=True,
-            ),
-            "codes": Action(
-                _("核对写法"),
-                lambda form: self.change(setup=form.build_setup()),
-                partial(CodesForm, opened=opened, plan=self.plan),
-                offered=bool(self.plan.codes),
-                button=_("保存"),
-                note=_("档案里的每种说法在这张表里怎么写。核对一次，以后不再问。"),
-                icon="list-checks",
-            ),
-        }
-        if self.setup.mode == RowMode.ONE:
-            actions["person"] = Action(_("选择居民"), self.save_person, PersonForm, button=_("保存"), icon="user-round")
-        if opened.has_rows:
-            actions["rows"] = Action(
-                _("逐行核对"),
-                self.save_row_answers,
-                partial(
-                    RowsForm,
-                    opened=opened,
-                    plan=self.plan,
-                    start=int(start) if start.isdecimal() and len(start) < 7 else 0,
-                ),
-                offered=by_row or any(match.candidates for match in self.plan.matches),
-                button=_("保存"),
-                note=_("没有确认的行不会填。"),
-                icon="check",
-                edits=True,
-            )
-        if opened.layout and not collected:
-            layout = partial(LayoutForm, opened=opened)
-            actions["layout"] = Action(
-                _("调整表头"), self.save_layout, layout, button=_("保存"), icon="layers", edits=True
-            )
-        return actions
 
     def build_actions(self) -> dict[str, Action]:
         """Return all actions that the viewer may take on the form being filled in."""
@@ -228,18 +166,28 @@ class FillPage:
         ready = not self.plan.refusal
         initial = {
             "recipient": setup.recipient or (_("社区公示栏") if setup.wall else ""),
-            "purpose": setup.purpose or self.fill.title,
+            "purpose": self.purpose,
+            "old_format": setup.returns_old,
         }
-        actions = self.build_correction_actions()
+        actions = SheetCorrections(self.request, self.fill, self.opened, self.plan).build_actions()
+        if self.opened.is_other_sheet:
+            return actions
+
         if asking := get_gap_filler().build_action(self.request, self.build_gapped_form):
             is_being_asked = any(gap_round.is_running for gap_round in self.rounds)
             actions["round"] = replace(asking, offered=bool(self.gaps) and not is_being_asked)
 
         one_press = not self.find_next_step()
         actions["download"] = Action(
-            _("换个单位或用途下载") if one_press else _("下载填好的表"),
+            _("换个单位或用途下载") if one_press else self.download_label,
             self.download_filled_form,
-            partial(FileRecipientForm, initial=initial, names_people=self.names_people, asks=self.asks),
+            partial(
+                FileRecipientForm,
+                initial=initial,
+                names_people=self.names_people,
+                asks=self.asks,
+                old_format=setup.old_format,
+            ),
             offered=ready,
             success="",
             note=_("交给谁、做什么用、有哪些栏目，会记入表上每位居民的查阅记录，本人看得到。填好的文件系统不保存。")
@@ -247,8 +195,8 @@ class FillPage:
             else "",
             intro="sheets/confirm.html",
             icon="download",
-            button=_("下载填好的表"),
-            in_menu=self.names_people or not one_press,
+            button=self.download_label,
+            in_menu=self.names_people or bool(setup.old_format) or not one_press,
         )
         if self.fill.collection_id is not None:
             actions["submit"] = Action(
@@ -257,7 +205,9 @@ class FillPage:
                 partial(FileRecipientForm, names_people=False, asks=self.asks),
                 offered=ready,
                 success=_("已报送。"),
-                note=_("名单和数字以现在为准，并记入每位居民的查阅记录。要留底的话，请先下载。"),
+                note=_("表里的内容加密保存，街道汇总以后按保存期限删除；报送会记入每位居民的查阅记录。")
+                if setup.is_submission
+                else _("名单和数字以现在为准，并记入每位居民的查阅记录。要留底的话，请先下载。"),
                 intro="sheets/confirm.html",
                 icon="send",
             )
@@ -266,9 +216,10 @@ class FillPage:
                 _("下发给社区"),
                 self.send,
                 SendToCommunitiesForm,
-                offered=ready and not self.fill.sealed and setup.mode != RowMode.ONE,
+                offered=not self.fill.sealed and self.opened.layout is not None,
                 success=_("已下发。"),
-                note=_("每个社区会收到一条待办，按现在的各列、条件和日期填。报齐以后可以下载汇总表。"),
+                note=_("每个社区会收到一条待办，按现在的各列、条件和日期填。报齐以后可以下载汇总表。")
+                + (_("只收“%(sheet)s”这一张工作表。") % {"sheet": self.opened.form.sheet} if setup.others else ""),
                 intro="sheets/confirm.html",
                 icon="send",
             )
@@ -277,16 +228,25 @@ class FillPage:
     def find_next_step(self) -> str:
         """Return the name of the next action, or "" if the file can be downloaded with one click."""
         if self.plan.refusal:
-            if self.setup.mode == RowMode.ONE:
-                return "person"
-            reads = any(one.fact for one in self.setup.slots.values())
-            return "who" if reads and not self.opened.has_rows else "columns"
+            return self._find_remedy()
         if any(match.is_open for match in self.plan.matches):
             return "rows"
+        if self.opened.is_other_sheet:
+            return ""
         if self.fill.collection_id is not None:
             return "submit"
         known = bool(self.setup.recipient and self.setup.purpose) or not self.names_people
         return "" if known and not self.asks else "download"
+
+    def _find_remedy(self) -> str:
+        """Return the action that lets a form be filled which cannot be yet."""
+        if self.opened.layout is None:
+            is_for_each = self.opened.answers.get(FOR_EACH)
+            return "record" if self.setup.mode == RowMode.SOURCE else "who" if is_for_each else "person"
+
+        reads = self.setup.mode == RowMode.COUNTS or any(one.fact for one in self.setup.slots.values())
+        needs_selection = not self.opened.has_rows or (self.setup.update_rows and self.setup.query is None)
+        return "who" if reads and needs_selection else "columns"
 
     def build_context(self) -> dict[str, Any]:
         """Return the template context of the form-filling page and of its action pages' side panel."""
@@ -297,9 +257,12 @@ class FillPage:
             "opened": opened,
             "plan": self.plan,
             "preview": FillPreview(opened, self.plan),
-            "doubts": describe_worksheet_layout_doubts(opened),
+            "questions": self.questions,
+            "others": [(number, sheet, FillPreview(*sheet)) for number, sheet in enumerate(self.others, 2)],
+            "purpose": self.purpose,
+            "download_label": self.download_label,
             "kind": source.title if source else MODES.get(RowMode(self.setup.mode), ""),
-            "one_press": not self.find_next_step(),
+            "one_press": not self.find_next_step() and not opened.is_other_sheet,
             "most": SHOWN_NAMES,
             "rounds": self.rounds,
         }
@@ -321,24 +284,51 @@ def _show_unavailable_form_fill(request: Request, fill: Fill, record: Record) ->
         "by": get_public_actor_names([fill.made_by]).get(fill.made_by, ""),
     }
     context["reported"] = answer is not None and answer.fill_id == fill.pk
-    closed = replace(record, template="sheets/fill_closed.html", facts="", context=lambda: context)
+    context["job"] = find_conversion_job(fill, request.viewer)
+    template = "sheets/fill_converting.html" if context["job"] else "sheets/fill_closed.html"
+    closed = replace(record, template=template, facts="", context=lambda: context)
     return render_record(request, closed, next_step=links[0])
 
 
-@declare_page_access(verb=FILL_PERMISSION, post=True)
-def show_form_fill(request: Request, uuid: UUID) -> HttpResponse:
-    """Show the preview of a form being filled in, or serve one of its actions."""
+def _open_fill(request: Request, uuid: UUID) -> tuple[Fill, OpenForm | None, Record]:
     fill = gate.get_visible_or_404(Fill.objects.select_related("place"), request.viewer, "read", uuid=uuid)
+    opened = open_stored_form_file(fill, request.viewer, timezone.now(), request.COOKIES.get(encryption.COOKIE, ""))
     record = Record(
-        title=fill.title,
+        title=(opened and opened.setup.title) or fill.title,
         url=request.path,
         parent=Link(_("填表"), reverse("sheets:forms")),
         template="sheets/fill.html",
         facts="sheets/fill_facts.html",
     )
-    opened = open_stored_form_file(fill, request.viewer, timezone.now(), request.COOKIES.get(encryption.COOKIE, ""))
+    return fill, opened, record
+
+
+@declare_page_access(verb=FILL_PERMISSION, post=True)
+def show_form_fill(request: Request, uuid: UUID) -> HttpResponse:
+    """Show the preview of a form being filled in, or serve one of its actions."""
+    fill, opened, record = _open_fill(request, uuid)
     if opened is None:
         return _show_unavailable_form_fill(request, fill, record)
-    shown = FillPage(request, fill, opened)
-    record = replace(record, context=shown.build_context)
-    return serve_record(request, record, shown.build_actions(), next_step=shown.find_next_step())
+
+    page = FillPage(request, fill, opened)
+    record = replace(record, context=page.build_context)
+    return serve_record(request, record, page.build_actions(), next_step=page.find_next_step())
+
+
+@declare_page_access(verb=FILL_PERMISSION, post=True)
+def show_other_sheet(request: Request, uuid: UUID, number: int) -> HttpResponse:
+    """Show the preview of a further sheet, counted from 2, or serve one of its corrections."""
+    fill, first, record = _open_fill(request, uuid)
+    if first is None:
+        return _show_unavailable_form_fill(request, fill, record)
+
+    opened = dict(enumerate(open_other_sheets(first), 2)).get(number)
+    if opened is None:
+        raise Http404
+
+    page = FillPage(request, fill, opened)
+    first_url = reverse("sheets:fill", args=[fill.uuid])
+    title = opened.setup.title or opened.form.title or opened.form.sheet
+    record = replace(record, title=title, parent=Link(record.title, first_url), context=page.build_context)
+    next_step = page.find_next_step() or Link(_("返回，下载整个文件"), first_url)
+    return serve_record(request, record, page.build_actions(), next_step=next_step)

@@ -16,7 +16,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.sheets import encryption
-from mulin.apps.sheets.actions.fills import Upload, delete_remembered_form, start_form_fill
+from mulin.apps.sheets.actions.fills import delete_remembered_form
+from mulin.apps.sheets.actions.uploads import Upload, start_form_fill
 from mulin.apps.sheets.forms.fills import UploadForm
 from mulin.apps.sheets.forms.setup import MODES
 from mulin.apps.sheets.models import Fill, RememberedForm
@@ -194,7 +195,7 @@ def refill_remembered_form(request: Request, uuid: UUID) -> HttpResponse:
         require(form.blank, _("这张表上次带着名单，没有保存。请上传新表，填法还记得。"))
         secret = encryption.get_browser_secret(request)
         fill = start_form_fill(
-            upload=Upload(form.file_name, bytes(form.blank), secret),
+            upload=Upload(form.file_name, bytes(form.blank), secret, is_stored_blank=True),
             place=_choose_place_for_form_fill(viewer, form, person),
             person=person.uuid if person else None,
             by=viewer,
@@ -208,7 +209,9 @@ def refill_remembered_form(request: Request, uuid: UUID) -> HttpResponse:
 def list_form_fills(request: Request) -> HttpResponse:
     """List the forms that were filled in at the viewer's places, and the viewer's own drafts."""
     viewer = request.viewer
-    rows = Fill.objects.select_related("place").defer("file").order_by("-made_at", "-pk")
+    rows = (
+        Fill.objects.select_related("place").defer("file", "unconverted", "submitted_rows").order_by("-made_at", "-pk")
+    )
     listing = Listing(
         title=gettext_lazy("填表"),
         rows=gate.filter_visible(rows, viewer, "list"),

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from functools import cached_property
+from itertools import chain, repeat
 from typing import Any
 
 from django.utils.translation import gettext as _
@@ -16,9 +17,11 @@ from mulin.apps.sheets.queries import row_subjects, sources
 from mulin.apps.sheets.queries.files import write_filled_file
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan import CellFormatter, FillPlan, PlannedRow
+from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.rules.setup import AS_LABELLED, BY_ROW, COUNT, EMPTY, FACT, SERIAL, TYPED, RowMode, Slot
 from mulin.core.people.access_log import log_person_access
 from mulin.core.people.identity_numbers import list_undecryptable_numbers
+from mulin.core.people.models import Person
 from mulin.core.refusals import catch_refusal, require
 from mulin.core.workbench import Cell
 from mulin.engines.workbook import Filled, Part, Problem, format_value_for_column
@@ -26,12 +29,6 @@ from mulin.engines.workbook import Filled, Part, Problem, format_value_for_colum
 SHOWN_ROWS = 3
 SHOWN_COUNTS = 200
 SHOWN_NAMES = 100
-DOUBTS = {
-    "sheet": gettext_lazy("文件里还有别的工作表也有表格，现在填的是“%(sheet)s”。"),
-    "heads": gettext_lazy("不能确定哪几行是列名，现在按第 %(first)s 至 %(last)s 行读。"),
-    "example": gettext_lazy("有一行分不清是示例还是真人，请核对。示例行会去掉，真人会保留。"),
-    "second-table": gettext_lazy("这张工作表下面还有一个表格，只填上面的一个。"),
-}
 PROBLEMS = {
     "formula": gettext_lazy("%(cell)s 是公式，没有填。"),
     "locked": gettext_lazy("%(cell)s 受保护，没有填。"),
@@ -42,13 +39,6 @@ PROBLEMS = {
     "not-a-choice": gettext_lazy("%(cell)s 填的内容不在下拉选项里，请核对。"),
     "differs": gettext_lazy("%(cell)s 已经有别的内容，没有改。"),
 }
-
-
-def describe_worksheet_layout_doubts(opened: OpenForm) -> list[str]:
-    """Return a sentence for each thing the workbook engine was unsure of when reading the sheet."""
-    layout = opened.layout
-    facts = {"sheet": layout.sheet, "first": layout.head_rows[0], "last": layout.head_rows[1]} if layout else {}
-    return [str(DOUBTS[doubt]) % facts for doubt in opened.doubts if doubt in DOUBTS]
 
 
 def format_cell_value(slot: Slot, value: Any) -> str:
@@ -74,13 +64,15 @@ class FillPreview:
         self.is_counts = self.opened.setup.mode == RowMode.COUNTS
         self.shown = self.plan.lines[: SHOWN_COUNTS if self.is_counts else SHOWN_ROWS]
         self.differences = self.plan.differences[:SHOWN_NAMES]
+        self.aged = self.plan.update.aged[:SHOWN_NAMES] if self.plan.update else []
 
     @cached_property
     def _written(self) -> tuple[Filled | None, str]:
         """Return the filled file and "", or None and the reason why it cannot be written."""
         with catch_refusal() as tried:
             require(not self.plan.refusal, self.plan.refusal)
-            return write_filled_file(self.opened, self.plan), ""
+            plan = self.plan if self.opened.layout else replace(self.plan, lines=self.plan.lines[:1])
+            return write_filled_file(self.opened, plan), ""
         return None, tried.why
 
     @property
@@ -96,7 +88,7 @@ class FillPreview:
     def log_previewed_people(self) -> None:
         """Log access to the data of the people whose values the preview shows."""
         opened = self.opened
-        seen = [line.item for line in (*self.shown, *(one.line for one in self.differences))]
+        seen = [line.item for line in (*self.shown, *(one.line for one in (*self.differences, *self.aged)))]
         if source := opened.source:
             subjects = {one for item in seen for one in item.people}
             log_person_access(
@@ -105,23 +97,38 @@ class FillPreview:
         elif people := list({item.person: None for item in seen if item.person}):
             row_subjects.load_person_or_household_rows(opened, people, log=True, whole=True)
 
+        if opened.setup.mode == RowMode.ONE and self.shown:
+            members = Person.objects.filter(uuid__in=self.shown[0].item.people)
+            row_subjects.load_member_rows(opened, list(members), log=True)
+        if self.plan.update:
+            listed = [*self.plan.update.added, *(match.person for match in self.plan.update.removed if match.person)]
+            uuids = [person.uuid for person in listed]
+            log_person_access(uuids, field="name", purpose=row_subjects.PURPOSE, viewer=opened.viewer, now=opened.now)
+
     @property
     def columns(self) -> list[Slot]:
         """Return the form's fields (slots) for the visible columns of the preview table."""
         return [slot for slot in self.slots.values() if slot.column and not slot.column.hidden]
 
+    @property
+    def headings(self) -> list[tuple[str, str]]:
+        """Return each visible column's label, and in a count table whom it counts."""
+        return [(slot.label, self.plan.readings.get(slot.key, "")) for slot in self.columns]
+
     def _build_cell(self, line: PlannedRow, slot: Slot, number: int) -> Cell:
+        if figure := line.figures.get(slot.key):
+            return Cell(str(figure.count.number), href=figure.count.url) if figure.count else Cell("—")
+        if slot.key in line.changed:
+            return Cell(format_cell_value(slot, line.changed[slot.key]))
+
         column = slot.column
         layout = self.opened.layout
-        if figure := line.figures.get(slot.key):
-            if figure.count is None:
-                return Cell("—")
-            return Cell(str(figure.count.number), href=figure.count.url)
         theirs = next((row for row in layout.rows if row.number == line.row), None) if layout and line.row else None
-        if column and theirs and theirs.values.get(column.number) is not None:
-            return Cell(
-                self.speller.mask_for_preview(slot, format_cell_value(slot, theirs.values[column.number])), style="soft"
-            )
+        is_renumbered = self.plan.update and column and column.serial
+        if column and theirs and theirs.values.get(column.number) is not None and not is_renumbered:
+            text = self.speller.mask_for_preview(slot, format_cell_value(slot, theirs.values[column.number]))
+            return Cell(text, style="soft")
+
         totals = {row.number: row.open for row in layout.total_rows} if layout else {}
         if column and (column.formula or (line.row in totals and not totals[line.row])):
             return Cell(_("公式"), style="soft")
@@ -132,11 +139,12 @@ class FillPreview:
         return Cell(text, href=line.item.url if names and text else "")
 
     @property
-    def rows(self) -> list[tuple[str, list[Cell]]]:
-        """Return (label, cells) for the first rows of a list, or for the rows of a count table."""
+    def rows(self) -> list[tuple[str, str, list[Cell]]]:
+        """Return the label, whom it counts, and the cells, for the first rows of a list or those of a count table."""
+        readings = [self.plan.readings.get(slot.key, "") for slot in self.slots.values() if slot.row]
         return [
-            (self._get_row_label(line), [self._build_cell(line, one, n) for one in self.columns])
-            for n, line in enumerate(self.shown, 1)
+            (self._get_row_label(line), reading, [self._build_cell(line, slot, number) for slot in self.columns])
+            for number, (line, reading) in enumerate(zip(self.shown, chain(readings, repeat("")), strict=False), 1)
         ]
 
     @property
@@ -157,7 +165,8 @@ class FillPreview:
         """Return the label and value of each blank outside the table that gets filled."""
         filled = ((self.slots[key], value) for key, value in self.plan.blanks.items() if value is not None)
         return [
-            (slot.label, self.speller.mask_for_preview(slot, format_cell_value(slot, value))) for slot, value in filled
+            (format_form_field_label(slot), self.speller.mask_for_preview(slot, format_cell_value(slot, value)))
+            for slot, value in filled
         ]
 
     @property
@@ -180,13 +189,14 @@ class FillPreview:
         setup = self.opened.setup
         rows = self.opened.layout.rows if self.opened.layout else ()
         gaps = {number for row in rows for number in row.open}
+        has_only_old_rows = self.opened.has_rows and not (self.plan.update and self.plan.update.added)
         return [
             (slot.label, _is_required_column(slot))
             for slot in self.slots.values()
-            if slot.writable and slot.heads and (slot.column or setup.mode == RowMode.ONE or slot.key in setup.slots)
-            if setup.get(slot).source == TYPED or not (slot.blank and setup.mode != RowMode.ONE)
+            if slot.writable and slot.heads and (slot.column or not self.opened.layout or slot.key in setup.slots)
+            if setup.get(slot).source == TYPED or not (slot.blank and (self.opened.layout or slot.blank.line > 1))
             if setup.get(slot).source in {EMPTY, TYPED} and not setup.get(slot).text
-            if not (self.opened.has_rows and slot.column and slot.column.number not in gaps)
+            if not (has_only_old_rows and slot.column and slot.column.number not in gaps)
             if not self._is_answered(slot)
         ]
 
@@ -228,9 +238,23 @@ class FillPreview:
         ]
 
     @property
+    def changed_ages(self) -> list[tuple[RowSubject, str, str]]:
+        """Return each resident whose age an update changes, with the old and the new value."""
+        return [
+            (
+                change.line.item,
+                format_cell_value(change.slot, change.theirs),
+                format_cell_value(change.slot, change.ours),
+            )
+            for change in self.aged
+        ]
+
+    @property
     def unmatched(self) -> list[Any]:
         """Return the sheet's existing rows that match no current resident."""
-        return [one for one in self.plan.matches if one.person is None or one.reason == "left"][:SHOWN_NAMES]
+        removed = {match.row.number for match in self.plan.update.removed} if self.plan.update else set()
+        unmatched = (match for match in self.plan.matches if match.person is None or match.reason == "left")
+        return [match for match in unmatched if match.row.number not in removed][:SHOWN_NAMES]
 
     @property
     def remarks(self) -> list[str]:
@@ -287,6 +311,11 @@ class FillPreview:
         if self.filled is None:
             return
         yield from map(_explain_cell_problem, self.filled.problems[:SHOWN_NAMES])
+        update = self.plan.update
+        totals = self.opened.layout.total_rows if self.opened.layout else ()
+        has_typed_total = any(not isinstance(value, str) for row in totals for value in row.values.values())
+        if update and (update.added or update.removed) and has_typed_total:
+            yield _("合计是手填的数，没有跟着改。下载后请重新算。")
         if len(self.filled.files) > 1:
             yield _("这张表受保护，不能加行，所以分成 %(n)s 份，打包下载。") % {"n": len(self.filled.files)}
         if self.filled.uncomputed:
@@ -316,7 +345,8 @@ class FillPreview:
                     if one.text
                     else dict(sources.list_field_data_source_choices(opened, slot, of_facts))[one.source]
                 )
-            if one.source or not slot.blank or opened.setup.mode == RowMode.ONE:
+            is_repeated_line = slot.blank and slot.blank.line > 1
+            if (one.source or not slot.blank or not opened.layout) and not is_repeated_line:
                 found.append((format_form_field_label(slot), words))
         return found
 

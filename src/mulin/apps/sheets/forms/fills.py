@@ -14,7 +14,9 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.sheets.forms.setup import LAST_HEAD_ROW
 from mulin.apps.sheets.queries import row_subjects
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm
-from mulin.apps.sheets.rules.setup import FormSetup, RowMode
+from mulin.apps.sheets.queries.single_forms import FOR_EACH
+from mulin.apps.sheets.rules.setup import LISTS, FormSetup, RowMode
+from mulin.apps.sheets.rules.titles import find_title_month
 from mulin.core.access.saved_lists import list_saved_resident_lists
 from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.gate import Viewer
@@ -22,10 +24,13 @@ from mulin.core.people.facts import Condition, FactType, Selection
 from mulin.core.people.facts.criteria import parse_number_range
 from mulin.core.places import grids
 from mulin.core.places.models import Place
+from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.queries import list_communities, list_permitted_places
 from mulin.core.refusals import catch_refusal
+from mulin.core.spreadsheet.libreoffice import NEW_FORMATS, find_libreoffice
 
 MAX_UPLOAD_MEGABYTES = 10
+CONDITION_FIELDS = frozenset(("saved", "age_from", "age_to", "sex", "marks", "any_mark", "grid", "keep"))
 EVERYBODY = "all"  # a saved list without conditions, whose query is empty
 
 
@@ -48,12 +53,27 @@ def _add_place_field(form: forms.Form, viewer: Viewer) -> Place | None:
     return next(iter(found), None)
 
 
-class UploadForm(forms.Form):
+class FileForm(forms.Form):
+    """A form to upload an Excel or Word file."""
+
+    file = forms.FileField(label=gettext_lazy("填好的表"), help_text=gettext_lazy("街道下发的那张表，栏目不要改。"))
+
+    def clean_file(self) -> UploadedFile:
+        """Reject a file over the size limit."""
+        file: UploadedFile = self.cleaned_data["file"]
+        if (file.size or 0) > MAX_UPLOAD_MEGABYTES * 2**20:
+            raise forms.ValidationError(
+                _("文件不能超过 %(n)s MB。请删掉用不着的工作表和图片。") % {"n": MAX_UPLOAD_MEGABYTES}
+            )
+        return file
+
+
+class UploadForm(FileForm):
     """A form to upload the Excel or Word file sent by a higher authority."""
 
     file = forms.FileField(
         label=gettext_lazy("上级发来的表"),
-        help_text=gettext_lazy("Excel（.xlsx）或 Word（.docx）。空白的、已经有名单的都可以。"),
+        help_text=gettext_lazy("Excel、Word 或 WPS 文件，最多 10 MB。空白的、已经有名单的、上个月填好的都可以。"),
     )
     head_row = WholeNumberField(
         label=gettext_lazy("列名在第几行"),
@@ -67,15 +87,6 @@ class UploadForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.home = home or _add_place_field(self, viewer)
         self.order_fields(["file", "place"])
-
-    def clean_file(self) -> UploadedFile:
-        """Reject a file over the size limit."""
-        file: UploadedFile = self.cleaned_data["file"]
-        if (file.size or 0) > MAX_UPLOAD_MEGABYTES * 2**20:
-            raise forms.ValidationError(
-                _("文件不能超过 %(n)s MB。请删掉用不着的工作表和图片。") % {"n": MAX_UPLOAD_MEGABYTES}
-            )
-        return file
 
     def clean(self) -> None:
         """Default the place, and reject a viewer who has no permission for a whole community."""
@@ -99,6 +110,13 @@ class ResidentSelectionForm(forms.Form):
     keep = forms.BooleanField(required=False)
     first_day = DayField(label=gettext_lazy("从哪天起"))
     day = DayField(label=gettext_lazy("统计到哪天"))
+    title = forms.CharField(label=gettext_lazy("标题"), max_length=120, required=False)
+    for_each = forms.BooleanField(label=gettext_lazy("给符合条件的每人（户）各填一份，打包下载"), required=False)
+    update_rows = forms.BooleanField(
+        label=gettext_lazy("按档案更新名单：去掉不再符合的，加上新符合的，其余各行填过的内容不动"),
+        help_text=gettext_lazy("改了选人的条件，名单也会更新。"),
+        required=False,
+    )
     wall = forms.BooleanField(
         label=gettext_lazy("用于张贴公示：隐去身份证号、电话、门牌和生日，不填标签"), required=False
     )
@@ -110,13 +128,18 @@ class ResidentSelectionForm(forms.Form):
         setup = opened.setup
         self.initial = {"day": opened.day, "wall": setup.wall, "replace_rows": setup.replace_rows}
         self.initial |= {"first_day": row_subjects.get_form_period_start(opened), "place": opened.place.path}
+        self.initial |= {"update_rows": setup.update_rows, "title": setup.title or opened.form.title}
+        self.initial["for_each"] = bool(opened.answers.get(FOR_EACH))
         wanted = {"day"} | ({"first_day"} if setup.mode == RowMode.SOURCE else set())
         wanted |= {"wall"} if setup.mode not in {RowMode.COUNTS, RowMode.ONE} else set()
         wanted |= {"replace_rows"} if opened.came_filled else set()
-        if setup.mode not in {RowMode.SOURCE, RowMode.ONE}:
+        wanted |= {"update_rows"} if opened.came_filled and setup.mode in LISTS else set()
+        wanted |= {"for_each"} if setup.mode == RowMode.ONE else set()
+        wanted |= {"title"} if opened.layout and find_title_month(opened.form.title, opened.day) else set()
+        if setup.mode != RowMode.SOURCE:
             wanted |= self._set_up_condition_fields()
         self.fields = {name: field for name, field in self.fields.items() if name in wanted}
-        if not fixed_place and setup.mode != RowMode.ONE:
+        if not fixed_place:
             _add_place_field(self, opened.viewer)
 
     def _set_up_condition_fields(self) -> set[str]:
@@ -189,18 +212,44 @@ class ResidentSelectionForm(forms.Form):
             conditions += [Condition(key, ("yes",)) for key in marks]
         return Selection(tuple(conditions)).to_query().urlencode()
 
+    @property
+    def has_new_conditions(self) -> bool:
+        """Return whether the worker has changed whom the form is about."""
+        return bool(CONDITION_FIELDS & set(self.changed_data)) and "age_from" in self.fields
+
+    @property
+    def answers(self) -> dict[str, str]:
+        """Return whether a form for one person is now to be filled for everybody selected."""
+        if "for_each" not in self.fields:
+            return {}
+        return {FOR_EACH: "yes" if self._is_switched_on("for_each") else ""}
+
+    def _is_switched_on(self, name: str) -> bool:
+        """Return whether a box is ticked, or follows from new conditions and was not just unticked."""
+        return bool(self.cleaned_data[name]) or (self.has_new_conditions and name not in self.changed_data)
+
     def build_setup(self) -> FormSetup:
         """Return the form-filling setup updated with the chosen options and selection of residents."""
         given = self.cleaned_data
-        setup = self.opened.setup
         chosen = {name: given[name] for name in ("wall", "replace_rows") if name in given}
         chosen |= {"first_day": given["first_day"].isoformat()} if "first_day" in given else {}
+        if "update_rows" in given:
+            chosen["update_rows"] = self._is_switched_on("update_rows") and not given["replace_rows"]
+        if "title" in self.changed_data:
+            chosen["title"] = "" if given["title"] == self.opened.form.title else collapse_whitespace(given["title"])
+
         if "age_from" in given:
             query = self._build_query()
             # A sheet that has rows needs no selection, and an untouched form must not make one of everybody.
-            untouched = self.opened.has_rows and not query and not given.get("saved") and not given["replace_rows"]
-            chosen["query"] = None if untouched else query
-        return replace(setup, **chosen)
+            lists_anew = given.get("saved") or given.get("replace_rows") or given.get("update_rows")
+            chosen["query"] = None if self.opened.has_rows and not query and not lists_anew else query
+        return replace(self.opened.setup, **chosen)
+
+
+class RecordKeyForm(forms.Form):
+    """A form for the key of the record, such as a hotline's ticket, that a form is about."""
+
+    key = forms.CharField(label=gettext_lazy("工单编号或活动主题"), max_length=120)
 
 
 class PersonForm(forms.Form):
@@ -216,12 +265,21 @@ class FileRecipientForm(forms.Form):
         label=gettext_lazy("交给哪个单位"), help_text=gettext_lazy("例如：街道民政办"), max_length=120
     )
     purpose = forms.CharField(label=gettext_lazy("用途"), max_length=200)
+    old_format = forms.BooleanField(required=False)
     confirm = forms.BooleanField(label=gettext_lazy("上面的内容已经核对过"))
 
-    def __init__(self, *args: Any, names_people: bool = True, asks: bool = False, **kwargs: Any) -> None:
+    def __init__(
+        self, *args: Any, names_people: bool = True, asks: bool = False, old_format: str = "", **kwargs: Any
+    ) -> None:
         super().__init__(*args, **kwargs)
         for name in (*(() if names_people else ("recipient", "purpose")), *(() if asks else ("confirm",))):
             del self.fields[name]
+
+        if old_format and find_libreoffice():
+            names = {"old": old_format, "new": NEW_FORMATS[old_format]}
+            self.fields["old_format"].label = _("转回原来的 .%(old)s 格式（不勾则是 .%(new)s）") % names
+        else:
+            del self.fields["old_format"]
 
 
 class CommunitiesField(forms.ModelMultipleChoiceField):  # type: ignore[type-arg]

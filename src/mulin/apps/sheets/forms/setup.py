@@ -1,4 +1,4 @@
-"""Forms to correct how a sheet is read and filled: header rows, columns, codes and ambiguous rows."""
+"""Forms to correct how a sheet is read and filled: sheets, header rows, columns and codes."""
 
 from __future__ import annotations
 
@@ -13,14 +13,13 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.sheets.queries import sources
 from mulin.apps.sheets.queries.form_loading import OpenForm, has_identity_number
-from mulin.apps.sheets.queries.matching import NOBODY
+from mulin.apps.sheets.queries.other_sheets import list_other_sheet_names, propose_other_sheet
 from mulin.apps.sheets.queries.plan import FillPlan
-from mulin.apps.sheets.rules.setup import BY_ROW, EMPTY, TYPED, FormSetup, RowMode, Slot, SlotAssignment
+from mulin.apps.sheets.rules.setup import EMPTY, TYPED, FormSetup, RowMode, Slot, SlotAssignment
 from mulin.apps.sheets.rules.value_formats import Word, find_matching_choice
 from mulin.core.exports import row_sources
 from mulin.core.forms.fields import WholeNumberField
 from mulin.core.parsing import normalize_input
-from mulin.core.people.models import Person
 from mulin.core.places.normalization import collapse_whitespace
 
 LAST_HEAD_ROW = 200
@@ -57,7 +56,8 @@ class LayoutForm(forms.Form):
         self.initial = {**initial, "examples": ",".join(map(str, layout.example_rows))}
         self.opened = opened
         others = [(RowMode.SOURCE.value, one.title) for one in row_sources.list_row_sources(opened.viewer)[:1]]
-        self.fields["sheet"].choices = [(name, name) for name in layout.sheets]  # type: ignore[attr-defined]
+        sheets = [layout.sheet] if opened.is_other_sheet else layout.sheets
+        self.fields["sheet"].choices = [(name, name) for name in sheets]  # type: ignore[attr-defined]
         modes = [(mode.value, label) for mode, label in MODES.items() if mode != RowMode.ONE]
         self.fields["mode"].choices = [*modes, *others]  # type: ignore[attr-defined]
 
@@ -79,7 +79,9 @@ class LayoutForm(forms.Form):
         setup = self.opened.setup
         changed = set(self.changed_data)
         if "sheet" in changed:
-            setup = replace(setup, sheet=given["sheet"], head_rows=None, example_rows=None, kind="")
+            others = {name: other for name, other in setup.others.items() if name != given["sheet"]}
+            setup = replace(setup, sheet=given["sheet"], head_rows=None, example_rows=None, kind="", others=others)
+            setup = replace(setup, update_rows=False, title="")
         if changed & {"first", "last"}:
             setup = replace(setup, head_rows=(given["first"], given["last"]), example_rows=None)
         if "examples" in changed:
@@ -87,6 +89,32 @@ class LayoutForm(forms.Form):
         if "mode" in changed and self.opened.layout and self.opened.layout.kind != "blank":
             setup = replace(setup, kind="counts" if given["mode"] == RowMode.COUNTS else "rows")
         return replace(setup, checked=True)
+
+
+class OtherSheetsForm(forms.Form):
+    """A form to choose the further sheets that are filled in the same go."""
+
+    sheets = forms.MultipleChoiceField(
+        label=gettext_lazy("一起填的工作表"), widget=forms.CheckboxSelectMultiple, required=False
+    )
+
+    def __init__(self, *args: Any, opened: OpenForm, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.opened = opened
+        self.initial = {"sheets": list(opened.setup.others)}
+        self.fields["sheets"].choices = [(name, name) for name in list_other_sheet_names(opened)]  # type: ignore[attr-defined]
+
+    def clean_sheets(self) -> dict[str, FormSetup]:
+        """Return each chosen sheet's setup, refusing one that holds no table."""
+        setups = {}
+        for name in self.cleaned_data["sheets"]:
+            if name in self.opened.setup.others:
+                setups[name] = self.opened.setup.others[name]
+            elif other := propose_other_sheet(self.opened, name):
+                setups[name] = other.setup
+            else:
+                raise forms.ValidationError(_("“%(sheet)s”里没有可以填的表格。") % {"sheet": name})
+        return setups
 
 
 class ColumnsForm(forms.Form):
@@ -142,7 +170,9 @@ class ColumnsForm(forms.Form):
 
 
 def format_form_field_label(slot: Slot) -> str:
-    """Return a form field's label with its column letter or row number."""
+    """Return a form field's label with its column letter, or its number among the rows or the lines."""
+    if slot.blank and slot.blank.line:
+        return f"{slot.blank.heading} {slot.blank.line}"
     return (
         f"{slot.column.letter} {slot.label}" if slot.column else f"{slot.row} {slot.label}" if slot.row else slot.label
     )
@@ -179,48 +209,3 @@ class CodesForm(forms.Form):
             if (name := self._build_field_name(key, word)) in self.data:
                 slots[key] = replace(slots[key], codes={**slots[key].codes, word: self.cleaned_data[name]})
         return replace(self.opened.setup, slots=slots)
-
-
-def describe_match_candidate(person: Person) -> str:
-    """Return a resident's name, address and birth year, to tell namesakes apart."""
-    born = _("%(year)s 年生") % {"year": person.birth_year} if person.birth_year else ""
-    left = _("已迁出或去世") if person.left_on else ""
-    return " · ".join(filter(None, (person.name, person.place.title, born, left)))
-
-
-class RowsForm(forms.Form):
-    """A form to identify the resident in ambiguous rows and to choose per-row values, one batch at a time."""
-
-    def __init__(self, *args: Any, opened: OpenForm, plan: FillPlan, start: int = 0, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        asked = [slot for slot in opened.slots if slot.column and opened.setup.get(slot).source == BY_ROW]
-        matches = {match.row.number: match for match in plan.matches}
-        rows = {row.number: row for row in (opened.layout.rows if opened.layout else ())}
-        lines = [line for line in plan.lines if asked or (line.row in matches and matches[line.row].candidates)]
-        self.next_start = start + ROWS_AT_ONCE if len(lines) > start + ROWS_AT_ONCE else 0
-        for line in lines[start : start + ROWS_AT_ONCE]:
-            match = matches.get(line.row)
-            label = _("第 %(row)s 行 %(name)s") % {"row": line.row, "name": match.name if match else line.item.label}
-            if match and match.candidates:
-                people = [(str(one.uuid), describe_match_candidate(one)) for one in match.candidates]
-                self.fields[f"row_{line.row}"] = forms.ChoiceField(
-                    label=_("%(row)s：是哪一位？") % {"row": label},
-                    help_text=match.why,
-                    choices=[*people, (NOBODY, _("都不是"))],
-                    widget=forms.RadioSelect,
-                    required=False,
-                )
-            for slot in asked:
-                if slot.column and slot.column.number in rows[line.row].open:
-                    self.fields[f"cell_{line.row}_{slot.column.number}"] = forms.ChoiceField(
-                        label=f"{label}：{slot.label}",
-                        help_text=(match.why or _("档案里有")) if match and not match.candidates else "",
-                        choices=[("", _("留空")), *((one, one) for one in slot.choices)],
-                        required=False,
-                    )
-        self.initial = {name: opened.answers.get(name.replace("_", ":"), "") for name in self.fields}
-
-    @property
-    def answers(self) -> dict[str, str]:
-        """Return the worker's answers about the worksheet's rows, keyed as they are stored in `Fill.answers`."""
-        return {name.replace("_", ":"): value for name, value in self.cleaned_data.items()}

@@ -13,7 +13,8 @@ from django.utils.translation import gettext as _
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules import labels
 from mulin.apps.sheets.rules.labels import Measure
-from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, Slot
+from mulin.apps.sheets.rules.parts import Whole, find_wholes
+from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, FACT, SERIAL, Slot
 from mulin.apps.sheets.rules.value_formats import Word, find_matching_choice
 from mulin.core import gate
 from mulin.core.people.facts import Condition, Selection, SelectionCount
@@ -30,6 +31,7 @@ AREAS = ("community", "grid")
 _AREA_NAME = re.compile(".+(?:社区|村|居委会|村委会|网格)|网格.+")
 EVERYBODY = re.compile("总人口|实有人口|常住人口")  # labels to which the title adds nothing
 _ALL = re.compile("总[人户]数|(?:人口|居民)总数")
+_NARROWING_HINT = re.compile("[仅只指限岁级]|不含|不包括|除外")
 _UNITS = {"": None, "人": False, "名": False, "户": True}
 
 
@@ -108,33 +110,68 @@ class ResidentCounter:
         ]
         return Condition("grid", (str(found[0].uuid),)) if len(found) == 1 else None
 
+    @cached_property
+    def wholes(self) -> dict[str, Whole]:
+        """Return, by key, the row or column of which each 其中 counts a part."""
+        slots = self.opened.slots
+        return find_wholes([slot for slot in slots if slot.column]) | find_wholes([slot for slot in slots if slot.row])
+
     def parse_slot_measure(self, slot: Slot) -> Measure | None:
         """Return the residents that a row or column counts; None if it stays empty or is not understood."""
         source = self.opened.setup.get(slot).source
         if source.startswith(COUNT):
             query = QueryDict(source.removeprefix(COUNT))
             return Measure(Selection.from_query(query).conditions, True if HOUSEHOLDS in query else None)
-        said = re.fullmatch(r"[(（]?(?:单位[:：])?(.{1,2}?)[)）]?", slot.hint)
-        unit = slot.unit or (said[1] if said and not re.search(r"\d|必填", said[1]) else "")
-        if source != AS_LABELLED or not slot.heads or unit not in _UNITS:
+
+        is_section = slot.row and slot.heads and slot.heads[-1].endswith("情况")  # a heading between the rows
+        return self._parse_label(slot) if source == AS_LABELLED and not is_section else None
+
+    def _parse_whole(self, slot: Slot) -> Measure | None:
+        """Return whom a whole counts, even if its own cells are typed or computed; a place's name narrows nothing."""
+        source = self.opened.setup.get(slot).source
+        if source.startswith(COUNT):
+            return self.parse_slot_measure(slot)
+        return Measure() if source.startswith((FACT, SERIAL)) else self._parse_label(slot)
+
+    def _parse_label(self, slot: Slot) -> Measure | None:
+        whole = self.wholes.get(slot.key)
+        hint_unit = re.fullmatch(r"[(（]?(?:单位[:：])?(.{1,2}?)[)）]?", slot.hint)
+        unit = slot.unit or (hint_unit[1] if hint_unit and not re.search(r"\d|必填", hint_unit[1]) else "")
+        if not slot.heads or unit not in _UNITS or (whole and not whole.is_certain):
             return None
-        measure = Measure()
+
+        measure = self._parse_whole(whole.slot) if whole else Measure()
         within = self.opened.place.path
-        heads = [one for one in slot.heads[:-1] if not labels.GROUP.fullmatch(one)] + [slot.heads[-1]]
-        if re.search("年龄|老年人|老人|高龄", "".join((self.opened.form.title, *heads))):
-            heads = [*heads[:-1], labels.add_age_unit(heads[-1])]
-        for head in (*heads, *labels.list_bracketed_qualifiers(slot.printed, slot.heads)):
-            if area := self._parse_area_label(head, within):
+        for text in self._list_label_texts(slot, whole.shared if whole else 0):
+            if area := self._parse_area_label(text, within):
                 part: Measure | None = Measure((area,))
                 within = area.values[0] if area.key == "community" else within
+            elif labels.TOTAL.fullmatch(text):
+                part = Measure()
             else:
-                part = (
-                    Measure() if labels.TOTAL.fullmatch(head) else labels.parse_count_table_label(head, self.vocabulary)
-                )
-            if part is None:
+                part = labels.parse_count_table_label(text, self.vocabulary)
+
+            if part is None or measure is None:
                 return None
             measure = measure.combine_with(part)
-        return measure.combine_with(Measure((), _UNITS[unit]))
+        return measure and measure.combine_with(Measure((), _UNITS[unit]))
+
+    def _list_label_texts(self, slot: Slot, shared: int) -> list[str]:
+        """Return all that narrows a label: its headings, brackets and hints, and its definition in the notes."""
+        form = self.opened.form
+        heads = [head for head in slot.heads[shared:-1] if not labels.GROUP.fullmatch(head)] + [slot.heads[-1]]
+        if re.search("年龄|老年人|老人|高龄", "".join((form.title, *slot.heads))):
+            heads[-1] = labels.add_age_unit(heads[-1])
+
+        hint = f"({slot.hint})" if _NARROWING_HINT.search(slot.hint) else ""
+        qualifiers = labels.list_bracketed_qualifiers(slot.printed + hint, slot.heads)
+        definitions = [text for head in heads for text in labels.find_definitions(head, form.notes)]
+        return [*heads, *qualifiers, *definitions]
+
+    def is_elsewhere(self, measure: Measure | None) -> bool:
+        """Return whether a label names a community or grid outside the place that the form is filled for."""
+        areas = list_community_and_grid_conditions(measure)
+        return any(not self.is_within_place(area.key, value) for area in areas for value in area.values)
 
     def parse_axis_measures(self, slots: Sequence[Slot]) -> list[Measure | None]:
         """Parse whom each row or column label counts; one total among areas is their sum, several are unknown."""
@@ -184,7 +221,7 @@ class ResidentCounter:
         if measure is None:
             return CountCell(why=_("看不出要统计什么，或者档案里没有这一项"))
         areas = list_community_and_grid_conditions(measure)
-        if any(not self.is_within_place(area.key, value) for area in areas for value in area.values):
+        if self.is_elsewhere(measure):
             return CountCell(why=_("不在本次填报的范围内"), elsewhere=True)
         sets = {one: found for one in measure.conditions if (found := self._get_matching_residents(one))}
         if len(sets) < len(measure.conditions):

@@ -3,22 +3,30 @@
 from __future__ import annotations
 
 import io
+import re
 import zipfile
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import PurePosixPath
-from typing import Any
+from typing import Any, cast
 
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries.form_loading import REFUSALS, OpenForm
+from mulin.apps.sheets.queries.other_sheets import PlannedSheet
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.rules.setup import SERIAL
-from mulin.core.refusals import Refusal
+from mulin.apps.sheets.rules.value_formats import WrittenValue
+from mulin.core.refusals import Refusal, require
+from mulin.core.spreadsheet.libreoffice import convert_office_file
 from mulin.engines.workbook import (
     BadWorkbookError,
     CellRefusedError,
     Filled,
+    Layout,
+    ListUpdate,
     ReadBackError,
+    Workbook,
     fill_document,
     fill_sheet,
 )
@@ -26,8 +34,13 @@ from mulin.engines.workbook import (
 TYPES = {
     ".xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
     ".docx": "application/vnd.openxmlformats-officedocument.wordprocessingml.document",
+    ".xls": "application/vnd.ms-excel",
+    ".doc": "application/msword",
     ".zip": "application/zip",
 }
+MOST_CONVERTED = 3
+OLD_LAST_ROW = 65_536
+_UNSAFE_IN_NAMES = re.compile(r'[\\/:*?"<>|]')
 
 
 @dataclass(frozen=True)
@@ -39,52 +52,99 @@ class Download:
     data: bytes
 
 
-def write_filled_file(opened: OpenForm, plan: FillPlan) -> Filled:
-    """Return the filled file; raise `Refusal` if it cannot be written or does not read back correctly."""
+def write_filled_file(opened: OpenForm, plan: FillPlan, others: Sequence[PlannedSheet] = ()) -> Filled:
+    """Return the filled file, with its further sheets; raise `Refusal` if it cannot be written or read back."""
     try:
-        return _fill_workbook_or_document(opened, plan)
+        filled = _fill_sheet(opened, plan, opened.data) if opened.layout else _fill_copies(opened, plan)
+        for other in others:
+            if not other.plan.refusal:
+                filled = _add_filled_sheet(filled, _fill_sheet(other.opened, other.plan, filled.files[0]))
     except ReadBackError as error:
         raise Refusal(_("填好后重新读了一遍，内容对不上，所以不能下载。请用 Excel 或 WPS 另存一份再上传。")) from error
     except CellRefusedError as error:
         said = _("表格在 %(cell)s 处不能填写或加行。请先撤销工作表保护，再上传。")
+        if error.reason == "picture":
+            said = _("%(cell)s 这一行贴着图片，去掉别的行以后会对错人。请先删掉图片，或者手工删行。")
         raise Refusal(said % {"cell": error.cell}) from error
     except BadWorkbookError as error:
         raise Refusal(str(REFUSALS[error.reason])) from error
+    return filled
 
 
-def _fill_workbook_or_document(opened: OpenForm, plan: FillPlan) -> Filled:
-    blanks: dict[str, Any] = {
-        slot.blank.key: plan.blanks[slot.key]
-        for slot in opened.slots
-        if slot.blank and plan.blanks.get(slot.key) is not None
+def _add_filled_sheet(earlier: Filled, later: Filled) -> Filled:
+    """Return a file in which one more sheet is filled; each sheet's further copies stay files of their own."""
+    files = [later.files[0], *earlier.files[1:], *later.files[1:]]
+    return Filled(files, [*earlier.problems, *later.problems], later.uncomputed, earlier.added_rows + later.added_rows)
+
+
+def _map_values_to_blanks(opened: OpenForm, values: Mapping[str, WrittenValue]) -> dict[str, Any]:
+    return {
+        slot.blank.key: values[slot.key] for slot in opened.slots if slot.blank and values.get(slot.key) is not None
     }
-    layout = opened.layout
-    if layout is None:
-        return fill_document(opened.data, blanks)
+
+
+def _fill_copies(opened: OpenForm, plan: FillPlan) -> Filled:
+    copies = [fill_document(opened.data, _map_values_to_blanks(opened, line.cells)) for line in plan.lines]
+    problems = [problem for copy in copies for problem in copy.problems]
+    return Filled([copy.files[0] for copy in copies], problems, copies[0].uncomputed)
+
+
+def _fill_sheet(opened: OpenForm, plan: FillPlan, data: bytes) -> Filled:
+    layout = cast("Layout", opened.layout)
     numbers = {slot.key: slot.column.number for slot in opened.slots if slot.column}
     counted = {numbers[slot.key] for slot in opened.slots if slot.column and opened.setup.get(slot).source == SERIAL}
     layout = replace(layout, columns=tuple(replace(one, serial=one.number in counted) for one in layout.columns))
+
     rows: list[dict[int, Any]] = []
     cells: dict[tuple[int, int], Any] = {}
+    changed: dict[tuple[int, int], Any] = {}
     for line in plan.lines:
         values = {numbers[key]: value for key, value in line.cells.items() if value is not None and key in numbers}
         if line.row:
             cells |= {(line.row, number): value for number, value in values.items()}
+            changed |= {(line.row, numbers[key]): value for key, value in line.changed.items()}
         else:
             rows.append(values)
-    replacing = opened.setup.replace_rows and opened.came_filled
-    parts = [line.part for line in plan.lines if layout.parts and not line.row]
-    return fill_sheet(opened.data, layout, rows=rows, parts=parts, cells=cells, blanks=blanks, replace=replacing)
+
+    removed = [*plan.update.removed, *plan.update.moved] if plan.update else []
+    return fill_sheet(
+        data,
+        layout,
+        rows=rows,
+        parts=[line.part for line in plan.lines if layout.parts and not line.row],
+        cells=cells,
+        blanks=_map_values_to_blanks(opened, plan.blanks),
+        replace=opened.setup.replace_rows and opened.came_filled,
+        update=ListUpdate(frozenset(match.row.number for match in removed), changed, opened.setup.title),
+    )
 
 
-def build_file_download(opened: OpenForm, filled: Filled, file_name: str) -> Download:
-    """Wrap a filled file as a download; several copies of a protected form go into one ZIP archive."""
-    ending = ".xlsx" if opened.form.sheet else ".docx"
+def build_file_download(
+    opened: OpenForm, filled: Filled, file_name: str, *, labels: Sequence[str] = (), in_old_format: bool = False
+) -> Download:
+    """Wrap a filled file as a download. Several files go into one ZIP archive, each with its label if it has one."""
+    files = filled.files
+    ending = f".{opened.form.extension}"
+    if in_old_format and opened.setup.old_format:
+        files = _convert_to_old_format(opened, files)
+        ending = f".{opened.setup.old_format}"
+
     stem = PurePosixPath(file_name).stem or "form"
-    if len(filled.files) == 1:
-        return Download(stem + ending, TYPES[ending], filled.files[0])
+    suffixes = [f"-{_UNSAFE_IN_NAMES.sub(' ', label)}" for label in labels] or [""] * len(files)
+    if len(files) == 1:
+        return Download(stem + suffixes[0] + ending, TYPES[ending], files[0])
+
     out = io.BytesIO()
     with zipfile.ZipFile(out, "w") as archive:
-        for number, data in enumerate(filled.files, 1):
-            archive.writestr(f"{stem}-{number}{ending}", data)
+        for number, (data, suffix) in enumerate(zip(files, suffixes, strict=True), 1):
+            archive.writestr(f"{stem}-{number}{suffix}{ending}", data)
     return Download(f"{stem}.zip", TYPES[".zip"], out.getvalue())
+
+
+def _convert_to_old_format(opened: OpenForm, files: Sequence[bytes]) -> list[bytes]:
+    """Convert files while the worker waits, and not in a job, as a filled file is never stored."""
+    require(len(files) <= MOST_CONVERTED, _("份数太多，不能一次转成旧格式。请选新格式下载。"))
+    if opened.form.extension == "xlsx":
+        rows = max(sheet.extent.bottom for data in files for sheet in Workbook(data).sheets)
+        require(rows <= OLD_LAST_ROW, _("行数太多，旧格式放不下。请选新格式下载。"))
+    return [convert_office_file(data, opened.form.extension, opened.setup.old_format) for data in files]

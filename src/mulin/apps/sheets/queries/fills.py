@@ -19,11 +19,13 @@ from mulin.apps.sheets.rules.setup import LISTS, FormSetup
 from mulin.core import gate
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.jobs.models import Job, State
 from mulin.core.people.access_log import log_person_access
 from mulin.core.people.encryption import decrypt_file
 from mulin.core.people.models import SENSITIVE, Person
 from mulin.core.refusals import catch_refusal
 
+CONVERSION = "sheets.convert"
 OPEN_FOR = timedelta(days=1)
 
 
@@ -56,6 +58,12 @@ def open_stored_form_file(fill: Fill, viewer: Viewer, now: datetime, secret: str
     return OpenForm(data, form, setup, fill.place, day, viewer, now, answers)
 
 
+def find_conversion_job(fill: Fill, viewer: Viewer) -> Job | None:
+    """Return the job that has yet to convert a fill's file, or that could not."""
+    jobs = Job.objects.filter(key=f"{CONVERSION}:{fill.uuid}").exclude(state=State.DONE)
+    return gate.filter_visible(jobs, viewer, "read").first()
+
+
 @dataclass(frozen=True)
 class ListChanges:
     """The residents added and removed since a form was last filled in, or else compared with its own rows."""
@@ -74,7 +82,7 @@ def list_people_in_filled_form(fill: Fill, viewer: Viewer) -> list[Person]:
 
 def compare_with_previous_list(fill: Fill, opened: OpenForm, plan: FillPlan) -> ListChanges | None:
     """Return the residents added to and removed from a list; None if there is nothing to compare with."""
-    if opened.setup.mode not in LISTS or plan.refusal:
+    if opened.setup.mode not in LISTS or plan.refusal or plan.update:
         return None
     now = {line.item.person: None for line in plan.lines if line.item.person}
     if opened.has_rows:
@@ -85,6 +93,9 @@ def compare_with_previous_list(fill: Fill, opened: OpenForm, plan: FillPlan) -> 
                 new = [one for one in chosen if one not in now and one not in asked]
                 return ListChanges(new, [one for one in now if one not in chosen])
         return None
+    if opened.is_other_sheet:  # only the first sheet's people are remembered
+        return None
+
     earlier = list_completed_form_fills(fill.form, fill.place).exclude(pk=fill.pk)
     if not opened.viewer.can(SENSITIVE, fill.place_path):  # being on a list can tell a mark
         earlier = earlier.filter(made_by=opened.viewer.ref)

@@ -22,8 +22,12 @@ from mulin.core.people.facts import Condition, Fact, Selection
 from mulin.core.places.models import Kind, Place
 from mulin.core.records.attachments import BadFile
 from mulin.core.spreadsheet import ALL_BYTES, BadTable, SheetRow, read_all_sheets
+from mulin.core.spreadsheet.core_words import list_heading_spellings
+from mulin.core.spreadsheet.libreoffice import NEW_FORMATS
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 from mulin.engines.workbook import BadWorkbookError, Document, Layout, read_form
+from mulin.engines.workbook.package import OfficePackage, detect_non_zip_format
+from mulin.engines.workbook.word_sheets import list_word_sheets
 
 FILL_PERMISSION = "people.edit"
 MOBILE_DIGITS = 11
@@ -58,10 +62,16 @@ def parse_form_file(data: bytes, setup: FormSetup, viewer: Viewer) -> Layout | D
             head_rows=(setup.head_rows[0], setup.head_rows[-1]) if setup.head_rows else None,
             example_rows=None if setup.example_rows is None else tuple(setup.example_rows),
             kind=cast("Any", setup.kind or None),
-            knows=lambda heading: normalize_heading(heading) in headings,
+            knows=lambda heading: not headings.isdisjoint(list_heading_spellings(heading)),
         )
     except BadWorkbookError as error:
         raise BadFile(str(REFUSALS[error.reason])) from error
+
+
+def find_old_format(data: bytes) -> str:
+    """Return xls or doc for a file in one of the old Office formats, which include .et and .wps; else ""."""
+    reason = "" if data.startswith(b"PK") else detect_non_zip_format(data)
+    return reason if reason in NEW_FORMATS else ""
 
 
 def has_identity_number(text: str) -> bool:
@@ -77,11 +87,14 @@ def may_contain_personal_data(data: bytes, form: Layout | Document) -> bool:
             return True
         allowed += " ".join(f" {column.example} {column.hint}" for column in form.columns)
     elif not any(
-        re.search("姓名|申请人", blank.heading) and not blank.reserved and len(blank.heads) == 1
+        re.search("姓名|申请人|户主", blank.heading) and not blank.reserved and len(blank.heads) == 1
         for blank in form.blanks
     ):
         return True
-    if form.sheet and _has_names_on_other_worksheets(data, form):
+    if isinstance(form, Layout) and form.extension == "docx":
+        if len(list_word_sheets(OfficePackage(data))) > 1:
+            return True
+    elif form.sheet and _has_names_on_other_worksheets(data, form):
         return True
     with zipfile.ZipFile(io.BytesIO(data)) as package:
         parts = [package.read(name).decode("utf-8", "ignore") for name in package.namelist() if name.endswith(".xml")]
@@ -122,6 +135,7 @@ class OpenForm:
     viewer: Viewer
     now: datetime
     answers: Mapping[str, str] = field(default_factory=dict)
+    is_other_sheet: bool = False  # one of the first sheet's `FormSetup.others`
 
     @cached_property
     def slots(self) -> list[Slot]:
@@ -183,3 +197,8 @@ class OpenForm:
         assigned = self.setup.slots
         columns = [slot for slot in self.slots if slot.column and slot.key in assigned]
         return next((slot for source in sources for slot in columns if assigned[slot.key].source == source), None)
+
+
+def list_writable_columns(opened: OpenForm) -> list[Slot]:
+    """Return the columns of a form's table that take values."""
+    return [slot for slot in opened.slots if slot.column and slot.writable]

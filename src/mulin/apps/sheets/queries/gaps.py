@@ -29,7 +29,19 @@ from mulin.core.people.facts import Fact
 
 _FROM_BIRTH_DATE = ("age", "birth_year", "birthday")
 # What follows from where she is registered, or from the records; nobody at the door can say it.
-_NOT_ASKED = ("address", "street", "community", "compound", "building", "door", "grid", "state", "lacks", "last_visit")
+_NOT_ASKED = (
+    "address",
+    "street",
+    "community",
+    "compound",
+    "building",
+    "entrance",
+    "door",
+    "grid",
+    "state",
+    "lacks",
+    "last_visit",
+)
 _FOR_STAFF = re.compile(
     "备注|意见|签[字名收]|盖章|手印|金额|标准|编号|日期$|时间$|(?:填[表报]|经办|审核|录入|调查|负责)[人员]|网格员"
 )

@@ -6,12 +6,13 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date, datetime
+from itertools import pairwise, takewhile
 
 from django.db.models import QuerySet
 
 from mulin.apps.sheets.models import Fill, RememberedForm
 from mulin.apps.sheets.queries.form_loading import OpenForm
-from mulin.apps.sheets.rules import headings, labels
+from mulin.apps.sheets.rules import headings, labels, titles
 from mulin.apps.sheets.rules import setup as sources
 from mulin.apps.sheets.rules.setup import (
     FormSetup,
@@ -22,15 +23,18 @@ from mulin.apps.sheets.rules.setup import (
     list_fillable_form_fields,
     strip_dates_from_title,
 )
-from mulin.core.dates import add_months, last_day_of_month, to_local_date
+from mulin.core.dates import add_months, last_day_of_month, shift_month, to_local_date
 from mulin.core.exports import row_sources
 from mulin.core.people import facts
 from mulin.core.people.facts import Selection
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES
+from mulin.engines.workbook import Document
 
 _PUBLIC_POSTING = re.compile("公示|张榜|上墙|公布")
 _UNIT = re.compile("(?:填报)?单位(?:名称)?")
+_OF_FAMILIES = re.compile("家庭|户(?![籍口])")
+_HOUSEHOLD_SIZE = re.compile("家庭.{0,3}(?:人口|人数|成员数)|人口数")
 MONTH_DAYS = 30.44
 NAMES = (sources.FACT + "name", sources.FACT + "head_name")
 
@@ -79,15 +83,44 @@ def propose_next_reference_date(named: date | None, last: Fill | None, now: date
     )
 
 
+def propose_title(printed: str, day: date, last: Fill | None, *, is_update: bool) -> str:
+    """Propose the title for a fill that is made from an earlier file, or "" if the printed one stays.
+
+    The month moves on as the reference date has since the last fill; without one, it is that of the reference date.
+    """
+    printed_month = titles.find_title_month(printed, day)
+    last_month = titles.find_title_month(last.title, last.day) if last else None
+    if printed_month is None:
+        return ""
+
+    month = max(printed_month, day.replace(day=1))
+    if last and last_month:
+        month = shift_month(last_month, titles.count_months_between(last.day, day))
+    if is_update and month <= printed_month:  # a list of a past month is brought up to date for a later one
+        month = max(printed_month, min(shift_month(printed_month, 1), day.replace(day=1)))
+
+    title = titles.move_title_to_month(printed, month)
+    return "" if title == printed else title
+
+
+def propose_update_date(day: date, printed: date | None, today: date) -> date:
+    """Propose the reference date for bringing a list up to date; a past one that it prints moves on to this month."""
+    if day != printed or day >= today:
+        return day
+
+    moved_day = add_months(day, max(1, titles.count_months_between(day, today)))
+    return last_day_of_month(moved_day) if _is_month_end(day) else moved_day
+
+
 def _is_month_end(day: date) -> bool:
     return day == last_day_of_month(day)
 
 
-def propose_resident_query(opened: OpenForm, *titles: str, counting: bool = False) -> str | None:
+def propose_resident_query(opened: OpenForm, *candidates: str, counting: bool = False) -> str | None:
     """Return the resident query implied by the first title that can be understood, or None."""
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
     places = list(Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).values_list("name", flat=True))
-    read = (labels.parse_title_conditions(title, vocabulary, places, counting=counting) for title in titles)
+    read = (labels.parse_title_conditions(title, vocabulary, places, counting=counting) for title in candidates)
     conditions = next((one for one in read if one is not None), None)
     return None if conditions is None else Selection(conditions).to_query().urlencode()
 
@@ -109,61 +142,100 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
         fact = facts.find_fact_by_heading(heading, opened.catalogue.values())
         return fact.key if fact else ""
 
-    proposed = headings.propose_data_sources_for_fields(columns, find_fact_key)
-    source = _find_record_type_for_columns(opened, columns, insist=mode == RowMode.SOURCE)
+    fields = columns if opened.layout else blanks
+    proposed = headings.propose_data_sources_for_fields(fields, find_fact_key)
+    source = _find_record_type_for_columns(opened, fields, insist=mode == RowMode.SOURCE)
     mode = mode or _infer_form_row_meaning(opened, columns, proposed, texts, has_source=source is not None)
     if mode == RowMode.ONE:
-        proposed = headings.propose_data_sources_for_fields(blanks, find_fact_key)
+        proposed = _propose_sources_for_one_person(blanks, title, find_fact_key)
     elif mode == RowMode.SOURCE:
-        proposed = headings.map_form_fields_to_record_fields(columns, source) if source else {}
+        proposed = headings.map_form_fields_to_record_fields(fields, source) if source else {}
     elif mode == RowMode.COUNTS:
-        kept = {sources.SERIAL, sources.FACT + "community", sources.FACT + "grid", sources.FACT + "street"}
-        named_rows = any(slot.row for slot in columns)
-        proposed |= {one.key: sources.FACT + "community" for one in columns if _UNIT.fullmatch(one.label)}
-        proposed = {
-            key: one if one in kept and not named_rows else sources.AS_LABELLED for key, one in proposed.items()
-        }
+        proposed = _propose_sources_for_counts(columns, proposed)
     else:
-        proposed |= _propose_data_for_tick_columns(opened, [slot for slot in columns if not proposed[slot.key]])
-        proposed |= _propose_fields_from_saved_forms(opened, [slot for slot in columns if not proposed[slot.key]])
-    if mode == RowMode.HOUSEHOLDS:
-        proposed = headings.drop_ambiguous_household_columns(columns, proposed)
-    if opened.has_rows and mode not in {RowMode.ONE, RowMode.COUNTS}:
-        asked = (slot for slot in columns if slot.choices and slot.writable and not proposed.get(slot.key))
-        proposed |= {slot.key: sources.BY_ROW for slot in asked}
+        proposed = _complete_sources_for_list(opened, columns, proposed, mode)
+
+    assignments = {}
+    for previous, slot in pairwise([None, *fields]):
+        if slot and slot.key in proposed:
+            is_unsure = mode == RowMode.COUNTS or (
+                mode != RowMode.SOURCE and headings.is_guess(slot, previous, proposed)
+            )
+            assignments[slot.key] = SlotAssignment(proposed[slot.key], guessed=is_unsure)
+
+    query = opened.setup.query
     return replace(
         opened.setup,
         mode=mode,
         source=source.name if source and mode == RowMode.SOURCE else "",
-        slots={key: SlotAssignment(one) for key, one in proposed.items()},
-        query=opened.setup.query
-        if opened.setup.query is not None
-        else propose_resident_query(opened, *list_form_title_candidates(opened, title)),
+        slots=assignments,
+        query=propose_resident_query(opened, *list_form_title_candidates(opened, title)) if query is None else query,
         wall=opened.setup.wall or is_for_public_posting(opened, title),
     )
+
+
+def _propose_sources_for_one_person(blanks: Sequence[Slot], title: str, find: headings.FindFact) -> dict[str, str]:
+    proposed = headings.drop_contacts_of_notice(blanks, headings.propose_data_sources_for_fields(blanks, find), title)
+    of_household = sources.FACT + "head_name" in proposed.values() and sources.FACT + "name" not in proposed.values()
+    if of_household:
+        proposed = headings.drop_ambiguous_household_columns(blanks, proposed)
+
+    is_about_family = of_household or bool(_OF_FAMILIES.search(title))
+    return proposed | headings.propose_member_sources(blanks, find, of_household=is_about_family)
+
+
+def _propose_sources_for_counts(slots: Sequence[Slot], as_list: dict[str, str]) -> dict[str, str]:
+    kept = {sources.SERIAL, sources.FACT + "community", sources.FACT + "grid", sources.FACT + "street"}
+    named_rows = any(slot.row for slot in slots)
+    proposed = as_list | {slot.key: sources.FACT + "community" for slot in slots if _UNIT.fullmatch(slot.label)}
+    return {
+        key: source if source in kept and not named_rows else sources.AS_LABELLED for key, source in proposed.items()
+    }
+
+
+def _complete_sources_for_list(
+    opened: OpenForm, columns: Sequence[Slot], by_heading: dict[str, str], mode: str
+) -> dict[str, str]:
+    proposed = dict(by_heading)
+    if mode != RowMode.HOUSEHOLDS:  # beside a household, 60岁以上 asks how many members are that old
+        proposed |= _propose_data_for_tick_columns(opened, [slot for slot in columns if not proposed[slot.key]])
+    proposed |= _propose_fields_from_saved_forms(opened, [slot for slot in columns if not proposed[slot.key]])
+
+    if mode == RowMode.HOUSEHOLDS:
+        proposed = headings.drop_ambiguous_household_columns(columns, proposed)
+    if opened.has_rows:
+        asked = (slot for slot in columns if slot.choices and slot.writable and not proposed.get(slot.key))
+        proposed |= {slot.key: sources.BY_ROW for slot in asked}
+    return proposed
 
 
 def _infer_form_row_meaning(
     opened: OpenForm, columns: Sequence[Slot], proposed: dict[str, str], texts: str, *, has_source: bool
 ) -> RowMode:
-    if opened.layout is None:
-        return RowMode.ONE
     if has_source:
         return RowMode.SOURCE
+    if opened.layout is None:
+        return RowMode.ONE
+
+    is_summary = re.search("汇总|统计", opened.form.title + opened.form.sheet) is not None
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
-    counted = sum(
-        bool(re.search("数|计|人口|户|岁", slot.label) and labels.parse_count_table_label(slot.heads[-1], vocabulary))
-        for slot in columns
-        if slot.heads
-    )
+    worded = [slot for slot in columns if slot.heads and (is_summary or re.search("数|计|人口|户|岁|其中", slot.label))]
+    counted = any(labels.parse_count_table_label(slot.heads[-1], vocabulary) for slot in worded)
     names_people = any(one in {*NAMES, sources.FACT + "id_number"} for one in proposed.values())
     names_people |= any(slot.heads[-1:] == ("姓名",) and not headings.is_about_third_party(slot) for slot in columns)
     if opened.layout.kind == "counts" or (counted and not names_people):
         return RowMode.COUNTS
-    of_families = re.search("家庭|户(?![籍口])", opened.form.title)
+    of_families = _OF_FAMILIES.search(opened.form.title)
     return headings.infer_person_or_household_rows(
         proposed.values(), texts + "".join(one.label for one in columns if of_families)
     )
+
+
+def find_printed_record_key(opened: OpenForm, source: row_sources.RowSource) -> str:
+    """Return the key, such as a ticket's number, that a form for one record already shows, or ""."""
+    key_headings = next(column.headings for column in source.columns if column.key == source.key)
+    entries = opened.form.entries if isinstance(opened.form, Document) else ()
+    return next((text for label, text in entries if label in key_headings), "")
 
 
 def _find_record_type_for_columns(
@@ -176,6 +248,7 @@ def _find_record_type_for_columns(
             sources.EMPTY,
             sources.SERIAL,
         }
+        found |= {sources.FACT + source.key} if find_printed_record_key(opened, source) else set()
         if sources.FACT + source.key in found and len(found) > 2:
             return source
     return offered[0] if insist and offered else None
@@ -185,6 +258,9 @@ def _propose_data_for_tick_columns(opened: OpenForm, unknown: Sequence[Slot]) ->
     """Propose the data for tick columns such as "male" or "aged 80-89", and for a drop-down of age bands."""
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
     own = [slot for slot in unknown if slot.writable and slot.heads and not headings.is_about_third_party(slot)]
+    # After a household's size, such columns ask how many of its members there are of each.
+    before_size = {slot.key for slot in takewhile(lambda slot: not _HOUSEHOLD_SIZE.search(slot.label), opened.slots)}
+    own = [slot for slot in own if slot.key in before_size or (slot.column and slot.column.tick) or slot.choices]
     read = labels.trim_overlapping_age_bands(
         [labels.parse_count_table_label("".join(slot.heads), vocabulary) for slot in own]
     )

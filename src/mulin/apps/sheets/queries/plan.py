@@ -22,6 +22,7 @@ from mulin.apps.sheets.rules.value_formats import FormattedValue, NotRecorded, V
 from mulin.core.dates import to_local_date
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.people.facts import FactType, SelectionCount, masks
+from mulin.core.people.models import Person
 
 
 @dataclass
@@ -33,6 +34,7 @@ class PlannedRow:
     row: int = 0
     figures: dict[str, CountCell] = field(default_factory=dict)
     part: int = 0  # of `Layout.parts`
+    changed: dict[str, WrittenValue] = field(default_factory=dict)  # written over what the row held
 
     def is_filled(self, slot: Slot) -> bool:
         """Return whether something is written into the row's cell."""
@@ -47,6 +49,17 @@ class CellDifference:
     slot: Slot
     theirs: object
     ours: object
+
+
+@dataclass
+class PlannedUpdate:
+    """What bringing a list up to date changes. `moved` are rows that go into another part of the list."""
+
+    added: list[Person] = field(default_factory=list)
+    removed: list[RowMatch] = field(default_factory=list)
+    moved: list[RowMatch] = field(default_factory=list)
+    aged: list[CellDifference] = field(default_factory=list)
+    outdated: set[int] = field(default_factory=set)  # the rows that would go unless the worker keeps them
 
 
 @dataclass
@@ -69,6 +82,10 @@ class FillPlan:
     not_found: list[tuple[int, str]] = field(default_factory=list)  # rows of a source that Mulin does not have
     unplaced: list[RowSubject] = field(default_factory=list)  # selected, but of no part of the list
     readings: dict[str, str] = field(default_factory=dict)  # whom each label of a count table was read as
+    questions: list[str] = field(default_factory=list)  # what a worker has to confirm before the file goes out
+    update: PlannedUpdate | None = None
+    elsewhere: set[str] = field(default_factory=set)  # a count table's rows and columns about other communities
+    is_empty: bool = False  # nothing would be written but serial numbers and the names of places
 
     @property
     def people(self) -> list[UUID]:
@@ -93,6 +110,7 @@ class CellFormatter:
         columns = opened.source.columns if opened.source else ()
         self.optional = {FACT + one.key for one in columns if one.optional}
         self.private = {one.key for one in columns if one.private}
+        self.has_entrance_field = opened.setup.uses_source(FACT + "entrance")
         # Columns that share out one fact, as 男 and 女 do, are ticked.
         tests = [(slot, one.fact) for slot in opened.slots if (one := opened.setup.get(slot)).source.startswith(IS)]
         shared = Counter(fact for _slot, fact in tests)
@@ -121,12 +139,9 @@ class CellFormatter:
         reads = bool(assignment.fact) or assignment.source in {MARKS, *item.values}
         if not reads or slot.key in self.withheld:
             return self.get_constant_value(slot)
-        value = item.values.get(assignment.source)
+
+        value = self._read_value(item, slot)
         fact = self.opened.catalogue.get(assignment.fact)
-        if self.opened.setup.wall:
-            value = self._get_mask(assignment.fact)(value)
-        if assignment.source == FACT + "age" and isinstance(value, int) and slot.choices:
-            value = find_age_band(value, slot.choices) or value
         if isinstance(value, NotRecorded):
             return self.nothing
         if isinstance(value, bool) and slot.key in self.ticked:
@@ -143,6 +158,18 @@ class CellFormatter:
         if report:
             self._record_new_code_or_missing_value(item, slot, value, spelt, is_yes_no=is_yes_no)
         return spelt.value
+
+    def _read_value(self, item: RowSubject, slot: Slot) -> Value:
+        """Return as much of a value as the field is to show: masked, as an age band, or without its entrance."""
+        assignment = self.opened.setup.get(slot)
+        value = item.values.get(assignment.source)
+        if assignment.fact == "door" and isinstance(value, str) and self.has_entrance_field:
+            value = value.rpartition("单元")[2]
+        if self.opened.setup.wall:
+            value = self._get_mask(assignment.fact)(value)
+        if assignment.source == FACT + "age" and isinstance(value, int) and slot.choices:
+            value = find_age_band(value, slot.choices) or value
+        return value
 
     @cached_property
     def _door_answers(self) -> dict[int, dict[str, str | bool]]:

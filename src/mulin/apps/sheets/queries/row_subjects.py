@@ -12,7 +12,7 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules.labels import is_value_within_condition
-from mulin.apps.sheets.rules.setup import FACT, HEAD, HOUSEHOLD_SERIAL, IS, MARKS, OR_NO, RowMode
+from mulin.apps.sheets.rules.setup import FACT, HEAD, HOUSEHOLD_SERIAL, IS, MARKS, MEMBER, OR_NO, RowMode
 from mulin.apps.sheets.rules.value_formats import NotRecorded, Value, Word
 from mulin.core.exports.row_sources import RowQuery
 from mulin.core.people import facts
@@ -22,7 +22,17 @@ from mulin.core.places.queries import get_community_path
 
 PURPOSE = gettext_noop("填写上级的表格")
 DETAIL = ".detail"
-_HOUSEHOLD_FACTS = ("address", "household_size", "community", "street", "grid", "compound", "building", "door")
+_HOUSEHOLD_FACTS = (
+    "address",
+    "household_size",
+    "community",
+    "street",
+    "grid",
+    "compound",
+    "building",
+    "entrance",
+    "door",
+)
 
 
 @dataclass
@@ -135,15 +145,33 @@ def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -
     return items
 
 
-def _group_by_household(opened: OpenForm, people: Sequence[Person]) -> list[facts.HouseholdRow]:
+def load_member_rows(opened: OpenForm, members: Sequence[Person], *, log: bool) -> list[RowSubject]:
+    """Return each member's values for the lines of a form's small table."""
+    sources = [source for source in _list_form_data_sources(opened) if source.startswith(MEMBER)]
+    own_sources = {source: source.replace(MEMBER, FACT) for source in sources}
+    keys = _list_needed_fact_keys(opened, own_sources.values(), FACT)
+    raw = facts.load_fact_values(
+        members, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
+    )
+
+    items = [build_empty_row_for_person(member) for member in members]
+    for member, item in zip(members, items, strict=True):
+        values = _map_data_sources_to_values(opened, own_sources.values(), raw[member.pk])
+        item.values = {source: values.get(own) for source, own in own_sources.items()}
+    return items
+
+
+def group_by_household(opened: OpenForm, people: Sequence[Person]) -> list[facts.HouseholdRow]:
+    """Return the households of these people in the order of the roll."""
     homes = facts.group_households(people, viewer=opened.viewer, day=opened.day, now=opened.now)
     return sorted(
         homes, key=lambda home: (get_community_path(home.head.place_path), min(one.pk for one in home.members))
     )
 
 
-def _load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -> list[RowSubject]:
-    homes = _group_by_household(opened, people)
+def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -> list[RowSubject]:
+    """Return a row for each household of these people, with its head's details and the marks of any member."""
+    homes = group_by_household(opened, people)
     sources = _list_form_data_sources(opened)
     own = {one: one.replace(HEAD, FACT) for one in sources if one == MARKS or one.startswith((FACT, HEAD, OR_NO, IS))}
     keys = _list_needed_fact_keys(opened, own.values(), FACT, OR_NO, IS)
@@ -173,11 +201,11 @@ def load_person_or_household_rows(
     With `whole`, `people` already lists all members, as a community submitted them.
     """
     if opened.setup.mode == RowMode.HOUSEHOLDS:
-        return _load_household_rows(opened, people, log=log)
+        return load_household_rows(opened, people, log=log)
     if opened.setup.mode != RowMode.MEMBERS and HOUSEHOLD_SERIAL not in _list_form_data_sources(opened):
         return load_person_rows(opened, sort_in_roll_order(people), log=log)
     everybody = opened.setup.mode == RowMode.MEMBERS and not whole
-    homes = [home.members if everybody else home.chosen for home in _group_by_household(opened, people)]
+    homes = [home.members if everybody else home.chosen for home in group_by_household(opened, people)]
     items = load_person_rows(opened, [one for members in homes for one in members], log=log)
     for item, number in zip(items, (n for n, members in enumerate(homes, 1) for _one in members), strict=True):
         item.values[HOUSEHOLD_SERIAL] = number

@@ -66,7 +66,7 @@ def list_data_source_choices(opened: OpenForm) -> Choices:
 def list_field_data_source_choices(opened: OpenForm, slot: Slot, of_facts: Choices) -> Choices:
     """Return all choices for filling one form field: constants, serial numbers and data fields."""
     found = [(sources.EMPTY, _("留空")), (sources.TYPED, _("统一填写"))]
-    if slot.blank and opened.setup.mode != RowMode.ONE:
+    if slot.blank and opened.layout:
         return [*found, (sources.PLACE, _("填报单位的名称")), (sources.TODAY, _("填表当天的日期"))]
     if not slot.row:
         found.append((sources.TODAY, _("填表当天的日期")))
@@ -80,6 +80,11 @@ def list_field_data_source_choices(opened: OpenForm, slot: Slot, of_facts: Choic
         found.append((sources.HOUSEHOLD_SERIAL, _("户序号")))
     if opened.has_rows and slot.choices:
         found.append((sources.BY_ROW, _("逐行选择")))
+    if slot.blank and slot.blank.line and opened.setup.mode == RowMode.ONE:
+        found += [
+            (sources.MEMBER + key, _("家庭成员的%(fact)s") % {"fact": fact.label})
+            for key, fact in opened.catalogue.items()
+        ]
     found += of_facts
     current = opened.setup.get(slot).source
     if current.startswith(sources.IS):

@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from itertools import takewhile
 
-from mulin.apps.sheets.rules.setup import EMPTY, FACT, HEAD, HOUSEHOLD_SERIAL, MARKS, SERIAL, RowMode, Slot
+from mulin.apps.sheets.rules.setup import EMPTY, FACT, HEAD, HOUSEHOLD_SERIAL, MARKS, MEMBER, SERIAL, RowMode, Slot
+from mulin.apps.sheets.rules.value_formats import strip_choice_code
 from mulin.core.exports.row_sources import RowSource
 from mulin.core.people.facts import is_fact_of_anybody
+from mulin.core.spreadsheet.column_owners import SUBJECTS, is_main_person_role
+from mulin.core.spreadsheet.core_words import find_core_heading
 
 FindFact = Callable[[str], str]  # the key of the fact that a heading names, or ""
 DAY_PARTS = {"年": "year", "月": "month", "日": "day"}
@@ -15,15 +19,21 @@ _THIRD_PARTY_WORDS = re.compile(
     "结对(?!对象|老人)|帮扶(?!对象)|包[保户]|志愿者(?!姓名)|护理员|服务人员|"
     "紧急|应急|联[系络]人|家属|亲属|子女|儿子|女儿|配偶|丈夫|妻子|[父母]亲|父母|家长|监护|[赡抚]养|房东|房主|出租人|同住人|"
     "代[办理领]|受托|委托人|网格[员长]|[楼组]长|楼栋长|社工|民警|医生|干部|[责负]任人|负责人|担保人|证明人|介绍人|"
-    "(?:填[表报]|登记|录入|调查|走访|经办|审核|采集|照[料护]|领取|开户|推荐)[人员]|成员[一二三四五六\\d]|工作单位|所在单位"
+    "(?:填[表报]|登记|录入|调查|走访|经办|审核|采集|照[料护]|领取|开户|推荐)[人员]|成员[一二三四五六\\d]|工作单位|所在单位|"
+    "牺牲|死者|逝者|病故"
 )
-_SUBJECTS = re.compile(
-    "^(?:本人|个人|(?:家庭)?成员|人员|居民|村民|住户|老年?人|长者|儿童|幼儿|学生|党员|志愿者|申请人|申报人|参保人员?|残疾人|"
-    "退役军人|流动人[口员]|承租人|[租暂]住人员?|租[客户]|居住人|享受人员?|(?:帮扶|服务|救助|保障|补贴|慰问|优抚)?对象)的?"
-)
+_SUBJECTS = re.compile(f"^(?:{SUBJECTS})(?:的)?")
+_EMPLOYER = re.compile(".*单位(?:名称|及职务|职务或职业)?")
+# Lists name these people, but seldom have their details.
+_ONLY_NAMED = re.compile(r".*(?:介绍|证明|担保|推荐|培养|填[表报]|登记|录入|经办|审核)[人员](?:姓名)?\d?")
+_PERSON_NOUN = re.compile(".{0,8}[人员者属生工民兵童户]")
+_HOUSEHOLD_GROUP = re.compile(".*(?:成员|人口|同住|共同生活).*|家庭(?:基本)?(?:情况|信息)")
+_RELATION = re.compile("[与同和].{1,4}关系|关系|称谓|称呼")
+_NOTICE = re.compile("公示|公告|通知|通告")
+_IDENTITY_FACTS = ("id_number", "sex", "birth_date", "age", "phone")
 _NEUTRAL_GROUP = re.compile("(?:家庭|身份|户籍|居住|联系)?(?:基[本础])?(?:信息|情况|资料|方式)?")
 _HOUSEHOLD_NUMBER = re.compile("(?:家庭|户)序号|户次")
-_KINDS = re.compile("(?:人员|家庭|对象|困难|身份|救助|保障)(?:类[别型]|属性)|有关情况|特殊身份")
+_KINDS = re.compile("(?:人员|家庭|对象|困难|身份)(?:类[别型]|属性)|有关情况|特殊身份")
 # The words before a line in the sentence of a certificate
 _IN_A_SENTENCE = {
     "兹证明": "姓名",
@@ -62,17 +72,20 @@ def _infer_data_source_from_heading(slot: Slot, find: FindFact) -> str:
         return SERIAL
     if is_about_third_party(slot):
         return EMPTY
-    if (
-        _KINDS.fullmatch(heading)
-        or find(heading) == "mark"
-        or (not find(heading) and any(_is_resident_mark_key(find(one)) for one in slot.choices))
-    ):
-        return MARKS
+
+    offers_marks = any(_is_resident_mark_key(find(strip_choice_code(choice))) for choice in slot.choices)
+    if _KINDS.fullmatch(heading) or find(heading) == "mark" or (offers_marks and _may_ask_for_marks(heading, find)):
+        return MARKS if offers_marks or not slot.choices else EMPTY
 
     source = _infer_fact_source(groups, heading, find)
     if source in _HUKOU_CHOICES:
         return _choose_hukou_source(slot) or source
     return source
+
+
+def _may_ask_for_marks(heading: str, find: FindFact) -> bool:
+    """Return whether a drop-down with a mark in it may be one of marks; 残疾 under 健康状况 is a state of health."""
+    return not find(heading) and not re.search("健康|身体|原因|能力|就业", heading)
 
 
 def _choose_hukou_source(slot: Slot) -> str:
@@ -88,6 +101,8 @@ def _infer_fact_source(groups: Sequence[str], heading: str, find: FindFact) -> s
     heading = _IN_A_SENTENCE.get(heading, heading)
     spellings = ("".join((*groups[-1:], heading)), heading, _SUBJECTS.sub("", heading.removesuffix("本人")))
     key = next(filter(None, map(find, spellings)), "")
+    if not key and (core := find_core_heading(heading)) and is_main_person_role(core.owner):
+        key = find(core.word)
     if not key and heading.startswith("户主") and is_fact_of_anybody(of_head := find(heading[2:].removeprefix("的"))):
         return HEAD + of_head
     if is_fact_of_anybody(key) and any(group.startswith("户主") for group in groups):
@@ -101,12 +116,65 @@ def _is_resident_mark_key(key: str) -> bool:
     return key.startswith("mark.")
 
 
+def _get_owner(slot: Slot) -> str:
+    """Return the words before the core word of a field's heading, such as 烈士 in 烈士姓名."""
+    core = find_core_heading(slot.heads[-1]) if slot.heads else None
+    return core.owner if core else ""
+
+
+def _get_core_word(slot: Slot) -> str:
+    core = find_core_heading(slot.heads[-1]) if slot.heads else None
+    return core.word if core else ""
+
+
+def _read_unknown_owners(slots: Sequence[Slot], read: dict[str, str], find: FindFact) -> dict[str, str]:
+    """Correct the sources of headings with an owner, by which owners have a name of their own in the form."""
+    names = [slot for slot in slots if _get_core_word(slot) == "姓名" and len(slot.heads) == 1]
+    own_name = next((slot for slot in slots if read[slot.key] == FACT + "name"), None)
+    if own_name is None and FACT + "head_name" not in read.values():
+        own_name = next((slot for slot in names if not is_about_third_party(slot)), None)
+
+    own_owner = _get_owner(own_name) if own_name else ""
+    other_owners = {_get_owner(slot) for slot in names if slot is not own_name} - {"", "户主", own_owner}
+    corrected = dict(read)
+    for slot in slots:
+        owner = _get_owner(slot)
+        source = FACT + find(_get_core_word(slot))
+        if not owner or len(slot.heads) > 1 or is_about_third_party(slot) or source == FACT:
+            continue
+
+        is_only_one = source not in corrected.values() and _PERSON_NOUN.fullmatch(owner) and source != FACT + "name"
+        if any(other.endswith(owner) for other in other_owners):
+            corrected[slot.key] = EMPTY
+        elif not read[slot.key] and (owner == own_owner or is_only_one):
+            corrected[slot.key] = source
+    return corrected
+
+
+def _propose_birth_date_parts(slots: Sequence[Slot], read: dict[str, str]) -> dict[str, str]:
+    """Propose the birth date for bare columns 年 and 月 that follow a resident's age or sex."""
+    if FACT + "birth_date" in read.values():
+        return {}
+
+    for index, slot in enumerate(slots):
+        following = list(
+            takewhile(lambda part: len(part.heads) == 1 and part.heads[0] in DAY_PARTS, slots[index + 1 :])
+        )
+        if read[slot.key] in {FACT + "age", FACT + "sex"} and len(following) > 1:
+            return {part.key: FACT + "birth_date" for part in following}
+    return {}
+
+
 def propose_data_sources_for_fields(slots: Sequence[Slot], find: FindFact) -> dict[str, str]:
     """Propose each form field's data source; a bare "phone" after another person's name is theirs, left empty."""
     read = {slot.key: _infer_data_source_from_heading(slot, find) for slot in slots}
+    read = _read_unknown_owners(slots, read, find)
+    read |= _propose_birth_date_parts(slots, read)
+
     own_name_follows = FACT + "name" in read.values()
     proposed: dict[str, str] = {}
-    owner = ""  # of the plain headings that follow: "", "head" or "other"
+    owner = ""  # of the plain headings that follow: "", "head", "head-again" (after her own details) or "other"
+    previous_heading = ""
     for slot in slots:
         source = read[slot.key]
         heading = slot.heads[-1] if slot.heads else ""
@@ -115,21 +183,80 @@ def propose_data_sources_for_fields(slots: Sequence[Slot], find: FindFact) -> di
             owner = ""
             own_name_follows = False
         elif key == "name" or (len(slot.heads) == 1 and not source and _is_third_party_name(slot)):
-            owner = "other"
+            owner = "" if _ONLY_NAMED.fullmatch(heading) and slot.column else "other"
             source = EMPTY
         elif key == "head_name":
-            owner = "head" if own_name_follows else ""
+            owner = "head" if own_name_follows else "head-again"
         elif is_fact_of_anybody(key) and not _is_heading_about_listed_resident(slot):
-            if owner == "other" or (
-                key != "relation" and source in proposed.values() and key in {"phone", "id_number"}
-            ):
-                source = EMPTY
-            elif owner == "head" and key not in {"address", "relation"}:
-                source = HEAD + key
+            is_employers = heading == "地址" and _EMPLOYER.fullmatch(previous_heading)
+            is_repeated = source in proposed.values() and heading not in DAY_PARTS
+            source = EMPTY if is_employers else _choose_owners_source(key, owner, is_repeated=is_repeated)
         elif owner == "other" and not _BESIDE_A_NAME.fullmatch(heading) and not is_about_third_party(slot):
             owner = ""
         proposed[slot.key] = source if slot.writable else EMPTY
+        previous_heading = heading
     return proposed | _propose_emergency_contact(slots, find)
+
+
+def _choose_owners_source(key: str, owner: str, *, is_repeated: bool) -> str:
+    """Return the source of a plain heading such as 性别, given whose name stands before it."""
+    is_of_head = owner == "head" or (owner == "head-again" and is_repeated)
+    if is_of_head and key not in {"address", "relation"}:
+        return HEAD + key
+    if owner == "other" or (is_repeated and key in {"phone", "id_number"}):
+        return EMPTY
+    return FACT + key
+
+
+def is_guess(slot: Slot, previous: Slot | None, proposed: Mapping[str, str]) -> bool:
+    """Return whether the source proposed for a field rests on more than its heading says."""
+    source = proposed.get(slot.key, EMPTY)
+    if source == MARKS:
+        return not slot.choices and bool(re.match("人员|对象|身份", slot.heads[-1]))
+    if not source.startswith(FACT) or not is_fact_of_anybody(source.removeprefix(FACT)):
+        return False
+
+    owner = _get_owner(slot)
+    if owner:
+        return not is_main_person_role(owner) and slot.heads[-1] not in _IN_A_SENTENCE
+    if slot.heads[-1] in DAY_PARTS:
+        return len(slot.heads) == 1
+    if previous is None or not previous.heads or source.removeprefix(FACT) not in _IDENTITY_FACTS:
+        return False
+
+    follows_head = proposed.get(previous.key) == FACT + "head_name" and FACT + "name" in proposed.values()
+    follows_employer = source == FACT + "phone" and _EMPLOYER.fullmatch(previous.heads[-1])
+    is_below_table = slot.blank and previous.blank and previous.blank.in_table and not slot.blank.in_table
+    return bool(follows_head or follows_employer or is_below_table or _ONLY_NAMED.fullmatch(previous.heads[-1]))
+
+
+def propose_member_sources(slots: Sequence[Slot], find: FindFact, *, of_household: bool) -> dict[str, str]:
+    """Propose the members' data for the lines of a small table in a form for one person or household."""
+    lines = [slot for slot in slots if slot.blank and slot.blank.line and slot.writable]
+    proposed = {}
+    for slot in lines:
+        group = "".join(slot.heads[:-1])
+        heading = slot.heads[-1]
+        siblings = [other.heads[-1] for other in lines if other.heads[:-1] == slot.heads[:-1]]
+        is_named_so = _HOUSEHOLD_GROUP.fullmatch(group) and not _THIRD_PARTY_WORDS.search(group.replace("同住人", ""))
+        is_unnamed = group == "其他人员" and (of_household or any(find(other) == "relation" for other in siblings))
+        has_names = any(find(other) == "name" for other in siblings)
+
+        key = "relation" if _RELATION.fullmatch(heading) else find(heading)
+        if key and has_names and (is_named_so or is_unnamed):
+            proposed[slot.key] = MEMBER + key
+    return proposed
+
+
+def drop_contacts_of_notice(slots: Sequence[Slot], proposed: Mapping[str, str], title: str) -> dict[str, str]:
+    """Leave empty the telephone and address below a notice, which are those of the office that posts it."""
+    contacts = {FACT + "phone", FACT + "address"}
+    keys = {
+        slot.key
+        for slot in slots
+        if _NOTICE.search(title) and slot.blank and not slot.blank.in_table and slot.heads[-1] not in _IN_A_SENTENCE
+    }
+    return {key: EMPTY if key in keys and source in contacts else source for key, source in proposed.items()}
 
 
 def _propose_emergency_contact(slots: Sequence[Slot], find: FindFact) -> dict[str, str]:
@@ -151,9 +278,8 @@ def _propose_emergency_contact(slots: Sequence[Slot], find: FindFact) -> dict[st
 def _is_third_party_name(slot: Slot) -> bool:
     """Return whether a heading names another person, whose details may follow under plain headings."""
     heading = slot.heads[-1]
-    return heading.endswith("姓名") or (
-        is_about_third_party(slot) and not re.search("电话|手机|方式|号|址|签[字名]|意见", heading)
-    )
+    is_detail = re.search("电话|手机|方式|号|址|签[字名]|意见|单位|时间|日期|地点|原因|身份$", heading)
+    return heading.endswith("姓名") or (is_about_third_party(slot) and not is_detail)
 
 
 def _is_heading_about_listed_resident(slot: Slot) -> bool:
@@ -186,6 +312,8 @@ def map_form_fields_to_record_fields(slots: Sequence[Slot], source: RowSource) -
         heading = slot.heads[-1] if slot.heads else ""
         spellings = ("".join(slot.heads[-2:]), heading, _OF_THE_SOURCE.sub("", heading))
         key = None if _ASKS_OTHERWISE.search(slot.printed) else next(filter(None, map(keys.get, spellings)), None)
-        if slot.column and slot.writable:
-            proposed[slot.key] = SERIAL if slot.column.serial else FACT + key if key else EMPTY
+        if slot.column and slot.column.serial and slot.writable:
+            proposed[slot.key] = SERIAL
+        elif slot.writable and not slot.row:
+            proposed[slot.key] = FACT + key if key else EMPTY
     return proposed

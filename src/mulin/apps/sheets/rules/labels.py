@@ -35,7 +35,7 @@ _VAGUE = re.compile("其他|本地|户籍人口|(?:农村|农业|城镇|非农�
 _HOUSEHOLDS = re.compile("总?户数|家庭数?|户(?![籍口])")
 _PEOPLE = re.compile("人[口员]?(?:总?数量?)?")
 _FILLERS = re.compile(
-    "其中|[合小总共]?计|总数|数量|实有|常住|居民|村民|辖区|全部|现有|享受|对象|总|共|中|的|按|分(?:布|类|组)?|性别|年龄段?|"
+    "其中|其内|#|[内含]:|[合小总共]?计|总数|数量|实有|常住|居民|村民|辖区|[全本](?:村|社区|街道)|全部|现有|享受|对象|总|共|中|的|按|分(?:布|类|组)?|性别|年龄段?|"
     "结构|构成|(?:基[本础])?(?:情况|数据)|类别|指标|项目|各?(?:网格|社区)|[一二三四五六七八九十\\d]+[、.]|[:,()/]"
 )
 _OF_TITLES = re.compile(
@@ -145,6 +145,23 @@ def list_bracketed_qualifiers(printed: str, heads: Sequence[str]) -> list[str]:
     """
     texts = re.findall(r"[(\[【]([^()\[\]【】]+)[)\]】]", "".join(normalize_input(printed).split()))
     return [one for one in texts if not _HARMLESS.fullmatch(one) and one not in normalize_input("".join(heads))]
+
+
+def find_definitions(heading: str, notes: Iterable[str]) -> list[str]:
+    """Return what a form's notes say a heading means, or leaves out.
+
+    >>> find_definitions("老年人数", ["注：1.老年人是指65周岁以上人员；2.残疾人不含智力残疾。"])
+    ['65周岁以上人员']
+    """
+    name = re.sub("(?<=..)(?:总?数量?|人数)$", "", heading)
+    text = normalize_input("。".join(notes))
+    said = re.findall(rf"{re.escape(name)}[人数量”\"栏]{{0,3}}:?(?:是?指的?是?|(?=不含|不包括|仅|只))([^。;\n]+)", text)
+    return [re.sub("^[仅只](?:统计|填报?|包括|含|限)?", "", definition) for definition in said] if len(name) > 1 else []
+
+
+def mentions_known_group(label: str, vocabulary: Mapping[str, Condition]) -> bool:
+    """Return whether a label has a word for people whom the roll could count, whatever else it says."""
+    return bool(re.search(r"其中|\d周?岁|人口", label)) or any(word in label for word in (*vocabulary, *_AGE_WORDS))
 
 
 def parse_title_conditions(

@@ -43,6 +43,7 @@ TODAY = "today"
 PLACE = "place"
 FACT = "fact:"  # her own
 HEAD = "head:"  # the head of her household's
+MEMBER = "member:"  # that of the household's member on this line of a form for one person
 OR_NO = "or-no:"  # 否 where no mark is recorded
 IS = "is:"  # followed by a condition on sex or age: whether she meets it
 AS_LABELLED = "as-labelled"
@@ -87,16 +88,20 @@ class Slot:
 
 @dataclass(frozen=True)
 class SlotAssignment:
-    """The data source chosen for a form field, with the code confirmed for each value ("" for an empty cell)."""
+    """The data source chosen for a form field, with the code confirmed for each value ("" for an empty cell).
+
+    `guessed` holds from an unsure proposal until a worker has seen it.
+    """
 
     source: str = EMPTY
     text: str = ""
     codes: Mapping[str, str] = field(default_factory=dict)
+    guessed: bool = False
 
     @property
     def fact(self) -> str:
         """Return the key of the resident data field that fills this form field, or an empty string."""
-        return self.source.split(":")[1] if self.source.startswith((FACT, HEAD, OR_NO, IS)) else ""
+        return self.source.split(":")[1] if self.source.startswith((FACT, HEAD, MEMBER, OR_NO, IS)) else ""
 
 
 @dataclass(frozen=True)
@@ -106,6 +111,10 @@ class FormSetup:
     `query` is a selection of residents without place and date; it is None until somebody chooses one.
     `sheet`, `head_rows`, `example_rows` and `kind` override what the engine detected. `checked` means that
     a worker has reviewed the engine's doubts.
+
+    `update_rows` brings the list that the file came with up to date, and `title` replaces its title. `is_submission`
+    marks a community's completed file. `old_format` is xls or doc if the file was converted from that, and
+    `returns_old` says that it goes back so. `others` are the setups of the further sheets that are filled, by name.
     """
 
     mode: str = RowMode.PEOPLE
@@ -122,6 +131,12 @@ class FormSetup:
     kind: str = ""
     checked: bool = False
     first_day: str = ""
+    update_rows: bool = False
+    title: str = ""
+    is_submission: bool = False
+    old_format: str = ""
+    returns_old: bool = False
+    others: Mapping[str, FormSetup] = field(default_factory=dict)
 
     def get(self, slot: Slot) -> SlotAssignment:
         """Return the data source assigned to a form field; an unassigned or read-only field gets an empty one."""
@@ -134,18 +149,34 @@ class FormSetup:
     @classmethod
     def from_json(cls, text: str) -> FormSetup:
         """Parse a setup from its stored JSON."""
-        stored: dict[str, Any] = json.loads(text)
-        return cls(**{**stored, "slots": {key: SlotAssignment(**one) for key, one in stored["slots"].items()}})
+        return cls._from_dict(json.loads(text))
+
+    @classmethod
+    def _from_dict(cls, stored: dict[str, Any]) -> FormSetup:
+        slots = {key: SlotAssignment(**assignment) for key, assignment in stored["slots"].items()}
+        others = {name: cls._from_dict(setup) for name, setup in stored.get("others", {}).items()}
+        return cls(**{**stored, "slots": slots, "others": others})
+
+    def uses_source(self, source: str) -> bool:
+        """Return whether any field is filled from a data source."""
+        return any(assignment.source == source for assignment in self.slots.values())
+
+    @property
+    def is_about_household(self) -> bool:
+        """Return whether the only name that the form asks for is that of the household's head."""
+        return self.uses_source(FACT + "head_name") and not self.uses_source(FACT + "name")
 
     def strip_local_values(self) -> FormSetup:
         """Return the setup for other communities: no typed values, places, or "no" for unrecorded status flags."""
         slots = {
             key: SlotAssignment(AS_LABELLED)
             if _LOCAL.search(one.source)
-            else SlotAssignment(one.source.replace(OR_NO, FACT), "", one.codes)
+            else SlotAssignment(one.source.replace(OR_NO, FACT), "", one.codes, one.guessed)
             for key, one in self.slots.items()
         }
-        return replace(self, slots=slots, query=None if _LOCAL.search(self.query or "") else self.query)
+        query = None if _LOCAL.search(self.query or "") else self.query
+        others = {name: setup.strip_local_values() for name, setup in self.others.items()}
+        return replace(self, slots=slots, query=query, update_rows=False, title="", others=others)
 
 
 def list_fillable_form_fields(form: Layout | Document) -> list[Slot]:

@@ -89,7 +89,9 @@ def find_matching_choice(word: Word, choices: Sequence[str]) -> str | None:
         forms = {compare(one) for one in wanted}
         if found := [choice for choice, text in entries.items() if compare(text) in forms]:
             return found[0] if len(found) == 1 else None
-    return None
+
+    sharing = [choice for choice, text in entries.items() if set(words) & set(text.split("/"))]  # 户主/本人
+    return sharing[0] if len(sharing) == 1 else None
 
 
 def has_code_in_example_row(slot: Slot) -> bool:

@@ -10,6 +10,7 @@ from mulin.apps.voice.imports.undo import register_undo_handlers
 from mulin.apps.voice.imports.voices import (
     VoicesImport,
     ask_about_confidential_callers,
+    ask_about_short_ticket_numbers,
     list_ticket_warnings,
     read_ticket_replies,
 )
@@ -29,7 +30,7 @@ VOICES = ImportType(
     partly=True,
     longest=MOST_BYTES,
     remarks=list_ticket_warnings,
-    steps=(ask_about_confidential_callers,),
+    steps=(ask_about_confidential_callers, ask_about_short_ticket_numbers),
     last_steps=(read_ticket_replies, mark_handover_column_read),
     note=gettext_lazy("每一行成为一条诉求，有编号、有时限。"),
     undo_note=gettext_lazy("诉求保留编号，记为“录入有误”。"),

@@ -39,6 +39,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
 from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
 from mulin.core.imports.steps.states import ENDED, ENDED_WORDS, KEEP, NO, SKIP, format_line_numbers, skip_declined_rows
 from mulin.core.parsing.phones import refuse_identity_number
 from mulin.core.places.models import Place
@@ -390,6 +391,17 @@ def _clear_rounded_ticket_numbers(sheet: Sheet, mapped: Mapped, lines: Collectio
 
 def _blank_cell(line: SheetRow, column: int) -> SheetRow:
     return SheetRow(line.number, (*line.cells[:column], SheetCell(""), *line.cells[column + 1 :]))
+
+
+def ask_about_short_ticket_numbers(draft: ImportDraft) -> None:
+    """Ask about ticket numbers such as RX0001, which are too short to tell tickets of different lists apart."""
+    column = draft.mapped.get("id")
+    if column is None:
+        return
+
+    numbers = dict.fromkeys(draft.get_row_text(line, "id") for line in draft.sheet.lines)
+    short = [number for number in numbers if re.search(r"[^\d.]", number) and not normalize_ticket_number(number)]
+    ask_about_dropped_values(draft, column, short)
 
 
 def list_ticket_warnings(sheet: Sheet, mapped: Mapped) -> list[str]:

@@ -19,8 +19,8 @@ class UploadForm(forms.Form):
 
     file = forms.FileField(
         label=_("名单文件"),
-        help_text=_("Excel 表格（XLSX、XLS）或 CSV，最多 10 MB、20000 行"),
-        widget=forms.ClearableFileInput(attrs={"accept": ".xlsx,.xls,.et,.csv,.tsv,.txt"}),
+        help_text=_("Excel、CSV，或者有表格的 Word、PDF；最多 10 MB、20000 行"),
+        widget=forms.ClearableFileInput(attrs={"accept": ".xlsx,.xls,.et,.csv,.tsv,.txt,.docx,.doc,.wps,.pdf"}),
     )
 
 

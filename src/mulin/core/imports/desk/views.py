@@ -21,7 +21,7 @@ from mulin.core.imports.lists import with_coordinate_system
 from mulin.core.imports.plan import RowProblem
 from mulin.core.imports.registry import IMPORT_TYPES, ImportType, list_import_types
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.spreadsheet import MOST_BYTES, BadTable, WhichSheet, read_spreadsheet
+from mulin.core.spreadsheet import MOST_BYTES, BadTable, WhichSheet, convert_to_spreadsheet, read_spreadsheet
 from mulin.core.web.pages import Request, View, declare_page_access, may_open_url
 from mulin.core.web.submit import get_form_status_code
 
@@ -47,7 +47,7 @@ def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
     if form.is_valid():
         file = form.cleaned_data["file"]
         try:
-            data = file.read(MOST_BYTES + 1)
+            data = convert_to_spreadsheet(file.read(MOST_BYTES + 1))
             read_spreadsheet(data, longest=kind.longest)
         except WhichSheet:
             return _stage_upload_and_redirect(request, kind, data, file.name)

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.imports.steps.state_words import BELONGINGS, GONE, MISSING, PRESENT, RELATIVE
+from mulin.core.imports.steps.state_words import GONE, MISSING, PERHAPS_GONE, PRESENT
 from mulin.core.imports.steps.states import KEEP, StatusVocabulary
 from mulin.core.spreadsheet import vocabulary
 from mulin.core.spreadsheet.column_owners import FORMER_HOMES, RELATIVES
@@ -65,8 +65,10 @@ PEOPLE: tuple[ImportField, ...] = (
 
 RESIDENT_STATUSES = StatusVocabulary(
     PRESENT,
-    (GONE, replace(GONE, words=MISSING, default="", default_elsewhere=KEEP)),
-    others_before=RELATIVE,
-    others=BELONGINGS,
-    other_heads=BELONGINGS,
+    (
+        GONE,
+        replace(GONE, words=MISSING, default="", default_elsewhere=KEEP),
+        replace(GONE, words=PERHAPS_GONE, default=""),
+    ),
+    about_people=True,
 )

@@ -14,8 +14,8 @@ from mulin.core.imports.roll.fact_columns import (
     ask_about_unknown_values,
     list_distinct_values,
     read_address_texts,
-    report_ignored_values,
 )
+from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
 from mulin.core.people.choices import DoorUse
 from mulin.core.people.facts.dwellings import DOOR_USE, OWNER_NAME
 from mulin.core.people.phone import parse_imported_phone, split_off_phone
@@ -76,7 +76,7 @@ def _read_phone_column(draft: ImportDraft, column: int) -> dict[str, str]:
         except Refusal:
             unreadable.append(word)
 
-    report_ignored_values(draft, column, unreadable)
+    ask_about_dropped_values(draft, column, unreadable)
     draft.add_preview_column(column, _("房东电话"), lambda text: phones.get(text, ""))
     return phones
 
@@ -91,7 +91,7 @@ def _read_owner_columns(draft: ImportDraft, finder: FactColumnFinder, column: in
     owners = {word: split_off_phone(word) for word in words}
     unreadable = [word for word, (name, _phone) in owners.items() if not _may_be_owner_name(name)]
     owners = {word: owner for word, owner in owners.items() if word not in unreadable}
-    report_ignored_values(draft, column, unreadable)
+    ask_about_dropped_values(draft, column, unreadable)
 
     for line in draft.sheet.lines:
         if owner := owners.get(line.cells[column].text):

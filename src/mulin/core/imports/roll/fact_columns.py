@@ -9,8 +9,9 @@ from django.utils.translation import gettext as _
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.imports.questions import ImportDraft, ImportQuestion
 from mulin.core.imports.roll.columns import ADDRESS_FIELDS
+from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
-from mulin.core.people.facts import Fact
+from mulin.core.people.facts import Fact, find_fact_by_heading
 from mulin.core.people.models import SENSITIVE
 from mulin.core.spreadsheet import SheetRow
 from mulin.core.spreadsheet.column_owners import RELATIVES, ColumnOwner, is_contact_role
@@ -20,7 +21,7 @@ from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 SKIP = "none"
 READ = "read"
-# about one column; more unknown words are only counted
+# about one column; more unknown words share one question
 MOST_QUESTIONS = 6
 LONGEST_WORD = 20
 
@@ -46,7 +47,8 @@ class FactColumnFinder:
     def claim_fact_columns(self, fact: Fact, *, several: bool = False) -> list[int]:
         """Claim a resident attribute's likeliest non-empty column, or with `several` all about the row's person."""
         draft = self._draft
-        field = ImportField(fact.key, fact.headings[0], fact.headings, others=RELATIVES, personal=True)
+        spellings = [key for key in self._heads.keys if key.startswith("是否") and find_fact_by_heading(key, [fact])]
+        field = ImportField(fact.key, fact.headings[0], (*fact.headings, *spellings), others=RELATIVES, personal=True)
         owners = {
             column: ColumnOwner.UNSURE
             if owner is ColumnOwner.OWN and self._may_describe_emergency_contact(fact, column)
@@ -106,14 +108,13 @@ def list_distinct_values(draft: ImportDraft, column: int) -> list[str]:
 def ask_about_unknown_values(
     draft: ImportDraft, column: int, words: Sequence[str], choices: Iterable[tuple[str, str]]
 ) -> dict[str, str]:
-    """Ask what a column's unrecognised values mean and return the answers; if they cannot be asked, report them."""
+    """Ask what a column's unrecognised values mean and return the answers; too many share one question."""
     head = draft.sheet.head[column]
     offered = (*choices, (SKIP, _("不存这一格")))
-    # A question quotes its value, so long texts and texts with numbers to be masked are only reported.
+    # A question quotes its value, so long texts and texts with numbers to be masked share one question too.
     is_askable = all(len(word) <= LONGEST_WORD and mask_identity_numbers_in_text(word) == word for word in words)
-    # A column that says who has left is asked about there.
     if len(offered) == 1 or len(words) > MOST_QUESTIONS or not is_askable or head not in draft.unread_columns:
-        report_ignored_values(draft, column, words)
+        ask_about_dropped_values(draft, column, words)
         return {}
     text = _("“%(column)s”里的“%(word)s”是什么意思？")
     questions = {
@@ -121,14 +122,6 @@ def ask_about_unknown_values(
         for word in words
     }
     return {word: answer for word, question in questions.items() if (answer := draft.ask_question(question)) != SKIP}
-
-
-def report_ignored_values(draft: ImportDraft, column: int, words: Sequence[str]) -> None:
-    """Add a note to the import that lists the values of a column that will not be stored."""
-    if words:
-        some = _("、").join(mask_identity_numbers_in_text(word)[:LONGEST_WORD] for word in words[:MOST_QUESTIONS])
-        said = _("“%(column)s”里有 %(n)s 种写法没有对应的项，不存：%(words)s。")
-        draft.add_note(said % {"column": draft.sheet.head[column], "n": len(words), "words": some})
 
 
 def read_address_texts(draft: ImportDraft, line: SheetRow) -> tuple[str, ...]:

@@ -11,7 +11,8 @@ from mulin.core.gate import Viewer
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.plan import ImportRow, Wrong
 from mulin.core.imports.questions import ImportDraft
-from mulin.core.imports.roll.fact_columns import FactColumnFinder, list_distinct_values, report_ignored_values
+from mulin.core.imports.roll.fact_columns import FactColumnFinder, list_distinct_values
+from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.people import facts
 from mulin.core.places.grids import GridMap, get_grid_title, normalize_grid_name
@@ -41,7 +42,7 @@ def read_management_grid_column(draft: ImportDraft) -> None:
         names = {
             word: name for word in words if word not in unread and (name := _clean_management_grid_name(word, homes))
         }
-        report_ignored_values(draft, column, unread)
+        ask_about_dropped_values(draft, column, unread)
         for line in draft.sheet.lines:
             if name := names.get(line.cells[column].text, ""):
                 draft.set_text(line.number, GRID, name)

@@ -13,8 +13,8 @@ from mulin.core.imports.roll.fact_columns import (
     FactColumnFinder,
     list_distinct_values,
     read_address_texts,
-    report_ignored_values,
 )
+from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.people.actions.households import LONGEST_NUMBER
 from mulin.core.people.choices import Relation
@@ -31,7 +31,7 @@ def _read_household_numbers(draft: ImportDraft, column: int) -> None:
     words = [word for word in list_distinct_values(draft, column) if word.lower() not in EMPTY_WORDS]
     unreadable = [word for word in words if len(word) > LONGEST_NUMBER or mask_identity_numbers_in_text(word) != word]
     numbers = {word: word.removesuffix(".0") for word in words if word not in unreadable}
-    report_ignored_values(draft, column, unreadable)
+    ask_about_dropped_values(draft, column, unreadable)
 
     # A 户号 often stands only in its household's first row.
     for lines in _group_lines_by_door(draft):

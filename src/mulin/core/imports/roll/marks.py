@@ -23,8 +23,8 @@ from mulin.core.imports.roll.fact_columns import (
     FactColumnFinder,
     ask_about_unknown_values,
     list_distinct_values,
-    report_ignored_values,
 )
+from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
 from mulin.core.people import facts, mark_kinds
 from mulin.core.people.actions.marks import LONGEST_VALUE
 from mulin.core.people.facts import Fact, FactType
@@ -145,6 +145,7 @@ def _parse_resident_mark_column(
     """Map each distinct text of a column to the resident status tags (marks) that it states."""
     read = defaultdict[str, list[ImportedMark]](list)
     unknown = dict[str, None]()
+    cells_with_unknown = []
     owner = next((one for one in flags if f"{one.key}.detail" == fact.key), fact)
     for word in list_distinct_values(draft, column):
         if fact.type is FactType.TEXT and word.lower() in EMPTY_WORDS | {"否", "0"}:
@@ -161,8 +162,9 @@ def _parse_resident_mark_column(
                     read[word] += _parse_column_value(fact, item)
             except Refusal:
                 unknown[item.strip()] = None
+                cells_with_unknown.append(word)
     if fact.type is not FactType.YES_NO:
-        report_ignored_values(draft, column, list(unknown))
+        ask_about_dropped_values(draft, column, list(unknown), cells_with_unknown)
         return read
     choices = ((YES, _("是“%(mark)s”") % {"mark": fact.label}), (NO, _("不是“%(mark)s”") % {"mark": fact.label}))
     for word, answer in ask_about_unknown_values(draft, column, list(unknown), choices).items():

@@ -63,7 +63,6 @@ def list_resident_warnings(sheet: Sheet, mapped: Mapped) -> list[str]:
     """List warnings about a whole residents' list, to show before it is imported."""
     return [
         *_warn_of_masked_phones(sheet, mapped),
-        *_warn_of_missing_doors(sheet, mapped),
         *_warn_of_decimal_door_numbers(sheet, mapped),
     ]
 
@@ -79,20 +78,6 @@ def _warn_of_decimal_door_numbers(sheet: Sheet, mapped: Mapped) -> list[str]:
         "请对一对原件，最好写成 3-10 这样。"
     )
     return [said % {"line": min(decimal), "door": decimal[min(decimal)]}]
-
-
-def _warn_of_missing_doors(sheet: Sheet, mapped: Mapped) -> list[str]:
-    """Warn that empty doors are not filled from the row above; merged cells become empty in a CSV file."""
-    columns = [mapped[code] for code in ("building", "door") if code in mapped]
-    lines = [line.number for line in sheet.lines if not any(line.cells[column].text for column in columns)]
-    if len(lines) in {0, len(sheet.lines)}:
-        return []
-    said = ngettext(
-        "%(n)s 行没有写门牌（第一处在第 %(line)s 行），新登记的人只记到社区（村）。和上一行是一家的，请每一行都写上。",
-        "%(n)s 行没有写门牌（第一处在第 %(line)s 行），新登记的人只记到社区（村）。和上一行是一家的，请每一行都写上。",
-        len(lines),
-    )
-    return [said % {"n": len(lines), "line": lines[0]}]
 
 
 def _warn_of_masked_phones(sheet: Sheet, mapped: Mapped) -> list[str]:

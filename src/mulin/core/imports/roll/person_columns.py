@@ -268,6 +268,9 @@ def join_address_cells(row: ImportRow) -> str:
             "door",
             _("Excel 把这个门牌变成了日期（也许是 %(guess)s）。请把这一列设成“文本”，重新填好。") % {"guess": guess},
         )
+    if row.text("unit") and not row.text("building"):
+        return _join_entrance_without_building(row)
+
     written = address.parse_address(door) if row.text("building") else None
     if (
         written
@@ -280,3 +283,18 @@ def join_address_cells(row: ImportRow) -> str:
         apart = text[-1:].isascii() and text[-1:].isalnum() and part[:1].isascii() and part[:1].isalnum()
         text += f"-{part}" if apart else part
     return text
+
+
+def _join_entrance_without_building(row: ImportRow) -> str:
+    """Return the address of a row whose door cell names the building; the entrance must never pass for it."""
+    written = address.parse_address(row.text("door"))
+    if written is None or not written.door:
+        raise Wrong("building", _("写了单元，没有写楼栋。请写上是哪一幢。"))
+
+    compound = "" if written.compound else row.text("compound")
+    entrance = address.normalize_address_number(row.text("unit").removesuffix("单元"))
+    if written.unit:
+        return compound + row.text("door")
+    if written.building == entrance and "-" in row.text("door"):  # 2-701 may be entrance and room
+        raise Wrong("building", _("写了单元，没有写楼栋。请写上是哪一幢。"))
+    return f"{compound}{written.compound}{written.building}-{entrance}-{written.door}"

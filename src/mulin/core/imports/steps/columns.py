@@ -44,7 +44,7 @@ def ask_about_ambiguous_columns(draft: ImportDraft) -> None:
             _ask_which_column_holds_field(draft, field, heads.find_columns_named(field, field.keys))
 
 
-def _ask_to_choose_column(
+def ask_to_choose_column(
     draft: ImportDraft, field: ImportField, columns: Sequence[int], question: ImportQuestion
 ) -> None:
     """Offer columns, each with its first value as an example, and map the field to the chosen one."""
@@ -104,7 +104,7 @@ def _ask_which_person_to_import(draft: ImportDraft, heads: SheetHeadings, field:
         evidence = _("从列名看，每行说的是“%(column)s”这一位。别的人要登记，请再导入一次，选那一列。") % {
             "column": name
         }
-        _ask_to_choose_column(
+        ask_to_choose_column(
             draft, field, [chosen, *others], ImportQuestion("", text, (), preselected=name, evidence=evidence)
         )
 
@@ -124,7 +124,7 @@ def _ask_which_column_holds_field(draft: ImportDraft, field: ImportField, column
         _CURRENT_HOME.match(head[one]) for one in others
     )
     text = _("有几列都可能是“%(field)s”，写的不一样。读哪一列？") % {"field": field.label}
-    _ask_to_choose_column(
+    ask_to_choose_column(
         draft, field, [chosen, *others], ImportQuestion("", text, (), default="" if outdated else head[chosen])
     )
 
@@ -140,14 +140,14 @@ def _ask_about_address_column(draft: ImportDraft, heads: SheetHeadings, field: I
     if chosen is None:
         if former and field.others:
             text = _("没有现在的住址，只有“%(column)s”。人就住在那里吗？") % {"column": head[former[0]]}
-            _ask_to_choose_column(draft, field, former, ImportQuestion("", text, none, default=NONE))
+            ask_to_choose_column(draft, field, former, ImportQuestion("", text, none, default=NONE))
         return True
     numbers = heads.keys[chosen] == "户号" and "building" not in draft.mapped and not draft.sheet.divided
     texts = {field.normalize_cell(line.cells[chosen]).text for line in draft.sheet.lines} - {""} if numbers else set()
     if not texts or not all(map(str.isdecimal, texts)):
         return False
     text = _("“%(column)s”只有一个数，像是户的编号，不是门牌。门牌读哪一列？") % {"column": head[chosen]}
-    _ask_to_choose_column(draft, field, [*former, chosen], ImportQuestion("", text, none))
+    ask_to_choose_column(draft, field, [*former, chosen], ImportQuestion("", text, none))
     return True
 
 
@@ -178,7 +178,7 @@ def _ask_whom_column_describes(draft: ImportDraft, heads: SheetHeadings, field: 
         if neighbour is not None and not _has_person_names(draft, neighbour):
             draft.mapped[field.code] = unsure[0]  # nobody else stands in any row
         elif unsure:
-            _ask_to_choose_column(
+            ask_to_choose_column(
                 draft,
                 field,
                 unsure,

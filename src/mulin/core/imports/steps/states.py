@@ -6,7 +6,8 @@ last case, a row's validation finds the code of the `EndedStatus` in `row.text(E
 `row.text(ENDED_WORDS)`, and the cell of a date column such as 注销日期 in `row.text(ENDED_ON)`.
 
 In a status column (状态, 是否注销) every word that is not known to be harmless is asked about. Remarks are
-free text, so only the words of an `EndedStatus` are, and all remarks with the same word make one question.
+free text, so only the words of an `EndedStatus` are, and all like remarks make one question. In a list of people no
+remark with such a word is passed over, whatever stands beside it.
 """
 
 from __future__ import annotations
@@ -15,7 +16,7 @@ import hashlib
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import IntEnum
 from functools import cache, cached_property, partial
 from typing import NamedTuple
@@ -24,8 +25,9 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
 from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
-from mulin.core.spreadsheet.column_owners import BRACKETED_TEXT
+from mulin.core.spreadsheet.column_owners import BRACKETED_TEXT, HIDDEN_SUFFIX
 from mulin.core.spreadsheet.fields import get_known_headings
 from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 from mulin.core.spreadsheet.vocabulary import normalize_heading
@@ -38,6 +40,8 @@ SKIP = "skip"
 BACK = "back"
 MOST_UNKNOWN = 8  # unknown words of a column with a question each; the rarer ones share one
 LONGEST_WORD = 8
+LONGEST_SUBJECT = 3  # characters of a clause that may be the subject of the next
+MOST_REMARKS = 30  # unlike remarks of a column with a question each; the rarer ones share one
 MAX_QUOTE_LENGTH = 20
 MAX_EXAMPLES = 3
 YES = frozenset({"是", "是的", "y", "yes", "true", "1", "√", "✓", "✔", "有"})
@@ -57,6 +61,8 @@ _REMARK_HEAD = re.compile(
 )
 _REMARK_HEADS = frozenset({"note", "notes", "remark", "remarks", "comment", "comments"})
 _CLAUSES = re.compile(r"[，,；;。！!\n（）()]")
+_DAY_OR_FILLER = re.compile(r"\d+[-./年月日号]?[份初底]?|[今去前]年|已经?|[于了]|本人|因病|不幸|将?户口|\s")
+_DESTINATION = re.compile("^[至往到去].*")
 _NEGATED_OR_HYPOTHETICAL = re.compile(  # before the word: denied, planned or only a condition
     r"(?:[未没非]|不(?![幸慎善久])).?$|(?:未办理|[无将])$|如果|如有|若|一旦|否则|有权|(?<![许认])可(?!能)|拟|即将|将[于要在]|"
     "准备|计划|打算|防止|避免"
@@ -105,6 +111,9 @@ class StatusVocabulary:
         A field that stores the state itself. It is given the code of the ending.
     exists
         A pattern of the harmless words whose denial ends a row: 是否在世.
+    about_people
+        Every unread column counts as a remark, and a denial or a plan is asked about too. As 老伴去世 and 已去世 need
+        different answers, remarks share a question only if they differ in no more than dates and destinations.
     """
 
     harmless: str
@@ -115,6 +124,7 @@ class StatusVocabulary:
     name_field: str = "name"
     state_field: str = ""
     exists: str = "在世|健在|在住|在院|在册|在用|在营|在租|营业|正常(?:营业|使用)?|开放|有效|启用|存续"
+    about_people: bool = False
 
     @cached_property
     def _words(self) -> re.Pattern[str]:
@@ -138,6 +148,9 @@ class StatusVocabulary:
         """Return the first word in a remark that says the row's own record has ended, with its status."""
         if not self._words.search(remark):
             return None
+        if self.about_people:
+            return self._summarize_remark(remark)
+
         subject = ""
         for clause in filter(None, map(str.strip, _CLAUSES.split(remark))):
             if found := self._words.search(clause):
@@ -145,8 +158,22 @@ class StatusVocabulary:
                 about_other = re.search(self.others_before, subject + before) or re.search(self.others, clause)
                 if not about_other and not _NEGATED_OR_HYPOTHETICAL.search(before):
                     return found[0], self._get_matched_status(found)
-            subject = clause if len(clause) <= 3 else ""  # 老伴，2020年去世
+            subject = clause if len(clause) <= LONGEST_SUBJECT else ""  # 老伴，2020年去世
         return None
+
+    def _summarize_remark(self, remark: str) -> tuple[str, EndedStatus] | None:
+        """Return what like remarks have in common, with the status of their first word."""
+        clauses = []
+        matches = []
+        subject = ""
+        for clause in filter(None, map(str.strip, _CLAUSES.split(remark))):
+            if match := self._words.search(clause):
+                before = _DAY_OR_FILLER.sub("", subject + clause[: match.start()])
+                after = "" if match[0][-1] in "至往到去" else _DAY_OR_FILLER.sub("", clause[match.end() :])
+                clauses.append(before + match[0] + _DESTINATION.sub("", after))
+                matches.append(match)
+            subject = clause if len(clause) <= LONGEST_SUBJECT and not match else ""  # 老伴，2020年去世
+        return ("，".join(clauses), self._get_matched_status(matches[0])) if matches else None
 
     def _get_matched_status(self, found: re.Match[str]) -> EndedStatus:
         return self.endings[int(str(found.lastgroup)[1:])]
@@ -156,7 +183,8 @@ class StatusVocabulary:
         columns = sorted(_find_status_columns(draft, self), key=lambda column: column.sort)
         groups = list(_group_rows_by_status(draft, self, columns))
         answers = [(group, draft.ask_question(_build_status_question(draft, self, group))) for group in groups]
-        read = [*(one for one in columns if one.sort < StatusColumnType.NAME), *(group.column for group in groups)]
+        read = [one for one in columns if one.sort < StatusColumnType.NAME]
+        read += [group.column for group in groups if _is_remark_heading(draft.sheet.head[group.column.position])]
         draft.mark_columns_read(*(column.position for column in read))
         skipped = {line for group, answer in answers if answer == SKIP for line in group.cells}
         for group, answer in reversed(answers):  # so that the word of a state column is the one that stays
@@ -215,8 +243,13 @@ def _find_status_columns(draft: ImportDraft, words: StatusVocabulary) -> Iterato
             yield StatusColumn(index, StatusColumnType.STATE)
         elif column := _parse_status_heading(index, key, words):
             yield column
-        elif _REMARK_HEAD.fullmatch(key) or key in _REMARK_HEADS:
+        elif _is_remark_heading(head) or (words.about_people and HIDDEN_SUFFIX not in head):
             yield StatusColumn(index, StatusColumnType.REMARK)
+
+
+def _is_remark_heading(heading: str) -> bool:
+    key = normalize_heading(heading)
+    return bool(_REMARK_HEAD.fullmatch(key)) or key in _REMARK_HEADS
 
 
 def _is_heading_about_something_else(key: str, words: StatusVocabulary) -> bool:
@@ -288,25 +321,32 @@ def _group_rows_by_status(
                 cells[found][line.number] = text
         groups = [StatusGroup(column, word, ending, rows) for (word, ending), rows in cells.items()]
         ended.update(line for group in groups if group.ending for line in group.cells)
-        yield from _merge_rare_status_words([group for group in groups if group.ending])
+        yield from _merge_rare_status_words([group for group in groups if group.ending], mixed=words.about_people)
         yield from _merge_rare_status_words([group for group in groups if not group.ending])
 
 
-def _merge_rare_status_words(groups: list[StatusGroup]) -> Iterator[StatusGroup]:
-    """Merge the rarer words of a free-text status column by status, to keep the questions few."""
-    if len(groups) <= MOST_UNKNOWN + 1 or (groups[0].column.sort is not StatusColumnType.STATE and groups[0].ending):
+def _merge_rare_status_words(groups: list[StatusGroup], *, mixed: bool = False) -> Iterator[StatusGroup]:
+    """Merge the rarer words of a free-text column by status, to keep the questions few.
+
+    With `mixed`, words of one status may still need different answers, so the merged rows cannot come in as ended.
+    """
+    most = MOST_REMARKS if mixed else MOST_UNKNOWN
+    if len(groups) <= most + 1 or (
+        groups[0].column.sort is not StatusColumnType.STATE and groups[0].ending and not mixed
+    ):
         yield from groups
         return
     by_size = sorted(groups, key=lambda group: -len(group.cells))
-    yield from by_size[:MOST_UNKNOWN]
+    yield from by_size[:most]
     rare: dict[EndedStatus | None, list[StatusGroup]] = defaultdict(list)
-    for group in by_size[MOST_UNKNOWN:]:
+    for group in by_size[most:]:
         rare[group.ending].append(group)
     for ending, some in rare.items():
         # Named by all its words, so that the answer is not remembered for other ones.
         name = hashlib.sha256("\0".join(sorted(group.word for group in some)).encode()).hexdigest()[:8]
         cells = dict(sorted(cell for group in some for cell in group.cells.items()))
-        yield StatusGroup(some[0].column, name, ending, cells) if some[1:] else some[0]
+        shared = replace(ending, label="", default=BACK, default_elsewhere=BACK) if ending and mixed else ending
+        yield StatusGroup(some[0].column, name, shared, cells) if some[1:] else some[0]
 
 
 def format_line_numbers(lines: Sequence[int]) -> str:
@@ -315,10 +355,14 @@ def format_line_numbers(lines: Sequence[int]) -> str:
     return _("%(lines)s 等 %(count)s 行") % {"lines": first, "count": len(lines)} if lines[MAX_EXAMPLES:] else first
 
 
+def _quote_cell(text: str) -> str:
+    return mask_identity_numbers_in_text(collapse_whitespace(text))[: 2 * MAX_QUOTE_LENGTH]
+
+
 def _build_status_question(draft: ImportDraft, words: StatusVocabulary, group: StatusGroup) -> ImportQuestion:
     head = draft.sheet.head[group.column.position]
     ending = group.ending
-    texts = list(dict.fromkeys(collapse_whitespace(text)[:MAX_QUOTE_LENGTH] for text in group.cells.values()))
+    texts = list(dict.fromkeys(_quote_cell(text) for text in group.cells.values()))
     quoted = "".join(_("“%(text)s”") % {"text": text} for text in texts[:MAX_EXAMPLES]) + (
         "…" if texts[MAX_EXAMPLES:] else ""
     )
@@ -330,7 +374,9 @@ def _build_status_question(draft: ImportDraft, words: StatusVocabulary, group: S
         text = _("“%(column)s”写着%(words)s（%(lines)s）。这些行怎么办？")
         default = ending.default if group.column.sort is StatusColumnType.STATE else ending.default_elsewhere
     labels = {one.code: str(one.label) for one in words.endings if one.label}
-    choices = {code: label for code, label in labels.items() if ending is None or code == ending.code}
+    choices = {
+        code: label for code, label in labels.items() if ending is None or (ending.label and code == ending.code)
+    }
     choices |= {SKIP: _("不导入"), KEEP: _("不管这个词，照常导入")}
     choices |= {BACK: _("先退回来，核对了再导入")} if default == BACK else {}
     return ImportQuestion(
@@ -347,7 +393,7 @@ def _apply_status_answer(
         draft.set_text(line, words.state_field, "")
     if answer == BACK:
         said = _("这一行写着“%(text)s”。请核对“%(column)s”，再上传时选这样的行怎么办。")
-        shown = next((aside for aside in BRACKETED_TEXT.findall(text) if group.word in aside), "")
+        shown = next((aside for aside in BRACKETED_TEXT.findall(text) if words.search_remark(aside)), "")
         facts = {
             "text": (shown if column.sort is StatusColumnType.NAME else text)[:MAX_QUOTE_LENGTH],
             "column": draft.sheet.head[column.position],
@@ -359,7 +405,7 @@ def _apply_status_answer(
         if words.state_field:
             draft.set_text(line, words.state_field, answer)
         if column.sort is StatusColumnType.NAME:
-            name = BRACKETED_TEXT.sub(lambda aside: "" if group.word in aside[0] else aside[0], text)
+            name = BRACKETED_TEXT.sub(lambda aside: "" if words.search_remark(aside[1]) else aside[0], text)
             draft.set_text(line, words.name_field, name.strip())
 
 

@@ -23,6 +23,7 @@ from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry
+from mulin.core.spreadsheet.core_words import list_heading_spellings
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 from mulin.core.workbench.action_pages import Text
 
@@ -287,6 +288,13 @@ def get_facts(keys: Iterable[str]) -> dict[str, Fact]:
 
 
 def find_fact_by_heading(heading: str, catalogue: Iterable[Fact]) -> Fact | None:
-    """Return the resident attribute with exactly this column heading, or None; the caller decides whose it is."""
-    key = normalize_heading(heading)
-    return next((fact for fact in catalogue if key and key in map(normalize_heading, fact.headings)), None)
+    """Return the resident attribute that a heading names by itself or by its core word, or None.
+
+    A heading that names an owner, such as 配偶电话, finds none; the caller decides whose a plain one is.
+    """
+    facts = list(catalogue)
+    for spelling in filter(None, list_heading_spellings(heading)):
+        for fact in facts:
+            if spelling in map(normalize_heading, fact.headings):
+                return fact
+    return None

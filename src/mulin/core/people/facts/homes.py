@@ -56,6 +56,11 @@ def _load_door_numbers(reading: FactContext) -> dict[int, Value]:
     }
 
 
+def _load_entrances(reading: FactContext) -> dict[int, Value]:
+    doors = _load_door_numbers(reading).items()
+    return {pk: str(door).partition("单元")[0] for pk, door in doors if "单元" in str(door)}
+
+
 def _load_grid_names(reading: FactContext) -> dict[int, Value]:
     known = grids.GridMap()
     return {person.pk: grid.name for person in reading.people if (grid := known.find_grid(person.place_path))}
@@ -158,6 +163,15 @@ FACTS = (
         (*vocabulary.BUILDING, "组别"),
         _build_place_name_loader(Kind.BUILDING),
         _build_home_place_filter(Kind.BUILDING),
+        of_household=True,
+        on_walls=masks.show_value,
+    ),
+    Fact(
+        "entrance",
+        gettext_lazy("单元"),
+        FactType.TEXT,
+        ("单元",),
+        _load_entrances,
         of_household=True,
         on_walls=masks.show_value,
     ),

@@ -1,0 +1,43 @@
+"""The import steps of a list of books: the volumes of a set, and copies that are out on loan."""
+
+from __future__ import annotations
+
+import re
+
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.imports.steps.states import KEEP, SKIP, format_line_numbers, skip_declined_rows
+from mulin.core.spreadsheet.import_field import EMPTY_WORDS
+from mulin.core.spreadsheet.vocabulary import normalize_heading
+
+_VOLUME_HEADING = re.compile("(?:分)?[卷册辑]{1,2}[次号名]|分[卷册辑]|卷册|[卷册]别|上下册")
+_LENT = re.compile("(?<![未可不])(?:借出|外借|借走)(?!过)|借阅中|在借|未归?还")
+
+
+def add_volumes_to_titles(draft: ImportDraft) -> None:
+    """Add a volume's name to its title, so that the volumes of a set stay different books."""
+    for column, heading in enumerate(draft.sheet.head):
+        if heading not in draft.unread_columns or not _VOLUME_HEADING.fullmatch(normalize_heading(heading)):
+            continue
+
+        draft.mark_columns_read(column)
+        for line in draft.sheet.lines:
+            title = draft.get_row_text(line, "title")
+            volume = line.cells[column].text
+            if title and volume and volume not in EMPTY_WORDS and not title.rstrip("）)").endswith(volume):
+                draft.set_text(line.number, "title", f"{title}（{volume}）")
+
+
+def ask_about_lent_books(draft: ImportDraft) -> None:
+    """Ask about rows that say that a book is out, as the import records no loan."""
+    columns = [column for column in range(len(draft.sheet.head)) if column not in draft.mapped.values()]
+    lines = [line.number for line in draft.sheet.lines if any(_LENT.search(line.cells[at].text) for at in columns)]
+    if not lines:
+        return
+
+    text = _("%(lines)s的书借出去了。导入不记借阅，这些书会显示在架。这些行怎么办？")
+    choices = ((KEEP, _("照常导入，过后在“借和还”里补记借出")), (SKIP, _("不导入，等还回来再登记")))
+    question = ImportQuestion("lent", text % {"lines": format_line_numbers(lines)}, choices, default=KEEP)
+    if draft.ask_question(question) == SKIP:
+        skip_declined_rows(draft, set(lines))

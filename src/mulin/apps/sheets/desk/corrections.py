@@ -1,0 +1,210 @@
+"""The actions that change how one sheet of a form is filled in."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date
+from functools import partial
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.sheets.actions import fills
+from mulin.apps.sheets.forms.fills import (
+    PersonForm,
+    RecordKeyForm,
+    ResidentSelectionForm,
+)
+from mulin.apps.sheets.forms.rows import RowsForm
+from mulin.apps.sheets.forms.setup import CodesForm, ColumnsForm, LayoutForm, OtherSheetsForm
+from mulin.apps.sheets.models import Fill
+from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
+from mulin.apps.sheets.queries.initial_setup import (
+    list_completed_form_fills,
+    propose_form_setup,
+    propose_title,
+    propose_update_date,
+)
+from mulin.apps.sheets.queries.other_sheets import (
+    list_other_sheet_names,
+)
+from mulin.apps.sheets.queries.plan import FillPlan
+from mulin.apps.sheets.queries.single_forms import FOR_EACH, RECORD
+from mulin.apps.sheets.rules.setup import BY_ROW, LISTS, FormSetup, RowMode
+from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.dates import to_local_date
+from mulin.core.places.queries import find_community_of_path
+from mulin.core.web.pages import Request
+from mulin.core.workbench import Action
+
+
+class SheetCorrections:
+    """The corrections of one sheet's selection, columns, codes, rows and layout."""
+
+    def __init__(self, request: Request, fill: Fill, opened: OpenForm, plan: FillPlan) -> None:
+        self.request = request
+        self.fill = fill
+        self.opened = opened
+        self.plan = plan
+        self.setup = opened.setup
+        self.viewer = request.viewer
+        other_sheet = opened.form.sheet if opened.is_other_sheet else ""
+        self.change = partial(fills.update_form_fill, fill=fill, by=request.viewer, other_sheet=other_sheet)
+
+    def save_selection(self, form: ResidentSelectionForm) -> None:
+        """Store the selection of residents, the reference date and the place."""
+        setup = form.build_setup()
+        day = form.cleaned_data["day"]
+        if "title" not in form.changed_data:
+            setup = self._propose_title(setup, day)
+        self.change(setup=setup, day=day, place=form.cleaned_data.get("place"), answers=form.answers)
+
+    def _propose_title(self, setup: FormSetup, day: date) -> FormSetup:
+        """Return the setup with the title that follows from starting or ending an update, or from another day."""
+        if self.setup.update_rows and not setup.update_rows:
+            return replace(setup, title="")
+
+        starts_update = setup.update_rows and not self.setup.update_rows
+        if not starts_update and not (setup.title and day != self.opened.day):
+            return setup
+
+        last = list_completed_form_fills(self.fill.form, self.fill.place).exclude(pk=self.fill.pk).first()
+        return replace(setup, title=propose_title(self.opened.form.title, day, last, is_update=setup.update_rows))
+
+    def start_update(self, _form: object) -> None:
+        """Bring the list that the file came with up to date."""
+        opened = self.opened
+        is_fixed = self.fill.collection_id or opened.is_other_sheet
+        day = opened.day if is_fixed else propose_update_date(opened.day, opened.form.day, to_local_date(opened.now))
+        self.change(setup=self._propose_title(replace(self.setup, update_rows=True, replace_rows=False), day), day=day)
+
+    def cancel_update(self, _form: object) -> None:
+        """Keep every row that the file came with, and only fill its empty cells."""
+        self.change(setup=replace(self.setup, update_rows=False, title=""))
+
+    def save_person(self, form: PersonForm) -> None:
+        """Store the resident that a one-person form is about, and use that resident's community."""
+        person = resolve_person_field(form, "name", self.viewer)
+        answers = {"person": str(person.uuid), FOR_EACH: ""}
+        self.change(setup=self.setup, place=find_community_of_path(person.place_path), answers=answers)
+
+    def save_layout(self, form: LayoutForm) -> None:
+        """Re-read the worksheet with the chosen layout; unchanged columns keep their data unless row type changes."""
+        setup = form.build_setup()
+        opened = replace(self.opened, setup=setup, form=parse_form_file(self.opened.data, setup, self.viewer))
+        moved = {"sheet", "first", "last"} & set(form.changed_data) and "mode" not in form.changed_data
+        title = self.fill.title
+        if "sheet" in form.changed_data:  # another sheet lists other people
+            title = opened.form.title or title
+            opened = replace(opened, setup=replace(setup, query=None))
+        setup = propose_form_setup(opened, title, mode="" if moved else form.cleaned_data["mode"])
+        lists = {RowMode.PEOPLE, RowMode.HOUSEHOLDS, RowMode.MEMBERS}
+        if setup.mode == self.setup.mode or {setup.mode, self.setup.mode} <= lists:
+            kept = {key: one for key, one in self.setup.slots.items() if key in setup.slots or key.startswith("blank:")}
+            setup = replace(setup, slots={**setup.slots, **kept})
+        stale = dict.fromkeys(self.opened.answers, "") if moved else {}
+        self.change(setup=setup, answers=stale)
+
+    def save_row_answers(self, form: RowsForm) -> str:
+        """Store the worker's answers to questions on the form's rows; return the next batch's URL, if any."""
+        self.change(setup=self.setup, answers=form.answers)
+        return f"{self.request.path}?do=rows&start={form.next_start}" if form.next_start else ""
+
+    def build_actions(self) -> dict[str, Action]:
+        """Return the actions that change what is filled in."""
+        opened = self.opened
+        collected = self.fill.collection_id is not None
+        listing = self.setup.mode in LISTS
+        selection_label = _("一次填多份") if self.setup.mode == RowMode.ONE else _("范围和日期")
+        actions = {
+            "who": Action(
+                _("选人和日期") if listing else selection_label,
+                self.save_selection,
+                partial(ResidentSelectionForm, opened=opened, fixed_place=collected),
+                button=_("保存"),
+                note=_("什么条件都不选，就是全部居民。") if listing and not opened.has_rows else "",
+                icon="funnel",
+                frequent=self.setup.mode == RowMode.ONE,
+                edits=True,
+            ),
+            "columns": Action(
+                _("调整各列"),
+                lambda form: self.change(setup=replace(self.setup, slots=form.assignments)),
+                partial(ColumnsForm, opened=opened),
+                button=_("保存"),
+                note=_("下载以后，全街道再填这张表都会沿用；统一填写的内容只留给本社区。"),
+                fields="sheets/columns_fields.html",
+                icon="layout-list",
+                edits=True,
+            ),
+            "codes": Action(
+                _("核对写法"),
+                lambda form: self.change(setup=form.build_setup()),
+                partial(CodesForm, opened=opened, plan=self.plan),
+                offered=bool(self.plan.codes),
+                button=_("保存"),
+                note=_("档案里的每种说法在这张表里怎么写。核对一次，以后不再问。"),
+                icon="list-checks",
+            ),
+        }
+        if self.setup.mode == RowMode.ONE:
+            actions["person"] = Action(_("选择居民"), self.save_person, PersonForm, button=_("保存"), icon="user-round")
+        elif opened.layout is None:
+            actions["record"] = Action(
+                _("填写编号"),
+                lambda form: self.change(setup=self.setup, answers={RECORD: form.cleaned_data["key"]}),
+                RecordKeyForm,
+                button=_("保存"),
+                icon="search",
+            )
+        if opened.has_rows:
+            actions |= self._build_row_actions()
+        if opened.layout and (not collected or self.setup.is_submission):
+            layout = partial(LayoutForm, opened=opened)
+            actions["layout"] = Action(
+                _("调整表头"), self.save_layout, layout, button=_("保存"), icon="layers", edits=True
+            )
+        if list_other_sheet_names(opened) and not (collected or opened.is_other_sheet):
+            actions["sheets"] = Action(
+                _("选择工作表"),
+                lambda form: self.change(setup=replace(self.setup, others=form.cleaned_data["sheets"])),
+                partial(OtherSheetsForm, opened=opened),
+                button=_("保存"),
+                icon="layers",
+            )
+        return actions
+
+    def _build_row_actions(self) -> dict[str, Action]:
+        """Return the actions on the rows that the file came with."""
+        plan = self.plan
+        start = self.request.GET.get("start", "")
+        first_row = int(start) if start.isdecimal() and len(start) < 7 else 0
+        has_undecided = plan.update and (plan.update.outdated or any(not match.person for match in plan.matches))
+        actions = {
+            "rows": Action(
+                _("逐行核对"),
+                self.save_row_answers,
+                partial(RowsForm, opened=self.opened, plan=plan, start=first_row),
+                offered=bool(has_undecided)
+                or self.setup.uses_source(BY_ROW)
+                or any(match.candidates for match in plan.matches),
+                button=_("保存"),
+                note=_("没有确认的行不会填。"),
+                icon="check",
+                edits=True,
+            )
+        }
+        if self.setup.mode in LISTS:
+            actions["update"] = Action(
+                _("按档案更新名单"),
+                self.start_update,
+                offered=not self.setup.update_rows,
+                note=_(
+                    "去掉不再符合的，加上新符合的，年龄和标题的月份跟着改；其余各行填过的内容不动。下载前先看变化。"
+                ),
+                success="",
+                icon="rotate-ccw",
+            )
+            actions["keep_rows"] = Action(
+                _("不更新名单，只补空格"), self.cancel_update, offered=self.setup.update_rows, success="", icon="undo-2"
+            )
+        return actions

@@ -1,0 +1,72 @@
+"""What a worker has to confirm before a filled file goes out."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.sheets.queries import sources
+from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.queries.other_sheets import PlannedSheet
+from mulin.apps.sheets.queries.plan import FillPlan
+from mulin.apps.sheets.rules.setup import RowMode
+
+DOUBTS = {
+    "sheet": gettext_lazy("文件里还有别的工作表也有表格，现在填的是“%(sheet)s”。"),
+    "heads": gettext_lazy("不能确定哪几行是列名，现在按第 %(first)s 至 %(last)s 行读。"),
+    "example": gettext_lazy("有一行分不清是示例还是真人，请核对。示例行会去掉，真人会保留。"),
+    "second-table": gettext_lazy("这张工作表下面还有一个表格，只填上面的一个。"),
+}
+
+
+class Question(NamedTuple):
+    """A sentence to confirm, with the action that changes what it is about, if there is one."""
+
+    text: str
+    action: str = ""
+
+
+def list_questions(opened: OpenForm, plan: FillPlan) -> list[Question]:
+    """Return what is unsure, or makes no sense, in one sheet."""
+    questions = [*_list_layout_doubts(opened), *_list_guessed_fields(opened)]
+    questions += [Question(text, "columns") for text in plan.questions]
+
+    needs_values = not (plan.update or opened.setup.is_submission)
+    if plan.is_empty and needs_values and not plan.refusal:
+        questions.append(Question(_("这张表一格也没有填上，和上传的一样。")))
+    return questions
+
+
+def list_other_sheet_questions(sheet: PlannedSheet) -> list[Question]:
+    """Return the questions of a further sheet, each under its name; one that cannot be filled says why."""
+    texts = [question.text for question in list_questions(*sheet)]
+    if sheet.plan.refusal:
+        texts = [_("没有填。") + sheet.plan.refusal]
+    return [Question(_("%(sheet)s：%(text)s") % {"sheet": sheet.opened.form.sheet, "text": text}) for text in texts]
+
+
+def _list_layout_doubts(opened: OpenForm) -> Iterator[Question]:
+    layout = opened.layout
+    if layout is None:
+        return
+
+    sheets = [layout.sheet, *opened.setup.others]
+    facts = {"sheet": _("、").join(sheets), "first": layout.head_rows[0], "last": layout.head_rows[1]}
+    for doubt in opened.doubts:
+        if doubt != "sheet":
+            yield Question(str(DOUBTS[doubt]) % facts, "layout")
+        elif not set(layout.tables) <= set(sheets):
+            yield Question(str(DOUBTS[doubt]) % facts, "sheets")
+
+
+def _list_guessed_fields(opened: OpenForm) -> Iterator[Question]:
+    guessed = [slot for slot in opened.slots if opened.setup.get(slot).guessed and opened.setup.get(slot).source]
+    if not guessed or opened.setup.mode == RowMode.COUNTS:  # a count says in words whom it counts
+        return
+
+    labels = dict(sources.list_data_source_choices(opened))
+    pairs = (f"{slot.label} → {labels.get(opened.setup.get(slot).source, '')}" for slot in guessed)
+    yield Question(_("这几栏不能确定，现在填的是本人的：%(fields)s。") % {"fields": _("；").join(pairs)}, "columns")

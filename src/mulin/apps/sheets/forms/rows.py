@@ -1,0 +1,99 @@
+"""The form for the rows of a sheet that need a worker's answer."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext as _
+
+from mulin.apps.sheets.forms.setup import ROWS_AT_ONCE
+from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.queries.list_updates import KEEP, REMOVE
+from mulin.apps.sheets.queries.matching import NOBODY, RowMatch
+from mulin.apps.sheets.queries.plan import FillPlan
+from mulin.apps.sheets.rules.setup import BY_ROW, Slot
+from mulin.core.people.models import Person
+from mulin.engines.workbook import Row
+
+
+def describe_match_candidate(person: Person) -> str:
+    """Return a resident's name, address and birth year, to tell namesakes apart."""
+    born = _("%(year)s 年生") % {"year": person.birth_year} if person.birth_year else ""
+    left = _("已迁出或去世") if person.left_on else ""
+    return " · ".join(filter(None, (person.name, person.place.title, born, left)))
+
+
+def _list_undecided_rows(plan: FillPlan) -> dict[int, str]:
+    """Return the rows of an update on which the worker has the last word, each with what happens otherwise."""
+    if plan.update is None:
+        return {}
+
+    absent = {match.row.number: KEEP for match in plan.matches if match.reason == "absent"}
+    return absent | dict.fromkeys(plan.update.outdated, REMOVE)
+
+
+class RowsForm(forms.Form):
+    """A form to identify the resident in ambiguous rows and to choose per-row values, one batch at a time."""
+
+    def __init__(self, *args: Any, opened: OpenForm, plan: FillPlan, start: int = 0, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        asked = [slot for slot in opened.slots if slot.column and opened.setup.get(slot).source == BY_ROW]
+        matches = {match.row.number: match for match in plan.matches}
+        rows = {row.number: row for row in (opened.layout.rows if opened.layout else ())}
+        labels = {line.row: line.item.label for line in plan.lines if line.row}
+        undecided = _list_undecided_rows(plan)
+        numbers = [
+            number
+            for number in rows
+            if number in undecided
+            or (number in labels and (asked or (number in matches and matches[number].candidates)))
+        ]
+        self.next_start = start + ROWS_AT_ONCE if len(numbers) > start + ROWS_AT_ONCE else 0
+
+        for number in numbers[start : start + ROWS_AT_ONCE]:
+            match = matches.get(number)
+            label = _("第 %(row)s 行 %(name)s") % {"row": number, "name": match.name if match else labels[number]}
+            if match and match.candidates:
+                self._add_person_field(match, label)
+            if match and number in undecided:
+                self._add_fate_field(match, label, default=undecided[number])
+            if number in labels:
+                self._add_cell_fields(rows[number], match, label, asked)
+
+        self.initial = {name: opened.answers.get(name.replace("_", ":"), "") for name in self.fields}
+
+    def _add_person_field(self, match: RowMatch, label: str) -> None:
+        people = [(str(person.uuid), describe_match_candidate(person)) for person in match.candidates]
+        self.fields[f"row_{match.row.number}"] = forms.ChoiceField(
+            label=_("%(row)s：是哪一位？") % {"row": label},
+            help_text=match.why,
+            choices=[*people, (NOBODY, _("都不是"))],
+            widget=forms.RadioSelect,
+            required=False,
+        )
+
+    def _add_fate_field(self, match: RowMatch, label: str, *, default: str) -> None:
+        """Add the choice whether a row stays; the default is stored as no answer, so that it follows the roll."""
+        choices = {KEEP: _("保留这一行"), REMOVE: _("去掉这一行")}
+        self.fields[f"fate_{match.row.number}"] = forms.ChoiceField(
+            label=label,
+            help_text=match.why or _("不再符合条件"),
+            choices=[("", choices.pop(default)), *choices.items()],
+            required=False,
+        )
+
+    def _add_cell_fields(self, row: Row, match: RowMatch | None, label: str, asked: list[Slot]) -> None:
+        for slot in asked:
+            if slot.column and slot.column.number in row.open:
+                self.fields[f"cell_{row.number}_{slot.column.number}"] = forms.ChoiceField(
+                    label=f"{label}：{slot.label}",
+                    help_text=(match.why or _("档案里有")) if match and not match.candidates else "",
+                    choices=[("", _("留空")), *((one, one) for one in slot.choices)],
+                    required=False,
+                )
+
+    @property
+    def answers(self) -> dict[str, str]:
+        """Return the worker's answers about the worksheet's rows, keyed as they are stored in `Fill.answers`."""
+        return {name.replace("_", ":"): value for name, value in self.cleaned_data.items()}

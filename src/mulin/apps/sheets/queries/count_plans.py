@@ -1,0 +1,137 @@
+"""Building the plan of a count table's figures."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from decimal import Decimal
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.sheets.queries import count_tables
+from mulin.apps.sheets.queries.count_tables import ResidentCounter
+from mulin.apps.sheets.queries.form_loading import list_writable_columns
+from mulin.apps.sheets.queries.initial_setup import propose_resident_query
+from mulin.apps.sheets.queries.plan import CellDifference, CellFormatter, PlannedRow
+from mulin.apps.sheets.queries.row_subjects import RowSubject
+from mulin.apps.sheets.rules import labels
+from mulin.apps.sheets.rules.labels import Measure
+from mulin.apps.sheets.rules.setup import (
+    AS_LABELLED,
+    COUNT,
+    FACT,
+    TYPED,
+    Slot,
+    list_count_table_rows,
+)
+from mulin.core.places.queries import find_subdistrict
+from mulin.core.refusals import require
+from mulin.engines.workbook import Row
+
+
+def plan_count_table(speller: CellFormatter) -> None:
+    """Plan a figure for each row and column of a count table."""
+    opened = speller.opened
+    plan = speller.plan
+    counter = count_tables.ResidentCounter(speller.opened)
+    columns = [
+        one for one in list_writable_columns(opened) if opened.setup.get(one).source.startswith((AS_LABELLED, COUNT))
+    ]
+    rows = [slot for slot in opened.slots if slot.row]
+    across = counter.parse_axis_measures(columns)
+    down = counter.parse_axis_measures(rows)
+    _ask_about_title(speller, depends_on_title=counter.depends_on_title(across, down))
+    measures = dict(zip((slot.key for slot in columns + rows), across + down, strict=True))
+    plan.questions += _list_label_questions(counter, columns + rows, measures)
+    plan.elsewhere = {key for key, measure in measures.items() if counter.is_elsewhere(measure)}
+
+    title = counter.get_title_measure([*across, *down])
+    plan.who = counter.describe_measure(title)
+    plan.readings = {key: counter.describe_measure(measure) for key, measure in measures.items()}
+
+    def fill_row_counts(line: PlannedRow, measure: Measure | None, label: str, row: Row | None = None) -> PlannedRow:
+        for slot, other in zip(columns, across, strict=True):
+            number = slot.column.number if slot.column else 0
+            theirs = row.values.get(number) if row else None
+            if row and number not in row.open and not isinstance(theirs, int | Decimal):
+                continue
+            # A cell labelled as the whole population is not narrowed by the title's conditions.
+            added = Measure() if count_tables.EVERYBODY.search(label + slot.label) else title
+            figure = counter.count_cell(count_tables.build_cell_counting_criteria(added, measure, other))
+            if row is None or number in row.open or opened.setup.replace_rows:
+                line.figures[slot.key] = figure
+                line.cells[slot.key] = figure.count.number if figure.count else None
+            elif figure.count and figure.count.number != theirs:
+                linked = PlannedRow(RowSubject(line.item.label, figure.count.url), row=line.row)
+                plan.differences.append(CellDifference(linked, slot, theirs, figure.count.number))
+        return line
+
+    if rows and opened.layout:
+        for slot, measure, row in zip(rows, down, list_count_table_rows(opened.layout), strict=True):
+            line = fill_row_counts(PlannedRow(RowSubject(slot.label, ""), row=slot.row), measure, slot.label, row)
+            _add_manually_entered_counts(speller, line, slot, row)
+            plan.lines.append(line)
+        return
+
+    if opened.layout and opened.layout.kind == "rows" and opened.setup.is_submission:
+        plan.lines = [PlannedRow(RowSubject("", ""), row=row.number) for row in opened.layout.rows]
+        return
+
+    by_grid = opened.find_column_by_source(FACT + "grid")
+    by_community = opened.find_column_by_source(FACT + "community")
+    units = (
+        counter.list_area_rows(by_grid=bool(by_grid))
+        if by_grid or by_community
+        else [(Measure(), opened.place.name, "")]
+    )
+    top = find_subdistrict()
+    for measure, community, grid in units:
+        item = RowSubject(f"{community} {grid}".strip(), "", {FACT + "community": community, FACT + "grid": grid})
+        item.values[FACT + "street"] = top.name if top else None
+        plan.lines.append(fill_row_counts(speller.build_planned_row(item, list_writable_columns(opened)), measure, ""))
+
+
+def _ask_about_title(speller: CellFormatter, *, depends_on_title: bool) -> None:
+    """Refuse or question a title with a word that may narrow the counts and is not understood."""
+    opened = speller.opened
+    if opened.setup.query is not None or opened.setup.is_submission:
+        return
+    if propose_resident_query(opened, opened.form.title, counting=True) is not None:
+        return
+
+    refusal = _("从标题看不出这张表统计哪些人。请在“范围和日期”里选好再保存；统计全部居民的，不选条件直接保存。")
+    require(not depends_on_title, refusal)
+    if not opened.setup.checked:
+        question = _("标题里有没看懂的词，现在各栏都在全部居民里统计。只统计一部分人的，请在“范围和日期”里选。")
+        speller.plan.questions.append(question)
+
+
+def _list_label_questions(
+    counter: ResidentCounter, slots: Sequence[Slot], measures: Mapping[str, Measure | None]
+) -> list[str]:
+    """Ask about labels that name people whom the roll knows, and narrow them in a way that is not understood."""
+    unclear = [slot for slot in slots if measures[slot.key] is None and counter.opened.setup.get(slot).guessed]
+    unclear_keys = {slot.key for slot in unclear}
+    wholes = {whole.slot.key for whole in counter.wholes.values()}
+    names = []
+    for slot in unclear:
+        whole = counter.wholes.get(slot.key)
+        if whole and whole.slot.key in unclear_keys:  # the answer about its whole may settle it
+            continue
+        if whole or labels.mentions_known_group(slot.printed, counter.vocabulary) or slot.key in wholes:
+            names.append(slot.printed.strip())
+
+    question = _("没有看懂这些栏统计哪些人，先留空：%(labels)s。请在“调整各列”里选择，或者直接填数。")
+    return [question % {"labels": _("、").join(dict.fromkeys(names))}] if names else []
+
+
+def _add_manually_entered_counts(speller: CellFormatter, line: PlannedRow, slot: Slot, row: Row) -> None:
+    """Add the counts that a worker typed for a table row, or for a column in the rows about this place."""
+    elsewhere = any(figure.elsewhere for figure in line.figures.values())
+    is_typed = speller.opened.setup.get(slot).source == TYPED
+    for column in list_writable_columns(speller.opened):
+        number = column.column.number if column.column else 0
+        if (number in row.open or column.key in line.figures) and (is_typed or not elsewhere):
+            typed = speller.get_constant_value(slot if is_typed else column)
+            if typed is not None and (is_typed or any(one.count for one in line.figures.values())):
+                line.cells[column.key] = typed
+                line.figures.pop(column.key, None)

@@ -1,0 +1,44 @@
+"""Deciding into which part of a list, such as 90周岁以上, each row goes."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.sheets.queries import count_tables
+from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.queries.plan import FillPlan
+from mulin.apps.sheets.queries.row_subjects import RowSubject
+from mulin.apps.sheets.rules.labels import trim_overlapping_age_bands
+from mulin.apps.sheets.rules.setup import (
+    RowMode,
+)
+from mulin.core.refusals import require
+
+
+def assign_rows_to_sections(
+    opened: OpenForm, plan: FillPlan, found: Sequence[RowSubject]
+) -> list[tuple[int, RowSubject]]:
+    """Pair each row with its section of the list (`Layout.parts`); a resident who fits two appears in both."""
+    parts = opened.layout.parts if opened.layout else ()
+    if not parts:
+        return [(0, item) for item in found]
+    counter = count_tables.ResidentCounter(opened)
+    members = [
+        counter.find_matching_resident_ids(one)
+        for one in trim_overlapping_age_bands([counter.parse_section_label(one.label) for one in parts])
+    ]
+    require(opened.setup.mode == RowMode.PEOPLE and None not in members, describe_ambiguous_form_sections(opened))
+    fits = [
+        (item, [n for n, some in enumerate(members) if item.person and item.person.pk in (some or ())])
+        for item in found
+    ]
+    plan.unplaced = [item for item, numbers in fits if not numbers]
+    return sorted(((number, item) for item, numbers in fits for number in numbers), key=lambda one: one[0])
+
+
+def describe_ambiguous_form_sections(opened: OpenForm) -> str:
+    """Return the refusal of a list whose parts are not understood."""
+    said = _("这张表分成几部分（%(parts)s），看不出每一行该填在哪一部分。请每次只留一部分，另存后再上传。")
+    return said % {"parts": _("、").join(one.label for one in (opened.layout.parts if opened.layout else ()))}

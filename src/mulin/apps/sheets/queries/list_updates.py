@@ -1,0 +1,199 @@
+"""Bringing the list in a worker's own file up to date: who goes, who comes, and whose age has changed."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import count
+from typing import Any
+from uuid import UUID
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.sheets.queries import row_subjects
+from mulin.apps.sheets.queries.form_loading import OpenForm, list_writable_columns
+from mulin.apps.sheets.queries.list_parts import assign_rows_to_sections
+from mulin.apps.sheets.queries.matching import RowMatch
+from mulin.apps.sheets.queries.plan import CellDifference, CellFormatter, PlannedRow, PlannedUpdate
+from mulin.apps.sheets.queries.row_subjects import RowSubject
+from mulin.apps.sheets.rules.setup import HOUSEHOLD_SERIAL, SERIAL, RowMode
+from mulin.apps.sheets.rules.value_formats import WrittenValue, matches_resident_roll_value
+from mulin.core.people.facts import SelectionCount
+from mulin.core.people.models import Person
+from mulin.core.refusals import Refusal, require
+from mulin.engines.workbook import Layout, Row, format_value_for_column
+
+KEEP = "keep"
+REMOVE = "remove"
+FEWEST_TO_QUESTION = 3  # rows; where more than these and more than half go, the selection is probably wrong
+
+
+def build_fate_key(row: int) -> str:
+    """Return the key of the worker's answer on whether a row stays."""
+    return f"fate:{row}"
+
+
+def plan_list_update(speller: CellFormatter, *, log: bool) -> None:
+    """Turn the plan of a list whose rows are matched into one that also removes, adds and ages its rows."""
+    opened = speller.opened
+    plan = speller.plan
+    layout = opened.layout
+    selection = opened.selection
+    if layout is None or selection is None:
+        raise Refusal(_("从标题看不出这张表要填哪些人，请先选人。"))
+    require(not _has_lists_side_by_side(opened), _("左右并排的名单不能更新。请上传空白表重新填。"))
+
+    result = selection.run(opened.viewer, opened.now)
+    people = list(result.people)
+    undecided = set(result.uncounted)
+    plan.who = result.describe()
+    plan.count = SelectionCount(len(people), len(undecided), selection.url, selection.uncounted_url)
+    wanted = assign_rows_to_sections(opened, plan, row_subjects.load_person_or_household_rows(opened, people, log=log))
+
+    update = plan.update = PlannedUpdate()
+    _choose_rows_to_remove(opened, update, plan.matches, [*(item for _part, item in wanted), *plan.unplaced], undecided)
+    _drop_removed_rows(speller, {match.row.number for match in update.removed})
+    _update_ages(speller, update, layout)
+    _add_rows(speller, update, layout, wanted)
+
+    if len(update.removed) > max(FEWEST_TO_QUESTION, len(plan.matches) / 2):
+        question = _("表里 %(all)s 行要去掉 %(n)s 行。请核对选人的条件，以及档案里是否登记了这些情况。")
+        plan.questions.append(question % {"all": len(plan.matches), "n": len(update.removed)})
+
+
+def _has_lists_side_by_side(opened: OpenForm) -> bool:
+    headings = [slot.heads[-1] for slot in opened.slots if slot.column and slot.heads]
+    return headings.count("序号") > 1 or all(headings.count(heading) > 1 for heading in headings)
+
+
+def _list_row_people(opened: OpenForm, item: RowSubject) -> set[UUID]:
+    """Return the uuids of those whose row this is; a household's row may bear the name of any member."""
+    return set(item.people if opened.setup.mode == RowMode.HOUSEHOLDS else item.people[:1])
+
+
+def _choose_rows_to_remove(
+    opened: OpenForm,
+    update: PlannedUpdate,
+    matches: Sequence[RowMatch],
+    wanted: Sequence[RowSubject],
+    undecided: set[Person],
+) -> None:
+    """Remove those who have left or no longer belong; a row that the roll cannot judge stays."""
+    belonging = {uuid for item in wanted for uuid in _list_row_people(opened, item)}
+    for match in matches:
+        person = match.person
+        if person and (match.reason == "left" or (person.uuid not in belonging and person not in undecided)):
+            update.outdated.add(match.row.number)
+
+        answer = opened.answers.get(build_fate_key(match.row.number))
+        if answer == REMOVE or (match.row.number in update.outdated and answer != KEEP):
+            update.removed.append(match)
+
+
+def _drop_removed_rows(speller: CellFormatter, numbers: set[int]) -> None:
+    plan = speller.plan
+    dropped = {id(line.item) for line in plan.lines if line.row in numbers}
+    plan.lines = [line for line in plan.lines if line.row not in numbers]
+    plan.differences = [difference for difference in plan.differences if difference.line.row not in numbers]
+    for items in plan.missing.values():
+        items[:] = [item for item in items if id(item) not in dropped]
+
+
+def _update_ages(speller: CellFormatter, update: PlannedUpdate, layout: Layout) -> None:
+    """Write the age on the reference date over an older one, also where it is a band or a tick."""
+    opened = speller.opened
+    plan = speller.plan
+    rows = {row.number: row for row in layout.rows}
+    slots = [slot for slot in list_writable_columns(opened) if opened.setup.get(slot).fact == "age"]
+    for line in plan.lines:
+        for slot in slots:
+            theirs = rows[line.row].values.get(slot.column.number) if slot.column else None
+            if theirs is None or not slot.column or line.item.values.get(opened.setup.get(slot).source) is None:
+                continue
+
+            ours = speller.format_slot_value(line.item, slot, report=False)
+            if type(ours) is int and (unit := str(theirs).lstrip("0123456789 ")) in {"岁", "周岁"}:
+                ours = f"{ours}{unit}"
+            written = None if isinstance(ours, list) else format_value_for_column(slot.column, ours)
+            if written is None or not matches_resident_roll_value(theirs, written):
+                line.changed[slot.key] = ours
+                update.aged.append(CellDifference(line, slot, theirs, ours))
+
+    keys = {slot.key for slot in slots}
+    plan.differences = [difference for difference in plan.differences if difference.slot.key not in keys]
+
+
+def find_part_of_row(layout: Layout, row: int) -> int:
+    """Return the index of the part of a list in which a row stands."""
+    return next((index for index, part in enumerate(layout.parts) if part.top <= row <= part.bottom), 0)
+
+
+def _add_rows(
+    speller: CellFormatter, update: PlannedUpdate, layout: Layout, wanted: Sequence[tuple[int, RowSubject]]
+) -> None:
+    """Add those who are not listed yet, and move whoever now belongs to another part of the list."""
+    opened = speller.opened
+    plan = speller.plan
+    # A row that the worker has removed, or that may be about her, keeps a resident from coming in again.
+    matches = {match.person.uuid: match for match in plan.matches if match.person}
+    unsettled = {person.uuid for match in plan.matches if match.is_open for person in match.candidates}
+    placements = {(part, item.person) for part, item in wanted}
+    household_numbers = _read_household_numbers(opened, wanted, matches)
+
+    for part, item in wanted:
+        people = _list_row_people(opened, item)
+        match = next((matches[uuid] for uuid in people if uuid in matches), None)
+        if match is None and people.isdisjoint(unsettled) and item.person:
+            item.values[HOUSEHOLD_SERIAL] = household_numbers.get(item.values.get(HOUSEHOLD_SERIAL))
+            plan.lines.append(speller.build_planned_row(item, list_writable_columns(opened), part))
+            update.added.append(item.person)
+        elif match and (find_part_of_row(layout, match.row.number), item.person) not in placements:
+            _move_row(speller, update, match, part)
+
+
+def _read_household_numbers(
+    opened: OpenForm, wanted: Sequence[tuple[int, RowSubject]], matches: dict[UUID, RowMatch]
+) -> dict[object, Any]:
+    """Return the file's number for each of the roll's households; a new household gets the next one."""
+    slot = opened.find_column_by_source(HOUSEHOLD_SERIAL)
+    if slot is None or slot.column is None:
+        return {}
+
+    column = slot.column.number
+    numbers: dict[object, Any] = {}
+    for _part, item in wanted:
+        if match := matches.get(item.people[0]):
+            numbers.setdefault(item.values.get(HOUSEHOLD_SERIAL), match.row.values.get(column))
+
+    printed = (str(match.row.values.get(column)) for match in matches.values())
+    following = count(max((int(number) for number in printed if number.isdecimal()), default=0) + 1)
+    for _part, item in wanted:
+        if item.values.get(HOUSEHOLD_SERIAL) not in numbers:
+            numbers[item.values.get(HOUSEHOLD_SERIAL)] = next(following)
+    return numbers
+
+
+def _move_row(speller: CellFormatter, update: PlannedUpdate, match: RowMatch, part: int) -> None:
+    """Plan a row anew in another part of the list, with everything that it holds."""
+    line = next((line for line in speller.plan.lines if line.row == match.row.number), None)
+    if line is None:
+        return
+
+    cells = read_row_cells(speller.opened, match.row, line)
+    speller.plan.lines.remove(line)
+    speller.plan.lines.append(PlannedRow(line.item, cells, part=part))
+    update.moved.append(match)
+
+
+def read_row_cells(opened: OpenForm, row: Row, line: PlannedRow) -> dict[str, WrittenValue]:
+    """Return, by column, what a row of the file holds once it is filled, without its serial number."""
+    cells: dict[str, WrittenValue] = {}
+    for slot in opened.slots:
+        if slot.column and not slot.column.serial and opened.setup.get(slot).source != SERIAL:
+            number = slot.column.number
+            value = row.values.get(number, row.results.get(number))
+            # A sum in a merged cell is owed once, not once for each of its rows.
+            is_repeated_sum = number in row.continued and not isinstance(value, str)
+            is_repeated_sum = is_repeated_sum and opened.setup.get(slot).source != HOUSEHOLD_SERIAL
+            cells[slot.key] = None if is_repeated_sum else value
+
+    return cells | {key: value for key, value in line.cells.items() if value is not None} | line.changed

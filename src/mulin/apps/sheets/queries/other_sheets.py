@@ -1,0 +1,79 @@
+"""The further sheets of a workbook, or tables of a Word file, that are filled in one go with the first."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import NamedTuple
+
+from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
+from mulin.apps.sheets.queries.initial_setup import propose_form_setup
+from mulin.apps.sheets.queries.plan import FillPlan
+from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
+from mulin.apps.sheets.rules.setup import FormSetup, hash_form_headings, strip_dates_from_title
+from mulin.core.refusals import catch_refusal
+
+MOST_SHEETS = 12
+
+
+class PlannedSheet(NamedTuple):
+    """A sheet with what it is to be filled with."""
+
+    opened: OpenForm
+    plan: FillPlan
+
+
+def build_answer_prefix(sheet: str) -> str:
+    """Return what the keys of a further sheet's answers begin with; no sheet's name can hold a bracket."""
+    return f"[{sheet}]"
+
+
+def list_other_sheet_names(first: OpenForm) -> list[str]:
+    """Return the further sheets that could be filled."""
+    sheets = first.layout.sheets if first.layout else ()
+    return [name for name in sheets if name != first.form.sheet][: MOST_SHEETS - 1]
+
+
+def open_other_sheet(first: OpenForm, setup: FormSetup) -> OpenForm | None:
+    """Open the further sheet that a setup names; None if the file has no such table."""
+    prefix = build_answer_prefix(setup.sheet)
+    answers = {key.removeprefix(prefix): answer for key, answer in first.answers.items() if key.startswith(prefix)}
+    with catch_refusal():
+        form = parse_form_file(first.data, setup, first.viewer)
+        other = replace(first, form=form, setup=setup, answers=answers, is_other_sheet=True)
+        return other if other.layout else None
+    return None
+
+
+def open_other_sheets(first: OpenForm) -> list[OpenForm]:
+    """Open the further sheets that are filled, in the order of the file."""
+    setups = [first.setup.others[name] for name in list_other_sheet_names(first) if name in first.setup.others]
+    return [other for setup in setups if (other := open_other_sheet(first, setup))]
+
+
+def plan_other_sheets(first: OpenForm, *, log: bool = False) -> list[PlannedSheet]:
+    """Compute the values for each further sheet."""
+    return [PlannedSheet(other, compute_form_fill_values(other, log=log)) for other in open_other_sheets(first)]
+
+
+def propose_other_sheet(first: OpenForm, name: str) -> OpenForm | None:
+    """Open a further sheet with the setup that its own title and headings suggest."""
+    other = open_other_sheet(first, FormSetup(sheet=name))
+    return other and replace(other, setup=propose_form_setup(other, other.form.title or name))
+
+
+def propose_other_setups(first: OpenForm) -> dict[str, FormSetup]:
+    """Propose the further sheets to fill: the blank ones, unless they repeat another for a different month."""
+    tables = first.layout.tables if first.layout else ()
+    seen = {_identify_sheet(first)}
+    setups = {}
+    for name in list_other_sheet_names(first):
+        other = propose_other_sheet(first, name) if name in tables else None
+        if other and not other.came_filled and _identify_sheet(other) not in seen:
+            seen.add(_identify_sheet(other))
+            setups[name] = other.setup
+    return setups
+
+
+def _identify_sheet(opened: OpenForm) -> tuple[str, str, str]:
+    names = (opened.form.title, opened.form.sheet)
+    return hash_form_headings(opened.slots), *map(strip_dates_from_title, names)  # type: ignore[return-value]

@@ -1,0 +1,203 @@
+"""Checking a planned file for sense. What Mulin would write wrongly stays empty, and every finding is a question."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import date
+from decimal import Decimal
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
+from mulin.apps.sheets.rules.parts import find_wholes
+from mulin.apps.sheets.rules.setup import FACT, HEAD, MEMBER, SERIAL, RowMode, Slot
+from mulin.apps.sheets.rules.value_formats import matches_resident_roll_value
+from mulin.core.parsing.identity_numbers import extract_birth_date, parse_identity_number
+from mulin.core.people.personal_details import parse_sex_from_identity_number
+from mulin.core.refusals import catch_refusal
+from mulin.engines.workbook import Row, format_value_for_column
+
+MOST_NAMED = 5
+_NAMES = {FACT + "name": FACT, FACT + "head_name": HEAD}
+_IDENTITY_FACTS = ("id_number", "sex", "birth_date", "age")
+_LABELS = (SERIAL, FACT + "street", FACT + "community", FACT + "grid")
+_SEXES = {"male": "男", "female": "女"}
+
+
+def check_plan_for_sense(opened: OpenForm, plan: FillPlan) -> None:
+    """Add a question to the plan for whatever in the filled file would make no sense."""
+    rows = {row.number: row for row in opened.layout.rows} if opened.layout and not opened.setup.replace_rows else {}
+    plan.questions += _check_dropdowns(opened, plan, rows)
+    if opened.setup.mode == RowMode.COUNTS:
+        plan.questions += _check_parts(opened, plan)
+    elif opened.setup.mode != RowMode.SOURCE:
+        plan.questions += _check_owners(opened, plan)
+        plan.questions += _check_identity_numbers(opened, plan, rows)
+
+    keys = [slot.key for slot in opened.slots if opened.setup.get(slot).source not in _LABELS]
+    plan.is_empty = all(line.cells.get(key) is None for line in plan.lines for key in keys)
+
+
+def _read_final_value(line: PlannedRow, slot: Slot, rows: Mapping[int, Row]) -> object:
+    """Return what a cell will hold: the planned value, or else what the file came with."""
+    if slot.key in line.changed:
+        return line.changed[slot.key]
+    if line.cells.get(slot.key) is not None or line.row not in rows or slot.column is None:
+        return line.cells.get(slot.key)
+    return rows[line.row].values.get(slot.column.number)
+
+
+def _name_lines(lines: Sequence[PlannedRow]) -> str:
+    names = [line.item.label or str(line.row) for line in lines]
+    return _("、").join(names[:MOST_NAMED]) + "…" * (len(names) > MOST_NAMED)
+
+
+def _is_allowed(slot: Slot, value: object) -> bool:
+    if slot.column is None:
+        return str(value) in slot.choices
+
+    written = format_value_for_column(slot.column, value)  # type: ignore[arg-type]
+    return written is None or str(written).strip() in {*slot.choices, *slot.column.codes.values()}
+
+
+def _check_dropdowns(opened: OpenForm, plan: FillPlan, rows: Mapping[int, Row]) -> Iterator[str]:
+    for slot in opened.slots:
+        has_dropdown = slot.column.has_dropdown if slot.column else bool(slot.blank and slot.blank.kind != "boxes")
+        if not (has_dropdown and slot.choices) or (slot.blank and opened.layout):
+            continue
+
+        values = ((line, _read_final_value(line, slot, rows)) for line in plan.lines)
+        refused = [line for line, value in values if value is not None and not _is_allowed(slot, value)]
+        ours = [line for line in refused if line.is_filled(slot)]
+        theirs = [line for line in refused if not line.is_filled(slot)]
+        for line in ours:
+            line.cells[slot.key] = None
+
+        if ours:
+            question = _("%(column)s：要填的内容不在下拉选项里，没有填（%(names)s）。")
+            yield question % {"column": slot.label, "names": _name_lines(ours)}
+        if theirs:
+            question = _("%(column)s：表里原有的内容不在下拉选项里，请核对（%(names)s）。")
+            yield question % {"column": slot.label, "names": _name_lines(theirs)}
+
+
+def _check_parts(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
+    """Question each figure that exceeds its whole, and leave it out if it is Mulin's."""
+    layout = opened.layout
+    columns = [slot for slot in opened.slots if slot.column]
+    row_slots = [slot for slot in opened.slots if slot.row]
+    own_rows = (*layout.rows, *layout.total_rows) if layout and not opened.setup.replace_rows else ()
+    rows: dict[int, Row] = {}
+    for row in own_rows:  # a table in two halves has two rows of one number
+        earlier = rows.get(row.number)
+        rows[row.number] = Row(row.number, {**(earlier.values if earlier else {}), **row.values}, ())
+
+    pairs = []
+    column_wholes = find_wholes(columns)
+    for slot in columns:
+        whole = column_wholes.get(slot.key)
+        if whole and whole.is_certain and not _counts_households(whole.slot):
+            pairs += [((line, slot), (line, whole.slot)) for line in plan.lines]
+
+    lines = dict(zip((slot.key for slot in row_slots), plan.lines, strict=False))
+    for key, whole in find_wholes(row_slots).items():
+        if whole.is_certain and not _counts_households(whole.slot):
+            pairs += [((lines[key], slot), (lines[whole.slot.key], slot)) for slot in columns if not _is_label(slot)]
+
+    for (line, slot), (whole_line, whole_slot) in pairs:
+        part = _read_final_value(line, slot, rows)
+        total = _read_final_value(whole_line, whole_slot, rows)
+        if isinstance(part, int | Decimal) and isinstance(total, int | Decimal) and part > total:
+            names = {
+                "part": _name_cell(line, slot),
+                "whole": _name_cell(whole_line, whole_slot),
+                "n": part,
+                "all": total,
+            }
+            if line.is_filled(slot):
+                line.cells[slot.key] = None
+                line.figures.pop(slot.key, None)
+                yield _("“%(part)s”是 %(n)s，比“%(whole)s”的 %(all)s 还多，所以没有填。请核对。") % names
+            else:
+                yield _("“%(part)s”是 %(n)s，比“%(whole)s”的 %(all)s 还多。请核对。") % names
+
+
+def _counts_households(slot: Slot) -> bool:
+    """Return whether a label counts households, of whose members there may be more."""
+    return slot.unit == "户" or bool(re.search("户数|[(（]户[)）]|[户庭]$", slot.printed))
+
+
+def _is_label(slot: Slot) -> bool:
+    return bool(slot.column and (slot.column.serial or re.search("[代编]码|编号|[率比均]", slot.label)))
+
+
+def _name_cell(line: PlannedRow, slot: Slot) -> str:
+    return " · ".join(filter(None, (line.item.label, slot.label)))
+
+
+def _check_owners(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
+    """Leave out a resident's own details that would stand beside the name of her household's head."""
+    setup = opened.setup
+    if setup.mode == RowMode.HOUSEHOLDS or (
+        setup.is_about_household and (opened.has_rows or setup.mode == RowMode.ONE)
+    ):
+        return
+
+    owner = FACT
+    own_sources = set()
+    for slot in opened.slots:
+        assignment = setup.get(slot)
+        owner = _NAMES.get(assignment.source, owner)
+        if not assignment.source.startswith(FACT) or assignment.fact not in _IDENTITY_FACTS:
+            continue
+
+        is_misplaced = setup.is_about_household or (owner == HEAD and assignment.source in own_sources)
+        own_sources |= {assignment.source} if owner == FACT else set()
+        lines = [line for line in plan.lines if is_misplaced and line.is_filled(slot) and not _is_head(line)]
+        for line in lines:
+            line.cells[slot.key] = None
+        if lines:
+            question = _(
+                "%(column)s：排在户主的姓名旁边，却是别人的，没有填（%(names)s）。请在“调整各列”里改成户主的。"
+            )
+            yield question % {"column": slot.label, "names": _name_lines(lines)}
+
+
+def _is_head(line: PlannedRow) -> bool:
+    return line.item.values.get(FACT + "head_name") == line.item.label
+
+
+def _check_identity_numbers(opened: OpenForm, plan: FillPlan, rows: Mapping[int, Row]) -> Iterator[str]:
+    """Question a sex or a birth date that contradicts the identity number beside it."""
+    blocks: dict[tuple[str, int], dict[str, Slot]] = {}
+    for slot in opened.slots:
+        assignment = opened.setup.get(slot)
+        if assignment.source.startswith((FACT, HEAD, MEMBER)) and assignment.fact in _IDENTITY_FACTS:
+            block = assignment.source.removesuffix(assignment.fact), slot.blank.line if slot.blank else 0
+            blocks.setdefault(block, {}).setdefault(assignment.fact, slot)
+
+    for slots in blocks.values():
+        if "id_number" in slots and len(slots) > 1:
+            lines = [line for line in plan.lines if _contradicts_identity_number(line, slots, rows)]
+            if lines:
+                yield _("性别或出生日期和身份证号里的对不上，请核对（%(names)s）。") % {"names": _name_lines(lines)}
+
+
+def _contradicts_identity_number(line: PlannedRow, slots: Mapping[str, Slot], rows: Mapping[int, Row]) -> bool:
+    values = {fact: _read_final_value(line, slot, rows) for fact, slot in slots.items()}
+    number = ""
+    with catch_refusal():
+        number = parse_identity_number(str(values["id_number"])) if values["id_number"] else ""
+    if not number:
+        return False
+
+    named_sexes = [word for word in _SEXES.values() if word in str(values.get("sex"))]
+    has_other_sex = len(named_sexes) == 1 and named_sexes != [_SEXES[parse_sex_from_identity_number(number)]]
+
+    born = values.get("birth_date")
+    is_a_day = isinstance(born, date) or re.match(r"(?:19|20)\d\d", str(born))
+    # A spreadsheet stores 1940年10月 as the first of the month.
+    written = born.strftime("%Y-%m") if isinstance(born, date) and born.day == 1 else born
+    return has_other_sex or bool(is_a_day and not matches_resident_roll_value(written, extract_birth_date(number)))

@@ -1,0 +1,142 @@
+"""Building the plan of a form for one person, household or record: a copy of the file for each."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import replace
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.sheets.queries import row_subjects
+from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.queries.initial_setup import find_printed_record_key
+from mulin.apps.sheets.queries.plan import CellFormatter, PlannedRow
+from mulin.apps.sheets.queries.row_subjects import RowSubject
+from mulin.apps.sheets.rules.setup import FACT, MEMBER, Slot
+from mulin.core import gate
+from mulin.core.parsing import parse_uuid
+from mulin.core.people.facts import HouseholdRow, SelectionCount
+from mulin.core.people.models import Person
+from mulin.core.refusals import Refusal, require
+
+FOR_EACH = "for-each"  # the answer that a copy is wanted for everybody in the selection
+RECORD = "record"  # the answer that holds a record's key
+MOST_COPIES = 300
+_INCLUDES_HEAD = re.compile("(?<!不)(?:含|包括)(?:户主|本人|申请人)|第一行.{0,3}(?:户主|本人)")
+
+
+def find_resident_for_individual_form(opened: OpenForm) -> Person | None:
+    """Return the resident that a one-person form is about, if chosen and visible to the viewer."""
+    chosen = parse_uuid(opened.answers.get("person", ""))
+    rows = Person.objects.filter(uuid__in=[chosen] if chosen else [], place_path__startswith=opened.place.path)
+    return gate.filter_visible(rows, opened.viewer, "read").select_related("place").first()
+
+
+def plan_forms_for_residents(speller: CellFormatter, *, log: bool) -> None:
+    """Plan a copy for the chosen resident, or for each one selected; a household's form is about its head."""
+    opened = speller.opened
+    plan = speller.plan
+    people = _select_people(speller)
+    homes = row_subjects.group_by_household(opened, people)
+    copies = len(homes) if opened.setup.is_about_household else len(people)
+    refusal = _("一次最多填 %(most)s 份，现在有 %(n)s 份。请按网格或别的条件分几次填。")
+    require(copies <= MOST_COPIES, refusal % {"most": MOST_COPIES, "n": copies})
+
+    if opened.setup.is_about_household:
+        items = row_subjects.load_household_rows(opened, people, log=log)
+    else:
+        items = row_subjects.load_person_rows(opened, people, log=log)
+        homes_by_person = {person: home for home in homes for person in home.chosen}
+        homes = [homes_by_person[person] for person in people]
+
+    has_members = any(opened.setup.get(slot).source.startswith(MEMBER) for slot in opened.slots)
+    everybody = list(dict.fromkeys(member for home in homes for member in home.members)) if has_members else []
+    members = dict(zip(everybody, row_subjects.load_member_rows(opened, everybody, log=log), strict=True))
+    for item, home in zip(items, homes, strict=True):
+        plan.lines += _plan_copies(speller, item, _list_members(opened, item, home, members))
+
+    plan.blanks = plan.lines[0].cells if plan.lines else {}
+    plan.who = plan.who or items[0].label
+
+
+def _select_people(speller: CellFormatter) -> list[Person]:
+    opened = speller.opened
+    selection = opened.selection
+    if opened.answers.get(FOR_EACH) and selection is not None:
+        result = selection.run(opened.viewer, opened.now)
+        people = row_subjects.sort_in_roll_order(result.people)
+        require(people, _("没有符合条件的居民。请重新选人。"))
+        speller.plan.who = result.describe()
+        speller.plan.count = SelectionCount(
+            len(people), result.uncounted.count(), selection.url, selection.uncounted_url
+        )
+        return people
+
+    person = find_resident_for_individual_form(opened)
+    if person is None:
+        raise Refusal(_("请先选择给哪位居民填。"))
+    return [person]
+
+
+def _list_members(
+    opened: OpenForm, item: RowSubject, home: HouseholdRow, members: dict[Person, RowSubject]
+) -> list[RowSubject]:
+    """Return the members for a copy's small table, without the one who is named above it."""
+    setup = opened.setup
+    is_named_above = home.has_head if setup.is_about_household else setup.uses_source(FACT + "name")
+    texts = " ".join((*opened.form.notes, *(slot.hint for slot in opened.slots)))
+    is_left_out = is_named_above and not _INCLUDES_HEAD.search(texts)
+    listed = [members[member] for member in home.members if member in members]
+    listed = [member for member in listed if not (is_left_out and member.person == item.person)]
+
+    # The roll knows only how members are related to the head.
+    asks_relation_to_head = any(
+        "户主" in slot.label for slot in opened.slots if setup.get(slot).source == MEMBER + "relation"
+    )
+    if asks_relation_to_head or item.person == home.head:
+        return listed
+    return [replace(member, values={**member.values, MEMBER + "relation": None}) for member in listed]
+
+
+def _plan_copies(speller: CellFormatter, item: RowSubject, members: Sequence[RowSubject]) -> list[PlannedRow]:
+    """Return the copies for one person or household; members for whom there is no line go onto a further copy."""
+    opened = speller.opened
+    member_slots = [slot for slot in opened.slots if opened.setup.get(slot).source.startswith(MEMBER)]
+    own_slots = [slot for slot in opened.slots if slot.writable and slot not in member_slots]
+    own_cells = speller.build_planned_row(item, own_slots).cells
+    lines = max(map(_get_line, member_slots), default=1)
+
+    item.people = tuple(dict.fromkeys((*item.people, *(uuid for member in members for uuid in member.people))))
+    copies = []
+    for start in range(0, max(1, len(members)), lines):
+        on_copy = members[start : start + lines]
+        cells = {
+            slot.key: speller.format_slot_value(on_copy[_get_line(slot) - 1], slot)
+            for slot in member_slots
+            if _get_line(slot) <= len(on_copy)
+        }
+        copies.append(PlannedRow(item, own_cells | cells))
+    return copies
+
+
+def _get_line(slot: Slot) -> int:
+    return max(1, slot.blank.line) if slot.blank else 1
+
+
+def plan_form_for_one_record(speller: CellFormatter) -> None:
+    """Plan a form about one record, such as the reply to a hotline's ticket."""
+    opened = speller.opened
+    source = opened.source
+    if source is None:
+        raise Refusal(_("您没有填这类表格的权限。"))
+
+    key = opened.answers.get(RECORD) or find_printed_record_key(opened, source)
+    require(key, _("请先填写这张表对应的编号。"))
+    items = row_subjects.load_non_resident_record_rows(opened, [key])
+    require(items, _("系统里没有“%(key)s”，请核对编号。") % {"key": key[:40]})
+
+    line = speller.build_planned_row(items[-1], [slot for slot in opened.slots if slot.writable])
+    speller.plan.lines = [line]
+    speller.plan.blanks = line.cells
+    speller.plan.who = line.item.label

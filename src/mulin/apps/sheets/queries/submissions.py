@@ -1,0 +1,170 @@
+"""What a community's submission holds: its figures or its own rows, and a summary of what it leaves empty."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections import Counter
+from datetime import date, datetime
+from decimal import Decimal
+from typing import Any, NamedTuple
+from uuid import UUID
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.sheets.models import Collection, Fill
+from mulin.apps.sheets.queries.fills import compare_with_previous_list
+from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
+from mulin.apps.sheets.queries.list_updates import find_part_of_row, read_row_cells
+from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
+from mulin.apps.sheets.queries.row_subjects import RowSubject
+from mulin.apps.sheets.rules.setup import SERIAL, FormSetup, RowMode, list_count_table_rows
+from mulin.apps.sheets.rules.value_formats import WrittenValue
+from mulin.core.gate import Viewer
+from mulin.core.people.encryption import decrypt_file, encrypt_file
+from mulin.core.places.models import Place
+from mulin.core.refusals import require
+
+_OPTIONAL = re.compile("备注|说明")
+
+
+class SubmissionGaps(NamedTuple):
+    """What a submission lacks: its empty cells by column, and how many who meet the conditions it does not list."""
+
+    empty: dict[str, int]
+    unlisted: int = 0
+
+    @classmethod
+    def from_json(cls, text: str) -> SubmissionGaps:
+        """Parse stored gaps; a submission of an earlier release has none."""
+        return cls(*json.loads(text)) if text else cls({})
+
+
+def open_collected_form(collection: Collection, viewer: Viewer, now: datetime) -> OpenForm:
+    """Open the blank form of a collection, for the whole sub-district."""
+    data = bytes(collection.blank)
+    setup = FormSetup.from_json(collection.setup)
+    place = Place.objects.get(path=collection.place_path)
+    return OpenForm(data, parse_form_file(data, setup, viewer), setup, place, collection.day, viewer, now)
+
+
+def require_same_headings(blank: OpenForm, completed: OpenForm) -> None:
+    """Refuse a completed file whose columns, or rows of counts, are not those of the form that was sent."""
+
+    def list_labels(opened: OpenForm) -> Counter[str]:
+        layout = opened.layout
+        rows = list_count_table_rows(layout) if layout and blank.layout and blank.layout.kind == "counts" else []
+        heads = [*(column.heads for column in (layout.columns if layout else ())), *(row.heads for row in rows)]
+        return Counter(map("/".join, heads))
+
+    wanted = list_labels(blank)
+    given = list_labels(completed)
+    require(wanted & given, _("这不是街道下发的那张表。请核对文件。"))
+
+    names = {"missing": _("、").join(wanted - given) or _("无"), "extra": _("、").join(given - wanted) or _("无")}
+    require(wanted == given, _("栏目和街道下发的表不一样，没法汇总。少了：%(missing)s；多了：%(extra)s。") % names)
+
+
+def list_submitted_rows(blank: OpenForm, opened: OpenForm, plan: FillPlan) -> list[PlannedRow]:
+    """Return a filled table as rows for the blank form, with all that the community typed."""
+    layout = opened.layout
+    if layout is None or blank.layout is None:
+        return []
+    if layout.kind == "counts":
+        return _list_submitted_counts(blank, opened, plan)
+
+    rows = {row.number: row for row in layout.rows}
+    submitted = []
+    for line in plan.lines:
+        cells = read_row_cells(opened, rows[line.row], line) if line.row else line.cells
+        part = find_part_of_row(layout, line.row) if line.row else line.part
+        submitted.append(PlannedRow(line.item, _keep_cells_for(blank, cells, plan), part=part))
+    return submitted
+
+
+def _list_submitted_counts(blank: OpenForm, opened: OpenForm, plan: FillPlan) -> list[PlannedRow]:
+    """Return a count table's rows under the numbers that they have in the blank form, or as new ones."""
+    layout = opened.layout
+    numbers = {slot.key: slot.row for slot in blank.slots if slot.row}
+    row_slots = [slot for slot in opened.slots if slot.row]
+    submitted = []
+    for slot, row, line in zip(row_slots, list_count_table_rows(layout) if layout else (), plan.lines, strict=True):
+        is_total = layout is not None and row in layout.total_rows
+        if slot.key in plan.elsewhere or (is_total and not numbers):
+            continue
+
+        held = {*row.values, *row.results, *row.open}
+        typed = {**row.results, **row.values}
+        columns = {"/".join(column.heads): column.number for column in layout.columns} if layout and not numbers else {}
+        columns |= {column.key: column.column.number for column in opened.slots if column.column}
+        cells: dict[str, WrittenValue] = {key: typed.get(number) for key, number in columns.items() if number in held}
+        cells |= {key: value for key, value in line.cells.items() if value is not None or opened.setup.replace_rows}
+        submitted.append(PlannedRow(line.item, _keep_cells_for(blank, cells, plan), numbers.get(slot.key, 0)))
+    return submitted
+
+
+def _keep_cells_for(blank: OpenForm, cells: dict[str, Any], plan: FillPlan) -> dict[str, WrittenValue]:
+    """Keep the cells that the blank form takes, and that are about this community."""
+    keys = {slot.key for slot in blank.slots if slot.column and not (slot.column.formula or slot.column.locked)}
+    keys -= {slot.key for slot in blank.slots if blank.setup.get(slot).source == SERIAL}
+    return {key: value for key, value in cells.items() if key in keys - plan.elsewhere}
+
+
+def summarize_gaps(fill: Fill, opened: OpenForm, plan: FillPlan, rows: list[PlannedRow]) -> SubmissionGaps:
+    """Count a submission's empty cells, and the residents who meet the office's conditions and are not listed."""
+    wanted = [slot for slot in opened.slots if slot.column and slot.heads and slot.writable]
+    wanted = [slot for slot in wanted if not (slot.column and slot.column.tick) and not _OPTIONAL.search(slot.label)]
+    counts = {slot.label: sum(row.cells.get(slot.key, "") is None for row in rows) for slot in wanted}
+
+    is_own_list = opened.has_rows and opened.setup.mode != RowMode.SOURCE
+    changes = compare_with_previous_list(fill, opened, plan) if is_own_list else None
+    return SubmissionGaps({label: n for label, n in counts.items() if n}, len(changes.new) if changes else 0)
+
+
+def _encode_value(value: object) -> dict[str, str]:
+    return {type(value).__name__: str(value)}
+
+
+def _decode_value(stored: Any) -> WrittenValue:
+    if not isinstance(stored, dict):
+        return stored  # type: ignore[no-any-return]
+
+    readers = {"Decimal": Decimal, "date": date.fromisoformat, "datetime": datetime.fromisoformat}
+    ((kind, text),) = stored.items()
+    return readers[kind](text)  # type: ignore[operator, no-any-return]
+
+
+def serialize_figures(rows: list[PlannedRow]) -> str:
+    """Return a count table's rows as JSON."""
+    return json.dumps([[row.row, row.cells] for row in rows], ensure_ascii=False, default=_encode_value)
+
+
+def parse_figures(text: str) -> list[PlannedRow]:
+    """Parse the rows of `serialize_figures`."""
+    return [
+        PlannedRow(RowSubject("", ""), {key: _decode_value(value) for key, value in cells.items()}, number)
+        for number, cells in json.loads(text)
+    ]
+
+
+def encrypt_rows(rows: list[PlannedRow]) -> bytes:
+    """Encrypt a list's rows with the server's key, each with the people whom it is about."""
+    stored = [[row.part, [str(uuid) for uuid in row.item.people], row.cells] for row in rows]
+    return encrypt_file(json.dumps(stored, ensure_ascii=False, default=_encode_value).encode())
+
+
+def decrypt_rows(data: bytes) -> list[PlannedRow] | None:
+    """Decrypt the rows of `encrypt_rows`; None if they have been deleted or their key is lost."""
+    try:
+        stored = json.loads(decrypt_file(data))
+    except (OSError, ValueError):
+        return None
+
+    return [
+        PlannedRow(
+            RowSubject("", "", people=tuple(map(UUID, people))),
+            {key: _decode_value(value) for key, value in cells.items()},
+            part=part,
+        )
+        for part, people, cells in stored
+    ]

@@ -1,0 +1,184 @@
+"""How an uploaded file is to be filled: as the last time, as its headings suggest, or as the office has asked."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime
+from typing import NamedTuple
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.sheets.models import Collection, Fill, RememberedForm
+from mulin.apps.sheets.queries import initial_setup, other_sheets, submissions
+from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
+from mulin.apps.sheets.rules.setup import AS_LABELLED, LISTS, FormSetup, RowMode, SlotAssignment, strip_dates_from_title
+from mulin.core.dates import to_local_date
+from mulin.core.gate import Viewer
+from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
+from mulin.core.places.models import Place
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.refusals import catch_refusal, require
+from mulin.engines.workbook import Document, Layout
+
+
+class Proposal(NamedTuple):
+    """An opened form with its proposed setup and reference date; `form` is the remembered form that it is."""
+
+    opened: OpenForm
+    title: str
+    form: RememberedForm | None
+
+
+def parse_uploaded_form(data: bytes, head_row: int | None, place: Place, viewer: Viewer, now: datetime) -> OpenForm:
+    """Parse an upload; if it matches no remembered form, retry with remembered sheets and header rows."""
+    setup = FormSetup(head_rows=(head_row, head_row) if head_row else None)
+    first = OpenForm(data, parse_form_file(data, setup, viewer), setup, place, to_local_date(now), viewer, now)
+    if first.layout is None or head_row or initial_setup.find_remembered_form(first, ""):
+        return first
+
+    stored = RememberedForm.objects.order_by("-saved_at", "-pk").values_list("setup", flat=True)
+    setups = map(FormSetup.from_json, stored)
+    for sheet, rows in dict.fromkeys((setup.sheet, tuple(setup.head_rows or ())) for setup in setups):
+        if (sheet or rows) and sheet in {"", *first.layout.sheets}:
+            with catch_refusal():
+                setup = FormSetup(sheet=sheet, head_rows=rows or None)
+                other = replace(first, form=parse_form_file(data, setup, viewer), setup=setup)
+                if initial_setup.find_remembered_form(other, ""):
+                    return other
+    return first
+
+
+def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank: bool) -> Proposal:
+    """Propose how to fill an upload; a list that this place has filled before is brought up to date."""
+    title = (mask_identity_numbers_in_text(collapse_whitespace(opened.form.title)) or file_title)[:120]
+    known = initial_setup.find_remembered_form(opened, title)
+    form = known if known and known.title_key == strip_dates_from_title(title) else None
+    last = initial_setup.list_completed_form_fills(form, opened.place).first()
+    is_own_list = bool(form and last and (form.blank or FormSetup.from_json(last.setup).update_rows))
+
+    if known:
+        opened = _apply_remembered_setup(opened, known, title, last)
+    else:
+        opened = replace(opened, setup=initial_setup.propose_form_setup(opened, title))
+        opened = replace(opened, setup=replace(opened.setup, others=other_sheets.propose_other_setups(opened)))
+
+    if last is None and opened.came_filled and (last := _find_last_fill_by_title(title, opened.place)):
+        opened = _take_over_selection(opened, FormSetup.from_json(last.setup))
+        is_own_list = True
+
+    opened = replace(opened, day=initial_setup.propose_next_reference_date(opened.form.day, last, opened.now))
+    if is_own_list or is_stored_blank:
+        others = {
+            other.setup.sheet: _follow_last_fill(other, last, is_stored_blank=is_stored_blank)
+            for other in other_sheets.open_other_sheets(opened)
+        }
+        setup = _follow_last_fill(opened, last, is_stored_blank=is_stored_blank)
+        opened = replace(opened, setup=replace(setup, others=others))
+    return Proposal(opened, title, form)
+
+
+def _find_last_fill_by_title(title: str, place: Place) -> Fill | None:
+    """Return the place's last fill of a blank form with this title; a worker may have added columns to her copy."""
+    forms = RememberedForm.objects.filter(title_key=strip_dates_from_title(title)).exclude(blank=b"")
+    fills = Fill.objects.filter(form__in=forms, place=place, done_at__isnull=False)
+    return fills.defer("file").order_by("-done_at", "-pk").first()
+
+
+def _take_over_selection(opened: OpenForm, last: FormSetup) -> OpenForm:
+    if last.mode not in LISTS or opened.setup.mode not in LISTS:
+        return opened
+
+    slots = {key: last.slots.get(key, assignment) for key, assignment in opened.setup.slots.items()}
+    taken = {"mode": last.mode, "query": last.query, "recipient": last.recipient, "purpose": last.purpose}
+    return replace(opened, setup=replace(opened.setup, slots=slots, **taken))  # type: ignore[arg-type]
+
+
+def _follow_last_fill(opened: OpenForm, last: Fill | None, *, is_stored_blank: bool) -> FormSetup:
+    """Return the setup of a sheet that comes from an earlier month: its list is updated, and its title follows."""
+    setup = opened.setup
+    is_update = opened.came_filled and setup.mode in LISTS and setup.query is not None
+    if is_update:
+        setup = replace(setup, update_rows=True, replace_rows=False)
+    if opened.layout and (is_update or is_stored_blank):
+        setup = replace(
+            setup, title=initial_setup.propose_title(opened.form.title, opened.day, last, is_update=is_update)
+        )
+    return setup
+
+
+def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, last: Fill | None) -> OpenForm:
+    """Apply a form's saved setup; if the title differs, keep only its columns, not its selection or recipient."""
+    setup = FormSetup.from_json(last.setup if last else form.setup)
+    if (opened.layout is None) != (setup.mode == RowMode.ONE) and setup.mode != RowMode.SOURCE:
+        return replace(opened, setup=initial_setup.propose_form_setup(opened, title))
+
+    # Which rows are examples, and whether old rows are to go, must be judged anew for a file with people in it.
+    came_filled = opened.layout is not None and opened.layout.kind == "rows"
+    if setup.sheet and setup.sheet != opened.form.sheet:  # another sheet with the same headings lists other people
+        setup = replace(setup, query=None)
+    setup = replace(_forget_last_month(setup), sheet=opened.setup.sheet, head_rows=opened.setup.head_rows)
+    if came_filled and setup.example_rows:
+        examples = [row for row in (opened.layout.rows if opened.layout else ()) if row.number in setup.example_rows]
+        setup = replace(setup, checked=setup.checked and not examples, example_rows=None)
+    if opened.layout and "example" in opened.layout.doubts:
+        setup = replace(setup, checked=False)
+
+    is_other_form = form.title_key != strip_dates_from_title(title)
+    if is_other_form:
+        slots = setup.strip_local_values().slots
+        setup = replace(setup, slots=slots, query=None, wall=False, recipient="", purpose="", replace_rows=False)
+
+    titles = initial_setup.list_form_title_candidates(opened, title)
+    query = setup.query if setup.query is not None else initial_setup.propose_resident_query(opened, *titles)
+    setup = replace(setup, query=query, wall=setup.wall or initial_setup.is_for_public_posting(opened, title))
+    if is_other_form:
+        setup = replace(setup, others=other_sheets.propose_other_setups(opened))
+    return replace(opened, setup=setup, form=parse_form_file(opened.data, setup, opened.viewer))
+
+
+def _forget_last_month(setup: FormSetup) -> FormSetup:
+    """Return a stored setup without what held for one file or one period only."""
+    others = {name: _forget_last_month(other) for name, other in setup.others.items()}
+    return replace(setup, first_day="", update_rows=False, title="", is_submission=False, others=others)
+
+
+def propose_completed_form(
+    data: bytes, collection: Collection, place: Place, viewer: Viewer, now: datetime
+) -> Proposal:
+    """Propose how to read a community's completed copy of a form: with the office's columns and selection."""
+    blank = submissions.open_collected_form(collection, viewer, now)
+    is_counts = blank.setup.mode == RowMode.COUNTS
+    setup = replace(
+        blank.setup, kind="counts" if is_counts else "rows", example_rows=None, is_submission=True, replace_rows=False
+    )
+    opened = replace(blank, data=data, form=_parse_completed_sheet(data, blank, setup), place=place)
+    setup = replace(setup, sheet=opened.form.sheet, checked=not opened.layout or "example" not in opened.layout.doubts)
+    opened = replace(opened, setup=setup)
+    submissions.require_same_headings(blank, opened)
+
+    if examples := _find_untouched_examples(blank, opened):
+        setup = replace(setup, example_rows=examples)
+    # A table whose rows the community has named gets them counted like printed ones.
+    named_rows = {slot.key: SlotAssignment(AS_LABELLED) for slot in opened.slots if slot.row}
+    setup = replace(setup, slots={**named_rows, **setup.slots})
+    opened = replace(opened, setup=setup, form=parse_form_file(data, setup, viewer))
+
+    require(opened.layout and opened.layout.rows, _("这个文件里还没有填内容。没有要报的，请点“开始填报”，直接报送。"))
+    return Proposal(opened, collection.title, collection.form)
+
+
+def _parse_completed_sheet(data: bytes, blank: OpenForm, setup: FormSetup) -> Layout | Document:
+    """Parse the sheet that has the blank form's name or, if it has been renamed, the first with a table."""
+    with catch_refusal():
+        return parse_form_file(data, replace(setup, sheet=blank.form.sheet), blank.viewer)
+    return parse_form_file(data, replace(setup, sheet=""), blank.viewer)
+
+
+def _find_untouched_examples(blank: OpenForm, opened: OpenForm) -> list[int]:
+    """Return the example rows of a completed file, with any row that still says what the blank form's example did."""
+    if not (blank.layout and opened.layout):
+        return []
+
+    example = {column.number: column.example for column in blank.layout.columns if column.example is not None}
+    untouched = [row.number for row in opened.layout.rows if example and dict(row.values) == example]
+    return [*opened.layout.example_rows, *untouched] if untouched else []

@@ -1,0 +1,79 @@
+"""Which rows and columns of a count table count a part of another one (其中)."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from mulin.apps.sheets.rules import labels
+from mulin.apps.sheets.rules.setup import Slot
+
+_OF_WHICH = re.compile("其中|其内|#|[内含]:")
+_BARE_SEX = re.compile("男|女|男性|女性")
+_BARE_AGE = re.compile(r"\d{1,3}(?:周?岁)?(?:[-~至到]\d{1,3}周?岁|(?:\(含\))?及?以[上下])")
+_POPULATION = re.compile(".*(?:人口|居民|[合总小]计|总人?数|户数)[总数]*|人数|序号|备注|单位|(?:社区|村|网格).*")
+
+
+class Whole(NamedTuple):
+    """The row or column of which another counts a part; `shared` of the part's first headings only repeat it."""
+
+    slot: Slot
+    shared: int
+    is_certain: bool = True
+
+
+def find_wholes(slots: Sequence[Slot]) -> dict[str, Whole]:
+    """Return, by key, the whole of each row or column that counts a part; `slots` are in the table's order."""
+    repeats = Counter(slot.heads for slot in slots)
+    wholes: dict[str, Whole] = {}
+    for index, slot in enumerate(slots):
+        earlier = [other for other in slots[:index] if other.heads]
+        if not (slot.heads and earlier):
+            continue
+
+        whole = _find_enclosing_row(slot, earlier) if slot.row else _find_marked_whole(slot, earlier, wholes)
+        whole = whole or _find_unmarked_whole(slot, earlier[-1], wholes, is_repeated=repeats[slot.heads] > 1)
+        if whole:
+            wholes[slot.key] = whole
+    return wholes
+
+
+def _find_enclosing_row(slot: Slot, earlier: Sequence[Slot]) -> Whole | None:
+    """Return the row under which a row is indented or says 其中; its headings begin with that row's."""
+    for other in reversed(earlier):
+        depth = len(other.heads)
+        if depth < len(slot.heads) and slot.heads[:depth] == other.heads:
+            return None if labels.GROUP.fullmatch(other.heads[-1]) else Whole(other, depth)
+    return None
+
+
+def _find_marked_whole(slot: Slot, earlier: Sequence[Slot], wholes: dict[str, Whole]) -> Whole | None:
+    """Return the column before one that says 其中, passing over its other parts."""
+    level = next((level for level, head in enumerate(slot.heads) if _OF_WHICH.match(head)), None)
+    previous = earlier[-1]
+    if level is None or previous.heads[:level] != slot.heads[:level]:
+        return None
+
+    sibling = wholes.get(previous.key)
+    is_sibling = sibling is not None and sibling.is_certain and sibling.shared >= level
+    return Whole(sibling.slot if sibling and is_sibling else previous, level)
+
+
+def _find_unmarked_whole(slot: Slot, previous: Slot, wholes: dict[str, Whole], *, is_repeated: bool) -> Whole | None:
+    """Return the whole of a bare 女 or age band that follows 其中：男, or that follows a group such as 党员."""
+    own = slot.heads[-1]
+    before = _OF_WHICH.sub("", previous.heads[-1]).lstrip(":")
+    pattern = next((pattern for pattern in (_BARE_SEX, _BARE_AGE) if pattern.fullmatch(own)), None)
+    sibling = wholes.get(previous.key)
+    if pattern is None:
+        return None
+
+    if sibling and pattern.fullmatch(before) and slot.heads[:-1] == previous.heads[: len(slot.heads) - 1]:
+        return sibling._replace(shared=len(slot.heads) - 1)
+
+    is_beside_group = not (_POPULATION.fullmatch(before) or _BARE_SEX.fullmatch(before) or _BARE_AGE.fullmatch(before))
+    if pattern is _BARE_SEX and is_beside_group and slot.heads[:-1] == previous.heads[:-1]:
+        return Whole(sibling.slot if sibling else previous, len(slot.heads) - 1, is_certain=is_repeated)
+    return None

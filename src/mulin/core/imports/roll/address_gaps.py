@@ -1,0 +1,139 @@
+"""The import step that asks about addresses with a part missing, and about lists without doors."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.imports.roll.columns import ADDRESS_FIELDS
+from mulin.core.imports.roll.fact_columns import get_viewer_for_resident_lookups
+from mulin.core.imports.steps.columns import NONE, ask_to_choose_column
+from mulin.core.imports.steps.states import format_line_numbers
+from mulin.core.people.models import Person
+from mulin.core.places import address
+from mulin.core.places.normalization import build_name_key
+from mulin.core.spreadsheet import SheetRow
+from mulin.core.spreadsheet.core_words import find_core_heading
+from mulin.core.spreadsheet.vocabulary import normalize_heading
+
+BACK = "back"
+ABOVE = "above"
+SAMPLED_ROWS = 50
+_PLACE_HEADING = re.compile("[址楼栋幢室房宅座]|门牌|位置|住[所处地在哪]")
+_PLACE_TEXT = re.compile(r".*[\d一二三四五六七八九十](?:[幢栋室组]|号楼|单元).*|\d{1,3}(?:[-#]\d{1,2})?[-#]\d{3,4}")
+
+
+def ask_about_unread_address_columns(draft: ImportDraft) -> None:
+    """Ask where the door or the building stands, if the headings name none."""
+    if "name" not in draft.mapped or "column:door" in draft.asked:
+        return
+
+    if not _has_values(draft, "door"):
+        _ask_for_door_column(draft)
+    if not _has_values(draft, "building") and any(_lacks_building(draft, line) for line in draft.sheet.lines):
+        _ask_for_building_column(draft)
+
+
+def _has_values(draft: ImportDraft, code: str) -> bool:
+    return any(draft.get_row_text(line, code) for line in draft.sheet.lines)
+
+
+def _lacks_building(draft: ImportDraft, line: SheetRow) -> bool:
+    """Return whether a row has a room number or an entrance, and its door names no building."""
+    door = draft.get_row_text(line, "door")
+    if not draft.get_row_text(line, "unit"):
+        return re.fullmatch(r"\d{3,4}室?|.单元.*", door) is not None
+
+    written = address.parse_address(door)
+    return not (written and written.door)
+
+
+def _list_address_like_columns(draft: ImportDraft) -> list[int]:
+    """Return the unread columns whose heading or cells look like part of a resident's own address."""
+    unread = set(draft.unread_columns)
+    columns = []
+    for column, heading in enumerate(draft.sheet.head):
+        core = find_core_heading(heading)
+        if heading not in unread or (core and core.word == "户籍地址"):
+            continue
+
+        texts = [text for line in draft.sheet.lines[:SAMPLED_ROWS] if (text := line.cells[column].text)]
+        is_named_so = _PLACE_HEADING.search(normalize_heading(heading)) and re.search(r"\d", "".join(texts))
+        if (is_named_so and not (core and core.word == "电话")) or any(map(_PLACE_TEXT.fullmatch, texts)):
+            columns.append(column)
+    return columns
+
+
+def _is_everybody_registered(draft: ImportDraft) -> bool:
+    names = {build_name_key(draft.get_row_text(line, "name")) for line in draft.sheet.lines}
+    path = draft.community.path if draft.community else ""
+    scope = get_viewer_for_resident_lookups(draft.by).build_scope_filter("people.read")
+    residents = Person.objects.filter(scope, place_path__startswith=path)
+    return not names.difference(residents.values_list("name_key", flat=True).iterator())
+
+
+def _ask_for_door_column(draft: ImportDraft) -> None:
+    columns = _list_address_like_columns(draft)
+    if not columns and _is_everybody_registered(draft):
+        return
+
+    has_buildings = _has_values(draft, "building")
+    no_door = _("没有门牌，新登记的人只记到楼栋") if has_buildings else _("不读门牌，新登记的人只记到社区（村）")
+
+    if columns:
+        question = ImportQuestion("", _("没有认出哪一列是门牌。门牌读哪一列？"), ((NONE, no_door),))
+        ask_to_choose_column(draft, draft.get_field("door"), columns, question)
+        return
+
+    choices = ((NONE, no_door), (BACK, _("退回这些行，改好再导入")))
+    question = ImportQuestion("door:none", _("这份名单没有门牌。照样导入吗？"), choices, default=NONE)
+    if draft.ask_question(question) == BACK:
+        for line in draft.sheet.lines:
+            draft.reject_row(line.number, "door", _("请写上门牌。"))
+
+
+def _ask_for_building_column(draft: ImportDraft) -> None:
+    if columns := _list_address_like_columns(draft):
+        text = _("名单里有单元或房号，没有认出哪一列是楼栋。楼栋读哪一列？")
+        question = ImportQuestion("", text, ((NONE, _("都不是")),))
+        ask_to_choose_column(draft, draft.get_field("building"), columns, question)
+
+
+def ask_about_rows_without_door(draft: ImportDraft) -> None:
+    """Ask about the rows that name no door, in a list whose other rows do."""
+    lines = [line.number for line in draft.sheet.lines if not draft.get_row_text(line, "door")]
+    if len(lines) in {0, len(draft.sheet.lines)}:
+        return
+
+    choices = [(NONE, _("照样导入，新登记的人没有门牌")), (BACK, _("退回这些行，改好再导入"))]
+    if not draft.sheet.partial:  # rows that were sent back no longer stand below their neighbours
+        choices.insert(0, (ABOVE, _("和上一行是一家，照上一行的门牌")))
+    text = _("%(lines)s没有写门牌。这些行怎么办？") % {"lines": format_line_numbers(lines)}
+    answer = draft.ask_question(ImportQuestion("door:empty", text, tuple(choices), default=NONE, remember=False))
+
+    if answer == ABOVE:
+        _copy_addresses_from_above(draft, lines)
+    elif answer == BACK:
+        for number in lines:
+            draft.reject_row(number, "door", _("请写上门牌。"))
+    else:
+        draft.add_note(_("%(lines)s没有写门牌，新登记的人没有门牌。") % {"lines": format_line_numbers(lines)})
+
+
+def _copy_addresses_from_above(draft: ImportDraft, numbers: Sequence[int]) -> None:
+    wanted = set(numbers)
+    above: dict[str, str] = {}
+    for line in draft.all_lines:
+        own = {code: draft.get_row_text(line, code) for code in ADDRESS_FIELDS}
+        is_same_house = all(text in {"", above.get(code)} for code, text in own.items())
+        if line.number not in wanted:
+            above = own
+        elif above.get("door") and is_same_house:
+            for code, text in above.items():
+                draft.set_text(line.number, code, text)
+        else:
+            draft.reject_row(line.number, "door", _("请写上门牌。"))
+            above = {}

@@ -1,0 +1,39 @@
+"""The question about cells whose values an import cannot store."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.imports.steps.states import BACK
+from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
+
+DROP = "drop"
+MOST_QUOTED = 6
+LONGEST_QUOTE = 20
+
+
+def ask_about_dropped_values(draft: ImportDraft, column: int, words: Sequence[str], cells: Sequence[str] = ()) -> None:
+    """Ask whether the rows with these words in a column come in without them, or go back.
+
+    `cells` are the whole texts, where a word is only part of its cell.
+    """
+    if not words:
+        return
+
+    heading = draft.sheet.head[column]
+    quoted = _("、").join(mask_identity_numbers_in_text(word)[:LONGEST_QUOTE] for word in words[:MOST_QUOTED])
+    facts = {"column": heading, "n": len(words), "words": quoted}
+    text = _("“%(column)s”里有 %(n)s 种写法存不进去：%(words)s。这些行怎么办？") % facts
+    choices = ((DROP, _("照常导入，不存这些内容")), (BACK, _("退回这些行，改好再导入")))
+
+    if draft.ask_question(ImportQuestion(f"dropped:{heading}", text, choices, default=DROP, remember=False)) != BACK:
+        draft.add_note(_("“%(column)s”里有 %(n)s 种写法没有对应的项，不存：%(words)s。") % facts)
+        return
+
+    dropped = set(cells or words)
+    for line in draft.sheet.lines:
+        if line.cells[column].text in dropped:
+            draft.reject_row(line.number, "", _("“%(column)s”这一格存不进去，请改写。") % {"column": heading})

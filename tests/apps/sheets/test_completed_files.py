@@ -1,0 +1,125 @@
+"""A community submits its completed file, and the office joins it with the others."""
+
+from __future__ import annotations
+
+from datetime import date, timedelta
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.utils import timezone
+
+from mulin.apps.sheets import personal_data, retention
+from mulin.apps.sheets.models import Answer, Fill
+from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows, read_text, type_into
+from tests.apps.sheets.test_collections import send, start
+from tests.apps.sheets.test_count_tables import JUNE
+from tests.browsers import signed_in
+
+DIBAO = build_sheet("低保对象花名册", "序号 社区 姓名 月收入 困难原因", note=JUNE)
+
+
+@pytest.fixture
+def other(world, roll) -> Desk:
+    return Desk(signed_in("yx-worker", "worker", roll.hb))
+
+
+def upload_completed(desk: Desk, path: str, data: bytes):
+    desk.url = f"/desk/sheets/answers/{Answer.objects.get(place_path=path).uuid}/"
+    return desk.post("upload", file=SimpleUploadedFile("填好的.xlsx", data))
+
+
+def submit_completed(desk: Desk, path: str, data: bytes) -> None:
+    desk.follow(upload_completed(desk, path, data))
+    assert "已报送" in desk.do("submit", confirm="on")
+
+
+@pytest.fixture
+def submitted(office, worker) -> None:
+    send(office, DIBAO)
+    typed = type_into(DIBAO, C3="周德明", D3=820.5, E3="因病", C4="吴月娥", D4=date(2026, 1, 2), C5="外来客", D5=0)
+    submit_completed(worker, "BG/GH/", typed)
+
+
+def test_completed_files_and_lists_from_the_roll_are_joined(submitted, office, other):
+    start(other, "BG/HB/")
+    other.do("who", marks="mark.alone")
+    other.do("submit")
+
+    page = office.read()
+    assert "社区：空 1 格 困难原因：空 2 格 符合条件、没有列入：2 人" in page
+    assert "月收入：空 1 格 困难原因：空 1 格" in page
+    assert read_rows(office.download("join")) == [
+        "1 桂花新村社区 周德明 820.5 因病",
+        "2 桂花新村社区 吴月娥 2026-01-02 00:00:00 _",
+        "3 _ 外来客 0 _",
+        "4 河埠头社区 许文彬 _ _",
+    ]
+
+
+def test_the_office_reads_one_submission_and_sends_it_back(submitted, office, worker):
+    row = f"&row={Answer.objects.get(place_path='BG/GH/').uuid}"
+    assert len(read_rows(office.post("one", row).content)) == 3
+
+    office.do("return", row, reason="困难原因没有填全")
+    assert {bytes(fill.submitted_rows) for fill in Fill.objects.all()} == {b""}
+
+    submit_completed(worker, "BG/GH/", type_into(DIBAO, C3="吴月娥", D3=300, E3="因残"))
+    assert read_rows(office.download("join")) == ["1 桂花新村社区 吴月娥 300 因残"]
+
+
+def test_submitted_rows_are_encrypted_and_go_after_their_period(submitted, office):
+    stored = Fill.objects.exclude(submitted_rows=b"").get()
+    assert "因病".encode() not in bytes(stored.submitted_rows)
+    assert bytes(stored.file) == b""
+
+    now = timezone.now()
+    assert not retention._list_expired_submissions(now + timedelta(days=34), 30)
+    retention._delete_submitted_rows(list(retention._list_expired_submissions(now + timedelta(days=37), 30)), now)
+    assert "桂花新村社区报的表已经过了保存期" in read_text(office.post("join", recipient="区民政局"))
+
+
+def test_an_erased_residents_row_leaves_the_submission(submitted, office, world, roll):
+    personal_data._erase_person_from_fills(roll["zhou"], world.worker, timezone.now())
+
+    assert [row.split()[2] for row in read_rows(office.download("join"))] == ["吴月娥", "外来客"]
+
+
+@pytest.mark.parametrize(
+    ("data", "cause"),
+    [
+        (type_into(DIBAO, C3="周德明", D2="年收入"), "少了：月收入；多了：年收入"),
+        (build_sheet("另一张表", "项目 数量", "党员 3"), "这不是街道下发的那张表"),
+        (DIBAO, "还没有填内容"),
+    ],
+    ids=["renamed", "other", "blank"],
+)
+def test_a_file_that_cannot_be_joined_is_refused_with_the_cause(office, worker, data, cause):
+    send(office, DIBAO)
+
+    assert cause in read_text(upload_completed(worker, "BG/GH/", data))
+
+
+def test_a_list_of_which_the_roll_knows_nothing_is_collected(office, worker):
+    shops = build_sheet("沿街商铺台账", "序号 店名 面积")
+    send(office, shops)
+    submit_completed(worker, "BG/GH/", type_into(shops, A3=1, B3="=1+1", C3=30, A4=2, B4="老张面馆", C4=45))
+
+    assert read_rows(office.download("join"))[1] == "2 老张面馆 45"
+
+
+def test_typed_figures_are_added_up_and_stay_in_their_communitys_row(office, worker, other):
+    rows = ("社区 低保人数 慰问金额", "桂花新村社区 _ _", "河埠头社区 _ _", "合计 _ _")
+    counts = build_sheet("基本情况统计表", *rows, free=0, note=JUNE)
+    send(office, counts)
+    submit_completed(worker, "BG/GH/", type_into(counts, C3=500.5, C5=500.5))
+    submit_completed(other, "BG/HB/", type_into(counts, B4=1, C4=200, B5=1, C5=200))
+
+    assert read_rows(office.download("join")) == ["桂花新村社区 4 500.5", "河埠头社区 1 200", "合计 5 700.5"]
+
+
+def test_a_count_table_without_named_rows_gets_each_communitys_own(office, worker):
+    counts = build_sheet("基本情况统计表", "社区 低保人数 慰问户数", note=JUNE)
+    send(office, counts)
+    submit_completed(worker, "BG/GH/", type_into(counts, A3="桂花新村社区", C3=7))
+
+    assert read_rows(office.download("join")) == ["桂花新村社区 4 7"]

@@ -1,0 +1,136 @@
+"""A file is checked for sense before it is handed out, and what is not understood is asked."""
+
+from __future__ import annotations
+
+import io
+
+import openpyxl
+import pytest
+from openpyxl.workbook.defined_name import DefinedName
+from openpyxl.worksheet.datavalidation import DataValidation
+
+from tests.apps.sheets.form_filling import build_sheet, read_rows, read_text
+from tests.apps.sheets.test_count_tables import JUNE
+
+
+@pytest.mark.parametrize(
+    ("rows", "merges", "figures"),
+    [
+        (["社区 低保人数 其中：女 其中：80岁以上 独居人数"], [], "桂花新村社区 4 2 3 2"),
+        (["社区 低保人数 其中：男 女 独居人数"], [], "桂花新村社区 4 2 2 2"),
+        (["社区 总人口 男 女 低保人数 男 女"], [], "桂花新村社区 10 5 5 4 2 2"),
+        (["社区 低保人数 其中 _", "_ _ 男 女"], ["A2:A3", "B2:B3", "C2:D2"], "桂花新村社区 4 2 2"),
+        (["社区 空巢老人数 其中：女 低保人数"], [], "桂花新村社区 _ _ 4"),
+        (["社区 低保人数 女"], [], "桂花新村社区 4 _"),
+    ],
+)
+def test_a_part_is_counted_within_its_whole_or_stays_empty(worker, rows, merges, figures):
+    page = worker.upload(build_sheet("社区基本情况统计表", *rows, free=1, merges=merges, note=JUNE))
+
+    assert read_rows(worker.download())[-1] == figures
+    assert ("没有看懂这些栏" in page) == ("_" in figures)
+
+
+def test_the_preview_says_whom_each_column_counts(worker):
+    page = worker.upload(build_sheet("社区基本情况统计表", "社区 低保人数 其中：女", free=1, note=JUNE))
+
+    assert "其中:女 低保：是；性别：女" in page
+
+
+def test_a_row_inherits_the_bracket_that_was_not_understood_and_the_answer_about_it(worker):
+    rows = ("项目 数量", "低保人数（不含单人保） _", "其中：女 _")
+    page = worker.upload(build_sheet("社区基本情况统计表", *rows, free=0, note=JUNE))
+    assert "先留空：低保人数（不含单人保）。" in page
+
+    worker.do("columns", **{"3 低保人数": "count:mark.dibao=yes"})
+    assert read_rows(worker.download()) == ["低保人数（不含单人保） 4", "其中：女 2"]
+
+
+@pytest.mark.parametrize(("definition", "figure"), [("老年人是指80周岁以上人员", "5"), ("老年人不含外出人员", "_")])
+def test_a_definition_in_the_notes_narrows_a_count(worker, definition, figure):
+    worker.upload(build_sheet("社区基本情况统计表", "社区 老年人数 低保人数", free=1, note=f"{JUNE}{definition}。"))
+
+    assert read_rows(worker.download()) == [f"桂花新村社区 {figure} 4"]
+
+
+def test_a_part_that_exceeds_a_typed_whole_is_left_out_and_asked_about(worker):
+    worker.upload(build_sheet("社区基本情况统计表", "社区 低保人数 其中：女", free=1, note=JUNE))
+    page = worker.do("columns", **{"B 低保人数": "typed", "B 低保人数：统一填写的内容": "1"})
+
+    assert "是 2，比“桂花新村社区 · 低保人数”的 1 还多，所以没有填" in page
+    assert worker.post("download").status_code == 422
+    assert read_rows(worker.download()) == ["桂花新村社区 1 _"]
+
+
+def test_a_title_that_is_not_understood_is_asked_about(worker):
+    assert "标题里有没看懂的词" in worker.upload(build_sheet("空巢家庭统计表", "社区 低保人数", free=1, note=JUNE))
+
+
+def test_a_value_that_its_drop_down_lacks_is_not_written(worker):
+    page = worker.upload(build_sheet("独居老人名单", "姓名 家庭住址", lists={"B": "东区,西区"}, note=JUNE))
+
+    assert "家庭住址：要填的内容不在下拉选项里，没有填（沈桂英、沈桂英）" in page
+    assert read_rows(worker.download()) == ["沈桂英 _", "沈桂英 _"]
+
+
+def test_a_name_of_another_sheet_does_not_hide_the_drop_down(worker):
+    book = openpyxl.load_workbook(io.BytesIO(build_sheet("独居老人名单", "姓名 性别", note=JUNE)))
+    book.create_sheet("代码").append(["1-男", "2-女"])
+    book.defined_names["性别"] = DefinedName("性别", attr_text="代码!$A$1:$B$1")
+    book.create_sheet("说明").defined_names["性别"] = DefinedName("性别", attr_text="#REF!")
+    book.worksheets[0].add_data_validation(DataValidation("list", formula1="性别", sqref="B3:B9"))
+    out = io.BytesIO()
+    book.save(out)
+
+    worker.upload(out.getvalue())
+    assert read_rows(worker.download()) == ["沈桂英 2-女", "沈桂英 2-女"]
+
+
+def test_a_members_details_do_not_stand_beside_the_heads_name(worker):
+    worker.upload(build_sheet("残疾人名单", "户主姓名 性别", note=JUNE))
+    page = worker.do("layout", mode="people")
+
+    assert "性别：排在户主的姓名旁边，却是别人的，没有填（吴月娥）" in page
+    assert read_rows(worker.download()) == ["周德明 _"]
+
+
+def test_details_that_are_asked_again_after_the_heads_name_are_the_heads(worker):
+    worker.upload(build_sheet("残疾人名单", "姓名 性别 户主姓名 性别", note=JUNE))
+
+    assert read_rows(worker.download()) == ["吴月娥 女 周德明 男"]
+
+
+def test_a_sex_that_contradicts_the_identity_number_is_asked_about(worker, roll):
+    page = worker.upload(build_sheet("核对表", "姓名 性别 身份证号 电话", f"陆阿根 女 {roll.numbers['lu']} _"))
+
+    assert "性别或出生日期和身份证号里的对不上，请核对（陆阿根）" in page
+
+
+def test_a_form_left_empty_is_not_called_filled(worker):
+    page = worker.upload(build_sheet("百岁老人名单", "序号 姓名 性别", note=JUNE))
+
+    assert "这张表一格也没有填上" in page
+    assert "填好" not in page
+    assert "都填上了" not in page
+    assert "上面的内容已经核对过" in read_text(worker.client.get(f"{worker.url}?do=download"))
+
+
+@pytest.mark.parametrize(
+    ("headings", "row", "guess"),
+    [
+        ("姓名 工作单位 家庭住址 性别", "吴月娥 _ 桂花北院2幢201 女", ""),
+        ("会员姓名 所属楼栋 行政村（社区）名称 是否享受低保待遇", "吴月娥 2幢 桂花新村社区 是", ""),
+        ("残疾军人姓名 残疾军人性别 烈士姓名 烈士性别", "吴月娥 女 _ _", "残疾军人姓名 → 姓名"),
+        ("姓名 入党介绍人 手机号码", "吴月娥 _ 13800000005", "手机号码 → 电话"),
+        ("姓名 年龄 年 月 日", "吴月娥 83 1943 1 20", "年 → 出生日期"),
+        ("姓名 人员类型", "吴月娥 低保、残疾", "人员类型 → 标签"),
+        ("姓名 救助类别 家庭人口 60岁（含）以上", "吴月娥 _ 3 _", ""),
+        ("党员姓名 帮扶对象姓名 对象电话", "吴月娥 _ _", ""),
+    ],
+)
+def test_a_heading_is_read_by_its_core_word_and_a_guess_is_asked_about(worker, headings, row, guess):
+    page = worker.upload(build_sheet("残疾人名单", headings, note=JUNE))
+
+    assert read_rows(worker.download()) == [row]
+    assert guess in page if guess else "不能确定" not in page
+    assert "不能确定" not in worker.read()

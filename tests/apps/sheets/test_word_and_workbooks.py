@@ -1,0 +1,139 @@
+"""Tables in Word files, forms for whole households, and workbooks of several sheets."""
+
+from __future__ import annotations
+
+import io
+import zipfile
+
+import docx
+import openpyxl
+import pytest
+
+from mulin.apps.voice.actions import tickets
+from mulin.core.people.models import Handover
+from tests.apps.sheets.form_filling import build_document, build_workbook, read_document_rows
+from tests.apps.sheets.test_count_tables import JUNE
+from tests.world import NOON
+
+HOUSEHOLD = build_document("入户登记表", ["户主姓名 _ 性别 _", "姓名 与户主关系 性别 年龄", "_ _ _ _", "_ _ _ _"], JUNE)
+
+
+def read_archive(data: bytes) -> dict[str, list[str]]:
+    with zipfile.ZipFile(io.BytesIO(data)) as archive:
+        return {name: read_document_rows(archive.read(name)) for name in archive.namelist()}
+
+
+def test_a_list_in_a_word_table_grows_and_the_offices_telephone_stays_empty(worker):
+    worker.upload(build_document("低保人员名单", ["序号 姓名 出生日期", "_ _ _", "_ _ _"], "联系电话：    "), "表.docx")
+    filled = worker.download()
+
+    assert read_document_rows(filled)[1:] == [
+        "1 沈桂英 1935-03-08",
+        "2 周德明 1940-10-12",
+        "3 吴月娥 1943-01-20",
+        "4 周建华 1970-05-05",
+    ]
+    assert docx.Document(io.BytesIO(filled)).paragraphs[-1].text == "联系电话：    "
+
+
+def test_each_table_of_a_word_file_is_filled(worker):
+    counts = ["项目 人数", "低保 _", "其中：女 _"]
+    worker.upload(build_document("基本情况统计表", counts, "残疾人名单", ["序号 姓名", "_ _"], JUNE), "表.docx")
+    filled = worker.download()
+
+    assert read_document_rows(filled)[1:] == ["低保 4", "其中：女 2"]
+    assert read_document_rows(filled, 1)[1:] == ["1 吴月娥"]
+
+
+def test_a_households_form_is_about_its_head_whoever_came_to_the_desk(worker):
+    worker.upload(HOUSEHOLD, "表.docx")
+    worker.do("person", name="吴月娥")
+
+    assert read_document_rows(worker.download()) == [
+        "户主姓名 周德明 性别 男",
+        "姓名 与户主关系 性别 年龄",
+        "吴月娥 配偶 女 83",
+        "周建华 子 男 56",
+    ]
+    assert Handover.objects.get().count == 3
+
+
+def test_many_households_are_filled_at_once(worker):
+    worker.upload(HOUSEHOLD, "入户.docx")
+    assert "共 2 份" in worker.do("who", marks="mark.dibao")
+
+    files = read_archive(worker.download())
+    assert list(files) == ["入户-1-沈桂英.docx", "入户-2-周德明.docx"]
+    assert files["入户-2-周德明.docx"][2:] == ["吴月娥 配偶 女 83", "周建华 子 男 56"]
+
+
+def test_members_without_a_line_go_onto_a_further_copy(worker):
+    table = ["户主姓名 _ 性别 _", "姓名 与户主关系 性别 年龄", "_ _ _ _", "_ _ _ _"]
+    worker.upload(build_document("入户登记表", table, f"{JUNE}成员包括户主。"), "入户.docx")
+    worker.do("person", name="周德明")
+
+    members = [rows[2:] for rows in read_archive(worker.download()).values()]
+    assert members == [["周德明 户主 男 85", "吴月娥 配偶 女 83"], ["周建华 子 男 56"]]
+
+
+def test_a_relation_to_the_head_does_not_pass_for_one_to_the_applicant(worker):
+    table = ["申请人 _ 性别 _", "姓名 与申请人关系 性别 年龄", "_ _ _ _", "_ _ _ _"]
+    worker.upload(build_document("困难家庭申请表", table, JUNE), "表.docx")
+    worker.do("person", name="吴月娥")
+
+    assert read_document_rows(worker.download())[2:] == ["周德明 _ 男 85", "周建华 _ 男 56"]
+
+
+def read_first_rows(data: bytes) -> list[list[object]]:
+    return [[cell.value for cell in sheet[3]] for sheet in openpyxl.load_workbook(io.BytesIO(data)).worksheets]
+
+
+def test_a_workbooks_sheets_are_filled_in_one_go_and_remembered(worker):
+    assert "空巢：没有填。从标题看不出" in worker.upload(build_workbook())
+    first_url = worker.url
+    worker.url += "4/"
+    worker.do("who", marks="mark.veteran")
+    worker.url = first_url
+
+    rows = [[1, "沈桂英", "桂花新村社区"], [1, "吴月娥", "女"], ["桂花新村社区", 4, 2], [1, "陆阿根", "男"]]
+    assert read_first_rows(worker.download()) == rows
+    assert Handover.objects.count() == 3
+
+    worker.follow(worker.press("再填一次", "/desk/sheets/"))
+    assert read_first_rows(worker.press("下载填好的表").content) == rows
+
+
+def test_a_sheet_can_be_left_out(worker):
+    worker.upload(build_workbook())
+    worker.do("sheets", sheets=["汇总"])
+
+    assert [row[1] for row in read_first_rows(worker.download())] == ["沈桂英", None, 4, None]
+    assert worker.client.get(f"{worker.url}3/").status_code == 404
+
+
+def record_ticket(world) -> None:
+    ticket = tickets.HotlineTicket("DH20260001")
+    tickets.record_hotline_ticket(ticket=ticket, words="井盖响", community=world.gh, by=world.worker, now=NOON)
+
+
+def test_hotline_replies_in_a_word_table_are_found_by_their_numbers(worker, world):
+    record_ticket(world)
+    worker.upload(build_document("工单回复表", ["工单编号 诉求内容 是否办结", "DH20260001 _ _"]), "表.docx")
+
+    assert read_document_rows(worker.download())[1:] == ["DH20260001 井盖响 否"]
+
+
+@pytest.mark.parametrize("printed", ["DH20260001", "_"])
+def test_the_reply_to_one_ticket_is_filled_by_its_printed_or_typed_number(worker, world, printed):
+    record_ticket(world)
+    page = worker.upload(
+        build_document("工单回复单", [f"工单编号 {printed} 所属社区 _", "诉求内容 _ 是否办结 _"]), "表.docx"
+    )
+    if printed == "_":
+        assert "请先填写这张表对应的编号" in page
+        worker.do("record", key="dh20260001")
+
+    assert read_document_rows(worker.download()) == [
+        "工单编号 DH20260001 所属社区 桂花新村社区",
+        "诉求内容 井盖响 是否办结 否",
+    ]
