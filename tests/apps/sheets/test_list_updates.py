@@ -67,6 +67,14 @@ def test_next_months_file_is_one_press_after_its_upload(world, roll, worker):
     assert "7%E6%9C%88" in response["Content-Disposition"]
 
 
+def test_the_preview_masks_a_bank_account_and_says_that_it_is_kept(worker):
+    page = worker.upload(build_sheet("高龄津贴花名册", HEADINGS, "1 蒋宝林 93 6200000000000001234", free=0))
+
+    assert "6200********1234" in page
+    assert "6200000000000001234" not in page
+    assert "保留表里填的内容" in page
+
+
 def test_bank_accounts_are_stored_only_encrypted(world, worker):
     worker.upload(fill_in_june(world))
     worker.download()

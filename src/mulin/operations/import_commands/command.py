@@ -32,7 +32,7 @@ def add_list_import_parsers(commands: Any) -> None:
     kinds["logins"] = "workers and their roles"
     kinds |= {"assets": "collective assets", "contracts": "earlier contracts", "stakes": "members and their stakes"}
     for kind, what in {**kinds, "facilities": "shops, clinics, canteens ...", "books": "books"}.items():
-        one: argparse.ArgumentParser = commands.add_parser(kind, help=f"a list of {what}, XLSX, XLS or CSV")
+        one: argparse.ArgumentParser = commands.add_parser(kind, help=f"a list of {what}: Excel, CSV, Word or PDF")
         one.add_argument("file", type=Path)
         one.add_argument("--community", default="", metavar="CODE", help="whose they are when the list does not say")
         one.add_argument("--map", action="append", default=[], metavar="WHAT=COLUMN", help="which column holds what")

@@ -103,6 +103,15 @@ class FillPage:
         )
         return _("原样下载") if is_empty else _("下载填好的表")
 
+    @property
+    def kind(self) -> str:
+        """Return what a row or a copy of the form stands for."""
+        if self.opened.source:
+            return str(self.opened.source.title)
+        if self.setup.mode == RowMode.ONE and self.setup.is_about_household:
+            return _("一户一表")
+        return str(MODES.get(RowMode(self.setup.mode), ""))
+
     @cached_property
     def gaps(self) -> list[FormGap]:
         """Return the columns that could be asked at the doors."""
@@ -251,7 +260,6 @@ class FillPage:
     def build_context(self) -> dict[str, Any]:
         """Return the template context of the form-filling page and of its action pages' side panel."""
         opened = self.opened
-        source = self.opened.source
         context = {
             "fill": self.fill,
             "opened": opened,
@@ -261,7 +269,7 @@ class FillPage:
             "others": [(number, sheet, FillPreview(*sheet)) for number, sheet in enumerate(self.others, 2)],
             "purpose": self.purpose,
             "download_label": self.download_label,
-            "kind": source.title if source else MODES.get(RowMode(self.setup.mode), ""),
+            "kind": self.kind,
             "one_press": not self.find_next_step() and not opened.is_other_sheet,
             "most": SHOWN_NAMES,
             "rounds": self.rounds,

@@ -183,6 +183,13 @@ class FillPreview:
         is_unassigned = self.opened.setup.get(slot).source in {EMPTY, TYPED} and not self.opened.setup.get(slot).text
         return bool(slot.column) and is_unassigned and any(line.is_filled(slot) for line in self.plan.lines)
 
+    def _keeps_typed_values(self, slot: Slot) -> bool:
+        """Return whether the roll does not fill a column in which the uploaded file holds values."""
+        layout = self.opened.layout
+        if not (layout and slot.column and self.opened.setup.get(slot).source == EMPTY):
+            return False
+        return any(row.values.get(slot.column.number) is not None for row in layout.rows)
+
     @property
     def empty_slots(self) -> list[tuple[str, bool]]:
         """Return the label of each form field that nothing fills, with whether the form requires it."""
@@ -337,6 +344,8 @@ class FillPreview:
                 words = self.plan.readings.get(slot.key) or _("留空")
             elif self._is_answered(slot):
                 words = _("上门问到的回答")
+            elif self._keeps_typed_values(slot):
+                words = _("保留表里填的内容")
             elif self.is_counts and one.fact in opened.catalogue:
                 words = str(opened.catalogue[one.fact].label)
             else:

@@ -216,13 +216,15 @@ class CellFormatter:
         return fact.on_walls if fact and fact.on_walls is not masks.show_value else masks.hide_text
 
     def mask_for_preview(self, slot: Slot, value: object) -> object:
-        """Mask a value for the web page; identity and phone numbers appear in full only in the file."""
+        """Mask a value for the web page; identity, phone and account numbers are whole only in the file."""
         key = self.opened.setup.slots[slot.key].fact if slot.key in self.opened.setup.slots else ""
         fact = self.opened.catalogue.get(key)
         hidden = key in self.private if self.opened.source else fact is not None and fact.is_masked_on_pages
         if hidden and isinstance(value, str | date) and not value_formats.is_masked(str(value)):
             return self._get_mask(key)(value)
-        return mask_identity_numbers_in_text(value) if isinstance(value, str) else value
+        if not isinstance(value, str):
+            return value
+        return value_formats.mask_account_numbers(mask_identity_numbers_in_text(value))
 
 
 def _extract_date_part(value: Value, heading: str) -> WrittenValue:

@@ -19,6 +19,7 @@ _NUMERALS = {word: str(number) for number, word in enumerate("一二三四五六
 _QUOTED_INSTRUCTION = re.compile(r"""(?:写|填)[成为作]?\s*[“"‘「]([^”"’」]{1,8})[”"’」]""")
 _DAY = re.compile(r"(\d{4})[-./年]?(?:(\d{1,2})[-./月]?(?:(\d{1,2})日?)?)?")
 _NUMBER = re.compile(r"(?:0|[1-9]\d{0,8})(?:\.\d{0,1}[1-9])?")
+_ACCOUNT_NUMBER = re.compile(r"(?<![\d*])(\d{4})((?: ?\d){4,22}?) ?((?:\d ?){3}\d)(?! ?\d)")
 # The import reads these as a relation or a kind of 户籍, but they say more than the roll knows.
 _NARROWER = re.compile(
     "[长次三养继][子女]|独生.|妻(?:子)?|丈?夫|[兄弟姐妹哥]{1,2}|外?祖[父母]|租客|保姆|.在.不在|人户一致|外籍"
@@ -170,6 +171,15 @@ def matches_masked_text(masked: str, whole: str) -> bool:
     first, *middle, last = re.split(r"[*×]+|x{2,}", _normalize_text(masked) + "*" * (not is_masked(masked)))
     text = _normalize_text(whole)
     return text.startswith(first) and text.endswith(last) and all(part in text for part in middle)
+
+
+def mask_account_numbers(text: str) -> str:
+    """Hide the middle of every number in a text that is long enough for a bank account.
+
+    >>> mask_account_numbers("农行 6200 0000 0000 0000 123"), mask_account_numbers("13800000001")
+    ('农行 6200********0123', '13800000001')
+    """
+    return _ACCOUNT_NUMBER.sub(lambda number: f"{number[1]}********{number[3].replace(' ', '')}", text)
 
 
 def is_masked(text: str) -> bool:
