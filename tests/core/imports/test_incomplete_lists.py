@@ -78,6 +78,17 @@ def test_one_answer_gives_rows_without_a_door_the_door_above():
     assert list(draft.sheet.faults) == [5]
 
 
+@pytest.mark.parametrize(
+    ("key", "question", "row"),
+    [("door:entrance", "第 3 行的住址没有写单元", 3), ("door:room", "第 4 行的住址没有写房号", 4)],
+)
+def test_an_address_without_its_entrance_or_room_is_asked_about(key, question, row):
+    text = "姓名,住址\n甄大海,5栋2单元701\n禹春兰,5栋702\n甄小河,5栋2单元\n郦水根,6栋101\n"
+
+    assert ask("people", text).asked[key].question.text.startswith(question)
+    assert list(ask("people", text, {key: "back"}).sheet.faults) == [row]
+
+
 def test_rows_with_a_value_that_would_be_dropped_can_be_sent_back():
     text = "姓名,门牌,民族\n甄大海,5-701,汉\n禹春兰,5-701,看不清\n"
 

@@ -22,6 +22,7 @@ _THIRD_PARTY_WORDS = re.compile(
     "(?:填[表报]|登记|录入|调查|走访|经办|审核|采集|照[料护]|领取|开户|推荐)[人员]|成员[一二三四五六\\d]|工作单位|所在单位|"
     "牺牲|死者|逝者|病故"
 )
+_RELATIVES = re.compile("[父母]亲|父母|家长|监护人|配偶")
 _SUBJECTS = re.compile(f"^(?:{SUBJECTS})(?:的)?")
 _EMPLOYER = re.compile(".*单位(?:名称|及职务|职务或职业)?")
 # Lists name these people, but seldom have their details.
@@ -175,7 +176,7 @@ def propose_data_sources_for_fields(slots: Sequence[Slot], find: FindFact) -> di
     proposed: dict[str, str] = {}
     owner = ""  # of the plain headings that follow: "", "head", "head-again" (after her own details) or "other"
     previous_heading = ""
-    for slot in slots:
+    for previous, slot in zip((None, *slots), slots, strict=False):
         source = read[slot.key]
         heading = slot.heads[-1] if slot.heads else ""
         key = source.removeprefix(FACT)
@@ -187,6 +188,8 @@ def propose_data_sources_for_fields(slots: Sequence[Slot], find: FindFact) -> di
             source = EMPTY
         elif key == "head_name":
             owner = "head" if own_name_follows else "head-again"
+        elif _is_home_after_relative(slot, previous) and list(read.values()).count(source) == 1:
+            owner = ""
         elif is_fact_of_anybody(key) and not _is_heading_about_listed_resident(slot):
             is_employers = heading == "地址" and _EMPLOYER.fullmatch(previous_heading)
             is_repeated = source in proposed.values() and heading not in DAY_PARTS
@@ -196,6 +199,11 @@ def propose_data_sources_for_fields(slots: Sequence[Slot], find: FindFact) -> di
         proposed[slot.key] = source if slot.writable else EMPTY
         previous_heading = heading
     return proposed | _propose_emergency_contact(slots, find)
+
+
+def _is_home_after_relative(slot: Slot, previous: Slot | None) -> bool:
+    """Return whether 家庭住址 follows a column such as 母亲电话, where it is most likely the listed resident's."""
+    return slot.label in {"家庭住址", "家庭地址"} and previous is not None and bool(_RELATIVES.match(previous.label))
 
 
 def _choose_owners_source(key: str, owner: str, *, is_repeated: bool) -> str:
@@ -222,7 +230,7 @@ def is_guess(slot: Slot, previous: Slot | None, proposed: Mapping[str, str]) -> 
     if slot.heads[-1] in DAY_PARTS:
         return len(slot.heads) == 1
     if previous is None or not previous.heads or source.removeprefix(FACT) not in _IDENTITY_FACTS:
-        return False
+        return _is_home_after_relative(slot, previous)
 
     follows_head = proposed.get(previous.key) == FACT + "head_name" and FACT + "name" in proposed.values()
     follows_employer = source == FACT + "phone" and _EMPLOYER.fullmatch(previous.heads[-1])

@@ -35,12 +35,13 @@ _VAGUE = re.compile("其他|本地|户籍人口|(?:农村|农业|城镇|非农�
 _HOUSEHOLDS = re.compile("总?户数|家庭数?|户(?![籍口])")
 _PEOPLE = re.compile("人[口员]?(?:总?数量?)?")
 _FILLERS = re.compile(
-    "其中|其内|#|[内含]:|[合小总共]?计|总数|数量|实有|常住|居民|村民|辖区|[全本](?:村|社区|街道)|全部|现有|享受|对象|总|共|中|的|按|分(?:布|类|组)?|性别|年龄段?|"
+    "其中|其内|#|[内含]:|[合小总共]?计|总数|数量|数$|实有|常住|居民|村民|辖区|[全本](?:村|社区|街道)|全部|现有|享受|对象|总|共|中|的|按|分(?:布|类|组)?|性别|年龄段?|"
     "结构|构成|(?:基[本础])?(?:情况|数据)|类别|指标|项目|各?(?:网格|社区)|[一二三四五六七八九十\\d]+[、.]|[:,()/]"
 )
 _OF_TITLES = re.compile(
     "花名册|名册|名单|清册|台账|一览|明细|汇总|统计|登记|摸排|摸底|排查|调查|核对|核查|采集|导入|模板|申报|信息|公示|报?表|"
-    "截[至止]到?|分析|[概状]况|全?街道|津贴|补贴|补助|金|拟?发放|拟?领取|慰问|走访|成员|春节|中秋节?|重阳节?|八一|七一|附件\\d*|一[户人]一行|月度?|年度|[-_\\d]"
+    "截[至止]到?|分析|[概状]况|全?街道|津贴|补贴|补助|金|拟?发放|拟?领取|慰问|走访|探访|(?:免费|健康)*体检|"
+    "成员|春节|中秋节?|重阳节?|八一|七一|附件\\d*|一[户人]一行|月度?|年度|[-_\\d]"
 )
 # What a bracket may say without changing who is counted: a unit, a formula, a day, how to fill the cell.
 _HARMLESS = re.compile(
@@ -108,7 +109,7 @@ def parse_count_table_label(label: str, vocabulary: Mapping[str, Condition], *, 
             length = age[1]
         elif word in _AGE_WORDS:
             age_words.append(word)
-            length = len(word) + text.startswith("老人数")
+            length = len(word)
         elif word:
             measure = measure.combine_with(Measure((vocabulary[word],)))
             length = len(word)

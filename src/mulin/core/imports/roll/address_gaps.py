@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from collections.abc import Sequence
+from contextlib import suppress
 
 from django.utils.translation import gettext as _
 
+from mulin.core.imports.plan import ImportRow, Wrong
 from mulin.core.imports.questions import ImportDraft, ImportQuestion
 from mulin.core.imports.roll.columns import ADDRESS_FIELDS
 from mulin.core.imports.roll.fact_columns import get_viewer_for_resident_lookups
+from mulin.core.imports.roll.person_columns import join_address_cells
 from mulin.core.imports.steps.columns import NONE, ask_to_choose_column
 from mulin.core.imports.steps.states import format_line_numbers
 from mulin.core.people.models import Person
@@ -24,6 +28,7 @@ ABOVE = "above"
 SAMPLED_ROWS = 50
 _PLACE_HEADING = re.compile("[址楼栋幢室房宅座]|门牌|位置|住[所处地在哪]")
 _PLACE_TEXT = re.compile(r".*[\d一二三四五六七八九十](?:[幢栋室组]|号楼|单元).*|\d{1,3}(?:[-#]\d{1,2})?[-#]\d{3,4}")
+_BUILDING_ALONE = re.compile("(?:[幢栋座]|号楼|单元)$")
 
 
 def ask_about_unread_address_columns(draft: ImportDraft) -> None:
@@ -67,17 +72,18 @@ def _list_address_like_columns(draft: ImportDraft) -> list[int]:
     return columns
 
 
-def _is_everybody_registered(draft: ImportDraft) -> bool:
-    names = {build_name_key(draft.get_row_text(line, "name")) for line in draft.sheet.lines}
+def _list_newcomers(draft: ImportDraft, lines: Sequence[SheetRow]) -> list[int]:
+    """Return the numbers of those rows whose name is not in the roll."""
     path = draft.community.path if draft.community else ""
     scope = get_viewer_for_resident_lookups(draft.by).build_scope_filter("people.read")
     residents = Person.objects.filter(scope, place_path__startswith=path)
-    return not names.difference(residents.values_list("name_key", flat=True).iterator())
+    names = set(residents.values_list("name_key", flat=True).iterator()) if lines else set()
+    return [line.number for line in lines if build_name_key(draft.get_row_text(line, "name")) not in names]
 
 
 def _ask_for_door_column(draft: ImportDraft) -> None:
     columns = _list_address_like_columns(draft)
-    if not columns and _is_everybody_registered(draft):
+    if not columns and not _list_newcomers(draft, draft.sheet.lines):
         return
 
     has_buildings = _has_values(draft, "building")
@@ -137,3 +143,49 @@ def _copy_addresses_from_above(draft: ImportDraft, numbers: Sequence[int]) -> No
         else:
             draft.reject_row(line.number, "door", _("请写上门牌。"))
             above = {}
+
+
+def ask_about_short_addresses(draft: ImportDraft) -> None:
+    """Ask about newcomers whose address ends at the building, or lacks the entrance that others in it have."""
+    roomless = [line for line in draft.sheet.lines if _BUILDING_ALONE.search(draft.get_row_text(line, "door"))]
+    text = _("%(lines)s的住址没有写房号。这些行怎么办？")
+    _ask_about_missing_part(draft, roomless, "door:room", text, _("请写上门牌。"))
+
+    text = _("%(lines)s的住址没有写单元，同一幢的其他行写了。这些行怎么办？")
+    _ask_about_missing_part(draft, _list_rows_without_entrance(draft), "door:entrance", text, _("请写上单元。"))
+
+
+def _list_rows_without_entrance(draft: ImportDraft) -> list[SheetRow]:
+    """Return the rows with a door and no entrance, in a building for which other rows name one."""
+    rows_by_cells: dict[tuple[str, ...], list[SheetRow]] = defaultdict(list)
+    for line in draft.sheet.lines:
+        rows_by_cells[tuple(draft.get_row_text(line, code) for code in ADDRESS_FIELDS)].append(line)
+
+    with_entrances = set()
+    rows_by_building: dict[tuple[str, ...], list[SheetRow]] = defaultdict(list)
+    for cells, lines in rows_by_cells.items():
+        row = ImportRow(dict(zip(ADDRESS_FIELDS, cells, strict=True)))
+        written = None
+        with suppress(Wrong):  # reported when the row is checked
+            written = address.parse_address(join_address_cells(row))
+        if written is None or not written.door:
+            continue
+
+        building = (row.text("community"), written.compound, written.building)
+        if written.unit:
+            with_entrances.add(building)
+        else:
+            rows_by_building[building] += lines
+    return [line for building in with_entrances for line in rows_by_building[building]]
+
+
+def _ask_about_missing_part(draft: ImportDraft, lines: Sequence[SheetRow], key: str, text: str, advice: str) -> None:
+    numbers = sorted(_list_newcomers(draft, lines))
+    if not numbers:
+        return
+
+    choices = ((NONE, _("按写的住址导入")), (BACK, _("退回这些行，改好再导入")))
+    text %= {"lines": format_line_numbers(numbers)}
+    if draft.ask_question(ImportQuestion(key, text, choices, default=NONE, remember=False)) == BACK:
+        for number in numbers:
+            draft.reject_row(number, "door", advice)

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.imports.steps.state_words import GONE, MISSING, PERHAPS_GONE, PRESENT
+from mulin.core.imports.steps.state_words import ELSEWHERE, GONE, MISSING, PERHAPS_GONE, PRESENT
 from mulin.core.imports.steps.states import KEEP, StatusVocabulary
 from mulin.core.spreadsheet import vocabulary
 from mulin.core.spreadsheet.column_owners import FORMER_HOMES, RELATIVES
@@ -67,7 +67,7 @@ RESIDENT_STATUSES = StatusVocabulary(
     PRESENT,
     (
         GONE,
-        replace(GONE, words=MISSING, default="", default_elsewhere=KEEP),
+        replace(GONE, words=f"{MISSING}|{ELSEWHERE}", default="", default_elsewhere=KEEP),
         replace(GONE, words=PERHAPS_GONE, default=""),
     ),
     about_people=True,

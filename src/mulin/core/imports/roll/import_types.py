@@ -9,7 +9,11 @@ from mulin.core.gate import Viewer
 from mulin.core.imports import registry
 from mulin.core.imports.registry import ImportType
 from mulin.core.imports.roll import columns
-from mulin.core.imports.roll.address_gaps import ask_about_rows_without_door, ask_about_unread_address_columns
+from mulin.core.imports.roll.address_gaps import (
+    ask_about_rows_without_door,
+    ask_about_short_addresses,
+    ask_about_unread_address_columns,
+)
 from mulin.core.imports.roll.corrections import ask_about_newer_corrections
 from mulin.core.imports.roll.dittos import fill_ditto_marks
 from mulin.core.imports.roll.dwelling_columns import read_rows_of_empty_flats
@@ -54,6 +58,7 @@ PEOPLE = ImportType(
     last_steps=(
         fill_ditto_marks,
         ask_about_rows_without_door,
+        ask_about_short_addresses,
         read_personal_details,
         read_rows_of_empty_flats,
         read_management_grid_column,
