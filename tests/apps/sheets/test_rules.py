@@ -155,3 +155,7 @@ def test_the_day_to_count_to_on_3_august(named, last, expected):
 
     previous = tuple(map(read, last.split())) or None
     assert propose_reference_date(read(named) if named else None, previous, date(2026, 8, 3)) == read(expected)
+
+
+def test_an_age_finds_its_band_among_choices_without_a_unit():
+    assert labels.find_age_band(83, ["60-69", "70-79", "80以上"]) == "80以上"

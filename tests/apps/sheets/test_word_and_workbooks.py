@@ -45,6 +45,18 @@ def test_each_table_of_a_word_file_is_filled(worker):
     assert read_document_rows(filled, 1)[1:] == ["1 吴月娥"]
 
 
+def test_labels_with_a_blank_beside_each_are_counted(worker):
+    rows = ["总人口 _ 低保人数 _", "其中：女 _ 低保 ___户", "老年人（失能） _ 独居人数 _"]
+    data = build_document("社区情况表", rows, JUNE)
+    expected = ["总人口 10 低保人数 4", "其中：女 2 低保 2户", "老年人（失能） _ 独居人数 2"]
+
+    page = worker.upload(data, "情况表.docx")
+
+    assert "没有看懂这些栏统计哪些人，先留空：老年人(失能)" in page
+    assert read_document_rows(worker.download()) == expected
+    assert "低保：是；性别：女" in worker.upload(data, "情况表.docx")
+
+
 def test_a_households_form_is_about_its_head_whoever_came_to_the_desk(worker):
     worker.upload(HOUSEHOLD, "表.docx")
     worker.do("person", name="吴月娥")

@@ -31,6 +31,7 @@ _OTHER_PERSON = re.compile(
     r"代办人|代理人|联系人|监护人|委托人|赡养人|照料人|配偶|子女|家属|经办人|填[表报]人|负责人|网格员"
 )
 _DETAIL = re.compile(r"(?:联系)?(?:电话|方式|手机|地址|住址)(?:号码?)?|(?:公民)?身份证?号?码?|与.*关系|关系|工作单位")
+_UNIT_AFTER_BLANK = re.compile(r"[\s_（(]*([人名户个元%％])(?!\w)")
 _UNIT_OR_HINT_ONLY = re.compile(r"[（(][^（()）]*[)）]|[元人户岁]|周岁")
 _LABELLED = re.compile(r"([\u4e00-\u9fff]{2,8})[:：] ?([^\s:：_]+)")
 FEWEST_DIGIT_CELLS = 11
@@ -72,6 +73,7 @@ def _build_fillable_field_location(
     signed = RESERVED.search(before) or (not slot.label and _SEAL.search(before))
     sealed = _SEAL.fullmatch(heads[-1].removeprefix("单位")) or (slot.kind == "date" and _SEAL.search("".join(labels)))
     pattern = infer_date_pattern(hint) or ("YYYY年M月" if heads[-1].endswith("年月") else "")
+    unit = _UNIT_AFTER_BLANK.match(text, slot.end)
     blank = Blank(
         key=f"{fields[0].key}@{slot.start}",
         heads=tuple(dict.fromkeys(heads)),
@@ -81,6 +83,7 @@ def _build_fillable_field_location(
         reserved=bool(RESERVED.search(remove_spaces_nfkc("".join(labels))) or signed or sealed),
         line=line,
         in_table=fields[0].framed,
+        unit=unit[1] if unit else "",
         date_pattern=pattern if DATE_HEADING.search(heads[-1]) else "",
     )
     return BlankLocation(blank, fields, slot)

@@ -97,6 +97,7 @@ class Blank:
     line: int = 0  # from 1, in a small table such as that of the family
     date_pattern: str = ""
     in_table: bool = True
+    unit: str = ""  # printed after the blank, such as 户 or 人
 
     @property
     def heading(self) -> str:

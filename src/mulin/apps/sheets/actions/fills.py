@@ -166,11 +166,12 @@ def hand_over_filled_form(
     require(not plan.refusal, plan.refusal)
     others = plan_other_sheets(opened, log=True)
 
+    is_copy_for_each = opened.layout is None and opened.setup.mode != RowMode.COUNTS
     download = files.build_file_download(
         opened,
         files.write_filled_file(opened, plan, others),
         follow_title(fill.file_name, opened.setup.title, opened.day),
-        labels=() if opened.layout else [line.item.label for line in plan.lines],
+        labels=[line.item.label for line in plan.lines] if is_copy_for_each else (),
         in_old_format=in_old_format,
     )
 

@@ -148,7 +148,7 @@ class SheetCorrections:
         }
         if self.setup.mode == RowMode.ONE:
             actions["person"] = Action(_("选择居民"), self.save_person, PersonForm, button=_("保存"), icon="user-round")
-        elif opened.layout is None:
+        elif self.setup.mode == RowMode.SOURCE and opened.layout is None:
             actions["record"] = Action(
                 _("填写编号"),
                 lambda form: self.change(setup=self.setup, answers={RECORD: form.cleaned_data["key"]}),

@@ -249,7 +249,7 @@ class FillPage:
 
     def _find_remedy(self) -> str:
         """Return the action that lets a form be filled which cannot be yet."""
-        if self.opened.layout is None:
+        if self.opened.layout is None and self.setup.mode != RowMode.COUNTS:
             is_for_each = self.opened.answers.get(FOR_EACH)
             return "record" if self.setup.mode == RowMode.SOURCE else "who" if is_for_each else "person"
 

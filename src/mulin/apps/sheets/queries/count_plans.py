@@ -76,18 +76,28 @@ def plan_count_table(speller: CellFormatter) -> None:
         plan.lines = [PlannedRow(RowSubject("", ""), row=row.number) for row in opened.layout.rows]
         return
 
+    for measure, item in _list_areas(counter):
+        plan.lines.append(fill_row_counts(speller.build_planned_row(item, list_writable_columns(opened)), measure, ""))
+
+    plan.blanks = plan.blanks if opened.layout else plan.lines[0].cells
+
+
+def _list_areas(counter: ResidentCounter) -> list[tuple[Measure, RowSubject]]:
+    """Return the rows of a table that names none: one for each community or grid, or one for the whole place."""
+    opened = counter.opened
     by_grid = opened.find_column_by_source(FACT + "grid")
     by_community = opened.find_column_by_source(FACT + "community")
-    units = (
-        counter.list_area_rows(by_grid=bool(by_grid))
-        if by_grid or by_community
-        else [(Measure(), opened.place.name, "")]
-    )
-    top = find_subdistrict()
-    for measure, community, grid in units:
+    areas = [(Measure(), opened.place.name, "")]
+    if opened.layout and (by_grid or by_community):
+        areas = counter.list_area_rows(by_grid=bool(by_grid))
+
+    subdistrict = find_subdistrict()
+    rows = []
+    for measure, community, grid in areas:
         item = RowSubject(f"{community} {grid}".strip(), "", {FACT + "community": community, FACT + "grid": grid})
-        item.values[FACT + "street"] = top.name if top else None
-        plan.lines.append(fill_row_counts(speller.build_planned_row(item, list_writable_columns(opened)), measure, ""))
+        item.values[FACT + "street"] = subdistrict.name if subdistrict else None
+        rows.append((measure, item))
+    return rows
 
 
 def _ask_about_title(speller: CellFormatter, *, depends_on_title: bool) -> None:

@@ -10,7 +10,7 @@ from functools import cached_property
 from django.http import QueryDict
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.queries.form_loading import OpenForm, list_columns_or_blanks
 from mulin.apps.sheets.rules import labels
 from mulin.apps.sheets.rules.labels import Measure
 from mulin.apps.sheets.rules.parts import Whole, find_wholes
@@ -113,8 +113,13 @@ class ResidentCounter:
     @cached_property
     def wholes(self) -> dict[str, Whole]:
         """Return, by key, the row or column of which each 其中 counts a part."""
-        slots = self.opened.slots
-        return find_wholes([slot for slot in slots if slot.column]) | find_wholes([slot for slot in slots if slot.row])
+        rows = [slot for slot in self.opened.slots if slot.row]
+        return find_wholes(list_columns_or_blanks(self.opened)) | find_wholes(rows)
+
+    @cached_property
+    def _labels(self) -> list[str]:
+        """Return the labels of what is counted, without those of the blanks around a table."""
+        return [slot.label for slot in self.opened.slots if not (slot.blank and self.opened.layout)]
 
     def parse_slot_measure(self, slot: Slot) -> Measure | None:
         """Return the residents that a row or column counts; None if it stays empty or is not understood."""
@@ -260,11 +265,10 @@ class ResidentCounter:
 
     def get_title_measure(self, measures: Sequence[Measure | None]) -> Measure:
         """Return the conditions on residents in a table's title; a whole-population table drops those in labels."""
-        names = [slot.label for slot in self.opened.slots if not slot.blank]
-        general = any(map(EVERYBODY.search, names))
+        general = any(map(EVERYBODY.search, self._labels))
         spoken = {one.key for measure in measures if measure and general for one in measure.conditions}
         conditions = Selection.from_query(self.opened.setup.query or "").conditions
-        if any(map(_ALL.fullmatch, names)) and any(one and one.conditions == conditions for one in measures):
+        if any(map(_ALL.fullmatch, self._labels)) and any(one and one.conditions == conditions for one in measures):
             return Measure()  # 总人数 beside 60岁以上人数 is more than the old people of the title
         return Measure(tuple(one for one in conditions if one.key not in spoken))
 
@@ -277,7 +281,7 @@ class ResidentCounter:
         def has_generic_label(measures: Sequence[Measure | None]) -> bool:
             return any(one and all(part.key in {*AREAS, "sex", "age"} for part in one.conditions) for one in measures)
 
-        general = any(EVERYBODY.search(slot.label) for slot in self.opened.slots if not slot.blank)
+        general = any(map(EVERYBODY.search, self._labels))
         return not general and has_generic_label(across) and (not down or has_generic_label(down))
 
     def parse_section_label(self, label: str) -> Measure | None:

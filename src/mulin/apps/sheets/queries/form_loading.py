@@ -199,6 +199,11 @@ class OpenForm:
         return next((slot for source in sources for slot in columns if assigned[slot.key].source == source), None)
 
 
+def list_columns_or_blanks(opened: OpenForm) -> list[Slot]:
+    """Return the columns of a form's table; a form without one has its blanks in their place."""
+    return [slot for slot in opened.slots if slot.column or not opened.layout]
+
+
 def list_writable_columns(opened: OpenForm) -> list[Slot]:
-    """Return the columns of a form's table that take values."""
-    return [slot for slot in opened.slots if slot.column and slot.writable]
+    """Return those columns of a form's table, or blanks of a form without one, that take values."""
+    return [slot for slot in list_columns_or_blanks(opened) if slot.writable]

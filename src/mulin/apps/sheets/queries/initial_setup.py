@@ -145,13 +145,13 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
     fields = columns if opened.layout else blanks
     proposed = headings.propose_data_sources_for_fields(fields, find_fact_key)
     source = _find_record_type_for_columns(opened, fields, insist=mode == RowMode.SOURCE)
-    mode = mode or _infer_form_row_meaning(opened, columns, proposed, texts, has_source=source is not None)
+    mode = mode or _infer_form_row_meaning(opened, fields, proposed, texts, has_source=source is not None)
     if mode == RowMode.ONE:
         proposed = _propose_sources_for_one_person(blanks, title, find_fact_key)
     elif mode == RowMode.SOURCE:
         proposed = headings.map_form_fields_to_record_fields(fields, source) if source else {}
     elif mode == RowMode.COUNTS:
-        proposed = _propose_sources_for_counts(columns, proposed)
+        proposed = _propose_sources_for_counts(fields, proposed)
     else:
         proposed = _complete_sources_for_list(opened, columns, proposed, mode)
 
@@ -188,9 +188,14 @@ def _propose_sources_for_counts(slots: Sequence[Slot], as_list: dict[str, str]) 
     kept = {sources.SERIAL, sources.FACT + "community", sources.FACT + "grid", sources.FACT + "street"}
     named_rows = any(slot.row for slot in slots)
     proposed = as_list | {slot.key: sources.FACT + "community" for slot in slots if _UNIT.fullmatch(slot.label)}
-    return {
-        key: source if source in kept and not named_rows else sources.AS_LABELLED for key, source in proposed.items()
+    counted = {key: sources.AS_LABELLED for key, source in proposed.items() if named_rows or source not in kept}
+    signatures = {
+        slot.key: sources.EMPTY
+        for slot in slots
+        if slot.blank
+        and (slot.blank.kind == "date" or slot.label.endswith("日期") or headings.is_about_third_party(slot))
     }
+    return proposed | counted | signatures
 
 
 def _complete_sources_for_list(
@@ -215,7 +220,7 @@ def _infer_form_row_meaning(
     if has_source:
         return RowMode.SOURCE
     if opened.layout is None:
-        return RowMode.ONE
+        return RowMode.COUNTS if _asks_for_counts(opened, columns, proposed) else RowMode.ONE
 
     is_summary = re.search("汇总|统计", opened.form.title + opened.form.sheet) is not None
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
@@ -229,6 +234,17 @@ def _infer_form_row_meaning(
     return headings.infer_person_or_household_rows(
         proposed.values(), texts + "".join(one.label for one in columns if of_families)
     )
+
+
+def _asks_for_counts(opened: OpenForm, blanks: Sequence[Slot], proposed: dict[str, str]) -> bool:
+    """Return whether a form of labels and blanks names nobody, and asks for several numbers of residents."""
+    if any(source in {*NAMES, sources.FACT + "id_number"} for source in proposed.values()):
+        return False
+
+    vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
+    worded = [slot for slot in blanks if slot.unit or re.search("数|人口|其中", slot.label)]
+    counted = [slot for slot in worded if labels.parse_count_table_label(slot.heads[-1], vocabulary)]
+    return len(counted) > 1 and not any(_HOUSEHOLD_SIZE.match(slot.label) for slot in blanks)
 
 
 def find_printed_record_key(opened: OpenForm, source: row_sources.RowSource) -> str:

@@ -9,7 +9,7 @@ from decimal import Decimal
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.queries.form_loading import OpenForm, list_columns_or_blanks
 from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
 from mulin.apps.sheets.rules.parts import find_wholes
 from mulin.apps.sheets.rules.setup import FACT, HEAD, MEMBER, SERIAL, RowMode, Slot
@@ -86,7 +86,7 @@ def _check_dropdowns(opened: OpenForm, plan: FillPlan, rows: Mapping[int, Row]) 
 def _check_parts(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
     """Question each figure that exceeds its whole, and leave it out if it is Mulin's."""
     layout = opened.layout
-    columns = [slot for slot in opened.slots if slot.column]
+    columns = list_columns_or_blanks(opened)
     row_slots = [slot for slot in opened.slots if slot.row]
     own_rows = (*layout.rows, *layout.total_rows) if layout and not opened.setup.replace_rows else ()
     rows: dict[int, Row] = {}

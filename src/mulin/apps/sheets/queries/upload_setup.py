@@ -109,7 +109,7 @@ def _follow_last_fill(opened: OpenForm, last: Fill | None, *, is_stored_blank: b
 def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, last: Fill | None) -> OpenForm:
     """Apply a form's saved setup; if the title differs, keep only its columns, not its selection or recipient."""
     setup = FormSetup.from_json(last.setup if last else form.setup)
-    if (opened.layout is None) != (setup.mode == RowMode.ONE) and setup.mode != RowMode.SOURCE:
+    if (opened.layout is None) != (setup.mode == RowMode.ONE) and setup.mode not in {RowMode.SOURCE, RowMode.COUNTS}:
         return replace(opened, setup=initial_setup.propose_form_setup(opened, title))
 
     # Which rows are examples, and whether old rows are to go, must be judged anew for a file with people in it.

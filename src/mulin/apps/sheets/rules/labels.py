@@ -198,7 +198,8 @@ def is_value_within_condition(condition: Condition, value: object) -> bool:
 
 def find_age_band(age: int, choices: Sequence[str]) -> str | None:
     """Return the single age band among `choices` that contains an age, or None."""
-    bands = zip(choices, trim_overlapping_age_bands([parse_count_table_label(one, {}) for one in choices]), strict=True)
+    measures = [parse_count_table_label(add_age_unit(choice), {}) for choice in choices]
+    bands = zip(choices, trim_overlapping_age_bands(measures), strict=True)
     found = [
         choice
         for choice, band in bands

@@ -209,7 +209,10 @@ def _iter_fields_from_form_layout(form: Layout | Document) -> Iterator[Slot]:
             label = " / ".join(row.heads)
             yield Slot(key, row.heads, label, row=row.number, unit=row.unit, printed=row.label)
     for blank in form.blanks:
-        yield Slot("blank:" + "/".join(blank.heads), blank.heads, " / ".join(blank.heads), blank=blank)
+        key = "blank:" + "/".join(blank.heads)
+        label = " / ".join(blank.heads)
+        printed = f"{label}({blank.hint.strip('()（）')})" if blank.hint else label
+        yield Slot(key, blank.heads, label, blank=blank, unit=blank.unit, printed=printed)
 
 
 def hash_form_headings(slots: Sequence[Slot]) -> str:
