@@ -134,7 +134,8 @@ def test_init_then_serve_needs_no_edited_file(tmp_path: Path) -> None:
         admin.open(f"{site}/desk/setup/office/?then=imports:people").press()
         sheet = io.BytesIO("姓名,社区\n赵春兰,桂花社区\n".encode())
         sheet.name = "list.csv"
-        admin.press(file=sheet).press(do="store")
+        [without_doors] = admin.press(file=sheet).page.xpath("//input[@type='radio'][@value='none']/@name")
+        admin.press(do="check", **{without_doors: "none"}).press(do="store")
         assert "赵春兰" in admin.open(f"{site}/desk/people/").page.text_content()
         resident = Browser().open(f"{site}/say/")
         community = resident.page.xpath("//*[@name='community']/descendant-or-self::*/@value[. != '']")[0]
