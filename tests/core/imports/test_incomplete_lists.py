@@ -6,7 +6,7 @@ from mulin.core.imports.plan import ImportRow, Wrong
 from mulin.core.imports.roll.person_columns import join_address_cells
 from tests.core.imports.import_runner import ask
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.once]
 
 
 def read_columns(draft):
