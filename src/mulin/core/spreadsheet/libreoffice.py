@@ -63,8 +63,8 @@ def convert_office_file(data: bytes, source: str, target: str) -> bytes:
 
         result = folder / f"form.{target}"
         if not result.exists():
-            said = _("这个文件转换不了，可能设了密码或者已经损坏。请用 WPS 或 Office 打开，另存为 .%(format)s。")
-            raise BadFile(said % {"format": target})
+            message = _("这个文件转换不了，可能设了密码或者已经损坏。请用 WPS 或 Office 打开，另存为 .%(format)s。")
+            raise BadFile(message % {"format": target})
         if result.stat().st_size > LARGEST_RESULT:
             raise BadFile(_("这个文件太大了。请删掉用不着的工作表和图片再上传。"))
         return result.read_bytes()
@@ -110,8 +110,8 @@ def _run(command: list[str], folder: Path) -> None:
         try:
             process.wait(TIME_LIMIT)
         except subprocess.TimeoutExpired as error:
-            said = _("转换格式超过 %(n)s 秒，已经停止。请用 WPS 或 Office 另存为新格式（.xlsx、.docx）。")
-            raise BadFile(said % {"n": TIME_LIMIT}) from error
+            message = _("转换格式超过 %(n)s 秒，已经停止。请用 WPS 或 Office 另存为新格式（.xlsx、.docx）。")
+            raise BadFile(message % {"n": TIME_LIMIT}) from error
         finally:
             _kill_process_group(process)
 

@@ -123,13 +123,13 @@ class Workbook:
 
     def _resolve_defined_name(self, sheet: Sheet, name: str) -> str:
         """Return what a name stands for on a sheet: the sheet's own name rules, then the workbook's."""
-        sheet_names = [one.get("name") for one in self._root.iterfind(f"{MAIN}sheets/{MAIN}sheet")]
+        sheet_names = [element.get("name") for element in self._root.iterfind(f"{MAIN}sheets/{MAIN}sheet")]
         owner, _mark, bare_name = name.rpartition("!")
         scope = unquote_sheet_name(owner) if unquote_sheet_name(owner) in sheet_names else sheet.name
         meanings = {
-            one.get("localSheetId"): one.text or ""
-            for one in self._root.iter(f"{MAIN}definedName")
-            if one.get("name", "").casefold() == bare_name.casefold()
+            element.get("localSheetId"): element.text or ""
+            for element in self._root.iter(f"{MAIN}definedName")
+            if element.get("name", "").casefold() == bare_name.casefold()
         }
         return str(meanings.get(str(sheet_names.index(scope)), meanings.get(None, name)))
 

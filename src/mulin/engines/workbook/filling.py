@@ -80,7 +80,7 @@ def fill_sheet(
             workbook, as_sheet, rows=rows, parts=parts, cells=cells, blanks=blanks, replace=replace, update=update
         )
         return dataclasses.replace(
-            filled, files=[copy_sheet_into_document(data, layout.sheet, one) for one in filled.files]
+            filled, files=[copy_sheet_into_document(data, layout.sheet, file) for file in filled.files]
         )
 
     files: list[bytes] = []

@@ -96,7 +96,7 @@ class OfficePackage:
         key = link.get(RELATIONSHIP_ID)
         if key and not any(other.get(RELATIONSHIP_ID) == key for other in self.parse(name).iter(link.tag)):
             relationships = self.parse(_get_ooxml_relationships_path(name))
-            relationships[:] = [one for one in relationships if one.get("Id") != key]
+            relationships[:] = [link for link in relationships if link.get("Id") != key]
 
     def save(self, gaps: Mapping[str, str] | None = None) -> bytes:
         """Return the package as deterministic ZIP bytes; `gaps` holds the XML for each part's `ADDED_ROWS_MARKER`."""

@@ -35,7 +35,11 @@ class TableWriter(FormWriter):
         """Clear the rows that the form came with; in a statistics table, clear only the figures."""
         counts = self.layout.kind == "counts"
         edge = max(self.layout.label_columns, default=0)
-        codes = {one.number for one in self.layout.columns if one.serial or one.heading.endswith(("代码", "编码"))}
+        codes = {
+            column.number
+            for column in self.layout.columns
+            if column.serial or column.heading.endswith(("代码", "编码"))
+        }
         for row in (*self.layout.rows, *self.layout.total_rows):
             whole = not counts and row.number in self.kept
             for column, value in self.grid.read_row(row.number).items():
@@ -156,7 +160,7 @@ class TableWriter(FormWriter):
         fixed = any(column.serial and not column.writable for column in layout.columns)
         model = layout.free_rows[0] if layout.free_rows else self.grid.last + 1 if layout.open_ended else 0
         for row in layout.example_rows:
-            if any(self.grid.is_locked(row, one.number) for one in layout.columns if one.writable):
+            if any(self.grid.is_locked(row, column.number) for column in layout.columns if column.writable):
                 continue
             for column in self.grid.read_row(row):
                 if not self.grid.is_locked(row, column):
@@ -183,16 +187,18 @@ class TableWriter(FormWriter):
     def split_merges(self) -> None:
         """Unmerge cells that span several prepared rows, where the form guessed the size of a household."""
         free = set(self.free)
-        areas = {one for one in self.sheet.merges if one.top in free and one.top + 1 in free and one.bottom > one.top}
+        areas = {
+            area for area in self.sheet.merges if area.top in free and area.top + 1 in free and area.bottom > area.top
+        }
         if not self.sheet.protected:
-            self.sheet.unmerge({one for one in areas if any(one.left <= c <= one.right for c in self.columns)})
+            self.sheet.unmerge({area for area in areas if any(area.left <= c <= area.right for c in self.columns)})
 
     def ensure_free_rows(self, count: int) -> None:
         """Add rows until `count` entries fit, if the sheet allows it."""
         layout = self.layout
         sheet = self.sheet
         writable = [column.number for column in layout.columns if column.writable]
-        self.free = [row for row in self.free if not all(self.grid.is_locked(row, one) for one in writable)]
+        self.free = [row for row in self.free if not all(self.grid.is_locked(row, column) for column in writable)]
         for row in self.free[:count]:  # a row of dots stands for further rows like the prepared ones
             if any(map(is_ellipsis_cell, self.shown.get(row, {}).values())):
                 self.write_prefilled_values(row)
@@ -252,8 +258,8 @@ class TableWriter(FormWriter):
         kept = self.kept
         added = 0
         for number, part in enumerate(whole.parts):
-            own = [values for values, one in zip(rows, parts, strict=True) if one == number]
-            beside = any(one.panel for one in whole.parts)
+            own = [values for values, index in zip(rows, parts, strict=True) if index == number]
+            beside = any(part.panel for part in whole.parts)
             self.layout = dataclasses.replace(whole, panels=(part.panel,), example_rows=())
             self.free = self.free if beside else [row + added for row in free if part.top <= row <= part.bottom]
             self.kept = [] if beside else [row + added for row in kept if part.top <= row <= part.bottom]
@@ -273,7 +279,7 @@ class TableWriter(FormWriter):
         columns = self.columns
         places = [(row, panel) for panel in panels for row in self.free]
         numbers = [self.shown[row].get(column) for row in self.kept for column in self.serials[:1]]
-        number = max((int(str(one)) for one in numbers if str(one).isdecimal()), default=len(self.kept))
+        number = max((int(str(serial)) for serial in numbers if str(serial).isdecimal()), default=len(self.kept))
         count = min(len(places), len(rows) - start)
         renumbering = self.renumbered or bool(self.added) or (start > 0 and not self.sheet.protected)
         for position, (row, panel) in enumerate(places):

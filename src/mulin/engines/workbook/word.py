@@ -164,9 +164,9 @@ def is_word_file_protected(package: OfficePackage) -> bool:
     """Return whether a document is locked against changes to its text."""
     settings = [package.parse(part) for part in package.list_related(package.main, "settings").values()]
     return any(
-        one.get(f"{W}enforcement") in {"1", "true", "on"} and one.get(f"{W}edit") in {"readOnly", "comments"}
+        rule.get(f"{W}enforcement") in {"1", "true", "on"} and rule.get(f"{W}edit") in {"readOnly", "comments"}
         for root in settings
-        for one in root.iterfind(f"{W}documentProtection")
+        for rule in root.iterfind(f"{W}documentProtection")
     )
 
 

@@ -34,7 +34,7 @@ def plan_count_table(speller: CellFormatter) -> None:
     plan = speller.plan
     counter = count_tables.ResidentCounter(speller.opened)
     columns = [
-        one for one in list_writable_columns(opened) if opened.setup.get(one).source.startswith((AS_LABELLED, COUNT))
+        slot for slot in list_writable_columns(opened) if opened.setup.get(slot).source.startswith((AS_LABELLED, COUNT))
     ]
     rows = [slot for slot in opened.slots if slot.row]
     across = counter.parse_axis_measures(columns)
@@ -142,6 +142,6 @@ def _add_manually_entered_counts(speller: CellFormatter, line: PlannedRow, slot:
         number = column.column.number if column.column else 0
         if (number in row.open or column.key in line.figures) and (is_typed or not elsewhere):
             typed = speller.get_constant_value(slot if is_typed else column)
-            if typed is not None and (is_typed or any(one.count for one in line.figures.values())):
+            if typed is not None and (is_typed or any(figure.count for figure in line.figures.values())):
                 line.cells[column.key] = typed
                 line.figures.pop(column.key, None)

@@ -18,27 +18,27 @@ from mulin.core.refusals import require
 
 
 def assign_rows_to_sections(
-    opened: OpenForm, plan: FillPlan, found: Sequence[RowSubject]
+    opened: OpenForm, plan: FillPlan, items: Sequence[RowSubject]
 ) -> list[tuple[int, RowSubject]]:
     """Pair each row with its section of the list (`Layout.parts`); a resident who fits two appears in both."""
     parts = opened.layout.parts if opened.layout else ()
     if not parts:
-        return [(0, item) for item in found]
+        return [(0, item) for item in items]
     counter = count_tables.ResidentCounter(opened)
     members = [
-        counter.find_matching_resident_ids(one)
-        for one in trim_overlapping_age_bands([counter.parse_section_label(one.label) for one in parts])
+        counter.find_matching_resident_ids(measure)
+        for measure in trim_overlapping_age_bands([counter.parse_section_label(part.label) for part in parts])
     ]
     require(opened.setup.mode == RowMode.PEOPLE and None not in members, describe_ambiguous_form_sections(opened))
     fits = [
         (item, [n for n, some in enumerate(members) if item.person and item.person.pk in (some or ())])
-        for item in found
+        for item in items
     ]
     plan.unplaced = [item for item, numbers in fits if not numbers]
-    return sorted(((number, item) for item, numbers in fits for number in numbers), key=lambda one: one[0])
+    return sorted(((number, item) for item, numbers in fits for number in numbers), key=lambda placement: placement[0])
 
 
 def describe_ambiguous_form_sections(opened: OpenForm) -> str:
     """Return the refusal of a list whose parts are not understood."""
-    said = _("这张表分成几部分（%(parts)s），看不出每一行该填在哪一部分。请每次只留一部分，另存后再上传。")
-    return said % {"parts": _("、").join(one.label for one in (opened.layout.parts if opened.layout else ()))}
+    message = _("这张表分成几部分（%(parts)s），看不出每一行该填在哪一部分。请每次只留一部分，另存后再上传。")
+    return message % {"parts": _("、").join(part.label for part in (opened.layout.parts if opened.layout else ()))}
