@@ -137,3 +137,10 @@ def test_a_heading_is_read_by_its_core_word_and_a_guess_is_asked_about(worker, h
     assert read_rows(worker.download()) == [row]
     assert guess in page if guess else "不能确定" not in page
     assert "不能确定" not in worker.read()
+
+
+@pytest.mark.parametrize(("title", "mapped"), [("紧急联系人名单", True), ("商铺名单", False)])
+def test_a_contact_is_the_emergency_contact_only_where_the_title_says_so(worker, title, mapped):
+    page = worker.upload(build_sheet(title, "房间号 姓名 联系人姓名 联系人固定电话 联系人手机"))
+
+    assert ("C 联系人姓名 紧急联系人 D 联系人固定电话 留空 E 联系人手机 紧急联系电话" in page) is mapped

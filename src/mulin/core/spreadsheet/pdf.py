@@ -66,8 +66,10 @@ def _read_pages(pages: Sequence[Any]) -> Iterator[Block]:
         if time.monotonic() > deadline or len(page.edges) > MOST_LINES:
             raise BadTable(too_long)
         if _is_scan(page):
-            said = _("这个 PDF 的第 %(page)s 页是扫描件或照片，里面没有文字，读不了。请向对方要 Excel 或 Word 文件。")
-            raise BadTable(said % {"page": page.page_number})
+            message = _(
+                "这个 PDF 的第 %(page)s 页是扫描件或照片，里面没有文字，读不了。请向对方要 Excel 或 Word 文件。"
+            )
+            raise BadTable(message % {"page": page.page_number})
 
         yield from _read_page(page)
         page.close()

@@ -112,12 +112,15 @@ class Workbook:
     def _read_dropdown_choices(self, sheet: Sheet, source: str) -> list[str]:
         if source.startswith('"'):
             return [one.strip() for one in source[1:-1].replace('""', '"').split(",") if one.strip()]
-        found = re.fullmatch(REFERENCE, self._resolve_defined_name(sheet, source.removeprefix("=")))
-        holder = found and (self.find_sheet(unquote_sheet_name(found["sheet"])) if found["sheet"] else sheet)
-        if not found or not holder:
+        reference = re.fullmatch(REFERENCE, self._resolve_defined_name(sheet, source.removeprefix("=")))
+        holder = reference and (
+            self.find_sheet(unquote_sheet_name(reference["sheet"])) if reference["sheet"] else sheet
+        )
+        if not reference or not holder:
             return []
         values = (
-            holder.read_raw(*cell) for cell in iter_existing_cells_in_range(holder, parse_cell_range(found["range"]))
+            holder.read_raw(*cell)
+            for cell in iter_existing_cells_in_range(holder, parse_cell_range(reference["range"]))
         )
         return [f"{one:f}" if isinstance(one, Decimal) else str(one) for one in values if one not in {None, ""}]
 

@@ -62,10 +62,10 @@ def write_filled_file(opened: OpenForm, plan: FillPlan, others: Sequence[Planned
     except ReadBackError as error:
         raise Refusal(_("填好后重新读了一遍，内容对不上，所以不能下载。请用 Excel 或 WPS 另存一份再上传。")) from error
     except CellRefusedError as error:
-        said = _("表格在 %(cell)s 处不能填写或加行。请先撤销工作表保护，再上传。")
+        message = _("表格在 %(cell)s 处不能填写或加行。请先撤销工作表保护，再上传。")
         if error.reason == "picture":
-            said = _("%(cell)s 这一行贴着图片，去掉别的行以后会对错人。请先删掉图片，或者手工删行。")
-        raise Refusal(said % {"cell": error.cell}) from error
+            message = _("%(cell)s 这一行贴着图片，去掉别的行以后会对错人。请先删掉图片，或者手工删行。")
+        raise Refusal(message % {"cell": error.cell}) from error
     except BadWorkbookError as error:
         raise Refusal(str(REFUSALS[error.reason])) from error
     return filled

@@ -144,6 +144,7 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
 
     fields = columns if opened.layout else blanks
     proposed = headings.propose_data_sources_for_fields(fields, find_fact_key)
+    proposed |= headings.propose_contacts_of_emergency_list(fields, title)
     source = _find_record_type_for_columns(opened, fields, insist=mode == RowMode.SOURCE)
     mode = mode or _infer_form_row_meaning(opened, fields, proposed, texts, has_source=source is not None)
     if mode == RowMode.ONE:

@@ -53,6 +53,11 @@ _HUKOU_CHOICES = {
 }
 _CONTACT = "mark.contact"
 _CONTACT_PHONE = "mark.contact_phone"
+_EMERGENCY_LIST = re.compile("[紧应]急联[系络]")
+_CONTACT_HEADINGS = (
+    (re.compile("联[系络]人(?:姓名)?"), _CONTACT),
+    (re.compile("联[系络]人(?:联系)?(?:手机|电话|方式)(?:号码?)?"), _CONTACT_PHONE),
+)
 _BESIDE_A_NAME = re.compile(".*关系|称谓|.*单位|职务|职业")
 
 
@@ -265,6 +270,19 @@ def drop_contacts_of_notice(slots: Sequence[Slot], proposed: Mapping[str, str], 
         if _NOTICE.search(title) and slot.blank and not slot.blank.in_table and slot.heads[-1] not in _IN_A_SENTENCE
     }
     return {key: EMPTY if key in keys and source in contacts else source for key, source in proposed.items()}
+
+
+def propose_contacts_of_emergency_list(slots: Sequence[Slot], title: str) -> dict[str, str]:
+    """Propose the emergency contact for 联系人 and 联系人手机 where the title says which contact is meant."""
+    if not _EMERGENCY_LIST.search(title):
+        return {}
+
+    return {
+        slot.key: FACT + key
+        for slot in slots
+        for pattern, key in _CONTACT_HEADINGS
+        if slot.writable and pattern.fullmatch("".join(slot.heads))
+    }
 
 
 def _propose_emergency_contact(slots: Sequence[Slot], find: FindFact) -> dict[str, str]:

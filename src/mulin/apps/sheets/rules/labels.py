@@ -156,8 +156,10 @@ def find_definitions(heading: str, notes: Iterable[str]) -> list[str]:
     """
     name = re.sub("(?<=..)(?:总?数量?|人数)$", "", heading)
     text = normalize_input("。".join(notes))
-    said = re.findall(rf"{re.escape(name)}[人数量”\"栏]{{0,3}}:?(?:是?指的?是?|(?=不含|不包括|仅|只))([^。;\n]+)", text)
-    return [re.sub("^[仅只](?:统计|填报?|包括|含|限)?", "", definition) for definition in said] if len(name) > 1 else []
+    meanings = re.findall(
+        rf"{re.escape(name)}[人数量”\"栏]{{0,3}}:?(?:是?指的?是?|(?=不含|不包括|仅|只))([^。;\n]+)", text
+    )
+    return [re.sub("^[仅只](?:统计|填报?|包括|含|限)?", "", meaning) for meaning in meanings] if len(name) > 1 else []
 
 
 def mentions_known_group(label: str, vocabulary: Mapping[str, Condition]) -> bool:
