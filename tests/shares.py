@@ -17,6 +17,7 @@ SOURCE_SCANS = (
     "tests/core/test_length_limits.py",
     "tests/portal/test_print_links.py",
     "tests/test_no_compulsion.py",
+    "tests/test_operating_system.py",
     "tests/test_registration_points.py",
     "tests/test_translation.py",
     "tests/trust/test_forbidden_code.py",

@@ -16,7 +16,8 @@ from pathlib import Path
 import pytest
 
 from mulin.core.places.models import Place
-from mulin.demo import build, command, serving
+from mulin.demo import build, command
+from mulin.operations.serving import ports
 from mulin.project.cli import parser
 from tests.demo.conftest import Home
 
@@ -42,10 +43,10 @@ def test_its_defaults_are_those_of_the_builder() -> None:
 
 def test_a_taken_port_is_passed_over() -> None:
     with socket.socket() as taken:
-        taken.bind((serving.HOST, 0))
+        taken.bind((ports.LOOPBACK, 0))
         taken.listen()
         port = taken.getsockname()[1]
-        assert serving.find_free_port(port) > port
+        assert ports.find_free_port(port) > port
 
 
 def test_it_runs_nowhere_but_in_demo_mode(tmp_path: Path) -> None:
@@ -59,7 +60,7 @@ def test_what_stands_is_served_and_ctrl_c_ends_it(demo_home: Home, tmp_path: Pat
     home = tmp_path / "served"
     shutil.copytree(demo_home.database.parent, home)
     with socket.socket() as probe:
-        probe.bind((serving.HOST, 0))
+        probe.bind((ports.LOOPBACK, 0))
         wanted = probe.getsockname()[1]
     process = subprocess.Popen(
         mulin("--port", str(wanted)),

@@ -14,7 +14,8 @@ from django.utils.functional import SimpleLazyObject
 from gunicorn.config import Config
 
 from mulin.operations.log_format import JsonFormatter
-from mulin.operations.logs import GunicornLogger, classify_visitor
+from mulin.operations.logs import classify_visitor
+from mulin.operations.serving.gunicorn_server import GunicornLogger
 from mulin.portal import context_processors
 
 CANARY = "王桂芳13800001234"

@@ -22,9 +22,8 @@ PLUGS = {
     "core/notifications/gateways/smtp.py": "loaded only if the operator names a mail server",
     "core/storage/s3.py": "loaded only if the operator names an object store",
     "bench/pages/streaming_load.py": "a bench, which asks the servers it started on the loopback address",
-    "demo/serving.py": "looks for a free port",
     "district/client.py": "asks the streets that were added, and only where MULIN_DISTRICT is set",
-    "operations/serving/command.py": "sees whether its port is free",
+    "operations/serving/ports.py": "opens the port that the server listens on",
 }
 
 

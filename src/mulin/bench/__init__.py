@@ -12,7 +12,6 @@ import importlib.util
 import os
 import pkgutil
 import platform
-import resource
 import statistics
 import time
 from collections.abc import Callable, Iterator
@@ -20,7 +19,7 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Protocol
 
-from mulin import __version__
+from mulin import __version__, operating_system
 
 # The modules of this package that measure nothing; every other module is a benchmark.
 HELPER_MODULES = frozenset({"cluster", "command", "contract", "pabulib", "repeat_data", "report", "text_data"})
@@ -98,9 +97,7 @@ class Timing:
 
 def get_cpu_seconds() -> float:
     """Return the user and system CPU seconds of this process and its finished children."""
-    own = resource.getrusage(resource.RUSAGE_SELF)
-    children = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return own.ru_utime + own.ru_stime + children.ru_utime + children.ru_stime
+    return time.process_time() + operating_system.measure_child_cpu_seconds()
 
 
 def time_callables_in_alternation(rounds: int, **contestants: Callable[[], object]) -> dict[str, Timing]:
@@ -124,7 +121,7 @@ def is_comparison_library_installed(module: str) -> bool:
 
 def get_peak_memory_mb() -> float:
     """Return the peak resident memory of this process or of its largest finished child, in MB."""
-    return max(resource.getrusage(who).ru_maxrss for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN)) / 1024
+    return operating_system.measure_peak_memory_mb()
 
 
 def list_benchmark_names() -> list[str]:

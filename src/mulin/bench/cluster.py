@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import pwd
 import shutil
 import subprocess
 import tempfile
@@ -40,7 +39,7 @@ class TemporaryPostgres:
         folder = Path(tempfile.mkdtemp(prefix="mulin-pg-"))
         if os.geteuid() == 0:  # initdb refuses to be root
             user = "postgres"
-            os.chown(folder, pwd.getpwnam("postgres").pw_uid, -1)
+            shutil.chown(folder, user)
         server = cls(folder, Path(initdb).parent, user)
         try:
             server.run_program(

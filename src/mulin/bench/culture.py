@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import random
-import resource
 import statistics
 import subprocess
 import sys
@@ -18,6 +17,7 @@ from mulin.bench.cluster import provide_database_url
 from mulin.bench.pages import town
 from mulin.engines import sample
 from mulin.engines.sample.lottery import SCRIPT
+from mulin.operating_system import measure_child_cpu_seconds
 from mulin.operations.installing.schema_dump import migrate_database
 
 TITLE = "Culture: a draw of 10,000 checked by the printed script; a roll of 40 written; thirty phones watching a film"
@@ -46,11 +46,6 @@ def run(options: Options) -> Iterator[Figure]:
         yield from streaming_load.bench_film_streaming(rounds // 3)
 
 
-def _get_child_cpu_seconds() -> float:
-    used = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return used.ru_utime + used.ru_stime
-
-
 def bench_lottery_script(rounds: int) -> Iterator[Figure]:
     """Time the published lottery script in its own process, start-up included, and compare its result."""
     chance = random.Random(0)  # noqa: S311
@@ -66,9 +61,9 @@ def bench_lottery_script(rounds: int) -> Iterator[Figure]:
         Path(folder, "draw.py").write_text(SCRIPT, "utf-8")
         Path(folder, "draw.txt").write_text(f"{WORDS}\n{DAY}\n{PLACES}\n{sample.list_text(tickets)}\n", "utf-8")
         for _ in range(rounds):
-            before = _get_child_cpu_seconds()
+            before = measure_child_cpu_seconds()
             said = subprocess.check_output([sys.executable, "-I", "draw.py", "draw.txt"], cwd=folder, text=True)
-            spent.append(_get_child_cpu_seconds() - before)
+            spent.append(measure_child_cpu_seconds() - before)
     note = f"{sum(one.slips for one in tickets):,} slips"
     yield Figure("draw10000.script_cpu_s", round(statistics.median(spent), 3), "s", rounds, target=0.2, note=note)
     same = sum(one == other for one, other in zip(ours[1:], said.splitlines()[1:], strict=True))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import csv
 import importlib
-import resource
+import time
 from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
@@ -80,22 +80,17 @@ def _generate_distance_matrix(n: int, seed: int) -> Ints:
     return lengths
 
 
-def _get_own_cpu_seconds() -> float:
-    used = resource.getrusage(resource.RUSAGE_SELF)
-    return used.ru_utime + used.ru_stime
-
-
 def _bench_pmedian(instances: list[tuple[str, Ints, int, int | None]]) -> Iterator[Figure]:
     optimal = proven = certified = cases = 0
     total = checking = 0.0
     slowest = ("", 0.0)
     for name, cost, p, best in instances:
-        begin = _get_own_cpu_seconds()
+        begin = time.process_time()
         plan = siting.p_median(cost, p)
-        spent = _get_own_cpu_seconds() - begin
-        begin = _get_own_cpu_seconds()
+        spent = time.process_time() - begin
+        begin = time.process_time()
         certified += siting.verify(cost, p, plan)
-        checking += _get_own_cpu_seconds() - begin
+        checking += time.process_time() - begin
         total += spent
         optimal += plan.value == best if best is not None else plan.proven
         proven += plan.proven

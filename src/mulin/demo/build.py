@@ -39,6 +39,7 @@ from mulin.demo import (
 from mulin.demo.attention import settle_old_attention_marks
 from mulin.demo.context import DemoContext
 from mulin.demo.seeded_random import use_seeded_urandom
+from mulin.operating_system import replace_path
 from mulin.operations.demo_marker import BUILT_KEY, has_tables
 from mulin.operations.django_setup import preload_slow_libraries
 from mulin.operations.installing.schema_dump import migrate_database
@@ -200,9 +201,9 @@ def use_scratch_database(target: Path, files: Path) -> Iterator[None]:
         yield
         connections.close_all()
         _delete_database_and_media(target, files)
-        part.replace(target)
+        replace_path(part, target)
         part_files.mkdir(exist_ok=True)
-        part_files.replace(files)
+        replace_path(part_files, files)
     finally:
         connections.close_all()
         entry.clear()

@@ -41,13 +41,12 @@ def run_demo_command(args: argparse.Namespace) -> int:
     if args.newspapers:
         _print_line(newspaper_issues.print_year_of_issues(f"http://127.0.0.1:{args.port}"))
     if not args.no_serve:
-        from mulin.demo import serving  # noqa: PLC0415
+        from mulin.operations.serving import one_process, ports  # noqa: PLC0415
 
-        port = serving.find_free_port(args.port)
+        port = ports.find_free_port(args.port)
         newspaper_issues.enqueue_latest_issue(port)
         connections.close_all()
-        _print_line(format_welcome_message(port))
-        serving.serve_demo(port)
+        one_process.serve_in_one_process(f"{ports.LOOPBACK}:{port}", lambda: _print_line(format_welcome_message(port)))
     connections.close_all()
     return 0
 

@@ -11,12 +11,10 @@ import logging
 import secrets
 import time
 from collections.abc import Callable
-from typing import Any
 
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse
 from django.utils.functional import LazyObject
-from gunicorn.glogging import Logger  # type: ignore[import-untyped]
 
 from mulin import canon
 from mulin.core.gate import Viewer
@@ -26,18 +24,6 @@ REQUEST_ID_LENGTH = 10
 STATUSES_WITHOUT_PATH = (400, 404)
 FIRST_ERROR_STATUS = 400
 log = logging.getLogger("mulin.request")
-
-
-class GunicornLogger(Logger):  # type: ignore[misc]
-    """A Gunicorn logger that passes its records on to the project's handlers."""
-
-    def setup(self, cfg: Any) -> None:
-        """Replace Gunicorn's handlers with those from the settings, and disable its access log."""
-        super().setup(cfg)
-        for logger in (self.error_log, self.access_log):
-            logger.handlers.clear()
-            logger.propagate = True
-        self.access_log.disabled = True
 
 
 def classify_visitor(request: HttpRequest) -> str:

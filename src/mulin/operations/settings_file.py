@@ -7,6 +7,7 @@ import re
 from collections.abc import Mapping
 from pathlib import Path
 
+from mulin import operating_system
 from mulin.operations.django_setup import NotReady
 
 NAME = "mulin.env"
@@ -23,7 +24,7 @@ def get_settings_path() -> Path:
         return Path(home, NAME)
     if os.environ.get("MULIN_MODE") or os.environ.get("MULIN_SECRET_KEY") or os.access(here, os.F_OK):
         return here
-    return Path(os.environ.get("XDG_CONFIG_HOME") or Path.home() / ".config", "mulin", NAME)
+    return operating_system.get_settings_folder() / NAME
 
 
 def read_settings_file(path: Path) -> dict[str, str]:
@@ -59,12 +60,11 @@ def update_settings_file(path: Path, values: Mapping[str, str]) -> None:
     part.unlink(missing_ok=True)
     with os.fdopen(os.open(part, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="utf-8") as file:
         if before:
-            os.fchown(file.fileno(), before.st_uid, before.st_gid)
-            os.fchmod(file.fileno(), before.st_mode & 0o660)
+            operating_system.copy_owner_and_mode(before, file.fileno())
         file.write("\n".join(lines) + "\n")
         file.flush()
         os.fsync(file.fileno())
-    part.replace(path)
+    operating_system.replace_path(part, path)
 
 
 def load_settings_file() -> None:

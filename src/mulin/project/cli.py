@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 import argparse
-import codecs
 import io
 import os
-import signal
 import sys
 from collections.abc import Sequence
 from typing import NoReturn
 
 from django.db import Error as DatabaseError
 
-from mulin import __version__
+from mulin import __version__, operating_system
 from mulin.district import command as district
 from mulin.operations import command_errors, create_admin, gateway_check, migrating, reindexing, settings_file
 from mulin.operations.backup import command as backup
@@ -78,7 +76,7 @@ def parser() -> argparse.ArgumentParser:
 def main(argv: Sequence[str] | None = None) -> int:
     """Run one `mulin` subcommand and return its exit status."""
     words = list(sys.argv[1:] if argv is None else argv)
-    _switch_ascii_output_to_utf8()
+    _make_output_fit_for_chinese()
     args = parser().parse_args(words)
     try:
         if args.command not in {"bench", "demo", "init"}:  # these never work on the installation of the settings file
@@ -89,7 +87,7 @@ def main(argv: Sequence[str] | None = None) -> int:
         sys.stdout.flush()
     except BrokenPipeError:  # the reader has seen enough, as in `mulin verify | head`
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())  # Python flushes once more at exit
-        return 128 + signal.SIGPIPE
+        return operating_system.BROKEN_PIPE_STATUS
     except KeyboardInterrupt:
         sys.stderr.write("\n停下了。 Interrupted.\n")
         return 130
@@ -108,11 +106,15 @@ def main(argv: Sequence[str] | None = None) -> int:
     return status
 
 
-def _switch_ascii_output_to_utf8() -> None:
-    """Switch stdout and stderr from ASCII to UTF-8, because every command prints Chinese."""
+def _make_output_fit_for_chinese() -> None:
+    """Switch stdout and stderr to UTF-8 if they cannot write Chinese; GBK can, but lacks signs such as ✓."""
     for stream in (sys.stdout, sys.stderr):
-        if isinstance(stream, io.TextIOWrapper) and codecs.lookup(stream.encoding).name == "ascii":
+        if not isinstance(stream, io.TextIOWrapper):
+            continue
+        if not "睦邻".encode(stream.encoding, "ignore"):
             stream.reconfigure(encoding="utf-8", errors=stream.errors)
+        elif not "✓".encode(stream.encoding, "ignore"):
+            stream.reconfigure(errors="replace")
 
 
 def _require_compatible_database() -> None:

@@ -36,9 +36,19 @@ def test_a_jump_that_lasts_a_day_is_believed() -> None:
     watch = ClockJumpDetector()
     assert watch.is_clock_trusted(now, uptime=0)
     later = [
-        watch.is_clock_trusted(now + MONTH + timedelta(hours=hours), uptime=3600 * hours) for hours in (1, 23, 24, 25)
+        watch.is_clock_trusted(now + MONTH + timedelta(hours=hours), uptime=3600 * hours) for hours in (1, 24, 25, 26)
     ]
     assert later == [False, False, True, True]
+
+
+@pytest.mark.parametrize(("error", "trusted"), [(timedelta(0), True), (MONTH, False)])
+def test_a_weekend_of_sleep_is_no_jump_and_hides_none(error: timedelta, trusted: bool) -> None:  # noqa: FBT001
+    friday = timezone.now()
+    weekend = timedelta(hours=65)
+    watch = ClockJumpDetector()
+    watch.is_clock_trusted(friday, uptime=0)
+
+    assert watch.is_clock_trusted(friday + weekend + error, uptime=weekend.total_seconds()) is trusted
 
 
 def test_a_clock_that_began_in_the_past_may_be_corrected() -> None:

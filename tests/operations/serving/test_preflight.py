@@ -18,7 +18,7 @@ from mulin.demo import build
 from mulin.demo.context import build_story_form_token
 from mulin.operations import command_errors, demo_marker
 from mulin.operations.django_setup import NotReady
-from mulin.operations.serving import command, preflight, startup
+from mulin.operations.serving import ports, preflight, startup
 from mulin.project.cli import main
 
 
@@ -78,9 +78,9 @@ def test_a_port_that_is_taken_is_seen() -> None:
         other.bind(("127.0.0.1", 0))
         other.listen()
         bind = f"127.0.0.1:{other.getsockname()[1]}"
-        assert command._is_port_in_use(bind)
-    assert not command._is_port_in_use(bind)
-    assert not command._is_port_in_use("unix:/run/mulin.sock")
+        assert ports.is_port_in_use(bind)
+    assert not ports.is_port_in_use(bind)
+    assert not ports.is_port_in_use("unix:/run/mulin.sock")
 
 
 @pytest.mark.parametrize("words", ["migrate", "verify", "backup", "reindex", "steward 周敏", "import undo", "check"])

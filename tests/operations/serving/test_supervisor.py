@@ -125,8 +125,8 @@ def test_a_child_ends_with_a_parent_that_was_killed() -> None:
     follower = textwrap.dedent(
         """
         import os, sys, time
-        from mulin.operations.serving import supervisor
-        supervisor.exit_with_parent(int(sys.argv[1]))
+        from mulin import operating_system
+        operating_system.exit_with_parent(int(sys.argv[1]))
         os.write(1, b"%d\\n" % os.getpid())
         time.sleep(600)
         """

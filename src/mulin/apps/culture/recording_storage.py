@@ -15,7 +15,7 @@ from pathlib import Path
 from django.conf import settings
 
 from mulin.core import storage
-from mulin.core.storage.filesystem import fsync_path
+from mulin.operating_system import replace_path, sync_to_disk
 
 FOLDER = "lessons"
 URL = "/films/"
@@ -46,9 +46,9 @@ def store_recording(path: Path, ending: str) -> str:
         name = f"{hashlib.file_digest(file, 'sha256').hexdigest()}.{ending}"
         if storage.is_storage_local():
             with suppress(OSError):  # a disk without links gets a copy
-                fsync_path(path)
+                sync_to_disk(path)
                 (get_recordings_folder() / name).hardlink_to(path)
-                fsync_path(get_recordings_folder())
+                sync_to_disk(get_recordings_folder())
         if not get_recording_size(name):
             storage.save_file(get_recording_storage_name(name), file)
     return name
@@ -75,7 +75,7 @@ def copy_recordings_to_proxy(names: Collection[str]) -> None:
             try:
                 storage.copy_to_local_path(get_recording_storage_name(name), half)
                 half.chmod(0o644)
-                half.replace(there / name)
+                replace_path(half, there / name)
             finally:
                 half.unlink(missing_ok=True)
 

@@ -16,7 +16,7 @@ from django.conf import settings
 
 from mulin.apps.culture import recording_storage
 from mulin.core import storage
-from mulin.core.storage.filesystem import fsync_path
+from mulin.operating_system import sync_to_disk
 
 SOURCE = "source"
 
@@ -59,7 +59,7 @@ def append_chunks(upload: UUID, pieces: Iterable[bytes], *, offset: int, size: i
             source.writelines(pieces)
             if source.tell() > size:
                 source.truncate(offset)
-        fsync_path(get_upload_temp_file_path(upload))
+        sync_to_disk(get_upload_temp_file_path(upload))
         return
     with TemporaryFile() as file:
         file.writelines(pieces)
@@ -83,7 +83,7 @@ def fetch_upload_source(upload: UUID, size: int) -> Path:
 def store_conversion_step_output(upload: UUID, what: str) -> None:
     """Store the output of a conversion step for whichever server runs the last step."""
     if storage.is_storage_local():
-        fsync_path(get_upload_temp_file_path(upload, what))
+        sync_to_disk(get_upload_temp_file_path(upload, what))
         return
     with get_upload_temp_file_path(upload, what).open("rb") as file:
         storage.save_file(_get_temp_file_storage_name(upload, what), file)

@@ -32,7 +32,7 @@ from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM
 from mulin.core.places.queries import list_communities
-from mulin.demo.serving import HOST, find_free_port
+from mulin.operations.serving.ports import LOOPBACK, find_free_port
 
 PHONES = 30
 BYTES_A_SECOND = 125_000
@@ -43,7 +43,7 @@ FIRST_PORT = 8443
 STARTUP_TIMEOUT_SECONDS = 120
 CADDYFILE = Path(mulin.__file__).parents[2] / "deploy" / "Caddyfile"
 SERVE = (
-    "import sys, django; django.setup(); from mulin.operations.serving.web import GunicornServer; "
+    "import sys, django; django.setup(); from mulin.operations.serving.gunicorn_server import GunicornServer; "
     "GunicornServer(bind=sys.argv[1], name='mulin-bench').run()"
 )
 
@@ -53,9 +53,9 @@ def build_local_caddyfile(films: Path, outer: int, inner: int) -> str:
     text = CADDYFILE.read_text(encoding="utf-8")
     for ours, here in (
         ("log default {", "admin off\nskip_install_trust\nauto_https disable_redirects\nlog default {"),
-        ("mulin.example.cn {", f"{HOST}:{outer} {{\nbind {HOST}\ntls internal"),
+        ("mulin.example.cn {", f"{LOOPBACK}:{outer} {{\nbind {LOOPBACK}\ntls internal"),
         ("/srv/mulin-films", str(films)),
-        (f"{HOST}:8000", f"{HOST}:{inner}"),
+        (f"{LOOPBACK}:8000", f"{LOOPBACK}:{inner}"),
     ):
         if ours not in text:  # else Caddy would listen on public ports and ask for a real certificate
             raise Missing(f"deploy/Caddyfile no longer has “{ours}”, which this bench replaces.")
@@ -82,7 +82,7 @@ class ProxyClient:
         self.trust = ssl.create_default_context(cafile=folder / "caddy/pki/authorities/local/root.crt")
 
     def _connect(self) -> closing[http.client.HTTPSConnection]:
-        return closing(http.client.HTTPSConnection(HOST, self.port, context=self.trust, timeout=30))
+        return closing(http.client.HTTPSConnection(LOOPBACK, self.port, context=self.trust, timeout=30))
 
     def time_desk_page(self) -> float:
         """Return the milliseconds taken to fetch the desk page on a new connection."""
@@ -155,7 +155,7 @@ def bench_film_streaming(rounds: int) -> Iterator[Figure]:
         films.mkdir()
         (films / FILM).write_bytes(os.urandom(FILM_BYTES))
         (folder / "Caddyfile").write_text(build_local_caddyfile(films, outer, inner), encoding="utf-8")
-        stack.enter_context(_run_background_process(sys.executable, "-c", SERVE, f"{HOST}:{inner}"))
+        stack.enter_context(_run_background_process(sys.executable, "-c", SERVE, f"{LOOPBACK}:{inner}"))
         homes = {"XDG_DATA_HOME": str(folder), "XDG_CONFIG_HOME": str(folder)}
         stack.enter_context(_run_background_process(caddy, "run", "--config", str(folder / "Caddyfile"), **homes))
         site = _wait_for_servers(folder, outer, cookies)

@@ -19,6 +19,7 @@ from django.conf import settings
 
 from mulin.core.notifications.message import Message
 from mulin.core.notifications.models import Channel
+from mulin.operating_system import replace_path
 
 log = logging.getLogger(__name__)
 
@@ -88,7 +89,7 @@ class FileBackend:
         self.folder.mkdir(parents=True, exist_ok=True)
         partial = self.folder / f".{key}.part"
         partial.write_text(json.dumps({"to": to, "text": text, "key": key}, ensure_ascii=False), encoding="utf-8")
-        partial.replace(self.folder / f"{key}.json")
+        replace_path(partial, self.folder / f"{key}.json")
 
 
 class ConsoleBackend:

@@ -4,15 +4,14 @@ from __future__ import annotations
 
 import os
 import shutil
-import signal
 import subprocess
 import tempfile
-from contextlib import suppress
 from pathlib import Path
 
 from django.utils.translation import gettext as _
 from lxml import etree, html
 
+from mulin import operating_system
 from mulin.core.records.attachments import BadFile
 from mulin.core.spreadsheet.encoding import decode_unknown_encoding
 
@@ -37,7 +36,7 @@ _INHERITED_VARIABLES = ("PATH", "LANG", "LC_ALL", "SYSTEMROOT")
 
 def find_libreoffice() -> str | None:
     """Return the path of LibreOffice's program, or None if it is not installed."""
-    return shutil.which("soffice") or shutil.which("libreoffice")
+    return operating_system.find_program("soffice", "LibreOffice/program") or shutil.which("libreoffice")
 
 
 def convert_office_file(data: bytes, source: str, target: str) -> bytes:
@@ -113,11 +112,5 @@ def _run(command: list[str], folder: Path) -> None:
             message = _("转换格式超过 %(n)s 秒，已经停止。请用 WPS 或 Office 另存为新格式（.xlsx、.docx）。")
             raise BadFile(message % {"n": TIME_LIMIT}) from error
         finally:
-            _kill_process_group(process)
-
-
-def _kill_process_group(process: subprocess.Popen[bytes]) -> None:
-    """End a conversion that still runs; `soffice` only starts the program that does the work."""
-    if process.poll() is None:
-        with suppress(ProcessLookupError):
-            os.killpg(process.pid, signal.SIGKILL)
+            if process.poll() is None:  # `soffice` only starts the program that does the work
+                operating_system.kill_process_tree(process)

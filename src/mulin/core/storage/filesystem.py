@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import secrets
 from contextlib import suppress
@@ -14,24 +15,16 @@ from django.core.files import File
 from django.core.files.storage import FileSystemStorage
 
 from mulin.core.storage.backend import Backend, StoredFile
+from mulin.operating_system import replace_path, retry_while_file_is_open, sync_to_disk
 
 PARTIAL = ".part"  # backups pass over this ending
-
-
-def fsync_path(path: Path) -> None:
-    """Flush a file's content, or a folder's entries, to disk."""
-    handle = os.open(path, os.O_RDONLY)
-    try:
-        os.fsync(handle)
-    finally:
-        os.close(handle)
 
 
 def _make_folder(folder: Path) -> None:
     if not folder.is_dir():
         _make_folder(folder.parent)
         folder.mkdir(exist_ok=True)
-        fsync_path(folder.parent)
+        sync_to_disk(folder.parent)
 
 
 class DurableFileSystemStorage(Backend, FileSystemStorage):
@@ -55,18 +48,18 @@ class DurableFileSystemStorage(Backend, FileSystemStorage):
                     file.writelines(content.chunks())
             else:
                 partial.write_bytes(b"".join(content.chunks()))
-            fsync_path(partial)
-            partial.replace(target)
+            sync_to_disk(partial)
+            replace_path(partial, target)
         finally:
             partial.unlink(missing_ok=True)  # a full disk: no half photo stays and takes room
-        fsync_path(target.parent)
+        sync_to_disk(target.parent)
         return name
 
     def delete(self, name: str) -> None:
         """Delete a file and sync its folder, so that it does not come back after a power cut."""
-        super().delete(name)
+        retry_while_file_is_open(functools.partial(super().delete, name))
         with suppress(FileNotFoundError):
-            fsync_path(Path(self.path(name)).parent)
+            sync_to_disk(Path(self.path(name)).parent)
 
     def open_stream(self, name: str, part: range | None = None) -> IO[bytes]:
         """Open a file at the start of `part`."""

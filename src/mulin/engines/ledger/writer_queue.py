@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-import fcntl
-import os
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
+
+from mulin.operating_system import lock_file
+
+POLL_SECONDS = 0.001
 
 
 class Turnstile:
-    """A file lock that admits one process or thread at a time, roughly in order of arrival.
+    """A file lock that admits one process or thread at a time, and none twice in a row while another waits.
 
     Two locks: whoever waits for the place holds the gate before it, so that the one who has just left has to
     queue behind the one already at the gate.
@@ -36,15 +38,7 @@ class Turnstile:
     @contextmanager
     def turn(self) -> Iterator[None]:
         """Wait for the lock and hold it during the block; a process that dies releases it."""
-        gate = os.open(self._gate, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
-        try:
-            place = os.open(self._place, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
-            try:
-                fcntl.flock(gate, fcntl.LOCK_EX)
-                fcntl.flock(place, fcntl.LOCK_EX)
-                fcntl.flock(gate, fcntl.LOCK_UN)
-                yield
-            finally:
-                os.close(place)
-        finally:
-            os.close(gate)
+        with ExitStack() as place:
+            with lock_file(self._gate, poll_seconds=POLL_SECONDS):
+                place.enter_context(lock_file(self._place, poll_seconds=POLL_SECONDS))
+            yield

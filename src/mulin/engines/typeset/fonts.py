@@ -78,7 +78,7 @@ class FontBook:
         serif = self._find_installed_font_family(SERIF)
         sans = self._find_installed_font_family(SANS)
         if not (serif or sans):
-            raise NoFont("这台机器上没有中文字体，印不了纸。请让管理员安装 Debian 软件包 fonts-noto-cjk，再试一次。")
+            raise NoFont("这台机器上没有中文字体，印不了纸。请让管理员安装宋体、微软雅黑或 fonts-noto-cjk，再试一次。")
         plain = [name for name in (serif, sans) if name]
         others = [name for name in FALLBACK_FAMILIES if name in self._faces]
         mono = [name for name in (self._find_installed_font_family(MONO),) if name]

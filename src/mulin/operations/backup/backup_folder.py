@@ -2,24 +2,24 @@
 
 from __future__ import annotations
 
-import fcntl
-import os
 import re
 import shutil
 import tempfile
 from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from mulin.core.dates import to_local_date
+from mulin.operating_system import LockBusyError, is_file_locked, lock_file, replace_path
 from mulin.operations.backup import order
 from mulin.operations.backup.refusals import Unusable, describe_system_error
 
 NAME = re.compile(r"\d{8}T\d{6}Z")
 NAME_FORMAT = "%Y%m%dT%H%M%SZ"
 MANIFEST = "manifest.json"
+LOCK = ".lock"
 
 
 @dataclass(frozen=True)
@@ -146,24 +146,21 @@ class BackupFolder:
         Unusable
             Another backup is being made, or the folder cannot be written.
         """
-        try:
-            for folder in (self.root, self.sets, self.keys):
-                folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-            handle = os.open(self.root / ".lock", os.O_RDWR | os.O_CREAT, 0o600)
-        except OSError as error:
-            raise Unusable(
-                f"备份的地方 {self.root} 写不进去：{describe_system_error(error)}。 "
-                f"The backup folder cannot be written ({error.strerror})."
-            ) from error
-        try:
+        with ExitStack() as held:
             try:
-                fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except OSError as error:
+                for folder in (self.root, self.sets, self.keys):
+                    folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+                held.enter_context(lock_file(self.root / LOCK, wait=False))
+            except LockBusyError as error:
                 raise Unusable("另一个备份正在做，等它做完。 Another backup is being made; wait for it.") from error
+            except OSError as error:
+                raise Unusable(
+                    f"备份的地方 {self.root} 写不进去：{describe_system_error(error)}。 "
+                    f"The backup folder cannot be written ({error.strerror})."
+                ) from error
+
             self.delete_partial_files()
             yield
-        finally:
-            os.close(handle)
 
     def delete_partial_files(self) -> None:
         """Delete half-written sets and keys files; the caller must hold the folder's lock."""
@@ -186,7 +183,7 @@ class BackupFolder:
         sets = {parse_backup_set_name(one.name): one for one in complete}
         for moment in sorted(sets.keys() - select_backup_sets_to_keep(sets, rule, now) - needed):
             going = sets[moment].with_name(f".making-{sets[moment].name}")
-            sets[moment].rename(going)  # half-removed is never taken for a set
+            replace_path(sets[moment], going)  # half-removed is never taken for a set
             shutil.rmtree(going)
             gone.append(sets[moment].name)
         keys = {parse_backup_set_name(one.name.split(".")[0]): one for one in self.list_keys_files()}
@@ -210,19 +207,13 @@ def open_scratch_folder(home: Path) -> Iterator[Path]:
     root = home / "tmp"
     root.mkdir(mode=0o700, parents=True, exist_ok=True)
     for old in root.glob("backup-*"):
-        handle = os.open(old, os.O_RDONLY)
-        try:
-            fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            shutil.rmtree(old)
-        except OSError:
-            continue  # somebody is at work there
-        finally:
-            os.close(handle)
+        with suppress(OSError):
+            if not is_file_locked(old / LOCK):
+                shutil.rmtree(old)
+
     folder = Path(tempfile.mkdtemp(prefix="backup-", dir=root))
-    handle = os.open(folder, os.O_RDONLY)
     try:
-        fcntl.flock(handle, fcntl.LOCK_EX)
-        yield folder
+        with lock_file(folder / LOCK):
+            yield folder
     finally:
-        os.close(handle)
         shutil.rmtree(folder, ignore_errors=True)

@@ -11,12 +11,13 @@ from contextlib import suppress
 from datetime import datetime
 from pathlib import Path
 
+from mulin.operating_system import replace_path, sync_to_disk
 from mulin.operations.backup import manifest, opening, order
 from mulin.operations.backup.backup_folder import MANIFEST, BackupFolder
 from mulin.operations.backup.creation import FILES, BackupResult
 from mulin.operations.backup.refusals import Unusable, describe_system_error
 from mulin.operations.backup.status import BackupSettings
-from mulin.operations.backup.streams import flush_folder_to_disk, read_file_chunks, write_backup_part
+from mulin.operations.backup.streams import read_file_chunks, write_backup_part
 
 
 def copy_backup_to_mirrors(made: BackupResult, plan: BackupSettings, *, now: datetime) -> list[Path]:
@@ -79,8 +80,8 @@ def _copy_keys_file(keys: Path, shelf: BackupFolder) -> Path:
     partial = shelf.keys / f".making-{keys.name}"
     target = shelf.keys / keys.name
     manifest.require_intact_backup_file(partial, *write_backup_part(partial, read_file_chunks(keys), None))
-    partial.replace(target)
-    flush_folder_to_disk(shelf.keys)
+    replace_path(partial, target)
+    sync_to_disk(shelf.keys)
     return target
 
 
@@ -102,6 +103,6 @@ def _copy_backup_set(made: BackupResult, shelf: BackupFolder) -> Path:
         write_backup_part(partial / name, read_file_chunks(made.folder / name), None)
         manifest.require_intact_backup_file(partial / name, size, sha)
     # The copy gets its real name last, so an interrupted copy is never taken for a set.
-    partial.rename(target)
-    flush_folder_to_disk(shelf.sets)
+    replace_path(partial, target)
+    sync_to_disk(shelf.sets)
     return target

@@ -16,6 +16,7 @@ from django.conf import settings
 
 from mulin import __version__
 from mulin.core import storage
+from mulin.operating_system import replace_path, sync_to_disk
 from mulin.operations import server_reports
 from mulin.operations.backup import encryption, keys_file, manifest
 from mulin.operations.backup.backup_folder import (
@@ -29,7 +30,6 @@ from mulin.operations.backup.manifest import BackupPart, Manifest
 from mulin.operations.backup.refusals import Unusable, describe_system_error
 from mulin.operations.backup.snapshot import EXCLUDED_TABLES, KEYS, SEALED, SESSIONS, Snapshot, take_database_snapshot
 from mulin.operations.backup.streams import (
-    flush_folder_to_disk,
     gzip_chunks,
     parse_age_encryption_public_key,
     write_backup_part,
@@ -89,8 +89,8 @@ def create_backup_set(
             with take_database_snapshot(plain) as snapshot:
                 closed, keys = _write_backup_set(making, snapshot, shelf, now=now, name=name, sealed_to=sealed_to)
             # The set gets its real name last, so a half-written one is never taken for a backup.
-            making.rename(shelf.sets / name)
-            flush_folder_to_disk(shelf.sets)
+            replace_path(making, shelf.sets / name)
+            sync_to_disk(shelf.sets)
         except (Unusable, storage.StorageUnavailable):  # the night's job waits for the store
             raise
         except Exception as error:
@@ -122,8 +122,8 @@ def create_keys_file(shelf: BackupFolder, rule: BackupRetention, *, now: datetim
                 keys_file.stream_keys_file(snapshot, keys_file.read_personal_text_keys(snapshot), header),
                 sealed_to,
             )
-        half.replace(keys)
-        flush_folder_to_disk(shelf.keys)
+        replace_path(half, keys)
+        sync_to_disk(shelf.keys)
         shelf.prune_expired(rule, now, newer_keys=keys)
     return keys
 
@@ -186,8 +186,8 @@ def _write_backup_set(
         sequence=sequence,
         missing=sorted(attached - {name.removesuffix(ending) for name, _size, _sha in files}),
     )
-    half.replace(keys)  # keys first: a finished set always has keys that are as new
-    flush_folder_to_disk(shelf.keys)
+    replace_path(half, keys)  # keys first: a finished set always has keys that are as new
+    sync_to_disk(shelf.keys)
     manifest.write_manifest(making, closed)
     return closed, keys
 

@@ -11,10 +11,11 @@ from pathlib import Path
 from typing import Any
 
 from mulin import canon
+from mulin.operating_system import replace_path, sync_to_disk
 from mulin.operations.backup import order
 from mulin.operations.backup.backup_folder import MANIFEST
 from mulin.operations.backup.refusals import Unusable
-from mulin.operations.backup.streams import create_owner_only_file, flush_folder_to_disk, read_file_chunks
+from mulin.operations.backup.streams import create_owner_only_file, read_file_chunks
 
 FORMAT = 2  # 2: sealed texts under an authenticated cipher; `sequence` and `missing`
 
@@ -75,8 +76,8 @@ def write_manifest(folder: Path, manifest: Manifest) -> None:
         file.write(text.encode())
         file.flush()
         os.fsync(file.fileno())
-    partial.replace(folder / MANIFEST)
-    flush_folder_to_disk(folder)
+    replace_path(partial, folder / MANIFEST)
+    sync_to_disk(folder)
 
 
 def read_manifest(folder: Path) -> Manifest:

@@ -84,7 +84,8 @@ def _restore_and_smoke_test_backup(folder: Path, identity: Path | None) -> tuple
 
 
 def _run_subprocess(command: list[str], env: dict[str, str]) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(command, env=env, capture_output=True, text=True, check=False)  # noqa: S603 - ourselves
+    env = env | {"PYTHONIOENCODING": "utf-8"}
+    return subprocess.run(command, env=env, capture_output=True, encoding="utf-8", check=False)  # noqa: S603 - ourselves
 
 
 @contextmanager

@@ -13,6 +13,7 @@ from typing import Any
 
 from django.db import connection, transaction
 
+from mulin.operating_system import replace_path
 from mulin.operations.moving import schemas
 
 WORK_FOLDER = ".restoring"
@@ -81,6 +82,6 @@ def move_restored_files_into_place(work: Path, home: Path) -> None:
     shutil.rmtree(work / "tmp", ignore_errors=True)
     for name in ("files", "mulin.sqlite3"):
         if (work / name).exists():
-            (work / name).replace(home / name)
+            replace_path(work / name, home / name)
     drop_restore_marker()
     shutil.rmtree(work)

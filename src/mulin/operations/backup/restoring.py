@@ -21,7 +21,7 @@ from django.db.migrations.loader import MigrationLoader
 from mulin.core import storage
 from mulin.core.records import checks
 from mulin.core.records.models import Attachment, Sealed, SealKey
-from mulin.core.storage.filesystem import fsync_path
+from mulin.operating_system import sync_to_disk
 from mulin.operations.backup import encryption, erasure_replay, keys_file, order, restore_marker
 from mulin.operations.backup.backup_folder import open_scratch_folder
 from mulin.operations.backup.keys_file import KeysFile
@@ -295,9 +295,9 @@ def _restore_files(found: OpenedBackup, *, films: bool) -> None:
         target.parent.mkdir(parents=True, exist_ok=True)
         with create_owner_only_file(target) as out:
             read_backup_part(found.folder / FILES / name, out, found.identity)
-        fsync_path(target)
+        sync_to_disk(target)
     for folder in [root, *(path for path in root.iterdir() if path.is_dir())]:
-        fsync_path(folder)
+        sync_to_disk(folder)
 
 
 def _check_attachment_hashes() -> Iterator[str]:

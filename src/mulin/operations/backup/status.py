@@ -12,6 +12,7 @@ from typing import Any
 
 from mulin.core.db import servers
 from mulin.core.storage import StorageUnavailable
+from mulin.operating_system import replace_path
 from mulin.operations import server_reports
 from mulin.operations.backup import manifest
 from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention, parse_backup_set_name
@@ -173,7 +174,7 @@ def save_restore_drill_result(root: Path, drill: DrillResult) -> None:
     """Save a restore drill's result as JSON in the backup folder."""
     partial = root / f".{DRILL}"
     partial.write_text(json.dumps(_serialize_restore_drill_result(drill), ensure_ascii=False), encoding="utf-8")
-    partial.replace(root / DRILL)
+    replace_path(partial, root / DRILL)
 
 
 def _serialize_restore_drill_result(drill: DrillResult) -> dict[str, Any]:

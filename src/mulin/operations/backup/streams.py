@@ -183,12 +183,3 @@ def read_backup_part(path: Path, out: Sink, identity: pyrage.x25519.Identity | N
         if error.errno:  # said by the system: the disk is full, or the like
             raise
         raise Unusable(f"{path.name} 被改动过或者坏了，解不开。 It was changed or is broken.") from error
-
-
-def flush_folder_to_disk(path: Path) -> None:
-    """Flush a folder's directory entries to disk."""
-    handle = os.open(path, os.O_RDONLY)
-    try:
-        os.fsync(handle)
-    finally:
-        os.close(handle)

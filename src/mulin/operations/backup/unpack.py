@@ -11,6 +11,7 @@ from django.conf import settings
 from django.db import connection, transaction
 from django.utils import timezone
 
+from mulin.operating_system import replace_path
 from mulin.operations.backup import object_store_restore, opening, restore_marker
 from mulin.operations.backup.backup_folder import open_scratch_folder
 from mulin.operations.backup.refusals import Unusable
@@ -98,4 +99,4 @@ def finalize_restore(work: Path, home: Path, *, good: bool, store: dict[str, Any
         return
     shutil.rmtree(work / "tmp", ignore_errors=True)
     shutil.rmtree(home / "faulty", ignore_errors=True)
-    work.replace(home / "faulty")
+    replace_path(work, home / "faulty")

@@ -10,6 +10,7 @@ from pathlib import Path
 from django.conf import settings
 from django.db import connection
 
+from mulin import operating_system
 from mulin.core import storage
 from mulin.core.db import servers
 from mulin.core.spreadsheet.libreoffice import find_libreoffice
@@ -42,7 +43,7 @@ def check_server_machine(now: datetime) -> Iterator[Finding]:
 def check_data_folder_permissions(folder: Path) -> Iterator[Finding]:
     """Yield a warning if other accounts on the machine can access the data folder."""
     mode = folder.stat().st_mode & 0o777
-    if mode & 0o077:
+    if operating_system.is_open_to_other_users(folder):
         yield Finding(
             WARNING, "home", f"数据文件夹 {folder} 别的账号也能看（{mode:o}）。",
             f"Others may look into {folder} ({mode:o}).",

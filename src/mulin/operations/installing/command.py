@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 import argparse
-import fcntl
 import os
 import secrets
 import subprocess
 import sys
-from collections.abc import Iterator
-from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+from mulin import operating_system
 from mulin.operations import address_parsing, create_admin, settings_file
 from mulin.operations.django_setup import NotReady, prepare
 from mulin.operations.installing.address import SiteAddress, parse_site_address
@@ -31,8 +29,8 @@ def add_init_parser(commands: Any) -> None:
     one.add_argument("--street", default="", metavar="NAME", help="name of the sub-district")
     one.add_argument("--address", default="", metavar="URL", help=f"what people open; else {THIS_COMPUTER}")
     one.add_argument("--code", default="", help="2 to 8 capital letters; else the initials of the name")
-    one.add_argument("--home", type=Path, metavar="DIR", help="folder of the data; else ~/.local/share/mulin")
-    one.add_argument("--settings", type=Path, metavar="FILE", help="else ~/.config/mulin/mulin.env")
+    one.add_argument("--home", type=Path, metavar="DIR", help="folder of the data; else the user's data folder")
+    one.add_argument("--settings", type=Path, metavar="FILE", help="else mulin.env in the user's settings folder")
     one.add_argument("--bind", default="", metavar="HOST:PORT", help="where to listen; else taken from the address")
     one.add_argument("--service", action="store_true", help="also write the files for systemd and Caddy")
     one.set_defaults(run=run_init_command)
@@ -41,7 +39,12 @@ def add_init_parser(commands: Any) -> None:
 def run_init_command(args: argparse.Namespace) -> int:
     """Set up whatever is still missing; the settings are written only after the database has been checked."""
     path = (args.settings or settings_file.get_settings_path()).resolve()
-    with _lock_settings_folder(path.parent):
+    if args.service and operating_system.IS_WINDOWS:
+        raise NotReady("--service 只用于 Linux 服务器。 --service is for Linux servers only.")
+
+    # Two runs at once would each generate a secret key.
+    path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    with operating_system.lock_file(path.with_name(f".{path.name}.lock")):
         _set_up_installation(args, path)
     return 0
 
@@ -69,18 +72,6 @@ def _set_up_installation(args: argparse.Namespace, path: Path) -> None:
     _finish_installation(args, path, name, code)
 
 
-@contextmanager
-def _lock_settings_folder(folder: Path) -> Iterator[None]:
-    """Lock the settings folder, so that two `mulin init` runs cannot each generate a secret key."""
-    folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-    handle = os.open(folder, os.O_RDONLY)
-    try:
-        fcntl.flock(handle, fcntl.LOCK_EX)
-        yield
-    finally:
-        os.close(handle)
-
-
 def _prompt_operator(question: str) -> str:
     try:
         return input(question).strip()
@@ -95,7 +86,7 @@ def _merge_settings(args: argparse.Namespace, path: Path, stored: dict[str, str]
     values = {key: text for key, text in values.items() if not key.startswith(UNSAVED_VARIABLES)}
     if values.setdefault("MULIN_MODE", "production") != "production":
         raise NotReady("mulin init 建的是正式的安装，请去掉 MULIN_MODE。 Unset MULIN_MODE first.")
-    shared = Path(os.environ.get("XDG_DATA_HOME") or Path.home() / ".local/share", "mulin")
+    shared = operating_system.get_data_folder()
     home = Path(args.home or values.get("MULIN_HOME") or (path.parent if path.parent.name == ".mulin" else shared))
     if Path(stored.get("MULIN_HOME") or home).resolve() != home.resolve():
         raise NotReady(

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import grp
-import pwd
 import re
 import sys
 from pathlib import Path
@@ -16,11 +14,10 @@ DEPLOY = PACKAGE / "deploy" if (PACKAGE / "deploy").is_dir() else PACKAGE.parent
 
 def render_systemd_unit(*, home: Path, settings: Path, address: SiteAddress) -> str:
     """Render the systemd unit, to be run as the owner of the data folder."""
-    owner = home.stat()
     direct = not address.bind.startswith(("127.", "[::1]"))
     lines = {
-        "User": pwd.getpwuid(owner.st_uid).pw_name,
-        "Group": grp.getgrgid(owner.st_gid).gr_name,
+        "User": home.owner(),
+        "Group": home.group(),
         "Environment": "MULIN_CACHE=/var/cache/mulin",
         "EnvironmentFile": str(settings),
         "WorkingDirectory": str(home),

@@ -19,6 +19,7 @@ from django.db import DatabaseError, OperationalError, ProgrammingError, connect
 from django.db.migrations.executor import MigrationExecutor
 
 from mulin.core.records import search, vacuum
+from mulin.operating_system import replace_path
 from mulin.operations.command_errors import NO_PRIVILEGE
 from mulin.operations.database_settings import build_database_entry
 from mulin.operations.moving import copying, schemas
@@ -173,7 +174,7 @@ class SqliteDestination:
     def finish(self) -> None:
         """Move the database file from the working folder to its final path."""
         vacuum.checkpoint_wal_file(self.work / self.path.name)
-        (self.work / self.path.name).replace(self.path)
+        replace_path(self.work / self.path.name, self.path)
         self.forget()
 
     def forget(self) -> None:

@@ -2,7 +2,8 @@
 
 Time-driven changes cannot be undone: evaluation periods close, days are sealed, old rows are deleted.
 After a jump the worker suspends that work for a day, as if the machine were off, so that somebody can
-correct the clock. A clock that is already wrong at startup cannot be told from a long downtime.
+correct the clock. Sleep is no jump, because the uptime goes on during it.
+A clock that is already wrong at startup cannot be told from a long downtime.
 """
 
 from __future__ import annotations
@@ -12,7 +13,7 @@ from datetime import datetime, timedelta
 from mulin.core.records.models import Entry
 
 JUMP_THRESHOLD = timedelta(days=1)
-TRUST_AGAIN_AFTER = timedelta(days=1)  # then the clock is believed: the machine may really have been suspended
+TRUST_AGAIN_AFTER = timedelta(days=1)  # then the clock is believed: a paused virtual machine loses uptime
 
 
 class ClockJumpDetector:
@@ -21,15 +22,21 @@ class ClockJumpDetector:
     def __init__(self) -> None:
         self.last: tuple[datetime, float] | None = None
         self.jumped = False
+        self.uptime_at_jump = 0.0
 
     def is_clock_trusted(self, now: datetime, *, uptime: float) -> bool:
-        """Return whether the current time is plausible enough to act on."""
+        """Return whether the time is plausible enough to act on; `uptime` is in seconds and includes sleep."""
         if self.last is None:  # a machine with a flat battery starts in the past, and its correction is no jump
             written = Entry.objects.order_by("-seq").values_list("at", flat=True).first()
             self.last = max(now, written or now), uptime
-        passed = timedelta(seconds=uptime - self.last[1])
-        expected = self.last[0] + passed
-        self.jumped = now - expected > JUMP_THRESHOLD and passed < TRUST_AGAIN_AFTER
+
+        last_time, last_uptime = self.last
+        expected = last_time + timedelta(seconds=uptime - last_uptime)
+        is_ahead = now - expected > JUMP_THRESHOLD
+        if is_ahead and not self.jumped:
+            self.uptime_at_jump = uptime
+
+        self.jumped = is_ahead and timedelta(seconds=uptime - self.uptime_at_jump) < TRUST_AGAIN_AFTER
         if not self.jumped:
             self.last = max(now, expected), uptime
         return not self.jumped

@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 import argparse
-import errno
 import json
 import os
 import signal
-import socket
 import sys
+import time
+from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
+from mulin import operating_system
 from mulin.operations.django_setup import NotReady, prepare
-from mulin.operations.serving import sizes, startup, supervisor
+from mulin.operations.serving import ports, sizes, startup, supervisor
 
 DEFAULT_BIND = "127.0.0.1:8000"
 
@@ -47,25 +48,51 @@ def _print_startup_warnings(bind: str) -> None:
     for one in environment.check_environment():
         if one.level == UNSAFE:
             sys.stderr.write(f"{one}\n")
-    if _is_port_in_use(bind):
+    if ports.is_port_in_use(bind):
         sys.stderr.write(
-            f"{bind} 上已经有别的程序，等它让出来。看是哪一个：ss -ltnp；换一个端口：--bind\n"
-            f"Another program listens on {bind}; waiting for it to go. See `ss -ltnp`, or choose with --bind.\n"
+            f"{bind} 上已经有别的程序，等它让出来。换一个端口：--bind\n"
+            f"Another program listens on {bind}; waiting for it to go. Choose another with --bind.\n"
         )
 
 
-def _is_port_in_use(bind: str) -> bool:
-    """Return whether another program listens on the address; sockets and names are left to the web server."""
-    host, _colon, port = bind.rpartition(":")
-    with socket.socket() as probe:
-        probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        try:
-            probe.bind((host, int(port)))
-        except OSError as no:
-            return no.errno == errno.EADDRINUSE
-        except ValueError:
-            return False
-    return False
+def announce_ready(bind: str) -> None:
+    """Say that the server answers, and at which address."""
+    from django.conf import settings  # noqa: PLC0415
+
+    with suppress(OSError):  # the log may lie on a disk that is full
+        sys.stdout.write(
+            f"睦邻已启动，请打开 {settings.MULIN_ORIGIN}/ ；按 Ctrl-C 停止。\n"
+            f"Mulin is ready at {settings.MULIN_ORIGIN}/ and listens on {bind}. Ctrl-C stops it.\n"
+        )
+        sys.stdout.flush()
+
+
+def _wait_for_port(bind: str) -> None:
+    while ports.is_port_in_use(bind):
+        time.sleep(startup.RETRY_SECONDS)
+
+
+def _run_gunicorn(bind: str, workers: int) -> None:
+    from mulin.operations.serving.gunicorn_server import GunicornLogger, GunicornServer  # noqa: PLC0415
+
+    _wait_for_port(bind)
+    GunicornServer(
+        bind=bind,
+        name="mulin",
+        workers=workers,
+        threads=sizes.get_thread_count(),
+        logger_class=GunicornLogger,
+        when_ready=lambda _arbiter: announce_ready(bind),
+    ).run()
+
+
+def run_one_process(bind: str, on_ready: Callable[[], None]) -> None:
+    """Serve a checked installation and run its jobs in this process, until told to stop."""
+    from mulin.operations.serving import one_process  # noqa: PLC0415
+    from mulin.operations.serving.peer_checks import WorkerPresence  # noqa: PLC0415
+
+    _wait_for_port(bind)
+    one_process.serve_in_one_process(bind, on_ready, WorkerPresence())
 
 
 def run_serve_command(args: argparse.Namespace) -> int:
@@ -73,23 +100,23 @@ def run_serve_command(args: argparse.Namespace) -> int:
     args.bind = args.bind or os.environ.get("MULIN_BIND") or DEFAULT_BIND
     _require_valid_port(args.bind)
     workers = args.workers or sizes.get_web_process_count()
-    threads = sizes.get_thread_count()
+    sizes.get_thread_count()  # refuses a wrong setting before a child would
     if workers < 1:
         raise NotReady("--workers 至少是 1。 --workers is at least 1.")
     if args.web_of:
         prepare()
-        from mulin.operations.serving.web import GunicornServer  # noqa: PLC0415
-
-        supervisor.exit_with_parent(args.web_of)
-        logger = "mulin.operations.logs.GunicornLogger"
-        GunicornServer(bind=args.bind, name="mulin", workers=workers, threads=threads, logger_class=logger).run()
+        operating_system.exit_with_parent(args.web_of)
+        _run_gunicorn(args.bind, workers)
         return 0
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))  # the first process of a container has no default for it
     startup.wait_until_ready(static=True)
     with suppress(OSError):  # the log may lie on a disk that is full
         _print_startup_warnings(args.bind)
-    if sys.stdout.isatty():
-        sys.stdout.write(f"睦邻开在 {args.bind} ，Ctrl-C 停下。 Mulin runs there; Ctrl-C stops it.\n")
+
+    if operating_system.IS_WINDOWS:
+        run_one_process(args.bind, lambda: announce_ready(args.bind))
+        return 0
+
     me = [sys.executable, "-m", "mulin"]
     this = str(os.getpid())
     web = [*me, "serve", "--bind", args.bind, "--workers", str(workers), "--web-of", this]
@@ -101,7 +128,7 @@ def run_serve_command(args: argparse.Namespace) -> int:
 def run_work_command(args: argparse.Namespace) -> int:
     """Run the background worker until told to stop."""
     if args.of:
-        supervisor.exit_with_parent(args.of)
+        operating_system.exit_with_parent(args.of)
     startup.wait_until_ready(static=False)
     from mulin.core.db import shared_cache  # noqa: PLC0415
     from mulin.operations.serving import worker  # noqa: PLC0415

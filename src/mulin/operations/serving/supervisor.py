@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import ctypes
 import json
 import logging
-import os
 import signal
 import subprocess
 import sys
@@ -21,7 +19,6 @@ HEALTHY_AFTER_SECONDS = 60.0  # seconds after which a child counts as well
 LONGEST_PAUSE = 10.0  # what keeps dying costs a start each time; what is mended is back soon
 GRACE = 40.0  # seconds for everything to end
 STOP_ALL = 78  # the status of a child that found this server must not run (EX_CONFIG)
-PR_SET_PDEATHSIG = 1
 log = logging.getLogger("mulin.operations.serving.supervisor")  # also when it runs as __main__
 
 
@@ -95,14 +92,6 @@ def _wait_or_kill(child: SupervisedProcess, until: float) -> int:
     except subprocess.TimeoutExpired:
         child.process.kill()
         return child.process.wait()
-
-
-def exit_with_parent(parent: int) -> None:
-    """Make this process exit with its parent, even a killed one; an orphan would keep the port."""
-    if sys.platform == "linux":
-        ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGTERM)
-    if os.getppid() != parent:
-        os.kill(os.getpid(), signal.SIGTERM)
 
 
 if __name__ == "__main__":  # `mulin serve` becomes this once it has checked the installation

@@ -11,6 +11,7 @@ from django.conf import settings
 from django.db import connections
 from django.utils import timezone
 
+from mulin import operating_system
 from mulin.core.db import servers, shared_cache
 from mulin.core.jobs.running import run_next_job
 from mulin.core.jobs.work import Stopped
@@ -58,7 +59,7 @@ def run_worker_loop(stop: threading.Event, presence: WorkerPresence | None = Non
             connections.close_all()
             rest = ERROR_BACKOFF_SECONDS
         stop.wait(rest)
-    signal.setitimer(signal.ITIMER_REAL, 0)
+    operating_system.cancel_alarm()
     connections.close_all()
 
 
@@ -95,7 +96,7 @@ def _send_due_alerts(alerts: AlertSender, clock: ClockJumpDetector) -> None:
 def _run_periodic_tasks_if_clock_trusted(clock: ClockJumpDetector) -> None:
     try:
         now = timezone.now()
-        if clock.is_clock_trusted(now, uptime=time.monotonic()):
+        if clock.is_clock_trusted(now, uptime=operating_system.read_uptime()):
             (settings.HOME / HEARTBEAT_FILE).touch()
             run_minute_tick(now)
         else:
@@ -116,21 +117,13 @@ def install_stop_handlers() -> threading.Event:
     """
     stop = threading.Event()
 
-    def request_stop(*_: object) -> None:
-        stop.set()
-        signal.setitimer(signal.ITIMER_REAL, STOP_GRACE_SECONDS)
-
     def interrupt_job(*_: object) -> None:
         raise Stopped
 
+    def request_stop(*_: object) -> None:
+        stop.set()
+        operating_system.set_alarm(STOP_GRACE_SECONDS, interrupt_job)
+
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, request_stop)
-    signal.signal(signal.SIGALRM, interrupt_job)
-    return stop
-
-
-def start_worker_thread(*_: object) -> threading.Event:
-    """Start a worker in a thread of this process, for the demo; return the event that stops it."""
-    stop = threading.Event()
-    threading.Thread(target=run_worker_loop, args=(stop,), name="worker", daemon=True).start()
     return stop

@@ -12,6 +12,7 @@ from django.conf import settings
 from django.contrib.staticfiles.finders import AppDirectoriesFinder
 from django.core.files.storage import FileSystemStorage
 
+from mulin.operating_system import replace_path
 from mulin.portal.styles.legacy_css import transpile_css
 
 _transpile_cached = lru_cache(maxsize=64)(transpile_css)
@@ -25,7 +26,7 @@ def _write_transpiled_stylesheet(source: str) -> Path:
         target.parent.mkdir(parents=True, exist_ok=True)
         draft = target.with_suffix(f".{uuid4().hex}")  # another process may be serving the target
         draft.write_bytes(css)
-        draft.replace(target)
+        replace_path(draft, target)
     return target
 
 

@@ -1,0 +1,214 @@
+"""Everything that differs between Windows and Unix. No other module imports what only one of them has.
+
+The libraries are imported where they are used, because most commands need none of them.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import os
+import shutil
+import signal
+import string
+import subprocess
+import sys
+import threading
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+IS_WINDOWS = sys.platform == "win32"
+BROKEN_PIPE_STATUS = 141  # as a shell reports SIGPIPE
+BUSY_FILE_SECONDS = 5
+PR_SET_PDEATHSIG = 1
+WINDOWS_SYNCHRONIZE = 0x00100000
+WINDOWS_WAIT_FOREVER = -1
+WINDOWS_WRITABLE_DRIVE_TYPES = {2, 3, 4}  # removable, fixed, network
+MOUNT_PATTERNS = ("media/*", "media/*/*", "run/media/*/*", "mnt/*", "Volumes/*")
+
+
+class LockBusyError(Exception):
+    """Another process holds the lock."""
+
+
+def get_data_folder() -> Path:
+    """Return the user's folder for an installation's data."""
+    import platformdirs  # noqa: PLC0415
+
+    earlier = Path(os.environ.get("XDG_DATA_HOME") or Path.home() / ".local/share", "mulin")
+    return earlier if os.access(earlier, os.F_OK) else platformdirs.user_data_path("mulin", appauthor=False)
+
+
+def get_settings_folder() -> Path:
+    """Return the user's folder for the settings file; on Windows it is the data folder."""
+    import platformdirs  # noqa: PLC0415
+
+    earlier = Path(os.environ.get("XDG_CONFIG_HOME") or Path.home() / ".config", "mulin")
+    return earlier if os.access(earlier, os.F_OK) else platformdirs.user_config_path("mulin", appauthor=False)
+
+
+def list_other_disks() -> list[Path]:
+    """List the attached disks other than the system's, such as a USB disk."""
+    if sys.platform == "win32":
+        roots = [f"{letter}:\\" for letter in string.ascii_uppercase if f"{letter}:" != os.environ.get("SYSTEMDRIVE")]
+        writable = [
+            root for root in roots if ctypes.windll.kernel32.GetDriveTypeW(root) in WINDOWS_WRITABLE_DRIVE_TYPES
+        ]
+        return [Path(root) for root in writable if os.access(root, os.F_OK)]
+
+    disks: list[Path] = []
+    for pattern in MOUNT_PATTERNS:
+        with suppress(OSError):
+            disks += [folder for folder in Path("/").glob(pattern) if os.path.ismount(folder)]
+    return sorted(disks)
+
+
+def find_program(name: str, windows_folder: str) -> str | None:
+    """Return a program on the PATH, or in its folder below Program Files, which Windows leaves off the PATH."""
+    search_path = os.environ.get("PATH", os.defpath)
+    if IS_WINDOWS:
+        roots = [os.environ[variable] for variable in ("PROGRAMFILES", "PROGRAMFILES(X86)") if variable in os.environ]
+        search_path = os.pathsep.join([search_path, *(str(Path(root, windows_folder)) for root in roots)])
+    return shutil.which(name, path=search_path)
+
+
+@contextmanager
+def lock_file(path: Path, *, wait: bool = True, poll_seconds: float = 0.05) -> Iterator[None]:
+    """Hold an exclusive lock on a file, which is created if needed; a process that dies releases it.
+
+    Raises
+    ------
+    LockBusyError
+        Somebody else holds it and `wait` is false.
+    """
+    import filelock  # noqa: PLC0415
+
+    lock = filelock.FileLock(path, mode=0o600)
+    try:
+        lock.acquire(blocking=wait, poll_interval=poll_seconds)
+    except filelock.Timeout as busy:
+        raise LockBusyError(path) from busy
+
+    try:
+        yield
+    finally:
+        lock.release()
+
+
+def is_file_locked(path: Path) -> bool:
+    """Return whether somebody holds `lock_file` on a path."""
+    if not path.exists():
+        return False
+    try:
+        with lock_file(path, wait=False):
+            return False
+    except LockBusyError:
+        return True
+
+
+def sync_to_disk(path: Path) -> None:
+    """Flush a file's content, or a folder's entries, to the disk."""
+    if IS_WINDOWS and path.is_dir():  # a folder cannot be opened there
+        return
+
+    handle = os.open(path, os.O_RDWR if IS_WINDOWS else os.O_RDONLY)
+    try:
+        os.fsync(handle)
+    finally:
+        os.close(handle)
+
+
+def retry_while_file_is_open(change: Callable[[], object]) -> None:
+    """Rename or delete; Windows refuses that while a download or a virus scanner has the file open."""
+    deadline = time.monotonic() + (BUSY_FILE_SECONDS if IS_WINDOWS else 0)
+    while time.monotonic() < deadline:
+        with suppress(PermissionError):
+            change()
+            return
+        time.sleep(0.1)
+    change()
+
+
+def replace_path(source: Path, target: Path) -> None:
+    """Give a file or folder its final name in one step."""
+    retry_while_file_is_open(lambda: source.replace(target))
+
+
+def copy_owner_and_mode(original: os.stat_result, handle: int) -> None:
+    """Give an open file the owner and the private mode of another; on Windows it inherits its folder's rights."""
+    if sys.platform != "win32":
+        os.fchown(handle, original.st_uid, original.st_gid)
+        os.fchmod(handle, original.st_mode & 0o660)
+
+
+def is_open_to_other_users(folder: Path) -> bool:
+    """Return whether a folder's mode admits other accounts; Windows has no such mode."""
+    return not IS_WINDOWS and bool(folder.stat().st_mode & 0o077)
+
+
+def read_uptime() -> float:
+    """Return the seconds since the computer started, including the time that it slept."""
+    if sys.platform == "linux":
+        return time.clock_gettime(time.CLOCK_BOOTTIME)
+    if sys.platform == "darwin":
+        return time.clock_gettime(time.CLOCK_MONOTONIC)
+    return time.monotonic()
+
+
+def measure_peak_memory_mb() -> float:
+    """Return the peak resident memory of this process or of its largest finished child, on Unix."""
+    import resource  # noqa: PLC0415
+
+    return max(resource.getrusage(who).ru_maxrss for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN)) / 1024
+
+
+def measure_child_cpu_seconds() -> float:
+    """Return the CPU time of this process's finished children, on Unix."""
+    import resource  # noqa: PLC0415
+
+    used = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return used.ru_utime + used.ru_stime
+
+
+def set_alarm(seconds: float, interrupt: Callable[..., None]) -> None:
+    """Have the main thread call a function after a time, whatever it is doing; Windows cannot, and never does."""
+    if sys.platform != "win32":
+        signal.signal(signal.SIGALRM, interrupt)
+        signal.setitimer(signal.ITIMER_REAL, seconds)
+
+
+def cancel_alarm() -> None:
+    """Cancel what `set_alarm` has set."""
+    if sys.platform != "win32":
+        signal.setitimer(signal.ITIMER_REAL, 0)
+
+
+def kill_process_tree(process: subprocess.Popen[bytes]) -> None:
+    """Kill a process that was started with `start_new_session`, and the processes that it started."""
+    if sys.platform == "win32":
+        subprocess.run(["taskkill", "/F", "/T", "/PID", str(process.pid)], capture_output=True, check=False)  # noqa: S603, S607
+        process.kill()
+        return
+
+    with suppress(ProcessLookupError):
+        os.killpg(process.pid, signal.SIGKILL)
+
+
+def exit_with_parent(parent: int) -> None:
+    """Make this process end with its parent, even a killed one; an orphan would keep the port."""
+    if sys.platform == "win32":
+        kernel = ctypes.windll.kernel32
+        handle = kernel.OpenProcess(WINDOWS_SYNCHRONIZE, False, parent)
+
+        def wait_and_exit() -> None:
+            kernel.WaitForSingleObject(handle, WINDOWS_WAIT_FOREVER)
+            signal.raise_signal(signal.SIGTERM)
+
+        threading.Thread(target=wait_and_exit, daemon=True).start()
+        return
+
+    if sys.platform == "linux":
+        ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGTERM)
+    if os.getppid() != parent:
+        os.kill(os.getpid(), signal.SIGTERM)

@@ -1,0 +1,54 @@
+"""Serving from one process, with the job worker as a thread: on Windows, under `mulin start` and for the demo."""
+
+from __future__ import annotations
+
+import logging
+import signal
+import sys
+import threading
+from collections.abc import Callable
+from typing import Any
+
+import waitress
+
+from mulin.operations.serving import ports, sizes, worker
+from mulin.operations.serving.peer_checks import WorkerPresence
+from mulin.operations.serving.web import load_application
+
+STOP_DELAY_SECONDS = 2  # for the page that announces it
+
+
+def create_server(application: Any, bind: str, threads: int) -> Any:
+    """Create a web server that listens on `host:port`; it answers once it is run."""
+    logging.getLogger("waitress.queue").setLevel(logging.ERROR)  # it warns of every request that has to wait
+    return waitress.create_server(
+        application,
+        sockets=[ports.open_listener(bind)],
+        threads=threads,
+        ident="",
+        clear_untrusted_proxy_headers=False,  # the settings decide whether a proxy is believed
+    )
+
+
+def serve_in_one_process(bind: str, on_ready: Callable[[], None], presence: WorkerPresence | None = None) -> None:
+    """Answer requests and run jobs until Ctrl-C or SIGTERM."""
+    server = create_server(load_application(), bind, sizes.get_thread_count())
+    stop = threading.Event()
+    worker_thread = threading.Thread(target=worker.run_worker_loop, args=(stop, presence), name="worker", daemon=True)
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+
+    try:
+        worker_thread.start()
+        on_ready()
+        server.run()
+    except KeyboardInterrupt:
+        pass  # Ctrl-C came before the server's own loop could catch it
+    finally:
+        stop.set()
+        server.close()
+        worker_thread.join(worker.STOP_GRACE_SECONDS)
+
+
+def stop_server_soon() -> None:
+    """End this process's server in a moment, so that `mulin start` starts it again with changed settings."""
+    threading.Timer(STOP_DELAY_SECONDS, signal.raise_signal, [signal.SIGTERM]).start()

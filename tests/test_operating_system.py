@@ -1,0 +1,104 @@
+"""What only Unix has stays in one module, and that module's locks and folders."""
+
+from __future__ import annotations
+
+import ast
+import io
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from mulin import operating_system
+from mulin.project import cli
+from tests.source_code import list_nodes
+from tests.trust.test_forbidden_code import SOURCE, modules, named
+
+UNIX_MODULES = {"fcntl", "grp", "gunicorn", "pty", "pwd", "resource", "termios"}
+UNIX_NAMES = {
+    *(f"os.{name}" for name in ("O_CLOEXEC", "fchmod", "fchown", "fork", "getuid", "killpg", "setsid", "statvfs")),
+    *(f"signal.{name}" for name in ("SIGALRM", "SIGHUP", "SIGKILL", "SIGPIPE", "alarm", "setitimer")),
+    "time.clock_gettime",
+    "time.tzset",
+}
+WITHOUT_UNIX_MODULES = f"""
+import sys
+sys.modules.update(dict.fromkeys({sorted(UNIX_MODULES)}))
+import django
+django.setup()
+import mulin.demo.build, mulin.operations.serving.one_process, mulin.project.cli, mulin.project.urls
+"""
+
+
+def list_unix_uses(source: str) -> set[str]:
+    uses = set()
+    for node in list_nodes(source):
+        if isinstance(node, ast.Import):
+            uses |= {alias.name.partition(".")[0] for alias in node.names} & UNIX_MODULES
+        elif isinstance(node, ast.ImportFrom):
+            uses |= {(node.module or "").partition(".")[0]} & UNIX_MODULES
+        elif isinstance(node, ast.Attribute):
+            uses |= {named(node)} & UNIX_NAMES
+    return uses
+
+
+def test_only_three_modules_use_what_windows_lacks() -> None:
+    users = {path.relative_to(SOURCE).as_posix() for path in modules() if list_unix_uses(path.read_text("utf-8"))}
+
+    # compiled.py asks for the system first, and Windows never imports the last.
+    assert users == {"operating_system.py", "compiled.py", "operations/serving/gunicorn_server.py"}
+
+
+def test_commands_pages_and_the_demo_load_without_unix_modules() -> None:
+    process = subprocess.run([sys.executable, "-c", WITHOUT_UNIX_MODULES], capture_output=True, text=True, check=False)
+
+    assert (process.returncode, process.stderr) == (0, "")
+
+
+def test_a_lock_admits_one_holder_and_is_free_afterwards(tmp_path: Path) -> None:
+    path = tmp_path / "锁"
+    with operating_system.lock_file(path):
+        assert operating_system.is_file_locked(path)
+
+    assert not operating_system.is_file_locked(path)
+
+
+def test_windows_waits_for_a_file_that_is_open(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(operating_system, "IS_WINDOWS", True)
+    refusals = [PermissionError(), PermissionError()]
+    renamed = []
+
+    def rename() -> None:
+        if refusals:
+            raise refusals.pop()
+        renamed.append(True)
+
+    operating_system.retry_while_file_is_open(rename)
+
+    assert renamed == [True]
+
+
+def test_an_existing_home_is_found_where_it_is(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("HOME", str(tmp_path))
+    monkeypatch.delenv("XDG_DATA_HOME", raising=False)
+    monkeypatch.setattr("platformdirs.user_data_path", lambda *_args, **_kwargs: tmp_path / "Library")
+    assert operating_system.get_data_folder() == tmp_path / "Library"
+
+    (tmp_path / ".local/share/mulin").mkdir(parents=True)
+
+    assert operating_system.get_data_folder() == tmp_path / ".local/share/mulin"
+
+
+@pytest.mark.parametrize(
+    ("encoding", "written"),
+    [("gbk", "? 恢复好了".encode("gbk")), ("cp1252", "✓ 恢复好了".encode()), ("ascii", "✓ 恢复好了".encode())],
+)
+def test_every_console_can_be_written_to(encoding: str, written: bytes, monkeypatch: pytest.MonkeyPatch) -> None:
+    console = io.BytesIO()
+    monkeypatch.setattr(sys, "stdout", io.TextIOWrapper(console, encoding=encoding, write_through=True))
+
+    cli._make_output_fit_for_chinese()
+    sys.stdout.write("✓ 恢复好了")
+
+    assert console.getvalue() == written
