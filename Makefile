@@ -13,7 +13,7 @@ DATA    := tests/core tests/apps tests/laws tests/operations tests/checklist tes
 APP_TESTS = $(or $(wildcard $(addsuffix /$(APP),tests/apps tests/core tests/operations tests)),$(error There is no app named $(APP)))
 unexport PYTHONDONTWRITEBYTECODE  # where it is set, every process would compile all it imports again
 .DEFAULT_GOAL := help
-.PHONY: help demo install wheels test test-full postgres format check soak chrome69 bench cluster streets coverage mutation lock messages clean
+.PHONY: help demo install wheels test test-full postgres format check soak chrome69 bench cluster streets coverage mutation bundle windows lock messages clean
 
 help:  ## Show these lines
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "make %-9s %s\n", $$1, $$2}' Makefile
@@ -58,6 +58,10 @@ coverage: $(VENV)/quality  ## Branch coverage of each app and core package; APP=
 	$(BIN)/python tools/branch_coverage.py $(APP)
 mutation: $(VENV)/quality  ## Faults in an app's rules and policies that no test notices: APP=sharing
 	@$(BIN)/python tools/mutation.py --app "$(APP)" --source $(SOURCE) --tests $(TESTS) --skip $(SKIP)
+bundle: $(VENV)/dev  ## A ZIP for Windows with its own Python, in dist/ (wants micromamba)
+	$(BIN)/python tools/bundle.py
+windows: $(VENV)/dev  ## That ZIP under Wine: set-up, concurrent writes, restore, upgrade, demo (wants wine and ld)
+	WINDOWS_ZIP=$$($(BIN)/python tools/bundle.py | tail -1) $(BIN)/python -m pytest tests/operations/desktop -m windows
 lock:  ## Rewrite the lock files (maintainers; wants `pip install uv`)
 	uv pip compile --quiet --no-header --universal --python-version 3.11 --generate-hashes pyproject.toml -o requirements/run.lock
 	uv pip compile --quiet --no-header --universal --python-version 3.11 --generate-hashes pyproject.toml --extra s3 -c requirements/run.lock -o requirements/s3.lock

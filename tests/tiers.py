@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-FULL_MARKS = {"browser", "postgresql", "soak", "chrome69"}
+FULL_MARKS = {"browser", "postgresql", "soak", "chrome69", "windows"}
 FULL_PATHS = (
     # real typefaces or a C compiler
     "src/mulin/engines/identity/",
@@ -43,7 +43,12 @@ FULL_PATHS = (
     "tests/demo/",
     "tests/project/year/",
 )
-ON_REQUEST = {"soak": "MULIN_SOAK", "postgresql": "DATABASE_URL", "chrome69": "CHROME69"}  # mark: variable
+ON_REQUEST = {
+    "soak": "MULIN_SOAK",
+    "postgresql": "DATABASE_URL",
+    "chrome69": "CHROME69",
+    "windows": "WINDOWS_ZIP",
+}  # mark: variable
 
 
 def _is_full(item: pytest.Item) -> bool:

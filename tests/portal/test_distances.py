@@ -376,6 +376,19 @@ def test_a_changed_definition_holds_from_the_next_month_and_is_never_joined(worl
     assert "以下是另一种数法（第 1 版）" in page("probe")
 
 
+def test_after_an_upgrade_a_figure_is_neither_shown_nor_recounted_under_the_new_definition(world: World, probe) -> None:
+    probe({"BG/GH/": (10, 20)})
+    keep()
+    probe({"BG/GH/": (30, 30)}, version=2)
+
+    detail = page("probe")
+
+    assert "统计方法改了，还没有按新方法统计过。" in page()
+    assert "10/20。" not in page() + detail
+    assert detail.index("以下是另一种数法（第 1 版）") < detail.index("10 / 20")
+    assert not list(compute.list_indicators_changed_by_recount(start_of_day(APRIL) + timedelta(days=2)))
+
+
 def test_last_year_is_compared_unless_the_place_was_split_and_the_paper_tells_it_once(
     world: World, probe, time_machine
 ) -> None:

@@ -82,8 +82,9 @@ def upgrade(home: Home, step: str = "migrate") -> None:
     """Take the steps of the guide; no row may be lost."""
     before, sizes = rows(home, *KEPT), counts(home)
     assert len(before) > 200
-    for command in ("backup", step, "verify"):
+    for command in ("backup", step):
         home.succeeds(*command.split())
+    assert "重数是" not in home.succeeds("verify")
     assert before <= rows(home, *KEPT)
     after = counts(home)
     assert after["django_migrations"] >= len(released("migrations"))

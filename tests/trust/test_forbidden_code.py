@@ -27,6 +27,7 @@ SQL = {
     "core/records/appendonly.py": "triggers on our own tables",
     "core/records/vacuum.py": "removing freed pages",
     "operations/backup/": "copies of our own tables",
+    "operations/installing/empty_home.py": "the names of our own tables",
     "operations/migrating.py": "our own tables, before a migration",
     "operations/moving/": "copies of our own tables; names of schemas are checked first",
     "demo/tamper.py": "a copy in memory",

@@ -23,6 +23,7 @@ PLUGS = {
     "core/storage/s3.py": "loaded only if the operator names an object store",
     "bench/pages/streaming_load.py": "a bench, which asks the servers it started on the loopback address",
     "district/client.py": "asks the streets that were added, and only where MULIN_DISTRICT is set",
+    "operations/desktop/sharing.py": "asks for this computer's own name and addresses",
     "operations/serving/ports.py": "opens the port that the server listens on",
 }
 

@@ -21,7 +21,7 @@ from mulin.core.groups.models import GroupKind
 from mulin.core.groups.queries import list_responsible_units
 from mulin.core.places.actions import rename_place
 from mulin.core.places.models import Place
-from mulin.core.places.queries import list_communities
+from mulin.core.places.queries import is_community_alone, list_communities
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
 
@@ -44,7 +44,8 @@ class PhonesForm(forms.Form):
 @declare_page_access(verb=SETUP_PERMISSION, post=True)
 def edit_duty_phones(request: Request) -> HttpResponse:
     """Show or save the duty telephones."""
-    places = [get_managed_street_or_404(request.viewer), *list_communities()]
+    street = get_managed_street_or_404(request.viewer)
+    places = list(list_communities()) if is_community_alone() else [street, *list_communities()]
     action = Action(
         _("值班电话"),
         partial(_save_duty_phone_numbers, places, request.viewer),

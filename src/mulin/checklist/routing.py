@@ -16,7 +16,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import list_responsible_units
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import get_community_path, list_communities
+from mulin.core.places.queries import get_community_path, is_community_alone, list_communities
 
 SOURCE = gettext_noop("开通时选定的常用分工")  # also tells these routes from those that were added one by one
 FIRM = "firm"
@@ -89,7 +89,7 @@ class RoutingTable:
             return FIRM
         usual = DEFAULT_HANDLERS.get(category, COMMITTEE)
         if usual == OFFICE:
-            return COMMITTEE if self._usual else next(iter(self.street_units))
+            return COMMITTEE if self._usual or is_community_alone() else next(iter(self.street_units))
         # Saved routes that name no firm at all cannot say which categories would be a firm's.
         names_firms = any(row.unit.kind == GroupKind.PROPERTY for row in self._usual.values())
         return COMMITTEE if names_firms else usual

@@ -21,7 +21,7 @@ from mulin.core.i18n.language import format_short_date
 from mulin.core.jobs.models import Job, State
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import list_communities
+from mulin.core.places.queries import is_community_alone, list_communities
 from mulin.core.workbench import Link
 from mulin.operations.backup import status
 from mulin.operations.backup.refusals import Unusable
@@ -48,12 +48,14 @@ def list_setup_steps(street: Place, viewer: Viewer, now: datetime) -> list[Setup
     homes = list(list_communities())
     today = to_local_date(now)
     return [
-        _build_communities_setup_step(homes),
+        *([] if is_community_alone() else [_build_communities_setup_step(homes)]),
         _build_staff_setup_step(homes, viewer, today),
         _build_residents_setup_step(homes, viewer),
         _build_units_setup_step(street, homes),
         _build_report_routing_setup_step(homes, today),
         _build_duty_phones_setup_step(street, homes),
+        _build_second_place_setup_step(),
+        _build_recovery_key_setup_step(),
         _build_backup_setup_step(),
         _build_first_report_setup_step(viewer),
     ]
@@ -134,11 +136,11 @@ def _build_residents_setup_step(homes: list[Place], viewer: Viewer) -> SetupStep
 
 
 def list_places_missing_unit(street: Place, homes: Sequence[Place]) -> list[Place]:
-    """List the sub-district if it has no office, and the communities that have no committee."""
+    """List the sub-district if it lacks its office, and the communities that have no committee."""
     bodies = set(
         list_responsible_units().filter(kind__in=[GroupKind.OFFICE, GroupKind.COMMITTEE]).values_list("kind", "place")
     )
-    has_office = any(kind == GroupKind.OFFICE for kind, _place in bodies)
+    has_office = is_community_alone() or any(kind == GroupKind.OFFICE for kind, _place in bodies)
     return [*([] if has_office else [street]), *(one for one in homes if (GroupKind.COMMITTEE, one.pk) not in bodies)]
 
 
@@ -148,7 +150,7 @@ def _build_units_setup_step(street: Place, homes: list[Place]) -> SetupStep:
     return SetupStep(
         "units",
         _("承办单位"),
-        _("事项只能派给登记过的单位。街道办事处和居（村）委会替您写好，您再添上物业和科室。"),
+        _("事项只能派给登记过的单位。居（村）委会自动登记，请再添上物业和有关单位。"),
         Link(_("填写承办单位"), reverse("checklist:units")),
         done=bool(homes) and not without,
         found=_("可以派单的：%(n)s 家") % {"n": count} if count else "",
@@ -163,7 +165,7 @@ def _build_report_routing_setup_step(homes: list[Place], today: date) -> SetupSt
     return SetupStep(
         "routes",
         _("派单分工"),
-        _("写好哪类事归谁，受理时就会推荐承办单位，比如路灯归小区物业。不写，每件事都落到街道办。"),
+        _("写好哪类事归谁，受理时就会推荐承办单位，比如路灯归小区物业。"),
         Link(_("查看常用分工"), reverse("checklist:routes")),
         done=bool(homes) and not without,
         found=_("生效的分工：%(n)s 条") % {"n": len(paths)} if paths else "",
@@ -172,7 +174,7 @@ def _build_report_routing_setup_step(homes: list[Place], today: date) -> SetupSt
 
 
 def _build_duty_phones_setup_step(street: Place, homes: list[Place]) -> SetupStep:
-    places = [street, *homes]
+    places = homes if is_community_alone() else [street, *homes]
     without = [place for place in places if not place.phone]
     count = len(places) - len(without)
     return SetupStep(
@@ -194,6 +196,28 @@ def find_last_backup_time() -> datetime | None:
         backup = None
     done = Job.objects.filter(kind=BACKUP, state=State.DONE).order_by("-pk")
     return backup.at if backup else done.values_list("ended_at", flat=True).first()
+
+
+def _build_second_place_setup_step() -> SetupStep:
+    folder = status.find_place_apart_from_data()
+    return SetupStep(
+        "second_place",
+        _("备份的第二个位置"),
+        _("备份只放在这台电脑上，电脑坏了就一起没了。请选一个 U 盘或另一块硬盘。"),
+        Link(_("选择位置"), reverse("checklist:second_place")),
+        done=folder is not None,
+        found=str(folder or ""),
+    )
+
+
+def _build_recovery_key_setup_step() -> SetupStep:
+    return SetupStep(
+        "recovery_key",
+        _("恢复密钥"),
+        _("换电脑恢复时要用。没有它，回执、邻里卡和登录验证都会失效，身份证号读不出来。"),
+        Link(_("保存恢复密钥"), reverse("checklist:recovery_key")),
+        done=status.is_recovery_key_kept(),
+    )
 
 
 def _build_backup_setup_step() -> SetupStep:

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from django.utils.translation import gettext as _
 
 from mulin.checklist.steps import list_places_missing_unit
+from mulin.core.groups.committees import KINDS_BY_ENDING, build_committee_name, parse_community_name
 from mulin.core.groups.models import GroupKind
 from mulin.core.groups.queries import list_responsible_units
 from mulin.core.imports.place_index import PlaceIndex
@@ -26,8 +27,6 @@ _PHONE = re.compile(r"(?:(?:值班|联系)?电话:?\s*)?(\+?\(?\d[\d ()-]{3,}\d(
 _BETWEEN = re.compile(r"[\s,、;:]+")
 _CODE = re.compile(r"[A-Za-z]{2,8}")
 _USERNAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
-_ENDINGS = {"社区": Kind.COMMUNITY, "村": Kind.VILLAGE}
-_COMMITTEE = re.compile(r"(?:社区)?居(?:民委员|委)会$|村{1,2}(?:民委员|委)会$")
 _UNIT_KINDS = (
     (re.compile("物业|物管|property", re.IGNORECASE), GroupKind.PROPERTY),
     (re.compile("(?:居|村)(?:民委员|委)会$"), GroupKind.COMMITTEE),
@@ -68,16 +67,19 @@ class SetupLineParser:
         codes = [word.upper() for word in words if _CODE.fullmatch(word)]
         names = [word for word in words if not _CODE.fullmatch(word)]
         kind = None
-        if len(names) == 2 and names[1] in _ENDINGS:
-            kind = _ENDINGS[names[1]]
+        if len(names) == 2 and names[1] in KINDS_BY_ENDING:
+            kind = KINDS_BY_ENDING[names[1]]
             names = [names[0].removesuffix(names[1]) + names[1]]
         if not names or len(codes) > 1 or (len(names) > 1 and (phone or codes)):
             raise Refusal(_("一行写一个社区或村：名称，后面可以跟代号和电话。"))
         for written in names:
-            name = _COMMITTEE.sub(lambda found: "村" if "村" in found[0] else "社区", written)
+            name, named_kind = parse_community_name(written)
+            place_kind = kind or named_kind
+            if place_kind is None:
+                raise Refusal(_("“%(name)s”是社区还是村？请在名称后面空一格，写上“社区”或“村”。") % {"name": name[:20]})
             yield {
                 "name": name,
-                "kind": str((kind or _infer_place_kind(name, sure=name != written)).label),
+                "kind": str(place_kind.label),
                 "code": self._choose_community_code(name, codes[0] if codes else ""),
                 "phone": phone,
             }
@@ -154,12 +156,9 @@ class SetupLineParser:
             if place.kind == Kind.STREET:
                 kind = GroupKind.OFFICE
                 name = f"{place.name.removesuffix('办事处')}办事处"
-            elif place.kind == Kind.VILLAGE:
-                kind = GroupKind.COMMITTEE
-                name = f"{place.name.removesuffix('村')}村委会"
             else:
                 kind = GroupKind.COMMITTEE
-                name = f"{place.name}居委会"
+                name = build_committee_name(place)
             if (str(kind.label), place.path) not in there:
                 yield {"name": name, "kind": str(kind.label), "community": place.path, "phone": place.phone}
 
@@ -167,11 +166,3 @@ class SetupLineParser:
         """Format a cell for the preview, replacing a place's path with its name."""
         place = self._atlas.find_place_by_name(text) if code == "community" and text else None
         return place.title if place else text
-
-
-def _infer_place_kind(name: str, *, sure: bool) -> Kind:
-    """Tell community from village by a name's ending; refuse 新村, which is usually a housing estate."""
-    kind = next((kind for ending, kind in _ENDINGS.items() if name.endswith(ending) and name != ending), None)
-    if kind is None or (name.endswith("新村") and not sure):
-        raise Refusal(_("“%(name)s”是社区还是村？请在名称后面空一格，写上“社区”或“村”。") % {"name": name[:20]})
-    return kind

@@ -32,7 +32,7 @@ from mulin.core.imports import history
 from mulin.core.imports.lists import import_list
 from mulin.core.imports.plan import ImportPlan
 from mulin.core.imports.registry import IMPORT_TYPES, ImportType
-from mulin.core.places.queries import list_communities
+from mulin.core.places.queries import is_community_alone, list_communities
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow
 from mulin.core.web.pages import Request, declare_page_access
@@ -96,11 +96,18 @@ def add_staff(request: Request) -> HttpResponse:
     reader = SetupLineParser(get_managed_street_or_404(request.viewer))
     if not list_communities().exists():
         return redirect_to_communities_step(request)
+
+    hint = _("一行一位：姓名、角色、社区。角色写社工、书记、街道办或回访员。登录名不写就用姓名。")
+    example: tuple[str, ...] = ("王芳 书记 桂花社区", "李明 社工 荷塘村 liming", "周强 街道办")
+    if is_community_alone():
+        hint = _("一行一位：姓名、角色。角色写社工、书记或回访员。登录名不写就用姓名。")
+        example = ("王芳 书记", "李明 社工 liming")
+
     typed = TypedListPage(
         IMPORT_TYPES["logins"],
         _("工作人员"),
-        _("一行一位：姓名、角色、社区。角色写社工、书记、街道办或回访员。登录名不写就用姓名。"),
-        ("王芳 书记 桂花社区", "李明 社工 荷塘村 liming", "周强 街道办"),
+        hint,
+        example,
         _("保存以后打印初始密码，当面交给本人。登记了承办单位，单位的人也可以写在这里：姓名、单位。"),
         ("name", "role", "community", "group", "username"),
         reader.parse_staff_line,
@@ -119,7 +126,7 @@ def add_units(request: Request) -> HttpResponse:
     typed = TypedListPage(
         IMPORT_TYPES["units"],
         _("承办单位"),
-        _("一行一家：名称、电话。只管一个社区或小区的，再写上是哪一个。办事处和居（村）委会不用写，会一起登记。"),
+        _("一行一家：名称、电话。只管一个社区或小区的，再写上是哪一个。居（村）委会不用写，会自动登记。"),
         ("安和物业 0571-88005678 桂花园", "城市管理科 0571-88002000", "自来水公司"),
         _("名称和电话是公开的。哪家物业管哪个小区，下一步还可以改。"),
         ("name", "kind", "community", "phone"),

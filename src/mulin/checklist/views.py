@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import cast
 
-from django.db import transaction
-from django.http import Http404, HttpResponse
+from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
@@ -18,17 +17,12 @@ from mulin.checklist.progress import (
     get_managed_street_or_404,
     is_setup_in_progress,
 )
-from mulin.checklist.steps import find_last_backup_time, list_setup_steps
-from mulin.core import jobs
+from mulin.checklist.steps import list_setup_steps
 from mulin.core.access.actions import grant_role
 from mulin.core.access.forms import IdempotentForm
 from mulin.core.access.models import Login
-from mulin.core.jobs.models import Job, State
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
-from mulin.operations.backup import status
-from mulin.operations.backup.refusals import Unusable
-from mulin.operations.backup.schedule import BACKUP
 
 OFFICE_ROLE_PAGES = ("imports:people", "voice:intake")
 
@@ -73,39 +67,6 @@ def grant_own_office_role(request: Request) -> HttpResponse:
         success=_("角色已授予，立即生效。"),
     )
     return serve_action(request, build_checklist_page_context(), action)
-
-
-@declare_page_access(verb="system.run", post=True)
-def start_manual_backup(request: Request) -> HttpResponse:
-    """Queue a backup job and redirect to its progress page."""
-    by = request.viewer
-    if not by.can("system.run", get_managed_street_or_404(by).path):
-        raise Http404
-
-    def queue_backup_job(form: IdempotentForm) -> str:
-        key = f"{BACKUP}:{form.cleaned_data['key']}"
-        with transaction.atomic():
-            unfinished = Job.objects.filter(kind=BACKUP, asked_by=by.ref).exclude(state__in=[State.DONE, State.FAILED])
-            job = unfinished.first() or jobs.enqueue_job(BACKUP, by=by, now=timezone.now(), key=key)
-        return reverse("jobs:progress", args=[job.uuid])
-
-    try:
-        plan = status.read_backup_settings()
-        unreadable = ""
-    except Unusable as why:
-        unreadable = str(why)
-        plan = None
-    action = Action(
-        _("现在备份"),
-        queue_backup_job,
-        IdempotentForm,
-        intro="checklist/backup.html",
-        note=_("备份在后台做，大家可以照常用。"),
-        success="",
-    )
-    return serve_action(
-        request, build_checklist_page_context(plan=plan, unreadable=unreadable, last=find_last_backup_time()), action
-    )
 
 
 @declare_page_access(verb=SETUP_PERMISSION, post=True)

@@ -6,10 +6,12 @@ import re
 import unicodedata
 from contextlib import suppress
 from dataclasses import dataclass
-from ipaddress import IPv6Address
+from ipaddress import IPv6Address, ip_address
 from urllib.parse import parse_qsl, unquote, urlsplit
 
 from django.core.exceptions import ImproperlyConfigured
+
+LOCAL_ENDINGS = (".lan", ".local", ".localhost", ".internal", ".home.arpa")
 
 
 def split_setting_list(text: str) -> list[str]:
@@ -27,6 +29,25 @@ def build_site_origin(text: str, *, https: bool) -> str:
     typed = next((one for one in split_setting_list(text) if one != "*"), "127.0.0.1:8000")
     port = re.match(r"(?:\w+://)?(?:\[.*\]|[^:/]+)(:\d+)(?:/|$)", typed)
     return f"{'https' if https else 'http'}://{_normalize_host(typed).lstrip('.')}{port[1] if port else ''}"
+
+
+def is_private_host(host: str) -> bool:
+    """Return whether a host can be reached only from this computer or its local network.
+
+    >>> [is_private_host(host) for host in ("127.0.0.1", "192.168.1.20", "office-pc", "mulin.example.cn", "*")]
+    [True, True, True, False, False]
+    """
+    with suppress(ValueError):
+        return not ip_address(host.strip("[]")).is_global
+    return host != "*" and ("." not in host or host.endswith(LOCAL_ENDINGS))
+
+
+def find_public_origin(text: str, *, https: bool) -> str:
+    """Return the origin of the first MULIN_HOSTS entry that residents can reach, or ""."""
+    for typed in split_setting_list(text):
+        if typed != "*" and not is_private_host(_normalize_host(typed)):
+            return build_site_origin(typed, https=https)
+    return ""
 
 
 def _normalize_host(typed: str) -> str:

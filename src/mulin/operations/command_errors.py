@@ -112,7 +112,7 @@ def describe_unexpected_error(fault: Exception) -> str:
 def redact_secrets(text: str, arguments: Iterable[str] = ()) -> str:
     """Hide passwords inside URLs, and the secrets of the settings and arguments wherever they occur in a text."""
     sources = " ".join([*arguments, os.environ.get("DATABASE_URL", ""), os.environ.get("MULIN_MIGRATE_URL", "")])
-    secrets = {os.environ.get(name, "") for name in ("MULIN_SECRET_KEY", "MULIN_S3_SECRET_KEY")}
+    secrets = {os.environ.get(name, "") for name in ("MULIN_SECRET_KEY", "MULIN_S3_SECRET_KEY", "MULIN_ROBOT_URL")}
     for pattern in PASSWORDS:
         secrets |= {form for found in pattern.finditer(sources) for form in (found[2], unquote(found[2]))}
         text = pattern.sub(r"\1…", text)

@@ -49,8 +49,8 @@ def run_create_admin_command(args: argparse.Namespace) -> int:
     origin = address_parsing.build_site_origin(os.environ.get("MULIN_HOSTS", ""), https=settings.HTTPS)
     sys.stdout.write(
         f"登录名 login     {login}\n第一个密码 first password  {password}\n"
-        f"七天内打开 {origin}/in/staff/ ，换成自己的密码，再用手机设验证码。这个密码只显示这一次。\n"
-        "Open it within seven days, choose a password of your own, then set up your phone. Shown this once.\n"
+        f"七天内打开 {origin}/in/staff/ ，换成自己的密码，再设置登录验证。这个密码只显示这一次。\n"
+        "Open it within seven days, choose a password of your own, then set up the second factor. Shown this once.\n"
     )
     return 0
 

@@ -15,12 +15,14 @@ if TYPE_CHECKING:
     from mulin.core.notifications.message import Message
 
 CHANNELS = ("sms", "email", "wechat")
+ROBOT = "robot"
+TEST_TEXT = "这是睦邻的测试消息，不用理会。"
 FORMS = ("news", "date", "moved", "cancelled", "answer", "due", "alarm")
 
 
 def add_send_test_parser(commands: Any) -> None:
     one: argparse.ArgumentParser = commands.add_parser("send-test", help="send a test message through a gateway")
-    one.add_argument("to", help="a mobile number, an e-mail address or a WeChat openid")
+    one.add_argument("to", help=f"a mobile number, an e-mail address, a WeChat openid, or {ROBOT}")
     one.add_argument("--way", choices=CHANNELS, help="without it, as the address suggests")
     one.add_argument("--form", choices=FORMS, default="news", help="the kind of event whose template is tried")
     one.set_defaults(run=run_send_test_command)
@@ -38,14 +40,38 @@ def build_test_message(to: str, form: str, now: datetime) -> Message:
         was = now if form == TemplateKind.MOVED else None
         short = replace(short, title="测试", event="测试", when=now + timedelta(days=1), was=was, place="测试地点")
     return replace(
-        build_text_message(to, "这是睦邻的测试消息，不用理会。", uuid4().hex, now, short),
+        build_text_message(to, TEST_TEXT, uuid4().hex, now, short),
         link=f"{settings.MULIN_ORIGIN}/",
     )
+
+
+def _send_test_to_robot() -> int:
+    from mulin.core.notifications.backends import SettingError  # noqa: PLC0415
+    from mulin.core.notifications.gateways.group_robot import find_group_robot  # noqa: PLC0415
+
+    try:
+        robot = find_group_robot()
+        if robot is None:
+            sys.stderr.write("请先设好 MULIN_ROBOT_URL。 Set MULIN_ROBOT_URL first.\n")
+            return 2
+        robot.send(text=TEST_TEXT)
+    except SettingError as fault:
+        sys.stderr.write(" ".join(fault.args) + "\n")
+        return 2
+    except OSError as error:
+        sys.stderr.write(f"没有发出去：{error}\nNot sent. See docs/gateways.md.\n")
+        return 1
+
+    sys.stdout.write("已经发到群里，请看收到了没有。 Sent to the group; see whether it arrives.\n")
+    return 0
 
 
 def run_send_test_command(args: argparse.Namespace) -> int:
     """Send a test message, even at night; return 0 if accepted, 1 if not, 2 if the channel is not set up."""
     prepare()
+    if args.to == ROBOT:
+        return _send_test_to_robot()
+
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.core.notifications import backends  # noqa: PLC0415

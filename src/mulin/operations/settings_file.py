@@ -11,8 +11,9 @@ from mulin import operating_system
 from mulin.operations.django_setup import NotReady
 
 NAME = "mulin.env"
+DEMO_SECRET_KEY = "only-for-the-demo-" + "0" * 40
 LINE = re.compile(r"\s*([A-Za-z_]\w*)\s*=\s*(.*?)\s*")
-FILE_HEADER = "# Settings of Mulin. Keep a copy elsewhere: a restore needs the key. More in deploy/mulin.env.example.\n"
+FILE_HEADER = "# Settings of Mulin. They hold its secret key. More in deploy/mulin.env.example.\n"
 
 
 def get_settings_path() -> Path:

@@ -20,11 +20,12 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.access import sessions
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.i18n.language import is_english_active
-from mulin.core.notifications.official_account import find_official_account
+from mulin.core.notifications.official_account import find_sign_in_account
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES, DUTY_KEY, HOTLINE, choose_duty_phone
 from mulin.core.practices.registry import find_owning_feature
 from mulin.core.practices.state import get_feature_switches
+from mulin.core.web.office_computer import is_at_office_computer
 from mulin.portal.icp_numbers import list_website_licence_numbers
 from mulin.portal.navigation import MenuSection, build_staff_menu, reverse_url_or_empty
 from mulin.portal.preferences import get_text_size
@@ -208,7 +209,8 @@ def build_layout_context(request: HttpRequest) -> dict[str, Any]:
         "practice_off": lambda: _get_disabled_feature_title(request, viewer),
         "staff_menu": staff_menu,
         "sidebar": render_lazily("sidebar", lambda: staff_menu.sections),
-        "official_account": lambda: find_official_account() is not None,
+        "official_account": lambda: find_sign_in_account() is not None,
+        "at_office_computer": lambda: is_at_office_computer(request),
         "in_demo": settings.MULIN_MODE == "demo",
         "seat": SimpleLazyObject(lambda: _get_workplace_name(viewer)),
     }

@@ -24,6 +24,7 @@ from mulin.core.publications import group_posts
 from mulin.core.publications.group_posts import GroupPost
 from mulin.core.records.models import Thread
 from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.public_links import to_public_url
 from mulin.core.workbench import choose_base_template
 from mulin.engines import typeset
 from mulin.engines.typeset.phone_picture import PPI
@@ -32,7 +33,7 @@ from mulin.portal import public_pages
 
 @dataclass(frozen=True)
 class GroupPostDraft:
-    """A WeChat group post with its sender and the URL it links to."""
+    """A WeChat group post with its sender and the URL it links to, which is empty without a public address."""
 
     post: GroupPost
     thread: Thread
@@ -55,9 +56,11 @@ class GroupPostDraft:
                 for label, value in post.facts
             ),
             pair % {"label": _("电话"), "value": self.phone},
-            (pair % {"label": post.call, "value": ""}).strip(),
-            self.link,
         ]
+        if self.link:
+            lines += [(pair % {"label": post.call, "value": ""}).strip(), self.link]
+        else:
+            lines.append(pair % {"label": _("编号"), "value": self.thread.number})
         return "\n".join(line for line in lines if line)
 
     @property
@@ -107,7 +110,7 @@ def _list_wechat_post_drafts(request: Request, number: str) -> list[GroupPostDra
         raise Http404
     posts = group_posts.add_group_only_posts(posts, thread, request.viewer, now)
     home = find_community_of_path(thread.place_path)
-    link = request.build_absolute_uri(path)
+    link = to_public_url(request.build_absolute_uri(path))
     return [
         GroupPostDraft(
             post, thread, home.title if home else _("睦邻"), choose_duty_phone(home, find_subdistrict()), link, now
@@ -120,7 +123,8 @@ def _list_wechat_post_drafts(request: Request, number: str) -> list[GroupPostDra
 def show_wechat_group_posts(request: Request, number: str) -> HttpResponse:
     """Show the text and picture of each WeChat group post that a thread currently has."""
     drafts = _list_wechat_post_drafts(request, number)
-    context = {"drafts": drafts, "layout": choose_base_template(request.viewer), "public_url": drafts[0].link}
+    public_url = public_pages.find_thread_public_page_path(drafts[0].thread)
+    context = {"drafts": drafts, "layout": choose_base_template(request.viewer), "public_url": public_url}
     context["next_steps"] = group_posts.list_next_action_links(drafts[0].thread, request.viewer, drafts[0].now)
     return render(request, "portal/group_posts.html", context)
 

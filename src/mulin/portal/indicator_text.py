@@ -53,9 +53,14 @@ class IndicatorText:
     place: str
 
     @cached_property
-    def count(self) -> IndicatorCount | None:
-        """Return the indicator's current stored figures for all places, or None."""
+    def _latest_count(self) -> IndicatorCount | None:
         return self.book.find_current_count(self.one)
+
+    @property
+    def count(self) -> IndicatorCount | None:
+        """Return the stored figures for all places; None if there are none under this version of the definition."""
+        latest = self._latest_count
+        return latest if latest and latest.version == self.one.version else None
 
     @cached_property
     def hidden(self) -> set[str]:
@@ -77,9 +82,14 @@ class IndicatorText:
         """Return the indicator's value as a sentence, or the reason why there is none."""
         if self.cell:
             return str(self.one.sentence) % {"n": self.cell.figure}
-        unasked = _("最近一年没有问。") if self.one.shape is Aggregation.ASKED else _("还没有数过。")
-        why = unasked if not self.count else explain_why_figure_is_withheld() if self.withheld else self.one.nobody
-        return _("%(title)s：%(words)s") % {"title": self.one.title, "words": why}
+        return _("%(title)s：%(words)s") % {"title": self.one.title, "words": self._explain_missing_figure()}
+
+    def _explain_missing_figure(self) -> Text:
+        if self.count:
+            return explain_why_figure_is_withheld() if self.withheld else self.one.nobody
+        if self._latest_count:
+            return _("统计方法改了，还没有按新方法统计过。")
+        return _("最近一年没有问。") if self.one.shape is Aggregation.ASKED else _("还没有数过。")
 
     @property
     def marked(self) -> SafeString:

@@ -16,6 +16,7 @@ from mulin.district import command as district
 from mulin.operations import command_errors, create_admin, gateway_check, migrating, reindexing, settings_file
 from mulin.operations.backup import command as backup
 from mulin.operations.checking import command as checking
+from mulin.operations.desktop import command as desktop
 from mulin.operations.django_setup import NotReady, prepare
 from mulin.operations.import_commands import parsers as import_parsers
 from mulin.operations.installing import command as installing
@@ -55,6 +56,7 @@ def parser() -> argparse.ArgumentParser:
     top.add_argument("--version", action="version", version=f"mulin {__version__}")
     commands = top.add_subparsers(dest="command", required=True)
     installing.add_init_parser(commands)
+    desktop.add_start_parser(commands)
     optional_commands.add_bench_parser(commands)
     migrating.add_migrate_parser(commands)
     create_admin.add_create_admin_parser(commands)
@@ -79,7 +81,7 @@ def main(argv: Sequence[str] | None = None) -> int:
     _make_output_fit_for_chinese()
     args = parser().parse_args(words)
     try:
-        if args.command not in {"bench", "demo", "init"}:  # these never work on the installation of the settings file
+        if args.command not in {"bench", "demo", "init", "start"}:  # these read no settings file, or their own way
             settings_file.load_settings_file()
         if args.command in COMMANDS_NEEDING_DATABASE and not getattr(args, "new_key", None):
             _require_compatible_database()

@@ -8,6 +8,8 @@ MULIN_HOSTS       host names or addresses as typed in a browser, comma-separated
 MULIN_HTTPS       1 (default in production) or 0 for a box on a closed local network
 MULIN_SMS, MULIN_EMAIL, MULIN_WECHAT  file | console | package.module:Class; empty (default): that way is not offered
 MULIN_SMS_*, MULIN_WECHAT_*, MULIN_EMAIL_*  the accounts of the gateways aliyun, official and smtp; see docs/gateways.md
+MULIN_ROBOT_URL, MULIN_ROBOT_SECRET  the WeCom or DingTalk group robot that hears of urgent tasks and alarms
+MULIN_DESKTOP     1, set by `mulin start` for the server that it runs
 MULIN_ICP, MULIN_POLICE  the filing numbers at the foot of every page
 MULIN_FILMS       the folder from which the proxy serves /films/; empty (default): lessons show no film
 MULIN_S3_*        an S3-compatible store for the files, in place of MULIN_HOME/files; see docs/storage.md
@@ -26,7 +28,7 @@ from typing import Any
 from csp.constants import NONE, SELF
 from django.core.exceptions import ImproperlyConfigured
 
-from mulin.operations import address_parsing, database_settings, storage_settings
+from mulin.operations import address_parsing, database_settings, settings_file, storage_settings
 
 MULIN_MODE = os.environ.get("MULIN_MODE", "demo")
 if MULIN_MODE not in {"demo", "production", "test"}:
@@ -45,14 +47,14 @@ if not SECRET_KEY:
             "python3 -c 'import secrets; print(secrets.token_urlsafe(64))'\n"
             "MULIN_SECRET_KEY is missing. Make one with the command above and put it into the settings."
         )
-    SECRET_KEY = "only-for-the-demo-" + "0" * 40
+    SECRET_KEY = settings_file.DEMO_SECRET_KEY
 SECRET_KEY_FALLBACKS = [key for key in os.environ.get("MULIN_SECRET_KEY_FALLBACKS", "").split(",") if key]
 DEBUG = False
 MULIN_SMS, MULIN_EMAIL, MULIN_WECHAT = (os.environ.get(f"MULIN_{way}", "") for way in ("SMS", "EMAIL", "WECHAT"))
 MULIN_GATEWAYS = {
     name: text.strip()
     for name, text in os.environ.items()
-    if name.startswith(("MULIN_SMS_", "MULIN_WECHAT_", "MULIN_EMAIL_"))
+    if name.startswith(("MULIN_SMS_", "MULIN_WECHAT_", "MULIN_EMAIL_", "MULIN_ROBOT_"))
 }
 EMAIL_HOST, EMAIL_HOST_USER, EMAIL_HOST_PASSWORD, _port, _security = (
     MULIN_GATEWAYS.get(f"MULIN_EMAIL_{name}", "") for name in ("HOST", "USER", "PASSWORD", "PORT", "SECURITY")
@@ -70,6 +72,10 @@ HTTPS = os.environ.get("MULIN_HTTPS", "1" if PRODUCTION else "0") == "1"
 MULIN_ORIGIN = address_parsing.build_site_origin(
     os.environ.get("MULIN_HOSTS", ""), https=HTTPS
 )  # for links in messages
+# The demo shows its links although it runs on this computer only.
+MULIN_PRIVATE_HOSTS = [host for host in ALLOWED_HOSTS if PRODUCTION and address_parsing.is_private_host(host)]
+MULIN_PUBLIC_ORIGIN = address_parsing.find_public_origin(os.environ.get("MULIN_HOSTS", ""), https=HTTPS)
+MULIN_DESKTOP = os.environ.get("MULIN_DESKTOP") == "1"
 
 
 def build_database_settings(url: str) -> dict[str, Any]:
@@ -154,7 +160,7 @@ MIDDLEWARE = [
 ]
 ROOT_URLCONF = "mulin.project.urls"
 WSGI_APPLICATION = "mulin.project.wsgi.application"
-TEMPLATES = [
+TEMPLATES: list[dict[str, Any]] = [
     {
         "BACKEND": "django.template.backends.django.DjangoTemplates",
         "DIRS": [],

@@ -6,7 +6,7 @@ from django.apps import apps
 from django.urls import URLPattern, URLResolver, include, path, re_path
 
 from mulin.apps.privacy import views as privacy
-from mulin.operations.installing.views import create_first_admin
+from mulin.operations.installing.views import create_first_admin, recover_admin
 from mulin.portal import figures, home, paper, public_register, search, tasks
 from mulin.portal.todo.page import show_todo_page
 
@@ -15,6 +15,7 @@ urlpatterns: list[URLPattern | URLResolver] = [
     path("desk/", show_todo_page, name="desk"),
     path("desk/tasks/", tasks.list_viewer_tasks, name="tasks"),
     path("in/first/", create_first_admin, name="first-steward"),
+    path("in/recover/", recover_admin, name="recover-admin"),
     path("privacy/", privacy.show_privacy_notice, name="privacy"),
     path("search/", search.show_search_results, name="search"),
     path("paper/", paper.list_paper_forms, name="paper"),

@@ -19,6 +19,7 @@ from mulin.core.gate import Viewer
 from mulin.core.publications import group_posts
 from mulin.core.publications.group_posts import GroupPost, shorten_text
 from mulin.core.records.models import Thread
+from mulin.core.web.public_links import has_public_address
 from mulin.core.workbench import Link
 
 MOST_DATES = 4
@@ -79,7 +80,8 @@ def _build_activity_notice_chat_post(file: ActivityDetails) -> GroupPost:
         return GroupPost(kind=str(row.traits.title), title=row.title, text=shorten_text(text), call=_("看详情"))
     facts = [*_list_activity_date_lines(file), (_("报名"), _describe_how_to_sign_up(file))]
     if row.traits.signs_up or file.gaps:
-        facts.append((_("怎么报"), _("扫码或者点链接，写上姓名、门牌、电话就行，不用邻里卡")))
+        online = _("扫码或者点链接，写上姓名、门牌、电话就行，不用邻里卡")
+        facts.append((_("怎么报"), online if has_public_address() else _("在群里接龙、打电话或者到社区窗口报名")))
     if row.rain_plan:
         facts.append((_("下雨怎么办"), row.rain_plan))
     if gap := sum(slot.gap for slot in file.gaps):

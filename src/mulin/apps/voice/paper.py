@@ -32,6 +32,7 @@ from mulin.core.places.queries import (
     get_duty_phone,
     list_communities,
 )
+from mulin.core.web.public_links import to_public_url
 from mulin.engines import typeset
 
 BLANK_FORM_CODES = {
@@ -143,8 +144,8 @@ def build_receipt_disclosure(slips: Sequence[Receipt]) -> Disclosure:
 
 
 def build_receipt_url(request: HttpRequest, number: str) -> str:
-    """Return the URL in a receipt's QR code, which holds the number but never the secret."""
-    return request.build_absolute_uri(reverse("voice:slip_door")) + f"?number={number}"
+    """Return the URL in a receipt's QR code, with the number but never the secret; "" without a public address."""
+    return to_public_url(request.build_absolute_uri(reverse("voice:slip_door", query={"number": number})))
 
 
 def render_receipts_pdf(request: HttpRequest, slips: Sequence[Receipt], paper: str) -> HttpResponse:

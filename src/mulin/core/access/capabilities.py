@@ -129,3 +129,5 @@ ROLES: dict[str, Role] = {
         ),
     )
 }
+# With no sub-district office above her, the secretary of a community alone does this part of its work.
+SECRETARY_ALONE = ("matter.steer", "brief.write", "association.file")

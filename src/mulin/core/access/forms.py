@@ -6,15 +6,18 @@ from typing import Any
 
 from django import forms
 from django.db.models import QuerySet
+from django.utils.text import format_lazy
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
+from mulin.core.access import remembered_computers
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import ApiKey, Login, RoleGrant
 from mulin.core.forms.fields import DayField, TokenField
 from mulin.core.groups.models import Group
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
+from mulin.core.places.queries import find_subdistrict, is_community_alone, list_communities
 
 
 def _build_digits_input(**more: str) -> forms.TextInput:
@@ -97,13 +100,31 @@ class ChangePasswordForm(NewPasswordForm):
     field_order = ["old", "password", "again"]
 
 
-class SecondFactorCodeForm(forms.Form):
-    """The form for the six-digit TOTP code."""
+class CodeForm(forms.Form):
+    """The form for a code from the app or the printed sheet."""
 
     code = forms.CharField(
-        label=_("手机上的六位数字"),
+        label=_("验证码"),
         max_length=20,
-        widget=_build_digits_input(autocomplete="one-time-code", autofocus="autofocus"),
+        widget=_build_digits_input(autocomplete="one-time-code"),
+    )
+
+
+class SecondFactorCodeForm(CodeForm):
+    """The form for the second step of signing in."""
+
+    remember = forms.BooleanField(
+        label=format_lazy(_("记住这台电脑，{days} 天内只输密码"), days=remembered_computers.LIFETIME.days),
+        help_text=_("只在办公室的电脑上勾选。可以在“我的账号”里取消。"),
+        required=False,
+    )
+
+
+class CurrentPasswordForm(forms.Form):
+    """The form that asks a signed-in user for her password once more."""
+
+    password = forms.CharField(
+        label=_("现在的密码"), strip=False, widget=forms.PasswordInput(attrs={"autocomplete": "current-password"})
     )
 
 
@@ -151,7 +172,25 @@ class _LoginForm(IdempotentForm):
     )
 
 
-class StaffLoginForm(PlaceChoicesMixin, _LoginForm):
+class _RoleAtPlaceMixin(PlaceChoicesMixin):
+    """A form mixin for a role and its place; a community alone has no office, and the role decides the place."""
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if is_community_alone():
+            del self.fields["place"]
+            choices = [(role.code, role.name) for role in ROLES.values() if role.code != "office"]
+            self.fields["role"].choices = choices  # type: ignore[attr-defined]
+
+    def clean(self) -> dict[str, Any]:
+        """Supply the place that was not asked for."""
+        data = super().clean() or {}
+        if "place" not in self.fields:
+            data["place"] = find_subdistrict() if data.get("role") == "steward" else list_communities().get()
+        return data
+
+
+class StaffLoginForm(_RoleAtPlaceMixin, _LoginForm):
     """The form that creates a staff login with a place and a role."""
 
     place = forms.ModelChoiceField(
@@ -186,7 +225,7 @@ class UnitLoginForm(_LoginForm):
         self.fields["group"].queryset = groups  # type: ignore[attr-defined]
 
 
-class RoleGrantForm(PlaceChoicesMixin, IdempotentForm):
+class RoleGrantForm(_RoleAtPlaceMixin, IdempotentForm):
     """The form that grants a role for a place."""
 
     role = forms.ChoiceField(label=_("角色"), choices=[(role.code, role.name) for role in ROLES.values()])

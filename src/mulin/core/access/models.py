@@ -13,6 +13,7 @@ from django.db import models
 from django.utils.crypto import salted_hmac
 from django.utils.functional import cached_property
 from django.utils.translation import gettext_lazy as _
+from django_otp.oath import hotp
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from mulin.core.access import tokens
@@ -101,7 +102,12 @@ class Login(AbstractBaseUser):
 
 
 class SecondFactor(TOTPDevice):  # type: ignore[misc]
-    """A TOTP device whose real key is derived with the server's secret, so the stored key alone is useless."""
+    """A TOTP device whose real key is derived with the server's secret, so the stored key alone is useless.
+
+    A worker who uses only a `CodeSheet` has one too, named `PAPER_ONLY`, whose key nobody was shown.
+    """
+
+    PAPER_ONLY = "paper"
 
     class Meta:
         proxy = True
@@ -129,6 +135,37 @@ class SecondFactor(TOTPDevice):  # type: ignore[misc]
     def written_key(self) -> str:
         """The TOTP key in base 32, in groups of four for typing."""
         return tokens.format_code_in_groups(b32encode(self.bin_key).decode()).replace("-", " ")
+
+
+class CodeSheet(models.Model):
+    """A printed sheet of numbered one-time codes (HOTP), which a worker uses in order instead of an app.
+
+    A new sheet replaces the one before only when its first code is typed.
+    """
+
+    SIZE = 60
+    DIGITS = 8
+    FEW_LEFT = 10
+
+    login = models.ForeignKey(Login, on_delete=models.CASCADE, related_name="code_sheets")
+    seed = models.CharField(max_length=40)  # useless without the server's secret key
+    used = models.PositiveSmallIntegerField(default=0)
+    created_at = models.DateTimeField()
+
+    @property
+    def is_running_out(self) -> bool:
+        """Whether it is time to print the next sheet."""
+        return self.codes_left <= self.FEW_LEFT
+
+    @property
+    def codes_left(self) -> int:
+        """The number of codes that are not yet used."""
+        return self.SIZE - self.used
+
+    def compute_code(self, number: int, secret: str | bytes | None = None) -> str:
+        """Return the code with a number from 1, under the server's present key or a former one."""
+        key = tokens.derive_secret_bytes("code sheet", self.seed, secret)
+        return f"{hotp(key, number, self.DIGITS):0{self.DIGITS}d}"
 
 
 class RoleGrantQuerySet(models.QuerySet["RoleGrant"]):

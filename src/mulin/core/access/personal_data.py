@@ -266,6 +266,7 @@ def register_personal_data() -> None:
             "access.Absence",
             "access.SavedView",
             "access.SecondFactor",
+            "access.CodeSheet",
             "otp_totp.TOTPDevice",
             "sessions.Session",
         ],

@@ -33,10 +33,10 @@ class WrongPassword(Refused):
 
 
 class WrongCode(Refused):
-    """The six-digit TOTP code is wrong or was already used."""
+    """The second factor's code is wrong or was already used."""
 
     def sentence(self) -> str:
-        return _("这六位数字不对，或者已经过期。请看手机上现在显示的数字。")
+        return _("验证码不对，或者已经用过、过期了。请核对后再输入。")
 
 
 class FirstPasswordExpired(Refused):

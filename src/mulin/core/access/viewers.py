@@ -16,11 +16,11 @@ from django.utils import timezone
 from django.utils.functional import SimpleLazyObject
 
 from mulin.core.access import sessions
-from mulin.core.access.capabilities import ROLES
+from mulin.core.access.capabilities import ROLES, SECRETARY_ALONE
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS, Grant, Viewer
-from mulin.core.places.queries import get_community_path
+from mulin.core.places.queries import get_community_path, is_community_alone
 
 RECEIPTS_SESSION_KEY = "slips"  # session key: numbers whose secret was shown in this visit
 
@@ -39,6 +39,12 @@ def build_login_viewer(
     return _build_viewer(login, roles, slips=slips, powers=powers)
 
 
+def _list_role_verbs(role: str) -> tuple[str, ...]:
+    if role == "secretary" and is_community_alone():
+        return (*ROLES[role].verbs, *SECRETARY_ALONE)
+    return ROLES[role].verbs
+
+
 def _build_viewer(
     login: Login, roles: Iterable[tuple[str, str]], *, slips: frozenset[str] = frozenset(), powers: bool = True
 ) -> Viewer:
@@ -47,7 +53,7 @@ def _build_viewer(
         name=login.display_name,
         person=str(login.owner.uuid) if login.owner else "",
         groups=frozenset({str(login.group.uuid)} if login.group and powers else ()),
-        grants=tuple(Grant(verb, path) for role, path in roles if role in ROLES for verb in ROLES[role].verbs),
+        grants=tuple(Grant(verb, path) for role, path in roles if role in ROLES for verb in _list_role_verbs(role)),
         slips=slips,
         home=get_community_path(login.owner.place_path) if login.owner else "",
     )

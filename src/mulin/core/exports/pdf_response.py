@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+import dataclasses
 from collections.abc import Callable, Sequence
+from typing import Any
 
 from django.http import HttpResponse
 
 from mulin.core.exports.disclosure import Disclosure, mark_as_download
 from mulin.core.registry import DeprecatedList, Registry
+from mulin.core.web.public_links import to_public_url
 from mulin.engines import typeset
 from mulin.engines.typeset.rendering import DocumentKind
 
+KINDS_WITH_RESIDENTS_LINK = ("slip", "notice", "poster")  # the codes on other papers are also scanned by staff
 _theme_providers: Registry[object, Callable[[str], typeset.Look | None]] = Registry()
 _large_print_checks: Registry[str, Callable[[int], bool]] = Registry()
 
@@ -38,10 +42,18 @@ def find_print_theme(path: str) -> typeset.Look | None:
     return next((found for dresser in _theme_providers.values() if path and (found := dresser(path))), None)
 
 
+def _make_link_public(piece: Any) -> Any:
+    link = to_public_url(piece.link)
+    return piece if link == piece.link else dataclasses.replace(piece, link=link)
+
+
 def typeset_with_local_theme(
     kind: DocumentKind, data: typeset.Piece | Sequence[typeset.Piece], place_path: str
 ) -> typeset.Sheet:
     """Typeset a printable document in the colours and logo of the place's community, if it has chosen any."""
+    if kind in KINDS_WITH_RESIDENTS_LINK:
+        data = [_make_link_public(piece) for piece in data] if isinstance(data, Sequence) else _make_link_public(data)
+
     look = find_print_theme(place_path)
     return typeset.sheet(kind, data, look=look) if look else typeset.sheet(kind, data)
 

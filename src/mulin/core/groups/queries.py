@@ -14,7 +14,7 @@ from mulin.core.i18n.language import NameTranslator
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
-from mulin.core.places.queries import get_community_path
+from mulin.core.places.queries import get_community_path, is_community_alone
 from mulin.core.refusals import Refusal
 
 _ORDER = {GroupKind.COMMITTEE: 0, GroupKind.PROPERTY: 1, GroupKind.UNIT: 2, GroupKind.BUREAU: 4, GroupKind.OFFICE: 5}
@@ -63,9 +63,16 @@ def get_community_committee(place_path: str) -> Group:
 def get_subdistrict_office() -> Group:
     """Return the sub-district office, which is responsible when no other unit is."""
     found = Group.objects.filter(kind=GroupKind.OFFICE, ended_on=None).order_by("pk").first()
+    if found is None and is_community_alone():
+        raise Refusal(_("这件事要由街道办理。请交给街道，再用“转外部门”记下来。"))
     if found is None:
         raise Refusal(_("还没有登记街道办事处，请先登记。"))
     return found
+
+
+def get_unit_of_last_resort(place_path: str) -> Group:
+    """Return the unit to which a matter goes back: the sub-district office, or the committee of a community alone."""
+    return get_community_committee(place_path) if is_community_alone() else get_subdistrict_office()
 
 
 def list_office_holders(group: Group, today: date) -> QuerySet[Office]:

@@ -89,6 +89,8 @@ class PlaceIndex:
     def _list_places_named(self, key: str, kinds: tuple[str, ...]) -> list[Place]:
         for ending in ("", "社区", "村", "街道"):  # 桂花新村 is 桂花新村社区, also where a compound bears that name
             found = [place for place in self._named.get(f"{key}{ending}", []) if not kinds or place.kind in kinds]
+            if len(found) == 2 and {place.kind for place in found} - set(COMMUNITIES) == {Kind.STREET}:
+                return [place for place in found if place.kind != Kind.STREET]  # a community alone names the top too
             if found:
                 return found
         return []

@@ -220,7 +220,10 @@ def list_indicators_changed_by_recount(now: datetime) -> Iterator[Finding]:
         else "那以后记录改过"
     )
     counted = _index_displayed_indicator_values(compute_monthly_indicators(month, top.path))
-    for key, was in _index_displayed_indicator_values(kept).items():
+
+    # A figure that was stored under an earlier definition differs although no record has changed.
+    comparable = [row for row in kept if row.key in titles and row.version == titles[row.key].version]
+    for key, was in _index_displayed_indicator_values(comparable).items():
         for place in sorted({*was, *counted[key]} if key in counted else ()):
             pair = [cells.get(place, (0, 0, None)) for cells in (was, counted[key])]
             if pair[0] != pair[1]:

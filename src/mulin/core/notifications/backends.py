@@ -104,6 +104,12 @@ class ConsoleBackend:
 
 
 def find_channel_backend(way: str) -> GatewayBackend | None:
+    """Return the back end that sends through a channel; None if there is none, or it only receives."""
+    backend = load_backend(way)
+    return None if getattr(backend, "receives_only", False) else backend
+
+
+def load_backend(way: str) -> GatewayBackend | None:
     """Return a channel's gateway back end; None if it is off, needs none or cannot be loaded."""
     if way not in GATEWAY_SETTINGS:
         return None

@@ -9,6 +9,7 @@ from django.core import signing
 from django.urls import reverse
 
 from mulin.core.notifications.models import RECIPIENT_NOT_DEPARTED, Notification
+from mulin.core.web.public_links import to_public_url
 
 SALT = "notifications.message"
 LINK_LIFETIME = timedelta(days=30)
@@ -24,7 +25,7 @@ def build_message_path(row: Notification) -> str:
 
 def build_message_url(row: Notification) -> str:
     """Return the absolute signed URL of a notification's page, or ""."""
-    return f"{settings.MULIN_ORIGIN}{path}" if (path := build_message_path(row)) else ""
+    return to_public_url(f"{settings.MULIN_ORIGIN}{path}") if (path := build_message_path(row)) else ""
 
 
 def find_message_by_token(token: str) -> Notification | None:

@@ -31,13 +31,26 @@ class TwoWayAccount(Protocol):
 
 def find_official_account() -> TwoWayAccount | None:
     """Return the WeChat official account, or None if the settings do not enable receiving."""
-    found = backends.find_channel_backend(Channel.WECHAT)
+    found = backends.load_backend(Channel.WECHAT)
     return found if isinstance(found, TwoWayAccount) and found.envelope else None
 
 
 def get_official_account_or_404() -> TwoWayAccount:
     """Return the WeChat official account; raise 404 if it is not enabled."""
     account = find_official_account()
+    if account is None:
+        raise Http404
+    return account
+
+
+def find_sign_in_account() -> TwoWayAccount | None:
+    """Return the official account if residents can sign in with it; one that only receives has no authorisation."""
+    return find_official_account() if backends.find_channel_backend(Channel.WECHAT) else None
+
+
+def get_sign_in_account_or_404() -> TwoWayAccount:
+    """Return the official account with which residents sign in; raise 404 if there is none."""
+    account = find_sign_in_account()
     if account is None:
         raise Http404
     return account

@@ -212,6 +212,7 @@ def rename_place(
     kept = clean_place_name(name)
     with transaction.atomic():
         held = _lock_place_for_edit(place, based_on)
+        is_whole_site = held.kind in (Kind.STREET, *queries.COMMUNITIES) and queries.is_community_alone()
         if held.kind == Kind.DOOR and held.parent:
             kept = derive_door_name(kept, held.code, held.parent.name, held.parent.code)
         elif held.kind == Kind.BUILDING and kept != held.name:
@@ -225,6 +226,9 @@ def rename_place(
         if estate is not None and held.kind == Kind.COMPOUND:
             held.estate = estate
         held.save(update_fields=["name", "name_key", "name_en", "phone", "estate"])
+        if is_whole_site:  # the community and the top of the tree are one place to everybody
+            both = Place.objects.filter(kind__in=(Kind.STREET, *queries.COMMUNITIES))
+            both.update(name=held.name, name_key=held.name_key, name_en=held.name_en, phone=held.phone)
         queries.NAMES.invalidate_cache()
         if held.kind in (Kind.STREET, *queries.COMMUNITIES):
             transaction.on_commit(queries.clear_community_cache)

@@ -8,6 +8,15 @@ from django import forms
 from django.db.models import QuerySet
 
 from mulin.core.places.models import Place
+from mulin.core.places.queries import is_community_alone
+
+
+def limit_place_choices(field: Any, places: QuerySet[Place]) -> None:
+    """Give a field its places; in a community alone there is nothing to choose, so the field is hidden."""
+    field.queryset = places
+    if is_community_alone() and len(places) == 1:
+        field.widget = forms.HiddenInput()
+        field.initial = places[0]
 
 
 class PlaceChoicesMixin(forms.Form):
@@ -15,7 +24,7 @@ class PlaceChoicesMixin(forms.Form):
 
     def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["place"].queryset = places  # type: ignore[attr-defined]
+        limit_place_choices(self.fields["place"], places)
 
 
 class CommunityChoicesMixin(forms.Form):
@@ -23,4 +32,4 @@ class CommunityChoicesMixin(forms.Form):
 
     def __init__(self, *args: Any, communities: QuerySet[Place], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["community"].queryset = communities  # type: ignore[attr-defined]
+        limit_place_choices(self.fields["community"], communities)

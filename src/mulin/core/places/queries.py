@@ -54,9 +54,8 @@ def list_communities() -> QuerySet[Place]:
 
 def list_permitted_places(viewer: Viewer, verb: str) -> QuerySet[Place]:
     """Return the sub-district, communities and villages where the viewer holds the permission, by path."""
-    return Place.objects.filter(viewer.build_scope_filter(verb, "path"), kind__in=(Kind.STREET, *COMMUNITIES)).order_by(
-        "path"
-    )
+    kinds = COMMUNITIES if is_community_alone() else (Kind.STREET, *COMMUNITIES)
+    return Place.objects.filter(viewer.build_scope_filter(verb, "path"), kind__in=kinds).order_by("path")
 
 
 def list_permitted_communities(viewer: Viewer, verb: str) -> QuerySet[Place]:
@@ -139,6 +138,12 @@ def list_cached_communities() -> list[CommunitySummary]:
         for path, row in _get_cached_communities().items()
         if path.count("/") > 1
     ]
+
+
+def is_community_alone() -> bool:
+    """Return whether one community runs this installation by itself; the top of the tree then bears its name."""
+    names = [name for name, _english, _phone in _get_cached_communities().values()]
+    return len(names) == 2 and names[0] == names[1]
 
 
 def get_community_or_404(code: str) -> CommunitySummary:

@@ -30,7 +30,7 @@ class Notice:
     day
         The day it is given.
     phone, link
-        Whom to ring; where it stands on the web (also as QR code).
+        Whom to ring; where it stands on the web (also as QR code), or empty.
     day_code
         当日校验码, the code of the register's head that day; may be empty.
     number
@@ -64,7 +64,7 @@ class Notice:
         document.validate_text("落款", self.signed, needed=False)
         document.validate_text("类别", self.kind, 24)
         document.validate_phone(self.phone)
-        document.validate_url_for_qr_code(self.link)
+        document.validate_url_for_qr_code(self.link, needed=False)
         document.validate_alphanumeric_code("校验码", self.day_code, needed=False)
         document.validate_alphanumeric_code("编号", self.number, needed=False)
         document.validate_choice("纸张", self.paper, ("A4", "A3"))
@@ -86,7 +86,7 @@ class Notice:
             "day": format_chinese_date(self.day),
             "phone": self.phone,
             "link": self.link,
-            "qr": draw_qr_code(self.link),
+            "qr": draw_qr_code(self.link) if self.link else None,
             "day_code": self.day_code,
             "number": self.number,
             "kind": join_lines_with_spaces(self.kind),

@@ -28,7 +28,7 @@ class PhonePicture:
     facts
         Pairs of a label and its value; a line end in a value is kept.
     link, scan
-        The address in the QR code, and what it is for; a line end in that is kept.
+        The address in the QR code, or empty, and what it is for; a line end in that is kept.
     foot
         Small print below that line, such as the number and the day; may be empty.
 
@@ -54,7 +54,7 @@ class PhonePicture:
         document.validate_text("扫码", self.scan)
         document.validate_text_list("内容", [text for fact in self.facts for text in fact], document.MANY, at_most=80)
         document.validate_text_list("落款", self.foot, at_most=4)
-        document.validate_url_for_qr_code(self.link)
+        document.validate_url_for_qr_code(self.link, needed=False)
 
     @property
     def heading(self) -> str:
@@ -71,5 +71,5 @@ class PhonePicture:
             "facts": [[join_lines_with_spaces(label), split_paragraphs([value])] for label, value in self.facts],
             "scan": split_paragraphs([self.scan]),
             "foot": split_paragraphs(self.foot),
-            "qr": draw_qr_code(self.link),
+            "qr": draw_qr_code(self.link) if self.link else None,
         }

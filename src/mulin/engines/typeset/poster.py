@@ -29,7 +29,7 @@ class Poster:
     signed, day
         Who gives notice (the community when empty), and when.
     phone, link
-        Whom to ring; where it stands on the web (also as QR code).
+        Whom to ring; where it stands on the web (also as QR code), or empty.
     scan
         What the QR code is for, a short line; may be empty.
     day_code, number
@@ -69,7 +69,7 @@ class Poster:
         document.validate_text("落款", self.signed, needed=False)
         document.validate_text("扫码", self.scan, 60, needed=False)
         document.validate_phone(self.phone)
-        document.validate_url_for_qr_code(self.link)
+        document.validate_url_for_qr_code(self.link, needed=False)
         document.validate_alphanumeric_code("校验码", self.day_code, needed=False)
         document.validate_alphanumeric_code("编号", self.number, needed=False)
         document.validate_choice("纸张", self.paper, ("A4", "A3"))
@@ -92,7 +92,7 @@ class Poster:
             "phone": self.phone,
             "link": self.link,
             "scan": join_lines_with_spaces(self.scan),
-            "qr": draw_qr_code(self.link),
+            "qr": draw_qr_code(self.link) if self.link else None,
             "day_code": self.day_code,
             "number": self.number,
             "paper": self.paper,

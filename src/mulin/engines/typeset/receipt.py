@@ -44,7 +44,7 @@ class Slip:
     phone, hours
         Whom to ring, and when somebody picks up.
     link
-        Address behind the QR code; short, so that the code is coarse.
+        Address behind the QR code; short, so that the code is coarse. Empty for a slip without a code.
     handed_to
         Whom the slip is for, so that a stack can be given out; printed below the fold.
     reissued
@@ -94,7 +94,7 @@ class Slip:
         document.validate_text("接听时间", self.hours, 60, needed=False)
         document.validate_text("交给", self.handed_to, 120, needed=False)
         document.validate_phone(self.phone)
-        document.validate_url_for_qr_code(self.link)
+        document.validate_url_for_qr_code(self.link, needed=False)
         document.validate_choice("纸张", self.paper, ("roll", "A5"))
         if self.heard > self.recorded:
             raise BadSheet("登记日期", "不能早于听到的日期")
@@ -124,7 +124,7 @@ class Slip:
             "phone": self.phone,
             "hours": join_lines_with_spaces(self.hours),
             "link": self.link,
-            "qr": draw_qr_code(self.link),
+            "qr": draw_qr_code(self.link) if self.link else None,
             "handed_to": join_lines_with_spaces(self.handed_to),
             "reissued": self.reissued,
             "paper": self.paper,

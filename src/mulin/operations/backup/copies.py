@@ -62,7 +62,7 @@ def copy_keys_file_to_mirror(keys: Path, plan: BackupSettings, *, now: datetime)
 
 def _require_usable_backup_mirror(shelf: BackupFolder, made: BackupResult) -> None:
     if not shelf.root.is_dir():
-        raise Unusable("没有这个文件夹，请看盘挂上了没有。 No such folder: is the disk mounted?")
+        raise Unusable("没有这个文件夹，请看 U 盘或硬盘接上了没有。 No such folder: is the disk mounted?")
     if shelf.sets == made.folder.parent:
         raise Unusable("这就是备份自己的文件夹，请另指一处。 This is the backup folder itself.")
     if {order.read_sort_key_from_manifest(one / MANIFEST)[0] for one in shelf.list_complete_sets()} - {

@@ -18,7 +18,7 @@ from mulin import __version__
 from mulin.core import storage
 from mulin.operating_system import replace_path, sync_to_disk
 from mulin.operations import server_reports
-from mulin.operations.backup import encryption, keys_file, manifest
+from mulin.operations.backup import encryption, keys_file, manifest, recovery_key
 from mulin.operations.backup.backup_folder import (
     MANIFEST,
     BackupFolder,
@@ -164,6 +164,8 @@ def _write_backup_set(
         (f"{snapshot.suffix}{ending}", snapshot.data()),
     ):
         parts.append(BackupPart(part, *write_backup_part(making / part, source, sealed_to)))
+    secret_keys = recovery_key.encrypt_secret_keys([settings.SECRET_KEY, *map(str, settings.SECRET_KEY_FALLBACKS)])
+    parts.append(BackupPart(recovery_key.PART, *write_backup_part(making / recovery_key.PART, [secret_keys], None)))
     files = list(_back_up_files(making, shelf, sealed_to))
     listed = "".join(f"{json.dumps(one)}\n" for one in files).encode()
     parts.append(BackupPart("files.jsonl", *write_backup_part(making / "files.jsonl", [listed], None)))

@@ -7,6 +7,7 @@ import json
 import os
 from dataclasses import asdict, dataclass, field
 from datetime import datetime
+from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
@@ -62,6 +63,7 @@ class Manifest:
         return next(part for part in self.parts if part.name.startswith(name))
 
 
+@lru_cache(maxsize=4)  # slow on purpose, and the checklist asks on every visit
 def fingerprint_secret_key(secret: str) -> str:
     """Return a fingerprint that tells secret keys apart without revealing them."""
     return hashlib.pbkdf2_hmac("sha256", secret.encode(), b"mulin backup", 100_000).hex()[:16]

@@ -5,14 +5,14 @@ from __future__ import annotations
 import json
 import shutil
 import tarfile
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
 import pyrage
 
-from mulin.operations.backup import manifest, order
+from mulin.operations.backup import choices, manifest, order
 from mulin.operations.backup.backup_folder import MANIFEST, BackupFolder
 from mulin.operations.backup.manifest import Manifest
 from mulin.operations.backup.refusals import Unusable
@@ -45,7 +45,7 @@ def opened(source: Path, identity: Path | None, scratch: Path) -> Iterator[Opene
     Unusable
         Not a set, not finished, changed, cut off, of a newer version, or encrypted and no key given.
     """
-    folder = _locate_backup_set_folder(source, scratch)
+    folder = locate_backup_set_folder(source, scratch)
     closed = manifest.read_manifest(folder)
     own = read_age_encryption_private_key(identity) if identity else None
     if closed.recipient and own is None:
@@ -105,9 +105,27 @@ def get_newest_backup_set(sets: list[Path]) -> Path:
     return sets[-1]
 
 
-def _locate_backup_set_folder(source: Path, scratch: Path) -> Path:
+def list_backup_folders(disk: Path) -> list[Path]:
+    """List the folders in which the checklist's second place has put finished backups on a disk."""
+    folders = sorted(disk.glob(f"{choices.FOLDER_PREFIX}*"))
+    return [folder for folder in folders if BackupFolder(folder).list_complete_sets()]
+
+
+def _find_backup_folder_on_disk(source: Path) -> Path:
+    folders = [] if BackupFolder(source).sets.is_dir() else list_backup_folders(source)
+    if len(folders) > 1:
+        names = "、".join(folder.name for folder in folders)
+        raise Unusable(f"那里有几套睦邻的备份，请写明是哪一个：{names}。 Name one of these folders.")
+    return folders[0] if folders else source
+
+
+def locate_backup_set_folder(source: Path, scratch: Path, only: Container[str] | None = None) -> Path:
+    """Return the set that a path means: itself, the newest of its backup folder or disk, or the one in its tar.
+
+    A tar is unpacked into `scratch`; with `only`, just the files of those names.
+    """
     if source.is_dir():
-        sets = BackupFolder(source).list_complete_sets()
+        sets = BackupFolder(_find_backup_folder_on_disk(source)).list_complete_sets()
         return get_newest_backup_set(sets) if sets and not (source / MANIFEST).exists() else source
     if not source.is_file():
         raise Unusable(f"没有这份备份：{source}。 There is no such backup.")
@@ -116,7 +134,8 @@ def _locate_backup_set_folder(source: Path, scratch: Path) -> Path:
     try:
         with tarfile.open(source) as archive:
             for member in archive:
-                _extract_tar_member(archive, member, target)
+                if only is None or PurePosixPath(member.name).name in only:
+                    _extract_tar_member(archive, member, target)
     except (tarfile.TarError, EOFError, OSError) as error:
         raise Unusable(f"{source.name} 不是完好的备份包。 This is no whole archive of a backup.") from error
     inside = [path.parent for path in sorted(target.rglob(MANIFEST))]

@@ -67,6 +67,7 @@ def _restore_and_smoke_test_backup(folder: Path, identity: Path | None) -> tuple
             **os.environ,
             "MULIN_HOME": str(home),
             "MULIN_FILMS": "",
+            "MULIN_DESKTOP": "",
             **dict.fromkeys(storage_settings.S3_VARIABLES, ""),
             **database,
         }  # the proxy's folder and the object store are the living installation's

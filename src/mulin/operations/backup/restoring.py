@@ -22,7 +22,7 @@ from mulin.core import storage
 from mulin.core.records import checks
 from mulin.core.records.models import Attachment, Sealed, SealKey
 from mulin.operating_system import sync_to_disk
-from mulin.operations.backup import encryption, erasure_replay, keys_file, order, restore_marker
+from mulin.operations.backup import encryption, erasure_replay, keys_file, order, recovery_key, restore_marker
 from mulin.operations.backup.backup_folder import open_scratch_folder
 from mulin.operations.backup.keys_file import KeysFile
 from mulin.operations.backup.manifest import Manifest, fingerprint_secret_key
@@ -39,6 +39,10 @@ from mulin.operations.backup.streams import GunzipWriter, create_owner_only_file
 from mulin.operations.moving import schemas
 
 BATCH = 500
+OTHER_KEY = (
+    "MULIN_SECRET_KEY 和原来的不一样。找到恢复密钥以后，加上 --recovery-key 再运行一次这条命令。 "
+    "MULIN_SECRET_KEY is not the former one. Once you have the recovery key, run this again with --recovery-key."
+)
 
 ProgressCallback = Callable[[str], None]
 
@@ -146,11 +150,7 @@ def restore_backup_set(
     step("附件 · files")
     _restore_files(found, films=films)
     if found.manifest.secret != fingerprint_secret_key(settings.SECRET_KEY):
-        done.told.append(
-            "MULIN_SECRET_KEY 和原来的不一样：回执、邻里卡和手机验证都会不认得，身份证号读不出来。请设成原来的那一个。 "
-            "MULIN_SECRET_KEY is not the former one: slips, cards and second factors will not be recognised, "
-            "and identity numbers cannot be read."
-        )
+        done.told.append(f"{OTHER_KEY}\n{recovery_key.LOST_WITHOUT_KEY}")
     step("升级 · migrations")
     before = len(found.manifest.migrations)
     call_command("migrate", verbosity=0, interactive=False)

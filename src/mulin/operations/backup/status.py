@@ -14,11 +14,12 @@ from mulin.core.db import servers
 from mulin.core.storage import StorageUnavailable
 from mulin.operating_system import replace_path
 from mulin.operations import server_reports
-from mulin.operations.backup import manifest
+from mulin.operations.backup import choices, manifest
 from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention, parse_backup_set_name
 from mulin.operations.backup.refusals import Unusable
 
 DRILL = "drill.json"
+COPY_VARIABLE = "MULIN_BACKUP_COPY_DIR"
 
 
 @dataclass(frozen=True)
@@ -69,7 +70,7 @@ class DrillResult:
 
 
 def read_backup_settings() -> BackupSettings:
-    """Read the backup settings from the environment.
+    """Read the backup settings from the environment and the administrator's choices.
 
     Raises
     ------
@@ -79,14 +80,34 @@ def read_backup_settings() -> BackupSettings:
     from django.conf import settings  # noqa: PLC0415 - also read where Django is not set up yet
 
     production = settings.MULIN_MODE == "production"
+    second_place = _read_folder_setting(COPY_VARIABLE) or choices.find_second_place(settings.HOME)
     return BackupSettings(
         on=os.environ.get("MULIN_BACKUP", "on" if production else "off") == "on",
         root=Path(os.environ.get("MULIN_BACKUP_DIR") or settings.HOME / "backups").resolve(),
         rule=BackupRetention.parse_setting(os.environ.get("MULIN_BACKUP_KEEP", "14,8,3")),
         recipient=os.environ.get("MULIN_BACKUP_RECIPIENT", ""),
-        sets_copy=_read_folder_setting("MULIN_BACKUP_COPY_DIR"),
-        keys_copy=_read_folder_setting("MULIN_BACKUP_KEYS_DIR") or _read_folder_setting("MULIN_BACKUP_COPY_DIR"),
+        sets_copy=second_place,
+        keys_copy=_read_folder_setting("MULIN_BACKUP_KEYS_DIR") or second_place,
     )
+
+
+def find_place_apart_from_data() -> Path | None:
+    """Return where backups lie outside the data folder, or None."""
+    from django.conf import settings  # noqa: PLC0415
+
+    try:
+        plan = read_backup_settings()
+    except Unusable:
+        return None
+    return plan.sets_copy or (None if plan.root.is_relative_to(settings.HOME) else plan.root)
+
+
+def is_recovery_key_kept() -> bool:
+    """Return whether the administrator has put away the recovery key of the present secret key."""
+    from django.conf import settings  # noqa: PLC0415
+
+    kept_key = choices.read_backup_choices(settings.HOME).kept_key
+    return bool(kept_key) and kept_key == manifest.fingerprint_secret_key(settings.SECRET_KEY)
 
 
 def _read_folder_setting(name: str) -> Path | None:

@@ -13,6 +13,7 @@ from django.conf import settings
 from django.core import checks
 
 from mulin.core.notifications import backends
+from mulin.core.notifications.gateways import group_robot
 from mulin.core.notifications.template_fields import TemplateKind
 from mulin.operations import storage_settings
 from mulin.operations.checking.finding import UNSAFE, WARNING, Finding
@@ -30,6 +31,7 @@ KNOWN_VARIABLES = frozenset(
         "MULIN_BIND",
         "MULIN_CACHE",
         "MULIN_DATA",
+        "MULIN_DESKTOP",
         "MULIN_DISTRICT",
         "MULIN_EMAIL",
         "MULIN_EMAIL_FROM",
@@ -48,9 +50,12 @@ KNOWN_VARIABLES = frozenset(
         "MULIN_MODE",
         "MULIN_NIGHT_MINUTE",
         "MULIN_POLICE",
+        "MULIN_ROBOT_SECRET",
+        "MULIN_ROBOT_URL",
         "MULIN_SECRET_KEY",
         "MULIN_SECRET_KEY_FALLBACKS",
         "MULIN_SETTINGS",
+        "MULIN_SHARED",
         "MULIN_SMS",
         "MULIN_SMS_ID",
         "MULIN_SMS_SECRET",
@@ -92,6 +97,7 @@ def check_environment(environ: Mapping[str, str] = os.environ) -> Iterator[Findi
     yield from _check_hosts_and_https()
     yield from check_unknown_variables(environ)
     yield from _check_notification_gateways()
+    yield from _check_group_robot()
     yield from _check_public_video_folder()
     yield from _check_alert_recipients()
     yield from _check_software_versions()
@@ -186,12 +192,21 @@ def _check_notification_gateways() -> Iterator[Finding]:
                 UNSAFE, "port", f"{setting}={name} 没有设全，{way.label}发不出去。", f"{setting}={name} is incomplete.",
                 *fault,
             )  # fmt: skip
-        elif name and backends.find_channel_backend(way) is None:
+        elif name and backends.load_backend(way) is None:
             yield Finding(
                 UNSAFE, "port", f"{setting}={name} 用不了，{way.label}发不出去。", f"{setting}={name} names no port.",
                 "请写 file、console、aliyun（短信）、official（微信）、smtp（邮件），或者自己的 package.module:Class。",
                 "Write file, console, aliyun (SMS), official (WeChat), smtp (e-mail) or package.module:Class.",
             )  # fmt: skip
+
+
+def _check_group_robot() -> Iterator[Finding]:
+    try:
+        group_robot.find_group_robot()
+    except backends.SettingError as fault:
+        yield Finding(
+            UNSAFE, "robot", "群机器人没有设好，提醒发不出去。", "The group robot cannot be used.", *fault.args
+        )
 
 
 def _check_alert_recipients() -> Iterator[Finding]:

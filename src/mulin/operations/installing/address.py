@@ -13,7 +13,7 @@ from mulin.operations import address_parsing
 from mulin.operations.django_setup import NotReady
 
 PORT = 8000
-LOCAL_ENDINGS = (".lan", ".local", ".internal", ".home.arpa")
+THIS_COMPUTER = f"127.0.0.1:{PORT}"
 
 
 @dataclass(frozen=True)
@@ -46,7 +46,7 @@ def parse_site_address(typed: str) -> SiteAddress:
     mistyped = number.is_unspecified if number else host.replace(".", "").isdecimal() or host[0] in "*."
     if mistyped or port == 0 or parts.scheme not in {"", "http", "https"} or "@" in text:
         raise _build_address_error(typed)
-    local = not number.is_global if number else "." not in host or host.endswith(LOCAL_ENDINGS)
+    local = address_parsing.is_private_host(host)
     if parts.scheme == "https" or not (parts.scheme or local):
         origin = f"https://{host}" + (f":{port}" if port not in {None, 443} else "")
         return SiteAddress(origin, f"127.0.0.1:{PORT + (port == PORT)}", local or number is not None)

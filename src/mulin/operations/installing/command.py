@@ -8,25 +8,27 @@ import secrets
 import subprocess
 import sys
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from mulin import operating_system
 from mulin.operations import address_parsing, create_admin, settings_file
 from mulin.operations.django_setup import NotReady, prepare
-from mulin.operations.installing.address import SiteAddress, parse_site_address
+from mulin.operations.installing.address import THIS_COMPUTER, SiteAddress, parse_site_address
 from mulin.operations.installing.service_files import write_service_files
 
-THIS_COMPUTER = "127.0.0.1:8000"
-UNSAVED_VARIABLES = ("MULIN_SETTINGS", "MULIN_TRACEBACK", "MULIN_SOAK", "MULIN_TEST")
-NO_NAME = """请写上街道的名称：mulin init --street 百果街道 --address mulin.example.cn
-Name the sub-district with --street, as above."""
+if TYPE_CHECKING:
+    from mulin.core.places.models import Place
+
+UNSAVED_VARIABLES = ("MULIN_SETTINGS", "MULIN_TRACEBACK", "MULIN_SOAK", "MULIN_TEST", "MULIN_DESKTOP")
+NO_NAME = """请写上街道或社区的名称：mulin init --street 百果街道 --address mulin.example.cn
+Name the sub-district or community with --street, as above."""
 NO_KEY = """这里已经有一套睦邻，但是找不到它的密钥。请放回原来的 mulin.env，或者设好 MULIN_SECRET_KEY。
 An installation lives here, but its key is missing. Put its mulin.env back, or set MULIN_SECRET_KEY."""
 
 
 def add_init_parser(commands: Any) -> None:
     one: argparse.ArgumentParser = commands.add_parser("init", help="set up a real, empty installation")
-    one.add_argument("--street", default="", metavar="NAME", help="name of the sub-district")
+    one.add_argument("--street", default="", metavar="NAME", help="name of the sub-district, or of a community alone")
     one.add_argument("--address", default="", metavar="URL", help=f"what people open; else {THIS_COMPUTER}")
     one.add_argument("--code", default="", help="2 to 8 capital letters; else the initials of the name")
     one.add_argument("--home", type=Path, metavar="DIR", help="folder of the data; else the user's data folder")
@@ -52,7 +54,7 @@ def run_init_command(args: argparse.Namespace) -> int:
 def _set_up_installation(args: argparse.Namespace, path: Path) -> None:
     stored = settings_file.read_settings_file(path)
     if not stored and sys.stdin.isatty():
-        args.street = args.street or _prompt_operator("街道的名称 Name of the sub-district: ")
+        args.street = args.street or _prompt_operator("街道或社区的名称 Name of the sub-district or community: ")
         args.address = args.address or _prompt_operator(f"大家打开的网址 Address that people open [{THIS_COMPUTER}]: ")
         if not args.service and parse_site_address(args.address or THIS_COMPUTER).https:
             answer = _prompt_operator("写好 systemd 和 Caddy 的文件吗 Write the systemd and Caddy files? [Y/n] ")
@@ -111,6 +113,7 @@ def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, st
     from django.conf import settings  # noqa: PLC0415
     from django.db import connection  # noqa: PLC0415
 
+    from mulin.core.groups.committees import parse_community_name  # noqa: PLC0415
     from mulin.core.places.actions import clean_place_code, clean_place_name  # noqa: PLC0415
     from mulin.core.places.codes import suggest_place_code  # noqa: PLC0415
     from mulin.core.places.models import Kind, Place  # noqa: PLC0415
@@ -123,13 +126,14 @@ def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, st
     if "places_place" in connection.introspection.table_names() and (known := streets.first()):
         if why := preflight.find_startup_obstacle() or ("" if had_key else NO_KEY):
             raise NotReady(why)
-        if args.street and clean_place_name(args.street) != known[0]:
+        if args.street and known[0] not in {typed := clean_place_name(args.street), parse_community_name(typed)[0]}:
             raise NotReady(f"这里已经是{known[0]}，什么也没有改。 Another sub-district lives here.")
         return known
     if why := preflight.check_unknown_migrations() or ("" if args.street.strip() else NO_NAME):
         raise NotReady(why)
     name = clean_place_name(args.street)
-    return name, clean_place_code(Kind.STREET, args.code or suggest_place_code(name.removesuffix("办事处")))
+    short_name = parse_community_name(name)[0].removesuffix("办事处")
+    return name, clean_place_code(Kind.STREET, args.code or suggest_place_code(short_name))
 
 
 def _create_tables() -> None:
@@ -147,6 +151,20 @@ def _create_tables() -> None:
         raise NotReady("表没有建成，改好以后再运行一次 mulin init。 The tables were not made; run `mulin init` again.")
 
 
+def _get_or_create_site(name: str, code: str) -> Place:
+    """Return the sub-district; a new installation under the name of a community or village is that one's alone."""
+    from django.utils import timezone  # noqa: PLC0415
+
+    from mulin.core.groups.committees import parse_community_name  # noqa: PLC0415
+    from mulin.core.places.queries import find_subdistrict  # noqa: PLC0415
+    from mulin.operations.installing.community_alone import create_community_alone  # noqa: PLC0415
+
+    community_name, kind = parse_community_name(name)
+    if kind and find_subdistrict() is None:
+        return create_community_alone(community_name, kind, code, timezone.now())
+    return create_admin.get_or_create_street(name, code, timezone.now())
+
+
 def _finish_installation(args: argparse.Namespace, path: Path, name: str, code: str) -> None:
     from django.conf import settings  # noqa: PLC0415
     from django.db import transaction  # noqa: PLC0415
@@ -156,11 +174,11 @@ def _finish_installation(args: argparse.Namespace, path: Path, name: str, code: 
     from mulin.core.access.actions.first_admin import create_first_admin_link  # noqa: PLC0415
 
     with transaction.atomic():
-        street = create_admin.get_or_create_street(name, code, timezone.now())
+        street = _get_or_create_site(name, code)
         token = create_first_admin_link(now=timezone.now())
     origin = settings.MULIN_ORIGIN
     said = [f"{street.name}（{street.code}）", f"数据 data      {settings.HOME}", f"设置 settings  {path}"]
-    said.append("设置里有密钥，请另抄一份收好。 It holds the key: keep a copy elsewhere.")
+    said.append("请照开通清单保存恢复密钥。 Keep the recovery key, as the checklist says.")
     if not settings.HTTPS:
         said.append("没有用 HTTPS，只适合本机或封闭的内网。 No HTTPS: for this computer or a closed network only.")
     if args.service:

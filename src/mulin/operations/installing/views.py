@@ -1,8 +1,11 @@
-"""The page behind the link that `mulin init` prints."""
+"""The pages through which an administrator gets in without a colleague: the first one, and one locked out."""
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 from django import forms
+from django.conf import settings
 from django.db import transaction
 from django.http import HttpResponse
 from django.shortcuts import redirect, render
@@ -13,13 +16,21 @@ from django.views.decorators.cache import never_cache
 from django.views.decorators.debug import sensitive_post_parameters
 
 from mulin.core import events
-from mulin.core.access import actions, pending_sign_in, tokens
+from mulin.core.access import actions, pending_sign_in, rate_limits, tokens
 from mulin.core.access.actions.first_admin import PURPOSE, create_first_admin_login, is_first_admin_link_valid
 from mulin.core.access.forms import NewPasswordForm
+from mulin.core.access.models import Login, RoleGrant
+from mulin.core.access.refusals import TooManyTries
+from mulin.core.refusals import Refusal
+from mulin.core.web.office_computer import is_at_office_computer
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
+from mulin.operations import create_admin
+from mulin.operations.backup import recovery_key
 
 SESSION_KEY = "access.first"
+RECOVERY_TRIES = 10
+RECOVERY_WINDOW = timedelta(minutes=15)
 
 
 class FirstAdminForm(NewPasswordForm):
@@ -53,3 +64,47 @@ def create_first_admin(request: Request) -> HttpResponse:
             pending_sign_in.start_pending_sign_in(request, login, onward=reverse("checklist:steps"), now=now)
             return redirect("access:second")
     return render(request, "installing/first_steward.html", {"form": form}, status=get_form_status_code(request))
+
+
+class RecoverAdminForm(forms.Form):
+    """A form for an administrator's username and the installation's recovery key."""
+
+    username = forms.CharField(label=_("登录名"), max_length=60)
+    key = forms.CharField(label=_("恢复密钥"), max_length=60, widget=forms.TextInput(attrs={"autocomplete": "off"}))
+
+
+def _reset_admin(username: str, key: str) -> tuple[Login, str]:
+    """Return an administrator and her new initial password; her second factor is reset."""
+    now = timezone.now()
+    if not rate_limits.consume_rate_limit_attempt("recover:", limit=RECOVERY_TRIES, window=RECOVERY_WINDOW, now=now):
+        raise TooManyTries
+    if not recovery_key.is_recovery_key_of(settings.SECRET_KEY, key):
+        raise Refusal(_("恢复密钥不对，请照纸上再核对一遍。"))
+
+    administrators = Login.objects.filter(
+        role_grants__in=RoleGrant.objects.current(timezone.localdate(now)).filter(role=create_admin.ROLE)
+    ).distinct()
+    login = administrators.filter(username__iexact=username).first()
+    if login is None:
+        names = _("、").join(administrators.values_list("username", flat=True))
+        raise Refusal(_("管理员的登录名是：%(names)s。") % {"names": names})
+
+    _name, password = create_admin.create_or_reset_admin(
+        name=login.display_name, username=login.username, street_name="", code="", now=now
+    )
+    login.refresh_from_db()
+    return login, password
+
+
+@declare_page_access(everybody=True, post=True)
+@sensitive_post_parameters("key")
+@never_cache
+def recover_admin(request: Request) -> HttpResponse:
+    """Let an administrator who lost her password or codes back in, with the recovery key and at this computer."""
+    form = RecoverAdminForm(request.POST or None) if is_at_office_computer(request) else None
+    context: dict[str, object] = {"form": form}
+    if form is not None and form.is_valid():
+        with refusal_as_form_error(form):
+            login, password = _reset_admin(**form.cleaned_data)
+            return render(request, "installing/recover_admin.html", {"login": login, "password": password})
+    return render(request, "installing/recover_admin.html", context, status=get_form_status_code(request))

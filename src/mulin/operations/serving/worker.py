@@ -6,6 +6,7 @@ import logging
 import signal
 import threading
 import time
+from contextlib import ExitStack, suppress
 
 from django.conf import settings
 from django.db import connections
@@ -15,17 +16,20 @@ from mulin import operating_system
 from mulin.core.db import servers, shared_cache
 from mulin.core.jobs.running import run_next_job
 from mulin.core.jobs.work import Stopped
+from mulin.core.notifications.backends import SettingError
 from mulin.core.records import vacuum
 from mulin.core.storage import StorageUnavailable
 from mulin.operations import server_reports
 from mulin.operations.backup import status
 from mulin.operations.backup.other_servers import refresh_local_backup_keys
 from mulin.operations.backup.refusals import Unusable
+from mulin.operations.installing.empty_home import RUNNING_LOCK
 from mulin.operations.serving.clock_jumps import ClockJumpDetector
 from mulin.operations.serving.peer_checks import WorkerPresence
 from mulin.operations.tick import run_minute_tick
 from mulin.operations.upkeep.alerts import AlertSender
 from mulin.operations.upkeep.system_status import HEARTBEAT_FILE
+from mulin.operations.upkeep.urgent_tasks import announce_new_urgent_tasks
 
 MINUTE = 60
 IDLE_SECONDS = 0.5  # seconds between two looks for work
@@ -39,6 +43,14 @@ def run_worker_loop(stop: threading.Event, presence: WorkerPresence | None = Non
 
     Errors are logged and the work is retried: a worker ends only when it is told to.
     """
+    with ExitStack() as held:
+        # The lock tells a restore that this installation is in use. A second worker goes on without it.
+        with suppress(operating_system.LockBusyError, OSError):
+            held.enter_context(operating_system.lock_file(settings.HOME / RUNNING_LOCK, wait=False))
+        _run_until_stopped(stop, presence)
+
+
+def _run_until_stopped(stop: threading.Event, presence: WorkerPresence | None) -> None:
     ticked = -float(MINUTE)
     clock = ClockJumpDetector()
     alerts = AlertSender()
@@ -86,6 +98,9 @@ def _sync_with_other_servers(presence: WorkerPresence, clock: ClockJumpDetector)
 def _send_due_alerts(alerts: AlertSender, clock: ClockJumpDetector) -> None:
     try:
         alerts.send_due_alerts(timezone.now(), clock_jumped=clock.jumped)
+        announce_new_urgent_tasks(timezone.now())
+    except (OSError, SettingError):
+        log.warning("the group robot was not told; it is tried again in a minute")
     except Stopped:
         log.info("stopped while alerts were sent")
     except Exception:

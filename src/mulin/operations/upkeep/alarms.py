@@ -6,11 +6,13 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
+from django.conf import settings
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.dates import to_local_date
 from mulin.core.registry import Registry
+from mulin.operations.backup import status
 from mulin.operations.upkeep.system_status import SystemStatus
 
 Text = str | Promise
@@ -45,6 +47,7 @@ def list_operator_alarms(facts: SystemStatus, now: datetime) -> list[OperatorAla
         *_list_job_and_storage_alarms(facts, now),
         *_list_backup_alarms(facts, now),
         *_list_incomplete_backup_alarms(facts),
+        *_list_office_computer_alarms(),
         *_list_register_alarms(facts, now),
         *(alarm for list_alarms in _sources.values() for alarm in list_alarms(now)),
     ]
@@ -53,6 +56,8 @@ def list_operator_alarms(facts: SystemStatus, now: datetime) -> list[OperatorAla
 
 def _list_job_and_storage_alarms(facts: SystemStatus, now: datetime) -> Iterator[OperatorAlarm]:
     start = _("重新启动睦邻：systemctl restart mulin；再看 journalctl -u mulin 说了什么。")
+    if settings.MULIN_DESKTOP:
+        start = _("关掉睦邻的窗口，再双击“启动睦邻”。")
     if facts.overdue_since and now - facts.overdue_since > MAX_WORKER_DELAY:
         yield OperatorAlarm(True, _("后台没有在干活：有事排了十分钟以上还没有人接。"), start)
     elif facts.worker_seen and now - facts.worker_seen > MAX_WORKER_DELAY:
@@ -88,9 +93,9 @@ def _list_backup_alarms(facts: SystemStatus, now: datetime) -> Iterator[Operator
         yield OperatorAlarm(
             True,
             _("最近一天没有做成备份。"),
-            _("运行 mulin backup，看它说什么；磁盘有没有满，备份的文件夹能不能写。"),
+            _("按“备份”再做一次，看它说什么；磁盘有没有满，备份的文件夹能不能写。"),
         )
-    if facts.backup and facts.production and not facts.encrypted:
+    if facts.backup and facts.production and not facts.encrypted and not settings.MULIN_DESKTOP:
         yield OperatorAlarm(
             False,
             _("备份没有加密，拿到硬盘的人就能看。"),
@@ -113,7 +118,7 @@ def _list_backup_alarms(facts: SystemStatus, now: datetime) -> Iterator[Operator
 def _list_incomplete_backup_alarms(facts: SystemStatus) -> Iterator[OperatorAlarm]:
     if facts.copy_missing:
         yield OperatorAlarm(
-            True, _("最近的备份没有抄到第二个地方。"), _("看那块盘挂上了没有、满了没有，再运行 mulin backup。")
+            True, _("最近的备份没有抄到第二个地方。"), _("看 U 盘或硬盘接上了没有、满了没有，再按“备份”。")
         )
     if facts.backup and facts.backup.missing:
         yield OperatorAlarm(
@@ -127,6 +132,15 @@ def _list_incomplete_backup_alarms(facts: SystemStatus) -> Iterator[OperatorAlar
             _("有一份旧备份的台账比现在的还长。"),
             _("运行 mulin backup 看是哪一份。是特意退回来的，就把它挪走；不是，就是丢了数据，请恢复它。"),
         )
+
+
+def _list_office_computer_alarms() -> Iterator[OperatorAlarm]:
+    if not settings.MULIN_DESKTOP:
+        return
+    if status.find_place_apart_from_data() is None:
+        yield OperatorAlarm(False, _("备份只在这台电脑上。"), _("按“备份”，再选“备份的第二个位置”。"))
+    if not status.is_recovery_key_kept():
+        yield OperatorAlarm(False, _("还没有保存恢复密钥。"), _("按“备份”，再选“恢复密钥”。"))
 
 
 def _list_register_alarms(facts: SystemStatus, now: datetime) -> Iterator[OperatorAlarm]:
@@ -143,7 +157,7 @@ def _list_register_alarms(facts: SystemStatus, now: datetime) -> Iterator[Operat
             _("不要重启，也不要改数据；运行 mulin verify 看清是哪几条，拿贴出来的校验码比对，请两个人一起看。"),
         )
     if facts.verified and now - facts.verified.at > NIGHTLY_INTERVAL + timedelta(days=1):
-        yield OperatorAlarm(False, _("台账有两夜没有核对了。"), _("夜里机器要开着；也可以现在运行 mulin verify。"))
+        yield OperatorAlarm(False, _("台账有两夜没有核对了。"), _("开机以后会自己补上；也可以现在运行 mulin verify。"))
     if facts.sealed_day and to_local_date(now) - facts.sealed_day > timedelta(days=1):
         yield OperatorAlarm(
             True,

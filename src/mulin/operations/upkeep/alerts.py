@@ -1,7 +1,7 @@
-"""Sending of grave alarms to the phone numbers and e-mail addresses in MULIN_ALERT_TO, each once a day.
+"""Sending of grave alarms to the phone numbers and e-mail addresses in MULIN_ALERT_TO and to the group robot.
 
-Alerts go straight to the gateways and need nothing stored, because the problem may be the disk or the
-database.
+Each is sent once a day. Alerts go straight to the gateways and need nothing stored, because the problem may be
+the disk or the database.
 """
 
 from __future__ import annotations
@@ -10,8 +10,9 @@ import hashlib
 import logging
 import os
 from contextlib import suppress
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 from itertools import product
+from typing import NamedTuple
 
 from django.conf import settings
 from django.db import Error, connections
@@ -21,6 +22,7 @@ from mulin.core import storage
 from mulin.core.dates import to_local_date
 from mulin.core.db import servers
 from mulin.core.notifications import backends, rules
+from mulin.core.notifications.gateways.group_robot import find_group_robot
 from mulin.core.notifications.models import Channel
 from mulin.operations import address_parsing, server_reports
 from mulin.operations.upkeep.alarms import list_operator_alarms
@@ -28,6 +30,7 @@ from mulin.operations.upkeep.system_status import collect_system_status
 from mulin.operations.upkeep.tasks import list_failed_nightly_jobs
 
 CHECK_INTERVAL_MINUTES = 10  # minutes; the first ones also give a machine that was off the time to catch up
+SLEEP_GAP = timedelta(hours=1)  # a computer that slept so long gets that time again
 log = logging.getLogger(__name__)
 
 
@@ -37,6 +40,25 @@ def list_alert_recipients() -> list[tuple[Channel, str]]:
         (Channel.EMAIL if "@" in to else Channel.SMS, to)
         for to in address_parsing.split_setting_list(os.environ.get("MULIN_ALERT_TO", ""))
     ]
+
+
+class _Destination(NamedTuple):
+    gateway: backends.GatewayBackend
+    to: str
+    prefix: str
+
+
+def _list_destinations() -> list[_Destination]:
+    host = next(iter(settings.ALLOWED_HOSTS), "")
+    destinations = [
+        _Destination(gateway, to, f"{host} " if way == Channel.EMAIL else "")  # SMS providers refuse a host name
+        for way, to in list_alert_recipients()
+        if (gateway := backends.find_channel_backend(way))
+    ]
+    with suppress(backends.SettingError):  # `mulin check` names it
+        if robot := find_group_robot():
+            destinations.append(_Destination(robot, "robot", ""))
+    return destinations
 
 
 def list_grave_problems(now: datetime) -> list[str]:
@@ -69,21 +91,22 @@ class AlertSender:
 
     def __init__(self) -> None:
         self.minutes = 0
+        self.last_call: datetime | None = None
         self.sent: dict[tuple[str, str], date] = {}
 
     def send_due_alerts(self, now: datetime, *, clock_jumped: bool = False) -> None:
         """Send any due alerts; called each minute. None is sent at night, and a failed one is retried."""
-        self.minutes += 1
-        if self.minutes % CHECK_INTERVAL_MINUTES or not list_alert_recipients() or rules.skip_quiet_hours(now) != now:
+        has_slept = self.last_call is not None and now - self.last_call > SLEEP_GAP
+        self.last_call = now
+        self.minutes = 1 if has_slept else self.minutes + 1
+        if self.minutes % CHECK_INTERVAL_MINUTES or not _list_destinations() or rules.skip_quiet_hours(now) != now:
             return
         found = [_("机器的钟突然快了一天以上，请对准。")] if clock_jumped else list_grave_problems(now)
         today = to_local_date(now)
-        host = next(iter(settings.ALLOWED_HOSTS), "")
-        for (way, to), trouble in product(list_alert_recipients(), found):
-            port = backends.find_channel_backend(way)
-            if port is None or self.sent.get((to, trouble)) == today:
+        for (port, to, prefix), trouble in product(_list_destinations(), found):
+            if self.sent.get((to, trouble)) == today:
                 continue
-            text = f"{host} {trouble}" if way == Channel.EMAIL else trouble  # SMS providers refuse a host name
+            text = f"{prefix}{trouble}"
             key = hashlib.sha256(f"{today} {to} {text}".encode()).hexdigest()[:32]
             try:
                 if not _was_alert_sent(key):

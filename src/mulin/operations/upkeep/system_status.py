@@ -8,13 +8,13 @@ import shutil
 import sqlite3
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, timedelta
-from importlib.metadata import PackageNotFoundError, version
 from pathlib import Path
 
 from django.conf import settings
 from django.db import connection
 from django.db.models import Subquery, Sum
 
+from mulin import __version__
 from mulin.core import storage
 from mulin.core.jobs import queries as jobs
 from mulin.core.jobs.models import Job, State
@@ -66,17 +66,6 @@ class SystemStatus:
     copy_missing: bool = False
     store_away: bool = False
     servers_differ: bool = False
-
-
-def get_mulin_version() -> str:
-    """Return the version of the installed package, or of the source tree it runs from."""
-    try:
-        return version("mulin")
-    except PackageNotFoundError:
-        import tomllib  # noqa: PLC0415 - only where nothing is installed
-
-        project = settings.PACKAGE.parent.parent / "pyproject.toml"
-        return str(tomllib.loads(project.read_text(encoding="utf-8"))["project"]["version"]) if project.exists() else ""
 
 
 def _get_database_version_and_size() -> tuple[str, int]:
@@ -142,7 +131,7 @@ def collect_system_status(now: datetime) -> SystemStatus:
     ]
     return SystemStatus(
         production=settings.PRODUCTION,
-        mulin=get_mulin_version(),
+        mulin=__version__,
         database=database,
         python=platform.python_version(),
         database_size=size,

@@ -16,6 +16,8 @@ from mulin.core.records import tasks
 from mulin.operations.backup.schedule import BACKUP, DRILL
 from mulin.operations.nightly import VERIFY
 
+FAILED_NIGHT = "upkeep.night"
+
 
 def list_failed_nightly_jobs() -> QuerySet[Job]:
     """Return the backup, drill and verification jobs whose most recent run failed."""
@@ -30,7 +32,7 @@ def _list_visible_failed_jobs(viewer: Viewer, _now: datetime) -> QuerySet[Job]:
 def register_tasks() -> None:
     tasks.register(
         tasks.TaskType(
-            name="upkeep.night",
+            name=FAILED_NIGHT,
             title=_("夜里的备份、演练或核对没有做成，请看原因"),
             verb=RUN,
             rows=_list_visible_failed_jobs,

@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.jobs import kinds, queries, queueing
 from mulin.core.jobs.models import Job, State
+from mulin.core.places.queries import find_subdistrict
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Cell, ChoiceFilter, Column, DateFilter, Link, Listing, ListTab, serve_list
@@ -30,6 +31,9 @@ def show_system_status(request: Request) -> HttpResponse:
     now = timezone.now()
     facts = collect_system_status(now)
     counts = queries.count_jobs_by_state(viewer)
+    top = find_subdistrict()
+    may_back_up = top is not None and viewer.can("access.manage", top.path) and viewer.can("system.run", top.path)
+    backup_link = [Link(_("备份"), reverse("checklist:backup"))] if may_back_up else []
     listing = Listing(
         title=_("运行状态"),
         rows=queries.list_visible_jobs(viewer, state=""),
@@ -48,7 +52,7 @@ def show_system_status(request: Request) -> HttpResponse:
             Column(_("操作"), _build_retry_button),
         ],
         export=None,
-        links=[Link(_("资料保存期限"), reverse("records:retention"))],
+        links=[*backup_link, Link(_("资料保存期限"), reverse("records:retention"))],
         per_page=PAGE_SIZE,
     )
     return serve_list(

@@ -14,6 +14,7 @@ from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
 from mulin.core.i18n.language import format_short_date
 from mulin.core.parsing import amounts
 from mulin.core.records import money
+from mulin.core.web.public_links import has_public_address
 from mulin.engines import sample
 from mulin.engines.sample.lottery import SCRIPT
 from mulin.engines.typeset import Block, Code, Column, Facts, Framed, Heading, Paragraph, Poster, Table
@@ -50,7 +51,7 @@ def _build_sign_up_blocks(file: ActivityDetails) -> Iterator[Block]:
     row = file.row
     if row.places and row.closes_at and row.closes_at <= file.now:
         closed = _("报名已经截止。现在报，有空位就进，没有就排在候补的最后。")
-        yield Framed(_("请先报名"), closed + _("扫码就能报，不用邻里卡；到窗口、打电话也行。"), "warm")
+        yield Framed(_("请先报名"), closed + _describe_ways_to_sign_up(), "warm")
     elif row.places and row.closes_at:
         said = {
             "n": row.places,
@@ -58,17 +59,15 @@ def _build_sign_up_blocks(file: ActivityDetails) -> Iterator[Block]:
             "until": formatting.format_weekday_and_time(row.closes_at),
             "words": row.words,
         }
-        note = _("扫码就能报，不用邻里卡；到窗口、打电话也行。") + (
-            _("其中 %(kept)s 个留给没法报名的人。") % said if row.kept else ""
-        )
+        note = _describe_ways_to_sign_up() + (_("其中 %(kept)s 个留给没法报名的人。") % said if row.kept else "")
         yield Framed(_("%(n)s 个名额，报名到 %(until)s") % said, note, "warm")
         yield Paragraph(
             "".join(formatting.describe_lottery_rules()) + _("抽签用“%(words)s”这句话和截止那天的校验码。") % said
         )
     elif row.traits.signs_up:
-        yield Framed(_("请先报名"), _("扫码就能报，不用邻里卡；到窗口、打电话也行。"), "warm")
+        yield Framed(_("请先报名"), _describe_ways_to_sign_up(), "warm")
     elif file.parts_to_sign_up:
-        yield Framed(_("有的项目要先报名"), _("扫码就能报，不用邻里卡；到窗口、打电话也行。"), "warm")
+        yield Framed(_("有的项目要先报名"), _describe_ways_to_sign_up(), "warm")
         yield from map(Paragraph, [*file.signing_notes, _("别的项目，来就是了。")])
     else:
         yield Framed(_("不用报名，来就是了"), tone="good")
@@ -164,3 +163,9 @@ def build_activity_report_posters(frame: ActivityPrintContext) -> list[Poster]:
         heads = [Column(_("日期"), 3), Column(_("是什么钱"), 7), Column(_("多少元"), 3, "right"), Column(_("票据"), 2)]
         blocks.append(Table(heads, sums))
     return [frame.build_poster(_("活动的账"), blocks)]
+
+
+def _describe_ways_to_sign_up() -> str:
+    if has_public_address():
+        return _("扫码就能报，不用邻里卡；到窗口、打电话也行。")
+    return _("请到社区窗口或者打电话报名。")

@@ -34,6 +34,7 @@ from mulin.core.places.queries import list_permitted_places
 from mulin.core.records import undo_window
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.public_links import to_public_url
 from mulin.core.web.submit import update_form_version
 from mulin.core.workbench import (
     Action,
@@ -63,7 +64,7 @@ STATES: dict[str, tuple[Text, str]] = {
 
 
 def _get_site_url(request: Request) -> str:
-    return request.build_absolute_uri("/").rstrip("/")
+    return to_public_url(request.build_absolute_uri("/")).rstrip("/")
 
 
 def _get_staff_issue_or_404(request: Request, uuid: UUID) -> Issue:

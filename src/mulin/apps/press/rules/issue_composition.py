@@ -223,7 +223,7 @@ def build_typesetter_story(piece: ComposedPiece, photos: Mapping[str, bytes], si
         priority=piece.weight,
         must=piece.must,
         number=piece.number,
-        link=site + piece.link if piece.link and (piece.must or piece.weight >= QR_CODE_WEIGHT) else "",
+        link=site + piece.link if site and piece.link and (piece.must or piece.weight >= QR_CODE_WEIGHT) else "",
         photo=newspaper.Photo(data=data, alt=shot.alt, caption=shot.caption, credit=shot.credit, focus=shot.focus)
         if shot and data
         else None,

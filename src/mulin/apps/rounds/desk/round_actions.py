@@ -32,6 +32,7 @@ from mulin.core.places.models import Kind
 from mulin.core.places.queries import find_place_by_address, get_community_title
 from mulin.core.refusals import Refusal, require
 from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.public_links import has_public_address, to_public_url
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action
 
@@ -141,7 +142,10 @@ def show_group_link(request: Request, uuid: UUID) -> HttpResponse:
         return redirect("rounds:link", uuid)
 
     context: dict[str, object] = {"round": round_}
+    if not has_public_address():
+        messages.warning(request, _("睦邻没有对外的网址，居民打不开链接。请上门或者打电话问。"))
+        return redirect("rounds:round", uuid)
     if round_.link_code:
-        link = request.build_absolute_uri(reverse("rounds:reply_by_link", args=[round_.link_code]))
+        link = to_public_url(request.build_absolute_uri(reverse("rounds:reply_by_link", args=[round_.link_code])))
         context |= {"text": _write_group_message(round_, link), "qr": render_qr_svg(link, _("二维码"))}
     return render(request, "rounds/link.html", context)

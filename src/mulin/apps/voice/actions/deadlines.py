@@ -22,6 +22,7 @@ from mulin.core.events import MatterLate, publish_event
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
 from mulin.core.i18n.language import format_short_date
+from mulin.core.places.queries import is_community_alone
 from mulin.core.records.calendar import load_working_calendar
 from mulin.core.records.workdays import WorkingCalendar
 from mulin.core.records.writing import write_to_register
@@ -138,7 +139,9 @@ def resume_locked_matter_clock(locked: MatterTransaction, now: datetime) -> None
 
 
 def _list_overdue_matters(now: datetime) -> QuerySet[Matter, tuple[str, str, date, datetime | None, int]]:
-    late = Matter.objects.filter(phase__in=[*LIVE], due_at__lte=now, told__lt=len(deadlines.STEPS))
+    # Nobody above a community alone reads this installation, so nobody there can be said to have been told.
+    last_step = deadlines.COMMUNITY if is_community_alone() else len(deadlines.STEPS)
+    late = Matter.objects.filter(phase__in=[*LIVE], due_at__lte=now, told__lt=last_step)
     return late.order_by("pk").values_list("thread__number", "klass", "klass_from", "due_at", "told")
 
 

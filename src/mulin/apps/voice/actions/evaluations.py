@@ -28,7 +28,7 @@ from mulin.core import gate
 from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.events import MatterClosed, MatterReopened, MeetingWanted, publish_event
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
+from mulin.core.groups.queries import get_community_committee, get_unit_of_last_resort
 from mulin.core.i18n import language
 from mulin.core.notifications.actions import cancel_notifications_about
 from mulin.core.records import attachments, idempotency
@@ -252,7 +252,7 @@ def _reopen_and_escalate_matter(locked: MatterTransaction) -> None:
     matter = locked.matter
     number = matter.thread.number
     level = min(max(locked.state.level, matter.holder.level) + 1, MEETING_LEVEL)
-    holder = get_community_committee(matter.place_path) if level == 1 else get_subdistrict_office()
+    holder = get_community_committee(matter.place_path) if level == 1 else get_unit_of_last_resort(matter.place_path)
     due = compute_response_deadline(get_matter_response_class(locked), now)
     evaluations = locked.state.counted
     locked.apply_entry(

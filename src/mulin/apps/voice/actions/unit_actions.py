@@ -31,10 +31,11 @@ from mulin.core import gate
 from mulin.core.dates import to_deadline_day
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.groups.queries import get_subdistrict_office
+from mulin.core.groups.queries import get_unit_of_last_resort
 from mulin.core.notifications import retracting
 from mulin.core.notifications.deadlines import compute_response_deadline
 from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.places.queries import is_community_alone
 from mulin.core.records import undo_window
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal, require, require_max_length
@@ -81,11 +82,12 @@ def accept_matter(
 def decline_matter(
     *, number: str, reason: str, by: Viewer, now: datetime, relayed: RelayedAnswer | None = None
 ) -> Matter:
-    """Decline a matter with a reason; it returns to the sub-district office at once and its deadline stays."""
+    """Decline a matter with a reason; it returns to the unit of last resort at once and its deadline stays."""
     clean_reason = _require_non_blank_text(reason, _("请写明为什么不归你们管，最好说出该找谁。"))
     with _lock_matter_for_unit(number, by, now, relayed=relayed) as locked:
-        office = get_subdistrict_office()
-        # The sub-district office is the last resort: there is nobody to return the matter to.
+        office = get_unit_of_last_resort(locked.matter.place_path)
+        if locked.matter.holder_id == office.pk and is_community_alone():
+            raise Refusal(_("社区不能退单。社区办不了的，请用“转外部门”。"))
         if locked.matter.holder_id == office.pk:
             raise Refusal(_("街道办是兜底的，不能再退回。"))
         locked.apply_entry(

@@ -12,7 +12,7 @@ from django.contrib import messages
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import deadlines, finishing, matters, reminders, unit_actions
+from mulin.apps.voice.actions import deadlines, finishing, matters, referrals, reminders, unit_actions
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.desk import matter_forms, relayed_answers
 from mulin.apps.voice.desk.matter_editing import build_editing_actions
@@ -27,6 +27,7 @@ from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.apps.voice.rules.state import ANSWERING
 from mulin.core import gate
 from mulin.core.i18n.language import format_deadline
+from mulin.core.places.queries import is_community_alone
 from mulin.core.web.pages import Request
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action
@@ -119,7 +120,7 @@ class MatterActions:
         watched = bool(getattr(self.matter, "watched", False))
         follow_up = partial(Action, group=_("跟进"))
         supervise = self._run_with_all_fields(reminders.supervise_matter)
-        note = _("督办要求公开，到检查日期会列入街道的待办。")
+        note = _("督办要求公开，到检查日期会列入待办。")
         return {
             "urge": follow_up(
                 _("催办"),
@@ -172,6 +173,14 @@ class MatterActions:
                 offered=matter.phase in {Phase.OPEN, Phase.ASKED} or steers,
                 note=_("派单以后，单位会在自己的页面上看到，反映人会收到通知。办理时限不变。"),
                 icon="send",
+            ),
+            "refer": follow_up(
+                _("转外部门"),
+                self._run_with_named_fields(referrals.refer_matter_outside, "where", "due", "key"),
+                partial(matter_forms.build_outside_referral_form, matter),
+                offered=is_community_alone() and referrals.can_refer_matter_outside(matter),
+                note=_("请先自行联系街道或有关部门，睦邻不会发给他们。事项仍由社区跟进，有了结果再办结。"),
+                icon="log-out",
             ),
             "agree": follow_up(
                 _("审核延期"),
@@ -332,7 +341,7 @@ class MatterActions:
                 ),
                 build_single_textarea_form(_("退单理由（公开）")),
                 offered=matter.phase in {Phase.ASKED, Phase.ACCEPTED},
-                note=_("退单后当天交给街道重新派单，办理时限不变。"),
+                note=_("退单后当天重新派单，办理时限不变。"),
                 icon="undo-2",
             ),
             "explain": unit_action(

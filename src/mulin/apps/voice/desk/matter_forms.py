@@ -63,6 +63,13 @@ def build_next_milestone_form(matter: Matter, *form_args: Any) -> forms.Form:
     return matter_handling.PlanForm(*form_args, rule=_describe_allowed_due_dates(matter))
 
 
+def build_outside_referral_form(matter: Matter, *form_args: Any) -> forms.Form:
+    """Build the form for handing a matter to a body outside (转外部门)."""
+    form = matter_handling.ReferOutsideForm(*form_args, rule=_describe_allowed_due_dates(matter))
+    form.fields["due"].label = _("哪天以前向反映人反馈结果")
+    return form
+
+
 def build_commitment_delivery_form(matter: Matter, viewer: Viewer, *form_args: Any) -> forms.Form:
     """Build the form for reporting work as done (办结), with the unit's own open commitments ticked."""
     unit = find_finishing_unit(matter, viewer)

@@ -18,6 +18,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.i18n.language import format_deadline, format_short_date
+from mulin.core.places.queries import is_community_alone
 from mulin.core.workbench import Action
 
 FOLLOW_UP = "follow-up"  # the next step that is a page of its own, not an action of the matter
@@ -95,7 +96,8 @@ def _find_skipped_steps(verbs: Collection[str]) -> set[int]:
 def _build_unit_next_step(matter: Matter, viewer: Viewer, offered: set[str], now: datetime) -> NextStep:
     """Return the next step when the unit must act; staff may record it for the unit, or urge a late unit."""
     unit = {"unit": matter.holder.title}
-    house = GroupKind.OFFICE if viewer.can("matter.steer", matter.place_path) else GroupKind.COMMITTEE
+    is_office = viewer.can("matter.steer", matter.place_path) and not is_community_alone()
+    house = GroupKind.OFFICE if is_office else GroupKind.COMMITTEE
     own = str(matter.holder.uuid) in viewer.groups or (matter.holder.kind == house and "promise" in offered)
     step, ours, theirs = {
         Phase.ASKED: ("accept", _("请签收；已经办好的，可以直接办结；不归本单位管的，请退单。"), _("等%(unit)s签收。")),
@@ -137,8 +139,17 @@ def _find_unassigned_matter_next_step(matter: Matter, viewer: Viewer, offered: s
     is_escalated = matter.phase == Phase.OPEN and matter.round > 1 and matter.holder.kind == GroupKind.OFFICE
     if is_escalated and "ask" in offered and not viewer.can("matter.steer", matter.place_path):
         return NextStep(_("已提级到街道，等街道派单。"))
-    text = _("单位已退单，由街道重新派单。") if matter.phase == Phase.RETURNED else _("还没有派单。")
+    if "refer" in offered and matter.round > 1:
+        text = _("反映人说没有解决。请重新派单；社区办不了的，请转外部门。")
+        return NextStep(text, "ask", mine=True)
+    text = _describe_returned_matter() if matter.phase == Phase.RETURNED else _("还没有派单。")
     return NextStep(text, "ask", mine=True) if "ask" in offered else NextStep(text, "reply")
+
+
+def _describe_returned_matter() -> str:
+    if is_community_alone():
+        return _("单位已退单，由社区书记重新派单或转外部门。")
+    return _("单位已退单，由街道重新派单。")
 
 
 def _describe_final_outcome(matter: Matter) -> str:

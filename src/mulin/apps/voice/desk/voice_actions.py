@@ -249,7 +249,7 @@ class VoiceActions:
             _("转外部门"),
             self._wrap_triage_action_with_redirect(self._refer_elsewhere),
             build_single_textarea_form(_("转到哪里、找谁（不公开）"), refer_readers),
-            note=_("用于不归街道管的事。转出以后不再计时。"),
+            note=_("用于要由外面的部门办理的事。转出以后不再计时。"),
             icon="log-out",
         )
         return {

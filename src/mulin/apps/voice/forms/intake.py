@@ -21,6 +21,7 @@ from mulin.core.forms.fields import DayField, PhoneField, TokenForm
 from mulin.core.forms.recording_field import RecordingField, TextareaBesideRecording, make_text_optional_with_audio
 from mulin.core.people.disambiguation import LONGEST_ANSWER
 from mulin.core.places.fields import DoorField
+from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
 
 # how it reaches a worker who takes it down; what is left writes its own way down
@@ -191,7 +192,7 @@ class IntakeForm(TokenForm):
 
     def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["community"].queryset = communities  # type: ignore[attr-defined]
+        limit_place_choices(self.fields["community"], communities)
 
     def clean(self) -> dict[str, Any]:
         """Require a door number if the problem is in the speaker's home."""

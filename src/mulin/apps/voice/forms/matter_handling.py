@@ -196,6 +196,13 @@ class PromiseForm(_DueForm):
     field_order = ("key", "text", "due")
 
 
+class ReferOutsideForm(_DueForm):
+    """A form for the outside body that a matter was handed to, and the day by which its result is reported."""
+
+    where = forms.CharField(label=_("转给了哪个部门（公开）"), help_text=_("比如：青禾街道城管科"), max_length=60)
+    field_order = ("key", "where", "due")
+
+
 class _CommitmentChoiceForm(forms.Form):
     """A base form that asks which commitment is meant, if there are several."""
 

@@ -19,7 +19,7 @@ from mulin.apps.voice.rules.routing import choose_assignment_route
 from mulin.core.db import shared_cache
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import NAMES as UNIT_NAMES
-from mulin.core.groups.queries import get_subdistrict_office
+from mulin.core.groups.queries import get_unit_of_last_resort
 from mulin.core.places.models import Place
 from mulin.core.places.queries import NAMES as PLACE_NAMES
 from mulin.core.places.queries import list_communities
@@ -148,9 +148,9 @@ def _find_better_supplier(routed: Group, words: str, units: Sequence[Group], off
     return supplier if needed == utilities.GAS else None
 
 
-def _find_subdistrict_office() -> Group | None:
+def _find_unit_of_last_resort(path: str) -> Group | None:
     with suppress(Refusal):
-        return get_subdistrict_office()
+        return get_unit_of_last_resort(path)
     return None
 
 
@@ -163,7 +163,7 @@ def suggest_responsible_units(
     office is registered.
     """
     near = {str(unit.uuid): unit for unit in units}
-    office = next((unit for unit in units if unit.kind == GroupKind.OFFICE), None) or _find_subdistrict_office()
+    office = next((unit for unit in units if unit.kind == GroupKind.OFFICE), None) or _find_unit_of_last_resort(path)
     if office is None:
         return {}
 

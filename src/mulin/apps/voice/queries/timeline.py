@@ -12,7 +12,7 @@ from datetime import date, datetime
 from typing import Any
 
 from django.utils.translation import gettext as _
-from django.utils.translation import ngettext
+from django.utils.translation import ngettext, pgettext
 
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.corrections import describe_correction
@@ -26,6 +26,7 @@ from mulin.core.dates import ZONE
 from mulin.core.groups.queries import NAMES
 from mulin.core.i18n.language import format_deadline, format_short_date
 from mulin.core.places.queries import NAMES as PLACE_NAMES
+from mulin.core.places.queries import is_community_alone
 from mulin.core.records.entry_text import get_resident_label
 from mulin.core.records.models import Attachment, Entry, Thread
 from mulin.core.records.writing import EntryData, parse_entry_rows
@@ -126,9 +127,19 @@ _OUTCOMES: dict[str, Callable[[], str]] = {
     "explained": lambda: _("了结：说明了办不了的原因"),
     "unjudged": lambda: _("了结：没有人来评，不算解决"),
 }
+
+
+def _name_supervisor() -> str:
+    return pgettext("supervisor", "社区") if is_community_alone() else pgettext("supervisor", "街道")
+
+
+def _build_supervision_params(fact: dict[str, Any]) -> dict[str, str]:
+    return {**_build_unit_and_day_params(fact), "who": _name_supervisor()}
+
+
 _LEVELS: dict[int, Callable[[], str]] = {
     1: lambda: _("升到社区"),
-    2: lambda: _("升到街道"),
+    2: lambda: _("由社区再办或者转有关部门") if is_community_alone() else _("升到街道"),
     3: lambda: _("提请开会议一议"),
 }
 
@@ -260,12 +271,12 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
     ),
     "resumed": lambda fact: (_("时限接着走"), ""),
     "late_told": lambda fact: (_describe_escalation_entry(fact), ""),
-    "urged": lambda fact: (_("街道催办：请%(unit)s在%(day)s前回话") % _build_unit_and_day_params(fact), fact["text"]),
+    "urged": lambda fact: (_("%(who)s催办：请%(unit)s在%(day)s前回话") % _build_supervision_params(fact), fact["text"]),
     "watched": lambda fact: (
-        _("街道督办：由%(unit)s办，街道%(day)s再看") % _build_unit_and_day_params(fact),
+        _("%(who)s督办：由%(unit)s办，%(who)s%(day)s再看") % _build_supervision_params(fact),
         fact["text"],
     ),
-    "unwatched": lambda fact: (_("街道不再督办"), fact["text"]),
+    "unwatched": lambda fact: (_("%(who)s不再督办") % {"who": _name_supervisor()}, fact["text"]),
     "missed": lambda _fact: (_("有一项过了答应的日子，还没有办完"), ""),
     "progress": lambda fact: (_("报告进展"), fact["text"]),
     "delivered": lambda fact: (_("办完了，请反映人评一评"), fact["text"]),

@@ -18,9 +18,14 @@ from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.emergency_phones import build_danger_advice
 from mulin.apps.voice.rules.danger import detect_danger
 from mulin.apps.voice.rules.text_cleaning import strip_unstorable_characters
-from mulin.apps.voice.wechat.receiving import IncomingMessage, MessageOutcome, receive_wechat_message
+from mulin.apps.voice.wechat.receiving import (
+    IncomingMessage,
+    MessageOutcome,
+    derive_message_secret,
+    receive_wechat_message,
+)
 from mulin.core.notifications.backends import OPENID
-from mulin.core.notifications.official_account import get_official_account_or_404
+from mulin.core.notifications.official_account import find_sign_in_account, get_official_account_or_404
 from mulin.core.notifications.wechat_messages import LARGEST, BadMessageError, BadSignatureError
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import find_community_of_path
@@ -76,7 +81,12 @@ def _build_wechat_reply_text(request: Request, message: IncomingMessage, outcome
         lines.insert(0, _describe_danger(voice.danger, voice.place_path))
     elif message.media_type == "voice":
         lines.append(_("语音要等社工来听。有危险请直接打 110、119 或 120。"))
+
     address = reverse("voice:wechat_in", query={"next": reverse("voice:slip", args=[subject])})
+    if find_sign_in_account() is None:  # she opens her report as with a paper receipt
+        address = reverse("voice:slip_door", query={"number": subject})
+        if outcome is MessageOutcome.RECORDED:
+            lines.append(_("查询码 %(secret)s，请不要告诉别人。") % {"secret": derive_message_secret(message, subject)})
     return "\n".join([*lines, _("看进展、评一评：%(url)s") % {"url": request.build_absolute_uri(address)}])
 
 

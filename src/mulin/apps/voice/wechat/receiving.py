@@ -9,7 +9,7 @@ from enum import StrEnum, auto
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import intake, location
+from mulin.apps.voice.actions import intake, location, receipts
 from mulin.apps.voice.models import Channel, Voice, WeChatMessage
 from mulin.apps.voice.rules.text_cleaning import format_photo_placeholder, format_recording_placeholder
 from mulin.apps.voice.wechat import communities, links, media
@@ -64,6 +64,15 @@ def receive_wechat_message(message: IncomingMessage, now: datetime) -> tuple[Mes
     return MessageOutcome(outcome), subject
 
 
+def _build_receipt_key(message: IncomingMessage) -> str:
+    return tokens.compute_mac("wechat receipt", f"{message.openid} {message.message_id}")
+
+
+def derive_message_secret(message: IncomingMessage, number: str) -> str:
+    """Return the receipt secret of the report that a message became, also when WeChat repeats the message."""
+    return receipts.derive_receipt_secret(number, _build_receipt_key(message))
+
+
 def _find_sender_recent_waiting_voice(sender: links.Sender, person: Person | None, now: datetime) -> Voice | None:
     """Return the voice of the sender's last message if that is recent, still theirs and still waiting."""
     recent = WeChatMessage.objects.filter(sender_mac__in=sender, at__gte=now - SUPPLEMENT_WINDOW).order_by("-pk")
@@ -106,6 +115,7 @@ def _store_wechat_message(message: IncomingMessage, now: datetime) -> tuple[Mess
             channel=Channel.ACCOUNT,
             place=place or _get_subdistrict(),
             speaker=intake.Speaker(person=person),
+            key=_build_receipt_key(message),
         ).voice
         if person is None:
             links.link_receipt_to_wechat(sender, voice, now)

@@ -21,7 +21,7 @@ from mulin.apps.voice.wechat import links
 from mulin.core.access import pending_sign_in, sessions
 from mulin.core.access.models import Card
 from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
-from mulin.core.notifications.official_account import get_official_account_or_404
+from mulin.core.notifications.official_account import get_sign_in_account_or_404
 from mulin.core.web.pages import Request, declare_page_access
 
 ASKED = "wechat.asked"  # session key: the authorisation under way
@@ -54,7 +54,7 @@ def _sign_in_with_wechat_links(request: Request, sender: links.Sender) -> bool:
 @never_cache
 def sign_in_with_wechat(request: Request) -> HttpResponse:
     """Redirect to WeChat's authorisation and handle the return; with `link`, only identify the user for linking."""
-    account = get_official_account_or_404()
+    account = get_sign_in_account_or_404()
     now = timezone.now()
     if "state" not in request.GET:
         state = secrets.token_hex(16)
@@ -110,7 +110,7 @@ def _list_removable_wechat_links(request: Request, sender: links.Sender) -> Quer
 @never_cache
 def manage_wechat_links(request: Request) -> HttpResponse:
     """Show the card and receipts that this WeChat user can open, and link or unlink them."""
-    get_official_account_or_404()
+    get_sign_in_account_or_404()
     now = timezone.now()
     sender = _get_session_wechat_user(request, now)
     card = links.find_linked_card(sender)

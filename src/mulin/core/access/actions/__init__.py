@@ -13,6 +13,7 @@ from mulin.core.access.actions.logins import (
 from mulin.core.access.actions.passwords import issue_initial_password, set_password, sign_in_by_password
 from mulin.core.access.actions.roles import grant_role, revoke_role
 from mulin.core.access.actions.second_factor import (
+    create_code_sheet,
     reset_second_factor,
     start_second_factor_setup,
     verify_second_factor_code,
@@ -24,6 +25,7 @@ from mulin.core.access.sessions import sign_in_as_demo_user
 __all__ = [
     "appoint_stand_in",
     "create_api_key",
+    "create_code_sheet",
     "create_staff_login",
     "create_unit_login",
     "create_unit_sign_in_link",

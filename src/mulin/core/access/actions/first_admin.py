@@ -16,7 +16,7 @@ from mulin.core.access.actions.sign_in_links import LINK_LIFETIME
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.refusals import BadLogin
 from mulin.core.gate import SYSTEM
-from mulin.core.places.queries import find_subdistrict
+from mulin.core.places.queries import find_subdistrict, is_community_alone, list_communities
 from mulin.core.records.models import Once
 
 KEY = PURPOSE = "first steward"  # one row holds the MAC, so a new link replaces the last
@@ -57,5 +57,7 @@ def create_first_admin_login(macs: Sequence[str], *, name: str, username: str, p
             raise BadLogin(_("它已经用过或者过期了，也可能没有抄全。"))
         login = create_staff_login(username=username, display_name=name, place=place, by=SYSTEM, now=now)
         grant_role(login, role="steward", place=place, by=SYSTEM, now=now)
+        if is_community_alone():  # whoever sets one community up also does its work
+            grant_role(login, role="secretary", place=list_communities().get(), by=SYSTEM, now=now)
         set_password(login, password=password, by=SYSTEM)
     return login

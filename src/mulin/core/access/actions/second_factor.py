@@ -1,15 +1,18 @@
-"""Actions that set up, verify and reset a worker's second factor (TOTP)."""
+"""Actions that set up, verify and reset a worker's second factor: an app's codes (TOTP) or a printed sheet."""
 
 from __future__ import annotations
 
+import secrets
 from datetime import datetime, timedelta
 
+from django.conf import settings
 from django.db import transaction
+from django.utils.crypto import constant_time_compare
 
 from mulin.core.access import rate_limits
 from mulin.core.access.actions.access_thread import open_access_register_transaction, require_permission_to_manage_login
 from mulin.core.access.actions.logins import end_sessions
-from mulin.core.access.models import Login, SecondFactor
+from mulin.core.access.models import CodeSheet, Login, SecondFactor
 from mulin.core.access.refusals import TooManyTries, WrongCode
 from mulin.core.access.tokens import normalize_pin
 from mulin.core.gate import Viewer
@@ -28,8 +31,37 @@ def start_second_factor_setup(login: Login) -> SecondFactor | None:
         return phone
 
 
+def create_code_sheet(login: Login, *, now: datetime) -> CodeSheet:
+    """Create a sheet of codes to print, in place of any that was never used. Writes no register entry."""
+    with transaction.atomic():
+        login.code_sheets.filter(used=0).delete()
+        return CodeSheet.objects.create(login=login, seed=secrets.token_hex(20), created_at=now)
+
+
+def _use_printed_code(login: Login, code: str) -> bool:
+    """Use up the next code of one of a login's sheets, if that is what was typed; earlier sheets then end."""
+    keys = (settings.SECRET_KEY, *settings.SECRET_KEY_FALLBACKS)
+    for sheet in login.code_sheets.filter(used__lt=CodeSheet.SIZE):
+        if any(constant_time_compare(code, sheet.compute_code(sheet.used + 1, key)) for key in keys):
+            sheet.used += 1
+            sheet.save(update_fields=["used"])
+            login.code_sheets.filter(pk__lt=sheet.pk).delete()
+            return True
+    return False
+
+
+def _confirm_second_factor(factor: SecondFactor, *, by_paper: bool) -> None:
+    factor.confirmed = True
+    if by_paper:  # the QR code for an app was on the screen, and must open nothing
+        factor.name = SecondFactor.PAPER_ONLY
+        factor.key = secrets.token_hex(20)
+    else:  # nor must a sheet that she looked at and did not choose
+        CodeSheet.objects.filter(login=factor.user).delete()
+    factor.save(update_fields=["confirmed", "name", "key"])
+
+
 def verify_second_factor_code(login: Login, *, code: str, now: datetime) -> SecondFactor:
-    """Verify a TOTP code; the first correct code also confirms the device. Writes no register entry.
+    """Verify a code from the app or the sheet; the first correct one confirms the factor. Writes no register entry.
 
     A code is good once. Two requests with one code: the second waits and is refused.
 
@@ -48,10 +80,10 @@ def verify_second_factor_code(login: Login, *, code: str, now: datetime) -> Seco
         # The lock makes a second request with the same code wait, and then find it used.
         rows = SecondFactor.objects.select_for_update().filter(user=login)
         phone: SecondFactor | None = rows.order_by("-confirmed", "pk").first()
-        proved = phone is not None and phone.verify_token(normalize_pin(code))
+        by_paper = phone is not None and _use_printed_code(login, normalize_pin(code))
+        proved = by_paper or (phone is not None and phone.verify_token(normalize_pin(code)))
         if phone is not None and proved and not phone.confirmed:
-            phone.confirmed = True
-            phone.save(update_fields=["confirmed"])
+            _confirm_second_factor(phone, by_paper=by_paper)
     if phone is None or not proved:
         raise WrongCode
     rate_limits.reset_rate_limit(bucket)
@@ -59,9 +91,10 @@ def verify_second_factor_code(login: Login, *, code: str, now: datetime) -> Seco
 
 
 def reset_second_factor(login: Login, *, by: Viewer, now: datetime) -> None:
-    """Delete a login's TOTP device and end its sessions; a new one is set up at the next sign-in."""
+    """Delete a login's second factor and end its sessions; a new one is set up at the next sign-in."""
     require_permission_to_manage_login(by, login)
     with open_access_register_transaction(login.home, by=by, now=now) as acts:
         SecondFactor.objects.filter(user=login).delete()
+        login.code_sheets.all().delete()
         end_sessions(login)
         acts.add_entry("second.reset", login=str(login.uuid))

@@ -128,11 +128,13 @@ def _build_account_actions(request: Request, row: Login) -> dict[str, Action]:
             success="",
         ),
         "reset": Action(
-            _("重置手机验证"),
+            _("重置登录验证"),
             bind_account_action(actions.reset_second_factor),
             offered=_has_second_factor(row),
-            note=_("本人立即退出，下次登录时重新设置，不能撤回。请先核实是不是本人要换。"),
-            success=_("手机验证已重置，下次登录时重新设置。"),
+            note=_(
+                "本人立即退出，手机验证器、验证码纸和记住的电脑都失效，下次登录时重新设置。请先核实是不是本人要换。"
+            ),
+            success=_("登录验证已重置，下次登录时重新设置。"),
         ),
         "disable": Action(
             _("停用账号"),

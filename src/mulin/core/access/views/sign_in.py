@@ -1,4 +1,4 @@
-"""Pages for signing in with a password and a second factor, changing the password, and signing out."""
+"""Pages for signing in with a password, changing the password, and signing out."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from django.utils.translation import gettext as _
 from django.views.decorators.cache import never_cache
 from django.views.decorators.debug import sensitive_post_parameters
 
-from mulin.core.access import actions, pending_sign_in, qr, sessions
-from mulin.core.access.forms import ChangePasswordForm, NewPasswordForm, PasswordSignInForm, SecondFactorCodeForm
+from mulin.core.access import actions, pending_sign_in, remembered_computers, sessions
+from mulin.core.access.forms import ChangePasswordForm, NewPasswordForm, PasswordSignInForm
 from mulin.core.access.models import Login, SecondFactor
 from mulin.core.access.rate_limits import get_client_ip
 from mulin.core.access.refusals import Refused, WrongPassword
@@ -56,9 +56,11 @@ def _continue_sign_in(request: Request, login: Login, *, onward: str, now: datet
         pending_sign_in.start_pending_sign_in(request, login, onward=onward, now=now)
         return redirect("access:new_password")
     if login.kind == Login.Kind.STAFF:
-        has_phone = SecondFactor.objects.filter(user=login, confirmed=True).exists()
-        if has_phone or settings.MULIN_MODE != "demo":
-            if not has_phone:
+        factor = SecondFactor.objects.filter(user=login, confirmed=True).first()
+        if factor and remembered_computers.is_computer_remembered(request, login, factor):
+            return complete_sign_in(request, login, how=sessions.PASSWORD, onward=onward, factor=factor)
+        if factor or settings.MULIN_MODE != "demo":
+            if factor is None:
                 actions.start_second_factor_setup(login)
             pending_sign_in.start_pending_sign_in(request, login, onward=onward, now=now)
             return redirect("access:second")
@@ -91,29 +93,6 @@ def replace_initial_password(request: Request) -> HttpResponse:
     return render(
         request, "access/new_password.html", {"form": form, "login": login}, status=get_form_status_code(request)
     )
-
-
-@declare_page_access(everybody=True, post=True)
-@sensitive_post_parameters("code")
-@never_cache
-def ask_second_factor_code(request: Request) -> HttpResponse:
-    """Show and process the TOTP code form; the first time, also show the QR code to set up the phone."""
-    now = timezone.now()
-    login = pending_sign_in.find_pending_login(request, now=now)
-    phone = SecondFactor.objects.filter(user=login).order_by("-confirmed", "pk").first() if login else None
-    if login is None or phone is None or login.first_until is not None:
-        return redirect("access:door")
-    form = SecondFactorCodeForm(request.POST or None)
-    if form.is_valid():
-        with refusal_as_form_error(form, "code"):
-            factor = actions.verify_second_factor_code(login, code=form.cleaned_data["code"], now=now)
-            onward = pending_sign_in.get_pending_next_url(request)
-            return complete_sign_in(request, login, how=sessions.PASSWORD, onward=onward, factor=factor)
-    context = {"form": form, "login": login}
-    if not phone.confirmed:
-        context["qr"] = qr.render_qr_svg(phone.config_url, _("给手机扫的二维码"))
-        context["secret"] = phone.written_key
-    return render(request, "access/second.html", context, status=get_form_status_code(request))
 
 
 @declare_page_access(everybody=True, get=False, post=True)

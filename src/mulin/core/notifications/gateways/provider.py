@@ -42,6 +42,11 @@ def get_required_gateway_setting(name: str) -> str:
     return value
 
 
+def read_credentials(prefix: str) -> tuple[str, str]:
+    """Return the ID and the secret of a provider's account; raise SettingError if one is missing."""
+    return get_required_gateway_setting(f"{prefix}_ID"), get_required_gateway_setting(f"{prefix}_SECRET")
+
+
 class TemplateGateway(ABC):
     """Base class of gateways whose provider takes only approved templates, not free text."""
 
@@ -58,7 +63,7 @@ class Account:
     """A provider's credentials and templates, read from the settings that begin with `prefix`."""
 
     def __init__(self, prefix: str) -> None:
-        self.id, self.secret = (get_required_gateway_setting(f"{prefix}_{name}") for name in ("ID", "SECRET"))
+        self.id, self.secret = read_credentials(prefix)
         self.templates = {str(TemplateKind.NEWS): _read_message_template_settings(prefix, "")}
         for form in set(TemplateKind) - {TemplateKind.NEWS}:
             if any(settings.MULIN_GATEWAYS.get(f"{prefix}_{name}_{form.name}") for name in ("TEMPLATE", "VARIABLES")):

@@ -1,4 +1,4 @@
-"""A verified WeChat service account (服务号), which knows people by openid: template messages, OAuth and media."""
+"""A WeChat official account (公众号), which knows people by openid: template messages, OAuth and media."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ from mulin.core.notifications.gateways.provider import (
     FittingGateway,
     download_from_provider,
     log_provider_refusal,
+    read_credentials,
     request_provider_json,
 )
 from mulin.core.notifications.message import Message, UndeliverableError
@@ -65,14 +66,22 @@ def _load_wechat_verifier_from_settings(app_id: str) -> WeChatEnvelope | None:
 
 
 class OfficialAccount(FittingGateway):
-    """The WeChat service account gateway, selected by `MULIN_WECHAT=official`."""
+    """The WeChat official account gateway, selected by `MULIN_WECHAT=official`.
+
+    With a token and no template it only receives, as a subscription account (订阅号) does.
+    """
 
     opens_link = True
 
     def __init__(self, _way: str) -> None:
-        self.account = Account("MULIN_WECHAT")
-        self.credentials = {"appid": self.account.id, "secret": self.account.secret}
-        self.envelope = _load_wechat_verifier_from_settings(self.account.id)
+        self.app_id, secret = read_credentials("MULIN_WECHAT")
+        self.credentials = {"appid": self.app_id, "secret": secret}
+        self.envelope = _load_wechat_verifier_from_settings(self.app_id)
+
+        has_template = any(value for name, value in settings.MULIN_GATEWAYS.items() if "WECHAT_TEMPLATE" in name)
+        self.receives_only = self.envelope is not None and not has_template
+        if not self.receives_only:
+            self.account = Account("MULIN_WECHAT")
 
     @staticmethod
     def accepts(name: str, ours: str, value: str) -> bool:  # noqa: ARG004 - the template's name gives the type
@@ -102,7 +111,7 @@ class OfficialAccount(FittingGateway):
 
     def _get_access_token(self, *, fresh: bool) -> str:
         """Return WeChat's stable access token, which does not invalidate those of other programs on the account."""
-        key = f"mulin.wechat.{self.account.id}"
+        key = f"mulin.wechat.{self.app_id}"
         if not fresh and (known := cache.get(key)):
             return str(known)
         answer = _post_to_wechat("/cgi-bin/stable_token", {"grant_type": "client_credential", **self.credentials})
@@ -128,7 +137,7 @@ class OfficialAccount(FittingGateway):
 
     def authorize_url(self, back: str, state: str = "") -> str:
         """Return the WeChat OAuth URL that redirects to `back` with a code; WeChat requires this parameter order."""
-        query = {"appid": self.account.id, "redirect_uri": back, "response_type": "code", "scope": "snsapi_base"}
+        query = {"appid": self.app_id, "redirect_uri": back, "response_type": "code", "scope": "snsapi_base"}
         if state:
             query["state"] = state
         return f"{AUTHORIZE}?{urlencode(query)}#wechat_redirect"

@@ -112,6 +112,14 @@
 #let qr(drawing, side) = image(bytes(drawing.svg), format: "svg", width: side, height: side, alt: "二维码")
 #let quiet-zone(drawing, side) = 4 * side / drawing.modules
 
+// Words with a QR code to their right, or over the whole width if there is no code.
+#let beside-qr(drawing, side, words, gap: 0pt) = if drawing == none { block(words) } else {
+  grid(
+    columns: (1fr, side), column-gutter: quiet-zone(drawing, side) + gap, align: (left + horizon, right + horizon),
+    words, qr(drawing, side),
+  )
+}
+
 // A run of pieces numbers each one's pages afresh: `last` closes a piece, `folio` says where a page stands in it.
 // Whom a sheet is for, on a strip in the upper margin that is torn off at the door.
 #let strip(to, english: false) = if to != "" {

@@ -18,14 +18,10 @@
   block(above: 0pt, strong(value.join(linebreak())))
 })
 
-#let foot(it) = block(above: 16pt, grid(
-  columns: (1fr, 88pt), column-gutter: quiet-zone(it.qr, 88pt) + 2pt, align: horizon,
-  {
-    text(fill: bamboo, strong(it.scan.join(linebreak())))
-    for line in it.foot { block(above: 6pt, text(size: 11.5pt, fill: soft, line)) }
-  },
-  qr(it.qr, 88pt),
-))
+#let foot(it) = block(above: 16pt, beside-qr(it.qr, 88pt, gap: 2pt, {
+  if it.qr != none { text(fill: bamboo, strong(it.scan.join(linebreak()))) }
+  for line in it.foot { block(above: 6pt, text(size: 11.5pt, fill: soft, line)) }
+}))
 
 #each-piece((i, it) => {
   pagebreak(weak: true)

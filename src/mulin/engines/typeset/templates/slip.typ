@@ -134,9 +134,11 @@
   v(4.8mm)
   ring(it, (27pt, 25pt, 23pt, 21pt, 19pt, 17pt, 15pt, 13pt, 11pt))
   v(4.8mm)
-  let gap = quiet-zone(it.qr, 25mm)
-  grid(columns: (25mm, 1fr), column-gutter: gap, align: horizon, qr(it.qr, 25mm), scan(it))
-  v(4.8mm)
+  if it.qr != none {
+    let gap = quiet-zone(it.qr, 25mm)
+    grid(columns: (25mm, 1fr), column-gutter: gap, align: horizon, qr(it.qr, 25mm), scan(it))
+    v(4.8mm)
+  }
   mark("public-end")
   band(it, band-height(flap-height(it, area.width)))
 })
@@ -149,11 +151,8 @@
   v(4.4mm)
   promise(it)
   v(5mm)
-  grid(
-    columns: (1fr, 26mm), column-gutter: quiet-zone(it.qr, 26mm), align: (left + horizon, right + horizon),
-    { ring(it, (32pt, 30pt, 28pt, 25pt, 23pt, 21pt, 19pt, 17pt, 15pt, 13pt, 11pt)); v(3mm); scan(it) },
-    qr(it.qr, 26mm),
-  )
+  let phone = ring(it, (32pt, 30pt, 28pt, 25pt, 23pt, 21pt, 19pt, 17pt, 15pt, 13pt, 11pt))
+  beside-qr(it.qr, 26mm, { phone; if it.qr != none { v(3mm); scan(it) } })
 }
 
 // Half a page has a bottom: what is too long for it is set a little smaller as a whole.

@@ -27,19 +27,20 @@
   set par(leading: 0.45em, justify: false)
   line(length: 100%, stroke: 0.8pt * k + bamboo)
   v(1mm * k)
-  grid(
-    columns: (1fr, 22mm * k), column-gutter: quiet-zone(it.qr, 22mm * k), align: (left + horizon, right + horizon),
+  beside-qr(
+    it.qr, 22mm * k,
     {
       fitted((17pt * k, 15pt * k, 13pt * k, 11pt * k), if english [Reports and questions: call #strong(it.phone)] else [有话要说，有事要问，请打 #strong(it.phone)])
       v(0.6mm * k)
       if it.day_code != "" [#if english [Daily check code] else [当日校验码] #text(fill: ink, font: fonts.mono, size: 1.3em, strong(it.day_code))#h(1fr)]
       set text(fill: soft)
       linebreak()
-      fitted((10.5pt * k, 9pt * k, 8pt * k), { let scan = it.at("scan", default: ""); if scan != "" [#scan#if english [: ] else [：]#it.link] else { it.link } })
+      if it.qr != none {
+        fitted((10.5pt * k, 9pt * k, 8pt * k), { let scan = it.at("scan", default: ""); if scan != "" [#scan#if english [: ] else [：]#it.link] else { it.link } })
+      }
       v(0.4mm * k)
       [#if it.number != "" [#if english [Reference number] else [编号] #it.number　]#folio(i, english: english)]
     },
-    qr(it.qr, 22mm * k),
   )
 }
 

@@ -1,0 +1,40 @@
+"""Handing a matter to a body outside the installation, which a community alone does instead of escalating."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions.matters import assign_matter_to_unit
+from mulin.apps.voice.actions.transition import matter_transaction
+from mulin.apps.voice.actions.unit_actions import make_commitment
+from mulin.apps.voice.models import Matter
+from mulin.apps.voice.rules.matter import UNANSWERED, Phase
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import GroupKind
+from mulin.core.refusals import require
+
+
+def can_refer_matter_outside(matter: Matter) -> bool:
+    """Return whether the committee holds a matter and has promised nothing yet."""
+    return matter.holder.kind == GroupKind.COMMITTEE and matter.phase in UNANSWERED
+
+
+def refer_matter_outside(*, number: str, where: str, due: date, by: Viewer, now: datetime, key: str = "") -> Matter:
+    """Record to whom a matter was handed, as the committee's commitment to report the result by a day.
+
+    The matter stays open, so its clock runs and its speakers judge the result.
+    """
+    with matter_transaction(number, "matter.open", by=by, now=now, key=key) as locked:
+        if locked.is_replay:
+            return locked.matter
+        require(where.strip(), _("请写明转给了哪个部门。"))
+        require(can_refer_matter_outside(locked.matter), _("这件事已经有单位在办，不能再转外部门。"))
+
+        if locked.matter.phase in {Phase.OPEN, Phase.RETURNED}:
+            assign_matter_to_unit(number=number, unit=locked.matter.holder, by=by, now=now)
+        locked.store_result(number)
+        return make_commitment(
+            number=number, what=f"已转{where.strip()}办理，社区跟进并反馈结果", due=due, by=by, now=now
+        )

@@ -1,0 +1,157 @@
+"""The checklist's pages for backups: making one now, choosing a second place, and keeping the recovery key."""
+
+from __future__ import annotations
+
+import os
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from django import forms
+from django.conf import settings
+from django.contrib import messages
+from django.db import transaction
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+from django.views.decorators.cache import never_cache
+
+from mulin import canon, operating_system
+from mulin.checklist.pages import build_checklist_page_context
+from mulin.checklist.progress import get_managed_street_or_404
+from mulin.checklist.steps import find_last_backup_time
+from mulin.core import jobs
+from mulin.core.access.forms import IdempotentForm
+from mulin.core.gate import Viewer
+from mulin.core.jobs.models import Job, State
+from mulin.core.places.models import Place
+from mulin.core.refusals import Refusal
+from mulin.core.web.office_computer import is_at_office_computer
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code
+from mulin.core.workbench import Action, serve_action
+from mulin.operations.backup import choices, recovery_key, second_place, status
+from mulin.operations.backup.manifest import fingerprint_secret_key
+from mulin.operations.backup.refusals import Unusable
+from mulin.operations.backup.schedule import BACKUP
+
+RUN = "system.run"
+
+
+def _get_operated_street_or_404(viewer: Viewer) -> Place:
+    street = get_managed_street_or_404(viewer)
+    if not viewer.can(RUN, street.path):
+        raise Http404
+    return street
+
+
+def _queue_backup(by: Viewer, form: IdempotentForm) -> str:
+    """Queue a backup unless one of hers is under way; return the address of its progress."""
+    key = f"{BACKUP}:{form.cleaned_data['key']}"
+    with transaction.atomic():
+        unfinished = Job.objects.filter(kind=BACKUP, asked_by=by.ref).exclude(state__in=[State.DONE, State.FAILED])
+        job = unfinished.first() or jobs.enqueue_job(BACKUP, by=by, now=timezone.now(), key=key)
+    return reverse("jobs:progress", args=[job.uuid])
+
+
+@declare_page_access(verb=RUN, post=True)
+def start_manual_backup(request: Request) -> HttpResponse:
+    """Queue a backup job and redirect to its progress page."""
+    _get_operated_street_or_404(request.viewer)
+    context: dict[str, object] = {"last": find_last_backup_time()}
+    try:
+        context["plan"] = status.read_backup_settings()
+    except Unusable as why:
+        context["unreadable"] = str(why)
+
+    action = Action(
+        _("现在备份"),
+        partial(_queue_backup, request.viewer),
+        IdempotentForm,
+        intro="checklist/backup.html",
+        note=_("备份在后台做，大家可以照常用。"),
+        success="",
+    )
+    return serve_action(request, build_checklist_page_context("", **context), action)
+
+
+class SecondPlaceForm(IdempotentForm):
+    """A form for one of the attached disks, or a typed folder."""
+
+    disk = forms.ChoiceField(label=gettext_lazy("选一个盘"), widget=forms.RadioSelect, required=False)
+    folder = forms.CharField(
+        label=gettext_lazy("或者输入文件夹"),
+        help_text=gettext_lazy("插上 U 盘以后刷新这一页，就能直接选。"),
+        max_length=200,
+        required=False,
+    )
+
+    def __init__(self, *args: Any, disks: list[Path], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["disk"].choices = [(str(disk), str(disk)) for disk in disks]  # type: ignore[attr-defined]
+        if not disks:
+            del self.fields["disk"]
+            self.fields["folder"].label = _("文件夹")
+            self.fields["folder"].required = True
+
+
+@declare_page_access(verb=RUN, post=True)
+def choose_second_place(request: Request) -> HttpResponse:
+    """Choose where each backup is copied, and make a first copy at once."""
+    street = _get_operated_street_or_404(request.viewer)
+    if not is_at_office_computer(request) or os.environ.get(status.COPY_VARIABLE):
+        return render(request, "checklist/on_server.html", {"title": _("备份的第二个位置"), "topic": "place"})
+
+    def save_second_place(form: SecondPlaceForm) -> str:
+        typed = form.cleaned_data["folder"] or form.cleaned_data.get("disk")
+        if not typed:
+            raise Refusal(_("请选一个盘，或者输入文件夹。"))
+
+        folder = second_place.create_second_place(typed, street.code)
+        if folder.stat().st_dev == settings.HOME.stat().st_dev:
+            messages.warning(request, _("这个文件夹和数据在同一块硬盘上，硬盘坏了会一起丢失。建议改用 U 盘。"))
+        return _queue_backup(request.viewer, form)
+
+    action = Action(
+        _("备份的第二个位置"),
+        save_second_place,
+        partial(SecondPlaceForm, disks=operating_system.list_other_disks()),
+        note=_("每天的备份都会复制过去，U 盘请一直插着。盘里有居民资料，请像档案一样保管。"),
+        button=_("保存并马上备份"),
+        success="",
+    )
+    return serve_action(request, build_checklist_page_context(), action)
+
+
+class KeptKeyForm(forms.Form):
+    """A form for the end of the recovery key, which shows that she has it."""
+
+    ending = forms.CharField(
+        label=gettext_lazy("照纸上输入最后 4 位"), max_length=40, widget=forms.TextInput(attrs={"autocomplete": "off"})
+    )
+
+    def clean_ending(self) -> str:
+        """Require the key's last group."""
+        typed = canon.normalize_typed_code(self.cleaned_data["ending"])
+        if typed[-recovery_key.GROUP :] != recovery_key.derive_recovery_key(settings.SECRET_KEY)[-recovery_key.GROUP :]:
+            raise forms.ValidationError(_("和恢复密钥的最后 4 位不一样，请核对纸上抄的。"))
+        return typed
+
+
+@declare_page_access(verb=RUN, post=True)
+@never_cache
+def keep_recovery_key(request: Request) -> HttpResponse:
+    """Show the recovery key for printing, at this computer only, and note that it was put away."""
+    _get_operated_street_or_404(request.viewer)
+    form = KeptKeyForm(request.POST or None)
+    if form.is_valid():
+        choices.update_backup_choices(settings.HOME, kept_key=fingerprint_secret_key(settings.SECRET_KEY))
+        messages.success(request, _("已记下。请把恢复密钥和 U 盘分开保管。"))
+        return redirect("checklist:steps")
+
+    key = recovery_key.derive_recovery_key(settings.SECRET_KEY) if is_at_office_computer(request) else ""
+    context = {"form": form, "key": key, "today": timezone.localdate()}
+    return render(request, "checklist/recovery_key.html", context, status=get_form_status_code(request))

@@ -1,0 +1,52 @@
+"""The checklist's page that opens the installation to the office's other computers, or closes it again."""
+
+from __future__ import annotations
+
+from django import forms
+from django.conf import settings
+from django.http import Http404, HttpResponse
+from django.shortcuts import render
+from django.urls import reverse
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.checklist.pages import build_checklist_page_context
+from mulin.checklist.progress import get_managed_street_or_404
+from mulin.core.web.office_computer import is_at_office_computer
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, serve_action
+from mulin.operations.desktop import sharing
+
+
+class SharingForm(forms.Form):
+    """A form that confirms the risks of sharing."""
+
+    understood = forms.BooleanField(label=gettext_lazy("办公室的网络不对居民和访客开放，以上风险我已了解"))
+
+
+@declare_page_access(verb="system.run", post=True)
+def share_with_other_computers(request: Request) -> HttpResponse:
+    """Start or stop sharing; the server then starts again."""
+    if not request.viewer.can("system.run", get_managed_street_or_404(request.viewer).path):
+        raise Http404
+    title = _("让办公室的其他电脑也能用")
+    if not (settings.MULIN_DESKTOP and is_at_office_computer(request)):
+        return render(request, "checklist/on_server.html", {"title": title, "topic": "network"})
+
+    is_shared = sharing.is_shared()
+
+    def switch_sharing(_form: forms.Form) -> str:
+        # What the sent page offered decides, so that a second press does not switch back.
+        sharing.set_sharing(shared="understood" in request.POST)
+        return reverse("checklist:network")
+
+    action = Action(
+        title,
+        switch_sharing,
+        forms.Form if is_shared else SharingForm,
+        intro="checklist/network.html",
+        button=_("停止共享") if is_shared else _("开始共享"),
+        success=_("已保存。睦邻正在重新启动，请等半分钟再操作。"),
+    )
+    addresses = [f"http://{host}:{request.get_port()}/" for host in sharing.list_network_hosts()] if is_shared else []
+    return serve_action(request, build_checklist_page_context(is_shared=is_shared, addresses=addresses), action)

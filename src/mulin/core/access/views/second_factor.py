@@ -1,0 +1,150 @@
+"""Pages of the second factor: its step of signing in, the printed codes, and remembered computers."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any, cast
+
+from django.contrib import auth, messages
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.views.decorators.cache import never_cache
+from django.views.decorators.debug import sensitive_post_parameters
+
+from mulin.core.access import actions, pending_sign_in, qr, remembered_computers, sessions, tokens
+from mulin.core.access.actions.logins import end_sessions
+from mulin.core.access.forms import CodeForm, CurrentPasswordForm, SecondFactorCodeForm
+from mulin.core.access.models import CodeSheet, Login, SecondFactor
+from mulin.core.access.rate_limits import get_client_ip
+from mulin.core.access.views.sign_in import complete_sign_in
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
+
+NEW_SHEET = "access.new_sheet"  # session key: the sheet that this session may show
+
+
+def _find_sheet_in_use(login: Login) -> CodeSheet | None:
+    return login.code_sheets.filter(used__gt=0).first()
+
+
+def _start_new_sheet(request: Request, login: Login, now: datetime) -> None:
+    request.session[NEW_SHEET] = actions.create_code_sheet(login, now=now).pk
+
+
+def _find_new_sheet(request: Request, login: Login) -> CodeSheet | None:
+    """Return the sheet that was made in this session; once a code of it is used, it is never shown again."""
+    return login.code_sheets.filter(pk=request.session.get(NEW_SHEET, 0), used=0).first()
+
+
+def _render_sheet(request: Request, sheet: CodeSheet, form: CodeForm, back: str) -> HttpResponse:
+    form.fields["code"].label = _("纸上的第 1 个验证码")
+    codes = [tokens.format_code_in_groups(sheet.compute_code(number + 1)) for number in range(CodeSheet.SIZE)]
+    context = {"sheet": sheet, "codes": codes, "form": form, "back": back}
+    return render(request, "access/code_sheet.html", context, status=get_form_status_code(request))
+
+
+def _finish_sign_in(request: Request, login: Login, form: SecondFactorCodeForm, now: datetime) -> HttpResponse:
+    """Verify the code and sign in; whoever has few printed codes left is led to printing more."""
+    factor = actions.verify_second_factor_code(login, code=form.cleaned_data["code"], now=now)
+    sheet = _find_sheet_in_use(login) if factor.name == SecondFactor.PAPER_ONLY else None
+    onward = pending_sign_in.get_pending_next_url(request)
+    if sheet and sheet.is_running_out:
+        onward = reverse("access:verification")
+
+    response = complete_sign_in(request, login, how=sessions.PASSWORD, onward=onward, factor=factor)
+    if form.cleaned_data["remember"]:
+        remembered_computers.remember_computer(response, login, factor)
+    return response
+
+
+@declare_page_access(everybody=True, post=True)
+@sensitive_post_parameters("code")
+@never_cache
+def ask_second_factor_code(request: Request) -> HttpResponse:
+    """Ask for a code; the first time, offer to set up an app or to print a sheet."""
+    now = timezone.now()
+    login = pending_sign_in.find_pending_login(request, now=now)
+    factor = SecondFactor.objects.filter(user=login).order_by("-confirmed", "pk").first() if login else None
+    if login is None or factor is None or login.first_until is not None:
+        return redirect("access:door")
+
+    if request.POST.get("do") == "print" and not factor.confirmed:
+        _start_new_sheet(request, login, now)
+        return redirect(reverse("access:second", query={"paper": 1}))
+
+    form = SecondFactorCodeForm(request.POST or None)
+    if form.is_valid():
+        with refusal_as_form_error(form, "code"):
+            return _finish_sign_in(request, login, form, now)
+
+    context: dict[str, Any] = {"form": form, "login": login}
+    if factor.confirmed:
+        form.fields["code"].widget.attrs["autofocus"] = True
+        context["has_app"] = factor.name != SecondFactor.PAPER_ONLY
+        context["sheet"] = _find_sheet_in_use(login)
+    elif "paper" in request.GET and (sheet := _find_new_sheet(request, login)):
+        return _render_sheet(request, sheet, form, reverse("access:second"))
+    else:
+        context["qr"] = qr.render_qr_svg(factor.config_url, _("给手机扫的二维码"))
+        context["secret"] = factor.written_key
+    return render(request, "access/second.html", context, status=get_form_status_code(request))
+
+
+def _get_staff_login_or_404(request: Request) -> Login:
+    login = cast("Login", request.user)
+    if login.kind != Login.Kind.STAFF or not sessions.is_privileged_session(request, login):
+        raise Http404
+    return login
+
+
+@declare_page_access(signed_in=True, post=True)
+@sensitive_post_parameters("password")
+@never_cache
+def manage_second_factor(request: Request) -> HttpResponse:
+    """Show how many printed codes are left; make a new sheet, or forget every remembered computer."""
+    login = _get_staff_login_or_404(request)
+    now = timezone.now()
+
+    if request.POST.get("do") == "forget":
+        end_sessions(login)
+        auth.update_session_auth_hash(request, login)
+        messages.success(request, _("已取消记住的电脑，别处的登录也已退出。"))
+        return redirect("access:verification")
+
+    form = CurrentPasswordForm(request.POST or None)
+    if form.is_valid():
+        with refusal_as_form_error(form, "password"):
+            password = form.cleaned_data["password"]
+            actions.sign_in_by_password(
+                username=login.username, password=password, address=get_client_ip(request), now=now
+            )
+            _start_new_sheet(request, login, now)
+            return redirect("access:code_sheet")
+
+    sheet = _find_sheet_in_use(login)
+    context = {"form": form, "sheet": sheet, "days": remembered_computers.LIFETIME.days}
+    return render(request, "access/verification.html", context, status=get_form_status_code(request))
+
+
+@declare_page_access(signed_in=True, post=True)
+@sensitive_post_parameters("code")
+@never_cache
+def confirm_new_code_sheet(request: Request) -> HttpResponse:
+    """Show a new sheet for printing; its first code puts it in the place of the old one."""
+    login = _get_staff_login_or_404(request)
+    sheet = _find_new_sheet(request, login)
+    if sheet is None:
+        return redirect("access:verification")
+
+    form = CodeForm(request.POST or None)
+    if form.is_valid():
+        with refusal_as_form_error(form, "code"):
+            actions.verify_second_factor_code(login, code=form.cleaned_data["code"], now=timezone.now())
+            if _find_new_sheet(request, login) is None:
+                messages.success(request, _("新的验证码纸已启用，旧的作废。"))
+                return redirect("access:verification")
+            form.add_error("code", _("这不是新纸上的第 1 个验证码。"))
+    return _render_sheet(request, sheet, form, reverse("access:verification"))

@@ -1,0 +1,58 @@
+"""A group robot (群机器人) of WeCom or DingTalk, which posts texts into the staff's chat group."""
+
+from __future__ import annotations
+
+import base64
+import hmac
+import json
+import re
+from dataclasses import dataclass
+from urllib.parse import urlencode
+
+from django.conf import settings
+from django.utils import timezone
+
+from mulin.core.notifications.backends import SettingError
+from mulin.core.notifications.gateways.provider import log_provider_refusal, request_provider_json
+
+WEBHOOK = re.compile(r"https?://[!-~]+\?[!-~]*(?:key|access_token)=[!-~]+")
+KEYWORD = "【睦邻】"  # begins every text, so that DingTalk's check for a keyword can be set to 睦邻
+LONGEST_TEXT = 2048  # bytes; WeCom's limit, which is the lower one
+
+
+@dataclass(frozen=True)
+class GroupRobot:
+    """A robot's webhook, with the secret of DingTalk's signature (加签) if that is on."""
+
+    url: str
+    secret: str
+
+    def send(self, *, to: str = "", text: str, key: str = "") -> None:  # noqa: ARG002 - as every gateway is called
+        """Post a text to the group, or raise OSError."""
+        content = f"{KEYWORD}{text}".encode()[:LONGEST_TEXT].decode(errors="ignore")
+        body = json.dumps({"msgtype": "text", "text": {"content": content}}, ensure_ascii=False).encode()
+
+        answer = request_provider_json(self._build_signed_url(), body, {"Content-Type": "application/json"})
+        if answer.get("errcode") != 0:
+            raise log_provider_refusal(answer.get("errcode"))
+
+    def _build_signed_url(self) -> str:
+        if not self.secret:
+            return self.url
+
+        milliseconds = int(timezone.now().timestamp() * 1000)
+        signature = hmac.digest(self.secret.encode(), f"{milliseconds}\n{self.secret}".encode(), "sha256")
+        return f"{self.url}&{urlencode({'timestamp': milliseconds, 'sign': base64.b64encode(signature)})}"
+
+
+def find_group_robot() -> GroupRobot | None:
+    """Return the robot of the settings, or None; raise SettingError if its address is no webhook."""
+    url = settings.MULIN_GATEWAYS.get("MULIN_ROBOT_URL", "")
+    if not url:
+        return None
+    if not WEBHOOK.fullmatch(url):
+        raise SettingError(
+            "MULIN_ROBOT_URL 要写完整的 Webhook 地址，连同 key= 或 access_token=。",
+            "MULIN_ROBOT_URL is the whole webhook address, with its key= or access_token=.",
+        )
+    return GroupRobot(url, settings.MULIN_GATEWAYS.get("MULIN_ROBOT_SECRET", ""))

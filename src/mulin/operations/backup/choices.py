@@ -1,0 +1,53 @@
+"""What the administrator chose on the checklist: a second place for backups, and that she keeps the recovery key.
+
+Both are in a file of the data folder, because the worker must see them at once and another computer has other disks.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+from dataclasses import asdict, dataclass, replace
+from pathlib import Path
+
+from mulin import operating_system
+
+FILE = "backup-choices.json"
+FOLDER_PREFIX = "睦邻备份"
+
+
+@dataclass(frozen=True)
+class BackupChoices:
+    """The second place, and the fingerprint of the secret key whose recovery key was put away."""
+
+    folder: str = ""
+    kept_key: str = ""
+
+
+def read_backup_choices(home: Path) -> BackupChoices:
+    """Return the choices; none if the file is missing or unreadable."""
+    try:
+        return BackupChoices(**json.loads((home / FILE).read_bytes()))
+    except (OSError, ValueError, TypeError):
+        return BackupChoices()
+
+
+def update_backup_choices(home: Path, **changes: str) -> None:
+    """Change some of the choices."""
+    draft = home / f".{FILE}"
+    draft.write_text(json.dumps(asdict(replace(read_backup_choices(home), **changes))), encoding="ascii")
+    operating_system.sync_to_disk(draft)
+    operating_system.replace_path(draft, home / FILE)
+
+
+def find_second_place(home: Path) -> Path | None:
+    """Return the chosen folder; a USB disk is followed to the letter or mount point that it has today."""
+    chosen = read_backup_choices(home).folder
+    if not chosen:
+        return None
+
+    folder = Path(chosen)
+    if os.access(folder, os.F_OK):
+        return folder
+    moved = (disk / folder.name for disk in operating_system.list_other_disks())
+    return next((candidate for candidate in moved if os.access(candidate, os.F_OK)), folder)

@@ -1,0 +1,71 @@
+"""The recovery key: a code for paper that opens the installation's secret keys, which each backup set holds encrypted.
+
+It follows from the secret key, so nothing is stored and every installation has one.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import hmac
+import json
+import secrets
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from mulin import canon
+from mulin.operations.backup.refusals import Unusable
+
+if TYPE_CHECKING:
+    from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
+
+PART = "recovery.bin"
+LENGTH = 24  # characters of five bits each
+GROUP = 4
+NONCE_BYTES = 12
+WRONG_KEY = """恢复密钥不对，打不开这份备份。请照纸上再核对一遍，并确认它是这一套睦邻的。
+The recovery key is wrong for this backup. Compare it with the paper, and see that it belongs to this installation."""
+LOST_WITHOUT_KEY = """没有原来的密钥：已经发出的回执查询码、邻里卡、微信绑定、接口密钥和所有人的登录验证都不能再用，\
+身份证号和社区报送的表读不出来。别的资料和照片都在。
+Without the former key, receipts, cards, WeChat links, API keys and second factors no longer work, \
+and identity numbers and submitted forms cannot be read. All other data and the photos are there."""
+
+
+def derive_recovery_key(secret_key: str) -> str:
+    """Return the recovery key of a secret key, in groups of four characters."""
+    digest = hmac.new(secret_key.encode(), b"mulin recovery key", "sha256").hexdigest()
+    return canon.compute_check_code(digest, LENGTH, GROUP)
+
+
+def is_recovery_key_of(secret_key: str, typed: str) -> bool:
+    """Return whether a typed text is the recovery key of a secret key."""
+    expected = canon.normalize_typed_code(derive_recovery_key(secret_key))
+    return hmac.compare_digest(expected.encode(), canon.normalize_typed_code(typed).encode())
+
+
+def _build_cipher(recovery_key: str) -> ChaCha20Poly1305:
+    from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305  # noqa: PLC0415 - no web process needs it
+
+    return ChaCha20Poly1305(hashlib.sha256(canon.normalize_typed_code(recovery_key).encode()).digest())
+
+
+def encrypt_secret_keys(secret_keys: Sequence[str]) -> bytes:
+    """Encrypt the present secret key and the former ones under the recovery key of the first."""
+    nonce = secrets.token_bytes(NONCE_BYTES)
+    cipher = _build_cipher(derive_recovery_key(secret_keys[0]))
+    return nonce + cipher.encrypt(nonce, json.dumps(list(secret_keys)).encode(), None)
+
+
+def decrypt_secret_keys(data: bytes, typed: str) -> list[str]:
+    """Return the secret keys of a backup set, the present one first.
+
+    Raises
+    ------
+    Unusable
+        The recovery key is another one.
+    """
+    from cryptography.exceptions import InvalidTag  # noqa: PLC0415
+
+    try:
+        return list(json.loads(_build_cipher(typed).decrypt(data[:NONCE_BYTES], data[NONCE_BYTES:], None)))
+    except InvalidTag as error:
+        raise Unusable(WRONG_KEY) from error

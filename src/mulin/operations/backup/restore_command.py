@@ -1,0 +1,190 @@
+"""The `mulin restore` command."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import shutil
+import sqlite3
+import sys
+from contextlib import closing
+from pathlib import Path
+from typing import Any
+
+from mulin import operating_system
+from mulin.core.storage import StorageUnavailable
+from mulin.operations import command_errors, migrating
+from mulin.operations.backup import object_store_restore, restore_marker, restore_plan
+from mulin.operations.backup.console import DONE, print_error, print_line
+from mulin.operations.backup.refusals import Unusable, describe_system_error
+from mulin.operations.backup.restore_plan import BackupKeys, RestorePlan
+from mulin.operations.django_setup import NotReady, prepare
+from mulin.operations.installing import empty_home
+
+HOLDS_DATA = "{home} 里已经有一套睦邻，不会覆盖。请另给 --to-home。 An installation lives here; name a new --to-home."
+IN_USE = "睦邻还在运行，请先停掉它再恢复。 Mulin is running here; stop it first."
+KEYS_ADDED = (
+    "✓ 数据没有动，原来的密钥已经补上，请重新启动睦邻。 The data is untouched and the former key is back; restart."
+)
+FACTORS_RESET = (
+    "  工作人员用原来的密码登录，再重新设置登录验证。 Staff sign in by password and set up a new second factor."
+)
+
+
+def run_restore_command(args: argparse.Namespace) -> int:
+    """Run `mulin restore`: restore a backup set into a new or unused home, or an empty database."""
+    role = migrating.switch_to_owner_role()
+    store = object_store_restore.pop_object_store_settings()
+    plan = restore_plan.choose_restore_target(args.to_home, None)
+    work = plan.home / restore_marker.WORK_FOLDER
+    if (work / restore_marker.SETTLING).exists():
+        return _resume_restore(work, plan.home, store)
+
+    key = sys.stdin.readline().strip() if args.recovery_key == "-" else args.recovery_key
+    try:
+        backup = restore_plan.read_backup_keys(args.source, key)
+        plan = restore_plan.choose_restore_target(args.to_home, backup)
+        if restore_plan.add_former_keys(plan, backup):
+            print_line(KEYS_ADDED)
+            return DONE
+        _prepare_home(plan, backup)
+    except Unusable as no:
+        return print_error(no)
+    return _restore_into_home(args, plan, role, store)
+
+
+def _has_existing_installation(home: Path) -> bool:
+    """Return whether a data folder holds an installation; an empty database left by `mulin check` is deleted."""
+    database = home / empty_home.DATABASE
+    if database.exists():
+        try:
+            with closing(sqlite3.connect(f"{database.as_uri()}?mode=ro", uri=True)) as plain:
+                if plain.execute("SELECT 1 FROM sqlite_master").fetchone():
+                    return True
+        except sqlite3.DatabaseError:
+            return True
+        for ending in ("-wal", "-shm", ""):
+            Path(f"{database}{ending}").unlink(missing_ok=True)
+    return (home / "files").exists()
+
+
+def _prepare_home(plan: RestorePlan, backup: BackupKeys) -> None:
+    """Refuse a home that holds data, complete the plan, and create the working folder."""
+    home = plan.home
+    if _has_existing_installation(home):
+        if os.environ.get("DATABASE_URL") or empty_home.holds_data(home):
+            raise Unusable(HOLDS_DATA.format(home=home))
+        if operating_system.is_file_locked(home / empty_home.RUNNING_LOCK):
+            raise Unusable(IN_USE)
+        plan.replaces_empty = True
+    restore_plan.plan_settings(plan, backup)
+
+    work = home / restore_marker.WORK_FOLDER
+    shutil.rmtree(work, ignore_errors=True)  # left by a run that was killed
+    try:
+        home.mkdir(mode=0o700, parents=True, exist_ok=True)
+        work.mkdir(mode=0o700)
+    except OSError as error:
+        raise Unusable(
+            f"{home} 写不进去：{describe_system_error(error)}。 The home cannot be written ({error.strerror})."
+        ) from error
+
+
+def _restore_into_home(args: argparse.Namespace, plan: RestorePlan, role: str, store: dict[str, Any] | None) -> int:
+    # Django is set up against the working folder; the files move into the home only after they are verified.
+    work = plan.home / restore_marker.WORK_FOLDER
+    os.environ.update(plan.new_settings | {"MULIN_HOME": str(work)})
+    if args.to_home and "DATABASE_URL" not in os.environ:
+        os.environ["DATABASE_URL"] = ""
+
+    try:
+        status = _unpack_and_verify(args, plan, role, store)
+    except (Unusable, StorageUnavailable) as no:
+        _discard_work(work)
+        return print_error(command_errors.explain_known_error(no))
+    except Exception as error:
+        _discard_work(work)
+        if isinstance(error, NotReady) or not (cause := describe_system_error(error)):
+            raise
+        return print_error(
+            f"没有恢复成：{cause}。什么也没有留下，可以再来一次。 Nothing was restored, try again ({error})."
+        )
+
+    from mulin.operations.backup import unpack  # noqa: PLC0415 - Django is set up by now
+
+    unpack.finalize_restore(work, plan.home, good=status == DONE, store=store)
+    if status == DONE:
+        _print_result(plan)
+    else:
+        print_error(
+            f"恢复的内容和备份不一致，没有启用，放在 {plan.home}/faulty。 It differs from the backup: put aside."
+        )
+    return status
+
+
+def _unpack_and_verify(args: argparse.Namespace, plan: RestorePlan, role: str, store: dict[str, Any] | None) -> int:
+    prepare()
+    from django.db import connections  # noqa: PLC0415
+
+    from mulin.operations.backup import unpack  # noqa: PLC0415
+
+    object_store_restore.require_empty_object_store(store)
+    status = unpack.unpack_backup(
+        args.source,
+        keys=args.keys,
+        identity=args.identity,
+        films=not args.without_films,
+        step=print_line,
+        refuse=print_error,
+    )
+    if status != DONE:
+        return status
+
+    if role:
+        migrating.grant_application_privileges(role)
+    if plan.loses_key:
+        _reset_second_factors()
+    connections.close_all()
+    restore_plan.apply_restore_plan(plan)
+    return status
+
+
+def _reset_second_factors() -> None:
+    """Reset every second factor: under a new secret key no code fits, and nobody could sign in."""
+    from django.utils import timezone  # noqa: PLC0415
+
+    from mulin.core.access.actions import reset_second_factor  # noqa: PLC0415
+    from mulin.core.access.models import Login, SecondFactor  # noqa: PLC0415
+    from mulin.core.gate import SYSTEM  # noqa: PLC0415
+
+    for login in Login.objects.filter(pk__in=SecondFactor.objects.values("user")):
+        reset_second_factor(login, by=SYSTEM, now=timezone.now())
+
+
+def _discard_work(work: Path) -> None:
+    from django.conf import settings  # noqa: PLC0415
+    from django.db import connections  # noqa: PLC0415
+
+    if settings.configured:
+        connections.close_all()  # Windows deletes no open file
+    shutil.rmtree(work, ignore_errors=True)
+
+
+def _print_result(plan: RestorePlan) -> None:
+    print_line(f"✓ 恢复好了 restored: {plan.home}")
+    if plan.loses_key:
+        print_line(FACTORS_RESET)
+    if plan.new_settings:
+        print_line(f"  设置 settings: {plan.settings_path}")
+    if plan.is_new_computer:
+        print_line("  启动 Start: mulin serve")
+
+
+def _resume_restore(work: Path, home: Path, store: dict[str, Any] | None) -> int:
+    """Finish a restore that was killed after verification, by moving the result into place."""
+    os.environ["MULIN_HOME"] = str(work)
+    prepare()
+    object_store_restore.upload_restored_files(store, work)
+    restore_marker.move_restored_files_into_place(work, home)
+    print_line(f"✓ 上次的恢复已经核对好，只差最后一步，现在做完了 the restore that was cut off is finished: {home}")
+    return DONE

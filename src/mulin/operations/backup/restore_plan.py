@@ -1,0 +1,159 @@
+"""Deciding where a restore goes and which settings it leaves, so that a new computer works after that one step."""
+
+from __future__ import annotations
+
+import os
+import secrets
+import shutil
+import tempfile
+from dataclasses import dataclass, field
+from datetime import UTC, datetime
+from pathlib import Path
+
+from mulin import operating_system
+from mulin.operations import settings_file
+from mulin.operations.backup import choices, manifest, opening, recovery_key
+from mulin.operations.backup.backup_folder import MANIFEST, format_backup_set_name
+from mulin.operations.backup.manifest import Manifest, fingerprint_secret_key
+from mulin.operations.backup.refusals import Unusable
+from mulin.operations.installing import empty_home
+from mulin.operations.installing.address import THIS_COMPUTER
+
+CONFIGURING_VARIABLES = ("MULIN_HOME", "MULIN_MODE", "MULIN_SECRET_KEY", "DATABASE_URL")
+NO_RECOVERY_PART = """这份备份是旧版本做的，恢复密钥对它没有用。请改给原来的 mulin.env 文件。
+This backup is older than recovery keys. Give the former mulin.env in the key's place."""
+
+
+@dataclass
+class RestorePlan:
+    """The target of a restore, and the settings that are in force during it and written after it."""
+
+    home: Path
+    settings_path: Path
+    is_new_computer: bool = False
+    replaces_empty: bool = False  # an installation that was set up and never used is put aside
+    new_settings: dict[str, str] = field(default_factory=dict)
+    loses_key: bool = False  # the installation goes on under a new secret key
+    choices: dict[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class BackupKeys:
+    """A backup set's manifest and folder, and its secret keys if a recovery key was given."""
+
+    manifest: Manifest
+    folder: Path
+    secret_keys: list[str]
+
+
+def _read_secret_keys(folder: Path, closed: Manifest, typed: str) -> list[str]:
+    """Return a set's secret keys for a recovery key as typed, or in a file, or from the former settings."""
+    path = Path(typed.strip().strip('"'))
+    if os.access(path, os.R_OK) and path.is_file():
+        former = settings_file.read_settings_file(path)
+        if secret_key := former.get("MULIN_SECRET_KEY"):
+            if fingerprint_secret_key(secret_key) != closed.secret:
+                raise Unusable(recovery_key.WRONG_KEY)
+            return [secret_key, *filter(None, former.get("MULIN_SECRET_KEY_FALLBACKS", "").split(","))]
+        typed = path.read_text(encoding="utf-8-sig")
+
+    part = next((part for part in closed.parts if part.name == recovery_key.PART), None)
+    if part is None:
+        raise Unusable(NO_RECOVERY_PART)
+    manifest.require_intact_backup_file(folder / part.name, part.size, part.sha256)
+    return recovery_key.decrypt_secret_keys((folder / part.name).read_bytes(), typed)
+
+
+def read_backup_keys(source: Path, given: str) -> BackupKeys:
+    """Read a backup's manifest and try the recovery key, before anything is written."""
+    with tempfile.TemporaryDirectory(prefix="mulin-backup-") as scratch:
+        folder = opening.locate_backup_set_folder(source, Path(scratch), only={MANIFEST, recovery_key.PART})
+        closed = manifest.read_manifest(folder)
+        try:
+            return BackupKeys(closed, folder, _read_secret_keys(folder, closed, given) if given else [])
+        except UnicodeDecodeError as error:
+            raise Unusable(recovery_key.WRONG_KEY) from error
+
+
+def is_configured() -> bool:
+    """Return whether a settings file or the environment describes an installation."""
+    return any(os.environ.get(name) for name in CONFIGURING_VARIABLES)
+
+
+def choose_restore_target(to_home: Path | None, backup: BackupKeys | None) -> RestorePlan:
+    """Choose the folder and the settings file; a computer without settings gets those that `mulin init` would use."""
+    path = settings_file.get_settings_path().resolve()
+    if (
+        backup
+        and not is_configured()
+        and backup.manifest.secret != fingerprint_secret_key(settings_file.DEMO_SECRET_KEY)
+    ):
+        return RestorePlan((to_home or operating_system.get_data_folder()).resolve(), path, is_new_computer=True)
+
+    own_home = Path(os.environ.get("MULIN_HOME", ".mulin")).resolve()
+    home = to_home.resolve() if to_home else own_home
+    return RestorePlan(home, path if home == own_home else home / settings_file.NAME)
+
+
+def plan_settings(plan: RestorePlan, backup: BackupKeys) -> None:
+    """Add to a plan the settings under which the restored installation works."""
+    if plan.is_new_computer:
+        plan.new_settings = {
+            "MULIN_MODE": "production",
+            "MULIN_HOME": str(plan.home),
+            "MULIN_HOSTS": f"http://{THIS_COMPUTER}",
+            "MULIN_HTTPS": "0",
+            "MULIN_BIND": THIS_COMPUTER,
+            "MULIN_SECRET_KEY": secrets.token_urlsafe(64),
+        }
+
+    if backup.secret_keys:
+        plan.choices["kept_key"] = backup.manifest.secret
+        if backup.secret_keys[0] != os.environ.get("MULIN_SECRET_KEY"):
+            plan.new_settings["MULIN_SECRET_KEY"] = backup.secret_keys[0]
+            plan.new_settings["MULIN_SECRET_KEY_FALLBACKS"] = ",".join(backup.secret_keys[1:])
+
+    # Elsewhere an operator has written the settings, and may still put the former key into them.
+    if plan.is_new_computer or plan.replaces_empty or os.environ.get("MULIN_DESKTOP"):
+        secret_key = plan.new_settings.get("MULIN_SECRET_KEY") or os.environ.get("MULIN_SECRET_KEY", "")
+        plan.loses_key = fingerprint_secret_key(secret_key) != backup.manifest.secret
+        if backup.manifest.recipient:
+            plan.new_settings["MULIN_BACKUP_RECIPIENT"] = backup.manifest.recipient
+        if (backup_folder := backup.folder.parent.parent).name.startswith(choices.FOLDER_PREFIX):
+            plan.choices["folder"] = str(backup_folder.resolve())
+
+
+def apply_restore_plan(plan: RestorePlan) -> None:
+    """Make room for a verified restore and write its settings."""
+    if plan.replaces_empty:
+        aside = plan.home / f"replaced-{format_backup_set_name(datetime.now(UTC))}"
+        aside.mkdir(mode=0o700)
+        if plan.settings_path.exists():
+            shutil.copy(plan.settings_path, aside)
+        for path in (
+            *plan.home.glob(f"{empty_home.DATABASE}*"),
+            *plan.home.glob("files"),
+            *plan.home.glob(choices.FILE),
+        ):
+            operating_system.replace_path(path, aside / path.name)
+
+    settings_file.update_settings_file(plan.settings_path, plan.new_settings)
+    if plan.choices:
+        choices.update_backup_choices(plan.home, **plan.choices)
+
+
+def add_former_keys(plan: RestorePlan, backup: BackupKeys) -> bool:
+    """Give an installation that was restored without its key the former keys; False if it lacks none."""
+    if not backup.secret_keys or empty_home.read_installation_id(plan.home) != backup.manifest.first:
+        return False
+
+    stored = settings_file.read_settings_file(plan.settings_path)
+    fallbacks = list(filter(None, stored.get("MULIN_SECRET_KEY_FALLBACKS", "").split(",")))
+    missing = [key for key in backup.secret_keys if key not in {stored.get("MULIN_SECRET_KEY"), *fallbacks}]
+    if not missing or "MULIN_SECRET_KEY" not in stored:
+        return False
+
+    settings_file.update_settings_file(
+        plan.settings_path, {"MULIN_SECRET_KEY_FALLBACKS": ",".join(fallbacks + missing)}
+    )
+    return True

@@ -1,0 +1,63 @@
+"""Checking and creating the folder that the administrator names as the second place for backups."""
+
+from __future__ import annotations
+
+import os
+import re
+import unicodedata
+from pathlib import Path
+
+from django.conf import settings
+from django.utils.translation import gettext as _
+
+from mulin.core.records.models import Entry
+from mulin.core.refusals import Refusal
+from mulin.operations.backup import choices, order, status
+from mulin.operations.backup.backup_folder import MANIFEST, BackupFolder
+from mulin.operations.backup.refusals import Unusable
+
+
+def parse_typed_folder(typed: str) -> Path:
+    r"""Return a folder as people type or paste it: in quotes, with a full-width colon, or as a bare drive.
+
+    >>> [str(parse_typed_folder(typed)) for typed in ('“/media/备份”', "e：", "E盘")]
+    ['/media/备份', 'E:\\', 'E:\\']
+    """
+    text = typed.strip().strip("\"'“”‘’\u202a")
+    drive = re.fullmatch(r"([A-Za-z])(?::[\\/]?|\s*盘)", unicodedata.normalize("NFKC", text))
+    return Path(f"{drive[1].upper()}:\\" if drive else re.sub("^([A-Za-z])：", r"\1:", text))
+
+
+def _require_no_other_installation(folder: Path) -> None:
+    own = Entry.objects.filter(seq=1).values_list("hash", flat=True).first()
+    owners = {
+        order.read_sort_key_from_manifest(path / MANIFEST)[0] for path in BackupFolder(folder).list_complete_sets()
+    }
+    if owners - {"", own}:
+        raise Refusal(_("%(folder)s 里是另一套睦邻的备份，不会覆盖。请换一个盘或文件夹。") % {"folder": folder})
+
+
+def create_second_place(typed: str, code: str) -> Path:
+    """Create the installation's folder at a typed place and choose it; refuse a place that is of no use."""
+    place = parse_typed_folder(typed)
+    if not (place.is_absolute() and os.access(place, os.F_OK) and place.is_dir()):
+        raise Refusal(_("找不到文件夹“%(folder)s”。请看盘接上了没有，路径要写完整。") % {"folder": typed[:80]})
+
+    place = place.resolve()
+    folder = place if place.name.startswith(choices.FOLDER_PREFIX) else place / f"{choices.FOLDER_PREFIX}-{code}"
+    own_folders: list[Path | str] = [
+        settings.HOME,
+        settings.PACKAGE,
+        status.read_backup_settings().root,
+        settings.MULIN_FILMS,
+    ]
+    if any(folder.is_relative_to(own) for own in own_folders if own):
+        raise Refusal(_("这是睦邻自己的文件夹，请选别的盘。"))
+    _require_no_other_installation(folder)
+
+    try:
+        with BackupFolder(folder).lock_folder():
+            choices.update_backup_choices(settings.HOME, folder=str(folder))
+    except Unusable as why:
+        raise Refusal(str(why)) from why
+    return folder

@@ -1,0 +1,1 @@
+"""`mulin start`: running Mulin on an office computer, with a browser and no commands."""

@@ -1,0 +1,106 @@
+"""The forms of the first page."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+from django import forms
+from django.utils import dateformat, timezone
+from django.utils.translation import get_language
+from django.utils.translation import gettext_lazy as _
+
+from mulin import operating_system
+from mulin.core.groups.committees import parse_community_name
+from mulin.operations.backup import opening, restore_plan, status
+from mulin.operations.backup.refusals import Unusable
+from mulin.operations.backup.second_place import parse_typed_folder
+
+SUBDISTRICT_ENDINGS = ("街道", "办事处", "街道办", "镇", "乡", "苏木")
+
+
+class CreateForm(forms.Form):
+    """A form for the name of the community or sub-district."""
+
+    name = forms.CharField(
+        label=_("社区、村或街道的全名"), help_text=_("比如：稻香社区、荷塘村、青禾街道"), max_length=60
+    )
+
+    def clean_name(self) -> str:
+        """Require a name that says which of them it is, because that cannot be changed afterwards."""
+        name = "".join(self.cleaned_data["name"].split())
+        if parse_community_name(name)[1] is None and not name.endswith(SUBDISTRICT_ENDINGS):
+            raise forms.ValidationError(_("看不出是社区、村还是街道。请写全名，以“社区”“村委会”或“街道”结尾。"))
+        return name
+
+
+def list_attached_backups() -> list[tuple[str, str]]:
+    """List the backup folders on the attached disks, each with a label that gives the time of its last backup."""
+    backups = []
+    for disk in operating_system.list_other_disks():
+        with suppress(OSError):
+            for folder in opening.list_backup_folders(disk):
+                if last := status.find_latest_backup(folder):
+                    made = dateformat.format(timezone.localtime(last.at), "Y-m-d H:i")
+                    backups.append((str(folder), f"{folder} · {made}"))
+    return backups
+
+
+def _choose_language(bilingual: str) -> str:
+    """Return the visitor's half of a message that has a Chinese line and an English one."""
+    chinese, _newline, english = bilingual.partition("\n")
+    return english if english and get_language() == "en" else chinese
+
+
+class RestoreForm(forms.Form):
+    """A form for a backup and its recovery key."""
+
+    backup = forms.ChoiceField(label=_("找到的备份"), widget=forms.RadioSelect)
+    folder = forms.CharField(label=_("备份所在的盘或文件夹"), max_length=200)
+    key = forms.CharField(
+        label=_("恢复密钥"),
+        help_text=_("开通时打印的那张纸上，共 24 位，大小写都行。"),
+        max_length=200,
+        widget=forms.TextInput(attrs={"autocomplete": "off"}),
+    )
+    without_key = forms.BooleanField(label=_("找不到恢复密钥，仍然恢复"), required=False)
+
+    use_required_attribute = False
+
+    def __init__(self, *args: Any, backups: list[tuple[str, str]], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["key"].required = not self.data.get("without_key")
+        if not backups:
+            del self.fields["backup"]
+            self.fields["folder"].help_text = _("没有找到备份。请插好 U 盘后刷新这一页，或者输入文件夹。")
+            return
+
+        self.fields["backup"].choices = backups  # type: ignore[attr-defined]
+        self.fields["backup"].initial = backups[0][0] if len(backups) == 1 else None
+        self.fields["backup"].required = not self.data.get("folder")
+        self.fields["folder"].required = False
+        self.fields["folder"].label = _("或者输入文件夹")
+
+    def clean(self) -> dict[str, Any]:
+        """Open the backup and try the key, so that each fault is shown at its own field."""
+        data = super().clean() or {}
+        if self.errors:
+            return data
+
+        source = parse_typed_folder(data["folder"]) if data["folder"] else Path(data["backup"])
+        if not self._has_backup(source):
+            return data
+        try:
+            restore_plan.read_backup_keys(source, data["key"])
+        except Unusable as why:
+            self.add_error("key", _choose_language(str(why)))
+        return data | {"source": source}
+
+    def _has_backup(self, source: Path) -> bool:
+        try:
+            restore_plan.read_backup_keys(source, "")
+        except (Unusable, OSError) as why:
+            self.add_error("folder", _("那里没有可用的备份：%(why)s") % {"why": why})
+            return False
+        return True

@@ -1,0 +1,79 @@
+"""The server that `mulin start` runs: it backs up and migrates the data of an earlier version, then serves it."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+
+from mulin import operating_system
+from mulin.operations import settings_file
+from mulin.operations.backup.console import REFUSED, print_line
+from mulin.operations.desktop import sharing
+from mulin.operations.django_setup import NotReady, prepare
+from mulin.operations.installing import empty_home
+from mulin.operations.serving import command, ports, startup
+
+ALREADY_RUNNING = "睦邻已经用别的方式启动了，请先停掉它。 Mulin is already running here; stop it first."
+NO_BACKUP = """升级前的备份没有做成，所以没有升级，数据没有动。原来的版本还可以用。
+The backup before the upgrade failed, so nothing was changed. The former version still works."""
+NO_UPGRADE = """升级没有做完。请再启动一次；还不行，请把上面的话告诉维护的人。升级前的备份已经做好。
+The upgrade did not finish. Start again; if that fails, report the lines above. The backup before it is complete."""
+
+
+def _run_command(name: str) -> int:
+    return subprocess.run([sys.executable, "-m", "mulin", name], stdout=subprocess.DEVNULL, check=False).returncode  # noqa: S603
+
+
+def _upgrade_database() -> None:
+    from django.db import connections  # noqa: PLC0415
+
+    from mulin.operations.serving import preflight  # noqa: PLC0415
+
+    if preflight.check_unknown_migrations() or not preflight.count_pending_migrations():
+        return
+    connections.close_all()
+
+    print_line("这是新版本，正在先备份…… A new version: backing up first.")
+    if _run_command("backup") == REFUSED:  # a USB disk that is not plugged in is no reason to wait
+        raise NotReady(NO_BACKUP)
+
+    print_line("正在升级数据，可能要几分钟，请不要关窗口…… Upgrading; this may take minutes.")
+    if _run_command("migrate"):
+        raise NotReady(NO_UPGRADE)
+
+
+def _choose_first_path() -> str:
+    """Return the page to open: the first administrator's one-time link, or else the staff's sign-in."""
+    from django.urls import reverse  # noqa: PLC0415
+    from django.utils import timezone  # noqa: PLC0415
+
+    from mulin.core.access.actions.first_admin import create_first_admin_link  # noqa: PLC0415
+
+    token = create_first_admin_link(now=timezone.now())
+    return reverse("first-steward", query={"t": token}) if token else reverse("access:staff")
+
+
+def run_server(launcher: int) -> int:
+    """Serve until the launcher's process ends; once ready, print the address to open."""
+    operating_system.exit_with_parent(launcher)
+    settings_file.load_settings_file()
+    bind = sharing.apply_sharing(os.environ.get("MULIN_BIND") or command.DEFAULT_BIND)
+    prepare()
+    from django.conf import settings  # noqa: PLC0415
+
+    if operating_system.is_file_locked(settings.HOME / empty_home.RUNNING_LOCK):
+        raise NotReady(ALREADY_RUNNING)
+    _upgrade_database()
+    startup.wait_until_ready(static=True)
+
+    origin = settings.MULIN_ORIGIN
+    host, _colon, port = bind.rpartition(":")
+    if origin.startswith(f"http://{ports.LOOPBACK}:"):  # no paper names this address, so another port will do
+        free_port = ports.find_free_port(int(port), host)
+        bind = f"{host}:{free_port}"
+        origin = f"http://{ports.LOOPBACK}:{free_port}"
+
+    address = origin + _choose_first_path()
+    command.run_one_process(bind, lambda: print_line(f"睦邻已启动 Mulin is ready: {address}"))
+    return 0

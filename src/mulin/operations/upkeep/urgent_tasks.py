@@ -1,0 +1,52 @@
+"""Telling the staff's chat group of new urgent tasks: their type, number and community, and nothing about anybody."""
+
+from __future__ import annotations
+
+import hashlib
+from collections import Counter
+from datetime import datetime
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.core.access.capabilities import PERMISSIONS
+from mulin.core.gate import SYSTEM, Grant, Viewer
+from mulin.core.notifications.gateways.group_robot import find_group_robot
+from mulin.core.places.queries import find_subdistrict, get_community_title
+from mulin.core.records import idempotency, tasks
+from mulin.operations.upkeep.tasks import FAILED_NIGHT
+
+
+def _list_urgent_tasks(top_path: str, now: datetime) -> list[tasks.Task]:
+    """List everybody's urgent tasks; a failed night is sent as an alarm, which waits for the morning."""
+    everybody = Viewer(ref=SYSTEM.ref, name=SYSTEM.name, grants=tuple(Grant(verb, top_path) for verb in PERMISSIONS))
+    names = [kind.name for kind in tasks.list_task_types() if kind.urgent and kind.name != FAILED_NIGHT]
+    return [task for name in names for task in tasks.list_open_tasks(everybody, now=now, only=name)]
+
+
+def _build_sent_key(task: tasks.Task) -> str:
+    return "robot:" + hashlib.sha256(f"{task.kind.name} {task.key} {task.due}".encode()).hexdigest()[:40]
+
+
+def announce_new_urgent_tasks(now: datetime) -> None:
+    """Send one text about the urgent tasks that the group has not heard of, by day and night; raise OSError."""
+    robot = find_group_robot()
+    top = find_subdistrict() if robot else None
+    if robot is None or top is None:
+        return
+
+    urgent_tasks = _list_urgent_tasks(top.path, now)
+    new_tasks = [task for task in urgent_tasks if not idempotency.is_form_token_used(_build_sent_key(task))]
+    if not new_tasks:
+        return
+
+    counts = Counter((get_community_title(task.place or top.path), str(task.kind.title)) for task in new_tasks)
+    lines = [
+        _("%(place)s：%(title)s（%(n)s 项）") % {"place": place, "title": title, "n": count}
+        for (place, title), count in sorted(counts.items())
+    ]
+    robot.send(text="\n".join([_("有紧急待办，请马上登录处理。"), *lines]))
+
+    with transaction.atomic():
+        for task in new_tasks:
+            idempotency.claim_form_token(_build_sent_key(task), now=now)

@@ -1,0 +1,183 @@
+"""One secretary at one computer, with no command typed: from the first page to a report, a dead computer, and back."""
+
+from __future__ import annotations
+
+import os
+import re
+import sqlite3
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from dataclasses import dataclass
+from pathlib import Path
+
+import pytest
+
+from mulin.operations import settings_file
+from tests.engines.typeset.pdf_text import text_of
+from tests.operations.desktop.browser import Browser, build_upload
+from tests.operations.desktop.computers import Computer, WineComputer
+from tests.world import photo
+
+pytestmark = [pytest.mark.full, pytest.mark.once]
+
+PASSWORD = "桂花开了满院香 2026"
+IDENTITY_NUMBER = "990101193001010011"
+ROLL = f"姓名,住址,身份证号\n赵桂明,3幢201,{IDENTITY_NUMBER}\n".encode("gbk")
+WRITERS = 8
+ARCHIVES = Path(__file__).parents[2] / "promises/installations"
+
+
+@dataclass
+class Papers:
+    """What lies in her drawer and in a resident's pocket."""
+
+    codes: list[str]
+    recovery_key: str = ""
+    number: str = ""
+    secret: str = ""
+
+
+@pytest.fixture
+def windows(tmp_path: Path) -> Computer:
+    return WineComputer(tmp_path, Path(os.environ["WINDOWS_ZIP"]))
+
+
+def set_up_community(browser: Browser, link: str) -> Papers:
+    assert "欢迎使用睦邻" in browser.open(link).text
+    assert [Browser().open(address).status for address in (link, browser.page.url)] == [403, 403]
+    assert "看不出是社区、村还是街道" in browser.submit(do="create", name="稻香").text
+    browser.submit(do="create", name="稻香社区")
+    browser.wait()
+
+    browser.submit(name="周敏", username="zhoumin", password=PASSWORD, again=PASSWORD)
+    codes = browser.submit(do="print").tree.xpath("//ol/li/text()")
+    assert "开通清单" in browser.submit(code=codes[0]).text
+
+    browser.open("/desk/setup/phones/")
+    browser.submit(phone_DXA_DX="0571-88001234")
+    browser.open("/desk/import/people/")
+    browser.submit(file=build_upload("居民.csv", ROLL))
+    browser.wait()
+    browser.submit(key=browser.page.tree.xpath("//main//input[@name='key']/@value")[0])
+    browser.wait()
+    return Papers(codes)
+
+
+def make_report(site: str, **typed: object) -> Browser:
+    resident = Browser()
+    resident.open(site)
+    resident.open("/say/")
+    assert "/said/" in resident.submit(**typed).url, resident.page.text
+    return resident
+
+
+def make_first_report(browser: Browser, papers: Papers) -> None:
+    resident = make_report(browser.page.url, words="楼下的路灯坏了", photos=build_upload("灯.jpg", photo()))
+    papers.number = re.search(r"DX-\d{4}-\d{6}-\w", resident.page.text)[0]
+    papers.secret = re.search(r"(?<![\w-])[0-9A-Z]{4}-[0-9A-Z]{4}(?![\w-])", resident.page.text)[0]
+
+    receipt = text_of(resident.open("slip.pdf").body)
+    assert "88001234" in receipt
+    assert "127.0.0.1" not in receipt
+
+
+def secure_backups(browser: Browser, computer: Computer, papers: Papers) -> None:
+    papers.recovery_key = browser.open("/desk/setup/backup/key/").tree.xpath("//p[@class='card number']/b/text()")[0]
+    browser.submit(ending=papers.recovery_key[-4:])
+
+    browser.open("/desk/setup/backup/place/")
+    browser.submit(folder=computer.stick_as_typed)
+    browser.wait()
+    assert list(computer.stick.glob("睦邻备份-DXA/sets/*/manifest.json")), browser.page.text
+
+
+def restore_backup(browser: Browser, link: str, computer: Computer, papers: Papers) -> None:
+    browser.open(link)
+    browser.open("/restore/")
+    assert "恢复密钥不对" in browser.submit(key="AAAA-" * 6, folder=computer.stick_as_typed).text
+    browser.submit(key=papers.recovery_key.lower().replace("-", " "))
+    browser.wait()
+
+
+def assert_everything_is_back(browser: Browser, papers: Papers) -> None:
+    assert "第 2 个" in browser.submit(username="zhoumin", password=PASSWORD).text
+    browser.submit(code=papers.codes[1])
+    record = next(link for link in browser.open("/desk/people/").tree.xpath("//main//a/@href") if len(link) == 50)
+    browser.open(record)
+    assert IDENTITY_NUMBER in browser.open(f"{record}number/show/", browser.read_token()).text
+
+    resident = Browser()
+    resident.open(browser.page.url)
+    resident.open("/slip/")
+    assert "楼下的路灯坏了" in resident.submit(secret=papers.secret, number=papers.number).text
+    picture = resident.page.tree.xpath("//main//img[contains(@src, '/photo/')]/@src")[0]
+    assert resident.open(picture).body.startswith(b"\xff\xd8")
+
+
+def count_rows(computer: Computer, table: str) -> int:
+    with closing(sqlite3.connect(computer.home / "mulin.sqlite3")) as database:
+        return database.execute(f"SELECT COUNT(*) FROM {table}").fetchone()[0]  # noqa: S608
+
+
+def walk_through_loss_and_restore(computer: Computer) -> None:
+    browser = Browser()
+    with computer.double_click() as link:
+        papers = set_up_community(browser, link)
+        make_first_report(browser, papers)
+        with ThreadPoolExecutor(WRITERS) as pool:
+            list(pool.map(lambda n: make_report(browser.page.url, words=f"{n} 幢的门坏了"), range(WRITERS)))
+        secure_backups(browser, computer, papers)
+
+    computer.lose_everything()
+
+    browser = Browser()
+    with computer.double_click() as link:
+        restore_backup(browser, link, computer, papers)
+        assert_everything_is_back(browser, papers)
+    assert count_rows(computer, "voice_voice") == 1 + WRITERS
+
+
+def test_from_the_first_page_to_a_report_and_back_from_a_dead_computer(tmp_path: Path) -> None:
+    walk_through_loss_and_restore(Computer(tmp_path))
+
+
+@pytest.mark.windows
+def test_the_same_on_windows_where_the_drill_and_the_check_also_pass(windows: Computer) -> None:
+    walk_through_loss_and_restore(windows)
+
+    for command in ("backup", "drill", "verify"):
+        process = windows.run(command)
+        assert process.returncode == 0, process.stdout + process.stderr
+    assert "Traceback" not in windows.run("check").stderr
+
+
+@pytest.mark.windows
+def test_a_newer_zip_backs_up_and_then_migrates(windows: Computer) -> None:
+    subprocess.run(["tar", "-xf", ARCHIVES / "613e4a60.tar.xz", "-C", windows.folder], check=True)
+    (windows.folder / "home").rename(windows.home)
+    with closing(sqlite3.connect(windows.home / "mulin.sqlite3")) as database, database:
+        database.execute("DELETE FROM records_once WHERE key = 'demo:built'")
+    values = {"MULIN_MODE": "production", "MULIN_HOSTS": "http://127.0.0.1:8000", "MULIN_HTTPS": "0"}
+    values |= {"MULIN_HOME": f"Z:{windows.home}", "MULIN_SECRET_KEY": settings_file.DEMO_SECRET_KEY}
+    settings_file.update_settings_file(windows.settings, values)
+    before = count_rows(windows, "django_migrations")
+
+    with windows.double_click() as address:
+        assert "工作人员登录" in Browser().open(address).text
+
+    manifest = min(windows.home.glob("backups/sets/*/manifest.json"))
+    assert f'"django_migrations":{before},' in manifest.read_text("utf-8")
+    assert count_rows(windows, "django_migrations") > before
+
+
+@pytest.mark.windows
+def test_the_first_page_leads_to_the_demo(windows: Computer) -> None:
+    browser = Browser()
+    with windows.double_click() as link:
+        browser.open(link)
+        browser.submit(do="demo")
+
+        assert browser.wait().url.endswith("/tour/"), browser.page.text
+        assert browser.open("/matters/").status == 200
+    assert not (windows.home / "mulin.sqlite3").exists()
