@@ -19,6 +19,7 @@ from mulin.core.groups.models import Group
 from mulin.core.groups.queries import list_units_for_place
 from mulin.core.jobs.models import Job
 from mulin.core.places.models import Place
+from mulin.operations.backup.recovery_key import derive_recovery_key
 from mulin.operations.create_admin import create_or_reset_admin
 from tests.core.access.sign_in_steps import sign_in
 
@@ -63,7 +64,7 @@ def test_a_backup_from_before_the_residents_ticks_nothing(admin):
     assert 'href="/desk/practices/">功能开关</a></p>' in admin.get("/desk/setup/").text
 
 
-def test_the_steps_tick_themselves(admin, django_capture_on_commit_callbacks):
+def test_the_steps_tick_themselves(admin, django_capture_on_commit_callbacks, settings, monkeypatch, tmp_path):
     assert (pending_sign_in.get_landing_url(Login.objects.get()), list_ticks(admin)) == ("/desk/setup/", [])
     save(admin, "communities", lines="1、桂花社区 0571-88001234\n荷塘村")
     assert sorted(Place.objects.values_list("path", "kind")) == [
@@ -106,6 +107,12 @@ def test_the_steps_tick_themselves(admin, django_capture_on_commit_callbacks):
     said = {"community": Place.objects.get(code="GH").pk, "kind": "complaint", "key": "a" * 32, "words": "路灯不亮了"}
     assert Client().post("/say/", said).status_code == 302
     assert len(list_ticks(admin)) == 8
+    assert pending_sign_in.get_landing_url(Login.objects.get(username="steward")) == "/desk/setup/"
+
+    settings.HOME = tmp_path
+    monkeypatch.setenv("MULIN_BACKUP_COPY_DIR", str(tmp_path / "copy"))
+    admin.post("/desk/setup/backup/key/", {"ending": derive_recovery_key(settings.SECRET_KEY)[-4:]})
+    assert len(list_ticks(admin)) == 10
     assert pending_sign_in.get_landing_url(Login.objects.get(username="steward")) == "/desk/"
 
 

@@ -84,6 +84,11 @@ def with_password(client: Client) -> None:
     sign_in(client, worker)
 
 
+def with_new_code_sheet(client: Client) -> None:
+    with_password(client)
+    client.post("/in/verification/", {"password": PASSWORD})
+
+
 def with_card(client: Client) -> None:
     issued = actions.issue_neighbour_card(_person(), by=SYSTEM, now=timezone.now())
     client.get("/card/", {"t": issued.token})
@@ -155,11 +160,14 @@ page("access:unit")
 page("access:card")
 page("access:card", prepare=with_card)
 page("first-steward")
+page("recover-admin")
 page("access:link")
 page("access:link", prepare=with_link)
 page("access:second", prepare=at_the_phone)
 page("access:new_password", prepare=with_first_password)
 page("access:change_password", sign_in=with_password)
+page("access:verification", sign_in=with_password)
+page("access:code_sheet", sign_in=with_new_code_sheet)
 page("access:looks", sign_in=as_resident)
 page("access:saved_views", sign_in=as_worker, desk=True, query="?list=/desk/logins/%3Fkind%3Dstaff")
 page("access:away", sign_in=as_worker, desk=True, query="?do=ask")

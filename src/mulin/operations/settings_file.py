@@ -68,10 +68,14 @@ def update_settings_file(path: Path, values: Mapping[str, str]) -> None:
     operating_system.replace_path(part, path)
 
 
-def load_settings_file() -> None:
-    """Copy the settings file's variables into the environment, unless they are already set."""
+def load_settings_file() -> Path:
+    """Copy the settings file's variables into the environment, unless they are already set.
+
+    Return its path, which `get_settings_path` cannot find again once the file has set MULIN_HOME.
+    """
     path = get_settings_path()
     if os.environ.get("MULIN_SETTINGS") and not os.access(path, os.F_OK):
         raise NotReady(f"找不到 MULIN_SETTINGS 写的文件 {path}。 The file named by MULIN_SETTINGS is missing.")
     for name, text in read_settings_file(path).items():
         os.environ.setdefault(name, text)
+    return path

@@ -82,7 +82,7 @@ def main(argv: Sequence[str] | None = None) -> int:
     args = parser().parse_args(words)
     try:
         if args.command not in {"bench", "demo", "init", "start"}:  # these read no settings file, or their own way
-            settings_file.load_settings_file()
+            args.settings_path = settings_file.load_settings_file()
         if args.command in COMMANDS_NEEDING_DATABASE and not getattr(args, "new_key", None):
             _require_compatible_database()
         status: int = args.run(args)

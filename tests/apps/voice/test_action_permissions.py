@@ -31,6 +31,7 @@ from mulin.apps.voice.actions import (
     petitions,
     photos,
     receipts,
+    referrals,
     reminders,
     reopening,
     routes,
@@ -242,6 +243,7 @@ def test_opening_and_joining(s: Scene) -> None:
         unit_actions.reply_to_evaluation: HOLDER,
         unit_actions.explain_why_matter_unsolvable: HOLDER,
         unit_actions.decline_matter: HOLDER,
+        referrals.refer_matter_outside: OPENER,
         unit_actions.propose_matter_handover: HOLDER,
         unit_actions.accept_or_refuse_handover: "matter.open or next unit but not unit",
         matters.record_call_outcome: "voice.record",
@@ -307,6 +309,8 @@ def test_answering(s: Scene) -> None:
     do(unit_actions.decline_matter, number=(returned := open_matter(s)), reason="不是我们的灯")
     do(matters.assign_matter_to_unit, number=returned, unit=s.world.property, allowed="matter.steer", by=s.clerk)
     unit_actions.accept_matter(number=returned, by=unit, now=s.now)
+    matters.assign_matter_to_unit(number=(outside := open_matter(s)), unit=s.world.committee, by=s.clerk, now=s.now)
+    do(referrals.refer_matter_outside, number=outside, where="区城管局", due=day)
     do(unit_actions.propose_matter_handover, number=returned, unit=s.world.water, text="是水管")
     s.dismiss("other unit")
     do(

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-OWN_VARIABLES = ("MULIN_", "XDG_", "DJANGO_", "DATABASE_URL")
+OWN_VARIABLE = re.compile("MULIN_(?!TEST)|XDG_|DJANGO_|DATABASE_URL")
 OPEN = re.compile(r"Open: (http\S+)")
 FONTS = Path("/usr/share/fonts/opentype/noto")
 
@@ -27,7 +27,7 @@ class Computer:
         self.stick = folder / "U盘"
         self.user.mkdir(parents=True)
         self.stick.mkdir()
-        self.environment = {name: value for name, value in os.environ.items() if not name.startswith(OWN_VARIABLES)}
+        self.environment = {name: value for name, value in os.environ.items() if not OWN_VARIABLE.match(name)}
         self.environment |= {"HOME": str(self.user), "BROWSER": "true"}
         self.python = [sys.executable]
         self.launcher = [sys.executable, "-m", "mulin", "start"]
@@ -95,7 +95,8 @@ class WineComputer(Computer):
             "OPENBLAS_NUM_THREADS": "1",
             "WINEDLLOVERRIDES": "mscoree,mshtml,winemenubuilder.exe,winedbg.exe,winebrowser.exe=",
         }
-        self.environment.pop("PYTHONDONTWRITEBYTECODE", None)
+        for name in ("PYTHONDONTWRITEBYTECODE", "PYTHONPATH"):
+            self.environment.pop(name, None)
         self._run_tool("wineboot", "--init")
         self._run_tool("wine", "winecfg", "-v", "win10")
         self._complete_wine(prefix)

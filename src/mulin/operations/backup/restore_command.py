@@ -26,6 +26,8 @@ IN_USE = "睦邻还在运行，请先停掉它再恢复。 Mulin is running here
 KEYS_ADDED = (
     "✓ 数据没有动，原来的密钥已经补上，请重新启动睦邻。 The data is untouched and the former key is back; restart."
 )
+KEY_OVERRIDDEN = """! 现在用的设置里是另一个 MULIN_SECRET_KEY。启动以前，请把上面这个文件里的密钥抄过去。
+  The settings in use have another MULIN_SECRET_KEY. Copy the keys of the file above into them before you start."""
 FACTORS_RESET = (
     "  工作人员用原来的密码登录，再重新设置登录验证。 Staff sign in by password and set up a new second factor."
 )
@@ -35,7 +37,7 @@ def run_restore_command(args: argparse.Namespace) -> int:
     """Run `mulin restore`: restore a backup set into a new or unused home, or an empty database."""
     role = migrating.switch_to_owner_role()
     store = object_store_restore.pop_object_store_settings()
-    plan = restore_plan.choose_restore_target(args.to_home, None)
+    plan = restore_plan.choose_restore_target(args.to_home, args.settings_path, None)
     work = plan.home / restore_marker.WORK_FOLDER
     if (work / restore_marker.SETTLING).exists():
         return _resume_restore(work, plan.home, store)
@@ -43,7 +45,7 @@ def run_restore_command(args: argparse.Namespace) -> int:
     key = sys.stdin.readline().strip() if args.recovery_key == "-" else args.recovery_key
     try:
         backup = restore_plan.read_backup_keys(args.source, key)
-        plan = restore_plan.choose_restore_target(args.to_home, backup)
+        plan = restore_plan.choose_restore_target(args.to_home, args.settings_path, backup)
         if restore_plan.add_former_keys(plan, backup):
             print_line(KEYS_ADDED)
             return DONE
@@ -176,6 +178,8 @@ def _print_result(plan: RestorePlan) -> None:
         print_line(FACTORS_RESET)
     if plan.new_settings:
         print_line(f"  设置 settings: {plan.settings_path}")
+    if plan.is_key_overridden:
+        print_line(KEY_OVERRIDDEN)
     if plan.is_new_computer:
         print_line("  启动 Start: mulin serve")
 

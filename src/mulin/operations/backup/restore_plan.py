@@ -34,6 +34,7 @@ class RestorePlan:
     replaces_empty: bool = False  # an installation that was set up and never used is put aside
     new_settings: dict[str, str] = field(default_factory=dict)
     loses_key: bool = False  # the installation goes on under a new secret key
+    is_key_overridden: bool = False  # the environment has another key, which wins over the settings file
     choices: dict[str, str] = field(default_factory=dict)
 
 
@@ -80,9 +81,9 @@ def is_configured() -> bool:
     return any(os.environ.get(name) for name in CONFIGURING_VARIABLES)
 
 
-def choose_restore_target(to_home: Path | None, backup: BackupKeys | None) -> RestorePlan:
+def choose_restore_target(to_home: Path | None, settings_path: Path, backup: BackupKeys | None) -> RestorePlan:
     """Choose the folder and the settings file; a computer without settings gets those that `mulin init` would use."""
-    path = settings_file.get_settings_path().resolve()
+    path = settings_path.resolve()
     if (
         backup
         and not is_configured()
@@ -110,6 +111,8 @@ def plan_settings(plan: RestorePlan, backup: BackupKeys) -> None:
     if backup.secret_keys:
         plan.choices["kept_key"] = backup.manifest.secret
         if backup.secret_keys[0] != os.environ.get("MULIN_SECRET_KEY"):
+            stored_key = settings_file.read_settings_file(plan.settings_path).get("MULIN_SECRET_KEY")
+            plan.is_key_overridden = os.environ.get("MULIN_SECRET_KEY") not in {None, stored_key}
             plan.new_settings["MULIN_SECRET_KEY"] = backup.secret_keys[0]
             plan.new_settings["MULIN_SECRET_KEY_FALLBACKS"] = ",".join(backup.secret_keys[1:])
 

@@ -57,7 +57,9 @@ def _choose_first_path() -> str:
 def run_server(launcher: int) -> int:
     """Serve until the launcher's process ends; once ready, print the address to open."""
     operating_system.exit_with_parent(launcher)
-    settings_file.load_settings_file()
+    settings_path = settings_file.load_settings_file()
+    if settings_path.exists():  # the page for sharing writes to it
+        os.environ["MULIN_SETTINGS"] = str(settings_path.resolve())
     bind = sharing.apply_sharing(os.environ.get("MULIN_BIND") or command.DEFAULT_BIND)
     prepare()
     from django.conf import settings  # noqa: PLC0415

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from datetime import timedelta
+from typing import Any
 
 import pytest
 from django.test import Client
@@ -15,6 +16,7 @@ from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.similar import find_similar_items
 from mulin.core.jobs import running
 from mulin.core.jobs.models import Job
+from mulin.core.notifications import backends
 from mulin.core.notifications.models import Wish
 from mulin.core.places.models import Place
 from mulin.core.records import checks, retention
@@ -238,3 +240,15 @@ def test_the_record_of_messages_goes_after_a_year():
     assert WeChatMessage.objects.exists()
     list(retention.delete_all_expired(now=timezone.now() + timedelta(days=367)))
     assert not WeChatMessage.objects.exists()
+
+
+def test_an_account_without_a_template_receives_and_answers_with_a_receipt(settings: Any) -> None:
+    del settings.MULIN_GATEWAYS["MULIN_WECHAT_TEMPLATE"], settings.MULIN_GATEWAYS["MULIN_WECHAT_VARIABLES"]
+    phone = Phone()
+
+    reply = phone.write("桂花新村社区的路灯坏了")
+
+    number, secret = re.search(r"编号 ([\w-]+)，.*查询码 ([\w-]+)，", reply, re.DOTALL).groups()
+    assert "路灯坏了" in phone.browser.post("/slip/", {"number": number, "secret": secret}, follow=True).text
+    assert phone.browser.get("/in/wechat/").status_code == 404
+    assert "wechat" not in dict(backends.list_available_channels())

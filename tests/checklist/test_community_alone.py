@@ -1,0 +1,148 @@
+"""A community that runs Mulin by itself, with no sub-district office and no public address."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import lxml.html
+import pytest
+from django.test import Client
+from django.utils import timezone
+
+from mulin.apps.voice.actions import deadlines, evaluations, finishing, intake, matters, unit_actions
+from mulin.apps.voice.models import Matter
+from mulin.core.access.models import Login, RoleGrant
+from mulin.core.access.viewers import build_login_viewer
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group
+from mulin.core.places.actions import rename_place
+from mulin.core.places.models import Place
+from mulin.core.places.queries import clear_community_cache, is_community_alone
+from mulin.core.records import checks
+from mulin.core.records.models import Entry
+from mulin.core.refusals import Refusal
+from mulin.core.web.public_links import to_public_url
+from tests.checklist.test_steps import press, save
+from tests.engines.typeset.pdf_text import text_of
+
+
+def get_secretary_viewer() -> Viewer:
+    return build_login_viewer(Login.objects.get(username="zhoumin"), today=timezone.localdate())
+
+
+def open_matter(unit: Group | None = None) -> str:
+    how = {"by": get_secretary_viewer(), "now": timezone.now()}
+    receipt = intake.record_voice(words="路灯坏了", channel="counter", place=Place.objects.get(code="DX"), **how)
+    number = receipt.voice.thread.number
+    matters.open_matter(
+        number=number, title="路灯", description="", category="shared", klass="ordinary", ask=unit, **how
+    )
+    return number
+
+
+def test_the_checklist_invents_no_office_and_asks_for_no_community(secretary, django_capture_on_commit_callbacks):
+    save(secretary, "staff", lines="王芳 书记 稻香社区\n李明 社工")
+    save(secretary, "units", lines="安和物业 稻香社区")
+    with django_capture_on_commit_callbacks(execute=True):
+        save(secretary, "routes")
+        press(secretary, secretary.get("/desk/setup/phones/"), phone_DXA_DX="0571-88001234")
+
+    assert sorted(Group.objects.values_list("name", "place_path")) == [
+        ("安和物业", "DXA/DX/"),
+        ("稻香社区居委会", "DXA/DX/"),
+    ]
+    assert set(RoleGrant.objects.exclude(role="steward").values_list("place__path", flat=True)) == {"DXA/DX/"}
+    assert set(Place.objects.values_list("phone", flat=True)) == {"0571-88001234"}
+    assert "社区和村" not in secretary.get("/desk/setup/").text
+
+
+def test_a_new_account_is_asked_neither_for_a_place_nor_offered_the_office(secretary):
+    page = secretary.get("/desk/logins/new/staff/")
+    press(secretary, page, display_name="李明", username="liming", role="worker")
+
+    assert 'name="place"' not in page.text
+    assert 'value="office"' not in page.text
+    assert RoleGrant.objects.get(login__username="liming").place.path == "DXA/DX/"
+
+
+def test_a_new_name_is_that_of_the_whole_installation(secretary):
+    rename_place(place=Place.objects.get(code="DX"), name="稻香园社区", by=get_secretary_viewer(), now=timezone.now())
+    clear_community_cache()
+
+    assert is_community_alone()
+    assert set(Place.objects.values_list("name", flat=True)) == {"稻香园社区"}
+
+
+def test_a_returned_matter_is_handed_outside_and_stays_open(secretary):
+    save(secretary, "units", lines="安和物业")
+    number = open_matter(Group.objects.get(name="安和物业"))
+    unit_actions.decline_matter(number=number, reason="是市政的灯", by=get_secretary_viewer(), now=timezone.now())
+    due = timezone.localdate() + timedelta(days=5)
+
+    form = secretary.get(f"/desk/matter/{number}/?do=refer")
+    page = press(secretary, form, where="青禾街道城管科", due=str(due))
+    press(secretary, form, where="青禾街道城管科", due=str(due))
+
+    matter = Matter.objects.get()
+    assert (matter.phase, matter.holder.name) == ("promised", "稻香社区居委会")
+    assert list(matter.commitments.values_list("what", "due_on")) == [
+        ("已转青禾街道城管科办理，社区跟进并反馈结果", due)
+    ]
+    assert "已保存：转外部门" in page.text
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_the_committee_cannot_return_a_matter(secretary):
+    number = open_matter(Group.objects.get())
+
+    with pytest.raises(Refusal, match="请用“转外部门”"):
+        unit_actions.decline_matter(number=number, reason="办不了", by=get_secretary_viewer(), now=timezone.now())
+
+
+def test_what_is_not_solved_comes_back_to_the_committee(secretary):
+    number = open_matter(Group.objects.get())
+    now = timezone.now()
+    finishing.finish_matter(
+        number=number, text="修了", photos=[], without_photo=True, by=get_secretary_viewer(), now=now
+    )
+
+    evaluations.record_evaluation(
+        voice=number, solved=False, how="slip", comment="还不亮", by=Viewer(slips=frozenset({number})), now=now
+    )
+
+    assert Matter.objects.get().holder.name == "稻香社区居委会"
+    assert "社区办不了的，请转外部门" in secretary.get(f"/desk/matter/{number}/").text
+
+
+def test_nobody_outside_is_said_to_have_been_told_of_a_late_matter(secretary):
+    open_matter()
+
+    steps = [deadlines.escalate_overdue_matters(now=timezone.now() + timedelta(days=90)) for _minute in range(3)]
+
+    assert steps == [1, 0, 0]
+    assert Entry.objects.filter(verb="late_told").count() == 1
+
+
+def test_receipt_and_group_text_give_number_and_telephone_and_no_link(secretary):
+    Place.objects.update(phone="0571-88001234")
+    resident = Client(headers={"host": "127.0.0.1:8000"})
+    receipt_page = resident.post("/say/", {"kind": "complaint", "key": "a" * 32, "words": "门坏了"})["Location"]
+    number = open_matter()
+
+    receipt = text_of(resident.get(f"{receipt_page}slip.pdf").content)
+    page = lxml.html.fromstring(secretary.get(f"/post/{number}/").text)
+    post = page.xpath("string(//main//textarea)")
+    picture = secretary.get(page.xpath("//main//img/@src")[0])
+
+    assert "88001234" in receipt
+    assert "127.0.0.1" not in receipt
+    assert "扫一扫" not in receipt
+    assert post.endswith(f"电话：0571-88001234\n编号：{number}")
+    assert picture["Content-Type"] == "image/png"
+
+
+def test_a_link_made_at_the_computer_itself_takes_the_public_address(settings):
+    settings.MULIN_PRIVATE_HOSTS = ["127.0.0.1"]
+    settings.MULIN_PUBLIC_ORIGIN = "https://mulin.example.cn"
+
+    assert to_public_url("http://127.0.0.1:8000/slip/?number=1") == "https://mulin.example.cn/slip/?number=1"

@@ -1,0 +1,110 @@
+"""Pages for the office computer itself: second place, recovery key, sharing, and a locked-out administrator."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from django.test import Client
+
+from mulin import operating_system
+from mulin.core.access.models import Login, SecondFactor
+from mulin.core.jobs.models import Job
+from mulin.operations.backup import status
+from mulin.operations.desktop import sharing
+from mulin.operations.serving import one_process
+from tests.checklist.test_steps import list_ticks, press
+
+pytestmark = pytest.mark.once
+
+KEY = re.compile(r"(?:[0-9A-Z]{4}-){5}[0-9A-Z]{4}")
+ELSEWHERE = {"REMOTE_ADDR": "192.168.1.31"}
+
+
+def read_recovery_key(browser: Client) -> str:
+    return KEY.search(browser.get("/desk/setup/backup/key/").text)[0]
+
+
+def test_a_chosen_disk_gets_a_backup_at_once_and_is_found_under_another_letter(secretary, tmp_path, monkeypatch):
+    (disk := tmp_path / "E").mkdir()
+    monkeypatch.setattr(operating_system, "list_other_disks", lambda: [disk])
+
+    page = press(secretary, secretary.get("/desk/setup/backup/place/"), disk=str(disk))
+    disk = disk.rename(tmp_path / "F")
+
+    assert "和数据在同一块硬盘上" in page.text
+    assert Job.objects.get().kind == "backup"
+    assert status.read_backup_settings().sets_copy == tmp_path / "F/睦邻备份-DXA"
+    assert "second_place" in list_ticks(secretary)
+
+
+@pytest.mark.parametrize(
+    ("typed", "cause"),
+    [
+        ("{tmp}/没有", "找不到文件夹"),
+        ("备份", "找不到文件夹"),
+        ("{tmp}/home", "睦邻自己的文件夹"),
+        ("{tmp}", "另一套睦邻的备份"),
+    ],
+)
+def test_a_place_that_is_of_no_use_is_refused(secretary, tmp_path, typed, cause):
+    other = tmp_path / "睦邻备份-DXA/sets/20260101T000000Z"
+    other.mkdir(parents=True)
+    (other / "manifest.json").write_text('{"first": "another", "heads": {}, "sequence": 1}')
+
+    page = press(secretary, secretary.get("/desk/setup/backup/place/"), folder=typed.format(tmp=tmp_path))
+
+    assert cause in page.text
+    assert status.read_backup_settings().sets_copy is None
+
+
+def test_the_key_counts_as_kept_once_its_end_is_typed_and_until_the_secret_changes(secretary, settings):
+    assert secretary.post("/desk/setup/backup/key/", {"ending": "没抄"}).status_code == 422
+    secretary.post("/desk/setup/backup/key/", {"ending": read_recovery_key(secretary)[-4:].lower()})
+    assert status.is_recovery_key_kept()
+
+    settings.SECRET_KEY = "another" * 10
+
+    assert not status.is_recovery_key_kept()
+
+
+@pytest.mark.parametrize("origin", [ELSEWHERE, {"HTTP_X_FORWARDED_FOR": "127.0.0.1"}])
+def test_another_computer_neither_sees_the_key_nor_chooses_a_folder(secretary, tmp_path, origin):
+    secretary.post("/desk/setup/backup/place/", {"folder": str(tmp_path), "key": "a" * 32}, **origin)
+
+    assert not KEY.search(secretary.get("/desk/setup/backup/key/", **origin).text)
+    assert status.read_backup_settings().sets_copy is None
+
+
+def test_the_recovery_key_lets_a_locked_out_administrator_in_at_this_computer_only(secretary):
+    typed = {"username": "zhoumin", "key": read_recovery_key(secretary)}
+    browser = Client(headers={"host": "127.0.0.1:8000"})
+    assert "恢复密钥不对" in browser.post("/in/recover/", typed | {"key": "AAAA" * 6}).text
+    browser.post("/in/recover/", typed, **ELSEWHERE)
+    assert SecondFactor.objects.exists()
+
+    password = re.search(r"<b>((?:\w{4}-){3}\w{4})</b>", browser.post("/in/recover/", typed).text)[1]
+
+    assert Login.objects.get().check_password(password)
+    assert not SecondFactor.objects.exists()
+
+
+def test_sharing_names_its_risks_needs_a_tick_and_can_be_stopped(secretary, settings, tmp_path, monkeypatch):
+    settings.MULIN_DESKTOP = True
+    restarts = []
+    monkeypatch.setenv("MULIN_SETTINGS", str(tmp_path / "mulin.env"))
+    monkeypatch.setenv("MULIN_HOSTS", "http://127.0.0.1:8000")
+    monkeypatch.setattr(one_process, "stop_server_soon", lambda: restarts.append(True))
+    monkeypatch.setattr(sharing, "list_network_hosts", lambda: ["192.168.1.20"])
+    form = secretary.get("/desk/setup/network/")
+    assert "传输的内容不加密" in form.text
+    assert press(secretary, form).status_code == 422
+
+    press(secretary, form, understood="on")
+    page = press(secretary, form, understood="on")
+    assert "http://192.168.1.20:" in page.text
+    assert sharing.apply_sharing("127.0.0.1:8000") == "0.0.0.0:8000"
+
+    press(secretary, page)
+    assert sharing.apply_sharing("127.0.0.1:8000") == "127.0.0.1:8000"
+    assert len(restarts) == 2
