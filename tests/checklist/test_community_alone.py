@@ -9,12 +9,14 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
+from mulin.apps.privacy.queries import get_data_controller
 from mulin.apps.voice.actions import deadlines, evaluations, finishing, intake, matters, unit_actions
-from mulin.apps.voice.models import Matter
+from mulin.apps.voice.models import Matter, ResponseClass
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
+from mulin.core.people.models import Person
 from mulin.core.places.actions import rename_place
 from mulin.core.places.models import Place
 from mulin.core.places.queries import clear_community_cache, is_community_alone
@@ -146,3 +148,41 @@ def test_a_link_made_at_the_computer_itself_takes_the_public_address(settings):
     settings.MULIN_PUBLIC_ORIGIN = "https://mulin.example.cn"
 
     assert to_public_url("http://127.0.0.1:8000/slip/?number=1") == "https://mulin.example.cn/slip/?number=1"
+
+
+@pytest.mark.parametrize(
+    "path", ["/say/", "/matters/", "/calendar/", "/must-report/", "/desk/people/new/", "/desk/tickets/?do=new"]
+)
+def test_no_page_asks_which_community(secretary, path):
+    page = lxml.html.fromstring(secretary.get(path).text)
+
+    assert page.xpath("//main//form|//main//nav")
+    assert page.xpath("//select[option[contains(., '稻香社区')]]/@name") == []
+
+
+def test_a_resident_is_registered_in_the_only_community(secretary):
+    press(secretary, secretary.get("/desk/people/new/"), name="赵桂明")
+
+    assert Person.objects.get(name="赵桂明").place.path == "DXA/DX/"
+
+
+def test_the_committee_answers_for_personal_data(secretary):
+    assert get_data_controller().name == "稻香社区居委会"
+
+
+def test_the_community_s_own_telephone_is_not_given_as_that_of_the_office(secretary):
+    Place.objects.update(phone="0571-88001234")
+    clear_community_cache()
+
+    links = lxml.html.fromstring(secretary.get("/must-report/").text).xpath("//main//a[starts-with(@href, 'tel:')]")
+
+    assert [link.get("href") for link in links] == ["tel:110", "tel:12345"]
+
+
+def test_a_deadline_rule_asks_only_when_the_community_is_reminded(secretary):
+    form = secretary.get("/desk/rules/ordinary/?do=set")
+    press(secretary, form, tell_community="100", source="本地规定")
+
+    rule = ResponseClass.objects.filter(code="ordinary").latest("pk")
+    assert "报给街道" not in form.text
+    assert (rule.tell_community, rule.tell_office, rule.tell_leaders) == (100, 100, 100)

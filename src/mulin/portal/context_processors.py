@@ -22,7 +22,7 @@ from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.i18n.language import is_english_active
 from mulin.core.notifications.official_account import find_sign_in_account
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import COMMUNITIES, DUTY_KEY, HOTLINE, choose_duty_phone
+from mulin.core.places.queries import COMMUNITIES, DUTY_KEY, HOTLINE, choose_duty_phone, is_community_alone
 from mulin.core.practices.registry import find_owning_feature
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.web.office_computer import is_at_office_computer
@@ -191,7 +191,9 @@ def build_layout_context(request: HttpRequest) -> dict[str, Any]:
         "english": is_english_active(),
         "community": street.title(),
         "phone": phone,
+        "community_alone": is_community_alone,
         "street_phone": street.phone,
+        "office_phone": lambda: HOTLINE if is_community_alone() else street.phone,
         "hotline": HOTLINE,
         "filings": list_website_licence_numbers(),
         "viewer": viewer,

@@ -32,6 +32,7 @@ from mulin.core.groups import actions, queries
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.table import build_group_export_rows
 from mulin.core.notifications.arrangements_desk import add_dependency_check
+from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.list_filters import build_compound_filters
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_permitted_places
@@ -116,9 +117,7 @@ class NewGroupForm(GroupForm):
 
     def __init__(self, *args: object, viewer: Viewer, **kwargs: object) -> None:
         super().__init__(*args, **kwargs)  # type: ignore[arg-type]
-        cast("forms.ModelChoiceField[Place]", self.fields["place"]).queryset = list_permitted_places(
-            viewer, "places.edit"
-        )
+        limit_place_choices(self.fields["place"], list_permitted_places(viewer, "places.edit"))
         cast("forms.ModelChoiceField[Group]", self.fields["parent"]).queryset = queries.list_groups_in_scope(
             viewer, verb="places.edit"
         )

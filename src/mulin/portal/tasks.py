@@ -17,7 +17,12 @@ from mulin.core.access.actions.tasks import acknowledge_assigned_tasks, claim_or
 from mulin.core.access.capabilities import ASSIGN
 from mulin.core.gate import Viewer
 from mulin.core.places.grid_filters import GridListing
-from mulin.core.places.queries import get_community_path, list_cached_communities, list_path_prefixes
+from mulin.core.places.queries import (
+    get_community_path,
+    is_community_alone,
+    list_cached_communities,
+    list_path_prefixes,
+)
 from mulin.core.records import tasks
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
@@ -47,6 +52,8 @@ from mulin.portal.todo.rows import (
 
 def works_in_several_communities(viewer: Viewer) -> bool:
     """Return whether the viewer works in more than one community."""
+    if is_community_alone():
+        return False
     paths = {get_community_path(grant.path) for grant in viewer.grants}
     return len(paths) > 1 or any(len(list_path_prefixes(path)) == 1 for path in paths)
 
@@ -55,6 +62,8 @@ def get_all_tasks_tab_label(viewer: Viewer) -> str:
     """Return the label of the tab that shows all of the viewer's tasks."""
     if not viewer.grants:
         return _("本单位")
+    if is_community_alone():
+        return _("本社区")
     if any(len(list_path_prefixes(grant.path)) == 1 for grant in viewer.grants):
         return _("全街道")
     return _("全部") if works_in_several_communities(viewer) else _("本社区")

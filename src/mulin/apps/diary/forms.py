@@ -16,6 +16,7 @@ from mulin.apps.voice.models import VoiceKind
 from mulin.core.access.models import Login
 from mulin.core.forms.fields import DayField, ManyFilesInput, MomentField, TickedKeysField, TokenForm
 from mulin.core.forms.recording_field import RecordingField
+from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
 
 
@@ -51,7 +52,7 @@ class BaseEntryForm(forms.Form):
     def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         field = cast("forms.ModelChoiceField[Place]", self.fields["community"])
-        field.queryset = communities
+        limit_place_choices(field, communities)
         # once, since a required select asks for its choices twice
         field.choices = [(place.path, field.label_from_instance(place)) for place in communities]
 

@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.mediation.actions import MAX_NOTE_LENGTH
 from mulin.apps.mediation.rules import ANSWERS
 from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
+from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
 
 PARTY_HELP_TEXT = _("姓名、门牌或卡号；单位和外面的人，在名字后面写电话，没有电话的写“不在册”")
@@ -43,6 +44,7 @@ class CaseForm(TokenForm):
             empty_label=_("请选一个"),
             initial=places[0] if len(places) == 1 else None,
         )
+        limit_place_choices(self.fields["place"], places)
 
 
 class StepForm(TokenForm):

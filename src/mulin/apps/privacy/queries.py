@@ -25,7 +25,7 @@ from mulin.core.people.consent import CONSENT_AGE
 from mulin.core.people.mark_kinds import list_mark_kinds_for_places
 from mulin.core.people.models import Consent, Person, Purpose
 from mulin.core.places.models import Place
-from mulin.core.places.queries import find_subdistrict
+from mulin.core.places.queries import find_subdistrict, is_community_alone
 from mulin.core.records import retention
 
 LabelledValues = list[tuple[str, str]]
@@ -41,10 +41,11 @@ class DocumentSection(NamedTuple):
 
 
 def get_data_controller() -> Controller:
-    """Return the latest data controller, or else an unsaved default naming the sub-district office."""
+    """Return the latest data controller; the unsaved default is the office, or the committee of a community alone."""
     if entered := Controller.objects.order_by("pk").last():
         return entered
-    office = Group.objects.filter(kind=GroupKind.OFFICE, ended_on=None).order_by("pk").first()
+    kind = GroupKind.COMMITTEE if is_community_alone() else GroupKind.OFFICE
+    office = Group.objects.filter(kind=kind, ended_on=None).order_by("pk").first()
     whole = find_subdistrict()
     return Controller(name=office.title if office else _("街道办事处"), contact=whole.phone if whole else "")
 

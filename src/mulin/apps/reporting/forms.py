@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.reporting.models import ReportKind
 from mulin.apps.reporting.rules import AUTHORITIES
 from mulin.core.forms.fields import MomentField, TokenField
+from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.queries import list_communities
 
 
@@ -24,6 +25,10 @@ class MandatoryReportForm(forms.Form):
         label=_("住在哪里，看到、听到了什么"), max_length=2000, widget=forms.Textarea(attrs={"rows": 4})
     )
     key = TokenField(max_length=60, required=False)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        limit_place_choices(self.fields["place"], list_communities())
 
 
 class ReportMadeForm(forms.Form):

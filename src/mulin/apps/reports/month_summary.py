@@ -13,6 +13,7 @@ from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import Rate
 from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import format_short_date
+from mulin.core.places.queries import is_community_alone
 from mulin.core.practices.state import get_feature_switches
 
 
@@ -124,6 +125,7 @@ def build_summary_sentences(report: MonthReport, where: str) -> list[str]:
     )
     unrecorded = report.over and not any(line.n for _section, line in report.iter_lines())
     met = report.get_total_line("meetings").n or get_feature_switches().is_on_within("meetings", month.place)
+    steering = _("催办%(urged)s次。") if is_community_alone() else _("街道催办%(urged)s次，督办%(watched)s件。")
     return [
         heard + (_("这个月没有任何记录，0 只表示没有登记。") if unrecorded else ""),
         _describe_top_category(report),
@@ -141,7 +143,7 @@ def build_summary_sentences(report: MonthReport, where: str) -> list[str]:
         else _("会议功能没有启用，开了几次会这里不知道。"),
         late % build_placeholders("late"),
         _describe_units_with_overdue_matters(report),
-        _("街道催办%(urged)s次，督办%(watched)s件。") % get_totals("urged", "watched"),
+        steering % get_totals("urged", "watched"),
     ]
 
 

@@ -21,6 +21,7 @@ from mulin.apps.voice.queries.matters import to_last_second
 from mulin.apps.voice.rules.rates import Rate
 from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import choose_localized_name
+from mulin.core.places.queries import is_community_alone
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.web.charts import render_meter, render_sparkline, render_trend_chart
 
@@ -182,6 +183,8 @@ class OverviewPanels:
         pile = reverse("voice:pile") + (f"?{urlencode({'place': self.place})}" if self.place else "")
         meets = self.found.counts["meeting", TOTAL] or get_feature_switches().is_on_within("meetings", self.place)
         states = [state for state in PENDING if meets or state != "meeting"]
+        if is_community_alone():
+            states.remove("watched")
         return [
             LinkedFigure(WAITING, self.found.counts["waiting", TOTAL], pile),
             *map(self._build_matter_count_for_state, states),

@@ -18,8 +18,9 @@ from mulin.core.people.choices import Relation, Sex
 from mulin.core.people.models import DataRequest, Purpose
 from mulin.core.people.phone import mask_phone
 from mulin.core.places.fields import DoorField
+from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
-from mulin.core.places.queries import list_communities
+from mulin.core.places.queries import is_community_alone, list_communities
 from mulin.core.refusals import Refusal
 
 
@@ -35,7 +36,7 @@ class PersonForm(forms.Form):
 
     def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:  # those where the worker registers people
         super().__init__(*args, **kwargs)
-        self.fields["community"].queryset = communities  # type: ignore[attr-defined]
+        limit_place_choices(self.fields["community"], communities)
 
 
 class NewPersonForm(PersonForm):
@@ -106,6 +107,7 @@ class DepartureForm(forms.Form):
         if has_died:  # only its day is corrected here
             self.fields["on"].label = _("去世日期")
             self.fields["died"].widget = forms.HiddenInput()
+        if has_died or is_community_alone():
             self.fields["to"].widget = forms.HiddenInput()
 
 
@@ -118,7 +120,7 @@ class ResidentReturnForm(forms.Form):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["community"].queryset = list_communities()  # type: ignore[attr-defined]
+        limit_place_choices(self.fields["community"], list_communities())
 
 
 class ConsentForm(forms.Form):

@@ -34,6 +34,7 @@ from mulin.core.people.phone import mask_phone
 from mulin.core.people.residence_models import Dwelling
 from mulin.core.people.sensitive_reads import may_see_sensitive_data
 from mulin.core.places.fields import DoorField
+from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_path, list_communities
 from mulin.core.refusals import require
@@ -104,7 +105,7 @@ class MoveForm(forms.Form):
         super().__init__(*args)
         self.initial = {"people": keys, **build_initial_address(members[0].place)}
         self.fields["people"].choices = [(str(person.uuid), person.name) for person in members]  # type: ignore[attr-defined]
-        self.fields["community"].queryset = list_communities()  # type: ignore[attr-defined]
+        limit_place_choices(self.fields["community"], list_communities())
         if members[0].place.kind != Kind.DOOR:
             self.fields["door"].help_text = ""
 

@@ -28,6 +28,7 @@ from mulin.core.people.mark_kinds import (
     list_visible_resident_mark_kinds,
 )
 from mulin.core.people.models import APPROVE, SENSITIVE, Mark, MarkKind
+from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.web.pages import Request, declare_page_access
@@ -73,7 +74,7 @@ class MarkKindProposalForm(forms.Form):
 
     def __init__(self, *args: Any, viewer: Viewer, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["place"].queryset = _list_places_with_marks(viewer)  # type: ignore[attr-defined]
+        limit_place_choices(self.fields["place"], _list_places_with_marks(viewer))
 
 
 class NewColumnForm(forms.Form):
@@ -105,7 +106,7 @@ class NewColumnForm(forms.Form):
             (code, label % {"purpose": _(purpose.text), "months": purpose.months}) for code, purpose in PURPOSES.items()
         ]
         self.fields["purpose"].choices = [("", _("请选一个")), *purposes]  # type: ignore[attr-defined]
-        self.fields["place"].queryset = places  # type: ignore[attr-defined]
+        limit_place_choices(self.fields["place"], places)
         if len(places) == 1:
             self.fields["place"].widget = forms.HiddenInput()
 

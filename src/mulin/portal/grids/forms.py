@@ -14,6 +14,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.access.actions.grids import LONGEST_NAME, compute_grid_edit_fingerprint
 from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.forms.fields import PhoneField, TokenForm
+from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.grids import GridMap, get_grid_title
 from mulin.core.places.models import Grid, Kind, Place
 from mulin.core.places.normalization import build_natural_sort_key
@@ -30,7 +31,7 @@ class CommunityForm(forms.Form):
 
     def __init__(self, *args: Any, communities: QuerySet[Place]) -> None:
         super().__init__(*args)
-        cast("forms.ModelChoiceField[Place]", self.fields["community"]).queryset = communities
+        limit_place_choices(self.fields["community"], communities)
 
 
 class GridForm(TokenForm):

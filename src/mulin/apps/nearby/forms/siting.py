@@ -23,6 +23,7 @@ from mulin.apps.nearby.rules.siting import MAX_NEW_SITES, OBJECTIVES, STEPS, TAR
 from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import TokenForm, WholeNumberField, refusal_as_validation_error
 from mulin.core.meetings.models import Meeting
+from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
 from mulin.core.records import numbering
 
@@ -52,7 +53,7 @@ class StudyForm(TokenForm):
     def __init__(self, *args: Any, needs: list[tuple[str, str]], places: QuerySet[Place], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.fields["need"].choices = needs  # type: ignore[attr-defined]
-        self.fields["place"].queryset = places  # type: ignore[attr-defined]
+        limit_place_choices(self.fields["place"], places)
 
     def clean_points(self) -> tuple[str, ...]:
         """Return the candidate points as site keys, without duplicates."""
@@ -94,7 +95,7 @@ class CentreForm(TokenForm):
 
     def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["place"].queryset = places  # type: ignore[attr-defined]
+        limit_place_choices(self.fields["place"], places)
         for code, kind in ROOMS.items():
             self.fields[code] = forms.TypedChoiceField(
                 label=str(kind.name), choices=list(PRIORITY_LABELS.items()), coerce=int, initial=MAY

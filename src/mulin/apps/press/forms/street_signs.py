@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.press.models import SignKind
 from mulin.core.forms.fields import TokenField
+from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.geometry import parse_degrees
 from mulin.core.places.models import Place
 from mulin.core.places.queries import geocode_address
@@ -48,7 +49,7 @@ class SignForm(forms.Form):
 
     def __init__(self, *args: Any, communities: Any, needs: list[tuple[str, str]], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["community"].queryset = communities  # type: ignore[attr-defined]
+        limit_place_choices(self.fields["community"], communities)
         self.fields["needs"].choices = needs  # type: ignore[attr-defined]
 
     def clean(self) -> dict[str, Any]:

@@ -33,6 +33,7 @@ from mulin.core.people import disambiguation
 from mulin.core.people.models import Person
 from mulin.core.people.pasted_lines import match_signups_to_residents
 from mulin.core.people.queries import build_namesake_details
+from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import require
@@ -77,7 +78,7 @@ class ChatForm(PasteForm):
 
     def __init__(self, *args: Any, viewer: Viewer, now: datetime, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["community"].queryset = list_communities_allowed_for_intake(viewer)  # type: ignore[attr-defined]
+        limit_place_choices(self.fields["community"], list_communities_allowed_for_intake(viewer))
         self.fields["text"].label = _("群里的消息")
         self.fields["text"].help_text = _("在微信里多选、复制，整段贴进来。下一步勾出哪几条是诉求，其余的不保存。")
         said = parse_chat_messages(self.pasted, to_local_time(now))

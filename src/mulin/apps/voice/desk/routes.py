@@ -22,6 +22,7 @@ from mulin.core.exports.disclosure import NOBODY
 from mulin.core.groups.queries import list_responsible_units
 from mulin.core.i18n.language import format_short_date
 from mulin.core.places.models import Kind, Place
+from mulin.core.places.queries import is_community_alone
 from mulin.core.records.calendar import VERB
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
@@ -62,13 +63,18 @@ def list_assignment_routes(request: Request) -> HttpResponse:
     today = to_local_date(now)
     by = request.viewer
     places = Place.objects.filter(kind__in=KINDS).filter(by.build_scope_filter(VERB, "path")).order_by("path")
+    note = _("小区写了按小区的，没写按社区的，再没写按街道的；都没写，由街道办兜底。")
+    if is_community_alone():
+        places = places.exclude(kind=Kind.STREET)
+        note = _("小区写了按小区的，没写按社区的；都没写，由居（村）委会兜底。")
+
     answering = list_responsible_units().order_by("place_path", "name")
     rows = Route.objects.exclude(ends_on__lt=today).select_related("place", "unit")
     add = Action(
         _("新增分工"),
         lambda form: add_assignment_route(by=by, now=now, **form.cleaned_data),
         partial(RouteForm, places=places, units=answering, initial={"starts_on": today}),
-        note=_("小区写了按小区的，没写按社区的，再没写按街道的；都没写，由街道办兜底。"),
+        note=note,
         button=_("保存"),
         icon="plus",
     )

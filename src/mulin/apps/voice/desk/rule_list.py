@@ -18,6 +18,7 @@ from mulin.apps.voice.rules.rates import MIN_SAMPLE_SIZE
 from mulin.apps.voice.rules.state import FIRST_RULES
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
+from mulin.core.places.queries import is_community_alone
 from mulin.core.records.calendar import VERB, get_cached_calendar
 from mulin.core.web.pages import Request, declare_page_access, may_open_url
 from mulin.core.workbench import Action, Cell, Column, Export, Listing, ListTab, serve_list
@@ -31,21 +32,29 @@ RULE_PAGES = (
     (gettext_lazy("到期档案"), "archives"),
     (gettext_lazy("个人信息保护"), "data_protection:desk"),
 )
-COLUMNS = (
-    Column(
-        gettext_lazy("类别"),
-        lambda row: Cell(response_classes.get_response_class_name(row), reverse("voice:rule", args=[row.code])),
-    ),
-    Column(gettext_lazy("时限"), response_classes.format_response_time),
-    Column(gettext_lazy("最多挂起天数"), "pause_days", numeric=True),
-    Column(gettext_lazy("最长承诺天数"), "promise_days", numeric=True),
-    Column(
-        gettext_lazy("逾期几小时报社区、街道、领导班子"),
-        lambda row: f"{row.tell_community} → {row.tell_office} → {row.tell_leaders}",
-    ),
-    Column(gettext_lazy("生效日期"), lambda row: _("一开始") if row.starts_on == FIRST_RULES else row.starts_on),
-    Column(gettext_lazy("依据"), lambda row: _(row.source) if row.source else _("本地规定"), wraps=True),
-)
+
+
+def _list_columns() -> list[Column]:
+    if is_community_alone():
+        escalation = Column(_("逾期几小时提醒社区"), "tell_community", numeric=True)
+    else:
+        escalation = Column(
+            _("逾期几小时报社区、街道、领导班子"),
+            lambda row: f"{row.tell_community} → {row.tell_office} → {row.tell_leaders}",
+        )
+
+    return [
+        Column(
+            _("类别"),
+            lambda row: Cell(response_classes.get_response_class_name(row), reverse("voice:rule", args=[row.code])),
+        ),
+        Column(_("时限"), response_classes.format_response_time),
+        Column(_("最多挂起天数"), "pause_days", numeric=True),
+        Column(_("最长承诺天数"), "promise_days", numeric=True),
+        escalation,
+        Column(_("生效日期"), lambda row: _("一开始") if row.starts_on == FIRST_RULES else row.starts_on),
+        Column(_("依据"), lambda row: _(row.source) if row.source else _("本地规定"), wraps=True),
+    ]
 
 
 @declare_page_access(verb=VERB, post=True)
@@ -67,7 +76,7 @@ def show_deadline_and_rate_settings(request: Request) -> HttpResponse:
         subtitle=_("修改从生效日期起算，以前受理的事项仍按原来的规则。"),
         rows=list(response_classes.list_response_classes_on_date(today)),
         views=[ListTab(label, reverse(name)) for label, name in RULE_PAGES if may_open_url(reverse(name), by)],
-        columns=COLUMNS,
+        columns=_list_columns(),
         export=Export(NOBODY),
         actions={"least": change_least},
         default_post="least",

@@ -33,7 +33,7 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.groups.queries import get_community_committee, list_units_for_place
 from mulin.core.places.models import Kind as PlaceKind
-from mulin.core.places.queries import get_community_path, list_communities
+from mulin.core.places.queries import get_community_path, is_community_alone, list_communities
 from mulin.core.records.numbering import parse_register_number
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request
@@ -277,6 +277,7 @@ class VoiceActions:
                 self._wrap_triage_action_with_redirect(self._transfer_to_community),
                 partial(TransferVoiceForm, communities=list_communities()),
                 note=_("编号和时限不变，由那个社区接着办。"),
+                offered=self.waits and not is_community_alone(),
                 icon="send",
             ),
             "refer": with_saved_replies(self.request, refer),

@@ -15,6 +15,7 @@ from mulin.apps.voice.forms.fields import TELL_SPEAKER_FIRST, WordsField
 from mulin.apps.voice.forms.intake import IntakeForm
 from mulin.apps.voice.models import Sheet
 from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
+from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
 
 YES_NO = [("no", pgettext_lazy("answer", "不要")), ("yes", _("可以"))]
@@ -49,7 +50,7 @@ class PrintSheetsForm(forms.Form):
 
     def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["community"].queryset = communities  # type: ignore[attr-defined]
+        limit_place_choices(self.fields["community"], communities)
 
 
 class VoiceSheetForm(IntakeForm):

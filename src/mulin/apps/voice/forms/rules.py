@@ -12,6 +12,7 @@ from mulin.apps.voice.queries import categories as category_queries
 from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Place
+from mulin.core.places.queries import is_community_alone
 
 
 class _CountField(WholeNumberField):
@@ -40,6 +41,20 @@ class ResponseClassForm(forms.Form):
         max_length=200,
         help_text=_("哪条规定，或者谁在什么会上决定的；没有上级规定就写“本地规定”"),
     )
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if is_community_alone():
+            del self.fields["tell_office"]
+            del self.fields["tell_leaders"]
+
+    def clean(self) -> dict[str, Any]:
+        """Give the steps that a community alone does not have the hours of its only one."""
+        data = super().clean() or {}
+        if "tell_office" not in self.fields:
+            data["tell_office"] = data.get("tell_community")
+            data["tell_leaders"] = data.get("tell_community")
+        return data
 
 
 class MinimumSampleForm(forms.Form):

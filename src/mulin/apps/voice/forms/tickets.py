@@ -13,6 +13,7 @@ from mulin.apps.voice.forms.fields import LocationField, NameField, WordsField
 from mulin.apps.voice.models import Voice
 from mulin.core.dates import ZONE, end_of_day, to_deadline_day
 from mulin.core.forms.fields import ClockField, DayField, MomentField, PhoneField, TokenForm
+from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
 
 
@@ -72,7 +73,7 @@ class NewTicketForm(TicketForm):
 
     def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["community"].queryset = communities  # type: ignore[attr-defined]
+        limit_place_choices(self.fields["community"], communities)
 
 
 class TicketReplyForm(TokenForm):
