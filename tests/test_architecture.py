@@ -94,6 +94,7 @@ NO_POLICY = {
     "places.MapVersion": "a token that says whether the map changed",
     "access.LookTombstone": "hashes of looks that are gone; only the check reads it",
     "access.SecondFactor": "never listed; only signing in reads it",
+    "access.CodeSheet": "read only for the account that is signing in",
     "access.OneTimeLink": "never listed; only the MAC of a link is stored",
     "access.Absence": "read for the two colleagues it names, and for those who assign their tasks",
     "access.SavedView": "read and written only for the login it belongs to",

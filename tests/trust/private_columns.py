@@ -53,6 +53,7 @@ PRIVATE = {
 ONLY = {"places.Place": Q(kind=Kind.DOOR)}  # rows that are private, where others of the table are on every map
 # columns with words in tables that hold something about people, which are not planted, and why
 OPEN = {
+    "access.CodeSheet.seed": "random, and shown on no page",
     "access.Login.display_name": "who works here is known by name",
     "access.SavedView.name": "a label of filters, shown only to the worker who gave it",
     "access.SavedView.query": "choices and days; a search for residents is not kept",

@@ -25,6 +25,7 @@ from mulin.checklist.progress import get_managed_street_or_404
 from mulin.checklist.steps import find_last_backup_time
 from mulin.core import jobs
 from mulin.core.access.forms import IdempotentForm
+from mulin.core.exports.disclosure import NOBODY, render_printout
 from mulin.core.gate import Viewer
 from mulin.core.jobs.models import Job, State
 from mulin.core.places.models import Place
@@ -154,4 +155,6 @@ def keep_recovery_key(request: Request) -> HttpResponse:
 
     key = recovery_key.derive_recovery_key(settings.SECRET_KEY) if is_at_office_computer(request) else ""
     context = {"form": form, "key": key, "today": timezone.localdate()}
-    return render(request, "checklist/recovery_key.html", context, status=get_form_status_code(request))
+    response = render_printout(request, "checklist/recovery_key.html", context, discloses=NOBODY)
+    response.status_code = get_form_status_code(request)
+    return response

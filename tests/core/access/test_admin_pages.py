@@ -99,9 +99,9 @@ def test_roles_are_given_and_taken(steward, town):
 def test_logins_are_closed_opened_and_reset(steward, town):
     path = f"/desk/logins/{town.worker.uuid}/"
     sign_in(Client(), town.worker)
-    assert "重置手机验证" in steward.get(path).content.decode()
+    assert "重置登录验证" in steward.get(path).content.decode()
     steward.post(f"{path}reset-second/")
-    assert "重置手机验证" not in steward.get(path).content.decode()
+    assert "重置登录验证" not in steward.get(path).content.decode()
     steward.post(f"{path}disable/")
     assert not Login.objects.get(pk=town.worker.pk).is_active
     assert "已停用" in steward.get(path).content.decode()
@@ -173,6 +173,8 @@ ADMITTED = {
     "link": (200, 200, 200, 200, 200),
     "new_password": (302, 302, 302, 302, 302),  # nobody is half way in: back to the door
     "second": (302, 302, 302, 302, 302),
+    "verification": (302, 404, 404, 200, 200),
+    "code_sheet": (302, 404, 404, 302, 302),  # only after a new one was asked for
     "sign_out": (405, 405, 405, 405, 405),
     "change_password": (302, 302, 302, 200, 302),  # residents, units by link and this steward have no password
     "looks": (302, 200, 200, 200, 200),

@@ -124,7 +124,10 @@ class CurrentPasswordForm(forms.Form):
     """The form that asks a signed-in user for her password once more."""
 
     password = forms.CharField(
-        label=_("现在的密码"), strip=False, widget=forms.PasswordInput(attrs={"autocomplete": "current-password"})
+        label=_("现在的密码"),
+        strip=False,
+        max_length=512,
+        widget=forms.PasswordInput(attrs={"autocomplete": "current-password"}),
     )
 
 

@@ -29,6 +29,7 @@ LONGEST_NAME = 80
 LONGEST_PATH = 120
 LONGEST_CODE = 20
 EDITED = ("name", "name_en", "phone", "lat_e7", "lon_e7", "shape", "estate")
+TOP_KINDS = (Kind.STREET, *queries.COMMUNITIES)
 
 
 def clean_place_name(name: str, longest: int = LONGEST_NAME) -> str:
@@ -212,7 +213,7 @@ def rename_place(
     kept = clean_place_name(name)
     with transaction.atomic():
         held = _lock_place_for_edit(place, based_on)
-        is_whole_site = held.kind in (Kind.STREET, *queries.COMMUNITIES) and queries.is_community_alone()
+        is_whole_site = held.kind in TOP_KINDS and _list_top_place_names() == [held.name, held.name]
         if held.kind == Kind.DOOR and held.parent:
             kept = derive_door_name(kept, held.code, held.parent.name, held.parent.code)
         elif held.kind == Kind.BUILDING and kept != held.name:
@@ -227,12 +228,17 @@ def rename_place(
             held.estate = estate
         held.save(update_fields=["name", "name_key", "name_en", "phone", "estate"])
         if is_whole_site:  # the community and the top of the tree are one place to everybody
-            both = Place.objects.filter(kind__in=(Kind.STREET, *queries.COMMUNITIES))
+            both = Place.objects.filter(kind__in=TOP_KINDS)
             both.update(name=held.name, name_key=held.name_key, name_en=held.name_en, phone=held.phone)
         queries.NAMES.invalidate_cache()
-        if held.kind in (Kind.STREET, *queries.COMMUNITIES):
+        if held.kind in TOP_KINDS:
             transaction.on_commit(queries.clear_community_cache)
     return held
+
+
+def _list_top_place_names() -> list[str]:
+    """List the names of the sub-district and its communities as stored; the cached ones may be a minute old."""
+    return list(Place.objects.filter(kind__in=TOP_KINDS).values_list("name", flat=True))
 
 
 def _rename_doors(building: Place, name: str) -> None:

@@ -20,6 +20,7 @@ from mulin.core.access.forms import CodeForm, CurrentPasswordForm, SecondFactorC
 from mulin.core.access.models import CodeSheet, Login, SecondFactor
 from mulin.core.access.rate_limits import get_client_ip
 from mulin.core.access.views.sign_in import complete_sign_in
+from mulin.core.exports.disclosure import NOBODY, render_printout
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
@@ -43,7 +44,9 @@ def _render_sheet(request: Request, sheet: CodeSheet, form: CodeForm, back: str)
     form.fields["code"].label = _("纸上的第 1 个验证码")
     codes = [tokens.format_code_in_groups(sheet.compute_code(number + 1)) for number in range(CodeSheet.SIZE)]
     context = {"sheet": sheet, "codes": codes, "form": form, "back": back}
-    return render(request, "access/code_sheet.html", context, status=get_form_status_code(request))
+    response = render_printout(request, "access/code_sheet.html", context, discloses=NOBODY)
+    response.status_code = get_form_status_code(request)
+    return response
 
 
 def _finish_sign_in(request: Request, login: Login, form: SecondFactorCodeForm, now: datetime) -> HttpResponse:

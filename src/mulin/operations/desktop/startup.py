@@ -1,0 +1,87 @@
+"""What a double-click does: open the running installation, or start the launcher and open its first address."""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+import sys
+import tempfile
+import threading
+import time
+import webbrowser
+from contextlib import ExitStack, suppress
+
+from mulin import operating_system
+from mulin.operations.backup.console import print_line
+from mulin.operations.desktop.children import CommandFailedError
+from mulin.operations.desktop.launcher import ADDRESSES, Launcher
+from mulin.operations.django_setup import NotReady
+
+LOCK = ".start.lock"
+STARTING = (
+    "睦邻正在启动，请稍等。使用期间请不要关这个窗口。\nMulin is starting. Keep this window open while you use it."
+)
+RUNNING = """睦邻已经在运行。要换新版本，请先关掉原来的窗口。
+Mulin is already running. To change to a new version, close its window first."""
+
+
+def _open_browser(address: str) -> None:
+    print_line(f"浏览器没有自己打开的话，请打开 Open: {address}")
+    # A browser that runs in the terminal would not return.
+    threading.Thread(target=webbrowser.open, args=(address,), daemon=True).start()
+
+
+def _open_running_installation(launcher: Launcher) -> None:
+    print_line(RUNNING)
+    with suppress(OSError, KeyError):  # it is still starting, and will open the browser itself
+        addresses = json.loads(launcher.settings_path.with_name(ADDRESSES).read_bytes())
+        _open_browser(addresses["server" if launcher.is_in_use() else "first_page"])
+    time.sleep(3)  # for the browser to start and the words to be read
+
+
+def run_launcher() -> int:
+    """Run until the window is closed; a second start only opens the browser."""
+    launcher = Launcher()
+    launcher.settings_path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+
+    with ExitStack() as cleanup:
+        try:
+            cleanup.enter_context(operating_system.lock_file(launcher.settings_path.with_name(LOCK), wait=False))
+        except operating_system.LockBusyError:
+            _open_running_installation(launcher)
+            return 0
+
+        print_line(STARTING)
+        signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+        launcher.stop_servers()  # a closed window leaves its addresses behind
+        cleanup.callback(launcher.stop_servers)
+        try:
+            _open_browser(launcher.start_server() if launcher.is_in_use() else _serve_first_page(launcher, cleanup))
+            launcher.run_tasks_forever()
+        except CommandFailedError as error:
+            raise NotReady(f"睦邻没有启动。 Mulin did not start.\n{error}") from error
+        except KeyboardInterrupt:
+            pass
+    return 0
+
+
+def _serve_first_page(launcher: Launcher, cleanup: ExitStack) -> str:
+    """Serve the first page from a thread, under settings that touch no installation; return its one-time link."""
+    scratch = cleanup.enter_context(tempfile.TemporaryDirectory(prefix="mulin-start-", ignore_cleanup_errors=True))
+    for name in [name for name in os.environ if name.startswith(("MULIN_", "DATABASE_URL"))]:
+        del os.environ[name]
+    os.environ.update(MULIN_HOME=scratch, DJANGO_SETTINGS_MODULE="mulin.project.first_page_settings")
+
+    from django.core.wsgi import get_wsgi_application  # noqa: PLC0415 - settings first
+
+    application = get_wsgi_application()
+    from mulin.operations.desktop import first_page  # noqa: PLC0415
+    from mulin.operations.serving.one_process import create_server  # noqa: PLC0415
+    from mulin.operations.serving.ports import LOOPBACK  # noqa: PLC0415
+
+    site = first_page.Site(launcher)
+    server = create_server(site.wrap(application), f"{LOOPBACK}:0", threads=2)
+    site.origin = f"http://{LOOPBACK}:{server.effective_port}"
+    threading.Thread(target=server.run, daemon=True).start()
+    return site.issue_link()
