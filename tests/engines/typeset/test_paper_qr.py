@@ -5,8 +5,10 @@ import re
 import pytest
 import segno
 
-from mulin.engines.typeset import BadSheet
+from mulin.engines.typeset import BadSheet, sheet
 from mulin.engines.typeset.qr import draw_qr_code
+from tests.engines.typeset import sample_documents
+from tests.engines.typeset.pdf_text import text_of
 
 
 def test_every_dark_module_is_drawn_and_no_light_one():
@@ -24,3 +26,13 @@ def test_every_dark_module_is_drawn_and_no_light_one():
 def test_what_no_camera_could_read_is_refused(text):
     with pytest.raises(BadSheet):
         draw_qr_code(text)
+
+
+@pytest.mark.parametrize("kind", ["slip", "notice", "poster"])
+def test_a_paper_without_a_link_gives_the_telephone_and_no_address(kind):
+    document = getattr(sample_documents, kind)(link="", phone="0571-88001234")
+
+    text = text_of(sheet(kind, document).pdf)
+
+    assert "88001234" in text
+    assert not re.search("http|扫一扫", text)
