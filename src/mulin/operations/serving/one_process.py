@@ -35,14 +35,13 @@ def serve_in_one_process(bind: str, on_ready: Callable[[], None], presence: Work
     server = create_server(load_application(), bind, sizes.get_thread_count())
     stop = threading.Event()
     worker_thread = threading.Thread(target=worker.run_worker_loop, args=(stop, presence), name="worker", daemon=True)
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+    for stop_signal in (signal.SIGINT, signal.SIGTERM):  # a script's background process starts with SIGINT ignored
+        signal.signal(stop_signal, lambda *_: sys.exit(0))
 
     try:
         worker_thread.start()
         on_ready()
         server.run()
-    except KeyboardInterrupt:
-        pass  # Ctrl-C came before the server's own loop could catch it
     finally:
         stop.set()
         server.close()
