@@ -7,6 +7,7 @@ import re
 
 import openpyxl
 import pytest
+from django.conf import settings as django_settings
 from django.core.cache import cache
 from django.test import Client
 from django.utils import timezone
@@ -18,6 +19,7 @@ from mulin.core.jobs.running import run_next_job
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import checks
+from mulin.operations.backup.recovery_key import derive_recovery_key
 from mulin.operations.create_admin import create_or_reset_admin
 from tests.core.access.sign_in_steps import code, sign_in
 from tests.pages.test_matter_workflow import begin, carried, send
@@ -102,17 +104,23 @@ def set_up(page: Page, checklist: str) -> None:
     page.get_by_label("百果街道").fill("0571-88000000")
     page.get_by_label("荷塘村").fill("0571-88003333")
     press(page, "保存")
+    press(page, "保存恢复密钥", "link")
+    page.get_by_label("照纸上输入最后 4 位").fill(derive_recovery_key(django_settings.SECRET_KEY)[-4:])
+    press(page, "已经保管好")
     press(page, "备份", "link")
     press(page, "现在备份")
     page.goto("about:blank")  # its progress bar would ask the database while the backup reads it
     while run_next_job(timezone.now):
         pass
     page.goto(checklist)
-    expect(page.locator("main")).to_contain_text("8 步做好了 7 步")
+    expect(page.locator("main")).to_contain_text("10 步做好了 9 步")
 
 
 @pytest.mark.browser
-def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp_path, monkeypatch) -> None:
+def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp_path, monkeypatch, settings) -> None:
+    settings.HOME = tmp_path
+    (tmp_path / "copy").mkdir()
+    monkeypatch.setenv("MULIN_BACKUP_COPY_DIR", str(tmp_path / "copy"))
     monkeypatch.setenv("MULIN_BACKUP_DIR", str(tmp_path / "backups"))
     cache.clear()
     url = live_server.url
