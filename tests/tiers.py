@@ -43,6 +43,39 @@ FULL_PATHS = (
     "tests/demo/",
     "tests/project/year/",
 )
+# The run on PostgreSQL leaves these out: other tests of the same apps send their queries there.
+ONCE_PATHS = (
+    # how a file's layout and words are read
+    "tests/apps/sheets/test_blank_lists.py",
+    "tests/apps/sheets/test_form_layouts.py",
+    "tests/apps/sheets/test_prefilled_rows.py",
+    "tests/apps/sheets/test_rules.py",
+    "tests/core/imports/test_blank_templates.py",
+    "tests/core/imports/test_column_owners.py",
+    "tests/core/imports/test_commas.py",
+    "tests/core/imports/test_personal_details.py",
+    "tests/core/imports/test_row_numbers.py",
+    "tests/core/imports/test_states.py",
+    "tests/core/imports/test_value_descriptions.py",
+    # what a paper or a page says
+    "tests/apps/election/test_election_pages.py",
+    "tests/apps/election/test_next_steps_and_notifications.py",
+    "tests/apps/nearby/test_without_a_map.py",
+    "tests/apps/press/test_issues.py",
+    "tests/apps/press/test_pages.py",
+    "tests/apps/rounds/test_paper.py",
+    "tests/apps/rounds/test_superiors_form.py",
+    "tests/apps/surveys/test_paper.py",
+    "tests/core/worklog/test_papers.py",
+    # arithmetic
+    "tests/apps/collective/test_independent_rent_recount.py",
+    "tests/apps/election/test_paper_tallies.py",
+    "tests/apps/election/test_recounted_independently.py",
+    # no database
+    "tests/demo/test_layout.py",
+    "tests/demo/test_people.py",
+    "tests/demo/test_story_texts.py",
+)
 ON_REQUEST = {
     "soak": "MULIN_SOAK",
     "postgresql": "DATABASE_URL",
@@ -79,7 +112,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     for item in items:
         if _is_full(item):
             item.add_marker(pytest.mark.full)
-        if not (item.get_closest_marker("full") or _uses_database(item)):
+        if item.nodeid.startswith(ONCE_PATHS) or not (item.get_closest_marker("full") or _uses_database(item)):
             item.add_marker(pytest.mark.once)
     away = {mark for mark, variable in ON_REQUEST.items() if not os.environ.get(variable)}
     left = [item for item in items if any(mark.name in away for mark in item.iter_markers())]
