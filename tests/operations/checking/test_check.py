@@ -53,7 +53,7 @@ def _a_sound_installation(settings: Any, tmp_path: Path, monkeypatch: pytest.Mon
     monkeypatch.setattr(capacity, "check_machine_capacity", list)  # whatever machine runs the tests
     monkeypatch.setenv("MULIN_WORKERS", "1")
     monkeypatch.setattr(migrating, "list_owned_tables", list)
-    monkeypatch.setattr(shutil, "which", lambda name: f"/usr/bin/{name}")
+    monkeypatch.setattr(shutil, "which", lambda name, **_options: f"/usr/bin/{name}")
 
 
 def codes() -> dict[str, int]:
@@ -192,7 +192,7 @@ def test_check_and_backup_find_the_newest_tools_outside_the_path(
             (tmp_path / version / "bin" / name).touch()
     monkeypatch.setattr(snapshot, "VERSIONS", tmp_path)
     monkeypatch.setattr(connection, "vendor", "postgresql")
-    monkeypatch.setattr(shutil, "which", lambda _name: None)
+    monkeypatch.setattr(shutil, "which", lambda _name, **_options: None)
     assert (snapshot.locate_postgres_tool("pg_dump"), list(machine._check_postgres_tools())) == (
         str(tmp_path / "16/bin/pg_dump"),
         [],
@@ -202,7 +202,7 @@ def test_check_and_backup_find_the_newest_tools_outside_the_path(
 def test_tools_and_typefaces(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.setattr(snapshot, "VERSIONS", tmp_path)
     monkeypatch.setattr(connection, "vendor", "postgresql")
-    monkeypatch.setattr(shutil, "which", lambda _name: None)
+    monkeypatch.setattr(shutil, "which", lambda _name, **_options: None)
     assert [one.code for one in machine._check_postgres_tools()] == ["pg-tools"]
 
     def none() -> None:
