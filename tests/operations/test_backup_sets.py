@@ -87,7 +87,7 @@ def test_manifest_counts_what_was_there(town: Town, shelf: BackupFolder) -> None
     assert closed.counts["records_sealed"] == Sealed.objects.count() > 0
     assert closed.files == 1
     assert closed.engine == connection.vendor
-    assert {part.name.split(".")[0] for part in closed.parts} == {"data", "sealed", "files"}
+    assert {part.name.split(".")[0] for part in closed.parts} == {"data", "sealed", "files", "recovery"}
     last = status.find_latest_backup(shelf.root)
     assert last is not None
     assert (last.name, last.sets, last.encrypted) == (made.folder.name, 1, False)

@@ -18,6 +18,8 @@ from tests.project.homes import Home
 
 pytestmark = pytest.mark.once
 
+ARCHIVE = Path(__file__).parents[1] / "promises/installations/8ddc5fb.tar.xz"
+
 
 @pytest.mark.parametrize(
     ("typed", "header"),
@@ -101,12 +103,13 @@ def test_options_that_could_never_serve_are_refused(option: str, capsys: pytest.
     assert option.partition("=")[0] in capsys.readouterr().err
 
 
-@pytest.mark.parametrize("command", [["backup", "--new-key"], ["restore", "nowhere", "--to-home"]])
+@pytest.mark.parametrize("command", [["backup", "--new-key"], ["restore", "backups-sqlite", "--to-home"]])
 def test_a_place_that_cannot_be_written_is_named_before_django_starts(command: list[str], tmp_path: Path) -> None:
+    subprocess.run(["tar", "-xf", ARCHIVE, "-C", tmp_path], check=True)
     (tmp_path / "file").touch()
     bare = {name: value for name, value in os.environ.items() if name != "DJANGO_SETTINGS_MODULE"}
     words = [sys.executable, "-m", "mulin", *command, str(tmp_path / "file" / "below")]
-    done = subprocess.run(words, env=bare, capture_output=True, text=True, check=False)
+    done = subprocess.run(words, env=bare, cwd=tmp_path, capture_output=True, text=True, check=False)
     assert (done.returncode, "那里不是文件夹" in done.stderr) == (2, True)
 
 
