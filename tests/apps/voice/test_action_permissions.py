@@ -310,7 +310,7 @@ def test_answering(s: Scene) -> None:
     do(matters.assign_matter_to_unit, number=returned, unit=s.world.property, allowed="matter.steer", by=s.clerk)
     unit_actions.accept_matter(number=returned, by=unit, now=s.now)
     matters.assign_matter_to_unit(number=(outside := open_matter(s)), unit=s.world.committee, by=s.clerk, now=s.now)
-    do(referrals.refer_matter_outside, number=outside, where="区城管局", due=day)
+    do(referrals.refer_matter_outside, number=outside, where="区城管局", due=day, by=s.worker)
     do(unit_actions.propose_matter_handover, number=returned, unit=s.world.water, text="是水管")
     s.dismiss("other unit")
     do(
