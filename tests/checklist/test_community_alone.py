@@ -186,3 +186,11 @@ def test_a_deadline_rule_asks_only_when_the_community_is_reminded(secretary):
     rule = ResponseClass.objects.filter(code="ordinary").latest("pk")
     assert "报给街道" not in form.text
     assert (rule.tell_community, rule.tell_office, rule.tell_leaders) == (100, 100, 100)
+
+
+def test_a_new_activity_belongs_to_the_only_community(secretary):
+    page = lxml.html.fromstring(secretary.get("/desk/activities/new/").text)
+
+    assert [(field.get("type"), field.get("value")) for field in page.xpath("//form//*[@name='place']")] == [
+        ("hidden", "DXA/DX/")
+    ]

@@ -28,7 +28,7 @@ from mulin.core.groups.queries import list_groups_managed_by
 from mulin.core.places import bookings
 from mulin.core.places.models import Facility, Place
 from mulin.core.places.models import Kind as PlaceKind
-from mulin.core.places.queries import COMMUNITIES, get_community_path
+from mulin.core.places.queries import COMMUNITIES, get_community_path, is_community_alone
 from mulin.core.records import money_forms
 from mulin.core.refusals import require
 
@@ -162,6 +162,10 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
         fields["kind"].choices = [
             one for one in kinds.list_activity_kind_choices() if not (parent and kinds.KINDS[one[0]].whole)
         ]
+        if own and is_community_alone():
+            own = own[-1:]  # the community comes after the top of the tree
+            fields["place"].widget = forms.HiddenInput()
+            fields["place"].initial = own[0][0]
         fields["place"].choices = own
         fields["group"].required = not (self.works or parent)
         fields["group"].choices = groups if fields["group"].required else [("", _("社区主办")), *groups]
