@@ -31,8 +31,8 @@ class TwoWayAccount(Protocol):
 
 def find_official_account() -> TwoWayAccount | None:
     """Return the WeChat official account, or None if the settings do not enable receiving."""
-    found = backends.load_backend(Channel.WECHAT)
-    return found if isinstance(found, TwoWayAccount) and found.envelope else None
+    backend = backends.load_backend(Channel.WECHAT)
+    return backend if isinstance(backend, TwoWayAccount) and backend.envelope else None
 
 
 def get_official_account_or_404() -> TwoWayAccount:

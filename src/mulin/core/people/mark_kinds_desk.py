@@ -106,7 +106,7 @@ class NewColumnForm(forms.Form):
             (code, label % {"purpose": _(purpose.text), "months": purpose.months}) for code, purpose in PURPOSES.items()
         ]
         self.fields["purpose"].choices = [("", _("请选一个")), *purposes]  # type: ignore[attr-defined]
-        limit_place_choices(self.fields["place"], places)
+        self.fields["place"].queryset = places  # type: ignore[attr-defined]
         if len(places) == 1:
             self.fields["place"].widget = forms.HiddenInput()
 

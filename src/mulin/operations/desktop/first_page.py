@@ -89,7 +89,7 @@ def require_link(view: Callable[[HttpRequest, Site], HttpResponse]) -> Callable[
 
 
 @require_link
-def choose(request: HttpRequest, site: Site) -> HttpResponse:
+def choose_first_step(request: HttpRequest, site: Site) -> HttpResponse:
     """Offer a new installation or the one begun, a restore and the demo."""
     launcher = site.launcher
     begun = empty_home.read_site_name(launcher.home)
@@ -106,7 +106,7 @@ def choose(request: HttpRequest, site: Site) -> HttpResponse:
 
 
 @require_link
-def restore(request: HttpRequest, site: Site) -> HttpResponse:
+def restore_backup(request: HttpRequest, site: Site) -> HttpResponse:
     """Ask for the backup and the recovery key, and try the key before anything is changed."""
     form = RestoreForm(request.POST or None, backups=list_attached_backups())
     if form.is_valid():
@@ -131,8 +131,8 @@ def handle_not_found(request: HttpRequest, exception: Exception) -> HttpResponse
 
 
 urlpatterns = [
-    path("", choose, name="choose"),
-    path("restore/", restore, name="restore"),
+    path("", choose_first_step, name="choose"),
+    path("restore/", restore_backup, name="restore"),
     path("progress/", show_progress, name="progress"),
 ]
 handler404 = handle_not_found

@@ -42,8 +42,8 @@ def list_attached_backups() -> list[tuple[str, str]]:
         with suppress(OSError):
             for folder in opening.list_backup_folders(disk):
                 if last := status.find_latest_backup(folder):
-                    made = dateformat.format(timezone.localtime(last.at), "Y-m-d H:i")
-                    backups.append((str(folder), f"{folder} · {made}"))
+                    made_at = dateformat.format(timezone.localtime(last.at), "Y-m-d H:i")
+                    backups.append((str(folder), f"{folder} · {made_at}"))
     return backups
 
 
