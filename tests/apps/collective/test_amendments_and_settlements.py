@@ -51,8 +51,8 @@ def test_a_wrong_last_day_is_put_right_in_public_and_can_be_taken_back(coop, sen
     assert send(row, "end", on="2029-01-01", why="晚于原定") == 422
     assert send(row, "end", on="2027-12-31", why="年份写错了") == 302
     assert (dues(row), row.why) == ([12_000, 12_000], "要拆迁")
-    assert "原来到2028年12月31日 · 租期到2026年12月31日 · 要拆迁" in read(row)
-    assert "原来到2026年12月31日 · 租期到2027年12月31日 · 年份写错了" in read(row)
+    assert "原租期至2028年12月31日 · 租期至2026年12月31日 · 要拆迁" in read(row)
+    assert "原租期至2026年12月31日 · 租期至2027年12月31日 · 年份写错了" in read(row)
     assert send(row, "end", on="2028-12-31", why="不拆了") == 302
     assert (dues(row), row.why) == ([12_000] * 3, "")
 
@@ -64,7 +64,7 @@ def test_an_end_of_an_earlier_release_is_corrected_but_not_into_the_next_lease(c
         row.why = "退租"
         held.save_with_entry(row, "contract_ended", was="2028-12-31")
     coop.lease("2027-07-01", "2029-06-30", of=list(row.assets.all()), tenant="新租户")
-    with pytest.raises(Refusal, match="2027年7月1日起已经租给新租户"):
+    with pytest.raises(Refusal, match="2027年7月1日起已租给新租户"):
         contracts.terminate_contract(contract=row, on=iso("2027-07-02"), why="写错了", **at("2026-09-01"))
     contracts.terminate_contract(contract=row, on=iso("2027-06-30"), why="写错了", **at("2026-09-01"))
     assert (row.ends_on, row.agreed_until) == (iso("2027-06-30"), iso("2028-12-31"))
@@ -74,14 +74,14 @@ def test_a_lease_called_off_before_it_began_is_refunded_and_frees_its_asset(coop
     row = coop.lease("2026-07-01", "2027-06-30")
     coop.pay(row, "2026-07-01", 3000_00)
     assert send(row, "call_off", on="2026-06-15", why="没有办下执照") == 302
-    assert "多交了 ¥3,000" in read(row)
-    assert "起租前解除了 · 没有办下执照" in Client().get(f"/collective/{coop.books.thread.number}/").text
+    assert "多交 ¥3,000" in read(row)
+    assert "已在起租前解除 · 没有办下执照" in Client().get(f"/collective/{coop.books.thread.number}/").text
     assert send(row, "refund", fen="3000.01", on="2026-06-15", why="退还") == 422
     assert send(row, "refund", fen="3000", on="2026-06-15", why="退还") == 302
-    assert "多交了" not in read(row)
+    assert "多交 ¥" not in read(row)
     assert send(row, "counter", line=row.thread.money.get(kind="rent").uuid, why="记错了") == 422
     coop.lease("2026-07-01", "2027-06-30", of=list(row.assets.all()))
-    with pytest.raises(Refusal, match="经会议减免"):
+    with pytest.raises(Refusal, match="须经会议表决"):
         settlements.cancel_contract_before_start(
             contract=coop.lease("2026-05-15"), on=iso("2026-05-01"), why="晚记", **at("2026-06-15")
         )
@@ -98,10 +98,11 @@ def test_one_transfer_pays_several_periods(coop, send):
 def test_old_arrears_are_owed_and_what_is_unknown_is_always_said(coop, send):
     row = coop.lease("2020-01-01", counts_from=iso("2026-01-10"))
     coop.pay(row, "2026-04-01", 3000_00)
-    assert "2026年1月10日以前的没有记在这里，交没交清要查旧账" in read(row)
+    assert "2026年1月10日以前的租金未在此登记，交纳情况以旧账为准" in read(row)
     assert send(row, "arrears", fen="5000", why="旧账第 3 页") == 302
-    assert "欠 5,000.00 元（算到2026年5月15日）；2026年1月10日以前的没有记在这里，旧账转来欠租 5,000.00 元" in read(row)
-    with pytest.raises(Refusal, match="经会议减免"):
+    owed = "欠租 5,000.00 元（截至2026年5月15日）；2026年1月10日以前的租金未在此登记，旧账结转欠租 5,000.00 元"
+    assert owed in read(row)
+    with pytest.raises(Refusal, match="须经会议表决"):
         settlements.set_carried_over_arrears(contract=row, fen=1, why="少收", **at("2026-06-23"))
     assert send(row, "rent", due="2026-01-09", on="2026-06-15") == 302
     assert row.next_due == iso("2026-07-01")
@@ -114,7 +115,7 @@ def test_a_sheet_brings_rises_by_a_sum_and_arrears_that_are_not_owed_twice(villa
     rows = (("Z02", "", 700), ("Z03", paid, 3200), ("Z04", paid, 2499))
     text = "".join(f"{code},店,{first},{day().year + 3}-12-31,1000,每年100元,{to},{owed}\n" for code, to, owed in rows)
     plan = village.bring("contracts", head + text, ago=-1)
-    assert [(one.line, "已经有 2,500.00" in one.what) for one in plan.problems] == [(4, True)]
+    assert [(one.line, "欠租为 2,500.00" in one.what) for one in plan.problems] == [(4, True)]
     assert list(Contract.objects.order_by("pk").values_list("rise_fen", "arrears")) == [(100_00, 700_00)] * 2
 
 
@@ -140,7 +141,7 @@ def test_rent_is_remitted_by_its_own_motion_and_owed_again_when_that_is_revoked(
     assert dues(row) == [6000] * 4
     resolution = village.decide(remission)
     assert dues(row) == [6000, 0, 5000, 6000]
-    assert "会议减免过 7,000.00 元" in read(row)
+    assert "经会议决定减免 7,000.00 元" in read(row)
     floor.revoke_resolution(number=resolution, reason="重议", **acting())
     assert dues(row) == [6000] * 4
 

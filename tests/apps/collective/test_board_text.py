@@ -76,8 +76,8 @@ def test_an_area_is_shown_in_mu_as_well(hundredths, said):
     ("facts", "warnings"),
     [
         ({"price": 200_01}, []),
-        ({"price": 200_00}, ["租金低：单价只有附近的 67%。"]),
-        ({"price": 100_00, "long": True}, ["租期长，租金低：单价只有附近的 33%。"]),
+        ({"price": 200_00}, ["租金偏低：单价仅为附近同类的 67%。"]),
+        ({"price": 100_00, "long": True}, ["租期较长，租金偏低：单价仅为附近同类的 33%。"]),
         ({"long": True}, []),
         ({"price": None}, []),
         ({"usual": 0, "others": 0}, []),
@@ -92,16 +92,18 @@ def test_the_warnings_of_a_lease(facts, warnings):
 @pytest.mark.parametrize(
     ("facts", "said"),
     [
-        ({"owed": 1, "paid": 9000_00}, "欠 0.01 元（算到2026年5月15日）"),
-        ({"paid": 1}, "到2026年5月15日该交的都交了"),
-        ({}, "还没有收到过，也没有逾期一个月的"),
+        ({"owed": 1, "paid": 9000_00}, "欠租 0.01 元（截至2026年5月15日）"),
+        ({"paid": 1}, "截至2026年5月15日的租金已交清"),
+        ({}, "暂无收款，也没有逾期满一个月的租金"),
     ],
 )
 def test_arrears_are_said_whatever_else_was_paid(facts, said):
     assert board_text.build_lease_description(LEASE | facts).paid == said
 
 
-@pytest.mark.parametrize(("rise", "years", "said"), [(0, 1, ""), (250, 1, "，每年涨 2.5%"), (500, 3, "，每 3 年涨 5%")])
+@pytest.mark.parametrize(
+    ("rise", "years", "said"), [(0, 1, ""), (250, 1, "，每年递增 2.5%"), (500, 3, "，每 3 年递增 5%")]
+)
 def test_the_rent_is_said_with_its_rise(rise, years, said):
     assert (
         board_text.build_lease_description(LEASE | {"rise": rise, "rise_years": years}).rent

@@ -72,20 +72,20 @@ def test_a_contract_is_small_by_its_whole_rent_and_its_term(last, yearly, small_
 
 def test_the_limits_of_a_term(coop):
     for accepted, refused, why in (
-        (("2026-01-01", "2026-01-02"), ("2026-01-01", "2026-01-01"), "要在开始的日子以后"),
-        (("1950-01-01", "1950-12-31"), ("1949-12-31", "1950-12-31"), "要在开始的日子以后"),
-        (("2026-01-01", "2126-12-31"), ("2026-01-01", "2127-01-01"), "核对起止的年份"),
+        (("2026-01-01", "2026-01-02"), ("2026-01-01", "2026-01-01"), "须晚于起始日期"),
+        (("1950-01-01", "1950-12-31"), ("1949-12-31", "1950-12-31"), "须晚于起始日期"),
+        (("2026-01-01", "2126-12-31"), ("2026-01-01", "2127-01-01"), "核对起止日期的年份"),
     ):
         with pytest.raises(Refusal, match=why):
             coop.lease(*refused)
         assert coop.lease(*accepted).state == "signed"
-    with pytest.raises(Refusal, match="最晚到2046年4月30日"):
+    with pytest.raises(Refusal, match="最迟为2046年4月30日"):
         coop.draft("2026-05-01", "2046-05-01")
     assert coop.draft("2026-05-01", "2046-04-30").state == "draft"
 
 
 def test_a_rise_that_leads_to_an_absurd_rent_is_refused(coop):
-    with pytest.raises(Refusal, match="大得不像话"):
+    with pytest.raises(Refusal, match="租金过高"):
         coop.lease("2026-01-01", "2027-12-31", yearly=5 * 10**14, rise=10_000)
     assert coop.lease("2026-01-01", "2027-12-31", yearly=5 * 10**14 - 1, rise=10_000).state == "signed"
 
@@ -102,7 +102,7 @@ def test_two_leases_of_an_asset_share_only_the_day_of_handover(coop):
     shop = [coop.asset()]
     coop.lease("2025-01-01", "2025-12-31", of=shop)
     for first, last in (("2024-01-01", "2025-01-02"), ("2025-12-30", "2026-12-31"), ("2025-03-01", "2025-04-01")):
-        with pytest.raises(Refusal, match="同一段时间租给了两家"):
+        with pytest.raises(Refusal, match="两份合同租期重叠"):
             coop.lease(first, last, of=shop)
     coop.lease("2024-01-01", "2025-01-01", of=shop)
     coop.lease("2025-12-31", "2026-12-31", of=shop)
@@ -131,8 +131,8 @@ def test_a_contract_is_signed_and_begins_no_earlier_than_it_was_allowed(coop):
     for signed_on, starts_on, why in (
         ("2026-03-09", "2026-03-10", "不能早于2026年3月10日"),
         ("2026-03-10", "2026-03-09", "不能早于2026年3月10日"),
-        ("2026-03-10", "2026-03-04", "不能比草案上写的更早"),
-        ("2026-03-21", "2026-03-10", "不能在将来"),
+        ("2026-03-10", "2026-03-04", "不能早于草案中的日期"),
+        ("2026-03-21", "2026-03-10", "不能晚于今天"),
     ):
         with pytest.raises(Refusal, match=why):
             sign(row, signed_on, starts_on)
@@ -148,7 +148,7 @@ def test_the_boards_minutes_allow_a_small_contract_from_their_day(coop):
     )
     row = coop.draft("2026-03-20", "2027-03-19")
     for signed_on, minutes_on, why in (
-        ("2026-03-20", "2026-03-21", "哪天开的会"),
+        ("2026-03-20", "2026-03-21", "请填写会议日期"),
         ("2026-03-19", "2026-03-20", "倒签"),
     ):
         with pytest.raises(Refusal, match=why):
@@ -170,9 +170,9 @@ def test_rent_is_owed_from_its_due_day_until_the_last_fen_has_come(coop):
     assert (row.next_due, owed(row, "2026-04-01")) == (iso("2026-01-01"), 3000_01)
     coop.pay(row, "2026-01-01", 1)
     assert (row.next_due, owed(row, "2026-03-31"), owed(row, "2026-04-01")) == (iso("2026-04-01"), 0, 3000_00)
-    with pytest.raises(Refusal, match="已经交清了"):
+    with pytest.raises(Refusal, match="本期租金已交清"):
         coop.pay(row, "2026-01-01", 1)
-    with pytest.raises(Refusal, match="没有租金到期"):
+    with pytest.raises(Refusal, match="没有应收租金"):
         coop.pay(row, "2026-04-02", 1)
 
 
@@ -191,7 +191,7 @@ def test_payments_written_together_count_against_each_other(coop):
         payments = [(lease, due, fen, due, "", None) for lease, fen in sums]
         rent_payments.record_rent_payments(books=coop.books, payments=payments, **at(OPENED))
 
-    with pytest.raises(Refusal, match="已经交清了"):
+    with pytest.raises(Refusal, match="本期租金已交清"):
         pay((row, 1000_00), (row, 2000_00), (row, 1))
     pay((row, 1000_00), (other, 500_00), (row, 2000_00))
     assert queries.get_rent_paid_by_thread(coop.books) == {
@@ -225,8 +225,8 @@ def end(row, last, today):
 
 def test_an_early_end_lies_within_the_term_and_at_most_a_month_back(coop):
     for accepted, refused, why in (
-        ("2026-12-30", "2026-12-31", "租期以内"),
-        ("2026-05-15", "2026-05-14", "最多往回写一个月"),
+        ("2026-12-30", "2026-12-31", "须在租期内"),
+        ("2026-05-15", "2026-05-14", "最多可往前追溯一个月"),
     ):
         row = coop.lease()
         with pytest.raises(Refusal, match=why):
@@ -258,7 +258,7 @@ def test_what_an_early_end_leaves_overpaid_hides_no_arrears_on_the_board(coop):
 def test_a_keeper_drops_her_own_lease_only_in_the_week_after_listing_it(coop, world):
     row = coop.lease()
     hers = {"by": replace(world.clerk, name="荷香商店")}
-    with pytest.raises(Refusal, match="别人来记"):
+    with pytest.raises(Refusal, match="须由其他工作人员登记"):
         contracts.void_contract(contract=row, why="录错了", **at("2026-01-18") | hers)
     contracts.void_contract(contract=row, why="录错了", **at("2026-01-17") | hers)
     assert (row.state, row.next_due) == ("dropped", None)
@@ -275,10 +275,10 @@ def test_an_asset_is_disposed_of_only_after_the_last_day_of_its_lease(coop):
     shop = coop.asset()
     coop.lease(of=[shop], last="2026-06-30")
     gone = {"books": coop.books, "assets": [shop], "state": "gone", "note": "拆了"}
-    with pytest.raises(Refusal, match="没有到期"):
+    with pytest.raises(Refusal, match="尚未到期"):
         assets.set_asset_state(**gone, **at("2026-06-30"))
     assets.set_asset_state(**gone, **at("2026-07-01"))
-    with pytest.raises(Refusal, match="已经处置"):
+    with pytest.raises(Refusal, match="已处置的资产"):
         coop.draft("2026-08-01", "2027-07-31", of=[shop])
 
 

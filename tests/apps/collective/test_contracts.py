@@ -43,11 +43,11 @@ def tasks(village):
 @verified
 def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
     row = village.write("Z01", ago=160)
-    with pytest.raises(Refusal, match="还没有关于这份合同的生效决议"):
+    with pytest.raises(Refusal, match="该合同尚无生效决议"):
         sign(row)
     resolution = village.decide(row)
     for early in ({"signed_on": day(121)}, {"starts_on": day(101)}):
-        with pytest.raises(Refusal, match=r"倒签|更早"):
+        with pytest.raises(Refusal, match=r"倒签|早于草案"):
             sign(row, **early)
     assert "signing" in tasks(village)
     here = f"/contracts/{row.thread.number}/"
@@ -56,7 +56,7 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
     assert keeper.post(here, signed).status_code == 302
     paid = {"do": "rent", "key": "r", "due": add_months(day(100), 3), "on": day(5), "payer": "他的表弟"}
     assert keeper.post(here, paid).status_code == 302
-    assert "已经交清了" in keeper.post(here, paid | {"key": "again"}).text
+    assert "本期租金已交清" in keeper.post(here, paid | {"key": "again"}).text
     period = rent.get_accounting_period(day(), 3)[0]
     wall = keeper.post(desk, {"do": "account", "period": period}).url
     hung = {"do": "post", "key": "p", "on": day(), "where": "公开栏", "photo": file(photo(), "a.jpg")}
@@ -73,7 +73,7 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
             "插秧机",
             "荷香商店",
             "12,000.00",
-            "欠 3,000.00",
+            "欠租 3,000.00",
             resolution,
             row.meeting,
             "103,000.00",
@@ -94,19 +94,19 @@ def test_late_rent_is_the_keepers_first_and_everybodys_a_month_later(village, ke
     old, fresh = (
         village.earlier(f"Z0{2 + n}", starts_on=on, months=12, counts_from=day(60)) for n, on in enumerate(first)
     )
-    assert "欠 12,000.00" in page(old)
+    assert "欠租 12,000.00" in page(old)
     assert "欠" not in page(fresh)
-    assert "欠 12,000.00" in page(fresh, keeper)
+    assert "欠租 12,000.00" in page(fresh, keeper)
     due = {"contract": old, "due": old.next_due, "on": day(), **acting()}
     rent_payments.record_rent_payment(fen=5000_00, **due)
-    with pytest.raises(Refusal, match=r"只差 7,000\.00"):
+    with pytest.raises(Refusal, match=r"未收租金仅 7,000\.00"):
         rent_payments.record_rent_payment(fen=7000_01, **due)
-    with pytest.raises(Refusal, match="别人来记"):
+    with pytest.raises(Refusal, match="须由其他工作人员登记"):
         rent_payments.record_rent_payment(
             fen=1, **due | {"by": replace(viewer("secretary", village.place), name="荷香商店")}
         )
     rent_payments.reverse_rent_payment(contract=old, line=str(old.thread.money.get().uuid), why="记错了", **acting())
-    assert "欠 12,000.00" in page(old)
+    assert "欠租 12,000.00" in page(old)
     assert "rent" in tasks(village)
 
 
@@ -121,16 +121,16 @@ def test_twenty_years_are_the_most_and_an_overlap_names_both(village):
     village.write("Z06", years=30, ground="households")
     with pytest.raises(Refusal, match="土地和水面"):
         village.write("Z04", years=30, ground="households")
-    with pytest.raises(Refusal, match="不能当作旧合同"):
+    with pytest.raises(Refusal, match="不能补录"):
         village.earlier("Z04", starts_on=day(199))
 
 
 def test_long_and_cheap_is_said_beside_the_neighbours(village):
     usual, _other = (village.earlier(code, yearly=20_000_00) for code in ("Z02", "Z03"))
     cheap = page(village.earlier("Z04", yearly=10_000_00, years=15))
-    assert "租期长，租金低：单价只有附近的 50%" in cheap
+    assert "租期较长，租金偏低：单价仅为附近同类的 50%" in cheap
     assert usual.thread.number in cheap
-    assert "租金低" not in page(usual)
+    assert "租金偏低" not in page(usual)
 
 
 @verified
@@ -145,7 +145,7 @@ def test_a_board_member_rents_only_after_standing_aside(village):
         sign(row)
     village.decide(row, aside="荷大")
     sign(row)
-    assert "表决时本人回避了" in page(row)
+    assert "表决时本人已回避" in page(row)
 
 
 def test_another_bodys_resolution_allows_nothing(village):
@@ -169,7 +169,7 @@ def test_below_the_local_threshold_the_minutes_do(village):
         with pytest.raises(Refusal):
             sign(row, **more)
     sign(small, **minutes)
-    assert "凭纪要：第 7 页" in page(small)
+    assert "依据纪要：第 7 页" in page(small)
 
 
 @verified
@@ -210,7 +210,7 @@ def test_an_estate_lets_its_parking_by_the_owners_meeting_and_has_no_stakes(vill
     row = village.write("P1", ago=160)
     village.decide(row, "owners_major")
     sign(row)
-    assert "什么时候分" not in page(village.books, at="collective")
+    assert "收益分配" not in page(village.books, at="collective")
 
 
 @verified
@@ -243,11 +243,11 @@ def test_a_keeper_does_not_sign_end_or_drop_her_own_lease(village):
     hers = {"by": replace(viewer("secretary", village.place), name="荷香商店"), "now": timezone.now()}
     old = village.earlier("Z02")
     draft = village.write("Z03")
-    with pytest.raises(Refusal, match="别人来记"):
+    with pytest.raises(Refusal, match="须由其他工作人员登记"):
         sign(draft, **hers)
-    with pytest.raises(Refusal, match="别人来记"):
+    with pytest.raises(Refusal, match="须由其他工作人员登记"):
         contracts.terminate_contract(contract=old, on=day(), why="不租了", **hers)
-    with pytest.raises(Refusal, match="别人来记"):
+    with pytest.raises(Refusal, match="须由其他工作人员登记"):
         contracts.void_contract(contract=old, why="录错了", **hers)
 
 

@@ -116,13 +116,13 @@ def test_the_material_of_a_plan_holds_last_years_account_and_this_years(coop):
     _plan, last_year, this_year = meeting_queries.load_meeting_state(meeting).items[1].material.split("\n\n")
     assert last_year.split("\n") == [
         "2026年1月1日至2026年12月31日",
-        "原有：1.00 元",
-        "收：补助和补偿：320.00 元",
-        "还剩：321.00 元",
+        "期初结余：1.00 元",
+        "收入：补助和补偿：320.00 元",
+        "期末结余：321.00 元",
     ]
     assert this_year.split("\n") == [
         "2027年1月1日至2027年2月1日",
-        "原有：321.00 元",
-        "收：补助和补偿：4,000.00 元",
-        "还剩：4,321.00 元",
+        "期初结余：321.00 元",
+        "收入：补助和补偿：4,000.00 元",
+        "期末结余：4,321.00 元",
     ]

@@ -49,7 +49,7 @@ def test_the_keeper_gets_through_every_form(village, keeper):
     like = keeper.get(desk, {"do": "draft", "like": old.split("/")[2]})
     assert (like.context["form"].initial["starts_on"], "checked" in like.text) == (day(-1), True)
     new = send(keeper, desk, "draft", starts_on=day(-40), ends_on=day(-400), rise="每年3%", **terms)
-    assert "每年涨 3%" in material(send(keeper, new, "propose", procedure="member_delegates"))
+    assert "每年递增 3%" in material(send(keeper, new, "propose", procedure="member_delegates"))
     send(keeper, new, "drop", why="不租了")
     assert list(Contract.objects.order_by("pk").values_list("state", flat=True)) == ["signed", "dropped"]
     plan = send(keeper, desk, "plan", title="分配", fen="1万", pay_on=day(-60))

@@ -96,7 +96,7 @@ def test_households_are_read_in_the_usual_ways(village, text, expected):
 
 def test_two_accounts_of_one_household_go_back(village):
     new, _same, problems = bring(village, f"户号,姓名,股数,账号\n1,甲一,1,{ACCOUNT}\n1,甲二,1,6200000000009999")
-    assert (new, ["一户只留一个" in one for one in problems]) == (0, [True, True])
+    assert (new, ["每户只能保留一个" in one for one in problems]) == (0, [True, True])
 
 
 def plan(village):
@@ -110,8 +110,8 @@ def test_a_plan_names_whom_it_leaves_out_to_the_keeper_and_counts_them_in_public
     for address in (here, f"{here}?do=propose"):
         assert all(word in keeper.get(address).text for word in ("柳小芽", "股数为零", "塘三", "新媳妇"))
     public = Client().get(here).text
-    assert "集体股 30 股也参加分配" in public
-    assert ("名册上 2 人，不在名册上的本村居民 1 人" in public, "柳小芽" in public) == (True, False)
+    assert "集体股 30 股参加分配" in public
+    assert ("名册内 2 人，未列入名册的本村居民 1 人" in public, "柳小芽" in public) == (True, False)
 
 
 def test_a_member_far_away_is_stood_for_by_her_household_alone(roll):
@@ -144,7 +144,7 @@ def test_households_are_paid_in_parts_and_what_comes_back_is_owed_again(roll, ke
     assert (row.retained, bank(row)["柳大山"], bank(row)["桥大娘"]) == (3000_00, (ACCOUNT, 2000), ("", 1450))
     assert send("pay_part", without=[keys["桥大娘"]]) == ("decided", 5550)
     assert list(bank(row)) == ["桥大娘"]
-    assert "还有 1,450.00 元 没有发" in Client().get(f"/collective/{roll.books.thread.number}/").text
+    assert "尚有 1,450.00 元 待发放" in Client().get(f"/collective/{roll.books.thread.number}/").text
     assert send("pay") == ("paid", 7000)
     assert send("returned", payments=[keys["柳大山"]], why="银行退回") == ("decided", 5000)
     members.set_bank_account(stake=Stake.objects.get(name="柳远芳"), account="6200000000005678", **acting())

@@ -62,9 +62,9 @@ def test_a_second_form_does_not_overwrite_the_first(village):
     assert added("name", "fen") == [("旧砖瓦厂", 850_00), ("村后鱼塘", 200_00), ("办公楼", 700_00)]
     assert not Asset.objects.filter(missing_on__isnull=False).exists()
     *counts, why = bring("assets", f"{FORM}1,房屋,礼堂,5\n2,水面,村后鱼塘,9\n")
-    assert (counts, "也叫这个名字" in why) == ([1, 0, 0], True)
+    assert (counts, "与此同名" in why) == ([1, 0, 0], True)
     *_counts, why = bring("contracts", f"{LEASES.replace('名称', '编号')}\n1,禹记,{TERM},900\n")
-    assert "不止一项（旧砖瓦厂、办公楼、礼堂）" in why
+    assert "有多项（旧砖瓦厂、办公楼、礼堂）" in why
     bring("contracts", f"资产编号,{LEASES}\n1,办公楼,禹记,{TERM},900\n")
     assert Contract.objects.get().what == "办公楼"
 
@@ -126,7 +126,7 @@ def test_a_merged_rent_is_one_contract_over_several_assets(village):
         ["合计", None, None, None, 33000],
     )
     *counts, first, second = bring("contracts", xlsx(*rows, change=merge("B2:B3", "E2:E3", "E4:E5")))
-    assert (counts, first, "第 4 至 5 行合用一格“9000”" in first) == ([1, 0, 0], second, True)
+    assert (counts, first, "第 4 至 5 行共用合并单元格“9000”" in first) == ([1, 0, 0], second, True)
     assert list(Contract.objects.values_list("what", "yearly")) == [("一号店面、二号店面", 24_000_00)]
 
 
@@ -140,7 +140,7 @@ def test_a_term_in_one_cell_and_a_cell_that_shows_a_percentage(village):
         ["机动地", "别家", "五年", 900],
     )
     *counts, why = bring("contracts", xlsx(*rows, change=percent))
-    assert (counts, "看不懂期限“五年”" in why) == ([1, 0, 0], True)
+    assert (counts, "无法识别期限“五年”" in why) == ([1, 0, 0], True)
     assert Contract.objects.values_list("starts_on", "ends_on", "rise").get() == (
         date(2020, 3, 5),
         date(2049, 3, 4),
@@ -172,7 +172,7 @@ def test_an_ended_contract_owes_no_rent_and_leaves_its_asset_free(village):
         ("signed", "2022-06-30", False),
     ]
     *counts, why = bring("contracts", f"{head}东鱼塘,别家,{TERM},950,已解除,\n", ended)
-    assert (counts, "还在履行" in why) == ([0, 0, 0], True)
+    assert (counts, "仍在履行" in why) == ([0, 0, 0], True)
 
 
 def test_an_account_that_a_spreadsheet_rounded_goes_back(village):
@@ -180,7 +180,7 @@ def test_an_account_that_a_spreadsheet_rounded_goes_back(village):
         add_person(name=name, place=village.doors[0], **acting())
     text = "姓名,股数,银行卡号\n甲一,10,6222020200112230000\n乙二,10,6222020200112240\n荷大,10,\n"
     *counts, why, _other = bring("stakes", text)
-    assert (counts, "只留 15 位" in why) == ([0, 0, 1], True)
+    assert (counts, "只保留 15 位" in why) == ([0, 0, 1], True)
     assert bring("stakes", text, {"rounded:account": "keep"}) == (2, 0, 1)
     assert Stake.objects.get(name="甲一").account == "6222020200112230000"
 
@@ -204,7 +204,7 @@ def test_the_page_shows_the_values_above_its_button_and_returned_rows_keep_their
     keeper.post(staged, columns)
     Import.objects.update(choices="")  # the file alone has to say it
     staged, page = upload(keeper.get(f"{staged}left-out.csv").content.replace(",说不上来".encode(), ",设备".encode()))
-    assert "这些行退回以前是这样选的" in page.text
+    assert "已沿用这些行退回前的选择" in page.text
     keeper.post(staged, columns)
     assert added("name", "fen") == [("南街厂房", 900_000_00), ("水泵", 60_000_00), ("屋顶光伏", 350_000_00)]
 
@@ -231,5 +231,5 @@ def test_the_command_prints_values_and_refuses_a_hint(village, tmp_path, capsys)
     assert run(f"{head}丙楼,房屋,8\n合计,,9\n")[0] == 2
     assert run(f"{head}丙楼,房屋,8\n合计,,9\n", "--unit", "万元", "--answer", "total:原值=rows")[0] == 0
     status, said = run(f"{head}丁楼,房屋,8000\n")
-    assert (status, "上次导入同样列名的表时选的是“万元”" in said) == (2, True)
+    assert (status, "上次导入同类表格时选的是“万元”" in said) == (2, True)
     assert added("fen") == [(12_000_00,), (500_00,), (80_000_00,)]

@@ -28,7 +28,7 @@ def test_an_account_has_8_to_32_digits(typed, digits):
 
 @pytest.mark.parametrize("typed", ["1234567", "1" * 33, "12345678X"])
 def test_any_other_account_is_refused(typed):
-    with pytest.raises(Refusal, match="8 到 32 位"):
+    with pytest.raises(Refusal, match="8 至 32 位"):
         members.parse_bank_account(typed)
 
 
@@ -55,7 +55,7 @@ def test_a_membership_ends_between_its_first_day_and_today(coop):
     leaving = {"reason": "left", "why": "申请书", **at("2026-03-31")}
     for accepted, refused in (("2026-02-01", "2026-01-31"), ("2026-03-31", "2026-04-01")):
         stake = coop.member(f"到{accepted}", since="2026-02-01")
-        with pytest.raises(Refusal, match="终止的日子"):
+        with pytest.raises(Refusal, match="终止日期"):
             members.end_membership(stake=stake, on=iso(refused), **leaving)
         members.end_membership(stake=stake, on=iso(accepted), **leaving)
     days = {"2026-02-01": 2, "2026-02-02": 1, "2026-03-31": 1, "2026-04-01": 0}
@@ -70,7 +70,7 @@ def test_a_former_member_returns_the_day_after_her_last_at_the_earliest(coop):
         row = Stake(person=first.person, name="荷大", shares=300, starts_on=iso(day), why="重新确认")
         members.admit_members(books=coop.books, rows=[row], **at("2026-04-10"))
 
-    with pytest.raises(Refusal, match="已经在成员名单上"):
+    with pytest.raises(Refusal, match="在该日期已是成员"):
         admit("2026-03-31")
     admit("2026-04-01")
     assert shares_on("2026-04-01") == [300]
@@ -123,10 +123,10 @@ def test_the_first_day_of_a_membership_is_corrected_but_not_into_her_last_one(co
 
     correct(stake, "2026-02-20")
     assert [shares_on(day) for day in ("2026-02-19", "2026-02-20")] == [[], [100]]
-    with pytest.raises(Refusal, match="已经在成员名单上"):
+    with pytest.raises(Refusal, match="在该日期已是成员"):
         correct(stake, "2026-01-20")
     correct(stake, "2026-01-21")
-    with pytest.raises(Refusal, match="份额开始以后"):
+    with pytest.raises(Refusal, match="不能早于份额起始日期"):
         correct(earlier, "2026-01-21")
     members.change_member_shares(stake=stake, shares=250, why="继承", **at("2026-03-31"))
     with pytest.raises(Changed):  # the new row begins where the old one ends
@@ -149,6 +149,6 @@ def test_a_keeper_does_not_end_her_own_stake(coop, act, more):
     stake = coop.member("荷大")
     how = at("2026-03-31")
     members.set_member_household(stake=stake, household="1", **how)
-    with pytest.raises(Refusal, match="要由别人来登记"):
+    with pytest.raises(Refusal, match="须由其他工作人员登记"):
         act(stake=stake, on=iso("2026-03-01"), why="证明", **more, **how | {"by": replace(how["by"], name="荷大")})
     assert Stake.objects.get().ends_on is None

@@ -42,7 +42,7 @@ def portions():
 def test_the_stakes_of_the_decided_day_hold(village, plan):
     members.change_member_shares(stake=village.stakes["荷大"], shares=9000, why="继承", **acting(135))
     members.end_membership(stake=village.stakes["塘三"], on=day(130), reason="died", why="死亡证明", **acting(130))
-    with pytest.raises(Refusal, match="决议生效以后"):
+    with pytest.raises(Refusal, match="决议生效后才能发放"):
         payouts.record_payout_payment(payout=plan, on=day(), **acting())
     with pytest.raises(Refusal, match=r"只有 9,999\.97"):
         payouts.create_payout_plan(books=village.books, title="再分", fen=10_000_00, pay_on=day(), **acting())
@@ -55,7 +55,7 @@ def test_the_stakes_of_the_decided_day_hold(village, plan):
     floor.revoke_resolution(number=resolution, reason="重议", **acting())
     assert (portions(), Payout.objects.get().state) == ({}, "draft")
     waiting = Notification.objects.filter(about=plan.thread.number, done_at=None)
-    assert [one.text for one in waiting] == ["“年度分配”的决议撤销了，先不发。"] * 4
+    assert [one.text for one in waiting] == ["“年度分配”的决议已撤销，暂不发放。"] * 4
 
 
 def by_card(person) -> Client:
@@ -136,7 +136,7 @@ def test_the_list_is_posted_and_nobody_on_it_is_struck_off_or_divorced_out(villa
     assert "荷二" in repr(paper.build_member_list_notice(row, day(), ""))
     assert "荷二" not in Client().get(f"/statements/{row.thread.number}/").text
     hers = f"{here}?stake={village.stakes['荷二'].uuid}"
-    assert "公示过" in keeper.post(hers, {"do": "strike"}).text
+    assert "该成员已公示" in keeper.post(hers, {"do": "strike"}).text
     assert "第 8、18 条" in keeper.post(hers, {"do": "end", "key": "k", "reason": "divorce", "on": day()}).text
 
 
@@ -152,7 +152,7 @@ def test_her_erasure_takes_the_account_and_leaves_the_roll(village):
 
 def test_who_is_struck_off_is_told_and_no_keeper_raises_her_own_stake(village):
     members.remove_mistaken_member(stake=village.stakes["荷二"], **acting())
-    assert "从成员名单上去掉了" in Notification.objects.get(person=village.people["荷二"]).text
+    assert "已从成员名单中移除" in Notification.objects.get(person=village.people["荷二"]).text
     hers = replace(viewer("secretary", village.place), name="荷大")
-    with pytest.raises(Refusal, match="别人来登记"):
+    with pytest.raises(Refusal, match="须由其他工作人员登记"):
         members.change_member_shares(stake=village.stakes["荷大"], shares=9000, why="改", **acting() | {"by": hers})

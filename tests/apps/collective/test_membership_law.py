@@ -11,7 +11,7 @@ from mulin.core.refusals import Refusal
 @pytest.mark.parametrize("reason", ["died", "nationality", "elsewhere", "civil_servant", "left", "charter"])
 def test_a_lawful_reason_is_accepted_only_with_its_ground(reason):
     law.require_lawful_end_reason(reason, "章程第 5 条")
-    with pytest.raises(Refusal, match="请写凭什么"):
+    with pytest.raises(Refusal, match="请填写依据"):
         law.require_lawful_end_reason(reason, " ")
 
 

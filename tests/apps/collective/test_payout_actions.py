@@ -60,13 +60,13 @@ def test_plans_that_wait_hold_their_money_and_dropped_or_paid_ones_do_not(funded
 
 
 def test_the_funds_leave_at_least_a_fen_to_share(funded):
-    with pytest.raises(Refusal, match="没有剩下可分的"):
+    with pytest.raises(Refusal, match="已无可分配金额"):
         plan(funded, 100_00, reserve=60_00, welfare=40_00)
     assert plan(funded, 100_00, reserve=60_00, welfare=39_99).shared == 1
 
 
 def test_a_plan_is_paid_today_at_the_earliest(funded):
-    with pytest.raises(Refusal, match="不能在过去"):
+    with pytest.raises(Refusal, match="不能早于今天"):
         plan(funded, 100_00, pay_on="2026-02-28")
     assert plan(funded, 100_00, pay_on="2026-03-01").state == "draft"
 
@@ -74,7 +74,7 @@ def test_a_plan_is_paid_today_at_the_earliest(funded):
 def test_a_plan_needs_a_member_on_its_day(coop):
     coop.record("opening", 1000_00, OPENED)
     coop.member("明天才算", since="2026-03-02")
-    with pytest.raises(Refusal, match="还没有登记成员"):
+    with pytest.raises(Refusal, match="尚未登记成员"):
         plan(coop, 100_00)
 
 
@@ -98,7 +98,7 @@ def test_the_stakes_on_the_day_of_the_vote_share_and_the_first_entered_wins_a_ti
 
 def test_the_payment_is_dated_from_the_day_in_force_and_leaves_the_funds_in_the_account(funded):
     row = decide(plan(funded, 700_00, reserve=70_00, welfare=30_00))
-    for day, why in (("2026-04-15", "不能早于决议生效的2026年4月16日"), ("2026-04-21", "还没到")):
+    for day, why in (("2026-04-15", "不能早于决议生效日期（2026年4月16日）"), ("2026-04-21", "实际收付后登记")):
         with pytest.raises(Refusal, match=why):
             payouts.record_payout_payment(payout=row, on=iso(day), **at("2026-04-20"))
     payouts.record_payout_payment(payout=row, on=iso("2026-04-16"), **at("2026-04-20"))
@@ -106,7 +106,7 @@ def test_the_payment_is_dated_from_the_day_in_force_and_leaves_the_funds_in_the_
         "payouts"
     ]
     assert (shown["state"], shown["day"], shown["fen"], balance(funded)) == ("paid", "2026-04-16", 600_00, 400_00)
-    with pytest.raises(Refusal, match="只发一次"):
+    with pytest.raises(Refusal, match="不能重复发放"):
         payouts.record_payout_payment(payout=row, on=iso("2026-04-20"), **at("2026-04-20"))
 
 

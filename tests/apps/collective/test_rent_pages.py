@@ -31,15 +31,15 @@ def test_the_keeper_reads_of_arrears_on_the_due_day_and_everybody_a_month_later(
         coop.pay(row, due, fen)
     page = f"/contracts/{row.thread.number}/"
     assert read(page, "2026-04-01")["dues"] == [
-        ["2026年1月1日", "3,000.00 元", "3,000.00 元", "交清了"],
-        ["2026年4月1日", "3,000.00 元", "2,999.99 元", "欠 0.01 元"],
+        ["2026年1月1日", "3,000.00 元", "3,000.00 元", "已交清"],
+        ["2026年4月1日", "3,000.00 元", "2,999.99 元", "欠租 0.01 元"],
         ["2026年7月1日", "3,000.00 元", "0.00 元", "待收"],
         ["2026年10月1日", "3,000.00 元", "0.00 元", "待收"],
     ]
     assert read(page, "2026-03-31")["dues"][1][3] == "待收"
     assert [read(page, day, keeper=False)["dues"][1][3] for day in ("2026-04-30", "2026-05-01")] == [
         "待收",
-        "欠 0.01 元",
+        "欠租 0.01 元",
     ]
 
 
@@ -50,7 +50,7 @@ def test_old_arrears_stay_in_the_table_beside_the_last_six_periods(coop, read):
     contracts.terminate_contract(contract=row, on=iso("2026-08-10"), why="退租", **at("2026-08-10"))
     context = read(f"/contracts/{row.thread.number}/", "2026-08-10")
     assert [one[0] for one in context["dues"]] == [f"2026年{month}月1日" for month in (1, 3, 4, 5, 6, 7, 8)]
-    assert (context["dues"][0][3], context["ahead"]) == ("欠 1,000.00 元", 677_42)  # 21 of 31 days were paid in vain
+    assert (context["dues"][0][3], context["ahead"]) == ("欠租 1,000.00 元", 677_42)  # 21 of 31 days were paid in vain
 
 
 def test_the_desk_lists_what_is_owed_today(coop, read):

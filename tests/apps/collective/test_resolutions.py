@@ -39,7 +39,7 @@ def test_another_motion_leaves_a_plan_undecided_and_says_so(village, keeper):
     against = village.decide(row, text="今年不分红，钱留着修路")
     assert (Payout.objects.get().state, Portion.objects.count()) == ("draft", 0)
     for client in (Client(), keeper):
-        assert f"决议 {against} 通过的不是这份草案的表决案" in client.get(f"/payouts/{row.thread.number}/").text
+        assert f"决议 {against} 通过的不是本草案的表决案" in client.get(f"/payouts/{row.thread.number}/").text
     village.decide(row)
     assert (Payout.objects.get().state, Portion.objects.count(), checks.list_check_notes()) == ("decided", 4, [])
 
@@ -66,7 +66,7 @@ def test_the_room_offers_the_drafts_motion(village, keeper):
 def test_the_body_follows_from_the_kind_of_draft_and_not_from_its_title(village):
     gain = plan(village, "宅基地租金量化分配")
     land = plan(village, source="compensation")
-    with pytest.raises(Refusal, match="请选一种会"):
+    with pytest.raises(Refusal, match="请选择会议类别"):
         resolutions.propose_draft_to_meeting(row=land, procedure="member_delegates", **acting())
     for row in (gain, land):
         meeting = resolutions.propose_draft_to_meeting(row=row, procedure="member_assembly", **acting())
@@ -150,9 +150,9 @@ def test_a_vote_from_paper_must_add_up_and_a_lost_one_decides_nothing(village, t
     here, meeting, roll, vote = hold_meeting(village, she)
     form = {"item": 1, "ticks": "present", "people": list(roll.values()), "key": "k", **vote}
     for wrong, why in (
-        ({"yes": 2, "no": 0}, "票数加起来是 2"),
+        ({"yes": 2, "no": 0}, "票数合计 2"),
         ({"yes": 4, "no": 0}, "多于在场"),
-        ({"yes": 1, "no": 0, "people": [roll["荷大"]]}, "都要到会"),
+        ({"yes": 1, "no": 0, "people": [roll["荷大"]]}, "均须到会"),
     ):
         assert why in she.client.post(f"{meeting}?do=vote", form | wrong).text
         assert not village.books.group.meetings.get().attendance.exists()
@@ -160,7 +160,7 @@ def test_a_vote_from_paper_must_add_up_and_a_lost_one_decides_nothing(village, t
         she.client.post(f"{meeting}?do=vote", form | {"yes": 1, "no": 2})
     row = village.books.group.meetings.get()
     assert (row.state, row.motions.get().state, Resolution.objects.count()) == ("held", "failed", 0)
-    assert json.loads(row.thread.entries.get(verb="disposed").payload)["text"].startswith("没有通过")
+    assert json.loads(row.thread.entries.get(verb="disposed").payload)["text"].startswith("未通过")
     assert she.follow(here) == f"{here}?do=propose"
 
 
@@ -173,6 +173,6 @@ def test_the_accountant_keeps_the_books_and_calls_no_meeting(village):
         assert client.get(path).status_code == 200, path
     line = {"do": "money", "key": "k", "kind": "tax", "fen": 5, "day": day(), "what": "印花税"}
     assert client.post(desk, line).status_code == 302
-    assert "请书记提交会议" in client.get(here).text
+    assert "请由书记提交会议" in client.get(here).text
     assert client.post(here, {"do": "propose", "key": "p", "procedure": "member_assembly"}).status_code == 404
     assert client.get("/desk/meetings/").status_code == 404

@@ -15,7 +15,7 @@ from tests.apps.collective.cooperative import OPENED, at, iso
 
 def test_a_statement_ends_today_at_the_latest(coop):
     for first, last in (("2026-03-01", "2026-04-01"), ("2026-03-31", "2026-03-30")):
-        with pytest.raises(Refusal, match="哪一段时间"):
+        with pytest.raises(Refusal, match="请选择公布期间"):
             coop.statement(first, last, on="2026-03-31")
     assert coop.statement("2026-03-31", "2026-03-31", on="2026-03-31").last == iso("2026-03-31")
 
@@ -27,7 +27,7 @@ def test_a_statement_hangs_between_its_printing_and_today_and_objections_run_fif
     ):
         coop.record("tax", 1_00, "2026-02-01")
         row = coop.statement("2026-01-01", "2026-03-31", on="2026-04-03")
-        with pytest.raises(Refusal, match="张贴的日子"):
+        with pytest.raises(Refusal, match="张贴日期"):
             coop.post(row, refused, on="2026-04-20")
         assert coop.post(row, accepted, on="2026-04-20").objections_on == iso(objections)
 
@@ -45,7 +45,7 @@ def test_the_days_for_objections_are_those_in_force_when_it_was_hung(coop):
 
 
 def test_a_local_rule_begins_today_at_the_earliest_and_the_latest_that_has_begun_holds(db):
-    with pytest.raises(Refusal, match="最早从今天"):
+    with pytest.raises(Refusal, match="不能早于今天"):
         books.create_local_finance_thresholds(starts_on=iso("2026-02-28"), source="县里", **at("2026-03-01"))
     for day, large_days in (("2026-06-01", 9), ("2026-03-01", 7), ("2026-03-01", 8)):
         books.create_local_finance_thresholds(
@@ -83,12 +83,12 @@ def test_later_lines_up_to_its_last_day_are_corrections_of_a_statement(coop):
         coop.record(kind, fen, day)
     assert [line.fen for line in queries.list_statement_lines(row)] == [20, 4000]
     assert [line.fen for line in queries.list_statement_corrections(row)] == [50_00, 6_00]
-    assert "更正以后还剩 84.21 元" in repr(paper.build_account_notice(row, iso("2026-07-03"), ""))
+    assert "更正后结余 84.21 元" in repr(paper.build_account_notice(row, iso("2026-07-03"), ""))
 
 
 def test_the_opening_balance_is_written_once_unless_it_was_cancelled(coop):
     line = coop.record("opening", 100_00, OPENED)
-    with pytest.raises(Refusal, match="已经记过了"):
+    with pytest.raises(Refusal, match="建账结余已登记"):
         coop.record("opening", 200_00, OPENED)
     books.reverse_money_line(books=coop.books, line=line, why="记错了", **at(OPENED))
     coop.record("opening", 200_00, OPENED)

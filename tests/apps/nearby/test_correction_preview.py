@@ -37,7 +37,7 @@ def changes(answer) -> dict[str, tuple[int, int]]:
 def test_works_beyond_the_crossing_take_nothing_away(worker: Client) -> None:
     answer = send(worker, "closed", 2000)
     assert changes(answer) == {}
-    assert "桂花路有 2408 米走不通" in answer.text
+    assert "桂花路将有 2408 米无法通行" in answer.text
     assert not WayEdit.objects.exists()
     assert send(worker, "closed", 2000, seen=answer.context["seen"]).status_code == 302
     assert WayEdit.objects.get().kind == "closed"
@@ -57,7 +57,7 @@ def test_a_gate_is_tried_while_shut_and_a_ramp_with_a_wheelchair(worker: Client)
 
 def test_a_mark_far_from_any_way_is_refused(worker: Client) -> None:
     answer = send(worker, "closed", 2000, 500)
-    assert (answer.status_code, "离图上的路太远了" in answer.text, "去看过" in answer.text) == (422, True, True)
+    assert (answer.status_code, "离道路太远" in answer.text, "去看过" in answer.text) == (422, True, True)
 
 
 def test_a_point_can_be_given_by_door_number(worker: Client) -> None:
@@ -70,7 +70,7 @@ def test_a_point_can_be_given_by_door_number(worker: Client) -> None:
     assert shown.context["placing"].at == point
     for zoom in ("same", ""):
         missed = worker.post(there, {**said, "points": "98 12", "zoom": zoom})
-        assert "这里没有 98 幢" in missed.text
+        assert "未找到 98 幢" in missed.text
         assert missed.context["form"]["points"].value() == "98 12"
 
 

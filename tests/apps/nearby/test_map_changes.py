@@ -68,10 +68,10 @@ def test_a_new_shop_changes_the_minutes_until_it_closes(world: World) -> None:
         facilities.update_facility(facility=row, said=SHOP, by=world.worker, now=NOON, based_on=based_on)
     facilities.close_facility(facility=row, by=world.worker, now=later(days=3))
     assert (minutes("market", days=2), minutes("market", days=3)) == (1, 3)
-    assert told() == ["地图上多了一处：新菜店", "改了小菜店的登记", "小菜店不在了"]
+    assert told() == ["地图已新增设施：新菜店", "已更新小菜店的信息", "小菜店已停用"]
     assert not findings()
     Facility.objects.filter(pk=row.pk).update(hours="Mo-Su 00:00-24:00")
-    assert findings() == ["设施的登记和台账不一致"]
+    assert findings() == ["设施信息与台账不一致"]
 
 
 @pytest.mark.parametrize("wrong", [{"hours": "看心情"}, {"source": " "}, {"need": "nothing"}, {"name": ""}])
@@ -107,7 +107,7 @@ def test_what_is_marked_on_the_ways_counts_at_once_and_can_be_taken_off(world: W
     map_corrections.end_map_correction(row=ramp, by=world.worker, now=later(days=1))
     map_corrections.end_map_correction(row=ramp, by=world.worker, now=later(days=1))
     assert (minutes("pharmacy", "wheelchair"), minutes("pharmacy", "wheelchair", days=1)) == (4, None)
-    assert told() == ["路上标了：台阶边上有坡道", "路上去掉了：台阶边上有坡道"]
+    assert told() == ["已新增路网标注：台阶边上有坡道", "已删除路网标注：台阶边上有坡道"]
 
 
 def test_what_somebody_noticed_is_looked_at_and_her_words_go(world: World) -> None:
@@ -120,7 +120,7 @@ def test_what_somebody_noticed_is_looked_at_and_her_words_go(world: World) -> No
         error_reports.record_facility_error_check(facility=shop, right=True, by=world.stranger, now=NOON)
     error_reports.record_facility_error_check(facility=shop, right=False, by=world.worker, now=later(days=1))
     assert set(Report.objects.values_list("right", "words")) == {(False, "")}
-    assert told()[-1] == "去看了桂花菜场，不是这样"
+    assert told()[-1] == "已现场核实桂花菜场，情况不属实"
     assert "中午也关门" not in "".join(Entry.objects.values_list("payload", flat=True))
 
 
@@ -130,7 +130,7 @@ def test_errands_are_listed_with_their_papers(world: World) -> None:
     errand = shop.errands.get()
     assert errand.to_bring == ["身份证", "医保卡"]
     errands.remove_facility_errand(errand=errand, by=world.worker, now=NOON)
-    assert told() == ["卫生服务站可以办：配药", "卫生服务站不再办：配药"]
+    assert told() == ["卫生服务站新增办事项目：配药", "卫生服务站不再办理：配药"]
 
 
 def test_who_comes_to_the_house_is_found_and_forgotten_by_her_number(world: World) -> None:

@@ -118,20 +118,20 @@ def test_other_formats_are_read_and_a_cut_one_is_named(office: Client, tmp_path:
     upload(office, data)
     assert list_roads() == ["东湖路"]
     assert (
-        "没有下载完" in office.get(upload(office, data[:-7] if "pbf" in ending else SMALL[:-9], "b")["Location"]).text
+        "未下载完成" in office.get(upload(office, data[:-7] if "pbf" in ending else SMALL[:-9], "b")["Location"]).text
     )
 
 
 @pytest.mark.parametrize(
     ("data", "cause"),
     [
-        (b"", "文件是空的"),
-        (b"<!DOCTYPE html><html>", "这是网页"),
-        (b"You requested too many nodes (limit is 50000).", "范围太大"),
+        (b"", "文件为空"),
+        (b"<!DOCTYPE html><html>", "该文件是网页"),
+        (b"You requested too many nodes (limit is 50000).", "范围过大"),
         (b"PK\x03\x04", "压缩包"),
         (b"\x89PNG", "图片"),
         (b'{"type": "FeatureCollection"}', "GeoJSON"),
-        (gzip.compress(SMALL, mtime=0)[:40], "没有下载完"),
+        (gzip.compress(SMALL, mtime=0)[:40], "未下载完成"),
         ("名称,电话".encode(), "不是 OpenStreetMap"),
     ],
     ids=range(8),
@@ -145,7 +145,7 @@ def test_a_wrong_file_is_named_at_once(office: Client, data: bytes, cause: str) 
 def test_the_limit_is_200_megabytes(office: Client) -> None:
     url = f"{reverse('nearby:maps')}?do=upload"
     assert office.post(url, {"radius_km": "3"}, CONTENT_LENGTH=str(2**30), follow=False)["Location"] == url
-    assert "文件太大了" in str(list(office.get(url).context["messages"]))
+    assert "不能超过 200 MB" in str(list(office.get(url).context["messages"]))
     assert upload(office, SMALL + b" " * 50 * 2**20).status_code == 302, "more than other forms take"
     MapFile.objects.get()
     assert office.post(address(), {"do": "delete"}).status_code == 302
@@ -153,7 +153,7 @@ def test_the_limit_is_200_megabytes(office: Client) -> None:
 
 def test_a_province_asks_where_the_street_is(office: Client) -> None:
     upload(office, PROVINCE)
-    assert "文件里有：东湖镇、西山镇" in office.get(address()).text
+    assert "文件中的地名有：东湖镇、西山镇" in office.get(address()).text
     office.post(address(), {"do": "clip", "where": "西山", "radius_km": "3"})
     work()
     assert list_roads() == ["西山路"]
@@ -172,7 +172,7 @@ def test_the_street_is_found_by_its_name_or_its_buildings(world: World, office: 
     upload(office, PROVINCE, "b")
     assert list_roads() == ["东湖路"]
     upload(office, write_towns(("西山", 121.0)), "c")
-    assert "可能下载的是别的地区" in office.get(address()).text
+    assert "请检查下载的区域" in office.get(address()).text
 
 
 def test_the_file_goes_after_a_day_and_the_preview_stays(office: Client) -> None:

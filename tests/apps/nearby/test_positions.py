@@ -45,7 +45,7 @@ def test_one_after_another_by_pointing(worker: Client) -> None:
     assert (saved.context["row"], saved.context["placing"].at, saved.context["waiting"]) == (library, pin, 1)
     worker.post(address(library), VIEW | {"points": pin})
     assert Facility.objects.get().point == (home.lon_e7, home.lat_e7)
-    assert "样走十分钟就到" in Client().get(reverse("nearby:building", args=[home.uuid])).text
+    assert "类步行十分钟可达" in Client().get(reverse("nearby:building", args=[home.uuid])).text
     worker.post(address(library), VIEW | {"points": pin, "clear": "1"})
     assert Facility.objects.get().point is None
     assert not list(checks.run_integrity_checks())

@@ -74,7 +74,7 @@ def test_rooms_take_turns_and_seat_those_who_can_walk_there(world: World) -> Non
     assert len(page["walls"][0]["slots"]) == len(SLOTS)
     assert [entry_text.describe_map_or_facility_entry(line)[0] for line in load_thread_entries(study.thread)][
         1
-    ] == "算好了中心里放什么，并且证明没有更好的"
+    ] == "中心功能测算完成，已证明为最优方案"
 
 
 @pytest.mark.django_db
@@ -104,7 +104,7 @@ def test_what_does_not_fit_is_said_in_words(world: World) -> None:
     job = run_next_job(lambda: NOON)
     assert job
     assert job.refused
-    assert "放不下" in job.failure
+    assert "面积不足以容纳" in job.failure
 
 
 @pytest.mark.django_db
@@ -114,7 +114,7 @@ def test_the_night_looks_through_the_plan_again(world: World) -> None:
     assert list(checks._verify_siting_studies()) == [1]
     Study.objects.update(proof=bytes(study.proof).replace(b'"centre"', b'"elsewhere"'))
     assert [step.what for step in checks._verify_siting_studies() if not isinstance(step, int)] == [
-        "选址的证明和台账里的校验码不一致"
+        "选址证明与台账中的校验码不一致"
     ]
 
 
@@ -128,7 +128,7 @@ def test_from_the_form_to_the_sheet_that_residents_read(world: World, client: Cl
     assert answer.status_code == 302
     run_next_job(timezone.now)
     number = Study.objects.get().thread.number
-    assert "哪间房什么时候做什么" in office.get(reverse("nearby:study", args=[number])).content.decode()
+    assert "房间使用时间表" in office.get(reverse("nearby:study", args=[number])).content.decode()
     sheet = reverse("nearby:dossier", args=[number])
     assert client.get(sheet).status_code == 404
     office.post(reverse("nearby:study_show", args=[number]))
@@ -147,5 +147,5 @@ def test_the_wishes_come_from_a_survey_by_its_number(world: World) -> None:
     page = office.get(address, {"number": number.lower()})
     taken = [page.context["form"][name].value() for name in ("clinic", "reading", "course", "canteen", "source")]
     assert taken == [FIRST, WANTED, LEFT_OUT, MAY, number]
-    assert "没有填：乒乓球室" in page.text
+    assert "未导入：乒乓球室" in page.text
     assert office.get(address, {"number": number[:-3]}).context["taking"].errors

@@ -100,8 +100,8 @@ def test_the_new_canteen_stands_in_the_middle_of_those_without_one(world: World,
     assert f'"near":"BG/GH/{best}/"' in study.answer
     assert '"proven":true' in study.answer
     assert [entry_text.describe_map_or_facility_entry(line)[0] for line in load_thread_entries(study.thread)] == [
-        "问了一件事：1 处新的放在哪里好",
-        "算好了放在哪里，并且证明没有更好的",
+        "已发起选址测算：新增 1 处设施",
+        "选址测算完成，已证明为最优方案",
     ]
 
 
@@ -141,7 +141,7 @@ def test_a_point_that_no_way_leads_to_ends_with_a_sentence(world: World) -> None
     job = run_next_job(lambda: NOON)
     assert job
     assert (job.state, job.refused) == ("failed", True)
-    assert "接在路上" in job.failure
+    assert "未接入路网" in job.failure
 
 
 @pytest.mark.django_db
@@ -181,7 +181,7 @@ def test_the_same_press_asks_once_and_the_night_finds_a_changed_proof(world: Wor
     assert list(own_checks._verify_siting_studies()) == [1]
     Study.objects.update(proof=b"better")
     assert [step.what for step in own_checks._verify_siting_studies() if not isinstance(step, int)] == [
-        "选址的证明和台账里的校验码不一致"
+        "选址证明与台账中的校验码不一致"
     ]
 
 
@@ -235,6 +235,6 @@ def test_the_map_is_a_button_that_moves_a_site(world: World) -> None:
     study = worked_out(world, SitingQuestion("canteen", who="old"))
     client = signed_in("office-1", "office", world.street)
     there = reverse("nearby:study_try", args=[study.thread.number, 1])
-    assert "放在您点的地方" in client.get(there, {"spot560.x": "280", "spot560.y": "280"}).content.decode()
-    assert "没有路走得到" in client.get(there, {"points": "130.0000000,30.0000000"}).content.decode()
+    assert "所选位置" in client.get(there, {"spot560.x": "280", "spot560.y": "280"}).content.decode()
+    assert "无路可达" in client.get(there, {"points": "130.0000000,30.0000000"}).content.decode()
     assert client.get(reverse("nearby:study_try", args=[study.thread.number, 2])).status_code == 404

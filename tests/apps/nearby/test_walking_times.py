@@ -80,4 +80,4 @@ def test_the_page_says_it_with_few_questions(client: Client, home: Place) -> Non
 def test_a_house_is_found_by_its_number(client: Client, home: Place) -> None:
     found = client.get(reverse("nearby:where"), {"community": "GH", "door": "3幢201"})
     assert found["Location"] == reverse("nearby:building", args=[home.uuid])
-    assert "这里没有 77 幢" in client.get(reverse("nearby:where"), {"community": "GH", "door": "77"}).content.decode()
+    assert "未找到 77 幢" in client.get(reverse("nearby:where"), {"community": "GH", "door": "77"}).content.decode()

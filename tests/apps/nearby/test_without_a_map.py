@@ -69,7 +69,7 @@ def test_every_link_opens_while_nothing_is_placed(world: World, mapped: bool) ->
     seen = crawl(office, *starts, reverse("nearby:where") + "?community=GH")
     assert {reverse("nearby:keep", args=[row.uuid]) + "?do=edit", house("sheet_pdf")} <= set(seen)
     assert {url: status for url, status in seen.items() if status != 200} == {}
-    assert not [url for url in starts if re.search("人人都走得到|持平|0 人步行", office.get(url, follow=True).text)]
+    assert not [url for url in starts if re.search("均可步行到达|持平|0 人步行", office.get(url, follow=True).text)]
 
 
 def test_hours_and_papers_are_kept_without_a_map(worker: Client) -> None:
@@ -81,7 +81,7 @@ def test_hours_and_papers_are_kept_without_a_map(worker: Client) -> None:
     assert (row.point, row.hours) == (None, "Mo-Su 09:00-17:00")
     for url in (reverse("nearby:where") + "?community=GH", house("building"), house("sheet")):
         page = Client().get(url).text
-        assert ("桂花书屋" in page, "街道办可以补上" in page, "分钟" in page) == (True, True, False)
+        assert ("桂花书屋" in page, "地图尚未导入" in page, "分钟" in page) == (True, True, False)
     assert not list(checks.run_integrity_checks())
 
 
@@ -95,25 +95,25 @@ def test_an_edit_without_a_map_keeps_the_point(worker: Client) -> None:
 
 def test_an_unplaced_facility_is_not_said_to_be_missing(world: World, worker: Client) -> None:
     street_map.build(world.gh)
-    assert Client().get(house("sheet")).text.count("附近没有") == 6
+    assert Client().get(house("sheet")).text.count("附近暂无") == 6
     add(worker, need="school", name="桂花小学")
     sheet = Client().get(house("sheet")).text
-    assert (sheet.count("附近没有"), "桂花小学" in sheet, sheet.count("还不知道")) == (5, True, 1)
+    assert (sheet.count("附近暂无"), "桂花小学" in sheet, sheet.count("暂无数据")) == (5, True, 1)
     assert "至少有 3 样" in Client().get(house("building")).text
     assert Client().get(house("way", "school"))["Location"] == house("building")
-    assert "有 1 处设施还没有定位" in worker.get(reverse("nearby:gaps", args=["school"])).text
+    assert "有 1 处设施尚未定位" in worker.get(reverse("nearby:gaps", args=["school"])).text
 
 
 def test_a_building_gets_its_minutes_as_soon_as_it_is_placed(world: World) -> None:
     street_map.build(world.gh)
     home = Place.objects.get(path="BG/GH/3/")
     now = timezone.now()
-    assert "样走十分钟就到" in Client().get(house("building")).text
+    assert "类步行十分钟可达" in Client().get(house("building")).text
     set_place_location(place=home, lat_e7=None, lon_e7=None, by=SYSTEM, now=now)
-    assert "这幢楼还没有标到地图上" in Client().get(house("building")).text
+    assert "本楼栋尚未在地图上标注" in Client().get(house("building")).text
     set_place_location(place=home, **street_map.at(500, 3000), by=SYSTEM, now=now)
     page = Client().get(house("building")).text
-    assert ("还没有画进地图" in page, "一样也走不到" in page) == (True, False)
+    assert ("尚未录入地图" in page, "范围内暂无设施" in page) == (True, False)
 
 
 def test_other_rooms_are_offered_though_nobody_placed_them(world: World) -> None:

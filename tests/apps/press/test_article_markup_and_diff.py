@@ -53,7 +53,7 @@ def test_a_figure_may_span_one_day_but_not_run_backwards() -> None:
     assert parse_article_markup("【数字】开过的会，2026-11-02 到 2026-11-02", KNOWN) == (
         LiveFigure("meetings", "BG/GH/", "2026-11-02", "2026-11-02"),
     )
-    with pytest.raises(Refusal, match="从哪天到哪天"):
+    with pytest.raises(Refusal, match="起止日期"):
         parse_article_markup("【数字】开过的会，2026-11-02 到 2026-11-01", KNOWN)
 
 
@@ -67,11 +67,11 @@ def test_what_is_written_back_reads_the_same(typed: str) -> None:
 @pytest.mark.parametrize(
     ("typed", "why"),
     [
-        ("【数字】天上的星星 2026-11-01 到 2026-11-30", "不知道要写哪个数字"),
-        ("【数字】开过的会", "从哪天到哪天"),
-        ("【数字】开过的会 2026-11-30 到 2026-11-01", "从哪天到哪天"),
-        ("【数字】开过的会 2026-13-01 到 2026-11-01", "从哪天到哪天"),
-        ("【数字】开过的会 0001-01-01 到 9999-12-31", "从哪天到哪天"),
+        ("【数字】天上的星星 2026-11-01 到 2026-11-30", "无法识别数据项"),
+        ("【数字】开过的会", "起止日期"),
+        ("【数字】开过的会 2026-11-30 到 2026-11-01", "起止日期"),
+        ("【数字】开过的会 2026-13-01 到 2026-11-01", "起止日期"),
+        ("【数字】开过的会 0001-01-01 到 9999-12-31", "起止日期"),
     ],
 )
 def test_a_figure_that_cannot_be_counted_is_refused_in_words(typed: str, why: str) -> None:

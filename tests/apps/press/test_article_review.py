@@ -40,7 +40,7 @@ def test_an_urgent_notice_is_reviewed_the_same_day_by_somebody_else(world: World
     row = article_review.publish_urgent_notice(uuid=sent(world, "notice").uuid, by=world.clerk, now=NOON)
     assert list(list_published_articles("BG/GH/", NOON)) == [row]
     assert (tasks(world.clerk), tasks(other(world)), wrong()) == ([], TODAY, [])
-    with pytest.raises(Refusal, match="要请同事审核"):
+    with pytest.raises(Refusal, match="须由其他同事审核"):
         article_review.confirm_published_article(uuid=row.uuid, by=world.clerk, now=NOON)
     article_review.confirm_published_article(uuid=row.uuid, by=other(world), now=NOON)
     assert (tasks(other(world)), wrong()) == ([], [])
@@ -54,7 +54,7 @@ def test_neither_a_story_nor_a_returned_notice_hangs_unreviewed(world: World) ->
     )
     assert [tasks(one)[0][0] for one in (world.worker, world.clerk)] == ["press.returned", "press.review"]
     article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
-    with pytest.raises(Refusal, match="退回过"):
+    with pytest.raises(Refusal, match="已被退回"):
         article_review.publish_urgent_notice(uuid=row.uuid, by=world.worker, now=NOON)
 
 
@@ -64,7 +64,7 @@ def test_a_correction_waits_for_somebody_else(world: World) -> None:
         uuid=row.uuid, said=replace(SAID, title="灯没亮"), correction="没亮", based_on=1, by=world.clerk, now=NOON
     )
     assert tasks(other(world)) == TODAY
-    with pytest.raises(Refusal, match="要请同事审核"):
+    with pytest.raises(Refusal, match="须由其他同事审核"):
         article_review.confirm_published_article(uuid=row.uuid, by=world.clerk, now=NOON)
 
 
@@ -73,7 +73,7 @@ def test_who_added_a_photo_does_not_publish_the_article(world: World) -> None:
     photos.add_article_photo(
         uuid=row.uuid, data=photo(), taken=photos.PhotoDetails("灯", "李敏"), by=world.clerk, now=NOON
     )
-    with pytest.raises(Refusal, match="您参与过撰写"):
+    with pytest.raises(Refusal, match="您参与了该文章的撰写"):
         article_review.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
 
 
@@ -86,12 +86,12 @@ def test_who_rewrote_a_piece_does_not_print_it(world: World) -> None:
     articles.correct_article(
         uuid=row.uuid, said=replace(SAID, deck="又灭了"), correction="灭了", based_on=1, by=other(world), now=NOON
     )
-    with pytest.raises(Refusal, match="有了变化"):
+    with pytest.raises(Refusal, match="已有变化"):
         issue_publishing.publish_newspaper_issue(
             uuid=issue.uuid, version=paper.laid(issue).version, by=other(world), now=later(days=1)
         )
     paper.change(world, issue, key, edit, version=2)
-    with pytest.raises(Refusal, match="您改写的"):
+    with pytest.raises(Refusal, match="由您改写"):
         issue_publishing.publish_newspaper_issue(
             uuid=issue.uuid, version=paper.laid(issue).version, by=world.clerk, now=later(days=1)
         )
@@ -104,7 +104,7 @@ def test_a_rewritten_title_or_deck_holds_120_characters(world: World, name: str)
     row = out(world)
     issue = paper.begun(world)
     key = f"article:{row.thread.number}"
-    with pytest.raises(Refusal, match="最多 120 个字"):
+    with pytest.raises(Refusal, match="不能超过 120 字"):
         paper.change(world, issue, key, PieceEdit(**{name: "灯" * 121}))
     paper.change(world, issue, key, PieceEdit(**{name: "灯" * 120}))
     assert getattr(issue.slots.get(key=key), name) == "灯" * 120

@@ -49,7 +49,7 @@ def test_nobody_reads_it_before_somebody_else_looked_at_it(world: World) -> None
     clearer = ArticleContent("楼道灯亮了", (Paragraph("三幢的灯坏了两个月，三月一日换好了。"),))
     articles.update_article_draft(uuid=row.uuid, said=clearer, based_on=1, by=world.clerk, now=NOON)
     article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
-    with pytest.raises(Refusal, match="您参与过撰写"):
+    with pytest.raises(Refusal, match="您参与了该文章的撰写"):
         article_review.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
     assert not list_published_articles("BG/GH/", NOON).exists()
     assert not wrong()
@@ -86,7 +86,7 @@ def test_what_is_published_changes_only_in_the_open(world: World) -> None:
     right = ArticleContent("楼道灯亮了", (Paragraph("三幢的灯坏了三个月，昨天换好了。"),))
     with pytest.raises(Refusal):
         articles.update_article_draft(uuid=row.uuid, said=right, based_on=1, by=world.worker, now=NOON)
-    with pytest.raises(Refusal, match="更正了什么"):
+    with pytest.raises(Refusal, match="请填写更正说明"):
         articles.correct_article(uuid=row.uuid, said=right, correction=" ", based_on=1, by=world.clerk, now=NOON)
     why = "灯坏了三个月，不是两个月。"
     articles.correct_article(uuid=row.uuid, said=right, correction=why, based_on=1, by=world.clerk, now=NOON)
@@ -94,7 +94,7 @@ def test_what_is_published_changes_only_in_the_open(world: World) -> None:
     assert not search.filter_by_search(Article.objects.all(), "article", "两个月").exists()
     assert not wrong()
     Article.objects.update(blocks='[{"is":"paragraph","text":"灯从来没有坏过。"}]')
-    assert any("没有写更正" in line for line in wrong())
+    assert any("没有更正说明" in line for line in wrong())
 
 
 def test_a_withdrawn_article_is_in_no_list_and_is_not_found(world: World) -> None:
@@ -110,7 +110,7 @@ def test_a_withdrawn_article_is_in_no_list_and_is_not_found(world: World) -> Non
 def test_who_takes_back_her_yes_is_on_no_photo_any_more(world: World) -> None:
     row = begun(world)
     taken = PhotoDetails("王桂芳站在亮着灯的楼道里", "李敏", Photo.People.AGREED, [world.wang])
-    with pytest.raises(Refusal, match="都同意"):
+    with pytest.raises(Refusal, match="须经所有人同意"):
         photos.add_article_photo(
             uuid=row.uuid, data=photo(), taken=PhotoDetails("x", "y", shown=[world.wang]), by=world.worker, now=NOON
         )

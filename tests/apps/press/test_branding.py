@@ -40,7 +40,7 @@ def test_a_choice_is_told_in_the_register_and_made_once(world: World) -> None:
     assert Entry.objects.filter(verb="face_chosen").count() == 2
     assert not list(checks.run_integrity_checks())
     Identity.objects.update(hue=3)
-    assert [one.what for one in checks.run_integrity_checks()] == ["社区的样子和台账不一致"]
+    assert [one.what for one in checks.run_integrity_checks()] == ["社区标识与台账不一致"]
 
 
 def test_who_saw_an_older_face_is_told(world: World) -> None:
@@ -59,7 +59,7 @@ def test_only_who_publishes_there_chooses_and_only_what_can_be(world: World) -> 
 def test_no_two_communities_can_be_taken_for_each_other(world: World) -> None:
     chosen(world)
     other = {**CHOICES, "name": "桂花苑社区", "place": world.yx, "by": world.clerk, "now": NOON}
-    with pytest.raises(Refusal, match="桂花新村社区已经用了"):
+    with pytest.raises(Refusal, match="桂花新村社区已使用"):
         choose_logo(**{**other, "hue": 85})  # type: ignore[arg-type]
     choose_logo(**{**other, "hue": 200})  # type: ignore[arg-type]
     choose_logo(**{**other, "motif": "tea"})  # type: ignore[arg-type]

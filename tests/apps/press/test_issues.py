@@ -77,13 +77,13 @@ def test_what_was_published_stands_on_the_pages_and_is_printed_once(world: World
     paper = issue.outputs.get(kind="paper").file
     assert paper.sha256 == seen, "printed is what was looked at"
     assert seen in Entry.objects.get(verb="issue_printed").payload
-    with pytest.raises(Refusal, match="已经出版"):
+    with pytest.raises(Refusal, match="本期已出版"):
         change(world, issue, keys[0], PieceEdit(out=True))
     assert not [finding for finding in checks.run_integrity_checks() if "报纸" in finding.what]
     (Path(settings.MEDIA_ROOT) / paper.path).write_bytes(b"%PDF- other %%EOF")
     paper.sha256 = "0" * 64
     paper.save(update_fields=["sha256"])
-    assert [finding for finding in checks.run_integrity_checks() if "报纸的文件" in finding.what]
+    assert [finding for finding in checks.run_integrity_checks() if "报纸文件" in finding.what]
 
 
 def test_two_editors_on_one_issue_lose_nothing(world: World) -> None:
@@ -92,12 +92,12 @@ def test_two_editors_on_one_issue_lose_nothing(world: World) -> None:
     issue = begun(world)
     change(world, issue, one, PieceEdit(title="灯亮了，夜里不怕了"))
     change(world, issue, two, PieceEdit(weight=9))
-    with pytest.raises(Changed, match="有人改过"):
+    with pytest.raises(Changed, match="已被他人修改"):
         change(world, issue, one, PieceEdit(title="另一个标题"), version=1)
     assert (slot(issue, one).title, slot(issue, two).weight) == ("灯亮了，夜里不怕了", 9)
     seen = laid(issue)
     change(world, issue, two, PieceEdit(weight=8), version=2)
-    with pytest.raises(Changed, match="看过以后"):
+    with pytest.raises(Changed, match="请查看最新版面"):
         issue_publishing.publish_newspaper_issue(
             uuid=issue.uuid, version=seen.version, by=world.clerk, now=later(days=2)
         )

@@ -98,13 +98,13 @@ def test_photos_are_kept_or_refused_in_words(worker: Client, world: World) -> No
     huge = {kind: io.BytesIO() for kind in ("PNG", "JPEG")}
     for kind, file in huge.items():
         Image.new("L", (12_000, 9_000)).save(file, kind)
-    assert "照片太大了" in _photo(worker, row, huge["PNG"].getvalue())
+    assert "照片过大" in _photo(worker, row, huge["PNG"].getvalue())
     assert not _photo(worker, row, huge["JPEG"].getvalue())
     assert (Photo.objects.get().file.width, Photo.objects.get().file.height) == (2000, 1500)
     Photo.objects.all().delete()
-    assert "打不开" in _photo(worker, row, photo()[:300])
-    assert "没有找到" in _photo(worker, row, photo(), people="agreed", shown="没有这个人")
-    assert "都同意" in _photo(worker, row, photo(), shown="王桂芳 3-201")
+    assert "无法打开" in _photo(worker, row, photo()[:300])
+    assert "未找到" in _photo(worker, row, photo(), people="agreed", shown="没有这个人")
+    assert "须经所有人同意" in _photo(worker, row, photo(), shown="王桂芳 3-201")
     assert not Photo.objects.exists()
     assert not _photo(worker, row, photo(), people="agreed", shown="王桂芳 3-201、李志强")
     assert Consent.objects.filter(purpose="photo", subject=row.thread.number).count() == 2

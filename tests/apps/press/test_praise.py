@@ -43,15 +43,15 @@ def asked(world: World) -> bool:
 
 def test_only_her_yes_to_this_article_lets_it_out(world: World, draft: Article) -> None:
     record_consent(person=world.li, purpose="news", wording="可以写到我", by=world.worker, now=NOON)
-    with pytest.raises(Refusal, match="还没有同意"):
+    with pytest.raises(Refusal, match="尚未同意"):
         article_review.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
-    with pytest.raises(Refusal, match="不能和别的文章互相改"):
+    with pytest.raises(Refusal, match="不能与其他类别互相转换"):
         articles.update_article_draft(uuid=draft.uuid, said=SAID, based_on=1, by=world.worker, now=NOON)
     assert asked(world)
     praise.record_praise_consent(uuid=draft.uuid, by=world.worker, now=NOON)
     assert not asked(world)
     article_review.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
-    with pytest.raises(Refusal, match="您本人"):
+    with pytest.raises(Refusal, match="您是被表扬人"):
         article_review.approve_article(uuid=draft.uuid, by=replace(world.clerk, person=str(world.li.uuid)), now=NOON)
     article_review.approve_article(uuid=draft.uuid, by=world.clerk, now=NOON)
     assert list_published_articles("BG/GH/", NOON).get().kind == "praise"
@@ -73,7 +73,7 @@ def test_she_is_not_asked_twice(world: World, voice: str, draft: Article) -> Non
     with pytest.raises(Refusal, match=draft.thread.number):
         praise.create_praise_article(voice=voice, person=world.li, said=SAID, by=world.colleague, now=NOON)
     praise.decline_praise_article(uuid=draft.uuid, by=world.worker, now=NOON)
-    with pytest.raises(Refusal, match="不愿意登"):
+    with pytest.raises(Refusal, match="不同意刊登"):
         praise.create_praise_article(voice=voice, person=world.li, said=SAID, by=world.colleague, now=NOON)
     with pytest.raises(Http404):
         praise.create_praise_article(voice=voice, person=world.wang, said=SAID, by=world.stranger, now=NOON)

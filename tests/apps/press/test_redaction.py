@@ -50,7 +50,7 @@ def pictured(world: World) -> str:
     said = ArticleContent("王桂芳家的灯", (Picture(1, "笑得真开心"), Paragraph(f"王桂芳说：{SAID * 6}")))
     row = articles.create_article(said=said, place=world.gh, by=world.worker, now=NOON)
     adding = {"uuid": row.uuid, "data": photo("red", (900, 600)), "by": world.worker, "now": NOON}
-    with pytest.raises(Refusal, match="哪几位"):
+    with pytest.raises(Refusal, match="可辨认人员的姓名"):
         photos.add_article_photo(taken=PhotoDetails("笑得真开心", "李敏", Photo.People.AGREED), **adding)
     photos.add_article_photo(taken=PhotoDetails("笑得真开心", "李敏", Photo.People.AGREED, [world.wang]), **adding)
     article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
@@ -123,16 +123,16 @@ def test_the_photo_of_a_matter_names_who_is_on_it_and_goes_with_her_consent(worl
     issue = begun(world)
     Issue.objects.update(site="https://mulin.example")
     issue = laid(issue)
-    assert any("上面有谁" in remark for remark in issue.noted)
+    assert any("尚未登记人物" in remark for remark in issue.noted)
     slot = issue.slots.get(key=f"matter:{number}")
     editor = signed_in("gh-worker", "secretary", world.gh)
     page = f"/desk/newspaper/{issue.uuid}/piece/{slot.uuid}/"
     sent = {"version": slot.version, "shown": "王桂芳 3-201"}
-    assert "都同意才能用" in editor.post(page, sent).text
+    assert "所有人同意才能使用" in editor.post(page, sent).text
     assert editor.post(page, sent | {"people": "agreed"}).status_code == 302
     issue.refresh_from_db()
     issue = laid(issue)
-    assert not any("上面有谁" in remark for remark in issue.noted)
+    assert not any("尚未登记人物" in remark for remark in issue.noted)
     issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
     assert "照片上：王桂芳" in on_paper(issue)[0]
     withdraw_consent(person=world.wang, purpose="photo", subject=number, by=world.worker, now=timezone.now())

@@ -61,8 +61,8 @@ def test_a_sign_that_has_become_wrong_is_listed_until_a_new_one_hangs(street: Wo
     Facility.objects.filter(need="clinic").update(lon_e7=street_map.at(900)["lon_e7"])
     walking_network.invalidate_walking_map()
     reasons = " ".join(list_outdated_signs(every, LATER)[0].reasons)
-    assert "桂花菜场走不到了，或者不在了" in reasons
-    assert "牌上写的是" in reasons
+    assert "桂花菜场已无法步行到达或已停用" in reasons
+    assert "牌面为" in reasons
     renewed = street_signs.record_sign_installed(sign=row, by=street.worker, now=LATER)
     assert renewed.state == SignState.STANDING
     assert not list_outdated_signs(every, LATER)
@@ -83,10 +83,10 @@ def test_both_kinds_are_drawn_with_the_minutes_of_today(street: World, kind: str
 
 
 def test_what_cannot_be_is_refused_in_words(street: World) -> None:
-    for changes, words in (({"needs": ()}, "指到哪里|写什么"), ({"name": " "}, "立在哪里"), ({"heading": 7}, "朝哪边")):
+    for changes, words in (({"needs": ()}, "指向的设施"), ({"name": " "}, "安装位置"), ({"heading": 7}, "观看方向")):
         with pytest.raises(Refusal, match=words):
             planned(street, **changes)  # type: ignore[arg-type]
-    with pytest.raises(Refusal, match="一处也到不了"):
+    with pytest.raises(Refusal, match="均不在步行二十分钟范围内"):
         planned(street, needs=("park",))
     with pytest.raises(Http404):
         planned(street, by=street.stranger)
@@ -96,5 +96,5 @@ def test_a_sign_that_was_taken_down_is_not_put_up_again(street: World) -> None:
     row = planned(street)
     street_signs.record_sign_removed(sign=row, by=street.worker, now=NOON)
     street_signs.record_sign_removed(sign=row, by=street.worker, now=NOON)
-    with pytest.raises(Refusal, match="拆了"):
+    with pytest.raises(Refusal, match="已拆除"):
         street_signs.record_sign_installed(sign=row, by=street.worker, now=NOON)

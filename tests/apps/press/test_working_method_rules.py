@@ -51,7 +51,7 @@ def sent(**changes: Any) -> list[files.ExportedMethod]:
 def test_a_card_says_everything_that_is_missing_at_once() -> None:
     with pytest.raises(Refusal) as said:
         rules.require_valid_working_method(replace(HEARING, problem=" ", steps=("贴", ""), cost="钱" * 301))
-    assert all(part in str(said.value) for part in ("为了什么", "第 2 步是空的", "最多 300 个字"))
+    assert all(part in str(said.value) for part in ("解决的问题", "第 2 步为空", "不能超过 300 字"))
     rules.require_valid_working_method(HEARING)
 
 
@@ -101,25 +101,25 @@ def first(**changes: Any) -> Any:
 @pytest.mark.parametrize(
     ("data", "why"),
     [
-        (b"\xff\xfe", "不是工作法的文件"),
-        (b"[" * 100_000, "不是工作法的文件"),
-        (b'{"format":"mulin.method"}', "不是工作法的文件"),
-        (b"[]", "不是工作法的文件"),
-        (b" " * (files.MAX_FILE_BYTES + 1), "太大"),
-        (files.dump_working_method_file(sent(), made=DAY).replace("十天".encode(), "一天".encode()), "被人改过"),
+        (b"\xff\xfe", "不是工作法文件"),
+        (b"[" * 100_000, "不是工作法文件"),
+        (b'{"format":"mulin.method"}', "不是工作法文件"),
+        (b"[]", "不是工作法文件"),
+        (b" " * (files.MAX_FILE_BYTES + 1), "过大"),
+        (files.dump_working_method_file(sent(), made=DAY).replace("十天".encode(), "一天".encode()), "被修改"),
         (sealed(lambda whole: whole.update(version=2)), "先升级"),
         (sealed(lambda whole: whole.update(cards=[])), "没有工作法"),
-        (sealed(lambda whole: whole.update(cards=whole["cards"][:1])), "从哪里学来的对不上"),
-        (sealed(lambda whole: whole["cards"].reverse()), "从哪里学来的对不上"),
-        (sealed(lambda whole: whole["cards"].append(3)), "第 3 张：没有编号"),
-        (sealed(first(uuid="x")), "第 1 张：没有编号"),
-        (sealed(first(revision=True)), "第几稿"),
-        (sealed(first(home="")), "哪里的"),
-        (sealed(first(card=None)), "缺了几栏"),
-        (sealed(first(copied=3)), "缺了几栏"),
-        (sealed(first(card=HEARING.to_dict() | {"steps": ["贴", ""]})), "第 1 张：第 2 步是空的"),
-        (sealed(first(figures=[{"key": "hearings"}])), "数字看不懂"),
-        (sealed(first(figures=[{"key": "a", "name": "b", "value": "3", "day": "昨天"}])), "数字看不懂"),
+        (sealed(lambda whole: whole.update(cards=whole["cards"][:1])), "借鉴来源不一致"),
+        (sealed(lambda whole: whole["cards"].reverse()), "借鉴来源不一致"),
+        (sealed(lambda whole: whole["cards"].append(3)), "第 3 项：缺少编号"),
+        (sealed(first(uuid="x")), "第 1 项：缺少编号"),
+        (sealed(first(revision=True)), "缺少版本号"),
+        (sealed(first(home="")), "缺少所属单位"),
+        (sealed(first(card=None)), "部分字段缺失"),
+        (sealed(first(copied=3)), "部分字段缺失"),
+        (sealed(first(card=HEARING.to_dict() | {"steps": ["贴", ""]})), "第 1 项：第 2 步为空"),
+        (sealed(first(figures=[{"key": "hearings"}])), "数据格式有误"),
+        (sealed(first(figures=[{"key": "a", "name": "b", "value": "3", "day": "昨天"}])), "数据格式有误"),
     ],
 )
 def test_what_cannot_be_used_is_refused_in_words(data: bytes, why: str) -> None:

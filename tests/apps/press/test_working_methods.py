@@ -119,7 +119,7 @@ def test_a_card_is_learnt_once_and_not_from_oneself(world: World) -> None:
         number=original.thread.number, place=world.yx, by=world.stranger, now=NOON
     )
     assert again == first
-    with pytest.raises(Refusal, match="你们自己"):
+    with pytest.raises(Refusal, match="属于本单位"):
         working_methods.copy_working_method(number=original.thread.number, place=world.gh, by=world.worker, now=NOON)
 
 
@@ -151,14 +151,14 @@ def test_a_file_brings_the_card_with_all_it_came_from(world: World) -> None:
     original = shown(world)
     copy = learnt(world, original)
     data = queries.export_working_method_file(copy, TODAY)
-    with pytest.raises(Refusal, match="已经有了"):
+    with pytest.raises(Refusal, match="已存在"):
         working_methods.import_working_method_file(data=data, place=world.gh, by=world.clerk, now=NOON)
     elsewhere()
     brought = working_methods.import_working_method_file(data=data, place=world.gh, by=world.clerk, now=NOON)
     assert (brought.card, brought.original, brought.whose) == (copy.card, copy.original, "百果街道银杏里社区")
     assert brought.came_from is not None
     assert [one.value for one in queries.list_working_method_statistics(brought.came_from, TODAY)] == ["1"]
-    with pytest.raises(Refusal, match="别处的"):
+    with pytest.raises(Refusal, match="其他单位的工作法"):
         working_methods.update_working_method(
             number=brought.thread.number, card=CARD, based_on=2, by=world.clerk, now=NOON
         )
@@ -194,7 +194,7 @@ def test_the_whole_way_at_the_desk(world: World) -> None:
     number = desk.split("/")[-2]
     other = signed_in("yx-worker", "worker", world.yx)
     copy = other.post(f"/desk/methods/{number}/copy/", {"place": "YX"})["Location"]
-    assert "学来以后改了什么" not in other.get(copy.replace("/desk/", "/")).content.decode()
+    assert "借鉴后的调整" not in other.get(copy.replace("/desk/", "/")).content.decode()
     assert other.post(copy, typed).status_code == 422, "a copy says why it differs"
     assert other.post(copy, typed | {"why": "人少", "based_on": "1"}).status_code == 302
     with no_query_per_row():

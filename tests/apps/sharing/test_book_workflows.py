@@ -44,11 +44,11 @@ def test_a_returned_book_goes_to_who_asked_first_then_to_the_next(town: Town) ->
     first = ask(town, book, wang)
     _second = ask(town, book, li)
     assert ask(town.after(hours=1), book, wang) == first
-    with pytest.raises(Refusal, match="有读者在等"):
+    with pytest.raises(Refusal, match="已有其他读者预约"):
         lending.renew_loan(loan=Loan.objects.get(state="out"), by=own(town.keeper), now=town.after(days=20).now)
     assert town.back(book).reserved_for == first
     assert "老街" not in Notification.objects.get(person=wang).text
-    assert town.lend(book, li).objections == ["这一本是给排在前面的读者留的。"]
+    assert town.lend(book, li).objections == ["此书已为排队在前的读者预留。"]
     ring_everybody(town.now)
     request_expiry.expire_loan_requests(now=town.after(days=11).now)
     assert states() == [("周守书", "back"), ("王桂芳", "dropped"), ("李志强", "ready")]
@@ -97,7 +97,7 @@ def test_the_most_specific_rule_holds_alone_from_its_day(town: Town) -> None:
         10,
         20,
     ]
-    assert stations.get_lending_terms(atlas, town.city, today).source_label == "这一样东西的规矩：定了3"
+    assert stations.get_lending_terms(atlas, town.city, today).source_label == "单件物品规则：定了3"
 
 
 def test_fifty_books_travel_with_one_scan_and_what_is_lent_stays(town: Town) -> None:

@@ -62,14 +62,14 @@ def test_two_scans_lend_and_one_brings_back(town: Town, desk: Desk) -> None:
     ladder = town.add("梯子", town.village, kind="tool")
     assert "借给王桂芳" in desk.scan(card(town.world.wang))
     assert "借出：《老街》" in desk.scan(book.barcode)
-    assert "本来就在" in desk.scan(book.barcode)
+    assert "如需归还，请先按回车" in desk.scan(book.barcode)
     assert "借给李志强" in desk.scan(card(town.world.li)), "a card where the book belongs"
     desk.scan(ladder.barcode)
     assert out() == {"老街": "王桂芳", "梯子": "李志强"}
     desk.scan()
     assert "归还：《老街》" in desk.scan(book.barcode)
     assert "登记验收情况" in desk.scan(ladder.barcode)
-    assert "没有借出去" in desk.scan(book.barcode)
+    assert "未借出。如需办理借出" in desk.scan(book.barcode)
     assert not out()
     assert sound()
 
@@ -87,7 +87,7 @@ def test_a_reader_who_left_the_counter_gets_nothing_more(town: Town, desk: Desk,
 
 def test_without_a_card_a_keeper_needs_name_and_door_and_is_shown_no_door(town: Town, desk: Desk) -> None:
     page = desk.scan("王桂芳")
-    assert "请写全名和门牌" in page
+    assert "请输入全名和门牌" in page
     assert "借给王桂芳" not in page
     page = desk.scan("王桂芳 ３－２０１")
     assert "借给王桂芳" in page
@@ -108,7 +108,7 @@ def test_a_rule_names_its_reason_and_the_keeper_may_lend_all_the_same(town: Town
     books = [town.add(f"书{n}", town.village) for n in range(6)]
     desk.scan(card(town.world.wang))
     page = desk.scan(" ".join(book.barcode for book in books))
-    assert "一次最多 5 件" in page
+    assert "每次限借 5 件" in page
     assert len(out()) == 5
     desk.scan(copy=str(books[5].uuid), anyway="1")
     assert Loan.objects.get(overruled=True).copy == books[5]
@@ -133,9 +133,9 @@ def test_a_known_isbn_is_one_more_copy_and_a_wrong_one_asks_five_fields(town: To
     desk.client.post(path, {"photo": photographed(ISBN, "EAN13")})
     assert list(Copy.objects.values_list("item__year", "item__call_number")) == [(1996, "I")] * 2
     wrong = desk.client.post(path, {"code": "9787020002208"})
-    assert "最后一位对不上" in wrong.content.decode()
+    assert "不是有效的书号" in wrong.content.decode()
     assert not wrong.context["form"]["isbn"].value()
-    assert "这是一张邻里卡" in desk.client.post(path, {"code": card(town.world.wang)}).content.decode()
+    assert "这是邻里卡" in desk.client.post(path, {"code": card(town.world.wang)}).content.decode()
     for asked in ("红楼", "978-7-02-000220-7"):
         assert list(Client().get("/borrow/", {"q": asked}).context["page"]) == [Item.objects.get()]
 

@@ -43,7 +43,7 @@ def test_several_loans_are_renewed_at_once_and_a_refusal_names_its_book(town: To
     sent = {"do": "renew", "id": [first.uuid, second.uuid]}
     page = with_card(town.keeper).post(reverse("sharing:loans", args=[town.village.uuid]), sent, follow=True).text
     assert list(Loan.objects.order_by("pk").values_list("renewals", flat=True)) == [1, 9]
-    assert ("《老街》现在可以借到" in page, "《新街》：" in page) == (True, True)
+    assert ("《老街》已续借至" in page, "《新街》：" in page) == (True, True)
 
 
 def test_a_box_is_packed_sent_and_taken_in_from_its_record(town: Town) -> None:
@@ -87,4 +87,4 @@ def test_the_history_of_rules_gives_the_terms_on_one_line(town: Town) -> None:
 
     page = signed_in("office-1", "office", town.world.street).get(reverse("sharing:rules", args=[town.city.uuid]))
 
-    assert "<p>一次最多 5 件，借 30 天。 可以续借 2 次。 要满 6 岁。<br>居委会定的</p>" in page.text
+    assert "<p>每次限借 5 件，借期 30 天。 可续借 2 次。 须年满 6 岁。<br>居委会定的</p>" in page.text

@@ -12,7 +12,7 @@ from mulin.core.places.models import Facility
 from tests.apps.sharing.station_setup import Town, stored
 from tests.boundary_values import day, moment, refusal_of
 
-USUAL = "（还没有另定，照通常的规矩）。"
+USUAL = "（默认规则）。"
 
 
 @pytest.fixture
@@ -47,7 +47,7 @@ def test_the_sixth_book_is_refused_and_only_her_own_books_that_are_out_count(tow
     refused = town.lend(books[5], wang)
     assert (refused.loan, refused.objections, refused.cannot_override) == (
         None,
-        [f"同一类已经有 5 件，一次最多 5 件{USUAL}"],
+        [f"同类已借 5 件，每次限借 5 件{USUAL}"],
         False,
     )
     town.back(books[0])
@@ -74,7 +74,7 @@ def test_a_second_scan_within_five_seconds_is_no_return(town: Town) -> None:
     town.at("2027-03-01 10:00:04.999")
     assert town.lend(book, town.world.li).loan.state == "asked"
     refused = town.lend(ladder, town.world.li, override=True)
-    assert (refused.objections, refused.cannot_override) == (["刚刚借给别人了。"], True)
+    assert (refused.objections, refused.cannot_override) == (["刚被他人借走。"], True)
     lent = town.at("2027-03-01 10:00:05").lend(book, town.world.li)
     assert (lent.was_returned_first, lent.loan.state) == (True, "out")
 
@@ -90,7 +90,7 @@ def test_a_book_is_renewed_twice_for_30_days_from_that_day(town: Town) -> None:
     assert renew(town, loan, "2027-05-01 10:00", override=True) == ("", "2027-05-30", 3)
     assert stored(loan).overruled
     town.back(loan.copy)
-    assert renew(town, loan, "2027-05-02 10:00") == ("现在没有借着，不用续借。", "2027-05-30", 3)
+    assert renew(town, loan, "2027-05-02 10:00") == ("当前未借出，无需续借。", "2027-05-30", 3)
 
 
 def test_scanning_her_own_book_renews_it(town: Town) -> None:
@@ -117,13 +117,13 @@ def test_only_a_reader_who_waits_at_the_same_station_stops_a_renewal(town: Town)
     town.ask(there, town.world.li)
     assert renew(town, loan, "2027-03-02 10:00") == ("", "2027-03-31", 1)
     town.ask(here, town.person("小满"))
-    assert renew(town, loan, "2027-03-03 10:00") == ("有读者在等这本书。", "2027-03-31", 1)
+    assert renew(town, loan, "2027-03-03 10:00") == ("已有其他读者预约此书。", "2027-03-31", 1)
 
 
 @pytest.mark.parametrize(
     ("promised", "refusal", "due", "ends"),
     [
-        ("2027-03-08", "后面已经答应借给别人了。", "2027-03-07", "2027-03-08"),
+        ("2027-03-08", "后续时段已被他人预约。", "2027-03-07", "2027-03-08"),
         ("2027-03-09", "", "2027-03-08", "2027-03-09"),
         ("2027-03-13", "", "2027-03-11", "2027-03-12"),
     ],
@@ -148,7 +148,7 @@ def test_a_tool_is_lent_up_to_the_eve_of_a_promised_day(town: Town) -> None:
 
     dues = [str(lend_before(promised).loan.due_on) for promised in ("2027-03-02", "2027-03-07", "2027-03-08")]
     assert dues == ["2027-03-01", "2027-03-06", "2027-03-07"]
-    assert lend_before("2027-03-01").objections == ["今天已经答应借给别人了。"]
+    assert lend_before("2027-03-01").objections == ["今天已被他人预约。"]
     assert lend_before("2027-03-01", override=True).loan.due_on == day("2027-03-01")
 
 
@@ -156,7 +156,7 @@ def test_a_promised_thing_is_handed_over_from_the_day_before_until_its_end(town:
     ladder = town.add("梯子", kind="tool")
     (loan,) = town.promise(ladder, town.world.wang, "2027-03-10", "2027-03-11")
     for when in ("2027-03-08 23:59", "2027-03-12 00:00"):
-        assert "最早可以提前一天" in refusal_of(
+        assert "最早可提前一天" in refusal_of(
             lending.hand_over_reservation, loan=loan, copy=ladder, **town.at(when).how
         )
     lending.hand_over_reservation(loan=loan, copy=ladder, **town.at("2027-03-09 00:00").how)
@@ -178,7 +178,7 @@ def test_the_limit_does_not_hold_back_what_was_promised(town: Town) -> None:
 
 def test_a_key_that_is_back_before_the_hour_leaves_the_room_promised(town: Town) -> None:
     hall = town.add_room("礼堂")
-    assert town.lend(hall, town.world.wang, override=True).objections == ["场地要先约好日子，再来拿钥匙。"]
+    assert town.lend(hall, town.world.wang, override=True).objections == ["场地须先预约，再领取钥匙。"]
     (loan,) = town.promise(hall, town.world.wang, "2027-03-01", hours=(14, 16))
     town.lend(hall, town.world.wang)
     town.at("2027-03-01 13:59").back(hall)
@@ -202,14 +202,14 @@ def test_only_an_agreed_request_is_handed_over_and_only_its_own_thing(town: Town
     (asked,) = town.reserve(drill, town.world.li, "2027-03-01")
     (agreed,) = town.promise(ladder, town.world.wang, "2027-03-01")
     for loan in (asked, agreed):
-        assert refusal_of(lending.hand_over_reservation, loan=loan, copy=drill, **town.how) == "这一件现在不能交出去。"
+        assert refusal_of(lending.hand_over_reservation, loan=loan, copy=drill, **town.how) == "当前不能办理借出。"
 
 
 def test_what_went_out_is_looked_over_and_damage_needs_a_word(town: Town) -> None:
     kept = town.ask(town.add("老街"), town.world.wang)
-    assert refusal_of(lending.record_return_condition, loan=kept, **town.how) == "这一件还没有交出去。"
+    assert refusal_of(lending.record_return_condition, loan=kept, **town.how) == "该件尚未借出。"
     loan = town.lend(town.add("梯子", kind="tool"), town.world.wang).loan
-    assert "哪里坏了" in refusal_of(lending.record_return_condition, loan=loan, broken=True, **town.how)
+    assert "损坏情况" in refusal_of(lending.record_return_condition, loan=loan, broken=True, **town.how)
     lending.record_return_condition(loan=loan, **town.how)
     assert (stored(loan).state, stored(loan).copy.state, stored(loan).photo) == ("back", "kept", None)
     lending.record_return_condition(loan=loan, broken=True, condition_note="断了一档", **town.how)
@@ -220,16 +220,16 @@ def test_a_book_is_returned_anywhere_and_a_tool_only_at_home(town: Town) -> None
     book = town.add("老街")
     ladder = town.add("梯子", kind="tool")
     assert town.back(book, town.village).copy.station == town.village
-    assert refusal_of(town.back, ladder, town.village) == "“梯子”是桂花图书室的，要在那里借还。"
+    assert refusal_of(town.back, ladder, town.village) == "“梯子”属于桂花图书室，请到该借用点办理借还。"
 
 
 def test_nothing_withdrawn_is_lent_and_nothing_to_somebody_who_left(town: Town) -> None:
     book = town.add("老街")
     gone = town.world.li
     gone.left_on = day("2027-02-01")
-    assert town.lend(book, gone).objections == ["登记上李志强已经不在这里住了。"]
+    assert town.lend(book, gone).objections == ["档案显示李志强已不在本地居住。"]
     Copy.objects.update(state="withdrawn")
-    assert refusal_of(town.lend, book, town.world.wang).startswith("《老街》已经剔除了")
+    assert refusal_of(town.lend, book, town.world.wang).startswith("《老街》已剔除")
 
 
 def test_a_loss_counts_until_the_thing_turns_up(town: Town) -> None:
@@ -257,7 +257,7 @@ def test_a_loan_is_late_from_the_day_after_its_due_day_and_is_followed_up_within
 
 
 def test_a_rule_holds_from_its_day_for_its_kind_and_is_never_backdated(town: Town) -> None:
-    assert refusal_of(town.set_rule, "2027-02-28") == "新规则只能从今天或以后生效。"
+    assert refusal_of(town.set_rule, "2027-02-28") == "生效日期不能早于今天。"
     town.set_rule("2027-03-01", days=20)
     town.set_rule("2027-03-05", days=10, most=4, renewals=3, least_age=6)
     town.set_rule("2027-03-01", days=1, item=town.add("地图册").item)

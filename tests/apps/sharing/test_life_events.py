@@ -56,8 +56,8 @@ def test_what_was_given_to_another_meanwhile_stays_given(town: Town) -> None:
     town.lend(book, town.world.li)
     town.promise(ladder, town.world.li, "2027-03-06")
     assert undo(town, wang) == [
-        "给本人留的书这期间借给了别人。本人按原来的先后接着等；会通知本人。",
-        "2027年3月6日的“梯子”这期间给了别人，没有恢复；会通知本人。",
+        "原预留的图书期间已借给他人。该居民按原顺序继续排队，将通知本人。",
+        "2027年3月6日的“梯子”期间已被他人预约，未能恢复，将通知本人。",
     ]
     assert [stored(waits).state, stored(agreed).state] == ["asked", "missed"]
 

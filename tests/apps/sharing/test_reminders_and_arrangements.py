@@ -68,7 +68,7 @@ def test_a_thing_wanted_on_a_shut_day_is_fetched_before_and_returned_after(town:
     set_facility(town.city, hours=TWICE_A_WEEK)
     ladder = town.add("梯子", kind="tool")
     wang = town.world.wang
-    assert "3月3日才能来拿" in refusal_of(town.reserve, ladder, wang, "2027-03-02")
+    assert "3月3日领取" in refusal_of(town.reserve, ladder, wang, "2027-03-02")
     (loan,) = town.promise(ladder, wang, "2027-03-09")
     assert "请3月6日来拿，3月10日还" in ring(wang, town.now)[0]
     assert [town.reserve(ladder, town.world.li, on)[0].state for on in ("2027-03-08", "2027-03-11")] == [
@@ -102,13 +102,13 @@ def test_new_hours_and_a_new_holiday_move_the_days_and_she_is_told(town: Town) -
     (ladder,) = town.promise(town.add("梯子", kind="tool"), li, "2027-03-09")
     ring(li, town.now)
     set_facility(town.city, hours=TWICE_A_WEEK)
-    assert hears(town, wang) == ["您在桂花图书室借的2本书，原定的那天不开门，改到3月31日到期，请在那天关门以前还。"]
-    assert hears(town, town.keeper) == ["开门的日子有变。您等的书在桂花图书室留好了，请在3月13日以前来拿。"]
-    assert hears(town, li) == ["开门的日子有变。您在桂花图书室约的“梯子”，请3月6日来拿，3月10日还。"]
+    assert hears(town, wang) == ["您在桂花图书室借的2本书，因原定日期不开放，改为3月31日到期，请在当天关门前归还。"]
+    assert hears(town, town.keeper) == ["开放时间有调整。您预约的书已在桂花图书室留好，请在3月13日前领取。"]
+    assert hears(town, li) == ["开放时间有调整。您在桂花图书室预约的“梯子”，请于3月6日领取，3月10日归还。"]
     calendar.record_calendar_days(
         year=2027, days=[calendar.EnteredDay(date(2027, 3, 31), works=False)], source="庙会", by=SYSTEM, now=town.now
     )
-    assert "改到4月7日到期" in hears(town, wang)[0]  # the 3rd is a holiday too
+    assert "改为4月7日到期" in hears(town, wang)[0]  # the 3rd is a holiday too
     assert [str(stored(loan).due_on) for loan in (*out, kept, ladder)] == [
         "2027-04-07",
         "2027-04-07",
@@ -122,7 +122,7 @@ def test_she_is_warned_when_no_open_day_is_left_to_fetch_it(town: Town) -> None:
     town.promise(town.add("梯子", kind="tool"), town.world.li, "2027-03-02")
     set_facility(town.city, hours=TWICE_A_WEEK)
     assert tasks(town) == ["梯子 · 交接那天借用点不开门"]
-    assert [text for text in hears(town, town.world.li) if "来拿" in text] == []
+    assert [text for text in hears(town, town.world.li) if "请于" in text] == []
 
 
 def test_she_is_reminded_before_and_after_the_day_and_again_after_a_renewal(town: Town) -> None:
@@ -130,11 +130,11 @@ def test_she_is_reminded_before_and_after_the_day_and_again_after_a_renewal(town
     book = town.add("老街")
     loan = town.lend(book, wang).loan
     assert hears(town, wang, "2027-03-26 23:59") == []
-    assert hears(town, wang, "2027-03-27 00:00") == ["您在桂花图书室借的1本书，3月30日到期，请在那天关门以前还。"]
+    assert hears(town, wang, "2027-03-27 00:00") == ["您在桂花图书室借的1本书，3月30日到期，请在当天关门前归还。"]
     assert hears(town, wang, "2027-03-30 23:59") == []
     lending.renew_loan(loan=loan, **town.how)
     assert "4月28日到期，请" in hears(town, wang, "2027-04-25 09:00")[0]
-    assert "4月28日到期了，还没有还" in hears(town, wang, "2027-04-29 09:00")[0]
+    assert "已于4月28日到期，请尽快归还" in hears(town, wang, "2027-04-29 09:00")[0]
     assert hears(town, wang, "2027-05-12 09:00") == []
     run_minute_tick(town.at("2027-05-13 09:00").now)
     assert len(waiting_for(wang, town.now)) == 1
@@ -150,10 +150,10 @@ def test_a_kept_book_waits_until_she_has_been_told(town: Town) -> None:
     town.lend(book, town.world.li)
     loan = town.ask(book, wang)
     town.back(book)
-    assert hears(town, wang, "2027-04-12 09:00") == ["您等的书在桂花图书室留好了，请在4月22日以前来拿。"]
+    assert hears(town, wang, "2027-04-12 09:00") == ["您预约的书已在桂花图书室留好，请在4月22日前领取。"]
     run_minute_tick(town.at("2027-04-22 23:59").now)
     assert stored(loan).state == "ready"
-    assert "4月22日没有来拿，不再留了" in hears(town, wang, "2027-04-23 00:00")[0]
+    assert "4月22日仍未领取，已不再保留" in hears(town, wang, "2027-04-23 00:00")[0]
     assert stored(loan).state == "dropped"
 
 
@@ -173,12 +173,12 @@ def test_her_book_comes_back_next_door(town: Town) -> None:
     town.lend(book, town.world.li)
     loan = town.ask(book, wang)
     assert town.back(book, town.village).home_station_request == loan
-    assert "您等的书现在在银杏书屋" in ring(wang, town.now)[0]
+    assert "您预约的书目前在银杏书屋" in ring(wang, town.now)[0]
     assert tasks(town) == ["桂花图书室 · 书在别的借用点，需要送回"]
     book.refresh_from_db()
-    assert town.lend(book, town.keeper).objections == ["桂花图书室有读者在等这本书，请送回去。"]
+    assert town.lend(book, town.keeper).objections == ["桂花图书室有读者预约了此书，请送回。"]
     assert town.back(book, town.city).reserved_for == loan
-    assert hears(town, wang) == ["您等的书在桂花图书室留好了，请在3月11日以前来拿。"]
+    assert hears(town, wang) == ["您预约的书已在桂花图书室留好，请在3月11日前领取。"]
     assert (tasks(town), sound()) == ([], True)
 
 
@@ -188,9 +188,9 @@ def test_who_waits_for_a_book_hears_that_it_is_late_and_then_that_it_is_lost(tow
     out = town.lend(book, town.world.li).loan
     town.ask(book, wang)
     assert hears(town, wang, "2027-04-02 09:00") == []
-    assert "上一位过了日子还没有还" in hears(town, wang, "2027-04-03 09:00")[0]
+    assert "上一位读者逾期未还" in hears(town, wang, "2027-04-03 09:00")[0]
     lending.mark_loan_lost(loan=out, **town.how)
-    assert "眼下借不到" in ring(wang, town.now)[0]
+    assert "暂时无法借阅" in ring(wang, town.now)[0]
     assert tasks(town) == ["桂花图书室 · 已损坏、遗失或剔除"]
 
 
@@ -204,7 +204,7 @@ def test_of_two_ladders_one_breaks_and_who_asked_last_is_warned_until_it_is_mend
     set_state(town, ladder, "broken")
     assert [len(hears(town, person)) for person in (wang, li, li)] == [0, 1, 0]
     set_state(town, ladder, "kept")
-    assert ring(li, town.now) == ["给您留的“梯子”可以借了，照约好的日子来。"]
+    assert ring(li, town.now) == ["您预约的“梯子”已可借用，请按预约日期领取。"]
 
 
 def test_the_borrower_before_her_is_late(town: Town) -> None:
@@ -214,10 +214,10 @@ def test_the_borrower_before_her_is_late(town: Town) -> None:
     town.promise(ladder, li, "2027-03-15")
     ring(li, town.now)
     assert hears(town, li, "2027-03-10 09:00") == []
-    assert "3月15日给您留的“梯子”现在不在桂花图书室" in hears(town, li, "2027-03-11 09:00")[0]
+    assert "3月15日使用的“梯子”仍被他人借用，可能无法按时还回桂花图书室" in hears(town, li, "2027-03-11 09:00")[0]
     assert tasks(town) == ["梯子 · 上一位借用人还没有归还"]
     town.back(ladder)
-    assert ring(li, town.now) == ["给您留的“梯子”可以借了，照约好的日子来。"]
+    assert ring(li, town.now) == ["您预约的“梯子”已可借用，请按预约日期领取。"]
 
 
 def test_a_keeper_sees_who_is_next_before_she_extends_a_loan_over_her_day(town: Town) -> None:
@@ -227,9 +227,9 @@ def test_a_keeper_sees_who_is_next_before_she_extends_a_loan_over_her_day(town: 
     town.promise(ladder, li, "2027-03-08")
     ring(li, town.now)
     client = signed_in("office-1", "office", town.world.street)
-    assert "相关的安排（1）" in client.get(f"/desk/lend/loan/{loan.uuid}/?do=renew").text
+    assert "相关安排（1）" in client.get(f"/desk/lend/loan/{loan.uuid}/?do=renew").text
     lending.renew_loan(loan=loan, override=True, **town.at("2027-03-05 10:00").how)
-    assert "先别白跑" in ring(li, town.now)[0]
+    assert "前来领取前请先" in ring(li, town.now)[0]
 
 
 def test_a_closed_station_warns_its_borrowers_and_keeps_their_turns(town: Town) -> None:
@@ -238,14 +238,14 @@ def test_a_closed_station_warns_its_borrowers_and_keeps_their_turns(town: Town) 
     town.lend(town.add("老街"), wang)
     kept = town.ask(book := town.add("渡口"), li)
     set_facility(town.city, ends_on=date(2027, 2, 28))
-    assert "已经停用了" in refusal_of(town.ask, book, town.keeper)
+    assert "已停用" in refusal_of(town.ask, book, town.keeper)
     assert tasks(town) == ["桂花图书室 · 借用点已停用"]
     assert [len(hears(town, person)) for person in (wang, li)] == [1, 1]
     assert hears(town, wang, "2027-04-12 09:00") == hears(town, li) == []
     set_facility(town.city, ends_on=None)
     assert hears(town, li) == [
-        "您等的书在桂花图书室留好了，请在4月22日以前来拿。",
-        "桂花图书室照常开了，可以去借、去还。",
+        "您预约的书已在桂花图书室留好，请在4月22日前领取。",
+        "桂花图书室已恢复开放，可正常借还。",
     ]
     assert stored(kept).state == "ready"
 
@@ -254,7 +254,7 @@ def test_a_station_whose_last_keeper_steps_down(town: Town) -> None:
     town.lend(town.add("老街", town.village), town.world.wang)
     end_office_term(office=Office.objects.get(person=town.keeper), by=SYSTEM, now=town.now)
     assert tasks(town) == ["银杏书屋 · 借用点没有管理员"]
-    assert "没有人值守" in hears(town, town.world.wang)[0]
+    assert "无人值守" in hears(town, town.world.wang)[0]
     appoint_to_office(
         group=town.village.group,
         title="组员",
@@ -263,7 +263,7 @@ def test_a_station_whose_last_keeper_steps_down(town: Town) -> None:
         by=SYSTEM,
         now=town.now,
     )
-    assert (tasks(town), hears(town, town.world.wang)) == ([], ["银杏书屋照常开了，可以去借、去还。"])
+    assert (tasks(town), hears(town, town.world.wang)) == ([], ["银杏书屋已恢复开放，可正常借还。"])
 
 
 def test_a_weekly_taker_loses_her_room_only_after_she_was_asked(town: Town) -> None:
@@ -271,7 +271,7 @@ def test_a_weekly_taker_loses_her_room_only_after_she_was_asked(town: Town) -> N
     town.promise(town.add_room("活动室"), wang, "2027-03-06", hours=(14, 16), weeks=30)
     ring(wang, town.now)
     run_minute_tick(town.at("2027-05-17 09:00").now)
-    assert "请在7月19日以前告诉桂花图书室" in hears(town, wang, "2027-07-05 09:00")[0]
+    assert "请在7月19日前告知桂花图书室" in hears(town, wang, "2027-07-05 09:00")[0]
     assert not Loan.objects.filter(why="silent").exists()
     run_minute_tick(town.at("2027-07-20 00:00").now)
     assert Loan.objects.filter(why="silent").count() == 10
@@ -283,12 +283,12 @@ def test_the_dates_of_a_room_that_was_closed_by_mistake_are_asked_for_again(town
     rows = town.promise(hall, wang, "2027-03-06", hours=(14, 16), weeks=2)
     ring(wang, town.now)
     Facility.objects.filter(name="活动室").update(ends_on=date(2027, 2, 28))
-    assert "已经不开了" in hears(town, wang)[0]
+    assert "届时已停用" in hears(town, wang)[0]
     Facility.objects.filter(name="活动室").update(ends_on=None)
-    assert "“活动室”又能用了" in hears(town, wang, "2027-03-08 09:00")[0]
+    assert "“活动室”已恢复使用" in hears(town, wang, "2027-03-08 09:00")[0]
     assert ([stored(loan).state for loan in rows], hears(town, wang)) == (["missed", "asked"], [])
 
 
 def test_a_request_is_not_agreed_to_once_its_hours_are_over(town: Town) -> None:
     (loan,) = town.reserve(town.add_room("活动室"), town.world.wang, "2027-03-01", hours=(14, 16))
-    assert "已经过了" in refusal_of(reservations.approve_reservation, loan=loan, **town.at("2027-03-01 16:00").how)
+    assert "时间已过" in refusal_of(reservations.approve_reservation, loan=loan, **town.at("2027-03-01 16:00").how)

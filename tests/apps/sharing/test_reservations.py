@@ -16,8 +16,8 @@ from tests.apps.sharing.station_setup import Town, stored
 from tests.boundary_values import day, moment, refusal_of
 from tests.pending_notifications import ring_everybody
 
-BACKWARDS = "结束比开始还早，请核对时间。"
-WEEKS = "每周一次，最多连着约 52 周。"
+BACKWARDS = "结束时间不能早于开始时间。"
+WEEKS = "每周预约最多连续 52 周。"
 
 
 @pytest.fixture
@@ -28,20 +28,20 @@ def town(town: Town) -> Town:
 @pytest.mark.parametrize(
     ("first", "last", "hours", "weeks", "refusal"),
     [
-        ("2027-02-28", "2027-03-01", (), 1, "这一天已经过了，请核对日子。"),
+        ("2027-02-28", "2027-03-01", (), 1, "该日期已过，请重新选择。"),
         ("2027-03-01", "2027-03-01", (), 1, ""),
         ("2028-03-01", "2028-03-01", (), 1, ""),
-        ("2028-03-01", "2028-03-02", (), 1, "最远只能约到一年以后，请核对年份。"),
+        ("2028-03-01", "2028-03-02", (), 1, "最多可提前一年预约，请核对年份。"),
         ("2027-03-03", "2027-03-02", (), 1, BACKWARDS),
         ("2027-03-02", "2027-03-02", ("09:00", "09:00"), 1, BACKWARDS),
         ("2027-03-02", "2027-03-03", ("20:00", "08:00"), 1, ""),
-        ("2027-03-01", "2027-03-01", ("06:00", "07:00"), 1, "这个钟点已经过了，请核对时间。"),
+        ("2027-03-01", "2027-03-01", ("06:00", "07:00"), 1, "该时间已过，请重新选择。"),
         ("2027-03-01", "2027-03-01", ("06:00", "07:01"), 1, ""),
         ("2027-03-02", "2027-03-02", (), 0, WEEKS),
         ("2027-03-02", "2027-03-02", (), 52, ""),
         ("2027-03-02", "2027-03-02", (), 53, WEEKS),
         ("2027-03-02", "2027-03-07", (), 2, ""),
-        ("2027-03-02", "2027-03-08", (), 2, "每周一次的，一次要短于一周。"),
+        ("2027-03-02", "2027-03-08", (), 2, "每周预约的单次时长须少于一周。"),
         ("2027-03-02", "2027-03-08", (), 1, ""),
     ],
 )
@@ -64,17 +64,17 @@ def test_a_wish_covers_whole_days_or_its_hours_every_seven_days() -> None:
 def test_a_tool_is_reserved_for_at_most_seven_days_both_ends_counted(town: Town) -> None:
     ladder = town.add("梯子", kind="tool")
     wang = town.world.wang
-    assert "一次最多借 7 天" in refusal_of(town.reserve, ladder, wang, "2027-03-10", "2027-03-17")
+    assert "每次最多借 7 天" in refusal_of(town.reserve, ladder, wang, "2027-03-10", "2027-03-17")
     (loan,) = town.reserve(ladder, wang, "2027-03-10", "2027-03-16")
     assert (loan.due_on, loan.ends_at, loan.overruled) == (day("2027-03-16"), moment("2027-03-17"), False)
-    assert refusal_of(town.reserve, ladder, wang, "2027-03-10", "2027-03-16") == "这个时间已经约过了。"
+    assert refusal_of(town.reserve, ladder, wang, "2027-03-10", "2027-03-16") == "该时段已预约过，请勿重复提交。"
     long = {
         "item": ladder.item,
         "person": wang,
         "wish": RequestedPeriod(day("2027-04-10"), day("2027-04-17")),
         **town.how,
     }
-    assert "一次最多借 7 天" in refusal_of(reservations.reserve_item, **long)
+    assert "每次最多借 7 天" in refusal_of(reservations.reserve_item, **long)
     assert reservations.reserve_item(override=True, **long)[0].overruled
 
 
@@ -85,7 +85,7 @@ def test_three_requests_for_tools_are_open_at_once_and_a_weekly_one_counts_once(
     town.reserve(ladder, town.world.li, "2027-03-02")
     weekly = town.reserve(ladder, wang, "2027-03-02", weeks=4)
     assert [refusal_of(town.reserve, ladder, wang, on) for on in ("2027-03-03", "2027-03-04")] == ["", ""]
-    assert "已经有 3 件，一次最多 3 件" in refusal_of(town.reserve, ladder, wang, "2027-03-05")
+    assert "已借 3 件，每次限借 3 件" in refusal_of(town.reserve, ladder, wang, "2027-03-05")
     waiting_list.cancel_loan_request(loan=weekly[1], **town.how)
     assert [stored(loan).state for loan in weekly] == ["asked", "dropped", "asked", "asked"]
     waiting_list.cancel_loan_request(loan=weekly[0], whole_series=True, **town.how)
@@ -119,7 +119,7 @@ def test_a_room_is_lent_up_to_its_last_day(town: Town) -> None:
     hall = town.add_room("礼堂")
     wang = town.world.wang
     Facility.objects.filter(name="礼堂").update(ends_on=day("2027-03-09"))
-    assert "不开了" in refusal_of(town.reserve, hall, wang, "2027-03-03", weeks=2)
+    assert "届时已停用" in refusal_of(town.reserve, hall, wang, "2027-03-03", weeks=2)
     rows = town.promise(hall, wang, "2027-03-02", weeks=2)
     request_expiry.expire_loan_requests(now=town.now)
     assert [stored(loan).state for loan in rows] == ["ready", "ready"]
@@ -209,7 +209,7 @@ def test_a_request_is_to_be_answered_the_next_day_and_its_dates_count_once(town:
 
 def count_reminders(when: str) -> int:
     request_expiry.expire_loan_requests(now=moment(when))
-    return Notification.objects.filter(text__contains="您还来吗").count()
+    return Notification.objects.filter(text__contains="如需继续使用").count()
 
 
 def test_a_weekly_taker_has_91_days_to_confirm_and_is_reminded_14_days_before(town: Town) -> None:

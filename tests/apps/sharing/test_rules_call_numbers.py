@@ -34,7 +34,7 @@ def test_a_call_number_has_at_most_forty_signs() -> None:
     longest = "I" + "2" * 39
     assert parse_call_number(longest) == longest
     for text, shown in ((longest + "2", longest), ("I小说", "I小说"), ("247.5", "247.5")):
-        said = f"看不出“{shown}”是哪一类。请写中图法的字母或者索书号，像 I 或者 I247.5/12；也可以空着。"
+        said = f"无法识别分类“{shown}”。请填写中图法类号或索书号，如 I 或 I247.5/12，也可留空。"
         assert refusal_of(parse_call_number, text) == said
 
 

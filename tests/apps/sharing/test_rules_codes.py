@@ -10,7 +10,7 @@ def test_a_barcode_has_three_to_forty_signs() -> None:
     assert [codes.is_barcode("7" * length) for length in (2, 3, 40, 41)] == [False, True, True, False]
     assert [codes.parse_barcode(text) for text in ("", " ", " ｔｓ-０\x00０1 ", "a.b/c")] == ["", "", "TS001", "A.B/C"]
     for text in ("1-2", "7" * 41, "书123"):
-        assert refusal_of(codes.parse_barcode, text) == "条码要有 3 到 40 位，只能是字母和数字。"
+        assert refusal_of(codes.parse_barcode, text) == "条码应为 3 至 40 位字母或数字。"
 
 
 def test_a_label_is_station_serial_and_check_digit() -> None:
@@ -45,9 +45,9 @@ def test_an_isbn_field_may_be_empty_or_hold_an_old_book_number() -> None:
 
 
 def test_a_wrong_isbn_is_refused_with_its_cause() -> None:
-    mangled = "表格软件把书号变成了“9.78702E+12”。请把这一列设成“文本”格式，重新填。"
+    mangled = "书号被表格软件转换成了“9.78702E+12”。请将该列设为“文本”格式后重新填写。"
     assert refusal_of(codes.require_valid_isbn, "9.78702e+12") == mangled
-    wrong = f"书号“{'1' * 40}”不对：位数或者最后一位对不上。请照书再看一遍，也可以空着。"
+    wrong = f"书号“{'1' * 40}”的位数或校验位有误。请对照图书核对，也可留空。"
     assert refusal_of(codes.require_valid_isbn, "1" * 41) == wrong
 
 
@@ -69,5 +69,5 @@ def test_years_run_from_1800_to_2099() -> None:
     }
     assert {text: codes.parse_publication_year(text) for text in read} == read
     for text in ("1799", "2100", "19", "20191", "去年"):
-        assert refusal_of(codes.parse_publication_year, text) == f"看不出“{text}”是哪一年，请写成 2019 这样。"
+        assert refusal_of(codes.parse_publication_year, text) == f"无法识别年份“{text}”，请填写四位年份，如 2019。"
     assert f"“{'年' * 40}”" in refusal_of(codes.parse_publication_year, "年" * 41)

@@ -37,16 +37,16 @@ def rule(pk: int, starts: int, *, station: int | None = None, item: int | None =
     [("book", (5, 30, 2, 0)), ("tool", (3, 7, 1, 14)), ("vehicle", (1, 2, 0, 18)), ("room", (3, 3, 0, 18))],
 )
 def test_the_usual_terms_hold_without_a_rule(kind: str, figures: tuple[int, int, int, int]) -> None:
-    assert select_lending_terms([], kind) == LendingTerms(*figures, source_label="还没有另定，照通常的规矩")
+    assert select_lending_terms([], kind) == LendingTerms(*figures, source_label="默认规则")
 
 
 @pytest.mark.parametrize(
     ("winner", "loser", "why"),
     [
-        (rule(1, 1, station=1, item=1), rule(2, 9, station=1), "这一样东西的规矩：第1条"),
-        (rule(1, 1, station=1), rule(2, 9), "这个借用点的规矩：第1条"),
-        (rule(1, 9), rule(2, 8), "全街道的规矩：第1条"),
-        (rule(2, 9), rule(1, 9), "全街道的规矩：第2条"),
+        (rule(1, 1, station=1, item=1), rule(2, 9, station=1), "单件物品规则：第1条"),
+        (rule(1, 1, station=1), rule(2, 9), "本借用点规则：第1条"),
+        (rule(1, 9), rule(2, 8), "通用规则：第1条"),
+        (rule(2, 9), rule(1, 9), "通用规则：第2条"),
     ],
     ids=["item before station", "station before sub-district", "later day", "set later"],
 )
@@ -59,7 +59,7 @@ def test_the_most_specific_and_then_the_latest_rule_holds(winner: Rule, loser: R
 
 
 def test_age_is_counted_by_the_year_of_birth() -> None:
-    refusal = "要满 14 岁才能借（规矩）。请家里的大人来借。"
+    refusal = "年满 14 岁方可借用（规矩），请由家长代借。"
     assert TERMS.describe_age_objection(2013, date(2026, 12, 31)) == refusal
     assert TERMS.describe_age_objection(2013, date(2027, 1, 1)) == ""
     assert TERMS.describe_age_objection(2012, date(2027, 1, 1)) == ""
@@ -68,16 +68,16 @@ def test_age_is_counted_by_the_year_of_birth() -> None:
 
 def test_one_more_is_refused_from_the_limit_on() -> None:
     assert TERMS.describe_quantity_objection(2) == ""
-    assert TERMS.describe_quantity_objection(3) == "同一类已经有 3 件，一次最多 3 件（规矩）。"
-    assert TERMS.describe_quantity_objection(4) == "同一类已经有 4 件，一次最多 3 件（规矩）。"
+    assert TERMS.describe_quantity_objection(3) == "同类已借 3 件，每次限借 3 件（规矩）。"
+    assert TERMS.describe_quantity_objection(4) == "同类已借 4 件，每次限借 3 件（规矩）。"
 
 
 def test_a_limit_of_none_means_not_for_lending() -> None:
-    assert LendingTerms(0, 7, 1, 14, "规矩").describe_quantity_objection(0) == "这个只能在这里用，不外借（规矩）。"
+    assert LendingTerms(0, 7, 1, 14, "规矩").describe_quantity_objection(0) == "仅限现场使用，不外借（规矩）。"
 
 
 def test_the_longest_loan_is_allowed_and_a_day_more_is_not() -> None:
-    assert [TERMS.describe_length_objection(days) for days in (6, 7, 8)] == ["", "", "一次最多借 7 天（规矩）。"]
+    assert [TERMS.describe_length_objection(days) for days in (6, 7, 8)] == ["", "", "每次最多借 7 天（规矩）。"]
 
 
 @pytest.mark.parametrize(

@@ -41,7 +41,7 @@ def test_each_station_numbers_its_labels_from_one_without_gaps(town: Town) -> No
 def test_one_to_200_copies_are_listed_at_once_and_a_barcode_is_for_one(town: Town) -> None:
     refused = [bool(refusal_of(town.add, "老街", count=count)) for count in (0, 1, 200, 201)]
     assert (refused, Copy.objects.count()) == ([True, False, False, True], 201)
-    assert "一个条码只能登记一件" in refusal_of(town.add, "渡口", barcode="TS001", count=2)
+    assert "一个条码只能对应一件" in refusal_of(town.add, "渡口", barcode="TS001", count=2)
 
 
 def test_a_main_class_ends_where_the_next_begins(town: Town) -> None:
@@ -86,10 +86,10 @@ def test_a_box_holds_200_books_and_is_to_be_taken_in_within_seven_days(town: Tow
     many = list(Copy.objects.all())
     one_more = town.add("渡口")
     box = boxes.create_book_box(station=town.village, target=town.city, **town.how)
-    assert "空的" in refusal_of(boxes.send_or_receive_book_box, box=box, station=town.village, **town.how)
+    assert "书箱为空" in refusal_of(boxes.send_or_receive_book_box, box=box, station=town.village, **town.how)
     box = boxes.create_book_box(station=town.city, target=town.village, **town.how)
     assert boxes.pack_book_box(box=box, copies=many, **town.how) == []
-    assert refusal_of(boxes.pack_book_box, box=box, copies=[one_more], **town.how) == "一个书箱最多装 200 本。"
+    assert refusal_of(boxes.pack_book_box, box=box, copies=[one_more], **town.how) == "每个书箱最多装 200 册。"
     boxes.pack_book_box(box=box, copies=many[:3], out=True, **town.how)
     assert town.due_days("sharing.box") == []
     assert boxes.send_or_receive_book_box(box=box, station=town.city, **town.how)[1] == 197
@@ -126,7 +126,7 @@ def test_no_more_is_written_off_than_was_seen(town: Town) -> None:
     town.add("甲", count=3)
     first, second, _third = Copy.objects.order_by("pk").values_list("barcode", flat=True)
     stocktaking.record_stocktake_scans(station=town.city, scans=[first], **town.how)
-    assert "没扫到的比扫到的还多" in refusal_of(
+    assert "未盘数量多于已盘数量" in refusal_of(
         stocktaking.finish_stocktake, station=town.city, write_off=True, **town.how
     )
     town.add("乙")

@@ -55,7 +55,7 @@ def test_a_meeting_a_choir_and_a_wedding_never_share_the_room(town: Town) -> Non
     assert (len(done.given), len(done.taken)) == (2, 1)
     assert [one.state for one in want(town, room, town.world.li, 3)] == ["missed"]
     assert agree(town, want(town, room, town.world.li, 3, 16, 21)).given
-    with pytest.raises(Refusal, match="邻居借用"):
+    with pytest.raises(Refusal, match="居民借用"):
         meet(town, 3, 19)
     assert sound()
     Loan.objects.filter(state="missed").update(state="ready")
@@ -89,7 +89,7 @@ def test_a_weekly_taker_says_each_quarter_that_she_still_comes(town: Town) -> No
     rows = want(town, hall(town), town.world.wang, 1, 9, 11, weeks=40)
     agree(town, rows)
     request_expiry.expire_loan_requests(now=town.after(days=80).now)
-    assert Notification.objects.filter(text__contains="您还来吗").count() == 1
+    assert Notification.objects.filter(text__contains="如需继续使用").count() == 1
     reservations.confirm_weekly_reservation(loan=rows[-1], by=own(town.world.wang), now=town.now)
     for days in (15, 65):
         request_expiry.expire_loan_requests(now=town.after(days=days).now)
@@ -102,15 +102,15 @@ def test_a_weekly_taker_says_each_quarter_that_she_still_comes(town: Town) -> No
 def test_a_child_gets_no_tricycle_and_no_keeper_answers_his_own_request(town: Town) -> None:
     tricycle = town.add("电动三轮车", town.village, kind="vehicle")
     child = town.person("小满", town.now.year - 15)
-    with pytest.raises(Refusal, match="要满 18 岁"):
+    with pytest.raises(Refusal, match="年满 18 岁"):
         want(town, tricycle, child, 1)
     assert town.lend(tricycle, child, override=True).cannot_override
     his = want(town, tricycle, town.keeper, 1)
     hers = want(town, tricycle, town.world.wang, 1)
     how: dict[str, Any] = {"by": own(town.keeper), "now": town.now}
-    with pytest.raises(Refusal, match="您自己"):
+    with pytest.raises(Refusal, match="您本人的申请"):
         reservations.approve_reservation(loan=his[0], **how)
-    with pytest.raises(Refusal, match="您自己"):
+    with pytest.raises(Refusal, match="您也申请了同一天"):
         reservations.decline_reservation(loan=hers[0], answer="不行", **how)
 
 
@@ -122,7 +122,7 @@ def test_handed_over_and_taken_back_broken_with_a_photo(town: Town) -> None:
         loan=loan, condition_note="线断了", photo=photo(), broken=True, **town.after(days=1).how
     )
     assert Loan.objects.values_list("state", "look_out", "look_back").get() == ("back", "少一个钻头", "线断了")
-    assert town.lend(drill, town.world.li).objections == ["登记着坏了，还没有修好。"]
+    assert town.lend(drill, town.world.li).objections == ["该件损坏待修。"]
     path = reverse("sharing:photo", args=[loan.uuid])
     assert [with_card(one).get(path).status_code for one in (town.keeper, town.world.li)] == [200, 404]
     assert sound()
@@ -165,7 +165,7 @@ def test_she_is_told_when_what_was_kept_for_her_goes_to_another(town: Town) -> N
     agree(town, want(town, ladder, wang, 0))
     for copy, thing in ((book, "图书"), (ladder, "“梯子”")):
         assert town.lend(copy, town.world.li, override=True).loan
-        assert f"给您留的{thing}现在不在" in told(wang)
+        assert f"为您预留的{thing}目前不在" in told(wang)
 
 
 def test_a_keeper_cancels_no_rival_of_his_own_and_none_unheard(town: Town) -> None:
@@ -173,11 +173,11 @@ def test_a_keeper_cancels_no_rival_of_his_own_and_none_unheard(town: Town) -> No
     wang = town.world.wang
     (hers,), (his,) = (want(town, ladder, person, 2) for person in (wang, town.keeper))
     how = {"by": own(town.keeper), "now": town.now}
-    with pytest.raises(Refusal, match="您自己也要借"):
+    with pytest.raises(Refusal, match="您也申请了同一天"):
         waiting_list.cancel_loan_request(loan=hers, **how)
     for loan in (his, hers):
         waiting_list.cancel_loan_request(loan=loan, **how)
-    assert "取消了" in told(wang)
+    assert "已取消" in told(wang)
     assert not Notification.objects.filter(person=town.keeper).exists()
 
 
@@ -186,11 +186,11 @@ def test_a_room_that_closed_is_not_lent_and_its_takers_are_told(town: Town) -> N
     wang = town.world.wang
     agree(town, want(town, room, wang, 1, 9, 11, weeks=3))
     Facility.objects.filter(name="礼堂").update(ends_on=to_local_date(town.now) + DAY)
-    with pytest.raises(Refusal, match="不开了"):
+    with pytest.raises(Refusal, match="届时已停用"):
         want(town, room, town.world.li, 2)
     request_expiry.expire_loan_requests(now=town.now)
     assert list(Loan.objects.order_by("starts_at").values_list("state", flat=True)) == ["ready", "missed", "missed"]
-    assert "不开了" in told(wang)
+    assert "届时已停用" in told(wang)
 
 
 def test_who_writes_a_promised_thing_off_is_led_to_its_takers(town: Town) -> None:
@@ -199,4 +199,4 @@ def test_who_writes_a_promised_thing_off_is_led_to_its_takers(town: Town) -> Non
     sent = {"do": "copy", "copy": ladder.uuid, "state": "broken"}
     desk = signed_in("gh-worker", "worker", town.world.gh)
     page = desk.post(reverse("sharing:edit", args=[ladder.item.uuid]), sent, follow=True).text
-    assert ("后面还有人约好了" in page, "王桂芳" in page) == (True, True)
+    assert ("后续仍有预约" in page, "王桂芳" in page) == (True, True)

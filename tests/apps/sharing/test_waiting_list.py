@@ -32,7 +32,7 @@ def test_a_free_copy_is_kept_for_ten_days_and_then_for_the_next_reader(town: Tow
     assert [standing(first), standing(second)] == [("ready", "2027-03-11"), ("asked", "2027-05-30")]
     request_expiry.expire_loan_requests(now=moment("2027-03-12 00:00"))
     assert [standing(first), standing(second)] == [("dropped", "2027-03-11"), ("ready", "2027-03-22")]
-    assert "3月22日以前来拿" in Notification.objects.get(person=town.world.li).text
+    assert "3月22日前领取" in Notification.objects.get(person=town.world.li).text
 
 
 def test_a_request_lapses_after_ninety_days_and_asking_again_does_not_prolong_it(town: Town) -> None:
@@ -82,16 +82,16 @@ def test_a_reader_waits_for_at_most_five_books_unless_a_keeper_asks_for_her(town
     books = [town.add(f"书{n}") for n in range(7)]
     town.lend(books[6], wang)
     assert [refusal_of(town.ask, book, wang) for book in books[:5]] == [""] * 5
-    assert "已经有 5 件，一次最多 5 件" in refusal_of(town.ask, books[5], wang)
+    assert "已借 5 件，每次限借 5 件" in refusal_of(town.ask, books[5], wang)
     assert refusal_of(town.ask, books[0], wang) == ""
-    assert refusal_of(town.ask, books[6], wang) == "这本书已经借着了。"
+    assert refusal_of(town.ask, books[6], wang) == "该读者已借阅此书。"
     assert waiting_list.request_book(item=books[5].item, person=wang, station=town.city, **town.how).state == "ready"
 
 
 def test_a_least_age_holds_for_waiting_too(town: Town) -> None:
     book = town.add("老街")
     town.set_rule("2027-03-01", least_age=12)
-    assert "要满 12 岁" in refusal_of(town.ask, book, town.person("小满", 2016))
+    assert "年满 12 岁" in refusal_of(town.ask, book, town.person("小满", 2016))
     assert refusal_of(town.ask, book, town.person("小雪", 2015)) == ""
 
 

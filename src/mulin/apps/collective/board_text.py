@@ -22,10 +22,10 @@ MONTHS = dict(Contract.MONTHS)
 FOUND = {one.value: one.label for one in Contract.Found}
 _ENGLISH = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 _PAYOUTS = {
-    "draft": gettext_lazy("%(title)s：打算%(day)s分给成员 %(sum)s，还要开会决定。"),
-    "decided": gettext_lazy("%(title)s：定了，%(day)s分给成员 %(sum)s。"),
-    "partly": gettext_lazy("%(title)s：已经分给成员 %(sum)s，还有 %(unpaid)s 没有发。"),
-    "paid": gettext_lazy("%(title)s：%(day)s已经分给成员 %(sum)s。"),
+    "draft": gettext_lazy("%(title)s：拟于%(day)s向成员分配 %(sum)s，待会议表决。"),
+    "decided": gettext_lazy("%(title)s：已通过，定于%(day)s向成员发放 %(sum)s。"),
+    "partly": gettext_lazy("%(title)s：已向成员发放 %(sum)s，尚有 %(unpaid)s 待发放。"),
+    "paid": gettext_lazy("%(title)s：已于%(day)s向成员发放 %(sum)s。"),
 }
 
 
@@ -71,7 +71,7 @@ class LeaseDescription:
     @property
     def facts(self) -> Pairs:
         """Return (label, text) pairs for the lease's non-empty fields."""
-        names = (_("谁租的"), _("租期"), _("租金"), _("贵贱"), _("交了没有"), _("谁定的"))
+        names = (_("承租方"), _("租期"), _("租金"), _("单价"), _("交租情况"), _("决策依据"))
         said = (self.tenant, self.term, self.rent, self.price, self.paid, self.ground)
         return [(name, text) for name, text in zip(names, said, strict=True) if text]
 
@@ -79,14 +79,14 @@ class LeaseDescription:
 def _describe_rent(one: BoardData) -> str:
     said = _("每年 %(sum)s，%(how)s") % {"sum": format_yuan(one["yearly"]), "how": MONTHS[one["months"]]}
     if one["rise"]:
-        every = ngettext("，每 %(n)s 年涨 %(rise)s%%", "，每 %(n)s 年涨 %(rise)s%%", one["rise_years"])
-        rises = _("，每年涨 %(rise)s%%") if one["rise_years"] == 1 else every
+        every = ngettext("，每 %(n)s 年递增 %(rise)s%%", "，每 %(n)s 年递增 %(rise)s%%", one["rise_years"])
+        rises = _("，每年递增 %(rise)s%%") if one["rise_years"] == 1 else every
         said += rises % {"n": one["rise_years"], "rise": amounts.format_hundredths(one["rise"])}
     if one.get("rise_fen"):
-        rises = _("，每年涨 %(sum)s") if one["rise_years"] == 1 else _("，每 %(n)s 年涨 %(sum)s")
+        rises = _("，每年递增 %(sum)s") if one["rise_years"] == 1 else _("，每 %(n)s 年递增 %(sum)s")
         said += rises % {"n": one["rise_years"], "sum": format_yuan(one["rise_fen"])}
     if one.get("remitted"):
-        said += _("；会议减免过 %(sum)s") % {"sum": format_yuan(one["remitted"])}
+        said += _("；经会议决定减免 %(sum)s") % {"sum": format_yuan(one["remitted"])}
     return said
 
 
@@ -95,8 +95,8 @@ def _describe_price_comparison(one: BoardData) -> str:
         return ""
     facts = {"price": format_yuan(one["price"]), "n": one["others"], "usual": format_yuan(one["usual"])}
     if not one["others"]:
-        return _("每平方米一年 %(price)s；附近没有同类的可比") % facts
-    return _("每平方米一年 %(price)s；附近同类 %(n)s 份，中间价 %(usual)s") % facts
+        return _("每平方米每年 %(price)s；附近暂无同类合同可比") % facts
+    return _("每平方米每年 %(price)s；附近同类合同 %(n)s 份，中位价 %(usual)s") % facts
 
 
 def describe_untracked_rent(one: BoardData) -> str:
@@ -106,9 +106,9 @@ def describe_untracked_rent(one: BoardData) -> str:
         "sum": format_yuan(one.get("arrears", 0)),
     }
     if one.get("arrears"):
-        return _("%(since)s以前的没有记在这里，旧账转来欠租 %(sum)s") % facts
+        return _("%(since)s以前的租金未在此登记，旧账结转欠租 %(sum)s") % facts
     if one["counts_from"] > one["starts_on"]:
-        return _("%(since)s以前的没有记在这里，交没交清要查旧账") % facts
+        return _("%(since)s以前的租金未在此登记，交纳情况以旧账为准") % facts
     return ""
 
 
@@ -117,28 +117,28 @@ def _describe_payment_status(one: BoardData) -> str:
     earlier = describe_untracked_rent(one)
     facts = {"day": format_full_date(by), "owed": format_yuan(one["owed"]), "paid": format_yuan(one["paid"])}
     if one["owed"]:
-        said = _("欠 %(owed)s（算到%(day)s）") % facts
+        said = _("欠租 %(owed)s（截至%(day)s）") % facts
     elif earlier:
-        said = _("以后的没有逾期一个月的")
+        said = _("此后没有逾期满一个月的租金")
         return _("%(one)s；%(other)s") % {"one": earlier, "other": said}
     elif one["paid"]:
-        said = _("到%(day)s该交的都交了") % facts
+        said = _("截至%(day)s的租金已交清") % facts
     else:
-        said = _("还没有收到过，也没有逾期一个月的")
+        said = _("暂无收款，也没有逾期满一个月的租金")
     return _("%(one)s；%(other)s") % {"one": said, "other": earlier} if earlier else said
 
 
 def _describe_legal_basis(one: BoardData) -> str:
     if one["ground"] == Ground.MINUTES:
-        return _("小额合同，凭纪要：%(minutes)s") % one
+        return _("小额合同，依据纪要：%(minutes)s") % one
     if one["ground"] != Ground.RESOLUTION:
         return str(Ground(one["ground"]).label)
-    return _("会议 %(meeting)s，决议 %(resolution)s") % one if one["resolution"] else _("还没有生效的决议")
+    return _("会议 %(meeting)s，决议 %(resolution)s") % one if one["resolution"] else _("暂无生效决议")
 
 
 def _describe_contract_state(one: BoardData) -> str:
     """Describe a contract's state and reason; statements frozen by older releases have no reason."""
-    state = _("起租前解除了") if one.get("called_off_on") else str(Contract.State(one["state"]).label)
+    state = _("已在起租前解除") if one.get("called_off_on") else str(Contract.State(one["state"]).label)
     return " · ".join(filter(None, (state, one.get("why"))))
 
 
@@ -146,18 +146,22 @@ def _list_lease_warnings(one: BoardData) -> Iterator[str]:
     if one["state"] != Contract.State.SIGNED:
         yield _describe_contract_state(one)
     if one["revoked"]:
-        yield _("它的决议已经撤销了。")
+        yield _("相关决议已撤销。")
     if one["owed"]:
         yield _("欠租一个月以上。")
     if one["price"] is not None and rent.is_underpriced(one["price"], one["usual"]):
-        said = _("租期长，租金低：单价只有附近的 %(n)s%%。") if one["long"] else _("租金低：单价只有附近的 %(n)s%%。")
+        said = (
+            _("租期较长，租金偏低：单价仅为附近同类的 %(n)s%%。")
+            if one["long"]
+            else _("租金偏低：单价仅为附近同类的 %(n)s%%。")
+        )
         yield said % {"n": rent.divide_half_up(100 * one["price"], one["usual"])}
     if one["too_long"]:
         yield _("租期超过二十年，超过的部分无效（《民法典》第 705 条）。")
     if one["insider"]:
         aside = one["state"] == Contract.State.SIGNED and one["ground"] != Ground.BEFORE
-        said = _("承租方是本组织任职的%(insider)s或其家人、公司。") % one
-        yield said + (_("表决时本人回避了。") if aside else "")
+        said = _("承租方为本组织任职人员%(insider)s或其家人、公司。") % one
+        yield said + (_("表决时本人已回避。") if aside else "")
 
 
 def build_lease_description(one: BoardData) -> LeaseDescription:
@@ -183,11 +187,11 @@ def build_lease_description(one: BoardData) -> LeaseDescription:
 
 def _describe_asset_use(one: BoardData) -> str:
     if one["missing"]:
-        return _("会计的新表上没有了，正在查")
+        return _("最新资产表中未列出，正在核实")
     if one["let"]:
-        return _("有合同")
+        return _("已签合同")
     if one["state"] == Asset.State.LET:
-        return _("账上写着出租，没有在期的合同")
+        return _("账面为出租，但没有履行中的合同")
     return " ".join(filter(None, (str(Asset.State(one["state"]).label) if one["state"] else "", one["note"])))
 
 
@@ -212,12 +216,12 @@ def build_asset_table(board: BoardData) -> tuple[list[str], list[list[str]]]:
 
 def list_account_totals(board: BoardData) -> Pairs:
     """Return labelled amounts from opening to closing balance, in an order that can be added up by hand."""
-    said = [(_("原有"), format_yuan(board["opening"]))]
-    said += [(_("收：%(kind)s") % {"kind": KINDS[kind].title}, format_yuan(fen)) for kind, fen in board["came"]]
-    said += [(_("支：%(kind)s") % {"kind": KINDS[kind].title}, format_yuan(-fen)) for kind, fen in board["went"]]
-    said.append((_("还剩"), format_yuan(board["closing"])))
+    said = [(_("期初结余"), format_yuan(board["opening"]))]
+    said += [(_("收入：%(kind)s") % {"kind": KINDS[kind].title}, format_yuan(fen)) for kind, fen in board["came"]]
+    said += [(_("支出：%(kind)s") % {"kind": KINDS[kind].title}, format_yuan(-fen)) for kind, fen in board["went"]]
+    said.append((_("期末结余"), format_yuan(board["closing"])))
     if "leases" in board:
-        said.append((_("另有欠租（一个月以上的）"), format_yuan(sum(one["owed"] for one in board["leases"]))))
+        said.append((_("另有欠租（逾期一个月以上）"), format_yuan(sum(one["owed"] for one in board["leases"]))))
     return said
 
 
@@ -239,13 +243,13 @@ def describe_recent_payouts(board: BoardData) -> Pairs:
 def describe_payout_plan(row: Payout) -> Pairs:
     """Return labelled lines for a payout plan: the total, the reserves and the amount left for members."""
     return [
-        (_("土地补偿费") if row.source else _("可分配的收益"), format_yuan(row.fen)),
-        (_("先提公积金"), format_yuan(-row.reserve)),
-        (_("先提公益金"), format_yuan(-row.welfare)),
-        *([(_("集体股分得，留在账上"), format_yuan(-row.retained))] if row.retained else []),
-        (_("分给成员"), format_yuan(row.payable)),
-        *([(_("还没有发"), format_yuan(row.unpaid))] if row.unpaid else []),
-        (_("发放的日子"), format_full_date(row.pay_on)),
+        (_("土地补偿费") if row.source else _("可分配收益"), format_yuan(row.fen)),
+        (_("提取公积金"), format_yuan(-row.reserve)),
+        (_("提取公益金"), format_yuan(-row.welfare)),
+        *([(_("集体股分红（留存）"), format_yuan(-row.retained))] if row.retained else []),
+        (_("成员分红"), format_yuan(row.payable)),
+        *([(_("尚未发放"), format_yuan(row.unpaid))] if row.unpaid else []),
+        (_("发放日期"), format_full_date(row.pay_on)),
     ]
 
 
@@ -263,11 +267,11 @@ def describe_payout_arithmetic(row: Payout) -> Pairs:
         "each": _format_unrounded_payout_amount(row.shared, 100, row.shares),
     }
     return [
-        (_("按哪一天的份额"), format_full_date(row.decided_on or row.pay_on)),
+        (_("份额基准日"), format_full_date(row.decided_on or row.pay_on)),
         (_("成员人数"), f"{row.members:,}"),
-        (_("每股"), "{sum} ÷ {shares} = {each}".format(**facts)),
-        (_("各人舍去不足一分的，加起来"), format_yuan(row.shared - row.odd)),
-        (_("余下的，给舍去最多的人每人一分"), format_yuan(row.odd)),
+        (_("每股分红"), "{sum} ÷ {shares} = {each}".format(**facts)),
+        (_("各人金额（舍去不足一分的部分）合计"), format_yuan(row.shared - row.odd)),
+        (_("尾差（按舍去部分从多到少，每人补一分）"), format_yuan(row.odd)),
         (_("合计"), format_yuan(row.shared)),
     ]
 

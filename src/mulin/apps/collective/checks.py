@@ -26,22 +26,22 @@ def _verify_collective_rows() -> Iterator[int | Finding]:
         for row in model.objects.iterator():
             number, digest = said.pop(str(row.uuid), (str(row.uuid), ""))
             if digest != row.compute_digest():
-                yield Finding(number, "集体资产的一条记录和台账不一致")
+                yield Finding(number, "集体资产记录与台账不一致")
             yield 1
-    yield from (Finding(number, "台账记着的一条集体资产记录不见了") for number, digest in said.values() if digest)
+    yield from (Finding(number, "台账中的一条集体资产记录缺失") for number, digest in said.values() if digest)
     for contract in Contract.objects.iterator():
         if contract.next_due != queries.find_next_due_date(contract, queries.get_rent_paid(contract)):
-            yield Finding(contract.thread.number, "记着的下一个交租日和收到的租金对不上")
+            yield Finding(contract.thread.number, "下一交租日与已收租金不符")
     for payout in Payout.objects.iterator():
         portions = list(payout.portions.select_related("stake").order_by("stake"))
         again = apportion_by_stakes(payout.shared, [one.stake.shares for one in portions]) if portions else []
         if [one.fen for one in portions] != again or (
             hash_payout_portions(portions) if portions else ""
         ) != payout.proof:
-            yield Finding(payout.thread.number, "各人分到的钱和重新算的不一样")
+            yield Finding(payout.thread.number, "成员分红金额与重新核算的结果不一致")
         net = Money.objects.filter(thread=payout.thread_id).aggregate(net=queries.NET_AMOUNT)["net"] or 0
         if (-net, sum(one.fen for one in portions if one.unpaid)) != (payout.paid, payout.unpaid):
-            yield Finding(payout.thread.number, "记着已发、未发的钱和账上的对不上")
+            yield Finding(payout.thread.number, "已发、未发金额与账目不符")
 
 
 def _list_approvals_without_exact_motion() -> Iterator[Finding]:
@@ -53,7 +53,7 @@ def _list_approvals_without_exact_motion() -> Iterator[Finding]:
         for number, resolution in rows.values_list("thread__number", "resolution"):
             if not latest.get(number, {}).get("own_motion"):
                 text = Thread.objects.filter(number=resolution).values_list("title", flat=True).first()
-                said = f"凭决议 {resolution}（“{text}”）记为通过，表决的不是草案自己的表决案。请核对它是不是同意的意思"
+                said = f"凭决议 {resolution}（“{text}”）记为通过，表决的不是本草案的表决案。请核对该决议是否表示同意"
                 yield Finding(number, said)
 
 

@@ -50,15 +50,15 @@ class RentIncreaseField(ParsedTextField):
         if typed_so or not (value[0] or value[2]):
             return ""
         if value[2]:
-            return gettext("每 %(n)s 年涨 %(sum)s") % {"n": years, "sum": board_text.format_yuan(value[2])}
-        return gettext("每 %(n)s 年涨 %(rise)s%%") % {"n": years, "rise": amounts.format_hundredths(value[0])}
+            return gettext("每 %(n)s 年递增 %(sum)s") % {"n": years, "sum": board_text.format_yuan(value[2])}
+        return gettext("每 %(n)s 年递增 %(rise)s%%") % {"n": years, "rise": amounts.format_hundredths(value[0])}
 
 
 def _parse_public_thread_number(text: str) -> str:
     number = parse_register_number(text)
     require(
         Thread.objects.filter(number=number, public=True).exists(),
-        _("没有 %(number)s 这个编号。") % {"number": number},
+        _("编号 %(number)s 不存在，请核对。") % {"number": number},
     )
     return number
 
@@ -66,7 +66,7 @@ def _parse_public_thread_number(text: str) -> str:
 def format_rent_due_choice_label(contract: Contract, due: rent.Instalment) -> str:
     """Return a rent due date and its amount as the label of a choice."""
     day = (
-        gettext("旧账欠租")
+        gettext("历史欠租")
         if due.day == queries.get_arrears_due_date(contract)
         else board_text.format_full_date(due.day)
     )
@@ -76,14 +76,14 @@ def format_rent_due_choice_label(contract: Contract, due: rent.Instalment) -> st
 class ContractTermsForm(AssetSelectionForm):
     """A form for a contract's assets, tenant, dates and rent."""
 
-    tenant = forms.CharField(label=_("承租方"), max_length=80, help_text=_("照合同上写，会公开"))
-    insider = forms.ChoiceField(label=_("关联的任职人员（本人、家人或其公司承租）"), required=False)
+    tenant = forms.CharField(label=_("承租方"), max_length=80, help_text=_("按合同填写，将对外公开"))
+    insider = forms.ChoiceField(label=_("关联任职人员（本人、家人或其公司承租）"), required=False)
     starts_on = DayField(label=_("起始日期"))
     ends_on = DayField(label=_("到期日期"))
     yearly = AmountField(label=_("首年租金（元）"))
     months = forms.TypedChoiceField(label=_("付款周期"), coerce=int, choices=Contract.MONTHS)
     rise = RentIncreaseField(
-        label=_("租金递增"), required=False, help_text=_("像 每年3%、每3年5% 或 每年500元；不涨就空着")
+        label=_("租金递增"), required=False, help_text=_("如：每年3%、每3年5%、每年500元。不递增可留空")
     )
     found = forms.ChoiceField(label=_("招租方式"), choices=[CHOOSE, *Contract.Found.choices])
 
@@ -104,7 +104,7 @@ class ContractTermsForm(AssetSelectionForm):
 class DraftContractForm(ContractTermsForm):
     """A form to draft a new lease."""
 
-    because = CheckedNumberField(_parse_public_thread_number, label=_("相关会议或事项的编号"), required=False)
+    because = CheckedNumberField(_parse_public_thread_number, label=_("相关会议或事项编号"), required=False)
 
 
 class ExistingContractForm(ContractTermsForm):
@@ -112,8 +112,8 @@ class ExistingContractForm(ContractTermsForm):
 
     ground = forms.ChoiceField(label=_("合同类型"), choices=Contract.Ground.choices[2:])
     signed_on = DayField(label=_("签订日期"), required=False)
-    paid_through = DayField(label=_("租金已交至"), required=False, help_text=_("不写就只管今天以后到期的"))
-    arrears = AmountField(label=_("旧账上的欠租（元）"), required=False, help_text=_("到今天一共欠多少；不清楚就空着"))
+    paid_through = DayField(label=_("租金已交至"), required=False, help_text=_("留空则只跟踪今天以后到期的租金"))
+    arrears = AmountField(label=_("历史欠租（元）"), required=False, help_text=_("截至今天的欠租总额，不清楚可留空"))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -130,17 +130,17 @@ class ExistingContractForm(ContractTermsForm):
 class SignedCopyForm(TokenForm):
     """A form to upload the signed copy of a contract."""
 
-    paper = PhotoOrPdfField(label=_("合同原件"), help_text=_("照片或 PDF，只有工作人员能看"))
+    paper = PhotoOrPdfField(label=_("合同原件"), help_text=_("照片或 PDF，仅工作人员可见"))
 
 
 class SignForm(SignedCopyForm):
     """A form for a contract's signing and start dates and, for a small contract, the board minutes."""
 
     signed_on = DayField(label=_("签订日期"), initial=timezone.localdate)
-    starts_on = DayField(label=_("起始日期"), help_text=_("可以比草案晚，到期的日子不变"))
+    starts_on = DayField(label=_("起始日期"), help_text=_("可晚于草案中的日期，到期日期不变"))
     minutes_on = DayField(label=_("理事会或业委会会议日期"))
     minutes = forms.CharField(label=_("纪要名称（公开）"), max_length=120)
-    aside = forms.BooleanField(label=_("纪要里记着：和承租方有关的人回避了"), required=False)
+    aside = forms.BooleanField(label=_("纪要已载明与承租方有关联的人员回避"), required=False)
 
     def __init__(self, *args: Any, by_minutes: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -153,9 +153,9 @@ class RentForm(PaymentForm):
 
     due = forms.TypedChoiceField(label=_("租金期次"), coerce=date.fromisoformat)
     through = forms.TypedChoiceField(
-        label=_("一笔交几期的，交到哪一期"), coerce=date.fromisoformat, required=False, empty_value=None
+        label=_("截止期次（一次交多期时选择）"), coerce=date.fromisoformat, required=False, empty_value=None
     )
-    fen = AmountField(label=_("金额（元）"), required=False, help_text=_("交齐了就不用写"))
+    fen = AmountField(label=_("金额（元）"), required=False, help_text=_("足额交纳的可留空"))
     payer = forms.CharField(label=_("代交人（公开）"), max_length=30, required=False)
     field_order = ("due", "through", "fen", "on", "payer")
 
@@ -168,7 +168,7 @@ class RentForm(PaymentForm):
             )
         }
         offered = {day.isoformat(): format_rent_due_choice_label(contract, one) for day, one in self.left.items()}
-        set_field_choices(self, "through", [("", _("只交这一期")), *islice(offered.items(), 1, None)])
+        set_field_choices(self, "through", [("", _("仅本期")), *islice(offered.items(), 1, None)])
         sent = self.data.get("due")  # paid since the page was opened: the action says so
         offered |= {
             str(day): board_text.format_full_date(day) for day in paid if str(day) == sent and sent not in offered
@@ -206,15 +206,15 @@ class RefundForm(PaymentForm, PublicReasonForm):
 class ArrearsForm(PublicReasonForm):
     """A form for the arrears carried over from the old books."""
 
-    fen = AmountField(label=_("旧账上的欠租（元）"), allow_zero=True, help_text=_("不包括已经记在这里的各期"))
+    fen = AmountField(label=_("历史欠租（元）"), allow_zero=True, help_text=_("不含系统中已登记的各期租金"))
     field_order = ("fen",)
 
 
 class RemissionForm(PublicReasonForm):
     """A form for the rent that a meeting is asked to waive."""
 
-    first = forms.TypedChoiceField(label=_("从哪一期起"), coerce=date.fromisoformat)
-    fen = AmountField(label=_("减免金额（元）"), help_text=_("多于这一期的，顺延到后面几期"))
+    first = forms.TypedChoiceField(label=_("起始期次"), coerce=date.fromisoformat)
+    fen = AmountField(label=_("减免金额（元）"), help_text=_("超出本期租金的部分顺延至后续各期"))
     field_order = ("first", "fen", "ends_on")
 
     def __init__(self, *args: Any, contract: Contract, **kwargs: Any) -> None:
@@ -233,6 +233,8 @@ class RemissionForm(PublicReasonForm):
 class ChangedTermsForm(RemissionForm):
     """A form to propose a new rent from a due date on, or a new end date."""
 
-    first = forms.TypedChoiceField(label=_("从哪一期起"), coerce=date.fromisoformat, required=False, empty_value=None)
-    fen = AmountField(label=_("新的年租金（元）"), required=False, empty=0, help_text=_("不改就空着。约定的递增照旧"))
-    ends_on = DayField(label=_("新的到期日期"), required=False, help_text=_("不改就空着"))
+    first = forms.TypedChoiceField(label=_("起始期次"), coerce=date.fromisoformat, required=False, empty_value=None)
+    fen = AmountField(
+        label=_("新的年租金（元）"), required=False, empty=0, help_text=_("不变更可留空，原约定的递增不变")
+    )
+    ends_on = DayField(label=_("新的到期日期"), required=False, help_text=_("不变更可留空"))

@@ -85,7 +85,7 @@ class OpenBooksForm(PlaceChoicesMixin):
     place = forms.ModelChoiceField(
         label=_("所在村或小区"), queryset=Place.objects.none(), to_field_name="path", empty_label=CHOOSE[1]
     )
-    name = forms.CharField(label=_("组织名称"), max_length=80, help_text=_("已经登记过的，照登记的名字写"))
+    name = forms.CharField(label=_("组织名称"), max_length=80, help_text=_("已登记的组织，请按登记名称填写"))
 
 
 class LocalRuleForm(TokenForm):
@@ -107,10 +107,10 @@ class LocalRuleForm(TokenForm):
 class AssetForm(TokenForm):
     """A form to add an asset, or to correct the one with the same code or name."""
 
-    name = forms.CharField(label=_("名称"), max_length=80, help_text=_("已有的资产，写了的项照新的改"))
+    name = forms.CharField(label=_("名称"), max_length=80, help_text=_("已有的资产只更新所填项目"))
     code = forms.CharField(label=_("资产编号"), max_length=40, required=False)
     kind = forms.ChoiceField(label=_("类别"), choices=[CHOOSE, *Asset.Kind.choices])
-    area = AreaField(label=_("面积"), unit="", empty=None, help_text=_("带上单位，像 3.5亩 或 120平方米"))
+    area = AreaField(label=_("面积"), unit="", empty=None, help_text=_("请注明单位，如 3.5亩、120平方米"))
     fen = AmountField(label=_("账面价值"), required=False)
     where = forms.CharField(label=_("坐落"), max_length=80, required=False)
     keeper = forms.CharField(label=_("保管人"), max_length=40, required=False)
@@ -134,7 +134,7 @@ class AssetStateForm(AssetSelectionForm):
     """A form to record the current state of the selected assets."""
 
     state = forms.ChoiceField(
-        label=_("资产状态"), required=False, choices=[("", _("仍在，状态不变")), *Asset.State.choices]
+        label=_("资产状态"), required=False, choices=[("", _("资产仍在，状态不变")), *Asset.State.choices]
     )
     note = forms.CharField(label=_("说明（公开）"), max_length=200, required=False)
 
@@ -142,7 +142,7 @@ class AssetStateForm(AssetSelectionForm):
 class ProposeForm(TokenForm):
     """A form to choose the type of meeting that decides a draft."""
 
-    procedure = forms.ChoiceField(label=_("会议类型"), help_text=_("材料从现在起就公开，谁都能看"))
+    procedure = forms.ChoiceField(label=_("会议类型"), help_text=_("会议材料将立即公开"))
 
     def __init__(self, *args: Any, codes: Iterable[str], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -152,9 +152,9 @@ class ProposeForm(TokenForm):
 class PaymentForm(TokenForm):
     """A base form for a payment's date and receipt."""
 
-    on = DayField(label=_("收支的日期"), initial=timezone.localdate)
+    on = DayField(label=_("收支日期"), initial=timezone.localdate)
     receipt = PhotoOrPdfField(
-        label=_("票据"), required=False, help_text=_("照片或 PDF，会公开。先遮住账号、身份证号和电话。")
+        label=_("票据"), required=False, help_text=_("照片或 PDF，将公开显示。请先遮盖账号、身份证号和电话。")
     )
 
 
@@ -162,18 +162,18 @@ class PayoutPaymentForm(PaymentForm):
     """A form to record a payout's payment to all members."""
 
     receipt = PhotoOrPdfField(
-        label=_("票据"), required=False, help_text=_("会公开：只传银行的总回单，不要传有各人金额的单子。")
+        label=_("票据"), required=False, help_text=_("凭证将公开。请只上传银行汇总回单，不要上传含个人金额的清单。")
     )
 
 
 class PayoutPlanForm(TokenForm):
     """A form to plan a payout to members."""
 
-    title = forms.CharField(label=_("名称"), max_length=60, help_text=_("像“2026 年度收益分配”"))
-    source = forms.ChoiceField(label=_("分的是什么钱"), choices=Payout.Source.choices, required=False)
+    title = forms.CharField(label=_("名称"), max_length=60, help_text=_("如“2026 年度收益分配”"))
+    source = forms.ChoiceField(label=_("资金来源"), choices=Payout.Source.choices, required=False)
     fen = AmountField(label=_("可分配的收益"))
-    reserve = AmountField(label=_("先提公积金"), required=False)
-    welfare = AmountField(label=_("先提公益金"), required=False)
+    reserve = AmountField(label=_("提取公积金"), required=False)
+    welfare = AmountField(label=_("提取公益金"), required=False)
     pay_on = DayField(label=_("计划发放日期"))
 
     def clean(self) -> dict[str, Any]:

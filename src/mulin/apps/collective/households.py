@@ -89,7 +89,7 @@ def list_members_excluded_from_payout(books: Books, day: date) -> list[tuple[Sta
         if (row.person_id, row.name, row.household) in known or row.ended == law.CHANGED:
             continue
         if row.starts_on > day:
-            found.append((row, _("%(day)s起才是成员") % {"day": board_text.format_full_date(row.starts_on)}))
+            found.append((row, _("%(day)s起取得成员身份") % {"day": board_text.format_full_date(row.starts_on)}))
         elif row.ends_on and row.ends_on.year >= day.year - 1:  # the gain of last year is shared in this one
             found.append((row, _("成员身份已于%(day)s终止") % {"day": board_text.format_full_date(row.ends_on)}))
     return found
@@ -108,8 +108,11 @@ def describe_payout_exclusions(books: Books, day: date) -> str:
         "residents": list_non_member_residents(books).count(),
     }
     if not any(facts.values()):
-        return _("成员名册上的人都参加分配，本村居民都在名册上。")
-    return _("不参加分配的：名册上 %(members)s 人，不在名册上的本村居民 %(residents)s 人。名单在服务台查阅。") % facts
+        return _("名册上的成员均参加分配，本村居民均已列入名册。")
+    return (
+        _("不参加分配的人员：名册内 %(members)s 人，未列入名册的本村居民 %(residents)s 人。名单可到服务台查阅。")
+        % facts
+    )
 
 
 def describe_collective_shares(books: Books, day: date) -> str:
@@ -118,9 +121,7 @@ def describe_collective_shares(books: Books, day: date) -> str:
         shares=Sum("shares")
     )["shares"]
     return (
-        _("集体股 %(shares)s也参加分配，分得的留在账上。") % {"shares": board_text.format_shares(int(own))}
-        if own
-        else ""
+        _("集体股 %(shares)s参加分配，所得留存集体。") % {"shares": board_text.format_shares(int(own))} if own else ""
     )
 
 

@@ -19,7 +19,7 @@ from mulin.apps.collective.rules import law, measures
 from mulin.core import parsing
 from mulin.core.forms.fields import DayField, ParsedTextField, YearField
 
-HOUSEHOLD_HELP = _("户号相同的是一户，分红由一个人领；空着就由本人领")
+HOUSEHOLD_HELP = _("户号相同的成员为一户，分红由一人领取；留空则由本人领取")
 
 
 class SharesField(ParsedTextField):
@@ -42,7 +42,7 @@ class BankAccountForm(TokenForm):
     """A form for the bank account that receives a member's payouts."""
 
     account = CheckedNumberField(
-        parse_bank_account, label=_("银行账号"), required=False, help_text=_("只用在给银行的文件里")
+        parse_bank_account, label=_("银行账号"), required=False, help_text=_("仅用于银行代发文件")
     )
 
 
@@ -50,16 +50,16 @@ class SharesForm(TokenForm):
     """A form for a member's shares and the basis for them."""
 
     shares = SharesField(label=_("份额（股）"))
-    why = forms.CharField(label=_("依据"), max_length=120, help_text=_("像“出生，2026 年成员大会确认”"))
+    why = forms.CharField(label=_("依据"), max_length=120, help_text=_("如“出生，2026 年成员大会确认”"))
 
 
 class MemberForm(BankAccountForm, SharesForm):
     """A form to add a member to a collective."""
 
     who = forms.CharField(label=_("姓名、门牌或卡号"), max_length=300)
-    outside = forms.BooleanField(label=_("没有居民档案（住在外地等），只登记姓名"), required=False)
+    outside = forms.BooleanField(label=_("无居民档案（如在外地居住），仅登记姓名"), required=False)
     birth_year = YearField(
-        label=_("出生年份"), required=False, min_value=1900, max_value=2200, help_text=_("没有居民档案的未成年人要写")
+        label=_("出生年份"), required=False, min_value=1900, max_value=2200, help_text=_("无居民档案的未成年人必填")
     )
     household = forms.CharField(label=_("户号"), max_length=40, required=False, help_text=HOUSEHOLD_HELP)
     kind = forms.ChoiceField(label=_("类别"), choices=Stake.Kind.choices, required=False)
@@ -87,7 +87,7 @@ class KeepStakeInHouseholdForm(TokenForm):
     """A form to record a member's death where the household keeps the stake."""
 
     on = DayField(label=_("去世日期"), initial=timezone.localdate)
-    why = forms.CharField(label=_("依据"), max_length=120, help_text=_("像“死亡证明，章程第 12 条”"))
+    why = forms.CharField(label=_("依据"), max_length=120, help_text=_("如“死亡证明，章程第 12 条”"))
 
 
 def _build_payment_choices(payments: Sequence[HouseholdPayment]) -> list[tuple[str, str]]:
@@ -97,7 +97,7 @@ def _build_payment_choices(payments: Sequence[HouseholdPayment]) -> list[tuple[s
 class PartlyPaidForm(PayoutPaymentForm):
     """A form to record a payout's payment that some households did not receive."""
 
-    without = forms.MultipleChoiceField(label=_("这次没有发到的户"), widget=forms.CheckboxSelectMultiple)
+    without = forms.MultipleChoiceField(label=_("本次未发放的户"), widget=forms.CheckboxSelectMultiple)
 
     def __init__(self, *args: Any, payments: Sequence[HouseholdPayment], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -108,8 +108,8 @@ class ReturnedPaymentsForm(TokenForm):
     """A form to record household payments that came back."""
 
     on = DayField(label=_("退回日期"), initial=timezone.localdate)
-    why = forms.CharField(label=_("原因（公开）"), max_length=120, help_text=_("像“账号有误，银行退回”；不要写姓名"))
-    payments = forms.MultipleChoiceField(label=_("退回的户"), widget=forms.CheckboxSelectMultiple)
+    why = forms.CharField(label=_("原因（公开）"), max_length=120, help_text=_("如“账号有误，银行退回”，请勿填写姓名"))
+    payments = forms.MultipleChoiceField(label=_("款项被退回的户"), widget=forms.CheckboxSelectMultiple)
 
     def __init__(self, *args: Any, payments: Sequence[HouseholdPayment], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

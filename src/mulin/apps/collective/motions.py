@@ -128,10 +128,10 @@ def _build_draft_proposal_for_meeting(number: str) -> drafts.DraftProposal | Non
 def _find_step_after_resolution(resolution: str) -> drafts.DraftNextStep | None:
     if plan := Payout.objects.filter(resolution=resolution, state="decided").first():
         href = reverse("collective:payout", args=[plan.thread.number])
-        return drafts.DraftNextStep(_("发放收益"), href, _("每户的金额已算好，请导出签收单或银行文件，发放后登记。"))
+        return drafts.DraftNextStep(_("发放收益"), href, _("各户金额已核算，请导出签收单或银行代发文件，发放后登记。"))
     if lease := Contract.objects.filter(resolution=resolution, state="draft").first():
         href = f"{reverse('collective:contract', args=[lease.thread.number])}?do=sign"
-        return drafts.DraftNextStep(_("登记签订"), href, _("已获准，签订后登记并上传合同原件。"))
+        return drafts.DraftNextStep(_("登记签订"), href, _("合同已获批准，签订后请登记并上传原件。"))
     return None
 
 

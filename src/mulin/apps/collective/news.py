@@ -32,7 +32,7 @@ def _list_news_on_posted_accounts(span: news.NewsPeriod) -> Iterator[news.Story]
         came, went = (board_text.format_yuan(sum(fen for _kind, fen in board[way])) for way in ("came", "went"))
         period = board_text.format_date_range(row.first, row.last)
         closing = board_text.format_yuan(board["closing"])
-        said = f"{period}，收入 {came}，支出 {went}，还剩 {closing}。"
+        said = f"{period}，收入 {came}，支出 {went}，结余 {closing}。"
         yield news.Story(
             key=f"account:{number}",
             section=news.NEARBY,
@@ -40,7 +40,7 @@ def _list_news_on_posted_accounts(span: news.NewsPeriod) -> Iterator[news.Story]
             text=(
                 said,
                 *(text for _number, text in board_text.describe_recent_payouts(board)[:1]),
-                f"每一笔都贴在{row.where}。",
+                f"收支明细已张贴在{row.where}。",
             ),
             weight=4,
             place_path=row.thread.place_path,
@@ -64,5 +64,5 @@ def register_news() -> None:
     """Register the story on posted accounts and the income figure with the newspaper."""
     news.register("collective", _list_news_on_posted_accounts)
     figures.register(
-        figures.QuotableFigure("collective.income", _("集体和业主共有的收入（元）"), _compute_income_in_yuan)
+        figures.QuotableFigure("collective.income", _("集体收入和业主共有收入（元）"), _compute_income_in_yuan)
     )

@@ -41,7 +41,9 @@ def _build_printable_collective_document(
 def _build_wall_notice(
     row: Statement, blocks: list[typeset.Block], day: date, link: str, standing: str
 ) -> typeset.Record:
-    said = _("有疑问或者异议，请在贴出后 %(n)s 天内到服务台说，或者扫码，报编号 %(number)s。会给您回执，限期答复。")
+    said = _(
+        "如有疑问或异议，请在张贴后 %(n)s 天内到服务台或扫码提出，并说明编号 %(number)s。我们会给您回执，并限期答复。"
+    )
     asking = said % {"n": LocalRule.get_in_force(row.posted_on or day).objection_days, "number": row.thread.number}
     blocks = [*blocks, typeset.Framed(asking), typeset.Signing([_("经手人"), _("监督人")])]
     more = {"link": link, "scan": _("扫码核对"), "standing": standing, "proof": f"SHA-256 {row.sha256}"}
@@ -49,7 +51,7 @@ def _build_wall_notice(
 
 
 def _build_money_lines_table(rows: Iterable[Money]) -> Table:
-    columns = [Column(_("日期"), 5), Column(_("是什么钱"), 10), Column(_("金额"), 5, "right"), Column(_("票据"), 2)]
+    columns = [Column(_("日期"), 5), Column(_("摘要"), 10), Column(_("金额"), 5, "right"), Column(_("票据"), 2)]
     return Table(
         columns,
         [
@@ -65,14 +67,14 @@ def _build_money_lines_table(rows: Iterable[Money]) -> Table:
 
 
 def _build_totals_table(board: board_text.BoardData) -> Table:
-    return Table([Column(_("是什么钱"), 2), Column(_("金额"), 1, "right")], board_text.list_account_totals(board))
+    return Table([Column(_("摘要"), 2), Column(_("金额"), 1, "right")], board_text.list_account_totals(board))
 
 
 def _build_lease_pdf_blocks(board: board_text.BoardData) -> Iterator[typeset.Block]:
     leases = [board_text.build_lease_description(one) for one in board["leases"]]
     if leases:
-        yield Heading(_("谁租着，交了没有"))
-        columns = [Column(_("合同"), 6), Column(_("租期和租金"), 7), Column(_("交了没有，谁定的"), 7)]
+        yield Heading(_("合同及交租情况"))
+        columns = [Column(_("合同"), 6), Column(_("租期和租金"), 7), Column(_("交租情况和决策依据"), 7)]
         rows = [
             [
                 " · ".join(filter(None, cell))
@@ -86,7 +88,7 @@ def _build_lease_pdf_blocks(board: board_text.BoardData) -> Iterator[typeset.Blo
         ]
         yield Table(columns, rows)
     if warned := [typeset.Point(f"{one.what} · {' '.join(one.warnings)}") for one in leases if one.warnings]:
-        yield Heading(_("请大家留意"))
+        yield Heading(_("重点提示"))
         yield typeset.Points(warned)
 
 
@@ -97,20 +99,20 @@ def build_account_notice(row: Statement, day: date, link: str) -> typeset.Record
     if later := list(queries.list_statement_corrections(row)):
         left = board_text.format_yuan(board["closing"] + money.compute_money_totals(later).left)
         blocks += [
-            typeset.Framed(_("这份账后来有更正，更正以后还剩 %(left)s。") % {"left": left}, tone="warm"),
+            typeset.Framed(_("本期账目公布后有更正，更正后结余 %(left)s。") % {"left": left}, tone="warm"),
             _build_money_lines_table(later),
         ]
-    blocks += [Heading(_("收了多少，花了多少，还剩多少")), _build_totals_table(board)]
+    blocks += [Heading(_("收支汇总")), _build_totals_table(board)]
     if row.books.has_members:
-        said = [text for _number, text in board_text.describe_recent_payouts(board)] or [_("还没有分配方案。")]
-        blocks += [Heading(_("什么时候分")), *map(Paragraph, said)]
+        said = [text for _number, text in board_text.describe_recent_payouts(board)] or [_("暂无分配方案。")]
+        blocks += [Heading(_("收益分配")), *map(Paragraph, said)]
     blocks += _build_lease_pdf_blocks(board)
     heads, assets = board_text.build_asset_table(board)
     if assets:
         columns = [Column(title, share) for title, share in zip(heads, (5, 3, 5, 5, 4, 4, 3), strict=True)]
-        blocks += [Heading(_("大家有什么")), Table(columns, assets)]
+        blocks += [Heading(_("资产清单")), Table(columns, assets)]
     if lines := list(queries.list_statement_lines(row)):
-        blocks += [Heading(_("每一笔")), _build_money_lines_table(lines)]
+        blocks += [Heading(_("收支明细")), _build_money_lines_table(lines)]
     return _build_wall_notice(row, blocks, day, link, board_text.format_date_range(row.first, row.last))
 
 
@@ -131,7 +133,7 @@ def build_member_list_notice(row: Statement, day: date, link: str) -> typeset.Re
     ]
     padded = [*names, *[""] * MEMBERS_PER_ROW]
     rows = [padded[at : at + MEMBERS_PER_ROW] for at in range(0, max(1, len(names)), MEMBERS_PER_ROW)]
-    said = _("成员 %(members)s 人，共 %(shares)s。自己有多少份额，凭邻里卡能看，也可以到服务台问。")
+    said = _("成员 %(members)s 人，共 %(shares)s。您可凭邻里卡登录查看本人份额，也可到服务台查询。")
     blocks: list[typeset.Block] = [
         Paragraph(
             said
@@ -163,10 +165,10 @@ def _describe_payment_calculation(row: Payout, payment: households.HouseholdPaym
 
 def build_payout_receipts(row: Payout, portions: Sequence[Portion], day: date) -> typeset.Record:
     """Build a sheet of receipt strips, one per household, to be cut apart so that no signer sees another's."""
-    columns = [Column(_("领款人"), 4), Column(_("怎么算的"), 9), Column(_("签名、日期"), 5)]
+    columns = [Column(_("领款人"), 4), Column(_("计算明细"), 9), Column(_("签名、日期"), 5)]
     payments = _select_payments_to_print(row, portions)
     blocks: list[typeset.Block] = [
-        typeset.Framed(_("不要张贴。沿横线剪开，一户一条，签好收回存档。"), tone="warm"),
+        typeset.Framed(_("请勿张贴。沿横线剪开，每户一条，签字后收回存档。"), tone="warm"),
         Table(
             columns,
             [[one.title, f"{row.title} · {_describe_payment_calculation(row, one)}", ""] for one in payments],

@@ -22,10 +22,10 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.records import retention
 from mulin.core.refusals import require
 
-RETENTION_REASON = _("成员名册和分配记录是集体的会计档案，也是您权利的凭据")
-STAKE = _("集体的份额")
+RETENTION_REASON = _("成员名册和分配记录是集体的会计档案，也是您享有权益的凭证")
+STAKE = _("集体份额")
 PORTION = _("集体收益分配")
-ACCOUNT = _("领分红的账号")
+ACCOUNT = _("分红账号")
 ACCOUNT_DAYS = 2 * 365
 
 
@@ -101,7 +101,7 @@ def _require_mergeable_stakes(merge: merging.MergeContext) -> None:
             beside = one.books_id != other.books_id and get_community_path(one.place_path) == get_community_path(
                 other.place_path
             )
-            require(beside, _("两条登记各有一份集体的份额。请先去掉多的那一份，再合并。"))
+            require(beside, _("两份档案均登记了集体份额，请先删除多余的一份再合并。"))
 
 
 def _list_expired_bank_accounts(now: datetime, days: int) -> QuerySet[Stake]:
@@ -120,7 +120,7 @@ def register_personal_data() -> None:
     """Register the app's personal data, merge rule, history items and retention rule."""
     personal_data.register(
         "collective",
-        _("集体的份额和分红"),
+        _("集体经济份额和分红"),
         lines=_list_personal_data_rows,
         fates=_list_rows_affected_by_erasure,
         erase=_erase_member_data,
@@ -132,8 +132,8 @@ def register_personal_data() -> None:
         "collective", merging.MergeRules(moves=("collective.Stake.person",), settle=_require_mergeable_stakes)
     )
     history.register("collective", _list_person_history_items)
-    title = _("份额终止以后的银行账号")
-    source = _("最后一次分红发完就用不着了，是本地定的")
+    title = _("份额终止后的银行账号")
+    source = _("本地规定：最后一次分红发放后不再需要")
     retention.register(
         retention.RetentionCategory(
             "collective.accounts", title, ACCOUNT_DAYS, source, _list_expired_bank_accounts, _clear_bank_accounts

@@ -32,7 +32,7 @@ def _may_correct_dates(row: Contract | Stake | Statement, by: Viewer) -> bool:
 
 def _on_posting_date_corrected(row: Statement, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     assert row.posted_on  # noqa: S101  it is the day that was corrected
-    require(to_local_date(row.thread.opened_at) <= row.posted_on, _("张贴的日子不能早于打印，也不能在将来。"))
+    require(to_local_date(row.thread.opened_at) <= row.posted_on, _("张贴日期不能早于公示生成日期，也不能晚于今天。"))
     row.objections_on = row.posted_on + timedelta(days=LocalRule.get_in_force(row.posted_on).objection_days)
     BooksTransaction(writer, row.books).save_with_entry(row, APPLIED)
 
@@ -40,7 +40,7 @@ def _on_posting_date_corrected(row: Statement, _was: Mapping[str, Any], writer: 
 def _on_signing_date_corrected(row: Contract, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     require_actor_not_tenant(row, writer.by)
     if row.signed_on and (since := row.in_force_on or row.decided_on):
-        said = _("合同不能倒签：签字和开始的日子都不能早于%(day)s，那天它才获准。")
+        said = _("合同不得倒签：签订日期和起始日期均不能早于批准日期（%(day)s）。")
         require(row.signed_on >= since, said % {"day": format_full_date(since)})
     BooksTransaction(writer, row.books).save_with_entry(row, APPLIED)
 
@@ -57,13 +57,13 @@ def _list_correctable_stake_dates(row: Stake) -> list[CorrectableDate]:
 
 
 def _on_stake_dates_corrected(row: Stake, was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    require(row.starts_on <= (row.ends_on or row.starts_on), _("终止的日子要在份额开始以后，不能在将来。"))
+    require(row.starts_on <= (row.ends_on or row.starts_on), _("终止日期不能早于份额起始日期，也不能晚于今天。"))
     if "starts_on" in was:
         validate_stake_start(row, was["starts_on"], writer.by)
     if "ends_on" in was:
         hers = row.books.stakes.filter(person=row.person_id, name=row.name, starts_on__gt=row.starts_on)
         again = hers.exclude(pk=row.pk).filter(starts_on__lte=row.ends_on)
-        require(not again.exists(), _("那一天以前，这位成员已经重新登记了份额。"))
+        require(not again.exists(), _("该成员在此日期之前已重新登记份额。"))
     row.save()
     BooksTransaction(writer, row.books).record_row_hashes(row.books.thread, APPLIED, [row])
 
@@ -74,7 +74,7 @@ register(
     _source(
         list_days=lambda row: list_column_dates(row, posted_on=_("张贴日期")),
         follow=_on_posting_date_corrected,
-        note=_("异议期随之重新计算，更正会公开。"),
+        note=_("异议期将重新计算，更正内容公开。"),
         thread=attrgetter("thread"),
     ),
 )
@@ -89,6 +89,6 @@ register(
 register(
     Stake,
     _source(
-        list_days=_list_correctable_stake_dates, follow=_on_stake_dates_corrected, note=_("已经定下的分配方案不变。")
+        list_days=_list_correctable_stake_dates, follow=_on_stake_dates_corrected, note=_("已通过的分配方案不受影响。")
     ),
 )

@@ -30,9 +30,9 @@ def _verify_facilities() -> Iterator[int | Finding]:
     found = {str(row.uuid): row for row in Facility.objects.filter(uuid__in=list(told))}
     for name, facts in told.items():
         if name not in found:
-            yield Finding(facts["name"], "台账里有这处设施，地图上却没有")
+            yield Finding(facts["name"], "台账中的设施在地图上缺失")
         elif build_facility_payload(found[name]) != facts:
-            yield Finding(facts["name"], "设施的登记和台账不一致")
+            yield Finding(facts["name"], "设施信息与台账不一致")
 
 
 def _verify_siting_studies() -> Iterator[int | Finding]:
@@ -46,10 +46,10 @@ def _verify_siting_studies() -> Iterator[int | Finding]:
         yield 1
         said = told.pop(study.thread.number, None)
         if said is None or said["code"] != study.code or compute_proof_check_code(bytes(study.proof)) != study.code:
-            yield Finding(study.thread.number, "选址的证明和台账里的校验码不一致")
+            yield Finding(study.thread.number, "选址证明与台账中的校验码不一致")
         elif said["proven"] and not is_stored_siting_study_verified(study):
-            yield Finding(study.thread.number, "选址的证明再验一遍通不过")
-    yield from (Finding(number, "台账里算好了的选址不见了") for number in told)
+            yield Finding(study.thread.number, "选址证明未通过重新验证")
+    yield from (Finding(number, "台账中已完成的选址测算缺失") for number in told)
 
 
 def register_checks() -> None:

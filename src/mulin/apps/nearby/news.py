@@ -38,14 +38,14 @@ def _build_facility_changes_news_piece(span: NewsPeriod) -> Iterator[Story]:
     lines += [
         choose_wording(
             str(row.uuid),
-            f"{row.name}到{format_chinese_date(row.ends_on)}为止，别白跑一趟。",
-            f"{row.name}不开了，{format_chinese_date(row.ends_on)}起关门。",
+            f"{row.name}开放至{format_chinese_date(row.ends_on)}，请居民留意。",
+            f"{row.name}自{format_chinese_date(row.ends_on)}起不再开放。",
         )
         for row in closed
         if row.ends_on
     ]
     if lines:
-        changes = (("新登记", opened), ("少了", closed))
+        changes = (("新登记", opened), ("关闭", closed))
         title = "家门口" + "，".join(f"{word}{format_chinese_count(len(rows))}处" for word, rows in changes if rows)
         yield Story(
             key="facilities", section=NEARBY, title=title, text=tuple(lines), weight=5, link=reverse("nearby:where")
@@ -53,12 +53,12 @@ def _build_facility_changes_news_piece(span: NewsPeriod) -> Iterator[Story]:
 
 
 def _describe_new_facility(row: Facility) -> str:
-    open_ = f"开门的钟点：{opening_hours.describe_opening_hours(parse_opening_hours(row.hours))}。" if row.hours else ""
-    wheels = {StepFree.YES: "轮椅进得去。", StepFree.NO: "门口有台阶，推轮椅的请先打个招呼。"}.get(
+    open_ = f"开放时间：{opening_hours.describe_opening_hours(parse_opening_hours(row.hours))}。" if row.hours else ""
+    wheels = {StepFree.YES: "轮椅可以进入。", StepFree.NO: "门口有台阶，使用轮椅请提前联系。"}.get(
         StepFree(row.step_free), ""
     )
     phone = f"电话{row.phone}。" if row.phone else ""
-    return f"{row.name}，{format_chinese_date(row.starts_on)}登记上的。{open_}{wheels}{phone}"
+    return f"{row.name}于{format_chinese_date(row.starts_on)}登记。{open_}{wheels}{phone}"
 
 
 def _build_home_services_news_piece(span: NewsPeriod) -> Iterator[Story]:
@@ -66,13 +66,13 @@ def _build_home_services_news_piece(span: NewsPeriod) -> Iterator[Story]:
     today = to_local_date(span.until)
     rows = HomeService.objects.filter(Q(place_path__below=span.path) | Q(place_path=span.path), starts_on__lte=today)
     rows = rows.filter(Q(ends_on=None) | Q(ends_on__gte=today)).order_by("-starts_on", "pk")
-    lines = [f"{row.does}：{row.name}，{row.fee or '费用请先问清'}，电话{row.phone}。" for row in rows[:MAX_LINES]]
+    lines = [f"{row.does}：{row.name}，{row.fee or '费用请电话咨询'}，电话{row.phone}。" for row in rows[:MAX_LINES]]
     if lines:
         yield Story(
             key="to-the-house",
             section=NEARBY,
-            title="下不了楼？他们上门",
-            text=("把这一块剪下来，贴在电话旁边。", *lines),
+            title="这些服务可以上门",
+            text=("您可以剪下本栏，贴在电话旁备用。", *lines),
             weight=5,
             link=reverse("nearby:where"),
         )

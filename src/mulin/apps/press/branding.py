@@ -44,13 +44,13 @@ def _build_street_sign_text_params(fact: dict[str, Any]) -> dict[str, Any]:
 
 
 ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
-    "face_chosen": lambda fact: (_("选了社区的样子"), fact["name"]),
-    "home_photo_set": lambda _fact: (_("换了首页的照片"), ""),
-    "redacted": lambda _fact: (_("删除了首页的照片"), ""),
-    "sign_planned": lambda fact: (_("要在%(name)s立一块%(what)s") % _build_street_sign_text_params(fact), ""),
-    "sign_put_up": lambda fact: (_("在%(name)s立了一块%(what)s") % _build_street_sign_text_params(fact), ""),
-    "sign_renewed": lambda fact: (_("%(name)s的%(what)s换了新的") % _build_street_sign_text_params(fact), ""),
-    "sign_taken_down": lambda fact: (_("拆了%(name)s的%(what)s") % _build_street_sign_text_params(fact), ""),
+    "face_chosen": lambda fact: (_("已设定社区标识"), fact["name"]),
+    "home_photo_set": lambda _fact: (_("已更换首页照片"), ""),
+    "redacted": lambda _fact: (_("已删除首页照片"), ""),
+    "sign_planned": lambda fact: (_("计划在%(name)s安装%(what)s") % _build_street_sign_text_params(fact), ""),
+    "sign_put_up": lambda fact: (_("已在%(name)s安装%(what)s") % _build_street_sign_text_params(fact), ""),
+    "sign_renewed": lambda fact: (_("已更换%(name)s的%(what)s") % _build_street_sign_text_params(fact), ""),
+    "sign_taken_down": lambda fact: (_("已拆除%(name)s的%(what)s") % _build_street_sign_text_params(fact), ""),
 }
 
 
@@ -67,7 +67,7 @@ def _verify_logos() -> Iterator[int | Finding]:
         told[path] = json.loads(payload)
     for row in Identity.objects.order_by("pk"):
         if told.get(row.place_path) != build_logo_payload(row):
-            yield Finding(row.name, "社区的样子和台账不一致")
+            yield Finding(row.name, "社区标识与台账不一致")
         yield 1
 
 
@@ -83,4 +83,4 @@ def register_branding() -> None:
     gate.register(Identity, gate.PublicPolicy(PUBLISH_PERMISSION))
     gate.register(Sign, SignPolicy())
     entry_text.register((KIND,), describe_branding_entry)
-    checks.register(checks.Check("社区的样子", Identity.objects.count, _verify_logos))
+    checks.register(checks.Check("社区标识", Identity.objects.count, _verify_logos))

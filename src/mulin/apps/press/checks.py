@@ -31,12 +31,12 @@ def _verify_articles() -> Iterator[int | Finding]:
         except (Refusal, KeyError):
             state = ""
         if state != article.state:
-            yield Finding(article.thread.number, "文章现在的样子和台账里记的对不上")
+            yield Finding(article.thread.number, "文章当前内容与台账不一致")
         if article.state == State.PUBLISHED and content.get(article.thread_id) != article.digest:
-            yield Finding(article.thread.number, "文章发布以后改动过，却没有写更正")
+            yield Finding(article.thread.number, "文章发布后有改动，但没有更正说明")
         hung = {"article_hung", "article_reviewed"}.intersection(verbs[article.thread_id]) == {"article_hung"}
         if hung and article.unreviewed_at is None:
-            yield Finding(article.thread.number, "紧急公告没有人看过，却不在等人看")
+            yield Finding(article.thread.number, "紧急公告未经审核，也未列入待补审")
         yield 1
 
 

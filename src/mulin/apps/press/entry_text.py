@@ -11,37 +11,37 @@ from mulin.core.records import entry_text
 from mulin.core.records.writing import EntryData
 
 ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
-    "article_begun": lambda _fact: (_("在写一篇文章"), ""),
-    "article_photo": lambda _fact: (_("文章加了一张照片"), ""),
-    "article_sent": lambda _fact: (_("文章写好了，请别人看"), ""),
-    "article_returned": lambda _fact: (_("文章还要改"), ""),
-    "article_approved": lambda _fact: (_("文章有人看过了，到日子就发布"), ""),
-    "article_published": lambda _fact: (_("发布了文章"), ""),
-    "article_corrected": lambda fact: (_("更正了文章"), fact["correction"]),
-    "article_withdrawn": lambda fact: (_("撤下了文章"), fact["why"]),
-    "article_dropped": lambda _fact: (_("这篇文章不写了"), ""),
-    "article_hung": lambda _fact: (_("紧急公告先发布了，当天请别人看"), ""),
-    "article_reviewed": lambda _fact: (_("发布的内容有别人看过了"), ""),
-    "article_masked": lambda _fact: (_("文章去掉了照片的说明或名字"), ""),
-    "issue_recalled": lambda fact: (_("%(name)s第 %(issue)s 期去掉了照片或名字") % fact, ""),
+    "article_begun": lambda _fact: (_("已新建稿件"), ""),
+    "article_photo": lambda _fact: (_("文章已添加照片"), ""),
+    "article_sent": lambda _fact: (_("文章已提交审核"), ""),
+    "article_returned": lambda _fact: (_("文章已退回修改"), ""),
+    "article_approved": lambda _fact: (_("文章审核通过，将定时发布"), ""),
+    "article_published": lambda _fact: (_("文章已发布"), ""),
+    "article_corrected": lambda fact: (_("文章已更正"), fact["correction"]),
+    "article_withdrawn": lambda fact: (_("文章已撤稿"), fact["why"]),
+    "article_dropped": lambda _fact: (_("稿件已作废"), ""),
+    "article_hung": lambda _fact: (_("紧急公告已先行发布，当天补审"), ""),
+    "article_reviewed": lambda _fact: (_("已发布的内容通过补审"), ""),
+    "article_masked": lambda _fact: (_("已删除文章中的照片说明或姓名"), ""),
+    "issue_recalled": lambda fact: (_("%(name)s第 %(issue)s 期已删除照片或姓名") % fact, ""),
     "issue_reprinted": lambda fact: (
-        _("%(name)s第 %(issue)s 期重新排好了") % fact,
+        _("%(name)s第 %(issue)s 期已重新排版") % fact,
         _("报纸的 SHA-256：%(sha256)s") % {"sha256": fact["files"]["paper"]},
     ),
     "issue_printed": lambda fact: (
-        _("出版了%(name)s第 %(issue)s 期，%(pages)s 版") % fact,
+        _("%(name)s第 %(issue)s 期已出版，共 %(pages)s 版") % fact,
         _("报纸的 SHA-256：%(sha256)s") % {"sha256": fact["files"]["paper"]},
     ),
-    "issue_taken_back": lambda fact: (_("%(name)s第 %(issue)s 期撤回了，改好再出") % fact, ""),
+    "issue_taken_back": lambda fact: (_("%(name)s第 %(issue)s 期已撤回修改") % fact, ""),
     "issue_photo_gone": lambda fact: (
-        _("%(name)s第 %(issue)s 期去掉了一张照片") % fact,
+        _("%(name)s第 %(issue)s 期已删除一张照片") % fact,
         _("报纸的 SHA-256：%(sha256)s") % {"sha256": fact["files"]["paper"]},
     ),
     "issue_corrected": lambda fact: (
-        _("更正了%(name)s第 %(issue)s 期的“%(piece)s”") % fact,
+        _("已更正%(name)s第 %(issue)s 期的“%(piece)s”") % fact,
         fact["text"],
     ),
-    "redacted": lambda _fact: (_("去掉了一张照片或一个文件"), ""),
+    "redacted": lambda _fact: (_("已删除一张照片或一个文件"), ""),
 }
 
 

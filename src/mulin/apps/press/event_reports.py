@@ -30,7 +30,7 @@ class EventReportForm(TokenForm):
         label=gettext_lazy("随报道公开的照片"),
         required=False,
         widget=forms.CheckboxSelectMultiple,
-        help_text=gettext_lazy("只勾认不出人的。认得出人的，请在草稿里添加并登记本人同意。"),
+        help_text=gettext_lazy("仅勾选没有可辨认人员的照片。其他照片请在草稿中添加，并登记本人同意。"),
     )
 
     def __init__(self, *args: Any, event: Event) -> None:
@@ -76,7 +76,7 @@ def _build_report_action(request: Request, event: Event) -> dict[str, Action]:
         _("写成报道"),
         partial(_create_draft, request, event),
         partial(EventReportForm, event=event),
-        note=_("先生成草稿，不含姓名；审核发布后才公开。"),
+        note=_("将生成不含姓名的草稿，审核发布后才公开。"),
         success=_("草稿已保存。"),
         button=_("生成草稿"),
         icon="newspaper",

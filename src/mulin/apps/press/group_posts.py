@@ -28,7 +28,7 @@ def build_article_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPos
         title=row.heading,
         text=shorten_text(text, LONGEST_TEXT if row.kind == Kind.NOTICE else STORY_LEAD),
         facts=[(_("请注意"), _("已过期"))] if expired else [],
-        call=_("看全文"),
+        call=_("阅读全文"),
     )
 
 

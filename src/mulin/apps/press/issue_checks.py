@@ -30,9 +30,9 @@ def _verify_printed_issues() -> Iterator[int | Finding]:
     for issue in Issue.objects.exclude(printed_at=None).prefetch_related("outputs__file").defer("content", "sheet"):
         files = {output.kind: output.file.sha256 for output in issue.outputs.all()}
         if said.pop((issue.place_path, issue.number), None) != files:
-            yield Finding(str(issue), "报纸的文件和台账里记的不是同一份")
+            yield Finding(str(issue), "报纸文件与台账不一致")
         yield 1
-    yield from (Finding(f"{path} {number}", "台账里出版过的报纸不见了") for path, number in said)
+    yield from (Finding(f"{path} {number}", "台账中已出版的报纸缺失") for path, number in said)
 
 
 def register_issue_checks() -> None:

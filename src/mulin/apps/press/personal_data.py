@@ -24,7 +24,7 @@ def _list_person_photos(person: Person) -> QuerySet[Photo]:
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for photo in _list_person_photos(person):
-        yield PersonalDataRow(photo.at, _("有您的照片"), photo.alt, photo.file.thread.number)
+        yield PersonalDataRow(photo.at, _("含有您的照片"), photo.alt, photo.file.thread.number)
     for praise in Praise.objects.filter(person=person).select_related("article__thread").order_by("pk"):
         yield PersonalDataRow(
             praise.article.made_at, _("表扬您的文章"), praise.article.title, praise.article.thread.number

@@ -29,19 +29,19 @@ def render_working_method_pdf(
     written = format_english_date if is_english_active() else format_chinese_date
     blocks: list[Block] = [
         typeset.Paragraph(card.problem),
-        typeset.Heading(_("怎么做")),
+        typeset.Heading(_("具体做法")),
         typeset.Points([typeset.Point(step) for step in card.steps]),
-        typeset.Heading(_("要准备什么")),
+        typeset.Heading(_("所需条件")),
         typeset.Facts([(str(PARTS[name][0]), getattr(card, name)) for name in ("people", "cost")]),
-        typeset.Heading(_("做成了什么")),
+        typeset.Heading(_("取得的成效")),
         typeset.Paragraph(card.result),
     ]
     counted = [f"{one.title} {one.value}" for one in told if one.value]
     if counted:
-        until = _("到 %(day)s 为止的一年") % {"day": written(told[0].until)}
+        until = _("截至%(day)s的一年内") % {"day": written(told[0].until)}
         blocks.append(typeset.Facts([(until, " · ".join(counted))]))
     if method.came_from:
-        learnt = _("从%(place)s的“%(title)s”学来。") % {"place": method.came_from.whose, "title": method.came_from}
+        learnt = _("借鉴自%(place)s的“%(title)s”。") % {"place": method.came_from.whose, "title": method.came_from}
         blocks.append(typeset.Framed(learnt, card.why))
     piece = typeset.Poster(
         community=method.whose,
@@ -51,7 +51,7 @@ def render_working_method_pdf(
         day=today,
         phone=choose_duty_phone(method.place, find_subdistrict()),
         link=request.build_absolute_uri(reverse("press:method", args=[method.thread.number])),
-        scan=_("扫一扫，看现在的数字"),
+        scan=_("扫码查看最新数据"),
         number=method.thread.number,
         english=is_english_active(),
     )

@@ -24,11 +24,11 @@ from mulin.core.refusals import Refusal
 WRITE = "press.write"
 KIND = "method"
 ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
-    "method_written": lambda _fact: (_("在写一张工作法"), ""),
-    "method_copied": lambda fact: (_("学了 %(from)s 的工作法，在改成适合这里的") % fact, ""),
-    "method_shown": lambda _fact: (_("把工作法给大家看了"), ""),
-    "method_withdrawn": lambda _fact: (_("收回了工作法"), ""),
-    "method_brought": lambda fact: (_("从%(home)s读来一张工作法") % fact, ""),
+    "method_written": lambda _fact: (_("已新建工作法"), ""),
+    "method_copied": lambda fact: (_("已借鉴工作法 %(from)s，正在调整") % fact, ""),
+    "method_shown": lambda _fact: (_("工作法已公开"), ""),
+    "method_withdrawn": lambda _fact: (_("工作法已撤回"), ""),
+    "method_brought": lambda fact: (_("已从%(home)s导入工作法") % fact, ""),
 }
 
 
@@ -68,7 +68,7 @@ def _verify_working_methods() -> Iterator[int | Finding]:
         except (Refusal, KeyError):
             state = ""
         if state != method.state or (state == SHOWN and content != method.digest):
-            yield Finding(method.thread.number, "工作法和台账里记的对不上")
+            yield Finding(method.thread.number, "工作法与台账不一致")
         yield 1
 
 

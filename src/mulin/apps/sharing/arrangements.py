@@ -78,15 +78,13 @@ def _list_station_arrangements(today: date) -> Iterator[Arrangement]:
         name = station.facility.name
         (count, first) = busy[station.pk]
         own = offices[station.group_id]
-        text = f"{name}停用了。借着的、留好的都请先别去，怎么还、怎么拿，请打电话问社区。"
+        text = f"{name}已停用，请暂勿前往。如需归还或领取，请致电社区。"
         obstacle = None
         if is_permanently_closed(station.facility, today):
-            obstacle = Obstacle(
-                Cause.STATION_CLOSED, _build_obstacle_message(text, "停用了，借还请先打电话问社区", name)
-            )
+            obstacle = Obstacle(Cause.STATION_CLOSED, _build_obstacle_message(text, "已停用，借还请先致电社区", name))
         elif not _has_active_station_keeper(station.group, own, today + DAY):
-            text = f"{name}眼下没有人值守。去借、去还以前，请先打电话问社区。"
-            obstacle = Obstacle(Cause.NO_KEEPER, _build_obstacle_message(text, "没有人值守，去以前请先打电话", name))
+            text = f"{name}暂时无人值守，借还前请先致电社区。"
+            obstacle = Obstacle(Cause.NO_KEEPER, _build_obstacle_message(text, "暂无人值守，前往前请先来电", name))
         yield Arrangement(
             key=f"station/{station.uuid}",
             title=name,
@@ -100,7 +98,7 @@ def _list_station_arrangements(today: date) -> Iterator[Arrangement]:
             rests_on={(Facility, station.facility_id), (Group, station.group_id), *((Office, one.pk) for one in own)},
             obstacle=obstacle,
             people=partial(_list_borrowers, station),
-            all_clear=_build_obstacle_message(f"{name}照常开了，可以去借、去还。", "照常开了，可以去借还", name),
+            all_clear=_build_obstacle_message(f"{name}已恢复开放，可正常借还。", "已恢复开放，可正常借还", name),
             link=reverse("sharing:mine"),
         )
 
@@ -155,8 +153,8 @@ def _find_book_obstacle(shelf: _ItemStock, loan: Loan, place: int, today: date) 
     due = {one.copy_id: one.due_on for one in shelf.out}
     usable = [one for one in shelf.copies if one.state in {Copy.State.KEPT, Copy.State.TRAVELLING}]
     if not usable:
-        text = f"您在{station}等的书坏了、丢了或者不再外借，眼下借不到。再有了就给您留着。"
-        return Obstacle(Cause.NO_COPY, _build_obstacle_message(text, "您等的书眼下借不到了", station))
+        text = f"您在{station}预约的书因损坏、遗失或下架，暂时无法借阅。有书后将为您预留。"
+        return Obstacle(Cause.NO_COPY, _build_obstacle_message(text, "您预约的书暂时无法借阅", station))
     if any(one.state == Copy.State.TRAVELLING and one.box and one.box.target_id == loan.station_id for one in usable):
         return None
     here = [one for one in usable if one.station_id == loan.station_id and one.state == Copy.State.KEPT]
@@ -165,17 +163,17 @@ def _find_book_obstacle(shelf: _ItemStock, loan: Loan, place: int, today: date) 
     free = [one for one in free if one.home_id == loan.station_id or not here]
     if place < len(free):
         there = free[place].station.facility.name
-        text = f"您等的书现在在{there}。社区会设法送回{station}，到了给您留着；您也可以直接去那里借。"
+        text = f"您预约的书目前在{there}，社区会设法调回{station}并为您预留，您也可以直接前往借阅。"
         return Obstacle(
             Cause.ELSEWHERE,
-            MessageWording(text, ShortMessage("书在别处，送回来就留着", title="您等的书", note=f"现在在{there}")),
+            MessageWording(text, ShortMessage("书在别处，调回后为您预留", title="您预约的书", note=f"目前在{there}")),
         )
     if not here:
-        text = f"您等的书眼下不在{station}，社区会设法调回来，到了给您留着。"
-        return Obstacle(Cause.ELSEWHERE, _build_obstacle_message(text, "您等的书在别处，到了就留着", station))
+        text = f"您预约的书目前不在{station}，社区会设法调回并为您预留。"
+        return Obstacle(Cause.ELSEWHERE, _build_obstacle_message(text, "您预约的书在别处，调回后预留", station))
     if place == 0 and all(due.get(one.pk, today) + GRACE < today for one in here):
-        text = f"您在{station}等的书，上一位过了日子还没有还，社区在催。还回来就给您留着。"
-        return Obstacle(Cause.NOT_BACK, _build_obstacle_message(text, "您等的书还没有还回来，在催", station))
+        text = f"您在{station}预约的书，上一位读者逾期未还，社区正在催还，归还后将为您预留。"
+        return Obstacle(Cause.NOT_BACK, _build_obstacle_message(text, "您预约的书尚未归还，正在催还", station))
     return None
 
 
@@ -188,7 +186,7 @@ def _list_book_arrangements(shelf: _ItemStock, today: date) -> Iterator[Arrangem
             obstacle = _find_book_obstacle(shelf, loan, queue[loan.station_id], today)
             queue[loan.station_id] += 1
             all_clear = _build_obstacle_message(
-                f"您在{station}等的书有着落了，轮到您就留着。", "您等的书有着落了", station
+                f"您在{station}预约的书已恢复借阅，轮到您时将为您预留。", "您预约的书已恢复借阅", station
             )
             yield replace(
                 _build_loan_arrangement(loan, station, loan.due_on, obstacle, all_clear, today=today),
@@ -211,17 +209,17 @@ def _find_reservation_obstacle(
     stock = sum(one.state == Copy.State.KEPT for one in shelf.copies)
     first = to_local_date(get_requested_loan_period(loan)[0])
     if count_spare_copies(stock, ahead, *get_item_unavailable_period(loan), now) <= 0:
-        text = f"给您留的“{title}”坏了、丢了或者不再外借，怕是借不成。先别白跑，来以前请打电话问{station}。"
-        return Obstacle(Cause.NO_COPY, _build_obstacle_message(text, "怕是借不成，来以前请先打电话", title))
+        text = f"您预约的“{title}”因损坏、遗失或下架，可能无法借出。前来领取前请先致电{station}。"
+        return Obstacle(Cause.NO_COPY, _build_obstacle_message(text, "可能无法借出，请先来电确认", title))
     out = [clone(one) for one in shelf.out if one.person_id != loan.person_id]
     for one in out:
         if one.due_on < today:  # nobody knows when it will come
             one.due_on = open_days.calendar.add_working_days(today, WARNING_WORKING_DAYS)
             one.ends_at = end_of_day(one.due_on)
     if count_spare_copies(stock, [*ahead, *out], *get_item_unavailable_period(loan), now) <= 0:
-        text = f"{format_chinese_date(first)}给您留的“{title}”现在不在{station}，别人借着，到时候怕还不回来。"
-        text += "先别白跑，来以前请打电话问一问。"
-        return Obstacle(Cause.NOT_BACK, _build_obstacle_message(text, "别人还借着，来以前请先打电话", title))
+        text = f"您预约{format_chinese_date(first)}使用的“{title}”仍被他人借用，可能无法按时还回{station}。"
+        text += "前来领取前请先电话确认。"
+        return Obstacle(Cause.NOT_BACK, _build_obstacle_message(text, "他人尚未归还，请先来电确认", title))
     fetch_on = loan.fetch_on
     if (
         fetch_on
@@ -229,8 +227,8 @@ def _find_reservation_obstacle(
         and to_local_date(loan.asked_at) < first
         and not open_days.is_open_on(loan.station.facility, fetch_on)
     ):
-        text = f"{station}到{format_chinese_date(first)}都不开门，给您留的“{title}”拿不了。请打电话另约。"
-        return Obstacle(Cause.STATION_SHUT, _build_obstacle_message(text, "那天不开门，请打电话另约", title))
+        text = f"{station}到{format_chinese_date(first)}都不开放，您预约的“{title}”无法领取，请来电改约。"
+        return Obstacle(Cause.STATION_SHUT, _build_obstacle_message(text, "当天不开放，请来电改约", title))
     return None
 
 
@@ -257,7 +255,7 @@ def _list_reservation_arrangements(
                 requests[loan.series] = loan, obstacle
     for loan, obstacle in requests.values():
         all_clear = _build_obstacle_message(
-            f"给您留的“{title}”可以借了，照约好的日子来。", "可以借了，照约好的日子来", title
+            f"您预约的“{title}”已可借用，请按预约日期领取。", "已可借用，请按预约日期领取", title
         )
         one = _build_loan_arrangement(
             loan,

@@ -21,21 +21,21 @@ def _verify_loans() -> Iterator[int | Finding]:
     book = Q(item__kind=ItemKind.BOOK)
     free = Copy.objects.filter(~is_taken, item=OuterRef("item"), station=OuterRef("station"), state=Copy.State.KEPT)
     wrong = {
-        "借出或者留好了，却没有写是哪一件": Q(copy=None) & (Q(state=State.OUT) | (Q(state=State.READY) & book)),
-        "借的那一件不是这个条目的": Q(copy__isnull=False) & ~Q(copy__item=F("item")),
-        "借着的那一件又记着丢了、剔除了或者在路上": Q(state__in=HOLDING_STATES, copy__isnull=False)
+        "已借出或已预留，但未记录是哪一件": Q(copy=None) & (Q(state=State.OUT) | (Q(state=State.READY) & book)),
+        "所借的馆藏不属于该条目": Q(copy__isnull=False) & ~Q(copy__item=F("item")),
+        "在借的馆藏同时记为遗失、剔除或运送中": Q(state__in=HOLDING_STATES, copy__isnull=False)
         & ~Q(copy__state__in=(Copy.State.KEPT, Copy.State.BROKEN)),
-        "架上有书，读者却还在等": Q(Exists(free), state=State.ASKED) & book,
-        "已经结束，却没有写哪天，不会忘掉是谁": Q(closed_at=None) & ~Q(state__in=OPEN_STATES),
+        "有书在架，但读者仍在排队": Q(Exists(free), state=State.ASKED) & book,
+        "借用已结束但缺少结束日期，无法按期匿名": Q(closed_at=None) & ~Q(state__in=OPEN_STATES),
     }
     for what, rows in wrong.items():
         yield from (Finding(str(uuid), what) for uuid in Loan.objects.filter(rows).values_list("uuid", flat=True))
     held = Counter(
         Loan.objects.filter(state__in=HOLDING_STATES, copy__isnull=False).values_list("copy", "copy__barcode")
     )
-    yield from (Finding(code, "同时给了两个人") for (_key, code), count in held.items() if count > 1)
+    yield from (Finding(code, "同时借给或预留给两人") for (_key, code), count in held.items() if count > 1)
     adrift = Copy.objects.filter(state=Copy.State.TRAVELLING, box__sent_at=None)
-    yield from (Finding(code, "记着在路上，却不在送出的书箱里") for code in adrift.values_list("barcode", flat=True))
+    yield from (Finding(code, "记为运送中，但不在已发出的书箱内") for code in adrift.values_list("barcode", flat=True))
     yield Loan.objects.count()
 
 
@@ -52,7 +52,7 @@ def _verify_room_bookings() -> Iterator[int | Finding]:
                 if one.overlaps(other) and ours & {one.what, other.what}:
                     yield Finding(
                         names[room],
-                        f"同一个时候给了两家：{bookings.describe_booking(one)}；{bookings.describe_booking(other)}",
+                        f"同一时段重复预约：{bookings.describe_booking(one)}；{bookings.describe_booking(other)}",
                     )
     yield len(names)
 

@@ -12,13 +12,13 @@ from mulin.core.records.writing import EntryData
 
 TRANSLATED_NAMES = {"name": FACILITY_NAMES, "source": FACILITY_NAMES, "target": FACILITY_NAMES, "group": NAMES}
 ENTRY_TEXTS = {
-    "station_kept": _("%(name)s可以借东西，由%(group)s管"),
-    "lending_ruled": _("定了借用的规矩：一次最多 %(most)s 件，%(days)s 天"),
-    "thing_photographed": _("%(name)s拍了一件东西"),
-    "box_sent": _("%(source)s给%(target)s送去一箱书，%(count)s 本"),
-    "box_arrived": _("%(target)s收到%(source)s的一箱书，%(count)s 本"),
-    "stock_taken": _("%(name)s盘点完了：看到 %(seen)s 件，%(missing)s 件没找到"),
-    "redacted": _("删掉了一张照片"),
+    "station_kept": _("%(name)s已开设借用点，由%(group)s管理"),
+    "lending_ruled": _("已设定借用规则：每次最多 %(most)s 件，借期 %(days)s 天"),
+    "thing_photographed": _("%(name)s已上传物品照片"),
+    "box_sent": _("%(source)s已向%(target)s发出书箱，共 %(count)s 册"),
+    "box_arrived": _("%(target)s已签收%(source)s的书箱，共 %(count)s 册"),
+    "stock_taken": _("%(name)s已完成盘点：已盘 %(seen)s 件，未找到 %(missing)s 件"),
+    "redacted": _("已删除一张照片"),
 }
 
 

@@ -20,7 +20,7 @@ from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.records.attachments import BYTES
 
 MOST_SCANS = 300
-CHOOSE = _("请选一个")
+CHOOSE = _("请选择")
 COPY_STATES = {
     Copy.State.KEPT: _("正常"),
     Copy.State.TRAVELLING: _("运送中"),
@@ -80,7 +80,7 @@ class ScanForm(forms.Form):
     """The form for scanned or typed codes, or a photo of them; the cleaned data has the list `scans`."""
 
     code = ParsedTextField(_("扫描卡号或条码"), 2000, widget=forms.TextInput(attrs=_SCANNER_ATTRS))
-    photo = PhotoField(_("没有扫码枪？拍条码"), camera=True)
+    photo = PhotoField(_("没有扫码枪？拍照识别"), camera=True)
 
     def __init__(self, *args: Any, label: Any = "", **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -99,7 +99,7 @@ class ScanForm(forms.Form):
             else []
         )
         if len(scans) > MOST_SCANS:
-            raise forms.ValidationError(_("一次最多 300 个条码，请分几次存。"))
+            raise forms.ValidationError(_("每次最多 300 个条码，请分批保存。"))
         return data | {"scans": scans}
 
 
@@ -107,7 +107,7 @@ class BulkScanForm(ScanForm):
     """The form for many scans at once, one per line, so that the scanner's Enter does not submit it."""
 
     code = ParsedTextField(
-        _("一本接一本扫，一行一个"), 20_000, str, widget=forms.Textarea(attrs={**_SCANNER_ATTRS, "rows": 6})
+        _("连续扫描条码，每行一个"), 20_000, str, widget=forms.Textarea(attrs={**_SCANNER_ATTRS, "rows": 6})
     )
 
     def split_input(self, text: str) -> list[str]:
@@ -128,10 +128,10 @@ class ItemForm(QuerysetChoiceForm):
         _("分类或索书号"), 60, call_numbers.parse_call_number, widget=forms.TextInput(attrs={"list": "classes"})
     )
     isbn = ParsedTextField(_("书号（ISBN）"), 40, codes.require_valid_isbn)
-    about = ParsedTextField(_("说明"), 300, help_text=_("大家都看得到：多大、怎么用、要注意什么"))
-    facility = _build_uuid_choice_field(_("对应的场地设施"), _("不是场地"), required=False)
-    picture = PhotoField(_("照片（不要拍到人）"))
-    barcode = ParsedTextField(_("原有条码"), 60, codes.parse_barcode, help_text=_("空着就给一个新的，过后打印标签"))
+    about = ParsedTextField(_("说明"), 300, help_text=_("对外公开，可填写规格、用法和注意事项"))
+    facility = _build_uuid_choice_field(_("对应的场地设施"), _("非场地"), required=False)
+    picture = PhotoField(_("照片（请勿拍到人）"))
+    barcode = ParsedTextField(_("原有条码"), 60, codes.parse_barcode, help_text=_("留空则自动生成，之后可打印标签"))
     count = WholeNumberField(label=_("数量"), initial=1, min_value=1, max_value=MOST_COPIES)
 
     def __init__(self, *args: Any, book: bool, rooms: QuerySet[Any] | None = None, new: bool, **kwargs: Any) -> None:
@@ -167,18 +167,18 @@ class LoanRequestForm(QuerysetChoiceForm):
     """The form for requesting a book at a station, or a thing for some days; a keeper names the borrower."""
 
     key = TokenField(required=False)
-    reader = ParsedTextField(_("替谁借"), 300, help_text=_("扫邻里卡，或者写姓名和门牌；自己借就空着"))
-    station = _build_uuid_choice_field(_("到哪里拿"), None)
-    to_door = forms.BooleanField(label=_("出门不方便，请邻居送上门"), required=False)
-    first = DayField(label=_("哪天要"))
-    last = DayField(label=_("用到哪天"), required=False, help_text=_("只用一天就空着"))
-    begins = ClockField(label=_("几点开始"), required=False)
-    ends = ClockField(label=_("几点结束"), required=False)
+    reader = ParsedTextField(_("借用人"), 300, help_text=_("扫描邻里卡，或填写姓名和门牌；本人借用可留空"))
+    station = _build_uuid_choice_field(_("领取地点"), None)
+    to_door = forms.BooleanField(label=_("出行不便，请邻居送上门"), required=False)
+    first = DayField(label=_("开始日期"))
+    last = DayField(label=_("结束日期"), required=False, help_text=_("只用一天可留空"))
+    begins = ClockField(label=_("开始时间"), required=False)
+    ends = ClockField(label=_("结束时间"), required=False)
     weeks = WholeNumberField(
-        label=_("连着几周"), help_text=_("每周这个时候都要才写"), required=False, min_value=1, max_value=MOST_WEEKS
+        label=_("连续周数"), help_text=_("每周同一时间使用时填写"), required=False, min_value=1, max_value=MOST_WEEKS
     )
-    group = _build_uuid_choice_field(_("替哪个组织借"), _("自己家用"), required=False)
-    words = ParsedTextField(_("做什么用"), 200, help_text=_("只有管理的人看得到"))
+    group = _build_uuid_choice_field(_("借用组织"), _("家庭自用"), required=False)
+    words = ParsedTextField(_("用途"), 200, help_text=_("仅借用点管理员可见"))
     anyway = forms.BooleanField(label=_("超出规则，仍然借出"), required=False)
 
     def __init__(self, *args: Any, item: Item, keeper: bool, **kwargs: Any) -> None:
@@ -214,7 +214,7 @@ class ReturnConditionForm(forms.Form):
 class RenewalForm(forms.Form):
     """The form for renewing a loan, optionally overriding the rules."""
 
-    anyway = forms.BooleanField(label=_("超出规则也续借"), required=False)
+    anyway = forms.BooleanField(label=_("超出规则，仍然续借"), required=False)
 
 
 class DeclineReasonForm(forms.Form):
@@ -233,14 +233,14 @@ class BoxForm(QuerysetChoiceForm):
         initial=boxes.DEFAULT_BOX_SIZE,
         min_value=0,
         max_value=boxes.MAX_BOX_SIZE,
-        help_text=_("挑那边没有、这边最久没人借的；写 0 就自己扫"),
+        help_text=_("优先选取对方没有、本点最久未借出的图书；填 0 则手动扫码装箱"),
     )
 
 
 class FinishStocktakeForm(forms.Form):
     """The form for ending a stocktake, optionally writing off the missing copies."""
 
-    write_off = forms.BooleanField(label=_("未找到的登记为遗失（以后扫到会自动恢复）"), required=False)
+    write_off = forms.BooleanField(label=_("将未找到的登记为遗失（再次扫码时自动恢复）"), required=False)
 
 
 class StationForm(QuerysetChoiceForm):
@@ -256,17 +256,17 @@ class LendingRuleForm(QuerysetChoiceForm):
     key = TokenField(required=False)
     kind = forms.ChoiceField(label=_("类别"), choices=ItemKind.choices)
     barcode = ParsedTextField(_("仅适用于某件物品（条码）"), 60, codes.parse_barcode)
-    most = WholeNumberField(label=_("每人限借件数"), min_value=0, max_value=999, help_text=_("写 0 就是不外借"))
+    most = WholeNumberField(label=_("每人限借件数"), min_value=0, max_value=999, help_text=_("填 0 表示不外借"))
     days = WholeNumberField(label=_("借期（天）"), min_value=1, max_value=366)
     renewals = WholeNumberField(label=_("续借次数"), min_value=0, max_value=99, initial=1)
     least_age = WholeNumberField(label=_("最低年龄"), min_value=0, max_value=99)
     starts_on = DayField(label=_("生效日期"))
     source = ParsedTextField(_("依据"), 200, required=True)
-    everywhere = forms.BooleanField(label=_("适用于全街道"), required=False)
+    everywhere = forms.BooleanField(label=_("适用于所有借用点"), required=False)
 
 
 class LabelsForm(forms.Form):
     """The form for choosing which batch of barcode labels to print."""
 
     since = DayField(label=_("入库起始日期"))
-    part = WholeNumberField(label=_("第几批（一批 10 页，240 张）"), initial=1, min_value=1, max_value=1000)
+    part = WholeNumberField(label=_("批次（每批 10 页，240 张）"), initial=1, min_value=1, max_value=1000)

@@ -56,13 +56,13 @@ def _save_reservations_for_undo(work: DepartureContext) -> None:
                     for one in list_office_holders(group, to_local_date(work.now)).select_related("person")
                     if one.person
                 ],
-                f"替“{group.name}”借{loan.item}的人不能再经手了，预约已取消。还要用，请另找一位重新约。",
-                undone=f"先前通知错了：“{group.name}”借{loan.item}的预约照旧。",
+                f"代“{group.name}”借用{loan.item}的经办人已无法办理，预约已取消。如仍需使用，请另派一人重新预约。",
+                undone=f"此前通知有误：“{group.name}”借用{loan.item}的预约仍然有效。",
                 subject=str(loan.series),
             )
             work.open_vacancy(
                 format_replacement_borrower_key(group.pk, loan.item_id),
-                f"替{group.name}借{loan.item}的人",
+                f"{group.name}借用{loan.item}的经办人",
                 place_path=group.place_path,
                 url=reverse("sharing:item", args=[loan.item.uuid]),
                 url_verb="things.lend",
@@ -100,7 +100,7 @@ def _restore_reserved_date(work: DepartureUndoContext, loan: Loan) -> None:
     loan.save()
     notices.notify_borrower(loan, notices.MISSED, work.now)
     work.replaced.add(str(loan.series))
-    said = _("%(day)s的%(thing)s这期间给了别人，没有恢复；会通知本人。")
+    said = _("%(day)s的%(thing)s期间已被他人预约，未能恢复，将通知本人。")
     work.add_warning(said % {"day": format_short_date(to_local_date(loan.starts_at or work.now)), "thing": loan.item})
 
 
@@ -142,7 +142,7 @@ def _restore_queue_position(work: DepartureUndoContext, loan: Loan, *, was_ready
     if was_ready and Loan.objects.filter(pk=loan.pk, state=State.ASKED).exists():
         notices.withdraw_loan_notices(loan, work.now)
         notices.notify_borrower(loan, notices.NO_LONGER_THERE, work.now)
-        work.add_warning(_("给本人留的书这期间借给了别人。本人按原来的先后接着等；会通知本人。"))
+        work.add_warning(_("原预留的图书期间已借给他人。该居民按原顺序继续排队，将通知本人。"))
 
 
 def _requeue_loan(loan: Loan, until: date, now: datetime, *, tell: bool) -> None:
@@ -198,7 +198,7 @@ def requeue_after_unmerge(work: MergeContext) -> None:
 
 def _describe_departing_person_requests(person: Person, now: datetime) -> Iterator[str]:
     if n := _list_waiting_loans(now).filter(person=person).values("series").distinct().count():
-        yield _("借书借物的预约：%(n)s 项") % {"n": n}
+        yield _("图书和物品预约：%(n)s 项") % {"n": n}
 
 
 life_events.register(

@@ -26,7 +26,7 @@ def list_new_book_stories(span: NewsPeriod) -> Iterator[Story]:
     where = "、".join(sorted(set(rows.order_by().values_list("station__facility__name", flat=True))))
     text = (
         f"{where}新上架{format_chinese_count(count)}本书，有{titles}。",
-        "带上邻里卡就能借，没有卡报姓名和门牌也行。出门不方便的，打个电话，邻居给您送上门。",
+        "凭邻里卡或报姓名、门牌即可借阅。出行不便的居民可来电预约，由邻居送书上门。",
     )
     link = reverse("sharing:catalogue")
     yield Story(key="new-books", section=NEARBY, title="新书上架", text=text, weight=3, place_path=span.path, link=link)
@@ -40,4 +40,4 @@ def _count_publishable_loans(place: str, since: date, until: date) -> int | None
 
 def register_news() -> None:
     news.register("sharing", list_new_book_stories)
-    figures.register(figures.QuotableFigure("loans", _("借出书和东西的次数"), _count_publishable_loans))
+    figures.register(figures.QuotableFigure("loans", _("图书和物品借出次数"), _count_publishable_loans))

@@ -50,7 +50,7 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
     for loan in rows.select_related("item", "person").order_by("due_on", "pk")[:MOST_ROWS]:
         if loan.person:
             by_person.setdefault(loan.person, []).append(loan)
-    require(by_person, _("没有该还没还的。"))
+    require(by_person, _("暂无逾期未还的记录。"))
     rings = viewer.can(stations.LEND_PERMISSION, station.place_path)
     table = [
         (
@@ -58,19 +58,19 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
                 [
                     person.name,
                     get_community_title(person.place_path),
-                    _("（已经不在这里住了）") if person.left_on else "",
+                    _("（已不在本地居住）") if person.left_on else "",
                 ]
             ),
-            (person.phone or _("没有留电话")) if rings else "",
+            (person.phone or _("未留电话")) if rings else "",
             " ".join(str(loan.item) for loan in hers)[:2000],
             format_short_date(hers[0].due_on),
             "",
         )
         for person, hers in by_person.items()
     ]
-    heads = ((_("谁"), 5), (_("电话"), 6), (_("借的什么"), 9), (_("该还的日子"), 4), (_("怎么说"), 4))
-    intro = [_("只是提醒，不罚款。借了什么只对本人说；这张纸用完请销毁。")]
-    intro += [] if rings else [_("电话号码只印在社工打印的名单上。")]
+    heads = ((_("借用人"), 5), (_("电话"), 6), (_("图书或物品"), 9), (_("到期日"), 4), (_("催还结果"), 4))
+    intro = [_("仅作提醒，不收罚款。借用内容只告知本人，本名单用后请销毁。")]
+    intro += [] if rings else [_("电话号码仅在社工打印的名单上显示。")]
     discloses = Disclosure(
         [one.uuid for one in by_person], "phone" if rings else "loans", gettext_noop("打电话提醒归还")
     )
@@ -80,7 +80,7 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
         "late",
         now,
         discloses,
-        title=_("该还没还"),
+        title=_("催还名单"),
         columns=columns,
         rows=table,
         intro=intro,
@@ -91,7 +91,7 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
 
 def _build_receipt_line(loan: Loan, times: int) -> typeset.Step:
     if loan.state == Loan.State.OUT:
-        when = _("%(day)s以前还") % {"day": format_short_date(loan.due_on)}
+        when = _("%(day)s前归还") % {"day": format_short_date(loan.due_on)}
     else:
         day = "" if loan.item.is_book else format_short_date(to_local_date(get_requested_loan_period(loan)[0]))
         when = " ".join([day, str(loan.get_state_display()), f"×{times}" if times > 1 else ""]).strip()
@@ -107,7 +107,7 @@ def render_loan_receipt(person: Person, rows: Sequence[Loan], now: datetime) -> 
     for station, steps in by_station.items():
         hours = opening_hours.describe_opening_hours(parse_opening_hours(station.facility.hours))
         blocks += [typeset.Heading(str(station)), typeset.Steps(steps), typeset.Paragraph(hours)]
-    blocks.append(typeset.Paragraph(_("来不及还，打个电话就能续借。") if by_station else _("现在没有借着的。")))
+    blocks.append(typeset.Paragraph(_("如不能按时归还，可来电续借。") if by_station else _("暂无在借的图书或物品。")))
     first = next(iter(by_station), None)
     path = first.place_path if first else person.place_path
     piece = typeset.LargePrint(
@@ -126,7 +126,7 @@ def render_loan_receipt(person: Person, rows: Sequence[Loan], now: datetime) -> 
 
 def render_copy_labels(copies: Sequence[Copy], station: Station) -> HttpResponse:
     """Render a PDF with a barcode and spine label for each copy."""
-    require(copies, _("那天以后没有登记这么多，没有标签可印。"))
+    require(copies, _("该批次没有可打印的标签，请核对日期和批次。"))
     pieces = [
         typeset.Label(title=copy.item.title[:40], owner=str(station), code=copy.barcode, spine=copy.item.call_number)
         for copy in copies
@@ -148,11 +148,11 @@ def render_new_books_poster(station: Station, address: str, now: datetime) -> Ht
     """Render a poster of the books that a station added in the last two months."""
     rows = catalogue.list_new_books(station.place_path, now - NEW_BOOK_PERIOD, now).filter(station=station)
     items = list(dict.fromkeys(copy.item for copy in rows[: 10 * MOST_NEW]))[:MOST_NEW]
-    require(items, _("这两个月没有新登记的书。"))
+    require(items, _("近两个月没有新书入库。"))
     blocks: list[Any] = [
         typeset.Steps([typeset.Step(str(item), f"{item.author} {item.call_number}"[-60:], "line") for item in items]),
         typeset.Paragraph(opening_hours.describe_opening_hours(parse_opening_hours(station.facility.hours))),
-        typeset.Paragraph(_("出门不方便的，打个电话，邻居给您送上门。")),
+        typeset.Paragraph(_("出行不便的居民可来电预约，由邻居送书上门。")),
     ]
     piece = typeset.LargePrint(
         title=_("新书上架"),
@@ -171,8 +171,6 @@ def render_missing_copies(stocktake: Stocktake, now: datetime) -> HttpResponse:
         (one.item.call_number, one.item.title, one.barcode, "")
         for one in stocktaking.list_missing_copies(stocktake)[:MOST_ROWS]
     ]
-    require(rows, _("都找到了。"))
-    columns = [Column(_("索书号"), 3), Column(_("名称"), 7), Column(_("条码"), 3), Column(_("找到了"), 2)]
-    return _render_list_pdf(
-        stocktake.station, "missing", now, NOBODY, title=_("盘点还没扫到的"), columns=columns, rows=rows
-    )
+    require(rows, _("已全部盘到。"))
+    columns = [Column(_("索书号"), 3), Column(_("名称"), 7), Column(_("条码"), 3), Column(_("已找到"), 2)]
+    return _render_list_pdf(stocktake.station, "missing", now, NOBODY, title=_("未盘清单"), columns=columns, rows=rows)

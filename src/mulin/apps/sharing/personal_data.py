@@ -35,7 +35,9 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         parts = (str(loan.item), str(loan.get_state_display()), loan.words, loan.answer, loan.look_out, loan.look_back)
         yield PersonalDataRow(loan.asked_at, _("借用"), " ".join(filter(None, parts)), loan.from_path)
     for turn in Turn.objects.filter(person=person).select_related("item").order_by("pk"):
-        yield PersonalDataRow(None, _("借过一次，用来排先后"), f"{turn.year} {turn.item}", turn.item.place_path)
+        yield PersonalDataRow(
+            None, _("借用记录一次（用于确定优先顺序）"), f"{turn.year} {turn.item}", turn.item.place_path
+        )
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
@@ -107,19 +109,19 @@ def register_personal_data() -> None:
             moves, settle=drop_merged_duplicate_requests, joined=assign_copies_after_merge, parted=requeue_after_unmerge
         ),
     )
-    source = gettext_lazy("借阅信息受保护（公共图书馆法第四十三条）；从还回来算起，天数是本地定的")
+    source = gettext_lazy("借阅信息受法律保护（《公共图书馆法》第四十三条）；自归还之日起算，天数为本地规定")
     retention.register(
         RetentionCategory(
             "sharing.borrowers",
-            gettext_lazy("谁借过什么"),
+            gettext_lazy("借用人信息"),
             RETENTION_DAYS,
             source,
             _list_expired_loans,
             _anonymize_loans,
         )
     )
-    source = gettext_lazy("只用来排当年的先后；从年底算起，天数是本地定的")
-    title = gettext_lazy("一年里借工具、车辆和场地的次数")
+    source = gettext_lazy("仅用于确定当年的优先顺序；自年底起算，天数为本地规定")
+    title = gettext_lazy("每年借用工具、车辆和场地的次数")
     retention.register(
         RetentionCategory("sharing.turns", title, 1, source, _list_expired_item_usage_records, retention.delete_rows)
     )

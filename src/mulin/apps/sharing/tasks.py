@@ -57,7 +57,7 @@ def register_tasks() -> None:
         ),
         tasks.TaskType(
             "sharing.late",
-            _("催还借用"),
+            _("催还"),
             LEND_PERMISSION,
             lambda viewer, now: _group_loans_by_station(viewer, build_overdue_filter(to_local_date(now))),
             day=Min("due_on"),

@@ -28,10 +28,10 @@ def _list_correctable_days(loan: Loan) -> list[CorrectableDate]:
 def _apply_date_correction(loan: Loan, was: Mapping[str, Any], writer: RegisterWriter) -> None:
     out = loan.out_at or writer.now
     until = loan.closed_at or writer.now
-    require(out <= until, _("归还的时间不能早于借出。"))
+    require(out <= until, _("归还时间不能早于借出时间。"))
     others = Loan.objects.filter(copy=loan.copy_id or 0, state__in=LENT_STATES).exclude(pk=loan.pk)
     overlapping = others.filter(Q(closed_at=None) | Q(closed_at__gt=out), out_at__lt=until)
-    require(not overlapping.exists(), _("那个时候这一件记着借给了别人，请先更正那一条。"))
+    require(not overlapping.exists(), _("该时段内此件已记为借给他人，请先更正那条记录。"))
     if "out_at" in was:
         loan.asked_at = out if loan.asked_at == was["out_at"] else min(loan.asked_at, out)
         if loan.starts_at == was["out_at"]:
@@ -51,7 +51,7 @@ register(
         may_correct=lambda loan, by: is_station_keeper(by, loan.station, timezone.now()),
         list_days=_list_correctable_days,
         follow=_apply_date_correction,
-        note=_("没有续借过的图书，应还日期随借出时间重新计算。"),
+        note=_("未续借过的图书，到期日将按借出时间重新计算。"),
         parent=attrgetter("item"),
     ),
 )

@@ -99,7 +99,7 @@ def _build_request_form(
         form.set_queryset("group", groups.order_by("place_path", "name"))
     if keeper and not request.viewer.person:
         form.fields["reader"].required = True
-        form.fields["reader"].help_text = _("扫邻里卡，或者写姓名和门牌")
+        form.fields["reader"].help_text = _("扫描邻里卡，或输入姓名和门牌")
     return form
 
 
@@ -111,12 +111,12 @@ def _submit_book_request(request: Request, item: Item, person: Person, data: dic
     )
     facts = {"name": person.name, "station": loan.station, "day": format_short_date(loan.due_on)}
     if loan.state == State.ASKED:
-        said = _("%(name)s排在第 %(place)s 位。书还回来就留着，社区会告诉一声。")
+        said = _("已为%(name)s预约，排第 %(place)s 位。图书归还后将预留，并由社区通知。")
         facts["place"] = loans.compute_queue_positions([item.pk])[loan.pk]
     elif loan.to_door:
-        said = _("给%(name)s留好了。社区找一位邻居送上门，送的人记爱心时间。")
+        said = _("已为%(name)s预留。社区将请邻居送书上门，并为其记录服务时长。")
     else:
-        said = _("给%(name)s留好了。请在%(day)s以前到%(station)s拿。")
+        said = _("已为%(name)s预留，请在%(day)s前到%(station)s领取。")
     messages.success(request, said % facts)
 
 
@@ -129,22 +129,22 @@ def _submit_reservation(request: Request, item: Item, person: Person, form: Loan
     )
     missed = [loan for loan in rows if loan.state == State.MISSED]
     days = _("、").join(format_short_date(to_local_date(get_requested_loan_period(loan)[0])) for loan in missed)
-    told = " ".join([_("%(days)s已经有人用，没有约上。") % {"days": days}, *(loan.answer for loan in missed[:3])])
+    told = " ".join([_("%(days)s已被占用，未能预约。") % {"days": days}, *(loan.answer for loan in missed[:3])])
     if (
         missed
         and item.facility
         and (free := bookings.list_free_rooms(*get_requested_loan_period(missed[0]), near=item.facility))
     ):
         rooms = _("、").join(room.title for room in free[: bookings.MOST_OFFERED])
-        told = f"{told} {_('这个时候还空着的：%(rooms)s。') % {'rooms': rooms}}"
+        told = f"{told} {_('该时段空闲的场地：%(rooms)s。') % {'rooms': rooms}}"
     if len(missed) == len(rows):
         form.add_error(None, told)
         return False
-    messages.success(request, _("记下了，等%(station)s答复。") % {"station": item.station})
+    messages.success(request, _("已提交，请等待%(station)s答复。") % {"station": item.station})
     first = next(loan for loan in rows if loan.state != State.MISSED)
     if first.fetch_on and first.has_other_days:
         days_open = {"fetch": format_short_date(first.fetch_on), "due": format_short_date(first.due_on)}
-        messages.info(request, _("照开门的日子，%(fetch)s来拿，%(due)s还。") % days_open)
+        messages.info(request, _("根据借用点的开放时间，请于%(fetch)s领取，%(due)s归还。") % days_open)
     if missed:
         messages.warning(request, told)
     return True
@@ -225,6 +225,6 @@ def show_lending_totals(request: Request) -> HttpResponse:
         "sums": yearly_totals.compute_annual_lending_totals(year),
         "least": yearly_totals.MIN_PUBLISHED_COUNT,
     }
-    context["ways"] = (_("城里借给村里"), _("村里借给城里"))
-    context["heads"] = (_("自己借自己的"), _("借给别处"), _("从别处借"), _("想借没借到"))
+    context["ways"] = (_("城区借给农村"), _("农村借给城区"))
+    context["heads"] = (_("本地借用"), _("借给其他社区"), _("从其他社区借入"), _("未借到"))
     return render(request, "sharing/fair.html", context)

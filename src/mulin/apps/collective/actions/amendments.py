@@ -37,25 +37,27 @@ def _build_amendment_payload(row: Amendment) -> dict[str, Any]:
 def validate_amendment(row: Amendment) -> None:
     """Refuse an amendment that does not fit the current terms of its contract."""
     lease = row.contract
-    require(lease.earns, _("只有履行中或者履行过的租赁合同才能减免、变更。"))
+    require(lease.earns, _("只有已签订的租赁合同才能减免或变更。"))
     later = list(queries.list_contract_instalments(lease, row.first)) if row.first else []
     if row.fen or row.kind == Kind.REMISSION:
-        require(later and later[0].day == row.first, _("这份合同在那一天没有租金到期。"))
+        require(later and later[0].day == row.first, _("该合同在所选日期没有应收租金。"))
     if row.kind == Kind.REMISSION:
         most = sum(one.fen for one in later)
-        require(0 < row.fen <= most, _("从这一期起的租金一共只有 %(most)s。") % {"most": format_yuan(most)})
+        require(0 < row.fen <= most, _("自本期起的应收租金合计仅 %(most)s，请核对金额。") % {"most": format_yuan(most)})
         return
-    require(row.fen or row.ends_on, _("请写新的年租金，或者新的到期日期。"))
+    require(row.fen or row.ends_on, _("请填写新的年租金或新的到期日期。"))
     if row.first:
-        require(row.first > queries.get_arrears_due_date(lease), _("旧账转来的欠租只能减免。"))
+        require(row.first > queries.get_arrears_due_date(lease), _("历史欠租只能减免，不能变更。"))
     if row.ends_on:
         longest = rent.compute_term_end(lease.starts_on, rent.LONGEST_YEARS)
-        said = _("租期不能超过二十年（《民法典》第 705 条），最晚到%(day)s。") % {"day": format_full_date(longest)}
+        said = _("租期不得超过二十年（《民法典》第 705 条），到期日期最迟为%(day)s。") % {
+            "day": format_full_date(longest)
+        }
         require(row.ends_on <= max(longest, lease.ends_on), said)
-        require(row.ends_on >= (row.first or lease.starts_on), _("结束的日子要在开始的日子以后。"))
+        require(row.ends_on >= (row.first or lease.starts_on), _("到期日期须晚于起始日期。"))
         require_no_overlapping_lease(lease, row.ends_on)
     terms = replace(lease.terms, ends_on=row.ends_on or lease.ends_on, yearly=row.fen or lease.yearly)
-    require(rent.compute_yearly_rent(terms, terms.ends_on) < MOST_FEN, _("照这个涨法租金大得不像话，请核对。"))
+    require(rent.compute_yearly_rent(terms, terms.ends_on) < MOST_FEN, _("按此递增方式计算的租金过高，请核对。"))
 
 
 def draft_amendment(
@@ -75,9 +77,7 @@ def draft_amendment(
         if held.is_replay:
             return
         require_actor_not_tenant(contract, by)
-        require(
-            not queries.find_pending_amendment(contract), _("这份合同还有一项变更没有决定。请等它生效，或者先撤回。")
-        )
+        require(not queries.find_pending_amendment(contract), _("该合同已有一项变更待表决，请待其生效或先撤回。"))
         order = contract.amendments.aggregate(last=Max("order", default=0))["last"] + 1
         facts = {"first": first if fen else None, "fen": fen, "ends_on": None if kind == Kind.REMISSION else ends_on}
         row = Amendment(contract=contract, order=order, kind=kind, why=why, **facts)
@@ -90,7 +90,7 @@ def withdraw_amendment(*, contract: Contract, why: str, by: Viewer, now: datetim
     """Withdraw a contract's pending amendment. An applied one ends only when its resolution is revoked."""
     with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            require(drop_pending_amendment(held, contract, why), _("没有等待决定的变更。"))
+            require(drop_pending_amendment(held, contract, why), _("没有待表决的变更。"))
 
 
 def _rebuild_rent_adjustments(lease: Contract) -> None:

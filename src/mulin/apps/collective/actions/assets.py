@@ -44,7 +44,7 @@ class AssetIndex:
             names = _("、").join(row.name for row in coded[:5])
             require(
                 len(coded) == 1,
-                _("编号是“%(code)s”的资产不止一项（%(names)s），请写名称。") % {"code": code, "names": names},
+                _("编号为“%(code)s”的资产有多项（%(names)s），请填写名称。") % {"code": code, "names": names},
             )
             return coded[0]
         found = [row for row in self.list_by_name(name) if not (code and row.code)]
@@ -52,14 +52,16 @@ class AssetIndex:
             there = [row for row in found if build_name_key(row.where) == build_name_key(where)]
             found = there or [row for row in found if not row.where]
         if len(found) > 1:
-            raise Refusal(_("叫“%(name)s”的资产不止一项，请写编号。") % {"name": name})
+            raise Refusal(_("名称为“%(name)s”的资产有多项，请填写编号。") % {"name": name})
         return found[0] if found else None
 
     def get_by_code_or_name(self, text: str) -> Asset:
         """Return the asset with this code or name, or refuse if there is none."""
         found = self.find_matching_asset(text if self.list_by_code(text) else "", text, "")
         if found is None:
-            raise Refusal(_("资产清单里没有“%(text)s”。请先导入资产，再照那里的编号或名称写。") % {"text": text[:40]})
+            raise Refusal(
+                _("资产清单中没有“%(text)s”。请先导入资产，再按清单中的编号或名称填写。") % {"text": text[:40]}
+            )
         return found
 
 
@@ -103,11 +105,11 @@ def set_asset_state(
         if held.is_replay:
             return
         if state == Asset.State.GONE:
-            require(note.strip(), _("请写明怎么处置的、凭哪个决议。"))
+            require(note.strip(), _("请填写处置方式和所依据的决议。"))
             running = Contract.objects.filter(assets__in=assets, state=Contract.State.SIGNED, ends_on__gte=held.today)
             if one := running.first():
                 facts = {"what": one.what, "number": one.thread.number}
-                raise Refusal(_("“%(what)s”还有合同 %(number)s 没有到期，请先终止合同。") % facts)
+                raise Refusal(_("“%(what)s”的合同 %(number)s 尚未到期，请先终止合同。") % facts)
         for row in assets:
             row.state = state or row.state
             row.note = note.strip()

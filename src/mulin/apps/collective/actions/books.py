@@ -31,7 +31,7 @@ PLACES = (PlaceKind.VILLAGE, PlaceKind.COMMUNITY, PlaceKind.HAMLET, PlaceKind.CO
 def open_account_books(*, place: Place, kind: str, name: str, by: Viewer, now: datetime, months: int = 3) -> Books:
     """Open the named group's account books, founding the group if needed; return existing books unchanged."""
     require_permission_at(by, KEEPER_PERMISSION, place.path)
-    require(kind in GROUPS and place.kind in PLACES, _("没有这一类组织。"))
+    require(kind in GROUPS and place.kind in PLACES, _("组织类别无效。"))
     with write_to_register(by=by, now=now) as writer:
         # There may be no group or books to lock yet, so concurrent openings queue on the place.
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)
@@ -71,10 +71,10 @@ def record_income_and_spending(
     with books_transaction(books, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        require(all(one.kind not in CONTRACT_AND_PAYOUT_KINDS for one in sums), _("租金请记在它的合同上。"))
+        require(all(one.kind not in CONTRACT_AND_PAYOUT_KINDS for one in sums), _("租金请在对应的合同中登记。"))
         if any(one.kind == OPENING for one in sums):
             there = money.list_unreversed_money_lines(money.list_money_lines(books.thread).filter(kind=OPENING))
-            require(not there, _("开始记账时的结余已经记过了。记错了请先冲销。"))
+            require(not there, _("建账结余已登记。如有错误，请先冲销。"))
         money.record_money_lines(books.thread, sums, by=by, now=now)
 
 
@@ -90,7 +90,7 @@ def create_local_finance_thresholds(
     """Store dated local finance thresholds with their legal source; being immutable, they need no log entry."""
     if by.ref != SYSTEM.ref and not by.can_somewhere("rules.set"):
         raise Http404
-    require(starts_on >= to_local_date(now), _("新的规定最早从今天算起。"))
+    require(starts_on >= to_local_date(now), _("新规定的生效日期不能早于今天。"))
     with write_to_register(by=by, now=now):
         if idempotency.claim_form_token(key, now=now) is None:
             LocalRule.objects.create(starts_on=starts_on, source=source, set_by=by.ref, **figures)

@@ -46,10 +46,10 @@ class ContractValidator:
 
     def validate_and_reserve(self, row: Contract, assets: Sequence[Asset]) -> None:
         """Refuse an invalid contract; otherwise fill in its derived fields and mark its assets as leased."""
-        require(assets, _("请选租的是哪些资产。"))
-        require(OLDEST <= row.starts_on < row.ends_on, _("结束的日子要在开始的日子以后。"))
-        require(row.ends_on.year - row.starts_on.year <= LONGEST_LISTED, _("请核对起止的年份。"))
-        require(rent.compute_yearly_rent(row.terms, row.ends_on) < MOST_FEN, _("照这个涨法租金大得不像话，请核对。"))
+        require(assets, _("请选择租赁资产。"))
+        require(OLDEST <= row.starts_on < row.ends_on, _("到期日期须晚于起始日期。"))
+        require(row.ends_on.year - row.starts_on.year <= LONGEST_LISTED, _("请核对起止日期的年份。"))
+        require(rent.compute_yearly_rent(row.terms, row.ends_on) < MOST_FEN, _("按此递增方式计算的租金过高，请核对。"))
         self._validate_legal_basis(row, assets)
         taken = [] if row.state == State.DROPPED else assets  # an old contract that is listed as ended takes nothing
         for asset in taken:
@@ -75,16 +75,16 @@ class ContractValidator:
     def _validate_legal_basis(self, row: Contract, assets: Sequence[Asset]) -> None:
         if row.ground == Ground.HOUSEHOLDS:
             farmed = all(asset.kind in {Asset.Kind.LAND, Asset.Kind.POND} for asset in assets)
-            require(farmed and self.books.has_members, _("只有村里的土地和水面才有家庭承包。"))
+            require(farmed and self.books.has_members, _("家庭承包仅适用于村集体的土地和水面。"))
         elif row.ground == Ground.BEFORE:
             if (row.signed_on or row.starts_on) > self.books.opened_on:
-                said = _("这里从%(day)s起记账，以后签的合同不能当作旧合同登记：请起草，等决议生效再签。")
+                said = _("建账日期为%(day)s，此后签订的合同不能补录。请起草合同，待决议生效后签订。")
                 raise Refusal(said % {"day": format_full_date(self.books.opened_on)})
         else:
-            said = _("租期不能超过二十年（《民法典》第 705 条），最晚到%(day)s。")
+            said = _("租期不得超过二十年（《民法典》第 705 条），到期日期最迟为%(day)s。")
             latest = rent.compute_term_end(row.starts_on, rent.LONGEST_YEARS)
             require(not rent.exceeds_legal_term(row.terms), said % {"day": format_full_date(latest)})
-            require(all(asset.state != Asset.State.GONE for asset in assets), _("已经处置的资产不能出租。"))
+            require(all(asset.state != Asset.State.GONE for asset in assets), _("已处置的资产不能出租。"))
 
 
 def truncate_text(text: str, most: int) -> str:
@@ -101,7 +101,7 @@ def _describe_lease_overlap(asset: Asset, *both: Contract) -> str:
         }
         for one in both
     ]
-    return _("“%(asset)s”同一段时间租给了两家：%(one)s和%(other)s。") % {
+    return _("“%(asset)s”的两份合同租期重叠：%(one)s和%(other)s。") % {
         "asset": asset.name,
         "one": named[0],
         "other": named[1],
@@ -115,7 +115,7 @@ def compute_rent_tracking_start(row: Contract, paid_through: date | None, today:
     since = add_months(paid_through, -row.months - 1) if row.months else None
     for due in takewhile(lambda one: one.day < paid_through, rent.list_instalments(row.terms, since)):
         if paid_through < due.until:
-            said = _("“已交至”要写一期的最后一天，比如%(one)s或%(other)s；交了一部分的，登记以后再记一笔。")
+            said = _("“已交至”须为某一期的最后一天，如%(one)s或%(other)s。部分交纳的租金，请在登记合同后另行登记。")
             raise Refusal(said % {"one": format_full_date(due.day - rent.DAY), "other": format_full_date(due.until)})
     return paid_through
 
@@ -136,9 +136,11 @@ def _build_contract_terms_payload(row: Contract) -> dict[str, int | str]:
 def compute_arrears_before_rent_tracking(row: Contract, arrears: int, today: date) -> int:
     """Return the carried-over rent arrears that predate the tracked periods, so that none is owed twice."""
     followed = rent.compute_rent_balance(rent.list_instalments(row.terms, row.counts_from), {}, today - rent.DAY).owed
-    said = _("照“已交至”算，欠租已经有 %(owed)s，比写的多。请核对；交了一部分的，欠租空着，登记以后再记一笔。")
+    said = _(
+        "按“已交至”计算，欠租为 %(owed)s，高于所填金额，请核对。如已部分交纳，请将欠租留空，登记合同后再登记该笔租金。"
+    )
     require(not arrears or arrears >= followed, said % {"owed": format_yuan(followed)})
-    require(not arrears or (row.counts_from or today) <= today, _("租金已经交到今天以后，不会还有欠租。请核对。"))
+    require(not arrears or (row.counts_from or today) <= today, _("租金已交至今天之后，不应有欠租，请核对。"))
     return arrears and arrears - followed
 
 
@@ -200,15 +202,15 @@ def _require_signing_approval(
     else:
         require(
             is_small_contract(row, LocalRule.get_in_force(held.today)),
-            _("还没有关于这份合同的生效决议，不能开始。请先交会议决定。"),
+            _("该合同尚无生效决议，不能签订。请先提交会议表决。"),
         )
         if not minutes or minutes_on is None or minutes_on > held.today:
-            raise Refusal(_("小额合同凭理事会或业委会的纪要：请写哪天开的会、记在哪里。"))
+            raise Refusal(_("小额合同须以理事会或业委会纪要为依据，请填写会议日期和纪要名称。"))
         since = minutes_on
         row.ground = Ground.MINUTES
         row.minutes = minutes
         row.decided_on = minutes_on
-    said = _("%(name)s在本组织任职，又是承租方。纪要里要记着本人回避，这份合同才能签。")
+    said = _("%(name)s在本组织任职且为承租方，纪要须载明本人已回避，方可签订合同。")
     require(aside or not row.insider, said % {"name": row.insider})
     return since
 
@@ -231,14 +233,14 @@ def sign_contract(
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        require(row.state == State.DRAFT, _("这份合同已经签了，或者作废了。"))
+        require(row.state == State.DRAFT, _("该合同已签订或已作废。"))
         require_actor_not_tenant(row, by)
-        require(signed_on <= held.today, _("签字的日子不能在将来。"))
-        require(starts_on >= row.starts_on, _("不能比草案上写的更早开始。"))
+        require(signed_on <= held.today, _("签订日期不能晚于今天。"))
+        require(starts_on >= row.starts_on, _("起始日期不能早于草案中的日期。"))
         row.starts_on = starts_on
         ContractValidator(held.books, held.today).validate_and_reserve(row, list(row.assets.all()))
         since = _require_signing_approval(held, row, minutes, minutes_on, aside=aside)
-        said = _("合同不能倒签：签字和开始的日子都不能早于%(day)s，那天它才获准。")
+        said = _("合同不得倒签：签订日期和起始日期均不能早于批准日期（%(day)s）。")
         require(min(signed_on, starts_on) >= since, said % {"day": format_full_date(since)})
         row.state = State.SIGNED
         row.signed_on = signed_on
@@ -258,7 +260,7 @@ def upload_signed_copy(*, contract: Contract, paper: bytes, by: Viewer, now: dat
     """Attach the signed copy to a contract that was entered without one."""
     with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            require(contract.paper is None, _("签字的合同已经存过了。"))
+            require(contract.paper is None, _("合同原件已上传，不能更换。"))
             held.save_with_entry(contract, "contract_filed", paper=_attach_signed_copy(contract, paper, now))
 
 
@@ -268,9 +270,9 @@ def void_contract(*, contract: Contract, why: str, by: Viewer, now: datetime, ke
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
         if held.is_replay or row.state == State.DROPPED:
             return
-        require(not row.amendments.filter(state=Amendment.State.APPLIED).exists(), _("会议变更过的合同不能作废。"))
+        require(not row.amendments.filter(state=Amendment.State.APPLIED).exists(), _("经会议变更的合同不能作废。"))
         listed = row.ground in {Ground.BEFORE, Ground.HOUSEHOLDS} and not any(queries.get_rent_paid(row).values())
-        require(row.state == State.DRAFT or listed, _("签了字或者收过租金的合同不能作废，只能提前终止。"))
+        require(row.state == State.DRAFT or listed, _("已签订或已收取租金的合同不能作废，只能提前终止。"))
         if listed and (held.today - to_local_date(row.thread.opened_at)).days > law.MISTAKE_DAYS:
             require_actor_not_tenant(row, by)
         row.state = State.DROPPED
@@ -300,7 +302,7 @@ def find_overlapping_lease(row: Contract, ends_on: date) -> Contract | None:
 def require_no_overlapping_lease(row: Contract, ends_on: date) -> None:
     """Refuse an end date that would overlap another lease of the contract's assets."""
     if rival := find_overlapping_lease(row, ends_on):
-        said = _("%(day)s起已经租给%(tenant)s（%(number)s），不能晚于那一天。")
+        said = _("该资产自%(day)s起已租给%(tenant)s（%(number)s），租期不能与之重叠。")
         raise Refusal(
             said % {"day": format_full_date(rival.starts_on), "tenant": rival.tenant, "number": rival.thread.number}
         )
@@ -318,13 +320,11 @@ def terminate_contract(*, contract: Contract, on: date, why: str, by: Viewer, no
         require_actor_not_tenant(row, by)
         was = row.ends_on
         agreed = queries.get_agreed_end_date(row)
-        require(
-            row.state == State.SIGNED and row.starts_on <= on <= agreed and on != was, _("终止的日子要在租期以内。")
-        )
+        require(row.state == State.SIGNED and row.starts_on <= on <= agreed and on != was, _("终止日期须在租期内。"))
         # Backdating is limited to a month, so that it cannot make overdue rent disappear.
         require(
             on > was or on >= rent.get_public_arrears_cutoff(held.today),
-            _("终止的日子最多往回写一个月，免得欠的租金不见了。"),
+            _("终止日期最多可往前追溯一个月。"),
         )
         require_no_overlapping_lease(row, on)
         row.ends_on, row.why, row.agreed_until = (
@@ -338,4 +338,4 @@ def terminate_contract(*, contract: Contract, on: date, why: str, by: Viewer, no
 def require_actor_not_tenant(row: Contract, by: Viewer) -> None:
     """Refuse an actor whose name is that of the contract's tenant or of the board member behind the tenant."""
     hers = build_name_key(by.name) in {build_name_key(row.tenant), build_name_key(row.insider)} - {""}
-    require(not hers, _("自己租的，要由别人来记。"))
+    require(not hers, _("您是该合同的承租方，须由其他工作人员登记。"))

@@ -27,10 +27,10 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal, require
 
-NO_STAKES = gettext_lazy("小区的业主没有份额。")
-NOT_OWN_STAKE = gettext_lazy("自己的份额和账号要由别人来登记。")
-NO_HOUSEHOLD = gettext_lazy("份额留在户内，要先有户号。")
-CHANGED_ALREADY = gettext_lazy("这份份额已经终止或者改过了。")
+NO_STAKES = gettext_lazy("小区业主不设份额。")
+NOT_OWN_STAKE = gettext_lazy("本人的份额和账号须由其他工作人员登记。")
+NO_HOUSEHOLD = gettext_lazy("份额留在户内须先登记户号。")
+CHANGED_ALREADY = gettext_lazy("该份额已终止或已变更，请刷新页面。")
 NON_RESIDENT_SUFFIX = re.compile(r"[ (（]*不在册[)）]?$")  # behind a name: she is not the resident who is called so
 CARRIED_OVER_FIELDS = (
     "books",
@@ -49,7 +49,7 @@ CARRIED_OVER_FIELDS = (
 def parse_bank_account(text: str) -> str:
     """Return the digits of a typed bank account or card number; refuse fewer than 8 or more than 32."""
     digits = re.sub(r"[ -]", "", parsing.normalize_input(text))
-    require(not digits or re.fullmatch(r"[0-9]{8,32}", digits), _("银行账号只有数字，8 到 32 位。"))
+    require(not digits or re.fullmatch(r"[0-9]{8,32}", digits), _("银行账号应为 8 至 32 位数字。"))
     return digits
 
 
@@ -95,13 +95,16 @@ class StakeValidator:
         row.place_path = books.place_path
         require(row.kind != Stake.Kind.KEPT or row.household, NO_HOUSEHOLD)
         if row.kind == Stake.Kind.COLLECTIVE:
-            require(not (row.person_id or row.household or row.account), _("集体股不属于哪个人、哪一户，也没有账号。"))
+            require(
+                not (row.person_id or row.household or row.account),
+                _("集体股不属于个人或农户，不能登记姓名、户号和账号。"),
+            )
         same = [
             one
             for one in self.list_same_member_stakes(books, row)
             if one.ends_on is None or one.ends_on >= row.starts_on
         ]
-        require(not same, _("%(name)s那时已经在成员名单上了。") % {"name": row.name})
+        require(not same, _("%(name)s在该日期已是成员，不能重复登记。") % {"name": row.name})
         self.list_namesakes(books, row.name).append(row)
         if row.person_id is None:
             return
@@ -109,7 +112,7 @@ class StakeValidator:
             if other.ends_on is not None and other.ends_on < row.starts_on:
                 continue
             if get_community_path(other.place_path) != get_community_path(books.place_path):
-                said = _("%(name)s已经是%(other)s的成员，不能同时在%(own)s。请先在那边终止，再从第二天起登记。")
+                said = _("%(name)s已是%(other)s的成员，不能同时加入%(own)s。请先终止原成员身份，再从次日起登记。")
                 raise Refusal(said % {"name": row.name, "other": other.books.group.title, "own": books.group.title})
         self.of[row.person_id].append(row)
 
@@ -136,7 +139,7 @@ def _choose_household_payees(books: Books, rows: Sequence[Stake]) -> None:
         payee = payees.setdefault(row.household, row) if row.household and not row.kind else payees.get(row.household)
         row.payee = payee is row
         if payee and not row.payee:
-            said = _("%(household)s 这一户的钱由%(name)s领，一户只有一个账号。要换，请用“变更银行账号”。")
+            said = _("%(household)s 户的领款人为%(name)s，每户只能登记一个账号。如需更换，请使用“变更银行账号”。")
             require(row.account in {"", payee.account}, said % {"household": row.household, "name": payee.name})
             row.account = ""
 
@@ -159,7 +162,7 @@ def admit_members(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datet
 
 def _notify_member(held: BooksTransaction, row: Stake, text: str) -> None:
     if row.person and row.person.left_on is None:
-        said = f"{held.books.group.name}：{text}有异议请到服务台说。"
+        said = f"{held.books.group.name}：{text}如有异议，请到服务台反映。"
         drafts = [direct_recipients.build_person_addressee(row.person)]
         about = held.books.thread.number
         notifications.queue_notifications(
@@ -200,7 +203,7 @@ def leave_deceased_stake_to_household(
         _require_actor_not_member(stake, by)
         require(stake.ends_on is None and not stake.kind, CHANGED_ALREADY)
         require(stake.household, NO_HOUSEHOLD)
-        require(stake.starts_on <= on <= held.today, _("终止的日子要在份额开始以后，不能在将来。"))
+        require(stake.starts_on <= on <= held.today, _("终止日期不能早于份额起始日期，也不能晚于今天。"))
         new = _create_successor_stake(stake, on, why, kind=Stake.Kind.KEPT, payee=False, account="")
         held.record_row_hashes(held.books.thread, "stake_kept", [stake, new])
 
@@ -211,7 +214,7 @@ def set_member_household(*, stake: Stake, household: str, by: Viewer, now: datet
         if held.is_replay or household == stake.household:
             return
         _require_actor_not_member(stake, by)
-        require(stake.kind != Stake.Kind.COLLECTIVE, _("集体股不属于哪个人、哪一户，也没有账号。"))
+        require(stake.kind != Stake.Kind.COLLECTIVE, _("集体股不属于个人或农户，不能登记姓名、户号和账号。"))
         require(household or stake.kind != Stake.Kind.KEPT, NO_HOUSEHOLD)
         payee = households.get_household_payees(held.books).get(household)
         rows = _list_stake_history(stake)
@@ -238,7 +241,7 @@ def change_member_shares(*, stake: Stake, shares: int, why: str, by: Viewer, now
         _notify_member(
             held,
             stake,
-            f"您的份额从 {amounts.format_hundredths(stake.shares)} 股改为 {amounts.format_hundredths(shares)} 股。",
+            f"您的份额已由 {amounts.format_hundredths(stake.shares)} 股变更为 {amounts.format_hundredths(shares)} 股。",
         )
 
 
@@ -250,7 +253,7 @@ def end_membership(*, stake: Stake, on: date, reason: str, why: str, by: Viewer,
         _require_actor_not_member(stake, by)
         law.require_lawful_end_reason(reason, why)
         require(stake.ends_on is None, CHANGED_ALREADY)
-        require(stake.starts_on <= on <= held.today, _("终止的日子要在份额开始以后，不能在将来。"))
+        require(stake.starts_on <= on <= held.today, _("终止日期不能早于份额起始日期，也不能晚于今天。"))
         stake.ends_on = on
         stake.ended = reason
         stake.ended_why = why
@@ -258,7 +261,7 @@ def end_membership(*, stake: Stake, on: date, reason: str, why: str, by: Viewer,
         held.record_row_hashes(held.books.thread, "member_ended", [stake])
         if reason != "died":
             with translation.override("zh-hans"):
-                _notify_member(held, stake, f"您的成员身份终止了，原因是{law.LAWFUL_END_REASONS[reason]}。")
+                _notify_member(held, stake, f"您的成员身份已终止，原因：{law.LAWFUL_END_REASONS[reason]}。")
 
 
 def set_bank_account(*, stake: Stake, account: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -269,7 +272,7 @@ def set_bank_account(*, stake: Stake, account: str, by: Viewer, now: datetime, k
     with books_transaction(stake.books, stake, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        require(not stake.kind, _("集体股和已故成员的份额没有自己的账号。"))
+        require(not stake.kind, _("集体股和已故成员的份额不单独登记账号。"))
         takes_over = bool(account and stake.household and stake.ends_on is None and not stake.payee)
         if account == stake.account and not takes_over:
             return
@@ -282,9 +285,9 @@ def set_bank_account(*, stake: Stake, account: str, by: Viewer, now: datetime, k
                 row.payee = row is stake
                 row.save(update_fields=["payee"])
         held.record_row_hashes(held.books.thread, "account_changed", changed)
-        _notify_member(held, stake, f"您领分红的账号改为尾号 {account[-4:]}。" if account else "您领分红的账号删掉了。")
+        _notify_member(held, stake, f"您的分红账号已变更为尾号 {account[-4:]}。" if account else "您的分红账号已删除。")
         if stake.payee and account:
-            _notify_other_household_members(held, stake, f"您这一户的分红改由{stake.name}领，账号尾号 {account[-4:]}。")
+            _notify_other_household_members(held, stake, f"您家的分红改由{stake.name}领取，账号尾号 {account[-4:]}。")
 
 
 def delete_mistaken_stakes(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime) -> list[Stake]:
@@ -306,5 +309,5 @@ def remove_mistaken_member(*, stake: Stake, by: Viewer, now: datetime) -> None:
     """Remove one member entered by mistake and notify the member, since this needs no lawful reason."""
     with books_transaction(stake.books, by=by, now=now) as held:
         stays = delete_mistaken_stakes(books=held.books, rows=[stake], by=by, now=now)
-        require(not stays, _("这一位已经公示过、分过钱或者改过份额，不能当作登记错了去掉。"))
-        _notify_member(held, stake, "您的名字当作登记错了，从成员名单上去掉了。")
+        require(not stays, _("该成员已公示、已参与分配或变更过份额，不能按误登记删除。"))
+        _notify_member(held, stake, "因登记有误，您已从成员名单中移除。")

@@ -52,13 +52,13 @@ def create_payout_plan(
             return books.payouts.get(thread__number=held.earlier_result)
         require(
             queries.filter_stakes_held_on_day(_list_member_stakes_with_shares(books), held.today).exists(),
-            _("还没有登记成员和份额，没法分配。"),
+            _("尚未登记成员和份额，无法分配。"),
         )
-        require(reserve + welfare < fen, _("提留以后没有剩下可分的了。"))
-        require(pay_on >= held.today, _("打算发放的日子不能在过去。"))
+        require(reserve + welfare < fen, _("提取公积金、公益金后已无可分配金额。"))
+        require(pay_on >= held.today, _("计划发放日期不能早于今天。"))
         waiting = sum(one.fen - one.paid for one in books.payouts.filter(state__in=[State.DRAFT, State.DECIDED]))
         left = board.compute_account_summary(books, held.today, held.today)["closing"] - waiting
-        require(fen <= left, _("账上的结余除去别的方案，只有 %(left)s。") % {"left": format_yuan(left)})
+        require(fen <= left, _("扣除其他方案后，账面结余仅 %(left)s。") % {"left": format_yuan(left)})
         row = Payout(books=books, title=title, fen=fen, reserve=reserve, welfare=welfare, pay_on=pay_on, source=source)
         row.thread = held.open_thread("payout", f"{books.group.name}{title}", row.state)
         held.save_with_entry(row, "payout_planned")
@@ -99,7 +99,7 @@ def allocate_payout_portions(held: BooksTransaction, row: Payout) -> bool:
     row.odd = apportionment.count_fen_left_by_rounding(row.shared, shares)
     row.proof = hash_payout_portions(portions)
     _notify_payout_recipients(
-        held, row, f"“{row.title}”定下来了。您分多少，凭邻里卡能看，也可以到服务台问。", "定了，分多少可问服务台"
+        held, row, f"“{row.title}”已通过。您可凭邻里卡登录查看金额，也可到服务台查询。", "已通过，金额可到服务台查询"
     )
     return True
 
@@ -109,7 +109,7 @@ def stop_revoked_payout(held: BooksTransaction, row: Payout) -> None:
     if row.paid:
         row.state = State.PAID
         return
-    _notify_payout_recipients(held, row, f"“{row.title}”的决议撤销了，先不发。", "决议撤销了，先不发")
+    _notify_payout_recipients(held, row, f"“{row.title}”的决议已撤销，暂不发放。", "决议已撤销，暂不发放")
     row.portions.all().delete()
     row.state = State.DRAFT
     row.members = 0
@@ -144,14 +144,14 @@ def record_payout_payment(
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        require(row.state == State.DECIDED, _("决议生效以后才能发，而且只发一次。"))
+        require(row.state == State.DECIDED, _("决议生效后才能发放，且不能重复发放。"))
         since = row.in_force_on or on
-        require(on >= since, _("发放的日子不能早于决议生效的%(day)s。") % {"day": format_full_date(since)})
+        require(on >= since, _("发放日期不能早于决议生效日期（%(day)s）。") % {"day": format_full_date(since)})
         waiting = households.filter_outstanding_payments(row, households.list_household_payments(row))
         left = [one for one in waiting if one.key in without]
         owed = row.payable - row.paid
-        require(len(left) == len(set(without)), _("名单刚有变动，请重新勾选。"))
-        require(not left or len(left) < len(waiting), _("勾的是没有发到的户，不能全部勾上。"))
+        require(len(left) == len(set(without)), _("名单已有变动，请重新勾选。"))
+        require(not left or len(left) < len(waiting), _("请只勾选未发放的户，不能全选。"))
         _set_unpaid_households(row, left)
         line = money.MoneyLineInput(SHARED, owed - row.unpaid, on, incoming=False, what=row.title, receipt=receipt)
         money.record_money_lines(row.thread, [line], by=by, now=now)
@@ -169,9 +169,9 @@ def record_returned_payments(
             return
         listed = households.list_household_payments(row) if row.paid else []
         back = [one for one in listed if one.key in payments and not one.portions[0].unpaid]
-        require(back and len(back) == len(set(payments)), _("只有已经发出去的才能退回。"))
+        require(back and len(back) == len(set(payments)), _("只有已发放的款项才能登记退回。"))
         first = min(line.day for line in money.list_unreversed_money_lines(money.list_money_lines(row.thread)))
-        require(on >= first, _("退回的日子不能早于发放。"))
+        require(on >= first, _("退回日期不能早于发放日期。"))
         line = money.MoneyLineInput(RETURNED, sum(one.fen for one in back), on, incoming=True, what=why)
         money.record_money_lines(row.thread, [line], by=by, now=now)
         _set_unpaid_households(row, [*back, *(one for one in listed if one.portions[0].unpaid)])
@@ -186,7 +186,7 @@ def withdraw_payout(*, payout: Payout, why: str, by: Viewer, now: datetime, key:
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        require(row.state in {State.DRAFT, State.PAID} or row.unpaid, _("定了的方案，要撤销决议才能不发。"))
+        require(row.state in {State.DRAFT, State.PAID} or row.unpaid, _("方案已通过，如不再发放，须先撤销决议。"))
         if row.state == State.DRAFT:
             row.state = State.DROPPED
             row.why = why

@@ -49,8 +49,8 @@ def record_rent_payment(
         parts = rent.allocate_to_instalments(listed, fen)
         most = sum(one.fen for one in listed)
         if through:
-            require(through >= due, _("“交到哪一期”不能早于租金期次。"))
-            require(fen <= most, _("这几期一共只差 %(left)s。") % {"left": format_yuan(most)})
+            require(through >= due, _("截止期次不能早于租金期次。"))
+            require(fen <= most, _("所选期次的未收租金合计仅 %(left)s。") % {"left": format_yuan(most)})
         whole = fen <= most and parts == listed[: len(parts)]
         if not (parts and parts[0].day == due and (through or whole)):
             # Book the whole sum on the chosen due date; an overpayment is then refused with the amount left.
@@ -94,11 +94,11 @@ def record_rent_payments(
 def _require_within_amount_due(row: Contract, paid: dict[date, int], due: date, fen: int) -> None:
     whole = next((one.fen for one in queries.list_contract_instalments(row) if one.day == due), None)
     if whole is None:
-        raise Refusal(_("这份合同在那一天没有租金到期。"))
+        raise Refusal(_("该合同在所选日期没有应收租金。"))
     left = whole - paid.get(due, 0)
-    twice = _("这一期已经交清了，请看看是不是记重了。真的多交了，请记到下一期。")
+    twice = _("本期租金已交清，请核对是否重复登记。确属多交的，请计入下一期。")
     require(left > 0, twice)
-    require(fen <= left, _("这一期只差 %(left)s。多出来的请记到下一期。") % {"left": format_yuan(left)})
+    require(fen <= left, _("本期未收租金仅 %(left)s，超出部分请计入下一期。") % {"left": format_yuan(left)})
 
 
 def reverse_rent_payment(*, contract: Contract, line: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -107,6 +107,6 @@ def reverse_rent_payment(*, contract: Contract, line: str, why: str, by: Viewer,
         require_actor_not_tenant(contract, by)
         money.reverse_money_line(contract.thread, line, why=why, by=by, now=now, key=key)
         paid = queries.get_rent_paid(contract)
-        require(all(fen >= 0 for fen in paid.values()), _("这笔租金已经退还过。请先冲销退款。"))
+        require(all(fen >= 0 for fen in paid.values()), _("该笔租金已退还，请先冲销退款。"))
         update_next_rent_due_date(contract, paid)
         contract.save(update_fields=["next_due"])

@@ -106,8 +106,8 @@ def propose_draft_to_meeting(*, row: Draft, procedure: str, by: Viewer, now: dat
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
         if held.is_replay:
             return Meeting.objects.get(thread__number=held.earlier_result)
-        require(row.state == "draft", translation.gettext("只有草案才要交会议决定。"))
-        require(procedure in motions.list_deciding_procedures(row), translation.gettext("请选一种会。"))
+        require(row.state == "draft", translation.gettext("只有草案可以提交会议表决。"))
+        require(procedure in motions.list_deciding_procedures(row), translation.gettext("请选择会议类别。"))
         title = row.thread.title
         if isinstance(row, Amendment):
             title += "：减免租金" if row.kind == Amendment.Kind.REMISSION else "：变更"
@@ -128,7 +128,7 @@ def put_expiring_contracts_on_agenda(*, now: datetime) -> None:
         with books_transaction(row.books, row, by=SYSTEM, now=now) as held:
             if row.proposed_on is None:
                 _put_draft_on_agenda(
-                    held, row, motions.list_deciding_procedures(row), f"{row.what}快到期了，以后怎么办", "hear"
+                    held, row, motions.list_deciding_procedures(row), f"{row.what}合同即将到期，商议后续安排", "hear"
                 )
                 row.proposed_on = held.today
                 held.save_with_entry(row, "contract_ending")

@@ -32,9 +32,11 @@ def cancel_contract_before_start(
         if held.is_replay:
             return
         require_actor_not_tenant(row, by)
-        require(row.state == State.SIGNED and on < row.starts_on, _("已经起租的合同，请用“提前终止”。"))
-        require((row.signed_on or on) <= on <= held.today, _("解除的日子要在签订以后，不能在将来。"))
-        require(row.starts_on > rent.get_public_arrears_cutoff(held.today), _("起租已经一个月以上，租金要经会议减免。"))
+        require(row.state == State.SIGNED and on < row.starts_on, _("合同已起租，请使用“提前终止”。"))
+        require((row.signed_on or on) <= on <= held.today, _("解除日期不能早于签订日期，也不能晚于今天。"))
+        require(
+            row.starts_on > rent.get_public_arrears_cutoff(held.today), _("起租已超过一个月，减免租金须经会议表决。")
+        )
         row.state = State.DROPPED
         row.why = why
         row.called_off_on = on
@@ -52,14 +54,14 @@ def set_carried_over_arrears(
         if held.is_replay:
             return
         require_actor_not_tenant(row, by)
-        require(row.earns and row.ground == Ground.BEFORE, _("只有建账以前签的合同才有旧欠。"))
-        require(queries.get_arrears_due_date(row) < held.today, _("租金已经交到今天以后，不会还有欠租。请核对。"))
-        require(fen != row.arrears, _("和原来的一样，没有改。"))
+        require(row.earns and row.ground == Ground.BEFORE, _("只有建账前签订的合同可以补录旧欠。"))
+        require(queries.get_arrears_due_date(row) < held.today, _("租金已交至今天之后，不应有欠租，请核对。"))
+        require(fen != row.arrears, _("内容与原来相同，未作修改。"))
         was = row.arrears
         row.arrears = fen
         row.arrears_on = row.arrears_on or held.today
         fresh = (held.today - row.arrears_on).days <= law.MISTAKE_DAYS
-        require(fen > was or fresh, _("旧欠登记已经超过一周，要少收须经会议减免。"))
+        require(fen > was or fresh, _("旧欠登记已超过一周，调减须经会议表决减免。"))
         update_next_rent_due_date(row, queries.get_rent_paid(row))
         held.save_with_entry(row, "arrears_set", was=was, fen=fen, why=why)
 
@@ -82,9 +84,7 @@ def refund_rent(
         require_actor_not_tenant(contract, by)
         over = rent.list_overpayments(queries.list_contract_instalments(contract), queries.get_rent_paid(contract))
         most = sum(one.fen for one in over)
-        require(
-            0 < fen <= most, _("多交的只有 %(most)s。该交的租金要少收，须经会议减免。") % {"most": format_yuan(most)}
-        )
+        require(0 < fen <= most, _("多交的租金仅 %(most)s。减免应收租金须经会议表决。") % {"most": format_yuan(most)})
         sums = [
             money.MoneyLineInput(
                 REFUND, one.fen, on, incoming=False, what=why, about=one.day.isoformat(), receipt=receipt

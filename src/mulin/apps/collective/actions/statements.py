@@ -33,7 +33,7 @@ def _get_or_create_statement(held: BooksTransaction, row: Statement, title: str)
 def create_account_statement(*, books: Books, first: date, last: date, by: Viewer, now: datetime) -> Statement:
     """Freeze a statement of a period's accounts, with today's assets and contracts."""
     with books_transaction(books, by=by, now=now) as held:
-        require(first <= last <= held.today, _("请选公布哪一段时间的账。"))
+        require(first <= last <= held.today, _("请选择公布期间。"))
         row = Statement(
             kind=Statement.Kind.ACCOUNT,
             first=first,
@@ -50,7 +50,7 @@ def create_member_statement(*, books: Books, by: Viewer, now: datetime) -> State
     """Freeze today's member list as stake uuids; the names are filled in when the list is printed."""
     with books_transaction(books, by=by, now=now) as held:
         rows = list(queries.filter_stakes_held_on_day(books.stakes.all(), held.today).order_by("pk"))
-        require(rows, _("还没有登记成员。"))
+        require(rows, _("暂无成员。"))
         content = {
             "day": held.today.isoformat(),
             "stakes": [row.uuid.hex for row in rows],
@@ -73,8 +73,10 @@ def record_statement_posting(
     with books_transaction(books, row, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        require(row.posted_on is None, _("已经记过张贴了。"))
-        require(to_local_date(row.thread.opened_at) <= on <= held.today, _("张贴的日子不能早于打印，也不能在将来。"))
+        require(row.posted_on is None, _("已登记张贴，请勿重复登记。"))
+        require(
+            to_local_date(row.thread.opened_at) <= on <= held.today, _("张贴日期不能早于公示生成日期，也不能晚于今天。")
+        )
         account = row.kind == Statement.Kind.ACCOUNT
         audience = Attachment.PUBLIC if account else Attachment.STAFF
         row.photo = attachments.create_attachment(row.thread, photo, role="posted", audience=audience, now=now)

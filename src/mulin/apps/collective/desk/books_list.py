@@ -35,7 +35,7 @@ def _build_books_list_actions(request: Request, rule: LocalRule) -> dict[str, Ac
             _("修改本地规定"),
             partial(forms.LocalRuleForm, initial=initial),
             bookkeeping.create_local_finance_thresholds,
-            note=_("对全街道生效，连同文件依据一起公开。"),
+            note=_("对所有社区生效，并连同文件依据一起公开。"),
             button=_("保存"),
             icon="scale",
             edits=True,
@@ -49,7 +49,7 @@ def _build_books_list_actions(request: Request, rule: LocalRule) -> dict[str, Ac
             _("建账"),
             partial(forms.OpenBooksForm, places=places),
             bookkeeping.open_account_books,
-            note=_("建账后，这个组织的资产、合同和收支都对居民公开。"),
+            note=_("建账后，该组织的资产、合同和收支将对居民公开。"),
             icon="plus",
         )
     return actions
@@ -111,5 +111,5 @@ def build_books_listing(request: Request, rule: LocalRule) -> Listing:
         export=Export(NOBODY),
         actions=_build_books_list_actions(request, rule),
         primary="open",
-        empty=_("还没有哪个组织在这里公开账目。"),
+        empty=_("暂无公开账目的组织。"),
     )

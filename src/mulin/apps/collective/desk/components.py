@@ -137,7 +137,7 @@ def build_propose_to_meeting_action(request: Request, row: motions.Draft | None,
         lambda *sent: forms.ProposeForm(*sent, codes=motions.list_deciding_procedures(row)),
         lambda **data: resolutions.propose_draft_to_meeting(row=row, **data),
         offered=row.state == "draft" and not row.in_force_on,
-        note=_("列入下一次会议的议题；还没有会议的，会新建一个。"),
+        note=_("将列入下次会议的议题；如暂无会议，将自动新建。"),
         icon="vote",
         intro=intro,
     )

@@ -36,7 +36,7 @@ def build_contract_actions(
             partial(contract_forms.SignForm, by_minutes=small, initial=begins),
             partial(contracts.sign_contract, contract=row),
             offered=draft and (small or row.in_force_on is not None),
-            note=_("签订后开始计租。合同原件只有工作人员能看。"),
+            note=_("签订后开始计租。合同原件仅工作人员可见。"),
             icon="handshake",
         ),
         "rent": build(
@@ -52,7 +52,7 @@ def build_contract_actions(
             partial(MoneyReversalForm, rows=lines),
             partial(rent_payments.reverse_rent_payment, contract=row),
             offered=bool(money.list_unreversed_money_lines(lines)),
-            note=_("原记录和冲销原因都公开，这一期重新计为未收。"),
+            note=_("原记录和冲销原因均公开，该期租金恢复为未收。"),
             icon="undo-2",
         ),
         "paper": build(
@@ -83,10 +83,10 @@ def build_contract_change_actions(
     agreed = queries.get_agreed_end_date(row)
     ended = agreed != row.ends_on
     amendable = row.earns and pending is None
-    correcting = _("两个日期和原因都公开，租金重新计算。填%(day)s，即撤回提前终止。") % {
+    correcting = _("更正前后的日期和原因均公开，租金将重新计算。填写%(day)s即撤销提前终止。") % {
         "day": board_text.format_full_date(agreed)
     }
-    by_meeting = _("草案立即公开。会议通过它的表决案、决议生效以后才改。")
+    by_meeting = _("草案立即公开，经会议表决通过且决议生效后执行。")
     return {
         "remit": build(
             _("减免租金"),
@@ -111,7 +111,7 @@ def build_contract_change_actions(
             forms.PublicReasonForm,
             partial(amendments.withdraw_amendment, contract=row),
             offered=pending is not None,
-            note=_("草案和撤回的原因都公开。"),
+            note=_("草案和撤回原因均公开。"),
             icon="undo-2",
         ),
         "end": build(
@@ -119,7 +119,7 @@ def build_contract_change_actions(
             contract_forms.TerminateContractForm,
             partial(contracts.terminate_contract, contract=row),
             offered=signed and (ended or row.ends_on >= rent.get_public_arrears_cutoff(today)),
-            note=correcting if ended else _("原因公开。租金算到终止那天，欠租保留。"),
+            note=correcting if ended else _("原因公开。租金计至终止日期，欠租继续保留。"),
             icon="circle-x",
         ),
         "call_off": build(
@@ -127,7 +127,7 @@ def build_contract_change_actions(
             contract_forms.CancelContractForm,
             partial(settlements.cancel_contract_before_start, contract=row),
             offered=signed and row.starts_on > rent.get_public_arrears_cutoff(today) and row.starts_on != row.signed_on,
-            note=_("原因公开，不能恢复。不再计租，已收的租金可以退还。"),
+            note=_("原因公开，解除后不能恢复。不再计租，已收租金可退还。"),
             icon="circle-x",
         ),
         "refund": build(
@@ -135,7 +135,7 @@ def build_contract_change_actions(
             partial(contract_forms.RefundForm, initial={"fen": ahead}),
             partial(settlements.refund_rent, contract=row),
             offered=ahead > 0,
-            note=_("记为一笔支出并公开，原来的收款记录不变。已经记作其他支出的，请先冲销那一笔。"),
+            note=_("将记为支出并公开，原收款记录不变。已记作其他支出的，请先冲销。"),
             icon="undo-2",
         ),
         "arrears": build(
@@ -143,7 +143,7 @@ def build_contract_change_actions(
             partial(contract_forms.ArrearsForm, initial={"fen": row.arrears or None}),
             partial(settlements.set_carried_over_arrears, contract=row),
             offered=row.earns and row.ground == Contract.Ground.BEFORE and queries.get_arrears_due_date(row) < today,
-            note=_("金额和依据公开。一周以后要少收，须经会议减免。"),
+            note=_("金额和依据均公开。登记满一周后，调减须经会议表决减免。"),
             icon="file-text",
         ),
     }
@@ -152,13 +152,13 @@ def build_contract_change_actions(
 def suggest_next_contract_step(row: Contract, actions: dict[str, Action]) -> tuple[str, str | Link]:
     today = timezone.localdate()
     if actions["sign"].offered:
-        return _("已获准，签订后登记并上传合同原件。"), "sign"
+        return _("合同已获批准，签订后请登记并上传原件。"), "sign"
     if actions["refund"].offered:
         return _("有多交的租金，退还后请登记。"), "refund"
     if row.next_due is not None and row.next_due <= today:
-        return _("%(day)s到期的租金还没有收齐。") % {"day": board_text.format_full_date(row.next_due)}, "rent"
+        return _("%(day)s到期的租金尚未收齐。") % {"day": board_text.format_full_date(row.next_due)}, "rent"
     if queries.filter_expiring_leases(Contract.objects.filter(pk=row.pk), today).exists():
-        return _("合同%(day)s到期，请决定续租或重新招租。") % {
+        return _("合同将于%(day)s到期，请确定续租或重新招租。") % {
             "day": board_text.format_full_date(row.ends_on)
         }, build_renewal_link(row)
     return "", "rent" if row.next_due else "paper"
@@ -166,7 +166,7 @@ def suggest_next_contract_step(row: Contract, actions: dict[str, Action]) -> tup
 
 def build_renewal_link(row: Contract) -> Link:
     return Link(
-        _("续签或照此起草"),
+        _("续签或复制起草"),
         f"{components.get_staff_url(row.books)}?do=draft&like={row.thread.number}",
         "pencil-line",
     )

@@ -55,8 +55,8 @@ def get_next_approval_step(row: motions.Draft, items: Sequence[AgendaItem], by: 
         name = "deliberation:resolution_desk" if calls else "deliberation:resolution"
         link = Link(_("查看决议"), reverse(name, args=[resolution.number]), "scale")
         if resolution.state == "passed":
-            return _("表决已通过，决议要张贴公示。"), link
-        return _("决议正在公示，期满确认生效后才能执行。"), link
+            return _("表决已通过，请张贴公示决议。"), link
+        return _("决议公示中，期满并确认生效后方可执行。"), link
     coming = [one for one in items if one.meeting.state in COMING and one.purpose != "hear" and not one.disposition]
     if coming:
         meeting = coming[-1].meeting
@@ -67,5 +67,5 @@ def get_next_approval_step(row: motions.Draft, items: Sequence[AgendaItem], by: 
         )
         return _("已列入会议议题，等待表决。"), Link(_("查看会议"), href, "vote")
     if not calls:
-        return _("须经会议表决，请书记提交会议。"), ""
+        return _("须经会议表决，请由书记提交会议。"), ""
     return _("须经会议表决，决议生效后才能执行。"), "propose"

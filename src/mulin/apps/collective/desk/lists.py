@@ -87,7 +87,7 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
     due: dict[str, tuple[Text, Q]] = {
         "late": (_("有欠租"), Q(next_due__lte=today)),
         "ending": (
-            _("九十天内到期"),
+            _("90 天内到期"),
             Q(pk__in=queries.filter_expiring_leases(books.contracts.all(), today).values("pk")),
         ),
     }
@@ -137,7 +137,7 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
             DateFilter(_("到期日期"), "ends_on"),
         ],
         links=[Link(_("导入表格"), reverse("imports:contracts"), "upload")],
-        empty=_("还没有登记合同。"),
+        empty=_("暂无合同。"),
     )
 
 
@@ -145,7 +145,7 @@ def _build_asset_usage_state_cell(row: Any) -> Cell:
     if row.missing_on:
         return Cell(_("去向待核实"), style=components.WAITING)
     if row.let:
-        return Cell(_("有合同"), style=components.DOING)
+        return Cell(_("已签合同"), style=components.DOING)
     return Cell(row.get_state_display(), note=row.note)
 
 
@@ -188,7 +188,7 @@ def list_assets(request: Request, number: str) -> HttpResponse:
                 "use",
                 _("使用情况"),
                 {
-                    "contract": (_("有合同"), Q(let=True)),
+                    "contract": (_("已签合同"), Q(let=True)),
                     **{one.value: (one.label, Q(let=False, state=one)) for one in Asset.State},
                     "missing": (_("去向待核实"), Q(missing_on__isnull=False)),
                 },
@@ -200,7 +200,7 @@ def list_assets(request: Request, number: str) -> HttpResponse:
             "draft": BulkAction(_("起草合同"), draft_contract, icon="pencil-line"),
         },
         links=[Link(_("导入表格"), reverse("imports:assets"), "upload")],
-        empty=_("还没有登记资产。"),
+        empty=_("暂无资产。"),
     )
 
 
@@ -306,5 +306,5 @@ def list_payouts(request: Request, number: str) -> HttpResponse:
             ),
             DateFilter(_("发放日期"), "pay_on"),
         ],
-        empty=_("还没有分配方案。"),
+        empty=_("暂无分配方案。"),
     )

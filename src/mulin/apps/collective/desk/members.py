@@ -103,7 +103,7 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QueryS
             member_forms.SharesForm,
             partial(members.change_member_shares, stake=stake),
             offered=holds,
-            note=_("从明天起生效，本人会收到通知。"),
+            note=_("自明天起生效，并通知本人。"),
             icon="pencil-line",
         ),
         "account": build(
@@ -111,7 +111,7 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QueryS
             member_forms.BankAccountForm,
             partial(_submit_bank_account_form, stake),
             offered=not stake.kind,
-            note=_("有户号的，全户的分红从此由这一位领，全户都会收到通知。空着保存，即删除账号。"),
+            note=_("有户号的，该成员将成为全户的领款人，并通知全户。留空保存即删除账号。"),
             icon="piggy-bank",
         ),
         "household": build(
@@ -121,7 +121,7 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QueryS
                 stake=stake, household=collapse_whitespace(household), **acting
             ),
             offered=stake.kind != Stake.Kind.COLLECTIVE,
-            note=_("还没有发的分红随之改由新的一户领。本人会收到通知。"),
+            note=_("未发放的分红改由新户领取，并通知本人。"),
             icon="users-round",
             edits=True,
         ),
@@ -130,7 +130,7 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QueryS
             member_forms.KeepStakeInHouseholdForm,
             partial(members.leave_deceased_stake_to_household, stake=stake),
             offered=holds and not stake.kind,
-            note=_("这一户照旧分红，这份份额不再有表决权。章程规定去世收回份额的，请用“终止成员身份”。"),
+            note=_("该户照常分红，但该份额不再有表决权。章程规定去世后收回份额的，请使用“终止成员身份”。"),
             icon="users-round",
         ),
         "end": build(
@@ -138,14 +138,14 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QueryS
             member_forms.EndMembershipForm,
             partial(members.end_membership, stake=stake),
             offered=holds,
-            note=_("只能因法律或章程规定的原因终止。除去世外，本人会收到通知。"),
+            note=_("仅可因法律或章程规定的原因终止。除去世外，均会通知本人。"),
             icon="log-out",
         ),
         "strike": Action(
             _("删除误登记"),
             remove_member,
             forms.EmptyForm,
-            note=_("已公示、分配过收益或变更过份额的不能删除。本人会收到通知。"),
+            note=_("已公示、已参与分配或变更过份额的成员不能删除。删除后将通知本人。"),
             icon="trash-2",
         ),
     }
@@ -208,7 +208,7 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
             _("公示成员名单"),
             forms.EmptyForm,
             partial(statements.create_member_statement, books=books),
-            note=_("按今天的成员生成名单。姓名只印在纸上张贴，不上网。"),
+            note=_("按今天的在册成员生成名单。姓名仅打印张贴，不在网上公开。"),
             icon="megaphone",
         ),
         "admit": components.build_form_action(
@@ -217,7 +217,7 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
             member_forms.MemberForm,
             partial(_submit_member_form, books),
             takes_form=True,
-            note=_("不必住在本村，股数可以是零。份额只有本人和工作人员能看。"),
+            note=_("成员可不在本村居住，股数可为零。份额仅本人和工作人员可见。"),
             icon="plus",
         ),
     }

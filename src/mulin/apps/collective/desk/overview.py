@@ -93,7 +93,7 @@ def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Actio
             partial(MoneyForm, kinds=OWN_KINDS),
             partial(_submit_money_form, books),
             takes_form=True,
-            note=_("保存后立即公开，不能修改，只能冲销。租金请在合同里登记。"),
+            note=_("保存后立即公开，不能修改，只能冲销。租金请在对应的合同中登记。"),
             icon="plus",
             group=of_money,
         ),
@@ -101,7 +101,7 @@ def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Actio
             _("冲销"),
             partial(MoneyReversalForm, rows=money.list_money_lines(books.thread), initial={"line": asked.get("line")}),
             partial(bookkeeping.reverse_money_line, books=books),
-            note=_("原记录和冲销原因都公开。租金请在合同里冲销。"),
+            note=_("原记录和冲销原因均公开。租金请在对应的合同中冲销。"),
             icon="undo-2",
             group=of_money,
         ),
@@ -110,7 +110,7 @@ def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Actio
             partial(forms.PeriodForm, books=books),
             partial(_submit_statement_form, books),
             takes_form=True,
-            note=_("生成这一期的公示，内容从此不变。下一步打印、张贴并上传照片。"),
+            note=_("公示生成后不能修改。生成后请打印、张贴并上传照片。"),
             icon="megaphone",
             group=of_money,
         ),
@@ -118,7 +118,7 @@ def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Actio
             _("拟订分配方案"),
             forms.PayoutPlanForm,
             partial(payouts.create_payout_plan, books=books),
-            note=_("方案立即公开。决议生效后，按表决当天的份额算出每人的金额。"),
+            note=_("方案立即公开。决议生效后，按表决当天的份额计算每人的金额。"),
             icon="piggy-bank",
             group=of_money,
         ),
@@ -126,7 +126,7 @@ def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Actio
             _("设置公布周期"),
             partial(forms.PostingIntervalForm, initial={"months": books.months}),
             partial(bookkeeping.set_account_posting_interval, books=books),
-            note=_("已经到期还没有公布的账目，仍须公布。"),
+            note=_("已到期但未公布的账目仍须公布。"),
             button=_("保存"),
             icon="calendar-days",
             group=of_money,
@@ -136,7 +136,7 @@ def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Actio
             _("登记资产"),
             partial(forms.AssetForm, initial=_build_initial_from_asset(books, asked.get("asset", ""))),
             partial(_submit_asset_form, books),
-            note=_("资产清单公开。编号或名称相同的，更正原有资产，空着的项不变。"),
+            note=_("资产清单对外公开。编号或名称相同的将更新原有资产，留空的项目不变。"),
             icon="plus",
             group=of_assets,
         ),
@@ -157,7 +157,7 @@ def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Actio
             ),
             partial(_submit_contract_form, books),
             takes_form=True,
-            note=_("草案立即公开，条款不能再改。决议生效后才能签订。"),
+            note=_("草案立即公开，条款不能再修改，决议生效后才能签订。"),
             icon="pencil-line",
             group=of_assets,
         ),
@@ -166,7 +166,7 @@ def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Actio
             partial(contract_forms.ExistingContractForm, books=books),
             partial(_submit_contract_form, books),
             takes_form=True,
-            note=_("只用于建账以前签订的合同和家庭承包。保存后立即公开。"),
+            note=_("仅用于建账前签订的合同和家庭承包，保存后立即公开。"),
             icon="file-text",
             group=of_assets,
         ),
@@ -181,11 +181,11 @@ def _suggest_next_bookkeeping_step(books: Books, unposted: Statement | None) -> 
             _("登记张贴"), f"{components.get_staff_url(unposted)}?do=post"
         )
     if books.next_on < timezone.localdate():
-        return _("上一期的账目还没有公布。"), "account"
+        return _("上期账目尚未公布。"), "account"
     if books.assets.exclude(missing_on=None).exists():
-        return _("有资产不在会计的新表上，请核实去向。"), Link(_("核实资产去向"), f"{here}?do=state&missing=1")
+        return _("部分资产未列入最新资产表，请核实去向。"), Link(_("核实资产去向"), f"{here}?do=state&missing=1")
     if not books.assets.exists():
-        return _("登记资产，或导入会计的资产表。"), "asset"
+        return _("请登记资产，或导入会计的资产表。"), "asset"
     return "", "money"
 
 
@@ -233,7 +233,7 @@ def show_bookkeeping_desk(request: Request, number: str) -> HttpResponse:
         context=lambda: shown | _build_books_context(books),
     )
     links = [
-        Link(_("导入会计的表"), reverse("imports:assets"), "upload", _("资产和合同")),
+        Link(_("导入会计表格"), reverse("imports:assets"), "upload", _("资产和合同")),
         Link(_("预览公开页面"), reverse("collective:board", args=[number]), "eye", _("收支和公示")),
     ]
     return serve_record(request, record, build_bookkeeping_actions(request, books), next_step=next_step, links=links)

@@ -51,7 +51,7 @@ def build_payout_actions(
             forms.PayoutPaymentForm,
             partial(payouts.record_payout_payment, payout=row),
             offered=row.state == Payout.State.DECIDED,
-            note=_("账上记一笔 %(sum)s 并公开，各人的金额不公开。有的户没有发到，请用“登记部分发放”。")
+            note=_("将记账 %(sum)s 并公开，个人金额不公开。如有未发放的户，请使用“登记部分发放”。")
             % {"sum": board_text.format_yuan(row.payable - row.paid)},
             icon="check",
         ),
@@ -61,7 +61,7 @@ def build_payout_actions(
             partial(member_forms.PartlyPaidForm, payments=waiting),
             partial(payouts.record_payout_payment, payout=row),
             offered=len(waiting) > 1,
-            note=_("账上只记发出去的总额。没有发到的户留在待办里，名字不公开。"),
+            note=_("仅将已发放的总额记账。未发放的户保留在待办中，姓名不公开。"),
             icon="check",
         ),
         "returned": components.build_form_action(
@@ -70,7 +70,7 @@ def build_payout_actions(
             partial(member_forms.ReturnedPaymentsForm, payments=had),
             partial(payouts.record_returned_payments, payout=row),
             offered=bool(had),
-            note=_("记为一笔收入并公开，不显示是哪一户。这些户回到待发放。"),
+            note=_("将记为收入并公开，不显示具体户名。相关各户恢复为待发放。"),
             icon="undo-2",
         ),
         "withdraw": components.build_form_action(
@@ -79,7 +79,7 @@ def build_payout_actions(
             forms.PublicReasonForm,
             partial(payouts.withdraw_payout, payout=row),
             offered=paid or row.state == Payout.State.DRAFT,
-            note=_("原因公开，方案回到待发放。") if paid else _("原因公开，作废后不能恢复。"),
+            note=_("原因公开，方案恢复为待发放。") if paid else _("原因公开，作废后不能恢复。"),
             icon="undo-2",
         ),
     }

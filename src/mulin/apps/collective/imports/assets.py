@@ -66,10 +66,10 @@ def _choose_area_column(draft: ImportDraft, columns: list[int]) -> None:
     alike = all(len({line.cells[column].text for column in columns}) == 1 for line in draft.sheet.lines)
     question = ImportQuestion(
         "column:area",
-        _("面积读哪一列？只读土地、房屋、店面和水面的，别的资产在这一列写的是数量。"),
-        (*((str(column), draft.sheet.head[column]) for column in columns), ("none", _("不读面积"))),
+        _("请选择面积所在的列。仅土地、房屋、店面和水面读取面积，其他资产在该列填写的是数量。"),
+        (*((str(column), draft.sheet.head[column]) for column in columns), ("none", _("不导入面积"))),
         preselected=str(columns[0]) if alike else "",
-        evidence="" if alike else _("这几列的数不一样。"),
+        evidence="" if alike else _("这几列的数值不一致。"),
     )
     if (answer := draft.ask_question(question)).isdecimal():
         draft.mapped["area"] = int(answer)
@@ -146,7 +146,7 @@ class AssetMatcher:
             [] if other_list else exact
         )
         found = found or self._find_renumbered_assets(row) or ([] if other_list else self._find_renamed_assets(row))
-        require(len(found) < 2, _("叫“%(name)s”的资产不止一项，请写编号。") % {"name": row.name})
+        require(len(found) < 2, _("名称为“%(name)s”的资产有多项，请填写编号。") % {"name": row.name})
         return found[0] if found else None
 
     def find_number_clashes(self) -> Iterator[tuple[AssetRow, Asset]]:
@@ -206,15 +206,15 @@ def ask_about_stored_assets(draft: ImportDraft) -> None:
 def _build_asset_number_clash_question(clashes: list[tuple[AssetRow, Asset]], *, another: bool) -> ImportQuestion:
     row, asset = clashes[0]
     text = _(
-        "第 %(line)s 行的 %(code)s 号是“%(name)s”，已经登记的 %(code)s 号是“%(stored)s”"
-        "（这样的有 %(n)s 行）。是同一项吗？"
+        "第 %(line)s 行的 %(code)s 号为“%(name)s”，"
+        "而已登记的 %(code)s 号为“%(stored)s”（共 %(n)s 行存在此情况）。是否为同一项资产？"
     )
     return ImportQuestion(
         NUMBERS,
         text % {"line": row.line, "code": row.code, "name": row.name[:40], "stored": asset.name, "n": len(clashes)},
-        ((OTHER_LIST, _("不是：另外登记，原来的不动")), (SAME_LIST, _("是：照这份表改名"))),
+        ((OTHER_LIST, _("否，作为新资产登记，原资产不变")), (SAME_LIST, _("是，按本表更新名称"))),
         preselected=OTHER_LIST if another else SAME_LIST,
-        evidence=_("编号和名称多数对不上，像是另一份表。") if another else _("别的行的编号和名称多数对得上。"),
+        evidence=_("多数编号与名称不一致，可能是另一份清单。") if another else _("其他行的编号与名称大多一致。"),
         remember=False,
     )
 
@@ -223,10 +223,10 @@ def _build_unlisted_assets_question(lacking: list[Asset], *, part: bool) -> Impo
     names = _("、").join(asset.name for asset in lacking[:3]) + ("…" if lacking[3:] else "")
     return ImportQuestion(
         EXTENT,
-        _("已经登记的 %(n)s 项（%(names)s）不在这份表上。这份表是全部资产吗？") % {"n": len(lacking), "names": names},
-        ((WHOLE, _("是全部：不在表上的要查去向")), (PART, _("只是一部分：别的不动"))),
+        _("有 %(n)s 项已登记的资产（%(names)s）不在本表中。本表是否为全部资产？") % {"n": len(lacking), "names": names},
+        ((WHOLE, _("是全部，未列出的须核实去向")), (PART, _("只是部分，其余资产不变"))),
         preselected=PART if part else WHOLE,
-        evidence=_("它们像是记在另一份表上的。") if part else "",
+        evidence=_("这些资产可能登记在另一份清单中。") if part else "",
         remember=False,
     )
 
@@ -256,7 +256,7 @@ class AssetsImport(CollectiveImport):
             if not sheet.partial and answers.get(EXTENT) == WHOLE
         }
         if lacking := [one.name for some in self.missing.values() for one in some]:
-            said = _("原来的 %(n)s 项不在这份表上：%(names)s。它们不会被删掉，存好以后请说明去向。")
+            said = _("有 %(n)s 项原有资产不在本表中：%(names)s。这些资产不会被删除，导入后请核实去向。")
             names = _("、").join(lacking[:MAX_NAMES_SHOWN]) + ("…" if lacking[MAX_NAMES_SHOWN:] else "")
             plan.notes.append(said % {"n": len(lacking), "names": names})
         return plan
@@ -270,7 +270,7 @@ class AssetsImport(CollectiveImport):
         new = (build_name_key(listed.code), by_name if not listed.code or listed.code in matching.numbers else "")
         mark = known.pk if known else (books.pk, new)
         if mark in self.seen:
-            row.faults.setdefault("name", _("和前面一行重复了。"))
+            row.faults.setdefault("name", _("与前面的行重复。"))
         self.seen.add(mark)
         return known
 
@@ -299,9 +299,7 @@ class AssetsImport(CollectiveImport):
             return "new"
         after = _build_updated_asset(row, known, given)
         if row.changes and self.other_list and books in self.strange and known.code:
-            why = _(
-                "另一份表的 %(code)s 号也叫这个名字。是同一项，请把这一行单独再传一次；是另一项，请写上不同的名称。"
-            )
+            why = _("另一份清单中的 %(code)s 号资产与此同名。如为同一项，请单独导入该行；否则请修改名称。")
             raise Wrong("name", why % {"code": known.code})
         if row.changes:
             self.rows[books].append(after)
@@ -337,7 +335,7 @@ def _build_updated_asset(row: ImportRow, known: Asset, given: dict[str, Any]) ->
                 known.name, field.label, _format_asset_field(known, field.code), _format_asset_field(after, field.code)
             )
     if known.missing_on:
-        row.note_change(known.name, _("使用情况"), _("会计的新表上没有了"), _("还在，照旧"))
+        row.note_change(known.name, _("使用情况"), _("最新资产表中未列出"), _("资产仍在，状态不变"))
         after.missing_on = None
     return after
 

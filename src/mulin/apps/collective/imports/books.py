@@ -65,11 +65,11 @@ class OwnerResolver:
             if not text and place is None:
                 found = [one for one in self._all if self._by.can(KEEPER_PERMISSION, one.place_path)]
         if not found:
-            raise Wrong("owner", _("这里还没有开始记账。请先在“集体资产”里给这个组织开始记账，名字要写得一样。"))
+            raise Wrong("owner", _("该组织尚未建账。请先在“集体资产”中建账，并确保名称一致。"))
         if len(found) > 1:
-            raise Wrong("owner", _("看不出是哪个组织的。请加一列“所属组织”写上全名，或者在下面选一个村。"))
+            raise Wrong("owner", _("无法确定所属组织。请增加“所属组织”列并填写全称，或在下方选择村。"))
         if self._by.ref != SYSTEM.ref and not self._by.can(KEEPER_PERMISSION, found[0].place_path):
-            raise Wrong("owner", _("%(name)s不归您登记。") % {"name": found[0].group.title})
+            raise Wrong("owner", _("您没有%(name)s的登记权限。") % {"name": found[0].group.title})
         return found[0]
 
 

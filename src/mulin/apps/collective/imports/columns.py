@@ -129,12 +129,12 @@ CONTRACT_STATUSES = StatusVocabulary(
         EndedStatus(
             ENDED,
             "解除|终止|中止|解约|退租|退包|作废|撤销|已收回|失效|无效|不(?:再)?租了",
-            _("导入，记为已经结束，不再收租"),
+            _("导入，记为已结束，不再收租"),
         ),
         EndedStatus(
             ENDED,
             "^(?:到期|期满|过期)$|已(?:到期|期满|过期|结束)|履行完毕",
-            _("导入，记为已经结束，不再收租"),
+            _("导入，记为已结束，不再收租"),
             default=KEEP,
             default_elsewhere=KEEP,
         ),

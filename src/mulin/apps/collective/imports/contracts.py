@@ -66,11 +66,11 @@ class ContractsImport(CollectiveImport):
                 row.values["term"] = board_text.format_date_range(first, last)
                 for code, day in (("starts_on", first), ("ends_on", last)):
                     if parse_optional_cell(row, code, day, self.day) != day:
-                        row.faults[code] = _("和“租期”里写的不是同一天。")
+                        row.faults[code] = _("与“租期”中的日期不一致。")
             return first, last
         for code in ("starts_on", "ends_on"):
             if not row.text(code):
-                row.faults.setdefault(code if code in self.heads else "term", _("不能空着。"))
+                row.faults.setdefault(code if code in self.heads else "term", _("不能为空。"))
         return parse_optional_cell(row, "starts_on", date.min, self.day), parse_optional_cell(
             row, "ends_on", date.min, self.day
         )
@@ -83,7 +83,7 @@ class ContractsImport(CollectiveImport):
             row.values["ends_on"] = one.ends_on = min(last, one.ends_on)
         elif one.ends_on > self.today:
             one.state = Contract.State.DROPPED
-            row.values["ends_on"] = _("已经结束，不收租金")
+            row.values["ends_on"] = _("已结束，不再收租")
 
     def _build_contract(self, row: ImportRow) -> Contract:
         households = parse_optional_cell(row, "ground", False, terms.is_household_land_contract)
@@ -94,7 +94,7 @@ class ContractsImport(CollectiveImport):
         )
         starts_on, ends_on = self._read_contract_dates(row)
         if not (households or row.text("yearly")):
-            row.faults.setdefault("yearly", _("不能空着。"))
+            row.faults.setdefault("yearly", _("不能为空。"))
         return Contract(
             ground=Contract.Ground.HOUSEHOLDS if households else Contract.Ground.BEFORE,
             code=row.parse_field("code", "", clean_cell_text, row.text("code"), 40),
@@ -139,14 +139,12 @@ class ContractsImport(CollectiveImport):
             return "same"
         for there in lettings.of[let[0].pk]:
             if (there.starts_on, build_name_key(there.tenant)) == (one.starts_on, build_name_key(one.tenant)):
-                require(there.pk, _("和前面一行重复了。"))
+                require(there.pk, _("与前面的行重复。"))
                 running = one.why and not there.why and there.ends_on > min(one.ends_on, self.today)
-                said = _("这份合同已经登记为 %(number)s，还在履行。要终止，请到这份合同的页面上办。")
+                said = _("该合同已登记为 %(number)s，仍在履行中。如需终止，请在合同页面办理。")
                 require(not running, said % {"number": there.thread.number})
                 same = all(getattr(there, name) == getattr(one, name) for name in self.TERMS[bool(there.why) :])
-                said = _(
-                    "这份合同已经登记为 %(number)s，条款和这一行不一样。合同不能用表格改：请核对，或者先把那份作废。"
-                )
+                said = _("该合同已登记为 %(number)s，条款与本行不一致。合同不能通过导入修改，请核对，或先作废原合同。")
                 require(same and all(there in lettings.of[a.pk] for a in let), said % {"number": there.thread.number})
                 return "same"
         if one.ground == Contract.Ground.BEFORE and one.starts_on < one.ends_on:
@@ -156,7 +154,7 @@ class ContractsImport(CollectiveImport):
         if arrears and not row.faults:
             require(
                 one.counts_from and one.state != Contract.State.DROPPED,
-                _("有欠租的合同要写清哪天解除，家庭承包不记欠租。"),
+                _("有欠租的合同须填写解除日期；家庭承包不登记欠租。"),
             )
             one.arrears = row.parse_field(
                 "arrears", 0, contracts.compute_arrears_before_rent_tracking, one, arrears, self.today

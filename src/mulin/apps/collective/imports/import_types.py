@@ -21,26 +21,26 @@ def _build_asset_import_column_hints() -> Hints:
     return {
         "kind": format_enum_hint(Asset.Kind),
         "state": format_enum_hint(Asset.State),
-        "area": _("带上单位，像 3.5亩 或 120平方米"),
+        "area": _("请注明单位，如 3.5亩、120平方米"),
     }
 
 
 def _build_contract_import_column_hints() -> Hints:
     return {
-        "assets": _("资产的编号或名称，几项用顿号隔开"),
+        "assets": _("资产编号或名称，多项用顿号分隔"),
         "months": format_choices_hint(label for _months, label in Contract.MONTHS),
-        "rise": _("像 每年3%、每3年5% 或 每年500元；不涨就空着"),
-        "paid_through": _("不写就只管今天以后到期的"),
+        "rise": _("如：每年3%、每3年5%、每年500元。不递增可留空"),
+        "paid_through": _("留空则只跟踪今天以后到期的租金"),
         "found": format_enum_hint(Contract.Found),
-        "ground": _("农户的承包地写“家庭承包”，别的空着"),
+        "ground": _("农户承包地填“家庭承包”，其他留空"),
     }
 
 
 def _format_rent_increase(rise: int, years: int, fen: int) -> str:
     if fen:
-        return _("每 %(n)s 年涨 %(sum)s") % {"n": years, "sum": format_money_with_scale(fen)}
-    said = _("每年涨 %(rise)s%%") if years == 1 else _("每 %(n)s 年涨 %(rise)s%%")
-    return said % {"n": years, "rise": amounts.format_hundredths(rise)} if rise else _("不涨")
+        return _("每 %(n)s 年递增 %(sum)s") % {"n": years, "sum": format_money_with_scale(fen)}
+    said = _("每年递增 %(rise)s%%") if years == 1 else _("每 %(n)s 年递增 %(rise)s%%")
+    return said % {"n": years, "rise": amounts.format_hundredths(rise)} if rise else _("不递增")
 
 
 ASSETS = ImportType(

@@ -61,9 +61,9 @@ def ask_about_rounded_bank_accounts(draft: ImportDraft) -> None:
     ]
     if not lines:
         return
-    why = _("表格软件只留 15 位数字，后面的会变成 0。请对着存折或银行卡核对。")
-    text = _("有 %(n)s 行的银行账号最后几位都是 0（第一处在第 %(line)s 行），可能不对。这些行怎么办？")
-    choices = (("back", _("退回来核对")), ("keep", _("核对过了，账号就是这样")))
+    why = _("表格软件只保留 15 位数字，其后各位会变为 0。请对照存折或银行卡核对。")
+    text = _("有 %(n)s 行的银行账号末几位均为 0（首次出现在第 %(line)s 行），可能有误。请选择处理方式。")
+    choices = (("back", _("退回核对")), ("keep", _("已核对，账号无误")))
     question = ImportQuestion(
         "rounded:account", text % {"n": len(lines), "line": lines[0]}, choices, "back", why, remember=False
     )
@@ -82,8 +82,8 @@ def _ask_about_blank_households(draft: ImportDraft, code: str, lines: Sequence[S
     filled = [bool(draft.get_row_text(line, code)) for line in lines]
     if "relation" in draft.mapped or True not in filled or all(filled[filled.index(True) :]):
         return False
-    text = _("有些行的“%(column)s”空着。这些人算哪一户？") % {"column": draft.sheet.head[draft.mapped[code]]}
-    choices = (("above", _("和上一行是一户")), ("alone", _("各自领自己的")))
+    text = _("部分行的“%(column)s”为空，这些成员属于哪一户？") % {"column": draft.sheet.head[draft.mapped[code]]}
+    choices = (("above", _("与上一行同户")), ("alone", _("不归户，由本人领款")))
     return draft.ask_question(ImportQuestion("blank:household", text, choices, remember=False)) == "above"
 
 
@@ -124,11 +124,11 @@ def _choose_payee(draft: ImportDraft, lines: Sequence[SheetRow]) -> None:
     )
     require(
         sum(_is_household_head(draft, line) for line in lines) < 2,
-        _("这个户号下有两位户主。是两户的，请写不同的户号。"),
+        _("该户号下有两位户主。如为两户，请填写不同的户号。"),
     )
-    said = _("这一户写了几个账号或领款人。一户只留一个；各领各的，请不要对应户号、户主和关系这几列。")
+    said = _("该户填写了多个账号或领款人，每户只能保留一个。如由成员各自领款，请不要匹配户号、户主和关系列。")
     require(len(accounts) < 2 and len(named) < 2, said)
-    require(candidates or not named, _("领款人不是这一户在世的成员。"))
+    require(candidates or not named, _("领款人不是该户的在世成员。"))
     payee = min(candidates or living, key=lambda line: not _is_household_head(draft, line), default=None)
     for line in lines:
         draft.set_text(line.number, "account", next(iter(accounts), "") if line is payee else "")
@@ -190,8 +190,8 @@ class StakesImport(CollectiveImport):
         if door:
             row.values["door"] = door
             found = [one for one in found if one.place_path.startswith(door.path)]
-            require(found, _("同名的居民不住在这个门牌。请核对；是另一位的，在姓名后面写“不在册”。"))
-        require(len(found) < 2, _("同名的不止一位，请写门牌。"))
+            require(found, _("同名居民的住址与该门牌不符，请核对。如非同一人，请在姓名后注明“不在册”。"))
+        require(len(found) < 2, _("有多位同名居民，请填写门牌。"))
         return found[0] if found else None
 
     def _build_collective_member_stake(self, row: ImportRow, books: Books) -> Stake:
@@ -205,7 +205,7 @@ class StakesImport(CollectiveImport):
         )
         kind = Stake.Kind.COLLECTIVE if _COLLECTIVE.fullmatch(name) else row.text(ENDED)
         if not person and kind != Stake.Kind.COLLECTIVE:
-            row.values["name"] = _("%(name)s（没有居民档案）") % {"name": name}
+            row.values["name"] = _("%(name)s（无居民档案）") % {"name": name}
         return Stake(
             person=person,
             name=name,
@@ -232,15 +232,15 @@ class StakesImport(CollectiveImport):
         if books not in self.payees:
             self.payees[books] = households.get_household_payees(books)
         payee = self.payees[books].get(stake.household)
-        changed = _("份额或账号和登记的不一样。这两样不能用表格改：请在“成员和份额”里改，本人会得到通知。")
+        changed = _("份额或账号与已登记的不一致，不能通过导入修改。请在“成员和份额”中变更，变更后将通知本人。")
         require(not payee or stake.account in {"", payee.account}, changed)
         if found := self.rolls.list_same_member_stakes(books, stake):
             there = found[-1]
-            require(there.pk, _("和前面一行重复了。是另一位同名的，请写户号，并在姓名后面写“不在册”。"))
-            require(not there.ends_on, _("这一位的成员身份已经终止了。要恢复，请在“成员和份额”里登记。"))
+            require(there.pk, _("与前面的行重复。如为同名的另一人，请填写户号，并在姓名后注明“不在册”。"))
+            require(not there.ends_on, _("该成员的身份已终止。如需恢复，请在“成员和份额”中登记。"))
             require(there.shares == stake.shares and (payee or stake.account in {"", there.account}), changed)
-            require(stake.kind in {"", there.kind}, _("成员去世，请在“成员和份额”里登记。"))
-            require(stake.household in {"", there.household}, _("户号和登记的不一样，请在“成员和份额”里改。"))
+            require(stake.kind in {"", there.kind}, _("成员去世请在“成员和份额”中登记。"))
+            require(stake.household in {"", there.household}, _("户号与已登记的不一致，请在“成员和份额”中变更。"))
             return "same"
         # Nobody may register their own shares or bank account.
         hers = (
@@ -248,7 +248,7 @@ class StakesImport(CollectiveImport):
             if stake.person
             else build_name_key(stake.name) == build_name_key(self.by.name)
         )
-        require(not hers, _("自己的份额和账号要由别人来登记。"))
+        require(not hers, _("本人的份额和账号须由其他工作人员登记。"))
         self.rolls.validate_new_stake(books, stake)
         self.rows[books].append(stake)
         return "new"

@@ -68,7 +68,7 @@ def _match_text_to_choice_code(text: str, patterns: Mapping[Code, str], choices:
         if key in {build_name_key(str(label)), code} or re.fullmatch(patterns[code], key):
             return code
     offered = _("；").join(str(label) for _code, label in named)
-    raise Refusal(_("看不懂“%(text)s”。请写其中一样：%(words)s") % {"text": text[:40], "words": offered})
+    raise Refusal(_("无法识别“%(text)s”，请填写以下选项之一：%(words)s") % {"text": text[:40], "words": offered})
 
 
 def parse_asset_kind(text: str, name: str) -> str:

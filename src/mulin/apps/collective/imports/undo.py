@@ -38,14 +38,14 @@ def _revert_asset(row: Asset, old: Values, by: Viewer, now: datetime) -> None:
 
 def _drop_imported_contract(row: Contract, *, by: Viewer, now: datetime) -> None:
     """Mark an imported contract as dropped; it keeps its number."""
-    contracts.void_contract(contract=row, why="导入有误，撤销了", by=by, now=now)
+    contracts.void_contract(contract=row, why="导入有误，已撤销", by=by, now=now)
 
 
 def register_undo_handlers() -> None:
     """Register how imported assets, contracts and stakes are taken back."""
-    remove_assets = _build_collective_rows_undo_handler(assets.undo_asset_import, _("已经有合同"))
+    remove_assets = _build_collective_rows_undo_handler(assets.undo_asset_import, _("已有合同"))
     remove_contracts = build_row_by_row_undo(_drop_imported_contract)
-    remove_stakes = _build_collective_rows_undo_handler(members.delete_mistaken_stakes, _("已经公示过或者分过钱"))
+    remove_stakes = _build_collective_rows_undo_handler(members.delete_mistaken_stakes, _("已公示或已参与分配"))
 
     handlers.register("collective.Asset", UndoHandler(remove_assets, _revert_asset))
     handlers.register("collective.Contract", UndoHandler(remove_contracts, checks_itself=True))

@@ -31,11 +31,11 @@ def ask_about_unit_prices(draft: ImportDraft) -> None:
         return
 
     names = {"column": heading, "quantity": draft.sheet.head[quantity_column]}
-    text = _("“%(column)s”旁边有“%(quantity)s”。“%(column)s”写的是整份合同的租金，还是单价？") % names
+    text = _("表中同时有“%(column)s”和“%(quantity)s”。“%(column)s”是合同租金总额还是单价？") % names
     choices = (
-        (TOTAL, _("整份合同的租金")),
+        (TOTAL, _("合同租金总额")),
         (PRICE, _("单价，乘以“%(quantity)s”") % names),
-        (BACK, _("不一定，退回这些行")),
+        (BACK, _("两种都有，退回这些行")),
     )
     answer = draft.ask_question(ImportQuestion(f"price:{heading}", text, choices))
 
@@ -43,7 +43,7 @@ def ask_about_unit_prices(draft: ImportDraft) -> None:
         _multiply_prices(draft, quantity_column)
     elif answer == BACK:
         for line in draft.sheet.lines:
-            draft.reject_row(line.number, "yearly", _("请写这份合同的租金总数。"))
+            draft.reject_row(line.number, "yearly", _("请填写该合同的租金总额。"))
 
 
 def _find_quantity_column(draft: ImportDraft) -> int | None:
@@ -65,4 +65,4 @@ def _multiply_prices(draft: ImportDraft, quantity_column: int) -> None:
             total = Decimal(price[1]) * Decimal(quantity[1])
             draft.set_text(line.number, "yearly", f"{total.normalize():f}{price_text[price.end(1) :]}")
         elif price_text:
-            draft.reject_row(line.number, "yearly", _("请写这份合同的租金总数。"))
+            draft.reject_row(line.number, "yearly", _("请填写该合同的租金总额。"))

@@ -25,7 +25,7 @@ KINDS = {
     "yield": money.MoneyCategory(_("经营、投资和利息"), incoming=True),
     "subsidy": money.MoneyCategory(_("补助和补偿"), incoming=True),
     "other_in": money.MoneyCategory(_("其他收入"), incoming=True),
-    OPENING: money.MoneyCategory(_("开始记账时的结余"), incoming=True),
+    OPENING: money.MoneyCategory(_("建账结余"), incoming=True),
     RETURNED: money.MoneyCategory(_("退回的分红"), incoming=True),
     "repairs": money.MoneyCategory(_("维修和建设"), incoming=False),
     "welfare": money.MoneyCategory(_("公益和福利"), incoming=False),
@@ -33,7 +33,7 @@ KINDS = {
     "running": money.MoneyCategory(_("办公和管理"), incoming=False),
     "tax": money.MoneyCategory(_("税费"), incoming=False),
     "other_out": money.MoneyCategory(_("其他支出"), incoming=False),
-    SHARED: money.MoneyCategory(_("分给成员"), incoming=False),
+    SHARED: money.MoneyCategory(_("成员分红"), incoming=False),
     REFUND: money.MoneyCategory(_("退还租金"), incoming=False),
 }
 CONTRACT_AND_PAYOUT_KINDS = frozenset({RENT, REFUND, SHARED, RETURNED})  # these stand on a contract or a plan

@@ -18,8 +18,8 @@ POSTING_DAYS = 15  # after a period, to put up its account
 LAWFUL_END_REASONS = {
     "died": _("去世"),
     "nationality": _("丧失中国国籍"),
-    "elsewhere": _("已经是别的集体经济组织的成员"),
-    "civil_servant": _("成为公务员（聘任制的除外）"),
+    "elsewhere": _("已取得其他集体经济组织成员身份"),
+    "civil_servant": _("成为公务员（聘任制除外）"),
     "left": _("本人书面申请退出"),
     "charter": _("章程规定的其他情形"),
 }
@@ -35,8 +35,9 @@ _UNLAWFUL_REASON_PATTERN = re.compile(
     "结婚|嫁|入赘|离婚|离异|丧偶|[上就升]学|读书|大学|服役|参军|当兵|务工|打工|经商|服刑|判刑|坐牢"
 )
 _UNLAWFUL_END_MESSAGE = _(
-    "成员不因为上学、服役、务工、经商、离婚、丧偶、服刑而丧失身份；结了婚，还没有成为别处成员的，也不能取消"
-    "（《农村集体经济组织法》第 8、18 条）。"
+    "成员不因就学、服役、务工、经商、离婚、丧偶、服刑而丧失身份；"
+    "结婚后未取得其他集体成员身份的，不得取消其成员身份（《农村集体经济组织法》第 8、"
+    "18 条）。"
 )
 
 
@@ -46,26 +47,26 @@ def require_lawful_end_reason(reason: str, ground: str) -> None:
         reason in LAWFUL_END_REASONS and not (reason == "charter" and _UNLAWFUL_REASON_PATTERN.search(ground)),
         _UNLAWFUL_END_MESSAGE,
     )
-    require(ground.strip(), _("请写凭什么：哪份证明、哪个组织，或者章程第几条。"))
+    require(ground.strip(), _("请填写依据，如证明材料、组织名称或章程条款。"))
 
 
 COMMON_PROVISIONS = (
     Provision(_("租赁期限不得超过二十年。"), laws.CIVIL_CODE, (705,)),
-    Provision(_("新合同要先有生效的决议才能开始；合同到期前 90 天列入下次会议。")),
-    Provision(_("租金到期一个月还没交的，向大家公布。")),
-    Provision(_("租十年以上算长；单价不到附近同类中间价的三分之二算便宜。")),
+    Provision(_("新合同须在决议生效后履行；合同到期前 90 天列入下次会议议题。")),
+    Provision(_("租金逾期满一个月的，向居民公布。")),
+    Provision(_("租期十年以上为长期合同；单价不到附近同类中位价三分之二的为租金偏低。")),
 )
 VILLAGE_PROVISIONS = (
     Provision(
-        _("成员身份只因法律和章程写明的原因终止；妇女和男子权利平等，不因结婚、离婚而丧失。"),
+        _("成员身份仅因法律和章程规定的原因终止；妇女与男子享有平等权利，不因结婚、离婚而丧失。"),
         laws.COLLECTIVES,
         (8, 17, 18),
     ),
-    Provision(_("成员大会或者代表大会作决定，要全体的三分之二以上同意。"), laws.COLLECTIVES, (26, 27, 28)),
-    Provision(_("工作报告、财务报告和收益分配方案，开会前十天要让成员查阅。"), laws.COLLECTIVES, (46,)),
+    Provision(_("成员大会或成员代表大会作出决定，须经全体的三分之二以上同意。"), laws.COLLECTIVES, (26, 27, 28)),
+    Provision(_("工作报告、财务报告和收益分配方案，应在会议召开十天前供成员查阅。"), laws.COLLECTIVES, (46,)),
 )
 ESTATE_PROVISIONS = (
-    Provision(_("利用共有部分得到的收入，扣除合理成本以后属于全体业主。"), laws.CIVIL_CODE, (282,)),
-    Provision(_("物业要定期公开共有部分的经营和收益情况。"), laws.CIVIL_CODE, (943,)),
+    Provision(_("利用共有部分产生的收入，扣除合理成本后属于全体业主。"), laws.CIVIL_CODE, (282,)),
+    Provision(_("物业应定期公开共有部分的经营和收益情况。"), laws.CIVIL_CODE, (943,)),
     Provision(_("利用共有部分经营，由业主共同决定。"), laws.CIVIL_CODE, (278,)),
 )

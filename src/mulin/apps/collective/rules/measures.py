@@ -46,10 +46,10 @@ def parse_yearly_rent(text: str, head: str, unit: str | None = None) -> int:
     figure, _slash, per = parsing.normalize_for_parsing(text).partition("/")
     where = (per or head[: parsing.LONGEST]).lower()
     if "/" in per or parsing.find_area_unit(where):
-        raise parsing.build_invalid_input_refusal(_("“%(text)s”像是单价。请写这份合同一年的租金总数。"), text)
+        raise parsing.build_invalid_input_refusal(_("“%(text)s”可能是单价，请填写该合同的年租金总额。"), text)
     periods = {TIMES_A_YEAR[word] for word in _PERIOD.findall(_ASIDE.sub("", where))}
     if len(periods) != 1 or _SEVERAL.search(parsing.convert_chinese_numerals(where)):
-        said = _("“%(text)s”是一年的还是一个月的？请把这一列叫作“年租金”，或者写成 1500元/月。")
+        said = _("无法判断“%(text)s”是年租金还是月租金。请将列名改为“年租金”，或按“1500元/月”的格式填写。")
         raise parsing.build_invalid_input_refusal(said, text)
     return (
         parse_amount_in_fen(figure, head) if unit is None else parsing.parse_money(figure, unit).hundredths
@@ -72,7 +72,7 @@ def parse_percent_increase(text: str) -> tuple[int, int]:
             percent = parsing.parse_percent(found["percent"])
             if percent.hundredths <= MOST_RISE and not percent.rounded:
                 return percent.hundredths, int(found["years"] or found["every"] or 1)
-    raise parsing.build_invalid_input_refusal(_("看不懂“%(text)s”。请像“每年3%%”或“每3年5%%”这样写。"), text)
+    raise parsing.build_invalid_input_refusal(_("无法识别“%(text)s”，请按“每年3%%”或“每3年5%%”的格式填写。"), text)
 
 
 def parse_fixed_increase(text: str) -> tuple[int, int] | None:
@@ -103,4 +103,4 @@ def parse_shares(text: str) -> int:
         shares = parsing.parse_counted_quantity(text, "股", "份")
         if not shares.rounded:
             return shares.hundredths
-    raise parsing.build_invalid_input_refusal(_("看不懂份额“%(text)s”。请写股数，像 10 或 7.5。"), text)
+    raise parsing.build_invalid_input_refusal(_("无法识别份额“%(text)s”，请填写股数，如 10 或 7.5。"), text)

@@ -42,12 +42,12 @@ def _build_instalment_rows(row: Contract, paid: dict[date, int], today: date, *,
     for one in (*past, *islice(listed, len(past), len(past) + AHEAD)):
         left = one.fen - paid.get(one.day, 0)
         if left > 0 and one.day <= known:
-            said = _("欠 %(owed)s") % {"owed": board_text.format_yuan(left)}
+            said = _("欠租 %(owed)s") % {"owed": board_text.format_yuan(left)}
         elif one.day <= today and one not in past[-PAST:]:
             continue
         else:
-            said = _("待收") if left > 0 else _("交清了") if one.fen else _("已减免")
-        day = _("旧账欠租") if one.day == queries.get_arrears_due_date(row) else board_text.format_full_date(one.day)
+            said = _("待收") if left > 0 else _("已交清") if one.fen else _("已减免")
+        day = _("历史欠租") if one.day == queries.get_arrears_due_date(row) else board_text.format_full_date(one.day)
         rows.append([day, board_text.format_yuan(one.fen), board_text.format_yuan(one.fen - left), said])
     return rows
 
@@ -80,7 +80,7 @@ def show_contract(request: Request, number: str) -> HttpResponse:
         "beside": [(one, near[one.pk]) for one in sorted(beside, key=lambda one: near[one.pk])],
         **build_meeting_decision_context(row.thread, waiting),
         "earlier": board_text.describe_untracked_rent(plain) if row.earns else "",
-        "heads": [_("到期的日子"), _("该交"), _("已交"), _("情况")],
+        "heads": [_("应交日期"), _("应交"), _("已交"), _("情况")],
         "dues": _build_instalment_rows(row, paid, today, keeps=keeps),
         "ahead": rent.compute_rent_balance(queries.list_contract_instalments(row), paid, date.max).ahead,
         "table": money.build_money_table(lines, KINDS),

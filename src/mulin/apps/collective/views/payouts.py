@@ -63,7 +63,7 @@ def show_payout(request: Request, number: str) -> HttpResponse:
     waiting = households.filter_outstanding_payments(row, payments)
     if row.state == Payout.State.DECIDED:
         turn = (
-            _("还有 %(n)s 户没有发到，补发后请登记。") % {"n": len(waiting)}
+            _("尚有 %(n)s 户未发放，补发后请登记。") % {"n": len(waiting)}
             if row.unpaid
             else _("决议已生效，发放后请登记。")
         )

@@ -151,7 +151,7 @@ def show_statement(request: Request, number: str) -> HttpResponse:
         forms.StatementPostingForm,
         partial(statements.record_statement_posting, statement=row),
         offered=row.posted_on is None,
-        note=_("异议期从张贴那天算起。账目的照片公开，成员名单的照片只有工作人员能看。"),
+        note=_("异议期自张贴之日起计算。账目的照片公开，成员名单的照片仅工作人员可见。"),
         icon="camera",
     )
     record = Record(

@@ -69,7 +69,7 @@ def add_facility_photo(*, facility: Facility, data: bytes, caption: str, by: Vie
             acts.thread, data, role="facility", audience=Attachment.PUBLIC, caption=caption[:200], now=now
         )
         if file.content_type != "image/jpeg":
-            raise Refusal(_("这里只放照片。"))
+            raise Refusal(_("只能上传照片。"))
         Picture.objects.create(facility=facility, file=file)
         acts.add_entry("place_photographed", place=str(facility.uuid), name=facility.name, files=[file.sha256])
 

@@ -24,7 +24,7 @@ def report_facility_error(
 ) -> None:
     """Record a resident's report that a facility's page is wrong; a repeat without text is ignored."""
     if what not in ReportedProblem.values:
-        raise Refusal(_("请选哪里不对。"))
+        raise Refusal(_("请选择问题类型。"))
     with map_transaction(facility.place_path, by=by, now=now, moves=False) as acts:
         if idempotency.claim_form_token(key, now=now) is not None:
             return
@@ -32,7 +32,7 @@ def report_facility_error(
         if waiting.filter(what=what, words="").exists() and not words.strip():
             return
         if waiting.count() >= MAX_OPEN_REPORTS:
-            raise Refusal(_("好几位邻居已经说过，社区正要去看。谢谢您。"))
+            raise Refusal(_("已有多位居民反映此问题，社区将尽快核实。谢谢您。"))
         Report.objects.create(
             facility=facility, place_path=facility.place_path, what=what, words=collapse_whitespace(words)[:200], at=now
         )

@@ -54,7 +54,7 @@ def _apply_facility_details(said: FacilityDetails, facility: Facility) -> Facili
     if not Need.objects.filter(code=said.need).exists():
         raise Refusal(_("请选择类别。"))
     if not said.source.strip():
-        raise Refusal(_("请填写信息来源，比如“现场查看”。"))
+        raise Refusal(_("请填写信息来源，如“现场查看”。"))
     validate_coordinates(said.lat_e7, said.lon_e7)
     for name in EDITABLE_FIELDS:
         setattr(facility, name, getattr(said, name))
@@ -88,7 +88,7 @@ def update_facility(
         before = compute_facility_version(row)
         hours = row.hours
         if based_on and before != based_on:
-            raise Changed(_("您打开以后，有人改过这个地方。您写的还在，请对照新的内容再保存一次。"))
+            raise Changed(_("该地点已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
         if compute_facility_version(_apply_facility_details(said, row)) != before:
             row.save()
             if row.hours != hours:

@@ -45,7 +45,7 @@ def add_home_service(
     if not does.strip():
         raise Refusal(_("请填写服务内容。"))
     if not source.strip():
-        raise Refusal(_("请填写信息来源，比如“电话核实”。"))
+        raise Refusal(_("请填写信息来源，如“电话核实”。"))
     with map_transaction(place.path, by=by, now=now, moves=False) as acts:
         if (known := idempotency.claim_form_token(key, now=now)) is not None:
             return HomeService.objects.get(uuid=known)

@@ -25,7 +25,7 @@ Point = tuple[int, int]  # lon_e7, lat_e7
 def require_enough_map_correction_points(kind: str, points: Sequence[Point]) -> None:
     """Refuse a map correction without a point, and a path with fewer than two."""
     if len(points) < (2 if kind == EditKind.PATH else 1):
-        raise Refusal(_("小路至少要点两个点。") if kind == EditKind.PATH else _("请在地图上点一下在哪里。"))
+        raise Refusal(_("标注小路至少需要两个点。") if kind == EditKind.PATH else _("请在地图上点选位置。"))
 
 
 def add_map_correction(
@@ -47,10 +47,10 @@ def add_map_correction(
     require_permission_at(by, MAP_EDIT_PERMISSION, place_path)
     require_enough_map_correction_points(kind, points)
     if not source.strip():
-        raise Refusal(_("请填写信息来源，比如“现场查看”。"))
+        raise Refusal(_("请填写信息来源，如“现场查看”。"))
     first = starts_on or to_local_date(now)
     if ends_on and ends_on < first:
-        raise Refusal(_("结束的日子在开始以前。"))
+        raise Refusal(_("结束日期不能早于开始日期。"))
     read = parse_opening_hours(hours) if kind == EditKind.GATE else None
     with map_transaction(place_path, by=by, now=now) as acts:
         if (known := idempotency.claim_form_token(key, now=now)) is not None:

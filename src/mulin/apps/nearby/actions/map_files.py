@@ -44,15 +44,15 @@ SET_RULES_PERMISSION = "rules.set"
 CREDIT = "© OpenStreetMap contributors"
 MEGABYTES = 200
 STEPS = 4
-TOO_LARGE = gettext_lazy("文件太大了，最多 200 MB。请只下载街道附近的一块。")
-EXPIRED = gettext_lazy("上传的文件只保留一天，已经删除。请重新上传。")
+TOO_LARGE = gettext_lazy("文件不能超过 200 MB，请只下载本地及周边区域。")
+EXPIRED = gettext_lazy("上传的文件仅保留一天，现已删除，请重新上传。")
 FILE_ERROR_MESSAGES: dict[str, Text] = {
-    "empty": gettext_lazy("文件是空的，可能没有下载成功。请重新下载。"),
-    "cut": gettext_lazy("文件不完整或已损坏，多半是没有下载完。请重新下载。"),
-    "zip": gettext_lazy("这是压缩包或表格。压缩包里有 .osm 或 .pbf 文件的，请解压后上传；Shapefile（shp）读不了。"),
-    "picture": gettext_lazy("这是图片或 PDF，里面没有道路数据。请下载 .osm 或 .osm.pbf 文件。"),
-    "page": gettext_lazy("这是网页或网站的出错提示，不是地图。多半是框选的范围太大，请缩小后重新下载。"),
-    "other-map": gettext_lazy("GeoJSON、KML、GPX、Shapefile 这类格式读不了。下载时请选 OSM 或 PBF 格式。"),
+    "empty": gettext_lazy("文件为空，可能未下载成功，请重新下载。"),
+    "cut": gettext_lazy("文件不完整或已损坏，可能未下载完成。请重新下载。"),
+    "zip": gettext_lazy("不支持压缩包、表格和 Shapefile（shp）。压缩包内如有 .osm 或 .pbf 文件，请解压后上传。"),
+    "picture": gettext_lazy("图片和 PDF 不含道路数据，请下载 .osm 或 .osm.pbf 文件。"),
+    "page": gettext_lazy("该文件是网页或网站的错误提示，不是地图。可能是框选范围过大，请缩小范围后重新下载。"),
+    "other-map": gettext_lazy("不支持 GeoJSON、KML、GPX、Shapefile 等格式，下载时请选择 OSM 或 PBF 格式。"),
     "unknown": gettext_lazy("这不是 OpenStreetMap 的地图文件。请上传 .osm 或 .osm.pbf 文件。"),
 }
 
@@ -100,7 +100,7 @@ def reclip_map_file(*, row: MapFile, where: str, radius_km: int, by: Viewer, now
     require(storage.get_file_size(row.stored_as), str(EXPIRED))
     with transaction.atomic():
         held = lock_row_or_404(MapFile, pk=row.pk)
-        require(held.survey_id is None, _("这份地图已经启用。要改范围，请先撤销。"))
+        require(held.survey_id is None, _("该地图已启用，请先撤销再调整范围。"))
         held.where = where
         held.radius_km = radius_km
         _enqueue_map_file_parsing(held, by, now)
@@ -114,8 +114,8 @@ def activate_uploaded_map(*, row: MapFile, by: Viewer, now: datetime, based_on: 
         held = lock_row_or_404(MapFile, pk=row.pk)
         if held.survey_id is not None:
             return
-        require(held.state == MapFile.READY, _("这份地图还没有读好，不能启用。"))
-        require(based_on in {None, held.readings}, _("有人刚改了范围。请回去看过新的预览再启用。"))
+        require(held.state == MapFile.READY, _("该地图尚未读取成功，不能启用。"))
+        require(based_on in {None, held.readings}, _("范围已被他人修改，请查看最新预览后再启用。"))
         ways = len(walking_network.deserialize_walking_network(bytes(held.data)).flags)
         held.survey = Survey.objects.create(
             source=held.name, credit=held.credit, ways=ways, data=held.data, added_by=by.ref, added_at=now
@@ -130,7 +130,7 @@ def revert_to_previous_map(*, survey: int, place: Place, by: Viewer, now: dateti
     with map_transaction(place.path, by=by, now=now) as acts:
         newest = Survey.objects.order_by("-pk").first()
         if newest is None or newest.pk != survey:
-            raise Refusal(_("这份地图已经撤销或换掉了，请看最新情况。"))
+            raise Refusal(_("该地图已被撤销或替换，请刷新页面。"))
         facts = {"name": newest.source, "credit": newest.credit, "data": newest.data, "added_at": newest.added_at}
         # A network saved without an upload has no file row; create one, so that it can be adopted again.
         MapFile.objects.get_or_create(
@@ -145,7 +145,7 @@ def delete_map_file(*, row: MapFile, by: Viewer, now: datetime) -> None:  # noqa
     require_permission_at(by, SET_RULES_PERMISSION, row.place_path)
     with transaction.atomic():
         held = lock_row_or_404(MapFile, pk=row.pk)
-        require(held.survey_id is None, _("这份地图已经启用。要删除，请先撤销。"))
+        require(held.survey_id is None, _("该地图已启用，请先撤销再删除。"))
         held.delete()
     storage.delete_file(row.stored_as)
 
@@ -197,7 +197,7 @@ def _run_map_parsing_job(work: JobRun) -> None:
 def _link_to_map_file(job: Job) -> tuple[str, Text] | None:
     if not MapFile.objects.filter(uuid=job.asked["file"]).exists():
         return None
-    return reverse("nearby:map_file", args=[job.asked["file"]]), gettext_lazy("查看这份地图")
+    return reverse("nearby:map_file", args=[job.asked["file"]]), gettext_lazy("查看地图")
 
 
 def register_map_job() -> None:

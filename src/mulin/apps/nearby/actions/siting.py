@@ -43,9 +43,9 @@ def request_siting_study(
     rules.require_valid_siting_study_input(asked)
     wanted = Need.objects.filter(build_in_force_filter(to_local_date(now)), code=asked.need).first()
     if wanted is None:
-        raise Refusal(_("请选要放什么。"))
+        raise Refusal(_("请选择设施类别。"))
     return _create_siting_study(
-        rules.SITING, f"{wanted.name}放在哪里", asked.to_dict(), place=place, by=by, now=now, key=key
+        rules.SITING, f"{wanted.name}选址测算", asked.to_dict(), place=place, by=by, now=now, key=key
     )
 
 
@@ -56,14 +56,14 @@ def request_community_centre_room_plan(
     require_permission_at(by, MAP_EDIT_PERMISSION, place.path)
     room_plans_rules.require_valid_room_plan_input(asked)
     return _create_siting_study(
-        rules.ROOMS, f"{place.name}的中心里放什么", asked.to_dict(), place=place, by=by, now=now, key=key
+        rules.ROOMS, f"{place.name}服务中心功能配置", asked.to_dict(), place=place, by=by, now=now, key=key
     )
 
 
 def _create_siting_study(
     kind: str, title: str, asked: dict[str, Any], *, place: Place, by: Viewer, now: datetime, key: str
 ) -> Study:
-    require(load_walking_map(now) is not None, _("还没有路网，算不了走多远。"))
+    require(load_walking_map(now) is not None, _("尚未导入路网，无法计算步行时间。"))
     verb = f"{kind}_{rules.ASKED}"
     with write_to_register(by=by, now=now) as writer:
         earlier = idempotency.claim_form_token(key, now=now)
@@ -105,7 +105,7 @@ def compute_siting_study(*, number: str, now: datetime) -> Study:
         return study
     known = load_walking_map(now)
     if known is None:
-        raise Refusal(_("还没有路网，算不了走多远。"))
+        raise Refusal(_("尚未导入路网，无法计算步行时间。"))
     answer, data, facts = _solve_siting_study(study, known, population.count_residents_by_building(known, now))
     code = siting_proof.compute_proof_check_code(data)
     with write_to_register(by=SYSTEM, now=now) as writer:
@@ -145,7 +145,7 @@ def publish_siting_study(*, number: str, by: Viewer, now: datetime) -> Study:
         if not study.thread.public:
             # A result for fewer than ten people would let readers tell who they are.
             few = study.answer and json.loads(study.answer)["after"]["people"] < rules.MIN_PEOPLE_TO_PUBLISH
-            require(not few, _("这是为不到十个人算的，给大家看就认得出是谁。"))
+            require(not few, _("测算涉及的居民不足十人，公开后可能识别出个人，因此不能公开。"))
             _apply_siting_study_transition(writer, study, rules.SHOWN)
             writer.update_thread(study.thread, public=True)
     return study
@@ -157,8 +157,8 @@ def _run_siting_job(work: JobRun) -> None:
 
 
 def _link_to_siting_study(job: Job) -> tuple[str, Text]:
-    return reverse("nearby:study", args=[job.asked["number"]]), gettext_lazy("看算出来的")
+    return reverse("nearby:study", args=[job.asked["number"]]), gettext_lazy("查看结果")
 
 
 def register_siting_job() -> None:
-    jobs.register(JOB, _run_siting_job, title=gettext_lazy("算一算放在哪里好"), leads_to=_link_to_siting_study)
+    jobs.register(JOB, _run_siting_job, title=gettext_lazy("选址测算"), leads_to=_link_to_siting_study)

@@ -54,7 +54,7 @@ def serve_clickable_map(request: Request) -> HttpResponse:
     if not at or points is None or not half.isdecimal() or not 0 < int(half) <= 3000:
         raise Http404
     if known is None:
-        return HttpResponse(map_svg.draw_map_placeholder(_("还没有地图")), content_type="image/svg+xml")
+        return HttpResponse(map_svg.draw_map_placeholder(_("暂无地图")), content_type="image/svg+xml")
     shown = Frame(*map_svg.project_to_metres(known, *at[0]), int(half))
     drawn = map_svg.draw_picker_map(known, shown, points, label=_("地图"))
     return HttpResponse(drawn, content_type="image/svg+xml")

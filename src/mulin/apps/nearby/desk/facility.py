@@ -82,7 +82,7 @@ def _build_facility_actions(request: Request, row: Facility) -> dict[str, Action
             lambda form: error_reports.record_facility_error_check(**form.cleaned_data, **how),
             ReportCheckForm,
             offered=row.reports.filter(looked_at=None).exists(),
-            note=_("核实结果记入公开台账，居民写的原话随即删除。情况属实的，请接着编辑或停用设施。"),
+            note=_("核实结果将记入公开台账，居民的留言随即删除。情况属实的，请继续编辑或停用设施。"),
             button=_("保存核实结果"),
             icon="check",
         ),
@@ -94,20 +94,20 @@ def _build_facility_actions(request: Request, row: Facility) -> dict[str, Action
             icon="plus",
         ),
         "add_picture": Action(
-            _("上传照片"), add_photo, FacilityPhotoForm, note=_("照片会公开，请不要拍到人。"), icon="camera"
+            _("上传照片"), add_photo, FacilityPhotoForm, note=_("照片将公开，请勿拍到人。"), icon="camera"
         ),
         "close": Action(
             _("停用设施"),
             lambda _form: facilities.close_facility(**how),
             offered=is_open,
-            note=_("从今天起，地图和搜索里不再有这处设施，步行时间重新计算。以后可以恢复启用。"),
+            note=_("自今天起，该设施不再显示在地图和搜索结果中，步行时间将重新计算。停用后可恢复。"),
             icon="circle-x",
         ),
         "reopen": Action(
             _("恢复启用"),
             lambda _form: facilities.reopen_facility(**how),
             offered=not is_open,
-            note=_("设施重新出现在地图和搜索里，步行时间重新计算。"),
+            note=_("该设施将重新显示在地图和搜索结果中，步行时间将重新计算。"),
             icon="rotate-ccw",
         ),
     }
@@ -182,7 +182,7 @@ def delete_errand(request: Request, uuid: UUID, errand: UUID) -> HttpResponse:
     action = Action(
         _("删除办事项目"),
         lambda _form: errands.remove_facility_errand(errand=found, by=request.viewer, now=timezone.now()),
-        note=_("“%(name)s”和所需材料都会删除，居民不再查得到。") % {"name": found.title},
+        note=_("将删除“%(name)s”及其所需材料，居民将无法再查询。") % {"name": found.title},
         success=_("已删除。"),
     )
     return serve_action(request, _build_facility_staff_page(row), action)
@@ -196,7 +196,7 @@ def delete_facility_photo(request: Request, uuid: UUID, picture: UUID) -> HttpRe
     action = Action(
         _("删除照片"),
         lambda _form: errands.remove_facility_photo(picture=found, by=request.viewer, now=timezone.now()),
-        note=_("照片连同文件一起删除，无法恢复。"),
+        note=_("照片及其文件将被删除，无法恢复。"),
         success=_("已删除。"),
     )
     return serve_action(request, _build_facility_staff_page(row), action)

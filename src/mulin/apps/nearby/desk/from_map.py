@@ -45,7 +45,9 @@ class MapSelectionForm(TokenForm):
             unchosen = [("", _("请选择"))] if homes[1:] else []
             self.fields["community"] = forms.ChoiceField(label=_("社区或村"), choices=[*unchosen, *choices])
         more = (
-            _("共 %(all)s 处，先列出 %(n)s 处。") % {"all": len(rows), "n": MAX_CHOICES} if rows[MAX_CHOICES:] else ""
+            _("共 %(all)s 处，当前显示前 %(n)s 处。") % {"all": len(rows), "n": MAX_CHOICES}
+            if rows[MAX_CHOICES:]
+            else ""
         )
         self.fields["ticked"] = TickedKeysField(label=label, choices=rows[:MAX_CHOICES], help_text=more)
 
@@ -67,11 +69,13 @@ def import_map_facilities(request: Request) -> HttpResponse:
     offered = map_matching.list_unregistered_facilities(found.facilities) if found else []
     homes = {home.code: home for home in list_permitted_communities(by, MAP_PERMISSION)}
     if not (offered and homes):
-        return _redirect_with_message(request, _("正在用的地图上，没有还可以取用的设施。图上没有的，请按“新增设施”。"))
+        return _redirect_with_message(
+            request, _("当前地图中没有可导入的设施。地图上没有的设施，请通过“新增设施”登记。")
+        )
 
     def import_ticked_facilities(form: MapSelectionForm) -> str:
         chosen = [one for one in offered if one.facility.key in form.cleaned_data["ticked"]]
-        require(chosen, _("勾的这些已经登记过了。"))
+        require(chosen, _("所选设施均已登记。"))
         sheet = map_matching.build_facilities_sheet(chosen, homes[form.cleaned_data["community"]])
         now = timezone.now()
         mapped = {code: n for n, code in enumerate(sheet.head)}
@@ -79,7 +83,7 @@ def import_map_facilities(request: Request) -> HttpResponse:
             if idempotency.claim_form_token(form.cleaned_data["key"], now=now) is not None:
                 return reverse("nearby:facilities")
             data = repr(sheet.lines).encode()
-            source = history.create_import_record(kind="facilities", name=_("图上的设施"), data=data, by=by, now=now)
+            source = history.create_import_record(kind="facilities", name=_("地图中的设施"), data=data, by=by, now=now)
             plan = import_list(IMPORT_TYPES["facilities"], sheet, mapped, by=by, now=now, source=source)
             if plan.problems:
                 first = plan.problems[0]
@@ -87,15 +91,17 @@ def import_map_facilities(request: Request) -> HttpResponse:
             history.mark_import_done(source)
             idempotency.store_form_token_result(form.cleaned_data["key"], str(source.uuid))
         counts = {"new": plan.new, "changed": plan.changed, "same": plan.same}
-        messages.success(request, _("存好了：新 %(new)s，改 %(changed)s，没变 %(same)s。") % counts)
+        messages.success(request, _("已导入：新增 %(new)s，更新 %(changed)s，无变化 %(same)s。") % counts)
         return reverse("nearby:facilities")
 
     rows = [(one.facility.key, map_matching.describe_map_facility(one)) for one in offered]
     action = Action(
-        _("取用图上的设施"),
+        _("从地图导入设施"),
         import_ticked_facilities,
-        partial(MapSelectionForm, label=_("勾上在这个社区、现在还开着的"), rows=rows, homes=list(homes.values())),
-        note=_("设施信息全部公开，来源写 OpenStreetMap。已经登记的同名设施只补位置。勾错了，可以在“导入记录”里撤销。"),
+        partial(MapSelectionForm, label=_("请勾选本社区内仍在开放的设施"), rows=rows, homes=list(homes.values())),
+        note=_(
+            "设施信息全部公开，来源记为 OpenStreetMap。已登记的同名设施仅补充位置。如有误选，可在“导入记录”中撤销。"
+        ),
         button=_("保存"),
         success="",
     )
@@ -111,26 +117,26 @@ def import_building_positions(request: Request) -> HttpResponse:
     own = {str(row.uuid): (row, drawn) for row, drawn in pairs if by.can(MAP_PERMISSION, row.path)}
     if not own:
         return _redirect_with_message(
-            request, _("还没有定位的楼栋里，没有和图上的小区名、楼号对得上的。请用“在地图上定位”。")
+            request, _("未定位的楼栋均无法与地图中的小区名、楼号匹配，请使用“在地图上定位”。")
         )
 
     def place_ticked_buildings(form: MapSelectionForm) -> None:
         chosen = [pair for key, pair in own.items() if key in form.cleaned_data["ticked"]]
-        require(chosen, _("勾的这些已经登记过了。"))
+        require(chosen, _("所选设施均已登记。"))
         with transaction.atomic():
             for row, drawn in chosen:
                 set_building_position(building=row, point=(drawn.lon7, drawn.lat7), by=by, now=timezone.now())
 
-    said = _("%(house)s · 图上写的是 %(drawn)s")
+    said = _("%(house)s · 地图标注为 %(drawn)s")
     rows = [
         (key, said % {"house": map_matching.format_building_name(row), "drawn": f"{drawn.estate} {drawn.name}".strip()})
         for key, (row, drawn) in own.items()
     ]
     action = Action(
-        _("取用图上的楼栋位置"),
+        _("从地图导入楼栋位置"),
         place_ticked_buildings,
-        partial(MapSelectionForm, label=_("对得上的楼栋"), rows=rows, initial={"ticked": list(own)}),
-        note=_("只给还没有定位的楼栋补上位置。不对的，可以到“在地图上定位”里移动或取消。"),
+        partial(MapSelectionForm, label=_("匹配的楼栋"), rows=rows, initial={"ticked": list(own)}),
+        note=_("仅为未定位的楼栋补充位置。如有偏差，可通过“在地图上定位”调整或取消。"),
         button=_("保存"),
     )
     return serve_action(request, _build_facility_overview_page_link(), action)

@@ -52,7 +52,7 @@ from mulin.core.workbench import (
 )
 
 MAP_EDIT_PERMISSION = "map.edit"
-NO_POSITIONS_MESSAGE = gettext_lazy("还算不出来：有人住的楼都没有定位。社工可以补上位置。")
+NO_POSITIONS_MESSAGE = gettext_lazy("暂无法计算：有人居住的楼栋均未定位，请社工补充位置。")
 
 
 def list_editable_place_paths(viewer: Viewer) -> list[str]:
@@ -155,7 +155,9 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
     n = sum(gap.people for gap in found)
     listing = Listing(
         title=_("服务盲区：%(need)s") % {"need": wanted.title},
-        subtitle=ngettext("%(n)s 人步行十分钟到不了", "%(n)s 人步行十分钟到不了", n) % {"n": n} if counted else "",
+        subtitle=ngettext("%(n)s 人步行十分钟内无法到达", "%(n)s 人步行十分钟内无法到达", n) % {"n": n}
+        if counted
+        else "",
         parent=build_coverage_overview_link(),
         rows=found,
         views=_build_walking_pace_tabs(),
@@ -179,7 +181,7 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
         ],
         export=Export(NOBODY, build_service_gap_export_rows),
         primary=Link(_("选址测算"), f"{reverse('nearby:new_study')}?need={need}", "map-pin"),
-        empty=_("楼在地图上的，人人都走得到") if counted else NO_POSITIONS_MESSAGE,
+        empty=_("已定位楼栋的居民均可步行到达") if counted else NO_POSITIONS_MESSAGE,
     )
     left_out = sum(
         row.need == need and viewer.can(MAP_EDIT_PERMISSION, row.place_path) for row in known.ground.unplaced
@@ -213,7 +215,7 @@ def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
         "from": names.filter(path=known.ground.buildings[through.building]).first() if through else None,
         "to": known.ground.facilities[through.facility] if through else None,
         "map": map_svg.draw_service_gap(
-            known.ground, found.buildings, known.numbers[need], through, label=_("没有的楼和最近的地方")
+            known.ground, found.buildings, known.numbers[need], through, label=_("未覆盖的楼栋和最近的设施")
         )
         if found
         else "",
@@ -275,7 +277,7 @@ def show_map_quality(request: Request) -> HttpResponse:
             faults,
             [
                 Column(gettext_lazy("位置"), build_map_problem_location_cell),
-                Column(gettext_lazy("问题"), lambda fault: Cell(fault.what, style="wraps")),
+                Column(gettext_lazy("存在问题"), lambda fault: Cell(fault.what, style="wraps")),
             ],
         ),
         "nowhere": (

@@ -50,7 +50,7 @@ def list_staff_home_services(request: Request) -> HttpResponse:
             place=form.cleaned_data.pop("community"), by=viewer, now=now, **form.cleaned_data
         ),
         partial(HomeServiceForm, communities=list_permitted_places(viewer, MAP_EDIT_PERMISSION), needs=known),
-        note=_("名称、电话和收费会显示在服务范围内每幢楼的公开页面上。"),
+        note=_("名称、电话和收费将显示在服务范围内各楼栋的公开页面上。"),
         icon="plus",
     )
     if request.method == "POST":
@@ -78,7 +78,7 @@ def list_staff_home_services(request: Request) -> HttpResponse:
         export=Export(NOBODY, build_home_service_export_rows),
         actions={"add": add},
         primary="add",
-        empty=_("还没有登记上门服务"),
+        empty=_("暂无上门服务"),
     )
     return serve_list(request, listing)
 
@@ -95,6 +95,6 @@ def confirm_home_service_end(request: Request, uuid: UUID) -> HttpResponse:
     action = Action(
         _("停用上门服务"),
         lambda _form: actions.end_home_service(row=row, by=request.viewer, now=timezone.now()),
-        note=_("%(name)s的“%(work)s”不再显示给居民。以后恢复，需要重新登记。") % {"name": row.title, "work": row.work},
+        note=_("%(name)s的“%(work)s”将不再向居民显示。如需恢复，须重新登记。") % {"name": row.title, "work": row.work},
     )
     return serve_action(request, _build_home_services_page_header(), action)

@@ -60,7 +60,7 @@ def list_map_corrections(request: Request) -> HttpResponse:
     )
     listing = Listing(
         title=gettext_lazy("路网标注"),
-        subtitle=_("地图上没有的门、小路、坡道和施工"),
+        subtitle=_("补充地图中缺少的出入口、小路、坡道和施工路段"),
         parent=build_coverage_overview_link(),
         rows=rows.order_by("place_path", "-pk"),
         filters=[
@@ -147,7 +147,7 @@ def confirm_map_correction_end(request: Request, uuid: UUID) -> HttpResponse:
     action = Action(
         _("删除标注"),
         lambda _form: map_corrections.end_map_correction(row=row, by=request.viewer, now=timezone.now()),
-        note=_("“%(name)s”从今天起不再生效，步行时间重新计算。") % {"name": _format_map_correction_name(row)},
+        note=_("“%(name)s”自今天起失效，步行时间将重新计算。") % {"name": _format_map_correction_name(row)},
         success=_("已删除。"),
     )
     return serve_action(

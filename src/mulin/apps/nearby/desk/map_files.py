@@ -63,7 +63,7 @@ def show_maps(request: Request) -> HttpResponse:
             _("上传地图"),
             lambda form: _get_map_job_progress_url(map_files.upload_map(**form.cleaned_data, **how), viewer),
             MapUploadForm,
-            note=_("上传以后先看预览，确认启用才生效。图上的设施和楼栋位置，启用以后再挑着用。"),
+            note=_("上传后可先预览，确认启用后生效。启用后可从地图导入设施和楼栋位置。"),
             success="",
             icon="upload",
             intro="nearby/map_sources.html",
@@ -73,7 +73,7 @@ def show_maps(request: Request) -> HttpResponse:
             lambda form: map_files.revert_to_previous_map(survey=form.cleaned_data["seen"], **how),
             partial(VersionForm, initial={"seen": current.pk if current else 0}),
             offered=current is not None,
-            note=_("回到上一份地图；没有上一份的，不再显示步行时间。楼栋和设施的位置不变。这份地图以后可以再启用。"),
+            note=_("将恢复为上一份地图；如没有上一份，将不再显示步行时间。楼栋和设施的位置不变，本地图可再次启用。"),
             success=_("已撤销。"),
             icon="rotate-ccw",
         )
@@ -111,12 +111,12 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
 
     actions = {
         "adopt": Action(
-            _("启用这份地图"),
+            _("启用地图"),
             adopt_previewed_map,
             partial(VersionForm, initial={"seen": row.readings}),
             offered=unused and row.state == MapFile.READY,
-            note=_("全街道的步行时间按这份地图重新计算，并记入公开台账。以后可以撤销。"),
-            success=_("已启用。接下来把楼栋和设施放到地图上。"),
+            note=_("所有步行时间将按该地图重新计算，并记入公开台账。启用后可撤销。"),
+            success=_("已启用。请继续为楼栋和设施定位。"),
             icon="check",
         ),
         "clip": Action(
@@ -124,16 +124,16 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
             lambda form: _get_map_job_progress_url(map_files.reclip_map_file(**form.cleaned_data, **how), viewer),
             partial(MapAreaForm, initial=area),
             offered=unused and row.state != MapFile.BROKEN and storage.get_file_size(row.stored_as) > 0,
-            note=_("不用重新上传，按新的范围再读一遍。"),
+            note=_("将按新的范围重新读取，无需再次上传。"),
             success="",
             icon="map-pin",
             edits=True,
         ),
         "delete": Action(
-            _("删除这份地图"),
+            _("删除地图"),
             delete_previewed_map,
             offered=unused,
-            note=_("正在用的地图不受影响。"),
+            note=_("当前使用的地图不受影响。"),
             success=_("已删除。"),
             icon="trash-2",
         ),

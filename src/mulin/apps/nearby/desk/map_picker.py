@@ -71,7 +71,7 @@ class MapPicker:
         for part in parts:
             degrees = parse_map_points(part) if DEGREES.search(part) else None
             points += degrees or [geocode_address(within, part)]
-        require(self.many or len(points) == 1, _("这里只写一处。"))
+        require(self.many or len(points) == 1, _("只能填写一个位置。"))
         self.points = points
         self.middle = points[-1]
         return True

@@ -92,7 +92,7 @@ def edit_map_position(request: Request) -> HttpResponse:
     if row is None and asked:
         raise Http404
     if row is None:
-        messages.info(request, _("还没有登记楼栋和设施，登记以后再来定位。"))
+        messages.info(request, _("暂无楼栋和设施，请先登记再定位。"))
         return redirect("nearby:overview")
     point = _get_coordinates(row)
     at = rows.index(row)
@@ -110,7 +110,7 @@ def edit_map_position(request: Request) -> HttpResponse:
             messages.success(request, _("已取消定位：%(name)s。") % {"name": _format_building_or_facility_name(row)})
             return redirect(_build_position_editor_url(row, at=shown.at, half=shown.half))
         elif request.method == "POST":
-            require(len(parse_map_points(sent.get("points", "")) or []) == 1, _("请先在地图上点一下，再保存。"))
+            require(len(parse_map_points(sent.get("points", "")) or []) == 1, _("请先在地图上点选位置，再保存。"))
             _save_building_or_facility_position(row, shown.points[0], viewer)
             messages.success(request, _("已定位：%(name)s。") % {"name": _format_building_or_facility_name(row)})
             if following is None:

@@ -35,11 +35,12 @@ def _prefill_wanted_rooms_from_poll(taking: PrioritySourceForm, viewer: Viewer) 
         with refusal_as_form_error(taking, "number"):
             number = taking.cleaned_data["number"]
             results = priorities.list_budget_results(number, viewer)
-            require(results, _("这个编号下没有“先办哪几样”的结果。问卷要先公布，会上的议题要先记结果。"))
+            require(results, _("该编号下没有可用的多选结果。问卷须已公布，会议议题须已登记结果。"))
             read = [room_wishes.derive_room_priorities_from_poll(result.rows) for result in results]
             names = _("、").join(str(kind.name) for kind in ROOMS.values())
             require(
-                any(rooms for rooms, _rest in read), _("那里的选项没有一个是这些房间：%(names)s。") % {"names": names}
+                any(rooms for rooms, _rest in read),
+                _("该结果的选项中不含以下任何一种功能室：%(names)s。") % {"names": names},
             )
             wanted, unknown = max(read, key=lambda pair: len(pair[0]))
             return {**wanted, "source": number}, unknown

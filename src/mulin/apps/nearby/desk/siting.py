@@ -86,7 +86,7 @@ def list_siting_studies(request: Request) -> HttpResponse:
     rows = gate.filter_visible(Study.objects.order_by("-pk"), request.viewer, "desk").select_related("thread", "place")
     listing = Listing(
         title=gettext_lazy("选址测算"),
-        subtitle=_("新设施放在哪里，服务中心里设哪些房间"),
+        subtitle=_("测算新设施的选址和服务中心的功能配置"),
         parent=build_coverage_overview_link(),
         rows=rows.defer("proof", "answer"),
         prepare=attach_siting_study_titles,
@@ -211,7 +211,7 @@ def _build_siting_study_actions(viewer: Viewer, row: Study) -> dict[str, Action]
             _("公开结果"),
             lambda _form: siting.publish_siting_study(number=number, by=viewer, now=now),
             offered=bool(row.answer) and not row.thread.public and gate.has_permission(viewer, "show", row),
-            note=_("公开以后人人可以查看，并记入公开台账，不能撤回。"),
+            note=_("公开后所有人均可查看，并记入公开台账，不能撤回。"),
             success=_("已公开。"),
             icon="megaphone",
         ),
@@ -227,7 +227,7 @@ def _build_siting_study_actions(viewer: Viewer, row: Study) -> dict[str, Action]
             ),
             partial(AgendaForm, meetings=meetings),
             offered=meetings.exists(),
-            note=_("议题带着测算的编号，参会的人可以打开结果。"),
+            note=_("议题将附带测算编号，供参会人员查看结果。"),
             success=_("已列入议题。"),
             icon="calendar-days",
         ),
@@ -274,7 +274,7 @@ def rerun_siting_study_with_constraint(request: Request, number: str) -> HttpRes
     row = _get_staff_siting_study_or_404(request, number)
     form = StudyConstraintForm(request.POST)
     if not form.is_valid():
-        messages.error(request, _("没有看懂要改什么，请再按一次。"))
+        messages.error(request, _("无法识别要调整的内容，请重试。"))
         return redirect("nearby:study", number)
     asked = rules.parse_siting_study_input(json.loads(row.asked))
     site = form.cleaned_data["site"]

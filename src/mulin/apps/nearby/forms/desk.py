@@ -22,7 +22,7 @@ class HoursField(ParsedTextField):
 
     def __init__(self, **kwargs: Any) -> None:
         kwargs.setdefault("label", _("开放时间"))
-        kwargs.setdefault("help_text", _("比如：周一至周五 8:00-17:00；周六 8:00-12:00。不知道就空着"))
+        kwargs.setdefault("help_text", _("如：周一至周五 8:00-17:00；周六 8:00-12:00。不清楚可留空"))
         super().__init__(required=False, max_length=LONGEST, empty="", **kwargs)
 
     def read(self, text: str) -> str:
@@ -51,10 +51,10 @@ class PointsField(forms.CharField):
 
     def __init__(self, *, required: bool = True) -> None:
         wanted = {
-            "required": _("请在地图上点一下在哪里，或者写门牌。"),
-            "invalid": _("请在地图上点一下；手写的话像 120.0101,30.0102 这样。"),
+            "required": _("请在地图上点选位置，或填写门牌。"),
+            "invalid": _("请在地图上点选位置，或按 120.0101,30.0102 的格式填写经纬度。"),
         }
-        words = _("在地图上点，或者写门牌（像 3幢）、经度和纬度；几处用分号隔开")
+        words = _("在地图上点选，或填写门牌（如 3幢）、经纬度，多处用分号分隔")
         super().__init__(label=_("位置"), required=required, max_length=2000, help_text=words, error_messages=wanted)
 
     def clean(self, value: Any) -> Any:
@@ -71,7 +71,7 @@ class MapItemForm(CommunityChoicesMixin, TokenForm):
     community: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
         label=_("社区或村"), queryset=None, to_field_name="code", empty_label=None
     )
-    source = forms.CharField(label=_("信息来源"), max_length=200, help_text=_("比如：去看过；店主说的；门口贴着"))
+    source = forms.CharField(label=_("信息来源"), max_length=200, help_text=_("如：现场查看、店主告知、门口公告"))
 
 
 class FacilityForm(MapItemForm):
@@ -84,7 +84,7 @@ class FacilityForm(MapItemForm):
     hours = HoursField()
     step_free = forms.ChoiceField(label=_("无障碍"), choices=StepFree.choices, required=False)
     capacity = WholeNumberField(
-        label=_("容纳人数"), required=False, min_value=1, max_value=100_000, help_text=_("不知道就空着")
+        label=_("容纳人数"), required=False, min_value=1, max_value=100_000, help_text=_("不清楚可留空")
     )
     points = PointsField(required=False)
     based_on = forms.CharField(widget=forms.HiddenInput, max_length=16, required=False)
@@ -96,26 +96,24 @@ class FacilityForm(MapItemForm):
         super().__init__(*args, **kwargs)
         self.fields["need"].choices = needs  # type: ignore[attr-defined]
         self.fields["points"].help_text = (
-            _("在地图上点，或者写门牌（像 3幢）、经度和纬度。不知道就空着")
+            _("在地图上点选，或填写门牌（如 3幢）、经纬度。不清楚可留空")
             if mapped
-            else _("还没有地图，可以空着。知道 GPS 经度和纬度的，像 120.0101,30.0102 这样写")
+            else _("暂无地图，可留空，或填写 GPS 经纬度，如 120.0101,30.0102")
         )
         if not mapped:
-            self.fields["points"].error_messages["invalid"] = _(
-                "这里只写经度和纬度，像 120.0101,30.0102。不知道就空着。"
-            )
+            self.fields["points"].error_messages["invalid"] = _("请填写经纬度，如 120.0101,30.0102。不清楚可留空。")
 
 
 class MapCorrectionForm(MapItemForm):
     """The form for a map correction: a gate, path, ramp or roadworks."""
 
-    name = forms.CharField(label=_("名称"), required=False, max_length=80, help_text=_("比如：北门。没有名字就空着"))
-    hours = HoursField(label=_("开放时间"), help_text=_("一直开着就空着"))
-    steps = forms.BooleanField(label=_("这条路是台阶"), required=False)
+    name = forms.CharField(label=_("名称"), required=False, max_length=80, help_text=_("如：北门。没有名称可留空"))
+    hours = HoursField(label=_("开放时间"), help_text=_("全天开放可留空"))
+    steps = forms.BooleanField(label=_("该路段为台阶"), required=False)
     ends_on = DayField(
         label=_("结束日期"),
         required=False,
-        help_text=_("不知道就空着"),
+        help_text=_("不清楚可留空"),
     )
     points = PointsField()
     field_order = ["name", "hours", "steps", "community", "source", "ends_on", "points"]
@@ -135,19 +133,19 @@ class ReportCheckForm(forms.Form):
 class ErrandForm(TokenForm):
     """The form for an errand at a facility and the papers to bring."""
 
-    name = forms.CharField(label=_("办事项目名称"), max_length=80, help_text=_("比如：办老年卡"))
+    name = forms.CharField(label=_("办事项目名称"), max_length=80, help_text=_("如：办老年卡"))
     other_names = forms.CharField(
-        label=_("居民的其他叫法"),
+        label=_("常用别称"),
         required=False,
         max_length=200,
-        help_text=_("用顿号隔开，居民按这些叫法也能搜到。常见的叫法不用写。"),
+        help_text=_("用顿号分隔，居民可按别称搜索。常见别称无需填写。"),
     )
     papers = forms.CharField(
         label=_("所需材料"),
         required=False,
         max_length=1000,
         widget=forms.Textarea(attrs={"rows": 3}),
-        help_text=_("一行写一样"),
+        help_text=_("每行一项"),
     )
 
 
@@ -166,7 +164,7 @@ class HomeServiceForm(MapItemForm):
     need = forms.ChoiceField(label=_("类别"), required=False)
     phone = PhoneField(required=True)
     hours = HoursField(label=_("服务时间"))
-    fee = forms.CharField(label=_("收费"), required=False, max_length=60, help_text=_("不收就写“不收钱”"))
+    fee = forms.CharField(label=_("收费"), required=False, max_length=60, help_text=_("不收费请填“免费”"))
     field_order = ["name", "does", "need", "phone", "hours", "fee", "community", "source"]
 
     def __init__(self, *args: Any, needs: list[tuple[str, str]], **kwargs: Any) -> None:

@@ -19,15 +19,15 @@ class MapAreaForm(forms.Form):
     """The form that locates the sub-district; `where` cleans to a place name or a WGS-84 point."""
 
     where = forms.CharField(
-        label=_("街道在哪里"),
+        label=_("所在位置"),
         required=False,
         max_length=80,
-        help_text=_("写附近的镇、村或街道名，或者街道中心的经纬度（像 120.1551,30.2741）。空着就自动找"),
+        help_text=_("填写附近的镇、村或街道名称，或中心点经纬度（如 120.1551,30.2741）。留空则自动识别"),
     )
     coordinates = forms.ChoiceField(
-        label=_("经纬度是从哪家地图抄的"), required=False, choices=[("", _("没有写经纬度")), *CoordinateSystem.choices]
+        label=_("经纬度来源"), required=False, choices=[("", _("未填写经纬度")), *CoordinateSystem.choices]
     )
-    radius_km = WholeNumberField(label=_("从中心往四周取几公里"), min_value=1, max_value=15, initial=3)
+    radius_km = WholeNumberField(label=_("距中心的范围（公里）"), min_value=1, max_value=15, initial=3)
 
     def clean(self) -> dict[str, Any]:
         """Parse coordinates in either order and convert them from their source map's system to WGS-84."""
@@ -38,9 +38,9 @@ class MapAreaForm(forms.Form):
             return data
         points = parse_map_points(text) or parse_map_points(",".join(reversed(re.split(r"[,\s]+", text))))
         if not points:
-            self.add_error("where", _("经纬度要写两个数，像 120.1551,30.2741 这样。"))
+            self.add_error("where", _("经纬度应为两个数字，如 120.1551,30.2741。"))
         elif not source:
-            self.add_error("coordinates", _("请选经纬度是从哪家地图抄的：高德、腾讯和百度的坐标有几百米偏移。"))
+            self.add_error("coordinates", _("请选择经纬度来源。高德、腾讯和百度地图的坐标有数百米偏移。"))
         else:
             data["where"] = format_map_points([convert_to_wgs84(*points[0], source)])
         return data
@@ -52,7 +52,7 @@ class MapUploadForm(MapAreaForm, TokenForm):
     file = forms.FileField(
         label=_("地图文件"),
         allow_empty_file=True,  # the action names the cause
-        help_text=_(".osm 或 .osm.pbf，压成 .gz、.bz2、.xz 的也行。最多 200 MB"),
+        help_text=_("支持 .osm、.osm.pbf 及其 .gz、.bz2、.xz 压缩文件，不超过 200 MB"),
         widget=forms.FileInput(attrs={"data-most-bytes": MEGABYTES * 2**20, "data-too-large": TOO_LARGE}),
     )
     field_order = ["file", "where", "coordinates", "radius_km"]

@@ -16,21 +16,21 @@ class AddressForm(CommunityChoicesMixin):
     """The form for a resident's community and house number."""
 
     community: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
-        label=_("哪个社区或村"), queryset=None, to_field_name="code", empty_label=_("请选")
+        label=_("所在社区或村"), queryset=None, to_field_name="code", empty_label=_("请选择")
     )
     door = forms.CharField(
-        label=_("几幢（村里是几组）"),
+        label=_("楼号（村民请填组号）"),
         required=False,
         max_length=address.LONGEST,
-        help_text=_("比如 3幢；不写就把楼都列出来"),
+        help_text=_("如 3幢，留空则显示全部楼栋"),
     )
 
 
 class ReportForm(forms.Form):
     """The form with which a resident reports an error on a facility's page."""
 
-    what = forms.ChoiceField(label=_("哪里不对"), choices=ReportedProblem.choices, widget=forms.RadioSelect)
+    what = forms.ChoiceField(label=_("问题类型"), choices=ReportedProblem.choices, widget=forms.RadioSelect)
     words = forms.CharField(
-        label=_("想多说一句吗"), required=False, max_length=200, help_text=_("不用留名字。只有去看的人读得到")
+        label=_("情况描述"), required=False, max_length=200, help_text=_("无需留名，内容仅核实人员可见")
     )
     key = TokenField(required=False)

@@ -47,7 +47,7 @@ class StudyForm(TokenForm):
         label=_("候选位置"),
         required=False,
         max_length=2000,
-        help_text=_("有现成的房子或空地，就在图上把它们都点出来，或者写门牌，用分号隔开。空着就是每幢楼旁边都可以。"),
+        help_text=_("如有可用的房屋或空地，请在地图上点选，或填写门牌并用分号分隔。留空则各楼栋旁均为候选位置。"),
     )
 
     def __init__(self, *args: Any, needs: list[tuple[str, str]], places: QuerySet[Place], **kwargs: Any) -> None:
@@ -59,7 +59,7 @@ class StudyForm(TokenForm):
         """Return the candidate points as site keys, without duplicates."""
         points = parse_map_points(self.cleaned_data["points"])
         if points is None:
-            raise forms.ValidationError(_("请在地图上点一下；手写的话像 120.0101,30.0102 这样。"))
+            raise forms.ValidationError(_("请在地图上点选位置，或按 120.0101,30.0102 的格式填写经纬度。"))
         return tuple(dict.fromkeys(f"{lon},{lat}" for lon, lat in points))
 
     def to_siting_question(self) -> SitingQuestion:
@@ -75,7 +75,7 @@ class CentreForm(TokenForm):
         label=_("建筑面积（平方米）"),
         min_value=LEAST_M2,
         max_value=MOST_M2,
-        help_text=_("几层加起来；楼梯走廊会自己扣掉。"),
+        help_text=_("填写各层总面积，楼梯和走廊将自动扣除。"),
     )
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
         label=_("服务范围"), queryset=None, to_field_name="code", empty_label=None
@@ -85,13 +85,11 @@ class CentreForm(TokenForm):
         required=False,
         min_value=0,
         max_value=MOST_PEOPLE,
-        help_text=_("登记得全就空着，按登记的算。"),
+        help_text=_("留空则按已登记的居民人数计算。"),
     )
     pace = forms.ChoiceField(label=_("步速"), choices=list(PACES.items()), initial=OLD)
-    points = forms.CharField(label=_("位置"), max_length=60, help_text=_("在图上点一下，或者写门牌，像 3幢。"))
-    source = forms.CharField(
-        label=_("意愿来源"), required=False, max_length=200, help_text=_("比如问卷或恳谈会的编号。")
-    )
+    points = forms.CharField(label=_("位置"), max_length=60, help_text=_("在地图上点选，或填写门牌，如 3幢。"))
+    source = forms.CharField(label=_("意愿来源"), required=False, max_length=200, help_text=_("如问卷或恳谈会的编号。"))
 
     def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -115,7 +113,7 @@ class CentreForm(TokenForm):
         """Return the centre's position, refusing anything but a single point."""
         points = parse_map_points(self.cleaned_data["points"])
         if not points or len(points) > 1:
-            raise forms.ValidationError(_("请在地图上点一下；手写的话像 120.0101,30.0102 这样。"))
+            raise forms.ValidationError(_("请在地图上点选位置，或按 120.0101,30.0102 的格式填写经纬度。"))
         return points[0]
 
     def to_room_plan_question(self) -> RoomPlanQuestion:
@@ -130,7 +128,7 @@ class CentreForm(TokenForm):
 class PrioritySourceForm(forms.Form):
     """The form for the number of the survey or meeting in which residents chose rooms."""
 
-    number = forms.CharField(label=_("征求过意见的问卷或会议的编号"), max_length=60)
+    number = forms.CharField(label=_("问卷或会议编号"), max_length=60)
 
     def clean_number(self) -> str:
         """Normalise the typed number to its form in the register."""

@@ -30,7 +30,7 @@ FACILITY_STATUSES = StatusVocabulary(
         EndedStatus(
             ENDED,
             f"{CLOSED}|拆除|已拆|废弃|停用|取消|不存在|已搬迁|暂停(?:营业|开放|使用)",
-            _("导入，记为已经关了"),
+            _("导入，记为已停用"),
         ),
     ),
     others=HOURS,

@@ -110,18 +110,18 @@ class FacilitiesImport:
         code = self._needs.get(build_name_key(text), "")
         if not code:
             said = {"text": text[:40], "names": _("、").join(self._names)}
-            raise Wrong("need", _("没有“%(text)s”这一样；可以写：%(names)s。") % said)
+            raise Wrong("need", _("没有“%(text)s”这一类别，可填写：%(names)s。") % said)
         return code
 
     def _resolve_community_path(self, text: str) -> str:
         place = self._atlas.find_place_by_name(text) if text else self._community
         if place is None or get_community_path(place.path) not in self._atlas.by_path:
-            raise Wrong("community", _("请写在哪个社区。") if not text else _("没有这个社区或村。"))
+            raise Wrong("community", _("请填写所属社区。") if not text else _("未找到该社区或村。"))
         path = get_community_path(place.path)
         if self._atlas.by_path[path].kind not in COMMUNITIES:
-            raise Wrong("community", _("请写在哪个社区。"))
+            raise Wrong("community", _("请填写所属社区。"))
         if self._by.ref != SYSTEM.ref and not self._by.can("map.edit", path):
-            raise Wrong("community", _("%(name)s不归您登记。") % {"name": place.title})
+            raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": place.title})
         return path
 
     def _plan_facility_row(self, row: ImportRow) -> str:
@@ -138,11 +138,11 @@ class FacilitiesImport:
             return ""
         key = path, need, build_name_key(name)
         if key in self._seen:
-            raise Wrong("name", _("和前面一行重复了。"))
+            raise Wrong("name", _("与前面的行重复。"))
         self._seen.add(key)
         before = self._known.get(key)
         if row.text(ENDED) and before:
-            row.note_change(before.name, _("开放时间"), before.hours, _("已经关了"))
+            row.note_change(before.name, _("开放时间"), before.hours, _("已关停"))
             self._closing.append(before)
             self._note_dependent_arrangements(row, before)
             return "changed"
@@ -185,7 +185,7 @@ class FacilitiesImport:
         if titles := [
             one.title for one in self._arrangements if arrangement_checks.get_dependency_key(facility) in one.rests_on
         ]:
-            row.note_change(facility.name, _("相关的安排"), _("、").join(dict.fromkeys(titles)), _("办不成的列入待办"))
+            row.note_change(facility.name, _("相关安排"), _("、").join(dict.fromkeys(titles)), _("受影响的将列入待办"))
 
     def write(self, journal: ImportJournal) -> None:
         """Save the validated facilities, all or none."""
@@ -217,5 +217,5 @@ def _merge_opening_hours(written: OpeningHours | None, before: str) -> str:
 def _parse_wheelchair_access(text: str) -> str:
     said = build_name_key(text)
     if said and said not in _STEP_FREE_WORDS:
-        raise Wrong("step_free", _("轮椅进不进得去，请写“是”或“否”。"))
+        raise Wrong("step_free", _("轮椅能否进入，请填写“是”或“否”。"))
     return _STEP_FREE_WORDS[said].value if said else ""

@@ -97,10 +97,10 @@ def _clean_phone_or_blank(text: str) -> str:
 
 def describe_map_facility(offer: FacilityCandidate) -> str:
     """Describe a map facility by category, name and distance from the nearest building."""
-    parts = [offer.category, offer.facility.name or _("图上没有名称")]
+    parts = [offer.category, offer.facility.name or _("地图未标注名称")]
     if offer.beside:
         metres = max(10, round(offer.metres, -1))
-        parts.append(_("离%(house)s约 %(n)s 米") % {"house": format_building_name(offer.beside), "n": metres})
+        parts.append(_("距%(house)s约 %(n)s 米") % {"house": format_building_name(offer.beside), "n": metres})
     return " · ".join(parts)
 
 

@@ -32,7 +32,9 @@ def preview_map_correction(known: WalkingMap, mark: WayEdit, *, now: datetime) -
     ramp = isinstance(edit, reach.Ramp)
     after = preview_walking_map_edit(known, edit)
     if not after.net.outcomes[-1].applied:
-        raise Refusal(_("这个点附近没有台阶，请点在台阶上。") if ramp else _("离图上的路太远了，请点得靠近一些。"))
+        raise Refusal(
+            _("所选位置附近没有台阶，请点选台阶所在位置。") if ramp else _("所选位置离道路太远，请靠近道路点选。")
+        )
     # Walking times without a moment ignore opening hours, so a gate with hours is previewed as shut.
     if isinstance(edit, reach.Gate) and edit.hours:
         after = preview_walking_map_edit(known, reach.Gate(edit.at, shut=True))

@@ -69,14 +69,14 @@ def _locate_settlement(name: str, settlements: Sequence[Settlement]) -> Point:
         return found[0].lon7, found[0].lat7
     if found:
         points = _("、").join(format_map_points([(one.lon7, one.lat7)]) for one in found[:4])
-        said = _("文件里有几处叫“%(name)s”：%(points)s。请写其中一处的经纬度（GPS），或者换一个地名。")
+        said = _("文件中有多处名为“%(name)s”：%(points)s。请填写其中一处的 GPS 经纬度，或换用其他地名。")
         raise Refusal(said % {"name": name, "points": points})
     alike = sorted(
         settlements, key=lambda one: -len(set(build_name_key(one.name)) & set(_strip_place_name_suffix(name)))
     )[:NAMES_SHOWN]
-    said = _("文件里没有“%(name)s”这个地名。请写附近的镇、村或街道，或者写街道中心的经纬度。") % {"name": name}
+    said = _("文件中未找到“%(name)s”。请填写附近的镇、村或街道名称，或中心点经纬度。") % {"name": name}
     raise Refusal(
-        said + (_("文件里有：%(names)s。") % {"names": _("、").join(one.name for one in alike)} if alike else "")
+        said + (_("文件中的地名有：%(names)s。") % {"names": _("、").join(one.name for one in alike)} if alike else "")
     )
 
 
@@ -96,7 +96,7 @@ def _read_unclipped_map(path: Path) -> reach.RawWays | None:
     except _TooLargeError:
         return None
     except reach.NoWays as error:
-        raise Refusal(_("文件里没有可以步行的路。请重新框选有道路的范围下载。")) from error
+        raise Refusal(_("文件中没有可步行的道路，请重新框选有道路的范围并下载。")) from error
     west, south, east, north = measure_map_extent(raw)
     widest = build_bounding_box((west, south), WIDEST_KM)
     return raw if east <= widest[2] and north <= widest[3] else None
@@ -131,5 +131,5 @@ def clip_map_to_area(path: Path, settlements: Sequence[Settlement], *, where: st
         return reach.read_osm(path, box)
     except reach.NoWays as error:
         middle = format_map_points([((box[0] + box[2]) // 2, (box[1] + box[3]) // 2)])
-        said = _("文件里在 %(point)s 附近没有路。可能下载的是别的地区，或者街道的位置写得不对。")
+        said = _("文件中 %(point)s 附近没有道路。请检查下载的区域和所填位置是否正确。")
         raise Refusal(said % {"point": middle}) from error

@@ -58,7 +58,7 @@ def compute_community_centre_room_plan(
 ) -> tuple[dict[str, Any], bytes]:
     """Plan the rooms for a place's residents within a 15-minute walk; return the result and its proof."""
     there = reach.snap(ground.net, np.array(asked.at[:1], np.int64), np.array(asked.at[1:], np.int64))
-    require(there.edge[0] >= 0 and not there.island[0], _("这里没有路走得到，请点在路边。"))
+    require(there.edge[0] >= 0 and not there.island[0], _("该位置无路可达，请在道路旁点选。"))
     seconds = compute_walking_seconds(
         ground, walking_times.compute_walking_times(ground, asked.pace).reach.cost, there
     )[:, 0]
@@ -71,12 +71,12 @@ def compute_community_centre_room_plan(
         comers = comers * asked.people // max(registered, 1)
     rooms = _convert_wanted_rooms_for_solver(asked)
     wishes = _estimate_room_demand(rooms, comers)
-    require(bool(wishes), _("一刻钟里走得到的人太少，算不出要哪些房间。"))
+    require(bool(wishes), _("步行 15 分钟范围内的居民过少，无法测算。"))
     sites = {SITE: asked.area_m2 * USABLE_AREA_PERCENT // 100}
     try:
         plan = siting.programme(sites, rooms, wishes, time_s=SOLVER_TIME_LIMIT)
     except siting.Impossible as error:
-        raise Refusal(_("最想要的房间放不下。请把面积写大些，或者少选几样最想要的。")) from error
+        raise Refusal(_("面积不足以容纳所有优先设置的功能室，请增加面积或减少优先项。")) from error
     all_ages = people.sum(axis=1) * mine
     answer = {
         "value": plan.unmet,

@@ -69,8 +69,8 @@ def _build_candidate_sites(
         keys = [ground.buildings[number] for number in at]
         snap = ground.doors.take(np.array(at, np.int64))
     near = np.flatnonzero((snap.edge >= 0) & ~snap.island)
-    require(len(near) >= asked.count, _("能放的地方不够：要接在路上才算。请多选几处。"))
-    require(len(near) <= MOST_SITES, _("能放的地方太多了，请在图上点出合适的几处。"))
+    require(len(near) >= asked.count, _("与道路连通的候选位置不足，请增加候选位置。"))
+    require(len(near) <= MOST_SITES, _("候选位置过多，请在地图上点选合适的位置。"))
     snap = snap.take(near)
     return _CandidateSites(
         tuple(keys[number] for number in near.tolist()), snap, compute_walking_seconds(ground, cost, snap)
@@ -119,9 +119,9 @@ def compute_best_sites(ground: WalkingMap, people: Ints, place_path: str, asked:
     walk = np.minimum(sites.seconds, now.kept[:, None])
     # Residents who can reach no candidate are left out of the problem and reported as `left_out`.
     counted = (weight > 0) & (walk.min(axis=1) < UNREACHABLE_SECONDS)
-    require(counted.any(), _("这里没有登记这样的人，或者他们的楼没有接在路上。"))
+    require(counted.any(), _("该范围内没有符合条件的居民，或其所在楼栋未接入路网。"))
     must = tuple(sites.keys.index(key) for key in asked.must if key in sites.keys)
-    require(len(must) == len(asked.must), _("一定要放的地方里，有的没有接在路上。"))
+    require(len(must) == len(asked.must), _("部分指定位置未接入路网。"))
     task = SitingProblem(asked.aim, asked.count, walk[counted], weight[counted], must)
     plan = task.solve()
     after = walk[:, list(plan.sites)].min(axis=1)

@@ -26,9 +26,9 @@ def attach_siting_study_titles(rows: Iterable[Study]) -> list[tuple[Study, str]]
 
     def format_study_title(row: Study) -> str:
         if row.thread.kind == rules.ROOMS:
-            return _("%(place)s的中心里放什么") % {"place": row.place.title}
+            return _("%(place)s服务中心功能配置") % {"place": row.place.title}
         need = json.loads(row.asked)["need"]
-        return _("%(what)s放在哪里") % {"what": called.get(need, need)}
+        return _("%(what)s选址测算") % {"what": called.get(need, need)}
 
     return [(row, format_study_title(row)) for row in rows]
 
@@ -42,7 +42,7 @@ def is_stored_siting_study_verified(study: Study) -> bool:
 
 def _format_site_name(place: Place | None) -> str:
     if place is None:
-        return _("地图上已经没有的楼")
+        return _("已从地图移除的楼栋")
     above = place.parent.title if place.parent else ""
     return place.title if place.title.startswith(above) else f"{above} {place.title}"
 
@@ -88,7 +88,7 @@ def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) 
             for path, people, before, after in found["communities"]
             if people >= least and path in names
         ],
-        "map": map_svg.draw_siting_study_map(known, found, stays, label=_("新的放在哪里，哪些楼走得到"))
+        "map": map_svg.draw_siting_study_map(known, found, stays, label=_("新设施的位置及步行可达的楼栋"))
         if known
         else "",
         "corners": map_svg.format_siting_map_corners(known, found) if known else "",

@@ -79,7 +79,7 @@ def build_room_plan_context(study: Study, now: datetime) -> dict[str, Any]:
         "used": used,
         "left": found["usable"] - used,
         "after": convert_walking_times_to_minutes(found["after"]),
-        "map": map_svg.draw_picker_map(known, shown, [asked.at], label=_("中心在这里")) if known and shown else "",
+        "map": map_svg.draw_picker_map(known, shown, [asked.at], label=_("中心位置")) if known and shown else "",
         "credit": known.credit if known else "",
         "checked": None,
     }

@@ -7,9 +7,9 @@ from django.utils.translation import gettext_lazy as _
 
 AGE_GROUPS: tuple[tuple[int, str | Promise], ...] = (  # the youngest of each group
     (0, _("6 岁以下")),
-    (7, _("7 到 17 岁")),
-    (18, _("18 到 59 岁")),
-    (60, _("60 到 79 岁")),
+    (7, _("7 至 17 岁")),
+    (18, _("18 至 59 岁")),
+    (60, _("60 至 79 岁")),
     (80, _("80 岁以上")),
 )
 UNKNOWN_AGE_GROUP = len(AGE_GROUPS)

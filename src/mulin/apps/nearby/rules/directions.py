@@ -41,7 +41,7 @@ def round_walking_distance(number: int) -> int:
 
 def describe_route_steps(legs: Sequence[Leg]) -> list[str]:
     """Return one sentence of walking directions for each stretch of a route."""
-    turns = {"左转": _("左转"), "右转": _("右转"), "掉头": _("往回走"), "直行": _("一直往前")}
+    turns = {"左转": _("左转"), "右转": _("右转"), "掉头": _("掉头"), "直行": _("直行")}
     said = []
     for leg in merge_route_legs(legs):
         facts = {"name": leg.name, "metres": round_walking_distance(leg.metres)}

@@ -9,8 +9,8 @@ WALK_LIMIT_SECONDS = 600  # ten minutes
 SEARCH_LIMIT_SECONDS = 2700  # how far to look for what is not within them
 OLD = "old"
 PACES: dict[str, str | Promise] = {  # the profiles of `engines.reach`, the slowest feet first
-    OLD: _("老人"),
-    "adult": _("大人"),
+    OLD: _("老年人"),
+    "adult": _("成年人"),
     "wheelchair": _("轮椅"),
     "pram": _("推婴儿车"),
 }

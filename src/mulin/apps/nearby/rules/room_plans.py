@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.refusals import require
 
-SLOTS: tuple[str | Promise, ...] = (_("平日上午"), _("平日下午"), _("平日晚上"), _("周末"))
+SLOTS: tuple[str | Promise, ...] = (_("工作日上午"), _("工作日下午"), _("工作日晚上"), _("周末"))
 USABLE_AREA_PERCENT = 70  # hundredths of the floor that are rooms; the rest is corridors, stairs, toilets
 LEAST_M2 = 100
 MOST_M2 = 30_000
@@ -20,10 +20,10 @@ MAY = 1
 WANTED = 2
 FIRST = 3
 PRIORITY_LABELS: dict[int, str | Promise] = {
-    FIRST: _("最想要"),
-    WANTED: _("想要"),
-    MAY: _("可以有"),
-    LEFT_OUT: _("不要"),
+    FIRST: _("优先设置"),
+    WANTED: _("希望设置"),
+    MAY: _("可以设置"),
+    LEFT_OUT: _("不设置"),
 }
 
 
@@ -48,11 +48,11 @@ class RoomType:
 SHARES: dict[str, str | Promise] = {
     "hall": _("大厅"),
     "class": _("教室"),
-    "quiet": _("安静的房间"),
-    "health": _("看病和康复"),
-    "counter": _("办事"),
-    "care": _("照看老人"),
-    "little": _("照看孩子"),
+    "quiet": _("安静活动室"),
+    "health": _("医疗康复"),
+    "counter": _("办事窗口"),
+    "care": _("老年照护"),
+    "little": _("儿童照护"),
 }
 # Local defaults, to be replaced by what a survey of the residents says.
 ROOMS: dict[str, RoomType] = {
@@ -103,6 +103,6 @@ def parse_room_plan_input(plain: dict[str, Any]) -> RoomPlanQuestion:
 
 def require_valid_room_plan_input(asked: RoomPlanQuestion) -> None:
     """Refuse a room plan's input with an impossible area or population, or without any room."""
-    require(LEAST_M2 <= asked.area_m2 <= MOST_M2, _("面积请写 100 到 30000 平方米。"))
-    require(0 <= asked.people <= MOST_PEOPLE, _("住的人数请写到一百万为止。"))
-    require(any(wish for code, wish in asked.wishes if code in ROOMS), _("至少要有一种房间。"))
+    require(LEAST_M2 <= asked.area_m2 <= MOST_M2, _("面积应在 100 至 30000 平方米之间。"))
+    require(0 <= asked.people <= MOST_PEOPLE, _("实有人口不能超过 100 万。"))
+    require(any(wish for code, wish in asked.wishes if code in ROOMS), _("请至少选择一种功能室。"))

@@ -16,9 +16,9 @@ STEPS = "steps"
 FAR = "far"
 WITHIN = "within"
 OBJECTIVES: dict[str, str | Promise] = {
-    STEPS: _("大家加起来走的路最少"),
-    WITHIN: _("十分钟走得到的人最多"),
-    FAR: _("住得最远的人也不太远"),
+    STEPS: _("总步行距离最短"),
+    WITHIN: _("步行十分钟覆盖人数最多"),
+    FAR: _("最远居民的步行距离最短"),
 }
 TARGET_GROUPS: dict[str, tuple[str | Promise, tuple[int, ...]]] = {  # the groups of `rules.ages` that are counted
     "all": (_("所有人"), tuple(range(UNKNOWN_AGE_GROUP + 1))),
@@ -83,12 +83,14 @@ def require_valid_siting_study_input(asked: SitingQuestion) -> None:
     """Refuse a siting study's input with unknown options or contradictory constraints."""
     require(
         asked.aim in OBJECTIVES and asked.who in TARGET_GROUPS and asked.pace in PACES,
-        _("请选为了谁、按谁的脚步、要怎样算好。"),
+        _("请选择服务对象、步速和优化目标。"),
     )
-    require(1 <= asked.count <= MAX_NEW_SITES, _("一次可以放一处到五处。"))
-    require(len(asked.must) <= asked.count, _("一定要放的地方比要放的还多。"))
-    require(not set(asked.must) & set(asked.never), _("同一个地方不能又一定要放，又不能放。"))
-    require(not asked.only or len(set(asked.only) - set(asked.never)) >= asked.count, _("能放的地方不够，请再点几处。"))
+    require(1 <= asked.count <= MAX_NEW_SITES, _("每次可测算 1 至 5 处。"))
+    require(len(asked.must) <= asked.count, _("指定位置的数量不能多于新增设施的数量。"))
+    require(not set(asked.must) & set(asked.never), _("同一位置不能既指定又排除。"))
+    require(
+        not asked.only or len(set(asked.only) - set(asked.never)) >= asked.count, _("候选位置不足，请在地图上增加。")
+    )
 
 
 def compute_next_siting_study_state(state: str, verb: str) -> str:
@@ -98,5 +100,5 @@ def compute_next_siting_study_state(state: str, verb: str) -> str:
     ('asked', 'found')
     """
     after = verb.rpartition("_")[2]
-    require(state == _PREVIOUS_STATE[after], _("这件事现在不能这样做，请刷新看看。"))
+    require(state == _PREVIOUS_STATE[after], _("当前状态不能执行此操作，请刷新页面。"))
     return after

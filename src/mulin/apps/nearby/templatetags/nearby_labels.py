@@ -14,27 +14,27 @@ _RECOMPUTE_LABELS = {"never": gettext_lazy("排除后重算"), "must": gettext_l
 def preview_pace(kind: str, hours: object) -> str:
     """Say at whose pace the effect of a correction of the map was computed."""
     if kind == "ramp":
-        return _("按坐轮椅算。")
+        return _("按轮椅通行计算。")
     if kind == "gate" and hours:
-        return _("按老人的步子、门关着的时候算。")
-    return _("按老人的步子算。")
+        return _("按老年人步速、出入口关闭时计算。")
+    return _("按老年人步速计算。")
 
 
 @register.simple_tag
 def walking_time(minutes: int | None, *, facility: object, unplaced: object) -> str:
     """Give the minutes to the nearest facility, or say why there are none."""
     if unplaced:
-        return _("还不知道")
+        return _("暂无数据")
     if facility:
         return _("%(n)s 分钟") % {"n": minutes}
-    return _("附近没有")
+    return _("附近暂无")
 
 
 @register.simple_tag
 def walking_time_range(nearest: int | None, farthest: int | None) -> str:
     """Give the range of minutes that an area's homes need; None is out of reach."""
     if nearest is None:
-        return _("45 分钟走不到")
+        return _("超过 45 分钟")
     if farthest is None:
         return ngettext("%(a)s 分钟以上", "%(a)s 分钟以上", nearest) % {"a": nearest}
     if nearest == farthest:

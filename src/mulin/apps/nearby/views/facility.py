@@ -35,7 +35,7 @@ def show_public_facility(request: Request, uuid: UUID) -> HttpResponse:
     if form.is_valid():
         with refusal_as_form_error(form):
             error_reports.report_facility_error(facility=row, by=viewer, now=now, **form.cleaned_data)
-            messages.success(request, _("谢谢您，社区会去看看。看过以后，这里会改过来。"))
+            messages.success(request, _("已收到，谢谢您。社区核实后会更正信息。"))
             return redirect("nearby:facility", uuid)
     local = timezone.localtime(now)
     waiting = Report.objects.filter(facility=row, looked_at=None).order_by("at").first()

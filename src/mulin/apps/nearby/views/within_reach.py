@@ -34,7 +34,7 @@ from mulin.core.web.submit import refusal_as_form_error
 
 HOUSES_PER_PAGE = 60
 MAX_STUDIES = 5
-NO_MAP = gettext_lazy("街道还没有放上地图，走多久还不知道。街道办可以补上。")
+NO_MAP = gettext_lazy("地图尚未导入，暂时无法显示步行时间。")
 
 
 class WalkOptions(NamedTuple):
@@ -61,7 +61,7 @@ def choose_home_building(request: Request) -> HttpResponse:
     known = has_walking_network()
     form = AddressForm(request.GET if "community" in request.GET else None, communities=list_communities())
     if not known:
-        form.fields["door"].help_text = _("比如 3幢")
+        form.fields["door"].help_text = _("如 3幢")
     form.initial["community"] = request.viewer.home.strip("/").rpartition("/")[2]
     houses = None
     listed = dict[str, object]()
@@ -112,9 +112,9 @@ def _build_no_walking_times_context(place: Place, now: datetime) -> dict[str, An
     if not has_walking_network():
         why = str(NO_MAP)
     elif place.lat_e7 is None:
-        why = _("这幢楼还没有标到地图上，走多久还不知道。社区可以补上。")
+        why = _("本楼栋尚未在地图上标注，暂时无法显示步行时间。")
     else:
-        why = _("这幢楼附近的路还没有画进地图，算不出来。社区知道了会补上。")
+        why = _("本楼栋附近的道路尚未录入地图，暂时无法显示步行时间。")
     return {
         "place": place,
         "address": format_full_address(place),
@@ -131,7 +131,7 @@ def _get_walking_times(known: WalkingMap, want: WalkOptions, now: datetime) -> W
 
 def _draw_ten_minute_walk_map(answer: WalkingTimes, number: int, found: list[NearestFacility]) -> SafeString:
     places = [(one.number, one.at) for one in found if one.within]
-    label = _("从家里走十分钟能到的地方；号码和名单里的一样")
+    label = _("从家步行十分钟可达的设施，编号与列表一致")
     return map_svg.draw_building_surroundings(
         answer.ground, number, places, walking_times.compute_ten_minute_walking_area(answer, number), label=label
     )
@@ -188,7 +188,7 @@ def show_walking_route(request: Request, uuid: UUID, need: str) -> HttpResponse:
         "way": found,
         "steps": describe_route_steps(found.route.legs),
         "map": map_svg.draw_walking_route(
-            known, number, found.route.points, label=_("从家里走过去的路；下面用话说了一遍")
+            known, number, found.route.points, label=_("从家出发的步行路线，文字说明见下方")
         )
         if found.facility
         else "",

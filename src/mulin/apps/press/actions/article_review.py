@@ -26,11 +26,11 @@ def submit_article_for_review(*, uuid: UUID, by: Viewer, now: datetime) -> Artic
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(uuid, by)
         if not list_article_text_lines(article.parts):
-            raise Refusal(_("正文还空着。"))
+            raise Refusal(_("请填写正文。"))
         require_referenced_photos(article)
         if article.kind == Kind.PRAISE:
             agreed = Praise.objects.filter(article=article).exclude(agreed_at=None)
-            require(agreed.exists(), _("被表扬的人还没有同意。请先问本人。"))
+            require(agreed.exists(), _("被表扬人尚未同意，请先征求本人意见。"))
         apply_article_transition(writer, article, "article_sent", {"revision": article.version})
     return article
 
@@ -56,9 +56,9 @@ def publish_urgent_notice(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
         article = lock_article(uuid, by)
         authors = list_article_authors(article) | {by.ref}
         require(article.kind == Kind.NOTICE, _("只有紧急公告可以先发布、后审核。"))
-        require(not article.expire_at or article.expire_at > now, _("这篇文章到期的日子比发布还早。请先改日子。"))
+        require(not article.expire_at or article.expire_at > now, _("有效期不能早于发布时间，请先修改日期。"))
         returned = article.reviews.filter(revision=article.version, verdict=Review.Verdict.RETURNED)
-        require(not returned.exclude(by__in=authors).exists(), _("这一稿被退回过，请先改好。"))
+        require(not returned.exclude(by__in=authors).exists(), _("该稿件已被退回，请先修改。"))
         article.publish_at = now
         apply_article_transition(writer, article, "article_hung", {"content": article.digest}, "publish_at")
         mark_article_unreviewed(article, authors, now)
@@ -70,8 +70,8 @@ def confirm_published_article(*, uuid: UUID, by: Viewer, now: datetime) -> Artic
     """Approve content that is already public: an urgent notice, a correction or a later photo."""
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(uuid, by, PUBLISH)
-        require(article.state == State.PUBLISHED and article.unreviewed_at, _("这一篇不需要补审，可能同事刚审过。"))
-        require(by.ref not in article.unreviewed_by.split(), _("这是您写的或发布的，要请同事审核。"))
+        require(article.state == State.PUBLISHED and article.unreviewed_at, _("该文章无需补审，可能已由同事审核。"))
+        require(by.ref not in article.unreviewed_by.split(), _("该文章由您撰写或发布，须由其他同事审核。"))
         writer.add_entry(article.thread, "article_reviewed", {"revision": article.version})
         _clear_pending_review(article)
         _record_article_review(article, Review.Verdict.APPROVED, "", by, now)
@@ -87,7 +87,7 @@ def _record_article_review(article: Article, verdict: str, note: str, by: Viewer
 def return_article_to_writer(*, uuid: UUID, note: str, by: Viewer, now: datetime) -> Article:
     """Return an article to draft with a note on what to change; its writer may do so too."""
     if not note.strip():
-        raise Refusal(_("请写明要改什么。"))
+        raise Refusal(_("请填写修改意见。"))
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(uuid, by)
         article.publish_at = None
@@ -101,13 +101,13 @@ def approve_article(*, uuid: UUID, by: Viewer, now: datetime, on: datetime | Non
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(uuid, by, PUBLISH)
         if by.ref in list_article_authors(article):
-            raise Refusal(_("这篇文章您参与过撰写，要请同事审核发布。"))
+            raise Refusal(_("您参与了该文章的撰写，须由其他同事审核发布。"))
         if article.kind == Kind.PRAISE and by.person:
             hers = Praise.objects.filter(article=article, person__uuid=by.person)
-            require(not hers.exists(), _("表扬的是您本人，要请同事审核发布。"))
+            require(not hers.exists(), _("您是被表扬人，须由其他同事审核发布。"))
         begins = max(on or now, now)
         if article.expire_at and article.expire_at <= begins:
-            raise Refusal(_("这篇文章到期的日子比发布还早。请先改日子。"))
+            raise Refusal(_("有效期不能早于发布时间，请先修改日期。"))
         _clear_pending_review(article)
         article.publish_at = begins
         if begins > now:
@@ -143,7 +143,7 @@ def withdraw_article(*, uuid: UUID, why: str, by: Viewer, now: datetime) -> Arti
     """Withdraw a published article; its page remains and gives the reason."""
     why = " ".join(why.split())
     if not why:
-        raise Refusal(_("请写明为什么撤下，读者会看到。"))
+        raise Refusal(_("请填写撤稿原因，读者可以看到。"))
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(uuid, by, PUBLISH)
         article.why = why[:300]

@@ -84,13 +84,13 @@ def _set_article_content(article: Article, said: ArticleContent) -> None:
     for name in ("title", "title_en", "deck", "byline", "section"):
         setattr(article, name, " ".join(getattr(said, name).split()))
     if not article.title:
-        raise Refusal(_("请写标题。"))
+        raise Refusal(_("请填写标题。"))
     if sum(map(len, list_article_text_lines(said.blocks))) > MAX_ARTICLE_LENGTH:
-        raise Refusal(_("正文最多 %(n)s 个字。请分成几篇。") % {"n": MAX_ARTICLE_LENGTH})
+        raise Refusal(_("正文不能超过 %(n)s 字，请分篇发布。") % {"n": MAX_ARTICLE_LENGTH})
     if said.until and not FIRST_YEAR <= said.until.year < LAST_YEAR:
-        raise Refusal(_("到期的日子不对，请再看一看。"))
+        raise Refusal(_("有效期不正确，请核对。"))
     if article.pk and (article.kind == Kind.PRAISE) != (said.kind == Kind.PRAISE):
-        raise Refusal(_("好人好事要本人同意才能登，不能和别的文章互相改。"))
+        raise Refusal(_("好人好事须经本人同意才能刊登，不能与其他类别互相转换。"))
     article.kind = said.kind
     article.blocks = dump_article_blocks(said.blocks)
     article.expire_at = end_of_day(said.until) if said.until else None
@@ -148,7 +148,7 @@ def _apply_article_content_changes(article: Article, said: ArticleContent, based
     if (article.words, article.expire_at) == before:
         return False
     if article.version != based_on:
-        raise Changed(_("您打开以后，有人改过这篇文章。您写的还在，请对照新的内容再保存一次。"))
+        raise Changed(_("内容已被他人修改。您填写的内容仍保留，请对照最新内容后重新保存。"))
     article.version += 1
     return True
 
@@ -164,7 +164,7 @@ def update_article_draft(*, uuid: UUID, said: ArticleContent, based_on: int, by:
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(uuid, by)
         if article.state != State.DRAFT:
-            raise Refusal(_("这篇文章现在是“%(state)s”，不能直接改。") % {"state": article.get_state_display()})
+            raise Refusal(_("文章当前状态为“%(state)s”，不能直接编辑。") % {"state": article.get_state_display()})
         if _apply_article_content_changes(article, said, based_on):
             article.save(update_fields=CONTENT_FIELDS)
             _record_article_revision(article, by, now)
@@ -178,11 +178,11 @@ def correct_article(
     """Correct a published article and attach a permanent public note of what was wrong."""
     correction = " ".join(correction.split())
     if not correction:
-        raise Refusal(_("请写明更正了什么，读者会在文章下面看到。"))
+        raise Refusal(_("请填写更正说明，将显示在文章下方。"))
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(uuid, by, PUBLISH)
         if not _apply_article_content_changes(article, said, based_on):
-            raise Refusal(_("文章没有改动，不用更正。"))
+            raise Refusal(_("文章未作修改，无需更正。"))
         require_referenced_photos(article)
         said_now = {"content": article.digest, "correction": correction}
         apply_article_transition(writer, article, "article_corrected", said_now, *CONTENT_FIELDS)
@@ -235,4 +235,4 @@ def require_referenced_photos(article: Article) -> None:
     there = set(article.photos.values_list("number", flat=True))
     for block in article.parts:
         if isinstance(block, Picture) and block.photo not in there:
-            raise Refusal(_("没有第 %(n)s 张照片。请先加上，或者去掉那一行。") % {"n": block.photo})
+            raise Refusal(_("未找到第 %(n)s 张照片，请先上传，或删除该行。") % {"n": block.photo})

@@ -47,15 +47,14 @@ def choose_logo(
     with branding_transaction(place.path, by=by, now=now) as acts:
         row = Identity.objects.filter(place=place).first() or Identity(place=place, place_path=place.path, version=0)
         if based_on is not None and based_on != row.version:
-            raise Changed(_("刚才有同事换了标识，请看过再启用。"))
+            raise Changed(_("标识已被同事更换，请查看后再启用。"))
         if row.version and row.face == face:
             return row
         # Residents must be able to tell communities apart, so a similar colour with the same motif is refused.
         for other in Identity.objects.filter(motif=face.motif).exclude(place=place).order_by("pk"):
             if identity.alike(face, other.face):
                 raise Refusal(
-                    _("%(name)s已经用了这个图案和差不多的颜色。请换一个图案，或者换一种颜色，大家才分得清。")
-                    % {"name": other.name}
+                    _("%(name)s已使用相同的图案和相近的颜色，请更换图案或颜色以便区分。") % {"name": other.name}
                 )
         row.name = face.name
         row.name_en = face.name_en

@@ -23,7 +23,7 @@ MAX_PHOTO_SIZE = (1280, 1280)  # every visitor loads it, most of them on a phone
 
 def _shrink_photo(data: bytes) -> bytes:
     cleaned, content_type, _width, _height = attachments.sanitize_upload(data)
-    require(content_type == "image/jpeg", _("这里只放照片。"))
+    require(content_type == "image/jpeg", _("只能上传照片。"))
     out = io.BytesIO()
     with Image.open(io.BytesIO(cleaned)) as image:
         image.thumbnail(MAX_PHOTO_SIZE, Image.Resampling.LANCZOS)
@@ -35,7 +35,7 @@ def set_home_photo(*, place: Place, data: bytes, caption: str, by: Viewer, now: 
     """Publish a new home page photo and delete the file of the previous one."""
     require_permission_at(by, PUBLISH_PERMISSION, place.path)
     caption = " ".join(caption.split())[:200]
-    require(caption, _("请写一句照片上是什么。"))
+    require(caption, _("请填写照片描述。"))
     photo = _shrink_photo(data)
     with branding_transaction(place.path, by=by, now=now) as acts:
         if earlier := find_home_photo(place.path):

@@ -53,17 +53,17 @@ def store_newspaper_issue_pdfs(
 def _require_newspaper_ready_to_print(issue: Issue, by: Viewer, now: datetime) -> None:
     require(
         issue.licence and issue.permit == queries.find_permit_for_issue(issue, now),
-        _("排版以后，许可的情况变了。请先重新排。"),
+        _("排版后出版许可有变动，请重新排版。"),
     )
     for slot in issue.slots.exclude(stands=None):
         named = {"title": slot.heading}
-        require(not slot.stale, _("《%(title)s》改写以后，事情有了变化。请打开核对，再存一次。") % named)
-        require(slot.written_by != by.ref, _("《%(title)s》的正文是您改写的，要请别人看过、出版。") % named)
+        require(not slot.stale, _("《%(title)s》改写后，相关情况已有变化。请打开核对并重新保存。") % named)
+        require(slot.written_by != by.ref, _("《%(title)s》的正文由您改写，须由其他同事审定出版。") % named)
     for piece in issue.pieces if issue.internal else ():
         words = " ".join((piece.title, piece.deck, *piece.text))
         require(
             not permits.SELF_REFERENCE_PATTERN.search(words),
-            _("内部资料不能自称“本报”“本刊”，请改《%(title)s》。") % {"title": piece.heading},
+            _("内部资料不得自称“本报”“本刊”，请修改《%(title)s》。") % {"title": piece.heading},
         )
 
 
@@ -77,8 +77,8 @@ def publish_newspaper_issue(*, uuid: UUID, version: int, by: Viewer, now: dateti
     ) as acts:
         issue = _lock_unprinted_issue(uuid, by)
         if issue.version != version:
-            raise Changed(_("您看过以后，有人改了这一期。请看一看新的版面，再印。"))
-        require(issue.fresh and bytes(issue.sheet), _("版面还没有排好。"))
+            raise Changed(_("本期内容已被他人修改，请查看最新版面后再出版。"))
+        require(issue.fresh and bytes(issue.sheet), _("版面尚未排好。"))
         _require_newspaper_ready_to_print(issue, by, now)
         files = store_newspaper_issue_pdfs(
             issue, acts.thread, {Output.Kind.PAPER: bytes(issue.sheet), Output.Kind.LARGE: large}, now
@@ -98,8 +98,8 @@ def unpublish_newspaper_issue(*, uuid: UUID, by: Viewer, now: datetime) -> Issue
         issue = lock_row_or_404(Issue, "place", uuid=uuid)
         undo_window.require_undo_window(issue.printed_at, now)
         later = Issue.objects.filter(place=issue.place, number__gt=issue.number)
-        require(not later.exists(), _("下一期已经开始做了，这一期不能撤回。有错请写更正。"))
-        require(not (issue.sample_on or issue.corrections.exists()), _("已经送了样本或者登了更正，不能撤回。"))
+        require(not later.exists(), _("下一期已开始编排，本期不能撤回。如有错误，请刊登更正。"))
+        require(not (issue.sample_on or issue.corrections.exists()), _("本期已送交样本或刊登更正，不能撤回。"))
         outputs = list(issue.outputs.select_related("file"))
         papers = (storage.read_file(one.file.path) for one in outputs if one.kind == Output.Kind.PAPER)
         issue.sheet = next(filter(None, papers), b"")
@@ -119,15 +119,15 @@ def unpublish_newspaper_issue(*, uuid: UUID, by: Viewer, now: datetime) -> Issue
 def add_newspaper_correction(*, uuid: UUID, key: str, text: str, by: Viewer, now: datetime) -> Correction:
     """Record a correction to a printed piece, shown on the web at once and on paper in the next issue."""
     text = " ".join(text.split())[:300]
-    require(text, _("请写明哪里错了、应当是什么。"))
+    require(text, _("请填写错误之处和正确内容。"))
     issue = Issue.objects.select_related("place").filter(uuid=uuid).first()
     if issue is None:
-        raise Refusal(_("没有这一期。"))
+        raise Refusal(_("未找到该期。"))
     gate.require_permission(by, PUBLISH, issue)
-    require(issue.printed_at, _("还没有出版，直接改就可以。"))
+    require(issue.printed_at, _("本期尚未出版，可直接修改。"))
     piece = next((one for one in issue.pieces if one.key == key), None)
     if piece is None:
-        raise Refusal(_("这一期没有这篇稿子。"))
+        raise Refusal(_("本期没有该稿件。"))
     with write_place_register_entries(
         issue.place_path, kind=KIND, title=issue.name, by=by, now=now, public=True
     ) as acts:

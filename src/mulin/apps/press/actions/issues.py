@@ -76,7 +76,7 @@ def create_newspaper_issue(
 ) -> Issue:
     """Create a place's next newspaper issue, offering the news since the last layout (or `since`)."""
     require_permission_at(by, PUBLISH, place.path)
-    require(shape.pages in (0, *PAGE_COUNTS), _("报纸是 1 版、2 版、4 版或 8 版。"))
+    require(shape.pages in (0, *PAGE_COUNTS), _("版数只能为 1、2、4 或 8。"))
     with transaction.atomic():
         earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
@@ -85,7 +85,7 @@ def create_newspaper_issue(
         place = Place.objects.select_for_update(no_key=True).get(pk=place.pk)
         require(
             not Issue.objects.filter(place=place, printed_at=None).exists(),
-            _("上一期还没有出版。先把它做完，再开新的一期。"),
+            _("上一期尚未出版，请先完成再新建。"),
         )
         last = Issue.objects.filter(place=place).aggregate(number=Max("number"), at=Max("laid_at"))
         issue = Issue.objects.create(
@@ -133,7 +133,7 @@ def _lock_unprinted_issue(uuid: UUID, by: Viewer) -> Issue:
     """Lock an issue for editing, refusing if it is already printed."""
     issue = lock_row_or_404(Issue, "place", uuid=uuid)
     gate.require_permission(by, PUBLISH, issue)
-    require(issue.printed_at is None, _("这一期已经出版，不能再改。要更正，请写更正。"))
+    require(issue.printed_at is None, _("本期已出版，不能修改。如有错误，请刊登更正。"))
     return issue
 
 
@@ -161,16 +161,16 @@ def update_newspaper_piece_slot(
         if row is None or row.issue_id != issue.pk:
             raise Http404
         if row.version != version:
-            raise Changed(_("您打开以后，有人改过这篇稿子。您写的还在，请对照新的内容再保存一次。"))
-        require(edit.page is None or 1 <= edit.page <= issue.most_pages, _("这一期没有这一版。"))
-        require(edit.weight is None or 1 <= edit.weight <= issue_composition.LEAD_WEIGHT, _("分量是 1 到 10。"))
+            raise Changed(_("该稿件已被他人修改。您填写的内容已保留，请对照最新内容后重新保存。"))
+        require(edit.page is None or 1 <= edit.page <= issue.most_pages, _("本期没有该版面。"))
+        require(edit.weight is None or 1 <= edit.weight <= issue_composition.LEAD_WEIGHT, _("权重应为 1 至 10。"))
         require(
             len(edit.title) <= issue_composition.MAX_TITLE_LENGTH,
-            _("改写的标题最多 %(n)s 个字。") % {"n": issue_composition.MAX_TITLE_LENGTH},
+            _("标题不能超过 %(n)s 字。") % {"n": issue_composition.MAX_TITLE_LENGTH},
         )
         require(
             len(edit.deck) <= issue_composition.MAX_DECK_LENGTH,
-            _("改写的副题最多 %(n)s 个字。") % {"n": issue_composition.MAX_DECK_LENGTH},
+            _("副题不能超过 %(n)s 字。") % {"n": issue_composition.MAX_DECK_LENGTH},
         )
         if edit.text != row.text:
             row.written_by = by.ref if edit.text else ""
@@ -187,7 +187,7 @@ def update_newspaper_issue_settings(
     *, uuid: UUID, shape: IssueSettings, by: Viewer, now: datetime, site: str = ""
 ) -> Issue:
     """Save an issue's settings and queue a new layout, which also picks up the latest news."""
-    require(shape.pages in (0, *PAGE_COUNTS), _("报纸是 1 版、2 版、4 版或 8 版。"))
+    require(shape.pages in (0, *PAGE_COUNTS), _("版数只能为 1、2、4 或 8。"))
     with transaction.atomic():
         issue = _lock_unprinted_issue(uuid, by)
         for name, value in asdict(shape).items():
@@ -217,13 +217,13 @@ def _fit_newspaper_pieces_on_pages(issue: Issue, pieces: list[ComposedPiece], no
     chosen = {piece.key for piece in ranked[: PIECES_PER_PAGE * issue.most_pages]}
     for piece in pieces:
         if piece.key not in chosen:
-            refused[piece.key] = "稿子太多，比它重的已经排满了。可以加重分量、指定版面或设为必登。"
+            refused[piece.key] = "稿件过多，版面已被权重更高的稿件排满。可提高权重、指定版面或设为必登。"
             continue
         try:
             stories.append(issue_composition.build_typesetter_story(piece, photos, issue.site))
         except BadSheet as wrong:
             refused[piece.key] = str(wrong)
-    require(stories, _("还没有稿子可以排。"))
+    require(stories, _("暂无可排版的稿件。"))
     standing = {story.key for story in stories}
     layout = fit_to_fewest_pages(
         stories,
@@ -246,7 +246,7 @@ def _apply_printing_permit_to_issue(issue: Issue, now: datetime) -> list[str]:
         issue.name = permit.name
     elif permits.is_reserved_newspaper_name(typed):
         issue.name = f"{issue.place.name[:10]}情况"
-    remark = _("“%(typed)s”不是批准的名称，这一期印成“%(name)s”。") % {"typed": typed, "name": issue.name}
+    remark = _("“%(typed)s”不是批准的名称，本期按“%(name)s”印刷。") % {"typed": typed, "name": issue.name}
     return [remark] if issue.name != typed else []
 
 
@@ -255,7 +255,7 @@ def _warn_about_unchecked_photos(pieces: list[ComposedPiece]) -> list[str]:
     files = [piece.photo.file for piece in pieces if piece.photo]
     seen = {str(name) for name in Photo.objects.filter(file__uuid__in=files).values_list("file__uuid", flat=True)}
     titles = [f"《{piece.heading}》" for piece in pieces if piece.photo and piece.photo.file not in seen]
-    remark = _("%(titles)s的照片还没有写上面有谁。请打开稿子，写明认得出的人，或者勾上“不用照片”。")
+    remark = _("%(titles)s的照片尚未登记人物。请打开稿件，填写可辨认的人员，或勾选“不用照片”。")
     return [remark % {"titles": "".join(titles)}] if titles else []
 
 
@@ -273,13 +273,15 @@ def lay_out_newspaper_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
     slots = list(issue.slots.all())
     pieces, again = issue_composition.drop_duplicate_stories(pieces, {slot.key: slot.edit for slot in slots})
     laid = _fit_newspaper_pieces_on_pages(issue, queries.compose_issue_pieces(issue, slots, pieces), now)
-    laid.refused.update({key: f"同一件事已经写在《{title}》里。两篇都要，请设为必登。" for key, title in again.items()})
+    laid.refused.update({key: f"与《{title}》内容重复。如需同时刊登，请设为必登。" for key, title in again.items()})
     renamed = _apply_printing_permit_to_issue(issue, now)
     paper = queries.build_masthead(issue, now)
     made = render_issue_pdf(paper, laid.layout)
     pictures = [compress_page_image(png) for png in render_issue_pngs(paper, laid.layout, ppi=PPI)]
     pages = map_pieces_to_start_pages(laid.layout)
-    missing = [_("这些字没有字体，印成编号：%(signs)s") % {"signs": "，".join(made.missing)}] if made.missing else []
+    missing = (
+        [_("以下字符缺少字体，将印为编码：%(signs)s") % {"signs": "，".join(made.missing)}] if made.missing else []
+    )
     with transaction.atomic():
         # The layout was computed without a lock, so check again that the issue has not changed meanwhile.
         current = lock_row(Issue, uuid=uuid)
@@ -341,8 +343,8 @@ def _run_layout_job(work: JobRun) -> None:
 
 
 def _link_to_newspaper_proof(job: Job) -> tuple[str, Text]:
-    return reverse("press:issue_desk", args=[job.asked["issue"]]), gettext_lazy("看排好的报纸")
+    return reverse("press:issue_desk", args=[job.asked["issue"]]), gettext_lazy("查看版面")
 
 
 def register_layout_job() -> None:
-    jobs.register(JOB, _run_layout_job, title=gettext_lazy("排报纸"), leads_to=_link_to_newspaper_proof)
+    jobs.register(JOB, _run_layout_job, title=gettext_lazy("报纸排版"), leads_to=_link_to_newspaper_proof)

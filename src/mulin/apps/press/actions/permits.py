@@ -31,18 +31,18 @@ def _request_relayout_of_unprinted_issues(permit: Permit, by: Viewer, now: datet
 def create_printing_permit(*, permit: Permit, by: Viewer, now: datetime, key: str = "") -> None:
     """Validate and store an unsaved printing permit."""
     gate.require_permission(by, PUBLISH, permit)
-    require(permit.ends_on >= max(permit.starts_on, to_local_date(now)), _("到期的日子不对，请再看一看。"))
+    require(permit.ends_on >= max(permit.starts_on, to_local_date(now)), _("有效期不正确，请核对。"))
     if permit.internal:
         require(
             not rules.is_reserved_newspaper_name(permit.name),
-            _("内部资料不能叫“××报”“××刊”“××杂志”。请照准印证上的名称填。"),
+            _("内部资料不得使用“××报”“××刊”“××杂志”等名称，请按准印证填写。"),
         )
         require(rules.is_within_one_year(permit.starts_on, permit.ends_on), _("准印证的有效期最长 1 年。"))
-        require(permit.readers and permit.copies, _("内部资料要写明发送对象和印数。"))
+        require(permit.readers and permit.copies, _("内部资料须填写发送对象和印数。"))
     else:
         permit.number = unicodedata.normalize("NFKC", permit.number).upper().replace("—", "-")
-        require(rules.SERIAL.fullmatch(permit.number), _("国内统一连续出版物号像这样写：CN 00-0000。"))
-        require(permit.record, _("公开发行的报纸要写明版本记录。"))
+        require(rules.SERIAL.fullmatch(permit.number), _("国内统一连续出版物号的格式应为 CN 00-0000。"))
+        require(permit.record, _("公开发行的报纸须填写版本记录。"))
     with transaction.atomic():
         if idempotency.claim_form_token(key, now=now) is None:
             permit.set_by = by.ref
@@ -63,5 +63,5 @@ def retire_printing_permit(*, uuid: UUID, by: Viewer, now: datetime) -> None:
 def record_sample_copy_sent(*, uuid: UUID, by: Viewer, now: datetime) -> None:
     """Record that a sample copy of an issue went to the authority today."""
     issue = gate.get_visible_or_404(Issue.objects.all(), by, "desk", uuid=uuid)
-    require(issue.printed_at and issue.internal, _("这一期不用送样本。"))
+    require(issue.printed_at and issue.internal, _("本期无需送交样本。"))
     Issue.objects.filter(pk=issue.pk, sample_on=None).update(sample_on=to_local_date(now))

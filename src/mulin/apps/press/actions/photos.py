@@ -32,7 +32,7 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal, require
 
 STATES_OPEN_TO_PHOTOS = (State.DRAFT, State.REVIEW, State.PUBLISHED)
-ALT_AND_CREDIT_REQUIRED = gettext_lazy("请写明照片上是什么、是谁拍的。")
+ALT_AND_CREDIT_REQUIRED = gettext_lazy("请填写照片描述和摄影者。")
 
 
 @dataclass(frozen=True)
@@ -50,7 +50,7 @@ def _record_photo_consent(person: Person, photo: Photo, by: Viewer, now: datetim
     """Record a person's consent to a photo; for a child, require the guardian's consent on record."""
     number = photo.file.thread.number
     if may_be_under_14(person.birth_year, to_local_date(now), person.birth_date):
-        refusal = _("%(name)s未满十四周岁。请先在孩子的资料里记下监护人同意用照片。") % {"name": person.name}
+        refusal = _("%(name)s未满十四周岁，请先在其档案中登记监护人对使用照片的同意。") % {"name": person.name}
         require(has_consented(person, Purpose.PHOTO, subject=number, now=now), refusal)
     else:
         wording = _("可以在社区报和社区网上用有我的这张照片，并写上我的名字：%(alt)s") % {"alt": photo.alt}
@@ -59,8 +59,8 @@ def _record_photo_consent(person: Person, photo: Photo, by: Viewer, now: datetim
 
 def _require_pictured_people_named(people: str, shown: Sequence[Person]) -> None:
     if shown and people != Photo.People.AGREED:
-        raise Refusal(_("照片上有认得出的人，要他们都同意才能用。"))
-    require(shown or people == Photo.People.NOBODY, _("请写明认得出的是哪几位，他们以后才能收回同意。"))
+        raise Refusal(_("照片中有可辨认的人员，须经所有人同意才能使用。"))
+    require(shown or people == Photo.People.NOBODY, _("请填写可辨认人员的姓名，以便其日后撤回同意。"))
 
 
 def _get_article_uuid(photo: Photo) -> UUID:
@@ -79,7 +79,7 @@ def record_people_on_photo(
     with transaction.atomic():
         file = Attachment.objects.select_for_update().filter(uuid__in=taken).exclude(role="article").first()
         if file is None:
-            raise Refusal(_("这篇稿子现在没有照片。"))
+            raise Refusal(_("该稿件没有照片。"))
         first = {"number": 0, "alt": file.caption[:300], "people": people, "by": by.ref, "at": now}
         photo, _new = Photo.objects.get_or_create(file=file, defaults=first)
         known = list(photo.shown.order_by("pk"))
@@ -107,10 +107,10 @@ def add_article_photo(*, uuid: UUID, data: bytes, taken: PhotoDetails, by: Viewe
             gate.require_permission(by, PUBLISH, article)
             mark_article_unreviewed(article, [by.ref], now)
         if article.state not in STATES_OPEN_TO_PHOTOS:
-            raise Refusal(_("这篇文章现在是“%(state)s”，不能加照片。") % {"state": article.get_state_display()})
+            raise Refusal(_("文章当前状态为“%(state)s”，不能添加照片。") % {"state": article.get_state_display()})
         file = attachments.create_attachment(article.thread, data, role="article", audience=Attachment.PUBLIC, now=now)
         if file.content_type != "image/jpeg":
-            raise Refusal(_("这里只放照片。"))
+            raise Refusal(_("只能上传照片。"))
         last = article.photos.aggregate(last=Max("number"))["last"] or 0
         photo = Photo.objects.create(
             article=article,

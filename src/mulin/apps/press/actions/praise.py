@@ -51,8 +51,8 @@ def create_praise_article(
 ) -> Article:
     """Create a draft article about a person who was praised in a resident's message (voice)."""
     thread = get_readable_voice_thread(voice, by)
-    require(thread.state not in CLOSED_VOICE_STATES, _("这条诉求已经收回了，不能再写成文章。"))
-    require(by.person != str(person.uuid), _("表扬的是您本人，请别的同事来写。"))
+    require(thread.state not in CLOSED_VOICE_STATES, _("该诉求已撤回，不能写成文章。"))
+    require(by.person != str(person.uuid), _("您是被表扬人，请由其他同事撰写。"))
     place = Place.objects.get(path=get_community_path(thread.place_path))
     with write_to_register(by=by, now=now) as writer:
         earlier = idempotency.claim_form_token(key, now=now)
@@ -63,8 +63,8 @@ def create_praise_article(
         known = Praise.objects.filter(voice=voice, person=person).exclude(article__state=State.DROPPED, declined=False)
         if before := known.select_related("article__thread").first():
             facts = {"name": person.name, "number": before.article.thread.number}
-            require(not before.declined, _("问过%(name)s了，本人不愿意登。") % facts)
-            raise Refusal(_("这条表扬已经为%(name)s写过一篇：%(number)s。") % facts)
+            require(not before.declined, _("已征求%(name)s的意见，本人不同意刊登。") % facts)
+            raise Refusal(_("已根据该表扬为%(name)s撰写过文章：%(number)s。") % facts)
         article = create_article(said=replace(said, kind=Kind.PRAISE), place=place, by=by, now=now)
         Praise.objects.create(article=article, person=person, voice=voice)
         idempotency.store_form_token_result(key, str(article.uuid))
@@ -82,7 +82,7 @@ def record_praise_consent(*, uuid: UUID, by: Viewer, now: datetime, given_by: Pe
     """Record that the praised person knows the article and consents; `given_by` is a child's guardian."""
     with write_to_register(by=by, now=now):
         praise = _lock_praise_record_of_article(uuid, by)
-        require(praise.article.state == State.DRAFT, _("这篇文章现在不能这样做，可能同事刚处理过。请看最新状态。"))
+        require(praise.article.state == State.DRAFT, _("文章状态已变化，不能执行此操作，请刷新页面。"))
         record_consent(
             person=praise.person,
             purpose=Purpose.NEWS,

@@ -212,4 +212,4 @@ def _run_reprint_job(work: JobRun) -> None:
 
 
 def register_reprint_job() -> None:
-    jobs.register(JOB, _run_reprint_job, title=gettext_lazy("排报纸"))
+    jobs.register(JOB, _run_reprint_job, title=gettext_lazy("报纸排版"))

@@ -28,7 +28,7 @@ MAP_EDIT_PERMISSION = "map.edit"
 def _require_walking_network(now: datetime) -> WalkingMap:
     known = load_walking_map(now)
     if known is None:
-        raise Refusal(_("还没有路网，算不出要走几分钟。"))
+        raise Refusal(_("尚未导入路网，无法计算步行时间。"))
     return known
 
 
@@ -47,15 +47,15 @@ def plan_street_sign(
     require_permission_at(by, MAP_EDIT_PERMISSION, place.path)
     title = " ".join(name.split())[:40]
     if not title:
-        raise Refusal(_("请写牌子立在哪里，比如“北门口”。"))
+        raise Refusal(_("请填写安装位置，如“北门口”。"))
     if spot.heading not in HEADINGS:
-        raise Refusal(_("请选看牌子的人朝哪边看。"))
+        raise Refusal(_("请选择观看方向。"))
     if not 0 < len(set(needs)) <= MAX_ARROWS:
-        raise Refusal(_("请选牌子上写什么，最多 %(n)s 样。") % {"n": MAX_ARROWS})
+        raise Refusal(_("请选择指向的设施，最多 %(n)s 项。") % {"n": MAX_ARROWS})
     known = _require_walking_network(now)
     found = compute_sign_arrows(known, spot, needs)
     if not found:
-        raise Refusal(_("从这里走二十分钟，选的地方一处也到不了。请看看地点对不对。"))
+        raise Refusal(_("所选设施均不在步行二十分钟范围内，请核对安装位置。"))
     with branding_transaction(place.path, by=by, now=now) as acts:
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Sign.objects.get(uuid=earlier)
@@ -93,10 +93,10 @@ def record_sign_installed(*, sign: Sign, by: Viewer, now: datetime) -> Sign:
     with branding_transaction(sign.place_path, by=by, now=now) as acts:
         row = _lock_street_sign(sign.uuid, by)
         if row.state == SignState.GONE:
-            raise Refusal(_("这块牌子已经拆了，要立就新做一块。"))
+            raise Refusal(_("该标牌已拆除。如需重新安装，请新增标牌。"))
         found = compute_current_sign_arrows(known, row)
         if not found:
-            raise Refusal(_("牌子上的地方现在一处也走不到，拆掉它吧。"))
+            raise Refusal(_("标牌指向的设施均已无法步行到达，建议拆除。"))
         again = row.state == SignState.STANDING
         row.state = SignState.STANDING
         row.installed_on = to_local_date(now)

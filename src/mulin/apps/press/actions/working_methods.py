@@ -86,7 +86,7 @@ def copy_working_method(*, number: str, place: Place, by: Viewer, now: datetime)
     original = gate.get_visible_or_404(
         Method.objects.select_related("thread", "place"), by, "list", thread__number=number
     )
-    require(original.home or original.place_id != place.pk, _("这就是你们自己的工作法。"))
+    require(original.home or original.place_id != place.pk, _("该工作法属于本单位，无需借鉴。"))
     with write_to_register(by=by, now=now) as writer:
         # Lock the original's thread, so that two simultaneous requests cannot both create a copy.
         writer.lock_thread(number)
@@ -119,12 +119,12 @@ def update_working_method(*, number: str, card: MethodCard, based_on: int, by: V
     rules.require_valid_working_method(card)
     with write_to_register(by=by, now=now) as writer:
         method = lock_working_method(number, by, WRITE)
-        require(not method.home, _("这是别处的工作法，不能改。可以学过来，再改成适合这里的。"))
+        require(not method.home, _("这是其他单位的工作法，不能修改。可先借鉴，再按本地情况调整。"))
         content = canon.to_canonical_json(card.to_dict())
         if content == method.content:
             return method
         if method.revision != based_on:
-            raise Changed(_("您打开以后，有人改过这张工作法。您写的还在，请对照新的内容再保存一次。"))
+            raise Changed(_("该工作法已被他人修改。您填写的内容已保留，请对照最新内容后重新保存。"))
         method.content = content
         method.revision = method.revision + 1
         if method.state == SHOWN:
@@ -153,7 +153,7 @@ def withdraw_working_method(*, number: str, by: Viewer, now: datetime) -> Method
     """Withdraw a published working method; its copies remain and still name their source."""
     with write_to_register(by=by, now=now) as writer:
         method = lock_working_method(number, by, PUBLISH)
-        require(method.state != DRAFT, _("还没有给大家看，不用收回。"))
+        require(method.state != DRAFT, _("该工作法尚未公开，无需撤回。"))
         if method.state == SHOWN:
             _apply_working_method_transition(writer, method, "method_withdrawn", {})
     return method
@@ -168,7 +168,7 @@ def import_working_method_file(*, data: bytes, place: Place, by: Viewer, now: da
         first = known.get(sent[0].uuid)
         require(
             first is None or (first.home and first.revision < sent[0].revision),
-            _("这张工作法这里已经有了：%(number)s。") % {"number": first.thread.number if first else ""},
+            _("该工作法已存在：%(number)s。") % {"number": first.thread.number if first else ""},
         )
         above = None
         # Oldest ancestor first, so that each card can point to the one it was copied from.

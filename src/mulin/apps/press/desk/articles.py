@@ -99,7 +99,7 @@ def _build_praise_actions(row: Article, how: dict[str, Any]) -> dict[str, Action
             lambda form: praise.record_praise_consent(**form.cleaned_data, **how),
             partial(PraiseConsentForm, guardians=praised.get("guardians", ())),
             offered=bool(praised) and not praised["praise"].agreed_at,
-            note=_("同意记入本人的授权记录，本人随时可以撤回。"),
+            note=_("将记入本人的授权记录，本人可随时撤回。"),
             icon="check",
             intro="press/praised.html",
         ),
@@ -108,7 +108,7 @@ def _build_praise_actions(row: Article, how: dict[str, Any]) -> dict[str, Action
             lambda _form: praise.decline_praise_article(**how),
             offered=bool(praised),
             icon="circle-x",
-            note=_("文章不再登，名字从稿子和报纸里去掉，不能恢复。"),
+            note=_("文章将不再刊登，姓名将从稿件和报纸中删除，不能恢复。"),
         ),
     }
 
@@ -123,7 +123,7 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
 
     def approve_and_report(form: PublishForm) -> None:
         published = article_review.approve_article(**form.cleaned_data, **how).state == State.PUBLISHED
-        messages.success(request, _("已发布。") if published else _("审核通过，到时自动发布。"))
+        messages.success(request, _("已发布。") if published else _("审核通过，将按设定时间自动发布。"))
 
     actions = _build_praise_actions(row, how) | {
         "send": Action(
@@ -131,8 +131,8 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
             lambda _form: article_review.submit_article_for_review(**how),
             offered=state == State.DRAFT,
             icon="send",
-            success=_("已提交，等另一位同事审核。"),
-            note=_("由没有参与撰写的同事审核后发布。"),
+            success=_("已提交，等待其他同事审核。"),
+            note=_("由未参与撰写的同事审核后发布。"),
             intro="press/preview.html",
         ),
         "back": Action(
@@ -141,7 +141,7 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
             ReviewNoteForm,
             offered=state in {State.REVIEW, State.SCHEDULED},
             icon="undo-2",
-            note=_("稿件回到草稿，拟稿人会在待办里看到。修改意见不公开。"),
+            note=_("稿件将退回为草稿，并列入拟稿人的待办。修改意见不公开。"),
         ),
         "hang": Action(
             _("紧急发布"),
@@ -149,7 +149,7 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
             offered=state == State.REVIEW and row.kind == Kind.NOTICE and not reviews,
             icon="megaphone",
             success=_("已发布。"),
-            note=_("停水、停电这样的急事可以先发布，今天之内由同事补审。"),
+            note=_("停水、停电等紧急事项可先发布，当天须由同事补审。"),
             intro="press/preview.html",
         ),
         "drop": Action(
@@ -157,7 +157,7 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
             lambda _form: article_review.discard_article(**how),
             offered=state in {State.DRAFT, State.REVIEW},
             icon="trash-2",
-            note=_("这篇稿子不能再改，也不能再发布。"),
+            note=_("作废后不能再修改或发布。"),
         ),
     }
     if publishes:
@@ -169,7 +169,7 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
             success="",
             icon="check",
             intro="press/preview.html",
-            note=_("发布以后人人可见，并记入公开台账；再改要写明更正了什么。"),
+            note=_("发布后所有人可见，并记入公开台账。此后修改须填写更正说明。"),
         )
         actions["confirm"] = Action(
             _("补审通过"),
@@ -179,7 +179,7 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
             offered=state == State.PUBLISHED
             and bool(row.unreviewed_at)
             and viewer.ref not in row.unreviewed_by.split(),
-            note=_("内容已经公开。发现有错，请更正或撤稿。"),
+            note=_("内容已公开。如发现错误，请更正或撤稿。"),
         )
         actions["withdraw"] = Action(
             _("撤稿"),
@@ -187,7 +187,7 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
             WithdrawalReasonForm,
             offered=state == State.PUBLISHED,
             icon="eye-off",
-            note=_("公开页面只保留编号和撤稿原因，不能恢复。"),
+            note=_("公开页面仅保留编号和撤稿原因，不能恢复。"),
         )
     return actions
 

@@ -111,7 +111,7 @@ def edit_article_draft(request: Request, row: Article) -> HttpResponse:
             )
             if "send" in request.POST:
                 article_review.submit_article_for_review(uuid=row.uuid, by=by, now=now)
-            said = _("已提交，等另一位同事审核。") if "send" in request.POST else _("草稿已保存。")
+            said = _("已提交，等待其他同事审核。") if "send" in request.POST else _("草稿已保存。")
             messages.success(request, said, extra_tags=f"draft-article-{number}")
             return redirect("press:write", number=number)
         _prepare_to_save_again(form, row, known, tried)
@@ -141,7 +141,7 @@ def edit_published_article(request: Request, number: str) -> HttpResponse:
                 by=request.viewer,
                 now=timezone.now(),
             )
-            messages.success(request, _("更正了，读者在文章下面看得到。"), extra_tags=f"draft-correct-{number}")
+            messages.success(request, _("已更正，更正说明显示在文章下方。"), extra_tags=f"draft-correct-{number}")
             return redirect("press:write", number=number)
         _prepare_to_save_again(form, row, known, tried)
     return _render_editor(request, row, known, form=form, title=_("更正"), draft=f"correct-{number}", corrects=True)

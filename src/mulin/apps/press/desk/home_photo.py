@@ -22,15 +22,15 @@ class HomePhotoForm(forms.Form):
 
     file = forms.FileField(
         label=gettext_lazy("照片"),
-        help_text=gettext_lazy("横着拍的最合适。JPG、PNG 或 WebP。"),
+        help_text=gettext_lazy("建议使用横版照片，支持 JPG、PNG 或 WebP。"),
         widget=forms.FileInput(attrs={"accept": "image/*"}),
     )
     caption = forms.CharField(
-        label=gettext_lazy("照片上是什么"), help_text=gettext_lazy("读屏软件会念给看不见的人听。"), max_length=200
+        label=gettext_lazy("照片描述"), help_text=gettext_lazy("供读屏软件为视障人士朗读。"), max_length=200
     )
     nobody = forms.BooleanField(
-        label=gettext_lazy("照片上没有认得出的人，社区有权使用这张照片"),
-        error_messages={"required": gettext_lazy("首页谁都看得到，请换一张没有认得出的人、可以使用的照片。")},
+        label=gettext_lazy("照片中没有可辨认的人员，且社区有权使用"),
+        error_messages={"required": gettext_lazy("首页对所有人公开，请使用没有可辨认人员且有权使用的照片。")},
     )
 
 
@@ -63,14 +63,14 @@ def edit_home_photo(request: Request, code: str) -> HttpResponse:
             _("更换照片") if photo else _("上传照片"),
             save_uploaded_photo,
             HomePhotoForm,
-            note=_("保存后马上公开，原来的照片会删除。"),
+            note=_("保存后立即公开，原照片将被删除。"),
             icon="upload",
         ),
         "remove": Action(
             _("删除照片"),
             lambda _form: remove_home_photo(place=place, by=by, now=timezone.now()),
             offered=photo is not None,
-            note=_("照片会删除，首页改用插画。"),
+            note=_("照片将被删除，首页改用插画。"),
             success=_("照片已删除。"),
             icon="trash-2",
         ),

@@ -109,7 +109,7 @@ def list_staff_newspaper_issues(request: Request) -> HttpResponse:
             Link(_("出版许可"), reverse("press:permits"), "shield-check"),
         ],
         primary=Link(_("新建一期"), reverse("press:issue_new"), "plus"),
-        empty=_("还没有出过报纸"),
+        empty=_("暂无已出版的报纸"),
     )
     return serve_list(request, listing)
 
@@ -144,7 +144,7 @@ def start_newspaper_issue(request: Request) -> HttpResponse:
         ),
         button=_("自动排版"),
         success="",
-        note=_("上一期以来的稿件自动排成版面，出版以前不公开。"),
+        note=_("上一期以来的稿件将自动排版，出版前不公开。"),
     )
     return serve_action(request, ActionSubject(title=_("社区报"), url=reverse("press:issues_desk")), action)
 
@@ -199,9 +199,9 @@ def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
     shape = partial(
         IssueSettingsForm, initial={name: getattr(row, name) for name in ("name", "motto", "day", "pages", "leaflet")}
     )
-    readers = _("出版以后工作人员可见，并记入公开台账。") if row.internal else _("出版以后人人可见，并记入公开台账。")
-    undoing = _("十分钟内可以撤回；过后只能登更正，或者去掉本人收回同意的照片和名字。")
-    relaid = _("各版重新排，对每篇稿件的设置保留。")
+    readers = _("出版后工作人员可见，并记入公开台账。") if row.internal else _("出版后所有人可见，并记入公开台账。")
+    undoing = _("十分钟内可撤回；此后只能刊登更正，或删除本人撤回同意的照片和姓名。")
+    relaid = _("将重新排版，各稿件的设置保留。")
 
     def save_issue_settings(seed: int, form: IssueSettingsForm) -> None:
         actions.update_newspaper_issue_settings(shape=form.to_issue_settings(seed), site=_get_site_url(request), **how)
@@ -214,9 +214,9 @@ def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
             offered=row.state == Issue.State.PROOF,
             note=f"{readers} {undoing}",
             icon="newspaper",
-            success=_("出版了。这是内部资料，只有工作人员看得到。")
+            success=_("已出版。本期为内部资料，仅工作人员可见。")
             if row.internal
-            else _("出版了。PDF 可以送去印，网页上也看得到了。"),
+            else _("已出版。PDF 可送印，网页版已公开。"),
         ),
         "shape": Action(
             _("版面设置"),
@@ -230,7 +230,7 @@ def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
             edits=True,
         ),
         "other": Action(
-            _("换一种排法"),
+            _("更换版式"),
             partial(save_issue_settings, row.seed + 1),
             shape,
             offered=not printed,
@@ -243,7 +243,7 @@ def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
             lambda _form: permits.record_sample_copy_sent(**how),
             offered=printed and row.internal and not row.sample_on,
             icon="send",
-            note=_("内部资料印好以后 10 天内，向发证的部门送交样本。"),
+            note=_("内部资料印刷完成后 10 天内，须向发证部门送交样本。"),
         ),
         "correct": Action(
             _("刊登更正"),
@@ -253,14 +253,14 @@ def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
             partial(IssueCorrectionForm, pieces=[(piece.key, piece.heading) for piece in row.pieces]),
             offered=printed,
             icon="pencil-line",
-            note=_("更正显示在网页上那篇稿件下面，下一期也会刊登。"),
+            note=_("更正将显示在网页版该稿件下方，并在下一期刊登。"),
         ),
         "back": Action(
-            _("撤回这一期"),
+            _("撤回本期"),
             lambda _form: issue_publishing.unpublish_newspaper_issue(**how),
             in_menu=False,
-            note=_("网页和 PDF 都撤下来，版面和期号留着，改好再出。已经下载的收不回来。"),
-            success=_("撤回了，网页上看不到了。PDF 要是已经发出去，请告诉对方先别印。"),
+            note=_("网页版和 PDF 将下线，版面和期号保留，修改后可重新出版。已下载的文件无法收回。"),
+            success=_("已撤回，网页版已下线。如 PDF 已发出，请通知对方暂停印刷。"),
         ),
     }
 
@@ -347,7 +347,7 @@ def edit_newspaper_piece(request: Request, uuid: UUID, slot: UUID) -> HttpRespon
         success="",
         intro="press/issue_slot.html",
         edits=True,
-        note=_("只改这一期报纸。改写过正文的，要由另一位同事审定出版。"),
+        note=_("修改仅对本期有效。改写正文后，须由其他同事审定出版。"),
     )
     subject = replace(
         _build_issue_staff_page(row),

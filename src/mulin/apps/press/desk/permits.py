@@ -50,7 +50,7 @@ def list_printing_permits(request: Request) -> HttpResponse:
             permit=form.build_permit(), by=viewer, now=now, key=form.cleaned_data["key"]
         ),
         partial(PermitForm, places=list_permitted_places(viewer, PUBLISH)),
-        note=_("许可的内容印在报纸上。登记错了，停用以后重新登记。"),
+        note=_("许可信息将印在报纸上。如登记有误，请停用后重新登记。"),
         icon="plus",
     )
     rows = gate.filter_visible(Permit.objects.filter(retired_at=None).select_related("place"), viewer, "desk")
@@ -76,7 +76,7 @@ def list_printing_permits(request: Request) -> HttpResponse:
         actions={"enter": enter},
         primary="enter",
         default_post="enter",
-        empty=_("没有许可，就印成介绍本地情况的宣传资料，不印期号。"),
+        empty=_("没有许可时，按介绍本地情况的宣传资料印制，不印期号。"),
     )
     return serve_list(request, listing, "press/permits.html", {"provisions": PROVISIONS})
 
@@ -88,7 +88,7 @@ def confirm_permit_retirement(request: Request, uuid: UUID) -> HttpResponse:
     action = Action(
         _("停用许可"),
         lambda _form: actions.retire_printing_permit(uuid=uuid, by=request.viewer, now=timezone.now()),
-        note=_("用这张许可、还没有出版的报纸要重新排。"),
+        note=_("使用该许可且尚未出版的报纸须重新排版。"),
     )
     return serve_action(
         request,

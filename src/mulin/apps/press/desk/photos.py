@@ -43,10 +43,10 @@ def upload_article_photo(request: Request, number: str) -> HttpResponse:
         made = photos.add_article_photo(
             uuid=row.uuid, data=data["file"].read(), taken=taken, by=viewer, now=timezone.now()
         )
-        messages.success(request, _("放好了。在正文里写一行【照片%(n)s】，照片就在那里。") % {"n": made.number})
+        messages.success(request, _("已上传。在正文中单独一行输入【照片%(n)s】即可插入。") % {"n": made.number})
         return reverse("press:cut", args=[number, made.number])
 
-    note = _("照片随文章公开。认得出的人，都要事先同意。")
+    note = _("照片将随文章公开。可辨认的人员均须事先同意。")
     return serve_action(
         request,
         build_article_staff_page(request, row),
@@ -85,7 +85,7 @@ def edit_article_photo(request: Request, number: str, photo: int) -> HttpRespons
         partial(PhotoCropForm, initial={"alt": one.alt, "credit": one.credit}),
         button=_("保存"),
         intro="press/cut.html",
-        note=_("在正文里写一行【照片%(n)s】，照片就在那里。") % {"n": one.number},
+        note=_("在正文中单独一行输入【照片%(n)s】即可插入。") % {"n": one.number},
         edits=True,
     )
     return serve_action(
@@ -104,7 +104,7 @@ def confirm_photo_removal(request: Request, number: str, photo: int) -> HttpResp
         _("删除照片"),
         lambda _form: photos.remove_article_photo(photo=one, by=request.viewer, now=timezone.now()),
         success=_("已删除。"),
-        note=_("照片连同文件一起删除，无法恢复。"),
+        note=_("照片及其文件将被删除，无法恢复。"),
     )
     return serve_action(
         request,

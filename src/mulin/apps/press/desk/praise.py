@@ -39,7 +39,7 @@ def start_praise_article(request: Request, number: str) -> HttpResponse:
         )
         return reverse("press:write", args=[row.thread.number])
 
-    note = _("先写好，再念给被表扬的人听，本人同意了才登。不打分，也不排名。")
+    note = _("写好后请念给被表扬人听，经本人同意才能刊登。")
     action = Action(
         _("写成好人好事"), save_praise_draft, PraiseForm, note=note, button=_("保存草稿"), success=_("草稿已保存。")
     )

@@ -152,7 +152,7 @@ def add_street_sign(request: Request) -> HttpResponse:
             SignForm, communities=list_permitted_communities(viewer, MAP_EDIT_PERMISSION), needs=needs, initial=first
         ),
         button=_("生成标牌"),
-        note=_("箭头、分钟和有无台阶按老人的步速自动算出。路或设施变了，列表里会提示更换。"),
+        note=_("方向、步行时间和有无台阶按老年人步速自动计算。路网或设施变化时，列表中会提示更换。"),
         intro="" if has_walking_network() else "press/sign_without_map.html",
     )
     return serve_action(request, ActionSubject(title=_("指路牌和导览图"), url=reverse("press:signs")), action)
@@ -201,14 +201,14 @@ def _build_sign_actions(viewer: Viewer, row: Sign) -> dict[str, Action]:
             lambda _form: street_signs.record_sign_installed(**how),
             offered=there,
             icon="check",
-            note=_("记为今天安装，牌面按今天算出的分钟和方向存档。"),
+            note=_("安装日期记为今天，牌面按今天的步行时间和方向存档。"),
         ),
         "down": Action(
             STEPS["sign_taken_down"],
             lambda _form: street_signs.record_sign_removed(**how),
             offered=there,
             icon="trash-2",
-            note=_("这块牌子记为拆了。再立要重新登记。"),
+            note=_("该标牌将记为已拆除。如需重新安装，须重新登记。"),
         ),
     }
 

@@ -87,7 +87,7 @@ def list_staff_working_methods(request: Request) -> HttpResponse:
         partial(MethodImportForm, places=list_permitted_places(viewer, PUBLISH)),
         icon="upload",
         success=_("已导入。"),
-        note=_("导入以后公开，并注明来自哪里。"),
+        note=_("导入后即公开，并注明来源。"),
     )
     listing = Listing(
         title=gettext_lazy("工作法"),
@@ -110,9 +110,9 @@ def list_staff_working_methods(request: Request) -> HttpResponse:
         export=Export(NOBODY),
         actions={"bring": importing} if viewer.can_somewhere(PUBLISH) else {},
         default_post="bring",
-        links=[Link(_("借鉴别处的做法"), reverse("press:methods"), "book-open")],
+        links=[Link(_("借鉴其他做法"), reverse("press:methods"), "book-open")],
         primary=Link(_("新建工作法"), reverse("press:method_new"), "plus"),
-        empty=_("还没有写下工作法"),
+        empty=_("暂无工作法"),
     )
     return serve_list(request, listing)
 
@@ -133,7 +133,7 @@ def start_working_method(request: Request) -> HttpResponse:
         save_new_working_method,
         partial(NewMethodForm, places=list_permitted_places(request.viewer, WRITE)),
         button=_("保存草稿"),
-        note=_("草稿不公开。请写到别人照着就能做。"),
+        note=_("草稿不公开。"),
     )
     return serve_action(request, ActionSubject(title=_("工作法"), url=reverse("press:methods_desk")), action)
 
@@ -175,7 +175,7 @@ def _build_working_method_actions(viewer: Viewer, row: Method) -> dict[str, Acti
         initial=MethodForm.build_initial_data(row.card, row.revision),
         copied=bool(row.copied),
     )
-    note = _("这条工作法已经公开，修改随即可见。") if shown else _("草稿不公开。请写到别人照着就能做。")
+    note = _("该工作法已公开，修改后立即可见。") if shown else _("草稿不公开。")
     offered = {
         "edit": Action(
             _("编辑"),
@@ -195,14 +195,14 @@ def _build_working_method_actions(viewer: Viewer, row: Method) -> dict[str, Acti
             offered=not shown,
             success=_("已公开。"),
             icon="megaphone",
-            note=_("公开以后人人可见，其他社区可以借鉴。"),
+            note=_("公开后所有人可见，其他社区可以借鉴。"),
         )
         offered["withdraw"] = Action(
             _("撤回"),
             lambda _form: actions.withdraw_working_method(**how),
             offered=shown,
             icon="eye-off",
-            note=_("不再公开。别处已经借鉴的不受影响。"),
+            note=_("撤回后不再公开，已被借鉴的不受影响。"),
         )
     return offered
 
@@ -229,13 +229,13 @@ def adopt_working_method(request: Request, number: str) -> HttpResponse:
     viewer = request.viewer
     form = TargetPlaceForm(request.POST, places=list_permitted_places(viewer, WRITE))
     if not form.is_valid():
-        messages.error(request, _("请选学到哪里。"))
+        messages.error(request, _("请选择借鉴单位。"))
         return redirect("press:method", number)
     with refusal_as_message(request):
         row = actions.copy_working_method(
             number=number, place=form.cleaned_data["place"], by=viewer, now=timezone.now()
         )
-        messages.success(request, _("学过来了。改成适合这里的，写上为什么改，再给大家看。"))
+        messages.success(request, _("已借鉴。请按本地情况调整，填写调整原因后再公开。"))
         return redirect("press:method_desk", row.thread.number)
     return redirect("press:method", number)
 

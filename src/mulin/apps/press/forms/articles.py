@@ -27,16 +27,16 @@ class ArticleForm(forms.Form):
 
     kind = forms.ChoiceField(label=_("类别"), choices=SELECTABLE_KINDS, widget=forms.RadioSelect, initial=Kind.STORY)
     title = forms.CharField(label=_("标题"), max_length=120)
-    deck = forms.CharField(label=_("副题"), max_length=120, required=False, help_text=_("标题下面的一句话"))
+    deck = forms.CharField(label=_("副题"), max_length=120, required=False, help_text=_("显示在标题下方"))
     text = forms.CharField(
         label=_("正文"),
         max_length=MAX_ARTICLE_LENGTH + 3000,
         widget=forms.Textarea(attrs={"rows": 18, "data-marks": "marks"}),
-        help_text=_("一段一行。小标题、照片、数字的写法见“怎么写”"),
+        help_text=_("每段一行。小标题、照片和数据的写法见“格式说明”"),
     )
     byline = forms.CharField(label=_("署名"), max_length=60, required=False)
-    section = forms.CharField(label=_("栏目"), max_length=12, required=False, help_text=_("像“邻里”“办事”“学堂”"))
-    until = DayField(label=_("有效期至"), required=False, help_text=_("过了这天就不再列出来；公告最好写上"))
+    section = forms.CharField(label=_("栏目"), max_length=12, required=False, help_text=_("如“邻里”“办事”“学堂”"))
+    until = DayField(label=_("有效期至"), required=False, help_text=_("到期后不再显示在列表中，公告建议填写"))
     title_en = forms.CharField(label=_("英文标题"), max_length=200, required=False)
     based_on = forms.IntegerField(widget=forms.HiddenInput, required=False, min_value=0, max_value=10**6)
 
@@ -81,7 +81,7 @@ class ArticleCorrectionForm(ArticleForm):
     """The form for correcting a published article, with a public note of the mistake."""
 
     correction = forms.CharField(
-        label=_("更正说明"), max_length=300, help_text=_("读者看得到。像：灯坏了三个月，不是两个月")
+        label=_("更正说明"), max_length=300, help_text=_("对读者公开。如：路灯损坏时间应为三个月，原文误作两个月")
     )
     field_order = ("correction",)
 
@@ -99,7 +99,7 @@ class PraiseForm(forms.Form):
     who = forms.CharField(label=_("被表扬人"), max_length=120, help_text=_("姓名、门牌或卡号"))
     section = forms.ChoiceField(
         label=_("栏目"),
-        choices=[("善举", _("善举：做的一件事")), ("善言", _("善言：说的一句话")), ("善人", _("善人：多年如一日"))],
+        choices=[("善举", _("善举：一件好事")), ("善言", _("善言：一句好话")), ("善人", _("善人：多年如一日"))],
         initial="善举",
         widget=forms.RadioSelect,
     )
@@ -108,7 +108,7 @@ class PraiseForm(forms.Form):
         label=_("正文"),
         max_length=MAX_ARTICLE_LENGTH,
         widget=forms.Textarea(attrs={"rows": 8}),
-        help_text=_("用自己的话写。反映人的原话和名字不公开，请不要抄上去。"),
+        help_text=_("请自行撰写。反映人的原话和姓名不公开，请勿照抄。"),
     )
     key = TokenField()
 
@@ -116,14 +116,14 @@ class PraiseForm(forms.Form):
 class PraiseConsentForm(forms.Form):
     """The form that records whether the praised person or a guardian consented."""
 
-    given_by = forms.ModelChoiceField(Person.objects.all(), label=_("由谁同意"), to_field_name="uuid", required=False)
+    given_by = forms.ModelChoiceField(Person.objects.all(), label=_("同意人"), to_field_name="uuid", required=False)
 
     def __init__(self, *args: Any, guardians: Sequence[Person] = ()) -> None:
         super().__init__(*args)
         # Only the offer is narrowed: the action says in words why somebody else may not consent for her.
-        proxies = [(one.uuid, _("%(name)s代为同意登") % {"name": one.name}) for one in guardians]
+        proxies = [(one.uuid, _("%(name)s代为同意刊登") % {"name": one.name}) for one in guardians]
         self.fields["given_by"].widget = (
-            forms.RadioSelect(choices=[("", _("本人同意登")), *proxies]) if proxies else forms.HiddenInput()
+            forms.RadioSelect(choices=[("", _("本人同意刊登")), *proxies]) if proxies else forms.HiddenInput()
         )
 
 
@@ -136,23 +136,23 @@ class ReviewNoteForm(forms.Form):
 class WithdrawalReasonForm(forms.Form):
     """The form for the public reason an article is withdrawn."""
 
-    why = forms.CharField(label=_("撤稿原因"), max_length=300, help_text=_("读者看得到"))
+    why = forms.CharField(label=_("撤稿原因"), max_length=300, help_text=_("对读者公开"))
 
 
 class PublishForm(forms.Form):
     """The form for an article's publication time; empty means now."""
 
-    on = MomentField(label=_("发布时间"), required=False, help_text=_("空着就是现在"))
+    on = MomentField(label=_("发布时间"), required=False, help_text=_("留空则立即发布"))
 
 
 FOCUS_PICKER_WIDTHS = (216, 432)  # as wide as a photo is shown to be pressed on, on a phone and on a desk
 FOCUS_CHOICES = {
-    "": _("就这样"),
-    "50-40": _("中间"),
-    "50-15": _("上面"),
-    "50-85": _("下面"),
-    "15-40": _("左边"),
-    "85-40": _("右边"),
+    "": _("保持不变"),
+    "50-40": _("居中"),
+    "50-15": _("上部"),
+    "50-85": _("下部"),
+    "15-40": _("左侧"),
+    "85-40": _("右侧"),
     "15-15": _("左上"),
     "85-15": _("右上"),
     "15-85": _("左下"),
@@ -164,7 +164,7 @@ class PhotoDescriptionForm(forms.Form):
     """The form for a photo's alternative text and photographer."""
 
     alt = forms.CharField(
-        label=_("照片说明"), max_length=300, help_text=_("念给看不见的人听，像：三幢楼道里，一盏新换的灯亮着")
+        label=_("照片说明"), max_length=300, help_text=_("供读屏软件朗读，如：3幢楼道里亮着一盏新换的灯")
     )
     credit = forms.CharField(label=_("摄影"), max_length=40)
 
@@ -174,14 +174,15 @@ class PhotoForm(PhotoDescriptionForm):
 
     file = forms.FileField(label=_("照片"), help_text=_("JPG、PNG 或 WebP"), widget=forms.FileInput)
     people = forms.ChoiceField(
-        label=_("照片上的人"), choices=Photo.People.choices, widget=forms.RadioSelect, initial=Photo.People.NOBODY
+        label=_("照片中的人员"), choices=Photo.People.choices, widget=forms.RadioSelect, initial=Photo.People.NOBODY
     )
     shown = forms.CharField(
-        label=_("认得出哪几位居民"),
+        label=_("可辨认的居民"),
         max_length=300,
         required=False,
         help_text=_(
-            "写姓名和门牌，用顿号隔开，像：王桂芳 3-201、李志强。名字会写在照片下面；谁不愿意了，照片和名字都会撤下来"
+            "填写姓名和门牌，用顿号分隔，如：王桂芳 3-201、李志强。姓名将显示在照片下方；"
+            "任何一人撤回同意，照片和姓名都将撤下"
         ),
     )
     field_order = ("file",)

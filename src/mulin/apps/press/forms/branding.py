@@ -57,7 +57,7 @@ class LogoForm(forms.Form):
         hues = dict(HUES)
         # A valid hue that is not among the presets stays selectable, as the current colour.
         if asked.isdecimal() and 0 <= int(asked) < 360 and int(asked) not in hues:
-            hues[int(asked)] = _("现在的颜色")
+            hues[int(asked)] = _("当前颜色")
         chips = [
             (hue, format_html(HUE_SWATCH_HTML, format_hex_colour(identity.palette(hue).main), name))
             for hue, name in hues.items()

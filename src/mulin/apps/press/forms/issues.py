@@ -21,17 +21,17 @@ class IssueSettingsForm(forms.Form):
     """The form for a newspaper issue's name, motto, date and number of pages."""
 
     name = forms.CharField(
-        label=_("报名"), max_length=12, help_text=_("有许可的，印批准的名称；没有的，不能叫“××报”“××刊”。")
+        label=_("报名"), max_length=12, help_text=_("有许可的按批准的名称印刷；没有许可的，不得称“××报”“××刊”。")
     )
     motto = forms.CharField(label=_("报头标语"), max_length=26, required=False)
     day = DayField(label=_("出版日期"))
     pages = forms.TypedChoiceField(
         label=_("版数"),
         coerce=int,
-        choices=[(0, _("看稿子有多少")), *((pages, _("%(n)s 版") % {"n": pages}) for pages in PAGE_COUNTS)],
+        choices=[(0, _("按稿件数量自动确定")), *((pages, _("%(n)s 版") % {"n": pages}) for pages in PAGE_COUNTS)],
         initial=0,
     )
-    leaflet = forms.BooleanField(label=_("有许可也不用，这一期印成宣传资料"), required=False)
+    leaflet = forms.BooleanField(label=_("不使用许可，本期按宣传资料印制"), required=False)
 
     def to_issue_settings(self, seed: int = 0) -> IssueSettings:
         """Return the cleaned data as issue settings with the given layout seed."""
@@ -54,20 +54,20 @@ class SlotForm(forms.Form):
     """The form for an editor's decisions about one newspaper piece."""
 
     version = forms.IntegerField(widget=forms.HiddenInput)
-    out = forms.BooleanField(label=_("这一期不登"), required=False)
-    must = forms.BooleanField(label=_("一定要登"), required=False)
+    out = forms.BooleanField(label=_("本期不刊登"), required=False)
+    must = forms.BooleanField(label=_("必须刊登"), required=False)
     no_photo = forms.BooleanField(label=_("不用照片"), required=False)
     people = forms.ChoiceField(
-        label=_("照片上的人"), choices=Photo.People.choices, widget=forms.RadioSelect, required=False
+        label=_("照片中的人员"), choices=Photo.People.choices, widget=forms.RadioSelect, required=False
     )
     shown = PhotoForm.base_fields["shown"]
-    page = forms.TypedChoiceField(label=_("放在第几版"), coerce=int, empty_value=None, required=False)
+    page = forms.TypedChoiceField(label=_("刊登版面"), coerce=int, empty_value=None, required=False)
     weight = forms.TypedChoiceField(
-        label=_("分量"),
+        label=_("权重"),
         coerce=int,
         empty_value=None,
         required=False,
-        help_text=_("10 是头条。越重，位置越好，越不会被挤掉。"),
+        help_text=_("10 为头条。权重越高，位置越靠前，越优先上版。"),
     )
     title = forms.CharField(
         label=_("标题"),
@@ -75,7 +75,7 @@ class SlotForm(forms.Form):
         required=False,
         show_hidden_initial=True,
         widget=forms.Textarea(attrs={"rows": 2}),
-        help_text=_("想在哪里断行，就在哪里按回车。"),
+        help_text=_("按回车可指定断行位置。"),
     )
     deck = forms.CharField(label=_("副题"), max_length=200, required=False, show_hidden_initial=True)
     text = forms.CharField(
@@ -84,9 +84,7 @@ class SlotForm(forms.Form):
         show_hidden_initial=True,
         max_length=30_000,
         widget=forms.Textarea(attrs={"rows": 12}),
-        help_text=_(
-            "不改，里面的数目每次排版都现数；改写以后就不会自己变了，清空又回到原来的。小标题前面打 # 和空格。"
-        ),
+        help_text=_("未改写时，文中数据在每次排版时自动更新；改写后不再更新，清空可恢复原文。小标题前加 # 和空格。"),
     )
 
     def __init__(self, *args: Any, slot: Slot, pages: int, pictured: bool = False, **kwargs: Any) -> None:
@@ -99,11 +97,11 @@ class SlotForm(forms.Form):
         if not pictured:
             del self.fields["people"], self.fields["shown"]
         chosen = [
-            ("", _("哪一版合适就放哪一版")),
+            ("", _("自动安排")),
             *((page, _("第 %(n)s 版") % {"n": page}) for page in range(1, pages + 1)),
         ]
         self.fields["page"].choices = chosen  # type: ignore[attr-defined]
-        usual = _("原来的：%(n)s") % {"n": slot.offered_weight}
+        usual = _("默认：%(n)s") % {"n": slot.offered_weight}
         self.fields["weight"].choices = [("", usual), *((n, n) for n in range(LEAD_WEIGHT, 0, -1))]  # type: ignore[attr-defined]
 
     def to_piece_edit(self) -> PieceEdit:

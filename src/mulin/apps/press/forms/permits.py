@@ -23,15 +23,15 @@ class PermitForm(PlaceChoicesMixin):
     starts_on = DayField(label=_("生效日期"))
     ends_on = DayField(label=_("有效期至"))
     printer = forms.CharField(label=_("印刷单位和地址"), max_length=40)
-    readers = forms.CharField(label=_("发送对象"), max_length=30, required=False, help_text=_("内部资料必须填"))
+    readers = forms.CharField(label=_("发送对象"), max_length=30, required=False, help_text=_("内部资料必填"))
     copies = WholeNumberField(
-        label=_("印数"), min_value=1, max_value=1_000_000, required=False, help_text=_("内部资料必须填")
+        label=_("印数"), min_value=1, max_value=1_000_000, required=False, help_text=_("内部资料必填")
     )
     record = forms.CharField(
         label=_("版本记录"),
         max_length=120,
         required=False,
-        help_text=_("公开发行的必须填：主管单位、出版单位、总编辑、地址、邮编、定价、广告许可证号"),
+        help_text=_("公开发行的报纸必填：主管单位、出版单位、总编辑、地址、邮编、定价、广告许可证号"),
     )
     key = TokenField(max_length=60, required=False)
 

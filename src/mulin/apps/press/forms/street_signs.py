@@ -16,14 +16,14 @@ from mulin.core.places.queries import geocode_address
 from mulin.core.web.submit import refusal_as_form_error
 
 HEADING_LABELS = {
-    0: _("朝北看"),
-    45: _("朝东北看"),
-    90: _("朝东看"),
-    135: _("朝东南看"),
-    180: _("朝南看"),
-    225: _("朝西南看"),
-    270: _("朝西看"),
-    315: _("朝西北看"),
+    0: _("面向北"),
+    45: _("面向东北"),
+    90: _("面向东"),
+    135: _("面向东南"),
+    180: _("面向南"),
+    225: _("面向西南"),
+    270: _("面向西"),
+    315: _("面向西北"),
 }
 
 
@@ -35,15 +35,15 @@ class SignForm(forms.Form):
     community: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
         label=_("社区或村"), queryset=None, to_field_name="code", empty_label=None
     )
-    name = forms.CharField(label=_("安装位置"), max_length=40, help_text=_("比如：北门口；桂花路和沿河路口"))
+    name = forms.CharField(label=_("安装位置"), max_length=40, help_text=_("如：北门口、桂花路与沿河路路口"))
     at = forms.CharField(
-        label=_("在哪幢楼旁边"), max_length=60, help_text=_("写楼号，像 3；也可以写经度和纬度，像 120.0101,30.0102")
+        label=_("邻近楼栋"), max_length=60, help_text=_("填写楼号（如 3）或经纬度（如 120.0101,30.0102）")
     )
     heading = forms.TypedChoiceField(
-        label=_("看牌子的人朝哪边看"),
+        label=_("观看方向"),
         choices=list(HEADING_LABELS.items()),
         coerce=int,
-        help_text=_("箭头和地图都按这个方向画"),
+        help_text=_("行人看标牌时面朝的方向，箭头和地图据此绘制"),
     )
     needs = forms.MultipleChoiceField(label=_("指向的设施"), widget=forms.CheckboxSelectMultiple)
 

@@ -15,11 +15,11 @@ from mulin.core.places.models import Place
 from mulin.core.records import figures
 
 HINTS = {
-    "problem": _("以前怎么不好，谁受影响"),
-    "people": _("几个人，什么人，谁牵头"),
-    "cost": _("没有花钱也写上"),
-    "result": _("真的做成了什么；数字在下面选，不用写"),
-    "why": _("跟学来的不一样的地方，为什么要改"),
+    "problem": _("原先存在的问题和受影响的人群"),
+    "people": _("人数、人员构成和牵头人"),
+    "cost": _("没有费用也请注明"),
+    "result": _("实际取得的成效。数据在下方选择，无需填写"),
+    "why": _("与原做法的不同之处及调整原因"),
 }
 
 
@@ -35,8 +35,8 @@ class MethodForm(forms.Form):
     title = forms.CharField(label=cast("str", PARTS["title"][0]), max_length=PARTS["title"][1])
     problem = _build_textarea_field("problem", 3)
     steps = forms.CharField(
-        label=_("怎么做"),
-        help_text=_("一行写一步，写到别人照着就能做"),
+        label=_("具体做法"),
+        help_text=_("每行一个步骤，请写具体，便于他人参照"),
         max_length=(MAX_STEP_LENGTH + 2) * MAX_STEPS,
         widget=forms.Textarea(attrs={"rows": 7}),
     )
@@ -44,10 +44,10 @@ class MethodForm(forms.Form):
     cost = _build_textarea_field("cost", 2)
     result = _build_textarea_field("result", 3)
     figures = forms.MultipleChoiceField(
-        label=_("放哪些数字"),
+        label=_("展示的数据"),
         required=False,
         widget=forms.CheckboxSelectMultiple,
-        help_text=_("由系统按记录统计，不能手填"),
+        help_text=_("由系统自动统计"),
     )
     why = _build_textarea_field("why", 3)
     based_on = forms.IntegerField(required=False, widget=forms.HiddenInput)
@@ -93,7 +93,7 @@ class TargetPlaceForm(PlaceChoicesMixin):
     """The form for the place a working method is copied to."""
 
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
-        label=_("学到哪里"), queryset=None, to_field_name="code", empty_label=None
+        label=_("借鉴单位"), queryset=None, to_field_name="code", empty_label=None
     )
 
 
@@ -101,8 +101,8 @@ class MethodImportForm(TargetPlaceForm):
     """The upload form for a working method exported by another installation."""
 
     file = forms.FileField(
-        label=_("工作法的文件"),
-        help_text=_("别处的睦邻里，点“存成文件”得到的"),
+        label=_("工作法文件"),
+        help_text=_("从其他睦邻系统的工作法页面导出的文件"),
         widget=forms.ClearableFileInput(attrs={"accept": "application/json,.json"}),
     )
     field_order = ["file", "place"]

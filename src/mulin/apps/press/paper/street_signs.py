@@ -19,14 +19,14 @@ from mulin.engines import identity
 
 def _format_walking_pace_note(day: str, credit: str = "") -> str:
     """Format a sign's footnote on the walking pace, in Chinese whatever the interface language."""
-    return "　".join(filter(None, (f"按老人的步速算的，{day}", "Minutes at the pace of older people", credit)))
+    return "　".join(filter(None, (f"按老年人步速计算，{day}", "Minutes at the pace of older people", credit)))
 
 
 def draw_sign_panel(sign: Sign, now: datetime) -> identity.Drawing:
     """Draw a street sign's panel with today's walking times."""
     known = load_walking_map(now)
     if known is None:
-        raise Refusal(_("还没有路网，算不出要走几分钟。"))
+        raise Refusal(_("尚未导入路网，无法计算步行时间。"))
     face = get_community_logo(sign.place)
     arrows = compute_current_sign_arrows(known, sign)
     day = to_local_date(now)
@@ -38,7 +38,7 @@ def draw_sign_panel(sign: Sign, now: datetime) -> identity.Drawing:
             load_logo_fonts(),
             around,
             sign.heading,
-            _format_walking_pace_note(f"{said}。浅色：五分钟走得到", known.credit),
+            _format_walking_pace_note(f"{said}。浅色：步行五分钟可达", known.credit),
         )
     pointers = [
         identity.Pointer(one.turn, one.need, one.name, one.name_en, one.minutes, STEP_FREE_VALUES[one.step_free])

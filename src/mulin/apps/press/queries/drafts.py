@@ -23,7 +23,7 @@ from mulin.core.people.models import Purpose
 from mulin.core.people.queries import list_delegates
 
 ACTIVE_STATES = (State.REVIEW, State.DRAFT, State.SCHEDULED, State.PUBLISHED)
-HEADER_LABELS = {"title": "标题", "deck": "副题", "byline": "谁写的", "section": "栏目", "title_en": "英文标题"}
+HEADER_LABELS = {"title": "标题", "deck": "副题", "byline": "署名", "section": "栏目", "title_en": "英文标题"}
 
 
 def count_articles_by_state(viewer: Viewer) -> dict[State, int]:
@@ -88,9 +88,9 @@ def list_markup_examples(known: MarkupVocabulary, today: date) -> list[tuple[str
             for key in known.figures.values()
         ]
     marks = [
-        ("【小标题】", _("一个小标题")),
-        ("【引语】……——王奶奶", _("谁说的一句话")),
-        ("· ", _("一条一条列出来")),
-        ("【时间】", _("公告里的时间、地点、电话、带什么，都这样写")),
+        ("【小标题】", _("小标题")),
+        ("【引语】……——王奶奶", _("引语")),
+        ("· ", _("列表")),
+        ("【时间】", _("公告中的时间、地点、电话、所需材料等均用此格式")),
     ]
-    return [*marks, *((line, _("自己会去数，一直是准的")) for line in figures)]
+    return [*marks, *((line, _("自动统计，实时更新")) for line in figures)]

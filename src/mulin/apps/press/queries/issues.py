@@ -60,10 +60,10 @@ def _build_check_code_news_story(now: datetime) -> Iterable[Story]:
         yield Story(
             key=CHECK_CODE_KEY,
             section=HELP,
-            title="这张纸，您留着有用",
+            title="请留存本期校验码",
             text=(
-                f"台账和爱心储蓄卡的账，每天收在一个校验码里。{format_chinese_date(sealed.date)}的是：{sealed.code}。",
-                "往后谁要是改了旧账，这个码就对不上。扫码对一对，或者拿着它到窗口，请人当面对。",
+                f"公开台账和爱心储蓄卡账目每天生成校验码。{format_chinese_date(sealed.date)}的是：{sealed.code}。",
+                "以往记录如被改动，校验码就会不符。您可以扫码核对，也可以到社区窗口当面核对。",
             ),
             weight=5,
             must=True,
@@ -79,7 +79,7 @@ def _build_corrections_news_story(issue: Issue) -> Iterable[Story]:
         title = next((piece.heading for piece in row.issue.pieces if piece.key == row.key), "")
         lines.append(f"第{row.issue.number}期《{title}》：{ensure_full_stop(row.text)}")
     if lines:
-        text = ("上一回登的，有这些不对。对不起，改过来：", *lines)
+        text = ("此前刊登的内容有误，现更正如下，并致歉意：", *lines)
         yield Story(key="corrections", section=HELP, title="更正", text=text, weight=6, must=True)
 
 
@@ -174,27 +174,27 @@ def build_masthead(issue: Issue, now: datetime) -> Newspaper:
         phone=choose_duty_phone(issue.place, find_subdistrict()),
         motto=issue.motto,
         link=issue.site + reverse("press:issue", args=[issue.place.code, issue.number]) if issue.site else "",
-        proof=f"{format_chinese_date(sealed.date)}校验码 {sealed.code}，公告栏和网页上的应当一样" if sealed else "",
+        proof=f"{format_chinese_date(sealed.date)}校验码 {sealed.code}，应与公告栏和网页上的一致" if sealed else "",
     )
 
 
 def list_newspaper_filler_texts(issue: Issue, now: datetime) -> tuple[Filler, ...]:
     """Return short texts, true on the given day, that fill the space at the foot of columns."""
     phone = choose_duty_phone(issue.place, find_subdistrict())
-    found = [Filler("有话想说？", f"打 {phone}，或者到窗口来。说的每一句都有回音。")]
+    found = [Filler("有话想说？", f"请拨打 {phone} 或到社区窗口，件件有回音。")]
     meetings = Meeting.objects.filter(
         place_path__below=issue.place_path,
         state=Meeting.State.NOTICED,
         starts_at__range=(now, now + UPCOMING_MEETING_WINDOW),
     )
     found += [
-        Filler("您也来", f"{format_chinese_datetime(row.starts_at.astimezone(ZONE))}，{row.room}：{row.title}"[:60])
+        Filler("欢迎参加", f"{format_chinese_datetime(row.starts_at.astimezone(ZONE))}，{row.room}：{row.title}"[:60])
         for row in meetings.order_by("starts_at", "pk")[:3]
         if row.starts_at
     ]
-    found.append(Filler("眼睛不方便？", f"这一期有大字版，也可以听人念。打 {phone}。"))
-    found.append(Filler("急事不要等", "有危险打 110，着火打 119，急病打 120。"))
-    found.append(Filler("回执请收好", "凭上面的编号和密码，查得到办到哪一步；办完了，您来评。"))
+    found.append(Filler("眼睛不方便？", f"本期有大字版，也可请人朗读。电话 {phone}。"))
+    found.append(Filler("急事不要等", "报警打 110，火警打 119，急救打 120。"))
+    found.append(Filler("回执请收好", "凭编号和查询码可查询办理进度，办好后请您评价。"))
     return tuple(found)
 
 
@@ -227,7 +227,7 @@ def get_corrections_by_piece(issue: Issue) -> dict[str, list[str]]:
             if one.correction and issue.printed_at and one.at > issue.printed_at
         ]
         if row.state == "withdrawn":
-            notes.append(_("这篇后来撤下了。%(why)s") % {"why": row.why})
+            notes.append(_("该文章已撤稿。%(why)s") % {"why": row.why})
     return {key: notes for key, notes in found.items() if notes}
 
 

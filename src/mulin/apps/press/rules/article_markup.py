@@ -69,11 +69,10 @@ def _parse_live_statistic_markup(text: str, known: MarkupVocabulary) -> LiveFigu
     named = max((title for title in figures if title in text), key=len, default="")
     if not named:
         raise Refusal(
-            _("不知道要写哪个数字：“%(text)s”。可以写：%(all)s。")
-            % {"text": text[:40], "all": "、".join(known.figures)}
+            _("无法识别数据项“%(text)s”，可填写：%(all)s。") % {"text": text[:40], "all": "、".join(known.figures)}
         )
     if len(days) != 2 or not FIRST_YEAR <= days[0].year <= days[1].year < LAST_YEAR or days[0] > days[1]:
-        raise Refusal(_("“%(text)s”要写明从哪天到哪天，像 2026-11-01 到 2026-11-30。") % {"text": text[:40]})
+        raise Refusal(_("“%(text)s”须注明起止日期，如 2026-11-01 到 2026-11-30。") % {"text": text[:40]})
     where = max((name for name in known.places if name in text.replace(named, "")), key=len, default="")
     since, until = (day.isoformat() for day in days)
     return LiveFigure(figures[named], known.places.get(where, known.here), since, until)

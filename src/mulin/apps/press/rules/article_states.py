@@ -38,7 +38,7 @@ def compute_next_article_state(state: str, verb: str) -> str:
     """
     if verb in STATE_NEUTRAL_EVENTS:
         return state
-    require(state in TRANSITIONS[verb], _("这篇文章现在不能这样做，可能同事刚处理过。请看最新状态。"))
+    require(state in TRANSITIONS[verb], _("文章状态已变化，不能执行此操作，请刷新页面。"))
     return TRANSITIONS[verb][state]
 
 

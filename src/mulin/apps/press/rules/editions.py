@@ -101,14 +101,14 @@ def format_read_aloud_script(name: str, issue: int, day: date, pieces: Sequence[
             ]
         )
         seconds = max(10, 10 * round(6 * len(told) / PACE))
-        parts.append(f"【{order}，约{seconds}秒】\n{told}\n（停一停）")
-    parts.append(f"这一期念完了。想再听一遍，或者有话要说，请到社区窗口。{name}，下期再见。")
+        parts.append(f"【{order}，约{seconds}秒】\n{told}\n（停顿）")
+    parts.append(f"本期内容播报完毕。如需再听一遍或有意见建议，请到社区窗口。{name}，下期再见。")
     return "\n\n".join(parts) + "\n"
 
 
 def format_email_edition(name: str, issue: int, day: date, pieces: Sequence[ComposedPiece], *, link: str) -> str:
     """Format an issue as plain text for e-mail, with a table of contents first."""
-    head = [f"{name}　第{issue}期　{day.year}年{day.month}月{day.day}日", f"网页上看：{link}"]
+    head = [f"{name}　第{issue}期　{day.year}年{day.month}月{day.day}日", f"网页版：{link}"]
     listed = "\n".join(f"{order}. {piece.heading}" for order, piece in enumerate(pieces, 1))
     told = [
         "\n".join(
@@ -132,7 +132,7 @@ def build_large_print_text(
     name: str, issue: int, day: date, pieces: Sequence[ComposedPiece], *, phone: str, publisher: str
 ) -> LargePrint:
     """Build the content of an issue's large-print edition, with a table of contents first."""
-    blocks: list[Heading | Paragraph] = [Heading("这一期有")]
+    blocks: list[Heading | Paragraph] = [Heading("本期目录")]
     blocks += [Paragraph(f"{order}. {piece.heading}") for order, piece in enumerate(pieces, 1)]
     for order, piece in enumerate(pieces, 1):
         blocks.append(Heading(f"{order}. {piece.heading}"[:120]))

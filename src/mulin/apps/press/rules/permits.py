@@ -16,16 +16,18 @@ RESERVED_NAME_PATTERN = re.compile(r"[报報刊](?:$|[\W\d纸社])|杂志|记者
 SELF_REFERENCE_PATTERN = re.compile("本报(?![告名销到警])|本刊")
 SERIAL = re.compile(r"CN ?\d{2}-\d{4}(/\S+)?")
 PROVISIONS = (
-    Provision(_("介绍本单位基本情况的宣传资料，不用准印证。"), laws.INTERNAL_PUBLICATIONS, (9,)),
-    Provision(_("内部资料要有准印证，有效期 1 年，到期 30 天以前申请延续。"), laws.INTERNAL_PUBLICATIONS, (3, 11, 21)),
+    Provision(_("介绍本单位基本情况的宣传资料，无需准印证。"), laws.INTERNAL_PUBLICATIONS, (9,)),
     Provision(
-        _("封面要印准印证号和“内部资料，免费交流”；不能叫“××报”“××刊”“××杂志”，不能自称“本报”“本刊”。"),
+        _("内部资料须取得准印证，有效期 1 年，应在到期 30 天前申请延续。"), laws.INTERNAL_PUBLICATIONS, (3, 11, 21)
+    ),
+    Provision(
+        _("封面须印准印证号和“内部资料，免费交流”；不得称“××报”“××刊”“××杂志”，不得自称“本报”“本刊”。"),
         laws.INTERNAL_PUBLICATIONS,
         (14,),
     ),
-    Provision(_("内部资料不能发给社会公众，不能摆在公共场所。"), laws.INTERNAL_PUBLICATIONS, (15,)),
-    Provision(_("内部资料印好以后 10 天内，向发证的部门送交样本。"), laws.INTERNAL_PUBLICATIONS, (18,)),
-    Provision(_("公开发行的报纸要有国内统一连续出版物号，每期印上版本记录。"), checked=False),
+    Provision(_("内部资料不得向社会公众发放，不得摆放在公共场所。"), laws.INTERNAL_PUBLICATIONS, (15,)),
+    Provision(_("内部资料印刷完成后 10 天内，须向发证部门送交样本。"), laws.INTERNAL_PUBLICATIONS, (18,)),
+    Provision(_("公开发行的报纸须有国内统一连续出版物号，每期刊载版本记录。"), checked=False),
 )
 
 

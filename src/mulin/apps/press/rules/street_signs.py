@@ -61,24 +61,24 @@ def describe_outdated_arrows(printed: Sequence[Arrow], now: Sequence[Arrow]) -> 
         new = today.pop(old.need, None)
         names = {"name": old.name}
         if new is None:
-            said.append(_("%(name)s走不到了，或者不在了") % names)
+            said.append(_("%(name)s已无法步行到达或已停用") % names)
         elif new.facility != old.facility:
-            said.append(_("最近的不是%(name)s了，是%(new)s") % {**names, "new": new.name})
+            said.append(_("最近的设施已由%(name)s变为%(new)s") % {**names, "new": new.name})
         elif new.name != old.name:
-            said.append(_("%(name)s改叫%(new)s了") % {**names, "new": new.name})
+            said.append(_("%(name)s已更名为%(new)s") % {**names, "new": new.name})
         else:
             said += _describe_arrow_changes(old, new)
-    return said + [_("现在还走得到%(name)s") % {"name": new.name} for new in today.values()]
+    return said + [_("新增可步行到达的%(name)s") % {"name": new.name} for new in today.values()]
 
 
 def _describe_arrow_changes(old: Arrow, new: Arrow) -> list[str]:
     names = {"name": old.name, "old": old.minutes, "new": new.minutes}
     said = []
     if new.minutes != old.minutes:
-        said.append(_("到%(name)s要 %(new)s 分钟，牌上写的是 %(old)s 分钟") % names)
+        said.append(_("到%(name)s现需 %(new)s 分钟，牌面为 %(old)s 分钟") % names)
     if new.turn != old.turn:
-        said.append(_("去%(name)s的箭头方向不对了") % names)
+        said.append(_("指向%(name)s的箭头方向已不正确") % names)
     if new.step_free != old.step_free:
         now_free = new.step_free == "yes"
-        said.append((_("去%(name)s现在没有台阶了") if now_free else _("去%(name)s的路上有台阶，或者说不准了")) % names)
+        said.append((_("通往%(name)s的路线已无台阶") if now_free else _("通往%(name)s的路线有台阶或情况不明")) % names)
     return said

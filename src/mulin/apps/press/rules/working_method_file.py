@@ -78,30 +78,32 @@ def parse_working_method_file(data: bytes) -> list[ExportedMethod]:
     found = list(_list_import_file_errors(whole["cards"]))
     if found:
         more = (
-            _("还有 %(n)s 处。") % {"n": len(found) - MAX_REPORTED_ERRORS} if len(found) > MAX_REPORTED_ERRORS else ""
+            _("另有 %(n)s 处错误。") % {"n": len(found) - MAX_REPORTED_ERRORS}
+            if len(found) > MAX_REPORTED_ERRORS
+            else ""
         )
-        raise Refusal(" ".join([_("这个文件不能用，什么也没有存。"), *found[:MAX_REPORTED_ERRORS], more]).strip())
+        raise Refusal(" ".join([_("文件无效，未导入任何内容。"), *found[:MAX_REPORTED_ERRORS], more]).strip())
     return [_parse_exported_working_method(row) for row in whole["cards"]]
 
 
 def _load_json_verifying_check_code(data: bytes) -> dict[str, Any]:
-    require(len(data) <= MAX_FILE_BYTES, _("文件太大了，不像是一张工作法。"))
+    require(len(data) <= MAX_FILE_BYTES, _("文件过大，不是有效的工作法文件。"))
     try:
         whole = json.loads(data.decode("utf-8-sig"))
     except (ValueError, RecursionError) as error:
-        raise Refusal(_("这不是工作法的文件。请选从“存成文件”得到的那一个。")) from error
+        raise Refusal(_("这不是工作法文件，请选择从工作法页面导出的文件。")) from error
     require(
         isinstance(whole, dict) and whole.get("format") == FORMAT and isinstance(whole.get("version"), int),
-        _("这不是工作法的文件。请选从“存成文件”得到的那一个。"),
+        _("这不是工作法文件，请选择从工作法页面导出的文件。"),
     )
-    require(whole["version"] <= VERSION, _("这个文件是更新的版本做的，请先升级这里的睦邻，再读它。"))
+    require(whole["version"] <= VERSION, _("该文件由更高版本的睦邻生成，请先升级再导入。"))
     code = whole.pop("code", "")
     try:
         fits = canon.compute_check_code(canon.to_canonical_json(whole)) == code
     except (canon.NotCanonical, RecursionError):
         fits = False
-    require(fits, _("这个文件在路上坏了，或者被人改过。请对方再发一次。"))
-    require(isinstance(whole.get("cards"), list) and 1 <= len(whole["cards"]) <= MAX_CARDS, _("这个文件里没有工作法。"))
+    require(fits, _("文件已损坏或被修改，请对方重新发送。"))
+    require(isinstance(whole.get("cards"), list) and 1 <= len(whole["cards"]) <= MAX_CARDS, _("文件中没有工作法。"))
     return dict(whole)
 
 
@@ -109,14 +111,14 @@ def _list_import_file_errors(rows: Sequence[Any]) -> Iterator[str]:
     """Yield the errors in an imported file's working methods, each with the method's position in the file."""
     for number, row in enumerate(rows, 1):
         said = list(_list_imported_working_method_errors(row))
-        yield from (_("第 %(n)s 张：%(what)s") % {"n": number, "what": what} for what in said)
+        yield from (_("第 %(n)s 项：%(what)s") % {"n": number, "what": what} for what in said)
         if said and not _has_uuid_fields(row):
             return
     names = [row["uuid"] for row in rows]
     if len(set(names)) < len(names):
-        yield _("同一张卡写了两遍。")
+        yield _("同一工作法重复出现。")
     if any(row["came_from"] != below["uuid"] for row, below in pairwise(rows)) or rows[-1]["came_from"]:
-        yield _("从哪里学来的对不上。")
+        yield _("借鉴来源不一致。")
 
 
 def _has_uuid_fields(row: Any) -> bool:
@@ -125,23 +127,23 @@ def _has_uuid_fields(row: Any) -> bool:
 
 def _list_imported_working_method_errors(row: Any) -> Iterator[str]:
     if not _has_uuid_fields(row) or not _is_uuid(row["uuid"]):
-        yield _("没有编号。")
+        yield _("缺少编号。")
         return
     revision = row.get("revision")
     home = row.get("home")
     if isinstance(revision, bool) or not isinstance(revision, int) or not 1 <= revision < 2**15:
-        yield _("不知道是第几稿。")
+        yield _("缺少版本号。")
     if not isinstance(home, str) or not 0 < len(home) <= MAX_NAME_LENGTH:
-        yield _("没有写是哪里的。")
+        yield _("缺少所属单位。")
     copied = row.get("copied")
     for card in [row.get("card")] + ([copied] if copied is not None else []):
         yield from (
             list_working_method_errors(parse_working_method_card(card))
             if _is_working_method_card(card)
-            else [_("缺了几栏。")]
+            else [_("部分字段缺失。")]
         )
     if not _is_valid_statistics_list(row.get("figures")):
-        yield _("数字看不懂。")
+        yield _("数据格式有误。")
 
 
 def _is_uuid(text: str) -> bool:

@@ -24,11 +24,11 @@ STATES: dict[str, str | Promise] = {
 }
 PARTS: dict[str, tuple[str | Promise, int]] = {  # what it is called, and its longest text
     "title": (gettext_lazy("名称"), 40),
-    "problem": (gettext_lazy("为了什么"), 600),
-    "people": (gettext_lazy("要哪些人"), 300),
-    "cost": (gettext_lazy("花多少钱和时间"), 300),
-    "result": (gettext_lazy("做成了什么"), 600),
-    "why": (gettext_lazy("为什么改"), 600),
+    "problem": (gettext_lazy("解决的问题"), 600),
+    "people": (gettext_lazy("所需人员"), 300),
+    "cost": (gettext_lazy("费用和时间"), 300),
+    "result": (gettext_lazy("取得的成效"), 600),
+    "why": (gettext_lazy("调整原因"), 600),
 }
 REQUIRED_PARTS = ("title", "problem", "people", "cost", "result")
 MAX_STEP_LENGTH = 200
@@ -73,18 +73,18 @@ def list_working_method_errors(card: MethodCard) -> Iterator[str]:
     for name, (title, longest) in PARTS.items():
         text = getattr(card, name)
         if name in REQUIRED_PARTS and not text.strip():
-            yield _("“%(part)s”还空着。") % {"part": title}
+            yield _("请填写“%(part)s”。") % {"part": title}
         if len(text) > longest:
-            yield _("“%(part)s”太长了，最多 %(most)s 个字。") % {"part": title, "most": longest}
+            yield _("“%(part)s”不能超过 %(most)s 字。") % {"part": title, "most": longest}
     if not 1 <= len(card.steps) <= MAX_STEPS:
-        yield _("步骤要有 1 到 %(most)s 步。") % {"most": MAX_STEPS}
+        yield _("步骤应为 1 至 %(most)s 步。") % {"most": MAX_STEPS}
     for number, step_ in enumerate(card.steps, 1):
         if not step_.strip():
-            yield _("第 %(n)s 步是空的。") % {"n": number}
+            yield _("第 %(n)s 步为空，请填写或删除。") % {"n": number}
         if len(step_) > MAX_STEP_LENGTH:
-            yield _("第 %(n)s 步太长了，最多 %(most)s 个字。") % {"n": number, "most": MAX_STEP_LENGTH}
+            yield _("第 %(n)s 步不能超过 %(most)s 字。") % {"n": number, "most": MAX_STEP_LENGTH}
     if len(card.figures) > MAX_FIGURES or len(set(card.figures)) < len(card.figures):
-        yield _("数字最多选 %(most)s 个，每个一次。") % {"most": MAX_FIGURES}
+        yield _("数据最多选择 %(most)s 项，且不能重复。") % {"most": MAX_FIGURES}
 
 
 def require_valid_working_method(card: MethodCard) -> None:
@@ -111,7 +111,7 @@ def compute_next_working_method_state(state: str, verb: str) -> str:
     >>> compute_next_working_method_state("shown", "method_withdrawn")
     'withdrawn'
     """
-    require(state in _TRANSITIONS[verb], gettext_lazy("这张工作法现在不能这样做，请刷新看看。"))
+    require(state in _TRANSITIONS[verb], gettext_lazy("工作法状态已变化，不能执行此操作，请刷新页面。"))
     return _TRANSITIONS[verb][state]
 
 
@@ -142,7 +142,7 @@ def compare_working_method_cards(original: MethodCard, copy: MethodCard) -> list
     >>> first = MethodCard("三会", "没有人听", ("贴通知", "谈", "评"), "书记", "不花钱", "办成了")
     >>> second = MethodCard("三会", "没有人听", ("贴通知", "上门请", "谈"), "书记", "茶水", "办成了")
     >>> [tuple(one) for one in compare_working_method_cards(first, second) if not one.same]
-    [('第 2 步', '', '上门请'), ('原第 3 步', '评', ''), ('花多少钱和时间', '不花钱', '茶水')]
+    [('第 2 步', '', '上门请'), ('原第 3 步', '评', ''), ('费用和时间', '不花钱', '茶水')]
     """
     takes = [
         ComparisonRow(str(PARTS[name][0]), getattr(original, name), getattr(copy, name)) for name in ("people", "cost")

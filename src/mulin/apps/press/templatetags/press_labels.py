@@ -16,7 +16,7 @@ def branding_status(*, trying: object, chosen_day: str) -> str:
     if trying:
         return _("预览，尚未启用。")
     if chosen_day:
-        return _("%(day)s 定的。") % {"day": chosen_day}
+        return _("设定于%(day)s。") % {"day": chosen_day}
     return _("尚未设定，当前使用默认标识。")
 
 
@@ -24,9 +24,9 @@ def branding_status(*, trying: object, chosen_day: str) -> str:
 def article_next_step(state: str, *, praise: Praise | None, review_day: str) -> str:
     """Say what is to be done next with an article."""
     if state == "review":
-        return _("审阅正文，再发布或退回修改。")
+        return _("请审阅正文后发布或退回修改。")
     if state == "published":
-        return _("%(day)s当天要看完。有错就更正或者撤下。") % {"day": review_day}
+        return _("须在%(day)s当天完成补审。如有错误，请更正或撤稿。") % {"day": review_day}
     if praise and not praise.agreed_at:
         return _("征求被表扬人同意")
-    return _("修改定稿以后，提交审核。")
+    return _("请修改定稿后提交审核。")

@@ -37,7 +37,7 @@ def _lock_box(box: Box) -> Box:
 def _lock_unsent_box(box: Box, by: Viewer, now: datetime) -> Box:
     row = _lock_box(box)
     require_station_keeper(by, row.station, now)
-    require(row.sent_at is None, _("这个书箱已经在路上了。"))
+    require(row.sent_at is None, _("该书箱已发出。"))
     return row
 
 
@@ -46,7 +46,7 @@ def create_book_box(
 ) -> Box:
     """Create a book box for another station and pack `fill` titles which that one lacks, longest unread first."""
     require_station_keeper(by, station, now)
-    require(target != station, _("请选另一个借用点。"))
+    require(target != station, _("请选择其他借用点。"))
     with transaction.atomic():
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Box.objects.get(uuid=earlier)
@@ -77,7 +77,7 @@ def pack_book_box(*, box: Box, copies: Sequence[Copy], by: Viewer, now: datetime
             return []
         free = set(_list_packable_books(box.station).filter(pk__in=keys).values_list("pk", flat=True))
         Copy.objects.filter(pk__in=free).update(box=box)
-        require(box.copies.count() <= MAX_BOX_SIZE, _("一个书箱最多装 200 本。"))
+        require(box.copies.count() <= MAX_BOX_SIZE, _("每个书箱最多装 200 册。"))
     return [copy for copy in copies if copy.pk not in free]
 
 
@@ -86,7 +86,7 @@ def set_box_destination(*, box: Box, target: Station, by: Viewer, now: datetime)
     with transaction.atomic():
         box = _lock_box(box)
         require_station_keeper(by, box.station, now)
-        require(box.sent_at or target != box.station, _("请选另一个借用点。"))
+        require(box.sent_at or target != box.station, _("请选择其他借用点。"))
         box.target = target
         box.save(update_fields=["target"])
 
@@ -103,14 +103,14 @@ def send_or_receive_book_box(*, box: Box, station: Station, by: Viewer, now: dat
         leaves = box.station == station and box.target != station
         if leaves and (box.sent_at or box.target is None):
             return box, box.copies.count()
-        require(leaves or box.sent_at or box.target == station, _("这个书箱登记在别处，还没有送出来。"))
+        require(leaves or box.sent_at or box.target == station, _("该书箱在其他借用点，尚未发出。"))
         if box.sent_at is None:  # also where the sender forgot to scan it
             box.copies.exclude(pk__in=_list_packable_books(box.station)).update(box=None)
         facts = {"source": box.station.facility.name, "target": (box.target if leaves else station).facility.name}  # type: ignore[union-attr]
         if leaves:
             count = box.copies.update(state=Copy.State.TRAVELLING)
             box.sent_at = now
-            require(count, _("这个书箱是空的，请先装书。"))
+            require(count, _("书箱为空，请先装箱。"))
         else:
             count = box.copies.update(state=Copy.State.KEPT, station=station, seen_at=now)
             box.station = station

@@ -137,16 +137,16 @@ def add_catalogue_item(
     """
     require_station_keeper(by, station, now)
     require(
-        1 <= count <= MOST_COPIES and (count == 1 or not barcode), _("一个条码只能登记一件。有好几件，条码请空着。")
+        1 <= count <= MOST_COPIES and (count == 1 or not barcode), _("一个条码只能对应一件。登记多件时，请将条码留空。")
     )
-    require((facts.kind == ItemKind.ROOM) == bool(facts.facility), _("登记场地要选地图上的一处；别的东西不用选。"))
+    require((facts.kind == ItemKind.ROOM) == bool(facts.facility), _("登记场地须选择对应的设施，其他类别无需选择。"))
     with open_lending_register_transaction(station.place_path, by=by, now=now) if picture else transaction.atomic():
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Copy.objects.get(uuid=earlier)
         if facts.facility:
             require(facts.facility.place_path.startswith(station.place_path), _("只能登记本社区的场地。"))
             listed = Item.objects.filter(Q(facility=facts.facility) | Q(key=facts.compute_key(station)))
-            require(count == 1 and not listed.exists(), _("一处场地只登记一次。"))
+            require(count == 1 and not listed.exists(), _("该场地已登记，不能重复登记。"))
         copy = add_copies_to_catalogue(lines=[NewCopy(facts, station, barcode)] * count, by=by, now=now)[1][0]
         if picture:
             _replace_item_picture(copy.item, picture, by, now)
@@ -160,7 +160,7 @@ def _replace_item_picture(item: Item, photo: bytes, by: Viewer, now: datetime) -
         item.picture = attachments.create_attachment(
             acts.thread, photo, role="item", audience=Attachment.PUBLIC, now=now
         )
-        require(item.picture.width, _("照片请用 JPG、PNG 或 WebP 格式。"))
+        require(item.picture.width, _("请上传 JPG、PNG 或 WebP 格式的照片。"))
         item.save(update_fields=["picture"])
         acts.add_entry("thing_photographed", name=item.station.facility.name, file=item.picture.sha256)
         if before:
@@ -187,8 +187,8 @@ def update_copy_state_and_barcode(*, copy: Copy, state: str, barcode: str, by: V
         item = lock_item(copy.item_id)
         copy = Copy.objects.get(pk=copy.pk)
         if state != copy.state:
-            require(not copy.loans.filter(state=Loan.State.OUT).exists(), _("这一件借出去了，请先办还回或者记丢失。"))
-            require(state != Copy.State.TRAVELLING, _("要送到别处，请装进书箱。"))
+            require(not copy.loans.filter(state=Loan.State.OUT).exists(), _("该件已借出，请先办理归还或登记遗失。"))
+            require(state != Copy.State.TRAVELLING, _("调往其他借用点，请使用书箱。"))
             copy.state = state
             copy.box = None
             copy.seen_at = now
@@ -208,7 +208,7 @@ def delete_imported_copies(*, copies: Sequence[Copy], by: Viewer, now: datetime)
     rows = Copy.objects.filter(pk__in=[copy.pk for copy in copies])
     used = set(rows.filter(Q(loans__isnull=False) | Q(item__in=wanted)).values_list("pk", flat=True))
     rows.exclude(pk__in=used).delete()
-    return dict.fromkeys(used, _("已经有人借过"))
+    return dict.fromkeys(used, _("已有借用记录"))
 
 
 def delete_imported_items(*, items: Sequence[Item]) -> dict[int, str]:
@@ -217,4 +217,4 @@ def delete_imported_items(*, items: Sequence[Item]) -> dict[int, str]:
     used = set(rows.filter(Q(copies__isnull=False) | Q(loans__isnull=False)).values_list("pk", flat=True))
     search.remove_from_search_index(ITEM, [item.pk for item in items if item.pk not in used])
     rows.exclude(pk__in=used).delete()
-    return dict.fromkeys(used, _("还有这本书"))
+    return dict.fromkeys(used, _("仍有馆藏"))

@@ -18,20 +18,20 @@ from mulin.core.publications.news import ensure_full_stop, format_chinese_date
 State = Loan.State
 STYLE = DateWordingStyle(
     "loan",
-    new=Phrase("{place}答应了：{when}，{title}给您留着。", "{when}给您留着，{place}", "给您留着"),
-    moved=Phrase("您约的{title}，原定{was}，改在{when}，{place}。", "{was}改在{when}，{place}", "改了"),
-    off=Phrase("您在{old_place}约的{title}（{was}）取消了。", "{was}的取消了", "取消了"),
+    new=Phrase("{place}已同意您的预约：{when}，{title}。", "{when}预约成功，{place}", "预约成功"),
+    moved=Phrase("您预约的{title}，原定{was}，改在{when}，{place}。", "{was}改在{when}，{place}", "已改期"),
+    off=Phrase("您在{old_place}预约的{title}（{was}）已取消。", "{was}的已取消", "已取消"),
     agreed=True,
 )
-PARTLY = "有几天排不开，请看“我借的”，或者打电话问。"
-BY_KEEPER = "不是您的意思的话，请打电话问一问。"
+PARTLY = "部分日期未约上，请查看“我的借用”或来电咨询。"
+BY_KEEPER = "如非本人意愿，请来电咨询。"
 
 
 def _describe_pickup_and_return_days(loan: Loan) -> str:
     """Return when to collect and return a thing if its station is shut on the first or last day."""
     if loan.fetch_on is None or not loan.has_other_days:
         return ""
-    return f"照开门的日子，请{format_chinese_date(loan.fetch_on)}来拿，{format_chinese_date(loan.due_on)}还。"
+    return f"按开放时间，请于{format_chinese_date(loan.fetch_on)}领取，{format_chinese_date(loan.due_on)}归还。"
 
 
 def _build_reservation_date_change(loan: Loan, remark: str) -> DateChange | None:
@@ -41,7 +41,7 @@ def _build_reservation_date_change(loan: Loan, remark: str) -> DateChange | None
     slot = Slot(loan.starts_at, loan.ends_at, loan.station.facility.name)
     if loan.state == State.READY:
         return DateChange(key, None, slot, _describe_pickup_and_return_days(loan) + remark)
-    why = f"没借到：{loan.get_why_display()}。{ensure_full_stop(loan.answer)}" if loan.why else BY_KEEPER
+    why = f"未预约成功：{loan.get_why_display()}。{ensure_full_stop(loan.answer)}" if loan.why else BY_KEEPER
     return DateChange(key, slot, None, why)
 
 

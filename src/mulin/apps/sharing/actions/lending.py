@@ -70,9 +70,9 @@ def _lock_scanned_copy(copy: Copy, station: Station) -> Copy:
     locked = Copy.objects.get(pk=copy.pk)
     locked.item = item
     if not item.is_book and locked.home_id != station.pk:
-        raise Refusal(_("%(thing)s是%(home)s的，要在那里借还。") % {"thing": item, "home": locked.home})
+        raise Refusal(_("%(thing)s属于%(home)s，请到该借用点办理借还。") % {"thing": item, "home": locked.home})
     if locked.state == Copy.State.WITHDRAWN:
-        raise Refusal(_("%(thing)s已经剔除了。还要借的话，请先在目录里改回来。") % {"thing": item})
+        raise Refusal(_("%(thing)s已剔除。如需外借，请先在馆藏清单中变更状态。") % {"thing": item})
     return locked
 
 
@@ -210,7 +210,7 @@ def _handle_simultaneous_scan(
 ) -> LendResult:
     """Handle a copy that somebody else just borrowed: join the waiting list for a book, refuse other items."""
     if not item.is_book:
-        return LendResult(objections=[_("刚刚借给别人了。")], cannot_override=True)
+        return LendResult(objections=[_("刚被他人借走。")], cannot_override=True)
     loan = next(iter(_list_borrower_requests(item, person, open_loans)), None) or build_loan_request(
         item, person, station, now
     )
@@ -231,14 +231,14 @@ def _list_reasons_against_lending(
     held_for_borrower = any(loan.copy_id == copy.pk and loan.person_id == person.pk for loan in open_loans)
     home_request = loans.find_request_at_home_station(copy) if copy.item.is_book and not held_for_borrower else None
     send_home_message = (
-        _("%(station)s有读者在等这本书，请送回去。") % {"station": home_request.station} if home_request else ""
+        _("%(station)s有读者预约了此书，请送回。") % {"station": home_request.station} if home_request else ""
     )
     reasons = (
         send_home_message if home_request and home_request.person_id != person.pk else "",
         "" if has_reservation else terms.describe_quantity_objection(borrowed_count),
-        _("登记上%(name)s已经不在这里住了。") % {"name": person.name} if person.left_on else "",
-        _("这一本是给排在前面的读者留的。") if held_for_another else "",
-        _("登记着坏了，还没有修好。") if copy.state == Copy.State.BROKEN else "",
+        _("档案显示%(name)s已不在本地居住。") % {"name": person.name} if person.left_on else "",
+        _("此书已为排队在前的读者预留。") if held_for_another else "",
+        _("该件损坏待修。") if copy.state == Copy.State.BROKEN else "",
     )
     return list(filter(None, reasons))
 
@@ -262,7 +262,7 @@ def _check_out_copy(
     if age_objection and item.kind == ItemKind.VEHICLE:  # a child might be hurt, so no keeper may override this
         return LendResult(objections=[age_objection], cannot_override=True)
     if item.kind == ItemKind.ROOM and reservation is None:
-        return LendResult(objections=[_("场地要先约好日子，再来拿钥匙。")], cannot_override=True)
+        return LendResult(objections=[_("场地须先预约，再领取钥匙。")], cannot_override=True)
     objections = [
         *filter(None, [age_objection]),
         *_list_reasons_against_lending(copy, person, terms, open_loans, has_reservation=reservation is not None),
@@ -279,7 +279,7 @@ def _check_out_copy(
     # Tools and vehicles are reserved by date, so the loan is shortened to end before the next reservation.
     if item.kind in (ItemKind.TOOL, ItemKind.VEHICLE):
         if not (fitted_dates := fit_due_date_around_reservations(item, station, other_loans, last_day, now)):
-            objections.append(_("今天已经答应借给别人了。"))
+            objections.append(_("今天已被他人预约。"))
         due_on, last_day = fitted_dates or ((due_on, last_day) if reservation else (today, today))
         loan.starts_at = now
         loan.ends_at = end_of_day(last_day)
@@ -324,13 +324,13 @@ def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]
         and stations_with_queue
         and stations_with_queue & {loan.station_id, loan.copy and loan.copy.home_id}
     ):
-        objections.append(_("有读者在等这本书。"))
+        objections.append(_("已有其他读者预约此书。"))
     if not item.is_book:
         fitted_dates = fit_due_date_around_reservations(item, loan.station, other_loans, last_day, now)
         if fitted_dates and fitted_dates[0] > loan.due_on:
             due_on, last_day = fitted_dates
         else:
-            objections.append(_("后面已经答应借给别人了。"))
+            objections.append(_("后续时段已被他人预约。"))
     if objections and not override:
         return objections
     reminders.withdraw_loan_reminder(loan, now)
@@ -349,7 +349,7 @@ def renew_loan(*, loan: Loan, by: Viewer, now: datetime, override: bool = False)
     """Extend a loan; only a keeper may `override` the objections."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now, allow_borrower=not override)
-        require(loan.state == State.OUT, _("现在没有借着，不用续借。"))
+        require(loan.state == State.OUT, _("当前未借出，无需续借。"))
         objections = _try_loan_renewal(loan, now, override=override)
         require(not objections, " ".join(objections))
     return loan
@@ -361,10 +361,10 @@ def hand_over_reservation(*, loan: Loan, copy: Copy, by: Viewer, now: datetime, 
         loan = lock_loan(loan, by, now)
         if loan.state == State.OUT:
             return
-        require(loan.state == State.READY and loan.person and copy.item_id == loan.item_id, _("这一件现在不能交出去。"))
+        require(loan.state == State.READY and loan.person and copy.item_id == loan.item_id, _("当前不能办理借出。"))
         assert loan.person  # noqa: S101 - checked above; narrows the type
         may_collect = loan.item.is_book or _find_due_reservation(loan.item, loan.person, [loan], now)
-        require(may_collect, _("不是约好的日子，最早可以提前一天来拿。"))
+        require(may_collect, _("不在预约日期内，最早可提前一天领取。"))
         result = lend_copy(
             copy=copy,
             person=loan.person,
@@ -383,9 +383,9 @@ def record_return_condition(
     """Return a copy if it is still out and record its condition; a `broken` copy is no longer lent."""
     with open_lending_register_transaction(loan.station.place_path, by=by, now=now) as entries:
         loan = lock_loan(loan, by, now)
-        require(loan.copy and loan.state in (State.OUT, State.BACK), _("这一件还没有交出去。"))
+        require(loan.copy and loan.state in (State.OUT, State.BACK), _("该件尚未借出。"))
         assert loan.copy  # noqa: S101 - checked above; narrows the type
-        require(not broken or collapse_whitespace(condition_note) or photo, _("请写一句哪里坏了，或者拍一张照片。"))
+        require(not broken or collapse_whitespace(condition_note) or photo, _("请填写损坏情况，或上传照片。"))
         changes: dict[str, object] = (
             {"look_back": collapse_whitespace(condition_note)} if collapse_whitespace(condition_note) else {}
         )

@@ -17,15 +17,15 @@ from mulin.core.i18n.language import format_short_date
 from mulin.core.notifications import private_notices
 from mulin.core.notifications.template_fields import ShortMessage
 
-WILL_BE_DELIVERED = _("您等的书在%(station)s留好了，社区找一位邻居给您送去。")
-AGREED = _("%(station)s答应了：%(day)s起，%(thing)s给您留着。")
-PARTLY = _("%(station)s答应了：%(day)s起，%(thing)s给您留着。有几天排不开，请看“我借的”，或者打电话问。")
-MISSED = _("%(day)s的%(thing)s没借到：%(why)s。%(answer)s")
-NO_LONGER_THERE = _("给您留的%(thing)s现在不在%(station)s，先别白跑，来以前请打电话问一问。")
-DROPPED = _("您在%(station)s约的%(thing)s（%(day)s）取消了。不是您的意思的话，请打电话问一问。")
-UNFETCHED = _("给您留的书过了%(due)s没有来拿，不再留了。还想看，请重新约。")
-REOPENED = _("%(thing)s又能用了。您先前约的日子重新报给了%(station)s，答应了再通知您；不要了，请说一声。")
-CLOSED = _("这处场地那时候已经不开了，请另找一处。")
+WILL_BE_DELIVERED = _("您预约的书已在%(station)s留好，社区将请邻居送书上门。")
+AGREED = _("%(station)s已同意您的预约，%(day)s起为您保留%(thing)s。")
+PARTLY = _("%(station)s已同意您的预约，%(day)s起为您保留%(thing)s。部分日期未约上，请查看“我的借用”或来电咨询。")
+MISSED = _("您%(day)s的%(thing)s未预约成功：%(why)s。%(answer)s")
+NO_LONGER_THERE = _("为您预留的%(thing)s目前不在%(station)s，前来领取前请先电话确认。")
+DROPPED = _("您在%(station)s预约的%(thing)s（%(day)s）已取消。如非本人意愿，请来电咨询。")
+UNFETCHED = _("您预约的书到%(due)s仍未领取，已不再保留。如仍需要，请重新预约。")
+REOPENED = _("%(thing)s已恢复使用。您原来的预约已重新提交给%(station)s，同意后会通知您；如不再需要，请告诉我们。")
+CLOSED = _("该场地届时已停用，请另选场地。")
 
 
 def format_loan_reference(loan: Loan) -> str:
@@ -58,9 +58,9 @@ def notify_borrower(loan: Loan, text: str | Promise, now: datetime, *, by: Viewe
             "answer": loan.answer,
         }
         news = (
-            "书留好了，请邻居给您送去"
+            "书已留好，将由邻居送上门"
             if text is WILL_BE_DELIVERED
-            else "留的书不在了，来以前请先问"
+            else "预留的书不在架，请先来电"
             if text is NO_LONGER_THERE
             else ""
         )

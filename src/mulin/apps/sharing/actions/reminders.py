@@ -56,20 +56,18 @@ def _build_reminder_wording(loans: Sequence[Loan], today: date) -> MessageWordin
     ]
     what = "、".join([*([f"{books}本书"] if books else []), *dict.fromkeys(things)])
     if due < today:
-        text = (
-            f"您在{station}借的{what}，{format_chinese_date(due)}到期了，还没有还。请尽快还回来，有难处请打电话说一声。"
-        )
+        text = f"您在{station}借的{what}已于{format_chinese_date(due)}到期，请尽快归还。如有困难，请来电告知。"
         return MessageWording(
             text,
             ShortMessage(
-                f"{format_chinese_date(due)}到期了，请尽快还", TemplateKind.DUE, what, "已经到期", due, place=station
+                f"{format_chinese_date(due)}已到期，请尽快归还", TemplateKind.DUE, what, "已经到期", due, place=station
             ),
         )
-    moved = "原定的那天不开门，改到" if any(loan.reminder == Reminder.MOVED for loan in loans) else ""
-    text = f"您在{station}借的{what}，{moved}{format_chinese_date(due)}到期，请在那天关门以前还。"
+    moved = "因原定日期不开放，改为" if any(loan.reminder == Reminder.MOVED for loan in loans) else ""
+    text = f"您在{station}借的{what}，{moved}{format_chinese_date(due)}到期，请在当天关门前归还。"
     return MessageWording(
         text,
-        ShortMessage(f"请在{format_chinese_date(due)}以前还", TemplateKind.DUE, what, "请归还", due, place=station),
+        ShortMessage(f"请在{format_chinese_date(due)}前归还", TemplateKind.DUE, what, "请归还", due, place=station),
     )
 
 
@@ -259,14 +257,14 @@ def _build_rescheduled_pickup_messages(rows: Sequence[Loan]) -> list[private_not
         wording = response_deadlines.build_deadline_wording(first, first.due_on)
     else:
         fetch_on = first.fetch_on or first.due_on
-        more = "以后几次也有改动，请看“我借的”。" if len(rows) > 1 else ""
-        days = f"{format_chinese_date(fetch_on)}来拿，{format_chinese_date(first.due_on)}还"
+        more = "后续预约也有调整，请查看“我的借用”。" if len(rows) > 1 else ""
+        days = f"{format_chinese_date(fetch_on)}领取，{format_chinese_date(first.due_on)}归还"
         wording = MessageWording(
-            f"您在{station}约的“{first.item.title}”，请{days}。{more}",
+            f"您在{station}预约的“{first.item.title}”，请于{days}。{more}",
             ShortMessage(days, title=first.item.title, note=more),
         )
     until = end_of_day(rows[-1].due_on)
-    text = f"开门的日子有变。{wording.text}"
+    text = f"开放时间有调整。{wording.text}"
     return [
         private_notices.PersonalNote(
             first.person,

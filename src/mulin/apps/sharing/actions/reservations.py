@@ -64,15 +64,15 @@ class RequestedPeriod:
     def list_spans(self, now: datetime) -> list[tuple[datetime, datetime]]:
         """Validate the requested period and return its start and end in each week."""
         today = to_local_date(now)
-        require(self.first >= today, _("这一天已经过了，请核对日子。"))
-        require(max(self.first, self.last) <= today + BOOKING_HORIZON, _("最远只能约到一年以后，请核对年份。"))
-        require(self.first <= self.last, _("结束比开始还早，请核对时间。"))
+        require(self.first >= today, _("该日期已过，请重新选择。"))
+        require(max(self.first, self.last) <= today + BOOKING_HORIZON, _("最多可提前一年预约，请核对年份。"))
+        require(self.first <= self.last, _("结束时间不能早于开始时间。"))
         starts = datetime.combine(self.first, self.begins, ZONE) if self.begins else start_of_day(self.first)
         ends = datetime.combine(self.last, self.ends, ZONE) if self.ends else end_of_day(self.last)
-        require(starts < ends, _("结束比开始还早，请核对时间。"))
-        require(ends > now, _("这个钟点已经过了，请核对时间。"))
-        require(1 <= self.weeks <= MOST_WEEKS, _("每周一次，最多连着约 52 周。"))
-        require(self.weeks == 1 or ends - starts < WEEK, _("每周一次的，一次要短于一周。"))
+        require(starts < ends, _("结束时间不能早于开始时间。"))
+        require(ends > now, _("该时间已过，请重新选择。"))
+        require(1 <= self.weeks <= MOST_WEEKS, _("每周预约最多连续 52 周。"))
+        require(self.weeks == 1 or ends - starts < WEEK, _("每周预约的单次时长须少于一周。"))
         return [(starts + week * WEEK, ends + week * WEEK) for week in range(self.weeks)]
 
 
@@ -114,7 +114,7 @@ def _fit_loan_to_opening_days(loan: Loan, open_days: OpenDays, today: date, *, a
             "station": loan.station,
             "day": format_short_date(open_days.find_next_open_day(facility, first) or first),
         }
-        raise Refusal(_("%(station)s那以前不开门，最早%(day)s才能来拿。请改个日子。") % facts)
+        raise Refusal(_("%(station)s此前不开放，最早可于%(day)s领取，请更改日期。") % facts)
     loan.due_on = open_days.find_next_open_day(facility, loan.due_on) or loan.due_on
 
 
@@ -141,13 +141,13 @@ def reserve_item(
     spans = wish.list_spans(now)
     require(
         group is None or keeper or by.can(LEND_PERMISSION, group.place_path) or may_manage_group(by, group, today),
-        _("要在这个组织里任职，才能替它借。"),
+        _("只有在该组织任职的人员才能代其借用。"),
     )
     with transaction.atomic():
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return list(Loan.objects.filter(series=earlier).order_by("starts_at"))
         item = lock_item(item.pk)
-        require(not item.is_book and loans.count_lendable_copies(item), _("这个现在不能借。"))
+        require(not item.is_book and loans.count_lendable_copies(item), _("目前暂不可借。"))
         closes = item.facility.ends_on if item.facility else None
         require(closes is None or spans[-1][1] <= end_of_day(closes), str(notices.CLOSED))
         rule = get_lending_terms(item, station, today)
@@ -156,7 +156,7 @@ def reserve_item(
         require(not (young and item.kind == ItemKind.VEHICLE), young)
         hers = {get_requested_loan_period(one) for one in live if one.person_id == person.pk}
         spans = [one for one in spans if one not in hers]
-        require(spans, _("这个时间已经约过了。"))
+        require(spans, _("该时段已预约过，请勿重复提交。"))
         open_ones = (
             Loan.objects.filter(person=person, item__kind=item.kind, state__in=OPEN_STATES).values("series").distinct()
         )
@@ -210,13 +210,13 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
     """Approve all open dates of a request; when stock is short, whoever had the item less often goes first."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now)
-        require(not is_actor_this_person(loan.person, by), _("这是您自己要借的，请另一位管理的人或者社工来答复。"))
+        require(not is_actor_this_person(loan.person, by), _("这是您本人的申请，须由其他管理员或社工审核。"))
         item = loan.item
         today = to_local_date(now)
         live = loans.list_open_loans(loan.item)
         wanted = [one for one in live if one.series == loan.series and one.state == State.ASKED and not item.is_book]
         ahead_of_now = [one for one in wanted if get_requested_loan_period(one)[1] > now]
-        require(ahead_of_now or not wanted, _("要借的时间已经过了，不能再同意。"))
+        require(ahead_of_now or not wanted, _("申请的借用时间已过，不能再同意。"))
         wanted = ahead_of_now
         stock = loans.count_lendable_copies(item)
         had = loans.count_item_uses_per_borrower(item, today.year)
@@ -260,8 +260,8 @@ def decline_reservation(*, loan: Loan, answer: str, by: Viewer, now: datetime) -
     """Decline a request's open dates, or else revoke its approved ones, with a reason the borrower reads."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now)
-        require(collapse_whitespace(answer), _("请写一句为什么，本人会看到。"))
-        require(not loan.item.is_book, _("等书不用答复。"))
+        require(collapse_whitespace(answer), _("请填写原因，申请人可以看到。"))
+        require(not loan.item.is_book, _("图书预约无需审核。"))
         rows = list(_list_waiting_reservation_dates(loan).filter(state=loan.state))
         require_no_competing_request(rows, by, now)
         for one in rows:
@@ -281,5 +281,5 @@ def confirm_weekly_reservation(*, loan: Loan, by: Viewer, now: datetime) -> date
         weekly = _list_waiting_reservation_dates(loan).exclude(confirm_by=None)
         if weekly.filter(reminded=True).exists():
             notices.withdraw_loan_notices(loan, now)
-        require(weekly.update(confirm_by=until, reminded=False, untold=False), _("后面没有约好的日子了，请重新约。"))
+        require(weekly.update(confirm_by=until, reminded=False, untold=False), _("已没有后续预约，请重新预约。"))
     return until

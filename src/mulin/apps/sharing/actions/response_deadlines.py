@@ -49,24 +49,24 @@ def build_deadline_wording(loan: Loan, last: date) -> MessageWording:
     station = loan.station.facility.name
     if loan.confirm_by is None:
         short = ShortMessage(
-            f"书留好了，{format_chinese_date(last)}以前来拿",
+            f"书已留好，请{format_chinese_date(last)}前领取",
             TemplateKind.ANSWER,
-            "您等的书",
-            "请来拿",
+            "您预约的书",
+            "请领取",
             last,
             place=station,
         )
-        return MessageWording(f"您等的书在{station}留好了，请在{format_chinese_date(last)}以前来拿。", short)
+        return MessageWording(f"您预约的书已在{station}留好，请在{format_chinese_date(last)}前领取。", short)
     text = (
-        f"每周用的“{loan.item.title}”，您还来吗？请在{format_chinese_date(last)}以前告诉{station}，不然就让给别人了。"
+        f"您每周预约的“{loan.item.title}”如需继续使用，请在{format_chinese_date(last)}前告知{station}，否则将让给他人。"
     )
     return MessageWording(
         text,
         ShortMessage(
-            f"还用请在{format_chinese_date(last)}以前回话",
+            f"续用请在{format_chinese_date(last)}前确认",
             TemplateKind.ANSWER,
             loan.item.title,
-            "请回话",
+            "请确认",
             last,
             place=station,
         ),

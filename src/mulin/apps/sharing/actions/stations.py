@@ -86,8 +86,8 @@ def set_lending_rule(
         require_permission_at(by, "rules.set", path)
     require_station_keeper(by, station, now)
     require(not (everywhere and item), _("单件物品的规则只适用于本借用点。"))
-    require(starts_on >= to_local_date(now), _("新规则只能从今天或以后生效。"))
-    require(collapse_whitespace(source), _("请写明按什么定的：哪条规定，或者谁决定的。"))
+    require(starts_on >= to_local_date(now), _("生效日期不能早于今天。"))
+    require(collapse_whitespace(source), _("请填写依据（相关规定或决定）。"))
     figures = {"most": most, "days": days, "renewals": renewals, "least_age": least_age}
     with open_lending_register_transaction(path, by=by, now=now) as acts:
         if idempotency.claim_form_token(key, now=now) is None:

@@ -70,12 +70,14 @@ def finish_stocktake(*, station: Station, by: Viewer, now: datetime, write_off: 
     with open_lending_register_transaction(station.place_path, by=by, now=now) as acts:
         stocktake = _lock_running_stocktake(station)
         if stocktake is None:
-            raise Refusal(_("现在没有在盘点。"))
+            raise Refusal(_("当前没有进行中的盘点。"))
         missing = stocktaking.list_missing_copies(stocktake).order_by()
         stocktake.seen = stocktake.sightings.exclude(copy=None).count()
         stocktake.missing = missing.count()
         if write_off:
-            require(stocktake.missing <= stocktake.seen, _("没扫到的比扫到的还多，像是还没有盘完，不能都记为丢了。"))
+            require(
+                stocktake.missing <= stocktake.seen, _("未盘数量多于已盘数量，盘点可能尚未完成，不能全部登记为遗失。")
+            )
             items = list(missing.values_list("item", flat=True))
             Copy.objects.filter(pk__in=missing.values("pk")).update(state=Copy.State.LOST, box=None)
             assign_copies_to_waiting_readers(items, now)

@@ -74,11 +74,11 @@ def require_may_request_loan(person: Person, station: Station, by: Viewer, now: 
         or by.can(LEND_PERMISSION, person.place_path)
         or is_station_keeper(by, station, now)
     )
-    require(allowed, _("替别处的居民借，只能借您管的借用点的。"))
-    require(person.left_on is None, _("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
+    require(allowed, _("代其他社区的居民借用时，只能选择您管理的借用点。"))
+    require(person.left_on is None, _("%(name)s已不在本地居住，无法安排。") % {"name": person.name})
     require(
         not is_permanently_closed(station.facility, to_local_date(now)),
-        _("%(station)s已经停用了，请到别的借用点借。") % {"station": station},
+        _("%(station)s已停用，请到其他借用点借用。") % {"station": station},
     )
 
 
@@ -96,7 +96,7 @@ def request_book(
     with transaction.atomic():
         item = lock_item(item.pk)
         station_copies = Copy.objects.filter(item=item, station=station).exclude(state__in=GONE_STATES)
-        require(item.is_book and station_copies.exists(), _("这个借用点没有这本书。"))
+        require(item.is_book and station_copies.exists(), _("该借用点没有此书。"))
         borrower_loans = list(
             Loan.objects.filter(person=person, item__kind=ItemKind.BOOK, state__in=(State.ASKED, *HOLDING_STATES))
         )
@@ -110,7 +110,7 @@ def request_book(
                 )
             require(not objection, objection)
             loan = build_loan_request(item, person, station, now)
-        require(loan.state != State.OUT, _("这本书已经借着了。"))
+        require(loan.state != State.OUT, _("该读者已借阅此书。"))
         if to_door and not loan.to_door:
             loan.to_door = True
             if loan.state == State.READY:
@@ -198,8 +198,8 @@ def request_book_pickup_from_home(*, loan: Loan, by: Viewer, now: datetime) -> N
     """Ask for a neighbour to collect a borrowed book from the borrower's home."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now, allow_borrower=True)
-        require(loan.state == State.OUT and loan.item.is_book, _("这本书现在没有借出去。"))
-        require(loan.person and not loan.person.left_on, _("借的人已经不在这里住了。"))
+        require(loan.state == State.OUT and loan.item.is_book, _("此书当前未借出。"))
+        require(loan.person and not loan.person.left_on, _("借用人已不在本地居住。"))
         loan.to_door = True
         loan.save(update_fields=["to_door"])
         _request_home_delivery(loan, now, is_return=True)
@@ -221,7 +221,7 @@ def require_no_competing_request(rows: list[Loan], by: Viewer, now: datetime) ->
     )
     require(
         not any(loans.list_competing_requests(loan, own_requests, now) for loan in rows),
-        _("您自己也要借这一天，请别人来答复。"),
+        _("您也申请了同一天，须由其他人审核。"),
     )
 
 

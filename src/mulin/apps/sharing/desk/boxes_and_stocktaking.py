@@ -74,7 +74,7 @@ def list_book_boxes(request: Request, uuid: UUID) -> HttpResponse:
             "sharing:box", args=[boxes.create_book_box(station=station, by=viewer, now=now, **form.cleaned_data).uuid]
         ),
         build_form,
-        note=_("装好以后，在“借还登记”扫箱码即发出；对方再扫一次即签收。"),
+        note=_("装箱后，在“借还登记”扫描箱码即可发出，对方再次扫码即为签收。"),
         icon="plus",
     )
     rows = gate.filter_visible(Box.objects.filter(Q(station=station) | Q(target=station)), viewer, "list")
@@ -111,10 +111,10 @@ def _pack_scanned_copies(request: Request, box: Box, form: BulkScanForm, *, out:
     copies = [some[0] for some in found.values() if len(some) == 1]
     left = boxes.pack_book_box(box=box, copies=copies, out=out, by=request.viewer, now=timezone.now())
     if unclear := [text[:40] for text, some in found.items() if len(some) != 1]:
-        messages.warning(request, _("这些条码不认识，或者不止一件：%(codes)s") % {"codes": _("、").join(unclear)})
+        messages.warning(request, _("以下条码未登记或对应多件：%(codes)s") % {"codes": _("、").join(unclear)})
     if left:
         names = _("、").join(str(copy.item) for copy in left)
-        messages.warning(request, _("没有装进去（不是这里架上的书，或者给读者留着）：%(names)s") % {"names": names})
+        messages.warning(request, _("以下未装箱（非本借用点在架图书，或已为读者预留）：%(names)s") % {"names": names})
 
 
 @declare_page_access(signed_in=True, post=True)
@@ -152,7 +152,7 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
             offered=own_end in ends and row.target is not None,
             success="",
             icon="send",
-            note=_("发出和签收都记入公开台账。运送期间箱里的书不能借，签收以后即可外借。"),
+            note=_("发出和签收均记入公开台账。运送期间箱内图书不可外借，签收后恢复。"),
         ),
         "pack": Action(
             _("扫码装箱"),
@@ -161,7 +161,7 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
             offered=packs,
             success="",
             icon="plus",
-            note=_("只能装本借用点架上、没有人预约的书。"),
+            note=_("仅限本借用点在架且无人预约的图书。"),
         ),
         "unpack": Action(
             _("扫码取出"),
@@ -207,7 +207,7 @@ def show_stocktake(request: Request, uuid: UUID) -> HttpResponse:
             _("结束盘点"),
             lambda form: stocktaking.finish_stocktake(station=station, by=viewer, now=now, **form.cleaned_data),
             FinishStocktakeForm,
-            note=_("已盘和未找到的件数记入公开台账。再扫码就是新的一次盘点。"),
+            note=_("已盘和未找到的件数将记入公开台账。再次扫码将开始新的盘点。"),
         )
         subject = ActionSubject(
             title=_("盘点"),
@@ -231,7 +231,7 @@ def show_stocktake(request: Request, uuid: UUID) -> HttpResponse:
             for copy in (
                 stocktaking.record_stocktake_scans(station=station, scans=scans, by=viewer, now=now) if scans else []
             ):
-                messages.info(request, _("%(thing)s原来就在架上，已经改过来了。") % {"thing": copy.item})
+                messages.info(request, _("%(thing)s实际在架，已更正记录。") % {"thing": copy.item})
             return redirect("sharing:stocktake", uuid)
     latest = list(Stocktake.objects.filter(station=station).select_related("station").order_by("-pk")[:5])
     running = next((one for one in latest if one.ended_at is None), None)

@@ -60,14 +60,14 @@ HISTORY = 20
 def _flash_copy_added_message(request: Request, copy: Copy) -> None:
     count = copy.item.copies.filter(home=copy.home_id).count()
     facts = {"thing": copy.item, "code": copy.barcode, "count": count}
-    messages.success(request, _("登记了%(thing)s，条码 %(code)s。这里一共有 %(count)s 件。") % facts)
+    messages.success(request, _("%(thing)s已入库，条码 %(code)s。本借用点现有 %(count)s 件。") % facts)
     _warn_of_duplicate_barcode(request, copy.pk)
 
 
 def _warn_of_duplicate_barcode(request: Request, copy: int) -> None:
     same = Copy.objects.filter(barcode__in=Copy.objects.filter(pk=copy).values("barcode")).exclude(pk=copy)
     if twin := same.select_related("item").first():
-        said = _("%(thing)s也是这个条码。扫到时两件都会列出来；最好给其中一件换个新条码。")
+        said = _("该条码与%(thing)s重复，扫码时会同时列出，建议更换其中一件的条码。")
         messages.warning(request, said % {"thing": twin.item})
 
 
@@ -87,13 +87,13 @@ def _handle_isbn_scan(request: Request, station: Station, form: ScanForm, now: d
         )
         return None
     if known:
-        messages.info(request, _("有几种书用这个书号，请照书把书名写全。"))
+        messages.info(request, _("该书号对应多种图书，请填写完整书名。"))
         return vars(get_item_details(known[0]))
     if text and not isbn:
-        require(not scanning.find_card_holder(text), _("这是一张邻里卡。借书请到“借还登记”。"))
+        require(not scanning.find_card_holder(text), _("这是邻里卡，借书请到“借还登记”办理。"))
         if found := scanning.find_copies_by_code(text, station):
-            raise Refusal(_("这是%(thing)s的条码，已经登记过了。") % {"thing": found[0].item})
-        messages.warning(request, _("“%(text)s”不是书号，或者最后一位对不上。请照书填下面几项。") % {"text": text[:40]})
+            raise Refusal(_("该条码已登记为%(thing)s。") % {"thing": found[0].item})
+        messages.warning(request, _("“%(text)s”不是有效的书号，请对照图书填写以下信息。") % {"text": text[:40]})
     return {"isbn": isbn}
 
 
@@ -129,7 +129,7 @@ def add_to_stock(request: Request, uuid: UUID) -> HttpResponse:
                 return redirect("sharing:add", uuid)
     else:
         what = ""
-        form = ScanForm(*sent, label=_("扫书背面的书号（ISBN）"))
+        form = ScanForm(*sent, label=_("扫描封底的书号（ISBN）"))
         form.fields["key"] = TokenField(required=False)
         if form.is_valid():
             with refusal_as_form_error(form):
@@ -169,7 +169,7 @@ def _submit_catalogue_copy_form(request: Request, item: Item, form: CopyForm) ->
     _warn_of_duplicate_barcode(request, copy.pk)
     unusable = data["state"] not in ("", Copy.State.KEPT) and not item.is_book
     if unusable and item.loans.filter(state=Loan.State.READY).exists():
-        messages.warning(request, _("后面还有人约好了。届时借不成的，请选“不同意借用”通知本人。"))
+        messages.warning(request, _("后续仍有预约。如届时无法出借，请选择“不同意借用”并通知借用人。"))
         return f"{reverse('sharing:loans', args=[copy.home.uuid])}?pile=agreed"
     return request.path
 
@@ -220,7 +220,7 @@ def edit_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
             _("编辑信息"),
             change_item,
             partial(ItemForm, book=item.is_book, new=False, initial=vars(get_item_details(item))),
-            note=_("这些信息和照片显示在公开目录里。"),
+            note=_("以上信息和照片将显示在公开目录中。"),
             button=_("保存"),
             icon="pencil-line",
             intro="sharing/classes.html",
@@ -230,7 +230,7 @@ def edit_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
             _("变更状态或条码"),
             partial(_submit_catalogue_copy_form, request, item),
             build_copy_form,
-            note=_("损坏、遗失或剔除的不再外借。换了条码，请重新打印标签。"),
+            note=_("损坏、遗失或剔除后不再外借。更换条码后，请重新打印标签。"),
             button=_("保存"),
             icon="wrench",
         ),

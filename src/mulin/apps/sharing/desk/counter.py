@@ -95,19 +95,19 @@ class LendingCounter:
             copy=copy, person=self.reader, station=self.station, by=by, now=self.now, override=override
         )
         if result.was_returned_first:
-            messages.info(self.request, _("%(thing)s还记在上一位名下，先还回来了。") % params)
+            messages.info(self.request, _("%(thing)s仍在上一位读者名下，已自动归还。") % params)
         if result.cannot_override:
-            raise Refusal(_("%(thing)s没有借出：%(why)s") % (params | {"why": " ".join(result.objections)}))
+            raise Refusal(_("%(thing)s未借出：%(why)s") % (params | {"why": " ".join(result.objections)}))
         if result.loan is None:
             self.choices = [copy]
             self.objections = result.objections
         elif result.loan.state != Loan.State.OUT:
-            messages.warning(self.request, _("%(thing)s刚刚借给别人了。%(name)s已经排上队，有了就留着。") % params)
+            messages.warning(self.request, _("%(thing)s刚被他人借走。已为%(name)s排队预约，归还后自动预留。") % params)
         elif result.already_borrowed:
-            message = _("%(thing)s本来就在%(name)s名下，借到%(day)s。是来还的话，先按回车，再扫一次。")
+            message = _("%(thing)s已在%(name)s名下，%(day)s到期。如需归还，请先按回车，再重新扫码。")
             messages.warning(self.request, message % (params | {"day": format_short_date(result.loan.due_on)}))
         else:
-            message = _("借出：%(thing)s，%(name)s，%(day)s以前还。")
+            message = _("已借出：%(thing)s，借用人%(name)s，%(day)s前归还。")
             messages.success(self.request, message % (params | {"day": format_short_date(result.loan.due_on)}))
 
     def _return_copy(self, copy: Copy) -> None:
@@ -115,21 +115,21 @@ class LendingCounter:
         params = {"thing": copy.item}
         if result.loan or result.was_lost:
             messages.success(
-                self.request, (_("归还：%(thing)s。") if result.loan else _("找到了：%(thing)s。")) % params
+                self.request, (_("已归还：%(thing)s。") if result.loan else _("已找回：%(thing)s。")) % params
             )
         else:
-            messages.info(self.request, _("%(thing)s没有借出去。要借的话，请先扫卡。") % params)
+            messages.info(self.request, _("%(thing)s未借出。如需办理借出，请先扫卡。") % params)
         if result.reserved_for and result.reserved_for.person:
-            message = _("先别上架：这一本给%(name)s留着。") % {"name": result.reserved_for.person.name}
+            message = _("请勿上架：此书已为%(name)s预留。") % {"name": result.reserved_for.person.name}
             messages.warning(self.request, message)
         if result.home_station_request:
-            message = _("先别上架：刚还回的这本书，%(station)s有读者在等，请送回去。") % {
+            message = _("请勿上架：%(station)s有读者预约了刚归还的这本书，请送回。") % {
                 "station": result.home_station_request.station
             }
             messages.warning(self.request, message)
         elif self.station.pk not in (copy.station_id, copy.home_id):
             messages.info(
-                self.request, _("这本书是%(home)s的。可以先放在这里借，下回装箱送回去。") % {"home": copy.home}
+                self.request, _("此书属于%(home)s，可暂在本借用点流通，下次随书箱送回。") % {"home": copy.home}
             )
         if result.loan and copy.item.kind != ItemKind.BOOK:
             self.loan_to_inspect = result.loan
@@ -157,12 +157,12 @@ class LendingCounter:
             if copy is None:
                 raise Http404
             if self.reader is None and "reader" in self.request.GET:
-                raise Refusal(_("隔得太久了，请再扫一次卡。"))
+                raise Refusal(_("操作已超时，请重新扫卡。"))
             self.lend_or_return(copy, override="anyway" in data)
         elif not scans:
             self.reader = None
         for handled, text in enumerate(scans, 1):
-            unhandled_message = _("后面这些还没有办，请再扫一次：%(rest)s") % {"rest": " ".join(scans[handled:])[:200]}
+            unhandled_message = _("以下条码尚未处理，请重新扫描：%(rest)s") % {"rest": " ".join(scans[handled:])[:200]}
             try:
                 self.handle_scan(text)
             except Refusal as refusal:
@@ -177,8 +177,8 @@ def describe_box_status(box: Box, count: int) -> str:
     """Return the message that says where a box is after it was scanned."""
     params = {"count": count, "target": box.target}
     if box.sent_at:
-        return _("书箱送出了：%(count)s 本，去%(target)s。") % params
-    return _("书箱在这里了：%(count)s 本，都可以借。") % params
+        return _("书箱已发出，共 %(count)s 册，送往%(target)s。") % params
+    return _("书箱已到站，共 %(count)s 册，均可外借。") % params
 
 
 @declare_page_access(signed_in=True, post=True)

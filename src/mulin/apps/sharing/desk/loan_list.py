@@ -85,7 +85,7 @@ def _build_borrower_cell(row: LoanRow) -> Cell:
     person = row.loan.person
     group = row.loan.group
     tags = ((_("已迁出或去世"), "gold"),) if person and person.left_on else ()
-    return Cell(person.name if person else _("不再记着是谁"), note=group.title if group else "", tags=tags)
+    return Cell(person.name if person else _("已匿名"), note=group.title if group else "", tags=tags)
 
 
 def _build_bulk_renewal_action(request: Request, rows: list[LoanRow]) -> Action:
@@ -94,12 +94,14 @@ def _build_bulk_renewal_action(request: Request, rows: list[LoanRow]) -> Action:
             with catch_refusal() as tried:
                 due = lending.renew_loan(loan=loan, by=request.viewer, now=timezone.now()).due_on
                 messages.success(
-                    request, _("%(thing)s现在可以借到%(day)s。") % {"thing": loan.item, "day": format_short_date(due)}
+                    request, _("%(thing)s已续借至%(day)s。") % {"thing": loan.item, "day": format_short_date(due)}
                 )
             if tried.refusal:
                 messages.warning(request, _("%(name)s：%(why)s") % {"name": loan.item, "why": tried.why})
 
-    return Action(_("批量续借"), renew_selected_loans, success="", note=_("逐件按借用规则续借，不能续借的会说明原因。"))
+    return Action(
+        _("批量续借"), renew_selected_loans, success="", note=_("将按借用规则逐件续借，不能续借的会提示原因。")
+    )
 
 
 @declare_page_access(signed_in=True, post=True)

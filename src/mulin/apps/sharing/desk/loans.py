@@ -46,9 +46,9 @@ def _approve_and_flash_result(request: Request, loan: Loan, now: datetime) -> No
     if result.given:
         messages.success(request, _("已同意：%(days)s。") % _format_loan_days(result.given))
     if result.taken:
-        messages.warning(request, _("%(days)s已经有人用，没有约上。") % _format_loan_days(result.taken))
+        messages.warning(request, _("%(days)s已被占用，未能预约。") % _format_loan_days(result.taken))
     if result.behind:
-        messages.warning(request, _("%(days)s另一家排在前面，请先答复那一家。") % _format_loan_days(result.behind))
+        messages.warning(request, _("%(days)s有排序在前的申请，请先审核该申请。") % _format_loan_days(result.behind))
 
 
 def _handle_borrower_button(request: Request, loan: Loan, now: datetime) -> None:
@@ -58,19 +58,19 @@ def _handle_borrower_button(request: Request, loan: Loan, now: datetime) -> None
         match request.POST.get("do"):
             case "renew" | "renew_anyway" as do:
                 due_on = lending.renew_loan(override=do == "renew_anyway", **action_kwargs).due_on
-                message = _("可以借到%(day)s。") % {"day": format_short_date(due_on)}
+                message = _("已续借至%(day)s。") % {"day": format_short_date(due_on)}
             case "fetch":
                 waiting_list.request_book_pickup_from_home(**action_kwargs)
-                message = _("记下了。社区找一位邻居上门来取。")
+                message = _("已收到，社区将请邻居上门取书。")
             case "give_up" | "give_up_all" as do:
                 waiting_list.cancel_loan_request(whole_series=do == "give_up_all", **action_kwargs)
-                message = _("取消了。")
+                message = _("已取消。")
             case "confirm":
-                message = _("好的。%(day)s以前请再说一声。") % {
+                message = _("已确认。请在%(day)s前再次确认。") % {
                     "day": format_short_date(reservations.confirm_weekly_reservation(**action_kwargs))
                 }
             case _:
-                raise Refusal(_("请选要做什么。"))
+                raise Refusal(_("请选择操作。"))
         messages.success(request, message)
 
 
@@ -109,7 +109,7 @@ def _list_loan_history(loan: Loan) -> list[TimelineItem]:
         items.append(TimelineItem(loan.out_at, _("借出"), text=loan.look_out, icon="log-out"))
     if loan.closed_at:
         text = " ".join(filter(None, (loan.get_why_display(), loan.answer, loan.look_back)))
-        photos = ((reverse("sharing:photo", args=[loan.uuid]), _("还回来时拍的照片")),) if loan.photo_id else ()
+        photos = ((reverse("sharing:photo", args=[loan.uuid]), _("归还时的照片")),) if loan.photo_id else ()
         icon = "check" if loan.state == State.BACK else "circle-x"
         items.append(
             TimelineItem(loan.closed_at, str(build_loan_state_cell(loan).text), text=text, icon=icon, photos=photos)
@@ -144,7 +144,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
             _("同意借用"),
             lambda _form: _approve_and_flash_result(request, loan, now),
             offered=loan.state == State.ASKED and is_reserved_by_date,
-            note=_("借用人会收到通知。几家要同一天的，今年借得少的优先。"),
+            note=_("将通知借用人。多方申请同一天的，今年借用次数少的优先。"),
             success="",
             icon="check",
         ),
@@ -153,7 +153,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
             hand_over_reserved_item,
             partial(_build_hand_over_form, loan),
             offered=loan.state == State.READY,
-            note=_("交接记录只有借用点的管理员看得到。"),
+            note=_("交接记录仅借用点管理员可见。"),
             icon="log-out",
         ),
         "decline": Action(
@@ -161,7 +161,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
             lambda form: reservations.decline_reservation(**form.cleaned_data, **action_kwargs),
             DeclineReasonForm,
             offered=is_waiting and is_reserved_by_date,
-            note=_("借用人会收到通知，并看到原因。"),
+            note=_("将通知借用人并告知原因。"),
             icon="circle-x",
         ),
         "confirm": Action(
@@ -171,7 +171,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
             success="",
             icon="check",
             group=on_behalf_group,
-            note=_("请先问过借用人。确认以后，之后的日子继续保留。"),
+            note=_("请先向借用人核实。确认后，后续日期继续保留。"),
         ),
         "give_up": Action(
             _("取消本次预约"),
@@ -179,7 +179,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
             offered=is_waiting,
             icon="x",
             group=on_behalf_group,
-            note=_("取消以后让给下一位，不能恢复。"),
+            note=_("取消后将让给下一位申请人，不能恢复。"),
         ),
         "give_up_all": Action(
             _("取消全部预约"),
@@ -187,7 +187,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
             offered=is_waiting and weekly,
             icon="x",
             group=on_behalf_group,
-            note=_("以后每一次都取消，不能恢复。"),
+            note=_("后续预约将全部取消，不能恢复。"),
         ),
     }
 
@@ -199,7 +199,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
 
     def renew_and_flash_due_date(*, override: bool) -> None:
         day = format_short_date(lending.renew_loan(override=override, **action_kwargs).due_on)
-        messages.success(request, _("%(thing)s现在可以借到%(day)s。") % {"thing": loan.item, "day": day})
+        messages.success(request, _("%(thing)s已续借至%(day)s。") % {"thing": loan.item, "day": day})
 
     def record_returned_item_condition(form: ReturnConditionForm) -> None:
         data = form.cleaned_data
@@ -213,7 +213,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
             record_returned_item_condition,
             ReturnConditionForm,
             offered=bool(loan.copy_id) and loan.state in {State.OUT, State.BACK},
-            note=_("验收记录和照片只有借用点的管理员看得到。"),
+            note=_("验收记录和照片仅借用点管理员可见。"),
             icon="log-in",
         ),
         "renew": Action(
@@ -223,7 +223,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
             offered=is_out and loan.item.kind != ItemKind.ROOM,
             success="",
             icon="history",
-            note=_("按借用规则顺延到期日。超出规则的续借会记在这条记录上。"),
+            note=_("按借用规则顺延到期日。超出规则的续借会在本记录中注明。"),
         ),
         "renew_anyway": Action(
             _("续借"), lambda _form: renew_and_flash_due_date(override=True), offered=False, success=""
@@ -233,14 +233,14 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
             lambda _form: waiting_list.request_book_pickup_from_home(**action_kwargs),
             offered=is_out and loan.item.is_book,
             icon="house",
-            note=_("生成一条互助需求，由社区安排志愿者上门。"),
+            note=_("将生成一条互助需求，由社区安排志愿者上门。"),
         ),
         "lose": Action(
             _("登记遗失"),
             lambda _form: lending.mark_loan_lost(**action_kwargs),
             offered=is_out,
             icon="circle-help",
-            note=_("只作统计，不要求赔偿。以后扫到会自动恢复。"),
+            note=_("仅用于统计，不要求赔偿。再次扫码时自动恢复。"),
         ),
     }
 

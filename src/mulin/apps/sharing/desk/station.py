@@ -68,8 +68,8 @@ def set_up_lending_station(request: Request) -> HttpResponse:
             "sharing:add", args=[stations_actions.open_lending_station(by=viewer, now=now, **form.cleaned_data).uuid]
         ),
         build_form,
-        note=_("借用点和管理组织会公开。已开设的再选一次，就是更换管理组织。"),
-        success=_("可以登记书和东西了。在这个组织里任职的人，凭邻里卡就能办借还。"),
+        note=_("借用点和管理组织将公开。选择已开设的借用点，即可更换其管理组织。"),
+        success=_("借用点已开设，可以登记图书和物品。该组织的任职人员可凭邻里卡办理借还。"),
         intro="sharing/open.html",
     )
     has_station = stations.list_managed_stations(
@@ -94,10 +94,10 @@ def _build_set_lending_rule_action(viewer: Viewer, station: Station, now: dateti
         data = dict(form.cleaned_data)
         code = data.pop("barcode")
         items = {copy.item for copy in scanning.find_copies_by_code(code, station)}
-        require(not code or len(items) == 1, _("这些条码不认识，或者不止一件：%(codes)s") % {"codes": code})
+        require(not code or len(items) == 1, _("以下条码未登记或对应多件：%(codes)s") % {"codes": code})
         stations_actions.set_lending_rule(station=station, item=next(iter(items), None), by=viewer, now=now, **data)
 
-    note = _("规则记入公开台账，从生效日期起适用。")
+    note = _("规则将记入公开台账，自生效日期起适用。")
     return Action(_("新增借用规则"), save_lending_rule, build_form, note=note, icon="plus")
 
 
@@ -157,7 +157,7 @@ def _serve_labels_pdf(request: Request, station: Station) -> HttpResponse:
     if found := scanning.find_copies_by_code(request.GET.get("like", ""), station):
         return paper.render_copy_labels(list(rows.filter(item=found[0].item)[:LABELS_PER_BATCH]), station)
     form = LabelsForm(request.GET)
-    require(form.is_valid(), _("请写哪天起登记的，第几批。"))
+    require(form.is_valid(), _("请填写入库起始日期和批次。"))
     start = (form.cleaned_data["part"] - 1) * LABELS_PER_BATCH
     return paper.render_copy_labels(
         list(rows.filter(added_at__gte=start_of_day(form.cleaned_data["since"]))[start : start + LABELS_PER_BATCH]),
@@ -183,7 +183,7 @@ def download_station_pdf(request: Request, uuid: UUID, what: str) -> HttpRespons
         if what == "slip":
             reader = find_scanned_reader(request, timedelta(minutes=30))
             if reader is None:
-                raise Refusal(_("隔得太久了，请再扫一次卡。"))
+                raise Refusal(_("操作已超时，请重新扫卡。"))
             hers = gate.filter_visible(Loan.objects.filter(person=reader, station=station), viewer, "desk")
             return paper.render_loan_receipt(reader, list(hers.select_related(*JOINS).order_by("due_on", "pk")), now)
         raise Http404

@@ -72,7 +72,7 @@ class BooksImport:
         self._row_numbers = self._find_row_numbers_in_barcodes(sheet, mapped)
         plan = validate_import_rows(sheet, BOOKS, mapped, self._plan_book_row_import, progress)
         if self._row_numbers:
-            said = _("“%(column)s”只是这份表的行号，没有当作条码。这些书会得到新的条码，过后打印标签。")
+            said = _("“%(column)s”为表格序号，未作为条码导入。将为这些图书生成新条码，导入后请打印标签。")
             plan.notes.append(said % {"column": sheet.head[mapped["barcode"]]})
         return plan
 
@@ -99,7 +99,7 @@ class BooksImport:
             found = [one for one in found if one.facility.need == stations.LIBRARY] or found
         if len(found) != 1:
             names = _("、").join(map(str, self._stations))
-            said = _("请写是哪个借用点的书：%(names)s。") if names else _("请先在“借和还”里开一个借用点。")
+            said = _("请填写所属借用点：%(names)s。") if names else _("请先在“借还登记”中开设借用点。")
             raise Wrong("station", said % {"names": names})
         return found[0]
 
@@ -120,7 +120,7 @@ class BooksImport:
             return ""
         if code and code != facts.isbn:  # some lists call the ISBN the barcode
             if count != 1:
-                raise Wrong("count", _("一个条码只能登记一件。有好几件，条码请空着。"))
+                raise Wrong("count", _("一个条码只能对应一件。登记多件时，请将条码留空。"))
             return self._plan_barcoded_book_import(
                 NewCopy(facts, station, code, row.text(ENDED) or Copy.State.KEPT), row
             )
@@ -135,14 +135,14 @@ class BooksImport:
     def _plan_lost_or_withdrawn_copies(self, line: NewCopy, count: int, row: ImportRow) -> str:
         """Plan the import of a row of book copies without barcodes that are lost, withdrawn or broken."""
         if count > 1 and _PARTIAL_COUNT.search(row.text(ENDED_WORDS)):
-            said = _("“%(text)s”说的是其中几册。请把这几册另写一行。")
+            said = _("“%(text)s”仅涉及部分册数，请将这几册另列一行。")
             raise Wrong("count", said % {"text": row.text(ENDED_WORDS)[:20]})
         known = (line.station.pk, line.facts.compute_key(line.station))
         if known not in self._listed_before:
             self._lines += [line] * count
             return "new"
         if self._ended[*known, line.state] < count:
-            raise Wrong("barcode", _("这种书已经登记了，看不出说的是哪一册。请写上条码。"))
+            raise Wrong("barcode", _("该书已登记，无法确定是哪一册，请填写条码。"))
         self._ended[*known, line.state] -= count
         self._there[known] = max(0, self._there[known] - count)
         return "same"
@@ -153,7 +153,7 @@ class BooksImport:
         if copy.state == line.state:
             return "same"
         if copy.state == Copy.State.TRAVELLING or copy.loans.filter(state__in=OPEN_STATES).exists():
-            raise Wrong("barcode", _("这一册借出去了、留给了别人或者在书箱里。请在“借和还”里办。"))
+            raise Wrong("barcode", _("该册已借出、已预留或已装箱，请在“借还登记”中办理。"))
         row.note_change(line.facts.title, line.barcode, copy.get_state_display(), Copy.State(line.state).label)
         self._changing.append((copy, line.state))
         return "changed"
@@ -162,9 +162,9 @@ class BooksImport:
         known = (line.station.pk, line.barcode)
         title, earlier = self._labelled.get(known, ("", 0))
         if earlier:
-            raise Wrong("barcode", _("和第 %(line)s 行是同一个条码。") % {"line": earlier})
+            raise Wrong("barcode", _("条码与第 %(line)s 行重复。") % {"line": earlier})
         if title and build_name_key(title) != build_name_key(line.facts.title):
-            raise Wrong("barcode", _("这个条码已经是《%(title)s》的。") % {"title": title})
+            raise Wrong("barcode", _("该条码已用于《%(title)s》。") % {"title": title})
         self._labelled[known] = (line.facts.title, row.line)
         if title:
             counted = (line.station.pk, line.facts.compute_key(line.station))
@@ -193,5 +193,5 @@ def _parse_book_title(text: str) -> str:
 def _parse_copy_count(text: str) -> int:
     count = parsing.parse_int(text.removesuffix(".0").rstrip("本册 ")) if text else 1
     if not 1 <= count <= MOST_COPIES:
-        raise Wrong("count", _("册数要在 1 到 200 之间。"))
+        raise Wrong("count", _("册数应在 1 至 200 之间。"))
     return count

@@ -31,15 +31,15 @@ BOOK_STATUSES = StatusVocabulary(
     "在[馆架库藏]|[入馆]藏|已?上架|可外?借阅?|在馆可借|已?(?:借出|外借|归?还|预约)|借阅中|在借|流通中?|阅览|仅供阅览|"
     "新书?|全新|完好|良好|好|一般|较?旧|.成新|已?编目|典藏",
     (
-        EndedStatus(Copy.State.LOST.value, "丢失|遗失|已丢|丢了|失窃|被盗|找不到|盘亏|挂失|lost", _("导入，记为丢了")),
+        EndedStatus(
+            Copy.State.LOST.value, "丢失|遗失|已丢|丢了|失窃|被盗|找不到|盘亏|挂失|lost", _("导入，记为已遗失")
+        ),
         EndedStatus(
             Copy.State.WITHDRAWN.value,
             "剔除|剔旧|注销|报废|报损|下架|销毁|调出|已捐出|withdrawn",
-            _("导入，记为已经剔除"),
+            _("导入，记为已剔除"),
         ),
-        EndedStatus(
-            Copy.State.BROKEN.value, "破损|损坏|损毁|污损|待修|修补中", _("导入，记为坏了、等着修"), KEEP, KEEP
-        ),
+        EndedStatus(Copy.State.BROKEN.value, "破损|损坏|损毁|污损|待修|修补中", _("导入，记为损坏待修"), KEEP, KEEP),
     ),
     others="光盘|附件|书签|封套|腰封|标签|条码|借书证",
     name_field="title",

@@ -17,8 +17,8 @@ from mulin.core.imports.registry import Hints, ImportType
 def _build_book_import_column_hints() -> Hints:
     return {
         "call_number": format_example_hint("I247.5/12"),
-        "barcode": _("空着就给一个新的，过后打印标签"),
-        "station": _("只有一个图书室的不用写"),
+        "barcode": _("留空则自动生成，之后可打印标签"),
+        "station": _("只有一个图书室时可留空"),
     }
 
 

@@ -36,8 +36,8 @@ def ask_about_lent_books(draft: ImportDraft) -> None:
     if not lines:
         return
 
-    text = _("%(lines)s的书借出去了。导入不记借阅，这些书会显示在架。这些行怎么办？")
-    choices = ((KEEP, _("照常导入，过后在“借和还”里补记借出")), (SKIP, _("不导入，等还回来再登记")))
+    text = _("%(lines)s的图书已借出。导入不含借阅记录，这些书将显示为在架。请选择处理方式。")
+    choices = ((KEEP, _("照常导入，之后在“借还登记”中补办借出")), (SKIP, _("暂不导入，归还后再登记")))
     question = ImportQuestion("lent", text % {"lines": format_line_numbers(lines)}, choices, default=KEEP)
     if draft.ask_question(question) == SKIP:
         skip_declined_rows(draft, set(lines))

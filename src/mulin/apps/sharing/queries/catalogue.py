@@ -30,7 +30,7 @@ def _list_search_texts(keys: Sequence[int] | None) -> Iterator[search.SearchText
 
 
 def register_search() -> None:
-    search.register(search.SearchKind(ITEM, _("能借的书和东西"), Item.objects.count, _list_search_texts))
+    search.register(search.SearchKind(ITEM, _("可借图书和物品"), Item.objects.count, _list_search_texts))
 
 
 def search_catalogue(

@@ -128,7 +128,7 @@ def list_room_loan_bookings(rooms: Collection[int], first: datetime, last: datet
             loan.item.facility_id or 0,
             *get_requested_loan_period(loan),
             str(loan.uuid),
-            loan.group.title if loan.group else _("邻居借用"),
+            loan.group.title if loan.group else _("居民借用"),
         )
         for loan in rows.select_related("item", "group")
     ]

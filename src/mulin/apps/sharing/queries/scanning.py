@@ -31,7 +31,7 @@ is_out = Exists(Loan.objects.filter(copy=OuterRef("pk"), state=Loan.State.OUT))
 def read_barcodes_from_photo(photo: bytes) -> list[str]:
     """Return the codes in a photo, cards first; a printed ISBN counts only if no label is visible."""
     found = sorted(dict.fromkeys(qr_reading.read_qr_codes(photo, FORMATS)), key=lambda code: "://" not in code)
-    require(found, _("照片上没有找到条码。请凑近一点、拿稳再拍，或者把条码下面的数字打进来。"))
+    require(found, _("未识别到条码。请靠近后重新拍摄，或输入条码下方的数字。"))
     isbns = [code for code in found if len(code) >= 13 and codes.parse_isbn(code)]
     has_label = any(code not in isbns and "://" not in code for code in found)
     return [code for code in found if not (has_label and code in isbns)]
@@ -94,11 +94,11 @@ def identify_reader(text: str, viewer: Viewer) -> Person:
     if holder := find_card_holder(text):
         return holder
     params = {"text": text[:60]}
-    require("://" not in text, _("这张卡不认识。请扫邻里卡，或者写姓名和门牌。"))
+    require("://" not in text, _("无法识别该卡。请扫描邻里卡，或输入姓名和门牌。"))
     if codes.parse_isbn(text):
-        raise Refusal(_("书号 %(text)s 的书，这里还没有登记。") % params)
+        raise Refusal(_("书号为 %(text)s 的图书尚未入库。") % params)
     if codes.is_barcode(codes.normalize_code(text)):
-        raise Refusal(_("没有“%(text)s”这个条码或者卡号。请再扫一次。") % params)
+        raise Refusal(_("未找到条码或卡号“%(text)s”，请重新扫描。") % params)
     # Readers come from any community, so search the whole sub-district. This reveals nothing: without a full
     # name and address, only residents whom the viewer may see are kept.
     root = find_subdistrict()
@@ -110,7 +110,9 @@ def identify_reader(text: str, viewer: Viewer) -> Person:
         visible = gate.filter_visible(Person.objects.filter(pk__in=[person.pk for person in found]), viewer, "search")
         found = list(visible.filter(viewer.build_scope_filter("people.read"))) or (found if has_address else [])
     if len(found) > 1 and has_address:
-        raise Refusal(_("“%(text)s”不止一位。请把小区或者村的名字也写上。") % params)
+        raise Refusal(_("“%(text)s”对应多位居民，请补充小区或村名。") % params)
     if len(found) != 1:
-        raise Refusal(_("认不出“%(text)s”是谁。请写全名和门牌，像 王桂芳 3-201；还没登记的，请社工先登记。") % params)
+        raise Refusal(
+            _("未找到居民“%(text)s”。请输入全名和门牌，如 王桂芳 3-201；尚未建档的，请先由社工登记。") % params
+        )
     return found[0]

@@ -70,7 +70,7 @@ def parse_call_number(text: str) -> str:
         return letter
     written = re.sub(r"(?<=\d) +(?=[0-9A-Z])", "/", written, count=1).replace(" ", "")
     if len(written) > LONGEST or written[0] not in CLASSES or not _CALL_NUMBER.fullmatch(written):
-        said = gettext("看不出“%(text)s”是哪一类。请写中图法的字母或者索书号，像 I 或者 I247.5/12；也可以空着。")
+        said = gettext("无法识别分类“%(text)s”。请填写中图法类号或索书号，如 I 或 I247.5/12，也可留空。")
         raise Refusal(said % {"text": text[:LONGEST]})
     return written
 

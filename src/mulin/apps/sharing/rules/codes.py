@@ -34,7 +34,7 @@ def is_barcode(code: str) -> bool:
 def parse_barcode(text: str) -> str:
     """Validate and normalise an existing label's barcode; return an empty string if none is given."""
     code = normalize_code(text)
-    require(not code or is_barcode(code), _("条码要有 3 到 40 位，只能是字母和数字。"))
+    require(not code or is_barcode(code), _("条码应为 3 至 40 位字母或数字。"))
     return code
 
 
@@ -76,8 +76,8 @@ def require_valid_isbn(text: str) -> str:
     if found or not code or re.fullmatch(r"[A-Z]{0,2}\d{4,5}[·•・]\d{1,5}", code):
         return found
     if re.fullmatch(r"\d\.\d+E\+?\d+", code):
-        raise Refusal(_("表格软件把书号变成了“%(text)s”。请把这一列设成“文本”格式，重新填。") % {"text": code})
-    raise Refusal(_("书号“%(text)s”不对：位数或者最后一位对不上。请照书再看一遍，也可以空着。") % {"text": text[:40]})
+        raise Refusal(_("书号被表格软件转换成了“%(text)s”。请将该列设为“文本”格式后重新填写。") % {"text": code})
+    raise Refusal(_("书号“%(text)s”的位数或校验位有误。请对照图书核对，也可留空。") % {"text": text[:40]})
 
 
 def normalize_book_title(text: str) -> str:
@@ -107,5 +107,5 @@ def parse_publication_year(text: str) -> int | None:
     """
     written = convert_chinese_numerals(normalize_input(text))
     found = re.fullmatch(r"[\[(c]?(1[89]\d\d|20\d\d)(?:\d\d|\d{4}|\D.*)?", written, re.ASCII)
-    require(found or not written, _("看不出“%(text)s”是哪一年，请写成 2019 这样。") % {"text": text[:40]})
+    require(found or not written, _("无法识别年份“%(text)s”，请填写四位年份，如 2019。") % {"text": text[:40]})
     return int(found[1]) if found else None

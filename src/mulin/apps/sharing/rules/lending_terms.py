@@ -42,7 +42,7 @@ class LendingTerms:
         before_birthday = birth_date is not None and (today.month, today.day) < (birth_date.month, birth_date.day)
         if birth_year is None or today.year - birth_year - before_birthday >= self.least_age:
             return ""
-        return _("要满 %(age)s 岁才能借（%(why)s）。请家里的大人来借。") % {
+        return _("年满 %(age)s 岁方可借用（%(why)s），请由家长代借。") % {
             "age": self.least_age,
             "why": self.source_label,
         }
@@ -50,18 +50,16 @@ class LendingTerms:
     def describe_quantity_objection(self, borrowed_count: int) -> str:
         """Return why a borrower with `borrowed_count` items cannot have another, or an empty string."""
         if not self.most:
-            return _("这个只能在这里用，不外借（%(why)s）。") % {"why": self.source_label}
+            return _("仅限现场使用，不外借（%(why)s）。") % {"why": self.source_label}
         params = {"has": borrowed_count, "most": self.most, "why": self.source_label}
         return (
-            _("同一类已经有 %(has)s 件，一次最多 %(most)s 件（%(why)s）。") % params
-            if borrowed_count >= self.most
-            else ""
+            _("同类已借 %(has)s 件，每次限借 %(most)s 件（%(why)s）。") % params if borrowed_count >= self.most else ""
         )
 
     def describe_length_objection(self, days: int) -> str:
         """Return why a loan of this many days is too long, or an empty string."""
         params = {"days": self.days, "why": self.source_label}
-        return _("一次最多借 %(days)s 天（%(why)s）。") % params if days > self.days else ""
+        return _("每次最多借 %(days)s 天（%(why)s）。") % params if days > self.days else ""
 
     def compute_last_day(self, today: date) -> date:
         """Return the last day of a loan that starts today, counting today as its first."""
@@ -76,8 +74,8 @@ def select_lending_terms(rules: Iterable[Rule], kind: str) -> LendingTerms:
         default=None,
     )
     if rule is None:
-        return LendingTerms(*DEFAULT_TERMS[ItemKind(kind)], source_label=_("还没有另定，照通常的规矩"))
-    scope = _("这一样东西的规矩") if rule.item_id else _("这个借用点的规矩") if rule.station_id else _("全街道的规矩")
+        return LendingTerms(*DEFAULT_TERMS[ItemKind(kind)], source_label=_("默认规则"))
+    scope = _("单件物品规则") if rule.item_id else _("本借用点规则") if rule.station_id else _("通用规则")
     source_label = _("%(whose)s：%(source)s") % {"whose": scope, "source": rule.source}
     return LendingTerms(rule.most, rule.days, rule.renewals, rule.least_age, source_label)
 

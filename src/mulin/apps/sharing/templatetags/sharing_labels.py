@@ -12,7 +12,7 @@ register = template.Library()
 def copy_status(state: str, *, due_day: str, taken: object) -> str:
     """Say whether a copy is lent or reserved; otherwise name its state."""
     if due_day:
-        return _("借出去了，%(day)s到期") % {"day": due_day}
+        return _("已借出，%(day)s到期") % {"day": due_day}
     if taken:
-        return _("给人留着")
+        return _("已被预约")
     return state
