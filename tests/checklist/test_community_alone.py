@@ -97,7 +97,7 @@ def test_a_returned_matter_is_handed_outside_and_stays_open(secretary):
 def test_the_committee_cannot_return_a_matter(secretary):
     number = open_matter(Group.objects.get())
 
-    with pytest.raises(Refusal, match="请用“转外部门”"):
+    with pytest.raises(Refusal, match="请使用“转外部门”"):
         unit_actions.decline_matter(number=number, reason="办不了", by=get_secretary_viewer(), now=timezone.now())
 
 
@@ -113,7 +113,7 @@ def test_what_is_not_solved_comes_back_to_the_committee(secretary):
     )
 
     assert Matter.objects.get().holder.name == "稻香社区居委会"
-    assert "社区办不了的，请转外部门" in secretary.get(f"/desk/matter/{number}/").text
+    assert "社区无法办理的，请转外部门" in secretary.get(f"/desk/matter/{number}/").text
 
 
 def test_nobody_outside_is_said_to_have_been_told_of_a_late_matter(secretary):
@@ -138,7 +138,7 @@ def test_receipt_and_group_text_give_number_and_telephone_and_no_link(secretary)
 
     assert "88001234" in receipt
     assert "127.0.0.1" not in receipt
-    assert "扫一扫" not in receipt
+    assert "扫码" not in receipt
     assert post.endswith(f"电话：0571-88001234\n编号：{number}")
     assert picture["Content-Type"] == "image/png"
 
@@ -184,7 +184,7 @@ def test_a_deadline_rule_asks_only_when_the_community_is_reminded(secretary):
     press(secretary, form, tell_community="100", source="本地规定")
 
     rule = ResponseClass.objects.filter(code="ordinary").latest("pk")
-    assert "报给街道" not in form.text
+    assert "上报街道" not in form.text
     assert (rule.tell_community, rule.tell_office, rule.tell_leaders) == (100, 100, 100)
 
 

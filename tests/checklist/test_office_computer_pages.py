@@ -32,7 +32,7 @@ def test_a_chosen_disk_gets_a_backup_at_once_and_is_found_under_another_letter(s
     page = press(secretary, secretary.get("/desk/setup/backup/place/"), disk=str(disk))
     disk = disk.rename(tmp_path / "F")
 
-    assert "和数据在同一块硬盘上" in page.text
+    assert "与数据在同一块硬盘上" in page.text
     assert Job.objects.get().kind == "backup"
     assert status.read_backup_settings().sets_copy == tmp_path / "F/睦邻备份-DXA"
     assert "second_place" in list_ticks(secretary)
@@ -43,7 +43,7 @@ def test_a_chosen_disk_gets_a_backup_at_once_and_is_found_under_another_letter(s
     [
         ("{tmp}/没有", "找不到文件夹"),
         ("备份", "找不到文件夹"),
-        ("{tmp}/home", "睦邻自己的文件夹"),
+        ("{tmp}/home", "不能使用睦邻的数据文件夹"),
         ("{tmp}", "另一套睦邻的备份"),
     ],
 )
@@ -79,7 +79,7 @@ def test_another_computer_neither_sees_the_key_nor_chooses_a_folder(secretary, t
 def test_the_recovery_key_lets_a_locked_out_administrator_in_at_this_computer_only(secretary):
     typed = {"username": "zhoumin", "key": read_recovery_key(secretary)}
     browser = Client(headers={"host": "127.0.0.1:8000"})
-    assert "恢复密钥不对" in browser.post("/in/recover/", typed | {"key": "AAAA" * 6}).text
+    assert "恢复密钥不正确" in browser.post("/in/recover/", typed | {"key": "AAAA" * 6}).text
     browser.post("/in/recover/", typed, **ELSEWHERE)
     assert SecondFactor.objects.exists()
 
@@ -97,7 +97,7 @@ def test_sharing_names_its_risks_needs_a_tick_and_can_be_stopped(secretary, sett
     monkeypatch.setattr(one_process, "stop_server_soon", lambda: restarts.append(True))
     monkeypatch.setattr(sharing, "list_network_hosts", lambda: ["192.168.1.20"])
     form = secretary.get("/desk/setup/network/")
-    assert "传输的内容不加密" in form.text
+    assert "传输内容不加密" in form.text
     assert press(secretary, form).status_code == 422
 
     press(secretary, form, understood="on")

@@ -42,7 +42,7 @@ def press(client, answer, **typed):
 
 def save(client, step, **typed):
     preview = press(client, client.get(f"/desk/setup/{step}/"), **typed)
-    assert "还没有存" in preview.text
+    assert "尚未保存" in preview.text
     return press(client, preview)
 
 
@@ -60,7 +60,7 @@ def test_a_backup_from_before_the_residents_ticks_nothing(admin):
     press(admin, admin.get("/desk/setup/backup/"))
     Job.objects.filter(kind="backup").update(state="done", ended_at=timezone.now())
     assert list_ticks(admin) == []
-    assert "导入名单以后请再备份一次" in admin.get("/desk/setup/").text
+    assert "导入名单后请重新备份" in admin.get("/desk/setup/").text
     assert 'href="/desk/practices/">功能开关</a></p>' in admin.get("/desk/setup/").text
 
 
@@ -146,12 +146,12 @@ def test_a_doubtful_line_is_named_and_nothing_is_stored(admin):
 def test_communities_are_read_as_people_write_them(admin, line, stored):
     save(admin, "communities", lines=line)
     assert list(Place.objects.order_by("path").values_list("name", "kind", "code"))[1:] == stored
-    assert "都已经登记过了" in admin.post("/desk/setup/communities/", {"lines": line}).text
+    assert "所填内容均已登记" in admin.post("/desk/setup/communities/", {"lines": line}).text
 
 
 def test_lines_changed_after_the_preview_are_shown_again(admin):
     preview = press(admin, admin.get("/desk/setup/communities/"), lines="荷塘村")
-    assert "还没有存" in press(admin, preview, lines="柳园社区").text
+    assert "尚未保存" in press(admin, preview, lines="柳园社区").text
     assert Place.objects.count() == 1
 
 

@@ -14,7 +14,7 @@ from mulin.district.models import Alarm, Street, WitnessedCode
 from mulin.operations.upkeep.alerts import list_grave_problems
 from tests.district.mock_streets import TOKEN, digest, read_all
 
-ALERT = "有街道的历史记录和区里留存的不一致。"
+ALERT = "有街道的历史记录与区级留存的不一致。"
 FAULTY = {"at": "2026-01-03T03:00:00+08:00", "findings": 2}
 
 

@@ -74,7 +74,7 @@ def test_distances_pool_amounts_and_leave_out_another_version(start, office):
     care = next(one for one in office.get(PAGE).context["distances"] if one["title"] == "弱势关爱")
     assert [(cell.text, cell.note) for cell in care["total"]] == [
         ("40%", "20/50 · 重数后 60%"),
-        ("—", "没有可比的数"),
+        ("—", "无可比数据"),
         ("2 分钟", "13"),
     ]
     assert "丙街道" in care["lacking"]
@@ -91,7 +91,7 @@ def test_a_silent_street_is_stale_and_then_lacking_but_never_nought(start, offic
     silent.instead["status"] = 401
     read_all()
     assert total(office)[0] == 12
-    assert "只有旧数据" in office.get(PAGE).text
+    assert "数据截至其最近一次应答" in office.get(PAGE).text
     assert exported(office)[-1]["数据情况"].startswith("旧数据：甲街道")
     assert Street.objects.get(name="甲街道").answered_at == answered
     assert "已被街道作废" in office.get(f"{PAGE}streets/").text
@@ -101,7 +101,7 @@ def test_a_silent_street_is_stale_and_then_lacking_but_never_nought(start, offic
         rows = exported(later, "&span=1")
         assert [(row["受理"], row["在办"]) for row in rows] == [("", ""), ("5", "3"), ("5", "3")]
         assert rows[-1]["数据情况"].startswith("缺：甲街道")
-        assert "有街道一天以上没有应答。" in list_grave_problems(timezone.now())
+        assert "有街道超过一天未应答。" in list_grave_problems(timezone.now())
 
 
 def trickle(handler):
@@ -197,9 +197,9 @@ def test_a_street_is_listed_once_and_can_move_go_and_come_back(start, office):
     assert street.add() == row
     assert TOKEN not in row.token
     with serving(street) as second:
-        with pytest.raises(Refusal, match="已经接入了"):
+        with pytest.raises(Refusal, match="已接入"):
             actions.connect_street_server(address=second, token=TOKEN, **how)
-        with pytest.raises(Refusal, match="不是同一本"):
+        with pytest.raises(Refusal, match="台账与当前街道的不一致"):
             actions.change_street_server_url(street=row, address=other.address, **how)
         actions.change_street_server_url(street=row, address=f"{second}/desk/", **how)
         assert Street.objects.get().address == second
@@ -248,7 +248,7 @@ def test_an_ordinary_street_sees_none_of_it(office, settings):
     assert [office.get(PAGE + path).status_code for path in ("", "streets/", "methods/")] == [404] * 3
     settings.MULIN_DISTRICT = True
     assert PAGE in office.get("/desk/menu/").text
-    assert "还没有接入街道" in office.get(PAGE).text
+    assert "暂无接入的街道" in office.get(PAGE).text
 
 
 def test_the_overview_draws_each_streets_months_and_counts_those_that_answer(start, office):
@@ -259,6 +259,6 @@ def test_the_overview_draws_each_streets_months_and_counts_those_that_answer(sta
     answering.add()
     broken.add()
     page = office.get(PAGE)
-    assert "2 个街道，1 个有应答" in page.text
+    assert "共 2 个街道，1 个应答正常" in page.text
     drawn, unknown = (sparkline for _row, sparkline, _cells in page.context["rows"])
     assert ("<desc>0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 7</desc>" in drawn, unknown) == (True, "—")

@@ -54,5 +54,5 @@ def test_two_real_streets(tmp_path, settings, monkeypatch, capsys):
         read_all()
     assert list(Street.objects.order_by("pk").values_list("problem", flat=True)) == ["", "refused"]
     page = office.get("/desk/district/")
-    assert (page.context["total"][0].text, "只有旧数据" in page.text, Alarm.objects.count()) == (5, True, 0)
+    assert (page.context["total"][0].text, "数据截至其最近一次应答" in page.text, Alarm.objects.count()) == (5, True, 0)
     assert office.get("/desk/").status_code == 200

@@ -79,7 +79,7 @@ def part(folder: Path, name: str) -> Path:
 
 @pytest.mark.parametrize("name", ["data", "sealed", "files.jsonl"])
 @pytest.mark.parametrize(
-    ("harm", "sentence"), [(cut, "后面缺了"), (flip, "被改动过"), (Path.unlink, "少了")], ids=["cut", "flip", "gone"]
+    ("harm", "sentence"), [(cut, "文件不完整"), (flip, "已被改动"), (Path.unlink, "缺少")], ids=["cut", "flip", "gone"]
 )
 def test_a_harmed_part_is_named(
     made: creation.BackupResult, tmp_path: Path, name: str, harm: Callable[[Path], object], sentence: str
@@ -136,7 +136,7 @@ def test_a_manifest_that_was_touched_is_refused(made: creation.BackupResult, tmp
     for text in (whole.replace('"files":1', '"files":2'), whole[:-20], "[]", "", "null", '{"app":"mulin","format":1}'):
         assert text != whole
         path.write_text(text)
-        with pytest.raises(Unusable, match=r"清单被改动|不是睦邻") as error:
+        with pytest.raises(Unusable, match=r"清单已被改动|不是睦邻") as error:
             open_it(made.folder, tmp_path)
         both(error)
 
@@ -182,7 +182,7 @@ def test_keys_that_do_not_belong_to_the_set_are_refused(made: creation.BackupRes
     assert len(keys.keys) == found.manifest.counts["records_sealed"]
     restoring.fit(found, keys)
     for wrong, sentence in (
-        (replace(keys, first="0" * 64), "另一个街道"),
+        (replace(keys, first="0" * 64), "其他街道"),
         (replace(keys, sequence=keys.sequence - 1), "比备份旧"),
         (replace(keys, heads={"register": [1, ""]}), "比备份旧"),
     ):
@@ -198,7 +198,7 @@ def test_a_keys_file_that_is_cut_or_touched_is_refused(made: creation.BackupResu
         with pytest.raises(Unusable, match="密钥文件") as error:
             keys_of(made.keys, tmp_path)
         both(error)
-    with pytest.raises(Unusable, match="没有密钥文件"):
+    with pytest.raises(Unusable, match="找不到密钥文件"):
         keys_of(tmp_path / "nothing", tmp_path)
 
 
@@ -212,7 +212,7 @@ def test_sealed_sets_want_their_own_identity(made: creation.BackupResult, tmp_pa
     none.write_text("nothing")
     for identity, sentence in (
         (None, "--identity"),
-        (other, "打不开"),
+        (other, "无法解密"),
         (none, "没有 age 私钥"),
         (tmp_path, "没有 age"),
     ):
@@ -221,11 +221,11 @@ def test_sealed_sets_want_their_own_identity(made: creation.BackupResult, tmp_pa
         both(error)
     assert open_it(sealed, tmp_path, own).manifest.recipient == str(IDENTITY.to_public())
     keys = made.keys.parent / MADE[1].keys.name
-    with pytest.raises(Unusable, match="打不开"):
+    with pytest.raises(Unusable, match="无法解密"):
         keys_of(keys, tmp_path, pyrage.x25519.Identity.generate())
     assert len(keys_of(keys, tmp_path, IDENTITY).keys) == 2
     cut(keys)
-    with pytest.raises(Unusable, match=r"解不开|不完整"):
+    with pytest.raises(Unusable, match=r"无法解密|不完整"):
         keys_of(keys, tmp_path, IDENTITY)
 
 

@@ -145,7 +145,7 @@ def test_what_a_killed_backup_left_goes_and_is_never_taken_for_a_set(town: Town,
     unfinished.mkdir()
     assert shelf.list_complete_sets() == []
     assert status.find_latest_backup(shelf.root) is None
-    with pytest.raises(Unusable, match="没有做完"):
+    with pytest.raises(Unusable, match="备份未完成"):
         manifest.read_manifest(unfinished)
     creation.create_backup_set(shelf, RULE, now=timezone.now())
     assert not half.exists()
@@ -172,7 +172,7 @@ def test_one_backup_at_a_time(shelf: BackupFolder) -> None:
 
 def test_what_cannot_be_written_is_said(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("in the way")
-    with pytest.raises(Unusable, match="写不进去"), BackupFolder(tmp_path / "file").lock_folder():
+    with pytest.raises(Unusable, match="无法写入"), BackupFolder(tmp_path / "file").lock_folder():
         pytest.fail("written")
 
 

@@ -127,7 +127,7 @@ def without_room(here: Home, *words: str) -> None:
         [sys.executable, "-c", NO_ROOM, *words], env=here.env(), capture_output=True, text=True, check=False
     )
     assert done.returncode == 2, done.stdout + done.stderr
-    assert "磁盘满了" in done.stderr or "磁盘写不进去" in done.stderr, done.stderr
+    assert "磁盘已满，" in done.stderr or "磁盘已满或损坏" in done.stderr, done.stderr
     assert "Traceback" not in done.stderr
 
 

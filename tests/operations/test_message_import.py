@@ -73,7 +73,7 @@ def test_half_a_character_sends_back_its_row_only(tmp_path: Path, world: World, 
     outcome = run(path, world)
     assert outcome.new == 29
     [(_line, why, _cells)] = outcome.rejected
-    assert "有的字坏了" in why
+    assert "部分文字为乱码" in why
 
 
 def test_an_xlsx_comes_in(tmp_path: Path, world: World) -> None:
@@ -96,7 +96,7 @@ def test_three_broken_rows_of_many_are_named_and_the_rest_comes_in(tmp_path: Pat
     message_import.write_rejects_file(tmp_path / "back.csv", outcome)
     back = (tmp_path / "back.csv").read_text("utf-8-sig")
     assert "不是时间" in back
-    assert "没有说的话" in back
+    assert "诉求内容为空" in back
 
 
 @pytest.mark.soak
@@ -118,7 +118,7 @@ def test_every_fault_of_a_row_is_sent_back_by_column(tmp_path: Path, world: Worl
     outcome = run(written(tmp_path / "m.csv", given), world)
     [(line, why, _cells)] = outcome.rejected
     assert line == 3
-    assert re.findall("没有说的话|听到的时间不能在将来", why) == ["没有说的话", "听到的时间不能在将来"]
+    assert re.findall("诉求内容为空|不能晚于当前时间", why) == ["诉求内容为空", "不能晚于当前时间"]
     assert why.count("：") == 2
     message_import.write_rejects_file(tmp_path / "back.csv", outcome)
     assert why in (tmp_path / "back.csv").read_text("utf-8-sig")
@@ -135,7 +135,7 @@ def test_columns_can_be_named(tmp_path: Path, world: World) -> None:
     with pytest.raises(spreadsheet.BadTable, match="--map"):
         run(tmp_path / "m.csv", world)
     assert run(tmp_path / "m.csv", world, chosen={"words": "什么", "user": "谁"}).new == 1
-    with pytest.raises(spreadsheet.BadTable, match="没有叫"):
+    with pytest.raises(spreadsheet.BadTable, match="未找到“没有”列"):
         run(tmp_path / "m.csv", world, chosen={"words": "没有"})
 
 

@@ -163,10 +163,10 @@ def test_what_hinders_is_named_and_nothing_stays(source: Home, database: str, tm
     file = tmp_path / "mulin.sqlite3"
     file.write_bytes((source.folder / "mulin.sqlite3").read_bytes())
     told = Home(tmp_path).ask(f"FILE, TARGET = {str(file)!r}, {database!r}\n{FURNISHED}{HINDERED}").splitlines()
-    assert "有人在写原来的库" in told[0]
+    assert "原数据库有写入" in told[0]
     assert not list(tmp_path.glob("other/*"))
     assert "people_person" in told[1]
-    assert "收不下" in told[1]
+    assert "无法写入目标数据库" in told[1]
     assert not {name for name in listing(database) if name.startswith("street_w")}
 
 

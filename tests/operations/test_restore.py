@@ -168,7 +168,7 @@ def test_a_drill_restores_looks_and_writes_down_what_it_saw(
     data.write_bytes(data.read_bytes()[:-9])
     failed = restore_drill.run_restore_drill(shelf, now=now)
     assert not failed.good
-    assert "后面缺了" in " ".join(failed.wrong)
+    assert "文件不完整" in " ".join(failed.wrong)
     assert status.find_latest_restore_drill(shelf.root) == replace(failed, seconds=int(failed.seconds * 1000) / 1000)
     if connection.vendor == "postgresql":
         with connection.cursor() as cursor:

@@ -194,4 +194,4 @@ def test_a_schema_with_other_signs_is_refused(tmp_path: Path, database: str) -> 
     done = Home(tmp_path, replace_url_schema(database, 'a", public')).run("verify")
     assert done.returncode != 0
     assert "schema" in done.stderr
-    assert "only small letters" in done.stderr
+    assert "only a-z" in done.stderr

@@ -26,7 +26,7 @@ def copy_post(walk: Walk) -> str:
 
 def paste_the_list(worker: Client, _number: str, people: list[Person]) -> int:
     walk = Walk(worker)
-    walk.follow("群里有接龙就贴进来")
+    walk.follow("导入群接龙报名")
     lines = [f"{n}. {one.name} 3幢201 {one.phone}" for n, one in enumerate(people, 1)]
     walk.submit("下一步", text="\n".join(["#接龙", "手机课报名", *lines]))
     walk.submit("确认加入名单")
@@ -55,7 +55,7 @@ def test_from_announcing_to_the_posted_draw(take_sign_ups: Any, presses: int, ti
     announcing.follow("发布活动")
     when = {"day": str(to_local_date(at(5))), "starts": "9:00", "ends": "11:00", "spot": "二楼"}
     announcing.submit("发布活动", kind="course", title="手机课", places="20", **when)
-    assert "不用邻里卡" in copy_post(announcing)
+    assert "无需邻里卡" in copy_post(announcing)
     course = Activity.objects.get()
 
     taking = take_sign_ups(worker, course.number, people)
@@ -76,7 +76,7 @@ def test_from_announcing_to_the_posted_draw(take_sign_ups: Any, presses: int, ti
         winners = "\n".join(f"{people.index(row.person) + 1}. {row.who}" for row in won)
     else:
         winners = "、".join(sorted(row.code for row in won))
-    assert ("30 位报名，抽 20 个名额" in post, winners in post, len(won)) == (True, True, 20)
+    assert ("共 30 人报名，抽取 20 个名额" in post, winners in post, len(won)) == (True, True, 20)
     assert announcing.presses + taking + posting.presses == presses
 
     posting.follow("张贴抽签结果")

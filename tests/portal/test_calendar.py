@@ -44,7 +44,7 @@ def test_calendars_follow_what_is_called_and_what_is_cancelled(story: Story) -> 
     assert not events(body("/calendar.ics?place=BG/YX/"))
     month = timezone.localtime(story.start).strftime("%Y-%m")
     assert "桂花新村的车怎么停" in body(f"/calendar/?month={month}&place=BG/GH/")
-    assert "这个月还没有安排" in body("/calendar/?month=2001-02")
+    assert "本月暂无安排" in body("/calendar/?month=2001-02")
 
 
 @pytest.mark.parametrize("month", ["", "x", "0000-00", "99999-01", "2026-13"])

@@ -94,11 +94,11 @@ def test_poster_and_page_of_a_festival_say_which_part_needs_signing_up(world: Wo
         texts = (text_of(Client().get(f"{page}notice.pdf").content), Client().get(page).text)
         return ["".join(text.split()) for text in texts]
 
-    assert all("不用报名" in text for text in published())
+    assert all("无需报名" in text for text in published())
     banquet = Class(world.gh, kind="outing", parent=festival.row, seats=80, words=ActivityDescription("百家宴"))
-    assert all("“百家宴”要先报名：80个名额" in text and "不用报名" not in text for text in published())
+    assert all("“百家宴”需提前报名：共80个名额" in text and "无需报名" not in text for text in published())
     time_machine.move_to(at(2, 9))
     banquet.close()
-    assert all("报名已经截止" in text for text in published())
+    assert all("报名已截止" in text for text in published())
     dates.cancel_activity_occasion(order=1, why="下雨", **banquet.how(2))
-    assert all("不用报名" in text for text in published())
+    assert all("无需报名" in text for text in published())

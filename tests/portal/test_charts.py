@@ -28,11 +28,11 @@ def test_parts_lie_end_to_end_and_never_leave_the_drawing(values: list[int], mor
 
 
 def test_bars_carry_their_figures_and_names() -> None:
-    drawn = charts.render_bar_chart("今年收到的话", [("停车", 50), ("<b>", 100), ("其他", 0)], unit="句")
+    drawn = charts.render_bar_chart("今年收到的反映", [("停车", 50), ("<b>", 100), ("其他", 0)], unit="句")
     assert re.findall(r'class="chart__bar"[^>]*width="(\d+)"', drawn) == ["500", "1000", "0"]
     assert "50 句" in drawn
     assert "&lt;b&gt;" in drawn
-    assert "<caption>今年收到的话</caption>" in drawn
+    assert "<caption>今年收到的反映</caption>" in drawn
     assert "style=" not in drawn
 
 

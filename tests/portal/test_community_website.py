@@ -57,7 +57,7 @@ def a_talk(town: world.World, title: str = "晾衣绳放在哪里", ahead: timed
 def test_a_newcomer_reads_whom_to_ring_before_anything_else(town: world.World) -> None:
     a_talk(town)
     text = body("/community/GH/").partition("<main")[2]
-    assert 0 < text.index("tel:00000000011") < text.index("查我说的事") < text.index("晾衣绳放在哪里")
+    assert 0 < text.index("tel:00000000011") < text.index("查进度、作评价") < text.index("晾衣绳放在哪里")
     assert "方素琴，主任" in text
     assert "每天 8:30 到 17:30" in text
     assert "晾衣绳" not in body("/community/YX/")
@@ -136,7 +136,9 @@ def test_a_page_that_did_not_change_is_not_built_again(
 def test_everybody_finds_places_meetings_and_matters(town: world.World) -> None:
     number = a_talk(town)
     assert f"/meetings/{number}/" in body(f"/search/?q={quote('晾衣绳')}")
-    assert "没有找到" in body(f"/search/?q={quote('王桂芳')}"), "a neighbour is found by nobody who does not work there"
+    assert "未找到相关内容" in body(f"/search/?q={quote('王桂芳')}"), (
+        "a neighbour is found by nobody who does not work there"
+    )
     assert Client().get("/search/", {"q": number})["Location"] == f"/meetings/{number}/"
     assert "/desk/" not in body(f"/search/?q={quote('晾衣绳')}")
 

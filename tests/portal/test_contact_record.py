@@ -28,7 +28,7 @@ def ring(street: NewStreet, name: str, button: str) -> Page:
 def test_colleagues_learn_of_a_visit_but_not_its_words(street: NewStreet) -> None:
     saved = note_visit(street, "高立群", text="见到本人，女儿春节不回来")
 
-    assert "按您写的记为：高立群，见到了" in saved.text
+    assert "已根据内容记为：高立群，见到了" in saved.text
     assert [read_last_visit(street, "高立群", role) for role in ("worker", "secretary", "office")] == ["今天"] * 3
     record = open_record(street, "高立群", role="secretary").text
     assert "联系上了 · 王芳" in record
@@ -70,10 +70,10 @@ def test_the_words_of_a_visit_are_read_or_left_open(text: str, result: str) -> N
 
 
 def test_unclear_words_are_asked_about_and_a_chosen_result_needs_no_words(street: NewStreet) -> None:
-    assert "看不出见到本人没有" in note_visit(street, "贺敏", text="邻居说去女儿家了").text
+    assert "无法判断是否见到本人" in note_visit(street, "贺敏", text="邻居说去女儿家了").text
     assert read_last_visit(street, "贺敏") == "无走访记录"
 
-    assert "走访记为：贺敏，见到了" in note_visit(street, "贺敏", result="seen").text
+    assert "已记为走访：贺敏，见到了" in note_visit(street, "贺敏", result="seen").text
     assert read_last_visit(street, "贺敏") == "今天"
 
 

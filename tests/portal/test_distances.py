@@ -197,7 +197,7 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     assert [one.key for one in every if not 0 < again[one.key, "BG/"][0] < again[one.key, "BG/"][1]] == []
 
     good, n = again["answered", "BG/"]
-    assert f"{n} 件里有 {good} 件" in page()
+    assert f"{n} 件中有 {good} 件" in page()
     rows = page("answered/rows")
     assert (rows.count("：是"), rows.count("：不是")) == (good, n - good)
     for path in ("", *(f"{one.key}/" for one in every), "nearby/rows/"):
@@ -205,10 +205,10 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
             Client().get(f"/distances/{path}")
     assert Client().get("/distances/helped/rows/").status_code == 404
     wall = "".join(text_of(Client().get("/distances.pdf").content).split())
-    assert all(words in wall for words in (f"{n}件里有{good}件", "有6条当场答复", "有6条过了一天", "共1页"))
+    assert all(words in wall for words in (f"{n}件中有{good}件", "有6条当场答复", "有6条已超过一天", "共1页"))
     assert figures.find_quotable_figure("distance-answered").ask("BG/", MARCH, APRIL) == round(100 * good / n)
     quoted = LiveFigure("distance-answered", "BG/", "2026-03-01", "2026-03-31")
-    spoiler = "没有立成事项的话（百分之几，到上个月底）"
+    spoiler = "未列为事项的反映（百分比，截至上月底）"
     assert f"；{spoiler}：6；" in next(format_block_paragraphs(quoted))
     assert (spoiler, 6) in [(str(title), number) for title, number in compute_article_live_statistic(quoted).caveats]
     asked = {"place": "BG/", "since": quoted.since, "until": quoted.until}
@@ -217,16 +217,16 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     assert (spoiler, "6") in [(str(one.title), one.value) for one in list_statistics_with_caveats(card, APRIL)]
 
     shown = page("respect")
-    assert "80 位答了，50 位说“是”。另有 32 户抽到了，没有问到或者没有答。" in shown
-    assert "每 100 户有 29 户没有问到" in shown
-    assert "每100户有29户没有问到" in wall
+    assert "80 人作答，其中 50 人回答“是”。另有 32 户被抽中，但未访问到或未作答。" in shown
+    assert "每 100 户有 29 户未访问到" in shown
+    assert "每100户有29户未访问到" in wall
     for key, spoiler in (("answered", "solved"), ("helped", "visited"), ("nearby", "came")):
         assert f'href="/distances/{spoiler}/' in page(key)
     assert again["contact-asked", "BG/"] == (1, 2)
     assert again["contact", "BG/"][0] == 1, "one answer does not count for the neighbours"
     assert Client().get("/distances/contact/rows/?place=BG/GH/")["Location"] == "/distances/contact/?place=BG%2FGH%2F"
-    assert "50% 的回答是工作人员替本人记的。有 40 份是一小时里" in shown
-    assert "住了不到五年的人" in shown
+    assert "50% 的回答由工作人员代填。有 40 份在一小时内" in shown
+    assert "居住不满五年的居民" in shown
 
 
 def test_the_rows_tell_the_rounds_of_one_case_apart(probe) -> None:
@@ -237,7 +237,7 @@ def test_the_rows_tell_the_rounds_of_one_case_apart(probe) -> None:
         replace(indicator_definitions.find_indicator_definition("probe", 1), rows="threads", count=lambda _span: cases)
     )
     keep()
-    assert (page("probe/rows").count("：是<"), page("probe/rows").count("：不是（重新来过")) == (10, 1)
+    assert (page("probe/rows").count("：是<"), page("probe/rows").count("：不是（重新办理后")) == (10, 1)
 
 
 def test_a_year_without_a_survey_is_a_gap(probe, time_machine) -> None:
@@ -250,8 +250,8 @@ def test_a_year_without_a_survey_is_a_gap(probe, time_machine) -> None:
     time_machine.move_to(start_of_day(date(2028, 2, 2)))
     keep(date(2028, 1, 1))
     shown = page("probe")
-    assert "最近一年没有问" in shown
-    assert shown.count(">没有问<") == 2
+    assert "近一年未调查" in shown
+    assert shown.count(">未调查<") == 2
 
 
 def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World) -> None:
@@ -269,32 +269,32 @@ def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World)
         with pytest.raises(Refusal, match=words):
             action(**facts)
 
-    refused("不能改", lifecycle.add_survey_question, asked=Question("", "scale", "满意吗"), **how)
-    refused("不能改", lifecycle.remove_survey_question, question="q3", **how)
-    refused("不能改", editing.move_question_up, question="q3", **how)
-    refused("只能改日子", editing.update_survey_plan, plan=replace(plan, youngest=60), now=NOON, **how)
+    refused("不能修改", lifecycle.add_survey_question, asked=Question("", "scale", "满意吗"), **how)
+    refused("不能修改", lifecycle.remove_survey_question, question="q3", **how)
+    refused("不能修改", editing.move_question_up, question="q3", **how)
+    refused("只能修改日期", editing.update_survey_plan, plan=replace(plan, youngest=60), now=NOON, **how)
     refused("请先抽样", lifecycle.open_survey, now=NOON, **how)
-    refused("至少要抽 22 户", sampling.announce_sampling_method, seed="一", total=5, fixed=False, now=NOON, **how)
+    refused("至少为 22 户", sampling.announce_sampling_method, seed="一", total=5, fixed=False, now=NOON, **how)
     sampling.announce_sampling_method(seed="一", total=22, fixed=False, now=NOON, **how)
     refused("只能公布一次", sampling.announce_sampling_method, seed="二", total=22, fixed=False, now=NOON, **how)
     record_daily_checksum(to_local_date(NOON), now=later(days=1))
     sampling.draw_survey_sample(now=later(days=1), **how)
     lifecycle.open_survey(now=later(days=1), **how)
     texts = ["您觉得自己是这儿的人吗？", "是", "不是", "说不好"]
-    refused("不能改", editing.correct_question_typos, question="q1", texts=texts, now=later(days=2), **how)
+    refused("不能修改", editing.correct_question_typos, question="q1", texts=texts, now=later(days=2), **how)
     refused("不能再延长", editing.extend_survey_deadline, closes_on=date(2026, 5, 1), now=later(days=40), **how)
-    refused("一年问一次", yearly.prepare_yearly_survey, by=world.clerk, now=later(days=200))
+    refused("每年一次", yearly.prepare_yearly_survey, by=world.clerk, now=later(days=200))
     assert yearly.prepare_yearly_survey(by=world.clerk, now=later(days=300)) != survey
 
 
 def test_nothing_is_said_before_the_first_month_and_silence_is_no_share(world: World) -> None:
-    assert "还没有数过" in page()
+    assert "暂无数据。每月 1 日" in page()
     settle("BG/GH/", 20)
     nightly.queue_due_nightly_jobs(start_of_day(APRIL) + timedelta(hours=3))
     asked = jobs.enqueue_job(compute.JOB, by=SYSTEM, now=NOON, key=f"{compute.JOB}:2026-04-01")
     type(asked).objects.exclude(pk=asked.pk).delete()
     assert run_next_job(lambda: start_of_day(APRIL) + timedelta(hours=3)).state == "done"
-    assert "按时有了答复的事：没有人反映过要答复的事。" in page()
+    assert "按时答复的事项：暂无应答复的事项。" in page()
 
 
 def test_a_few_are_not_told_nor_given_away_by_a_difference(world: World, probe) -> None:
@@ -326,7 +326,7 @@ def test_places_stand_by_the_map_and_differ_only_beyond_chance(world: World, pro
     keep()
     shown = page("probe")
     assert shown.index("银杏里社区") < shown.index("桂花新村社区")
-    assert (shown.count("高一些"), shown.count("低一些")) == (1, 0)
+    assert (shown.count("明显较高"), shown.count("明显较低")) == (1, 0)
 
 
 def test_what_was_kept_stays_and_a_correction_stands_beside_it(world: World, probe, capsys) -> None:
@@ -340,16 +340,16 @@ def test_what_was_kept_stays_and_a_correction_stands_beside_it(world: World, pro
     people.grant_erasure_request(request=request, by=SYSTEM, now=later(days=31))
     probe({"BG/GH/": (10, 19)})
     assert verifying.run_register_verification() == 0
-    assert "2026-03 BG/GH/:试：记下的是 10/20，重数是 10/19；那以后有人依法删除" in capsys.readouterr().out
+    assert "2026-03 BG/GH/:试：保存值为 10/20，重新统计为 10/19；此后有人依法删除" in capsys.readouterr().out
     keep(days=3)
     keep(days=4)
     assert set(Measured.objects.values_list("turn", flat=True)) == {0, 1}
-    assert all(words in page() for words in ("每百有 50。", "4月4日重数是 53%", "依法删除"))
+    assert all(words in page() for words in ("每百有 50。", "4月4日重新统计为 53%", "依法删除"))
     with pytest.raises(DatabaseError), transaction.atomic():
         Measured.objects.update(good=20)
     appendonly.remove_append_only_triggers()
     Measured.objects.filter(key="probe", turn=0).update(good=20)
-    assert "2026-03 记下的四个距离和台账对不上" in [one.what for one in checks.run_integrity_checks()]
+    assert "2026-03 保存的四个距离与台账不一致" in [one.what for one in checks.run_integrity_checks()]
 
 
 def test_borrowers_who_were_forgotten_are_no_correction(world: World) -> None:
@@ -373,7 +373,7 @@ def test_a_changed_definition_holds_from_the_next_month_and_is_never_joined(worl
     time_machine.move_to(start_of_day(date(2026, 6, 2)))
     keep(date(2026, 5, 1))
     assert "30/30。" in page()
-    assert "以下是另一种数法（第 1 版）" in page("probe")
+    assert "以下采用第 1 版统计方法" in page("probe")
 
 
 def test_after_an_upgrade_a_figure_is_neither_shown_nor_recounted_under_the_new_definition(world: World, probe) -> None:
@@ -383,9 +383,9 @@ def test_after_an_upgrade_a_figure_is_neither_shown_nor_recounted_under_the_new_
 
     detail = page("probe")
 
-    assert "统计方法改了，还没有按新方法统计过。" in page()
+    assert "统计方法已调整，暂无新数据。" in page()
     assert "10/20。" not in page() + detail
-    assert detail.index("以下是另一种数法（第 1 版）") < detail.index("10 / 20")
+    assert detail.index("以下采用第 1 版统计方法") < detail.index("10 / 20")
     assert not list(compute.list_indicators_changed_by_recount(start_of_day(APRIL) + timedelta(days=2)))
 
 
@@ -400,9 +400,9 @@ def test_last_year_is_compared_unless_the_place_was_split_and_the_paper_tells_it
     probe({"BG/GH/": (80, 100), "BG/YX/": (45, 50), "BG/XQ/": (5, 50)}, chance=True)
     time_machine.move_to(start_of_day(date(2027, 4, 2)))
     keep(date(2027, 3, 1))
-    assert "2026年3月是 20%。现在高了，不是碰巧。" in page(place="BG/GH/")
-    assert "两个数不能比" in page(place="BG/YX/")
-    assert "去年没有可以比的数" in page(place="BG/XQ/")
+    assert "2026年3月为 20%。本期明显上升。" in page(place="BG/GH/")
+    assert "两期数据不可比" in page(place="BG/YX/")
+    assert "去年无可比数据" in page(place="BG/XQ/")
     spans = [
         news.NewsPeriod("BG/", start_of_day(date(2027, month, 1)), start_of_day(date(2027, month + 1, 1)))
         for month in (4, 5)

@@ -33,7 +33,7 @@ def test_the_url_map_names_these_pages(code: int, view: object) -> None:
 def test_missing_page(client: Client) -> None:
     answer = client.get("/there-is-no-such-page/")
     assert answer.status_code == 404
-    assert "没有找到这一页" in answer.content.decode()
+    assert "页面不存在" in answer.content.decode()
 
 
 def test_too_much_is_413_and_nonsense_400(rf: RequestFactory) -> None:
@@ -53,8 +53,8 @@ def test_our_own_fault_asks_nothing_of_the_database(rf: RequestFactory, django_a
         answer = errors.handle_server_error(request)
     page = answer.content.decode()
     assert answer.status_code == 500
-    assert "不是您的错" in page
-    assert "一句也没丢" in page
+    assert "抱歉，系统出错了" in page
+    assert "之前提交的内容不受影响" in page
     assert 'data-size="xl"' in page
     assert "tel:" in page
 

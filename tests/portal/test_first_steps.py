@@ -84,7 +84,7 @@ def test_the_step_is_a_link_for_who_may_take_it() -> None:
 
 def test_others_are_told_who_takes_it_and_a_search_is_no_empty_page() -> None:
     client = arrive("passer-by")
-    assert "第一步由社区书记、街道办来做。" in client.get("/meetings/").content.decode()
+    assert "请先由社区书记、街道办完成设置或登记。" in client.get("/meetings/").content.decode()
     assert "data-purpose" not in client.get("/matters/?q=灯").content.decode()
 
 

@@ -20,7 +20,7 @@ def test_mistake_is_told_beside_the_field_and_in_the_summary() -> None:
         r'<input[^>]*name="door"[^>]*aria-invalid="true"[^>]*aria-describedby="id_door_helptext id_door_error"', page
     )
     assert 'id="id_door_error"' in page
-    assert "这里还没有填" in page
+    assert "请填写此项" in page
     assert "&lt;i&gt;楼道灯&lt;/i&gt;</textarea>" in page
 
 
@@ -34,7 +34,7 @@ def test_group_of_choices_is_one_question_and_its_link_leads_to_the_first() -> N
 
 def test_what_may_be_left_out_says_so() -> None:
     page = str(SampleForm().as_div())
-    assert re.search(r'for="id_phone">电话 <span class="field__optional">可不填', page)
+    assert re.search(r'for="id_phone">电话 <span class="field__optional">选填', page)
     assert 'for="id_door">门牌</label>' in page
     assert "note--error" not in page
 

@@ -88,9 +88,9 @@ def test_a_new_grid_takes_buildings_and_doors_from_others(town: Town) -> None:
 @pytest.mark.parametrize(
     ("sent", "said"),
     [
-        ({"name": "第一网格"}, "已经有“第1网格”"),
-        ({"name": "新网格", "doors": "9-909"}, "找不到这些门牌：9-909"),
-        ({"name": "新网格", "worker": "login:nobody"}, "请从列出的里面选一样"),
+        ({"name": "第一网格"}, "已有“第1网格”"),
+        ({"name": "新网格", "doors": "9-909"}, "未找到以下门牌：9-909"),
+        ({"name": "新网格", "worker": "login:nobody"}, "请从列表中选择一项"),
     ],
 )
 def test_a_grid_that_cannot_be_is_refused(town: Town, sent: dict[str, str], said: str) -> None:
@@ -104,7 +104,7 @@ def test_an_edit_does_not_overwrite_a_newer_one_and_a_worker_cannot_edit(town: T
     sent = {**town.secretary.get(f"{url}?do=edit").context["form"].initial, "do": "edit"}
     assert town.bai.post(url, sent).status_code == 404
     assert town.secretary.post(url, {**sent, "name": "南片网格"}).status_code == 302
-    assert "有人改过这个网格" in town.secretary.post(url, {**sent, "name": "北片网格"}).text
+    assert "该网格已被他人修改" in town.secretary.post(url, {**sent, "name": "北片网格"}).text
     assert GridMap().get_grid_name(town.roll["jiang"].place_path) == "南片网格"
     town.secretary.post(url, {"do": "remove"})
     assert GridMap().get_grid_name(town.roll["jiang"].place_path) == "第1网格"  # which names the compound
@@ -242,7 +242,7 @@ def test_a_grids_places_are_worded_without_doors(town: Town) -> None:
     ]
     assert (
         describe_grid_area([town.roll["wu"].place, *buildings])
-        == "桂花新村 8幢至10幢、12幢、13幢；桂花北院 2幢的一部分"
+        == "桂花新村 8幢至10幢、12幢、13幢；桂花北院 2幢（部分）"
     )
 
 

@@ -33,7 +33,7 @@ def test_a_pasted_list_is_shown_first_and_asks_only_about_namesakes(street: NewS
     street.add_members("贺敏")
 
     preview = street.open_branch().follow("添加成员").submit(text="1. 钱美芳 第一党小组\n2. 王建国\n3. 林晓舟\n4. 贺敏")
-    assert all(words in preview.text for words in ("3幢302", "档案中没有，只记姓名", "已是成员，跳过", "添加 3 人"))
+    assert all(words in preview.text for words in ("3幢302", "无居民档案，仅登记姓名", "已是成员，跳过", "添加 3 人"))
     assert preview.send().status == 422
 
     page = preview.submit(**preview.choose("王建国 · 3幢402"))
@@ -54,7 +54,7 @@ def test_an_uploaded_roll_adds_only_its_party_members(street: NewStreet) -> None
 def test_a_residents_import_offers_membership_and_can_be_undone(street: NewStreet) -> None:
     table = "姓名,门牌,政治面貌\n贺敏,3幢102,中共党员\n周新民,3幢501,党员\n郑晓东,3幢502,民盟盟员\n"
     question = street.open("/desk/import/people/").send(file=SimpleUploadedFile("居民.csv", table.encode()))
-    assert "“政治面貌”里有 2 位党员，添加为哪个党支部的成员？" in question.text
+    assert "“政治面貌”中有 2 名党员，添加到哪个党支部？" in question.text
 
     finished = finish_import(question.send(do="check", **question.choose("第二党支部")))
     assert list_member_names(street) == ["贺敏", "周新民"]
@@ -78,7 +78,7 @@ def test_a_membership_is_ended_with_a_date_restored_and_deleted(street: NewStree
     branch.open(edit_url).submit(ends_on="")
     assert list_member_names(street) == ["贺敏", "高立群"]
 
-    branch.open(edit_url).follow("添加错了，删除").submit()
+    branch.open(edit_url).follow("删除误添加的成员").submit()
     assert street.branch.memberships.count() == 1
 
 
@@ -140,7 +140,7 @@ def test_a_choirs_leader_counts_towards_the_quorum_and_is_not_named(street: NewS
 
     room = record.open("room/").submit("/sheet/", sheet="贺敏\n高立群").submit("/open/")
 
-    assert " 够法定人数" in room.text
+    assert " 符合法定人数" in room.text
     assert "贺敏" not in street.open(record.url.removeprefix("/desk"), "").text
 
 

@@ -100,12 +100,12 @@ def test_a_draw_gives_codes_and_no_names_and_stands_before_the_notice(world: Wor
     assert draw.splitlines()[:3] == [
         "【桂花新村社区 · 抽签结果】",
         "手机课",
-        "3 位报名，抽 2 个名额。请对一对报名条上的号。",
+        "共 3 人报名，抽取 2 个名额。请核对您报名条上的报名号。",
     ]
     assert all(code in draw for code in signed)
     assert not [person.name for person in people if person.name in draw + notice]
     assert (notice.count("09:00–11:00"), "时间：\n每次 09:00–11:00\n" in notice) == (1, True)
-    assert "后面还有 2 次\n地点：二楼\n报名：报名已经截止。" in notice
+    assert "之后还有 2 次\n地点：二楼\n报名：报名已截止。" in notice
 
 
 def test_a_cancelled_activity_invites_nobody(world: World) -> None:
@@ -113,7 +113,7 @@ def test_a_cancelled_activity_invites_nobody(world: World) -> None:
     assert "报名：2 个名额" in read_posts(course.number)[0]
     dates.cancel_activity_occasion(order=1, why="老师病了", **course.how())
     (text,) = read_posts(course.number)
-    assert "这个活动不办了。" in text
+    assert "本活动已取消。" in text
     assert "报名" not in text
 
 

@@ -107,7 +107,7 @@ def test_a_unit_that_was_dissolved_is_given_nothing_more(town: world.World, cler
     assert "自来水营业所" not in body(clerk.get(LIST))
     assert clerk.post(f"{LIST}{town.water.uuid}/", {"name": "水厂"}).status_code == 404
     again = clerk.post(f"{LIST}{town.water.uuid}/end/", follow=True)
-    assert "已经撤销了" in body(again)
+    assert " 已撤销。" in body(again)
 
 
 def test_a_worker_changes_nothing(town: world.World, worker: Client) -> None:

@@ -73,7 +73,7 @@ def words(address: str, name: str) -> str:
 def test_completed_by_the_unit_is_not_shown_as_solved(world: World) -> None:
     complete(world)
     assert find("/", "solved") == []
-    assert "0 解决了 0 没有解决 1 等着评 0 在办 0 晚了" in words("/", "tally")
+    assert "0 已解决 0 未解决 1 待评价 0 在办 0 已逾期" in words("/", "tally")
 
 
 def test_words_and_photos_stand_there_only_while_she_agrees(world: World) -> None:
@@ -89,7 +89,7 @@ def test_words_and_photos_stand_there_only_while_she_agrees(world: World) -> Non
     intake.set_voice_publication_consent(
         number=slip.voice.thread.number, public=True, by=holder_of(slip), now=later(hours=5)
     )
-    assert shown() == (True, ["以前", "现在"])
+    assert shown() == (True, ["办理前", "办理后"])
     intake.set_voice_publication_consent(
         number=slip.voice.thread.number, public=False, by=holder_of(slip), now=later(hours=6)
     )
@@ -112,8 +112,8 @@ def test_a_matter_with_consent_comes_before_newer_ones(world: World) -> None:
 def test_not_solved_counts_the_moment_she_says_it_and_until_it_is_solved(world: World) -> None:
     slip = complete(world)
     judge(slip, solved=False, now=later(hours=4))
-    assert "最近三十天：0 件解决了，1 件没有解决，0 件没有人评。" in words("/", "tally")
-    assert "0 解决了 1 没有解决 0 等着评 1 在办" in words("/community/GH/", "tally")
+    assert "近 30 天：已解决 0 件，未解决 1 件，未评价 0 件。" in words("/", "tally")
+    assert "0 已解决 1 未解决 0 待评价 1 在办" in words("/community/GH/", "tally")
     assert count_recent_matter_ratings("BG/YX/", now=later(days=1))["unsolved"] == 0
     assert [count_recent_matter_ratings("", now=later(days=days))["unsolved"] for days in (30, 31)] == [1, 0]
 
@@ -136,7 +136,7 @@ def test_each_figure_leads_to_as_many_rows(world: World, monkeypatch: pytest.Mon
 
 def test_empty_parts_are_left_out(world: World) -> None:
     page = lxml.html.fromstring(Client().get("/").text)
-    assert page.xpath("//main//h2/text()") == ["您住在哪里"]
+    assert page.xpath("//main//h2/text()") == ["您所在的社区"]
     assert page.find_class("hero__act")[0].get("href") == "/say/"
     assert len(page.find_class("way")) == 4
     assert world.gh.name in page.text_content()
@@ -161,7 +161,7 @@ def test_staff_replace_the_drawing_by_a_photo_and_take_it_away(world: World) -> 
     assert Client().get(f"/photo/{kept.uuid}/").status_code == 200
     assert hero("/").startswith("插画")
     assert hero("/community/YX/").startswith("插画")
-    assert "换了首页的照片" in Client().get("/register/").text
+    assert "已更换首页照片" in Client().get("/register/").text
 
     for _press in range(2):
         assert secretary.post("/desk/face/GH/photo/", {"do": "remove"}).status_code == 302

@@ -41,12 +41,12 @@ def test_questionnaires_are_typed_in_until_somebody_closes_the_survey(world: Wor
     survey = surveys.drawn(world, 6)
     first, second = surveys.codes(survey)[:2]
     how = {"number": survey.thread.number, "filled": FilledForm("60-74", {"q1": [1]}), "now": later(days=15)}
-    for door, by, words in (("web", ANONYMOUS, "已经收齐了"), ("phone", world.clerk, "纸质表")):
+    for door, by, words in (("web", ANONYMOUS, "本问卷已结束"), ("phone", world.clerk, "纸质表")):
         with pytest.raises(Refusal, match=words):
             answers.record_survey_answer(code=first, door=door, by=by, **how)
     assert answers.record_survey_answer(code=first, door="paper", by=world.clerk, **how)
     office = signed_in("office-1", "office", world.street)
-    assert "纸质问卷都收齐、录入了吗" in office.get(f"/desk/survey/{survey.thread.number}/", {"do": "close"}).text
+    assert "纸质问卷是否已全部收齐并录入" in office.get(f"/desk/survey/{survey.thread.number}/", {"do": "close"}).text
     lifecycle.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=15))
     with pytest.raises(Refusal):
         answers.record_survey_answer(code=second, door="paper", by=world.clerk, **how)

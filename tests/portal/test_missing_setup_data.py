@@ -73,7 +73,7 @@ def test_staff_pages_of_a_new_street_state_no_default(world: World) -> None:
     assert "2000年" not in office.get("/desk/rules/").text + office.get("/desk/rules/danger/").text
     assert "待上会" not in office.get("/office/").text
     month = office.get("/office/month/2020-01/").text
-    assert ("0 只表示没有登记" in month, "召开会议0次" in month) == (True, False)
+    assert ("0 仅表示未登记" in month, "召开会议0次" in month) == (True, False)
     assert "data-purpose" in office.get("/desk/matters/?state=running").text
     assert "data-purpose" not in office.get("/desk/matters/?state=late").text
 

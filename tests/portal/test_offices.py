@@ -42,7 +42,7 @@ def test_an_office_is_given_once_ended_and_given_again(town: world.World, secret
     office = Office.objects.get(person=person)
     end = f"/desk/offices/{office.uuid}/end/"
     assert "只能结束" in secretary.post(end, {"mistaken": "1"}).text
-    assert "要在开始之后" in secretary.post(end, {"on": "2020-01-01"}).text
+    assert "须晚于开始日期" in secretary.post(end, {"on": "2020-01-01"}).text
     secretary.post(end, {"on": "2023-05-01"})
     assert Office.objects.get(person=person).ends_on == date(2023, 5, 1)
     assert secretary.post(address(), {**TERM, "starts_on": "2023-05-01"}).status_code == 302

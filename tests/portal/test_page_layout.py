@@ -101,7 +101,7 @@ def test_marks_follow_the_language(language: str, mark: str, listed: str) -> Non
 def test_from_a_page_for_everybody_the_way_back_to_ones_work(
     client: Client, name: str, role: str | None, desk: str
 ) -> None:
-    back = f'<a href="{desk}">到工作台</a>'
+    back = f'<a href="{desk}">进入工作台</a>'
     place = world.build().gh
     assert back in signed_in(name, role, place).get("/matters/").content.decode()
-    assert "到工作台" not in client.get("/matters/").content.decode()
+    assert "进入工作台" not in client.get("/matters/").content.decode()

@@ -174,7 +174,7 @@ def test_a_title_must_fit_the_recorded_sex(world: World, worker: Client, sex: st
 def test_everybody_on_a_shared_line_is_signed_up_by_name(world: World, worker: Client) -> None:
     course = Class(world.gh, seats=20)
     preview = Preview(worker, paste_url(course), "1. 高明 马兰\n2. 李四、王五\n3. 赵六和何秀英")
-    chosen = {"who0": preview.find_option("who0", "都加入：高明、马兰"), "who2": preview.find_option("who2", "居民")}
+    chosen = {"who0": preview.find_option("who0", "全部加入：高明、马兰"), "who2": preview.find_option("who2", "居民")}
     assert preview.send(rest_as_guests="on", **chosen).status_code == 302
     assert list_names(course) == ["高明", "马兰", "李四", "王五", "何秀英", "赵六"]
     assert [row.who for row in course.row.sign_ups.order_by("pk") if not row.person.guest] == ["高明", "何秀英"]
@@ -217,7 +217,7 @@ def test_who_adds_a_line_to_excuse_herself_can_be_taken_off(world: World, worker
 
 def test_a_second_list_in_the_paste_is_a_question(world: World, worker: Client) -> None:
     preview = Preview(worker, paste_url(Class(world.gh)), "手机课\n1. 高明\n\n书法课\n1. 何秀英")
-    assert "序号从这里重新开始" in preview.form.text_content()
+    assert "序号从此处重新开始" in preview.form.text_content()
     assert preview.send(rest_as_guests="on").status_code == 422
 
 
@@ -231,7 +231,7 @@ def test_helpers_beyond_those_wanted_are_named_and_the_others_stay(world: World,
     course = Class(world.gh, helpers=2)
     answer = Preview(worker, f"/desk/activities/{course.number}/1/paste/", "1. 高明\n2. 马兰\n3. 何秀英").send()
     assert list_names(course) == ["高明", "马兰"]
-    assert "何秀英：这一场的帮手已经够了" in answer.content.decode()
+    assert "何秀英：该场次志愿者已招满" in answer.content.decode()
 
 
 def test_another_communitys_worker_gets_no_page(world: World) -> None:
@@ -286,6 +286,6 @@ def test_only_ticked_messages_are_stored_with_speaker_time_and_screenshot(world:
     assert not Sealed.objects.filter(text__contains="早上好").exists()
 
     again = Preview(worker, "/desk/say/chat/", text, community=world.gh.path)
-    assert f"登记过：{rows[0].thread.number}" in again.form.text_content()
+    assert f"已登记：{rows[0].thread.number}" in again.form.text_content()
     again.send(take1="on", person1=again.find_option("person1", "何秀英"))
     assert Voice.objects.latest("pk").speaker.name == "何秀英"

@@ -108,8 +108,8 @@ def test_a_secretary_switches_her_own_community_only(town: world.World) -> None:
     for _press in range(2):
         assert client.post("/desk/practices/?practice=care", {"do": "off"}).status_code == 302
     assert Entry.objects.filter(verb="practices.off").count() == 1
-    assert "“结对帮扶”在这里没有启用" in client.get("/desk/care/").text
-    assert "没有启用" not in sign_in_as("worker", town.yx).get("/desk/care/").text
+    assert "“结对帮扶”未启用" in client.get("/desk/care/").text
+    assert "”未启用" not in sign_in_as("worker", town.yx).get("/desk/care/").text
     assert "停用了功能：结对帮扶" in Client().get("/register/").text
 
 

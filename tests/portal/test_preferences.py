@@ -59,8 +59,8 @@ def test_the_browser_decides_until_she_chooses(client: Client, asked: str, chose
 def test_a_cached_page_is_not_served_in_another_language(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(fragment_cache, "SECONDS", 60)
     cache.clear()
-    assert "Follow and assess them" in Client().get("/", headers={"Accept-Language": "en"}).text
-    assert "查我说的事" in Client().get("/").text
+    assert "Track and rate" in Client().get("/", headers={"Accept-Language": "en"}).text
+    assert "查进度、作评价" in Client().get("/").text
     cache.clear()
 
 

@@ -64,15 +64,15 @@ def meeting(world: World, title: str) -> str:
 def test_her_first_page_knows_where_she_lives(world: World) -> None:
     meeting(world, "停车怎么停")
     hers = read(by_card(world.wang), "home")
-    assert hers.index("食堂几点开") < hers.index("谁看过我的资料") < hers.index("停车怎么停")
-    assert "您住在哪里" not in hers
-    assert "您住在哪里" in read(Client(), "home")
+    assert hers.index("食堂营业时间") < hers.index("谁看过我的资料") < hers.index("停车怎么停")
+    assert "您所在的社区" not in hers
+    assert "您所在的社区" in read(Client(), "home")
     assert "停车怎么停" not in read(by_card(person(world, "邻村的", community="YX")), "home")
 
 
 def test_the_foot_offers_the_way_in_only_to_who_is_outside(world: World) -> None:
     assert ">登录</a>" in read(Client(), "home")
-    assert ">我的登录</a>" in read(by_card(world.wang), "home")
+    assert ">我的账号</a>" in read(by_card(world.wang), "home")
 
 
 def test_hours_and_papers_stand_on_one_page_hers_first(world: World) -> None:
@@ -82,7 +82,7 @@ def test_hours_and_papers_stand_on_one_page_hers_first(world: World) -> None:
     for path, papers in (("BG/GH/", "身份证"), ("BG/GH/", "身份证"), ("BG/YX/", "户口簿")):
         Errand.objects.create(facility=facility("service", "窗口", 4, place_path=path), name="办居住证", papers=papers)
     hours = read(Client(), "nearby:everyday", need="canteen", community="YX")
-    assert hours.index("10:45") < hours.index("现在开着") < hours.index("桂花食堂")
+    assert hours.index("10:45") < hours.index("开放中") < hours.index("桂花食堂")
     assert "关了的食堂" not in hours
     listed = read(by_card(world.wang), "nearby:everyday")
     assert listed.count("身份证") == 1
@@ -97,10 +97,10 @@ def test_she_reads_her_helper_and_he_what_became_of_his_visit(world: World, monk
     her = by_card(world.wang)
     assert "李志强" in read(her, "care:near")
     assert "李志强" not in read(Client(), "care:near", community="GH")
-    assert "我去过的" not in read(her, "care:mine")
+    assert "我的走访" not in read(her, "care:mine")
     his = read(by_card(world.li), "care:mine")
     assert visit.minutes > 0
-    assert his.index("我去过的") < his.index("等第三个人核实") < his.index("社工还要去问")
+    assert his.index("我的走访") < his.index("等第三个人核实") < his.index("社工会尽快了解")
 
 
 def test_a_follower_is_told_through_a_merge_until_she_stops(world: World) -> None:
@@ -113,7 +113,7 @@ def test_a_follower_is_told_through_a_merge_until_she_stops(world: World) -> Non
     matter_merging.merge_matters(number=second, into=first, reason="同一盏", by=world.worker, now=NOON)
     unit_actions.make_commitment(number=first, what="换灯泡", due=to_local_date(later(days=2)), by=world.unit, now=NOON)
     assert news(world.wang).count("换灯泡") == 1
-    assert "三楼的灯" in read(her, "notifications:mine").partition("告诉过您的")[0]
+    assert "三楼的灯" in read(her, "notifications:mine").partition("我的通知")[0]
     assert "桂花新村社区</span>" in read(Client(), "voice:matters")
     her.post(reverse("voice:thread", args=[first]), {"do": "unfollow"})
     assert not Follow.objects.exists()

@@ -118,8 +118,8 @@ def test_a_diary_entry_shows_only_to_its_author(town: Street, worker: Client) ->
     note(town.three, "楼道里碰到", days_ago=3).people.add(wang)
     mine, theirs = (browser.get(f"/desk/people/{wang.uuid}/").text for browser in (worker, colleague))
     assert mine.index("女儿春节不回来") < mine.index("楼道里碰到")
-    assert "只有您自己看得到" in mine
-    assert not [text for text in ("女儿春节", "楼道里碰到", "只有您自己") if text in theirs]
+    assert "仅自己可见" in mine
+    assert not [text for text in ("女儿春节", "楼道里碰到", "仅自己可见") if text in theirs]
 
 
 def test_the_visit_of_an_earlier_versions_note_counts_only_for_its_author(town: Street, worker: Client) -> None:

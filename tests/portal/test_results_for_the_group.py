@@ -67,7 +67,7 @@ def test_another_person_or_a_change_of_mind_is_asked_about(world: World, tao: Pe
 def test_a_remark_does_not_become_a_companions_name(world: World, worker: Client) -> None:
     course = Class(world.gh, seats=20)
     preview = Preview(worker, paste_url(course), "10一102 陶根发 楼道长 2人")
-    assert "“楼道长”当作备注或昵称。" in preview.form.text_content()
+    assert "“楼道长”已视为备注或昵称。" in preview.form.text_content()
     preview.send()
     assert list_names(course) == ["陶根发", "陶根发的同行人1"]
 
@@ -93,9 +93,9 @@ def test_the_draw_names_lines_as_they_were_written(world: World, worker: Client)
 
     labels = {"何秀英": "1. 何阿姨", "高明": "2. 高明", "马兰 9-909": "3. 马兰", world.wang.name: f"报名号 {code}"}
     results = read_results(course, worker)
-    assert results["抽中的"] == sorted(labels[row.who] for row in course.standing("in"))
-    assert results["候补，按先后"] == [labels[row.who] for row in course.standing("waiting")]
-    assert (len(results["抽中的"]), len(results["候补，按先后"])) == (2, 2)
+    assert results["中签"] == sorted(labels[row.who] for row in course.standing("in"))
+    assert results["候补名单（按顺序）"] == [labels[row.who] for row in course.standing("waiting")]
+    assert (len(results["中签"]), len(results["候补名单（按顺序）"])) == (2, 2)
 
     for outsider in (Client(), signed_in("yx-worker", "worker", world.yx)):
         public = "".join(read_posts(course.number, outsider))
@@ -118,8 +118,8 @@ def test_who_left_after_the_draw_gives_way_to_the_next(world: World, worker: Cli
     time_machine.move_to(at(2, 10))
 
     results = read_results(course, signed_in("gh-colleague", "worker", world.gh))
-    assert "抽中的" not in results
-    assert results["轮到了，请给社区回个话"] == ["2. 李四" if winner.who == "马兰" else "1. 马兰"]
+    assert "中签" not in results
+    assert results["已轮到递补，请答复社区"] == ["2. 李四" if winner.who == "马兰" else "1. 马兰"]
 
 
 def test_an_erased_name_leaves_the_line_that_it_shared(world: World, worker: Client) -> None:
@@ -148,7 +148,7 @@ def test_an_answer_goes_back_to_the_group_but_not_on_the_web(world: World, worke
     lines = reply.splitlines()
     assert lines[:2] == ["【桂花新村社区 · 答复】", "回复 @何阿姨"]
     assert lines[2].endswith("09:12 在群里说：“医保什么时候交”")
-    assert lines[3] == "社区的答复：十二月底以前"
+    assert lines[3] == "社区答复：十二月底以前"
 
     for outsider in (Client(), signed_in("yx-worker", "worker", world.yx)):
         (public,) = read_posts(number, outsider)

@@ -86,7 +86,7 @@ def test_matters_voices_and_people_with_the_words_marked(town: world.World, work
     assert f"/desk/voice/{voice.thread.number}/" in page
     assert "<mark>𠮷</mark>" in look(worker, "𠮷")
     assert "<mark>桂</mark>" in look(worker, "桂")
-    assert look(worker, "没人说过").count("没有找到") == 1
+    assert look(worker, "没人说过").count("未找到相关内容") == 1
     assert "<mark>" not in look(worker, "<script>")
 
 
@@ -112,7 +112,7 @@ def test_nobody_finds_what_she_may_not_see(town: world.World, worker: Client) ->
     open_one(town, say(town, "戊辰"), "戊辰井盖")
     elsewhere = signed_in("yx-worker", "worker", town.yx)
     missing = results(look(elsewhere, "壬申无此话"))
-    assert missing.count("没有找到") == 1
+    assert missing.count("未找到相关内容") == 1
     for words in ("丁卯", "丁卯年的", town.wang.name):
         page = look(elsewhere, words)
         assert voice.thread.number not in page
@@ -226,7 +226,7 @@ def test_a_matter_is_found_as_people_ask(town: world.World, worker: Client, type
         page = look(visitor, typed)
         assert number in page
         assert "<mark>" in page
-        assert ("下面是按“电梯 加装”找到的" in page) is (typed == "电梯加装")
+        assert ("以下是“电梯 加装”的搜索结果" in page) is (typed == "电梯加装")
 
 
 @pytest.mark.parametrize("typed", ["桂花新村物业", "桂花物业", "桂花新村物业有限公司"])

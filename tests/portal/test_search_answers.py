@@ -90,7 +90,7 @@ def test_an_errand_is_found_by_its_everyday_names() -> None:
         "租房子要开证明": ["居住情况证明"],
         "小孩上学报名": ["适龄儿童入学登记"],
         "低保申请": ["最低生活保障申请"],
-        "身份证丢了": ["可以问这里"],
+        "身份证丢了": ["咨询方式"],
     }
     assert {question: list_headings(ask(question)) for question in expected} == expected
 

@@ -108,7 +108,7 @@ def test_the_call_back_goes_past_a_worker_who_may_not_make_it(world: World, bar:
     worker = sign_in(world, WORKER)
     assert 'name="solved"' not in worker.get(f"/desk/judge/{number}/").text
     assert list_assignees("voice.judgement", WORKER) == []
-    assert "您经手过" in worker.get("/desk/calls/").text
+    assert "您曾经办" in worker.get("/desk/calls/").text
 
     assert list_assignees("voice.judgement") == [SECRETARY]
     assert list_own_kinds(SECRETARY) == ["voice.judgement"]
@@ -232,7 +232,7 @@ def test_an_absence_ended_early_gives_the_tasks_back(world: World) -> None:
 def test_tasks_pass_a_stand_in_who_is_away_herself(world: World, second_stand_in: str, expected: str) -> None:
     open_unassigned_matter(world)
     record_absence(world, COLLEAGUE, second_stand_in, (3, 4))
-    assert "其间也请假" in record_absence(world, WORKER, COLLEAGUE, (3, 9)).text
+    assert "在此期间也有请假" in record_absence(world, WORKER, COLLEAGUE, (3, 9)).text
     assert list_assignees("voice.assign") == [expected]
 
 
@@ -252,10 +252,10 @@ def test_standing_in_for_the_secretary_grants_no_permission(world: World) -> Non
 @pytest.mark.parametrize(
     ("stand_in", "days", "message"),
     [
-        (COLLEAGUE, (20, 19), "不能早于第一天"),
-        (COLLEAGUE, (1, 2), "已经过去了"),
-        (WORKER, (20, 21), "是同一位"),
-        ("yx-worker", (20, 21), "没有职权"),
+        (COLLEAGUE, (20, 19), "不能早于开始日期"),
+        (COLLEAGUE, (1, 2), "所选日期已过"),
+        (WORKER, (20, 21), "不能是同一人"),
+        ("yx-worker", (20, 21), "没有权限"),
         (SECRETARY, (9, 12), "3月3日到3月9日已经由gh-colleague代岗"),
         (COLLEAGUE, (3, 9), "已安排代岗"),
     ],

@@ -102,7 +102,7 @@ def test_a_task_names_who_worked_on_it_until_a_colleague_takes_it() -> None:
     name = other.post("/desk/tasks/", {"take": task, "back": "today"}).wsgi_request.viewer.name
     assert f"</i>{name}</span>" in worker.get("/desk/").text
     worker.post("/desk/tasks/", {"leave": task})
-    assert "不能认领" in caller.post("/desk/tasks/", {"take": task}, follow=True).text
+    assert "无法认领" in caller.post("/desk/tasks/", {"take": task}, follow=True).text
     assert hand() == Assignee(name, taken=True)
     worker.post("/desk/tasks/", {"take": task})
     assert hand() == Assignee(world.worker.name, taken=True, mine=True)

@@ -54,7 +54,7 @@ def test_nothing_stays_nothing() -> None:
         (date(2026, 11, 27), "还有 3 天"),
         (date(2026, 11, 25), "还有 1 天"),
         (date(2026, 11, 24), "今天到期"),
-        (date(2026, 11, 22), "晚了 2 天"),
+        (date(2026, 11, 22), "逾期 2 天"),
         (datetime(2026, 11, 24, 15, 59, tzinfo=UTC), "今天到期"),
         (datetime(2026, 11, 24, 16, 0, tzinfo=UTC), "还有 1 天"),
     ],
@@ -114,7 +114,7 @@ def test_heading_ends_its_line_at_a_comma() -> None:
     assert tags.phrases("水管漏，<b>") == ('<span class="phrase">水管漏，</span><span class="phrase">&lt;b&gt;</span>')
     assert tags.phrases("没有逗号") == "没有逗号"
     assert tags.phrases("") == ""
-    whole = "三号楼装电梯，大家商量着办！好不好？"
+    whole = "三号楼加装电梯协商！好不好？"
     assert re.sub("<[^>]+>", "", tags.phrases(whole)) == whole
     assert (
         Template("{% filter phrases %}{{ x }}，乙{% endfilter %}").render(Context({"x": "<甲>"})).count("&lt;甲&gt;")

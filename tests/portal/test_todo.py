@@ -42,6 +42,20 @@ def read_figures(browser: Client) -> dict[str, int]:
     return {figure.label: figure.number for figure in browser.get("/desk/").context["figures"]}
 
 
+def test_menu_numbers_count_what_awaits_the_viewer(world: World, worker: Client) -> None:
+    colleague = signed_in("gh-worker-2", "worker", world.gh)
+    office = signed_in("office-1", "office", world.street)
+    heard(world)
+    heard(world)
+    claimed = colleague.get("/desk/").context["rows"][0][0].first
+
+    colleague.post("/desk/tasks/", {"take": claimed.token})
+
+    counts = [client.get("/desk/menu/counts/").json().get("voice:pile", 0) for client in (colleague, worker, office)]
+    assert counts == [2, 1, 0]
+    assert (claimed.task.kind.name, 2) in read_rows(office)
+
+
 def test_each_number_links_to_as_many_rows(world: World, time_machine: Any) -> None:
     late, promised, done, _waiting = (heard(world).voice.thread.number for _ in range(4))
     for number in (late, promised, done):
@@ -88,7 +102,7 @@ def test_claiming_a_pile_leaves_a_colleague_what_she_has(world: World, worker: C
     other.post("/desk/tasks/", {"take": f"voice.waiting {numbers[0]}"})
     one.post("/desk/tasks/", {"do": "take", "id": [f"voice.waiting {number}" for number in numbers[1:]]})
     assert read_rows(one, "?view=mine") == [("voice.waiting", 2)]
-    assert "不能认领" in worker.post("/desk/tasks/", {"pile": "voice.waiting"}, follow=True).text
+    assert "无法认领" in worker.post("/desk/tasks/", {"pile": "voice.waiting"}, follow=True).text
     assert read_rows(other, "?view=mine") == [("voice.waiting", 1)]
 
 
@@ -129,7 +143,7 @@ def test_an_urgent_row_leads_to_the_helper_and_to_the_result(world: World) -> No
     colleague = signed_in("gh-colleague", "worker", world.gh)
     links = lxml.html.fromstring(colleague.get("/desk/").text).xpath("//tr[@class='is-urgent']//a[@class='button']")
     helper, result = (colleague.get(link.get("href")).text for link in links)
-    assert [link.text for link in links] == ["联系人", "填结果"]
+    assert [link.text for link in links] == ["联系人", "登记结果"]
     assert "李志强" in lxml.html.fromstring(helper).get_element_by_id("contacts").text_content()
     assert "保存结果" in result
 

@@ -47,7 +47,7 @@ def clean() -> bool:
 def test_hours_leave_the_wrong_card_and_wait_for_approval_anew(world: World, other: Person) -> None:
     row = claims.approve_help(row=confirmed(world), by=world.colleague, now=later(hours=30))
     card = Holder.objects.get(person=world.li).account
-    with pytest.raises(Refusal, match="另一位同事"):
+    with pytest.raises(Refusal, match="其他同事"):
         claims.correct_help_people(row=row, helper=other, recipient=world.wang, by=world.colleague, now=later(hours=31))
     row = claims.correct_help_people(row=row, helper=other, recipient=world.wang, by=world.worker, now=later(hours=31))
     assert (row.state, row.minutes, build_card_statement(card).balance) == ("given", 0, 0)
@@ -75,7 +75,7 @@ def test_a_seat_at_a_meeting(world: World, other: Person) -> None:
     there = meetings.sign_in_attendee(number=number, person=world.li, by=SYSTEM, now=later(hours=1))
     clerk = signed_in("gh-worker", "secretary", world.gh)
     address = f"/desk/meetings/{number}/seat/{seat.uuid}/who/"
-    assert "已经签到" in clerk.post(address, {"who": "李志强"}).content.decode()
+    assert "已签到" in clerk.post(address, {"who": "李志强"}).content.decode()
     assert clerk.post(address, {"who": "王桂芳", "who_is": str(other.uuid)}).status_code == 302
     assert {one.person for one in Attendance.objects.all()} == {other, there.person}
     assert noted() == [{"what": "seat", "was": str(world.wang.uuid), "now": str(other.uuid)}]

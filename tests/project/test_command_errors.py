@@ -78,8 +78,8 @@ def test_a_stray_argument_is_quoted_without_its_password(capsys: pytest.CaptureF
     ("fault", "status", "words"),
     [
         (KeyError("hush"), 1, "KeyError, project/cli.py"),
-        (PermissionError(13, "Permission denied", "/list.csv"), 2, "/list.csv 用不了：没有权限"),
-        (OSError(28, "full"), 2, "磁盘满了"),
+        (PermissionError(13, "Permission denied", "/list.csv"), 2, "无法使用 /list.csv：没有权限"),
+        (OSError(28, "full"), 2, "磁盘已满"),
         (KeyboardInterrupt(), 130, "停下了"),
     ],
 )
@@ -110,7 +110,7 @@ def test_a_place_that_cannot_be_written_is_named_before_django_starts(command: l
     bare = {name: value for name, value in os.environ.items() if name != "DJANGO_SETTINGS_MODULE"}
     words = [sys.executable, "-m", "mulin", *command, str(tmp_path / "file" / "below")]
     done = subprocess.run(words, env=bare, cwd=tmp_path, capture_output=True, text=True, check=False)
-    assert (done.returncode, "那里不是文件夹" in done.stderr) == (2, True)
+    assert (done.returncode, "该路径不是文件夹" in done.stderr) == (2, True)
 
 
 def test_a_closed_pipe_ends_the_command_quietly(tmp_path: Path) -> None:

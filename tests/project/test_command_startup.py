@@ -21,11 +21,11 @@ REAL = {"MULIN_MODE": "production", "MULIN_SECRET_KEY": "k7Q-" * 16, "MULIN_HOST
     [
         ("serve", REAL | {"MULIN_SECRET_KEY": ""}, "没有设 MULIN_SECRET_KEY"),
         ("check", REAL | {"MULIN_SECRET_KEY": ""}, "没有设 MULIN_SECRET_KEY"),
-        ("serve", REAL | {"MULIN_HOSTS": ""}, "没有写明网址"),
+        ("serve", REAL | {"MULIN_HOSTS": ""}, "未设置网址"),
         ("verify", REAL | {"MULIN_MODE": "real"}, "demo、production"),
         ("verify", REAL, "mulin migrate"),
         ("serve", REAL, "mulin migrate"),
-        ("verify", REAL | {"MULIN_HOME": "/proc/nowhere"}, "数据文件夹用不了"),
+        ("verify", REAL | {"MULIN_HOME": "/proc/nowhere"}, "数据文件夹无法使用"),
     ],
 )
 def test_it_says_what_is_missing(tmp_path: Path, command: str, extra: dict[str, str], said: str) -> None:

@@ -69,11 +69,11 @@ def start_manual_backup(request: Request) -> HttpResponse:
         context["unreadable"] = str(why)
 
     action = Action(
-        _("现在备份"),
+        _("立即备份"),
         partial(_queue_backup, request.viewer),
         IdempotentForm,
         intro="checklist/backup.html",
-        note=_("备份在后台做，大家可以照常用。"),
+        note=_("备份在后台进行，不影响正常使用。"),
         success="",
     )
     return serve_action(request, build_checklist_page_context("", **context), action)
@@ -82,10 +82,10 @@ def start_manual_backup(request: Request) -> HttpResponse:
 class SecondPlaceForm(IdempotentForm):
     """A form for one of the attached disks, or a typed folder."""
 
-    disk = forms.ChoiceField(label=gettext_lazy("选一个盘"), widget=forms.RadioSelect, required=False)
+    disk = forms.ChoiceField(label=gettext_lazy("选择磁盘"), widget=forms.RadioSelect, required=False)
     folder = forms.CharField(
-        label=gettext_lazy("或者输入文件夹"),
-        help_text=gettext_lazy("插上 U 盘以后刷新这一页，就能直接选。"),
+        label=gettext_lazy("或输入文件夹路径"),
+        help_text=gettext_lazy("插入 U 盘后刷新页面，即可直接选择。"),
         max_length=200,
         required=False,
     )
@@ -104,24 +104,24 @@ def choose_second_place(request: Request) -> HttpResponse:
     """Choose where each backup is copied, and make a first copy at once."""
     street = _get_operated_street_or_404(request.viewer)
     if not is_at_office_computer(request) or os.environ.get(status.COPY_VARIABLE):
-        return render(request, "checklist/on_server.html", {"title": _("备份的第二个位置"), "topic": "place"})
+        return render(request, "checklist/on_server.html", {"title": _("第二备份位置"), "topic": "place"})
 
     def save_second_place(form: SecondPlaceForm) -> str:
         typed = form.cleaned_data["folder"] or form.cleaned_data.get("disk")
         if not typed:
-            raise Refusal(_("请选一个盘，或者输入文件夹。"))
+            raise Refusal(_("请选择磁盘或输入文件夹路径。"))
 
         folder = second_place.create_second_place(typed, street.code)
         if folder.stat().st_dev == settings.HOME.stat().st_dev:
-            messages.warning(request, _("这个文件夹和数据在同一块硬盘上，硬盘坏了会一起丢失。建议改用 U 盘。"))
+            messages.warning(request, _("该文件夹与数据在同一块硬盘上，硬盘损坏时会同时丢失，建议改用 U 盘。"))
         return _queue_backup(request.viewer, form)
 
     action = Action(
-        _("备份的第二个位置"),
+        _("第二备份位置"),
         save_second_place,
         partial(SecondPlaceForm, disks=operating_system.list_other_disks()),
-        note=_("每天的备份都会复制过去，U 盘请一直插着。盘里有居民资料，请像档案一样保管。"),
-        button=_("保存并马上备份"),
+        note=_("每天的备份都会复制到该位置，请勿拔出 U 盘。盘内含居民资料，请妥善保管。"),
+        button=_("保存并立即备份"),
         success="",
     )
     return serve_action(request, build_checklist_page_context(), action)
@@ -131,14 +131,16 @@ class KeptKeyForm(forms.Form):
     """A form for the end of the recovery key, which shows that she has it."""
 
     ending = forms.CharField(
-        label=gettext_lazy("照纸上输入最后 4 位"), max_length=40, widget=forms.TextInput(attrs={"autocomplete": "off"})
+        label=gettext_lazy("请输入纸上所记密钥的最后 4 位"),
+        max_length=40,
+        widget=forms.TextInput(attrs={"autocomplete": "off"}),
     )
 
     def clean_ending(self) -> str:
         """Require the key's last group."""
         typed = canon.normalize_typed_code(self.cleaned_data["ending"])
         if typed[-recovery_key.GROUP :] != recovery_key.derive_recovery_key(settings.SECRET_KEY)[-recovery_key.GROUP :]:
-            raise forms.ValidationError(_("和恢复密钥的最后 4 位不一样，请核对纸上抄的。"))
+            raise forms.ValidationError(_("与恢复密钥的最后 4 位不一致，请核对。"))
         return typed
 
 
@@ -150,7 +152,7 @@ def keep_recovery_key(request: Request) -> HttpResponse:
     form = KeptKeyForm(request.POST or None)
     if form.is_valid():
         choices.update_backup_choices(settings.HOME, kept_key=fingerprint_secret_key(settings.SECRET_KEY))
-        messages.success(request, _("已记下。请把恢复密钥和 U 盘分开保管。"))
+        messages.success(request, _("已确认。请将恢复密钥与 U 盘分开保管。"))
         return redirect("checklist:steps")
 
     key = recovery_key.derive_recovery_key(settings.SECRET_KEY) if is_at_office_computer(request) else ""

@@ -21,7 +21,7 @@ from mulin.operations.desktop import sharing
 class SharingForm(forms.Form):
     """A form that confirms the risks of sharing."""
 
-    understood = forms.BooleanField(label=gettext_lazy("办公室的网络不对居民和访客开放，以上风险我已了解"))
+    understood = forms.BooleanField(label=gettext_lazy("办公网络不对居民和访客开放，我已了解上述风险"))
 
 
 @declare_page_access(verb="system.run", post=True)
@@ -29,7 +29,7 @@ def share_with_other_computers(request: Request) -> HttpResponse:
     """Start or stop sharing; the server then starts again."""
     if not request.viewer.can("system.run", get_managed_street_or_404(request.viewer).path):
         raise Http404
-    title = _("让办公室的其他电脑也能用")
+    title = _("局域网共享")
     if not (settings.MULIN_DESKTOP and is_at_office_computer(request)):
         return render(request, "checklist/on_server.html", {"title": title, "topic": "network"})
 
@@ -46,7 +46,7 @@ def share_with_other_computers(request: Request) -> HttpResponse:
         forms.Form if is_shared else SharingForm,
         intro="checklist/network.html",
         button=_("停止共享") if is_shared else _("开始共享"),
-        success=_("已保存。睦邻正在重新启动，请等半分钟再操作。"),
+        success=_("已保存。睦邻正在重启，请等待约半分钟。"),
     )
     addresses = [f"http://{host}:{request.get_port()}/" for host in sharing.list_network_hosts()] if is_shared else []
     return serve_action(request, build_checklist_page_context(is_shared=is_shared, addresses=addresses), action)

@@ -59,5 +59,5 @@ def show_form_preview_if_unseen(
 
 def redirect_to_communities_step(request: Request) -> HttpResponse:
     """Redirect to the checklist step that adds communities, which the other steps depend on."""
-    messages.warning(request, _("这一步要用到社区和村，请先填写它们。"))
+    messages.warning(request, _("请先填写社区和村，再进行这一步。"))
     return redirect("checklist:communities")

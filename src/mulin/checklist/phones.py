@@ -50,9 +50,9 @@ def edit_duty_phones(request: Request) -> HttpResponse:
         _("值班电话"),
         partial(_save_duty_phone_numbers, places, request.viewer),
         partial(PhonesForm, places=places),
-        note=_("这些电话是公开的，请写上班时间有人接的。办事处和居（村）委会没有另写电话的，也用这一个。"),
+        note=_("电话将对外公开，请确保工作时间有人接听。未单独填写电话的办事处和居（村）委会也使用该号码。"),
         button=_("保存"),
-        success=_("已保存，一分钟内所有页面都会换上。"),
+        success=_("已保存，一分钟内生效。"),
         edits=True,
     )
     return serve_action(request, build_checklist_page_context(), action)

@@ -75,5 +75,5 @@ def choose_landing_page(login: Login) -> str:
 def find_checklist_link(viewer: Viewer) -> Link | None:
     """Return the link back to the checklist for an administrator who is still setting up."""
     if may_manage_street(viewer) and is_setup_in_progress():
-        return Link(_("回到开通清单"), reverse("checklist:steps"))
+        return Link(_("返回开通清单"), reverse("checklist:steps"))
     return None

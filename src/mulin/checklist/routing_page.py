@@ -46,10 +46,10 @@ class RoutingForm(PreviewedForm):
                     self._places[name] = place, firms
                     self.fields[name] = forms.ChoiceField(
                         label=_format_place_label(place, home, table),
-                        choices=[(COMMITTEE, _("没有物业")), *((key, one.title) for key, one in firms.items())],
+                        choices=[(COMMITTEE, _("无物业")), *((key, one.title) for key, one in firms.items())],
                         initial=str(firm.uuid) if firm else COMMITTEE,
                     )
-        handlers = [(FIRM, _("小区的物业")), (COMMITTEE, _("居（村）委会"))]
+        handlers = [(FIRM, _("小区物业")), (COMMITTEE, _("居（村）委会"))]
         handlers += [(key, unit.title) for key, unit in table.street_units.items()]
         self._categories = {f"category_{code}": code for code in categories.get_current_category_names()}
         for name, code in self._categories.items():
@@ -90,7 +90,7 @@ def edit_default_report_routing(request: Request) -> HttpResponse:
     if not table.homes:
         return redirect_to_communities_step(request)
     if list_places_missing_unit(street, table.homes):
-        messages.warning(request, _("分工要用到办事处和每个社区的居（村）委会，请先登记它们。"))
+        messages.warning(request, _("请先登记办事处和各社区的居（村）委会，再设置分工。"))
         return redirect("checklist:units")
     subject = build_checklist_page_context("checklist/routing_facts.html")
 
@@ -111,7 +111,7 @@ def edit_default_report_routing(request: Request) -> HttpResponse:
         preview_or_save_routing_rules,
         partial(RoutingForm, table=table),
         fields="checklist/routing_fields.html",
-        note=_("从今天起按它推荐承办单位，受理时还可以另选。已经派单的事项不变。"),
+        note=_("即日起按此分工推荐承办单位，受理时可另选。已派单的事项不受影响。"),
         button=_("预览"),
         success="",
         edits=True,
@@ -130,7 +130,7 @@ def _build_report_routing_preview(
             taken: dict[Group, list[str]] = defaultdict(list)
             for (where, category), unit in sorted(planned.items(), key=lambda route: not route[0][1]):
                 if where == place:
-                    taken[unit].append(categories.get_category_name(category) if category else _("其余的事"))
+                    taken[unit].append(categories.get_category_name(category) if category else _("其他事项"))
             label = home.title if place == home else f"{home.title} · {place.title}"
             rows += [[label, unit.title, _("、").join(names)] for unit, names in taken.items()]
             if (
@@ -142,9 +142,9 @@ def _build_report_routing_preview(
     notes = []
     if without:
         notes.append(
-            _("这些小区没有物业，本该物业办的事归居（村）委会：%(names)s。") % {"names": format_place_names(without)}
+            _("以下小区无物业，物业类事项由居（村）委会承办：%(names)s。") % {"names": format_place_names(without)}
         )
     if table.own:
-        said = _("分工表里另有 %(n)s 条是单独定的，都留着；同一件事有几条的，按离得最近的地方那一条。")
+        said = _("另有 %(n)s 条单独设置的分工，均予保留。多条同时适用时，以范围最小的为准。")
         notes.append(said % {"n": len(table.own)})
-    return PreviewTable(_("会这样分工"), [_("适用范围"), _("承办单位"), _("类别")], rows, notes)
+    return PreviewTable(_("分工预览"), [_("适用范围"), _("承办单位"), _("类别")], rows, notes)

@@ -83,7 +83,7 @@ def _build_communities_setup_step(homes: list[Place]) -> SetupStep:
     return SetupStep(
         "communities",
         _("社区和村"),
-        _("居民、工作人员和每一条诉求都属于一个社区或村，所以先写它们。"),
+        _("居民、工作人员和诉求都归属于社区或村，请先填写。"),
         Link(_("填写社区和村"), reverse("checklist:communities")),
         done=bool(homes),
         found=format_place_names(homes),
@@ -101,19 +101,19 @@ def _build_staff_setup_step(homes: list[Place], viewer: Viewer, today: date) -> 
     has_colleague = any(login.has_usable_password() and login.pk not in administrators for login in logins)
     link = Link(_("填写工作人员"), reverse("checklist:staff"))
     lacking = _describe_places_lacking_setup(
-        _("还没有自己的工作人员：%(names)s"), (one for one in homes if one.pk not in staffed)
+        _("尚无工作人员：%(names)s"), (one for one in homes if one.pk not in staffed)
     )
     if waiting and viewer.can_somewhere("access.manage"):
         link = Link(_("打印初始密码"), reverse("access:slips"))
-        lacking = _("还没有初始密码的：%(n)s 位") % {"n": waiting}
+        lacking = _("尚未发放初始密码：%(n)s 人") % {"n": waiting}
     return SetupStep(
         "staff",
         _("工作人员"),
-        _("每人用自己的账号。登记诉求的人不能给这一条做回访，所以除了您，至少还要一位。"),
+        _("每人一个账号。诉求的登记人不能回访该诉求，因此除您之外至少还需一人。"),
         link,
         # A second account is required: whoever records a report may not make its follow-up call.
         done=has_colleague or len(logins) - waiting > 1,
-        found=_("能登记诉求的：%(n)s 位") % {"n": len(logins)} if logins else "",
+        found=_("可登记诉求：%(n)s 人") % {"n": len(logins)} if logins else "",
         lacking=lacking if logins else "",
     )
 
@@ -127,11 +127,11 @@ def _build_residents_setup_step(homes: list[Place], viewer: Viewer) -> SetupStep
     return SetupStep(
         "residents",
         _("居民名单"),
-        _("传上手头现成的名单，小区、楼栋和门牌照住址一起建好，存之前先给您看。以后登记诉求，写门牌就能找到人。"),
+        _("上传现有名单，系统按住址自动生成小区、楼栋和门牌，导入前可预览。"),
         _build_link_or_role_offer(_("导入居民名单"), "imports:people", "people.edit", viewer),
         done=bool(people),
         found=_("居民 %(people)s，楼栋（组）%(buildings)s，门牌 %(doors)s") % figures if people else "",
-        lacking=_describe_places_lacking_setup(_("还没有居民：%(names)s"), empty) if people else "",
+        lacking=_describe_places_lacking_setup(_("尚无居民：%(names)s"), empty) if people else "",
     )
 
 
@@ -150,11 +150,11 @@ def _build_units_setup_step(street: Place, homes: list[Place]) -> SetupStep:
     return SetupStep(
         "units",
         _("承办单位"),
-        _("事项只能派给登记过的单位。居（村）委会自动登记，请再添上物业和有关单位。"),
+        _("事项只能派给已登记的单位。居（村）委会自动登记，请补充物业及其他单位。"),
         Link(_("填写承办单位"), reverse("checklist:units")),
         done=bool(homes) and not without,
-        found=_("可以派单的：%(n)s 家") % {"n": count} if count else "",
-        lacking=_describe_places_lacking_setup(_("还没有办事处或居（村）委会：%(names)s"), without) if count else "",
+        found=_("可派单单位：%(n)s 家") % {"n": count} if count else "",
+        lacking=_describe_places_lacking_setup(_("尚无办事处或居（村）委会：%(names)s"), without) if count else "",
     )
 
 
@@ -165,11 +165,11 @@ def _build_report_routing_setup_step(homes: list[Place], today: date) -> SetupSt
     return SetupStep(
         "routes",
         _("派单分工"),
-        _("写好哪类事归谁，受理时就会推荐承办单位，比如路灯归小区物业。"),
-        Link(_("查看常用分工"), reverse("checklist:routes")),
+        _("设置各类事项的承办单位，受理时自动推荐，如路灯由小区物业承办。"),
+        Link(_("查看默认分工"), reverse("checklist:routes")),
         done=bool(homes) and not without,
-        found=_("生效的分工：%(n)s 条") % {"n": len(paths)} if paths else "",
-        lacking=_describe_places_lacking_setup(_("还没有分工：%(names)s"), without) if paths else "",
+        found=_("已生效分工：%(n)s 条") % {"n": len(paths)} if paths else "",
+        lacking=_describe_places_lacking_setup(_("尚无分工：%(names)s"), without) if paths else "",
     )
 
 
@@ -180,11 +180,11 @@ def _build_duty_phones_setup_step(street: Place, homes: list[Place]) -> SetupSte
     return SetupStep(
         "phones",
         _("值班电话"),
-        _("电话印在居民看的页面和回执上。不会上网的老人，靠它找到您。"),
+        _("电话显示在居民页面和回执上，方便不上网的居民联系。"),
         Link(_("填写值班电话"), reverse("checklist:phones")),
         done=bool(homes) and not without,
-        found=_("有电话的：%(n)s 处") % {"n": count} if count else "",
-        lacking=_describe_places_lacking_setup(_("还没有电话：%(names)s"), without) if count else "",
+        found=_("已填写电话：%(n)s 处") % {"n": count} if count else "",
+        lacking=_describe_places_lacking_setup(_("尚无电话：%(names)s"), without) if count else "",
     )
 
 
@@ -202,8 +202,8 @@ def _build_second_place_setup_step() -> SetupStep:
     folder = status.find_place_apart_from_data()
     return SetupStep(
         "second_place",
-        _("备份的第二个位置"),
-        _("备份只放在这台电脑上，电脑坏了就一起没了。请选一个 U 盘或另一块硬盘。"),
+        _("第二备份位置"),
+        _("备份仅存在本机，电脑损坏时会一并丢失。请选择 U 盘或另一块硬盘。"),
         Link(_("选择位置"), reverse("checklist:second_place")),
         done=folder is not None,
         found=str(folder or ""),
@@ -214,7 +214,7 @@ def _build_recovery_key_setup_step() -> SetupStep:
     return SetupStep(
         "recovery_key",
         _("恢复密钥"),
-        _("换电脑恢复时要用。没有它，回执、邻里卡和登录验证都会失效，身份证号读不出来。"),
+        _("在其他电脑上恢复时需要。密钥丢失后，回执、邻里卡和两步验证将失效，身份证号无法读取。"),
         Link(_("保存恢复密钥"), reverse("checklist:recovery_key")),
         done=status.is_recovery_key_kept(),
     )
@@ -226,15 +226,15 @@ def _build_backup_setup_step() -> SetupStep:
     first = Person.objects.aggregate(at=Min("added_at"))["at"]
     is_filled = made is not None and first is not None and made >= first.replace(microsecond=0)
     last = Job.objects.filter(kind=BACKUP).order_by("-pk").values_list("state", flat=True).first()
-    lacking = _("那一份里还没有居民档案，导入名单以后请再备份一次。") if made and not is_filled else ""
+    lacking = _("现有备份不含居民档案，导入名单后请重新备份。") if made and not is_filled else ""
     return SetupStep(
         "backup",
-        _("第一次备份"),
-        _("现在备份一次，马上就知道备份做不做得成，不用等到出事那天。"),
+        _("首次备份"),
+        _("立即备份一次，确认备份功能正常。"),
         Link(_("备份"), reverse("checklist:backup")),
         done=is_filled,
         found=_("最近一次：%(day)s") % {"day": format_short_date(to_local_date(made))} if made else "",
-        lacking=_("上一次备份没有做成，原因在“运行状态”里。") if last == State.FAILED else lacking,
+        lacking=_("上次备份失败，原因见“运行状态”。") if last == State.FAILED else lacking,
     )
 
 
@@ -242,8 +242,8 @@ def _build_first_report_setup_step(viewer: Viewer) -> SetupStep:
     count = Voice.objects.count()
     return SetupStep(
         "report",
-        _("第一条诉求"),
-        _("登记一件真事，跟着走一遍：受理、派单、单位办结，最后由居民说解决没有。"),
+        _("首条诉求"),
+        _("登记一条真实诉求，走完受理、派单、办结、评价的全流程。"),
         _build_link_or_role_offer(_("登记诉求"), "voice:intake", "voice.record", viewer),
         done=bool(count),
         found=_("已登记：%(n)s 条") % {"n": count} if count else "",

@@ -44,7 +44,7 @@ def split_words_and_phone(line: str) -> tuple[list[str], str]:
     text = _NUMBERING.sub("", normalize_input(line))
     phones = [found for found in _PHONE.finditer(text) if not text[: found.start()][-1:].encode().isalpha()]
     if len(phones) > 1:
-        raise Refusal(_("一行只写一个电话。"))
+        raise Refusal(_("每行只能填写一个电话。"))
     if phones:
         text = f"{text[: phones[0].start()]} {text[phones[0].end() :]}"
     words = [word for word in _BETWEEN.split(text) if word.strip("()")]
@@ -71,12 +71,14 @@ class SetupLineParser:
             kind = KINDS_BY_ENDING[names[1]]
             names = [names[0].removesuffix(names[1]) + names[1]]
         if not names or len(codes) > 1 or (len(names) > 1 and (phone or codes)):
-            raise Refusal(_("一行写一个社区或村：名称，后面可以跟代号和电话。"))
+            raise Refusal(_("每行填写一个社区或村的名称，名称后可加代号和电话。"))
         for written in names:
             name, named_kind = parse_community_name(written)
             place_kind = kind or named_kind
             if place_kind is None:
-                raise Refusal(_("“%(name)s”是社区还是村？请在名称后面空一格，写上“社区”或“村”。") % {"name": name[:20]})
+                raise Refusal(
+                    _("无法判断“%(name)s”是社区还是村。请在名称后加空格，注明“社区”或“村”。") % {"name": name[:20]}
+                )
             yield {
                 "name": name,
                 "kind": str(place_kind.label),
@@ -88,9 +90,9 @@ class SetupLineParser:
         key = build_name_key(name)
         known = self._codes.get(key)
         if known and typed and typed != known:
-            raise Refusal(_("%(name)s已经有了，代号是 %(code)s，不能改。") % {"name": name, "code": known})
+            raise Refusal(_("%(name)s已存在，代号为 %(code)s，不可修改。") % {"name": name, "code": known})
         if not known and typed in self._codes.values():
-            raise Refusal(_("代号 %(code)s 已经有别的社区在用。") % {"code": typed})
+            raise Refusal(_("代号 %(code)s 已被其他社区使用。") % {"code": typed})
         self._codes[key] = known or typed or suggest_place_code(name, {self._street.code, *self._codes.values()})
         return self._codes[key]
 
@@ -106,9 +108,9 @@ class SetupLineParser:
             if code == "role":
                 roles.append(word)
             elif cells.setdefault(code, word) != word:
-                raise Refusal(_("一行写一位。管两个社区的写两行，登录名写一样的。"))
+                raise Refusal(_("每行填写一人。兼管两个社区的请分两行填写，并使用相同的登录名。"))
         if not roles and "group" not in cells:
-            raise Refusal(_("请在姓名后面写上角色，比如社工、书记、街道办。"))
+            raise Refusal(_("请在姓名后填写角色，如社工、书记、街道办。"))
         if len(self._homes) == 1 and roles and not {"街道办", "管理员"} & set(roles) and "group" not in cells:
             cells.setdefault("community", self._homes[0].name)
         yield cells | {"role": "、".join(roles) or get_role_labels()[UNIT]}
@@ -120,13 +122,13 @@ class SetupLineParser:
             return "group"
         if _USERNAME.fullmatch(word):
             return "username"
-        raise Refusal(_("看不懂“%(word)s”：不是角色，也不是登记过的社区或单位。") % {"word": word[:20]})
+        raise Refusal(_("无法识别“%(word)s”：不是角色，也不是已登记的社区或单位。") % {"word": word[:20]})
 
     def parse_unit_line(self, line: str) -> Iterator[Cells]:
         """Parse a line with a unit's name and, optionally, its kind, the places served and its phone number."""
         words, phone = split_words_and_phone(line)
         if not words:
-            raise Refusal(_("请写名字。"))
+            raise Refusal(_("请填写名称。"))
         labels = {str(kind.label) for kind in GroupKind}
         kind = next((kind for pattern, kind in _UNIT_KINDS if pattern.search(words[0])), GroupKind.UNIT)
         own = self._atlas.find_place_by_name(words[0], COMMUNITIES) if kind == GroupKind.COMMITTEE else None
@@ -138,10 +140,10 @@ class SetupLineParser:
             elif place := self._atlas.find_place_by_name(word):
                 places.append(place)
             else:
-                said = _("看不懂“%(word)s”：不是登记过的社区或小区。一行写一家单位，名称中间不要有空格。")
+                said = _("无法识别“%(word)s”：不是已登记的社区或小区。每行填写一家单位，名称中请勿加空格。")
                 raise Refusal(said % {"word": word[:20]})
         if kind == GroupKind.COMMITTEE and not places:
-            raise Refusal(_("请写在哪个社区。"))
+            raise Refusal(_("请填写所属社区。"))
         yield cells | {"community": self._find_common_place(places).path}
 
     def _find_common_place(self, places: list[Place]) -> Place:

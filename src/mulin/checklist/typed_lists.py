@@ -80,9 +80,9 @@ def add_communities(request: Request) -> HttpResponse:
     typed = TypedListPage(
         IMPORT_TYPES["places"],
         _("社区和村"),
-        _("一行一个，也可以从别处粘贴过来。值班电话可以跟在后面。"),
+        _("每行一个，可直接粘贴。名称后可加值班电话。"),
         ("桂花社区 0571-88001234", "柳园社区 LYS", "荷塘村"),
-        _("代号写在每个编号的最前面，以后不能改。想用别的字母，写在名称后面。"),
+        _("代号用作编号前缀，保存后不可修改。如需自定义，请写在名称后。"),
         ("name", "kind", "code", "phone"),
         reader.parse_community_line,
         Link(_("楼栋房屋"), reverse("places:list")),
@@ -97,10 +97,10 @@ def add_staff(request: Request) -> HttpResponse:
     if not list_communities().exists():
         return redirect_to_communities_step(request)
 
-    hint = _("一行一位：姓名、角色、社区。角色写社工、书记、街道办或回访员。登录名不写就用姓名。")
+    hint = _("每行一人：姓名、角色、社区。角色可填社工、书记、街道办或回访员。登录名默认为姓名。")
     example: tuple[str, ...] = ("王芳 书记 桂花社区", "李明 社工 荷塘村 liming", "周强 街道办")
     if is_community_alone():
-        hint = _("一行一位：姓名、角色。角色写社工、书记或回访员。登录名不写就用姓名。")
+        hint = _("每行一人：姓名、角色。角色可填社工、书记或回访员。登录名默认为姓名。")
         example = ("王芳 书记", "李明 社工 liming")
 
     typed = TypedListPage(
@@ -108,7 +108,7 @@ def add_staff(request: Request) -> HttpResponse:
         _("工作人员"),
         hint,
         example,
-        _("保存以后打印初始密码，当面交给本人。登记了承办单位，单位的人也可以写在这里：姓名、单位。"),
+        _("保存后请打印初始密码，当面交给本人。已登记单位的人员也可在此添加，格式为：姓名、单位。"),
         ("name", "role", "community", "group", "username"),
         reader.parse_staff_line,
         Link(_("账号与权限"), reverse("access:logins")),
@@ -126,9 +126,9 @@ def add_units(request: Request) -> HttpResponse:
     typed = TypedListPage(
         IMPORT_TYPES["units"],
         _("承办单位"),
-        _("一行一家：名称、电话。只管一个社区或小区的，再写上是哪一个。居（村）委会不用写，会自动登记。"),
+        _("每行一家：名称、电话。仅服务一个社区或小区的，请注明其名称。居（村）委会自动登记，无需填写。"),
         ("安和物业 0571-88005678 桂花园", "城市管理科 0571-88002000", "自来水公司"),
-        _("名称和电话是公开的。哪家物业管哪个小区，下一步还可以改。"),
+        _("名称和电话将对外公开。物业与小区的对应关系可在下一步调整。"),
         ("name", "kind", "community", "phone"),
         reader.parse_unit_line,
         Link(_("单位与组织"), reverse("groups")),
@@ -154,7 +154,7 @@ def _serve_typed_list_setup_page(request: Request, typed: TypedListPage, reader:
                 form.add_error(None, sentence)
             raise Refusal(last)
         if not plan.new + plan.changed:
-            raise Refusal(_("没有新的内容：这些都已经登记过了。"))
+            raise Refusal(_("所填内容均已登记，没有新增。"))
         shown = show_form_preview_if_unseen(
             request, subject, action, form, _build_typed_rows_preview(typed, reader, rows, plan)
         )
@@ -183,7 +183,7 @@ def _parse_typed_lines(typed: TypedListPage, lines: list[str]) -> tuple[list[tup
         except Refusal as refusal:
             wrong.append((number, str(refusal)))
         if len(rows) + len(wrong) > MAX_LINES:
-            raise Refusal(_("一次最多写 %(most)s 行，请分几次保存。") % {"most": MAX_LINES})
+            raise Refusal(_("每次最多 %(most)s 行，请分批保存。") % {"most": MAX_LINES})
     if typed.complete:
         rows += [(0, cells) for cells in typed.complete([cells for _number, cells in rows])]
     return rows, wrong
@@ -209,7 +209,7 @@ def _build_typed_rows_preview(
     filled = [code for code in typed.columns if any(cells.get(code) for _number, cells in rows)]
     counts = {"new": plan.new, "changed": plan.changed, "same": plan.same}
     return PreviewTable(
-        _("读成了这样：新 %(new)s，改 %(changed)s，没变 %(same)s") % counts,
+        _("识别结果：新增 %(new)s，更新 %(changed)s，无变化 %(same)s") % counts,
         [labels[code] for code in filled],
         [[reader.format_preview_cell(code, cells.get(code, "")) for code in filled] for _number, cells in rows],
         plan.notes,
@@ -229,4 +229,4 @@ def _import_typed_rows(request: Request, typed: TypedListPage, sheet: Sheet, map
             raise Refusal(plan.problems[0].what)
         history.mark_import_done(source)
     counts = {"new": plan.new, "changed": plan.changed, "same": plan.same}
-    messages.success(request, _("存好了：新 %(new)s，改 %(changed)s，没变 %(same)s。") % counts)
+    messages.success(request, _("已导入：新增 %(new)s，更新 %(changed)s，无变化 %(same)s。") % counts)

@@ -62,8 +62,8 @@ def grant_own_office_role(request: Request) -> HttpResponse:
         grant_office_role,
         IdempotentForm,
         intro="checklist/office.html",
-        note=_("立即生效，并记入公开台账。开通完了，可以在“账号与权限”里收回。"),
-        button=_("由我兼任，继续"),
+        note=_("立即生效，并记入公开台账。开通完成后，可在“账号与权限”中撤销。"),
+        button=_("兼任并继续"),
         success=_("角色已授予，立即生效。"),
     )
     return serve_action(request, build_checklist_page_context(), action)
@@ -81,7 +81,7 @@ def dismiss_setup_checklist(request: Request) -> HttpResponse:
     action = Action(
         _("登录后不再显示"),
         finish_setup,
-        note=_("以后登录直接到“待办”。清单还在菜单的“设置”里，照样自己打勾。"),
+        note=_("此后登录将直接进入“待办”。开通清单仍可在“设置”中查看。"),
         button=_("保存"),
     )
     return serve_action(request, build_checklist_page_context(), action)

@@ -42,7 +42,7 @@ def require(condition: object, why: str | Promise) -> None:
 def require_max_length(text: str, most: int) -> str:
     """Return the text, or raise a `Refusal` if it has more than `most` characters."""
     if len(text) > most:
-        raise Refusal(_("最多 %(most)s 个字，现在有 %(now)s 个。") % {"most": most, "now": len(text)})
+        raise Refusal(_("最多 %(most)s 字，当前 %(now)s 字。") % {"most": most, "now": len(text)})
     return text
 
 

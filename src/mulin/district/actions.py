@@ -36,7 +36,7 @@ class NoAnswer(Refusal):
 
 def require_district_mode() -> None:
     """Refuse unless this is a district installation; a sub-district never queries another installation."""
-    require(settings.MULIN_DISTRICT, _("这套睦邻不是区级的。请先在设置里写上 MULIN_DISTRICT=1，再重新启动。"))
+    require(settings.MULIN_DISTRICT, _("当前系统不是区级部署。请在设置中添加 MULIN_DISTRICT=1 后重启。"))
 
 
 def _fetch_street_identity(address: str, token: str) -> dict[str, Any]:
@@ -49,13 +49,13 @@ def _fetch_street_identity(address: str, token: str) -> dict[str, Any]:
 
 def _require_unused_street_url(address: str, street: Street | None) -> None:
     other = Street.objects.filter(address=address, removed_at=None).exclude(pk=street.pk if street else 0).first()
-    require(other is None, _("这个地址现在登记的是%(name)s。请先更改它的地址，或者移除它。") % {"name": other})
+    require(other is None, _("该地址已登记给%(name)s。请先更改其地址或将其移除。") % {"name": other})
 
 
 def _reload_active_street(street: Street) -> Street:
     """Reload a sub-district's row, refusing if it was removed; the caller holds the district lock."""
     found = Street.objects.get(pk=street.pk)
-    require(found.removed_at is None, _("这个街道已经移除了。"))
+    require(found.removed_at is None, _("该街道已移除。"))
     return found
 
 
@@ -91,7 +91,7 @@ def connect_street_server(*, address: str, token: str, by: Viewer, now: datetime
             acts.add_entry("district.added", street=str(street.uuid))
         elif street.address != address:
             raise Refusal(
-                _("%(name)s已经接入了，地址是 %(address)s。如果它换了地址，请在它的页面上更改。")
+                _("%(name)s已接入，地址为 %(address)s。如地址有变，请在该街道的页面中更改。")
                 % {"name": street.title, "address": street.address}
             )
         elif polling.decrypt_token(street) != token:
@@ -109,7 +109,7 @@ def change_street_server_url(*, street: Street, address: str, token: str = "", b
     require_sitewide_permission(by, ADMIN_PERMISSION)
     address = parse_street_url(address)
     token = parse_api_token(token) if token else polling.decrypt_token(street)
-    require(street.removed_at is None, _("这个街道已经移除了。"))
+    require(street.removed_at is None, _("该街道已移除。"))
     require(token, Problem.KEY_LOST.label)
     _require_unused_street_url(address, street)  # before asking: another street is not sent this one's token
     status = _fetch_street_identity(address, token)
@@ -117,7 +117,7 @@ def change_street_server_url(*, street: Street, address: str, token: str = "", b
         street = _reload_active_street(street)
         require(
             status["identity"] == street.identity,
-            _("这个地址回答的是%(name)s，它的台账和这个街道的不是同一本。") % {"name": status["name"]},
+            _("该地址对应%(name)s，其台账与当前街道的不一致。") % {"name": status["name"]},
         )
         _require_unused_street_url(address, street)
         street.address = address
@@ -131,7 +131,7 @@ def replace_street_token(*, street: Street, token: str, by: Viewer, now: datetim
     """Store a new API token if the sub-district accepts it; a different register answering raises an alarm."""
     require_sitewide_permission(by, ADMIN_PERMISSION)
     token = parse_api_token(token)
-    require(street.removed_at is None, _("这个街道已经移除了。"))
+    require(street.removed_at is None, _("该街道已移除。"))
     status = _fetch_street_identity(street.address, token)
     with district_transaction(by, now) as acts:
         street = _reload_active_street(street)
@@ -183,12 +183,12 @@ def acknowledge_alarm(*, alarm: Alarm, reason: str, by: Viewer, now: datetime) -
     """Acknowledge an alarm with a reason; the alarm is kept, and the register records the reason's hash."""
     require_sitewide_permission(by, VIEW_PERMISSION, ADMIN_PERMISSION)
     reason = require_max_length(reason.strip(), MAX_REASON_LENGTH)
-    require(reason, _("请写明查到的原因。"))
+    require(reason, _("请填写核查结果。"))
     with district_transaction(by, now) as acts:
         alarm = Alarm.objects.get(pk=alarm.pk)
         if (alarm.acknowledged_by, alarm.reason) == (by.ref, reason):
             return
-        require(alarm.acknowledged_at is None, _("这条告警已经确认过了，原因不能再改。"))
+        require(alarm.acknowledged_at is None, _("该告警已确认，核查结果不可修改。"))
         alarm.acknowledged_at = now
         alarm.acknowledged_by = by.ref
         alarm.reason = reason
@@ -202,10 +202,10 @@ def forward_working_method_card(*, card: MethodCard, streets: Sequence[Street], 
     """Queue a working-method card for other sub-districts, skipping those already sent this revision."""
     require_sitewide_permission(by, VIEW_PERMISSION)
     require(streets, _("请选择至少一个街道。"))
-    require(all(one.pk != card.street_id for one in streets), _("这条工作法就是这个街道的。"))
+    require(all(one.pk != card.street_id for one in streets), _("该工作法来自此街道，无需推荐。"))
     with transaction.atomic():
         lock_district()
-        require(MethodCard.objects.filter(pk=card.pk).exists(), _("这条工作法已被街道撤回。"))
+        require(MethodCard.objects.filter(pk=card.pk).exists(), _("该工作法已被街道撤回。"))
         sent = card.deliveries.filter(revision__gte=card.revision).exclude(state=OfferState.UNREADABLE)
         done = set(sent.values_list("street", flat=True))
         wanted = [_reload_active_street(one) for one in streets if one.pk not in done]

@@ -29,7 +29,7 @@ def parse_street_url(typed: str) -> str:
     >>> parse_street_url(" HTTPS://Baiguo.example:443/desk/?x=1 "), parse_street_url("http://[::1]:8001")
     ('https://baiguo.example', 'http://[::1]:8001')
     """
-    unreadable = _("地址写得不对。请从浏览器的地址栏整个复制，以 https:// 开头。")
+    unreadable = _("地址格式不正确。请从浏览器地址栏完整复制，以 https:// 开头。")
     try:
         parts = urlsplit(normalize_input(typed).strip())
         host = (parts.hostname or "").removesuffix(".").encode("idna").decode()
@@ -37,10 +37,8 @@ def parse_street_url(typed: str) -> str:
     except ValueError as error:
         raise Refusal(unreadable) from error
     require(parts.scheme in DEFAULT_PORTS and re.fullmatch(r"[a-z0-9_.:-]+", host) and port != 0, unreadable)
-    require("@" not in parts.netloc, _("地址里不要写账号和密码。"))
-    require(
-        parts.scheme == "https" or is_loopback(host), _("不在本机的街道必须用 https://，否则密钥会在路上被人看到。")
-    )
+    require("@" not in parts.netloc, _("地址中不能包含账号和密码。"))
+    require(parts.scheme == "https" or is_loopback(host), _("非本机的街道必须使用 https://，以免密钥在传输中泄露。"))
     address = f"{parts.scheme}://{f'[{host}]' if ':' in host else host}"
     require(len(address) <= MAX_ADDRESS_LENGTH - len(":65535"), unreadable)
     return address if port in {None, DEFAULT_PORTS[parts.scheme]} else f"{address}:{port}"
@@ -49,5 +47,5 @@ def parse_street_url(typed: str) -> str:
 def parse_api_token(typed: str) -> str:
     """Validate a pasted API token, removing any spaces and line breaks."""
     token = "".join(normalize_input(typed).split())
-    require(re.fullmatch(r"[A-Za-z0-9_-]{16,200}", token), _("这不像是密钥。请把街道签发的密钥整个复制过来。"))
+    require(re.fullmatch(r"[A-Za-z0-9_-]{16,200}", token), _("密钥格式不正确，请完整复制街道签发的密钥。"))
     return token

@@ -70,7 +70,7 @@ def _revoke_district_api_keys(_args: argparse.Namespace) -> str:
     keys = list(ApiKey.objects.filter(scope=ApiKey.Scope.DISTRICT, revoked_at=None))
     for key in keys:
         revoke_api_key(key, get_top_place(), by=SYSTEM, now=timezone.now())
-    return f"作废了 {len(keys)} 把区里的密钥。 District keys revoked: {len(keys)}."
+    return f"已作废 {len(keys)} 个区级密钥。 District keys revoked: {len(keys)}."
 
 
 def _connect_street_with_retry(args: argparse.Namespace) -> str:

@@ -16,14 +16,14 @@ from mulin.core.refusals import Refusal
 
 KIND = "district"
 ENTRY_SENTENCES = {
-    "district.added": _("区里接入了一个街道"),
+    "district.added": _("接入了一个街道"),
     "district.moved": _("更改了一个街道的地址"),
     "district.rekeyed": _("更换了一个街道的密钥"),
     "district.removed": _("移除了一个街道"),
-    "district.alarm": _("发现一个街道的历史记录和留存的不一致"),
-    "district.acknowledged": _("确认了一条告警，写明了原因"),
+    "district.alarm": _("发现某街道的历史记录与留存记录不一致"),
+    "district.acknowledged": _("确认了一条告警，并填写了核查结果"),
 }
-NOT_SET_UP = _("这套睦邻还没有设好。请先运行 mulin init。")
+NOT_SET_UP = _("系统尚未初始化，请先运行 mulin init。")
 
 
 def get_top_place() -> Place:

@@ -29,7 +29,7 @@ class TokenForm(forms.Form):
 class AddressForm(forms.Form):
     """A form for a sub-district's URL."""
 
-    address = forms.CharField(label=_("街道的网址"), max_length=500)
+    address = forms.CharField(label=_("街道网址"), max_length=500)
 
 
 class StreetForm(AddressForm, TokenForm):
@@ -41,14 +41,14 @@ class StreetForm(AddressForm, TokenForm):
 class PositionForm(forms.Form):
     """A form for a sub-district's position in the display order."""
 
-    position = WholeNumberField(label=_("排在第几个"), min_value=1, max_value=999)
+    position = WholeNumberField(label=_("显示顺序"), min_value=1, max_value=999)
 
 
 class AlarmReasonForm(forms.Form):
     """A form for the cause found when investigating an alarm."""
 
     reason = forms.CharField(
-        label=_("查到的原因"), max_length=MAX_REASON_LENGTH, widget=forms.Textarea(attrs={"rows": 3})
+        label=_("核查结果"), max_length=MAX_REASON_LENGTH, widget=forms.Textarea(attrs={"rows": 3})
     )
 
 
@@ -56,7 +56,7 @@ class ForwardCardForm(forms.Form):
     """A form for choosing the sub-districts to offer a working-method card to."""
 
     streets: forms.ModelMultipleChoiceField[Street] = forms.ModelMultipleChoiceField(
-        label=_("推荐给哪些街道"), queryset=None, to_field_name="uuid", widget=forms.CheckboxSelectMultiple
+        label=_("接收街道"), queryset=None, to_field_name="uuid", widget=forms.CheckboxSelectMultiple
     )
 
     def __init__(self, *args: Any, streets: QuerySet[Street], **kwargs: Any) -> None:
@@ -68,6 +68,6 @@ class AcceptOfferForm(PlaceChoicesMixin):
     """A form for the place that adopts an offered working-method card; a hidden field holds the revision."""
 
     place: forms.ModelChoiceField[Place] = forms.ModelChoiceField(
-        label=_("学到哪里"), queryset=None, to_field_name="code", empty_label=None
+        label=_("借鉴单位"), queryset=None, to_field_name="code", empty_label=None
     )
     revision = forms.IntegerField(widget=forms.HiddenInput)

@@ -16,8 +16,8 @@ def list_street_alarms(now: datetime) -> Iterator[OperatorAlarm]:
     if queries.count_open_alarms():
         yield OperatorAlarm(
             True,
-            _("有街道的历史记录和区里留存的不一致。"),
-            _("在“全区概览”打开告警，向街道问清原因，再确认。"),
+            _("有街道的历史记录与区级留存的不一致。"),
+            _("请在“全区概览”中打开告警，向街道核实原因后确认。"),
         )
     if queries.count_unresponsive_streets(now):
-        yield OperatorAlarm(True, _("有街道一天以上没有应答。"), _("在“街道接入”看是哪个街道、为什么。"))
+        yield OperatorAlarm(True, _("有街道超过一天未应答。"), _("请在“街道接入”中查看具体街道和原因。"))

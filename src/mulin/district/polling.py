@@ -152,7 +152,7 @@ def register_poll_job() -> None:
     jobs.register(
         JOB,
         _run_poll_job,
-        title=_("读取各街道的数据"),
-        tells={"answered": _("有应答的街道"), "silent": _("未应答的街道")},
+        title=_("读取各街道数据"),
+        tells={"answered": _("已应答街道"), "silent": _("未应答街道")},
         leads_to=lambda _job: (reverse("district:overview"), _("查看全区概览")),
     )

@@ -48,7 +48,7 @@ def register_tasks() -> None:
         ),
         tasks.TaskType(
             name="district.offer",
-            title=_("查看区里推荐的工作法"),
+            title=_("查看区级推荐的工作法"),
             verb=PUBLISH_PERMISSION,
             rows=_list_undecided_method_card_offers,
             day="received_at",

@@ -63,8 +63,8 @@ def _normalize_host(typed: str) -> str:
             return f".{plain}" if name.startswith((".", "*.")) else plain
     raise ImproperlyConfigured(
         # Only the part after any @ is quoted, so that a pasted password is not printed.
-        f"MULIN_HOSTS 里的“{typed.rpartition('@')[2]}”不是网址，要像 mulin.example.cn 这样写。\n"
-        "This entry of MULIN_HOSTS is no address; write it like mulin.example.cn."
+        f"MULIN_HOSTS 里的“{typed.rpartition('@')[2]}”不是有效网址，格式如 mulin.example.cn。\n"
+        "This MULIN_HOSTS entry is not an address; write it like mulin.example.cn."
     )
 
 
@@ -95,7 +95,7 @@ def parse_database_url(url: str) -> DatabaseAddress:
         if parts.scheme in {"postgres", "postgresql"} and 0 not in ports and not cut_password:
             if unusable:
                 raise ImproperlyConfigured(
-                    f"DATABASE_URL 里的选项 {'、'.join(unusable)} 不认识或者不能用，请改正或者去掉。\n"
+                    f"DATABASE_URL 里的选项 {'、'.join(unusable)} 无效或不受支持，请修改或删除。\n"
                     f"Unknown or unsupported option in DATABASE_URL: {', '.join(unusable)}. Correct or remove it."
                 )
             options = {name: value for name, value in query.items() if value}
@@ -109,7 +109,7 @@ def parse_database_url(url: str) -> DatabaseAddress:
                 options=options,
             )
     raise ImproperlyConfigured(
-        "DATABASE_URL 看不懂，要像这样写： postgresql://user:…@host:port/name ；“…”是密码，"
+        "DATABASE_URL 格式有误，应为： postgresql://user:…@host:port/name ；“…”是密码，"
         "里面的 # / ? 要写成 %23 %2F %3F。\n"
         "DATABASE_URL cannot be read; write it like the line above, with special characters of the password encoded."
     )

@@ -16,15 +16,15 @@ from mulin.core.storage import StorageUnavailable
 from mulin.operations.backup.refusals import ERRNO_MESSAGES, Unusable
 from mulin.operations.django_setup import NotReady
 
-UNREACHABLE = """连不上数据库。请检查 DATABASE_URL 和数据库服务是否开着。
+UNREACHABLE = """无法连接数据库。请检查 DATABASE_URL 及数据库服务是否在运行。
 The database does not answer. Look at DATABASE_URL and whether the server is running."""
-DISK_FULL = """磁盘满了，或者写不进去。请腾出地方。
+DISK_FULL = """磁盘已满或无法写入，请清理空间。
 The disk is full or cannot be written. Make room."""
-DATABASE_BUSY = """数据库正忙，或者连接用完了。
+DATABASE_BUSY = """数据库繁忙，或连接数已用尽。
 The database is busy or has no connection left."""
-STORE_UNREACHABLE = """连不上存文件的对象存储。请看存储开着没有，再核对 MULIN_S3_ENDPOINT 和 MULIN_S3_CA_FILE。
+STORE_UNREACHABLE = """无法连接对象存储。请检查存储服务是否在运行，并核对 MULIN_S3_ENDPOINT 和 MULIN_S3_CA_FILE。
 The object store does not answer. Look at MULIN_S3_ENDPOINT, whether it is running, and MULIN_S3_CA_FILE."""
-STORE_REJECTS = """对象存储不认这个桶或者这对密钥（{said}）。请先建好桶，再核对 MULIN_S3_* 各项。
+STORE_REJECTS = """对象存储拒绝了该存储桶或密钥（{said}）。请先创建存储桶，再核对 MULIN_S3_* 各项。
 The object store rejects the bucket or the keys. Create the bucket; check MULIN_S3_BUCKET, the keys and the region."""
 TRANSIENT_ERRORS = (
     UNREACHABLE,
@@ -32,13 +32,13 @@ TRANSIENT_ERRORS = (
     DATABASE_BUSY,
     STORE_UNREACHABLE,
 )  # these can end without a change of settings, so the service waits
-REJECTED = """数据库不认这个账号、密码或者库名。请改 DATABASE_URL（用了 MULIN_MIGRATE_URL 的也看一下）。
+REJECTED = """数据库账号、密码或库名不正确。请检查 DATABASE_URL（及 MULIN_MIGRATE_URL）。
 The database rejects the role, the password or the name. Correct DATABASE_URL, and MULIN_MIGRATE_URL if it is set."""
-FORBIDDEN = """数据库账号权限不够。请在 MULIN_MIGRATE_URL 里写数据库的主人，再运行 mulin migrate。
+FORBIDDEN = """数据库账号权限不足。请在 MULIN_MIGRATE_URL 中填写数据库所有者，再运行 mulin migrate。
 The database role lacks a right. Name the database's owner in MULIN_MIGRATE_URL, then run `mulin migrate`."""
-DAMAGED = """数据库文件坏了。请留着它不要动，用 mulin restore 把备份恢复到新的文件夹。
+DAMAGED = """数据库文件已损坏。请保留该文件，用 mulin restore 把备份恢复到新的文件夹。
 The database file is damaged. Leave it as it is, and bring a backup into a new folder with `mulin restore`."""
-CANNOT_OPEN = """数据库文件打不开，或者只能读。请把 MULIN_HOME 和里面的文件都给运行睦邻的账号。
+CANNOT_OPEN = """数据库文件无法打开或为只读。请将 MULIN_HOME 及其中的文件授权给运行睦邻的账号。
 The database file cannot be opened or written. Give MULIN_HOME and its files to the user who runs Mulin."""
 
 NO_PRIVILEGE = "42501"
@@ -93,7 +93,7 @@ def explain_known_error(fault: Exception) -> str:
         return DISK_FULL
     if isinstance(fault, OSError) and fault.filename:
         cause = ERRNO_MESSAGES.get(fault.errno or 0, fault.strerror)
-        return f"{fault.filename} 用不了：{cause}。 Cannot use it: {fault.strerror}."
+        return f"无法使用 {fault.filename}：{cause}。 Cannot use it: {fault.strerror}."
     return ""
 
 
@@ -104,7 +104,7 @@ def describe_unexpected_error(fault: Exception) -> str:
     own = [one for one in frames if Path(one.filename).is_relative_to(package)][-1]
     what = f"{type(fault).__name__}, {Path(own.filename).relative_to(package)}:{own.lineno}"
     return (
-        f"出了没有料到的错（{what}），这条命令没有做完。请运行 mulin check，并把这句话告诉维护的人。\n"
+        f"发生意外错误（{what}），命令未完成。请运行 mulin check，并将此信息告知运维人员。\n"
         "The command stopped on an unexpected error. Run `mulin check`; MULIN_TRACEBACK=1 shows the details."
     )
 

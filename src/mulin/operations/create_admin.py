@@ -48,9 +48,9 @@ def run_create_admin_command(args: argparse.Namespace) -> int:
         return 2
     origin = address_parsing.build_site_origin(os.environ.get("MULIN_HOSTS", ""), https=settings.HTTPS)
     sys.stdout.write(
-        f"登录名 login     {login}\n第一个密码 first password  {password}\n"
-        f"七天内打开 {origin}/in/staff/ ，换成自己的密码，再设置登录验证。这个密码只显示这一次。\n"
-        "Open it within seven days, choose a password of your own, then set up the second factor. Shown this once.\n"
+        f"登录名 login     {login}\n初始密码 first password  {password}\n"
+        f"请在七天内打开 {origin}/in/staff/ ，修改密码并设置两步验证。该密码仅显示一次。\n"
+        "Open it within seven days, choose a password of your own, then set up two-step verification. Shown once.\n"
     )
     return 0
 
@@ -81,7 +81,7 @@ def create_or_reset_admin(*, name: str, username: str, street_name: str, code: s
             known = actions.create_staff_login(username=username, display_name=name, place=street, by=SYSTEM, now=now)
             actions.grant_role(known, role=ROLE, place=street, by=SYSTEM, now=now)
         elif not known.role_grants.current(to_local_date(now)).filter(role=ROLE).exists():
-            raise Refusal(_("登录名“%(name)s”是别人的，请用 --login 另起一个。") % {"name": username})
+            raise Refusal(_("登录名“%(name)s”已被占用，请用 --login 另行指定。") % {"name": username})
         else:
             actions.enable_login(known, by=SYSTEM, now=now)
             actions.reset_second_factor(known, by=SYSTEM, now=now)
@@ -109,7 +109,7 @@ def get_or_create_street(name: str, code: str, now: datetime) -> Place:
             disable_optional_features(street=found, now=now)
         return found
     if not (name and code):
-        raise Refusal(_("还没有街道。请写上：mulin steward 姓名 --street 某某街道 --code BG"))
+        raise Refusal(_("尚未创建街道。请运行：mulin steward 姓名 --street 某某街道 --code BG"))
     made = add_place(parent=None, kind=Kind.STREET, code=code, name=name, by=SYSTEM, now=now)
     disable_optional_features(street=made, now=now)
     return made

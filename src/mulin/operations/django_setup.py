@@ -44,7 +44,7 @@ def prepare() -> None:
         raise NotReady(str(bad)) from bad
     except OSError as bad:
         raise NotReady(
-            f"数据文件夹用不了（{bad.strerror}）：{bad.filename}。请改 MULIN_HOME，或把这个文件夹给运行睦邻的账号。\n"
+            f"数据文件夹无法使用（{bad.strerror}）：{bad.filename}。请改 MULIN_HOME，或将其授权给运行睦邻的账号。\n"
             "The home folder cannot be used. Change MULIN_HOME, or give the folder to the user who runs this."
         ) from bad
 

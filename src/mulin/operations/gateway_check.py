@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 CHANNELS = ("sms", "email", "wechat")
 ROBOT = "robot"
-TEST_TEXT = "这是睦邻的测试消息，不用理会。"
+TEST_TEXT = "这是睦邻的测试消息，请忽略。"
 FORMS = ("news", "date", "moved", "cancelled", "answer", "due", "alarm")
 
 
@@ -35,7 +35,7 @@ def build_test_message(to: str, form: str, now: datetime) -> Message:
     from mulin.core.notifications.message import build_text_message  # noqa: PLC0415
     from mulin.core.notifications.template_fields import ShortMessage, TemplateKind  # noqa: PLC0415
 
-    short = ShortMessage("测试消息，不用理会", TemplateKind(form))
+    short = ShortMessage("测试消息，请忽略", TemplateKind(form))
     if form not in (TemplateKind.NEWS, TemplateKind.ALARM):
         was = now if form == TemplateKind.MOVED else None
         short = replace(short, title="测试", event="测试", when=now + timedelta(days=1), was=was, place="测试地点")
@@ -52,17 +52,17 @@ def _send_test_to_robot() -> int:
     try:
         robot = find_group_robot()
         if robot is None:
-            sys.stderr.write("请先设好 MULIN_ROBOT_URL。 Set MULIN_ROBOT_URL first.\n")
+            sys.stderr.write("请先配置 MULIN_ROBOT_URL。 Set MULIN_ROBOT_URL first.\n")
             return 2
         robot.send(text=TEST_TEXT)
     except SettingError as fault:
         sys.stderr.write(" ".join(fault.args) + "\n")
         return 2
     except OSError as error:
-        sys.stderr.write(f"没有发出去：{error}\nNot sent. See docs/gateways.md.\n")
+        sys.stderr.write(f"发送失败：{error}\nNot sent. See docs/gateways.md.\n")
         return 1
 
-    sys.stdout.write("已经发到群里，请看收到了没有。 Sent to the group; see whether it arrives.\n")
+    sys.stdout.write("已发送到群，请确认是否收到。 Sent to the group; see whether it arrives.\n")
     return 0
 
 
@@ -83,17 +83,17 @@ def run_send_test_command(args: argparse.Namespace) -> int:
     name = backends.GATEWAY_SETTINGS[way]
     fault = backends.find_gateway_setting_error(way)
     if fault or (gateway := backends.find_channel_backend(way)) is None:
-        sys.stderr.write(" ".join(fault or (f"请先设好 {name}。", f"Set {name} first.")) + "\n")
+        sys.stderr.write(" ".join(fault or (f"请先配置 {name}。", f"Set {name} first.")) + "\n")
         return 2
     message = backends.fit_message_to_backend(gateway, build_test_message(args.to, args.form, timezone.now()))
     try:
         backends.send_through_backend(gateway, message)
     except OSError as error:
-        sys.stderr.write(f"没有发出去：{error}\nNot sent. See docs/gateways.md.\n")
+        sys.stderr.write(f"发送失败：{error}\nNot sent. See docs/gateways.md.\n")
         return 1
     sys.stdout.write(
-        f"已经交给 {name}={backends.get_backend_setting(way)}，请看收到了没有。 Handed over; see whether it arrives.\n"
+        f"已提交给 {name}={backends.get_backend_setting(way)}，请确认是否收到。 Handed over; see whether it arrives.\n"
     )
     if not message.whole:
-        sys.stdout.write("模板放不下消息的内容，社工还得打电话。 The template cannot carry the content.\n")
+        sys.stdout.write("模板无法容纳消息内容，仍需社工电话通知。 The template cannot carry the content.\n")
     return 0

@@ -28,7 +28,7 @@ def run_migrate_command(args: argparse.Namespace) -> int:  # noqa: ARG001
     app = os.environ.get("DATABASE_URL", "")
     owner = os.environ.get(OWNER_URL, "")
     if owner and not app:
-        sys.stderr.write(f"{OWNER_URL} 要和 DATABASE_URL 一起用。 {OWNER_URL} wants DATABASE_URL beside it.\n")
+        sys.stderr.write(f"{OWNER_URL} 须与 DATABASE_URL 同时设置。 {OWNER_URL} also needs DATABASE_URL.\n")
         return 2
     if owner:
         os.environ["DATABASE_URL"] = owner

@@ -94,5 +94,5 @@ def run_verify_job(work: JobRun) -> None:
 def register_nightly_jobs() -> None:
     """Register the nightly retention and verification jobs."""
     retention_job.register_retention_job()
-    tells = {"found": _("不对的地方"), "rows": _("核对的行数")}
-    jobs.register(VERIFY, run_verify_job, title=_("每夜核对台账"), tells=tells)
+    tells = {"found": _("异常数"), "rows": _("已校验行数")}
+    jobs.register(VERIFY, run_verify_job, title=_("夜间台账校验"), tells=tells)

@@ -20,5 +20,5 @@ def run_reindex_command(args: argparse.Namespace) -> int:  # noqa: ARG001
     from mulin.operations.verifying import print_progress_bar  # noqa: PLC0415
 
     count = search.rebuild_search_index(progress=print_progress_bar)
-    print(f"\n✓ 检索重建好了：{count} 条 · {count} texts indexed")  # noqa: T201 - what the command says
+    print(f"\n✓ 索引已重建：{count} 条 · {count} texts indexed")  # noqa: T201 - what the command says
     return 0

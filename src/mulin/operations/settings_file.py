@@ -75,7 +75,7 @@ def load_settings_file() -> Path:
     """
     path = get_settings_path()
     if os.environ.get("MULIN_SETTINGS") and not os.access(path, os.F_OK):
-        raise NotReady(f"找不到 MULIN_SETTINGS 写的文件 {path}。 The file named by MULIN_SETTINGS is missing.")
+        raise NotReady(f"找不到 MULIN_SETTINGS 指定的文件 {path}。 The file named by MULIN_SETTINGS is missing.")
     for name, text in read_settings_file(path).items():
         os.environ.setdefault(name, text)
     return path

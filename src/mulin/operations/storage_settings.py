@@ -37,16 +37,16 @@ def build_storage_settings(environ: Mapping[str, str]) -> dict[str, Any]:
         return FILE_SYSTEM
     if unknown := ", ".join(sorted(set(given) - set(S3_VARIABLES))):
         _raise_config_error(
-            f"没有 {unknown} 这个设置。", f"Unknown setting {unknown}. There are: {', '.join(S3_VARIABLES)}."
+            f"设置项 {unknown} 不存在。", f"Unknown setting {unknown}. There are: {', '.join(S3_VARIABLES)}."
         )
     if missing := ", ".join(name for name in REQUIRED if name not in given):
-        _raise_config_error(f"对象存储没有设全，还要 {missing}。", f"The object store also needs {missing}.")
+        _raise_config_error(f"对象存储配置不完整，缺少 {missing}。", f"The object store also needs {missing}.")
     values = dict.fromkeys(S3_VARIABLES, "") | given
     values["MULIN_S3_PREFIX"] = values["MULIN_S3_PREFIX"].strip("/")
     _validate_s3_values(values)
     if not (find_spec("storages") and find_spec("boto3")):
         _raise_config_error(
-            "设了对象存储，但是没有装它要用的库。请运行：pip install 'mulin[s3]'",
+            "已配置对象存储，但未安装所需的库。请运行：pip install 'mulin[s3]'",
             "An object store is set, but its libraries are missing. Run: pip install 'mulin[s3]'",
         )
     return {
@@ -73,16 +73,14 @@ def _validate_s3_values(values: Mapping[str, str]) -> None:
     if not _is_valid_endpoint(values["MULIN_S3_ENDPOINT"]):
         wrong.append(("MULIN_S3_ENDPOINT", "https://store.example.cn:8333"))
     for name, example in wrong:
-        _raise_config_error(
-            f"{name} 看不懂，要像 {example} 这样写。", f"{name} cannot be used; write it like {example}."
-        )
+        _raise_config_error(f"{name} 格式有误，应如 {example}。", f"{name} cannot be used; write it like {example}.")
     for name in ("MULIN_S3_ACCESS_KEY", "MULIN_S3_SECRET_KEY"):
         if not re.fullmatch(r"[!-~]+", values[name]):
             _raise_config_error(
-                f"{name} 里有空格或者全角字，请重新抄一遍。", f"{name} holds a space or a non-ASCII character."
+                f"{name} 中含有空格或全角字符，请重新填写。", f"{name} holds a space or a non-ASCII character."
             )
     if values["MULIN_S3_CA_FILE"] and not Path(values["MULIN_S3_CA_FILE"]).is_file():
-        _raise_config_error("MULIN_S3_CA_FILE 指的文件不存在。", "MULIN_S3_CA_FILE names no file.")
+        _raise_config_error("MULIN_S3_CA_FILE 指定的文件不存在。", "MULIN_S3_CA_FILE names no file.")
 
 
 def _is_valid_endpoint(text: str) -> bool:

@@ -42,11 +42,11 @@ def run_register_verification(code: str = "") -> int:
         day = days.find_day_by_checksum(code)
         if day is None:
             found += 1
-            print(f"✗ 没有哪一天的校验码是 {code}")  # noqa: T201
+            print(f"✗ 未查到校验码 {code}")  # noqa: T201
         elif not verify_day_checksum_in_register(day).whole:
             found += 1
-            print(f"✗ {day.date} 的校验码和现在的台账对不上")  # noqa: T201
+            print(f"✗ {day.date} 的校验码与当前台账不一致")  # noqa: T201
         else:
-            print(f"✓ {day.date} 的校验码 {day.code} 对得上")  # noqa: T201
-    print("✓ 没有发现问题 · nothing wrong" if not found else f"✗ {found} 处不对 · {found} findings")  # noqa: T201
+            print(f"✓ {day.date} 的校验码 {day.code} 核验通过")  # noqa: T201
+    print("✓ 未发现问题 · nothing wrong" if not found else f"✗ {found} 处异常 · {found} findings")  # noqa: T201
     return 1 if found else 0

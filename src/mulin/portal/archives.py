@@ -47,14 +47,14 @@ class DisposalReasonForm(forms.Form):
         label=gettext_lazy("鉴定意见"),
         max_length=archive_disposal.LONGEST_REASON,
         widget=forms.Textarea(attrs={"rows": 3}),
-        help_text=gettext_lazy("写明看过哪些、为什么不用再留"),
+        help_text=gettext_lazy("请写明鉴定范围和不再保存的理由"),
     )
 
 
 class KeepArchivesForm(forms.Form):
     """Form for choosing the items on a disposal list that are to be kept."""
 
-    names = forms.MultipleChoiceField(label=gettext_lazy("哪些要留下"), widget=forms.CheckboxSelectMultiple)
+    names = forms.MultipleChoiceField(label=gettext_lazy("需保留的档案"), widget=forms.CheckboxSelectMultiple)
 
     def __init__(self, *args: Any, listed: list[str]) -> None:
         super().__init__(*args)
@@ -66,7 +66,7 @@ def _describe_archive_disposal_state(row: Appraisal) -> str:
         return _("待审批")
     if not row.agreed:
         return _("已退回")
-    return _("已销毁") if row.ended_at else _("已批准，今夜销毁")
+    return _("已销毁") if row.ended_at else _("已批准，今晚销毁")
 
 
 def _get_archive_class_title(row: Appraisal) -> str:
@@ -82,7 +82,7 @@ def list_archive_classes(request: Request) -> HttpResponse:
     ]
     listing = Listing(
         title=TITLE,
-        subtitle=_("档案到期也不会自己消失：先由一个人列清单、写鉴定意见，再由另一个人批准。清单永久保存。"),
+        subtitle=_("到期档案须经一人鉴定、另一人批准后才会销毁。销毁清单永久保存。"),
         rows=rows,
         views=[ListTab(_("各类档案")), ListTab(_("销毁清单"), "?view=lists")],
         columns=build_retention_columns("archives-class"),
@@ -133,7 +133,7 @@ def show_archive_class(request: Request, name: str) -> HttpResponse:
         },
     )
     rest = (
-        _("一份清单最多 %(most)s 件，其余的下次再列。") % {"most": archive_disposal.MOST}
+        _("每份清单最多 %(most)s 件，其余请另行提请。") % {"most": archive_disposal.MOST}
         if count > archive_disposal.MOST
         else ""
     )
@@ -142,8 +142,8 @@ def show_archive_class(request: Request, name: str) -> HttpResponse:
         propose_archive_disposal,
         DisposalReasonForm,
         offered=count > 0,
-        note=_("要另一位同事批准才销毁。") + rest,
-        success=_("清单已列好，请另一位同事审批。"),
+        note=_("须经另一位同事批准后才会销毁。") + rest,
+        success=_("已提请销毁，待另一位同事审批。"),
     )
     return serve_record(request, record, {"ask": action}, next_step="ask")
 
@@ -164,7 +164,7 @@ def _build_archive_disposal_timeline(row: Appraisal) -> list[TimelineItem]:
             )
         )
     if row.agreed and row.ended_at:
-        gone = ngettext("销毁了 %(n)s 件。", "销毁了 %(n)s 件。", row.gone) % {"n": row.gone}
+        gone = ngettext("已销毁 %(n)s 件。", "已销毁 %(n)s 件。", row.gone) % {"n": row.gone}
         items.append(TimelineItem(row.ended_at, gone, icon="trash-2"))
     return items[::-1]
 
@@ -183,18 +183,18 @@ def show_archive_disposal_list(request: Request, uuid: UUID) -> HttpResponse:
             _("批准销毁"),
             lambda _form: archive_disposal.decide_disposal_list(row=row, agreed=True, by=by, now=now),
             offered=hers_to_decide,
-            note=_("批准以后，清单上的今夜销毁，找不回来。"),
-            success=_("批准了，今夜销毁。"),
+            note=_("批准后，清单所列档案将于今晚销毁，无法恢复。"),
+            success=_("已批准，将于今晚销毁。"),
         ),
         "refuse": Action(
-            _("退回，都留着"),
+            _("退回清单"),
             lambda _form: archive_disposal.decide_disposal_list(row=row, agreed=False, by=by, now=now),
             offered=hers_to_decide,
-            note=_("清单上的档案全部保留，以后可以重新提请。"),
-            success=_("退回了，一样也不销毁。"),
+            note=_("清单所列档案全部保留，日后可重新提请。"),
+            success=_("已退回，档案全部保留。"),
         ),
         "spare": Action(
-            _("从清单上拿掉"),
+            _("移出清单"),
             lambda form: archive_disposal.remove_from_disposal_list(
                 row=row, names=form.cleaned_data["names"], by=by, now=now
             ),

@@ -81,7 +81,7 @@ def _meeting_to_event(row: Meeting, within: str) -> CalendarEvent:
 
 def _survey_to_event(row: Survey) -> CalendarEvent:
     url = reverse("surveys:survey", args=[row.thread.number])
-    return CalendarEvent(row.last_day, row.title, _("问卷最后一天"), where=row.place.title, url=url)
+    return CalendarEvent(row.last_day, row.title, _("问卷截止"), where=row.place.title, url=url)
 
 
 def _election_to_event(row: Election) -> CalendarEvent:
@@ -94,7 +94,7 @@ def _activity_to_event(row: culture_calendar.CalendarOccasion) -> CalendarEvent:
     kind = str(row.kind.title)
     url = reverse("culture:activity", args=[row.number])
     if row.times > 1:
-        kind = _("%(kind)s，这个月 %(n)s 次") % {"kind": kind, "n": row.times}
+        kind = _("%(kind)s，本月 %(n)s 次") % {"kind": kind, "n": row.times}
     return CalendarEvent(
         to_local_date(row.starts), row.title, kind, row.starts, row.where, url, row.cancelled, leisure=True
     )
@@ -265,5 +265,5 @@ def serve_calendar_feed(request: Request) -> HttpResponse:
     ]
     switches = get_feature_switches()
     events = [event for event in events if switches.is_url_enabled(event.path, ANONYMOUS, within)]
-    title = _("%(place)s的日历") % {"place": home.title if home else ""}
+    title = _("%(place)s日历") % {"place": home.title if home else ""}
     return allow_public_caching(serve_feed(request, events, title=title, file="calendar.ics"), 900)

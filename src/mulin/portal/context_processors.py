@@ -75,13 +75,13 @@ class _NavEntry:
 
 TABS = (
     _NavEntry("home", _("首页"), "house"),
-    _NavEntry("voice:say", pgettext_lazy("tab", "有事找社区"), "message-circle-heart", _("说说")),
+    _NavEntry("voice:say", pgettext_lazy("tab", "有事找社区"), "message-circle-heart", _("找社区")),
     _NavEntry("voice:matters", _("大家的事"), "list-checks", pgettext_lazy("bar", "大家的事")),
 )
-SEARCH = _NavEntry("search", _("找一找"))
+SEARCH = _NavEntry("search", _("搜索"))
 # Drawn bars are kept by their links without the titles, so these two must differ in something else.
 SIGN_IN_ENTRY = _NavEntry("access:door", _("登录"))
-MY_ACCOUNT_ENTRY = _NavEntry("access:door", _("我的登录"), "user-round")
+MY_ACCOUNT_ENTRY = _NavEntry("access:door", _("我的账号"), "user-round")
 FOOTER = (
     _NavEntry("paper", _("打印纸质表格")),
     _NavEntry("privacy", _("隐私说明")),

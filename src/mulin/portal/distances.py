@@ -54,12 +54,12 @@ from mulin.portal.public_pages import get_thread_link
 PAGE_SIZE = 20
 WITHHELD_MARK = "-"
 TITLE = gettext_lazy("我们离得有多近")
-METHOD_NOTE = gettext_lazy("这些数是从记录里数出来、抽签问出来的。没有人能填一个数，也不排名次、不发奖。")
+METHOD_NOTE = gettext_lazy("数据来自办理记录和随机抽样调查，不能人工填报，也不用于排名或评奖。")
 BREAKDOWN_LABELS = {
-    compute.VILLAGE: gettext_lazy("所有的村"),
+    compute.VILLAGE: gettext_lazy("各村合计"),
     **dict(Estate.choices),
-    NEWCOMERS: gettext_lazy("住了不到五年的人"),
-    LANDLESS: gettext_lazy("地被征用了的人"),
+    NEWCOMERS: gettext_lazy("居住不满五年的居民"),
+    LANDLESS: gettext_lazy("被征地居民"),
 }
 
 
@@ -88,7 +88,7 @@ def _find_indicator_action_link(request: Request, told: IndicatorText, place: Pl
         if not get_feature_switches().is_enabled_for(door.name, request.viewer, place.path):
             continue
         if not door.verb and told.one.rows == "buildings" and told.cell and told.cell.good < told.cell.n:
-            return f"{reverse('distance-rows', args=[told.one.key])}?place={place.path}", _("看还差哪些楼")
+            return f"{reverse('distance-rows', args=[told.one.key])}?place={place.path}", _("查看未覆盖的楼栋")
         if not door.verb or request.viewer.can(door.verb, place.path):
             query = door.query.format(path=quote(place.path, safe=""), code=place.code if place.parent_id else "")
             return f"{reverse(door.name)}?{query}".rstrip("?"), str(door.title)
@@ -107,8 +107,8 @@ def show_indicator_overview(request: Request) -> HttpResponse:
             for one in list_indicator_sections(book, place.path)
         ]
         halves = [
-            (_("四个距离：从记录里数的"), [pair for pair in shown if pair[0].key in DISTANCES]),
-            (_("四样感受：一年问一次的"), [pair for pair in shown if pair[0].key not in DISTANCES]),
+            (_("四个距离（根据记录统计）"), [pair for pair in shown if pair[0].key in DISTANCES]),
+            (_("四项感受（每年调查一次）"), [pair for pair in shown if pair[0].key not in DISTANCES]),
         ]
         context |= {"book": book, "place": place, "halves": halves, "month": format_year_month(book.month)}
     return render(request, "portal/distances.html", context)
@@ -129,15 +129,15 @@ def _list_monthly_indicator_rows(book: IndicatorHistory, one: IndicatorDefinitio
     version = one.version
     for count, told in book.list_monthly_counts(one, place):
         if one.shape is Aggregation.ASKED:
-            yield from ([str(gap), _("没有问"), ""] for gap in range(year, count.month.year, -1))
+            yield from ([str(gap), _("未调查"), ""] for gap in range(year, count.month.year, -1))
             year = count.month.year - 1
         if count.version != version:
             version = count.version
-            yield [_("以下是另一种数法（第 %(n)s 版）") % {"n": version}, "", ""]
+            yield [_("以下采用第 %(n)s 版统计方法") % {"n": version}, "", ""]
         cells = _format_indicator_value_cells(one, count[place], told=told)
         again = count.again
         if told and again and again[place].n and again[place].figure != count[place].figure:
-            said = _("（后来重数是 %(n)s）") % {"n": format_indicator_value(one, again[place])}
+            said = _("（重新统计为 %(n)s）") % {"n": format_indicator_value(one, again[place])}
             cells[0] += "" if place in book.compute_suppressed_places(one, again) else said
         yield [format_year_month(count.month), *cells]
 
@@ -146,7 +146,7 @@ def _format_place_comparison_cells(told: IndicatorText, count: IndicatorCount, p
     one = told.one
     cell = count[place]
     shown = place not in told.hidden
-    verdicts = (_("看不出差别"), _("高一些，不是碰巧"), _("低一些，不是碰巧"))
+    verdicts = (_("无明显差异"), _("明显较高"), _("明显较低"))
     verdict = verdicts[cell.compare_significantly(count[told.book.top.path])] if shown and cell.n else ""
     return [*_format_indicator_value_cells(one, cell, told=shown), *[verdict] * one.chance]
 
@@ -156,17 +156,17 @@ def show_indicator_detail(request: Request, key: str) -> HttpResponse:
     """Show one indicator's method and history, and for the sub-district its breakdown by community and estate."""
     book, place, (one,) = _load_stored_indicators_or_404(request, key, series=True)
     told = IndicatorText(book, one, place.path)
-    heads = [_("多少"), _("几个里的几个")]
-    tables = [(_("以前的数"), [_("什么时候"), *heads], list(_list_monthly_indicator_rows(book, one, place.path)))]
+    heads = [_("数值"), _("数量 / 总数")]
+    tables = [(_("历史数据"), [_("时间"), *heads], list(_list_monthly_indicator_rows(book, one, place.path)))]
     if (count := told.count) and place == book.top:
-        heads = [_("哪里"), *heads, *[_("和全街道比")] * one.chance]
+        heads = [_("统计范围"), *heads, *[_("与街道整体相比")] * one.chance]
         apart = [
             [str(title), *_format_place_comparison_cells(told, count, name)]
             for name, title in BREAKDOWN_LABELS.items()
             if name in count.cells
         ]
         homes = [[home.title, *_format_place_comparison_cells(told, count, home.path)] for home in book.communities]
-        tables[:0] = [(_("各社区，从北到南"), heads, homes), (_("分开看"), heads, apart)]
+        tables[:0] = [(_("各社区（由北向南）"), heads, homes), (_("分类统计"), heads, apart)]
     shown = [
         (*head, [row for row in lines if row[1] != WITHHELD_MARK], [row[0] for row in lines if row[1] == WITHHELD_MARK])
         for *head, lines in tables
@@ -188,12 +188,12 @@ def _build_indicator_rows_for_threads(request: Request, cases: list[Observation]
     seen = {row.number: row for row in gate.filter_visible(rows, request.viewer, "list")}
     found = []
     for case in cases:
-        verdict = _("没有人评") if case.good is None else _("是") if case.good else _("不是")
+        verdict = _("未评价") if case.good is None else _("是") if case.good else _("不是")
         row = seen.get(case.number)
-        verdict = _("%(verdict)s（重新来过的那一次）") % {"verdict": verdict} if case.again else verdict
+        verdict = _("%(verdict)s（重新办理后）") % {"verdict": verdict} if case.again else verdict
         # A thread that the viewer may not see still gets a row, without its title or number.
         found.append(
-            (row.title, get_thread_link(row), row.number, verdict) if row else (_("一件不公开的事"), "", "", verdict)
+            (row.title, get_thread_link(row), row.number, verdict) if row else (_("不公开事项"), "", "", verdict)
         )
     return found
 
@@ -206,7 +206,7 @@ def _build_indicator_rows_for_buildings(sums: list[tuple[str, Counter[int | None
             f"{get_community_title(path)} {names[path]}",
             "",
             "",
-            _("不在地图上") if doors[None] else f"{doors[1]} / {doors.total()}",
+            _("未在地图上标注") if doors[None] else f"{doors[1]} / {doors.total()}",
         )
         for path, doors in sums
     ]
@@ -250,10 +250,10 @@ def _build_indicator_poster_blocks(eight: list[IndicatorSection]) -> Iterator[Bl
         ]
     )
     asked = [part.lead for part in eight if part.key not in DISTANCES]
-    yield Heading(_("四样感受：一年问一次的"))
+    yield Heading(_("四项感受（每年调查一次）"))
     if same := next((one for one in asked if one.cell), None):
         yield Points([Point(one.sentence, join_sentences([one.of, one.doubt, one.before])) for one in asked])
-        yield Heading(_("怎么数的"))
+        yield Heading(_("统计方法"))
         yield Paragraph(
             join_sentences(
                 [same.days, same.silent, *(it.sentence for it in same.caveats), same.written, str(METHOD_NOTE)]
@@ -276,7 +276,7 @@ def download_indicator_poster(request: Request) -> HttpResponse:
         day=timezone.localdate(),
         phone=choose_duty_phone(place, book.top),
         link=request.build_absolute_uri(f"{reverse('distances')}?place={place.path}"),
-        scan=_("怎么数的"),
+        scan=_("统计方法"),
         day_code=day.code if day else "",
         paper="A3",
         dense=True,
@@ -321,7 +321,7 @@ def _get_stored_indicator_value(key: str, place: str, _since: date, until: date)
 
 def _wrap_indicator_as_citable_figure(one: IndicatorDefinition) -> figures.QuotableFigure:
     median = one.shape is Aggregation.MEDIAN
-    unit = gettext_lazy("（到上个月底）") if median else gettext_lazy("（百分之几，到上个月底）")
+    unit = gettext_lazy("（截至上月底）") if median else gettext_lazy("（百分比，截至上月底）")
     title = format_lazy("{}{}", one.title, unit)
     return figures.QuotableFigure(f"distance-{one.key}", title, partial(_get_stored_indicator_value, one.key))
 

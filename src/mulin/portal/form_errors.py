@@ -9,17 +9,17 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import ngettext_lazy
 
 PLAIN_ERROR_MESSAGES: dict[type[forms.Field], dict[str, Any]] = {
-    forms.Field: {"required": _("这里还没有填")},
-    forms.ChoiceField: {"invalid_choice": _("请从列出的里面选一样")},
-    forms.MultipleChoiceField: {"invalid_choice": _("请从列出的里面选")},
-    forms.IntegerField: {"invalid": _("这里要填数字")},
+    forms.Field: {"required": _("请填写此项")},
+    forms.ChoiceField: {"invalid_choice": _("请从列表中选择一项")},
+    forms.MultipleChoiceField: {"invalid_choice": _("请从列表中选择")},
+    forms.IntegerField: {"invalid": _("请填写数字")},
     forms.FileField: {
-        "invalid": _("文件没有送上来，请再选一次"),
-        "missing": _("文件没有送上来，请再选一次"),
-        "empty": _("这个文件是空的"),
-        "max_length": ngettext_lazy("文件名太长，最多 %(max)d 个字", "文件名太长，最多 %(max)d 个字", "max"),
+        "invalid": _("文件上传失败，请重新选择"),
+        "missing": _("文件上传失败，请重新选择"),
+        "empty": _("文件内容为空"),
+        "max_length": ngettext_lazy("文件名过长，最多 %(max)d 个字符", "文件名过长，最多 %(max)d 个字符", "max"),
     },
-    forms.ImageField: {"invalid_image": _("这不像一张照片，请再选一次")},
+    forms.ImageField: {"invalid_image": _("无法识别该图片，请重新选择")},
 }
 
 

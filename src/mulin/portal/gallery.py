@@ -31,12 +31,12 @@ class SampleForm(forms.Form):
     """A sample form with one field of every kind; nothing is stored."""
 
     words = forms.CharField(
-        label=_("您想说的话"),
+        label=_("您要反映的事"),
         max_length=2000,
-        help_text=_("照平时说话写就行。"),
+        help_text=_("用自己的话写就可以。"),
         widget=forms.Textarea(attrs={"rows": 3}),
     )
-    door = forms.CharField(label=_("门牌"), help_text=_("写成 3-201"), max_length=20)
+    door = forms.CharField(label=_("门牌"), help_text=_("如：3-201"), max_length=20)
     phone = forms.CharField(
         label=_("电话"),
         required=False,
@@ -44,28 +44,28 @@ class SampleForm(forms.Form):
         widget=forms.TextInput(attrs={"type": "tel", "autocomplete": "tel"}),
     )
     about = forms.ChoiceField(
-        label=_("是哪方面的事"), choices=[("", _("请选一样")), ("repair", _("修修补补")), ("care", _("照应老人"))]
+        label=_("问题类别"), choices=[("", _("请选择")), ("repair", _("设施维修")), ("care", _("老人照护"))]
     )
     answer = forms.ChoiceField(
         label=_("问题解决了吗"), widget=forms.RadioSelect, choices=[("yes", _("解决了")), ("no", _("还没有"))]
     )
     helps = forms.MultipleChoiceField(
-        label=_("您愿意帮什么"),
+        label=_("您愿意提供哪些帮助"),
         required=False,
         widget=forms.CheckboxSelectMultiple,
-        choices=[("shop", _("买菜")), ("read", _("读信")), ("walk", _("陪走路"))],
+        choices=[("shop", _("买菜")), ("read", _("读信")), ("walk", _("陪同散步"))],
     )
     photo = forms.FileField(label=_("照片"), required=False)
-    day = DayField(label=_("哪一天"), required=False)
-    public = forms.BooleanField(label=_("可以给大家看我的原话"), required=False)
+    day = DayField(label=_("日期"), required=False)
+    public = forms.BooleanField(label=_("同意公开我的原话"), required=False)
 
 
 class SampleFilter(forms.Form):
     """A sample filter bar for the gallery."""
 
-    q = forms.CharField(label=_("找什么"), required=False, max_length=200)
+    q = forms.CharField(label=_("关键词"), required=False, max_length=200)
     state = forms.ChoiceField(
-        label=_("到哪一步"), required=False, choices=[("", _("全部")), ("now", _("正在办")), ("late", _("晚了"))]
+        label=_("状态"), required=False, choices=[("", _("全部")), ("now", _("办理中")), ("late", _("已逾期"))]
     )
 
 
@@ -78,24 +78,24 @@ class SampleLine(forms.Form):
 
 def _build_ui_component_samples(request: Request) -> dict[str, Any]:
     steps = [
-        (_("收到了"), "11月18日", "done"),
-        (_("派人了"), "11月19日", "done"),
-        (_("正在修"), _("维修队今天上门"), "now"),
-        (_("请您评一评"), _("修好以后"), "todo"),
+        (_("已收到"), "11月18日", "done"),
+        (_("已安排人员"), "11月19日", "done"),
+        (_("维修中"), _("维修队今天上门"), "now"),
+        (_("请您评价"), _("维修完成后"), "todo"),
     ]
     return {
         "now": NOW,
         "due": [date(2026, 11, 27), date(2026, 11, 24), date(2026, 11, 22)],
         "steps": steps,
         "row": [
-            (_("恳谈会"), _("听大家说"), "done"),
-            (_("议事会"), _("定怎么办"), "now"),
-            (_("评议会"), _("看办得怎样"), "todo"),
+            (_("恳谈会"), _("听取居民意见"), "done"),
+            (_("议事会"), _("商定办法"), "now"),
+            (_("评议会"), _("评议成效"), "todo"),
         ],
         "log": [
-            (_("收到一句话，编了号"), "11月18日 09:12", ""),
-            (_("物业答应：周六前修好"), "11月19日 16:40", ""),
-            (_("修好了，附照片两张"), "11月23日 11:05", "now"),
+            (_("已登记并生成编号"), "11月18日 09:12", ""),
+            (_("物业承诺周六前修好"), "11月19日 16:40", ""),
+            (_("已修好，附照片两张"), "11月23日 11:05", "now"),
         ],
         "columns": [_("编号"), pgettext_lazy("kind", "事项"), _("责任单位"), _("到期")],
         "rows": [
@@ -105,18 +105,18 @@ def _build_ui_component_samples(request: Request) -> dict[str, Any]:
         "nothing": [],
         "pages": [Paginator(range(90), 10).page(number) for number in (1, 4, 9)],
         "bars": charts.render_bar_chart(
-            _("今年收到的话"),
-            [(_("修修补补"), 128), (_("停车"), 64), (_("照应老人"), 40), (_("其他"), 0)],
-            unit=_("句"),
+            _("今年收到的反映"),
+            [(_("设施维修"), 128), (_("停车"), 64), (_("老人照护"), 40), (_("其他"), 0)],
+            unit=_("条"),
         ),
         "stacked": charts.render_stacked_bar_chart(
-            _("各社区办得怎样"),
-            [_("解决了"), _("正在办"), _("没解决")],
+            _("各社区办理情况"),
+            [_("解决了"), _("办理中"), _("没解决")],
             [(_("桂花新村"), [41, 9, 3]), (_("河头村"), [22, 12, 6])],
             unit=_("件"),
         ),
         "spark": render_sparkline(
-            _("每月收到的话"), [12, 18, 9, 22, 30, 26, 31], says=_("从五月的 12 句到十一月的 31 句")
+            _("每月收到的反映"), [12, 18, 9, 22, 30, 26, 31], says=_("从 5 月的 12 条增至 11 月的 31 条")
         ),
         "filters": SampleFilter(request.GET or None),
         "line": SampleLine(),
@@ -124,7 +124,7 @@ def _build_ui_component_samples(request: Request) -> dict[str, Any]:
 
 
 def _build_record_page_ui_samples() -> dict[str, Any]:
-    more = [Link(_("补充几句"), "#g-record", "pencil-line"), Link(_("取消"), "#g-record", "x")]
+    more = [Link(_("补充情况"), "#g-record", "pencil-line"), Link(_("取消"), "#g-record", "x")]
     return {
         "action_menu": ActionMenu(Link(_("办结"), "#g-record", "check"), {"": more}),
         "clocks": [build_due_cell(date(2026, 11, day), NOW.date()) for day in (22, 27)],
@@ -133,7 +133,7 @@ def _build_record_page_ui_samples() -> dict[str, Any]:
             TimelineItem(date(2026, 11, 23), _("逾期"), icon="triangle-alert", tone="warm"),
             TimelineItem(
                 date(2026, 11, 18),
-                _("收到一句话，编了号"),
+                _("已登记并生成编号"),
                 _("张敏"),
                 quote=gettext("楼道里的水滴了半个月，晚上下楼我不敢走。"),
                 icon="inbox",
@@ -150,7 +150,7 @@ def show_component_gallery(request: Request) -> HttpResponse:
     wrong.full_clean()
     form = SampleForm(request.POST or None, request.FILES or None)
     if request.method == "POST" and form.is_valid():
-        messages.success(request, gettext("收到了，谢谢您。"), extra_tags=f"draft-{DRAFT}")
+        messages.success(request, gettext("已收到，谢谢您。"), extra_tags=f"draft-{DRAFT}")
         return HttpResponseRedirect(request.get_full_path())
     desk = request.GET.get("density") == "desk"
     context = {

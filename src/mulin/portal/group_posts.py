@@ -94,7 +94,7 @@ def _build_default_wechat_post(thread: Thread, _now: datetime) -> list[GroupPost
         GroupPost(
             kind=public_pages.describe_thread_kind(thread),
             title=translate_stored_text(thread.title) or thread.number,
-            call=_("看详情"),
+            call=_("查看详情"),
         )
     ]
 

@@ -78,14 +78,14 @@ class GroupForm(forms.Form):
 
     name = forms.CharField(label=gettext_lazy("名称"), max_length=actions.LONGEST_NAME)
     name_en = forms.CharField(label=gettext_lazy("英文名"), required=False, max_length=actions.LONGEST_ENGLISH)
-    phone = PhoneField(help_text=gettext_lazy("居民看得到，有事就打这个"))
+    phone = PhoneField(help_text=gettext_lazy("该号码对居民公开"))
     hours = forms.CharField(
         label=gettext_lazy("接听时间"),
         required=False,
         max_length=80,
-        help_text=gettext_lazy("比如：每天 8:30 到 17:30"),
+        help_text=gettext_lazy("如：每天 8:30 至 17:30"),
     )
-    answers = forms.BooleanField(label=gettext_lazy("可以向它派单"), required=False, initial=True)
+    answers = forms.BooleanField(label=gettext_lazy("可接受派单"), required=False, initial=True)
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
 
@@ -96,14 +96,14 @@ class NewGroupForm(GroupForm):
     place = forms.ModelChoiceField(
         label=gettext_lazy("所在"),
         queryset=Place.objects.none(),
-        empty_label=gettext_lazy("请选一个"),
-        help_text=gettext_lazy("社区的事归它管就选社区，全街道都归它管就选街道"),
+        empty_label=gettext_lazy("请选择"),
+        help_text=gettext_lazy("仅负责一个社区的选该社区，负责整个街道的选街道"),
     )
     key = forms.CharField(
         label=gettext_lazy("代号"),
         required=False,
         max_length=actions.LONGEST_KEY,
-        help_text=gettext_lazy("导入名单时用它认出是同一个单位，比如 GH:property"),
+        help_text=gettext_lazy("导入名单时用于识别同一单位，如 GH:property"),
     )
     parent = forms.ModelChoiceField(
         label=gettext_lazy("所属组织"),
@@ -111,7 +111,7 @@ class NewGroupForm(GroupForm):
         queryset=Group.objects.none(),
         to_field_name="uuid",
         empty_label=gettext_lazy("无"),
-        help_text=gettext_lazy("比如建在义工联合会上的党支部，选义工联合会"),
+        help_text=gettext_lazy("如设在义工联合会的党支部，请选择义工联合会"),
     )
     field_order = ["name", "name_en", "kind", "place", "parent", "key", "phone", "hours", "answers", "based_on"]
 
@@ -222,7 +222,7 @@ def show_organisation(request: Request, group: UUID) -> HttpResponse:
     now = timezone.now()
     may_edit = gate.has_permission(viewer, "edit", row) and row.ended_on is None
     running = list_visible_matters(viewer, MatterFilters(state="running", holder=str(row.uuid)), now=now)
-    if file := export_matters_if_requested(request, f"{row.name}手上的事", running):
+    if file := export_matters_if_requested(request, f"{row.name}在办事项", running):
         return file
 
     today = to_local_date(now)
@@ -253,7 +253,7 @@ def show_organisation(request: Request, group: UUID) -> HttpResponse:
         _("编辑单位"),
         lambda form: actions.update_group(group=row, by=viewer, now=now, **form.cleaned_data),
         partial(GroupForm, initial={**initial, "based_on": actions.compute_group_version(row)}),
-        note=_("名称、电话和接听时间是公开的。"),
+        note=_("名称、电话和接听时间将对外公开。"),
         button=_("保存"),
         icon="pencil-line",
         edits=True,
@@ -288,7 +288,7 @@ def add_organisation(request: Request) -> HttpResponse:
         _("新增单位"),
         save_new_organisation,
         partial(NewGroupForm, viewer=request.viewer),
-        note=_("名称、电话和接听时间是公开的。"),
+        note=_("名称、电话和接听时间将对外公开。"),
     )
     return serve_action(request, ActionSubject(title=_("单位与组织"), url=reverse("groups")), action)
 
@@ -300,12 +300,12 @@ def dissolve_organisation(request: Request, group: UUID) -> HttpResponse:
     row = _get_organisation_or_404(request, group)
     gate.require_permission(viewer, "edit", row)
     if filed := Association.objects.select_related("thread").filter(group=row).first():
-        messages.warning(request, _("这是一个社团。请在它自己的页面上办解散。"))
+        messages.warning(request, _("该组织是社团，请在社团页面办理解散。"))
         return redirect("culture:association", filed.number)
     action = Action(
         _("撤销单位"),
         lambda _form: actions.dissolve_group(group=row, by=viewer, now=timezone.now()),
-        note=_("从今天起不能再向它派单。在办的事项不会自动转走，请先转派。"),
-        success=_("已撤销，不能再向它派单。"),
+        note=_("即日起不能再向该单位派单。在办事项不会自动转派，请先手动转派。"),
+        success=_("已撤销，不能再向该单位派单。"),
     )
     return serve_action(request, build_organisation_page_header(row), add_dependency_check(request, action, row))

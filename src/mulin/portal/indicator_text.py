@@ -36,7 +36,7 @@ def join_sentences(sentences: list[str]) -> str:
 
 def explain_why_figure_is_withheld() -> str:
     """Return the sentence explaining that a figure is withheld because it covers too few people."""
-    return _("人太少，或者能拿它推出人太少的数，所以不写。")
+    return _("涉及人数过少，或可据此推算出此类数据，为保护隐私不予显示。")
 
 
 def format_indicator_value(one: IndicatorDefinition, cell: IndicatorCell) -> str:
@@ -88,8 +88,8 @@ class IndicatorText:
         if self.count:
             return explain_why_figure_is_withheld() if self.withheld else self.one.nobody
         if self._latest_count:
-            return _("统计方法改了，还没有按新方法统计过。")
-        return _("最近一年没有问。") if self.one.shape is Aggregation.ASKED else _("还没有数过。")
+            return _("统计方法已调整，暂无新数据。")
+        return _("近一年未调查。") if self.one.shape is Aggregation.ASKED else _("尚未统计。")
 
     @property
     def marked(self) -> SafeString:
@@ -134,8 +134,8 @@ class IndicatorText:
             (self.count.first, self.count.last),
         )
         if first == last:
-            return _("数的是 %(month)s。") % {"month": last}
-        return _("从 %(first)s到 %(last)s。") % {"first": first, "last": last}
+            return _("统计月份为 %(month)s。") % {"month": last}
+        return _("统计期间为 %(first)s至 %(last)s。") % {"first": first, "last": last}
 
     @property
     def doubt(self) -> str:
@@ -143,7 +143,7 @@ class IndicatorText:
         if not (self.cell and self.one.chance):
             return ""
         ends = dict(zip(("low", "high"), self.cell.interval or (), strict=False))
-        return _("有误差，大约在 %(low)s 到 %(high)s 之间。") % ends if ends else _("份数太少，只能看个大概。")
+        return _("考虑抽样误差，约在 %(low)s 至 %(high)s 之间。") % ends if ends else _("样本较少，仅供参考。")
 
     @property
     def ground(self) -> str:
@@ -152,7 +152,7 @@ class IndicatorText:
 
     @property
     def _no_earlier(self) -> str:
-        return _("去年没有可以比的数。") if self.cell else ""
+        return _("去年无可比数据。") if self.cell else ""
 
     @cached_property
     def before(self) -> str:
@@ -162,13 +162,13 @@ class IndicatorText:
         if then is None or not then[self.place].n or self.place in self.book.compute_suppressed_places(self.one, then):
             return ""
         if then.version != self.one.version:
-            return _("数法改过，不和以前的比。")
+            return _("统计方法已调整，不与往期比较。")
         facts = {"when": format_year_month(then.month), "n": format_indicator_value(self.one, then[self.place])}
-        said = [_("%(when)s是 %(n)s。") % facts]
+        said = [_("%(when)s为 %(n)s。") % facts]
         if now and self.cell and self.book.has_boundary_changed(self.place, now, then):
-            said.append(_("那以后这里的范围或者人口变了很多，两个数不能比。"))
+            said.append(_("此后辖区范围或人口变化较大，两期数据不可比。"))
         elif self.cell and self.one.chance:
-            verdicts = (_("差别可能只是碰巧。"), _("现在高了，不是碰巧。"), _("现在低了，不是碰巧。"))
+            verdicts = (_("差异不明显。"), _("本期明显上升。"), _("本期明显下降。"))
             said.append(verdicts[self.cell.compare_significantly(then[self.place])])
         return join_sentences(said)
 
@@ -176,8 +176,8 @@ class IndicatorText:
     def written(self) -> str:
         """Describe how many answers were entered by staff, and how many arrived in bursts."""
         cell = self.cell or IndicatorCell()
-        noted = _("%(n)s%% 的回答是工作人员替本人记的。") % {"n": Rate(cell.noted, cell.n).percent}
-        rushed = _("有 %(n)s 份是一小时里连着进来的，出自同一位工作人员或者同一个社区。") % {"n": cell.rushed}
+        noted = _("%(n)s%% 的回答由工作人员代填。") % {"n": Rate(cell.noted, cell.n).percent}
+        rushed = _("有 %(n)s 份在一小时内集中提交，且来自同一工作人员或同一社区。") % {"n": cell.rushed}
         return join_sentences([noted if cell.noted else "", rushed if cell.rushed else ""])
 
     @cached_property
@@ -196,7 +196,10 @@ class IndicatorText:
         if all(
             it.n and not (0 < it.good < MIN_SAMPLE_SIZE or 0 < it.n - it.good < MIN_SAMPLE_SIZE) for it in (noted, own)
         ):
-            yield _("替记的回答里是 %(noted)s%%，其余的是 %(own)s%%。") % {"noted": noted.percent, "own": own.percent}
+            yield _("代填的回答中为 %(noted)s%%，其余回答中为 %(own)s%%。") % {
+                "noted": noted.percent,
+                "own": own.percent,
+            }
         again = count.again
         if (
             again
@@ -209,9 +212,11 @@ class IndicatorText:
                 "n": format_indicator_value(self.one, again[self.place]),
             }
             yield (
-                _("记录后来改过，%(day)s重数是 %(n)s。") % facts if again[self.place].n else _("这些记录后来都没有了。")
+                _("记录此后有变动，%(day)s重新统计为 %(n)s。") % facts
+                if again[self.place].n
+                else _("相关记录现已不存在。")
             )
-            yield _("这期间有人依法删除了自己的信息；记下的数不变。") if again.erased else ""
+            yield _("其间有居民依法删除了个人信息，已保存的统计结果不变。") if again.erased else ""
 
 
 @dataclass(frozen=True)

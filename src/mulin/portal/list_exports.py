@@ -62,7 +62,7 @@ def _run_export_job(work: JobRun) -> None:
         asked = _build_list_request(work.facts, viewer)
         export = asked.listing.export
         if export is None or not asked.form.is_valid():
-            raise Refusal(_("有一个条件已经不能用了，请清除后重新选择。"))
+            raise Refusal(_("有筛选条件已失效，请清除后重新选择。"))
 
         rows = list_export.select_export_rows(asked, export)
         disclosure = list_export.get_export_disclosure(export, rows)
@@ -102,7 +102,7 @@ def download_list_export(request: Request, job: UUID) -> HttpResponse:
 
     # Somebody who was erased since, or whom the viewer may no longer see, must not leave in an older file.
     if not content or not about or not _are_all_readable(about["people"], viewer):
-        messages.warning(request, _("这个文件已经过期，请重新导出。"))
+        messages.warning(request, _("文件已过期，请重新导出。"))
         return redirect("desk")
 
     disclosure = Disclosure(map(UUID, about["people"]), about["field"], about["purpose"])

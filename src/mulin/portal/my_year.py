@@ -85,7 +85,7 @@ def _format_attended_activities(rows: list[attendance.AttendedActivity]) -> list
 
 
 def _list_visits_made_and_received(found: dict[str, Any]) -> list[tuple[str, str]]:
-    counts = ((_("我去走访"), found["visits_made"]), (_("来看我的"), found["visits_had"]))
+    counts = ((_("我走访他人"), found["visits_made"]), (_("上门看望我"), found["visits_had"]))
     return [(words, ngettext("%(n)d 次", "%(n)d 次", n) % {"n": n}) for words, n in counts if n]
 
 
@@ -105,12 +105,12 @@ def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) 
         ),
         (
             _("我的学习"),
-            ([(_("帮扶培训，有效到"), format_print_date(helper.trained_until))] if helper else [])
+            ([(_("帮扶培训，有效期至"), format_print_date(helper.trained_until))] if helper else [])
             + _format_attended_activities(found["courses"])
             + [(row.meeting.title, format_local_date(row.meeting.starts_at)) for row in found["party"]],
         ),
         (
-            _("我帮过的"),
+            _("我的志愿服务"),
             [
                 (
                     ngettext("%(what)s %(times)s 次", "%(what)s %(times)s 次", times) % {"what": name, "times": times},
@@ -120,10 +120,13 @@ def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) 
             ],
         ),
         (_("走访"), _list_visits_made_and_received(found)),
-        (_("我参加过的活动"), _format_attended_activities(found["activities"])),
-        (_("我到过的会"), [(row.meeting.title, format_local_date(row.meeting.starts_at)) for row in found["meetings"]]),
+        (_("我参加的活动"), _format_attended_activities(found["activities"])),
+        (
+            _("我参加的会议"),
+            [(row.meeting.title, format_local_date(row.meeting.starts_at)) for row in found["meetings"]],
+        ),
     ]
-    blocks: list[Any] = [typeset.Paragraph(_("%(name)s。不打分，不排名。") % {"name": person.name})]
+    blocks: list[Any] = [typeset.Paragraph(_("%(name)s。本记录不用于评分或排名。") % {"name": person.name})]
     for title, lines in parts:
         if lines:
             steps = [typeset.Step(text, when, "line") for text, when in lines]

@@ -46,11 +46,11 @@ class OfficeForm(forms.Form):
     """Form for recording who holds an office in an organisation, with the title and the term."""
 
     who = forms.CharField(label=gettext_lazy("姓名、门牌或卡号"), max_length=120)
-    outsider = forms.BooleanField(label=gettext_lazy("不在居民名册里，只记名字"), required=False)
+    outsider = forms.BooleanField(label=gettext_lazy("无居民档案，仅登记姓名"), required=False)
     title = forms.CharField(
         label=gettext_lazy("职务"),
         max_length=actions.LONGEST_TITLE,
-        help_text=gettext_lazy("比如：主任、副主任、委员。名字和职务是公开的。"),
+        help_text=gettext_lazy("如：主任、副主任、委员。姓名和职务将对外公开。"),
     )
     starts_on = DayField(label=gettext_lazy("任期第一天"))
     ends_on = DayField(label=gettext_lazy("任期最后一天"), required=False)
@@ -105,7 +105,7 @@ def list_organisation_office_holders(request: Request, group: UUID) -> HttpRespo
         record_term_of_office,
         partial(OfficeForm, initial={"starts_on": today}),
         offered=row.ended_on is None,
-        note=_("任职不带登录和权限，那些在账号里另外给。"),
+        note=_("登记任职不会开通账号或权限，如有需要请在“账号与权限”中设置。"),
         success="",
         icon="plus",
     )
@@ -127,7 +127,7 @@ def list_organisation_office_holders(request: Request, group: UUID) -> HttpRespo
         primary="give",
         default_post="give",
         export=Export(NOBODY),
-        empty=_("还没有登记任职的人。"),
+        empty=_("暂无任职人员。"),
         per_page=PAGE_SIZE,
     )
     return serve_list(request, listing)

@@ -25,22 +25,20 @@ def _build_blank_printable_form(request: Request, name: str) -> typeset.Form:
 def _build_personal_data_request_form(request: Request) -> typeset.Form:
     """Build the personal data request form (我的资料申请表); its link leads staff to the list of requests."""
     return typeset.Form(
-        title=_("我的资料申请表"),
+        title=_("个人信息申请表"),
         intro=[
-            _("社区记着哪些关于您的事，您都可以看、可以要求改、可以要求删。带上身份证件交到窗口，或者请社工上门来取。"),
-            _("十五天内答复您；不同意的，会写明理由。"),
+            _("您可以查阅社区保存的您的个人信息，也可以申请更正或删除。请携带身份证件交到服务窗口，或请社工上门收取。"),
+            _("我们会在十五天内答复您；如不同意，会说明理由。"),
         ],
         fields=[
-            typeset.Blank(_("您的姓名、住在哪里"), 1),
+            typeset.Blank(_("您的姓名和住址"), 1),
+            typeset.Choice(_("您要办理什么"), [_("要一份副本"), _("更正信息"), _("申请删除"), _("撤回授权同意")]),
             typeset.Choice(
-                _("您要什么"), [_("要一份副本"), _("有地方不对，要改"), _("要求删除"), _("收回以前同意过的")]
-            ),
-            typeset.Choice(
-                _("您说过的事有了进展，怎么告诉您"),
+                _("您反映的事有进展时，如何通知您"),
                 [_("打电话说一声"), _("上门说一声"), _("发短信"), _("不用，我自己凭回执看")],
             ),
-            typeset.Space(_("哪里不对、应该是什么（要改的才写）"), 50),
-            typeset.Blank(_("替别人来办的，写您的姓名和跟本人的关系"), 1, _("要先办过委托")),
+            typeset.Space(_("需更正的内容及正确信息（申请更正时填写）"), 50),
+            typeset.Blank(_("代办人姓名及与本人的关系（代办时填写）"), 1, _("须事先办理委托")),
             typeset.Blank(_("签名、日期"), 1),
         ],
         link=request.build_absolute_uri(reverse("access:requests")),

@@ -13,7 +13,7 @@ from mulin.core.records.models import Thread
 
 VOICE = "voice"  # its page says only where it stands, so it is there for every number
 PAGES: dict[str, tuple[str, str | Promise]] = {
-    VOICE: ("voice:thread", _("民声")),
+    VOICE: ("voice:thread", _("居民反映")),
     "matter": ("voice:thread", pgettext_lazy("kind", "事项")),
     "survey": ("surveys:survey", pgettext_lazy("kind", "问卷")),
     "brief": ("reports:brief", pgettext_lazy("brief", "建议")),
@@ -29,7 +29,7 @@ PAGES: dict[str, tuple[str, str | Promise]] = {
     "payout": ("collective:payout", _("集体收益分配")),
     "statement": ("collective:statement", _("集体资产")),
     "siting": ("nearby:dossier", _("选址")),
-    "rooms": ("nearby:dossier", _("中心里放什么")),
+    "rooms": ("nearby:dossier", _("中心功能配置")),
     "article": ("press:article", pgettext_lazy("kind", "文章")),
     "association": ("culture:association", _("社团")),
     "lesson": ("culture:lesson", _("空中课堂")),

@@ -37,9 +37,9 @@ class CheckCodeForm(forms.Form):
     """Form for a daily check code copied from a printed notice."""
 
     code = forms.CharField(
-        label=_("纸上印的校验码"),
+        label=_("纸上的校验码"),
         max_length=40,
-        help_text=_("三组字，像 MGSW-HEM3-20E7，印在公告和社区报上"),
+        help_text=_("印在公告和社区报上，共三组，如 MGSW-HEM3-20E7"),
         widget=forms.TextInput(attrs={"autocomplete": "off", "autocapitalize": "characters"}),
     )
 
@@ -48,7 +48,7 @@ class CheckCodeForm(forms.Form):
         code: str = self.cleaned_data["code"]
         signs = len(normalize_typed_code(code))
         if signs != CODE_LENGTH:
-            raise forms.ValidationError(_("校验码有 12 个字，这里写了 %(n)s 个。"), params={"n": signs})
+            raise forms.ValidationError(_("校验码应为 12 位，您输入了 %(n)s 位。"), params={"n": signs})
         return code
 
 
@@ -95,7 +95,7 @@ def verify_printed_daily_check_code(request: Request) -> HttpResponse:
     if request.GET and form.is_valid():
         day = find_day_by_checksum(form.cleaned_data["code"])
         if day is None:
-            form.add_error("code", _("没有哪一天是这个校验码。请再对一遍；如果没有抄错，请保存好那张纸，告诉大家。"))
+            form.add_error("code", _("未查到该校验码，请核对后重试。如确认无误，请保存好纸质原件，并告知其他居民。"))
         else:
             found = queries.verify_day_checksum_in_register(day)
     status = 422 if form.is_bound and form.errors else 200

@@ -120,7 +120,7 @@ def serve_news_feed(request: Request) -> HttpResponse:
     here = request.build_absolute_uri(reverse("news")) + (f"?place={quote(asked, safe='')}" if asked else "")
     front = reverse("community", args=[home.code]) if asked and home else reverse("home")
     made = Atom1Feed(
-        title=_("%(place)s：最近的事") % {"place": name},
+        title=_("%(place)s：最新动态") % {"place": name},
         link=request.build_absolute_uri(front),
         description="",
         feed_url=here,

@@ -70,7 +70,7 @@ def edit_public_texts(request: Request, number: str) -> HttpResponse:
         requested = get_requested_action(request)
         if requested == "reviewed":
             actions.finish_text_review(number=number, by=viewer, now=timezone.now())
-            messages.success(request, _("已记为核查完毕。"))
+            messages.success(request, _("已标记为核查完毕。"))
             return redirect("desk")
         if requested == "restore":
             _restore(request)
@@ -103,9 +103,9 @@ def edit_public_texts(request: Request, number: str) -> HttpResponse:
             grounds=grounds,
         ),
         intro="portal/takedown_intro.html",
-        note=_("公开页面会写明哪个单位、因为什么隐去。隐错了可以恢复。评议结果、期限和票数不能隐去。"),
+        note=_("公开页面将注明隐去的单位和理由，误操作可恢复。评议结果、期限和票数不能隐去。"),
         button=_("隐去"),
-        success=_("已隐去。已经发到群里、印在纸上的，请另外撤回。"),
+        success=_("已隐去。已发到群里或已打印的内容，请另行撤回。"),
     )
 
     def build_context() -> dict[str, Any]:
@@ -153,11 +153,9 @@ def edit_directory_texts(request: Request) -> HttpResponse:
         _("隐去公开内容"),
         hide,
         form=partial(DirectoryTakedownForm, places=places, grounds=grounds),
-        note=_(
-            "设施、办事指南、上门服务、借阅目录、邻里技能和联系人里，凡是有这几个字的地方都会隐去。隐错了可以恢复。"
-        ),
+        note=_("设施、办事指南、上门服务、借阅目录、邻里技能和联系人中出现的该文字将全部隐去，误操作可恢复。"),
         button=_("隐去"),
-        success=_("已隐去。已经发到群里、印在纸上的，请另外撤回。"),
+        success=_("已隐去。已发到群里或已打印的内容，请另行撤回。"),
     )
     subject = ActionSubject(
         title=_("便民信息"),

@@ -89,7 +89,7 @@ def _handle_task_claim_button(request: Request, now: datetime) -> HttpResponse:
             request,
             ngettext("已认领 %(n)s 项。", "已认领 %(n)s 项。", count) % {"n": count}
             if taking
-            else _("已取消认领，同事可以接手。"),
+            else _("已取消认领，同事可接手。"),
         )
     if data.get("back") == "today":
         return redirect(reverse("desk", query={"view": view} if view in TASK_VIEW_FILTERS else None))
@@ -100,9 +100,10 @@ def _build_bulk_claim_action(viewer: Viewer, now: datetime, items: list[TaskItem
     return Action(
         _("认领") if taking else _("取消认领"),
         lambda _form: claim_or_release_tasks(tokens=[item.token for item in items], taking=taking, by=viewer, now=now),
-        note=_("同事会看到由您经办，同事已认领的也转给您。指定了经办人的待办不变。")
+        note=_("所选待办将由您经办，包括同事已认领的；已指定经办人的不变。")
         if taking
-        else _("只取消您自己认领的，同事可以接手。"),
+        else _("仅取消您本人认领的待办，同事可接手。"),
+        button=_("认领") if taking else _("确认"),
     )
 
 

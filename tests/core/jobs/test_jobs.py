@@ -211,7 +211,7 @@ def test_a_refusal_ends_a_job_at_once_with_its_sentence() -> None:
 @pytest.mark.django_db
 def test_a_refusal_speaks_the_language_of_the_asker() -> None:
     def refuse(_work: JobRun) -> None:
-        raise Refusal(gettext("上传的名单已经不在了，请再上传一次。"))
+        raise Refusal(gettext("上传的名单已失效，请重新上传。"))
 
     know(refuse)
     with translation.override("en"):
@@ -219,7 +219,7 @@ def test_a_refusal_speaks_the_language_of_the_asker() -> None:
     with translation.override("zh-hans"):
         job = run_next_job(Clock())
     assert job is not None
-    assert job.failure == "The uploaded list is no longer there. Upload it again."
+    assert job.failure == "The uploaded list has expired. Upload it again."
 
 
 @pytest.mark.django_db

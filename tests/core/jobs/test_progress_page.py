@@ -69,7 +69,7 @@ def test_it_shows_how_far_it_is_without_and_with_a_script(worker: Client, job: J
 def test_it_shows_what_came_of_it(worker: Client, job: Job) -> None:
     run_next_job(timezone.now)
     page = worker.get(address(job)).content.decode()
-    assert "做好了" in page
+    assert "已完成。" in page
     assert "<b>9</b><span>行</span>" in page
     assert "http-equiv" not in page
     assert "hx-trigger" not in page
@@ -79,9 +79,9 @@ def test_it_shows_what_came_of_it(worker: Client, job: Job) -> None:
     ("failure", "refused", "said"),
     [
         ("名单已经不在了。", True, "名单已经不在了。"),
-        ("ValueError", False, "不是您填错了"),
-        ("killed", False, "电脑几次中断"),
-        ("Http404", False, "不再归您办"),
+        ("ValueError", False, "与您填写的内容无关"),
+        ("killed", False, "任务多次中断"),
+        ("Http404", False, "您已无权处理"),
     ],
 )
 def test_it_says_why_it_failed(worker: Client, job: Job, failure: str, refused: object, said: str) -> None:

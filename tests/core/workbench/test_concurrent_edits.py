@@ -71,7 +71,7 @@ def test_a_field_that_both_changed_shows_both_and_saves_hers_at_the_second_press
     open_record(street, "贺敏", "edit/", "colleague").submit(name="贺明", birth_year="1951")
 
     conflict = hers.send(name="贺民")
-    assert "同事刚把这一项改成了“贺明”，您填的是“贺民”" in conflict.text
+    assert "同事刚将此项改为“贺明”，您填写的是“贺民”" in conflict.text
     assert get_person("贺明").birth_year == 1951
 
     conflict.submit()
@@ -84,7 +84,7 @@ def test_a_telephone_that_both_replaced_is_shown_masked(street):
 
     conflict = hers.send(phone="13900000002")
 
-    assert "改成了“138****0001”，您填的是“13900000002”" in conflict.text
+    assert "改为“138****0001”，您填写的是“13900000002”" in conflict.text
     assert get_person("贺敏").phone == "13800000001"
 
 
@@ -92,7 +92,7 @@ def test_a_duty_phone_that_both_replaced_shows_both(street):
     hers = street.open("/desk/emergency-phones/", "office")
     street.open("/desk/emergency-phones/", "office").submit(duty_BG_GH="13800000001")
 
-    assert "改成了“13800000001”，您填的是“13900000002”" in hers.send(duty_BG_GH="13900000002").text
+    assert "改为“13800000001”，您填写的是“13900000002”" in hers.send(duty_BG_GH="13900000002").text
 
 
 def test_a_new_spot_keeps_a_colleagues_postponement(street):
@@ -154,7 +154,7 @@ def test_a_logo_keeps_a_colleagues_colour_and_names_both_where_they_differ(stree
     conflict = recolouring.send(hue="22")
 
     assert list(Identity.objects.values_list("name", "hue")) == [("桂花邻里", 250)]
-    assert "改成了“天蓝”，您填的是“石榴红”" in conflict.text
+    assert "改为“天蓝”，您填写的是“石榴红”" in conflict.text
 
 
 def open_roll_call_twice(street):
@@ -189,7 +189,7 @@ def test_a_mark_that_both_changed_shows_both(street):
     theirs.submit(**mark("贺敏", "0"), others="段建军")
 
     conflict = hers.send(**mark("贺敏", "2"))
-    assert "贺敏：同事刚把这一项改成了“没到”，您填的是“请假”" in conflict.text.replace(" ", "")
+    assert "贺敏：同事刚将此项改为“没到”，您填写的是“请假”" in conflict.text.replace(" ", "")
 
     conflict.submit()
     assert list_attendees() == ["段建军", "高立群"]
@@ -213,4 +213,4 @@ def test_a_summary_that_both_wrote_is_quoted_in_one_line(street):
     hers = street.open(url, "worker")
     street.open(url).submit(outcome="来了三位\n都学会了")
 
-    assert "改成了“来了三位 都学会了”，您填的是“下月再办”" in hers.send(outcome="下月再办").response.text
+    assert "改为“来了三位 都学会了”，您填写的是“下月再办”" in hers.send(outcome="下月再办").response.text

@@ -56,8 +56,8 @@ def test_filters_and_sorting_choose_the_rows(worker: Client, url: str, query: st
 @pytest.mark.parametrize(
     ("query", "error"),
     [
-        ("year=1999", "没有这个选项"),
-        ("from=2026-03-04&to=2026-03-01", "结束的日子比开始还早"),
+        ("year=1999", "选项无效"),
+        ("from=2026-03-04&to=2026-03-01", "结束日期不能早于开始日期"),
         ("from=2026-02-30", "登记日期"),
     ],
 )

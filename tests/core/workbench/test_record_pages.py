@@ -44,7 +44,7 @@ def test_the_page_of_an_action_whose_time_is_over_says_so(worker: Client, url: s
     worker.post(url, {"do": "year", "year": "1955"})
     response = worker.get(f"{url}?do=year", follow=True)
     assert response.redirect_chain == [(url, 302)]
-    assert "现在不能“改年份”" in response.content.decode()
+    assert "当前无法“改年份”" in response.content.decode()
     assert "?do=year" not in response.content.decode()
 
 

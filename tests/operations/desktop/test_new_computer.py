@@ -56,7 +56,7 @@ def test_printed_recovery_keys_stay_valid() -> None:
 def test_without_the_key_staff_can_sign_in_and_a_key_found_later_is_added(computer):
     wrong = computer.run("restore", str(computer.stick), "--recovery-key", "AAAA-" * 6)
     assert (wrong.returncode, computer.home.exists()) == (2, False)
-    assert "恢复密钥不对" in wrong.stderr
+    assert "恢复密钥不正确" in wrong.stderr
 
     restored = computer.run("restore", str(computer.stick))
     assert restored.returncode == 0, restored.stderr
@@ -65,7 +65,7 @@ def test_without_the_key_staff_can_sign_in_and_a_key_found_later_is_added(comput
     assert count_second_factors(computer.home) == 0
 
     assert "不会覆盖" in computer.run("restore", str(computer.stick)).stderr
-    assert "数据没有动" in computer.run("restore", str(computer.stick), "--recovery-key", RECOVERY_KEY).stdout
+    assert "数据未改动" in computer.run("restore", str(computer.stick), "--recovery-key", RECOVERY_KEY).stdout
     assert read_settings(computer)["MULIN_SECRET_KEY_FALLBACKS"] == f"{SECRET},former"
 
 
@@ -75,7 +75,7 @@ def test_an_unused_installation_is_put_aside_unless_it_is_running(computer):
     former_settings.write_text(f"MULIN_SECRET_KEY={SECRET}\n")
     command = ("restore", str(computer.stick), "--recovery-key", str(former_settings))
     with operating_system.lock_file(computer.home / empty_home.RUNNING_LOCK):
-        assert "还在运行" in computer.run(*command).stderr
+        assert "正在运行" in computer.run(*command).stderr
 
     restored = computer.run(*command)
 

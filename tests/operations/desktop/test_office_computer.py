@@ -46,7 +46,7 @@ def windows(tmp_path: Path) -> Computer:
 def set_up_community(browser: Browser, link: str) -> Papers:
     assert "欢迎使用睦邻" in browser.open(link).text
     assert [Browser().open(address).status for address in (link, browser.page.url)] == [403, 403]
-    assert "看不出是社区、村还是街道" in browser.submit(do="create", name="稻香").text
+    assert "无法判断是社区、村还是街道" in browser.submit(do="create", name="稻香").text
     browser.submit(do="create", name="稻香社区")
     browser.wait()
 
@@ -95,7 +95,7 @@ def secure_backups(browser: Browser, computer: Computer, papers: Papers) -> None
 def restore_backup(browser: Browser, link: str, computer: Computer, papers: Papers) -> None:
     browser.open(link)
     browser.open("/restore/")
-    assert "恢复密钥不对" in browser.submit(key="AAAA-" * 6, folder=computer.stick_as_typed).text
+    assert "恢复密钥不正确" in browser.submit(key="AAAA-" * 6, folder=computer.stick_as_typed).text
     browser.submit(key=papers.recovery_key.lower().replace("-", " "))
     browser.wait()
 

@@ -60,10 +60,10 @@ def test_it_is_sent_in_the_morning_once_a_day_and_again_after_a_refusal(monkeypa
     assert counts == [[0, 0], [1, 1], [1, 2], [1, 2], [2, 3]]
     sent = gateways["sms"].send.call_args.kwargs
     assert sent["to"] == "00000000001"
-    assert "没有做成" in sent["text"]
+    assert "校验失败" in sent["text"]
 
 
 def test_a_database_that_is_down_is_itself_the_news(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(alerts, "collect_system_status", Mock(side_effect=OperationalError))
     monkeypatch.setattr(alerts.connections, "close_all", Mock())
-    assert alerts.list_grave_problems(NIGHT) == ["连不上数据库。"]
+    assert alerts.list_grave_problems(NIGHT) == ["无法连接数据库。"]

@@ -69,7 +69,7 @@ def test_a_danger_is_told_once_at_night_without_name_door_or_words(group):
     for minute in (1, 2):
         announce_new_urgent_tasks(NIGHT + timedelta(minutes=minute))
 
-    assert group.texts == ["【睦邻】有紧急待办，请马上登录处理。\n桂花新村社区：处置紧急诉求（1 项）"]
+    assert group.texts == ["【睦邻】有紧急待办，请立即登录处理。\n桂花新村社区：处置紧急诉求（1 项）"]
 
 
 @pytest.mark.django_db
@@ -88,7 +88,7 @@ def test_a_failed_backup_is_told_in_the_morning_and_not_while_the_computer_wakes
     for minute in range(1, 30):
         sender.send_due_alerts(NIGHT + timedelta(hours=7, minutes=minute))
 
-    assert group.texts == ["【睦邻】夜里的备份、演练或核对没有做成。"]
+    assert group.texts == ["【睦邻】夜间备份、演练或校验失败。"]
 
 
 def test_dingtalks_signature_covers_the_milliseconds_and_the_secret(group, settings, time_machine):

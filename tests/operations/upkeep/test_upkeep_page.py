@@ -48,11 +48,11 @@ def test_a_rewritten_head_is_on_the_page_the_next_morning(steward: Client) -> No
     job = run_next_job(timezone.now)
     assert job is not None
     assert job.state == State.DONE
-    assert "没有发现问题" in body(steward)
+    assert "未发现问题" in body(steward)
     Chain.objects.filter(name="register").update(head="0" * 64)
     jobs.enqueue_job(nightly.VERIFY, by=SYSTEM, now=timezone.now())
     run_next_job(timezone.now)
-    assert "台账核对发现不对的地方" in body(steward)
+    assert "台账校验发现异常" in body(steward)
 
 
 def test_a_failed_job_is_shown_and_tried_again(steward: Client) -> None:
@@ -71,7 +71,7 @@ def test_a_failed_job_is_shown_and_tried_again(steward: Client) -> None:
 
 def test_a_silent_worker_is_noticed(steward: Client) -> None:
     jobs.enqueue_job(nightly.VERIFY, by=SYSTEM, now=timezone.now() - timedelta(minutes=11))
-    assert "后台没有在干活" in body(steward)
+    assert "后台服务无响应" in body(steward)
 
 
 def test_the_page_is_the_operators_alone() -> None:

@@ -63,18 +63,18 @@ def _read_many(text: str, place: str = "") -> list[Date]:
 
 # In the long and in the short form. `was` is off, `when` is on in `place`, `only` replaces all, `since` ends a series.
 SENTENCES = {
-    "moved": rf"(?P<was>{MANY})(?:的一场，)?改在(?P<when>{ONE})，(?P<place>{PLACE})",
-    "relocated": rf"(?P<when>{ONE})(?:的一场，地方改在|改到)(?P<place>{PLACE})",
-    "added": rf"加(?:了\w+?)?场：(?P<when>{MANY})，(?P<place>{PLACE})",
-    "put back": rf"(?P<when>{MANY})(?:的\w+?场照常办，在|照常，)(?P<place>{PLACE})",
-    "cancelled": rf"(?P<was>{MANY})(?:的\w+?场)?不办了",
-    "all cancelled": rf"(?P<since>{ONE})起(?:的\d+场)?都不办了",
-    "called": rf"(?P<only>{ONE})，?在(?P<place>[^，。；开]+)开[“会]",
-    "called again": rf"：改在(?P<only>{ONE})，(?P<place>{PLACE})，请回话",
-    "called off": r"(?P<nothing>”取消了|会议取消了)",
-    "kept": rf"(?P<place>[^。：]+)答应了：(?P<when>{MANY})，",
-    "kept, short": rf"(?P<when>{MANY})给您留着，(?P<place>{PLACE})",
-    "not kept": rf"(?P<was>{MANY})(?:）|的)取消了",
+    "moved": rf"(?P<was>{MANY})(?:的场次)?改在(?P<when>{ONE})，(?P<place>{PLACE})",
+    "relocated": rf"(?P<when>{ONE})(?:的场次，地点改在|改到)(?P<place>{PLACE})",
+    "added": rf"(?:新增\w+?|加)场：(?P<when>{MANY})，(?P<place>{PLACE})",
+    "put back": rf"(?P<when>{MANY})(?:的\w+?场照常举办，地点在|照常，)(?P<place>{PLACE})",
+    "cancelled": rf"(?P<was>{MANY})(?:的\w+?场)?已取消",
+    "all cancelled": rf"(?P<since>{ONE})起(?:的\d+场)?全部取消",
+    "called": rf"(?P<only>{ONE})，?在(?P<place>[^，。；开]+?)召?开[“会]",
+    "called again": rf"：改在(?P<only>{ONE})，(?P<place>{PLACE})，请回复",
+    "called off": r"(?P<nothing>”已取消|会议已取消)",
+    "kept": rf"(?P<place>[^。：]+)已同意您的预约：(?P<when>{MANY})，",
+    "kept, short": rf"(?P<when>{MANY})预约成功，(?P<place>{PLACE})",
+    "not kept": rf"(?P<was>{MANY})(?:）|的)已取消",
 }
 
 
@@ -97,7 +97,7 @@ class Listener:
         for message in messages:
             self.log.append(message)
             text = re.sub(rf"({DAY})到({DAY})(?!为止)", r"\1-\2", _in_digits(message))
-            if found := re.search(rf"书.*留好了，(?:请在)?({DAY})以前来拿", text):
+            if found := re.search(rf"书.*留好，请在?({DAY})前领取", text):
                 self.fetch_by = _day(found[1])
                 self.understood["book"] += 1
             if title := next((one for one in self.titles if one in text), ""):
@@ -123,15 +123,15 @@ class Listener:
         self.closed[title] -= {one.place for one in on if (title, one.place) not in warned}
 
     def _read_rest(self, title: str, text: str, warned: set[tuple[str, str]]) -> None:
-        if found := re.search(r"(?:：|原定的)(\w+)停用了", text):
+        if found := re.search(r"(?:：|原定的)(\w+)已停用", text):
             self.closed[title].add(found[1])
             warned.add((title, found[1]))
             self.understood["room closed"] += 1
-        if found := re.search(r"(?:：|^)(\w+)又能用了", text):
+        if found := re.search(r"(?:：|^)(\w+)已恢复", text):
             self.closed[title].discard(found[1])
             self.understood["room open"] += 1
-        if found := re.search(rf"轮到您了.*?({ONE})以?前回", text):
+        if found := re.search(rf"轮到您.*?({ONE})前(?:答复|致电)", text):
             self.answer_by[title] = _read_one(found[1], "").starts
             self.understood["offer"] += 1
-        if "对不起" in text:
+        if "抱歉" in text:
             self.apologies.add(title)

@@ -46,7 +46,7 @@ class TextConflictError(ValidationError):
     """The error on a long text that both users changed; `differences` lead from the sent text to the stored one."""
 
     def __init__(self, stored: str, sent: str) -> None:
-        super().__init__(_("同事刚改过这一项。请对照不同之处修改；再保存一次，就以您填的为准。"))
+        super().__init__(_("同事刚修改了此项，请对照差异核对。再次保存将以您填写的内容为准。"))
         self.differences = [line for line in diff_texts(sent, stored) if not line.same]
 
 
@@ -134,7 +134,7 @@ def _describe_texts(field: forms.BoundField, texts: list[str]) -> str:
 
 def describe_edit_conflict(stored: str, sent: str) -> str:
     """Return the message for a value that a colleague changed while the user was changing it too."""
-    message = _("同事刚把这一项改成了“%(theirs)s”，您填的是“%(hers)s”。再保存一次，就以您填的为准。")
+    message = _("同事刚将此项改为“%(theirs)s”，您填写的是“%(hers)s”。再次保存将以您填写的为准。")
     return message % {"theirs": stored or _("（空）"), "hers": sent or _("（空）")}
 
 

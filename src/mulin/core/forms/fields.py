@@ -247,7 +247,7 @@ class AreaField(_HundredthsField):
             return parsing.parse_area(text, self.unit).hundredths
         except Refusal as refusal:
             if self.unit:
-                raise Refusal(_("请只写平方米数，像 12000.5 这样。")) from refusal
+                raise Refusal(_("请填写平方米数，如 12000.5。")) from refusal
             raise
 
     def describe(self, text: str, value: int) -> str:

@@ -55,8 +55,8 @@ class RecordingField(forms.FileField):
     widget = RecordingInput
 
     def __init__(self, *, send_label: str | Promise = SEND_TO_COMMUNITY, **kwargs: Any) -> None:
-        kwargs.setdefault("label", _("不想打字，就录音"))
-        kwargs.setdefault("help_text", _("最长 60 秒。只有您和社区工作人员听得到，不公开。"))
+        kwargs.setdefault("label", _("语音留言"))
+        kwargs.setdefault("help_text", _("最长 60 秒，仅您和社区工作人员可以收听，不会公开。"))
         super().__init__(required=False, **kwargs)
         self.widget.send_label = send_label  # of the button beside a recording that is not sent yet
 

@@ -35,7 +35,7 @@ from mulin.engines import sample
 KIND = JOB = "distances"
 RESIDENTS = "residents"  # kept beside the figures: it tells a place that is too small, or that was split
 VILLAGE = "village"
-ENTRY_TEXTS = {"month_kept": _("记下了上个月的四个距离"), "month_recounted": _("记录后来改过，上个月的数重数了一遍")}
+ENTRY_TEXTS = {"month_kept": _("保存了上月的“四个距离”统计"), "month_recounted": _("因记录有变动，重新统计了上月数据")}
 COLUMNS = [one.attname for one in Measured._meta.fields if one.name not in {"id", "counted_at"}]  # noqa: SLF001
 MOST_MONTHS = 12  # that are made up for after the machine was off
 Cases = list[tuple[Observation, int]]  # each with how often it occurs
@@ -198,10 +198,10 @@ def _verify_indicator_digests() -> Iterator[int | Finding]:
     for (month, turn), some in groupby(rows, lambda row: (str(row.month), row.turn)):
         listed = list(some)
         if digests.pop((month, turn), "") != _hash_indicator_rows(listed):
-            yield Finding(month[:7], f"{month[:7]} 记下的四个距离和台账对不上")
+            yield Finding(month[:7], f"{month[:7]} 保存的四个距离与台账不一致")
         yield len(listed)
     for month, _turn in digests:
-        yield Finding(month[:7], f"{month[:7]} 记下的四个距离不见了")
+        yield Finding(month[:7], f"{month[:7]} 保存的四个距离已缺失")
 
 
 def list_indicators_changed_by_recount(now: datetime) -> Iterator[Finding]:
@@ -215,9 +215,9 @@ def list_indicators_changed_by_recount(now: datetime) -> Iterator[Finding]:
         one.key: one for one in indicator_definitions.list_indicators_in_force(month)
     }
     why = (
-        "那以后有人依法删除了自己的信息，或者记录改过"
+        "此后有人依法删除了个人信息，或记录有变动"
         if _was_personal_data_erased_since(kept[0].counted_at)
-        else "那以后记录改过"
+        else "此后记录有变动"
     )
     counted = _index_displayed_indicator_values(compute_monthly_indicators(month, top.path))
 
@@ -228,11 +228,13 @@ def list_indicators_changed_by_recount(now: datetime) -> Iterator[Finding]:
             pair = [cells.get(place, (0, 0, None)) for cells in (was, counted[key])]
             if pair[0] != pair[1]:
                 then, since = (f"{good}/{n}" if value is None else f"{value}（{n} 个）" for good, n, value in pair)
-                yield Finding(f"{month:%Y-%m} {place}", f"{titles[key].title}：记下的是 {then}，重数是 {since}；{why}")
+                yield Finding(
+                    f"{month:%Y-%m} {place}", f"{titles[key].title}：保存值为 {then}，重新统计为 {since}；{why}"
+                )
 
 
 def register_indicator_job() -> None:
     """Register the nightly indicator job, its integrity check and its register entry texts."""
-    jobs.register(JOB, _run_indicator_job, title=_("每夜数四个距离"))
+    jobs.register(JOB, _run_indicator_job, title=_("“四个距离”夜间统计"))
     checks.register(checks.Check("四个距离", Measured.objects.count, _verify_indicator_digests))
     entry_text.register((KIND,), lambda line: (str(ENTRY_TEXTS[line.verb]), ""))

@@ -72,7 +72,7 @@ def retry_failed_job(job: Job, *, by: Viewer, now: datetime) -> None:
     gate.require_permission(by, "retry", job)
     fresh = {"failures": 0, "lost": 0, "failure": "", "refused": False, "ended_at": None}
     if not Job.objects.filter(pk=job.pk, state=State.FAILED).update(state=State.WAITING, due_at=now, **fresh):
-        raise Refusal(_("这件事不用再来一次：它在做，或者已经做好了。"))
+        raise Refusal(_("该任务正在执行或已完成，无需重试。"))
 
 
 def reset_far_future_jobs(*, now: datetime) -> int:

@@ -35,7 +35,7 @@ def switch_feature(*, code: str, place: Place, on: bool, by: Viewer, now: dateti
     require_permission_at(by, VERB, place.path)
     practice = find_feature(code)
     if practice is None or practice.always or place.kind not in (Kind.STREET, *COMMUNITIES):
-        raise Refusal(_("这项功能不能在这里启用或停用。"))
+        raise Refusal(_("该功能不能在此启用或停用。"))
     switches = state.load_feature_switches()
     is_on = switches.is_on if on else switches.is_on_within
     codes = [

@@ -36,8 +36,8 @@ class BudgetOptionRow:
     @property
     def label(self) -> str:
         """Return the option's outcome in words: funded, tied, awaiting a meeting, or not funded."""
-        labels: dict[str, str] = {State.CHOSEN: _("排上了"), State.TIED: _("勾数一样"), State.WAITING: _("等会上定")}
-        return labels.get(self.state) or _("没排上")
+        labels: dict[str, str] = {State.CHOSEN: _("已入选"), State.TIED: _("票数相同"), State.WAITING: _("待会议决定")}
+        return labels.get(self.state) or _("未入选")
 
     @property
     def tone(self) -> str:
@@ -48,8 +48,8 @@ class BudgetOptionRow:
     def ticked(self) -> str:
         """Return the option's number of votes in words."""
         if self.ticks is None:
-            return _("勾数不显示")
-        return ngettext("%(n)s 个勾", "%(n)s 个勾", self.ticks) % {"n": self.ticks}
+            return _("票数不公开")
+        return ngettext("得 %(n)s 票", "得 %(n)s 票", self.ticks) % {"n": self.ticks}
 
 
 @dataclass(frozen=True)
@@ -67,7 +67,7 @@ class BudgetResult:
 
     def blocks(self) -> list[typeset.Block]:
         """Return the result as typesetting blocks for a PDF."""
-        columns = [typeset.Column(_("办什么"), 5), typeset.Column(_("要多少"), 4), typeset.Column(_("结果"), 8)]
+        columns = [typeset.Column(_("项目"), 5), typeset.Column(_("所需额度"), 4), typeset.Column(_("结果"), 8)]
         rows = [
             (f"{row.number}. {row.name}", row.cost, " · ".join(filter(None, [row.label, row.ticked, row.why])))
             for row in self.rows
@@ -82,33 +82,33 @@ def _join_sentences(sentences: Sequence[str]) -> str:
 def _describe_budget_option_shortfall(line: Line, unit: str) -> str:
     parts = []
     if line.ticks_missing > 0:
-        more = ngettext("再多 %(n)s 个勾就排上了。", "再多 %(n)s 个勾就排上了。", line.ticks_missing)
+        more = ngettext("再多 %(n)s 票即可入选。", "再多 %(n)s 票即可入选。", line.ticks_missing)
         parts.append(more % {"n": line.ticks_missing})
     if line.shares_missing > 0:
         short = format_amount(-(-line.shares_missing // 100) * 100, unit)
-        parts.append(_("勾它的人剩下的份额合起来，差 %(amount)s。") % {"amount": short})
+        parts.append(_("支持者的剩余份额合计还差 %(amount)s。") % {"amount": short})
     elif line.shares_missing == HIDDEN:
-        parts.append(_("勾它的人剩下的份额合起来不够。"))
+        parts.append(_("支持者的剩余份额合计不足。"))
     if line.money_missing:
-        parts.append(_("要用剩下的办，还差 %(amount)s。") % {"amount": format_amount(line.money_missing, unit)})
+        parts.append(_("如用结余办理，还差 %(amount)s。") % {"amount": format_amount(line.money_missing, unit)})
     elif line.shares_missing and line.ticks:
-        parts.append(_("没分掉的还够办这一样。"))
+        parts.append(_("结余足够办理此项。"))
     return _join_sentences(parts)
 
 
 def _describe_budget_outcome(outcome: Outcome, names: Sequence[str], unit: str) -> list[str]:
     sums = {name: format_amount(getattr(outcome, name), unit) for name in ("money", "spent", "left")}
-    notes = [_("一共 %(money)s，排上的要 %(spent)s，剩 %(left)s。") % sums]
+    notes = [_("总额 %(money)s，入选项目共需 %(spent)s，结余 %(left)s。") % sums]
     for tie in outcome.ties:
         level = {"names": _("、").join(_("“%(option)s”") % {"option": names[int(key) - 1]} for key in tie)}
         if any(key in outcome.chosen for key in tie):
-            notes.append(_("%(names)s不相上下，照事先公布的，列在前面的先排。") % level)
+            notes.append(_("%(names)s并列，按事先公布的规则，排序在前的优先。") % level)
         else:
-            notes.append(_("%(names)s勾数一样，不够都办。") % level)
+            notes.append(_("%(names)s票数相同，额度不足以全部办理。") % level)
     if outcome.left and len(outcome.chosen) < len(outcome.lines):
-        notes.append(_("剩下的怎么用，开会定。"))
+        notes.append(_("结余的用途由会议决定。"))
     if any(line.ticks == HIDDEN for line in outcome.lines):
-        notes.append(_("勾的或者没勾的只有几个人时，不显示勾数，照样算在里面。"))
+        notes.append(_("选择或未选择某项的人数过少时，不显示票数，但仍计入结果。"))
     return notes
 
 

@@ -64,7 +64,7 @@ def _build_value_field(column: Column, editor: CellEditor) -> forms.Field:
 def _lock_subject(subject: Model) -> Model:
     locked = type(subject)._base_manager.select_for_update(no_key=True).filter(pk=subject.pk).first()  # noqa: SLF001 - documented
     if locked is None:
-        raise Refusal(_("这一行已经删除了。"))
+        raise Refusal(_("该行已删除。"))
     return locked
 
 
@@ -97,7 +97,7 @@ def _apply_change(asked: ListRequest, row: Any, change: CellChange) -> dict[str,
     editor = column.editor if column else None
     subject = editor.subject(row) if editor and row is not None else None
     if column is None or editor is None or subject is None:
-        return {"error": _("这一格现在不能改，请刷新页面。")}
+        return {"error": _("该单元格当前不可修改，请刷新页面。")}
 
     try:
         value = _build_value_field(column, editor).clean(change.value.encode("utf-8", "replace").decode())
@@ -127,7 +127,7 @@ def save_posted_cells(asked: ListRequest) -> HttpResponse:
     if failed < len(results):
         messages.success(request, _("已撤销 %(n)s 项修改。") % {"n": len(results) - failed})
     if failed:
-        messages.warning(request, _("%(n)s 项后来又有变动，没有撤销。") % {"n": failed})
+        messages.warning(request, _("%(n)s 项此后又被修改，未撤销。") % {"n": failed})
 
     back = request.POST.get("back", "")
     is_this_list = back.partition("?")[0] == request.path and back.isprintable()
@@ -162,7 +162,7 @@ def _build_fill_action(asked: ListRequest, column: Column, editor: CellEditor, r
         return form
 
     def fill_cells(form: forms.Form) -> None:
-        require(keys, _("所选的记录都不能改这一项。"))
+        require(keys, _("所选记录均不可修改此项。"))
         undo = []
         remarks: list[str] = []
         with transaction.atomic():
@@ -177,7 +177,7 @@ def _build_fill_action(asked: ListRequest, column: Column, editor: CellEditor, r
         for remark in dict.fromkeys(remarks):
             messages.warning(asked.request, remark)
         if skipped := subjects.count(None):
-            messages.warning(asked.request, _("%(n)s 条记录不能改这一项，已跳过。") % {"n": skipped})
+            messages.warning(asked.request, _("%(n)s 条记录不可修改此项，已跳过。") % {"n": skipped})
         if undo:
             asked.request.session[UNDO_SESSION_KEY] = (asked.request.path, json.dumps(undo))
 
@@ -185,7 +185,7 @@ def _build_fill_action(asked: ListRequest, column: Column, editor: CellEditor, r
         _("修改%(column)s") % {"column": column.label},
         fill_cells,
         build_form,
-        note="" if single else _("所选的都改成这一个值，不填就是清空。保存后可以马上撤销。"),
+        note="" if single else _("所选记录将统一改为此值，留空则清空。保存后可立即撤销。"),
         button=_("保存"),
         success="",
         edits=single is not None,

@@ -30,7 +30,7 @@ class DateCorrectionForm(forms.Form):
         self.initial = {VERSION: day_corrections.compute_dates_version(days), **{day.name: day.value for day in days}}
         for day in days:
             kind = MomentField if isinstance(day.value, datetime) else DayField
-            recorded = _("现在记的是 %(day)s") % {"day": day_corrections.format_date_with_year(day.value)}
+            recorded = _("当前为 %(day)s") % {"day": day_corrections.format_date_with_year(day.value)}
             self.fields[day.name] = kind(label=day.label, required=False, help_text=recorded)
 
     @property
@@ -55,7 +55,7 @@ def build_date_correction_action(row: Model, viewer: Viewer) -> Action | None:
         correct_dates_from_form,
         lambda *sent: DateCorrectionForm(*sent, days=days),
         offered=bool(days),
-        note=_("改早、改晚都可以，原来记的和更正后的都保留。%(follows)s") % {"follows": source.note},
+        note=_("日期可提前或推后，更正前后的记录均会保留。%(follows)s") % {"follows": source.note},
         success=_("日期已更正。"),
         button=_("更正"),
         icon="calendar-days",

@@ -79,7 +79,7 @@ class ChoiceFilter:
 
     def build_fields(self) -> dict[str, forms.Field]:
         """Return the filter's multiple-choice form field."""
-        errors = {"invalid_choice": _("没有这个选项，请重新选择。")}
+        errors = {"invalid_choice": _("选项无效，请重新选择。")}
         field = forms.MultipleChoiceField(
             label=str(self.label), choices=list(self.choices), required=False, error_messages=errors
         )
@@ -184,7 +184,7 @@ class FilterForm(forms.Form):
         values = self.cleaned_data
         for one, _fields in self.filters:
             if isinstance(one, DateFilter) and (values.get(one.first) or date.min) > (values.get(one.last) or date.max):
-                self.add_error(one.last, _("结束的日子比开始还早，请核对。"))
+                self.add_error(one.last, _("结束日期不能早于开始日期。"))
         return values
 
     def filter_rows(self, rows: Rows, but: Filter | None = None) -> Rows:

@@ -198,5 +198,5 @@ def find_export_job_action(asked: ListRequest, name: str) -> Action | None:
         )
         return reverse("jobs:progress", args=[job.uuid])
 
-    note = _("名单较长，在后台生成，好了以后可以下载。文件保留一天。")
+    note = _("数据较多，将在后台生成文件，完成后可下载。文件保留一天。")
     return Action(_("导出"), request_export, TokenForm, note=note, button=_("开始导出"), success="")

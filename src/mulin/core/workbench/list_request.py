@@ -303,5 +303,5 @@ def build_list_query(request: HttpRequest, *without: str) -> QueryDict:
 
 def redirect_for_empty_selection(request: HttpRequest, tick_name: str) -> HttpResponse:
     """Redirect back to the list with a warning, because a bulk button was pressed with no rows selected."""
-    messages.warning(request, _("请先勾选要处理的记录。勾选过的，可能已经不在这张表里了。"))
+    messages.warning(request, _("请先勾选记录。如已勾选，所选记录可能已不在本列表中。"))
     return redirect(f"{request.path}?{build_list_query(request, tick_name).urlencode()}".removesuffix("?"))

@@ -106,7 +106,7 @@ def serve_record(
         if request.method == "POST" or actions[name].offered:
             return serve_action(request, record, actions[name], name)
         messages.warning(
-            request, _("现在不能“%(action)s”，可能同事刚办过。请看最新情况。") % {"action": actions[name].label}
+            request, _("当前无法“%(action)s”，可能已由同事处理，请查看最新状态。") % {"action": actions[name].label}
         )
         return redirect(record.url)
     return render_record(request, record, actions, next_step=next_step, links=links)

@@ -22,17 +22,17 @@ def build_connection_status_cell(street: Street, now: datetime) -> Cell:
         return Cell(_("已移除"), style="soft")
     if street.is_stale(now):
         return Cell(_("未应答"), style="tag tag--gold", note=street.get_problem_display())
-    return Cell(_("有应答"))
+    return Cell(_("应答正常"))
 
 
 def build_nightly_job_cell(street: Street, name: str) -> Cell:
     """Build a table cell with a sub-district's last backup or verification time, flagged if overdue or failed."""
     done = street.last_status.get(name)
     if not done:
-        never = _("还没有备份") if name == "backup" else _("还没有核对")
+        never = _("暂无备份") if name == "backup" else _("尚未校验")
         return Cell(never, style="late") if street.last_status else Cell(UNKNOWN)
     at = datetime.fromisoformat(done["at"])
-    note = _("%(n)s 处不对") % {"n": done["findings"]} if done.get("findings") else ""
+    note = _("%(n)s 处异常") % {"n": done["findings"]} if done.get("findings") else ""
     if not note and datetime.fromisoformat(street.last_status["made_at"]) - at > NIGHTLY_INTERVAL:
         note = _("已超过一天")
     return Cell(at, note=note, style="late" if note else "")
@@ -43,7 +43,7 @@ def build_indicator_cell(
 ) -> Cell:
     """Build a table cell with an indicator's rate or median, its counts, those left out, and any recount."""
     if sums is None:
-        return Cell(UNKNOWN, note=_("没有可比的数"), style="soft")
+        return Cell(UNKNOWN, note=_("无可比数据"), style="soft")
 
     def format_value(one: dict[str, Any]) -> str:
         if one["median"] is not None:
@@ -53,6 +53,8 @@ def build_indicator_cell(
     notes = [str(sums["n"]) if sums["median"] is not None else f"{sums['good']}/{sums['n']}"]
     notes += [silent % {"n": sums["silent"]}] if silent and sums["silent"] else []
     notes += (
-        [_("重数后 %(n)s") % {"n": format_value(again)}] if again and format_value(again) != format_value(sums) else []
+        [_("重新统计后 %(n)s") % {"n": format_value(again)}]
+        if again and format_value(again) != format_value(sums)
+        else []
     )
     return Cell(format_value(sums), note=" · ".join(notes))

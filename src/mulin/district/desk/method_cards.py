@@ -47,7 +47,7 @@ def list_district_working_method_cards(request: Request) -> HttpResponse:
             Column(gettext_lazy("来源"), "home"),
         ],
         export=Export(NOBODY),
-        empty=_("各街道还没有公开的工作法"),
+        empty=_("各街道暂无公开的工作法"),
     )
     return serve_list(request, listing)
 
@@ -63,7 +63,7 @@ def show_district_working_method_card(request: Request, uuid: UUID) -> HttpRespo
             card=card, streets=list(form.cleaned_data["streets"]), by=by, now=timezone.now()
         ),
         partial(forms.ForwardCardForm, streets=list_active_streets(by).exclude(pk=card.street_id)),
-        note=_("街道会在待办里看到，导入以后才公开，并注明来自哪里。"),
+        note=_("街道将收到待办，导入后才会公开，并注明来源。"),
     )
     deliveries = card.deliveries.select_related("street").order_by("street__position")
     record = Record(
@@ -100,13 +100,13 @@ def show_offered_working_method_card(request: Request, uuid: UUID) -> HttpRespon
             ),
             offered=offer.state != OfferState.TAKEN,
             success=_("已导入。"),
-            note=_("导入以后公开，并注明来自哪里。"),
+            note=_("导入后即公开，并注明来源。"),
         ),
         "decline": Action(
             _("暂不采用"),
             lambda _form: offers.decline_working_method_card_offer(offer=offer, by=by),
             offered=offer.state == OfferState.WAITING,
-            note=_("区里会看到“未采用”。"),
+            note=_("区级将看到“未采用”。"),
         ),
     }
     record = Record(

@@ -184,7 +184,7 @@ def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[l
 
 def _describe_responding_streets(streets: Sequence[Street], now: datetime) -> str:
     fresh = sum(not street.is_stale(now) for street in streets)
-    return _("%(n)s 个街道，%(fresh)s 个有应答") % {"n": len(streets), "fresh": fresh} if streets else ""
+    return _("共 %(n)s 个街道，%(fresh)s 个应答正常") % {"n": len(streets), "fresh": fresh} if streets else ""
 
 
 @declare_page_access(verb=VIEW_PERMISSION, or_verb=ADMIN_PERMISSION)

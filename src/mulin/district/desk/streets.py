@@ -28,17 +28,17 @@ RECENT_DAYS = 14
 DIFFERING_DAYS = 60
 ALARM_EXPLANATIONS = {
     Alarm.Kind.CHANGED: gettext_lazy(
-        "区里以前读到的记录，现在内容不同了。正常的更正只会追加记录，不会这样。请问街道是否从备份恢复过，或者有人动过数据库。"
+        "区级此前读取的记录内容已发生变化。正常更正只会追加记录，不会出现这种情况。"
+        "请向街道核实是否曾从备份恢复，或有人改动过数据库。"
     ),
     Alarm.Kind.SHORTENED: gettext_lazy(
-        "区里以前读到的一部分记录不见了，多半是街道从较早的备份恢复过。请问清恢复到了哪个时间，那以后登记的事是否已经补录。"
+        "区级此前读取的部分记录已缺失，可能是街道从较早的备份恢复所致。请核实恢复到的时间点，"
+        "以及此后登记的事项是否已补录。"
     ),
     Alarm.Kind.REPLACED: gettext_lazy(
-        "这个街道的台账从第一条起就和以前的不同。请问街道是否重新安装过，原来的数据在哪里。"
+        "该街道的台账从第一条起即与此前不同。请向街道核实是否重新安装过，以及原有数据的去向。"
     ),
-    Alarm.Kind.UNVERIFIED: gettext_lazy(
-        "街道每夜的核对发现了新的问题。请街道的管理员运行 mulin verify，它会指出是哪些记录。"
-    ),
+    Alarm.Kind.UNVERIFIED: gettext_lazy("街道的夜间校验发现新问题。请街道管理员运行 mulin verify，查看具体记录。"),
 }
 
 
@@ -52,7 +52,7 @@ def list_connected_streets(request: Request) -> HttpResponse:
         "read": Action(
             _("立即读取"),
             lambda _form: reverse("jobs:progress", args=[actions.queue_street_poll(by=by, now=now).uuid]),
-            note=_("各街道每小时自动读取一次。"),
+            note=_("系统每小时自动读取一次各街道的数据。"),
             success="",
             icon="rotate-ccw",
         )
@@ -62,7 +62,7 @@ def list_connected_streets(request: Request) -> HttpResponse:
             _("接入街道"),
             lambda form: actions.connect_street_server(by=by, now=now, **form.cleaned_data).url,
             forms.StreetForm,
-            note=_("区里只读到件数、每日校验码、备份情况和公开的工作法，读不到居民的姓名和诉求内容。"),
+            note=_("区级仅读取件数、当日校验码、备份情况和公开的工作法，无法读取居民姓名和诉求内容。"),
             icon="plus",
         )
     rows = gate.filter_visible(Street.objects.order_by("position", "pk"), by, "list").defer("figures", "distances")
@@ -80,7 +80,7 @@ def list_connected_streets(request: Request) -> HttpResponse:
         export=Export(NOBODY),
         actions=offered,
         primary="add" if "add" in offered else "",
-        empty=_("还没有接入街道"),
+        empty=_("暂无接入的街道"),
     )
     return serve_list(request, listing)
 
@@ -117,27 +117,26 @@ def show_connected_street(request: Request, uuid: UUID) -> HttpResponse:
             lambda form: actions.change_street_server_url(now=now, **how, **form.cleaned_data),
             forms.AddressForm,
             offered=listed,
-            note=_("现有的密钥会发到新地址，以确认那里是同一个街道。"),
+            note=_("现有密钥将发送至新地址，以确认是同一街道。"),
         ),
         "token": Action(
             _("更换密钥"),
             lambda form: actions.replace_street_token(now=now, **how, **form.cleaned_data),
             forms.TokenForm,
             offered=listed,
-            note=_("街道认可新密钥以后才保存。"),
+            note=_("新密钥通过街道验证后才会保存。"),
         ),
         "position": Action(
             _("调整顺序"),
             lambda form: actions.change_street_display_position(**how, **form.cleaned_data),
             forms.PositionForm,
             offered=listed,
-            note=_("街道按固定顺序排列，不排名次。"),
         ),
         "remove": Action(
             _("移除街道"),
             lambda _form: actions.disconnect_street_server(now=now, **how),
             offered=listed,
-            note=_("不再读取，也不再计入合计。留存的校验码和告警不删除；重新接入后继续比对。"),
+            note=_("移除后不再读取数据，也不计入合计。已留存的校验码和告警保留，重新接入后继续比对。"),
         ),
     }
     record = Record(
@@ -161,7 +160,7 @@ def show_register_history_alarm(request: Request, uuid: UUID) -> HttpResponse:
         lambda form: actions.acknowledge_alarm(alarm=alarm, by=by, now=timezone.now(), **form.cleaned_data),
         forms.AlarmReasonForm,
         offered=alarm.acknowledged_at is None,
-        note=_("请先向街道问清，例如是否从备份恢复过。不要写居民的个人信息。告警和原因一直留存，不能再改。"),
+        note=_("请先向街道核实，如是否曾从备份恢复。请勿填写居民个人信息。告警和核查结果永久留存，不可修改。"),
     )
     record = Record(
         title=str(alarm),

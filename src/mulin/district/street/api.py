@@ -41,7 +41,7 @@ def _find_entry_hash(seq: int) -> str | None:
 @district_endpoint(
     f"{api_schemas.ROOT}/status",
     name="district_status",
-    summary=gettext_lazy("是哪个街道、什么版本，最近的备份和核对。"),
+    summary=gettext_lazy("街道名称、版本，以及最近的备份和校验情况。"),
     schema=api_schemas.STATUS,
 )
 def serve_street_status(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
@@ -71,7 +71,7 @@ def serve_street_status(given: Mapping[str, Any], now: datetime) -> ApiResult:  
 @district_endpoint(
     f"{api_schemas.ROOT}/history",
     name="district_history",
-    summary=gettext_lazy("每一天的校验码，和台账的最后一条。"),
+    summary=gettext_lazy("每日校验码及台账的最后一条记录。"),
     schema=api_schemas.HISTORY,
     parameters=(
         Parameter("entry", "An entry whose hash is wanted as `entry_hash`.", {**api_schemas.COUNT, "default": 0}),
@@ -89,7 +89,7 @@ def serve_register_history(given: Mapping[str, Any], now: datetime) -> ApiResult
 @district_endpoint(
     f"{api_schemas.ROOT}/figures",
     name="district_figures",
-    summary=gettext_lazy("按月、按类别的件数，含不公开的事项，不含任何内容。"),
+    summary=gettext_lazy("按月、按类别统计的件数，含不公开事项，不含具体内容。"),
     schema=api_schemas.FIGURES,
     parameters=(
         Parameter("last", "The last month; by default the running one.", api_schemas.MONTH),
@@ -109,7 +109,7 @@ def serve_case_figures(given: Mapping[str, Any], now: datetime) -> ApiResult:
 @district_endpoint(
     f"{api_schemas.ROOT}/distances",
     name="district_distances",
-    summary=gettext_lazy("四个距离的分子和分母；中位数另附每个数值的个数。"),
+    summary=gettext_lazy("“四个距离”的分子和分母；中位数另附各数值的频数。"),
     schema=api_schemas.DISTANCES,
     parameters=(
         Parameter("month", "The answer is of the last kept month that is not after this one.", api_schemas.MONTH),
@@ -129,7 +129,7 @@ def _serialize_working_method_card_offer(offer: Offer) -> dict[str, Any]:
 @district_endpoint(
     f"{api_schemas.ROOT}/methods",
     name="district_methods",
-    summary=gettext_lazy("本街道公开的工作法，以及区里推荐的工作法办得怎样。"),
+    summary=gettext_lazy("本街道公开的工作法，以及区级推荐工作法的处理情况。"),
     schema=api_schemas.METHODS,
 )
 def serve_working_method_cards(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
@@ -146,7 +146,7 @@ def serve_working_method_cards(given: Mapping[str, Any], now: datetime) -> ApiRe
 @district_endpoint(
     f"{api_schemas.ROOT}/offers",
     name="district_offers",
-    summary=gettext_lazy("向街道推荐一条工作法；街道导入以后才公开。"),
+    summary=gettext_lazy("向街道推荐工作法，街道导入后才会公开。"),
     schema=api_schemas.OFFER,
     body=api_schemas.SENT_CARD,
 )
@@ -158,6 +158,6 @@ def receive_offered_working_method_card(given: Mapping[str, Any], now: datetime)
             _serialize_working_method_card_offer(offers.store_working_method_card_offer(file=file, now=now))
         )
     except InvalidAnswerError as error:
-        raise BadQuestion(str(gettext_lazy("%(name)s 写得不对。") % {"name": "file"})) from error
+        raise BadQuestion(str(gettext_lazy("%(name)s 格式不正确。") % {"name": "file"})) from error
     except Refusal as refusal:
         raise BadQuestion(str(refusal)) from refusal

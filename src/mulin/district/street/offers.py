@@ -37,7 +37,7 @@ def store_working_method_card_offer(*, file: str, now: datetime) -> Offer:
         if offer.revision >= sent.revision:
             return offer
         waiting = Offer.objects.filter(state=OfferState.WAITING).exclude(card=sent.uuid)
-        require(waiting.count() < MAX_WAITING_OFFERS, _("等街道决定的工作法太多了，请以后再推荐。"))
+        require(waiting.count() < MAX_WAITING_OFFERS, _("该街道待处理的工作法过多，请稍后再推荐。"))
         offer.place_path = get_top_place().path
         offer.received_at = now
         offer.revision = sent.revision
@@ -56,7 +56,7 @@ def accept_working_method_card_offer(*, offer: Offer, based_on: int, place: Plac
         offer = lock_row_or_404(Offer, pk=offer.pk)
         gate.require_permission(by, PUBLISH_PERMISSION, offer)
         if offer.revision != based_on:
-            raise Changed(_("区里刚送来这条工作法的新一稿。请返回看过，再导入。"))
+            raise Changed(_("区级刚发来该工作法的新版本，请返回查看后再导入。"))
         method = _find_local_working_method_card(offer.card, offer.revision)
         method = method or working_methods.import_working_method_file(
             data=offer.file.encode(), place=place, by=by, now=now

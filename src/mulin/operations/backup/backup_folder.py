@@ -47,7 +47,7 @@ class BackupRetention:
         parts = re.fullmatch(r"\s*([1-9]\d{0,3})\s*,\s*(\d{1,3})\s*,\s*([1-9]\d{0,2})\s*", text)
         if parts is None:
             raise Unusable(
-                f"MULIN_BACKUP_KEEP={text!r}：要三个数，例如 14,8,3。 Three numbers: days, weeks, days of keys."
+                f"MULIN_BACKUP_KEEP={text!r}：应为三个数，如 14,8,3。 Three numbers: days, weeks, days of keys."
             )
         return cls(*(int(part) for part in parts.groups()))
 
@@ -152,10 +152,10 @@ class BackupFolder:
                     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
                 held.enter_context(lock_file(self.root / LOCK, wait=False))
             except LockBusyError as error:
-                raise Unusable("另一个备份正在做，等它做完。 Another backup is being made; wait for it.") from error
+                raise Unusable("另一个备份正在进行，请稍候。 Another backup is running; please wait.") from error
             except OSError as error:
                 raise Unusable(
-                    f"备份的地方 {self.root} 写不进去：{describe_system_error(error)}。 "
+                    f"无法写入备份位置 {self.root}：{describe_system_error(error)}。 "
                     f"The backup folder cannot be written ({error.strerror})."
                 ) from error
 

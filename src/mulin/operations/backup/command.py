@@ -66,10 +66,10 @@ def create_backup_key(path: Path) -> int:
             file.write(f"# public key: {identity.to_public()}\n{identity}\n".encode())
     except OSError as error:
         return print_error(
-            f"私钥写不进 {path}：{describe_system_error(error)}。 The key cannot be written there ({error.strerror})."
+            f"私钥无法写入 {path}：{describe_system_error(error)}。 The key cannot be written there ({error.strerror})."
         )
     print_line(f"MULIN_BACKUP_RECIPIENT={identity.to_public()}")
-    print_line(f"私钥在 {path}，请拿到这台机器以外的地方保存。 Keep the private key away from this machine.")
+    print_line(f"私钥在 {path}，请转移到本机以外保管。 Keep the private key away from this machine.")
     return DONE
 
 
@@ -93,7 +93,7 @@ def _create_and_copy_backup(args: argparse.Namespace) -> int:
     try:
         plan = backup_status.read_backup_settings()
         if args.keep is not None and args.keep < 1:
-            return print_error("--keep 至少是 1。 --keep is at least 1.")
+            return print_error("--keep 不能小于 1。 --keep must be at least 1.")
         rule = replace(plan.rule, daily=args.keep) if args.keep else plan.rule
         shelf = BackupFolder((args.to or plan.root).resolve())
         made = creation.create_backup_set(shelf, rule, now=timezone.now(), recipient=plan.recipient)
@@ -106,19 +106,19 @@ def _create_and_copy_backup(args: argparse.Namespace) -> int:
         f"{closed.seconds_ms / 1000:.1f} s\n  密钥另存 keys apart: {made.keys}"
     )
     if not closed.recipient:
-        print_line("  没有加密。 Not encrypted: see mulin backup --new-key.")
+        print_line("  未加密。 Not encrypted: see mulin backup --new-key.")
     if made.gone:
-        print_line(f"  过期清掉 removed: {' '.join(made.gone)}")
+        print_line(f"  已清理过期备份 removed: {' '.join(made.gone)}")
     for name in closed.missing:
-        print_line(f"! 附件 {name} 不在磁盘上，这一份里没有它。 This attachment is not on the disk, so not in the set.")
+        print_line(f"! 附件 {name} 不在磁盘上，本次未备份。 This attachment is not on the disk, so not in the set.")
     if (newest := shelf.list_complete_sets()[-1]) != made.folder:
         print_line(
-            f"! {newest.name} 的台账比这一份长，不写明就会恢复它；是特意退回来的，请把它和它的密钥文件挪走。\n"
+            f"! {newest.name} 的台账比本次备份长，默认会恢复它；如属有意回退，请移走该备份及其密钥文件。\n"
             "  That set has a longer register and is restored by default; if you went back on purpose, move it away."
         )
     try:
         for copy in [] if args.to else copies.copy_backup_to_mirrors(made, plan, now=timezone.now()):
-            print_line(f"  另抄一份 copied: {copy}")
+            print_line(f"  已复制副本 copied: {copy}")
     except Unusable as no:
         return print_error(no, WRONG)
     return DONE
@@ -145,9 +145,9 @@ def run_restore_drill_command(args: argparse.Namespace) -> int:
     print_line(f"{done.name} · {done.seconds:.1f} s · {', '.join(done.checked)}")
     if done.checked == (restore_drill.PARTS,) and done.good:
         print_line(
-            "加密的备份只核对了字节；完整演练要 --identity。 Only bytes were checked; give --identity for the rest."
+            "加密备份仅校验了字节；完整演练需 --identity。 Only bytes were checked; give --identity for the rest."
         )
     for line in done.wrong:
         print_error(line)
-    print_line("✓ 演练成功 · the drill went well" if done.good else "✗ 演练没有通过 · the drill failed")
+    print_line("✓ 演练成功 · the drill passed" if done.good else "✗ 演练未通过 · the drill failed")
     return DONE if done.good else WRONG

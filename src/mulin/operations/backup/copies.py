@@ -43,7 +43,7 @@ def copy_backup_to_mirrors(made: BackupResult, plan: BackupSettings, *, now: dat
                 shelf.prune_expired(plan.rule, now, spare=made.folder.name)
         except (OSError, Unusable) as error:
             cause = describe_system_error(error) or error
-            failures.append(f"备份做好了，但是没有抄到 {root}：{cause} The backup was made, but not copied there.")
+            failures.append(f"备份已完成，但未能复制到 {root}：{cause} The backup was made, but not copied there.")
     if failures:
         raise Unusable("\n".join(dict.fromkeys(failures)))
     return copies
@@ -62,14 +62,14 @@ def copy_keys_file_to_mirror(keys: Path, plan: BackupSettings, *, now: datetime)
 
 def _require_usable_backup_mirror(shelf: BackupFolder, made: BackupResult) -> None:
     if not shelf.root.is_dir():
-        raise Unusable("没有这个文件夹，请看 U 盘或硬盘接上了没有。 No such folder: is the disk mounted?")
+        raise Unusable("文件夹不存在，请检查 U 盘或硬盘是否已连接。 No such folder: is the disk mounted?")
     if shelf.sets == made.folder.parent:
-        raise Unusable("这就是备份自己的文件夹，请另指一处。 This is the backup folder itself.")
+        raise Unusable("不能使用备份文件夹本身，请另选位置。 This is the backup folder itself.")
     if {order.read_sort_key_from_manifest(one / MANIFEST)[0] for one in shelf.list_complete_sets()} - {
         "",
         made.manifest.first,
     }:
-        raise Unusable("那里放着别的街道的备份，请各用一个文件夹。 It holds the backups of another installation.")
+        raise Unusable("该位置已有其他街道的备份，请另选文件夹。 It holds the backups of another installation.")
 
 
 def _copy_keys_file_of_backup(made: BackupResult, shelf: BackupFolder) -> Path:

@@ -81,7 +81,7 @@ def create_backup_set(
     name = format_backup_set_name(now)
     with shelf.lock_folder(), open_scratch_folder(settings.HOME) as plain:
         if (shelf.sets / name).exists():
-            raise Unusable("这一秒已经做过一份。 There is a set of this very second already.")
+            raise Unusable("同一秒内已有一份备份。 A backup was already made this second.")
         making = shelf.sets / f".making-{name}"
         try:
             gone = shelf.prune_expired(rule, now)  # before, too: a disk that is full stays full otherwise
@@ -97,7 +97,7 @@ def create_backup_set(
             said = describe_system_error(error)
             if not said:
                 raise
-            raise Unusable(f"备份没有写成：{said}。 The backup could not be written ({error}).") from error
+            raise Unusable(f"备份写入失败：{said}。 The backup could not be written ({error}).") from error
         finally:
             shelf.delete_partial_files()
         gone += shelf.prune_expired(rule, now)
@@ -141,7 +141,7 @@ def _write_backup_set(
     ending = ".age" if sealed_to else ""
     tables = snapshot.tables()
     if not {*EXCLUDED_TABLES, "records_chain", "django_migrations"} <= set(tables):
-        raise Unusable("数据库里还没有表，先运行 mulin migrate。 The database is empty: run mulin migrate first.")
+        raise Unusable("数据库为空，请先运行 mulin migrate。 The database is empty: run mulin migrate first.")
     nonce = secrets.token_bytes(16)
     known = keys_file.read_personal_text_keys(snapshot)
     counted = count_table_rows(snapshot, tables)

@@ -125,7 +125,7 @@ def _delete_rows_erased_since_backup(keys: KeysFile, wrong: list[str]) -> int:
                 del left[model]
                 moving = True
     wrong += [
-        f"{model._meta.label}:{len(names)} 行已删除的，这里删不掉。 Erased rows could not be erased again."  # noqa: SLF001
+        f"{model._meta.label}:{len(names)} 行已删除的数据未能再次删除。 Erased rows could not be erased again."  # noqa: SLF001
         for model, names in left.items()
     ]
     return count

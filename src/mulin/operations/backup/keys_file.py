@@ -128,8 +128,8 @@ def read_keys_file(path: Path, identity: pyrage.x25519.Identity | None, out: IO[
         No keys file of this program, cut off, changed, or sealed for another key.
     """
     if not path.is_file():
-        raise Unusable(f"没有密钥文件 {path}。 There is no such keys file; name one with --keys FILE.")
-    broken = Unusable(f"密钥文件 {path.name} 不完整或者被改动过。 The keys file is cut off or was changed.")
+        raise Unusable(f"找不到密钥文件 {path}。 There is no such keys file; name one with --keys FILE.")
+    broken = Unusable(f"密钥文件 {path.name} 不完整或已被改动。 The keys file is incomplete or was changed.")
     unsqueezed = GunzipWriter(out)
     try:
         read_backup_part(path, unsqueezed, identity)
@@ -152,9 +152,9 @@ def _parse_keys_file_lines(path: Path, lines: Iterable[bytes], broken: Unusable)
             said = json.loads(line)
             if found is None:
                 if said.get("app") != "mulin":
-                    raise Unusable(f"{path.name} 不是睦邻的密钥文件。 This is no keys file of Mulin.")
+                    raise Unusable(f"{path.name} 不是睦邻的密钥文件。 This is not a Mulin keys file.")
                 if said["format"] > FORMAT:
-                    raise Unusable(f"{path.name} 是更新的版本做的，请先升级睦邻。 Made by a newer version: upgrade.")
+                    raise Unusable(f"{path.name} 由更新的版本生成，请先升级睦邻。 Made by a newer version: upgrade.")
                 moment = datetime.fromisoformat(said["made_at"])
                 found = KeysFile(moment, said["first"], said["heads"], order.get_backup_sequence_number(said))
             elif "end" in said:

@@ -93,9 +93,9 @@ def read_manifest(folder: Path) -> Manifest:
     path = folder / MANIFEST
     if not path.is_file():
         raise Unusable(
-            f"{folder.name} 没有 {MANIFEST}，这一份没有做完，不能用。 No manifest: the set was never finished."
+            f"{folder.name} 缺少 {MANIFEST}，备份未完成，无法使用。 No manifest: the set was never finished."
         )
-    changed = Unusable(f"{folder.name} 的清单被改动过或者坏了。 The manifest was changed or is broken.")
+    changed = Unusable(f"{folder.name} 的清单已被改动或损坏。 The manifest was changed or is broken.")
     try:
         body = json.loads(path.read_bytes())
     except ValueError as error:
@@ -104,7 +104,7 @@ def read_manifest(folder: Path) -> Manifest:
         raise Unusable(f"{folder.name} 不是睦邻的备份。 This is not a backup of Mulin.")
     if not isinstance(body.get("format"), int) or body["format"] > FORMAT:
         raise Unusable(
-            f"这份备份是更新的版本（{body.get('version')}）做的，请先升级睦邻。 Made by a newer version: upgrade first."
+            f"该备份由更新的版本（{body.get('version')}）生成，请先升级睦邻。 Made by a newer version: upgrade first."
         )
     try:
         seal = body.pop("seal")
@@ -126,12 +126,12 @@ def require_intact_backup_file(path: Path, size: int, sha256: str) -> None:
         Missing, cut off or changed.
     """
     if not path.is_file():
-        raise Unusable(f"备份里少了 {path.name}。 A part is missing.")
+        raise Unusable(f"备份中缺少 {path.name}。 A part is missing.")
     there = path.stat().st_size
     if there < size:
-        raise Unusable(f"{path.name} 只有 {there} 字节，应有 {size}，后面缺了。 The file is cut off.")
+        raise Unusable(f"{path.name} 只有 {there} 字节，应有 {size}，文件不完整。 The file is truncated.")
     total = hashlib.sha256()
     for piece in read_file_chunks(path):
         total.update(piece)
     if total.hexdigest() != sha256:
-        raise Unusable(f"{path.name} 被改动过或者坏了。 The file was changed or is broken.")
+        raise Unusable(f"{path.name} 已被改动或损坏。 The file was changed or is broken.")

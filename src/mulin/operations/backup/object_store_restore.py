@@ -39,7 +39,7 @@ def require_empty_object_store(entry: dict[str, Any] | None) -> None:
     """
     if entry and (store := _open_object_store(entry)).list_files():
         raise Unusable(
-            f"{store.describe()} 里已经有文件，不会覆盖。请另给一个 MULIN_S3_PREFIX。 "
+            f"{store.describe()} 中已有文件，不会覆盖。请另设 MULIN_S3_PREFIX。 "
             "The object store holds files there; name a new MULIN_S3_PREFIX."
         )
 

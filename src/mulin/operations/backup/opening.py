@@ -49,9 +49,9 @@ def opened(source: Path, identity: Path | None, scratch: Path) -> Iterator[Opene
     closed = manifest.read_manifest(folder)
     own = read_age_encryption_private_key(identity) if identity else None
     if closed.recipient and own is None:
-        raise Unusable("备份是加密的，请给私钥：--identity FILE。 The backup is encrypted: give --identity FILE.")
+        raise Unusable("备份已加密，请提供私钥：--identity FILE。 The backup is encrypted: give --identity FILE.")
     if closed.recipient and own is not None and str(own.to_public()) != closed.recipient:
-        raise Unusable("这把私钥打不开这份备份。 This identity does not open this backup.")
+        raise Unusable("该私钥无法解密此备份。 This identity does not open this backup.")
     files, damaged = check_backup_set_integrity(folder, closed)
     yield OpenedBackup(folder, closed, files, own, damaged)
 
@@ -84,7 +84,7 @@ def list_backup_set_attachments(folder: Path) -> Iterator[tuple[str, int, str]]:
         name, size, sha = json.loads(line)
         inner = PurePosixPath(name)
         if inner.is_absolute() or ".." in inner.parts:
-            raise Unusable(f"备份里的文件名不对：{name}。 A file name in the backup leads out of it.")
+            raise Unusable(f"备份中的文件名无效：{name}。 A file name in the backup leads out of it.")
         yield name, size, sha
 
 
@@ -101,7 +101,7 @@ def get_newest_backup_set(sets: list[Path]) -> Path:
             try:
                 manifest.read_manifest(other)
             except Unusable as no:
-                raise Unusable(f"{no}\n要用别的一份，请写明 to use another, name it: {sets[-1]}") from no
+                raise Unusable(f"{no}\n如需使用其他备份，请指定 to use another, name it: {sets[-1]}") from no
     return sets[-1]
 
 
@@ -115,7 +115,7 @@ def _find_backup_folder_on_disk(source: Path) -> Path:
     folders = [] if BackupFolder(source).sets.is_dir() else list_backup_folders(source)
     if len(folders) > 1:
         names = "、".join(folder.name for folder in folders)
-        raise Unusable(f"那里有几套睦邻的备份，请写明是哪一个：{names}。 Name one of these folders.")
+        raise Unusable(f"该位置有多套睦邻的备份，请指定一个：{names}。 Name one of these folders.")
     return folders[0] if folders else source
 
 
@@ -128,7 +128,7 @@ def locate_backup_set_folder(source: Path, scratch: Path, only: Container[str] |
         sets = BackupFolder(_find_backup_folder_on_disk(source)).list_complete_sets()
         return get_newest_backup_set(sets) if sets and not (source / MANIFEST).exists() else source
     if not source.is_file():
-        raise Unusable(f"没有这份备份：{source}。 There is no such backup.")
+        raise Unusable(f"备份不存在：{source}。 There is no such backup.")
     target = scratch / "tar"
     target.mkdir()
     try:
@@ -137,7 +137,7 @@ def locate_backup_set_folder(source: Path, scratch: Path, only: Container[str] |
                 if only is None or PurePosixPath(member.name).name in only:
                     _extract_tar_member(archive, member, target)
     except (tarfile.TarError, EOFError, OSError) as error:
-        raise Unusable(f"{source.name} 不是完好的备份包。 This is no whole archive of a backup.") from error
+        raise Unusable(f"{source.name} 不是完好的备份包。 This is not a complete backup archive.") from error
     inside = [path.parent for path in sorted(target.rglob(MANIFEST))]
     if not inside:
         raise Unusable(f"{source.name} 里没有备份。 There is no finished backup in this archive.")

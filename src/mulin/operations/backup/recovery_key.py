@@ -22,10 +22,10 @@ PART = "recovery.bin"
 LENGTH = 24  # characters of five bits each
 GROUP = 4
 NONCE_BYTES = 12
-WRONG_KEY = """恢复密钥不对，打不开这份备份。请照纸上再核对一遍，并确认它是这一套睦邻的。
-The recovery key is wrong for this backup. Compare it with the paper, and see that it belongs to this installation."""
-LOST_WITHOUT_KEY = """没有原来的密钥：已经发出的回执查询码、邻里卡、微信绑定、接口密钥和所有人的登录验证都不能再用，\
-身份证号和社区报送的表读不出来。别的资料和照片都在。
+WRONG_KEY = """恢复密钥不正确，无法打开此备份。请重新核对，并确认密钥属于这套睦邻。
+The recovery key is wrong for this backup. Compare it with the paper, and check that it belongs to this installation."""
+LOST_WITHOUT_KEY = """缺少原密钥：已发放的回执查询码、邻里卡、微信绑定、接口密钥和所有人的两步验证均将失效，\
+身份证号和社区报送的表格无法读取。其他资料和照片不受影响。
 Without the former key, receipts, cards, WeChat links, API keys and second factors no longer work, \
 and identity numbers and submitted forms cannot be read. All other data and the photos are there."""
 

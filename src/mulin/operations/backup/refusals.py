@@ -7,14 +7,14 @@ import errno
 from django.apps import apps
 
 ERRNO_MESSAGES = {
-    errno.ENOSPC: "磁盘满了，请腾出地方",
+    errno.ENOSPC: "磁盘已满，请清理空间",
     errno.EACCES: "没有权限",
     errno.EPERM: "没有权限",
-    errno.EROFS: "那里只能读，不能写",
-    errno.EEXIST: "已经有了，不会覆盖",
-    errno.ENOENT: "没有这个地方",
-    errno.ENOTDIR: "那里不是文件夹",
-    errno.EISDIR: "那是文件夹，不是文件",
+    errno.EROFS: "该位置只读",
+    errno.EEXIST: "已存在，不会覆盖",
+    errno.ENOENT: "路径不存在",
+    errno.ENOTDIR: "该路径不是文件夹",
+    errno.EISDIR: "该路径是文件夹，不是文件",
 }
 
 
@@ -33,5 +33,5 @@ def describe_system_error(error: Exception) -> str:
     if any(map(is_disk_full_error, iter_exception_chain(error))):
         return ERRNO_MESSAGES[errno.ENOSPC]
     if any(getattr(cause, "sqlite_errorname", "").startswith("SQLITE_IOERR") for cause in iter_exception_chain(error)):
-        return "磁盘写不进去，满了或者坏了"  # SQLite does not always say which
+        return "磁盘已满或损坏，无法写入"  # SQLite does not always say which
     return plain

@@ -21,15 +21,13 @@ from mulin.operations.backup.restore_plan import BackupKeys, RestorePlan
 from mulin.operations.django_setup import NotReady, prepare
 from mulin.operations.installing import empty_home
 
-HOLDS_DATA = "{home} 里已经有一套睦邻，不会覆盖。请另给 --to-home。 An installation lives here; name a new --to-home."
-IN_USE = "睦邻还在运行，请先停掉它再恢复。 Mulin is running here; stop it first."
-KEYS_ADDED = (
-    "✓ 数据没有动，原来的密钥已经补上，请重新启动睦邻。 The data is untouched and the former key is back; restart."
-)
-KEY_OVERRIDDEN = """! 现在用的设置里是另一个 MULIN_SECRET_KEY。启动以前，请把上面这个文件里的密钥抄过去。
+HOLDS_DATA = "{home} 中已安装睦邻，不会覆盖。请另设 --to-home。 Mulin is already installed here; name a new --to-home."
+IN_USE = "睦邻正在运行，请先停止再恢复。 Mulin is running here; stop it first."
+KEYS_ADDED = "✓ 数据未改动，原密钥已恢复，请重启睦邻。 The data is untouched and the former key is back; restart."
+KEY_OVERRIDDEN = """! 当前设置使用了不同的 MULIN_SECRET_KEY。启动前，请将上述文件中的密钥复制过去。
   The settings in use have another MULIN_SECRET_KEY. Copy the keys of the file above into them before you start."""
 FACTORS_RESET = (
-    "  工作人员用原来的密码登录，再重新设置登录验证。 Staff sign in by password and set up a new second factor."
+    "  工作人员请用原密码登录，并重新设置两步验证。 Staff sign in by password and set up a new second factor."
 )
 
 
@@ -88,7 +86,7 @@ def _prepare_home(plan: RestorePlan, backup: BackupKeys) -> None:
         work.mkdir(mode=0o700)
     except OSError as error:
         raise Unusable(
-            f"{home} 写不进去：{describe_system_error(error)}。 The home cannot be written ({error.strerror})."
+            f"无法写入 {home}：{describe_system_error(error)}。 The home cannot be written ({error.strerror})."
         ) from error
 
 
@@ -108,9 +106,7 @@ def _restore_into_home(args: argparse.Namespace, plan: RestorePlan, role: str, s
         _discard_work(work)
         if isinstance(error, NotReady) or not (cause := describe_system_error(error)):
             raise
-        return print_error(
-            f"没有恢复成：{cause}。什么也没有留下，可以再来一次。 Nothing was restored, try again ({error})."
-        )
+        return print_error(f"恢复失败：{cause}。未留下任何数据，可以重试。 Nothing was restored, try again ({error}).")
 
     from mulin.operations.backup import unpack  # noqa: PLC0415 - Django is set up by now
 
@@ -119,7 +115,7 @@ def _restore_into_home(args: argparse.Namespace, plan: RestorePlan, role: str, s
         _print_result(plan)
     else:
         print_error(
-            f"恢复的内容和备份不一致，没有启用，放在 {plan.home}/faulty。 It differs from the backup: put aside."
+            f"恢复的内容和备份不一致，未启用，已移至 {plan.home}/faulty。 It differs from the backup: put aside."
         )
     return status
 
@@ -173,7 +169,7 @@ def _discard_work(work: Path) -> None:
 
 
 def _print_result(plan: RestorePlan) -> None:
-    print_line(f"✓ 恢复好了 restored: {plan.home}")
+    print_line(f"✓ 恢复完成 restored: {plan.home}")
     if plan.loses_key:
         print_line(FACTORS_RESET)
     if plan.new_settings:
@@ -190,5 +186,5 @@ def _resume_restore(work: Path, home: Path, store: dict[str, Any] | None) -> int
     prepare()
     object_store_restore.upload_restored_files(store, work)
     restore_marker.move_restored_files_into_place(work, home)
-    print_line(f"✓ 上次的恢复已经核对好，只差最后一步，现在做完了 the restore that was cut off is finished: {home}")
+    print_line(f"✓ 上次中断的恢复已通过校验，现已完成 the interrupted restore is finished: {home}")
     return DONE

@@ -42,9 +42,9 @@ def run_restore_drill(
     """
     sets = [one for one in shelf.list_complete_sets() if name in {"", one.name}]
     if name and not sets:
-        raise Unusable(f"{shelf.sets} 里没有叫 {name} 的备份。 There is no set of that name.")
+        raise Unusable(f"{shelf.sets} 中没有名为 {name} 的备份。 There is no set of that name.")
     if not sets:
-        raise Unusable("还没有备份，先运行 mulin backup。 There is no backup yet: run mulin backup first.")
+        raise Unusable("暂无备份，请先运行 mulin backup。 There is no backup yet: run mulin backup first.")
     began = time.monotonic()
     checked, wrong = _restore_and_smoke_test_backup(sets[-1], identity)
     done = DrillResult(sets[-1].name, now, time.monotonic() - began, tuple(checked), tuple(wrong))
@@ -114,7 +114,7 @@ def _create_scratch_database(schema: str) -> Iterator[dict[str, str]]:
                 cursor.execute(f'CREATE DATABASE "{name}" TEMPLATE template0')
             except Exception as error:
                 raise Unusable(
-                    "演练要建一个临时数据库，没有这个权利。 The drill needs a scratch database: "
+                    "演练需创建临时数据库，但权限不足。 The drill needs a scratch database: "
                     f"ALTER ROLE {own.settings_dict['USER']} CREATEDB"
                 ) from error
         parts = urlsplit(os.environ["DATABASE_URL"])

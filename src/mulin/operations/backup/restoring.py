@@ -40,7 +40,7 @@ from mulin.operations.moving import schemas
 
 BATCH = 500
 OTHER_KEY = (
-    "MULIN_SECRET_KEY 和原来的不一样。找到恢复密钥以后，加上 --recovery-key 再运行一次这条命令。 "
+    "MULIN_SECRET_KEY 与原密钥不一致。找到恢复密钥后，请加上 --recovery-key 重新运行本命令。 "
     "MULIN_SECRET_KEY is not the former one. Once you have the recovery key, run this again with --recovery-key."
 )
 
@@ -106,7 +106,7 @@ def fit(found: OpenedBackup, keys: KeysFile) -> None:
     """
     one = found.manifest
     if one.first and keys.first and one.first != keys.first:
-        raise Unusable("密钥文件是另一个街道的，和备份不是一套。 These keys belong to another installation.")
+        raise Unusable("密钥文件属于其他街道，与备份不匹配。 These keys belong to another installation.")
     if not _is_keys_file_recent_enough(keys, one):
         raise Unusable(
             "密钥文件比备份旧，会把后来的原话当成已删除。请用最新的。 The keys are older than the set: use the newest."
@@ -120,12 +120,12 @@ def _require_compatible_backup_set(found: OpenedBackup) -> None:
     strange = [f"{app}.{name}" for app, name in found.manifest.migrations if app in ours and (app, name) not in known]
     if strange:
         raise Unusable(
-            f"这份备份是更新的版本（{found.manifest.version}，{strange[0]}）做的，请先升级睦邻。 "
+            f"该备份由更新的版本（{found.manifest.version}，{strange[0]}）生成，请先升级睦邻。 "
             "Made by a newer version: upgrade Mulin first."
         )
     if found.manifest.engine != connection.vendor:
         raise Unusable(
-            f"这份备份是 {found.manifest.engine} 的，要恢复到同一种数据库，以后可以用 mulin move 搬。 "
+            f"这份备份是 {found.manifest.engine} 的，须恢复到同类数据库，之后可用 mulin move 迁移。 "
             "Restore into the same kind of database; mulin move carries it to the other kind."
         )
 
@@ -145,7 +145,7 @@ def restore_backup_set(
     done = RestoreResult()
     step("数据 · data")
     (_restore_sqlite if connection.vendor == "sqlite" else _restore_postgres)(found, keys)
-    step("对照清单 · holding it against the manifest")
+    step("核对清单 · checking against the manifest")
     done.wrong += list(_compare_restore_with_manifest(found))
     step("附件 · files")
     _restore_files(found, films=films)
@@ -157,10 +157,10 @@ def restore_backup_set(
     with connection.cursor() as cursor:
         cursor.execute("SELECT COUNT(*) FROM django_migrations")
         done.migrated = cursor.fetchone()[0] - before
-    step("已删除的再删一遍 · erasing again")
+    step("重新执行删除 · erasing again")
     done.erased = erasure_replay.reapply_erasures_after_restore(keys, now=now, wrong=done.wrong)
     done.told += [*found.damaged, *_check_attachment_hashes()]
-    step("全部核对 · verifying")
+    step("全面校验 · verifying")
     done.wrong += [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
     return done
 
@@ -213,9 +213,9 @@ def _restore_sqlite(found: OpenedBackup, keys: KeysFile) -> None:
         with closing(sqlite3.connect(target)) as plain:
             said = plain.execute("PRAGMA integrity_check").fetchone()[0]
     except sqlite3.DatabaseError as error:
-        raise Unusable("备份里的数据库打不开。 The database in the backup cannot be opened.") from error
+        raise Unusable("无法打开备份中的数据库。 The database in the backup cannot be opened.") from error
     if said != "ok":
-        raise Unusable(f"备份里的数据库坏了：{said}。 The database in the backup is damaged.")
+        raise Unusable(f"备份中的数据库已损坏：{said}。 The database in the backup is damaged.")
     _insert_restored_personal_texts(found, keys)
 
 
@@ -227,7 +227,7 @@ def _restore_postgres(found: OpenedBackup, keys: KeysFile) -> None:
     with connection.cursor() as cursor:
         if source != target and not schemas.is_schema_empty(cursor, source):
             raise Unusable(
-                f"这个数据库里 schema {source} 有人在用，备份要先落在那里。请换一个数据库。 "
+                f"恢复所需的 schema {source} 已被占用，请更换数据库。 "
                 f"Schema {source} is in use in this database: restore into another database."
             )
         restore_marker.create_restore_marker(cursor, source)
@@ -253,7 +253,7 @@ def _restore_postgres(found: OpenedBackup, keys: KeysFile) -> None:
             done = subprocess.run(command, env=env, capture_output=True, check=False)  # noqa: S603 - a fixed command
             if done.returncode:
                 said = done.stderr.decode(errors="replace").strip()
-                raise Unusable(f"pg_restore 没有做成。 pg_restore failed: {said[:400]}")
+                raise Unusable(f"pg_restore 执行失败。 pg_restore failed: {said[:400]}")
             if section == "data":
                 with connection.cursor() as cursor:
                     cursor.execute(f'SET search_path TO "{source}"')
@@ -271,7 +271,7 @@ def _compare_restore_with_manifest(found: OpenedBackup) -> Iterator[str]:
         there = set(connection.introspection.table_names(cursor))
         for table, wanted in found.manifest.counts.items():
             if table not in there:
-                yield f"少了表 {table}。 Table {table} is missing."
+                yield f"缺少表 {table}。 Table {table} is missing."
                 continue
             cursor.execute(f'SELECT COUNT(*) FROM "{table}"')  # noqa: S608 - names of the manifest that are there
             got = cursor.fetchone()[0]
@@ -280,7 +280,7 @@ def _compare_restore_with_manifest(found: OpenedBackup) -> Iterator[str]:
         cursor.execute("SELECT name, seq, head FROM records_chain")
         heads = {row[0]: [row[1], row[2]] for row in cursor.fetchall()}
         if heads != found.manifest.heads:
-            yield "链的末尾和清单对不上。 The heads of the chains are not those of the manifest."
+            yield "台账末条记录与清单不一致。 The heads of the chains are not those of the manifest."
         cursor.execute(f"DELETE FROM {SESSIONS}")  # noqa: S608 - nobody stays signed in
 
 
@@ -310,4 +310,4 @@ def _check_attachment_hashes() -> Iterator[str]:
                 total.update(piece)
             seen[name] = total.hexdigest()
         if seen[name] != wanted:
-            yield f"{number} 的附件 {name} 不见了或者不是原样，别的照常恢复。 An attachment is missing or changed."
+            yield f"{number} 的附件 {name} 缺失或已被改动，其余照常恢复。 An attachment is missing or changed."

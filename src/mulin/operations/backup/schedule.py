@@ -69,11 +69,11 @@ def run_restore_drill_job(work: JobRun) -> None:
         raise Refusal(str(no)) from no
     work.report_counters(checked=len(done.checked), wrong=len(done.wrong), milliseconds=int(done.seconds * 1000))
     if not done.good:
-        raise Refusal(_("恢复演练没有通过，请运行 mulin drill 看原因。"))
+        raise Refusal(_("恢复演练未通过，请运行 mulin drill 查看原因。"))
 
 
 def _get_backup_job_title(job: Job) -> Text:
-    return _("手动备份") if job.asked_by.startswith("login:") else _("每夜备份")
+    return _("手动备份") if job.asked_by.startswith("login:") else _("夜间备份")
 
 
 def _find_setup_checklist_link(job: Job) -> tuple[str, Text] | None:
@@ -85,22 +85,22 @@ def register_backup_jobs() -> None:
     tells = {
         "rows": _("行数"),
         "files": _("附件数"),
-        "missing": _("不见了的附件"),
+        "missing": _("缺失附件数"),
         "bytes": _("字节"),
         "milliseconds": _("毫秒"),
-        "checked": _("查过的项目"),
-        "wrong": _("不对的地方"),
+        "checked": _("已检查项"),
+        "wrong": _("异常数"),
     }
     jobs.register(
         BACKUP,
         run_backup_job,
-        title=_("每夜备份"),
+        title=_("夜间备份"),
         title_for=_get_backup_job_title,
         tells=tells,
         leads_to=_find_setup_checklist_link,
         attempts=3,
     )
-    jobs.register(DRILL, run_restore_drill_job, title=_("每夜恢复演练"), tells=tells, attempts=2)
+    jobs.register(DRILL, run_restore_drill_job, title=_("夜间恢复演练"), tells=tells, attempts=2)
     try:
         asked = status.read_backup_settings().on
     except Unusable:

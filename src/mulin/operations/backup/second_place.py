@@ -34,14 +34,14 @@ def _require_no_other_installation(folder: Path) -> None:
         order.read_sort_key_from_manifest(path / MANIFEST)[0] for path in BackupFolder(folder).list_complete_sets()
     }
     if owners - {"", own}:
-        raise Refusal(_("%(folder)s 里是另一套睦邻的备份，不会覆盖。请换一个盘或文件夹。") % {"folder": folder})
+        raise Refusal(_("%(folder)s 中已有另一套睦邻的备份，不能覆盖。请更换磁盘或文件夹。") % {"folder": folder})
 
 
 def create_second_place(typed: str, code: str) -> Path:
     """Create the installation's folder at a typed place and choose it; refuse a place that is of no use."""
     place = parse_typed_folder(typed)
     if not (place.is_absolute() and os.access(place, os.F_OK) and place.is_dir()):
-        raise Refusal(_("找不到文件夹“%(folder)s”。请看盘接上了没有，路径要写完整。") % {"folder": typed[:80]})
+        raise Refusal(_("找不到文件夹“%(folder)s”。请检查磁盘是否已连接、路径是否完整。") % {"folder": typed[:80]})
 
     place = place.resolve()
     folder = place if place.name.startswith(choices.FOLDER_PREFIX) else place / f"{choices.FOLDER_PREFIX}-{code}"
@@ -52,7 +52,7 @@ def create_second_place(typed: str, code: str) -> Path:
         settings.MULIN_FILMS,
     ]
     if any(folder.is_relative_to(own) for own in own_folders if own):
-        raise Refusal(_("这是睦邻自己的文件夹，请选别的盘。"))
+        raise Refusal(_("不能使用睦邻的数据文件夹，请选择其他磁盘。"))
     _require_no_other_installation(folder)
 
     try:

@@ -66,12 +66,12 @@ def run_smoke_test() -> dict[str, Any]:
         client.defaults["HTTP_X_FORWARDED_PROTO"] = "https"
     wrong: list[str] = []
     if client.get("/").status_code != 200:
-        wrong.append("首页打不开。 The first page does not open.")
+        wrong.append("首页无法打开。 The home page does not open.")
     from mulin.core.access.models import Login  # noqa: PLC0415
 
     who = _sign_in_as_staff(client)
     if not who and Login.objects.filter(kind=Login.Kind.STAFF, is_active=True, role_grants__isnull=False).exists():
-        wrong.append("工作人员登录不了。 No worker can sign in.")
+        wrong.append("工作人员无法登录。 No worker can sign in.")
     opened: dict[str, str] = {}
     for owner, address in _list_parameterless_urls(get_resolver()):
         if owner in opened or "/out/" in address or "/demo/" in address:

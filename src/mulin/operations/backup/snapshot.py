@@ -149,7 +149,7 @@ class PostgresSnapshot:
                 yield piece
             said = dump.stderr.read().decode(errors="replace").strip()
         if dump.returncode:
-            raise Unusable(f"pg_dump 没有做成。 pg_dump failed: {said[:400]}")
+            raise Unusable(f"pg_dump 执行失败。 pg_dump failed: {said[:400]}")
 
 
 def _parse_postgres_version_from_path(program: Path) -> list[int]:
@@ -172,7 +172,7 @@ def locate_postgres_tool(name: str) -> str:
     """
     found = find_postgres_program(name)
     if found is None:
-        raise Unusable(f"没有 {name}。 {name} is missing. On Debian, as root: apt-get install postgresql-client")
+        raise Unusable(f"缺少 {name}。 {name} is missing. On Debian, as root: apt-get install postgresql-client")
     return found
 
 

@@ -88,7 +88,7 @@ class GunzipWriter:
         """
         self.out.write(self.engine.flush())
         if not self.engine.eof:
-            raise Unusable("文件不完整，后面缺了一截。 The end of a file is missing.")
+            raise Unusable("文件不完整，末尾缺失。 The end of a file is missing.")
 
 
 def read_file_chunks(path: Path) -> Iterator[bytes]:
@@ -173,13 +173,13 @@ def read_backup_part(path: Path, out: Sink, identity: pyrage.x25519.Identity | N
             out.write(piece)
         return
     if identity is None:
-        raise Unusable("备份是加密的，请给私钥：--identity FILE。 The backup is encrypted: give --identity FILE.")
+        raise Unusable("备份已加密，请提供私钥：--identity FILE。 The backup is encrypted: give --identity FILE.")
     try:
         with path.open("rb") as file:
             pyrage.decrypt_io(file, out, [identity])
     except pyrage.DecryptError as error:
-        raise Unusable("这把私钥打不开这份备份。 This identity does not open this backup.") from error
+        raise Unusable("该私钥无法解密此备份。 This identity does not open this backup.") from error
     except OSError as error:
         if error.errno:  # said by the system: the disk is full, or the like
             raise
-        raise Unusable(f"{path.name} 被改动过或者坏了，解不开。 It was changed or is broken.") from error
+        raise Unusable(f"{path.name} 已被改动或损坏，无法解密。 It was changed or is broken.") from error

@@ -49,9 +49,9 @@ def unpack_backup(
     for line in done.told:
         step(f"! {line}")
     if done.migrated:
-        step(f"  升级了 {done.migrated} 步 · {done.migrated} migrations applied")
+        step(f"  已执行 {done.migrated} 步升级 · {done.migrated} migrations applied")
     if done.erased:
-        step(f"  备份以后删除的 {done.erased} 处又删掉了 · {done.erased} erased since the backup, erased again")
+        step(f"  备份后删除的 {done.erased} 处已再次删除 · {done.erased} erased since the backup, erased again")
     for line in done.wrong[:MAX_ERRORS_SHOWN]:
         refuse(line)
     if len(done.wrong) > MAX_ERRORS_SHOWN:
@@ -86,8 +86,8 @@ def _require_empty_schema() -> None:
     with connection.cursor() as cursor:
         if not schemas.is_schema_empty(cursor, name):
             raise Unusable(
-                f"这个数据库的 schema {name} 里已经有一套睦邻，不会覆盖。 "
-                f"An installation lives in schema {name}; it is never overwritten."
+                f"这个数据库的 schema {name} 中已安装睦邻，不会覆盖。 "
+                f"Mulin is already installed in schema {name}; it is never overwritten."
             )
 
 

@@ -43,7 +43,7 @@ def check_free_memory(meminfo: str) -> Iterator[Finding]:
     if found and (free := int(found[1]) // 1024) < SPARE_MB:
         yield Finding(
             WARNING, "memory", f"内存只剩 {free} MB。", f"Only {free} MB of memory are available.",
-            "请把 MULIN_WORKERS 设小，或者加内存。", "Lower MULIN_WORKERS or add memory.",
+            "请调低 MULIN_WORKERS，或增加内存。", "Lower MULIN_WORKERS or add memory.",
         )  # fmt: skip
 
 
@@ -51,7 +51,7 @@ def check_clock_sync(timedatectl: str) -> Iterator[Finding]:
     """Yield a warning if the output of timedatectl shows that the clock follows no time server."""
     if "NTPSynchronized=no" in timedatectl:
         yield Finding(
-            WARNING, "clock-sync", "钟没有自动对时，时限都照它算。", "The clock follows no time server.",
+            WARNING, "clock-sync", "系统时间未自动同步，会影响时限计算。", "The clock follows no time server.",
             "请运行 timedatectl set-ntp true。", "Run `timedatectl set-ntp true`.",
         )  # fmt: skip
 
@@ -66,13 +66,13 @@ def check_postgres_capacity() -> Iterator[Finding]:
     with suppress(NotReady):  # reported with the machine
         if (wanted := sizes.compute_max_connections()) > (left := limit - others):
             yield Finding(
-                WARNING, "connections", f"这个街道最多要 {wanted} 个数据库连接，只剩 {left} 个。",
+                WARNING, "connections", f"本系统最多需要 {wanted} 个数据库连接，只剩 {left} 个。",
                 f"This street needs up to {wanted} database connections; {left} are left.",
-                "请把 MULIN_WORKERS、MULIN_THREADS 设小，或者把 max_connections 调大。",
+                "请调低 MULIN_WORKERS、MULIN_THREADS，或调高 max_connections。",
                 "Lower MULIN_WORKERS and MULIN_THREADS, or raise max_connections.",
             )  # fmt: skip
     if not may_create:
         yield Finding(
-            WARNING, "drill-right", "恢复演练建不了临时数据库。", "The drill cannot create its scratch database.",
+            WARNING, "drill-right", "恢复演练无法创建临时数据库。", "The drill cannot create its scratch database.",
             f"请运行 ALTER ROLE {role} CREATEDB", f"Run: ALTER ROLE {role} CREATEDB",
         )  # fmt: skip

@@ -37,7 +37,7 @@ def run_check_command(args: argparse.Namespace) -> int:  # noqa: ARG001
         sys.stdout.write(f"{one}\n")
     worst = max((one.level for one in found), default=0)
     if not worst:
-        sys.stdout.write("✓ 都好 · all is well\n")
+        sys.stdout.write("✓ 检查通过 · all is well\n")
     return worst
 
 

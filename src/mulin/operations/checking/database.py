@@ -44,7 +44,7 @@ def check_database(now: datetime) -> Iterator[Finding]:
         return
     if steps:
         yield Finding(
-            UNSAFE, "migrations", f"数据库差 {steps} 步没有更新。", f"The database lacks {steps} migrations.",
+            UNSAFE, "migrations", f"数据库还有 {steps} 步升级未执行。", f"The database lacks {steps} migrations.",
             "请先备份，再运行 mulin migrate。", "Back it up, then run `mulin migrate`.",
         )  # fmt: skip
         return
@@ -59,31 +59,31 @@ def check_database(now: datetime) -> Iterator[Finding]:
 
 def _build_missing_database_finding() -> Finding:
     return Finding(
-        UNSAFE, "migrations", "这里还没有建库。", "There is no database here yet.",
+        UNSAFE, "migrations", "尚未创建数据库。", "There is no database here yet.",
         "请运行 mulin migrate。", "Run `mulin migrate`.",
     )  # fmt: skip
 
 
 def _build_partial_restore_finding() -> Finding:
     return Finding(
-        UNSAFE, "restoring", "有一次恢复没有做完，这里是半套。", "A restore was cut off: this is half of one.",
-        "请再运行一次 mulin restore。", "Run `mulin restore` once more.",
+        UNSAFE, "restoring", "上次恢复未完成，数据不完整。", "A restore was cut off: this is half of one.",
+        "请重新运行 mulin restore。", "Run `mulin restore` once more.",
     )  # fmt: skip
 
 
 def _check_identity_number_keys() -> Iterator[Finding]:
     if lost := list_undecryptable_numbers().count():
         yield Finding(
-            WARNING, "identity-key", f"{lost} 个身份证号读不出来：加密它们的密钥不在设置里。",
+            WARNING, "identity-key", f"{lost} 个身份证号无法读取：设置中缺少对应的密钥。",
             f"{lost} identity numbers cannot be read: the key they were encrypted under is not in the settings.",
-            "请把原来的 MULIN_SECRET_KEY 放进 MULIN_SECRET_KEY_FALLBACKS；找不回来，就请社区重新导入号码。",
+            "请把原来的 MULIN_SECRET_KEY 放进 MULIN_SECRET_KEY_FALLBACKS；如无法找回，请社区重新导入号码。",
             "Put the former MULIN_SECRET_KEY into MULIN_SECRET_KEY_FALLBACKS; if it is lost, import the numbers again.",
         )  # fmt: skip
     if waiting := list_numbers_under_old_keys().count():
         yield Finding(
-            WARNING, "identity-renewal", f"{waiting} 个身份证号还用旧密钥加密着。",
+            WARNING, "identity-renewal", f"{waiting} 个身份证号仍使用旧密钥加密。",
             f"{waiting} identity numbers are still encrypted under a former key.",
-            "服务开着就会自己换完。换完以前，不要拿掉 MULIN_SECRET_KEY_FALLBACKS。",
+            "服务运行时会自动更换。完成前请勿移除 MULIN_SECRET_KEY_FALLBACKS。",
             "The running service renews them. Keep MULIN_SECRET_KEY_FALLBACKS until it has.",
         )  # fmt: skip
 
@@ -101,8 +101,8 @@ def _check_append_only_triggers() -> Iterator[Finding]:
     if missing:
         names = "、".join(missing)
         yield Finding(
-            UNSAFE, "locks", f"台账的保护锁不在了：{names}。", f"Locks of the register are gone: {', '.join(missing)}.",
-            "请运行 mulin migrate 装回去，再运行 mulin verify，看有没有被动过。",
+            UNSAFE, "locks", f"台账的保护锁缺失：{names}。", f"Locks of the register are gone: {', '.join(missing)}.",
+            "请运行 mulin migrate 恢复，再运行 mulin verify 检查是否被改动。",
             "Run `mulin migrate` to put them back, then `mulin verify` to see whether anything was touched.",
         )  # fmt: skip
 
@@ -113,7 +113,7 @@ def _check_table_ownership() -> Iterator[Finding]:
     owned = migrating.list_owned_tables()
     if owned and settings.PRODUCTION:
         yield Finding(
-            UNSAFE, "owner", f"程序用的数据库账号自己就是 {len(owned)} 张表的主人，能拆掉台账的锁。",
+            UNSAFE, "owner", f"程序使用的数据库账号是 {len(owned)} 张表的所有者，可解除台账的保护锁。",
             f"The application's role owns {len(owned)} tables and could take the locks away.",
             "请把表交给另一个账号，写进 MULIN_MIGRATE_URL，再运行 mulin migrate；见 docs/guide/operator.md。",
             "Give them to another role, name it in MULIN_MIGRATE_URL, run `mulin migrate`; see docs/guide/operator.md.",
@@ -124,15 +124,15 @@ def _check_clock_against_latest_entry(now: datetime) -> Iterator[Finding]:
     last = Entry.objects.order_by("-seq").values_list("at", flat=True).first()
     if last is not None and last - now > CLOCK_TOLERANCE:
         yield Finding(
-            UNSAFE, "clock", f"这台机器的钟（{now:%Y-%m-%d %H:%M} UTC）比台账最后一条还早。",
+            UNSAFE, "clock", f"本机时间（{now:%Y-%m-%d %H:%M} UTC）早于台账最后一条记录。",
             f"This machine's clock ({now:%Y-%m-%d %H:%M} UTC) is behind the last entry of the register.",
-            "请先把钟对准（timedatectl set-ntp true），再开机办事。", "Set the clock right before anything is written.",
+            "请先校准时间（timedatectl set-ntp true），再启动服务。", "Set the clock right before anything is written.",
         )  # fmt: skip
     elif (day := find_latest_day_with_checksum()) and day.date > to_local_date(now):
         yield Finding(
-            WARNING, "clock-was-ahead", f"钟曾经走快过，到 {day.date} 的校验码提前封了。",
+            WARNING, "clock-was-ahead", f"系统时间曾经超前，截至 {day.date} 的校验码已提前封存。",
             f"The clock was ahead: the daily codes up to {day.date} were sealed early.",
-            "这些天记的事，要到那以后的校验码才管得到。", "Only the codes after that day cover what is written now.",
+            "其间的记录将由该日之后的校验码覆盖。", "Only the codes after that day cover what is written now.",
         )  # fmt: skip
 
 
@@ -140,7 +140,7 @@ def _check_overdue_jobs(now: datetime) -> Iterator[Finding]:
     late = jobs.list_overdue_jobs(now - MAX_JOB_WAIT).count()
     if late:
         yield Finding(
-            WARNING, "worker", f"有 {late} 件后台任务等了十分钟以上，后台可能没开。",
+            WARNING, "worker", f"有 {late} 个后台任务已等待超过十分钟，后台服务可能未运行。",
             f"{late} jobs have waited for more than ten minutes; no worker seems to run.",
-            "请看 mulin serve（或 mulin work）开着没有。", "See whether `mulin serve` (or `mulin work`) runs.",
+            "请检查 mulin serve（或 mulin work）是否在运行。", "See whether `mulin serve` (or `mulin work`) runs.",
         )  # fmt: skip

@@ -107,9 +107,9 @@ def check_environment(environ: Mapping[str, str] = os.environ) -> Iterator[Findi
 def _check_production_mode() -> Iterator[Finding]:
     if settings.DEBUG:
         yield Finding(
-            UNSAFE, "debug", "DEBUG 开着，出错的页面会把内部情况给外人看。",
+            UNSAFE, "debug", "DEBUG 已开启，错误页面会泄露内部信息。",
             "DEBUG is on: error pages show the inside.",
-            "请在 settings 里关掉。", "Turn it off in the settings.",
+            "请在 settings 中关闭。", "Turn it off in the settings.",
         )  # fmt: skip
     if not settings.PRODUCTION:
         yield Finding(
@@ -126,9 +126,9 @@ def _check_secret_key(key: str, name: str) -> Iterator[Finding]:
     ):
         command = "python3 -c 'import secrets; print(secrets.token_urlsafe(64))'"
         yield Finding(
-            UNSAFE, "key", f"{name} 太短或太简单，回执和登录都靠它。",
+            UNSAFE, "key", f"{name} 太短或太简单，会危及回执和登录的安全。",
             f"{name} is short or simple; slips and sessions rest on it.",
-            f"请换成随机的：{command}；旧的放进 MULIN_SECRET_KEY_FALLBACKS，已发的回执照样能用。",
+            f"请换成随机的：{command}；旧的放进 MULIN_SECRET_KEY_FALLBACKS，已发的回执仍可使用。",
             f"Make a random one: {command}; name the old one in MULIN_SECRET_KEY_FALLBACKS, so that slips stay good.",
         )  # fmt: skip
 
@@ -136,15 +136,15 @@ def _check_secret_key(key: str, name: str) -> Iterator[Finding]:
 def _check_hosts_and_https() -> Iterator[Finding]:
     if not settings.ALLOWED_HOSTS or "*" in settings.ALLOWED_HOSTS:
         yield Finding(
-            UNSAFE, "hosts", "没有写明网址（MULIN_HOSTS 空着或是 *）。", "MULIN_HOSTS is empty or *.",
-            "请写上大家用的网址，比如 mulin.example.cn，几个用逗号隔开。",
+            UNSAFE, "hosts", "未设置网址（MULIN_HOSTS 为空或为 *）。", "MULIN_HOSTS is empty or *.",
+            "请填写访问网址，如 mulin.example.cn，多个用逗号分隔。",
             "Name the hosts people use, comma-separated.",
         )  # fmt: skip
     if not settings.HTTPS:
         yield Finding(
-            WARNING, "https", "没有用 HTTPS，同一网络里的人能看见密码和原话。",
+            WARNING, "https", "未启用 HTTPS，密码和反映内容可能被同一网络内的人截获。",
             "No HTTPS: whoever shares the network reads along.",
-            "只在封闭的局域网里才可以。请用 deploy/Caddyfile 开 HTTPS，去掉 MULIN_HTTPS=0。",
+            "仅适用于封闭的局域网。请用 deploy/Caddyfile 开 HTTPS，去掉 MULIN_HTTPS=0。",
             "Right on a closed network only. Put deploy/Caddyfile in front and remove MULIN_HTTPS=0.",
         )  # fmt: skip
 
@@ -164,9 +164,9 @@ def _check_public_video_folder() -> Iterator[Finding]:
         yield Finding(
             WARNING,
             "films",
-            f"写不进 {folder}，空中课堂放不了录像。",
+            f"无法写入 {folder}，空中课堂无法存放视频。",
             f"{folder} cannot be written: no film is shown.",
-            f"请建好：install -d -m 0755 -o mulin {folder}",
+            f"请创建：install -d -m 0755 -o mulin {folder}",
             f"Create it: install -d -m 0755 -o mulin {folder}",
         )
 
@@ -178,8 +178,8 @@ def check_unknown_variables(environ: Mapping[str, str]) -> Iterator[Finding]:
             near = difflib.get_close_matches(name, KNOWN_VARIABLES, n=1)
             maybe_zh, maybe_en = (f"是不是 {near[0]}？", f"Is it {near[0]}?") if near else ("", "")
             yield Finding(
-                WARNING, "unknown", f"没有 {name} 这个设置。{maybe_zh}", f"Nobody reads {name}. {maybe_en}".strip(),
-                "请改正或删掉。", "Correct it or take it away.",
+                WARNING, "unknown", f"设置项 {name} 不存在。{maybe_zh}", f"Nobody reads {name}. {maybe_en}".strip(),
+                "请修改或删除。", "Correct it or take it away.",
             )  # fmt: skip
 
 
@@ -189,12 +189,12 @@ def _check_notification_gateways() -> Iterator[Finding]:
         name = backends.get_backend_setting(way)
         if fault := backends.find_gateway_setting_error(way):
             yield Finding(
-                UNSAFE, "port", f"{setting}={name} 没有设全，{way.label}发不出去。", f"{setting}={name} is incomplete.",
+                UNSAFE, "port", f"{setting}={name} 不完整，{way.label}无法发送。", f"{setting}={name} is incomplete.",
                 *fault,
             )  # fmt: skip
         elif name and backends.load_backend(way) is None:
             yield Finding(
-                UNSAFE, "port", f"{setting}={name} 用不了，{way.label}发不出去。", f"{setting}={name} names no port.",
+                UNSAFE, "port", f"{setting}={name} 不可用，{way.label}无法发送。", f"{setting}={name} names no port.",
                 "请写 file、console、aliyun（短信）、official（微信）、smtp（邮件），或者自己的 package.module:Class。",
                 "Write file, console, aliyun (SMS), official (WeChat), smtp (e-mail) or package.module:Class.",
             )  # fmt: skip
@@ -205,7 +205,7 @@ def _check_group_robot() -> Iterator[Finding]:
         group_robot.find_group_robot()
     except backends.SettingError as fault:
         yield Finding(
-            UNSAFE, "robot", "群机器人没有设好，提醒发不出去。", "The group robot cannot be used.", *fault.args
+            UNSAFE, "robot", "群机器人配置有误，提醒无法发送。", "The group robot cannot be used.", *fault.args
         )
 
 
@@ -214,7 +214,7 @@ def _check_alert_recipients() -> Iterator[Finding]:
         setting = backends.GATEWAY_SETTINGS[way]
         yield Finding(
             WARNING, "alerts", "MULIN_ALERT_TO 里有人收不到提醒。", "Somebody in MULIN_ALERT_TO cannot be reached.",
-            f"请设好 {setting}。", f"Set {setting}.",
+            f"请配置 {setting}。", f"Set {setting}.",
         )  # fmt: skip
 
 
@@ -223,13 +223,13 @@ def _check_software_versions() -> Iterator[Finding]:
 
     if sys.version_info < OLDEST_PYTHON:
         yield Finding(
-            UNSAFE, "python", "Python 太旧。", "This Python is too old.", "请用 3.11 以上。", "Use 3.11 or newer."
+            UNSAFE, "python", "Python 版本过低。", "This Python is too old.", "请用 3.11 以上。", "Use 3.11 or newer."
         )
     uses_sqlite = settings.DATABASES["default"]["ENGINE"].endswith("sqlite3")
     if uses_sqlite and sqlite3.sqlite_version_info < (3, 35):
         yield Finding(
-            UNSAFE, "sqlite", f"SQLite {sqlite3.sqlite_version} 太旧。", f"SQLite {sqlite3.sqlite_version} is too old.",
-            "请用 3.35 以上（Debian 12 自带的就行）。", "Use 3.35 or newer, as in Debian 12.",
+            UNSAFE, "sqlite", f"SQLite {sqlite3.sqlite_version} 过旧。", f"SQLite {sqlite3.sqlite_version} is too old.",
+            "请用 3.35 以上（Debian 12 自带版本即可）。", "Use 3.35 or newer, as in Debian 12.",
         )  # fmt: skip
 
 

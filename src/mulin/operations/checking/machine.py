@@ -45,7 +45,7 @@ def check_data_folder_permissions(folder: Path) -> Iterator[Finding]:
     mode = folder.stat().st_mode & 0o777
     if operating_system.is_open_to_other_users(folder):
         yield Finding(
-            WARNING, "home", f"数据文件夹 {folder} 别的账号也能看（{mode:o}）。",
+            WARNING, "home", f"数据文件夹 {folder} 可被其他账号读取（{mode:o}）。",
             f"Others may look into {folder} ({mode:o}).",
             f"请运行 chmod 700 {folder}", f"Run: chmod 700 {folder}",
         )  # fmt: skip
@@ -57,7 +57,7 @@ def check_disk_space(free: int) -> Iterator[Finding]:
         level = UNSAFE if free < VERY_LOW_DISK_BYTES else WARNING
         yield Finding(
             level, "disk", f"磁盘只剩 {free // 2**20} MB。", f"Only {free // 2**20} MB are free.",
-            "请清出地方，或者换大一点的盘；备份也要占地方。", "Make room or use a larger disk; backups need some too.",
+            "请清理空间或更换更大的磁盘；备份也会占用空间。", "Make room or use a larger disk; backups need some too.",
         )  # fmt: skip
 
 
@@ -66,30 +66,30 @@ def check_backups(now: datetime) -> Iterator[Finding]:
     try:
         plan = status.read_backup_settings()
     except Unusable as bad:
-        yield Finding(UNSAFE, "backup", f"备份的设置读不懂：{bad}", "The settings of backups cannot be read.", "", "")
+        yield Finding(UNSAFE, "backup", f"备份设置有误：{bad}", "The settings of backups cannot be read.", "", "")
         return
     if not plan.on:
         yield Finding(
-            UNSAFE, "backup", "没有开备份。", "Backups are off.", "请设 MULIN_BACKUP=on。", "Set MULIN_BACKUP=on."
+            UNSAFE, "backup", "备份未开启。", "Backups are off.", "请设 MULIN_BACKUP=on。", "Set MULIN_BACKUP=on."
         )
         return
     if plan.root.is_relative_to(Path(settings.HOME)) and not plan.sets_copy:
         yield Finding(
-            WARNING, "backup-place", "备份和数据放在一起，盘坏了就都没了。",
+            WARNING, "backup-place", "备份与数据存放在一起，磁盘损坏时会同时丢失。",
             "Backups lie beside the data: one disk, one loss.",
-            "请用 MULIN_BACKUP_DIR 指到另一块盘或另一台机器。", "Point MULIN_BACKUP_DIR to another disk or machine.",
+            "请用 MULIN_BACKUP_DIR 指定另一块磁盘或另一台机器。", "Point MULIN_BACKUP_DIR to another disk or machine.",
         )  # fmt: skip
     last = status.find_latest_backup()
     if last is None or abs(now - last.at) > OLD_BACKUP:
         when = f"（上一次 {last.at:%Y-%m-%d}）" if last else ""
         yield Finding(
-            WARNING, "backup-old", f"这两天没有备份{when}。", "There is no backup of the last two days.",
-            "请运行 mulin backup，再看后台开着没有。", "Run `mulin backup`, then see whether the worker runs.",
+            WARNING, "backup-old", f"近两天没有备份{when}。", "There is no backup of the last two days.",
+            "请运行 mulin backup，并检查后台服务是否在运行。", "Run `mulin backup`, then see whether the worker runs.",
         )  # fmt: skip
     if last and not status.is_backup_mirrored(plan, last):
         yield Finding(
-            WARNING, "backup-copy", "最近的备份没有抄到第二个地方。", "The last backup is not in the second place.",
-            "请看那块盘挂上了没有，再运行 mulin backup。", "See that it is mounted, then run `mulin backup`.",
+            WARNING, "backup-copy", "最近的备份未复制到第二备份位置。", "The last backup is not in the second place.",
+            "请检查磁盘是否已挂载，再运行 mulin backup。", "See that it is mounted, then run `mulin backup`.",
         )  # fmt: skip
     if last and last.missing:
         yield Finding(
@@ -97,13 +97,13 @@ def check_backups(now: datetime) -> Iterator[Finding]:
             "backup-files",
             f"有 {last.missing} 个附件不在磁盘上。",
             f"{last.missing} attachments are missing.",
-            "mulin backup 会列出来，请从旧的备份里找回。",
+            "mulin backup 会列出这些附件，请从旧备份中找回。",
             "`mulin backup` names them; look in older sets.",
         )
     drill = status.find_latest_restore_drill()
     if drill is None or not drill.good or now - drill.at > OLD_DRILL:
         yield Finding(
-            WARNING, "drill", "这一周没有试过把备份装回来。", "No backup was tried out this week.",
+            WARNING, "drill", "近一周未进行恢复演练。", "No backup was tried out this week.",
             "请运行 mulin drill。", "Run `mulin drill`.",
         )  # fmt: skip
 
@@ -124,9 +124,9 @@ def _check_object_store() -> Iterator[Finding]:
         return
     if backend.keeps_versions():
         yield Finding(
-            UNSAFE, "store-versions", "存文件的桶开着版本控制，删掉的照片还留在里面。",
+            UNSAFE, "store-versions", "存储桶已开启版本控制，已删除的照片仍会保留。",
             "The bucket keeps versions, so erased photos stay in it.",
-            "请关掉版本控制，并清掉旧版本。", "Turn versioning off and delete the old versions.",
+            "请关闭版本控制，并清除旧版本。", "Turn versioning off and delete the old versions.",
         )  # fmt: skip
 
 
@@ -134,9 +134,9 @@ def _check_postgres_tools() -> Iterator[Finding]:
     absent = [name for name in ("pg_dump", "pg_restore") if not find_postgres_program(name)]
     if connection.vendor == "postgresql" and absent:
         yield Finding(
-            UNSAFE, "pg-tools", f"没有 {'、'.join(absent)}，备份做不成。",
+            UNSAFE, "pg-tools", f"缺少 {'、'.join(absent)}，无法备份。",
             f"{' and '.join(absent)} missing: no backups.",
-            "请装 postgresql-client（和数据库同一个大版本）。", "Install postgresql-client of the server's version.",
+            "请安装 postgresql-client（和数据库同一个大版本）。", "Install postgresql-client of the server's version.",
         )  # fmt: skip
 
 
@@ -145,8 +145,8 @@ def _check_chinese_fonts() -> Iterator[Finding]:
         FontBook()
     except NoFont:
         yield Finding(
-            WARNING, "fonts", "没有中文字体，回执和公告印不出 PDF。", "No Chinese typeface: no slip or notice as PDF.",
-            "请装 fonts-noto-cjk。", "Install fonts-noto-cjk.",
+            WARNING, "fonts", "缺少中文字体，回执和公告无法生成 PDF。", "No Chinese font for receipt and notice PDFs.",
+            "请安装 fonts-noto-cjk。", "Install fonts-noto-cjk.",
         )  # fmt: skip
 
 
@@ -154,7 +154,7 @@ def check_libreoffice() -> Iterator[Finding]:
     """Yield advice if superiors' forms in the old Office formats cannot be converted."""
     if find_libreoffice() is None:
         yield Finding(
-            ADVICE, "libreoffice", "没有 LibreOffice，.xls、.doc、.et、.wps 的表要先另存为新格式才能填。",
+            ADVICE, "libreoffice", "未安装 LibreOffice，.xls、.doc、.et、.wps 的表要先另存为新格式才能填。",
             "No LibreOffice: forms in .xls, .doc, .et or .wps must first be saved in a new format.",
-            "请装 libreoffice-calc 和 libreoffice-writer。", "Install libreoffice-calc and libreoffice-writer.",
+            "请安装 libreoffice-calc 和 libreoffice-writer。", "Install libreoffice-calc and libreoffice-writer.",
         )  # fmt: skip

@@ -23,15 +23,13 @@ SUBDISTRICT_ENDINGS = ("街道", "办事处", "街道办", "镇", "乡", "苏木
 class CreateForm(forms.Form):
     """A form for the name of the community or sub-district."""
 
-    name = forms.CharField(
-        label=_("社区、村或街道的全名"), help_text=_("比如：稻香社区、荷塘村、青禾街道"), max_length=60
-    )
+    name = forms.CharField(label=_("社区、村或街道全称"), help_text=_("如：稻香社区、荷塘村、青禾街道"), max_length=60)
 
     def clean_name(self) -> str:
         """Require a name that says which of them it is, because that cannot be changed afterwards."""
         name = "".join(self.cleaned_data["name"].split())
         if parse_community_name(name)[1] is None and not name.endswith(SUBDISTRICT_ENDINGS):
-            raise forms.ValidationError(_("看不出是社区、村还是街道。请写全名，以“社区”“村委会”或“街道”结尾。"))
+            raise forms.ValidationError(_("无法判断是社区、村还是街道。请填写全称，以“社区”“村委会”或“街道”结尾。"))
         return name
 
 
@@ -56,15 +54,15 @@ def _choose_language(bilingual: str) -> str:
 class RestoreForm(forms.Form):
     """A form for a backup and its recovery key."""
 
-    backup = forms.ChoiceField(label=_("找到的备份"), widget=forms.RadioSelect)
-    folder = forms.CharField(label=_("备份所在的盘或文件夹"), max_length=200)
+    backup = forms.ChoiceField(label=_("可用备份"), widget=forms.RadioSelect)
+    folder = forms.CharField(label=_("备份所在磁盘或文件夹"), max_length=200)
     key = forms.CharField(
         label=_("恢复密钥"),
-        help_text=_("开通时打印的那张纸上，共 24 位，大小写都行。"),
+        help_text=_("见开通时打印的密钥，共 24 位，不区分大小写。"),
         max_length=200,
         widget=forms.TextInput(attrs={"autocomplete": "off"}),
     )
-    without_key = forms.BooleanField(label=_("找不到恢复密钥，仍然恢复"), required=False)
+    without_key = forms.BooleanField(label=_("恢复密钥已丢失，仍要恢复"), required=False)
 
     use_required_attribute = False
 
@@ -73,14 +71,14 @@ class RestoreForm(forms.Form):
         self.fields["key"].required = not self.data.get("without_key")
         if not backups:
             del self.fields["backup"]
-            self.fields["folder"].help_text = _("没有找到备份。请插好 U 盘后刷新这一页，或者输入文件夹。")
+            self.fields["folder"].help_text = _("未找到备份。请插入 U 盘后刷新页面，或输入文件夹路径。")
             return
 
         self.fields["backup"].choices = backups  # type: ignore[attr-defined]
         self.fields["backup"].initial = backups[0][0] if len(backups) == 1 else None
         self.fields["backup"].required = not self.data.get("folder")
         self.fields["folder"].required = False
-        self.fields["folder"].label = _("或者输入文件夹")
+        self.fields["folder"].label = _("或输入文件夹路径")
 
     def clean(self) -> dict[str, Any]:
         """Open the backup and try the key, so that each fault is shown at its own field."""
@@ -101,6 +99,6 @@ class RestoreForm(forms.Form):
         try:
             restore_plan.read_backup_keys(source, "")
         except (Unusable, OSError) as why:
-            self.add_error("folder", _("那里没有可用的备份：%(why)s") % {"why": why})
+            self.add_error("folder", _("该位置没有可用的备份：%(why)s") % {"why": why})
             return False
         return True

@@ -14,10 +14,10 @@ from mulin.operations.django_setup import NotReady, prepare
 from mulin.operations.installing import empty_home
 from mulin.operations.serving import command, ports, startup
 
-ALREADY_RUNNING = "睦邻已经用别的方式启动了，请先停掉它。 Mulin is already running here; stop it first."
-NO_BACKUP = """升级前的备份没有做成，所以没有升级，数据没有动。原来的版本还可以用。
+ALREADY_RUNNING = "睦邻已通过其他方式启动，请先停止。 Mulin is already running here; stop it first."
+NO_BACKUP = """升级前的备份失败，未执行升级，数据未改动。原版本仍可使用。
 The backup before the upgrade failed, so nothing was changed. The former version still works."""
-NO_UPGRADE = """升级没有做完。请再启动一次；还不行，请把上面的话告诉维护的人。升级前的备份已经做好。
+NO_UPGRADE = """升级未完成，请重新启动；如仍失败，请将以上信息告知运维人员。升级前的备份已完成。
 The upgrade did not finish. Start again; if that fails, report the lines above. The backup before it is complete."""
 
 
@@ -34,11 +34,11 @@ def _upgrade_database() -> None:
         return
     connections.close_all()
 
-    print_line("这是新版本，正在先备份…… A new version: backing up first.")
+    print_line("检测到新版本，正在备份…… A new version: backing up first.")
     if _run_command("backup") == REFUSED:  # a USB disk that is not plugged in is no reason to wait
         raise NotReady(NO_BACKUP)
 
-    print_line("正在升级数据，可能要几分钟，请不要关窗口…… Upgrading; this may take minutes.")
+    print_line("正在升级数据，可能要几分钟，请勿关闭窗口…… Upgrading; this may take minutes.")
     if _run_command("migrate"):
         raise NotReady(NO_UPGRADE)
 

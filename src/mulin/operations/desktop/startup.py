@@ -19,15 +19,13 @@ from mulin.operations.desktop.launcher import ADDRESSES, Launcher
 from mulin.operations.django_setup import NotReady
 
 LOCK = ".start.lock"
-STARTING = (
-    "睦邻正在启动，请稍等。使用期间请不要关这个窗口。\nMulin is starting. Keep this window open while you use it."
-)
-RUNNING = """睦邻已经在运行。要换新版本，请先关掉原来的窗口。
+STARTING = "睦邻正在启动，请稍等。使用期间请勿关闭本窗口。\nMulin is starting. Keep this window open while you use it."
+RUNNING = """睦邻已经在运行。如需更换版本，请先关闭原窗口。
 Mulin is already running. To change to a new version, close its window first."""
 
 
 def _open_browser(address: str) -> None:
-    print_line(f"浏览器没有自己打开的话，请打开 Open: {address}")
+    print_line(f"如浏览器未自动打开，请访问 Open: {address}")
     # A browser that runs in the terminal would not return.
     threading.Thread(target=webbrowser.open, args=(address,), daemon=True).start()
 
@@ -60,7 +58,7 @@ def run_launcher() -> int:
             _open_browser(launcher.start_server() if launcher.is_in_use() else _serve_first_page(launcher, cleanup))
             launcher.run_tasks_forever()
         except CommandFailedError as error:
-            raise NotReady(f"睦邻没有启动。 Mulin did not start.\n{error}") from error
+            raise NotReady(f"睦邻启动失败。 Mulin did not start.\n{error}") from error
         except KeyboardInterrupt:
             pass
     return 0

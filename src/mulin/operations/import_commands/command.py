@@ -104,12 +104,12 @@ def _resolve_column_mapping(
     for part in args.map:
         what, equals, column = part.partition("=")
         if what not in known:
-            raise BadTable(f"没有“{what}”这一项；可以写：{'、'.join(sorted(known))}")
+            raise BadTable(f"字段“{what}”不存在，可选：{'、'.join(sorted(known))}")
         if equals and not column:  # --map phone= reads no column for it
             mapped.pop(what, None)
             continue
         if column not in head:
-            raise BadTable(f"没有叫“{column}”的列。文件里有：{'、'.join(filter(None, head))}")
+            raise BadTable(f"未找到“{column}”列。文件中的列：{'、'.join(filter(None, head))}")
         mapped = {code: at for code, at in mapped.items() if head[at] != column or code not in last.columns}
         mapped[what] = head.index(column)
     for what, columns in find_ambiguous_fields(fields, head).items():
@@ -129,7 +129,7 @@ def _resolve_coordinate_system(args: argparse.Namespace, kind: ImportType, draft
         args.coordinates or detect_coordinate_system(draft.sheet.head) or find_embedded_coordinate_system(draft.sheet)
     )
     if not source:
-        sys.stdout.write("经纬度按 GPS 读。从高德、腾讯抄来的请加 --coordinates gcj02，从百度抄来的加 bd09。\n")
+        sys.stdout.write("经纬度按 GPS 读。取自高德、腾讯的请加 --coordinates gcj02，取自百度的加 bd09。\n")
     return source
 
 
@@ -153,7 +153,7 @@ def _resolve_columns_and_answers(
     answers = console.parse_answer_options(args.answer)
     if absent := list_unmapped_required_fields(kind.fields, columns):
         _print_lines(sheet.told)
-        raise BadTable(f"看不出哪一列是：{'、'.join(absent)}。请用 --map 指明。")
+        raise BadTable(f"无法识别以下列：{'、'.join(absent)}。请用 --map 指明。")
     given = console.parse_measurement_unit_options(args.unit) | answers
     draft = prepare_import_draft(
         kind, sheet, columns, by=SYSTEM, community=community, given=given, remembered=last.answers
@@ -161,7 +161,7 @@ def _resolve_columns_and_answers(
     console.validate_given_answers(draft, answers, other_sheets=args.all_sheets)
     _print_lines((*draft.sheet.told, *kind.remarks(draft.sheet, draft.mapped)))
     if draft.unread_columns:
-        _print_lines([f"没有读的列：{'、'.join(draft.unread_columns)}"])
+        _print_lines([f"未读取的列：{'、'.join(draft.unread_columns)}"])
     _print_lines(console.describe_import_questions(draft))
     console.require_all_answered(draft)
     return draft, last.with_latest_choices(sheet.head, columns, draft)
@@ -182,10 +182,10 @@ def _import_list_file(args: argparse.Namespace) -> int:
     from mulin.operations.import_commands import console  # noqa: PLC0415
 
     if not args.file.is_file():
-        raise BadTable(f"没有这个文件：{args.file}")
+        raise BadTable(f"文件不存在：{args.file}")
     community = list_communities().filter(code=args.community).first() if args.community else None
     if args.community and community is None:
-        raise BadTable(f"没有代号是 {args.community} 的社区（村）。")
+        raise BadTable(f"未找到代号为 {args.community} 的社区（村）。")
     data = convert_to_spreadsheet(args.file.read_bytes(), most_bytes=ALL_BYTES)
     original = rejected_rows.strip_error_column_and_example_rows(
         read_spreadsheet(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES)
@@ -245,19 +245,19 @@ def _print_import_result(
     if plan.problems and args.errors:
         write_errors()
     if plan.problems and source is None:
-        sys.stdout.write(f"有 {len(plan.problems)} 处要改，什么也没有存。\n")
+        sys.stdout.write(f"有 {len(plan.problems)} 处需要修改，未导入任何数据。\n")
         return 1
     if not plan.good:
-        sys.stdout.write("没有一行可以导入，什么也没有存。\n")
+        sys.stdout.write("没有可导入的行，未导入任何数据。\n")
         return 1
-    said = "试读，什么也没有存" if args.dry_run else "存好了"
-    sys.stdout.write(f"{said}：{plan.rows} 行，新 {plan.new}，改 {plan.changed}，没变 {plan.same}\n")
+    said = "试运行，未导入任何数据" if args.dry_run else "导入完成"
+    sys.stdout.write(f"{said}：{plan.rows} 行，新增 {plan.new}，更新 {plan.changed}，无变化 {plan.same}\n")
     if plan.problems:
-        sys.stdout.write(f"有 {len({one.line for one in plan.problems})} 行没有存。\n")
+        sys.stdout.write(f"有 {len({one.line for one in plan.problems})} 行未导入。\n")
     if source is not None and plan.new and args.kind == "logins":
-        sys.stdout.write("初始密码请管理员在 /desk/logins/slips/ 印。\n")
+        sys.stdout.write("初始密码请管理员在 /desk/logins/slips/ 打印。\n")
     if source is not None and (plan.new or plan.changed):
-        sys.stdout.write(f"选错了文件：mulin import undo {source.uuid}\n")
+        sys.stdout.write(f"如需撤销：mulin import undo {source.uuid}\n")
     return 1 if plan.problems else 0
 
 
@@ -287,12 +287,12 @@ def run_undo_import_command(args: argparse.Namespace) -> int:
     if args.which is None:
         for one in Import.objects.order_by("-at")[:20]:
             at = timezone.localtime(one.at)
-            figures = f"新 {one.new}，改 {one.changed}，{one.get_state_display()}"
+            figures = f"新增 {one.new}，更新 {one.changed}，{one.get_state_display()}"
             sys.stdout.write(f"{one.uuid}  {at:%Y-%m-%d %H:%M}  {one}：{figures}\n")
         return 0
     source = Import.objects.filter(uuid=args.which).first()
     if source is None:
-        sys.stdout.write("没有这次导入。不写编号，就列出最近的二十次。\n")
+        sys.stdout.write("未找到该次导入。不填编号可列出最近二十次。\n")
         return 2
     try:
         source = undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now())
@@ -300,6 +300,6 @@ def run_undo_import_command(args: argparse.Namespace) -> int:
         sys.stdout.write(f"{refusal}\n")
         return 1
     for stays in undoing.list_unreverted_rows(source):
-        sys.stdout.write(f"留着 {stays.who}：{stays.why}\n")
+        sys.stdout.write(f"保留 {stays.who}：{stays.why}\n")
     sys.stdout.write(f"{source.get_state_display()}\n")
     return 0 if source.state == Import.State.UNDONE else 1

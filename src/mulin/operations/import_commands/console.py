@@ -14,8 +14,8 @@ from mulin.core.spreadsheet import BadTable
 ORIGIN_NOTES = {
     AnswerOrigin.GIVEN: "",
     AnswerOrigin.PRESELECTED: "",
-    AnswerOrigin.REMEMBERED: "这是上次导入同样列名的表时选的。",
-    AnswerOrigin.RETURNED: "这些行退回以前是这样选的。",
+    AnswerOrigin.REMEMBERED: "沿用上次导入同类表格的选择。",
+    AnswerOrigin.RETURNED: "沿用这些行退回前的选择。",
     AnswerOrigin.DEFAULT: "",
 }
 
@@ -53,7 +53,7 @@ def describe_remembered_columns(last: RememberedChoices, head: tuple[str, ...]) 
     """Yield a line naming the column choices reused from an earlier import, if there are any."""
     if last.columns:
         chosen = "，".join(f"{what}={'不读' if index is None else head[index]}" for what, index in last.columns.items())
-        yield f"照上次导入同样列名的表时选的：{chosen}。不照上次的，请加 --afresh。"
+        yield f"沿用上次导入同类表格的设置：{chosen}。如不沿用，请加 --afresh。"
 
 
 def describe_import_questions(draft: ImportDraft) -> Iterator[str]:
@@ -62,10 +62,12 @@ def describe_import_questions(draft: ImportDraft) -> Iterator[str]:
         question = one.question
         if not _needs_explicit_answer(one):
             others = "、".join(value for value, _label in question.choices if value != one.answer)
-            change = "" if one.origin is AnswerOrigin.GIVEN else f"要改：--answer {shlex.quote(f'{key}=…')}（{others}）"
+            change = (
+                "" if one.origin is AnswerOrigin.GIVEN else f"如需修改：--answer {shlex.quote(f'{key}=…')}（{others}）"
+            )
             yield f"{question.text}{question.evidence} → {one.label}。{ORIGIN_NOTES[one.origin]}{change}"
         else:
-            last = f"上次导入同样列名的表时选的是“{one.label}”。" if one.answer else ""
+            last = f"上次导入同类表格时选的是“{one.label}”。" if one.answer else ""
             yield f"请回答：{question.text}{question.evidence}{last}"
             for value, label in question.choices:
                 yield f"  --answer {shlex.quote(f'{key}={value}')}  {label}"
@@ -74,7 +76,7 @@ def describe_import_questions(draft: ImportDraft) -> Iterator[str]:
 def require_all_answered(draft: ImportDraft) -> None:
     """Refuse an import while any of its questions is unanswered."""
     if count := sum(map(_needs_explicit_answer, draft.asked.values())):
-        raise BadTable(f"有 {count} 个问题要先回答，什么也没有存。")
+        raise BadTable(f"有 {count} 个问题需先回答，未导入任何数据。")
 
 
 def describe_parsed_values(readings: ParsedPreview) -> Iterator[str]:

@@ -39,12 +39,12 @@ def run_import_holidays_command(args: argparse.Namespace) -> int:
         if new and not args.dry_run:
             calendar.record_calendar_days(year=year, days=new, source=source, by=SYSTEM, now=timezone.now())
     except (OSError, Refusal) as fault:
-        sys.stderr.write(f"读不了：{fault}\n")
+        sys.stderr.write(f"无法读取：{fault}\n")
         return 2
     worked = sum(one.works for one in days)
-    done = "试读，没有存" if args.dry_run else "已记下"
+    done = "试运行，未保存" if args.dry_run else "已保存"
     sys.stdout.write(
-        f"{year} 年：放假 {len(days) - worked} 天，调休上班 {worked} 天，其中新的 {len(new)} 天。{done}。\n"
+        f"{year} 年：放假 {len(days) - worked} 天，调休上班 {worked} 天，其中新增 {len(new)} 天。{done}。\n"
     )
-    sys.stdout.writelines(f"{one.day} 本地另有安排，没有改。\n" for one in local)
+    sys.stdout.writelines(f"{one.day} 本地另有安排，未修改。\n" for one in local)
     return 0

@@ -60,11 +60,11 @@ def resolve_message_columns(
     found = (last or remembered_choices.RememberedChoices()).choose_columns(VOICES, head)
     for what, name in chosen.items():
         if what not in known:
-            raise BadTable(f"没有“{what}”这一项；可以写：{'、'.join(sorted(known))}")
+            raise BadTable(f"字段“{what}”不存在，可选：{'、'.join(sorted(known))}")
         if not name:
-            raise BadTable(f"请写上是哪一列：--map {what}=列名。文件里有：{there}")
+            raise BadTable(f"请写上是哪一列：--map {what}=列名。文件中的列：{there}")
         if name.strip().lower() not in names:
-            raise BadTable(f"没有叫“{name}”的列。文件里有：{there}")
+            raise BadTable(f"未找到“{name}”列。文件中的列：{there}")
         column = names.index(name.strip().lower())
         found = {code: index for code, index in found.items() if index != column or code in chosen} | {what: column}
     for what, columns in find_ambiguous_fields(VOICES, head).items():
@@ -73,7 +73,7 @@ def resolve_message_columns(
     if "words" not in found and "title" in found:
         found["words"] = found.pop("title")
     if "words" not in found:
-        raise BadTable(f"看不出哪一列是说的话。请用 --map words=列名 指明。文件里有：{there}")
+        raise BadTable(f"无法识别反映内容所在的列。请用 --map words=列名 指明。文件中的列：{there}")
     return found
 
 
@@ -102,7 +102,7 @@ def import_messages_file(
         The file as a whole cannot be read, or a question about it is open.
     """
     if not path.is_file():
-        raise BadTable(f"没有这个文件：{path}")
+        raise BadTable(f"文件不存在：{path}")
     data = path.read_bytes()
     found = read_spreadsheet(data, sheet=sheet, most_rows=MAX_ROWS, most_bytes=ALL_BYTES, longest=ALL_BYTES)
     found = found.slice_rows(0, limit) if limit else found
@@ -169,7 +169,7 @@ def _add_batch_result(outcome: MessageImportResult, plan: ImportPlan, part: Shee
 def _print_progress(outcome: MessageImportResult) -> None:
     if sys.stderr.isatty():
         back = len(outcome.rejected)
-        sys.stderr.write(f"\r读了 {outcome.read} 条，新 {outcome.new}，已有 {outcome.known}，退回 {back} ")
+        sys.stderr.write(f"\r已读取 {outcome.read} 条，新增 {outcome.new}，已有 {outcome.known}，退回 {back} ")
         sys.stderr.flush()
 
 

@@ -51,7 +51,7 @@ def run_import_messages_command(args: argparse.Namespace) -> int:
 
     place = list_communities().filter(code=args.community).first() if args.community else find_subdistrict()
     if place is None:
-        sys.stdout.write("还没有这个社区；先建好街道和社区（mulin demo，或导入地方）。\n")
+        sys.stdout.write("社区不存在，请先创建街道和社区（mulin demo，或导入楼栋房屋）。\n")
         return 2
     try:
         chosen = {what: column for what, _equals, column in (part.partition("=") for part in args.map)}
@@ -71,19 +71,19 @@ def run_import_messages_command(args: argparse.Namespace) -> int:
     except (spreadsheet.BadTable, ValueError) as bad:
         sys.stdout.write(f"{sheet_options.explain_unreadable_file(bad)}\n")
         return 2
-    kind = "试读，什么也没有存" if args.dry_run else f"存进了{place.name}"
+    kind = "试运行，未导入任何数据" if args.dry_run else f"已导入{place.name}"
     sys.stdout.write(
-        f"\n{kind}：读了 {outcome.read} 条，新 {outcome.new}，已有 {outcome.known}，退回 {len(outcome.rejected)}\n"
+        f"\n{kind}：已读取 {outcome.read} 条，新增 {outcome.new}，已有 {outcome.known}，退回 {len(outcome.rejected)}\n"
     )
     for said in outcome.told:
         sys.stdout.write(f"{said}\n")
     if outcome.unread:
-        sys.stdout.write(f"没有读的列：{'、'.join(outcome.unread)}\n")
+        sys.stdout.write(f"未读取的列：{'、'.join(outcome.unread)}\n")
     for line, why, _cells in outcome.rejected[:20]:
         sys.stdout.write(f"  第 {line} 行：{why}\n")
     if outcome.rejected and args.rejects:
         message_import.write_rejects_file(args.rejects, outcome)
-        sys.stdout.write(f"退回的都在 {args.rejects}，改好以后可以再导入。\n")
+        sys.stdout.write(f"退回的行已保存到 {args.rejects}，修改后可重新导入。\n")
     if outcome.source and outcome.new:
-        sys.stdout.write(f"选错了文件：mulin import undo {outcome.source.uuid}\n")
+        sys.stdout.write(f"如需撤销：mulin import undo {outcome.source.uuid}\n")
     return 0 if outcome.new or outcome.known else 1

@@ -29,8 +29,8 @@ def add_sheet_options(parser: argparse.ArgumentParser, run: CommandHandler) -> N
 
 def explain_unreadable_file(bad: Exception) -> str:
     """Explain why a file cannot be read, naming the sheet options if it has several sheets."""
-    hint = "只读一个，加 --sheet 名字；每个都读，加 --all-sheets。" if isinstance(bad, WhichSheet) else ""
-    return f"读不了：{bad}{hint}"
+    hint = "读取单个工作表请加 --sheet 名称；读取全部请加 --all-sheets。" if isinstance(bad, WhichSheet) else ""
+    return f"无法读取：{bad}{hint}"
 
 
 def _import_chosen_sheets(run: CommandHandler, args: argparse.Namespace) -> int:
@@ -51,10 +51,10 @@ def _import_chosen_sheets(run: CommandHandler, args: argparse.Namespace) -> int:
     statuses = {}
     for name in names:
         place = find_community_by_worksheet_name(name)
-        sys.stdout.write(f"\n工作表“{name}”{f'，没写社区的行算{place.name}的' if place else ''}：\n")
+        sys.stdout.write(f"\n工作表“{name}”{f'，未填社区的行归入{place.name}' if place else ''}：\n")
         statuses[name] = run(_build_sheet_args(args, name, place.code if place else args.community))
     failed = "、".join(name for name, status in statuses.items() if status)
-    sys.stdout.write(f"\n读了 {len(names)} 个工作表。{f'这些没有存或者没有存全：{failed}' if failed else ''}\n")
+    sys.stdout.write(f"\n已读取 {len(names)} 个工作表。{f'以下未导入或未全部导入：{failed}' if failed else ''}\n")
     return max(statuses.values())
 
 

@@ -48,14 +48,14 @@ def run_import_streets_command(args: argparse.Namespace) -> int:
         found = list(_read_map_features(args.file))
         _print_progress("")
         if args.dry_run:
-            sys.stdout.write(f"试读，什么也没有存：{len(raw.flags)} 条路，{len(found)} 处地方和楼\n")
+            sys.stdout.write(f"试运行，未导入任何数据：{len(raw.flags)} 条路，{len(found)} 处设施和楼栋\n")
             return 0
         ways, places, houses = import_map_data(raw, found, args, now=timezone.now())
     except (reach.ReachError, Refusal) as bad:
         _print_progress("")
-        sys.stdout.write(f"读不了：{bad}\n")
+        sys.stdout.write(f"无法读取：{bad}\n")
         return 2
-    sys.stdout.write(f"存好了：{ways} 条路，新 {places} 处设施，新 {houses} 幢楼。到 /nearby/ 看走得到什么。\n")
+    sys.stdout.write(f"导入完成：{ways} 条路，新增 {places} 处设施、{houses} 幢楼。可在 /nearby/ 查看。\n")
     return 0
 
 
@@ -65,7 +65,7 @@ def _read_map_features(path: Path) -> Iterable[Any]:
 
     for number, one in enumerate(reach.read_features(path, (*osm_tags.KEYS, *HOUSES))):
         if number % 1000 == 0:
-            _print_progress(f"已看 {number} 处")
+            _print_progress(f"已处理 {number} 处")
         if osm_tags.get_service_type_from_osm_tags(one.tags) or osm_tags.is_residential_building(one.tags):
             yield one
 

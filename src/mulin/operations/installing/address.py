@@ -56,6 +56,6 @@ def parse_site_address(typed: str) -> SiteAddress:
 
 def _build_address_error(typed: str) -> NotReady:
     return NotReady(
-        f"网址“{typed}”看不懂，要像 mulin.example.cn 或 192.168.1.20:8000 这样写。\n"
+        f"网址“{typed}”格式有误，应如 mulin.example.cn 或 192.168.1.20:8000。\n"
         "Write the address like mulin.example.cn or 192.168.1.20:8000."
     )

@@ -20,10 +20,10 @@ if TYPE_CHECKING:
     from mulin.core.places.models import Place
 
 UNSAVED_VARIABLES = ("MULIN_SETTINGS", "MULIN_TRACEBACK", "MULIN_SOAK", "MULIN_TEST", "MULIN_DESKTOP")
-NO_NAME = """请写上街道或社区的名称：mulin init --street 百果街道 --address mulin.example.cn
+NO_NAME = """请填写街道或社区的名称：mulin init --street 百果街道 --address mulin.example.cn
 Name the sub-district or community with --street, as above."""
-NO_KEY = """这里已经有一套睦邻，但是找不到它的密钥。请放回原来的 mulin.env，或者设好 MULIN_SECRET_KEY。
-An installation lives here, but its key is missing. Put its mulin.env back, or set MULIN_SECRET_KEY."""
+NO_KEY = """此处已安装睦邻，但找不到密钥。请放回原来的 mulin.env，或设置 MULIN_SECRET_KEY。
+Mulin is installed here, but its key is missing. Put its mulin.env back, or set MULIN_SECRET_KEY."""
 
 
 def add_init_parser(commands: Any) -> None:
@@ -55,9 +55,9 @@ def _set_up_installation(args: argparse.Namespace, path: Path) -> None:
     stored = settings_file.read_settings_file(path)
     if not stored and sys.stdin.isatty():
         args.street = args.street or _prompt_operator("街道或社区的名称 Name of the sub-district or community: ")
-        args.address = args.address or _prompt_operator(f"大家打开的网址 Address that people open [{THIS_COMPUTER}]: ")
+        args.address = args.address or _prompt_operator(f"访问网址 Web address [{THIS_COMPUTER}]: ")
         if not args.service and parse_site_address(args.address or THIS_COMPUTER).https:
-            answer = _prompt_operator("写好 systemd 和 Caddy 的文件吗 Write the systemd and Caddy files? [Y/n] ")
+            answer = _prompt_operator("是否生成 systemd 和 Caddy 配置文件 Write the systemd and Caddy files? [Y/n] ")
             args.service = answer.casefold() in {"", "y", "yes", "是", "好", "要"}
     values = _merge_settings(args, path, stored)
     had_key = bool(values.get("MULIN_SECRET_KEY"))
@@ -87,12 +87,12 @@ def _merge_settings(args: argparse.Namespace, path: Path, stored: dict[str, str]
     values = stored | {key: text for key, text in os.environ.items() if key.startswith(ours) and text}
     values = {key: text for key, text in values.items() if not key.startswith(UNSAVED_VARIABLES)}
     if values.setdefault("MULIN_MODE", "production") != "production":
-        raise NotReady("mulin init 建的是正式的安装，请去掉 MULIN_MODE。 Unset MULIN_MODE first.")
+        raise NotReady("mulin init 用于正式安装，请先取消设置 MULIN_MODE。 Unset MULIN_MODE first.")
     shared = operating_system.get_data_folder()
     home = Path(args.home or values.get("MULIN_HOME") or (path.parent if path.parent.name == ".mulin" else shared))
     if Path(stored.get("MULIN_HOME") or home).resolve() != home.resolve():
         raise NotReady(
-            f"{path} 是 {stored['MULIN_HOME']} 那一套的设置。另建一套，请用 --settings 另起一个文件。\n"
+            f"{path} 是 {stored['MULIN_HOME']} 的设置文件。如需另行安装，请用 --settings 指定新文件。\n"
             "These settings belong to another folder. For a second installation name a new file with --settings."
         )
     values["MULIN_HOME"] = str(home.resolve())
@@ -127,7 +127,7 @@ def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, st
         if why := preflight.find_startup_obstacle() or ("" if had_key else NO_KEY):
             raise NotReady(why)
         if args.street and known[0] not in {typed := clean_place_name(args.street), parse_community_name(typed)[0]}:
-            raise NotReady(f"这里已经是{known[0]}，什么也没有改。 Another sub-district lives here.")
+            raise NotReady(f"此处已安装{known[0]}，未作改动。 Another sub-district is installed here.")
         return known
     if why := preflight.check_unknown_migrations() or ("" if args.street.strip() else NO_NAME):
         raise NotReady(why)
@@ -144,11 +144,11 @@ def _create_tables() -> None:
 
     if not count_pending_migrations():
         return
-    sys.stderr.write("正在建表…… Making the tables.\n")
+    sys.stderr.write("正在建表…… Creating the tables.\n")
     if connection.vendor == "sqlite":
         migrate_database()
     elif subprocess.run([sys.executable, "-m", "mulin", "migrate"], check=False).returncode:  # as the tables' owner
-        raise NotReady("表没有建成，改好以后再运行一次 mulin init。 The tables were not made; run `mulin init` again.")
+        raise NotReady("建表失败，请排除问题后重新运行 mulin init。 The tables were not made; run `mulin init` again.")
 
 
 def _get_or_create_site(name: str, code: str) -> Place:
@@ -178,22 +178,22 @@ def _finish_installation(args: argparse.Namespace, path: Path, name: str, code: 
         token = create_first_admin_link(now=timezone.now())
     origin = settings.MULIN_ORIGIN
     said = [f"{street.name}（{street.code}）", f"数据 data      {settings.HOME}", f"设置 settings  {path}"]
-    said.append("请照开通清单保存恢复密钥。 Keep the recovery key, as the checklist says.")
+    said.append("请按开通清单保存恢复密钥。 Keep the recovery key, as the checklist says.")
     if not settings.HTTPS:
-        said.append("没有用 HTTPS，只适合本机或封闭的内网。 No HTTPS: for this computer or a closed network only.")
+        said.append("未启用 HTTPS，仅适用于本机或封闭内网。 No HTTPS: for this computer or a closed network only.")
     if args.service:
         address = SiteAddress(origin, os.environ.get("MULIN_BIND", THIS_COMPUTER), parse_site_address(origin).private)
         commands = write_service_files(home=settings.HOME, settings=path, address=address)
         said += ["\n以 root 身份运行 Run as root:", *(f"  {command}" for command in commands)]
     elif settings.HTTPS:
-        said.append("\nHTTPS 要由 Caddy 来接。 HTTPS needs Caddy in front; write its file with: mulin init --service")
+        said.append("\nHTTPS 需由 Caddy 提供。 HTTPS needs Caddy in front; write its file with: mulin init --service")
     if not args.service:
         said.append(f"\n启动 Start:  {f'MULIN_SETTINGS={path} ' if args.settings else ''}mulin serve")
     if token:
-        said.append("\n第一个管理员三天内打开这个链接，只能用一次。要换一个新的，再运行 mulin init。")
+        said.append("\n请首位管理员在三天内打开此链接，仅可使用一次。如需新链接，请重新运行 mulin init。")
         said.append("The first administrator opens this once, within three days. `mulin init` replaces it.")
         said.append(f"  {origin}{reverse('first-steward')}?t={token}")
     else:
-        said.append(f"\n已经有管理员了，请登录 An administrator exists; sign in: {origin}/in/staff/")
-        said.append("进不去 Locked out: mulin steward 姓名 --login 登录名")
+        said.append(f"\n已有管理员，请登录 An administrator exists; sign in: {origin}/in/staff/")
+        said.append("无法登录 Locked out: mulin steward 姓名 --login 登录名")
     sys.stdout.write("\n".join(said) + "\n")

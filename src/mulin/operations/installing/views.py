@@ -37,7 +37,7 @@ class FirstAdminForm(NewPasswordForm):
     """A form for the first administrator's name, username and password."""
 
     name = forms.CharField(label=_("姓名"), max_length=120)
-    username = forms.CharField(label=_("登录名"), help_text=_("2 到 40 个字母、数字或汉字。"), max_length=60)
+    username = forms.CharField(label=_("登录名"), help_text=_("2 至 40 个字母、数字或汉字。"), max_length=60)
     field_order = ["name", "username", "password", "again"]
 
 
@@ -79,7 +79,7 @@ def _reset_admin(username: str, key: str) -> tuple[Login, str]:
     if not rate_limits.consume_rate_limit_attempt("recover:", limit=RECOVERY_TRIES, window=RECOVERY_WINDOW, now=now):
         raise TooManyTries
     if not recovery_key.is_recovery_key_of(settings.SECRET_KEY, key):
-        raise Refusal(_("恢复密钥不对，请照纸上再核对一遍。"))
+        raise Refusal(_("恢复密钥不正确，请核对后重新输入。"))
 
     administrators = Login.objects.filter(
         role_grants__in=RoleGrant.objects.current(timezone.localdate(now)).filter(role=create_admin.ROLE)
@@ -87,7 +87,7 @@ def _reset_admin(username: str, key: str) -> tuple[Login, str]:
     login = administrators.filter(username__iexact=username).first()
     if login is None:
         names = _("、").join(administrators.values_list("username", flat=True))
-        raise Refusal(_("管理员的登录名是：%(names)s。") % {"names": names})
+        raise Refusal(_("管理员登录名：%(names)s。") % {"names": names})
 
     _name, password = create_admin.create_or_reset_admin(
         name=login.display_name, username=login.username, street_name="", code="", now=now

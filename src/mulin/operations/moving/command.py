@@ -40,8 +40,8 @@ def run_move_command(args: argparse.Namespace) -> int:
         sys.stderr.write(f"\n✗ {redact_secrets(str(no), [args.to])}\n")
         return 2
     sys.stdout.write(
-        f"\n✓ 搬好了，原来的库没有动 · moved: {rows} 行 rows\n  以后用 from now on: {redact_secrets(url)}\n"
-        f"  附件还在 {where}。 Files stay in {where}.\n"
+        f"\n✓ 迁移完成，原数据库未改动 · moved: {rows} 行 rows\n  今后使用 from now on: {redact_secrets(url)}\n"
+        f"  附件仍在 {where}。 Files stay in {where}.\n"
     )
     return 0
 
@@ -55,12 +55,12 @@ def _run_file_move(*, into_store: bool) -> int:
         sys.stderr.write(f"\n✗ {no}\n")
         return 2
     sys.stdout.write(
-        f"\n✓ 搬好了 · moved: {count} 个文件 files → {target}\n"
-        f"  看过没问题以后请删掉 {source}：以后的删除管不到那里。\n"
+        f"\n✓ 迁移完成 · moved: {count} 个文件 files → {target}\n"
+        f"  确认无误后请删除 {source}：今后的删除操作不会同步到该位置。\n"
         "  Delete the old place once all is well: erasures no longer reach it.\n"
     )
     if not into_store:
-        sys.stdout.write("  启动以前去掉 MULIN_S3_* 设置。 Remove the MULIN_S3_* settings before you start.\n")
+        sys.stdout.write("  启动前请移除 MULIN_S3_* 设置。 Remove the MULIN_S3_* settings before you start.\n")
     return 0
 
 
@@ -86,13 +86,13 @@ def move_database(url: str, schema: str, *, progress: MoveProgress) -> tuple[int
         place.prepare()
         try:
             _run_command_on_target_database(
-                place.working_url, MIGRATE, "目标库的表没有建成。 The tables of the target could not be made."
+                place.working_url, MIGRATE, "目标数据库建表失败。 The tables of the target could not be made."
             )
             tables = place.fill(progress)
             # A write to the source during the copy would be missing from the target.
             _require_unchanged_source_database(still())
             _run_command_on_target_database(
-                place.working_url, VERIFY, "搬过去的库核对不过。 The target does not verify."
+                place.working_url, VERIFY, "目标数据库未通过校验。 The target does not verify."
             )
             place.finish()
         except BaseException:
@@ -104,7 +104,7 @@ def move_database(url: str, schema: str, *, progress: MoveProgress) -> tuple[int
 def _require_unchanged_source_database(still: bool) -> None:  # noqa: FBT001 - one answer
     if not still:
         raise NotMoved(
-            "搬的时候有人在写原来的库。请停下服务再搬。 The source was written to meanwhile: stop the server."
+            "迁移期间原数据库有写入，请停止服务后重试。 The source was written to meanwhile: stop the server."
         )
 
 

@@ -174,4 +174,4 @@ def compare_copied_tables(tables: Iterable[CopiedTable], target: str) -> Iterato
         if count != table.rows:
             yield f"{table.name}：{table.rows} → {count} 行。 rows differ."
         elif sha != table.sha256:
-            yield f"{table.name}：内容不一样。 The content differs."
+            yield f"{table.name}：内容不一致。 The content differs."

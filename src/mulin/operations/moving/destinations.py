@@ -84,10 +84,10 @@ def _copy_and_verify(entry: dict[str, Any], progress: MoveProgress) -> list[copy
                 tables = copying.copy_all_tables("default", TARGET, report_progress)
                 search.rebuild_search_index(using=TARGET, progress=report_progress)
         except (DatabaseError, ValueError) as error:  # a NUL, a number or a text the target has no room for
-            raise NotMoved(f"表 {at} 有一行目标库收不下。 A row of {at} does not fit: {error}") from error
+            raise NotMoved(f"表 {at} 有一行无法写入目标数据库。 A row of {at} does not fit: {error}") from error
         wrong = list(copying.compare_copied_tables(tables, TARGET))
     if wrong:
-        raise NotMoved("搬过去的不一样。 What arrived differs.\n" + "\n".join(wrong[:20]))
+        raise NotMoved("迁移后的数据不一致。 The copied data differs.\n" + "\n".join(wrong[:20]))
     return tables
 
 
@@ -98,7 +98,7 @@ class PostgresDestination:
         try:
             entry = build_database_entry(url, settings.HOME)
         except ImproperlyConfigured as error:
-            raise NotMoved(f"看不懂这个地址。 {error}") from error
+            raise NotMoved(f"地址格式有误。 {error}") from error
         self.schema = schemas.validate_schema_name(schema or schemas.get_configured_schema(entry))
         self.url = replace_url_schema(url, self.schema)
         self.half = f"{self.schema}{TEMPORARY_SUFFIX}"
@@ -112,19 +112,19 @@ class PostgresDestination:
                 with transaction.atomic(using=TARGET), connections[TARGET].cursor() as cursor:
                     yield cursor
             except OperationalError as error:
-                raise NotMoved(f"连不上目标数据库。 The target cannot be reached: {error}") from error
+                raise NotMoved(f"无法连接目标数据库。 The target cannot be reached: {error}") from error
             except ProgrammingError as error:
                 if getattr(error.__cause__, "sqlstate", "") != NO_PRIVILEGE:
                     raise
                 raise NotMoved(
-                    "--to 里的账号权限不够，请用目标数据库的主人。 The role in --to must own the target database."
+                    "--to 中的账号权限不足，请使用目标数据库的所有者。 The role in --to must own the target database."
                 ) from error
 
     def prepare(self) -> None:
         """Create an empty temporary schema, refusing if the final schema is not empty."""
         with self._open_target_cursor() as cursor:
             if schemas.schema_exists(cursor, self.schema) and not schemas.is_schema_empty(cursor, self.schema):
-                raise NotMoved(f"schema {self.schema} 里已经有东西，不会覆盖。 The target schema is not empty.")
+                raise NotMoved(f"schema {self.schema} 不为空，不会覆盖。 The target schema is not empty.")
             cursor.execute(f'DROP SCHEMA IF EXISTS "{self.half}" CASCADE')
             cursor.execute(f'CREATE SCHEMA "{self.half}"')
 
@@ -159,7 +159,7 @@ class SqliteDestination:
     def prepare(self) -> None:
         """Create an empty working folder, refusing if the database file already exists."""
         if self.path.exists():
-            raise NotMoved(f"{self.path} 已经在了，不会覆盖。 The target exists.")
+            raise NotMoved(f"{self.path} 已存在，不会覆盖。 The target exists.")
         self.forget()
         self.work.mkdir(mode=0o700, parents=True)
 
@@ -197,7 +197,7 @@ def freeze_source_database() -> Iterator[Callable[[], bool]]:
     executor = MigrationExecutor(connection)
     if executor.migration_plan(executor.loader.graph.leaf_nodes()):
         raise NotMoved(
-            "原来的库还没有升级，先运行 mulin migrate。 The source is not up to date: run mulin migrate first."
+            "原数据库尚未升级，请先运行 mulin migrate。 The source is not up to date: run mulin migrate first."
         )
     if connection.vendor == "sqlite":
         connection.ensure_connection()
@@ -216,5 +216,7 @@ def freeze_source_database() -> Iterator[Callable[[], bool]]:
         try:
             cursor.execute(f"LOCK TABLE {tables} IN SHARE MODE")
         except OperationalError as error:
-            raise NotMoved("有人正在写原来的库。请停下服务再搬。 The source is written to: stop the server.") from error
+            raise NotMoved(
+                "原数据库正在写入，请停止服务后再迁移。 The source is written to: stop the server."
+            ) from error
         yield lambda: True

@@ -25,13 +25,13 @@ def move_stored_files(*, into_store: bool, progress: MoveProgress) -> tuple[int,
         No store is set, it is another street's, or the server is running.
     """
     if storage.is_storage_local():
-        raise NotMoved("还没有设对象存储，请先设好 MULIN_S3_*。 No object store is set: give the MULIN_S3_* settings.")
+        raise NotMoved("未配置对象存储，请先配置 MULIN_S3_*。 No object store is set: give the MULIN_S3_* settings.")
     store = storage.get_storage_backend()
     home = DurableFileSystemStorage()
     source, target = (home, store) if into_store else (store, home)
     if peer_checks.is_object_store_claimed_elsewhere():
         raise NotMoved(peer_checks.OTHER_STREET.format(where=store.describe()))
-    running = NotMoved("睦邻还在运行，请停下服务再搬。 Mulin is running: stop every server first.")
+    running = NotMoved("睦邻正在运行，请停止服务后再迁移。 Mulin is running: stop every server first.")
     if peer_checks.is_any_worker_running():
         raise running
     with destinations.freeze_source_database() as still:

@@ -37,7 +37,7 @@ def _require_valid_port(bind: str) -> None:
     """Refuse an invalid port, with which the web server would fail and be restarted endlessly."""
     _host, colon, port = bind.rpartition("]")[2].removeprefix("tcp://").rpartition(":")
     if colon and not bind.startswith(("unix:", "fd:")) and not (port.isdecimal() and int(port) < 2**16):
-        raise NotReady(f"--bind {bind} 看不懂，要像 {DEFAULT_BIND} 这样写。 Write --bind like {DEFAULT_BIND}.")
+        raise NotReady(f"--bind {bind} 格式有误，应如 {DEFAULT_BIND}。 Write --bind like {DEFAULT_BIND}.")
 
 
 def _print_startup_warnings(bind: str) -> None:
@@ -50,7 +50,7 @@ def _print_startup_warnings(bind: str) -> None:
             sys.stderr.write(f"{one}\n")
     if ports.is_port_in_use(bind):
         sys.stderr.write(
-            f"{bind} 上已经有别的程序，等它让出来。换一个端口：--bind\n"
+            f"{bind} 已被其他程序占用，正在等待释放。更换端口：--bind\n"
             f"Another program listens on {bind}; waiting for it to go. Choose another with --bind.\n"
         )
 
@@ -102,7 +102,7 @@ def run_serve_command(args: argparse.Namespace) -> int:
     workers = args.workers or sizes.get_web_process_count()
     sizes.get_thread_count()  # refuses a wrong setting before a child would
     if workers < 1:
-        raise NotReady("--workers 至少是 1。 --workers is at least 1.")
+        raise NotReady("--workers 不能小于 1。 --workers must be at least 1.")
     if args.web_of:
         prepare()
         operating_system.exit_with_parent(args.web_of)

@@ -12,19 +12,19 @@ from django.db.migrations.recorder import MigrationRecorder
 from mulin.operations import command_errors, demo_marker
 from mulin.operations.backup import restore_marker
 
-NOT_PRODUCTION = """这里只跑正式的安装：先运行 mulin init，或者设好 MULIN_MODE=production。演示请用 mulin demo。
+NOT_PRODUCTION = """本命令仅用于正式安装：请先运行 mulin init，或设置 MULIN_MODE=production。演示请用 mulin demo。
 MULIN_MODE is not production. For a demo run `mulin demo`; for real work `mulin init`, or set MULIN_MODE=production."""
-DEMO = """数据库里是演示数据，正式运行拒绝使用。请另指一个 MULIN_HOME 或 DATABASE_URL，再运行 mulin migrate。
+DEMO = """数据库里是演示数据，不能用于正式运行。请另设 MULIN_HOME 或 DATABASE_URL，再运行 mulin migrate。
 The database holds the demo. Name another MULIN_HOME or DATABASE_URL, then run `mulin migrate`."""
-EMPTY = """这里还没有建库。请运行：mulin migrate
+EMPTY = """尚未创建数据库。请运行：mulin migrate
 There is no database here yet. Run: mulin migrate"""
-NO_HOSTS = """没有写明网址，谁也打不开。请设 MULIN_HOSTS，比如 mulin.example.cn，几个用逗号隔开。
+NO_HOSTS = """未设置网址，系统无法访问。请设 MULIN_HOSTS，如 mulin.example.cn，多个用逗号分隔。
 MULIN_HOSTS is empty: nobody could open a page. Name the hosts people use, comma-separated."""
-MIGRATIONS_PENDING = """数据库还没跟上这个版本（差 {n} 步）。请先备份，再运行：mulin migrate
+MIGRATIONS_PENDING = """数据库尚未升级到当前版本（差 {n} 步）。请先备份，再运行：mulin migrate
 The database is behind this version ({n} migrations). Back it up, then run: mulin migrate"""
-RESTORING = """有一次恢复没有做完，这里的东西是半套的，不能用。请再运行一次：mulin restore
-A restore was cut off: what lies here is half an installation. Run `mulin restore` once more."""
-DATABASE_NEWER = """数据库已经被更新的版本升级过（{step}），这个旧版本不能用它。请装回新版本，或者恢复升级以前的备份。
+RESTORING = """上次恢复未完成，数据不完整，无法使用。请重新运行：mulin restore
+A restore was cut off, so this installation is incomplete. Run `mulin restore` again."""
+DATABASE_NEWER = """数据库已经被更新的版本升级过（{step}），当前旧版本无法使用。请装回新版本，或者恢复升级以前的备份。
 A newer version has migrated this database ({step}). Install it again, or restore a backup from before the upgrade."""
 
 

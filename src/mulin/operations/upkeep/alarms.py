@@ -55,82 +55,82 @@ def list_operator_alarms(facts: SystemStatus, now: datetime) -> list[OperatorAla
 
 
 def _list_job_and_storage_alarms(facts: SystemStatus, now: datetime) -> Iterator[OperatorAlarm]:
-    start = _("重新启动睦邻：systemctl restart mulin；再看 journalctl -u mulin 说了什么。")
+    start = _("请重启睦邻（systemctl restart mulin），并查看日志（journalctl -u mulin）。")
     if settings.MULIN_DESKTOP:
-        start = _("关掉睦邻的窗口，再双击“启动睦邻”。")
+        start = _("请关闭睦邻窗口，再双击“启动睦邻”。")
     if facts.overdue_since and now - facts.overdue_since > MAX_WORKER_DELAY:
-        yield OperatorAlarm(True, _("后台没有在干活：有事排了十分钟以上还没有人接。"), start)
+        yield OperatorAlarm(True, _("后台服务无响应：有任务已排队超过十分钟。"), start)
     elif facts.worker_seen and now - facts.worker_seen > MAX_WORKER_DELAY:
-        yield OperatorAlarm(True, _("后台停了：十分钟以上没有动静。时限、校验码和每夜的备份都靠它。"), start)
+        yield OperatorAlarm(True, _("后台服务已停止超过十分钟，时限计算、校验码封存和夜间备份将受影响。"), start)
     if facts.store_away:
-        yield OperatorAlarm(
-            True, _("连不上存文件的对象存储，照片看不了也存不进。"), _("运行 mulin check，看它说什么。")
-        )
+        yield OperatorAlarm(True, _("无法连接对象存储，照片无法查看和保存。"), _("请运行 mulin check 查看详情。"))
     if facts.servers_differ:
         yield OperatorAlarm(
-            True, _("几台服务器用的文件或者密钥不一样。"), _("先停掉后开的那一台，再看 journalctl -u mulin 说了什么。")
+            True,
+            _("各服务器使用的文件或密钥不一致。"),
+            _("请先停止后启动的服务器，再查看日志（journalctl -u mulin）。"),
         )
     if facts.failed_lately:
         yield OperatorAlarm(
             False,
-            _("这七天有后台的事没做成。"),
-            _("在下面看是哪一件、为什么；原因去掉以后按“再做一次”。"),
+            _("近 7 天有后台任务执行失败。"),
+            _("请在下方查看失败的任务和原因，排除问题后点击“重试”。"),
         )
     if facts.disk_free < LOW_DISK_BYTES:
         yield OperatorAlarm(
             facts.disk_free < CRITICAL_DISK_BYTES,
-            _("磁盘快满了。"),
-            _("腾出地方，或换大一点的磁盘；旧的备份可以搬到别的机器上。满了以后什么都存不进去。"),
+            _("磁盘空间即将用尽。"),
+            _("请清理空间或更换更大的磁盘，旧备份可移至其他机器。磁盘写满后将无法保存任何数据。"),
         )
 
 
 def _list_backup_alarms(facts: SystemStatus, now: datetime) -> Iterator[OperatorAlarm]:
     if facts.backups_unreadable:
-        yield OperatorAlarm(True, facts.backups_unreadable, _("改好环境变量 MULIN_BACKUP_KEEP，重新启动睦邻。"))
+        yield OperatorAlarm(True, facts.backups_unreadable, _("请修正环境变量 MULIN_BACKUP_KEEP，并重启睦邻。"))
     elif facts.production and not facts.backups_on:
-        yield OperatorAlarm(True, _("没有开每夜备份。"), _("把环境变量 MULIN_BACKUP 设成 on，重新启动睦邻。"))
+        yield OperatorAlarm(True, _("夜间备份未开启。"), _("请将环境变量 MULIN_BACKUP 设为 on，并重启睦邻。"))
     if facts.backups_on and (facts.backup is None or abs(now - facts.backup.at) > NIGHTLY_INTERVAL):
         yield OperatorAlarm(
             True,
-            _("最近一天没有做成备份。"),
-            _("按“备份”再做一次，看它说什么；磁盘有没有满，备份的文件夹能不能写。"),
+            _("最近一天没有成功的备份。"),
+            _("请点击“备份”重试并查看提示，同时检查磁盘是否已满、备份文件夹是否可写。"),
         )
     if facts.backup and facts.production and not facts.encrypted and not settings.MULIN_DESKTOP:
         yield OperatorAlarm(
             False,
-            _("备份没有加密，拿到硬盘的人就能看。"),
-            _("运行 mulin backup --new-key，把印出来的公钥设成 MULIN_BACKUP_RECIPIENT，私钥另处保管。"),
+            _("备份未加密，任何取得硬盘的人都能读取。"),
+            _("请运行 mulin backup --new-key，将输出的公钥设为 MULIN_BACKUP_RECIPIENT，私钥另行保管。"),
         )
     if facts.backup and (facts.drill is None or now - facts.drill.at > NIGHTLY_INTERVAL + timedelta(days=1)):
         yield OperatorAlarm(
             False,
-            _("备份最近没有试着恢复过：没试过的备份不算数。"),
-            _("运行 mulin drill，它在别处恢复一份，核对完就删掉，不碰正在用的数据。"),
+            _("近期未进行恢复演练，无法确认备份可用。"),
+            _("请运行 mulin drill。演练在临时位置恢复并校验，随后自动清除，不影响正式数据。"),
         )
     if facts.drill and not facts.drill.good:
         yield OperatorAlarm(
             True,
-            _("最近一次试恢复没有通过。"),
-            _("运行 mulin drill 看哪里不对；先不要删旧的备份，再做一份新的 mulin backup。"),
+            _("最近一次恢复演练未通过。"),
+            _("请运行 mulin drill 查看原因，再运行 mulin backup 重新备份。暂勿删除旧备份。"),
         )
 
 
 def _list_incomplete_backup_alarms(facts: SystemStatus) -> Iterator[OperatorAlarm]:
     if facts.copy_missing:
         yield OperatorAlarm(
-            True, _("最近的备份没有抄到第二个地方。"), _("看 U 盘或硬盘接上了没有、满了没有，再按“备份”。")
+            True, _("最近的备份未复制到第二备份位置。"), _("请检查 U 盘或硬盘是否已连接、空间是否充足，再点击“备份”。")
         )
     if facts.backup and facts.backup.missing:
         yield OperatorAlarm(
             False,
-            _("有照片或附件不在磁盘上了，最近的备份里也没有。"),
-            _("运行 mulin backup 看是哪几个，趁旧的备份还在，从那里找回来。"),
+            _("部分照片或附件已从磁盘丢失，最近的备份中也没有。"),
+            _("请运行 mulin backup 查看缺失的文件，并在旧备份过期前从中找回。"),
         )
     if facts.backup and facts.backup.overtaken_by:
         yield OperatorAlarm(
             True,
-            _("有一份旧备份的台账比现在的还长。"),
-            _("运行 mulin backup 看是哪一份。是特意退回来的，就把它挪走；不是，就是丢了数据，请恢复它。"),
+            _("有一份旧备份的台账记录多于当前台账。"),
+            _("请运行 mulin backup 查看是哪份备份。如属有意回退，请将其移走；否则说明数据已丢失，请用它恢复。"),
         )
 
 
@@ -138,29 +138,29 @@ def _list_office_computer_alarms() -> Iterator[OperatorAlarm]:
     if not settings.MULIN_DESKTOP:
         return
     if status.find_place_apart_from_data() is None:
-        yield OperatorAlarm(False, _("备份只在这台电脑上。"), _("按“备份”，再选“备份的第二个位置”。"))
+        yield OperatorAlarm(False, _("备份仅存放在本机。"), _("请点击“备份”，再选择“第二备份位置”。"))
     if not status.is_recovery_key_kept():
-        yield OperatorAlarm(False, _("还没有保存恢复密钥。"), _("按“备份”，再选“恢复密钥”。"))
+        yield OperatorAlarm(False, _("尚未保存恢复密钥。"), _("请点击“备份”，再选择“恢复密钥”。"))
 
 
 def _list_register_alarms(facts: SystemStatus, now: datetime) -> Iterator[OperatorAlarm]:
     if facts.written and facts.written - now > CLOCK_TOLERANCE:
         yield OperatorAlarm(
             True,
-            _("这台机器的钟比台账最后一条还早。"),
-            _("先把钟对准（timedatectl set-ntp true），再接着办事；时限和校验码都照这只钟算。"),
+            _("本机时间早于台账最后一条记录的时间。"),
+            _("请先校准时间（timedatectl set-ntp true）再继续使用，时限和校验码均以本机时间为准。"),
         )
     if facts.verified and facts.verified.found:
         yield OperatorAlarm(
             True,
-            _("台账核对发现不对的地方。"),
-            _("不要重启，也不要改数据；运行 mulin verify 看清是哪几条，拿贴出来的校验码比对，请两个人一起看。"),
+            _("台账校验发现异常。"),
+            _("请勿重启或修改数据。请运行 mulin verify 查明异常记录，由两人共同与已张贴的校验码比对。"),
         )
     if facts.verified and now - facts.verified.at > NIGHTLY_INTERVAL + timedelta(days=1):
-        yield OperatorAlarm(False, _("台账有两夜没有核对了。"), _("开机以后会自己补上；也可以现在运行 mulin verify。"))
+        yield OperatorAlarm(False, _("台账已连续两晚未校验。"), _("开机后将自动补做，也可立即运行 mulin verify。"))
     if facts.sealed_day and to_local_date(now) - facts.sealed_day > timedelta(days=1):
         yield OperatorAlarm(
             True,
-            _("昨天的校验码没有封。"),
-            _("后台每分钟会自己补上；十分钟后还没有，就重新启动睦邻。"),
+            _("昨日校验码未封存。"),
+            _("后台每分钟自动重试。如十分钟后仍未封存，请重启睦邻。"),
         )

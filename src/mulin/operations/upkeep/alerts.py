@@ -65,10 +65,10 @@ def list_grave_problems(now: datetime) -> list[str]:
     """List the problems that need an operator today, one sentence each."""
     try:
         found = [str(one.what) for one in list_operator_alarms(collect_system_status(now), now) if one.grave]
-        return [_("夜里的备份、演练或核对没有做成。"), *found] if list_failed_nightly_jobs().exists() else found
+        return [_("夜间备份、演练或校验失败。"), *found] if list_failed_nightly_jobs().exists() else found
     except Error:
         connections.close_all()
-        return [_("连不上数据库。")]
+        return [_("无法连接数据库。")]
 
 
 def _was_alert_sent(key: str) -> bool:
@@ -101,7 +101,7 @@ class AlertSender:
         self.minutes = 1 if has_slept else self.minutes + 1
         if self.minutes % CHECK_INTERVAL_MINUTES or not _list_destinations() or rules.skip_quiet_hours(now) != now:
             return
-        found = [_("机器的钟突然快了一天以上，请对准。")] if clock_jumped else list_grave_problems(now)
+        found = [_("服务器时间突然快了一天以上，请校准。")] if clock_jumped else list_grave_problems(now)
         today = to_local_date(now)
         for (port, to, prefix), trouble in product(_list_destinations(), found):
             if self.sent.get((to, trouble)) == today:

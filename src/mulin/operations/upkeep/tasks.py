@@ -33,7 +33,7 @@ def register_tasks() -> None:
     tasks.register(
         tasks.TaskType(
             name=FAILED_NIGHT,
-            title=_("夜里的备份、演练或核对没有做成，请看原因"),
+            title=_("排查夜间备份、演练或校验失败的原因"),
             verb=RUN,
             rows=_list_visible_failed_jobs,
             day="ended_at",

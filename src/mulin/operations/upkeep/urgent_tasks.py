@@ -45,7 +45,7 @@ def announce_new_urgent_tasks(now: datetime) -> None:
         _("%(place)s：%(title)s（%(n)s 项）") % {"place": place, "title": title, "n": count}
         for (place, title), count in sorted(counts.items())
     ]
-    robot.send(text="\n".join([_("有紧急待办，请马上登录处理。"), *lines]))
+    robot.send(text="\n".join([_("有紧急待办，请立即登录处理。"), *lines]))
 
     with transaction.atomic():
         for task in new_tasks:

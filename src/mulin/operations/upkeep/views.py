@@ -74,7 +74,7 @@ def _describe_job_outcome(job: Job) -> str:
 def _build_retry_button(job: Job) -> Cell:
     if job.state != State.FAILED:
         return Cell()
-    return Cell(_("再做一次"), post=reverse("upkeep-again", args=[job.uuid]))
+    return Cell(_("重试"), post=reverse("upkeep-again", args=[job.uuid]))
 
 
 @declare_page_access(verb="system.run", get=False, post=True)
@@ -83,5 +83,5 @@ def retry_failed_job(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     with refusal_as_message(request):
         queueing.retry_failed_job(queries.get_job_or_404(uuid, viewer=viewer), by=viewer, now=timezone.now())
-        messages.success(request, _("排上了，马上再做一次。"))
+        messages.success(request, _("已加入队列，即将重试。"))
     return redirect("upkeep")

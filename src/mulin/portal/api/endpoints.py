@@ -95,7 +95,7 @@ def parse_api_parameter(parameter: Parameter, text: str) -> Any:
     if schema.get("type") == "integer":
         if not _WHOLE.fullmatch(text) or not schema.get("minimum", 0) <= int(text) <= schema["maximum"]:
             raise BadQuestion(
-                _("%(name)s 要是 %(least)s 到 %(most)s 的整数。")
+                _("%(name)s 必须是 %(least)s 至 %(most)s 的整数。")
                 % {"name": parameter.name, "least": schema.get("minimum", 0), "most": schema["maximum"]}
             )
         return int(text)
@@ -104,7 +104,7 @@ def parse_api_parameter(parameter: Parameter, text: str) -> Any:
             _("%(name)s 只能是：%(values)s") % {"name": parameter.name, "values": "、".join(schema["enum"])}
         )
     if len(text) > schema.get("maxLength", 200) or not re.search(schema.get("pattern", ""), text):
-        raise BadQuestion(_("%(name)s 写得不对。") % {"name": parameter.name})
+        raise BadQuestion(_("%(name)s 格式不正确。") % {"name": parameter.name})
     return text
 
 
@@ -116,7 +116,7 @@ def _parse_request_parameters(endpoint: Endpoint, request: HttpRequest, path: Ma
             continue
         values = request.GET.getlist(parameter.name)
         if len(values) > 1:
-            raise BadQuestion(_("%(name)s 只能写一次。") % {"name": parameter.name})
+            raise BadQuestion(_("%(name)s 不能重复。") % {"name": parameter.name})
         if values:
             found[parameter.name] = parse_api_parameter(parameter, values[0])
         elif "default" in parameter.schema:
@@ -125,7 +125,7 @@ def _parse_request_parameters(endpoint: Endpoint, request: HttpRequest, path: Ma
         try:
             found["body"] = json.loads(request.body)
         except (ValueError, RecursionError) as error:
-            raise BadQuestion(_("%(name)s 写得不对。") % {"name": "JSON"}) from error
+            raise BadQuestion(_("%(name)s 格式不正确。") % {"name": "JSON"}) from error
     return found
 
 
@@ -156,7 +156,7 @@ def check_api_rate_limit(request: HttpRequest, now: datetime) -> HttpResponse | 
     """Return a 429 response if the caller is over the rate limit, else None."""
     if not is_over_rate_limit(request, now):
         return None
-    response = build_error_response(429, _("问得太快了，请过一分钟再来。"))
+    response = build_error_response(429, _("请求过于频繁，请一分钟后重试。"))
     response["Retry-After"] = "60"
     return add_cors_headers(response)
 
@@ -212,7 +212,7 @@ def _serve_authenticated_endpoint(
     sent = _BEARER.fullmatch(request.headers.get("Authorization", ""))
     key = find_api_key_by_token(sent[1]) if sent else None
     if key is None or key.scope != declared.scope:
-        response: HttpResponse = build_error_response(401, _("密钥不对，或者已经作废。"))
+        response: HttpResponse = build_error_response(401, _("密钥不正确或已作废。"))
         response["WWW-Authenticate"] = "Bearer"
     else:
         record_api_key_use(key, address=get_client_ip(request), now=now)
@@ -229,7 +229,7 @@ def _serve_json_endpoint(
     except BadQuestion as bad:
         return build_error_response(400, str(bad))
     except Http404:
-        return build_error_response(404, _("没有这一件。"))
+        return build_error_response(404, _("记录不存在。"))
     body = json.dumps(answer.value, ensure_ascii=False).encode("utf-8", "replace")
     etag = quote_etag(hashlib.sha256(body).hexdigest()[:32])
     changed = int(answer.changed.timestamp()) if answer.changed else None

@@ -55,7 +55,7 @@ def _filter_public_matters(given: Mapping[str, Any], now: datetime) -> QuerySet[
 @api_endpoint(
     PATH,
     name="matters",
-    summary=gettext_lazy("事项，新的在前。"),
+    summary=gettext_lazy("事项列表，按时间倒序。"),
     schema=schemas.build_paginated_list_schema(schemas.MATTER),
     parameters=(
         Parameter("state", "How it stands.", {"enum": list(STATES)}),
@@ -89,7 +89,7 @@ def list_matters_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
 @api_endpoint(
     PATH + "/{number}",
     name="matter",
-    summary=gettext_lazy("一件事：谁答应了什么，一步步怎么办的。"),
+    summary=gettext_lazy("事项详情，含承诺和办理记录。"),
     schema=schemas.WHOLE_MATTER,
     parameters=(NUMBER,),
 )

@@ -50,7 +50,7 @@ def _serialize_meeting(row: Meeting, near: dict[str, Place]) -> dict[str, Any]:
 @api_endpoint(
     PATH,
     name="meetings",
-    summary=gettext_lazy("会议，后召集的在前。"),
+    summary=gettext_lazy("会议列表，按召集时间倒序。"),
     schema=schemas.build_paginated_list_schema(schemas.MEETING),
     parameters=(
         Parameter("state", "How it stands.", {"enum": [str(value) for value in Meeting.State.values]}),
@@ -80,7 +80,7 @@ def list_meetings_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  #
 @api_endpoint(
     PATH + "/{number}",
     name="meeting",
-    summary=gettext_lazy("一次会议：议题、到了多少人、纪要。"),
+    summary=gettext_lazy("会议详情，含议题、出席人数和纪要。"),
     schema=schemas.WHOLE_MEETING,
     parameters=(NUMBER,),
 )

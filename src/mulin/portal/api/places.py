@@ -20,7 +20,7 @@ from mulin.portal.api.endpoints import ApiResult, api_endpoint
 @api_endpoint(
     "/api/v1/places",
     name="places",
-    summary=gettext_lazy("街道和各个社区、村。"),
+    summary=gettext_lazy("街道及所辖社区、村。"),
     schema=schemas.build_object_schema(items=schemas.build_array_schema(schemas.PLACE)),
 )
 def list_places_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001

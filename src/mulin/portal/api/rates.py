@@ -40,7 +40,7 @@ def _serialize_performance_rates(found: RateSet) -> dict[str, Any]:
 @api_endpoint(
     "/api/v1/rates",
     name="rates",
-    summary=gettext_lazy("响应率、解决率、满意率：全街道的和各社区的。"),
+    summary=gettext_lazy("街道及各社区的响应率、解决率和满意率。"),
     schema=schemas.RATES,
     parameters=(MONTHS, PLACE),
 )

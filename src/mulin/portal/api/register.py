@@ -28,7 +28,7 @@ BEFORE = Parameter(
 @api_endpoint(
     PATH,
     name="register",
-    summary=gettext_lazy("台账，新的在前：谁做了什么，没有谁说了什么。"),
+    summary=gettext_lazy("公开台账，按时间倒序。仅含操作记录，不含反映内容。"),
     schema=schemas.build_paginated_list_schema(schemas.LINE),
     parameters=(LIMIT, BEFORE),
 )

@@ -41,4 +41,4 @@ def get_empty_page_hint_once(request: Request) -> FirstStepHint | None:
     if step.is_open_to(request.viewer):
         return FirstStepHint(step, "")
     roles = (", " if is_english_active() else "、").join(step.list_roles())
-    return FirstStepHint(step, _("第一步由%(roles)s来做。") % {"roles": roles})
+    return FirstStepHint(step, _("请先由%(roles)s完成设置或登记。") % {"roles": roles})

@@ -38,20 +38,20 @@ class GridForm(TokenForm):
     """Form for a grid's name, worker, telephone and places."""
 
     name = forms.CharField(label=_("名称"), max_length=LONGEST_NAME)
-    worker = forms.ChoiceField(label=_("网格员"), required=False, help_text=_("从有账号的同事里选。"))
-    phone = PhoneField(label=_("公开电话"), help_text=_("不填就显示社区的值班电话。"))
+    worker = forms.ChoiceField(label=_("网格员"), required=False, help_text=_("只能选择已有账号的同事。"))
+    phone = PhoneField(label=_("公开电话"), help_text=_("留空则显示社区值班电话。"))
     places = forms.MultipleChoiceField(
         label=_("范围"),
         required=False,
         widget=forms.CheckboxSelectMultiple,
-        help_text=_("勾了小区，里面没有划给别的网格的楼栋都算。已在别的网格的，勾上就划过来。"),
+        help_text=_("勾选小区即包含其中未划入其他网格的楼栋。勾选已属其他网格的，将改划到本网格。"),
     )
     doors = forms.CharField(
         label=_("单独划入的门牌"),
         required=False,
         max_length=20_000,
         widget=forms.Textarea(attrs={"rows": 2}),
-        help_text=_("一幢楼或一个组分属几个网格时才要写，像 3-201、3-202。"),
+        help_text=_("仅在同一楼栋或村民小组分属多个网格时填写，如 3-201、3-202。"),
     )
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
@@ -110,7 +110,7 @@ class GridForm(TokenForm):
             for text in texts
         }
         if missing := [text[:40] for text, place in found.items() if place is None]:
-            said = gettext("找不到这些门牌：%(doors)s。请核对；几个小区有同样楼号的，前面写上小区。")
+            said = gettext("未找到以下门牌：%(doors)s。请核对；不同小区楼号相同时，请在前面加上小区名称。")
             raise forms.ValidationError(said % {"doors": gettext("、").join(missing[:10])})
         return [place for place in found.values() if place]
 

@@ -47,7 +47,9 @@ from mulin.portal.grids.forms import CommunityForm, GridForm
 
 READ = "people.read"
 TITLE = pgettext_lazy("menu", "网格")
-NOTE = gettext_lazy("网格员的姓名和公开电话显示在“有事找谁”。这个网格的新诉求和待办先给网格员，同事仍可认领。")
+NOTE = gettext_lazy(
+    "网格员的姓名和公开电话将显示在“有事找谁”中。本网格的新诉求和待办优先分给网格员，其他同事也可认领。"
+)
 
 
 @dataclass(frozen=True)
@@ -103,7 +105,7 @@ def list_grids_with_counts(request: Request) -> HttpResponse:
     choices = [(home, get_community_title(home)) for home in homes]
     listing = Listing(
         title=TITLE,
-        subtitle=_("“不详”是缺出生日期或门牌、算不进去的人") if grids else "",
+        subtitle=_("“不详”指缺少出生日期或门牌、无法统计的居民") if grids else "",
         rows=rows,
         filters=[ChoiceFilter("community", _("社区"), choices, "home")] if len(homes) > 1 else [],
         columns=[
@@ -117,7 +119,7 @@ def list_grids_with_counts(request: Request) -> HttpResponse:
         ],
         primary=Link(_("新增网格"), reverse("grid-new"), "plus") if viewer.can_somewhere(MANAGE) else "",
         export=Export(NOBODY),
-        empty=_("还没有划分网格。书记或街道办可以新增；导入的居民名单有“网格”一列的，会自动划好。"),
+        empty=_("暂无网格。可由书记或街道办新增，或导入含“网格”列的居民名单自动生成。"),
         per_page=100,
     )
     return serve_list(request, listing)
@@ -195,7 +197,7 @@ def show_grid(request: Request, uuid: UUID) -> HttpResponse:
         return reverse("grids")
 
     build_form = partial(GridForm, community=grid.community, today=to_local_date(now), grid=grid)
-    removal = _("楼栋和居民都不变，只是不再属于这个网格。按它筛选的视图要重新保存。不能撤回。")
+    removal = _("楼栋和居民信息保留，但不再属于该网格。按该网格筛选的视图需重新保存。此操作不可撤销。")
     changes = {
         "edit": Action(
             _("编辑网格"), save_grid_changes, build_form, note=NOTE, button=_("保存"), icon="pencil-line", edits=True

@@ -35,7 +35,7 @@ def convert_member_file_to_lines(data: bytes, group: Group) -> str:
         raise Refusal(str(error)) from error
 
     columns = guess_column_mapping((*PERSON_FIELDS, SUBGROUP), sheet.head)
-    require("name" in columns, _("表里没有找到“姓名”这一列。"))
+    require("name" in columns, _("表格中未找到“姓名”列。"))
 
     status_column = find_political_status_column(sheet.head) if group.kind == GroupKind.BRANCH else None
     lines = []
@@ -55,5 +55,5 @@ def convert_member_file_to_lines(data: bytes, group: Group) -> str:
         )
         lines.append(" ".join(filter(None, parts)))
 
-    require(lines, _("表里没有可以添加的人。"))
+    require(lines, _("表格中没有可添加的人员。"))
     return "\n".join(lines)

@@ -27,13 +27,13 @@ class AddMembersForm(PasteForm):
     """The form for a typed, pasted or uploaded list of new members, with a question for each doubtful name."""
 
     file = forms.FileField(label=gettext_lazy("或上传名册（Excel、WPS、CSV）"), required=False)
-    since = DayField(label=gettext_lazy("加入日期"), required=False, help_text=gettext_lazy("原有的成员不用填"))
+    since = DayField(label=gettext_lazy("加入日期"), required=False, help_text=gettext_lazy("原有成员无需填写"))
 
     def __init__(self, *args: Any, group: Group, viewer: Viewer, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.fields["text"].label = _("粘贴名单")
         self.fields["text"].required = False
-        self.fields["text"].help_text = _("一行一人，可以带门牌、电话和党小组")
+        self.fields["text"].help_text = _("每行一人，可附门牌、电话和党小组")
         self.fields["text"].widget.attrs["rows"] = 6
 
         memberships = group.memberships.filter(ends_on=None).select_related("person__place")
@@ -47,7 +47,7 @@ class AddMembersForm(PasteForm):
 
     def _describe_match(self, entry: ListedName) -> str:
         if not entry.candidates:
-            return _("档案中没有，只记姓名")
+            return _("无居民档案，仅登记姓名")
         if entry.candidates[0] in self.members:
             return _("已是成员，跳过")
         return describe_person_among_namesakes(build_namesake_details(entry.candidates[0]))
@@ -77,12 +77,12 @@ class MembershipForm(forms.Form):
 
     subgroup = forms.CharField(label=gettext_lazy("党小组"), required=False, max_length=20)
     status = forms.ChoiceField(
-        label=gettext_lazy("情况"),
+        label=gettext_lazy("状态"),
         required=False,
         choices=[(USUAL, gettext_lazy("正常参加")), *Membership.Status.choices],
         widget=forms.RadioSelect,
     )
-    status_until = DayField(label=gettext_lazy("预计到哪天"), required=False)
+    status_until = DayField(label=gettext_lazy("预计结束日期"), required=False)
     lesson_bringer = forms.ChoiceField(label=gettext_lazy("送学人"), required=False)
     starts_on = DayField(label=gettext_lazy("加入日期"), required=False)
     ends_on = DayField(label=gettext_lazy("退出或转出日期"), required=False, help_text=gettext_lazy("清空后恢复为成员"))

@@ -139,7 +139,7 @@ def _build_add_members_action(request: Request, group: Group, subject: ActionSub
         text = form.cleaned_data["text"]
         if upload := form.cleaned_data["file"]:
             text = f"{text}\n{convert_member_file_to_lines(upload.read(), group)}".strip()
-        require(parse_name_list(text), _("请粘贴名单，或者上传名册。"))
+        require(parse_name_list(text), _("请粘贴名单或上传名册。"))
 
         if upload or not form.is_previewed:
             initial = {"since": form.cleaned_data["since"]}
@@ -215,7 +215,7 @@ def build_member_actions(request: Request, group: Group, subject: ActionSubject)
     actions["delete_member"] = Action(
         _("删除成员：%(name)s") % name,
         lambda _form: member_actions.delete_mistaken_membership(membership=membership, by=viewer, now=timezone.now()),
-        note=_("只用于添加错了的人。退出或转出的，请在“编辑”里填写日期。"),
+        note=_("仅用于误添加的人员。退出或转出的，请在“编辑”中填写日期。"),
         success=_("已删除。"),
         button=_("确认删除"),
         in_menu=False,

@@ -8,8 +8,8 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.core.practices.registry import Practice
 
-NEEDS_NOTHING = _("不需要准备。")
-NEEDS_RESIDENT_LIST = _("先导入居民名单。")
+NEEDS_NOTHING = _("无需准备。")
+NEEDS_RESIDENT_LIST = _("需先导入居民名单。")
 
 
 def _build_switchable_feature(
@@ -34,7 +34,7 @@ PRACTICES = (
     Practice(
         "basics",
         _("诉求、居民和法定事项"),
-        _("诉求办理、居民档案、强制报告和个人信息保护，其他功能都靠它们。"),
+        _("包括诉求办理、居民档案、强制报告和个人信息保护，是其他功能的基础。"),
         NEEDS_NOTHING,
         tuple(BASICS.split()),
         always=True,
@@ -42,7 +42,7 @@ PRACTICES = (
     Practice(
         "notices",
         pgettext_lazy("menu", "文章公告"),
-        _("写公告和文章，发到网站，也能打印张贴。"),
+        _("撰写公告和文章，可在网站发布或打印张贴。"),
         NEEDS_NOTHING,
         ("press:", "press.", "search.articles", "search.drafts"),
         ("press.unreviewed",),
@@ -51,7 +51,7 @@ PRACTICES = (
     Practice(
         "rounds",
         pgettext_lazy("menu", "上门任务"),
-        _("挨户上门或打电话，问到的直接记进档案和上级的表。"),
+        _("逐户上门或电话采集信息，结果直接写入居民档案和上报表格。"),
         NEEDS_RESIDENT_LIST,
         ("rounds",),
         ("rounds.conflict", "rounds.reply"),
@@ -60,7 +60,7 @@ PRACTICES = (
     _build_switchable_feature(
         "diary",
         pgettext_lazy("menu", "民情日记"),
-        _("走访时随手记，居民说的事可以转成诉求。"),
+        _("随手记录走访情况，居民反映的问题可转为诉求。"),
         NEEDS_NOTHING,
         "diary: voice.diary_ search.diary",
         lasting="voice.diary_",
@@ -68,7 +68,7 @@ PRACTICES = (
     _build_switchable_feature(
         "sheets",
         pgettext_lazy("menu", "填表"),
-        _("用居民档案填上级要的表。"),
+        _("根据居民档案填写上级表格。"),
         NEEDS_RESIDENT_LIST,
         "sheets",
         lasting="sheets.answer",
@@ -76,7 +76,7 @@ PRACTICES = (
     _build_switchable_feature(
         "mediation",
         pgettext_lazy("menu", "纠纷调解"),
-        _("登记邻里纠纷，按期限调解，出具协议书。"),
+        _("登记邻里纠纷，按期调解并出具协议书。"),
         NEEDS_NOTHING,
         "mediation search.mediations",
         lasting="mediation.",
@@ -84,7 +84,7 @@ PRACTICES = (
     _build_switchable_feature(
         "care",
         pgettext_lazy("menu", "结对帮扶"),
-        _("给需要照看的居民安排帮扶人和走访。"),
+        _("为需要照护的居民安排帮扶人和走访。"),
         NEEDS_RESIDENT_LIST,
         "care imports:helpers imports:homes imports:pairs",
         lasting="care.danger care.follow_up care.found care.ask care.emergency",
@@ -92,7 +92,7 @@ PRACTICES = (
     _build_switchable_feature(
         "timebank",
         pgettext_lazy("menu", "爱心储蓄卡"),
-        _("记下志愿服务的时长，可以开证明、换帮助。"),
+        _("记录志愿服务时长，可开具证明、兑换服务。"),
         NEEDS_RESIDENT_LIST,
         "timebank: hours.",
         lasting="hours.objection hours.asked hours.record hours.approve hours.application hours.close",
@@ -100,7 +100,7 @@ PRACTICES = (
     _build_switchable_feature(
         "meetings",
         pgettext_lazy("menu", "会议"),
-        _("开恳谈会、议事会和听证会，公布纪要和决议。"),
+        _("召开恳谈会、议事会和听证会，公布纪要和决议。"),
         NEEDS_RESIDENT_LIST,
         "meetings deliberation: resolutions. talk search.meetings",
         lasting="meetings. resolutions.",
@@ -108,7 +108,7 @@ PRACTICES = (
     _build_switchable_feature(
         "governance",
         pgettext_lazy("menu", "联名与例会"),
-        _("受理居民联名，提醒召开法定的例会。"),
+        _("受理居民联名提议，提醒召开法定例会。"),
         NEEDS_RESIDENT_LIST,
         "governance",
         lasting="governance.demanded",
@@ -117,7 +117,7 @@ PRACTICES = (
     _build_switchable_feature(
         "election",
         pgettext_lazy("menu", "换届选举"),
-        _("从登记选民到计票公布，办完一次选举。"),
+        _("办理从选民登记到计票公布的选举全流程。"),
         NEEDS_RESIDENT_LIST,
         "election",
         lasting="election.",
@@ -126,8 +126,8 @@ PRACTICES = (
     _build_switchable_feature(
         "collective",
         pgettext_lazy("menu", "集体资产"),
-        _("公开集体的资产、合同、收支和分红。"),
-        _("准备好资产和合同的清单。"),
+        _("公开集体资产、合同、收支和分红。"),
+        _("需准备资产和合同清单。"),
         "collective imports:assets imports:contracts imports:stakes search.contracts",
         lasting="collective.",
         requires="meetings",
@@ -135,7 +135,7 @@ PRACTICES = (
     _build_switchable_feature(
         "surveys",
         pgettext_lazy("menu", "问卷调查"),
-        _("用纸、电话和网页问居民需要什么。"),
+        _("通过纸质、电话和网上问卷了解居民需求。"),
         NEEDS_RESIDENT_LIST,
         "surveys: voice.survey search.surveys",
         lasting="voice.survey",
@@ -143,21 +143,21 @@ PRACTICES = (
     _build_switchable_feature(
         "briefs",
         pgettext_lazy("menu", "建议上报"),
-        _("把反复出现的问题写成给上级的建议。"),
+        _("将反复出现的问题整理成建议，报送上级。"),
         NEEDS_NOTHING,
         "reports:brief",
     ),
     _build_switchable_feature(
         "nearby",
         pgettext_lazy("menu", "十分钟生活圈"),
-        _("告诉居民附近哪里能办事、买药、吃饭。"),
-        _("准备好设施的清单；算步行时间还要地图。"),
+        _("方便居民查找附近办事、买药、就餐的地点。"),
+        _("需准备设施清单；计算步行时间还需地图。"),
         "nearby: imports:facilities search.errands search.places search.coming",
     ),
     _build_switchable_feature(
         "activities",
         pgettext_lazy("menu", "活动课程"),
-        _("发布活动和课程，报名、抽签、点名。"),
+        _("发布活动和课程，支持报名、抽签和点名。"),
         NEEDS_NOTHING,
         "culture search.activities",
         lasting="culture.setback culture.offer culture.check culture.post culture.hours",
@@ -165,7 +165,7 @@ PRACTICES = (
     _build_switchable_feature(
         "associations",
         pgettext_lazy("menu", "社团"),
-        _("给社团备案，公示每年的账目。"),
+        _("办理社团备案，公示年度账目。"),
         NEEDS_RESIDENT_LIST,
         "culture:association culture.filing culture.account search.clubs",
         lasting="culture.filing",
@@ -173,23 +173,23 @@ PRACTICES = (
     _build_switchable_feature(
         "lessons",
         pgettext_lazy("menu", "空中课堂"),
-        _("把讲课的视频和录音放到网站上。"),
+        _("在网站发布视频和音频课程。"),
         NEEDS_NOTHING,
         "culture:lesson culture.review culture.mend search.lessons",
     ),
     _build_switchable_feature(
         "sharing",
         pgettext_lazy("menu", "图书物品"),
-        _("出借图书和工具，到期催还。"),
-        _("准备好图书和物品的清单。"),
+        _("出借图书和工具，到期提醒归还。"),
+        _("需准备图书和物品清单。"),
         "sharing imports:books search.items",
         lasting="sharing.",
     ),
     _build_switchable_feature(
         "newspaper",
         pgettext_lazy("menu", "社区报"),
-        _("把社区里的事排成能印的报纸。"),
-        _("印发之前要办内部资料准印证。"),
+        _("将社区动态编排成可印刷的报纸。"),
+        _("印发前需办理内部资料准印证。"),
         "press:issue press:permits press:retire_permit press.proof press.sample press.permit",
         lasting="press.sample",
         requires="notices",
@@ -197,18 +197,18 @@ PRACTICES = (
     _build_switchable_feature(
         "identity",
         pgettext_lazy("menu", "社区标识"),
-        _("做社区的标志、门牌和指路牌。"),
+        _("制作社区标志、门牌和指路牌。"),
         NEEDS_NOTHING,
         "press:face press:guide press:kit press:sign",
     ),
     _build_switchable_feature(
         "distances",
         _("四个零距离"),
-        _("从已有的记录算出社区和居民离得有多近。"),
-        _("先用一段时间，有了记录才有数。"),
+        _("根据已有记录，评估社区与居民联系的紧密程度。"),
+        _("需积累一段时间的记录。"),
         "distance",
     ),
     _build_switchable_feature(
-        "methods", pgettext_lazy("menu", "工作法"), _("写下好的做法，让别的社区照着做。"), NEEDS_NOTHING, "press:method"
+        "methods", pgettext_lazy("menu", "工作法"), _("总结经验做法，供其他社区借鉴。"), NEEDS_NOTHING, "press:method"
     ),
 )

@@ -58,7 +58,7 @@ def _serve_feature_switch_form(request: Request, place: Place, url: str, name: s
         (_("启用“%(name)s”") if on else _("停用“%(name)s”")) % {"name": practice.title},
         lambda _form: switch(),
         intro="portal/practice_switch.html",
-        note=_("马上生效，记入公开台账，随时可以改回来。已有的记录和网址都保留。"),
+        note=_("立即生效并记入公开台账，可随时更改。已有记录和网址均保留。"),
     )
 
     def build_feature_switch_context() -> dict[str, Any]:

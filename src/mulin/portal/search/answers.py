@@ -263,7 +263,7 @@ def answer_question(words: str, *, viewer: Viewer, home: str, now: datetime) -> 
         paths = [home] if home else [place.path for place in place_names.communities]
         nearby = [listing for listing in listings if _serves(listing, home)]
         best = _list_whom_to_ask(question, text, paths, nearby, now)
-        cards = [_build_card(_("可以问这里"), "", best, home)] if best else []
+        cards = [_build_card(_("咨询方式"), "", best, home)] if best else []
     else:
         return Answer(question)
 

@@ -223,7 +223,7 @@ def list_places_and_errands(place_names: PlaceNames, now: datetime) -> Iterator[
                 heading=errand.title,
                 names=(errand.name, errand.name_en, *errand.list_other_names()),
                 category="",
-                detail=_("要带：%(papers)s") % {"papers": _("、").join(errand.to_bring)} if errand.to_bring else "",
+                detail=_("所需材料：%(papers)s") % {"papers": _("、").join(errand.to_bring)} if errand.to_bring else "",
             )
 
 
@@ -233,7 +233,7 @@ def list_home_services(now: datetime) -> Iterator[Listing]:
     for service in gate.filter_visible(rows, ANONYMOUS, "search"):
         yield Listing(
             section=Section.HOME_SERVICES,
-            heading=_("可以上门来的"),
+            heading=_("上门服务"),
             title=service.title,
             path=service.place_path,
             names=(f"上门 {service.does}", service.does_en, service.name),

@@ -90,7 +90,7 @@ UNITS = SearchSource(
     order=("place_path", "pk"),
     near=True,
 )
-HELD = replace(MATTERS, code="held", title=_("这个单位办的事"), find=search_matters_by_responsible_unit)
+HELD = replace(MATTERS, code="held", title=_("该单位办理的事"), find=search_matters_by_responsible_unit)
 SURVEYS = SearchSource(
     "surveys",
     _("问卷"),
@@ -102,7 +102,7 @@ SURVEYS = SearchSource(
 FOR_ALL = (
     SearchSource(
         "errands",
-        _("办事要带什么"),
+        _("办事指南"),
         search_services_at_facilities,
         _make_result_url_builder("nearby:facility"),
         {
@@ -121,7 +121,7 @@ FOR_ALL = (
     ),
     SearchSource(
         "places",
-        _("去哪里办"),
+        _("办事地点"),
         search_facilities,
         _make_result_url_builder("nearby:facility"),
         {**_NAMED, "key": "uuid"},
@@ -130,7 +130,7 @@ FOR_ALL = (
     ),
     SearchSource(
         "coming",
-        _("可以上门来的"),
+        _("上门服务"),
         make_column_search_function(
             lambda: HomeService.objects.filter(build_valid_today_filter()),
             "name",
@@ -209,7 +209,7 @@ FOR_ALL = (
     MATTERS,
     SearchSource(
         "others",
-        _("决议、建议和别的"),
+        _("决议、建议及其他"),
         make_column_search_function(list_threads_without_own_search, "title", "number"),
         lambda row: reverse(PAGES[row["label"]][0], args=[row["key"]]),
         {**_TITLED, "key": "number", "day": "opened_at", "label": "kind"},
@@ -234,7 +234,7 @@ FOR_ALL = (
     ),
     SearchSource(
         "items",
-        _("能借的书和东西"),
+        _("可借图书和物品"),
         lambda viewer, words: gate.filter_visible(catalogue.search_catalogue(words), viewer, "search"),
         _make_result_url_builder("sharing:item"),
         {"key": "uuid", "head": "title", "text": "about", "label": "author"},
@@ -280,7 +280,7 @@ FOR_STAFF = (
     ),
     SearchSource(
         "drafts",
-        _("还没发布的稿子"),
+        _("未发布的稿件"),
         make_column_search_function(
             lambda: Article.objects.filter(state__in=[State.DRAFT, State.REVIEW]),
             *("title", "blocks", NUMBER),

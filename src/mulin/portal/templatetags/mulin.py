@@ -115,7 +115,7 @@ def to_call(phone: str) -> SafeString:
 @register.filter
 def first_day(value: date) -> str:
     """Format the day from which a rule applies, or "from the start" for the rules shipped with Mulin."""
-    return _("一开始") if value == BEGINNING else day(value, "year")
+    return _("自始") if value == BEGINNING else day(value, "year")
 
 
 @register.filter
@@ -171,10 +171,10 @@ def until(value: date | datetime | None, now: date | datetime) -> str:
     if days > 0:
         return ngettext("还有 %(days)d 天", "还有 %(days)d 天", days) % {"days": days}
     if days < 0:
-        return ngettext("晚了 %(days)d 天", "晚了 %(days)d 天", -days) % {"days": -days}
+        return ngettext("逾期 %(days)d 天", "逾期 %(days)d 天", -days) % {"days": -days}
     if isinstance(value, datetime) and isinstance(now, datetime) and not _is_last_minute_of_day(value):
         gap = int((value - now).total_seconds()) // 60 or 1  # the last minute is not nothing
-        return _("还有 %(time)s") % {"time": minutes(gap)} if gap >= 0 else _("晚了 %(time)s") % {"time": minutes(-gap)}
+        return _("还有 %(time)s") % {"time": minutes(gap)} if gap >= 0 else _("逾期 %(time)s") % {"time": minutes(-gap)}
     return _("今天到期")
 
 

@@ -14,7 +14,7 @@ from mulin.core.laws import Provision
 from mulin.portal.templatetags.mulin import day
 
 register = template.Library()
-_STEP_STATES = {"done": gettext_lazy("（已完成）"), "now": gettext_lazy("（正在进行）")}
+_STEP_STATES = {"done": gettext_lazy("（已完成）"), "now": gettext_lazy("（进行中）")}
 
 
 @register.filter
@@ -22,16 +22,16 @@ def provision_ground(provision: Provision) -> str:
     """Say whether a rule is law, local custom, or not yet checked against its source."""
     if provision.law:
         ground = {"source": provision.source, "day": day(provision.law.since, "year")}
-        return _("必须照办：%(source)s，%(day)s起施行") % ground
+        return _("法定要求：%(source)s，%(day)s起施行") % ground
     if provision.checked:
-        return _("本地做法，不是法律的要求")
-    return _("还没有核对过原文")
+        return _("本地做法，非法定要求")
+    return _("尚未与原文核对")
 
 
 @register.filter
 def step_status(state: str) -> str:
     """Tell a screen reader whether a step is done, under way or still to come."""
-    return str(_STEP_STATES.get(state, _("（还没到）")))
+    return str(_STEP_STATES.get(state, _("（未开始）")))
 
 
 @register.filter

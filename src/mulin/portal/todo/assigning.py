@@ -32,7 +32,7 @@ class AssignmentForm(forms.Form):
 
     assignee = forms.ChoiceField(
         label=gettext_lazy("经办人"),
-        help_text=gettext_lazy("只列出有职权、又不用回避的同事。"),
+        help_text=gettext_lazy("仅列出有权限且无需回避的同事。"),
         widget=forms.RadioSelect,
     )
 
@@ -60,7 +60,7 @@ def build_assignment_action(request: Request, now: datetime, ticked: list[TaskIt
     away = load_absences(today).stand_ins
     choices = [(ref, _("%(name)s（请假中）") % {"name": name} if ref in away else name) for ref, name in names.items()]
     if any(item.hand.taken for item in items):
-        choices.append((NOBODY, _("收回，不指定经办人")))
+        choices.append((NOBODY, _("取消指派")))
 
     def save_assignment(form: AssignmentForm) -> str:
         assignee = form.cleaned_data["assignee"].removeprefix(NOBODY)
@@ -68,12 +68,12 @@ def build_assignment_action(request: Request, now: datetime, ticked: list[TaskIt
         if assignee:
             messages.success(request, _("已指派给%(name)s：%(n)s 项。") % {"name": names[assignee], "n": count})
         else:
-            messages.success(request, _("已收回：%(n)s 项。") % {"n": count})
+            messages.success(request, _("已取消指派 %(n)s 项。") % {"n": count})
         return reverse("desk") if request.GET.get("back") == "today" else ""
 
-    note = _("同事打开待办就会看到提醒。以后可以改派或收回。")
+    note = _("同事打开待办即可看到提醒，之后可改派或取消指派。")
     if len(items) < len(ticked):
-        note += _("其中 %(n)s 项不能在这里指派，经办人不变。") % {"n": len(ticked) - len(items)}
+        note += _("其中 %(n)s 项不能在此指派，经办人不变。") % {"n": len(ticked) - len(items)}
     return Action(_("指派"), save_assignment, partial(AssignmentForm, choices=choices), note=note, success="")
 
 
@@ -101,7 +101,7 @@ def describe_own_absences(viewer: Viewer, today: date) -> list[str]:
             "stand_in": absence.stand_in.display_name,
         }
         if viewer.ref == f"login:{absence.login.uuid}":
-            notices.append(_("%(first)s到%(last)s，您的待办由%(stand_in)s代办。") % details)
+            notices.append(_("%(first)s至%(last)s，您的待办由%(stand_in)s代办。") % details)
         else:
-            notices.append(_("%(first)s到%(last)s，由您代办%(absent)s的待办。") % details)
+            notices.append(_("%(first)s至%(last)s，由您代办%(absent)s的待办。") % details)
     return notices

@@ -16,17 +16,17 @@ def job_activity(job: Job) -> str:
     if job.state != "waiting":
         return _("正在做")
     if job.failures:
-        return _("出了一点问题，过一会儿自动再试")
-    return _("排着队，马上开始")
+        return _("执行出错，稍后自动重试")
+    return _("排队中，即将开始")
 
 
 @register.filter
 def job_failure(job: Job) -> str:
     """Say why a job failed."""
     if job.failure == "killed":
-        return _("做的时候电脑几次中断，先停下了。请告诉管系统的人。")
+        return _("任务多次中断，已停止。请联系管理员。")
     if job.failure == "Http404":
-        return _("要用的东西已经不在了，或者不再归您办。")
+        return _("所需记录已不存在，或您已无权处理。")
     if job.refused:
         return job.failure
-    return _("系统出了问题，不是您填错了。请把编号 %(id)s 告诉管系统的人。") % {"id": job.uuid}
+    return _("系统出错，与您填写的内容无关。请联系管理员并提供编号 %(id)s。") % {"id": job.uuid}
