@@ -101,7 +101,7 @@ def test_a_resident_reads_who_exported_the_list_with_her_name(world: World) -> N
     her = Client()
     card = access.issue_neighbour_card(world.wang, by=SYSTEM, now=timezone.now())
     her.post("/card/", {"number": card.card.number, "pin": card.pin})
-    assert "看了姓名、门牌和出生年份，为了导出居民名单" in her.get("/in/looks/").text
+    assert "查看了姓名、门牌和出生年份，用途：导出居民名单" in her.get("/in/looks/").text
 
 
 def test_logging_an_export_takes_the_same_queries_for_any_number_of_rows(world: World) -> None:
@@ -161,7 +161,7 @@ def test_staff_read_who_exported_the_list_of_logins(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     Login.objects.filter(username="gh-worker").update(place=world.gh)
     assert "gh-worker" in signed_in("office-1", "steward", world.street).get("/desk/logins/?save=csv").text
-    assert "看了登录名和角色，为了导出登录名单" in worker.get("/in/looks/").text
+    assert "查看了登录名和角色，用途：导出登录名单" in worker.get("/in/looks/").text
 
 
 def test_saving_the_waiting_voices_takes_the_same_queries_for_any_number_of_rows(world: World) -> None:

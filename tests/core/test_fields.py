@@ -47,7 +47,7 @@ def test_what_people_write_is_read() -> None:
 
 def test_what_cannot_be_read_is_shown_as_it_was_typed() -> None:
     form = Everything({"day": "11/3/2026", "count": "十几个", "phone": "13800001234 13900001234"})
-    assert "分不清" in str(form.errors["day"])
+    assert "无法区分" in str(form.errors["day"])
     assert "十几个" in str(form.errors["count"])
     assert "两个" in str(form.errors["phone"])
     page = form.as_div()

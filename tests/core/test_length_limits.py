@@ -90,7 +90,7 @@ def test_a_text_field_that_a_form_adds_later_has_a_limit_too() -> None:
 @pytest.mark.parametrize("read", READERS, ids=lambda read: read.__name__)
 def test_a_reader_refuses_a_long_text_unread(read: Callable[[str], object]) -> None:
     for text in ("1" * 101, "1 " * 5000, "一" * 100_000):
-        with pytest.raises(Refusal, match="太长了"):
+        with pytest.raises(Refusal, match="过长"):
             read(text)
 
 

@@ -54,14 +54,14 @@ def press(shown: forms.Form, initial: dict[str, Any] | None = None, **typed: str
         ("clock", "02:00", "凌晨 02:00（不是下午）"),
         ("planned", "2027-03-01T03:00", "2027-03-01 凌晨 03:00（不是下午）"),
         ("door", "三栋二单元二百一", "3 幢（组） 2 单元 210 号"),
-        ("slip", "3幢2单元", "3 幢（组） （没有门号）"),
+        ("slip", "3幢2单元", "3 幢（组） （无门牌号）"),
     ],
 )
 def test_a_reading_is_shown_once(name: str, text: str, reading: str) -> None:
     first = press(Everything(), **{name: text})
     assert first.errors == {name: [f"{text} → {reading}"]}
     page = first.as_div()
-    assert "还没有存" in page
+    assert "尚未保存" in page
     assert "要改" not in page
     assert press(first).is_valid()
 
@@ -116,8 +116,8 @@ def test_what_the_form_was_opened_with_is_not_questioned() -> None:
 
 def test_a_chosen_file_is_asked_for_again() -> None:
     sent = press(Everything(), sum="1.2万")
-    assert "请再选一次" not in sent.as_div()
-    assert "请再选一次" in Everything(sent.data, {"receipt": object()}).as_div()
+    assert "请重新选择" not in sent.as_div()
+    assert "请重新选择" in Everything(sent.data, {"receipt": object()}).as_div()
 
 
 @pytest.mark.django_db

@@ -109,30 +109,30 @@ def parse_stored_question(plain: Mapping[str, Any]) -> Question:
 def require_valid_question(asked: Question, before: Sequence[Question]) -> None:
     """Refuse a question that is invalid in itself or cannot follow the questions before it."""
     if asked.kind not in KINDS or not asked.label.strip():
-        raise Refusal(_("请写下要问什么。"))
+        raise Refusal(_("请填写题目。"))
     if len(asked.label) > LONGEST_LABEL or any(len(option) > LONGEST_LABEL for option in asked.options):
-        raise Refusal(_("问题和选项每条最多 %(n)s 个字。") % {"n": LONGEST_LABEL})
+        raise Refusal(_("题目和每个选项最多 %(n)s 个字。") % {"n": LONGEST_LABEL})
     if len(before) >= MOST_QUESTIONS:
-        raise Refusal(_("一张问卷最多 %(n)s 个问题，再多没有人愿意答。") % {"n": MOST_QUESTIONS})
+        raise Refusal(_("每份问卷最多 %(n)s 道题。") % {"n": MOST_QUESTIONS})
     if asked.kind in {ONE, MANY, RANK, AGREE}:
         if not 2 <= len(asked.options) <= MOST_OPTIONS:
-            raise Refusal(_("选项要有 2 到 %(n)s 个，一行一个。") % {"n": MOST_OPTIONS})
+            raise Refusal(_("请填写 2 至 %(n)s 个选项，每行一个。") % {"n": MOST_OPTIONS})
         if len(set(asked.options)) != len(asked.options):
-            raise Refusal(_("有两个选项是一样的。"))
+            raise Refusal(_("选项不能重复。"))
     both = asked.kind == SCALE and len(asked.ends) == len({*asked.ends} - {""}) == 2
-    require(both or not asked.ends, _("1 分和 5 分是什么意思，两头都要写，不能一样。"))
+    require(both or not asked.ends, _("请分别填写 1 分和 5 分的含义，两者不能相同。"))
     if asked.kind == BUDGET:
-        require(asked.rule in {TICKS, SHARES}, _("请选按哪种办法定。"))
+        require(asked.rule in {TICKS, SHARES}, _("请选择计票规则。"))
         amounts.validate_costed_options(list(zip(asked.options, asked.costs, strict=True)), asked.money, asked.unit)
     if asked.kind in {BUDGET, AGREE}:
         long = sum(question.kind in {BUDGET, AGREE} for question in before)
         require(
             long < MAX_LONG_QUESTIONS,
-            _("“先办哪几样”和“同意不同意”的题，合起来最多 %(n)s 道。") % {"n": MAX_LONG_QUESTIONS},
+            _("预算分配题和观点表态题合计最多 %(n)s 道。") % {"n": MAX_LONG_QUESTIONS},
         )
-    require(not (asked.when and asked.kind in {BUDGET, AGREE}), _("这种题每个人都要问，不能看前面怎么答。"))
+    require(not (asked.when and asked.kind in {BUDGET, AGREE}), _("该题型须向所有人显示，不能设置显示条件。"))
     if asked.most > len(asked.options):
-        raise Refusal(_("最多选几个，不能比选项还多。"))
+        raise Refusal(_("最多可选项数不能超过选项总数。"))
     _require_valid_question_dependency(asked, before)
 
 
@@ -140,9 +140,9 @@ def _require_valid_question_dependency(asked: Question, before: Sequence[Questio
     if asked.when:
         earlier = next((question for question in before if question.key == asked.when), None)
         if earlier is None or earlier.kind not in {ONE, MANY, SCALE}:
-            raise Refusal(_("只能看前面一道选择题怎么答，来定这道要不要问。"))
+            raise Refusal(_("显示条件只能关联前面的选择题。"))
         if not asked.among or not set(asked.among) <= set(range(1, earlier.top + 1)):
-            raise Refusal(_("请写明前面那道题选了第几项才问这道。"))
+            raise Refusal(_("请填写关联题目选中哪些选项时显示本题。"))
 
 
 def format_condition_options(earlier: Question, among: Sequence[int]) -> str:
@@ -208,7 +208,7 @@ def _split_unspaced_option_numbers(typed: str, top: int) -> list[str]:
     if len(ways) > 1:
         readings = {"typed": typed, "one": " ".join(ways[0]), "other": " ".join(ways[-1])}
         raise Refusal(
-            _("“%(typed)s”分不清是 %(one)s 还是 %(other)s。选几项的用空格分开，只选一项的在后面加一点。") % readings
+            _("无法判断“%(typed)s”是 %(one)s 还是 %(other)s。多选请用空格分隔，单选请在数字后加点号。") % readings
         )
     return ways[0] if ways else [typed]
 
@@ -219,7 +219,7 @@ def _refuse_ambiguous_range(text: str, top: int) -> None:
         ends = [parse_natural_number(end) or 0 for end in piece.strip("-").split("-")]
         if len(ends) == 2 and 1 <= ends[0] < ends[1] - 1 < top:
             first, last = ends
-            message = _("分不清是 %(first)s 和 %(last)s，还是 %(first)s 到 %(last)s。请打 %(two)s，或者 %(all)s。")
+            message = _("无法判断是 %(first)s 和 %(last)s，还是 %(first)s 至 %(last)s。请输入 %(two)s 或 %(all)s。")
             every = " ".join(map(str, range(first, last + 1)))
             raise Refusal(message % {"first": first, "last": last, "two": f"{first} {last}", "all": every})
 
@@ -238,10 +238,12 @@ def _parse_option_numbers(asked: Question, raw: str | Sequence[str]) -> list[int
     parsed_numbers = [parse_natural_number(piece) for piece in pieces]
     for piece, number in zip(pieces, parsed_numbers, strict=True):
         if number is None or not 1 <= number <= asked.top:
-            raise Refusal(_("“%(typed)s”不是选项的号码，请写 1 到 %(top)s。") % {"typed": piece[:20], "top": asked.top})
+            raise Refusal(
+                _("“%(typed)s”不是有效的选项序号，请输入 1 至 %(top)s。") % {"typed": piece[:20], "top": asked.top}
+            )
     numbers = [number for number in parsed_numbers if number is not None]
     if len(set(numbers)) != len(numbers):
-        raise Refusal(_("同一个号码写了两次。"))
+        raise Refusal(_("选项序号重复。"))
     return numbers
 
 
@@ -249,10 +251,10 @@ def _parse_agree_disagree_answers(asked: Question, raw: str | Sequence[str]) -> 
     """Parse one digit per statement, refusing a wrong count because a missing digit would shift the rest."""
     text = re.sub(r"[\s,、.;/]", "", parsing.normalize_input("".join(raw)))
     if wrong := re.search("[^0-3]", text):
-        why = _("第 %(n)s 个字打的是“%(typed)s”。只能打这四个数：1 同意，2 不同意，3 说不好，空着的打 0。")
+        why = _("第 %(n)s 位“%(typed)s”无效。请输入：1 同意，2 不同意，3 说不好，0 未填。")
         raise Refusal(why % {"n": wrong.start() + 1, "typed": wrong[0]})
     if text and len(text) != asked.top:
-        why = _("有 %(n)s 句，现在写了 %(typed)s 个字。每句写一个数：1 同意，2 不同意，3 说不好，空着的写 0。")
+        why = _("共 %(n)s 条观点，已输入 %(typed)s 位。每条请输入一个数字：1 同意，2 不同意，3 说不好，0 未填。")
         raise Refusal(why % {"n": asked.top, "typed": len(text)})
     return [int(digit) for digit in text] if text.strip("0") else []
 
@@ -267,11 +269,11 @@ def parse_question_answer(asked: Question, raw: str | Sequence[str]) -> list[int
             return []
         number = parse_natural_number(text.strip().removesuffix(asked.unit) if asked.unit else text)
         if number is None or number > MAX_NUMBER_ANSWER:
-            raise Refusal(_("“%(typed)s”看不出是多少，请写一个整数，比如 3。") % {"typed": text.strip()[:20]})
+            raise Refusal(_("无法识别“%(typed)s”，请填写整数，如 3。") % {"typed": text.strip()[:20]})
         return [number]
     numbers = _parse_option_numbers(asked, raw)
     if asked.kind in {ONE, SCALE} and len(numbers) > 1:
-        raise Refusal(_("这道题只选一个，现在写了 %(n)s 个。") % {"n": len(numbers)})
+        raise Refusal(_("本题为单选，当前选了 %(n)s 项。") % {"n": len(numbers)})
     if asked.kind in MULTI_SELECT_KINDS and asked.most and len(numbers) > asked.most:
-        raise Refusal(_("这道题最多选 %(most)s 个，现在选了 %(n)s 个。") % {"most": asked.most, "n": len(numbers)})
+        raise Refusal(_("本题最多选 %(most)s 项，当前选了 %(n)s 项。") % {"most": asked.most, "n": len(numbers)})
     return sorted(numbers) if asked.kind in MULTI_SELECT_KINDS else numbers

@@ -38,9 +38,9 @@ def test_a_worker_is_opened_with_role_and_first_password_at_once(steward, town):
     assert login.check_password(first)
     again = steward.post("/desk/logins/new/staff/", data)
     assert again.status_code == 422
-    assert "刚才已经办好了" in again.content.decode()
+    assert "该操作已完成" in again.content.decode()
     taken = steward.post("/desk/logins/new/staff/", {**data, "key": "other"})
-    assert "已经有人用" in taken.content.decode()
+    assert "已被使用" in taken.content.decode()
     assert login.role_grants.count() == 1
 
 
@@ -53,13 +53,13 @@ def test_a_worker_who_lives_here_is_one_person_and_her_card_has_no_roles(steward
     assert steward.post(hers, {"resident": "没有这个人"}).status_code == 422
     steward.post(hers, {"resident": town.wang.name})
     assert town.at_counter.person == str(town.wang.uuid)
-    assert "已经有登录" in steward.post(his, {"resident": town.wang.name}).content.decode()
+    assert "已有账号" in steward.post(his, {"resident": town.wang.name}).content.decode()
     phone.post("/card/", card)
     assert [phone.get(page).status_code for page in ("/hours/mine/", "/desk/hours/")] == [200, 404]
     steward.post(hers, {"resident": ""})
     assert (town.at_counter.person, phone.get("/hours/mine/").status_code) == ("", 200)
     steward.post(his, {"resident": town.wang.name})
-    assert "您自己" in steward.post(his, {"resident": ""}).content.decode()
+    assert "与您本人有关" in steward.post(his, {"resident": ""}).content.decode()
 
 
 def test_her_card_is_not_named_in_the_register_and_outlasts_her_job(town):
@@ -99,9 +99,9 @@ def test_roles_are_given_and_taken(steward, town):
 def test_logins_are_closed_opened_and_reset(steward, town):
     path = f"/desk/logins/{town.worker.uuid}/"
     sign_in(Client(), town.worker)
-    assert "重置登录验证" in steward.get(path).content.decode()
+    assert "重置两步验证" in steward.get(path).content.decode()
     steward.post(f"{path}reset-second/")
-    assert "重置登录验证" not in steward.get(path).content.decode()
+    assert "重置两步验证" not in steward.get(path).content.decode()
     steward.post(f"{path}disable/")
     assert not Login.objects.get(pk=town.worker.pk).is_active
     assert "已停用" in steward.get(path).content.decode()
@@ -116,9 +116,9 @@ def test_logins_are_closed_opened_and_reset(steward, town):
 
 def test_the_last_steward_is_told_why_she_stays(steward, town):
     answer = steward.post(f"/desk/logins/{town.steward.uuid}/disable/", follow=True)
-    assert "最后一位管理员" in answer.content.decode()
+    assert "至少保留一位管理员" in answer.content.decode()
     grant = town.steward.role_grants.get()
-    assert "最后一位管理员" in steward.post(f"/desk/grants/{grant.uuid}/end/", follow=True).content.decode()
+    assert "至少保留一位管理员" in steward.post(f"/desk/grants/{grant.uuid}/end/", follow=True).content.decode()
 
 
 def test_the_list_is_paginated_filtered_and_asks_the_same_number_of_questions(steward, town):

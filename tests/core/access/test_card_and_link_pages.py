@@ -69,7 +69,7 @@ def test_the_fifth_wrong_pin_locks_here_too(client, issued):
     wrong = "472905" if issued.pin != "472905" else "472906"
     client.get("/card/", {"t": issued.token})
     answers = [client.post("/card/", {"pin": wrong}).content.decode() for _ in range(5)]
-    assert ["锁住。请带上它" in text for text in answers] == [False] * 4 + [True]
+    assert ["已锁定。请带卡" in text for text in answers] == [False] * 4 + [True]
     assert client.post("/card/", {"pin": issued.pin}).status_code == 422
     assert client.get("/in/looks/").status_code == 302
 
@@ -79,14 +79,14 @@ def test_an_unknown_card_and_a_wrong_pin_look_alike(client, issued):
     for token, pin in ((issued.token, "000000"), ("x" * 22, issued.pin)):
         client.get("/card/", {"t": token})
         answer = client.post("/card/", {"pin": pin})
-        answers.append((answer.status_code, "卡或密码不对" in answer.content.decode()))
+        answers.append((answer.status_code, "卡号或密码错误" in answer.content.decode()))
     assert answers == [(422, True), (422, True)]
 
 
 def test_one_address_has_thirty_tries_in_ten_minutes(client, issued):
     for _ in range(30):
         client.post("/card/", {"number": "00000000", "pin": "1"})
-    assert "试的次数太多" in client.post("/card/", {"number": "00000000", "pin": "1"}).content.decode()
+    assert "尝试次数过多" in client.post("/card/", {"number": "00000000", "pin": "1"}).content.decode()
 
 
 def test_a_revoked_card_ends_the_session(client, issued, town):
@@ -124,21 +124,21 @@ def test_a_used_link_opens_nothing(client, made):
         browser.get("/in/link/", {"t": made.token})
         assert browser.post("/in/link/").status_code == status
     text = Client().get("/in/link/", {"t": made.token}, follow=True).content.decode()
-    assert "打不开门" in text
+    assert "链接无效" in text
 
 
 def test_an_old_or_unknown_link_says_so(client, made):
     OneTimeLink.objects.update(expires_at=timezone.now() - timedelta(seconds=1))
     for token in (made.token, "x" * 22):
         client.get("/in/link/", {"t": token})
-        assert "打不开门" in client.get("/in/link/").content.decode()
+        assert "链接无效" in client.get("/in/link/").content.decode()
 
 
 def test_the_counter_issues_a_card_and_shows_its_secrets_once(client, town):
     sign_in(client, town.worker)
     path = f"/desk/cards/{town.wang.uuid}/"
     key = "form-1"
-    assert "还没有发过卡" in client.get(f"/desk/people/{town.wang.uuid}/").content.decode()
+    assert "暂无发卡记录" in client.get(f"/desk/people/{town.wang.uuid}/").content.decode()
     page = client.post(path, {"key": key, "pin": ""})
     text = page.content.decode()
     assert page.status_code == 200
@@ -147,7 +147,7 @@ def test_the_counter_issues_a_card_and_shows_its_secrets_once(client, town):
     assert page.context["pin"] in text
     again = client.post(path, {"key": key, "pin": ""})
     assert again.status_code == 422
-    assert "刚才已经办好了" in again.content.decode()
+    assert "该操作已完成" in again.content.decode()
     assert Card.objects.count() == 1
     later = client.get(path).text + client.get(f"/desk/people/{town.wang.uuid}/").text
     assert tokens.format_code_in_groups(issued.card.number) in later
@@ -212,6 +212,6 @@ def test_she_reads_who_looked(client, town, issued):
             pass
     client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
     text = client.get("/in/looks/").content.decode()
-    assert text.count("看了电话，为了上门前打电话") == 20
+    assert text.count("查看了电话，用途：上门前打电话") == 20
     assert "小李" in text
-    assert client.get("/in/looks/?page=2").content.decode().count("看了电话") == 5
+    assert client.get("/in/looks/?page=2").content.decode().count("查看了电话") == 5

@@ -121,7 +121,7 @@ def test_what_is_wrong_is_asked_for_and_kept_when_it_is_refused(wang, worker):
 def test_a_correction_the_rules_refuse_is_told_and_stays_open(wang, worker):
     row = ask(worker, wang, "correction", field="birth_year", right_text="3000")
     answer = worker.post(f"/desk/rights/{row.uuid}/correct/", follow=True)
-    assert "出生年份要在" in text(answer)
+    assert "出生年份须在" in text(answer)
     row.refresh_from_db()
     assert row.state == "open"
 
@@ -141,15 +141,15 @@ def test_erasure_shows_first_what_goes_and_is_pressed_by_who_may(wang, worker, s
     row = ask(worker, wang, "erasure")
     where = f"/desk/rights/{row.uuid}/"
     shown = text(worker.get(where))
-    assert "会删掉的" in shown
-    assert "删除要由社区书记或街道办来按" in shown
+    assert "将删除的资料" in shown
+    assert "删除须由社区书记或街道办操作" in shown
     assert worker.post(f"{where}erase/", {"heard": "on"}).status_code == 404
     assert secretary.post(f"{where}erase/", {}).status_code == 422
     assert Person.objects.filter(pk=wang.pk).exists()
     assert secretary.post(f"{where}erase/", {"heard": "on"}).status_code == 302
     assert not Person.objects.filter(pk=wang.pk).exists()
     after = text(secretary.get(where))
-    assert "删了 " in after
+    assert "已删除 " in after
     assert "王桂芳" not in after
     assert secretary.get("/desk/rights/").status_code == 200
     assert worker.get(f"/desk/people/{wang.uuid}/rights/").status_code == 404
@@ -169,9 +169,9 @@ def test_she_gets_the_answer_on_paper(wang, worker, secretary, monkeypatch):
         assert secretary.get(f"{where}answer.pdf").status_code == 200
     correction, erasure = letters
     assert correction.recipient[0] == "王桂芬"
-    assert "改的是：姓名。" in correction.paragraphs
+    assert "已更正：姓名。" in correction.paragraphs
     told = "".join([*erasure.recipient, erasure.greeting, *erasure.paragraphs])
-    assert "删掉了" in told
+    assert "：已删除" in told
     assert "王桂" not in told
 
 
@@ -206,10 +206,10 @@ def test_she_sees_everything_with_her_card_and_that_is_no_look(wang, worker, her
     ):
         pass
     page = text(herself.get("/me/"))
-    for part in ("居民登记", "谁看过本人的资料", "说过的话和评议"):
+    for part in ("居民登记", "资料查阅记录", "反映和评价记录"):
         assert part in page
     assert PHONE in text(herself.get("/me/part/people/"))
-    assert "看了电话" in text(herself.get("/me/part/looks/"))
+    assert "查看了电话" in text(herself.get("/me/part/looks/"))
     assert herself.get("/me/part/nonsense/").status_code == 404
     assert PHONE in text(herself.get("/me/copy.json"))
     assert herself.get("/me/copy.pdf").status_code in {200, 503}
@@ -273,9 +273,9 @@ def test_she_asks_with_her_card_and_sees_the_answer(town, wang, worker, herself)
     people.refuse_data_request(request=row, reason="要看身份证", by=town.worker, now=timezone.now())
     assert "要看身份证" in text(herself.get("/me/"))
     page = text(herself.get("/me/ask/erasure/"))
-    goes = page.index("会删掉的")
-    stays = page.index("会留下的")
-    assert goes < page.index("/me/part/people/") < stays < page.index("法律要求留三年")
-    assert "要求删除时会留下：" in text(herself.get("/me/part/requests/"))
-    assert "要求删除时会留下：" not in text(herself.get("/me/part/people/"))
+    goes = page.index("将删除的资料")
+    stays = page.index("将保留的资料")
+    assert goes < page.index("/me/part/people/") < stays < page.index("依法保存三年")
+    assert "申请删除后仍会保留：" in text(herself.get("/me/part/requests/"))
+    assert "申请删除后仍会保留：" not in text(herself.get("/me/part/people/"))
     assert herself.get(f"/desk/rights/{row.uuid}/").status_code == 404, "the desk is for workers"

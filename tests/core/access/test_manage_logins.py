@@ -50,7 +50,7 @@ def test_bad_names_are_refused(town, now, username):
 
 
 def test_a_taken_name_and_an_empty_one_are_refused(town, now):
-    with pytest.raises(refusals.BadLogin, match="已经有人用"):
+    with pytest.raises(refusals.BadLogin, match="已被使用"):
         actions.create_staff_login(username="XiaoLi", display_name="某", place=town.here, by=town.by, now=now)
     with pytest.raises(refusals.BadLogin, match="姓名"):
         actions.create_staff_login(username="neu", display_name=" ", place=town.here, by=town.by, now=now)
@@ -60,7 +60,7 @@ def test_a_resident_has_one_login(town, now):
     actions.create_staff_login(
         username="wang", display_name="王", place=town.here, person=town.wang, by=town.by, now=now
     )
-    with pytest.raises(refusals.BadLogin, match="已经有登录"):
+    with pytest.raises(refusals.BadLogin, match="已有账号"):
         actions.create_staff_login(
             username="wang2", display_name="王", place=town.here, person=town.wang, by=town.by, now=now
         )

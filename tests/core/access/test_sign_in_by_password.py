@@ -123,7 +123,7 @@ def test_a_first_password_works_for_a_week_and_must_be_changed(town, now):
     assert login.first_until is not None
     with pytest.raises(refusals.FirstPasswordExpired):
         sign_in(first, now=now + timedelta(days=7))
-    with pytest.raises(refusals.WeakPassword, match="纸上"):
+    with pytest.raises(refusals.WeakPassword, match="不能与初始密码相同"):
         actions.set_password(login, password=first, by=town.at_counter)
     actions.set_password(login, password=GOOD, by=town.at_counter)
     assert sign_in(now=now + timedelta(days=8)).first_until is None

@@ -48,7 +48,7 @@ def inside(client) -> bool:
 
 def test_three_ways_in(client, town):
     text = client.get("/in/").content.decode()
-    assert all(words in text for words in ("我有邻里卡", "我是工作人员", "我是单位的"))
+    assert all(words in text for words in ("我有邻里卡", "我是工作人员", "我是单位人员"))
 
 
 def test_a_page_that_wants_a_sign_in_sends_to_the_door_and_back(client, worker):
@@ -106,10 +106,10 @@ def test_the_session_key_changes_at_every_step(client, worker):
 def test_wrong_passwords_say_nothing_exact_and_are_limited(client, worker):
     answers = [knock(client, "falsch") for _ in range(10)]
     assert {answer.status_code for answer in answers} == {422}
-    assert all("登录名或密码不对" in answer.content.decode() for answer in answers)
+    assert all("登录名或密码错误" in answer.content.decode() for answer in answers)
     eleventh = knock(client)
     assert eleventh.status_code == 422
-    assert "试的次数太多" in eleventh.content.decode()
+    assert "尝试次数过多" in eleventh.content.decode()
 
 
 @pytest.mark.parametrize("target", ["https://evil.example/", "//evil.example/x", "javascript:alert(1)", "\\\\evil"])
@@ -318,9 +318,9 @@ def test_a_session_says_the_day_before_that_it_will_end(client, worker, clock, s
     settings.MULIN_SESSIONS = {Login.Kind.STAFF: (timedelta(days=14), None)}
     sign_in(client, worker)
     clock(days=12, hours=23)
-    assert "会自动退出" not in client.get("/in/").text
+    assert "届时需重新登录" not in client.get("/in/").text
     clock(hours=2)
     assert (
         f"{timezone.localdate(timezone.now() + timedelta(hours=23)).day}日"
-        in re.findall("到 (.*) 会自动退出", client.get("/in/").text)[0]
+        in re.findall("登录将于 (.*) 过期", client.get("/in/").text)[0]
     )

@@ -51,9 +51,9 @@ def test_a_colleague_has_her_role_for_those_days_only(world: World) -> None:
     row = appoint_stand_in(grant=grant, login=login, starts_on=first, ends_on=last, by=by, now=NOON)
     days = (TODAY, first, last, last + timedelta(days=1))
     assert [can("gh-worker", day) for day in days] == [False, True, True, False]
-    with pytest.raises(BadGrant, match="本来就有"):
+    with pytest.raises(BadGrant, match="已有此角色"):
         appoint_stand_in(grant=grant, login=login, starts_on=last, ends_on=last, by=by, now=NOON)
-    with pytest.raises(BadGrant, match="不能请"):  # what one was lent is not lent on
+    with pytest.raises(BadGrant, match="不能代行"):  # what one was lent is not lent on
         appoint_stand_in(
             grant=row,
             login=Login.objects.get(username="yx-worker"),
@@ -87,7 +87,7 @@ def test_who_opens_logins_hands_that_to_nobody(world: World) -> None:
     grant = grant_role(login, role="steward", place=world.street, by=SYSTEM, now=NOON)
     by = build_login_viewer(login, today=TODAY)
     other = Login.objects.get(username="gh-worker")
-    with pytest.raises(BadGrant, match="不能请"):
+    with pytest.raises(BadGrant, match="不能代行"):
         appoint_stand_in(grant=grant, login=other, starts_on=TODAY, ends_on=TODAY, by=by, now=NOON)
 
 

@@ -80,11 +80,11 @@ def test_moved_twice_she_hears_the_time_she_knows_and_all_that_holds(world: Worl
     course = Course(world, 10)
     course.move(9, 10)
     course.move(9, 10, "西门")
-    assert course.hear() == f"“剪纸”：原定{MARCH_10}下午3点的一场，改在{MARCH_10}上午9点到10点，西门。有事。"
+    assert course.hear() == f"“剪纸”：原定{MARCH_10}下午3点的场次改在{MARCH_10}上午9点到10点，西门。有事。"
     course.move(9, 10, "北门")
-    assert course.hear() == f"“剪纸”：{MARCH_10}上午9点到10点的一场，地方改在北门。有事。"
+    assert course.hear() == f"“剪纸”：{MARCH_10}上午9点到10点的场次，地点改在北门。有事。"
     course.move(9, 12, "北门")
-    assert course.hear() == f"“剪纸”：原定{MARCH_10}上午9点到10点的一场，改在{MARCH_10}上午9点到中午12点，北门。有事。"
+    assert course.hear() == f"“剪纸”：原定{MARCH_10}上午9点到10点的场次改在{MARCH_10}上午9点到中午12点，北门。有事。"
 
 
 def test_what_is_put_back_is_told_only_to_who_heard_of_it(world: World) -> None:
@@ -94,9 +94,9 @@ def test_what_is_put_back_is_told_only_to_who_heard_of_it(world: World) -> None:
     course.move(15, 16)
     assert course.hear() == ""
     course.cancel(1)
-    assert course.hear() == f"“剪纸”：{MARCH_10}下午3点的一场不办了，请不要跑空。停电。"
+    assert course.hear() == f"“剪纸”：{MARCH_10}下午3点的一场已取消，请勿前往。停电。"
     course.move(15, 16)
-    assert course.hear() == f"“剪纸”：{MARCH_10}下午3点到4点的一场照常办，在东门。有事。"
+    assert course.hear() == f"“剪纸”：{MARCH_10}下午3点到4点的一场照常举办，地点在东门。有事。"
 
 
 def test_putting_one_date_back_leaves_the_others_cancelled(world: World) -> None:
@@ -104,13 +104,13 @@ def test_putting_one_date_back_leaves_the_others_cancelled(world: World) -> None
     course.move(9, 10, order=2, day=11)
     dates.move_or_cancel_activity_day(day=None, why="停电", **course.how())
     course.move(15, 16)
-    assert course.hear() == "“剪纸”：3月11日（星期三）下午3点、3月12日（星期四）下午3点的2场不办了，请不要跑空。停电。"
+    assert course.hear() == "“剪纸”：3月11日（星期三）下午3点、3月12日（星期四）下午3点的2场已取消，请勿前往。停电。"
 
 
 def test_a_whole_series_is_named_by_its_first_date(world: World) -> None:
     course = Course(world, 10, 11, 12, 13)
     dates.move_or_cancel_activity_day(day=None, why="停办", **course.how())
-    assert course.hear() == f"“剪纸”：{MARCH_10}下午3点起的4场都不办了，请不要跑空。停办。"
+    assert course.hear() == f"“剪纸”：{MARCH_10}下午3点起的4场全部取消，请勿前往。停办。"
 
 
 def test_dates_that_are_over_leave_the_message_and_then_the_list(world: World) -> None:
@@ -118,7 +118,7 @@ def test_dates_that_are_over_leave_the_message_and_then_the_list(world: World) -
     course.cancel(1, 2)
     actions.expire_stale_notifications(now=at(12, day=40))  # older than a month, but the second date is still to come
     (line,) = lines(world, at(12, day=40))
-    assert line.words == "“剪纸”：4月19日（星期日）下午3点的一场不办了，请不要跑空。停电。"
+    assert line.words == "“剪纸”：4月19日（星期日）下午3点的一场已取消，请勿前往。停电。"
     assert (lines(world, at(16, day=50)), actions.expire_stale_notifications(now=at(16, day=50))) == ([], 1)
 
 
@@ -127,7 +127,7 @@ def test_the_news_of_a_place_names_the_date_that_holds_when_it_is_told(world: Wo
     course.now = at(18, day=3)
     lottery.advance_due_lotteries(now=course.now)
     course.move(9, 10, "西门")
-    assert course.hear().startswith(f"“剪纸”：报名的都有名额，不用抽签。请{MARCH_10}上午9点到西门。")
+    assert course.hear().startswith(f"“剪纸”：名额充足，无需抽签，您已报名成功。请{MARCH_10}上午9点到西门。")
 
 
 def test_who_has_left_the_course_is_not_rung(world: World) -> None:
@@ -144,7 +144,7 @@ def test_a_change_during_the_call_is_still_to_be_told(world: World, then: tuple[
     (line,) = lines(world, course.now)
     course.move(*then)
     actions.record_contact_attempt(numbers=[line.number], reached=True, said=line.said, by=world.worker, now=course.now)
-    assert course.hear() == f"“剪纸”：原定{MARCH_10}上午9点的一场，改在{MARCH_10}{rest}，东门。有事。"
+    assert course.hear() == f"“剪纸”：原定{MARCH_10}上午9点的场次改在{MARCH_10}{rest}，东门。有事。"
 
 
 def test_a_text_that_may_have_arrived_is_put_right(world: World, gateway: type[Recorder]) -> None:  # noqa: F811
@@ -156,7 +156,7 @@ def test_a_text_that_may_have_arrived_is_put_right(world: World, gateway: type[R
     course.move(15, 16)
     work(course.now)
     ((_to, text, _key),) = gateway.sent
-    assert f"原定{MARCH_10}上午9点的一场，改在{MARCH_10}下午3点到4点" in text
+    assert f"原定{MARCH_10}上午9点的场次改在{MARCH_10}下午3点到4点" in text
 
 
 def test_tomorrow_waits_neither_for_the_digest_nor_for_a_gateway(world: World, gateway: type[Recorder]) -> None:  # noqa: F811
@@ -188,7 +188,7 @@ def test_a_meeting_is_called_once_for_its_last_date_and_not_after_it(world: Worl
     for day, room in ((11, "二楼"), (10, "三楼")):
         meetings.call_meeting(number=thread.number, starts_at=at(19, day=day), room=room, **how)
     assert [line.words for line in lines(world, at(13))] == [
-        f"开会通知：{MARCH_10}晚上7点，在三楼开“停车”，请您来。时间或地点改了，能不能来请再回个话。"
+        f"开会通知：{MARCH_10}晚上7点，在三楼召开“停车”，请您参加。时间或地点有变，请重新回复是否参加。"
     ]
     assert lines(world, at(19, day=10)) == []
 
@@ -197,7 +197,7 @@ def test_nobody_is_called_to_a_room_that_is_closed(world: World) -> None:
     how: dict[str, Any] = {"by": world.clerk, "now": at(12)}
     facilities.close_facility(facility=facility("礼堂", world.gh, "activity"), by=SYSTEM, now=at(12))
     number = meetings.create_meeting(kind="talk", title="停车", place=world.gh, **how).thread.number
-    with pytest.raises(Refusal, match="礼堂那一天不能用"):
+    with pytest.raises(Refusal, match="礼堂当天不可用"):
         meetings.call_meeting(number=number, starts_at=at(19, day=9), room="礼堂", **how)
 
 
@@ -223,7 +223,7 @@ def test_the_end_of_a_pause_does_not_swallow_the_cancelled_visit(world: World) -
     assert "3月10日 09:00 去王桂芳家" in ring(world, at(12), world.li)
     follow_up_outcomes.pause_visits(person=world.wang, until=at(9, day=9).date(), by=world.worker, now=at(13))
     follow_up_outcomes.resume_visits(person=world.wang, by=world.worker, now=at(14))
-    assert "3月10日 09:00 不用去王桂芳家了" in ring(world, at(14), world.li)
+    assert "3月10日 09:00 去王桂芳家的走访已取消" in ring(world, at(14), world.li)
 
 
 def test_who_cannot_be_reached_becomes_a_task(world: World) -> None:

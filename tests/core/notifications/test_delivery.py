@@ -68,9 +68,9 @@ def test_a_step_is_told_with_what_was_written_to_it(world: World) -> None:
     number = said(world, Speaker(person=world.wang))
     unit_actions.report_matter_progress(number=number, text="灯买好了，\n明天来装", by=world.unit, now=NOON)
     assert list(Notification.objects.order_by("pk").values_list("text", flat=True)) == [
-        "“楼道灯”：立为事项。",
-        "“楼道灯”：承诺 3月4日 前办好。换灯。",
-        "“楼道灯”：报告进展。灯买好了， 明天来装。",
+        "您反映的“楼道灯”，社区已受理。",
+        "您反映的“楼道灯”，桂花新村物业承诺3月4日前办好：换灯。",
+        "您反映的“楼道灯”，桂花新村物业反馈了进展：灯买好了， 明天来装。",
     ]
 
 
@@ -276,7 +276,7 @@ def test_the_list_the_number_and_the_doors_on_paper(world: World) -> None:
     assert client.post(f"/desk/told/{number}/phone/").status_code == 404
     stranger = signed_in("yx-worker", "worker", world.yx)
     assert number not in stranger.get("/desk/told/").content.decode()
-    assert "没有要上门去说的" in stranger.get("/desk/told/doors.pdf", follow=True).content.decode()
+    assert "暂无需要上门通知的居民" in stranger.get("/desk/told/doors.pdf", follow=True).content.decode()
 
 
 def test_she_chooses_herself_or_at_the_counter(world: World) -> None:

@@ -139,7 +139,7 @@ def test_sms_fills_the_template(world: World, provider: Provider) -> None:
     number = news(world, Channel.SMS)
     (sent,) = provider.sent
     assert (sent["PhoneNumbers"], sent["SignName"], sent["TemplateCode"]) == (world.wang.phone, "桂花街道", "template")
-    assert json.loads(sent["TemplateParam"]) == {"no": number, "news": "楼道灯：立为事项。承诺3月4日前办好。换灯"}
+    assert json.loads(sent["TemplateParam"]) == {"no": number, "news": "楼道灯：社区已受理。承诺3月4日前办好。换灯"}
     assert states() == {(Channel.SMS, "sent")}
 
 
@@ -208,8 +208,8 @@ def test_linking_works_once(world: World, client: Client) -> None:
     assert world.wang.name not in client.get(f"{link}&code=good").text
     assert client.post(f"{link}&code=stale").status_code == 422
     assert not Wish.objects.exists()
-    assert "绑定好了" in client.post(f"{link}&code=good").text
-    assert "用过了" in client.post(f"{link}&code=good").text
+    assert "绑定成功" in client.post(f"{link}&code=good").text
+    assert "已使用" in client.post(f"{link}&code=good").text
     daily = actions.set_notification_preference(
         person=world.wang, way=Channel.WECHAT, address="", pace=Pace.DAY, by=world.worker, now=at(9)
     )

@@ -27,10 +27,13 @@ def world(db):
 
 def test_a_report_that_is_passed_on_after_the_case_closed_loses_its_request(world):
     done(world, a_matter(world, "灯不亮", Speaker(person=world.wang)))
-    assert waiting_for(world.wang, later(days=5))[-1] == "“楼道灯”：办完了，请反映人评一评。换了。"
+    assert (
+        waiting_for(world.wang, later(days=5))[-1]
+        == "您反映的“楼道灯”，桂花新村物业说已办好：换了。请问解决了吗？期待您的评价。"
+    )
     assert evaluations.close_evaluation_windows(now=later(days=25)) == 1
-    assert waiting_for(world.wang, later(days=25))[-3] == "“楼道灯”：办完了。换了。"
-    assert Notification.objects.get(text__contains="换了").short["news"] == "办完了"
+    assert waiting_for(world.wang, later(days=25))[-3] == "您反映的“楼道灯”，桂花新村物业说已办好：换了。"
+    assert Notification.objects.get(text__contains="换了").short["news"] == "单位说已办好"
 
 
 def test_a_request_to_assess_does_not_wait_for_the_weekly_digest(world, monkeypatch):
@@ -44,9 +47,9 @@ def test_a_request_to_assess_does_not_wait_for_the_weekly_digest(world, monkeypa
 
 def test_a_candidate_is_not_told_of_her_nomination_once_the_election_is_cancelled(world):
     poll = Poll(world.committee, "residents", days=30).nominate(world.li)
-    assert "您被提名为候选人" in waiting_for(world.li, poll.now)[0]
+    assert "您已被提名为候选人" in waiting_for(world.li, poll.now)[0]
     scheduling.cancel_election(reason="社区合并", **poll.how | {"by": SYSTEM})
-    assert ["取消了" in text for text in waiting_for(world.li, poll.now)] == [True]
+    assert ["已取消" in text for text in waiting_for(world.li, poll.now)] == [True]
 
 
 def test_a_helper_is_not_promised_a_call_once_the_time_is_agreed(world, monkeypatch):
@@ -54,7 +57,7 @@ def test_a_helper_is_not_promised_a_call_once_the_time_is_agreed(world, monkeypa
     how = {"by": world.worker, "now": NOON}
     skills.publish_skill(person=world.li, called="李师傅", service="visit", words="修家电", agreed=True, **how)
     row = skills.request_skill(skill=Skill.objects.get(), person=world.wang, words="电扇坏了", **how)
-    assert "社区会来约时间" in waiting_for(world.li, NOON)[0]
+    assert "社区会和您约时间" in waiting_for(world.li, NOON)[0]
     said = helping.HelpPlan("visit", world.li, world.wang, later(hours=30), later(hours=31))
     helping.schedule_help_session(plan=said, row=row, place_path=world.gh.path, **how)
-    assert [text[:3] for text in waiting_for(world.li, NOON)] == ["约好了"]
+    assert [text[:3] for text in waiting_for(world.li, NOON)] == ["已约好"]

@@ -56,8 +56,8 @@ def test_what_does_not_fit_opens_a_page_and_waits_until_she_has_read_it(
     number = news(world, Channel.WECHAT)
     unit_actions.report_matter_progress(number=number, text=LIFT, by=world.unit, now=at(11))
     work(at(11))
-    assert values(provider.sent[-1])["thing2"] == "楼道灯：报告进展，另有说明"
-    assert [line.words for line in lines(world, at(11))] == [f"“楼道灯”：报告进展。{LIFT}。"]
+    assert values(provider.sent[-1])["thing2"] == "楼道灯：有新进展，另有说明"
+    assert [line.words for line in lines(world, at(11))] == [f"您反映的“楼道灯”，桂花新村物业反馈了进展：{LIFT}。"]
     path = provider.sent[-1]["url"].removeprefix("http://127.0.0.1:8000")
     page = client.get(path)
     assert LIFT in page.text
@@ -66,7 +66,7 @@ def test_what_does_not_fit_opens_a_page_and_waits_until_she_has_read_it(
     work(at(12))  # it fits, but the worker must not say the older news last
     assert [len(line.texts) for line in lines(world, at(12))] == [2]
     assert client.post(path, {"said": page.context["said"]}).status_code == 302
-    assert [line.words for line in lines(world, at(12))] == ["“楼道灯”：报告进展。改到下午。"]
+    assert [line.words for line in lines(world, at(12))] == ["您反映的“楼道灯”，桂花新村物业反馈了进展：改到下午。"]
 
 
 def test_a_link_opens_nothing_when_altered_old_or_somebody_elses(
@@ -81,7 +81,7 @@ def test_a_link_opens_nothing_when_altered_old_or_somebody_elses(
     assert "书到了" not in client.get(path).text
     Notification.objects.update(person=world.wang)
     monkeypatch.setattr(links, "LINK_LIFETIME", timedelta(seconds=-1))
-    assert "过期了" in client.get(path).text
+    assert "已过期" in client.get(path).text
 
 
 def test_a_template_of_its_own_gets_typed_fields(world: World, provider: Provider, settings: Any) -> None:
@@ -101,7 +101,7 @@ def test_a_template_of_its_own_gets_typed_fields(world: World, provider: Provide
         "time3": "2026-03-10 09:00~10:00",
         "thing4": "西门",
         "thing5": "有事",
-        "phrase6": "改时间了",
+        "phrase6": "时间变更",
     }
 
 
@@ -110,7 +110,7 @@ def test_the_general_template_names_the_course(world: World, provider: Provider)
     course = Course(world, 10)
     course.cancel(1)
     work(course.now)
-    assert (values(provider.sent[0])["news"], lines(world, course.now)) == ("剪纸：3月10日15:00不办了。停电", [])
+    assert (values(provider.sent[0])["news"], lines(world, course.now)) == ("剪纸：3月10日15:00已取消。停电", [])
 
 
 @pytest.mark.parametrize(
@@ -197,7 +197,7 @@ def test_a_test_message_leaves_no_trace(
 ) -> None:
     entries = Entry.objects.count()
     assert cli.main(["send-test", "13800000001"]) == 0
-    assert values(provider.sent[0])["news"] == "测试消息，不用理会"
+    assert values(provider.sent[0])["news"] == "测试消息，请忽略"
     provider.answers = [{"errcode": 43004}]
     assert cli.main(["send-test", OPENID, "--form", "moved"]) == 1
     assert "43004" in capsys.readouterr().err

@@ -51,9 +51,9 @@ def test_python_and_sql_agree(birth, day, age, adult):
 def test_a_voter_with_a_birth_date_is_not_asked_about_her_birthday():
     day = date(2026, 6, 30)
     assert voters.describe_voter_ineligibility(born(date(2008, 6, 30)), day, of_age=False) == ""
-    assert "还不满 18 周岁" in voters.describe_voter_ineligibility(born(date(2008, 7, 1)), day, of_age=True)
-    assert "请问清" in voters.describe_voter_ineligibility(born(2008), day, of_age=False)
-    assert "还不满 18 周岁" in eligibility.describe_ineligibility_for_office(born(date(2008, 7, 1)), day)
+    assert "未满 18 周岁" in voters.describe_voter_ineligibility(born(date(2008, 7, 1)), day, of_age=True)
+    assert "请核实" in voters.describe_voter_ineligibility(born(2008), day, of_age=False)
+    assert "未满 18 周岁" in eligibility.describe_ineligibility_for_office(born(date(2008, 7, 1)), day)
 
 
 def test_a_child_is_one_until_her_fourteenth_birthday():

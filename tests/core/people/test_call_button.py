@@ -47,7 +47,7 @@ def test_somebody_who_withdrew_her_consent_is_not_rung(town, wang):
     actions.record_consent(person=wang, purpose="contact", wording="可以打电话", by=SYSTEM, now=NOW)
     actions.withdraw_consent(person=wang, purpose="contact", by=SYSTEM, now=later(hours=1))
     page = client("worker", town.gh).post(f"/desk/people/{wang.uuid}/call/", follow=True).content.decode()
-    assert "王桂芳已撤回电话联系的授权" in page
+    assert "王桂芳已撤回电话联系授权" in page
     assert "tel:138" not in page
     assert phone_looks() == []
 
@@ -55,7 +55,7 @@ def test_somebody_who_withdrew_her_consent_is_not_rung(town, wang):
 def test_without_a_number_the_page_says_so(town):
     li = actions.add_person(name="李明", place=town.door, by=SYSTEM, now=NOW)
     page = client("worker", town.gh).post(f"/desk/people/{li.uuid}/call/", follow=True).content.decode()
-    assert "李明没有留电话" in page
+    assert "李明未登记电话" in page
 
 
 @pytest.mark.parametrize(("back", "kept"), [("/desk/people/?q=3", True), ("//example.org/", False)])

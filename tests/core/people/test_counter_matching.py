@@ -43,10 +43,10 @@ def test_another_communitys_resident_is_asked_for_without_her_details(street):
     question = type_resident(street, name="甄一心", door="3-601", birth_year="1950")
     source = question.response.text
     assert not any(detail in source for detail in ("银杏", "1幢101", "138****", str(get_person("甄一心").uuid)))
-    question.submit(**question.choose("登记在本街道其他社区的一位"))
+    question.submit(**question.choose("本街道其他社区的居民"))
 
     review = street.open(f"/desk/people/reviews/{RecordReview.objects.get().uuid}/", "neighbour")
-    review.follow("搬过去了，转出档案").submit()
+    review.follow("已迁出，转出档案").submit()
     assert get_person("甄一心").place == street.community
     assert RecordReview.objects.get().reason == "arrived"
 
@@ -76,7 +76,7 @@ def test_a_pasted_name_of_somebody_who_died_is_asked_about(street):
 
     preview = street.open_branch().follow("添加成员").submit(text="高立群\n贺敏")
 
-    assert "档案里的“贺敏”登记为已去世" in preview.text
+    assert "档案显示“贺敏”已去世" in preview.text
 
 
 def test_a_pasted_name_with_the_telephone_of_a_dead_namesake_is_asked_about(street):
@@ -86,7 +86,7 @@ def test_a_pasted_name_with_the_telephone_of_a_dead_namesake_is_asked_about(stre
 
     preview = street.open_branch().follow("添加成员").submit(text="贺敏 13800000001")
 
-    assert "“贺敏”是哪一位？" in preview.text
+    assert "请选择“贺敏”对应的居民" in preview.text
 
 
 def paste_sign_ups(street, text):
@@ -99,8 +99,8 @@ def test_a_sign_up_of_somebody_who_moved_away_does_not_become_a_guest_unasked(st
 
     preview = paste_sign_ups(street, "1. 贺敏\n2. 高立群")
 
-    assert "档案里的“贺敏”登记为已迁出" in preview.text
-    assert "“贺敏”是谁？请选一项。" in preview.send().text
+    assert "档案显示“贺敏”已迁出" in preview.text
+    assert "请为“贺敏”选择对应的人员。" in preview.send().text
     assert not SignUp.objects.exists()
 
 
@@ -108,7 +108,7 @@ def test_a_sign_up_under_a_former_name_offers_the_resident(street):
     open_record(street, "贺敏", "edit/").submit(name="贺明")
 
     preview = paste_sign_ups(street, "1. 贺敏 3-102")
-    assert "“贺敏”是档案里改过的姓名" in preview.text
+    assert "“贺敏”是档案中更正前的姓名" in preview.text
     preview.submit(who0="居民：贺明")
 
     assert SignUp.objects.get().person == get_person("贺明")
@@ -120,5 +120,5 @@ def test_a_sign_up_of_another_communitys_resident_is_asked_about_without_her_det
 
     preview = paste_sign_ups(street, "1. 甄一心 13800000001")
 
-    assert "档案里的“甄一心”登记为其他社区的居民" in preview.text
+    assert "档案显示“甄一心”是其他社区的居民" in preview.text
     assert not any(detail in preview.response.text for detail in ("银杏", "1幢101", str(get_person("甄一心").uuid)))

@@ -84,7 +84,7 @@ def test_everything_ends_and_a_mistake_restores_it(world, chair, how, today, die
     assert (sign_in(chair), session.get("/me/").status_code) == (None, 302)
     assert vacancies(world.worker) == ["委托代办的人", f"{world.committee.name} 主任"]
     assert vacancies(world.stranger) == []
-    assert "不能再替您办事" in Notification.objects.get(person=world.wang, done_at=None).text
+    assert "已无法继续代办" in Notification.objects.get(person=world.wang, done_at=None).text
     assert not list(checks.run_integrity_checks())
     actions.undo_departure(person=world.li, **how)
     assert terms() == [[None], [None, None], [None]]
@@ -116,7 +116,7 @@ def test_a_successor_ends_the_task_and_keeps_the_office(world, chair, how, today
     page = signed_in("gh-worker", "worker", world.gh).post(
         f"/desk/people/{world.li.uuid}/back/", {"do": "mistake"}, follow=True
     )
-    assert "主任已由王桂芳接任，没有恢复" in page.text
+    assert "主任已由王桂芳接任，原职务未恢复" in page.text
     assert [one.person for one in list_office_holders(world.committee, today)] == [world.wang]
 
 
@@ -149,7 +149,7 @@ def test_what_her_proxy_agreed_to_still_counts_when_the_proxy_is_gone(world, how
 
 def test_nobody_who_is_gone_gets_a_card(world, how):
     gone = actions.record_departure(person=world.li, **how)
-    with pytest.raises(Refusal, match="不能发邻里卡"):
+    with pytest.raises(Refusal, match="无法发放邻里卡"):
         issue_neighbour_card(gone, **how)
 
 
@@ -229,7 +229,7 @@ def test_the_form_says_what_will_end_and_asks_whether_she_died(world, chair, tod
     desk = signed_in("gh-worker", "worker", world.gh)
     page = f"/desk/people/{world.li.uuid}/left/"
     shown = desk.get(page).text
-    assert [f"职务：{world.committee.name} 主任" in shown, "替别人代办：1 位" in shown] == [True, True]
+    assert [f"职务：{world.committee.name} 主任" in shown, "受托代办：1 人" in shown] == [True, True]
     assert desk.post(page, {"on": today, "died": "on", "to": world.yx.pk}).status_code == 422
     desk.post(page, {"on": today, "died": "on"})
     assert departures.has_died(world.li)

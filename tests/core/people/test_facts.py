@@ -149,7 +149,7 @@ def test_without_the_verb_a_fact_is_not_offered_read_or_filtered(roll: Roll) -> 
         roll["shen91"].pk: dict.fromkeys(keys)
     }
     for query in ("mark=alone", "mark.alone=no", "also=mark:dibao", "ethnicity=汉族"):
-        with pytest.raises(Refusal, match="权限"):
+        with pytest.raises(Refusal, match="无权"):
             ask(roll, STEWARD, query)
     assert not Look.objects.exists()
 
@@ -226,7 +226,7 @@ def test_the_nearest_grid_counts_and_who_has_no_door_is_uncounted(world: World, 
     assert ask(roll, world.clerk, "grid=none") == ("long xu", "")
     poor = Selection((Condition("grid", (str(first.uuid),)), Condition("mark.dibao", ("yes",))), DAY)
     assert [poor.run(world.worker, NOON).count(households=each).number for each in (False, True)] == [4, 2]
-    with pytest.raises(Refusal, match="没有这个选项"):
+    with pytest.raises(Refusal, match="没有该选项"):
         ask(roll, world.stranger, f"grid={first.uuid}")
 
 
@@ -240,7 +240,7 @@ def test_an_own_column_is_a_fact_of_its_community(world: World, roll: Roll) -> N
     }
     assert ask(roll, world.clerk, "mark.keys=yes") == ("lu", "xu")
     MarkKind.objects.filter(pk=kind.pk).update(retired_at=NOON)
-    with pytest.raises(Refusal, match="不能用了"):
+    with pytest.raises(Refusal, match="已失效"):
         ask(roll, world.clerk, "mark.keys=yes")
 
 

@@ -74,7 +74,7 @@ def test_a_worker_adds_her_telephone_and_rules_out_a_namesake(world):
     assert find("王桂芳") == guest
     assert len(tasks.list_open_tasks(world.worker, now=timezone.now(), only="people.guest")) == 1
     page = desk.post(f"/desk/people/{guest.uuid}/different/?other={world.wang.uuid}", follow=True)
-    assert "同名的居民" not in page.text
+    assert "同名居民" not in page.text
     assert tasks.list_open_tasks(world.worker, now=timezone.now(), only="people.guest") == []
 
 

@@ -60,7 +60,7 @@ def test_a_household_moves_as_a_whole_with_its_number_and_relations(street):
 
 def test_a_household_moves_in_beside_another_and_later_joins_it(street):
     question = open_move_form(street, "502").send(door="3-501")
-    assert "3幢501已经有人住" in question.text
+    assert "3幢501已有住户" in question.text
     question.submit(household="own")
     assert read_households("501") == [
         ("H1", {"禹大成": "head", "柯秀云": "spouse"}),
@@ -89,7 +89,7 @@ def test_a_second_head_cannot_join_a_household(street):
 
     refusal = question.send(**question.choose("并入禹大成一户"), **{name_relation_field("冉来顺"): "head"})
 
-    assert "一户只有一位户主" in refusal.text
+    assert "每户只能有一位户主" in refusal.text
     assert get_person("冉来顺").place.name == "3幢502"
 
 
@@ -156,7 +156,7 @@ def test_a_household_that_loses_its_head_is_asked_for_another(street):
     open_record(street, "冉来顺", "left/").submit()
 
     review = open_only_review(street)
-    assert "这一户没有户主了" in review.text
+    assert "该户暂无户主" in review.text
     review.submit(**{name_relation_field("禹小梅"): "head"})
 
     assert read_households("502") == [("H2", {"禹小梅": "head", "冉小满": "son"})]
@@ -178,7 +178,7 @@ def test_the_community_that_is_handed_a_resident_gets_a_task_to_set_her_door(str
     open_record(street, "禹小梅", "left/").submit(to=community.pk)
 
     review = open_only_review(street, "neighbour")
-    assert "禹小梅的档案从桂花社区转来" in review.text
+    assert "禹小梅的档案由桂花社区转入" in review.text
     review.submit(door="1-101")
 
     assert (get_person("禹小梅").place_path, get_person("禹小梅").relation) == ("BG/YX/1/101/", "")

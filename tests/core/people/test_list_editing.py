@@ -52,14 +52,14 @@ def test_a_cell_that_a_colleague_changed_shows_both_values(street):
 
     result = save_cell(open_list(street), "贺敏", "use", "owned")
 
-    assert result["error"].startswith("同事刚把这一项改成了“出租”，您填的是“自住”")
+    assert result["error"].startswith("同事刚将此项改为“出租”，您填写的是“自住”")
     assert (result["value"], Dwelling.objects.get().use) == ("let", "let")
 
 
 def test_a_cell_refuses_what_the_roll_does_not_record(street):
     result = save_cell(open_list(street), "贺敏", "mark.remark", "有高血压")
 
-    assert result == {"error": "居民档案不登记疾病诊断。"}
+    assert result == {"error": "居民档案不得登记疾病诊断。"}
     assert not Mark.objects.exists()
 
 
@@ -72,7 +72,7 @@ def test_a_cell_of_another_community_or_of_the_dead_cannot_be_changed(street):
         save_cell(open_list(street), "贺敏", "sex", "male"),
     ]
 
-    assert results == [{"error": "这一格现在不能改，请刷新页面。"}] * 2
+    assert results == [{"error": "该单元格当前不可修改，请刷新页面。"}] * 2
     assert not Person.objects.exclude(sex="").exists()
 
 
@@ -149,13 +149,13 @@ def test_a_long_list_is_exported_by_a_job_and_withheld_once_somebody_in_it_is_er
     assert Look.objects.filter(purpose="导出居民名单").count() == 11
 
     erase_person(person=get_person("贺敏"), by=SYSTEM, now=timezone.now())
-    assert "这个文件已经过期" in download.open(download.url).text
+    assert "文件已过期" in download.open(download.url).text
 
 
 def test_an_offered_column_is_off_until_the_community_adds_it(street):
     assert "文化程度" not in open_list(street).text
 
-    page = open_list(street).follow("新增一列").follow("文化程度").submit()
+    page = open_list(street).follow("新增列").follow("文化程度").submit()
 
     assert "文化程度" in read_headings(page)
     assert "协助街道做人口和就业统计" in street.open("/privacy/", "").text
@@ -163,7 +163,7 @@ def test_an_offered_column_is_off_until_the_community_adds_it(street):
 
 
 def test_a_column_that_a_worker_names_is_usable_at_once_and_shown_to_the_secretary(street):
-    page = open_list(street).follow("新增一列").submit(name="车牌号", purpose="safety")
+    page = open_list(street).follow("新增列").submit(name="车牌号", purpose="safety")
 
     code = MarkKind.objects.get().code
     save_cell(page, "贺敏", f"mark.{code}", "浙A12345")
@@ -173,7 +173,7 @@ def test_a_column_that_a_worker_names_is_usable_at_once_and_shown_to_the_secreta
 
 
 def test_a_column_about_a_refused_subject_is_refused(street):
-    refusal = open_list(street).follow("新增一列").send(name="宗教信仰", purpose="service")
+    refusal = open_list(street).follow("新增列").send(name="宗教信仰", purpose="service")
 
-    assert "居民档案不登记宗教信仰" in refusal.text
+    assert "居民档案不得登记宗教信仰" in refusal.text
     assert not MarkKind.objects.exists()

@@ -69,13 +69,13 @@ def test_a_mark_is_added_once_ended_and_taken_up_again(roll, worker):
     address = f"/desk/people/{gu.uuid}/marks/"
     said = {"kind": "disabled", "value": "三级", "starts_on": "2027-01-05"}
     assert "三级" in worker.post(address, said, follow=True).text
-    assert "已经有“残疾”这个标签了" in worker.post(address, said).text
+    assert "已有“残疾”标签" in worker.post(address, said).text
     mark = gu.marks.get()
     assert (mark.checked_on, mark.check_due_on) == (date(2027, 3, 1), date(2029, 3, 1))
     page = f"{DUE}{mark.uuid}/"
     assert "已结束" in worker.post(page, {"found": "ended"}, follow=True).text
     assert gu.marks.get().ends_on == date(2027, 2, 28)
-    assert "结束日期已经过了" in worker.post(page, {"found": "holds", "ends_on": "2027-02-28"}).text
+    assert "结束日期已过" in worker.post(page, {"found": "holds", "ends_on": "2027-02-28"}).text
     worker.post(page, {"found": "holds"})
     assert gu.marks.get().ends_on is None
     worker.post(page, {"found": "wrong"})
@@ -110,7 +110,7 @@ def test_a_column_of_ones_own_needs_a_second_person(roll, world, worker):
     page = worker.post(KINDS, proposal)["Location"]
     kind = MarkKind.objects.get()
     marking = f"/desk/people/{roll['lu'].uuid}/marks/"
-    assert "已经有“空巢”这一项了" in worker.post(KINDS, proposal).text
+    assert "“空巢”已存在" in worker.post(KINDS, proposal).text
     assert worker.post(page, {"do": "approve"}).status_code == 404
     assert worker.post(marking, {"kind": kind.code}).status_code == 422
     assert "空巢" not in Client().get("/privacy/").text
@@ -119,9 +119,9 @@ def test_a_column_of_ones_own_needs_a_second_person(roll, world, worker):
     office.post(page, {"do": "approve"})
     assert "空巢 · 桂花新村社区" in Client().get("/privacy/").text
     assert worker.post(marking, {"kind": kind.code}).status_code == 302
-    with pytest.raises(Refusal, match="没有在这个社区启用"):
+    with pytest.raises(Refusal, match="本社区未启用"):
         add_resident_mark(person=roll["xu"], kind=kind.code, by=SYSTEM, now=NOON)
-    assert "已经登记的 1 条会全部删除" in office.get(page, {"do": "retire"}).text
+    assert "已登记的 1 条记录将全部删除" in office.get(page, {"do": "retire"}).text
     office.post(page, {"do": "retire"})
     assert not Mark.objects.filter(kind=kind.code).exists()
     assert "空巢" not in Client().get("/privacy/").text
@@ -144,7 +144,7 @@ def test_a_communitys_own_mark_rests_while_she_lives_in_another(roll, world):
 
 def test_nobody_approves_her_own_proposal(world):
     kind = propose_resident_mark_kind(place=world.gh, by=world.clerk, now=NOON, **EMPTY_NEST)
-    with pytest.raises(Refusal, match="另一位"):
+    with pytest.raises(Refusal, match="其他社区书记"):
         approve_resident_mark_kind(kind=kind, by=world.clerk, now=NOON)
 
 
@@ -156,12 +156,12 @@ def test_nobody_approves_her_own_proposal(world):
         ({"name": "严重精神障碍"}, "疾病诊断"),
         ({"name": "刑满释放"}, "违法犯罪记录"),
         ({"name": "关注对象", "purpose": "掌握上访动向"}, "信访情况"),
-        ({"name": "高龄老人"}, "年龄由出生日期算出"),
-        ({"name": "是否党员"}, "党支部的成员"),
+        ({"name": "高龄老人"}, "年龄根据出生日期计算"),
+        ({"name": "是否党员"}, "党支部成员"),
         ({"name": "流动人口"}, "户籍类别"),
-        ({"name": "低保户"}, "已经有"),
-        ({"name": "银行卡号"}, "不能不加密"),
-        ({"ground": " "}, "都要写"),
+        ({"name": "低保户"}, "已存在"),
+        ({"name": "银行卡号"}, "必须加密保存"),
+        ({"ground": " "}, "请填写名称、用途和依据"),
         ({"months": 61}, "核实周期"),
     ],
 )
@@ -190,8 +190,8 @@ def test_she_reads_who_looked_and_who_was_given_what(roll, world, worker):
     her = Client()
     her.post("/card/", {"number": issued.card.number, "pin": issued.pin})
     page = her.get("/in/looks/").text
-    assert "看了身份证号，为了办事时核对身份" in page
-    assert "看了登记的情况（如独居、低保），为了查看居民档案" in page
+    assert "查看了身份证号，用途：办事时核对身份" in page
+    assert "查看了登记的情况（如独居、低保），用途：查看居民档案" in page
     assert ("交给了区民政局，用于发补贴。内容：姓名" in page, "区残联" in page) == (True, False)
 
 

@@ -127,15 +127,15 @@ def test_what_cannot_be_merged_is_said(town):
     one = add(town)
     two = add(town, "王桂芬")
     three = add(town, "王桂花")
-    with pytest.raises(Refusal, match="同一份登记"):
+    with pytest.raises(Refusal, match="同一份档案"):
         merge(one, one)
     actions.create_delegation(principal=one, delegate=three, purposes=["voice"], starts_on=TODAY, by=SYSTEM, now=NOW)
     with pytest.raises(Refusal, match="委托"):
         merge(one, three)
     merge(one, two)
-    with pytest.raises(Refusal, match="已经并到"):
+    with pytest.raises(Refusal, match="已与其他档案合并"):
         merge(one, two)
-    with pytest.raises(Refusal, match="已经并到"):
+    with pytest.raises(Refusal, match="已与其他档案合并"):
         merge(three, two)
 
 
@@ -147,7 +147,7 @@ def test_a_chain_is_taken_apart_in_turn(town):
     merge(one, two)
     assert one.consents.count() == 1
     assert {row.pk for row in personal_data.list_records_of_person(one)} == {one.pk, two.pk, three.pk}
-    with pytest.raises(Refusal, match="先把后来的分开"):
+    with pytest.raises(Refusal, match="先撤销较晚的合并"):
         apart(three)
     apart(two)
     apart(three)
@@ -170,7 +170,7 @@ def test_her_copy_holds_both_and_erasure_forgets_both(town):
     one = add(town)
     two = add(town, "王桂芬")
     wish = actions.create_data_request(person=two, kind="erasure", proof="identity", by=town.secretary, now=NOW)
-    with pytest.raises(Refusal, match="删除资料"):
+    with pytest.raises(Refusal, match="删除申请"):
         merge(one, two)
     actions.refuse_data_request(request=wish, reason="先并起来", by=town.secretary, now=NOW)
     merge(one, two)
@@ -203,7 +203,7 @@ def test_with_two_homes_both_communities_find_her(town):
     apart(other)
     merge(keep, other, two_homes=True)
     page = passer.get(f"/desk/people/{keep.uuid}/").content.decode()
-    assert "也住在" in page
+    assert "第二住址：" in page
     assert "编辑档案" not in page
     assert keep.name in passer.get("/desk/people/").content.decode()
     here = viewer("worker", town.yx)

@@ -55,13 +55,13 @@ def test_she_may_live_at_both_addresses(town):
     one = add(town, phone="13800001234")
     two = add(town, at=town.at("6-1", town.yx), phone="13800001234")
     page = f"{LIST}{one.uuid}/same/"
-    assert "两处都住" in office.get(page, {"other": two.uuid}).content.decode()
+    assert "保留两处住址" in office.get(page, {"other": two.uuid}).content.decode()
     done = office.post(page, {"other": two.uuid, "home": "both"}, follow=True).content.decode()
-    assert re.search("也住在.*6组1", done)
+    assert re.search("第二住址：.*6组1", done)
     one.refresh_from_db()
     assert one.place == town.door
     office.post(f"{LIST}{one.uuid}/apart/", {"other": two.uuid, "left": "1"})
-    assert "也住在" not in office.get(f"{LIST}{one.uuid}/").content.decode()
+    assert "第二住址：" not in office.get(f"{LIST}{one.uuid}/").content.decode()
     assert Person.objects.count() == 1
 
 
@@ -72,7 +72,7 @@ def test_what_is_refused_is_said_and_the_choice_stays(town, worker):
     answer = worker.post(f"{LIST}{one.uuid}/same/", {"other": two.uuid, "name": "other", "phone": "own"})
     assert answer.status_code == 422
     body = answer.content.decode()
-    assert "一个人不能委托自己" in body
+    assert "两份档案之间存在委托关系" in body
     assert 'name="name" value="other" checked' in body
     assert 'name="phone" value="own" checked' in body
 

@@ -87,7 +87,7 @@ def test_another_telephone_typed_for_somebody_who_is_registered_is_named(town, w
     wang = add(town, phone="13800001234")
     typed = {"name": "王桂芳", "community": str(town.gh.pk), "door": "3-201", "phone": "139 0000 5678"}
     page = worker.post(f"{LIST}new/", typed, follow=True).content.decode()
-    assert "刚才写的 139 0000 5678 没有存" in page
+    assert "电话 139 0000 5678 与档案不一致，未保存" in page
     wang.refresh_from_db()
     assert wang.phone == "13800001234"
 
@@ -96,7 +96,7 @@ def test_adding_and_finding_again(town, worker):
     first = worker.post(f"{LIST}new/", form(town, key="k1"))
     assert first.status_code == 302
     again = worker.post(f"{LIST}new/", form(town, key="k2"), follow=True)
-    assert "已经登记过" in again.content.decode()
+    assert "已有档案" in again.content.decode()
     assert Person.objects.count() == 1
 
 
@@ -138,9 +138,9 @@ def test_a_form_refused_for_another_reason_still_meets_the_colleagues_change(tow
     actions.update_person(person=wang, name="王桂英", by=SYSTEM, now=NOW)
     own_community = worker.get(address).context["form"].fields["to"].prepare_value(town.gh)
     refused = worker.post(address, {"on": "2026-01-05", "to": own_community, "based_on": first})
-    assert "档案就在这个社区" in refused.text
+    assert "档案已在该社区" in refused.text
     again = worker.post(address, {"on": "2026-01-05", "based_on": based_on(refused)})
-    assert ("有人改过这一位的登记" in again.text, Person.objects.get().left_on) == (True, None)
+    assert ("该档案已被他人修改" in again.text, Person.objects.get().left_on) == (True, None)
 
 
 def test_the_version_on_her_record_guards_the_forms_that_change_it(town, worker):
@@ -148,7 +148,7 @@ def test_the_version_on_her_record_guards_the_forms_that_change_it(town, worker)
     record = f"{LIST}{wang.uuid}/"
     seen = based_on(worker.get(record))
     actions.update_person(person=wang, name="王桂英", by=SYSTEM, now=NOW)
-    assert "有人改过这一位的登记" in worker.post(f"{record}left/", {"on": "2026-01-05", "based_on": seen}).text
+    assert "该档案已被他人修改" in worker.post(f"{record}left/", {"on": "2026-01-05", "based_on": seen}).text
     current = based_on(worker.get(record))
     assert worker.post(f"{record}left/", {"on": "2026-01-05", "based_on": current}).status_code == 302
 

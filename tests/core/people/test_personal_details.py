@@ -68,7 +68,7 @@ def test_the_number_is_shown_only_on_a_press_which_is_logged(roll, worker):
 def test_a_number_fills_in_birth_date_and_sex(world, worker):
     her = actions.add_person(name="沈桂英", place=world.door, birth_year=1935, **HOW)
     page = worker.post(url(her, "number/"), {"number": " 990101 19350308 0124"}, follow=True).text
-    assert "按号码填入了：1935-03-08 生，女。" in page
+    assert "已自动填入：1935-03-08 生，女。" in page
     assert Person.objects.values_list("birth_date", "sex").get(pk=her.pk) == (date(1935, 3, 8), "female")
 
 
@@ -77,7 +77,7 @@ def test_a_number_that_disagrees_is_asked_about(world, worker, right, stored):
     her = actions.add_person(name="沈桂英", place=world.door, birth_year=1944, **HOW)
     asked = worker.post(url(her, "number/"), {"number": SHEN})
     assert (asked.status_code, read_number(her)) == (422, None)
-    assert "身份证号里的出生日期是 1935-03-08，档案里是 1944。" in asked.text
+    assert "身份证号中的出生日期为 1935-03-08，档案中为 1944。" in asked.text
     assert "以身份证号为准，同时更正档案" in asked.text
     worker.post(url(her, "number/"), {"number": SHEN, "right": right})
     assert Person.objects.values_list("birth_date", "birth_year").get(pk=her.pk) == stored
@@ -87,13 +87,13 @@ def test_a_number_that_disagrees_is_asked_about(world, worker, right, stored):
 @pytest.mark.parametrize(
     ("typed", "why"),
     [
-        ("990101********0124", "被遮住了"),
-        ("990101193503080125", "校验位对不上"),
-        ("99010119350308012", "这里有 17 位"),
-        ("990101193503080000", "被表格当成了数字"),
-        ("990101350230012", "出生日期不存在"),
-        ("护照E1234567", "只有数字"),
-        (SHEN, "已经登记给沈桂英"),
+        ("990101********0124", "被遮盖"),
+        ("990101193503080125", "校验不通过"),
+        ("99010119350308012", "当前为 17 位"),
+        ("990101193503080000", "被表格软件当作数字"),
+        ("990101350230012", "出生日期无效"),
+        ("护照E1234567", "只能包含数字"),
+        (SHEN, "已登记在沈桂英"),
     ],
 )
 def test_a_wrong_number_is_refused_with_its_cause(roll, worker, typed, why):
@@ -110,13 +110,13 @@ def test_particulars_are_edited_and_a_day_against_the_number_is_asked_about(roll
     lu = roll["lu"]
     said = {"birth_date": "1947-01-02", "sex": "male", "ethnicity": "回族", "hukou_kind": "rural"}
     asked = worker.post(url(lu, "particulars/"), said)
-    assert (asked.status_code, "仍按这里填的保存" in asked.text) == (422, True)
+    assert (asked.status_code, "仍按所填内容保存" in asked.text) == (422, True)
     assert worker.post(url(lu, "particulars/"), said | {"despite_number": "on"}).status_code == 302
     lu.refresh_from_db()
     assert (lu.birth_year, lu.relation, lu.ethnicity, lu.hukou_area) == (1947, "", "回族", "rural")
     assert worker.post(url(lu, "particulars/"), said | {"based_on": "an older one"}).status_code == 422
-    assert "不能写身份证号" in worker.post(url(lu, "particulars/"), said | {"hukou_address": f"六组{SHEN}"}).text
-    assert "不能在今天以后" in worker.post(url(lu, "particulars/"), said | {"birth_date": "2140-01-01"}).text
+    assert "不能填写身份证号" in worker.post(url(lu, "particulars/"), said | {"hukou_address": f"六组{SHEN}"}).text
+    assert "不能晚于今天" in worker.post(url(lu, "particulars/"), said | {"birth_date": "2140-01-01"}).text
 
 
 def test_another_year_of_birth_drops_the_day_and_the_same_year_keeps_it(roll):
@@ -184,7 +184,7 @@ def test_her_copy_has_all_of_it_and_her_erasure_leaves_only_the_count_of_a_hando
         ("户口性质", "农业户口"),
         ("身份证号", "990101194301200620"),
         ("登记的情况", "残疾 · 二级"),
-        ("交给别的单位", "交给了区残联，用于核发补贴。内容：姓名"),
+        ("提供给其他单位", "交给了区残联，用于核发补贴。内容：姓名"),
     }
     erasure.erase_person(person=wu, **HOW)
     assert (read_number(wu), Mark.objects.filter(person=wu.pk).count()) == (None, 0)
@@ -209,8 +209,8 @@ def test_without_the_key_everything_else_opens_and_the_page_says_so(roll, world,
     worker = signed_in("gh-worker", "worker", world.gh)
     shen = roll["shen91"]
     page = worker.get(url(shen)).text
-    assert ("密钥不在了" in page, "低保" in page, "查看号码" in page) == (True, True, False)
-    assert "没有读得出来的身份证号" in worker.post(url(shen, "number/show/"), follow=True).text
+    assert ("加密密钥丢失" in page, "低保" in page, "查看号码" in page) == (True, True, False)
+    assert "没有可读取的身份证号" in worker.post(url(shen, "number/show/"), follow=True).text
     assert find_key_findings() == ["identity-key"]
     worker.post(url(shen, "number/"), {"number": SHEN})
     assert read_number(shen) == SHEN

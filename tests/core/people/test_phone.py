@@ -46,8 +46,8 @@ def test_numbers_as_people_write_them(text: str, kept: str) -> None:
         ("19440305", "出生"),
         ("1380000123", "10 位"),
         ("138000012345", "12 位"),
-        ("1.38E+10", "只写数字"),
-        ("没有", "只写数字"),
+        ("1.38E+10", "只能填写数字"),
+        ("没有", "只能填写数字"),
     ],
 )
 def test_what_is_no_single_number_is_asked_about(text: str, why: str) -> None:
@@ -96,10 +96,10 @@ def test_numbers_that_can_exist(text: str, kept: str) -> None:
     [
         *((text, "身份证号") for text in ("999999195103050113", "99999919510305011X", "999999510305011")),
         *(
-            (text, "没有.*这样的电话号码")
+            (text, "不是有效的电话号码")
             for text in ("12000001234", "0571-880012", "0571-880012345", "5-701", "5-2-701")
         ),
-        *((text, "没有.*这样的电话号码") for text in ("+852 9123", "+999 1234567", "400 800 123", "6222020200112233")),
+        *((text, "不是有效的电话号码") for text in ("+852 9123", "+999 1234567", "400 800 123", "6222020200112233")),
     ],
 )
 def test_numbers_that_no_network_has_are_refused(text: str, why: str) -> None:

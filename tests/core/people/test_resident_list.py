@@ -60,8 +60,8 @@ def test_who_turns_80_next_month_is_one_view(roll: Roll, worker: Client) -> None
     )
     page = worker.get(tab).text
     assert [row[0] for row in read_rows(page)] == ["顾秀珍"]
-    assert "另有 1 人资料不全" in page
-    (link,) = lxml.html.fromstring(page).xpath("//a[text()='看是哪些人']/@href")
+    assert "另有 1 人因资料不全" in page
+    (link,) = lxml.html.fromstring(page).xpath("//a[text()='查看名单']/@href")
     assert list_names(worker, link.removeprefix("?")) == ["陆阿根"]
 
 
@@ -100,14 +100,14 @@ def test_the_list_answers(worker: Client, query: str, names: list[str]) -> None:
 @pytest.mark.parametrize(
     ("query", "said"),
     [
-        ("age_from=90&age_to=80", "下限比上限还大"),
-        ("on=某天", "看不懂日期"),
+        ("age_from=90&age_to=80", "最小年龄不能大于最大年龄"),
+        ("on=某天", "无法识别日期"),
         ("on=9999-12-31", "的年份"),
-        ("mark.gone=yes", "已经不能用了"),
-        ("mark=gone", "没有这个选项"),
-        ("name=王", "没有这个选项"),
-        ("grid=%00", "没有这个选项"),
-        ("community=BG/HB/", "没有这个选项"),
+        ("mark.gone=yes", "已失效"),
+        ("mark=gone", "没有该选项"),
+        ("name=王", "没有该选项"),
+        ("grid=%00", "没有该选项"),
+        ("community=BG/HB/", "没有该选项"),
     ],
 )
 def test_a_question_that_is_not_understood_has_no_rows_and_no_file(worker: Client, query: str, said: str) -> None:

@@ -82,7 +82,7 @@ def test_a_ciphertext_copied_into_another_row_is_not_read(world, roll):
 
 def test_a_handover_is_kept_for_each_person_in_it(world, roll):
     said = {"purpose": "发高龄津贴", "columns": ["姓名", "身份证号"], "viewer": world.worker, "now": NOON}
-    with pytest.raises(Refusal, match="哪个单位"):
+    with pytest.raises(Refusal, match="接收单位"):
         log_data_handover([roll["lu"]], recipient=" ", **said)
     log_data_handover([roll["lu"], roll["wu"]], recipient="区民政局", **said)
     assert [describe_handover(row) for row in list_data_handovers(roll["wu"])] == [

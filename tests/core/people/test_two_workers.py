@@ -63,7 +63,7 @@ class Simulation:
         answer = form.send(**{field: changes[field]})
 
         is_conflict = opened[field] != self.truth[name][field]
-        assert ("同事刚把这一项改成了" in answer.text) == is_conflict
+        assert ("同事刚将此项改为" in answer.text) == is_conflict
         assert answer.status == (422 if is_conflict else 200)
         self.stale_saves += opened != self.truth[name]
         if is_conflict and self.chance.random() < 0.5:

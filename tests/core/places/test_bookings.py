@@ -41,7 +41,7 @@ def test_a_second_meeting_is_told_who_has_the_room_and_what_is_free() -> None:
     call(world, meeting(world, "停车"), "桂花 活动室", hours=3)
     call(world, meeting(world, "养狗"), "小屋", hours=4)
     second = meeting(world, "电梯")
-    with pytest.raises(Refusal, match=r"19:00 到 22:00 已经有安排：会议“停车”。这个时候还空着的：隔壁茶室、远处礼堂。"):
+    with pytest.raises(Refusal, match=r"19:00 至 22:00 已有安排：会议“停车”。该时段空闲的场地：隔壁茶室、远处礼堂。"):
         call(world, second, "桂花活动室", EVENING + 2 * HOUR)
     call(world, second, "桂花活动室", EVENING + 3 * HOUR)
 
@@ -73,7 +73,7 @@ def test_of_a_series_only_the_times_that_collide_are_named() -> None:
     call(world, meeting(world, "停车"), hall.name)
     series = [Booking(hall.pk, EVENING + timedelta(days=day), EVENING + timedelta(days=day) + HOUR) for day in (0, 7)]
     assert list(bookings.find_booking_conflicts(series)) == series[:1]
-    with pytest.raises(Refusal, match="请换个时间或者地方"):
+    with pytest.raises(Refusal, match="请更换时间或地点"):
         bookings.require_rooms_free(series, seats=30)
 
 

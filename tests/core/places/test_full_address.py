@@ -34,4 +34,4 @@ def test_what_she_reads_about_herself_says_it_so() -> None:
     town = build()
     wang = add_person(name="王桂芳", place=town.door, by=town.worker, now=NOW)
     said = {row.what: row.text for part in personal_data.collect_personal_data(wang) for row in part.rows}
-    assert said["住在"] == "桂花新村社区 3幢201"
+    assert said["住址"] == "桂花新村社区 3幢201"

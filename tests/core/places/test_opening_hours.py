@@ -80,7 +80,7 @@ def test_a_rule_for_the_same_days_or_the_afternoon_adds(written: str, kept: str)
 
 @pytest.mark.parametrize("written", ["工作日 9点半到5点", "8点-8点", "8点半-11点半，1点-5点", "晚上8点到2点"])
 def test_a_time_of_two_meanings_is_asked_about(written: str) -> None:
-    with pytest.raises(Refusal, match="分不清是上午还是下午"):
+    with pytest.raises(Refusal, match="是上午还是下午"):
         read(written)
 
 
@@ -203,7 +203,7 @@ def test_halves_of_the_day_pauses_and_evenings(written: str, kept: str) -> None:
     ],
 )
 def test_hours_that_may_be_at_night_or_in_the_afternoon_are_asked_about(written: str) -> None:
-    with pytest.raises(Refusal, match="分不清是上午还是下午"):
+    with pytest.raises(Refusal, match="是上午还是下午"):
         read(written)
 
 
@@ -215,7 +215,7 @@ def test_hours_that_may_be_at_night_or_in_the_afternoon_are_asked_about(written:
     ],
 )
 def test_hours_that_can_be_read_in_two_ways_are_refused(written: str) -> None:
-    with pytest.raises(Refusal, match="看不懂"):
+    with pytest.raises(Refusal, match="无法识别"):
         read(written)
 
 

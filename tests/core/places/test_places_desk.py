@@ -44,7 +44,7 @@ def test_naming_and_putting_on_the_map(town, secretary):
     ("wrong", "words"),
     [
         ({"name": ""}, "名称"), ({"name": "长" * 500}, "80"), ({"lat": "北"}, "经纬度"), ({"lat": "91"}, "范围"),
-        ({"lon": ""}, "一起写"), ({"shape": "{"}, "GeoJSON"),
+        ({"lon": ""}, "须同时填写"), ({"shape": "{"}, "GeoJSON"),
     ],
 )  # fmt: skip
 def test_what_is_wrong_is_said_and_nothing_is_half_done(town, secretary, wrong, words):

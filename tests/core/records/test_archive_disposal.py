@@ -50,7 +50,7 @@ def test_archives_go_when_two_people_agreed(world: World) -> None:
     assert "灯坏了" in texts()
     row = archive_disposal.create_disposal_list(kept=WORDS, reason="看过，没有价值", by=world.clerk, now=DUE)
     assert archive_disposal.list_disposal_labels(row) == [number]
-    with pytest.raises(Refusal, match="不能自己批准"):
+    with pytest.raises(Refusal, match="不能自行审批"):
         archive_disposal.decide_disposal_list(row=row, agreed=True, by=world.clerk, now=DUE)
     night()
     assert "灯坏了" in texts()
@@ -75,7 +75,7 @@ def test_only_what_stands_on_the_list_goes(world: World) -> None:
 def test_a_list_sent_back_destroys_nothing_and_another_can_be_made(world: World) -> None:
     answered(world, "灯坏了")
     row = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
-    with pytest.raises(Refusal, match="在等着办"):
+    with pytest.raises(Refusal, match="已有待处理的销毁清单"):
         archive_disposal.create_disposal_list(kept=WORDS, reason="再看", by=world.clerk, now=DUE)
     archive_disposal.decide_disposal_list(row=row, agreed=False, by=replace(world.clerk, ref="login:other"), now=DUE)
     night()
@@ -84,7 +84,7 @@ def test_a_list_sent_back_destroys_nothing_and_another_can_be_made(world: World)
 
 
 def test_what_is_refused(world: World) -> None:
-    with pytest.raises(Refusal, match="没有到期的"):
+    with pytest.raises(Refusal, match="暂无到期记录"):
         archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
     with pytest.raises(Refusal, match="鉴定意见"):
         archive_disposal.create_disposal_list(kept=WORDS, reason=" ", by=world.clerk, now=DUE)
@@ -100,13 +100,13 @@ def test_the_pages_of_two_colleagues(world: World, monkeypatch: pytest.MonkeyPat
     number = answered(world, "灯坏了")
     monkeypatch.setattr("django.utils.timezone.now", lambda: DUE)
     first, second = (signed_in(name, "office", world.street) for name in ("office-1", "gh-colleague"))
-    assert "了结了的事里的原话" in first.get("/desk/archives/").content.decode()
+    assert "已结案事项的原话" in first.get("/desk/archives/").content.decode()
     assert number in first.get("/desk/archives/voice.words/").content.decode()
     page = first.post("/desk/archives/voice.words/", {"reason": "看过"})["Location"]
-    assert "要另一位同事来定" in first.get(page).content.decode()
+    assert "须由另一位同事审批" in first.get(page).content.decode()
     second.post(page, {"agree": "1"})
     assert Appraisal.objects.get().agreed
-    assert "今夜销毁" in first.get(page).content.decode()
+    assert "今晚销毁" in first.get(page).content.decode()
 
 
 @pytest.mark.parametrize("spared", [{"灯坏了"}, {"灯坏了", "门坏了"}])

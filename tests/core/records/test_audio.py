@@ -47,16 +47,16 @@ def test_what_is_too_long_silent_or_no_sound_is_named(tools: str) -> None:
         (wav(60), ""),
         (amr(60), ""),
         (wav(loud=300), ""),
-        (wav(61), "录音太长了"),
-        (amr(61), "录音太长了"),
-        (wav(loud=0), "录音里没有声音"),
-        (wav(loud=50, offset=3000), "录音里没有声音"),
-        (b"", "这个文件不是录音"),
-        (photo(), "这个文件不是录音"),
-        (wav()[:30], "这个文件不是录音"),
-        (b"\x1aE\xdf\xa3" + bytes(99), "这个文件不是录音"),
-        (b"#EXTM3U\nother.wav\n", "这个文件不是录音"),
-        (wav() + bytes(12 * 2**20), "文件太大了"),
+        (wav(61), "最长 60 秒"),
+        (amr(61), "最长 60 秒"),
+        (wav(loud=0), "录音没有声音"),
+        (wav(loud=50, offset=3000), "录音没有声音"),
+        (b"", "文件不是录音"),
+        (photo(), "文件不是录音"),
+        (wav()[:30], "文件不是录音"),
+        (b"\x1aE\xdf\xa3" + bytes(99), "文件不是录音"),
+        (b"#EXTM3U\nother.wav\n", "文件不是录音"),
+        (wav() + bytes(12 * 2**20), "文件过大"),
     ]
     assert [find_refusal(data) for data, _said in cases] == [said for _data, said in cases]
 
@@ -88,11 +88,11 @@ def test_each_format_is_measured_and_converted(name: str, tmp_path: Path, monkey
 @pytest.mark.full
 @pytest.mark.once
 def test_compressed_silence_and_a_film_without_sound(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    assert find_refusal(encode(tmp_path, "anullsrc=d=2", FORMATS["chrome"][0])) == "录音里没有声音"
+    assert find_refusal(encode(tmp_path, "anullsrc=d=2", FORMATS["chrome"][0])) == "录音没有声音"
     film = encode(tmp_path, "color=s=32x32:d=1", "-f mp4")
-    assert find_refusal(film) == "这个文件不是录音"
+    assert find_refusal(film) == "文件不是录音"
     monkeypatch.setenv("PATH", "")
-    assert find_refusal(film) == "这个文件不是录音"
+    assert find_refusal(film) == "文件不是录音"
 
 
 @pytest.mark.parametrize(

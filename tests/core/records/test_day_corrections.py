@@ -96,10 +96,10 @@ def test_the_court_deadline_follows_the_signing_both_ways(world: World) -> None:
 @pytest.mark.parametrize(
     ("day", "words"),
     [
-        (date(2026, 3, 2), "对不上"),
+        (date(2026, 3, 2), "与其他记录冲突"),
         (date(2026, 3, 9), "不能晚于"),
         (date(226, 3, 5), "年份"),
-        (date(2026, 3, 5), "没有改"),
+        (date(2026, 3, 5), "没有变化"),
     ],
 )
 def test_a_day_that_cannot_be_is_refused_and_leaves_nothing(world: World, day: date, words: str) -> None:
@@ -122,7 +122,7 @@ def test_the_page_offers_the_form_shows_both_values_and_notices_a_colleague(worl
     assert browser.post(url, sent | {"agreement_signed_0": "2026-03-06"}).status_code == 422
     with pytest.raises(Changed):
         correct_record_dates(row=case, days={"due_on": TODAY}, by=world.worker, now=timezone.now())
-    assert "更正了日期" in Client().get("/register/").text
+    assert "已更正日期" in Client().get("/register/").text
 
 
 def test_objections_to_a_list_run_from_the_day_it_really_hung(world: World) -> None:
@@ -163,7 +163,7 @@ def test_a_loan_noted_on_paper_is_due_from_the_day_it_went_out(world: World) -> 
     assert loan.due_on == due - 7 * DAY
     lending.return_copy(copy=copy, station=station, **how)
     second = lending.lend_copy(copy=copy, person=world.li, station=station, by=world.worker, now=later(days=8)).loan
-    with pytest.raises(Refusal, match="借给了别人"):
+    with pytest.raises(Refusal, match="借给他人"):
         correct(second, world.worker, out_at=later(days=5))
     correct(loan, world.worker, closed_at=later(days=4))
     correct(second, world.worker, out_at=later(days=5))

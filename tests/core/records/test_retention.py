@@ -303,14 +303,14 @@ def test_trying_a_number_tells_and_changes_nothing(town):
     Once.objects.create(key="k", at=timezone.now() - timedelta(days=20))
     steward = client("steward", town.street)
     where = "/desk/retention/records.once/"
-    assert "今夜没有要删的" in steward.get(where).content.decode()
+    assert "暂无到期数据" in steward.get(where).content.decode()
     form = {"days": "10", "starts_on": to_local_date(timezone.now()).isoformat(), "source": "街道办公会"}
     tried = steward.post(where, {**form, "try": "1"})
     assert tried.status_code == 200
-    assert "今夜会删 1 样" in tried.content.decode()
+    assert "今晚将删除 1 项" in tried.content.decode()
     assert not RetentionRule.objects.exists()
     assert steward.post(where, form).status_code == 302
-    assert "今夜会删 1 样" in steward.get(where).content.decode()
+    assert "今晚将删除 1 项" in steward.get(where).content.decode()
     assert RetentionRule.objects.get().source == "街道办公会"
     low = steward.post("/desk/retention/access.looks/", form)
     assert low.status_code == 422

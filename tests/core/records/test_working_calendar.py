@@ -133,7 +133,7 @@ def test_the_page_names_the_missing_year_and_takes_a_file_in_the_encoding_of_exc
     year = timezone.localdate().year + 1
     CalendarDay.objects.filter(year=year).delete()
     page = office.get("/desk/calendar/").content.decode()
-    assert f"{year} 年的放假安排还没有录" in page
+    assert f"{year} 年的放假安排尚未录入" in page
     from django.core.files.uploadedfile import SimpleUploadedFile  # noqa: PLC0415
 
     file = SimpleUploadedFile("days.csv", f"{year}-01-01,放假,元旦\n".encode("gb18030"))

@@ -178,7 +178,7 @@ def test_a_worker_hides_a_note_and_its_photo_from_the_record(world: World) -> No
 
     takedown = Takedown.objects.get()
     public = read_matter_page(number)
-    assert [words in public for words in (PHONE, "已上门", str(picture.uuid), "办完了")] == [False, False, False, True]
+    assert [words in public for words in (PHONE, "已上门", str(picture.uuid), "已办好")] == [False, False, False, True]
     assert "桂花新村社区隐去了部分文字和照片：涉及个人信息。" in public
     assert f"桂花新村社区隐去了 {number} 的部分文字和照片：涉及个人信息" in Client().get("/register/").text
     assert Client().get(f"/photo/{picture.uuid}/").status_code == 404
@@ -220,7 +220,7 @@ def test_a_corrected_title_is_not_shown_in_the_history(world: World) -> None:
 
     for address in (f"/t/{number}/", f"/t/{number}/large/", f"/api/v1/matters/{number}"):
         text = Client().get(address).text
-        assert ("某某" in text, "改写了标题和说明" in text) == (False, True)
+        assert ("某某" in text, "已修改标题和说明" in text) == (False, True)
     messages = str(list(Notification.objects.values_list("text", "short")))
     assert ("某某" in messages, "夜间麻将声扰民" in messages) == (False, True)
     assert "四楼的甲某某举报" in signed_in("gh-worker", "worker", world.gh).get(f"/desk/takedown/{number}/").text
@@ -240,9 +240,9 @@ def test_a_full_title_still_fits_its_column(world: World) -> None:
 @pytest.mark.parametrize(
     ("words", "reason"),
     [
-        ("菊", "至少写两个字"),
-        ("12月3日前", "日期、数目"),
-        ("12", "日期、数目"),
+        ("菊", "至少输入两个字"),
+        ("12月3日前", "日期、数量"),
+        ("12", "日期、数量"),
         ("解决了", "没有“解决了”"),
         ("桂花新村物业", "没有“桂花"),
     ],
@@ -267,7 +267,7 @@ def test_a_decision_cannot_be_hidden_as_a_whole(world: World) -> None:
     hide(world, story.resolution, "消防通道一律")
     with pytest.raises(Refusal, match="不能整段隐去"):
         hide(world, story.resolution, "不停车", "划出")
-    with pytest.raises(Refusal, match="日期、数目或结论"):
+    with pytest.raises(Refusal, match="日期、数量或结论"):
         hide(world, story.resolution, "四十")
 
 
@@ -275,7 +275,7 @@ def test_a_community_leaves_abuse_in_words_about_its_own_work_to_the_office(worl
     number = open_named_matter(world, asks_unit=False)
     secretary = _viewer("gh-secretary", "secretary", world.gh, None)
 
-    with pytest.raises(Refusal, match="请街道办来隐去"):
+    with pytest.raises(Refusal, match="请由街道办处理"):
         hide(world, number, "混蛋", ground=Ground.ABUSE, by=secretary)
     hide(world, number, "混蛋", ground=Ground.ABUSE, by=world.clerk)
 
@@ -349,13 +349,13 @@ def test_an_erasure_makes_a_task_that_ends_on_the_page(world: World, erased: str
         erase_person(person=world.wang, by=world.clerk, now=now)
 
     assert not Sealed.objects.filter(text__contains="混蛋").exists()
-    with pytest.raises(Refusal, match="不能恢复"):
+    with pytest.raises(Refusal, match="无法恢复"):
         restore(world, takedown)
     assert list_findings() == []
     assert tasks.list_open_tasks(world.stranger, now=now, only="takedown.review") == []
     (task,) = tasks.list_open_tasks(world.worker, now=now, only="takedown.review")
     worker = signed_in("gh-worker", "worker", world.gh)
-    assert "核查完了" in worker.get(task.url).text
+    assert "核查完毕" in worker.get(task.url).text
     worker.post(task.url, {"do": "reviewed"})
     assert tasks.list_open_tasks(world.worker, now=now, only="takedown.review") == []
 

@@ -83,7 +83,7 @@ def test_whom_to_turn_to_stays_on_one_page_under_the_mark_of_a_community_too(sen
     mark = '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 48 48"><rect width="48" height="48"/></svg>'
     look = Look(main="#704000", tint="#f4ead9", gold="#f0c674", mark=mark, reversed=mark)
     hours = ["000-0000-0102", "周一到周五 8:30-17:00"]
-    people = [Face("桂明月", "社工", hours), Face("纪文竹", "网格员", hours), Face("贺敏", "来帮您的人", hours[:1])]
+    people = [Face("桂明月", "社工", hours), Face("纪文竹", "网格员", hours), Face("贺敏", "您的帮扶人", hours[:1])]
     said = Paragraph("来帮忙的人。" * sentences)
     blocks = [Faces(people), Facts([("社区值班", "000-0000-0102")], large=True), said]
     assert sheet("poster", sample_documents.poster(title="有事找谁", blocks=blocks), look=look).pages == 1
@@ -247,7 +247,7 @@ def test_what_would_not_fit_is_refused(refused):
 @pytest.mark.parametrize(
     ("name", "piece", "english", "chinese"),
     [
-        ("poster", sample_documents.poster, "Reportsandquestions:call", "有话要说"),
+        ("poster", sample_documents.poster, "Requestsandenquiries:call", "咨询或反映问题"),
         ("record", sample_documents.record, ",phone", "电话"),
     ],
 )

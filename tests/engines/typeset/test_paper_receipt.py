@@ -1,4 +1,4 @@
-"""民声回执: public above the fold, secret below it."""
+"""登记回执: public above the fold, secret below it."""
 
 from datetime import date
 
@@ -77,7 +77,7 @@ def test_the_promise_is_in_plain_words():
     assert "12月3日" in text
     assert "星期四" in text
     assert "前答复您" in text
-    assert "2026年11月20日听到，11月24日登记" in text
+    assert "2026年11月20日收到，11月24日登记" in text
 
 
 def test_a_promise_in_the_next_year_names_the_year():
@@ -85,7 +85,7 @@ def test_a_promise_in_the_next_year_names_the_year():
 
 
 def test_heard_and_recorded_on_one_day_is_said_once():
-    assert "2026年11月24日听到并登记" in text_of(sheet("slip", slip(heard=DAY)).pdf)
+    assert "2026年11月24日收到并登记" in text_of(sheet("slip", slip(heard=DAY)).pdf)
 
 
 def test_a_replacement_says_so():
@@ -136,7 +136,7 @@ def test_english_is_added_to_a_slip_and_moves_nothing_over_the_fold(paper, chang
     printed = slip(paper=paper, english=True, **changes)
     drawn = text_of(sheet("slip", printed).pdf)
     assert "3Dec2026" in drawn.replace(" ", "")
-    assert "查询码（只给您自己）" in drawn
-    assert "only for you" not in text_of(sheet("slip", slip(paper=paper, **changes)).pdf)
+    assert "查询码（请保密）" in drawn
+    assert "keep private" not in text_of(sheet("slip", slip(paper=paper, **changes)).pdf)
     found = {mark["name"]: mark["y"] for mark in marks("slip", printed)}
     assert found["number"] < found["public-end"] <= found["band"] < found["fold"] < found["secret"]

@@ -87,8 +87,8 @@ def test_large_print_lines_of_a_list_are_no_steps():
 def test_large_print_says_in_words_how_far_each_step_is():
     text = read("large_print", sample_documents.large_print())
     assert "登记了已办，11月20日" in text
-    assert "正在换灯现在" in text
-    assert "请您评一评以后" in text
+    assert "正在换灯当前" in text
+    assert "请您评一评后续" in text
 
 
 @pytest.mark.parametrize(
@@ -215,8 +215,8 @@ def test_form_numbers_its_fields_and_says_where_it_goes():
     text = read("form", sample_documents.form())
     assert "1您说的事" in text
     assert "4画个图" in text
-    assert "可以选几个" in text
-    assert "填好以后：投进居委会一楼的意见箱。" in text
+    assert "可多选" in text
+    assert "填好后：投进居委会一楼的意见箱。" in text
     assert text.count("F-7QK4") == 2
 
 
@@ -240,14 +240,14 @@ def test_form_refuses(fields):
 def test_form_runs_over_pages_with_its_foot_on_each():
     printed = sheet("form", sample_documents.form(fields=[Blank(f"第{n}问", 3) for n in range(20)]))
     assert printed.pages > 2
-    assert text_of(printed.pdf).count("填好以后") == printed.pages
+    assert text_of(printed.pdf).count("填好后") == printed.pages
 
 
 @pytest.mark.parametrize(
     ("name", "piece", "english", "chinese"),
     [
         ("large_print", sample_documents.large_print, "ReferencenumberGH-2026", "编号"),
-        ("form", sample_documents.form, "Handthisinat:", "填好以后"),
+        ("form", sample_documents.form, "Handthisinat:", "填好后"),
         ("card", sample_documents.card, "Found?Pleasereturnit", "捡到请交社区"),
         ("letter", sample_documents.letter, "From:", "寄"),
         ("list", sample_documents.list_sheet, ",phone", "序号"),

@@ -23,7 +23,7 @@ def test_the_index_names_the_pages_on_which_notes_of_a_place_stand():
     notes = [note(f"第{n}条。" + "很长的一段话，" * 60, days=n, place=f"{n % 3 + 9} 幢 101") for n in range(12)]
     printed = sheet("volume", sample_documents.volume(notes=notes))
     text = re.sub(r"\s", "", text_of(printed.pdf))
-    index = text[text.rindex("按地点查") :]
+    index = text[text.rindex("地点索引") :]
     starts = dict.fromkeys(range(12), 0)
     # The title page has no folio, so the first piece holds it and page 2, the next one page 3, and so on.
     for page, words in enumerate(pages_of(printed.pdf), start=2):
@@ -41,7 +41,7 @@ def test_the_index_names_the_pages_on_which_notes_of_a_place_stand():
 def test_what_was_added_stands_under_its_note_with_its_margin_beside():
     one = note("灯不亮", margin=["限期督办 物业"], later=[("补记 12月1日", "修好了")])
     text = re.sub(r"\s", "", text_of(sheet("volume", sample_documents.volume(notes=[one, note("水管", days=1)])).pdf))
-    order = ["限期督办物业", "灯不亮", "补记12月1日", "修好了", "水管", "按地点查"]
+    order = ["限期督办物业", "灯不亮", "补记12月1日", "修好了", "水管", "地点索引"]
     assert [text.index(part) for part in order] == sorted(text.index(part) for part in order)
 
 

@@ -37,12 +37,12 @@ def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = Tru
     given = list(list_data_handovers(person).filter(made_at__gte=now - PRINTED_PERIOD)[:MOST]) if complete else []
     if given:
         said = (f"{to_local_date(row.made_at)} {describe_handover(row)}" for row in given)
-        blocks += [typeset.Heading(_("交给过哪些单位")), *map(typeset.Paragraph, said)]
+        blocks += [typeset.Heading(_("向其他单位提供的记录")), *map(typeset.Paragraph, said)]
     for day, looks in groupby(rows, key=lambda row: to_local_date(row.at)):
         lines = dict.fromkeys(
-            _("%(who)s看了%(field)s，为了%(purpose)s")
+            _("%(who)s查看了%(field)s，用途：%(purpose)s")
             % {
-                "who": named.get(row.viewer, _("已经删掉的登录")),
+                "who": named.get(row.viewer, _("已删除的账号")),
                 "field": told.get(row.field, row.field),
                 "purpose": _(row.purpose),
             }
@@ -53,13 +53,18 @@ def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = Tru
             *map(typeset.Paragraph, lines),
         ]
     if not complete:
-        blocks.insert(0, typeset.Paragraph(_("有关身份证号、登记的情况和对外提供的记录不在这一份里，请社工另外打印。")))
+        blocks.insert(
+            0,
+            typeset.Paragraph(
+                _("本记录不含身份证号、登记情况的查阅记录和对外提供记录。如有需要，请联系社工另行打印。")
+            ),
+        )
     if not blocks:
-        blocks = [typeset.Paragraph(_("半年里没有人看过您的资料。"))]
+        blocks = [typeset.Paragraph(_("近半年没有人查看过您的资料。"))]
     home = find_community_of_path(person.place_path)
     whole = find_subdistrict()
     piece = typeset.LargePrint(
-        title=_("谁看过%(name)s的资料") % {"name": person.name},
+        title=_("%(name)s的资料查阅记录") % {"name": person.name},
         blocks=blocks[:MOST],
         community=home.title if home else _("社区"),
         phone=choose_duty_phone(home, whole),

@@ -52,12 +52,12 @@ def build_data_copy_document(person: Person, parts: Sequence[DataCopySection], *
         day=today,
         columns=[
             typeset.Column(_("日期"), 4),
-            typeset.Column(_("是什么"), 5),
+            typeset.Column(_("项目"), 5),
             typeset.Column(_("内容"), 11),
-            typeset.Column(_("在哪里"), 6),
+            typeset.Column(_("出处"), 6),
         ],
         rows=rows,
-        intro=[_("这是系统里记着的关于您的全部资料。哪里不对，可以要求改正；不想再留，可以要求删除。")],
+        intro=[_("以下是系统保存的您的全部资料。您可以申请更正或删除。")],
         english=is_english_active(),
     )
 
@@ -86,33 +86,31 @@ def build_data_request_answer_letter(
 
 
 def _list_refusal_paragraphs(row: DataRequest, phone: str) -> Iterator[str]:
-    yield _("您在 %(day)s 申请“%(kind)s”，这一次没有同意。理由是：") % {
+    yield _("您于 %(day)s 提交的“%(kind)s”申请未获同意，理由如下：") % {
         "day": _format_date(row.asked_at),
         "kind": row.get_kind_display(),
     }
     yield row.reason.text if row.reason else ""
-    yield _("您不认可这个理由，可以打电话 %(phone)s 再问，也可以向街道办事处或者网信部门投诉，还可以向法院起诉。") % {
-        "phone": phone
-    }
+    yield _("如有异议，您可以拨打 %(phone)s 咨询，也可以向街道办事处或网信部门投诉，或向法院起诉。") % {"phone": phone}
 
 
 def _list_completed_request_paragraphs(row: DataRequest, result: Sequence[ErasureSummary]) -> Iterator[str]:
-    yield _("您在 %(asked)s 申请“%(kind)s”，%(answered)s 办好了。") % {
+    yield _("您于 %(asked)s 提交的“%(kind)s”申请，已于 %(answered)s 办理完毕。") % {
         "asked": _format_date(row.asked_at),
         "kind": row.get_kind_display(),
         "answered": _format_date(row.answered_at),
     }
     wrong = Correction.from_request(row)
     if wrong:
-        yield _("改的是：%(field)s。") % {"field": dict(FIELDS).get(wrong.field, "")}
+        yield _("已更正：%(field)s。") % {"field": dict(FIELDS).get(wrong.field, "")}
     for title, gone, _kept in result:
         if gone:
-            yield _("%(part)s：删掉了 %(n)s 样。") % {"part": title, "n": gone}
+            yield _("%(part)s：已删除 %(n)s 项。") % {"part": title, "n": gone}
     for title, _gone, kept in result:
         for number, why in kept:
-            yield _("%(part)s：留下 %(n)s 样，因为：%(why)s") % {"part": title, "n": number, "why": why}
+            yield _("%(part)s：保留 %(n)s 项，原因：%(why)s") % {"part": title, "n": number, "why": why}
     if result:
-        yield _("备份里的那一份过几个星期到期清掉；万一要用旧备份恢复，会照这份申请再删一遍。")
+        yield _("备份中的资料将在几周内到期清除。如使用旧备份恢复系统，我们会按本申请再次删除。")
 
 
 def build_data_copy_json_response(

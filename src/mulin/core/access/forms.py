@@ -34,10 +34,10 @@ class ResidentLinkForm(forms.Form):
     """The form that links a staff login to a resident record."""
 
     resident = forms.CharField(
-        label=_("是哪一位居民"),
+        label=_("关联的居民"),
         max_length=120,
         required=False,
-        help_text=_("姓名和门牌；不住在这里的，空着"),
+        help_text=_("填写姓名和门牌；不在本辖区居住的可不填"),
     )
 
 
@@ -68,13 +68,13 @@ class NewPasswordForm(forms.Form):
 
     password = forms.CharField(
         label=_("新密码"),
-        help_text=_("至少十个字。一句只有您知道的话，比乱码好记，也更安全。"),
+        help_text=_("至少 10 个字符，建议使用一句只有您知道的话。"),
         max_length=512,
         strip=False,
         widget=forms.PasswordInput(attrs={"autocomplete": "new-password"}),
     )
     again = forms.CharField(
-        label=_("再写一遍"),
+        label=_("确认新密码"),
         max_length=512,
         strip=False,
         widget=forms.PasswordInput(attrs={"autocomplete": "new-password"}),
@@ -84,7 +84,7 @@ class NewPasswordForm(forms.Form):
         """Check that the two passwords are the same."""
         again: str = self.cleaned_data["again"]
         if again != self.cleaned_data.get("password"):
-            raise forms.ValidationError(_("两遍写的不一样。"))
+            raise forms.ValidationError(_("两次输入的密码不一致。"))
         return again
 
 
@@ -92,7 +92,7 @@ class ChangePasswordForm(NewPasswordForm):
     """The form for changing a password, which asks for the current one first."""
 
     old = forms.CharField(
-        label=_("现在的密码"),
+        label=_("当前密码"),
         max_length=512,
         strip=False,
         widget=forms.PasswordInput(attrs={"autocomplete": "current-password"}),
@@ -114,8 +114,8 @@ class SecondFactorCodeForm(CodeForm):
     """The form for the second step of signing in."""
 
     remember = forms.BooleanField(
-        label=format_lazy(_("记住这台电脑，{days} 天内只输密码"), days=remembered_computers.LIFETIME.days),
-        help_text=_("只在办公室的电脑上勾选。可以在“我的账号”里取消。"),
+        label=format_lazy(_("记住这台电脑，{days} 天内免输验证码"), days=remembered_computers.LIFETIME.days),
+        help_text=_("请仅在办公电脑上勾选，可在“我的账号”中取消。"),
         required=False,
     )
 
@@ -124,7 +124,7 @@ class CurrentPasswordForm(forms.Form):
     """The form that asks a signed-in user for her password once more."""
 
     password = forms.CharField(
-        label=_("现在的密码"),
+        label=_("当前密码"),
         strip=False,
         max_length=512,
         widget=forms.PasswordInput(attrs={"autocomplete": "current-password"}),
@@ -136,7 +136,7 @@ class CardSignInForm(NextUrlForm):
 
     number = forms.CharField(
         label=_("卡号"),
-        help_text=_("印在卡上的八个字，大小写都行。"),
+        help_text=_("卡上的 8 位字母或数字，不区分大小写。"),
         max_length=20,
         widget=forms.TextInput(attrs={"autocomplete": "off", "autocapitalize": "characters", "spellcheck": "false"}),
     )
@@ -157,8 +157,8 @@ class IssueCardForm(IdempotentForm):
     """The form that issues a neighbour card, with an optional PIN chosen by the resident."""
 
     pin = forms.CharField(
-        label=_("本人自己选的六位密码"),
-        help_text=_("可以空着，由电脑抽一个。不要用生日、连号。"),
+        label=_("六位密码（本人自选）"),
+        help_text=_("不填则随机生成。请勿使用生日或连续数字。"),
         required=False,
         max_length=20,
         widget=_build_digits_input(),
@@ -169,7 +169,7 @@ class _LoginForm(IdempotentForm):
     display_name = forms.CharField(label=_("姓名"), max_length=120)
     username = forms.CharField(
         label=_("登录名"),
-        help_text=_("2 到 40 个字母、数字或汉字。"),
+        help_text=_("2 至 40 个字母、数字或汉字。"),
         max_length=60,
         widget=forms.TextInput(attrs={"autocomplete": "off", "autocapitalize": "none", "spellcheck": "false"}),
     )
@@ -197,7 +197,7 @@ class StaffLoginForm(_RoleAtPlaceMixin, _LoginForm):
     """The form that creates a staff login with a place and a role."""
 
     place = forms.ModelChoiceField(
-        label=_("在哪里工作"), queryset=Place.objects.none(), to_field_name="uuid", empty_label=_("请选一个")
+        label=_("所属单位"), queryset=Place.objects.none(), to_field_name="uuid", empty_label=_("请选择")
     )
     role = forms.ChoiceField(label=_("角色"), choices=[(role.code, role.name) for role in ROLES.values()])
     field_order = ["display_name", "username", "place", "role"]
@@ -207,8 +207,8 @@ class ApiKeyForm(IdempotentForm):
     """The form that creates an API key for a program."""
 
     name = forms.CharField(
-        label=_("哪个单位的哪个程序"),
-        help_text=_("写单位和程序的名字，不写人名。它递来的每一条，台账里都写着这个名字。"),
+        label=_("单位和系统名称"),
+        help_text=_("请勿填写人名。该系统提交的诉求在公开台账中均显示此名称。"),
         max_length=80,
     )
     scope = forms.ChoiceField(label=_("权限"), choices=ApiKey.STAFF_SCOPES, initial=ApiKey.Scope.POST)
@@ -219,7 +219,7 @@ class UnitLoginForm(_LoginForm):
     """The form that creates a login for a member of a unit."""
 
     group = forms.ModelChoiceField(
-        label=_("单位"), queryset=Group.objects.none(), to_field_name="uuid", empty_label=_("请选一个")
+        label=_("单位"), queryset=Group.objects.none(), to_field_name="uuid", empty_label=_("请选择")
     )
     field_order = ["display_name", "username", "group"]
 
@@ -233,22 +233,22 @@ class RoleGrantForm(_RoleAtPlaceMixin, IdempotentForm):
 
     role = forms.ChoiceField(label=_("角色"), choices=[(role.code, role.name) for role in ROLES.values()])
     place = forms.ModelChoiceField(
-        label=_("管哪里"), queryset=Place.objects.none(), to_field_name="uuid", empty_label=_("请选一个")
+        label=_("管理范围"), queryset=Place.objects.none(), to_field_name="uuid", empty_label=_("请选择")
     )
-    ends_on = DayField(label=_("到哪一天为止"), required=False)
+    ends_on = DayField(label=_("结束日期"), required=False)
 
 
 class AbsenceForm(forms.Form):
     """The form that says who is away on which days, and who stands in; it asks for no reason."""
 
     login = forms.ModelChoiceField(
-        label=_("请假人"), queryset=Login.objects.none(), to_field_name="uuid", empty_label=_("请选一个")
+        label=_("请假人"), queryset=Login.objects.none(), to_field_name="uuid", empty_label=_("请选择")
     )
     stand_in = forms.ModelChoiceField(
-        label=_("代岗人"), queryset=Login.objects.none(), to_field_name="uuid", empty_label=_("请选一个")
+        label=_("代岗人"), queryset=Login.objects.none(), to_field_name="uuid", empty_label=_("请选择")
     )
-    starts_on = DayField(label=_("从哪天起"))
-    ends_on = DayField(label=_("到哪一天为止"))
+    starts_on = DayField(label=_("开始日期"))
+    ends_on = DayField(label=_("结束日期"))
 
     def __init__(self, *args: Any, staff: QuerySet[Login], stand_ins: QuerySet[Login], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -265,13 +265,13 @@ class StandInForm(forms.Form):
     """The form that names a stand-in for one of a worker's roles, with the dates."""
 
     grant = forms.ModelChoiceField(
-        label=_("哪一项职权"), queryset=RoleGrant.objects.none(), to_field_name="uuid", empty_label=None
+        label=_("角色"), queryset=RoleGrant.objects.none(), to_field_name="uuid", empty_label=None
     )
     login = forms.ModelChoiceField(
-        label=_("请谁代"), queryset=Login.objects.none(), to_field_name="uuid", empty_label=_("请选一个")
+        label=_("代岗人"), queryset=Login.objects.none(), to_field_name="uuid", empty_label=_("请选择")
     )
-    starts_on = DayField(label=_("从哪天起"))
-    ends_on = DayField(label=_("到哪一天为止"))
+    starts_on = DayField(label=_("开始日期"))
+    ends_on = DayField(label=_("结束日期"))
 
     def __init__(self, *args: Any, grants: QuerySet[RoleGrant], colleagues: QuerySet[Login], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

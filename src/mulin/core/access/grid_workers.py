@@ -74,7 +74,7 @@ def register_tasks() -> None:
     tasks.register(
         tasks.TaskType(
             name="grids.worker",
-            title=_("另定网格员"),
+            title=_("指定新网格员"),
             verb=MANAGE,
             rows=_list_grids_whose_worker_left,
             day="today",

@@ -283,7 +283,7 @@ class ApiKey(models.Model):
 
     STAFF_SCOPES = (
         (Scope.POST.value, _("提交诉求")),
-        (Scope.TEST.value, _("只做测试，不保存数据")),
+        (Scope.TEST.value, _("仅测试，不保存数据")),
         (Scope.DISTRICT.value, _("供区里读取统计数字")),
     )
 

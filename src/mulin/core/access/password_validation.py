@@ -99,8 +99,8 @@ class PredictablePasswordValidator:
             Many people have this password, or one made like it.
         """
         if is_predictable_password(password):
-            raise ValidationError(_("这样的密码很多人都在用，一猜就中。请写一句只有您知道的话。"))
+            raise ValidationError(_("该密码过于常见，容易被猜到。建议使用一句只有您知道的话。"))
 
     def get_help_text(self) -> str:
         """Return advice on choosing a password."""
-        return _("请写一句只有您知道的话。")
+        return _("建议使用一句只有您知道的话。")

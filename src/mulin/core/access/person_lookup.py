@@ -30,7 +30,7 @@ def find_scanned_or_typed_card(typed: str) -> Card | None:
     token = parse_qs(urlsplit(text).query).get("t", [""])[0] if "://" in text else ""
     card = find_card_by_token(token) if token else find_card_by_number(text)
     if card is not None and not is_card_searchable(card):
-        raise Refusal(_("这张邻里卡已经停用了，请按名字找。"))
+        raise Refusal(_("该邻里卡已停用，请按姓名查找。"))
     return card
 
 

@@ -45,11 +45,11 @@ def _is_staff(login: Login) -> bool:
 
 
 def _explain_why_login_is_retained() -> str:
-    return _("工作用的登录归单位管，删的只是它和居民登记的关系")
+    return _("工作账号由单位管理，仅解除其与居民档案的关联")
 
 
 def _explain_why_role_grant_retained() -> str:
-    return _("给过什么职权，台账里有，不能没有下落")
+    return _("角色授予情况已记入公开台账，须保留备查")
 
 
 def _list_sign_in_data(person: Person) -> Iterator[PersonalDataRow]:
@@ -62,7 +62,7 @@ def _list_sign_in_data(person: Person) -> Iterator[PersonalDataRow]:
         for grant in login.role_grants.select_related("place").order_by("pk"):
             yield PersonalDataRow(
                 grant.starts_on,
-                _("职权"),
+                _("角色"),
                 f"{grant.role} · {grant.place.title}",
                 where,
                 _explain_why_role_grant_retained(),
@@ -70,10 +70,10 @@ def _list_sign_in_data(person: Person) -> Iterator[PersonalDataRow]:
         if not _is_staff(login):
             for session in list_login_sessions(login):
                 yield PersonalDataRow(
-                    None, _("还开着的网页"), _("到 %(at)s 为止") % {"at": f"{session.expire_date:%Y-%m-%d}"}, where
+                    None, _("当前登录状态"), _("有效期至 %(at)s") % {"at": f"{session.expire_date:%Y-%m-%d}"}, where
                 )
             for device in TOTPDevice.objects.filter(user=login).order_by("pk"):
-                yield PersonalDataRow(None, _("第二道验证"), device.name, where)
+                yield PersonalDataRow(None, _("两步验证"), device.name, where)
     for work in person.work_logins.order_by("pk"):
         yield PersonalDataRow(
             work.created_at,
@@ -83,7 +83,7 @@ def _list_sign_in_data(person: Person) -> Iterator[PersonalDataRow]:
             _explain_why_login_is_retained(),
         )
     for card in person.cards.order_by("pk"):
-        state = _("停用了") if card.revoked_at else _("在用")
+        state = _("已停用") if card.revoked_at else _("在用")
         yield PersonalDataRow(card.issued_at, _("邻里卡"), f"{card.number} · {state}", where)
 
 
@@ -100,7 +100,7 @@ def _preview_sign_in_erasure(person: Person) -> Iterator[ErasureOutcome]:
 def _erase_sign_in_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     """Delete a resident's cards, sessions and login; a staff login stays, anonymised and unlinked."""
     if person.work_logins.filter(is_active=True).exists():
-        raise Refusal(_("这位居民还有工作人员的登录，请管理员先停用，再来删除。"))
+        raise Refusal(_("该居民仍有工作人员账号，请管理员先停用账号再删除。"))
     person.work_logins.update(resident=None, display_name=ERASED_NAME, sentences="")
     gone = _erase_cards(person, now=now)
     stays = []
@@ -108,10 +108,10 @@ def _erase_sign_in_data(person: Person, by: Viewer, now: datetime) -> ErasureRes
     if login is None:
         return ErasureResult(gone)
     if by.ref == f"login:{login.uuid}":
-        raise Refusal(_("不能自己给自己办删除，请另一位同事来办。"))
+        raise Refusal(_("不能为本人办理删除，请由其他同事办理。"))
     if _is_staff(login):
         if login.is_active:
-            raise Refusal(_("这位居民还有工作人员的登录，请管理员先停用，再来删除。"))
+            raise Refusal(_("该居民仍有工作人员账号，请管理员先停用账号再删除。"))
         login.person = None
         login.display_name = ERASED_NAME
         login.sentences = ""
@@ -146,7 +146,7 @@ def _erase_cards(person: Person, *, now: datetime) -> int:
 
 
 def _explain_why_access_log_retained() -> str:
-    return _("谁看过、什么时候看的，一小时一封，法律要求至少留六个月；里面只有编号，没有名字")
+    return _("查阅人和查阅时间每小时封存一次，依法至少保存六个月；记录只含编号，不含姓名")
 
 
 def _list_access_log_data(person: Person) -> Iterator[PersonalDataRow]:
@@ -155,13 +155,13 @@ def _list_access_log_data(person: Person) -> Iterator[PersonalDataRow]:
     named = get_actor_names_for_data_subject(row.viewer for row in rows)
     told = get_access_log_field_labels()
     for row in rows:
-        who = named.get(row.viewer, _("已经删掉的登录"))
-        text = _("%(who)s看了%(field)s，为了%(purpose)s") % {
+        who = named.get(row.viewer, _("已删除的账号"))
+        text = _("%(who)s查看了%(field)s，用途：%(purpose)s") % {
             "who": who,
             "field": told.get(row.field, row.field),
             "purpose": row.purpose,
         }
-        yield PersonalDataRow(row.at, _("谁看过"), text, _("查看记录"), stays)
+        yield PersonalDataRow(row.at, _("资料查阅"), text, _("查阅记录"), stays)
 
 
 def _preview_access_log_erasure(person: Person) -> Iterator[ErasureOutcome]:
@@ -196,17 +196,17 @@ def _list_submitted_files(person: Person) -> list[Attachment]:
 
 
 def _explain_why_entries_are_retained() -> str:
-    return _("公开台账一环扣一环，删不得；里面只有编号，没有名字和原话，登记删掉以后没人能认出来")
+    return _("公开台账的记录前后关联，不能删除；其中只有编号，没有姓名和原话，档案删除后无法识别本人")
 
 
 def _list_personal_data_in_register(person: Person) -> Iterator[PersonalDataRow]:
     stays = _explain_why_entries_are_retained()
     for entry, line in zip(rows := list(_list_entries_about_person(person)), parse_entry_rows(rows), strict=True):
         yield PersonalDataRow(
-            entry.at, _("台账里的一条"), describe_entry(entry.thread.kind, line)[0], entry.thread.number, stays
+            entry.at, _("公开台账记录"), describe_entry(entry.thread.kind, line)[0], entry.thread.number, stays
         )
     for file in _list_submitted_files(person):
-        yield PersonalDataRow(file.at, _("交来的照片或文件"), file.caption or file.content_type, file.thread.number)
+        yield PersonalDataRow(file.at, _("提交的照片或文件"), file.caption or file.content_type, file.thread.number)
 
 
 def _preview_entry_erasure(person: Person) -> Iterator[ErasureOutcome]:
@@ -235,7 +235,7 @@ def _list_people_with_work_login() -> QuerySet[Any, Any]:
 def register_personal_data() -> None:
     personal_data.register(
         "register",
-        gettext_lazy("台账里指向本人的"),
+        gettext_lazy("公开台账中的相关记录"),
         lines=_list_personal_data_in_register,
         fates=_preview_entry_erasure,
         erase=_erase_submitted_files,
@@ -245,7 +245,7 @@ def register_personal_data() -> None:
     )
     personal_data.register(
         "looks",
-        gettext_lazy("谁看过本人的资料"),
+        gettext_lazy("资料查阅记录"),
         lines=_list_access_log_data,
         fates=_preview_access_log_erasure,
         erase=_count_retained_access_log,
@@ -254,7 +254,7 @@ def register_personal_data() -> None:
     )
     personal_data.register(
         "signing_in",
-        gettext_lazy("邻里卡和登录"),
+        gettext_lazy("邻里卡和账号"),
         lines=_list_sign_in_data,
         fates=_preview_sign_in_erasure,
         erase=_erase_sign_in_data,

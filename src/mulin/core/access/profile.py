@@ -26,7 +26,7 @@ def get_data_request_labels() -> dict[str, Text]:
 
 def _build_access_profile_section(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
     part = profile.ProfileSection()
-    rights = _("授权和权利")
+    rights = _("授权与权利")
     if gate.has_permission(viewer, "card.issue", person):
         part.context["cards"] = [
             (card, tokens.format_code_in_groups(card.number)) for card in queries.list_person_cards(person)[:CARDS]

@@ -15,35 +15,35 @@ class Refused(Refusal):
 
     def sentence(self) -> str:
         """Return the default message."""
-        return _("现在不能这样做。")
+        return _("当前无法进行此操作。")
 
 
 class TooManyTries(Refused):
     """The rate limit for attempts in this window is used up."""
 
     def sentence(self) -> str:
-        return _("试的次数太多了，请过一刻钟再试，或者打电话给社区。")
+        return _("尝试次数过多，请 15 分钟后再试，或致电社区。")
 
 
 class WrongPassword(Refused):
     """The username or password is wrong; the message does not say which."""
 
     def sentence(self) -> str:
-        return _("登录名或密码不对，请再看一遍。")
+        return _("登录名或密码错误，请重新输入。")
 
 
 class WrongCode(Refused):
     """The second factor's code is wrong or was already used."""
 
     def sentence(self) -> str:
-        return _("验证码不对，或者已经用过、过期了。请核对后再输入。")
+        return _("验证码错误、已使用或已过期，请重新输入。")
 
 
 class FirstPasswordExpired(Refused):
     """The printed initial password was not used in time."""
 
     def sentence(self) -> str:
-        return _("这个初始密码已经过期，请找管理员重新打印一个。")
+        return _("初始密码已过期，请联系管理员重新打印。")
 
 
 class WeakPassword(Refused):
@@ -62,39 +62,39 @@ class LastSteward(Refused):
     """The change would leave no administrator to manage logins."""
 
     def sentence(self) -> str:
-        return _("这是最后一位管理员。请先请另一位同事当管理员。")
+        return _("须至少保留一位管理员，请先将其他同事设为管理员。")
 
 
 class BadPin(Refused):
     """The PIN is not six digits, or is too easy to guess."""
 
     def sentence(self) -> str:
-        return _("密码要六位数字，不要用生日、连号或重复的数字。")
+        return _("密码须为六位数字，请勿使用生日、连续或重复的数字。")
 
 
 class WrongCard(Refused):
     """The card does not exist or the PIN is wrong; the message does not say which."""
 
     def sentence(self) -> str:
-        return _("卡或密码不对，请再试一次。连错五次，卡会锁住。")
+        return _("卡号或密码错误，请重试。连续输错五次，卡会被锁定。")
 
 
 class CardLocked(Refused):
     """The card is locked after five wrong PINs in a row."""
 
     def sentence(self) -> str:
-        return _("这张卡连错五次，已经锁住。请带上它到社区柜台解锁，或者打电话给社区。")
+        return _("密码连续输错五次，该卡已锁定。请带卡到社区服务窗口解锁，或致电社区。")
 
 
 class LinkSpent(Refused):
     """The one-time link is used, expired or unknown."""
 
     def sentence(self) -> str:
-        return _("这个链接已经用过或者过期了。请让社区再发一个。")
+        return _("该链接已使用或已过期，请联系社区重新获取。")
 
 
 class ShownOnce(Refused):
     """A form was submitted twice; its secret was shown the first time and is not stored."""
 
     def sentence(self) -> str:
-        return _("刚才已经办好了，密码只显示那一次。如果没有印出来，请重新办一次。")
+        return _("该操作已完成，密码仅显示一次。如未打印，请重新办理。")

@@ -17,7 +17,7 @@ from mulin.core.records.models import Once
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
 SIX_MONTHS = 184
-_LEAST_NEEDED = _("用完就没有用处了（个人信息保护法第十九条），天数是本地定的")
+_LEAST_NEEDED = _("使用后无需保留（个人信息保护法第十九条），期限由本地设定")
 
 
 def _list_expired_access_log_seals(now: datetime, days: int) -> QuerySet[LookSeal]:
@@ -64,9 +64,9 @@ def register_retention() -> None:
     retention.register(
         RetentionCategory(
             "access.looks",
-            _("谁看过谁的资料"),
+            _("资料查阅记录"),
             366,
-            _("本人要能查得到；法律要求至少六个月"),
+            _("供本人查询；依法至少保存六个月"),
             _list_expired_access_log_seals,
             _delete_sealed_access_log,
             floor=SIX_MONTHS,
@@ -76,7 +76,7 @@ def register_retention() -> None:
     plain = retention.delete_rows
     retention.register(
         RetentionCategory(
-            "access.attempts", _("输错密码的计数"), 1, _LEAST_NEEDED, _list_expired_rate_limit_counters, plain, most=1
+            "access.attempts", _("密码错误次数"), 1, _LEAST_NEEDED, _list_expired_rate_limit_counters, plain, most=1
         )
     )
     retention.register(
@@ -86,14 +86,14 @@ def register_retention() -> None:
         RetentionCategory("access.sessions", _("过期的登录状态"), 1, _LEAST_NEEDED, _list_expired_sessions, plain)
     )
     retention.register(
-        RetentionCategory("access.cards", _("停用了的邻里卡"), 366, _LEAST_NEEDED, _list_cards_revoked_long_ago, plain)
+        RetentionCategory("access.cards", _("已停用的邻里卡"), 366, _LEAST_NEEDED, _list_cards_revoked_long_ago, plain)
     )
     retention.register(
-        RetentionCategory("access.tasks", _("谁接手了哪件事"), 90, _LEAST_NEEDED, _list_expired_task_claims, plain)
+        RetentionCategory("access.tasks", _("待办认领记录"), 90, _LEAST_NEEDED, _list_expired_task_claims, plain)
     )
     retention.register(
-        RetentionCategory("access.absences", _("已经结束的请假代岗"), 30, _LEAST_NEEDED, _list_past_absences, plain)
+        RetentionCategory("access.absences", _("已结束的请假代岗记录"), 30, _LEAST_NEEDED, _list_past_absences, plain)
     )
     retention.register(
-        RetentionCategory("records.once", _("防止重复提交的记号"), 30, _LEAST_NEEDED, _list_expired_form_tokens, plain)
+        RetentionCategory("records.once", _("防重复提交标识"), 30, _LEAST_NEEDED, _list_expired_form_tokens, plain)
     )

@@ -44,6 +44,7 @@ class Assignee:
     stands_in_for: str = ""  # the name of the absent colleague whose task it is
     assigned_by: str = ""  # the name of whoever assigned it
     is_news: bool = False  # it was assigned to the viewer, who has not acknowledged that yet
+    supervised: bool = False  # she works at a lower level than the viewer, who may assign her tasks
     ref: str = field(default="", compare=False)
 
 
@@ -101,6 +102,15 @@ def _find_last_staff_authors(tasks: Sequence[Task], staff: Container[str]) -> di
     )
     rows = entries.values_list("thread__number", "actor").annotate(last=Max("seq")).order_by("last")
     return {number: actor for number, actor, _last in rows if actor in staff}
+
+
+def _supervises(viewer: Viewer, colleague: Viewer) -> bool:
+    """Return whether the viewer assigns tasks at a place above all of a colleague's, as the office does."""
+    return any(
+        all(len(theirs.path) > len(grant.path) for theirs in colleague.grants)
+        for grant in viewer.grants
+        if grant.verb == ASSIGN
+    )
 
 
 class _Roster:
@@ -201,6 +211,7 @@ class _Roster:
             stands_in_for=self.staff.viewers[candidate.absent].name if candidate.absent else "",
             assigned_by=assigned_by,
             is_news=is_viewer and is_unacknowledged and not candidate.absent,
+            supervised=_supervises(self.viewer, self.staff.viewers[candidate.ref]),
             ref=candidate.ref,
         )
 

@@ -39,7 +39,7 @@ EDITED = ("name", "name_en", "phone", "hours", "answers", "ended_on")
 def require_plausible_year(day: date) -> None:
     """Refuse a date whose year is outside 1900 to 2100."""
     if not 1900 <= day.year <= 2100:
-        raise Refusal(_("日子的年份不对：%(day)s。") % {"day": day})
+        raise Refusal(_("日期的年份有误：%(day)s。") % {"day": day})
 
 
 def create_group(
@@ -62,10 +62,10 @@ def create_group(
     kept = clean_place_name(name, LONGEST_NAME)
     short = collapse_whitespace(key)
     if kind not in GroupKind.values:
-        raise Refusal(_("没有这一类组织。"))
+        raise Refusal(_("组织类别无效。"))
     if not short or len(short) > LONGEST_KEY:
-        raise Refusal(_("请写组织的代号，最多 60 个字，比如 GH:property。"))
-    taken = Refusal(_("代号 %(code)s 已经有了。") % {"code": short})
+        raise Refusal(_("请填写组织代号，最多 60 个字符，如 GH:property。"))
+    taken = Refusal(_("代号 %(code)s 已存在。") % {"code": short})
     if Group.objects.filter(key=short).exists():
         raise taken
     try:
@@ -112,7 +112,7 @@ def update_group(
     with transaction.atomic():
         row = Group.objects.select_for_update(no_key=True).get(pk=group.pk)
         if based_on and compute_group_version(row) != based_on:
-            raise Changed(_("您打开以后，有人改过这个组织。您写的还在，请对照新的内容再保存一次。"))
+            raise Changed(_("该组织已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
         row.name = kept
         row.name_key = build_name_key(kept, LONGEST_NAME)
         row.name_en = collapse_whitespace(name_en)[:LONGEST_ENGLISH]
@@ -132,7 +132,7 @@ def dissolve_group(*, group: Group, by: Viewer, now: datetime, on: date | None =
     with transaction.atomic():
         row = Group.objects.select_for_update(no_key=True).get(pk=group.pk)
         if row.ended_on is not None:
-            raise Refusal(_("%(name)s 已经撤销了。") % {"name": row.title})
+            raise Refusal(_("%(name)s 已撤销。") % {"name": row.title})
         row.ended_on = day
         row.save(update_fields=["ended_on"])
         Membership.objects.filter(group=row, ends_on=None, starts_on__lte=day).update(ends_on=day)
@@ -150,7 +150,7 @@ def add_group_member(*, group: Group, person: Person, by: Viewer, now: datetime,
     with transaction.atomic():
         row = Group.objects.select_for_update(no_key=True).get(pk=group.pk)
         if row.ended_on is not None:
-            raise Refusal(_("%(name)s 已经撤销了。") % {"name": row.title})
+            raise Refusal(_("%(name)s 已撤销。") % {"name": row.title})
         require_supervisor_independence(row, person, person.name, day)
         standing = Membership.objects.filter(group=row, person=person, ends_on=None).first()
         if standing is None and row.kind == GroupKind.DELEGATES:
@@ -167,9 +167,9 @@ def end_group_membership(
     with transaction.atomic():
         row = Membership.objects.select_for_update().filter(group=group, person=person, ends_on=None).first()
         if row is None:
-            raise Refusal(_("%(name)s 现在不在这个组织里。") % {"name": person.name})
+            raise Refusal(_("%(name)s 目前不是该组织的成员。") % {"name": person.name})
         if day < row.starts_on:
-            raise Refusal(_("结束的日子不能早于开始的日子。"))
+            raise Refusal(_("结束日期不能早于开始日期。"))
         row.ends_on = day
         row.save(update_fields=["ends_on"])
     return row
@@ -198,14 +198,14 @@ def appoint_to_office(
     name = person.name if person else clean_place_name(holder_name, 120)
     name = f"{name}（{note}）"[:120] if note else name
     if not office or len(office) > LONGEST_TITLE:
-        raise Refusal(_("请写职务，最多 40 个字。"))
+        raise Refusal(_("请填写职务，最多 40 个字。"))
     require_plausible_year(starts_on)
     if ends_on is not None:
         require_plausible_year(ends_on)
         if ends_on <= starts_on:
-            raise Refusal(_("任期结束要在开始之后。"))
+            raise Refusal(_("任期结束日期须晚于开始日期。"))
     if group.ended_on is not None and starts_on > group.ended_on:
-        raise Refusal(_("%(name)s 已经撤销了。") % {"name": group.title})
+        raise Refusal(_("%(name)s 已撤销。") % {"name": group.title})
     require_supervisor_independence(group, person, name, starts_on, ends_on)
     require_eligible_for_office(group, person, starts_on, ends_on)
     if ends_on is None or ends_on >= to_local_date(now):
@@ -223,9 +223,9 @@ def end_office_term(*, office: Office, by: Viewer, now: datetime, on: date | Non
     with transaction.atomic():
         row = Office.objects.select_for_update(of=("self",)).select_related("group").get(pk=office.pk)
         if day <= row.starts_on:
-            raise Refusal(_("任期结束要在开始之后。"))
+            raise Refusal(_("任期结束日期须晚于开始日期。"))
         if row.ends_on is not None and row.ends_on <= day:
-            raise Refusal(_("这个任期已经结束了。"))
+            raise Refusal(_("该任期已结束。"))
         row.ends_on = day
         row.save(update_fields=["ends_on"])
     return row
@@ -253,7 +253,7 @@ def appoint_unless_terms_overlap(
         others = Office.objects.filter(group=row, title=given.title, starts_on__lt=ends_on or date.max)
         for other in others.exclude(pk=given.pk).exclude(ends_on__lte=starts_on):
             if ServingMember(person, given.holder_name).is_same_person(other.person_id, other.holder_name):
-                why = _("%(name)s 这段时间已经是%(title)s了。连任的话，请先结束上一个任期。")
+                why = _("%(name)s 在此期间已担任%(title)s。如需连任，请先结束上一任期。")
                 raise Refusal(why % {"name": given.holder_name, "title": given.title})
     return given
 
@@ -267,5 +267,5 @@ def delete_mistaken_office(*, office: Office, by: Viewer, now: datetime) -> None
             for relation in Office._meta.related_objects  # noqa: SLF001 - Django's documented way
         )
         if used or office.starts_on < to_local_date(now):
-            raise Refusal(_("这个任期已经开始，或者别的记录里用到了，不能删掉，只能结束。"))
+            raise Refusal(_("该任期已开始或已被其他记录引用，只能结束，不能删除。"))
         Office.objects.filter(pk=office.pk).delete()

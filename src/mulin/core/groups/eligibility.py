@@ -20,9 +20,9 @@ ELECTED = frozenset({GroupKind.COMMITTEE, GroupKind.BRANCH, GroupKind.SUPERVISOR
 def describe_ineligibility_for_office(person: Person | None, day: date) -> str:
     """Return why a person cannot hold an elected office from a day (departed or under 18), or ""."""
     if person and person.left_on and person.left_on <= day:
-        return _("按登记，%(name)s 已经迁出或者去世。") % {"name": person.name}
+        return _("档案显示，%(name)s 已迁出或去世。") % {"name": person.name}
     if person and has_reached_age(person, ADULT, day) is False:
-        return _("%(name)s 还不满 18 周岁，不能任职。") % {"name": person.name}
+        return _("%(name)s 未满 18 周岁，不能任职。") % {"name": person.name}
     return ""
 
 
@@ -46,7 +46,7 @@ def require_eligible_for_office(group: Group, person: Person | None, day: date, 
     during = Q(starts_on__lte=until or date.max) & (Q(ends_on=None) | Q(ends_on__gte=day))
     if group.kind == GroupKind.COMMITTEE:
         for office in group.offices.filter(during, person__left_on=None).select_related("person"):
-            said = _("%(name)s 和 %(other)s 是一户：近亲属不能同时在居（村）委会任职。")
+            said = _("%(name)s 与 %(other)s 同户，近亲属不能同时在居（村）委会任职。")
             require(
                 not are_in_same_household(person, office.person),
                 said % {"name": person.name, "other": office.holder_name},

@@ -84,8 +84,8 @@ def _end_offices_and_memberships(work: DepartureContext) -> None:
             _open_find_successor_task(work, group, office.title)
             work.notify_affected(
                 _list_people_to_notify_of_vacancy(group, today),
-                f"“{group.name}”的{office.title}不能再担任了，社区正在找人接替。",
-                undone=f"先前通知错了：“{group.name}”的{office.title}没有变。",
+                f"“{group.name}”的{office.title}不能再担任该职务，社区正在找人接替。",
+                undone=f"此前通知有误，“{group.name}”的{office.title}没有变动。",
                 subject=build_office_vacancy_key(group, office.title),
             )
     for row in _list_active_memberships(work.now).filter(person=work.person).select_related("group").order_by("pk"):
@@ -107,7 +107,7 @@ def _restore_offices_and_memberships(work: DepartureUndoContext) -> None:
         if successor is not None:
             work.exclude_from_restore(Office.objects.filter(pk=key))
             work.replaced.add(build_office_vacancy_key(office.group, office.title))
-            said = _("%(group)s的%(title)s已由%(name)s接任，没有恢复。要换回来，请重新任命。")
+            said = _("%(group)s的%(title)s已由%(name)s接任，原职务未恢复。如需恢复，请重新任命。")
             work.add_warning(
                 said % {"group": office.group.title, "title": _(office.title), "name": successor.holder_name}
             )

@@ -58,14 +58,14 @@ def _lock_group(group: Group, by: Viewer) -> Group:
         raise Http404
 
     locked = Group.objects.select_for_update(no_key=True).get(pk=group.pk)
-    require(locked.ended_on is None, _("%(name)s 已经撤销了。") % {"name": locked.title})
+    require(locked.ended_on is None, _("%(name)s 已撤销。") % {"name": locked.title})
     return locked
 
 
 def _require_past_day(day: date | None, today: date) -> None:
     if day is not None:
         require_plausible_year(day)
-        require(day <= today, _("日期不能在将来。"))
+        require(day <= today, _("日期不能晚于今天。"))
 
 
 def add_group_members(
@@ -118,16 +118,16 @@ def compute_membership_version(membership: Membership) -> str:
 def _require_not_leader(membership: Membership, today: date) -> None:
     if membership.group.kind == GroupKind.ASSOCIATION:
         offices = list_office_holders(membership.group, today).filter(person=membership.person).exclude(ends_on=today)
-        require(not offices.exists(), _("%(name)s是负责人，请先换一位。") % {"name": membership.person.name})
+        require(not offices.exists(), _("%(name)s是负责人，请先更换负责人。") % {"name": membership.person.name})
 
 
 def _require_may_rejoin(membership: Membership, today: date) -> None:
     person = membership.person
     has_died = Departure.objects.filter(person=person, died=True).exists()
-    require(not has_died, _("按登记，%(name)s 已经迁出或者去世。") % {"name": person.name})
+    require(not has_died, _("档案显示，%(name)s 已迁出或去世。") % {"name": person.name})
 
     is_member = membership.group.memberships.filter(person=person, ends_on=None).exists()
-    require(not is_member, _("%(name)s 已经是成员。") % {"name": person.name})
+    require(not is_member, _("%(name)s 已是成员。") % {"name": person.name})
     require_supervisor_independence(membership.group, person, person.name, today)
 
 
@@ -141,13 +141,13 @@ def update_membership(
         _lock_group(membership.group, by)
         row = lock_row_or_404(Membership, "group", "person", pk=membership.pk)
         if based_on and compute_membership_version(row) != based_on:
-            raise Changed(_("您打开以后，有人改过这位成员。您写的还在，请对照新的内容再保存一次。"))
+            raise Changed(_("该成员信息已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
 
         _require_past_day(details.ends_on, today)
         if details.starts_on != row.starts_on:
             _require_past_day(details.starts_on, today)
         if details.starts_on and details.ends_on:
-            require(details.starts_on <= details.ends_on, _("结束的日子不能早于开始的日子。"))
+            require(details.starts_on <= details.ends_on, _("结束日期不能早于开始日期。"))
 
         if details.ends_on and row.ends_on is None:
             _require_not_leader(row, today)

@@ -65,9 +65,9 @@ def require_supervisor_independence(
         facts = {"name": name, "other": one.name}
         require(
             not one.is_same_person(person.pk if person else None, name),
-            _("%(name)s 不能同时在居（村）委会和监督委员会。") % facts,
+            _("%(name)s 不能同时在居（村）委会和监督委员会任职。") % facts,
         )
         require(
             not (person and one.person and person.household_id and person.household_id == one.person.household_id),
-            _("%(name)s 和 %(other)s 是一户：居（村）委会成员的近亲属不能在监督委员会。") % facts,
+            _("%(name)s 与 %(other)s 同户，居（村）委会成员的近亲属不能在监督委员会任职。") % facts,
         )

@@ -46,7 +46,7 @@ def _erase_memberships(person: Person, by: Viewer, now: datetime) -> ErasureResu
 
 
 def _describe_why_officer_name_is_kept() -> str:
-    return _("正在担任的职务要公示；卸任以后名字可以删")
+    return _("现任职务须公示，卸任后可删除姓名")
 
 
 def _get_office_retention_reason(row: Office, today: date) -> str:

@@ -56,7 +56,7 @@ def get_community_committee(place_path: str) -> Group:
         .first()
     )
     if found is None:
-        raise Refusal(_("这里还没有登记居（村）委会，请先登记。"))
+        raise Refusal(_("尚未登记居（村）委会，请先登记。"))
     return found
 
 
@@ -64,9 +64,9 @@ def get_subdistrict_office() -> Group:
     """Return the sub-district office, which is responsible when no other unit is."""
     found = Group.objects.filter(kind=GroupKind.OFFICE, ended_on=None).order_by("pk").first()
     if found is None and is_community_alone():
-        raise Refusal(_("这件事要由街道办理。请交给街道，再用“转外部门”记下来。"))
+        raise Refusal(_("该事项须由街道办理。请移交街道后，通过“转外部门”登记。"))
     if found is None:
-        raise Refusal(_("还没有登记街道办事处，请先登记。"))
+        raise Refusal(_("尚未登记街道办事处，请先登记。"))
     return found
 
 

@@ -36,7 +36,7 @@ def _save_corrected_office_term(row: Office, was: Mapping[str, Any], _writer: Re
     day = timedelta(days=1)
     for one in filter(None, (first, last)):
         require_plausible_year(one)
-    require(last is None or first < last, _("任期结束要在开始之后。"))
+    require(last is None or first < last, _("任期结束日期须晚于开始日期。"))
     gained = [(first, was["starts_on"] - day)] if first < was.get("starts_on", first) else []
     gained += [(was["ends_on"] + day, last)] if last and last > was.get("ends_on", last) else []
     for since, until in gained:
@@ -51,7 +51,7 @@ register(
         may_correct=lambda row, by: by.can("places.edit", row.group.place_path),
         list_days=_list_office_term_dates,
         follow=_save_corrected_office_term,
-        note=_("任期是公开的。更正记录在这个组织的页面上。"),
+        note=_("任期信息公开，更正记录显示在该组织的页面上。"),
         shown_on=attrgetter("group"),
     ),
 )

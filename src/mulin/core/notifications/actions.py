@@ -190,18 +190,18 @@ def set_notification_preference(
     if str(person.uuid) != by.person and not by.can("people.edit", person.place_path):
         raise Http404
     if way not in dict(backends.list_available_channels()):
-        raise Refusal(_("这里还不能用这个办法，请选别的。"))
+        raise Refusal(_("该通知方式暂未开通，请选择其他方式。"))
     if pace not in Pace.values:
-        raise Refusal(_("请选多久告诉一次。"))
+        raise Refusal(_("请选择通知频率。"))
     kept = address.strip()[:120]
     if way == Channel.WECHAT and backends.find_wechat_oauth_backend() and not backends.OPENID.fullmatch(kept):
         kept = Wish.objects.filter(person=person, way=way).values_list("address", flat=True).first() or ""
         if not backends.OPENID.fullmatch(kept):
-            raise Refusal(_("要发微信，请先扫这一页上的码绑定。只写微信号发不到。"))
+            raise Refusal(_("使用微信通知须先扫描本页二维码绑定，仅填写微信号无法接收。"))
     if way in {Channel.EMAIL, Channel.WECHAT} and not kept:
-        raise Refusal(_("请写上邮箱或者微信号。"))
+        raise Refusal(_("请填写邮箱或微信号。"))
     if way in {Channel.CALL, Channel.SMS} and not person.phone:
-        raise Refusal(_("登记里没有电话号码，请先补上，或者选上门。"))
+        raise Refusal(_("档案中没有电话号码，请先补充，或选择上门通知。"))
     with transaction.atomic():
         unchanged = (
             Wish.objects.filter(person=person, way=way, address=kept).exists() and way in backends.GATEWAY_SETTINGS

@@ -108,7 +108,7 @@ def show_setback(request: Request, uuid: UUID) -> HttpResponse:
         _("标为已处理"),
         mark_obstacle_handled,
         offered=row.handled_at is None,
-        note=_("只从待办里移除，不改动安排，也不另发通知。原因变了会再提醒。"),
+        note=_("仅从待办中移除，不更改安排，也不发送通知。原因变化时会再次提醒。"),
         icon="check",
     )
     return serve_record(request, record, {"handled": handled}, next_step=Link(_("去调整"), row.url, "pencil-line"))

@@ -40,4 +40,4 @@ def find_name_only_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return a contact for each recipient known only by a name on a list, even if that line was deleted."""
     lines = {UUID(bytes=urlsafe_b64decode(f"{one[1:]}==")): one for one in numbers if one.startswith(BY_NAME)}
     names = {line: name for find in _sources.values() for line, name in find(lines)} if lines else {}
-    return {number: Contact(names.get(line) or _("已移出名单的人"), "", "", line) for line, number in lines.items()}
+    return {number: Contact(names.get(line) or _("已移出名单的人员"), "", "", line) for line, number in lines.items()}

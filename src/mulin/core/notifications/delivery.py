@@ -159,4 +159,4 @@ def _record_send_result(rows: list[Notification], message: Message, now: datetim
 
 
 def register_delivery_job() -> None:
-    jobs.register(JOB_NAME, deliver_notifications, title=_("把进展发给居民"))
+    jobs.register(JOB_NAME, deliver_notifications, title=_("向居民发送进展通知"))

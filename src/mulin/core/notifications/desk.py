@@ -4,10 +4,8 @@ from __future__ import annotations
 
 import textwrap
 from functools import partial
-from typing import Any
 from uuid import UUID
 
-from django import forms
 from django.contrib import messages
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
@@ -60,7 +58,9 @@ def _build_bulk_contact_outcome_action(request: Request, lines: list[RecipientRo
         lambda _form: actions.record_contact_attempt(
             numbers=numbers, reached=reached, by=request.viewer, now=timezone.now()
         ),
-        note=_("这些居民的待通知消息都记为已通知，不再列出。") if reached else _("记一次联系未果，排到名单后面。"),
+        note=_("所选居民的待通知消息将全部标为已通知，并移出列表。")
+        if reached
+        else _("将记录一次未联系上，并排到列表末尾。"),
     )
 
 
@@ -71,7 +71,7 @@ def _build_message_cell(line: RecipientRow) -> Cell:
 def _build_call_or_visit_cell(line: RecipientRow) -> Cell:
     if line.way == Channel.CALL:
         return Cell(_("拨打"), post=reverse("notifications:phone", args=[line.number]))
-    return Cell(CHANNEL_LABELS[line.way], note=_("没有电话和门牌") if line.nowhere else "")
+    return Cell(CHANNEL_LABELS[line.way], note=_("无电话和门牌") if line.nowhere else "")
 
 
 def _build_contact_outcome_button(label: str, outcome: str, line: RecipientRow) -> Cell:
@@ -96,12 +96,12 @@ def list_residents_to_notify(request: Request) -> HttpResponse:
         filters=[
             SearchFilter(_("姓名、门牌或内容"), ["contact__name", "contact__door", "words", "shown_number"]),
             ChoiceFilter("way", _("通知方式"), [(way, CHANNEL_LABELS[way]) for way in actions.MANUAL_CHANNELS]),
-            ChoiceFilter("reach", _("能否联系上"), [("yes", _("还能联系")), ("no", _("联系不上"))]),
+            ChoiceFilter("reach", _("联系状态"), [("yes", _("可联系")), ("no", _("联系不上"))]),
         ],
         columns=[
             Column(_("居民和通知内容"), _build_message_cell, sort="contact__door"),
             Column(
-                _("等待自"),
+                _("待通知时间"),
                 lambda line: Cell(
                     to_local_date(line.since),
                     note=ngettext("已联系 %(n)s 次", "已联系 %(n)s 次", line.tries) % {"n": line.tries}
@@ -111,9 +111,9 @@ def list_residents_to_notify(request: Request) -> HttpResponse:
                 sort="since",
             ),
             Column(_("联系"), _build_call_or_visit_cell),
-            Column(_("联系上"), partial(_build_contact_outcome_button, pgettext("notification", "已通知"), "told")),
+            Column(_("已联系上"), partial(_build_contact_outcome_button, pgettext("notification", "已通知"), "told")),
             Column(
-                pgettext("notification", "没联系上"), partial(_build_contact_outcome_button, _("未联系上"), "missed")
+                pgettext("notification", "未联系上"), partial(_build_contact_outcome_button, _("未联系上"), "missed")
             ),
         ],
         key="number",
@@ -130,7 +130,7 @@ def list_residents_to_notify(request: Request) -> HttpResponse:
             lambda lines: Disclosure([line.contact.subject for line in lines], "door", gettext_noop("告诉他们进展")),
             build_recipient_export_rows,
         ),
-        empty=_("没有待通知的居民"),
+        empty=_("暂无待通知的居民"),
         per_page=PAGE_SIZE,
     )
     return serve_list(request, listing)
@@ -147,19 +147,19 @@ def download_visit_list(request: Request) -> HttpResponse:
         timezone.now(),
     )
     if not lines:
-        messages.info(request, _("现在没有要上门去说的，不用印。"))
+        messages.info(request, _("暂无需要上门通知的居民，无需打印。"))
         return redirect("notifications:waiting")
     path = next((grant.path for grant in viewer.grants if grant.verb == "people.edit"), "")
     home = find_community_of_path(path) or find_subdistrict()
     sheet = typeset.ListSheet(
-        title=_("上门说一声"),
+        title=_("上门通知单"),
         community=home.name if home else _("睦邻"),
         phone=get_duty_phone(home),
         day=today,
         columns=[
             typeset.Column(_("门牌"), 3),
             typeset.Column(_("姓名"), 3),
-            typeset.Column(_("说什么"), 12),
+            typeset.Column(_("通知内容"), 12),
             typeset.Column(pgettext("notification", "已通知"), 3),
         ],
         rows=[
@@ -167,7 +167,7 @@ def download_visit_list(request: Request) -> HttpResponse:
             for line in lines
             for words in textwrap.wrap("".join(text.text for text in line.texts), MAX_CELL_LENGTH)
         ],
-        intro=[_("家里没有电话的邻居，路过时敲敲门说一声。回来在电脑上勾掉。")],
+        intro=[_("以下居民需上门通知。通知后请在系统中标为已通知。")],
         row_mm=12,
         english=is_english_active(),
     )
@@ -192,9 +192,9 @@ def record_contact_outcome(request: Request, number: str) -> HttpResponse:
     said = request.POST.get("said") or request.GET.get("said", "")
     actions.record_contact_attempt(numbers=[number], reached=reached, said=said, by=request.viewer, now=timezone.now())
     if reached and said and queries.has_pending_messages(request.viewer, number):
-        messages.warning(request, _("已记为已通知。这中间又有了变动，请把新的消息也告诉本人。"))
+        messages.warning(request, _("已标为已通知。其间有新的变动，请一并告知本人。"))
     else:
-        messages.success(request, _("已记为已通知。") if reached else _("已记为未联系上，下次再试。"))
+        messages.success(request, _("已标为已通知。") if reached else _("已标为未联系上，请稍后再联系。"))
     return redirect(_get_return_url(request))
 
 
@@ -224,18 +224,13 @@ def edit_resident_contact_preference(request: Request, uuid: UUID) -> HttpRespon
     person = get_person_or_404(request.viewer, uuid, "people.edit", guests=True)
     initial, context = build_preference_form_context(request, person)
 
-    def build_form(*data: Any) -> forms.Form:
-        form = NotificationPreferenceForm(*data, initial=initial)
-        form.fields["way"].label = _("通知方式")
-        return form
-
     action = Action(
         _("设置通知方式"),
         lambda form: actions.set_notification_preference(
             person=person, by=request.viewer, now=timezone.now(), **form.cleaned_data
         ),
-        build_form,
-        note=_("请按本人的意思选。晚上九点到早上八点不发通知。"),
+        partial(NotificationPreferenceForm, initial=initial),
+        note=_("请按本人意愿选择。21:00 至次日 8:00 不发送通知。"),
         button=_("保存"),
         fields="notifications/wish_fields.html",
         edits=True,

@@ -26,7 +26,7 @@ class FollowForm(forms.Form):
     """Form to follow or unfollow a thread; a worker also names the resident."""
 
     who = forms.CharField(
-        label=gettext_lazy("替谁记"), max_length=200, help_text=gettext_lazy("扫邻里卡，或者写姓名和门牌")
+        label=gettext_lazy("居民"), max_length=200, help_text=gettext_lazy("扫描邻里卡，或输入姓名和门牌")
     )
     do = forms.ChoiceField(choices=[("follow", ""), ("unfollow", "")])
 
@@ -65,11 +65,11 @@ def handle_follow_form(request: Request, thread: Thread, *, going_on: bool) -> F
             person = resolve_person_field(form, "who", viewer) if worker else Person.objects.get(uuid=viewer.person)
             if form.cleaned_data["do"] == "unfollow":
                 following.unfollow_thread(thread=thread, person=person, by=viewer)
-                messages.success(request, _("记下了，这件事不再告诉%(name)s。") % {"name": person.name})
+                messages.success(request, _("已取消关注，不再通知%(name)s。") % {"name": person.name})
             else:
-                require(going_on, _("这个会已经开始或者不开了。") if meeting else _("这件事已经了结了。"))
+                require(going_on, _("会议已开始或已取消。") if meeting else _("这件事已结案。"))
                 following.follow_thread(thread=thread, person=person, comes=meeting, by=viewer, now=timezone.now())
-                said = _("记下了：%(name)s要来。改期会通知。") if meeting else _("记下了，有进展就告诉%(name)s。")
+                said = _("已为%(name)s报名，如改期会另行通知。") if meeting else _("已关注，有进展会通知%(name)s。")
                 messages.success(request, said % {"name": person.name})
             return FollowButtonState(form, meeting, going_on, done=True)
     if worker or not viewer.person or not (going_on or "followed" in request.GET):

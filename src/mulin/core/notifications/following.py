@@ -32,7 +32,7 @@ def follow_thread(*, thread: Thread, person: Person, by: Viewer, now: datetime, 
     _require_self_or_worker(by, person)
     if not thread.public:
         raise Http404
-    require(person.left_on is None, _("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
+    require(person.left_on is None, _("%(name)s已不在本地居住，无法安排。") % {"name": person.name})
     said = {"comes": comes, "at": now, "recorded_by": by.ref}
     Follow.objects.update_or_create(thread=thread, person=person, defaults=said)
 

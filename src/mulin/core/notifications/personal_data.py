@@ -20,13 +20,13 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     where = _("通知居民")
     for wish in Wish.objects.filter(person=person):
         said = [str(wish.get_way_display()), wish.address, str(wish.get_pace_display())]
-        yield PersonalDataRow(wish.set_at, _("您要怎么告诉您"), " · ".join(part for part in said if part), where)
+        yield PersonalDataRow(wish.set_at, _("通知设置"), " · ".join(part for part in said if part), where)
     for one in Follow.objects.filter(person=person).select_related("thread").order_by("pk"):
         yield PersonalDataRow(
-            one.at, _("您说了要来") if one.comes else _("您在关注"), one.thread.title, one.thread.number
+            one.at, _("已报名参加") if one.comes else _("已关注"), one.thread.title, one.thread.number
         )
     for row in Notification.objects.filter(person=person).exclude(text="").order_by("pk"):
-        state = str(row.get_outcome_display()) or _("还没说到")
+        state = str(row.get_outcome_display()) or _("待通知")
         yield PersonalDataRow(
             row.at,
             f"{row.get_way_display()} · {state}",
@@ -49,7 +49,7 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
 def register_personal_data() -> None:
     personal_data.register(
         "notifications",
-        gettext_lazy("怎么告诉您、告诉过您什么"),
+        gettext_lazy("通知设置和通知记录"),
         lines=_list_personal_data_rows,
         fates=_list_erasure_outcomes,
         erase=_erase_personal_data,

@@ -19,13 +19,13 @@ from mulin.core.people.models import Person
 from mulin.core.workbench import Cell, Link
 from mulin.core.workbench.action_pages import Text
 
-CHANNEL_LABELS: dict[str, Text] = {  # as staff pages say them
+CHANNEL_LABELS: dict[str, Text] = {  # as pages say them; exports use the labels of `Channel`
     Channel.CALL: gettext_lazy("电话通知"),
     Channel.VISIT: gettext_lazy("上门告知"),
     Channel.SMS: gettext_lazy("短信"),
     Channel.EMAIL: gettext_lazy("电子邮件"),
     Channel.WECHAT: gettext_lazy("微信"),
-    Channel.NONE: gettext_lazy("不用通知"),
+    Channel.NONE: gettext_lazy("无需通知"),
 }
 OUTCOMES: dict[str, Text] = {
     "": gettext_lazy("待通知"),

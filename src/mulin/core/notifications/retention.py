@@ -25,17 +25,17 @@ def _list_expired_thread_subscriptions(now: datetime, days: int) -> QuerySet[Fol
 
 
 def register_retention() -> None:
-    source = _("说到了就不再需要；半年是本地定的，好查有没有漏说")
+    source = _("通知后无需保留；本地设定为半年，便于核查有无漏通知")
     retention.register(
         RetentionCategory(
-            "notifications", _("告诉过谁什么"), HALF_A_YEAR, source, _list_expired_notifications, retention.delete_rows
+            "notifications", _("通知记录"), HALF_A_YEAR, source, _list_expired_notifications, retention.delete_rows
         )
     )
-    source = _("事情没有动静以后就不再需要；一年是本地定的")
+    source = _("事项不再更新后无需保留；本地设定为一年")
     retention.register(
         RetentionCategory(
             "notifications.follows",
-            _("谁关注了什么"),
+            _("关注记录"),
             A_YEAR,
             source,
             _list_expired_thread_subscriptions,

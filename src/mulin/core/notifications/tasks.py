@@ -66,7 +66,7 @@ def register_tasks() -> None:
     tasks.register(
         tasks.TaskType(
             name="notifications.unreachable",
-            title=_("另想办法通知联系不上的居民"),
+            title=_("改用其他方式通知联系不上的居民"),
             verb=PERMISSION,
             rows=_list_unreachable_recipients,
             day="ready_at",

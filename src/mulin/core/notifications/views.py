@@ -45,7 +45,7 @@ def _build_unread_messages_context(rows: QuerySet[Notification]) -> dict[str, An
 
 def _confirm_messages_read(request: Request, person: Person, by: Viewer) -> HttpResponse:
     actions.mark_notifications_read(person=person, said=request.POST.get("said", ""), by=by, now=timezone.now())
-    messages.success(request, _("好的，这些就不再另外通知您了。"))
+    messages.success(request, _("已标为已读，这些消息不再另行通知您。"))
     return redirect(request.get_full_path())
 
 
@@ -81,7 +81,7 @@ def show_my_notifications(request: Request) -> HttpResponse:
     if form.is_valid():
         with refusal_as_form_error(form):
             actions.set_notification_preference(person=person, by=viewer, now=timezone.now(), **form.cleaned_data)
-            messages.success(request, _("记下了，以后就这样告诉您。"))
+            messages.success(request, _("通知设置已保存。"))
             return redirect("notifications:mine")
     hers = queries.list_person_notifications(person).filter(build_not_withheld_filter(viewer))
     shown = Paginator(hers.exclude(done_at=None), PAGE_SIZE).get_page(request.GET.get("page"))

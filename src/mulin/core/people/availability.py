@@ -87,12 +87,10 @@ def require_helpers_available(wanted: Sequence[BusyPeriod], *, instead_of: str =
 def _describe_booking_conflict(name: str, span: BusyPeriod) -> str:
     if span.away:
         back = {"name": name, "day": format_short_date(to_local_date(span.ends))}
-        return _("%(name)s请假了，%(day)s才回来。请换个时间，或者请别人去。") % back
+        return _("%(name)s已请假，%(day)s返回。请更换时间或人员。") % back
     begins = span.starts.astimezone(ZONE)
     ends = span.ends.astimezone(ZONE)
-    return _(
-        "%(name)s %(day)s %(starts)s 到 %(ends)s 已经约好去帮忙，同一段时间不能约两次。请换个时间，或者请别人去。"
-    ) % {
+    return _("%(name)s在 %(day)s %(starts)s 至 %(ends)s 已有服务安排，请更换时间或人员。") % {
         "name": name,
         "day": format_short_date(to_local_date(span.starts)),
         "starts": f"{begins:%H:%M}",

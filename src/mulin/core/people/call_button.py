@@ -37,11 +37,11 @@ def reveal_phone(person: Person, viewer: Viewer, now: datetime, kind: str = "") 
     """
     name = {"name": person.name}
     number = _read_column_phone(person, kind, viewer, now) if kind else person.phone
-    require(number, _("%(name)s没有留电话。可以联系家庭成员，或者上门。") % name)
+    require(number, _("%(name)s未登记电话，可联系其家庭成员或上门走访。") % name)
     if kind in {"", SECOND_PHONE}:
         require(
             not queries.has_withdrawn_consent(person, Purpose.CONTACT, now=now),
-            _("%(name)s已撤回电话联系的授权，号码不显示。本人重新同意后，请先登记授权。") % name,
+            _("%(name)s已撤回电话联系授权，号码不再显示。如本人重新同意，请先登记授权。") % name,
         )
 
     log_person_access([person.uuid], field="phone", purpose=gettext_noop("打电话联系"), viewer=viewer, now=now)

@@ -56,9 +56,9 @@ def undo_call_result(request: Request, uuid: UUID) -> HttpResponse:
     calls = ContactRecord.objects.filter(source=CALL_SOURCE).select_related("person__place")
     call = gate.get_visible_or_404(calls, request.viewer, "read", uuid=uuid)
     action = Action(
-        _("撤回电话记录"),
+        _("撤销电话记录"),
         lambda _form: delete_call(call=call, by=request.viewer, now=timezone.now()),
-        note=_("按错了的，撤回以后不再算作一次联系。"),
-        success=_("已撤回。"),
+        note=_("撤销后，本次电话不再计入联系记录。"),
+        success=_("已撤销。"),
     )
     return serve_action(request, build_person_action_page_header(call.person), action)

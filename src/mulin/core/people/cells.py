@@ -50,4 +50,4 @@ def build_record_visit_link(place: Place, person: Person | None = None) -> Link:
         "door": HomeAddressFormatter().format_address(place),
         "visit": str(person.uuid) if person else "door",
     }
-    return Link(_("记走访"), reverse("diary:note", query=query), "pencil-line")
+    return Link(_("登记走访"), reverse("diary:note", query=query), "pencil-line")

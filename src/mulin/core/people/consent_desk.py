@@ -31,9 +31,9 @@ def add_consent(request: Request, uuid: UUID) -> HttpResponse:
         given_by = Person.objects.get(uuid=data["given_by"]) if data["given_by"] else None
         actions.record_consent(person=person, by=request.viewer, now=now, **{**data, "given_by": given_by})
 
-    note = _("本人随时可以撤回。")
+    note = _("本人可随时撤回。")
     if queries.needs_guardian_consent(person, now=now):
-        note = _("可能未满十四周岁：须由监护人同意。请先把监护人登记为委托代办人。")
+        note = _("该居民可能未满十四周岁，须由监护人同意。请先将监护人登记为受托人。")
     form = partial(ConsentForm, delegates=[(str(row.delegate.uuid), row.delegate.name) for row in rows])
     action = Action(_("登记授权同意"), record_consent_from_form, form, note=note, success=_("已登记授权同意。"))
     return serve_action(request, build_person_action_page_header(person), action)
@@ -53,8 +53,8 @@ def revoke_consent(request: Request, uuid: UUID) -> HttpResponse:
         _("撤回授权"),
         withdraw_consent_from_form,
         partial(ConsentWithdrawalForm, initial={name: request.GET.get(name, "") for name in ("purpose", "subject")}),
-        note=_("依据这项授权的公开、联系或登记立即停止。本人以后可以重新同意。"),
-        success=_("已撤回，从现在起不再使用。"),
+        note=_("依据该授权的公开、联系或登记将立即停止。本人以后可重新授权。"),
+        success=_("授权已撤回，立即生效。"),
     )
     return serve_action(request, build_person_action_page_header(person), action)
 
@@ -83,7 +83,7 @@ def add_delegation(request: Request, uuid: UUID) -> HttpResponse:
         _("登记委托代办"),
         create_delegation_from_form,
         partial(DelegationForm, initial={"starts_on": to_local_date(now)}),
-        note=_("受托人须已有居民档案，只能代办勾选的事。委托随时可以终止。"),
+        note=_("受托人须已建立居民档案，且只能代办勾选的事项。委托可随时终止。"),
         success=_("已登记委托代办。"),
     )
     return serve_action(request, build_person_action_page_header(person), action)
@@ -99,7 +99,7 @@ def terminate_delegation(request: Request, uuid: UUID) -> HttpResponse:
     action = Action(
         _("终止委托"),
         lambda _form: actions.end_delegation(delegation=row, by=request.viewer, now=timezone.now()),
-        note=_("%(name)s的代办到今天为止，已经代办的事仍然有效。") % {"name": row.delegate.name},
-        success=_("委托到今天为止。"),
+        note=_("对%(name)s的委托将于今天结束，已代办的事项仍然有效。") % {"name": row.delegate.name},
+        success=_("委托已终止，今天之后失效。"),
     )
     return serve_action(request, build_person_action_page_header(row.principal), action)

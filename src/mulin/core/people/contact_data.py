@@ -120,7 +120,7 @@ def register_contact_record() -> None:
             "people.contacts",
             gettext_lazy("走访记录"),
             TEN_YEARS,
-            gettext_lazy("两届居委会的任期；本地定的（个人信息保护法第十九条要求尽量短）"),
+            gettext_lazy("本地设定为两届居委会任期（个人信息保护法第十九条要求尽量缩短）"),
             _select_expired_contacts,
             retention.delete_rows,
         )

@@ -28,8 +28,8 @@ def log_data_handover(
     """
     recipient = require_max_length(collapse_whitespace(recipient), 120)
     purpose = require_max_length(collapse_whitespace(purpose), 200)
-    require(recipient, _("请写明这份表交给哪个单位。"))
-    require(purpose, _("请写明这份表的用途。"))
+    require(recipient, _("请填写接收单位。"))
+    require(purpose, _("请填写用途。"))
     keys = list(dict.fromkeys(person.pk for person in people))
     if not keys:
         return None
@@ -63,5 +63,5 @@ def list_own_handovers(viewer: Viewer) -> QuerySet[Handover]:
 
 def describe_handover(row: Handover) -> str:
     """Return a sentence for the resident with a data handover's recipient, purpose and columns."""
-    said = _("交给了%(recipient)s，用于%(purpose)s。内容：%(columns)s")
+    said = _("已提供给%(recipient)s，用于%(purpose)s。内容：%(columns)s")
     return said % {"recipient": row.recipient, "purpose": row.purpose, "columns": _("、").join(json.loads(row.columns))}

@@ -32,7 +32,7 @@ from mulin.core.workbench.action_pages import get_requested_action
 
 def _redirect_after_transfer(request: Request, person: Person) -> HttpResponse:
     """Confirm a transfer to another community and redirect; to the list if the record is now out of reach."""
-    message = _("%(name)s的档案已转到%(home)s，邻里卡、爱心储蓄卡和诉求记录一并转去。")
+    message = _("%(name)s的档案已转至%(home)s，邻里卡、爱心储蓄卡和诉求记录一并转入。")
     messages.success(request, message % {"name": person.name, "home": get_community_title(person.place_path)})
     may_read = gate.has_permission(request.viewer, "read", person)
     return redirect("people:person", person.uuid) if may_read else redirect("people:list")
@@ -48,15 +48,15 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
     def record_departure_from_form(form: DepartureForm) -> HttpResponse | None:
         to, day, based_on = (form.cleaned_data[name] for name in ("to", "on", "based_on"))
         died = form.cleaned_data["died"]
-        require(not (died and to), _("去世的不用选迁往社区，请核对。"))
+        require(not (died and to), _("登记去世时无需选择迁往社区，请核对。"))
         if to is not None and to.path != get_community_path(person.place_path):
             moved = actions.move_person(person=person, to=to, based_on=based_on, by=viewer, now=now)
             response = _redirect_after_transfer(request, moved)
             report_open_reviews(request, [person.household_id])
             return response
-        require(to is None, _("档案就在这个社区。换门牌请用“编辑档案”。"))
+        require(to is None, _("档案已在该社区。如需更改门牌，请使用“编辑档案”。"))
         actions.record_departure(person=person, on=day, died=died, based_on=based_on, by=viewer, now=now)
-        messages.success(request, _("已登记，往来记录都保留。要找人接替的职务、要注销的爱心储蓄卡，列在“待办”。"))
+        messages.success(request, _("已登记，往来记录保留。待接替的职务和待注销的爱心储蓄卡已列入待办。"))
         report_open_reviews(request, [person.household_id])
         return None
 
@@ -67,8 +67,8 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
         "based_on": actions.compute_person_version(person),
     }
     note = _(
-        "迁出本街道或去世的，职务、邻里卡、报名、预约和结对随即结束，相关的人会收到通知，往来记录保留。"
-        "登记错了，可以在“更多操作”里撤销。"
+        "迁出本街道或去世后，职务、邻里卡、报名、预约和结对随即终止，并通知相关人员，"
+        "往来记录保留。登记有误可在“更多操作”中撤销。"
     )
     form = partial(DepartureForm, has_died=person.died, initial=initial)
     action = Action(
@@ -93,7 +93,7 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
     person = get_person_or_404(viewer, uuid, "people.edit")
     subject = build_person_action_page_header(person)
     if request.method != "POST" and not person.left_on:
-        messages.warning(request, _("登记上这位就住在这里。"))
+        messages.warning(request, _("该居民当前登记为在住。"))
         return redirect(subject.url)
     if request.method != "POST" and person.died and not get_requested_action(request):
         return redirect(f"{request.path}?do=mistake")
@@ -104,10 +104,10 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
                 person=person, by=viewer, now=now, report=partial(messages.warning, request)
             ),
             note=_(
-                "用于登记错了、本人一直住在这里的情况。职务、邻里卡、名额、预约和结对照原样恢复。"
-                "名额这期间已被别人接受的，本人排在候补第一位；职务已有人接任的，不再恢复。"
+                "仅用于登记有误的情况。职务、邻里卡、名额、预约和结对将恢复；名额已由他人递补的，"
+                "本人列为候补第一位；职务已有人接任的，不再恢复。"
             ),
-            success=_("已撤销，本人一直住在这里。需要重新找人的结对和帮忙，列在“待办”。"),
+            success=_("已撤销，该居民恢复为在住。需重新安排的结对和服务已列入待办。"),
         )
         return serve_action(request, subject, undo, "mistake")
 
@@ -121,13 +121,13 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
 
         place = resolve_typed_address(form, viewer)
         returned = actions.move_person(person=person, to=place, based_on=based_on, by=viewer, now=now)
-        messages.success(request, _("已登记迁回。需要帮扶的，请重新评估。"))
+        messages.success(request, _("已登记迁回。如需帮扶，请重新评估。"))
         report_open_reviews(request, [returned.household_id])
         return None
 
     address = build_initial_from_query(request) or build_initial_address(person.place)
     initial = {**address, "based_on": actions.compute_person_version(person)}
-    note = _("原来的邻里卡、爱心储蓄卡和往来记录继续有效。")
+    note = _("原邻里卡、爱心储蓄卡和往来记录继续有效。")
     action = Action(
         _("迁回登记"), record_return_from_form, partial(ResidentReturnForm, initial=initial), note=note, success=""
     )

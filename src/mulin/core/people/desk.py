@@ -67,8 +67,8 @@ def _choose_household_for_newcomer(form: NewPersonForm, place: Place) -> Househo
     form["household"].field.widget = question.widget
     form["household"].field.required = True
     form.order_fields(["household"])
-    require(chosen is None, _("一户只有一位户主。另立一户的，请选“单独一户”。"))
-    raise Question(_("%(door)s已经有人住，请选和谁是一户。") % {"door": place.title})
+    require(chosen is None, _("每户只能有一位户主。如需另立一户，请选择“单独一户”。"))
+    raise Question(_("%(door)s已有住户，请选择所属家庭。") % {"door": place.title})
 
 
 def _continue_with_known_resident(request: Request, person: Person, place: Place, phone: str) -> str:
@@ -77,18 +77,16 @@ def _continue_with_known_resident(request: Request, person: Person, place: Place
     names = {"name": person.name, "phone": phone}
     if not viewer.can("people.edit", person.place_path):
         request_record_handover(person=person, to=place, by=viewer, now=timezone.now())
-        messages.success(request, _("没有新建档案。已请那边的社区核实并转来，转来后会列入您的待办。"))
+        messages.success(request, _("未新建档案。已请原社区核实并转出档案，转入后将列入您的待办。"))
         return reverse("people:list")
 
     if person.left_on and not person.died:
-        messages.info(request, _("%(name)s以前登记过，请登记迁回。") % names)
+        messages.info(request, _("%(name)s曾建立档案，请登记迁回。") % names)
         return reverse("people:back", args=[person.uuid], query={"at": place.uuid})
 
-    messages.success(request, _("%(name)s 已经登记过，就是这一位。") % names)
+    messages.success(request, _("%(name)s 已有档案，已为您打开。") % names)
     if phone and extract_phone_digits(person.phone) != extract_phone_digits(phone):
-        messages.warning(
-            request, _("档案里是另一个电话，刚才写的 %(phone)s 没有存。换了电话，请用“编辑档案”。") % names
-        )
+        messages.warning(request, _("电话 %(phone)s 与档案不一致，未保存。如需更换电话，请使用“编辑档案”。") % names)
     return reverse("people:person", args=[person.uuid])
 
 
@@ -127,7 +125,7 @@ def _save_new_resident(request: Request, form: NewPersonForm) -> str:
     none_of_them = disambiguation.build_none_of_them_answer(data["name"], data["door"])
     disambiguation.add_person_choice_field(form, "person", result.candidates, other=none_of_them)
     form.order_fields(["person"])
-    raise Question(_("可能已经登记过，请先看是不是同一位。"))
+    raise Question(_("可能已有该居民的档案，请先确认是否为同一人。"))
 
 
 def build_initial_from_query(request: Request) -> dict[str, object]:
@@ -151,7 +149,7 @@ def add_resident(request: Request) -> HttpResponse:
         _("新增居民"),
         partial(_save_new_resident, request),
         partial(NewPersonForm, communities=communities, initial=initial),
-        note=_("只登记办事需要的信息，不知道的可以不填。"),
+        note=_("仅登记工作所需的信息，不清楚的可不填。"),
         success="",
     )
     return serve_action(request, ActionSubject(title=_("居民档案"), url=reverse("people:list")), action)
@@ -200,8 +198,8 @@ def edit_resident(request: Request, uuid: UUID) -> HttpResponse:
 
     communities = list_permitted_communities(viewer, "people.edit")
     form = partial(EditPersonForm, communities=communities, stored_phone=person.phone, initial=initial)
-    note = _("档案不公开。这里只改本人的门牌；全家搬迁，请到门牌的页面办。")
+    note = _("档案不公开。此处仅修改本人的门牌；整户搬迁请在门牌页面办理。")
     if person.birth_date:
-        note += _("改了出生年份，登记的出生日期会清除，请再到“编辑基本信息”里填。")
+        note += _("修改出生年份将清除已登记的出生日期，请在“编辑基本信息”中重新填写。")
     action = Action(_("编辑档案"), update_resident_from_form, form, note=note, button=_("保存"), success="", edits=True)
     return serve_action(request, build_person_action_page_header(person), action)

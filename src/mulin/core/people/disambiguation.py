@@ -43,7 +43,7 @@ def _get_choice_value(namesake: Namesake) -> str:
 def describe_person_among_namesakes(namesake: Namesake) -> str:
     """Return the text that tells a person from namesakes: name, door, birth year and masked phone."""
     if namesake.is_elsewhere:
-        return _("登记在本街道其他社区的一位")
+        return _("本街道其他社区的居民")
 
     born = _("%(year)s 年生") % {"year": namesake.birth_year} if namesake.birth_year else ""
     parts = (
@@ -80,19 +80,19 @@ def add_person_choice_field(form: forms.Form, name: str, people: Sequence[Namesa
         field.widget.attrs.pop("autofocus", None)
     choices = [(_get_choice_value(namesake), describe_person_among_namesakes(namesake)) for namesake in people]
     if other:
-        choices.append((other, _("都不是，是另一位")))
+        choices.append((other, _("以上都不是")))
     bound = form[name]
-    bound.label = _("是哪一位？")
+    bound.label = _("请选择居民")
     if other:
         namesake = len(people) == 1
-        bound.label = _("同名的有一位，住的地方对不上。是这一位吗？") if namesake else _("同名的有几位，是哪一位？")
+        bound.label = _("有一位同名居民，但住址不符。是否为同一人？") if namesake else _("有多位同名居民，请选择")
     bound.field.widget = _PersonChoiceWidget(attrs={"autocomplete": "off", "data-draft-skip": True}, choices=choices)
     bound.field.required = True
 
 
 def build_too_many_matches_refusal(typed: str) -> Refusal:
     """Return the refusal for a typed name that matches too many people to list."""
-    return Refusal(_("“%(who)s”有很多位，请多写一个字，或者写门牌。") % {"who": typed[:60]})
+    return Refusal(_("与“%(who)s”匹配的居民较多，请输入更完整的姓名或门牌。") % {"who": typed[:60]})
 
 
 def resolve_person_or_ask(form: forms.Form, name: str, found: Sequence[Person], *, sure: bool) -> Person:
@@ -115,4 +115,4 @@ def resolve_person_or_ask(form: forms.Form, name: str, found: Sequence[Person], 
     if person is not None:
         return person
     add_person_choice_field(form, answer, people)
-    raise Refusal(_("“%(who)s”可能是下面几位，请选一位。") % {"who": typed[:60]})
+    raise Refusal(_("“%(who)s”可能是以下居民，请选择。") % {"who": typed[:60]})

@@ -162,7 +162,7 @@ def show_door(request: Request, uuid: UUID) -> HttpResponse:
 
     actions = _build_door_actions(request, dwelling, residents)
     if actions and get_requested_action(request) in {"move", "edit"} - actions.keys():
-        messages.warning(request, _("这一户的成员刚有变动，请重新打开这一页。"))
+        messages.warning(request, _("该户成员已有变动，请刷新页面。"))
         return redirect(request.path)
     next_step, links = list_place_action_links(door, viewer)
     return serve_record(request, record, actions, next_step=next_step, links=links)

@@ -102,6 +102,6 @@ def list_doors(request: Request) -> HttpResponse:
                 iter_column_uuids(rows, "dwelling__owner__uuid"), "address", gettext_noop("导出房屋名单")
             )
         ),
-        empty=_("还没有门牌。导入居民名单或新增居民时，门牌会一起登记。"),
+        empty=_("暂无门牌。导入或新增居民时会自动登记门牌。"),
     )
     return serve_list(request, listing)

@@ -15,14 +15,14 @@ LIST_KIND = "people"
 LIST_TITLE = gettext_noop("居民登记")
 
 _SENTENCES: dict[str, Callable[[], str]] = {
-    "rights.asked": lambda: _("有人申请查、改或删自己的资料"),
-    "rights.given": lambda: _("把资料副本交给了本人"),
-    "rights.corrected": lambda: _("照本人说的改了资料"),
-    "rights.refused": lambda: _("没有同意申请，理由告诉了本人"),
-    "rights.erased": lambda: _("照本人的申请删除了资料"),
-    "redacted": lambda: _("删掉了申请里写的字"),
-    "people.merged": lambda: _("同一个人的两份登记并成了一份"),
-    "people.parted": lambda: _("把并在一起的两份登记又分开了"),
+    "rights.asked": lambda: _("收到查阅、更正或删除个人资料的申请"),
+    "rights.given": lambda: _("已向本人交付资料副本"),
+    "rights.corrected": lambda: _("已按本人申请更正资料"),
+    "rights.refused": lambda: _("已驳回申请，并告知本人理由"),
+    "rights.erased": lambda: _("已按本人申请删除资料"),
+    "redacted": lambda: _("已删除申请内容"),
+    "people.merged": lambda: _("已合并同一人的两份档案"),
+    "people.parted": lambda: _("已撤销档案合并"),
 }
 _name_lookups: Registry[str, Callable[[Iterable[str]], dict[str, str]]] = Registry()
 

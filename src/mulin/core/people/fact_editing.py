@@ -70,7 +70,7 @@ def parse_fact_text(fact: Fact, typed: str) -> str:
         return typed
 
     text = format_fact_text(fact.parse(typed))
-    require(text, _("看不懂“%(text)s”，请写完整。") % {"text": typed[:40]})
+    require(text, _("无法识别“%(text)s”，请填写完整。") % {"text": typed[:40]})
     return text
 
 

@@ -28,10 +28,10 @@ class PersonForm(forms.Form):
     """The base form for a person's name, address and birth year."""
 
     name = forms.CharField(label=_("姓名"), max_length=120, widget=forms.TextInput(attrs={"autocomplete": "off"}))
-    community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=_("请选一个"))
-    door = DoorField(label=_("门牌"), required=False, help_text=_("像 3-201 这样写：3 幢 201 室；村里写 6组1号"))
+    community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=_("请选择"))
+    door = DoorField(label=_("门牌"), required=False, help_text=_("例如 3-201（3 幢 201 室）；村民填 6组1号"))
     birth_year = YearField(
-        label=_("出生年份"), required=False, help_text=_("同名的人靠门牌和年份分清"), min_value=0, max_value=9999
+        label=_("出生年份"), required=False, help_text=_("用于区分同名居民"), min_value=0, max_value=9999
     )
 
     def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:  # those where the worker registers people
@@ -46,7 +46,7 @@ class NewPersonForm(PersonForm):
     """
 
     birth_year = forms.CharField(  # type: ignore[assignment]
-        label=_("出生日期或年份"), required=False, max_length=40, help_text=_("像 1944-03-08 或 1944 这样写")
+        label=_("出生日期或年份"), required=False, max_length=40, help_text=_("例如 1944-03-08 或 1944")
     )
     sex = forms.ChoiceField(label=_("性别"), choices=[("", _("不详")), *Sex.choices], required=False)
     relation = forms.ChoiceField(label=_("与户主关系"), choices=[("", _("不详")), *Relation.choices], required=False)
@@ -74,8 +74,8 @@ class NewPersonForm(PersonForm):
 class EditPersonForm(UnshownValuesMixin, PersonForm):
     """The form that edits a resident; the stored telephone number can be replaced but is not shown."""
 
-    phone = PhoneField(help_text=_("原来的号码不显示；要换才填"))
-    no_phone = forms.BooleanField(label=_("不再留电话"), required=False)
+    phone = PhoneField(help_text=_("原号码不显示，需更换时再填写"))
+    no_phone = forms.BooleanField(label=_("删除电话号码"), required=False)
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
     def __init__(self, *args: Any, stored_phone: str, **kwargs: Any) -> None:
@@ -90,14 +90,14 @@ class DepartureForm(forms.Form):
     died = forms.BooleanField(
         label=_("本人已去世"),
         required=False,
-        help_text=_("去世的，工作账号、党支部成员身份和本人给出的委托也一并结束。"),
+        help_text=_("工作账号、党支部成员身份及本人的委托将一并终止。"),
     )
     to = forms.ModelChoiceField(
         label=_("迁往社区"),
         queryset=Place.objects.none(),
         required=False,
-        empty_label=_("不在本街道，或者不清楚"),
-        help_text=_("选了社区，登记、卡、时间和结对都转过去，由那边接着管。"),
+        empty_label=_("迁出本街道或去向不明"),
+        help_text=_("选择社区后，档案、邻里卡、服务时长和结对将一并转入该社区。"),
     )
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
@@ -114,8 +114,8 @@ class DepartureForm(forms.Form):
 class ResidentReturnForm(forms.Form):
     """The form for the new address of a resident who has moved back."""
 
-    community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=_("请选一个"))
-    door = DoorField(label=_("门牌"), required=False, help_text=_("搬到了别的社区的，门牌由那边写。"))
+    community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=_("请选择"))
+    door = DoorField(label=_("门牌"), required=False, help_text=_("迁入其他社区的，门牌由该社区填写。"))
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -127,7 +127,7 @@ class ConsentForm(forms.Form):
     """The form that records a consent and its exact wording."""
 
     purpose = forms.ChoiceField(label=_("授权内容"), choices=Purpose.choices)
-    wording = forms.CharField(label=_("念给本人听的那句话"), max_length=300, widget=forms.Textarea(attrs={"rows": 2}))
+    wording = forms.CharField(label=_("向本人宣读的内容"), max_length=300, widget=forms.Textarea(attrs={"rows": 2}))
     subject = forms.CharField(label=_("仅限此编号"), required=False, max_length=40)
     given_by = forms.ChoiceField(label=_("同意人"), required=False)
 
@@ -141,7 +141,7 @@ class ConsentWithdrawalForm(forms.Form):
 
     purpose = forms.ChoiceField(label=_("授权内容"), choices=Purpose.choices)
     subject = forms.CharField(
-        label=_("仅限此编号"), required=False, max_length=40, help_text=_("不填则撤回这一类的全部授权")
+        label=_("仅限此编号"), required=False, max_length=40, help_text=_("不填则撤回该类别的全部授权")
     )
 
 
@@ -150,7 +150,7 @@ class DelegationForm(forms.Form):
 
     delegate = forms.CharField(label=_("受托人姓名"), max_length=120)
     delegate_door = forms.CharField(
-        label=_("受托人门牌"), required=False, max_length=40, help_text=_("同名的人要写门牌")
+        label=_("受托人门牌"), required=False, max_length=40, help_text=_("有同名居民时填写")
     )
     purposes = forms.MultipleChoiceField(
         label=_("委托事项"), choices=DELEGABLE_PURPOSES, widget=forms.CheckboxSelectMultiple
@@ -185,10 +185,10 @@ class DataRequestForm(forms.Form):
 class CorrectionFieldsForm(forms.Form):
     """The fields of a correction request: the item, its current value and its right value."""
 
-    field = forms.ChoiceField(label=_("哪一项不对"), choices=FIELDS)
-    wrong_text = forms.CharField(label=_("现在写的是"), required=False, max_length=300)
+    field = forms.ChoiceField(label=_("更正项目"), choices=FIELDS)
+    wrong_text = forms.CharField(label=_("现有内容"), required=False, max_length=300)
     right_text = forms.CharField(
-        label=_("应该是"), max_length=300, help_text=_("出生年份写四位数字；住址像 3-201 这样写")
+        label=_("正确内容"), max_length=300, help_text=_("出生年份填四位数字；住址格式如 3-201")
     )
 
     def build_correction(self) -> Correction | None:
@@ -213,7 +213,7 @@ class OwnErasureForm(forms.Form):
     """The form with which a signed-in resident asks for the erasure of their own data."""
 
     key = TokenField()
-    note = forms.CharField(label=_("还想说什么"), required=False, max_length=LONGEST)
+    note = forms.CharField(label=_("补充说明"), required=False, max_length=LONGEST)
 
 
 class RequestRefusalForm(forms.Form):
@@ -222,7 +222,7 @@ class RequestRefusalForm(forms.Form):
     reason = forms.CharField(
         label=_("驳回理由"),
         max_length=LONGEST,
-        help_text=_("本人会拿到这句话，写得让人看得懂"),
+        help_text=_("理由将告知本人，请表述清楚"),
         widget=forms.Textarea(attrs={"rows": 3}),
     )
 
@@ -230,4 +230,4 @@ class RequestRefusalForm(forms.Form):
 class ErasureConfirmationForm(forms.Form):
     """The confirmation that the resident was told what will be erased and what will be kept."""
 
-    heard = forms.BooleanField(label=_("上面的都念给本人听了，本人要删"))
+    heard = forms.BooleanField(label=_("已向本人宣读以上内容，本人确认删除"))

@@ -29,8 +29,8 @@ class GuestForm(forms.Form):
     """The form for a guest's name and telephone, the only data kept about a guest."""
 
     name = forms.CharField(label=_("姓名"), max_length=guests.LONGEST_NAME)
-    phone = PhoneField(help_text=_("原来的号码不显示；要换才填"))
-    no_phone = forms.BooleanField(label=_("不再留电话"), required=False)
+    phone = PhoneField(help_text=_("原号码不显示，需更换时再填写"))
+    no_phone = forms.BooleanField(label=_("删除电话号码"), required=False)
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
 
@@ -48,7 +48,7 @@ def show_guest_list(request: Request) -> HttpResponse:
     )
     listing = Listing(
         title=_("来宾"),
-        subtitle=_("没有居民登记，不计入居民人数和各种名单。"),
+        subtitle=_("来宾没有居民档案，不计入居民人数和各类名单。"),
         rows=rows.select_related("place").order_by("-pk"),
         views=list_resident_tabs(viewer),
         more_views=list_more_resident_views(viewer),
@@ -60,7 +60,7 @@ def show_guest_list(request: Request) -> HttpResponse:
             Column(_("电话"), lambda guest: build_call_cell(guest, viewer), exported=False),
         ],
         export=Export(lambda found: Disclosure(iter_column_uuids(found, "uuid"), "name", gettext_noop("导出来宾名单"))),
-        empty=_("还没有来宾。替没有居民登记的人报名活动时，会自动登记。"),
+        empty=_("暂无来宾。为没有居民档案的人报名活动时会自动登记。"),
     )
     return serve_list(request, listing)
 
@@ -82,7 +82,7 @@ def edit_guest(request: Request, uuid: UUID) -> HttpResponse:
         _("编辑档案"),
         update_guest_from_form,
         form,
-        note=_("来宾只留姓名和电话，不公开。"),
+        note=_("来宾仅登记姓名和电话，不公开。"),
         button=_("保存"),
         edits=True,
     )

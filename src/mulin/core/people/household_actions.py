@@ -53,7 +53,7 @@ class HouseholdForm(forms.Form):
         super().__init__(*args)
         self.initial = {"number": household.number}
         for person, is_alone in lives_alone.items():
-            label = _("%(name)s是独居") % {"name": person.name}
+            label = _("%(name)s独居") % {"name": person.name}
             self.fields[f"alone-{person.uuid}"] = forms.BooleanField(label=label, required=False, initial=is_alone)
 
         for person in members:
@@ -96,9 +96,9 @@ def build_household_edit_action(household: Household, members: Sequence[Person],
 class MoveForm(forms.Form):
     """The form for who moves, and to which door."""
 
-    people = forms.MultipleChoiceField(label=gettext_lazy("哪几位"), widget=forms.CheckboxSelectMultiple)
+    people = forms.MultipleChoiceField(label=gettext_lazy("变动成员"), widget=forms.CheckboxSelectMultiple)
     community = forms.ModelChoiceField(label=gettext_lazy("社区或村"), queryset=Place.objects.none(), empty_label=None)
-    door = DoorField(label=gettext_lazy("门牌"), required=False, help_text=gettext_lazy("分户或合户，门牌不用改"))
+    door = DoorField(label=gettext_lazy("门牌"), required=False, help_text=gettext_lazy("分户或合户无需修改门牌"))
 
     def __init__(self, *args: Any, members: Sequence[Person]) -> None:
         keys = [str(person.uuid) for person in members]
@@ -126,14 +126,14 @@ def build_move_action(request: Request, members: Sequence[Person]) -> Action:
 
         destination = ask_about_destination(form, people, place)
         is_unchanged = place == home and people == list(members) and people[0].household_id and not destination.joins
-        require(not is_unchanged, _("还没有变动。搬迁请改门牌；分户请只勾分出去的人。"))
+        require(not is_unchanged, _("未作任何更改。搬迁请修改门牌；分户请仅勾选分出的成员。"))
         move_household_members(people=people, to=place, by=viewer, now=timezone.now(), **destination._asdict())
 
         new_household_ids = Person.objects.filter(pk=people[0].pk).values_list("household", flat=True)
         report_open_reviews(request, [people[0].household_id, *new_household_ids])
         return get_home_url(place) if viewer.can("people.read", place.path) else ""
 
-    note = _("搬到本街道别的社区的，选那个社区即可，门牌由那边写。搬出本街道，请在各人的档案里登记迁出。")
+    note = _("迁往本街道其他社区的，选择该社区即可，门牌由对方填写。迁出本街道的，请在各成员档案中登记迁出。")
     build_form = partial(MoveForm, members=members)
     return Action(_("搬迁、分户或合户"), move_members, build_form, note=note, button=_("保存"), in_menu=False)
 
@@ -154,7 +154,7 @@ class DwellingForm(UnshownValuesMixin, forms.Form):
         phone = owner.phone if owner else ""
         self.unshown_values = {"phone": (phone, mask_phone(phone))}
         if phone:
-            self.fields["phone"].help_text = _("原来的号码不显示；要换才填")
+            self.fields["phone"].help_text = _("原号码不显示，需更换时再填写")
 
 
 def build_dwelling_action(request: Request, dwelling: Dwelling) -> Action:
@@ -167,14 +167,14 @@ def build_dwelling_action(request: Request, dwelling: Dwelling) -> Action:
             door=dwelling.door, use=data["use"], owner=details, by=request.viewer, now=timezone.now()
         )
         if saved.owner and details.phone not in {"", saved.owner.phone}:
-            text = _("%(name)s是登记的居民，电话没有改。换了电话，请在本人的档案里改。")
+            text = _("%(name)s已有居民档案，电话未修改。如需更换电话，请在其档案中修改。")
             messages.warning(request, text % {"name": saved.owner.name})
 
     return Action(
         _("编辑房屋信息"),
         save_dwelling,
         partial(DwellingForm, dwelling=dwelling),
-        note=_("房东可以不住在这里。只用于联系，不公开。"),
+        note=_("房东可以不在此居住。信息仅用于联系，不公开。"),
         button=_("保存"),
         icon="house",
         frequent=True,

@@ -29,7 +29,7 @@ from mulin.core.workbench.columns import Cell, Column
 from mulin.core.workbench.list_request import select_columns
 
 BASICS = gettext_lazy("基本信息")
-HOME = gettext_lazy("居住和联系")
+HOME = gettext_lazy("居住与联系")
 OWN = gettext_lazy("标签和自设列")
 CONTACT_KINDS = (mark_kinds.CONTACT, mark_kinds.CONTACT_PHONE, mark_kinds.SECOND_PHONE)
 DEFAULT_KINDS = (mark_kinds.CONTACT, mark_kinds.REMARK)

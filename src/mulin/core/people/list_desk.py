@@ -29,7 +29,7 @@ LIST_NAME = "residents"
 MAIN_FILTERS = ("q", "community", "grid", "building", "age", "mark")
 VISIT_ROUND_KINDS = {  # what a list can become; the pages are those of rounds
     "visit": (gettext_lazy("安排走访"), "calendar-days"),
-    "call": (gettext_lazy("逐个打电话"), "phone"),
+    "call": (gettext_lazy("生成电话名单"), "phone"),
     "pairing": (gettext_lazy("列为结对候选"), "hand-heart"),
 }
 
@@ -83,7 +83,7 @@ def _list_toolbar_links(viewer: Viewer) -> list[Link]:
 def _list_column_links(request: Request) -> list[Link]:
     if not request.viewer.can_somewhere(SENSITIVE):
         return []
-    return [Link(_("新增一列"), reverse("people:add_column"), "plus")]
+    return [Link(_("新增列"), reverse("people:add_column"), "plus")]
 
 
 def _build_listing(query: ResidentQuery) -> Listing:
@@ -115,7 +115,7 @@ def _build_listing(query: ResidentQuery) -> Listing:
         links=_list_toolbar_links(viewer),
         primary=Link(_("新增居民"), reverse("people:add"), "plus") if columns.may_edit else "",
         export=None if query.refusal else export,
-        empty=_("还没有居民档案。可以导入名单，也可以逐个新增。"),
+        empty=_("暂无居民档案，可导入名单或逐个新增。"),
         per_page=ROWS,
     )
 

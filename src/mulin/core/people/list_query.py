@@ -54,7 +54,7 @@ def _build_age_filter_fields() -> dict[str, forms.Field]:
     return {
         AGE_FROM: WholeNumberField(label=_("最小年龄"), min_value=0, max_value=OLDEST, required=False),
         AGE_TO: WholeNumberField(label=_("最大年龄"), min_value=0, max_value=OLDEST, required=False),
-        DAY: DayField(label=_("算到"), required=False),
+        DAY: DayField(label=_("计算截至"), required=False),
     }
 
 
@@ -167,7 +167,7 @@ class ResidentQuery:
     def _describe_age_filter(self, values: dict[str, Any]) -> str:
         ends = values[AGE_FROM], values[AGE_TO]
         words = [] if ends == (None, None) else [self._describe_filter_condition(Condition.between("age", *ends))[1]]
-        words += [_("算到 %(day)s") % {"day": values[DAY]}] if values[DAY] else []
+        words += [_("截至 %(day)s") % {"day": values[DAY]}] if values[DAY] else []
         return _("、").join(words)
 
     @cached_property
@@ -188,5 +188,5 @@ class ResidentQuery:
         taken = {name for one in found for name in one.build_fields()}
         found += [self._build_choice_filter(key) for key in self.request.GET if key in self._facts and key not in taken]
         if self.selection.uncounted:
-            found.append(ChoiceFilter(UNCOUNTED, _("只看"), [("1", _("算不进去的人"))], apply=_leave_rows_unfiltered))
+            found.append(ChoiceFilter(UNCOUNTED, _("只看"), [("1", _("资料不全的居民"))], apply=_leave_rows_unfiltered))
         return found

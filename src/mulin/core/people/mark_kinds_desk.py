@@ -56,7 +56,7 @@ class MarkKindProposalForm(forms.Form):
 
     place = forms.ModelChoiceField(label=gettext_lazy("适用范围"), queryset=Place.objects.none(), empty_label=None)
     name = forms.CharField(
-        label=gettext_lazy("名称"), max_length=20, help_text=gettext_lazy("和表格里的列名一样，比如“空巢”")
+        label=gettext_lazy("名称"), max_length=20, help_text=gettext_lazy("与表格中的列名一致，如“空巢”")
     )
     type = forms.ChoiceField(
         label=gettext_lazy("登记方式"),
@@ -64,12 +64,14 @@ class MarkKindProposalForm(forms.Form):
         initial=MarkKind.Type.FLAG,
         widget=forms.RadioSelect,
     )
-    purpose = forms.CharField(label=gettext_lazy("用途"), max_length=200, help_text=gettext_lazy("为了办什么事才登记"))
+    purpose = forms.CharField(
+        label=gettext_lazy("用途"), max_length=200, help_text=gettext_lazy("登记该标签用于哪项工作")
+    )
     ground = forms.CharField(
-        label=gettext_lazy("法律依据"), max_length=200, help_text=gettext_lazy("哪部法律、哪份文件的哪一条")
+        label=gettext_lazy("法律依据"), max_length=200, help_text=gettext_lazy("法律或文件名称及条款")
     )
     months = WholeNumberField(
-        label=gettext_lazy("每几个月核实一次"), min_value=1, max_value=actions.LONGEST_PERIOD, initial=12
+        label=gettext_lazy("核实周期（月）"), min_value=1, max_value=actions.LONGEST_PERIOD, initial=12
     )
 
     def __init__(self, *args: Any, viewer: Viewer, **kwargs: Any) -> None:
@@ -105,7 +107,7 @@ class NewColumnForm(forms.Form):
         purposes = [
             (code, label % {"purpose": _(purpose.text), "months": purpose.months}) for code, purpose in PURPOSES.items()
         ]
-        self.fields["purpose"].choices = [("", _("请选一个")), *purposes]  # type: ignore[attr-defined]
+        self.fields["purpose"].choices = [("", _("请选择")), *purposes]  # type: ignore[attr-defined]
         self.fields["place"].queryset = places  # type: ignore[attr-defined]
         if len(places) == 1:
             self.fields["place"].widget = forms.HiddenInput()
@@ -130,10 +132,10 @@ def add_column(request: Request) -> HttpResponse:
         return {"offered_columns": [(name, _(name)) for name in OFFERED_COLUMNS if name not in in_use]}
 
     action = Action(
-        _("新增一列"),
+        _("新增列"),
         save_column,
         partial(NewColumnForm, viewer=viewer, heading=heading),
-        note=_("列名和用途会写进隐私说明，居民查得到自己这一列的内容。宗教信仰、疾病诊断、违法犯罪和信访情况不登记。"),
+        note=_("列名和用途将写入隐私说明，居民可查看本人的内容。不得登记宗教信仰、疾病诊断、违法犯罪和信访情况。"),
         button=_("保存"),
         intro="" if heading else "people/offered_columns.html",
     )
@@ -164,7 +166,7 @@ def list_resident_mark_kinds(request: Request) -> HttpResponse:
 
     def build_name_cell(kind: MarkKind) -> Cell:
         href = "" if kind.is_shipped else reverse("people:mark_kind", args=[kind.uuid])
-        return Cell(kind.title, href, places.get(kind.place_path) or _("系统自带"))
+        return Cell(kind.title, href, places.get(kind.place_path) or _("系统内置"))
 
     def propose_mark_kind_from_form(form: MarkKindProposalForm) -> str:
         kind = actions.propose_resident_mark_kind(by=viewer, now=timezone.now(), **form.cleaned_data)
@@ -174,7 +176,9 @@ def list_resident_mark_kinds(request: Request) -> HttpResponse:
         _("新增自设标签"),
         propose_mark_kind_from_form,
         partial(MarkKindProposalForm, viewer=viewer),
-        note=_("由另一位社区书记或街道办审核，通过后写进隐私说明。宗教信仰、疾病诊断、违法犯罪和信访情况不设标签。"),
+        note=_(
+            "须由其他社区书记或街道办审核，通过后写入隐私说明。不得为宗教信仰、疾病诊断、违法犯罪和信访情况设置标签。"
+        ),
         button=_("提交审核"),
         success=_("已提交审核。"),
         icon="plus",
@@ -192,8 +196,8 @@ def list_resident_mark_kinds(request: Request) -> HttpResponse:
         actions={"propose": proposal},
         primary="propose",
         links=[
-            Link(_("新增一列"), reverse("people:add_column"), "plus"),
-            Link(_("待核实的标签"), reverse("people:marks_due"), "clock"),
+            Link(_("新增列"), reverse("people:add_column"), "plus"),
+            Link(_("待核实标签"), reverse("people:marks_due"), "clock"),
         ],
         export=None,
     )
@@ -211,18 +215,18 @@ def _build_resident_mark_kind_actions(kind: MarkKind, viewer: Viewer) -> dict[st
             lambda _form: actions.approve_resident_mark_kind(kind=kind, by=viewer, now=now),
             offered=waits and not is_hers and not kind.retired_at,
             note=_(
-                "请确认办事确实需要这一项，而且不涉及宗教信仰、疾病诊断、违法犯罪和信访。通过后即可登记，并写进隐私说明。"
+                "请确认该标签确为工作所需，且不涉及宗教信仰、疾病诊断、违法犯罪和信访。通过后即可使用，并写入隐私说明。"
             ),
             icon="check",
         )
     if found or (waits and is_hers and gate.has_permission(viewer, SENSITIVE, kind)):
         count = Mark.objects.filter(kind=kind.code).count()
-        deleting = _("已经登记的 %(n)s 条会全部删除，不能恢复。") % {"n": count}
+        deleting = _("已登记的 %(n)s 条记录将全部删除，无法恢复。") % {"n": count}
         found["retire"] = Action(
             _("停用并删除记录") if kind.approved_at else (_("撤回申请") if is_hers else _("驳回")),
             lambda _form: actions.retire_resident_mark_kind(kind=kind, by=viewer, now=now),
             offered=not kind.retired_at,
-            note=deleting if kind.approved_at else _("以后需要，可以重新提交。"),
+            note=deleting if kind.approved_at else _("如有需要，可重新提交。"),
             icon="x",
         )
     return found
@@ -238,7 +242,7 @@ def show_resident_mark_kind(request: Request, uuid: UUID) -> HttpResponse:
         names = entry_text.get_actor_names(filter(None, (kind.proposed_by, kind.approved_by)))
         steps = [
             (_("提交审核"), kind.proposed_at, names.get(kind.proposed_by, "")),
-            (_("审核通过") if kind.approved_by else _("开始使用"), kind.approved_at, names.get(kind.approved_by, "")),
+            (_("审核通过") if kind.approved_by else _("启用"), kind.approved_at, names.get(kind.approved_by, "")),
             (_describe_approval_state(kind), kind.retired_at, ""),
         ]
         place = Place.objects.filter(path=kind.place_path).first()

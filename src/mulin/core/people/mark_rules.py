@@ -30,12 +30,12 @@ _FORBIDDEN = (
 )
 _STORED_ELSEWHERE = (
     (
-        gettext_lazy("年龄由出生日期算出，在居民名单里按年龄筛选即可。"),
+        gettext_lazy("年龄根据出生日期计算，可在居民名单中按年龄筛选。"),
         r"^(?:高龄|老年|未成年|\d+周?岁以[上下])(?:老?人员?)?$",
     ),
-    (gettext_lazy("党员登记为党支部的成员。"), "^(?:中共)?党员$|政治面貌"),
-    (gettext_lazy("流动人口登记在“户籍类别”里。"), "^(?:流动|外来)人[口员]$"),
-    (gettext_lazy("证件号码和银行账号不能不加密保存。"), "身份证|证件号|银行|卡号|账号"),
+    (gettext_lazy("党员请登记为党支部成员。"), "^(?:中共)?党员$|政治面貌"),
+    (gettext_lazy("流动人口请在“户籍类别”中登记。"), "^(?:流动|外来)人[口员]$"),
+    (gettext_lazy("证件号码和银行账号必须加密保存。"), "身份证|证件号|银行|卡号|账号"),
 )
 
 
@@ -48,7 +48,7 @@ def find_forbidden_topic_in_text(text: str) -> str:
 def require_no_forbidden_topic(text: str) -> None:
     """Refuse a text about religion, a diagnosis, an offence or petitioning."""
     if subject := find_forbidden_topic_in_text(text):
-        raise Refusal(_("居民档案不登记%(subject)s。") % {"subject": subject})
+        raise Refusal(_("居民档案不得登记%(subject)s。") % {"subject": subject})
 
 
 def require_mark_not_duplicating_field(name: str) -> None:
@@ -56,4 +56,4 @@ def require_mark_not_duplicating_field(name: str) -> None:
     key = build_name_key(name).removeprefix("是否")
     for why, words in _STORED_ELSEWHERE:
         if re.search(words, key):
-            raise Refusal(_("“%(name)s”不设为标签：%(why)s") % {"name": name, "why": why})
+            raise Refusal(_("“%(name)s”不能设为标签：%(why)s") % {"name": name, "why": why})

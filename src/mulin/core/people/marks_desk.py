@@ -59,7 +59,7 @@ class _MarkDetailsForm(forms.Form):
         label=gettext_lazy("具体情况"),
         max_length=actions.LONGEST_VALUE,
         required=False,
-        help_text=gettext_lazy("比如残疾等级“二级”。不写病情。"),
+        help_text=gettext_lazy("如残疾等级“二级”。请勿填写病情。"),
     )
     starts_on = DayField(label=gettext_lazy("开始日期"), required=False)
     ends_on = DayField(label=gettext_lazy("结束日期"), required=False)
@@ -83,8 +83,8 @@ class MarkReviewForm(_MarkDetailsForm):
         label=gettext_lazy("核实结果"),
         choices=[
             (HOLDS, gettext_lazy("仍然属实")),
-            (ENDED, gettext_lazy("已经结束（不填结束日期，就算到昨天）")),
-            (WRONG, gettext_lazy("登记错了，删除")),
+            (ENDED, gettext_lazy("已结束（未填结束日期则截至昨天）")),
+            (WRONG, gettext_lazy("登记有误，删除")),
         ],
         widget=forms.RadioSelect,
     )
@@ -101,7 +101,7 @@ def show_add_resident_mark_form(request: Request, uuid: UUID) -> HttpResponse:
         _("添加标签"),
         lambda form: actions.add_resident_mark(person=person, by=viewer, now=timezone.now(), **form.cleaned_data),
         partial(NewMarkForm, kinds=list_mark_kinds_for_places([person.place_path])),
-        note=_("标签只有社工、社区书记和街道办看得到，本人查得到谁看过。到了核实周期，“待办”会提醒。"),
+        note=_("标签仅社工、社区书记和街道办可见，本人可查询查阅记录。到期需核实时会在待办中提醒。"),
     )
     return serve_action(request, build_person_action_page_header(person), action)
 
@@ -126,14 +126,14 @@ def review_resident_mark(request: Request, uuid: UUID) -> HttpResponse:
             return
         if found == ENDED:
             data["ends_on"] = data["ends_on"] or today - timedelta(days=1)
-            require(data["ends_on"] <= today, _("结束日期还没有到。请改日期，或者选“仍然属实”。"))
+            require(data["ends_on"] <= today, _("结束日期未到。请修改日期，或选择“仍然属实”。"))
         else:
-            require((data["ends_on"] or today) >= today, _("结束日期已经过了。仍然属实的，请清空或改掉结束日期。"))
+            require((data["ends_on"] or today) >= today, _("结束日期已过。如仍然属实，请清空或修改结束日期。"))
         actions.update_resident_mark(mark=mark, by=viewer, now=now, **data)
 
     initial = {name: getattr(mark, name) for name in ("value", "starts_on", "ends_on")}
     initial["found"] = ENDED if (mark.ends_on or today) < today else HOLDS
-    note = _("保存即记为今天已核实，%(n)s 个月后再提醒。结束了的标签不再计入名单和统计。") % {"n": kind.months}
+    note = _("保存后记为今天已核实，%(n)s 个月后再次提醒。已结束的标签不计入名单和统计。") % {"n": kind.months}
     action = Action(
         _("核实标签：%(name)s") % {"name": kind.title},
         save_review_from_form,
@@ -168,11 +168,11 @@ def show_resident_marks_to_review(request: Request) -> HttpResponse:
         return Action(
             _("确认仍然属实"),
             lambda _form: actions.confirm_resident_marks_still_true(marks=rows, by=viewer, now=now),
-            note=_("记为今天由您核实过。情况变了的，请逐个修改。"),
+            note=_("将记为您今天已核实。情况有变的，请逐个修改。"),
         )
 
     listing = Listing(
-        title=gettext_lazy("待核实的标签"),
+        title=gettext_lazy("待核实标签"),
         parent=Link(_("居民档案"), reverse("people:list")),
         rows=list_resident_marks_to_review(viewer, now).select_related("person__place").order_by("check_due_on", "pk"),
         filters=[
@@ -202,6 +202,6 @@ def show_resident_marks_to_review(request: Request) -> HttpResponse:
         links=[Link(_("标签设置"), reverse("people:mark_kinds"), "wrench")],
         prepare=log_resident_mark_access,
         export=None,
-        empty=_("没有到期要核实的标签"),
+        empty=_("暂无待核实的标签"),
     )
     return serve_list(request, listing)

@@ -71,7 +71,7 @@ def list_duplicate_records(request: Request) -> HttpResponse:
     """List pairs of records that are probably one person."""
     listing = Listing(
         title=gettext_lazy("疑似重复"),
-        subtitle=_("身份证号相同；或者同名，且出生年份或电话相同"),
+        subtitle=_("身份证号相同，或姓名相同且出生年份或电话相同"),
         rows=list_likely_duplicate_people(request.viewer),
         views=list_resident_tabs(request.viewer),
         more_views=list_more_resident_views(request.viewer),
@@ -91,7 +91,7 @@ def list_duplicate_records(request: Request) -> HttpResponse:
             ),
         ],
         export=Export(_build_pairs_disclosure),
-        empty=_("没有疑似重复的档案"),
+        empty=_("暂无疑似重复的档案"),
     )
     return serve_list(request, listing)
 
@@ -105,7 +105,7 @@ def dismiss_duplicate_pair(request: Request, uuid: UUID) -> HttpResponse:
     )
     with refusal_as_message(request, messages.WARNING):
         actions.record_not_duplicates(one=one, other=other, by=request.viewer, now=timezone.now())
-        messages.success(request, _("已排除：这是两个人，以后不再提示。"))
+        messages.success(request, _("已排除重复，不再提示。"))
     return redirect("people:person", one.uuid) if one.guest else redirect("people:doubles")
 
 
@@ -129,8 +129,8 @@ def compare_and_merge_people(request: Request, uuid: UUID) -> HttpResponse:
         _("合并重复档案"),
         merge_people_from_form,
         fields="people/merge.html",
-        note=_("合并后只留一份档案：两张邻里卡都能用，爱心储蓄卡的时间相加，开会只算一人。合并错了可以撤销。"),
-        success=_("已合并。合并错了，可以在“已合并的档案”里撤销。"),
+        note=_("合并后保留一份档案：两张邻里卡均可使用，爱心储蓄卡时长合计，参会按一人计算。合并有误可撤销。"),
+        success=_("已合并。如有误，可在“已合并的档案”中撤销。"),
     )
     facts = _build_comparison_rows(person, other, request.POST or request.GET, viewer)
     return serve_action(
@@ -146,7 +146,7 @@ def _serve_merge_candidates(request: Request, person: Person) -> HttpResponse:
     viewer = request.viewer
     listing = Listing(
         title=_("合并重复档案"),
-        subtitle=_("先找到%(name)s的另一份档案，迁出的也查得到") % {"name": person.name},
+        subtitle=_("请查找%(name)s的另一份档案（含已迁出居民）") % {"name": person.name},
         parent=Link(person.name, reverse("people:person", args=[person.uuid])),
         rows=_find_merge_candidates(person, person.name, viewer),
         filters=[
@@ -164,7 +164,7 @@ def _serve_merge_candidates(request: Request, person: Person) -> HttpResponse:
             ),
         ],
         export=None,
-        empty=_("没有同名的档案。名字写得不一样的，请在上面搜索。"),
+        empty=_("未找到同名档案。如姓名写法不同，请在上方搜索。"),
     )
     return serve_list(request, listing)
 
@@ -221,7 +221,7 @@ def _get_comparable_value(person: Person, name: str) -> Any:
 def _format_person_field(person: Person, name: str) -> str:
     if name == HOME:
         home = "" if person.guest else format_full_address(person.place)
-        return _("%(home)s（已经搬走）") % {"home": home} if person.left_on else home
+        return _("%(home)s（已迁出）") % {"home": home} if person.left_on else home
     worded = {
         "phone": mask_phone(person.phone),
         "birth_year": person.birth_date or person.birth_year,
@@ -247,14 +247,14 @@ def undo_person_merge(request: Request, uuid: UUID) -> HttpResponse:
         merges.filter(other__uuid=chosen) if chosen else merges.none() if request.method == "POST" else merges
     ).first()
     if merge is None:
-        messages.warning(request, _("这两份档案已经分开了。"))
+        messages.warning(request, _("这两份档案已撤销合并。"))
         return redirect("people:person", uuid)
     names = {"name": person.name, "other": merge.other.name, "home": format_full_address(merge.other.place)}
     if "left" in request.POST or "left" in request.GET:
         action = Action(
             _("注销第二住址"),
             lambda _form: actions.remove_second_home(merge=merge, by=viewer, now=now),
-            note=_("%(name)s不再住在%(home)s，那里的社工不再看得到这份档案。") % names,
+            note=_("将注销%(name)s在%(home)s的住址，该社区的社工将无法再查看此档案。") % names,
             fields="people/merge_chosen.html",
         )
     else:
@@ -264,7 +264,7 @@ def undo_person_merge(request: Request, uuid: UUID) -> HttpResponse:
         action = Action(
             _("撤销合并"),
             lambda _form: redirect("people:person", part().uuid),
-            note=_("“%(other)s，%(home)s”恢复为单独的档案。合并以后新增的记录，留在%(name)s的档案里。") % names,
+            note=_("“%(other)s，%(home)s”将恢复为独立档案。合并后新增的记录保留在%(name)s的档案中。") % names,
             success=_("已撤销合并。"),
             fields="people/merge_chosen.html",
         )

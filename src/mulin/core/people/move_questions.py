@@ -46,7 +46,7 @@ def build_household_field(households: Mapping[Household, Sequence[Person]]) -> f
         for household, members in households.items()
     ]
     return forms.ChoiceField(
-        label=_("和谁是一户"), choices=[*choices, (OWN_HOUSEHOLD, _("单独一户"))], widget=forms.RadioSelect
+        label=_("所属家庭"), choices=[*choices, (OWN_HOUSEHOLD, _("单独一户"))], widget=forms.RadioSelect
     )
 
 
@@ -87,7 +87,7 @@ def ask_about_destination(form: forms.Form, people: Sequence[Person], place: Pla
     joins = find_chosen_household(data.get(HOUSEHOLD, ""), households)
     is_answered = not households or joins is not None or data.get(HOUSEHOLD) == OWN_HOUSEHOLD
     if not (was_asked and is_answered):
-        text = _("%(door)s已经有人住，请选和谁是一户，再写与户主关系。") if households else _("请写新的与户主关系。")
+        text = _("%(door)s已有住户，请选择所属家庭，并填写与户主关系。") if households else _("请重新填写与户主关系。")
         raise Question(text % {"door": place.title})
 
     relations = {pk: data.get(name, "") for pk, name in relation_names.items()}
@@ -103,7 +103,7 @@ def resolve_typed_address(form: forms.Form, viewer: Viewer) -> Place:
     if not text:
         return community
 
-    require(viewer.can("people.edit", community.path), _("搬到别的社区的，门牌由那边写，这里请空着。"))
+    require(viewer.can("people.edit", community.path), _("迁往其他社区的，门牌由该社区填写，此处请留空。"))
     with catch_refusal() as attempt:
         return get_or_create_door(community=community, text=text, by=viewer, now=timezone.now())
     raise FieldRefusal("door", attempt.why)
@@ -113,5 +113,5 @@ def report_open_reviews(request: Request, household_ids: Iterable[int | None]) -
     """Tell the worker what a change to some households has put on her task list."""
     reviews = list_open_reviews(request.viewer).filter(person__household__in=[pk for pk in household_ids if pk])
     for review in reviews.select_related("person").order_by("pk"):
-        text = _("%(name)s：%(reason)s，请到“待办”里核实。")
+        text = _("%(name)s：%(reason)s，请在待办中核实。")
         messages.warning(request, text % {"name": review.person.name, "reason": review.get_reason_display()})

@@ -133,7 +133,7 @@ def parse_name_list(text: str) -> list[ListedName]:
     lines = (collapse_whitespace(unicodedata.normalize("NFKC", line)) for line in text.splitlines())
     entries = {(entry.label, entry.phone): entry for line in lines for entry in _parse_line(line)}
 
-    require(len(entries) <= MAX_NAMES, _("一次最多 %(n)s 人，请分几次登记。") % {"n": MAX_NAMES})
+    require(len(entries) <= MAX_NAMES, _("每次最多 %(n)s 人，请分批登记。") % {"n": MAX_NAMES})
     for entry in entries.values():
         require_max_length(entry.name, LONGEST_NAME)
     return list(entries.values())
@@ -221,20 +221,20 @@ class NameQuestions:
             for person in entry.candidates
         ]
         if choices:
-            label = _("“%(name)s”是哪一位？")
-            choices += [] if self.residents_only else [(BY_NAME, _("都不是，只记姓名"))]
+            label = _("请选择“%(name)s”对应的居民")
+            choices += [] if self.residents_only else [(BY_NAME, _("以上都不是，仅登记姓名"))]
         elif entry.absence:
-            label = _("档案里的“%(name)s”登记为%(absence)s。还要记上吗？")
-            choices = [(BY_NAME, _("要，只记姓名")), (SKIP, _("不要，跳过"))]
+            label = _("档案显示“%(name)s”%(absence)s，是否仍要登记？")
+            choices = [(BY_NAME, _("是，仅登记姓名")), (SKIP, _("否，跳过"))]
         else:
-            label = _("档案中没有“%(name)s”，这是姓名吗？")
-            choices = [(BY_NAME, _("是，只记姓名")), (SKIP, _("不是，跳过"))]
+            label = _("档案中没有“%(name)s”，请确认是否为姓名")
+            choices = [(BY_NAME, _("是，仅登记姓名")), (SKIP, _("否，跳过"))]
 
         return forms.ChoiceField(
             label=label % {"name": entry.label, "absence": entry.absence},
             choices=choices,
             widget=forms.RadioSelect(attrs={"data-draft-skip": True}),
-            error_messages={"required": _("请选一个。")},
+            error_messages={"required": _("请选择一项。")},
         )
 
     def find_field(self, entry: ListedName) -> forms.BoundField | None:

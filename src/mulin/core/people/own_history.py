@@ -19,7 +19,7 @@ from mulin.core.people.models import Consent, Person
 def _list_person_history_events(person: Person, viewer: Viewer) -> Iterator[HistoryItem]:
     yield HistoryItem(person.added_at, _("建立档案"), "")
     if person.left_on:
-        text = _("%(day)s去世") if person.died else _("%(day)s起不在这里住")
+        text = _("%(day)s去世") if person.died else _("%(day)s起不在此居住")
         since = text % {"day": format_short_date(person.left_on)}
         since = _("日期不详") if person.left_day_unknown else since
         title = _("登记去世") if person.died else _("迁出或去世登记")

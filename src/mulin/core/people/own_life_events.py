@@ -50,8 +50,8 @@ def _end_delegations(work: DepartureContext) -> None:
         if principal.left_on is None:
             work.notify_affected(
                 [principal],
-                "您委托的人不能再替您办事了。要另请一位，请告诉社区。",
-                undone="先前通知错了：您的委托照旧有效。",
+                "您的受托人已无法继续代办。如需另行委托，请联系社区。",
+                undone="此前通知有误，您的委托仍然有效。",
             )
             work.open_vacancy(
                 build_delegate_vacancy_key(principal),
@@ -65,7 +65,7 @@ def _end_delegations(work: DepartureContext) -> None:
 
 def _preview_ending_delegations(person: Person, now: datetime) -> Iterator[str]:
     if n := _list_active_delegations(now).filter(delegate=person).values("principal").distinct().count():
-        yield _("替别人代办：%(n)s 位") % {"n": n}
+        yield _("受托代办：%(n)s 人") % {"n": n}
 
 
 def register_life_events() -> None:

@@ -19,9 +19,9 @@ def _resolve_merge_conflicts(work: MergeContext) -> None:
     today = to_local_date(work.now)
     running = Q(ends_on=None) | Q(ends_on__gte=today)
     trusts = Delegation.objects.filter(running, principal__in=both, delegate__in=both)
-    require(not trusts.exists(), _("其中一份登记委托了另一份。一个人不能委托自己：请先结束这个委托。"))
+    require(not trusts.exists(), _("两份档案之间存在委托关系，请先终止该委托再合并。"))
     erasure = DataRequest.objects.filter(person__in=both, kind=DataRequest.Kind.ERASURE, state=DataRequest.State.OPEN)
-    require(not erasure.exists(), _("其中一份登记有一份删除资料的申请还没有答复。请先答复，再并。"))
+    require(not erasure.exists(), _("其中一份档案有尚未答复的删除申请，请先答复再合并。"))
     _apply_later_consent_withdrawals(work, work.kept, work.other)
     _apply_later_consent_withdrawals(work, work.other, work.kept)
     _keep_fuller_course_certificate(work)
@@ -50,7 +50,7 @@ def _apply_later_consent_withdrawals(work: MergeContext, one: Person, other: Per
 
 
 def _list_active_consent_counts(person: Person) -> Iterator[RecordFigure]:
-    yield RecordFigure(_("同意过的事"), person.consents.filter(withdrawn_at=None).count())
+    yield RecordFigure(_("授权同意"), person.consents.filter(withdrawn_at=None).count())
 
 
 def register_merging() -> None:

@@ -35,15 +35,15 @@ def _list_person_data(person: Person) -> Iterator[PersonalDataRow]:
     where = _("来宾登记") if person.guest else _("居民登记")
     facts = [
         (_("姓名"), person.name),
-        (_("登记的社区") if person.guest else _("住在"), format_full_address(person.place)),
+        (_("登记的社区") if person.guest else _("住址"), format_full_address(person.place)),
         (_("电话"), person.phone),
         (_("出生年份"), str(person.birth_year or "")),
         *((str(fact.label), describe_detail(fact, person)) for fact in list_detail_facts()),
         (_("户号"), person.household.number if person.household else ""),
         (_("房屋使用"), _describe_door_use(person)),
-        (_("原来名单里的编号"), person.source_key),
+        (_("原名单编号"), person.source_key),
         (
-            _("去世日期") if person.left_on and has_died(person) else _("搬走的日子"),
+            _("去世日期") if person.left_on and has_died(person) else _("迁出日期"),
             (_("日期不详") if person.left_day_unknown else person.left_on.isoformat()) if person.left_on else "",
         ),
     ]
@@ -52,7 +52,7 @@ def _list_person_data(person: Person) -> Iterator[PersonalDataRow]:
             yield PersonalDataRow(person.added_at, what, text, where)
     if person.household is not None:
         others = person.household.people.exclude(pk=person.pk).order_by("pk").values_list("name", flat=True)
-        yield PersonalDataRow(person.added_at, _("同住的人"), _("、").join(others) or _("只有一个人"), where)
+        yield PersonalDataRow(person.added_at, _("家庭成员"), _("、").join(others) or _("无其他成员"), where)
 
 
 def _preview_person_erasure(person: Person) -> Iterator[ErasureOutcome]:  # noqa: ARG001
@@ -69,14 +69,14 @@ def _erase_person_record(person: Person, by: Viewer, now: datetime) -> ErasureRe
 
 
 def _list_consent_data(person: Person) -> Iterator[PersonalDataRow]:
-    where = _("同意和收回")
+    where = _("授权与撤回")
     for row in person.consents.select_related("given_by").order_by("pk"):
         said = [str(row.get_purpose_display()), row.subject, row.wording]
         if row.given_by:
             said.append(_("%(name)s代为同意") % {"name": row.given_by.name})
         if row.withdrawn_at:
-            said.append(_("%(day)s收回") % {"day": row.withdrawn_at.date().isoformat()})
-        yield PersonalDataRow(row.given_at, _("同意过的事"), " · ".join(part for part in said if part), where)
+            said.append(_("%(day)s撤回") % {"day": row.withdrawn_at.date().isoformat()})
+        yield PersonalDataRow(row.given_at, _("授权同意"), " · ".join(part for part in said if part), where)
 
 
 def _preview_consent_erasure(person: Person) -> Iterator[ErasureOutcome]:
@@ -94,10 +94,12 @@ def _list_delegation_data(person: Person) -> Iterator[PersonalDataRow]:
 
     names = dict(DELEGABLE_PURPOSES)
     for row in person.delegations_given.select_related("delegate").order_by("pk"):
-        yield PersonalDataRow(row.starts_on, _("委托别人"), _describe_delegation(row, row.delegate, names), _("委托"))
+        yield PersonalDataRow(
+            row.starts_on, _("委托他人代办"), _describe_delegation(row, row.delegate, names), _("委托")
+        )
     for row in person.delegations_held.select_related("principal").order_by("pk"):
         yield PersonalDataRow(
-            row.starts_on, _("受别人委托"), _describe_delegation(row, row.principal, names), _("委托")
+            row.starts_on, _("受他人委托"), _describe_delegation(row, row.principal, names), _("委托")
         )
 
 
@@ -117,7 +119,7 @@ def _erase_delegations(person: Person, by: Viewer, now: datetime) -> ErasureResu
 
 
 def _describe_request_retention() -> str:
-    return _("什么时候申请、怎么答复的，法律要求留三年；写的字和名字会删掉")
+    return _("申请时间和答复情况依法保存三年；申请内容和姓名会删除")
 
 
 def _list_data_request_rows(person: Person) -> Iterator[PersonalDataRow]:
@@ -126,9 +128,9 @@ def _list_data_request_rows(person: Person) -> Iterator[PersonalDataRow]:
     for row in rows:
         said = [str(row.get_kind_display()), str(row.get_state_display())]
         if row.delegate:
-            said.append(_("%(name)s来办") % {"name": row.delegate.name})
+            said.append(_("由%(name)s代办") % {"name": row.delegate.name})
         yield PersonalDataRow(row.asked_at, _("资料申请"), " · ".join(said), row.thread.number, stays)
-        for what, text in ((_("申请里写的"), row.words), (_("没有同意的理由"), row.reason)):
+        for what, text in ((_("申请内容"), row.words), (_("驳回理由"), row.reason)):
             if text is not None and text.text:
                 yield PersonalDataRow(row.asked_at, what, text.text, row.thread.number)
 
@@ -172,7 +174,7 @@ def register_personal_data() -> None:
     )
     personal_data.register(
         "consents",
-        gettext_lazy("同意过的事"),
+        gettext_lazy("授权同意"),
         lines=_list_consent_data,
         fates=_preview_consent_erasure,
         erase=_erase_consents,

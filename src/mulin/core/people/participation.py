@@ -46,19 +46,19 @@ def register_participation_indicator() -> None:
         IndicatorDefinition(
             key="took-part",
             heading="participation",
-            title=_("一年里参加过的人"),
-            sentence=_("每 100 位居民，有 %(n)s 位一年里反映过事、开过会、来过活动、帮过人或者借过东西。"),
+            title=_("年度参与率"),
+            sentence=_("每 100 位居民中，有 %(n)s 位在一年内反映过问题、参加过会议或活动、帮助过他人或借用过物品。"),
             of=indicator_definitions.PEOPLE,
-            nobody=_("还没有登记居民。"),
+            nobody=_("暂无居民档案。"),
             how=_(
-                "月底住在这里的每一位算一次，孩子也算。没有留名字的、没有登记的不算；选举时谁投了票，系统不知道。"
-                "借的东西还了不久就不再记着是谁，所以只数得到最近借过的。"
+                "按月底在住居民计算，每人计一次，含儿童。匿名和未建档的不计入；系统不记录选举投票人。"
+                "借用人信息在归还后不久即删除，因此只统计近期借用。"
             ),
             count=lambda span: count_residents_by_compound(
                 span, (pk for source in _SOURCES.values() for pk in source(span))
             ),
             months=12,
             recounted=False,
-            doors=(IndicatorLink(_("看最近有什么事"), "calendar", query="place={path}"),),
+            doors=(IndicatorLink(_("查看近期活动"), "calendar", query="place={path}"),),
         )
     )

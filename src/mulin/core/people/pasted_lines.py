@@ -140,20 +140,20 @@ def _match_by_full_name(
     if party.door:
         fitting = [one for one in fitting if _lives_at_typed_address(one, party.door)]
     if len({one.name_key for one in named}) > 1:
-        return LineMatch(question=_("写着不止一位居民的名字。"))
+        return LineMatch(question=_("包含多位居民的姓名。"))
     if len(fitting) != 1:
-        return LineMatch(question=_("同名的有几位。") if fitting else _("门牌和档案里的不一样。"))
+        return LineMatch(question=_("有多位同名居民。") if fitting else _("门牌与档案不一致。"))
     person = fitting[0]
     confirmed = bool(party.door) or person in by_phone
     if _may_name_another_person(party, person, near, confirmed=confirmed) or any(
         (len(one.name_key) > 2 or one.place_id == person.place_id) and one.name_key not in person.name_key
         for one in mentioned
     ):
-        return LineMatch(question=_("还写着别的名字或昵称。"))
+        return LineMatch(question=_("含有其他姓名或昵称。"))
     if by_phone and all(one.place_id != person.place_id for one in by_phone):
-        return LineMatch(question=_("这个电话是另一户居民的。"))
+        return LineMatch(question=_("该电话属于另一户居民。"))
     if party.phone and person.phone and not confirmed:
-        return LineMatch(question=_("电话和档案里的不一样。"))
+        return LineMatch(question=_("电话与档案不一致。"))
 
     before, after = _split_words_at_name(party, person) or ([], [])
     return LineMatch(resident=person, remarks=(*before, *after))
@@ -173,7 +173,7 @@ def _match_pasted_line(party: SignUpParty, people: Sequence[Person], doors: set[
     candidates = tuple(dict.fromkeys([*sorted(named, key=lambda one: one not in near), *within_words, *near]))[:MOST]
     same_surname = [one for one in dict.fromkeys(near) if one.name[0] in surnames]
     if party.for_another:
-        found = LineMatch(question=_("像是替别人报的。"))
+        found = LineMatch(question=_("可能是代他人报名。"))
     elif named:
         found = _match_by_full_name(party, named, by_phone, within_words, near)
     elif (
@@ -184,20 +184,20 @@ def _match_pasted_line(party: SignUpParty, people: Sequence[Person], doors: set[
     ):
         found = LineMatch(resident=same_surname[0])
     elif candidates:
-        found = LineMatch(question=_("没有写全名，或者名字和档案里的不一样。"))
+        found = LineMatch(question=_("姓名不完整或与档案不一致。"))
     elif party.names:
-        found = LineMatch(question=_("写着不止一个名字。"))
+        found = LineMatch(question=_("包含多个姓名。"))
     else:
-        found = LineMatch(question="" if words else _("没有写名字。"))
+        found = LineMatch(question="" if words else _("未填写姓名。"))
     return replace(found, candidates=candidates)
 
 
 def _add_former_namesakes(match: LineMatch, name: str, former: FormerNamesakes) -> LineMatch:
     """Turn a line into a question if one of its names is a resident's former one, or that of somebody absent."""
     if former.renamed:
-        question = _("“%(name)s”是档案里改过的姓名。")
+        question = _("“%(name)s”是档案中更正前的姓名。")
     elif former.absence:
-        question = _("档案里的“%(name)s”登记为%(absence)s。")
+        question = _("档案显示“%(name)s”%(absence)s。")
     else:
         return match
 

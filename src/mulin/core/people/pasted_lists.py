@@ -134,8 +134,8 @@ def _hash_pasted_lines(entries: Sequence[SignUpLine]) -> list[str]:
 def _describe_sign_up_doubt(entry: SignUpLine, *, numbered: bool) -> str:
     """Return why a pasted line may not be a sign-up for this list, or ""."""
     if entry.begins_list:
-        return _("序号从这里重新开始。下面如果是别的活动的名单，请在“修改粘贴的内容”里删掉。") + entry.party.doubt
-    return entry.party.doubt or (_("这一行没有序号，可能不是报名。") if numbered and entry.number is None else "")
+        return _("序号从此处重新开始。如以下是其他活动的名单，请在“修改粘贴的内容”中删除。") + entry.party.doubt
+    return entry.party.doubt or (_("该行没有序号，可能不是报名信息。") if numbered and entry.number is None else "")
 
 
 def _preselect_choice_for_pasted_line(
@@ -146,16 +146,16 @@ def _preselect_choice_for_pasted_line(
     name = build_name_key("".join(entry.party.words))
     organiser = any(word and word in name for word in (build_name_key(viewer.name), *_ORGANISERS))
     if entry.number == 1 and organiser and not party.door:
-        return SKIP, _("像是发起接龙的人。"), True
+        return SKIP, _("可能是接龙发起人。"), True
     if doubt := _describe_sign_up_doubt(entry, numbered=numbered):
         return "", doubt, True
     if match.resident in taken:
-        return SKIP, _("这位居民已经在名单上，或者上面写过。"), True
+        return SKIP, _("该居民已在名单中，或与上文重复。"), True
     if match.resident:
-        remark = _("“%(words)s”当作备注或昵称。") % {"words": " ".join(match.remarks)} if match.remarks else ""
+        remark = _("“%(words)s”已视为备注或昵称。") % {"words": " ".join(match.remarks)} if match.remarks else ""
         return str(match.resident.uuid), remark, False
     if name and (build_name_key(name + party.door) in taken or (name in taken and not match.candidates)):
-        return "", _("已经有同名的人报过名。"), True
+        return "", _("已有同名人员报名。"), True
     return "" if match.question else GUEST, match.question, False
 
 
@@ -216,12 +216,12 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
         entry = read.entries[at]
         proposal = _preselect_choice_for_pasted_line(entry, match, numbered=numbered, taken=taken, viewer=viewer)
         if keys[at] in skipped:
-            proposal = SKIP, _("上次选了“不加入”。"), True
+            proposal = SKIP, _("上次已选择“不加入”。"), True
         elif (
             any(_could_line_mean_list_member(parties[key][0], entry, match) for key in gone)
             and not entry.party.withdrawn
         ):
-            proposal = "", _("像是改过的一行。要换成这一行，请同时在下面勾上原来的报名。"), True
+            proposal = "", _("该行可能被修改过。如需以此行为准，请同时在下方勾选原报名。"), True
         new.append(NewPastedLine(at, keys[at], entry, match, *proposal))
         if proposal[0] != SKIP:
             taken.add(match.resident or build_name_key(new[-1].guest_name))

@@ -44,7 +44,7 @@ def _list_choices_for_pasted_line(line: NewPastedLine) -> Iterator[tuple[str, st
             % {"who": disambiguation.describe_person_among_namesakes(build_namesake_details(person))},
         )
     if everybody := line.everybody:
-        yield ALL_NAMED, _("都加入：%(who)s") % {"who": _("、").join(one.name for one in everybody)}
+        yield ALL_NAMED, _("全部加入：%(who)s") % {"who": _("、").join(one.name for one in everybody)}
     yield GUEST, _("来宾：%(who)s") % {"who": line.guest_name}
     yield SKIP, _("不加入")
 
@@ -52,7 +52,7 @@ def _list_choices_for_pasted_line(line: NewPastedLine) -> Iterator[tuple[str, st
 class SignUpListForm(PasteForm):
     """The form for a pasted sign-up list: a person and party size per new line, plus the list's `options`."""
 
-    rest_as_guests = forms.BooleanField(label=gettext_lazy("没有选的，先都记作来宾"), required=False)
+    rest_as_guests = forms.BooleanField(label=gettext_lazy("未选择的行暂按来宾登记"), required=False)
 
     def __init__(
         self,
@@ -64,8 +64,8 @@ class SignUpListForm(PasteForm):
         **kwargs: Any,
     ) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["text"].label = _("群里的接龙")
-        self.fields["text"].help_text = _("长按接龙，选“复制”，整段贴进来。接龙变长以后再贴一次，只会加上新的行。")
+        self.fields["text"].label = _("群接龙内容")
+        self.fields["text"].help_text = _("长按接龙消息，复制后整段粘贴。接龙更新后可再次粘贴，只会添加新增的行。")
         self.plan = plan_pasted_signups(self.pasted, target, viewer, skipped) if self.pasted else None
         self.options = list(options) if self.plan else []
         if self.plan is None:
@@ -73,7 +73,10 @@ class SignUpListForm(PasteForm):
         self.fields.update(options)
         for line in self.plan.new:
             self.fields[f"who{line.position}"] = forms.ChoiceField(
-                label=_("记作"), choices=list(_list_choices_for_pasted_line(line)), initial=line.answer, required=False
+                label=_("登记为"),
+                choices=list(_list_choices_for_pasted_line(line)),
+                initial=line.answer,
+                required=False,
             )
             self.fields[f"size{line.position}"] = WholeNumberField(
                 label=_("人数"), min_value=1, max_value=LARGEST_PARTY, initial=line.entry.party.size, required=False
@@ -114,7 +117,7 @@ class SignUpListForm(PasteForm):
                 if data["rest_as_guests"] and not line.may_be_void:
                     data[who.name] = GUEST
                 else:
-                    self.add_error(who.name, _("“%(line)s”是谁？请选一项。") % {"line": line.entry.text})
+                    self.add_error(who.name, _("请为“%(line)s”选择对应的人员。") % {"line": line.entry.text})
 
 
 def _apply_sign_up_change_once(viewer: Viewer, token: str, change: Callable[[], None]) -> str:
@@ -172,9 +175,9 @@ def _save_pasted_lines(request: Request, form: SignUpListForm, target: PasteTarg
         else:
             done[kind] += 1
     _record_skipped_lines(request, form)
-    messages.success(request, _("加入 %(added)s 行，取消 %(removed)s 行。") % done)
+    messages.success(request, _("已加入 %(added)s 行，取消 %(removed)s 行。") % done)
     if refused:
-        messages.error(request, _("这几行没有办成：") + " ".join(refused))
+        messages.error(request, _("以下各行处理失败：") + " ".join(refused))
     return not refused
 
 
@@ -207,7 +210,9 @@ def serve_signup_paste_page(
                 return None
 
         preview = build_form(pasted=form.cleaned_data["text"])
-        require(preview.plan and (preview.plan.new or preview.plan.known), _("没有找到报名的行。请把整段接龙贴进来。"))
+        require(
+            preview.plan and (preview.plan.new or preview.plan.known), _("未识别到报名信息，请粘贴完整的接龙内容。")
+        )
         return render_action(request, subject, replace(action, button=_("确认加入名单")), "", preview)
 
     confirming = bool(request.POST.get("previewed"))

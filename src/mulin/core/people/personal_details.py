@@ -26,14 +26,14 @@ def clean_birth_date(day: date | None, now: datetime) -> date | None:
     """Return a birth date, refusing one that is in the future or implausibly early."""
     today = to_local_date(now)
     if day is not None:
-        require(day <= today, _("出生日期不能在今天以后。"))
-        require(day.year >= today.year - OLDEST, _("请核对出生日期的年份：%(year)s 年太早了。") % {"year": day.year})
+        require(day <= today, _("出生日期不能晚于今天。"))
+        require(day.year >= today.year - OLDEST, _("出生年份 %(year)s 过早，请核对。") % {"year": day.year})
     return day
 
 
 def clean_ethnicity(text: str) -> str:
     """Return an ethnicity, refusing one that is not on the official list."""
-    require(text in {"", *ETHNICITIES, *OTHER_ETHNICITIES}, _("没有“%(text)s”这个民族，请核对。") % {"text": text[:10]})
+    require(text in {"", *ETHNICITIES, *OTHER_ETHNICITIES}, _("无法识别民族“%(text)s”，请核对。") % {"text": text[:10]})
     return text
 
 
@@ -42,7 +42,7 @@ def clean_unencrypted_text(text: str, most: int) -> str:
     kept = require_max_length(collapse_whitespace(text), most)
     require(
         identity_numbers.mask_identity_numbers_in_text(kept) == kept,
-        _("这里不加密，不能写身份证号。请把号码登记在“身份证号”里。"),
+        _("此栏不加密，不能填写身份证号。请在“身份证号”中登记。"),
     )
     return kept
 
@@ -52,7 +52,7 @@ def clean_detail(fact: Fact, value: Any) -> Any:
     if fact.type is FactType.TEXT:
         return clean_unencrypted_text(value, get_column_length(fact.column))
     if fact.type is FactType.CHOICE:
-        require(value in {"", *(choice.code for choice in fact.choices)}, _("请从列表里选一项。"))
+        require(value in {"", *(choice.code for choice in fact.choices)}, _("请从列表中选择。"))
     return value
 
 

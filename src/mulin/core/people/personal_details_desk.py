@@ -69,7 +69,7 @@ class PersonalDetailsForm(forms.Form):
     """The form for a resident's optional details and the roll's columns; a stored telephone number is masked."""
 
     despite_number = forms.BooleanField(
-        label=gettext_lazy("已核对：和身份证号不一致，仍按这里填的保存"), required=False, widget=forms.HiddenInput
+        label=gettext_lazy("已核对，虽与身份证号不一致，仍按所填内容保存"), required=False, widget=forms.HiddenInput
     )
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
@@ -110,10 +110,10 @@ class IdentityNumberForm(forms.Form):
         label=gettext_lazy("身份证号"), max_length=40, widget=forms.TextInput(attrs={"autocomplete": "off"})
     )
     right = forms.ChoiceField(
-        label=gettext_lazy("以哪个为准"),
+        label=gettext_lazy("核对结果"),
         choices=[
             (actions.NUMBER, gettext_lazy("以身份证号为准，同时更正档案")),
-            (actions.RECORD, gettext_lazy("档案没错，只登记号码")),
+            (actions.RECORD, gettext_lazy("以档案为准，仅登记号码")),
         ],
         required=False,
         widget=forms.HiddenInput,
@@ -167,7 +167,7 @@ def edit_personal_details(request: Request, uuid: UUID) -> HttpResponse:
         _save_changed_columns(form, person, kinds, viewer)
 
     form = partial(PersonalDetailsForm, details=details, kinds=kinds, initial=initial)
-    note = _("都可以不填，办事、填表用得着才登记。有了出生日期，年龄和选民资格都按周岁算。")
+    note = _("均为选填，仅登记工作所需的信息。填写出生日期后，年龄和选民资格按周岁计算。")
     action = Action(_("编辑基本信息"), update_details_from_form, form, note=note, button=_("保存"), edits=True)
     return serve_action(request, build_person_action_page_header(person), action)
 
@@ -183,7 +183,7 @@ def edit_identity_number(request: Request, uuid: UUID) -> HttpResponse:
         removal = Action(
             _("删除身份证号"),
             lambda _form: actions.remove_identity_number(person=person, by=viewer, now=now),
-            note=_("号码删除后不能恢复。出生日期和性别保留。"),
+            note=_("删除后无法恢复，出生日期和性别保留。"),
             success=_("身份证号已删除。"),
         )
         return serve_action(request, build_person_action_page_header(person), removal, "remove")
@@ -196,12 +196,12 @@ def edit_identity_number(request: Request, uuid: UUID) -> HttpResponse:
             form.fields["right"].required = True
             raise
         person.refresh_from_db()
-        said = _("身份证号已登记。按号码填入了：%(facts)s。") if taken else _("身份证号已登记。")
+        said = _("身份证号已登记，已自动填入：%(facts)s。") if taken else _("身份证号已登记。")
         worded = {"birth_date": _("%(day)s 生") % {"day": person.birth_date}, "sex": person.get_sex_display()}
         messages.success(request, said % {"facts": _("，").join(worded[name] for name in taken)})
 
     label = _("更正身份证号") if IdentityNumber.objects.filter(person=person).exists() else _("登记身份证号")
-    note = _("号码加密保存，每次查看都有记录。档案里没有出生日期和性别的，按号码填入。办事用得着才登记。")
+    note = _("仅在工作需要时登记。号码加密保存，每次查看均有记录。档案缺少的出生日期和性别将自动填入。")
     action = Action(label, set_number_from_form, IdentityNumberForm, note=note, button=_("保存"), success="")
     return serve_action(request, build_person_action_page_header(person), action)
 
@@ -214,6 +214,6 @@ def reveal_identity_number(request: Request, uuid: UUID) -> HttpResponse:
     purpose = gettext_noop("办事时核对身份")
     number = read_identity_numbers([person], viewer=request.viewer, purpose=purpose, now=timezone.now()).get(person.pk)
     if number is None:
-        messages.warning(request, _("没有读得出来的身份证号。"))
+        messages.warning(request, _("没有可读取的身份证号。"))
         return redirect("people:person", uuid)
     return render_person_record(request, person, identity_number=number)

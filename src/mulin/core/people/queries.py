@@ -186,13 +186,13 @@ def get_person_by_typed_name(text: str, viewer: Viewer) -> Person:
     if len(found) == 1:
         return found[0]
     if not found and (left := list_former_residents_by_name(name, viewer)):
-        raise Refusal(_("%(name)s已经不在这里住了：搬走了，或者去世了。") % {"name": left[0].name})
+        raise Refusal(_("%(name)s已迁出或去世。") % {"name": left[0].name})
     if not found:
-        raise Refusal(_("没有找到“%(text)s”。请核对姓名和门牌，或者先登记。") % {"text": text.strip()[:60]})
+        raise Refusal(_("未找到“%(text)s”。请核对姓名和门牌，或先新增居民。") % {"text": text.strip()[:60]})
     several = [build_namesake_details(person) for person in found[:6]]
     doors = "、".join(one.door or str(one.birth_year or "") for one in several)
     raise Refusal(
-        _("有几位%(name)s：%(doors)s。请在姓名后面写上门牌，像 %(name)s 3-201。") % {"name": name, "doors": doors}
+        _("有多位居民名叫%(name)s：%(doors)s。请在姓名后加上门牌，如 %(name)s 3-201。") % {"name": name, "doors": doors}
     )
 
 

@@ -78,7 +78,7 @@ def list_person_merges(person: Person) -> list[dict[str, Any]]:
 
 def _list_record_action_links(person: Person) -> list[Link]:
     record = _("档案")
-    rights = _("授权和权利")
+    rights = _("授权与权利")
 
     def build_action_link(
         label: str, name: str, icon: str, group: str, query: str = "", *, frequent: bool = False
@@ -185,10 +185,10 @@ def _render_guest_record(request: Request, guest: Person, call: dict[str, str]) 
     }
     links = [
         Link(_("编辑档案"), reverse("people:edit_guest", args=[guest.uuid]), "pencil-line"),
-        Link(_("并入居民档案"), reverse("people:same", args=[guest.uuid]), "merge"),
+        Link(_("合并到居民档案"), reverse("people:same", args=[guest.uuid]), "merge"),
         Link(_("通知方式"), reverse("notifications:hers", args=[guest.uuid]), "bell"),
-        Link(_("本人要资料副本"), f"{rights}?kind=copy", "shield-check"),
-        Link(_("本人要求删除"), f"{rights}?kind=erasure", "shield-check"),
+        Link(_("申请资料副本"), f"{rights}?kind=copy", "shield-check"),
+        Link(_("申请删除资料"), f"{rights}?kind=erasure", "shield-check"),
     ]
     record = Record(**vars(build_person_action_page_header(guest, **context)), template="people/guest.html")
     return render_record(request, record, links=links if may_edit else ())

@@ -161,7 +161,7 @@ def find_former_namesakes(typed_people: Sequence[PersonInRow], viewer: Viewer, w
 
         absences = [person.departure_label for person in readable if person.left_on]
         if len(local) < len(people):
-            absences.append(_("其他社区的居民"))
+            absences.append(_("是其他社区的居民"))
         answers.append(FormerNamesakes(renamed, next(iter(absences), "")))
     return answers
 

@@ -19,7 +19,7 @@ from mulin.core.refusals import Refusal
 def require_residential_place(place: Place) -> None:
     """Refuse the whole sub-district as an address: a person needs at least a community or village."""
     if place.kind == Kind.STREET:
-        raise Refusal(_("请至少选到社区或村。"))
+        raise Refusal(_("请选择具体的社区或村。"))
 
 
 def _is_whole_household(people: Sequence[Person]) -> bool:

@@ -30,11 +30,11 @@ def _list_residence_data(person: Person) -> Iterator[PersonalDataRow]:
 
     for row in person.former_values.filter(field__in=former_values.READABLE_FIELDS).order_by("pk"):
         if row.field == former_values.NAME:
-            yield PersonalDataRow(row.replaced_at, _("原来登记的姓名"), row.value, where)
+            yield PersonalDataRow(row.replaced_at, _("原登记姓名"), row.value, where)
         elif row.field == former_values.YEAR:
-            yield PersonalDataRow(row.replaced_at, _("原来登记的出生年份"), row.value or _("不详"), where)
+            yield PersonalDataRow(row.replaced_at, _("原登记出生年份"), row.value or _("不详"), where)
         elif place := Place.objects.filter(path=row.value).first():
-            yield PersonalDataRow(row.replaced_at, _("原来登记的住址"), format_full_address(place), where)
+            yield PersonalDataRow(row.replaced_at, _("原登记住址"), format_full_address(place), where)
 
     for review in RecordReview.objects.filter(person=person).order_by("pk"):
         yield PersonalDataRow(review.opened_at, _("待核实的情况"), review.get_reason_display(), where)
@@ -78,9 +78,9 @@ def register_residence_data() -> None:
     retention.register(
         RetentionCategory(
             "people.former_values",
-            gettext_lazy("档案里改掉的旧内容"),
+            gettext_lazy("档案修改前的内容"),
             TWO_YEARS,
-            gettext_lazy("用来认出过时的名单；两年是本地定的"),
+            gettext_lazy("用于识别过时的名单；本地设定为两年"),
             _list_expired_former_values,
             retention.delete_rows,
         )

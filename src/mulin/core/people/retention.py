@@ -19,7 +19,7 @@ from mulin.core.records.retention import RetentionCategory, compute_retention_cu
 from mulin.core.refusals import Refusal
 
 THREE_YEARS = 1096
-_PROOF = _("要能证明当初有没有同意、有没有委托：三年（民法典第一百八十八条，诉讼时效）")
+_PROOF = _("用于证明授权和委托情况，保存三年（民法典第一百八十八条，诉讼时效）")
 
 
 def _list_expired_consents(now: datetime, days: int) -> QuerySet[Consent]:
@@ -84,13 +84,13 @@ def _delete_data_handovers(rows: Sequence[Handover], now: datetime) -> int:
 def register_retention() -> None:
     retention.register(
         RetentionCategory(
-            "people.consents", _("收回了的同意"), THREE_YEARS, _PROOF, _list_expired_consents, retention.delete_rows
+            "people.consents", _("已撤回的授权"), THREE_YEARS, _PROOF, _list_expired_consents, retention.delete_rows
         )
     )
     retention.register(
         RetentionCategory(
             "people.delegations",
-            _("结束了的委托"),
+            _("已终止的委托"),
             THREE_YEARS,
             _PROOF,
             _list_expired_delegations,
@@ -100,9 +100,9 @@ def register_retention() -> None:
     retention.register(
         RetentionCategory(
             "people.requests",
-            _("答复过的资料申请"),
+            _("已答复的资料申请"),
             THREE_YEARS,
-            _("要能证明答复过本人；三年是本地定的"),
+            _("用于证明已答复本人；本地设定为三年"),
             _list_expired_data_requests,
             _delete_data_requests,
             floor=THREE_YEARS,
@@ -112,21 +112,21 @@ def register_retention() -> None:
     retention.register(
         RetentionCategory(
             "people.left",
-            _("搬走了的人的登记"),
+            _("已迁出居民的档案"),
             731,
-            _("事情办完就不该再留（个人信息保护法第十九条）；两年是本地定的"),
+            _("处理目的实现后不再保留（个人信息保护法第十九条）；本地设定为两年"),
             _list_long_departed_people,
             _erase_expired_people,
         )
     )
-    source = _("从最后一次参加活动算起；事情办完就不该再留（个人信息保护法第十九条），两年是本地定的")
+    source = _("自最后一次参加活动起算；处理目的实现后不再保留（个人信息保护法第十九条），本地设定为两年")
     retention.register(
         RetentionCategory(
-            "people.guests", _("来宾的姓名和电话"), 731, source, _list_inactive_guests, _erase_expired_people
+            "people.guests", _("来宾姓名和电话"), 731, source, _list_inactive_guests, _erase_expired_people
         )
     )
-    title = _("结束了的、到期没有核实的标签")
-    source = _("不再准确就不该再留（个人信息保护法第八条、第十九条）；两年是本地定的")
+    title = _("已结束或逾期未核实的标签")
+    source = _("不再准确的信息不应保留（个人信息保护法第八条、第十九条）；本地设定为两年")
     retention.register(
         RetentionCategory("people.marks", title, 731, source, _list_expired_resident_marks, retention.delete_rows)
     )

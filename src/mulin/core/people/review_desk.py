@@ -37,7 +37,7 @@ def _build_arrival_action(request: Request, review: RecordReview) -> Action:
         form.fields["people"].widget = forms.MultipleHiddenInput()
         return form
 
-    return replace(move, label=_("核对转来的档案"), form=build_form, note=_("门牌还不知道的，可以先空着。"))
+    return replace(move, label=_("核对转入档案"), form=build_form, note=_("门牌不详的可暂不填写。"))
 
 
 def _build_review_action(request: Request, review: RecordReview) -> Action:
@@ -53,8 +53,8 @@ def _build_review_action(request: Request, review: RecordReview) -> Action:
     return Action(
         _("核实居民去向"),
         lambda _form: close_record_review(review=review, by=viewer, now=timezone.now()),
-        button=_("仍住在这里"),
-        success=_("这条待办结束了。"),
+        button=_("仍在此居住"),
+        success=_("待办已完成。"),
     )
 
 

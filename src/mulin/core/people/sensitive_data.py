@@ -22,7 +22,7 @@ def _list_sensitive_data(person: Person) -> Iterator[PersonalDataRow]:
     where = _("居民登记")
     for row in IdentityNumber.objects.filter(person=person):
         yield PersonalDataRow(
-            row.recorded_at, _("身份证号"), encryption.decrypt_identity_number(row) or _("登记过，现在读不出来"), where
+            row.recorded_at, _("身份证号"), encryption.decrypt_identity_number(row) or _("已登记，暂时无法读取"), where
         )
     marks = list(person.marks.order_by("pk"))
     kinds = get_resident_mark_kinds_by_code() if marks else {}
@@ -31,7 +31,7 @@ def _list_sensitive_data(person: Person) -> Iterator[PersonalDataRow]:
         if mark.starts_on:
             said.append(_("%(day)s 起") % {"day": mark.starts_on.isoformat()})
         if mark.ends_on:
-            said.append(_("到 %(day)s 为止") % {"day": mark.ends_on.isoformat()})
+            said.append(_("至 %(day)s") % {"day": mark.ends_on.isoformat()})
         yield PersonalDataRow(mark.checked_on, _("登记的情况"), " · ".join(filter(None, said)), where)
 
 
@@ -46,7 +46,7 @@ def _erase_sensitive_data(person: Person, by: Viewer, now: datetime) -> ErasureR
 
 def _list_person_data_handovers(person: Person) -> Iterator[PersonalDataRow]:
     for row in list_data_handovers(person):
-        yield PersonalDataRow(row.made_at, _("交给别的单位"), describe_handover(row), _("对外提供记录"))
+        yield PersonalDataRow(row.made_at, _("提供给其他单位"), describe_handover(row), _("对外提供记录"))
 
 
 def _preview_data_handover_erasure(person: Person) -> Iterator[ErasureOutcome]:
@@ -64,8 +64,10 @@ def _resolve_sensitive_merge_conflicts(work: MergeContext) -> None:
         for row in IdentityNumber.objects.filter(person__in=(work.kept, work.other))
     ]
     if len(numbers) > 1:
-        require(None not in numbers, _("两份登记都有身份证号，但密钥不对，没法比对。请先重新登记或删除读不出的号码。"))
-        require(len(set(numbers)) == 1, _("两份登记的身份证号不同，是两个人，不能合并。如果号码登记错了，请先改正。"))
+        require(
+            None not in numbers, _("两份档案均有身份证号，但因密钥不符无法比对。请先重新登记或删除无法读取的号码。")
+        )
+        require(len(set(numbers)) == 1, _("两份档案的身份证号不同，不能合并。如号码有误，请先更正。"))
     kept_marks = {mark.kind: mark for mark in work.kept.marks.filter(ends_on=None)}
     for mark in work.other.marks.filter(ends_on=None, kind__in=kept_marks).order_by("pk"):
         kept = kept_marks[mark.kind]

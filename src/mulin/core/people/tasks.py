@@ -54,7 +54,7 @@ def register_tasks() -> None:
     tasks.register(
         tasks.TaskType(
             name="people.vacancy",
-            title=_("找人接替"),
+            title=_("安排接替人员"),
             verb="people.read",
             rows=lambda viewer, _now: gate.filter_visible(Vacancy.objects.all(), viewer, "list"),
             day="opened_at",
@@ -86,7 +86,7 @@ def register_tasks() -> None:
     tasks.register(
         tasks.TaskType(
             name="people.guest",
-            title=_("核实来宾是不是同名的居民"),
+            title=_("核实来宾与同名居民是否为同一人"),
             verb="people.edit",
             rows=lambda viewer, _now: guests.list_guests_with_namesakes().filter(
                 viewer.build_scope_filter("people.edit")

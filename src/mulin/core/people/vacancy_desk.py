@@ -42,11 +42,11 @@ def show_vacancy(request: Request, uuid: UUID) -> HttpResponse:
         },
     )
     action = Action(
-        _("不再需要接替"),
+        _("无需接替"),
         close_without_successor,
         forms.Form,
-        note=_("这条待办随即结束，别的都不变。"),
-        success=_("这条待办结束了。"),
+        note=_("仅结束该待办，不影响其他记录。"),
+        success=_("待办已完成。"),
         icon="check",
     )
     return serve_record(request, record, {"close": action})

@@ -36,9 +36,9 @@ def clean_place_name(name: str, longest: int = LONGEST_NAME) -> str:
     """Normalise a place name for storing, refusing an empty or overlong one."""
     kept = clean_typed_name(name)
     if not build_name_key(kept):
-        raise Refusal(_("请写名字。"))
+        raise Refusal(_("请填写名称。"))
     if len(kept) > longest:
-        raise Refusal(_("名字最多 %(most)s 个字，现在有 %(now)s 个。") % {"most": longest, "now": len(kept)})
+        raise Refusal(_("名称最多 %(most)s 个字，当前为 %(now)s 个。") % {"most": longest, "now": len(kept)})
     return kept
 
 
@@ -50,38 +50,38 @@ def clean_place_code(kind: str, code: str) -> str:
         kept = "-".join(map(address.normalize_address_number, parts)) if all(parts) else kept
     if kind in {Kind.STREET, *queries.COMMUNITIES}:
         if not NUMBERING_CODE.fullmatch(kept):
-            raise Refusal(_("街道和社区的代号是 2 到 8 个大写字母，比如 GH，写在编号最前面。"))
+            raise Refusal(_("街道和社区的代号用作编号前缀，须为 2 至 8 个大写字母，如 GH。"))
     elif not CODE.fullmatch(kept) or len(kept) > LONGEST_CODE:
-        raise Refusal(_("代号只用数字和大写字母，最多 20 个，比如 3 或 3A。"))
+        raise Refusal(_("代号只能包含数字和大写字母，最多 20 位，如 3 或 3A。"))
     return kept
 
 
 def validate_place_level(above: str | None, kind: str) -> None:
     """Refuse a kind of place that cannot stand under the given kind of parent (None: no parent)."""
     if kind not in Kind.values:
-        raise Refusal(_("没有这一类地方。"))
+        raise Refusal(_("地点类别无效。"))
     if kind == Kind.STREET:
         if above is not None:
-            raise Refusal(_("街道是最上面一级，不能放在别的地方下面。"))
+            raise Refusal(_("街道为最高层级，不能设置上级。"))
         return
     if above is None:
-        raise Refusal(_("请写明它在哪个地方下面。"))
+        raise Refusal(_("请选择上级地点。"))
     if LEVEL[Kind(above)] >= LEVEL[Kind(kind)]:
-        raise Refusal(_("%(kind)s不能放在%(above)s下面。") % {"kind": Kind(kind).label, "above": Kind(above).label})
+        raise Refusal(_("%(kind)s不能设在%(above)s之下。") % {"kind": Kind(kind).label, "above": Kind(above).label})
     if kind == Kind.DOOR and above != Kind.BUILDING:
-        raise Refusal(_("户要放在楼栋（村里是组）下面。"))
+        raise Refusal(_("户的上级须为楼栋（村为组）。"))
     if above == Kind.STREET and kind not in queries.COMMUNITIES:
-        raise Refusal(_("街道下面先有社区或村。"))
+        raise Refusal(_("街道的下级只能是社区或村。"))
 
 
 def validate_coordinates(lat_e7: int | None, lon_e7: int | None) -> None:
     """Refuse coordinates that are out of range, or of which only one is given."""
     if (lat_e7 is None) != (lon_e7 is None):
-        raise Refusal(_("经度和纬度要一起写。"))
+        raise Refusal(_("经度和纬度须同时填写。"))
     if lat_e7 is not None and lon_e7 is not None:
         inside = abs(lat_e7) <= 90 * geometry.E7 and abs(lon_e7) <= 180 * geometry.E7
         if not inside:
-            raise Refusal(_("经纬度超出了范围：纬度在 -90 到 90 之间，经度在 -180 到 180 之间。"))
+            raise Refusal(_("经纬度超出范围：纬度应在 -90 至 90 之间，经度应在 -180 至 180 之间。"))
 
 
 def add_place(
@@ -122,14 +122,14 @@ def _create_place(
     validate_coordinates(*point)
     path = f"{parent.path if parent else ''}{short}/"
     if len(path) > LONGEST_PATH:
-        raise Refusal(_("这个地方的层级太深了。"))
-    taken = Refusal(_("代号 %(code)s 在这里已经有了。") % {"code": short})
+        raise Refusal(_("地点层级过多。"))
+    taken = Refusal(_("同一上级下已有代号 %(code)s，请更换。") % {"code": short})
     if Place.objects.filter(path=path).exists():
         raise taken
     try:
         with transaction.atomic():
             if kind in queries.COMMUNITIES and Place.objects.filter(kind__in=queries.COMMUNITIES, code=short).exists():
-                raise Refusal(_("代号 %(code)s 已经有别的社区在用。") % {"code": short})
+                raise Refusal(_("代号 %(code)s 已被其他社区使用。") % {"code": short})
             queries.NAMES.invalidate_cache()
             if point[0] is not None:
                 walking_network.invalidate_walking_map()
@@ -163,7 +163,7 @@ def get_or_create_door(*, community: Place, text: str, by: Viewer, now: datetime
         Place.objects.select_for_update(no_key=True).get(pk=building.pk)  # two counters, one new door
         found = queries.find_matching_doors(building, written)
         if len(found) > 1:
-            raise Refusal(_("%(house)s有几个 %(door)s，请写明单元。") % {"house": building.name, "door": written.door})
+            raise Refusal(_("%(house)s有多个 %(door)s，请注明单元。") % {"house": building.name, "door": written.door})
         if found:
             return found[0]
         return _create_place(
@@ -190,7 +190,7 @@ def compute_place_version(place: Place) -> str:
 def _lock_place_for_edit(place: Place, based_on: str) -> Place:
     held = Place.objects.select_for_update(no_key=True).get(pk=place.pk)
     if based_on and compute_place_version(held) != based_on:
-        raise Changed(_("您打开以后，有人改过这个地方。您写的还在，请对照新的内容再保存一次。"))
+        raise Changed(_("该地点已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
     return held
 
 

@@ -206,7 +206,7 @@ def describe_address(read: Address) -> str:
         read.compound,
         _("%(n)s 幢（组）") % {"n": read.building},
         read.unit and _("%(n)s 单元") % {"n": read.unit},
-        _("%(n)s 号") % {"n": read.door} if read.door else _("（没有门号）"),
+        _("%(n)s 号") % {"n": read.door} if read.door else _("（无门牌号）"),
     )
     return " ".join(part for part in parts if part)
 

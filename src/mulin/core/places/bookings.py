@@ -108,9 +108,9 @@ def require_rooms_free(wanted: Sequence[Booking], *, instead_of: str = "", seats
     for one, other in find_booking_conflicts(wanted, instead_of=instead_of).items():
         room = Facility.objects.get(pk=one.room)
         instead = list_free_rooms(one.starts, one.ends, near=room, seats=seats)[:MOST_OFFERED]
-        advice = _("请换个时间或者地方。")
+        advice = _("请更换时间或地点。")
         if instead:
-            advice = _("这个时候还空着的：%(rooms)s。") % {"rooms": _("、").join(each.title for each in instead)}
+            advice = _("该时段空闲的场地：%(rooms)s。") % {"rooms": _("、").join(each.title for each in instead)}
         raise Refusal(
             _("%(room)s %(taken)s。%(advice)s")
             % {"room": room.title, "taken": describe_booking(other), "advice": advice}
@@ -139,9 +139,9 @@ def describe_booking(booking: Booking) -> str:
     starts = booking.starts.astimezone(ZONE)
     ends = booking.ends.astimezone(ZONE)
     until = f"{ends:%H:%M}" if ends.date() == starts.date() else f"{format_short_date(ends.date())} {ends:%H:%M}"
-    return _("%(day)s %(starts)s 到 %(ends)s 已经有安排：%(who)s") % {
+    return _("%(day)s %(starts)s 至 %(ends)s 已有安排：%(who)s") % {
         "day": format_short_date(starts.date()),
         "starts": f"{starts:%H:%M}",
         "ends": until,
-        "who": booking.who or _("别的活动"),
+        "who": booking.who or _("其他活动"),
     }

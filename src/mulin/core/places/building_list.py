@@ -122,7 +122,7 @@ def list_buildings(request: Request) -> HttpResponse:
         if viewer.can_somewhere("places.edit")
         else [],
         export=Export(NOBODY),
-        empty=_("还没有登记楼栋。书记或街道办可以导入，或者逐个新增。"),
+        empty=_("暂无楼栋，可由社区书记或街道办导入或逐个新增。"),
         per_page=100,
     )
     return serve_list(request, listing)

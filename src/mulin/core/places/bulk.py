@@ -65,7 +65,7 @@ def bulk_create_places(*, rows: Sequence[Place], by: Viewer, now: datetime) -> N
                 row.parent = stored.get(f"{above[row.path]}/")
                 _clean_new_place(row, by)
             for place in get_places_by_path([row.path for row in new]).values():
-                raise Refusal(_("代号 %(code)s 在这里已经有了。") % {"code": place.code})
+                raise Refusal(_("同一上级下已有代号 %(code)s，请更换。") % {"code": place.code})
             stored.update({row.path: row for row in Place.objects.bulk_create(new, batch_size=BATCH)})
         if any(row.lat_e7 is not None for row in rows):
             walking_network.invalidate_walking_map()

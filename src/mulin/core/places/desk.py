@@ -132,7 +132,7 @@ def show_place(request: Request, uuid: UUID) -> HttpResponse:
         _("编辑名称和位置"),
         lambda form: _save_place_form(form.cleaned_data, row, viewer),
         partial(PlaceForm, initial=_build_place_form_initial(row)),
-        note="" if row.kind == Kind.DOOR else _("名称、电话和位置是公开的。"),
+        note="" if row.kind == Kind.DOOR else _("名称、电话和位置将公开显示。"),
         button=_("保存"),
         icon="pencil-line",
         edits=True,
@@ -185,7 +185,7 @@ def add_child_place(request: Request, uuid: UUID) -> HttpResponse:
     if row.kind == Kind.DOOR:
         return redirect(record.url)
     is_building = row.kind == Kind.BUILDING
-    note = _("代号写门号，比如 201；有单元的写 2-201。") if is_building else _("代号以后不能改。")
+    note = _("代号请填写门牌号，如 201；有单元的填写 2-201。") if is_building else _("代号保存后不能修改。")
     label = _("新增门牌") if is_building else _("新增下级")
     return serve_action(
         request, record, Action(label, add_place_from_form, partial(NewPlaceForm, parent=row), note=note, success="")

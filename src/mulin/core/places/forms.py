@@ -48,10 +48,10 @@ class PlaceForm(PointForm):
         required=False,
         max_length=geometry.LONGEST,
         widget=forms.Textarea(attrs={"rows": 3}),
-        help_text=_("GeoJSON 的 Polygon 或 MultiPolygon，没有就空着"),
+        help_text=_("GeoJSON 格式的 Polygon 或 MultiPolygon，可不填"),
     )
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
-    estate = forms.ChoiceField(label=_("小区类别"), required=False, choices=[("", _("别的房子")), *Estate.choices])
+    estate = forms.ChoiceField(label=_("小区类别"), required=False, choices=[("", _("其他住宅")), *Estate.choices])
     field_order = ["name", "name_en", "estate", "phone", "lat", "lon", "shape", "based_on"]
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -64,7 +64,7 @@ class NewPlaceForm(forms.Form):
     """A form for adding a place below a parent."""
 
     kind = forms.ChoiceField(label=_("类别"))
-    code = forms.CharField(label=_("代号"), max_length=20, help_text=_("社区用大写字母，比如 GH；楼栋和户用数字"))
+    code = forms.CharField(label=_("代号"), max_length=20, help_text=_("社区用大写字母，如 GH；楼栋和户用数字"))
     name = forms.CharField(label=_("名称"), max_length=80)
 
     def __init__(self, *args: Any, parent: Place, **kwargs: Any) -> None:

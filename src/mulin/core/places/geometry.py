@@ -30,9 +30,9 @@ def parse_degrees(text: str | Decimal, limit: int) -> int:
         value = Decimal(str(text).strip())
         inside = abs(value) <= limit
     except InvalidOperation as error:
-        raise Refusal(_("经纬度要写成小数，像 31.2304 这样。")) from error
+        raise Refusal(_("经纬度请填写小数，如 31.2304。")) from error
     if not inside:
-        raise Refusal(_("经纬度超出了范围：纬度在 -90 到 90 之间，经度在 -180 到 180 之间。"))
+        raise Refusal(_("经纬度超出范围：纬度应在 -90 至 90 之间，经度应在 -180 至 180 之间。"))
     return int((value * E7).to_integral_value())
 
 
@@ -47,16 +47,16 @@ def format_degrees(number: int | None) -> str:
 
 def _parse_geojson_point(pair: Any) -> Point:
     if not isinstance(pair, list) or len(pair) not in {2, 3}:
-        raise Refusal(_("图形里有一个点不是“经度，纬度”。"))
+        raise Refusal(_("边界中有坐标点不符合“经度，纬度”格式。"))
     if any(isinstance(number, bool) or not isinstance(number, int | Decimal) for number in pair):
-        raise Refusal(_("图形里有一个点不是“经度，纬度”。"))
+        raise Refusal(_("边界中有坐标点不符合“经度，纬度”格式。"))
     return parse_degrees(Decimal(pair[0]), 180), parse_degrees(Decimal(pair[1]), 90)
 
 
 def _parse_geojson_ring(points: Any) -> Ring:
     ring = [_parse_geojson_point(pair) for pair in points] if isinstance(points, list) else []
     if len(ring) < 4 or ring[0] != ring[-1]:
-        raise Refusal(_("图形的边线没有闭合：最后一点要和第一点一样。"))
+        raise Refusal(_("边界未闭合，终点须与起点相同。"))
     return ring
 
 
@@ -67,19 +67,19 @@ def _parse_geojson_polygons(shape: Any) -> list[list[Ring]]:
         return [[_parse_geojson_ring(points) for points in coordinates]]
     if kind == "MultiPolygon" and isinstance(coordinates, list) and coordinates:
         if not all(isinstance(polygon, list) and polygon for polygon in coordinates):
-            raise Refusal(_("图形里有一块是空的。"))
+            raise Refusal(_("边界中含有空的多边形。"))
         return [[_parse_geojson_ring(points) for points in polygon] for polygon in coordinates]
-    raise Refusal(_("图形要用 GeoJSON 的 Polygon 或 MultiPolygon。"))
+    raise Refusal(_("边界须为 GeoJSON 格式的 Polygon 或 MultiPolygon。"))
 
 
 def parse_geojson_outline(text: str) -> list[list[Ring]]:
     """Parse a GeoJSON text into polygons, each an outer ring and its holes."""
     if len(text) > LONGEST:
-        raise Refusal(_("图形太细了，请用更少的点。"))
+        raise Refusal(_("边界的坐标点过多，请简化后重试。"))
     try:
         shape = json.loads(text, parse_float=Decimal, parse_constant=str)
     except (ValueError, RecursionError) as error:
-        raise Refusal(_("图形不是 GeoJSON 文字。")) from error
+        raise Refusal(_("边界不是有效的 GeoJSON。")) from error
     return _parse_geojson_polygons(shape)
 
 

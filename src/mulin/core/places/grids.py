@@ -101,7 +101,7 @@ def describe_grid_area(places: Iterable[Place]) -> str:
         if shown == place:
             whole[compound].append(place)
         else:
-            parts[_("%(place)s的一部分") % {"place": f"{compound or ''} {shown}".strip()}] = None
+            parts[_("%(place)s（部分）") % {"place": f"{compound or ''} {shown}".strip()}] = None
     named = (
         f"{compound or ''} {_('、').join(_describe_building_ranges(some))}".strip() for compound, some in whole.items()
     )

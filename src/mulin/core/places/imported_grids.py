@@ -87,11 +87,11 @@ def remove_imported_grids(*, rows: Sequence[Grid | GridPlace], by: Viewer) -> di
     GridPlace.objects.filter(pk__in=[row.pk for row in rows if isinstance(row, GridPlace)]).delete()
     made = Grid.objects.filter(pk__in=[row.pk for row in rows if isinstance(row, Grid)])
     made.filter(links=None).delete()
-    return dict.fromkeys(made.values_list("pk", flat=True), _("后来又划入了别的地方"))
+    return dict.fromkeys(made.values_list("pk", flat=True), _("此后又划入了其他地点"))
 
 
 def restore_previous_grid_of_place(*, link: GridPlace, grid: int, by: Viewer) -> None:
     """Move a place back to the grid that it had before an import."""
     require_permission_at(by, VERB, link.place.path)
-    require(Grid.objects.filter(pk=grid).exists(), _("原来的网格已经删除了"))
+    require(Grid.objects.filter(pk=grid).exists(), _("原网格已删除"))
     GridPlace.objects.filter(pk=link.pk).update(grid=grid)

@@ -110,7 +110,7 @@ def _describe_time_slot(slot: Slot) -> str:
 def describe_opening_hours(hours: OpeningHours | None) -> str:
     """Describe opening hours in the visitor's language."""
     if hours is None:
-        return _("开放时间没有登记")
+        return _("未登记开放时间")
     names = (_("周一"), _("周二"), _("周三"), _("周四"), _("周五"), _("周六"), _("周日"))
     parts = []
     whole_day = _("全天")

@@ -375,10 +375,10 @@ def parse_opening_hours(text: str) -> OpeningHours | None:
             reader.consume_token(kind, word)
         reader.finish_parsing()
     except _AmbiguousTime as wrong:
-        asked = _("“%(text)s”分不清是上午还是下午。开放时间请按 24 小时写，像 9:00-17:00 这样。")
+        asked = _("无法判断“%(text)s”是上午还是下午。开放时间请按 24 小时制填写，如 9:00-17:00。")
         raise build_invalid_input_refusal(asked, text) from wrong
     except _UnparsableHours as wrong:
-        example = _("看不懂“%(text)s”。开放时间请像这样写：周一至周五 8:00-17:00；周六 8:00-12:00。")
+        example = _("无法识别“%(text)s”。开放时间格式示例：周一至周五 8:00-17:00；周六 8:00-12:00。")
         raise build_invalid_input_refusal(example, text) from wrong
     return OpeningHours(tuple(tuple(sorted(slots)) for slots in reader.week), reader.holidays)
 

@@ -298,7 +298,7 @@ def find_place_by_address(within: str, text: str) -> Place | None:
 
 def describe_unknown_compound(written: address.Address) -> str:
     """Return the error message for an address whose building number exists, but not in the named compound."""
-    said = _("看不懂门牌：%(n)s 幢（组）是有的，但不在“%(where)s”。请核对，或者去掉前面这几个字。")
+    said = _("无法识别门牌：%(n)s 幢（组）不在“%(where)s”。请核对，或去掉该名称。")
     return said % {"n": written.building, "where": written.compound[-20:]}
 
 
@@ -306,13 +306,13 @@ def resolve_address(within: str, text: str) -> tuple[Place, address.Address]:
     """Return the building of a typed address and the parsed address, or raise a refusal that says what is wrong."""
     houses, written = _find_candidate_buildings(within, text)
     if written is None:
-        raise Refusal(_("看不懂这个门牌。请像 3-201 这样写：3 幢 201 室。"))
+        raise Refusal(_("无法识别该门牌，请按 3-201（3 幢 201 室）的格式填写。"))
     if not houses and written.compound and find_matching_buildings(within, replace(written, compound="")):
         raise Refusal(describe_unknown_compound(written))
     if not houses:
-        raise Refusal(_("这里没有 %(building)s 幢（组），请核对门牌。") % {"building": written.building})
+        raise Refusal(_("未找到 %(building)s 幢（组），请核对门牌。") % {"building": written.building})
     if len(houses) > 1:
-        raise Refusal(_("有几处 %(building)s 幢，请在前面写上小区的名字。") % {"building": written.building})
+        raise Refusal(_("有多个 %(building)s 幢，请在前面加上小区名称。") % {"building": written.building})
     return houses[0], written
 
 
@@ -320,7 +320,7 @@ def geocode_address(within: str, text: str) -> tuple[int, int]:
     """Return the longitude and latitude of a typed address's building, or raise a refusal."""
     house, _written = resolve_address(within, text)
     if house.lon_e7 is None or house.lat_e7 is None:
-        raise Refusal(_("这幢楼还不在地图上，请写经度和纬度。"))
+        raise Refusal(_("该楼栋尚未定位，请填写经度和纬度。"))
     return house.lon_e7, house.lat_e7
 
 

@@ -59,13 +59,13 @@ def create_disposal_list(*, kept: RetentionCategory, reason: str, by: Viewer, no
     if not by.can_somewhere(VERB) or not kept.archive:
         raise Http404
     if not reason.strip():
-        raise Refusal(_("请写明鉴定意见：为什么不用再留了。"))
+        raise Refusal(_("请填写鉴定意见，说明无需继续保存的理由。"))
     if Appraisal.objects.filter(kind=kept.name, ended_at=None).exclude(agreed=False).exists():
-        raise Refusal(_("这一类已经有一份清单在等着办。"))
+        raise Refusal(_("该类档案已有待处理的销毁清单。"))
     days = retention.get_retention_days(kept, on=to_local_date(now))
     rows = {_build_model_and_pk_key(row): get_disposal_list_label(row) for row in kept.due(now, days)[:MOST]}
     if not rows:
-        raise Refusal(_("这一类没有到期的。"))
+        raise Refusal(_("该类档案暂无到期记录。"))
     ArchivesDue.objects.filter(kind=kept.name).delete()
     return Appraisal.objects.create(
         kind=kept.name,
@@ -85,10 +85,10 @@ def decide_disposal_list(*, row: Appraisal, agreed: bool, by: Viewer, now: datet
     with transaction.atomic():
         held = Appraisal.objects.select_for_update(no_key=True).get(pk=row.pk)
         if held.agreed is not None:
-            raise Refusal(_("这份清单已经有人定过了。"))
+            raise Refusal(_("该清单已审批。"))
         # Archive law requires two people: the author of a list cannot decide on it.
         if held.asked_by == by.ref:
-            raise Refusal(_("列清单的人不能自己批准，请换一位。"))
+            raise Refusal(_("清单编制人不能自行审批，请由其他同事审批。"))
         held.agreed = agreed
         held.decided_by = by.ref
         held.decided_at = now
@@ -108,7 +108,7 @@ def remove_from_disposal_list(*, row: Appraisal, names: Collection[str], by: Vie
     with transaction.atomic():
         held = Appraisal.objects.select_for_update(no_key=True).get(pk=row.pk)
         if not can_edit_disposal_list(held):
-            raise Refusal(_("这份清单已经有人定过了。"))
+            raise Refusal(_("该清单已审批。"))
         if left := {key: name for key, name in json.loads(held.listed).items() if name not in names}:
             held.listed = json.dumps(left)
             held.size = len(left)

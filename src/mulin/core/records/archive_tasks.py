@@ -40,7 +40,7 @@ def register_tasks() -> None:
     tasks.register(
         tasks.TaskType(
             name="records.appraise",
-            title=_("鉴定到期的档案"),
+            title=_("鉴定到期档案"),
             verb=VERB,
             rows=_list_archives_due_for_disposal,
             day="since",
@@ -51,7 +51,7 @@ def register_tasks() -> None:
         ),
         tasks.TaskType(
             name="records.approve",
-            title=_("审批档案的销毁清单"),
+            title=_("审批档案销毁清单"),
             verb=VERB,
             rows=_list_undecided_archive_disposals,
             day="until",

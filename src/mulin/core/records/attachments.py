@@ -37,7 +37,7 @@ VIDEO_SIGNATURES = (b"\x1aE\xdf\xa3", b"\x00\x00\x01\xba", b"FLV")  # Matroska a
 PDF_TRAILER_BYTES = 1024  # the last line of a PDF stands within so many bytes of its end
 
 
-TOO_LARGE = gettext_lazy("照片太大了（超过五千万像素），请缩小后再传。")
+TOO_LARGE = gettext_lazy("照片过大（超过五千万像素），请缩小后重新上传。")
 
 
 class BadFile(Refusal, ValueError):  # noqa: N818 - named by what it is
@@ -68,7 +68,7 @@ def _reencode_photo(data: bytes) -> tuple[bytes, int, int]:
             warnings.simplefilter("ignore", Image.DecompressionBombWarning)  # the size is looked at below
             with Image.open(io.BytesIO(data)) as image:
                 if image.format not in PHOTOS:
-                    raise BadFile(_("照片请用 JPG、PNG 或 WebP 格式。"))
+                    raise BadFile(_("请上传 JPG、PNG 或 WebP 格式的照片。"))
                 whole = image.width * image.height
                 in_part = image.format in {"JPEG", "MPO"} and not image.info.get("progressive")
                 image.draft("RGB", (MAX_LONG_EDGE, MAX_LONG_EDGE))
@@ -79,11 +79,11 @@ def _reencode_photo(data: bytes) -> tuple[bytes, int, int]:
     except Image.DecompressionBombError as error:
         raise BadFile(str(TOO_LARGE)) from error
     except UnidentifiedImageError as error:
-        raise BadFile(_("这不是照片，或者已经损坏。只收照片（JPG、PNG、WebP）和 PDF。")) from error
+        raise BadFile(_("文件不是照片或已损坏。仅支持照片（JPG、PNG、WebP）和 PDF。")) from error
     except (OSError, SyntaxError, ValueError) as error:
         if isinstance(error, BadFile):
             raise
-        raise BadFile(_("这张照片打不开，可能已经损坏。请另选一张。")) from error
+        raise BadFile(_("照片无法打开，可能已损坏，请另选一张。")) from error
     kept = upright.resize(_compute_stored_image_size(*upright.size), Image.Resampling.LANCZOS, reducing_gap=2)
     out = io.BytesIO()
     kept.save(out, "JPEG", quality=85, optimize=True)
@@ -95,11 +95,11 @@ def _reject_heic_and_video(data: bytes) -> None:
     brand = data[8:12].decode("ascii", "replace") if data[4:8] == b"ftyp" else ""
     if brand in HEIC:
         raise BadFile(
-            _("这是苹果手机的 HEIC 照片，这里看不了。请在手机的“设置、相机、格式”里选“兼容性最佳”再拍，或者发截图。")
+            _("暂不支持苹果手机的 HEIC 照片。请在手机“设置 > 相机 > 格式”中选择“兼容性最佳”后重拍，或上传截图。")
         )
     film = (brand and brand not in {"avif", "avis"}) or data[4:8] in {b"moov", b"mdat", b"wide"}
     if film or data.startswith(VIDEO_SIGNATURES) or (data.startswith(b"RIFF") and data[8:12] == b"AVI "):
-        raise BadFile(_("这是视频，这里只收照片和 PDF。请从视频里截一张图再传。"))
+        raise BadFile(_("不支持视频，仅支持照片和 PDF。请截图后上传。"))
 
 
 def sanitize_upload(data: bytes) -> tuple[bytes, str, int | None, int | None]:
@@ -111,15 +111,15 @@ def sanitize_upload(data: bytes) -> tuple[bytes, str, int | None, int | None]:
         Empty, too large, or neither a photo nor a PDF.
     """
     if not data:
-        raise BadFile(_("这个文件是空的。"))
+        raise BadFile(_("文件为空。"))
     if len(data) > BYTES:
-        raise BadFile(_("文件太大了，最多 %(most)s MB。") % {"most": MEGABYTES})
+        raise BadFile(_("文件过大，不能超过 %(most)s MB。") % {"most": MEGABYTES})
     if data.startswith(b"%PDF-"):
         if b"%%EOF" not in data[-PDF_TRAILER_BYTES:]:
-            raise BadFile(_("这个 PDF 不完整，可能没有传完。请重新存一份再传。"))
+            raise BadFile(_("PDF 文件不完整，请重新保存后上传。"))
         return data, "application/pdf", None, None
     if data.lstrip()[:1] == b"<":
-        raise BadFile(_("只收照片（JPG、PNG、WebP）和 PDF。"))
+        raise BadFile(_("仅支持照片（JPG、PNG、WebP）和 PDF。"))
     _reject_heic_and_video(data)
     photo, width, height = _reencode_photo(data)
     return photo, "image/jpeg", width, height

@@ -103,12 +103,12 @@ def validate_audio_upload(recording: bytes | ValidatedRecording) -> ValidatedRec
     """
     if isinstance(recording, ValidatedRecording):
         return recording
-    no_sound = _("这个文件不是录音，或者已经损坏。请重新录一段，或者直接写字。")
+    no_sound = _("文件不是录音或已损坏。请重新录音，或改用文字。")
     content_type = audio_lengths.detect_audio_type(recording)
     if not content_type:
         raise BadSound(no_sound)
     if len(recording) > attachments.BYTES:
-        raise BadSound(_("文件太大了，最多 %(most)s MB。") % {"most": attachments.MEGABYTES})
+        raise BadSound(_("文件过大，不能超过 %(most)s MB。") % {"most": attachments.MEGABYTES})
     try:
         seconds, silent = (
             _measure_audio_with_ffmpeg(recording)
@@ -118,9 +118,9 @@ def validate_audio_upload(recording: bytes | ValidatedRecording) -> ValidatedRec
     except formats.Broken as error:
         raise BadSound(no_sound) from error
     if seconds > MAX_SECONDS + GRACE:
-        raise BadSound(_("录音太长了，一段最多 60 秒。请录短一点，没说完的可以再补充。"))
+        raise BadSound(_("每段录音最长 60 秒，请重新录制。没说完的可以稍后补充。"))
     if silent:
-        raise BadSound(_("录音里没有声音。请靠近手机再录一次，或者直接写字。"))
+        raise BadSound(_("录音没有声音。请靠近手机重新录音，或改用文字。"))
     return ValidatedRecording(recording, content_type)
 
 

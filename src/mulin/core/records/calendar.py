@@ -97,14 +97,14 @@ def record_calendar_days(*, year: int, days: Sequence[EnteredDay], source: str, 
     if by.ref != SYSTEM.ref and not by.can_somewhere(VERB):
         raise Http404
     if not source.strip():
-        raise Refusal(_("请写明按什么定的：哪个通知，或者谁决定的。"))
+        raise Refusal(_("请填写依据，如通知名称或决定人。"))
     if not days:
-        raise Refusal(_("还没有写是哪几天。"))
+        raise Refusal(_("请至少填写一个日期。"))
     if len({one.day for one in days}) < len(days):
-        raise Refusal(_("有一天写了两次，请只留一次。"))
+        raise Refusal(_("日期有重复，请删除重复项。"))
     for one in days:
         if abs(one.day.year - year) > 1:
-            raise Refusal(_("%(day)s 不是 %(year)s 年的日子，请核对。") % {"day": one.day, "year": year})
+            raise Refusal(_("%(day)s 不在 %(year)s 年内，请核对。") % {"day": one.day, "year": year})
     _insert_calendar_days(year, days, source.strip()[:200], by.ref, now)
     return len(days)
 

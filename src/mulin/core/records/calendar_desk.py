@@ -54,7 +54,7 @@ def parse_calendar_lines(text: str) -> list[EnteredDay]:
     lines = [(number, line.strip()) for number, line in enumerate(text.splitlines(), start=1) if line.strip()]
     if len(lines) > MOST_LINES:
         raise forms.ValidationError(
-            _("一年最多 %(most)s 行，现在有 %(now)s 行。") % {"most": MOST_LINES, "now": len(lines)}
+            _("每年最多 %(most)s 行，当前为 %(now)s 行。") % {"most": MOST_LINES, "now": len(lines)}
         )
     for number, line in lines:
         cells = [cell.strip().strip('"') for cell in CELL_SEPARATOR.split(line)]
@@ -67,7 +67,7 @@ def parse_calendar_lines(text: str) -> list[EnteredDay]:
             day = None
         if day is None or works is None:
             raise forms.ValidationError(
-                _("第 %(line)s 行看不懂。请像“2027-01-01，放假，元旦”这样写，第二格写“放假”或“上班”。")
+                _("第 %(line)s 行无法识别。格式示例：“2027-01-01，放假，元旦”，第二项须为“放假”或“上班”。")
                 % {"line": number}
             )
         found.append(EnteredDay(day, works, cells[2] if len(cells) > 2 else ""))
@@ -77,19 +77,19 @@ def parse_calendar_lines(text: str) -> list[EnteredDay]:
 class CalendarDaysForm(forms.Form):
     """A form for the days of one year's holiday notice and their source."""
 
-    year = WholeNumberField(label=gettext_lazy("哪一年的安排"), min_value=2000, max_value=2100)
+    year = WholeNumberField(label=gettext_lazy("年份"), min_value=2000, max_value=2100)
     days = forms.CharField(
-        label=gettext_lazy("哪几天"),
+        label=gettext_lazy("放假和调休日期"),
         required=False,
         max_length=MOST_BYTES,
         widget=forms.Textarea(attrs={"rows": 5, "placeholder": "2027-01-01，放假，元旦"}),
-        help_text=gettext_lazy("一行一天：日期，放假或上班，名称。周末放假的不用写；写过的日子再写一次，就按新的算。"),
+        help_text=gettext_lazy("每行一天：日期，放假或上班，名称。正常周末无需填写；已录入的日期以本次为准。"),
     )
-    file = forms.FileField(label=gettext_lazy("或者用文件（CSV 表格，或 holiday-cn 的 JSON）"), required=False)
+    file = forms.FileField(label=gettext_lazy("或上传文件（CSV 或 holiday-cn 的 JSON）"), required=False)
     source = forms.CharField(
-        label=gettext_lazy("按什么定的"), max_length=200, help_text=gettext_lazy("哪个通知，或者谁在什么会上决定的")
+        label=gettext_lazy("依据"), max_length=200, help_text=gettext_lazy("通知名称，或作出决定的人员和会议")
     )
-    trial = forms.BooleanField(label=gettext_lazy("先不保存，只看哪些借用要改日子"), required=False)
+    trial = forms.BooleanField(label=gettext_lazy("暂不保存，仅预览受影响的借用"), required=False)
 
     def clean(self) -> dict[str, Any]:
         """Combine the days typed in the text box with those of the uploaded file."""
@@ -99,7 +99,7 @@ class CalendarDaysForm(forms.Form):
         listed: list[EnteredDay] = []
         if upload is not None:
             if (upload.size or 0) > MOST_BYTES:
-                raise forms.ValidationError(_("这个文件太大了，一年的日子只有几十行。"))
+                raise forms.ValidationError(_("文件过大，请确认只包含一年的放假安排。"))
             content = _decode_upload(upload.read())
             if content.lstrip().startswith("{"):
                 with refusal_as_validation_error():
@@ -116,7 +116,7 @@ def _decode_upload(data: bytes) -> str:
             return data.decode(encoding)
         except UnicodeDecodeError:
             continue
-    raise forms.ValidationError(_("看不懂这个文件。请另存为“CSV UTF-8”再来。"))
+    raise forms.ValidationError(_("无法读取文件，请另存为“CSV UTF-8”后重试。"))
 
 
 def _describe_rescheduled_loans(now: datetime) -> str:
@@ -127,7 +127,7 @@ def _describe_rescheduled_loans(now: datetime) -> str:
         f"{one.where} {format_short_date(one.was, today)} → {format_short_date(one.becomes, today)} × {count}"
         for one, count in sorted(moves.items())
     ]
-    return _("这些借用要改日子，保存以后会通知本人：%(loans)s") % {"loans": _("；").join(lines)} if lines else ""
+    return _("以下借用的日期将调整，保存后会通知借用人：%(loans)s") % {"loans": _("；").join(lines)} if lines else ""
 
 
 @declare_page_access(verb=calendar.VERB, post=True)
@@ -147,7 +147,7 @@ def edit_working_calendar(request: Request) -> HttpResponse:
             )
             moves = _describe_rescheduled_loans(now)
             if data["trial"]:  # rolls the days back, and the form returns as it was typed
-                raise Refusal(_("还没有保存。%(moves)s") % {"moves": moves or _("没有借用要改日子。")})
+                raise Refusal(_("尚未保存。%(moves)s") % {"moves": moves or _("没有需要调整日期的借用。")})
         if moves:
             messages.warning(request, moves)
         messages.success(request, ngettext("已保存 %(count)s 天。", "已保存 %(count)s 天。", count) % {"count": count})
@@ -158,7 +158,8 @@ def edit_working_calendar(request: Request) -> HttpResponse:
         save_calendar_days,
         partial(CalendarDaysForm, initial={"year": shown}),
         note=_(
-            "国务院办公厅通知里的日子全国通用；本地另有假日的，可以加上，写明依据。办理时限只改以后起算的；借用的到期日落在不开门的日子，会顺延并通知本人。"
+            "请按国务院办公厅通知录入，本地假日须注明依据。已起算的办理时限不变；"
+            "借用到期日逢闭馆的自动顺延，并通知借用人。"
         ),
         button=_("保存"),
         success="",
@@ -166,7 +167,6 @@ def edit_working_calendar(request: Request) -> HttpResponse:
     )
     listing = Listing(
         title=_("工作日"),
-        subtitle=_("按工作日算的时限，跳过周末和放假的日子，把调休上班的日子算进去。"),
         rows=list(calendar.list_calendar_days(shown)),
         views=[ListTab(str(one), "?" if one == today.year else f"?year={one}") for one in sorted({*known, shown})],
         columns=COLUMNS,
@@ -174,7 +174,7 @@ def edit_working_calendar(request: Request) -> HttpResponse:
         actions={"enter": enter},
         primary="enter",
         default_post="enter",
-        empty=_("这一年还没有录"),
+        empty=_("该年度暂无放假安排"),
         per_page=MOST_LINES,
     )
     missing = [one for one in (today.year, today.year + 1) if one not in known]

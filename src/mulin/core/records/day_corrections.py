@@ -187,9 +187,9 @@ def _validate_corrected_date(day: CorrectableDate, value: date, now: datetime) -
         "label": day.label,
         "last": format_date_with_year(last if isinstance(value, datetime) else to_local_date(last)),
     }
-    require(value.year >= FIRST_YEAR, _("“%(label)s”太早了，请检查年份。") % said)
+    require(value.year >= FIRST_YEAR, _("“%(label)s”过早，请核对年份。") % said)
     too_late = value > last if isinstance(value, datetime) else value > to_local_date(last)
-    require(day.planned or not too_late, _("“%(label)s”不能晚于 %(last)s：事情是先发生、后录入的。") % said)
+    require(day.planned or not too_late, _("“%(label)s”不能晚于 %(last)s。") % said)
 
 
 def correct_record_dates(
@@ -205,9 +205,9 @@ def correct_record_dates(
             raise Http404
         typed = {day.name: day for day in source.list_days(held)}
         if days.keys() - typed.keys() or (based_on and based_on != compute_dates_version(typed.values())):
-            raise Changed(_("您打开这一页以后，这里的日期有了变动。请看一看最新的记录再改。"))
+            raise Changed(_("日期已被修改，请查看最新记录后再更正。"))
         wrong = [(typed[name], value) for name, value in days.items() if not _is_date_unchanged(typed[name], value)]
-        require(wrong, _("没有改什么。"))
+        require(wrong, _("内容没有变化。"))
         for day, value in wrong:
             _validate_corrected_date(day, value, now)
             record_date_correction(held, day.label, day.value, value, ref=by.ref, now=now)
@@ -218,7 +218,7 @@ def correct_record_dates(
         try:
             source.follow(held, {day.name: day.value for day, _value in wrong}, writer)
         except Refusal as refusal:
-            raise Refusal(_("这样改和别的记录对不上：%(why)s") % {"why": refusal}) from refusal
+            raise Refusal(_("与其他记录冲突：%(why)s") % {"why": refusal}) from refusal
 
 
 def describe_date_correction(label: str, was: str, value: str) -> str:
@@ -228,14 +228,14 @@ def describe_date_correction(label: str, was: str, value: str) -> str:
         "was": format_date_with_year(parse_iso_date_or_datetime(was)),
         "now": format_date_with_year(parse_iso_date_or_datetime(value)),
     }
-    return _("%(label)s：原记 %(was)s，更正为 %(now)s") % said
+    return _("%(label)s：原为 %(was)s，更正为 %(now)s") % said
 
 
 def register_entry_text() -> None:
     entry_text.register_entry_type(
         DAY_CORRECTED,
         lambda line: (
-            _("更正了日期"),
+            _("已更正日期"),
             describe_date_correction(*(line.payload[name] for name in ("label", "was", "now"))),
         ),
     )

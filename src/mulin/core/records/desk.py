@@ -39,10 +39,10 @@ ROWS = 25
 class RetentionRuleForm(forms.Form):
     """A form for a retention period: its days, its start date and its legal or local basis."""
 
-    days = WholeNumberField(label=gettext_lazy("留多少天"), min_value=1, max_value=retention.LONGEST)
-    starts_on = DayField(label=gettext_lazy("从哪天起"))
+    days = WholeNumberField(label=gettext_lazy("保存天数"), min_value=1, max_value=retention.LONGEST)
+    starts_on = DayField(label=gettext_lazy("开始日期"))
     source = forms.CharField(
-        label=gettext_lazy("按什么定的"), max_length=200, help_text=gettext_lazy("哪条规定，或者谁在什么会上决定的")
+        label=gettext_lazy("依据"), max_length=200, help_text=gettext_lazy("规定名称，或作出决定的人员和会议")
     )
 
 
@@ -68,7 +68,7 @@ def list_retention_categories(request: Request) -> HttpResponse:
     archives = reverse("archives")
     listing = Listing(
         title=TITLE,
-        subtitle=_("到期的资料每夜自动删除；档案要两个人经手才销毁。法定的最短期限不能改短。"),
+        subtitle=_("到期资料每晚自动删除；销毁档案须经两人办理。保存期限不得低于法定最短期限。"),
         rows=list(retention.list_retention_periods(on=to_local_date(timezone.now()))),
         filters=[SearchFilter(_("类别"), ["kept__title"], storable=True)],
         columns=build_retention_columns("records:kept"),
@@ -116,7 +116,7 @@ def edit_retention_period(request: Request, name: str) -> HttpResponse:
         _("修改保存期限"),
         lambda form: retention.create_retention_rule(kept=kept, by=request.viewer, now=now, **form.cleaned_data),
         partial(RetentionRuleForm, initial={"days": period.days, "starts_on": to_local_date(now)}),
-        note="" if kept.archive else _("过了这个天数的，夜里就删掉，找不回来。"),
+        note="" if kept.archive else _("超过保存期限的资料将在夜间自动删除，无法恢复。"),
         fields="records/kept_form.html",
         edits=True,
     )

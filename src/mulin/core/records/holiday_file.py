@@ -24,7 +24,7 @@ class HolidayYear(NamedTuple):
 
 def parse_holiday_file(data: bytes | str) -> HolidayYear:
     """Parse a holiday-cn file such as `2027.json`."""
-    wrong = _("这不是 holiday-cn 的年度文件：里面要有 year、papers 和 days，每一天要有 name、date 和 isOffDay。")
+    wrong = _("该文件不是 holiday-cn 年度文件：须包含 year、papers 和 days，每个日期须包含 name、date 和 isOffDay。")
     try:
         whole = json.loads(data)
         year = whole["year"]
@@ -36,5 +36,5 @@ def parse_holiday_file(data: bytes | str) -> HolidayYear:
     require(
         all(isinstance(off, bool) and isinstance(name, str) and name.isprintable() for _day, off, name in rows), wrong
     )
-    require(rows, _("文件里还没有 %(year)s 年的日子，请等通知出来以后再取一份。") % {"year": year})
+    require(rows, _("文件中暂无 %(year)s 年的安排，请在通知发布后重新下载。") % {"year": year})
     return HolidayYear(year, [EnteredDay(day, not off, name if off else "调休上班") for day, off, name in rows], source)

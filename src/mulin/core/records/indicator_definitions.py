@@ -31,9 +31,9 @@ OUTCOMES = {
     "respect": pgettext_lazy("outcome", "尊重"),
     "happiness": pgettext_lazy("outcome", "幸福"),
 }
-THINGS = _("%(n)s 件里有 %(good)s 件。")
-DOORS = _("%(n)s 户里有 %(good)s 户。")
-PEOPLE = _("%(n)s 位里有 %(good)s 位。")
+THINGS = _("%(n)s 件中有 %(good)s 件。")
+DOORS = _("%(n)s 户中有 %(good)s 户。")
+PEOPLE = _("%(n)s 人中有 %(good)s 人。")
 
 
 @dataclass(frozen=True)

@@ -97,8 +97,8 @@ def record_money_for_threads(
     listed = list(sums)
     today = to_local_date(now)
     for _thread, one in listed:
-        require(0 < one.fen <= amounts.LARGEST, _("金额要大于零，最多十亿元。"))
-        require(one.planned or one.day <= today, _("这一天还没到。钱真的收了、付了以后再记。"))
+        require(0 < one.fen <= amounts.LARGEST, _("金额须大于零，且不超过十亿元。"))
+        require(one.planned or one.day <= today, _("日期不能晚于今天，请在实际收付后登记。"))
     with write_to_register(by=by, now=now) as writer:
         if idempotency.claim_form_token(key, now=now) is not None:
             return []
@@ -140,9 +140,9 @@ def reverse_money_line(
         if idempotency.claim_form_token(key, now=now) is not None:
             return None
         wrong = lock_row_or_404(Money, uuid=uuid, thread=thread)
-        require(why.strip(), _("请写明错在哪里。"))
-        require(wrong.counters_id is None, _("这一笔本身就是冲销。要恢复原来那一笔，请重新记一次。"))
-        require(not Money.objects.filter(counters=wrong).exists(), _("这一笔已经冲销过了。"))
+        require(why.strip(), _("请填写冲销原因。"))
+        require(wrong.counters_id is None, _("冲销记录不能再次冲销。如需恢复原记录，请重新登记。"))
+        require(not Money.objects.filter(counters=wrong).exists(), _("该笔记录已冲销。"))
         same = {name: getattr(wrong, name) for name in ("incoming", "planned", "kind", "day", "about")}
         row = Money(thread=thread, fen=-wrong.fen, what=why.strip(), counters=wrong, at=now, **same)
         _insert_money_lines(writer, [row])
@@ -185,10 +185,10 @@ def describe_money_entry(line: EntryData) -> tuple[str, str]:
     """Return the public register's sentence for an entry that records money."""
     said = line.payload["lines"]
     if said[0]["counters"]:
-        return _("冲销了一笔记错的收支"), ""
+        return _("冲销 1 笔有误的收支"), ""
     if all(one["planned"] for one in said):
-        return ngettext("列了 %(n)s 笔预算", "列了 %(n)s 笔预算", len(said)) % {"n": len(said)}, ""
-    return ngettext("记了 %(n)s 笔收支", "记了 %(n)s 笔收支", len(said)) % {"n": len(said)}, ""
+        return ngettext("新增 %(n)s 笔预算", "新增 %(n)s 笔预算", len(said)) % {"n": len(said)}, ""
+    return ngettext("登记 %(n)s 笔收支", "登记 %(n)s 笔收支", len(said)) % {"n": len(said)}, ""
 
 
 def _verify_money_lines() -> Iterator[int | checks.Finding]:

@@ -20,12 +20,12 @@ class MoneyForm(forms.Form):
 
     kind = forms.ChoiceField(label=_("收支类别"))
     fen = AmountField(label=_("金额（元）"))
-    day = DayField(label=_("收支的日期"), initial=timezone.localdate)
-    what = forms.CharField(label=_("是什么钱"), max_length=money.LONGEST, help_text=_("会公开。不要写居民的姓名。"))
+    day = DayField(label=_("收支日期"), initial=timezone.localdate)
+    what = forms.CharField(label=_("摘要"), max_length=money.LONGEST, help_text=_("内容将公开，请勿填写居民姓名。"))
     receipt = forms.FileField(
         label=_("票据"),
         required=False,
-        help_text=_("照片或 PDF，会公开。先遮住账号、身份证号和电话。"),
+        help_text=_("照片或 PDF，将公开显示。请先遮盖账号、身份证号和电话。"),
         widget=forms.FileInput(attrs={"accept": "image/*,application/pdf"}),
     )
     key = TokenField()
@@ -56,9 +56,9 @@ class MoneyForm(forms.Form):
 class MoneyReversalForm(forms.Form):
     """A form to choose a mistaken money line; `line`, `why` and `key` are for `money.reverse_money_line`."""
 
-    line = forms.ChoiceField(label=_("哪一笔记错了"))
+    line = forms.ChoiceField(label=_("冲销的记录"))
     why = forms.CharField(
-        label=_("错在哪里"), max_length=money.LONGEST, help_text=_("记错的一笔留着，旁边多一笔冲销。对的数请再记一笔。")
+        label=_("冲销原因"), max_length=money.LONGEST, help_text=_("原记录保留，并新增一笔冲销。正确金额请另行登记。")
     )
     key = TokenField()
 

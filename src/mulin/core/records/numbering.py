@@ -51,10 +51,10 @@ def parse_register_number(typed: str) -> str:
     """
     match = _TYPED.fullmatch(re.sub(r"[\s._-]+", "", normalize_input(typed)).upper())
     if match is None:
-        raise BadNumber(_("这不像一个编号。编号的样子是 GH-2026-000123-4，印在回执最上面。"))
+        raise BadNumber(_("编号格式不正确。编号印在回执顶部，如 GH-2026-000123-4。"))
     text = "-".join(match.groups())
     if compute_check_digit(text[:-2]) != text[-1]:
-        raise BadNumber(_("编号里有一个字不对，请对照回执再看一遍。"))
+        raise BadNumber(_("编号有误，请对照回执重新输入。"))
     return text
 
 

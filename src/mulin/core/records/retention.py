@@ -104,7 +104,7 @@ class RetentionPeriod:
             return self.kept.source
         if self.rule.days < self.kept.floor:
             return self.kept.floor_source
-        local = _("%(source)s（本地定的，%(day)s 起）") % {"source": self.rule.source, "day": self.rule.starts_on}
+        local = _("%(source)s（本地设定，%(day)s 起）") % {"source": self.rule.source, "day": self.rule.starts_on}
         return f"{local} {self.kept.exempt}" if self.exempts else local
 
     @property
@@ -168,13 +168,13 @@ def create_retention_rule(
     if not by.can_somewhere("system.run"):
         raise Http404
     if days < kept.floor:
-        raise Refusal(_("最少要留 %(days)s 天：%(law)s。") % {"days": kept.floor, "law": kept.floor_source})
+        raise Refusal(_("至少须保存 %(days)s 天：%(law)s。") % {"days": kept.floor, "law": kept.floor_source})
     if not 1 <= days <= kept.most:
-        raise Refusal(_("天数要在 1 到 %(most)s 之间。") % {"most": kept.most})
+        raise Refusal(_("天数须在 1 至 %(most)s 之间。") % {"most": kept.most})
     if not source.strip():
-        raise Refusal(_("请写明按什么定的：哪条规定，或者谁决定的。"))
+        raise Refusal(_("请填写依据（相关规定或决定）。"))
     if starts_on < to_local_date(now):
-        raise Refusal(_("新的天数只能从今天或以后的日子算起。"))
+        raise Refusal(_("生效日期不能早于今天。"))
     return RetentionRule.objects.create(
         kind=kept.name, days=days, starts_on=starts_on, source=source.strip()[:200], set_by=by.ref, set_at=now
     )

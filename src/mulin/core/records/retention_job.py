@@ -51,11 +51,11 @@ def _list_expired_jobs(now: datetime, days: int) -> QuerySet[Job]:
 
 def register_retention() -> None:
     """Register the retention category of finished background jobs."""
-    source = _("做完的后台任务只有数字，看过就没有用处了；天数是本地定的")
+    source = _("已完成的后台任务仅含统计数字，无需长期保留；期限由本地设定")
     retention.register(
         RetentionCategory(
             "jobs.finished",
-            _("做完的后台任务"),
+            _("已完成的后台任务"),
             FINISHED_JOB_RETENTION.days,
             source,
             _list_expired_jobs,
@@ -68,4 +68,4 @@ def register_retention() -> None:
 def register_retention_job() -> None:
     """Register the nightly retention job; call this after every package has registered its categories."""
     tells = {_get_deletion_counter_name(kept): kept.title for kept in retention.list_data_categories()}
-    jobs.register(NAME, run_retention_job, title=_("删除到期的资料"), tells=tells)
+    jobs.register(NAME, run_retention_job, title=_("删除到期资料"), tells=tells)

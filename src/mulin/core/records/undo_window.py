@@ -24,7 +24,7 @@ def find_undo_deadline(done_at: datetime | None, now: datetime) -> datetime | No
 def require_undo_window(done_at: datetime | None, now: datetime) -> datetime:
     """Refuse unless the action can still be undone, and return the time of the action."""
     if done_at is None:
-        raise Refusal(_("没有可以撤回的了：已经撤回过，或者后来又有了新的一步。"))
+        raise Refusal(_("无法撤回：该操作已撤回，或已有后续操作。"))
     if find_undo_deadline(done_at, now) is None:
-        raise Refusal(_("已经过了十分钟，不能撤回了。"))
+        raise Refusal(_("已超过十分钟，无法撤销。"))
     return done_at

@@ -83,13 +83,13 @@ def _require_public_words(public_texts: Sequence[PublicText], asked: Iterable[st
     """Refuse words that are too short, that are a placeholder, or that stand nowhere."""
     for words in asked:
         if len(words) < SHORTEST_WORDS:
-            raise Refusal(_("请至少写两个字，免得把别的字也隐去了。"))
+            raise Refusal(_("请至少输入两个字，以免误隐去其他内容。"))
         if "隐去" in PLACEHOLDER.sub("", words) and not any(words == public.text for public in public_texts):
-            raise Refusal(_("这几个字已经隐去了。"))
+            raise Refusal(_("该文字已隐去。"))
 
         finder = Masker(0, words=[words], limits={})
         if not any(finder.find_spans(public.text) for public in public_texts):
-            raise Refusal(_("公开的文字里没有“%(words)s”，可能已经隐去了。请照原文写。") % {"words": words[:40]})
+            raise Refusal(_("公开内容中未找到“%(words)s”，可能已隐去。请按原文输入。") % {"words": words[:40]})
 
 
 def _require_facts_kept(finder: Masker, public: PublicText) -> None:
@@ -102,10 +102,10 @@ def _require_facts_kept(finder: Masker, public: PublicText) -> None:
         visible_length = len(PLACEHOLDER.sub("", finder.mask(public.text)))
         written_length = len(restore_words(public.text, _load_hidden_words(public.text)))
         if visible_length * 2 < written_length:
-            raise Refusal(_("会议的结果和决定不能整段隐去。请只写出其中要隐去的字。"))
+            raise Refusal(_("会议结果和决议不能整段隐去，请仅输入需隐去的文字。"))
 
     if fact := find_hidden_fact(public.text, spans, is_decision=public.is_decision):
-        raise Refusal(_("“%(words)s”里是日期、数目或结论，不能隐去。写错了请更正。") % {"words": fact[:40]})
+        raise Refusal(_("“%(words)s”含有日期、数量或结论，不能隐去。如有错误，请更正。") % {"words": fact[:40]})
 
 
 def _require_impartial_office(
@@ -118,7 +118,7 @@ def _require_impartial_office(
         Group.objects.filter(uuid=thread.holder_ref, kind=GroupKind.COMMITTEE).exists()
     )
     if is_own_work and any(public.is_quote and masker.find_spans(public.text) for public in public_texts):
-        raise Refusal(_("这件事由社区自己办，居民的原话只能因个人信息隐去。有辱骂的，请街道办来隐去。"))
+        raise Refusal(_("该事项由社区承办，社区只能因涉及个人信息隐去居民原话。涉及辱骂的，请由街道办处理。"))
 
 
 def _list_column_limits(stored: ThreadTexts) -> dict[str, int]:
@@ -234,7 +234,7 @@ def take_down(
             now=now,
         )
         if takedown is None:
-            raise Refusal(_("没有可以隐去的内容，可能同事刚办过。请看最新情况。"))
+            raise Refusal(_("没有可隐去的内容，可能已由同事处理，请刷新页面。"))
         idempotency.store_form_token_result(key, str(takedown.pk))
         return takedown
 
@@ -297,13 +297,13 @@ def withdraw_replaced_content(
 
 def _require_restorable(takedown: Takedown, threads: Collection[Thread]) -> None:
     if takedown.is_erased:
-        raise Refusal(_("这些字已经应本人要求删除，不能恢复。"))
+        raise Refusal(_("该内容已应本人要求删除，无法恢复。"))
 
     later_takedowns = Takedown.objects.filter(thread__in=threads, pk__gt=takedown.pk, restored_at=None)
     for later in later_takedowns.select_related("words"):
         covered_placeholders = PLACEHOLDER.findall("".join(later.words_by_placeholder.values()))
         if takedown.words_by_placeholder.keys() & covered_placeholders:
-            raise Refusal(_("这段文字后来又隐去过一次。请先恢复第 %(n)s 号。") % {"n": later.pk})
+            raise Refusal(_("该段文字此后再次被隐去，请先恢复第 %(n)s 号记录。") % {"n": later.pk})
 
 
 def restore_taken_down(*, takedown_id: int, by: Viewer, now: datetime) -> Takedown:

@@ -26,7 +26,7 @@ def describe_takedown_entry(line: EntryData) -> tuple[str, str]:
     facts = line.payload
     parts = {"office": NAMES.translate_name(facts["office_name"]), "number": facts["number"]}
     if line.verb == RESTORED:
-        return _("%(office)s恢复了 %(number)s 里隐去的内容") % parts, ""
+        return _("%(office)s恢复了 %(number)s 中隐去的内容") % parts, ""
 
     parts["what"] = describe_hidden_content(has_words="words" in facts, has_photos=bool(facts["photos"]))
     parts["ground"] = str(Ground(facts["ground"]).label)

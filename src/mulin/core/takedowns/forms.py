@@ -31,7 +31,7 @@ def _describe_source(public: PublicText) -> str:
     if public.is_quote:
         return gettext("公开的原话")
     if public.entry is None:
-        return gettext("页面上的文字")
+        return gettext("页面文字")
     (line,) = parse_entry_rows([public.entry])
     return f"{format_short_date(to_local_date(line.at))} · {describe_entry(public.entry.thread.kind, line)[0]}"
 
@@ -48,26 +48,26 @@ class TakedownForm(TokenForm):
     """The form for what to hide of one thread, and why."""
 
     words = forms.CharField(
-        label=_("要隐去的字"),
+        label=_("需隐去的文字"),
         required=False,
         max_length=2000,
-        help_text=_("比如一个姓名或电话，一行写一个。下面各段里凡是有这几个字的地方都会隐去，早先的版本也算。"),
+        help_text=_("如姓名、电话，每行一项。下列各段及其历史版本中的相同文字都将隐去。"),
         widget=forms.Textarea(attrs={"rows": 2, "autocomplete": "off"}),
     )
     texts = forms.MultipleChoiceField(
-        label=_("或者整段隐去"),
+        label=_("或整段隐去"),
         required=False,
         widget=forms.CheckboxSelectMultiple,
-        error_messages={"invalid_choice": _("您勾的那一段刚刚变了。请看最新的内容，再勾一次。")},
+        error_messages={"invalid_choice": _("所选段落已更新，请查看最新内容后重新勾选。")},
     )
     photos = forms.MultipleChoiceField(
-        label=_("要隐去的照片或文件"),
+        label=_("需隐去的照片或文件"),
         required=False,
         widget=forms.CheckboxSelectMultiple,
-        error_messages={"invalid_choice": _("您勾的照片已经不公开了。")},
+        error_messages={"invalid_choice": _("所选照片已不再公开。")},
     )
     ground = forms.TypedChoiceField(
-        label=_("隐去的理由"), coerce=Ground, initial=Ground.PERSONAL_DATA, widget=forms.RadioSelect
+        label=_("隐去理由"), coerce=Ground, initial=Ground.PERSONAL_DATA, widget=forms.RadioSelect
     )
 
     def __init__(
@@ -101,13 +101,13 @@ class TakedownForm(TokenForm):
             else:
                 del self.fields[name]
         if len(grounds) == 1:
-            self.fields["ground"].help_text = _("因辱骂或传错内容要隐去的，请找社区书记或街道办。")
+            self.fields["ground"].help_text = _("因辱骂或误传内容需隐去的，请联系社区书记或街道办。")
 
     def clean_words(self) -> list[str]:
         """Return the different lines that were typed."""
         lines = list(dict.fromkeys(line.strip() for line in self.cleaned_data["words"].splitlines() if line.strip()))
         if len(lines) > MOST_LINES:
-            raise forms.ValidationError(_("一次最多写 %(n)s 行。"), params={"n": MOST_LINES})
+            raise forms.ValidationError(_("每次最多填写 %(n)s 行。"), params={"n": MOST_LINES})
         return lines
 
     def clean_texts(self) -> list[str]:
@@ -117,7 +117,7 @@ class TakedownForm(TokenForm):
     def clean(self) -> dict[str, Any]:
         """Require something to hide."""
         if not self.errors and not any(self.cleaned_data.get(name) for name in ("words", "texts", "photos")):
-            self.add_error("words", _("请写要隐去的字，或者勾一段文字、一张照片。"))
+            self.add_error("words", _("请输入需隐去的文字，或勾选段落、照片。"))
         return self.cleaned_data
 
 
@@ -132,7 +132,7 @@ class DirectoryTakedownForm(TakedownForm):
         self._places_by_path = {place.path: place for place in places}
         self.fields["place"].choices = [(place.path, place.title) for place in places]  # type: ignore[attr-defined]
         self.fields["words"].required = True
-        self.fields["words"].help_text = _("比如一个姓名或电话，一行写一个。")
+        self.fields["words"].help_text = _("如姓名、电话，每行一项。")
 
     def clean_place(self) -> Place:
         """Return the chosen place."""

@@ -61,7 +61,7 @@ def _list_digests(threads: Collection[Thread], columns: Collection[StoredText]) 
 def _save_column(column: StoredText, value: object) -> None:
     limit = column.field.max_length
     if limit and len(str(value)) > limit:
-        raise Refusal(_("“%(text)s”放不下了。请先把它改短一些，再试一次。") % {"text": column.value})
+        raise Refusal(_("“%(text)s”将超出长度限制，请先缩短后重试。") % {"text": column.value})
 
     row = column.row
     setattr(row, column.field.name, value)

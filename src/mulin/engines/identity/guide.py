@@ -51,7 +51,7 @@ def guide(
     sheet = Drawing(420, 297, f"{face.name} 标识")
     sheet.ground(PAPER)
     sheet.place(lockups.lying(face, type_), (15.5, 11), 150)
-    sheet.words("四样选择，一整套样子", (400, 27), 6.4, type_.bold, colours.main, anchor="end")
+    sheet.words("社区标识使用规范", (400, 27), 6.4, type_.bold, colours.main, anchor="end")
     chosen = " · ".join(filter(None, (face.name, face.name_en, f"色相 {face.hue}°", MOTIFS[face.motif].name)))
     sheet.words(chosen, (400, 34), 3.6, type_.plain, colours.quiet, anchor="end", most=190)
     _draw_colour_swatches(sheet, face, type_, 58)

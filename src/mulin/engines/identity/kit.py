@@ -83,7 +83,7 @@ def told(face: Face, drawn: Mapping[str, Drawing]) -> str:
     lines = [
         f"{face.name}　{face.name_en}".strip(),
         "",
-        "颜色（sRGB；印前请打样，对着纸看）",
+        "颜色（sRGB；印刷前请打样核对）",
         *(f"  {name}  {format_hex_colour(colour)}  {colour[0]} {colour[1]} {colour[2]}" for name, colour in named),
         f"  主色在纸上的对比度 {compute_contrast(colours.main, colours.paper):.1f} : 1",
         "",

@@ -121,6 +121,6 @@ def storey(face: Face, type_: Type, floor: Floor) -> Drawing:
     )
     drawing.stroke(parse_svg_path("M14 197L186 197"), colours.gold, 0.8)
     if floor.phone:
-        drawing.words("有事请打", (14, 219), 12, type_.plain, colours.ink)
+        drawing.words("服务电话", (14, 219), 12, type_.plain, colours.ink)
         drawing.words(floor.phone, (186, 220.5), 20, type_.bold, colours.main, most=116, anchor="end")
     return drawing

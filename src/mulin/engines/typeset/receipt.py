@@ -1,4 +1,4 @@
-"""The paper receipt (民声回执) that a resident takes home after making a report."""
+"""The paper receipt (登记回执) that a resident takes home after making a request."""
 
 from __future__ import annotations
 
@@ -97,20 +97,20 @@ class Slip:
         document.validate_url_for_qr_code(self.link, needed=False)
         document.validate_choice("纸张", self.paper, ("roll", "A5"))
         if self.heard > self.recorded:
-            raise BadSheet("登记日期", "不能早于听到的日期")
+            raise BadSheet("登记日期", "不能早于收到的日期")
         if self.answer_by < self.recorded:
             raise BadSheet("答复日期", "不能早于登记日期")
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return f"民声回执 {self.number}"
+        return f"登记回执 {self.number}"
 
     def content(self) -> TemplateData:
         """Return the receipt's data for the typst template."""
-        said = format_chinese_date(self.recorded) + "听到并登记"
+        said = format_chinese_date(self.recorded) + "收到并登记"
         if self.heard != self.recorded:
-            said = f"{format_chinese_date(self.heard)}听到，{format_short_chinese_date(self.recorded, self.heard)}登记"
+            said = f"{format_chinese_date(self.heard)}收到，{format_short_chinese_date(self.recorded, self.heard)}登记"
         return {
             "number": self.number,
             "secret": [self.secret[:4], self.secret[4:]],

@@ -29,13 +29,13 @@ def record_absence(
     """Put a worker's tasks in a stand-in's name between two dates, both inclusive; she or her secretary does it."""
     today = to_local_date(now)
     _require_in_charge_of(login, by, today)
-    require(starts_on <= ends_on, _("最后一天不能早于第一天。"))
-    require(today <= ends_on, _("这几天已经过去了，不用再安排代岗。"))
-    require(ends_on - starts_on <= LONGEST, _("一次最多安排一年，请核对年份。"))
-    require(login != stand_in, _("请假人和代岗人是同一位，请另选一位代岗人。"))
+    require(starts_on <= ends_on, _("结束日期不能早于开始日期。"))
+    require(today <= ends_on, _("所选日期已过，无需安排代岗。"))
+    require(ends_on - starts_on <= LONGEST, _("代岗时间最长为一年，请核对年份。"))
+    require(login != stand_in, _("请假人和代岗人不能是同一人，请重新选择。"))
     require(
         list_possible_stand_ins([login.pk], today).filter(pk=stand_in.pk).exists(),
-        _("%(name)s在请假人工作的地方没有职权，请另选一位。") % {"name": stand_in.display_name},
+        _("%(name)s在请假人的工作范围内没有权限，请另选他人。") % {"name": stand_in.display_name},
     )
 
     with transaction.atomic():
@@ -51,7 +51,7 @@ def record_absence(
         "last": format_short_date(overlapping.ends_on),
         "name": overlapping.stand_in.display_name,
     }
-    raise Refusal(_("%(first)s到%(last)s已经由%(name)s代岗。要换人或改日子，请先结束那一条。") % details)
+    raise Refusal(_("%(first)s至%(last)s已由%(name)s代岗。如需更换人员或日期，请先结束该次代岗。") % details)
 
 
 def end_absence(*, absence: Absence, by: Viewer, now: datetime) -> None:

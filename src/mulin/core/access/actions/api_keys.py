@@ -36,7 +36,7 @@ def create_api_key(street: Place, *, name: str, scope: str, by: Viewer, now: dat
     require_permission_or_system(by, "access.manage", street.path)
     name = " ".join(name.split())
     if not name:
-        raise BadLogin(_("请写明是哪个单位的哪个程序。"))
+        raise BadLogin(_("请填写单位和系统名称。"))
     token = tokens.generate_token()
     with open_access_register_transaction(street.path, by=by, now=now) as acts:
         if claim_form_token(key, now=now) is not None:

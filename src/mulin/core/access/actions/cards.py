@@ -46,7 +46,7 @@ def issue_neighbour_card(person: Person, *, by: Viewer, now: datetime, pin: str 
     """
     require_permission_or_system(by, "card.issue", person.place_path)
     if person.left_on or person.guest:
-        raise Refusal(_("%(name)s不在这里住，不能发邻里卡。") % {"name": person.name})
+        raise Refusal(_("%(name)s不在本辖区居住，无法发放邻里卡。") % {"name": person.name})
     chosen = tokens.normalize_pin(pin) if pin else tokens.generate_pin()
     if not tokens.is_well_formed_pin(chosen) or tokens.is_guessable_pin(chosen):
         raise BadPin

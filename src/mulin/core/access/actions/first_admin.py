@@ -54,7 +54,7 @@ def create_first_admin_login(macs: Sequence[str], *, name: str, username: str, p
             or not is_first_admin_link_valid(macs, now=now)
             or not Once.objects.filter(key=KEY).delete()[0]
         ):
-            raise BadLogin(_("它已经用过或者过期了，也可能没有抄全。"))
+            raise BadLogin(_("链接已使用、已过期或不完整。"))
         login = create_staff_login(username=username, display_name=name, place=place, by=SYSTEM, now=now)
         grant_role(login, role="steward", place=place, by=SYSTEM, now=now)
         if is_community_alone():  # whoever sets one community up also does its work

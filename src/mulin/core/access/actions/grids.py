@@ -37,11 +37,11 @@ def _validate_and_save_grid(grid: Grid, name: str, places: Collection[Place], no
     grid.name = clean_place_name(name, LONGEST_NAME)
     grid.name_key = normalize_grid_name(grid.name)
     twin = Grid.objects.filter(community=grid.community, name_key=grid.name_key).exclude(pk=grid.pk).first()
-    require(twin is None, _("这个社区已经有“%(name)s”了，请换个名称。") % {"name": twin})
+    require(twin is None, _("本社区已有“%(name)s”，请更换名称。") % {"name": twin})
     home = grid.place_path
     require(
         not grid.worker or grid.worker in list_grid_worker_candidates([home], to_local_date(now))[home],
-        _("这位同事现在不在这个社区工作，请另选一位。"),
+        _("该同事目前不在本社区工作，请另选他人。"),
     )
     require(
         all(place.path.startswith(home) and place.path != home for place in places),
@@ -72,7 +72,7 @@ def create_grid(
 ) -> Grid:
     """Create a grid (one worker's service area); a place that belonged to another grid moves to the new one."""
     require_permission_at(by, MANAGE, community.path)
-    require(community.kind in COMMUNITIES, _("请至少选到社区或村。"))
+    require(community.kind in COMMUNITIES, _("请选择具体的社区或村。"))
     with transaction.atomic():
         earlier = idempotency.claim_form_token(key, now=now)
         if earlier and (made := Grid.objects.filter(uuid=earlier).first()):
@@ -102,7 +102,7 @@ def update_grid(
         _lock_community(grid.community)
         row = Grid.objects.filter(pk=grid.pk).first()
         if row is None or (based_on and compute_grid_edit_fingerprint(row) != based_on):
-            raise Changed(_("您打开以后，有人改过这个网格。您写的还在，请对照新的内容再保存一次。"))
+            raise Changed(_("该网格已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
         row.worker = worker
         row.phone = phones.clean_phone_number(phone, stored=[row.phone])
         return _validate_and_save_grid(row, name, places, now)

@@ -38,17 +38,17 @@ def clean_username(typed: str) -> str:
     """
     name = unicodedata.normalize("NFKC", "".join(typed.split())).casefold()
     if not USERNAME.fullmatch(name):
-        raise BadLogin(_("登录名用 2 到 40 个字母、数字或汉字，中间可以有点、横线。"))
+        raise BadLogin(_("登录名须为 2 至 40 个字母、数字或汉字，中间可含点和短横线。"))
     if name.startswith(("person-", "unit-")):
-        raise BadLogin(_("这个登录名留给居民和单位用，请换一个。"))
+        raise BadLogin(_("该登录名为居民和单位账号保留，请更换。"))
     return name
 
 
 def _validate_and_save_login(login: Login) -> Login:
     if not login.display_name.strip():
-        raise BadLogin(_("请写上姓名。"))
+        raise BadLogin(_("请填写姓名。"))
     if Login.objects.filter(username=login.username).exists():
-        raise BadLogin(_("登录名“%(name)s”已经有人用了，请换一个。") % {"name": login.username})
+        raise BadLogin(_("登录名“%(name)s”已被使用，请更换。") % {"name": login.username})
     login.set_unusable_password()
     login.save()
     return login
@@ -71,7 +71,7 @@ def create_staff_login(
         if (done := claim_form_token(key, now=now)) is not None:
             return Login.objects.get(uuid=UUID(done))
         if person is not None and Login.objects.filter(person=person).exists():
-            raise BadLogin(_("这位居民已经有登录了。"))
+            raise BadLogin(_("该居民已有账号。"))
         login = _validate_and_save_login(
             Login(
                 username=name,
@@ -106,11 +106,11 @@ def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, n
     if login.owner == person:
         return
     if login.owner is not None and by.ref == f"login:{login.uuid}":
-        raise BadLogin(_("这件事和您自己有关，要请同事来办。"))
+        raise BadLogin(_("此事与您本人有关，请交由同事办理。"))
     with open_access_register_transaction(login.home, by=by, now=now) as acts:
         workers = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)
         if person is not None and workers.filter(Q(person=person) | Q(resident=person)).exists():
-            raise BadLogin(_("这位居民已经有登录了。"))
+            raise BadLogin(_("该居民已有账号。"))
         if login.person is not None:
             end_sessions(login)  # one of them may have been opened with the previous resident's card
         login.person = None
@@ -159,7 +159,7 @@ def disable_login(login: Login, *, by: Viewer, now: datetime) -> None:
 def discard_unused_login(login: Login, *, by: Viewer, now: datetime) -> None:
     """Disable a login whose owner never set a password and free its username; the row stays for the register."""
     if login.has_usable_password() and login.first_until is None:
-        raise BadLogin(_("本人已经设了密码。角色收回了，登录留着。"))
+        raise BadLogin(_("本人已设置密码，账号保留，角色已移除。"))
     with open_access_register_transaction(login.home, by=by, now=now):
         disable_login(login, by=by, now=now)
         login.username = f"{login.username[:40]}~{login.uuid.hex[:8]}"

@@ -76,15 +76,15 @@ def set_password(login: Login, *, password: str, by: Viewer) -> None:
     if by.ref not in {SYSTEM.ref, f"login:{login.uuid}"}:
         raise Http404
     if login.kind == Login.Kind.RESIDENT:
-        raise BadLogin(_("居民用邻里卡登录，没有密码。"))
+        raise BadLogin(_("居民使用邻里卡登录，无需设置账号密码。"))
     if len(password) > LONGEST:
-        raise WeakPassword(_("密码太长了，最多 %(most)d 个字。") % {"most": LONGEST})
+        raise WeakPassword(_("密码不能超过 %(most)d 个字符。") % {"most": LONGEST})
     try:
         password_validation.validate_password(password, login)
     except ValidationError as error:
         raise WeakPassword(" ".join(error.messages)) from error
     if login.first_until is not None and login.check_password(password):
-        raise WeakPassword(_("请换一个新密码，不要用纸上那个。"))
+        raise WeakPassword(_("新密码不能与初始密码相同。"))
     login.set_password(password)
     login.first_until = None
     login.save(update_fields=["password", "first_until"])
@@ -99,7 +99,7 @@ def issue_initial_password(login: Login, *, by: Viewer, now: datetime, key: str 
     """
     require_permission_to_manage_login(by, login)
     if login.kind == Login.Kind.RESIDENT:
-        raise BadLogin(_("居民用邻里卡登录，没有密码。"))
+        raise BadLogin(_("居民使用邻里卡登录，无需设置账号密码。"))
     password = tokens.generate_initial_password()
     hashed = make_password(password)  # slow on purpose, so before the transaction
     with open_access_register_transaction(login.home, by=by, now=now) as acts:

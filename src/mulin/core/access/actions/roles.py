@@ -37,18 +37,18 @@ def grant_role(
     require_permission_or_system(by, "access.manage", place.path)
     start = starts_on or to_local_date(now)
     if role not in ROLES:
-        raise BadGrant(_("没有“%(role)s”这个角色。") % {"role": role})
+        raise BadGrant(_("角色“%(role)s”不存在。") % {"role": role})
     if login.kind != Login.Kind.STAFF:
-        raise BadGrant(_("只有工作人员的登录可以担任角色。"))
+        raise BadGrant(_("只能为工作人员账号授予角色。"))
     if ends_on is not None and ends_on < start:
-        raise BadGrant(_("结束的日子在开始之前。"))
+        raise BadGrant(_("结束日期不能早于开始日期。"))
     with open_access_register_transaction(place.path, by=by, now=now) as acts:
         if (done := claim_form_token(key, now=now)) is not None:
             return RoleGrant.objects.get(uuid=UUID(done))
         if not Login.objects.filter(pk=login.pk, is_active=True).exists():
-            raise BadGrant(_("这个登录已经停用了。"))
+            raise BadGrant(_("该账号已停用。"))
         if RoleGrant.objects.current(start).filter(login=login, role=role, place=place).exists():
-            raise BadGrant(_("这个角色已经给过了。"))
+            raise BadGrant(_("该账号已有此角色。"))
         grant = RoleGrant.objects.create(login=login, role=role, place=place, starts_on=start, ends_on=ends_on)
         acts.add_entry("role.granted", **build_grant_payload(grant))
         store_form_token_result(key, str(grant.uuid))

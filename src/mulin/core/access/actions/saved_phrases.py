@@ -21,7 +21,9 @@ def _update_saved_phrases(by: Viewer, change: Callable[[list[str]], Iterable[str
     with transaction.atomic():
         login = get_object_or_404(Login.objects.select_for_update(), uuid__in=parse_ref_uuids([by.ref], "login:"))
         kept = list(dict.fromkeys(change(login.sentences.splitlines())))
-        require(len(kept) <= MOST, _("常用的话最多存 %(most)s 句，这句没有存。请先去掉不用的。") % {"most": MOST})
+        require(
+            len(kept) <= MOST, _("常用语最多保存 %(most)s 条，本条未保存。请先删除不再使用的常用语。") % {"most": MOST}
+        )
         login.sentences = "\n".join(kept)
         login.save(update_fields=["sentences"])
 
@@ -29,7 +31,7 @@ def _update_saved_phrases(by: Viewer, change: Callable[[list[str]], Iterable[str
 def add_saved_phrase(*, text: str, by: Viewer) -> None:
     """Add a stock phrase to the worker's list, as one line and without duplicates."""
     line = " ".join(text.split())
-    require(0 < len(line) <= LONGEST, _("常用的话一句最多 %(most)s 个字，这句没有存。") % {"most": LONGEST})
+    require(0 < len(line) <= LONGEST, _("每条常用语最多 %(most)s 个字，本条未保存。") % {"most": LONGEST})
     _update_saved_phrases(by, lambda kept: [*kept, line])
 
 

@@ -25,7 +25,7 @@ def create_saved_view(*, name: str, path: str, query: str, by: Viewer) -> SavedV
     """Save a list's filters under a name, replacing the worker's saved view of the same name."""
     login = get_object_or_404(Login, uuid__in=parse_ref_uuids([by.ref], "login:"))
     if list_saved_views(by, path).exclude(name=name).count() >= MOST_VIEWS:
-        raise Refusal(_("一张表最多存 %(n)s 个视图，请先删除不用的。") % {"n": MOST_VIEWS})
+        raise Refusal(_("每个列表最多保存 %(n)s 个视图，请先删除不再使用的视图。") % {"n": MOST_VIEWS})
     return SavedView.objects.update_or_create(login=login, path=path, name=name, defaults={"query": query})[0]
 
 

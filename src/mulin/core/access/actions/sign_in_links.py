@@ -38,7 +38,7 @@ def create_unit_sign_in_link(group: Group, *, by: Viewer, now: datetime, key: st
     """
     require_permission_or_system(by, "card.issue", group.place_path)
     if not group.answers or (group.ended_on is not None and group.ended_on < to_local_date(now)):
-        raise BadLogin(_("只有正在负责办事的单位才能发登录链接。"))
+        raise BadLogin(_("只能为承办事项的单位生成登录链接。"))
     token = tokens.generate_token()
     with open_access_register_transaction(group.place_path, by=by, now=now) as acts:
         if claim_form_token(key, now=now) is not None:

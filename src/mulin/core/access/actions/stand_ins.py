@@ -42,17 +42,17 @@ def appoint_stand_in(
     _require_role_holder_or_admin(grant, by)
     today = to_local_date(now)
     if not today <= starts_on <= ends_on <= starts_on + LONGEST:
-        raise BadGrant(_("请写从哪天到哪天：从今天起，最多六十天。"))
+        raise BadGrant(_("请填写起止日期：不早于今天，最长 60 天。"))
     if grant.ends_on is not None and ends_on > grant.ends_on:
-        raise BadGrant(_("您自己的职权到 %(day)s 为止。") % {"day": grant.ends_on.isoformat()})
+        raise BadGrant(_("您的角色有效期至 %(day)s，结束日期不能晚于该日。") % {"day": grant.ends_on.isoformat()})
     if not can_lend_role(grant) or login.kind != Login.Kind.STAFF or not login.is_active or login == grant.login:
-        raise BadGrant(_("这项职权不能请这一位代。"))
+        raise BadGrant(_("该同事不能代行此角色，请另选他人。"))
     with open_access_register_transaction(grant.place.path, by=by, now=now) as acts:
         if not RoleGrant.objects.current(today).filter(pk=grant.pk).exists():
-            raise BadGrant(_("这项职权已经收回了。"))
+            raise BadGrant(_("该角色已被移除。"))
         theirs = RoleGrant.objects.filter(login=login, role=grant.role, place=grant.place, ended_at=None)
         if any(row.ends_on is None or row.ends_on >= starts_on for row in theirs.filter(starts_on__lte=ends_on)):
-            raise BadGrant(_("这一位那几天本来就有这项职权。"))
+            raise BadGrant(_("该同事在此期间已有此角色。"))
         row = RoleGrant.objects.create(
             login=login, role=grant.role, place=grant.place, starts_on=starts_on, ends_on=ends_on, stands_for=grant
         )

@@ -54,7 +54,7 @@ def claim_or_release_tasks(*, tokens: Collection[str], taking: bool, by: Viewer,
     """
     marks = {compute_task_hash(task) for task in _find_shared_tasks(tokens, by, now)}
     login = _get_login(by.ref)
-    require(marks, _("这项待办已不能认领，可能同事刚办完，或已指定经办人。"))
+    require(marks, _("无法认领：该待办可能已办完，或已指定经办人。"))
 
     if taking:
         _save_claims(marks, login, now)
@@ -73,7 +73,7 @@ def assign_tasks(*, tokens: Collection[str], assignee: str, by: Viewer, now: dat
     open_tasks = _find_shared_tasks(tokens, by, now)
     if not all(may_assign_task(by, task) for task in open_tasks):
         raise Http404
-    require(open_tasks, _("这项待办已不能指派：可能同事刚办完，或者要在它自己的页面上改经办人。"))
+    require(open_tasks, _("无法指派：该待办可能已办完，或须在其详情页更改经办人。"))
 
     marks = {compute_task_hash(task) for task in open_tasks}
     if not assignee:
@@ -81,7 +81,7 @@ def assign_tasks(*, tokens: Collection[str], assignee: str, by: Viewer, now: dat
         return len(marks)
 
     colleagues = list_possible_assignees(open_tasks, by, to_local_date(now), now)
-    require(assignee in {colleague.ref for colleague in colleagues}, _("这位同事办不了这项待办，请另选一位。"))
+    require(assignee in {colleague.ref for colleague in colleagues}, _("该同事无权办理此待办，请另选他人。"))
     assigned_by = None if assignee == by.ref else _get_login(by.ref)
     _save_claims(marks, _get_login(assignee), now, assigned_by)
     return len(marks)

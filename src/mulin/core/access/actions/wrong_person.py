@@ -35,8 +35,8 @@ def move_consent_to_correct_person(*, consent: Consent, person: Person, by: View
     with transaction.atomic():
         was = consent.person
         gate.require_permission(by, "people.edit", was)
-        require(consent.withdrawn_at is None, _("这一项已经收回了。"))
-        require(was != person, _("记的就是这一位。"))
+        require(consent.withdrawn_at is None, _("该授权已撤回。"))
+        require(was != person, _("所选居民与原记录相同。"))
         purpose = consent.purpose
         subject = consent.subject
         moved = record_consent(person=person, purpose=purpose, wording=consent.wording, subject=subject, by=by, now=now)

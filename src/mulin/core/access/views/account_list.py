@@ -60,7 +60,7 @@ def _list_managed_units(viewer: Viewer) -> QuerySet[Group]:
 def _describe_roles(login: Login) -> Cell:
     if held := describe_login_roles(login):
         return Cell(_("、").join(held))
-    return Cell(_("没有角色") if login.kind == Login.Kind.STAFF else login.get_kind_display(), style="soft")
+    return Cell(_("暂无角色") if login.kind == Login.Kind.STAFF else login.get_kind_display(), style="soft")
 
 
 def _build_account_name_cell(login: Login) -> Cell:
@@ -115,7 +115,7 @@ def list_accounts(request: Request) -> HttpResponse:
         ),
         links=[link for link in links if may_open_url(link.href, viewer)],
         primary=Link(_("新增工作人员"), reverse("access:new_staff"), "plus"),
-        empty=_("没有这样的账号"),
+        empty=_("暂无符合条件的账号"),
     )
     return serve_list(request, listing)
 
@@ -140,7 +140,7 @@ def create_account(request: Request, kind: str) -> HttpResponse:
             if staff
             else UnitLoginForm(*sent, groups=_list_managed_units(viewer))
         ),
-        note=_("开通后会显示一个初始密码，只显示一次，请打印下来当面交给本人。"),
+        note=_("初始密码仅在开通后显示一次，请打印并当面交给本人。"),
         button=_("开通"),
         success="",
     )

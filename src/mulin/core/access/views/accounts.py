@@ -53,7 +53,7 @@ def _list_account_history(row: Login, grants: list[RoleGrant]) -> Iterator[Timel
         if grant.ended_at:
             yield TimelineItem(
                 to_local_date(grant.ended_at),
-                pgettext("history", "收回角色"),
+                pgettext("history", "移除角色"),
                 text=_describe_role_grant(grant),
                 icon="undo-2",
             )
@@ -113,7 +113,7 @@ def _build_account_actions(request: Request, row: Login) -> dict[str, Action]:
             link_account_to_resident,
             partial(ResidentLinkForm, initial={"resident": row.owner and row.owner.name}),
             offered=staff,
-            note=_("本人也住在本街道的，请关联。此后和本人有关的走访、时长和评价，都要由同事核实。"),
+            note=_("本人也是本辖区居民的，请关联档案。关联后，涉及本人的走访、时长和评价须由同事核实。"),
             button=_("保存"),
         ),
         "password": Action(
@@ -123,31 +123,32 @@ def _build_account_actions(request: Request, row: Login) -> dict[str, Action]:
             ),
             IdempotentForm,
             offered=row.kind != Login.Kind.RESIDENT,
-            note=_("现在的密码立即失效，不能撤回。本人凭新打印的初始密码登录。"),
-            button=_("打印一个初始密码"),
+            note=_("当前密码将立即失效，且无法撤销。本人须凭新打印的初始密码登录。"),
+            button=_("打印初始密码"),
             success="",
         ),
         "reset": Action(
-            _("重置登录验证"),
+            _("重置两步验证"),
             bind_account_action(actions.reset_second_factor),
             offered=_has_second_factor(row),
             note=_(
-                "本人立即退出，手机验证器、验证码纸和记住的电脑都失效，下次登录时重新设置。请先核实是不是本人要换。"
+                "请先核实是本人申请。重置后该账号立即退出，手机验证器、验证码纸和已记住的电脑全部失效，"
+                "下次登录时须重新设置。"
             ),
-            success=_("登录验证已重置，下次登录时重新设置。"),
+            success=_("两步验证已重置，下次登录时重新设置。"),
         ),
         "disable": Action(
             _("停用账号"),
             bind_account_action(actions.disable_login),
             offered=row.is_active,
-            note=_("本人立即退出，不能再登录。以后可以重新开通。"),
-            success=_("账号已停用，已经打开的页面立即失效。"),
+            note=_("该账号将立即退出且无法登录，以后可重新开通。"),
+            success=_("账号已停用，已退出所有设备。"),
         ),
         "enable": Action(
             _("重新开通"),
             bind_account_action(actions.enable_login),
             offered=not row.is_active,
-            note=_("本人可以重新登录。"),
+            note=_("开通后本人可重新登录。"),
             success=_("账号已重新开通。"),
         ),
     }
@@ -186,9 +187,9 @@ def revoke_role_grant(request: Request, grant: UUID) -> HttpResponse:
         else ActionSubject(title=accounts.label, url=accounts.href)
     )
     action = Action(
-        _("收回角色"),
+        _("移除角色"),
         lambda _form: actions.revoke_role(row, by=by, now=timezone.now()),
-        note=_("收回“%(role)s”，立即生效。") % {"role": _describe_role_grant(row)},
-        success=_("角色已收回，立即生效。"),
+        note=_("将移除“%(role)s”，立即生效。") % {"role": _describe_role_grant(row)},
+        success=_("角色已移除，立即生效。"),
     )
     return serve_action(request, subject, action)

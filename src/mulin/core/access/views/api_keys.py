@@ -43,7 +43,7 @@ def _build_revoke_button(key: ApiKey) -> Cell:
 
 def _describe_key_usage(key: ApiKey) -> Cell:
     if key.used_at is None:
-        return Cell(_("还没有读取过"), style="soft") if key.scope == ApiKey.Scope.DISTRICT else Cell()
+        return Cell(_("暂无读取记录"), style="soft") if key.scope == ApiKey.Scope.DISTRICT else Cell()
     return Cell(key.used_at, note=_("来自 %(address)s，累计 %(n)s 次") % {"address": key.used_from, "n": key.uses})
 
 
@@ -79,13 +79,14 @@ def list_api_keys(request: Request) -> HttpResponse:
         return render_printout(request, "access/key_paper.html", {"made": made}, discloses=NOBODY)
 
     note = _(
-        "密钥只显示这一次，请当面或用安全的办法交给对方。给区里的密钥能读到全街道的件数（含不公开的事项）、"
-        "每日校验码和备份情况，读不到任何人的姓名和诉求内容。"
+        "密钥仅显示一次，请当面或通过安全渠道交给对方。"
+        "区级密钥可读取全部事项的件数（含不公开事项）、每日校验码和备份情况，"
+        "无法读取姓名和诉求内容。"
     )
     rows = gate.filter_visible(ApiKey.objects.all(), viewer, "list")
     listing = Listing(
         title=TITLE,
-        subtitle=_("外部系统凭密钥代居民提交诉求（Open311），区里凭密钥读取统计数字。读取公开信息不用密钥。"),
+        subtitle=_("供外部系统代居民提交诉求（Open311），或供区里读取统计数据。读取公开信息无需密钥。"),
         parent=build_account_list_link(),
         rows=rows.order_by(F("revoked_at").desc(nulls_first=True), "-pk"),
         filters=[SearchFilter(_("程序"), ["name"], storable=True)],
@@ -96,7 +97,7 @@ def list_api_keys(request: Request) -> HttpResponse:
         },
         primary="new",
         default_post="new",
-        empty=_("还没有发过密钥"),
+        empty=_("暂无密钥"),
     )
     return serve_list(request, listing)
 
@@ -109,7 +110,7 @@ def confirm_api_key_revocation(request: Request, key: UUID) -> HttpResponse:
     action = Action(
         _("作废密钥"),
         lambda _form: actions.revoke_api_key(row, _get_street_or_404(), by=viewer, now=timezone.now()),
-        note=_("用它的程序立即不能再提交诉求或读取数字，要另发一把新的。这一步不能撤回。"),
+        note=_("作废后，使用该密钥的系统将立即无法提交诉求或读取数据。此操作无法撤销。"),
         success=_("密钥已作废，立即生效。"),
     )
     return serve_action(request, ActionSubject(title=TITLE, url=reverse("access:keys"), number=row.name), action)

@@ -46,12 +46,12 @@ def issue_and_print_sign_in_card(request: Request, person: UUID) -> HttpResponse
             "home": find_community_of_path(holder.place_path),
             "number": tokens.format_code_in_groups(issued.card.number),
             "pin": f"{issued.pin[:3]} {issued.pin[3:]}",
-            "qr": qr.render_qr_svg(build_card_qr_code_url(request, issued.token), _("邻里卡的二维码")),
+            "qr": qr.render_qr_svg(build_card_qr_code_url(request, issued.token), _("邻里卡二维码")),
         }
         discloses = Disclosure([holder.uuid], "name", gettext_noop("打印邻里卡"))
         return render_printout(request, "access/card_paper.html", context, discloses=discloses)
 
-    note = _("新卡一发，旧卡马上停用。卡和密码当场打印，密码只显示这一次。")
+    note = _("发放新卡后，旧卡立即停用。密码仅显示一次，请当场打印卡和密码。")
     action = Action(_("发放或补办邻里卡"), issue_card_from_form, IssueCardForm, note=note, button=_("发卡"), success="")
     return serve_action(request, build_person_action_page_header(holder), action)
 
@@ -92,15 +92,15 @@ def revoke_or_unlock_card(request: Request, card: UUID, what: str) -> HttpRespon
         action = Action(
             _("停用邻里卡"),
             lambda _form: actions.revoke_card(row, by=viewer, now=now),
-            note=_("这张卡马上不能用，要另发一张新的。"),
-            success=_("这张卡停用了。"),
+            note=_("该卡将立即失效，如需使用须补办新卡。"),
+            success=_("邻里卡已停用。"),
         )
     else:
         action = Action(
             _("解锁邻里卡"),
             lambda _form: actions.unlock_card(row, by=viewer, now=now),
-            note=_("请先核实是本人。密码不变；忘了密码，请补办新卡。"),
-            success=_("卡解开了，可以再试五次。"),
+            note=_("请先核实本人身份。解锁后密码不变；如忘记密码，请补办新卡。"),
+            success=_("邻里卡已解锁，可再尝试五次。"),
         )
     return serve_action(
         request,
@@ -125,11 +125,11 @@ def issue_unit_sign_in_link(request: Request, group: UUID) -> HttpResponse:
             "unit": unit,
             "made": made,
             "address": address,
-            "qr": qr.render_qr_svg(address, _("登录链接的二维码")),
+            "qr": qr.render_qr_svg(address, _("登录链接二维码")),
         }
         return render_printout(request, "access/link_paper.html", context, discloses=NOBODY)
 
-    note = _("链接三天内有效，只能用一次，谁按下按钮谁就代表这个单位。请当面给，或者发到您认识的人手里。")
+    note = _("链接 3 天内有效，仅限使用一次。任何持有链接的人都能以该单位身份登录，请当面交付或发给可信的联系人。")
     subject = ActionSubject(
         title=unit.title, url=reverse("group", args=[group]), parent=Link(_("单位与组织"), reverse("groups"))
     )

@@ -71,7 +71,7 @@ def show_data_request_list(request: Request) -> HttpResponse:
     today = to_local_date(timezone.now())
     listing = Listing(
         title=gettext_lazy("资料申请"),
-        subtitle=_("新的申请在居民档案的“更多操作”里登记"),
+        subtitle=_("新申请请在居民档案的“更多操作”中登记"),
         rows=queries.list_data_requests(request.viewer),
         views=list_resident_tabs(request.viewer),
         more_views=list_more_resident_views(request.viewer),
@@ -134,9 +134,9 @@ def add_data_request(request: Request, uuid: UUID) -> HttpResponse:
         return redirect("access:request", row.uuid)
 
     notes: dict[str, str] = {
-        Kind.COPY: _("记着的全部资料，连同谁看过，印给本人或者存成文件。"),
-        Kind.CORRECTION: _("本人说哪里不对、应该是什么。能改就改，不能改写明理由。"),
-        Kind.ERASURE: _("先记下来，下一页会列出删什么、留什么，念给本人听了再删。"),
+        Kind.COPY: _("向本人提供全部资料及查阅记录，可打印或下载。"),
+        Kind.CORRECTION: _("请登记有误的项目和正确内容。无法更正的，须说明理由。"),
+        Kind.ERASURE: _("登记后将列出要删除和保留的资料，请向本人宣读后再删除。"),
     }
     delegates = [(str(one.uuid), one.name) for one in queries.list_delegates(person, RIGHTS, on=to_local_date(now))]
     form = partial(
@@ -226,19 +226,17 @@ def _build_data_request_actions(row: DataRequest, viewer: Viewer, now: datetime)
             _("交付副本"),
             lambda _form: actions.grant_copy_request(request=row, by=viewer, now=now),
             offered=is_open and row.kind == Kind.COPY,
-            note=_(
-                "按下去以后两小时内，您可以打印或存成文件。交给了谁、什么时候交的，会记进台账；您看过资料，本人也查得到。"
-            ),
-            success=_("已登记交付。请把副本打印给本人。"),
+            note=_("确认后两小时内可打印或下载副本。交付对象和时间将记入公开台账，本人也可查到您的查阅记录。"),
+            success=_("已登记交付，请打印副本交给本人。"),
         ),
         "correct": Action(
             _("更正资料"),
             lambda _form: actions.grant_correction_request(request=row, by=viewer, now=now),
             offered=is_open and row.kind == Kind.CORRECTION,
-            note=_("这一项请先在它自己的页面上改好，再按下面的按钮。")
+            note=_("请先在对应页面修改该项内容，再回到本页确认。")
             if by_hand
-            else _("核对过证件，按下去就改好，两边的内容都密封留底。"),
-            success=_("已更正。可以把答复打印给本人。"),
+            else _("请先核对证件。确认后立即更正，更正前后的内容均密封留存。"),
+            success=_("已更正，可打印答复交给本人。"),
         ),
         "refuse": Action(
             _("驳回申请"),
@@ -247,7 +245,7 @@ def _build_data_request_actions(row: DataRequest, viewer: Viewer, now: datetime)
             ),
             RequestRefusalForm,
             offered=is_open,
-            success=_("已驳回。请把答复打印给本人。"),
+            success=_("已驳回，请打印答复交给本人。"),
             icon="x",
         ),
     }
@@ -258,8 +256,8 @@ def _build_data_request_actions(row: DataRequest, viewer: Viewer, now: datetime)
             ErasureConfirmationForm,
             offered=is_open and row.kind == Kind.ERASURE,
             intro="access/erasure_plan.html",
-            note=_("删除后无法恢复。在办的诉求会撤回，邻里卡马上停用，凭回执也查不到了。"),
-            success=_("删好了。下面是删了什么、留了什么，可以印给本人。"),
+            note=_("删除后无法恢复。在办诉求将撤回，邻里卡立即停用，回执也无法再查询。"),
+            success=_("已删除。删除结果见下方，可打印给本人。"),
         )
     return found
 
@@ -269,8 +267,8 @@ def _list_answer_document_links(row: DataRequest, viewer: Viewer, now: datetime)
     if row.person and _may_print_personal_data_copy(row, viewer, now):
         return [
             Link(_("打印副本"), reverse("access:copy_pdf", args=[row.uuid]), "printer"),
-            Link(_("在网页上看和打印"), reverse("access:copy", args=[row.uuid]), "eye"),
-            Link(_("存成文件，给别的程序读"), reverse("access:copy_json", args=[row.uuid]), "download"),
+            Link(_("在线查看和打印"), reverse("access:copy", args=[row.uuid]), "eye"),
+            Link(_("下载数据文件"), reverse("access:copy_json", args=[row.uuid]), "download"),
         ]
     return (
         [Link(_("打印答复"), reverse("access:answer_pdf", args=[row.uuid]), "printer")]

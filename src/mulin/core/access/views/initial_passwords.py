@@ -57,7 +57,7 @@ def print_initial_passwords(request: Request) -> HttpResponse:
                 {"slips": sheet, "left": len(chosen) - len(given)},
                 discloses=discloses,
             )
-        messages.warning(request, _("没有要印的了。刚才的没印成，请在下面重印。"))
+        messages.warning(request, _("没有待打印的密码。如刚才未打印成功，请在下方重新打印。"))
     return redirect("access:slips")
 
 

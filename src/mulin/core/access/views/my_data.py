@@ -82,7 +82,7 @@ def withdraw_my_consent(request: Request) -> HttpResponse:
     purpose = request.POST.get("purpose", "")
     subject = request.POST.get("subject", "")
     actions.withdraw_consent(person=person, purpose=purpose, subject=subject, by=viewer, now=timezone.now())
-    messages.success(request, _("收回了，从现在起不再用。"))
+    messages.success(request, _("已撤回授权，即时生效。"))
     return redirect("access:me")
 
 
@@ -113,7 +113,7 @@ def request_correction_or_erasure(request: Request, what: str) -> HttpResponse:
                 by=viewer,
                 now=timezone.now(),
             )
-            said = _("记下了，号码是 %(number)s，%(day)s前给您答复。")
+            said = _("已收到您的申请，编号 %(number)s，我们将在%(day)s前答复您。")
             messages.success(request, said % {"number": row.thread.number, "day": row.due_on.isoformat()})
             return redirect("access:me")
     plan = personal_data.preview_person_erasure(person) if what == Kind.ERASURE else []

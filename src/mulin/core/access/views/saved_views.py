@@ -38,13 +38,13 @@ def save_or_delete_list_view(request: Request) -> HttpResponse:
         if view is None:
             raise Http404
         delete = partial(delete_saved_view, uuid=view.uuid, path=path, by=by)
-        note = _("只删除这个视图，表里的记录不受影响。")
+        note = _("仅删除该视图，不影响列表中的记录。")
         action = Action(_("删除视图"), lambda _form: delete(), note=note, success=_("视图已删除。"))
         return serve_action(request, ActionSubject(title=view.name, url=view.url), action)
     action = Action(
         _("存为视图"),
         lambda form: create_saved_view(name=form.cleaned_data["name"], path=path, query=query, by=by),
         SavedViewForm,
-        note=_("视图只有您自己看得到。存的是筛选条件和排序；查找居民用的字不会存下。"),
+        note=_("视图仅自己可见，保存筛选条件和排序，不保存查找居民的关键词。"),
     )
     return serve_action(request, ActionSubject(title=_("返回列表"), url=found[0]), action)

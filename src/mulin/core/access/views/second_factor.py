@@ -91,7 +91,7 @@ def ask_second_factor_code(request: Request) -> HttpResponse:
     elif "paper" in request.GET and (sheet := _find_new_sheet(request, login)):
         return _render_sheet(request, sheet, form, reverse("access:second"))
     else:
-        context["qr"] = qr.render_qr_svg(factor.config_url, _("给手机扫的二维码"))
+        context["qr"] = qr.render_qr_svg(factor.config_url, _("验证器绑定二维码"))
         context["secret"] = factor.written_key
     return render(request, "access/second.html", context, status=get_form_status_code(request))
 
@@ -114,7 +114,7 @@ def manage_second_factor(request: Request) -> HttpResponse:
     if request.POST.get("do") == "forget":
         end_sessions(login)
         auth.update_session_auth_hash(request, login)
-        messages.success(request, _("已取消记住的电脑，别处的登录也已退出。"))
+        messages.success(request, _("已清除记住的电脑，其他设备已退出登录。"))
         return redirect("access:verification")
 
     form = CurrentPasswordForm(request.POST or None)
@@ -147,7 +147,7 @@ def confirm_new_code_sheet(request: Request) -> HttpResponse:
         with refusal_as_form_error(form, "code"):
             actions.verify_second_factor_code(login, code=form.cleaned_data["code"], now=timezone.now())
             if _find_new_sheet(request, login) is None:
-                messages.success(request, _("新的验证码纸已启用，旧的作废。"))
+                messages.success(request, _("新验证码纸已启用，旧验证码纸已作废。"))
                 return redirect("access:verification")
-            form.add_error("code", _("这不是新纸上的第 1 个验证码。"))
+            form.add_error("code", _("验证码错误，请输入新验证码纸上的第 1 个。"))
     return _render_sheet(request, sheet, form, reverse("access:verification"))

@@ -98,7 +98,7 @@ def replace_initial_password(request: Request) -> HttpResponse:
 @declare_page_access(everybody=True, get=False, post=True)
 def sign_out(request: Request) -> HttpResponse:
     auth.logout(request)
-    messages.success(request, _("您已经退出。"))
+    messages.success(request, _("您已退出登录。"))
     return redirect("access:door")
 
 
@@ -119,7 +119,7 @@ def change_password(request: Request) -> HttpResponse:
                 username=login.username, password=data["old"], address=get_client_ip(request), now=now
             )
         except WrongPassword:
-            form.add_error("old", _("现在的密码不对。"))
+            form.add_error("old", _("当前密码错误。"))
         except Refused as refused:
             form.add_error("old", str(refused))
         else:
@@ -127,6 +127,6 @@ def change_password(request: Request) -> HttpResponse:
                 actions.set_password(login, password=data["password"], by=request.viewer)
                 # The new password ended every session of the login; keep this one.
                 auth.update_session_auth_hash(request, login)
-                messages.success(request, _("密码换好了。别处的登录都已退出。"))
+                messages.success(request, _("密码已修改，其他设备已退出登录。"))
                 return redirect("access:door")
     return render(request, "access/change_password.html", {"form": form}, status=get_form_status_code(request))

@@ -96,16 +96,14 @@ def _build_absence_action(request: Request, now: datetime) -> Action:
         absence = record_absence(**form.cleaned_data, by=viewer, now=now)
         own_absences = Absence.objects.filter(login=absence.stand_in, ends_on__gte=max(today, absence.starts_on))
         if own_absences.filter(starts_on__lte=absence.ends_on).exists():
-            warning = _("%(name)s其间也请假。那几天的待办交给再下一位代岗人；都不在的，交给其他能办的同事。")
+            warning = _("%(name)s在此期间也有请假，届时待办将转给下一位代岗人；均不在岗的，转给其他有权限的同事。")
             messages.warning(request, warning % {"name": absence.stand_in.display_name})
 
     return Action(
         _("安排代岗"),
         save_absence,
         build_form,
-        note=_(
-            "那几天请假人的待办列在代岗人名下，过后自动回来，也可以提前结束。代岗人的职权不变，办不了的交给其他能办的同事。"
-        ),
+        note=_("请假期间的待办转给代岗人，结束后自动转回。代岗人权限不变，无权办理的待办转给其他同事。"),
         success=_("已安排代岗。"),
         icon="plus",
     )
@@ -116,11 +114,11 @@ def _build_role_lending_action(viewer: Viewer, now: datetime) -> Action:
     own_roles = _list_roles_lendable_to_stand_in(viewer)
     days = {"starts_on": today, "ends_on": today + USUAL_ABSENCE}
     return Action(
-        _("连同职权交给同事"),
+        _("代岗并授予权限"),
         lambda form: actions.appoint_stand_in(by=viewer, now=now, **form.cleaned_data),
         partial(StandInForm, grants=own_roles, colleagues=_list_colleagues(viewer), initial=days),
         offered=own_roles.exists(),
-        note=_("那几天这位同事看得到、办得了您的事，过后什么也看不到。可以提前结束。"),
+        note=_("代岗期间，该同事可查看和办理您的工作，到期后权限自动失效。可提前结束。"),
         success=_("已安排代岗。"),
     )
 
@@ -141,7 +139,7 @@ def list_stand_ins(request: Request) -> HttpResponse:
         columns=[
             Column(_("请假人"), "absent"),
             Column(_("代岗人"), lambda row: _("由%(name)s代岗") % {"name": row.stand_in}),
-            Column(_("借出的职权"), "lent_role", shown=any(row.lent_role.text for row in rows)),
+            Column(_("代行角色"), "lent_role", shown=any(row.lent_role.text for row in rows)),
             Column(_("开始日期"), "starts_on", sort="starts_on"),
             Column(_("结束日期"), "ends_on", sort="ends_on"),
             Column(_("操作"), lambda row: Cell(_("结束代岗"), post=row.end_url) if row.end_url else Cell()),
@@ -150,7 +148,7 @@ def list_stand_ins(request: Request) -> HttpResponse:
         actions={"absence": _build_absence_action(request, now), "ask": _build_role_lending_action(viewer, now)},
         primary="absence",
         default_post="ask",
-        empty=_("现在没有代岗。休假、开会、生病时，可以请一位同事代几天。"),
+        empty=_("暂无代岗安排"),
     )
     return serve_list(request, listing)
 

@@ -26,9 +26,9 @@ class CorrectPersonForm(forms.Form):
     """The form that names the person a record really belongs to."""
 
     who = forms.CharField(
-        label=gettext_lazy("应该是谁"),
+        label=gettext_lazy("更正为"),
         max_length=120,
-        help_text=gettext_lazy("姓名、首字母、门牌、电话或邻里卡；没有登记的先登记"),
+        help_text=gettext_lazy("可输入姓名、首字母、门牌、电话或邻里卡号；未建档的请先建档"),
         widget=forms.TextInput(attrs={"autofocus": True, "autocomplete": "off"}),
     )
 
@@ -50,16 +50,16 @@ def serve_record_reassignment_page(
     def reassign_to_chosen_person(sent: forms.Form) -> None:
         person = resolve_person_field(sent, "who", request.viewer)
         move(person, sent)
-        messages.success(request, _("改好了，现在记的是%(name)s。") % {"name": person.name})
+        messages.success(request, _("已更正为%(name)s。") % {"name": person.name})
 
-    then = [*then, _("台账里记下改过一次，两边只写编号，不写名字。")]
+    then = [*then, _("本次更正将记入公开台账，只记编号，不记姓名。")]
     context = {"what": what, "was": was, "then": then, "instead": instead}
     action = Action(
         label,
         reassign_to_chosen_person,
         form,
         success="",
-        button=_("改成这一位"),
+        button=_("确认更正"),
         intro="access/wrong_person_intro.html",
     )
     return serve_action(request, replace(subject, facts="access/wrong_person_facts.html", context=context.copy), action)
@@ -78,6 +78,6 @@ def reassign_consent_to_right_person(request: Request, uuid: UUID) -> HttpRespon
         _("更正授权人"),
         what=f"{row.get_purpose_display()}：{row.wording}",
         was=f"{row.person.name} · {row.person.place.title}",
-        then=[_("原来那位没有同意过：按这一项公开或者登记的，马上停下。"), _("从现在起算这一位同意。")],
+        then=[_("原登记人视为未授权，依据该授权的公开或登记立即停止。"), _("授权自现在起记在更正后的居民名下。")],
         move=lambda person, _form: move_consent_to_correct_person(consent=row, person=person, by=viewer, now=now),
     )

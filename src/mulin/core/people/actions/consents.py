@@ -47,19 +47,19 @@ def record_consent(
     sentence = collapse_whitespace(wording)
     about = collapse_whitespace(subject)
     if purpose not in Purpose.values:
-        raise Refusal(_("没有这一项用途。"))
+        raise Refusal(_("授权内容无效，请重新选择。"))
     if not sentence or len(sentence) > LONGEST_WORDING:
-        raise Refusal(_("请写下本人同意的那句话，最多 300 个字。"))
+        raise Refusal(_("请填写本人同意的内容，最多 300 个字。"))
     if len(about) > 40:
-        raise Refusal(_("同意的事情请写编号。"))
+        raise Refusal(_("请填写授权所涉事项的编号。"))
     with transaction.atomic():
         Person.objects.select_for_update(no_key=True).get(pk=person.pk)
         known = load_person_consent_data(person)
         day = to_local_date(now)
         if given_by is not None and not consent.may_act_as_delegate(known, str(given_by.uuid), purpose, day):
-            raise Refusal(_("%(name)s 没有受托代为同意这一项，请先登记委托。") % {"name": given_by.name})
+            raise Refusal(_("%(name)s 未获委托，不能代为同意此项，请先登记委托代办。") % {"name": given_by.name})
         if given_by is None and consent.may_be_under_14(known.birth_year, day, known.birth_date):
-            raise Refusal(_("未满十四周岁，要由监护人同意：请先登记监护人的委托。"))
+            raise Refusal(_("未满十四周岁须由监护人同意，请先将监护人登记为受托人。"))
         standing = Consent.objects.filter(
             person=person, purpose=purpose, subject=about, wording=sentence, given_by=given_by, withdrawn_at=None
         ).first()
@@ -82,13 +82,13 @@ def record_consents_in_bulk(*, people: Sequence[Person], purpose: str, wording: 
     sentence = collapse_whitespace(wording)
     day = to_local_date(now)
     if purpose not in Purpose.values:
-        raise Refusal(_("没有这一项用途。"))
+        raise Refusal(_("授权内容无效，请重新选择。"))
     if not sentence or len(sentence) > LONGEST_WORDING:
-        raise Refusal(_("请写下本人同意的那句话，最多 300 个字。"))
+        raise Refusal(_("请填写本人同意的内容，最多 300 个字。"))
     for person in people:
         _require_self_or_editor(by, person)
         if consent.may_be_under_14(person.birth_year, day, person.birth_date):
-            raise Refusal(_("未满十四周岁，要由监护人同意：请先登记监护人的委托。"))
+            raise Refusal(_("未满十四周岁须由监护人同意，请先将监护人登记为受托人。"))
     Consent.objects.bulk_create(
         Consent(person=person, purpose=purpose, wording=sentence, given_at=now, recorded_by=by.ref) for person in people
     )

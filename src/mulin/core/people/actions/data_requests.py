@@ -42,8 +42,8 @@ FIELDS = [
     ("name", gettext_lazy("姓名")),
     ("phone", gettext_lazy("电话")),
     ("birth_year", gettext_lazy("出生年份")),
-    ("address", gettext_lazy("住在哪里")),
-    ("other", gettext_lazy("别的")),
+    ("address", gettext_lazy("住址")),
+    ("other", gettext_lazy("其他")),
 ]
 Kind = DataRequest.Kind
 Channel = DataRequest.Channel
@@ -74,15 +74,15 @@ class Correction:
 def _require_identity_proof(person: Person, proof: str, delegate: Person | None, by: Viewer, now: datetime) -> None:
     own = bool(by.person) and by.person == str(person.uuid)
     if proof not in Proof.values or (own and proof != Proof.CARD):
-        raise Refusal(_("请选是怎么证明身份的。"))
+        raise Refusal(_("请选择身份核验方式。"))
     day = to_local_date(now)
     known = load_person_consent_data(person)
     if (proof == Proof.DELEGATE) != (delegate is not None):
-        raise Refusal(_("受托人来办的，请选是哪一位；本人来办的，不选受托人。"))
+        raise Refusal(_("由受托人办理的，请选择受托人；本人办理的，无需选择。"))
     if delegate is not None and not consent.may_act_as_delegate(known, str(delegate.uuid), RIGHTS, day):
-        raise Refusal(_("%(name)s 今天没有受托办这件事，请先登记委托。") % {"name": delegate.name})
+        raise Refusal(_("%(name)s 目前未获委托办理此项，请先登记委托代办。") % {"name": delegate.name})
     if delegate is None and proof != Proof.KIN and consent.may_be_under_14(known.birth_year, day, known.birth_date):
-        raise Refusal(_("未满十四周岁，要由监护人来申请：请先登记监护人的委托。"))
+        raise Refusal(_("未满十四周岁须由监护人申请，请先将监护人登记为受托人。"))
 
 
 def _require_self_or_editor(by: Viewer, person: Person) -> None:
@@ -107,9 +107,9 @@ def create_data_request(
     """Record a data subject request, how identity was proved, and the deadline for the answer."""
     _require_self_or_editor(by, person)
     if kind not in Kind.values or channel not in Channel.values:
-        raise Refusal(_("请选要什么：副本、改正，还是删除。"))
+        raise Refusal(_("请选择申请类别：副本、更正或删除。"))
     if (kind == Kind.CORRECTION) != (wrong is not None):
-        raise Refusal(_("请写下哪里不对、应该是什么。"))
+        raise Refusal(_("请填写更正项目和正确内容。"))
     _require_identity_proof(person, proof, delegate, by, now)
     said = _clean_correction(wrong).to_json() if wrong else collapse_whitespace(note)[:LONGEST]
     own = by.person == str(person.uuid)
@@ -159,7 +159,7 @@ def create_data_request(
 
 def _clean_correction(wrong: Correction) -> Correction:
     if wrong.field not in dict(FIELDS) or not collapse_whitespace(wrong.right):
-        raise Refusal(_("请写下哪里不对、应该是什么。"))
+        raise Refusal(_("请填写更正项目和正确内容。"))
     return Correction(
         wrong.field, collapse_whitespace(wrong.wrong)[:LONGEST], collapse_whitespace(wrong.right)[:LONGEST]
     )
@@ -175,7 +175,7 @@ def _answer_open_request(
         writer.lock_thread(request.thread.number)
         row = DataRequest.objects.select_related("thread", "words", "person__place").get(pk=request.pk)
         if row.state != State.OPEN:
-            raise Refusal(_("这份申请已经答复过了。"))
+            raise Refusal(_("该申请已答复。"))
         if row.person is None or (kind and row.kind != kind):
             raise Http404
         writer.on_behalf_of = str(row.person.uuid)
@@ -215,14 +215,14 @@ def _apply_correction(person: Person, wrong: Correction, *, by: Viewer, now: dat
         name = wrong.right
     elif wrong.field == "birth_year":
         if not wrong.right.isdecimal():
-            raise Refusal(_("出生年份请写四位数字。"))
+            raise Refusal(_("出生年份请填写四位数字。"))
         year = int(wrong.right)
     elif wrong.field == "phone":
         phone = wrong.right
     elif wrong.field == "address":
         home = find_community_of_path(person.place_path)
         if home is None:
-            raise Refusal(_("没有查到这位居民住的社区。"))
+            raise Refusal(_("未找到该居民所在的社区。"))
         place = get_or_create_door(community=home, text=wrong.right, by=by, now=now)
     else:
         return
@@ -233,7 +233,7 @@ def refuse_data_request(*, request: DataRequest, reason: str, by: Viewer, now: d
     """Refuse a data request with a written reason (Personal Information Protection Law, article 50)."""
     why = collapse_whitespace(reason)[:LONGEST]
     if not why:
-        raise Refusal(_("不同意要写明理由，本人有权知道为什么。"))
+        raise Refusal(_("请填写驳回理由。"))
     with _answer_open_request(request, "", "people.edit", by, now) as (writer, row):
         row.reason, reference = store_sealed_text(why)
         row.state = State.REFUSED

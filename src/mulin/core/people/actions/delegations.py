@@ -20,8 +20,8 @@ from mulin.core.refusals import Refusal
 VOICE = "voice"
 RIGHTS = "rights"
 DELEGABLE_PURPOSES = [
-    (VOICE, gettext_lazy("代为反映、查问和评议")),
-    (RIGHTS, gettext_lazy("代为查、改、删资料")),
+    (VOICE, gettext_lazy("代为反映、查询和评价")),
+    (RIGHTS, gettext_lazy("代为查阅、更正和删除资料")),
     *Purpose.choices,
 ]
 
@@ -30,9 +30,9 @@ def validate_date_range(starts_on: date, ends_on: date | None) -> None:
     """Refuse a year outside 1900 to 2100, or an end date before the start date."""
     for day in (starts_on, ends_on):
         if day is not None and not 1900 <= day.year <= 2100:
-            raise Refusal(_("日子的年份不对：%(day)s。") % {"day": day})
+            raise Refusal(_("日期的年份有误：%(day)s。") % {"day": day})
     if ends_on is not None and ends_on < starts_on:
-        raise Refusal(_("结束的日子不能早于开始的日子。"))
+        raise Refusal(_("结束日期不能早于开始日期。"))
 
 
 def create_delegation(
@@ -50,9 +50,9 @@ def create_delegation(
     known = [code for code, _label in DELEGABLE_PURPOSES]
     wanted = set(purposes)
     if principal.pk == delegate.pk:
-        raise Refusal(_("不能委托自己。"))
+        raise Refusal(_("不能委托本人。"))
     if not wanted or not wanted <= set(known):
-        raise Refusal(_("请选委托做哪些事。"))
+        raise Refusal(_("请选择委托事项。"))
     validate_date_range(starts_on, ends_on)
     fill_vacancy(build_delegate_vacancy_key(principal))
     return Delegation.objects.create(
@@ -72,7 +72,7 @@ def end_delegation(*, delegation: Delegation, by: Viewer, now: datetime, on: dat
         row = Delegation.objects.select_for_update(of=("self",)).select_related("principal").get(pk=delegation.pk)
         day = on or max(to_local_date(now), row.starts_on)
         if row.ends_on is not None and row.ends_on <= day:
-            raise Refusal(_("这个委托已经结束了。"))
+            raise Refusal(_("该委托已终止。"))
         validate_date_range(row.starts_on, day)
         row.ends_on = day
         row.save(update_fields=["ends_on"])

@@ -44,7 +44,7 @@ def _find_registered_owner(door: Place, name: str, phone: str) -> Person | None:
 def _get_or_create_owner(dwelling: Dwelling, owner: GuestDetails, now: datetime) -> Person | None:
     phone = phones.clean_phone_number(owner.phone)
     if not owner.name:
-        require(not phone, _("写了房东的电话，请也写上姓名。"))
+        require(not phone, _("请同时填写房东姓名。"))
         return None
 
     person = dwelling.owner
@@ -75,7 +75,7 @@ def update_dwelling(
     """
     require_permission_at(by, "people.edit", door.path)
     require(door.kind == Kind.DOOR, _("请先登记门牌。"))
-    require(use in {None, "", *DoorUse.values}, _("请从列表里选一项。"))
+    require(use in {None, "", *DoorUse.values}, _("请从列表中选择。"))
 
     with transaction.atomic():
         Place.objects.select_for_update(no_key=True).get(pk=door.pk)  # two workers, one row
@@ -96,7 +96,7 @@ def restore_dwelling(*, dwelling: Dwelling, values: Mapping[str, Any] | None, by
     """
     require_permission_at(by, "people.edit", dwelling.door.path)
     owner_id = values.get("owner_id") if values else None
-    require(owner_id is None or Person.records.filter(pk=owner_id).exists(), _("原来的房东已经删除了。"))
+    require(owner_id is None or Person.records.filter(pk=owner_id).exists(), _("原房东已被删除。"))
 
     with transaction.atomic():
         imported_owners = list(guests.list_guests().filter(pk=dwelling.owner_id or 0))

@@ -44,13 +44,13 @@ def _lock_current_residents(people: Iterable[Person], by: Viewer) -> list[Person
     is_current = all(
         not row.left_on and not row.merged_into_id and (row.place_id, row.household_id) == homes[row.pk] for row in rows
     )
-    require(is_current and len(rows) == len(homes), _("这一户的成员刚有变动，请重新打开这一页。"))
+    require(is_current and len(rows) == len(homes), _("该户成员已有变动，请刷新页面。"))
     return rows
 
 
 def require_single_head(relations: Iterable[str]) -> None:
     """Refuse the relations of a household's members if several of them are its head."""
-    require(list(relations).count(Relation.HEAD) <= 1, _("一户只有一位户主。另立一户的，请分户。"))
+    require(list(relations).count(Relation.HEAD) <= 1, _("每户只能有一位户主。如需另立一户，请办理分户。"))
 
 
 def move_household_members(
@@ -67,9 +67,9 @@ def move_household_members(
     At their own door this splits or joins households. A household that moves as a whole keeps its 户号. Another
     community gets them without a door, and a task for each.
     """
-    require(people, _("请至少选一位。"))
-    require(joins is None or joins.door_id == to.pk, _("这一户不在这个门牌里。"))
-    require(set(relations.values()) <= {"", *Relation.values}, _("请从列表里选一项。"))
+    require(people, _("请至少选择一人。"))
+    require(joins is None or joins.door_id == to.pk, _("该户不在此门牌下。"))
+    require(set(relations.values()) <= {"", *Relation.values}, _("请从列表中选择。"))
     if to.kind not in COMMUNITIES:
         require_permission_at(by, "people.edit", to.path)
 
@@ -122,7 +122,7 @@ def update_household(
     require_single_head(relations.values())
     new_number = clean_unencrypted_text(number, LONGEST_NUMBER)
     neighbours = Household.objects.filter(door=household.door_id).exclude(pk=household.pk)
-    require(not new_number or not neighbours.filter(number=new_number).exists(), _("这个门牌的另一户已经是这个户号。"))
+    require(not new_number or not neighbours.filter(number=new_number).exists(), _("该门牌下已有其他家庭使用此户号。"))
 
     with transaction.atomic():
         members = _lock_current_residents(relations, by)

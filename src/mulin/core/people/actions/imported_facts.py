@@ -73,4 +73,4 @@ def restore_resident_mark_before_import(*, mark: Mark, values: Mapping[str, Any]
         with transaction.atomic():
             Mark.objects.filter(pk=mark.pk).update(**values)
     except IntegrityError as error:
-        raise Refusal(_("后来又登记了同一个标签")) from error
+        raise Refusal(_("此后又登记了同一标签")) from error

@@ -28,7 +28,7 @@ def _validate_resident_mark_kind_name(name: str, path: str, by: Viewer) -> None:
     others = MarkKind.objects.filter(retired_at=None).values_list("name", "place_path")
     near = {build_name_key(other) for other, at in others if at.startswith(path) or path.startswith(at)}
     taken = build_name_key(name) in near or facts.find_fact_by_heading(name, facts.list_facts(by, path, internal=True))
-    require(not taken, _("已经有“%(name)s”这一项了，不用再设。") % {"name": name})
+    require(not taken, _("“%(name)s”已存在，无需重复添加。") % {"name": name})
 
 
 def propose_resident_mark_kind(
@@ -50,9 +50,9 @@ def propose_resident_mark_kind(
     # the notice adds the full stop
     purpose = purpose.rstrip("。.")
     ground = ground.rstrip("。.")
-    require(name and purpose and ground, _("名称、用途和依据都要写，它们会写进隐私说明。"))
-    require(type in MarkKind.Type.values, _("请从列表里选一项。"))
-    require(1 <= months <= LONGEST_PERIOD, _("核实周期要在 1 到 %(most)s 个月之间。") % {"most": LONGEST_PERIOD})
+    require(name and purpose and ground, _("请填写名称、用途和依据，这些内容将写入隐私说明。"))
+    require(type in MarkKind.Type.values, _("请从列表中选择。"))
+    require(1 <= months <= LONGEST_PERIOD, _("核实周期须为 1 至 %(most)s 个月。") % {"most": LONGEST_PERIOD})
     require_no_forbidden_topic(name)
     require_no_forbidden_topic(purpose)
     with transaction.atomic():
@@ -81,7 +81,7 @@ def add_resident_column(
     A secretary is asked to review a column that a worker has named herself.
     """
     require_permission_at(by, SENSITIVE, place.path)
-    require(purpose in PURPOSES, _("请从列表里选一项。"))
+    require(purpose in PURPOSES, _("请从列表中选择。"))
     ready_made = PURPOSES[purpose]
     offered_name = find_offered_column_name(name)
 
@@ -106,7 +106,7 @@ def add_resident_column(
 def _lock_resident_mark_kind(kind: MarkKind) -> MarkKind:
     row = MarkKind.objects.select_for_update().filter(pk=kind.pk, retired_at=None).first()
     if row is None:
-        raise Refusal(_("这个标签已经撤回、驳回或停用了。"))
+        raise Refusal(_("该标签已撤回、驳回或停用。"))
     return row
 
 
@@ -115,7 +115,7 @@ def approve_resident_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> 
     require_permission_at(by, APPROVE, kind.place_path)
     with transaction.atomic():
         row = _lock_resident_mark_kind(kind)
-        require(row.proposed_by != by.ref, _("自己提交的标签，要由另一位社区书记或街道办审核。"))
+        require(row.proposed_by != by.ref, _("本人提交的标签须由其他社区书记或街道办审核。"))
         if not row.approved_by:
             row.approved_at = row.approved_at or now
             row.approved_by = by.ref

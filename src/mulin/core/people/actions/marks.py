@@ -29,7 +29,7 @@ def clean_resident_mark_detail(kind: MarkKind, text: str) -> str:
     require_no_forbidden_topic(value)
     if kind.type == MarkKind.Type.PHONE:
         value = clean_phone_number(value)
-    require(value or kind.is_flag, _("“%(name)s”要写内容。") % {"name": kind.title})
+    require(value or kind.is_flag, _("请填写“%(name)s”的内容。") % {"name": kind.title})
     return value
 
 
@@ -51,7 +51,7 @@ def _lock_person_and_reload_mark(mark: Mark, by: Viewer) -> Mark:
     )
     row = Mark.objects.filter(pk=mark.pk).first()
     if row is None:
-        raise Refusal(_("这个标签已经删除了。"))
+        raise Refusal(_("该标签已删除。"))
     return row
 
 
@@ -60,15 +60,13 @@ def _refuse_duplicate_resident_mark(mark: Mark, kind: MarkKind, today: date) -> 
     running = Q(ends_on=None) | Q(ends_on__gte=today)
     if mark.ends_on is None or mark.ends_on >= today:
         others = Mark.objects.filter(running, person=mark.person_id, kind=mark.kind).exclude(pk=mark.pk)
-        require(
-            not others.exists(), _("已经有“%(name)s”这个标签了。情况变了，请修改原来那一个。") % {"name": kind.title}
-        )
+        require(not others.exists(), _("已有“%(name)s”标签。如情况有变，请修改原标签。") % {"name": kind.title})
 
 
 def _get_kind_in_use(code: str, person: Person) -> MarkKind:
     kind = next((kind for kind in list_mark_kinds_for_places([person.place_path]) if kind.code == code), None)
     if kind is None:
-        raise Refusal(_("这个标签没有在这个社区启用。"))
+        raise Refusal(_("本社区未启用该标签。"))
     return kind
 
 
@@ -93,7 +91,7 @@ def add_resident_mark(
         row = Person.records.select_for_update(no_key=True).get(pk=person.pk)
         today = to_local_date(now)
         require_permission_at(by, SENSITIVE, row.place_path)
-        require(row.merged_into_id is None, _("这份档案已经合并或删除，请重新打开。"))
+        require(row.merged_into_id is None, _("该档案已合并或删除，请刷新页面。"))
         known = _get_kind_in_use(kind, row)
         _validate_date_order(starts_on, ends_on)
         mark = Mark(

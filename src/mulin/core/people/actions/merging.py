@@ -77,11 +77,11 @@ def merge_people(
     if other.guest:
         taken = [name for name in taken if name != HOME]
         two_homes = False
-    require(keep.pk != other.pk, _("这就是同一份登记。"))
+    require(keep.pk != other.pk, _("不能与同一份档案合并。"))
     with transaction.atomic(), _open_community_register_writer(keep, by, now) as acts:
         kept, gone = _lock_both_people(keep, other, by)
         if kept.merged_into_id or gone.merged_into_id:
-            raise Refusal(_("其中一份登记已经并到别的登记里了，请重新打开这一页。"))
+            raise Refusal(_("其中一份档案已与其他档案合并，请刷新页面。"))
         work = MergeContext(kept, gone, by, now)
         if (gone if HOME in taken else kept).left_on is None:
             departures.record_return_of_departed_people((kept, gone), by=by, now=now)
@@ -144,7 +144,7 @@ def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[
         if row is None:
             raise Http404
         if find_undoable_merge(kept) != row:
-            raise Refusal(_("后来又并进来一份登记。请先把后来的分开，再分开这一份。"))
+            raise Refusal(_("此后还合并过其他档案，请先撤销较晚的合并。"))
         work = MergeContext(kept, gone, by, now, since=row.made_at)
         for part in merging.list_merge_rules():
             if part.apart is not None:
@@ -182,7 +182,7 @@ def find_undoable_merge(person: Person) -> Merge | None:
 
 def record_not_duplicates(*, one: Person, other: Person, by: Viewer, now: datetime) -> None:
     """Record that two similar records are different people."""
-    require(one.pk != other.pk, _("这就是同一份登记。"))
+    require(one.pk != other.pk, _("不能与同一份档案合并。"))
     with transaction.atomic():
         _lock_both_people(one, other, by)
         first, last = sorted([one.pk, other.pk])

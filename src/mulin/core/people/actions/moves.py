@@ -65,7 +65,7 @@ def undo_departure(
     require_permission_at(by, "people.edit", person.place_path)
     with transaction.atomic():
         row = lock_unchanged_person(person, "")
-        require(row.left_on is not None, _("登记上这位就住在这里。"))
+        require(row.left_on is not None, _("该居民当前登记为在住。"))
         noted = row.left_noted_at
         row.left_on = None
         row.left_noted_at = None
@@ -94,9 +94,9 @@ def record_departure(
     require_permission_at(by, "people.edit", person.place_path)
     day = on or to_local_date(now)
     if day > to_local_date(now):
-        raise Refusal(_("搬走的日子不能在将来。"))
+        raise Refusal(_("迁出日期不能晚于今天。"))
     if day.year < 1900:
-        raise Refusal(_("搬走的日子太早了，请检查年份。"))
+        raise Refusal(_("迁出日期过早，请核对年份。"))
     with transaction.atomic():
         row = lock_unchanged_person(person, based_on)
         corrected = row.left_on is not None

@@ -42,7 +42,7 @@ def compute_personal_details_version(person: Person) -> str:
 def _lock_person(person: Person, by: Viewer, verb: str) -> Person:
     row = Person.objects.select_for_update(no_key=True).filter(pk=person.pk).first()
     if row is None:
-        raise Refusal(_("这份档案已经合并或删除，请重新打开。"))
+        raise Refusal(_("该档案已合并或删除，请刷新页面。"))
     require_permission_at(by, verb, row.place_path)
     return row
 
@@ -52,10 +52,10 @@ def _describe_identity_number_conflicts(number: str, born: date | int | None, se
     day = extract_birth_date(number)
     said = []
     if born not in {None, day, day.year}:
-        said.append(_("身份证号里的出生日期是 %(number)s，档案里是 %(record)s。") % {"number": day, "record": born})
+        said.append(_("身份证号中的出生日期为 %(number)s，档案中为 %(record)s。") % {"number": day, "record": born})
     if sex not in {"", parse_sex_from_identity_number(number)}:
         both = {"number": Sex(parse_sex_from_identity_number(number)).label, "record": Sex(sex).label}
-        said.append(_("身份证号里的性别是%(number)s，档案里是%(record)s。") % both)
+        said.append(_("身份证号中的性别为%(number)s，档案中为%(record)s。") % both)
     return said
 
 
@@ -82,7 +82,7 @@ def update_personal_details(
             if fact.verb and fact.column in values:
                 require_permission_at(by, fact.verb, row.place_path)
         if based_on and compute_personal_details_version(row) != based_on:
-            raise Changed(_("您打开以后，有人改过这一位的登记。您写的还在，请对照新的内容再保存一次。"))
+            raise Changed(_("该档案已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
         changed = [
             name for name in facts.list_detail_columns() if name in values and values[name] != getattr(row, name)
         ]
@@ -98,7 +98,7 @@ def update_personal_details(
             born = row.birth_date if "birth_date" in changed else None
             sex = row.sex if "sex" in changed else ""
             if _describe_identity_number_conflicts(number, born, sex):
-                raise Disagreement(_("新填的出生日期或性别和登记的身份证号不一致，请核对。"))
+                raise Disagreement(_("出生日期或性别与已登记的身份证号不一致，请核对。"))
         row.save(update_fields=changed)
         former_values.record_corrections(row, before, now)
         if "relation" in changed:
@@ -118,7 +118,7 @@ def set_identity_number(*, person: Person, number: str, by: Viewer, now: datetim
         sex = parse_sex_from_identity_number(read)
         others = [key for key in find_people_by_identity_numbers([read], viewer=by).get(read, []) if key != row.pk]
         if other := Person.objects.filter(pk__in=others).select_related("place").order_by("pk").first():
-            said = _("这个身份证号已经登记给%(name)s（%(home)s）。是同一个人，请合并两份档案；不是，请核对号码。")
+            said = _("该身份证号已登记在%(name)s（%(home)s）名下。如为同一人，请合并档案；否则请核对号码。")
             raise Refusal(said % {"name": other.name, "home": format_full_address(other.place)})
         if (
             differences := _describe_identity_number_conflicts(read, row.birth_date or row.birth_year, row.sex)

@@ -46,7 +46,7 @@ def clean_birth_year(year: int | None, now: datetime) -> int | None:
     """Return a birth year, refusing one that is in the future or implausibly early."""
     this = to_local_date(now).year
     if year is not None and not this - OLDEST <= year <= this:
-        raise Refusal(_("出生年份要在 %(first)s 到 %(last)s 之间。") % {"first": this - OLDEST, "last": this})
+        raise Refusal(_("出生年份须在 %(first)s 至 %(last)s 之间。") % {"first": this - OLDEST, "last": this})
     return year
 
 
@@ -69,7 +69,7 @@ def add_person(
     number = phones.clean_phone_number(phone)
     year = clean_birth_year(birth_year, now)
     if household is not None and household.door_id != place.pk:
-        raise Refusal(_("这一户不在这个门牌里。"))
+        raise Refusal(_("该户不在此门牌下。"))
     with transaction.atomic():
         earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
@@ -149,7 +149,7 @@ def lock_unchanged_person(person: Person, based_on: str) -> Person:
     """Lock and reload a person, refusing if the row has changed since the form was shown."""
     row = Person.with_guests.select_for_update(no_key=True).get(pk=person.pk)
     if based_on and compute_person_version(row) != based_on:
-        raise Changed(_("您打开以后，有人改过这一位的登记。您写的还在，请对照新的内容再保存一次。"))
+        raise Changed(_("该档案已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
     return row
 
 

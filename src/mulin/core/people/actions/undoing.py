@@ -58,7 +58,7 @@ def restore_person_fields(*, person: Person, values: Mapping[str, Any], by: View
         # The restored values may name another place: it must still exist, and permission is checked there too.
         place = Place.objects.filter(pk=person.place_id).first()
         if place is None:
-            raise Refusal(_("原来住的地方已经没有了。"))
+            raise Refusal(_("原住址已不存在。"))
         require_permission_at(by, "people.edit", person.place_path)
         if person.household_id and not Household.objects.filter(pk=person.household_id).exists():
             person.household = get_or_create_household(place)

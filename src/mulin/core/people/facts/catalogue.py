@@ -210,7 +210,7 @@ class Fact:
             return True
         if word in _SAID_NO:
             return False
-        raise Refusal(_("看不懂“%(text)s”。%(fact)s请写“是”或“否”。") % {"text": text[:40], "fact": self.label})
+        raise Refusal(_("无法识别“%(text)s”，%(fact)s请填写“是”或“否”。") % {"text": text[:40], "fact": self.label})
 
     def _parse_choice(self, text: str) -> str:
         word = _CODE.sub("", build_name_key(text))
@@ -218,7 +218,7 @@ class Fact:
             if word in map(build_name_key, (*choice.spellings, str(choice.label))):
                 return choice.code
         words = _("、").join(str(choice.label) for choice in self.choices[:12])
-        said = _("看不懂“%(text)s”。%(fact)s可以写：%(words)s。")
+        said = _("无法识别“%(text)s”，%(fact)s可填写：%(words)s。")
         raise Refusal(said % {"text": text[:40], "fact": self.label, "words": words})
 
     def describe(self, value: Value) -> str:

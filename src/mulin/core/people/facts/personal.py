@@ -106,7 +106,7 @@ def _build_last_visit_filter(value: str, reading: FactContext) -> ConditionMatch
 def _describe_last_visit(value: str, _reading: FactContext) -> str:
     if not (found := _VISITED.fullmatch(value)):
         return _("无走访记录") if value == NEVER else ""
-    return (_("%(n)s 天内走访过") if found[1] == "within" else _("%(n)s 天内没有走访")) % {"n": found[2]}
+    return (_("%(n)s 天内走访过") if found[1] == "within" else _("%(n)s 天内未走访")) % {"n": found[2]}
 
 
 def _build_resident_or_departed_filter(value: str, reading: FactContext) -> ConditionMatch:
@@ -144,11 +144,11 @@ MOVED = FactChoice("moved", gettext_lazy("已迁出"), ("迁出", "已迁出"))
 DIED = FactChoice("died", gettext_lazy("已去世"), ("去世", "已去世", "死亡"))
 _STATE_LABELS = {state.code: state.label for state in (HERE, LEFT, MOVED, DIED)}
 _MISSING_FIELDS = {
-    "phone": (gettext_lazy("没有电话"), Q(phone="")),
-    "door": (gettext_lazy("没有门牌"), ~Q(place__kind=Kind.DOOR)),
-    "year": (gettext_lazy("没有出生年份"), Q(birth_year=None)),
-    "date": (gettext_lazy("没有出生日期"), Q(birth_date=None)),
-    "sex": (gettext_lazy("没有性别"), Q(sex="")),
+    "phone": (gettext_lazy("缺电话"), Q(phone="")),
+    "door": (gettext_lazy("缺门牌"), ~Q(place__kind=Kind.DOOR)),
+    "year": (gettext_lazy("缺出生年份"), Q(birth_year=None)),
+    "date": (gettext_lazy("缺出生日期"), Q(birth_date=None)),
+    "sex": (gettext_lazy("缺性别"), Q(sex="")),
 }
 _NAME = (*vocabulary.NAME, "老人姓名", "老年人姓名", "申请人", "申请人姓名", "对象姓名")
 _HUKOU_ADDRESS = (

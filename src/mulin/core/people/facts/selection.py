@@ -40,7 +40,7 @@ def parse_resident_filter_date(text: str) -> date:
     """Parse the date as of which a filter on residents is evaluated, refusing an implausible year."""
     day = parsing.parse_typed_date(text)
     if not FIRST_YEAR <= day.year <= LAST_YEAR:
-        raise Refusal(_("看不懂日期“%(text)s”。请像 2026-11-03 这样写。") % {"text": text})
+        raise Refusal(_("无法识别日期“%(text)s”，请按 2026-11-03 的格式填写。") % {"text": text})
     return day
 
 
@@ -98,7 +98,7 @@ class Selection:
         conditions += map(Condition.from_text, given.get(ALSO, ()))
         low, high = (parsing.parse_int(given[end][-1]) if end in given else None for end in (AGE_FROM, AGE_TO))
         if low is not None and high is not None and low > high:
-            raise Refusal(_("年龄的下限比上限还大，请核对。"))
+            raise Refusal(_("最小年龄不能大于最大年龄。"))
         conditions += [] if low is None and high is None else [Condition.between("age", low, high)]
         return cls(
             tuple(conditions), parse_resident_filter_date(given[DAY][-1]) if DAY in given else None, UNCOUNTED in given
@@ -138,7 +138,7 @@ class Selection:
         Raises a `Refusal` for a condition that is not understood or not permitted.
         """
         if sum(len(condition.values) for condition in self.conditions) > MOST_VALUES:
-            raise Refusal(_("条件太多了，请少选几个。"))
+            raise Refusal(_("筛选条件过多，请减少后重试。"))
         reading = FactContext(viewer, now, self.day)
         known = get_facts(one.key for one in self.conditions)
         checked = [validate_resident_filter_condition(one, known.get(one.key), reading) for one in self.conditions]
@@ -175,12 +175,12 @@ def validate_resident_filter_condition(
 ) -> CheckedCondition:
     """Validate a filter condition, refusing one that is unknown or not permitted to the viewer."""
     if fact is None or fact.criterion is None:
-        raise Refusal(_("有一个条件已经不能用了，请清除后重新选择。"))
+        raise Refusal(_("有筛选条件已失效，请清除后重新选择。"))
     if fact.verb and not reading.viewer.can_somewhere(fact.verb):
-        raise Refusal(_("您没有按这一项筛选或统计的权限。"))
+        raise Refusal(_("您无权按此项筛选或统计。"))
     values = {value: str(fact.criterion.describe(value, reading)) for value in condition.values}
     if not (values and all(values.values())):
-        raise Refusal(_("%(fact)s里没有这个选项，请重新选择。") % {"fact": fact.label})
+        raise Refusal(_("%(fact)s中没有该选项，请重新选择。") % {"fact": fact.label})
     return CheckedCondition(fact, fact.criterion, values)
 
 
@@ -247,6 +247,6 @@ class SelectionResult:
     def describe(self) -> str:
         """Return the selection's conditions as text."""
         parts = [_("%(act)s：%(subject)s") % {"act": one.fact.label, "subject": one.setting} for one in self.conditions]
-        parts += [_("算到 %(day)s") % {"day": self.selection.day}] if self.selection.day else []
-        parts += [_("只看算不进去的人")] if self.selection.uncounted else []
+        parts += [_("截至 %(day)s") % {"day": self.selection.day}] if self.selection.day else []
+        parts += [_("仅看资料不全的居民")] if self.selection.uncounted else []
         return _("；").join(parts) or _("全部居民")

@@ -34,7 +34,7 @@
         fitted((10pt, 9pt, 8pt, 7pt))[#text(fill: soft, if it.english [Card] else [卡号]) #it.number]
         if it.valid_to != "" { v(1.4mm); fitted((8.5pt, 7.5pt, 6.5pt), text(fill: soft)[#if it.english [Valid until] else [有效期至] #it.valid_to]) }
         v(2.6mm)
-        text(size: 8.5pt, fill: soft, if it.english [If you need anything, call] else [有事请打])
+        text(size: 8.5pt, fill: soft, if it.english [If you need anything, call] else [服务电话])
         v(1mm)
         fitted((15pt, 14pt, 13pt, 12pt, 11pt, 10pt, 9pt, 8pt), text(fill: bamboo, strong(it.phone)))
       },

@@ -9,7 +9,7 @@
 
 #let asked(n, it) = {
   strong[#if n != none [#n　]#it.label]
-  let hint = if it.kind == "choice" { if english { if it.many { "choose any" } else { "choose one" } } else if it.many { "可以选几个" } else { "选一个" } } else { it.hint }
+  let hint = if it.kind == "choice" { if english { if it.many { "choose any" } else { "choose one" } } else if it.many { "可多选" } else { "单选" } } else { it.hint }
   if hint != "" { text(size: 0.83em, fill: soft)[　#hint] }
 }
 
@@ -67,11 +67,11 @@
       line(length: 100%, stroke: 1pt + bamboo)
       v(-1mm)
       set par(leading: 0.35em)
-      fitted((12pt, 11pt, 10pt, 9pt), lines: 2)[#strong(if english [Hand this in at: ] else [填好以后：])#it.hand_in]
+      fitted((12pt, 11pt, 10pt, 9pt), lines: 2)[#strong(if english [Hand this in at: ] else [填好后：])#it.hand_in]
       v(-0.5mm)
       grid(
         columns: (1fr, auto), column-gutter: 6mm, align: (left + horizon, right + horizon),
-        text(size: 10pt)[#if english [Need help? Call #text(size: 13pt, strong(it.phone)) and we will fill it in for you.] else [不会填，请打 #text(size: 13pt, strong(it.phone))，有人帮您写。]],
+        text(size: 10pt)[#if english [Need help? Call #text(size: 13pt, strong(it.phone)) and we will fill it in for you.] else [如需代填，请拨打 #text(size: 13pt, strong(it.phone))。]],
         text(size: 9.5pt, fill: soft)[#it.code　#folio(i, english: english)],
       )
     },

@@ -23,7 +23,7 @@
   })
 }
 #let english = pieces.first().english
-#let words = if english { (done: "done", now: "now", next: "later") } else { (done: "已办", now: "现在", next: "以后") }
+#let words = if english { (done: "done", now: "now", next: "later") } else { (done: "已办", now: "当前", next: "后续") }
 
 #let step(it) = block(above: 0.9em, below: 0pt, breakable: false, grid(
   columns: (1.1em, 1fr), column-gutter: 0.6em,
@@ -78,7 +78,7 @@
       grid(
         columns: (1fr, auto), column-gutter: 6mm, align: (left + horizon, right + horizon),
         { fitted((14pt, 13pt, 12pt, 11pt, 10pt), lines: 2, it.community); block(above: 2mm, text(size: 12pt, fill: soft)[#if english [Printed #it.printed, #folio(i, english: true)] else [#it.printed 印，#folio(i)]]) },
-        [#if english [Call] else [打电话问] #text(size: 22pt, strong(it.phone))],
+        [#if english [Call] else [咨询电话] #text(size: 22pt, strong(it.phone))],
       )
     },
   )

@@ -125,7 +125,7 @@
 #let strip(to, english: false) = if to != "" {
   place(top + left, dy: -13mm, block(width: 100%, inset: (bottom: 1.6mm), stroke: (bottom: (thickness: 0.6pt, dash: "dashed", paint: soft)), text(size: 10pt, {
     strong(to)
-    text(fill: soft, if english [: tear off this strip before you hand it over] else [　送到以后，请沿虚线撕掉这一条])
+    text(fill: soft, if english [: tear off this strip before you hand it over] else [　送达时，请沿虚线撕下此条])
   })))
 }
 

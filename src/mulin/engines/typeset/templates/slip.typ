@@ -13,7 +13,7 @@
   grid(
     columns: (1fr, auto), column-gutter: 4mm, align: (left + horizon, right + horizon),
     fitted((15pt, 14pt, 13pt, 12pt, 11pt, 10pt), lines: 2, strong(it.community)),
-    box(fill: deep, inset: (x: 2.4mm, y: 1.5mm), radius: 0.8mm, text(size: 12pt, fill: white, strong[民声回执#if it.english != "" [ Receipt]])),
+    box(fill: deep, inset: (x: 2.4mm, y: 1.5mm), radius: 0.8mm, text(size: 12pt, fill: white, strong[登记回执#if it.english != "" [ Receipt]])),
   )
   v(2.2mm)
   line(length: 100%, stroke: 1.2pt + deep)
@@ -21,12 +21,12 @@
 
 #let number(it) = {
   mark("number")
-  text(size: small, fill: quiet)[编号（可以给别人看）#also(it)[Reference number, not secret]]
+  text(size: small, fill: quiet)[编号（可告知他人）#also(it)[Reference number, not secret]]
   v(2mm)
   title((33pt, 30pt, 27pt, 25pt, 23pt, 21pt, 19pt, 17pt, 15pt, 13pt, 11pt, 9pt), it.number)
   v(2.2mm)
   fitted((small, small - 0.5pt, small - 1pt, small - 1.5pt), { set text(cjk-latin-spacing: none); it.said })
-  if it.reissued { v(1.8mm); text(size: small, strong[补发：以前那张的查询码已经作废。]) }
+  if it.reissued { v(1.8mm); text(size: small, strong[补发：原回执的查询码已作废。]) }
 }
 
 #let about(it) = {
@@ -59,14 +59,14 @@
 )
 
 #let ring(it, sizes) = {
-  text(size: small)[想问就打电话#also(it)[Call us with questions]]
+  text(size: small)[咨询电话#also(it)[Enquiries]]
   v(2mm)
   fitted(sizes, strong(it.phone))
   if it.hours != "" { v(1.8mm); fitted((small, small - 1pt, small - 2pt), lines: 2, text(fill: quiet, it.hours)) }
 }
 
 #let scan(it) = {
-  text(size: small)[扫一扫，看办到哪一步#also(it)[Scan to check progress]]
+  text(size: small)[扫码查询办理进度#also(it)[Scan to check progress]]
   v(1.6mm)
   text(size: if roll { 9pt } else { 10pt }, fill: quiet, it.link)
 }
@@ -74,14 +74,14 @@
 // What the secret is good for. It fills the band that the flap covers.
 #let uses(it) = {
   set text(size: main)
-  text(size: small, fill: quiet)[查询码能做三件事#also(it)[assess, correct, withdraw]]
+  text(size: small, fill: quiet)[查询码的用途#also(it)[rate, correct, withdraw]]
   v(1fr)
   let use(verb, words) = grid(columns: (3.6em, 1fr), strong(verb), words)
-  use([评一评], [办完了，办没办好您说了算。])
+  use([评价], [办好后，请您评价是否解决。])
   v(1fr)
-  use([改一改], [话没记准，可以改过来。])
+  use([更正], [记录有误，可以更正。])
   v(1fr)
-  use([收回], [不想说了，可以收回。])
+  use([撤回], [不再反映，可以撤回。])
   v(1fr)
 }
 
@@ -96,13 +96,13 @@
 
 #let flap(it) = {
   let secret = {
-    text(size: small)[查询码（只给您自己）#also(it)[Code, only for you]]
+    text(size: small)[查询码（请保密）#also(it)[Code, keep private]]
     v(3mm)
     mark("secret")
     mono(text(size: if roll { 33pt } else { 36pt }, strong[#it.secret.first()#h(0.45em)#it.secret.last()]))
   }
   let keep(small) = {
-    text(size: small)[评一评、改一改、收回，都要用它。请别告诉别人。]
+    text(size: small)[评价、更正、撤回时使用，请勿告诉他人。]
     if it.handed_to != "" { v(2.4mm); fitted((small, small - 1pt, small - 2pt), lines: 3, leading: 0.4em)[交给：#it.handed_to] }
   }
   if roll { secret; v(3.4mm); keep(small) } else { grid(columns: (auto, 1fr), column-gutter: 8mm, secret, keep(11pt)) }

@@ -90,7 +90,7 @@
     }
   }
   pagebreak()
-  block(above: 0pt, below: 1.3em, sans(text(size: 17pt, fill: bamboo, heading(level: 2, if it.english [By place] else [按地点查]))))
+  block(above: 0pt, below: 1.3em, sans(text(size: 17pt, fill: bamboo, heading(level: 2, if it.english [By place] else [地点索引]))))
   places(i, it)
   last(i)
 })

@@ -30,7 +30,7 @@
   beside-qr(
     it.qr, 22mm * k,
     {
-      fitted((17pt * k, 15pt * k, 13pt * k, 11pt * k), if english [Reports and questions: call #strong(it.phone)] else [有话要说，有事要问，请打 #strong(it.phone)])
+      fitted((17pt * k, 15pt * k, 13pt * k, 11pt * k), if english [Requests and enquiries: call #strong(it.phone)] else [咨询或反映问题，请拨打 #strong(it.phone)])
       v(0.6mm * k)
       if it.day_code != "" [#if english [Daily check code] else [当日校验码] #text(fill: ink, font: fonts.mono, size: 1.3em, strong(it.day_code))#h(1fr)]
       set text(fill: soft)
