@@ -20,7 +20,7 @@ def test_only_staff_of_the_place_record_an_arrival():
         with suppress(Http404):
             assert (
                 dispatch_pair_button(pair=pair, data=QueryDict(f"do=begin&visit={visit.uuid}"), by=viewer, now=NOW)
-                == "记下了：到了。"
+                == "已登记到达。"
             )
             recorded.add(role)
         visit.refresh_from_db()

@@ -45,7 +45,7 @@ def is_listed(world: World, which: str, *days: str) -> list[bool]:
 
 def test_a_visit_is_planned_up_to_92_days_ahead_for_ten_minutes_to_eight_hours(world: World, pair: Pair) -> None:
     starts = ("2026-03-02 12:00", "2026-03-02 12:01", "2026-06-02 12:01", "2026-06-02 12:00")
-    assert ["三个月以内" in refusal_of(plan, world, pair, at) for at in starts] == [True, False, True, False]
+    assert ["今后三个月内" in refusal_of(plan, world, pair, at) for at in starts] == [True, False, True, False]
     lengths = {9: "2026-03-03 09:00", 10: "2026-03-04 09:00", 480: "2026-03-05 09:00", 481: "2026-03-06 09:00"}
     assert [minutes for minutes, at in lengths.items() if not refusal_of(plan, world, pair, at, minutes)] == [10, 480]
     assert Visit.objects.count() == 4
@@ -54,10 +54,10 @@ def test_a_visit_is_planned_up_to_92_days_ahead_for_ten_minutes_to_eight_hours(w
 def test_a_visit_begins_on_its_day_ends_within_twelve_hours_and_sets_the_next_due_day(world: World, pair: Pair) -> None:
     visit = plan(world, pair, "2026-03-04 19:00")
     for now in ("2026-03-03 23:59", "2026-03-05 00:00"):
-        assert refusal_of(begin, world, visit, now) == "这次走访约的不是今天。"
+        assert refusal_of(begin, world, visit, now) == "这次走访不在今天。"
     begin(world, visit, "2026-03-04 19:00")
-    assert "还早" in refusal_of(end, world, visit, "2026-03-04 18:59")
-    assert "说不准了" in refusal_of(end, world, visit, "2026-03-05 07:01")
+    assert "不能早于到达时间" in refusal_of(end, world, visit, "2026-03-04 18:59")
+    assert "已超过签退时间" in refusal_of(end, world, visit, "2026-03-05 07:01")
     assert next_due() == "2026-03-09"
     end(world, visit, "2026-03-05 07:00")
     assert (next_due(), due_days(world, "care.confirm", "2026-03-05 08:00")) == ("2026-03-12", ["2026-03-08"])
@@ -72,9 +72,9 @@ def test_a_worker_records_a_forgotten_end_of_up_to_eight_hours(world: World, pai
         times = {"left_at": moment(f"2026-03-04 {left}"), "now": moment(f"2026-03-04 {now}")}
         return refusal_of(visits.end_visit_retroactively, visit=visit, outcome="well", by=world.worker, **times)
 
-    assert "还早" in end_late("09:00", "18:00")
+    assert "不能早于到达时间" in end_late("09:00", "18:00")
     assert "八小时" in end_late("17:01", "18:00")
-    assert "还没有到结束的时间" in end_late("17:00", "16:59")
+    assert "服务尚未结束" in end_late("17:00", "16:59")
     assert end_late("17:00", "17:00") == ""
 
 
@@ -173,10 +173,10 @@ def test_a_helpers_new_first_day_keeps_the_last_day_that_a_worker_entered(
 
 
 def test_an_absence_reaches_183_days_each_way(world: World, pair: Pair) -> None:
-    assert "比开始还早" in go_away(world, "2026-03-05", "2026-03-04")
+    assert "结束日期不能早于开始日期" in go_away(world, "2026-03-05", "2026-03-04")
     assert "半年以内" in go_away(world, "2026-03-01", "2026-03-01")
     assert "半年以内" in go_away(world, "2026-03-02", "2026-09-02")
-    assert "太早了" in go_away(world, "2025-08-30", "2026-03-02")
+    assert "开始日期过早" in go_away(world, "2025-08-30", "2026-03-02")
     assert [go_away(world, "2026-03-02", "2026-03-02"), go_away(world, "2025-08-31", "2026-09-01")] == ["", ""]
 
 

@@ -78,7 +78,7 @@ def test_the_weeks_hours_suit_both_and_nobody_is_at_two_doors(world: World) -> N
         "she has time in the afternoon"
     )
     agreed = [AgreedVisit(one.pair, one.starts_at, one.service) for one in found]
-    with pytest.raises(Refusal, match="不能约两次"):
+    with pytest.raises(Refusal, match="已有服务安排"):
         weekly_visits.plan_weekly_visits(
             agreed=[agreed[0], AgreedVisit(rows[1], found[0].starts_at, "company")], by=world.worker, now=NOON
         )
@@ -100,10 +100,10 @@ def test_a_signed_slip_counts_at_once_and_one_without_is_asked_about(world: Worl
         )
 
     for wrong, why in (
-        ([slip(one, 50, 10)], "还早"),
-        ([slip(one, 0, 13 * 60)], "没有这么长"),
-        ([slip(one, 0, 3 * 24 * 60)], "还没有到"),
-        ([slip(one, 0, 60), slip(other, 30, 90)], "同一个时间在两户"),
+        ([slip(one, 50, 10)], "早于到达时间"),
+        ([slip(one, 0, 13 * 60)], "走访时间过长"),
+        ([slip(one, 0, 3 * 24 * 60)], "不能晚于当前时间"),
+        ([slip(one, 0, 60), slip(other, 30, 90)], "两次走访时间重叠"),
     ):
         with pytest.raises(Refusal, match=why):
             weekly_visits.record_paper_visit_reports(slips=wrong, by=world.worker, now=then)
@@ -128,7 +128,7 @@ def test_a_signed_slip_counts_at_once_and_one_without_is_asked_about(world: Worl
     assert len(told) == 2
     assert not list(checks.run_integrity_checks())
     Visit.objects.filter(pk=one.pk).update(ended_at=start + timedelta(minutes=61))  # the other began a minute before
-    assert [found.what for found in checks.run_integrity_checks()] == ["同一个帮扶人同时在两户人家"]
+    assert [found.what for found in checks.run_integrity_checks()] == ["同一帮扶人的走访时间重叠"]
 
 
 def test_a_slip_may_take_a_week_to_the_counter(world: World) -> None:
@@ -158,9 +158,9 @@ def test_the_slip_of_a_visit_before_the_pair_ended_still_counts(world: World) ->
     def slip(hour: float) -> VisitSlip:
         return VisitSlip(before, later(hours=hour), later(hours=hour + 0.5), "well", signed=True)
 
-    with pytest.raises(Refusal, match="已经不结对了"):
+    with pytest.raises(Refusal, match="当时结对已结束"):
         weekly_visits.record_paper_visit_reports(slips=[slip(26.5)], by=world.worker, now=later(days=3))
-    with pytest.raises(Refusal, match="没有在结对"):
+    with pytest.raises(Refusal, match="目前未结对"):
         visits.begin_visit(visit=before, how="phone", by=world.worker, now=ended)
     assert weekly_visits.record_paper_visit_reports(slips=[slip(24)], by=world.worker, now=later(days=3)) == 1
 
@@ -228,12 +228,12 @@ def test_the_pages_do_it(world: World) -> None:
         starts_at=visit.starts_at - timedelta(days=8),
         ends_at=visit.ends_at - timedelta(days=8),
     )
-    assert "还没有回条" in client.get(reverse("care:slips")).content.decode()
+    assert "未交回条" in client.get(reverse("care:slips")).content.decode()
     said = {f"outcome-{visit.uuid}": "well", f"began-{visit.uuid}": "14:05", f"ended-{visit.uuid}": "14:50"}
     wrong = client.post(reverse("care:slips"), {**said, f"ended-{visit.uuid}": "13:00", f"signed-{visit.uuid}": "on"})
     assert wrong.status_code == 422
     typed = wrong.content.decode()
-    for kept in ("走的时间比到的时间还早", 'value="14:05"', 'value="13:00"', 'value="well" selected', "checked"):
+    for kept in ("离开时间早于到达时间", 'value="14:05"', 'value="13:00"', 'value="well" selected', "checked"):
         assert kept in typed, "a stack of slips is not typed twice for one wrong time"
     visit.refresh_from_db()
     assert visit.state == "planned"

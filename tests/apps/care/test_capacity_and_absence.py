@@ -82,7 +82,7 @@ def test_a_month_away_with_a_stand_in(world: World, pair: Pair) -> None:
     assert Pair.objects.filter(state="active").count() == 2
     absence.end_expired_absences(now=later(days=33))
     assert Pair.objects.values_list("pk", "next_due").get(state="active") == (pair.pk, date(2026, 4, 8))
-    assert "照旧" in news(world.wang)
+    assert "会继续上门看望您" in news(world.wang)
     assert not list(checks.run_integrity_checks())
 
 
@@ -106,7 +106,7 @@ def test_a_full_helper_takes_one_more_only_while_she_stands_in(world: World, pai
     needs(person(world, "周阿婆"), world.worker)
     paired(world)
     absence.record_helper_absence(helper=pair.helper, first_on=FIRST, last_on=LAST, by=world.worker, now=NOON)
-    with pytest.raises(Refusal, match="户数满了"):
+    with pytest.raises(Refusal, match="户数已满"):
         absence.propose_stand_in(pair=pair, helper=full, by=world.worker, now=NOON)
     assert agree(world, absence.propose_stand_in(pair=pair, helper=full, extra=True, by=world.worker, now=NOON)) == 1
     assert not list(checks.run_integrity_checks())
@@ -121,7 +121,7 @@ def test_nobody_agrees_to_stand_in_after_the_last_day(world: World, pair: Pair) 
         pair=pair, helper=helps(person(world, "钱阿姨"), world.worker), by=world.worker, now=NOON
     )
     pairing.answer_proposed_pair(pair=cover, side="home", yes=True, by=world.worker, now=later(days=32))
-    with pytest.raises(Refusal, match="已经过了"):
+    with pytest.raises(Refusal, match="替班日期已过"):
         pairing.answer_proposed_pair(pair=cover, side="helper", yes=True, by=world.worker, now=later(days=33))
 
 
@@ -131,11 +131,11 @@ def test_she_hears_only_the_days_of_an_absence_that_hold(world: World, pair: Pai
     for first in (FIRST, date(2026, 3, 20)):
         absence.record_helper_absence(helper=pair.helper, first_on=first, last_on=LAST, **how)
     (text,) = waiting_for(world.wang, NOON)
-    assert text.startswith("请假的日子改了：")
+    assert text.startswith("请假时间有变：")
     assert "3月20日" in text
     assert waiting_for(world.wang, later(days=33)) == []
     follow_up_outcomes.pause_visits(person=world.wang, until=FIRST, **how)
     follow_up_outcomes.resume_visits(person=world.wang, **how)
     assert "3月20日" in waiting_for(world.wang, NOON)[-1]
     absence.cancel_helper_absence(helper=pair.helper, **how)
-    assert waiting_for(world.wang, NOON) == ["李志强照旧来看您。"]
+    assert waiting_for(world.wang, NOON) == ["李志强会继续上门看望您。"]

@@ -113,7 +113,7 @@ def test_nothing_is_earned_where_nobody_was_met_and_somebody_looks_again_the_nex
     with pytest.raises(Refusal):
         visits.end_visit(visit=visit, outcome="well", by=world.worker, now=later(hours=1))
     visits.begin_visit(visit=visit, how="phone", by=world.worker, now=later(hours=1))
-    with pytest.raises(Refusal, match="走的时间"):
+    with pytest.raises(Refusal, match="离开时间"):
         visits.end_visit(visit=visit, outcome="well", by=world.worker, now=NOON)
     visit = visits.end_visit(visit=visit, outcome="nobody", by=world.worker, now=later(hours=2))
     with pytest.raises(Refusal):
@@ -186,7 +186,7 @@ def test_a_forgotten_visit_did_not_take_place_and_earns_nothing(world: World, to
     start = later(hours=1)
     visit = visits.plan_visit(pair=pair, starts_at=start, minutes=60, service="company", by=world.worker, now=NOON)
     visit = visits.begin_visit(visit=visit, how="phone", by=world.worker, now=start)
-    with pytest.raises(Refusal, match="说不准"):
+    with pytest.raises(Refusal, match="已超过签退时间"):
         visits.end_visit(visit=visit, outcome="well", by=world.worker, now=start + timedelta(hours=25))
     assert (
         visits.cancel_lapsed_visits(now=start + timedelta(hours=12)),

@@ -75,10 +75,10 @@ def test_who_asked_reads_by_when_somebody_gets_in_touch(world: World, monkeypatc
     address = reverse("care:mine")
     assert "请联系我" in phone.get(address).content.decode()
     page = phone.post(reverse("care:ask", args=[contact.uuid]), follow=True).content.decode()
-    assert "3月3日 12:00 以前联系您" in page
+    assert "3月3日 12:00 前联系您" in page
     assert "请联系我" not in page
     clock[0] = later(days=1.1)
-    assert "一天过了还没有联系您" in phone.get(address).content.decode()
+    assert "超过一天仍未联系您" in phone.get(address).content.decode()
 
 
 def test_doors_count_when_their_contact_answers_within_a_day_every_time(world: World) -> None:
@@ -136,13 +136,13 @@ def test_the_glass_opens_one_door_for_a_day_and_a_second_person_looks(world: Wor
     row = Emergency.objects.get()
     assert (
         entry_text.describe_care_entry(load_thread_entries(Thread.objects.get(kind="care"))[-1])[0]
-        == "紧急查看了一户的资料：敲门、打电话都没有人应"
+        == "紧急调阅了一户居民的资料：敲门、打电话都没有人应"
     )
     with pytest.raises(Http404):
         emergency.review_emergency_access(emergency=row, by=world.worker, now=timezone.now())
     assert contacts.select_emergency_accesses_to_review(world.clerk).get() == row
     (line,) = notifications.build_recipient_rows(list(notifications.list_recipients_to_call_or_visit(world.clerk)))
-    assert "紧急查看了一户" in line.texts[0].text
+    assert "紧急调阅了一户" in line.texts[0].text
     assert (line.contact.name, line.contact.page) == (world.clerk.name, reverse("care:glass"))
     emergency.review_emergency_access(emergency=row, by=world.clerk, now=timezone.now())
     assert not contacts.select_emergency_accesses_to_review(world.clerk).exists()

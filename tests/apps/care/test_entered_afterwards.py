@@ -40,7 +40,7 @@ def confirm_and_approve(street: NewStreet, row: Help) -> Help:
 
 
 def test_an_existing_pair_is_one_form_and_a_plan_leaves_it_alone(street: NewStreet) -> None:
-    assert "要本人同意才能登记" in enter_pair(street, agreed=[]).text
+    assert "须经本人同意才能登记" in enter_pair(street, agreed=[]).text
     assert enter_pair(street, since="2019-03-01").status == 200
     for name, action, typed in (
         ("孙国平", "assess", {"needs": "company", "risk": "4", "agreed": "on"}),
@@ -59,7 +59,7 @@ def test_an_existing_pair_is_one_form_and_a_plan_leaves_it_alone(street: NewStre
     home = Assessment.objects.get(person=street.people["孙国平"])
     helper = Helper.objects.get(person=street.people["贺敏"])
     assert [(line.home, line.helper) for line in proposal.lines] == [(str(home.uuid), str(helper.uuid))]
-    assert "钱美芳已经和高立群结对" in enter_pair(street, "贺敏").text
+    assert "钱美芳已与高立群结对" in enter_pair(street, "贺敏").text
     assert list_verify_findings() == []
 
 
@@ -67,7 +67,7 @@ def test_pairs_are_imported_and_the_import_is_undone(street: NewStreet) -> None:
     table = "序号,结对党员,帮扶对象,门牌,结对时间\n1,高立群,钱美芳,3幢302,2019.3.1\n2,高立群,王建国,3-402,\n"
     question = street.open("/desk/import/pairs/", "worker").send(file=SimpleUploadedFile("结对.csv", table.encode()))
 
-    finished = finish_import(question.send(do="check", **question.choose("都问过本人")))
+    finished = finish_import(question.send(do="check", **question.choose("均已征得本人同意")))
     assert {pair.person for pair in Pair.objects.filter(state="active")} == {
         street.people["钱美芳"],
         street.people["王建国"],
@@ -85,7 +85,7 @@ def test_an_unbooked_visit_earns_hours_only_after_two_others_have_seen_it(street
     visit = Visit.objects.get()
     assert (visit.state, Help.objects.count()) == ("ended", 0)
 
-    with pytest.raises(Refusal, match="不能自己核实"):
+    with pytest.raises(Refusal, match="不能自行核实"):
         confirm_visit(street, "worker", visit)
     confirm_visit(street, "colleague", visit)
 
@@ -104,7 +104,7 @@ def test_a_line_typed_twice_is_named_and_nothing_is_saved(street: NewStreet) -> 
 
     page = enter_visits(street, line, {"person": "孙国平"}, line)
 
-    assert "第 3 行：这一天已经记过这次走访。" in page.text
+    assert "第 3 行：当天已登记过这次走访。" in page.text
     assert (Visit.objects.count(), DiaryEntry.objects.count()) == (0, 0)
 
 
@@ -129,7 +129,7 @@ def test_hours_of_many_helpers_are_one_form(street: NewStreet) -> None:
     form.submit(helpers="贺敏、高立群、段建军", **typed)
 
     assert list(Help.objects.values_list("state", flat=True)) == ["given"] * 3
-    assert "贺敏在这个时间已经记过服务" in form.open(form.url).send(helpers="贺敏", **typed).text
+    assert "贺敏在该时段已有服务记录" in form.open(form.url).send(helpers="贺敏", **typed).text
     assert confirm_and_approve(street, Help.objects.earliest("pk")).minutes == 120
 
 
@@ -143,5 +143,5 @@ def test_a_day_of_service_keeps_its_helpers_hours_in_step(street: NewStreet) -> 
     assert sorted(Help.objects.filter(state="given").values_list("helper__name", flat=True)) == ["段建军", "贺敏"]
 
     confirm_and_approve(street, Help.objects.get(helper=street.people["贺敏"]))
-    assert "贺敏的时长已经审核入账" in page.follow("删除").send().text
+    assert "贺敏的时长已审核入账" in page.follow("删除").send().text
     assert "1名志愿者经审核计入服务时长2小时。" in street.open("/desk/worklog/summary/").text

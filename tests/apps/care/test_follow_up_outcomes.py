@@ -46,10 +46,10 @@ def test_not_found_stays_urgent_and_goes_up_a_level_with_each_further_try(world:
         assert desk.post(urgent(world), {"do": "finish", "result": result})["Location"] == urgent(world)
         handed.append(FollowUp.objects.values_list("kind", "owner__username").get(done_at=None))
     assert handed == [("nobody", "gh-worker"), ("missing", "gh-colleague"), ("missing", "office-1")]
-    assert "已经去办了" not in news(world.li)
+    assert "社区已处理" not in news(world.li)
     desk.post(urgent(world), {"do": "finish", "result": "went"})
     assert not tasks(world.worker, "care.danger")
-    assert "已经去办了" in news(world.li)
+    assert "社区已处理" in news(world.li)
 
 
 def test_a_stay_in_hospital_pauses_visits_until_a_worker_resumes_them(world: World, pair: Pair, desk: Client) -> None:
@@ -60,9 +60,9 @@ def test_a_stay_in_hospital_pauses_visits_until_a_worker_resumes_them(world: Wor
     desk.post(url, {"do": "hospital", "until": "2026-03-10"})
     assert not tasks(world.worker, "care.danger")
     assert not Visit.objects.filter(state="planned").exists()
-    assert "走访先停一停" in news(world.li)
+    assert "走访暂停" in news(world.li)
     assert "住院" not in news(world.li)
-    assert "先不用去" in by_card(world.li).get("/help/").text
+    assert "暂时不用上门" in by_card(world.li).get("/help/").text
     assert "暂停走访" in desk.get(f"/desk/people/{world.wang.uuid}/").text
     needs(world.wang, world.worker)  # a new assessment does not end the pause
     assert not filter_overdue_pairs(Pair.objects.all(), date(2026, 4, 1)).exists()
@@ -72,13 +72,13 @@ def test_a_stay_in_hospital_pauses_visits_until_a_worker_resumes_them(world: Wor
 
     follow_up_outcomes.resume_visits(person=world.wang, by=world.worker, now=later(days=8))
     assert [task.due for task in tasks(world.worker, "care.visit", later(days=8))] == [date(2026, 3, 13)]
-    assert "请接着去" in news(world.li)
-    assert "走访先停一停" not in news(world.li)
+    assert "请继续上门看望" in news(world.li)
+    assert "走访暂停" not in news(world.li)
 
 
 def test_a_death_ends_the_pair_and_taking_it_back_reopens_the_search(world: World, desk: Client) -> None:
     url = urgent(world)
-    assert "不能在将来" in desk.post(url, {"do": "died", "on": "2026-03-04"}).text
+    assert "不能晚于今天" in desk.post(url, {"do": "died", "on": "2026-03-04"}).text
     desk.post(url, {"do": "died", "on": "2026-03-02"})
     world.wang.refresh_from_db()
     assert (world.wang.left_on, Pair.objects.get().state) == (date(2026, 3, 2), "ended")

@@ -22,11 +22,11 @@ pytestmark = pytest.mark.django_db
 
 def test_the_neighbour_hears_who_comes_and_when_and_that_it_is_off(world: World, pair: Pair) -> None:
     row = arranged(pair, seen_by(world.li))
-    assert "李志强约好" in news(world.wang)
+    assert "李志强将于" in news(world.wang)
     assert "12:00" in news(world.wang)
     visits.cancel_visit(visit=row, by=seen_by(world.li), now=NOON)
-    assert "李志强约好" not in news(world.wang)
-    assert "不用等" in news(world.wang)
+    assert "李志强将于" not in news(world.wang)
+    assert "走访已取消" in news(world.wang)
 
 
 def owner(task: Task, world: World) -> str:
@@ -49,7 +49,7 @@ def test_a_danger_stays_on_today_until_somebody_dealt_with_it(world: World, pair
     assert owner(tasks(world.worker, "care.danger")[0], world) == "gh-colleague"
     desk.post(task.url, {"do": "finish", "result": "went"})
     assert not tasks(world.worker, "care.danger")
-    assert "社区已经去办了" in news(world.li)
+    assert "社区已处理" in news(world.li)
 
 
 def test_a_denied_visit_goes_to_somebody_who_did_not_record_it(world: World, pair: Pair) -> None:
@@ -59,8 +59,8 @@ def test_a_denied_visit_goes_to_somebody_who_did_not_record_it(world: World, pai
     visits.end_visit(visit=row, outcome="well", by=world.worker, now=now)
     visits.confirm_or_deny_visit(visit=row, happened=False, by=seen_by(world.wang), now=now)
     assert FollowUp.objects.get().owner.username == "gh-colleague"
-    assert "没有核实上" in news(world.li)
-    with pytest.raises(Refusal, match="另一位同事"):
+    assert "未通过核实" in news(world.li)
+    with pytest.raises(Refusal, match="其他同事"):
         visits.undo_visit_denial(visit=row, by=world.worker, now=now)
     visits.undo_visit_denial(visit=row, by=world.colleague, now=now)
     assert visits.confirm_or_deny_visit(visit=row, happened=True, by=seen_by(world.wang), now=now).state == "confirmed"
@@ -73,7 +73,7 @@ def test_a_helper_who_never_scans_out_is_asked_after(world: World, pair: Pair) -
         visits.cancel_lapsed_visits(now=later(days=1, hours=hours))
         assert len(tasks(world.worker, "care.danger")) == waiting
     said = {"visit": row, "outcome": "well", "now": later(days=2)}
-    with pytest.raises(Refusal, match="别人"):
+    with pytest.raises(Refusal, match="他人"):
         visits.end_visit_retroactively(left_at=row.ends_at, by=seen_by(world.li), **said)
     with pytest.raises(Refusal, match="八小时"):
         visits.end_visit_retroactively(left_at=later(days=2), by=world.worker, **said)
@@ -94,7 +94,7 @@ def test_undoing_a_death_restores_only_the_visits_it_cancelled(world: World, pai
     undo_departure(person=world.wang, by=world.worker, now=later(hours=1))
     assert Visit.objects.get(state="planned") == kept
     assert "不用再去" not in news(world.li)
-    assert "照旧" in news(world.li)
+    assert "结对已恢复" in news(world.li)
     assert [row.kind for row in FollowUp.objects.filter(done_at=None)] == (["resumed"] if passed_on else [])
 
 
@@ -110,7 +110,7 @@ def test_a_worker_who_is_also_the_helper_checks_nothing_of_her_own(world: World)
         pairing.answer_proposed_pair(pair=pair, side="home", yes=True, by=both, now=NOON)
     pairing.answer_proposed_pair(pair=pair, side="home", yes=True, by=world.colleague, now=NOON)
     row = visited(pair, both, "danger")
-    with pytest.raises(Refusal, match="不能自己核实"):
+    with pytest.raises(Refusal, match="不能自行核实"):
         visits.confirm_or_deny_visit(visit=row, happened=True, by=both, now=row.ends_at)
     with pytest.raises(Refusal, match="同事"):
         visits.mark_visit_followed_up(visit=row, by=both, now=row.ends_at)
@@ -129,7 +129,7 @@ def test_a_helper_who_has_another_household_by_then_hears_that_she_is_alive(worl
     needs(person(world, "赵阿婆"), world.worker)
     paired(world)
     undo_departure(person=world.wang, by=world.worker, now=later(hours=1))
-    assert all("王桂芳一直住在这里" in news(who) for who in (world.li, world.wang))
+    assert all("王桂芳仍住在本社区" in news(who) for who in (world.li, world.wang))
     assert tasks(world.worker, "care.alone")
 
 

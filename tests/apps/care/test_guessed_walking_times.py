@@ -56,15 +56,15 @@ def test_a_guess_is_neither_printed_nor_called_proven(world: World, mapped: bool
     if mapped:
         street_map.build(world.gh)  # building 5 stays without a point
     page = show(world, pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
-    assert ("走 5 分钟" in page, "证明过" in page) == (False, False)
-    assert ("步行时间未知" in page, "社工标上楼栋" in page) == (True, True)
+    assert ("步行 5 分钟" in page, "最优方案" in page) == (False, False)
+    assert ("步行时间未知" in page, "标注楼栋" in page) == (True, True)
     assert json.loads(Entry.objects.get(verb="pairs_proposed").payload)["proven"] is False
 
 
 def test_a_measured_walk_is_both(world: World) -> None:
     put_on_the_map(world)
     page = show(world, pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
-    assert ("走 7 分钟" in page, "证明过" in page, "步行时间未知" in page) == (True, True, False)
+    assert ("步行 7 分钟" in page, "最优方案" in page, "步行时间未知" in page) == (True, True, False)
 
 
 def test_the_median_walk_waits_for_the_map(world: World) -> None:

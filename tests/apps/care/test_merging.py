@@ -72,7 +72,7 @@ def test_nobody_becomes_her_own_helper(world: World) -> None:
     assert paired(world)
     before = everything()
     for keep, other in ((one, two), (two, one)):
-        with pytest.raises(Refusal, match="自己不能帮扶自己"):
+        with pytest.raises(Refusal, match="互为帮扶人和帮扶对象"):
             merge(world, keep, other)
     assert everything() == before
 

@@ -62,7 +62,7 @@ def test_a_mistake_is_taken_back_at_once(world: World, pair: Pair, side: str) ->
     assert [pair.state, help_.state, asked.state, who.left_on] == ["active", "planned", "asked", None]
     assert pair.visits.get(pk=visit.pk).state == "planned"
     assert not list(checks.run_integrity_checks())
-    with pytest.raises(Refusal, match="就住在这里"):
+    with pytest.raises(Refusal, match="当前登记为在住"):
         undo_departure(person=who, by=world.worker, now=later(hours=3))
 
 
@@ -98,7 +98,7 @@ def test_back_by_the_page(world: World) -> None:
     desk.cookies["language"] = "en"
     english = desk.get(f"{page}back/").content.decode()
     del desk.cookies["language"]
-    assert "Moved back" in english
+    assert "Record return" in english
     assert 'name="door" value="3幢201"' in english
     assert desk.post(f"{page}back/", {"do": "mistake"}).status_code == 302
     record_departure(person=world.wang, by=world.worker, now=NOON)

@@ -43,7 +43,7 @@ def test_from_the_form_to_both_yes(world: World) -> None:
     asked = desk.post(reverse("care:runs"), {"place": "GH"})
     page = text(desk, asked.url)
     assert "王桂芳" in page
-    assert "会：有人说说话；还不会：买菜买药" in page
+    assert "可提供：有人说说话；暂不能提供：买菜买药" in page
     assert desk.post(asked.url, {"do": "adopt"}).url.endswith("?show=asked")
     pair = Pair.objects.get()
     helper = by_card(world.li)
@@ -71,7 +71,7 @@ def test_a_former_helper_sees_nothing_the_same_second(world: World, trained_unti
     assert "王桂芳" in text(helper, code)
     desk = signed_in("gh-worker", "worker", world.gh)
     left = desk.post(reverse("care:leave", args=[world.li.uuid]))
-    assert "李志强走了，还没有人接" in text(desk, left.url)
+    assert "李志强退出，暂无人接替" in text(desk, left.url)
     assert "王桂芳" not in text(helper, "/help/")
     for path in (code, reverse("care:plan", args=[pair.uuid])):
         assert helper.get(path).status_code == 404

@@ -44,7 +44,7 @@ def test_two_who_were_never_proposed_are_kept_apart_from_either_side(world: Worl
     assert (left.reason, left.counts) == ("no_candidates", {"banned": 1})
     shown = desk.get(reverse("care:run", args=[run.uuid])).content.decode()
     assert "王桂芳" in shown
-    assert "没有合适的人（不能结对 1）" in shown, "which household has nobody, and why"
+    assert "没有合适的帮扶人（已设置回避 1）" in shown, "which household has nobody, and why"
 
 
 def test_who_helps_nobody_cannot_be_kept_from_anybody(world: World) -> None:
@@ -67,7 +67,7 @@ def test_a_helper_kept_away_in_mid_visit_earns_nothing_and_sees_nothing(world: W
     )
     assert my_care.list_own_helping_pairs(li) == []
     assert my_care.find_pair_by_door_code(li, my_care.derive_door_code(world.wang)) is None
-    with pytest.raises(Refusal, match="已经取消了"):
+    with pytest.raises(Refusal, match="走访已取消"):
         visits.end_visit(visit=visit, outcome="well", by=li, now=later(hours=2))
     visit.refresh_from_db()
     assert visit.state == Visit.State.CANCELLED

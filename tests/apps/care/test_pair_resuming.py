@@ -28,11 +28,11 @@ def test_all_is_as_before_and_only_who_heard_is_told(world: World, ended: Pair) 
     assert pair_resuming.undo_pair_end(pair=ended, by=world.colleague, now=later(minutes=10)) == 1
     ended.refresh_from_db()
     assert (ended.state, ended.parted, ended.visits.get().state) == ("active", False, "planned")
-    assert "按错了" in news(world.li)
-    assert "李志强约好" in news(world.wang)
-    assert not [word for word in ("按错了", "不来了") if word in news(world.wang)]
+    assert "操作有误" in news(world.li)
+    assert "李志强将于" in news(world.wang)
+    assert not [word for word in ("操作有误", "不再上门", "走访已取消") if word in news(world.wang)]
     assert not FollowUp.objects.filter(done_at=None).exists()
-    with pytest.raises(Refusal, match="已经撤回过"):
+    with pytest.raises(Refusal, match="该操作已撤回"):
         pair_resuming.undo_pair_end(pair=ended, by=world.worker, now=later(minutes=10))
 
 
@@ -41,7 +41,7 @@ def test_not_after_ten_minutes_nor_across_a_ban(world: World, ended: Pair) -> No
         pair_resuming.undo_pair_end(pair=ended, by=world.worker, now=later(minutes=11))
     how = {"by": world.worker, "now": later(minutes=2)}
     pair_ending.ban_pairing(helper=ended.helper, person=ended.person, side="home", reason="吵过", **how)
-    with pytest.raises(Refusal, match="分开"):
+    with pytest.raises(Refusal, match="已设置回避"):
         pair_resuming.undo_pair_end(pair=ended, **how)
     assert Pair.objects.get().parted
 
@@ -57,5 +57,5 @@ def test_a_successor_is_no_longer_asked(world: World, ended: Pair) -> None:
 def test_not_when_the_helper_is_full_by_now(world: World, ended: Pair) -> None:
     needs(person(world, "孙老"), world.worker)
     paired(world)
-    with pytest.raises(Refusal, match="户数满了"):
+    with pytest.raises(Refusal, match="户数已满"):
         pair_resuming.undo_pair_end(pair=ended, by=world.worker, now=later(minutes=2))

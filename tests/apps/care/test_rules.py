@@ -52,7 +52,7 @@ def test_a_helper_takes_one_to_three_households_while_her_training_holds() -> No
     assert [
         n for n in range(5) if not refusal_of(validate_helper_offer, Person(), HelperOffer("party", TODAY, n), TODAY)
     ] == [1, 2, 3]
-    assert "要先培训过" in refusal_of(validate_helper_offer, Person(), HelperOffer("party", day("2026-03-01")), TODAY)
+    assert "须完成培训" in refusal_of(validate_helper_offer, Person(), HelperOffer("party", day("2026-03-01")), TODAY)
 
 
 @pytest.mark.parametrize(

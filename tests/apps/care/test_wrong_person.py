@@ -47,7 +47,7 @@ def test_a_visit_moves_with_its_hours_and_both_references_are_kept(world: World,
         else:
             corrections.correct_help_people(row=hours, helper=world.li, recipient=right, by=world.worker, now=NOW)
 
-    with pytest.raises(Refusal, match="先问过本人"):
+    with pytest.raises(Refusal, match="征得本人同意"):
         move()
     needs(right, world.worker)
     move()

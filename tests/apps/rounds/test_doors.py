@@ -55,11 +55,11 @@ def press_correction(door: Page, label: str) -> Page:
 def test_a_cold_wave_round_starts_in_three_presses(street: NewStreet) -> None:
     mark_as_alone("高立群", "钱美芳")
 
-    table = street.open("/desk/rounds/", "worker").follow("新建任务").press("建立任务")
+    table = street.open("/desk/rounds/", "worker").follow("新建任务").press("创建任务")
 
     assert read_heading(table) == "12月28日寒潮叫应"
     assert list(read_table(table)) == ["高立群", "钱美芳"]
-    assert "用途：寒潮关爱。 名单和回答保存到 2027年3月28日" in table.text
+    assert "用途：寒潮关爱。 名单和回答保存至 2027年3月28日" in table.text
 
 
 @pytest.mark.parametrize("kind", ["check", "welfare", "handout", "inspection"])
@@ -114,7 +114,7 @@ def test_a_second_hand_out_is_shown(street: NewStreet) -> None:
     answer_door(knock(street, "高立群"), {"领到": "已领取", "数量": "2"})
 
     assert "这是第 2 次领取" in answer_door(colleagues_door, {"领到": "已领取"}).text
-    assert "领了 2 次" in read_table(table)["高立群"]
+    assert "已领 2 次" in read_table(table)["高立群"]
 
     start_round(street, "handout", "高立群", title="春节慰问")
     assert "高立群12月28日已领取：12月28日物资发放" in knock(street, "高立群").text
@@ -140,14 +140,14 @@ def test_the_alarm_says_what_is_needed_although_helpers_are_switched_off(street:
     alarm = street.open("/desk/").open_first_row()
 
     assert "需要帮助（水管冻住了）" in alarm.text
-    assert "没有启用" not in alarm.text
+    assert "未启用" not in alarm.text
 
 
 def test_no_answer_is_urgent_only_from_somebody_at_risk(street: NewStreet) -> None:
     mark_as_alone("高立群")
     start_round(street, "check", "高立群", "贺敏")
 
-    knock(street, "高立群").press("没人，下一户").press("没人，下一户")
+    knock(street, "高立群").press("无人，下一户").press("无人，下一户")
 
     assert [name for name, _cause in list_urgent_tasks(street)] == ["高立群"]
     assert (list_walk(street), list_walk(street, query="?state=missed")) == ([], ["101", "102"])
@@ -176,7 +176,7 @@ def test_a_fault_becomes_one_report_with_its_photo(street: NewStreet) -> None:
     voice = Voice.objects.get()
     assert (voice.words.text, voice.thread.attachments.count()) == ("安全检查：燃气软管和阀门，有隐患。软管开裂", 1)
     assert f"已登记为诉求，编号 {voice.thread.number}" in saved.text
-    assert "已经登记过诉求" in again.text
+    assert "”已登记为诉求" in again.text
     assert list_verify_findings() == []
 
 
@@ -185,14 +185,14 @@ def test_a_building_is_inspected_and_the_round_repeated_with_a_new_one(street: N
     answer_door(table.follow("3幢"), NO_FAULT)
     add_place(parent=street.community, kind="building", code="4", name="4幢", by=SYSTEM, now=timezone.now())
 
-    repeated = table.follow("再来一轮").submit()
+    repeated = table.follow("发起新一轮").submit()
 
     assert list(read_table(repeated)) == ["3幢", "4幢"]
     assert "正常 正常 正常 已完成" in read_table(table)["3幢"]
     assert not ContactRecord.objects.exists()
 
 
-@pytest.mark.parametrize(("button", "phone"), [("保留档案", "13900139000"), ("改成问到的", "13800138000")])
+@pytest.mark.parametrize(("button", "phone"), [("保留档案", "13900139000"), ("采用回答", "13800138000")])
 def test_an_answer_does_not_replace_a_newer_value(street: NewStreet, button: str, phone: str) -> None:
     for title in ("信息核对", "年底核对"):
         start_round(street, "check", "高立群", title=title)
@@ -201,7 +201,7 @@ def test_an_answer_does_not_replace_a_newer_value(street: NewStreet, button: str
 
     saved = answer_door(stale_door, {"电话": "13800138000", "独居": "是"})
 
-    assert "“电话”在档案里后来改过，没有覆盖" in saved.text
+    assert "“电话”在档案中已有更新，未覆盖" in saved.text
     assert (read_phone(street, "高立群"), list(read_columns("高立群"))) == ("13900139000", ["alone"])
     assert "核实上门记录" in street.open("/desk/", "worker").text
 
@@ -282,11 +282,11 @@ def test_a_worker_of_another_community_cannot_answer(street: NewStreet) -> None:
 @pytest.mark.parametrize(
     ("typed", "cause"),
     [
-        ({"label_new1": "信什么宗教？"}, "上门不问"),
-        ({"label_new1": "身体情况", "options_new1": "健康 / 精神分裂症"}, "上门不问"),
-        ({"title": "上访人员摸排"}, "上门不问"),
-        ({"title": "回族居民走访"}, "不按民族选人"),
-        ({"label_new1": "银行卡号"}, "银行账号不能不加密保存"),
+        ({"label_new1": "信什么宗教？"}, "不得询问"),
+        ({"label_new1": "身体情况", "options_new1": "健康 / 精神分裂症"}, "不得询问"),
+        ({"title": "上访人员摸排"}, "不得询问"),
+        ({"title": "回族居民走访"}, "不得按民族筛选"),
+        ({"label_new1": "银行卡号"}, "银行账号必须加密保存"),
         ({"purpose": ""}, "用途"),
     ],
 )
@@ -298,17 +298,17 @@ def test_a_refused_subject_makes_no_round(street: NewStreet, typed: dict[str, st
 
 
 def test_no_round_selects_by_ethnic_group(street: NewStreet) -> None:
-    assert "不按民族选人" in street.open("/desk/rounds/new/visit/?ethnicity=回族", "worker").text
+    assert "不得按民族筛选" in street.open("/desk/rounds/new/visit/?ethnicity=回族", "worker").text
 
 
 def test_a_new_question_reopens_the_doors_and_an_answered_one_stays(street: NewStreet) -> None:
     table = start_round(street, "welfare", "高立群")
     answer_door(knock(street, "高立群"), ALL_WELL)
 
-    assert "已经有人回答，不能去掉" in table.follow("编辑任务").send(ask_well="").text
+    assert "已有回答，不能删除" in table.follow("编辑任务").send(ask_well="").text
     table.follow("编辑任务").submit(label_new1="要棉被吗？", options_new1="要、不要")
 
-    assert "还差 1 项" in read_table(table)["高立群"]
+    assert "还缺 1 项" in read_table(table)["高立群"]
     answer_door(knock(street, "高立群"), {"要棉被": "要"})
     assert "还好 正常 要 已完成" in read_table(table)["高立群"]
 

@@ -85,12 +85,12 @@ def test_a_round_of_visits_goes_to_the_grids_and_ends_with_its_last_stop(
     assert list_names(worker, "/desk/people/?last_visit=within-30") == ["周德明"]
     assert "今天" in read_rows(worker.get("/desk/people/?last_visit=within-30").text)[0]
     note(worker, url, roll["shen91"], "reached")
-    assert "已经全部完成" in worker.get(url).text
+    assert "已全部完成" in worker.get(url).text
     assert list_names(worker, "/desk/rounds/?state=running") == []
     note(worker, url, roll["zhou"], "")
     assert list_tasks() == [("周德明", False)]
     assert list_names(worker, "/desk/people/?last_visit=within-30") == ["沈桂英"]
-    assert "已经登记过结果" in worker.post(url, {"do": "remove"}).text
+    assert "已有登记结果" in worker.post(url, {"do": "remove"}).text
 
 
 def test_those_not_reached_by_telephone_are_visited(roll: Roll, worker: Client) -> None:
@@ -127,7 +127,7 @@ def test_a_candidate_is_done_when_assessed_from_the_list(roll: Roll, worker: Cli
     note(worker, url, roll["shen68"], "reached")
     assert list_tasks() == [("沈桂英", True)]
     note(worker, url, roll["shen68"], "skipped")
-    assert "已经全部完成" in worker.get(url).text
+    assert "已全部完成" in worker.get(url).text
     assert list_tasks() == []
 
 

@@ -28,7 +28,7 @@ def test_the_sheet_is_in_walking_order_and_names_no_round_or_tag(street: NewStre
     lines = [" ".join(row.text_content().split()) for row in sheet.main.xpath(".//tbody/tr")]
 
     assert [line.split()[1] for line in lines] == ["高立群", "贺敏", "钱美芳"]
-    assert lines[0] == "3幢101 高立群 取暖、用水正常吗？ □ 正常 □ 需要帮助 □ 不愿回答 □ 没人"
+    assert lines[0] == "3幢101 高立群 取暖、用水正常吗？ □ 正常 □ 需要帮助 □ 不愿回答 □ 无人在家"
     assert ["独居 □ 是 □ 否 □ 不愿回答" in line for line in lines[1:]] == [True, True]
     assert "低保" not in sheet.text
 
@@ -37,7 +37,7 @@ def test_cells_finish_a_stop_and_can_be_emptied_again(street: NewStreet) -> None
     table = start_round(street, "welfare", "高立群")
 
     type_cell(table, "高立群", "well", "还好")
-    assert "还差 1 项" in read_table(table)["高立群"]
+    assert "还缺 1 项" in read_table(table)["高立群"]
     type_cell(table, "高立群", "heating", "需要帮助")
     assert (list_walk(street), len(list_urgent_tasks(street))) == ([], 1)
 
@@ -90,9 +90,9 @@ def test_the_table_counts_each_grid_and_each_state(street: NewStreet) -> None:
     table = start_round(street, "check", "高立群", "贺敏", "段建军", "程嘉敏", "陆文华")
     knock(street, "高立群").press("无变化")
     for name in ("段建军", "程嘉敏"):
-        knock(street, name).press("没人")
+        knock(street, name).press("无人")
 
     text = table.open(table.url).text
 
     assert "第1网格 · 李娜 1 / 2 人 未划入网格 0 / 3 人" in text
-    assert "全部 5 待完成 4 没联系上 2 已完成 1" in text
+    assert "全部 5 待完成 4 未联系上 2 已完成 1" in text

@@ -18,16 +18,16 @@ ALL_WELL = {"身体还好": "还好", "取暖": "正常"}
 
 
 def open_link(street: NewStreet, table: Page) -> Page:
-    post = table.follow("请居民自己填").press("生成链接")
+    post = table.follow("请居民自填").press("生成链接")
     return street.open(re.findall(r"/rounds/link/\S+", post.text)[0], "")
 
 
 def test_an_answer_by_card_counts_once_a_worker_has_confirmed_it(street: NewStreet) -> None:
     table = start_round(street, "check", "高立群")
-    form = Page(by_card(get_person("高立群")), "/rounds/").follow("自己填，不用上门")
+    form = Page(by_card(get_person("高立群")), "/rounds/").follow("在线填写，无需上门")
 
     sent = form.submit(**pick(form, {"紧急联系人": "高小明"}))
-    assert "您填的回答收到了，等社区确认" in sent.text
+    assert "已收到您的回答，等待社区确认" in sent.text
     assert (read_columns("高立群"), list_walk(street)) == ({}, ["101"])
 
     table.open(table.url).follow("去确认").press("确认")
@@ -69,7 +69,7 @@ def test_a_reply_of_somebody_not_on_the_round_is_assigned_or_discarded(street: N
     for name, key in (("贺敏", "a"), ("路人", "b")):
         form.submit(name=name, door="3-102", key=key * 22, **pick(form, ALL_WELL))
 
-    following = table.open(table.url).follow("去确认").follow("指定是谁填的").submit().press("确认")
+    following = table.open(table.url).follow("去确认").follow("指定填写人").submit().press("确认")
     following.follow("不采用").submit()
 
     assert "还好 正常 已完成" in read_table(table)["贺敏"]
@@ -82,7 +82,7 @@ def test_a_call_for_help_is_urgent_before_it_is_confirmed(street: NewStreet) -> 
     form.submit(name="高立群", door="3-101", **pick(form, {"取暖": "需要帮助"}))
 
     (row,) = street.open("/desk/", "worker").main.xpath('.//tr[contains(@class, "is-urgent")]')
-    assert "居民说需要帮助" in row.text_content()
+    assert "处理居民求助" in row.text_content()
 
 
 def test_the_link_ends_with_the_round_or_when_it_is_switched_off(street: NewStreet) -> None:
@@ -90,7 +90,7 @@ def test_the_link_ends_with_the_round_or_when_it_is_switched_off(street: NewStre
     form = open_link(street, table)
 
     table.follow("提前结束").submit()
-    assert "已经结束了" in form.send(name="高立群", door="3-101", **pick(form, ALL_WELL)).text
+    assert "本次登记已结束" in form.send(name="高立群", door="3-101", **pick(form, ALL_WELL)).text
 
-    table.follow("请居民自己填").press("停用链接")
+    table.follow("请居民自填").press("停用链接")
     assert (form.open(form.url).status, Reply.objects.count()) == (404, 0)

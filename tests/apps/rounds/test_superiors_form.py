@@ -67,7 +67,7 @@ def test_four_grid_workers_complete_the_offices_own_file(
     street: NewStreet, form: Page, time_machine: TimeMachineFixture
 ) -> None:
     start = form.follow("上门补齐")
-    assert "4 人，共 12 列：7 列不用问，5 列有缺项" in start.text
+    assert "共 4 人、12 列：7 列无需询问，5 列有缺项" in start.text
     url = start.submit().url
     start_round(street, "welfare", "周德明", handler="")
 
@@ -127,7 +127,7 @@ def test_a_refused_subject_on_the_form_is_not_asked(street: NewStreet) -> None:
     start = upload_form(street, "序号 姓名 住址 宗教信仰 银行卡号 助餐需求 备注").follow("上门补齐")
     start.submit()
 
-    assert "上门不问" in start.text
+    assert "不得询问" in start.text
     assert knock(street, "周德明").main.xpath('.//fieldset[contains(@class, "question")]/legend/label/text()') == [
         "助餐需求"
     ]

@@ -34,7 +34,7 @@ def test_the_results_of_an_earlier_round_stay_and_can_be_taken_back(street: NewS
     )
 
     table = street.open(f"/desk/rounds/{round_.uuid}/")
-    assert [row.split()[1][:3] for row in read_table(table).values()] == ["见到了", "没见到", "不用去", "未登记"]
+    assert [row.split()[1][:3] for row in read_table(table).values()] == ["已见到", "未见到", "无需上", "未登记"]
     assert [read_last_visit(street, name) for name in ("高立群", "贺敏")] == ["今天", "无走访记录"]
     assert (list_walk(street), list_urgent_tasks(street)) == (["201"], [])
 

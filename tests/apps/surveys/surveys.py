@@ -29,7 +29,15 @@ QUESTIONS = (
     Question("", "text", "还想说什么？"),
 )
 LONG = (
-    Question("", "budget", "先办哪几样？", ("长凳", "路灯", "坡道"), costs=(500, 400, 200), money=800, rule="ticks"),
+    Question(
+        "",
+        "budget",
+        "您希望优先办理哪些项目？",
+        ("长凳", "路灯", "坡道"),
+        costs=(500, 400, 200),
+        money=800,
+        rule="ticks",
+    ),
     Question("", "agree", "您同意吗？", ("楼道不停车", "停车该收费")),
 )
 

@@ -53,19 +53,19 @@ def test_what_people_write_is_understood(kind: str, typed: str, read: list[int])
 @pytest.mark.parametrize(
     ("kind", "typed", "said"),
     [
-        ("number", "七八顿", "看不出是多少"),
-        ("number", "3，4", "看不出是多少"),
-        ("number", "很多", "看不出是多少"),
-        ("number", "-3", "看不出是多少"),
-        ("number", "99999999", "看不出是多少"),
-        ("number", "🙂", "看不出是多少"),
-        ("one", "4", "1 到 3"),
-        ("one", "🙂", "1 到 3"),
-        ("one", "1 2", "只选一个"),
-        ("many", "1 2 3", "最多选 2 个"),
-        ("many", "1 1", "写了两次"),
-        ("rank", "1 1 2", "写了两次"),
-        ("scale", "0", "1 到 5"),
+        ("number", "七八顿", "请填写整数"),
+        ("number", "3，4", "请填写整数"),
+        ("number", "很多", "请填写整数"),
+        ("number", "-3", "请填写整数"),
+        ("number", "99999999", "请填写整数"),
+        ("number", "🙂", "请填写整数"),
+        ("one", "4", "1 至 3"),
+        ("one", "🙂", "1 至 3"),
+        ("one", "1 2", "本题为单选"),
+        ("many", "1 2 3", "最多选 2 项"),
+        ("many", "1 1", "序号重复"),
+        ("rank", "1 1 2", "序号重复"),
+        ("scale", "0", "1 至 5"),
     ],
 )
 def test_what_cannot_be_meant_is_said_kindly(kind: str, typed: str, said: str) -> None:
@@ -84,18 +84,18 @@ def test_ticks_in_one_go_where_some_options_have_two_digits(typed: str | list[st
 
 def test_ticks_that_may_be_one_option_or_two_are_asked_about() -> None:
     asked = Question("q1", MANY, "家里最需要什么", tuple("甲乙丙丁戊己庚辛壬癸子丑"))
-    with pytest.raises(Refusal, match="“12”分不清是 1 2 还是 12"):
+    with pytest.raises(Refusal, match="无法判断“12”是 1 2 还是 12"):
         parse_question_answer(asked, "12")
 
 
 @pytest.mark.parametrize("typed", ["1-3", "１－３", "1 - 3", "1—3", "1~3", "一到三", "5、1-3"])
 def test_ticks_that_may_be_a_range_are_asked_about(typed: str) -> None:
-    with pytest.raises(Refusal, match="1 3，或者 1 2 3。"):
+    with pytest.raises(Refusal, match="1 3 或 1 2 3。"):
         parse_question_answer(Question("q1", MANY, "家里最需要什么", tuple("甲乙丙丁戊")), typed)
 
 
 @pytest.mark.parametrize(
-    ("typed", "said"), [("114", "第 3 个字打的是“4”"), ("1o2", "第 2 个字打的是“o”"), ("11", "有 3 句，现在写了 2 个")]
+    ("typed", "said"), [("114", "第 3 位“4”无效"), ("1o2", "第 2 位“o”无效"), ("11", "共 3 条观点，已输入 2 位")]
 )
 def test_what_is_wrong_with_the_marks_of_statements_is_named(typed: str, said: str) -> None:
     with pytest.raises(Refusal, match=said):
@@ -114,7 +114,7 @@ def test_a_wrong_code_keeps_what_was_typed(survey: Survey) -> None:
         f"/survey/{survey.thread.number}/answer/", {"code": "AAAA-AAAA", "age": "2", "q1": "1", "q7": "🙂 想晒太阳"}
     )
     assert page.status_code == 422
-    assert "没有这个码" in page.content.decode()
+    assert "问卷码不正确" in page.content.decode()
     assert "🙂 想晒太阳" in page.content.decode()
 
 
@@ -137,7 +137,7 @@ def test_after_the_last_day_the_text_is_kept(survey: Survey) -> None:
         {"code": surveys.codes(survey)[0], "age": "2", "q1": "1", "q7": "说得晚了"},
     )
     assert page.status_code == 422
-    assert "已经收齐了" in page.content.decode()
+    assert "本问卷已结束" in page.content.decode()
     assert "说得晚了" in page.content.decode()
 
 
@@ -163,9 +163,9 @@ def test_a_stack_is_typed_with_numbers_alone_and_resumes(world: World, survey: S
 def test_an_order_is_picked_place_by_place_on_a_phone(survey: Survey) -> None:
     at = f"/survey/{survey.thread.number}/answer/"
     page = Client().get(at).content.decode()
-    assert "第 1 题选了“吃饭”才答" in page, "on a screen options have no numbers"
+    assert "第 1 题选“吃饭”的请作答" in page, "on a screen options have no numbers"
     given = {"code": surveys.codes(survey)[0], "age": "3", "q5_0": "3", "q5_1": "", "q5_2": "1"}
-    assert "写了两次" in Client().post(at, {**given, "q5_1": "3"}).content.decode()
+    assert "序号重复" in Client().post(at, {**given, "q5_1": "3"}).content.decode()
     assert Client().post(at, given).status_code == 302
     assert SurveyAnswer.objects.get().values == '{"q5":[3,1]}'
 
@@ -179,7 +179,7 @@ def test_who_wants_to_change_her_answer_rings_up_and_it_is_changed(world: World,
     client = signed_in("office-1", "office", world.street)
     typed = {"door": "phone", "code": code, "age": "3", "q1": "2"}
     refused = client.post(at, typed).content.decode()
-    assert "已经答过一次" in refused
+    assert "提交过答卷" in refused
     assert 'name="instead"' in refused
     assert 'name="instead"' not in client.get(at).content.decode()
     assert client.post(at, {**typed, "instead": "on"}).status_code == 302
@@ -223,4 +223,4 @@ def test_a_form_sent_again_does_not_clear_the_count_of_wrong_codes(survey: Surve
     for _ in range(19):
         client.post(page, wrong)
     assert client.post(page, accepted).status_code == 302
-    assert ["试得太多了" in client.post(page, wrong).text for _ in range(2)] == [False, True]
+    assert ["尝试次数过多" in client.post(page, wrong).text for _ in range(2)] == [False, True]

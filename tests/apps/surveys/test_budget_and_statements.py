@@ -74,7 +74,7 @@ def test_from_phone_and_paper_to_the_published_result(world: World) -> None:
     homes(20)
     survey = asked_of(world.street, world.clerk, 40, questions=LONG)
     address = f"/survey/{survey.thread.number}/"
-    assert all("勾多的先办" in Client().get(address + more).text for more in ("", "answer/"))
+    assert all("按票数从多到少确定" in Client().get(address + more).text for more in ("", "answer/"))
     for turn, code in enumerate(codes(survey)[:40]):
         if turn < 25:
             give(survey, code, typed=False, q1=["1"], q2_1="1", q2_2="1")
@@ -84,16 +84,11 @@ def test_from_phone_and_paper_to_the_published_result(world: World) -> None:
     survey = publish(survey, world)
     page = Client().get(address).text
     wall = "".join(text_of(Client().get(address + "results.pdf").content).split())
-    assert "再多 11 个勾就排上了。要用剩下的办，还差 3 元" in page
-    assert "再多11个勾" in wall
+    assert "再多 11 票即可入选。如用结余办理，还差 3 元" in page
+    assert "再多11票" in wall
     for text in (page, wall):
-        assert (
-            text.index("几乎都同意的")
-            < text.index("楼道不停车")
-            < text.index("看法分成两边的")
-            < text.index("停车该收费")
-        )
-    assert "按年纪" not in page
+        assert text.index("普遍同意") < text.index("楼道不停车") < text.index("分歧较大") < text.index("停车该收费")
+    assert "按年龄" not in page
     assert ["sample", "q2.2", "", "", "40", "no", "15"] in [row[:7] for row in export.build_results_csv_rows(survey)]
     assert [row.ticks for row in priorities.list_budget_results(survey.thread.number, ANONYMOUS)[0].rows] == [
         25,
@@ -124,7 +119,7 @@ def test_a_loser_under_equal_shares_reads_that_the_rest_would_cover_it() -> None
         asked, results.tabulate_question(asked, given, {}, weighted=True)["budget"]
     )
     assert [
-        row.name for row in priorities.build_budget_result("", asked.options, outcome).rows if "还够办" in row.why
+        row.name for row in priorities.build_budget_result("", asked.options, outcome).rows if "足够办理" in row.why
     ] == ["丁"]
 
 
@@ -152,12 +147,12 @@ def test_at_a_talk_on_paper(world: World) -> None:
     sheets = office.post(f"/desk/survey/{number}/forms/", {"what": "counter", "place": "BG/GH/", "copies": "十二"})
     assert text_of(sheets.content).count("停车该收费") == 12
     short = AnswerForm({"q1": "1"}, survey=survey, questions=list_survey_questions(survey), typed=True)
-    assert "有 2 句，现在写了 1 个" in short.errors["q1"][0]
+    assert "共 2 条观点，已输入 1 位" in short.errors["q1"][0]
     for turn, code in enumerate(codes(survey)):
         give(survey, code, typed=True, q1="10" if turn else "21")
     publish(survey, world)
     wall = text_of(Client().get(f"/survey/{number}/results.pdf").content)
-    assert wall.index("几乎都同意的") < wall.index("楼道不停车") < wall.index("答的人太少的")
+    assert wall.index("普遍同意") < wall.index("楼道不停车") < wall.index("作答人数过少")
     assert "%" not in wall, "the one who disagreed is not given away"
     assert "普查" not in wall, "nothing was weighted"
 

@@ -31,7 +31,7 @@ def test_a_survey_whose_days_are_past_is_given_new_ones_and_opens(world: World, 
     survey = surveys.made(world)
     at = f"/desk/survey/{survey.thread.number}/"
     today = to_local_date(timezone.now())
-    assert "请先改日子" in office.post(f"{at}do/open/", follow=True).content.decode()
+    assert "请先修改日期" in office.post(f"{at}do/open/", follow=True).content.decode()
     form = office.get(f"{at}change/").context["form"]
     sent = {name: form[name].value() for name in form.fields} | {"named": "", "open_door": "", "title": " 您要什么"}
     back = {**sent, "opens_on": today, "closes_on": today - timedelta(days=1)}
@@ -48,7 +48,7 @@ def test_a_question_moves_up_but_not_before_the_one_it_hangs_on(world: World, of
     assert office.post(do, {"question": "q1"}).status_code == 404
     for _ in range(4):
         office.post(do, {"question": "q6"})
-    assert "不能移到它前面" in office.post(do, {"question": "q6"}, follow=True).content.decode()
+    assert "不能移到其前面" in office.post(do, {"question": "q6"}, follow=True).content.decode()
     survey.refresh_from_db()
     assert [one.key for one in survey_queries.list_survey_questions(survey)] == [
         "q1",
@@ -66,12 +66,12 @@ def test_people_get_some_days_more_and_never_fewer(world: World, office: Client)
     survey = surveys.drawn(world, 2)
     at = f"/desk/survey/{survey.thread.number}/change/"
     last = survey.closes_on
-    assert "只能往后延" in office.post(at, {"closes_on": last}).content.decode()
+    assert "须晚于原定的" in office.post(at, {"closes_on": last}).content.decode()
     assert office.post(at, {"closes_on": last + timedelta(days=7)}).status_code == 302
     survey.refresh_from_db()
     assert survey.closes_on == last + timedelta(days=7)
     assert json.loads(Entry.objects.get(verb="survey_extended").payload)["was"] == str(last)
-    assert "延长到" in Client().get("/register/").content.decode()
+    assert "延长至" in Client().get("/register/").content.decode()
 
 
 def test_a_slip_of_the_pen_is_put_right_at_the_desk(world: World, office: Client) -> None:
@@ -79,7 +79,7 @@ def test_a_slip_of_the_pen_is_put_right_at_the_desk(world: World, office: Client
     survey = surveys.drawn(world, 2)
     at = f"/desk/survey/{survey.thread.number}/change/"
     sent = {"question": "q1", "text0": "家里最须要什么？", "text1": "吃饭", "text2": "看病", "text3": "有人说话"}
-    assert "最多改几个字" in office.post(at, {**sent, "text1": "带孩子和修东西"}).content.decode()
+    assert "只能更正少量错别字" in office.post(at, {**sent, "text1": "带孩子和修东西"}).content.decode()
     assert office.post(at, sent).status_code == 302
     survey.refresh_from_db()
     assert survey_queries.list_survey_questions(survey)[0].label == "家里最须要什么？"
@@ -107,7 +107,7 @@ def test_who_draws_on_the_day_of_the_announcement_is_told_to_come_back(world: Wo
     surveys.homes(4)
     at = f"/desk/survey/{surveys.made(world).thread.number}/sample/"
     assert "先公布" in office.post(at, {"what": "draw"}, follow=True).content.decode()
-    assert "登记了" in office.get(at).content.decode()
+    assert "已登记的" in office.get(at).content.decode()
     office.post(at, {"what": "announce", "seed": "柿子", "total": 4})
     assert "do=draw" not in office.get(at).content.decode(), "no button that can only refuse"
-    assert "明天就能抽" in office.post(at, {"what": "draw"}, follow=True).content.decode()
+    assert "明天即可抽样" in office.post(at, {"what": "draw"}, follow=True).content.decode()

@@ -204,8 +204,8 @@ def test_the_file_holds_what_the_page_holds(world: World) -> None:
     assert sum(row[2] != "" and row[7] == "" for row in rows) == hidden > 0
     codebook = client.get(f"/desk/survey/{done.thread.number}/codebook.md").content.decode()
     assert "1 = 吃饭" in codebook
-    assert "说的是户" in codebook
-    assert "q1 选了“吃饭”才答" in codebook
+    assert "统计单位为户" in codebook
+    assert "q1 选“吃饭”时作答" in codebook
 
 
 def test_before_it_is_published_and_for_others_there_is_no_file(world: World) -> None:

@@ -37,7 +37,7 @@ def test_a_scale_has_both_ends_or_the_usual_ones() -> None:
     assert scale("", "").steps == ["1 很不好", "2", "3", "4", "5 很好"]
     assert "ends" not in scale("", "").to_stored_dict()
     for low, high in (("太贵了", ""), ("好", "好")):
-        with pytest.raises(Refusal, match="两头都要写"):
+        with pytest.raises(Refusal, match="请分别填写"):
             scale(low, high)
 
 

@@ -46,7 +46,7 @@ def test_those_who_came_by_themselves_stand_apart_and_have_no_interval(done: Sur
 
 def test_everybody_reads_the_results_and_nobody_the_words(done: Survey) -> None:
     page = Client().get(f"/survey/{done.thread.number}/").content.decode()
-    assert "个点" in page
+    assert "个百分点" in page
     assert "想有个食堂" not in page
 
 
@@ -54,12 +54,12 @@ def test_too_few_answers_are_not_worked_out(world: World) -> None:
     surveys.homes(10)
     survey = surveys.drawn(world, 8)
     lifecycle.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=3))
-    with pytest.raises(Refusal, match="不到 10 份"):
+    with pytest.raises(Refusal, match="不足 10 份"):
         lifecycle.publish_survey_results(number=survey.thread.number, by=world.clerk, now=later(days=3))
 
 
 @pytest.mark.parametrize(
-    ("band", "said"), [("≤5", "5 次和以下"), ("6-10", "6 到 10 次"), ("≥19", "19 次和以上"), ("0", "0 次")]
+    ("band", "said"), [("≤5", "5 次及以下"), ("6-10", "6 到 10 次"), ("≥19", "19 次及以上"), ("0", "0 次")]
 )
 def test_a_band_of_numbers_reads_as_one_says_it(band: str, said: str) -> None:
     assert result_queries.format_number_band(band, "次") == said
@@ -67,9 +67,9 @@ def test_a_band_of_numbers_reads_as_one_says_it(band: str, said: str) -> None:
 
 def test_doubt_is_said_in_plain_words() -> None:
     sure = {"label": "", "count": 99, "permille": 623, "points": 6, "low": 561, "high": 682, "sure": True}
-    assert result_queries.describe_margin_of_error(sure) == "上下 6 个点"
+    assert result_queries.describe_margin_of_error(sure) == "误差 ±6 个百分点"
     assert result_queries.describe_margin_of_error(sure | {"permille": 20, "low": 8, "high": 51}) == "在 0% 到 6% 之间"
-    assert "看个大概" in result_queries.describe_margin_of_error(sure | {"sure": False})
+    assert "仅供参考" in result_queries.describe_margin_of_error(sure | {"sure": False})
     assert not result_queries.describe_margin_of_error({"label": "", "count": 99, "permille": 623})
 
 
@@ -118,7 +118,7 @@ def test_where_people_are_counted_an_answer_stands_for_those_she_was_picked_amon
 
 @pytest.mark.parametrize(
     ("counting", "said", "ages"),
-    [("household", "百分之几，说的都是百分之几的户", 0), ("person", "百分之几，说的都是百分之几的人", 4)],
+    [("household", "百分比均为户数占比", 0), ("person", "百分比均为人数占比", 4)],
 )
 def test_sample_weights_and_known_figures_are_in_the_unit_of_the_survey(
     world: World, counting: str, said: str, ages: int
@@ -138,7 +138,7 @@ def test_sample_weights_and_known_figures_are_in_the_unit_of_the_survey(
     assert (max(one.adults for one in given) > 1) is (counting == "person")
     page = Client().get(f"/survey/{done.thread.number}/").content.decode()
     assert said in page
-    assert f"名单上一共 {sum(done.frame_counts.values())} 户" in page
+    assert f"名单共 {sum(done.frame_counts.values())} 户" in page
 
 
 def test_a_person_survey_asks_how_many_she_was_picked_among(world: World) -> None:
@@ -147,7 +147,7 @@ def test_a_person_survey_asks_how_many_she_was_picked_among(world: World) -> Non
     Survey.objects.filter(pk=survey.pk).update(closes_on="2099-01-01")
     address = f"/survey/{survey.thread.number}/answer/"
     code = surveys.codes(survey)[0]
-    assert "下一个过生日的那位" in Client().get(address).content.decode()
+    assert "下一个过生日的成员" in Client().get(address).content.decode()
     for typed in ("", "零", "21", "很多"):
         page = Client().post(address, {"code": code, "age": "2", "q1": "1", "adults": typed})
         assert page.status_code == 422

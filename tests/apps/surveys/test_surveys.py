@@ -63,7 +63,7 @@ def test_three_doors_lead_into_one_count(world: World, survey: Survey) -> None:
 def test_answered_once_across_all_doors(world: World, survey: Survey) -> None:
     code = surveys.codes(survey)[0]
     say(survey, code)
-    with pytest.raises(Refusal, match="已经答过一次了"):
+    with pytest.raises(Refusal, match="提交过答卷"):
         say(survey, code, Door.PAPER, by=world.clerk)
     assert SurveyAnswer.objects.count() == 1
 
@@ -127,7 +127,7 @@ def test_questions_stand_once_open_but_a_slip_of_the_pen_is_put_right(world: Wor
         lifecycle.add_survey_question(number=number, asked=surveys.QUESTIONS[0], by=world.clerk)
     with pytest.raises(Refusal, match="错别字"):
         worded(number, "谁来办？", "吃饭", "看病", "有人说话", by=world.clerk)
-    with pytest.raises(Refusal, match="没有改"):
+    with pytest.raises(Refusal, match="没有变化"):
         worded(number, "家里最需要什么？", "吃饭", "看病", "有人说话", by=world.clerk)
     worded(number, "家里最须要什么？", "吃饭", "看病", "有人说说话", by=world.clerk)
     survey.refresh_from_db()
@@ -155,7 +155,7 @@ def test_the_words_the_sample_is_drawn_with_are_read_by_everybody_before(world: 
     sampling.announce_sampling_method(
         number=number, seed="秋天的柿子", total=24, fixed=False, by=world.clerk, now=later()
     )
-    assert "公布了怎么抽样：“秋天的柿子”，抽 24 户" in Client().get("/register/").content.decode()
+    assert "已公布抽样办法：口令“秋天的柿子”，抽取 24 户" in Client().get("/register/").content.decode()
 
 
 def test_those_who_may_not_are_told_nothing(world: World, survey: Survey) -> None:

@@ -27,14 +27,14 @@ def test_reopened_the_codes_work_and_nobody_answers_twice(world: World) -> None:
     (first, second, *_rest) = surveys.codes(survey)
     say(survey, first)
     page = signed_in("office-1", "office", world.street).get(f"/desk/survey/{survey.thread.number}/?do=close").text
-    assert "份数太少" in page
+    assert "答卷过少" in page
     assert "确认结束回收" not in page
     lifecycle.close_survey(**how, now=later(days=3))
     lifecycle.finalize_closed_surveys(now=later(days=3, minutes=9))
     lifecycle.reopen_survey(**how, now=later(days=3, minutes=9))
     lifecycle.finalize_closed_surveys(now=later(days=4))
     say(survey, second, now=later(days=4))
-    with pytest.raises(Refusal, match="已经答过"):
+    with pytest.raises(Refusal, match="提交过答卷"):
         say(survey, first, now=later(days=4))
     lifecycle.close_survey(**how, now=later(days=5))
     with pytest.raises(Refusal, match="十分钟"):
@@ -50,9 +50,9 @@ def test_who_has_seen_the_results_cannot_reopen(world: World) -> None:
     Survey.objects.filter(pk=survey.pk).update(closed_at=timezone.now())
     office = signed_in("office-1", "office", world.street)
     at = f"/desk/survey/{survey.thread.number}/"
-    assert "撤回，继续回收" in office.get(f"{at}preview/", follow=True).text
-    assert "12 份答了这题" in office.post(f"{at}do/final/", follow=True).text
-    assert "不能撤回" in office.post(f"{at}do/back/", follow=True).text
+    assert "撤销，继续回收" in office.get(f"{at}preview/", follow=True).text
+    assert "本题 12 份作答" in office.post(f"{at}do/final/", follow=True).text
+    assert "无法撤销" in office.post(f"{at}do/back/", follow=True).text
     assert set(surveys.codes(survey)) == {""}
     assert signed_in("gh-worker", "worker", world.gh).get(f"{at}preview/").status_code == 404
-    assert "份答了这题" not in Client().get(f"/survey/{survey.thread.number}/").text
+    assert "份作答" not in Client().get(f"/survey/{survey.thread.number}/").text

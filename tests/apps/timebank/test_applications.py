@@ -51,7 +51,7 @@ def test_hours_from_the_public_pool_are_asked_for_and_given_by_somebody_else(wor
     hers = Holder.objects.get(person=world.wang).account
     assert [balance(hers), balance(ledger_store.POOL)] == [60, 30]
     more = applications.create_card_application(**ask, minutes=31, by=as_resident(world.wang))
-    with pytest.raises(Refusal, match="只有 30 分钟"):
+    with pytest.raises(Refusal, match="仅剩 30 分钟"):
         applications.approve_card_application(row=more, by=world.worker, now=NOW)
     applications.decline_card_application(row=more, why="先用完上次的", by=world.worker, now=NOW)
     assert totals.compute_public_pool_yearly_totals(2026) == totals.PoolYear(90, 0, 60, None)
@@ -63,7 +63,7 @@ def test_hours_from_the_public_pool_are_asked_for_and_given_by_somebody_else(wor
 
 def test_hours_go_to_a_relative_the_rules_name_when_a_second_person_agrees(world: World, card: Holder) -> None:  # noqa: F811
     ask = {"person": world.li, "kind": "gift", "minutes": 40, "by": as_resident(world.li), "now": NOW}
-    with pytest.raises(Refusal, match="转给谁"):
+    with pytest.raises(Refusal, match="请填写接收人"):
         applications.create_card_application(**ask, to=world.wang, relation="friend")
     with pytest.raises(Refusal, match="不能转给自己"):
         applications.create_card_application(**ask, to=world.li, relation="child")
@@ -72,7 +72,7 @@ def test_hours_go_to_a_relative_the_rules_name_when_a_second_person_agrees(world
     assert [balance(card.account), balance(Holder.objects.get(person=world.wang).account)] == [80, 40]
     for _ in range(applications.MOST_OPEN):
         applications.create_card_application(**ask, to=world.wang, relation="parent")
-    with pytest.raises(Refusal, match="好几件在等"):
+    with pytest.raises(Refusal, match="多项申请正在审核"):
         applications.create_card_application(**ask, to=world.wang, relation="parent")
 
 
@@ -86,7 +86,7 @@ def test_whoever_was_helped_may_pay_with_hours_of_her_own(world: World, card: Ho
     assert [balance(card.account), balance(hers), balance(ledger_store.ISSUE)] == [60, 60, -120], (
         "nothing new came into being"
     )
-    assert "请邻居帮忙" in build_card_statement(card.account).lines[0].what
+    assert "接受邻居服务" in build_card_statement(card.account).lines[0].what
     claims.correct_help_times(row=row, began=row.began, ended=over - timedelta(minutes=30), by=world.worker, now=over)
     assert [balance(card.account), balance(hers)] == [120, 0]
     assert not findings()
@@ -97,7 +97,7 @@ def test_who_has_too_few_hours_is_helped_all_the_same(world: World, card: Holder
     row = helping.schedule_help_session(plan=said, place_path=world.gh.path, by=world.worker, now=NOW)
     over = row.planned_until
     helping.record_help_given(row=row, began=row.planned_from, ended=over, by=world.worker, now=over, signed=True)
-    with pytest.raises(Refusal, match="最多还能用 2 小时"):
+    with pytest.raises(Refusal, match="最多可用 2 小时"):
         claims.approve_help(row=row, by=world.colleague, now=over)
     assert claims.approve_help(row=row, by=world.colleague, now=over, issue_new_hours=True).from_card is False
     assert balance(card.account) == 120
@@ -105,7 +105,7 @@ def test_who_has_too_few_hours_is_helped_all_the_same(world: World, card: Holder
 
 def test_the_card_of_somebody_who_died_goes_to_an_heir_the_rest_to_the_pool(world: World, card: Holder) -> None:  # noqa: F811
     people.record_departure(person=world.li, by=world.worker, now=NOW)
-    with pytest.raises(Refusal, match="已经不在这里住"):
+    with pytest.raises(Refusal, match="已迁出或去世"):
         resolve_person_or_card("李志强", world.worker)
     assert (
         resolve_card_holder("李志强", world.worker) == resolve_card_holder(str(card.account), world.worker) == world.li
@@ -113,12 +113,12 @@ def test_the_card_of_somebody_who_died_goes_to_an_heir_the_rest_to_the_pool(worl
     accounts.freeze_or_thaw_account(row=card, kind="freeze", by=world.worker, now=NOW)
     ask = {"person": world.li, "kind": "close", "minutes": 0, "by": world.worker, "now": NOW}
     row = applications.create_card_application(**ask, to=world.wang, relation="parent")
-    with pytest.raises(Refusal, match="另一位同事"):
+    with pytest.raises(Refusal, match="其他同事"):
         applications.approve_card_application(row=row, by=world.worker, now=NOW)
     applications.approve_card_application(row=row, by=world.colleague, now=NOW)
     assert [balance(card.account), balance(Holder.objects.get(person=world.wang).account)] == [0, 120]
     assert Account.objects.get(pk=card.account).status == "closed"
-    with pytest.raises(Refusal, match="已经注销"):
+    with pytest.raises(Refusal, match="已注销"):
         account_closure.close_time_bank_card(row=card, by=world.colleague, now=NOW)
     with pytest.raises(Http404):
         applications.create_card_application(**{**ask, "by": as_resident(world.li)})
@@ -145,14 +145,14 @@ def test_a_wrong_entry_is_taken_back_by_a_colleague_and_a_debt_is_paid_or_let_of
     hers = Holder.objects.get(person=world.wang)
     transfers.donate_minutes_to_public_pool(holder=hers, minutes=90, by=world.worker, now=NOW, key="used")
     line = next(line for line in build_card_statement(card.account).lines if line.undo)
-    with pytest.raises(Refusal, match="另一位同事"):
+    with pytest.raises(Refusal, match="其他同事"):
         transfers.reverse_ledger_posting(holder=card, number=line.undo, by=world.colleague, now=NOW)
     transfers.reverse_ledger_posting(holder=card, number=line.undo, by=world.worker, now=NOW)
     assert not any(line.undo for line in build_card_statement(card.account).lines)
     assert [balance(card.account), build_card_statement(hers.account).owed] == [120, 90]
-    with pytest.raises(Refusal, match="还欠着 1 小时 30 分钟"):
+    with pytest.raises(Refusal, match="尚欠 1 小时 30 分钟"):
         account_closure.close_time_bank_card(row=hers, by=world.worker, now=NOW)
-    with pytest.raises(Refusal, match="没有可以还的"):
+    with pytest.raises(Refusal, match="没有欠时"):
         transfers.repay_time_bank_debt(holder=hers, by=world.worker, now=NOW)
     off = applications.create_card_application(person=world.wang, kind="writeoff", minutes=90, by=world.worker, now=NOW)
     applications.approve_card_application(row=off, by=world.colleague, now=NOW)
@@ -165,7 +165,7 @@ def test_a_wrong_entry_is_taken_back_by_a_colleague_and_a_debt_is_paid_or_let_of
 
 
 def test_communities_settle_what_they_gave_each_other(world: World, card: Holder) -> None:  # noqa: F811
-    with pytest.raises(Refusal, match="谁也不欠谁"):
+    with pytest.raises(Refusal, match="暂无待结算的时长"):
         settlements.create_settlement(by=world.clerk, now=NOW)
     Help.objects.update(home_path=world.yx.path)
     lines = {one.path: one.open for one in community_balances.compute_community_balances() if one.open}
@@ -173,7 +173,7 @@ def test_communities_settle_what_they_gave_each_other(world: World, card: Holder
     with pytest.raises(Http404):
         settlements.create_settlement(by=world.worker, now=NOW)
     row = settlements.create_settlement(by=world.clerk, now=NOW)
-    with pytest.raises(Refusal, match="另一位同事"):
+    with pytest.raises(Refusal, match="其他同事"):
         settlements.post_settlement_to_ledger(row=row, by=world.clerk, now=NOW)
     settlements.sign_settlement(row=row, path=world.gh.path, by=world.worker, now=NOW)
     settlements.sign_settlement(row=row, path=world.yx.path, by=world.stranger, now=NOW)
@@ -208,7 +208,7 @@ def test_hours_lapse_only_where_the_rules_say_so_and_a_second_person_agrees(
     RuleSet.objects.update(figures=canon.to_canonical_json(json.loads(row.figures) | {"expiry_days": 90}))
     assert compute_expired_minutes(card.account, late) == 120
     ask = {"person": world.li, "kind": "lapse", "by": world.worker, "now": late}
-    with pytest.raises(Refusal, match="没有那么多"):
+    with pytest.raises(Refusal, match="少于申请时长"):
         applications.approve_card_application(
             row=applications.create_card_application(**ask, minutes=121), by=world.colleague, now=late
         )

@@ -40,9 +40,9 @@ def due_days(world: World, kind: str, now: str) -> list[str]:
 
 
 def test_help_is_planned_from_now_on_for_at_most_twelve_hours(world: World) -> None:
-    assert "开始的时间已经过了" in refusal_of(plan, world, "2026-03-02 11:59", 60)
-    assert "结束比开始还早" in refusal_of(plan, world, "2026-03-02 12:00", 0)
-    assert "最多约 12 小时" in refusal_of(plan, world, "2026-03-02 12:00", 721)
+    assert "开始时间已过" in refusal_of(plan, world, "2026-03-02 11:59", 60)
+    assert "结束时间不能早于开始时间" in refusal_of(plan, world, "2026-03-02 12:00", 0)
+    assert "最长 12 小时" in refusal_of(plan, world, "2026-03-02 12:00", 721)
     assert refusal_of(plan, world, "2026-03-02 12:00", 720) == ""
     assert refusal_of(plan, world, "2026-03-03 00:00", 1) == ""
 
@@ -50,15 +50,15 @@ def test_help_is_planned_from_now_on_for_at_most_twelve_hours(world: World) -> N
 @pytest.mark.parametrize(
     ("began", "ended", "refusal"),
     [
-        ("09:00", "09:00", "结束比开始还早，请核对时间。"),
-        ("08:00", "09:00", "约好的不是这个时间，请核对日期和钟点。"),
+        ("09:00", "09:00", "结束时间不能早于开始时间。"),
+        ("08:00", "09:00", "与约定时间不符，请核对日期和时间。"),
         ("08:00", "09:01", ""),
         ("10:59", "12:00", ""),
-        ("11:00", "12:00", "约好的不是这个时间，请核对日期和钟点。"),
+        ("11:00", "12:00", "与约定时间不符，请核对日期和时间。"),
         ("06:00", "18:00", ""),
-        ("06:00", "18:01", "一次帮忙最多记 12 小时，请核对时间。"),
+        ("06:00", "18:01", "单次服务最多计 12 小时，请核对时间。"),
         ("10:00", "20:00", ""),
-        ("10:00", "20:01", "还没有到结束的时间，帮完了再记。"),
+        ("10:00", "20:01", "服务尚未结束，请在结束后登记。"),
     ],
 )
 def test_real_times_touch_the_plan_and_are_over(began: str, ended: str, refusal: str) -> None:
@@ -71,7 +71,7 @@ def test_help_counts_on_the_day_somebody_left_and_not_after() -> None:
     row = Help(helper=Person(name="李志强", left_on=day("2026-03-03")))
     now = moment("2026-03-04 01:00")
     assert refusal_of(helping.validate_help_times, row, moment("2026-03-03 23:59"), now, now) == ""
-    assert "不在这里住了" in refusal_of(helping.validate_help_times, row, moment("2026-03-04 00:00"), now, now)
+    assert "已不在此居住" in refusal_of(helping.validate_help_times, row, moment("2026-03-04 00:00"), now, now)
 
 
 def test_a_quarter_of_an_hour_before_and_after_the_plan_counts(world: World) -> None:
@@ -104,7 +104,7 @@ def test_a_card_covers_its_balance_less_what_is_promised(world: World, card: Hol
     how = {"holder": card, "by": world.worker, "now": moment("2026-03-05")}
     redeemed = [not refusal_of(redemptions.redeem_hours, minutes=minutes, **how) for minutes in (0, 121, 50, 71, 1)]
     assert redeemed == [False, False, True, False, True]
-    assert "卡里要留下 51 分钟" in refusal_of(transfers.donate_minutes_to_public_pool, minutes=70, key="a", **how)
+    assert "卡内须保留 51 分钟" in refusal_of(transfers.donate_minutes_to_public_pool, minutes=70, key="a", **how)
     transfers.donate_minutes_to_public_pool(minutes=60, key="b", **how)
     transfers.donate_minutes_to_public_pool(minutes=8, key="c", **how)
     assert [not refusal_of(redemptions.redeem_hours, minutes=minutes, **how) for minutes in (2, 1)] == [False, True]
@@ -181,10 +181,10 @@ def test_new_rules_begin_tomorrow_at_the_earliest_and_the_old_ones_end_the_day_b
         )
 
     assert "最早从明天起" in choose("2026-03-02")
-    assert "结束的日子比开始还早" in choose("2026-03-04", "2026-03-03")
+    assert "结束日期不能早于开始日期" in choose("2026-03-04", "2026-03-03")
     assert choose("2026-03-03") == ""
-    assert "要从更晚的日子起" in choose("2026-03-03")
-    assert "没有规则" in choose("2026-07-02", "2026-07-02")
+    assert "生效日期须晚于该日" in choose("2026-03-03")
+    assert "没有适用的规则" in choose("2026-07-02", "2026-07-02")
     assert choose("2026-06-30") == ""
     ends = RuleSet.objects.order_by("starts_on").values_list("ends_on", flat=True)
     assert list(map(str, ends)) == ["2026-03-02", "2026-06-29", "2026-06-30"]

@@ -55,7 +55,7 @@ def test_time_is_donated_and_used_but_never_twice(world: World, card: Holder) ->
     assert [balance(number) for number in (card.account, ledger_store.POOL)] == [90, 30], (
         "redeemed hours stay until she is helped"
     )
-    with pytest.raises(Refusal, match="最多还能用 1 小时 30 分钟"):
+    with pytest.raises(Refusal, match="最多可用 1 小时 30 分钟"):
         transfers.donate_minutes_to_public_pool(holder=card, minutes=91, by=by, now=now, key="more")
     with pytest.raises(Http404):
         transfers.donate_minutes_to_public_pool(
@@ -66,12 +66,12 @@ def test_time_is_donated_and_used_but_never_twice(world: World, card: Holder) ->
 
 def test_a_card_of_somebody_who_moved_away_is_paused_then_closed(world: World, card: Holder) -> None:  # noqa: F811
     accounts.freeze_or_thaw_account(row=card, kind="freeze", by=world.worker, now=later(days=3))
-    with pytest.raises(Refusal, match="暂停了"):
+    with pytest.raises(Refusal, match="已冻结"):
         transfers.donate_minutes_to_public_pool(holder=card, minutes=1, by=world.worker, now=later(days=3), key="x")
     accounts.freeze_or_thaw_account(row=card, kind="thaw", by=world.worker, now=later(days=3))
     account_closure.close_time_bank_card(row=card, by=world.worker, now=later(days=4))
     assert (balance(card.account), balance(ledger_store.POOL)) == (0, 120)
-    with pytest.raises(Refusal, match="已经注销"):
+    with pytest.raises(Refusal, match="已注销"):
         claims.approve_help(row=confirmed(world, 1, 200), by=world.colleague, now=later(days=20))
     with pytest.raises(Http404):
         accounts.freeze_or_thaw_account(row=card, kind="thaw", by=world.stranger, now=later(days=4))
@@ -90,25 +90,25 @@ def test_a_certificate_is_taken_from_the_ledger_and_tells_of_later_corrections(w
     made = certificates.issue_hours_certificate(person=world.li, year=2026, by=as_resident(world.li), now=later(days=4))
     assert certificates.issue_hours_certificate(person=world.li, year=2026, by=world.worker, now=later(days=4)) == made
     assert (made.times, made.minutes) == (1, 120)
-    with pytest.raises(Refusal, match="还没有记进卡里的时间"):
+    with pytest.raises(Refusal, match="暂无已入账的时长"):
         certificates.issue_hours_certificate(person=world.wang, year=2026, by=world.worker, now=later(days=4))
     page = Client().get("/hours/proof/", {"number": made.number.lower().replace("-", " ")}).content.decode()
-    assert "和现在的账本一样" in page
+    assert "与当前账本一致" in page
     assert "李**" in page
     assert world.li.name not in page
     row = Help.objects.get()
     claims.approve_help(row=confirmed(world, 3, 50), by=world.colleague, now=later(days=4, hours=1))
-    assert "是真的。开了以后又记进一些" in Client().get("/hours/proof/", {"number": made.number}).content.decode()
+    assert "真实有效。开具后又有时长入账" in Client().get("/hours/proof/", {"number": made.number}).content.decode()
     claims.correct_help_times(
         row=row, began=row.began, ended=row.began + timedelta(hours=1), by=world.worker, now=later(days=5)
     )
-    assert "后来有更正" in Client().get("/hours/proof/", {"number": made.number}).content.decode()
+    assert "此后有更正" in Client().get("/hours/proof/", {"number": made.number}).content.decode()
     assert Client().get("/hours/proof/", {"number": "MGSW-HEM3-20E7"}).status_code == 422
 
 
 def test_few_helpers_are_no_public_figure(world: World, card: Holder, monkeypatch: pytest.MonkeyPatch) -> None:  # noqa: F811
     assert totals.compute_yearly_help_totals(2026) == (None, [])
-    assert "不到 10 位" in Client().get("/hours/?year=2026").content.decode()
+    assert "不足 10 位" in Client().get("/hours/?year=2026").content.decode()
     monkeypatch.setattr(totals, "MIN_PUBLIC_HELPERS", 1)
     assert totals.compute_yearly_help_totals(2026) == (
         totals.HoursTotal(1, 120, 1),
@@ -174,9 +174,9 @@ def test_whom_the_worker_means(world: World, card: Holder) -> None:  # noqa: F81
         == world.li
     )
     for text in ("李志强 3-201", "没有的人", "100061", ""):
-        with pytest.raises(Refusal, match="没有找到"):
+        with pytest.raises(Refusal, match="未找到"):
             resolve_person_or_card(text, world.worker)
-    with pytest.raises(Refusal, match="没有找到"):
+    with pytest.raises(Refusal, match="未找到"):
         resolve_person_or_card(str(card.account), world.stranger)
 
 

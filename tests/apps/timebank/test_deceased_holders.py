@@ -73,20 +73,20 @@ def test_nobody_uses_it_any_more(town: Town) -> None:
     for what in ("donate", "redeem", "gift", "grant"):
         more = {"to": wang.name, "relation": "spouse"} if what == "gift" else {}
         address = reverse("timebank:use_desk", args=[town.world.li.uuid, what])
-        assert "卡不能再用" in _said(town.desk, address, more), what
+        assert "卡不能继续使用" in _said(town.desk, address, more), what
         more = {"to": str(town.card.account), "relation": "spouse"} if what == "gift" else {}
-        assert "卡不能再用" in _said(town.phone, reverse("timebank:use", args=[what]), more), what
+        assert "卡不能继续使用" in _said(town.phone, reverse("timebank:use", args=[what]), more), what
     asked = {"side": "ask", "service": "visit"}
-    assert "已经不在这里住了" in _said(town.phone, reverse("timebank:mine"), asked)
+    assert "已不在此居住" in _said(town.phone, reverse("timebank:mine"), asked)
     page = town.desk.get(reverse("timebank:account", args=[town.world.li.uuid])).content.decode()
     assert "代持卡人办理" not in page
-    assert "卡不能再用" in town.phone.get(reverse("timebank:mine")).content.decode()
+    assert "卡不能继续使用" in town.phone.get(reverse("timebank:mine")).content.decode()
     assert (Posting.objects.count(), Application.objects.count(), town.balance()) == (lines, 0, 120)
 
 
 def test_nobody_gives_it_hours_or_is_helped_in_his_name(town: Town) -> None:
     world = town.world  # noqa: F811
-    with pytest.raises(Refusal, match="对方已经不在这里住了"):
+    with pytest.raises(Refusal, match="对方已不在此居住"):
         applications.create_card_application(
             person=world.wang, kind="gift", minutes=30, to=world.li, relation="spouse", by=world.worker, now=DIED
         )
@@ -94,7 +94,7 @@ def test_nobody_gives_it_hours_or_is_helped_in_his_name(town: Town) -> None:
     for pair in ({"helper": str(town.card.account), "served": world.wang.name}, {"helper": world.li.name}):
         answer = town.desk.post(reverse("timebank:plan"), when | pair)
         assert answer.status_code == 422
-        assert "已经不在这里住了" in answer.content.decode()
+        assert any(why in answer.content.decode() for why in ("已不在此居住", "已迁出或去世"))
         assert pair["helper"] in answer.content.decode(), "what was typed stays"
 
 
@@ -102,7 +102,7 @@ def test_a_slip_of_a_day_after_his_death_does_not_count(town: Town) -> None:
     first = town.slip.planned_from
     assert first
     times = {"day": f"{first:%Y-%m-%d}", "starts": "12:00", "ends": "13:00", "do": "given", "signed": "yes"}
-    assert "不在这里住了，那以后的帮忙不能记" in _said(
+    assert "已不在此居住，此后的服务不能登记" in _said(
         town.desk, reverse("timebank:help", args=[town.slip.uuid]), times
     )
     states = [Help.objects.get(pk=row.pk).state for row in (town.late, town.slip, town.ahead)]
@@ -112,7 +112,7 @@ def test_a_slip_of_a_day_after_his_death_does_not_count(town: Town) -> None:
 
 def test_what_he_earned_is_credited_and_goes_to_his_family(town: Town) -> None:
     world = town.world  # noqa: F811
-    assert "有 1 张卡，持卡人搬走或者去世了" in town.desk.get(reverse("timebank:desk")).content.decode()
+    assert "1 张卡的持卡人已迁出或去世" in town.desk.get(reverse("timebank:desk")).content.decode()
     assert world.li.name in town.desk.get(reverse("timebank:find"), {"view": "to_close"}).content.decode()
     close = reverse("timebank:use_desk", args=[world.li.uuid, "close"])
     assert town.desk.post(close, {"key": "c", "to": world.wang.name, "relation": "spouse"}).status_code == 302
@@ -120,7 +120,7 @@ def test_what_he_earned_is_credited_and_goes_to_his_family(town: Town) -> None:
     other = signed_in("gh-colleague", "worker", world.gh)
     early = other.post(asked, {"do": "agree"})
     assert early.status_code == 422
-    assert "还有 1 次帮忙等着确认或批准" in early.content.decode()
+    assert "还有 1 次服务待确认或审核" in early.content.decode()
     assert town.balance() == 120
     claims.approve_help(row=town.late, by=third(world), now=DIED)
     assert town.balance() == 180
@@ -131,7 +131,7 @@ def test_what_he_earned_is_credited_and_goes_to_his_family(town: Town) -> None:
     page = town.desk.get(reverse("timebank:account", args=[world.li.uuid]))
     assert "已注销" in page.content.decode()
     assert "恢复使用" not in page.content.decode()
-    assert "卡不能再用" in _said(town.desk, reverse("timebank:account", args=[world.li.uuid]), {"do": "thaw"})
+    assert "卡不能继续使用" in _said(town.desk, reverse("timebank:account", args=[world.li.uuid]), {"do": "thaw"})
     assert not findings()
 
 
@@ -150,7 +150,7 @@ def test_what_is_read_of_it_can_still_be_read(town: Town) -> None:
 def test_an_heir_who_is_gone_herself_gets_nothing(town: Town) -> None:
     Person.objects.filter(pk=town.world.wang.pk).update(left_on=DIED.date())
     town.world.wang.refresh_from_db()
-    with pytest.raises(Refusal, match="对方已经不在这里住了"):
+    with pytest.raises(Refusal, match="对方已不在此居住"):
         applications.create_card_application(
             person=town.world.li,
             kind="close",

@@ -89,9 +89,9 @@ def test_a_pile_is_approved_at_once_and_each_is_judged_for_itself(world: World) 
     )
     refused = {row.uuid: why for row, why in claims.approve_help_batch(uuids=pile, by=world.colleague, now=over)}
     assert refused.keys() == {same_hours.uuid, more.uuid, own.uuid}
-    assert "另一位同事" in refused[own.uuid]
-    assert "同一段时间" in refused[same_hours.uuid]
-    assert "一天最多记 8 小时" in refused[more.uuid]
+    assert "其他同事" in refused[own.uuid]
+    assert "同一时段" in refused[same_hours.uuid]
+    assert "每天最多计 8 小时" in refused[more.uuid]
     assert build_card_statement(Holder.objects.get(person=world.li).account).balance == 600
     states = dict(Help.objects.values_list("uuid", "state"))
     assert [states[one] for one in pile] == ["credited", "confirmed", "credited", "confirmed", "planned", "confirmed"]
@@ -104,11 +104,11 @@ def test_nobody_who_had_a_part_approves(world: World) -> None:
     helping.record_help_given(
         row=row, began=row.planned_from, ended=row.planned_until, by=world.worker, now=row.planned_until
     )
-    with pytest.raises(Refusal, match="以外的人来确认"):
+    with pytest.raises(Refusal, match="以外的人确认"):
         helping.confirm_help(row=row, by=world.worker, now=row.planned_until)
     row = helping.confirm_help(row=row, by=world.colleague, now=row.planned_until)
     for somebody in (world.worker, world.colleague):
-        with pytest.raises(Refusal, match="另一位同事"):
+        with pytest.raises(Refusal, match="其他同事"):
             claims.approve_help(row=row, by=somebody, now=later(days=3))
     for outsider in (world.stranger, as_resident(world.li), as_resident(world.wang)):
         with pytest.raises(Http404):
@@ -119,7 +119,7 @@ def test_nobody_who_had_a_part_approves(world: World) -> None:
 
 def test_help_that_is_over_cannot_be_booked(world: World) -> None:
     said = HelpPlan("visit", world.li, world.wang, later(hours=-2), later(hours=-1))
-    with pytest.raises(Refusal, match="已经做完的服务，请用“补记时长”"):
+    with pytest.raises(Refusal, match="已完成的服务请使用“补记时长”"):
         helping.schedule_help_session(plan=said, place_path=world.gh.path, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="同一个人"):
         helping.schedule_help_session(
@@ -129,7 +129,7 @@ def test_help_that_is_over_cannot_be_booked(world: World) -> None:
 
 def test_nobody_is_arranged_for_two_doors_at_once(world: World) -> None:
     row = planned(world)
-    with pytest.raises(Refusal, match="李志强 3月3日 12:00 到 14:00 已经约好去帮忙"):
+    with pytest.raises(Refusal, match="李志强在 3月3日 12:00 至 14:00 已有服务安排"):
         planned(world, 1, 25)
     planned(world, 1, 26)
     assert row.planned_from
@@ -138,7 +138,7 @@ def test_nobody_is_arranged_for_two_doors_at_once(world: World) -> None:
     said = HelpPlan("visit", world.li, world.wang, row.planned_from - half, row.planned_until - half)
     again = helping.schedule_help_session(plan=said, place_path=world.gh.path, row=row, by=world.worker, now=NOON)
     assert again.planned_from == said.starts, "another time for the same help is no second one"
-    with pytest.raises(Refusal, match="不能约两次"):
+    with pytest.raises(Refusal, match="已有服务安排"):
         helping.schedule_help_session(
             plan=replace(said, ends=said.ends + 2 * half), place_path=world.gh.path, row=row, by=world.worker, now=NOON
         )
@@ -149,10 +149,10 @@ def test_a_visit_and_a_favour_are_not_arranged_for_the_same_hour(world: World) -
     helps(world.li, world.worker)
     (pair,) = paired(world)
     visits.plan_visit(pair=pair, starts_at=later(hours=24), minutes=60, service="company", by=world.worker, now=NOON)
-    with pytest.raises(Refusal, match="不能约两次"):
+    with pytest.raises(Refusal, match="已有服务安排"):
         planned(world)
     planned(world, 1, 30)
-    with pytest.raises(Refusal, match="不能约两次"):
+    with pytest.raises(Refusal, match="已有服务安排"):
         visits.plan_visit(
             pair=pair, starts_at=later(hours=30), minutes=30, service="company", by=world.worker, now=NOON
         )
@@ -164,7 +164,7 @@ def test_a_day_without_rules_is_said_when_it_is_arranged(world: World, monkeypat
         pack="nanjing", starts_on=day, ends_on=day + timedelta(days=3), by=world.clerk, now=NOON
     )
     planned(world, start=24 * 5)
-    with pytest.raises(Refusal, match="3月8日还没有时间银行的规则"):
+    with pytest.raises(Refusal, match="3月8日尚无适用的时长规则"):
         planned(world, start=24 * 6)
     needs(world.wang, world.worker)
     helps(world.li, world.worker)
@@ -175,8 +175,8 @@ def test_a_day_without_rules_is_said_when_it_is_arranged(world: World, monkeypat
     desk = signed_in("gh-worker", "worker", world.gh)
     for day, warned in ((5, False), (8, True)):  # somebody is visited all the same
         page = desk.post(address, {**said, "starts_at": f"2026-03-{day:02}T18:00"}, follow=True).content.decode()
-        assert "约好了。" in page
-        assert ("3月8日还没有时间银行的规则" in page) == warned
+        assert "已预约走访。" in page
+        assert ("3月8日尚无适用的时长规则" in page) == warned
 
 
 def test_what_she_asked_for_is_what_is_arranged(world: World) -> None:
@@ -195,10 +195,10 @@ def test_times_that_cannot_be_are_refused_when_they_are_typed(world: World) -> N
     assert agreed
     assert over
     wrong = (
-        (over, agreed, "结束比开始还早"),
-        (agreed, agreed + timedelta(hours=25), "最多记 12 小时"),
-        (agreed + timedelta(days=1), over + timedelta(days=1), "约好的不是这个时间"),
-        (agreed - timedelta(days=1), over - timedelta(days=1), "约好的不是这个时间"),
+        (over, agreed, "结束时间不能早于开始时间"),
+        (agreed, agreed + timedelta(hours=25), "最多计 12 小时"),
+        (agreed + timedelta(days=1), over + timedelta(days=1), "与约定时间不符"),
+        (agreed - timedelta(days=1), over - timedelta(days=1), "与约定时间不符"),
     )
     for began, ended, why in wrong:
         with pytest.raises(Refusal, match=why):
@@ -219,7 +219,7 @@ def test_help_confirmed_elsewhere_waits_once_and_is_judged_by_the_ledger(world: 
     events.publish_event(told)
     events.publish_event(told)
     row = Help.objects.get()
-    with pytest.raises(Refusal, match="另一位同事"):
+    with pytest.raises(Refusal, match="其他同事"):
         claims.approve_help(row=row, by=world.worker, now=later(days=1))
     row = claims.approve_help(row=row, by=third(world), now=later(days=1))
     assert row.minutes == 75, "an hour was planned, a quarter more is grace"
@@ -232,7 +232,7 @@ def test_a_slip_entered_twice_counts_once(world: World) -> None:
     for desk in (world.worker, world.colleague, world.worker):
         row = helping.record_help_given(row=row, began=begun, ended=over, by=desk, now=over, signed=True)
     assert (row.state, row.recorder) == (State.CONFIRMED, world.worker.ref.removeprefix("login:"))
-    with pytest.raises(Refusal, match="时间不一样"):
+    with pytest.raises(Refusal, match="时间不一致"):
         helping.record_help_given(
             row=row, began=begun, ended=over - timedelta(hours=1), by=world.colleague, now=over, signed=True
         )
@@ -242,13 +242,13 @@ def test_a_slip_entered_twice_counts_once(world: World) -> None:
 
 def test_the_ledger_says_in_words_why_not(world: World) -> None:
     claims.approve_help(row=confirmed(world, 8), by=world.colleague, now=later(days=2))
-    with pytest.raises(Refusal, match="一天最多记 8 小时，那天已经记了 8 小时"):
+    with pytest.raises(Refusal, match="每天最多计 8 小时，当天已计 8 小时"):
         claims.approve_help(row=confirmed(world, 1, 33), by=world.colleague, now=later(days=2))
     twice = confirmed(world, 2, 51, early=30)
     claims.approve_help(row=confirmed(world, 2, 49), by=world.colleague, now=later(days=3))
-    with pytest.raises(Refusal, match="同一段时间"):
+    with pytest.raises(Refusal, match="同一时段"):
         claims.approve_help(row=twice, by=world.colleague, now=later(days=3))
-    with pytest.raises(Refusal, match="过了 31 天"):
+    with pytest.raises(Refusal, match="已超过 31 天"):
         claims.approve_help(row=confirmed(world, 1, 80), by=world.colleague, now=later(days=60))
     assert not findings()
 
@@ -260,7 +260,7 @@ def test_those_who_serve_each_other_are_looked_at_again(world: World) -> None:
     account = Holder.objects.get(person=world.li).account
     assert (row.state, row.why, build_card_statement(account).balance) == (State.HELD, "circle", 0)
     for involved in (world.colleague, world.worker):
-        with pytest.raises(Refusal, match="另一位同事"):
+        with pytest.raises(Refusal, match="其他同事"):
             claims.review_help_on_hold(row=row, accept=True, by=involved, now=later(days=5))
     row = claims.review_help_on_hold(row=row, accept=True, by=third(world), now=later(days=5))
     assert (row.state, build_card_statement(account).balance) == (State.CREDITED, 60)
@@ -282,7 +282,7 @@ def test_wrong_times_are_taken_back_whole_and_earned_anew(world: World) -> None:
 def test_a_street_lays_down_its_own_figures_and_says_where(world: World) -> None:
     day = later(days=10).date()
     own = {"day_cap": 60, "expiry_days": 2 * 365}
-    with pytest.raises(Refusal, match="哪次会议"):
+    with pytest.raises(Refusal, match="依据的会议"):
         rule_sets.adopt_time_bank_rule_pack(
             pack="nanjing", starts_on=day, own=own, decided=" ", by=world.clerk, now=NOON
         )
@@ -290,11 +290,11 @@ def test_a_street_lays_down_its_own_figures_and_says_where(world: World) -> None
         pack="nanjing", starts_on=day, own=own, decided="街道议事会第三次会", by=world.clerk, now=NOON
     )
     shown = summarise_rule_set(row)
-    assert (shown.title, shown.source) == ("本地自己定的", "街道议事会第三次会")
-    assert "一天最多记 1 小时" in shown.note
+    assert (shown.title, shown.source) == ("本地自定规则", "街道议事会第三次会")
+    assert "每天最多计 1 小时" in shown.note
     assert "存满 2 年" in shown.note
     assert "1500 小时" in shown.note  # what was not typed is Nanjing's
-    with pytest.raises(Refusal, match="一天最多记 1 小时"):
+    with pytest.raises(Refusal, match="每天最多计 1 小时"):
         claims.approve_help(row=confirmed(world, start=24 * 11), by=world.colleague, now=later(days=12))
 
 
@@ -303,11 +303,11 @@ def test_days_without_rules_are_refused_and_a_new_city_begins_tomorrow(world: Wo
     rule_sets.adopt_time_bank_rule_pack(
         pack="changning", starts_on=day, ends_on=day + timedelta(days=9), by=world.clerk, now=NOON
     )
-    with pytest.raises(Refusal, match="比开始还早"):
+    with pytest.raises(Refusal, match="不能早于开始"):
         rule_sets.adopt_time_bank_rule_pack(
             pack="nanjing", starts_on=day + timedelta(days=15), ends_on=day, by=world.clerk, now=NOON
         )
-    with pytest.raises(Refusal, match=r"月\d+日 没有规则"):
+    with pytest.raises(Refusal, match=r"月\d+日 没有适用的规则"):
         rule_sets.adopt_time_bank_rule_pack(
             pack="nanjing", starts_on=day + timedelta(days=15), by=world.clerk, now=NOON
         )
@@ -317,7 +317,7 @@ def test_days_without_rules_are_refused_and_a_new_city_begins_tomorrow(world: Wo
         )
     late = confirmed(world, 3, 24 * 11)
     assert claims.approve_help(row=confirmed(world, 2, 24 * 12), by=world.colleague, now=later(days=15)).minutes == 120
-    with pytest.raises(Refusal, match="一天最多记 2 小时"):
+    with pytest.raises(Refusal, match="每天最多计 2 小时"):
         claims.approve_help(row=late, by=world.colleague, now=later(days=15))
 
 
@@ -329,5 +329,5 @@ def test_a_pile_says_what_went_to_review(world: World, monkeypatch: pytest.Monke
     page = (
         signed_in("gh-colleague", "worker", world.gh).post("/desk/hours/", {"row": pile}, follow=True).content.decode()
     )
-    assert "需要另一位同事复核：2 条" in page
+    assert "2 条须由其他同事复核" in page
     assert "审核通过并入账" not in page

@@ -74,7 +74,7 @@ def test_a_card_of_the_second_record_alone_goes_over(world: World) -> None:  # n
 
 def test_whoever_helped_the_other_is_another(world: World) -> None:  # noqa: F811
     earned(world)
-    with pytest.raises(Refusal, match="自己帮自己"):
+    with pytest.raises(Refusal, match="两份档案之间有服务记录"):
         merge(world, world.li, world.wang)
 
 

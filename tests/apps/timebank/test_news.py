@@ -24,10 +24,10 @@ def test_helpers_are_thanked_by_name_only_if_they_agreed() -> None:
     world = build()
     assert told(world.street.path) == ""
     claims.approve_help(row=confirmed(world), by=world.colleague, now=later(hours=30))
-    assert "合起来2小时" in told(world.street.path) or "多了2小时" in told(world.street.path)
+    assert "共2小时" in told(world.street.path) or "新增2小时" in told(world.street.path)
     assert "李志强" not in told(world.street.path)
     record_consent(person=world.li, purpose=Purpose.NEWS, wording="可以写到我", by=world.worker, now=later(hours=31))
-    assert "谢谢李志强。" in told(world.street.path)
+    assert "感谢李志强，" in told(world.street.path)
     assert "王桂芳" not in told(world.street.path)
     withdraw_consent(person=world.li, purpose=Purpose.NEWS, by=world.worker, now=later(hours=32))
     assert "李志强" not in told(world.street.path)

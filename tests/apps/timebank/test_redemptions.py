@@ -50,9 +50,9 @@ def give(world: World, row: Help) -> Help:
 
 
 def test_the_hours_go_to_whoever_gave_the_help(world: World, card: Holder, booked: Help) -> None:
-    assert "钱师傅约好" in news(world.li)
+    assert "钱师傅将于" in news(world.li)
     assert accounts.get_account_balance(card.account) == 120
-    with pytest.raises(Refusal, match="最多还能用 1 小时"):
+    with pytest.raises(Refusal, match="最多可用 1 小时"):
         redemptions.redeem_hours(holder=card, minutes=61, by=world.worker, now=NOW)
     claims.approve_help(row=give(world, booked), by=world.colleague, now=OVER)
     assert [accounts.get_account_balance(row.account) for row in Holder.objects.all()] == [60, 60]
@@ -65,10 +65,10 @@ def test_when_nobody_gives_it_the_hours_stay(world: World, card: Holder, booked:
         record_departure(person=booked.helper, by=world.worker, now=NOW)
     else:
         helping.cancel_help(row=booked, by=seen_by(booked.helper), now=NOW)
-    assert "再给您找人" in news(world.li)
+    assert "会另行安排" in news(world.li)
     assert tasks(world.worker, "hours.asked")
     helping.cancel_help(row=booked, by=world.worker, now=NOW)
-    assert "没有安排成" in news(world.li)
+    assert "未能安排" in news(world.li)
     assert redemptions.redeem_hours(holder=card, minutes=120, by=world.worker, now=NOW).state == "asked"
 
 
@@ -79,7 +79,7 @@ def test_an_objection_after_payment_gives_her_hours_back(
     claims.approve_help(row=give(world, booked), by=world.colleague, now=OVER)
     objections.object_to_help(row=booked, objection="no", by=seen_by(world.li), now=OVER)
     for involved in (world.worker, world.colleague):
-        with pytest.raises(Refusal, match="另一位同事"):
+        with pytest.raises(Refusal, match="其他同事"):
             objections.answer_help_objection(row=booked, counts=True, why="没有错", by=involved, now=OVER)
     objections.answer_help_objection(row=booked, counts=counts, why="两边都问过了", by=world.clerk, now=OVER)
     assert accounts.get_account_balance(card.account) == 120
@@ -94,7 +94,7 @@ def test_not_like_this_stops_approval_until_it_is_corrected(world: World, card: 
     shown = by_card(booked.helper).get(page).content.decode()
     assert "不是记的这样" in shown
     assert "半个钟头" not in shown
-    with pytest.raises(Refusal, match="说不对"):
+    with pytest.raises(Refusal, match="已提出异议"):
         claims.approve_help(row=booked, by=world.colleague, now=OVER)
     corrections.correct_help_times(row=booked, began=OVER - timedelta(minutes=30), ended=OVER, by=world.clerk, now=OVER)
     helping.confirm_help(row=booked, by=seen_by(world.li), now=OVER)
@@ -108,7 +108,7 @@ def test_a_lost_card_gets_one_new_number_and_keeps_its_savings(world: World, car
     assert (find_person_id_by_card(str(card.number)), find_person_id_by_card(str(new.number))) == (None, world.li.pk)
     assert accounts.get_account_balance(new.account) == 120
     scanned = signed_in("gh-worker", "worker", world.gh).get(f"/hours/card/{card.number}/", follow=True)
-    assert "挂失了" in scanned.content.decode()
+    assert "已挂失" in scanned.content.decode()
 
 
 def test_a_helper_wrongly_entered_as_dead_hears_that_her_appointment_is_off(world: World, booked: Help) -> None:
@@ -119,8 +119,8 @@ def test_a_helper_wrongly_entered_as_dead_hears_that_her_appointment_is_off(worl
     )
     said: list[str] = []
     undo_departure(person=booked.helper, by=world.worker, now=NOW, report=said.append)
-    assert "“理发”取消了" in news(booked.helper)
-    assert said == ["约好本人去的那一次“理发”没有恢复：已经另作安排，或者时间过了。"]
+    assert "“理发”已取消" in news(booked.helper)
+    assert said == ["本人原定提供的“理发”服务未恢复：已另作安排或时间已过。"]
 
 
 def test_her_appointment_stands_again_if_nobody_has_taken_it_over(world: World, booked: Help) -> None:
@@ -129,8 +129,8 @@ def test_her_appointment_stands_again_if_nobody_has_taken_it_over(world: World, 
     record_departure(person=booked.helper, by=world.worker, now=NOW)
     undo_departure(person=booked.helper, by=world.worker, now=NOW)
     assert agreed.get() == before
-    assert "取消了" not in news(booked.helper)
-    assert "再给您找人" not in news(world.li)
+    assert "已取消" not in news(booked.helper)
+    assert "会另行安排" not in news(world.li)
 
 
 def test_an_offer_that_meets_a_redemption_settles_it(world: World, card: Holder) -> None:
@@ -167,7 +167,7 @@ def test_her_card_is_not_closed_after_a_mistaken_death(world: World, card: Holde
     record_departure(person=world.li, by=world.worker, now=NOW)
     closing = applications.create_card_application(person=world.li, kind="close", minutes=0, by=world.worker, now=NOW)
     undo_departure(person=world.li, by=world.worker, now=NOW)
-    with pytest.raises(Refusal, match="已经定了"):
+    with pytest.raises(Refusal, match="结果为不通过"):
         applications.approve_card_application(row=closing, by=world.colleague, now=NOW)
     assert accounts.get_account_balance(card.account) == 120
 
@@ -177,9 +177,9 @@ def test_hours_that_were_redeemed_are_not_given_away(world: World, card: Holder,
     gift = applications.create_card_application(
         person=world.li, kind="gift", minutes=90, to=world.wang, relation="spouse", **hers
     )
-    with pytest.raises(Refusal, match="留下 1 小时"):
+    with pytest.raises(Refusal, match="须保留 1 小时"):
         applications.approve_card_application(row=gift, by=world.worker, now=NOW)
-    with pytest.raises(Refusal, match="留下 1 小时"):
+    with pytest.raises(Refusal, match="须保留 1 小时"):
         transfers.donate_minutes_to_public_pool(holder=card, minutes=61, key="too-much", **hers)
     for _twice in range(2):
         transfers.donate_minutes_to_public_pool(holder=card, minutes=60, key="the-rest", **hers)

@@ -36,10 +36,10 @@ def test_who_arranged_it_does_not_approve_it_even_after_it_was_rearranged(world:
 def test_a_keeper_does_not_audit_her_own_card(world: World, card: Holder) -> None:
     both = replace(world.clerk, person=str(world.li.uuid))
     transfers.donate_minutes_to_public_pool(holder=card, minutes=30, by=world.worker, now=NOW, key="given")
-    with pytest.raises(Refusal, match="您自己"):
+    with pytest.raises(Refusal, match="您本人"):
         transfers.reverse_ledger_posting(holder=card, number=Posting.objects.get(key="given").number, by=both, now=NOW)
     accounts.freeze_or_thaw_account(row=card, kind="freeze", by=world.worker, now=NOW)
-    with pytest.raises(Refusal, match="您自己"):
+    with pytest.raises(Refusal, match="您本人"):
         accounts.freeze_or_thaw_account(row=card, kind="thaw", by=both, now=NOW)
 
 
@@ -57,11 +57,11 @@ def test_each_community_signs_its_own_line(world: World) -> None:
         with pytest.raises(refused):
             settlements.sign_settlement(row=row, path=world.yx.path, by=who, now=NOW)
     settlements.sign_settlement(row=row, path=world.yx.path, objection="少算了一次", by=world.stranger, now=NOW)
-    with pytest.raises(Refusal, match="银杏里社区还没有签"):
+    with pytest.raises(Refusal, match="银杏里社区尚未签字"):
         settlements.post_settlement_to_ledger(row=row, by=street, now=NOW)
     settlements.sign_settlement(row=row, path=world.yx.path, by=world.stranger, now=NOW)
     for who in (signer, drawer):
-        with pytest.raises(Refusal, match="另一位同事"):
+        with pytest.raises(Refusal, match="其他同事"):
             settlements.post_settlement_to_ledger(row=row, by=who, now=NOW)
     assert settlements.post_settlement_to_ledger(row=row, by=street, now=NOW).agreed_at
     assert not findings()

@@ -20,14 +20,14 @@ def _verify_active_pairs() -> Iterator[int | Finding]:
     rows = Pair.objects.filter(state=ACTIVE)
     yield rows.count()
     for pair in rows.filter(Exists(kept_apart)):
-        yield Finding(str(pair.uuid), "这两位已经分开，却还在结对")
+        yield Finding(str(pair.uuid), "两人已设置回避，但仍在结对")
     for pair in rows.filter(helper__left_at__isnull=False):
-        yield Finding(str(pair.uuid), "帮扶人已经不做了，却还在结对")
+        yield Finding(str(pair.uuid), "帮扶人已退出，但仍在结对")
     own = Q(pairs__state=ACTIVE)
     leaving = Pair.objects.filter(replaces__helper=OuterRef("pk"), replaces__state=ACTIVE, state=Pair.State.PROPOSED)
     full = Helper.objects.annotate(load=Count("pairs", filter=own)).filter(load__gt=F("capacity"))
     for helper in full.exclude(Exists(leaving)):
-        yield Finding(str(helper.uuid), "结对的户数超过了说好的")
+        yield Finding(str(helper.uuid), "结对户数超过上限")
 
 
 def _verify_confirmed_visits() -> Iterator[int | Finding]:
@@ -41,10 +41,10 @@ def _verify_confirmed_visits() -> Iterator[int | Finding]:
     )
     for visit, helper, who, confirmer, began, ended in said:
         if str(who) == confirmer:
-            yield Finding(str(visit), "走访是帮扶人自己核实的")
+            yield Finding(str(visit), "走访由帮扶人本人核实")
         if began and ended:
             if began < at_door.get(helper, began):
-                yield Finding(str(visit), "同一个帮扶人同时在两户人家")
+                yield Finding(str(visit), "同一帮扶人的走访时间重叠")
             at_door[helper] = max(ended, at_door.get(helper, ended))
 
 

@@ -35,8 +35,8 @@ from mulin.core.records.indicator_definitions import (
 )
 
 URGENT_RISK = 3  # of `codes.RISKS`, and above
-CONTACTS_LINK = IndicatorLink(_("看有事找谁"), "care:near", query="community={code}")
-UNPAIRED_LINKS = (IndicatorLink(_("看还没有人帮的人家"), "care:desk", CARE_PERMISSION), CONTACTS_LINK)
+CONTACTS_LINK = IndicatorLink(_("查看联系人"), "care:near", query="community={code}")
+UNPAIRED_LINKS = (IndicatorLink(_("查看未结对家庭"), "care:desk", CARE_PERMISSION), CONTACTS_LINK)
 
 
 def _build_not_ended_at_filter(at: datetime) -> Q:
@@ -190,26 +190,24 @@ def register_distances() -> None:
             key="helped",
             heading="care",
             lead=True,
-            title=_("有人结对的最要紧的人家"),
-            sentence=_("最需要照应的人家，每 100 户有 %(n)s 户有人结对。"),
+            title=_("重点家庭结对率"),
+            sentence=_("最需要照顾的家庭中，每 100 户有 %(n)s 户已结对。"),
             of=DOORS,
-            silent=_("另有 %(n)s 户月初还算最要紧的，月底不算了。"),
-            nobody=_("没有登记这样的人家。"),
-            how=_(
-                "数评估为“离不开人看顾”和“一个人，出了事没人知道”的，一份评估算一户，过了期的也算。双方都答应了才算结对。"
-            ),
+            silent=_("另有 %(n)s 户月初属于重点家庭，月底已不在其中。"),
+            nobody=_("暂无登记的重点家庭。"),
+            how=_("统计评估为“特别关注”和“高度关注”的家庭，一份评估计一户，含已过期的评估。双方同意后才算结对。"),
             count=_measure_urgent_households_paired,
             doors=UNPAIRED_LINKS,
         ),
         IndicatorDefinition(
             key="visited",
             heading="care",
-            title=_("走访没有晚的人家"),
-            sentence=_("结了对的人家，每 100 户有 %(n)s 户整个月的走访一次也没有晚。"),
+            title=_("按时走访率"),
+            sentence=_("已结对的家庭中，每 100 户有 %(n)s 户全月都得到按时走访。"),
             of=DOORS,
-            silent=_("另有 %(n)s 户说是按时去了，还没有人核实，不算在里面。"),
-            nobody=_("还没有该去的走访。"),
-            how=_("两次走访隔的天数不超过说好的，第一次在一周以内。只认见到了人、第三个人核实过的走访。"),
+            silent=_("另有 %(n)s 户登记为按时走访，但尚未核实，未计入。"),
+            nobody=_("暂无到期的走访。"),
+            how=_("两次走访的间隔不超过约定天数，首次走访在一周以内。只统计见到本人并经第三人核实的走访。"),
             count=_measure_visits_on_time,
             caveat=True,
             doors=UNPAIRED_LINKS,
@@ -217,12 +215,12 @@ def register_distances() -> None:
         IndicatorDefinition(
             key="walk",
             heading="care",
-            title=_("帮扶人走到门口要几分钟"),
-            sentence=_("一半以上的帮扶人，走到门口不超过 %(n)s 分钟。"),
-            of=_("一共 %(n)s 对。"),
-            silent=_("另有 %(n)s 对算不出来：楼还没有标到地图上，社区可以补上。"),
-            nobody=_("还没有结对，或者楼还没有标到地图上。"),
-            how=_("按大人的步子，沿地图上的路从一幢楼走到另一幢，取正中间的那一对。不在地图上的楼不算。"),
+            title=_("帮扶人上门步行时间"),
+            sentence=_("半数以上的帮扶人步行上门不超过 %(n)s 分钟。"),
+            of=_("共 %(n)s 对。"),
+            silent=_("另有 %(n)s 对因楼栋未在地图上标注而无法计算，可由社区补标。"),
+            nobody=_("暂无结对，或楼栋尚未在地图上标注。"),
+            how=_("按成年人步速沿地图道路计算两幢楼之间的步行时间，取中位数。未在地图上标注的楼栋不计入。"),
             count=_measure_walking_times,
             version=2,  # the first guessed from addresses where a building was not on the map
             shape=Aggregation.MEDIAN,
@@ -232,28 +230,29 @@ def register_distances() -> None:
             key="contact",
             heading="contact",
             lead=True,
-            title=_("有人管、一天内回话的人家"),
-            sentence=_("找过联系人的和没有联系人可找的人家，每 100 户有 %(n)s 户每次都在一天内得到了回话。"),
+            title=_("有联系人且一天内获回复的家庭"),
+            sentence=_("找过联系人或没有联系人的家庭中，每 100 户有 %(n)s 户每次都在一天内得到回复。"),
             of=DOORS,
-            silent=_("另有 %(n)s 户有联系人，自己没有找过，不算在里面。"),
-            nobody=_("没有人找过。"),
+            silent=_("另有 %(n)s 户有联系人但未联系过，未计入。"),
+            nobody=_("暂无居民要求回电。"),
             how=_(
-                "看月底以前九十天里请联系人回话的记录。一户只算自己找的那几次，没有联系人的人家算没有得到回话；回话是工作人员自己记的。"
+                "统计截至月底九十天内的回电记录。每户只计本户提出的回电要求，"
+                "没有联系人的家庭视为未获回复。回复情况由工作人员自行登记。"
             ),
             count=_measure_contact_coverage,
             months=3,
             version=2,  # the first let one answer count for all of a contact's doors
-            doors=(IndicatorLink(_("看哪里还没有联系人"), "care:contacts", CARE_PERMISSION), CONTACTS_LINK),
+            doors=(IndicatorLink(_("查看缺少联系人的区域"), "care:contacts", CARE_PERMISSION), CONTACTS_LINK),
         ),
         IndicatorDefinition(
             key="contact-asked",
             heading="contact",
-            title=_("自己找过、一天内得到回话的人家"),
-            sentence=_("自己找过联系人的人家，每 100 户有 %(n)s 户每次都在一天内得到了回话。"),
+            title=_("要求回电后一天内获回复的家庭"),
+            sentence=_("找过联系人的家庭中，每 100 户有 %(n)s 户每次都在一天内得到回复。"),
             of=DOORS,
-            silent=_("另有 %(n)s 户没有找过。"),
-            nobody=_("没有人找过。"),
-            how=_("只数月底以前九十天里自己请联系人回过话的人家。联系人回了一家的话，别家怎么样还不知道。"),
+            silent=_("另有 %(n)s 户未联系过。"),
+            nobody=_("暂无居民要求回电。"),
+            how=_("只统计截至月底九十天内要求过回电的家庭，不代表其他家庭的情况。"),
             count=_measure_contact_requests_answered,
             caveat=True,
             months=3,

@@ -16,21 +16,23 @@ Fact = dict[str, Any]
 
 SENTENCES: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "pairs_proposed": lambda fact: (
-        _("给 %(households)s 户算了一份结对方案") % fact if fact["households"] else _("算了一份结对方案"),
-        _("证明过：没有更好的配法") if fact["proven"] else "",
+        _("已为 %(households)s 户生成结对方案") % fact if fact["households"] else _("已生成结对方案"),
+        _("经计算验证为最优方案") if fact["proven"] else "",
     ),
     "pairs_adopted": lambda fact: (
-        _("方案有人看过了，开始问 %(asked)s 对的双方") % fact if fact["asked"] else _("方案有人看过了，开始问双方"),
+        _("方案已审核，开始向 %(asked)s 对结对双方征求意见") % fact
+        if fact["asked"]
+        else _("方案已审核，开始征求双方意见"),
         "",
     ),
-    "pairs_dropped": lambda _fact: (_("这份结对方案没有采用"), ""),
-    "kept_apart": lambda _fact: (_("有两位不再结对，理由是密封的"), ""),
+    "pairs_dropped": lambda _fact: (_("该结对方案未采用"), ""),
+    "kept_apart": lambda _fact: (_("已为两人设置回避，理由保密"), ""),
     "glass_broken": lambda fact: (
-        _("紧急查看了一户的资料：%(why)s") % {"why": Emergency.Reason(fact["why"]).label},
-        _("看一天，那里的书记要复看"),
+        _("紧急调阅了一户居民的资料：%(why)s") % {"why": Emergency.Reason(fact["why"]).label},
+        _("调阅有效期一天，须由所在社区书记复核"),
     ),
-    "face_shown": lambda _fact: (_("有事找谁：放上了一张照片"), ""),
-    "redacted": lambda fact: (_("去掉了一张照片") if fact.get("files") else _("删掉了一段密封的理由"), ""),
+    "face_shown": lambda _fact: (_("“有事找谁”新增一张照片"), ""),
+    "redacted": lambda fact: (_("已删除一张照片") if fact.get("files") else _("已删除一条保密理由"), ""),
 }
 
 

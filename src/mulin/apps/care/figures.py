@@ -26,4 +26,4 @@ def _count_confirmed_visits(place: str, since: date, until: date) -> int | None:
 
 
 def register_figures() -> None:
-    figures.register(QuotableFigure("visits", _("核实过的走访"), _count_confirmed_visits))
+    figures.register(QuotableFigure("visits", _("已核实的走访"), _count_confirmed_visits))

@@ -23,7 +23,7 @@ def _list_visit_history(person: Person, viewer: Viewer, most: int) -> Iterator[H
     for visit in rows.order_by("-starts_at", "-pk")[:most]:
         helped = visit.pair.person
         helper = visit.pair.helper.person
-        said = _("%(name)s来看过") if helped == person else _("去看%(name)s")
+        said = _("%(name)s上门看望") if helped == person else _("看望%(name)s")
         name = {"name": (helper if helped == person else helped).name}
         yield HistoryItem(
             at=visit.starts_at,

@@ -34,19 +34,19 @@ def _refuse_merging_different_people(work: MergeContext) -> None:
     both = (work.kept, work.other)
     crossed = {"helper__person__in": both, "person__in": both}
     paired = Pair.objects.filter(Q(state__in=OPEN) | Q(began_at__isnull=False), **crossed)
-    require(not paired.exists(), _("其中一份登记是另一份的帮扶人。自己不能帮扶自己，这是两个人，或者结对记错了。"))
-    require(not Ban.objects.filter(**crossed).exists(), _("这两份登记在帮扶里是分开的两个人，不能并成一个。"))
+    require(not paired.exists(), _("两份档案互为帮扶人和帮扶对象，无法合并。请核对是否为两个人，或结对登记有误。"))
+    require(not Ban.objects.filter(**crossed).exists(), _("两份档案之间设置了帮扶回避，无法合并。"))
     names = [str(person.uuid) for person in both]
     visits = Visit.objects.filter(pair__helper__person__in=both)
     own = visits.filter(state=Visit.State.CONFIRMED, confirmer__in=names)
-    require(not own.exists(), _("其中一份登记核实过另一份的走访。自己不能核实自己，这是两个人，或者走访记错了。"))
+    require(not own.exists(), _("其中一份档案核实过另一份的走访，无法合并。请核对是否为两个人，或走访登记有误。"))
     times = visits.filter(began_at__isnull=False, ended_at__isnull=False).order_by("began_at", "pk")
     spans = times.values_list("pair__helper", "began_at", "ended_at")
     twice = any(
         one != other and ended and begins and begins < ended
         for (one, _began, ended), (other, begins, _ended) in pairwise(spans)
     )
-    require(not twice, _("两份登记在同一时间走访了两户人家，这是两个人，或者走访记错了。"))
+    require(not twice, _("两份档案在同一时间走访了不同住户，无法合并。请核对是否为两个人，或走访登记有误。"))
 
 
 def _keep_latest_assessment(work: MergeContext) -> None:
@@ -62,7 +62,7 @@ def _merge_helpers(work: MergeContext, own: Helper, theirs: Helper) -> None:
     active = Pair.objects.filter(state=Pair.State.ACTIVE, helper__in=(own, theirs))
     load = active.values("person").distinct().count()
     require(
-        load <= MAX_CAPACITY, _("两份登记加起来结对了 %(n)s 户，一个人最多三户。请先结束几对，再并。") % {"n": load}
+        load <= MAX_CAPACITY, _("两份档案合计结对 %(n)s 户，超过每人三户的上限。请先结束部分结对再合并。") % {"n": load}
     )
     hers = Helper.objects.filter(pk=own.pk)
     if own.left_at is not None and theirs.left_at is None:
@@ -97,8 +97,8 @@ def _update_contacts_after_unmerge(work: MergeContext) -> None:
 
 def _list_merge_preview_counts(person: Person) -> Iterator[RecordFigure]:
     pairs = Pair.objects.filter(state=Pair.State.ACTIVE)
-    yield RecordFigure(_("有几位帮扶人"), pairs.filter(person=person).count())
-    yield RecordFigure(_("帮扶着几户"), pairs.filter(helper__person=person).count())
+    yield RecordFigure(_("帮扶人数"), pairs.filter(person=person).count())
+    yield RecordFigure(_("帮扶户数"), pairs.filter(helper__person=person).count())
 
 
 def register_merging() -> None:

@@ -24,14 +24,14 @@ def _describe_care_shortfalls(span: NewsPeriod) -> Iterator[str]:
         person__place_path__below=span.path, ended_at=None, expires_on__gte=to_local_date(span.until)
     )
     counts = {
-        "户结了对，这一期却没有一次核实过的走访": active.exclude(
+        "户已结对，但本期没有经核实的走访": active.exclude(
             pk__in=visits.filter(state=Visit.State.CONFIRMED).values("pair")
         ).count(),
-        "户需要帮扶，还没有结上对": needing.exclude(person__in=active.values("person")).count(),
-        "次走访，核实下来没有来过": visits.filter(state=Visit.State.DENIED).count(),
+        "户需要帮扶，尚未结对": needing.exclude(person__in=active.values("person")).count(),
+        "次走访经核实未上门": visits.filter(state=Visit.State.DENIED).count(),
     }
     if any(counts.values()):
-        yield "也有没做到的：" + "；".join(f"{count}{what}" for what, count in counts.items() if count) + "。"
+        yield "不足之处：" + "；".join(f"{count}{what}" for what, count in counts.items() if count) + "。"
 
 
 def build_care_stories(span: NewsPeriod) -> Iterator[Story]:
@@ -43,15 +43,15 @@ def build_care_stories(span: NewsPeriod) -> Iterator[Story]:
     visits = Visit.objects.filter(pair__person__place_path__below=span.path, state=Visit.State.CONFIRMED)
     came = visits.filter(confirmed_at__gt=span.since, confirmed_at__lte=span.until).count()
     phone = get_duty_phone(Place.objects.filter(path=span.path).first())
-    visited = f"这一期上门{came}次，次次都有第三个人核实过，没有来就是没有来。" if came else ""
+    visited = f"本期上门走访{came}次，每次都经第三人核实。" if came else ""
     yield Story(
         key="pairs",
         section=HELP,
-        title=f"{pairs}户人家，门上有人敲",
+        title=f"{pairs}户居民有了结对帮扶人",
         text=(
-            f"到{format_chinese_date(to_local_date(span.until))}，有{pairs}户人家结了对：谁会来，叫什么，长什么样，家里人都知道。{visited}",
+            f"截至{format_chinese_date(to_local_date(span.until))}，已有{pairs}户居民结对，由固定的帮扶人上门看望。{visited}",
             *_describe_care_shortfalls(span),
-            f"家里老人一个人住，想有个人常来看看？打{phone}，或者到窗口说一声。愿意去看别人的，也是这个号码。",
+            f"家有独居老人，希望有人常来看望？请拨打{phone}，或到社区窗口登记。愿意担任帮扶人的，也欢迎来电。",
         ),
         weight=5,
     )

@@ -51,7 +51,7 @@ def _build_letter(
         day=today,
         greeting=_("%(name)s，您好：") % {"name": to.name},
         subject=subject,
-        paragraphs=[*paragraphs, _("有不合适的地方，随时打电话 %(phone)s，可以换人，不用说理由。") % {"phone": phone}],
+        paragraphs=[*paragraphs, _("如有不合适，可随时致电 %(phone)s 要求换人，无需说明理由。") % {"phone": phone}],
         signature=[sender],
         large=large,
         english=is_english_active(),
@@ -81,20 +81,24 @@ def _build_letters_for_pair(pair: Pair, stands: Assessment | None, today: date) 
     home = pair.person
     what = _("、").join(str(word) for word in list_code_labels(stands.needs if stands else "", NEEDS))
     if pair.state == Pair.State.ACTIVE:
-        hers = [_("%(name)s愿意来帮您：%(what)s。电话 %(phone)s。") % _get_letter_placeholders(helper, what)]
+        hers = [
+            _("%(name)s将为您提供以下帮助：%(what)s。联系电话：%(phone)s。") % _get_letter_placeholders(helper, what)
+        ]
         his = [
-            _("谢谢您愿意帮%(name)s：%(what)s。电话 %(phone)s。") % _get_letter_placeholders(home, what),
-            _("门牌：%(door)s。") % {"door": format_full_address(home.place)},
+            _("感谢您为%(name)s提供以下帮助：%(what)s。联系电话：%(phone)s。") % _get_letter_placeholders(home, what),
+            _("住址：%(door)s。") % {"door": format_full_address(home.place)},
             *(str(tip) for tip in list_code_labels(stands.tips if stands else "", TIPS)),
         ]
     else:
-        hers = [_("%(name)s想来帮您：%(what)s。您愿意吗？请告诉社区。") % _get_letter_placeholders(helper, what)]
+        hers = [
+            _("%(name)s愿意为您提供以下帮助：%(what)s。请告知社区您是否同意。") % _get_letter_placeholders(helper, what)
+        ]
         his = [
-            _("有一位邻居需要人：%(what)s。您愿意吗？双方都愿意了，再告诉您是哪一家。")
+            _("有位邻居需要以下帮助：%(what)s。请问您是否愿意？双方同意后，我们再告知您具体住户。")
             % _get_letter_placeholders(home, what)
         ]
     if pair.first_on and pair.last_on:
-        days = _("替班：%(first)s到%(last)s") % {
+        days = _("替班：%(first)s至%(last)s") % {
             "first": format_short_date(pair.first_on),
             "last": format_short_date(pair.last_on),
         }
@@ -128,16 +132,16 @@ def _build_visit_report_form(request: HttpRequest, pair: Pair) -> typeset.Form:
     community, phone = _get_sender_and_phone(pair.person)
     return typeset.Form(
         title=_("走访回条"),
-        intro=[_("%(helper)s去%(name)s家") % {"helper": pair.helper.person.name, "name": pair.person.name}],
+        intro=[_("%(helper)s走访%(name)s") % {"helper": pair.helper.person.name, "name": pair.person.name}],
         fields=[
-            typeset.Blank(_("哪天，几点到，几点走")),
-            typeset.Choice(_("去做什么"), [str(word) for word in NEEDS.values()]),
-            typeset.Choice(_("今天怎么样"), [str(word) for word in OUTCOMES.values()]),
-            typeset.Blank(_("被走访的人签名"), hint=_("不会写字的，按个手印，或者让家里人写")),
+            typeset.Blank(_("日期及到达、离开时间")),
+            typeset.Choice(_("服务项目"), [str(word) for word in NEEDS.values()]),
+            typeset.Choice(_("走访情况"), [str(word) for word in OUTCOMES.values()]),
+            typeset.Blank(_("走访对象签名"), hint=_("不便签名的，可按手印或由家属代签")),
         ],
         community=community,
         phone=phone,
-        hand_in=_("交到社区窗口"),
+        hand_in=_("请交至社区服务窗口"),
         link=request.build_absolute_uri(reverse("care:pair", args=[pair.uuid])),
         code=pair.uuid.hex[:8].upper(),
         english=is_english_active(),
@@ -155,7 +159,7 @@ def render_door_card(
     ]
     for helper in helpers:
         lines = [helper.person.phone or "—", _("、").join(map(str, helper.when))]
-        faces.append(typeset.Face(helper.person.name, _("来帮您的人"), lines, _crop_portrait(helper)))
+        faces.append(typeset.Face(helper.person.name, _("您的帮扶人"), lines, _crop_portrait(helper)))
     card = typeset.Poster(
         community=community,
         kind=_("门卡"),
@@ -163,12 +167,12 @@ def render_door_card(
         blocks=[
             *([typeset.Faces(faces)] if faces else []),
             typeset.Facts([(_("社区值班"), phone)], large=True),
-            typeset.Paragraph(_("来帮忙的人，到了扫一次下面的码，走的时候再扫一次。别人扫了，什么也看不到。")),
+            typeset.Paragraph(_("帮扶人到达和离开时请各扫一次下方二维码。其他人扫码看不到任何信息。")),
         ],
         phone=phone,
         day=today,
         link=request.build_absolute_uri(reverse("care:here", args=[derive_door_code(person)])),
-        scan=_("帮扶人到了扫这里"),
+        scan=_("帮扶人扫码签到"),
         english=is_english_active(),
     )
     discloses = Disclosure([person.uuid, *(helper.person.uuid for helper in helpers)], "care", gettext_noop("打印门卡"))

@@ -44,9 +44,9 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         words = _("、").join(
             str(word) for word in (*list_code_labels(one.needs, NEEDS), *list_code_labels(one.tips, TIPS))
         )
-        yield PersonalDataRow(one.assessed_on, _("需要什么帮助"), f"{one.get_risk_display()}：{words}", where)
+        yield PersonalDataRow(one.assessed_on, _("帮扶需求"), f"{one.risk_label}：{words}", where)
     for helper in Helper.objects.filter(person=person):
-        yield PersonalDataRow(helper.added_at, _("做帮扶人"), helper.get_kind_display(), where)
+        yield PersonalDataRow(helper.added_at, _("担任帮扶人"), helper.get_kind_display(), where)
     for pair in _select_pairs_of_person(person).select_related("person", "helper__person").order_by("pk"):
         helps = pair.helper.person_id == person.pk
         # A helper is shown the resident's name only while the pair is active.
@@ -56,7 +56,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
             else f"{(pair.person if helps else pair.helper.person).name} "
         )
         yield PersonalDataRow(
-            pair.made_at, _("我帮的人") if helps else _("帮我的人"), f"{other}{pair.get_state_display()}", where
+            pair.made_at, _("我帮扶的人") if helps else _("我的帮扶人"), f"{other}{pair.get_state_display()}", where
         )
     for visit in Visit.objects.filter(pair__in=_select_pairs_of_person(person)).order_by("pk"):
         text = f"{visit.get_service_display()} · {visit.get_state_display()}"
@@ -64,9 +64,9 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for found in FollowUp.objects.filter(Q(pair__person=person) | Q(contact__person=person)).order_by("pk"):
         yield PersonalDataRow(found.raised_at, found.get_kind_display(), found.get_result_display(), where)
     for ban in _select_bans_of_person(person).select_related("reason").order_by("pk"):
-        yield PersonalDataRow(ban.set_at, _("不再结对"), _("理由是密封的"), where)
+        yield PersonalDataRow(ban.set_at, _("结对回避"), _("理由保密"), where)
     for asked in Ask.objects.filter(person=person).select_related("contact").order_by("pk"):
-        yield PersonalDataRow(asked.asked_at, _("请人联系"), asked.contact.name, where)
+        yield PersonalDataRow(asked.asked_at, _("回电申请"), asked.contact.name, where)
     for opened in Emergency.objects.filter(person=person).order_by("pk"):
         yield PersonalDataRow(opened.opened_at, _("紧急查看"), opened.get_reason_display(), where)
     for contact in _select_contacts_of_person(person).order_by("pk"):

@@ -28,7 +28,7 @@ def _build_next_visit_cell(pairs: list[Pair], viewer: Viewer, now: datetime) -> 
     today = to_local_date(now)
     planned = Visit.objects.filter(pair__in=pairs, state=Visit.State.PLANNED, ends_at__gte=now)
     if visit := gate.filter_visible(planned, viewer, "list").order_by("starts_at").first():
-        return Cell(format_short_date(to_local_date(visit.starts_at), today), note=_("已约好"))
+        return Cell(format_short_date(to_local_date(visit.starts_at), today), note=_("已预约"))
     due = min((pair.next_due for pair in pairs if pair.next_due), default=None)
     return build_due_cell(due, today) if due else None
 

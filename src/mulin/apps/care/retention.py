@@ -17,7 +17,7 @@ from mulin.core.records.retention_laws import VILLAGES_EXEMPT
 YEAR = 366
 TWO_YEARS = 731
 THIRTY_YEARS = 10_958
-_LEGAL_BASIS = _("事情办完就不该再留（个人信息保护法第十九条），天数是本地定的")
+_LEGAL_BASIS = _("处理目的实现后不再保存（个人信息保护法第十九条），具体天数由本地设定")
 
 
 def _build_ended_before_filter(then: datetime) -> Q:
@@ -55,8 +55,8 @@ def _select_expired_emergency_accesses(now: datetime, days: int) -> QuerySet[Eme
 
 def register_retention() -> None:
     plain = retention.delete_rows
-    welfare = _("帮困救助的材料留三十年（村级档案管理办法附表）")
-    title = _("过去的帮扶评估")
+    welfare = _("帮困救助材料保存三十年（村级档案管理办法附表）")
+    title = _("历史帮扶评估")
     retention.register(
         RetentionCategory(
             "care.assessments",
@@ -69,7 +69,7 @@ def register_retention() -> None:
             exempt=VILLAGES_EXEMPT,
         )
     )
-    title = _("结束了的结对和走访")
+    title = _("已结束的结对和走访")
     retention.register(
         RetentionCategory(
             "care.pairs",
@@ -86,10 +86,10 @@ def register_retention() -> None:
         RetentionCategory("care.runs", _("结对方案"), TWO_YEARS, _LEGAL_BASIS, _select_expired_pairing_runs, plain)
     )
     retention.register(
-        RetentionCategory("care.asks", _("请人联系的记录"), YEAR, _LEGAL_BASIS, _select_expired_contact_requests, plain)
+        RetentionCategory("care.asks", _("回电申请记录"), YEAR, _LEGAL_BASIS, _select_expired_contact_requests, plain)
     )
     retention.register(
         RetentionCategory(
-            "care.emergencies", _("紧急查看的记录"), YEAR, _LEGAL_BASIS, _select_expired_emergency_accesses, plain
+            "care.emergencies", _("紧急调阅记录"), YEAR, _LEGAL_BASIS, _select_expired_emergency_accesses, plain
         )
     )

@@ -84,7 +84,7 @@ def _build_follow_up_task_type(name: str, title: str | Promise, which: Q, *, urg
         by="owner__uuid",
         whose="named",
         urgent=urgent,
-        shortcuts=((_("联系人"), "#contacts"), (_("填结果"), "?do=finish")) if urgent else (),
+        shortcuts=((_("联系人"), "#contacts"), (_("登记结果"), "?do=finish")) if urgent else (),
         place="resident_path",
         person="resident_uuid",
         sensitive="care",

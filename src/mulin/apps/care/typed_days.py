@@ -33,14 +33,10 @@ def _validate_and_save_times(row: Visit, now: datetime) -> None:
     began = row.began_at or now
     ended = row.ended_at or now
     pair = row.pair
-    require(began <= ended, _("走的时间比到的时间还早，请检查。"))
-    require(
-        ended - began <= CHECK_OUT_LIMIT, _("%(name)s：一次走访没有这么长，请看看回条。") % {"name": pair.person.name}
-    )
+    require(began <= ended, _("离开时间不能早于到达时间。"))
+    require(ended - began <= CHECK_OUT_LIMIT, _("%(name)s：走访时间过长，请核对回条。") % {"name": pair.person.name})
     for one in (pair.person, pair.helper.person):
-        require(
-            to_local_date(began) <= (one.left_on or date.max), _("%(name)s那时已经不在这里住了。") % {"name": one.name}
-        )
+        require(to_local_date(began) <= (one.left_on or date.max), _("%(name)s当时已不在此居住。") % {"name": one.name})
     require_no_overlapping_visit(row, pair.helper_id, began, ended)
     row.save()
     update_visit_contacts([row], now)
@@ -53,7 +49,7 @@ def _apply_visit_time_correction(row: Visit, _was: Mapping[str, Any], writer: Re
     now = writer.now
     require(
         not is_actor_among_people(by, row.pair.person.uuid, row.pair.helper.person.uuid),
-        _("这件事和您自己有关，要请同事来办。"),
+        _("此事与您本人有关，请交由同事办理。"),
     )
     if row.state in {Visit.State.ENDED, Visit.State.CONFIRMED}:
         publish_event(VisitMoved(str(row.uuid), by.ref, get_actor_uuid(by), now))
@@ -78,7 +74,7 @@ register(
         may_correct=lambda row, by: gate.has_permission(by, CARE_PERMISSION, row),
         list_days=lambda row: list_column_dates(row, **LABELS) if row.ended_at else [],
         follow=_apply_visit_time_correction,
-        note=_("下次走访的日子随之重新计算。已计入的时长整笔冲销，更正后重新核实、审核。"),
+        note=_("下次走访日期将重新计算。已计入的时长将全部冲销，更正后重新核实、审核。"),
         shown_on=attrgetter("pair"),
     ),
 )

@@ -17,6 +17,7 @@ from mulin.core.forms.fields import DayField, TokenField, WholeNumberField
 ControllerForm = forms.modelform_factory(
     Controller,
     fields=["name", "address", "contact", "recipients"],
+    labels={"name": _("负责单位"), "contact": _("联系人及电话"), "recipients": _("其他接收单位及用途")},
     widgets={"recipients": forms.Textarea(attrs={"rows": 3})},
 )
 
@@ -24,7 +25,7 @@ ControllerForm = forms.modelform_factory(
 class ComplianceSheetForm(forms.Form):
     """The form with the questions of one kind of compliance sheet."""
 
-    subject = forms.CharField(label=_("涉及的工作"), max_length=80, help_text=_("整张表都不要写居民的名字。"))
+    subject = forms.CharField(label=_("涉及的工作"), max_length=80, help_text=_("表中请勿填写居民姓名。"))
     year = WholeNumberField(label=_("年份"), min_value=2000, max_value=2100)
     key = TokenField(max_length=60, required=False)
 

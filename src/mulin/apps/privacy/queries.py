@@ -58,10 +58,11 @@ def _build_sensitive_data_notice_section() -> DocumentSection:
     said = _("用途：%(purpose)s。依据：%(ground)s。每 %(months)s 个月核实一次。")
     return DocumentSection(
         "marks",
-        _("登记哪些特别的情况"),
+        _("我们登记的特殊情况"),
         [
             _(
-                "这些情况、民族和身份证号，只有社区和街道办事的人看得到，管理员看不到。谁看过、交给过哪个单位，您都查得到。"
+                "上述情况以及民族、身份证号，仅社区和街道的经办人员可以查看，管理员无法查看。"
+                "您可以查询谁查看过、曾提供给哪些单位。"
             )
         ],
         [
@@ -78,41 +79,41 @@ def build_privacy_notice(today: date) -> list[DocumentSection]:
     """Build the privacy notice: controller, readers, rights, children, purposes and retention periods."""
     holder = get_data_controller()
     who = [
-        (_("负责的单位"), holder.name),
+        (_("负责单位"), holder.name),
         (_("地址"), holder.address),
-        (_("找谁，电话多少"), holder.contact or _("还没有登记，街道办可以补上")),
-        (_("还交给哪些单位，做什么用"), holder.recipients),
+        (_("联系人及电话"), holder.contact or _("尚未登记")),
+        (_("其他接收单位及用途"), holder.recipients),
     ]
     readers = [
-        _("您的原话只有您自己和社区、街道的工作人员看得到。您点了“同意给大家看”，才会公开，不带姓名；随时可以改主意。"),
-        _("单位看得到要办什么事，看不到是谁说的，也看不到您的电话。要联系您，由窗口转。"),
-        _("公开台账记的是做了什么。您的话在台账里只有一个印记，没有原文。"),
-        _("这个网站不用别家的任何东西，不跟踪您，不打广告。"),
+        _("您的原话只有您本人和社区、街道的工作人员可以看到。经您同意后才会公开，且不显示姓名；您可以随时撤回同意。"),
+        _("承办单位只能看到要办的事，看不到您的身份和电话。如需联系您，由窗口转达。"),
+        _("公开台账只记录办理情况。您的原话在台账中只留数字指纹，不含原文。"),
+        _("本网站不使用任何第三方资源，不跟踪您，也没有广告。"),
     ]
     rights = [
         _(
-            "记着哪些关于您的事、谁看过，您都可以查，可以要副本、要求改、要求删。"
-            "凭邻里卡登录看“我的资料”，或者拿《我的资料申请表》到窗口。"
-            "%(days)s 天内答复您，不同意的会写明理由。"
+            "您可以查询我们保存了您的哪些信息、谁查看过，也可以要求获取副本、更正或删除。"
+            "请用邻里卡登录后查看“我的资料”，或持《个人信息申请表》到窗口办理。"
+            "我们会在 %(days)s 天内答复，不同意的会写明理由。"
         )
         % {"days": ANSWER_DAYS},
-        _("凭回执可以收回并删掉原话；也可以到窗口，请工作人员替您办。"),
-        _("这几项同意，您随时可以收回：%(purposes)s。") % {"purposes": _("、").join(map(str, Purpose.labels))},
+        _("您可以凭回执撤回并删除原话，也可以到窗口请工作人员代办。"),
+        _("您可以随时撤回以下同意：%(purposes)s。") % {"purposes": _("、").join(map(str, Purpose.labels))},
     ]
     children = [
-        _("登记孩子的帮扶情况，刊登孩子的照片，都要监护人同意；孩子自己答应的不算。监护人请先到窗口登记。"),
-        _("孩子的资料由监护人来查、改、删，同意也可以随时收回。"),
-        _("只登记了出生年份、没有登记生日的，孩子满 %(age)s 周岁的那一整年，仍然照这个规则办。") % {"age": CONSENT_AGE},
-        _("孩子受到侵害或者有危险，我们依法马上报告，不用等监护人同意。"),
+        _("登记儿童的帮扶情况、刊登儿童的照片，须经监护人同意，儿童本人同意无效。请监护人先到窗口登记。"),
+        _("监护人可以查询、更正、删除儿童的信息，也可以随时撤回同意。"),
+        _("只登记了出生年份的，在儿童满 %(age)s 周岁的当年，全年仍适用本规则。") % {"age": CONSENT_AGE},
+        _("儿童受到侵害或面临危险时，我们会依法立即报告，无需监护人同意。"),
     ]
     return [
-        DocumentSection("holder", _("谁保管您的资料"), facts=[fact for fact in who if fact[1]]),
-        DocumentSection("readers", _("谁看得到"), readers),
+        DocumentSection("holder", _("谁保管您的信息"), facts=[fact for fact in who if fact[1]]),
+        DocumentSection("readers", _("谁可以查看"), readers),
         DocumentSection("rights", _("您的权利"), rights),
-        DocumentSection("children", _("未满 %(age)s 周岁的孩子") % {"age": CONSENT_AGE}, children),
+        DocumentSection("children", _("未满 %(age)s 周岁的儿童") % {"age": CONSENT_AGE}, children),
         DocumentSection(
             "kinds",
-            _("记些什么，做什么用"),
+            _("信息种类和用途"),
             facts=[
                 (str(part.title), str(PURPOSES.get(part.name, "")))
                 for part in personal_data.list_personal_data_stores()
@@ -121,8 +122,8 @@ def build_privacy_notice(today: date) -> list[DocumentSection]:
         _build_sensitive_data_notice_section(),
         DocumentSection(
             "periods",
-            _("留多久"),
-            [_("从事情结束算起。档案到期，经两个人鉴定、批准才销毁；别的到期自动删除。")],
+            _("保存期限"),
+            [_("保存期限自事情结束时起算。档案到期后，经两人鉴定、批准方可销毁；其他信息到期自动删除。")],
             [
                 (str(one.kept.title), one.span)
                 for one in sorted(retention.list_retention_periods(on=today), key=lambda one: -one.days)
@@ -194,7 +195,7 @@ def build_compliance_sheet_sections(row: Sheet) -> list[DocumentSection]:
     if row.decided_at:
         steps.append((_("审批人"), f"{who.get(row.decided_by, '')} {to_local_date(row.decided_at)} {row.note}"))
     if row.filed_on:
-        steps.append((_("报送给哪个部门"), f"{row.filed_with} {row.filed_on}"))
+        steps.append((_("报送部门"), f"{row.filed_with} {row.filed_on}"))
     asked = [DocumentSection(key, str(title), [answers[key]]) for key, title in rules.QUESTIONS[row.kind].items()]
     return [
         DocumentSection("about", row.subject, facts=about),

@@ -17,7 +17,7 @@ from mulin.core.refusals import require
 
 def _apply_date_correction(row: Sheet, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     approved = to_local_date(row.decided_at or writer.now)
-    require(row.filed_on and approved <= row.filed_on, _("报送的日子要在批准那天和今天之间。"))
+    require(row.filed_on and approved <= row.filed_on, _("报送日期须在批准日期至今天之间。"))
     row.save(update_fields=["filed_on"])
 
 

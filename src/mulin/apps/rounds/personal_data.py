@@ -20,7 +20,7 @@ from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, Perso
 from mulin.core.places.queries import get_community_path
 
 REDACTED_NAME = "某人"
-SHARED = gettext_lazy("这是全户的记录，已去掉您的姓名，到期删除")
+SHARED = gettext_lazy("这是全户共同的记录，已删除您的姓名，其余内容到期后删除")
 
 
 def _select_shared_stops(person: Person) -> QuerySet[Stop]:
@@ -48,7 +48,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         yield PersonalDataRow(when, stop.round.purpose_text, " ".join(filter(None, parts)), where, stays)
 
     for reply in _select_replies(person).select_related("round").order_by("pk"):
-        yield PersonalDataRow(reply.received_at, _("自己填的回答，等社区确认"), reply.round.title, where)
+        yield PersonalDataRow(reply.received_at, _("本人填写的回答（待社区确认）"), reply.round.title, where)
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:

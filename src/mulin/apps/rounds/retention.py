@@ -25,11 +25,11 @@ def _select_expired_earlier_rounds(now: datetime, days: int) -> QuerySet[Round]:
 
 
 def register_retention() -> None:
-    own_period = _("每项任务建立时定下保存期限，过后一天删除（个人信息保护法第十九条）")
+    own_period = _("保存期限在创建任务时设定，期满次日删除（个人信息保护法第十九条）")
     retention.register(
         RetentionCategory(
             "rounds.answers",
-            _("过了保存期限的上门任务"),
+            _("超过保存期限的上门任务"),
             1,
             own_period,
             _select_expired_rounds,
@@ -38,7 +38,7 @@ def register_retention() -> None:
         )
     )
 
-    ground = _("事情办完就不该再留（个人信息保护法第十九条），天数是本地定的")
+    ground = _("处理目的实现后不再保存（个人信息保护法第十九条），具体天数由本地设定")
     retention.register(
         RetentionCategory(
             "care.rounds", _("走访和电话名单"), TWO_YEARS, ground, _select_expired_earlier_rounds, retention.delete_rows

@@ -31,7 +31,7 @@ def open_value(sealed: bytes | memoryview) -> Any:
     try:
         return json.loads(decrypt_file(bytes(sealed)))
     except OSError as error:
-        raise Refusal(_("加密用的密钥换过了，这份回答读不出来，请重新问一次。")) from error
+        raise Refusal(_("加密密钥已更换，无法读取这份回答，请重新询问。")) from error
 
 
 def _derive_private_key(secret: str | bytes) -> ec.EllipticCurvePrivateKey:
@@ -55,4 +55,4 @@ def open_phone_part(sealed: bytes, phone_key: str) -> bytes:
             return cipher.decrypt(sealed[:NONCE_BYTES], sealed[NONCE_BYTES:], None)
         except (InvalidTag, ValueError):
             continue
-    raise Refusal(_("加密用的密钥换过了，这份回答读不出来，请重新问一次。"))
+    raise Refusal(_("加密密钥已更换，无法读取这份回答，请重新询问。"))

@@ -86,7 +86,7 @@ def register_tasks() -> None:
         ),
         TaskType(
             "rounds.reply",
-            _("确认居民填的回答"),
+            _("确认居民自填回答"),
             ROUND_PERMISSION,
             partial(_select_replies, needs_help=False),
             due=lambda day: day + timedelta(days=1),
@@ -94,7 +94,7 @@ def register_tasks() -> None:
         ),
         TaskType(
             "rounds.help",
-            _("居民说需要帮助"),
+            _("处理居民求助"),
             ROUND_PERMISSION,
             partial(_select_replies, needs_help=True),
             urgent=True,

@@ -63,7 +63,7 @@ def reply_by_card(request: Request, uuid: UUID) -> HttpResponse:
     person = get_signed_in_resident(viewer)
     stop = gate.get_visible_or_404(Stop.objects.select_related(*RELATED), viewer, OWN, uuid=uuid)
     if not stop.round.takes_replies:
-        messages.warning(request, _("这项登记已经结束了。"))
+        messages.warning(request, _("本次登记已结束。"))
         return redirect("rounds:own")
 
     herself = viewer.with_grant("people.edit", person.place_path).with_grant(SENSITIVE, person.place_path)
@@ -84,7 +84,7 @@ def reply_by_card(request: Request, uuid: UUID) -> HttpResponse:
                 now=now,
                 key=sender.cleaned_data["key"],
             )
-            messages.success(request, _("收到了，谢谢您。社区确认以后就不再上门问这些。"))
+            messages.success(request, _("已收到，谢谢您。社区确认后就不再上门询问这些问题。"))
             return redirect("rounds:own")
         _show_refusal(tried.refusal, sender, answers)
     return _render_reply_form(request, stop.round, sender, answers)
@@ -109,7 +109,7 @@ def reply_by_link(request: Request, code: str) -> HttpResponse:
         with catch_refusal() as tried:
             bucket = f"round-reply:{get_client_ip(request)}"
             is_allowed = consume_rate_limit_attempt(bucket, limit=REPLIES_PER_HOUR, window=timedelta(hours=1), now=now)
-            require(is_allowed, _("现在填的人太多，请过一会儿再试，或者打电话给社区。"))
+            require(is_allowed, _("当前填写人数较多，请稍后再试，或致电社区。"))
             receive_reply(round_=round_, answers=answers.read_answers(), now=now, **sender.cleaned_data)
             return redirect(f"{request.path}?sent=1")
         _show_refusal(tried.refusal, sender, answers)

@@ -37,13 +37,13 @@ MAX_RANKS_SHOWN = 5  # places one is asked for on a screen, however many options
 def _build_question_hint(asked: Question, before: Sequence[Question]) -> str:
     parts = describe_question_conditions(asked, before)
     if asked.kind == NUMBER:
-        parts.append(
-            gettext("填一个整数，单位：%(unit)s") % {"unit": asked.unit} if asked.unit else gettext("填一个整数")
-        )
+        parts.append(gettext("请填整数，单位：%(unit)s") % {"unit": asked.unit} if asked.unit else gettext("请填整数"))
     if asked.kind == AGREE:
-        parts.append(gettext("%(n)s 句，每句一个数连着打：1 同意，2 不同意，3 说不好，空着的打 0") % {"n": asked.top})
+        parts.append(
+            gettext("共 %(n)s 句，每句一个数字，连续输入：1 同意，2 不同意，3 说不好，0 未答") % {"n": asked.top}
+        )
     if asked.kind == RANK:
-        parts.append(gettext("最要紧的放在最前面"))
+        parts.append(gettext("请把最重要的排在最前面"))
     return " · ".join(parts)
 
 
@@ -140,16 +140,16 @@ class AnswerForm(TokenForm):
         self.groups = groups
         if coded:
             self.fields["code"] = forms.CharField(
-                label=_("纸上的码"),
+                label=_("问卷码"),
                 max_length=20,
-                help_text=_("八个字，大小写都行。一户一个，只能用一次"),
+                help_text=_("纸上的八位字符，不区分大小写。每户一个，限用一次"),
                 widget=forms.TextInput(
                     attrs={"autocomplete": "off", "autocapitalize": "characters"} | _get_autofocus_attrs(typed)
                 ),
             )
         else:
             self.fields["community"] = forms.ModelChoiceField(
-                label=_("您住在哪个社区"), queryset=communities, empty_label=_("请选一个"), to_field_name="path"
+                label=_("您住在哪个社区"), queryset=communities, empty_label=_("请选择"), to_field_name="path"
             )
         labels = [(str(number), rules.format_age_group(age)) for number, age in enumerate(groups, 1)]
         if typed:
@@ -162,24 +162,26 @@ class AnswerForm(TokenForm):
             )
             shown = " · ".join(f"{number} {label}" for number, label in labels)
             box = forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"})
-            self.fields["age"] = forms.CharField(label=_("年纪"), help_text=shown, widget=box, max_length=10)
+            self.fields["age"] = forms.CharField(label=_("年龄"), help_text=shown, widget=box, max_length=10)
         else:
-            self.fields["age"] = forms.ChoiceField(label=_("您多大年纪"), choices=labels, widget=forms.RadioSelect)
+            self.fields["age"] = forms.ChoiceField(label=_("您的年龄"), choices=labels, widget=forms.RadioSelect)
         if coded and survey.counting == CountingUnit.PERSON:
             self.fields["adults"] = forms.CharField(
                 label=rules.format_household_size_question(survey.youngest, survey.oldest),
-                help_text=gettext("连答的人一起数。%(who)s")
+                help_text=gettext("包括作答人本人。%(who)s")
                 % {"who": rules.describe_who_should_answer(survey.youngest, survey.oldest)},
                 widget=forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"}),
                 max_length=10,
             )
         if survey.named:
-            self.fields["name"] = NameField(label=_("怎么称呼您"), required=False, max_length=120)
+            self.fields["name"] = NameField(label=_("您的称呼"), required=False, max_length=120)
         for number, asked in enumerate(questions, 1):
             self.fields |= _build_question_fields(asked, questions[: number - 1], typed=typed)
         if any(question.kind == TEXT for question in questions):
             label = (
-                _("纸上勾了：自己写的话要答复") if typed else _("我写的话，请给我答复（给您编号和回执，当一件事来办）")
+                _("纸质问卷上已勾选：留言需要答复")
+                if typed
+                else _("请答复我的留言（社区会登记办理，并给您编号和回执）")
             )
             self.fields["reply"] = forms.BooleanField(label=label, required=False)
         if typed and self.data.get("instead"):
@@ -189,7 +191,7 @@ class AnswerForm(TokenForm):
 
     def add_replace_checkbox(self) -> None:
         """Add the checkbox with which a respondent replaces the answer given earlier under the same code."""
-        self.fields["instead"] = forms.BooleanField(label=_("本人要改：换掉原来那份"), required=False)
+        self.fields["instead"] = forms.BooleanField(label=_("本人要求修改：替换原答卷"), required=False)
         self.order_fields(["door", "code", "instead"])
 
     def clean(self) -> dict[str, Any]:
@@ -198,7 +200,7 @@ class AnswerForm(TokenForm):
         if self.typed and "age" in data:
             age = parse_natural_number(re.sub(r"\s", "", data["age"]))
             if age is None or not 1 <= age <= len(self.groups):
-                self.add_error("age", gettext("年纪写 1 到 %(n)s。") % {"n": len(self.groups)})
+                self.add_error("age", gettext("年龄请填 1 至 %(n)s。") % {"n": len(self.groups)})
             else:
                 data["age"] = str(age)
         if "adults" in data:
@@ -206,7 +208,7 @@ class AnswerForm(TokenForm):
                 data["adults"].strip().removesuffix("位").removesuffix("人").removesuffix("个")
             )
             if adults is None or not 1 <= adults <= MOST_ADULTS:
-                self.add_error("adults", gettext("家里有几位，请写 1 到 %(n)s。") % {"n": MOST_ADULTS})
+                self.add_error("adults", gettext("家庭人数请填 1 至 %(n)s。") % {"n": MOST_ADULTS})
             else:
                 data["adults"] = adults
         for asked in self.questions:

@@ -27,10 +27,10 @@ from mulin.core.records.indicator_definitions import (
 HOUR = timedelta(hours=1)
 BURST = 30
 SENTENCES = {
-    "recognition": (_("觉得自己是这里的人"), _("每 100 位大人，有 %(n)s 位觉得自己是这里的人。")),
-    "participation": (_("觉得说得上话的人"), _("每 100 位大人，有 %(n)s 位觉得这里的事自己说得上话。")),
-    "respect": (_("觉得受尊重的人"), _("每 100 位大人，有 %(n)s 位觉得自己在这里受尊重。")),
-    "happiness": (_("觉得过得幸福的人"), _("每 100 位大人，有 %(n)s 位说住在这里过得幸福。")),
+    "recognition": (_("有归属感的居民"), _("每 100 位成年居民中，有 %(n)s 位觉得自己是这里的人。")),
+    "participation": (_("觉得说得上话的居民"), _("每 100 位成年居民中，有 %(n)s 位觉得自己对这里的事说得上话。")),
+    "respect": (_("感到受尊重的居民"), _("每 100 位成年居民中，有 %(n)s 位觉得自己在这里受到尊重。")),
+    "happiness": (_("感到幸福的居民"), _("每 100 位成年居民中，有 %(n)s 位觉得住在这里幸福。")),
 }
 
 
@@ -110,13 +110,13 @@ def register_survey_indicators() -> None:
                 lead=True,
                 title=title,
                 sentence=sentence,
-                of=_("%(n)s 位答了，%(good)s 位说“是”。"),
-                silent=_("另有 %(n)s 户抽到了，没有问到或者没有答。"),
-                nobody=_("没有人答。"),
+                of=_("%(n)s 人作答，其中 %(good)s 人回答“是”。"),
+                silent=_("另有 %(n)s 户被抽中，但未访问到或未作答。"),
+                nobody=_("无人作答。"),
                 how=_(
-                    "每年问同样的一句话。问哪几户是抽的，谁都可以再抽一遍核对；每户由下一个过生日的大人答，"
-                    "纸上答的和手机上答的一样算。“说不好”算没有说“是”。"
-                    "每份答卷按那里有多少户、家里有几位大人算轻重，所以和直接除出来的不完全一样。"
+                    "每年的问题相同。住户随机抽取，任何人都可以重复抽样过程进行核对。"
+                    "每户由下一个过生日的成年人作答，纸质和手机答卷同等有效。“说不好”不计为“是”。"
+                    "答卷按当地户数和家中成年人数加权，因此与直接计算的比例略有不同。"
                 ),
                 count=partial(_list_question_indicator_observations, yearly.OUTCOMES[heading].key),
                 shape=Aggregation.ASKED,
@@ -124,8 +124,8 @@ def register_survey_indicators() -> None:
                 about=_get_survey_period,
                 version=yearly.EDITION,
                 doors=(
-                    IndicatorLink(_("为这件事开个恳谈会"), "meetings:new", "meeting.call", "way=talk"),
-                    IndicatorLink(_("说说您怎么想"), "voice:say"),
+                    IndicatorLink(_("就此召开恳谈会"), "meetings:new", "meeting.call", "way=talk"),
+                    IndicatorLink(_("说说您的看法"), "voice:say"),
                 ),
             )
         )
@@ -133,11 +133,11 @@ def register_survey_indicators() -> None:
         IndicatorDefinition(
             key="not-asked",
             heading="happiness",
-            title=_("抽到了、没有问到的人家"),
-            sentence=_("一年一问抽到的人家，每 100 户有 %(n)s 户没有问到。"),
+            title=_("未访问到的样本户"),
+            sentence=_("一年一问抽中的住户中，每 100 户有 %(n)s 户未访问到。"),
             of=indicator_definitions.DOORS,
-            nobody=_("没有抽到的人家。"),
-            how=_("没有上过门的、几次都不在家的，都算没有问到；没人住的不算。只挑好说话的人家问，这个数就会变大。"),
+            nobody=_("暂无样本户。"),
+            how=_("未上门和多次不在家的均计为未访问到，空户不计入。如果只访问容易配合的住户，该数值会升高。"),
             count=_list_unreached_household_observations,
             caveat=True,
             shape=Aggregation.ASKED,

@@ -15,39 +15,39 @@ from mulin.core.records.writing import EntryData
 
 def _describe_survey_closed(fact: dict[str, Any]) -> tuple[str, str]:
     n = sum(fact["answers"].values())
-    return ngettext("问卷收齐了，收到 %(n)d 份", "问卷收齐了，收到 %(n)d 份", n) % {"n": n}, ""
+    return ngettext("问卷回收结束，共收到 %(n)d 份", "问卷回收结束，共收到 %(n)d 份", n) % {"n": n}, ""
 
 
 def _describe_survey_opened(fact: dict[str, Any]) -> tuple[str, str]:
     n = fact["questions"]
-    return ngettext("问卷开始了，%(n)d 道题", "问卷开始了，%(n)d 道题", n) % {"n": n}, ""
+    return ngettext("问卷调查开始，共 %(n)d 道题", "问卷调查开始，共 %(n)d 道题", n) % {"n": n}, ""
 
 
 def _describe_sample_drawn(fact: dict[str, Any]) -> tuple[str, str]:
     n = fact["drawn"]
-    return ngettext("照公布的办法抽了 %(n)d 户", "照公布的办法抽了 %(n)d 户", n) % {"n": n}, fact["code"]
+    return ngettext("已按公布的办法抽取 %(n)d 户", "已按公布的办法抽取 %(n)d 户", n) % {"n": n}, fact["code"]
 
 
 def _describe_sampling_announced(fact: dict[str, Any]) -> tuple[str, str]:
     n = sum(fact["sizes"].values())
-    said = ngettext("公布了怎么抽样：“%(seed)s”，抽 %(n)d 户", "公布了怎么抽样：“%(seed)s”，抽 %(n)d 户", n)
+    said = ngettext("已公布抽样办法：口令“%(seed)s”，抽取 %(n)d 户", "已公布抽样办法：口令“%(seed)s”，抽取 %(n)d 户", n)
     return said % {"seed": fact["seed"], "n": n}, ""
 
 
 ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
-    "survey_made": lambda _fact: (_("在准备一份问卷"), ""),
+    "survey_made": lambda _fact: (_("已创建问卷草稿"), ""),
     "survey_announced": _describe_sampling_announced,
     "survey_drawn": _describe_sample_drawn,
     "survey_opened": _describe_survey_opened,
-    "survey_corrected": lambda fact: (_("改了问卷里的错别字"), f"{fact['was']} → {fact['now']}"),
+    "survey_corrected": lambda fact: (_("已更正问卷中的错别字"), f"{fact['was']} → {fact['now']}"),
     "survey_extended": lambda fact: (
-        _("延长到 %(day)s 截止") % {"day": format_short_date(date.fromisoformat(fact["now"]))},
+        _("截止日期延长至 %(day)s") % {"day": format_short_date(date.fromisoformat(fact["now"]))},
         "",
     ),
     "survey_closed": _describe_survey_closed,
-    "survey_reopened": lambda _fact: (_("撤回了“收齐”，问卷接着收"), ""),
-    "survey_final": lambda _fact: (_("问卷不再打开，码都作废了"), ""),
-    "survey_published": lambda _fact: (_("公布了问卷的结果"), ""),
+    "survey_reopened": lambda _fact: (_("已撤销结束操作，问卷继续回收"), ""),
+    "survey_final": lambda _fact: (_("问卷已最终结束，问卷码全部作废"), ""),
+    "survey_published": lambda _fact: (_("已公布问卷结果"), ""),
 }
 
 

@@ -43,16 +43,16 @@ AREA = re.compile(r"(?:平方米|平米|平方|㎡|m²|m2)[。；;]?(?=[ \t\r]*$
 KIND_CHOICES = (
     (ONE, _("单选")),
     (MANY, _("多选")),
-    (SCALE, _("打分，1 到 5")),
-    (NUMBER, _("填数")),
+    (SCALE, _("评分（1 至 5 分）")),
+    (NUMBER, _("填写数字")),
     (RANK, _("排序")),
     (TEXT, _("开放题")),
-    (BUDGET, _("钱或地方不够，勾先办哪几样")),
-    (AGREE, _("几句话，同意不同意")),
+    (BUDGET, _("预算分配（资金或场地有限，选优先项目）")),
+    (AGREE, _("观点表态（同意或不同意）")),
 )
 RULE_CHOICES = (
-    (TICKS, _("勾多的先办：好懂，人多的一边可能全拿")),
-    (SHARES, _("人人一份：人少的一边也分得到")),
+    (TICKS, _("按票数排序：简单易懂，但可能全归多数一方")),
+    (SHARES, _("等额分配：少数一方也能分到")),
 )
 
 
@@ -64,7 +64,7 @@ class SurveyPlanForm(PlaceChoicesMixin, TokenForm):
         label=_("调查目的"),
         widget=forms.Textarea(attrs={"rows": 3}),
         max_length=1000,
-        help_text=_("写给答的人看：为什么问，问了以后会怎样"),
+        help_text=_("作答人可见，请说明调查原因和结果用途"),
     )
     place = forms.ModelChoiceField(
         label=_("调查范围"), queryset=Place.objects.none(), empty_label=None, to_field_name="path"
@@ -97,7 +97,7 @@ class QuestionForm(forms.Form):
     kind = forms.ChoiceField(label=_("题型"), choices=KIND_CHOICES)
     label = forms.CharField(label=_("题目"), max_length=LONGEST_LABEL)
     options = forms.CharField(
-        label=_("选项，一行一个"),
+        label=_("选项（每行一个）"),
         widget=forms.Textarea(attrs={"rows": 5} | _show_field_for_question_kinds("one many rank budget agree")),
         required=False,
         max_length=4000,
@@ -107,7 +107,7 @@ class QuestionForm(forms.Form):
         required=False,
         max_length=40,
         widget=forms.TextInput(attrs=_show_field_for_question_kinds("budget")),
-        help_text=_("像 8万 或 3500平方米。上面每一项的最后写它要多少，像“长凳两张 4600”"),
+        help_text=_("如 8万 或 3500平方米。请在每个选项末尾注明所需数额，如“长凳两张 4600”"),
     )
     rule = forms.ChoiceField(
         label=_("排序办法"),
@@ -117,37 +117,37 @@ class QuestionForm(forms.Form):
         help_text=_("随问卷公布，开始调查后不能修改"),
     )
     most = WholeNumberField(
-        label=_("最多选几个"),
+        label=_("最多可选项数"),
         required=False,
         min_value=1,
         max_value=MOST_OPTIONS,
         widget=IntegerInput(_show_field_for_question_kinds("many budget")),
-        help_text=_("空着就不限"),
+        help_text=_("留空表示不限"),
     )
     unit = forms.CharField(
-        label=_("填数的单位"),
+        label=_("数值单位"),
         required=False,
         max_length=10,
         widget=forms.TextInput(attrs=_show_field_for_question_kinds("number")),
-        help_text=_("像 次、元、顿 这样写"),
+        help_text=_("如：次、元、顿"),
     )
     low = forms.CharField(
-        label=_("1 分是什么意思"),
+        label=_("1 分的含义"),
         required=False,
         max_length=LONGEST_END,
         widget=forms.TextInput(attrs=_show_field_for_question_kinds("scale")),
-        help_text=_("像“很不方便”。两头都空着，就是“很不好”到“很好”"),
+        help_text=_("如“很不方便”。两端均留空时，默认为“很不好”至“很好”"),
     )
     high = forms.CharField(
-        label=_("5 分是什么意思"),
+        label=_("5 分的含义"),
         required=False,
         max_length=LONGEST_END,
         widget=forms.TextInput(attrs=_show_field_for_question_kinds("scale")),
-        help_text=_("像“很方便”"),
+        help_text=_("如“很方便”"),
     )
     when = forms.ChoiceField(label=_("显示条件"), required=False)
     among = forms.CharField(
-        label=_("前一题选了第几项才显示"), required=False, max_length=60, help_text=_("几项都行，像 1、3 这样写")
+        label=_("选择以下选项时显示"), required=False, max_length=60, help_text=_("填写选项序号，可填多个，如 1、3")
     )
 
     def __init__(self, *args: Any, before: Sequence[Question], **kwargs: Any) -> None:
@@ -186,7 +186,7 @@ class QuestionForm(forms.Form):
     def _add_budget_and_costs(self, asked: Question) -> Question:
         """Add the budget and the options' costs to a question; a total in square metres makes them all areas."""
         data = self.cleaned_data
-        require(data["money"], gettext("请写一共有多少。"))
+        require(data["money"], gettext("请填写总额。"))
         total, areas = AREA.subn("", data["money"])
         unit = SQUARE_METRES if areas else ""
         money = amounts.parse_amount(total, unit)
@@ -217,7 +217,7 @@ def describe_question_conditions(asked: Question, before: Sequence[Question]) ->
     earlier = next((number for number, one in enumerate(before, 1) if one.key == asked.when), 0)
     if earlier:
         parts.append(
-            gettext("第 %(n)s 题选了%(among)s才答")
+            gettext("第 %(n)s 题选%(among)s的请作答")
             % {"n": earlier, "among": format_condition_options(before[earlier - 1], asked.among)}
         )
     if asked.kind in MULTI_SELECT_KINDS and asked.most:

@@ -41,7 +41,7 @@ def _build_printed_question_field(
     if asked.when:
         before, kind = earlier[asked.when]
         among = [chr(CIRCLED + n) if kind != SCALE else str(n) for n in asked.among]
-        label += _("（第 %(q)s 题选了 %(n)s 才答）") % {"q": before, "n": "/".join(among)}
+        label += _("（第 %(q)s 题选 %(n)s 的请作答）") % {"q": before, "n": "/".join(among)}
     if asked.kind in MULTI_SELECT_KINDS and asked.most:
         label += _("（最多选 %(n)s 个）") % {"n": asked.most}
     if asked.kind in {ONE, *MULTI_SELECT_KINDS}:
@@ -49,7 +49,7 @@ def _build_printed_question_field(
     if asked.kind == SCALE:
         return typeset.Choice(label, asked.steps)
     if asked.kind == RANK:
-        return typeset.Blank(label, hint=_("按先后写号码：") + " · ".join(_add_circled_numbers(asked.options)))
+        return typeset.Blank(label, hint=_("请按顺序填写序号：") + " · ".join(_add_circled_numbers(asked.options)))
     if asked.kind == NUMBER:
         return typeset.Blank(label, hint=asked.unit)
     return typeset.Blank(label, lines=3)
@@ -64,16 +64,14 @@ def _build_printed_questionnaire_fields(survey: Survey) -> list[typeset.Blank | 
     asked = list_survey_questions(survey)
     earlier = {one.key: (number, one.kind) for number, one in enumerate(asked, 1)}
     ages = [rules.format_age_group(age) for age in rules.list_age_groups(survey.youngest, survey.oldest)]
-    first: list[typeset.Blank | typeset.Choice] = [typeset.Choice(_("您多大年纪"), _add_circled_numbers(ages))]
+    first: list[typeset.Blank | typeset.Choice] = [typeset.Choice(_("您的年龄"), _add_circled_numbers(ages))]
     if survey.counting == CountingUnit.PERSON:
         first.append(
-            typeset.Blank(
-                rules.format_household_size_question(survey.youngest, survey.oldest), hint=_("连您自己一起数")
-            )
+            typeset.Blank(rules.format_household_size_question(survey.youngest, survey.oldest), hint=_("包括您本人"))
         )
     if survey.named:
-        first.append(typeset.Blank(_("怎么称呼您")))
-    last = [typeset.Choice(_("自己写的话，要不要答复"), [_("要，请给我编号和回执"), _("不用")])]
+        first.append(typeset.Blank(_("您的称呼")))
+    last = [typeset.Choice(_("您的留言是否需要答复"), [_("需要，请给我编号和回执"), _("不用")])]
     for number, one in enumerate(asked, 1):
         first += (
             _build_agree_disagree_fields(one, number)
@@ -84,8 +82,12 @@ def _build_printed_questionnaire_fields(survey: Survey) -> list[typeset.Blank | 
 
 
 def _build_intro_paragraphs(survey: Survey) -> list[str]:
-    private = _("要留姓名，只有办的人看得到。") if survey.named else _("不记名：收齐以后，谁答了什么再也查不到。")
-    once = _("一户答一份，纸上、手机、电话、窗口都行，只算一次。不想答的题空着。")
+    private = (
+        _("本问卷为实名填写，姓名仅调查人员可见。")
+        if survey.named
+        else _("本问卷不记名，调查结束后无法查到答卷由谁填写。")
+    )
+    once = _("每户限答一份，可通过纸质问卷、手机、电话或窗口作答。不想回答的题可以不填。")
     who = (
         [rules.describe_who_should_answer(survey.youngest, survey.oldest)]
         if survey.counting == CountingUnit.PERSON
@@ -182,8 +184,8 @@ def _build_results_poster_content(survey: Survey) -> list[typeset.Block]:
     """Build the results poster's content: each question with its bars, then the methodology."""
     blocks: list[typeset.Block] = [typeset.Paragraph(survey.purpose)]
     for one in results.list_question_results(survey, "questions" if survey.published_results["n"] else "others"):
-        few = [_("选的人太少，不显示：%(few)s") % {"few": one.few}] if one.few else []
-        answered = [_("%(n)s 份答了这题") % {"n": one.n} if one.n else _("答的人太少，不显示。")]
+        few = [_("以下选项因选择人数过少不予显示：%(few)s") % {"few": one.few}] if one.few else []
+        answered = [_("本题 %(n)s 份作答") % {"n": one.n} if one.n else _("作答人数过少，不予显示。")]
         note = " · ".join([*answered, *([one.note] if one.note else []), *few])
         rows = [(line.label, line.percent, line.says) for line in one.lines if line.percent is not None]
         blocks.append(typeset.Heading(f"{one.number}. {one.label}"))
@@ -192,7 +194,7 @@ def _build_results_poster_content(survey: Survey) -> list[typeset.Block]:
         for heading, statements in one.verdicts:
             blocks += [typeset.Heading(heading), typeset.Points([typeset.Point(*two) for two in statements])]
     said = results.describe_survey_methodology(survey.published_results)
-    return [*blocks, typeset.Heading(_("怎么问的、怎么算的")), typeset.Paragraph("".join(said))]
+    return [*blocks, typeset.Heading(_("调查和统计方法")), typeset.Paragraph("".join(said))]
 
 
 def render_results_poster(request: HttpRequest, survey: Survey, *, today: date) -> HttpResponse:

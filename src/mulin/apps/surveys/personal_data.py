@@ -32,7 +32,7 @@ def _list_person_survey_answers(person: Person) -> QuerySet[SurveyAnswer]:
 
 
 def _explain_why_invitation_not_erased() -> str:
-    return _("抽到的是一户，不是一个人；收齐以后就和答卷断开了")
+    return _("抽样对象是住户而非个人；调查结束后不再与答卷关联")
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
@@ -41,12 +41,12 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         drawn = Invitation.objects.filter(household=person.household_id).select_related("survey__thread")
         for row in drawn.order_by("pk"):
             yield PersonalDataRow(
-                row.survey.made_at, _("抽到家里答问卷"), row.survey.title, row.survey.thread.number, shared
+                row.survey.made_at, _("本户被抽中参加问卷调查"), row.survey.title, row.survey.thread.number, shared
             )
     for answer in _list_person_survey_answers(person):
         texts = "　".join(words.text for words in answer.words.all())
         yield PersonalDataRow(
-            answer.at, _("留了姓名的答卷"), f"{answer.survey.title}　{texts}".strip(), answer.survey.thread.number
+            answer.at, _("实名答卷"), f"{answer.survey.title}　{texts}".strip(), answer.survey.thread.number
         )
 
 
@@ -97,10 +97,10 @@ def register_personal_data() -> None:
         covers=["surveys.Invitation", "surveys.SurveyAnswer", "surveys.SurveyWords"],
         rank=21,
     )
-    local = gettext_lazy("结果公布以后不再需要（个人信息保护法第十九条）；天数是本地定的")
+    local = gettext_lazy("结果公布后不再需要保存（个人信息保护法第十九条），具体天数由本地设定")
     for name, title, days, due in (
-        ("survey.words", gettext_lazy("问卷里自己写的话"), A_YEAR, _list_expired_comments),
-        ("survey.doors", gettext_lazy("问卷抽到了哪几户"), A_YEAR, _list_expired_invitations),
-        ("survey.answers", gettext_lazy("一份一份的答卷"), THREE_YEARS, _list_expired_answers),
+        ("survey.words", gettext_lazy("问卷留言"), A_YEAR, _list_expired_comments),
+        ("survey.doors", gettext_lazy("问卷样本户名单"), A_YEAR, _list_expired_invitations),
+        ("survey.answers", gettext_lazy("问卷原始答卷"), THREE_YEARS, _list_expired_answers),
     ):
         retention.register(RetentionCategory(name, title, days, local, due, retention.delete_rows))

@@ -91,7 +91,7 @@ def _enforce_rate_limit(request: Request, form: AnswerForm, *, coded: bool) -> b
             f"survey-open:{address}", limit=MAX_OPEN_ANSWERS_PER_DAY, window=timedelta(days=1), now=now
         )
     if not allowed:
-        form.add_error(None, _("从这里试得太多了。请过一会儿再来，或者打值班电话，我们替您填。"))
+        form.add_error(None, _("尝试次数过多，请稍后再试，或拨打值班电话，由我们代您填写。"))
     return not allowed
 
 
@@ -132,7 +132,7 @@ def answer_survey_online(request: Request, number: str, *, coded: bool = True) -
             )
             if coded:
                 release(f"survey-code:{rate_limits.get_client_ip(request)}")
-            messages.success(request, _("收到了，谢谢您。"), extra_tags=f"draft-survey-{number}")
+            messages.success(request, _("已收到，谢谢您。"), extra_tags=f"draft-survey-{number}")
             voice = survey_queries.get_answer_voice_number(kept)
             if voice:
                 remember_receipt_in_session(request, voice, key=answers.build_receipt_token(data["key"]))

@@ -69,7 +69,7 @@ class TimebankConfig(AppConfig):
         events.subscribe(events.VisitDenied, objections.on_visit_denied)
         events.subscribe(events.VisitMoved, corrections.on_visit_moved)
         search.register_card_number_lookup(self.label, person_lookup.find_person_id_by_card)
-        handlers.register_in_use_reason("timebank.Holder", _("已经有了爱心储蓄卡"))
+        handlers.register_in_use_reason("timebank.Holder", _("已有爱心储蓄卡"))
         availability.register("timebank", helps.list_helper_busy_periods)
         availability.register_booking_remark("timebank", helping.describe_missing_time_bank_rules)
         appointments.register(notices.TO_RECIPIENT, notices.TO_HELPER)

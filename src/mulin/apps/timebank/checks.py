@@ -18,11 +18,11 @@ CHAIN = "hours"
 FINDING_TEXTS = {
     "gap": "缺了一行",
     "hash": "内容被改动过",
-    "balance": "余额接不上",
-    "stored": "账户余额和账本算出来的不一样",
-    "approval": "没有第二个人批准",
-    "overlap": "同一个人同一时间帮了两处",
-    "visit": "一次帮忙记了两次",
+    "balance": "余额不连续",
+    "stored": "账户余额与账本不一致",
+    "approval": "未经第二人审核",
+    "overlap": "同一人的服务时间重叠",
+    "visit": "同一次服务重复入账",
 }
 
 
@@ -36,14 +36,14 @@ def _verify_ledger() -> Iterator[int | Finding]:
         )
     anchored = Chain.objects.filter(name=CHAIN).first()
     if anchored and anchored.seq and (len(rows) < anchored.seq or rows[anchored.seq - 1].hash != anchored.head):
-        yield Finding(f"时间账本 #{anchored.seq}", "和封进当日校验码的那一行不一样")
+        yield Finding(f"时间账本 #{anchored.seq}", "与当日校验码封存的记录不一致")
     yield len(rows)
 
 
 def _verify_each_day_has_rules() -> Iterator[int | Finding]:
     """Report the days that have no time-bank rules, or two sets."""
     for first, last in list_rule_set_gaps_and_overlaps(ledger_store.list_ledger_policies()):
-        yield Finding(f"{first}", f"从 {first} 到 {last} 时间银行没有规则，或者有两套")
+        yield Finding(f"{first}", f"{first} 至 {last} 的时长规则缺失或重叠")
     yield RuleSet.objects.count()
 
 
@@ -56,7 +56,7 @@ def _verify_credited_help() -> Iterator[int | Finding]:
     )
     for row in _select_credited_or_held_help().iterator():
         if row.key not in known:
-            yield Finding(str(row.uuid), "写着已经记进卡里，账本里却没有")
+            yield Finding(str(row.uuid), "状态为已入账，但账本中没有记录")
         yield 1
 
 

@@ -29,4 +29,4 @@ def register_figures() -> None:
     """Register the statistic of volunteer hours, and count credited helpers as participating residents."""
     helped = Help.objects.filter(state=Help.State.CREDITED).values_list("helper", flat=True)
     participation.register("timebank", lambda span: helped.filter(**span.build_range_lookups("ended")))
-    figures.register(QuotableFigure("hours", _("邻里互相帮忙的小时"), _sum_volunteer_hours))
+    figures.register(QuotableFigure("hours", _("邻里互助时长（小时）"), _sum_volunteer_hours))

@@ -39,14 +39,12 @@ def render_yearly_hours_poster(request: HttpRequest, number: int, *, today: date
     blocks: list[typeset.Block] = []
     if whole:
         facts = [
-            (_("去帮忙的"), _("%(n)s 位邻居，%(times)s 次") % {"n": whole.helpers, "times": whole.times}),
-            (_("一共"), format_minutes(whole.minutes)),
+            (_("参与服务"), _("%(n)s 位邻居，%(times)s 次") % {"n": whole.helpers, "times": whole.times}),
+            (_("合计"), format_minutes(whole.minutes)),
         ]
         blocks.append(typeset.Facts(facts, large=True))
     else:
-        few = _("帮忙的邻居还不到 %(least)s 位。人少的时候不公布数字，免得认出是谁。") % {
-            "least": totals.MIN_PUBLIC_HELPERS
-        }
+        few = _("参与服务的邻居不足 %(least)s 位，为保护隐私，暂不公布数据。") % {"least": totals.MIN_PUBLIC_HELPERS}
         blocks.append(typeset.Paragraph(few))
     if places:
         columns = [typeset.Column(_("社区"), 5)]
@@ -59,21 +57,21 @@ def render_yearly_hours_poster(request: HttpRequest, number: int, *, today: date
         "surplus": format_minutes(pool.surplus),
         "granted": format_minutes(pool.granted),
     }
-    kept = _("公益时间池：大家捐了 %(donated)s，超过上限转来 %(surplus)s，给了要人帮的邻居 %(granted)s。") % flowed
+    kept = _("公益时间池：居民捐赠 %(donated)s，超限转入 %(surplus)s，资助有需要的邻居 %(granted)s。") % flowed
     if number == today.year:
-        kept += _("现在还有 %(left)s。") % {"left": format_minutes(totals.get_public_pool_balance())}
+        kept += _("当前余额 %(left)s。") % {"left": format_minutes(totals.get_public_pool_balance())}
     blocks.append(typeset.Paragraph(kept))
     end = find_last_sealed_ledger_hash()
     if end:
-        said = _("到 %(day)s，账本有 %(rows)s 行，末尾是 %(head)s。改了一行就对不上，在网页上可以对。")
+        said = _("截至%(day)s，账本共 %(rows)s 行，账本校验码为 %(head)s。任何改动都会使其变化，可在网上核对。")
         blocks.append(typeset.Paragraph(said % {"day": format_print_date(end.day), "rows": end.rows, "head": end.head}))
     piece = typeset.Poster(
         kind=_("爱心储蓄卡"),
-        title=_("%(year)s 年的账") % {"year": number},
+        title=_("%(year)s 年度账目") % {"year": number},
         blocks=blocks,
         day=today,
         link=request.build_absolute_uri(f"{reverse('timebank:bank')}?year={number}"),
-        scan=_("扫一扫，看账"),
+        scan=_("扫码查看账目"),
         day_code=end.code if end else "",
         **build_letterhead(_get_subdistrict_path()),
     )
@@ -83,16 +81,16 @@ def render_yearly_hours_poster(request: HttpRequest, number: int, *, today: date
 def render_team_roster(row: Group, people: Sequence[Person], *, today: date) -> HttpResponse:
     """Render a volunteer team's sheet, with blanks for times, recipients and their signatures."""
     piece = typeset.ListSheet(
-        title=_("%(team)s：帮忙登记") % {"team": row.title},
+        title=_("%(team)s服务登记表") % {"team": row.title},
         day=today,
         columns=[
             typeset.Column(_("队员"), 3),
-            typeset.Column(_("哪天、几点到几点"), 5),
-            typeset.Column(_("帮谁、帮什么"), 5),
-            typeset.Column(_("被帮的人签名"), 4),
+            typeset.Column(_("日期和起止时间"), 5),
+            typeset.Column(_("服务对象和内容"), 5),
+            typeset.Column(_("服务对象签名"), 4),
         ],
         rows=[(person.name, "", "", "") for person in people],
-        intro=[_("只有事先约好的才能记时间。填好交到社区窗口，由没有参加的同事批准。")],
+        intro=[_("事先约定的服务才能计入时长。填好后请交至社区窗口，由未参与服务的工作人员审核。")],
         blank_rows=max(2, LINES - len(people)),
         row_mm=WRITE_MM,
         **build_letterhead(row.place.path),
@@ -105,20 +103,20 @@ def render_settlement_pdf(row: Clearing) -> HttpResponse:
     """Render a settlement of who owes whom, for the communities to sign before it is posted."""
     titles = {place.path: place.title for place in list_communities()}
     lines = community_balances.list_settlement_debts(row, titles)
-    columns = [typeset.Column(_("哪个社区"), 4), typeset.Column(_("还给哪个社区"), 4), typeset.Column(_("时间"), 3)]
-    agreed = _("已经结清，记进了账本。") if row.agreed_at else _("还没有结清：两边核对签字以后，由另一位同事记进账本。")
+    columns = [typeset.Column(_("哪个社区"), 4), typeset.Column(_("应还社区"), 4), typeset.Column(_("时间"), 3)]
+    agreed = _("已结清并入账。") if row.agreed_at else _("尚未结清：双方核对签字后，由其他同事记账。")
     signed = [
         (
             line.place.title,
-            f"{line.signer or ''} {format_local_date(line.signed_at)}" if line.signed_at else _("还没有签"),
+            f"{line.signer or ''} {format_local_date(line.signed_at)}" if line.signed_at else _("未签字"),
         )
         for line in row.signatures.select_related("place", "signer").order_by("place__path")
     ]
     piece = typeset.Record(
-        title=_("社区之间的结算单"),
+        title=_("社区间结算单"),
         standing=agreed,
         blocks=[
-            typeset.Paragraph(_("邻居跨社区帮忙，帮出去比别人来帮多的，少的一方记着还。")),
+            typeset.Paragraph(_("跨社区服务中，接受时长多于提供时长的社区应归还差额。")),
             typeset.Table(columns, [(who, to, format_minutes(minutes)) for who, to, minutes in lines]),
             *([typeset.Facts(signed)] if signed else []),
             typeset.Signing(
@@ -126,7 +124,7 @@ def render_settlement_pdf(row: Clearing) -> HttpResponse:
             ),
         ],
         day=to_local_date(row.drawn_at),
-        proof=_("由账本里批准过的帮忙算出，到 %(day)s 为止。") % {"day": format_local_date(row.drawn_at)},
+        proof=_("依据账本中已审核的服务记录计算，截至%(day)s。") % {"day": format_local_date(row.drawn_at)},
         **build_letterhead(_get_subdistrict_path()),
     )
     return render_pdf_response("record", piece, file="between", discloses=NOBODY)

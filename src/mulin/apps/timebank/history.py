@@ -26,7 +26,7 @@ def _list_help_history(person: Person, viewer: Viewer, most: int) -> Iterator[Hi
         other = row.served if gave else row.helper
         yield HistoryItem(
             at=row.began or row.planned_from or row.asked_at,
-            what=gettext_lazy("帮别人") if gave else gettext_lazy("请人帮忙"),
+            what=gettext_lazy("帮助他人") if gave else gettext_lazy("请人帮忙"),
             text=" · ".join(
                 part
                 for part in (

@@ -61,13 +61,13 @@ def _restore_help_appointments(work: DepartureUndoContext) -> None:
                 row.save()
                 notices.notify_help_planned(row, work.now)
                 continue
-        said = _("约好本人去的那一次“%(what)s”没有恢复：已经另作安排，或者时间过了。")
+        said = _("本人原定提供的“%(what)s”服务未恢复：已另作安排或时间已过。")
         work.add_warning(said % {"what": row.get_service_display()})
 
 
 def _preview_help_lost_on_departure(person: Person, now: datetime) -> Iterator[str]:
     if n := _select_upcoming_help(now).filter(Q(helper=person) | Q(served=person)).count():
-        yield _("约好的或者在等的帮忙：%(n)s 次") % {"n": n}
+        yield _("已安排或待安排的服务：%(n)s 次") % {"n": n}
 
 
 life_events.register(

@@ -28,15 +28,15 @@ JOIN = "join"
 def _merge_timebank_cards(work: MergeContext) -> None:
     both = (work.kept, work.other)
     helped = Help.objects.filter(helper__in=both, served__in=both).exclude(state=Help.State.DROPPED)
-    require(not helped.exists(), _("其中一份登记帮过另一份。自己帮自己不能记时间，这是两个人，或者帮忙记错了。"))
+    require(not helped.exists(), _("两份档案之间有服务记录，无法合并。请核对是否为两个人，或服务登记有误。"))
     given = Application.objects.filter(person__in=both, to__in=both, state=Application.State.ASKED)
-    require(not given.exists(), _("其中一份登记申请把时间转给另一份，还没有定。请先定下来，再并。"))
+    require(not given.exists(), _("两份档案之间有待审核的时长转赠申请，请先审核再合并。"))
     cards = _find_accounts_of_merged_people(work)
     if cards is None:
         return
     own, second = cards
-    require(not second.held_in and not second.held_out, _("其中一张爱心储蓄卡上还有一笔要再看一看。看完才能并。"))
-    require(not second.owed, _("其中一张爱心储蓄卡还欠着时间。请先还上或者免掉，再并。"))
+    require(not second.held_in and not second.held_out, _("其中一张爱心储蓄卡有待复核的记录，请先复核再合并。"))
+    require(not second.owed, _("其中一张爱心储蓄卡尚有欠时，请先归还或核销再合并。"))
     if second.posted:
         _transfer_minutes_between_merged_cards(work, second, own, second.posted)
 
@@ -81,8 +81,8 @@ def _list_merge_preview_counts(person: Person) -> Iterator[RecordFigure]:
     holder = Holder.objects.filter(person=person).first()
     if holder is not None:
         balance = Account.objects.filter(pk=holder.account).values_list("posted", flat=True).first() or 0
-        yield RecordFigure(_("爱心储蓄卡里"), format_minutes(balance))
-    yield RecordFigure(_("帮忙和请人帮忙"), Help.objects.filter(Q(helper=person) | Q(served=person)).count())
+        yield RecordFigure(_("储蓄卡余额"), format_minutes(balance))
+    yield RecordFigure(_("提供和接受的服务"), Help.objects.filter(Q(helper=person) | Q(served=person)).count())
 
 
 def register_merging() -> None:

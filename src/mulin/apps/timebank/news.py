@@ -60,10 +60,10 @@ def build_timebank_stories(span: NewsPeriod) -> Iterator[Story]:
     text = [
         choose_wording(
             f"{span.path}{today}",
-            f"从上一期到{today}，{format_chinese_count(sums['helpers'])}位邻居帮了别人{sums['times']}次，合起来{total}，都记进了爱心储蓄卡。",
-            f"爱心储蓄卡上，这一期多了{total}。那是{format_chinese_count(sums['helpers'])}位邻居出的力，一共{sums['times']}次，数到{today}。",
+            f"自上期至{today}，{format_chinese_count(sums['helpers'])}位邻居提供志愿服务{sums['times']}次，共{total}，均已记入爱心储蓄卡。",
+            f"截至{today}，爱心储蓄卡本期新增{total}，来自{format_chinese_count(sums['helpers'])}位邻居的{sums['times']}次志愿服务。",
         ),
-        f"做得最多的是这几样：{most}。一小时就是一小时，谁的时间都一样长。存下的，哪天自己要人帮忙，就能用。",
+        f"最多的几项服务是：{most}。存下的时长，今后自己需要帮助时可以使用。",
         *_describe_rejected_and_unmet_help(span),
         *_write_thanks_to_helpers(span),
         *_describe_latest_ledger_hash(),
@@ -71,7 +71,7 @@ def build_timebank_stories(span: NewsPeriod) -> Iterator[Story]:
     yield Story(
         key=news.THANKS,
         section=HELP,
-        title=f"邻居帮邻居，{sums['times']}次",
+        title=f"邻里互助{sums['times']}次",
         text=tuple(text),
         weight=6,
     )
@@ -81,9 +81,9 @@ def _describe_rejected_and_unmet_help(span: NewsPeriod) -> Iterator[str]:
     """Yield sentences on rejected help and on requests that nobody has taken up."""
     rows = Help.objects.filter(place_path__below=span.path)
     if refused := rows.filter(state=Help.State.REFUSED, decided_at__gt=span.since, decided_at__lte=span.until).count():
-        yield f"另有{refused}次没有批准，不算在里面。"
+        yield f"另有{refused}次未通过审核，未计入。"
     if not span.past and (waiting := rows.filter(state=Help.State.ASKED).count()):
-        yield f"还有{waiting}件请人帮忙的事，没有人接。"
+        yield f"还有{waiting}件求助尚待认领。"
 
 
 def _write_thanks_to_helpers(span: NewsPeriod) -> Iterator[str]:
@@ -100,7 +100,7 @@ def _write_thanks_to_helpers(span: NewsPeriod) -> Iterator[str]:
     ]
     if named:
         names = "、".join(person.name for person in named[:MAX_HELPERS_NAMED])
-        yield f"谢谢{names}。还有许多人不愿意留名字，也一样谢谢。"
+        yield f"感谢{names}，也感谢各位没有留名的邻居。"
 
 
 def _describe_latest_ledger_hash() -> Iterator[str]:
@@ -108,7 +108,7 @@ def _describe_latest_ledger_hash() -> Iterator[str]:
     end = find_last_sealed_ledger_hash()
     if end:
         day = format_chinese_date(end.day)
-        yield f"时间都记在一本账里，到{day}有{end.rows}行，末尾是{end.head}。改了一行，末尾就不一样。"
+        yield f"截至{day}，时长账本共{end.rows}行，账本校验码：{end.head}。任何改动都会使其变化。"
 
 
 def register_news() -> None:

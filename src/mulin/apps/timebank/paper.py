@@ -79,11 +79,11 @@ def render_card_statement(holder: Holder, *, now: datetime) -> HttpResponse:
     ]
     parts: list[Any] = [
         typeset.Paragraph(_("%(name)s，卡号 %(number)s") % {"name": holder.person.name, "number": holder.number}),
-        typeset.Heading(_("现在存着 %(time)s") % {"time": format_minutes(card.balance)}),
+        typeset.Heading(_("卡内余额 %(time)s") % {"time": format_minutes(card.balance)}),
     ]
     if lines:
-        parts += [typeset.Heading(_("最近的几笔")), typeset.Steps(lines)]
-    parts.append(typeset.Paragraph(_("哪一笔不对，打电话告诉我们，当天替您查。")))
+        parts += [typeset.Heading(_("近期明细")), typeset.Steps(lines)]
+    parts.append(typeset.Paragraph(_("如对明细有疑问，请致电社区，我们当天为您查询。")))
     piece = typeset.LargePrint(
         title=_("爱心储蓄卡"), blocks=parts, printed=to_local_date(now), **build_letterhead(holder.place_path)
     )
@@ -99,7 +99,7 @@ def render_help_time_slip(request: HttpRequest, row: Help) -> HttpResponse:
         timezone.localtime(at) for at in (row.planned_from or row.asked_at, row.planned_until or row.asked_at)
     )
     served = row.served.name if row.served else _("社区")
-    pays = [_("这次的时间从%(served)s的卡里付，签名就是同意。") % {"served": served}] if row.from_card else []
+    pays = [_("本次时长从%(served)s的卡内扣除，签名即表示同意。") % {"served": served}] if row.from_card else []
     facts = {
         "who": row.helper.name if row.helper else "",
         "served": served,
@@ -107,17 +107,17 @@ def render_help_time_slip(request: HttpRequest, row: Help) -> HttpResponse:
         "when": f"{format_local_date(first)} {first:%H:%M}-{last:%H:%M}",
     }
     piece = typeset.Form(
-        title=_("帮忙条"),
+        title=_("志愿服务单"),
         intro=[
-            _("%(who)s 去帮 %(served)s：%(what)s，约在 %(when)s。") % facts,
+            _("%(who)s为%(served)s提供服务：%(what)s，约定时间 %(when)s。") % facts,
             *pays,
             *([_("保险：%(policy)s") % {"policy": row.insurance}] if row.insurance else []),
-            _("帮完了，写上几点到几点，请对方签名，交回窗口。这张条子只算一次，交两次也不会多记。"),
+            _("服务结束后，请填写起止时间，由服务对象签名后交回窗口。本单重复提交只计一次。"),
         ],
         fields=[
-            typeset.Blank(_("几点开始、几点结束"), 1),
-            typeset.Choice(_("被帮的人说"), [_("是的，帮过我"), *map(str, Help.Objection.labels)]),
-            typeset.Blank(_("被帮的人签名"), 1, _("没有签名不算")),
+            typeset.Blank(_("起止时间"), 1),
+            typeset.Choice(_("服务对象意见"), [_("服务属实"), *map(str, Help.Objection.labels)]),
+            typeset.Blank(_("服务对象签名"), 1, _("无签名无效")),
         ],
         hand_in=_("社区服务窗口"),
         link=request.build_absolute_uri(reverse("timebank:help", args=[row.uuid])),
@@ -132,21 +132,21 @@ def render_hours_certificate(request: HttpRequest, row: Proof) -> HttpResponse:
     """Render a certificate of hours, whose number lets anybody compare it with the ledger online."""
     facts = [
         (_("姓名"), row.person.name),
-        (_("从哪天到哪天"), f"{format_print_date(row.first_on)} — {format_print_date(row.last_on)}"),
+        (_("起止日期"), f"{format_print_date(row.first_on)} — {format_print_date(row.last_on)}"),
         *([(_("服务内容"), _("、").join(row.kinds))] if row.kinds else []),
-        (_("帮忙的次数"), str(row.times)),
-        (_("一共"), format_minutes(row.minutes)),
+        (_("服务次数"), str(row.times)),
+        (_("合计"), format_minutes(row.minutes)),
         (_("编号"), row.number),
         (_("记录单位"), build_letterhead(row.place_path)["community"]),
     ]
     piece = typeset.Record(
         title=_("志愿服务时长证明"),
-        standing=_("由爱心储蓄卡的账本算出，每一次都事先约好、对方确认、另有人批准。"),
-        blocks=[typeset.Facts(facts, large=True), typeset.Signing([_("开证明的单位盖章"), _("日期")])],
+        standing=_("依据爱心储蓄卡账本计算，每次服务均经事先约定、服务对象确认和第三人审核。"),
+        blocks=[typeset.Facts(facts, large=True), typeset.Signing([_("出具单位（盖章）"), _("日期")])],
         day=to_local_date(row.issued_at),
-        proof=_("真不真，扫码或者在网页上输编号，和现在的账本对一对。"),
+        proof=_("可扫码或在网上输入编号查验真伪。"),
         link=request.build_absolute_uri(f"{reverse('timebank:proof')}?number={row.number}"),
-        scan=_("扫一扫，对一对"),
+        scan=_("扫码查验"),
         **build_letterhead(row.place_path),
     )
     discloses = Disclosure([row.person.uuid], "hours", gettext_noop("打印证明"))

@@ -20,7 +20,7 @@ from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 
 State = Help.State
-LEDGER_KEPT_REASON = gettext_lazy("账本只有账号、没有姓名；改了一笔，大家的账就对不上")
+LEDGER_KEPT_REASON = gettext_lazy("账本只记账号，不记姓名；改动任何一笔都会影响全部账目的核对")
 WAITING = (State.ASKED, State.OFFERED, State.PLANNED, State.GIVEN, State.CONFIRMED)
 
 
@@ -33,7 +33,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     if holder is not None:
         yield PersonalDataRow(holder.opened_at, _("爱心储蓄卡"), str(holder.number), holder.place_path)
         for lost in holder.lost.order_by("pk"):
-            yield PersonalDataRow(lost.reported_at, _("挂失的卡"), str(lost.number), holder.place_path)
+            yield PersonalDataRow(lost.reported_at, _("已挂失的卡"), str(lost.number), holder.place_path)
         for line in build_card_statement(holder.account).lines:
             yield PersonalDataRow(
                 line.at,
@@ -48,16 +48,16 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         )
     for signed in Signature.objects.filter(signer__person=person).select_related("clearing", "place").order_by("pk"):
         yield PersonalDataRow(
-            signed.clearing.drawn_at, _("社区之间的结算单"), signed.objection or _("签了"), signed.place.path
+            signed.clearing.drawn_at, _("社区间结算单"), signed.objection or _("签了"), signed.place.path
         )
     for asked in Application.objects.filter(person=person).order_by("pk"):
         duration = format_minutes(asked.minutes)
         text = f"{asked.get_kind_display()} {duration} {asked.get_state_display()} {asked.words}".strip()
-        yield PersonalDataRow(asked.asked_at, _("卡上的申请"), text, asked.place_path)
+        yield PersonalDataRow(asked.asked_at, _("储蓄卡申请"), text, asked.place_path)
     for skill in Skill.objects.filter(person=person).order_by("pk"):
-        yield PersonalDataRow(skill.agreed_at, _("邻居的本事"), f"{skill.called} {skill.words}", person.place_path)
+        yield PersonalDataRow(skill.agreed_at, _("邻里技能"), f"{skill.called} {skill.words}", person.place_path)
     for row in _select_help_involving_person(person).order_by("pk"):
-        side = _("帮别人") if row.helper_id == person.pk else _("请人帮忙")
+        side = _("帮助他人") if row.helper_id == person.pk else _("请人帮忙")
         hers = row.insurance if row.helper_id == person.pk else row.objection_words
         text = " ".join(filter(None, (row.get_service_display(), row.status_label, row.words, hers, row.answer)))
         yield PersonalDataRow(row.asked_at, side, text, row.place_path)

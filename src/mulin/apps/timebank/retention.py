@@ -36,18 +36,18 @@ def _delete_card_applications(rows: Sequence[Application], now: datetime) -> int
 
 
 def register_retention() -> None:
-    source = _("帮完了就用不着（个人信息保护法第十九条），天数是本地定的")
+    source = _("服务完成后不再需要保存（个人信息保护法第十九条），具体天数由本地设定")
     retention.register(
         RetentionCategory(
             "timebank.words",
-            _("请人帮忙时写的话"),
+            _("求助时填写的说明"),
             HALF_A_YEAR,
             source,
             _select_help_with_expired_text,
             _erase_help_record_texts,
         )
     )
-    title = _("卡上的申请（请公益时间池帮忙、转给亲属等）")
+    title = _("储蓄卡申请（申请公益时长、转赠亲属等）")
     retention.register(
         RetentionCategory(
             "timebank.applications", title, HALF_A_YEAR, source, _select_expired_applications, _delete_card_applications

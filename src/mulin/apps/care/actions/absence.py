@@ -36,12 +36,12 @@ def record_helper_absence(*, helper: Helper, first_on: date, last_on: date, by: 
     today = to_local_date(now)
     with transaction.atomic():
         row = _lock_helper(helper, by)
-        require(row.left_at is None, _("已经不做帮扶人了。"))
-        require(first_on <= last_on, _("结束的日子比开始还早，请核对。"))
+        require(row.left_at is None, _("该居民已退出帮扶。"))
+        require(first_on <= last_on, _("结束日期不能早于开始日期。"))
         require(
-            today <= last_on <= today + MAX_ABSENCE, _("请假的最后一天要在今天起的半年以内。更久的，请告诉社区换人。")
+            today <= last_on <= today + MAX_ABSENCE, _("请假结束日期须在半年以内。如需更长时间，请联系社区更换帮扶人。")
         )
-        require(first_on >= today - MAX_ABSENCE, _("请假开始的日子太早了，请核对年份。"))
+        require(first_on >= today - MAX_ABSENCE, _("请假开始日期过早，请核对年份。"))
         if (row.away_from, row.away_until) == (first_on, last_on):
             return row
         changed = row.away_until is not None and row.away_until >= today
@@ -95,11 +95,11 @@ def propose_stand_in(*, pair: Pair, helper: Helper, by: Viewer, now: datetime, e
         first = max(row.helper.away_from or today, today)
         last = row.helper.away_until
         regular = row.state == Pair.State.ACTIVE and row.last_on is None
-        require(regular and last and first <= last, _("这一对的帮扶人没有请假，不用替班。"))
-        require(not row.stand_ins.filter(state__in=OPEN).exists(), _("已经请了人替班。要换人，请先结束那一位的。"))
+        require(regular and last and first <= last, _("该帮扶人未请假，无需替班。"))
+        require(not row.stand_ins.filter(state__in=OPEN).exists(), _("已安排替班。如需换人，请先结束当前替班。"))
         helper = Helper.objects.select_for_update(no_key=True).get(pk=helper.pk)
         able = {one.helper.pk: one for one in list_stand_in_candidates(row, now) if extra or not one.full}
-        require(helper.pk in able, _("这一位现在不能替班：户数满了、培训到期、也请了假，或者和这一户不合适。"))
+        require(helper.pk in able, _("该帮扶人暂不能替班：户数已满、培训过期、正在请假或与该户不匹配。"))
         if able[helper.pk].full:
             # Temporary: ending a pair marked as extra lowers the capacity again.
             helper.capacity += 1

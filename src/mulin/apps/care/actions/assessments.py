@@ -55,10 +55,10 @@ class HelperOffer:
 
 def validate_assessment(person: Person, said: AssessmentInput, today: date) -> None:
     """Refuse an incomplete or over-long needs assessment, or one of a person who has left."""
-    require(person.left_on is None, _("已经不在这里住了。"))
-    require(join_codes(said.needs, NEEDS), _("请至少选一样需要帮的事。"))
-    require(said.risk in RISKS and said.every in VISIT_INTERVALS, _("请选要紧的程度和多久去一次。"))
-    require(today < said.expires_on <= today + MAX_ASSESSMENT_VALIDITY, _("评估最多管一年，到期要重新看过。"))
+    require(person.left_on is None, _("该居民已不在此居住。"))
+    require(join_codes(said.needs, NEEDS), _("请至少选择一项帮扶需求。"))
+    require(said.risk in RISKS and said.every in VISIT_INTERVALS, _("请选择关注等级和走访频次。"))
+    require(today < said.expires_on <= today + MAX_ASSESSMENT_VALIDITY, _("评估有效期最长一年，到期须重新评估。"))
 
 
 def record_assessment(
@@ -77,12 +77,12 @@ def record_assessments(
         people = lock_people_for_care([person for person, _said in listed], by=by)
         for person, said in listed:
             validate_assessment(person, said, today)
-            require(not is_actor_among_people(by, person.uuid), _("您自己需要什么帮助，要请同事来评估。"))
+            require(not is_actor_among_people(by, person.uuid), _("不能评估自己的帮扶需求，请交由同事评估。"))
         standing = Consent.objects.filter(purpose=Purpose.CARE, subject="", withdrawn_at=None, person__in=people)
         agreed = set(standing.values_list("person", flat=True))
         asked = [person for person in people if person.pk not in agreed]
         if asked:
-            require(wording.strip(), _("要本人同意才能登记。请把那句话念给本人听，同意了再勾上。"))
+            require(wording.strip(), _("须经本人同意才能登记。请向本人宣读同意内容，同意后再勾选。"))
             record_consents_in_bulk(people=asked, purpose=Purpose.CARE, wording=wording, by=by, now=now)
         earlier = Assessment.objects.filter(person__in=people, ended_at=None)
         paused = dict(earlier.values_list("person", "paused_until"))
@@ -113,10 +113,10 @@ def record_assessments(
 
 def validate_helper_offer(person: Person, said: HelperOffer, today: date) -> None:
     """Refuse a helper who has left or is untrained, or whose kind or capacity is invalid."""
-    require(person.left_on is None, _("已经不在这里住了。"))
-    require(said.kind in Helper.Kind.values, _("请选以什么身份帮扶。"))
-    require(1 <= said.capacity <= MAX_CAPACITY, _("一个人最多结对三户。"))
-    require(said.trained_until >= today, _("要先培训过，才能结对。"))
+    require(person.left_on is None, _("该居民已不在此居住。"))
+    require(said.kind in Helper.Kind.values, _("请选择帮扶人身份。"))
+    require(1 <= said.capacity <= MAX_CAPACITY, _("每位帮扶人最多结对三户。"))
+    require(said.trained_until >= today, _("帮扶人须完成培训后才能结对。"))
 
 
 def enlist_helper(
@@ -126,7 +126,8 @@ def enlist_helper(
     with transaction.atomic():
         row = enlist_helpers(listed=[(person, said)], by=by, now=now)[0]
         require(
-            row.capacity == said.capacity, _("现在帮着 %(n)s 户。要少帮几户，请先结束那几对。") % {"n": row.capacity}
+            row.capacity == said.capacity,
+            _("该帮扶人现已结对 %(n)s 户。如需减少户数，请先结束相应结对。") % {"n": row.capacity},
         )
         if photo:
             set_portrait(row=row, photo=photo, agreed=agreed, by=by, now=now)

@@ -33,7 +33,7 @@ def appoint_contact(
 ) -> Contact:
     """Appoint the contact for every household of a place, replacing the previous one in that role."""
     require_permission_at(by, CARE_PERMISSION, place.path)
-    require(role in Contact.Role.values and name.strip() and phone.strip(), _("请写姓名和电话：居民要找得到人。"))
+    require(role in Contact.Role.values and name.strip() and phone.strip(), _("请填写姓名和电话，方便居民联系。"))
     today = to_local_date(now)
     with transaction.atomic():
         # Lock the place, so that two simultaneous appointments cannot both stay current.
@@ -86,7 +86,7 @@ def create_contact_request(*, contact: Contact, person: Person, by: Viewer, now:
     if by.person != str(person.uuid):
         require_permission_at(by, CARE_PERMISSION, person.place_path)
     theirs = contact.ends_on is None and person.place_path.startswith(contact.place_path)
-    require(theirs, _("这一位不管您这个门牌了，请看看现在是谁。"))
+    require(theirs, _("这位联系人已不再负责您的住址，请查看现在的联系人。"))
     if contact.pk is None:
         contact = _save_grid_worker_as_contact(contact)
     return Ask.objects.get_or_create(contact=contact, person=person, answered_at=None, defaults={"asked_at": now})[0]

@@ -45,7 +45,7 @@ def open_emergency_access(*, person: Person, reason: str, by: Viewer, now: datet
     """
     if not by.can_somewhere(EMERGENCY):
         raise Http404
-    require(reason in Emergency.Reason.values, _("请选是什么急事。"))
+    require(reason in Emergency.Reason.values, _("请选择调阅事由。"))
     with care_transaction(person.place_path, by=by, now=now) as acts:
         row = Emergency.objects.create(
             person=person, reason=reason, opened_by=by.ref, opened_at=now, until=now + ACCESS_DURATION
@@ -57,7 +57,7 @@ def open_emergency_access(*, person: Person, reason: str, by: Viewer, now: datet
         notifications.queue_notifications(
             app=KIND,
             about=number,
-            text=_("%(who)s紧急查看了一户：%(why)s。请在 %(hours)s 小时内复看。") % why,
+            text=_("%(who)s紧急调阅了一户居民的资料：%(why)s。请在 %(hours)s 小时内复核。") % why,
             drafts=[notifications.Addressee(number, None, home, phone=True)],
             now=now,
         )
@@ -68,7 +68,7 @@ def review_emergency_access(*, emergency: Emergency, by: Viewer, now: datetime) 
     """Record that a second person has reviewed the reason for an emergency access."""
     place_path = emergency.person.place_path
     require_permission_at(by, TRUST, place_path)
-    require(by.ref != emergency.opened_by, _("自己打开的，要另一个人来看。"))
+    require(by.ref != emergency.opened_by, _("不能复核自己的调阅，请交由他人复核。"))
     with transaction.atomic():
         Emergency.objects.filter(pk=emergency.pk, seen_at=None).update(seen_by=by.ref, seen_at=now)
         home = get_community_path(place_path)

@@ -45,17 +45,17 @@ def validate_existing_pair(pair: ExistingPair, today: date, *, added_load: int =
     """Refuse a pair that cannot be; `added_load` counts the helper's other households in the same list."""
     require(pair.helper != pair.person, _("帮扶人和帮扶对象不能是同一个人。"))
     for person in (pair.helper, pair.person):
-        require(person.left_on is None, _("按登记，%(name)s 已经迁出或者去世。") % {"name": person.name})
-    require(pair.since is None or date(1980, 1, 1) <= pair.since <= today, _("请核对开始结对的日期。"))
-    require(not Ban.objects.filter(helper__person=pair.helper, person=pair.person).exists(), _("这两位已经分开了。"))
+        require(person.left_on is None, _("档案显示，%(name)s 已迁出或去世。") % {"name": person.name})
+    require(pair.since is None or date(1980, 1, 1) <= pair.since <= today, _("请核对结对日期。"))
+    require(not Ban.objects.filter(helper__person=pair.helper, person=pair.person).exists(), _("两人已设置回避。"))
 
     active = Pair.objects.filter(state=Pair.State.ACTIVE).exclude(helper__person=pair.helper, person=pair.person)
     if other := active.filter(person=pair.person, last_on=None).select_related("helper__person").first():
         names = {"name": pair.person.name, "helper": other.helper.person.name}
-        raise Refusal(_("%(name)s已经和%(helper)s结对。要换人，请先结束那一对。") % names)
+        raise Refusal(_("%(name)s已与%(helper)s结对。如需换人，请先结束原结对。") % names)
 
     load = active.filter(helper__person=pair.helper).count() + added_load
-    require(load < MAX_CAPACITY, _("一个人最多结对三户。"))
+    require(load < MAX_CAPACITY, _("每位帮扶人最多结对三户。"))
 
 
 def _get_or_enlist_helper(pair: ExistingPair, by: Viewer, now: datetime) -> Helper:
@@ -97,7 +97,7 @@ def record_existing_pair(*, pair: ExistingPair, by: Viewer, now: datetime) -> Pa
         helper = _get_or_enlist_helper(pair, by, now)
         require(
             not helper.pairs.filter(person=pair.person, state__in=OPEN).exists(),
-            _("这两位正在替班结对，请先结束替班。"),
+            _("两人目前是替班结对，请先结束替班。"),
         )
         return Pair.objects.create(
             helper=helper,

@@ -59,7 +59,7 @@ def report_resident_death(*, row: FollowUp, on: date, by: Viewer, now: datetime)
     """Close a follow-up because the resident has died, and register the death unless already done."""
     with transaction.atomic():
         person = _close_urgent_follow_up(row, Result.DIED, by, now).person
-        require(on <= to_local_date(now), _("去世日期不能在将来。"))
+        require(on <= to_local_date(now), _("去世日期不能晚于今天。"))
         if person.left_on is None:
             record_departure(person=person, on=on, died=True, by=by, now=now)
 
@@ -67,7 +67,7 @@ def report_resident_death(*, row: FollowUp, on: date, by: Viewer, now: datetime)
 def _lock_assessment(person: Person, by: Viewer) -> Assessment:
     require_permission_at(by, CARE_PERMISSION, person.place_path)
     rows = list(Assessment.objects.select_for_update().filter(person=person, ended_at=None))
-    require(rows and person.left_on is None, _("这位居民现在不是帮扶对象。"))
+    require(rows and person.left_on is None, _("该居民目前不是帮扶对象。"))
     return rows[0]
 
 
@@ -76,7 +76,7 @@ def pause_visits(*, person: Person, until: date, by: Viewer, now: datetime) -> N
     today = to_local_date(now)
     with transaction.atomic():
         stands = _lock_assessment(person, by)
-        require(today < until <= today + LONGEST_PAUSE, _("询问日期要在明天到三个月以内。"))
+        require(today < until <= today + LONGEST_PAUSE, _("询问日期须在明天至三个月内。"))
         begins = stands.paused_until is None
         stands.paused_until = until
         stands.save(update_fields=["paused_until"])
@@ -95,7 +95,7 @@ def resume_visits(*, person: Person, by: Viewer, now: datetime) -> None:
     """Resume a resident's paused visits: the next is due within days, and both sides are notified."""
     with transaction.atomic():
         stands = _lock_assessment(person, by)
-        require(stands.paused_until, _("走访没有暂停，可能同事刚恢复。"))
+        require(stands.paused_until, _("走访未暂停，可能已由同事恢复。"))
         stands.paused_until = None
         stands.save(update_fields=["paused_until"])
         pairs = Pair.objects.filter(person=person, state=Pair.State.ACTIVE)

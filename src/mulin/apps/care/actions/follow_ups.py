@@ -107,8 +107,8 @@ def close_obsolete_follow_ups(rows: QuerySet[FollowUp], now: datetime) -> int:
 def _lock_open_follow_up(row: FollowUp, by: Viewer) -> FollowUp:
     held = lock_row_or_404(FollowUp, "pair__person", "pair__helper__person", "contact__person", "visit", pk=row.pk)
     gate.require_permission(by, CARE_PERMISSION, held)
-    require(held.done_at is None, _("这件事已经有人办完了。"))
-    require(not is_involved_in_follow_up(held, by), _("这件事是您记的，或者和您有关，要请另一位同事来定。"))
+    require(held.done_at is None, _("该记录已被处理，请刷新页面。"))
+    require(not is_involved_in_follow_up(held, by), _("该记录由您登记或与您有关，请交由其他同事处理。"))
     return held
 
 

@@ -23,18 +23,18 @@ from mulin.core.notifications.private_notices import PersonalNote
 AWAY = "care.away"
 TO_HOME = DateWordingStyle(
     "visit.home",
-    new=Phrase("{place}约好{when}来看您。", "{when}{place}来看您"),
-    moved=Phrase("原定{was}的走访改了：{place}约好{when}来看您。", "改为{when}{place}来看您"),
-    off=Phrase("{old_place}{was}不来了，不用等。", "{was}{old_place}不来了"),
+    new=Phrase("{place}将于{when}上门看望您。", "{when}{place}来看您"),
+    moved=Phrase("原定{was}的走访已改期，{place}将于{when}来看您。", "改为{when}{place}来看您"),
+    off=Phrase("{old_place}原定{was}的走访已取消。", "{was}{old_place}不来了"),
     agreed=True,
     digits=True,
     names_end=False,
 )
 TO_HELPER = DateWordingStyle(
     "visit.helper",
-    new=Phrase("约好了：请您{when}去{place}家。", "{when}去{place}家"),
-    moved=Phrase("原定{was}的走访改了：请您{when}去{place}家。", "改为{when}去{place}家"),
-    off=Phrase("{was}不用去{old_place}家了。", "{was}不用去{old_place}家"),
+    new=Phrase("已约好走访，请您{when}去{place}家。", "{when}去{place}家"),
+    moved=Phrase("原定{was}的走访已改期，请您{when}去{place}家。", "改为{when}去{place}家"),
+    off=Phrase("原定{was}去{old_place}家的走访已取消。", "{was}不用去{old_place}家"),
     agreed=True,
     digits=True,
     names_end=False,
@@ -108,12 +108,14 @@ def notify_pairs_begun(pairs: Sequence[Pair], now: datetime) -> None:
         for pair in pairs:
             if pair.first_on and pair.last_on:
                 days = {"first": format_short_date(pair.first_on), "last": format_short_date(pair.last_on)}
-                text = _("%(first)s到%(last)s，由%(helper)s替班去看%(name)s。") % (_get_pair_names(pair) | days)
+                text = _("%(first)s至%(last)s，由%(helper)s替班看望%(name)s。") % (_get_pair_names(pair) | days)
                 people = [pair.person, pair.helper.person, *([pair.covers.helper.person] if pair.covers else [])]
                 notes += [PersonalNote(person, build_notice_reference(pair), text) for person in people]
             else:
                 notes += _build_helper_and_resident_messages(
-                    pair, _("以后由%(helper)s来看您，来以前会先约时间。"), _("您和%(name)s结对了，请约个时间去。")
+                    pair,
+                    _("今后由%(helper)s上门看望您，来之前会先和您约时间。"),
+                    _("您已与%(name)s结对，请约时间上门看望。"),
                 )
     private_notices.queue_personal_notes(notes, now=now)
 
@@ -124,15 +126,15 @@ def notify_pair_ended(pair: Pair, now: datetime) -> None:
     with override("zh-hans"):
         if pair.began_at is None:
             # The pair never began, so only a side that had said yes is told.
-            off = _("上次问您的结对没有结成，谢谢您。")
+            off = _("上次征求您意见的结对未能安排，感谢您的支持。")
             notes = _build_helper_and_resident_messages(
                 pair, off if pair.home_yes_at else "", off if pair.helper_yes_at else ""
             )
         else:
             notes = _build_helper_and_resident_messages(
                 pair,
-                _("%(helper)s以后不来了，约过的走访也取消了。有事请找社区。"),
-                _("%(name)s家不用再去了，约过的走访也取消了。社工会跟您细说，谢谢您这些日子的照应。"),
+                _("%(helper)s今后不再上门，已约的走访已取消。如有需要请联系社区。"),
+                _("您不用再去%(name)s家了，已约的走访已取消，社工会向您说明。感谢您的付出。"),
             )
     private_notices.queue_personal_notes(notes, now=now)
 
@@ -143,7 +145,7 @@ def notify_stand_in_ended(pair: Pair, now: datetime) -> None:
     with override("zh-hans"):
         private_notices.queue_personal_notes(
             _build_helper_and_resident_messages(
-                pair, _("%(helper)s替班结束了。"), _("%(name)s家的替班结束了，不用再去，谢谢您。")
+                pair, _("%(helper)s的替班已结束。"), _("%(name)s家的替班已结束，您不用再上门了，谢谢。")
             ),
             now=now,
         )
@@ -158,7 +160,7 @@ def notify_pair_resumed(pair: Pair, now: datetime) -> None:
     with override("zh-hans"):
         private_notices.queue_personal_notes(
             _build_helper_and_resident_messages(
-                pair, _("%(helper)s照旧来看您。"), _("您和%(name)s的结对照旧，请接着去。")
+                pair, _("%(helper)s会继续上门看望您。"), _("您与%(name)s的结对已恢复，请继续上门看望。")
             ),
             now=now,
         )
@@ -172,7 +174,7 @@ def notify_pair_end_undone(pair: Pair, visits: Sequence[Visit], ended_at: dateti
     )
     _notify_visits_planned_or_cancelled([visit for visit in visits if visit.began_at is None], SYSTEM, now, on=True)
     with override("zh-hans"):
-        text = _("刚才社区按错了，对不起。%(helper)s照旧去看%(name)s，约过的走访也照旧。") % _get_pair_names(pair)
+        text = _("抱歉，刚才社区操作有误。%(helper)s会继续看望%(name)s，已约的走访不变。") % _get_pair_names(pair)
     return retracting.retract_notifications(
         retracting.list_notifications_created_at(build_notice_reference(pair), ended_at), text=text, now=now
     )
@@ -188,7 +190,7 @@ def notify_pair_not_resumed(pair: Pair, stayed: str, now: datetime) -> None:
     people = (pair.person, pair.helper.person)
     who = next(person.name for person in people if str(person.uuid) == stayed)
     with override("zh-hans"):
-        text = _("社区登记错了，%(who)s一直住在这里，对不起。%(helper)s和%(name)s的结对没能接上，有事请找社区。")
+        text = _("抱歉，社区登记有误，%(who)s仍住在本社区。%(helper)s与%(name)s的结对未能恢复，如有需要请联系社区。")
     private_notices.queue_personal_notes(
         [
             PersonalNote(person, build_notice_reference(pair), text % (_get_pair_names(pair) | {"who": who}))
@@ -206,10 +208,10 @@ def notify_helper_absence(pair: Pair, now: datetime, *, changed: bool = False) -
         return
     with override("zh-hans"):
         facts = _get_pair_names(pair) | {"first": format_short_date(first), "last": format_short_date(last)}
-        text = _("%(helper)s%(first)s到%(last)s请假，这些天有事请找社区。") % facts
+        text = _("%(helper)s%(first)s至%(last)s请假，期间如有需要请联系社区。") % facts
         if changed:
             private_notices.cancel_pending_private_notices([build_notice_reference(pair)], now=now, kind=AWAY)
-            text = _("请假的日子改了：%(news)s") % {"news": text}
+            text = _("请假时间有变：%(news)s") % {"news": text}
     private_notices.queue_personal_notes(
         [PersonalNote(pair.person, build_notice_reference(pair), text, kind=AWAY, until=end_of_day(last))], now=now
     )
@@ -219,7 +221,7 @@ def notify_visits_paused(pair: Pair, now: datetime) -> None:
     """Tell a helper that the resident is not at home, without saying why."""
     withdraw_pending_notices([pair], now)
     with override("zh-hans"):
-        text = _("%(name)s这些天不在家，走访先停一停，约过的也取消了。恢复的时候社区会告诉您。")
+        text = _("%(name)s近期不在家，走访暂停，已约的走访已取消。恢复时社区会通知您。")
         private_notices.queue_personal_notes(_build_helper_and_resident_messages(pair, "", text), now=now)
 
 
@@ -239,7 +241,9 @@ def notify_visit_denied(visit: Visit, now: datetime) -> None:
     """Tell a helper that a visit could not be confirmed."""
     with override("zh-hans"):
         private_notices.queue_personal_notes(
-            _build_helper_and_resident_messages(visit, "", _("%(when)s 去%(name)s家的走访没有核实上，社工会来问您。")),
+            _build_helper_and_resident_messages(
+                visit, "", _("您 %(when)s 到%(name)s家的走访未通过核实，社工会向您了解情况。")
+            ),
             now=now,
         )
 
@@ -249,7 +253,7 @@ def notify_visit_reassigned(visit: Visit, now: datetime) -> None:
     with override("zh-hans"):
         private_notices.queue_personal_notes(
             _build_helper_and_resident_messages(
-                visit, "", _("%(when)s 的走访记错了人，已经改正，时间照改好的重新算。")
+                visit, "", _("%(when)s 的走访人员登记有误，现已更正，服务时长将重新计算。")
             ),
             now=now,
         )
@@ -259,7 +263,7 @@ def notify_follow_up_done(visit: Visit, now: datetime) -> None:
     """Tell a helper that the problem reported on a visit was dealt with."""
     with override("zh-hans"):
         private_notices.queue_personal_notes(
-            _build_helper_and_resident_messages(visit, "", _("您说的%(name)s家的情况，社区已经去办了，谢谢您。")),
+            _build_helper_and_resident_messages(visit, "", _("您反映的%(name)s家的情况，社区已处理，谢谢您。")),
             now=now,
         )
 
@@ -267,7 +271,7 @@ def notify_follow_up_done(visit: Visit, now: datetime) -> None:
 def notify_partner_erased(pair: Pair, person: int, now: datetime) -> None:
     """Tell the remaining side that a pair has ended, without naming the person whose data is being erased."""
     with override("zh-hans"):
-        text = _("您有一对结对结束了，约过的走访也取消了。不清楚是哪一对，请问社区。")
+        text = _("您的一个结对已结束，已约的走访已取消。详情请咨询社区。")
         private_notices.queue_personal_notes(
             [note for note in _build_helper_and_resident_messages(pair, text, text) if note.person.pk != person],
             now=now,

@@ -42,7 +42,7 @@ def end_pair(*, pair: Pair, side: str, by: Viewer, now: datetime) -> None:
     with transaction.atomic():
         row = lock_pair(pair)
         require_may_act_for_side(by, row, side)
-        require(row.state in OPEN, _("这一对已经结束了。"))
+        require(row.state in OPEN, _("该结对已结束。"))
         close_pair(row, Pair.End.HELPER if side == "helper" else Pair.End.HOME, now, parted=True)
 
 
@@ -51,7 +51,7 @@ def withdraw_proposed_pair(*, pair: Pair, by: Viewer, now: datetime) -> None:
     with transaction.atomic():
         row = lock_pair(pair)
         gate.require_permission(by, CARE_PERMISSION, row)
-        require(row.state == Pair.State.PROPOSED, _("这一对已经不在等答复了。"))
+        require(row.state == Pair.State.PROPOSED, _("该结对已无需答复。"))
         close_pair(row, Pair.End.WITHDRAWN, now)
 
 
@@ -59,7 +59,7 @@ def allow_pairing_again(*, pair: Pair, by: Viewer, now: datetime) -> None:  # no
     """Let two people who parted be paired again, after a change of mind or a mistake. A ban stays in force."""
     gate.require_permission(by, CARE_PERMISSION, pair)
     own = is_actor_among_people(by, pair.person.uuid, pair.helper.person.uuid)
-    require(not own, _("您是这一对里的一方，另一方愿不愿意，要请同事去问。"))
+    require(not own, _("您是该结对的一方，另一方的意见须由同事征求。"))
     Pair.objects.filter(helper=pair.helper_id, person=pair.person_id).update(parted=False)
 
 
@@ -75,7 +75,7 @@ def retire_helper(*, helper: Helper, by: Viewer, now: datetime) -> Run | None:
     require_permission_at(by, CARE_PERMISSION, helper.person.place_path)
     with write_to_register(by=by, now=now):  # without pairs nothing is entered, so no thread may be opened
         row = Helper.objects.select_for_update().get(pk=helper.pk)
-        require(row.left_at is None, _("已经不做帮扶人了。"))
+        require(row.left_at is None, _("该居民已退出帮扶。"))
         pairs = list(row.pairs.filter(state__in=OPEN).select_related("person"))
         homes = {get_community_path(pair.person.place_path) for pair in pairs}
         # Households in several communities need a run for the whole sub-district.
@@ -97,10 +97,10 @@ def ban_pairing(*, helper: Helper, person: Person, side: str, reason: str, by: V
     """Ban a helper and a resident from being paired; the reason is sealed, even from the care workers."""
     require_permission_at(by, CARE_PERMISSION, person.place_path)
     words = reason.strip()
-    require(words and len(words) <= MAX_REASON_LENGTH, _("请写明理由，最多 500 个字。只有书记看得到。"))
-    require(side in Ban.Side.values, _("请选是谁提出来的。"))
+    require(words and len(words) <= MAX_REASON_LENGTH, _("请填写理由（最多 500 字），仅书记可见。"))
+    require(side in Ban.Side.values, _("请选择提出方。"))
     with care_transaction(person.place_path, by=by, now=now) as acts:
-        require(not Ban.objects.filter(helper=helper, person=person).exists(), _("这两位已经分开了。"))
+        require(not Ban.objects.filter(helper=helper, person=person).exists(), _("两人已设置回避。"))
         sealed, told = store_sealed_text(words)
         row = Ban.objects.create(helper=helper, person=person, side=side, reason=sealed, set_at=now, set_by=by.ref)
         for pair in Pair.objects.filter(helper=helper, person=person, state__in=OPEN):
@@ -113,9 +113,9 @@ def ban_pairing_between_people(
     *, one: Person, other: Person, side: str, reason: str, by: Viewer, now: datetime
 ) -> list[Ban]:
     """Ban two people from being paired in advance, whichever of them is the helper."""
-    require(one != other, _("这是同一个人。"))
+    require(one != other, _("不能选择同一个人。"))
     helpers = Helper.objects.filter(person__in=[one, other], left_at=None).select_related("person").order_by("pk")
-    require(helpers, _("这两位都不是帮扶人，不会配到一起。"))
+    require(helpers, _("两人都不是帮扶人，无需设置回避。"))
     with transaction.atomic():
         return [
             ban_pairing(

@@ -33,7 +33,7 @@ def undo_pair_end(*, pair: Pair, by: Viewer, now: datetime) -> int:
         require_may_act_for_side(by, row, side)
         ended_at = undo_window.require_undo_window(find_voluntary_pair_end_time(row), now)
         other = row.person if side == HELPER else row.helper.person
-        require(not is_actor_among_people(by, other.uuid), _("您是这一对里的一方，另一方愿不愿意，要请同事去问。"))
+        require(not is_actor_among_people(by, other.uuid), _("您是该结对的一方，另一方的意见须由同事征求。"))
         _prepare_pair_restore(row, ended_at, now)
         row.state = Pair.State.ACTIVE
         row.end = ""
@@ -56,16 +56,16 @@ def _prepare_pair_restore(row: Pair, ended_at: datetime, now: datetime) -> None:
     helper = Helper.objects.select_for_update(no_key=True).get(pk=row.helper_id)
     here = helper.left_at is None and row.helper.person.left_on is None and row.person.left_on is None
     wanted = Assessment.objects.filter(person=row.person_id, ended_at=None).exists()
-    require(here and wanted, _("这中间有一方退出了帮扶，不能撤回。"))
+    require(here and wanted, _("其中一方已退出帮扶，无法撤销。"))
     # Clear this pair's own parting first, or the next check would count it as keeping the two apart.
     Pair.objects.filter(pk=row.pk).update(parted=False)
-    require((str(helper.uuid), row.person_id) not in list_barred_pairings([row.person_id]), _("这两位已经分开了。"))
+    require((str(helper.uuid), row.person_id) not in list_barred_pairings([row.person_id]), _("两人已设置回避。"))
     others = Pair.objects.filter(person=row.person_id, state__in=OPEN)
-    require(not others.filter(began_at__gte=ended_at).exists(), _("这一户已经有别人接手了，不能撤回。"))
+    require(not others.filter(began_at__gte=ended_at).exists(), _("该户已由其他帮扶人接手，无法撤销。"))
     running = helper.pairs.filter(state=Pair.State.ACTIVE)
     if running.count() >= helper.capacity:
         stood_in = row.last_on and not running.filter(began_at__gte=ended_at).exists()
-        require(stood_in, _("帮扶人已经接了别的人家，户数满了，不能撤回。"))
+        require(stood_in, _("帮扶人已另行结对且户数已满，无法撤销。"))
         # the end had taken her extra household away
         row.extra = True
         helper.capacity = helper.capacity + 1

@@ -48,7 +48,7 @@ def store_pairing_run(
     """Store a computed pairing proposal for a worker to review; `name` is a uuid chosen in advance."""
     if not (found.lines or found.alone or leaves):
         has_pairs = Pair.objects.filter(state=Pair.State.ACTIVE, person__place_path__startswith=path).exists()
-        raise Refusal(_("需要帮扶的居民都已经结对了。") if has_pairs else _("这里还没有人登记需要帮扶。"))
+        raise Refusal(_("需要帮扶的居民均已结对。") if has_pairs else _("暂无已登记的帮扶对象。"))
     with care_transaction(path, by=by, now=now) as acts:
         run = Run.objects.create(
             uuid=UUID(name) if name else uuid4(),
@@ -66,7 +66,7 @@ def store_pairing_run(
 def _close_pairing_run(run: Run, state: str, by: Viewer, now: datetime) -> Run:
     """Mark a pairing run as adopted or discarded; refuse if somebody has already decided it."""
     row = Run.objects.select_for_update().get(pk=run.pk)
-    require(row.state == Run.State.PROPOSED, _("这份方案已经有人处理过了。"))
+    require(row.state == Run.State.PROPOSED, _("该方案已被处理，请刷新页面。"))
     row.state = state
     row.settled_at = now
     row.settled_by = by.ref
@@ -145,8 +145,8 @@ def answer_proposed_pair(*, pair: Pair, side: str, yes: bool, by: Viewer, now: d
     with transaction.atomic():
         row = lock_pair(pair)
         require_may_act_for_side(by, row, side)
-        require(row.state == Pair.State.PROPOSED, _("这一对已经不在等答复了。"))
-        require(not (row.last_on and row.last_on < to_local_date(now)), _("要替班的日子已经过了，不用再答复。"))
+        require(row.state == Pair.State.PROPOSED, _("该结对已无需答复。"))
+        require(not (row.last_on and row.last_on < to_local_date(now)), _("替班日期已过，无需答复。"))
         _apply_pair_answer(row, side, by, yes=yes, now=now)
         row.save(update_fields=ANSWER_FIELDS)
         begin_agreed_pairs(now=now)
@@ -177,7 +177,7 @@ def record_pair_agreements(*, willing: Mapping[str, Collection[str]], by: Viewer
 
 def _forbid_answering_for_partner(by: Viewer, other: UUID) -> None:
     if is_actor_among_people(by, other):
-        raise Refusal(_("您是这一对里的一方，另一方愿不愿意，要请同事去问。"))
+        raise Refusal(_("您是该结对的一方，另一方的意见须由同事征求。"))
 
 
 def _apply_pair_answer(row: Pair, side: str, by: Viewer, *, yes: bool, now: datetime) -> None:

@@ -64,8 +64,8 @@ def run_pairing_job(work: JobRun) -> None:
 def _build_job_result_link(job: Job) -> tuple[str, Text] | None:
     if job.state == State.FAILED:
         return reverse("care:runs"), _("结对方案")
-    return reverse("care:run", args=[job.asked["run"]]), _("看看这份方案")
+    return reverse("care:run", args=[job.asked["run"]]), _("查看方案")
 
 
 def register_pairing_job() -> None:
-    jobs.register(KIND, run_pairing_job, title=gettext_lazy("算结对方案"), leads_to=_build_job_result_link)
+    jobs.register(KIND, run_pairing_job, title=gettext_lazy("生成结对方案"), leads_to=_build_job_result_link)

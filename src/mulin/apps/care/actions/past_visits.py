@@ -43,18 +43,18 @@ class PastVisit:
 
 def _validate_past_visit(visit: PastVisit, by: Viewer, now: datetime) -> None:
     require_permission_at(by, CARE_PERMISSION, visit.person.place_path)
-    require(visit.outcome in OUTCOMES, _("请选今天怎么样。"))
+    require(visit.outcome in OUTCOMES, _("请选择走访结果。"))
     require(visit.helper != visit.person, _("帮扶人和帮扶对象不能是同一个人。"))
-    require(not (visit.helper and is_actor_among_people(by, visit.helper.uuid)), _("自己去的，要请别人来记。"))
+    require(not (visit.helper and is_actor_among_people(by, visit.helper.uuid)), _("您本人的走访须由他人登记。"))
 
     length = timedelta(minutes=visit.minutes)
-    require(length <= MAX_VISIT_LENGTH, _("一次走访在十分钟到八小时之间。"))
-    require(visit.began_at + length <= now, _("这个时间还没到。补记只记已经办过的，请核对日期和时间。"))
-    require(visit.began_at >= now - MAX_AGE, _("日期在一年以前，请核对年份。"))
+    require(length <= MAX_VISIT_LENGTH, _("走访时长须在十分钟至八小时之间。"))
+    require(visit.began_at + length <= now, _("补记的时间不能晚于当前时间，请核对日期和时间。"))
+    require(visit.began_at >= now - MAX_AGE, _("该日期已超过一年，请核对年份。"))
 
     for person in filter(None, (visit.person, visit.helper)):
         was_here = person.left_on is None or to_local_date(visit.began_at) <= person.left_on
-        require(was_here, _("按登记，%(name)s 已经迁出或者去世。") % {"name": person.name})
+        require(was_here, _("档案显示，%(name)s 已迁出或去世。") % {"name": person.name})
 
 
 def _get_or_create_pair(visit: PastVisit, visitor: Person, by: Viewer, now: datetime) -> Pair:
@@ -76,7 +76,7 @@ def _get_booked_or_new_visit(visit: PastVisit, pair: Pair, by: Viewer, now: date
 
     recorded = that_day.exclude(ended_at=None).exclude(state=State.DENIED).exclude(outcome=NOT_MET)
     is_second_visit = visit.minutes and not recorded.filter(began_at=F("ended_at")).exists()
-    require(is_second_visit or not recorded.exists(), _("这一天已经记过这次走访。"))
+    require(is_second_visit or not recorded.exists(), _("当天已登记过这次走访。"))
 
     ends_at = visit.began_at + timedelta(minutes=visit.minutes or 1)
     row = that_day.filter(Q(state=State.PLANNED) | Q(lapsed=True)).first()

@@ -19,14 +19,14 @@ def set_portrait(*, row: Contact | Helper, photo: bytes, agreed: bool, by: Viewe
 
     A contact's photo is public; a helper's is shown to the households that the helper visits.
     """
-    require(agreed, _("照片要本人同意才能放上去。"))
+    require(agreed, _("上传照片须经本人同意。"))
     helps = isinstance(row, Helper)
     path = row.person.place_path if isinstance(row, Helper) else row.place_path
     audience = Attachment.STAFF if helps else Attachment.PUBLIC
     with care_transaction(path, by=by, now=now) as acts:
         delete_portrait(row=row, by=by, now=now)
         file = attachments.create_attachment(acts.thread, photo, role="contact", audience=audience, now=now)
-        require(file.content_type == "image/jpeg", _("这里只放照片。"))
+        require(file.content_type == "image/jpeg", _("只能上传照片。"))
         row.photo = file
         row.photo_agreed_at = now
         row.save(update_fields=["photo", "photo_agreed_at"])

@@ -41,15 +41,17 @@ def plan_visit(*, pair: Pair, starts_at: datetime, minutes: int, service: str, b
     with transaction.atomic():
         row = lock_pair(pair)
         require_may_act_for_side(by, row, HELPER)
-        require(row.state == Pair.State.ACTIVE, _("这一对现在没有在结对。"))
+        require(row.state == Pair.State.ACTIVE, _("两人目前未结对。"))
         require(
             not select_paused_assessments().filter(person=row.person_id).exists(),
-            _("这一户的走访暂停着，社区恢复以后再约。"),
+            _("该户已暂停走访，请在社区恢复走访后再预约。"),
         )
-        require(now < starts_at <= now + PLANNING_HORIZON, _("时间要在以后，三个月以内。已经去过的，请用“补记走访”。"))
-        require(MIN_VISIT_LENGTH <= ends_at - starts_at <= MAX_VISIT_LENGTH, _("一次走访在十分钟到八小时之间。"))
-        require(service in NEEDS, _("请选去做什么。"))
-        require(row.covers_day(to_local_date(starts_at)), _("那一天不在替班的日子里。"))
+        require(
+            now < starts_at <= now + PLANNING_HORIZON, _("请选择今后三个月内的时间。已完成的走访请使用“补记走访”。")
+        )
+        require(MIN_VISIT_LENGTH <= ends_at - starts_at <= MAX_VISIT_LENGTH, _("走访时长须在十分钟至八小时之间。"))
+        require(service in NEEDS, _("请选择服务项目。"))
+        require(row.covers_day(to_local_date(starts_at)), _("所选日期不在替班期间。"))
         availability.require_helpers_available([availability.BusyPeriod(row.helper.person_id, starts_at, ends_at)])
         visit = Visit.objects.create(
             pair=row,
@@ -73,15 +75,15 @@ def begin_visit(*, visit: Visit, how: str, by: Viewer, now: datetime) -> Visit:
     """Record a helper's arrival, reported by scanning the resident's door card or by phoning a worker."""
     with transaction.atomic():
         row = _lock_visit(visit, by)
-        require(row.state == State.PLANNED, _("这次走访已经开始过，或者取消了。"))
-        require(row.pair.state == Pair.State.ACTIVE, _("这一对现在没有在结对。"))
-        require(to_local_date(now) == to_local_date(row.starts_at), _("这次走访约的不是今天。"))
+        require(row.state == State.PLANNED, _("这次走访已开始或已取消。"))
+        require(row.pair.state == Pair.State.ACTIVE, _("两人目前未结对。"))
+        require(to_local_date(now) == to_local_date(row.starts_at), _("这次走访不在今天。"))
         require(
             how == Visit.How.CODE or not is_actor_among_people(by, row.pair.helper.person.uuid),
-            _("自己去的，要请别人来记。"),
+            _("您本人的走访须由他人登记。"),
         )
         elsewhere = Visit.objects.filter(pair__helper=row.pair.helper, state=State.BEGUN).exists()
-        require(not elsewhere, _("帮扶人还在另一户。先记下那边走了。"))
+        require(not elsewhere, _("帮扶人在另一户尚未签退，请先签退。"))
         row.state = State.BEGUN
         row.how = how
         row.began_at = now
@@ -95,12 +97,12 @@ def end_visit(*, visit: Visit, outcome: str, by: Viewer, now: datetime) -> Visit
     """Record a helper's departure with a coded outcome; the next visit's due date counts from now."""
     with transaction.atomic():
         row = _lock_visit(visit, by)
-        require(row.state != State.CANCELLED, _("这次走访已经取消了，不用再记。"))
-        require(row.state == State.BEGUN and row.began_at, _("先记下到了，才能记走了。"))
-        require(row.began_at and now >= row.began_at, _("走的时间比到的时间还早，请检查。"))
+        require(row.state != State.CANCELLED, _("这次走访已取消，无需登记。"))
+        require(row.state == State.BEGUN and row.began_at, _("请先登记到达，再登记离开。"))
+        require(row.began_at and now >= row.began_at, _("离开时间不能早于到达时间。"))
         require(
             row.began_at and now - row.began_at <= CHECK_OUT_LIMIT,
-            _("已经过了很久，几点走的说不准了。请告诉社区几点走的，由社工补记。"),
+            _("已超过签退时间。请把离开时间告诉社区，由社工补记。"),
         )
         _record_visit_end(row, outcome, now, by, now)
     return row
@@ -110,12 +112,12 @@ def end_visit_retroactively(*, visit: Visit, left_at: datetime, outcome: str, by
     """Record afterwards when a helper who never checked out had left; a third person must still confirm."""
     with transaction.atomic():
         row = _lock_visit(visit, by)
-        require(not is_actor_among_people(by, row.pair.helper.person.uuid), _("自己去的，要请别人来记。"))
+        require(not is_actor_among_people(by, row.pair.helper.person.uuid), _("您本人的走访须由他人登记。"))
         if row.began_at is None or row.ended_at is not None:
-            raise Refusal(_("这次走访已经结束了。"))
-        require(row.began_at < left_at, _("走的时间比到的时间还早，请检查。"))
-        require(left_at <= now, _("还没有到结束的时间，帮完了再记。"))
-        require(left_at - row.began_at <= MAX_VISIT_LENGTH, _("一次走访在十分钟到八小时之间。"))
+            raise Refusal(_("这次走访已结束。"))
+        require(row.began_at < left_at, _("离开时间不能早于到达时间。"))
+        require(left_at <= now, _("服务尚未结束，请在结束后登记。"))
+        require(left_at - row.began_at <= MAX_VISIT_LENGTH, _("走访时长须在十分钟至八小时之间。"))
         require_no_overlapping_visit(row, row.pair.helper_id, row.began_at, left_at)
         _record_visit_end(row, outcome, left_at, by, now)
     return row
@@ -125,11 +127,11 @@ def require_no_overlapping_visit(row: Visit, helper: int, began: datetime, ended
     """Refuse times at which the helper is recorded at another household."""
     others = Visit.objects.filter(pair__helper=helper, state__in=[State.BEGUN, State.ENDED, State.CONFIRMED])
     there = others.filter(began_at__lt=ended).exclude(ended_at__lte=began).exclude(pk=row.pk)
-    require(not there.exists(), _("那个时候帮扶人记着在另一户，请核对。"))
+    require(not there.exists(), _("该时段帮扶人已有另一户的走访记录，请核对。"))
 
 
 def _record_visit_end(row: Visit, outcome: str, left_at: datetime, by: Viewer, now: datetime) -> None:
-    require(outcome in OUTCOMES, _("请选今天怎么样。"))
+    require(outcome in OUTCOMES, _("请选择走访结果。"))
     row.state = State.CANCELLED if outcome == NOT_MET else State.ENDED
     row.outcome = outcome
     row.ended_at = left_at
@@ -156,7 +158,7 @@ def update_next_visit_due(pair: Pair, now: datetime) -> None:
 def record_door_code_scan(*, visit: Visit | None, outcome: str, by: Viewer, now: datetime) -> Visit:
     """Begin or end a visit after the helper scanned the code at the door."""
     if visit is None:
-        raise Refusal(_("今天没有约过走访。先打电话约好，再来。"))
+        raise Refusal(_("今天没有预约走访，请先打电话约好时间。"))
     if visit.state == State.PLANNED:
         return begin_visit(visit=visit, how=Visit.How.CODE, by=by, now=now)
     return end_visit(visit=visit, outcome=outcome, by=by, now=now)
@@ -187,7 +189,7 @@ def cancel_visit(*, visit: Visit, by: Viewer, now: datetime) -> None:
     """Cancel a planned or begun visit; the pair's due date does not change."""
     with transaction.atomic():
         row = _lock_visit(visit, by)
-        require(row.state in {State.PLANNED, State.BEGUN}, _("这次走访已经结束了。"))
+        require(row.state in {State.PLANNED, State.BEGUN}, _("这次走访已结束。"))
         row.state = State.CANCELLED
         row.save(update_fields=["state"])
         notices.notify_visit_cancelled(row, by, now)
@@ -214,11 +216,11 @@ def confirm_or_deny_visit(*, visit: Visit, happened: bool, by: Viewer, now: date
         if row is None or not (own or by.can(CONFIRM_PERMISSION, row.pair.person.place_path)):
             raise Http404
         denied_later = row.state == State.CONFIRMED and not happened
-        require(row.state == State.ENDED or denied_later, _("这次走访不在等核实。"))
+        require(row.state == State.ENDED or denied_later, _("这次走访不是待核实状态。"))
         vouched = (row.recorder, row.began_by) if happened else ()  # whoever hears a denial may write it down
         require(
             not is_actor_among_people(by, row.pair.helper.person.uuid, *vouched),
-            _("去的人、记下来的人，不能自己核实。请换一个人来问。"),
+            _("走访人和记录人不能自行核实，请交由他人核实。"),
         )
         row.state = State.CONFIRMED if happened else State.DENIED
         if not denied_later:
@@ -250,7 +252,7 @@ def undo_visit_denial(*, visit: Visit, by: Viewer, now: datetime) -> None:
         row = _lock_visit(visit, by)
         denial = row.follow_ups.filter(kind=FollowUp.Kind.DENIED, done_at=None).first()
         if denial is None or row.began_at is None or row.ended_at is None:
-            raise Refusal(_("这件事已经有人办完了。"))
+            raise Refusal(_("该记录已被处理，请刷新页面。"))
         follow_ups.record_follow_up_result(row=denial, result=FollowUp.Result.MOOT, by=by, now=now)
         require_no_overlapping_visit(row, row.pair.helper_id, row.began_at, row.ended_at)
         Visit.objects.filter(pk=row.pk).update(state=State.ENDED, confirmer="", confirmed_at=None)

@@ -74,9 +74,9 @@ def plan_weekly_visits(*, agreed: Sequence[AgreedVisit], by: Viewer, now: dateti
     """Plan a week's one-hour visits, skipping pairs that have since ended, paused or been planned."""
     for one in agreed:
         require_permission_at(by, CARE_PERMISSION, one.pair.person.place_path)
-        require(now < one.starts_at <= now + PLANNING_HORIZON, _("走访要事先约好：时间要在以后，三个月以内。"))
-        require(one.service in NEEDS, _("请选去做什么。"))
-        require(one.pair.covers_day(to_local_date(one.starts_at)), _("那一天不在替班的日子里。"))
+        require(now < one.starts_at <= now + PLANNING_HORIZON, _("走访须提前预约，请选择今后三个月内的时间。"))
+        require(one.service in NEEDS, _("请选择服务项目。"))
+        require(one.pair.covers_day(to_local_date(one.starts_at)), _("所选日期不在替班期间。"))
     with transaction.atomic():
         held = Pair.objects.select_for_update().filter(pk__in=[one.pair.pk for one in agreed]).order_by("pk")
         going = {key for key, state in held.values_list("pk", "state") if state == Pair.State.ACTIVE}
@@ -147,16 +147,16 @@ def _lock_visits_awaiting_paper_reports(keys: Sequence[int]) -> list[Visit]:
 
 def _validate_paper_visit_report(row: Visit, slip: VisitSlip, by: Viewer, now: datetime) -> None:
     name = {"name": row.pair.person.name}
-    require(slip.outcome in OUTCOMES, _("请选今天怎么样。"))
-    require(slip.began <= slip.ended, _("%(name)s：走的时间比到的时间还早，请看看回条。") % name)
-    require(slip.ended <= now, _("%(name)s：走的时间还没有到。") % name)
-    require(slip.ended - slip.began <= CHECK_OUT_LIMIT, _("%(name)s：一次走访没有这么长，请看看回条。") % name)
+    require(slip.outcome in OUTCOMES, _("请选择走访结果。"))
+    require(slip.began <= slip.ended, _("%(name)s：离开时间早于到达时间，请核对回条。") % name)
+    require(slip.ended <= now, _("%(name)s：离开时间不能晚于当前时间。") % name)
+    require(slip.ended - slip.began <= CHECK_OUT_LIMIT, _("%(name)s：走访时间过长，请核对回条。") % name)
     require(
-        to_local_date(slip.began) == to_local_date(row.starts_at), _("%(name)s：回条上的日子不是约好的那天。") % name
+        to_local_date(slip.began) == to_local_date(row.starts_at), _("%(name)s：回条上的日期与预约日期不符。") % name
     )
     paired = row.pair.ended_at is None or slip.began < row.pair.ended_at
-    require(paired, _("%(name)s：那个时候已经不结对了，请看看回条上的时间。") % name)
-    require(get_actor_uuid(by) != str(row.pair.helper.person.uuid), _("自己去的，要请别人来记。"))
+    require(paired, _("%(name)s：当时结对已结束，请核对回条上的时间。") % name)
+    require(get_actor_uuid(by) != str(row.pair.helper.person.uuid), _("您本人的走访须由他人登记。"))
 
 
 def _copy_paper_report_to_visit(row: Visit, slip: VisitSlip, recorder: str, now: datetime) -> None:
@@ -189,4 +189,4 @@ def _require_no_overlapping_visit_reports(fresh: Sequence[tuple[Visit, VisitSlip
     for helper, began, ended in over.filter(ended_at__gt=since).values_list("pair__helper", "began_at", "ended_at"):
         if began and ended:
             spans[helper].append((began, ended))
-    require(not any(map(_has_time_overlap, spans.values())), _("有一位帮扶人，同一个时间在两户。请看看回条上的时间。"))
+    require(not any(map(_has_time_overlap, spans.values())), _("同一帮扶人的两次走访时间重叠，请核对回条。"))

@@ -39,11 +39,11 @@ def reassign_visit(*, visit: Visit, helper: Person, person: Person, by: Viewer, 
         gate.require_permission(by, CARE_PERMISSION, row)
         require_permission_at(by, CARE_PERMISSION, person.place_path)
         was = row.pair
-        require((was.helper.person, was.person) != (helper, person), _("记的就是这两位。"))
-        require(helper != person, _("帮忙的人和被帮的人不能是同一位。"))
+        require((was.helper.person, was.person) != (helper, person), _("与原记录的人员相同，无需更正。"))
+        require(helper != person, _("服务人和服务对象不能是同一个人。"))
         own = is_actor_among_people(by, helper.uuid, person.uuid, was.person.uuid, was.helper.person.uuid)
-        require(not own, _("这件事和您自己有关，要请同事来办。"))
-        require(row.state == State.PLANNED or row.ended_at, _("这次走访取消了，或者还没有记走了，现在不能改人。"))
+        require(not own, _("此事与您本人有关，请交由同事办理。"))
+        require(row.state == State.PLANNED or row.ended_at, _("这次走访已取消或尚未签退，暂不能更正人员。"))
         right = _get_or_create_pair(row, helper, person, now)
         if row.began_at and row.ended_at:
             require_no_overlapping_visit(row, right.helper_id, row.began_at, row.ended_at)
@@ -71,7 +71,7 @@ def on_timebank_hours_corrected(event: HelpMoved) -> None:
     if row is not None and row.ended_at and event.times:
         update_visit_times(row, event.times, event.by, event.at)
     elif row is not None and row.began_at and row.ended_at:
-        require(event.served, _("这是一次上门走访，请写上去的是谁家。"))
+        require(event.served, _("该记录为上门走访，请填写走访对象。"))
         right = _get_or_create_pair(
             row, Person.objects.get(uuid=event.helper), Person.objects.get(uuid=event.served), event.at
         )
@@ -86,19 +86,19 @@ def _get_or_create_pair(row: Visit, helper: Person, person: Person, now: datetim
     """
     day = to_local_date(row.starts_at)
     for one in (helper, person):
-        require(one.left_on is None or day <= one.left_on, _("%(name)s那时已经不在这里住了。") % {"name": one.name})
+        require(one.left_on is None or day <= one.left_on, _("%(name)s当时已不在此居住。") % {"name": one.name})
     theirs = Pair.objects.filter(helper__person=helper, person=person, began_at__isnull=False)
     found = theirs.order_by("state", "-pk").first()  # an active one first
     if row.state == State.PLANNED:
-        require(found and found.state == Pair.State.ACTIVE and found.covers_day(day), _("这一对现在没有在结对。"))
+        require(found and found.state == Pair.State.ACTIVE and found.covers_day(day), _("两人目前未结对。"))
     if found is not None:
         return found
     helps = Helper.objects.filter(person=helper).first()
     if helps is None:
         raise Refusal(_("%(name)s还不是帮扶人，请先登记。") % {"name": helper.name})
     agreed = Assessment.objects.filter(person=person, ended_at=None).exists()
-    require(agreed, _("%(name)s还没有登记需要帮扶。请先问过本人，登记了再改。") % {"name": person.name})
-    require(not Ban.objects.filter(helper=helps, person=person).exists(), _("这两位已经分开了。"))
+    require(agreed, _("%(name)s尚未登记帮扶需求，请征得本人同意后先行登记。") % {"name": person.name})
+    require(not Ban.objects.filter(helper=helps, person=person).exists(), _("两人已设置回避。"))
     return create_single_visit_pair(helps, person, row.began_at, row.ended_at, now)
 
 

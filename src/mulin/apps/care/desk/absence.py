@@ -37,7 +37,7 @@ def build_absence_actions(request: Request, helper: Helper) -> dict[str, Action]
             _("修改请假") if helper.away_until else _("登记请假"),
             lambda form: absence.record_helper_absence(helper=helper, by=by, now=now, **form.cleaned_data),
             partial(AbsenceForm, initial=days),
-            note=_("结对保留。这些天已安排的走访会取消，并通知帮扶对象；请随后安排替班。"),
+            note=_("结对关系保留。请假期间的走访将取消并通知帮扶对象，请随后安排替班。"),
             group=_("帮扶人"),
             edits=True,
         ),
@@ -45,8 +45,8 @@ def build_absence_actions(request: Request, helper: Helper) -> dict[str, Action]
             _("销假"),
             lambda _form: absence.cancel_helper_absence(helper=helper, by=by, now=now),
             offered=helper.away_until is not None,
-            note=_("替班随即结束，双方会收到结对照旧的通知。"),
-            success=_("已销假，结对照旧。"),
+            note=_("替班随即结束，并通知双方恢复结对。"),
+            success=_("已销假，结对已恢复。"),
             group=_("帮扶人"),
         ),
     }
@@ -86,17 +86,17 @@ def choose_stand_in(request: Request, uuid: UUID) -> HttpResponse:
     def propose_chosen_helper(form: StandInForm) -> str:
         helper = next((one.helper for one in free if str(one.helper.uuid) == form.cleaned_data["helper"]), None)
         if helper is None:
-            raise Refusal(_("这一位现在不能替班：户数满了、培训到期、也请了假，或者和这一户不合适。"))
+            raise Refusal(_("该帮扶人暂不能替班：户数已满、培训过期、正在请假或与该户不匹配。"))
         cover = absence.propose_stand_in(pair=pair, helper=helper, extra=form.cleaned_data["extra"], by=viewer, now=now)
         return reverse("care:pair", args=[cover.uuid])
 
-    note = _("下一步征求双方意见，都愿意才开始替班。") if free else _("现在没有空闲的帮扶人，请先登记新的帮扶人。")
+    note = _("双方同意后开始替班。") if free else _("暂无空闲的帮扶人，请先登记新的帮扶人。")
     choices = [(str(one.helper.uuid), _describe_stand_in_candidate(one)) for one in free[:ROWS]]
     action = Action(
         _("安排替班"),
         propose_chosen_helper,
         partial(StandInForm, choices=choices, offers_extra=any(one.full for one in free[:ROWS])),
-        note=note if pair.helper.away_until else _("这一对的帮扶人没有请假，不用替班。"),
+        note=note if pair.helper.away_until else _("该帮扶人未请假，无需替班。"),
         success=_("已保存。下一步：征求双方意见。"),
     )
     return serve_action(request, build_pair_action_page_header(pair, viewer), action)

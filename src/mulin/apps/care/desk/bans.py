@@ -28,9 +28,9 @@ def _build_ban_action(run: Callable[[Any], object], form: type[BanForm]) -> Acti
         _("设置回避"),
         run,
         form,
-        note=_("两人正在结对的，马上结束，以后不再配对。不能撤回。"),
-        success=_("已设置回避，两人以后不再配对。"),
-        button=_("密封理由，设置回避"),
+        note=_("如两人正在结对，将立即结束，今后不再配对。此操作不可撤销。"),
+        success=_("已设置回避，两人今后不再配对。"),
+        button=_("确认回避"),
     )
 
 

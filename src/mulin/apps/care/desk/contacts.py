@@ -78,13 +78,13 @@ def list_household_contacts(request: Request) -> HttpResponse:
         _("新增联系人"),
         save_new_contact,
         partial(ContactForm, communities=list_permitted_communities(viewer, CARE_PERMISSION)),
-        note=_("姓名和电话在“有事找谁”公开，也印在门卡上。"),
+        note=_("姓名和电话将在“有事找谁”页面公开，并印在门卡上。"),
         icon="plus",
     )
     rows = Contact.objects.filter(viewer.build_scope_filter(CARE_PERMISSION), ends_on=None).select_related("place")
     listing = Listing(
         title=CONTACTS,
-        subtitle=_("居民在“有事找谁”和门卡上看到的。网格员在“网格”里指定就行"),
+        subtitle=_("显示在“有事找谁”页面和门卡上。网格员请在“网格”中设置"),
         parent=build_care_overview_link(),
         rows=rows.order_by("place_path", "role", "pk"),
         filters=[
@@ -104,7 +104,7 @@ def list_household_contacts(request: Request) -> HttpResponse:
         primary="add",
         default_post="add",
         export=Export(NOBODY, export_contact_rows),
-        empty=_("还没有公示联系人"),
+        empty=_("暂无公示联系人"),
     )
     return serve_list(request, listing)
 
@@ -119,11 +119,11 @@ def remove_household_contact(request: Request, uuid: UUID) -> HttpResponse:
     if "photo" in {request.POST.get("only"), request.GET.get("only")}:
         label = _("删除照片")
         run = actions.delete_contact_photo
-        note = _("照片连文件一起删掉，找不回来。")
+        note = _("照片将被永久删除，无法恢复。")
     else:
         label = _("取消公示")
         run = actions.end_contact_appointment
-        note = _("居民不再看到这位联系人，照片一并删除，不能撤回。")
+        note = _("该联系人将不再公示，照片一并删除。此操作不可撤销。")
     url = reverse("care:contacts")
     action = Action(label, lambda _form: run(contact=row, by=by, now=now), note=note)
     return serve_action(request, ActionSubject(title=row.name, url=url, parent=Link(CONTACTS, url)), action)
@@ -143,7 +143,7 @@ def list_contact_requests(request: Request) -> HttpResponse:
         return redirect("care:asks")
     listing = Listing(
         title=gettext_lazy("待回电"),
-        subtitle=_("居民请人联系。超过一天的，公开统计"),
+        subtitle=_("超过一天未回电的将计入公开统计"),
         parent=build_care_overview_link(),
         rows=queries.select_open_contact_requests(viewer),
         prepare=build_row_access_logger(lambda row: row.person, viewer, "phone", gettext_noop("回电话")),
@@ -161,7 +161,7 @@ def list_contact_requests(request: Request) -> HttpResponse:
             ),
             export_contact_request_rows,
         ),
-        empty=_("没有待回电的居民"),
+        empty=_("暂无待回电的居民"),
         per_page=ROWS,
     )
     return serve_list(request, listing)
@@ -175,7 +175,7 @@ def request_contact_for_resident(request: Request, uuid: UUID, contact: UUID) ->
     row = queries.get_contact_or_404(contact, person, viewer)
     with refusal_as_message(request, messages.WARNING):
         actions.create_contact_request(contact=row, person=person, by=viewer, now=timezone.now())
-        messages.success(request, _("已登记，一天之内回电。"))
+        messages.success(request, _("已登记，请在一天内回电。"))
     return redirect("care:person", uuid)
 
 
@@ -199,16 +199,16 @@ def list_emergency_accesses(request: Request) -> HttpResponse:
         return Cell(line[0].person.name, href=reverse("care:opened", args=[line[0].uuid]), tags=tags)
 
     action = Action(
-        _("调阅一户"),
+        _("调阅住户"),
         grant_access,
         partial(EmergencyAccessForm, communities=list_communities()),
-        note=_("可以查看一天门牌、电话和注意事项。调阅会记入公开台账，当地的书记要复核。"),
+        note=_("一天内可查看门牌、电话和注意事项。调阅将记入公开台账，并由所在社区书记复核。"),
         success="",
         icon="triangle-alert",
     )
     listing = Listing(
         title=_("紧急调阅"),
-        subtitle=_("有人有危险，又不在您负责的社区"),
+        subtitle=_("非本人负责社区的居民遇险时使用"),
         rows=queries.select_emergency_accesses(viewer),
         prepare=attach_worker_names,
         filters=[
@@ -225,7 +225,7 @@ def list_emergency_accesses(request: Request) -> HttpResponse:
         primary="open",
         default_post="open",
         export=None,  # what was opened for a day must not outlast it in a file
-        empty=_("没有调阅记录"),
+        empty=_("暂无调阅记录"),
         per_page=ROWS,
     )
     return serve_list(request, listing)
@@ -266,7 +266,7 @@ def show_emergency_access(request: Request, uuid: UUID) -> HttpResponse:
         _("复核"),
         mark_reviewed,
         offered=queries.select_emergency_accesses_to_review(viewer).filter(pk=row.pk).exists(),
-        note=_("确认您已了解这次调阅的事由。"),
+        note=_("请确认您已了解本次调阅的事由。"),
         icon="check",
     )
     record = Record(

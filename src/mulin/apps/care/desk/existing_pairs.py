@@ -26,16 +26,16 @@ class ExistingPairForm(forms.Form):
     """The form for the two people of a pair, with what is needed of those who are new to care."""
 
     helper = forms.CharField(
-        label=gettext_lazy("帮扶人"), max_length=120, help_text=gettext_lazy("姓名，同名的请带上门牌")
+        label=gettext_lazy("帮扶人"), max_length=120, help_text=gettext_lazy("如有同名，请在姓名后加上门牌")
     )
     person = forms.CharField(label=gettext_lazy("帮扶对象"), max_length=120)
-    since = DayField(label=gettext_lazy("开始结对的日期"), required=False)
+    since = DayField(label=gettext_lazy("结对日期"), required=False)
     kind = forms.ChoiceField(label=gettext_lazy("帮扶人身份"), choices=Helper.Kind.choices)
     every = forms.TypedChoiceField(
-        label=gettext_lazy("多久去一次"), choices=list(VISIT_INTERVALS.items()), coerce=int, initial=DEFAULT_INTERVAL
+        label=gettext_lazy("走访频次"), choices=list(VISIT_INTERVALS.items()), coerce=int, initial=DEFAULT_INTERVAL
     )
     agreed = forms.BooleanField(
-        label=CONSENT_WORDING, required=False, help_text=gettext_lazy("念给本人听，同意了再勾。")
+        label=CONSENT_WORDING, required=False, help_text=gettext_lazy("请向本人宣读，同意后再勾选。")
     )
 
     def __init__(self, *args: Any, helper: Person | None, person: Person | None) -> None:
@@ -65,7 +65,7 @@ def build_existing_pair_action(request: Request, helper: Person | None = None, p
         _("登记结对"),
         save_pair,
         partial(ExistingPairForm, helper=helper, person=person),
-        note=_("用于已经结成的对子。生成结对方案时，这一对保持不变。"),
+        note=_("用于登记已有的结对，生成结对方案时不会调整。"),
         button=_("保存"),
         icon="handshake",
     )

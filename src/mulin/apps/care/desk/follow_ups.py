@@ -63,9 +63,9 @@ def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form:
         return reverse("care:follow_up", args=[row.uuid], query={"do": result})
     if result in {Result.MISSING, Result.ESCALATED}:
         again = follow_up_outcomes.report_resident_missing(row=row, escalate=result == Result.ESCALATED, by=by, now=now)
-        said = _("已登记。这项待办仍是紧急的；再找不到就会上报。")
+        said = _("已登记。该待办仍为紧急，再次查找未果将上报。")
         if again.kind == FollowUp.Kind.MISSING:
-            said = _("已上报，请马上打电话告诉%(name)s。") % {
+            said = _("已上报，请立即电话告知%(name)s。") % {
                 "name": again.owner.display_name if again.owner else _("街道")
             }
         messages.warning(request, said)
@@ -93,11 +93,11 @@ def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> 
 
     actions = {
         "finish": Action(
-            _("填结果"),
+            _("登记结果"),
             partial(_save_follow_up_result, request, row, now),
             partial(FollowUpResultForm, kind=row.kind),
             offered=is_open,
-            note=_("没有找到人的，待办保持紧急，第二次就上报。住院或去世的，下一步填日期。")
+            note=_("未找到人的，待办保持紧急，第二次未找到即上报。住院或去世的，下一步填写日期。")
             if row.kind in URGENT
             else "",
             success="",
@@ -109,7 +109,7 @@ def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> 
             _("认领"),
             lambda _form: follow_ups.take_over_follow_up(row=row, by=by, now=now),
             offered=is_open and not (row.owner and by.ref == f"login:{row.owner.uuid}"),
-            note=_("这项待办转到您名下。"),
+            note=_("该待办将转到您名下。"),
         ),
     }
     if row.kind in URGENT:
@@ -118,9 +118,9 @@ def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> 
             report_hospital_stay,
             partial(PauseVisitsForm, initial={"until": today + timedelta(days=7)}),
             offered=is_open,
-            note=_("走访暂停，已安排的取消。帮扶人只得知本人不在家。到期会提醒询问是否恢复走访。")
+            note=_("走访将暂停，已安排的走访取消。仅告知帮扶人本人不在家。到期将提醒您询问是否恢复。")
             if row.pair
-            else _("有帮扶人的，走访暂停，到期会提醒询问是否恢复。"),
+            else _("如有帮扶人，走访将暂停，到期将提醒您询问是否恢复。"),
             success=_("已登记住院，走访暂停。") if row.pair else _("已登记住院。"),
         )
         actions["died"] = Action(
@@ -129,9 +129,10 @@ def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> 
             partial(DeathForm, initial={"on": row.person.left_on or today}),
             offered=is_open,
             note=_(
-                "请先向家属或派出所核实。居民档案会登记为迁出或去世，结对和报名随之结束。登记错了，可以在居民档案撤回。"
+                "请先向家属或派出所核实。居民档案将登记为迁出或去世，结对和报名随之结束。如登记有误，"
+                "可在居民档案中撤销。"
             ),
-            success=_("已登记去世。请亲口告诉帮扶人，并作废邻里卡、注销爱心储蓄卡。")
+            success=_("已登记去世。请亲自告知帮扶人，并作废邻里卡、注销爱心储蓄卡。")
             if row.pair
             else _("已登记去世。"),
         )
@@ -152,13 +153,13 @@ def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> 
             end_visit,
             LateCheckOutForm,
             offered=free and visit.left_open,
-            note=_("补记以后还要另一位同事核实。"),
+            note=_("补记后须由其他同事核实。"),
         ),
         "again": Action(
             _("重新核实"),
             undo_denial,
             offered=is_open and row.kind == FollowUp.Kind.DENIED,
-            note=_("本人记岔了的，这次走访回到待核实。"),
+            note=_("如系居民记错，这次走访将恢复为待核实。"),
         ),
     }
 
@@ -222,8 +223,8 @@ def correct_visit_people(request: Request, uuid: UUID) -> HttpResponse:
         _("更正走访对象"),
         save_reassignment,
         ReassignVisitForm,
-        note=_("已计入的时长整笔冲销，更正后重新核实、审核。公开台账记下更正过一次，只写编号，不写姓名。"),
-        success=_("已更正，这次走访记在这两位名下。"),
+        note=_("已计入的时长将全部冲销，更正后重新核实、审核。公开台账将记录本次更正，只显示编号，不显示姓名。"),
+        success=_("已更正走访人员。"),
         button=_("更正"),
         intro="care/visit.html",
     )

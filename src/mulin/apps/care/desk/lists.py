@@ -148,7 +148,7 @@ def list_visits(request: Request) -> HttpResponse:
                 _("姓名或门牌"), ["pair__person__name", "pair__helper__person__name", "pair__person__place__name"]
             ),
             ChoiceFilter("state", _("状态"), VISIT_STATES.items()),
-            ChoiceFilter("outcome", _("走访情况"), OUTCOMES.items()),
+            ChoiceFilter("outcome", _("走访结果"), OUTCOMES.items()),
             DateFilter(_("日期"), "starts_at__date"),
             *build_place_filters(viewer, "pair__person__place_path"),
             GridListing(request, pairs.CARE_PERMISSION, "pair__person__place_path").build_filter(),
@@ -192,7 +192,7 @@ def list_visits_to_confirm(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=_("走访核实"),
-        subtitle=_("电话询问是否有人来过。走访人和记录人不能自己核实"),
+        subtitle=_("请电话询问是否有人上门。走访人和记录人不能自行核实"),
         rows=pairs.select_visits_to_confirm(viewer),
         prepare=build_row_access_logger(lambda row: row.pair.person, viewer, "phone", gettext_noop("核实走访")),
         filters=[SearchFilter(_("姓名"), ["pair__person__name", "pair__helper__person__name"])],
@@ -200,12 +200,12 @@ def list_visits_to_confirm(request: Request) -> HttpResponse:
             Column(_("走访对象"), lambda row: Cell(row.pair.person.name, note=row.pair.person.place)),
             Column(_("电话"), lambda row: build_phone_cell(row.pair.person)),
             Column(_("时间 / 帮扶人"), _build_visit_times_cell, sort="ended_at"),
-            Column(_("走访情况"), lambda row: Cell(row.get_service_display(), note=row.get_outcome_display())),
+            Column(_("走访结果"), lambda row: Cell(row.get_service_display(), note=row.get_outcome_display())),
             build_answer_column(_("属实"), "yes"),
             build_answer_column(_("没有来过"), "no"),
         ],
         export=None,  # whoever only rings up takes no list of households away; 走访记录 has the export
-        empty=_("没有待核实的走访"),
+        empty=_("暂无待核实的走访"),
         per_page=ROWS,
     )
     return serve_list(request, listing)

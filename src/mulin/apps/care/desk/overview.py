@@ -18,7 +18,7 @@ from mulin.apps.care.desk.existing_pairs import build_existing_pair_action
 from mulin.apps.care.models import Assessment, Pair
 from mulin.apps.care.queries import contacts, pairs, weekly_visits
 from mulin.apps.care.queries.due import list_soon_overdue_reasons
-from mulin.apps.care.rules.codes import RISKS
+from mulin.apps.care.rules.codes import RISK_LABELS
 from mulin.apps.care.table import export_household_rows
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
@@ -46,7 +46,7 @@ LISTS = {
     pairs.SOON: gettext_lazy("即将到期"),
     pairs.ALONE: gettext_lazy("未配对"),
     pairs.ASKED: gettext_lazy("待双方确认"),
-    pairs.FOUND: gettext_lazy("走访有情况"),
+    pairs.FOUND: gettext_lazy("走访有异常"),
     pairs.FAR: gettext_lazy("距离过远"),
 }
 
@@ -77,7 +77,7 @@ def _build_overview_columns(which: str, today: date) -> list[Column]:
     columns = [
         Column(_("帮扶对象"), build_name_cell, sort="person__name"),
         Column(_("门牌"), "row__person__place", sort="person__place_path"),
-        Column(_("关注等级"), lambda line: line.stands.get_risk_display() if line.stands else ""),
+        Column(_("关注等级"), lambda line: line.stands.risk_label if line.stands else ""),
     ]
     if which == pairs.ALONE:
         return [*columns, Column(_("评估日期"), "row__assessed_on", sort="assessed_on")]
@@ -148,7 +148,7 @@ def show_care_overview(request: Request) -> HttpResponse:
         ],
         filters=[
             SearchFilter(_("姓名或门牌"), names),
-            ChoiceFilter("risk", _("关注等级"), RISKS.items(), apply=_filter_by_risk),
+            ChoiceFilter("risk", _("关注等级"), RISK_LABELS.items(), apply=_filter_by_risk),
             *lists.build_place_filters(viewer, "person__place_path"),
             grids.build_filter(),
         ],

@@ -46,7 +46,7 @@ class AdoptRunForm(forms.Form):
 
     def __init__(self, *args: Any, choices: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["without"].label = _("不合适的请勾选，这些不征求意见")
+        self.fields["without"].label = _("勾选不合适的结对，将其排除")
         self.fields["without"].widget.choices = choices
 
 
@@ -68,7 +68,7 @@ def list_pairing_runs(request: Request) -> HttpResponse:
         _("生成结对方案"),
         start_pairing_run,
         partial(PairingRunForm, places=mine),
-        note=_("先顾关注等级最高的，再让大家少走路；已经熟悉的，走十分钟以内不换。您审核以后才征求双方意见。"),
+        note=_("优先安排关注等级高的居民，其次就近配对；步行十分钟以内的现有结对保持不变。经您审核后再征求双方意见。"),
         success="",
         icon="hand-heart",
     )
@@ -86,7 +86,7 @@ def list_pairing_runs(request: Request) -> HttpResponse:
         primary="propose",
         default_post="propose",
         export=None,  # the pairs that came of a proposal are exported from the list of pairs
-        empty=_("还没有结对方案"),
+        empty=_("暂无结对方案"),
     )
     return serve_list(request, listing)
 
@@ -130,11 +130,11 @@ def review_pairing_run(request: Request, uuid: UUID) -> HttpResponse:
             adopt_run,
             partial(AdoptRunForm, choices=new),
             offered=waits and bool(describe()["new"]),
-            note=_("采用以后征求双方意见，双方都愿意才开始结对。"),
+            note=_("采用后将征求双方意见，双方同意后开始结对。"),
             success="",
             icon="check",
         ),
-        "drop": Action(_("不采用"), discard_run, offered=waits, note=_("现有的结对不变。"), icon="x"),
+        "drop": Action(_("不采用"), discard_run, offered=waits, note=_("现有结对保持不变。"), icon="x"),
     }
     record = Record(
         title=_("%(place)s结对方案") % {"place": get_community_title(row.place_path)},

@@ -123,42 +123,38 @@ def _build_pair_actions(request: Request, row: Pair, stands: Assessment | None, 
                 _("登记同意"),
                 form=partial(PairSideForm, sides=silent),
                 offered=asked and bool(silent),
-                note=_("双方都同意，当天开始结对。"),
+                note=_("双方均同意后，当天开始结对。"),
                 icon="check",
             ),
+            build_button_action("no", _("登记不同意"), form=either, offered=asked, note=_("该户需另行安排帮扶人。")),
             build_button_action(
-                "no", _("登记不同意"), form=either, offered=asked, note=_("这一户需要另外安排帮扶人。")
-            ),
-            build_button_action(
-                "withdraw", _("撤回结对提议"), offered=asked, note=_("不再征求意见，两人以后仍可配对。")
+                "withdraw", _("撤回结对提议"), offered=asked, note=_("将停止征求意见，两人今后仍可配对。")
             ),
             build_button_action(
                 "stop",
                 _("结束结对"),
                 form=either,
                 offered=active,
-                note=_(
-                    "请选提出的一方。已安排的走访取消，双方都会收到通知，两人以后不再配对。这一户需要另外安排帮扶人。"
-                ),
+                note=_("请选择提出方。已安排的走访将取消并通知双方，两人今后不再配对。该户需另行安排帮扶人。"),
             ),
             build_button_action(
                 "back",
-                _("撤回，结对照旧"),
+                _("恢复结对"),
                 offered=bool(back_until),
-                note=_("约过的走访会恢复。还没听说的人不会再听说，听说了的会再告诉一声。"),
+                note=_("已安排的走访将恢复。已收到结束通知的一方会收到更正通知。"),
             ),
             build_button_action(
-                "allow", _("允许再次配对"), offered=row.parted and not back_until, note=_("须双方都同意。")
+                "allow", _("允许再次配对"), offered=row.parted and not back_until, note=_("须经双方同意。")
             ),
-            of_visit("begin", _("登记到达"), note=_("帮扶人来电说已到达的，由您登记。")),
+            of_visit("begin", _("登记到达"), note=_("帮扶人来电告知已到达时，由您代为登记。")),
             of_visit(
                 "end",
                 _("登记走访结果"),
                 form=partial(VisitOutcomeForm, initial=visit),
-                note=_("之后还要另一位同事核实。"),
+                note=_("登记后须由其他同事核实。"),
             ),
             of_visit("cancel", _("取消走访"), note=_("双方都会收到通知，走访时限不变。")),
-            of_visit("not-so", _("登记走访不属实"), note=_("本人说没有人来过。时长不计，并转同事跟进。")),
+            of_visit("not-so", _("登记走访不属实"), note=_("居民表示无人上门。本次不计时长，并转同事跟进。")),
         ]
     )
 

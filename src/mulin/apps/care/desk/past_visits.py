@@ -70,14 +70,12 @@ class VisitLine:
         """Note what is missing or unknown in a line that is not empty."""
         for column, questions in self.people.items():
             if self.get_value(column) and not questions.entries:
-                self.form.add_error(self.get_name(column), _("档案中没有这个人，或者写了不止一位。"))
+                self.form.add_error(self.get_name(column), _("居民档案中没有此人，或填写了多个姓名。"))
 
         problems = {
             "person": not self.form.data.get(self.get_name("person"), "").strip() and _("请填写走访对象。"),
             "day": self.day is None and _("请填写日期。"),
-            "clock": self.get_value("minutes")
-            and not self.get_value("clock")
-            and _("要记服务时长，请填写开始的时间。"),
+            "clock": self.get_value("minutes") and not self.get_value("clock") and _("登记服务时长须填写开始时间。"),
         }
         for column, problem in problems.items():
             if problem and self.get_name(column) not in self.form.errors:
@@ -145,7 +143,7 @@ def build_past_visits_action(request: Request) -> Action:
         _("补记走访"),
         save_visits,
         partial(PastVisitsForm, viewer=viewer, line_count=line_count),
-        note=_("帮扶人的走访要由同事核实，填了分钟数的才记时长。您自己的走访记入您的民情日记。"),
+        note=_("帮扶人的走访须由同事核实，填写分钟数后才计时长。您本人的走访将记入您的民情日记。"),
         success="",
         button=_("保存"),
         icon="pencil-line",

@@ -56,13 +56,13 @@ def build_visit_pause_actions(request: Request, row: Person, stands: Assessment 
             lambda form: follow_up_outcomes.pause_visits(person=row, by=by, now=now, **form.cleaned_data),
             partial(PauseVisitsForm, initial={"until": to_local_date(now) + timedelta(days=7)}),
             offered=stands is not None and row.left_on is None,
-            note=_("走访暂停，已安排的取消。帮扶人只得知本人不在家。到期会提醒询问是否恢复走访。"),
+            note=_("走访将暂停，已安排的走访取消。仅告知帮扶人本人不在家。到期将提醒您询问是否恢复。"),
         ),
         "resume": Action(
             _("恢复走访"),
             lambda _form: follow_up_outcomes.resume_visits(person=row, by=by, now=now),
             offered=paused,
-            note=_("双方都会收到通知，三天以内要走访一次。情况有变的，请重新评估。"),
+            note=_("双方都会收到通知，三天内须走访一次。如情况有变，请重新评估。"),
             success=_("已恢复走访。"),
         ),
     }
@@ -90,8 +90,8 @@ def build_care_recipient_actions(request: Request, row: Person, stands: Assessme
             save_assessment,
             build_form,
             offered=row.left_on is None,
-            note=_("只有负责帮扶的同事、本人和结对的帮扶人看得到。"),
-            success=_("已保存。还没有帮扶人的，下一步生成结对方案。"),
+            note=_("仅负责帮扶的工作人员、本人及其帮扶人可见。"),
+            success=_("已保存。如尚无帮扶人，请生成结对方案。"),
             button=_("保存评估"),
             intro="care/must_report.html",
             edits=True,
@@ -101,7 +101,7 @@ def build_care_recipient_actions(request: Request, row: Person, stands: Assessme
             _("结束帮扶"),
             lambda _form: pair_ending.record_help_not_needed(person=row, by=by, now=now),
             offered=stands is not None and row.left_on is None,
-            note=_("结对都结束，已安排的走访取消，双方都会收到通知。不能撤回，以后需要时重新登记。"),
+            note=_("所有结对将结束，已安排的走访取消，并通知双方。此操作不可撤销，今后如有需要须重新登记。"),
         ),
     }
 
@@ -114,19 +114,19 @@ def _build_helper_actions(request: Request, row: Person, helper: Helper | None) 
         run = pair_ending.retire_helper(
             helper=gate.get_visible_or_404(Helper.objects.all(), by, "read", person=row), by=by, now=now
         )
-        messages.success(request, _("已退出，下面是接替方案。") if run else _("已保存。"))
+        messages.success(request, _("已退出帮扶，以下为接替方案。") if run else _("已保存。"))
         return reverse("care:run", args=[run.uuid]) if run else ""
 
     typed = build_form_initial(helper, ("skills", "dialects", "slots")) if helper else {}
     return {
         "enlist": Action(
-            _("编辑帮扶人登记") if helper else _("登记为帮扶人"),
+            _("编辑帮扶人") if helper else _("登记为帮扶人"),
             lambda form: assessments.enlist_helper(
                 person=row, said=form.to_helper_offer(), by=by, now=now, **form.get_photo_kwargs()
             ),
             partial(HelperOfferForm, initial=typed),
             offered=row.left_on is None,
-            note=_("生成结对方案时会考虑这位帮扶人。照片只给结对的居民看。"),
+            note=_("照片仅结对居民可见。"),
             button=_("保存登记"),
             group=_("帮扶人"),
             edits=True,
@@ -136,7 +136,7 @@ def _build_helper_actions(request: Request, row: Person, helper: Helper | None) 
             _("退出帮扶"),
             retire_and_redirect,
             offered=helper is not None,
-            note=_("其结对都结束，照片删除，各户都会收到通知。不能撤回。只是一阵子来不了，请登记请假。"),
+            note=_("其所有结对将结束，照片将删除，并通知各户。此操作不可撤销。如只是暂时无法上门，请登记请假。"),
             success="",
             group=_("帮扶人"),
         ),
@@ -145,7 +145,7 @@ def _build_helper_actions(request: Request, row: Person, helper: Helper | None) 
 
 def _list_care_history(row: Person, pairs: list[Pair]) -> Iterator[TimelineItem]:
     for one in row.assessments.order_by("-pk"):
-        yield TimelineItem(one.assessed_on, _("评估"), one.get_risk_display(), icon="clipboard-list")
+        yield TimelineItem(one.assessed_on, _("评估"), one.risk_label, icon="clipboard-list")
     for pair in pairs:
         href = reverse("care:pair", args=[pair.uuid])
         if pair.began_at and pair.ended_at:

@@ -78,7 +78,7 @@ def download_all_pair_letters(request: Request) -> HttpResponse:
         )[:MAX_PRINTED]
     )
     if not rows:
-        messages.warning(request, _("没有待双方确认的结对。"))
+        messages.warning(request, _("暂无待双方确认的结对。"))
         return redirect("care:answers")
     known = pairs.load_current_assessments(row.person_id for row in rows)
     return paper.render_pair_letters(rows, known, today=to_local_date(now))
@@ -140,7 +140,7 @@ def download_all_visit_report_forms(request: Request) -> HttpResponse:
     rows = weekly_visits_queries.select_upcoming_visits(viewer, now)[:MAX_PRINTED]
     found = [row.pair for row in rows]
     if not found:
-        messages.warning(request, _("没有已安排的走访。"))
+        messages.warning(request, _("暂无已安排的走访。"))
         return redirect("care:week")
     return paper.render_visit_report_forms(request, found)
 
@@ -186,7 +186,9 @@ def _parse_paper_visit_report(row: Visit, data: QueryDict) -> VisitSlip | None:
         return None
     day = to_local_date(row.starts_at)
     written = [data.get(f"{what}-{name}", "") for what in ("began", "ended")]
-    require(all(text.strip() for text in written), _("%(name)s：请写几点到、几点走。") % {"name": row.pair.person.name})
+    require(
+        all(text.strip() for text in written), _("%(name)s：请填写到达和离开时间。") % {"name": row.pair.person.name}
+    )
     try:
         began, ended = (datetime.combine(day, parsing.parse_time_of_day(text), ZONE) for text in written)
     except Refusal as refusal:

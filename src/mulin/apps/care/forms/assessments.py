@@ -10,10 +10,10 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.actions.assessments import AssessmentInput, HelperOffer
 from mulin.apps.care.models import Ban, Helper
-from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISKS, SLOTS, TIPS, VISIT_INTERVALS, Text, split_codes
+from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISK_LABELS, SLOTS, TIPS, VISIT_INTERVALS, Text, split_codes
 from mulin.core.forms.fields import DayField
 
-CONSENT_WORDING = _("为了结对帮扶，社区登记我需要什么帮助，告诉来帮我的人；我随时可以收回。")
+CONSENT_WORDING = _("我同意社区为结对帮扶登记我的帮扶需求，并告知我的帮扶人；我可以随时撤回同意。")
 HALF_YEAR = timedelta(days=183)
 
 
@@ -32,18 +32,18 @@ class AssessmentForm(forms.Form):
     """A form for assessing a resident's needs."""
 
     needs = build_checkbox_field(_("帮扶需求"), NEEDS, required=True)
-    risk = forms.TypedChoiceField(label=_("关注等级"), choices=[("", _("请选")), *RISKS.items()], coerce=int)
+    risk = forms.TypedChoiceField(label=_("关注等级"), choices=[("", _("请选择")), *RISK_LABELS.items()], coerce=int)
     every = forms.TypedChoiceField(label=_("走访频次"), choices=list(VISIT_INTERVALS.items()), coerce=int, initial=7)
-    tips = build_checkbox_field(_("上门要注意"), TIPS)
-    slots = build_checkbox_field(_("什么时候方便"), SLOTS)
-    dialect = forms.ChoiceField(label=_("只听得懂"), choices=[("", _("都可以")), *DIALECTS.items()], required=False)
+    tips = build_checkbox_field(_("上门注意事项"), TIPS)
+    slots = build_checkbox_field(_("方便时段"), SLOTS)
+    dialect = forms.ChoiceField(label=_("语言要求"), choices=[("", _("无要求")), *DIALECTS.items()], required=False)
     only_sex = forms.ChoiceField(
         label=_("帮扶人"),
-        choices=[("", _("男女都可以")), ("f", _("只要女的")), ("m", _("只要男的"))],
+        choices=[("", _("男女不限")), ("f", _("仅限女性")), ("m", _("仅限男性"))],
         required=False,
     )
     expires_on = DayField(label=_("评估有效期至"))
-    agreed = forms.BooleanField(label=CONSENT_WORDING, required=False, help_text=_("念给本人听，同意了再勾。"))
+    agreed = forms.BooleanField(label=CONSENT_WORDING, required=False, help_text=_("请向本人宣读，同意后再勾选。"))
 
     def __init__(self, *args: Any, today: date, agreed: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -61,17 +61,17 @@ class HelperOfferForm(forms.Form):
 
     kind = forms.ChoiceField(label=_("身份"), choices=Helper.Kind.choices)
     capacity = forms.TypedChoiceField(
-        label=_("最多结对几户"), choices=[(1, "1"), (2, "2"), (3, "3")], coerce=int, initial=1
+        label=_("结对户数上限"), choices=[(1, "1"), (2, "2"), (3, "3")], coerce=int, initial=1
     )
     skills = build_checkbox_field(_("服务项目"), NEEDS)
-    dialects = build_checkbox_field(_("会说"), DIALECTS)
-    slots = build_checkbox_field(_("什么时候有空"), SLOTS)
-    sex = forms.ChoiceField(label=_("性别"), choices=[("", _("不说")), ("f", _("女")), ("m", _("男"))], required=False)
+    dialects = build_checkbox_field(_("掌握语言"), DIALECTS)
+    slots = build_checkbox_field(_("空闲时段"), SLOTS)
+    sex = forms.ChoiceField(
+        label=_("性别"), choices=[("", _("不填写")), ("f", _("女")), ("m", _("男"))], required=False
+    )
     trained_until = DayField(label=_("培训有效期至"))
     photo = build_photo_field()
-    agreed = forms.BooleanField(
-        label=_("本人同意给去帮的人家看照片"), required=False, help_text=_("没有照片，这里不用勾。")
-    )
+    agreed = forms.BooleanField(label=_("本人同意向帮扶对象展示照片"), required=False)
 
     def to_helper_offer(self) -> HelperOffer:
         """Return the cleaned data as a helper's offer."""
@@ -93,7 +93,7 @@ class BanForm(forms.Form):
         label=_("理由"),
         max_length=500,
         widget=forms.Textarea(attrs={"rows": 2}),
-        help_text=_("写好就密封，只有书记和街道看得到。"),
+        help_text=_("理由保密保存，仅书记和街道可见。"),
     )
 
 
@@ -101,7 +101,7 @@ class AdvanceBanForm(BanForm):
     """A form for banning a pairing in advance, which also asks who the other person is."""
 
     name = forms.CharField(label=_("回避对象"), max_length=120)
-    door = forms.CharField(label=_("门牌"), required=False, max_length=40, help_text=_("有同名的才要写，像 3-201。"))
+    door = forms.CharField(label=_("门牌"), required=False, max_length=40, help_text=_("有同名时填写，如 3-201。"))
     field_order = ("name", "door", "side", "reason")
 
 

@@ -21,7 +21,7 @@ class ContactForm(CommunityChoicesMixin):
 
     community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=None)
     building = forms.CharField(
-        label=_("负责楼栋"), required=False, max_length=40, help_text=_("只管一幢的写幢号，像 3；不写就是整个社区")
+        label=_("负责楼栋"), required=False, max_length=40, help_text=_("填写幢号，如 3；留空表示整个社区")
     )
     role = forms.ChoiceField(label=_("职务"), choices=Contact.Role.choices)
     name = forms.CharField(label=_("姓名"), max_length=60)
@@ -29,7 +29,7 @@ class ContactForm(CommunityChoicesMixin):
     hours = forms.CharField(label=_("在岗时间"), required=False, max_length=80)
     photo = build_photo_field()
     agreed = forms.BooleanField(
-        label=_("本人同意把照片放在网页和门卡上"), required=False, help_text=_("随时可以去掉。没有照片，这里不用勾。")
+        label=_("本人同意在网页和门卡上展示照片"), required=False, help_text=_("照片可随时删除。")
     )
 
     place: Place
@@ -42,7 +42,7 @@ class ContactForm(CommunityChoicesMixin):
         written = self.cleaned_data["building"].strip()
         place = find_place_by_address(home.path, written) if written else home
         if place is None or place.kind == Kind.DOOR:
-            raise forms.ValidationError({"building": _("没有找到这一幢。")})
+            raise forms.ValidationError({"building": _("未找到该楼栋，请核对幢号。")})
         self.place = place
 
 
@@ -50,7 +50,7 @@ class EmergencyAccessForm(CommunityChoicesMixin):
     """A form for emergency access: the address, the resident's name and the reason."""
 
     community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=None)
-    door = forms.CharField(label=_("门牌"), max_length=40, help_text=_("像 3-201 这样写"))
+    door = forms.CharField(label=_("门牌"), max_length=40, help_text=_("如 3-201"))
     name = forms.CharField(label=_("姓名"), max_length=120)
     person = forms.CharField(required=False, max_length=disambiguation.LONGEST_ANSWER, widget=forms.HiddenInput)
     reason = forms.ChoiceField(label=_("调阅事由"), choices=Emergency.Reason.choices)
@@ -70,6 +70,6 @@ class EmergencyAccessForm(CommunityChoicesMixin):
             self.found = person
         elif here:
             disambiguation.add_person_choice_field(self, "person", people)  # two of one name behind one door
-            self.add_error("person", _("这个门牌有同名的人，请选是哪一位。"))
+            self.add_error("person", _("该门牌下有同名居民，请选择。"))
         else:
-            self.add_error("name", _("这个门牌没有登记这一位。请再核对，或者打 110、120。"))
+            self.add_error("name", _("该门牌下未登记此人。请核对信息，或拨打 110、120。"))

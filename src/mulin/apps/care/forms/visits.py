@@ -18,9 +18,9 @@ MINUTES = [(30, _("半小时")), (60, _("一小时")), (90, _("一个半小时")
 class PlanVisitForm(forms.Form):
     """A form for a visit's start time, length and service."""
 
-    starts_at = MomentField(label=_("什么时候去"))
-    minutes = forms.TypedChoiceField(label=_("待多久"), choices=MINUTES, coerce=int, initial=60)
-    service = forms.ChoiceField(label=_("去做什么"), choices=list(NEEDS.items()))
+    starts_at = MomentField(label=_("走访时间"))
+    minutes = forms.TypedChoiceField(label=_("预计时长"), choices=MINUTES, coerce=int, initial=60)
+    service = forms.ChoiceField(label=_("服务项目"), choices=list(NEEDS.items()))
 
     def __init__(self, *args: Any, needs: str = "", **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -33,7 +33,7 @@ class LateCheckOutForm(forms.Form):
     """A form for the departure time of a helper who never checked out."""
 
     left_at = MomentField(label=_("离开时间"))
-    outcome = forms.ChoiceField(label=_("走访情况"), choices=list(OUTCOMES.items()))
+    outcome = forms.ChoiceField(label=_("走访结果"), choices=list(OUTCOMES.items()))
 
 
 class FollowUpResultForm(forms.Form):
@@ -57,7 +57,7 @@ class FollowUpResultForm(forms.Form):
 class PauseVisitsForm(forms.Form):
     """A form for the date until which visits are paused."""
 
-    until = DayField(label=_("哪天再询问"), help_text=_("填预计回家的日子；不清楚就填一周以后。"))
+    until = DayField(label=_("下次询问日期"), help_text=_("填写预计回家的日期；如不确定，可填一周后。"))
 
 
 class DeathForm(forms.Form):
@@ -69,7 +69,7 @@ class DeathForm(forms.Form):
 class PairSideForm(forms.Form):
     """A form for choosing the side of a pair on whose behalf a worker records something."""
 
-    side = forms.ChoiceField(label=_("哪一方"), widget=forms.RadioSelect)
+    side = forms.ChoiceField(label=_("结对方"), widget=forms.RadioSelect)
 
     def __init__(self, *args: Any, sides: dict[str, str], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -86,14 +86,14 @@ class VisitForm(forms.Form):
 class VisitOutcomeForm(VisitForm):
     """A form for the outcome of a visit."""
 
-    outcome = forms.ChoiceField(label=_("走访情况"), choices=list(OUTCOMES.items()), widget=forms.RadioSelect)
+    outcome = forms.ChoiceField(label=_("走访结果"), choices=list(OUTCOMES.items()), widget=forms.RadioSelect)
 
 
 class StandInForm(forms.Form):
     """A form for choosing a stand-in; the action, not the form, explains why a helper cannot be chosen."""
 
     helper = forms.CharField(label=_("替班人"), max_length=36, widget=forms.RadioSelect)
-    extra = forms.BooleanField(label=_("户数已满的，请其这些天多帮一户"), required=False)
+    extra = forms.BooleanField(label=_("允许户数已满的帮扶人临时多帮一户"), required=False)
 
     def __init__(self, *args: Any, choices: list[tuple[str, str]], offers_extra: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -115,12 +115,12 @@ class PairingRunForm(forms.Form):
 class ReassignVisitForm(forms.Form):
     """A form for naming the resident and the helper whom a visit really involved."""
 
-    person = forms.CharField(label=_("实际走访对象"), max_length=120, required=False, help_text=_("没有记错的不用填"))
-    helper = forms.CharField(label=_("实际走访人"), max_length=120, required=False, help_text=_("没有记错的不用填"))
+    person = forms.CharField(label=_("实际走访对象"), max_length=120, required=False, help_text=_("无需更正请留空"))
+    helper = forms.CharField(label=_("实际走访人"), max_length=120, required=False, help_text=_("无需更正请留空"))
 
 
 class AbsenceForm(forms.Form):
     """A form for the first and last day of a helper's absence."""
 
-    first_on = DayField(label=_("从哪天起"))
-    last_on = DayField(label=_("到哪天止"))
+    first_on = DayField(label=_("开始日期"))
+    last_on = DayField(label=_("结束日期"))

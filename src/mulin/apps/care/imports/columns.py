@@ -56,8 +56,8 @@ def _build_care_import_status_words(label: str | Promise, harmless: str) -> Stat
 
 
 HELPER_STATUSES = _build_care_import_status_words(
-    _("记为不再做帮扶人；没登记过的不登记"), "在[岗队]|活跃|服务中|已注册|[已未待]结对|空闲|可服务"
+    _("登记为退出帮扶；未登记过的不导入"), "在[岗队]|活跃|服务中|已注册|[已未待]结对|空闲|可服务"
 )
 HOME_STATUSES = _build_care_import_status_words(
-    _("记为不再需要帮扶；没登记过的不登记"), "[帮扶服务进行]{2}中|在[保管]|[已未待](?:结对|帮扶|评估)"
+    _("登记为结束帮扶；未登记过的不导入"), "[帮扶服务进行]{2}中|在[保管]|[已未待](?:结对|帮扶|评估)"
 )

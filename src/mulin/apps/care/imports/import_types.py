@@ -20,7 +20,7 @@ def _build_care_import_column_hints(reader: type[HelpersImport | CareNeedsImport
         code: format_choices_hint(words.values(), several=code in MULTIPLE_CHOICE_FIELDS)
         for code, words in reader.coded.items()
     }
-    return {**coded, "agreed": _("签了字写“是”")}
+    return {**coded, "agreed": _("已签字请填“是”")}
 
 
 HELPERS = ImportType(

@@ -77,7 +77,7 @@ class ChoiceParser:
         found = self._codes.get(_normalize_choice_text(text))
         if found is None:
             said = {"text": text[:40], "names": _("；").join(self._names)}
-            raise Wrong(self._field, _("没有“%(text)s”；可以写：%(names)s。") % said)
+            raise Wrong(self._field, _("“%(text)s”不是有效选项，可填写：%(names)s。") % said)
         return found
 
     def parse_choices(self, text: str) -> list[Any]:
@@ -128,11 +128,11 @@ class _CareImport(ABC):
         if person is None or not self._has_active_record(person):
             return "same"
         if Pair.objects.filter(**{self.pair_side: person}, state__in=OPEN).exists():
-            raise Wrong("name", _("这一位还结着对。请在“帮扶”里办，好让另一方有人接着管。"))
+            raise Wrong("name", _("该居民仍在结对中，请到“结对帮扶”中办理，以便为另一方安排接替。"))
         # Ending a helper deletes the photo, which undoing the import could not bring back.
         if Helper.objects.filter(person=person).exclude(photo=None).exists() and self.fields is HELPERS:
-            raise Wrong("name", _("这一位放了照片，结束以后照片找不回来。请在“帮扶”里办。"))
-        row.note_change(person.name, _("帮扶"), "", _("结束了"))
+            raise Wrong("name", _("该帮扶人已上传照片，退出后照片无法恢复，请到“结对帮扶”中办理。"))
+        row.note_change(person.name, _("帮扶"), "", _("已结束"))
         self._taken.add(person.pk)
         self._ending.append(person)
         return "changed"
@@ -149,10 +149,10 @@ class _CareImport(ABC):
         if person is None and row.text(ENDED):
             return None
         if person is None:
-            raise Wrong("name", _("没有登记这位居民。请先登记，或者核对名字和门牌。"))
+            raise Wrong("name", _("未找到该居民。请核对姓名和门牌，或先登记居民档案。"))
         self._reader.require_edit_at(person.place_path)
         if person.pk in self._taken:
-            raise Wrong("name", _("和前面一行重复了。"))
+            raise Wrong("name", _("与前面的行重复。"))
         return person
 
     def _queue_row(self, person: Person, said: Any) -> None:
@@ -279,4 +279,4 @@ class CareNeedsImport(_CareImport):
 
 def _require_signed_consent(text: str) -> None:
     if _normalize_choice_text(text) not in _YES:
-        raise Wrong("agreed", _("本人在表上签了字，才能登记。签了请写“是”。"))
+        raise Wrong("agreed", _("须本人在表上签字后才能登记，已签字请填“是”。"))

@@ -59,8 +59,8 @@ def ask_about_consent(draft: ImportDraft) -> None:
     """Ask whether the listed residents have agreed to be registered; without that, only those who did are paired."""
     question = ImportQuestion(
         AGREED,
-        _("名单上的帮扶对象都同意登记吗？"),
-        (("yes", _("都问过本人，同意登记")), ("no", _("还没有都问过：只导入已经登记需要帮扶的"))),
+        _("名单上的帮扶对象是否均已同意登记？"),
+        (("yes", _("是，均已征得本人同意")), ("no", _("否，仅导入已登记帮扶需求的居民"))),
         evidence=str(CONSENT_WORDING),
         default="no",
         remember=False,
@@ -94,9 +94,9 @@ class PairsImport:
             residents = narrow_namesakes(residents, row.text(door_code))
 
         if not residents:
-            raise Wrong(name_code, _("没有登记这位居民。请先登记，或者核对名字和门牌。"))
+            raise Wrong(name_code, _("未找到该居民。请核对姓名和门牌，或先登记居民档案。"))
         if len(residents) > 1:
-            raise Wrong(name_code, _("同名的有几位，请写上门牌。"))
+            raise Wrong(name_code, _("有多位同名居民，请填写门牌。"))
         return residents[0]
 
     def _parse_optional(self, row: ImportRow, code: str, parse: Callable[[str], Any]) -> dict[str, Any]:
@@ -117,9 +117,9 @@ class PairsImport:
         if existing_pairs.find_active_pair(helper, person):
             return "same"
         if any(pair.person == person for pair in self._pairs):
-            raise Wrong("name", _("和前面一行重复了。"))
+            raise Wrong("name", _("与前面的行重复。"))
         if not row.text(AGREED) and not Assessment.objects.filter(person=person, ended_at=None).exists():
-            raise Wrong("name", _("%(name)s还没有登记需要帮扶。请先问过本人，登记了再改。") % {"name": person.name})
+            raise Wrong("name", _("%(name)s尚未登记帮扶需求，请征得本人同意后先行登记。") % {"name": person.name})
 
         pair = existing_pairs.ExistingPair(
             helper=helper, person=person, consent_wording=str(CONSENT_WORDING), **details

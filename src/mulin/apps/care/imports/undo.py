@@ -28,6 +28,6 @@ def register_undo_handlers() -> None:
     for model in ("care.Pair", "care.Helper", "care.Assessment", "people.Consent"):
         handlers.register(model, UndoHandler(_remove_imported_care_rows, _revert_care_row))
 
-    handlers.register_in_use_reason("care.Assessment", _("已经登记了需要帮扶"))
-    handlers.register_in_use_reason("care.Helper", _("已经登记为帮扶人"))
-    handlers.register_in_use_reason("care.Pair", _("已经结了对"))
+    handlers.register_in_use_reason("care.Assessment", _("已登记帮扶需求"))
+    handlers.register_in_use_reason("care.Helper", _("已登记为帮扶人"))
+    handlers.register_in_use_reason("care.Pair", _("已结对"))

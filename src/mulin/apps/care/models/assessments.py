@@ -40,6 +40,11 @@ class Assessment(models.Model):
             ),
         ]
 
+    @property
+    def risk_label(self) -> str:
+        """Return the care level as pages show it."""
+        return str(codes.RISK_LABELS[self.risk])
+
 
 class Helper(models.Model):
     """A resident who helps others (帮扶人), with capacity, skills, available times and training expiry.

@@ -60,7 +60,7 @@ def list_soon_overdue_reasons(pair: Pair, today: date) -> list[str | Promise]:
     """Return the reasons why a care pair's next visit is likely to be late."""
     said: list[str | Promise] = []
     if pair.helper.trained_until <= today + TRAINING_WARNING_PERIOD:
-        said.append(_("帮扶人的培训快到期"))
+        said.append(_("帮扶人培训即将到期"))
     if getattr(pair, "lapsing", False):
-        said.append(_("该重新评估了"))
-    return said or [_("该去了，还没有约")]
+        said.append(_("需重新评估"))
+    return said or [_("即将到期，尚未安排走访")]

@@ -14,7 +14,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.care.models import Assessment, Helper, Run
 from mulin.apps.care.queries.walking_times import SAME_BUILDING_S
-from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISKS, split_codes
+from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISK_LABELS, split_codes
 from mulin.apps.care.rules.proposal import (
     DISPLACES_OTHERS,
     PairingProposal,
@@ -25,20 +25,20 @@ from mulin.apps.care.rules.proposal import (
 from mulin.core.places.models import Place
 
 UNPAIRED_REASONS: dict[str, str | Promise] = {
-    "no_candidates": gettext_lazy("没有合适的人"),
-    "taken": gettext_lazy("合适的人都去了更要紧的人家"),
-    "not_assessed": gettext_lazy("评估过期了，要重新看过"),
-    "no_consent": gettext_lazy("本人没有同意"),
+    "no_candidates": gettext_lazy("没有合适的帮扶人"),
+    "taken": gettext_lazy("合适的帮扶人已分配给更急需的家庭"),
+    "not_assessed": gettext_lazy("评估已过期，需重新评估"),
+    "no_consent": gettext_lazy("本人未同意"),
 }
 OBSTACLE_LABELS: dict[str, str | Promise] = {
-    "too_far": gettext_lazy("太远"),
-    "sex": gettext_lazy("男女不合或没有登记"),
-    "slots": gettext_lazy("时间碰不到一起"),
-    "banned": gettext_lazy("不能结对"),
+    "too_far": gettext_lazy("距离过远"),
+    "sex": gettext_lazy("性别不符或未登记"),
+    "slots": gettext_lazy("时间不匹配"),
+    "banned": gettext_lazy("已设置回避"),
 }
 REFUSED: dict[str, str | Promise] = {
-    "untrained": gettext_lazy("帮扶人培训到期了"),
-    "no_capacity": gettext_lazy("帮扶人已经有足够的户"),
+    "untrained": gettext_lazy("培训已过期的帮扶人"),
+    "no_capacity": gettext_lazy("户数已满的帮扶人"),
 }
 GONE = gettext_lazy("（已删除）")
 
@@ -74,8 +74,8 @@ def _load_assessments_and_helpers(found: PairingProposal) -> tuple[dict[str, Ass
 
 def _describe_walking_time(line: ProposedPair) -> str:
     if not line.guessed:
-        return _("走 %(n)s 分钟") % {"n": round_up_to_minutes(line.walk)}
-    return _("住同一幢楼") if line.walk == SAME_BUILDING_S else _("步行时间未知")
+        return _("步行 %(n)s 分钟") % {"n": round_up_to_minutes(line.walk)}
+    return _("同住一幢楼") if line.walk == SAME_BUILDING_S else _("步行时间未知")
 
 
 def _describe_why_helper_suits(line: ProposedPair, home: Assessment, helper: Helper) -> str:
@@ -84,9 +84,9 @@ def _describe_why_helper_suits(line: ProposedPair, home: Assessment, helper: Hel
     cannot = [str(NEEDS[code]) for code in split_codes(home.needs) if code not in split_codes(helper.skills)]
     said = [_describe_walking_time(line)]
     if can:
-        said.append(_("会：%(what)s") % {"what": _("、").join(can)})
+        said.append(_("可提供：%(what)s") % {"what": _("、").join(can)})
     if cannot:
-        said.append(_("还不会：%(what)s") % {"what": _("、").join(cannot)})
+        said.append(_("暂不能提供：%(what)s") % {"what": _("、").join(cannot)})
     if home.dialect and home.dialect in split_codes(helper.dialects):
         said.append(_("会说%(what)s") % {"what": DIALECTS[home.dialect]})
     return _("；").join(said)
@@ -98,17 +98,17 @@ def _get_person_name(rows: dict[str, Any], ref: str) -> str:
 
 def _describe_next_best_helper(line: ProposedPair, helpers: dict[str, Helper], *, guessed: bool) -> str:
     if line.other not in helpers:
-        return _("没有别的人可以")
+        return _("无其他人选")
     if line.more == DISPLACES_OTHERS:
-        return _("换成%(name)s，现在由这位帮的人家也要换人") % {"name": _get_person_name(helpers, line.other)}
+        return _("可换为%(name)s，但其现有帮扶对象需另行安排") % {"name": _get_person_name(helpers, line.other)}
     if guessed:
-        return _("也可以换成%(name)s") % {"name": _get_person_name(helpers, line.other)}
+        return _("也可换为%(name)s") % {"name": _get_person_name(helpers, line.other)}
     more = {"name": _get_person_name(helpers, line.other), "n": round_up_to_minutes(line.more)}
-    return _("换成%(name)s，大家一共多走 %(n)s 分钟") % more if line.more else _("换成%(name)s也一样") % more
+    return _("可换为%(name)s，总步行时间增加 %(n)s 分钟") % more if line.more else _("可换为%(name)s，效果相同") % more
 
 
 def _describe_why_unpaired(one: UnpairedHousehold, *, guessed: bool) -> str:
-    words = OBSTACLE_LABELS | ({"too_far": _("太远或不在同一个社区")} if guessed else {})
+    words = OBSTACLE_LABELS | ({"too_far": _("距离过远或不在同一社区")} if guessed else {})
     counts = [f"{words[code]} {number}" for code, number in one.counts.items() if code in words and number]
     reason = str(UNPAIRED_REASONS.get(one.reason, UNPAIRED_REASONS["no_candidates"]))
     return (
@@ -166,7 +166,7 @@ def build_pairing_run_context(run: Run, found: PairingProposal) -> dict[str, Any
         "lapsed": helped - len(lines),
         "alone": [(homes.get(one.home), _describe_why_unpaired(one, guessed=found.guessed)) for one in found.alone],
         "last": last,
-        "cover": [(RISKS[risk], *figures, then.get(risk, "—")) for risk, *figures in found.cover],
+        "cover": [(RISK_LABELS[risk], *figures, then.get(risk, "—")) for risk, *figures in found.cover],
         "walks": {"after": after, "today": today, "hand": hand, "then": walked},
         "chains": [
             [

@@ -34,11 +34,17 @@ SLOTS: dict[str, Text] = {
     "weekend": _("双休日"),
 }
 DIALECTS: dict[str, Text] = {"local": _("本地话"), "mandarin": _("普通话")}
-RISKS: dict[int, Text] = {
+RISKS: dict[int, Text] = {  # as spreadsheets export and import them
     4: _("离不开人看顾"),
     3: _("一个人，出了事没人知道"),
     2: _("家里帮不上多少"),
     1: _("多个人照应更好"),
+}
+RISK_LABELS: dict[int, Text] = {  # as pages show them
+    4: _("特别关注（需专人照看）"),
+    3: _("高度关注（独居无照应）"),
+    2: _("重点关注（家庭照护不足）"),
+    1: _("一般关注（宜增加探访）"),
 }
 VISIT_INTERVALS: dict[int, Text] = {3: _("三天一次"), 7: _("每周一次"), 14: _("两周一次"), 30: _("每月一次")}
 OUTCOMES: dict[str, Text] = {

@@ -27,14 +27,14 @@ def serve_absence_form(request: Request, helper: Helper, *, back: str) -> HttpRe
     now = timezone.now()
     if request.POST.get("do") == "back":
         absence.cancel_helper_absence(helper=helper, by=by, now=now)
-        messages.success(request, _("销假了，结对照旧。"))
+        messages.success(request, _("已销假，结对已恢复。"))
         return redirect(back)
     initial = {"first_on": helper.away_from or to_local_date(now), "last_on": helper.away_until}
     form = bind_edit_form(partial(AbsenceForm, initial=initial), request)
     if form.is_valid():
         with refusal_as_form_error(form):
             absence.record_helper_absence(helper=helper, by=by, now=now, **form.cleaned_data)
-            messages.success(request, _("请好假了。社区会告诉邻居，再找人替班。"))
+            messages.success(request, _("已请假。社区会通知对方并安排替班。"))
             return redirect(back)
     context = {"helper": helper, "form": form, "snapshot": get_form_snapshot(form), "back": back}
     return render(request, "care/away.html", context, status=get_form_status_code(request))

@@ -48,5 +48,5 @@ def request_contact(request: Request, uuid: UUID) -> HttpResponse:
     contact = queries.get_contact_or_404(uuid, person, viewer)
     with refusal_as_message(request, messages.WARNING):
         create_contact_request(contact=contact, person=person, by=viewer, now=timezone.now())
-        messages.success(request, _("说好了，%(name)s一天之内联系您。") % {"name": contact.name})
+        messages.success(request, _("已收到，%(name)s会在一天内联系您。") % {"name": contact.name})
     return redirect("care:mine")

@@ -120,9 +120,9 @@ def check_in_at_door(request: Request, code: str) -> HttpResponse:
                 visit=visit, outcome=request.POST.get("outcome", ""), by=viewer, now=now
             )
             if after.state == Visit.State.BEGUN:
-                messages.success(request, _("记下了：到了。走的时候再扫一次。"))
+                messages.success(request, _("已签到。离开时请再扫一次码。"))
                 return redirect("care:here", code)
-            messages.success(request, describe_danger_advice(after) or _("谢谢您。还要有第三个人核实，时间才算数。"))
+            messages.success(request, describe_danger_advice(after) or _("谢谢您。这次走访经他人核实后计入服务时长。"))
             return redirect("care:mine")
         return redirect("care:here", code)
     with log_access(subjects=[pair.person.uuid], field="care", purpose=ACCESS_PURPOSE, by=viewer, now=now):

@@ -40,65 +40,65 @@ def _handle_pair_answer(pair: Pair, data: QueryDict, by: Viewer, now: datetime) 
     yes = data["do"] == "yes"
     row = pairing.answer_proposed_pair(pair=pair, side=get_acting_side_of_pair(pair, data, by), yes=yes, by=by, now=now)
     if row.state == Pair.State.ACTIVE:
-        return _("双方都愿意，从今天起结对。")
+        return _("双方已同意，从今天起结对。")
     if yes and row.helper_yes_at and row.home_yes_at:
-        return _("双方都愿意。帮扶人现在户数满了，等原来的一户有人接了就开始。")
-    return _("记下了，还要问另一方。") if yes else _("记下了，会另外找人。")
+        return _("双方已同意。帮扶人目前户数已满，待其中一户有人接替后开始结对。")
+    return _("已提交，等待另一方答复。") if yes else _("已提交，社区将另行安排。")
 
 
 def _handle_end_pair(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
     pair_ending.end_pair(pair=pair, side=get_acting_side_of_pair(pair, data, by), by=by, now=now)
-    return _("结束了。")
+    return _("结对已结束。")
 
 
 def _handle_undo_pair_end(pair: Pair, _data: QueryDict, by: Viewer, now: datetime) -> str:
     if pair_resuming.undo_pair_end(pair=pair, by=by, now=now):
-        return _("撤回了，结对照旧。已经听说结束的人，会再告诉一声。")
-    return _("撤回了，结对照旧。双方都还没有听说。")
+        return _("已恢复结对，将通知已收到结束消息的一方。")
+    return _("已恢复结对，双方均未收到结束通知。")
 
 
 def _handle_begin_visit(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
     if not by.can(CARE_PERMISSION, pair.person.place_path):
         raise Http404  # a helper's own word that she is there is no proof: the code at the door is
     visits.begin_visit(visit=_get_visit_or_404(pair, data), how=Visit.How.PHONE, by=by, now=now)
-    return _("记下了：到了。")
+    return _("已登记到达。")
 
 
 def _handle_end_visit(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
     row = visits.end_visit(visit=_get_visit_or_404(pair, data), outcome=data.get("outcome", ""), by=by, now=now)
-    return describe_danger_advice(row) or _("记下了。还要有第三个人核实。")
+    return describe_danger_advice(row) or _("已签退，待他人核实。")
 
 
 def describe_danger_advice(visit: Visit) -> str:
     """Return the advice for a helper who reports that a resident may be in danger; otherwise an empty string."""
     if visit.outcome not in {DANGER, NOT_MET}:
         return ""
-    return _("记下了，社工今天要去问。等不得的，请马上打 120、119 或 110，再给社区打电话。")
+    return _("已收到，社工今天会去了解。如情况紧急，请立即拨打 120、119 或 110，再致电社区。")
 
 
 def _handle_withdraw_pair(pair: Pair, _data: QueryDict, by: Viewer, now: datetime) -> str:
     pair_ending.withdraw_proposed_pair(pair=pair, by=by, now=now)
-    return _("记下了，会另外找人。")
+    return _("已提交，社区将另行安排。")
 
 
 def _handle_allow_pairing(pair: Pair, _data: QueryDict, by: Viewer, now: datetime) -> str:
     pair_ending.allow_pairing_again(pair=pair, by=by, now=now)
-    return _("记下了。下一步：算一份结对方案。")
+    return _("已保存。下一步：生成结对方案。")
 
 
 def _handle_cancel_visit(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
     visits.cancel_visit(visit=_get_visit_or_404(pair, data), by=by, now=now)
-    return _("取消了。")
+    return _("已取消。")
 
 
 def _handle_confirm_visit(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
     visits.confirm_or_deny_visit(visit=_get_visit_or_404(pair, data), happened=data["do"] == "so", by=by, now=now)
-    return _("记下了，谢谢。") if data["do"] == "so" else _("记下了，社工今天会来问清楚。")
+    return _("已收到，谢谢。") if data["do"] == "so" else _("已收到，社工今天会了解情况。")
 
 
 def _handle_visit_followed_up(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
     visits.mark_visit_followed_up(visit=_get_visit_or_404(pair, data), by=by, now=now)
-    return _("记下了：问过了。")
+    return _("已登记跟进。")
 
 
 BUTTONS: dict[str, Callable[[Pair, QueryDict, Viewer, datetime], str]] = {
@@ -127,6 +127,6 @@ def dispatch_pair_button(*, pair: Pair, data: QueryDict, by: Viewer, now: dateti
 
 def flash_visit_planned(request: Request, at: datetime) -> None:
     """Show the message that a visit is planned, and other apps' warnings about that day."""
-    messages.success(request, _("约好了。"))
+    messages.success(request, _("已预约走访。"))
     for said in availability.list_booking_remarks(at):
         messages.warning(request, said)

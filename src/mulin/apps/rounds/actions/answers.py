@@ -104,14 +104,14 @@ class AnswerWriter:
             answer.value = _clean_note(given.value)
             answer.state = Answer.State.REFUSED
             answer.problem = _clean_note(tried.why)
-            self.remarks.append(_("“%(question)s”没能保存，已列入待办。") % {"question": question.title})
+            self.remarks.append(_("“%(question)s”保存失败，已列入待办。") % {"question": question.title})
 
         answer.save()
         self._report(question, answer, given.photo)
 
     def _update_roll(self, roll: RollField, answer: Answer, given: AnswerInput) -> None:
         """Apply a fact's answer if the roll still has what the page showed; otherwise keep both for a worker."""
-        require(self.by.can("people.edit", roll.stop.home.path), _("这位居民的档案已经转到别的社区。"))
+        require(self.by.can("people.edit", roll.stop.home.path), _("该居民的档案已转至其他社区。"))
         stored = roll.read()
         was_shown = is_shown_value(given.shown, roll.fact.key, stored)
         if answer.value == UNCHANGED:
@@ -131,7 +131,7 @@ class AnswerWriter:
             answer.state = Answer.State.CONFLICT
             answer.sealed = seal_value(FactChange(text))
             self.remarks.append(
-                _("“%(question)s”在档案里后来改过，没有覆盖，请核实。") % {"question": roll.question.title}
+                _("“%(question)s”在档案中已有更新，未覆盖，请核实。") % {"question": roll.question.title}
             )
 
     def _report(self, question: RoundQuestion, answer: Answer, photo: bytes) -> None:
@@ -146,7 +146,7 @@ class AnswerWriter:
         if number := reported.values_list("report_number", flat=True).first():
             Answer.objects.filter(pk=answer.pk).update(report_number=number)
             self.remarks.append(
-                _("“%(question)s”已经登记过诉求 %(number)s。") % {"question": question.title, "number": number}
+                _("“%(question)s”已登记为诉求 %(number)s。") % {"question": question.title, "number": number}
             )
             return
 
@@ -171,7 +171,7 @@ class AnswerWriter:
     def _check_photo(self, question: RoundQuestion, photo: bytes) -> bytes:
         """Return a usable photo. An unusable one is refused at the door, and left out of a late answer."""
         with catch_refusal() as tried:
-            require(not photo or sanitize_upload(photo)[1] == "image/jpeg", _("照片请用 JPG、PNG 或 WebP 格式。"))
+            require(not photo or sanitize_upload(photo)[1] == "image/jpeg", _("请上传 JPG、PNG 或 WebP 格式的照片。"))
             return photo
 
         if self.strict:

@@ -43,7 +43,7 @@ class VisitTime:
         if day is None or day == today:
             return cls(moment, moment)
 
-        require(today - MAX_AGE <= day < today, _("日期要在今天以前的一年以内。"))
+        require(today - MAX_AGE <= day < today, _("日期须在过去一年以内。"))
         return cls(start_of_day(day) + NOON, start_of_day(day))
 
 
@@ -101,12 +101,12 @@ def record_door_visit(*, visit: DoorVisit, by: Viewer, now: datetime, strict: bo
             if entry.stop_uuid in stops:
                 remarks += _record_attempt(stops[entry.stop_uuid], entry, visit, by, now, strict=strict)
             else:
-                remarks.append(_("有一项任务或一位居民的资料已经删除，这部分回答没有保存。"))
+                remarks.append(_("相关任务或居民资料已删除，这部分回答未保存。"))
         refresh_stops(receipts_before, now, [visit.uuid])
 
         for pk, count in Stop.objects.filter(pk__in=receipts_before).values_list("pk", "receipt_count"):
             if count > max(1, receipts_before[pk]):
-                remarks.append(_("这是第 %(n)s 次领取，表里已标出。") % {"n": count})
+                remarks.append(_("这是第 %(n)s 次领取，已在表中标出。") % {"n": count})
     return list(dict.fromkeys(remarks))
 
 

@@ -28,7 +28,7 @@ from mulin.core.refusals import Refusal, catch_refusal, require
 def _lock_stop(stop: Stop, by: Viewer) -> Stop:
     locked = lock_stops([stop.uuid], by).get(stop.uuid)
     if locked is None:
-        raise Refusal(_("这一行已经删除了。"))
+        raise Refusal(_("该行已删除。"))
     return locked
 
 
@@ -44,9 +44,9 @@ def _withdraw_answers(stop: Stop, answers: Sequence[Answer], by: Viewer, now: da
     for answer in reversed(answers):
         roll = _find_roll_field(stop, answer.question, by, now) if answer.state == Answer.State.APPLIED else None
         if roll and not roll.revert(answer):
-            remarks.append(_("“%(question)s”在档案里后来又改过，没有改回去。") % {"question": roll.question.title})
+            remarks.append(_("“%(question)s”在档案中已再次修改，未恢复原值。") % {"question": roll.question.title})
         if answer.report_number:
-            remarks.append(_("诉求 %(number)s 还在，不需要的请到诉求里撤回。") % {"number": answer.report_number})
+            remarks.append(_("诉求 %(number)s 仍保留，如不需要，请到该诉求中撤回。") % {"number": answer.report_number})
     return remarks
 
 
@@ -116,7 +116,7 @@ def set_answer(
             remarks = _withdraw_answers(stop, earlier[-1:], by, now)
             Answer.objects.filter(pk=earlier[-1].pk).delete()
         elif not value:
-            require(roll is None, _("要清空档案里的这一项，请写“没有”，或者到居民档案里改。"))
+            require(roll is None, _("如需清空档案中的该项，请填写“没有”，或到居民档案中修改。"))
             remarks = _withdraw_answers(stop, earlier, by, now)
             Answer.objects.filter(pk__in=[answer.pk for answer in earlier]).update(replaced=True)
         else:
@@ -151,7 +151,7 @@ def resolve_answer(*, answer: Answer, accept: bool, by: Viewer, now: datetime) -
         stop = _lock_stop(answer.attempt.stop, by)
         stored = Answer.objects.filter(pk=answer.pk, state__in=UNRESOLVED, replaced=False).first()
         if stored is None:
-            raise Refusal(_("这件事已经有人办完了。"))
+            raise Refusal(_("该记录已被处理，请刷新页面。"))
 
         roll = _find_roll_field(stop, stored.question, by, now)
         if stored.state == Answer.State.REFUSED:

@@ -50,8 +50,8 @@ def receive_reply(
     key: str = "",
 ) -> None:
     """Keep a resident's answers for a worker; with her card she answers for `own_stop`, and replaces what she sent."""
-    require(round_.takes_replies, _("这项登记已经结束了。"))
-    require(answers, _("还没有回答任何问题。"))
+    require(round_.takes_replies, _("本次登记已结束。"))
+    require(answers, _("请至少回答一个问题。"))
 
     facts = get_asked_facts(round_.questions)
     needs_help = False
@@ -67,7 +67,7 @@ def receive_reply(
         if idempotency.claim_form_token(key, now=now) is not None:
             return
         has_room = round_.replies.count() < round_.stops.count() + SPARE_REPLIES
-        require(has_room or own_stop, _("现在填的人太多，请过一会儿再试，或者打电话给社区。"))
+        require(has_room or own_stop, _("当前填写人数较多，请稍后再试，或致电社区。"))
 
         if own_stop:
             own_stop.replies.filter(by_card=True, name=name).delete()
@@ -99,7 +99,7 @@ def confirm_reply(*, reply: Reply, by: Viewer, now: datetime) -> list[str]:
     """Record a reply as the answers at its stop, which saves the knock; return what the worker should be told."""
     require_permission_at(by, ROUND_PERMISSION, reply.round.place_path)
     if reply.stop is None:
-        raise Refusal(_("请先指定是谁填的。"))
+        raise Refusal(_("请先指定填写人。"))
 
     visit = DoorVisit(
         uuid=reply.uuid,
@@ -108,7 +108,7 @@ def confirm_reply(*, reply: Reply, by: Viewer, now: datetime) -> list[str]:
         stops=[StopInput(reply.stop.uuid, answers=read_reply(reply))],
     )
     with transaction.atomic():
-        require(Reply.objects.filter(pk=reply.pk).delete()[0], _("这件事已经有人办完了。"))
+        require(Reply.objects.filter(pk=reply.pk).delete()[0], _("该记录已被处理，请刷新页面。"))
         return record_door_visit(visit=visit, by=by, now=now, strict=False)
 
 

@@ -53,14 +53,14 @@ def _clean_terms(terms: RoundTerms, target: str) -> dict[str, Any]:
     title = clean_place_name(terms.title, LONGEST_TITLE)
     purpose = clean_place_name(terms.purpose, LONGEST_PURPOSE)
     subject = find_forbidden_topic_in_text(f"{title}。{purpose}")
-    require(not subject, _("上门不问%(subject)s。") % {"subject": subject})
+    require(not subject, _("上门任务不得询问%(subject)s。") % {"subject": subject})
     require_no_ethnic_group(title, purpose)
-    require(terms.keep_months in PERIODS, _("请从列表里选一项。"))
+    require(terms.keep_months in PERIODS, _("请从列表中选择。"))
 
     validate_questions(terms.questions)
     of_doors = {DOOR_USE.key} if target != Round.Target.BUILDINGS else set()
     personal = [question.title for question in terms.questions if question.fact not in {"", *of_doors}]
-    why = _("对象不是居民的，不能问：%(questions)s。请去掉这几项，或者改选居民。")
+    why = _("以下问题仅适用于居民：%(questions)s。请删除这些问题，或将对象改为居民。")
     require(target == Round.Target.PEOPLE or not personal, why % {"questions": _("、").join(personal)})
 
     return {
@@ -75,12 +75,12 @@ def _clean_terms(terms: RoundTerms, target: str) -> dict[str, Any]:
 
 
 def _validate_deadline(due_on: date, today: date) -> None:
-    require(today <= due_on <= today + MAX_ROUND_DURATION, _("完成期限要在今天到一年以内。"))
+    require(today <= due_on <= today + MAX_ROUND_DURATION, _("完成期限须在今天起一年以内。"))
 
 
 def _validate_handler(handler: str, home: str, by: Viewer, today: date) -> None:
     is_known = handler in {"", by.ref} or handler in list_grid_worker_candidates([home], today)[home]
-    require(is_known, _("这位同事现在不在这个社区工作，请另选一位。"))
+    require(is_known, _("该同事目前不在本社区工作，请另选他人。"))
 
 
 def _build_stop(round_: Round, target: Target) -> Stop:
@@ -111,8 +111,8 @@ def create_rounds(
         require_permission_at(by, ROUND_PERMISSION, target.path)
         by_community[get_community_path(target.path)].append(target)
 
-    require(kind in Round.Kind.values and by_community, _("所选的范围里没有对象，请另选。"))
-    too_many = _("一个社区一次最多 %(n)s 个对象，请按楼栋分几次安排。") % {"n": MOST_STOPS}
+    require(kind in Round.Kind.values and by_community, _("所选范围内没有对象，请重新选择。"))
+    too_many = _("每个社区单次最多 %(n)s 个对象，请按楼栋分批安排。") % {"n": MOST_STOPS}
     require(max(map(len, by_community.values())) <= MOST_STOPS, too_many)
     _validate_deadline(terms.due_on, to_local_date(now))
     columns = _clean_terms(terms, targets.target)
@@ -162,7 +162,7 @@ def update_round(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime)
         answers = Answer.objects.filter(attempt__stop__round=stored)
         answered = set(answers.filter(replaced=False).values_list("question", flat=True))
         for question in stored.questions:
-            why = _("“%(question)s”已经有人回答，不能去掉。") % {"question": question.title}
+            why = _("“%(question)s”已有回答，不能删除。") % {"question": question.title}
             require(question.key in kept_keys or question.key not in answered, why)
 
         answers.exclude(question__in=kept_keys).delete()
@@ -174,7 +174,7 @@ def update_round(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime)
 def turn_calls_into_visits(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime) -> None:
     """Have those on a round of calls who were not reached visited."""
     with transaction.atomic():
-        require(_lock_round(round_, by).kind == Round.Kind.CALL, _("这项任务已经改为上门了。"))
+        require(_lock_round(round_, by).kind == Round.Kind.CALL, _("该任务已改为上门。"))
         Round.objects.filter(pk=round_.pk).update(kind=Round.Kind.VISIT)
         update_round(round_=round_, terms=terms, by=by, now=now)
         refresh_stops(round_.stops.filter(outcome=Stop.Outcome.MISSED).values_list("pk", flat=True), now)
@@ -184,7 +184,7 @@ def add_stop(*, round_: Round, target: Target, by: Viewer) -> Stop:
     """Return a round's stop for a target, adding it if the round was made without it."""
     with transaction.atomic():
         stored = _lock_round(round_, by)
-        require(target.path.startswith(stored.place_path), _("这个对象不在本社区。"))
+        require(target.path.startswith(stored.place_path), _("该对象不属于本社区。"))
 
         same = stored.stops.filter(person=target.person_id, place=target.place_id, household=target.household_id)
         if stop := same.first():
@@ -204,7 +204,7 @@ def set_round_link(*, round_: Round, enabled: bool, by: Viewer) -> None:
     """Give a round the link through which residents answer, unless it has one, or end that link."""
     with transaction.atomic():
         stored = _lock_round(round_, by)
-        require(stored.takes_replies or not enabled, _("这项任务不能由居民自己填写。"))
+        require(stored.takes_replies or not enabled, _("该任务不支持居民自行填写。"))
         stored.link_code = (stored.link_code or secrets.token_urlsafe(9)) if enabled else ""
         stored.save(update_fields=["link_code"])
 
@@ -214,5 +214,5 @@ def delete_round(*, round_: Round, by: Viewer) -> None:
     with transaction.atomic():
         stored = _lock_round(round_, by)
         has_results = Attempt.objects.filter(stop__round=stored).exists() or stored.replies.exists()
-        require(not has_results, _("已经登记过结果，不能删除。可以提前结束。"))
+        require(not has_results, _("该任务已有登记结果，不能删除，可以提前结束。"))
         stored.delete()

@@ -46,11 +46,11 @@ def name_outcomes(round_: Round) -> dict[str, Text]:
     if round_.kind == Round.Kind.PAIRING:
         return {Outcome.SKIPPED: _("不需要")}
     if round_.kind == Round.Kind.CALL:
-        outcomes = {Outcome.REACHED: _("打通了"), Outcome.MISSED: _("没打通"), Outcome.SKIPPED: _("不用打")}
+        outcomes = {Outcome.REACHED: _("已接通"), Outcome.MISSED: _("未接通"), Outcome.SKIPPED: _("无需致电")}
     elif round_.questions:
-        outcomes = {Outcome.REACHED: _("无变化"), Outcome.MISSED: _("没人"), Outcome.SKIPPED: _("不用去")}
+        outcomes = {Outcome.REACHED: _("无变化"), Outcome.MISSED: _("无人在家"), Outcome.SKIPPED: _("无需上门")}
     else:
-        outcomes = {Outcome.REACHED: _("见到了"), Outcome.MISSED: _("没见到"), Outcome.SKIPPED: _("不用去")}
+        outcomes = {Outcome.REACHED: _("已见到"), Outcome.MISSED: _("未见到"), Outcome.SKIPPED: _("无需上门")}
 
     if not all(question.fact and question.optional for question in round_.questions):
         del outcomes[Outcome.REACHED]  # only answers finish such a stop
@@ -159,7 +159,7 @@ class RoundColumns:
 
         def build_cell(row: StopRow) -> Cell:
             if editor.subject(row.stop) is None:
-                return Cell(_("表里已有"), style="soft", value="")
+                return Cell(_("表中已有"), style="soft", value="")
             value = row.roll.get_cell_value(row.stop, question, row.progress.current.get(question.key))
             # A file could be filtered into a list of those who declined.
             return Cell(editor.describe(value), value="" if value == DECLINED else None)
@@ -175,7 +175,7 @@ class RoundColumns:
         stop = row.stop
         if stop.outcome == Stop.Outcome.PARTIAL and row.is_open:
             count = len(row.progress.open_questions)
-            return ngettext("还差 %(n)s 项", "还差 %(n)s 项", count) % {"n": count}, "tag tag--gold"
+            return ngettext("还缺 %(n)s 项", "还缺 %(n)s 项", count) % {"n": count}, "tag tag--gold"
         if stop.person and stop.person.left_on:
             return _("已迁出或去世"), "tag"
         if not stop.outcome and self.round.kind == Round.Kind.PAIRING:
@@ -192,7 +192,7 @@ class RoundColumns:
         label, style = self._describe_state(row)
         tags = []
         if stop.receipt_count > 1:
-            tags.append((_("领了 %(n)s 次") % {"n": stop.receipt_count}, "urgent"))
+            tags.append((_("已领 %(n)s 次") % {"n": stop.receipt_count}, "urgent"))
         if stop.has_conflict:
             tags.append((_("待核实"), "urgent"))
 

@@ -208,7 +208,7 @@ class DoorPage:
         with catch_refusal() as tried:
             person = next((person for person in self.people if str(person.uuid) == request.POST["call"]), None)
             if person is None or not may_call_person(self.viewer, person):
-                raise Refusal(_("这一位已经不在名单里了。"))
+                raise Refusal(_("该居民已不在名单中。"))
             number = reveal_phone(person, self.viewer, self.now)
 
         if not request.accepts("text/html"):
@@ -234,19 +234,19 @@ class DoorPage:
         groups = ([attempt for _stop, attempt in group] for group in self._group_attempts())
         attempts = next((group for group in groups if attempt_uuid in [attempt.uuid for attempt in group]), None)
         if attempts is None:
-            raise Refusal(_("这条记录已经撤回了。"))
+            raise Refusal(_("该记录已撤回。"))
 
         with transaction.atomic():
             for attempt in attempts:
                 for remark in withdraw_attempt(attempt=attempt, by=self.viewer, now=self.now):
                     messages.warning(self.request, remark)
-        messages.success(self.request, _("已撤回。"))
+        messages.success(self.request, _("已撤销。"))
 
     def _resolve(self, answer_uuid: UUID | None, *, accept: bool) -> None:
         groups = ([answer for _stop, _question, answer in group] for group in self._group_unresolved_answers())
         answers = next((group for group in groups if answer_uuid in [answer.uuid for answer in group]), None)
         if answers is None:
-            raise Refusal(_("这件事已经有人办完了。"))
+            raise Refusal(_("该记录已被处理，请刷新页面。"))
 
         with transaction.atomic():
             for answer in answers:

@@ -103,7 +103,7 @@ def list_doors(request: Request) -> HttpResponse:
     )
     rows = _build_door_rows(list(page), walk)
 
-    states = {WAITING: _("待上门"), MISSED: _("没人"), DONE: _("已完成")}
+    states = {WAITING: _("待上门"), MISSED: _("无人在家"), DONE: _("已完成")}
     scopes = {
         MINE: _("我的"),
         EVERYBODYS: _("全部"),

@@ -44,7 +44,7 @@ def _offer_gap(number: int, gap: FormGap, people_count: int) -> OfferedQuestion:
     question = RoundQuestion(f"c{number}", ONE if options else TEXT, label, options, fact=gap.fact, column=gap.column)
 
     is_unknown_to_roll = not gap.fact and len(gap.people) == people_count
-    remark = _("档案里没有此项") if is_unknown_to_roll else _("缺 %(n)s 人") % {"n": len(gap.people)}
+    remark = _("档案中无此项") if is_unknown_to_roll else _("缺 %(n)s 人") % {"n": len(gap.people)}
     return OfferedQuestion(question, gap.proposed, remark, explain_refused_subject(question))
 
 
@@ -99,7 +99,7 @@ class FormRoundStart:
         """Create the rounds, have the form's file kept for them, and return the address that shows them."""
         gapped = self.gapped
         terms = form.read_terms()
-        require(terms.questions, _("请至少留一个问题。"))
+        require(terms.questions, _("请至少保留一个问题。"))
         require_permitted_selection(Selection.from_query(gapped.selection))
         require_no_ethnic_group(gapped.title)
 
@@ -128,8 +128,8 @@ def _build_action(request: Request, read_form: Callable[[], GappedForm]) -> Acti
         start.create,
         start.build_form,
         note=TEMPLATES[Round.Kind.FORM].note,
-        button=_("建立任务"),
-        success=_("任务已建立。"),
+        button=_("创建任务"),
+        success=_("任务已创建。"),
         icon="door-open",
         frequent=True,
         fields="rounds/round_fields.html",

@@ -66,7 +66,7 @@ class _SectionTemplates:
         """Return the number of a stop's section, rendering it if none like it was."""
         shape = (stop.round_id, tuple(sheet.questions), tuple(sheet.known), sheet.one_press)
         if shape not in self._numbers:
-            blind = replace(sheet, known=dict.fromkeys(sheet.known, _("有网时显示")), shown={})
+            blind = replace(sheet, known=dict.fromkeys(sheet.known, _("联网后显示")), shown={})
             context = {"round": stop.round, "title": stop.round.get_kind_display(), "stop_key": STOP_PLACEHOLDER}
             form = AnswersForm(sheet=blind, prefix=STOP_PLACEHOLDER)
             self._numbers[shape] = len(self.html)
@@ -78,7 +78,7 @@ def _name_person_without_name(stop: Stop, at_door: Sequence[Stop]) -> str:
     people = list(dict.fromkeys(other.person_id for other in at_door if other.person_id))
     if len(people) < 2 or not stop.person_id:
         return ""
-    return _("第 %(n)s 位（年长的在前）") % {"n": people.index(stop.person_id) + 1}
+    return _("第 %(n)s 位（按年龄从大到小）") % {"n": people.index(stop.person_id) + 1}
 
 
 @declare_page_access(verb=ROUND_PERMISSION)
@@ -153,12 +153,12 @@ def _open_envelope(parts: MultiValueDict[str, UploadedFile], phone_key: str) -> 
 
 def _record_envelope(request: Request, envelope: EnvelopeForm) -> dict[str, str]:
     now = timezone.now()
-    require(envelope.is_valid(), _("这份回答不完整，没有保存。"))
+    require(envelope.is_valid(), _("回答不完整，未保存。"))
     values = envelope.cleaned_data
     sent = _open_envelope(request.FILES, values["key"])
 
     if values["live"]:
-        require(sent.is_valid(), _("这份回答不完整，没有保存。"))
+        require(sent.is_valid(), _("回答不完整，未保存。"))
         walk = Walk(request.viewer, QueryDict(values["walk"]))
         return {"url": save_door_and_continue(request, sent, walk, now, values["uuid"])}
 
@@ -170,14 +170,14 @@ def _record_envelope(request: Request, envelope: EnvelopeForm) -> dict[str, str]
 def receive_visit(request: Request) -> HttpResponse:
     """Accept a door's answers from a phone: 200 when saved, 422 with the reason, 409 if they are another worker's."""
     if request.POST.get("owner") != offline.get_draft_owner(request.viewer.ref):
-        return JsonResponse({"error": _("这条是另一位同事的，没有送。")}, status=409)
+        return JsonResponse({"error": _("该记录属于其他同事，未上传。")}, status=409)
 
     try:
         return JsonResponse(_record_envelope(request, EnvelopeForm(request.POST)))
     except Refusal as refusal:
         return JsonResponse({"error": str(refusal)}, status=INVALID_FORM_STATUS)
     except Http404:  # a 404 would make the phone wait for a sign-in, and hold back the doors behind this one
-        return JsonResponse({"error": _("您现在不在这个社区工作，这份回答没有保存。")}, status=INVALID_FORM_STATUS)
+        return JsonResponse({"error": _("您已不在该社区任职，回答未保存。")}, status=INVALID_FORM_STATUS)
 
 
 @declare_page_access(everybody=True)

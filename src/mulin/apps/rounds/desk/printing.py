@@ -52,7 +52,7 @@ class PrintedStop:
 
 def _list_printed_questions(sheet: AnswerSheet, progress: StopProgress) -> Iterator[PrintedQuestion]:
     if not progress.stop.round.questions:
-        yield PrintedQuestion("", "", [_("联系上了"), _("不用去")], has_line=False)
+        yield PrintedQuestion("", "", [_("联系上了"), _("无需上门")], has_line=False)
 
     for question in sheet.questions:
         if question.key in progress.current:

@@ -78,21 +78,21 @@ def show_reply(request: Request, uuid: UUID) -> HttpResponse:
     is_place = is_round_of_places(round_)
     actions = {
         "confirm": Action(
-            _("确认"), confirm, offered=reply.stop is not None, success=_("已确认，不用再上门。"), in_menu=False
+            _("确认"), confirm, offered=reply.stop is not None, success=_("已确认，无需再上门。"), in_menu=False
         ),
         "assign": Action(
-            _("指定是谁填的"),
+            _("指定填写人"),
             lambda form: assign_reply(reply=reply, target=resolve_target(round_, form, viewer), by=viewer),
             partial(TargetForm, is_place=is_place, typed=reply.door if is_place else reply.name),
-            note=_("不在名单里的，会加进这项任务。"),
+            note=_("不在名单中的居民将加入本任务。"),
             button=_("保存"),
         ),
         "discard": Action(
-            pgettext("reply", "不采用"), discard, note=_("这份回答删除，这一户照旧上门。"), success=_("已删除。")
+            pgettext("reply", "不采用"), discard, note=_("这份回答将被删除，该户仍需上门。"), success=_("已删除。")
         ),
     }
     record = Record(
-        title=_("%(name)s自己填的回答") % {"name": reply.name},
+        title=_("%(name)s提交的回答") % {"name": reply.name},
         url=request.path,
         parent=Link(round_.title, round_url),
         template="rounds/reply.html",

@@ -48,7 +48,7 @@ def resolve_target(round_: Round, form: TargetForm, viewer: Viewer) -> Target:
         kind = Kind.BUILDING if round_.target == Round.Target.BUILDINGS else Kind.DOOR
         place = find_place_by_address(round_.place_path, form.cleaned_data["target"])
         if place is None or place.kind != kind:
-            raise Refusal(_("没有找到这个地方。请核对，或者先登记门牌。"))
+            raise Refusal(_("未找到该地点。请核对，或先登记门牌。"))
         return Target(place.path, place_id=place.pk)
 
     person = resolve_person_field(form, "target", viewer)
@@ -82,7 +82,7 @@ def build_round_actions(round_: Round, viewer: Viewer, now: datetime, *, waiting
         _("编辑任务"),
         lambda form: actions.update_round(terms=form.read_terms(), now=now, **subject),
         partial(_build_edit_form, round_, viewer, now),
-        note=_("添加问题以后，已完成的对象要补问。"),
+        note=_("添加问题后，已完成的对象需要补问。"),
         button=_("保存"),
         fields="rounds/round_fields.html",
         edits=True,
@@ -93,23 +93,23 @@ def build_round_actions(round_: Round, viewer: Viewer, now: datetime, *, waiting
             _("添加对象"),
             lambda form: actions.add_stop(target=resolve_target(round_, form, viewer), **subject),
             partial(TargetForm, is_place=is_round_of_places(round_)),
-            note=_("漏掉的、临时来领的，都可以加进来。"),
+            note=_("可添加遗漏的或临时前来领取的对象。"),
         ),
         "visit": replace(
             edit,
-            label=_("没打通的改为上门"),
+            label=_("未接通的改为上门"),
             run=lambda form: actions.turn_calls_into_visits(terms=form.read_terms(), now=now, **subject),
             offered=is_running and round_.kind == Round.Kind.CALL,
-            note=_("还没打通的 %(n)s 人改为上门，打过的电话都留着。") % {"n": waiting},
+            note=_("未接通的 %(n)s 人将改为上门，电话记录保留。") % {"n": waiting},
         ),
         "close": Action(
             _("提前结束"),
             lambda _form: actions.set_round_closed(closed=True, now=now, **subject),
             offered=is_running,
-            note=_("还没有结果的不再列入待办。以后可以重新打开。"),
+            note=_("未登记结果的对象将不再列入待办，之后可重新开启。"),
         ),
         "reopen": Action(
-            _("重新打开"),
+            _("重新开启"),
             lambda _form: actions.set_round_closed(closed=False, now=now, **subject),
             offered=round_.closed_at is not None,
         ),
@@ -117,7 +117,7 @@ def build_round_actions(round_: Round, viewer: Viewer, now: datetime, *, waiting
             _("删除任务"),
             delete_round,
             offered=not tried,
-            note=_("只删除这项任务，居民档案不变。"),
+            note=_("仅删除本任务，不影响居民档案。"),
             success=_("已删除。"),
         ),
     }
@@ -128,7 +128,7 @@ def _write_group_message(round_: Round, link: str) -> str:
     with translation.override("zh-hans"):
         community = get_community_title(round_.place_path)
         day = format_short_date(round_.due_on)
-        request = f"{community}请您帮个忙：{day}以前点开链接答几个问题，我们就不用上门打扰了。"
+        request = f"{community}请您在{day}前点击链接回答几个问题，填写后我们就不再上门打扰。"
         return f"{request}\n用途：{round_.purpose_text}。\n{link}"
 
 
@@ -143,7 +143,7 @@ def show_group_link(request: Request, uuid: UUID) -> HttpResponse:
 
     context: dict[str, object] = {"round": round_}
     if not has_public_address():
-        messages.warning(request, _("睦邻没有对外的网址，居民打不开链接。请上门或者打电话问。"))
+        messages.warning(request, _("系统未设置对外网址，居民无法打开链接。请上门或电话询问。"))
         return redirect("rounds:round", uuid)
     if round_.link_code:
         link = to_public_url(request.build_absolute_uri(reverse("rounds:reply_by_link", args=[round_.link_code])))

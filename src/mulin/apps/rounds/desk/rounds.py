@@ -104,9 +104,9 @@ def list_rounds(request: Request) -> HttpResponse:
             Column(gettext_lazy("已完成"), "done", numeric=True),
             Column(gettext_lazy("完成期限"), _build_state_cell, sort="due_on"),
         ],
-        links=[Link(_("去上门"), reverse("rounds:doors"), "door-open")],
+        links=[Link(_("开始上门"), reverse("rounds:doors"), "door-open")],
         primary=Link(_("新建任务"), reverse("rounds:new", args=[Round.Kind.WELFARE.value]), "plus"),
         export=Export(NOBODY),
-        empty=_("还没有上门任务"),
+        empty=_("暂无上门任务"),
     )
     return serve_list(request, listing)

@@ -151,9 +151,9 @@ class StartPage:
     def target_choices(self) -> list[tuple[str, Text]]:
         """The targets on offer, the proposed ones first."""
         if self.earlier:
-            return [(REPEATED, _("和上一轮一样选"))]
+            return [(REPEATED, _("沿用上一轮的条件"))]
         if self.listed.is_given:
-            return [(LISTED, _label_targets(_("所选的居民"), self.listed.people.count(), Round.Target.PEOPLE))]
+            return [(LISTED, _label_targets(_("所选居民"), self.listed.people.count(), Round.Target.PEOPLE))]
 
         counted = []
         for name in self.template.targets:
@@ -202,7 +202,7 @@ class StartPage:
     def create(self, form: RoundForm) -> str:
         """Create the rounds and return the address that shows them."""
         terms = form.read_terms()
-        require(terms.questions or not self.template.questions, _("请至少留一个问题。"))
+        require(terms.questions or not self.template.questions, _("请至少保留一个问题。"))
         if self.kind == Round.Kind.CHECK:
             terms = replace(terms, questions=[replace(asked, optional=bool(asked.fact)) for asked in terms.questions])
 
@@ -234,9 +234,9 @@ class StartPage:
             _("新建上门任务"),
             self.create,
             partial(RoundForm, choices=choices, initial=initial),
-            note=self.template.note or _("每个对象都列入经办人的待办，直到登记了结果。居民不会收到通知。"),
-            button=_("建立任务") if initial["handler"] else _("分派给网格员"),
-            success=_("任务已建立。"),
+            note=self.template.note or _("各对象将列入经办人的待办，直至登记结果。居民不会收到通知。"),
+            button=_("创建任务") if initial["handler"] else _("分派给网格员"),
+            success=_("任务已创建。"),
             intro="rounds/kinds.html",
             fields="rounds/round_fields.html",
         )
@@ -277,7 +277,7 @@ def start_round(request: Request, kind: str) -> HttpResponse:
     if listed.is_given:
         with catch_refusal() as tried:
             require_permitted_selection(listed.list_query.selection)
-            require(listed.people.exists(), _("名单里没有在住的居民。"))
+            require(listed.people.exists(), _("名单中没有在住居民。"))
         if tried.refusal:
             messages.warning(request, tried.why)
             return redirect(listed.url)

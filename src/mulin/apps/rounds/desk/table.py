@@ -163,7 +163,7 @@ class RoundPage:
                 outcomes=name_outcomes(self.round),
                 initial={"day": read_day(query) or to_local_date(self.now)},
             ),
-            note=_("已经完成的不变。"),
+            note=_("已完成的对象不受影响。"),
         )
 
     def _get_primary_link(self) -> Link | str:
@@ -174,7 +174,7 @@ class RoundPage:
         if self.round.closed_at or not self.count_stops()["open"]:
             return ""
         return Link(
-            _("去上门"), reverse("rounds:doors", query={**self.kept_query, "round": self.round.uuid}), "door-open"
+            _("开始上门"), reverse("rounds:doors", query={**self.kept_query, "round": self.round.uuid}), "door-open"
         )
 
     def build_listing(self) -> Listing:
@@ -182,7 +182,7 @@ class RoundPage:
         columns = RoundColumns(self.request, self.round, self.now)
         whole = self.count_stops()
         count = self.count_stops(list(filter(None, self.request.GET.getlist("grid"))))
-        states = {"open": _("待完成"), "missed": _("没联系上"), "done": _("已完成"), "review": _("待核实")}
+        states = {"open": _("待完成"), "missed": _("未联系上"), "done": _("已完成"), "review": _("待核实")}
         tabs = [
             ListTab(label, self._build_url(state=state), count[state])
             for state, label in {"": _("全部"), **states}.items()
@@ -209,7 +209,7 @@ class RoundPage:
             actions=build_round_actions(self.round, self.viewer, self.now, waiting=whole["open"], tried=whole["tried"]),
             primary=self._get_primary_link(),
             export=Export(lambda stops: Disclosure(_list_exported_people(stops), "dealings", EXPORTED)),
-            empty=_("名单上的人都已经不在这里住了。"),
+            empty=_("名单中的居民均已不在此居住。"),
         )
 
     def build_context(self, listing: Listing) -> dict[str, object]:
@@ -217,9 +217,9 @@ class RoundPage:
         round_ = self.round
         menu = [(f"?do={name}", action.label) for name, action in listing.actions.items() if action.offered]
         if round_.takes_replies or round_.link_code:
-            menu.insert(1, (reverse("rounds:link", args=[round_.uuid]), _("请居民自己填")))
+            menu.insert(1, (reverse("rounds:link", args=[round_.uuid]), _("请居民自填")))
         if round_.kind != Round.Kind.FORM:
-            menu.insert(1, (reverse("rounds:new", args=[round_.kind], query={"repeat": round_.uuid}), _("再来一轮")))
+            menu.insert(1, (reverse("rounds:new", args=[round_.kind], query={"repeat": round_.uuid}), _("发起新一轮")))
 
         replies = list(round_.replies.order_by("-needs_help", "pk").values_list("uuid", flat=True))
         return {
@@ -241,7 +241,7 @@ class RoundPage:
 
         stop = self.stops.filter(uuid=stop_uuid).first() if stop_uuid else None
         if stop is None:
-            messages.warning(request, _("这一位已经不在名单里了。"))
+            messages.warning(request, _("该居民已不在名单中。"))
         else:
             with refusal_as_message(request, messages.WARNING):
                 result = self._record_outcome(stop, outcome)
@@ -265,7 +265,7 @@ class RoundPage:
             by=self.viewer,
             now=self.now,
         )
-        return str(name_outcomes(self.round).get(outcome, "")) if was_recorded else _("已经登记过联系上了，没有改动")
+        return str(name_outcomes(self.round).get(outcome, "")) if was_recorded else _("已登记为“联系上了”，未作改动")
 
     def redirect_to_assessment(self) -> HttpResponse:
         """Lead to the assessment of a candidate for pairing, also with a form that was filled in here."""

@@ -110,12 +110,12 @@ class AnswersForm(forms.Form):
         self.sheet = sheet
 
         confirmations = _name_words(DECLINED) if sheet.one_press else _name_words(UNCHANGED, DECLINED)
-        self.fields["facts"] = _build_radio_field(_("档案里的内容对吗？"), confirmations)
+        self.fields["facts"] = _build_radio_field(_("档案信息是否正确？"), confirmations)
         self.fields["listed"] = forms.CharField(
             required=False, max_length=2000, initial=" ".join(sheet.known), widget=forms.HiddenInput
         )
         results = [(Attempt.Outcome.REACHED, _("见到了")), (Attempt.Outcome.MISSED, _("没见到"))]
-        self.fields["result"] = _build_radio_field(_("结果"), [*results, (Attempt.Outcome.SKIPPED, _("不用去"))])
+        self.fields["result"] = _build_radio_field(_("结果"), [*results, (Attempt.Outcome.SKIPPED, _("无需上门"))])
 
         for question in sheet.questions:
             self._add_answer_fields(question, sheet.facts.get(question.fact))
@@ -167,12 +167,12 @@ class AnswersForm(forms.Form):
 
         if question.consequences & {Consequence.HELP, Consequence.FAULT}:
             is_fault = Consequence.FAULT in question.consequences
-            label = _("哪里有问题？会登记为诉求") if is_fault else _("需要什么？危急时先打 120")
+            label = _("问题描述（将登记为诉求）") if is_fault else _("需要什么帮助？危急时请先拨打 120")
             self.fields[f"{key}-note"] = TypedAnswerField(label)
 
         if Consequence.FAULT in question.consequences and not self.sheet.by_resident:
             self.fields[f"{key}-photo"] = forms.FileField(
-                label=_("照片（承办单位看得到）"), required=False, widget=forms.FileInput({"accept": "image/*"})
+                label=_("照片（承办单位可见）"), required=False, widget=forms.FileInput({"accept": "image/*"})
             )
 
     def _find_field(self, name: str) -> forms.BoundField | None:
@@ -217,7 +217,7 @@ class AnswersForm(forms.Form):
         """Ask which is meant if a question has both an answer and 不愿回答 or the like."""
         for question in self.sheet.questions:
             if self.read_text(question.key) and self.read_text(f"{question.key}-other"):
-                self.add_error(question.key, _("既写了回答，又选了下面一项，请去掉一个。"))
+                self.add_error(question.key, _("填写回答和下方选项只能二选一。"))
         return self.cleaned_data
 
     def read_answers(self, *, all_unchanged: bool = False) -> dict[str, AnswerInput]:

@@ -37,7 +37,7 @@ class VisitForm(forms.Form):
 
     uuid = forms.UUIDField(required=False, initial=uuid4, widget=forms.HiddenInput)
     how = forms.ChoiceField(label=gettext_lazy("方式"), choices=CHANNELS, required=False, widget=forms.RadioSelect)
-    day = DayField(label=gettext_lazy("日期"), required=False, help_text=gettext_lazy("今天的不用填。"))
+    day = DayField(label=gettext_lazy("日期"), required=False, help_text=gettext_lazy("当天的可留空。"))
 
 
 @dataclass(frozen=True)
@@ -172,7 +172,7 @@ class SentDoor:
         existing = {section.stop.uuid for section in self.sections}
         deleted = [StopInput(stop_uuid) for stop_uuid in self.stop_uuids if stop_uuid not in existing]
         inputs = self._list_stop_inputs()
-        require(inputs or deleted, _("还没有选任何回答。家里没人的，请按“没人，下一户”。"))
+        require(inputs or deleted, _("尚未选择任何回答。如家中无人，请点击“无人，下一户”。"))
 
         return DoorVisit(
             uuid=uuid or values.get("uuid") or uuid4(),

@@ -69,17 +69,17 @@ class RoundForm(TokenForm):
     targets = forms.ChoiceField(label=gettext_lazy("对象"))
     due_on = DayField(label=gettext_lazy("完成期限"))
     areas = forms.MultipleChoiceField(
-        label=gettext_lazy("只去这些地方"), required=False, widget=forms.CheckboxSelectMultiple
+        label=gettext_lazy("限定范围"), required=False, widget=forms.CheckboxSelectMultiple
     )
     handler = forms.ChoiceField(label=gettext_lazy("经办人"), required=False)
     purpose = forms.CharField(
-        label=gettext_lazy("用途"), max_length=LONGEST_PURPOSE, help_text=gettext_lazy("上门时要告诉居民。")
+        label=gettext_lazy("用途"), max_length=LONGEST_PURPOSE, help_text=gettext_lazy("上门时须告知居民。")
     )
     keep_months = forms.TypedChoiceField(
         label=gettext_lazy("保存期限"),
         choices=list(PERIODS.items()),
         coerce=int,
-        help_text=gettext_lazy("从完成期限算起，到期后名单和回答自动删除。"),
+        help_text=gettext_lazy("自完成期限起算，到期后名单和回答自动删除。"),
     )
     has_questions = forms.BooleanField(required=False, initial=True, widget=forms.HiddenInput)
 
@@ -231,13 +231,13 @@ class TargetForm(forms.Form):
         super().__init__(*args)
         self.initial = {"target": typed}
         self.fields["target"].label = _("门牌或楼栋") if is_place else _("居民")
-        self.fields["target"].help_text = _("像 3-201 这样写。") if is_place else _("写姓名；同名的加上门牌。")
+        self.fields["target"].help_text = _("如 3-201。") if is_place else _("填写姓名；如有同名，请加上门牌。")
 
 
 class SenderForm(TokenForm):
     """Who answers through the link for the group."""
 
     name = forms.CharField(
-        label=gettext_lazy("姓名"), max_length=60, help_text=gettext_lazy("替家里人填的，写他的姓名。")
+        label=gettext_lazy("姓名"), max_length=60, help_text=gettext_lazy("如代家人填写，请填家人的姓名。")
     )
-    door = forms.CharField(label=gettext_lazy("门牌"), max_length=60, help_text=gettext_lazy("像 3-201 这样写。"))
+    door = forms.CharField(label=gettext_lazy("门牌"), max_length=60, help_text=gettext_lazy("如 3-201。"))

@@ -51,13 +51,13 @@ class TargetList:
 
 def require_no_ethnic_group(*texts: str) -> None:
     """Refuse words that single out an ethnic group."""
-    require(not any(map(_ETHNIC_GROUP.search, texts)), _("上门任务不按民族选人。"))
+    require(not any(map(_ETHNIC_GROUP.search, texts)), _("上门任务不得按民族筛选对象。"))
 
 
 def require_permitted_selection(selection: Selection) -> None:
     """Refuse a selection by 民族, also through a community's own tag."""
     keys = {condition.key for condition in selection.conditions}
-    require("ethnicity" not in keys, _("上门任务不按民族选人。"))
+    require("ethnicity" not in keys, _("上门任务不得按民族筛选对象。"))
 
     codes = {key.split(".")[1] for key in keys if key.startswith(f"{PREFIX}.")}
     codes |= {code for condition in selection.conditions if condition.key == PREFIX for code in condition.values}

@@ -114,9 +114,9 @@ def explain_refused_subject(question: RoundQuestion) -> str:
     if question.fact:
         return ""
     if subject := find_forbidden_topic_in_text("。".join(question.texts)):
-        return _("上门不问%(subject)s。") % {"subject": subject}
+        return _("上门任务不得询问%(subject)s。") % {"subject": subject}
     if _SECRET_NUMBERS.search(question.label):
-        return _("证件号码和银行账号不能不加密保存。")
+        return _("证件号码和银行账号必须加密保存。")
     return ""
 
 
@@ -125,9 +125,9 @@ def validate_questions(questions: Sequence[RoundQuestion]) -> None:
     for position, question in enumerate(questions):
         earlier = questions[:position]
         try:
-            require(question.kind in KINDS, _("请从列表里选一项。"))
+            require(question.kind in KINDS, _("请从列表中选择。"))
             require_valid_question(question, earlier)
-            require(question.label not in [other.label for other in earlier], _("这个问题写了两遍。"))
+            require(question.label not in [other.label for other in earlier], _("该问题重复。"))
             if why := explain_refused_subject(question):
                 raise Refusal(why)  # noqa: TRY301 - named with its question below
         except Refusal as refusal:
@@ -159,5 +159,5 @@ def parse_answer(question: RoundQuestion, typed: str) -> str:
     ]
     if len(SEPARATOR.join(chosen)) < len(SEPARATOR.join(split_options(text))):
         chosen = [question.options[number - 1] for number in parse_question_answer(question, text)]
-    require(chosen and (question.kind == MANY or len(chosen) == 1), _("请从列表里选一项。"))
+    require(chosen and (question.kind == MANY or len(chosen) == 1), _("请从列表中选择。"))
     return SEPARATOR.join(chosen)

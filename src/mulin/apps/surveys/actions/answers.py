@@ -64,21 +64,21 @@ def _require_accepting_answers(survey: Survey, door: str, now: datetime) -> None
     require_survey_state(survey, Survey.State.OPEN)
     today = to_local_date(now)
     if today < survey.opens_on:
-        raise Refusal(_("还没有开始，%(day)s起可以答。") % {"day": format_short_date(survey.opens_on)})
+        raise Refusal(_("问卷尚未开始，%(day)s起可以作答。") % {"day": format_short_date(survey.opens_on)})
     if today > survey.closes_on and door != SurveyAnswer.Door.PAPER:
-        said = _("调查已于%(day)s截止。截止以前记在纸上的，来源请选“纸质表”。") % {
+        said = _("调查已于%(day)s截止。补录截止前填写的纸质问卷，来源请选“纸质表”。") % {
             "day": format_short_date(survey.closes_on)
         }
         require(door not in STAFF_CHANNELS, said)
-        raise Refusal(_("这份问卷已经收齐了，谢谢您。想说的话可以到“有事找社区”，一样有人听。"))
+        raise Refusal(_("本问卷已结束，谢谢您。如有其他意见，可以通过“有事找社区”告诉我们。"))
 
 
 def _clean_answers(survey: Survey, filled: FilledForm) -> tuple[Values, dict[str, str]]:
     """Validate a completed form and return only the answers to questions that were actually shown."""
     if filled.age not in rules.list_age_groups(survey.youngest, survey.oldest):
-        raise Refusal(_("请选答的人多大年纪。"))
+        raise Refusal(_("请选择作答人的年龄。"))
     if not 1 <= filled.adults <= MOST_ADULTS:
-        raise Refusal(_("家里有几位，请写 1 到 %(n)s。") % {"n": MOST_ADULTS})
+        raise Refusal(_("家庭人数请填 1 至 %(n)s。") % {"n": MOST_ADULTS})
     values: Values = {}
     words: dict[str, str] = {}
     for asked in survey_queries.list_survey_questions(survey):
@@ -91,7 +91,7 @@ def _clean_answers(survey: Survey, filled: FilledForm) -> tuple[Values, dict[str
         elif filled.values.get(asked.key):
             values[asked.key] = list(filled.values[asked.key])
     if not values and not words:
-        raise Refusal(_("一道题都还没有答。"))
+        raise Refusal(_("请至少回答一道题。"))
     return values, words
 
 
@@ -102,9 +102,9 @@ def _lock_invitation(survey: Survey, code: str) -> Invitation:
     macs = [codes.compute_code_mac(code, key) for key in keys]
     found = Invitation.objects.select_for_update().filter(code_mac__in=macs).first() if code.strip() else None
     if found is None:
-        raise Refusal(_("没有这个码。请对照纸上的八个字再看一遍；看不清可以打电话，我们帮您。"))
+        raise Refusal(_("问卷码不正确，请核对纸上的八位字符。如果看不清，可以打电话给我们。"))
     if found.survey_id != survey.pk:
-        raise Refusal(_("这个码是另一份问卷的，请看看纸上写的是哪一份。"))
+        raise Refusal(_("这是另一份问卷的问卷码，请核对纸上的问卷名称。"))
     return found
 
 
@@ -140,10 +140,10 @@ def record_survey_answer(
         invitation = None
         if door == SurveyAnswer.Door.OPEN:
             if not survey.open_door:
-                raise Refusal(_("答这份问卷要有纸上的码。没有收到码，可以到窗口要一个。"))
+                raise Refusal(_("填写本问卷需要纸上的问卷码。如未收到，可以到窗口领取。"))
             path = filled.community.path if filled.community else ""
             if not path or not path.startswith(survey.place_path):
-                raise Refusal(_("请选您住在哪个社区。"))
+                raise Refusal(_("请选择您所在的社区。"))
         else:
             invitation = _lock_invitation(survey, code)
             path = invitation.place_path
@@ -210,7 +210,7 @@ def _supersede_earlier_answer(invitation: Invitation, *, proxy: bool, instead: b
         return
     if not instead and (proxy or not earlier.proxy):
         raise Answered(
-            _("这个码 %(day)s已经答过一次了，谢谢您。一户只算一份；要改，请打电话或到窗口。")
+            _("该问卷码已于%(day)s提交过答卷，谢谢您。每户限答一份，如需修改，请打电话或到窗口办理。")
             % {"day": format_short_date(to_local_date(earlier.at))}
         )
     earlier.replaced_at = now
@@ -230,7 +230,7 @@ def convert_comment_to_voice(
         ):
             raise Http404
         if row.voice:
-            raise Refusal(_("这条留言已登记为诉求：%(number)s。") % {"number": row.voice})
+            raise Refusal(_("该留言已登记为诉求：%(number)s。") % {"number": row.voice})
         slip = intake.record_voice(
             by=by,
             now=now,

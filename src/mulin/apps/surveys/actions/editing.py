@@ -42,7 +42,7 @@ def update_survey_plan(*, number: str, plan: SurveyPlan, by: Viewer, now: dateti
         require_survey_state(survey, Survey.State.DRAFT)
         require_valid_survey_plan(plan)
         fixed = all(getattr(plan, name) == getattr(survey, name) for name in PLAN_FIELDS if not name.endswith("_on"))
-        require(fixed or not survey.yearly, _("一年一问只能改日子。"))
+        require(fixed or not survey.yearly, _("一年一问只能修改日期。"))
         for name in PLAN_FIELDS:
             setattr(survey, name, getattr(plan, name))
         survey.title = plan.title.strip()
@@ -67,7 +67,7 @@ def move_question_up(*, number: str, question: str, by: Viewer) -> Survey:
             raise Http404
         before, asked = questions[place - 1 : place + 1]
         if asked.when == before.key:
-            raise Refusal(_("这道要看前面那道怎么答，不能移到它前面。"))
+            raise Refusal(_("本题的显示取决于上一题的答案，不能移到其前面。"))
         questions[place - 1 : place + 1] = [asked, before]
         save_survey_questions(survey, questions)
     return survey
@@ -79,13 +79,13 @@ def extend_survey_deadline(*, number: str, closes_on: date, by: Viewer, now: dat
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.OPEN)
         was = survey.closes_on
-        require(to_local_date(now) <= was or not survey.yearly, _("一年一问过了截止的日子，不能再延长。"))
+        require(to_local_date(now) <= was or not survey.yearly, _("一年一问已过截止日期，不能再延长。"))
         if closes_on <= was:
             raise Refusal(
-                _("只能往后延，原来说好%(day)s截止。要提前，请用“结束回收”。") % {"day": format_short_date(was)}
+                _("新的截止日期须晚于原定的%(day)s。如需提前结束，请使用“结束回收”。") % {"day": format_short_date(was)}
             )
         if (closes_on - survey.opens_on).days > MAX_SURVEY_DAYS:
-            raise Refusal(_("一份问卷最多问一年。"))
+            raise Refusal(_("调查期最长一年。"))
         survey.closes_on = closes_on
         survey.save(update_fields=["closes_on"])
         writer.add_entry(survey.thread, "survey_extended", {"was": str(was), "now": str(closes_on)})
@@ -109,9 +109,9 @@ def correct_question_typos(*, number: str, question: str, texts: Sequence[str], 
         label, *options = (text.strip() for text in texts)
         changed = [(was, text) for was, text in zip(found.texts, (label, *options), strict=True) if was != text]
         if not changed:
-            raise Refusal(_("没有改什么。"))
+            raise Refusal(_("内容没有变化。"))
         if len({*options}) < len(options) or not all(rules.is_typo_correction(was, text) for was, text in changed):
-            raise Refusal(_("开始调查后只能更正错别字，最多改几个字；要改意思，请另开一份问卷。"))
+            raise Refusal(_("调查开始后只能更正少量错别字。如需修改题意，请新建问卷。"))
         corrected = replace(found, label=label)
         corrected = (
             replace(corrected, ends=tuple(options)) if found.ends else replace(corrected, options=tuple(options))

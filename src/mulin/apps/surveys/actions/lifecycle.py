@@ -61,12 +61,12 @@ def lock_survey(number: str, by: Viewer, *, verb: str = RUN_SURVEY_PERMISSION) -
 def require_survey_state(survey: Survey, *states: str) -> None:
     """Refuse unless a survey is in one of the given states."""
     if survey.state not in states:
-        raise Refusal(_("这份问卷现在是“%(state)s”，不能这样做。") % {"state": survey.get_state_display()})
+        raise Refusal(_("问卷当前状态为“%(state)s”，不能执行此操作。") % {"state": survey.get_state_display()})
 
 
 def require_editable_questions(survey: Survey) -> None:
     """Refuse to edit the yearly survey's questions, which are fixed so that years can be compared."""
-    require(not survey.yearly, _("一年一问的题目是定好的，一个字也不能改，才能一年一年比。想问别的，请另开一份问卷。"))
+    require(not survey.yearly, _("一年一问的题目固定，不能修改，以便逐年比较。如需询问其他内容，请新建问卷。"))
 
 
 def require_valid_survey_plan(plan: SurveyPlan) -> None:
@@ -74,11 +74,11 @@ def require_valid_survey_plan(plan: SurveyPlan) -> None:
     if not plan.title.strip() or not plan.purpose.strip():
         raise Refusal(_("请填写标题和调查目的。"))
     if not plan.opens_on <= plan.closes_on:
-        raise Refusal(_("截止的日子不能早于开始的日子。"))
+        raise Refusal(_("截止日期不能早于开始日期。"))
     if (plan.closes_on - plan.opens_on).days > MAX_SURVEY_DAYS:
-        raise Refusal(_("一份问卷最多问一年。"))
+        raise Refusal(_("调查期最长一年。"))
     if not rules.list_age_groups(plan.youngest, plan.oldest) or plan.youngest > plan.oldest:
-        raise Refusal(_("请核对多大年纪的人可以答。"))
+        raise Refusal(_("请核对作答人的年龄范围。"))
     if plan.counting not in CountingUnit.values:
         raise Refusal(_("请选择统计单位。"))
 
@@ -163,12 +163,14 @@ def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
         require_survey_state(survey, Survey.State.DRAFT)
         questions = survey_queries.list_survey_questions(survey)
         if not questions:
-            raise Refusal(_("还没有题目。"))
-        require(survey.frame_counts or not survey.yearly, _("一年一问只问抽到的户，请先抽样。"))
+            raise Refusal(_("暂无题目。"))
+        require(survey.frame_counts or not survey.yearly, _("一年一问只调查样本户，请先抽样。"))
         if not survey.frame_counts and any(question.kind == BUDGET for question in questions):
-            raise Refusal(_("有“先办哪几样”的题，只算抽到的户，请先抽样。要问所有的户，在“抽样”里选“调查全部住户”。"))
+            raise Refusal(
+                _("问卷含预算分配题，只统计样本户，请先抽样。如需调查所有住户，请在“抽样”中选择“调查全部住户”。")
+            )
         if survey.closes_on < to_local_date(now):
-            raise Refusal(_("截止的日子已经过了，请先改日子。"))
+            raise Refusal(_("截止日期已过，请先修改日期。"))
         survey.state = Survey.State.OPEN
         survey.opened_at = now
         survey.save(update_fields=["state", "opened_at"])
@@ -216,7 +218,7 @@ def reopen_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
         require_survey_state(survey, Survey.State.CLOSED)
         undo_window.require_undo_window(survey.closed_at, now)
         untied = survey.invitations.filter(code_mac=None).exists()
-        require(survey_queries.find_reopen_deadline(survey, now) and not untied, _("码已经作废了，不能撤回。"))
+        require(survey_queries.find_reopen_deadline(survey, now) and not untied, _("问卷码已作废，无法撤销。"))
         survey.state = Survey.State.OPEN
         survey.closed_at = None
         survey.save(update_fields=["state", "closed_at"])

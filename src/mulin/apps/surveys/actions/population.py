@@ -33,7 +33,7 @@ def set_population_figures(
     if not by.can(RUN_SURVEY_PERMISSION, within):
         raise Http404
     if not source.strip():
-        raise Refusal(_("请写明从哪里来的数。"))
+        raise Refusal(_("请填写数据来源。"))
     paths = {place.code: place.path for place in list_communities().filter(path__startswith=within)}
     ages = rules.list_age_groups(0, 120)
     found: dict[tuple[str, str], PopulationFigure] = {}
@@ -43,7 +43,7 @@ def set_population_figures(
             continue
         count = parse_natural_number(parts[2]) if len(parts) == FIELDS_PER_LINE else None
         if count is None or parts[0].upper() not in paths or parts[1] not in {*ages, HOUSEHOLDS}:
-            raise Refusal(_("第 %(n)s 行看不懂：%(line)s") % {"n": number, "line": line.strip()[:40]})
+            raise Refusal(_("第 %(n)s 行格式有误：%(line)s") % {"n": number, "line": line.strip()[:40]})
         path = paths[parts[0].upper()]
         homes = parts[1] == HOUSEHOLDS
         found[path, parts[1]] = PopulationFigure(
@@ -59,5 +59,5 @@ def set_population_figures(
     with transaction.atomic():
         taken = PopulationFigure.objects.filter(starts_on=starts_on, place_path__in=[path for path, _age in found])
         if any((row.place_path, row.age or HOUSEHOLDS) in found for row in taken):
-            raise Refusal(_("%(day)s 的数已经有了，更新请写别的日子。") % {"day": starts_on})
+            raise Refusal(_("已有 %(day)s 的数据。如需更新，请填写其他日期。") % {"day": starts_on})
         return PopulationFigure.objects.bulk_create(found.values())

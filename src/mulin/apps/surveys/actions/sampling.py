@@ -34,18 +34,18 @@ def announce_sampling_method(*, number: str, seed: str, total: int, fixed: bool,
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.DRAFT, Survey.State.OPEN)
         if survey.frame_counts:
-            raise Refusal(_("已经抽过了，名单不能再换。"))
+            raise Refusal(_("已完成抽样，名单不能更换。"))
         frame = sampling_frame.build_sampling_frame(survey.place_path)
         if not seed.strip() or not 1 <= total <= MAX_SAMPLE_SIZE:
             raise Refusal(_("请填写抽样口令和样本量。"))
         if not frame:
-            raise Refusal(_("这里还没有登记住户，没有名单可抽。"))
+            raise Refusal(_("该范围内尚未登记住户，无法抽样。"))
         counts = {stratum: len(homes) for stratum, homes in frame.items()}
         if survey.yearly:
             # Whoever knows the day's code can see whom a seed draws, and could try another.
-            require(not survey.seed, _("一年一问怎么抽只能公布一次，不能换一句话重抽。"))
+            require(not survey.seed, _("一年一问的抽样办法只能公布一次，不能更换口令重抽。"))
             least = min(MIN_YEARLY_SAMPLE, sum(counts.values()))
-            require(total >= least, _("一年一问至少要抽 %(n)s 户。") % {"n": least})
+            require(total >= least, _("一年一问的样本量至少为 %(n)s 户。") % {"n": least})
         sizes = sample.equal(counts, total) if fixed else sample.proportional(counts, total)
         survey.seed = seed.strip()[:120]
         survey.seed_on = to_local_date(now)
@@ -76,14 +76,14 @@ def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.DRAFT, Survey.State.OPEN)
         if survey.frame_counts:
-            raise Refusal(_("已经抽过了，名单不能再换。"))
+            raise Refusal(_("已完成抽样，名单不能更换。"))
         if not survey.seed or survey.seed_on is None:
             raise Refusal(_("请先公布抽样办法，次日再抽样。"))
         day = Day.objects.filter(date=survey.seed_on).first()
         frame = sampling_frame.build_sampling_frame(survey.place_path, last=survey.frame_last)
         sizes = sampling_frame.get_stratum_sample_sizes(survey)
         if day is None and sum(sizes.values()) < sum(map(len, frame.values())):
-            raise Refusal(_("%(day)s的校验码今夜才封存，明天就能抽。") % {"day": format_short_date(survey.seed_on)})
+            raise Refusal(_("%(day)s的校验码今晚封存，明天即可抽样。") % {"day": format_short_date(survey.seed_on)})
         code = day.code if day else ""
         drawn = sample.draw(frame, sizes, f"{survey.seed}\n{code}")
         homes = sampling_frame.get_households_by_uuid([home for chosen in drawn.values() for home in chosen])
@@ -143,7 +143,7 @@ def record_visit_outcome(*, pk: int, outcome: str, by: Viewer, now: datetime) ->
         if row is None or not by.can("voice.record", row.place_path) or outcome not in Invitation.Outcome.values:
             raise Http404
         if Invitation.Outcome.ANSWERED in {row.outcome, outcome}:
-            raise Refusal(_("这户答了没有，看交来的问卷，不用另外记。"))
+            raise Refusal(_("是否已回收以收到的答卷为准，无需另行登记。"))
         row.outcome = outcome
         row.visited_at = now
         row.visited_by = by.ref

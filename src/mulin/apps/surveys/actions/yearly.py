@@ -37,7 +37,7 @@ def prepare_yearly_survey(*, by: Viewer, now: datetime) -> Survey:
             return last
         if last and last.opened_at and now < last.opened_at + MIN_INTERVAL:
             day = format_short_date(to_local_date(last.opened_at + MIN_INTERVAL), today)
-            raise Refusal(_("这份问卷一年问一次，%(day)s以后才能再问。") % {"day": day})
+            raise Refusal(_("本问卷每年一次，%(day)s以后才能再次发起。") % {"day": day})
         first = today + timedelta(days=1)
         plan = lifecycle.SurveyPlan(
             yearly.TITLE, yearly.PURPOSE, place, first, first + SURVEY_DURATION, counting=CountingUnit.PERSON

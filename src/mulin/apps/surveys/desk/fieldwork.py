@@ -96,7 +96,7 @@ def _list_handout_communities(viewer: Viewer, one: Survey) -> list[Place]:
 
 def _print_questionnaires(request: Request, one: Survey, rows: Sequence[Invitation], form: forms.Form) -> HttpResponse:
     waiting = [row for row in rows if row.outcome != ANSWERED]
-    require(waiting, str(_("这些住户都已回收，没有要打印的问卷。")))
+    require(waiting, str(_("这些住户的问卷均已回收，无需打印。")))
     require(len(waiting) <= MAX_PRINT_RUN, _("一次最多打印 %(n)s 份。") % {"n": MAX_PRINT_RUN})
     large = form.cleaned_data["paper"] == "large"
     return render_questionnaires_pdf(request, one, waiting, large=large, today=to_local_date(timezone.now()))
@@ -165,7 +165,7 @@ def list_sampled_households(request: Request, number: str) -> HttpResponse:
         links=[Link(_("打印样本外问卷"), f"{printing}?what=counter")] if is_open else [],
         primary=Link(_("打印问卷"), printing) if is_open and one.frame_counts else "",
         export=Export(sampling_frame.build_household_disclosure, table=build_sample_export_rows),
-        empty=_("还没有抽样"),
+        empty=_("尚未抽样"),
     )
     return serve_list(request, listing)
 
@@ -203,12 +203,12 @@ def print_survey_forms(request: Request, number: str) -> HttpResponse:
         )
 
     if (request.POST.get("what") or request.GET.get("what")) == "counter":
-        note = _("供窗口或恳谈会使用，每份有自己的码。答卷另行统计，不计入正式结果。")
+        note = _("供窗口或恳谈会使用，每份有单独的问卷码。答卷另行统计，不计入正式结果。")
         action = Action(
             _("打印样本外问卷"), print_copies, partial(ExtraCopiesForm, places=places), note=note, success=""
         )
     else:
-        note = _("每户一份，印有该户的码；已回收的不再打印。")
+        note = _("每户一份，印有该户的问卷码；已回收的不再打印。")
         action = Action(
             _("打印问卷"), print_batch, partial(PrintBatchForm, households=drawn.count()), note=note, success=""
         )

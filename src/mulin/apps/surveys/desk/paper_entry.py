@@ -93,7 +93,7 @@ def enter_paper_questionnaires(request: Request, number: str, stack: uuid.UUID) 
                 voice = survey_queries.get_answer_voice_number(kept)
                 said = _("已保存。")
                 if voice:
-                    said = _("已保存。留言已登记为诉求，编号 %(number)s；点编号可打印回执。") % {"number": voice}
+                    said = _("已保存。留言已登记为诉求，编号 %(number)s；点击编号可打印回执。") % {"number": voice}
                 messages.success(request, said, extra_tags=f"draft-survey-stack-{number}")
                 if voice:
                     warn_of_new_danger(request, voice)

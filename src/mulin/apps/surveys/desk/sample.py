@@ -36,15 +36,13 @@ class SamplingMethodForm(forms.Form):
     seed = forms.CharField(
         label=gettext_lazy("抽样口令"),
         max_length=120,
-        help_text=gettext_lazy("任意一句话，先公布，次日与当日校验码一起用于抽样，谁也挑不了户"),
+        help_text=gettext_lazy("任意一句话，公布后与当日校验码共同决定抽样结果"),
     )
     total = WholeNumberField(
         label=gettext_lazy("样本量（户）"),
         min_value=1,
         max_value=sampling.MAX_SAMPLE_SIZE,
-        help_text=gettext_lazy(
-            "收回 100 份，结果上下差 10 个点左右；收回 400 份，差 5 个点左右。不是每户都会答，多抽一些"
-        ),
+        help_text=gettext_lazy("回收 100 份误差约 ±10 个百分点，400 份约 ±5 个百分点。请预留未作答的余量"),
     )
     fixed = forms.BooleanField(label=gettext_lazy("各处等量抽取（不勾选则按户数分配）"), required=False)
 
@@ -53,10 +51,10 @@ class PopulationFiguresForm(forms.Form):
     """The form for pasting known population figures."""
 
     rows = forms.CharField(
-        label=gettext_lazy("人口数和户数，一行一个：社区代号 年纪 人数，或者 社区代号 户 户数"),
+        label=gettext_lazy("人口数和户数（每行一条：社区代号 年龄段 人数，或 社区代号 户 户数）"),
         widget=forms.Textarea(attrs={"rows": 8}),
         max_length=20_000,
-        help_text=gettext_lazy("像 GH 60-74 812、GH 户 1200 这样写；年纪写 18-34、35-59、60-74、75+"),
+        help_text=gettext_lazy("如 GH 60-74 812、GH 户 1200；年龄段为 18-34、35-59、60-74、75+"),
     )
     starts_on = DayField(label=gettext_lazy("统计日期"))
     source = forms.CharField(label=gettext_lazy("数据来源"), max_length=200)
@@ -104,7 +102,7 @@ def _build_sampling_actions(request: Request, one: Survey) -> dict[str, Action]:
             _("按公布的办法抽样"),
             partial(run_sampling, sampling.draw_survey_sample),
             offered=undrawn and one.seed_on is not None and one.seed_on < to_local_date(now),
-            note=_("名单抽出后不能更换。"),
+            note=_("抽样后名单不能更换。"),
             success="",
         ),
         "all": Action(
@@ -118,7 +116,7 @@ def _build_sampling_actions(request: Request, one: Survey) -> dict[str, Action]:
             _("录入人口数和户数"),
             lambda form: population.set_population_figures(within=one.place_path, **form.cleaned_data, by=by, now=now),
             PopulationFiguresForm,
-            note=_("答卷按这些数加权，数据来源随结果公布。"),
+            note=_("答卷将按这些数据加权，数据来源随结果公布。"),
             button=_("保存"),
         ),
     }

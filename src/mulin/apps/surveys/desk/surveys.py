@@ -71,10 +71,11 @@ def _build_survey_list_actions(viewer: Viewer) -> dict[str, Action]:
     actions = {}
     if any(grant.verb == RUN_SURVEY_PERMISSION and grant.path.count("/") <= 1 for grant in viewer.grants):
         actions["yearly"] = Action(
-            _("准备一年一问"),
+            _("发起一年一问"),
             lambda _form: build_survey_link(yearly.prepare_yearly_survey(by=viewer, now=timezone.now())).href,
             note=_(
-                "认同、参与、尊重、幸福：题目是定好的，问全街道抽到的户。问完的下个月，结果自己登到“我们离得有多近”上。"
+                "使用关于认同、参与、尊重、幸福的固定题目，在全辖区抽样调查。"
+                "结果于调查结束次月自动发布到“我们离得有多近”。"
             ),
         )
     if viewer.can_somewhere(RUN_SURVEY_PERMISSION):
@@ -86,7 +87,7 @@ def _build_survey_list_actions(viewer: Viewer) -> dict[str, Action]:
                 places=list_permitted_places(viewer, RUN_SURVEY_PERMISSION),
                 initial={"opens_on": to_local_date(timezone.now())},
             ),
-            note=_("先存为草稿，居民看不到。下一步添加题目。"),
+            note=_("先保存为草稿，居民不可见。下一步添加题目。"),
             button=_("保存草稿"),
             icon="plus",
         )
@@ -122,7 +123,7 @@ def list_staff_surveys(request: Request) -> HttpResponse:
         primary="new",
         default_post="yearly" if "yearly" in request.POST else "new",
         export=Export(NOBODY, table=build_survey_export_rows),
-        empty=_("还没有问卷"),
+        empty=_("暂无问卷"),
     )
     return serve_list(request, listing)
 
@@ -228,7 +229,7 @@ def _build_survey_links(one: Survey, *, runs: bool) -> dict[str, Link]:
         "words": (state != Survey.State.DRAFT, _("居民留言"), "message-circle-heart"),
         "survey": (state != Survey.State.DRAFT, _("查看结果") if published else _("预览公开页面"), "eye"),
         "csv": (runs and published, _("结果 CSV"), "download"),
-        "codebook": (runs and published, _("CSV 的说明"), "download"),
+        "codebook": (runs and published, _("CSV 字段说明"), "download"),
     }
     return {
         name: Link(label, reverse(f"surveys:{name}", args=[one.thread.number]), icon)

@@ -52,32 +52,32 @@ def format_results_codebook(survey: Survey) -> str:
     counted = _("人") if survey.counting == CountingUnit.PERSON else _("户")
     lines = [f"# {survey.title}", "", survey.purpose, ""]
     lines += [
-        _("- part：sample 是抽到的，others 是自己来答的（不算轻重，不代表全体）"),
-        _("- question：第几题，下面写着问的是什么"),
-        _("- by、group：空着是全部；age 是按年纪，place 是按社区（写路径）；* 是太小的几组合起来"),
-        _("- answered：这一组里答了这题的有几份"),
-        _("- option：答案；排先后的题是排在最前面的"),
-        _("- chose：选它的有几份"),
-        _("- permille：算过轻重的千分之几，说的是%(unit)s") % {"unit": counted},
-        _("- low、high：照这样抽一百次，大约九十五次真的数落在这两个千分数之间"),
-        _("- 空着的格子：不到 %(k)s 份，或者放出来就能算出别的不到 %(k)s 份的格子。和网页上不显示的是同样的格子")
+        _("- part：sample 为样本户，others 为样本外作答（不加权，不代表全体）"),
+        _("- question：题号，题目见下文"),
+        _("- by、group：留空为全部；age 为按年龄，place 为按社区（以路径表示）；* 为合并后的小样本组"),
+        _("- answered：该组中回答本题的份数"),
+        _("- option：答案；排序题为排在首位的选项"),
+        _("- chose：选择该项的份数"),
+        _("- permille：加权后的千分比，统计单位为%(unit)s") % {"unit": counted},
+        _("- low、high：置信区间的下限和上限（千分比），置信度为百分之九十五"),
+        _("- 空单元格：不足 %(k)s 份，或可据此推算出其他不足 %(k)s 份的单元格；与网页上隐藏的单元格一致")
         % {"k": MIN_CELL_SIZE},
         "",
     ]
     kinds = {
-        ONE: _("选一个"),
-        MANY: _("选几个"),
-        SCALE: _("打分，1 到 5"),
-        NUMBER: _("填一个数"),
-        RANK: _("排先后"),
-        TEXT: _("自己写"),
-        BUDGET: _("钱或地方不够，勾先办哪几样（不算轻重）"),
-        AGREE: _("几句话，同意不同意（点后面是第几句；yes 同意，no 不同意，pass 说不好）"),
+        ONE: _("单选"),
+        MANY: _("多选"),
+        SCALE: _("评分（1 至 5 分）"),
+        NUMBER: _("填写数字"),
+        RANK: _("排序"),
+        TEXT: _("开放题"),
+        BUDGET: _("预算分配（不加权）"),
+        AGREE: _("观点表态（小数点后为语句序号；yes 同意，no 不同意，pass 说不好）"),
     }
     asked = {one.key: one for one in list_survey_questions(survey)}
     for one in asked.values():
         among = format_condition_options(asked[one.when], one.among) if one.when else ""
-        condition = _("%(question)s 选了%(among)s才答") % {"question": one.when, "among": among} if among else ""
+        condition = _("%(question)s 选%(among)s时作答") % {"question": one.when, "among": among} if among else ""
         lines.append(f"## {one.key} {one.label}")
         lines.append(
             " · ".join(filter(None, [kinds[one.kind], one.span if one.kind == SCALE else one.unit, condition]))

@@ -89,12 +89,12 @@ def describe_margin_of_error(row: dict[str, Any]) -> str:
     if "points" not in row:
         return ""
     if not row["points"]:
-        return _("都答了，没有出入")
+        return _("全部作答，无抽样误差")
     if not row["sure"]:
-        return _("份数太少，只能看个大概")
+        return _("样本较少，仅供参考")
     share = round_permille_to_percent(row["permille"])
     if row["points"] <= share <= 100 - row["points"]:
-        return _("上下 %(points)s 个点") % {"points": row["points"]}
+        return _("误差 ±%(points)s 个百分点") % {"points": row["points"]}
     ends = {"low": row["low"] // 10, "high": -(-row["high"] // 10)}
     return _("在 %(low)s%% 到 %(high)s%% 之间") % ends
 
@@ -104,7 +104,7 @@ def format_number_band(label: str, unit: str) -> str:
     low, _dash, high = label.partition("-")
     if high:
         return _("%(low)s 到 %(high)s %(unit)s") % {"low": low, "high": high, "unit": unit}
-    said = {"≤": _("%(n)s %(unit)s和以下"), "≥": _("%(n)s %(unit)s和以上")}.get(label[0], "%(n)s %(unit)s")
+    said = {"≤": _("%(n)s %(unit)s及以下"), "≥": _("%(n)s %(unit)s及以上")}.get(label[0], "%(n)s %(unit)s")
     return (said % {"n": label.lstrip("≤≥"), "unit": unit}).strip()
 
 
@@ -120,12 +120,12 @@ def _format_option_label(label: str, asked: Question) -> str:
 def _build_option_result(row: dict[str, Any], asked: Question) -> OptionResult:
     label = _format_option_label(row["label"], asked)
     if row["count"] < 0:
-        return OptionResult(label, None, _("人太少，不显示"))
+        return OptionResult(label, None, _("人数过少，不予显示"))
     return OptionResult(label, round_permille_to_percent(row["permille"]), describe_margin_of_error(row))
 
 
 def _build_cross_tables(plain: dict[str, Any], places: dict[str, str], asked: Question) -> list[CrossTable]:
-    names = {"age": _("按年纪"), "place": _("按社区")}
+    names = {"age": _("按年龄"), "place": _("按社区")}
     found = []
     for key, table in sorted(plain.get("by", {}).items()):
         lines = [pair for pair in zip(table["labels"], table["cells"], strict=True) if max(pair[1]) > 0]
@@ -136,7 +136,7 @@ def _build_cross_tables(plain: dict[str, Any], places: dict[str, str], asked: Qu
         for at in columns:
             group = table["groups"][at]
             named = rules.format_age_group(group) if key == "age" else places.get(group, group)
-            heads.append((_("几个小的合起来") if group == MERGED_GROUP else named, table["n"][at]))
+            heads.append((_("人数较少的组合并") if group == MERGED_GROUP else named, table["n"][at]))
         rows = [
             (
                 _format_option_label(label, asked),
@@ -192,10 +192,10 @@ def list_question_results(survey: Survey, part: str = "questions") -> list[Quest
     places = {place.path: place.title for place in crossed}
     asked = {one.key: (number, one) for number, one in enumerate(list_localized_questions(survey), 1)}
     notes = {
-        MANY: _("可以选几个，所以加起来不止 100%"),
-        BUDGET: _("可以选几个，所以加起来不止 100%"),
-        AGREE: _("“几乎都”是八成以上；“分成两边”是同意、不同意的都有三成以上。人太少的数不显示"),
-        RANK: _("排在最前面的"),
+        MANY: _("本题为多选，合计可能超过 100%"),
+        BUDGET: _("本题为多选，合计可能超过 100%"),
+        AGREE: _("“普遍”指八成以上；“分歧较大”指同意和不同意的均在三成以上。人数过少的不予显示"),
+        RANK: _("按排在首位的选项统计"),
     }
     found = []
     for plain in survey.published_results.get(part, []):
@@ -230,18 +230,17 @@ def _describe_people_or_household_basis(results: dict[str, Any]) -> list[str]:
     whole = {"whole": results.get("whole", 0)}
     if results.get("counting") == CountingUnit.HOUSEHOLD:
         return [
-            _("数的是户，不是人：名单上一共 %(whole)s 户，一户答一份，算一户。百分之几，说的都是百分之几的户。")
-            % whole,
-            _("各处的答卷，照各处有多少户算轻重。"),
+            _("本调查按户统计：名单共 %(whole)s 户，每户一份答卷。百分比均为户数占比。") % whole,
+            _("答卷按各地户数加权。"),
         ]
     if results.get("counting") == CountingUnit.PERSON:
         return [
             _(
-                "数的是人，不是户：名单上一共 %(whole)s 户，每户请下一个过生日的那位答，家里够年纪的有几位就替几位说。"
-                "百分之几，说的都是百分之几的人。"
+                "本调查按人统计：名单共 %(whole)s 户，每户由下一个过生日的成员作答，"
+                "代表家中所有符合年龄的成员。百分比均为人数占比。"
             )
             % whole,
-            _("各处的答卷，照各处有多少户、家里几位、各社区各年纪有多少人算轻重。"),
+            _("答卷按各地户数、家庭人数和各社区各年龄段人数加权。"),
         ]
     return []
 
@@ -251,29 +250,34 @@ def describe_survey_methodology(results: dict[str, Any]) -> list[str]:
     said = []
     if results["n"]:
         said.append(
-            _("从名单里抽了 %(asked)s 户，%(n)s 户答了，%(refused)s 户不愿意答，%(away)s 户几次都不在家。")
+            _("共抽取 %(asked)s 户，其中 %(n)s 户作答，%(refused)s 户拒答，%(away)s 户多次不在家。")
             % {name: results[name] for name in ("asked", "n", "refused", "away")}
         )
         reached = sum(results.get(name, 0) for name in ("n", "refused", "away", "empty"))
         if results["asked"] > reached:
-            said.append(_("另有 %(n)s 户没有问到，也没有交回问卷。") % {"n": results["asked"] - reached})
+            said.append(_("另有 %(n)s 户未访问到，也未交回问卷。") % {"n": results["asked"] - reached})
         said.extend(_describe_people_or_household_basis(results))
-        said.append(_("算过轻重，相当于 %(worth)s 份机会一样的答卷。") % {"worth": results["effective_tenths"] // 10})
+        said.append(_("加权后的有效样本量相当于 %(worth)s 份。") % {"worth": results["effective_tenths"] // 10})
         if results["trimmed"]:
-            said.append(_("有 %(n)s 份算得太重或太轻，收到平均的四分之一到四倍之间。") % {"n": results["trimmed"]})
+            said.append(
+                _("有 %(n)s 份答卷权重过高或过低，已限制在平均权重的四分之一至四倍之间。") % {"n": results["trimmed"]}
+            )
         if results["off_permille"] >= WEIGHT_ERROR_THRESHOLD:
             said.append(
-                _("有的地方、有的年纪答的太少，算过轻重以后和已知的数还差 %(n)s 个点。")
+                _("部分地区或年龄段的答卷过少，加权后与已知数据仍相差 %(n)s 个百分点。")
                 % {"n": round_permille_to_percent(results["off_permille"])}
             )
         said.append(
-            _("“上下几个点”是说：照这样抽一百次，大约九十五次真的数落在这中间。没答的户可能想得不一样，这算不进去。")
+            _(
+                "误差范围是指：按同样方法抽样一百次，真实数值约有九十五次落在该范围内。"
+                "未作答住户的看法可能不同，不包含在误差内。"
+            )
         )
     else:
-        said.append(_("这份没有抽样，答的都是自己来的，说不准全体怎么想。"))
-    said.append(_("不到 %(k)s 个人的数不显示，免得看出是谁。") % {"k": MIN_CELL_SIZE})
+        said.append(_("本调查未抽样，答卷均为自愿填写，不代表全体居民。"))
+    said.append(_("为保护隐私，不足 %(k)s 人的数据不予显示。") % {"k": MIN_CELL_SIZE})
     if results["n"] and results["sources"]:
-        said.append(_("轻重照这些数算：%(sources)s") % {"sources": _("；").join(results["sources"])})
+        said.append(_("加权依据：%(sources)s") % {"sources": _("；").join(results["sources"])})
     return said
 
 

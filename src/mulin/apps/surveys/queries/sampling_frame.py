@@ -63,7 +63,7 @@ def get_stratum_sample_sizes(survey: Survey) -> dict[str, int]:
 def format_stratum_label(stratum: str, names: dict[str, str]) -> str:
     """Format a stratum as community and kind of dwelling, such as 桂花新村社区 · 小区."""
     path, _bar, kind = stratum.partition("|")
-    dwelling = {Kind.COMPOUND: _("小区"), Kind.HAMLET: _("自然村")}.get(kind, _("别的房子"))  # type: ignore[call-overload]
+    dwelling = {Kind.COMPOUND: _("小区"), Kind.HAMLET: _("自然村")}.get(kind, _("其他住宅"))  # type: ignore[call-overload]
     return f"{names.get(path, path)} · {dwelling}"
 
 

@@ -184,7 +184,7 @@ def compute_survey_results(survey: Survey) -> dict[str, Any]:
     others = [_build_answer_for_tabulation(row) for row in list_valid_answers(survey).filter(stratum="")]
     if max(len(given), len(others)) < survey_results.MIN_CELL_SIZE:
         raise Refusal(
-            _("收到的不到 %(n)s 份，公布了就看得出是谁答的，所以不算也不公布。") % {"n": survey_results.MIN_CELL_SIZE}
+            _("答卷不足 %(n)s 份，为保护作答人隐私，不统计也不公布结果。") % {"n": survey_results.MIN_CELL_SIZE}
         )
     asked = [question for question in list_survey_questions(survey) if question.kind != TEXT]
     groups = {"age": lambda one: one.age, "place": lambda one: one.place}

@@ -27,11 +27,11 @@ def list_agreement_labels() -> list[str]:
 def get_agreement_level_headings() -> dict[str, str]:
     """Return the heading for each level of agreement with a survey statement, in display order."""
     return {
-        SHARED: _("几乎都同意的"),
-        REFUSED: _("几乎都不同意的"),
-        DIVIDES: _("看法分成两边的"),
-        OPEN: _("还看不出的"),
-        FEW: _("答的人太少的"),
+        SHARED: _("普遍同意"),
+        REFUSED: _("普遍不同意"),
+        DIVIDES: _("分歧较大"),
+        OPEN: _("尚无定论"),
+        FEW: _("作答人数过少"),
     }
 
 

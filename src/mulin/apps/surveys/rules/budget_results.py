@@ -19,12 +19,13 @@ def describe_budget_rule(asked: Question) -> str:
     money = {"money": amounts.format_amount(asked.money, asked.unit)}
     if asked.rule == SHARES:
         how = _(
-            "一共 %(money)s，按“人人一份”定：平分给每份答卷，一项由勾它的人用自己的份额凑，凑得齐的里面，"
-            "人多摊得匀的先排；还有剩的，每份加一点再算。不相上下的，列在前面的先排。"
+            "总额 %(money)s，按“等额分配”确定：总额平分给每份答卷，"
+            "每个项目由选择它的人用各自的份额分担；份额足够的项目中，支持人数多、分担均匀的优先。"
+            "如有剩余，提高每份的份额后重新计算。条件相同的，按列出顺序确定。"
         )
     else:
-        how = _("一共 %(money)s，按“勾多的先办”定：不够的跳过；勾数一样又不够都办的，开会定。")
-    return how % money + _("只算抽到的户，一户一份，不算轻重。")
+        how = _("总额 %(money)s，按票数从多到少确定，余额不足的项目跳过；票数相同且无法全部安排的，开会决定。")
+    return how % money + _("只统计样本户，每户一份，不加权。")
 
 
 def allocate_survey_budget(

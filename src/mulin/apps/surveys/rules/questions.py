@@ -18,7 +18,7 @@ def clean_free_text(raw: str) -> str:
     """Normalise a free-text answer, refusing one that is too long."""
     text = strip_unstorable_characters(raw)
     if len(text) > LONGEST_TEXT:
-        raise Refusal(_("最多写 %(n)s 个字。想说的多，可以到“有事找社区”慢慢说。") % {"n": LONGEST_TEXT})
+        raise Refusal(_("最多填写 %(n)s 个字。如有更多意见，可以通过“有事找社区”告诉我们。") % {"n": LONGEST_TEXT})
     return text
 
 
@@ -39,7 +39,7 @@ def format_age_group(code: str) -> str:
     """Format an age group's code in words."""
     low, _dash, high = code.partition("-")
     if not high:
-        return _("%(low)s 岁和以上") % {"low": low.rstrip("+")}
+        return _("%(low)s 岁及以上") % {"low": low.rstrip("+")}
     return _("%(low)s 到 %(high)s 岁") % {"low": low, "high": high}
 
 
@@ -51,12 +51,12 @@ def _format_age_range(youngest: int, oldest: int) -> str:
 
 def format_household_size_question(youngest: int, oldest: int) -> str:
     """Return the question that asks how many household members are of the surveyed ages."""
-    return _("家里 %(those)s的有几位") % {"those": _format_age_range(youngest, oldest)}
+    return _("家中 %(those)s的成员有几位") % {"those": _format_age_range(youngest, oldest)}
 
 
 def describe_who_should_answer(youngest: int, oldest: int) -> str:
     """Return the instruction that the member with the next birthday answers, not whoever opens the door."""
-    return _("请家里 %(those)s、下一个过生日的那位来答。") % {"those": _format_age_range(youngest, oldest)}
+    return _("请家中 %(those)s、下一个过生日的成员作答。") % {"those": _format_age_range(youngest, oldest)}
 
 
 def is_typo_correction(was: str, now: str) -> bool:

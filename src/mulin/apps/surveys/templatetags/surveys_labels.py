@@ -18,5 +18,5 @@ def sampling_next_step(survey: Survey, *, sealed: object) -> str:
     if sealed:
         return _("校验码已封存，现在可以抽样。")
     if survey.seed:
-        return _("今天的校验码今夜才封存，明天来抽。")
-    return _("先公布抽样办法，次日抽样；也可以在“更多操作”里选“调查全部住户”。")
+        return _("今天的校验码今晚封存，请明天抽样。")
+    return _("请先公布抽样办法，次日抽样；也可在“更多操作”中选择“调查全部住户”。")

@@ -40,20 +40,20 @@ def close_time_bank_card(
     with transaction.atomic():
         row = Holder.objects.select_for_update().get(pk=row.pk)
         card = Account.objects.get(pk=row.account)
-        require(card.status != "closed", _("这张卡已经注销。"))
-        require(not card.held_in and not card.held_out, _("卡上还有一笔要再看一看，看完才能注销。"))
+        require(card.status != "closed", _("该卡已注销。"))
+        require(not card.held_in and not card.held_out, _("该卡还有一笔记录待复核，复核后才能注销。"))
         open_ones = Help.objects.filter(state__in=[Help.State.GIVEN, Help.State.CONFIRMED])
         n = open_ones.filter(Q(helper=row.person) | Q(served=row.person, from_card=True)).count()
         if n:
             text = ngettext(
-                "还有 %(n)s 次帮忙等着确认或批准。先定下来再注销，时间才不会丢。",
-                "还有 %(n)s 次帮忙等着确认或批准。先定下来再注销，时间才不会丢。",
+                "还有 %(n)s 次服务待确认或审核。请先处理再注销，以免时长丢失。",
+                "还有 %(n)s 次服务待确认或审核。请先处理再注销，以免时长丢失。",
                 n,
             )
             raise Refusal(text % {"n": n})
         if card.owed > card.posted:
             short = format_minutes(card.owed - card.posted)
-            raise Refusal(_("这张卡还欠着 %(short)s。先申请免掉，请同事同意了再注销。") % {"short": short})
+            raise Refusal(_("该卡尚欠 %(short)s。请先申请核销，经同事审核通过后再注销。") % {"short": short})
         commands = list[Command]()
         at = ledger_store.to_ledger_timestamp(now)
         who = get_actor_ledger_id(by)
@@ -71,7 +71,7 @@ def close_time_bank_card(
         left = card.posted - card.owed
         given = 0
         if heir is not None and left:
-            require(relation, _("请选是持卡人的什么人。"))
+            require(relation, _("请选择与持卡人的关系。"))
             other = get_or_open_account(heir, by=by, now=now)
             space = _compute_heir_remaining_minute_limit(other, now)
             given = left if space is None else min(left, space)

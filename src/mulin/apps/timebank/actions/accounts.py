@@ -34,17 +34,20 @@ def require_still_resident(person: Person, other: Person | None = None) -> None:
     """
     if person.left_on is not None:
         raise Refusal(
-            _("%(name)s已经不在这里住了，卡不能再用。剩下的时间由社区窗口注销时转给亲属；没有亲属的，进公益时间池。")
+            _(
+                "%(name)s已不在此居住，储蓄卡不能继续使用。在社区窗口注销时，剩余时长转给亲属；"
+                "没有亲属的，转入公益时间池。"
+            )
             % {"name": person.name}
         )
-    require(other is None or other.left_on is None, _("对方已经不在这里住了，时间转不过去。"))
+    require(other is None or other.left_on is None, _("对方已不在此居住，无法转赠时长。"))
 
 
 def require_uninvolved_worker(by: Viewer, *people: Person | None) -> None:
     """Refuse a worker who would decide about their own time-bank card or their own session of help."""
     require(
         not is_viewer_among_participants(by, {str(person.uuid) for person in people if person}),
-        _("这件事和您自己有关，要请同事来办。"),
+        _("此事与您本人有关，请交由同事办理。"),
     )
 
 
@@ -55,7 +58,7 @@ def require_redemption_age(person: Person, at: datetime) -> None:
         return
     age = compute_age(person, to_local_date(at))
     if age is None:
-        raise Refusal(_("兑换要看年龄，登记里还没有出生年份，请先到社区窗口补上。"))
+        raise Refusal(_("兑换服务有年龄要求，但档案中没有出生年份，请先到社区窗口补登。"))
     require(age >= policy.redeem_age, describe_ledger_refusal("age", f"from={policy.redeem_age}"))
 
 
@@ -140,7 +143,7 @@ def replace_lost_card(*, row: Holder, lost: int, by: Viewer, now: datetime) -> H
     with transaction.atomic():
         row = Holder.objects.select_for_update().get(pk=row.pk)
         require_still_resident(row.person)
-        require(Account.objects.get(pk=row.account).status != "closed", _("这张卡已经注销。"))
+        require(Account.objects.get(pk=row.account).status != "closed", _("该卡已注销。"))
         if row.number == lost:
             report = LostCard.objects.create(holder=row, number=lost, reported_at=now, reported_by=by.ref)
             row.card = compute_account_number(REPLACEMENT_CARD_BASE + report.pk)

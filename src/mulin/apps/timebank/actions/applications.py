@@ -51,18 +51,18 @@ def create_card_application(
     """Record an application to change a time-bank card, to be decided by somebody who did not enter it."""
     if str(person.uuid) != by.person or kind in SETTLEMENT_KINDS:
         require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
-    require(kind in Kind.values, _("请选要做什么。"))
+    require(kind in Kind.values, _("请选择操作。"))
     _require_resident_unless_card_settlement(kind, person, to)
-    require(minutes > 0 or kind == Kind.CLOSE, _("时间要多于 0 分钟。"))
+    require(minutes > 0 or kind == Kind.CLOSE, _("时长须大于 0 分钟。"))
     if kind == Kind.GIFT or to is not None:
-        require(to is not None and relation in Relation.values, _("请写转给谁，是持卡人的什么人。"))
+        require(to is not None and relation in Relation.values, _("请填写接收人及其与持卡人的关系。"))
         require(to != person, _("不能转给自己。"))
     with transaction.atomic():
         earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
             return Application.objects.get(uuid=earlier)
         if Application.objects.filter(person=person, state=State.ASKED).count() >= MOST_OPEN:
-            raise Refusal(_("已经有好几件在等，社区正在看，请等一等。"))
+            raise Refusal(_("已有多项申请正在审核，请等候结果后再提交。"))
         if kind == Kind.REDEEM:
             redemptions.require_spendable_minutes(person, minutes, now)
         row = Application.objects.create(
@@ -84,7 +84,7 @@ def create_card_application(
 def _require_resident_unless_card_settlement(kind: str, person: Person, to: Person | None) -> None:
     """Refuse to use a departed person's card, while still allowing it to be settled and closed."""
     if kind in SETTLEMENT_KINDS:
-        require(to is None or to.left_on is None, _("对方已经不在这里住了，时间转不过去。"))
+        require(to is None or to.left_on is None, _("对方已不在此居住，无法转赠时长。"))
     else:
         require_still_resident(person, to)
 
@@ -100,7 +100,7 @@ def _lock_application_for_decision(row: Application, by: Viewer) -> Application:
     row = rows.get(pk=row.pk)
     gate.require_permission(by, MANAGE_HOURS_PERMISSION, row)
     if row.state == State.ASKED and is_involved_in_application(row, by):
-        raise Refusal(_("这件事是您记的，或者和您有关，要请另一位同事来定。"))
+        raise Refusal(_("该记录由您登记或与您有关，请交由其他同事处理。"))
     return row
 
 
@@ -113,16 +113,16 @@ def _build_transfer_command(row: Application, by: Viewer, now: datetime) -> Comm
         dst = hers
         left = get_account_balance(ledger_store.POOL)
         if left < row.minutes:
-            raise Refusal(_("公益时间池里只有 %(left)s，不够这一笔。") % {"left": format_minutes(left)})
+            raise Refusal(_("公益时间池余额不足，仅剩 %(left)s。") % {"left": format_minutes(left)})
     elif row.kind == Kind.WRITEOFF:
         src = ledger_store.ISSUE
         dst = hers
     elif row.kind == Kind.GIFT:
         if row.to is None:
-            raise Refusal(_("对方的资料已经删除，转不过去。"))
+            raise Refusal(_("对方的资料已删除，无法转赠。"))
         dst = get_or_open_account(row.to, by=by, now=now).account
     elif row.kind == Kind.LAPSE:
-        require(row.minutes <= compute_expired_minutes(hers, now), _("过期的没有那么多了，请重新核对。"))
+        require(row.minutes <= compute_expired_minutes(hers, now), _("实际过期时长少于申请时长，请重新核对。"))
     return Command(
         str(row.uuid),
         row.kind,
@@ -142,7 +142,7 @@ def approve_card_application(*, row: Application, by: Viewer, now: datetime) -> 
         row = _lock_application_for_decision(row, by)
         if row.state == State.DONE:
             return row
-        require(row.state == State.ASKED, _("已经定了：没有同意。"))
+        require(row.state == State.ASKED, _("该申请已审核，结果为不通过。"))
         _require_resident_unless_card_settlement(row.kind, row.person, row.to)
         if row.kind == Kind.CLOSE:
             account_closure.close_time_bank_card(
@@ -171,8 +171,8 @@ def decline_card_application(*, row: Application, why: str, by: Viewer, now: dat
         row = _lock_application_for_decision(row, by)
         if row.state == State.REFUSED:
             return row
-        require(row.state == State.ASKED, _("已经审核通过；记错了请在储蓄卡明细里冲正。"))
-        require(why.strip(), _("请写一句为什么，本人会看到。"))
+        require(row.state == State.ASKED, _("该申请已审核通过。如有错误，请在储蓄卡明细中冲正。"))
+        require(why.strip(), _("请填写原因，申请人可以看到。"))
         row.state = State.REFUSED
         row.why = collapse_whitespace(why)[:200]
         row.decided_at = now

@@ -29,7 +29,7 @@ def issue_hours_certificate(*, person: Person, year: int, by: Viewer, now: datet
     minutes = [row.minutes for row in rows]
     kinds = {json.loads(row.basis)["visit"]["service"] for row in rows}
     if not minutes:
-        raise Refusal(_("%(year)s 年还没有记进卡里的时间，开不了证明。") % {"year": year})
+        raise Refusal(_("%(year)s 年暂无已入账的时长，无法开具证明。") % {"year": year})
     said = {"first_on": first, "last_on": last, "times": len(minutes), "minutes": sum(minutes)}
     said["services"] = ",".join(code for code in Service.values if code in kinds)
     with transaction.atomic():

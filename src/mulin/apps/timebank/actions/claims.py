@@ -146,7 +146,7 @@ def list_help_participants(row: Help) -> set[str]:
 def _require_uninvolved_approver(row: Help, by: Viewer, *also_involved: str) -> None:
     require_no_objection(row)
     if is_viewer_among_participants(by, list_help_participants(row) | set(also_involved)):
-        raise Refusal(_("您参与过这件事（安排、服务、登记或确认），要请另一位同事来审核。"))
+        raise Refusal(_("您参与过该服务的安排、提供、登记或确认，请交由其他同事审核。"))
 
 
 def _get_or_open_participant_accounts(rows: Sequence[Help], by: Viewer, now: datetime) -> dict[int, int]:
@@ -159,7 +159,7 @@ def _get_or_open_participant_accounts(rows: Sequence[Help], by: Viewer, now: dat
 def _build_credit_command(row: Help, by: Viewer, now: datetime, accounts: dict[int, int]) -> Command:
     """Build the ledger command that credits a helper, with new hours or with hours from the recipient's card."""
     if row.helper is None:
-        raise Refusal(_("志愿者已经要求删除资料，没有账户可以入账。"))
+        raise Refusal(_("该志愿者已申请删除资料，无法入账。"))
     _require_uninvolved_approver(row, by)
     recipient_pays = row.from_card and row.served is not None
     # "exchange" moves saved hours from the recipient to the helper; "earn" issues new ones.
@@ -202,7 +202,7 @@ def approve_help(*, row: Help, by: Viewer, now: datetime, issue_new_hours: bool 
         row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
         if row.state in {State.CREDITED, State.HELD}:
             return row
-        require(row.state == State.CONFIRMED, _("还没有确认，不能审核。"))
+        require(row.state == State.CONFIRMED, _("该服务尚未确认，不能审核。"))
         row.from_card = row.from_card and not issue_new_hours
         row.minutes = compute_earned_minutes(row)
         accounts = _get_or_open_participant_accounts([row], by, now)
@@ -269,7 +269,7 @@ def review_help_on_hold(*, row: Help, accept: bool, by: Viewer, now: datetime) -
         row.decided_at = now
         row.save(update_fields=["state", "decided_at"])
         if not accept:
-            notices.notify_help_parties(row, notices.REFUSED, now, why=_("看过了，不算。"))
+            notices.notify_help_parties(row, notices.REFUSED, now, why=_("复核未通过。"))
     return row
 
 
@@ -281,8 +281,10 @@ def reject_help(*, row: Help, reason: str, by: Viewer, now: datetime) -> Help:
             return row
         require_uninvolved_worker(by, row.helper, row.served)
         require_no_objection(row)
-        require(reason.strip(), _("请填写原因，志愿者会看到。"))
-        require(row.state in {State.GIVEN, State.CONFIRMED}, _("已经审核通过；记错了请用“更正时间”或“更正人员”。"))
+        require(reason.strip(), _("请填写原因，志愿者可见。"))
+        require(
+            row.state in {State.GIVEN, State.CONFIRMED}, _("该记录已审核通过。如有错误，请使用“更正时间”或“更正人员”。")
+        )
         row.state = State.REFUSED
         row.why = reason.strip()[:200]
         row.approver = get_actor_ledger_id(by)
@@ -315,6 +317,6 @@ def reject_expired_help_on_hold(*, now: datetime) -> int:
         )
         with transaction.atomic():
             post_ledger_commands([command], now=now)
-            Help.objects.filter(pk=row.pk).update(state=State.REFUSED, why=_("没有人再去看，过期了"), decided_at=now)
-            notices.notify_help_parties(row, notices.REFUSED, now, why=_("没有人再去看，过期了"))
+            Help.objects.filter(pk=row.pk).update(state=State.REFUSED, why=_("超过复核期限，已失效"), decided_at=now)
+            notices.notify_help_parties(row, notices.REFUSED, now, why=_("超过复核期限，已失效"))
     return len(rows)

@@ -52,8 +52,8 @@ def correct_help_people(*, row: Help, helper: Person, recipient: Person | None, 
     with transaction.atomic():
         row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
         require_uninvolved_worker(by, helper, recipient)
-        require(helper != recipient, _("志愿者和服务对象不能是同一位。"))
-        require((row.helper, row.served) != (helper, recipient), _("记的就是这两位。"))
+        require(helper != recipient, _("志愿者和服务对象不能是同一个人。"))
+        require((row.helper, row.served) != (helper, recipient), _("与原记录的人员相同，无需更正。"))
         _reopen_help_for_correction(row, by, now)
         for old_person, new_person in ((row.helper, helper), (row.served, recipient)):
             if old_person != new_person:
@@ -71,7 +71,7 @@ def correct_help_people(*, row: Help, helper: Person, recipient: Person | None, 
 
 
 def _reopen_help_for_correction(row: Help, by: Viewer, now: datetime) -> None:
-    require(row.state in RECORDED, _("这一笔现在不能更正。"))
+    require(row.state in RECORDED, _("该记录目前不能更正。"))
     require_uninvolved_worker(by, row.helper, row.served)
     if row.objected_at is not None:
         require_impartial_worker(row, by)
@@ -97,13 +97,13 @@ def may_answer_objection(row: Help, by: Viewer) -> bool:
 
 def require_impartial_worker(row: Help, by: Viewer) -> None:
     """Refuse an actor who may not settle an objection to a session of help."""
-    require(may_answer_objection(row, by), _("您参与过这件事，要请另一位同事来看。"))
+    require(may_answer_objection(row, by), _("您参与过该服务，请交由其他同事复核。"))
 
 
 def reverse_help_credit(row: Help, by: Viewer, now: datetime) -> None:
     """Reverse or void whatever the ledger holds for a session of help. The caller saves the row."""
     if row.state in {State.CREDITED, State.HELD}:
-        require(not is_viewer_among_participants(by, {row.approver}), _("这一笔是您审核的，要请另一位同事来更正。"))
+        require(not is_viewer_among_participants(by, {row.approver}), _("该记录由您审核，请交由其他同事更正。"))
         at = ledger_store.to_ledger_timestamp(now)
         actor = get_actor_ledger_id(by)
         if row.state == State.HELD:

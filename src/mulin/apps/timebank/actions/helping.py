@@ -61,13 +61,13 @@ def lock_help_session(row: Help, by: Viewer, permission: str = "read") -> Help:
 
 def require_no_objection(row: Help) -> None:
     """Refuse to proceed with a session of help while its recipient's objection is unanswered."""
-    require(row.objected_at is None, _("被帮的人说不对。先查清楚、给个答复，才能往下办。"))
+    require(row.objected_at is None, _("服务对象已提出异议，请先核查并答复。"))
 
 
 def _require_current_residents(*people: Person | None) -> None:
     for person in people:
         if person is not None and person.left_on is not None:
-            raise Refusal(_("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
+            raise Refusal(_("%(name)s已不在此居住，无法安排。") % {"name": person.name})
 
 
 def request_or_offer_help(
@@ -84,7 +84,7 @@ def request_or_offer_help(
     """Record that somebody wants or offers help; a worker then finds a match."""
     if str(person.uuid) != by.person:
         require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
-    require(service in Service.values, _("请选帮什么忙。"))
+    require(service in Service.values, _("请选择服务内容。"))
     _require_current_residents(person)
     if from_card and not is_offer:
         require_redemption_age(person, now)
@@ -94,7 +94,7 @@ def request_or_offer_help(
         if saved_uuid is not None:
             return Help.objects.get(uuid=saved_uuid)
         if Help.objects.filter(state__in=UNMATCHED_STATES, **{role_field: person}).count() >= MAX_OPEN_PER_PERSON:
-            raise Refusal(_("已经有好几件在等，社区正在找人，请等一等。"))
+            raise Refusal(_("您已有多项需求等待安排，社区正在寻找志愿者，请耐心等候。"))
         row = Help.objects.create(
             state=State.OFFERED if is_offer else State.ASKED,
             service=service,
@@ -114,7 +114,7 @@ def describe_missing_time_bank_rules(at: datetime) -> str:
     if in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(at)) is not None:
         return ""
     day = {"day": format_short_date(to_local_date(at))}
-    return _("%(day)s还没有时间银行的规则，帮完了也记不进卡里。请街道先把规则接上，或者约早一点。") % day
+    return _("%(day)s尚无适用的时长规则，服务完成后无法入账。请先续订规则，或改约更早的日期。") % day
 
 
 def schedule_help_session(
@@ -122,15 +122,17 @@ def schedule_help_session(
 ) -> Help:
     """Schedule a session of help; `row` is the request or offer it fulfils."""
     require_permission_at(by, MANAGE_HOURS_PERMISSION, place_path)
-    require(plan.service in Service.values, _("请选帮什么忙。"))
-    require(plan.recipient is None or plan.recipient.pk != plan.helper.pk, _("帮忙的和被帮的是同一个人，不能记时间。"))
+    require(plan.service in Service.values, _("请选择服务内容。"))
+    require(
+        plan.recipient is None or plan.recipient.pk != plan.helper.pk, _("志愿者和服务对象是同一个人，不能计入时长。")
+    )
     _require_current_residents(plan.helper, plan.recipient)
-    require(plan.starts < plan.ends, _("结束比开始还早，请核对时间。"))
-    require(plan.ends - plan.starts <= MAX_HELP_DURATION, _("一次最多约 12 小时，请分几次约。"))
-    require(plan.starts >= now, _("开始的时间已经过了。已经做完的服务，请用“补记时长”。"))
+    require(plan.starts < plan.ends, _("结束时间不能早于开始时间。"))
+    require(plan.ends - plan.starts <= MAX_HELP_DURATION, _("单次预约最长 12 小时，请分次预约。"))
+    require(plan.starts >= now, _("开始时间已过。已完成的服务请使用“补记时长”。"))
     require(
         not plan.risky or collapse_whitespace(plan.insurance),
-        _("可能有人身危险的服务，要先给志愿者买意外险。请写上保险公司和保单号。"),
+        _("可能发生人身危险的服务，须先为志愿者购买意外险。请填写保险公司和保单号。"),
     )
     if plan.from_card and plan.recipient:
         require_redemption_age(plan.recipient, plan.starts)
@@ -146,7 +148,7 @@ def schedule_help_session(
             row = open_requests.order_by("pk").first() or row
         if row is not None:
             row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
-            require(row.state in (*UNMATCHED_STATES, State.PLANNED), _("这件事已经往下走了，不能再改。"))
+            require(row.state in (*UNMATCHED_STATES, State.PLANNED), _("该记录已进入下一环节，不能修改。"))
             require_no_objection(row)
         else:
             row = Help(asked_at=now)
@@ -156,7 +158,7 @@ def schedule_help_session(
             [availability.BusyPeriod(plan.helper.pk, plan.starts, plan.ends)], instead_of=rescheduled_uuid
         )
         if plan.from_card and row.redeemed:
-            too_long_message = _("本人只兑换了 %(time)s。请约短一些，或者不用卡里的时间。") % {
+            too_long_message = _("持卡人只兑换了 %(time)s。请缩短服务时间，或不从卡内扣除。") % {
                 "time": format_minutes(row.redeemed)
             }
             require(plan.ends - plan.starts <= timedelta(minutes=row.redeemed), too_long_message)
@@ -188,17 +190,17 @@ def validate_help_times(row: Help, began: datetime, ended: datetime, now: dateti
 
     They must be past, overlap the agreed time, and not follow either side's departure or death.
     """
-    require(began < ended, _("结束比开始还早，请核对时间。"))
-    require(ended <= now, _("还没有到结束的时间，帮完了再记。"))
-    require(ended - began <= MAX_HELP_DURATION, _("一次帮忙最多记 12 小时，请核对时间。"))
+    require(began < ended, _("结束时间不能早于开始时间。"))
+    require(ended <= now, _("服务尚未结束，请在结束后登记。"))
+    require(ended - began <= MAX_HELP_DURATION, _("单次服务最多计 12 小时，请核对时间。"))
     overlaps_plan = (row.planned_from is None or row.planned_from < ended) and (
         row.planned_until is None or began < row.planned_until
     )
-    require(overlaps_plan or row.unbooked, _("约好的不是这个时间，请核对日期和钟点。"))
+    require(overlaps_plan or row.unbooked, _("与约定时间不符，请核对日期和时间。"))
     for person in (row.helper, row.served):
         if person is not None and person.left_on is not None and to_local_date(began) > person.left_on:
             params = {"name": person.name, "day": format_short_date(person.left_on)}
-            raise Refusal(_("%(name)s从%(day)s起不在这里住了，那以后的帮忙不能记。请核对日子。") % params)
+            raise Refusal(_("%(name)s自%(day)s起已不在此居住，此后的服务不能登记。请核对日期。") % params)
 
 
 def record_help_given(
@@ -222,15 +224,15 @@ def record_help_given(
         row = lock_help_session(row, by, "read" if actor_is_helper else MANAGE_HOURS_PERMISSION)
         if row.state in {State.GIVEN, State.CONFIRMED, State.HELD, State.CREDITED}:
             same_times = (row.began, row.ended) == (began, ended)
-            require(same_times, _("这次服务已经记过，时间不一样。记错了，要由社工更正时间。"))
+            require(same_times, _("这次服务已登记过，但时间不一致。如有错误，须由社工更正。"))
             return row
-        require(row.state == State.PLANNED, _("这件事没有约好，或者已经取消。"))
+        require(row.state == State.PLANNED, _("这次服务尚未安排或已取消。"))
         validate_help_times(row, began, ended, now)
         actor_is_party = is_viewer_among_participants(
             by, {str(person.uuid) for person in (row.helper, row.served) if person}
         )
         if to_local_date(now) > compute_deadline_to_record_help(to_local_date(ended)):
-            late_message = _("帮完已经过了 %(n)s 个工作日。要由社工写明为什么晚了，才能补记。") % {"n": RECORD_DAYS}
+            late_message = _("服务结束已超过 %(n)s 个工作日，须由社工填写原因后补记。") % {"n": RECORD_DAYS}
             require(collapse_whitespace(late_reason) and not actor_is_party, late_message)
             row.late_why = collapse_whitespace(late_reason)[:200]
         notices.withdraw_pending_notices(row, now)
@@ -253,11 +255,11 @@ def confirm_help(*, row: Help, by: Viewer, now: datetime) -> Help:  # noqa: ARG0
         row = lock_help_session(row, by, "read" if actor_is_recipient else MANAGE_HOURS_PERMISSION)
         if row.state in {State.CONFIRMED, State.HELD, State.CREDITED}:
             return row
-        require(row.state == State.GIVEN, _("还没有人说帮完了。"))
+        require(row.state == State.GIVEN, _("这次服务尚未登记完成。"))
         helper_uuid = str(row.helper.uuid) if row.helper else ""
         require_no_objection(row)
         if is_viewer_among_participants(by, {helper_uuid, row.recorder}):
-            raise Refusal(_("要由帮忙的人和记录的人以外的人来确认。"))
+            raise Refusal(_("须由志愿者和记录人以外的人确认。"))
         row.state = State.CONFIRMED
         row.confirmer = get_actor_ledger_id(by)
         row.save(update_fields=["state", "confirmer"])
@@ -273,7 +275,7 @@ def cancel_help(*, row: Help, by: Viewer, now: datetime, helper_only: bool = Fal
         row = lock_help_session(row, by)
         if row.state == State.DROPPED:
             return row
-        require(row.state in (*UNMATCHED_STATES, State.PLANNED), _("已经帮完了，不能取消。"))
+        require(row.state in (*UNMATCHED_STATES, State.PLANNED), _("服务已完成，不能取消。"))
         require_no_objection(row)
         actor_is_helper = row.helper is not None and str(row.helper.uuid) == by.person
         call_off_help(row, still_wanted=helper_only or (actor_is_helper and row.requested), by=by, now=now)

@@ -18,27 +18,27 @@ from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
 from mulin.core.notifications.private_notices import PersonalNote
 
 TextsBySide = tuple[str | Promise, str | Promise]  # for the recipient and for the helper; an empty text sends nothing
-_ANSWER = gettext_lazy("%(when)s 的帮忙，社区查过了：%(why)s")
-_CORRECTED = gettext_lazy("%(when)s 的帮忙记错了，已经更正，时间照改好的重新算。")
-NOBODY = gettext_lazy("您请人帮忙的事，这次没有安排成。卡里的时间没有动。"), ""
-OBJECTED = "", gettext_lazy("%(when)s 的帮忙，对方说的和记的不一样，社工会来问您。")
+_ANSWER = gettext_lazy("%(when)s 的服务，社区已核查：%(why)s")
+_CORRECTED = gettext_lazy("%(when)s 的服务记录有误，现已更正，时长将重新计算。")
+NOBODY = gettext_lazy("抱歉，您申请的服务这次未能安排，卡内时长未扣除。"), ""
+OBJECTED = "", gettext_lazy("对方对 %(when)s 的服务记录有异议，社工会向您了解情况。")
 ANSWERED = _ANSWER, _ANSWER
 CORRECTED = _CORRECTED, _CORRECTED
-REFUSED = "", gettext_lazy("%(when)s 的帮忙没有记进卡里：%(why)s")
-PAID = gettext_lazy("%(when)s 的帮忙，从您卡里付了 %(n)s 分钟。不对的话请告诉社区。"), ""
+REFUSED = "", gettext_lazy("%(when)s 的服务未计入时长：%(why)s")
+PAID = gettext_lazy("%(when)s 的服务已从您卡内扣除 %(n)s 分钟。如有疑问请联系社区。"), ""
 TO_RECIPIENT = DateWordingStyle(
     "help.served",
-    new=Phrase("{place}约好{when}来帮您。", "{when}{place}来帮您"),
-    moved=Phrase("原定{was}的帮忙改了：{place}约好{when}来帮您。", "{was}改为{when}{place}来"),
-    off=Phrase("{was}约的帮忙取消了，不用等。卡里的时间没有动。", "{was}的取消了"),
+    new=Phrase("{place}将于{when}来帮您。", "{when}{place}来帮您"),
+    moved=Phrase("原定{was}的服务已改期，{place}将于{when}来帮您。", "{was}改为{when}{place}来"),
+    off=Phrase("原定{was}的服务已取消，卡内时长未扣除。", "{was}的取消了"),
     agreed=True,
     digits=True,
 )
 TO_HELPER = DateWordingStyle(
     "help.helper",
-    new=Phrase("约好了：请您{when}去帮{place}。", "{when}去帮{place}"),
-    moved=Phrase("原定{was}的帮忙改了：请您{when}去帮{place}。", "{was}改为{when}帮{place}"),
-    off=Phrase("{was}约的“{title}”取消了，不用去了。", "{was}不用去了"),
+    new=Phrase("已约好服务，请您{when}去帮助{place}。", "{when}去帮{place}"),
+    moved=Phrase("原定{was}的服务已改期，请您{when}去帮助{place}。", "{was}改为{when}帮{place}"),
+    off=Phrase("原定{was}的“{title}”已取消，您不用去了。", "{was}不用去了"),
     agreed=True,
     digits=True,
 )
@@ -110,7 +110,7 @@ def notify_help_planned(row: Help, now: datetime, *, by: Viewer = SYSTEM) -> Non
 def notify_help_called_off(row: Help, now: datetime, *, by: Viewer = SYSTEM, still_wanted: bool = False) -> None:
     """Tell both sides a session of help is cancelled; if it is rebooked before they hear, send only the change."""
     _notify_help_scheduled_or_cancelled(
-        row, now, by, arranged=False, why="约的人来不了了，社区再给您找人" if still_wanted else ""
+        row, now, by, arranged=False, why="原定的志愿者来不了，社区会另行安排" if still_wanted else ""
     )
 
 
@@ -121,17 +121,17 @@ def notify_application_decided(row: Application, now: datetime) -> None:
         text = _("您申请的“%(what)s”：%(state)s。%(why)s") % facts
         done = row.state == Application.State.DONE
         if done and row.kind == Application.Kind.REDEEM:
-            text = _("您要兑换的服务，社区正在找人。帮完了才从卡里扣时间。")
+            text = _("您兑换的服务，社区正在安排志愿者。服务完成后才扣时长。")
         notes = [PersonalNote(row.person, build_notice_reference(row), text)]
         if done and row.to:
-            notes.append(PersonalNote(row.to, build_notice_reference(row), _("亲属把存的时间转到了您的爱心储蓄卡里。")))
+            notes.append(PersonalNote(row.to, build_notice_reference(row), _("亲属转赠的时长已存入您的爱心储蓄卡。")))
     private_notices.queue_personal_notes(notes, now=now)
 
 
 def notify_card_replaced(holder: Holder, now: datetime) -> None:
     """Tell a time-bank card's owner that it was replaced, in case somebody else reported it lost."""
     with override("zh-hans"):
-        text = _("您的爱心储蓄卡挂失了，存的时间都在。新卡请到社区窗口拿。")
+        text = _("您的爱心储蓄卡已挂失，卡内时长不变。请到社区窗口领取新卡。")
     private_notices.queue_personal_notes(
         [PersonalNote(holder.person, private_notices.format_arrangement_reference("AX", holder.person.uuid), text)],
         now=now,

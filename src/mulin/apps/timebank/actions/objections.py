@@ -35,8 +35,8 @@ def object_to_help(*, row: Help, objection: str, by: Viewer, now: datetime, word
         row = lock_help_session(row, by, "read" if served else MANAGE_HOURS_PERMISSION)
         if row.objected_at is not None:
             return row
-        require(can_object_to_help(row, now), _("还没有人说帮完了。"))
-        require(objection in Objection.values, _("请选哪里不对。"))
+        require(can_object_to_help(row, now), _("这次服务尚未登记完成。"))
+        require(objection in Objection.values, _("请选择问题类型。"))
         row.objection = objection
         row.objection_words = collapse_whitespace(words)[:200]
         row.objected_at = now
@@ -56,9 +56,9 @@ def answer_help_objection(*, row: Help, counts: bool, why: str, by: Viewer, now:
     """
     with transaction.atomic():
         row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
-        require(row.objected_at, _("这件事已经有人办完了。"))
+        require(row.objected_at, _("该记录已被处理，请刷新页面。"))
         require_impartial_worker(row, by)
-        require(collapse_whitespace(why), _("请写一句查下来是怎么回事，两边都会看到。"))
+        require(collapse_whitespace(why), _("请填写核查情况，双方均可见。"))
         row.answer = collapse_whitespace(why)[:200]
         row.answered_by = get_actor_ledger_id(by)
         row.objected_at = None

@@ -48,12 +48,12 @@ def _list_helps_at_the_time(past: PastHelp) -> QuerySet[Help]:
 
 
 def _create_unbooked_helps(past: PastHelp, by: Viewer, now: datetime, occasion: str = "") -> list[Help]:
-    require(past.recipient not in past.helpers, _("帮忙的和被帮的是同一个人，不能记时间。"))
+    require(past.recipient not in past.helpers, _("志愿者和服务对象是同一个人，不能计入时长。"))
     has_rules = in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(past.began)) is not None
-    require(has_rules, _("那一天还没有爱心储蓄卡的规则，时长记不进卡里。请街道先设置规则，或者不记时长。"))
+    require(has_rules, _("当天没有适用的时长规则，无法入账。请先设置规则，或不登记时长。"))
 
     if busy := sorted(set(_list_helps_at_the_time(past).values_list("helper__name", flat=True))):
-        raise Refusal(_("%(names)s在这个时间已经记过服务，请核对。") % {"names": _("、").join(busy)})
+        raise Refusal(_("%(names)s在该时段已有服务记录，请核对。") % {"names": _("、").join(busy)})
 
     helps = [
         Help(
@@ -83,7 +83,7 @@ def _create_unbooked_helps(past: PastHelp, by: Viewer, now: datetime, occasion: 
 def record_past_help(*, past: PastHelp, by: Viewer, now: datetime, key: str = "") -> list[Help]:
     """Record help that was already given, for all its helpers or none; a repeated `key` records nothing more."""
     require_permission_at(by, MANAGE_HOURS_PERMISSION, past.place_path)
-    require(past.service in Service.values, _("请选帮什么忙。"))
+    require(past.service in Service.values, _("请选择服务内容。"))
 
     with transaction.atomic():
         if idempotency.claim_form_token(key, now=now) is not None:
@@ -102,7 +102,7 @@ def on_service_recorded(event: events.ServiceRecorded) -> None:
             helpers.discard(cast("Person", row.helper))
             continue
 
-        message = _("%(name)s的时长已经审核入账。请先在爱心储蓄卡里更正，再改这条记录。")
+        message = _("%(name)s的时长已审核入账。请先在爱心储蓄卡中更正，再修改本记录。")
         require(row.state in {State.GIVEN, State.CONFIRMED}, message % {"name": row.helper})
         Help.objects.filter(pk=row.pk).update(state=State.DROPPED, decided_at=event.at)
 

@@ -31,7 +31,7 @@ def require_redemptions_covered(holder: Holder) -> None:
     """Refuse if a transfer in this transaction left too few minutes to pay for the holder's open redemptions."""
     if offered := _sum_reserved_minutes(holder.person):
         card = Account.objects.get(pk=holder.account)
-        said = _("卡里要留下 %(time)s，付已经兑换、还没帮完的忙。不要那个忙了，请先取消。") % {
+        said = _("卡内须保留 %(time)s，用于已兑换但未完成的服务。如不再需要，请先取消该服务。") % {
             "time": format_minutes(offered)
         }
         require(card.posted - card.held_out >= offered, said)
@@ -41,14 +41,14 @@ def require_spendable_minutes(person: Person, minutes: int, now: datetime) -> No
     """Refuse unless a person may spend this many minutes on top of those reserved for other help."""
     require_still_resident(person)
     require_redemption_age(person, now)
-    require(minutes > 0, _("时间要多于 0 分钟。"))
+    require(minutes > 0, _("时长须大于 0 分钟。"))
     card = Account.objects.filter(pk__in=Holder.objects.filter(person=person).values("account")).first()
     room = 0
     if card is not None:
         require(card.status == "open", describe_ledger_refusal(f"account_{card.status}"))
         room = max(0, card.posted - card.held_out - _sum_reserved_minutes(person))
     require(minutes <= room, describe_ledger_refusal("floor", f"room={room}"))
-    require(timedelta(minutes=minutes) <= helping.MAX_HELP_DURATION, _("一次最多约 12 小时，请分几次约。"))
+    require(timedelta(minutes=minutes) <= helping.MAX_HELP_DURATION, _("单次预约最长 12 小时，请分次预约。"))
 
 
 def redeem_hours(

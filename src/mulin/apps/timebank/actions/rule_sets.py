@@ -69,10 +69,10 @@ def adopt_time_bank_rule_pack(
     if not by.can_somewhere(VERB) or pack not in load_city_rule_packs():
         raise Http404
     if starts_on <= to_local_date(now):
-        raise Refusal(_("新规则最早从明天起：今天已经记的时间，按今天的规则。"))
+        raise Refusal(_("新规则最早从明天起生效。"))
     if ends_on is not None and ends_on < starts_on:
-        raise Refusal(_("结束的日子比开始还早，请核对。"))
-    require(not own or decided.strip(), _("改了数字，请写清是哪次会议、哪份文件定的，大家好查。"))
+        raise Refusal(_("结束日期不能早于开始日期。"))
+    require(not own or decided.strip(), _("修改数值后须填写依据的会议或文件。"))
     chosen = load_city_rule_packs()[pack]
     say = format_english_date if is_english_active() else format_chinese_date
     if own:
@@ -80,7 +80,7 @@ def adopt_time_bank_rule_pack(
     with transaction.atomic():
         last = RuleSet.objects.select_for_update().order_by("-starts_on").first()
         if last is not None and last.starts_on >= starts_on:
-            raise Refusal(_("已经定了从 %(day)s 起的规则，新的要从更晚的日子起。") % {"day": say(last.starts_on)})
+            raise Refusal(_("已有自 %(day)s 起生效的规则，新规则的生效日期须晚于该日。") % {"day": say(last.starts_on)})
         if last is not None and (last.ends_on is None or last.ends_on >= starts_on):
             last.ends_on = starts_on - timedelta(days=1)
             last.save(update_fields=["ends_on"])
@@ -89,7 +89,7 @@ def adopt_time_bank_rule_pack(
         # Checked after saving: the refusal rolls the transaction back.
         for first, until in list_rule_set_gaps_and_overlaps(ledger_store.list_ledger_policies()):
             raise Refusal(
-                _("从 %(first)s 到 %(until)s 没有规则，那几天的时间记不进去。请把日期接上。")
+                _("%(first)s 至 %(until)s 没有适用的规则，期间的时长将无法入账。请调整日期，使前后衔接。")
                 % {"first": say(first), "until": say(until) if until else ""}
             )
     return row

@@ -47,9 +47,9 @@ def create_settlement(*, by: Viewer, now: datetime) -> Clearing:
     with transaction.atomic():
         waiting = Clearing.objects.select_for_update().filter(agreed_at=None).first()
         if waiting is not None:
-            raise Refusal(_("还有一张结算单等着同事核对，先把那一张办完。"))
+            raise Refusal(_("还有一张结算单待核对，请先处理。"))
         lines = {one.path: one.open for one in community_balances.compute_community_balances() if one.open}
-        require(lines, _("社区之间现在谁也不欠谁。"))
+        require(lines, _("各社区之间暂无待结算的时长。"))
         row = Clearing.objects.create(
             lines=canon.to_canonical_json(lines), drawn_by=get_actor_ledger_id(by), drawn_at=now
         )
@@ -66,10 +66,10 @@ def sign_settlement(*, row: Clearing, path: str, by: Viewer, now: datetime, obje
         line = row.signatures.filter(place__path=path).first() if path in list_places_viewer_signs_for(by) else None
         if line is None:
             raise Http404
-        require(row.agreed_at is None, _("已经结清，记进了账本。"))
-        require(not is_viewer_among_participants(by, {row.drawn_by}), _("这张结算单是您做的，要请另一位同事来核对。"))
+        require(row.agreed_at is None, _("已结清并入账。"))
+        require(not is_viewer_among_participants(by, {row.drawn_by}), _("该结算单由您生成，请交由其他同事核对。"))
         others = set(row.signatures.exclude(pk=line.pk).values_list("signed_by", flat=True))
-        require(not is_viewer_among_participants(by, others), _("您已经替另一个社区签过了，这一边要请别的同事签。"))
+        require(not is_viewer_among_participants(by, others), _("您已代表另一社区签字，本社区须由其他同事签字。"))
         line.objection = collapse_whitespace(objection)[:200]
         line.signed_by = get_actor_ledger_id(by)
         line.signer = Login.objects.filter(uuid=strip_ref_prefix(by.ref)).first()
@@ -86,13 +86,13 @@ def post_settlement_to_ledger(*, row: Clearing, by: Viewer, now: datetime) -> Cl
         if row.agreed_at is not None:
             return row
         if is_viewer_among_participants(by, {row.drawn_by}):
-            raise Refusal(_("这张结算单是您做的，要请另一位同事来核对。"))
+            raise Refusal(_("该结算单由您生成，请交由其他同事核对。"))
         lines = list(row.signatures.select_related("place").order_by("place__path"))
         missing = _("、").join(line.place.title for line in lines if line.signed_at is None)
-        require(not missing, _("%(names)s还没有签，不能结清。") % {"names": missing})
+        require(not missing, _("%(names)s尚未签字，不能结清。") % {"names": missing})
         require(
             not is_viewer_among_participants(by, {line.signed_by for line in lines}),
-            _("您替社区签过字，要请另一位同事来结清。"),
+            _("您已代表社区签字，请交由其他同事结清。"),
         )
         commands = list[Command]()
         accounts = dict(Account.objects.filter(kind="partner").values_list("owner", "id"))
@@ -132,5 +132,5 @@ def discard_settlement(*, row: Clearing, by: Viewer, now: datetime) -> None:  # 
     _require_time_bank_manager(by)
     with transaction.atomic():
         row = Clearing.objects.select_for_update().get(pk=row.pk)
-        require(row.agreed_at is None, _("已经结清了，不能作废。"))
+        require(row.agreed_at is None, _("该结算单已结清，不能作废。"))
         row.delete()

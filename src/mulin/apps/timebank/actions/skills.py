@@ -34,15 +34,15 @@ def publish_skill(
     if str(person.uuid) != by.person:
         require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
     require_still_resident(person)
-    require(agreed, _("本人同意了才能登出来。"))
-    require(not needs_guardian_consent(person, now=now), _("未满十四周岁的，不公开登出来。"))
+    require(agreed, _("须经本人同意才能发布。"))
+    require(not needs_guardian_consent(person, now=now), _("未满十四周岁的居民不能公开发布。"))
     require(
         not _TELEPHONE.search(normalize_input(f"{called}，{words}")),
-        _("这里大家都看得到，请不要写电话。有人要请，社区会来约。"),
+        _("此内容公开可见，请不要填写电话。有人需要时，社区会联系安排。"),
     )
     with transaction.atomic():
         if idempotency.claim_form_token(key, now=now) is None:
-            require(Skill.objects.filter(person=person).count() < MAX_SKILLS, _("一个人最多登五样本事。"))
+            require(Skill.objects.filter(person=person).count() < MAX_SKILLS, _("每人最多发布五项技能。"))
             said = {"called": collapse_whitespace(called), "service": service, "words": collapse_whitespace(words)}
             Skill.objects.create(person=person, agreed_at=now, recorded_by=by.ref, **said)
 
@@ -55,7 +55,7 @@ def withdraw_skill(*, skill: Skill, by: Viewer) -> None:
 
 def request_skill(*, skill: Skill, person: Person, words: str, by: Viewer, now: datetime, key: str = "") -> Help:
     """Request help from the neighbour who offers a skill; the requester's workers arrange it."""
-    require(skill.person_id != person.pk, _("帮忙的和被帮的是同一个人，不能记时间。"))
+    require(skill.person_id != person.pk, _("志愿者和服务对象是同一个人，不能计入时长。"))
     with transaction.atomic():
         asked = Help.objects.filter(state=Help.State.ASKED, served=person, helper=skill.person, service=skill.service)
         if str(person.uuid) != by.person:
@@ -70,7 +70,7 @@ def request_skill(*, skill: Skill, person: Person, words: str, by: Viewer, now: 
             row.helper = skill.person
             row.save(update_fields=["helper"])
             with override("zh-hans"):
-                text = _("有邻居想请您帮忙（%(what)s），社区会来约时间。") % {"what": row.get_service_display()}
+                text = _("有邻居想请您帮忙（%(what)s），社区会和您约时间。") % {"what": row.get_service_display()}
             private_notices.queue_personal_notes(
                 [private_notices.PersonalNote(skill.person, notices.build_notice_reference(row), text)], by=by, now=now
             )

@@ -38,7 +38,7 @@ def donate_minutes_to_public_pool(*, holder: Holder, minutes: int, by: Viewer, n
     """Donate minutes to the public pool, for neighbours who have none."""
     _require_owner_or_worker(holder, by)
     require_still_resident(holder.person)
-    require(key, _("请重新打开这一页。"))
+    require(key, _("页面已失效，请刷新后重试。"))
     move = Command(
         key,
         "donate",
@@ -62,7 +62,7 @@ def reverse_ledger_posting(*, holder: Holder, number: int, by: Viewer, now: date
         raise Http404
     require_uninvolved_worker(by, *(one.person for one in Holder.objects.filter(account__in=[row.src, row.dst])))
     if is_viewer_among_participants(by, {row.approved_by or row.made_by}):
-        raise Refusal(_("这一笔是您记的，要请另一位同事来更正。"))
+        raise Refusal(_("该记录由您登记，请交由其他同事更正。"))
     back = Command(
         f"{row.key}:back"[-64:],
         "reversal",
@@ -82,7 +82,7 @@ def repay_time_bank_debt(*, holder: Holder, by: Viewer, now: datetime) -> int:
         Holder.objects.select_for_update().get(pk=holder.pk)
         card = Account.objects.get(pk=holder.account)
         minutes = min(card.owed, card.posted - card.held_out)
-        require(minutes > 0, _("没有可以还的。"))
+        require(minutes > 0, _("没有欠时，或卡内没有可用余额。"))
         at = ledger_store.to_ledger_timestamp(now)
         who = get_actor_ledger_id(by)
         post_ledger_commands(

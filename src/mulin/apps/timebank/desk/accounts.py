@@ -173,12 +173,12 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
         number = certificates.issue_hours_certificate(
             person=holder.person, year=to_local_date(how["now"]).year, **how
         ).number
-        messages.success(request, _("证明开好了，编号 %(number)s。") % {"number": number})
+        messages.success(request, _("证明已开具，编号 %(number)s。") % {"number": number})
 
     def replace_card(form: LostCardForm) -> None:
         new = accounts.replace_lost_card(row=holder, lost=form.cleaned_data["lost"], **how)
         messages.success(
-            request, _("旧卡作废了，新卡号 %(number)s，存的时间都在。请印一张新卡给本人。") % {"number": new.number}
+            request, _("旧卡已作废，新卡号 %(number)s，卡内时长不变。请打印新卡交给本人。") % {"number": new.number}
         )
 
     return {
@@ -188,7 +188,7 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
             success="",
             icon="file-text",
             group=_("打印与证明"),
-            note=_("证明今年已入账的时长。任何人凭证明上的编号都能验证。"),
+            note=_("证明今年已入账的时长，任何人均可凭编号查验。"),
         ),
         "freeze": Action(
             _("冻结"),
@@ -196,7 +196,7 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
             offered=state.status == "open",
             icon="pause",
             group=group,
-            note=_("冻结期间时长可以存入，不能使用。"),
+            note=_("冻结期间可存入时长，但不能使用。"),
         ),
         "thaw": Action(
             _("恢复使用"),
@@ -204,14 +204,14 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
             offered=state.status != "open" and here,
             icon="rotate-ccw",
             group=group,
-            note=_("持卡人可以重新使用卡里的时长。"),
+            note=_("持卡人可继续使用卡内时长。"),
         ),
         "lost": Action(
             _("挂失补卡"),
             replace_card,
             partial(LostCardForm, initial={"lost": holder.number}),
             offered=state.status != "closed" and here,
-            note=_("旧卡号马上作废，存的时间都在。"),
+            note=_("旧卡号立即作废，卡内时长不变。"),
             success="",
             icon="ticket",
             group=group,
@@ -222,7 +222,7 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
             offered=bool(state.owed and state.posted),
             icon="undo-2",
             group=group,
-            note=_("从卡里的余额扣还更正时垫付的时长。"),
+            note=_("从卡内余额中扣还更正时垫付的时长。"),
         ),
         "undo": Action(
             _("冲正"),
@@ -230,7 +230,7 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
             partial(ReversalForm, initial={"undo": request.GET.get("line")}),
             in_menu=False,
             intro="timebank/reversal.html",
-            note=_("这一笔整笔退回，原记录仍然保留。"),
+            note=_("该笔记录将全额冲回，原记录保留。"),
         ),
     }
 
@@ -268,11 +268,11 @@ def show_card_account(request: Request, uuid: UUID) -> HttpResponse:
     here = person.left_on is None
 
     def open_card(_form: object) -> None:
-        require(here, _("已经不在这里住了。"))
+        require(here, _("该居民已不在此居住。"))
         accounts.get_or_open_account_atomically(person, by=request.viewer, now=timezone.now())
 
-    note = _("第一次服务审核通过时，也会自动开卡。")
-    done = _("卡开好了，可以印出来给本人。")
+    note = _("首次服务审核通过时也会自动开卡。")
+    done = _("已开卡，可打印后交给本人。")
     actions = {
         "open": Action(_("开卡"), open_card, offered=here and holder is None, note=note, success=done, icon="plus")
     }
@@ -346,7 +346,7 @@ def enter_card_transaction_for_resident(request: Request, uuid: UUID, what: str)
         ),
         with_staff_labels(partial(CardUseForm, what)),
         note=CARD_USES[what][1],
-        success=at_once.get(what, _("已提交，等另一位同事审核。")),
+        success=at_once.get(what, _("已提交，等待其他同事审核。")),
         button="" if what in at_once else _("提交审核"),
     )
     holder = Holder.objects.filter(person=person).first()

@@ -149,7 +149,7 @@ def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
         context=build_context,
     )
     offered = row.state == State.ASKED and not had_part
-    note = _("通过以后转为待安排的服务，完成后才扣时长。") if redeems else _("通过以后立即记账，持卡人会收到通知。")
+    note = _("通过后转为待安排的服务，服务完成后才扣时长。") if redeems else _("通过后立即记账，并通知持卡人。")
     actions = {
         "agree": Action(_("审核通过"), approve_application, offered=offered, note=note, icon="check"),
         "decline": Action(
@@ -157,7 +157,7 @@ def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
             decline_application,
             with_staff_labels(DeclineApplicationForm),
             offered=offered,
-            note=_("持卡人会收到通知，并看到原因。"),
+            note=_("将通知持卡人并告知原因。"),
             icon="circle-x",
         ),
     }

@@ -73,15 +73,15 @@ def _build_bulk_approval_action(request: Request, ticked: list[Help]) -> Action:
         stand = Counter(Help.objects.filter(uuid__in=pile).values_list("state", flat=True))
         if done := stand[State.CREDITED]:
             messages.success(
-                request, ngettext("审核通过并入账：%(n)s 条。", "审核通过并入账：%(n)s 条。", done) % {"n": done}
+                request, ngettext("已审核通过并入账 %(n)s 条。", "已审核通过并入账 %(n)s 条。", done) % {"n": done}
             )
         if held := stand[State.HELD]:
             messages.warning(
                 request,
-                ngettext("需要另一位同事复核：%(n)s 条。", "需要另一位同事复核：%(n)s 条。", held) % {"n": held},
+                ngettext("%(n)s 条须由其他同事复核。", "%(n)s 条须由其他同事复核。", held) % {"n": held},
             )
 
-    note = _("时长记入志愿者的储蓄卡。您参与过的记录不会通过，异常的转为待复核。")
+    note = _("时长将记入志愿者的储蓄卡。您参与过的记录将跳过，异常记录转为待复核。")
     return Action(_("批量审核通过"), approve_selected_help, note=note, success="")
 
 
@@ -167,7 +167,7 @@ def schedule_help_session(request: Request) -> HttpResponse:
         form = PlanHelpForm(data, files, initial=initial)
         for side in initial.keys() & {"helper", "served"}:
             form.fields[side].disabled = True
-            form.fields[side].help_text = _("这里不能换人")
+            form.fields[side].help_text = _("此处不能更换人员")
         return form
 
     def save_help_plan(form: PlanHelpForm) -> str:
@@ -204,8 +204,8 @@ def schedule_help_session(request: Request) -> HttpResponse:
         _("安排服务"),
         save_help_plan,
         with_staff_labels(build_form),
-        note=_("双方会收到通知。已经做完的，请用“补记时长”。"),
-        success=_("已安排。可以打印服务单带去，结束后请服务对象签名。"),
+        note=_("双方都会收到通知。已完成的服务请使用“补记时长”。"),
+        success=_("已安排。可打印服务单，服务结束后请服务对象签名。"),
     )
     subject = ActionSubject(title=_("爱心储蓄卡"), url=reverse("timebank:desk"))
     if row is not None:

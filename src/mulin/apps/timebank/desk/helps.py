@@ -127,7 +127,7 @@ def _build_help_workflow_actions(request: Request, row: Help, now: datetime) -> 
     state = "" if row.objected_at else row.state
     state_for_viewer = "" if _is_barred_from_next_step(row, request.viewer) else state
     is_late = row.planned_from and to_local_date(now) > compute_deadline_to_record_help(to_local_date(row.planned_from))
-    credit_note = _("时长记入志愿者的储蓄卡，此后只能更正。")
+    credit_note = _("时长将记入志愿者的储蓄卡，入账后只能更正。")
 
     def record_help_times(form: HelpSlipForm) -> None:
         (began, ended) = form.get_start_and_end()
@@ -135,15 +135,13 @@ def _build_help_workflow_actions(request: Request, row: Help, now: datetime) -> 
         helping.record_help_given(
             began=began, ended=ended, signed=data["signed"], late_reason=data.get("late_why", ""), **action_kwargs
         )
-        messages.success(
-            request, _("已保存。") if row.state == State.PLANNED else _("这张服务单已登记过，没有重复记录。")
-        )
+        messages.success(request, _("已保存。") if row.state == State.PLANNED else _("该服务单已登记过，未重复记录。"))
 
     def approve_and_flash_result(*, issue_new_hours: bool) -> None:
         if row.state in {State.CREDITED, State.HELD}:
-            messages.success(request, _("已审核过，没有重复入账。"))
+            messages.success(request, _("该记录已审核过，未重复入账。"))
         elif claims.approve_help(issue_new_hours=issue_new_hours, **action_kwargs).state == State.HELD:
-            messages.success(request, _("已审核，需要另一位同事复核。"))
+            messages.success(request, _("已审核，须由其他同事复核。"))
         else:
             messages.success(request, _("审核通过，时长已入账。"))
 
@@ -155,14 +153,14 @@ def _build_help_workflow_actions(request: Request, row: Help, now: datetime) -> 
             offered=state == State.PLANNED,
             success="",
             icon="clock",
-            note=_("有签名的直接转为待审核；没有签名的，要由另一位同事向服务对象确认。"),
+            note=_("有签名的直接转为待审核；无签名的须由其他同事向服务对象确认。"),
         ),
         "confirm": Action(
             _("确认服务属实"),
             lambda _form: helping.confirm_help(**action_kwargs),
             offered=state_for_viewer == State.GIVEN,
             icon="check",
-            note=_("请先向服务对象核实。确认以后，由另一位同事审核。"),
+            note=_("请先向服务对象核实。确认后由其他同事审核。"),
         ),
         "approve": Action(
             _("审核通过"),
@@ -192,7 +190,7 @@ def _build_help_workflow_actions(request: Request, row: Help, now: datetime) -> 
             lambda _form: claims.review_help_on_hold(accept=False, **action_kwargs),
             offered=state_for_viewer == State.HELD,
             icon="circle-x",
-            note=_("这次服务不记时长，志愿者会收到通知。"),
+            note=_("本次服务不计时长，并通知志愿者。"),
         ),
         "refuse": Action(
             _("审核不通过"),
@@ -200,21 +198,21 @@ def _build_help_workflow_actions(request: Request, row: Help, now: datetime) -> 
             with_staff_labels(RejectHelpForm),
             offered=state in {State.GIVEN, State.CONFIRMED},
             icon="circle-x",
-            note=_("这次服务不记时长，志愿者会收到通知。"),
+            note=_("本次服务不计时长，并通知志愿者。"),
         ),
         "another": Action(
             _("更换志愿者"),
             lambda _form: helping.cancel_help(helper_only=True, **action_kwargs),
             offered=state == State.PLANNED and row.served is not None,
             icon="users-round",
-            note=_("双方会收到通知，这条需求回到待安排。"),
+            note=_("将通知双方，该需求恢复为待安排。"),
         ),
         "drop": Action(
             _("取消服务"),
             lambda _form: helping.cancel_help(**action_kwargs),
             offered=state in {*helping.UNMATCHED_STATES, State.PLANNED},
             icon="x",
-            note=_("当事人会收到通知。取消以后不能恢复。"),
+            note=_("将通知当事人。取消后不能恢复。"),
         ),
     }
 
@@ -245,7 +243,7 @@ def _build_help_correction_actions(viewer: Viewer, row: Help, now: datetime) -> 
             offered=row.objected_at is not None and corrections.may_answer_objection(row, viewer),
             icon="scale",
             group=group,
-            note=_("请先向双方核实。结论和核查情况会通知双方。"),
+            note=_("请先向双方核实。处理结论和核查情况将通知双方。"),
         ),
         "object": Action(
             _("登记异议"),
@@ -254,7 +252,7 @@ def _build_help_correction_actions(viewer: Viewer, row: Help, now: datetime) -> 
             offered=row.objected_at is None and objections.can_object_to_help(row, now),
             icon="triangle-alert",
             group=group,
-            note=_("按服务对象的原话登记。异议处理完以前，这条记录暂停办理。"),
+            note=_("请按服务对象的原话登记。异议处理完毕前，该记录暂停办理。"),
         ),
         "correct": Action(
             _("更正时间"),
@@ -263,7 +261,7 @@ def _build_help_correction_actions(viewer: Viewer, row: Help, now: datetime) -> 
             offered=is_recorded,
             icon="pencil-line",
             group=group,
-            note=_("已入账的时长整笔冲回，更正以后重新确认、重新审核。"),
+            note=_("已入账的时长将全额冲回，更正后重新确认、审核。"),
             edits=True,
         ),
         "people": Action(
@@ -273,7 +271,7 @@ def _build_help_correction_actions(viewer: Viewer, row: Help, now: datetime) -> 
             offered=is_recorded,
             icon="user-round",
             group=group,
-            note=_("已入账的时长整笔冲回，更正以后重新确认、重新审核。公开台账记下更正过一次，不写姓名。"),
+            note=_("已入账的时长将全额冲回，更正后重新确认、审核。公开台账将记录本次更正，不显示姓名。"),
             edits=True,
         ),
     }

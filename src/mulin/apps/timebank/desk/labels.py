@@ -8,7 +8,7 @@ from typing import Any
 from django import forms
 from django.urls import reverse
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.apps.timebank.models import Application, Help
 from mulin.apps.timebank.queries.helps import DISPUTED
@@ -51,7 +51,7 @@ LABELS: dict[str, Text] = {
     "starts": gettext_lazy("开始时间"),
     "ends": gettext_lazy("结束时间"),
     "helper": gettext_lazy("志愿者"),
-    "served": gettext_lazy("服务对象"),
+    "served": pgettext_lazy("help", "服务对象"),
     "service": gettext_lazy("服务内容"),
     "late_why": gettext_lazy("补录原因"),
     "objection": gettext_lazy("异议内容"),

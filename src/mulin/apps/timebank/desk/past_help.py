@@ -9,7 +9,7 @@ from typing import Any
 from django import forms
 from django.utils import timezone
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.apps.timebank.actions.past_help import PastHelp, record_past_help
 from mulin.apps.timebank.models import Service
@@ -32,14 +32,17 @@ class PastHelpForm(TokenForm):
         label=gettext_lazy("志愿者"),
         max_length=10_000,
         widget=forms.Textarea(attrs={"rows": 4}),
-        help_text=gettext_lazy("可以粘贴名单，同名的请带上门牌"),
+        help_text=gettext_lazy("可粘贴名单；如有同名，请加上门牌"),
     )
     service = forms.ChoiceField(label=gettext_lazy("服务项目"), choices=Service.choices, initial=Service.ACTIVITY)
     day = DayField(label=gettext_lazy("日期"))
     began = ClockField(label=gettext_lazy("开始时间"))
     ended = ClockField(label=gettext_lazy("结束时间"))
     recipient = forms.CharField(
-        label=gettext_lazy("服务对象"), required=False, max_length=120, help_text=gettext_lazy("为社区服务的不用填")
+        label=pgettext_lazy("help", "服务对象"),
+        required=False,
+        max_length=120,
+        help_text=gettext_lazy("为社区服务的请留空"),
     )
 
     def __init__(self, *args: Any, viewer: Viewer) -> None:
@@ -58,7 +61,7 @@ class PastHelpForm(TokenForm):
         if self.reading.refusal:
             raise forms.ValidationError(self.reading.why)
         if self.unknown_names:
-            message = _("档案中没有：%(names)s。请核对姓名，或者先登记为居民。")
+            message = _("居民档案中没有：%(names)s。请核对姓名，或先登记居民档案。")
             raise forms.ValidationError(message % {"names": _("、").join(self.unknown_names)})
         return str(self.cleaned_data["helpers"])
 
@@ -70,7 +73,7 @@ def build_past_help_action(request: Request) -> Action:
     def save_past_help(form: PastHelpForm) -> None:
         data = form.cleaned_data
         helpers = [person for _entry, person in form.questions.list_people() if person]
-        require(helpers, _("请填写志愿者的姓名。"))
+        require(helpers, _("请填写志愿者姓名。"))
         recipient = resolve_person_field(form, "recipient", viewer) if data["recipient"] else None
 
         past = PastHelp(
@@ -88,7 +91,7 @@ def build_past_help_action(request: Request) -> Action:
         save_past_help,
         partial(PastHelpForm, viewer=viewer),
         note=_("由同事确认并审核后，才记入爱心储蓄卡。"),
-        success=_("已登记，等同事确认。"),
+        success=_("已登记，待同事确认。"),
         button=_("保存"),
         icon="pencil-line",
     )

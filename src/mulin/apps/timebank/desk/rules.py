@@ -29,11 +29,11 @@ def manage_timebank_rule_sets(request: Request) -> HttpResponse:
             by=request.viewer, now=timezone.now(), **form.get_rule_set_kwargs()
         ),
         RuleSetForm,
-        note=_("规则公开，从生效日期起适用；以前的时长仍按以前的规则。"),
+        note=_("规则对外公开，自生效日期起适用；此前的时长仍按原规则计算。"),
         icon="scale",
     )
     record = Record(
-        title=_("时间银行的规则"),
+        title=_("时长规则"),
         url=request.path,
         parent=build_timebank_link() if request.viewer.can_somewhere(accounts.MANAGE_HOURS_PERMISSION) else None,
         template="timebank/rules.html",

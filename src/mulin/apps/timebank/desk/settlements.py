@@ -84,7 +84,7 @@ def list_settlements(request: Request) -> HttpResponse:
     if "row" in request.POST:  # a form of the page on which all settlements stood
         if (uuid := parse_uuid(request.POST["row"])) and _select_visible_settlements(viewer).filter(uuid=uuid).exists():
             return _serve_settlement(request, uuid)
-        messages.error(request, _("这张结算单已经作废了，请看现在的这一张。"))
+        messages.error(request, _("该结算单已作废，请查看最新的结算单。"))
         return redirect("timebank:clearings")
     titles = {one.path: one.title for one in every}
     owing = [
@@ -98,7 +98,7 @@ def list_settlements(request: Request) -> HttpResponse:
             "timebank:clearing", args=[settlements.create_settlement(by=viewer, now=timezone.now()).uuid]
         ),
         offered=bool(owing) and not Clearing.objects.filter(agreed_at=None).exists(),
-        note=_("按当前的往来生成，暂不记账。各社区签字以后，由另一位同事结清。"),
+        note=_("按当前往来生成，暂不记账。各社区签字后，由其他同事结清。"),
         icon="plus",
     )
     listing = Listing(
@@ -127,7 +127,7 @@ def list_settlements(request: Request) -> HttpResponse:
         export=Export(NOBODY),
         actions={"draw": draw} if settlements.may_manage_whole_time_bank(viewer) else {},
         primary="draw",
-        empty=_("还没有结算单"),
+        empty=_("暂无结算单"),
     )
     context = {
         "section": "clearings",
@@ -190,14 +190,14 @@ def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
             partial(SignatureForm, lines=own, objecting=True),
             offered=waits and not drew,
             icon="triangle-alert",
-            note=_("街道和有关社区都看得到。本社区签字以前，不能结清。"),
+            note=_("街道和有关社区均可见。本社区签字前不能结清。"),
         )
     if settlements.may_manage_whole_time_bank(viewer):
         actions["agree"] = Action(
             _("结清"),
             lambda _form: settlements.post_settlement_to_ledger(**how),
             icon="check",
-            note=_("单子上的时间马上在各社区的账之间划过去。"),
+            note=_("结算单上的时长将立即在各社区账户之间划转。"),
             offered=waits
             and all(line.signed_at for line in lines)
             and not is_viewer_among_participants(viewer, {row.drawn_by, *(line.signed_by for line in lines)}),
@@ -207,7 +207,7 @@ def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
             discard_and_redirect,
             offered=waits,
             icon="trash-2",
-            note=_("结算单和已有的签字一并删除，可以重新生成。"),
+            note=_("结算单及已有签字将一并删除，之后可重新生成。"),
         )
     record = Record(
         title=_("%(day)s的结算单") % {"day": format_short_date(to_local_date(row.drawn_at))},

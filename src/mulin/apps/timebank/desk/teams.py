@@ -46,7 +46,7 @@ def list_volunteer_teams(request: Request) -> HttpResponse:
     year = to_local_date(timezone.now()).year
     listing = Listing(
         title=gettext_lazy("义工联合会"),
-        subtitle=_("%(year)s 年，按社区排列，不排名") % {"year": year},
+        subtitle=_("%(year)s 年，按社区排列，不分先后") % {"year": year},
         rows=_select_volunteer_teams(viewer),
         prepare=partial(totals.compute_team_totals, year),
         filters=[
@@ -64,7 +64,7 @@ def list_volunteer_teams(request: Request) -> HttpResponse:
         ],
         export=Export(NOBODY, partial(export_team_rows, year=year)),
         primary=Link(_("登记义工队"), reverse("group-new"), "plus") if viewer.can_somewhere("places.edit") else "",
-        empty=_("还没有登记义工队"),
+        empty=_("暂无义工队"),
     )
     return serve_list(request, listing, "timebank/list.html", {"section": "teams"})
 
@@ -123,7 +123,7 @@ def list_team_members(request: Request, uuid: UUID) -> HttpResponse:
             lambda rows: Disclosure(iter_column_uuids(rows, "person__uuid"), "name", gettext_noop("导出义工队的名单")),
             build_member_export_rows,
         ),
-        empty=_("还没有队员"),
+        empty=_("暂无队员"),
     )
     return serve_list(request, listing)
 

@@ -34,7 +34,7 @@ def list_unreported_hours(request: Request) -> HttpResponse:
         lambda form: mark_hours_reported(**form.cleaned_data, by=request.viewer, now=now),
         partial(MarkReportedForm, initial={"before": to_local_date(now)}),
         offered=rows.exists(),
-        note=_("请先把导出的记录录入全国志愿服务信息系统。以后更正过的会重新列出。"),
+        note=_("请先将导出的记录录入全国志愿服务信息系统。此后更正的记录会重新列出。"),
         icon="check",
     )
     listing = Listing(

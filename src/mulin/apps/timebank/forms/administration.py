@@ -22,10 +22,10 @@ FIGURES = {
 class CertificateNumberForm(forms.Form):
     """A form for the number printed on a certificate."""
 
-    UNKNOWN = _("没有这个编号的证明。请再对一遍；没有抄错的话，这张证明不是这里开的。")
+    UNKNOWN = _("未查到该编号的证明，请核对编号。如编号无误，则该证明并非本平台开具。")
 
     number = forms.CharField(
-        label=_("证明上的编号"),
+        label=_("证明编号"),
         max_length=40,
         widget=forms.TextInput(attrs={"autocomplete": "off", "autocapitalize": "characters"}),
     )
@@ -34,7 +34,7 @@ class CertificateNumberForm(forms.Form):
 class TeamMemberForm(forms.Form):
     """A form for naming a new member of a volunteer team."""
 
-    name = forms.CharField(label=_("队员"), max_length=120, help_text=_("姓名或爱心储蓄卡的卡号"))
+    name = forms.CharField(label=_("队员"), max_length=120, help_text=_("姓名或爱心储蓄卡卡号"))
 
 
 class MarkReportedForm(forms.Form):
@@ -48,22 +48,20 @@ class RuleSetForm(forms.Form):
 
     pack = forms.ChoiceField(label=_("参照规则"))
     starts_on = DayField(label=_("生效日期"))
-    ends_on = DayField(label=_("截止日期"), required=False, help_text=_("试行的才填；后面的日子要另定规则"))
+    ends_on = DayField(label=_("截止日期"), required=False, help_text=_("仅试行时填写，到期后须另定规则"))
 
     day_hours = WholeNumberField(
-        label=_("一天最多记几小时"),
+        label=_("每日上限（小时）"),
         required=False,
         min_value=1,
         max_value=24,
-        help_text=_("空着，就照上面选的"),
-        error_messages={"max_value": _("一天只有 24 小时。")},
+        help_text=_("留空则沿用参照规则"),
+        error_messages={"max_value": _("不能超过 24 小时。")},
     )
-    store_hours = WholeNumberField(label=_("一个人最多存几小时"), required=False, min_value=1, max_value=100_000)
-    years = WholeNumberField(label=_("存满几年过期"), required=False, min_value=1, max_value=50)
-    redeem_age = WholeNumberField(label=_("满几岁才能兑换服务"), required=False, min_value=1, max_value=100)
-    decided = forms.CharField(
-        label=_("依据"), required=False, max_length=300, help_text=_("改了数字的要写，大家看得到")
-    )
+    store_hours = WholeNumberField(label=_("个人存储上限（小时）"), required=False, min_value=1, max_value=100_000)
+    years = WholeNumberField(label=_("有效期（年）"), required=False, min_value=1, max_value=50)
+    redeem_age = WholeNumberField(label=_("兑换最低年龄"), required=False, min_value=1, max_value=100)
+    decided = forms.CharField(label=_("依据"), required=False, max_length=300, help_text=_("修改数值时必填，对外公开"))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

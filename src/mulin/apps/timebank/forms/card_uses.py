@@ -17,29 +17,33 @@ DURATION_FIELDS = ("hours", "minutes")
 CARD_USES: dict[str, tuple[str | Promise, str | Promise, tuple[str, ...]]] = {
     "redeem": (
         _("兑换服务"),
-        _("社区找一位邻居来帮。帮完了才从卡里扣时间；找不到人，时间还在卡里。"),
+        _("社区会安排邻居上门帮忙，服务完成后才扣时长；未能安排的不扣。"),
         ("service", *DURATION_FIELDS, "words"),
     ),
-    "donate": (pgettext_lazy("想", "捐给公益时间池"), _("留给自己没有存时间、又要人帮的邻居。"), DURATION_FIELDS),
+    "donate": (
+        pgettext_lazy("想", "捐给公益时间池"),
+        _("捐出的时长用于需要帮助但卡内没有时长的邻居。"),
+        DURATION_FIELDS,
+    ),
     "gift": (
         pgettext_lazy("想", "转给亲属"),
-        _("由另一位社工核对是不是亲属，再转过去。"),
+        _("社工核实亲属关系后转入。"),
         ("to", "relation", *DURATION_FIELDS),
     ),
     "grant": (
-        _("请公益时间池帮一把"),
-        _("卡里没有时间、又要人帮，可以请大家捐的时间帮一把。"),
+        _("申请公益时长"),
+        _("需要帮助但卡内时长不足时，可以申请使用大家捐赠的时长。"),
         (*DURATION_FIELDS, "words"),
     ),
     "writeoff": (
-        _("免掉欠的时间"),
-        _("更正时垫上的时间，还不上的可以免掉。由另一位同事来定。"),
+        _("核销欠时"),
+        _("更正时垫付的时长如无法归还，可申请核销，由其他同事审核。"),
         (*DURATION_FIELDS, "words"),
     ),
-    "lapse": (_("清掉过期的时间"), _("现在的规则里，时间存久了会过期。由另一位同事核对以后清掉。"), ()),
+    "lapse": (_("清理过期时长"), _("按现行规则，时长超过有效期即过期，经其他同事核对后清理。"), ()),
     "close": (
-        _("注销这张卡"),
-        _("持卡人搬走了，或者去世了。剩下的时间转给规则里的亲属；没有写亲属的，进公益时间池。由另一位同事来定。"),
+        _("注销储蓄卡"),
+        _("适用于持卡人迁出或去世。剩余时长转给规则允许的亲属；未填写亲属的，转入公益时间池。须由其他同事审核。"),
         ("to", "relation"),
     ),
 }
@@ -50,12 +54,12 @@ class CardUseForm(forms.Form):
     """A form for one use of a time-bank card, with only the fields that this use needs."""
 
     key = TokenField(max_length=64)
-    to = forms.CharField(label=_("转给谁"), max_length=120, help_text=_("姓名或爱心储蓄卡的卡号"))
-    relation = forms.ChoiceField(label=_("是持卡人的"), choices=[("", _("请选")), *Relation.choices])
-    service = forms.ChoiceField(label=_("帮什么忙"), choices=Service.choices)
-    hours = WholeNumberField(label=_("几小时"), min_value=0, max_value=10_000, initial=1)
-    minutes = WholeNumberField(label=_("几分钟"), min_value=0, max_value=59, initial=0)
-    words = forms.CharField(label=_("要做什么、为什么"), required=False, max_length=200, help_text=_("只有社工看得到"))
+    to = forms.CharField(label=_("接收人"), max_length=120, help_text=_("姓名或爱心储蓄卡卡号"))
+    relation = forms.ChoiceField(label=_("与持卡人关系"), choices=[("", _("请选择")), *Relation.choices])
+    service = forms.ChoiceField(label=_("服务内容"), choices=Service.choices)
+    hours = WholeNumberField(label=_("小时数"), min_value=0, max_value=10_000, initial=1)
+    minutes = WholeNumberField(label=_("分钟数"), min_value=0, max_value=59, initial=0)
+    words = forms.CharField(label=_("需求或原因"), required=False, max_length=200, help_text=_("仅社工可见"))
 
     def __init__(self, what: str, *args: Any, own: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -66,9 +70,9 @@ class CardUseForm(forms.Form):
         if what == "close":
             self.fields["to"].required = self.fields["relation"].required = False
         if own and "to" in self.fields:
-            self.fields["to"].label = _("亲属的卡号")
-            self.fields["to"].help_text = _("印在亲属的爱心储蓄卡上")
-            self.fields["relation"].label = _("是您的")
+            self.fields["to"].label = _("亲属卡号")
+            self.fields["to"].help_text = _("见亲属的爱心储蓄卡")
+            self.fields["relation"].label = _("与您的关系")
 
     def get_total_minutes(self) -> int:
         """Return the entered hours and minutes as a number of minutes."""

@@ -8,6 +8,7 @@ from typing import Self
 from django import forms
 from django.http import QueryDict
 from django.utils.translation import gettext_lazy as _
+from django.utils.translation import pgettext_lazy
 
 from mulin.apps.timebank.actions.helping import MAX_HELP_DURATION
 from mulin.apps.timebank.models import Help, Service
@@ -20,24 +21,22 @@ class HelpRequestForm(forms.Form):
 
     key = TokenField()
     side = forms.ChoiceField(
-        label=_("您想"),
-        choices=[("ask", _("请人帮忙")), ("offer", _("帮别人"))],
+        label=_("您想要"),
+        choices=[("ask", _("请人帮忙")), ("offer", _("帮助他人"))],
         widget=forms.RadioSelect,
         initial="ask",
     )
-    service = forms.ChoiceField(label=_("帮什么忙"), choices=Service.choices)
-    words = forms.CharField(
-        label=_("什么时候方便、还要说什么"), required=False, max_length=200, help_text=_("只有社工看得到")
-    )
-    from_card = forms.BooleanField(label=_("用我卡里存的时间请人"), required=False)
+    service = forms.ChoiceField(label=_("服务内容"), choices=Service.choices)
+    words = forms.CharField(label=_("方便的时间及其他说明"), required=False, max_length=200, help_text=_("仅社工可见"))
+    from_card = forms.BooleanField(label=_("使用我卡内的时长"), required=False)
 
 
 class HelpTimesForm(forms.Form):
     """A form for the day and the start and end times of a session of help."""
 
-    day = DayField(label=_("哪天"))
-    starts = ClockField(label=_("几点开始"), initial=time(9))
-    ends = ClockField(label=_("几点结束"), initial=time(10))
+    day = DayField(label=_("日期"))
+    starts = ClockField(label=_("开始时间"), initial=time(9))
+    ends = ClockField(label=_("结束时间"), initial=time(10))
 
     @classmethod
     def for_help(cls, row: Help, data: QueryDict | None = None, _files: object = None) -> Self:
@@ -61,13 +60,13 @@ class HelpTimesForm(forms.Form):
 class LateHelpTimesForm(HelpTimesForm):
     """A form for a help session's times after the recording deadline, with the reason for the delay."""
 
-    late_why = forms.CharField(label=_("为什么记晚了"), max_length=200, required=False)
+    late_why = forms.CharField(label=_("补录原因"), max_length=200, required=False)
 
 
 class HelpSlipForm(HelpTimesForm):
     """A form for a help session's actual times, as a worker copies them from the helper's paper slip."""
 
-    signed = forms.BooleanField(label=_("服务单上有服务对象的签名"), required=False)
+    signed = forms.BooleanField(label=_("服务对象已在服务单上签名"), required=False)
 
 
 class LateHelpSlipForm(HelpSlipForm, LateHelpTimesForm):
@@ -78,37 +77,39 @@ class ObjectionForm(forms.Form):
     """A form for a recipient's objection to a help record."""
 
     objection = forms.ChoiceField(label=_("哪里不对"), choices=Help.Objection.choices, widget=forms.RadioSelect)
-    words = forms.CharField(label=_("实际是怎样的"), max_length=200, required=False, help_text=_("只有社工看得到"))
+    words = forms.CharField(label=_("实际情况"), max_length=200, required=False, help_text=_("仅社工可见"))
 
 
 class ObjectionAnswerForm(forms.Form):
     """A form for the decision on an objection, after both sides were asked."""
 
     counts = forms.ChoiceField(
-        label=_("这次帮忙算不算"),
-        choices=[("no", _("异议成立，已记的时长冲回")), ("yes", _("服务属实，但不扣服务对象的时长"))],
+        label=_("处理结论"),
+        choices=[("no", _("异议成立，冲回已记时长")), ("yes", _("服务属实，但不扣服务对象的时长"))],
         widget=forms.RadioSelect,
     )
-    answer = forms.CharField(label=_("查下来是怎么回事"), max_length=200, help_text=_("两边都会看到"))
+    answer = forms.CharField(label=_("核查情况"), max_length=200, help_text=_("双方均可见"))
 
 
 class HelpPeopleForm(forms.Form):
     """A form for correcting the helper and the recipient of a session of help."""
 
-    helper = forms.CharField(label=_("谁去帮忙"), max_length=120)
-    served = forms.CharField(label=_("帮谁"), max_length=120, required=False, help_text=_("帮社区办活动的，空着"))
+    helper = forms.CharField(label=_("志愿者"), max_length=120)
+    served = forms.CharField(
+        label=pgettext_lazy("help", "服务对象"), max_length=120, required=False, help_text=_("为社区活动服务的请留空")
+    )
 
 
 class RejectHelpForm(forms.Form):
     """A form for the reason why a recorded session of help is rejected."""
 
-    why = forms.CharField(label=_("为什么"), max_length=200, help_text=_("志愿者会看到"))
+    why = forms.CharField(label=_("原因"), max_length=200, help_text=_("志愿者可见"))
 
 
 class DeclineApplicationForm(RejectHelpForm):
     """A form for the reason why a card application is declined."""
 
-    why = forms.CharField(label=_("为什么"), max_length=200, help_text=_("本人会看到"))
+    why = forms.CharField(label=_("原因"), max_length=200, help_text=_("申请人可见"))
 
 
 class PlanHelpForm(HelpTimesForm):
@@ -116,21 +117,23 @@ class PlanHelpForm(HelpTimesForm):
 
     key = TokenField()
     helper = forms.CharField(
-        label=_("谁去帮忙"), max_length=120, help_text=_("姓名或爱心储蓄卡的卡号；同名的在后面写门牌，像 李秀英 3-201")
+        label=_("志愿者"), max_length=120, help_text=_("姓名或爱心储蓄卡卡号；如有同名，请加上门牌，如：李秀英 3-201")
     )
-    served = forms.CharField(label=_("帮谁"), max_length=120, required=False, help_text=_("帮社区办活动的，空着"))
-    service = forms.ChoiceField(label=_("帮什么忙"), choices=Service.choices)
+    served = forms.CharField(
+        label=pgettext_lazy("help", "服务对象"), max_length=120, required=False, help_text=_("为社区活动服务的请留空")
+    )
+    service = forms.ChoiceField(label=_("服务内容"), choices=Service.choices)
 
     from_card = forms.BooleanField(
-        label=_("从服务对象的卡里扣时长"), required=False, help_text=_("须本人同意；服务单上会写明，请本人签名")
+        label=_("从服务对象卡内扣除时长"), required=False, help_text=_("须经本人同意，并在服务单上签名")
     )
 
-    risky = forms.BooleanField(label=_("可能有人身危险，比如登高、动电、搬重物"), required=False)
+    risky = forms.BooleanField(label=_("可能有人身危险（如登高、电工作业、搬重物）"), required=False)
     insurance = forms.CharField(
-        label=_("给帮忙的人买的意外险"),
+        label=_("志愿者意外险"),
         max_length=120,
         required=False,
-        help_text=_("保险公司和保单号；有危险的一定要写"),
+        help_text=_("保险公司和保单号；有人身危险时必填"),
     )
 
     field_order = ("helper", "served", "service", "day", "starts", "ends", "from_card")

@@ -15,7 +15,7 @@ class _OnBehalfForm(forms.Form):
     """A base form on which a worker also names the resident being acted for."""
 
     key = TokenField(max_length=64)
-    who = forms.CharField(label=_("替谁记"), max_length=200, help_text=_("扫邻里卡，或者写姓名和门牌"))
+    who = forms.CharField(label=_("居民"), max_length=200, help_text=_("扫描邻里卡，或输入姓名和门牌"))
 
     def __init__(self, *args: Any, worker: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -26,15 +26,13 @@ class _OnBehalfForm(forms.Form):
 class SkillOfferForm(_OnBehalfForm):
     """A form for a resident's skill and the consent to publish it."""
 
-    words = forms.CharField(label=_("会做什么"), max_length=120, help_text=_("照本人的话写，像：收音机不响了找我"))
-    service = forms.ChoiceField(label=_("算哪一种帮忙"), choices=[("", _("请选")), *Service.choices])
-    called = forms.CharField(label=_("让大家怎么称呼"), max_length=20, help_text=_("像 老周、李阿姨"))
-    agreed = forms.BooleanField(
-        label=_("本人同意：这句话、称呼和所在的社区，全街道都看得到；来请的邻居会知道姓名。随时可以撤下。")
-    )
+    words = forms.CharField(label=_("技能介绍"), max_length=120, help_text=_("用本人的话介绍，如：会修收音机"))
+    service = forms.ChoiceField(label=_("服务类别"), choices=[("", _("请选择")), *Service.choices])
+    called = forms.CharField(label=_("公开称呼"), max_length=20, help_text=_("如：老周、李阿姨"))
+    agreed = forms.BooleanField(label=_("本人同意公开以上介绍、称呼和所在社区，并向求助的邻居告知姓名。可随时撤下。"))
 
 
 class SkillRequestForm(_OnBehalfForm):
     """A form for requesting a neighbour's skill."""
 
-    words = forms.CharField(label=_("要做什么、为什么"), required=False, max_length=200)
+    words = forms.CharField(label=_("需求或原因"), required=False, max_length=200)

@@ -130,7 +130,7 @@ class Help(models.Model):
     @property
     def status_label(self) -> str:
         """Return the label of the help's state, or of its open objection."""
-        return str(_("被帮的人说不对，正在查") if self.objected_at else self.get_state_display())
+        return str(_("服务对象有异议，核查中") if self.objected_at else self.get_state_display())
 
     def remember_participants(self, *refs: str) -> None:
         """Keep the help record's earlier participants before they are overwritten, so that they cannot approve it."""

@@ -25,7 +25,7 @@ def require_card_not_lost(text: str, viewer: Viewer) -> None:
         lost = LostCard.objects.filter(
             number=int(text), holder__in=gate.filter_visible(Holder.objects.all(), viewer, "desk")
         )
-        require(not lost.exists(), _("这张卡挂失了，不能再用，请收回。持卡人有新卡，可以按姓名查。"))
+        require(not lost.exists(), _("该卡已挂失，不能使用，请收回。可按姓名查询持卡人的新卡。"))
 
 
 def find_holder_by_card_number(text: str, viewer: Viewer) -> Holder | None:
@@ -49,7 +49,7 @@ def get_own_card(person: Person) -> Holder:
     """Return a person's time-bank card; refuse if there is none yet."""
     holder = Holder.objects.filter(person=person).select_related("person").first()
     if holder is None:
-        raise Refusal(_("您还没有卡：第一次帮忙批准以后，自动开一张。"))
+        raise Refusal(_("您还没有储蓄卡。首次服务审核通过后会自动开卡。"))
     return holder
 
 
@@ -68,7 +68,7 @@ def get_relative_by_card(text: str) -> Person:
         else None
     )
     if holder is None:
-        raise Refusal(_("没有这个卡号，请对着亲属的卡再看一遍。亲属还没有卡的，请到社区窗口办。"))
+        raise Refusal(_("未找到该卡号，请核对。如亲属还没有卡，请到社区窗口办理。"))
     return holder.person
 
 

@@ -51,7 +51,7 @@ def summarise_rule_set(row: RuleSet) -> RuleSetSummary:
     return RuleSetSummary(
         row.starts_on,
         row.ends_on,
-        _("本地自己定的"),
+        _("本地自定规则"),
         _describe_timebank_rule_limits(build_ledger_policy(row)),
         row.source,
     )
@@ -61,14 +61,14 @@ def _describe_timebank_rule_limits(rules: Policy) -> str:
     space, comma = (" ", ", ") if is_english_active() else ("", "、")
     said = []
     if rules.day_cap:
-        said.append(_("一天最多记 %(time)s。") % {"time": format_minutes(rules.day_cap)})
+        said.append(_("每天最多计 %(time)s。") % {"time": format_minutes(rules.day_cap)})
     if rules.store_cap:
-        said.append(_("一个人最多存 %(time)s，多出来的进公益时间池。") % {"time": format_minutes(rules.store_cap)})
+        said.append(_("每人最多存 %(time)s，超出部分转入公益时间池。") % {"time": format_minutes(rules.store_cap)})
     if rules.expiry_days:
-        said.append(_("存满 %(n)s 年没有用的过期。") % {"n": rules.expiry_days // YEAR})
+        said.append(_("存满 %(n)s 年未使用的时长将过期。") % {"n": rules.expiry_days // YEAR})
     if rules.redeem_age:
-        said.append(_("满 %(n)s 岁才能兑换服务。") % {"n": rules.redeem_age})
+        said.append(_("年满 %(n)s 岁方可兑换服务。") % {"n": rules.redeem_age})
     names = comma.join(str(relation.label) for relation in Relation if relation in rules.relatives)
     if names:
-        said.append(_("可以转给%(names)s。") % {"names": names})
+        said.append(_("可转赠给%(names)s。") % {"names": names})
     return space.join(said)

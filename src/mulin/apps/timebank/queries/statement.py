@@ -20,28 +20,28 @@ REVERSIBLE_KINDS = frozenset(
     {"gift", "donate", "redeem", "grant"}
 )  # what a worker may take back; help has its own correction
 INCOMING_LABELS: dict[str, str | Promise] = {
-    "earn": _("帮了邻居"),
-    "exchange": _("帮了邻居"),
-    "gift": _("亲属转给您"),
-    "join": _("从您的另一张卡并过来"),
-    "grant": _("公益时间池给您"),
-    "carry": _("从以前的记录转来"),
-    "reversal": _("更正：退回给您"),
-    "debt": _("更正时先垫上"),
-    "receive": _("从别的社区转来"),
-    "writeoff": _("免掉欠的时间"),
+    "earn": _("帮助邻居"),
+    "exchange": _("帮助邻居"),
+    "gift": _("亲属转入"),
+    "join": _("从您的另一张卡转入"),
+    "grant": _("公益时间池资助"),
+    "carry": _("历史记录转入"),
+    "reversal": _("更正退回"),
+    "debt": _("更正垫付"),
+    "receive": _("其他社区转入"),
+    "writeoff": _("欠时已核销"),
 }
 OUTGOING_LABELS: dict[str, str | Promise] = {
-    "exchange": _("请邻居帮忙"),
-    "gift": _("转给亲属"),
-    "join": _("并到您的另一张卡"),
+    "exchange": _("接受邻居服务"),
+    "gift": _("转赠亲属"),
+    "join": _("转入您的另一张卡"),
     "donate": _("捐给公益时间池"),
-    "redeem": _("兑换了服务"),
+    "redeem": _("兑换服务"),
     "surplus": _("超过上限，转入公益时间池"),
-    "reversal": _("更正：冲掉记错的一笔"),
-    "repay": _("还上垫的时间"),
-    "lapse": _("过期了"),
-    "send": _("转到别的社区"),
+    "reversal": _("更正冲回"),
+    "repay": _("归还垫付时长"),
+    "lapse": _("已过期"),
+    "send": _("转往其他社区"),
 }
 
 

@@ -23,7 +23,7 @@ def help_recipient(row: Help) -> str:
         return row.served.name
     if row.helper and row.planned_from:
         return _("社区")
-    return _("还在找")
+    return _("待安排")
 
 
 @register.simple_tag
@@ -32,5 +32,5 @@ def help_next_step(row: Help, worth: str) -> str:
     if row.objected_at:
         return _("向双方核实，再处理异议。")
     if row.state == "confirmed":
-        return _("照约好的和实际的时间，可以记 %(time)s。") % {"time": worth}
-    return str(_NEXT_STEPS.get(row.state, _("找到合适的人，约定时间。")))
+        return _("按约定时间和实际时间，可计 %(time)s。") % {"time": worth}
+    return str(_NEXT_STEPS.get(row.state, _("安排合适的人选并约定时间。")))

@@ -49,7 +49,7 @@ def show_own_card(request: Request) -> HttpResponse:
         is_offer = data.pop("side") == "offer"
         with refusal_as_form_error(form):
             helping.request_or_offer_help(person=person, is_offer=is_offer, by=viewer, now=now, **data)
-            messages.success(request, _("记下了。社工找到合适的邻居，就来跟您约时间。"))
+            messages.success(request, _("已收到。社工找到合适的邻居后，会和您约时间。"))
             return redirect("timebank:mine")
     holder = Holder.objects.filter(person=person).first()
     card = build_card_statement(holder.account) if holder else None
@@ -115,7 +115,7 @@ def _confirm_cancel_or_record_help(what: str, row: Help, form: HelpTimesForm, by
         began, ended = form.get_start_and_end()
         helping.record_help_given(row=row, began=began, ended=ended, by=by, now=now)
     else:
-        raise Refusal(_("请写清楚哪天、几点到几点。"))
+        raise Refusal(_("请填写日期和起止时间。"))
 
 
 @declare_page_access(signed_in=True, post=True)
@@ -131,10 +131,10 @@ def show_own_help_record(request: Request, uuid: UUID) -> HttpResponse:
         if request.method == "POST" and not objection.errors:
             if objection.is_bound:
                 objections.object_to_help(row=row, by=viewer, now=timezone.now(), **objection.cleaned_data)
-                messages.success(request, _("记下了，社工今天会来问清楚。"))
+                messages.success(request, _("已收到，社工今天会了解情况。"))
                 return redirect("timebank:own_help", uuid)
             _confirm_cancel_or_record_help(request.POST.get("do", ""), row, form, viewer)
-            messages.success(request, _("记下了，谢谢您。"))
+            messages.success(request, _("已收到，谢谢您。"))
             return redirect("timebank:mine")
     context = {
         "row": row,

@@ -31,7 +31,7 @@ def _submit_donation_or_application(what: str, person: Person, form: CardUseForm
         transfers.donate_minutes_to_public_pool(
             holder=holder, minutes=form.get_total_minutes(), by=by, now=now, key=data["key"]
         )
-        return _("捐进公益时间池了，谢谢您。")
+        return _("已捐入公益时间池，谢谢您。")
     applications.create_card_application(
         person=person,
         kind=what,
@@ -44,7 +44,7 @@ def _submit_donation_or_application(what: str, person: Person, form: CardUseForm
         now=now,
         key=data["key"],
     )
-    return _("记下了。社工看过以后办，结果在这一页看得到。")
+    return _("已提交。社工审核后，您可以在本页查看结果。")
 
 
 @declare_page_access(signed_in=True, post=True)

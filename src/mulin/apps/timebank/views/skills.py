@@ -51,12 +51,12 @@ def _handle_volunteer_button(request: Request) -> HttpResponse:
     with refusal_as_message(request):
         one = next((one for one in list_unmet_requests() if one.key == request.POST["wanted"]), None)
         if one is None:
-            raise Refusal(_("这个忙已经有人帮了，谢谢您。"))
+            raise Refusal(_("已经有人帮忙了，谢谢您。"))
         me = Person.objects.get(uuid=viewer.person)
         made = skills.volunteer_for_service(
             person=me, service=one.service, path=one.path, by=viewer, now=timezone.now()
         )
-        messages.success(request, _("谢谢您。%(place)s的社工会来跟您约时间。") % {"place": one.community})
+        messages.success(request, _("谢谢您。%(place)s的社工会和您约时间。") % {"place": one.community})
         return redirect("timebank:own_help", made.uuid)
     return redirect("timebank:skills")
 
@@ -73,7 +73,7 @@ def list_skills(request: Request) -> HttpResponse:
         with refusal_as_form_error(form):
             said = {name: form.cleaned_data[name] for name in ("called", "service", "words", "agreed", "key")}
             skills.publish_skill(person=_get_person_acted_for(form, viewer), by=viewer, now=timezone.now(), **said)
-            messages.success(request, _("登出来了。有邻居要请，社区会来约时间。"))
+            messages.success(request, _("已发布。有邻居需要时，社区会联系约时间。"))
             return redirect("timebank:skills")
     rows = gate.filter_visible(Skill.objects.select_related("person"), viewer, "list").order_by("-pk")
     shown = Paginator(rows.filter(service=service) if service in Service.values else rows, ROWS)
@@ -91,7 +91,7 @@ def show_skill(request: Request, uuid: UUID) -> HttpResponse:
     row = gate.get_visible_or_404(Skill.objects.select_related("person"), viewer, "read", uuid=uuid)
     if "withdraw" in request.POST:
         skills.withdraw_skill(skill=row, by=viewer)
-        messages.success(request, _("撤下来了。"))
+        messages.success(request, _("已撤下。"))
         return redirect("timebank:skills")
     form = None if str(row.person.uuid) == viewer.person else _build_skill_form(request, SkillRequestForm)
     if form and form.is_valid():
@@ -100,7 +100,7 @@ def show_skill(request: Request, uuid: UUID) -> HttpResponse:
             made = skills.request_skill(
                 skill=row, person=_get_person_acted_for(form, viewer), by=viewer, now=timezone.now(), **said
             )
-            messages.success(request, _("记下了。社区来约时间，帮完了记进对方的爱心储蓄卡。"))
+            messages.success(request, _("已收到。社区会和您约时间，服务完成后时长记入对方的爱心储蓄卡。"))
             return redirect("timebank:help" if "who" in form.fields else "timebank:own_help", made.uuid)
     home = get_community_title(row.person.place_path)
     hers = gate.has_permission(viewer, "withdraw", row)
