@@ -108,7 +108,7 @@ def test_a_form_opened_before_another_change_is_told_so_and_keeps_its_words(worl
     assert client.post(f"{page}change/", typed | {"text": "平板"}).status_code == 302
     late = client.post(f"{page}change/", typed | {"text": "手机"})
     assert late.status_code == 422
-    assert "另一台设备" in late.content.decode()
+    assert "其他设备" in late.content.decode()
     assert "手机" in late.content.decode()
     entry.refresh_from_db()
     assert entry.text == "平板"
@@ -163,7 +163,7 @@ def test_a_line_of_keywords_finds_its_door_and_who_is_meant_there(world: World) 
 
 
 def test_nobody_else_reads_changes_or_takes_over_an_entry(world: World) -> None:
-    one = note(world, "只有我看得到", settled=Resolution("watched", due_on=date(2026, 3, 5)))
+    one = note(world, "仅自己可见", settled=Resolution("watched", due_on=date(2026, 3, 5)))
     entry = entries.save_diary_entry(note=one, by=world.worker, now=NOON)
     thing = entry.things.get().uuid
     for other in (world.colleague, world.stranger, world.callback, world.clerk, world.unit, SYSTEM):
@@ -181,7 +181,7 @@ def test_nobody_else_reads_changes_or_takes_over_an_entry(world: World) -> None:
     ):
         with pytest.raises(Http404):
             act(world.colleague)
-    assert (texts(DiaryEntry.objects.all()), Voice.objects.count()) == (["只有我看得到"], 0)
+    assert (texts(DiaryEntry.objects.all()), Voice.objects.count()) == (["仅自己可见"], 0)
 
 
 def test_what_is_late_stands_on_top_until_it_is_done(world: World) -> None:

@@ -37,7 +37,7 @@ def test_a_photo_alone_is_a_note_that_only_its_author_sees(world: World, worker:
     assert worker.get(url)["Content-Type"] == "image/jpeg"
     assert signed_in("gh-colleague", "secretary", world.gh).get(url).status_code == 404
     assert not Voice.objects.exists()
-    assert "（只有照片）" in worker.get("/desk/diary/").text
+    assert "（仅照片）" in worker.get("/desk/diary/").text
 
 
 def test_a_report_sent_twice_is_one_voice_with_its_place_and_photo(world: World, worker: Client) -> None:
@@ -53,9 +53,9 @@ def test_a_report_sent_twice_is_one_voice_with_its_place_and_photo(world: World,
 @pytest.mark.parametrize(
     ("picture", "more", "said"),
     [
-        (None, {"text": "", "keep_as": "report"}, "请写一句"),
-        (b"no picture", {}, "这不是照片"),
-        (b"%PDF-1.4 %%EOF", {}, "照片请用"),
+        (None, {"text": "", "keep_as": "report"}, "请填写情况说明"),
+        (b"no picture", {}, "文件不是照片"),
+        (b"%PDF-1.4 %%EOF", {}, "请上传 JPG"),
     ],
 )
 def test_a_refused_note_says_why_and_stores_nothing(

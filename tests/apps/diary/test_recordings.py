@@ -57,4 +57,4 @@ def test_drawing_a_voice_later_asks_about_the_recording(world: World, ticked: di
 def test_a_silent_note_is_sent_back(world: World) -> None:
     answer = signed_in("gh-worker", "worker", world.gh).post(SEND, aloud(world, wav(loud=0)))
     assert answer.status_code == 422
-    assert "录音里没有声音" in answer.json()["error"]
+    assert "录音没有声音" in answer.json()["error"]

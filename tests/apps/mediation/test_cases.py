@@ -83,7 +83,7 @@ def test_the_file_closes_only_after_each_party_has_a_copy(how, wang):
 def test_a_session_may_lie_366_days_back_and_no_more(how):
     for party in (1, 2):
         actions.record_party_consent(party=party, answer="private", **how)
-    with pytest.raises(Refusal, match="和今天之间"):
+    with pytest.raises(Refusal, match="至今天之间"):
         actions.record_mediation_session(on=TODAY - timedelta(days=367), text="去年谈过", **how)
     actions.record_mediation_session(on=TODAY - timedelta(days=366), text="去年谈过", **how)
     assert queries.load_case_file(**how).get_latest_note("session") == "去年谈过"
@@ -92,7 +92,7 @@ def test_a_session_may_lie_366_days_back_and_no_more(how):
 def test_a_changed_agreement_or_mediator_needs_a_new_yes(how):
     drafted(how)
     actions.draft_mediation_agreement(text="再赔三百元", perform_by=DUE, **how)
-    with pytest.raises(Refusal, match="协议改过了"):
+    with pytest.raises(Refusal, match="协议已修改"):
         actions.record_agreement_signing(**SIGNED, **how)
     actions.change_mediator(mediator="老平", **how)
     with pytest.raises(Refusal, match="等各方同意"):
@@ -116,7 +116,7 @@ def test_a_party_reads_and_answers_only_her_own_part(town, how, wang):
 
 def test_a_party_or_her_household_neither_mediates_nor_keeps_the_file(town, how, wang):
     for one in (wang, person("王家属", town.door)):
-        with pytest.raises(Refusal, match="不能当调解员"):
+        with pytest.raises(Refusal, match="不能担任调解员"):
             actions.change_mediator(mediator=f"老和、{one.name}", **how)
         with pytest.raises(Http404):
             actions.end_mediation(text="算了", **how | {"by": replace(town.worker, person=str(one.uuid))})
@@ -124,7 +124,7 @@ def test_a_party_or_her_household_neither_mediates_nor_keeps_the_file(town, how,
 
 def test_a_public_sitting_needs_and_follows_everybodys_yes(how):
     actions.record_party_consent(party=1, answer="public", **how)
-    with pytest.raises(Refusal, match="都同意公开"):
+    with pytest.raises(Refusal, match="各方均同意公开"):
         actions.open_public_mediation_meeting(**how)
     drafted(how, "public")
     actions.open_public_mediation_meeting(**how)
@@ -153,9 +153,9 @@ def test_when_a_party_is_gone_the_mediator_has_a_task_and_the_other_is_warned_of
     record_departure(person=li, died=True, **acting)
     assert tasks() == [how["number"]]
     (warning,) = ring(wang, NOW)
-    assert warning.endswith("的会可能开不成。去以前请先打电话问社区。")
+    assert warning.endswith("的会议可能无法举行，出发前请先致电社区确认。")
     undo_departure(person=li, **acting)
-    assert (tasks(), ring(wang, NOW)) == ([], ["先前说会可能开不成，是通知错了。请以会议的通知为准。"])
+    assert (tasks(), ring(wang, NOW)) == ([], ["此前“会议可能无法举行”的通知有误，请以会议通知为准。"])
     record_departure(person=li, **acting)
     assert tasks() == [how["number"]]
     actions.record_mediation_session(on=TODAY, text="电话里说还来", **how | {"now": later(hours=1)})
@@ -164,7 +164,7 @@ def test_when_a_party_is_gone_the_mediator_has_a_task_and_the_other_is_warned_of
 
 def test_a_mediation_meeting_leads_to_its_file(town, wang):
     number = meetings.create_meeting(procedure="mediation", title="协调", place=town.gh, **ACTING).thread.number
-    with pytest.raises(Refusal, match="各方都同意"):
+    with pytest.raises(Refusal, match="须各方同意"):
         meetings.call_meeting(number=number, starts_at=later(days=2), room="二楼", **ACTING)
     secretary = client("secretary", town.gh)
     address = f"/desk/mediation/new/?meeting={number}"
@@ -238,7 +238,7 @@ def test_an_outsider_with_a_telephone_is_asked_and_hears_of_a_moved_sitting(town
     now = timezone.now()
     assert (str(party), party.person.guest) == ("马兰", True)
     assert "马兰" in secretary.get("/desk/told/").text
-    assert ring(party.person, now) == ["社区想为您调解一件纠纷，请告诉我们同意不同意。"]
+    assert ring(party.person, now) == ["社区拟为您调解一起纠纷，请告知我们您是否同意。"]
     how = {"number": party.case.thread.number, "by": town.secretary, "now": now}
     for order in (1, 2):
         actions.record_party_consent(party=order, answer="public", **how)
@@ -251,18 +251,18 @@ def test_an_outsider_with_a_telephone_is_asked_and_hears_of_a_moved_sitting(town
 
 def test_nobody_is_rung_with_a_step_that_is_over(how, wang):
     actions.change_mediator(mediator="老平", **how)
-    assert waiting_for(wang, NOW) == ["社区想为您调解一件纠纷，请告诉我们同意不同意。"]
+    assert waiting_for(wang, NOW) == ["社区拟为您调解一起纠纷，请告知我们您是否同意。"]
     actions.record_party_consent(party=1, answer="private", **how)
     assert waiting_for(wang, NOW) == []
     actions.record_party_consent(party=2, answer="private", **how)
-    assert waiting_for(wang, NOW) == ["各方都同意调解了，调解员会和您约时间。"]
+    assert waiting_for(wang, NOW) == ["各方均已同意调解，调解员将与您约定时间。"]
     actions.record_mediation_session(on=TODAY, text="谈过了", **how)
     assert waiting_for(wang, NOW) == []
 
 
 def test_a_party_is_not_asked_to_agree_after_the_other_has_refused(how, wang):
     actions.record_party_consent(party=2, answer="no", **how)
-    assert [text[:6] for text in waiting_for(wang, NOW)] == ["调解终止了。"]
+    assert [text[:6] for text in waiting_for(wang, NOW)] == ["调解已终止。"]
 
 
 def test_a_party_without_a_telephone_is_a_task_when_the_sitting_moves_and_becomes_no_guest(town, how):
@@ -287,4 +287,4 @@ def test_a_party_without_a_telephone_hears_once_that_the_mediation_is_over(town,
             actions.record_party_consent(party=1, answer="no", key="once", **how)
         else:
             actions.end_mediation(text="谈不拢", key="once", **how)
-    assert dict(read_call_list(town.secretary, NOW))["装修公司"].count("调解终止了") == 1
+    assert dict(read_call_list(town.secretary, NOW))["装修公司"].count("调解已终止") == 1

@@ -54,7 +54,7 @@ class Door(ABC):
     has_name = True
     gives_back = True  # what was refused stands in the answer; a program and a chat still have it
     bound = ""  # what holds the number of its senders down, as "module.NAME"
-    refused = "说的太多了"
+    refused = "提交次数已达上限"
     lead = ""  # what Mulin writes before the words
 
     def __init__(self, world: World, folder: Path) -> None:
@@ -314,7 +314,7 @@ class Program(Door):
     channel = Channel.OPEN311
     asks_back = False
     bound = "mulin.apps.voice.views.open311.endpoints.POSTS_PER_MINUTE"
-    refused = "递得太多了"
+    refused = "请求过于频繁"
     gives_back = False
 
     def prepare(self) -> None:
@@ -348,7 +348,7 @@ class OfficialAccount(Door):
         WeChatMessage.objects.update(at=timezone.now() - timedelta(hours=1))
         with override_settings(MULIN_WECHAT="official", MULIN_GATEWAYS=fake_wechat.SETTINGS):
             said = self.phone.write(words)
-        return Answer(said.startswith("记下了"), said)
+        return Answer(said.startswith("已收到"), said)
 
 
 DOORS: tuple[type[Door], ...] = (

@@ -56,7 +56,7 @@ class Phone:
         self._show(self.client.post(url, values, follow=True), url)
 
     def report(self, world: World, words: str = WORDS, **typed: str) -> str:
-        self.open("/say/").press("说好了，记下来", words=words, community=str(world.gh.pk), **typed)
+        self.open("/say/").press("发给社区", words=words, community=str(world.gh.pk), **typed)
         return self.url.split("/")[-2]
 
     def lose_session(self) -> None:

@@ -30,7 +30,7 @@ from tests.world import NOON, World, later
 WINDOW_ENDS = end_of_day(date(2026, 3, 9))
 LATEST = end_of_day(date(2026, 6, 7))
 SECOND = timedelta(seconds=1)
-STILL = "“3 幢楼道灯不亮”：{}您还可以评，结果会重新算。凭回执，或者告诉社区都行。"
+STILL = "您反映的“3 幢楼道灯不亮”，{}仍可评价，结果会重新统计。请凭回执评价，或直接告诉社区。"
 
 
 def report_done(world: World, speaker: Speaker | None = None, *, also: Speaker | None = None) -> list[Receipt]:
@@ -58,7 +58,7 @@ def assess(slip: Receipt, now: datetime, *, solved: bool = True) -> Matter:
 def assert_say_ends(slip: Receipt, ends: datetime) -> None:
     """Check that page and action agree on her last second, and that her answer then counts."""
     assert [build_speaker_page(slip.voice, now=at).may_judge for at in (ends - SECOND, ends)] == [True, False]
-    with pytest.raises(Refusal, match="不是评议的时候"):
+    with pytest.raises(Refusal, match="现在还不能评价"):
         assess(slip, ends)
     matter = assess(slip, ends - SECOND)
     assert (matter.phase, matter.outcome, matter.closed_at) == ("closed", "solved", WINDOW_ENDS)
@@ -69,8 +69,8 @@ def test_who_was_told_at_once_has_only_the_window(world):
     (slip,) = report_done(world)
     ring(world.wang, later(hours=4))
     close()
-    assert ["还可以评" in text for text in waiting_for(world.wang, WINDOW_ENDS)] == [False]
-    with pytest.raises(Refusal, match="不是评议的时候"):
+    assert ["仍可评价" in text for text in waiting_for(world.wang, WINDOW_ENDS)] == [False]
+    with pytest.raises(Refusal, match="现在还不能评价"):
         assess(slip, WINDOW_ENDS)
 
 
@@ -78,7 +78,7 @@ def test_who_was_rung_on_the_last_day_has_seven_days_from_then(world):
     (slip,) = report_done(world)
     ring(world.wang, later(days=7))
     close()
-    assert ring(world.wang, later(days=9))[-1] == STILL.format("到3月16日为止")
+    assert ring(world.wang, later(days=9))[-1] == STILL.format("3月16日前")
     assert_say_ends(slip, end_of_day(date(2026, 3, 16)))
 
 
@@ -143,8 +143,8 @@ def test_two_voices_of_one_speaker_keep_one_say(world):
     close()
     assert Notification.objects.filter(kind="voice.kept_say").count() == 1
     assess(second, later(days=10))
-    assert not any("还可以评" in text for text in waiting_for(world.wang, later(days=10)))
-    with pytest.raises(Refusal, match="一个人只评一次"):
+    assert not any("仍可评价" in text for text in waiting_for(world.wang, later(days=10)))
+    with pytest.raises(Refusal, match="每人只能评价一次"):
         assess(first, later(days=10), solved=False)
 
 
@@ -168,7 +168,7 @@ def test_nobody_is_told_that_she_may_assess_once_the_case_is_open_again(world):
     _hers, his = report_done(world, also=Speaker(person=world.li))
     close()
     assess(his, later(days=10), solved=False)
-    assert not any("还可以评" in text for text in waiting_for(world.wang, later(days=10)))
+    assert not any("仍可评价" in text for text in waiting_for(world.wang, later(days=10)))
 
 
 def test_an_explanation_asks_her_to_assess_too(world):
@@ -177,7 +177,7 @@ def test_an_explanation_asks_her_to_assess_too(world):
     unit_actions.explain_why_matter_unsolvable(
         number=number, text="没有电线", ground="没钱", by=world.unit, now=later(hours=2)
     )
-    assert "说明办不了，请反映人评一评。" in ring(world.wang, later(hours=3))[-1]
+    assert "答复无法办理。没有电线。依据：没钱。请问您是否接受？期待您的评价。" in ring(world.wang, later(hours=3))[-1]
     close()
     assert not build_speaker_page(slip.voice, now=WINDOW_ENDS).may_judge
 
@@ -205,12 +205,12 @@ def test_she_assesses_on_her_slip_after_the_case_closed(world, time_machine):
     number = slip.voice.thread.number
     browser = Client()
     page = browser.post("/slip/", {"number": number, "secret": slip.secret}, follow=True).text
-    assert "所以您还可以评" in page
+    assert "您现在仍可评价" in page
     assert "6月7日" in page.replace(" ", "")
     said = {"heard": "yes", "solved": "yes", "satisfied": "5", "key": "late"}
     page = browser.post(reverse("voice:judge", args=[number]), said, follow=True).text
-    assert "这件事算解决了" in page
-    assert "评的人有变动，重新算过。" in page
+    assert "这件事已解决" in page
+    assert "评价有变动，已重新统计。" in page
 
 
 def test_the_worker_who_reaches_her_records_her_answer(world, time_machine):

@@ -98,9 +98,9 @@ def test_whom_her_card_let_in_is_not_asked_who_she_is_and_sees_what_is_alike_at_
     page = door.client.get("/say/").content.decode()
     assert "您是王桂芳，住3 幢 201" in page
     assert 'name="community"' not in page
-    assert "有人说过" in door.client.post("/say/alike/", {"words": "三楼的楼道灯不亮"}).content.decode()
+    assert "已有人反映过" in door.client.post("/say/alike/", {"words": "三楼的楼道灯不亮"}).content.decode()
     assert (
-        "有人说过"
+        "已有人反映过"
         not in Web(world, tmp_path).client.post("/say/alike/", {"words": "三楼的楼道灯不亮"}).content.decode()
     )
     assert door.say("楼道灯还是不亮").taken

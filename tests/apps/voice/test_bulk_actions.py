@@ -82,7 +82,7 @@ def test_matters_are_asked_for_answered_and_merged_all_or_none(world: World, wor
     worker.post(f"{MATTERS}?do=ask", {**ask, "n": numbers[-1:]})
     worker.post(f"/desk/matter/{numbers[-1]}/accept/")
     refused = worker.post(f"{MATTERS}?do=ask", ask)
-    assert f"{numbers[-1]} 办不成" in refused.text
+    assert f"{numbers[-1]} 处理失败" in refused.text
     assert sorted(Matter.objects.values_list("phase", flat=True)) == ["accepted", "open", "open"]
     for _press in range(2):
         worker.post(f"{MATTERS}?do=answer", {"n": numbers, "text": "周一来看", "key": "a" * 32})

@@ -43,7 +43,7 @@ def rung(caller: Client, number: str, how: str = "later", hours: int = 0, key: s
 
 def test_the_number_stands_with_the_questions(town: Town, caller: Client) -> None:
     page = caller.post(f"/desk/phone/{town.first}/").text
-    assert page.index("tel:00000001001") < page.index("本人不想评") < page.index("这件事解决了吗")
+    assert page.index("tel:00000001001") < page.index("本人不愿评价") < page.index("这件事解决了吗")
 
 
 def test_tries_are_counted_once_and_order_the_list(town: Town, caller: Client, time_machine) -> None:
@@ -80,7 +80,7 @@ def test_in_turn_the_next_number_opens_and_the_list_says_what_came_of_each(town:
     assert end.redirect_chain == [("/desk/calls/", 302)]
     assert (
         end.text.index("没人接</small>")
-        < end.text.index("今天登记的回访")
+        < end.text.index("今日已回访")
         < end.text.index("· 满意 ·")
         < end.text.index("亮堂多了")
     )

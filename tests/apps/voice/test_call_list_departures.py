@@ -34,7 +34,7 @@ def test_who_died_is_not_asked_for_her_judgement_until_it_is_taken_back(world: W
     voice = Voice.objects.get(speaker=world.wang)
     page = caller.post(f"/desk/phone/{voice.thread.number}/", follow=True).content.decode()
     assert world.wang.phone not in page
-    assert "不在这里住" in page
+    assert "已登记为迁出或去世" in page
     undo_departure(person=world.wang, by=world.worker, now=NOON)
     assert "王桂芳" in names(caller)
 
@@ -48,7 +48,7 @@ def test_nor_is_she_when_she_spoke_without_her_card(world: World) -> None:
     assert "王桂芳" in worker.get("/desk/told/").text
     record_departure(person=world.wang, by=world.worker, now=NOON)
     assert "王桂芳" not in names(caller) + worker.get("/desk/told/").text
-    assert "不在这里住" in caller.post(f"/desk/phone/{number}/", follow=True).text
+    assert "已登记为迁出或去世" in caller.post(f"/desk/phone/{number}/", follow=True).text
 
 
 def test_news_reaches_her_once_however_she_wrote_name_and_number(world: World) -> None:
@@ -70,5 +70,5 @@ def test_who_is_asked_about_an_explanation_reads_what_her_answer_stands_for(worl
     unit_actions.explain_why_matter_unsolvable(
         number=number, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now()
     )
-    assert "接受这个说明" in signed_in("callback", "callback", world.street).get(f"/desk/judge/{number}/").text
-    assert "接受这个说明" in by_card(world.wang).get(f"/slip/{number}/").text
+    assert "接受说明请选" in signed_in("callback", "callback", world.street).get(f"/desk/judge/{number}/").text
+    assert "接受该说明" in by_card(world.wang).get(f"/slip/{number}/").text

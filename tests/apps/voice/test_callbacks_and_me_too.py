@@ -65,12 +65,12 @@ def test_a_neighbour_joins_from_the_page_of_the_matter(world: World) -> None:
     door = f"/say/?about={number}"
     assert f'href="{door}"' in client.get(f"/t/{number}/").content.decode()
     page = client.get(door).content.decode()
-    assert "我这里也一样。" in page
+    assert "我也遇到了同样的问题。" in page
     assert f'value="{world.gh.pk}" selected' in page, "she most probably lives there"
-    given = {"community": world.gh.pk, "words": "我这里也一样。", "kind": "complaint", "key": "too"}
+    given = {"community": world.gh.pk, "words": "我也遇到了同样的问题。", "kind": "complaint", "key": "too"}
     said = client.post(door, given, follow=True).content.decode()
     client.post(door, given)
-    assert f"归在 {number}" in said
+    assert f"（{number}）合并办理" in said
     assert Matter.objects.get().voice_count == Voice.objects.filter(state="linked").count() == 2
     assert VoiceLink.objects.latest("pk").reason == linking.SELF_LINK_REASON
     assert list(checks.run_integrity_checks()) == []
@@ -82,9 +82,9 @@ def test_a_stranger_is_warned_before_either_me_too_takes_her_say(world: World) -
     keeper.replace_snapshot(build_full_similarity_index(to_local_date(timezone.now())))
     given = {"community": world.gh.pk, "words": "三楼的楼道灯不亮", "kind": "complaint"}
     for key, client, warned in (("stranger", Client(), True), ("card", by_card(world.li), False)):
-        assert ("办完了不能评" in client.get(f"/say/?about={number}").text) is warned
+        assert ("只能关注进展，不能评价" in client.get(f"/say/?about={number}").text) is warned
         page = client.post("/say/", {**given, "key": key}, follow=True).text
-        assert ("我也是：归到这件事一起办" in page, "办完了不能评" in page) == (True, warned)
+        assert ("我也遇到了，合并办理" in page, "只能关注进展，不能评价" in page) == (True, warned)
         voice = Voice.objects.latest("pk")
         client.post(reverse("voice:me_too", args=[voice.thread.number]), {"number": number})
         assert voice.links.get().judges is not warned
@@ -93,10 +93,10 @@ def test_a_stranger_is_warned_before_either_me_too_takes_her_say(world: World) -
 def test_what_cannot_join_is_heard_all_the_same(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
-    given = {"words": "我这里也一样。", "kind": "complaint"}
+    given = {"words": "我也遇到了同样的问题。", "kind": "complaint"}
     Client().post(f"/say/?about={number}", {**given, "community": world.yx.pk, "key": "elsewhere"})
     delivered(world, number)
-    assert "我也是：说一声" not in Client().get(f"/t/{number}/").content.decode()
+    assert "我也遇到了，一起反映" not in Client().get(f"/t/{number}/").content.decode()
     for key, about in enumerate((number, "GH-2026-999999-9", "%00")):
         Client().post(f"/say/?about={about}", {**given, "community": world.gh.pk, "key": f"k{key}"})
     assert Voice.objects.filter(state="waiting").count() == 4

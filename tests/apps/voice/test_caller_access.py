@@ -103,7 +103,7 @@ def test_she_sees_a_speaker_until_her_own_work_on_it_is_over(world: World, numbe
 
     time_machine.move_to((timezone.now() + timedelta(days=1)).timestamp())
     caller = caller_of(world)
-    assert "不是本人说的，删除" in caller.get(f"/desk/judge/{numbers.first}/").text  # the round is still open
+    assert "非本人评价，删除" in caller.get(f"/desk/judge/{numbers.first}/").text  # the round is still open
     for _press in range(2):
         assert caller.post(f"/desk/judge/{numbers.second}/", {**SOLVED, "key": "k" * 32}).status_code == 302
     assert Evaluation.objects.count() == 2
@@ -124,7 +124,7 @@ def test_a_speaker_who_judged_meanwhile_leaves_the_list_with_a_reason(world: Wor
     assert caller.get(f"/desk/judge/{numbers.first}/").status_code == 404
     for path in (f"/desk/phone/{numbers.first}/", f"/desk/judge/{numbers.first}/"):
         page = caller.post(path, SOLVED, follow=True).text
-        assert "已经不在名单上了" in page
+        assert "已不在回访名单中" in page
         assert [word for word in ("孙待评", "00000002002", "缺了一角") if word in page] == []
 
 
@@ -133,8 +133,8 @@ def test_she_deletes_a_follow_up_on_a_page_of_its_own(world: World, numbers: Num
     address = f"/desk/judge/{numbers.first}/"
     assert caller.post(address, SOLVED).status_code == 302
     assert f'href="{address}undo/"' in caller.get(address).text
-    assert "不能撤回" in caller.get(f"{address}undo/").text
+    assert "不可撤销" in caller.get(f"{address}undo/").text
     assert Evaluation.objects.count() == 1
     assert caller.post(f"{address}undo/")["Location"] == address
     assert Evaluation.objects.count() == 0
-    assert "没有能去掉的评议" in caller.post(f"{address}undo/").text
+    assert "没有可删除的评价" in caller.post(f"{address}undo/").text

@@ -70,14 +70,14 @@ def test_the_form_shows_three_with_their_words_and_says_how_certain_the_first_is
     number = heard(world, "停车位总被电动车占着").voice.thread.number
     client = signed_in("gh-worker", "worker", world.gh)
     page = client.get(f"/desk/voice/{number}/?do=open").content.decode()
-    assert "看原话像是：停车与出行（" in page
+    assert "根据原话推荐：停车与出行（" in page
     assert '<option value="parking" selected' in page
-    assert "把握不大" in page
+    assert "可信度较低" in page
     sure = [category_queries.CategorySuggestion("parking", "停车与出行", ("停车位",), sure=True)]
     monkeypatch.setattr("mulin.apps.voice.queries.categories.suggest_categories", lambda _text: sure)
     page = client.get(f"/desk/voice/{number}/?do=open").content.decode()
     assert '<option value="parking" selected' in page
-    assert "把握大" in page
+    assert "可信度高" in page
     given = {"title": "车位", "description": "占了", "category": "noise", "klass": "ordinary"}
     client.post(f"/desk/voice/{number}/open/", given)
     decision = Decision.objects.get()
@@ -91,16 +91,16 @@ def test_a_correction_stands_in_the_register_and_is_an_example(world: World) -> 
     given = {"number": number, "category": "property", "reason": "归物业修", "now": later(days=1)}
     with pytest.raises(Http404):
         categories.recategorise_matter(by=world.stranger, **given)
-    with pytest.raises(Refusal, match="请选一个类别"):
+    with pytest.raises(Refusal, match="请选择类别"):
         categories.recategorise_matter(by=world.worker, **{**given, "category": "nothing"})
     matter = categories.recategorise_matter(by=world.worker, **given)
     assert matter.category == "property"
-    with pytest.raises(Refusal, match="已经是这个类别"):
+    with pytest.raises(Refusal, match="类别没有变化"):
         categories.recategorise_matter(by=world.worker, **given)
     assert [row.kind for row in Decision.objects.order_by("pk")] == ["accepted", "corrected"]
     assert Entry.objects.filter(thread=matter.thread, verb="recategorised").count() == 1
     page = signed_in("gh-worker", "worker", world.gh).get(f"/t/{number}/").content.decode()
-    assert "改了类别：楼道与公共设施 → 物业服务" in page
+    assert "已修改类别：楼道与公共设施 → 物业服务" in page
     assert [example.label for example in classifier_training.iter_training_examples({"property", "shared"})] == [
         "property"
     ]
@@ -147,7 +147,7 @@ def test_words_that_are_erased_go_from_every_version_the_next_night(world: World
     assert now.examples == 27, "the matter stays, in the worker's public words"
     read = [example.detail for example in classifier_training.iter_training_examples({"culture", "green", "shared"})]
     assert read.count("猫在车库里叫，第0回") == 1, "of two, one is erased"
-    with pytest.raises(Refusal, match="已经删掉"):
+    with pytest.raises(Refusal, match="已删除"):
         categories.activate_classifier_version(version=1, by=STEWARD, now=later(days=4))
     learn(later(days=4))
     assert Learnt.objects.count() == 3
@@ -177,9 +177,9 @@ def test_figures_of_a_measured_version_are_on_the_page(world: World, monkeypatch
     assert row.right == round(1000 * sum(n for (truth, said), n in table.items() if truth == said) / 24)
     page = signed_in("office-1", "office", world.street).get("/desk/categories/").content.decode()
     assert row.right_share in page
-    assert "没有学过的 24 件事" in page
+    assert "24 件未参与训练的事项" in page
     assert (row.sure, row.margin) == (0, None), "so few are measured, and nothing is chosen beforehand"
-    assert "用这一版" not in page
+    assert "启用此版本" not in page
 
 
 def test_the_office_changes_categories_from_today_on_and_old_matters_stay_readable(world: World) -> None:
@@ -190,10 +190,10 @@ def test_the_office_changes_categories_from_today_on_and_old_matters_stay_readab
         categories.create_or_reword_category(by=world.worker, **given)
     row = categories.create_or_reword_category(by=world.clerk, **given)
     assert (row.words, row.starts_on) == ("猫 狗 遛狗", date(2026, 3, 2))
-    for bad, why in (({"code": "Ä"}, "小写字母"), ({"name": " "}, "名称"), ({"code": "cats"}, "已经有一个")):
+    for bad, why in (({"code": "Ä"}, "小写字母"), ({"name": " "}, "名称"), ({"code": "cats"}, "已存在")):
         with pytest.raises(Refusal, match=why):
             categories.create_or_reword_category(by=world.clerk, **{**given, **bad})
-    with pytest.raises(Refusal, match="今天以前"):
+    with pytest.raises(Refusal, match="不能早于今天"):
         categories.create_or_reword_category(by=world.clerk, **given, ends_on=date(2026, 3, 1))
     ended = {**given, "code": "culture", "name": "文体", "now": NOON + timedelta(days=1)}
     categories.create_or_reword_category(by=world.clerk, **ended, ends_on=date(2026, 3, 3))

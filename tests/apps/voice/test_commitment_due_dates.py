@@ -114,7 +114,7 @@ def test_an_earlier_day_counts_at_once_and_a_later_one_when_the_community_agreed
     assert due()[BED] == on(20)
     ask(world, two, 45)
     assert due()[BED] == on(20)
-    with pytest.raises(Refusal, match="不能自己同意"):
+    with pytest.raises(Refusal, match="不能审核自己的延期申请"):
         matters.decide_extension_request(
             number=two, agreed=True, by=replace(world.unit, grants=world.worker.grants), now=NOON
         )
@@ -207,7 +207,7 @@ def test_a_unit_is_late_by_what_it_promised_itself(world: World, two: str) -> No
 
 
 @pytest.mark.parametrize(
-    ("day", "said"), [(date(2026, 3, 1), "3月1日已经过去了"), (date(2099, 1, 1), "2099年1月1日太远了")]
+    ("day", "said"), [(date(2026, 3, 1), "3月1日已过"), (date(2099, 1, 1), "2099年1月1日超出范围")]
 )
 def test_yesterday_and_2099_are_refused_with_what_to_write(world: World, number: str, day: date, said: str) -> None:
     with pytest.raises(Refusal, match=said):
@@ -223,7 +223,7 @@ def test_everybody_reads_both_days_with_their_years(world: World, monkeypatch: p
     unit_actions.propose_commitment_date(
         number=number, due=date(2027, 1, 20), text="没货", by=world.unit, now=start + timedelta(days=4)
     )
-    both = "答应 12月12日，现在 2027年1月20日"
+    both = "原定 12月12日，现为 2027年1月20日"
     worker = signed_in("gh-worker", "worker", world.gh)
     unit = signed_in("unit-gh-property", None, world.gh)
     anybody = Client()
@@ -250,12 +250,12 @@ def test_everybody_reads_both_days_with_their_years(world: World, monkeypatch: p
             assert (for_staff if client in {unit, worker} else both) in read(client, path), path
 
     check_days("12月12日前；申请延期到 2027年1月20日")
-    assert "晚了 3 天" in read(*pages[0])
+    assert "逾期 3 天" in read(*pages[0])
     promised = anybody.get(f"/api/v1/matters/{number}").json()["promises"][0]
     assert (promised["due_on"], promised["asked_due_on"]) == ("2026-12-12", "2027-01-20")
     matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=start + timedelta(days=5))
     check_days("2027年1月20日前；原定 12月12日")
-    assert "晚了" not in read(*pages[0]).split("从头到尾", maxsplit=1)[0]
+    assert "逾期" not in read(*pages[0]).split("办理记录", maxsplit=1)[0]
     promised = anybody.get(f"/api/v1/matters/{number}").json()["promises"][0]
     assert (promised["first_due_on"], promised["due_on"], promised["asked_due_on"]) == (
         "2026-12-12",
@@ -329,7 +329,7 @@ def test_the_same_in_other_punctuation_is_a_later_day(world: World, number: str)
 
 def test_a_worker_who_is_of_the_unit_does_not_stop_its_clock(world: World, two: str) -> None:
     both = replace(world.worker, groups=world.unit.groups)
-    with pytest.raises(Refusal, match="不能自己挂起"):
+    with pytest.raises(Refusal, match="不能自行挂起"):
         deadlines.pause_matter_clock(number=two, reason="season", until=on(9), text="", by=both, now=NOON)
 
 
@@ -343,7 +343,7 @@ def test_a_merge_neither_hides_a_missed_day_nor_puts_one_off(world: World, two: 
     sooner = opened_at(world, later(days=4))
     promise(world, sooner, "换长凳", 9, later(days=4))
     for away, home in ((two, fresh), (sooner, promised)):
-        with pytest.raises(Refusal, match="请反过来"):
+        with pytest.raises(Refusal, match="请改为将"):
             merge(away, home)
     merge(fresh, two)
     assert is_late(two, later(days=5))

@@ -31,13 +31,13 @@ def test_earlier_entries_went_by_the_farthest_promise_until_one_was_missed():
 def test_a_day_is_brought_forward_by_at_least_one():
     state = step(promised(6), "brought_forward", id="6", due="2026-03-05", **NEAREST)
     assert (state.due, state.promises[0].first) == (march("06T00:00"), date(2026, 3, 6))
-    with pytest.raises(Refusal, match="不比原来的早"):
+    with pytest.raises(Refusal, match="须早于原承诺日期"):
         step(promised(6), "brought_forward", id="6", due="2026-03-06")
 
 
 @pytest.mark.parametrize(("which", "same", "days"), [({"id": "6"}, 6, [7, 20]), ({}, 20, [21, 21])])
 def test_a_later_day_counts_only_once_it_is_agreed(which, same, days):
-    with pytest.raises(Refusal, match="要比原来的晚"):
+    with pytest.raises(Refusal, match="须晚于原承诺日期"):
         step(promised(6, 20), "date_proposed", due=f"2026-03-{same:02}", **which)
     asked = step(promised(6, 20), "date_proposed", due=f"2026-03-{days[0]:02}", **which)
     assert (asked.due, asked.asked_day) == (march("07T00:00"), date(2026, 3, days[0]))
@@ -68,7 +68,7 @@ def test_the_result_is_judged_until_the_window_ends():
     state = deliver(promised(6), "6")
     fact = {"voice": "a", "heard": True, "solved": True, "satisfied": 4}
     assert (state.due, list(step(state, "judged", "10T23:59:59", **fact).judged)) == (None, ["a"])
-    with pytest.raises(Refusal, match="已经结束"):
+    with pytest.raises(Refusal, match="本轮评价已结束"):
         step(state, "judged", "11T00:00", **fact)
 
 
@@ -96,7 +96,7 @@ def test_the_oldest_voice_starts_the_clock_and_never_makes_it_later():
     assert link(promised(6), "01T12:00").due == march("07T00:00")
     for due in ("08T00:00", "10T00:00"):
         assert link(opened(), "01T12:00", due=march(due)).due == march(due)
-    with pytest.raises(Refusal, match="不能让时限变晚"):
+    with pytest.raises(Refusal, match="不能推迟办理时限"):
         link(opened(), "01T12:00", due=march("10T00:00:01"))
 
 
@@ -106,7 +106,7 @@ def test_taking_a_voice_out_never_starts_the_clock_earlier():
 
     for start in ("01T12:00", "02T12:00"):
         assert (unlink(start).clock_start, unlink(start).due) == (march(start), march("10T00:00"))
-    with pytest.raises(Refusal, match="不能让时限变早"):
+    with pytest.raises(Refusal, match="不能使办理时限提前"):
         unlink("01T11:59:59")
 
 
@@ -119,7 +119,7 @@ def test_a_reopened_matter_has_a_new_clock_and_all_its_days_of_pause_again():
 
 def test_no_later_day_is_asked_for_once_it_is_explained_that_it_cannot_be_done():
     explained = step(promised(6), "explained", window_ends=march("11T00:00"))
-    with pytest.raises(Refusal, match="没有日子可改"):
+    with pytest.raises(Refusal, match="无法修改日期"):
         step(explained, "date_proposed", id="6", due="2026-03-20")
 
 

@@ -139,7 +139,7 @@ def test_a_number_is_not_shown_once_she_took_it_back(world: World) -> None:
     looked = Look.objects.count()
     answer = worker.post(where, follow=True)
     assert world.wang.phone not in answer.content.decode()
-    assert "本人收回了用电话联系的同意" in answer.content.decode()
+    assert "本人已撤回电话联系的授权" in answer.content.decode()
     assert Look.objects.count() == looked
 
 
@@ -164,7 +164,7 @@ def test_the_story_on_her_own_slip_speaks_to_her(world: World) -> None:
     intake.add_voice_supplement(number=number, words="在三楼", by=Viewer(slips=frozenset({number})), now=timezone.now())
     intake.add_voice_supplement(number=number, words="三楼半", by=world.worker, now=timezone.now())
     told = [f"{line.who}：{line.what}" for line in build_speaker_page(slip.voice, now=timezone.now()).story]
-    assert told[0] == "您：说了这件事，记下来了"
-    assert told[-2] == "您：补充了几句"
+    assert told[0] == "您：反映了问题，社区已登记"
+    assert told[-2] == "您：补充了说明"
     assert told[-1].startswith("您（")
-    assert told[-1].endswith("代办）：补充了几句")
+    assert told[-1].endswith("代办）：补充了说明")

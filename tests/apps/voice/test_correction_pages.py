@@ -75,7 +75,7 @@ def test_a_stale_form_keeps_its_text_and_is_refused(world: World) -> None:
 
     response = colleague.post(url, stale | {"how": "replace", "text": "周五", "reason": "也看错了"})
     assert response.status_code in {409, 422}
-    assert all(text in response.text for text in ("有人改过", "周五", "现在记的是：周四"))
+    assert all(text in response.text for text in ("已被他人修改", "周五", "当前内容：周四"))
 
 
 def test_an_answer_that_both_corrected_shows_both_and_is_not_taken_back_unseen(world: World) -> None:
@@ -85,8 +85,8 @@ def test_an_answer_that_both_corrected_shows_both_and_is_not_taken_back_unseen(w
     stale = Page(as_worker(world, "gh-colleague"), url)
     send(as_worker(world), url, how="replace", text="周四", reason="看错了")
 
-    assert "改成了“周四”，您填的是“周五”" in stale.send(text="周五", reason="也看错了").text
-    assert "现在记的是：周四" in stale.send(how="back", reason="不该答复").text
+    assert "改为“周四”，您填写的是“周五”" in stale.send(text="周五", reason="也看错了").text
+    assert "当前内容：周四" in stale.send(how="back", reason="不该答复").text
     assert Voice.objects.get().state == "answered"
 
 
@@ -96,7 +96,7 @@ def test_the_former_phone_is_shown_to_staff_and_the_look_is_logged(world: World)
     assert "更正前：138****0001" in send(worker, url, phone="13800000002", reason="听错了")
 
     looks = Look.objects.count()
-    assert "以前记过：13800000001" in worker.get(url).text
+    assert "历史号码：13800000001" in worker.get(url).text
     assert Look.objects.count() == looks + 1
 
 
@@ -139,4 +139,4 @@ def test_an_assisting_unit_reports_from_its_own_page(world: World, client: Clien
     assert "本单位协办" in water.get(f"/unit/matter/{number}/").text
 
     send(water, f"/unit/matter/{number}/?do=assist_report", text="水管不漏", done="on")
-    assert re.search(r"协办单位</dt>\s*<dd>\s*自来水营业所\s*<span[^>]*>已办完", client.get(f"/t/{number}/").text)
+    assert re.search(r"协办单位</dt>\s*<dd>\s*自来水营业所\s*<span[^>]*>协办完成", client.get(f"/t/{number}/").text)

@@ -100,7 +100,7 @@ def test_a_replaced_answer_is_what_she_reads(world: World) -> None:
     )
 
     assert build_speaker_page(voice, now=later(hours=2)).answer == "周四来办"
-    assert read_pending(number) == "您说的事：先前的答复有误，已重新答复。凭回执能看全部。"
+    assert read_pending(number) == "您3月2日反映的事，此前的答复有误，社区已重新答复，请凭回执查看。"
     assert not re.search("周三|周四|日历", read_register())
     assert_verifies()
 
@@ -113,7 +113,7 @@ def test_a_wrong_referral_goes_back_to_waiting(world: World) -> None:
     )
 
     assert voice.state == "waiting"
-    assert read_pending(number) == "您说的事：更正：先前的处理有误，社区重新办理。凭回执能看全部。"
+    assert read_pending(number) == "您3月2日反映的事，此前处理有误，社区将重新办理。"
     assert "供电所" not in "".join(line.text for line in build_speaker_page(voice, now=later(hours=2)).story)
     assert_verifies()
 
@@ -162,7 +162,7 @@ def test_a_result_taken_back_restores_the_deadline(world: World, *, heard: bool)
     assert not list_speakers_to_call(world.callback, now=later(days=3))
     assert not Attachment.objects.filter(audience="public").exists()
     assert "水管" not in read_pending(number) + read_public_history()
-    assert ("记错了" in read_pending(number)) == heard
+    assert ("有误" in read_pending(number)) == heard
     assert_verifies()
 
 
@@ -176,7 +176,7 @@ def test_a_result_can_be_reported_again_after_it_was_taken_back(world: World) ->
         )
         assert (matter.phase, matter.due_at) == ("promised", end_of_day(date(2026, 3, 5)))
         assert Commitment.objects.get().delivered_at is None
-    assert "社区撤回了" in read_pending("u")
+    assert "社区已撤回" in read_pending("u")
     assert_verifies()
 
 
@@ -210,7 +210,7 @@ def test_whoever_heard_only_of_the_closing_is_told_that_the_result_was_wrong(wor
         number=number, report="delivered_0", reason="报错", by=world.worker, now=later(days=21)
     )
 
-    assert "记错了" in read_pending(number)
+    assert "有误" in read_pending(number)
 
 
 @pytest.mark.parametrize("promised", [False, True])
@@ -226,7 +226,7 @@ def test_the_newspaper_does_not_tell_a_result_that_was_taken_back(world: World, 
     stories = news.build_voice_news(NewsPeriod(world.gh.path, later(days=-1), later(days=1)))
 
     decks = [story.deck for story in stories if story.key == f"matter:{number}"]
-    assert decks == (["桂花新村物业答应3月9日以前办好"] if promised else [])
+    assert decks == (["桂花新村物业承诺3月9日前办好"] if promised else [])
 
 
 def test_a_verdict_cannot_be_escaped(world: World) -> None:
@@ -241,7 +241,7 @@ def test_a_verdict_cannot_be_escaped(world: World) -> None:
         by=Viewer(slips=frozenset({number})),
         now=later(hours=2),
     )
-    with pytest.raises(Refusal, match="已经评价"):
+    with pytest.raises(Refusal, match="反映人已评价"):
         matter_corrections.take_back_unit_result(
             number=number, report="delivered_0", reason="报错", by=world.worker, now=later(hours=3)
         )
@@ -264,9 +264,9 @@ def test_a_corrected_result_replaces_text_and_photo(world: World, client: Client
 
     page = client.get(f"/t/{number}/").text
     assert "灯换好了" in page
-    assert "更正了办理情况" in page
+    assert "已更正办理情况" in page
     assert not re.search("水管|贴错了", page + read_pending(number))
-    assert "请反映人评一评。灯换好了" in read_pending(number)
+    assert "说已办好：灯换好了。请问解决了吗？" in read_pending(number)
     assert client.get(re.findall(r'<img src="(/photo[^"]+)"', page)[0]).status_code == 200
     assert client.get(f"/photo/{wrong.uuid}/").status_code == 404
     assert_verifies()
@@ -303,7 +303,7 @@ def test_lowered_urgency_keeps_having_been_late(world: World, hours: int, *, was
     finish(world, number, hours=4)
     assert Round.objects.get().answer_due == (NOON + timedelta(hours=2) if was_late else SEVEN_DAYS)
     assert Matter.objects.filter(match_matter_flag("was_late", world.worker, later(hours=5))).exists() == was_late
-    assert ("已经逾期" in read_public_history()) == was_late
+    assert ("更正前已逾期" in read_public_history()) == was_late
     assert_verifies()
 
 
@@ -316,7 +316,7 @@ def test_what_went_to_the_wrong_phone_is_sent_again(world: World) -> None:
     slip = Viewer(slips=frozenset({number}))
     voice = voice_corrections.correct_voice_phone(number=number, phone="13800000002", by=slip, now=later(hours=3))
     assert voice.telephone == "13800000002"
-    assert read_pending(number).count("请反映人评一评") == 1
+    assert read_pending(number).count("请问解决了吗？") == 1
     assert not Notification.objects.filter(outcome="told").exists()
     assert "1380000000" not in read_register()
 
@@ -336,7 +336,7 @@ def test_her_replaced_photo_is_kept_from_the_unit_until_erased(world: World) -> 
     added = load_locations_and_supplements(Matter.objects.get(), staff=False).added
     assert [row.uuid for supplement in added for row in supplement.photos] == [Attachment.objects.latest("pk").uuid]
     assert Voice.objects.get().state == "linked"
-    assert "反映人的照片更正了" in read_pending("u")
+    assert "反映人的照片已更正" in read_pending("u")
 
     intake.withdraw_voice(number=number, forget=True, by=slip, now=later(hours=2))
     assert not Attachment.objects.exists()
@@ -350,7 +350,7 @@ def test_a_second_unit_does_its_part_while_the_first_stays_responsible(world: Wo
     number = open_matter(world)
     shared = {"number": number, "unit": world.water, "now": later(hours=1)}
     assistance.add_assisting_unit(text="查水管", by=world.worker, **shared)
-    assert "请你们协办" in read_pending("u")
+    assert "请贵单位协办" in read_pending("u")
     assert list_task_names(world.water_unit) == ["voice.assist"]
     assert list_unit_matters((world.water.pk,)).count() == 1
     with pytest.raises(Http404):
@@ -359,7 +359,7 @@ def test_a_second_unit_does_its_part_while_the_first_stays_responsible(world: Wo
     matter = assistance.report_assistance(text="水管不漏", by=world.water_unit, **shared)
     assert (matter.phase, matter.holder, matter.due_at) == ("asked", world.property, SEVEN_DAYS)
     assert list_task_names(world.water_unit) == []
-    assert "自来水营业所协办的部分办完了水管不漏" in read_public_history()
+    assert "自来水营业所已完成协办部分水管不漏" in read_public_history()
     assert_verifies()
 
 

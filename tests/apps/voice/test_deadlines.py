@@ -147,8 +147,8 @@ def test_the_newspaper_calls_a_promise_late_only_after_its_day(world: World) -> 
         news_text.write_matter_story(number, "楼道灯不亮", "二楼", lines, voices=1, today=date(2026, 3, day)).deck
         for day in (5, 6)
     )
-    assert on_the_day.endswith("答应3月5日以前办好")
-    assert after == "说好3月5日，还没有办完"
+    assert on_the_day.endswith("承诺3月5日前办好")
+    assert after == "原定3月5日，尚未办好"
 
 
 def test_a_version_is_refused_when_it_makes_no_sense(world: World) -> None:
@@ -191,7 +191,7 @@ def test_an_older_voice_moves_the_end_by_whole_days(world: World) -> None:
 def test_pauses_are_limited_in_all_and_a_pause_broken_off_counts_what_it_took(world: World) -> None:
     number = opened(world, "utility")
     assert ResponseClass.objects.get(code="utility").pause_days == 7
-    with pytest.raises(Refusal, match="最晚停到 2026-03-08"):
+    with pytest.raises(Refusal, match="最晚可挂起至 2026-03-08"):
         deadlines.pause_matter_clock(
             number=number, reason="party", until=date(2026, 3, 9), text="", by=world.worker, now=NOON
         )
@@ -201,7 +201,7 @@ def test_pauses_are_limited_in_all_and_a_pause_broken_off_counts_what_it_took(wo
     assert get(number).due_at == later(hours=24) + (end_of_day(date(2026, 3, 8)) - NOON)
     deadlines.resume_matter_clock(number=number, by=world.worker, now=later(days=2))
     assert get(number).due_at == later(days=3)
-    with pytest.raises(Refusal, match="还能停 5 天"):
+    with pytest.raises(Refusal, match="剩余 5 天"):
         deadlines.pause_matter_clock(
             number=number, reason="party", until=date(2026, 3, 9), text="", by=world.worker, now=later(days=2)
         )
@@ -211,7 +211,7 @@ def test_pauses_are_limited_in_all_and_a_pause_broken_off_counts_what_it_took(wo
     assert deadlines.resume_expired_pauses(now=later(days=6)) == 0
     assert deadlines.resume_expired_pauses(now=later(days=7)) == 1
     assert deadlines.resume_expired_pauses(now=later(days=7)) == 0
-    with pytest.raises(Refusal, match="已经停满"):
+    with pytest.raises(Refusal, match="已达上限"):
         deadlines.pause_matter_clock(
             number=number, reason="party", until=date(2026, 3, 9), text="", by=world.worker, now=later(days=7)
         )
@@ -242,11 +242,15 @@ def test_late_goes_up_one_step_at_a_time_and_never_twice(world: World) -> None:
     assert deadlines.escalate_overdue_matters(now=end + timedelta(hours=24)) == 0
     after_a_week = end + timedelta(days=7)
     assert [deadlines.escalate_overdue_matters(now=after_a_week) for _ in range(4)] == [1, 1, 0, 0]
-    assert told(number) == ["晚了，报给桂花新村居委会", "晚了，报给街道办事处", "晚了，报给街道办事处领导班子"]
+    assert told(number) == [
+        "已逾期，已上报桂花新村居委会",
+        "已逾期，已上报街道办事处",
+        "已逾期，已上报街道办事处领导班子",
+    ]
     assert get(number).holder == world.property  # telling takes nothing off whoever has to do it
     unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 20), by=world.unit, now=after_a_week)
     assert (get(number).told, get(number).due_at) == (3, end), "a promise alone does not end being late"
-    assert "过了最迟的 3月9日 才承诺" in [line.what for line in build_thread_history(get(number).thread)]
+    assert "超过期限（3月9日）后才作出承诺" in [line.what for line in build_thread_history(get(number).thread)]
     matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=after_a_week)
     assert get(number).told == 0
     assert deadlines.escalate_overdue_matters(now=end_of_day(date(2026, 3, 20)) + timedelta(hours=25)) == 1
@@ -258,7 +262,7 @@ def test_danger_is_told_the_minute_it_is_late(world: World) -> None:
     number = opened(world, "danger")
     assert deadlines.escalate_overdue_matters(now=later(hours=1, minutes=59)) == 0
     assert deadlines.escalate_overdue_matters(now=later(hours=2)) == 1
-    assert told(number) == ["晚了，报给桂花新村居委会"]
+    assert told(number) == ["已逾期，已上报桂花新村居委会"]
 
 
 @pytest.mark.parametrize("done", [True, False])

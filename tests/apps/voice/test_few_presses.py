@@ -228,7 +228,7 @@ def test_the_title_is_printed_once_and_the_picture_says_what_was_done(world: Wor
     [post] = build_group_chat_posts(matter.thread, later(hours=7))
 
     assert passer_by.main.xpath("string(.//h1/..)").count("楼道灯不亮") == 1
-    assert (post.text, post.facts[-1]) == ("", ("做了什么", "已更换灯泡"))
+    assert (post.text, post.facts[-1]) == ("", ("办理情况", "已更换灯泡"))
 
 
 @pytest.mark.parametrize("solved", [True, False])

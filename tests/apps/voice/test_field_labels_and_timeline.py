@@ -36,4 +36,4 @@ def test_boxes_have_names_and_the_first_step_has_the_day_it_was_heard() -> None:
     assert worker.get(f"/t/{number}/large/").context["matter_page"].steps[0].note == format_short_date(
         timezone.localdate(heard)
     )
-    assert ">写在这里<" not in worker.get(f"/desk/matter/{number}/?do=reply").text
+    assert ">补充内容<" not in worker.get(f"/desk/matter/{number}/?do=reply").text

@@ -107,7 +107,7 @@ def test_a_unit_does_not_finish_what_another_owes(world: World) -> None:
         locked.save_and_notify()
 
     assert finish(world, number).phase == "promised"
-    with pytest.raises(Refusal, match="在等别的单位"):
+    with pytest.raises(Refusal, match="正在等待其他单位"):
         finish(world, number)
     clean()
 
@@ -117,7 +117,7 @@ def test_pressing_twice_finishes_once(world: World) -> None:
     finish(world, number, key="k")
     finish(world, number, key="k")
 
-    with pytest.raises(Refusal, match="不用再办结"):
+    with pytest.raises(Refusal, match="无需办结"):
         finish(world, number)
     assert list_verbs(number).count("delivered") == 1
 

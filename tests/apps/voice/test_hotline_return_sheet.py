@@ -44,7 +44,7 @@ def test_a_blank_sheet_gets_the_tickets_of_a_period_and_a_long_reply_is_reported
 
 def test_the_hotlines_own_rows_are_filled_by_their_numbers(desk: Desk) -> None:
     page = desk.upload(draw(*HEADS, "#1|DH99||||||", "#2|0260302000100017||||||"))
-    assert "DH99：系统里没有" in page
+    assert "DH99：未找到记录" in page
     assert show(desk.download(), 4) == [
         "1|DH99",
         f"2|0260302000100017|2026-03-05 00:00:00|2026-03-03 00:00:00|{DONE}|是|满意|gh-worker",

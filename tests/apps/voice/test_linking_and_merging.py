@@ -90,15 +90,15 @@ def test_some_voices_become_a_matter_of_their_own_and_both_have_their_own_clock(
 
 def test_what_cannot_be_split_off(world: World) -> None:
     first, second, third = three(world)
-    for moving, why in (([], "请勾选"), ([first], "不能单独拆出去"), ([first, second, third], "不能单独拆出去")):
+    for moving, why in (([], "请勾选"), ([first], "不能单独拆分"), ([first, second, third], "不能单独拆分")):
         with pytest.raises(Refusal, match=why):
             split(world, first, moving)
-    with pytest.raises(Refusal, match="为什么"):
+    with pytest.raises(Refusal, match="拆分原因"):
         split(world, first, [second], reason=" ")
     with pytest.raises(Http404):
         split(world, first, [second], by=world.stranger)
     elsewhere = heard(world, "另一条").voice.thread.number
-    with pytest.raises(Refusal, match="不在这个事项里"):
+    with pytest.raises(Refusal, match="不属于本事项"):
         split(world, first, [elsewhere])
     assert Matter.objects.count() == 1
     assert clean()
@@ -145,7 +145,7 @@ def test_a_merged_matter_is_unmerged_after_the_other_was_delivered(world: World)
         voice=b, heard=True, solved=True, satisfied=5, how="slip", by=holder_of(two), now=later(days=2)
     )
     assert Matter.objects.get(thread__number=b).outcome == "solved"
-    with pytest.raises(Refusal, match="不是评议的时候"):
+    with pytest.raises(Refusal, match="现在还不能评价"):
         evaluations.record_evaluation(
             voice=a, heard=True, solved=True, satisfied=5, how="slip", by=holder_of(one), now=later(days=2)
         )
@@ -157,7 +157,7 @@ def test_a_merge_never_puts_an_answer_off(world: World) -> None:
     opened(world, lamp)
     opened(world, cable, klass="danger")
     due = Matter.objects.get(thread__number=cable).due_at
-    with pytest.raises(Refusal, match=f"请反过来：把 {lamp} 并进这一件"):
+    with pytest.raises(Refusal, match=f"请改为将 {lamp} 合并到本事项"):
         matter_merging.merge_matters(number=cable, into=lamp, by=world.worker, now=later(hours=1), reason="同一根线")
     assert Matter.objects.get(thread__number=cable).due_at == due
     matter_merging.merge_matters(number=lamp, into=cable, by=world.worker, now=later(hours=1), reason="同一根线")
@@ -202,7 +202,7 @@ def test_who_judged_the_wrong_lamp_goes_back_to_her_own_and_the_others_decide(wo
     assert Evaluation.objects.count() == 3, "what was said stays"
     matter_merging.merge_matters(number=a, into=b, by=world.worker, now=later(days=2), reason="还是一盏")
     assert Matter.objects.get(thread__number=b).judged_count == 3, "undone, it counts as before"
-    with pytest.raises(Refusal, match="已经评过了"):
+    with pytest.raises(Refusal, match="本轮已评价"):
         say(slips[0], later(days=2), solved=True)
     matter_merging.unmerge_matter(number=a, by=world.worker, now=later(days=2), reason="是两盏灯")
     say(slips[3], later(days=3), solved=False)
@@ -262,7 +262,7 @@ def test_a_voice_taken_out_meanwhile_stays_out_and_a_chain_of_merges_opens_from_
     matter_merging.merge_matters(number=a, into=b, by=world.worker, now=later(hours=3), reason="同一件")
     linking.unlink_voice_from_matter(voice=extra, matter=b, by=world.worker, now=later(hours=4), reason="不是")
     matter_merging.merge_matters(number=b, into=c, by=world.worker, now=later(hours=5), reason="同一件")
-    with pytest.raises(Refusal, match=f"请先把 {b} 分开"):
+    with pytest.raises(Refusal, match=f"请先取消 {b} 的合并"):
         matter_merging.unmerge_matter(number=a, by=world.worker, now=later(hours=6), reason="不是")
     matter_merging.unmerge_matter(number=b, by=world.worker, now=later(hours=6), reason="不是")
     matter_merging.unmerge_matter(number=a, by=world.worker, now=later(hours=7), reason="不是")
@@ -312,7 +312,7 @@ def test_named_voices_are_opened_together(world: World) -> None:
         opened(world, a, together=[b, "GH-2026-999999-9"])
     assert Voice.objects.get(thread__number=a).state == "waiting", "all or nothing"
     assert opened(world, a, together=[b]).voice_count == 2
-    with pytest.raises(Refusal, match="处理过了"):
+    with pytest.raises(Refusal, match="已处理"):
         opened(world, c, together=[b])
     assert clean()
 
@@ -324,14 +324,14 @@ def test_one_sender_is_stopped_with_her_words_still_there_and_what_came_before_i
     seen = [client.post("/say/", {**given, "key": f"flood-{n}"}) for n in range(40)]
     assert [answer.status_code for answer in seen].count(302) == Voice.objects.count() == 30
     assert seen[-1].status_code == 422
-    assert "今天从这里说的太多了" in seen[-1].content.decode()
+    assert "今日提交次数已达上限" in seen[-1].content.decode()
     assert words in seen[-1].content.decode()
 
 
 @pytest.mark.parametrize(
     ("given", "status", "said"),
     [
-        ({"words": "长" * 50_000}, 422, "一次最多记 20000 个字，现在有 50000 个"),
+        ({"words": "长" * 50_000}, 422, "最多 20000 个字，当前 50000 个字"),
         ({"words": "🏮👵🏽‍🦳🇨🇳"}, 302, ""),
         ({"words": "灯坏了", "name": "13800000000"}, 422, "像是电话号码"),
         ({"words": "灯坏了", "name": "000-1234 5678"}, 422, "像是电话号码"),
@@ -361,17 +361,17 @@ def test_a_resident_joins_her_own_voice_to_what_is_being_worked_on(world: World)
     given = {"community": world.gh.pk, "words": "楼道灯不亮，晚上不敢下楼，怕摔", "kind": "complaint", "key": "own"}
     page = client.post("/say/", given, follow=True)
     own = Voice.objects.latest("pk")
-    assert "有人说过差不多的事，是同一件吗" in page.content.decode()
+    assert "已有人反映过类似问题，是同一件事吗" in page.content.decode()
     typed = compact_markup(client.post("/say/alike/", given).content.decode())
-    assert f'class="button button--quiet" href="/t/{number}/"><span>看看办得怎么样' in typed  # does what its words say
-    assert "按“看看办得怎么样”" in typed
+    assert f'class="button button--quiet" href="/t/{number}/"><span>查看进度' in typed  # does what its words say
+    assert "点“查看进度”" in typed
     assert typed.count(f"/t/{number}/") == 1
     assert "<form" not in typed
     assert Client().post(f"/said/{own.thread.number}/me-too/", {"number": number}).status_code == 404
-    assert "办完了不能评" in client.get(f"/said/{own.thread.number}/").text
-    assert "办完了不能评" in Client().get("/say/", {"about": number}).text
+    assert "只能关注进展，不能评价" in client.get(f"/said/{own.thread.number}/").text
+    assert "只能关注进展，不能评价" in Client().get("/say/", {"about": number}).text
     done = client.post(f"/said/{own.thread.number}/me-too/", {"number": number}, follow=True).content.decode()
-    assert f"归在 {number}" in done
+    assert f"（{number}）合并办理" in done
     own.refresh_from_db()
     assert own.state == "linked"
     assert own.links.get().reason == linking.SELF_LINK_REASON
@@ -384,10 +384,10 @@ def test_nobody_joins_what_is_done_or_elsewhere(world: World) -> None:
     here = heard(world)
     there = heard(world, place=world.yx, by=world.clerk)
     mine = Viewer(slips=frozenset({here.voice.thread.number, there.voice.thread.number}))
-    with pytest.raises(Refusal, match="别的社区"):
+    with pytest.raises(Refusal, match="其他社区"):
         linking.link_own_voice_to_matter(voice=there.voice.thread.number, matter=number, by=mine, now=later(hours=3))
     delivered(world, number)
-    with pytest.raises(Refusal, match="办完或者了结"):
+    with pytest.raises(Refusal, match="已办好或已结案"):
         linking.link_own_voice_to_matter(
             voice=here.voice.thread.number, matter=number, by=mine, now=NOON + timedelta(days=1)
         )

@@ -124,14 +124,14 @@ def test_only_those_who_spoke_judge(world: World) -> None:
     opened(world, number)
     delivered(world, number)
     say = {"voice": number, "heard": True, "solved": True, "satisfied": 5, "now": later(days=1)}
-    with pytest.raises(Refusal, match="当初记录的人"):
+    with pytest.raises(Refusal, match="登记人不能登记回访"):
         evaluations.record_evaluation(how="phone", by=world.worker, **say)
     with pytest.raises(Http404):
         evaluations.record_evaluation(how="phone", by=world.stranger, **say)
     with pytest.raises(Http404):
         evaluations.record_evaluation(how="slip", by=world.colleague, **say)
     unit_with_slip = Viewer(ref=world.unit.ref, groups=world.unit.groups, slips=frozenset({number}))
-    with pytest.raises(Refusal, match="办这件事的单位"):
+    with pytest.raises(Refusal, match="承办单位不能评价"):
         evaluations.record_evaluation(how="slip", by=unit_with_slip, **say)
     assert evaluations.record_evaluation(how="phone", by=world.callback, **say).outcome == "solved"
     assert Entry.objects.get(verb="judged").on_behalf_of == str(world.wang.uuid)
@@ -188,7 +188,7 @@ def test_another_date_wants_somebody_elses_yes(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
     unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
-    with pytest.raises(Refusal, match="本来说好的就是3月5日"):
+    with pytest.raises(Refusal, match="承诺时限已是3月5日"):
         unit_actions.propose_commitment_date(
             number=number, due=date(2026, 3, 5), text="忙", by=world.unit, now=later(hours=3)
         )
@@ -282,7 +282,7 @@ def test_a_stranger_finds_nothing(world: World) -> None:
         intake.withdraw_voice(number=number, by=Viewer(), now=later(hours=1))
 
 
-@pytest.mark.parametrize(("words", "why"), [("  \n ", "还没有写"), ("字" * 20001, "最多记 20000")])
+@pytest.mark.parametrize(("words", "why"), [("  \n ", "请填写反映的内容"), ("字" * 20001, "最多 20000")])
 def test_bad_words_are_refused_in_words(world: World, words: str, why: str) -> None:
     with pytest.raises(Refusal, match=why):
         heard(world, words)

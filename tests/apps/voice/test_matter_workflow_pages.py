@@ -95,7 +95,7 @@ def test_from_the_counter_to_the_judged_result(world: World) -> None:
     wrong = resident.post("/slip/", {"number": number, "secret": "AAAA-AAAA"})
     assert wrong.status_code == 422
     assert resident.post("/slip/", {"number": number.lower(), "secret": secret.group(1).lower()}).status_code == 302
-    assert "请您评一评" in resident.get(f"/slip/{number}/").content.decode()
+    assert "请您评价" in resident.get(f"/slip/{number}/").content.decode()
     judged = resident.post(
         f"/slip/{number}/judge/",
         {"solved": "no", "heard": "yes", "satisfied": "2", "comment": "够不着开关", "key": "k5"},
@@ -103,7 +103,7 @@ def test_from_the_counter_to_the_judged_result(world: World) -> None:
     assert judged.status_code == 302
     matter = Matter.objects.get()
     assert (matter.level, matter.holder) == (1, world.committee)
-    assert "没有解决，重新打开" in resident.get(f"/t/{number}/").content.decode()
+    assert "未解决，重新办理" in resident.get(f"/t/{number}/").content.decode()
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -256,5 +256,5 @@ def test_nobody_is_offered_a_number_that_was_never_left(world: World) -> None:
     Matter.objects.update(phase="done")
     page = worker.get("/desk/calls/").content.decode()
     assert matter in page
-    assert "没有留电话" in page
+    assert "未留电话" in page
     assert f"/desk/phone/{matter}/" not in page

@@ -51,7 +51,7 @@ def test_of_a_merged_matter_they_stand_where_it_goes_on(world: World) -> None:
 def test_what_a_meeting_resolved_is_not_merged_away(world: World) -> None:
     away, home = (a_matter(world, words, intake.ANONYMOUS) for words in ("水管漏", "东门漏水"))
     decided(world, away)
-    with pytest.raises(Refusal, match="会上定下"):
+    with pytest.raises(Refusal, match="会议决定"):
         matter_merging.merge_matters(number=away, into=home, by=world.worker, now=later(days=9), reason="同一根")
 
 

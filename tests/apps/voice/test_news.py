@@ -23,7 +23,7 @@ def test_a_solved_matter_is_told_from_its_beginning_with_its_photo(world: World)
     assert piece.title.startswith("楼道灯")
     assert "解决" in piece.title + piece.deck
     assert (piece.number, piece.link) == (solved, f"/t/{solved}/")
-    assert [word in text for word in ("灯不亮", "换灯", "3月5日", "换了", "解决了")] == [True] * 5
+    assert [word in text for word in ("灯不亮", "换灯", "3月5日", "换了", "已解决")] == [True] * 5
     assert QUOTED not in text
     assert PRIVATE not in text
 
@@ -32,7 +32,7 @@ def test_a_promise_stands_in_the_table_with_how_it_was_kept(world: World) -> Non
     solved, _other = two_matters(world)
     table = offered(world)["promises"].table
     assert table is not None
-    assert table.rows == (("楼道灯", world.property.name, "换灯", "3月5日", "晚了两天办完"),)
+    assert table.rows == (("楼道灯", world.property.name, "换灯", "3月5日", "逾期两天办好"),)
     assert table.tones == ("late",)
     assert "promises" not in offered(world, since=6)
     assert f"matter:{solved}" not in offered(world, path=world.yx.path)
@@ -42,7 +42,7 @@ def test_not_solved_is_told_as_it_is(world: World) -> None:
     number = a_matter(world, "灯坏了", Speaker(person=world.wang))
     delivered(world, number, number, solved=False)
     piece = offered(world)[f"matter:{number}"]
-    assert piece.deck == "没有解决，重新来过"
+    assert piece.deck == "未解决，重新办理"
     assert "解决了" not in piece.title
 
 
@@ -52,7 +52,7 @@ def test_what_is_late_is_said_with_its_holder_and_what_is_new_with_its_day(world
     assert world.property.name in fresh["fresh"].text[1]
     assert "late" not in fresh
     late = offered(world, days=60)["late"]
-    assert late.title == "这一件事，晚了"
+    assert late.title == "一个事项逾期未办好"
     assert world.property.name in late.text[1]
 
 
@@ -61,8 +61,8 @@ def test_a_reopened_matter_has_one_state_in_the_whole_issue(world: World) -> Non
     delivered(world, number, number, solved=False)
     pieces = offered(world)
     assert pieces["promises"].table.rows[0][-1] == pieces[f"matter:{number}"].deck
-    assert pieces["promises"].text[0].endswith("：1件没有解决，重新来过。")
+    assert pieces["promises"].text[0].endswith("：1件未解决，重新办理。")
     assert "fresh" not in pieces
     pieces = offered(world, days=90)
     assert "late" in pieces
-    assert "晚了" in pieces[f"matter:{number}"].deck
+    assert "逾期" in pieces[f"matter:{number}"].deck

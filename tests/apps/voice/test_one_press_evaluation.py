@@ -54,7 +54,7 @@ def test_questions_left_out_count_in_no_rate(world: World) -> None:
 
     assert Evaluation.objects.values_list("heard", "solved", "satisfied").get() == (None, True, None)
     assert count_satisfied() == (0, 0, 1)
-    assert "0 位满意" not in phone.open("/rates/rows/?rate=solved&part=all").text
+    assert "满意 0 位" not in phone.open("/rates/rows/?rate=solved&part=all").text
 
 
 def test_satisfaction_is_a_majority_of_those_who_said(world: World) -> None:
@@ -84,7 +84,7 @@ def test_later_answers_reach_the_ended_round(world: World, answer: str, satisfie
 def test_words_after_not_solved_reach_the_unit_as_the_reason(world: World) -> None:
     (phone,), _numbers = start_judging(world)
     phone.press("没解决")
-    assert "哪里还没弄好？" in phone.text
+    assert "还有哪些问题没解决？" in phone.text
     phone.press("发送补充", text="昨晚还在响")
 
     assert Correction.objects.get().words.text == "昨晚还在响"
@@ -110,14 +110,14 @@ def test_a_mistaken_press_is_undone(world: World, wrong: str, right: str, phase:
 
     phone.press(wrong)
     phone.press("发送补充", satisfied="3")
-    phone.press("点错了，重选")
+    phone.press("选错了，重新评价")
 
     assert snapshot_rows() == rows
     assert set(Notification.objects.filter(done_at=None)) == messages
     assert count_recent_matter_ratings("", now=timezone.now()) == {"solved": 0, "unsolved": 0, "unjudged": 0}
     story = Phone().open(f"/t/{number}/").text
-    assert "点错了" in story
-    assert "一位反映人评：" not in story
+    assert "已撤回评价" in story
+    assert "一位反映人评价：" not in story
     assert list(checks.run_integrity_checks()) == []
 
     phone.press(right)
@@ -130,9 +130,9 @@ def test_whoever_was_told_the_wrong_verdict_is_told_again(world: World) -> None:
     neighbour.press("解决了")
     phone.press("没解决")
     Notification.objects.filter(done_at=None).update(done_at=timezone.now(), outcome="told")
-    phone.press("点错了，重选")
+    phone.press("选错了，重新评价")
 
-    corrections = Notification.objects.filter(done_at=None, text__contains="上一条通知不算")
+    corrections = Notification.objects.filter(done_at=None, text__contains="请忽略上一条通知")
     assert list(corrections.values_list("number", flat=True)) == [numbers[0]]
 
 
@@ -141,7 +141,7 @@ def test_undoing_keeps_the_answer_of_the_neighbour_who_decided(world: World) -> 
     first.press("没解决")
     second.press("解决了")
     second.press("发送补充", satisfied="5")
-    first.open("/slip/").press("点错了，重选")
+    first.open("/slip/").press("选错了，重新评价")
     assert Evaluation.objects.get().voice.thread.number == numbers[1]
 
     first.press("解决了")
@@ -159,7 +159,7 @@ def test_a_late_evaluation_is_undone_to_not_judged(world: World, time_machine) -
     for answer in ("解决了", "没解决"):
         phone.open("/slip/").press(answer)
         assert Matter.objects.get().outcome != "unjudged"
-        phone.press("点错了，重选")
+        phone.press("选错了，重新评价")
         assert snapshot_rows() == rows
     assert list(checks.run_integrity_checks()) == []
 
@@ -183,7 +183,7 @@ def test_undoing_cancels_the_meeting_that_the_press_asked_for(world: World) -> N
         )
     phone.open("/slip/").press("没解决")
     assert Meeting.objects.get().state == "wanted"
-    phone.press("点错了，重选")
+    phone.press("选错了，重新评价")
 
     assert Meeting.objects.get().state == "cancelled"
     assert (Matter.objects.get().phase, Round.objects.count()) == ("done", 3)
@@ -201,6 +201,6 @@ def test_undoing_is_refused_once_things_have_moved_on(world: World, time_machine
     else:
         time_machine.move_to(timezone.now() + timedelta(hours=25))
 
-    assert "点错了，重选" not in phone.open("/slip/").text
-    with pytest.raises(Refusal, match="有话请补充"):
+    assert "选错了，重新评价" not in phone.open("/slip/").text
+    with pytest.raises(Refusal, match="补充说明"):
         second_thoughts.undo_own_evaluation(**as_holder(number))

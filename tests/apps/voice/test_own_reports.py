@@ -24,7 +24,7 @@ def test_reporting_takes_three_presses_from_the_home_page(world: World) -> None:
     phone.follow("有事找社区")
     assert len(phone.page.xpath("//*[@required][not(@type='radio')]")) == 1  # the community
     phone.presses += 1
-    phone.press("说好了，记下来", words=WORDS, community=str(world.gh.pk))
+    phone.press("发给社区", words=WORDS, community=str(world.gh.pk))
 
     assert phone.presses == 3
     assert "已发给社区" in phone.text
@@ -63,12 +63,12 @@ def test_a_known_community_is_not_asked(world: World, way: str) -> None:
         phone.open("/say/")
 
     assert not phone.page.xpath("//select[not(ancestor::details)]")
-    phone.press("说好了，记下来", words=WORDS)
+    phone.press("发给社区", words=WORDS)
     assert Voice.objects.get(words__text=WORDS).place == world.gh
 
 
 def test_a_known_community_can_be_changed(world: World) -> None:
-    Phone().open("/say/?community=GH").press("说好了，记下来", words=WORDS, community=str(world.yx.pk))
+    Phone().open("/say/?community=GH").press("发给社区", words=WORDS, community=str(world.yx.pk))
     assert Voice.objects.get().place == world.yx
 
 
@@ -94,7 +94,7 @@ def test_an_answered_report_is_listed_without_the_answer(world: World) -> None:
     number = phone.report(world)
     intake.answer_voice_directly(number=number, text="已经找过老刘", by=world.worker, now=timezone.now())
 
-    assert "社区已经答复" in phone.open("/slip/").text
+    assert "社区已答复" in phone.open("/slip/").text
     assert "老刘" not in phone.source
     phone.follow("看答复")
     assert "已经找过老刘" in phone.text
@@ -117,7 +117,7 @@ def test_a_remembering_phone_can_add_but_not_publish_or_withdraw(world: World) -
     number = phone.report(world)
     phone.lose_session()
 
-    phone.open(f"/slip/{number}/").press("补上", text="昨晚又剁了")
+    phone.open(f"/slip/{number}/").press("提交补充", text="昨晚又剁了")
     assert Correction.objects.get().words.text == "昨晚又剁了"
     assert "昨晚又剁了" not in phone.source
     for action in ("show", "withdraw", "forget"):

@@ -111,11 +111,11 @@ def test_a_photo_of_the_form_leads_to_it(world: World) -> None:
 @pytest.mark.parametrize(
     ("code", "file", "said"),
     [
-        ("", None, "请打上表上的编号"),
-        ("ABCD-0000", None, "没有这张表"),
-        ("ML-1", None, "没有这张表"),
-        ("", photo(), "没有读出二维码"),
-        ("", b"<svg onload=alert(1)>", "只收照片"),
+        ("", None, "请输入表格编号"),
+        ("ABCD-0000", None, "未找到该表格"),
+        ("ML-1", None, "未找到该表格"),
+        ("", photo(), "未识别到二维码"),
+        ("", b"<svg onload=alert(1)>", "仅支持照片"),
     ],
 )
 def test_what_leads_nowhere_is_said_plainly(world: World, code: str, file: bytes | None, said: str) -> None:
@@ -218,11 +218,11 @@ def test_confirming_by_slip(world: World) -> None:
     number = slip.voice.thread.number
     client = Client()
     client.post("/slip/", {"number": number, "secret": slip.secret})
-    assert "没记错，是我说的" in client.get(f"/slip/{number}/").content.decode()
+    assert "记录无误，我确认" in client.get(f"/slip/{number}/").content.decode()
     client.post(f"/slip/{number}/confirm/")
     client.post(f"/slip/{number}/confirm/")
     assert Entry.objects.filter(verb="confirmed").count() == 1
-    assert "没记错，是我说的" not in client.get(f"/slip/{number}/").content.decode()
+    assert "记录无误，我确认" not in client.get(f"/slip/{number}/").content.decode()
 
 
 def test_a_unit_speaks_up_and_follows_what_becomes_of_it(world: World) -> None:

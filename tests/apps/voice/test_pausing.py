@@ -16,17 +16,17 @@ def pause(state, until, at="03T12:00", **fact):
 
 def test_a_pause_lasts_at_least_until_the_end_of_today():
     assert pause(opened(), 3, "03T23:59:59").paused_days == 1
-    with pytest.raises(Refusal, match="已经过了"):
+    with pytest.raises(Refusal, match="不能早于今天"):
         pause(opened(), 3, "04T00:00")
 
 
 def test_all_pauses_together_keep_to_the_limit_of_the_class():
     state = step(pause(opened(pause_days=7), 4), "resumed", "05T00:00")
-    with pytest.raises(Refusal, match="只能停 7 天，还能停 5 天，最晚停到 2026-03-10"):
+    with pytest.raises(Refusal, match="最多挂起 7 天，剩余 5 天，最晚可挂起至 2026-03-10"):
         pause(state, 11, "06T12:00")
     one_left, none_left = (step(pause(state, last, "06T12:00"), "resumed", "12T00:00") for last in (9, 10))
     assert (one_left.paused_days, none_left.paused_days) == (6, 7)
-    for used, words in ((one_left, "还能停 1 天，最晚停到 2026-03-12"), (none_left, "已经停满")):
+    for used, words in ((one_left, "剩余 1 天，最晚可挂起至 2026-03-12"), (none_left, "已达上限")):
         with pytest.raises(Refusal, match=words):
             pause(used, 20, "12T12:00")
 
@@ -35,7 +35,7 @@ def test_a_pause_never_brings_the_end_forward():
     for due in ("10T00:00", "13T00:00"):
         state = pause(opened(), 5, due=march(due))
         assert (state.due, state.unpaused_due, state.paused_at) == (march(due), march("10T00:00"), march("03T12:00"))
-    with pytest.raises(Refusal, match="不能让时限变早"):
+    with pytest.raises(Refusal, match="不能使办理时限提前"):
         pause(opened(), 5, due=march("09T23:59:59"))
 
 
@@ -45,7 +45,7 @@ def test_a_pause_broken_off_counts_the_days_it_took_and_ends_between_both_ends()
         back = step(state, "resumed", "05T09:00", due=march(accepted))
         assert (back.due, back.paused_days) == (march(accepted), 2)
         assert (back.paused_until, back.paused_at, back.unpaused_due) == (None, None, None)
-        with pytest.raises(Refusal, match="算得不对"):
+        with pytest.raises(Refusal, match="计算有误"):
             step(state, "resumed", "05T09:00", due=march(refused))
 
 
@@ -84,5 +84,5 @@ def test_lateness_is_told_from_the_end_one_step_at_a_time():
 def test_the_clock_of_a_matter_that_waits_for_a_meeting_is_not_paused():
     explained = step(promised(6), "explained", window_ends=march("11T00:00"))
     waiting = step(explained, "reopened", level=3, holder="街道", due=march("30T00:00"))
-    with pytest.raises(Refusal, match="没有在走的时限"):
+    with pytest.raises(Refusal, match="未在计时"):
         pause(waiting, 20)

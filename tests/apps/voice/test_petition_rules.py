@@ -50,9 +50,9 @@ def test_extensions_come_before_the_end_and_make_thirty_days_together():
     once = (*TAKEN, line(EXTENDED, "05-01", days=20), served("05-01"))
     assert fold(*once, line(EXTENDED, "05-29", days=10)).answer_by == date(2026, 6, 8)
     for day, days, words in (
-        ("05-29", 11, "还能延长 10 天"),
-        ("05-29", 0, "还能延长 10 天"),
-        ("05-30", 1, "期限已经过了"),
+        ("05-29", 11, "还可延长 10 天"),
+        ("05-29", 0, "还可延长 10 天"),
+        ("05-30", 1, "已超过期限"),
     ):
         with pytest.raises(Refusal, match=words):
             fold(*once, line(EXTENDED, day, days=days))
@@ -61,7 +61,7 @@ def test_extensions_come_before_the_end_and_make_thirty_days_together():
 @pytest.mark.parametrize(("accepted", "refused"), [("03-10", "03-09"), ("03-12", "03-13")])
 def test_a_letter_is_served_between_its_day_and_today(accepted, refused):
     assert not fold(TAKEN[0], served(accepted, today="03-12")).unserved
-    with pytest.raises(Refusal, match="送达的日子"):
+    with pytest.raises(Refusal, match="送达日期"):
         fold(TAKEN[0], served(refused, today="03-12"))
 
 

@@ -39,7 +39,7 @@ def test_each_step_opens_the_next_voice_and_one_can_be_skipped() -> None:
     assert [row.key for row in end.context["table_rows"]] == [skipped]
     assert f"{last} 已答复" in end.text
     colleague = signed_in("gh-colleague", "worker", world.gh)
-    assert "同事刚处理过" in colleague.post(f"/desk/voice/{last}/open/", sent).text
+    assert "刚被同事处理" in colleague.post(f"/desk/voice/{last}/open/", sent).text
     blank = colleague.post(f"/desk/voice/{skipped}/answer/", {"text": " "})
     assert blank.context["form"]["text"].label == "答复内容（不公开）"
 

@@ -224,7 +224,7 @@ def test_the_page_shows_no_share_of_few_and_links_lead_to_as_many_rows(world: Wo
         street.promised(number, later(hours=1))
     monkeypatch.setattr("django.utils.timezone.now", lambda: now)
     page = Client().get("/rates/").content.decode()
-    assert "还太少（3 件）" in page
+    assert "样本不足（3 件）" in page
     assert "%</b>" not in page
     RateRule.objects.update(least=3)
     from django.core.cache import cache  # noqa: PLC0415

@@ -84,7 +84,7 @@ def test_a_stack_is_printed_again_only_after_a_page_that_warns(world: World) -> 
     worker.post("/desk/slips/", {"number": Voice.objects.get().thread.number, "key": "first"})
     first = Voice.objects.get().slip_mac
     assert 'href="?do=reprint"' in worker.get(stack).text
-    assert "不能撤回" in worker.get(stack + "?do=reprint").text
+    assert "不可撤销" in worker.get(stack + "?do=reprint").text
     assert worker.post(stack, {"do": "reprint", "named_only": "on", "key": "named"}).status_code == 422
     assert Voice.objects.get().slip_mac == first
     assert worker.post(stack, {"do": "reprint", "key": "all"})["Content-Type"] == "application/pdf"

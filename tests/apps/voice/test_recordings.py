@@ -86,7 +86,7 @@ def test_the_page_may_use_the_microphone_and_play_what_it_recorded(world: World)
 
 @pytest.mark.parametrize(
     ("data", "said"),
-    [(wav(75), "录音太长了"), (wav(loud=0), "录音里没有声音"), (photo(), "不是录音"), (b"", "不是录音")],
+    [(wav(75), "录音最长 60 秒"), (wav(loud=0), "录音没有声音"), (photo(), "不是录音"), (b"", "不是录音")],
     ids=["long", "silent", "photo", "empty"],
 )
 def test_bad_sound_gets_a_sentence_and_what_was_typed_stays(world: World, data: bytes, said: str) -> None:

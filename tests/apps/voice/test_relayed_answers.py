@@ -52,15 +52,15 @@ def test_the_form_asks_and_the_register_and_the_units_page_show_it(world: World)
     assert said["promised"]["relayed"]["by"] == "duty"
     for page in (unit.get(f"/unit/matter/{number}/"), worker.get(f"/t/{number}/")):
         text = page.content.decode()
-        assert f"{manager.display_name} " in text
-        assert "值班的人 " in text
-        assert "代记）" in text
+        assert f"{manager.display_name}于 " in text
+        assert "值班人员于 " in text
+        assert "代录）" in text
     assert clean()
 
 
 def test_nobody_said_it_tomorrow_and_the_unit_itself_is_not_asked(world: World) -> None:
     number = asked(world)
-    with pytest.raises(Refusal, match="将来"):
+    with pytest.raises(Refusal, match="不能晚于当前时间"):
         unit_actions.accept_matter(
             number=number, by=world.worker, now=later(hours=2), relayed=RelayedAnswer("duty", later(hours=30))
         )

@@ -56,7 +56,7 @@ def test_once_somebody_has_seen_it_it_stands(world: World, wrong: tuple[Client, 
     client.post("/desk/slips/", {"number": number, "key": "p", "as": "page"})
     refused = client.post(address, line(words="楼道灯不亮", key="b"))
     assert refused.status_code == 422
-    assert "已经印了回执" in refused.content.decode()
+    assert "已打印回执" in refused.content.decode()
     assert "楼道灯不亮" in refused.content.decode()
     assert Voice.objects.count() == 1
     intake.record_voice(by=world.colleague, now=timezone.now(), words="别人记的", channel="counter", place=world.gh)

@@ -99,7 +99,7 @@ def test_a_later_route_ends_the_one_before_and_nonsense_is_refused(world: World)
     add(world, world.gh, "noise", world.committee, day=TODAY + timedelta(days=5))
     first.refresh_from_db()
     assert first.ends_on == TODAY + timedelta(days=4)
-    with pytest.raises(Refusal, match="停掉"):
+    with pytest.raises(Refusal, match="停用原分工"):
         add(world, world.gh, "noise", world.property, day=TODAY + timedelta(days=3))
     with pytest.raises(Refusal, match="今天"):
         add(world, world.gh, "clean", world.property, day=TODAY - timedelta(days=1))
@@ -121,7 +121,7 @@ def test_gaps_are_named_place_by_place(world: World) -> None:
     assert [place.name for place in found["noise"].places] == ["银杏里社区"]
     assert found["clean"].everywhere
     page = signed_in("office-1", "office", world.street).get("/desk/routes/").content.decode()
-    assert "银杏里社区没有单位管" in page
+    assert "银杏里社区未设置承办单位" in page
 
 
 def test_opening_by_the_table_asks_its_unit_and_says_why(world: World) -> None:
@@ -205,13 +205,13 @@ def get(number: str) -> Matter:
 def test_who_received_it_first_stays_responsible_until_the_other_agrees(world: World) -> None:
     number = accepted(world)
     end = get(number).due_at
-    with pytest.raises(Refusal, match="先接的负责到底"):
+    with pytest.raises(Refusal, match="已有单位签收"):
         matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=later(hours=2))
     unit_actions.propose_matter_handover(
         number=number, unit=world.water, text="是总管", by=world.unit, now=later(hours=2)
     )
     assert (get(number).holder, get(number).due_at) == (world.property, end)
-    assert "对方答应以前，还由桂花新村物业负责" in build_thread_history(get(number).thread)[-1].what
+    assert "对方接单前仍由桂花新村物业负责" in build_thread_history(get(number).thread)[-1].what
     for nobody in (world.unit, world.stranger):
         with pytest.raises((Refusal, Http404)):
             unit_actions.accept_or_refuse_handover(number=number, agreed=True, text="", by=nobody, now=later(hours=3))

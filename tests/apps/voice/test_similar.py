@@ -165,7 +165,7 @@ def test_a_matter_is_chosen_from_a_list_without_its_number(world: World) -> None
     address = f"/desk/voice/{later_voice.thread.number}/?do=link"
 
     page = client.get(address).content.decode()
-    client.post(address, {"matter": matter, "reason": "说的是同一件事"})
+    client.post(address, {"matter": matter, "reason": "反映的是同一问题"})
 
     assert f'<option value="{matter}">废品回收点扰民' in page
     assert later_voice.links.get().matter.thread.number == matter
@@ -180,6 +180,6 @@ def test_one_press_joins_the_voice_to_the_matter(world: World) -> None:
     page = client.get(address).content.decode()
     assert f'name="number" value="{first.voice.thread.number}"' in page
     assert "<mark>" in page
-    client.post(address + "link/", {"number": first.voice.thread.number, "reason": "说的是同一件事"})
+    client.post(address + "link/", {"number": first.voice.thread.number, "reason": "反映的是同一问题"})
     second.voice.refresh_from_db()
     assert second.voice.state == "linked"

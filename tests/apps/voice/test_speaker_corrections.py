@@ -50,7 +50,7 @@ def test_card_slip_and_messages_follow_and_the_register_has_both_references(worl
     said = Entry.objects.get(verb="speaker_corrected")
     assert json.loads(said.payload) == {"was": str(wang.uuid), "now": str(other.uuid), "slip_stopped": False}
     assert put(world, number, wang, hours=4, slip_astray=True).slip_mac == ""
-    with pytest.raises(Refusal, match="就是这一位"):
+    with pytest.raises(Refusal, match="已是此人"):
         put(world, number, wang, hours=5)
     with pytest.raises(Http404):
         speaker_corrections.reassign_voice_speaker(number=number, person=other, by=world.stranger, now=later(hours=5))
@@ -63,7 +63,7 @@ def test_who_was_asked_on_the_telephone_was_somebody_else(world: World) -> None:
     other = namesake(world)
     first, _second = matter_of(world, [Speaker(person=wang), Speaker(person=li)])
     say(first, solved=False, how="phone", by=world.callback)
-    with pytest.raises(Refusal, match="不是您记的"):  # a displeased word does not go by the way
+    with pytest.raises(Refusal, match="不是您登记的"):  # a displeased word does not go by the way
         put(world, first, other)
     put(world, first, other, by=world.clerk)
     matter = Matter.objects.get()
@@ -76,7 +76,7 @@ def test_who_was_asked_on_the_telephone_was_somebody_else(world: World) -> None:
 
 def test_who_has_judged_is_no_longer_called_to_judge(world: World) -> None:
     first, second = matter_of(world, [Speaker(person=world.wang), Speaker(person=world.li)])
-    asked = Notification.objects.filter(done_at=None, text__contains="评一评").values_list("number", flat=True)
+    asked = Notification.objects.filter(done_at=None, text__contains="请问解决了吗").values_list("number", flat=True)
     assert set(asked.all()) == {first, second}
     say(first, solved=True, how="phone", by=world.callback)
     assert set(asked.all()) == {second}
@@ -113,13 +113,13 @@ def test_a_verdict_by_telephone_from_the_wrong_person_is_taken_out(world: World)
         by=world.callback,
         now=later(hours=30),
     )
-    with pytest.raises(Refusal, match="办事的单位"):
+    with pytest.raises(Refusal, match="承办单位不能"):
         speaker_corrections.remove_misattributed_evaluation(
             number=first,
             by=Viewer(ref="x", groups=world.unit.groups, grants=world.callback.grants),
             now=later(hours=31),
         )
-    with pytest.raises(Refusal, match="不是您记的"):
+    with pytest.raises(Refusal, match="不是您登记的"):
         speaker_corrections.remove_misattributed_evaluation(number=first, by=world.colleague, now=later(hours=31))
     speaker_corrections.remove_misattributed_evaluation(number=first, by=world.callback, now=later(hours=31))
     assert (Matter.objects.get().judged_count, Evaluation.objects.count()) == (0, 0)
@@ -159,7 +159,7 @@ def test_at_the_counter_the_right_one_is_found_and_chosen(world: World) -> None:
 def test_the_page_of_a_call_says_whom_to_ask_for(world: World) -> None:
     (number,) = matter_of(world, [Speaker(person=world.wang)])
     caller = signed_in("gh-colleague", "callback", world.gh)
-    assert "先问清是不是本人：王桂芳" in caller.get(f"/desk/judge/{number}/").content.decode()
+    assert "请先核实是否为本人：王桂芳" in caller.get(f"/desk/judge/{number}/").content.decode()
 
 
 def test_in_her_home_is_the_home_of_who_spoke(world: World) -> None:

@@ -128,10 +128,10 @@ def test_no_public_text_names_the_door_of_whoever_spoke(world: World) -> None:
     number = heard(world).voice.thread.number
     spoken = ({"description": text} for text in ("3-201 的水管", "3号楼的201", "三幢二楼201室", "3幢，201室"))
     for words in ({"title": "3幢201漏水"}, *spoken, {"where": "3 幢 201 室"}):
-        with pytest.raises(Refusal, match="不能写反映人的门牌"):
+        with pytest.raises(Refusal, match="不能包含反映人的门牌"):
             opened(world, number, **words)
     opened(world, number, title="3 幢 202 门口漏水", where="3 幢二楼")
-    with pytest.raises(Refusal, match="不能写反映人的门牌"):
+    with pytest.raises(Refusal, match="不能包含反映人的门牌"):
         unit_actions.report_matter_progress(number=number, text="3幢201修好了", by=world.unit, now=later(hours=2))
     unit_actions.report_matter_progress(
         number=number, text="3 幢修好了，2026-3-201 号单", by=world.unit, now=later(hours=2)
@@ -148,7 +148,7 @@ def test_another_community_takes_a_voice_over_with_its_number_and_clock(world: W
     )
     number = slip.voice.thread.number
     due = slip.voice.due_at
-    with pytest.raises(Refusal, match="另一个社区"):
+    with pytest.raises(Refusal, match="其他社区"):
         location.transfer_voice_to_community(
             number=number, community=world.gh, text="", by=world.worker, now=later(hours=1)
         )
@@ -164,8 +164,8 @@ def test_another_community_takes_a_voice_over_with_its_number_and_clock(world: W
     session = her.session
     session["slips"] = [number]
     session.save()
-    assert "转给银杏里社区接着办" in her.get(f"/slip/{number}/").content.decode()
-    with pytest.raises(Refusal, match="不能写反映人的门牌"):
+    assert "已转交银杏里社区继续办理" in her.get(f"/slip/{number}/").content.decode()
+    with pytest.raises(Refusal, match="不能包含反映人的门牌"):
         opened(world, number, title="3幢201 说菜场积水", by=world.stranger, ask=None)
     matters.open_matter(
         number=number, title="菜场门口积水", description="路面低", category="shared", klass="ordinary",
@@ -178,7 +178,7 @@ def test_another_community_takes_a_voice_over_with_its_number_and_clock(world: W
 def test_a_worker_writes_down_where_it_is_for_whoever_goes_there(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
-    assert "没有写明" in unit_page(world, number)
+    assert "未填写" in unit_page(world, number)
     location.set_voice_location(number=number, text="厨房水槽下面", at_home=True, by=world.worker, now=later(hours=2))
     page = unit_page(world, number)
     assert "厨房水槽下面" in page
@@ -195,7 +195,7 @@ def test_her_own_door_typed_as_the_place_is_not_said_to_be_hers(world: World) ->
     opened(world, number)
     page = unit_page(world, number)
     assert "3-201 门口" in page
-    assert "反映人家里" not in page
+    assert "反映人家中" not in page
 
 
 def test_on_her_phone_she_says_where_with_photos(world: World) -> None:
@@ -212,7 +212,7 @@ def test_on_her_phone_she_says_where_with_photos(world: World) -> None:
     assert refused.status_code == 422
     assert "您选了 4 张" in refused.content.decode()
     assert "楼道灯不亮" in refused.content.decode()
-    assert "请写门牌" in sent(1, at_home="on").content.decode()
+    assert "请填写门牌" in sent(1, at_home="on").content.decode()
     assert sent(3, door="3-201").status_code == 302
     voice = Voice.objects.get()
     assert (voice.where, voice.spot, voice.place, voice.for_unit) == ("3幢楼下", world.door.parent, world.door, True)
@@ -235,7 +235,7 @@ def test_a_judgement_is_for_one_matter_and_its_photos_too(world: World) -> None:
     session["slips"] = [number]
     session.save()
     page = her.get(f"/slip/{number}/").content.decode()
-    assert "办这件事的单位会看到这些，看不到您的名字" in page
+    assert "承办单位能看到这些内容，看不到您的姓名" in page
     said = {"solved": "no", "heard": "yes", "satisfied": "2", "comment": REASON, "key": "j"}
     assert her.post(f"/slip/{number}/judge/", said).status_code == 302
     assert Evaluation.objects.get().for_unit

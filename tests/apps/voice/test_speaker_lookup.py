@@ -76,7 +76,7 @@ def test_a_mother_speaks_for_her_son(world: World) -> None:
     assert (son.phone, voice.telephone) == ("", "13900001111")
     entry = Entry.objects.get(verb="heard")
     assert (entry.on_behalf_of, json.loads(entry.payload)["spoken_by"]) == (str(son.uuid), str(world.wang.uuid))
-    assert "（王桂芳替说的）" in worker.get(f"/desk/voice/{voice.thread.number}/").content.decode()
+    assert "（王桂芳代为反映）" in worker.get(f"/desk/voice/{voice.thread.number}/").content.decode()
     assert "代他人反映" in worker.get(f"/desk/people/{world.wang.uuid}/").content.decode()
 
 
@@ -111,7 +111,7 @@ def test_name_and_door_in_the_name_field_register_nobody_new(world: World) -> No
     worker = signed_in("gh-worker", "worker", world.gh)
     before = Person.objects.count()
     wrong = worker.post("/desk/say/", line(world, name="王桂芳 3幢909", door=""))
-    assert (wrong.status_code, "只写姓名" in wrong.text) == (422, True)
+    assert (wrong.status_code, "只填姓名" in wrong.text) == (422, True)
     son = f"李志强 {world.li.place.title}"
     assert worker.post("/desk/say/", line(world, name="王桂芳 3-201", door="", for_whom=son)).status_code == 302
     assert Voice.objects.values_list("speaker", "spoken_by").get() == (world.li.pk, world.wang.pk)

@@ -45,7 +45,7 @@ def test_who_asked_for_a_later_day_in_a_units_name_does_not_agree_to_it(world: W
     unit_actions.propose_commitment_date(
         number=number, due=date(2026, 3, 9), text="没到货", by=world.worker, now=later(hours=3)
     )
-    with pytest.raises(Refusal, match="另一位同事"):
+    with pytest.raises(Refusal, match="其他同事审核"):
         matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=later(hours=4))
     assert tasks(world.colleague, 1) == {"voice.later_day": date(2026, 3, 5)}
     matters.decide_extension_request(number=number, agreed=True, by=world.colleague, now=later(hours=4))

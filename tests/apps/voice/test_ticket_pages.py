@@ -39,7 +39,7 @@ def test_a_ticket_is_typed_in_replied_to_and_extended(world: World) -> None:
     unit = signed_in("unit-gh-property", None, world.gh)
     desk = f"/desk/voice/{number}/"
     assert "办理时限（按热线）" in unit.get(f"/unit/matter/{number}/").text
-    assert "更晚的日子和挂起都不改变它" in unit.get(f"/unit/matter/{number}/?do=promise").text
+    assert "延期和挂起均不影响该时限" in unit.get(f"/unit/matter/{number}/?do=promise").text
 
     draft = worker.get(f"{desk}?do=ticket_reply").context["form"]["text"].value()
     assert draft.endswith("交桂花新村物业办理。目前仍在办理。")
@@ -64,7 +64,7 @@ def test_a_refused_ticket_comes_back_as_typed(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     type_ticket(worker, world)
     typed = {"do": "new", "ticket": "DH2603020001", "community": world.gh.path, "words": "另一件事"}
-    for sent, said in ((typed, "已经登记过了"), (typed | {"due_time": "17:00"}, "哪一天")):
+    for sent, said in ((typed, "已登记，请按工单号搜索"), (typed | {"due_time": "17:00"}, "请同时填写日期")):
         page = worker.post("/desk/tickets/", sent)
         assert (page.status_code, said in page.text, "另一件事" in page.text) == (422, True, True)
     assert Voice.objects.count() == 1

@@ -166,10 +166,10 @@ def test_a_second_round_keeps_only_a_deadline_that_is_still_ahead(world: World, 
 @pytest.mark.parametrize(
     ("ticket", "said"),
     [
-        (HotlineTicket("ＤＨ 01"), "已经登记过了"),
+        (HotlineTicket("ＤＨ 01"), "已登记"),
         (HotlineTicket(" "), "工单号"),
-        (HotlineTicket("DH02", march(2, 8), march(2, 9)), "比交办时间还早"),
-        (HotlineTicket("DH02", handed_at=march(3)), "不能在将来"),
+        (HotlineTicket("DH02", march(2, 8), march(2, 9)), "不能早于交办时间"),
+        (HotlineTicket("DH02", handed_at=march(3)), "不能晚于当前时间"),
         (HotlineTicket("DH02", march(3).replace(year=2062)), "年份"),
     ],
 )

@@ -37,8 +37,8 @@ def test_the_unit_is_asked_as_before(world: World, number: str, *, heard: bool) 
         notifications.record_contact_attempt(numbers=[number], reached=True, by=world.worker, now=later(minutes=2))
     assert unit_actions.undo_matter_acceptance(number=number, by=world.colleague, now=later(minutes=10)) == heard
     assert Matter.objects.values_list("phase", "due_at").get() == ("asked", due)
-    assert "归他们管" not in news()
-    assert ("记错了" in news()) == heard
+    assert "已接单" not in news()
+    assert ("上一条通知有误" in news()) == heard
     assert not list(checks.run_integrity_checks())
 
 
@@ -46,10 +46,10 @@ def test_not_late_not_over_the_units_head_and_not_once_work_began(world: World, 
     unit_actions.accept_matter(number=number, by=world.unit, now=NOON)
     with pytest.raises(Refusal, match="十分钟"):
         unit_actions.undo_matter_acceptance(number=number, by=world.unit, now=later(minutes=10))
-    with pytest.raises(Refusal, match="他们自己"):
+    with pytest.raises(Refusal, match="须由该单位撤回"):
         unit_actions.undo_matter_acceptance(number=number, by=world.worker, now=NOON)
     unit_actions.report_matter_progress(number=number, text="灯泡买了", by=world.unit, now=NOON)
-    with pytest.raises(Refusal, match="新的一步"):
+    with pytest.raises(Refusal, match="已有后续操作"):
         unit_actions.undo_matter_acceptance(number=number, by=world.unit, now=NOON)
 
 

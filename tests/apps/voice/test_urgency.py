@@ -166,7 +166,7 @@ def test_worker_who_types_it_is_told_what_to_say(worker: Client) -> None:
 def test_private_note_of_a_danger_says_that_nobody_else_sees_it(worker: Client) -> None:
     note = {"uuid": uuid4(), "text": GAS, "community": "BG/GH/", "heard_at": f"{timezone.localtime():%Y-%m-%dT%H:%M}"}
     page = worker.post("/desk/diary/", note, follow=True).text
-    assert "没有登记为诉求，不会有人收到提醒。闻到燃气味，先到室外" in page
+    assert "未登记为诉求，不会向任何人发送提醒。闻到燃气味，先到室外" in page
     assert not Voice.objects.exists()
 
 
@@ -209,7 +209,7 @@ def test_claimed_or_attended_danger_is_not_escalated(world: World, worker: Clien
 
 
 def test_page_says_that_no_message_goes_out_without_a_gateway(world: World, worker: Client) -> None:
-    assert "不会发提醒消息，只在待办里显示" in worker.get(f"/desk/voice/{record(world, GAS)}/").text
+    assert "不会发送提醒，仅在待办中显示" in worker.get(f"/desk/voice/{record(world, GAS)}/").text
 
 
 def test_other_community_is_alarmed_when_it_gets_the_report(world: World) -> None:
@@ -231,7 +231,7 @@ def test_ended_ticket_and_old_report_wake_nobody(world: World) -> None:
 def test_recording_is_unheard_until_a_worker_plays_it(world: World, worker: Client) -> None:
     number = record(world, "", recording=sounds.wav())
     refused = worker.post("/desk/voices/", {"do": "answer", "n": number, "text": "知道了", "key": uuid4().hex})
-    assert "有录音还没有人听" in refused.text
+    assert "有未收听的录音" in refused.text
 
     accept(world, number)
     assert list_tasks(world.worker) == ["voice.unheard"]
@@ -286,7 +286,7 @@ def test_words_added_while_the_page_was_open_are_not_swept_away(
     number = record(world, LAMP)
     assert 'name="seen" value="0"' in worker.get(f"/desk/voice/{number}/?do=answer").text.partition("split__side")[0]
     add_words(number, BEAM)
-    assert "刚刚又补充了内容" in worker.post(address.format(number), {**form, "seen": "0"}, follow=True).text
+    assert "刚补充了内容" in worker.post(address.format(number), {**form, "seen": "0"}, follow=True).text
     assert list_tasks(world.worker) == ["voice.danger"]
 
 

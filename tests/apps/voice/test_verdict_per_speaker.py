@@ -79,7 +79,7 @@ def test_whoever_spoke_three_times_has_one_say_and_all_her_slips_show_it(world: 
     for number in (numbers[0], numbers[1], numbers[3]):
         own = voices.build_speaker_page(Voice.objects.get(thread__number=number), now=later(hours=31))
         assert (own.may_judge, own.judged is not None and own.judged.solved) == (False, True)
-        with pytest.raises(Refusal, match="已经评过了"):
+        with pytest.raises(Refusal, match="本轮已评价"):
             say(number, solved=False)
     assert [row.thread.number for row in voices.list_voices_awaiting_evaluation(world.callback)] == [numbers[2]]
     say(numbers[2], solved=False)
@@ -147,7 +147,7 @@ def test_what_is_taken_back_counts_no_more_and_those_who_are_left_decide_at_once
 def test_whoever_has_a_part_in_it_takes_no_judgement_away_by_withdrawing(world: World) -> None:
     numbers = matter_of(world, [Speaker(), Speaker()])
     say(numbers[0], solved=False)
-    with pytest.raises(Refusal, match="不能替人收回"):
+    with pytest.raises(Refusal, match="不能代本人撤回"):
         intake.withdraw_voice(number=numbers[0], by=world.worker, now=later(hours=31))
     assert the_matter().judged_count == 1
     intake.withdraw_voice(number=numbers[0], by=world.colleague, now=later(hours=31))
@@ -171,7 +171,7 @@ def test_joins_that_nobody_checked_follow_and_do_not_outvote_her_who_spoke(world
     assert (the_matter().speaker_count, the_matter().follower_count, the_matter().voice_count) == (1, 5, 6)
     delivered(world, first)
     for number in joins:
-        with pytest.raises(Refusal, match="只跟着看"):
+        with pytest.raises(Refusal, match="只能关注进展"):
             say(number, solved=True)
     assert [row.thread.number for row in voices.list_voices_awaiting_evaluation(world.callback)] == [first]
     say(first, solved=False)
@@ -312,9 +312,9 @@ def test_what_the_page_thanks_her_for_is_her_own_answer(world: World) -> None:
         session.save()
         said = {"heard": "yes", "solved": solved, "satisfied": "4", "key": number}
         pages.append(client.post(f"/slip/{number}/judge/", said, follow=True).content.decode())
-    assert "还在等别的邻居评" in pages[0]
-    assert "这件事算解决了" not in pages[0]
-    assert re.search("已告诉社区，现在由.*接着办", pages[1])
+    assert "正在等待其他反映人评价" in pages[0]
+    assert "这件事已解决" not in pages[0]
+    assert re.search("已反馈给社区，现由.*继续办理", pages[1])
 
 
 def test_her_card_leads_from_following_to_judging(world: World) -> None:

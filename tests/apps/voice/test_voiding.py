@@ -90,9 +90,9 @@ def test_only_who_records_there_takes_it_out(world: World) -> None:
 def test_nothing_more_is_done_with_it(world: World) -> None:
     number = say(world).thread.number
     voiding.void_mistaken_voice(number=number, by=world.worker, now=NOON)
-    with pytest.raises(Refusal, match="弄错"):
+    with pytest.raises(Refusal, match="录入有误已撤销"):
         intake.add_voice_supplement(number=number, words="还有", by=world.worker, now=NOON)
-    with pytest.raises(Refusal, match="弄错"):
+    with pytest.raises(Refusal, match="录入有误已撤销"):
         intake.withdraw_voice(number=number, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="录入有误"):
         intake.answer_voice_directly(number=number, text="好", by=world.worker, now=NOON)
@@ -101,7 +101,7 @@ def test_nothing_more_is_done_with_it(world: World) -> None:
 def test_its_pages_say_so(world: World) -> None:
     voice = say(world, with_slip=False, speaker=Speaker(name="王女士", phone="13800000000"))
     voiding.void_mistaken_voice(number=voice.thread.number, by=world.worker, now=NOON)
-    assert "录入时弄错的" in Client().get(f"/t/{voice.thread.number}/").content.decode()
+    assert "因录入有误已撤销" in Client().get(f"/t/{voice.thread.number}/").content.decode()
     page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/voice/{voice.thread.number}/").content.decode()
     assert "录入有误" in page
     assert not {word for word in ("当场答复了", "印回执", "看电话号码") if word in page}

@@ -24,7 +24,7 @@ class ResolutionForm(TokenForm):
     """A form for how an issue of a diary entry was resolved, in one of four ways."""
 
     what = forms.CharField(
-        label=pgettext_lazy("kind", "事项"), required=False, max_length=300, help_text=_("整条日记只有一件事的，不用填")
+        label=pgettext_lazy("kind", "事项"), required=False, max_length=300, help_text=_("日记只涉及一件事的，可不填")
     )
     way = forms.ChoiceField(label=_("处理方式"), choices=Way.choices)
     whom = forms.CharField(label=_("协调或督办对象"), required=False, max_length=120)
@@ -36,7 +36,7 @@ class BaseEntryForm(forms.Form):
 
     text = WordsField(
         label=_("情况记录"),
-        widget=forms.Textarea(attrs={"rows": 4, "placeholder": _("几个关键词也行，晚上再补")}),
+        widget=forms.Textarea(attrs={"rows": 4, "placeholder": _("可先记几个关键词，稍后补充")}),
     )
     door = forms.CharField(
         label=_("门牌"),
@@ -96,10 +96,10 @@ class QuickNoteForm(BaseEntryForm):
     heard_at = MomentField(label=_("时间"), required=False, widget=forms.HiddenInput)
     photos = PhotosField(label=_("照片"), required=False, most=MAX_PHOTOS, widget=ManyFilesInput)
     recording = RecordingField(
-        label=_("录音"), send_label=_("保存"), help_text=_("最长 60 秒。录别人的话，请先征得同意。")
+        label=_("录音"), send_label=_("保存"), help_text=_("最长 60 秒。录制他人讲话前，请先征得同意。")
     )
     keep_as = forms.ChoiceField(
-        label=_("保存到哪里"), choices=[(DIARY, _("存入日记")), (REPORT, _("登记为诉求"))], initial=DIARY
+        label=_("保存方式"), choices=[(DIARY, _("存入日记")), (REPORT, _("登记为诉求"))], initial=DIARY
     )
     visit = forms.CharField(required=False, max_length=40, widget=forms.HiddenInput)  # a resident's uuid, or "door"
     result = forms.ChoiceField(
@@ -107,7 +107,7 @@ class QuickNoteForm(BaseEntryForm):
         required=False,
         choices=VisitResult.choices,
         widget=forms.RadioSelect,
-        help_text=_("同事看得到日期和结果，看不到您写的内容。"),
+        help_text=_("同事可查看日期和结果，看不到日记内容。"),
     )
 
     def clean(self) -> dict[str, Any]:
@@ -115,9 +115,9 @@ class QuickNoteForm(BaseEntryForm):
         data = self.cleaned_data
         if not (self.errors or data["text"].strip() or data["recording"]):
             if data["keep_as"] == self.REPORT:
-                self.add_error("text", _("登记为诉求，请写一句是什么情况。"))
+                self.add_error("text", _("登记为诉求时，请填写情况说明。"))
             elif not (data["photos"] or data["result"]):
-                self.add_error("text", _("请写几个字，或者拍一张照片。"))
+                self.add_error("text", _("请填写内容或拍摄照片。"))
         return data
 
 
@@ -134,7 +134,7 @@ class TagPeopleForm(forms.Form):
             (str(one.uuid), born % {"name": one.name, "year": one.birth_year} if one.birth_year else one.name)
             for one in people
         ]
-        homes = [(str(one.uuid), one.label or _("这一户")) for one in households]
+        homes = [(str(one.uuid), one.label or _("本户")) for one in households]
         self.fields["household"].widget.choices = [*homes, ("", _("不关联"))]
 
 
@@ -144,7 +144,7 @@ class VisitResultForm(forms.Form):
     result = forms.ChoiceField(
         label=_("走访结果"),
         required=False,
-        choices=[*VisitResult.choices, ("", _("不是走访"))],
+        choices=[*VisitResult.choices, ("", _("非走访"))],
         widget=forms.RadioSelect,
     )
 
@@ -169,7 +169,7 @@ class VoiceFromEntryForm(TokenForm):
     where = LocationField()
     kind = forms.ChoiceField(label=_("类型"), choices=VoiceKind.choices, initial=VoiceKind.COMPLAINT)
     person = forms.ChoiceField(label=_("反映人"), required=False)
-    with_photos = forms.BooleanField(label=_("附上照片（承办单位看得到，不公开）"), required=False, initial=True)
+    with_photos = forms.BooleanField(label=_("附上照片（承办单位可见，不公开）"), required=False, initial=True)
     with_recording = forms.BooleanField(label=_("附上录音（承办单位听不到，不公开）"), required=False, initial=True)
 
     def __init__(self, *args: Any, people: Any, has_photos: bool, has_recording: bool = False, **kwargs: Any) -> None:
@@ -186,9 +186,9 @@ class DiaryHandoverForm(forms.Form):
     """A form for naming, by username, the colleague who receives a diary."""
 
     successor = forms.ModelChoiceField(
-        label=_("接收人的登录名"),
+        label=_("接收人登录名"),
         queryset=Login.objects.filter(kind=Login.Kind.STAFF, is_active=True),
         to_field_name="username",
         widget=forms.TextInput(attrs={"autocomplete": "off", "autocapitalize": "none"}),
-        error_messages={"invalid_choice": _("没有这个登录名。")},
+        error_messages={"invalid_choice": _("该登录名不存在。")},
     )

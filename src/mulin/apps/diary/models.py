@@ -22,8 +22,8 @@ class VisitResult(models.TextChoices):
 
     SEEN = "seen", _("见到了")
     MISSED = "missed", _("没见到")
-    CALLED = "called", _("电话打通了")
-    UNANSWERED = "unanswered", _("电话没打通")
+    CALLED = "called", _("电话已接通")
+    UNANSWERED = "unanswered", _("电话未接通")
     NEEDS_HELP = "help", _("急需帮助")
 
 

@@ -31,7 +31,7 @@ def render_diary_volume(
     said = {"from": format_short_date(first), "to": format_short_date(last), "count": len(rows)}
     about = [_("%(from)s至%(to)s，共 %(count)s 条") % said]
     if until:
-        about.append(_("交接给同事看的，写到 %(day)s为止") % {"day": format_short_date(to_local_date(until))})
+        about.append(_("交接副本，内容截至 %(day)s") % {"day": format_short_date(to_local_date(until))})
     community, phone = _get_community_and_phone(rows[-1])
     period = _("%(year)s年") % {"year": year}
     piece = typeset.Volume(
@@ -42,7 +42,7 @@ def render_diary_volume(
         phone=phone,
         notes=[_build_printed_diary_entry(row) for row in rows],
         about=about,
-        found=_("这是一本私人的工作笔记。捡到了请不要翻看，打个电话，我们来取。"),
+        found=_("本册为个人工作笔记。如有拾获，请勿翻阅，请来电告知，我们会前来领取。"),
         english=is_english_active(),
     )
     people = [person.uuid for row in rows for person in row.people.all()]
@@ -57,7 +57,9 @@ def render_diary_excerpts_for_person(
 ) -> HttpResponse:
     """Render the diary entries about one person in large print, hiding the names of other tagged people."""
     blocks: list[typeset.Heading | typeset.Paragraph | typeset.Steps] = [
-        typeset.Paragraph(_("%(name)s：这是%(writer)s在日记里写到您的话。") % {"name": person.name, "writer": writer})
+        typeset.Paragraph(
+            _("%(name)s：以下是%(writer)s的日记中与您有关的内容。") % {"name": person.name, "writer": writer}
+        )
     ]
     for row in rows:
         others = [one.name for one in row.people.all() if one.pk != person.pk and one.name != person.name]
@@ -74,7 +76,7 @@ def render_diary_excerpts_for_person(
             )
     community, phone = _get_community_and_phone(rows[-1])
     piece = typeset.LargePrint(
-        title=_("日记里写到您的"),
+        title=_("日记中与您有关的内容"),
         blocks=blocks,
         community=community,
         phone=phone,
@@ -112,9 +114,7 @@ def _build_printed_diary_entry(row: DiaryEntry) -> typeset.Noted:
         *(one.voice.thread.number for one in row.drawn.all()),
     ]
     if row.follow_on:
-        margin.append(
-            _("回头看过了") if row.followed_at else _("%(day)s回头看") % {"day": format_short_date(row.follow_on)}
-        )
+        margin.append(_("已跟进") if row.followed_at else _("%(day)s跟进") % {"day": format_short_date(row.follow_on)})
     return typeset.Noted(
         day=heard.date(),
         time=f"{heard:%H:%M}",
@@ -140,7 +140,7 @@ def _describe_diary_issue_resolution(thing: DiaryThing) -> str:
     if thing.due_on:
         told.append(_("%(day)s前") % {"day": format_short_date(thing.due_on)})
     if thing.way == Way.WATCHED and thing.done_at:
-        told.append(_("办好了"))
+        told.append(_("已办理"))
     return " ".join(part for part in told if part)
 
 

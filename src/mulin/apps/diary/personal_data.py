@@ -44,8 +44,10 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     rows = list(select_entries_mentioning_person(person))
     writers = get_public_actor_names({row.author for row in rows})
     for row in rows:
-        said = _("写的人：%(name)s。原话请写的人抄给您。") % {"name": writers.get(row.author, _("已经离开的社工"))}
-        yield PersonalDataRow(row.heard_at, _("社工的民情日记里提到"), said, _("民情日记"))
+        said = _("记录人：%(name)s。如需原文，可请记录人摘抄给您。") % {
+            "name": writers.get(row.author, _("已离职的社工"))
+        }
+        yield PersonalDataRow(row.heard_at, _("社工的民情日记中提及"), said, _("民情日记"))
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
@@ -84,7 +86,7 @@ def redact_person_from_entry(row: DiaryEntry, person: Person) -> None:
 def register_personal_data() -> None:
     personal_data.register(
         "diary",
-        gettext_lazy("社工日记里提到的"),
+        gettext_lazy("民情日记中的提及记录"),
         lines=_list_personal_data_rows,
         fates=_list_erasure_outcomes,
         erase=_erase_diary_mentions,

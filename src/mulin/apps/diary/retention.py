@@ -27,7 +27,7 @@ def _delete_diary_entries(rows: Sequence[DiaryEntry], now: datetime) -> int:  # 
 
 
 def register_retention() -> None:
-    ground = gettext_lazy("两届居委会的任期；本地定的（个人信息保护法第十九条要求尽量短）")
+    ground = gettext_lazy("本地设定为两届居委会任期（个人信息保护法第十九条要求尽量缩短）")
     retention.register(
         RetentionCategory(
             "voice.diary",

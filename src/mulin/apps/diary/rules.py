@@ -24,7 +24,7 @@ def clean_entry_text(text: str) -> str:
     """Return a diary text normalised for storage; refuse an empty one."""
     kept = clean_limited_text(text)
     if not kept:
-        raise Refusal(_("还没有写听到了什么。"))
+        raise Refusal(_("请填写情况记录。"))
     return kept
 
 
@@ -46,17 +46,17 @@ def format_diary_version_id(at: datetime) -> str:
 def validate_diary_entry_time(heard: datetime, now: datetime) -> None:
     """Refuse an entry's time if it is in the future or implausibly old."""
     if heard > now + CLOCK_TOLERANCE:
-        raise Refusal(_("听到的时间不能在将来。"))
+        raise Refusal(_("时间不能晚于当前时间。"))
     if heard < now - MAX_ENTRY_AGE:
-        raise Refusal(_("听到的时间太早了，请检查年份。"))
+        raise Refusal(_("时间过早，请核对年份。"))
 
 
 def validate_diary_issue_resolution(way: str, whom: str, due_on: date | None) -> None:
     """Refuse a diary issue marked as solved jointly without a partner, or as tracked without a deadline."""
     if way in WITH_WHOM and not whom.strip():
-        raise Refusal(_("协调解决要写和谁一起。"))
+        raise Refusal(_("选择协调解决时，请填写协调对象。"))
     if way in WITH_DAY and due_on is None:
-        raise Refusal(_("限期督办要写到哪一天。"))
+        raise Refusal(_("选择限期督办时，请填写督办期限。"))
 
 
 def can_edit_entry_text(received: datetime, now: datetime) -> bool:

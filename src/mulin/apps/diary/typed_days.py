@@ -33,6 +33,6 @@ register(
         may_correct=lambda entry, by: gate.has_permission(by, "own", entry),
         list_days=lambda entry: [CorrectableDate("heard_at", _("时间"), entry.heard_at, typed_at=entry.written_at)],
         follow=_save_corrected_diary_entry_time,
-        note=_("这一条在日记里排到更正后的那一天。"),
+        note=_("该日记将按更正后的日期排序。"),
     ),
 )

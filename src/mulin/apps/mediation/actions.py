@@ -42,11 +42,11 @@ from mulin.core.refusals import require
 MAX_NOTE_LENGTH = 4000
 Who = Person | GuestDetails | str  # a text is the name of a firm, or of somebody who left no telephone
 PHASE_NOTIFICATIONS = {
-    "asking": "社区想为您调解一件纠纷，请告诉我们同意不同意。",
-    "talking": "各方都同意调解了，调解员会和您约时间。",
-    "signed": "调解协议生效了，请收好您的一份。{court}",
-    "ended": "调解终止了。{other_ways}",
-    "broken": "调解协议没有履行。有争议的，可以向法院起诉。",
+    "asking": "社区拟为您调解一起纠纷，请告知我们您是否同意。",
+    "talking": "各方均已同意调解，调解员将与您约定时间。",
+    "signed": "调解协议已生效，请妥善保管您的协议书。{court}",
+    "ended": "调解已终止。{other_ways}",
+    "broken": "调解协议未履行。如有争议，您可以向法院起诉。",
 }
 
 
@@ -90,7 +90,7 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
             return
         words = clean_long_text(text, MAX_NOTE_LENGTH)
         day = on or to_local_date(self.writer.now)
-        require(words, _("请写内容。"))
+        require(words, _("请填写内容。"))
         row, sealed = store_sealed_text(words)
         self.case.notes.create(kind=kind, text=row, on=day)
         self.apply_entry(verb, {"text": sealed, "on": day.isoformat(), **fact})
@@ -101,19 +101,19 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
             who = get_or_create_guest(name=who.name, phone=who.phone, place_path=path, now=self.writer.now)
         person, name = (who, who.name) if isinstance(who, Person) else (None, clean_place_name(who, 120))
         there = self.case.parties
-        require(
-            not there.filter(person=person, name=name).exists(), _("%(name)s 已经是一方当事人了。") % {"name": name}
-        )
+        require(not there.filter(person=person, name=name).exists(), _("%(name)s已是当事人。") % {"name": name})
         there.create(order=there.count() + 1, person=person, name=name)
         # Checked after adding: the new party may be the worker, a namesake or a member of the worker's household.
-        require(gate.has_permission(self.writer.by, "work", self.case), _("自己或者家里人的纠纷，请另一位同事来办。"))
+        require(
+            gate.has_permission(self.writer.by, "work", self.case), _("涉及本人或家庭成员的纠纷，请由其他同事办理。")
+        )
 
     def appoint_mediator(self, mediator: str) -> None:
-        self.case.mediator = clean_required_line(mediator, 40, _("请写调解员的姓名。"))
+        self.case.mediator = clean_required_line(mediator, 40, _("请填写调解员姓名。"))
         family = Person.objects.filter(household__in=self.case.parties.values("person__household"))
         names = [*self.case.parties.values_list("name", flat=True), *family.values_list("name", flat=True)]
         typed = {build_name_key(one) for one in (mediator, *mediator.replace("、", " ").replace("，", " ").split())}
-        require(typed.isdisjoint(map(build_name_key, names)), _("当事人和同一户的人不能当调解员。"))
+        require(typed.isdisjoint(map(build_name_key, names)), _("当事人及其同户成员不能担任调解员。"))
 
     def update_meeting(self) -> None:
         """Pass the parties' consent on to the public meeting, and cancel the meeting if consent is withdrawn."""
@@ -225,14 +225,14 @@ def change_mediator(*, number: str, mediator: str, by: Viewer, now: datetime, ke
     with _case_transaction(number, by=by, now=now, key=key) as file:
         before = file.case.mediator
         file.appoint_mediator(mediator)
-        file.record_note("mediator_changed", Note.Kind.SESSION, f"调解员由{before}换成{file.case.mediator}。")
+        file.record_note("mediator_changed", Note.Kind.SESSION, f"调解员由{before}更换为{file.case.mediator}。")
 
 
 def open_public_mediation_meeting(*, number: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Open a public meeting for a case whose parties all consent; its title names nobody."""
     with _case_transaction(number, by=by, now=now, key=key) as file:
         case = file.case
-        require(file.state.public and case.phase in rules.UNSIGNED, _("各方都同意公开，才能开协调会。"))
+        require(file.state.public and case.phase in rules.UNSIGNED, _("须各方均同意公开，才能召开协调会。"))
         if case.meeting is None or case.meeting.state in (*queries.HELD_STATES, Meeting.State.CANCELLED):
             case.meeting = meetings.create_meeting(
                 title="协调会", place=case.place, procedure="mediation", by=by, now=now

@@ -7,18 +7,18 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.records import entry_text
 
 ENTRY_TITLES = {
-    "mediation_opened": _("登记了一件纠纷"),
-    "party_answered": _("一方答复了"),
-    "party_added": _("加了一方当事人"),
-    "mediator_changed": _("换了调解员"),
-    "session_noted": _("调解了一次"),
-    "agreement_drafted": _("写了一稿协议"),
-    "agreement_signed": _("协议签字盖章了"),
-    "copies_given": _("协议书交给了当事人"),
-    "court_asked": _("申请了司法确认"),
-    "agreement_followed": _("回访了履行情况"),
+    "mediation_opened": _("已登记纠纷"),
+    "party_answered": _("一方已答复"),
+    "party_added": _("已追加当事人"),
+    "mediator_changed": _("已更换调解员"),
+    "session_noted": _("已组织调解"),
+    "agreement_drafted": _("已起草协议"),
+    "agreement_signed": _("协议已签字盖章"),
+    "copies_given": _("协议书已送达当事人"),
+    "court_asked": _("已申请司法确认"),
+    "agreement_followed": _("已回访履行情况"),
     "mediation_ended": _("调解终止"),
-    "redacted": _("有人的原话删除了"),
+    "redacted": _("部分原话已删除"),
 }
 
 

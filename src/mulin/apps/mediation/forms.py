@@ -14,7 +14,7 @@ from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
 
-PARTY_HELP_TEXT = _("姓名、门牌或卡号；单位和外面的人，在名字后面写电话，没有电话的写“不在册”")
+PARTY_HELP_TEXT = _("填写姓名、门牌或卡号；单位和非本辖区人员，请在名称后加电话，无电话的加“不在册”")
 
 
 def _build_textarea_field(label: Any, help_text: Any = "") -> forms.CharField:
@@ -32,7 +32,7 @@ class CaseForm(TokenForm):
 
     first = forms.CharField(label=_("一方当事人"), max_length=120, help_text=PARTY_HELP_TEXT)
     second = forms.CharField(label=_("另一方当事人"), max_length=120)
-    text = _build_textarea_field(_("主要事实和争议"), _("各方都看得到，也会印在协议书上"))
+    text = _build_textarea_field(_("主要事实和争议"), _("各方均可查看，并将打印在协议书上"))
     mediator = forms.CharField(label=_("调解员"), max_length=40)
 
     def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
@@ -41,7 +41,7 @@ class CaseForm(TokenForm):
             places,
             label=_("社区"),
             to_field_name="path",
-            empty_label=_("请选一个"),
+            empty_label=_("请选择"),
             initial=places[0] if len(places) == 1 else None,
         )
         limit_place_choices(self.fields["place"], places)
@@ -64,7 +64,7 @@ class PartyConsentForm(StepForm):
 
     party = forms.TypedChoiceField(label=_("哪一方"), coerce=int, widget=forms.RadioSelect)
     answer = forms.ChoiceField(
-        label=_("同意由这位调解员调解吗"), choices=list(ANSWERS.items()), widget=forms.RadioSelect
+        label=_("是否同意由该调解员调解"), choices=list(ANSWERS.items()), widget=forms.RadioSelect
     )
 
 
@@ -77,7 +77,7 @@ class PartyForm(StepForm):
 class MediatorForm(StepForm):
     """A form to replace a case's mediator."""
 
-    mediator = forms.CharField(label=_("调解员"), max_length=40, help_text=_("换了人，各方要重新同意"))
+    mediator = forms.CharField(label=_("调解员"), max_length=40, help_text=_("更换后须各方重新同意"))
 
 
 class SessionForm(StepForm):
@@ -90,7 +90,7 @@ class SessionForm(StepForm):
 class DraftAgreementForm(StepForm):
     """A form for an agreement's text and performance deadline."""
 
-    text = _build_textarea_field(_("协议内容"), _("各方的责任，谁做什么、怎么做"))
+    text = _build_textarea_field(_("协议内容"), _("各方责任及履行方式"))
     perform_by = DayField(label=_("履行期限"))
 
 

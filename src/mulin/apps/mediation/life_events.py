@@ -23,8 +23,8 @@ def _warn_parties_of_departure(work: DepartureContext) -> None:
         when = format_brief_time(case.meeting.starts_at)
         work.notify_affected(
             [party.person for party in case.parties.select_related("person") if party.person],
-            f"社区和您约在{when}的会可能开不成。去以前请先打电话问社区。",
-            undone="先前说会可能开不成，是通知错了。请以会议的通知为准。",
+            f"社区与您约在{when}的会议可能无法举行，出发前请先致电社区确认。",
+            undone="此前“会议可能无法举行”的通知有误，请以会议通知为准。",
         )
 
 

@@ -39,7 +39,7 @@ def build_consent_sheet(file: CaseFile, day: date) -> list[Record]:
     answers = (Column(str(one), wide, "center") for one, wide in zip(rules.ANSWERS.values(), (18, 20, 23), strict=True))
     columns = [Column(_("当事人"), 13), *answers, Column(_("签名"), 17)]
     table = Table(columns, [[one.name, "", "", "", ""] for one in file.parties], row_mm=18)
-    words = [Paragraph(str(rules.PROVISIONS[0].text)), Paragraph(_("请在自己那一行打一个勾，再签名。"))]
+    words = [Paragraph(str(rules.PROVISIONS[0].text)), Paragraph(_("请在本人所在行勾选一项并签名。"))]
     return [replace(_build_case_document(file, _("调解征询单"), [*words, table], day), size=14)]
 
 
@@ -65,7 +65,7 @@ def build_termination_notices(file: CaseFile, day: date) -> list[Record]:
 
 def build_complete_case_file(file: CaseFile, day: date) -> list[Record]:
     """Build the printed case file with every step and note, to be bound with the signed papers."""
-    columns = [Column(_("日期"), 2), Column(_("经过"), 4), Column(_("当事人"), 3)]
+    columns = [Column(_("日期"), 2), Column(_("办理经过"), 4), Column(_("当事人"), 3)]
     blocks: list[Block] = [Table(columns, [[str(on), what, who] for on, what, who in file.history()])]
     for note in file.notes:
         blocks += _build_text_section(f"{note.get_kind_display()} {note.on}", note.text.text)

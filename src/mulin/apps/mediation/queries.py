@@ -44,7 +44,7 @@ class CaseFile:
         refused = {one.payload["party"] for one in self.lines if one.payload.get("answer") == "no"}
         groups = {"no": refused, "public": self.state.openly, "private": self.state.agreed}
         for party in self.parties:
-            said = next((rules.ANSWERS[code] for code, who in groups.items() if party.order in who), _("还没答复"))
+            said = next((rules.ANSWERS[code] for code, who in groups.items() if party.order in who), _("未答复"))
             yield party, self.format_party_label(party), str(said)
 
     def history(self) -> Iterator[tuple[date, str, str]]:

@@ -28,7 +28,7 @@ def _anonymize_cases(rows: Sequence[Case], now: datetime) -> int:
 
 
 def register_retention() -> None:
-    source = _("调解协议永久保存（村级档案管理办法附表）；城市社区的保管期限表还没有核对")
+    source = _("调解协议永久保存（村级档案管理办法附表）；城市社区的保管期限表尚未核对")
     retention.register(
         retention.RetentionCategory(
             "mediation.files",

@@ -25,14 +25,16 @@ SIGNING = _(
 )
 COURT = _("协议生效起 30 天内，各方可以共同向法院申请司法确认。")
 PROVISIONS = (
-    Provision(_("有一方拒绝就不能调解。各方可以选调解员，决定公开不公开，随时要求终止。"), laws.MEDIATION, (17, 23)),
+    Provision(
+        _("任何一方拒绝的，不得调解。各方可以选择调解员，决定是否公开，并可随时要求终止。"), laws.MEDIATION, (17, 23)
+    ),
     Provision(OTHER_WAYS, laws.MEDIATION, (26,)),
-    Provision(_("登记、调解记录和协议书要立卷归档。"), laws.MEDIATION, (27,)),
+    Provision(_("登记材料、调解记录和协议书应当立卷归档。"), laws.MEDIATION, (27,)),
     Provision(SIGNING, laws.MEDIATION, (29,)),
     Provision(COURT, laws.MEDIATION, (33,)),
-    Provision(_("签协议以前，每 7 天至少往前办一步。")),
+    Provision(_("签订协议前，每 7 天至少推进一次。")),
 )
-PHASES = {
+PHASES = {  # these labels are fixed by the migrations; pages show `PHASE_LABELS`
     "asking": _("等各方同意"),
     "talking": _("正在调解"),
     "drafted": _("协议等签字"),
@@ -40,6 +42,16 @@ PHASES = {
     "performing": _("等履行、回访"),
     "kept": _("已履行，归档"),
     "broken": _("没有履行，归档"),
+    "ended": _("调解终止"),
+}
+PHASE_LABELS = {
+    "asking": _("待各方同意"),
+    "talking": _("调解中"),
+    "drafted": _("协议待签字"),
+    "signed": _("协议待送达"),
+    "performing": _("履行中，待回访"),
+    "kept": _("已履行，归档"),
+    "broken": _("未履行，归档"),
     "ended": _("调解终止"),
 }
 ANSWERS = {"private": _("同意，不公开"), "public": _("同意，可以公开"), "no": _("不同意，终止调解")}
@@ -110,13 +122,13 @@ class MediationState:
 def _parse_event_date(fact: Fact, earliest: date | None, today: date) -> date:
     day = date.fromisoformat(fact["on"])
     first = earliest or today - timedelta(days=366)
-    require(first <= day <= today, _("日子要在 %(first)s 和今天之间。") % {"first": first})
+    require(first <= day <= today, _("日期须在 %(first)s 至今天之间。") % {"first": first})
     return day
 
 
 def _apply_party_consent_answer(state: MediationState, fact: Fact) -> MediationState:
     party = {fact["party"]}
-    require(party <= state.parties and fact["answer"] in ANSWERS, _("名单上没有这一位。"))
+    require(party <= state.parties and fact["answer"] in ANSWERS, _("名单中没有此人。"))
     if fact["answer"] == "no":
         return replace(state, agreed=state.agreed - party, openly=state.openly - party, outcome="ended")
     openly = state.openly | party if fact["answer"] == "public" else state.openly - party
@@ -124,7 +136,7 @@ def _apply_party_consent_answer(state: MediationState, fact: Fact) -> MediationS
 
 
 def _apply_party_added(state: MediationState, _fact: Fact) -> MediationState:
-    require(len(state.parties) < MOST_PARTIES, _("名单太长了，最多 %(most)s 人。") % {"most": MOST_PARTIES})
+    require(len(state.parties) < MOST_PARTIES, _("名单人数过多，最多 %(most)s 人。") % {"most": MOST_PARTIES})
     return replace(state, parties=state.parties | {len(state.parties) + 1}, perform_by=None)
 
 
@@ -134,20 +146,20 @@ def _apply_mediation_session_recorded(state: MediationState, fact: Fact) -> Medi
 
 def _apply_agreement_drafted(state: MediationState, fact: Fact) -> MediationState:
     day = date.fromisoformat(fact["perform_by"])
-    require(state.session_on, _("请先记一次调解的经过，再写协议。"))
-    require(state.session_on and day >= state.session_on, _("履行的期限不能早于调解的日子。"))
+    require(state.session_on, _("请先登记调解经过，再起草协议。"))
+    require(state.session_on and day >= state.session_on, _("履行期限不能早于调解日期。"))
     return replace(state, draft=state.draft + 1, perform_by=day)
 
 
 def _apply_agreement_signed(state: MediationState, fact: Fact) -> MediationState:
-    require(fact["draft"] == state.draft, _("协议改过了。请重新打开这一页，打印最新的一稿再签。"))
+    require(fact["draft"] == state.draft, _("协议已修改。请刷新页面，打印最新版本后再签字。"))
     whole = set(fact["parties"]) == state.parties and fact["mediator"] and fact["stamped"]
-    require(whole, _("各方的签字、调解员的签名、调解委员会的印章，少一样协议都不生效。"))
+    require(whole, _("各方签字、调解员签名和调解委员会印章齐全后，协议才能生效。"))
     return replace(state, signed_on=_parse_event_date(fact, state.session_on, state.moved_on))
 
 
 def _apply_agreement_copies_delivered(state: MediationState, fact: Fact) -> MediationState:
-    require(fact["parties"] and set(fact["parties"]) <= state.parties, _("名单上没有这一位。"))
+    require(fact["parties"] and set(fact["parties"]) <= state.parties, _("名单中没有此人。"))
     return replace(state, copies=state.copies.union(fact["parties"]))
 
 
@@ -155,7 +167,7 @@ def _apply_court_application(state: MediationState, fact: Fact) -> MediationStat
     day = _parse_event_date(fact, state.signed_on, state.moved_on)
     require(
         state.court_by and day <= state.court_by and set(fact["parties"]) == state.parties,
-        _("司法确认要各方共同申请，最晚 %(day)s。") % {"day": state.court_by},
+        _("司法确认须由各方在 %(day)s 前共同申请。") % {"day": state.court_by},
     )
     return replace(state, court_on=day)
 
@@ -182,7 +194,7 @@ def apply_mediation_entry(state: MediationState, line: EntryData) -> MediationSt
         return MediationState(parties=frozenset({1, 2}), moved_on=to_local_date(line.at))
     require(
         state.phase in ALLOWED_IN.get(line.verb, ()),
-        _("现在是“%(phase)s”，不能做这一步。") % {"phase": PHASES[state.phase]},
+        _("当前状态为“%(phase)s”，不能执行此操作。") % {"phase": PHASE_LABELS[state.phase]},
     )
     return _STEPS[line.verb](replace(state, moved_on=to_local_date(line.at)), line.payload)
 

@@ -33,7 +33,7 @@ def create_mandatory_report(
     """Record a case that must be reported, linked to a resident if only one in the community has the name."""
     if not by.ref:
         raise Http404
-    require(kind in ReportKind.values and text.strip(), _("请选是哪一种情况，并写下看到了什么。"))
+    require(kind in ReportKind.values and text.strip(), _("请选择情况类别，并填写具体情况。"))
     with transaction.atomic():
         if (earlier := idempotency.claim_form_token(key and f"report:{key}", now=now)) is not None:
             return gate.get_visible_or_404(Report.objects.all(), by, "read", uuid=earlier)
@@ -57,12 +57,12 @@ def create_mandatory_report(
 def _lock_open_report(uuid: UUID, verb: str, by: Viewer) -> Report:
     row = lock_row_or_404(Report, "place", uuid=uuid)
     gate.require_permission(by, verb, row)
-    require(row.closed_at is None, _("这一条已经有人记过结果了。"))
+    require(row.closed_at is None, _("该记录已登记结果。"))
     return row
 
 
 def _close_report(row: Report, text: str, by: Viewer, now: datetime) -> None:
-    require(text.strip(), _("请写明是谁接的报告，或者为什么不用报告。"))
+    require(text.strip(), _("请填写接报人，或无需报告的原因。"))
     row.outcome = store_sealed_text(text.strip())[0]
     row.closed_by = by.ref
     row.closed_at = now
@@ -78,10 +78,10 @@ def record_report_to_authority(
         allowed = AUTHORITIES[row.kind]
         require(
             authority in allowed,
-            _("这种情况要报告给：%(whom)s。") % {"whom": _("、").join(str(one.label) for one in allowed)},
+            _("此类情况须报告给：%(whom)s。") % {"whom": _("、").join(str(one.label) for one in allowed)},
         )
-        require(at <= now, _("报告的时间还没有到。请先报告，再来记。"))
-        require(at.year >= row.noted_at.year - 1, _("报告的时间太早了，请核对年份。"))
+        require(at <= now, _("报告时间不能晚于当前时间。请先报告，再登记。"))
+        require(at.year >= row.noted_at.year - 1, _("报告时间过早，请核对年份。"))
         row.authority = authority
         row.reported_at = at
         _close_report(row, text, by, now)
@@ -91,5 +91,5 @@ def dismiss_mandatory_report(*, uuid: UUID, text: str, by: Viewer, now: datetime
     """Close a mandatory report as a mistake or duplicate; the person who recorded it may not do this."""
     with transaction.atomic():
         row = _lock_open_report(uuid, CARE_WORK_PERMISSION, by)
-        require(row.noted_by != by.ref, _("这一条是您记的，要另一位同事核实以后才能撤销。"))
+        require(row.noted_by != by.ref, _("该记录由您登记，须由其他同事核实后撤销。"))
         _close_report(row, text, by, now)

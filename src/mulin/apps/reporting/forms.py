@@ -19,11 +19,9 @@ class MandatoryReportForm(forms.Form):
     """The form for recording a case that must be reported: its kind, place, person and what was seen."""
 
     kind = forms.ChoiceField(label=_("情况类别"), choices=ReportKind.choices, widget=forms.RadioSelect)
-    place = forms.ModelChoiceField(label=_("哪个社区或村"), queryset=list_communities(), to_field_name="path")
-    name = forms.CharField(label=_("需要保护或救助的人叫什么"), max_length=120, required=False)
-    text = forms.CharField(
-        label=_("住在哪里，看到、听到了什么"), max_length=2000, widget=forms.Textarea(attrs={"rows": 4})
-    )
+    place = forms.ModelChoiceField(label=_("所在社区或村"), queryset=list_communities(), to_field_name="path")
+    name = forms.CharField(label=_("需保护或救助人员的姓名"), max_length=120, required=False)
+    text = forms.CharField(label=_("住址及发现的情况"), max_length=2000, widget=forms.Textarea(attrs={"rows": 4}))
     key = TokenField(max_length=60, required=False)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -46,4 +44,4 @@ class ReportMadeForm(forms.Form):
 class DismissReportForm(forms.Form):
     """The form for the reason why a recorded case needs no report."""
 
-    text = forms.CharField(label=_("核实情况"), max_length=300, help_text=_("只是拿不准的，也要报告。"))
+    text = forms.CharField(label=_("核实情况"), max_length=300, help_text=_("情况存疑的，也须报告。"))

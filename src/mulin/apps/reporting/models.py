@@ -11,8 +11,8 @@ from django.utils.translation import gettext_lazy as _
 class ReportKind(models.TextChoices):
     """The kinds of cases that must be reported: child at risk, domestic violence and hardship."""
 
-    CHILD = "child", _("孩子受到侵害或者有危险")
-    VIOLENCE = "violence", _("不能自己做主的人遭受家庭暴力")
+    CHILD = "child", _("未成年人受到侵害或面临危险")
+    VIOLENCE = "violence", _("无民事行为能力人、限制民事行为能力人遭受家庭暴力")
     HARDSHIP = "hardship", _("家庭生活困难，需要救助")
 
 

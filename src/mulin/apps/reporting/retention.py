@@ -31,7 +31,7 @@ def _shred_and_delete_reports(rows: Sequence[Report], now: datetime) -> int:
 
 
 def register_retention() -> None:
-    source = _("比照救助材料留三十年，年限是本地定的")
+    source = _("参照救助材料保存三十年，年限为本地规定")
     retention.register(
         retention.RetentionCategory(
             "reporting.reports",

@@ -16,7 +16,7 @@ AUTHORITIES: dict[str, tuple[Authority, ...]] = {
 PROVISIONS = (
     Provision(_("未成年人受到侵害、疑似受到侵害或者面临危险，立即向公安、民政、教育等部门报告。"), laws.MINORS, (11,)),
     Provision(
-        _("孩子、失智老人等不能自己做主的人遭受或者疑似遭受家庭暴力，及时向公安机关报案。"),
+        _("儿童、失智老人等无民事行为能力人、限制民事行为能力人遭受或者疑似遭受家庭暴力，及时向公安机关报案。"),
         laws.DOMESTIC_VIOLENCE,
         (14,),
     ),

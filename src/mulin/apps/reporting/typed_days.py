@@ -19,7 +19,7 @@ from mulin.core.refusals import require
 
 
 def _apply_date_correction(row: Report, _was: Mapping[str, Any], _writer: RegisterWriter) -> None:
-    require(row.reported_at and row.reported_at.year >= row.noted_at.year - 1, _("报告的时间太早了，请核对年份。"))
+    require(row.reported_at and row.reported_at.year >= row.noted_at.year - 1, _("报告时间过早，请核对年份。"))
     row.save(update_fields=["reported_at"])
 
 

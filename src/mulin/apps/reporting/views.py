@@ -47,7 +47,7 @@ def submit_mandatory_report(request: Request) -> HttpResponse:
             _("登记强制报告"),
             save_report,
             build_form,
-            note=_("记录不公开，只有您和社区、街道的工作人员可以查看。登记不等于报告，请先打电话。"),
+            note=_("记录不公开，仅您和社区、街道的工作人员可见。登记不等于报告，请先打电话。"),
             button=_("保存"),
             intro="reporting/calls.html",
         )

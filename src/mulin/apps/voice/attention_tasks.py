@@ -77,7 +77,7 @@ UNTAKEN_DANGER = _build_task_type(
     urgent=True,
 )
 UNHEARD = _build_task_type(
-    "unheard", "unheard_since", title=_("录音还没有人听"), verb=PERMISSION, rows=_list_unheard_recordings, urgent=True
+    "unheard", "unheard_since", title=_("录音待收听"), verb=PERMISSION, rows=_list_unheard_recordings, urgent=True
 )
 LATER_WORDS = _build_task_type(
     "later_words",

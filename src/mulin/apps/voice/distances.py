@@ -23,7 +23,7 @@ from mulin.core.records.indicator_definitions import (
 )
 
 ROUND_KEY_FIELDS = ("place_path", "matter__thread__number", "number")
-WAITING = (IndicatorLink(_("看还在等的事"), "voice:matters", query="state=running&place={path}"),)
+WAITING = (IndicatorLink(_("查看待办事项"), "voice:matters", query="state=running&place={path}"),)
 
 
 def _list_matter_rounds_in_period(span: MonthRange, column: str) -> QuerySet[Round]:
@@ -80,12 +80,12 @@ def register_distances() -> None:
             key="answered",
             heading="voice",
             lead=True,
-            title=_("按时有了答复的事"),
-            sentence=_("居民反映的事，每 100 件有 %(n)s 件在期限里有了第一次答复。"),
+            title=_("按时答复的事项"),
+            sentence=_("居民反映的事项中，每 100 件有 %(n)s 件在期限内得到首次答复。"),
             of=THINGS,
-            silent=_("其中 %(n)s 件到当月底还没有答复。"),
-            nobody=_("没有人反映过要答复的事。"),
-            how=_("一件事算在它该答复的那个月；没解决、重新来过的，再算一次。期限按事情的类别定，只数工作日。"),
+            silent=_("其中 %(n)s 件到当月底仍未答复。"),
+            nobody=_("暂无应答复的事项。"),
+            how=_("按应答复的月份统计，重办的再计一次。期限按事项类别确定，只计工作日。"),
             count=_measure_matters_answered_in_time,
             shape=Aggregation.SUMMED,
             chance=True,
@@ -95,12 +95,12 @@ def register_distances() -> None:
         IndicatorDefinition(
             key="solved",
             heading="voice",
-            title=_("反映人说解决了的事"),
-            sentence=_("反映人评过的事，每 100 件有 %(n)s 件说解决了。"),
+            title=_("反映人确认解决的事项"),
+            sentence=_("已评价的事项中，每 100 件有 %(n)s 件经反映人确认解决。"),
             of=THINGS,
-            silent=_("另有 %(n)s 件没有人评，不算解决。"),
-            nobody=_("没有人评过。"),
-            how=_("只有反映人能说解决了，办事的单位不能。只作了解释的、后来又坏了的，都算没有解决。"),
+            silent=_("另有 %(n)s 件未评价，不计为解决。"),
+            nobody=_("暂无评价。"),
+            how=_("是否解决只由反映人确认，承办单位不能认定。仅作解释或问题再次出现的，均计为未解决。"),
             count=_measure_matters_solved,
             caveat=True,
             shape=Aggregation.SUMMED,
@@ -111,11 +111,11 @@ def register_distances() -> None:
         IndicatorDefinition(
             key="closed-at-once",
             heading="voice",
-            title=_("没有立成事项的话"),
-            sentence=_("每 100 条民声，有 %(n)s 条当场答复、转给别处或者收回了，没有立成事项。"),
+            title=_("未列为事项的反映"),
+            sentence=_("每 100 条反映中，有 %(n)s 条当场答复、转出或撤回，未列为事项。"),
             of=THINGS,
-            nobody=_("没有人说过什么。"),
-            how=_("这些话没有期限，也没有人评。把难办的都当场打发掉，答复和解决的数会好看，这个数就会变大。"),
+            nobody=_("暂无居民反映。"),
+            how=_("这类反映不设期限，也不评价。若难办的问题都被当场答复了事，答复率和解决率会虚高，本指标则会上升。"),
             count=_measure_voices_closed_without_matter,
             caveat=True,
             shape=Aggregation.SUMMED,
@@ -125,11 +125,11 @@ def register_distances() -> None:
         IndicatorDefinition(
             key="left-waiting",
             heading="voice",
-            title=_("搁着没有人理的话"),
-            sentence=_("每 100 条民声，有 %(n)s 条过了一天，到月底还没有人理。"),
+            title=_("积压未处理的反映"),
+            sentence=_("每 100 条反映中，有 %(n)s 条已超过一天且到月底仍未处理。"),
             of=THINGS,
-            nobody=_("没有人说过什么。"),
-            how=_("一条民声算在记下它一天以后的那个月。把难办的搁着不立事项，答复和解决的数会好看，这个数就会变大。"),
+            nobody=_("暂无居民反映。"),
+            how=_("按登记满一天的月份统计。若难办的问题被搁置不受理，答复率和解决率会虚高，本指标则会上升。"),
             count=_measure_voices_left_waiting,
             recounted=False,
             caveat=True,

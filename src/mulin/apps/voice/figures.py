@@ -51,26 +51,26 @@ def register_figures() -> None:
     reopenings = exclude_undone_verdicts(Entry.objects.filter(thread__kind="matter", verb="reopened"))
     reopened = QuotableFigure(
         "reopened",
-        _("没有解决、重新来过的次数"),
+        _("未解决重办次数"),
         _build_row_counter(reopenings, "at", "thread__place_path"),
     )
     for figure in (
-        QuotableFigure("heard", _("听到的民声"), _build_row_counter(heard, "heard_at", "place_path")),
+        QuotableFigure("heard", _("收到的反映"), _build_row_counter(heard, "heard_at", "place_path")),
         QuotableFigure(
             "opened",
-            _("新立的事项"),
+            _("新受理的事项"),
             lambda *asked: _list_threads_of_opened_matters(*asked).count(),
             _list_threads_of_opened_matters,
         ),
         QuotableFigure(
             "delivered",
-            _("单位办结的次数"),
+            _("单位办结次数"),
             _build_row_counter(delivered, "delivered_at", "matter__place_path"),
             against=reopened,
         ),
         QuotableFigure(
             "solved",
-            _("反映人说解决了的事"),
+            _("反映人确认解决的事项"),
             lambda *asked: _list_threads_of_solved_matters(*asked).count(),
             _list_threads_of_solved_matters,
             against=reopened,

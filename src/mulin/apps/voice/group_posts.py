@@ -13,7 +13,8 @@ from mulin.apps.voice.queries.matters import find_matter_by_number
 from mulin.apps.voice.queries.status_labels import get_public_status
 from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.apps.voice.rules.matter import LIVE, Outcome, Phase
-from mulin.core.i18n.language import format_deadline
+from mulin.core.dates import to_deadline_day, to_local_date
+from mulin.core.i18n.language import format_deadline, format_short_date
 from mulin.core.publications import group_posts
 from mulin.core.publications.group_posts import GroupPost, shorten_text
 from mulin.core.records.models import Thread
@@ -25,40 +26,48 @@ def build_group_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]
     if matter is None:
         yield from map(_build_receipt_group_chat_post, Voice.objects.select_related("thread").filter(thread=thread))
         return
-    facts = [(_("到哪一步了"), str(get_public_status(matter.phase, matter.outcome)[1]))]
+    facts = [(_("当前进度"), str(get_public_status(matter.phase, matter.outcome)[1]))]
     if matter.phase == Phase.MERGED:
         facts.append((_("编号"), matter.merged_into))
     elif matter.holder:
-        facts.append((_("谁来办"), matter.holder.title))
+        facts.append((_("承办单位"), matter.holder.title))
     if matter.phase in LIVE and matter.due_at:
-        facts.append((_("已过期限") if matter.due_at <= now else _("期限"), format_deadline(matter.due_at)))
+        facts.append((_("已逾期，原期限") if matter.due_at <= now else _("期限"), format_deadline(matter.due_at)))
     if matter.phase == Phase.DONE or matter.outcome == Outcome.SOLVED:
         reports = [line.text for line in build_thread_history(matter.thread) if line.verb == "delivered"]
         if reports and reports[-1]:
-            facts.append((_("做了什么"), shorten_text(reports[-1])))
+            facts.append((_("办理情况"), shorten_text(reports[-1])))
     yield GroupPost(
-        kind=_("反映人说解决了") if matter.outcome == Outcome.SOLVED else _("办理进展"),
+        kind=_("反映人确认已解决") if matter.outcome == Outcome.SOLVED else _("办理进展"),
         title=matter.title,
         text=shorten_text(matter.details),
         facts=facts,
-        call=_("看办理经过"),
+        call=_("查看办理进度"),
     )
 
 
 def _build_receipt_group_chat_post(voice: Voice) -> GroupPost:
     # Time, channel and kind stand in the public register; they let her tell which of her reports is meant.
-    origin = " · ".join([format_heard_time(voice), str(voice.get_channel_display()), str(voice.get_kind_display())])
-    facts = [(_("编号"), voice.thread.number), (_("哪次反映的"), origin)]
-    if voice.state == Voice.State.WAITING:
-        facts.append((_("最迟什么时候有人来办"), format_deadline(voice.due_at)))
+    origin = " · ".join([format_heard_time(voice), voice.staff_channel, str(voice.get_kind_display())])
+    facts = [(_("编号"), voice.thread.number), (_("您的反映"), origin)]
+    if voice.state == Voice.State.WAITING and voice.due_at:
+        answer_day = format_short_date(to_deadline_day(voice.due_at))
+        facts.append((_("下一步"), _("社区最迟%(day)s答复您。") % {"day": answer_day}))
     else:
-        facts.append((_("到哪一步了"), str(voice.get_state_display())))
+        facts.append((_("当前进度"), str(voice.get_state_display())))
     if voice.thread.continues_in:
         matter = find_matter_by_number(voice.thread.continues_in)
         if matter and matter.thread.public:
-            facts.append((_("在办的事"), matter.title))
-        facts.append((_("接着看这个编号"), voice.thread.continues_in))
-    return GroupPost(kind=_("回执"), title=_("您说的事，社区记下了"), facts=facts, call=_("看办理经过"))
+            facts.append((_("办理事项"), matter.title))
+        facts.append((_("后续编号"), voice.thread.continues_in))
+
+    return GroupPost(
+        kind=_("回执"),
+        title=_("您%(day)s反映的事，社区已收到") % {"day": format_short_date(to_local_date(voice.heard_at))},
+        text=_("这是给反映人的回执，请核对编号和时间。为保护隐私，不显示姓名和内容。"),
+        facts=facts,
+        call=_("查看办理进度"),
+    )
 
 
 def register_group_posts() -> None:

@@ -58,24 +58,24 @@ def _read_referral(voice: Voice) -> str:
 def _build_outcome_post(voice: Voice, now: datetime) -> GroupPost:
     """Return what became of a report: its answer, its referral, or what anybody may read of its progress."""
     if voice.state == Voice.State.ANSWERED:
-        facts = [(_("社区的答复"), read_direct_answer(voice))]
-        return GroupPost(kind=_("答复"), title="", facts=facts, call=_("看办理经过"))
+        facts = [(_("社区答复"), read_direct_answer(voice))]
+        return GroupPost(kind=_("答复"), title="", facts=facts, call=_("查看办理进度"))
 
     if voice.state == Voice.State.REFERRED:
-        facts = [(_("已转给别处"), _read_referral(voice))]
-        return GroupPost(kind=_("答复"), title="", facts=facts, call=_("看办理经过"))
+        facts = [(_("已转交"), _read_referral(voice))]
+        return GroupPost(kind=_("答复"), title="", facts=facts, call=_("查看办理进度"))
 
     link = voice.links.filter(undone_at=None).select_related("matter__thread").order_by("-pk").first()
     (post,) = group_posts.build_public_posts(link.matter.thread if link else voice.thread, now)
     if link:
-        return replace(post, facts=[(_("在办的事"), post.title), *post.facts])
-    return replace(post, facts=[fact for fact in post.facts if fact[0] != _("哪次反映的")])
+        return replace(post, facts=[(_("办理事项"), post.title), *post.facts])
+    return replace(post, facts=[fact for fact in post.facts if fact[0] != _("您的反映")])
 
 
 def list_links_after_reply(thread: Thread, viewer: Viewer, _now: datetime) -> Iterator[Link]:
     """Yield the way back to the waiting reports, for the staff who handle this one."""
     if viewer.can("matter.open", thread.place_path):
-        yield Link(_("回到诉求列表"), reverse("voice:pile"), "inbox")
+        yield Link(_("返回诉求列表"), reverse("voice:pile"), "inbox")
 
 
 def build_replies_for_group(thread: Thread, viewer: Viewer, now: datetime) -> Iterator[GroupPost]:

@@ -52,7 +52,7 @@ def _list_voice_history(person: Person, viewer: Viewer, most: int) -> Iterator[H
         yield HistoryItem(
             at=voice.heard_at,
             what=gettext_lazy("反映诉求") if voice.speaker_id == person.pk else gettext_lazy("代他人反映"),
-            text=voice.words.text or _("原话已经按本人要求删掉了。"),
+            text=voice.words.text or _("原话已按本人要求删除。"),
             quoted=True,
             stands=_describe_voice_status(voice),
             url=reverse("voice:voice_desk", args=[number]),

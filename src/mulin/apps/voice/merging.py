@@ -13,7 +13,7 @@ from mulin.core.people.models import Person
 
 
 def _count_person_voices(person: Person) -> Iterator[RecordFigure]:
-    yield RecordFigure(_("说过的话"), person.voices.count())
+    yield RecordFigure(_("反映记录"), person.voices.count())
 
 
 def register_merging() -> None:

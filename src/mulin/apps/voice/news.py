@@ -127,7 +127,7 @@ def _list_commitments_in_period(span: NewsPeriod) -> QuerySet[Commitment]:
 def _format_commitment_dates(row: Commitment, today: date) -> str:
     """Format a commitment's original due date and, if it has changed, the current one."""
     due = format_chinese_date(row.due_on, today)
-    return f"{format_chinese_date(row.first_on, today)}，后来改到{due}" if row.first_on else due
+    return f"{format_chinese_date(row.first_on, today)}，后改为{due}" if row.first_on else due
 
 
 def _find_commitment_delivery_day(row: Commitment, until: datetime) -> date | None:
@@ -147,7 +147,7 @@ def _compute_commitment_statuses(rows: Sequence[Commitment], span: NewsPeriod) -
         if row.round <= reopened[row.matter.thread_id]:
             yield news_text.UNSOLVED
         elif state.tone != "late" and _is_listed_as_overdue(row.matter, span):
-            yield state._replace(text=f"{state.text}，整件事晚了")
+            yield state._replace(text=f"{state.text}，事项整体逾期")
         else:
             yield state
 
@@ -165,13 +165,13 @@ def _build_commitments_news_table(span: NewsPeriod, told: dict[str, str]) -> Ite
     yield Story(
         key="promises",
         section=DEEDS,
-        title="答应了的，办得怎样",
+        title="承诺兑现情况",
         text=news_text.summarise_commitments(states, len(listed), today),
         weight=7,
         must=True,
         link=reverse("voice:matters"),
         table=StoryTable(
-            heads=(("哪件事", 9), ("谁答应的", 7), ("答应了什么", 10), ("说好哪天", 7), ("怎样了", 9)),
+            heads=(("事项", 9), ("承办单位", 7), ("承诺内容", 10), ("承诺期限", 7), ("办理情况", 9)),
             rows=tuple(
                 (
                     row.matter.title,
@@ -203,12 +203,12 @@ def _build_overdue_and_new_matter_articles(span: NewsPeriod) -> Iterator[Story]:
             )
             for row in late[:LISTED]
         ]
-        more = (f"另外还有{count - LISTED}件，网页上都列着。",) if count > LISTED else ()
+        more = (f"另有{count - LISTED}件，详见社区网站。",) if count > LISTED else ()
         yield Story(
             key="late",
             section=DEEDS,
-            title=f"这{format_chinese_count(count)}件事，晚了",
-            text=(f"到{format_chinese_date(today)}为止，下面这些过了说好的日子，还没有办完。", *lines, *more),
+            title=f"{format_chinese_count(count)}个事项逾期未办好",
+            text=(f"截至{format_chinese_date(today)}，以下事项已超过期限，尚未办好。", *lines, *more),
             weight=6,
             link=reverse("voice:matters") + "?state=late",
         )
@@ -225,8 +225,8 @@ def _build_overdue_and_new_matter_articles(span: NewsPeriod) -> Iterator[Story]:
         yield Story(
             key="fresh",
             section=DEEDS,
-            title="刚说起来的事",
-            text=(f"到{format_chinese_date(today)}为止，有{count}件刚记进台账，正在找人办。", *lines),
+            title="新受理的事项",
+            text=(f"截至{format_chinese_date(today)}，新受理{count}件，正在安排办理。", *lines),
             weight=4,
             link=reverse("voice:matters") + "?state=running",
         )

@@ -55,20 +55,20 @@ def build_form_header_and_footer(place: Place | None = None) -> dict[str, Any]:
         "community": place.title if place else _("睦邻"),
         "phone": choose_duty_phone(place, whole),
         "english": is_english_active(),
-        "hand_in": _("社区服务窗口，或者交给您的社工"),
+        "hand_in": _("社区服务窗口或您的社工"),
     }
 
 
 def _build_voice_form_content() -> dict[str, Any]:
     return {
         "title": _("有事找社区"),
-        "intro": [_("想说什么写什么。交给社区，当天记下来，给您一张回执；凭回执能查、能评。")],
+        "intro": [_("请写下您要反映的事，交给社区。社区当天登记并给您回执，凭回执可查询进度和评价。")],
         "fields": [
-            typeset.Blank(_("您住在哪里"), 1, _("社区、几幢几室；不想写可以空着")),
-            typeset.Blank(_("怎么称呼您、电话"), 1, _("不想写可以空着；电话只用来回您的话")),
-            typeset.Space(_("您想说的话"), 100),
-            typeset.Blank(_("事情在哪里"), 1, _("像：3 幢楼下。要去的单位看得到；写“我家里”，就是同意告诉他们门牌")),
-            typeset.Choice(_("原话能不能公开（不带姓名）"), [_("可以"), pgettext("answer", "不要")]),
+            typeset.Blank(_("您的住址"), 1, _("社区、楼栋、房号（可不填）")),
+            typeset.Blank(_("您的称呼和电话"), 1, _("可不填；电话仅用于给您回复")),
+            typeset.Space(_("您要反映的事"), 100),
+            typeset.Blank(_("事发地点"), 1, _("例如：3 幢楼下。承办单位能看到此栏；写“我家里”即表示同意告知您的门牌")),
+            typeset.Choice(_("原话是否可以公开（不含姓名）"), [_("可以"), pgettext("answer", "不可以")]),
         ],
     }
 
@@ -80,25 +80,25 @@ def _build_receipt_number_fill_in(number: str) -> list[typeset.Blank | typeset.C
 def _build_evaluation_form_content(number: str) -> dict[str, Any]:
     satisfied = [_("很满意"), _("满意"), _("一般"), _("不满意"), _("很不满意")]
     return {
-        "title": _("请您评一评"),
-        "intro": [_("您反映的事，他们说办完了。是不是真的解决了，您说了算。")],
+        "title": _("请您评价"),
+        "intro": [_("您反映的事，承办单位说已办好。请问解决了吗？以您的评价为准。")],
         "fields": [
             *_build_receipt_number_fill_in(number),
-            typeset.Choice(_("这件事解决了吗？"), [_("解决了"), _("没有解决")]),
-            typeset.Choice(_("有人认真听您说吗？（可不填）"), [_("有"), _("没有")]),
+            typeset.Choice(_("这件事解决了吗？"), [_("解决了"), _("没解决")]),
+            typeset.Choice(_("工作人员认真听取您的意见了吗？（可不填）"), [_("有"), _("没有")]),
             typeset.Choice(_("您满意吗？（可不填）"), satisfied),
-            typeset.Space(_("没有解决的话，为什么？还想说什么？"), 40, str(UNIT_READS)),
+            typeset.Space(_("如果没解决，请说明原因；也可以写下其他意见"), 40, str(UNIT_READS)),
         ],
     }
 
 
 def _build_speaker_action_form_content(number: str) -> dict[str, Any]:
     return {
-        "title": _("您说过的话"),
-        "intro": [_("话是您的：可以补充，可以确认，也可以收回。选一样，交给社区就行。")],
+        "title": _("补充、确认或撤回反映"),
+        "intro": [_("您可以补充、确认或撤回反映的内容。请勾选一项后交给社区。")],
         "fields": [
             *_build_receipt_number_fill_in(number),
-            typeset.Choice(_("您要什么"), [str(label) for label in SpeakerAction.labels]),
+            typeset.Choice(_("您要办理什么"), [str(label) for label in SpeakerAction.labels]),
             typeset.Space(
                 " / ".join(str(SpeakerAction(one).label) for one in SpeakerAction if one in WITH_WORDS),
                 70,
@@ -194,11 +194,11 @@ def render_large_print_matter(page: MatterPage, *, today: date) -> HttpResponse:
     states = {"done": "done", "now": "now", "todo": "next"}
     blocks: list[typeset.Heading | typeset.Paragraph | typeset.Steps] = [
         *([typeset.Paragraph(matter.details)] if matter.details else []),
-        typeset.Heading(_("走到哪一步")),
+        typeset.Heading(_("办理进度")),
         typeset.Steps([typeset.Step(step.name, step.note, states[step.state]) for step in page.steps]),  # type: ignore[arg-type]
     ]
     if page.commitments:
-        blocks.append(typeset.Heading(_("答应了什么")))
+        blocks.append(typeset.Heading(_("办理承诺")))
         blocks += [
             typeset.Paragraph(
                 _("%(owner)s：%(what)s，%(days)s。") % {"owner": row.owner.title, "what": row.what, "days": row.days}
@@ -210,7 +210,7 @@ def render_large_print_matter(page: MatterPage, *, today: date) -> HttpResponse:
         % {"day": format_short_date(to_local_date(told.at)), "who": told.who, "what": told.what}
         for told in page.story[-8:]
     ]
-    blocks += [typeset.Heading(_("最近的事")), *(typeset.Paragraph(line) for line in told)]
+    blocks += [typeset.Heading(_("最新动态")), *(typeset.Paragraph(line) for line in told)]
     piece = typeset.LargePrint(
         title=matter.title,
         blocks=blocks,
@@ -232,18 +232,18 @@ def render_work_order_pdf(
     place = list_communities().filter(path=get_community_path(matter.place_path)).first()
     where = [part for spot in told.spots for part in (spot.words, spot.place, spot.beside, spot.point) if part]
     blocks: list[typeset.Heading | typeset.Paragraph | typeset.Steps] = [
-        typeset.Heading(_("去哪里")),
+        typeset.Heading(_("事发地点")),
         *(typeset.Paragraph(line) for line in dict.fromkeys([matter.where, *where]) if line),
-        *([] if matter.where or where else [typeset.Paragraph(_("没有人写明在哪里。可以请窗口问一问反映人。"))]),
-        typeset.Heading(_("什么事")),
-        typeset.Paragraph(matter.description or matter.title),
+        *([] if matter.where or where else [typeset.Paragraph(_("未填写位置，可请窗口向反映人核实。"))]),
     ]
+    if matter.details:
+        blocks += [typeset.Heading(_("说明")), typeset.Paragraph(matter.details)]
     if owed:
-        blocks.append(typeset.Heading(_("答应了什么")))
+        blocks.append(typeset.Heading(_("办理承诺")))
         blocks += [typeset.Paragraph(f"{row.what} · {row.days}") for row in owed]
     said = [f"{one.what}{_('：')}{one.text}" for one in told.added if one.text]
     if said:
-        blocks += [typeset.Heading(_("反映人说的")), *(typeset.Paragraph(line) for line in said)]
+        blocks += [typeset.Heading(_("反映人补充")), *(typeset.Paragraph(line) for line in said)]
     piece = typeset.LargePrint(
         title=matter.title,
         blocks=blocks,

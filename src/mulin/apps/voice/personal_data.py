@@ -134,23 +134,23 @@ def _match_matter_with_other_voices(voices: Sequence[int] | QuerySet[Voice, Any]
 
 def _get_text_type_labels() -> dict[str, str]:
     return {
-        "heard": _("说过的话"),
-        "corrected": _("补充的话"),
-        "answered": _("给本人的答复"),
-        "ticket_reply_saved": _("给热线的回复"),
+        "heard": _("反映记录"),
+        "corrected": _("补充内容"),
+        "answered": _("社区答复"),
+        "ticket_reply_saved": _("热线回复"),
         **{verb: str(title) for verb, title in LETTERS.items()},
         **dict.fromkeys(CORRECTION_EVENT_TYPES, _("更正记录")),
-        "judged": _("评议时说的"),
-        "said_again": _("又出问题时说的"),
+        "judged": _("评价意见"),
+        "said_again": _("问题再次出现时的说明"),
     }
 
 
 def _explain_why_evaluation_not_erased() -> str:
-    return _("评议算在这件事的结果里，只留次数和分数，不留是谁")
+    return _("评价已计入事项结果，只保留次数和分数，不保留评价人")
 
 
 def _explain_why_call_not_erased() -> str:
-    return _("这个电话也问了别的邻居，分不开")
+    return _("该联系记录还涉及其他居民，无法单独删除")
 
 
 def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
@@ -168,11 +168,11 @@ def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _describe_evaluation(evaluation: Evaluation) -> str:
-    answers = [_("解决了") if evaluation.solved else _("没有解决")]
+    answers = [_("已解决") if evaluation.solved else _("未解决")]
     if evaluation.heard is not None:
-        answers.append(_("有人认真听") if evaluation.heard else _("没有人认真听"))
+        answers.append(_("意见得到认真听取") if evaluation.heard else _("意见未得到认真听取"))
     if evaluation.satisfied is not None:
-        answers.append(_("满意 %(n)s 分") % {"n": evaluation.satisfied})
+        answers.append(_("满意度 %(n)s 分") % {"n": evaluation.satisfied})
     return " · ".join(answers)
 
 
@@ -182,15 +182,15 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     texts = group_sealed_texts_by_voice(voices)
     for voice in voices:
         number = voice.thread.number
-        facts = [str(voice.get_kind_display()), str(voice.get_channel_display()), str(voice.get_state_display())]
+        facts = [str(voice.get_kind_display()), voice.staff_channel, str(voice.get_state_display())]
         if voice.words_public:
             facts.append(_("同意公开原话"))
         facts += [
             part for part in (voice.speaker_name, voice.speaker_phone, voice.address, voice.where, voice.ticket) if part
         ]
-        yield PersonalDataRow(voice.heard_at, _("一条民声"), " · ".join(facts), number)
+        yield PersonalDataRow(voice.heard_at, _("反映的事"), " · ".join(facts), number)
         if voice.slip_printed_at:
-            yield PersonalDataRow(voice.slip_printed_at, _("回执"), _("密码只存一个印记，看不出原来的字"), number)
+            yield PersonalDataRow(voice.slip_printed_at, _("回执"), _("查询码加密保存，无法还原"), number)
         yield from _list_attachment_rows(voice, number)
         for text in texts[voice.pk]:
             if text.row.text:
@@ -198,16 +198,16 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     judged = Evaluation.objects.filter(voice__in=[voice.pk for voice in voices]).select_related("matter__thread")
     for row in judged.order_by("pk"):
         said = _describe_evaluation(row)
-        yield PersonalDataRow(row.at, _("评议"), said, row.matter.thread.number, _explain_why_evaluation_not_erased())
+        yield PersonalDataRow(row.at, _("评价"), said, row.matter.thread.number, _explain_why_evaluation_not_erased())
     for spoken in person.spoke_for.select_related("thread").order_by("pk"):
-        yield PersonalDataRow(spoken.heard_at, _("替别人说过话"), str(spoken.get_kind_display()), spoken.thread.number)
+        yield PersonalDataRow(spoken.heard_at, _("代他人反映"), str(spoken.get_kind_display()), spoken.thread.number)
     yield from list_wechat_data_rows(person)
     for call, alone in _list_calls_with_sole_speaker_flag(voices):
         said = "　".join(part for part in (call.text, call.outcome) if part)
         if said:
             yield PersonalDataRow(
                 call.asked_at,
-                _("替单位打电话"),
+                _("代单位联系"),
                 said,
                 call.matter.thread.number,
                 "" if alone else _explain_why_call_not_erased(),
@@ -218,15 +218,15 @@ def _list_attachment_rows(voice: Voice, number: str) -> Iterator[PersonalDataRow
     """Yield a row for each photo and recording sent with a voice, and for its Open311 data."""
     photos = (row for row in voice.thread.attachments.all() if row.role in {*RESIDENT_PHOTO_ROLES, REPLACED_PHOTO})
     for photo in sorted(photos, key=lambda row: row.pk):
-        yield PersonalDataRow(photo.at, _("一起交来的照片"), photo.caption or photo.content_type, number)
+        yield PersonalDataRow(photo.at, _("随附照片"), photo.caption or photo.content_type, number)
     for row in sorted(voice.thread.attachments.all(), key=lambda row: row.pk):
         if row.role in RECORDING_ROLES:
-            yield PersonalDataRow(row.at, _("录音"), _("凭回执或邻里卡打开这一条，可以听，也可以下载"), number)
+            yield PersonalDataRow(row.at, _("录音"), _("凭回执或邻里卡打开该记录，即可收听或下载"), number)
     posted: Posted | None = getattr(voice, "posted", None)
     if posted is not None:
         sent = " · ".join(part for part in (posted.address, posted.email, posted.media_url, posted.attributes) if part)
         if sent:
-            yield PersonalDataRow(voice.heard_at, _("随话一起递来的"), sent, number)
+            yield PersonalDataRow(voice.heard_at, _("随附信息"), sent, number)
 
 
 def _erase_person_voices(person: Person, by: Viewer, now: datetime) -> ErasureResult:
@@ -296,7 +296,7 @@ def _list_speakers_with_retained_texts() -> QuerySet[Any, Any]:
 def register_personal_data() -> None:
     personal_data.register(
         "voices",
-        gettext_lazy("说过的话和评议"),
+        gettext_lazy("反映和评价记录"),
         lines=_list_personal_data_rows,
         fates=_list_erasure_effects,
         erase=_erase_person_voices,

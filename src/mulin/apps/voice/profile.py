@@ -38,7 +38,7 @@ def _build_voice_profile(person: Person, viewer: Viewer, _now: datetime) -> prof
     if person.left_on or not viewer.can("voice.record", person.place_path):
         return profile.ProfileSection()
     url = reverse("voice:intake", query={"person": person.uuid})
-    return profile.ProfileSection(links=[Link(_("替本人登记诉求"), url, "inbox", _("服务"), frequent=True)])
+    return profile.ProfileSection(links=[Link(_("代本人登记诉求"), url, "inbox", _("服务"), frequent=True)])
 
 
 def register_profile() -> None:

@@ -81,23 +81,23 @@ def register_retention() -> None:
     retention.register(
         RetentionCategory(
             "voice.words",
-            _("了结了的事里的原话"),
+            _("已结案事项的原话"),
             THIRTY_YEARS,
-            _("有处理结果的来信来访留三十年（机关文件材料归档范围和文书档案保管期限规定 9.13）"),
+            _("有处理结果的来信来访保存三十年（机关文件材料归档范围和文书档案保管期限规定 9.13）"),
             _list_expired_voices,
             _erase_voices,
             floor=TEN_YEARS,
-            floor_source=_("村级档案管理办法附表：没有处理结果的也要留十年"),
+            floor_source=_("村级档案管理办法附表：无处理结果的也须保存十年"),
             archive=True,
-            exempt=_("信访事项和村里有处理结果的，仍然留 30 年。"),
+            exempt=_("信访事项和村级有处理结果的事项，仍保存 30 年。"),
         )
     )
     retention.register(
         RetentionCategory(
             "voice.mistakes",
-            _("录入有误的反映里的原话"),
+            _("误录反映的原话"),
             30,
-            _("本来就不该录进来，不需要再留（个人信息保护法第四十七条）"),
+            _("属于误录，无需保存（个人信息保护法第四十七条）"),
             _list_expired_mistaken_voices,
             _erase_voices,
         )
@@ -105,16 +105,16 @@ def register_retention() -> None:
     retention.register(
         RetentionCategory(
             "voice.files",
-            _("收回了的反映带的照片"),
+            _("已撤回反映的照片"),
             30,
-            _("收回了就不该再留（个人信息保护法第四十七条）"),
+            _("撤回后不应继续保存（个人信息保护法第四十七条）"),
             _list_expired_withdrawn_voice_files,
             _delete_attachments,
         )
     )
-    source = _("只用来记住发消息的人在哪个社区；一年是本地定的")
+    source = _("仅用于记录发信人所在社区；保存一年为本地规定")
     retention.register(
         RetentionCategory(
-            "voice.wechat", _("公众号的收信记录"), 365, source, _list_expired_wechat_messages, retention.delete_rows
+            "voice.wechat", _("公众号消息记录"), 365, source, _list_expired_wechat_messages, retention.delete_rows
         )
     )

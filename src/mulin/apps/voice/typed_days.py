@@ -63,7 +63,7 @@ register(
         may_correct=lambda voice, by: gate.has_permission(by, "voice.record", voice) and not hasattr(voice, "petition"),
         list_days=_list_correctable_received_date,
         follow=_sync_voice_received_date,
-        note=_("统计按更正后的日期算；办理时限从登记时算起，不变。"),
+        note=_("统计按更正后的日期计算；办理时限仍从登记时起算。"),
         thread=attrgetter("thread"),
     ),
 )

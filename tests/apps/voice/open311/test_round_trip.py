@@ -171,7 +171,7 @@ def test_outside_the_street_it_is_kept_and_said(client_of: Make) -> None:
     voice = Voice.objects.select_related("place", "posted").get(thread__number=row["service_request_id"])
     assert (voice.place.path, voice.posted.lat_e7) == ("BG/", 488566000)
     [row] = client.post(service_code="other", description="说不清在哪", address_string="河边那棵大树下").valid("posted")
-    assert "看不出是哪个社区" in row["service_notice"]
+    assert "无法确定所属社区" in row["service_notice"]
 
 
 def test_the_test_endpoint_checks_everything_and_keeps_nothing(client_of: Make) -> None:

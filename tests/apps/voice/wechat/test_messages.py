@@ -53,7 +53,7 @@ def test_a_text_is_one_report_however_often_wechat_retries(world, api):
     body = phone.compose("text", Content="桂花新村社区的路灯坏了 <b>&\x08")
     (reply,) = {phone.deliver(body) for _try in range(4)}
     voice = Voice.objects.get()
-    assert reply.startswith(f"记下了，编号 {voice.thread.number}，交给桂花新村社区。")
+    assert reply.startswith(f"已收到，编号 {voice.thread.number}，已交给桂花新村社区。")
     assert (voice.words.text, voice.channel, voice.place) == ("桂花新村社区的路灯坏了 <b>&", "account", world.gh)
     assert (voice.speaker, voice.by_another_hand, list_added(), api.asked) == (None, False, [], [])
     assert "公众号" in read_desk(world)
@@ -74,7 +74,7 @@ def test_the_link_of_the_reply_opens_her_receipt_and_nobody_elses(api):
     address = re.search(r"http://\S+", phone.write("路灯坏了"))[0]
     assert "路灯坏了" in phone.sign_in(api, address).text
     forwarded = Phone("B")
-    assert "这个微信还没有绑定" in forwarded.sign_in(api, address).text
+    assert "该微信尚未绑定" in forwarded.sign_in(api, address).text
     assert forwarded.browser.get(f"/slip/{Voice.objects.get().thread.number}/").status_code == 404
 
 
@@ -110,14 +110,14 @@ def test_the_community_of_a_stranger(world, texts, paths):
     Place.objects.create(kind="compound", code="TH", name="藤花里", parent=world.gh, path="BG/GH/TH/")
     replies = [Phone().write(text) for text in texts]
     assert list(Voice.objects.order_by("pk").values_list("place_path", flat=True)) == paths
-    assert ("还不知道是哪个社区" in replies[-1]) == (paths[-1] == "BG/")
+    assert ("请再发一条消息" in replies[-1]) == (paths[-1] == "BG/")
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_the_link_for_notifications_gives_the_community_and_not_the_speaker(world, api):
     phone = Phone()
     Wish.objects.create(person=world.wang, way="wechat", address=phone.openid, set_at=NOON)
-    assert "这个微信还没有绑定" in phone.sign_in(api).text
+    assert "该微信尚未绑定" in phone.sign_in(api).text
     phone.write("路灯坏了")
     assert Voice.objects.values_list("place_path", "speaker").get() == ("BG/GH/", None)
 
@@ -127,20 +127,20 @@ def test_thirty_messages_a_day_and_retries_do_not_count():
     first = phone.compose("text", Content="路灯坏了")
     for _try in range(4):
         phone.deliver(first)
-    assert all(phone.write("快来").startswith("补在") for _message in range(29))
-    assert phone.write("快来").startswith("这一条没有记下。今天从这里说的太多了")
+    assert all(phone.write("快来").startswith("已补充到") for _message in range(29))
+    assert phone.write("快来").startswith("这条消息未能登记。今日提交次数已达上限")
     assert len(list_added()) == 29
-    assert phone.deliver(first).startswith("记下了")
-    assert Phone("B").write("井盖松了").startswith("记下了")
+    assert phone.deliver(first).startswith("已收到")
+    assert Phone("B").write("井盖松了").startswith("已收到")
 
 
 def test_other_messages_and_events_make_no_report():
     phone = Phone()
-    assert "只收文字、照片和语音" in phone.send("video", "film")
-    assert "只收文字、照片和语音" in phone.write("【收到不支持的消息类型，暂无法显示】")
-    assert "社区的名字" in phone.deliver(phone.compose("event", Event="subscribe"))
+    assert "只支持文字、照片和语音" in phone.send("video", "film")
+    assert "只支持文字、照片和语音" in phone.write("【收到不支持的消息类型，暂无法显示】")
+    assert "社区的名称" in phone.deliver(phone.compose("event", Event="subscribe"))
     assert phone.post(phone.compose("event", Event="TEMPLATESENDJOBFINISH")).content == b"success"
-    assert "社区的名字" in phone.write("你好！")
+    assert "社区的名称" in phone.write("你好！")
     assert phone.post(phone.compose("text", Content="好的，谢谢")).content == b"success"
     assert not Voice.objects.exists()
 
@@ -201,7 +201,7 @@ def test_a_voice_message_that_cannot_be_played_is_told_to_the_worker(world, api)
     api.media["one"] = b"Speex   1.2"
     Phone().send("voice", "one")
     work()
-    assert "从公众号发来的语音没有收到，需要反映人重发或另行说明。这个文件不是录音" in read_desk(world)
+    assert "从公众号发来的语音没有收到，需要反映人重发或另行说明。文件不是录音" in read_desk(world)
 
 
 def test_files_of_different_senders_are_not_taken_for_the_same_words(world):
@@ -219,7 +219,7 @@ def test_the_office_hands_on_a_report_without_a_community(world):
     Phone().write("路灯坏了")
     wording = {"title": "修路灯", "description": "灯不亮", "category": "shared", "klass": "ordinary"}
     number = Voice.objects.get().thread.number
-    with pytest.raises(Refusal, match="请先转给所在的社区或村"):
+    with pytest.raises(Refusal, match="请先转给所在社区或村"):
         matters.open_matter(number=number, by=world.clerk, now=timezone.now(), **wording)
     location.transfer_voice_to_community(number=number, community=world.gh, text="", by=world.clerk, now=timezone.now())
     assert matters.open_matter(number=number, by=world.worker, now=timezone.now(), **wording).holder == world.committee

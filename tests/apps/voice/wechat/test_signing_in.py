@@ -61,18 +61,18 @@ def slip(world):
 def phone(api, card):
     made = Phone()
     show_card(made.browser, card)
-    assert "绑定好了" in made.link(api).text
+    assert "绑定成功" in made.link(api).text
     return made
 
 
 def test_nobody_gets_in_before_she_confirmed_the_link(api, card):
     phone = Phone()
-    assert "这个微信还没有绑定" in phone.sign_in(api).text
+    assert "该微信尚未绑定" in phone.sign_in(api).text
     phone.browser.post("/me/wechat/", {"do": "link"})
     show_card(phone.browser, card)
     phone.browser.post("/me/wechat/", {"do": "link"})
     asked = phone.browser.get(phone.authorise(api, "/in/wechat/?link=1"), follow=True)
-    assert "绑定到这个微信" in asked.text
+    assert "绑定当前微信" in asked.text
     assert not WeChatLink.objects.exists()
 
 
@@ -82,23 +82,23 @@ def test_a_linked_card_signs_her_in_and_makes_her_the_speaker(world, api, phone)
     assert phone.browser.session["access.how"] == "card"
     assert phone.sign_in(api, "/in/wechat/?next=//elsewhere.example/").redirect_chain == [("/me/wechat/", 302)]
     phone.write("银杏里社区的路灯坏了")
-    assert phone.write("在门口").startswith("补在")
+    assert phone.write("在门口").startswith("已补充到")
     assert Voice.objects.values_list("speaker", "place").get() == (world.wang.pk, world.door.pk)
     assert phone.openid not in str([*WeChatLink.objects.values(), *WeChatMessage.objects.values()])
-    assert "绑定了微信" in [row.text for part in personal_data.collect_personal_data(world.wang) for row in part.rows]
+    assert "已绑定微信" in [row.text for part in personal_data.collect_personal_data(world.wang) for row in part.rows]
 
 
 def test_the_way_back_holds_once_for_ten_minutes_in_one_browser(api, phone, monkeypatch):
     phone.browser = Client()
     back = phone.authorise(api)
     other = Phone("B")
-    assert "微信那边没有确认" in other.browser.get(back, follow=True).text
+    assert "微信授权失败" in other.browser.get(back, follow=True).text
     other.authorise(api)
     other.browser.get(back)
     assert not is_in(other)
     back = phone.authorise(api)
     api.codes.clear()
-    assert "微信那边没有确认" in phone.browser.get(back, follow=True).text
+    assert "微信授权失败" in phone.browser.get(back, follow=True).text
     back = phone.authorise(api)
     later = timezone.now() + timedelta(minutes=11)
     monkeypatch.setattr(timezone, "now", lambda: later)
@@ -129,7 +129,7 @@ def test_she_unlinks_in_wechat_or_with_her_card_elsewhere(api, card, phone, lost
     browser = Client() if lost else phone.browser
     if lost:
         show_card(browser, card)
-    assert "解除了" in browser.post("/me/wechat/", {"do": "unlink"}, follow=True).text
+    assert "已解除绑定" in browser.post("/me/wechat/", {"do": "unlink"}, follow=True).text
     assert not is_in(phone)
     phone.sign_in(api)
     assert not is_in(phone)
@@ -183,7 +183,7 @@ def test_the_link_ends(world, api, phone, slip, ending):
         assert (WeChatLink.objects.count(), WeChatMessage.objects.count()) == (0, 0)
     phone.sign_in(api)
     assert (is_in(phone), opens(phone, slip)) == (False, ending in {"revoked", "replaced"})
-    assert phone.write("树倒了").startswith("记下了")
+    assert phone.write("树倒了").startswith("已收到")
     assert Voice.objects.latest("pk").speaker is None
 
 

@@ -136,7 +136,7 @@ def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEnt
 def _clean_photos(photos: Sequence[bytes]) -> list[bytes]:
     cleaned = [attachments.sanitize_upload(data) for data in photos]
     if any(content_type != "image/jpeg" for _picture, content_type, *_size in cleaned):
-        raise attachments.BadFile(_("照片请用 JPG、PNG 或 WebP 格式。"))
+        raise attachments.BadFile(_("请上传 JPG、PNG 或 WebP 格式的照片。"))
     return [picture for picture, *_rest in cleaned]
 
 
@@ -212,9 +212,9 @@ def update_diary_entry(
     with transaction.atomic():
         entry = lock_own_diary_entry(uuid, by=by)
         if not rules.can_edit_entry_text(entry.received_at, now):
-            raise Refusal(_("过了一天，原来的字不能再改。想到什么，请写在补记里。"))
+            raise Refusal(_("保存已超过一天，不能再修改，请使用补记。"))
         if seen and seen != rules.compute_text_digest(entry.text):
-            raise Refusal(_("这条刚才在另一台设备上改过，没有存。请打开这一条看看，再改。"))
+            raise Refusal(_("该日记刚在其他设备上修改过，本次未保存。请打开查看后再修改。"))
         before = entry.written_at
         former_place = entry.place
         if heard_at != entry.heard_at.replace(second=0, microsecond=0):  # the form shows minutes
@@ -250,7 +250,7 @@ def set_visit_result(*, uuid: UUID, result: str, by: Viewer, now: datetime) -> N
 
         if result and not entry.people.exists():
             tag_visited_people(entry, None)
-            require(entry.people.exists(), _("看不出走访的是哪位居民。请先写对门牌，或者关联居民。"))
+            require(entry.people.exists(), _("无法确定走访对象，请先填写正确的门牌或关联居民。"))
         update_entry_contacts(entry, now)
 
 

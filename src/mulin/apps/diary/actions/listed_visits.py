@@ -30,7 +30,7 @@ def on_home_visit_noted(event: events.HomeVisitNoted) -> None:
     person = Person.objects.select_related("place").get(uuid=event.person)
     community = find_community_of_path(person.place_path) or person.place
     entry_uuid = uuid5(NAMESPACE, f"{event.by} {event.person} {event.visited_at.isoformat()}")
-    require(not DiaryEntry.objects.filter(uuid=entry_uuid).exists(), _("这一天已经记过这次走访。"))
+    require(not DiaryEntry.objects.filter(uuid=entry_uuid).exists(), _("当天已登记过这次走访。"))
 
     has_door = person.place.kind == PlaceKind.DOOR
     note = DiaryInput(

@@ -69,7 +69,7 @@ def build_diary_input(data: dict[str, Any], now: datetime) -> DiaryInput:
 
 
 def _build_diary_entry_link_cell(entry: DiaryEntry, text: str = "") -> Cell:
-    words = truncatechars(text or entry.text, EXCERPT_LENGTH) or _("（只有照片）")
+    words = truncatechars(text or entry.text, EXCERPT_LENGTH) or _("（仅照片）")
     return Cell(words, href=reverse("diary:entry", args=[entry.uuid]))
 
 
@@ -125,7 +125,7 @@ def list_diary_entries(request: Request) -> HttpResponse:
     if form.is_valid():
         with refusal_as_form_error(form):
             actions.save_diary_entry(note=build_diary_input(form.cleaned_data, now), by=viewer, now=now)
-            messages.success(request, _("已存入日记，只有您自己看得到。"))
+            messages.success(request, _("已存入日记，仅自己可见。"))
             if warning := describe_unreported_danger(form.cleaned_data["text"], form.cleaned_data["community"].path):
                 messages.warning(request, warning)
             return redirect("diary:diary")
@@ -135,7 +135,7 @@ def list_diary_entries(request: Request) -> HttpResponse:
     open_count, late = queries.count_open_diary_items(viewer, today=today)
     listing = Listing(
         title=_("民情日记"),
-        subtitle=_("只有您自己看得到"),
+        subtitle=_("仅自己可见"),
         rows=queries.select_diary_entries(viewer),
         views=_list_diary_tabs(open_count),
         filters=[
@@ -147,7 +147,7 @@ def list_diary_entries(request: Request) -> HttpResponse:
         ],
         columns=build_diary_list_columns(today),
         export=None,
-        empty=_("还没有日记"),
+        empty=_("暂无日记"),
         per_page=queries.ROWS,
     )
     context = {"form": form, "books": bound, "late": late, "owner": viewer.ref.removeprefix("login:")}
@@ -183,7 +183,7 @@ def list_diary_follow_ups(request: Request) -> HttpResponse:
             Column(_("操作"), build_done_button),
         ],
         export=None,
-        empty=_("没有待跟进的事项"),
+        empty=_("暂无待跟进事项"),
         per_page=queries.ROWS,
     )
     return serve_list(request, listing)

@@ -46,9 +46,10 @@ def list_diary_handovers(request: Request) -> HttpResponse:
         lambda form: hand_over_diary(successor=form.cleaned_data["successor"].uuid, by=viewer, now=now),
         DiaryHandoverForm,
         note=_(
-            "同事可以查看您到现在为止写的日记，不能修改；待跟进的事项会列入同事的待办。日记里写到的居民查得到这次交接。您随时可以收回。"
+            "同事可查看您截至目前的日记，但不能修改；待跟进事项将列入其待办。"
+            "日记涉及的居民可查到本次交接。您可随时撤回。"
         ),
-        success=_("已交接，同事可以查看到现在为止的日记。"),
+        success=_("已交接，同事可查看截至目前的日记。"),
     )
     if request.method == "POST":
         return serve_action(request, ActionSubject(title=title, url=request.path, parent=parent), action, "give")
@@ -64,7 +65,7 @@ def list_diary_handovers(request: Request) -> HttpResponse:
         return Cell(_("%(name)s 的日记") % {"name": told.get(row.author, "")}, href=href)
 
     def build_revoke_button(row: DiaryHandOver) -> Cell:
-        return Cell(_("收回"), post=reverse("diary:back", args=[row.uuid])) if row.author == viewer.ref else Cell()
+        return Cell(_("撤回"), post=reverse("diary:back", args=[row.uuid])) if row.author == viewer.ref else Cell()
 
     listing = Listing(
         title=title,
@@ -79,7 +80,7 @@ def list_diary_handovers(request: Request) -> HttpResponse:
         actions={"give": action},
         primary="give",
         export=None,
-        empty=_("没有交接记录"),
+        empty=_("暂无交接记录"),
     )
     return serve_list(request, listing)
 
@@ -88,7 +89,7 @@ def list_diary_handovers(request: Request) -> HttpResponse:
 def withdraw_diary_handover(request: Request, uuid: UUID) -> HttpResponse:
     """Let a diary's writer revoke a colleague's access."""
     revoke_diary_handover(handover=uuid, by=request.viewer, now=timezone.now())
-    messages.success(request, _("已收回，同事不能再查看。"))
+    messages.success(request, _("已撤回，同事不能再查看。"))
     return redirect("diary:handover")
 
 
@@ -100,13 +101,13 @@ def show_handed_over_diary(request: Request, uuid: UUID) -> HttpResponse:
     until = queries.get_diary_handover_time(viewer, author)
     listing = Listing(
         title=_("%(name)s 的日记") % {"name": get_public_actor_names([author]).get(author, "")},
-        subtitle=_("交接给您的，只能查看"),
+        subtitle=_("他人交接，仅可查看"),
         parent=Link(_("日记交接"), reverse("diary:handover")),
         rows=queries.select_diary_entries(viewer, author=author, until=until),
         filters=[DateFilter(_("日期"), "heard_at__date")],
         columns=build_diary_list_columns(to_local_date(timezone.now())),
         export=None,
-        empty=_("还没有日记"),
+        empty=_("暂无日记"),
         per_page=queries.ROWS,
     )
     return serve_list(

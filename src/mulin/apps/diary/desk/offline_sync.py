@@ -69,7 +69,7 @@ def receive_diary_entry(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     if request.POST.get("owner") != offline.get_draft_owner(viewer.ref):
-        return JsonResponse({"error": _("这条是另一位同事的，没有送。")}, status=409)
+        return JsonResponse({"error": _("该记录属于其他同事，未上传。")}, status=409)
     form = DiaryForm(request.POST, communities=list_communities_allowed_for_intake(viewer))
     if not form.is_valid():
         return build_form_error_response(form)

@@ -35,7 +35,7 @@ def download_diary_volume(request: Request, year: int, part: int = 0, uuid: UUID
     if year not in YEARS:
         raise Http404
     rows = queries.list_diary_volume_entries(viewer, year, part, author=author, until=until)
-    writer = get_public_actor_names([author]).get(author, "") or _("已经离开的社工")
+    writer = get_public_actor_names([author]).get(author, "") or _("已离职的社工")
     return render_diary_volume(rows, writer=writer, year=year, part=part, until=until)
 
 

@@ -58,14 +58,14 @@ def _describe_saved_visit(entry: DiaryEntry, *, was_inferred: bool) -> str:
     """Say what a visit note has put into the contact record, or why it has put nothing there."""
     names = _("、").join(person.name for person in entry.people.all())
     if not names:
-        return _("没有找到这个门牌的居民，还没有算作走访。")
+        return _("未找到该门牌的居民，暂未计为走访。")
     if not entry.visit_result:
-        return _("看不出见到本人没有，还没有算作走访。请打开这一条，登记走访结果。")
+        return _("无法判断是否见到本人，暂未计为走访。请打开该记录，登记走访结果。")
 
     values = {"names": names, "result": entry.get_visit_result_display()}
     if was_inferred:
-        return _("按您写的记为：%(names)s，%(result)s。不对请改走访结果。") % values
-    return _("走访记为：%(names)s，%(result)s。") % values
+        return _("已根据内容记为：%(names)s，%(result)s。如有误，请修改走访结果。") % values
+    return _("已记为走访：%(names)s，%(result)s。") % values
 
 
 def _save_note(data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, str]:
@@ -98,7 +98,7 @@ def _save_note(data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, st
     entry = actions.save_diary_entry(note=note, by=by, now=now)
     warning = describe_unreported_danger(entry.text, entry.place.path)
     visit = _describe_saved_visit(entry, was_inferred=not data["result"]) if is_visit else ""
-    return _("已存入日记，只有您自己看得到。") + visit + warning, reverse("diary:entry", args=[entry.uuid])
+    return _("已存入日记，仅自己可见。") + visit + warning, reverse("diary:entry", args=[entry.uuid])
 
 
 @declare_page_access(verb="voice.record", post=True)
@@ -127,7 +127,7 @@ def receive_quick_note(request: Request) -> HttpResponse:
     """Accept a note from a phone: 200 when saved, 422 with the reason, 409 if it is another worker's."""
     viewer = request.viewer
     if request.POST.get("owner") != offline.get_draft_owner(viewer.ref):
-        return JsonResponse({"error": _("这条是另一位同事的，没有送。")}, status=409)
+        return JsonResponse({"error": _("该记录属于其他同事，未上传。")}, status=409)
     form = QuickNoteForm(request.POST, request.FILES, communities=list_communities_allowed_for_intake(viewer))
     if not form.is_valid():
         return build_form_error_response(form)

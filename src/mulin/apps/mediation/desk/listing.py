@@ -34,22 +34,22 @@ from mulin.core.workbench import (
 )
 
 TITLE = _("纠纷调解")
-STATUS = {
-    "asking": (_("待各方同意"), "state state--waiting"),
-    "talking": (_("调解中"), "state state--doing"),
-    "drafted": (_("协议待签字"), "state state--waiting"),
-    "signed": (_("协议待送达"), "state state--waiting"),
-    "performing": (_("履行中，待回访"), "state state--doing"),
-    "kept": (_("已履行，归档"), "state state--done"),
-    "broken": (_("未履行，归档"), "state"),
-    "ended": (_("调解终止"), "state"),
+PHASE_STYLES = {
+    "asking": "state state--waiting",
+    "talking": "state state--doing",
+    "drafted": "state state--waiting",
+    "signed": "state state--waiting",
+    "performing": "state state--doing",
+    "kept": "state state--done",
+    "broken": "state",
+    "ended": "state",
 }
 SHOWN = {"running": _("在办"), "late": _("逾期"), "closed": _("已归档")}
 
 
 def build_case_status_cell(case: Case) -> Cell:
     """Return a table cell with a mediation case's phase."""
-    text, style = STATUS[case.phase]
+    text, style = rules.PHASE_LABELS[case.phase], PHASE_STYLES[case.phase]
     return Cell(text, style=style)
 
 
@@ -84,7 +84,7 @@ def serve_staff_case_list(request: Request) -> HttpResponse:
         filters=[
             SearchFilter(_("当事人或编号"), apply=_search_cases),
             ChoiceFilter("show", _("范围"), SHOWN.items(), apply=narrow),
-            ChoiceFilter("phase", _("状态"), [(phase, label) for phase, (label, _style) in STATUS.items()]),
+            ChoiceFilter("phase", _("状态"), list(rules.PHASE_LABELS.items())),
             *build_exact_place_filters(request.viewer, WORKER_PERMISSION, "place__path"),
             DateFilter(_("登记日期"), "thread__opened_at__date"),
         ],

@@ -58,42 +58,42 @@ STEPS = {
         forms.PartyConsentForm,
         actions.record_party_consent,
         "inbox",
-        _("有一方不同意，调解即终止，不能恢复。"),
+        _("任何一方不同意，调解即终止，且不能恢复。"),
     ),
     "session_noted": CaseAction(
         _("登记调解经过"),
         forms.SessionForm,
         actions.record_mediation_session,
         "users-round",
-        _("调解记录只有工作人员可以查看，保存后不能修改。"),
+        _("调解记录仅工作人员可见，保存后不能修改。"),
     ),
     "agreement_drafted": CaseAction(
         _("起草协议"),
         forms.DraftAgreementForm,
         actions.draft_mediation_agreement,
         "file-text",
-        _("当事人可以查看协议内容。修改以后，须打印新的一稿再签字。"),
+        _("当事人可查看协议内容。修改后须重新打印再签字。"),
     ),
     "agreement_signed": CaseAction(
         _("登记签字盖章"),
         forms.SignAgreementForm,
         actions.record_agreement_signing,
         "shield-check",
-        _("签字盖章齐全，协议当天生效，不能再修改。"),
+        _("签字盖章齐全后，协议当天生效，不能再修改。"),
     ),
     "copies_given": CaseAction(
         _("登记送达"),
         forms.CopiesForm,
         actions.record_agreement_delivery,
         "send",
-        _("各方都领取以后，按履行期限安排回访。"),
+        _("各方均领取后，按履行期限安排回访。"),
     ),
     "agreement_followed": CaseAction(
         _("登记回访"),
         forms.FollowUpForm,
         actions.record_agreement_follow_up,
         "phone",
-        _("保存后卷宗归档。回访情况只有工作人员可以查看。"),
+        _("保存后卷宗归档。回访情况仅工作人员可见。"),
     ),
     "court_asked": CaseAction(
         _("登记司法确认申请"), forms.CourtForm, actions.record_court_application, "scale", rules.COURT
@@ -103,7 +103,7 @@ STEPS = {
         forms.PartyForm,
         actions.add_mediation_party,
         "plus",
-        _("新的当事人也须同意调解，已起草的协议作废。"),
+        _("新增当事人也须同意调解，已起草的协议作废。"),
     ),
     "mediator_changed": CaseAction(
         _("更换调解员"),
@@ -117,24 +117,24 @@ STEPS = {
         forms.StepForm,
         actions.open_public_mediation_meeting,
         "calendar-days",
-        _("将新建一次公开的会议，名称里不写当事人。"),
+        _("将新建一场公开会议，会议名称不含当事人信息。"),
     ),
     "mediation_ended": CaseAction(
         _("终止调解"),
         forms.EndMediationForm,
         actions.end_mediation,
         "circle-x",
-        _("终止后不能恢复。各方会收到通知，告知书可以打印。"),
+        _("终止后不能恢复。各方将收到通知，可打印告知书。"),
     ),
 }
 NEXT_STEP_BY_PHASE: dict[str, tuple[str, Text]] = {
     "asking": ("party_answered", _("征询各方是否同意调解，并登记答复。")),
-    "talking": ("agreement_drafted", _("谈成的，起草协议；还没有谈成的，继续登记调解经过。")),
+    "talking": ("agreement_drafted", _("达成一致的，请起草协议；尚未达成的，请继续登记调解经过。")),
     "drafted": ("agreement_signed", _("打印协议书，请各方和调解员签字并盖章。")),
-    "signed": ("copies_given", _("把协议书送达各方，并登记送达。")),
+    "signed": ("copies_given", _("将协议书送达各方，并登记送达。")),
     "performing": ("agreement_followed", _("回访各方，确认协议是否履行。")),
 }
-FIRST_SESSION: tuple[str, Text] = ("session_noted", _("各方都已同意，请组织调解并登记经过。"))
+FIRST_SESSION: tuple[str, Text] = ("session_noted", _("各方均已同意，请组织调解并登记经过。"))
 STAGES = (_("征询"), _("调解"), _("签订协议"), _("送达"), _("履行回访"))  # in the order of TURNS
 
 
@@ -225,7 +225,7 @@ def _list_mediation_progress_stages(state: rules.MediationState) -> list[tuple[T
 
 def _build_case_timeline(file: CaseFile) -> list[TimelineItem]:
     known = get_public_actor_names({line.actor for line in file.lines})
-    texts = {str(note.text.uuid): note.text.text or str(_("有人的原话删除了")) for note in file.notes}
+    texts = {str(note.text.uuid): note.text.text or str(_("部分原话已删除")) for note in file.notes}
     items = []
     for line, (day, sentence, parties) in zip(file.lines, file.history(), strict=True):
         step = STEPS.get(line.verb)

@@ -14,9 +14,9 @@ register = template.Library()
 def party_status(state: MediationState, order: int, answer: str) -> str:
     """Tell the parties whether one has her copy of the agreement; before it is signed, her answer."""
     if order in state.copies:
-        return _("领到了协议书")
+        return _("已领取协议书")
     if state.signed_on:
-        return _("还没有领协议书")
+        return _("未领取协议书")
     return answer
 
 

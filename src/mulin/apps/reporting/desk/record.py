@@ -50,7 +50,7 @@ def serve_staff_mandatory_report_page(request: Request, row: Report) -> HttpResp
             lambda form: actions.record_report_to_authority(**how, **form.cleaned_data),
             partial(ReportMadeForm, kind=row.kind),
             offered=not row.closed_at,
-            note=_("请先报告，再登记。保存后不能修改，也不会公开。"),
+            note=_("请先报告，再登记。记录不公开，保存后不能修改。"),
             button=_("已报告，保存"),
             icon="check",
             intro="reporting/calls.html",
@@ -62,7 +62,7 @@ def serve_staff_mandatory_report_page(request: Request, row: Report) -> HttpResp
             lambda form: actions.dismiss_mandatory_report(**how, **form.cleaned_data),
             DismissReportForm,
             offered=not row.closed_at and row.noted_by != viewer.ref,
-            note=_("只用于误登或重复登记，须由登记人以外的同事核实。撤销后不能恢复。"),
+            note=_("仅用于误登或重复登记，须由登记人以外的同事核实。撤销后不能恢复。"),
             icon="undo-2",
         )
     record = Record(

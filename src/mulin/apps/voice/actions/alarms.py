@@ -97,4 +97,4 @@ def escalate_untaken_dangers(*, now: datetime) -> int:
 
 
 def register_alarm_job() -> None:
-    jobs.register(JOB, send_danger_alarm, title=gettext_lazy("发出紧急诉求的提醒"))
+    jobs.register(JOB, send_danger_alarm, title=gettext_lazy("发送紧急诉求提醒"))

@@ -42,7 +42,7 @@ def _apply_assistance_entry(locked: MatterTransaction, verb: str, unit: Group, t
 
 def _ask_unit_to_assist(locked: MatterTransaction, unit: Group, part: str) -> None:
     _apply_assistance_entry(locked, ASSISTANCE_ASKED, unit, part)
-    news = f"请你们协办（主办：{locked.matter.holder.name}）：{part}"
+    news = f"请贵单位协办（主办：{locked.matter.holder.name}）：{part}"
     correcting.notify_units(locked.matter, [str(unit.uuid)], news, by=locked.writer.by, now=locked.writer.now)
 
 
@@ -65,9 +65,9 @@ def add_assisting_unit(*, number: str, unit: Group, text: str, by: Viewer, now: 
     with matter_transaction(number, "matter.open", by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return locked.matter
-        require(part, _("请写明请他们协办什么。"))
+        require(part, _("请填写协办内容。"))
         require(
-            unit.answers and unit.ended_on is None, _("%(unit)s 现在不承接事项，请另选一家。") % {"unit": unit.title}
+            unit.answers and unit.ended_on is None, _("%(unit)s目前不承接事项，请选择其他单位。") % {"unit": unit.title}
         )
         _ask_unit_to_assist(locked, unit, part)
         return locked.save_and_notify()
@@ -99,7 +99,7 @@ def report_assistance(
             raise Http404
         if locked.is_replay:
             return locked.matter
-        require(text.strip(), _("请写一句进展。"))
+        require(text.strip(), _("请填写进展情况。"))
 
         hashes = store_public_photos(locked.matter, photos, role="before", now=now)
         _apply_assistance_entry(locked, ASSISTANCE_REPORTED, unit, text.strip(), done=done, photos=hashes)
@@ -116,13 +116,13 @@ def remove_assisting_unit(*, number: str, unit: Group, text: str, by: Viewer, no
     with matter_transaction(number, "matter.open", by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return locked.matter
-        require(text.strip(), _("请写明为什么不再协办。"))
+        require(text.strip(), _("请填写取消协办的原因。"))
         _apply_assistance_entry(locked, ASSISTANCE_ENDED, unit, text.strip()[:MAX_PART_LENGTH])
 
         recipient = direct_recipients.build_unit_addressee(unit, locked.matter.place_path).number
         retracting.retract_notifications(
             Notification.objects.filter(about=number, number=recipient),
-            text=f"“{locked.matter.title}”：不再需要你们协办。",
+            text=f"“{locked.matter.title}”：已取消贵单位的协办任务。",
             now=now,
         )
         return locked.save_and_notify()

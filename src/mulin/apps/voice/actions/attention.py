@@ -97,17 +97,17 @@ def end_danger_tasks(voices: Sequence[Voice]) -> None:
 def require_nothing_to_attend(voice: Voice) -> None:
     """Refuse a step taken for many reports at once on one that somebody must look at by itself."""
     if voice.unheard_since:
-        raise Refusal(_("这一条有录音还没有人听，请先打开听一听。"))
+        raise Refusal(_("该诉求有未收听的录音，请先打开收听。"))
     if voice.danger_since:
-        raise Refusal(_("这一条是紧急诉求，请打开单独处理。"))
+        raise Refusal(_("该诉求为紧急诉求，请打开后单独处理。"))
     if voice.added_since:
-        raise Refusal(_("这一条有反映人的补充，请打开单独处理。"))
+        raise Refusal(_("该诉求有反映人的补充，请打开后单独处理。"))
 
 
 def require_nothing_added_since(voice: Voice, seen: int | None) -> None:
     """Refuse a step from a page that showed `seen` additions if the speaker has added more since."""
     if seen is not None and voice.count_later_words() > seen:
-        raise Refusal(_("反映人刚刚又补充了内容，请看过以后再办。"))
+        raise Refusal(_("反映人刚补充了内容，请查看后再办理。"))
 
 
 def _lock_voice_for_worker(number: str, by: Viewer) -> Voice:

@@ -26,6 +26,6 @@ def run_bulk_action(
             try:
                 step(number)
             except (Refusal, Http404) as no:
-                why = str(no) if isinstance(no, Refusal) else _("这一步不归您办。")
-                said = _("%(number)s 办不成，别的也都没有动：%(why)s")
+                why = str(no) if isinstance(no, Refusal) else _("您无权执行此操作。")
+                said = _("%(number)s 处理失败，本次操作均未生效：%(why)s")
                 raise Refusal(said % {"number": number, "why": why}) from no

@@ -37,9 +37,9 @@ def record_category_decision(
 def recategorise_matter(*, number: str, category: str, reason: str, by: Viewer, now: datetime) -> Matter:
     """Change a matter's category; the register keeps the earlier one and the suggestions learn from the change."""
     if category not in categories.get_current_category_names():
-        raise Refusal(_("请选一个类别。"))
+        raise Refusal(_("请选择类别。"))
     if not reason.strip():
-        raise Refusal(_("请写明为什么改类别。"))
+        raise Refusal(_("请填写修改类别的原因。"))
     with matter_transaction(number, "matter.open", by=by, now=now) as locked:
         was = locked.state.category
         locked.apply_entry("recategorised", {"category": category, "was": was, "reason": reason.strip()})
@@ -66,14 +66,14 @@ def create_or_reword_category(
     name = " ".join(name.split())
     words = " ".join(re.split(r"[\s、，,；;]+", words)).strip()
     if not CODE.fullmatch(code):
-        raise Refusal(_("代号用两个以上的小写字母，可以带数字和短横。"))
+        raise Refusal(_("代号须以小写字母开头，至少 2 位，可含数字和短横线。"))
     if not name:
-        raise Refusal(_("请写类别的名称。"))
+        raise Refusal(_("请填写类别名称。"))
     today = to_local_date(now)
     if ends_on is not None and ends_on < today:
-        raise Refusal(_("停用的日子不能在今天以前。"))
+        raise Refusal(_("停用日期不能早于今天。"))
     if any(row.name == name and row.code != code for row in categories.list_categories_on_date(today)):
-        raise Refusal(_("已经有一个叫“%(name)s”的类别。") % {"name": name})
+        raise Refusal(_("类别“%(name)s”已存在。") % {"name": name})
     with transaction.atomic():
         row, _new = Category.objects.update_or_create(
             code=code,
@@ -102,7 +102,7 @@ def activate_classifier_version(*, version: int, by: Viewer, now: datetime) -> L
         if row is None:
             raise Http404
         if row.forgotten_at is not None:
-            raise Refusal(_("这一版已经删掉了，不能再用。"))
+            raise Refusal(_("该版本已删除，无法启用。"))
         Learnt.objects.filter(in_use=True).update(in_use=False, held_by="")
         row.in_use = True
         row.held_by = "" if row is rows[0] else by.ref

@@ -129,5 +129,5 @@ def parse_confusion_matrix(row: Learnt) -> dict[tuple[str, str], int]:
 
 
 def register_training_job() -> None:
-    tells = {"examples": _("学了几件事"), "erased": _("连同删掉的话一起删掉的版本")}
-    jobs.register(JOB_NAME, train_category_classifier, title=_("学社工定的类别"), tells=tells)
+    tells = {"examples": _("训练事项数"), "erased": _("随原话删除的版本数")}
+    jobs.register(JOB_NAME, train_category_classifier, title=_("训练分类模型"), tells=tells)

@@ -107,7 +107,7 @@ def add_or_reschedule_commitment(locked: MatterTransaction, *, what: str, due: d
     late_payload = {"late": True} if latest_allowed < to_local_date(now) else {}
     create_commitment(locked, name=commitment_id, owner=holder, what=what, due=min(due, latest_allowed), **late_payload)
     if due > latest_allowed:
-        reason = _("已经过了最迟的日子") if late_payload else _("超过了单位自己能答应的日子")
+        reason = _("已超过办理时限") if late_payload else _("超出单位可自行承诺的期限")
         reschedule_commitment(locked, locked.state.promises[-1], due, reason, now)
 
 
@@ -123,7 +123,7 @@ def reschedule_commitment(
         "text": text,
     }
     if due == promise.due:
-        raise Refusal(_("本来说好的就是%(day)s。") % {"day": format_short_date(due)})
+        raise Refusal(_("承诺时限已是%(day)s，无需修改。") % {"day": format_short_date(due)})
     if due < promise.due:
         locked.apply_entry("brought_forward", {**payload, **NEAREST})
     else:
@@ -139,14 +139,14 @@ def get_commitment_to_reschedule(
     if commitment is not None:
         promises = tuple(promise for promise in promises if promise.id == str(commitment))
     if not promises:
-        raise Refusal(_("还没有承诺，没有日子可改。"))
+        raise Refusal(_("该事项尚无承诺，无法修改日期。"))
     own_promises = [promise for promise in promises if promise.owner in by.groups]
     if own_promises:
         return max(own_promises, key=lambda promise: promise.due)
     last = max(promises, key=lambda promise: promise.due)
     if not gate.has_permission(by, "matter.open", locked.matter):
         owner = Group.objects.get(uuid=last.owner)
-        raise Refusal(_("这一项是%(unit)s承诺的，延期由他们来申请。") % {"unit": owner.title})
+        raise Refusal(_("该承诺由%(unit)s作出，须由该单位申请延期。") % {"unit": owner.title})
     locked.writer.on_behalf_of = f"unit:{last.owner}"
     return last
 

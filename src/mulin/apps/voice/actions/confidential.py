@@ -34,7 +34,7 @@ def forbid_naming_confidential_callers(texts: Iterable[str], voices: Iterable[Vo
     if any(
         one.confidential and redact_caller_details(text, one.speaker_name, one.speaker_phone) != text for one in voices
     ):
-        raise Refusal(_("来电人要求保密。这里写的大家都看得到，请去掉来电人的姓名和电话。"))
+        raise Refusal(_("来电人要求保密。此处内容将公开，请删除来电人的姓名和电话。"))
 
 
 def forbid_exposing_matter_hotline_callers(matter: int, *texts: str) -> None:

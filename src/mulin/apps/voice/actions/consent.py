@@ -21,7 +21,7 @@ def require_guardian_consent(person: Person | None, now: datetime, number: str =
     if person is None or not people.needs_guardian_consent(person, now=now):
         return
     if not people.has_consented(person, Purpose.WORDS, now=now, subject=number):
-        raise Refusal(_("未满十四周岁，公开原话要由监护人同意：请先登记监护人的委托和同意。"))
+        raise Refusal(_("本人未满十四周岁，公开原话须经监护人同意，请先登记监护人的委托和同意。"))
 
 
 def on_consent_withdrawn(said: ConsentWithdrawn) -> None:
@@ -47,7 +47,7 @@ def set_voice_publication_consent(*, number: str, public: bool, by: Viewer, now:
             raise Refusal(_("来电人要求保密，原话不能公开。"))
         # A recording identifies its speaker.
         if public and voice.only_aloud:
-            raise Refusal(_("录音听得出是谁，不能公开。"))
+            raise Refusal(_("录音可能暴露身份，不能公开。"))
         if public:
             require_guardian_consent(voice.speaker, now, number)
         if voice.words_public != public:

@@ -25,13 +25,13 @@ from mulin.core.refusals import Changed, require
 
 def require_reason(reason: str) -> None:
     """Refuse a correction by staff or a unit that gives no reason."""
-    require(reason.strip(), _("请写明更正原因。"))
+    require(reason.strip(), _("请填写更正原因。"))
 
 
 def require_unchanged(entries: Sequence[EntryData], based_on: str) -> None:
     """Refuse a correction whose form was opened before somebody else's change; "" skips the check."""
     if based_on and based_on != compute_correction_version(entries):
-        raise Changed(_("您打开这一页以后，有人改过这条记录。您写的还在，请对照最新的内容再提交一次。"))
+        raise Changed(_("该记录已被他人修改。您填写的内容已保留，请核对最新内容后重新提交。"))
 
 
 def build_correction_payload(

@@ -36,12 +36,12 @@ def clean_due_date(day: date, now: datetime) -> str:
     today = to_local_date(now)
     if day < today:
         raise Refusal(
-            _("%(day)s已经过去了，请写今天（%(today)s）或以后的日子。")
+            _("%(day)s已过，请填写今天（%(today)s）或之后的日期。")
             % {"day": format_short_date(day, today), "today": format_short_date(today, today)}
         )
     if day > today + MAX_DUE_DISTANCE:
         raise Refusal(
-            _("%(day)s太远了，是不是年份打错了？最远可以写到%(last)s。")
+            _("%(day)s超出范围，请核对年份。最晚可填%(last)s。")
             % {"day": format_short_date(day, today), "last": format_short_date(today + MAX_DUE_DISTANCE, today)}
         )
     return day.isoformat()
@@ -52,7 +52,7 @@ def get_response_class_on_date(code: str, day: date) -> ResponseClass:
     rows = ResponseClass.objects.filter(code=code, starts_on__lte=day).exclude(ends_on__lt=day)
     row = rows.order_by("-starts_on").first()
     if row is None:
-        raise Refusal(_("请选一个办理时限。"))
+        raise Refusal(_("请选择办理时限。"))
     return row
 
 
@@ -87,10 +87,10 @@ def compute_deadline_with_older_voice(locked: MatterTransaction, recorded_at: da
 def pause_matter_clock(*, number: str, reason: str, until: date, text: str, by: Viewer, now: datetime) -> Matter:
     """Pause a matter's clock until a date, for a listed reason; the reason, date and actor are public."""
     if reason not in PAUSE_REASONS:
-        raise Refusal(_("挂起只能用列出的理由。"))
+        raise Refusal(_("请从列表中选择挂起理由。"))
     with matter_transaction(number, "matter.open", by=by, now=now) as locked:
         if by.groups & {locked.state.holder, *(one.owner for one in locked.state.open_promises)}:
-            raise Refusal(_("承办单位不能自己挂起，请社区的同事来办。"))
+            raise Refusal(_("承办单位不能自行挂起，请联系社区办理。"))
         fact: dict[str, Any] = {"reason": reason, "until": clean_due_date(until, now), "text": text.strip()}
         if locked.state.own_due is not None:
             working = _find_working_calendar(get_matter_response_class(locked))

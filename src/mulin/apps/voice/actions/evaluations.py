@@ -43,28 +43,28 @@ from mulin.core.refusals import Refusal, require
 def forbid_evaluation_by_answer_recorder(actor_ref: str, locked: MatterTransaction) -> None:
     """Refuse to let the worker who recorded a unit's answer also record its evaluation."""
     if actor_ref in locked.state.writers:
-        raise Refusal(_("这个事项的签收、承诺或办结是您替单位记的，回访请换一位同事来登记。"))
+        raise Refusal(_("您曾代单位录入该事项的签收、承诺或办结，请由其他同事登记回访。"))
 
 
 def _require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, how: str) -> None:
     if by.groups & locked.state.owners:
-        raise Refusal(_("办这件事的单位不能评，也不能替人记评议。"))
+        raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
     if is_speaker_in_responsible_unit(voice, locked.matter, locked.state):
-        raise Refusal(_("反映人在办这件事的单位做事，不参加评议。"))
+        raise Refusal(_("反映人在承办单位任职，不参加评价。"))
     forbid_evaluation_by_answer_recorder(by.ref, locked)
     if is_viewer_in_responsible_unit(by, locked.matter, locked.state):
-        raise Refusal(_("办这件事的单位不能评，也不能替人记评议。"))
+        raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
     is_own_voice = gate.has_permission(by, "own", voice)
     if how in Evaluation.SELF_GIVEN:
         if not is_own_voice:
             raise Http404
         if how == Evaluation.How.SLIP and claims_registered_speaker_identity(voice, locked.matter):
-            raise Refusal(_("这位反映人还用邻里卡或在窗口说过这件事。请用邻里卡登录，或者凭那一张回执来评。"))
+            raise Refusal(_("该反映人还通过邻里卡或窗口反映过此事，请用邻里卡登录或凭当时的回执评价。"))
     elif not gate.has_permission(by, "voice.judge", voice):
         raise Http404
     speaker = str(voice.speaker.uuid) if voice.speaker else ""
     if by.ref and by.ref == voice.recorded_by and by.person != speaker:
-        raise Refusal(_("当初记录的人不能登记回访，请换一位同事打电话。"))
+        raise Refusal(_("登记人不能登记回访，请由其他同事回访。"))
 
 
 def _check_late_evaluation_allowed(
@@ -87,7 +87,7 @@ def _check_late_evaluation_allowed(
     params = {"day": language.format_short_date(last_day), "n": PAPER_DAYS}
     in_time = (filled_on or last_day) <= last_day and (to_local_date(now) - last_day).days <= PAPER_DAYS
     require(
-        in_time, _("评议到%(day)s为止，那以前填好的表在 %(n)s 天内可以补录。没有解决的，请登记“又出问题了”。") % params
+        in_time, _("评价已于%(day)s截止，此前填写的表格可在 %(n)s 天内补录。如未解决，请登记“问题又出现了”。") % params
     )
     return {"filled_on": (filled_on or last_day).isoformat()}
 
@@ -116,7 +116,7 @@ def record_evaluation(
     recomputed, if the speaker's own deadline has not passed or a paper form was `filled_on` a day within it.
     """
     if satisfied is not None and not 1 <= satisfied <= 5:
-        raise Refusal(_("满意程度请选 1 到 5。"))
+        raise Refusal(_("满意度请选择 1 至 5。"))
     checked_recording = recordings.validate_optional_audio_recording(recording)
     comment_text = clean_limited_text(comment) or (RECORDING_PLACEHOLDER if checked_recording else "")
     with voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
@@ -195,7 +195,7 @@ def _get_linked_matter_number(voice_number: str) -> str:
     linked = Matter.objects.filter(links__voice__thread__number=voice_number, links__undone_at__isnull=True)
     number = linked.order_by("pk").values_list("thread__number", flat=True).first()
     if number is None:
-        raise Refusal(_("这条民声还没有立成事项，现在没有可评的。"))
+        raise Refusal(_("该反映尚未受理，暂不能评价。"))
     return number
 
 
@@ -294,7 +294,7 @@ def reopen_closed_matter(
     checked_recording = recordings.validate_optional_audio_recording(recording)
     clean_text = clean_limited_text(text) or (RECORDING_PLACEHOLDER if checked_recording else "")
     if not clean_text:
-        raise Refusal(_("请说一句现在是什么样。"))
+        raise Refusal(_("请简单说明现在的情况。"))
     with voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
         voice_row = lock_voice(voice)
         matter_number = locked.thread.number
@@ -304,12 +304,12 @@ def reopen_closed_matter(
             return locked.matter
         require_active_voice(voice_row)
         if voice in locked.state.following:
-            raise Refusal(_("这条民声只跟着看，不能重新打开这件事。请当作新的事再说一次。"))
+            raise Refusal(_("您只是关注了这件事，不能申请重新办理。如仍有问题，请重新反映。"))
         closed_at = locked.state.closed_at
         if locked.state.phase is not Phase.CLOSED or closed_at is None:
-            raise Refusal(_("这件事还在办，或者正在请大家评。"))
+            raise Refusal(_("这件事还在办理或评价中。"))
         if now - closed_at > timedelta(days=RECURRENCE_DAYS):
-            raise Refusal(_("这件事了结已经超过 %(days)s 天，请当作新的事再说一次。") % {"days": RECURRENCE_DAYS})
+            raise Refusal(_("这件事结案已超过 %(days)s 天，请重新反映。") % {"days": RECURRENCE_DAYS})
         sealed, text_ref = store_sealed_text(clean_text)
         files = {
             **store_resident_photos(voice_row.thread, photos, role="added", now=now),
@@ -363,13 +363,11 @@ def record_call_attempt(
         links = VoiceLink.objects.select_for_update(of=("self",)).select_related("matter")
         link = links.filter(voice=voice, undone_at=None, matter__phase__in=[*JUDGING]).first()
         if link is None:
-            raise Refusal(_("这件事现在不等人评，不用再打。"))
+            raise Refusal(_("该事项不在回访期内，无需再拨打。"))
         if again_at and not declined:
-            require(again_at > now, _("再打的时间已经过了，请写以后的时间。"))
+            require(again_at > now, _("再次拨打的时间须晚于当前时间。"))
             if (window_ends := link.matter.window_ends) and again_at >= window_ends:
-                raise Refusal(
-                    _("过了 %(day)s 就不能再评了，请约在这以前。") % {"day": language.format_deadline(window_ends)}
-                )
+                raise Refusal(_("评价于 %(day)s 截止，请约在此之前。") % {"day": language.format_deadline(window_ends)})
         link.tries = (link.tries or 0) + 1 if link.rung_round == link.matter.round else 1
         link.rung_round = link.matter.round
         link.rung_at = now

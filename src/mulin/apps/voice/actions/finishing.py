@@ -52,8 +52,8 @@ def finish_matter(
     BadFile
         A photo is invalid.
     """
-    require(text.strip(), _("请写明办成了什么样。"))
-    require(photos or without_photo, _("请附上照片或单据。没有可拍的，勾上“不附照片”。"))
+    require(text.strip(), _("请填写办理结果。"))
+    require(photos or without_photo, _("请上传照片或单据；如没有，请勾选“不附照片”。"))
 
     with matter_transaction(number, "finish", by=by, now=now, key=key) as locked:
         locked.store_result(number)
@@ -100,12 +100,12 @@ def _choose_commitments(
 
     named_ids = {str(commitment) for commitment in named}
     chosen = [promise for promise in open_promises if promise.id in named_ids]
-    require(len(chosen) == len(named_ids), _("这项承诺已经办结，或者没有这项承诺。"))
+    require(len(chosen) == len(named_ids), _("该承诺不存在或已办结。"))
 
     other_owners = {promise.owner for promise in chosen} - by.groups
     if other_owners and not gate.has_permission(by, "answer", locked.matter):
         owner = Group.objects.get(uuid=min(other_owners))
-        raise Refusal(_("这一项是%(unit)s承诺的，由他们来办结。") % {"unit": owner.title})
+        raise Refusal(_("该承诺由%(unit)s作出，须由该单位办结。") % {"unit": owner.title})
     return chosen
 
 
@@ -124,7 +124,7 @@ def _identify_unpromised_work(locked: MatterTransaction, unit: Group) -> dict[st
 def _clean_completion_time(locked: MatterTransaction, relayed: RelayedAnswer) -> datetime:
     """Return when relayed work counts as done: as the worker says, within the current round."""
     began = locked.state.clock_start
-    require(to_local_date(relayed.at) >= to_local_date(began), _("办好的日期早于这件事反映或重办的日期，请核对。"))
+    require(to_local_date(relayed.at) >= to_local_date(began), _("办结日期不能早于反映或重办日期，请核对。"))
     return min(max(relayed.at, began), locked.writer.now)
 
 

@@ -95,7 +95,7 @@ def clean_voice_text(words: str) -> str:
     """Return a voice's text as it may be stored; refuse an empty one."""
     text = clean_limited_text(words)
     if not text:
-        raise Refusal(_("还没有写说了什么。"))
+        raise Refusal(_("请填写反映的内容。"))
     return text
 
 
@@ -108,9 +108,9 @@ def clean_voice_received_time(heard_at: datetime | None, now: datetime) -> datet
     """Return when a resident's report was received, by default now; refuse the future or over 60 years ago."""
     heard = heard_at or now
     if heard > now + timedelta(minutes=5):
-        raise Refusal(_("听到的时间不能在将来。"))
+        raise Refusal(_("时间不能晚于当前时间。"))
     if heard < now - MAX_VOICE_AGE:
-        raise Refusal(_("听到的时间太早了，请检查年份。"))
+        raise Refusal(_("时间过早，请核对年份。"))
     return heard
 
 
@@ -305,10 +305,10 @@ def confirm_transcribed_voice_text(*, number: str, by: Viewer, now: datetime) ->
         voice = lock_voice(number)
         require_speaker_or_worker(by, voice)
         if not voice.by_another_hand:
-            raise Refusal(_("这是本人自己写的，不用确认。"))
+            raise Refusal(_("该内容由本人提交，无需确认。"))
         require_active_voice(voice)
         if by.ref and by.ref == voice.recorded_by and not gate.has_permission(by, "own", voice):
-            raise Refusal(_("当初记录的人不能替人确认，请换一位同事。"))
+            raise Refusal(_("登记人不能代本人确认，请由其他同事办理。"))
         if voice.confirmed_at is None:
             voice.confirmed_at = now
             voice.save(update_fields=["confirmed_at"])
@@ -321,7 +321,7 @@ def close_waiting_voice(
 ) -> Voice:
     """Move an already locked, unhandled report (voice) to its final state and write the register entry."""
     if voice.state != Voice.State.WAITING:
-        raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state})
+        raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.staff_state})
     voice.state = state
     voice.due_at = None
     voice.save(update_fields=["state", "due_at"])
@@ -335,7 +335,7 @@ def close_waiting_voice(
 def answer_voice_directly(*, number: str, text: str, by: Viewer, now: datetime, in_bulk: bool = False) -> Voice:
     """Answer a resident's report at once, opening no matter; the resident reads the answer with the receipt."""
     if not text.strip():
-        raise Refusal(_("请写下怎么答复的，反映人凭回执能看到。"))
+        raise Refusal(_("请填写答复内容，反映人可凭回执查看。"))
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)
@@ -348,7 +348,7 @@ def answer_voice_directly(*, number: str, text: str, by: Viewer, now: datetime, 
 def refer_voice_elsewhere(*, number: str, where: str, by: Viewer, now: datetime) -> Voice:
     """Refer a voice to a body outside the sub-district (a court, another city) and record where."""
     if not where.strip():
-        raise Refusal(_("请写明转到哪里、找谁、电话多少。"))
+        raise Refusal(_("请填写转办部门、联系人和电话。"))
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)

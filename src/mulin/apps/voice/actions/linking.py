@@ -66,7 +66,7 @@ def is_speaker_unverified(voice: Voice) -> bool:
 
 def _require_voice_still_waiting(voice: Voice) -> None:
     if voice.state != Voice.State.WAITING:
-        raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.get_state_display()})
+        raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.get_state_display()})
 
 
 def find_repeat_speakers(locked: MatterTransaction, voices: Sequence[Voice]) -> dict[str, str]:
@@ -120,7 +120,7 @@ def link_voice_to_matter(
         gate.require_permission(by, "matter.open", row)
         elsewhere = get_community_path(row.place_path) != get_community_path(locked.matter.place_path)
         if elsewhere and not gate.has_permission(by, "matter.open", locked.matter):
-            raise Refusal(_("那件事是别的社区的。请把这条转给那个社区，或者请街道办来归。"))
+            raise Refusal(_("该事项属于其他社区。请将诉求转给该社区，或请街道办合并。"))
         _require_voice_still_waiting(row)
         return attach_voices_to_matter(
             writer, locked, [row, *lock_voices_to_link_together(row, by=by, same=same)], reason
@@ -165,9 +165,9 @@ def link_own_voice_to_matter(*, voice: str, matter: str, by: Viewer, now: dateti
 def _require_joinable_matter(locked: MatterTransaction, voice: Voice) -> None:
     """Refuse a resident's own link to a matter that is finished or belongs to another community."""
     if locked.state.phase not in LIVE:
-        raise Refusal(_("这件事已经办完或者了结了，不能再归进去。您的话会单独处理。"))
+        raise Refusal(_("这件事已办好或已结案，不能再合并。您的反映将单独办理。"))
     if not locked.matter.place_path.startswith(get_community_path(voice.place_path)):
-        raise Refusal(_("这件事是别的社区的，不能归进去。您的话会单独处理。"))
+        raise Refusal(_("这件事属于其他社区，不能合并。您的反映将单独办理。"))
 
 
 def record_voice_about_matter(*, about: str, record: Callable[[], Receipt], by: Viewer, now: datetime) -> Receipt:
@@ -208,15 +208,15 @@ def build_voice_unlink_payload(locked: MatterTransaction, voice: Voice, reason: 
 def unlink_voice_from_matter(*, voice: str, matter: str, by: Viewer, now: datetime, reason: str) -> Matter:
     """Unlink a voice from a matter; the voice waits again, with its original deadline."""
     if not reason.strip():
-        raise Refusal(_("请写明为什么要移出。"))
+        raise Refusal(_("请填写移出原因。"))
     if voice == matter:
-        raise Refusal(_("这个事项就是从这条诉求立起来的，不能移出；可以合并到另一个事项。"))
+        raise Refusal(_("该诉求是本事项的原始诉求，不能移出。可将本事项合并到其他事项。"))
     with write_to_register(by=by, now=now) as writer:
         locked = lock_matter(writer, matter)
         row = lock_voice(voice)
         gate.require_permission(by, "matter.open", row)
         if Matter.objects.filter(thread__number=voice).exists():
-            raise Refusal(_("有一个事项就是从这条诉求立起来、后来并进来的：请用“取消合并”把它整件分出去。"))
+            raise Refusal(_("该诉求是某个已合并事项的原始诉求，请通过“取消合并”整体分出。"))
         locked.apply_entry("unlinked", build_voice_unlink_payload(locked, row, reason.strip()))
         if locked.state.phase in JUDGING:
             evaluations.recompute_matter_outcome(locked)

@@ -84,7 +84,7 @@ def set_voice_location(*, number: str, text: str, at_home: bool, by: Viewer, now
         home = voice.speaker.place if voice.speaker and voice.place.kind != Kind.DOOR else voice.place
         where = parse_problem_location(text.strip(), home=home, at_home=at_home, door=voice.address)
         if not where.words and where.place is None:
-            raise Refusal(_("请写明在哪里。"))
+            raise Refusal(_("请填写位置。"))
         columns = {**where.to_voice_fields(), "lat_e7": voice.lat_e7, "lon_e7": voice.lon_e7}
         for name, value in columns.items():
             setattr(voice, name, value)
@@ -104,9 +104,9 @@ def transfer_voice_to_community(*, number: str, community: Place, text: str, by:
         gate.require_permission(by, "matter.open", voice)
         home = get_community_path(voice.place_path)
         if voice.state != Voice.State.WAITING:
-            raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state})
+            raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.staff_state})
         if community.path == home or community.kind not in COMMUNITIES:
-            raise Refusal(_("请选另一个社区或村。"))
+            raise Refusal(_("请选择其他社区或村。"))
         fact = {"from": home, "to": community.path, "to_name": community.name, "text": text.strip()}
         forbid_publishing_speaker_addresses(fact, Voice.objects.filter(pk=voice.pk))
         if voice.place.path != home:

@@ -23,9 +23,9 @@ def lock_voice(number: str) -> Voice:
 def require_active_voice(voice: Voice) -> None:
     """Refuse any action on a voice that was withdrawn or entered by mistake."""
     if voice.state == Voice.State.WITHDRAWN:
-        raise Refusal(_("这条民声已经收回了。"))
+        raise Refusal(_("该反映已撤回。"))
     if voice.state == Voice.State.MISTAKE:
-        raise Refusal(_("这条民声是录入时弄错的，已经撤销了。"))
+        raise Refusal(_("该反映因录入有误已撤销。"))
 
 
 def require_speaker_or_worker(by: Viewer, voice: Voice) -> None:

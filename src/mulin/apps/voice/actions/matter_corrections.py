@@ -80,7 +80,7 @@ def correct_matter_urgency(
             return locked.matter
         entries = locked.writer.list_thread_entries(locked.matter.thread)
         correcting.require_unchanged(entries, based_on)
-        require(locked.state.phase in LIVE, _("这件事不在办理中，不用更正紧急程度。"))
+        require(locked.state.phase in LIVE, _("该事项不在办理中，无需更正紧急程度。"))
 
         wrong = deadlines.get_matter_response_class(locked)
         right = deadlines.get_response_class_on_date(klass, to_local_date(now))
@@ -131,7 +131,7 @@ def _get_correctable_report(locked: MatterTransaction, entries: Sequence[EntryDa
         raise Http404
 
     is_current = step in corrections.list_current_reports(entries)
-    require(is_current, _("反映人已经评价，不能再更正。有话要说，请用“答复反映人”。"))
+    require(is_current, _("反映人已评价，不能再更正。如需说明，请使用“答复反映人”。"))
     return step
 
 
@@ -197,13 +197,13 @@ def correct_unit_report(
         if locked.is_replay:
             return locked.matter
         correcting.require_unchanged(entries, based_on)
-        require(not step.undone, _("这一步已经撤回了。"))
+        require(not step.undone, _("该操作已撤回。"))
 
         wrong = step.entry.payload
         right: dict[str, Any] = {"text": text.strip()}
         if "ground" in wrong:
             right["ground"] = ground.strip()
-        require(all(right.values()), _("请写明更正后的内容。"))
+        require(all(right.values()), _("请填写更正后的内容。"))
         if by.can("voice.read", locked.matter.place_path):  # staff only: a refusal would reveal the name to a unit
             forbid_exposing_matter_hotline_callers(locked.matter.pk, *right.values())
 
@@ -211,7 +211,7 @@ def correct_unit_report(
         right = {name: keep_words_hidden(value, earlier_versions) for name, value in right.items()}
         changed = [name for name, value in right.items() if value != wrong[name]]
         removed = [name for name in wrong.get("photos", ()) if name in remove]
-        require(changed or removed or photos, _("没有改什么。"))
+        require(changed or removed or photos, _("内容没有变化。"))
         wrong_photos = _list_report_photos(locked, removed)
 
         kept = [name for name in wrong.get("photos", ()) if name not in removed]
@@ -225,7 +225,7 @@ def correct_unit_report(
         _withdraw_from_public(locked, step.entry, wrong_photos)
 
         delivery_records.expire_pending_notifications(correcting.list_notifications_of_step(number, step, entries), now)
-        _tell_reporting_unit(locked, step, "社区更正了你们填报的内容，请到事项页面查看。")
+        _tell_reporting_unit(locked, step, "社区已更正贵单位填报的内容，请到事项页面查看。")
         locked.new_entries.append(right_entry)  # the speakers hear the step again, in its right wording
         return locked.save_and_notify()
 
@@ -253,7 +253,7 @@ def take_back_unit_result(
             return locked.matter
         correcting.require_unchanged(entries, based_on)
         if step.entry.verb not in corrections.RESULT_EVENT_TYPES:
-            raise Refusal(_("进展不能撤回，请改写内容。"))
+            raise Refusal(_("进展不能撤回，请直接更正内容。"))
 
         photos = list(step.entry.payload.get("photos", ()))
         payload = correcting.build_correction_payload(
@@ -270,14 +270,14 @@ def take_back_unit_result(
             Notification.objects.filter(about=number, kind=KEPT_SAY_KIND), now
         )
 
-        wrong_news = "“办完了”" if step.entry.verb == "delivered" else "“办不了”"
+        wrong_news = "“已办好”" if step.entry.verb == "delivered" else "“无法办理”"
         # Nobody judged the result, but its time may have run out, and the closing was announced too.
         closings = [entry.at for entry in entries[step.versions[0] :] if entry.verb == "settled"]
         retracting.retract_notifications(
             correcting.list_notifications_of_step(number, step, entries, also_at=closings),
-            text=f"“{locked.matter.title}”：更正，先前说的{wrong_news}记错了。事情还在办，期限不变，现在不用评价。",
+            text=f"“{locked.matter.title}”：此前通知的{wrong_news}有误。事情仍在办理，期限不变，暂时不用评价。",
             now=now,
         )
-        _tell_reporting_unit(locked, step, f"社区撤回了你们填报的{wrong_news}，请按原期限继续办理。")
+        _tell_reporting_unit(locked, step, f"社区已撤回贵单位填报的{wrong_news}，请按原期限继续办理。")
         locked.new_entries.clear()  # whoever never heard the wrong result needs no correction
         return locked.save_and_notify()

@@ -47,11 +47,11 @@ def clean_matter_text(*, title: str, description: str, category: str, klass: str
     title = " ".join(title.split())
     description = description.strip()
     if not title:
-        raise Refusal(_("请写好标题：这是公开给大家看的，不写名字、门牌和电话。"))
+        raise Refusal(_("请填写标题。标题将公开，请勿包含姓名、门牌和电话。"))
     if len(title) > LONGEST_TITLE:
         raise Refusal(_("标题最多 60 个字。"))
     if category not in categories.get_current_category_names():
-        raise Refusal(_("请选一个类别。"))
+        raise Refusal(_("请选择类别。"))
     return MatterText(title, description, category, klass, clean_limited_text(where, MAX_LOCATION_LENGTH))
 
 

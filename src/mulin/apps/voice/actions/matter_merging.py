@@ -70,7 +70,9 @@ def _forbid_merge_losing_commitment(away: MatterTransaction, home: MatterTransac
         if _is_resolution_commitment(line)
     }
     if any(one.id in resolved for one in state.open_promises):
-        raise Refusal(_("这件事上有会上定下、还没办完的承诺，不能并走。可以把 %(into)s 并进这一件。") % {"into": into})
+        raise Refusal(
+            _("该事项有会议决定且未办结的承诺，不能合并到其他事项。可将 %(into)s 合并到本事项。") % {"into": into}
+        )
     if (other.own_due is None or due < other.own_due) and (other.phase in PHASES_WITH_DUE_DATE or due <= now):
         raise _build_merge_delays_deadline_refusal(due, into)
 
@@ -80,7 +82,7 @@ def _is_resolution_commitment(line: EntryData) -> bool:
 
 
 def _build_merge_delays_deadline_refusal(due: datetime, into: str) -> Refusal:
-    said = _("这件事%(day)s到期，比 %(into)s 早，并过去就拖后了。请反过来：把 %(into)s 并进这一件。")
+    said = _("本事项%(day)s到期，早于 %(into)s，合并后时限会推迟。请改为将 %(into)s 合并到本事项。")
     return Refusal(said % {"day": format_short_date(to_deadline_day(due)), "into": into})
 
 
@@ -90,9 +92,9 @@ def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: 
     Nobody waits longer for an answer because of a merge: the matter due first must absorb the other.
     """
     if number == into:
-        raise Refusal(_("不能并入自己。"))
+        raise Refusal(_("不能合并到事项本身。"))
     if not reason.strip():
-        raise Refusal(_("请写明为什么合并。"))
+        raise Refusal(_("请填写合并原因。"))
     with write_to_register(by=by, now=now) as writer:
         # Lock in the order of the numbers, so that two opposite merges cannot deadlock.
         first, second = (lock_matter(writer, name) for name in sorted((number, into)))
@@ -126,14 +128,14 @@ def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Ma
     remaining speakers decide.
     """
     if not reason.strip():
-        raise Refusal(_("请写明为什么要分开。"))
+        raise Refusal(_("请填写取消合并的原因。"))
     with matter_transaction(number, "matter.open", by=by, now=now) as away:
         if away.state.phase is not Phase.MERGED:
-            raise Refusal(_("这件事没有并入别的事。"))
+            raise Refusal(_("该事项未被合并。"))
         home = lock_matter(away.writer, away.state.merged_into)
         if home.state.phase is Phase.MERGED:
             raise Refusal(
-                _("它并入的 %(home)s 后来又并入了 %(third)s：请先把 %(home)s 分开。")
+                _("该事项合并到 %(home)s 后，又合并到了 %(third)s。请先取消 %(home)s 的合并。")
                 % {"home": away.state.merged_into, "third": home.state.merged_into}
             )
         voices = [row for row in _list_voices_by_number(away.state.voices) if row.thread.number in home.state.voices]
@@ -177,14 +179,14 @@ def split_matter(
     """
     reason = reason.strip()
     if not reason:
-        raise Refusal(_("请写明为什么要拆开。"))
+        raise Refusal(_("请填写拆分原因。"))
     text = clean_matter_text(title=title, description=description, category=category, klass=klass)
     with matter_transaction(number, "matter.open", by=by, now=now) as old:
         rows = sorted((lock_voice(name) for name in sorted({*voices})), key=lambda row: (row.recorded_at, row.pk))
         if not rows:
-            raise Refusal(_("请勾选要拆出去的诉求。"))
+            raise Refusal(_("请勾选要拆分的诉求。"))
         if Matter.objects.filter(thread__in=[row.thread_id for row in rows]).exists():
-            raise Refusal(_("有一个事项就是从其中一条诉求立起来的，它不能单独拆出去。"))
+            raise Refusal(_("所选诉求中有事项的原始诉求，不能单独拆分。"))
         follow = [row.thread.number for row in rows if row.thread.number in old.state.following]
         for row in rows:
             old.apply_entry("unlinked", build_voice_unlink_payload(old, row, reason))

@@ -68,9 +68,9 @@ def open_matter(
         if idempotency.claim_form_token(key, now=now) is not None:
             return Matter.objects.select_related("thread", "holder").get(thread__number=number)
         if voice.state != Voice.State.WAITING:
-            raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state})
+            raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.staff_state})
         if voice.place.kind == PlaceKind.STREET:
-            raise Refusal(_("这条诉求还没有落到社区，请先转给所在的社区或村。"))
+            raise Refusal(_("该诉求尚未确定社区，请先转给所在社区或村。"))
         locked = create_matter(writer, [voice], text, holder=get_community_committee(voice.place_path))
         record_category_decision(locked.matter, category, suggested=suggested, by=by, now=now)
         if ask is not None:
@@ -86,7 +86,7 @@ def open_matter(
 
 def _apply_unit_assignment(locked: MatterTransaction, unit: Group, message: str, why: AssignmentReason | None) -> None:
     if not unit.answers or unit.ended_on is not None:
-        raise Refusal(_("%(unit)s 现在不承接事项，请另选一家。") % {"unit": unit.title})
+        raise Refusal(_("%(unit)s目前不承接事项，请选择其他单位。") % {"unit": unit.title})
     payload = {
         "to": str(unit.uuid),
         "to_name": unit.name,
@@ -110,10 +110,10 @@ def edit_matter_text(
         Somebody changed the matter after `based_on` was read.
     """
     if not title.strip():
-        raise Refusal(_("请写好标题：这是公开给大家看的，不写名字、门牌和电话。"))
+        raise Refusal(_("请填写标题。标题将公开，请勿包含姓名、门牌和电话。"))
     with matter_transaction(number, "matter.open", by=by, now=now) as locked:
         if locked.matter.version != based_on:
-            raise Changed(_("您打开以后，这件事有了新的变化。您写的还在，请对照新的内容再保存一次。"))
+            raise Changed(_("该事项已有更新。您填写的内容已保留，请核对最新内容后重新保存。"))
         payload = {"title": " ".join(title.split())[:60], "description": description.strip()}
         if where is not None:
             locked.matter.where = payload["where"] = clean_limited_text(where, MAX_LOCATION_LENGTH)
@@ -145,7 +145,7 @@ def assign_matter_to_unit(
         if locked.is_replay:
             return locked.matter
         if locked.state.phase in HANDOVER_PHASES:
-            raise Refusal(_("已经有单位签收，先接的负责到底；要换一家，请用“转派”，等对方签收。"))
+            raise Refusal(_("该事项已有单位签收。如需更换单位，请使用“转派”，由对方签收。"))
         _apply_unit_assignment(locked, unit, message, why)
         locked.store_result(number)
         return locked.save_and_notify()
@@ -161,11 +161,11 @@ def decide_extension_request(
     """
     with matter_transaction(number, "matter.open", by=by, now=now) as locked:
         if by.groups & locked.state.owners:
-            raise Refusal(_("申请延期的单位不能自己同意。"))
+            raise Refusal(_("单位不能审核自己的延期申请。"))
         promise = commitments.find_extension_request(locked, commitment)
         payload = {"text": text.strip(), **NEAREST}
         if agreed and commitments.find_extension_requester(locked, promise) == by.ref:
-            raise Refusal(_("这次延期是您替单位提的，要请另一位同事来审核。"))
+            raise Refusal(_("该延期申请由您代单位提交，请由其他同事审核。"))
         if promise is not None:
             day = promise.wanted or locked.state.proposal or promise.due
             payload |= {"id": promise.id, "what": promise.what, "was": promise.due.isoformat(), "due": day.isoformat()}
@@ -177,11 +177,11 @@ def decide_extension_request(
 def record_call_outcome(*, request: CallRequest, outcome: str, by: Viewer, now: datetime) -> CallRequest:
     """Record the outcome of calling a speaker at a unit's request."""
     if not outcome.strip():
-        raise Refusal(_("请写下联系的结果。"))
+        raise Refusal(_("请填写联系结果。"))
     with matter_transaction(request.matter.thread.number, "voice.record", by=by, now=now) as locked:
         call_request = CallRequest.objects.select_for_update().get(pk=request.pk)
         if call_request.done_at is not None:
-            raise Refusal(_("这个请求已经有人办了。"))
+            raise Refusal(_("该请求已被处理。"))
         call_request.done_at = now
         call_request.outcome = outcome.strip()[:300]
         call_request.save(update_fields=["done_at", "outcome"])

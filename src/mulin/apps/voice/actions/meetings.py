@@ -125,7 +125,7 @@ def on_resolution_revoked(event: ResolutionRevoked) -> None:
     for number in sorted(set(map(_resolve_matter_number_after_merges, event.matters)) - {""}):
         with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
             locked = lock_matter(writer, number)
-            locked.apply_entry("discussed", {"meeting": event.meeting, "text": f"会上的决议撤销了：{event.reason}"})
+            locked.apply_entry("discussed", {"meeting": event.meeting, "text": f"会议决议已撤销：{event.reason}"})
             locked.save_and_notify()
     rows = Commitment.objects.filter(uuid__in=event.duties, delivered_at=None, dropped_at=None)
     for row in rows.select_related("matter__thread").order_by("matter", "pk"):
@@ -182,7 +182,7 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
         evaluations.forbid_evaluation_by_answer_recorder(event.by, locked)
         wrote = any(ref in locked.state.writers for ref in event.logins)
         if wrote or is_person_in_responsible_unit(event.person, locked.matter, locked.state):
-            raise Refusal(_("这位在办这件事的单位做事，或者替单位记过答复，不参加评议。"))
+            raise Refusal(_("此人在承办单位工作，或曾代该单位登记答复，不能参加评议。"))
     if not event.person:
         return
     voices = Voice.objects.filter(

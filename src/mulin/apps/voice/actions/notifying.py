@@ -12,14 +12,22 @@ from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Matter, Voice
-from mulin.apps.voice.queries import timeline
-from mulin.apps.voice.queries.assessment_deadlines import KEPT_SAY_KIND, REQUEST, map_voices_to_evaluation_deadlines
+from mulin.apps.voice.queries.assessment_deadlines import (
+    ASK_IF_ACCEPTED,
+    ASK_IF_SOLVED,
+    ASKS_TO_EVALUATE,
+    KEPT_SAY_KIND,
+    REQUESTS,
+    SHORT_REQUEST,
+    map_voices_to_evaluation_deadlines,
+)
 from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit, map_voices_to_people
 from mulin.apps.voice.queries.receipt_tags import build_speaker_link
-from mulin.apps.voice.rules.matter import compute_matter_state_from_entries
+from mulin.apps.voice.queries.resident_news import ANY_UNIT, ResidentNews, join_sentences, tell_entry_to_resident
+from mulin.apps.voice.rules.matter import LIVE, compute_matter_state_from_entries
 from mulin.apps.voice.rules.rounds import WINDOW_DAYS
 from mulin.apps.voice.rules.state import MatterState
-from mulin.core.dates import to_deadline_day
+from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import delivery_records, direct_recipients, following, kinds
 from mulin.core.notifications.actions import Addressee, MessageDetails
@@ -59,9 +67,6 @@ SILENT_EVENT_TYPES = frozenset(
         "assistance_ended",
     }
 )
-
-# The detail text of these would only be the title or a count.
-EVENT_TYPES_WITHOUT_DETAIL = frozenset({"put_right", "opened", "settled", "recounted", "reopened"})
 ACTIVE_VOICES = (
     Voice.objects.exclude(state__in=Voice.GONE)
     .select_related("thread", "speaker")
@@ -69,27 +74,25 @@ ACTIVE_VOICES = (
 )
 
 
-def _describe_entry_headline_and_detail(entry: EntryData) -> tuple[str, str]:
-    """Return an entry's headline and detail text; "reports progress" alone tells a resident nothing."""
-    headline, text = timeline.describe_voice_entry(entry)
-    if entry.verb == "explained":  # speakers evaluate an explanation too
-        headline += REQUEST
-    return headline, "" if entry.verb in EVENT_TYPES_WITHOUT_DETAIL else " ".join(text.split())
+def _name_acting_unit(matter: Matter, entry: EntryData, writer: RegisterWriter) -> str:
+    """Return the name of the matter's unit if the step is its own; another unit may owe a part of the work."""
+    holder = str(matter.holder.uuid)
+    is_own = holder in writer.by.groups or entry.on_behalf_of == f"unit:{holder}"
+    return matter.holder.name if is_own else ANY_UNIT
 
 
-def _join_sentences(parts: Iterable[str]) -> str:
-    return "".join(part if part[-1] in "。！？…" else f"{part}。" for part in parts if part)
+def _write_notification_text(subject: str, steps: Sequence[ResidentNews]) -> str:
+    """Write a notification that names its subject, then tells each step with what was written to it."""
+    return f"{subject}，" + "".join(step.text for step in steps)
 
 
-def _describe_entry_for_notification(entry: EntryData) -> str:
-    return _join_sentences(_describe_entry_headline_and_detail(entry))
-
-
-def _build_notification_details(entries: Sequence[EntryData], title: str, link: str) -> MessageDetails:
-    """Build a notification's short form from the entries' headlines, with their detail texts as its note."""
-    steps = [_describe_entry_headline_and_detail(entry) for entry in entries]
-    news, note = (_join_sentences(parts).removesuffix("。") for parts in zip(*steps, strict=True))
-    return MessageDetails(short=ShortMessage(news.replace(" ", ""), title=title, note=note), link=link)
+def _build_notification_details(
+    steps: Sequence[ResidentNews], title: str, link: str, request: str = ""
+) -> MessageDetails:
+    """Build a notification's short form from its steps, with what was written to them as its note."""
+    news = join_sentences(step.short or step.sentence for step in steps).removesuffix("。")
+    note = join_sentences(step.note for step in steps).removesuffix("。")
+    return MessageDetails(short=ShortMessage(news + request, title=title, note=note), link=link)
 
 
 def build_speaker_notification_drafts(voices: Iterable[Voice]) -> list[Addressee]:
@@ -132,13 +135,14 @@ def _list_matter_voices(matter: int) -> list[Voice]:
     return list(ACTIVE_VOICES.filter(links__matter_id=matter, links__undone_at=None))
 
 
-def _remove_evaluation_request(number: str) -> None:
-    """Remove the request to evaluate from a matter's unsent notifications, keeping the unit's report in them."""
-    rows = list(Notification.objects.filter(about=number, done_at=None, text__contains=REQUEST))
+def remove_evaluation_requests(rows: Sequence[Notification]) -> None:
+    """Remove the request to evaluate from unsent notifications, keeping the unit's report in them."""
     for row in rows:
-        row.text = row.text.replace(REQUEST, "")
+        for request in REQUESTS:
+            row.text = row.text.replace(request, "")
         if "news" in row.short:
-            row.short["news"] = row.short["news"].replace(REQUEST, "")
+            for request in (SHORT_REQUEST, *REQUESTS):
+                row.short["news"] = row.short["news"].replace(request, "")
     Notification.objects.bulk_update(rows, ["text", "short"])
 
 
@@ -169,14 +173,14 @@ def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: da
     ):
         ends = deadlines[draft.number].ends
         was_notified = deadlines[draft.number].told
-        span = f"到{format_brief_time(to_deadline_day(ends))}为止" if was_notified else f"{WINDOW_DAYS}天内"
+        span = f"{format_brief_time(to_deadline_day(ends))}前" if was_notified else f"{WINDOW_DAYS}天内"
         details = MessageDetails(
             kind=KEPT_SAY.name,
-            short=ShortMessage(f"{span}您还可以评", title=matter.title),
+            short=ShortMessage(f"{span}仍可评价", title=matter.title),
             link=links[draft.number],
             until=ends if was_notified else min(ends - timedelta(days=WINDOW_DAYS), now + MAX_PENDING_AGE),
         )
-        text = f"“{matter.title}”：{span}您还可以评，结果会重新算。凭回执，或者告诉社区都行。"
+        text = f"您反映的“{matter.title}”，{span}仍可评价，结果会重新统计。请凭回执评价，或直接告诉社区。"
         messages.append((draft, notifications.build_notification(APP, draft, matter.thread.number, text, details)))
     notifications.save_deliverable_notifications(messages, now)
 
@@ -205,43 +209,57 @@ def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer:
         return
     event_types = {entry.verb for entry in announced}
     if event_types & ENDS_ASSESSMENT:
-        _remove_evaluation_request(matter.thread.number)
+        unsent = Notification.objects.filter(ASKS_TO_EVALUATE, about=matter.thread.number, done_at=None)
+        remove_evaluation_requests(list(unsent))
     if "reopened" in event_types:
         delivery_records.expire_pending_notifications(_list_late_evaluation_invitations(matter), writer.now)
     voices = _list_matter_voices(matter.pk)
     followers = following.list_thread_followers(matter.thread.number) if matter.thread.public else []
     if not voices and not followers:
         return
+
+    has_open_work = matter.phase in LIVE
     with translation.override("zh-hans"):
-        text = _("“%(title)s”：%(steps)s") % {
-            "title": matter.title,
-            "steps": "".join(map(_describe_entry_for_notification, announced)),
-        }
+        steps = [
+            tell_entry_to_resident(entry, _name_acting_unit(matter, entry, writer), has_open_work=has_open_work)
+            for entry in announced
+        ]
         link = reverse("voice:thread", args=[matter.thread.number]) if matter.thread.public else ""
-        details = _build_notification_details(announced, matter.title, link)
+    text = _write_notification_text(f"您反映的“{matter.title}”", steps)
+    details = _build_notification_details(steps, matter.title, link)
+
     speakers = build_speaker_notification_drafts(voices)
-    if event_types & OPENS_ASSESSMENT:
-        _ask_speakers_to_evaluate(matter, voices, text, details, writer.now)
+    if event_types & OPENS_ASSESSMENT and not has_open_work:
+        text += ASK_IF_ACCEPTED if "explained" in event_types else ASK_IF_SOLVED
+        asking = _build_notification_details(steps, matter.title, link, SHORT_REQUEST)
+        _ask_speakers_to_evaluate(matter, voices, text, asking, writer.now)
     else:
         informed = _find_speakers_who_said_so(matter, announced, writer)
         uninformed = [draft for draft in speakers if draft.number not in informed]
         notifications.queue_notifications(
             app=APP, about=matter.thread.number, text=text, drafts=uninformed, now=writer.now, details=details
         )
+
     speaker_people = {draft.person for draft in speakers}
     others = [
         direct_recipients.build_person_addressee(follower) for follower in followers if follower not in speaker_people
     ]
     notifications.queue_notifications(
-        app=direct_recipients.APP, about=matter.thread.number, text=text, drafts=others, now=writer.now, details=details
+        app=direct_recipients.APP,
+        about=matter.thread.number,
+        text=_write_notification_text(f"您关注的“{matter.title}”", steps),
+        drafts=others,
+        now=writer.now,
+        details=details,
     )
 
 
 def notify_voice_speaker(voice: Voice, entry: EntryData, writer: RegisterWriter) -> None:
     """Notify the author of a report (voice) of a new register entry on that report itself."""
     with translation.override("zh-hans"):
-        text = _("您说的事：%(step)s凭回执能看全部。") % {"step": _describe_entry_for_notification(entry)}
-        details = _build_notification_details([entry], "", build_speaker_link(voice))
+        steps = [tell_entry_to_resident(entry)]
+        details = _build_notification_details(steps, "", build_speaker_link(voice))
+    text = _write_notification_text(f"您{format_brief_time(to_local_date(voice.heard_at))}反映的事", steps)
     number = voice.thread.number
     notifications.queue_notifications(
         app=APP,
@@ -258,7 +276,7 @@ def get_speaker_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     rows = Voice.objects.filter(thread__number__in=list(numbers)).select_related("thread", "speaker", "place")
     return {
         row.thread.number: Contact(
-            name=row.listed_name or _("不留名"),
+            name=row.listed_name or _("匿名"),
             door=(row.speaker or row).place.title,
             phone=row.telephone,
             subject=row.speaker.uuid if row.speaker else row.uuid,

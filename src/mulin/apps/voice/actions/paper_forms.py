@@ -30,7 +30,7 @@ class Typed(Refusal):
     """A refusal because the paper form was already typed in; `number` is the resulting register number."""
 
     def __init__(self, number: str) -> None:
-        super().__init__(_("这张表已经录过了，编号 %(number)s。") % {"number": number})
+        super().__init__(_("该表格已录入，编号 %(number)s。") % {"number": number})
         self.number = number
 
 
@@ -39,7 +39,7 @@ def create_coded_paper_forms(
 ) -> list[Sheet]:
     """Create paper forms with new codes, either blank or for one voice."""
     if not 1 <= copies <= MAX_SHEETS_PER_RUN:
-        raise Refusal(_("一次印 1 到 %(most)s 张。") % {"most": MAX_SHEETS_PER_RUN})
+        raise Refusal(_("每次可打印 1 到 %(most)s 张。") % {"most": MAX_SHEETS_PER_RUN})
     if not by.can("voice.record", place.path):
         raise Http404
     return Sheet.objects.bulk_create(

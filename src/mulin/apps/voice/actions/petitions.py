@@ -44,7 +44,7 @@ def _clean_recused_staff(voice: Voice, refs: Iterable[str], now: datetime) -> st
     named = set(refs)
     handlers = queries.list_staff_with_permission(voice, queries.HANDLE_PERMISSION, to_local_date(now))
     # At least one member of the office must remain to handle the petition.
-    require(not handlers or handlers.keys() - named, _("街道办的人都回避，就没有人能办了。请转给上一级信访部门。"))
+    require(not handlers or handlers.keys() - named, _("街道办人员不能全部回避，否则无人办理。请转上一级信访部门。"))
     return " ".join(sorted(named))
 
 
@@ -55,7 +55,7 @@ def receive_petition(*, number: str, by: Viewer, now: datetime, aside: Sequence[
         gate.require_permission(by, "matter.open", voice)
         require(
             voice.state == Voice.State.WAITING,
-            _("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state},
+            _("该诉求已处理：%(state)s。") % {"state": voice.staff_state},
         )
         day = to_local_date(voice.heard_at)
         state = rules.compute_petition_state_from_entries(
@@ -71,7 +71,7 @@ def receive_petition(*, number: str, by: Viewer, now: datetime, aside: Sequence[
         voice.due_at = None
         voice.save(update_fields=["state", "due_at"])
         writer.update_thread(voice.thread, state=voice.state, due=None)
-        _notify_petitioner(voice, "您说的事由街道办来办，会书面告诉您。凭回执能看到期限。", now)
+        _notify_petitioner(voice, "您反映的事已转交街道办办理，将书面告知您。期限可凭回执查看。", now)
         return Petition.objects.create(
             voice=voice, stage=state.stage, due_on=state.due_on, aside=_clean_recused_staff(voice, aside, now)
         )
@@ -117,7 +117,7 @@ def issue_petition_letter(
         row = _lock_petition(number, by)
         require(
             verb == rules.ACCEPTED or (text.strip() and authority.strip()),
-            _("请写明理由或处理意见，以及有关的机关或负责人。"),
+            _("请填写理由或处理意见，以及有关机关或负责人。"),
         )
         fact = {
             "text": store_sealed_text(text.strip())[1],
@@ -126,7 +126,7 @@ def issue_petition_letter(
             "sender": get_subdistrict_office().name,
         }
         _apply_petition_entry(writer, row, verb, fact)
-        _notify_petitioner(row.voice, "街道办有一份文书要交给您，凭回执也能看。", now)
+        _notify_petitioner(row.voice, "街道办有一份文书将送达给您，也可凭回执查看。", now)
 
 
 def record_petition_letter_delivery(
@@ -145,7 +145,7 @@ def recuse_petition_staff(*, number: str, aside: Sequence[str], by: Viewer, now:
     """
     with transaction.atomic():
         row = _lock_petition(number, by)
-        require(aside, _("请选谁要回避。"))
+        require(aside, _("请选择回避人员。"))
         row.aside = _clean_recused_staff(row.voice, [*row.aside.split(), *aside], now)
         row.save(update_fields=["aside"])
 
@@ -158,10 +158,11 @@ def set_petition_time_limits(
         raise Http404
     for days, most in zip(limits, rules.STATUTORY, strict=True):
         require(
-            days <= most, _("%(days)s 天比条例定的 %(most)s 天长，本地只能定得更短。") % {"days": days, "most": most}
+            days <= most,
+            _("%(days)s 天超过了条例规定的 %(most)s 天，本地期限只能缩短。") % {"days": days, "most": most},
         )
-    require(source.strip(), _("请写明按什么定的：哪条规定，或者谁决定的。"))
-    require(starts_on >= to_local_date(now), _("只能从今天或以后的日子算起。"))
+    require(source.strip(), _("请填写依据（相关规定或决定）。"))
+    require(starts_on >= to_local_date(now), _("生效日期不能早于今天。"))
     return PetitionRule.objects.create(
         **limits._asdict(), starts_on=starts_on, source=source.strip(), set_by=by.ref, set_at=now
     )

@@ -41,7 +41,7 @@ def store_resident_photos(thread: Thread, photos: Sequence[Photo], *, role: str,
         One cannot be kept.
     """
     if len(photos) > MAX_PHOTOS:
-        said = ngettext("一次最多 %(n)s 张照片。", "一次最多 %(n)s 张照片。", MAX_PHOTOS)
+        said = ngettext("每次最多上传 %(n)s 张照片。", "每次最多上传 %(n)s 张照片。", MAX_PHOTOS)
         raise Refusal(said % {"n": MAX_PHOTOS})
     kept = [
         attachments.create_attachment(thread, photo.data, role=role, audience=Attachment.STAFF, now=now)

@@ -29,8 +29,8 @@ def refer_matter_outside(*, number: str, where: str, due: date, by: Viewer, now:
     with matter_transaction(number, "matter.open", by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return locked.matter
-        require(where.strip(), _("请写明转给了哪个部门。"))
-        require(can_refer_matter_outside(locked.matter), _("这件事已经有单位在办，不能再转外部门。"))
+        require(where.strip(), _("请填写转办部门。"))
+        require(can_refer_matter_outside(locked.matter), _("该事项已有单位在办理，不能再转外部门。"))
 
         if locked.matter.phase in {Phase.OPEN, Phase.RETURNED}:
             assign_matter_to_unit(number=number, unit=locked.matter.holder, by=by, now=now)

@@ -21,7 +21,7 @@ def _record_reminder_or_supervision(
     with matter_transaction(number, STEER, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return locked.matter
-        require(text.strip(), _("请写一句话，办的人和反映人都看得到。"))
+        require(text.strip(), _("请填写内容，承办单位和反映人均可查看。"))
         holder = locked.matter.holder
         fact = {"text": text.strip(), "to": str(holder.uuid), "to_name": holder.name}
         locked.apply_entry(verb, fact | ({"due": clean_due_date(due, now)} if due else {}))

@@ -28,17 +28,17 @@ def add_assignment_route(
     if not by.can(VERB, place.path):
         raise Http404
     if not unit.answers or unit.ended_on is not None:
-        raise Refusal(_("%(unit)s 现在不承接事项，请另选一家。") % {"unit": unit.title})
+        raise Refusal(_("%(unit)s目前不承接事项，请选择其他单位。") % {"unit": unit.title})
     if not source.strip():
-        raise Refusal(_("请写明按什么定的：哪条规定，或者谁决定的。"))
+        raise Refusal(_("请填写依据（相关规定或决定）。"))
     if starts_on < to_local_date(now):
-        raise Refusal(_("只能从今天或以后的日子算起。"))
+        raise Refusal(_("生效日期不能早于今天。"))
     with transaction.atomic():
         same = Route.objects.select_for_update().filter(place=place, category=category, ends_on=None)
         for row in same:
             if row.starts_on >= starts_on:
                 raise Refusal(
-                    _("这里的这一类，已经从 %(day)s 起归%(unit)s了；请先停掉那一条。")
+                    _("该区域的这一类别自 %(day)s 起已由%(unit)s负责，请先停用原分工。")
                     % _build_assignment_route_message_params(row)
                 )
             row.ends_on = starts_on - timedelta(days=1)

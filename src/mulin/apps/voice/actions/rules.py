@@ -49,23 +49,23 @@ def add_response_class_version(
     if not by.can_somewhere(VERB):
         raise Http404
     if sum(bool(count) for count in (version.hours, version.days, version.working_days)) != 1:
-        raise Refusal(_("小时、天、工作日，填一个就行，另外两个写 0。"))
+        raise Refusal(_("小时、天、工作日只需填写一项，其余填 0。"))
     if version.hours > LONGEST_HOURS or max(version.days, version.working_days) > LONGEST_DAYS:
-        raise Refusal(_("时限太长了，请核对。"))
+        raise Refusal(_("时限过长，请核对。"))
     if not version.promise_days:
-        raise Refusal(_("最远承诺天数至少写 1。"))
+        raise Refusal(_("最长承诺天数不能小于 1。"))
     if not version.tell_community <= version.tell_office <= version.tell_leaders:
-        raise Refusal(_("逾期上报要一级比一级晚：社区、街道、领导班子。"))
+        raise Refusal(_("逾期上报时间须按社区、街道、领导班子逐级递增。"))
     if not version.name.strip() or not source.strip():
-        raise Refusal(_("请写明叫什么、按什么定的：哪条规定，或者谁决定的。"))
+        raise Refusal(_("请填写名称和依据（相关规定或决定）。"))
     if starts_on < to_local_date(now):
-        raise Refusal(_("新的时限只能从今天或以后的日子算起。"))
+        raise Refusal(_("新时限的生效日期不能早于今天。"))
     with transaction.atomic():
         last = ResponseClass.objects.select_for_update().filter(code=code).order_by("-starts_on").first()
         if last is None:
             raise Http404
         if last.starts_on >= starts_on:
-            raise Refusal(_("已经有一个从 %(day)s 起的版本，新的要从更晚的日子起。") % {"day": last.starts_on})
+            raise Refusal(_("已有 %(day)s 起生效的版本，新版本的生效日期须晚于该日。") % {"day": last.starts_on})
         last.ends_on = starts_on - timedelta(days=1)
         last.save(update_fields=["ends_on"])
         made = ResponseClass.objects.create(
@@ -86,14 +86,14 @@ def set_minimum_sample_size(*, least: int, starts_on: date, source: str, by: Vie
     if not by.can_somewhere(VERB):
         raise Http404
     if not 1 <= least <= MAX_MINIMUM_SAMPLE:
-        raise Refusal(_("件数要在 1 到 %(most)s 之间。") % {"most": MAX_MINIMUM_SAMPLE})
+        raise Refusal(_("件数须在 1 到 %(most)s 之间。") % {"most": MAX_MINIMUM_SAMPLE})
     if not source.strip():
-        raise Refusal(_("请写明按什么定的：哪条规定，或者谁决定的。"))
+        raise Refusal(_("请填写依据（相关规定或决定）。"))
     if starts_on < to_local_date(now):
-        raise Refusal(_("只能从今天或以后的日子算起。"))
+        raise Refusal(_("生效日期不能早于今天。"))
     with transaction.atomic():
         if RateRule.objects.filter(starts_on=starts_on).exists():
-            raise Refusal(_("那一天已经定过了，请换一天。"))
+            raise Refusal(_("该日期已有设置，请选择其他日期。"))
         made = RateRule.objects.create(
             least=least, starts_on=starts_on, source=source.strip()[:200], set_by=by.ref, set_at=now
         )

@@ -40,9 +40,9 @@ def _get_own_evaluation(locked: MatterTransaction, voice: Voice) -> Evaluation:
     evaluations = Evaluation.objects.filter(matter=locked.matter, voice=voice).select_related("comment")
     evaluation = evaluations.order_by("-round").first()
     if evaluation is None:
-        raise Refusal(_("您还没有选解决了没有。"))
+        raise Refusal(_("请先选择是否解决。"))
 
-    require(evaluation.how in Evaluation.SELF_GIVEN, _("这次评价已经不能改了。有话请补充，社区看得到。"))
+    require(evaluation.how in Evaluation.SELF_GIVEN, _("本次评价已不能修改。如有其他意见，可以补充说明，社区会看到。"))
     return evaluation
 
 
@@ -64,7 +64,7 @@ def _retract_verdict(locked: MatterTransaction, decided_at: datetime) -> None:
     number = locked.thread.number
     now = locked.writer.now
     with translation.override("zh-hans"):
-        text = _("“%(title)s”：有一位反映人点错了，上一条通知不算。") % {"title": locked.matter.title}
+        text = _("“%(title)s”：有反映人撤回了误选的评价，请忽略上一条通知。") % {"title": locked.matter.title}
 
     announcements = retracting.list_notifications_created_at(number, decided_at).exclude(kind=ASSESSMENT.name)
     retracting.retract_notifications(announcements, text=text, now=now)
@@ -84,7 +84,10 @@ def undo_own_evaluation(*, voice: str, by: Viewer, now: datetime, key: str = "")
             return locked.matter
 
         evaluation = _get_own_evaluation(locked, voice_row)
-        require(now - evaluation.at < SECOND_THOUGHTS_TIME, _("这次评价已经不能改了。有话请补充，社区看得到。"))
+        require(
+            now - evaluation.at < SECOND_THOUGHTS_TIME,
+            _("本次评价已不能修改。如有其他意见，可以补充说明，社区会看到。"),
+        )
         verdict = locked.state.verdict
         locked.apply_entry(EVALUATION_UNDONE, _build_undo_payload(locked, voice))
         delete_evaluation(evaluation, voice_row, locked.writer)
@@ -130,7 +133,7 @@ def complete_own_evaluation(
     key: str = "",
 ) -> None:
     """Add to a resident's evaluation whether she felt heard and how satisfied she is; words become a supplement."""
-    require(satisfied is None or 1 <= satisfied <= 5, _("满意程度请选 1 到 5。"))
+    require(satisfied is None or 1 <= satisfied <= 5, _("满意度请选择 1 至 5。"))
     with voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
         voice_row = lock_voice(voice)
         gate.require_permission(by, "own", voice_row)

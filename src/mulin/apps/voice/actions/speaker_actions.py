@@ -17,13 +17,13 @@ from mulin.core.refusals import Refusal
 class SpeakerAction(models.TextChoices):
     """The actions that a resident can take on their own report (voice)."""
 
-    MORE = "more", gettext_lazy("补充几句")
-    CONFIRM = "confirm", gettext_lazy("看过了，没记错")
-    AGAIN = "again", gettext_lazy("又出问题了")
+    MORE = "more", gettext_lazy("补充情况")
+    CONFIRM = "confirm", gettext_lazy("确认记录无误")
+    AGAIN = "again", gettext_lazy("问题又出现了")
     SHOW = "show", gettext_lazy("同意公开原话")
     HIDE = "hide", gettext_lazy("不再公开原话")
-    WITHDRAW = "withdraw", gettext_lazy("收回")
-    FORGET = "forget", gettext_lazy("收回并删掉原话")
+    WITHDRAW = "withdraw", gettext_lazy("撤回")
+    FORGET = "forget", gettext_lazy("撤回并删除原话")
 
 
 WITH_WORDS = frozenset({SpeakerAction.MORE, SpeakerAction.AGAIN})
@@ -34,7 +34,7 @@ def run_action_on_own_voice(
 ) -> None:
     """Run a resident's action on their own report; `for_unit` means they were told the unit reads the text."""
     if what in WITH_WORDS and not text.strip():
-        raise Refusal(_("要补充的话还没有写。"))
+        raise Refusal(_("请填写补充内容。"))
     ways: dict[str, Callable[[], object]] = {
         SpeakerAction.MORE: lambda: intake.add_voice_supplement(
             number=number, words=text, for_unit=for_unit, by=by, now=now, key=key

@@ -52,7 +52,7 @@ def _find_removable_evaluation(
 
 def _forbid_unit_edits_during_evaluation(by: Viewer, held: MatterTransaction | None) -> None:
     if held is not None and held.state.phase in JUDGING and is_viewer_in_responsible_unit(by, held.matter, held.state):
-        raise Refusal(_("正在请大家评这件事：办事的单位不能改是谁说的，也不能去掉评议。"))
+        raise Refusal(_("该事项正在回访，承办单位不能更正反映人或删除评价。"))
 
 
 def _delete_evaluation(judged: Evaluation, voice: Voice, writer: RegisterWriter) -> None:
@@ -62,7 +62,7 @@ def _delete_evaluation(judged: Evaluation, voice: Voice, writer: RegisterWriter)
     """
     # Otherwise any worker could make a negative evaluation disappear.
     if writer.by.ref != judged.by and not writer.by.can("matter.steer", voice.place_path):
-        raise Refusal(_("这次评议不是您记的：请记的同事来改，或者请街道来改。"))
+        raise Refusal(_("该评价不是您登记的，请由登记人或街道修改。"))
     delete_evaluation(judged, voice, writer)
 
 
@@ -94,9 +94,9 @@ def reassign_voice_speaker(
         require_active_voice(voice)
         _forbid_unit_edits_during_evaluation(by, held)
         if voice.confidential:
-            raise Refusal(_("来电人要求保密，这条诉求不能记到居民名下。"))
+            raise Refusal(_("来电人要求保密，该诉求不能关联到居民档案。"))
         if voice.speaker_id == person.pk:
-            raise Refusal(_("这条诉求记的就是这一位。"))
+            raise Refusal(_("该诉求的反映人已是此人。"))
         was = str(voice.speaker.uuid) if voice.speaker else ""
         _move_voice_to_corrected_address(voice, person)
         judged = _find_removable_evaluation(held, voice, IN_PERSON_METHODS)
@@ -148,7 +148,7 @@ def remove_misattributed_evaluation(*, number: str, by: Viewer, now: datetime) -
         _forbid_unit_edits_during_evaluation(by, held)
         judged = _find_removable_evaluation(held, voice, STAFF_RECORDED_METHODS)
         if judged is None:
-            raise Refusal(_("没有能去掉的评议。已经了结的，本人可以说“又出问题了”。"))
+            raise Refusal(_("没有可删除的评价。已结案的事项，可由本人反映“问题又出现了”。"))
         _delete_evaluation(judged, voice, writer)
         speakers.refresh_matter_evaluators([voice], writer, unjudged=[number])
     return voice

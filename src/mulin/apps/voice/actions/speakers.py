@@ -67,7 +67,7 @@ def forbid_withdrawal_by_interested_staff(by: Viewer, voice: Voice, held: Matter
     if held is None or held.state.phase not in JUDGING or gate.has_permission(by, "own", voice):
         return
     if is_viewer_in_responsible_unit(by, held.matter, held.state) or by.ref == voice.recorded_by:
-        raise Refusal(_("正在请大家评这件事：办事的单位和当初记录的人不能替人收回，请换一位同事来记。"))
+        raise Refusal(_("该事项正在回访，承办单位和登记人不能代本人撤回，请由其他同事办理。"))
 
 
 def promote_follower_to_evaluator(*, number: str, by: Viewer, now: datetime) -> Voice:
@@ -87,7 +87,7 @@ def promote_follower_to_evaluator(*, number: str, by: Viewer, now: datetime) -> 
             and held.state.phase in JUDGING
             and is_viewer_in_responsible_unit(by, held.matter, held.state)
         ):
-            raise Refusal(_("办这件事的单位不能评，也不能替人记评议。"))
+            raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
         if by.person and voice.speaker is None and number in by.slips and not voice.confidential:
             voice.speaker = Person.objects.get(uuid=by.person)
             voice.save(update_fields=["speaker"])

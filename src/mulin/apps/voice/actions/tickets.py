@@ -46,22 +46,22 @@ def _validate_hotline_ticket(ticket: HotlineTicket, now: datetime, voice: Voice 
     """Validate a hotline ticket and return its normalised number."""
     number = normalise_ticket_number(ticket.number)
     if not number or len(number) > LONGEST_NUMBER:
-        raise Refusal(_("请照工单写上工单号，最多 60 个字。"))
+        raise Refusal(_("请填写工单号，最多 60 个字符。"))
     if ticket.handed_at and ticket.handed_at > now + timedelta(minutes=5):
-        raise Refusal(_("交办时间不能在将来。"))
+        raise Refusal(_("交办时间不能晚于当前时间。"))
     if ticket.due_at and ticket.handed_at and ticket.due_at <= ticket.handed_at:
-        raise Refusal(_("热线时限比交办时间还早，请对着工单再看一遍。"))
+        raise Refusal(_("热线时限不能早于交办时间，请对照工单核对。"))
     if (
         ticket.due_at
         and abs(ticket.due_at - now) > MAX_DEADLINE_DISTANCE
         and not (voice and voice.ticket_due_at == ticket.due_at)
     ):
-        raise Refusal(_("热线时限离今天有一年多，是不是年份打错了？"))
+        raise Refusal(_("热线时限距今超过一年，请核对年份。"))
     others = Voice.objects.filter(ticket=number, recorded_at__gt=now - MAX_DEADLINE_DISTANCE).exclude(
         state__in=Voice.GONE
     )
     if not (voice and voice.ticket == number) and others.exists():
-        raise Refusal(_("工单 %(ticket)s 已经登记过了，请按工单号搜索。") % {"ticket": number})
+        raise Refusal(_("工单 %(ticket)s 已登记，请按工单号搜索。") % {"ticket": number})
     return number
 
 

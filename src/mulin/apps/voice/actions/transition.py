@@ -42,7 +42,7 @@ def forbid_publishing_speaker_addresses(payload: Mapping[str, Any], voices: Quer
         }
         addresses += f"{address}\n"
     if find_mentioned_speaker_door(doors, paths) or {*doors} & {*find_door_numbers(addresses)}:
-        raise Refusal(_("这里大家都看得到，不能写反映人的门牌。写到楼栋就行；要上门的人另外看得到地方。"))
+        raise Refusal(_("此处内容将公开，不能包含反映人的门牌，写到楼栋即可。上门人员可另行查看详细位置。"))
 
 
 @dataclass

@@ -83,13 +83,13 @@ def decline_matter(
     *, number: str, reason: str, by: Viewer, now: datetime, relayed: RelayedAnswer | None = None
 ) -> Matter:
     """Decline a matter with a reason; it returns to the unit of last resort at once and its deadline stays."""
-    clean_reason = _require_non_blank_text(reason, _("请写明为什么不归你们管，最好说出该找谁。"))
+    clean_reason = _require_non_blank_text(reason, _("请填写退单理由，并尽量注明应由哪个单位办理。"))
     with _lock_matter_for_unit(number, by, now, relayed=relayed) as locked:
         office = get_unit_of_last_resort(locked.matter.place_path)
         if locked.matter.holder_id == office.pk and is_community_alone():
-            raise Refusal(_("社区不能退单。社区办不了的，请用“转外部门”。"))
+            raise Refusal(_("社区不能退单。无法办理的，请使用“转外部门”。"))
         if locked.matter.holder_id == office.pk:
-            raise Refusal(_("街道办是兜底的，不能再退回。"))
+            raise Refusal(_("街道办为兜底单位，不能退单。"))
         locked.apply_entry(
             "declined", {"reason": clean_reason, "back_to": str(office.uuid), "back_to_name": office.name}
         )
@@ -104,7 +104,7 @@ def make_commitment(
     A date beyond the response class's limit counts only once the community agrees; until then the latest
     permitted date applies.
     """
-    clean_text = _require_non_blank_text(what, _("请写明承诺办什么。"))[:300]
+    clean_text = _require_non_blank_text(what, _("请填写承诺内容。"))[:300]
     with _lock_matter_for_unit(number, by, now, key, relayed=relayed) as locked:
         if locked.is_replay:
             return locked.matter
@@ -119,7 +119,7 @@ def propose_commitment_date(
 
     A reason is required. Without `commitment`, the one that is due last is meant.
     """
-    clean_reason = _require_non_blank_text(text, _("请写明延期的原因。"))
+    clean_reason = _require_non_blank_text(text, _("请填写延期原因。"))
     with _lock_matter_for_unit(number, by, now, key, "owe") as locked:
         if locked.is_replay:
             return locked.matter
@@ -146,7 +146,7 @@ def set_next_milestone(
     milestone, and to any date after a missed milestone. A matter that a meeting has resolved keeps the resolution's
     deadline. `later` lists the milestones after the next one, a line each.
     """
-    clean_text = _require_non_blank_text(text, _("请写明下一步是什么。"))[:300]
+    clean_text = _require_non_blank_text(text, _("请填写下一步安排。"))[:300]
     with _lock_matter_for_unit(number, by, now, key, relayed=relayed) as locked:
         if locked.is_replay:
             return locked.matter
@@ -178,7 +178,7 @@ def report_matter_progress(
     BadFile
         A photo is invalid.
     """
-    clean_text = _require_non_blank_text(text, _("请写一句进展。"))
+    clean_text = _require_non_blank_text(text, _("请填写进展情况。"))
     with _lock_matter_for_unit(number, by, now, key, "owe") as locked:
         if not locked.is_replay:
             photo_hashes = store_public_photos(locked.matter, photos, role="before", now=now)
@@ -221,8 +221,8 @@ def deliver_commitment(
 
 def explain_why_matter_unsolvable(*, number: str, text: str, ground: str, by: Viewer, now: datetime) -> Matter:
     """Record why a matter cannot be resolved, and on what ground; its speakers may object."""
-    clean_reason = _require_non_blank_text(text, _("请用大白话说明为什么办不了。"))
-    clean_ground = _require_non_blank_text(ground, _("请写明依据：哪条规定，或者什么实际情况。"))
+    clean_reason = _require_non_blank_text(text, _("请用通俗的语言说明无法办理的原因。"))
+    clean_ground = _require_non_blank_text(ground, _("请填写依据（相关规定或实际情况）。"))
     with _lock_matter_for_unit(number, by, now) as locked:
         window_ends = compute_response_deadline(EVALUATION_WINDOW, now, rung=True)
         locked.apply_entry(
@@ -236,7 +236,7 @@ def explain_why_matter_unsolvable(*, number: str, text: str, ground: str, by: Vi
 
 def reply_to_evaluation(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
     """Publish a unit's reply to the evaluations; a unit that held the matter before escalation may reply too."""
-    clean_text = _require_non_blank_text(text, _("请写下答复。"))
+    clean_text = _require_non_blank_text(text, _("请填写答复内容。"))
     with matter_transaction(number, None, by=by, now=now, key=key) as locked:
         involved_units = by.groups & locked.state.owners
         if not involved_units:
@@ -256,7 +256,7 @@ def request_call_to_reporting_resident(
     *, number: str, text: str, by: Viewer, now: datetime, key: str = ""
 ) -> CallRequest:
     """Ask the service counter to contact a matter's speaker for the unit."""
-    clean_text = _require_non_blank_text(text, _("请写明要问什么、什么时候方便。"))[:300]
+    clean_text = _require_non_blank_text(text, _("请填写要了解的问题和方便联系的时间。"))[:300]
     with _lock_matter_for_unit(number, by, now, key) as locked:
         earlier_request = (
             CallRequest.objects.filter(matter=locked.matter, text=clean_text).order_by("-pk").first()
@@ -303,14 +303,14 @@ def undo_matter_acceptance(*, number: str, by: Viewer, now: datetime) -> int:
         matter = locked.matter
         state = locked.state
         accepted_at = undo_window.require_undo_window(state.acceptance.at if state.acceptance else None, now)
-        require(_may_undo_acceptance(state, by), _("这是单位自己签收的，要由他们自己撤回。"))
+        require(_may_undo_acceptance(state, by), _("该事项由单位自行签收，须由该单位撤回。"))
         if state.holder not in by.groups:
             locked.writer.on_behalf_of = f"unit:{state.holder}"
         params = {"title": matter.title, "unit": matter.holder.name}
         locked.apply_entry(ACCEPTANCE_UNDONE, {"unit": matter.holder.name})
         locked.save_and_notify()
         with translation.override("zh-hans"):
-            text = _("“%(title)s”：刚才记错了，%(unit)s还没有答应。事情还在办，时限不变。") % params
+            text = _("“%(title)s”：上一条通知有误，%(unit)s尚未接单。事情仍在办理，期限不变。") % params
         return retracting.retract_notifications(
             retracting.list_notifications_created_at(number, accepted_at), text=text, now=now
         )
@@ -319,7 +319,7 @@ def undo_matter_acceptance(*, number: str, by: Viewer, now: datetime) -> int:
 def propose_matter_handover(*, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
     """Ask another unit to take a matter over; until it agrees, the present unit and deadline stay."""
     if not unit.answers or unit.ended_on is not None:
-        raise Refusal(_("%(unit)s 现在不承接事项，请另选一家。") % {"unit": unit.title})
+        raise Refusal(_("%(unit)s目前不承接事项，请选择其他单位。") % {"unit": unit.title})
     with matter_transaction(number, "answer", by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return locked.matter
@@ -336,11 +336,11 @@ def accept_or_refuse_handover(*, number: str, agreed: bool, text: str, by: Viewe
     """Accept or refuse a proposed handover; a refused matter stays with the unit now responsible."""
     with matter_transaction(number, None, by=by, now=now) as locked:
         if not locked.state.handover:
-            raise Refusal(_("没有人申请转派这个事项。"))
+            raise Refusal(_("该事项没有待处理的转派申请。"))
         gate.require_permission(by, "take", locked.matter)
         if locked.state.handover not in by.groups:
             if locked.state.holder in by.groups:
-                raise Refusal(_("要对方自己签收，转派的单位不能替它签收。"))
+                raise Refusal(_("须由接收单位自行签收，转派单位不能代签。"))
             locked.writer.on_behalf_of = f"unit:{locked.state.handover}"
         unit = Group.objects.filter(uuid=locked.state.handover).first()
         if unit is None:

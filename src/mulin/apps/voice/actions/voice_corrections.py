@@ -19,7 +19,6 @@ from mulin.apps.voice.actions.photos import Photo, store_resident_photos
 from mulin.apps.voice.actions.reopening import return_voice_to_waiting
 from mulin.apps.voice.actions.transition import MatterTransaction
 from mulin.apps.voice.models import Assistance, Matter, Voice
-from mulin.apps.voice.queries.assessment_deadlines import REQUEST
 from mulin.apps.voice.queries.conflicts_of_interest import is_viewer_in_responsible_unit
 from mulin.apps.voice.queries.corrections import find_voice_ending, list_voice_photos, read_voice_ending
 from mulin.apps.voice.queries.voices import build_speaker_page
@@ -69,13 +68,13 @@ def correct_voice_ending(
         correcting.require_unchanged(entries, based_on)
         step = find_voice_ending(voice, entries)
         if step is None:
-            raise Refusal(_("这条诉求现在没有可以更正的答复或转办。"))
+            raise Refusal(_("该诉求没有可更正的答复或转办记录。"))
 
         is_answer = step.entry.verb == "answered"
         was = read_voice_ending(step)
         right = keep_words_hidden(clean_limited_text(text), [was])
-        require(back or right, _("请写明更正后的内容。"))
-        require(back or right != was, _("没有改什么。"))
+        require(back or right, _("请填写更正后的内容。"))
+        require(back or right != was, _("内容没有变化。"))
 
         what = Corrected.ANSWER if is_answer else Corrected.REFERRAL
         payload = correcting.build_correction_payload(what, reason, step=step, was=was) | {"undone": True}
@@ -105,7 +104,7 @@ def _forbid_redirecting_own_evaluation(by: Viewer, voice: Voice, locked: MatterT
     if locked is None or locked.state.phase not in JUDGING or gate.has_permission(by, "own", voice):
         return
     if is_viewer_in_responsible_unit(by, locked.matter, locked.state):
-        raise Refusal(_("正在回访这件事，参与办理的人不能改反映人的电话。请本人凭回执修改，或请街道更正。"))
+        raise Refusal(_("该事项正在回访，参与办理的人员不能修改反映人的电话。请由本人凭回执修改，或请街道更正。"))
 
 
 def _list_messages_for_new_phone(voice: Voice) -> list[Notification]:
@@ -141,13 +140,13 @@ def correct_voice_phone(
         if idempotency.claim_form_token(key, now=now) is not None:
             return voice
         correcting.require_unchanged(writer.list_thread_entries(voice.thread), based_on)
-        require(voice.words.shredded_at is None, _("这条诉求的个人信息已经删除，不能再留电话。"))
+        require(voice.words.shredded_at is None, _("相关个人信息已删除，不能再添加电话。"))
         _forbid_redirecting_own_evaluation(by, voice, locked_matter)
 
         was = voice.telephone
         right = clean_phone_number(phone)
         require(right, _("请填写正确的电话。"))
-        require(extract_phone_digits(right) != extract_phone_digits(was), _("现在记的就是这个电话。"))
+        require(extract_phone_digits(right) != extract_phone_digits(was), _("该号码与现有号码相同。"))
 
         person = voice.speaker
         if on_roll and person is not None:
@@ -171,14 +170,8 @@ def _tell_again_at_new_phone(voice: Voice, *, by_text_message: bool, now: dateti
     (addressee,) = notifying.build_speaker_notification_drafts([voice])
     messages = _list_messages_for_new_phone(voice)
     queued = retracting.resend_to_corrected_phone(messages, addressee, by_text_message=by_text_message, now=now)
-    if build_speaker_page(voice, now=now).may_judge:
-        return
-
-    for row in queued:
-        row.text = row.text.replace(REQUEST, "")
-        if "news" in row.short:
-            row.short["news"] = row.short["news"].replace(REQUEST, "")
-    Notification.objects.bulk_update(queued, ["text", "short"])
+    if not build_speaker_page(voice, now=now).may_judge:
+        notifying.remove_evaluation_requests(queued)
 
 
 def correct_voice_photos(
@@ -205,10 +198,10 @@ def correct_voice_photos(
         if idempotency.claim_form_token(key, now=now) is not None:
             return voice
         correcting.require_unchanged(writer.list_thread_entries(voice.thread), based_on)
-        require(voice.words.shredded_at is None, _("这条诉求的个人信息已经删除，不能再加照片。"))
+        require(voice.words.shredded_at is None, _("相关个人信息已删除，不能再添加照片。"))
 
         wrong = [row for row in list_voice_photos(voice) if str(row.uuid) in remove]
-        require(wrong or photos, _("请勾选要拿掉的照片，或者选一张新的。"))
+        require(wrong or photos, _("请勾选要移除的照片，或上传新照片。"))
         Attachment.objects.filter(pk__in=[row.pk for row in wrong]).update(
             role=REPLACED_PHOTO, audience=Attachment.WORDS
         )
@@ -228,4 +221,4 @@ def _tell_units_of_wrong_photo(voice: Voice, *, by: Viewer, now: datetime) -> No
     for matter in matters.exclude(holder__kind=GroupKind.COMMITTEE).select_related("thread", "holder"):
         assisting_units = Assistance.objects.filter(matter=matter, done=False).values_list("unit__uuid", flat=True)
         units = [str(unit) for unit in (matter.holder.uuid, *assisting_units)]
-        correcting.notify_units(matter, units, "反映人的照片更正了，请以事项页面上现在的为准。", by=by, now=now)
+        correcting.notify_units(matter, units, "反映人的照片已更正，请以事项页面为准。", by=by, now=now)

@@ -32,10 +32,10 @@ def void_mistaken_voice(*, number: str, by: Viewer, now: datetime) -> Voice:
         if by.ref != SYSTEM.ref:
             gate.require_permission(by, "voice.record", voice)
         if voice.state != Voice.State.WAITING and not is_voice_closed_by_import(voice):
-            said = _("%(number)s 已经处理过了（%(state)s），不能撤销。")
+            said = _("%(number)s 已处理（%(state)s），不能撤销。")
             raise Refusal(said % {"number": number, "state": voice.get_state_display()})
         if voice.confirmed_at or voice.corrections.exists():
-            raise Refusal(_("%(number)s 本人看过或者补充过，不能撤销。") % {"number": number})
+            raise Refusal(_("%(number)s 已经本人确认或补充，不能撤销。") % {"number": number})
         voice.state = Voice.State.MISTAKE
         voice.due_at = None
         voice.save(update_fields=["state", "due_at"])
@@ -59,7 +59,7 @@ def replace_mistyped_voice(*, number: str, record: Callable[[], Receipt], by: Vi
         if wrong.thread.continues_in == anew:  # the same button pressed twice
             return receipt
         if wrong.state != Voice.State.WAITING or wrong.slip_printed_at or wrong.confirmed_at:
-            raise Refusal(_("这条已经印了回执，或者有人在办，不能重打。请点开编号，在“更多操作”里代反映人补充。"))
+            raise Refusal(_("该诉求已打印回执或已在办理，不能重新录入。请点击编号，在“更多操作”中代反映人补充。"))
         close_waiting_voice(writer, wrong, Voice.State.WITHDRAWN, "withdrawn", {"anew": anew})
         writer.update_thread(wrong.thread, continues_in=anew)
     return receipt

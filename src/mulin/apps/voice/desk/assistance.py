@@ -36,7 +36,7 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
     def build_adding_form(*sent: Any) -> AssistingUnitForm:
         busy = {matter.holder, *(row.unit for row in rows if not row.done)}
         free = [unit for unit in list_units_for_place(matter.place_path) if unit not in busy]
-        return AssistingUnitForm(*sent, units=free, label=_("请他们办什么（公开）"))
+        return AssistingUnitForm(*sent, units=free, label=_("协办内容（公开）"))
 
     def build_report_form(*sent: Any) -> AssistanceReportForm:
         form = AssistanceReportForm(*sent, units=units, label=_("协办情况（公开）"))
@@ -56,7 +56,7 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
             save_report,
             build_report_form,
             offered=is_running and bool(rows),
-            note=_("文字和照片公开。整件事仍由主办单位办结。"),
+            note=_("文字和照片将公开。事项仍由主办单位办结。"),
             icon="pencil-line",
             group=_("代单位录入") if is_worker else _("办理"),
         )
@@ -66,7 +66,7 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
             lambda form: assistance.add_assisting_unit(**arguments, **form.cleaned_data),
             build_adding_form,
             offered=matter.phase in LIVE,
-            note=_("主办单位和办理时限不变。协办单位会收到通知，在自己的页面上反馈；可以随时取消。"),
+            note=_("主办单位和办理时限不变。协办单位将收到通知，可随时取消协办。"),
             icon="users-round",
             group=_("跟进"),
         )
@@ -75,7 +75,7 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
             lambda form: assistance.remove_assisting_unit(**arguments, **form.cleaned_data),
             partial(AssistingUnitForm, units=units, label=_("原因（公开）")),
             offered=is_running and bool(rows),
-            note=_("已经通知过的协办单位会再收到一次通知。"),
+            note=_("已收到协办通知的单位将收到取消通知。"),
             icon="minus",
             group=_("跟进"),
         )
@@ -88,5 +88,5 @@ def find_assisting_unit_next_step(matter: Matter, viewer: Viewer, actions: Mappi
         return None
     if not list_open_assistance().filter(matter=matter, unit__uuid__in=viewer.groups).exists():
         return None
-    text = _("本单位协办，%(unit)s主办。办好以后，请反馈协办情况。") % {"unit": matter.holder.title}
+    text = _("该事项由%(unit)s主办，本单位协办。完成后请反馈协办情况。") % {"unit": matter.holder.title}
     return NextStep(text, REPORT, mine=True)

@@ -24,12 +24,12 @@ _STEPS_THAT_END_A_TASK = {
 }
 _OTHER_STEPS = {"raise": attention.raise_voice_urgency, "reopen": reopening.disagree_with_answer}
 _SUCCESS_MESSAGES = {
-    "attend": gettext_lazy("已记下由您接手。"),
-    "lower": gettext_lazy("已改为不紧急。改错了，请按“标为紧急”。"),
-    "heard": gettext_lazy("已记下。录音里有紧急情况的，请按“标为紧急”。"),
-    "handled": gettext_lazy("已记下，反映人凭回执看得到。"),
+    "attend": gettext_lazy("已登记由您接手。"),
+    "lower": gettext_lazy("已改为不紧急。如需恢复，请点击“标为紧急”。"),
+    "heard": gettext_lazy("已保存。如录音涉及紧急情况，请点击“标为紧急”。"),
+    "handled": gettext_lazy("已保存，反映人可凭回执查看。"),
     "raise": gettext_lazy("已标为紧急。"),
-    "reopen": gettext_lazy("已回到待受理。"),
+    "reopen": gettext_lazy("已恢复为待受理。"),
 }
 
 

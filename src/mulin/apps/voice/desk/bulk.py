@@ -49,7 +49,7 @@ def build_bulk_action(
         )
 
     success = _("%(what)s：已处理 %(n)s 项。") % {"what": label, "n": len(rows)}
-    note += _("一次办不了更多，其余的还在名单上。") if len(rows) == MAX_BATCH_SIZE else ""
+    note += _("已达单次处理上限，其余仍在列表中。") if len(rows) == MAX_BATCH_SIZE else ""
     return Action(label, run_on_ticked_rows, form, note=note, success=success, intro="voice/ticked_numbers.html")
 
 

@@ -47,26 +47,24 @@ def _build_speaker_name_cell(voice: Any) -> Cell:
 
 
 def _build_call_attempts_cell(voice: Any) -> Cell:
-    text = (
-        ngettext("已拨 %(n)s 次", "已拨 %(n)s 次", voice.tries) % {"n": voice.tries} if voice.tries else _("还没打过")
-    )
+    text = ngettext("已拨 %(n)s 次", "已拨 %(n)s 次", voice.tries) % {"n": voice.tries} if voice.tries else _("未拨打")
     if voice.declined_at:
-        return Cell(text, tags=((_("本人不想评"), ""),))
+        return Cell(text, tags=((_("本人不愿评价"), ""),))
     if voice.ring_at:
-        return Cell(text, tags=((_("%(when)s 再打") % {"when": format_deadline(voice.ring_at)}, "gold"),))
-    return Cell(text, note=_("%(when)s 没人接") % {"when": format_deadline(voice.rung_at)} if voice.rung_at else "")
+        return Cell(text, tags=((_("%(when)s 再次拨打") % {"when": format_deadline(voice.ring_at)}, "gold"),))
+    return Cell(text, note=_("%(when)s 未接通") % {"when": format_deadline(voice.rung_at)} if voice.rung_at else "")
 
 
 def _build_call_list_columns(now: datetime, *, communities: bool) -> list[Column]:
     def build_call_cell(voice: Any) -> Cell:
         if not voice.telephone:
-            return Cell(note=_("没有留电话"))
+            return Cell(note=_("未留电话"))
         # A POST button and no number in the list: each look at a phone number is logged.
         return Cell(_("拨打"), post=reverse("voice:phone", args=[voice.thread.number]))
 
     def build_follow_up_cell(voice: Any) -> Cell:
         if voice.is_barred:
-            return Cell(note=_("您经手过，请同事回访"))
+            return Cell(note=_("您曾经办，请由同事回访"))
         return Cell(_("登记回访"), href=reverse("voice:judge_desk", args=[voice.thread.number]), style="button")
 
     return [
@@ -88,14 +86,14 @@ def list_follow_up_calls(request: Request) -> HttpResponse:
     is_barred = Case(When(match_voices_barred_to_caller(viewer), then=True), default=False)
     rows = list_speakers_to_call(viewer, now=now).annotate(is_barred=is_barred)
     tries = {
-        "none": (_("还没打过"), Q(tries=None)),
-        "missed": (_("没人接"), Q(tries__gt=0, ring_at=None, declined_at=None)),
-        "later": (_("约好再打"), Q(ring_at__isnull=False, declined_at=None)),
-        "declined": (_("本人不想评"), Q(declined_at__isnull=False)),
+        "none": (_("未拨打"), Q(tries=None)),
+        "missed": (_("未接通"), Q(tries__gt=0, ring_at=None, declined_at=None)),
+        "later": (_("已约回电"), Q(ring_at__isnull=False, declined_at=None)),
+        "declined": (_("本人不愿评价"), Q(declined_at__isnull=False)),
     }
     listing = Listing(
         title=_("回访"),
-        subtitle=_("单位办结以后，问反映人是否解决"),
+        subtitle=_("单位办结后，向反映人确认是否解决"),
         rows=rows.select_related("speaker_group", "spoken_by"),
         columns=_build_call_list_columns(now, communities=list_permitted_places(viewer, "voice.judge").count() > 1),
         views=[ListTab(_("待回访")), *(ListTab(tries[name][0], f"?tried={name}") for name in ("none", "later"))],
@@ -113,7 +111,7 @@ def list_follow_up_calls(request: Request) -> HttpResponse:
             lambda found: build_speaker_disclosure(found, gettext_noop("导出回访名单"), field="address"),
             iter_call_list_rows,
         ),
-        empty=_("没有待回访的反映人"),
+        empty=_("暂无待回访的反映人"),
     )
     context = {
         "calls": voices.list_open_call_requests(viewer)[:MAX_SIDE_ROWS],

@@ -86,7 +86,7 @@ def list_matter_categories(request: Request) -> HttpResponse:
     edits = viewer.can_somewhere(EDIT)
     listing = Listing(
         title=_("事项类别"),
-        subtitle=_("受理时按原话提示三个类别，由社工选定"),
+        subtitle=_("受理时根据原话推荐三个类别，由社工选定"),
         rows=_build_classifier_accuracy_rows(categories.list_categories_on_date(to_local_date(now)), table),
         columns=[
             Column(
@@ -96,7 +96,7 @@ def list_matter_categories(request: Request) -> HttpResponse:
             ),
             Column(
                 gettext_lazy("认对的"),
-                lambda line: f"{line.right} / {line.of}" if line.of else _("没考过"),
+                lambda line: f"{line.right} / {line.of}" if line.of else _("未测试"),
                 numeric=True,
             ),
             Column(
@@ -126,7 +126,7 @@ def switch_classifier_version(request: Request, version: int) -> HttpResponse:
     """Activate another trained version of the category classifier."""
     with refusal_as_message(request):
         row = activate_classifier_version(version=version, by=request.viewer, now=timezone.now())
-        messages.success(request, _("现在用第 %(version)s 版。") % {"version": row.version})
+        messages.success(request, _("已启用第 %(version)s 版。") % {"version": row.version})
     return redirect("voice:categories")
 
 
@@ -143,13 +143,13 @@ def edit_category(request: Request, code: str = "") -> HttpResponse:
 
     def save_category(form: CategoryForm) -> None:
         made = create_or_reword_category(**{"code": code, **form.cleaned_data}, by=request.viewer, now=now)
-        messages.success(request, _("已保存：%(name)s。今夜起按新的关键词提示。") % {"name": made.name})
+        messages.success(request, _("已保存：%(name)s。新关键词今晚起生效。") % {"name": made.name})
 
     action = Action(
         _("编辑类别：%(name)s") % {"name": categories.get_category_name(code)} if row else _("新增类别"),
         save_category,
         partial(kind, initial=initial),
-        note=_("从今天起生效，以前受理的事项类别不变。"),
+        note=_("今天起生效，此前受理的事项类别不变。"),
         success="",
         button=_("保存"),
         edits=True,

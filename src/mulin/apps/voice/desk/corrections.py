@@ -57,7 +57,7 @@ def _build_menu_entry(*, offered: bool) -> Action:
 
 
 def _refuse_missing_part(_form: object) -> None:
-    raise Changed(_("要更正的内容已经有了变动，请回到记录页查看最新情况。"))
+    raise Changed(_("要更正的内容已有变动，请返回详情页查看。"))
 
 
 def _build_correction_action(
@@ -81,7 +81,7 @@ def _build_correction_action(
         form = part.form(*sent, initial=initial) if part else forms.CorrectionForm(*sent, asks_reason=False)
         form.tabs = tabs
         if "text" in initial and form.is_bound and form["based_on"].value() != initial["based_on"]:
-            form.fields["text"].help_text = _("现在记的是：%(text)s") % {"text": initial["text"]}
+            form.fields["text"].help_text = _("当前内容：%(text)s") % {"text": initial["text"]}
         return form
 
     action = replace(_build_menu_entry(offered=bool(tabs)), form=build_form, intro="voice/correction_tabs.html")
@@ -104,7 +104,7 @@ def _build_urgency_part(matter: Matter, arguments: dict[str, Any]) -> Part:
         _("紧急程度"),
         partial(forms.UrgencyCorrectionForm, classes=list_response_class_choices(to_local_date(arguments["now"]))),
         correct_urgency,
-        _("调高的从现在起算，调低的从登记时起算；已经发生的逾期仍然保留。会通知承办单位和反映人。"),
+        _("调高的从现在起计时，调低的从登记时起计时；已有的逾期记录保留。将通知承办单位和反映人。"),
         {"klass": matter.klass},
         offered=matter.phase in LIVE,
         edits=True,
@@ -140,7 +140,8 @@ def _build_report_part(step: Step, photos: Mapping[str, Attachment], arguments: 
         ),
         correct_report,
         _(
-            "反映人评价以前可以更正。原来的内容不再公开，社区仍可查看；收到过通知的人会再收到一次。已经发到群里或回复了热线的，请另外更正。"
+            "反映人评价前可以更正。原内容不再公开，社区仍可查看；已通知的人将收到更正通知。"
+            "已发到群里或已回复热线的，请另行更正。"
         ),
         {name: facts[name] for name in ("text", "ground") if name in facts},
         offered=not step.undone,
@@ -184,10 +185,10 @@ def build_matter_correction_action(request: Request, matter: Matter, now: dateti
 
 def _describe_how_speaker_hears(voice: Voice) -> str:
     if is_pasted_from_group(voice):
-        return _("原来的内容只有社区看得到。这条来自微信群，更正后请把新的回复发到群里。")
+        return _("原内容仅社区可见。该诉求来自微信群，更正后请将新的回复发到群里。")
     if voice.speaker is None and not voice.speaker_phone:
-        return _("原来的内容只有社区看得到。反映人没有留电话，只能凭回执看到更正。")
-    return _("原来的内容只有社区看得到。反映人会收到更正通知。")
+        return _("原内容仅社区可见。反映人未留电话，只能凭回执查看更正。")
+    return _("原内容仅社区可见。反映人将收到更正通知。")
 
 
 def _build_ending_part(voice: Voice, entries: Sequence[EntryData], arguments: dict[str, Any]) -> Part:
@@ -223,9 +224,9 @@ def _build_phone_part(voice: Voice, entries: Sequence[EntryData], arguments: dic
 
         subject = voice.speaker.uuid if voice.speaker else voice.uuid
         log_person_access([subject], field="phone", purpose=voice.thread.number, viewer=viewer, now=arguments["now"])
-        form.fields["phone"].help_text = _("现在记的是 %(phone)s。") % {"phone": voice.telephone}
+        form.fields["phone"].help_text = _("当前号码：%(phone)s。") % {"phone": voice.telephone}
         if former := queries.list_former_phones(voice, entries):
-            form.fields["phone"].help_text += _("以前记过：%(phones)s。") % {"phones": _("、").join(former)}
+            form.fields["phone"].help_text += _("历史号码：%(phones)s。") % {"phones": _("、").join(former)}
         return form
 
     def correct_phone(form: forms.CorrectionForm) -> None:
@@ -239,7 +240,7 @@ def _build_phone_part(voice: Voice, entries: Sequence[EntryData], arguments: dic
         _("电话"),
         build_form,
         correct_phone,
-        _("以后的通知和回访改用新号码；已经发到原号码的，会再通知一次。"),
+        _("此后的通知和回访使用新号码；已发往原号码的通知将重新发送。"),
         {"on_roll": not voice.speaker_phone},
     )
 
@@ -256,7 +257,7 @@ def _build_photos_part(voice: Voice, arguments: dict[str, Any]) -> Part:
         _("照片"),
         partial(forms.PhotoCorrectionForm, photos=queries.list_voice_photos(voice)),
         correct_photos,
-        _("拿掉的照片只有社区看得到，办事的单位看不到了。"),
+        _("移除的照片仅社区可见，承办单位无法再查看。"),
         {},
     )
 

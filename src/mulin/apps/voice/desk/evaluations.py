@@ -43,9 +43,9 @@ def _find_reason_not_to_call(voice: Voice) -> str:
     if voice.speaker and people.has_withdrawn_consent(
         voice.speaker, Purpose.CONTACT, now=timezone.now(), subject=number
     ):
-        return _("本人收回了用电话联系的同意，请上门，或者等本人来。")
+        return _("本人已撤回电话联系的授权，请上门或等本人来访时回访。")
     if (spoke := map_voices_to_people([voice])[voice.pk]) and all(one.left_on for one in spoke):
-        return _("登记上这位已经不在这里住了，不用打。登记错了，请到居民页面改回来。")
+        return _("该居民已登记为迁出或去世，无需回访。如登记有误，请在居民档案中更正。")
     return ""
 
 
@@ -58,7 +58,7 @@ def _redirect_to_next_call(request: Request) -> HttpResponse:
         for voice in list_speakers_callable_now(request.viewer, now=timezone.now())[:ROWS]:
             if not _find_reason_not_to_call(voice):
                 return redirect("voice:phone", voice.thread.number, preserve_request=True)
-        messages.info(request, _("现在能打的都打过了。"))
+        messages.info(request, _("当前可回访的反映人均已拨打。"))
     return redirect("voice:calls")
 
 
@@ -71,7 +71,7 @@ def _explain_removal_from_call_list(request: Request, number: str) -> HttpRespon
     )
     if voice is None:
         raise Http404
-    why = _find_reason_not_to_call(voice) or _("这一位已经不在名单上了，不用再问；这次没有保存。")
+    why = _find_reason_not_to_call(voice) or _("该反映人已不在回访名单中，本次未保存。")
     messages.warning(request, f"{number} {why}")
     return _redirect_to_next_call(request)
 
@@ -93,7 +93,7 @@ def record_follow_up_call(request: Request, number: str) -> HttpResponse:
             record_call_attempt(
                 voice=voice, declined=request.POST["rung"] == "declined", by=viewer, now=now, **rung.cleaned_data
             )
-            said = _("本人不想评") if request.POST["rung"] == "declined" else _("没人接，或者以后再打")
+            said = _("本人不愿评价") if request.POST["rung"] == "declined" else _("未接通或稍后再打")
             messages.success(request, _("已保存：%(what)s") % {"what": f"{number} {said}"})
             return _redirect_to_next_call(request)
     form = StaffEvaluationForm() if missed else StaffEvaluationForm(request.POST or None, request.FILES or None)
@@ -208,8 +208,8 @@ def _build_record_call_outcome_action(request: Request, call: CallRequest) -> Ac
     action = Action(
         _("登记联系结果"),
         save_call_outcome,
-        build_single_textarea_form(_("联系的结果（不公开）"), _("办这件事的单位看得到。")),
-        success=_("已保存，单位能看到结果。"),
+        build_single_textarea_form(_("联系结果（不公开）"), _("承办单位可见。")),
+        success=_("已保存，承办单位可查看结果。"),
         button=_("保存"),
         intro="voice/call_request.html",
     )

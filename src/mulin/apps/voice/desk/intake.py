@@ -242,7 +242,7 @@ def show_intake_batch(request: Request, stack: uuid.UUID) -> HttpResponse:
 class ReprintForm(TokenForm):
     """A form that says whether a batch's reprint skips the receipts of anonymous voices."""
 
-    named_only = forms.BooleanField(label=gettext_lazy("匿名的不印"), required=False)
+    named_only = forms.BooleanField(label=gettext_lazy("不打印匿名回执"), required=False)
 
 
 def _serve_receipt_reprint_form(request: Request, stack: uuid.UUID) -> HttpResponse:
@@ -256,7 +256,7 @@ def _serve_receipt_reprint_form(request: Request, stack: uuid.UUID) -> HttpRespo
         wanted = sort_receipts_for_delivery(numbers, named_only=form.cleaned_data["named_only"])
         key = form.cleaned_data["key"]
         if not wanted:
-            raise Refusal(_("这几张都是匿名的，没有要印的。"))
+            raise Refusal(_("所选均为匿名诉求，没有可打印的回执。"))
         made = receipts.issue_receipts_for_printing(
             numbers=wanted, by=request.viewer, now=timezone.now(), key=key, reason=_("补发")
         )
@@ -264,8 +264,8 @@ def _serve_receipt_reprint_form(request: Request, stack: uuid.UUID) -> HttpRespo
             raise Http404
         return render_receipts_pdf(request, made, "a5")
 
-    note = _("已经发到居民手里的回执也都不能用了，要一张一张换。不能撤回。")
-    action = Action(_("整叠重印（先前印的作废）"), reprint_receipts, ReprintForm, note=note, success="")
+    note = _("已发给居民的回执将全部失效，需逐一更换。此操作不可撤销。")
+    action = Action(_("整批重印（原回执作废）"), reprint_receipts, ReprintForm, note=note, success="")
     return serve_action(request, ActionSubject(title=_("批量录入纸条"), url=request.path), action, "reprint")
 
 
@@ -290,7 +290,7 @@ def print_voice_receipts(request: Request) -> HttpResponse:
         (number.replace("\x00", "") for number in numbers[: voices.MAX_BATCH_SIZE]), named_only=named_only
     )
     if named_only and not numbers:
-        messages.info(request, _("这几张都是匿名的，没有要印的。"))
+        messages.info(request, _("所选均为匿名诉求，没有可打印的回执。"))
         return redirect("voice:intake")
     made = receipts.issue_receipts_for_printing(
         numbers=numbers,

@@ -84,8 +84,7 @@ class MatterActions:
         note = action.note
         if hotline_due and name in DATE_SETTING_ACTIONS:
             note = (
-                _("热线的时限是 %(day)s：更晚的日子和挂起都不改变它。") % {"day": format_deadline(hotline_due)}
-                + f" {note}"
+                _("热线时限为 %(day)s，延期和挂起均不影响该时限。") % {"day": format_deadline(hotline_due)} + f" {note}"
             )
         wrapped = replace(
             action,
@@ -120,7 +119,7 @@ class MatterActions:
         watched = bool(getattr(self.matter, "watched", False))
         follow_up = partial(Action, group=_("跟进"))
         supervise = self._run_with_all_fields(reminders.supervise_matter)
-        note = _("督办要求公开，到检查日期会列入待办。")
+        note = _("督办要求将公开，到检查日期时列入待办。")
         return {
             "urge": follow_up(
                 _("催办"),
@@ -128,7 +127,7 @@ class MatterActions:
                 UrgeForm,
                 offered=live and self.matter.paused_until is None,
                 icon="megaphone",
-                note=_("催办内容公开，会列入各承办单位的待办，直到单位回复。"),
+                note=_("催办内容将公开，并列入各承办单位的待办，直至单位回复。"),
             ),
             "watch": follow_up(
                 _("督办"), supervise, SuperviseForm, offered=live and not watched, icon="eye", note=note
@@ -149,7 +148,7 @@ class MatterActions:
             self._run_with_named_fields(unit_actions.reply_to_evaluation, "text", "key"),
             build_single_textarea_form(_("答复内容（公开）")),
             offered=self.matter.phase != Phase.MERGED,
-            note=_("答复公开，反映人打开回执就能看到，不能撤回。"),
+            note=_("答复将公开，反映人可凭回执查看，发布后不能撤回。"),
             icon="message-circle-heart",
             group=_("跟进"),
         )
@@ -171,7 +170,7 @@ class MatterActions:
                 self._run_with_all_fields(matters.assign_matter_to_unit),
                 partial(matter_forms.build_unit_assignment_form, matter),
                 offered=matter.phase in {Phase.OPEN, Phase.ASKED} or steers,
-                note=_("派单以后，单位会在自己的页面上看到，反映人会收到通知。办理时限不变。"),
+                note=_("派单后单位可在本单位事项中查看，反映人将收到通知。办理时限不变。"),
                 icon="send",
             ),
             "refer": follow_up(
@@ -179,7 +178,7 @@ class MatterActions:
                 self._run_with_named_fields(referrals.refer_matter_outside, "where", "due", "key"),
                 partial(matter_forms.build_outside_referral_form, matter),
                 offered=is_community_alone() and referrals.can_refer_matter_outside(matter),
-                note=_("请先自行联系街道或有关部门，睦邻不会发给他们。事项仍由社区跟进，有了结果再办结。"),
+                note=_("系统不会通知外部门，请先自行联系。事项仍由社区跟进，有结果后再办结。"),
                 icon="log-out",
             ),
             "agree": follow_up(
@@ -187,7 +186,7 @@ class MatterActions:
                 review_extension,
                 partial(matter_forms.build_extension_review_form, matter),
                 offered=matter.proposal is not None and not self.is_holder,
-                note=_("审核意见公开，反映人会收到通知。已经发生的逾期仍然留在办理记录里。"),
+                note=_("审核意见将公开，反映人将收到通知。已有的逾期记录保留。"),
                 intro="voice/extension_request.html",
                 fields="voice/extension_fields.html",
                 buttons="voice/extension_buttons.html",
@@ -198,7 +197,7 @@ class MatterActions:
                 self._run_with_all_fields(deadlines.pause_matter_clock),
                 matter_handling.PauseForm,
                 offered=matter.phase in ANSWERING and matter.paused_until is None and not self.is_holder,
-                note=_("理由和日期公开，到期自动恢复计时。"),
+                note=_("理由和日期将公开，到期自动恢复计时。"),
                 button=_("挂起"),
                 icon="pause",
             ),
@@ -206,7 +205,7 @@ class MatterActions:
                 _("恢复计时"),
                 self._run_with_all_fields(deadlines.resume_matter_clock),
                 offered=matter.paused_until is not None,
-                note=_("办理时限只顺延已经挂起的天数。"),
+                note=_("办理时限按实际挂起天数顺延。"),
                 icon="clock",
             ),
         }
@@ -214,7 +213,7 @@ class MatterActions:
     def _undo_acceptance(self, _form: Any) -> None:
         with refusal_as_message(self.request):
             notified = unit_actions.undo_matter_acceptance(**self.kwargs)
-            message = _("撤回了。已经听说的人，会再告诉一声。") if notified else _("撤回了，还没有通知过反映的人。")
+            message = _("已撤回，将向已通知的反映人发送更正。") if notified else _("已撤回，此前未通知反映人。")
             messages.success(self.request, message)
 
     def _build_acceptance_actions(self) -> Actions:
@@ -236,7 +235,7 @@ class MatterActions:
                 _("签收"),
                 self._run_with_named_fields(unit_actions.accept_matter, relayed=True),
                 offered=matter.phase == Phase.ASKED,
-                note=_("签收后公开记在这家单位名下，反映人会收到通知，办理时限不变。十分钟内可以撤回。"),
+                note=_("签收后将公开承办单位并通知反映人，办理时限不变。10 分钟内可撤回。"),
                 icon="check",
             ),
             "back": Action(_("撤回签收"), self._undo_acceptance, offered=False, success=""),
@@ -245,15 +244,15 @@ class MatterActions:
                 save_commitment,
                 partial(matter_forms.build_commitment_form, matter),
                 offered=matter.phase in ANSWERING,
-                note=_("承诺的内容和日期公开，反映人会收到通知。"),
+                note=_("承诺内容和日期将公开，反映人将收到通知。"),
                 icon="calendar-days",
             ),
             "call": Action(
                 _("请社区联系反映人"),
                 self._run_with_named_fields(unit_actions.request_call_to_reporting_resident, "text", "key"),
-                build_single_textarea_form(_("要问反映人什么（不公开）"), _("窗口的社工看得到。")),
+                build_single_textarea_form(_("需了解的问题（不公开）"), _("窗口社工可见。")),
                 offered=matter.phase in LIVE,
-                note=_("单位看不到反映人是谁。社区联系以后，会把结果写回来。"),
+                note=_("反映人身份对单位保密，社区联系后会反馈结果。"),
                 icon="phone",
                 group=self.unit_group if self.for_unit else _("跟进"),
             ),
@@ -277,7 +276,7 @@ class MatterActions:
             finish_matter,
             partial(matter_forms.build_commitment_delivery_form, self.matter, self.viewer),
             offered=self.matter.phase in LIVE,
-            note=_("照片和结果会公开，是否解决由居民确认。"),
+            note=_("照片和结果将公开，是否解决由居民确认。"),
             icon="circle-check",
             group=self.unit_group,
         )
@@ -297,7 +296,7 @@ class MatterActions:
                 lambda form: unit_actions.report_matter_progress(**read_text_and_photos(form)),
                 matter_handling.ProgressForm,
                 offered=matter.phase in {*ANSWERING, Phase.MEETING},
-                note=_("文字和照片公开，照片里的地点和相机信息会去掉。"),
+                note=_("文字和照片将公开，照片中的定位和相机信息会自动清除。"),
                 icon="pencil-line",
             ),
             "propose": unit_action(
@@ -305,7 +304,7 @@ class MatterActions:
                 self._run_with_all_fields(unit_actions.propose_commitment_date),
                 partial(matter_forms.build_deadline_extension_form, matter),
                 offered=matter.phase == Phase.PROMISED,
-                note=_("两个日期都公开。社区同意以前，过了原来的日期仍算逾期。"),
+                note=_("原日期和新日期均公开。社区同意前，超过原日期仍算逾期。"),
                 icon="hourglass",
             ),
         }
@@ -321,7 +320,7 @@ class MatterActions:
                 ),
                 partial(matter_forms.build_next_milestone_form, matter),
                 offered=matter.phase in ANSWERING - {Phase.PROMISED} or has_only_resolved_commitments(matter),
-                note=_("一时办不了的，写明下一步和日期。内容公开，事项仍算在办。"),
+                note=_("适用于短期内无法办结的事项，请填写下一步安排和日期。内容将公开，事项仍为在办。"),
                 icon="clipboard-list",
             ),
             "handover": unit_action(
@@ -329,7 +328,7 @@ class MatterActions:
                 self._run_with_all_fields(unit_actions.propose_matter_handover),
                 partial(matter_forms.build_handover_form, matter),
                 offered=matter.phase in HANDOVER_PHASES and matter.handover == "",
-                note=_("对方签收以前，仍由原单位负责，办理时限不变。"),
+                note=_("对方签收前仍由原单位负责，办理时限不变。"),
                 icon="send",
             ),
             "decline": unit_action(
@@ -349,7 +348,7 @@ class MatterActions:
                 self._run_with_named_fields(unit_actions.explain_why_matter_unsolvable, "text", "ground"),
                 matter_handling.ExplainForm,
                 offered=matter.phase in ANSWERING,
-                note=_("原因和依据公开，随后回访反映人；反映人不接受的，提级重办。"),
+                note=_("原因和依据将公开，随后回访反映人；反映人不接受的，提级重办。"),
                 button=_("提交说明"),
                 icon="circle-x",
             ),
@@ -366,7 +365,7 @@ class MatterActions:
             save_handover_answer,
             matter_handling.AnswerHandoverForm,
             offered=gate.has_permission(self.viewer, "take", self.matter) and not own_offer,
-            note=_("签收后由这家单位负责，反映人会收到通知，办理时限不变。十分钟内可以撤回。"),
+            note=_("签收后由该单位负责，反映人将收到通知，办理时限不变。10 分钟内可撤回。"),
             icon="check",
             group=self.unit_group,
         )

@@ -39,13 +39,13 @@ def _list_open_commitment_choices(
 def _describe_allowed_due_dates(matter: Matter) -> str:
     """Describe which due dates a unit may set without the community's approval."""
     if matter.phase != Phase.PROMISED and matter.due_at is not None and matter.due_at <= timezone.now():
-        late = _("已经过了办理时限 %(day)s：新的日子要社区同意，同意以前仍算逾期。")
+        late = _("已超过办理时限 %(day)s。新日期须经社区同意，同意前仍算逾期。")
         return late % {"day": format_short_date(to_deadline_day(matter.due_at))}
     days = response_classes.get_max_commitment_days(matter)
     if matter.phase in {Phase.PROMISED, Phase.PLANNED}:
-        return _("从第一次说定日子那天算起，超过 %(days)s 天的，或者同一件事往后推的，要社区同意。") % {"days": days}
+        return _("距首次承诺之日超过 %(days)s 天，或推迟已有承诺的，须经社区同意。") % {"days": days}
     last = format_short_date(timezone.localdate() + timedelta(days=days))
-    return _("比%(day)s更晚的日子，要社区同意；同意以前，按%(day)s算。") % {"day": last}
+    return _("晚于%(day)s的日期须经社区同意，同意前期限仍为%(day)s。") % {"day": last}
 
 
 def _list_splittable_voices(matter: Matter) -> list[tuple[str, str]]:
@@ -66,7 +66,7 @@ def build_next_milestone_form(matter: Matter, *form_args: Any) -> forms.Form:
 def build_outside_referral_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for handing a matter to a body outside (转外部门)."""
     form = matter_handling.ReferOutsideForm(*form_args, rule=_describe_allowed_due_dates(matter))
-    form.fields["due"].label = _("哪天以前向反映人反馈结果")
+    form.fields["due"].label = _("反馈结果的期限")
     return form
 
 
@@ -127,7 +127,7 @@ def build_matter_merge_form(matter: Matter, *form_args: Any) -> forms.Form:
     choices = [(item.number, f"{item.number} · {item.row.title}") for item in similar if isinstance(item.row, Matter)]
     form = matter_handling.MergeForm(*form_args, near=choices)
     if matter.phase == Phase.PROMISED:
-        form.fields["reason"].help_text = _("合并以后，这里的承诺不再跟踪。要保留，请把那一件并入这一件。")
+        form.fields["reason"].help_text = _("合并后，本事项的承诺不再跟踪。如需保留，请将另一事项合并到本事项。")
     return form
 
 

@@ -73,7 +73,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             lambda one, data, now: matters.assign_matter_to_unit(
                 number=one, unit=data["unit"], message=data["message"], by=by, now=now
             ),
-            note=_("每一件都派给这家单位，办理时限不变。"),
+            note=_("所选事项均派给该单位，办理时限不变。"),
         )
 
     def build_reminder_action(rows: Sequence[Matter]) -> Action:
@@ -85,7 +85,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             lambda one, data, now: reminders.remind_responsible_unit(
                 number=one, text=data["text"], due=data["due"], by=by, now=now
             ),
-            note=_("催办内容公开，会列入各承办单位的待办，直到单位回复。"),
+            note=_("催办内容将公开，并列入各承办单位的待办，直至单位回复。"),
         )
 
     def merge_one_matter(number: str, data: dict[str, Any], now: datetime) -> None:
@@ -93,7 +93,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             matter_merging.merge_matters(number=number, into=data["into"], reason=data["reason"], by=by, now=now)
 
     def build_merge_action(rows: Sequence[Matter]) -> Action:
-        note = _("其余事项都并入保留的那一件，以后还能取消合并。")
+        note = _("其余事项均合并到保留的事项，之后可取消合并。")
         return build_bulk_action(
             request, rows, _("合并"), partial(BulkMergeForm, rows=rows), merge_one_matter, note=note
         )
@@ -105,7 +105,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             _("批量答复"),
             build_single_textarea_form(_("答复内容（公开）")),
             lambda one, data, now: unit_actions.reply_to_evaluation(number=one, text=data["text"], by=by, now=now),
-            note=_("同一段答复以承办单位的名义写进每一件，大家都看得到，不能撤回。"),
+            note=_("答复将以承办单位名义发布到每个所选事项，内容公开，不能撤回。"),
         )
         return with_saved_replies(request, action)
 
@@ -187,7 +187,7 @@ def show_staff_matter_list(request: Request) -> HttpResponse:
         bulk=_build_bulk_actions(request),
         primary=Link(_("登记诉求"), reverse("voice:intake"), "plus") if viewer.can_somewhere("voice.record") else "",
         export=build_matter_export(request, ticked if "n" in request.GET else rows),
-        empty=_("还没有事项。诉求受理以后就会列在这里。"),
+        empty=_("暂无事项，诉求受理后将显示在这里。"),
     )
     only_late = request.GET.getlist("state") == ["late"] and set(request.GET) <= {"state", "sort"}
     context = {

@@ -72,7 +72,7 @@ def build_progress_steps(matter: Matter, lines: Sequence[HistoryLine], now: date
         (_("已列入计划") if matter.phase == Phase.PLANNED else _("办理中"), running),
         (
             _("无法办理") if explained else pgettext("history", "办结"),
-            format_entry_day("explained", "delivered") if current > 4 else _("单位报告"),
+            format_entry_day("explained", "delivered") if current > 4 else _("单位反馈"),
         ),
         (
             str(get_staff_status(matter.phase, matter.outcome).label) if unsolved else _("解决"),
@@ -100,19 +100,19 @@ def _build_unit_next_step(matter: Matter, viewer: Viewer, offered: set[str], now
     house = GroupKind.OFFICE if is_office else GroupKind.COMMITTEE
     own = str(matter.holder.uuid) in viewer.groups or (matter.holder.kind == house and "promise" in offered)
     step, ours, theirs = {
-        Phase.ASKED: ("accept", _("请签收；已经办好的，可以直接办结；不归本单位管的，请退单。"), _("等%(unit)s签收。")),
-        Phase.ACCEPTED: ("promise", _("请承诺办什么、哪天办好；已经办好的，可以直接办结。"), _("等%(unit)s承诺时限。")),
-        Phase.PLANNED: ("promise", _("已列入计划；能定下日子了，请承诺时限。"), _("%(unit)s已列入计划，等承诺时限。")),
-        Phase.PROMISED: ("deliver", _("办好以后，请写明结果并办结。"), _("%(unit)s正在办理，等办结。")),
+        Phase.ASKED: ("accept", _("请签收。已办好的可直接办结，不属于本单位职责的请退单。"), _("等待%(unit)s签收。")),
+        Phase.ACCEPTED: ("promise", _("请填写承诺内容和时限，已办好的可直接办结。"), _("等待%(unit)s承诺时限。")),
+        Phase.PLANNED: ("promise", _("已列入计划，日期确定后请承诺时限。"), _("%(unit)s已列入计划，尚未承诺时限。")),
+        Phase.PROMISED: ("deliver", _("完成后请填写办理结果并办结。"), _("%(unit)s正在办理。")),
     }[Phase(matter.phase)]
     if own or (step in offered and not viewer.can("voice.read", matter.place_path)):
         return NextStep(ours, step, mine=True)
     text = theirs % unit
     late = bool(matter.due_at and matter.due_at <= now)
     if late and "urge" in offered:
-        return NextStep(text + _("已经逾期，可以催办。"), "urge")
+        return NextStep(text + _("已逾期，可以催办。"), "urge")
     if step in offered:
-        text += (_("已经逾期，请先打电话问单位。") if late else "") + _("单位口头答复的，可以代为录入。")
+        text += (_("已逾期，请先电话联系单位。") if late else "") + _("单位口头答复的，可以代为录入。")
     return NextStep(text, step)
 
 
@@ -123,26 +123,26 @@ def _find_next_step_for_request(matter: Matter, viewer: Viewer, offered: set[str
         return NextStep(_("%(unit)s申请延期到 %(day)s。") % asked, "agree", mine=True)
     if matter.handover:
         units = {"holder": matter.holder.title, "unit": Group.objects.get(uuid=matter.handover).title}
-        text = _("%(holder)s申请转派给%(unit)s；对方签收以前，仍由%(holder)s负责。") % units
+        text = _("%(holder)s申请转派给%(unit)s，对方签收前仍由%(holder)s负责。") % units
         return NextStep(text, "take", mine=matter.handover in viewer.groups)
     if matter.paused_until:
-        return NextStep(_("已挂起到 %(day)s，到期自动恢复计时。") % {"day": format_short_date(matter.paused_until)})
+        return NextStep(_("已挂起至 %(day)s，到期自动恢复计时。") % {"day": format_short_date(matter.paused_until)})
     return None
 
 
 def _find_unassigned_matter_next_step(matter: Matter, viewer: Viewer, offered: set[str]) -> NextStep | None:
     """Return the next step for a matter without a responsible unit; a former one can still reply."""
     if matter.phase == Phase.MEETING:
-        return NextStep(_("多次重办仍未解决，等提交会议讨论。"))
+        return NextStep(_("多次重办仍未解决，待提交会议讨论。"))
     if matter.phase not in {Phase.OPEN, Phase.RETURNED}:
         return None
     is_escalated = matter.phase == Phase.OPEN and matter.round > 1 and matter.holder.kind == GroupKind.OFFICE
     if is_escalated and "ask" in offered and not viewer.can("matter.steer", matter.place_path):
-        return NextStep(_("已提级到街道，等街道派单。"))
+        return NextStep(_("已提级到街道，待街道派单。"))
     if "refer" in offered and matter.round > 1:
-        text = _("反映人说没有解决。请重新派单；社区办不了的，请转外部门。")
+        text = _("反映人评价未解决，请重新派单；社区无法办理的，请转外部门。")
         return NextStep(text, "ask", mine=True)
-    text = _describe_returned_matter() if matter.phase == Phase.RETURNED else _("还没有派单。")
+    text = _describe_returned_matter() if matter.phase == Phase.RETURNED else _("尚未派单。")
     return NextStep(text, "ask", mine=True) if "ask" in offered else NextStep(text, "reply")
 
 
@@ -154,11 +154,11 @@ def _describe_returned_matter() -> str:
 
 def _describe_final_outcome(matter: Matter) -> str:
     if matter.phase == Phase.MERGED:
-        return _("已合并到 %(number)s，在那里接着办。") % {"number": matter.merged_into}
+        return _("已合并到 %(number)s 继续办理。") % {"number": matter.merged_into}
     return {
-        Outcome.SOLVED: _("已结案：反映人说解决了。"),
-        Outcome.EXPLAINED: _("已结案：已向反映人解释，问题没有解决。"),
-        Outcome.UNJUDGED: _("已结案：反映人没有评价，不算解决。"),
+        Outcome.SOLVED: _("已结案：反映人确认已解决。"),
+        Outcome.EXPLAINED: _("已结案：已向反映人解释，问题未解决。"),
+        Outcome.UNJUDGED: _("已结案：反映人未评价，不计为解决。"),
     }[Outcome(matter.outcome)]
 
 
@@ -172,8 +172,8 @@ def compute_matter_next_step(
     if matter.phase in JUDGING:
         day = {"day": format_deadline(matter.window_ends)}
         if rings:
-            return NextStep(_("请在 %(day)s 前回访反映人，问清是否解决。") % day, FOLLOW_UP, mine=True)
-        return NextStep(_("等反映人在 %(day)s 前评价。承办单位、代单位录入的人和登记诉求的人不能登记回访。") % day)
+            return NextStep(_("请在 %(day)s 前回访反映人，确认是否解决。") % day, FOLLOW_UP, mine=True)
+        return NextStep(_("等待反映人在 %(day)s 前评价。承办单位、代录人和诉求登记人不能登记回访。") % day)
     if waiting := _find_next_step_for_request(matter, viewer, offered) or _find_unassigned_matter_next_step(
         matter, viewer, offered
     ):
@@ -181,6 +181,6 @@ def compute_matter_next_step(
     turn = _build_unit_next_step(matter, viewer, offered, now)
     if matter.proposal:
         return turn._replace(
-            text=_("申请延期到 %(day)s，等社区审核。") % {"day": format_short_date(matter.proposal)} + turn.text
+            text=_("已申请延期到 %(day)s，待社区审核。") % {"day": format_short_date(matter.proposal)} + turn.text
         )
     return turn

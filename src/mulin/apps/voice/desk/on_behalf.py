@@ -15,6 +15,7 @@ from mulin.apps.voice.desk.attention import warn_of_new_danger
 from mulin.apps.voice.desk.voice_record import build_voice_detail_page
 from mulin.apps.voice.forms import SpeakerActionForm
 from mulin.apps.voice.models import Sheet, Voice
+from mulin.apps.voice.models.voices import SHEET_TITLES
 from mulin.apps.voice.paper import render_paper_forms_pdf
 from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up
 from mulin.apps.voice.queries.voices import build_speaker_page
@@ -44,21 +45,23 @@ def act_on_behalf_of_speaker(request: Request, number: str) -> HttpResponse:
         speaker_actions.run_action_on_own_voice(
             number=number, what=data["what"], text=data["text"], for_unit=True, by=viewer, now=now, key=data["key"]
         )
-        said = _("已按本人的意思保存：%(what)s") % {"what": speaker_actions.SpeakerAction(data["what"]).label}
+        said = _("已按本人意愿保存：%(what)s") % {"what": speaker_actions.SpeakerAction(data["what"]).label}
         messages.success(request, said, extra_tags=f"draft-hers-{number}")
         warn_of_new_danger(request, number)
         return request.path
 
     shown = build_speaker_page(voice, now=now)
     follows_up = shown.may_judge and shown.matter and list_voices_for_follow_up(viewer, shown.matter, [voice])
-    record = build_voice_detail_page(viewer, voice, now, own=shown, follows_up=follows_up, forms=Sheet.Form.choices[1:])
+    record = build_voice_detail_page(
+        viewer, voice, now, own=shown, follows_up=follows_up, forms=list(SHEET_TITLES.items())[1:]
+    )
     action = Action(
         _("代反映人办理"),
         run_chosen_action,
         SpeakerActionForm,
-        note=_("照本人说的办，两边的名字都会留着。回访请换一位同事登记。"),
+        note=_("请按本人意愿办理，本人和代办人都会留有记录。回访须由其他同事登记。"),
         success="",
-        button=_("照本人说的保存"),
+        button=_("代本人保存"),
         draft=f"hers-{number}",
     )
     return serve_action(request, replace(record, facts="voice/hers.html"), action)
@@ -71,7 +74,7 @@ def record_worker_contacted_speaker(request: Request, number: str) -> HttpRespon
     _get_voice_or_404(viewer, number)
     with refusal_as_message(request):
         speakers.promote_follower_to_evaluator(number=number, by=viewer, now=timezone.now())
-        messages.success(request, _("已保存，办结以后也回访这位居民。"))
+        messages.success(request, _("已保存，办结后将一并回访该居民。"))
     return redirect("voice:hers", number=number)
 
 

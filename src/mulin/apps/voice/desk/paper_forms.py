@@ -63,11 +63,11 @@ def _read_paper_form_code(form: SheetCodeForm) -> str:
     photo = form.cleaned_data["photo"]
     if photo is None:
         if not form.cleaned_data["code"].strip():
-            raise Refusal(_("请打上表上的编号，或者给表拍张照。"))
+            raise Refusal(_("请输入表格编号，或上传表格照片。"))
         return str(form.cleaned_data["code"])
     found = qr_reading.read_qr_codes(photo.read())
     if not found:
-        raise Refusal(_("照片上没有读出二维码。请对正、靠近再拍一张，或者直接打上二维码下面的 8 个字。"))
+        raise Refusal(_("未识别到二维码。请对准后靠近重拍，或输入二维码下方的 8 位编号。"))
     return next((text for text in found if queries.parse_paper_form_code(text)), found[0])
 
 
@@ -103,7 +103,7 @@ def download_blank_paper_forms(request: Request) -> HttpResponse:
     viewer = request.viewer
     form = PrintSheetsForm(request.POST, communities=list_communities_allowed_for_intake(viewer))
     if not form.is_valid():
-        messages.error(request, _("请选一张表、一个社区，写清印几张（1 到 100）。"))
+        messages.error(request, _("请选择表格和社区，并填写打印份数（1 到 100）。"))
         return redirect("voice:sheets")
     data = form.cleaned_data
     made = paper_forms.create_coded_paper_forms(
@@ -184,13 +184,13 @@ def enter_paper_form(request: Request, code: str) -> HttpResponse:
         except Unclear:
             form.order_fields(["person"])
         except Http404:
-            form.add_error("number", _("没有这条诉求，请核对编号。"))
+            form.add_error("number", _("未找到该诉求，请核对编号。"))
         except Refusal as no:
             if str(no):
                 form.add_error(None, str(no))
         else:
             messages.success(
-                request, _("录好了：%(number)s") % {"number": number}, extra_tags=f"draft-sheet-{row.code}"
+                request, _("已录入：%(number)s") % {"number": number}, extra_tags=f"draft-sheet-{row.code}"
             )
             warn_of_new_danger(request, number)
             return redirect("voice:sheets")

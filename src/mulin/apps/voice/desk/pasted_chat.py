@@ -71,7 +71,7 @@ class ChatForm(PasteForm):
     )
     photos = PhotosField(
         label=gettext_lazy("截图"),
-        help_text=gettext_lazy("附在这次登记的每一条上。请先裁掉别人的话。"),
+        help_text=gettext_lazy("将附在本次登记的每条诉求上，请先裁掉他人的发言。"),
         required=False,
         most=photos.MAX_PHOTOS,
     )
@@ -79,8 +79,8 @@ class ChatForm(PasteForm):
     def __init__(self, *args: Any, viewer: Viewer, now: datetime, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         limit_place_choices(self.fields["community"], list_communities_allowed_for_intake(viewer))
-        self.fields["text"].label = _("群里的消息")
-        self.fields["text"].help_text = _("在微信里多选、复制，整段贴进来。下一步勾出哪几条是诉求，其余的不保存。")
+        self.fields["text"].label = _("群聊消息")
+        self.fields["text"].help_text = _("在微信中多选、复制后粘贴到这里。下一步勾选要登记的消息，其余不保存。")
         said = parse_chat_messages(self.pasted, to_local_time(now))
         within = str((self.data or self.initial).get("community", "")).replace("\x00", "")
         matches = (
@@ -105,7 +105,7 @@ class ChatForm(PasteForm):
         message = row.message
         yield "take", forms.BooleanField(label=_("登记为诉求"), required=False)
         if above and above.message.name == message.name:
-            yield "join", forms.BooleanField(label=_("和上一条是一件事"), required=False)
+            yield "join", forms.BooleanField(label=_("与上一条合并"), required=False)
         yield "name", forms.CharField(label=_("群昵称"), initial=message.name, max_length=120, required=False)
         yield "at", MomentField(label=_("时间"), initial=message.at, required=False)
         if row.candidates:  # anybody can take any nickname, so no resident is preselected
@@ -115,7 +115,7 @@ class ChatForm(PasteForm):
             ]
             yield (
                 "person",
-                forms.ChoiceField(label=_("对应的居民"), choices=[("", _("只记群昵称")), *people], required=False),
+                forms.ChoiceField(label=_("对应居民"), choices=[("", _("仅记录群昵称")), *people], required=False),
             )
 
     def list_reports(self) -> list[list[ChatMessageRow]]:
@@ -138,7 +138,7 @@ def _record_ticked_messages(form: ChatForm, by: Viewer, now: datetime) -> list[s
     data = form.cleaned_data
     numbers = []
     reports = form.list_reports()
-    require(reports, _("还没有勾选。请勾出要登记的消息。"))
+    require(reports, _("请勾选要登记的消息。"))
     screenshots = photos.read_uploaded_photos(data)
     with write_to_register(by=by, now=now):
         for at, rows in enumerate(reports):
@@ -180,15 +180,15 @@ def paste_group_chat(request: Request) -> HttpResponse:
             warn_of_new_danger(request, *numbers)
             return None
         preview = build_form(pasted=data["text"], initial={"community": data["community"].path})
-        return render_action(request, subject, replace(action, button=_("登记勾选的消息")), "", preview)
+        return render_action(request, subject, replace(action, button=_("登记所选消息")), "", preview)
 
     action = Action(
         TITLE,
         preview_or_record,
         build_form,
-        note=_("只保存勾选的消息，来源记为“微信群”。在诉求的页面上按“发到群里”，可以把答复和进展回给群里。"),
+        note=_("仅保存勾选的消息，来源记为“微信群”。之后可在诉求页面点击“发到群里”回复。"),
         success="",
-        button=_("登记勾选的消息") if request.POST.get("previewed") else _("下一步：核对"),
+        button=_("登记所选消息") if request.POST.get("previewed") else _("下一步：核对"),
         fields="voice/chat_fields.html",
     )
     return serve_action(request, subject, action)

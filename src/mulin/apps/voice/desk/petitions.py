@@ -70,7 +70,7 @@ def list_petitions(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=_("信访事项"),
-        subtitle=_("新的信访先登记诉求，再在诉求页面上登记为信访事项"),
+        subtitle=_("请先登记诉求，再在诉求页面登记为信访事项"),
         rows=rows,
         columns=[
             Column(gettext_lazy("编号"), build_number_cell, sort="voice__thread__number"),
@@ -98,7 +98,7 @@ def list_petitions(request: Request) -> HttpResponse:
             DateFilter(_("收到日期"), "voice__heard_at__date"),
         ],
         export=Export(NOBODY),
-        empty=_("没有信访事项"),
+        empty=_("暂无信访事项"),
     )
     return serve_list(request, listing)
 
@@ -120,8 +120,8 @@ def register_voice_as_petition(request: Request, number: str) -> HttpResponse:
         _("登记为信访事项"),
         save_petition,
         partial(RecusalForm, staff=queries.list_staff_with_permission(voice, "voice.read", timezone.localdate())),
-        note=_("信访事项不公开，不交给被反映的单位，期限不能暂停。"),
-        success=_("登记为信访事项了，由街道办书面告知和答复。"),
+        note=_("信访事项不公开，不转交被反映单位，期限不能暂停。"),
+        success=_("已登记为信访事项，由街道办书面告知和答复。"),
     )
     return serve_action(
         request, build_voice_detail_page(viewer, voice, now, provisions=rules.list_petition_provisions()), action
@@ -143,7 +143,7 @@ def _build_petition_actions(
         actions.recuse_petition_staff(**call, **form.cleaned_data)
         return reverse("voice:petitions")
 
-    letter = _("文书出具以后不能修改。请打印盖章，送达后再登记送达。")
+    letter = _("文书出具后不能修改。请打印盖章，送达后登记送达。")
     steps = {
         verb: Action(
             getattr(form, "title"),  # noqa: B009 - the forms share no class that declares it
@@ -197,7 +197,7 @@ def show_petition(request: Request, number: str) -> HttpResponse:
         Link(_("打印%(title)s") % {"title": one.title}, reverse("voice:petition_letter", args=[number, n]), "printer")
         for n, one in enumerate(file["letters"], 1)
     ]
-    links.append(Link(_("看信访人和补充的话"), reverse("voice:voice_desk", args=[number]), "user-round"))
+    links.append(Link(_("查看信访人及补充内容"), reverse("voice:voice_desk", args=[number]), "user-round"))
     due = list(file["state"].next)
     return serve_record(
         request, record, _build_petition_actions(request, row, due, staff), next_step=next(iter(due), ""), links=links
@@ -236,7 +236,7 @@ def edit_petition_time_limits(request: Request) -> HttpResponse:
         _("设定本地期限"),
         save_petition_time_limits,
         partial(PetitionLimitsForm, initial=current._asdict()),
-        note=_("从定的那天起收到的按新的算，以前的不变。"),
+        note=_("适用于生效日期起收到的信访事项，此前的不变。"),
         button=_("保存"),
         icon="pencil-line",
         edits=True,

@@ -27,7 +27,7 @@ def _build_version_timeline_item(row: ResponseClass, today: date) -> TimelineIte
     return TimelineItem(
         None if row.starts_on == FIRST_RULES else row.starts_on,
         f"{response_classes.get_response_class_name(row)} · {response_classes.format_response_time(row)}",
-        _("还没有开始") if later else "" if ended else _("现行"),
+        _("未生效") if later else "" if ended else _("现行"),
         _(row.source) if row.source else _("本地规定"),
         icon="clock",
         tone="gold" if later else "",
@@ -57,7 +57,7 @@ def edit_response_class(request: Request, code: str) -> HttpResponse:
         _("调整时限"),
         save_new_version,
         partial(ResponseClassForm, initial={name: getattr(rows[0], name) for name in names} | {"starts_on": today}),
-        note=_("以前受理的事项仍按原来的时限。"),
+        note=_("此前受理的事项仍按原时限办理。"),
         button=_("保存"),
         icon="pencil-line",
         edits=True,

@@ -43,7 +43,7 @@ KINDS = (Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE, Kind.COMPOUND, Kind.HAMLET)
 
 
 def _build_responsible_unit_cell(row: Route) -> Cell:
-    return Cell(row.unit.title, tags=((_("已经不承接"), "warm"),) if row.unit.ended_on or not row.unit.answers else ())
+    return Cell(row.unit.title, tags=((_("已停止承接"), "warm"),) if row.unit.ended_on or not row.unit.answers else ())
 
 
 def _build_end_date_cell(row: Route) -> Cell:
@@ -53,7 +53,7 @@ def _build_end_date_cell(row: Route) -> Cell:
 
 
 def _format_assignment_route_category(row: Route) -> str:
-    return category_queries.get_category_name(row.category) if row.category else _("所有的事")
+    return category_queries.get_category_name(row.category) if row.category else _("全部类别")
 
 
 @declare_page_access(verb=VERB, post=True)
@@ -63,10 +63,10 @@ def list_assignment_routes(request: Request) -> HttpResponse:
     today = to_local_date(now)
     by = request.viewer
     places = Place.objects.filter(kind__in=KINDS).filter(by.build_scope_filter(VERB, "path")).order_by("path")
-    note = _("小区写了按小区的，没写按社区的，再没写按街道的；都没写，由街道办兜底。")
+    note = _("按小区、社区、街道的顺序匹配；均未设置的，由街道办兜底。")
     if is_community_alone():
         places = places.exclude(kind=Kind.STREET)
-        note = _("小区写了按小区的，没写按社区的；都没写，由居（村）委会兜底。")
+        note = _("按小区、社区的顺序匹配；均未设置的，由居（村）委会兜底。")
 
     answering = list_responsible_units().order_by("place_path", "name")
     rows = Route.objects.exclude(ends_on__lt=today).select_related("place", "unit")
@@ -80,7 +80,7 @@ def list_assignment_routes(request: Request) -> HttpResponse:
     )
     listing = Listing(
         title=_("派单分工表"),
-        subtitle=_("受理时按这张表推荐承办单位"),
+        subtitle=_("受理时据此推荐承办单位"),
         parent=Link(_("规则设置"), reverse("voice:rules")),
         rows=rows.order_by("place_path", "category", "pk"),
         columns=[
@@ -92,14 +92,14 @@ def list_assignment_routes(request: Request) -> HttpResponse:
             Column(gettext_lazy("停用"), _build_end_date_cell),
         ],
         filters=[
-            SearchFilter(_("地方或单位"), ["place__name", "unit__name"], storable=True),
+            SearchFilter(_("区域或单位"), ["place__name", "unit__name"], storable=True),
             ChoiceFilter("category", _("类别"), category_queries.get_current_category_names().items()),
         ],
         actions={"add": add},
         primary="add",
         default_post="add",
         export=Export(NOBODY),
-        empty=_("还没有写谁管什么"),
+        empty=_("暂无派单分工"),
     )
     return serve_list(
         request,
@@ -117,7 +117,7 @@ def confirm_ending_assignment_route(request: Request, route: uuid.UUID) -> HttpR
     action = Action(
         _("停用分工"),
         lambda _form: end_assignment_route(route=row, by=request.viewer, now=timezone.now()),
-        note=_("%(place)s的“%(category)s”不再推荐给%(unit)s。已经派单的事项不变。") % names,
+        note=_("%(place)s的“%(category)s”将不再推荐%(unit)s承办。已派单的事项不变。") % names,
         success=_("已停用。"),
     )
     return serve_action(request, ActionSubject(title=_("派单分工表"), url=reverse("voice:routes")), action)

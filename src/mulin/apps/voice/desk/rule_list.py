@@ -65,15 +65,15 @@ def show_deadline_and_rate_settings(request: Request) -> HttpResponse:
     today = to_local_date(now)
     least = RateRule.objects.filter(starts_on__lte=today).order_by("-starts_on").first()
     change_least = Action(
-        _("修改比例的最低件数"),
+        _("修改最低样本数"),
         lambda form: set_minimum_sample_size(by=by, now=now, **form.cleaned_data),
         partial(MinimumSampleForm, initial={"least": least.least if least else MIN_SAMPLE_SIZE, "starts_on": today}),
-        note=_("件数少于这个数时，公开页面不显示比例。"),
+        note=_("件数低于该值时，公开页面不显示比例。"),
         edits=True,
     )
     listing = Listing(
         title=pgettext("menu", "规则设置"),
-        subtitle=_("修改从生效日期起算，以前受理的事项仍按原来的规则。"),
+        subtitle=_("修改自生效日期起适用，此前受理的事项仍按原规则办理。"),
         rows=list(response_classes.list_response_classes_on_date(today)),
         views=[ListTab(label, reverse(name)) for label, name in RULE_PAGES if may_open_url(reverse(name), by)],
         columns=_list_columns(),

@@ -28,7 +28,7 @@ class SavedReplyForm(forms.Form):
 
     text = WordsField(
         label=gettext_lazy("常用语"),
-        help_text=gettext_lazy("不要写居民的名字、门牌和电话。"),
+        help_text=gettext_lazy("请勿填写居民的姓名、门牌和电话。"),
         widget=forms.Textarea(attrs={"rows": 2}),
     )
 
@@ -56,8 +56,8 @@ def add_saved_reply_fields(form: AnyForm, request: Request) -> AnyForm:
     names = list(form.fields)
     at = names.index("text")
     if kept := _read_saved_replies(request):
-        choices = [("", _("不用，自己写")), *((line, Truncator(line).chars(60)) for line in kept)]
-        widget = forms.Select({"data-sentence": _("放进去再改")}, choices)
+        choices = [("", _("不使用")), *((line, Truncator(line).chars(60)) for line in kept)]
+        widget = forms.Select({"data-sentence": _("插入后修改")}, choices)
         form.fields["sentence"] = forms.CharField(
             label=_("常用语"), required=False, max_length=max(map(len, kept)), widget=widget
         )
@@ -120,7 +120,7 @@ def manage_saved_replies(request: Request) -> HttpResponse:
     )
     listing = Listing(
         title=_("常用语"),
-        subtitle=_("答复时可以直接选用，只有您自己看得到"),
+        subtitle=_("答复时可直接选用，仅自己可见"),
         parent=Link(_("诉求受理"), reverse("voice:pile")),
         rows=[SavedReplyRow(line) for line in _read_saved_replies(request)],
         columns=[Column(gettext_lazy("常用语"), "text")],

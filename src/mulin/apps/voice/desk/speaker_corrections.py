@@ -21,7 +21,7 @@ from mulin.core.workbench import Action, ActionSubject, serve_action
 class SpeakerForm(CorrectPersonForm):
     """A form that names the real speaker and says whether somebody else holds the receipt."""
 
-    slip_astray = forms.BooleanField(label=gettext_lazy("回执在别人手里，作废"), required=False)
+    slip_astray = forms.BooleanField(label=gettext_lazy("回执在他人手中，作废原回执"), required=False)
 
 
 @declare_page_access(verb="voice.record", post=True)
@@ -43,10 +43,10 @@ def correct_voice_speaker(request: Request, number: str) -> HttpResponse:
         what=voice.words.text,
         was=f"{name} · {voice.speaker.place.title}" if voice.speaker else name,
         then=[
-            _("凭邻里卡，改由这一位看得到、评得了，原来那位看不到了。"),
-            _("回执照样有效；勾了作废，再给本人补一张。") if voice.slip_printed_at else _("还没有印回执。"),
-            _("尚未通知的进展，改为通知这一位。"),
-            _("已登记的回访问的是原来那位，不再计入，请重新回访这一位。") if judged else _("已结案的回访结果不变。"),
+            _("更正后，新反映人可凭邻里卡查看和评价，原反映人无法再查看。"),
+            _("回执仍然有效；如勾选作废，请为本人补发。") if voice.slip_printed_at else _("尚未打印回执。"),
+            _("尚未发出的通知将改发给新反映人。"),
+            _("原反映人的回访记录不再计入，请重新回访。") if judged else _("已结案的回访结果不变。"),
         ],
         move=lambda person, form: speaker_corrections.reassign_voice_speaker(
             number=number, person=person, slip_astray=form.cleaned_data["slip_astray"], by=viewer, now=now
@@ -65,9 +65,9 @@ def confirm_evaluation_removal(request: Request, number: str) -> HttpResponse:
     action = Action(
         _("删除回访"),
         lambda _form: speaker_corrections.remove_misattributed_evaluation(number=number, by=viewer, now=timezone.now()),
-        note=_("这次回访和附的话都删掉，要重新问本人。不能撤回。"),
-        success=_("已删除，请再问本人。"),
-        button=_("不是本人说的，删除"),
+        note=_("本次回访及其意见将被删除，需重新回访本人。此操作不可撤销。"),
+        success=_("已删除，请重新回访本人。"),
+        button=_("非本人评价，删除"),
     )
     subject = ActionSubject(title=_("回访"), number=number, url=reverse("voice:judge_desk", args=[number]))
     return serve_action(request, subject, action)

@@ -96,9 +96,9 @@ def _resolve_or_add_person(asked: _NameLookup, viewer: Viewer, now: datetime, ph
 def _require_resident_within_reach(person: Person, viewer: Viewer) -> None:
     """Refuse a speaker whose record is in another community or says that she has died."""
     if not gate.has_permission(viewer, "read", person):
-        raise Refusal(_("这一位的档案在其他社区。请先不写姓名、只留电话登记；已经搬来的，在“新增居民”里请那边转来。"))
+        raise Refusal(_("该居民的档案在其他社区。请先只登记电话，不填姓名；如已迁入，请在“新增居民”中申请转入。"))
     if person.died:
-        raise Refusal(_("%(name)s登记为已去世。登记错了，请先在本人的档案里撤销。") % {"name": person.name})
+        raise Refusal(_("%(name)s已登记为去世。如登记有误，请先在其档案中撤销。") % {"name": person.name})
 
 
 def _find_resident_by_name_and_door(asked: _NameLookup, viewer: Viewer) -> tuple[list[Person], bool] | None:
@@ -107,7 +107,7 @@ def _find_resident_by_name_and_door(asked: _NameLookup, viewer: Viewer) -> tuple
         return None
     found, sure = find_people_by_typed_text(asked.name, viewer)
     if not sure or len(found) != 1:
-        raise Refusal(_("“%(typed)s”对不上登记。请在这里只写姓名，门牌写在“门牌”里。") % {"typed": asked.name})
+        raise Refusal(_("未找到居民“%(typed)s”。此处请只填姓名，门牌请填在“门牌”栏。") % {"typed": asked.name})
     return found, True
 
 

@@ -72,7 +72,7 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
             save_reply,
             build_reply_form,
             offered=bool(voice.ticket) and voice.state != Voice.State.MISTAKE,
-            note=_("这段话会填进热线的回复表，以后的进展自动接在后面。是否解决、是否满意只按来电人的回访填。"),
+            note=_("此内容将填入热线回复表，后续进展会自动追加。是否解决、是否满意以来电人回访结果为准。"),
             button=_("保存"),
             icon="send",
             group=_("热线工单"),
@@ -83,7 +83,7 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
             lambda form: tickets.correct_hotline_ticket(**call, ticket=form.read_ticket()),
             partial(TicketForm, initial=build_ticket_initial(voice)),
             offered=voice.state not in Voice.GONE,
-            note=_("热线同意延期或退回重办的，在这里改时限。时限的改动记在公开台账里。"),
+            note=_("热线同意延期或退回重办的，请在此修改时限。修改将记入公开台账。"),
             button=_("保存"),
             icon="pencil-line",
             group=_("热线工单"),
@@ -104,7 +104,7 @@ def _build_new_ticket_action(request: Request) -> Action:
         _("登记工单"),
         save_new_ticket,
         partial(NewTicketForm, communities=list_communities_allowed_for_intake(request.viewer)),
-        note=_("登记以后列入诉求受理。原话和来电人不公开。"),
+        note=_("登记后列入待受理诉求。原话和来电人不公开。"),
         icon="plus",
     )
 
@@ -117,7 +117,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             _("记为已回复"),
             TokenForm,
             lambda one, _data, now: tickets.mark_ticket_replied(number=one, by=request.viewer, now=now),
-            note=_("这些工单不再按热线时限计时；没办完的事项照常办。"),
+            note=_("所选工单不再按热线时限计时，未办结的事项继续办理。"),
         )
 
     return (
@@ -175,7 +175,7 @@ def list_hotline_tickets(request: Request) -> HttpResponse:
     records = viewer.can_somewhere("voice.record")
     links = {
         "voice.record": Link(_("从文件导入"), reverse("imports:voices"), "upload"),
-        "people.edit": Link(_("填回复表"), reverse("sheets:forms"), "file-text"),
+        "people.edit": Link(_("填写回复表"), reverse("sheets:forms"), "file-text"),
     }
     listing = Listing(
         title=_("热线工单"),
@@ -200,6 +200,6 @@ def list_hotline_tickets(request: Request) -> HttpResponse:
         primary="new" if records else "",
         links=[link for verb, link in links.items() if viewer.can_somewhere(verb)],
         export=Export(lambda found: build_speaker_disclosure(found, gettext_noop("导出热线工单"), field="words")),
-        empty=_("还没有热线工单。可以逐条登记，也可以导入热线的表格。"),
+        empty=_("暂无热线工单。可逐条登记，或导入热线表格。"),
     )
     return serve_list(request, listing)

@@ -96,7 +96,7 @@ def show_unit_home(request: Request) -> HttpResponse:
         ],
         links=[Link(_("本单位提诉求"), reverse("voice:unit_say"), "message-circle-heart")],
         export=build_matter_export(request, rows),
-        empty=_("现在没有在办的事项"),
+        empty=_("暂无在办事项"),
     )
     clocks = list_active_unit_matters(units).filter(due_at__gt=now).values_list("due_at", "clock_start")
     offered, escalated = list_offered_and_escalated_matters(units=units, uuids=viewer.groups)
@@ -154,7 +154,7 @@ def submit_unit_voice(request: Request) -> HttpResponse:
         facts="voice/unit_said.html",
         context=lambda: {"page": Paginator(voices.list_unit_voices(unit), ROWS).get_page(request.GET.get("page"))},
     )
-    note = _("和居民的诉求一样：有编号，有时限，有答复。")
+    note = _("与居民诉求一样编号、计时并答复。")
     action = Action(
         _("本单位提诉求"), record_unit_voice, build_form, note=note, success="", button=_("提交"), draft="unit-say"
     )

@@ -125,11 +125,11 @@ class VoiceActions:
             try:
                 message, url = step(form.cleaned_data)
             except Http404 as missing:
-                raise Refusal(_("没有这个事项，请核对编号。")) from missing
+                raise Refusal(_("未找到该事项，请核对编号。")) from missing
             except Refusal as refusal:
                 if self.waits:
                     raise
-                raise Refusal(_("这一条同事刚处理过，您写的没有存。")) from refusal
+                raise Refusal(_("该诉求刚被同事处理，您填写的内容未保存。")) from refusal
             messages.success(self.request, message, extra_tags=f"draft-open-{self.number}")
             is_reply_to_send = url == reverse("group-post", args=[self.number])
             return url if is_reply_to_send else self._find_next_url(url)
@@ -183,7 +183,7 @@ class VoiceActions:
 
         choices = [
             (heading, [(matter.thread.number, f"{matter.title} · {matter.thread.number}") for matter in rows])
-            for heading, rows in ((_("像是同一件"), similar), (_("本社区在办的事项"), latest))
+            for heading, rows in ((_("疑似同一事项"), similar), (_("本社区在办事项"), latest))
             if rows
         ]
         return ChooseMatterForm(*form_args, matters=choices, same=self.same)
@@ -202,7 +202,7 @@ class VoiceActions:
     def _open_matter(self, data: dict[str, Any]) -> tuple[str, str]:
         best = self.suggested[0].code if self.suggested else ""
         matters.open_matter(number=self.number, by=self.viewer, now=self.now, suggested=best, **data)
-        message = _("已受理，编号仍是 %(number)s。") % {"number": self.number}
+        message = _("已受理，编号仍为 %(number)s。") % {"number": self.number}
         if data["ask"]:
             message += _("已派给%(unit)s。") % {"unit": data["ask"].title}
         return message, reverse("voice:matter_desk", args=[self.number])
@@ -213,7 +213,7 @@ class VoiceActions:
         linking.link_voice_to_matter(
             voice=self.number, matter=into, reason=data["reason"], same=data["same"], by=by, now=self.now
         )
-        message = _("%(number)s 已归入 %(into)s。") % {"number": self.number, "into": into}
+        message = _("%(number)s 已合并到 %(into)s。") % {"number": self.number, "into": into}
         return message, reverse("voice:matter_desk", args=[into])
 
     def _get_url_after_reply(self) -> str:
@@ -236,20 +236,20 @@ class VoiceActions:
         triage_action = partial(
             Action, offered=self.waits, success="", group=_("其他处理方式"), intro="voice/seen_additions.html"
         )
-        refer_readers = _("反映人凭回执看得到。会写进公开台账，不要写反映人的名字和门牌。")
+        refer_readers = _("反映人可凭回执查看。内容将记入公开台账，请勿填写反映人的姓名和门牌。")
         answer = triage_action(
             pgettext("button", "当场答复"),
             self._wrap_triage_action_with_redirect(self._answer_directly),
-            build_single_textarea_form(_("答复内容（不公开）"), _("反映人凭回执看得到。")),
-            note=_("答复以后这条诉求就此了结；答错了可以更正。"),
+            build_single_textarea_form(_("答复内容（不公开）"), _("反映人可凭回执查看。")),
+            note=_("答复后该诉求即结案，答复有误可更正。"),
             icon="message-circle-heart",
             frequent=True,
         )
         refer = triage_action(
             _("转外部门"),
             self._wrap_triage_action_with_redirect(self._refer_elsewhere),
-            build_single_textarea_form(_("转到哪里、找谁（不公开）"), refer_readers),
-            note=_("用于要由外面的部门办理的事。转出以后不再计时。"),
+            build_single_textarea_form(_("转办部门和联系人（不公开）"), refer_readers),
+            note=_("适用于应由外部门办理的诉求，转出后不再计时。"),
             icon="log-out",
         )
         return {
@@ -257,18 +257,18 @@ class VoiceActions:
                 _("受理"),
                 self._wrap_triage_action_with_redirect(self._open_matter),
                 self._build_new_matter_form,
-                note=_("标题、说明和位置公开；原话和反映人不公开。选了承办单位就同时派单。"),
+                note=_("标题、说明和位置公开，原话和反映人不公开。选择承办单位即同时派单。"),
                 button=_("受理，下一条") if self.following else "",
                 intro="voice/accept_intro.html",
                 icon="inbox",
                 draft=f"open-{self.number}",
             ),
             "link": triage_action(
-                _("归入已有事项"),
+                _("合并到已有事项"),
                 self._wrap_triage_action_with_redirect(self._link_to_matter),
                 self._build_link_form,
                 frequent=True,
-                note=_("办理时限按最早的一条算；办结以后也回访这位反映人。"),
+                note=_("办理时限以最早的诉求为准，办结后一并回访该反映人。"),
                 icon="merge",
             ),
             "answer": with_saved_replies(self.request, answer),
@@ -276,7 +276,7 @@ class VoiceActions:
                 _("转其他社区"),
                 self._wrap_triage_action_with_redirect(self._transfer_to_community),
                 partial(TransferVoiceForm, communities=list_communities()),
-                note=_("编号和时限不变，由那个社区接着办。"),
+                note=_("编号和时限不变，由接收社区继续办理。"),
                 offered=self.waits and not is_community_alone(),
                 icon="send",
             ),

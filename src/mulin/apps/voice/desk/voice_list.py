@@ -60,7 +60,7 @@ def _build_voice_text_cell(voice: Any) -> Cell:
     tags = [(_("紧急：%(kind)s") % {"kind": voice.danger_label}, "urgent")] if voice.danger else []
     tags += [(_("录音未听"), "urgent")] if voice.unheard_since else []
     tags += [(_("有补充"), "gold")] if voice.added_since else []
-    tags += [(_("相同的 %(n)s 条") % {"n": same}, "gold")] if same > 1 else []
+    tags += [(_("相同诉求 %(n)s 条") % {"n": same}, "gold")] if same > 1 else []
     tags += [(_("热线工单"), "lake")] if voice.ticket else []
     tags += [(_("保密"), "plum")] if voice.confidential else []
     text = Truncator(voice.shown_words).chars(80) or _("原话已删除")
@@ -79,12 +79,12 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
         return build_bulk_action(
             request,
             rows,
-            _("归入已有事项"),
+            _("合并到已有事项"),
             BulkLinkForm,
             lambda one, data, now: linking.link_voice_to_matter(
                 voice=one, matter=data["number"], reason=data["reason"], by=by, now=now
             ),
-            note=_("这几条都归入那个事项，办理时限按最早的一条算。"),
+            note=_("所选诉求均合并到该事项，办理时限以最早的诉求为准。"),
         )
 
     def build_answer_action(rows: Sequence[Voice]) -> Action:
@@ -96,13 +96,13 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             lambda one, data, now: intake.answer_voice_directly(
                 number=one, text=data["text"], by=by, now=now, in_bulk=True
             ),
-            note=_("每位反映人凭回执看到同一段答复，这几条就此了结，不能撤回。"),
+            note=_("各反映人可凭回执查看同一答复。所选诉求随即结案，不能撤回。"),
         )
         return with_saved_replies(request, action)
 
     offered = {
         "open": ("matter.open", BulkAction(_("合并受理"), icon="inbox")),
-        "join": ("matter.open", BulkAction(_("归入已有事项"), build_link_action, icon="merge")),
+        "join": ("matter.open", BulkAction(_("合并到已有事项"), build_link_action, icon="merge")),
         "answer": ("matter.open", BulkAction(_("批量答复"), build_answer_action, icon="pencil-line")),
         "slips": ("voice.record", BulkAction(_("打印回执"), icon="ticket")),
         "print": ("voice.read", BulkAction(_("打印清单"), icon="printer")),
@@ -172,7 +172,7 @@ def list_waiting_voices(request: Request) -> HttpResponse:
     grids = GridListing(request, "voice.read", "ground_path")
     listing = Listing(
         title=_("诉求受理"),
-        subtitle=_("紧急的和录音未听的在最上面，其余按受理时限排"),
+        subtitle=_("紧急和录音未听的诉求置顶，其余按受理时限排序"),
         rows=waiting if name else voices.collapse_identical_voices(waiting),
         columns=[
             Column(_("诉求内容"), _build_voice_text_cell, sort="words__text"),
@@ -204,6 +204,6 @@ def list_waiting_voices(request: Request) -> HttpResponse:
             iter_waiting_voice_rows,
             ticked if "n" in request.GET else waiting,
         ),
-        empty=_("没有待受理的诉求"),
+        empty=_("暂无待受理诉求"),
     )
     return serve_list(request, listing)

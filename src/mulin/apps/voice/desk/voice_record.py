@@ -100,7 +100,7 @@ def _list_voice_page_menu_links(viewer: Viewer, voice: Voice) -> Iterator[Link]:
     if voice.confidential:
         return
     if voice.state not in Voice.GONE:
-        yield Link(_("是表扬：写成好人好事"), reverse("press:praise", args=args), "star", _("整理"))
+        yield Link(_("转为好人好事"), reverse("press:praise", args=args), "star", _("整理"))
 
 
 def _find_voice_next_action(viewer: Viewer, voice: Voice) -> str | Link:

@@ -19,22 +19,22 @@ from mulin.core.records.numbering import parse_register_number
 class BulkLinkForm(TokenForm):
     """A form that names the matter to which the ticked voices are linked."""
 
-    number = forms.CharField(label=_("归入哪个事项（编号）"), max_length=40)
-    reason = forms.CharField(label=_("原因（公开）"), max_length=200, initial=_("说的是同一件事"))
+    number = forms.CharField(label=_("合并到的事项编号"), max_length=40)
+    reason = forms.CharField(label=_("原因（公开）"), max_length=200, initial=_("反映的是同一问题"))
 
     def clean_number(self) -> str:
         """Return the normalised number, rejecting one that no matter has."""
         with refusal_as_validation_error("number"):
             number = parse_register_number(self.cleaned_data["number"])
         if not Matter.objects.filter(thread__number=number).exists():
-            raise forms.ValidationError(_("没有这个事项，请核对编号。"), code="unknown")
+            raise forms.ValidationError(_("未找到该事项，请核对编号。"), code="unknown")
         return number
 
 
 class BulkMergeForm(TokenForm):
     """A form for choosing the matter that absorbs the others; the one due first is preselected, to avoid delay."""
 
-    into = forms.ChoiceField(label=_("保留哪一件"), widget=forms.RadioSelect)
+    into = forms.ChoiceField(label=_("保留的事项"), widget=forms.RadioSelect)
     reason = PublicReasonForm.base_fields["reason"]
 
     def __init__(self, *args: Any, rows: Sequence[Matter]) -> None:
@@ -47,14 +47,14 @@ class BulkMergeForm(TokenForm):
     def clean(self) -> dict[str, Any] | None:
         """Reject a merge of fewer than two matters."""
         if self.alone:
-            raise forms.ValidationError(_("合并至少要勾选两件。"), code="alone")
+            raise forms.ValidationError(_("请至少勾选两个事项。"), code="alone")
         return super().clean()
 
 
 class BulkAssignForm(TokenForm):
     """A form for choosing a unit that can be assigned at the place of every ticked matter."""
 
-    unit = UnitField(empty=_("请选一家"))
+    unit = UnitField(empty=_("请选择单位"))
     message = AssignUnitForm.base_fields["message"]
 
     def __init__(self, *args: Any, rows: Sequence[Matter]) -> None:

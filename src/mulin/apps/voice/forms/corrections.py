@@ -60,8 +60,8 @@ def _render_photo_label(row: Attachment, page: str, order: int) -> str:
 
 
 def _build_manner_field(take_back_label: Any) -> forms.ChoiceField:
-    choices = [(REPLACE, _("改成下面的内容")), (TAKE_BACK, take_back_label)]
-    return forms.ChoiceField(label=_("怎么更正"), choices=choices, initial=REPLACE, widget=forms.RadioSelect)
+    choices = [(REPLACE, _("修改为以下内容")), (TAKE_BACK, take_back_label)]
+    return forms.ChoiceField(label=_("更正方式"), choices=choices, initial=REPLACE, widget=forms.RadioSelect)
 
 
 class UrgencyCorrectionForm(CorrectionForm):
@@ -77,7 +77,7 @@ class UrgencyCorrectionForm(CorrectionForm):
 class EndingCorrectionForm(CorrectionForm):
     """A form that replaces a voice's answer or referral, or puts the voice back to waiting."""
 
-    how = _build_manner_field(_("不该这样了结，退回待受理"))
+    how = _build_manner_field(_("处理有误，退回待受理"))
     text = WordsField(required=False)
 
     def __init__(self, *sent: Any, is_answer: bool, **kwargs: Any) -> None:
@@ -86,20 +86,20 @@ class EndingCorrectionForm(CorrectionForm):
         if is_answer:
             self.fields["text"].label = _("答复内容（不公开）")
         else:
-            self.fields["text"].label = _("转到哪里、找谁")
-            self.fields["text"].help_text = _("反映人凭回执看得到。会写进公开台账，不要写反映人的名字和门牌。")
+            self.fields["text"].label = _("转办部门和联系人")
+            self.fields["text"].help_text = _("反映人可凭回执查看。内容将记入公开台账，请勿填写反映人的姓名和门牌。")
 
 
 class ReportCorrectionForm(CorrectionForm):
     """A form that replaces the text and photos of a unit's report or, for a result, takes it back."""
 
-    how = _build_manner_field(_("报错了，撤回，按原期限继续办理"))
+    how = _build_manner_field(_("误报，撤回后按原期限继续办理"))
     text = forms.CharField(
-        label=_("正确的内容（公开）"), required=False, widget=forms.Textarea(attrs={"rows": 3}), max_length=2000
+        label=_("更正后的内容（公开）"), required=False, widget=forms.Textarea(attrs={"rows": 3}), max_length=2000
     )
     ground = forms.CharField(label=_("依据（公开）"), required=False, max_length=500)
-    remove = TickedKeysField(label=_("要拿掉的照片"), required=False)
-    photos = PhotosField(label=_("补上的照片（公开）"), required=False)
+    remove = TickedKeysField(label=_("要移除的照片"), required=False)
+    photos = PhotosField(label=_("补充照片（公开）"), required=False)
 
     def __init__(self, *sent: Any, is_result: bool, photos: Sequence[Attachment], **kwargs: Any) -> None:
         super().__init__(*sent, **kwargs)
@@ -113,8 +113,8 @@ class ReportCorrectionForm(CorrectionForm):
 class PhoneCorrectionForm(CorrectionForm):
     """A form for the number at which a speaker is reached."""
 
-    phone = PhoneField(label=_("正确的电话"), required=True)
-    on_roll = forms.BooleanField(label=_("居民档案里的电话也改成这个"), required=False)
+    phone = PhoneField(label=_("更正后的电话"), required=True)
+    on_roll = forms.BooleanField(label=_("同步修改居民档案中的电话"), required=False)
 
     def __init__(self, *sent: Any, may_edit_roll: bool = False, **kwargs: Any) -> None:
         super().__init__(*sent, **kwargs)
@@ -125,19 +125,19 @@ class PhoneCorrectionForm(CorrectionForm):
 class PhotoCorrectionForm(CorrectionForm):
     """A form that removes a speaker's wrong photos and adds the right ones."""
 
-    remove = TickedKeysField(label=_("要拿掉的照片"), required=False)
+    remove = TickedKeysField(label=_("要移除的照片"), required=False)
     photos = build_resident_photos_field()
 
     def __init__(self, *sent: Any, photos: Sequence[Attachment], **kwargs: Any) -> None:
         super().__init__(*sent, **kwargs)
         self.offer_photos([(str(row.uuid), row) for row in photos], "voice:her_photo")
-        self.fields["photos"].label = _("补上的照片（最多三张）")
+        self.fields["photos"].label = _("补充照片（最多 3 张）")
 
 
 class AssistingUnitForm(TokenForm):
     """A form that names an assisting unit, with a text; the only possible unit is chosen beforehand."""
 
-    unit = UnitField(empty=_("请选一家"))
+    unit = UnitField(empty=_("请选择单位"))
     text = forms.CharField(max_length=MAX_PART_LENGTH)
 
     def __init__(self, *sent: Any, units: Sequence[Group], label: str) -> None:
@@ -153,5 +153,5 @@ class AssistanceReportForm(AssistingUnitForm):
     """A form in which an assisting unit reports on its part."""
 
     text = forms.CharField(widget=forms.Textarea(attrs={"rows": 2}), max_length=1000)
-    photos = PhotosField(label=_("照片（公开，可以多张）"), required=False)
-    done = forms.BooleanField(label=_("协办的部分已经办完"), required=False, initial=True)
+    photos = PhotosField(label=_("照片（公开，可多选）"), required=False)
+    done = forms.BooleanField(label=_("协办部分已完成"), required=False, initial=True)

@@ -18,7 +18,7 @@ SATISFACTION_CHOICES = [(5, _("很满意")), (4, _("满意")), (3, _("一般")),
 
 def _build_heard_field() -> forms.TypedChoiceField:
     return forms.TypedChoiceField(
-        label=_("有人认真听您说吗？"),
+        label=_("工作人员认真听取您的意见了吗？"),
         required=False,
         coerce=lambda answer: answer == "yes",
         empty_value=None,
@@ -42,12 +42,12 @@ class EvaluationForm(TokenForm):
     """A resident's evaluation of a matter (请您评一评); only whether it is solved must be answered."""
 
     solved = forms.ChoiceField(
-        label=_("这件事解决了吗？"), choices=[("yes", _("解决了")), ("no", _("没有解决"))], widget=forms.RadioSelect
+        label=_("这件事解决了吗？"), choices=[("yes", _("解决了")), ("no", _("没解决"))], widget=forms.RadioSelect
     )
     heard = _build_heard_field()
     satisfied = _build_satisfaction_field()
     comment = WordsField(
-        label=_("没有解决的话，为什么？还想说什么？"),
+        label=_("如果没解决，请说明原因；也可以写下其他意见"),
         required=False,
         widget=forms.Textarea(attrs={"rows": 3}),
         help_text=UNIT_READS,
@@ -59,7 +59,7 @@ class EvaluationForm(TokenForm):
         """Explain what the two answers mean when the unit has said that the matter cannot be done."""
         if matter is not None and (matter.phase == Phase.EXPLAINED or matter.outcome == Outcome.EXPLAINED):
             self.fields["solved"].help_text = _(
-                "单位说办不了。接受这个说明，选“解决了”，台账上仍然记作没有解决；不接受，选“没有解决”。"
+                "承办单位答复无法办理。接受说明请选“解决了”（台账仍记为未解决），不接受请选“没解决”。"
             )
 
 
@@ -77,7 +77,7 @@ class AfterEvaluationForm(TokenForm):
         data = super().clean() or {}
         has_answers = data.get("heard") is not None or data.get("satisfied") is not None
         if not (self.errors or self.has_words() or has_answers):
-            self.add_error("text", _("您的评价已经记下了。要补充，请先写几个字。"))
+            self.add_error("text", _("您的评价已提交。如需补充，请先填写内容。"))
         return data
 
     def has_words(self) -> bool:
@@ -86,7 +86,7 @@ class AfterEvaluationForm(TokenForm):
 
     def fit_to_evaluation(self, evaluation: Evaluation) -> None:
         """Ask what fits her answer, and nothing that she has already told."""
-        self.fields["text"].label = _("还想说点什么？") if evaluation.solved else _("哪里还没弄好？")
+        self.fields["text"].label = _("还有其他意见吗？") if evaluation.solved else _("还有哪些问题没解决？")
         for name in ("heard", "satisfied"):
             if getattr(evaluation, name) is not None:
                 del self.fields[name]
@@ -110,4 +110,4 @@ class StaffEvaluationForm(EvaluationForm):
 class CallAttemptForm(TokenForm):
     """A form for a call that produced no evaluation; the submit button gives the reason."""
 
-    again_at = MomentField(label=_("约好什么时候再打"), required=False)
+    again_at = MomentField(label=_("约定回电时间"), required=False)

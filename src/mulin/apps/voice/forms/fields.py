@@ -17,8 +17,8 @@ from mulin.core.groups.models import Group
 from mulin.core.people import phone
 from mulin.core.places.normalization import collapse_whitespace
 
-UNIT_READS = _("办这件事的单位会看到这些，看不到您的名字。")  # what is typed below it is marked as told so
-TELL_SPEAKER_FIRST = _("请先告诉本人：办事的单位会看到这些话，看不到名字。")
+UNIT_READS = _("承办单位能看到这些内容，看不到您的姓名。")  # what is typed below it is marked as told so
+TELL_SPEAKER_FIRST = _("请先告知本人：承办单位能看到这些内容，但看不到姓名。")
 AnyForm = TypeVar("AnyForm", bound=forms.Form)
 
 
@@ -30,9 +30,7 @@ def prefix_form_ids(form: AnyForm, name: str) -> AnyForm:
 
 def format_identical_voices_label(count: int) -> str:
     """Return the label of the checkbox that also links voices with identical text."""
-    return ngettext("连同另外 %(n)s 条一字不差的，一起归进去", "连同另外 %(n)s 条一字不差的，一起归进去", count) % {
-        "n": count
-    }
+    return ngettext("同时合并另外 %(n)s 条内容相同的诉求", "同时合并另外 %(n)s 条内容相同的诉求", count) % {"n": count}
 
 
 class NameField(forms.CharField):
@@ -46,7 +44,7 @@ class NameField(forms.CharField):
         """Reject a value that looks like a phone number."""
         super().validate(value)
         if value and phone.looks_like_phone_number(value):
-            said = _("这一栏写怎么称呼，“%(name)s”像是电话号码。")
+            said = _("此处请填写称呼，“%(name)s”像是电话号码。")
             raise forms.ValidationError(said, code="telephone", params={"name": value})
 
 
@@ -71,10 +69,10 @@ class WordsField(forms.CharField):
 def build_resident_photos_field() -> PhotosField:
     """Build the optional field in which a resident attaches up to three photos."""
     return PhotosField(
-        label=_("照片（最多三张）"),
+        label=_("照片（最多 3 张）"),
         required=False,
         most=MAX_PHOTOS,
-        help_text=_("社区和办事的单位看得到，不公开。"),
+        help_text=_("仅社区和承办单位可见，不公开。"),
         widget=ManyFilesInput(attrs={"accept": "image/*"}),
     )
 
@@ -83,7 +81,7 @@ class LocationField(forms.CharField):
     """A field for a problem's location, without `maxlength`, with which a browser would cut pasted text."""
 
     def __init__(self, **kwargs: Any) -> None:
-        kwargs.setdefault("help_text", _("像：3 幢楼下的路灯、菜场东门。办事的单位照着找，看得到这一栏。"))
+        kwargs.setdefault("help_text", _("例如：3 幢楼下的路灯、菜场东门。承办单位能看到此栏。"))
         kwargs.setdefault("label", _("在哪里"))
         super().__init__(required=False, **kwargs)
 
@@ -133,6 +131,6 @@ class PhotosField(forms.FileField):
         if self.required and not files:
             raise forms.ValidationError(self.error_messages["required"], code="required")
         if self.most and len(files) > self.most:
-            said = _("最多 %(most)s 张，您选了 %(n)s 张。请重新选一下，别的都还在。")
+            said = _("最多上传 %(most)s 张，您选了 %(n)s 张。请重新选择，其他内容已保留。")
             raise forms.ValidationError(said, code="many", params={"most": self.most, "n": len(files)})
         return [super(PhotosField, self).clean(one, initial) for one in files]

@@ -36,13 +36,13 @@ STAFF_RECORDED_CHANNELS = (
 )
 
 
-URGENT_LABEL = _("很紧急，有人可能有危险")
+URGENT_LABEL = _("情况紧急，可能有人身危险")
 
 
 def require_door_for_home_problem(form: forms.Form, data: dict[str, Any]) -> dict[str, Any]:
     """Add a form error if the problem is in the speaker's home but no door number is given."""
     if "door" in form.fields and data.get("at_home") and not data.get("door", "").strip():
-        form.add_error("door", _("要上门的人得知道是哪一家：请写门牌，像 3-201。"))
+        form.add_error("door", _("请填写门牌（如 3-201），方便工作人员上门。"))
     return data
 
 
@@ -50,30 +50,30 @@ class ResidentVoiceForm(TokenForm):
     """The form in which a resident submits a voice; a `known` resident is not asked for name and address."""
 
     community = forms.ModelChoiceField(
-        label=_("您住在哪个社区"), queryset=Place.objects.none(), empty_label=_("请选一个")
+        label=_("您住在哪个社区"), queryset=Place.objects.none(), empty_label=_("请选择")
     )
     recording = RecordingField()
     words = WordsField(
-        label=_("您想说的话"),
+        label=_("您要反映的事"),
         widget=TextareaBesideRecording(attrs={"rows": 6}),
-        help_text=_("怎么说都行。原话只有社区工作人员看，您同意才会公开。"),
+        help_text=_("内容仅社区工作人员可见，经您同意才会公开。"),
     )
     urgent = forms.BooleanField(label=URGENT_LABEL, required=False)
     where = LocationField()
-    at_home = forms.BooleanField(label=_("就在我家里：要上门的人可以看到我的门牌"), required=False)
+    at_home = forms.BooleanField(label=_("问题在我家中，同意上门人员查看我的门牌"), required=False)
     door = DoorField(
         label=_("您家的门牌"),
         required=False,
         dictated=True,
-        help_text=_("像 3-201 这样写：3 幢 201 室。不公开；上面没有勾，办事的单位也看不到。"),
+        help_text=_("例如 3-201（3 幢 201 室）。不公开；未勾选上一项时，承办单位也看不到。"),
     )
     photos = build_resident_photos_field()
-    name = NameField(label=_("怎么称呼您"), required=False, max_length=120)
-    phone = PhoneField(help_text=_("只用来回您的话，办事的单位看不到。"), autocomplete="tel")
+    name = NameField(label=_("您的称呼"), required=False, max_length=120)
+    phone = PhoneField(help_text=_("仅用于给您回复，承办单位看不到。"), autocomplete="tel")
     kind = forms.ChoiceField(
-        label=_("这是"), choices=VoiceKind.choices, initial=VoiceKind.COMPLAINT, widget=forms.RadioSelect
+        label=_("反映类型"), choices=VoiceKind.choices, initial=VoiceKind.COMPLAINT, widget=forms.RadioSelect
     )
-    words_public = forms.BooleanField(label=_("我同意把原话公开给大家看"), required=False)
+    words_public = forms.BooleanField(label=_("我同意公开我的原话"), required=False)
 
     def __init__(self, *args: Any, communities: Any, known: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -108,11 +108,11 @@ class ResidentVoiceForm(TokenForm):
 class ReceiptForm(forms.Form):
     """A form for the number and secret printed on a receipt."""
 
-    number = forms.CharField(label=_("编号"), max_length=40, help_text=_("回执最上面那一行，像 GH-2026-000123-4"))
+    number = forms.CharField(label=_("编号"), max_length=40, help_text=_("回执最上方的编号，如 GH-2026-000123-4"))
     secret = forms.CharField(
         label=_("查询码（密码）"),
         max_length=20,
-        help_text=_("回执上的 8 个字，大小写都行"),
+        help_text=_("回执上的 8 位字符，不区分大小写"),
         widget=forms.TextInput(attrs={"autocomplete": "off", "autocapitalize": "characters"}),
     )
 
@@ -120,7 +120,7 @@ class ReceiptForm(forms.Form):
 class WordsForm(TokenForm):
     """A form with one text box, for a supplement, reply or note."""
 
-    text = WordsField(label=_("写在这里"), widget=forms.Textarea(attrs={"rows": 3}))
+    text = WordsField(label=_("补充内容"), widget=forms.Textarea(attrs={"rows": 3}))
 
     def set_text_label(self, label: str, readers: str = "") -> Self:
         """Set the text box's label and the help text that says who reads it; return the form."""
@@ -137,7 +137,7 @@ def build_single_textarea_form(label: str, readers: str = "") -> Callable[..., W
 class SupplementForm(WordsForm):
     """A form for a speaker's supplement or recurrence report; the unit gets text and photos, never the audio."""
 
-    text = WordsField(label=_("写在这里"), widget=TextareaBesideRecording(attrs={"rows": 3}))
+    text = WordsField(label=_("补充内容"), widget=TextareaBesideRecording(attrs={"rows": 3}))
     urgent = forms.BooleanField(label=URGENT_LABEL, required=False)
     recording = RecordingField()
     photos = build_resident_photos_field()
@@ -151,7 +151,7 @@ class SupplementForm(WordsForm):
 class UnitVoiceForm(WordsForm):
     """The form in which a unit submits a voice of its own."""
 
-    text = WordsField(label=_("要说的事（原话不公开）"), widget=forms.Textarea(attrs={"rows": 3}))
+    text = WordsField(label=_("诉求内容（原话不公开）"), widget=forms.Textarea(attrs={"rows": 3}))
     where = LocationField()
     photos = build_resident_photos_field()
 
@@ -174,17 +174,17 @@ class IntakeForm(TokenForm):
         label=_("姓名"),
         required=False,
         max_length=120,
-        widget=forms.TextInput(attrs={"placeholder": _("空着就是匿名")}),
+        widget=forms.TextInput(attrs={"placeholder": _("不填即为匿名")}),
     )
     for_whom = NameField(
-        label=_("替谁说的"),
+        label=_("当事人姓名"),
         required=False,
         max_length=120,
-        widget=forms.TextInput(attrs={"placeholder": _("本人说的就空着")}),
+        widget=forms.TextInput(attrs={"placeholder": _("本人反映可不填")}),
     )
     words = WordsField(label=_("诉求内容"), widget=forms.TextInput)
     where = LocationField(help_text="", widget=forms.TextInput(attrs={"placeholder": _("3 幢楼下")}))
-    at_home = forms.BooleanField(label=_("就在本人家里，同意告诉上门的人"), required=False)
+    at_home = forms.BooleanField(label=_("问题在本人家中，同意告知上门人员"), required=False)
     urgent = forms.BooleanField(label=_("紧急"), required=False)
     phone = PhoneField()
     person = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
@@ -203,7 +203,7 @@ class NumberAndReasonForm(forms.Form):
     """A form for a register number and a reason."""
 
     number = forms.CharField(label=_("编号"), max_length=40)
-    reason = forms.CharField(label=_("为什么"), max_length=200)
+    reason = forms.CharField(label=_("原因"), max_length=200)
 
 
 class LinkVoiceForm(NumberAndReasonForm):

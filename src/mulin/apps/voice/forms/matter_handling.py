@@ -33,10 +33,10 @@ def _describe_category_suggestions(suggested: Sequence[CategorySuggestion]) -> s
     if not suggested:
         return ""
     parts = [_describe_category_suggestion(suggestion) for suggestion in suggested]
-    said = gettext("看原话像是：%(list)s。") % {"list": gettext("；").join(parts)}
+    said = gettext("根据原话推荐：%(list)s。") % {"list": gettext("；").join(parts)}
     if suggested[0].sure:
-        return said + gettext("第一个把握大，先替您选上了，请核对。")
-    return said + (gettext("先选上了第一个，把握不大，请核对。") if suggested[0].words else "")
+        return said + gettext("已自动选择第一项（可信度高），请核对。")
+    return said + (gettext("已自动选择第一项（可信度较低），请核对。") if suggested[0].words else "")
 
 
 def _describe_route(category: str, routes: Mapping[str, UnitSuggestion]) -> str:
@@ -44,7 +44,7 @@ def _describe_route(category: str, routes: Mapping[str, UnitSuggestion]) -> str:
     if category not in routes:
         return ""
     names = {"category": get_current_category_names()[category], "unit": routes[category].unit.title}
-    return gettext("按分工表，“%(category)s”派给%(unit)s。改了类别，就按新的类别派。") % names
+    return gettext("按分工表，“%(category)s”由%(unit)s承办；修改类别后按新类别派单。") % names
 
 
 def _group_category_choices(suggested: Sequence[CategorySuggestion]) -> list[tuple[Any, Any]]:
@@ -52,12 +52,12 @@ def _group_category_choices(suggested: Sequence[CategorySuggestion]) -> list[tup
     every = get_current_category_names()
     first = {suggestion.code: suggestion.name for suggestion in suggested}
     rest = [(code, name) for code, name in every.items() if code not in first]
-    return [(_("看原话像是"), list(first.items())), (_("别的"), rest)] if first else rest
+    return [(_("推荐类别"), list(first.items())), (_("其他"), rest)] if first else rest
 
 
 def build_public_location_field() -> LocationField:
     """Build the field for a matter's public location, which must name no door."""
-    said = _("写到楼栋或者大家都知道的地方；门牌不写在这里，要上门的人另外看得到。")
+    said = _("写到楼栋或常见地标即可，请勿填写门牌。上门人员可另行查看详细位置。")
     return LocationField(label=_("位置（公开）"), help_text=said)
 
 
@@ -65,7 +65,7 @@ class OpenMatterForm(TokenForm):
     """The form in which a worker opens a case (matter) from a resident's report (voice)."""
 
     title = forms.CharField(
-        label=_("标题（公开）"), max_length=60, help_text=_("一句话说清是什么事，不写名字、门牌和电话")
+        label=_("标题（公开）"), max_length=60, help_text=_("用一句话概括，请勿包含姓名、门牌和电话")
     )
     description = forms.CharField(
         label=_("说明（公开）"), required=False, widget=forms.Textarea(attrs={"rows": 2}), max_length=4000
@@ -76,7 +76,7 @@ class OpenMatterForm(TokenForm):
     ask = UnitField(required=False, empty=_("暂不派单"))
     message = forms.CharField(label=_("派单说明（公开）"), required=False, max_length=300)
     together = forms.MultipleChoiceField(
-        label=_("这几条是同一件事，一起受理"), required=False, widget=forms.CheckboxSelectMultiple
+        label=_("以下为同一问题，合并受理"), required=False, widget=forms.CheckboxSelectMultiple
     )
     same = forms.BooleanField(required=False, initial=True)
 
@@ -112,7 +112,7 @@ class OpenMatterForm(TokenForm):
         self.fields["ask"].set_unit_choices(units, routed)  # type: ignore[attr-defined]
         self.fields["ask"].help_text = _describe_route(self["category"].value() or "", routes)
         self.fields["klass"].choices = classes  # type: ignore[attr-defined]
-        self.fields["category"].choices = [("", _("请选一个")), *_group_category_choices(suggested)]  # type: ignore[attr-defined]
+        self.fields["category"].choices = [("", _("请选择")), *_group_category_choices(suggested)]  # type: ignore[attr-defined]
 
     def list_route_sentences(self) -> list[str]:
         """Return the routing rules that apply, each once: a rule for everything serves many categories."""
@@ -129,7 +129,7 @@ class OpenMatterForm(TokenForm):
 class MatterHandoverForm(TokenForm):
     """A form for choosing the unit that is asked to take a matter over."""
 
-    unit = UnitField(empty=_("请选一家"))
+    unit = UnitField(empty=_("请选择单位"))
     text = forms.CharField(label=_("转派理由（公开）"), max_length=300)
 
     def __init__(self, *args: Any, units: Any, **kwargs: Any) -> None:
@@ -149,7 +149,7 @@ class AnswerHandoverForm(forms.Form):
 class AssignUnitForm(TokenForm):
     """A form for choosing the unit to which a matter is assigned."""
 
-    unit = UnitField(empty=_("请选一家"))
+    unit = UnitField(empty=_("请选择单位"))
     message = forms.CharField(label=_("派单说明（公开）"), required=False, max_length=300)
 
     def __init__(self, *args: Any, units: Any, suggested: UnitSuggestion | None, **kwargs: Any) -> None:
@@ -199,7 +199,7 @@ class PromiseForm(_DueForm):
 class ReferOutsideForm(_DueForm):
     """A form for the outside body that a matter was handed to, and the day by which its result is reported."""
 
-    where = forms.CharField(label=_("转给了哪个部门（公开）"), help_text=_("比如：青禾街道城管科"), max_length=60)
+    where = forms.CharField(label=_("转办部门（公开）"), help_text=_("例如：青禾街道城管科"), max_length=60)
     field_order = ("key", "where", "due")
 
 
@@ -207,7 +207,7 @@ class _CommitmentChoiceForm(forms.Form):
     """A base form that asks which commitment is meant, if there are several."""
 
     commitment = forms.TypedChoiceField(
-        label=_("哪一项"), choices=[], widget=forms.RadioSelect, coerce=UUID, empty_value=None
+        label=_("承诺内容"), choices=[], widget=forms.RadioSelect, coerce=UUID, empty_value=None
     )
 
     def __init__(self, *args: Any, commitments: Sequence[tuple[str, str]], **kwargs: Any) -> None:
@@ -221,21 +221,21 @@ class _CommitmentChoiceForm(forms.Form):
 class RescheduleForm(_CommitmentChoiceForm, TokenForm):
     """A form for a commitment's new due date and the reason."""
 
-    due = DayField(label=_("新的日期"), planned=True, help_text=_("提前，马上就算；推后，要社区同意才算。"))
+    due = DayField(label=_("新日期"), planned=True, help_text=_("提前即时生效，延后须经社区同意。"))
     text = forms.CharField(label=_("原因（公开）"), max_length=500)
 
 
 class PlanForm(_DueForm):
     """A form for a planned matter's next milestone and its date."""
 
-    text = forms.CharField(label=_("下一步是什么（公开）"), max_length=300)
-    due = DayField(label=_("哪天前有下一步"), planned=True)
+    text = forms.CharField(label=_("下一步安排（公开）"), max_length=300)
+    due = DayField(label=_("下一步期限"), planned=True)
     later = forms.CharField(
-        label=_("以后的节点（公开）"),
+        label=_("后续节点（公开）"),
         required=False,
         max_length=200,
         widget=forms.Textarea(attrs={"rows": 3}),
-        help_text=_("一行一个，比如：2028年6月主体完工"),
+        help_text=_("每行一项，例如：2028年6月主体完工"),
     )
     field_order = ("key", "text", "due", "later")
 
@@ -244,7 +244,7 @@ class PauseForm(forms.Form):
     """A form for the reason and end date of a pause in a matter's clock."""
 
     reason = forms.ChoiceField(label=_("理由"), choices=[*PAUSE_REASONS.items()])
-    until = DayField(label=_("挂起到哪天"), planned=True)
+    until = DayField(label=_("挂起截止日期"), planned=True)
     text = forms.CharField(label=_("具体情况（公开）"), max_length=300, required=False)
 
 
@@ -263,14 +263,14 @@ class ExplainForm(forms.Form):
     """A form for the reason and ground why a matter cannot be resolved."""
 
     text = forms.CharField(label=_("无法办理的原因（公开）"), widget=forms.Textarea(attrs={"rows": 3}), max_length=2000)
-    ground = forms.CharField(label=_("依据（公开）"), max_length=500, help_text=_("哪条规定，或者什么实际情况"))
+    ground = forms.CharField(label=_("依据（公开）"), max_length=500, help_text=_("相关规定或实际情况"))
 
 
 class ProgressForm(TokenForm):
     """A form for a progress note with photos."""
 
     text = forms.CharField(label=_("进展（公开）"), widget=forms.Textarea(attrs={"rows": 2}), max_length=1000)
-    photos = PhotosField(label=_("照片（公开，可以多张）"), required=False)
+    photos = PhotosField(label=_("照片（公开，可多选）"), required=False)
 
 
 class _CommitmentsField(forms.TypedMultipleChoiceField):
@@ -285,7 +285,7 @@ class _CommitmentsField(forms.TypedMultipleChoiceField):
 class DeliverForm(TokenForm):
     """A form for reporting work as done (办结), with proof; it asks which commitments only if that is in doubt."""
 
-    commitment = _CommitmentsField(label=_("办结的是哪几项"), coerce=UUID, required=False)
+    commitment = _CommitmentsField(label=_("办结的承诺"), coerce=UUID, required=False)
     photos = PhotosField(label=_("处理后的照片或单据"), required=False)
     without_photo = forms.BooleanField(label=_("不附照片"), required=False)
     text = forms.CharField(label=_("办理结果（公开）"), widget=forms.Textarea(attrs={"rows": 2}), max_length=1000)
@@ -302,13 +302,13 @@ class DeliverForm(TokenForm):
         elif own:
             field.required = True
         else:
-            field.help_text = _("这些是别的单位承诺的；只报本单位办的部分，不用勾。")
+            field.help_text = _("以上为其他单位的承诺。仅办结本单位部分的，无需勾选。")
 
 
 class RecategoriseForm(forms.Form):
     """A form for a matter's new category and the reason."""
 
-    category = forms.ChoiceField(label=_("新的类别"), choices=[])
+    category = forms.ChoiceField(label=_("新类别"), choices=[])
     reason = forms.CharField(label=_("原因（公开）"), max_length=200)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -325,14 +325,14 @@ class PublicReasonForm(forms.Form):
 class MergeForm(forms.Form):
     """A form for choosing the matter to merge into: a similar one, or any other by its number."""
 
-    into = forms.ChoiceField(label=_("并入哪一件"), required=False, widget=forms.RadioSelect)
+    into = forms.ChoiceField(label=_("合并到"), required=False, widget=forms.RadioSelect)
     number = forms.CharField(label=_("编号"), required=False, max_length=40)
     reason = PublicReasonForm.base_fields["reason"]
 
     def __init__(self, *args: Any, near: Sequence[tuple[str, str]], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         if near:
-            self.fields["into"].choices = [*near, ("", _("别的，下面写编号"))]  # type: ignore[attr-defined]
+            self.fields["into"].choices = [*near, ("", _("其他事项（在下方填写编号）"))]  # type: ignore[attr-defined]
         else:
             del self.fields["into"]
 
@@ -340,22 +340,22 @@ class MergeForm(forms.Form):
         """Return the number of the chosen matter, or else the typed one."""
         number: str = self.cleaned_data.get("into") or self.cleaned_data["number"]
         if not number:
-            raise forms.ValidationError(_("请选一件，或者写上编号。"), code="required")
+            raise forms.ValidationError(_("请选择事项或填写编号。"), code="required")
         return number
 
 
 class ChooseMatterForm(LinkVoiceForm):
     """A form for linking a voice to a matter that is chosen from a list, or to any other by its number."""
 
-    matter = forms.ChoiceField(label=_("归入哪一件"), required=False)
-    number = forms.CharField(label=_("列表里没有的，写编号"), required=False, max_length=40)
+    matter = forms.ChoiceField(label=_("合并到的事项"), required=False)
+    number = forms.CharField(label=_("其他事项编号"), required=False, max_length=40)
     field_order = ("matter", "number")
 
     def __init__(self, *args: Any, matters: Sequence[tuple[Any, Any]], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["reason"].initial = _("说的是同一件事")
+        self.fields["reason"].initial = _("反映的是同一问题")
         if matters:
-            self.fields["matter"].choices = [("", _("请选一个")), *matters]  # type: ignore[attr-defined]
+            self.fields["matter"].choices = [("", _("请选择")), *matters]  # type: ignore[attr-defined]
         else:
             del self.fields["matter"]
             self.fields["number"].label = _("编号")
@@ -365,15 +365,15 @@ class ChooseMatterForm(LinkVoiceForm):
         chosen: str = self.cleaned_data.get("matter", "")
         typed: str = self.cleaned_data["number"]
         if bool(chosen) == bool(typed):
-            raise forms.ValidationError(_("请选一件，或者写上编号。"), code="required")
+            raise forms.ValidationError(_("请选择事项或填写编号。"), code="required")
         return chosen or typed
 
 
 class UnlinkForm(forms.Form):
     """A form for choosing the voice to unlink from a matter, with a reason."""
 
-    number = forms.ChoiceField(label=pgettext_lazy("voice", "哪一条"), widget=forms.RadioSelect)
-    reason = forms.CharField(label=_("为什么"), max_length=200)
+    number = forms.ChoiceField(label=pgettext_lazy("voice", "要移出的诉求"), widget=forms.RadioSelect)
+    reason = forms.CharField(label=_("原因"), max_length=200)
 
     def __init__(self, *args: Any, voices: Sequence[tuple[str, str]], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -383,12 +383,12 @@ class UnlinkForm(forms.Form):
 class SplitForm(forms.Form):
     """A form for choosing the voices to split off and describing their new matter."""
 
-    voices = forms.MultipleChoiceField(label=_("哪几条是另一件事"), widget=forms.CheckboxSelectMultiple)
+    voices = forms.MultipleChoiceField(label=_("要拆分的诉求"), widget=forms.CheckboxSelectMultiple)
     title = OpenMatterForm.base_fields["title"]
     description = OpenMatterForm.base_fields["description"]
     category = forms.ChoiceField(label=_("类别"), choices=[])
     klass = forms.ChoiceField(label=_("紧急程度"), choices=[])
-    reason = forms.CharField(label=_("为什么要拆开（公开）"), max_length=200)
+    reason = forms.CharField(label=_("拆分原因（公开）"), max_length=200)
 
     def __init__(
         self, *args: Any, voices: Sequence[tuple[str, str]], classes: list[tuple[str, str]], **kwargs: Any
@@ -402,11 +402,9 @@ class SplitForm(forms.Form):
 class TransferVoiceForm(forms.Form):
     """A form for choosing the community to which a voice is transferred."""
 
-    community = forms.ModelChoiceField(
-        label=_("哪个社区或村"), queryset=Place.objects.none(), empty_label=_("请选一个")
-    )
+    community = forms.ModelChoiceField(label=_("所在社区或村"), queryset=Place.objects.none(), empty_label=_("请选择"))
     text = forms.CharField(
-        label=_("说一句为什么"), required=False, max_length=200, help_text=_("反映人和那边的社工看得到")
+        label=_("转办原因"), required=False, max_length=200, help_text=_("反映人和接收社区的社工可见")
     )
 
     def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
@@ -417,5 +415,5 @@ class TransferVoiceForm(forms.Form):
 class LocateForm(forms.Form):
     """A form for a problem's location as the speaker gave it to a worker."""
 
-    text = LocationField(help_text=_("先问过反映人：要去的单位看得到这一栏。"))
-    at_home = forms.BooleanField(label=_("就在反映人家里，本人同意告诉要上门的人"), required=False)
+    text = LocationField(help_text=_("承办单位能看到此栏，请先征得反映人同意。"))
+    at_home = forms.BooleanField(label=_("问题在反映人家中，本人同意告知上门人员"), required=False)

@@ -13,28 +13,28 @@ from mulin.apps.voice.actions.speaker_actions import SpeakerAction
 from mulin.apps.voice.forms.evaluations import EvaluationForm
 from mulin.apps.voice.forms.fields import TELL_SPEAKER_FIRST, WordsField
 from mulin.apps.voice.forms.intake import IntakeForm
-from mulin.apps.voice.models import Sheet
+from mulin.apps.voice.models.voices import SHEET_TITLES
 from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
 
-YES_NO = [("no", pgettext_lazy("answer", "不要")), ("yes", _("可以"))]
+YES_NO = [("no", pgettext_lazy("answer", "不可以")), ("yes", _("可以"))]
 
 
 class SheetCodeForm(forms.Form):
     """The code at the foot of a paper form, typed or photographed."""
 
     code = forms.CharField(
-        label=_("表上的编号"),
+        label=_("表格编号"),
         required=False,
         max_length=300,
-        help_text=_("二维码下面那几个字，像 8K3Q-7M2D；大小写都行"),
+        help_text=_("位于二维码下方，如 8K3Q-7M2D，不区分大小写"),
         widget=forms.TextInput(attrs={"autofocus": True, "autocomplete": "off", "autocapitalize": "characters"}),
     )
     photo = forms.FileField(
-        label=_("或者给表拍张照"),
+        label=_("或上传表格照片"),
         required=False,
-        help_text=_("只读二维码，照片不留"),
+        help_text=_("仅用于识别二维码，照片不保存"),
         widget=forms.ClearableFileInput(attrs={"accept": "image/*", "capture": "environment"}),
     )
 
@@ -42,11 +42,11 @@ class SheetCodeForm(forms.Form):
 class PrintSheetsForm(forms.Form):
     """A form for choosing which paper form to print, for which community, and how many copies."""
 
-    which = forms.ChoiceField(label=_("印哪张表"), choices=Sheet.Form.choices)
+    which = forms.ChoiceField(label=_("表格类型"), choices=list(SHEET_TITLES.items()))
     community = forms.ModelChoiceField(
         label=_("社区"), queryset=Place.objects.none(), empty_label=None, to_field_name="path"
     )
-    copies = WholeNumberField(label=_("印几张"), initial=20, min_value=1, max_value=100)
+    copies = WholeNumberField(label=_("打印份数"), initial=20, min_value=1, max_value=100)
 
     def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -56,7 +56,7 @@ class PrintSheetsForm(forms.Form):
 class VoiceSheetForm(IntakeForm):
     """The intake form for a voice written on the paper sheet 有事找社区; the channel is always paper."""
 
-    words_public = forms.ChoiceField(label=_("原话能不能公开"), choices=YES_NO, initial="no")
+    words_public = forms.ChoiceField(label=_("原话是否可以公开"), choices=YES_NO, initial="no")
     field_order = ("community", "heard_on", "door", "name", "phone", "words", "where", "at_home", "words_public")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -69,7 +69,7 @@ class EvaluationSheetForm(EvaluationForm):
     """A form for typing in an evaluation from the paper sheet 请您评一评."""
 
     number = forms.CharField(label=_("编号"), max_length=40)
-    filled_on = DayField(label=_("填表日期"), required=False, help_text=_("评议期过后补录的才填"))
+    filled_on = DayField(label=_("填表日期"), required=False, help_text=_("仅在评价期结束后补录时填写"))
     field_order = ("number", "solved", "heard", "satisfied", "comment")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -81,11 +81,11 @@ class EvaluationSheetForm(EvaluationForm):
 class SpeakerActionForm(TokenForm):
     """A form for choosing one of a speaker's actions on their own voice."""
 
-    what = forms.ChoiceField(label=_("本人要什么"), choices=SpeakerAction.choices, widget=forms.RadioSelect)
+    what = forms.ChoiceField(label=_("代办项目"), choices=SpeakerAction.choices, widget=forms.RadioSelect)
     text = WordsField(
-        label=_("本人说的话"),
+        label=_("本人陈述"),
         required=False,
-        help_text=format_lazy("{} {}", _("补充几句、又出问题了，才要写。"), TELL_SPEAKER_FIRST),
+        help_text=format_lazy("{} {}", _("仅“补充情况”和“问题又出现了”需要填写。"), TELL_SPEAKER_FIRST),
         widget=forms.Textarea(attrs={"rows": 3}),
     )
 
@@ -98,4 +98,4 @@ class SpeakerActionSheetForm(SpeakerActionForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["text"].help_text = _("补充几句、又出问题了，才要写。")
+        self.fields["text"].help_text = _("仅“补充情况”和“问题又出现了”需要填写。")

@@ -22,10 +22,10 @@ class RecusalForm(forms.Form):
 
     title = _("登记回避")
     aside = forms.MultipleChoiceField(
-        label=_("谁要回避"),
+        label=_("须回避的人员"),
         required=False,
         widget=forms.CheckboxSelectMultiple,
-        help_text=_("被反映的人和有利害关系的人。选上以后，他们打不开这件事，也不能再改回来。"),
+        help_text=_("被反映人及有利害关系的人员。选定后他们无法查看该事项，且不能撤销。"),
     )
 
     def __init__(self, *args: Any, staff: Mapping[str, str], **kwargs: Any) -> None:
@@ -37,7 +37,7 @@ class AcceptPetitionForm(TokenForm):
     """A form for the letter that accepts a petition."""
 
     title = _("出具受理告知书")
-    text = _build_textarea_field(_("还要告诉信访人什么"), required=False)
+    text = _build_textarea_field(_("其他告知内容"), required=False)
 
 
 class DeclinePetitionForm(TokenForm):
@@ -45,16 +45,16 @@ class DeclinePetitionForm(TokenForm):
 
     title = _("出具不予受理告知书")
     text = _build_textarea_field(_("不予受理的理由"))
-    authority = forms.CharField(label=_("应当向哪个机关提出"), max_length=80)
+    authority = forms.CharField(label=_("有权处理的机关"), max_length=80)
 
 
 class ExtendPetitionForm(TokenForm):
     """A form for the letter that extends a petition's deadline."""
 
     title = _("出具延期办理告知书")
-    days = WholeNumberField(label=_("延长几天"), min_value=1, max_value=rules.STATUTORY.extra_days)
-    text = _build_textarea_field(_("延期的理由"))
-    authority = forms.CharField(label=_("哪位负责人批准的（写职务）"), max_length=80)
+    days = WholeNumberField(label=_("延长天数"), min_value=1, max_value=rules.STATUTORY.extra_days)
+    text = _build_textarea_field(_("延期理由"))
+    authority = forms.CharField(label=_("批准人（填写职务）"), max_length=80)
 
 
 class AnswerPetitionForm(TokenForm):
@@ -62,7 +62,7 @@ class AnswerPetitionForm(TokenForm):
 
     title = _("出具处理意见书")
     text = _build_textarea_field(_("查明的情况、处理意见和依据"))
-    authority = forms.CharField(label=_("不服的，向哪个上一级机关请求复查"), max_length=80)
+    authority = forms.CharField(label=_("受理复查的上一级机关"), max_length=80)
 
 
 class ServeLetterForm(TokenForm):
@@ -76,9 +76,9 @@ class ServeLetterForm(TokenForm):
 class PetitionLimitsForm(forms.Form):
     """A form for local petition time limits from a date on."""
 
-    tell_days = WholeNumberField(label=_("几天内告知是否受理"), min_value=1)
-    answer_days = WholeNumberField(label=_("受理后几天内办结"), min_value=1)
-    extra_days = WholeNumberField(label=_("最多延长几天"), min_value=0)
+    tell_days = WholeNumberField(label=_("告知是否受理的期限（天）"), min_value=1)
+    answer_days = WholeNumberField(label=_("受理后的办结期限（天）"), min_value=1)
+    extra_days = WholeNumberField(label=_("最多延长天数"), min_value=0)
     starts_on = DayField(label=_("生效日期"), initial=timezone.localdate)
     source = forms.CharField(label=_("依据"), max_length=200)
 

@@ -33,7 +33,7 @@ class SuperviseForm(TokenForm):
         label=_("下次检查日期"),
         planned=True,
         initial=_make_future_date_default(7),
-        help_text=_("承办单位不变；结案以后，督办自动结束。"),
+        help_text=_("承办单位不变，结案后督办自动结束。"),
     )
 
 

@@ -27,19 +27,19 @@ class ResponseClassForm(forms.Form):
 
     name = forms.CharField(label=_("名称"), max_length=40)
     name_en = forms.CharField(label=_("英文名"), max_length=40, required=False)
-    hours = _CountField(label=_("多少小时"), help_text=_("小时、天、工作日，填一个就行，另外两个写 0。"))
-    days = _CountField(label=_("多少天"))
-    working_days = _CountField(label=_("多少个工作日"))
+    hours = _CountField(label=_("小时数"), help_text=_("小时、天、工作日只需填写一项，其余填 0。"))
+    days = _CountField(label=_("自然日数"))
+    working_days = _CountField(label=_("工作日数"))
     pause_days = _CountField(label=_("最多挂起天数"))
-    promise_days = _CountField(label=_("最远承诺天数"), initial=60, help_text=_("承诺得更晚，要社区同意才算。"))
-    tell_community = _CountField(label=_("逾期多少小时报给社区"))
-    tell_office = _CountField(label=_("逾期多少小时报给街道"))
-    tell_leaders = _CountField(label=_("逾期多少小时报给街道领导班子"))
+    promise_days = _CountField(label=_("最长承诺天数"), initial=60, help_text=_("超出此天数的承诺须经社区同意。"))
+    tell_community = _CountField(label=_("逾期上报社区（小时）"))
+    tell_office = _CountField(label=_("逾期上报街道（小时）"))
+    tell_leaders = _CountField(label=_("逾期上报街道领导班子（小时）"))
     starts_on = DayField(label=_("生效日期"))
     source = forms.CharField(
         label=_("依据"),
         max_length=200,
-        help_text=_("哪条规定，或者谁在什么会上决定的；没有上级规定就写“本地规定”"),
+        help_text=_("相关规定或会议决定；无上级规定的，填“本地规定”"),
     )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -60,7 +60,7 @@ class ResponseClassForm(forms.Form):
 class MinimumSampleForm(forms.Form):
     """A form for the smallest number of cases for which a percentage is shown."""
 
-    least = _CountField(label=_("少于多少件不算比例"))
+    least = _CountField(label=_("最低样本数（件）"))
     starts_on = DayField(label=_("生效日期"))
     source = forms.CharField(label=_("依据"), max_length=200)
 
@@ -69,19 +69,19 @@ class RouteForm(forms.Form):
     """A form that makes a unit responsible for a category at a place from a date on."""
 
     place = forms.ModelChoiceField(
-        label=_("哪里"), queryset=Place.objects.none(), to_field_name="path", empty_label=None
+        label=_("区域"), queryset=Place.objects.none(), to_field_name="path", empty_label=None
     )
     category = forms.ChoiceField(label=_("类别"), required=False, choices=[])
     unit = forms.ModelChoiceField(
-        label=_("承办单位"), queryset=Group.objects.none(), to_field_name="uuid", empty_label=_("请选一家")
+        label=_("承办单位"), queryset=Group.objects.none(), to_field_name="uuid", empty_label=_("请选择单位")
     )
     starts_on = DayField(label=_("生效日期"))
-    source = forms.CharField(label=_("依据"), max_length=200, help_text=_("哪条规定，或者谁在什么会上决定的"))
+    source = forms.CharField(label=_("依据"), max_length=200, help_text=_("规定名称，或作出决定的人员和会议"))
 
     def __init__(self, *args: Any, places: QuerySet[Place], units: QuerySet[Group], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.fields["place"].queryset = places  # type: ignore[attr-defined]
-        self.fields["category"].choices = [("", _("所有的事")), *category_queries.get_current_category_names().items()]  # type: ignore[attr-defined]
+        self.fields["category"].choices = [("", _("全部类别")), *category_queries.get_current_category_names().items()]  # type: ignore[attr-defined]
         self.fields["unit"].queryset = units  # type: ignore[attr-defined]
 
 
@@ -91,18 +91,18 @@ class CategoryForm(forms.Form):
     name = forms.CharField(label=_("名称"), max_length=40)
     name_en = forms.CharField(label=_("英文名称"), max_length=60, required=False)
     words = forms.CharField(
-        label=_("大家常用的词"),
+        label=_("关键词"),
         widget=forms.Textarea(attrs={"rows": 4}),
         required=False,
         max_length=4000,
-        help_text=_("中间空一格。受理的事项还不多的时候，提示就靠这些词。"),
+        help_text=_("用空格分隔。已受理事项较少时，按关键词推荐类别。"),
     )
-    order = WholeNumberField(label=_("排在第几"), min_value=0, max_value=999)
-    ends_on = DayField(label=_("用到哪天为止"), required=False)
+    order = WholeNumberField(label=_("显示顺序"), min_value=0, max_value=999)
+    ends_on = DayField(label=_("停用日期"), required=False)
 
 
 class NewCategoryForm(CategoryForm):
     """A form for a new category, including its code."""
 
-    code = forms.SlugField(label=_("代号"), max_length=40, help_text=_("小写字母，像 parking；定了就不改"))
+    code = forms.SlugField(label=_("代号"), max_length=40, help_text=_("小写字母，如 parking；保存后不能修改"))
     field_order = ("code",)

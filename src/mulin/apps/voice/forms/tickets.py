@@ -22,19 +22,19 @@ class TicketForm(TokenForm):
 
     ticket = forms.CharField(label=_("工单号"), max_length=LONGEST_NUMBER)
     handed_at = MomentField(label=_("交办时间"), required=False)
-    due_on = DayField(label=_("热线时限"), required=False, help_text=_("比这里的时限早，就按热线的算。"))
-    due_time = ClockField(label=_("时限到几点"), required=False, help_text=_("空着就是到那天结束。"))
+    due_on = DayField(label=_("热线时限"), required=False, help_text=_("早于本地时限的，以热线时限为准。"))
+    due_time = ClockField(label=_("截止时间"), required=False, help_text=_("不填则为当天结束时。"))
     confidential = forms.BooleanField(
         label=_("来电人要求保密"),
         required=False,
-        help_text=_("不挂在居民档案和门牌上；姓名和电话只在拨打时显示，单位看不到详细位置。"),
+        help_text=_("不关联居民档案和门牌；姓名和电话仅在拨打时显示，单位看不到详细位置。"),
     )
 
     def clean(self) -> dict[str, Any]:
         """Reject a deadline time without a date."""
         data = super().clean() or {}
         if data.get("due_time") and not data.get("due_on") and "due_on" not in self.errors:
-            self.add_error("due_on", _("写了几点，也请写上是哪一天。"))
+            self.add_error("due_on", _("填写截止时间时，请同时填写日期。"))
         return data
 
     def read_ticket(self) -> HotlineTicket:
@@ -83,6 +83,6 @@ class TicketReplyForm(TokenForm):
         label=_("回复内容"),
         required=False,
         widget=forms.Textarea(attrs={"rows": 8}),
-        help_text=_("按办理记录拟好了，可以改。清空再保存，就恢复成拟好的。"),
+        help_text=_("已根据办理记录生成，可修改。清空后保存即恢复为自动生成的内容。"),
     )
-    replied = forms.BooleanField(label=_("已经回复热线，不再按热线时限计时"), required=False)
+    replied = forms.BooleanField(label=_("已回复热线，不再按热线时限计时"), required=False)

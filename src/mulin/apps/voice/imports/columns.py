@@ -80,13 +80,13 @@ VOICE_STATUSES = StatusVocabulary(
         EndedStatus(
             Voice.State.ANSWERED.value,
             "办结|办毕|结案|归档|已[答回]复|已(?:处理|处置|办理|解决|完成|关闭|回访|评价)|已办$|(?:处理|办理)完[毕成]|closed",
-            _("导入，记为已经答复，不再等社区处理"),
+            _("导入并记为已答复，不列入待受理"),
             default_elsewhere=KEEP,
         ),
         EndedStatus(
             Voice.State.WITHDRAWN.value,
             "撤单|撤回|撤销|撤诉|已取消|作废",
-            _("导入，记为本人收回"),
+            _("导入并记为本人撤回"),
             default_elsewhere=KEEP,
         ),
     ),

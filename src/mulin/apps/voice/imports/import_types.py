@@ -20,7 +20,7 @@ from mulin.core.spreadsheet import MOST_BYTES
 
 VOICES = ImportType(
     "voices",
-    gettext_lazy("别处的留言"),
+    gettext_lazy("外部诉求"),
     "voice.record",
     columns.VOICES,
     VoicesImport,
@@ -32,7 +32,7 @@ VOICES = ImportType(
     remarks=list_ticket_warnings,
     steps=(ask_about_confidential_callers, ask_about_short_ticket_numbers),
     last_steps=(read_ticket_replies, mark_handover_column_read),
-    note=gettext_lazy("每一行成为一条诉求，有编号、有时限。"),
+    note=gettext_lazy("每行生成一条诉求，自动编号并计时。"),
     undo_note=gettext_lazy("诉求保留编号，记为“录入有误”。"),
 )
 

@@ -45,7 +45,7 @@ class LocationResolver:
         said = spot or home
         community = self._get_community_by_name(named) if named else self._infer_community_from_address(said)
         if self._by.ref != SYSTEM.ref and not self._by.can("voice.record", community.path):
-            raise Wrong("community", _("%(name)s不归您登记。") % {"name": community.title})
+            raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": community.title})
         asked = (community.path, said)
         if said and asked not in self._doors:
             self._doors[asked] = self._find_address_place(community, said)
@@ -83,7 +83,7 @@ class LocationResolver:
             return short[0]
         if self._otherwise is not None:
             return self._otherwise
-        raise Wrong("community", _("请写是哪个社区（村）的。"))
+        raise Wrong("community", _("请填写所属社区（村）。"))
 
     def _find_address_place(self, community: Place, text: str) -> Place | None:
         """Find the building or door of an address, ignoring the text before and after it."""

@@ -23,6 +23,6 @@ def register_undo_handlers() -> None:
     """Register how imported reports are taken back."""
     handlers.register("voice.Voice", UndoHandler(build_row_by_row_undo(_mark_voice_as_mistake), checks_itself=True))
 
-    handlers.register_in_use_reason("voice.Commitment", _("已经承诺了事情"))
-    handlers.register_in_use_reason("voice.Matter", _("已经有事项"))
-    handlers.register_in_use_reason("voice.Voice", _("已经有诉求"))
+    handlers.register_in_use_reason("voice.Commitment", _("已有承诺"))
+    handlers.register_in_use_reason("voice.Matter", _("已有事项"))
+    handlers.register_in_use_reason("voice.Voice", _("已有诉求"))

@@ -105,13 +105,13 @@ def _choose_date_field(day: str, time: str) -> str:
 
 def _parse_datetime_requiring_date(text: str, *, twenty_four: bool) -> datetime:
     if _is_time_of_day(text):
-        raise Refusal(_("“%(text)s”没有写是哪一天，请像 2026-11-03 这样写。") % {"text": text})
+        raise Refusal(_("“%(text)s”缺少具体日期，请按 2026-11-03 的格式填写。") % {"text": text})
     return parsing.parse_typed_datetime(text, twenty_four=twenty_four)
 
 
 def _clean_report_text(text: str) -> str:
     if not text:
-        raise Refusal(_("没有说的话，请照原件补上。"))
+        raise Refusal(_("诉求内容为空，请对照原件补填。"))
     return intake.clean_voice_text(text)
 
 
@@ -126,11 +126,11 @@ def ask_about_confidential_callers(draft: ImportDraft) -> None:
             continue
         draft.mark_columns_read(column)
         choices = (
-            (SECRET, _("导入，不记姓名、电话和住址；在哪里也不给办事的单位看")),
-            (KEEP, _("导入并标为保密：姓名和电话只在拨打回访时显示")),
+            (SECRET, _("导入，不保存姓名、电话和住址，位置对承办单位隐藏")),
+            (KEEP, _("导入并标为保密，姓名和电话仅在回访拨打时显示")),
             (SKIP, _("不导入")),
         )
-        text = _("“%(column)s”说反映人要求保密（%(lines)s）。这些行怎么办？")
+        text = _("“%(column)s”列显示反映人要求保密（%(lines)s），请选择处理方式。")
         answer = draft.ask_question(
             ImportQuestion(f"secret:{head}", text % {"column": head, "lines": format_line_numbers(lines)}, choices)
         )
@@ -196,13 +196,13 @@ class VoicesImport:
             progress,
         )
         if self._still_waiting:
-            said = _("%(lines)s以前导入过，这里还在等社区处理。名单不改它们：请在“诉求受理”里答复。")
+            said = _("%(lines)s此前已导入，目前仍待受理。本次导入不会修改，请在“诉求受理”中答复。")
             plan.notes.append(said % {"lines": format_line_numbers(self._still_waiting)})
         if self._unread:
-            said = _("%(lines)s的办理期限看不懂，没有记下。请导入以后在“热线工单”里补上。")
+            said = _("%(lines)s的办理期限无法识别，未保存。请在导入后到“热线工单”中补填。")
             plan.notes.append(said % {"lines": format_line_numbers(self._unread)})
         if self._changed:
-            said = _("%(lines)s以前导入过，这次的办理期限或保密要求不一样。名单不改它们：请在“热线工单”里修改。")
+            said = _("%(lines)s此前已导入，但办理期限或保密要求与本次不同。本次导入不会修改，请在“热线工单”中修改。")
             plan.notes.append(said % {"lines": format_line_numbers(self._changed)})
         return plan
 
@@ -239,7 +239,8 @@ class VoicesImport:
             if earlier.words not in {None, normalize_for_comparison(text)}:
                 raise Wrong(
                     "words",
-                    _("%(number)s 的原话不是这样。原话不能改，要补充请在那一条里补。") % {"number": earlier.called},
+                    _("内容与 %(number)s 的原话不一致。原话不能修改，如需补充请打开该诉求。")
+                    % {"number": earlier.called},
                 )
             return "same"
         row.parse_field("words", "", _clean_report_text, text)
@@ -265,7 +266,7 @@ class VoicesImport:
         if self._is_already_imported(one):
             return "same"
         if one.closed and self._by.ref != SYSTEM.ref and not self._by.can("matter.open", place.path):
-            raise Wrong("community", _("%(name)s不归您登记。") % {"name": place.title})
+            raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": place.title})
         self._rows.append(one)
         for key in {one.key, normalize_ticket_number(one.number)} - {""}:
             self._seen[key].append(KnownMessage.from_import_row(one, _("第 %(line)s 行") % {"line": row.line}))
@@ -291,8 +292,8 @@ class VoicesImport:
             changed = changed or (earlier.called if outcome == MatchResult.CHANGED else "")
         if changed:
             said = _(
-                "这个工单号已经有了（%(where)s），这次的内容不一样，没有再记。"
-                "是补充的话，请在那一条里补；是另一件事，请删掉这里的工单号再来。"
+                "该工单号已存在（%(where)s）且内容不同，本行未导入。如为补充，请在原诉求中补充；"
+                "如为其他诉求，请删除本行的工单号后重新导入。"
             )
             raise Wrong("id", said % {"where": changed})
         return False
@@ -410,7 +411,7 @@ def list_ticket_warnings(sheet: Sheet, mapped: Mapped) -> list[str]:
     if not lines:
         return []
     said = _(
-        "有 %(n)s 行的工单号太长，表格软件把后几位改掉了，这些号不记；是不是同一条，看时间、反映人和原话。"
-        "要留工单号，请在导出时把这一列存成“文本”。"
+        "有 %(n)s 行的工单号过长，末几位已被表格软件改写，因此不保存工单号，改按时间、"
+        "反映人和原话查重。如需保留，请在导出时将该列设为“文本”格式。"
     )
     return [said % {"n": len(lines)}]

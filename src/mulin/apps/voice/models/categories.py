@@ -34,9 +34,9 @@ class Decision(models.Model):
     class Kind(models.TextChoices):
         """The way a category was decided: suggestion accepted, another chosen, or corrected later."""
 
-        ACCEPTED = "accepted", _("照提示选的")
-        CHOSEN = "chosen", _("另选的")
-        CORRECTED = "corrected", _("后来改的")
+        ACCEPTED = "accepted", _("采用推荐")
+        CHOSEN = "chosen", _("手动选择")
+        CORRECTED = "corrected", _("事后修改")
 
     matter = models.ForeignKey(Matter, on_delete=models.CASCADE, related_name="decisions")
     kind = models.CharField(max_length=10, choices=Kind.choices)

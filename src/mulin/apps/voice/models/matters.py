@@ -177,8 +177,8 @@ class Commitment(models.Model):
             return _("%(day)s前") % {"day": days[0]}
         told = {"first": days[0], "between": days[1], "now": days[-1]}
         if len(days) == 2:
-            return _("答应 %(first)s，现在 %(now)s") % told
-        return _("答应 %(first)s，改到过 %(between)s，现在 %(now)s") % told
+            return _("原定 %(first)s，现为 %(now)s") % told
+        return _("原定 %(first)s，曾改为 %(between)s，现为 %(now)s") % told
 
 
 class Assistance(models.Model):

@@ -19,9 +19,9 @@ class Petition(models.Model):
     class Stage(models.TextChoices):
         """The latest decision on a petition."""
 
-        RECEIVED = rules.RECEIVED, _("已登记，等告知是否受理")
-        ACCEPTED = rules.ACCEPTED, _("已受理，正在办")
-        EXTENDED = rules.EXTENDED, _("已延期，正在办")
+        RECEIVED = rules.RECEIVED, _("已登记，待告知是否受理")
+        ACCEPTED = rules.ACCEPTED, _("已受理，办理中")
+        EXTENDED = rules.EXTENDED, _("已延期，办理中")
         DECLINED = rules.DECLINED, _("不予受理")
         ANSWERED = rules.ANSWERED, _("已书面答复")
 

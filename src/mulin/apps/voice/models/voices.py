@@ -25,9 +25,9 @@ class Channel(models.TextChoices):
     BOX = "box", _("意见箱")
     PAPER = "paper", _("纸质表格")
     WEB = "web", _("网上")
-    SURVEY = "survey", _("问卷里写的")
+    SURVEY = "survey", _("问卷填写")
     IMPORT = "import", _("导入")
-    OPEN311 = "open311", _("别的程序")
+    OPEN311 = "open311", _("系统对接")
     GROUP = "group", _("微信群")
     ACCOUNT = "account", _("公众号")
 
@@ -61,11 +61,11 @@ class Voice(models.Model):
     class State(models.TextChoices):
         """The handling state of a resident's report; a nightly check confirms that these add up to all received."""
 
-        WAITING = "waiting", _("等社区处理")
-        LINKED = "linked", _("已立事项")
+        WAITING = "waiting", _("待受理")
+        LINKED = "linked", _("已受理")
         ANSWERED = "answered", _("当场答复")
-        REFERRED = "referred", _("已转给别处")
-        WITHDRAWN = "withdrawn", _("本人收回")
+        REFERRED = "referred", _("已转其他部门")
+        WITHDRAWN = "withdrawn", _("本人撤回")
         MISTAKE = "mistake", _("录入有误")
 
     GONE = (State.WITHDRAWN, State.MISTAKE)  # nobody works on these any more, and no list shows them
@@ -124,6 +124,10 @@ class Voice(models.Model):
     def __str__(self) -> str:
         return self.thread.number
 
+    def get_state_display(self) -> str:
+        """Return the state's label for residents; the labels of `State` are fixed by the migrations."""
+        return str(RESIDENT_STATES[self.state])
+
     @property
     def staff_state(self) -> str:
         """Return the state's label for staff; `get_state_display` gives the one for residents."""
@@ -131,7 +135,7 @@ class Voice(models.Model):
 
     @property
     def staff_channel(self) -> str:
-        """Return the channel's label for staff; `get_channel_display` gives the one for residents and exports."""
+        """Return the channel's label for pages; `get_channel_display` gives the one for exports."""
         return str(STAFF_CHANNELS[self.channel])
 
     @property
@@ -212,7 +216,7 @@ class Voice(models.Model):
 STAFF_CHANNELS: dict[str, str | Promise] = {
     **dict(Channel.choices),
     Channel.SURVEY: _("问卷留言"),
-    Channel.OPEN311: _("外部系统"),
+    Channel.OPEN311: _("系统对接"),
 }
 DANGER_LABELS: dict[str, str | Promise] = {
     Danger.GAS: _("燃气"),
@@ -235,6 +239,7 @@ STAFF_STATES: dict[str, object] = {
     Voice.State.WITHDRAWN: _("本人已撤回"),
     Voice.State.MISTAKE: _("录入有误"),
 }
+RESIDENT_STATES = {**STAFF_STATES, Voice.State.REFERRED: _("已转交其他部门")}
 
 
 class Correction(models.Model):
@@ -288,7 +293,7 @@ class Sheet(models.Model):
 
         SAY = "say", _("有事找社区")
         JUDGE = "judge", _("请您评一评")
-        OWN = "own", _("说过的话：补充、确认、收回")
+        OWN = "own", _("补充、确认或撤回反映")
 
     code = models.CharField(max_length=9, unique=True)
     form = models.CharField(max_length=10, choices=Form.choices)
@@ -307,3 +312,14 @@ class Sheet(models.Model):
 
     def __str__(self) -> str:
         return self.code
+
+    def get_form_display(self) -> str:
+        """Return the form's title as it is printed; the labels of `Form` are fixed by the migrations."""
+        return str(SHEET_TITLES[self.form])
+
+
+SHEET_TITLES: dict[str, str | Promise] = {
+    Sheet.Form.SAY: _("有事找社区"),
+    Sheet.Form.JUDGE: _("请您评价"),
+    Sheet.Form.OWN: _("补充、确认或撤回反映"),
+}

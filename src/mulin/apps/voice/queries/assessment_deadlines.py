@@ -18,7 +18,12 @@ from mulin.core.records.models import Entry
 
 # A week of holidays must not pass before anybody can ring.
 EVALUATION_WINDOW = TimeAllowance(days=WINDOW_DAYS, working_days=5)
-REQUEST = "，请反映人评一评"
+ASK_IF_SOLVED = "请问解决了吗？期待您的评价。"
+ASK_IF_ACCEPTED = "请问您是否接受？期待您的评价。"
+SHORT_REQUEST = "，请您评价"  # in the short form of a notification
+# A stored notification is recognised as a request to evaluate by its words; the last is that of earlier versions.
+REQUESTS = (ASK_IF_SOLVED, ASK_IF_ACCEPTED, "，请反映人评一评")
+ASKS_TO_EVALUATE = Q(*(Q(text__contains=request) for request in REQUESTS), _connector=Q.OR)
 KEPT_SAY_KIND = "voice.kept_say"
 
 
@@ -58,7 +63,7 @@ def map_voices_to_evaluation_deadlines(matter: Matter) -> dict[str, OwnDeadline]
         if declined_at and rung_round == matter.round:
             ends[first or voice] = window_ends
     heard = list_delivered_notifications([matter.thread.number]).filter(
-        Q(text__contains=REQUEST) | Q(kind=KEPT_SAY_KIND), number__in=speakers, at__gte=report[0]
+        ASKS_TO_EVALUATE | Q(kind=KEPT_SAY_KIND), number__in=speakers, at__gte=report[0]
     )
     for number, told_at in heard.values_list("number", "done_at"):
         if told_at and speakers[number] not in ends:

@@ -85,16 +85,16 @@ def _get_class_name(code: str, starts_on: str) -> str:
 
 
 def _describe_urgency_correction(fact: dict[str, Any]) -> tuple[str, str]:
-    headline = _("紧急程度更正为“%(name)s”，期限是 %(due)s") % {
+    headline = _("紧急程度更正为“%(name)s”，期限为 %(due)s") % {
         "name": _get_class_name(fact["class"], fact["class_from"]),
         "due": format_deadline(datetime.fromisoformat(fact.get("limit", fact["due"]))),
     }
-    detail = _("原来是“%(name)s”，期限是 %(due)s。") % {
+    detail = _("原为“%(name)s”，期限为 %(due)s。") % {
         "name": _get_class_name(fact["was_class"], fact["was_class_from"]),
         "due": format_deadline(datetime.fromisoformat(fact.get("missed", fact["was_due"]))),
     }
     if "missed" in fact:
-        detail += "\n" + _("更正以前已经逾期，逾期记录保留。")
+        detail += "\n" + _("更正前已逾期，逾期记录保留。")
     return headline, detail
 
 
@@ -104,18 +104,18 @@ def describe_correction(fact: dict[str, Any]) -> tuple[str, str]:
     if what == Corrected.URGENCY:
         return _describe_urgency_correction(fact)
     if "back" in fact:
-        return _("更正：先前的处理有误，社区重新办理"), ""
+        return _("更正：此前处理有误，社区重新办理"), ""
     if what == Corrected.REPORT and "undone" in fact:
         if fact["verb"] == "delivered":
-            return _("更正：撤回“办完了”，按原期限接着办"), ""
-        return _("更正：撤回“办不了”，按原期限接着办"), ""
+            return _("更正：撤回“已办好”，按原期限继续办理"), ""
+        return _("更正：撤回“无法办理”，按原期限继续办理"), ""
 
     headlines: dict[str, str] = {
-        Corrected.ANSWER: _("更正了答复"),
-        Corrected.REFERRAL: _("更正了转办去向"),
-        Corrected.PHONE: _("更正了联系电话"),
-        Corrected.PHOTOS: _("更正了反映人的照片"),
-        Corrected.REPORT: _("更正了办理情况"),
+        Corrected.ANSWER: _("已更正答复"),
+        Corrected.REFERRAL: _("已更正转办去向"),
+        Corrected.PHONE: _("已更正联系电话"),
+        Corrected.PHOTOS: _("已更正反映人的照片"),
+        Corrected.REPORT: _("已更正办理情况"),
     }
     return headlines[what], "\n".join(fact[name] for name in ("text", "ground") if name in fact)
 

@@ -60,10 +60,10 @@ class DangerAdvice:
         }
 
 
-FIRE_BRIGADE = Call(_("打消防"), "119")
-POLICE = Call(_("打报警电话"), "110")
-AMBULANCE = Call(_("打急救"), "120")
-POWER_COMPANY = Call(_("打供电抢修"), "95598")
+FIRE_BRIGADE = Call(_("火警电话"), "119")
+POLICE = Call(_("报警电话"), "110")
+AMBULANCE = Call(_("急救电话"), "120")
+POWER_COMPANY = Call(_("供电抢修"), "95598")
 
 _ADVICE = {
     Danger.GAS: DangerAdvice(
@@ -75,16 +75,16 @@ _ADVICE = {
         _("着火冒烟，先离开，马上打电话"), _("不坐电梯，不要回去拿东西。"), (FIRE_BRIGADE, AMBULANCE)
     ),
     Danger.ELECTRIC: DangerAdvice(
-        _("可能有电，离远一点，马上打电话"),
+        _("可能带电，请远离并马上打电话"),
         _("不要碰电线和积水。有人触电，先断电，不要用手拉。"),
         (FIRE_BRIGADE, POWER_COMPANY, AMBULANCE),
     ),
     Danger.ATTACK: DangerAdvice(
-        _("先到安全的地方，马上报警"), _("不要上前硬拦。不方便说话，请别人替您报警。"), (POLICE, AMBULANCE)
+        _("请先到安全的地方，马上报警"), _("不要上前阻拦。如不方便说话，请他人代为报警。"), (POLICE, AMBULANCE)
     ),
     Danger.SELF_HARM: DangerAdvice(
         _("有生命危险，请马上打电话"),
-        _("请找人陪在身边。心里难受，可以打 12356，有人听您说。"),
+        _("请找人陪在身边。心里难受时，可拨打心理援助热线 12356。"),
         (POLICE, AMBULANCE),
     ),
     Danger.WATER: DangerAdvice(
@@ -94,15 +94,15 @@ _ADVICE = {
         _("有人被困，马上打电话"), _("困在电梯里，请按警铃，不要扒门。"), (FIRE_BRIGADE, AMBULANCE)
     ),
     Danger.COLLAPSED: DangerAdvice(
-        _("有人倒下或急病，马上打电话"), _("不要随便搬动，照接线员说的做。"), (AMBULANCE, POLICE)
+        _("有人倒下或急病，马上打电话"), _("不要随意搬动，请听从接线员指导。"), (AMBULANCE, POLICE)
     ),
     Danger.MISSING: DangerAdvice(
-        _("有人不见了，马上报警"), _("不用等 24 小时。说清长相、衣着和最后见到的地方。"), (POLICE,)
+        _("有人走失，马上报警"), _("无需等待 24 小时。请说清体貌、衣着和最后出现的地点。"), (POLICE,)
     ),
     Danger.FALLING: DangerAdvice(
-        _("可能塌落，离远一点，马上打电话"), _("提醒别人绕开，不要自己去扶。"), (FIRE_BRIGADE, POLICE)
+        _("可能坍塌或坠落，请远离并马上打电话"), _("请提醒他人绕行，不要自行处理。"), (FIRE_BRIGADE, POLICE)
     ),
-    Danger.STATED: DangerAdvice(_("有危险，请马上打电话"), _("先保证自己安全。"), (POLICE, FIRE_BRIGADE, AMBULANCE)),
+    Danger.STATED: DangerAdvice(_("有危险，请马上打电话"), _("请先确保自身安全。"), (POLICE, FIRE_BRIGADE, AMBULANCE)),
 }
 
 
@@ -123,9 +123,9 @@ def build_danger_advice(kind: str, path: str) -> DangerAdvice:
     calls = list(advice.calls)
 
     if kind == Danger.GAS and (gas_phone := _find_emergency_phone(places, "gas")):
-        calls.insert(0, Call(_("打燃气抢修"), gas_phone))
+        calls.insert(0, Call(_("燃气抢修"), gas_phone))
     if duty_phone := next((place.phone for place in places if place.phone), ""):
-        calls.append(Call(_("打社区值班"), duty_phone))
+        calls.append(Call(_("社区值班"), duty_phone))
     return DangerAdvice(advice.headline, advice.advice, tuple(calls))
 
 
@@ -149,7 +149,7 @@ def describe_unreported_danger(text: str, path: str) -> str:
     kind = detect_danger(text)
     if kind is None:
         return ""
-    return gettext("这些话没有登记为诉求，不会有人收到提醒。") + build_danger_advice(kind, path).sentence
+    return gettext("此内容未登记为诉求，不会向任何人发送提醒。") + build_danger_advice(kind, path).sentence
 
 
 def _list_linked_staff(role: str, path: str, today: date) -> list[Recipient]:
@@ -193,15 +193,15 @@ def list_alarm_recipients(whom: str, path: str, today: date) -> list[Recipient]:
 def describe_alarm_status(voice: Voice, now: datetime) -> str:
     """Say whether a message about an open danger has gone out, and when the secretary is told."""
     if voice.escalates_at is None and voice.escalated_at is None:
-        return gettext("这是几天前反映的事，没有发提醒消息。请先核实现在的情况。")
+        return gettext("该情况反映于数日前，未发送提醒。请先核实目前的情况。")
 
     if voice.alarm_sent_at:
-        sent = gettext("提醒消息已于 %(time)s 发出。") % {"time": f"{to_local_time(voice.alarm_sent_at):%H:%M}"}
+        sent = gettext("提醒已于 %(time)s 发出。") % {"time": f"{to_local_time(voice.alarm_sent_at):%H:%M}"}
     elif list_alarm_recipients(DUTY, voice.place_path, to_local_date(now)):
-        sent = gettext("给值班人员的提醒消息还没有发出。")
+        sent = gettext("值班提醒尚未发出。")
     else:
-        sent = gettext("没有接通短信或没有值班手机，不会发提醒消息，只在待办里显示。")
+        sent = gettext("未开通短信或未设置值班手机，不会发送提醒，仅在待办中显示。")
 
     if voice.escalates_at is None:
         return sent + gettext("超时无人接手，已列入书记的待办。")
-    return sent + gettext("到 %(time)s 无人接手，就报给书记。") % {"time": f"{to_local_time(voice.escalates_at):%H:%M}"}
+    return sent + gettext("%(time)s 前无人接手，将上报书记。") % {"time": f"{to_local_time(voice.escalates_at):%H:%M}"}

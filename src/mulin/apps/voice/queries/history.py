@@ -41,7 +41,7 @@ _WORDINGS = {
     "linked_to": EntryWording(icon="merge"),
     "opened": EntryWording(pgettext_lazy("history", "受理"), "inbox"),
     "linked": EntryWording(icon="users-round"),
-    "unlinked": EntryWording(pgettext_lazy("history", "移出一条诉求"), "split"),
+    "unlinked": EntryWording(pgettext_lazy("history", "移出诉求"), "split"),
     "split": EntryWording(_("拆分出 %(into)s"), "split"),
     "recategorised": EntryWording(icon="layers"),
     "edited": EntryWording(pgettext_lazy("history", "编辑标题和说明"), "file-text"),
@@ -58,11 +58,11 @@ _WORDINGS = {
     "date_agreed": EntryWording(_("同意延期：从 %(was)s 到 %(due)s"), "hourglass"),
     "date_refused": EntryWording(_("不同意延期"), "circle-x"),
     "milestone": EntryWording(icon="calendar-days"),
-    "paused": EntryWording(_("挂起到 %(until)s：%(why)s"), "pause", "gold"),
+    "paused": EntryWording(_("挂起至 %(until)s：%(why)s"), "pause", "gold"),
     "resumed": EntryWording(pgettext_lazy("history", "恢复计时"), "clock"),
-    "late_told": EntryWording(_("已逾期，自动报给%(to_name)s"), "triangle-alert", "warm"),
+    "late_told": EntryWording(_("已逾期，自动上报%(to_name)s"), "triangle-alert", "warm"),
     "urged": EntryWording(_("催办：请%(to_name)s在 %(due)s 前回复"), "megaphone", "warm"),
-    "watched": EntryWording(_("督办：%(to_name)s承办，%(due)s 再检查"), "eye", "warm"),
+    "watched": EntryWording(_("督办：%(to_name)s承办，%(due)s 复查"), "eye", "warm"),
     "unwatched": EntryWording(pgettext_lazy("history", "结束督办"), "eye-off"),
     "missed": EntryWording(_("有一项承诺已逾期"), "triangle-alert", "warm"),
     "progress": EntryWording(pgettext_lazy("history", "反馈进展"), "camera"),
@@ -89,12 +89,12 @@ _OUTCOMES = {"solved": _("结案：已解决"), "explained": _("结案：已解�
 def _choose_timeline_entry_wording(line: HistoryLine) -> EntryWording:
     fact = line.facts
     if line.verb == "judged":
-        solved = EntryWording(_("回访：反映人说已解决"), "message-circle-heart")
-        return solved if fact["solved"] else EntryWording(_("回访：反映人说未解决"), "message-circle-heart", "warm")
+        solved = EntryWording(_("回访：反映人确认已解决"), "message-circle-heart")
+        return solved if fact["solved"] else EntryWording(_("回访：反映人表示未解决"), "message-circle-heart", "warm")
     if line.verb == "settled":
         return EntryWording(_OUTCOMES[fact["outcome"]], "flag")
     if line.verb == "late_told" and fact["step"] >= deadlines.LEADERS:
-        return _WORDINGS[line.verb]._replace(title=_("已逾期，自动报给街道领导班子"))
+        return _WORDINGS[line.verb]._replace(title=_("已逾期，自动上报街道领导班子"))
     if line.verb == "opened" and "out_of" in fact:
         return EntryWording(icon="split")
     if line.verb == "withdrawn" and "anew" not in fact:
@@ -136,7 +136,7 @@ def build_entry_timeline(
     for line in lines:
         wording = _choose_timeline_entry_wording(line)
         files = [(one, reverse("photo", args=[one.uuid])) for one in line.photos]
-        photos = [(url, one.caption or _("办理的照片")) for one, url in files if one.content_type == "image/jpeg"]
+        photos = [(url, one.caption or _("办理照片")) for one, url in files if one.content_type == "image/jpeg"]
         title = _build_entry_title(line, wording)
         text = "" if line.verb == "opened" else line.text
         if corrections is not None and line.verb in CORRECTION_EVENT_TYPES:
@@ -160,7 +160,7 @@ def build_supplement_timeline(added: Iterable[Supplement], *, linked: bool) -> I
             href=reverse("voice:voice_desk", args=[one.number]) if linked else "",
             icon="message-circle-heart",
             tone="warm" if one.first else "",
-            photos=tuple((url, _("反映人交来的照片")) for row, url in files if row.width),
+            photos=tuple((url, _("反映人提供的照片")) for row, url in files if row.width),
             recording=reverse("voice:recording", args=[one.recording]) if one.recording else "",
         )
         for row, url in files:

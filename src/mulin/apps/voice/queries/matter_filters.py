@@ -32,7 +32,7 @@ STATES = {
 }
 FLAGS = {
     "late": _("逾期"),
-    "was_late": _("逾期过"),
+    "was_late": _("曾逾期"),
     "week": _("本周到期"),
     "proposals": _("申请延期"),
     "paused": _("已挂起"),

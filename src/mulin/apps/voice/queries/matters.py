@@ -41,11 +41,11 @@ REGISTER_NUMBER_START = re.compile(r"[A-Za-z]{2,8}-\d")  # how a register number
 PAGE_RELATIONS = ("thread", "holder")  # what a matter's page needs beside it
 STATES = {
     "running": gettext_lazy("在办"),
-    "late": gettext_lazy("晚了"),
-    "planned": gettext_lazy("在计划里"),
-    "judging": pgettext_lazy("state", "请您评一评"),
-    "solved": gettext_lazy("解决了"),
-    "unsolved": gettext_lazy("没有解决"),
+    "late": gettext_lazy("已逾期"),
+    "planned": gettext_lazy("已列入计划"),
+    "judging": pgettext_lazy("state", "待评价"),
+    "solved": gettext_lazy("已解决"),
+    "unsolved": gettext_lazy("未解决"),
 }
 
 

@@ -41,13 +41,17 @@ class FreshEvaluation:
         solved = self.evaluation.solved
         if matter.round > self.evaluation.round:
             if solved:
-                return _("说解决了的没有过半，现在由%(holder)s接着办。") % {"holder": matter.holder.title}
-            return _("已告诉社区，现在由%(holder)s接着办。") % {"holder": matter.holder.title}
+                return _("确认解决的反映人未过半，现由%(holder)s继续办理。") % {"holder": matter.holder.title}
+            return _("已反馈给社区，现由%(holder)s继续办理。") % {"holder": matter.holder.title}
         if matter.phase in JUDGING:
-            return _("记下了，谢谢您。还在等别的邻居评。")
+            return _("已收到您的评价，谢谢。正在等待其他反映人评价。")
         if matter.outcome == Outcome.EXPLAINED:
-            return _("这件事了结了：说明了办不了的原因。")
-        return _("这件事算解决了。") if solved else _("多数反映人说解决了，这件事了结了。还没好，可以重新打开。")
+            return _("已结案：无法办理，已说明原因。")
+        return (
+            _("这件事已解决，感谢您的评价。")
+            if solved
+            else _("多数反映人确认已解决，已结案。如仍有问题，可申请重新办理。")
+        )
 
 
 @dataclass
@@ -80,9 +84,9 @@ def _describe_voice_progress(voice: Voice, now: datetime) -> str:
     if voice.state == Voice.State.WAITING and voice.due_at and voice.due_at > now:
         return _("社区最迟%(day)s答复您。") % {"day": format_short_date(to_deadline_day(voice.due_at))}
     if voice.state == Voice.State.WAITING:
-        return _("社区还没有答复，已经晚了。可以打电话问一问。")
+        return _("抱歉，社区未能按时答复。您可以来电询问。")
     if voice.state == Voice.State.ANSWERED:
-        return _("社区已经答复。")
+        return _("社区已答复。")
     return str(voice.get_state_display())
 
 
@@ -93,23 +97,23 @@ def _describe_matter_progress(matter: Matter, now: datetime) -> str:
     }
     if matter.phase == Phase.CLOSED:
         endings = {
-            Outcome.SOLVED: _("反映人说解决了，已经结案。"),
-            Outcome.EXPLAINED: _("这件事了结了：说明了办不了的原因。"),
+            Outcome.SOLVED: _("反映人确认已解决，已结案。"),
+            Outcome.EXPLAINED: _("已结案：无法办理，已说明原因。"),
             Outcome.UNJUDGED: _("没收到评价，这件事先结案。没解决请告诉我们。"),
         }
         return endings[Outcome(matter.outcome)]
     if matter.phase in LIVE - {Phase.MEETING} and matter.due_at and matter.due_at <= now:
-        return _("%(unit)s本该%(day)s前办，已经晚了。") % facts
+        return _("%(unit)s应在%(day)s前办理，现已逾期。") % facts
 
     sentences = {
         Phase.ACCEPTED: _("%(unit)s已接单。"),
-        Phase.PROMISED: _("%(unit)s正在办，答应%(day)s前办好。"),
-        Phase.PLANNED: _("%(unit)s已列入计划，下一步在%(day)s前。"),
-        Phase.MEETING: _("这件事要开会商量。"),
-        Phase.DONE: _("%(unit)s说已办好，正在请反映人评。"),
-        Phase.EXPLAINED: _("%(unit)s说办不了，正在请反映人评。"),
+        Phase.PROMISED: _("%(unit)s正在办理，承诺%(day)s前办好。"),
+        Phase.PLANNED: _("%(unit)s已列入计划，%(day)s前完成下一步。"),
+        Phase.MEETING: _("这件事将提交会议讨论。"),
+        Phase.DONE: _("%(unit)s说已办好，正在请反映人评价。"),
+        Phase.EXPLAINED: _("%(unit)s答复无法办理，正在请反映人评价。"),
     }
-    return sentences.get(Phase(matter.phase), _("社区已受理，现在由%(unit)s负责。")) % facts
+    return sentences.get(Phase(matter.phase), _("社区已受理，现由%(unit)s负责。")) % facts
 
 
 def _map_voices_to_latest_evaluations(voices: Sequence[Voice]) -> dict[int, Evaluation]:

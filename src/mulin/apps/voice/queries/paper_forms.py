@@ -11,6 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.apps.voice.models import Sheet, Voice, VoiceLink
+from mulin.apps.voice.models.voices import SHEET_TITLES
 from mulin.apps.voice.rules.text_cleaning import is_text_quoted_from_speaker
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -36,7 +37,7 @@ def get_paper_form_by_code(text: str, viewer: Viewer) -> Sheet:
     rows = gate.filter_visible(Sheet.objects.select_related("place", "voice__thread"), viewer, "type")
     found = rows.filter(code=parse_paper_form_code(text)).first()
     if found is None:
-        raise Refusal(_("没有这张表。请对着二维码下面的 8 个字再看一遍；公用的空白表上只有 ML 开头的编号。"))
+        raise Refusal(_("未找到该表格，请核对二维码下方的 8 位编号。通用空白表只有 ML 开头的编号，无法查找。"))
     return found
 
 
@@ -45,9 +46,8 @@ def count_printed_paper_forms(viewer: Viewer) -> list[dict[str, Any]]:
     rows = gate.filter_visible(Sheet.objects.all(), viewer, "list").values("place", "form")
     counted = rows.annotate(printed=Count("pk"), back=Count("pk", filter=Q(typed_at__isnull=False)))
     found = list(counted.order_by("place__name", "place", "form")[:MAX_SUMMARY_ROWS])
-    names = dict(Sheet.Form.choices)
     places = Place.objects.in_bulk([row["place"] for row in found])
-    return [{**row, "name": names[row["form"]], "where": places[row["place"]].title} for row in found]
+    return [{**row, "name": SHEET_TITLES[row["form"]], "where": places[row["place"]].title} for row in found]
 
 
 def list_recently_typed_paper_forms(viewer: Viewer) -> QuerySet[Sheet]:

@@ -75,18 +75,18 @@ def _build_letter_paragraphs(line: EntryData, text: str, state: rules.PetitionSt
         "review": rules.REVIEW_DAYS,
     }
     before, after = {
-        rules.ACCEPTED: (_("您提出的信访事项，我们已经受理。"), _("我们将在%(day)s前办结，并书面答复您。")),
-        rules.DECLINED: (_("您提出的信访事项，我们不予受理，理由是："), _("请您向%(authority)s提出。")),
+        rules.ACCEPTED: (_("您提出的信访事项，本机关已受理。"), _("本机关将在%(day)s前办结，并书面答复您。")),
+        rules.DECLINED: (_("您提出的信访事项，本机关不予受理，理由如下："), _("请您向%(authority)s提出。")),
         rules.EXTENDED: (
-            _("您提出的信访事项需要延期办理，理由是："),
-            _("经%(authority)s批准，延长 %(days)s 天。我们将在%(day)s前书面答复您。"),
+            _("您提出的信访事项需要延期办理，理由如下："),
+            _("经%(authority)s批准，办理期限延长 %(days)s 天。本机关将在%(day)s前书面答复您。"),
         ),
         rules.ANSWERED: (
-            _("您提出的信访事项已经办结，处理意见是："),
+            _("您提出的信访事项已办结，处理意见如下："),
             _(
-                "如果不服，您可以自收到本意见书之日起 %(review)s 天内，向%(authority)s请求复查；"
-                "对复查意见不服，可以自收到之日起 %(review)s 天内，向它的上一级请求复核"
-                "（《信访工作条例》第 35、36 条）。"
+                "如不服本处理意见，您可以自收到本意见书之日起 %(review)s 天内，向%(authority)s请求复查；"
+                "对复查意见不服的，可以自收到之日起 %(review)s 天内，"
+                "向复查机关的上一级机关请求复核（《信访工作条例》第 35、36 条）。"
             ),
         ),
     }[line.verb]
@@ -95,7 +95,7 @@ def _build_letter_paragraphs(line: EntryData, text: str, state: rules.PetitionSt
 
 def build_petition_letters(lines: Sequence[EntryData]) -> list[PetitionLetter]:
     """Rebuild a petition's letters from its entries, as they were issued, oldest first."""
-    gone = _("（这段文字已经删除。）")
+    gone = _("（此内容已删除。）")
     texts = {str(row.uuid): gone if row.shredded_at else row.text for row in list_sealed_letter_texts(lines)}
     found: list[PetitionLetter] = []
     for count, line in enumerate(lines, 1):

@@ -23,11 +23,11 @@ def propose_category(voice: Voice, suggested: Sequence[CategorySuggestion]) -> t
     current = get_current_category_names()
     urgent = propose_urgent_category(voice)
     if urgent in current:
-        return urgent, _("按紧急情况的种类选的，请核对。")
+        return urgent, _("已按紧急情况的类型选择，请核对。")
 
     given = voice.posted.service_code if hasattr(voice, "posted") else voice.category
     if given in current:
-        return given, _("这是热线那边填的类别，请核对。")
+        return given, _("该类别由热线提供，请核对。")
 
     has_ground = bool(suggested) and (suggested[0].sure or bool(suggested[0].words))
     return (suggested[0].code if has_ground else ""), ""

@@ -24,13 +24,13 @@ class PublicStep(NamedTuple):
 
 
 def _build_assignment_progress_step(matter: Matter, phase: Phase) -> PublicStep:
-    name = _("有人接")
+    name = _("接单")
     holder = {"holder": matter.holder.title}
     waiting = {
-        Phase.OPEN: _("%(holder)s在安排") % holder,
-        Phase.ASKED: _("等%(holder)s答应") % holder,
-        Phase.RETURNED: _("%(holder)s在找该谁办") % holder,
-        Phase.MEETING: _("等开会议一议"),
+        Phase.OPEN: _("%(holder)s正在安排") % holder,
+        Phase.ASKED: _("等待%(holder)s接单") % holder,
+        Phase.RETURNED: _("%(holder)s正在重新安排") % holder,
+        Phase.MEETING: _("待开会讨论"),
     }
     return (
         PublicStep(name, waiting[phase], "now") if phase in waiting else PublicStep(name, matter.holder.title, "done")
@@ -39,34 +39,34 @@ def _build_assignment_progress_step(matter: Matter, phase: Phase) -> PublicStep:
 
 def _build_unit_work_progress_step(matter: Matter, phase: Phase) -> PublicStep:
     if phase is Phase.PLANNED:
-        return PublicStep(_("在计划里"), _("下一步 %(day)s 前") % {"day": format_deadline(matter.due_at)}, "now")
+        return PublicStep(_("已列入计划"), _("%(day)s 前完成下一步") % {"day": format_deadline(matter.due_at)}, "now")
     if phase is Phase.EXPLAINED or matter.outcome == Outcome.EXPLAINED:
-        return PublicStep(_("办不了"), _("已说明原因"), "done")
+        return PublicStep(_("无法办理"), _("已说明原因"), "done")
     note = _("最迟 %(day)s") % {"day": format_deadline(matter.due_at)} if matter.due_at else ""
     if matter.proposal:
-        note += _("；有一项想改到 %(day)s，社区还没同意") % {"day": format_short_date(matter.proposal)}
+        note += _("；有一项申请延到 %(day)s，社区还没同意") % {"day": format_short_date(matter.proposal)}
     if phase in {Phase.DONE, Phase.CLOSED}:
-        return PublicStep(_("办完了"), "", "done")
+        return PublicStep(_("已办结"), "", "done")
     if phase in {Phase.ACCEPTED, Phase.PROMISED}:
-        return PublicStep(_("正在办"), note, "now")
-    return PublicStep(_("办"), note, "todo")
+        return PublicStep(_("办理中"), note, "now")
+    return PublicStep(_("办理"), note, "todo")
 
 
 def _build_evaluation_progress_step(matter: Matter, phase: Phase) -> PublicStep:
     closing = {
-        Outcome.SOLVED: _("反映人说解决了"),
-        Outcome.EXPLAINED: _("了结，没有解决"),
-        Outcome.UNJUDGED: _("没有人来评"),
+        Outcome.SOLVED: _("反映人确认已解决"),
+        Outcome.EXPLAINED: _("已结案，未解决"),
+        Outcome.UNJUDGED: _("未评价"),
     }
     if matter.outcome:
-        return PublicStep(_("评一评"), closing[Outcome(matter.outcome)], "done")
+        return PublicStep(_("评价"), closing[Outcome(matter.outcome)], "done")
     if phase in JUDGING:
         return PublicStep(
-            pgettext("state", "请您评一评"),
-            _("到 %(day)s 为止") % {"day": format_deadline(matter.window_ends)},
+            pgettext("state", "待评价"),
+            _("至 %(day)s") % {"day": format_deadline(matter.window_ends)},
             "now",
         )
-    return PublicStep(_("评一评"), _("办完以后"), "todo")
+    return PublicStep(_("评价"), _("办好后"), "todo")
 
 
 def build_public_progress_steps(matter: Matter, lines: Sequence[HistoryLine] = ()) -> list[PublicStep]:
@@ -74,7 +74,7 @@ def build_public_progress_steps(matter: Matter, lines: Sequence[HistoryLine] = (
     heard = next((line.heard_at for line in lines if line.heard_at), matter.opened_at)
     phase = Phase(matter.phase)
     return [
-        PublicStep(_("听到了"), format_short_date(to_local_date(heard)), "done"),
+        PublicStep(_("已反映"), format_short_date(to_local_date(heard)), "done"),
         _build_assignment_progress_step(matter, phase),
         _build_unit_work_progress_step(matter, phase),
         _build_evaluation_progress_step(matter, phase),

@@ -55,16 +55,16 @@ def describe_assignment_reason(why: AssignmentReason | str) -> str:
     if isinstance(why, str):
         return why
     if why["by"] == MEETING:
-        return _("照会议 %(number)s 的决定") % {"number": why["number"]}
+        return _("按会议 %(number)s 的决定") % {"number": why["number"]}
     if why["by"] == SUPPLIER:
-        return _("水、电、气各有单位，这件事交%(unit)s") % {"unit": UNIT_NAMES.translate_name(why["unit"])}
-    what = categories.get_category_name(why["category"]) if why["category"] else _("所有的事")
+        return _("水、电、气分属不同单位，本事项由%(unit)s承办") % {"unit": UNIT_NAMES.translate_name(why["unit"])}
+    what = categories.get_category_name(why["category"]) if why["category"] else _("全部类别")
     if why["by"] == FALLBACK:
-        return _("分工表里没有写谁管“%(what)s”，由%(office)s兜底") % {
+        return _("分工表未指定“%(what)s”的承办单位，由%(office)s兜底") % {
             "what": what,
             "office": UNIT_NAMES.translate_name(why["office"]),
         }
-    return _("按分工表：%(place)s的%(what)s归%(unit)s（%(source)s）") % {
+    return _("按分工表：%(place)s的%(what)s由%(unit)s负责（%(source)s）") % {
         "place": PLACE_NAMES.translate_name(why["place"]),
         "what": what,
         "unit": UNIT_NAMES.translate_name(why["unit"]),

@@ -161,7 +161,7 @@ def _serialize_service_request(voice: Voice, matter: Matter | None, home: Place 
 
 def _compute_open311_status_and_notes(voice: Voice, matter: Matter | None) -> tuple[str, str]:
     if voice.state == Voice.State.WITHDRAWN and voice.thread.kind == "voice":
-        return CLOSED, _("反映人收回了这条民声")
+        return CLOSED, _("反映人已撤回")
     if matter is None:
         return (CLOSED if voice.state in ENDED else OPEN), str(voice.get_state_display())
     now = [step for step in build_public_progress_steps(matter) if step.state == "now"] or build_public_progress_steps(
@@ -169,7 +169,7 @@ def _compute_open311_status_and_notes(voice: Voice, matter: Matter | None) -> tu
     )[-1:]
     notes = "；".join(f"{step.name}：{step.note}" if step.note else step.name for step in now)
     if matter.thread.number != voice.thread.number:
-        notes = _("归入 %(number)s") % {"number": matter.thread.number} + "；" + notes
+        notes = _("已合并到 %(number)s") % {"number": matter.thread.number} + "；" + notes
     return (CLOSED if matter.phase == Phase.CLOSED else OPEN), notes
 
 
@@ -185,16 +185,16 @@ def describe_open311_data(voice: Voice) -> list[tuple[str, str]]:
     if posted.lat_e7 is not None and posted.lon_e7 is not None:
         point = ", ".join(f"{Decimal(part) / E7:.7f}" for part in (posted.lat_e7, posted.lon_e7))
     facts = [
-        (_("哪个程序"), posted.key.name),
-        (_("选的类别"), categories.get_category_name(posted.service_code)),
+        (_("来源系统"), posted.key.name),
+        (_("所选类别"), categories.get_category_name(posted.service_code)),
         *(
             describe_service_attributes(get_open311_service(posted.service_code), json.loads(posted.attributes))
             if posted.attributes
             else []
         ),
-        (_("写的地址"), posted.address),
+        (_("所填地址"), posted.address),
         (_("经纬度"), point),
         (_("电子邮箱"), posted.email),
-        (_("照片网址（没有打开过）"), posted.media_url),
+        (_("照片网址（未访问）"), posted.media_url),
     ]
     return [(name, value) for name, value in facts if value]

@@ -158,8 +158,8 @@ def _load_supplement_rows(voices: Iterable[int], matter: int | None) -> list[_Su
 
 def _describe_supplement_kind(row: _SupplementRow) -> str:
     if row.kind == "judged":
-        return _("说解决了") if row.yes else _("说没有解决，因为")
-    return _("说又出问题了") if row.yes else _("补充")
+        return _("认为已解决") if row.yes else _("未解决的原因")
+    return _("问题再次出现") if row.yes else _("补充")
 
 
 def _supplement_explains_why_unsolved(row: _SupplementRow, matter: Matter) -> bool:
@@ -199,7 +199,7 @@ def _build_voice_supplements(
         if whole if row.text == REPORT_RECORDING else (row.voice, row.at) in later:
             yield Supplement(row.at, _("录音"), "", voices[row.voice].thread.number, recording=row.uuid)
     for (voice, at), sent in photos.items():  # what is left came with the first words
-        yield Supplement(at, _("说的时候交来的照片"), "", voices[voice].thread.number, sent)
+        yield Supplement(at, _("反映时提供的照片"), "", voices[voice].thread.number, sent)
 
 
 def load_locations_and_supplements(

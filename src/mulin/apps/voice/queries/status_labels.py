@@ -12,22 +12,22 @@ from mulin.apps.voice.rules.matter import Outcome, Phase
 Step = tuple[str, Promise | str]
 
 OUTCOME_LABELS: dict[str, Step] = {
-    Outcome.SOLVED: ("done", _("解决了")),
-    Outcome.EXPLAINED: ("closed", _("说明了，没有解决")),
-    Outcome.UNJUDGED: ("closed", _("没有人来评")),
+    Outcome.SOLVED: ("done", _("已解决")),
+    Outcome.EXPLAINED: ("closed", _("已解释，未解决")),
+    Outcome.UNJUDGED: ("closed", _("未评价")),
 }
 PHASE_LABELS: dict[str, Step] = {
     Phase.OPEN: ("", _("待安排")),
-    Phase.ASKED: ("", _("等答应")),
-    Phase.ACCEPTED: ("", _("答应了")),
-    Phase.RETURNED: ("", _("退回街道")),
-    Phase.PROMISED: ("", _("正在办")),
-    Phase.PLANNED: ("", _("在计划里")),
-    Phase.MEETING: ("", _("等开会议一议")),
-    Phase.DONE: ("now", _("请反映人评")),
-    Phase.EXPLAINED: ("now", _("说明了办不了，等反映人")),
+    Phase.ASKED: ("", _("待接单")),
+    Phase.ACCEPTED: ("", _("已接单")),
+    Phase.RETURNED: ("", _("已退回，待安排")),
+    Phase.PROMISED: ("", _("办理中")),
+    Phase.PLANNED: ("", _("已列入计划")),
+    Phase.MEETING: ("", _("待开会讨论")),
+    Phase.DONE: ("now", _("已办好，待评价")),
+    Phase.EXPLAINED: ("now", _("无法办理，待评价")),
 }
-MERGED: Step = ("", _("并入别的事"))
+MERGED: Step = ("", _("已合并办理"))
 
 
 def get_public_status(phase: str, outcome: str) -> Step:

@@ -52,7 +52,7 @@ def _format_iso_day(text: str) -> str:
 
 
 def _describe_meeting_entry(fact: dict[str, Any]) -> tuple[str, str]:
-    return _("会议 %(number)s 议过了") % {"number": fact["meeting"]}, fact["text"]
+    return _("已在会议 %(number)s 上讨论") % {"number": fact["meeting"]}, fact["text"]
 
 
 def _describe_commitment_entry(fact: dict[str, Any]) -> tuple[str, str]:
@@ -60,19 +60,21 @@ def _describe_commitment_entry(fact: dict[str, Any]) -> tuple[str, str]:
     if said["number"]:
         return _("按决议 %(number)s，承诺 %(day)s 前办好") % said, fact["what"]
     if fact.get("late"):
-        return _("过了最迟的 %(day)s 才承诺") % said, fact["what"]
+        return _("超过期限（%(day)s）后才作出承诺") % said, fact["what"]
     return _("承诺 %(day)s 前办好") % said, fact["what"]
 
 
 def _describe_milestone_entry(fact: dict[str, Any]) -> tuple[str, str]:
-    said = _("列入计划，下一步 %(day)s 前") % {"day": _format_iso_day(fact["due"])}
+    said = _("已列入计划，%(day)s 前完成下一步") % {"day": _format_iso_day(fact["due"])}
     if "until" not in fact:
         return said, fact["text"]
-    return said, fact["text"] + "\n" + _("社区同意以前，按%(day)s算") % {"day": _format_iso_day(fact["until"])}
+    return said, fact["text"] + "\n" + _("该日期社区还没同意，期限仍是%(day)s") % {
+        "day": _format_iso_day(fact["until"])
+    }
 
 
 def _format_old_and_new_dates(fact: dict[str, Any]) -> str:
-    return _("答应 %(first)s，现在 %(now)s") % {
+    return _("原定 %(first)s，现为 %(now)s") % {
         "first": _format_iso_day(fact["was"]),
         "now": _format_iso_day(fact["due"]),
     }
@@ -85,7 +87,7 @@ def _format_commitment_and_reason(fact: dict[str, Any]) -> str:
 
 def _format_evaluation_counts(share: list[int]) -> str:
     yes, judged, voices = share
-    return _("%(voices)s 位反映人，%(judged)s 位评了，%(yes)s 位说解决了") % {
+    return _("反映人 %(voices)s 位，已评价 %(judged)s 位，确认解决 %(yes)s 位") % {
         "voices": voices,
         "judged": judged,
         "yes": yes,
@@ -95,14 +97,14 @@ def _format_evaluation_counts(share: list[int]) -> str:
 def _describe_escalation_entry(fact: dict[str, Any]) -> str:
     name = fact["to_name"]
     if fact["step"] < deadlines.LEADERS:
-        return _("晚了，报给%(to)s") % {"to": NAMES.translate_name(name)}
-    return _("晚了，报给%(to)s领导班子") % {"to": NAMES.translate_name(name.removesuffix(deadlines.LEADERS_SUFFIX))}
+        return _("已逾期，已上报%(to)s") % {"to": NAMES.translate_name(name)}
+    return _("已逾期，已上报%(to)s领导班子") % {"to": NAMES.translate_name(name.removesuffix(deadlines.LEADERS_SUFFIX))}
 
 
 def _describe_ticket_deadline_entry(fact: dict[str, Any]) -> tuple[str, str]:
     if not fact["due"]:
-        return _("不再按热线的时限算"), ""
-    return _("热线的时限是 %(day)s") % {"day": format_deadline(datetime.fromisoformat(fact["due"]))}, ""
+        return _("不再按热线时限计时"), ""
+    return _("热线时限为 %(day)s") % {"day": format_deadline(datetime.fromisoformat(fact["due"]))}, ""
 
 
 def _build_unit_and_day_params(fact: dict[str, Any]) -> dict[str, str]:
@@ -110,22 +112,22 @@ def _build_unit_and_day_params(fact: dict[str, Any]) -> dict[str, str]:
 
 
 def _describe_assistance_report(fact: dict[str, Any]) -> tuple[str, str]:
-    headline = _("%(unit)s协办的部分办完了") if fact["done"] else _("%(unit)s报告协办进展")
+    headline = _("%(unit)s已完成协办部分") if fact["done"] else _("%(unit)s反馈了协办进展")
     return headline % {"unit": NAMES.translate_name(fact["to_name"])}, fact["text"]
 
 
 def _describe_answer_entry(fact: dict[str, Any]) -> tuple[str, str]:
     if "anew" in fact:
-        return _("先前的答复有误，已重新答复"), ""
-    return _("导入以前已经答复过") if "elsewhere" in fact else _("当场作了答复"), ""
+        return _("此前答复有误，已重新答复"), ""
+    return _("导入前已答复") if "elsewhere" in fact else _("已当场答复"), ""
 
 
 EntryDescriber = Callable[[dict[str, Any]], tuple[str, str]]
 
 _OUTCOMES: dict[str, Callable[[], str]] = {
-    "solved": lambda: _("了结：反映人说解决了"),
-    "explained": lambda: _("了结：说明了办不了的原因"),
-    "unjudged": lambda: _("了结：没有人来评，不算解决"),
+    "solved": lambda: _("已结案，反映人确认已解决"),
+    "explained": lambda: _("已结案，无法办理的原因已说明"),
+    "unjudged": lambda: _("已结案，未收到评价，不计为解决"),
 }
 
 
@@ -138,179 +140,178 @@ def _build_supervision_params(fact: dict[str, Any]) -> dict[str, str]:
 
 
 _LEVELS: dict[int, Callable[[], str]] = {
-    1: lambda: _("升到社区"),
-    2: lambda: _("由社区再办或者转有关部门") if is_community_alone() else _("升到街道"),
-    3: lambda: _("提请开会议一议"),
+    1: lambda: _("已交社区"),
+    2: lambda: _("由社区继续办理或转交有关部门") if is_community_alone() else _("已上交街道"),
+    3: lambda: _("提交会议讨论"),
 }
 
 _DESCRIBERS: dict[str, EntryDescriber] = {
-    "heard": lambda fact: (_("有人说了一件事，记下来了"), ""),
-    "slip_issued": lambda fact: (_("补发了回执") if fact["again"] else _("发了回执"), fact.get("reason", "")),
-    "corrected": lambda fact: (_("反映人补充了几句"), ""),
-    "recording_converted": lambda _fact: (_("录音转成了通用格式"), ""),
-    "confirmed": lambda fact: (_("反映人看过，说没记错"), ""),
+    "heard": lambda fact: (_("已登记居民反映"), ""),
+    "slip_issued": lambda fact: (_("已补发回执") if fact["again"] else _("已发放回执"), fact.get("reason", "")),
+    "corrected": lambda fact: (_("反映人补充了说明"), ""),
+    "recording_converted": lambda _fact: (_("录音已转换格式"), ""),
+    "confirmed": lambda fact: (_("反映人确认记录无误"), ""),
     "consented": lambda fact: (_("反映人同意公开原话"), ""),
     "consent_withdrawn": lambda fact: (_("反映人不再公开原话"), ""),
-    "speaker_corrected": lambda _fact: (_("改正了这条民声是谁说的"), ""),
+    "speaker_corrected": lambda _fact: (_("已更正反映人"), ""),
     "answered": _describe_answer_entry,
     "back_to_waiting": lambda fact: (
-        _("反映人不同意这样处理，社区重新办理") if "disagreed" in fact else _("社区重新办理"),
+        _("反映人不同意处理结果，社区重新办理") if "disagreed" in fact else _("社区重新办理"),
         "",
     ),
     "urgency_raised": lambda _fact: (_("标为紧急"), ""),
     "urgency_lowered": lambda _fact: (_("改为不紧急"), ""),
     "danger_attended": lambda _fact: (_("社区已接手紧急情况"), ""),
-    "addition_handled": lambda _fact: (_("社区处理了补充的内容"), ""),
-    "recording_heard": lambda _fact: (_("社区听了录音"), ""),
+    "addition_handled": lambda _fact: (_("社区已处理补充内容"), ""),
+    "recording_heard": lambda _fact: (_("社区已收听录音"), ""),
     "passed_on": lambda fact: (
-        _("转给%(place)s接着办，编号和时限不变") % {"place": PLACE_NAMES.translate_name(fact["to_name"])},
+        _("已转交%(place)s继续办理，编号和时限不变") % {"place": PLACE_NAMES.translate_name(fact["to_name"])},
         fact["text"],
     ),
-    "ticket_noted": lambda fact: (_("登记了热线工单的信息"), ""),
-    "ticket_reply_saved": lambda fact: (_("改写了给热线的回复"), ""),
-    "ticket_replied": lambda fact: (_("回复了热线"), ""),
-    "ticket_reply_taken_back": lambda fact: (_("改回还没有回复热线"), ""),
+    "ticket_noted": lambda fact: (_("已登记热线信息"), ""),
+    "ticket_reply_saved": lambda fact: (_("已修改热线回复"), ""),
+    "ticket_replied": lambda fact: (_("已回复热线"), ""),
+    "ticket_reply_taken_back": lambda fact: (_("已改为未回复热线"), ""),
     "ticket_due_set": _describe_ticket_deadline_entry,
-    "located": lambda fact: (_("写明了在哪里"), ""),
-    "petition_received": lambda fact: (_("转给街道办书面办理"), ""),
-    "petition_accepted": lambda fact: (_("出具了书面告知"), ""),
-    "petition_declined": lambda fact: (_("出具了书面告知"), ""),
-    "petition_extended": lambda fact: (_("出具了书面告知"), ""),
-    "petition_answered": lambda fact: (_("出具了书面答复"), ""),
-    "petition_served": lambda fact: (_("记下了文书的送达情况"), ""),
-    "referred": lambda fact: (_("先前转错了，改转到别处") if "anew" in fact else _("转到别处"), fact["where"]),
+    "located": lambda fact: (_("已补充位置"), ""),
+    "petition_received": lambda fact: (_("已转交街道办书面办理"), ""),
+    "petition_accepted": lambda fact: (_("已出具书面告知"), ""),
+    "petition_declined": lambda fact: (_("已出具书面告知"), ""),
+    "petition_extended": lambda fact: (_("已出具书面告知"), ""),
+    "petition_answered": lambda fact: (_("已出具书面答复"), ""),
+    "petition_served": lambda fact: (_("已登记文书送达"), ""),
+    "referred": lambda fact: (_("此前转交有误，已重新转交") if "anew" in fact else _("已转交其他部门"), fact["where"]),
     "withdrawn": lambda fact: (
-        _("打字打错了，重新记成 %(number)s") % {"number": fact["anew"]}
-        if "anew" in fact
-        else _("反映人收回了这条民声"),
+        _("录入有误，已重新登记为 %(number)s") % {"number": fact["anew"]} if "anew" in fact else _("反映人已撤回"),
         "",
     ),
-    "entered_by_mistake": lambda _fact: (_("录入有误，撤销了"), ""),
+    "entered_by_mistake": lambda _fact: (_("录入有误，已撤销"), ""),
     "redacted": lambda fact: (_("应本人要求，原话已删除"), ""),
-    "linked_to": lambda fact: (_("归入 %(number)s") % {"number": fact["matter"]}, ""),
-    "unlinked_from": lambda fact: (_("从 %(number)s 移出") % {"number": fact["matter"]}, fact["reason"]),
+    "linked_to": lambda fact: (_("已合并到 %(number)s") % {"number": fact["matter"]}, ""),
+    "unlinked_from": lambda fact: (_("已从 %(number)s 移出") % {"number": fact["matter"]}, fact["reason"]),
     "opened": lambda fact: (
-        _("从 %(number)s 拆出来，另立事项") % {"number": fact["out_of"]} if "out_of" in fact else _("立为事项"),
+        _("已从 %(number)s 拆分，单独办理") % {"number": fact["out_of"]} if "out_of" in fact else _("已受理"),
         fact["title"],
     ),
     "linked": lambda fact: (
-        _("一位反映人又说了一次")
+        _("一位反映人再次反映")
         if "same_as" in fact
-        else _("又有一位邻居按了“我也是”，跟着看")
+        else _("又有一位邻居遇到同样问题，正在关注")
         if "follows" in fact
-        else _("又有一位邻居说了同一件事"),
+        else _("又有一位邻居反映了同一问题"),
         "",
     ),
     "speakers_marked": lambda fact: (
-        _("去掉了一次评议：不是反映人本人评的")
+        _("已删除一条非本人作出的评价")
         if "unjudged" in fact
-        else ngettext("现在有 %(n)s 位反映人", "现在有 %(n)s 位反映人", fact["speakers"]) % {"n": fact["speakers"]},
+        else ngettext("现有 %(n)s 位反映人", "现有 %(n)s 位反映人", fact["speakers"]) % {"n": fact["speakers"]},
         "",
     ),
     "unlinked": lambda fact: (
-        _("一条民声回到 %(number)s") % {"number": fact["back_to"]} if "back_to" in fact else _("移出一条民声"),
+        _("一条反映已移回 %(number)s") % {"number": fact["back_to"]} if "back_to" in fact else _("已移出一条反映"),
         fact["reason"],
     ),
     "recategorised": lambda fact: (
-        _("改了类别：%(was)s → %(now)s")
+        _("已修改类别：%(was)s → %(now)s")
         % {"was": categories.get_category_name(fact["was"]), "now": categories.get_category_name(fact["category"])},
         fact["reason"],
     ),
     "split": lambda fact: (
-        ngettext("%(n)s 条民声拆出去另立：%(number)s", "%(n)s 条民声拆出去另立：%(number)s", fact["count"])
+        ngettext("%(n)s 条反映已拆分到 %(number)s", "%(n)s 条反映已拆分到 %(number)s", fact["count"])
         % {"n": fact["count"], "number": fact["into"]},
         fact["reason"],
     ),
-    "edited": lambda fact: (_("改写了标题和说明"), fact["title"]),
+    "edited": lambda fact: (_("已修改标题和说明"), fact["title"]),
     "asked": lambda fact: (
-        _("请%(unit)s来办") % {"unit": NAMES.translate_name(fact["to_name"])},
+        _("已交给%(unit)s办理") % {"unit": NAMES.translate_name(fact["to_name"])},
         "\n".join(part for part in (fact["text"], describe_assignment_reason(fact.get("why", ""))) if part),
     ),
     "handover_proposed": lambda fact: (
-        _("想转给%(unit)s；对方答应以前，还由%(holder)s负责")
+        _("申请转交%(unit)s，对方接单前仍由%(holder)s负责")
         % {"unit": NAMES.translate_name(fact["to_name"]), "holder": NAMES.translate_name(fact["holder_name"])},
         fact["text"],
     ),
     "handover_accepted": lambda fact: (
-        _("%(unit)s接过来了") % {"unit": NAMES.translate_name(fact["to_name"])},
+        _("已转交%(unit)s办理") % {"unit": NAMES.translate_name(fact["to_name"])},
         fact["text"],
     ),
     "handover_refused": lambda fact: (
-        _("%(unit)s没有接，还由原来的单位办") % {"unit": NAMES.translate_name(fact["to_name"])},
+        _("%(unit)s未接单，仍由原单位办理") % {"unit": NAMES.translate_name(fact["to_name"])},
         fact["text"],
     ),
-    "accepted": lambda fact: (_("答应了，说归他们管"), fact["text"]),
+    "accepted": lambda fact: (_("已接单"), fact["text"]),
     "acceptance_taken_back": lambda fact: (
-        _("撤回了刚才那一步：%(unit)s还没有答应") % {"unit": NAMES.translate_name(fact["unit"])},
+        _("已撤回上一步，%(unit)s尚未接单") % {"unit": NAMES.translate_name(fact["unit"])},
         "",
     ),
     "declined": lambda fact: (
-        _("说不归他们管，当天交到%(unit)s") % {"unit": NAMES.translate_name(fact["back_to_name"])},
+        _("不属于本单位职责，已于当天退回%(unit)s") % {"unit": NAMES.translate_name(fact["back_to_name"])},
         fact["reason"],
     ),
     "promised": _describe_commitment_entry,
     "brought_forward": lambda fact: (
-        _("提前：%(days)s") % {"days": _format_old_and_new_dates(fact)},
+        _("期限提前：%(days)s") % {"days": _format_old_and_new_dates(fact)},
         _format_commitment_and_reason(fact),
     ),
     "date_proposed": lambda fact: (
-        _("提议改期：%(days)s") % {"days": _format_old_and_new_dates(fact)}
+        _("申请延期：%(days)s") % {"days": _format_old_and_new_dates(fact)}
         if "was" in fact
-        else _("提议改到 %(day)s") % {"day": _format_iso_day(fact["due"])},
+        else _("申请延到 %(day)s") % {"day": _format_iso_day(fact["due"])},
         _format_commitment_and_reason(fact),
     ),
     "date_agreed": lambda fact: (
-        _("社区同意改期：%(days)s") % {"days": _format_old_and_new_dates(fact)} if "was" in fact else _("社区同意改期"),
+        _("社区同意延期：%(days)s") % {"days": _format_old_and_new_dates(fact)} if "was" in fact else _("社区同意延期"),
         _format_commitment_and_reason(fact),
     ),
-    "date_refused": lambda fact: (_("社区不同意改期，仍按原来的日子"), _format_commitment_and_reason(fact)),
+    "date_refused": lambda fact: (_("社区不同意延期，期限不变"), _format_commitment_and_reason(fact)),
     "milestone": _describe_milestone_entry,
     "paused": lambda fact: (
-        _("时限停到 %(day)s：%(why)s") % {"day": _format_iso_day(fact["until"]), "why": PAUSE_REASONS[fact["reason"]]},
+        _("暂停计时至 %(day)s：%(why)s")
+        % {"day": _format_iso_day(fact["until"]), "why": PAUSE_REASONS[fact["reason"]]},
         fact["text"],
     ),
-    "resumed": lambda fact: (_("时限接着走"), ""),
+    "resumed": lambda fact: (_("已恢复计时"), ""),
     "late_told": lambda fact: (_describe_escalation_entry(fact), ""),
-    "urged": lambda fact: (_("%(who)s催办：请%(unit)s在%(day)s前回话") % _build_supervision_params(fact), fact["text"]),
+    "urged": lambda fact: (_("%(who)s催办：请%(unit)s在%(day)s前答复") % _build_supervision_params(fact), fact["text"]),
     "watched": lambda fact: (
-        _("%(who)s督办：由%(unit)s办，%(who)s%(day)s再看") % _build_supervision_params(fact),
+        _("%(who)s督办：由%(unit)s办理，%(who)s将于%(day)s复查") % _build_supervision_params(fact),
         fact["text"],
     ),
-    "unwatched": lambda fact: (_("%(who)s不再督办") % {"who": _name_supervisor()}, fact["text"]),
-    "missed": lambda _fact: (_("有一项过了答应的日子，还没有办完"), ""),
-    "progress": lambda fact: (_("报告进展"), fact["text"]),
-    "delivered": lambda fact: (_("办完了，请反映人评一评"), fact["text"]),
+    "unwatched": lambda fact: (_("%(who)s已结束督办") % {"who": _name_supervisor()}, fact["text"]),
+    "missed": lambda _fact: (_("有一项承诺已逾期，尚未办好"), ""),
+    "progress": lambda fact: (_("反馈了进展"), fact["text"]),
+    "delivered": lambda fact: (_("已办好，请反映人评价"), fact["text"]),
     "explained": lambda fact: (
-        _("说明办不了"),
+        _("答复无法办理"),
         fact["text"] + "\n" + _("依据：%(ground)s") % {"ground": fact["ground"]},
     ),
     "judged": lambda fact: (
-        _("一位反映人评：解决了") if fact["solved"] else _("一位反映人评：没有解决"),
+        _("一位反映人评价：已解决") if fact["solved"] else _("一位反映人评价：未解决"),
         "",
     ),
     "judgement_completed": lambda _fact: (_("一位反映人补充了评价"), ""),
-    "judgement_taken_back": lambda _fact: (_("一位反映人点错了，撤回了评价"), ""),
+    "judgement_taken_back": lambda _fact: (_("反映人误操作，已撤回评价"), ""),
     "settled": lambda fact: (_OUTCOMES[fact["outcome"]](), _format_evaluation_counts(fact["share"])),
     "recounted": lambda fact: (
-        _("评的人有变动，重新算过。") + _OUTCOMES[fact["outcome"]](),
+        _("评价有变动，已重新统计。") + _OUTCOMES[fact["outcome"]](),
         _format_evaluation_counts(fact["share"]),
     ),
     "reopened": lambda fact: (
-        _("没有解决，重新打开，%(level)s：%(holder)s")
+        _("未解决，重新办理，%(level)s：%(holder)s")
         % {"level": _LEVELS[fact["level"]](), "holder": NAMES.translate_name(fact["holder_name"])},
         _format_evaluation_counts(fact["share"]) if fact["share"][1] else "",
     ),
-    "said_again": lambda fact: (_("反映人说：又出问题了"), ""),
+    "said_again": lambda fact: (_("反映人表示问题再次出现"), ""),
     "met": _describe_meeting_entry,
     "discussed": _describe_meeting_entry,
-    "released": lambda fact: (_("决议 %(resolution)s 撤销了，这一项不再办") % fact, fact["what"]),
-    "merged": lambda fact: (_("并入 %(number)s") % {"number": fact["into"]}, fact["reason"]),
-    "unmerged": lambda fact: (_("重新分开"), fact["reason"]),
+    "released": lambda fact: (_("决议 %(resolution)s 已撤销，该项不再办理") % fact, fact["what"]),
+    "merged": lambda fact: (_("已与 %(number)s 合并办理") % {"number": fact["into"]}, fact["reason"]),
+    "unmerged": lambda fact: (_("已取消合并"), fact["reason"]),
     "replied": lambda fact: (_("公开答复"), fact["text"]),
     "put_right": describe_correction,
     "voice_put_right": describe_correction,
     "assistance_asked": lambda fact: (
-        _("请%(unit)s协办") % {"unit": NAMES.translate_name(fact["to_name"])},
+        _("已请%(unit)s协办") % {"unit": NAMES.translate_name(fact["to_name"])},
         fact["text"],
     ),
     "assistance_reported": _describe_assistance_report,
@@ -319,14 +320,14 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
         fact["text"],
     ),
     "call_wanted": lambda fact: (_("请窗口联系反映人"), ""),
-    "called": lambda fact: (_("窗口联系过反映人了"), ""),
+    "called": lambda fact: (_("窗口已联系反映人"), ""),
 }
 
 AUTOMATIC_ACTOR_LABELS: dict[str, Callable[[], str]] = {  # nobody decides these: they follow
-    **dict.fromkeys(("settled", "recounted", "reopened"), lambda: _("按评议结果")),
-    "late_told": lambda: _("按时限"),
-    "missed": lambda: _("按时限"),
-    "speakers_marked": lambda: _("按人数算"),
+    **dict.fromkeys(("settled", "recounted", "reopened"), lambda: _("根据评价结果")),
+    "late_told": lambda: _("系统提示"),
+    "missed": lambda: _("系统提示"),
+    "speakers_marked": lambda: _("系统统计"),
 }
 WORDING_EVENT_TYPES = frozenset({"opened", "edited"})
 TICKET_EVENT_TYPES = frozenset({"ticket_noted", "ticket_reply_saved", "ticket_replied", "ticket_reply_taken_back"})
@@ -338,14 +339,14 @@ VOICE_EVENT_TYPES = (PRIVATE - {"corrected"}) | {  # the rest under its number i
     *("redacted", "linked_to", "unlinked_from", "opened", "petition_received", "back_to_waiting"),
 }
 SECOND_PERSON_TEXTS: dict[str, Callable[[], str]] = {  # what the speaker did, told to herself: 您 goes before it
-    "heard": lambda: _("说了这件事，记下来了"),
-    "slip_issued": lambda: _("拿到了回执"),
-    "corrected": lambda: _("补充了几句"),
-    "confirmed": lambda: _("看过，说没记错"),
+    "heard": lambda: _("反映了问题，社区已登记"),
+    "slip_issued": lambda: _("领取了回执"),
+    "corrected": lambda: _("补充了说明"),
+    "confirmed": lambda: _("确认了记录无误"),
     "consented": lambda: _("同意公开原话"),
     "consent_withdrawn": lambda: _("不再公开原话"),
-    "withdrawn": lambda: _("收回了这条民声"),
-    "redacted": lambda: _("要求删掉原话，已经删了"),
+    "withdrawn": lambda: _("撤回了反映"),
+    "redacted": lambda: _("要求删除原话，已删除"),
 }
 
 
@@ -358,12 +359,12 @@ def _describe_actor_for_unit(line: EntryData, told: dict[str, str], worker: str)
     """Name the unit for which a worker recorded an entry, with who in the unit said so, and when."""
     names = {"unit": told.get(line.on_behalf_of, ""), "worker": worker}
     if "relayed" not in line.payload:
-        return _("%(unit)s（%(worker)s代记）") % names
+        return _("%(unit)s（%(worker)s代录）") % names
     by = line.payload["relayed"]["by"]
     at = datetime.fromisoformat(line.payload["relayed"]["at"]).astimezone(ZONE)
     said = told.get(by, "").rpartition(" · ")[2] or str(UNIT_ROLES.get(by, ""))
     names |= {"said": said, "at": f"{format_short_date(at.date())} {at:%H:%M}"}
-    return _("%(unit)s（%(said)s %(at)s 说的，%(worker)s代记）") % names
+    return _("%(unit)s（%(said)s于 %(at)s 答复，%(worker)s代录）") % names
 
 
 # The register keeps these, but they are no steps of the matter.

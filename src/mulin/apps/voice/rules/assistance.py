@@ -23,9 +23,9 @@ def apply_assistance_asked(state: MatterState, entry: EntryData) -> MatterState:
     """Add an assisting unit, or give one that has finished a new part; from now on it cannot evaluate."""
     unit = entry.payload["to"]
     earlier = state.assistants.get(unit)
-    require(state.phase in LIVE, _("这件事不在办理中，不能增加协办单位。"))
-    require(unit != state.holder, _("这件事本来就在他们手上。"))
-    require(earlier is None or earlier.done, _("这家单位已经在协办了。"))
+    require(state.phase in LIVE, _("该事项不在办理中，不能增加协办单位。"))
+    require(unit != state.holder, _("该单位已是本事项的承办单位。"))
+    require(earlier is None or earlier.done, _("该单位已在协办。"))
 
     assistance = AssistanceState(involved=unit in state.owners)
     acceptance = state.acceptance
@@ -38,8 +38,8 @@ def apply_assistance_asked(state: MatterState, entry: EntryData) -> MatterState:
 def apply_assistance_reported(state: MatterState, entry: EntryData) -> MatterState:
     """Record an assisting unit's report on its part; whoever wrote it may not record an evaluation."""
     unit = entry.payload["to"]
-    require(unit in state.assistants, _("这家单位没有在协办。"))
-    require(state.phase in LIVE | JUDGING, _("这件事不在办理中，不能记进展。"))
+    require(unit in state.assistants, _("该单位不是协办单位。"))
+    require(state.phase in LIVE | JUDGING, _("该事项不在办理中，不能反馈进展。"))
 
     assistance = replace(state.assistants[unit], done=entry.payload["done"], involved=True)
     return replace(state, assistants={**state.assistants, unit: assistance}, writers=state.writers | {entry.actor})
@@ -48,8 +48,8 @@ def apply_assistance_reported(state: MatterState, entry: EntryData) -> MatterSta
 def apply_assistance_ended(state: MatterState, entry: EntryData) -> MatterState:
     """Take an assisting unit off a matter; the staff of one that never worked on it may evaluate again."""
     unit = entry.payload["to"]
-    require(unit in state.assistants, _("这家单位没有在协办。"))
-    require(state.phase in LIVE | JUDGING, _("这件事已经了结，协办单位不能再改。"))
+    require(unit in state.assistants, _("该单位不是协办单位。"))
+    require(state.phase in LIVE | JUDGING, _("该事项已结案，不能修改协办单位。"))
 
     responsible = {state.holder, *(promise.owner for promise in state.promises), *(past.unit for past in state.rounds)}
     stays_barred = state.assistants[unit].involved or unit in responsible

@@ -46,12 +46,12 @@ def _get_open_commitment(state: MatterState, entry: EntryData) -> CommitmentStat
     for promise in state.open_promises:
         if promise.id == entry.payload["id"]:
             return promise
-    raise Refusal(_("这项承诺已经办结，或者没有这项承诺。"))
+    raise Refusal(_("该承诺不存在或已办结。"))
 
 
 def apply_commitment_made(state: MatterState, entry: EntryData) -> MatterState:
     """Add a commitment with its due date to a matter's state."""
-    require(state.phase in ANSWERING, _("现在不能承诺：这件事不在办理中。"))
+    require(state.phase in ANSWERING, _("该事项不在办理中，不能承诺。"))
     payload = entry.payload
     after = replace(
         state,
@@ -70,20 +70,20 @@ def apply_date_brought_forward(state: MatterState, entry: EntryData) -> MatterSt
     """Move a commitment to an earlier date, which needs no approval."""
     promise = _get_open_commitment(state, entry)
     day = parse_entry_date(entry.payload["due"])
-    require(day < promise.due, _("这一天不比原来的早。"))
+    require(day < promise.due, _("新日期须早于原承诺日期。"))
     after = _replace_commitment(state, replace(promise, wanted=None).with_due_date(day))
     return replace(after, due=_compute_commitment_deadline(after, entry))
 
 
 def apply_extension_requested(state: MatterState, entry: EntryData) -> MatterState:
     """Record a request for a later date; the deadline is unchanged until somebody else approves it."""
-    require(state.phase is Phase.PROMISED and state.open_promises, _("还没有承诺，没有日子可改。"))
+    require(state.phase is Phase.PROMISED and state.open_promises, _("该事项尚无承诺，无法修改日期。"))
     due = parse_entry_date(entry.payload["due"])
     if "id" not in entry.payload:
-        require(due > max(promise.due for promise in state.open_promises), _("新的日子要比原来的晚。"))
+        require(due > max(promise.due for promise in state.open_promises), _("新日期须晚于原承诺日期。"))
         return replace(state, proposal=due)
     promise = _get_open_commitment(state, entry)
-    require(due > promise.due, _("新的日子要比原来的晚。"))
+    require(due > promise.due, _("新日期须晚于原承诺日期。"))
     return replace(_replace_commitment(state, replace(promise, wanted=due)), proposal=None)
 
 
@@ -120,16 +120,16 @@ def apply_extension_refused(state: MatterState, entry: EntryData) -> MatterState
 
 def apply_commitment_missed(state: MatterState, entry: EntryData) -> MatterState:
     """Make a matter's earliest open commitment its deadline, even if the latest commitment was so before."""
-    require(state.phase is Phase.PROMISED, _("还没有承诺，没有日子可改。"))
+    require(state.phase is Phase.PROMISED, _("该事项尚无承诺，无法修改日期。"))
     return replace(state, due=_compute_commitment_deadline(state, entry))
 
 
 def _add_unpromised_work(state: MatterState, entry: EntryData) -> MatterState:
     """Add work that a unit finished without promising it; from now on the unit cannot evaluate the matter."""
-    require(state.phase in LIVE, _("这件事已经不在办理中，不用再办结。"))
+    require(state.phase in LIVE, _("该事项已不在办理中，无需办结。"))
     owner = entry.payload["unpromised"]["owner"]
     has_part = any(promise.owner == owner for promise in state.promises)
-    require(not (has_part and state.open_promises), _("本单位办的部分已经办结，在等别的单位。"))
+    require(not (has_part and state.open_promises), _("本单位的部分已办结，正在等待其他单位。"))
 
     due = parse_entry_date(entry.payload["unpromised"]["due"])
     work = CommitmentState(entry.payload["id"], owner, "", due, delivered=True, promised=False)
@@ -137,10 +137,10 @@ def _add_unpromised_work(state: MatterState, entry: EntryData) -> MatterState:
 
 
 def _mark_commitments_delivered(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.phase is Phase.PROMISED, _("这项承诺已经办结，或者没有这项承诺。"))
+    require(state.phase is Phase.PROMISED, _("该承诺不存在或已办结。"))
     delivered_ids = {entry.payload["id"], *entry.payload.get("also", ())}
     open_ids = {promise.id for promise in state.open_promises}
-    require(delivered_ids <= open_ids, _("这项承诺已经办结，或者没有这项承诺。"))
+    require(delivered_ids <= open_ids, _("该承诺不存在或已办结。"))
 
     promises = (
         replace(promise, delivered=True) if promise.id in delivered_ids else promise for promise in state.promises
@@ -170,7 +170,7 @@ def apply_commitment_delivered(state: MatterState, entry: EntryData) -> MatterSt
 
 def apply_commitment_released(state: MatterState, entry: EntryData) -> MatterState:
     """Drop the commitment of a revoked resolution; with no other open, the responsible unit must answer again."""
-    require(state.phase is Phase.PROMISED, _("这项承诺已经办结，或者没有这项承诺。"))
+    require(state.phase is Phase.PROMISED, _("该承诺不存在或已办结。"))
     released = _get_open_commitment(state, entry)
     others = tuple(promise for promise in state.promises if promise is not released)
     after = replace(state, promises=others, released=state.released | {released.id})

@@ -135,9 +135,9 @@ def track_corrections(before: MatterState | None, after: MatterState, entry: Ent
 def find_obstacle_to_correcting_report(phase: str, outcome: str, *, judged: bool) -> str:
     """Return why a matter's results can no longer be corrected, or "" while no speaker has answered."""
     if phase == Phase.MERGED:
-        return _("这件事已经并入另一件，请先取消合并。")
+        return _("该事项已合并到其他事项，请先取消合并。")
     if judged or outcome not in {Outcome.NONE, Outcome.UNJUDGED}:
-        return _("反映人已经评价，不能再更正。有话要说，请用“答复反映人”。")
+        return _("反映人已评价，不能再更正。如需说明，请使用“答复反映人”。")
     return ""
 
 
@@ -167,11 +167,11 @@ def _apply_result_taken_back(state: MatterState, entry: EntryData) -> MatterStat
     target = (entry.payload["verb"], entry.payload["nth"])
     result = next((result for result in state.results if (result.verb, result.nth) == target), None)
     if result is None:
-        raise Refusal(_("没有可以撤回的了：已经撤回过，或者后来又有了新的一步。"))
+        raise Refusal(_("无法撤回：该操作已撤回，或已有后续操作。"))
 
     last = state.results[-1]
     is_finished = state.phase in JUDGING | {Phase.CLOSED}
-    require(result is last or last.verb == "delivered", _("请先撤回后来的“无法办理”。"))
+    require(result is last or last.verb == "delivered", _("请先撤回之后提交的“无法办理”。"))
     if is_finished:
         state = _resume_handling(state, last.before)
 
@@ -192,8 +192,8 @@ def _apply_result_taken_back(state: MatterState, entry: EntryData) -> MatterStat
 
 def _apply_urgency_corrected(state: MatterState, entry: EntryData) -> MatterState:
     payload = entry.payload
-    require(state.phase in LIVE, _("这件事不在办理中，不用更正紧急程度。"))
-    require(payload["class"] != state.klass, _("现在记的就是这个紧急程度。"))
+    require(state.phase in LIVE, _("该事项不在办理中，无需更正紧急程度。"))
+    require(payload["class"] != state.klass, _("紧急程度没有变化。"))
 
     days = {name: parse_entry_date(day) for name, day in payload["days"].items()}
     promises = tuple(
@@ -232,5 +232,5 @@ def apply_matter_corrected(state: MatterState, entry: EntryData) -> MatterState:
     if "undone" not in entry.payload:
         return state
 
-    require(not state.judged, _("反映人已经评价，不能再更正。有话要说，请用“答复反映人”。"))
+    require(not state.judged, _("反映人已评价，不能再更正。如需说明，请使用“答复反映人”。"))
     return tickets.cap_with_hotline_deadline(None, _apply_result_taken_back(uncapped, entry))

@@ -32,7 +32,7 @@ def apply_acceptance_undone(state: MatterState, _entry: EntryData) -> MatterStat
     """Restore a matter's state from before its acceptance; its clock never stopped."""
     acceptance = state.acceptance
     if acceptance is None:
-        raise Refusal(_("没有可以撤回的了：已经撤回过，或者后来又有了新的一步。"))
+        raise Refusal(_("无法撤回：该操作已撤回，或已有后续操作。"))
     restored = replace(
         state, phase=acceptance.phase, holder=acceptance.holder, level=acceptance.level, owners=acceptance.owners
     )
@@ -41,16 +41,16 @@ def apply_acceptance_undone(state: MatterState, _entry: EntryData) -> MatterStat
 
 def apply_handover_proposed(state: MatterState, entry: EntryData) -> MatterState:
     """Record that another unit is asked to take a matter over; the responsible unit is unchanged."""
-    require(state.phase in HANDOVER_PHASES, _("已签收、还没有承诺的事项才能转派；没有签收的，请退单。"))
-    require(not state.handover, _("已经在等另一家单位签收了。"))
-    require(entry.payload["to"] != state.holder, _("这件事本来就在他们手上。"))
+    require(state.phase in HANDOVER_PHASES, _("只有已签收且未承诺的事项可以转派；未签收的请退单。"))
+    require(not state.handover, _("该事项正在等待其他单位签收。"))
+    require(entry.payload["to"] != state.holder, _("该单位已是本事项的承办单位。"))
     return replace(state, handover=entry.payload["to"])
 
 
 def apply_handover_accepted(state: MatterState, entry: EntryData) -> MatterState:
     """Make the unit that accepted a handover responsible for the matter; the deadline is unchanged."""
     payload = entry.payload
-    require(state.handover and payload["to"] == state.handover, _("没有人申请转派这个事项。"))
+    require(state.handover and payload["to"] == state.handover, _("该事项没有待处理的转派申请。"))
     level = max(state.level, payload["level"])
     owners = state.owners | {state.holder, payload["to"]}
     return replace(state, phase=Phase.ACCEPTED, holder=payload["to"], level=level, owners=owners, handover="")
@@ -58,5 +58,5 @@ def apply_handover_accepted(state: MatterState, entry: EntryData) -> MatterState
 
 def apply_handover_refused(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
     """Clear a proposed handover; the matter stays with its responsible unit."""
-    require(state.handover, _("没有人申请转派这个事项。"))
+    require(state.handover, _("该事项没有待处理的转派申请。"))
     return replace(state, handover="")

@@ -91,16 +91,16 @@ def _apply_matter_opened(_state: None, entry: EntryData) -> MatterState:
 
 def _apply_voice_linked(state: MatterState, entry: EntryData) -> MatterState:
     voice = entry.payload["voice"]
-    require(state.phase is not Phase.MERGED, _("这件事已经并入另一件，请到那一件去关联。"))
+    require(state.phase is not Phase.MERGED, _("该事项已合并，请关联到合并后的事项。"))
     require(
-        state.phase is not Phase.CLOSED, _("这件事已经了结。还有问题的话，请另立一件，或请当时反映的人说“又坏了”。")
+        state.phase is not Phase.CLOSED, _("该事项已结案。如仍有问题，请另行受理，或由原反映人反映“问题又出现了”。")
     )
-    require(voice not in state.voices, _("这条诉求已经在这个事项里了。"))
+    require(voice not in state.voices, _("该诉求已在本事项中。"))
     start = min(state.clock_start, parse_entry_datetime(entry.payload["recorded_at"]))
     due = state.due  # the deadline runs from the oldest voice
     if "due" in entry.payload:
         due = parse_entry_datetime(entry.payload["due"]) if entry.payload["due"] else due
-        require(due is None or state.due is None or due <= state.due, _("归入一条诉求不能让时限变晚。"))
+        require(due is None or state.due is None or due <= state.due, _("合并诉求不能推迟办理时限。"))
     # Entries without a `due` of their own move the deadline by the difference in start times.
     elif due is not None and state.phase in UNANSWERED:
         due -= state.clock_start - start
@@ -110,18 +110,18 @@ def _apply_voice_linked(state: MatterState, entry: EntryData) -> MatterState:
 
 
 def _apply_evaluator_flags_changed(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.phase in LIVE | JUDGING, _("这件事已经了结，当时怎么数的就怎么算。"))
+    require(state.phase in LIVE | JUDGING, _("该事项已结案，评价结果以结案时的统计为准。"))
     return speakers.apply_evaluator_flag_changes(state, entry.payload)
 
 
 def _apply_voice_unlinked(state: MatterState, entry: EntryData) -> MatterState:
     voice = entry.payload["voice"]
-    require(voice in state.voices, _("这条诉求不在这个事项里。"))
-    require(len(state.voices) > 1, _("一个事项至少要有一条诉求；要撤掉，请合并到另一个事项。"))
+    require(voice in state.voices, _("该诉求不属于本事项。"))
+    require(len(state.voices) > 1, _("事项须至少保留一条诉求。如不再需要，请合并到其他事项。"))
     require(
         # Otherwise unlinking could be used to remove a negative evaluation.
         voice not in state.judged or "back_to" in entry.payload,
-        _("这位反映人已经评过了，不能单独移走，免得不满意的话被拿掉。要是当初合并错了，请取消合并。"),
+        _("该反映人已评价，不能单独移出。如合并有误，请取消合并。"),
     )
     # now runs from the oldest remaining voice
     start = state.clock_start
@@ -129,13 +129,13 @@ def _apply_voice_unlinked(state: MatterState, entry: EntryData) -> MatterState:
     if "clock_start" in entry.payload:
         start = parse_entry_datetime(entry.payload["clock_start"])
         due = parse_entry_datetime(entry.payload["due"]) if "due" in entry.payload else due
-        require(start >= state.clock_start and state.round == 1, _("移出一条诉求不能让时限变早。"))
+        require(start >= state.clock_start and state.round == 1, _("移出诉求不能使办理时限提前。"))
     remaining = tuple(other for other in state.voices if other != voice)
     return replace(state, voices=remaining, clock_start=start, due=due)
 
 
 def _apply_recategorised(state: MatterState, entry: EntryData) -> MatterState:
-    require(entry.payload["category"] != state.category, _("已经是这个类别了。"))
+    require(entry.payload["category"] != state.category, _("类别没有变化。"))
     return replace(state, category=entry.payload["category"])
 
 
@@ -146,7 +146,7 @@ def _apply_title_edited(state: MatterState, entry: EntryData) -> MatterState:
 def _apply_unit_assigned(state: MatterState, entry: EntryData) -> MatterState:
     require(
         state.phase in {Phase.OPEN, Phase.ASKED, Phase.RETURNED, Phase.ACCEPTED, Phase.PLANNED},
-        _("现在不能再派给别的单位：已经有单位签收，或者正在回访。"),
+        _("该事项已有单位签收或正在回访，不能再派单。"),
     )
     payload = entry.payload
     return replace(
@@ -155,26 +155,24 @@ def _apply_unit_assigned(state: MatterState, entry: EntryData) -> MatterState:
 
 
 def _apply_matter_accepted(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
-    require(state.phase in {Phase.ASKED, Phase.OPEN, Phase.RETURNED}, _("这个事项现在不在待签收状态。"))
+    require(state.phase in {Phase.ASKED, Phase.OPEN, Phase.RETURNED}, _("该事项不是待签收状态。"))
     return replace(state, phase=Phase.ACCEPTED, owners=state.owners | {state.holder})
 
 
 def _apply_matter_declined(state: MatterState, entry: EntryData) -> MatterState:
-    require(
-        state.phase in {Phase.ASKED, Phase.ACCEPTED}, _("已经承诺的事项不能退单；请说明无法办理的理由，或申请延期。")
-    )
+    require(state.phase in {Phase.ASKED, Phase.ACCEPTED}, _("已承诺的事项不能退单，请说明无法办理的原因或申请延期。"))
     return replace(state, phase=Phase.RETURNED, holder=entry.payload["back_to"])
 
 
 def _apply_milestone_set(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.phase in ANSWERING, _("现在不能列入计划：这件事不在办理中。"))
+    require(state.phase in ANSWERING, _("该事项不在办理中，不能列入计划。"))
     payload = entry.payload
     if "under_resolution" in payload:  # a step on the way to a commitment, whose day stays the deadline
-        require(state.phase is Phase.PROMISED, _("现在不能列入计划：这件事不在办理中。"))
+        require(state.phase is Phase.PROMISED, _("该事项不在办理中，不能列入计划。"))
         day = parse_entry_date(payload["due"])
         return replace(state, milestone=f"{IN_THE_PLAN}{day.year}年{day.month}月{day.day}日前，{payload['text']}"[:300])
 
-    require(not state.open_promises, _("已经有承诺在办，不能改成列入计划；需要时请申请延期。"))
+    require(not state.open_promises, _("已有承诺在办，不能改为列入计划；如有需要请申请延期。"))
     owners = state.owners | {state.holder}
     due = parse_entry_date(payload["due"])
     proposal = state.proposal
@@ -187,12 +185,12 @@ def _apply_milestone_set(state: MatterState, entry: EntryData) -> MatterState:
 
 
 def _apply_progress_reported(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
-    require(state.phase in ANSWERING | {Phase.MEETING}, _("这件事不在办理中，不能记进展。"))
+    require(state.phase in ANSWERING | {Phase.MEETING}, _("该事项不在办理中，不能反馈进展。"))
     return state
 
 
 def _apply_matter_declared_unsolvable(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.phase in ANSWERING, _("这件事不在办理中，不能说明办不了。"))
+    require(state.phase in ANSWERING, _("该事项不在办理中，不能提交“无法办理”。"))
     return replace(
         state,
         phase=Phase.EXPLAINED,
@@ -209,20 +207,18 @@ def _apply_evaluation(state: MatterState, entry: EntryData) -> MatterState:
     payload = entry.payload
     # Typed in after the window from paper that was in time, or given by a speaker who was told late or never.
     late = "filled_on" in payload or "told_late" in payload
-    require(state.phase in JUDGING or (late and state.phase is Phase.CLOSED), _("现在不是评议的时候：要等办完以后。"))
-    require(payload["voice"] in state.voices, _("只有反映过这件事的人可以评。"))
-    require(payload["voice"] not in state.following, _("这条民声只跟着看，不参加评议：还没有核实过是谁说的。"))
-    require(payload["voice"] not in state.judged, _("这条民声这一轮已经评过了。"))
-    require(
-        state.get_speaker_key(payload["voice"]) not in state.counted, _("这位反映人这一轮已经评过了，一个人只评一次。")
-    )
-    require(late or (state.window_ends and entry.at < state.window_ends), _("这一轮评议已经结束。"))
+    require(state.phase in JUDGING or (late and state.phase is Phase.CLOSED), _("现在还不能评价，请在办好后再评价。"))
+    require(payload["voice"] in state.voices, _("只有反映人可以评价。"))
+    require(payload["voice"] not in state.following, _("反映人身份尚未核实，目前只能关注进展，不能评价。"))
+    require(payload["voice"] not in state.judged, _("本轮已评价，无需重复评价。"))
+    require(state.get_speaker_key(payload["voice"]) not in state.counted, _("该反映人本轮已评价，每人只能评价一次。"))
+    require(late or (state.window_ends and entry.at < state.window_ends), _("本轮评价已结束。"))
     evaluation = EvaluationAnswers(payload["heard"], payload["solved"], payload["satisfied"])
     return replace(state, judged={**state.judged, payload["voice"]: evaluation})
 
 
 def _apply_matter_closed(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.phase in JUDGING, _("没有在评议的事可以了结。"))
+    require(state.phase in JUDGING, _("该事项不在评价期，不能结案。"))
     return replace(
         state,
         phase=Phase.CLOSED,
@@ -235,15 +231,15 @@ def _apply_matter_closed(state: MatterState, entry: EntryData) -> MatterState:
 
 
 def _apply_outcome_recounted(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.phase is Phase.CLOSED, _("没有了结的事不用重新算。"))
+    require(state.phase is Phase.CLOSED, _("该事项尚未结案，无需重新统计。"))
     return replace(state, outcome=Outcome(entry.payload["outcome"]))
 
 
 def _apply_matter_reopened(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.phase in JUDGING | {Phase.CLOSED}, _("还在办的事不用重新打开。"))
+    require(state.phase in JUDGING | {Phase.CLOSED}, _("该事项仍在办理，无需重办。"))
     payload = entry.payload
     level = payload["level"]
-    require(level > state.level or level == MEETING_LEVEL, _("重新打开要高一级来办。"))
+    require(level > state.level or level == MEETING_LEVEL, _("重办的事项须由上一级办理。"))
     return replace(
         state,
         phase=Phase.MEETING if level == MEETING_LEVEL else Phase.OPEN,
@@ -265,13 +261,13 @@ def _apply_matter_reopened(state: MatterState, entry: EntryData) -> MatterState:
 
 
 def _apply_meeting_held(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.phase is Phase.MEETING, _("这件事不在等会议。"))
+    require(state.phase is Phase.MEETING, _("该事项不是待上会状态。"))
     return replace(state, phase=Phase.OPEN, due=parse_entry_datetime(entry.payload["due"]), clock_start=entry.at)
 
 
 def _apply_matter_merged(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.phase in LIVE, _("已经办结的事项不能再合并。"))
-    require(not state.watched, _("街道在督办这件事。请把另一件并进这一件，或者请街道先结束督办。"))
+    require(state.phase in LIVE, _("已办结的事项不能合并。"))
+    require(not state.watched, _("该事项正由街道督办。请将另一事项合并到本事项，或先请街道结束督办。"))
     due = state.unpaused_due or state.due
     return replace(
         state, phase=Phase.MERGED, merged_into=entry.payload["into"], stood=state.phase, stood_due=due, due=None
@@ -279,7 +275,7 @@ def _apply_matter_merged(state: MatterState, entry: EntryData) -> MatterState:
 
 
 def _apply_matter_unmerged(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.phase is Phase.MERGED, _("这件事没有并入别的事。"))
+    require(state.phase is Phase.MERGED, _("该事项未被合并。"))
     payload = entry.payload
     phase = Phase(payload.get("phase", Phase.OPEN))  # older entries store no phase
     due = parse_entry_datetime(payload["due"]) if payload["due"] else None
@@ -287,18 +283,18 @@ def _apply_matter_unmerged(state: MatterState, entry: EntryData) -> MatterState:
 
 
 def _apply_responsible_unit_reminded(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
-    require(state.phase in LIVE, _("这件事不在办理中，不用催办或督办。"))
-    require(state.paused_until is None, _("事项已挂起，现在不能催办。可以先恢复计时。"))
+    require(state.phase in LIVE, _("该事项不在办理中，无需催办或督办。"))
+    require(state.paused_until is None, _("事项已挂起，不能催办。请先恢复计时。"))
     return state
 
 
 def _apply_supervision_started(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
-    require(state.phase in LIVE, _("这件事不在办理中，不用催办或督办。"))
+    require(state.phase in LIVE, _("该事项不在办理中，无需催办或督办。"))
     return replace(state, watched=True)
 
 
 def _apply_supervision_ended(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
-    require(state.watched, _("这件事现在没有在督办。"))
+    require(state.watched, _("该事项未在督办中。"))
     return replace(state, watched=False)
 
 
@@ -379,7 +375,7 @@ def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterSta
     if transition is None:
         return state
     if (state is None) != (entry.verb == "opened"):
-        raise Refusal(_("这件事还没有立项。") if state is None else _("这件事已经立项了。"))
+        raise Refusal(_("该事项尚未受理。") if state is None else _("该事项已受理。"))
     if entry.verb in {second_thoughts.EVALUATION_UNDONE, second_thoughts.EVALUATION_COMPLETED}:
         return transition(state, entry)  # these bring their own rounds and move no clock
     if entry.verb == corrections.MATTER_CORRECTED:  # it sets the clock and the round itself

@@ -29,79 +29,79 @@ class CommitmentStatus(NamedTuple):
     tone: Tone
 
 
-UNSOLVED = CommitmentStatus("没有解决，重新来过", "late")
+UNSOLVED = CommitmentStatus("未解决，重新办理", "late")
 
 
 def compute_commitment_status(due: date, done: date | None, today: date) -> CommitmentStatus:
     """Return a commitment's status from its due date, its delivery date and today.
 
     >>> compute_commitment_status(date(2026, 3, 4), date(2026, 3, 6), date(2026, 4, 1))
-    CommitmentStatus(text='晚了两天办完', tone='late')
+    CommitmentStatus(text='逾期两天办好', tone='late')
     >>> compute_commitment_status(date(2026, 3, 4), date(2026, 3, 3), date(2026, 4, 1)).text
-    '3月3日办完'
+    '3月3日办好'
     """
     if done:
         late = (done - due).days
         return (
-            CommitmentStatus(f"晚了{format_chinese_count(late)}天办完", "late")
+            CommitmentStatus(f"逾期{format_chinese_count(late)}天办好", "late")
             if late > 0
-            else CommitmentStatus(f"{format_chinese_date(done)}办完", "good")
+            else CommitmentStatus(f"{format_chinese_date(done)}办好", "good")
         )
     late = (today - due).days
     return (
-        CommitmentStatus(f"晚了{format_chinese_count(late)}天，还没办完", "late")
+        CommitmentStatus(f"逾期{format_chinese_count(late)}天，尚未办好", "late")
         if late > 0
-        else CommitmentStatus("还没到日子", "")
+        else CommitmentStatus("尚未到期", "")
     )
 
 
 def describe_commitment_status(promise: CommitmentStatus, state: str) -> str:
     """Return a commitment's status text; a failed one adds its matter's state, if the newspaper issue has it.
 
-    >>> describe_commitment_status(UNSOLVED, "解决了")
-    '返过工，现在：解决了'
+    >>> describe_commitment_status(UNSOLVED, "已解决")
+    '曾重新办理，目前：已解决'
     """
     if promise != UNSOLVED:
         return promise.text
     if not state:
-        return "那一回没有解决"
-    return state if state.startswith(UNSOLVED.text) else f"返过工，现在：{state}"
+        return "当时未解决"
+    return state if state.startswith(UNSOLVED.text) else f"曾重新办理，目前：{state}"
 
 
 def summarise_commitments(states: Sequence[CommitmentStatus], listed: int, today: date) -> tuple[str, ...]:
     """Return the summary paragraphs for the commitments table, with all figures counted here for that day."""
     good = sum(state.tone == "good" for state in states)
-    owed = sum("还没办完" in state.text for state in states)
+    owed = sum("尚未办好" in state.text for state in states)
     unsolved = states.count(UNSOLVED)
     late = sum(state.tone == "late" for state in states) - owed - unsolved
-    parts = [f"{good}件按时办完" if good else "", f"{late}件办完了，可是晚了" if late else ""]
+    parts = [f"{good}件按时办好" if good else "", f"{late}件逾期办好" if late else ""]
     parts += [
-        f"{unsolved}件没有解决，重新来过" if unsolved else "",
-        f"{owed}件过了日子还没办完" if owed else "",
-        f"{n}件还没到日子" if (n := len(states) - good - late - owed - unsolved) else "",
+        f"{unsolved}件未解决，重新办理" if unsolved else "",
+        f"{owed}件逾期未办好" if owed else "",
+        f"{n}件尚未到期" if (n := len(states) - good - late - owed - unsolved) else "",
     ]
-    told = f"这一期，有{len(states)}件答应过的事要对一对：" + "，".join(part for part in parts if part) + "。"
-    rest = f"表里是其中{listed}件，先列没做到的。" if listed < len(states) else ""
-    return (told + rest, f"数目是{format_chinese_date(today)}从台账里数出来的。您要是觉得哪一件不对，拿着这张纸来说。")
+    told = f"本期共有{len(states)}件承诺事项：" + "，".join(part for part in parts if part) + "。"
+    rest = f"下表列出其中{listed}件，未兑现的优先列出。" if listed < len(states) else ""
+    return (told + rest, f"以上数据来自公开台账，截至{format_chinese_date(today)}。如有出入，欢迎向社区反映。")
 
 
 def describe_overdue_matter(key: str, title: str, holder: str, due: date | None, today: date) -> str:
     """Return a newspaper line about an overdue matter."""
     if due is None:
-        return f"{title}。{holder}还没有交代。"
+        return f"{title}。{holder}尚未反馈。"
     days = format_chinese_count((today - due).days or 1)
     return choose_wording(
         key,
-        f"{title}：归{holder}，说好{format_chinese_date(due, today)}，晚了{days}天。",
-        f"{title}。{holder}还欠着，过了{days}天。",
-        f"{title}。该在{format_chinese_date(due, today)}以前有结果，{holder}还没有交代。",
+        f"{title}：由{holder}承办，期限为{format_chinese_date(due, today)}，已逾期{days}天。",
+        f"{title}。{holder}尚未办好，已逾期{days}天。",
+        f"{title}。应在{format_chinese_date(due, today)}前办理，{holder}尚未反馈结果。",
     )
 
 
 def describe_new_matter(key: str, title: str, holder: str, due: date | None) -> str:
     """Return a newspaper line about a newly opened matter."""
     until = f"，最迟{format_chinese_date(due)}答复" if due else ""
-    return choose_wording(key, f"{title}。{holder}在看{until}。", f"{title}：先到了{holder}手里{until}。")
+    return choose_wording(key, f"{title}。{holder}正在处理{until}。", f"{title}：已交{holder}办理{until}。")
 
 
 @dataclass(frozen=True)
@@ -123,15 +123,15 @@ def _narrate_commitment(key: str, on: date, fact: Payload) -> str:
     what = fact["what"].rstrip("。")
     due = format_chinese_date(parse_entry_date(fact["due"]), on)
     if fact.get("late"):
-        return f"过了{due}，{owner}才答应办这一样：{what}。"
+        return f"{owner}在{due}的期限过后才作出承诺：{what}。"
     return choose_wording(
         key + fact["id"],
-        f"{owner}答应，{due}以前办好这一样：{what}。",
-        f"{owner}接了下来：{what}，最迟{due}。",
-        f"谁来办？{owner}。怎么办？{what}。日子也说定了，{due}。",
-        f"{due}以前，{owner}要办好的是：{what}。",
-        f"{owner}给了一句准话：{what}，不过{due}。",
-        f"这件事归{owner}。说好的是{what}，日子定在{due}。",
+        f"{owner}承诺{due}前办好：{what}。",
+        f"{owner}接单后承诺：{what}，最迟{due}完成。",
+        f"此事由{owner}承办，办法是：{what}，期限为{due}。",
+        f"按照承诺，{owner}将在{due}前完成：{what}。",
+        f"{owner}明确答复：{what}，不晚于{due}。",
+        f"{owner}负责办理，承诺{what}，{due}前完成。",
     )
 
 
@@ -140,16 +140,16 @@ def _narrate_date_change(_key: str, on: date, fact: Payload) -> str:
         return ""
     was = format_chinese_date(parse_entry_date(fact["was"]), on)
     due = format_chinese_date(parse_entry_date(fact["due"]), on)
-    return f"{format_chinese_date(on)}说定了新的日子：原来答应{was}，现在{due}。"
+    return f"{format_chinese_date(on)}，期限由{was}调整为{due}。"
 
 
 def _narrate_delivery(key: str, on: date, fact: Payload) -> str:
     text = ensure_full_stop(fact["text"])
     return choose_wording(
         key + fact["id"],
-        f"{format_chinese_date(on)}，办完了。{text}",
-        f"{text}这是{format_chinese_date(on)}的事。",
-        f"到了{format_chinese_date(on)}，{text}",
+        f"{format_chinese_date(on)}，承办单位反馈已办好。{text}",
+        f"{text}办理结果于{format_chinese_date(on)}反馈。",
+        f"{format_chinese_date(on)}有了结果：{text}",
     )
 
 
@@ -157,9 +157,9 @@ def _narrate_progress(key: str, on: date, fact: Payload) -> str:
     text = ensure_full_stop(fact["text"])
     return choose_wording(
         f"{key}{on}",
-        f"{format_chinese_date(on)}传来消息，{text}",
+        f"{format_chinese_date(on)}有了新进展：{text}",
         f"{format_chinese_date(on)}，{text}",
-        f"到{format_chinese_date(on)}，{text}",
+        f"截至{format_chinese_date(on)}，{text}",
     )
 
 
@@ -167,12 +167,12 @@ def _narrate_reopening(key: str, on: date, fact: Payload) -> str:
     judged = bool(fact["share"][1])
     holder = fact["holder_name"]
     if not judged:
-        return f"可是没有解决。重新来过，往上一级，归{holder}。"
+        return f"但问题没有解决，已交上一级{holder}重新办理。"
     return choose_wording(
         f"{key}{on}",
-        f"提意见的邻居去看了，说没有解决。不算数，重新来过，往上一级，归{holder}。",
-        f"邻居看过，摇了头：没有解决。照规矩再来一回，这一回归{holder}。",
-        f"请提意见的邻居来评，评的是“没有解决”。于是往上一级，交给{holder}。",
+        f"反映人表示问题没有解决，此事已交上一级{holder}重新办理。",
+        f"居民反馈问题没有解决，按规定改由{holder}重新办理。",
+        f"反映人评价为“未解决”，此事随即提级，交{holder}办理。",
     )
 
 
@@ -182,14 +182,14 @@ def _narrate_outcome(key: str, _on: date, fact: Payload) -> str:
         if judged == 1:
             return choose_wording(
                 key,
-                "提意见的邻居看过，说：解决了。",
-                "办得好不好，由提意见的人说了算。这位邻居说，解决了。",
-                "最后请提意见的邻居来评。答复是三个字：解决了。",
+                "反映人确认问题已解决。",
+                "办得好不好，由反映人说了算。这位居民表示，问题已解决。",
+                "最后，反映人给出了“已解决”的评价。",
             )
-        return f"提过意见的邻居里，{format_chinese_count(judged)}位来评，{format_chinese_count(yes)}位说解决了。"
+        return f"{format_chinese_count(judged)}位反映人参加评价，其中{format_chinese_count(yes)}位确认已解决。"
     if fact["outcome"] == "explained":
-        return "这一回没有办成，原因就是上面这些。情况变了，还可以再提。"
-    return "办完以后没有人来评。没有人说解决，就不能算解决，只记“了结”。"
+        return "因上述原因，此事未能办成。如情况有变，可以再次反映。"
+    return "办好后未收到评价，此事已结案，不计为解决。"
 
 
 NARRATORS: dict[str, Callable[[str, date, Payload], str]] = {
@@ -198,21 +198,21 @@ NARRATORS: dict[str, Callable[[str, date, Payload], str]] = {
     "date_agreed": _narrate_date_change,
     "progress": _narrate_progress,
     "milestone": lambda _key, on, fact: (
-        f"{ensure_full_stop(fact['text'])}下一步，{format_chinese_date(parse_entry_date(fact['due']), on)}以前。"
+        f"{ensure_full_stop(fact['text'])}下一步将在{format_chinese_date(parse_entry_date(fact['due']), on)}前完成。"
     ),
     "met": lambda key, on, fact: (
-        choose_wording(key, f"{format_chinese_date(on)}，大家坐下来谈了一回。", f"{format_chinese_date(on)}开会议过。")
+        choose_wording(key, f"{format_chinese_date(on)}，各方开会协商。", f"{format_chinese_date(on)}开会讨论了此事。")
         + ensure_full_stop(fact["text"])
     ),
     "delivered": _narrate_delivery,
     "explained": lambda _key, _on, fact: f"{ensure_full_stop(fact['text'])}依据是{ensure_full_stop(fact['ground'])}",
     "replied": lambda _key, _on, fact: f"{fact['unit']}说：“{ensure_full_stop(fact['text'])}”",
-    "paused": lambda _key, on, _fact: f"{format_chinese_date(on)}起暂停计时，说好的日子往后顺延。",
+    "paused": lambda _key, on, _fact: f"{format_chinese_date(on)}起暂停计时，期限相应顺延。",
     "reopened": _narrate_reopening,
-    "said_again": lambda _key, on, _fact: f"{format_chinese_date(on)}，又出了问题。",
+    "said_again": lambda _key, on, _fact: f"{format_chinese_date(on)}，问题再次出现。",
     "settled": _narrate_outcome,
 }
-OUTCOMES = {"solved": "解决了", "explained": "没有办成，说明了原因"}
+OUTCOMES = {"solved": "已解决", "explained": "未能办成，已说明原因"}
 PARAGRAPH_ENDING_EVENT_TYPES = frozenset({"reopened", "settled", "explained"})  # a paragraph ends behind these
 
 
@@ -234,10 +234,13 @@ def write_matter_story(
     opened = next(line for line in lines if line.verb == "opened")
     on = format_chinese_date(to_local_date(opened.at))
     about = ensure_full_stop(description)
-    several = f"说这件事的，前后有{format_chinese_count(voices)}位邻居。" if voices > 1 else ""
+    several = f"先后有{format_chinese_count(voices)}位居民反映此事。" if voices > 1 else ""
     paragraphs = [
         choose_wording(
-            key, f"{about}{on}，这件事记进了台账。", f"{on}，有邻居来说一件事。{about}", f"事情是{on}说起来的。{about}"
+            key,
+            f"{about}{on}，社区受理了此事。",
+            f"{on}，社区受理了居民反映的一个问题。{about}",
+            f"此事于{on}受理。{about}",
         )
         + several
     ]
@@ -253,11 +256,11 @@ def write_matter_story(
     turn = next(line for line in reversed(lines) if line.verb in DECK_BUILDERS)
     deck, weight = DECK_BUILDERS[turn.verb](turn.payload, (to_local_date(turn.at) - to_local_date(opened.at)).days)
     if overdue:
-        deck = f"{deck}，又晚了" if turn.verb == "reopened" else "过了日子，还没有办完"
+        deck = f"{deck}，再次逾期" if turn.verb == "reopened" else "已逾期，尚未办好"
         weight = max(weight, 5)
     elif owed := _describe_next_commitment(history or lines, today):
         deck, weight = owed
-    state = OUTCOMES.get(turn.payload.get("outcome", ""), deck or "还在办")
+    state = OUTCOMES.get(turn.payload.get("outcome", ""), deck or "办理中")
     if turn.payload.get("outcome") == "solved":
         done = next((line.payload["text"] for line in reversed(lines) if line.verb == "delivered"), "")
         title, deck = _choose_solved_matter_headline(key, title, extract_subheading(done), deck)
@@ -275,8 +278,8 @@ def _describe_next_commitment(lines: Sequence[EntryData], today: date) -> tuple[
         return None
     due, owner = min(waiting)
     if due < today:
-        return f"说好{format_chinese_date(due, today)}，还没有办完", 5
-    return f"{owner}答应{format_chinese_date(due, today)}以前办好", 4
+        return f"原定{format_chinese_date(due, today)}，尚未办好", 5
+    return f"{owner}承诺{format_chinese_date(due, today)}前办好", 4
 
 
 def extract_subheading(text: str) -> str:
@@ -308,19 +311,19 @@ def _choose_solved_matter_headline(key: str, title: str, done: str, deck: str) -
 def _describe_closed_matter(fact: Payload, days: int) -> tuple[str, int]:
     """Return the subheading and news weight of a closed matter's story, by its outcome."""
     decks = {
-        "solved": (f"从说起来到解决，{format_chinese_count(max(1, days))}天", 6),
-        "explained": ("没有办成，为什么", 5),
-        "unjudged": ("办完了，没有人来评", 3),
+        "solved": (f"从受理到解决，用时{format_chinese_count(max(1, days))}天", 6),
+        "explained": ("未能办成，原因已说明", 5),
+        "unjudged": ("已办好，未收到评价", 3),
     }
     return decks[fact["outcome"]]
 
 
 DECK_BUILDERS: dict[str, Callable[[Payload, int], tuple[str, int]]] = {
     "settled": _describe_closed_matter,
-    "reopened": lambda _fact, _days: ("没有解决，重新来过", 6),
-    "explained": lambda _fact, _days: ("办不成，原因说清楚", 5),
-    "delivered": lambda _fact, _days: ("办完了，等提意见的邻居来评", 5),
-    "met": lambda _fact, _days: ("坐下来谈过了", 4),
-    "milestone": lambda fact, _days: (f"排进计划，下一步{format_chinese_date(parse_entry_date(fact['due']))}以前", 4),
+    "reopened": lambda _fact, _days: ("未解决，重新办理", 6),
+    "explained": lambda _fact, _days: ("无法办理，已说明原因", 5),
+    "delivered": lambda _fact, _days: ("已办好，待反映人评价", 5),
+    "met": lambda _fact, _days: ("已开会协商", 4),
+    "milestone": lambda fact, _days: (f"已列入计划，下一步{format_chinese_date(parse_entry_date(fact['due']))}前", 4),
     "promised": lambda _fact, _days: ("", 4),  # see `_describe_next_commitment`
 }

@@ -18,32 +18,32 @@ from mulin.core.refusals import Refusal, require
 NO_PAUSE: dict[str, Any] = {"paused_until": None, "paused_at": None, "unpaused_due": None}  # no pause is running
 # The listed reasons for a pause: a local default, printed where it is used.
 PAUSE_REASONS = {
-    "season": gettext_lazy("等季节天气"),
-    "approval": gettext_lazy("等上级批复"),
-    "material": gettext_lazy("等材料到货"),
-    "party": gettext_lazy("等当事人"),
-    "procedure": gettext_lazy("走法定程序"),
+    "season": gettext_lazy("受季节或天气影响"),
+    "approval": gettext_lazy("等待上级批复"),
+    "material": gettext_lazy("等待材料到货"),
+    "party": gettext_lazy("等待当事人配合"),
+    "procedure": gettext_lazy("正在履行法定程序"),
 }
 
 
 def apply_clock_paused(state: MatterState, entry: EntryData) -> MatterState:
     """Pause a matter's clock until a date, within its response class's total pause allowance."""
-    require(state.phase in ANSWERING and state.due, _("这件事现在没有在走的时限。"))
-    require(state.paused_until is None, _("事项已经挂起。"))
+    require(state.phase in ANSWERING and state.due, _("该事项当前未在计时。"))
+    require(state.paused_until is None, _("该事项已挂起。"))
     until = parse_entry_date(entry.payload["until"])
     due = state.due
-    require(end_of_day(until) > entry.at, _("挂起的截止日期已经过了。"))
+    require(end_of_day(until) > entry.at, _("挂起截止日期不能早于今天。"))
     days = deadlines.count_pause_days(entry.at, until)
     if state.pause_limit is not None and state.paused_days + days > state.pause_limit:
         days_left = state.pause_limit - state.paused_days
-        require(days_left > 0, _("这类事的时限一共只能停 %(most)s 天，已经停满了。") % {"most": state.pause_limit})
-        text = _("这类事的时限一共只能停 %(most)s 天，还能停 %(left)s 天，最晚停到 %(day)s。")
+        require(days_left > 0, _("此类事项累计最多挂起 %(most)s 天，已达上限。") % {"most": state.pause_limit})
+        text = _("此类事项累计最多挂起 %(most)s 天，剩余 %(left)s 天，最晚可挂起至 %(day)s。")
         raise Refusal(
             text % {"most": state.pause_limit, "left": days_left, "day": until - timedelta(days=days - days_left)}
         )
     if "due" in entry.payload:
         new_due = parse_entry_datetime(entry.payload["due"])
-        require(due and new_due >= due, _("暂停不能让时限变早。"))
+        require(due and new_due >= due, _("挂起不能使办理时限提前。"))
     else:
         new_due = deadlines.extend_legacy_deadline(due or entry.at, at=entry.at, until=until)
     shifted = _shift_commitment_dates(state, entry)
@@ -73,7 +73,7 @@ def _shift_commitment_dates(state: MatterState, entry: EntryData) -> MatterState
 
 def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
     """Resume a matter's paused clock, giving back the unused days of the pause."""
-    require(state.paused_until, _("事项没有挂起。"))
+    require(state.paused_until, _("该事项未挂起。"))
     until = state.paused_until or entry.at.date()
     due = state.due
     days = state.paused_days
@@ -82,7 +82,7 @@ def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
             due = deadlines.shorten_legacy_deadline(due, at=entry.at, until=until)
         elif entry.payload["due"]:
             due = parse_entry_datetime(entry.payload["due"])
-            require(state.unpaused_due and state.due and state.unpaused_due <= due <= state.due, _("时限算得不对。"))
+            require(state.unpaused_due and state.due and state.unpaused_due <= due <= state.due, _("时限计算有误。"))
         if state.paused_at is not None:
             days -= deadlines.count_pause_days(state.paused_at, until) - deadlines.count_elapsed_pause_days(
                 state.paused_at, entry.at
@@ -94,6 +94,6 @@ def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
 
 def apply_overdue_escalated(state: MatterState, entry: EntryData) -> MatterState:
     """Record that an overdue matter was reported to the next level up."""
-    require(state.phase in LIVE and state.due and state.due <= entry.at, _("这件事没有晚。"))
-    require(entry.payload["step"] == state.told + 1, _("晚了要一级一级往上报，不能重复，也不能跳。"))
+    require(state.phase in LIVE and state.due and state.due <= entry.at, _("该事项未逾期。"))
+    require(entry.payload["step"] == state.told + 1, _("逾期须逐级上报，不能重复或越级。"))
     return replace(state, told=state.told + 1)

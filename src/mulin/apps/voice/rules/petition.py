@@ -36,7 +36,7 @@ NEXT_STAGES: dict[str, tuple[str, ...]] = {
     EXTENDED: (ANSWERED, EXTENDED),
 }
 UNREACHABLE = "unreachable"
-SERVICE_METHODS = {"hand": _("当面交给本人"), "post": _("邮寄，已签收"), UNREACHABLE: _("姓名、住址不清，无法送达")}
+SERVICE_METHODS = {"hand": _("当面送达"), "post": _("邮寄，已签收"), UNREACHABLE: _("姓名、住址不清，无法送达")}
 REVIEW_DAYS = 30
 
 
@@ -57,11 +57,14 @@ PROVISIONS = (
         (34,),
     ),
     Provision(
-        _("不服处理意见，可以在收到之日起 %(review)s 天内请求复查；不服复查意见，可以再在 %(review)s 天内请求复核。"),
+        _(
+            "不服处理意见的，可以在收到之日起 %(review)s 天内请求复查；不服复查意见的，"
+            "可以再在 %(review)s 天内请求复核。"
+        ),
         laws.PETITIONS,
         (35, 36),
     ),
-    Provision(_("有直接利害关系的工作人员要回避；检举的材料不能给被检举的人和单位。"), laws.PETITIONS, (28, 30)),
+    Provision(_("有直接利害关系的工作人员应当回避；检举材料不得转给被检举的人员和单位。"), laws.PETITIONS, (28, 30)),
 )
 
 
@@ -92,8 +95,8 @@ class PetitionState:
 
 def _apply_petition_letter_delivered(state: PetitionState, entry: EntryData) -> PetitionState:
     day = date.fromisoformat(entry.payload["on"])
-    require(state.since <= day <= to_local_date(entry.at), _("送达的日子不能早于出具文书的那天，也不能晚于今天。"))
-    require(entry.payload["way"] in SERVICE_METHODS, _("请选是怎么送达的。"))
+    require(state.since <= day <= to_local_date(entry.at), _("送达日期不能早于文书出具日期，也不能晚于今天。"))
+    require(entry.payload["way"] in SERVICE_METHODS, _("请选择送达方式。"))
     # The period for requesting a review runs only from an answer that actually reached the speaker.
     received = state.stage == ANSWERED and entry.payload["way"] != UNREACHABLE
     return replace(
@@ -106,11 +109,11 @@ def _apply_petition_letter_delivered(state: PetitionState, entry: EntryData) -> 
 
 def _apply_petition_deadline_extension(state: PetitionState, days: int) -> PetitionState:
     if state.answer_by is None or state.since > state.answer_by:
-        raise Refusal(str(_("期限已经过了，不能再延期，请马上答复。")))
+        raise Refusal(str(_("已超过期限，不能再延期，请立即答复。")))
     most = state.limits.extra_days
     require(
         0 < days <= most - state.extended,
-        _("一共最多延长 %(most)s 天，还能延长 %(left)s 天。") % {"most": most, "left": most - state.extended},
+        _("累计最多延长 %(most)s 天，还可延长 %(left)s 天。") % {"most": most, "left": most - state.extended},
     )
     return replace(state, extended=state.extended + days, answer_by=state.answer_by + timedelta(days=days))
 
@@ -119,8 +122,8 @@ def apply_petition_entry(state: PetitionState, entry: EntryData) -> PetitionStat
     """Return a petition's state after one more entry; the voice's other entries leave it unchanged."""
     if entry.verb not in {*LETTERS, SERVED}:
         return state
-    require(not state.unserved or entry.verb == SERVED, _("上一份文书还没有送达，请先记下送达。"))
-    require(entry.verb in state.next, _("这一步现在不能办，可能同事刚办过。"))
+    require(not state.unserved or entry.verb == SERVED, _("上一份文书尚未送达，请先登记送达。"))
+    require(entry.verb in state.next, _("当前不能执行此操作，可能已由同事办理。"))
     if entry.verb == SERVED:
         return _apply_petition_letter_delivered(state, entry)
     after = replace(state, stage=entry.verb, since=to_local_date(entry.at), unserved=True)
@@ -133,7 +136,7 @@ def compute_petition_state_from_entries(lines: Sequence[EntryData]) -> PetitionS
     """Return a petition's state from its entries, under the time limits stored in the first one."""
     first = next((line.payload for line in lines if line.verb == RECEIVED), None)
     if first is None:
-        raise Refusal(str(_("这条诉求没有登记为信访事项。")))
+        raise Refusal(str(_("该诉求未登记为信访事项。")))
     limits = PetitionLimits(*first["limits"])
     day = date.fromisoformat(first["on"])
     state = PetitionState(limits, RECEIVED, day, day + timedelta(days=limits.tell_days))

@@ -13,8 +13,8 @@ from mulin.core.refusals import Refusal
 
 UNIT_ROLES: dict[str, str | Promise] = {
     "head": gettext_lazy("负责人"),
-    "duty": gettext_lazy("值班的人"),
-    "handler": gettext_lazy("经办的人"),
+    "duty": gettext_lazy("值班人员"),
+    "handler": gettext_lazy("经办人员"),
 }
 CLOCK_SKEW = timedelta(minutes=5)  # clocks differ
 
@@ -29,5 +29,5 @@ class RelayedAnswer:
     def build_payload(self, now: datetime) -> dict[str, dict[str, str]]:
         """Return the entry payload for a relayed answer; refuse a time in the future."""
         if self.at > now + CLOCK_SKEW:
-            raise Refusal(_("单位说这话的时间不能在将来。"))
+            raise Refusal(_("单位答复时间不能晚于当前时间。"))
         return {"relayed": {"by": self.by, "at": self.at.isoformat()}}

@@ -44,7 +44,7 @@ def can_undo_evaluation(state: MatterState, voice: str) -> bool:
 def apply_evaluation_undone(state: MatterState, entry: EntryData) -> MatterState:
     """Remove a report's evaluation, and return the matter to where it stood before any verdict that followed."""
     voice = entry.payload["voice"]
-    require(can_undo_evaluation(state, voice), _("这件事已经往下办了，不能重选。有话请补充，社区看得到。"))
+    require(can_undo_evaluation(state, voice), _("这件事已进入下一步办理，不能重新选择。如有其他情况，请补充说明。"))
 
     restored = state.verdict.before if state.verdict else state
     remaining = {other: answers for other, answers in restored.judged.items() if other != voice}

@@ -29,7 +29,7 @@ def clean_limited_text(raw: str, most: int = MAX_TEXT_LENGTH) -> str:
     """Return text cleaned for storage, or raise a refusal if it is too long; empty text is allowed."""
     text = strip_unstorable_characters(raw)
     if len(text) > most:
-        raise Refusal(_("一次最多记 %(most)s 个字，现在有 %(now)s 个。请分成几条。") % {"most": most, "now": len(text)})
+        raise Refusal(_("最多 %(most)s 个字，当前 %(now)s 个字，请分条填写。") % {"most": most, "now": len(text)})
     return text
 
 

@@ -57,7 +57,7 @@ def set_hotline_deadline(state: MatterState, voice: str, due: str) -> MatterStat
 
 def apply_hotline_deadline_changed(state: MatterState, entry: EntryData) -> MatterState:
     """Set, change or remove the hotline deadline of one of a matter's voices."""
-    require(entry.payload["voice"] in state.voices, _("这条诉求不在这个事项里。"))
+    require(entry.payload["voice"] in state.voices, _("该诉求不属于本事项。"))
     return set_hotline_deadline(state, entry.payload["voice"], entry.payload["due"])
 
 

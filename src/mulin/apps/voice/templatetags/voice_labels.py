@@ -8,43 +8,43 @@ from django.utils.translation import gettext_lazy
 
 register = template.Library()
 _OWN_ACTIONS = {
-    "show": gettext_lazy("同意给大家看"),
-    "hide": gettext_lazy("不再给大家看"),
-    "confirm": gettext_lazy("没记错，是我说的"),
-    "forget": gettext_lazy("收回并删掉原话"),
-    "withdraw": gettext_lazy("收回我说的话"),
+    "show": gettext_lazy("同意公开原话"),
+    "hide": gettext_lazy("不再公开原话"),
+    "confirm": gettext_lazy("记录无误，我确认"),
+    "forget": gettext_lazy("撤回并删除原话"),
+    "withdraw": gettext_lazy("撤回反映"),
 }
 _OWN_ACTION_EFFECTS = {
-    "show": gettext_lazy("您的原话会出现在这件事的公开页面上，不带姓名。随时可以改主意。"),
-    "hide": gettext_lazy("原话会从公开页面上拿下来。"),
-    "confirm": gettext_lazy("社工替您记的话，您看过了，没有记错。记错了就补充几句，两边都会留着。"),
-    "forget": gettext_lazy("原话和您留的姓名电话会彻底删掉，谁也找不回来。台账里只留下“应本人要求，原话已删除”。"),
-    "withdraw": gettext_lazy("收回以后，社区不再按您的话去办；别的邻居也说过的事会接着办。"),
+    "show": gettext_lazy("您的原话将显示在这件事的公开页面上，不显示姓名。您可以随时取消公开。"),
+    "hide": gettext_lazy("您的原话将从公开页面移除。"),
+    "confirm": gettext_lazy("请确认社工代您记录的内容无误。如有出入，请补充说明，原记录和补充都会保留。"),
+    "forget": gettext_lazy("原话和您留下的姓名、电话将被永久删除，无法恢复。台账中只保留“应本人要求，原话已删除”。"),
+    "withdraw": gettext_lazy("撤回后，社区不再办理您的这条反映；其他邻居也反映过的，会继续办理。"),
 }
 _RATE_QUESTIONS = {
-    "answered": gettext_lazy("按时答复了没有"),
-    "solved": gettext_lazy("解决了没有"),
-    "satisfied": gettext_lazy("满意不满意"),
+    "answered": gettext_lazy("是否按时答复"),
+    "solved": gettext_lazy("是否解决"),
+    "satisfied": gettext_lazy("是否满意"),
 }
 _RATE_GOOD_LABELS = {
-    "answered": gettext_lazy("按时的"),
-    "solved": gettext_lazy("解决了的"),
-    "satisfied": gettext_lazy("满意的"),
+    "answered": gettext_lazy("按时"),
+    "solved": gettext_lazy("已解决"),
+    "satisfied": gettext_lazy("满意"),
 }
 _RATE_BAD_LABELS = {
-    "answered": gettext_lazy("没有按时的"),
-    "solved": gettext_lazy("没有解决的"),
-    "satisfied": gettext_lazy("不满意的"),
+    "answered": gettext_lazy("未按时"),
+    "solved": gettext_lazy("未解决"),
+    "satisfied": gettext_lazy("未达满意"),
 }
 _RATE_SENTENCES = {
-    "answered": gettext_lazy("到了时限或已经答复的 %(n)s 件里，%(good)s 件按时答复了。"),
-    "solved": gettext_lazy("反映人评过的 %(n)s 件里，%(good)s 件说解决了。"),
-    "satisfied": gettext_lazy("说了满不满意的 %(n)s 件里，%(good)s 件过半的人满意。"),
+    "answered": gettext_lazy("已到期或已答复的 %(n)s 件中，%(good)s 件按时答复。"),
+    "solved": gettext_lazy("已评价的 %(n)s 件中，%(good)s 件经反映人确认解决。"),
+    "satisfied": gettext_lazy("有满意度评价的 %(n)s 件中，%(good)s 件获过半数反映人满意。"),
 }
 _RATE_GOOD_COUNTS = {
-    "answered": gettext_lazy("按时的 %(n)s 件"),
-    "solved": gettext_lazy("解决了的 %(n)s 件"),
-    "satisfied": gettext_lazy("满意的 %(n)s 件"),
+    "answered": gettext_lazy("按时 %(n)s 件"),
+    "solved": gettext_lazy("已解决 %(n)s 件"),
+    "satisfied": gettext_lazy("满意 %(n)s 件"),
 }
 
 
@@ -94,12 +94,12 @@ def rate_good_count(rate: str, good: int) -> str:
 def rate_silent_count(rate: str, silent: int, *, for_staff: bool) -> str:
     """Count the matters that had no answer or no assessment."""
     if rate == "answered":
-        return _("一直没有答复 %(n)s 件") % {"n": silent}
+        return _("未答复 %(n)s 件") % {"n": silent}
     if for_staff:
         return _("未评价 %(n)s 件") % {"n": silent}
     if rate == "satisfied":
-        return _("没说满不满意 %(n)s 件") % {"n": silent}
-    return _("没有人来评 %(n)s 件") % {"n": silent}
+        return _("未评满意度 %(n)s 件") % {"n": silent}
+    return _("未评价 %(n)s 件") % {"n": silent}
 
 
 @register.simple_tag
@@ -108,8 +108,8 @@ def say_title(meeting: object, send: str) -> str:
     if not meeting:
         return _("有事找社区")
     if send == "item":
-        return _("提个议题")
-    return _("来不了，捎句话")
+        return _("建议议题")
+    return _("不能到会，留言")
 
 
 @register.simple_tag
@@ -119,4 +119,4 @@ def confirmation_status(*, confirmed_day: str, by_another_hand: bool) -> str:
         return confirmed_day
     if by_another_hand:
         return _("还没有")
-    return _("自己写的")
+    return _("本人自行提交")

@@ -55,9 +55,9 @@ def edit_own_phone(request: Request, number: str) -> HttpResponse:
         voice_corrections.correct_voice_phone(
             number=number, phone=phone, by=request.viewer, now=timezone.now(), **form.get_shared_arguments()
         )
-        return _("改好了，这件事以后打 %(phone)s 找您。") % {"phone": phone}
+        return _("已修改，我们将通过 %(phone)s 与您联系。") % {"phone": phone}
 
-    note = _("只用来回您的话，办事的单位看不到。")
+    note = _("仅用于给您回复，承办单位看不到。")
     return _serve_own_correction(request, voice, form, correct_phone, title=_("修改电话"), note=note)
 
 
@@ -79,7 +79,7 @@ def edit_own_photos(request: Request, number: str) -> HttpResponse:
             now=timezone.now(),
             **form.get_shared_arguments(),
         )
-        return _("照片改好了。")
+        return _("照片已修改。")
 
-    note = _("拿掉的照片只有社区看得到，办事的单位看不到了。")
+    note = _("移除的照片仅社区可见，承办单位无法再查看。")
     return _serve_own_correction(request, voice, form, correct_photos, title=_("修改照片"), note=note)

@@ -22,5 +22,5 @@ def submit_own_disagreement(request: Request, number: str) -> HttpResponse:
     voices.get_own_voice_or_404(viewer, number)
     with refusal_as_message(request):
         reopening.disagree_with_answer(number=number, by=viewer, now=timezone.now())
-        messages.success(request, _("已请社区重新办理。哪里不对，可以在下面补充几句。"))
+        messages.success(request, _("已请社区重新办理。您可以在下方补充说明。"))
     return redirect("voice:slip", number=number)

@@ -120,9 +120,11 @@ def submit_resident_voice(request: Request) -> HttpResponse:
     submission_kind = request.GET.get("send", "")
     initial: dict[str, object] = {}
     if matter:
-        initial = {"community": find_community_of_path(matter.place_path), "words": _("我这里也一样。")}
+        initial = {"community": find_community_of_path(matter.place_path), "words": _("我也遇到了同样的问题。")}
     elif meeting:
-        words = _("给“%(title)s”提个议题：") if submission_kind == ITEM else _("“%(title)s”我来不了，我想说：")
+        words = (
+            _("我想为“%(title)s”提一个议题：") if submission_kind == ITEM else _("我无法参加“%(title)s”，我的意见是：")
+        )
         initial = {"community": find_community_of_path(meeting.place_path), "words": words % {"title": meeting.title}}
         initial["kind"] = VoiceKind.IDEA
     elif thread := _find_thread_being_asked_about(request):
@@ -141,7 +143,7 @@ def submit_resident_voice(request: Request) -> HttpResponse:
         request.POST or None, files, communities=list_communities(), known=person is not None, initial=initial
     )
     if meeting:
-        form.fields["words"].help_text = _("准备会议的社工会看到，可能在会上念，不念您的名字。凭回执能看答复。")
+        form.fields["words"].help_text = _("筹备会议的社工会看到，可能在会上匿名宣读。答复可凭回执查看。")
         for name in ("where", "at_home"):
             form.fields[name].widget = HiddenInput()
     if request.method == "POST" and form.is_valid() and not reject_over_daily_limit(request, form, now=now):
@@ -162,7 +164,7 @@ def submit_resident_voice(request: Request) -> HttpResponse:
             )
             number = receipt.voice.thread.number
             remember_receipt_in_session(request, number, key=form.cleaned_data["key"])
-            messages.success(request, _("记下了，谢谢您。"), extra_tags=f"draft-{draft}")
+            messages.success(request, _("已收到，谢谢您。"), extra_tags=f"draft-{draft}")
             return redirect("voice:said", number=number)
     # An unverified resident who joins a matter can follow it, but not evaluate it.
     would_follow = not viewer.ref.startswith("login:")

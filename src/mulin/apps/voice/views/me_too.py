@@ -63,9 +63,9 @@ def join_similar_matter(request: Request, number: str) -> HttpResponse:
         return redirect("voice:said", number=number)
     judges = matter.links.filter(voice__thread__number=number, undone_at=None, judges=True).exists()
     said = (
-        _("归进去了：%(title)s。办到哪一步，凭您的回执都查得到；办完了也请您评。")
+        _("已与“%(title)s”合并办理。您可凭回执查询进度，办好后会请您评价。")
         if judges
-        else _("归进去了：%(title)s。办到哪一步，凭您的回执都查得到。")
+        else _("已与“%(title)s”合并办理。您可凭回执查询进度。")
     )
     messages.success(request, said % {"title": matter.title})
     return redirect("voice:said", number=number)
@@ -95,5 +95,5 @@ def claim_voice_after_card_sign_in(request: Request, number: str) -> HttpRespons
         return redirect("voice:slip", number=number)
     with refusal_as_message(request):
         speakers.promote_follower_to_evaluator(number=number, by=request.viewer, now=timezone.now())
-        messages.success(request, _("好的，办完了也请您评。"))
+        messages.success(request, _("已确认，办好后会请您评价。"))
     return redirect("voice:slip", number=number)

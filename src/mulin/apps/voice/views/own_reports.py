@@ -108,5 +108,5 @@ def open_report_link(request: Request, number: str) -> HttpResponse:
 def clear_own_report_list(request: Request) -> HttpResponse:
     """Make this phone forget its reports."""
     receipt_session.forget_reports_on_phone(request)
-    messages.success(request, _("已从这部手机上清除。事情照常办，凭回执还能查。"))
+    messages.success(request, _("已清除本机记录。事情照常办理，您仍可凭回执查询。"))
     return redirect("voice:slip_door")

@@ -70,7 +70,7 @@ def download_petition_letter(request: Request, number: str, order: int) -> HttpR
         day=one.day,
         subject=one.title,
         greeting=f"{name}：",
-        paragraphs=[*one.paragraphs, f"来问的时候，请报编号 {number}。"],
+        paragraphs=[*one.paragraphs, f"如需查询，请提供编号 {number}。"],
         signature=[f"{one.sender}（盖章）"],
         large=needs_large_print(voice.speaker_id),
     )

@@ -42,5 +42,5 @@ def reject_over_daily_limit(request: Request, form: forms.Form, *, now: datetime
         form.cleaned_data.get("key", "")
     ):  # sent again for her receipt: it stores nothing
         return False
-    form.add_error(None, _("今天从这里说的太多了。请明天再说，或者打值班电话，我们替您记。"))
+    form.add_error(None, _("今日提交次数已达上限。请明天再试，或拨打值班电话，由我们为您登记。"))
     return True

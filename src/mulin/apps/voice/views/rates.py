@@ -26,7 +26,7 @@ from mulin.core.places.queries import clean_public_place_path, list_communities
 from mulin.core.web.pages import Request, declare_page_access
 
 ROWS = 20
-SPANS = {1: gettext_lazy("这个月"), 3: gettext_lazy("最近三个月"), 12: gettext_lazy("最近一年")}
+SPANS = {1: gettext_lazy("本月"), 3: gettext_lazy("近三个月"), 12: gettext_lazy("近一年")}
 GROUPS = dict(
     zip(
         GROUPINGS,

@@ -145,11 +145,11 @@ def _check_receipt_credentials(request: Request, form: ReceiptForm) -> str:
     }
     for bucket, limit in buckets.items():
         if not rate_limits.consume_rate_limit_attempt(bucket, limit=limit, window=timedelta(hours=1), now=now):
-            form.add_error(None, _("试得太多了，请一小时以后再试，或者打值班电话。"))
+            form.add_error(None, _("尝试次数过多，请一小时后再试，或拨打值班电话。"))
             return ""
     voice = Voice.objects.select_related("thread").filter(thread__number=number).first()
     if voice is None or not receipts.is_receipt_secret_valid(voice, form.cleaned_data["secret"]):
-        form.add_error("secret", _("编号和查询码对不上。请对照回执再看一遍；回执丢了可以到窗口补。"))
+        form.add_error("secret", _("编号或查询码不正确，请对照回执核对。回执遗失可到窗口补领。"))
         return ""
     for bucket in buckets:
         # Only wrong secrets count towards the limits.
@@ -167,8 +167,8 @@ def _get_viewer_and_own_voice(request: Request, number: str) -> tuple[Viewer, Vo
 def _build_supplement_forms(submitted: dict[str, Any]) -> dict[str, Any]:
     """Return the forms of a report's page by their names in the template, with any that was `submitted`."""
     forms = {"judge_form": EvaluationForm(), "more_form": SupplementForm(), "again_form": SupplementForm(), **submitted}
-    forms["more_form"].set_text_label(_("要补充的话（不公开）"))
-    forms["again_form"].set_text_label(_("又出了什么问题（不公开）"))
+    forms["more_form"].set_text_label(_("补充内容（不公开）"))
+    forms["again_form"].set_text_label(_("现在的情况（不公开）"))
     for name in ("judge", "more", "again"):
         prefix_form_ids(forms[f"{name}_form"], name)
     return forms
@@ -178,7 +178,7 @@ def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, *
     forms = _build_supplement_forms(submitted)
     if hasattr(voice, "petition"):
         for name in ("text", "photos"):
-            forms["more_form"].fields[name].help_text = _("不公开，也不给被反映的单位看。")
+            forms["more_form"].fields[name].help_text = _("不公开，被反映单位也看不到。")
     if not gate.has_permission(request.viewer, "own", voice):
         return render_report_progress(request, voice, status=status, **forms)
 
@@ -318,7 +318,7 @@ def submit_own_supplement(request: Request, number: str) -> HttpResponse:
         request,
         number,
         "more_form",
-        _("补上了。您原来的话也还在。"),
+        _("补充已提交，原内容仍会保留。"),
         lambda text, **kwargs: intake.add_voice_supplement(number=number, words=text, **kwargs),
     )
 
@@ -330,17 +330,17 @@ def report_problem_recurred(request: Request, number: str) -> HttpResponse:
         request,
         number,
         "again_form",
-        _("记下了，这件事重新打开，高一级来办。"),
+        _("已收到，这件事将交上一级重新办理。"),
         lambda text, **kwargs: evaluations.reopen_closed_matter(voice=number, text=text, **kwargs),
     )
 
 
 _SUCCESS_MESSAGES: dict[str, Callable[[], str]] = {
-    SpeakerAction.CONFIRM: lambda: _("谢谢您，记下了：没记错。"),
-    SpeakerAction.SHOW: lambda: _("好的，大家能看到您的原话了。"),
-    SpeakerAction.HIDE: lambda: _("好的，原话不再公开。"),
-    SpeakerAction.WITHDRAW: lambda: _("收回了。"),
-    SpeakerAction.FORGET: lambda: _("收回了，原话也删掉了。"),
+    SpeakerAction.CONFIRM: lambda: _("已确认记录无误，谢谢您。"),
+    SpeakerAction.SHOW: lambda: _("您的原话已公开。"),
+    SpeakerAction.HIDE: lambda: _("您的原话已不再公开。"),
+    SpeakerAction.WITHDRAW: lambda: _("您的反映已撤回。"),
+    SpeakerAction.FORGET: lambda: _("已撤回，原话已删除。"),
 }
 
 

@@ -62,32 +62,34 @@ def _describe_danger(kind: str, path: str) -> str:
 
 def _build_wechat_reply_text(request: Request, message: IncomingMessage, outcome: MessageOutcome, subject: str) -> str:
     if outcome is MessageOutcome.COMMUNITY:
-        return _("好的，您接下来说的事交给%(place)s。请说吧。") % {"place": Place.objects.get(path=subject).title}
+        return _("好的，您接下来反映的事将交给%(place)s，请直接发送。") % {
+            "place": Place.objects.get(path=subject).title
+        }
     voice = Voice.objects.get(thread__number=subject)
     place = find_community_of_path(voice.place_path)
     names = {"number": subject, "place": place and place.title}
     if outcome is MessageOutcome.ADDED:
-        lines = [_("补在 %(number)s 里了，交给%(place)s。要说另一件事，请用“另外”开头。") % names]
+        lines = [_("已补充到 %(number)s，由%(place)s办理。如要反映其他问题，请以“另外”开头。") % names]
     else:
         lines = [
-            _("记下了，编号 %(number)s，交给%(place)s。") % names,
-            _("五分钟内再发的文字、照片、语音，都补在这一条里。"),
+            _("已收到，编号 %(number)s，已交给%(place)s。") % names,
+            _("5 分钟内继续发送的文字、照片和语音，都会作为这条反映的补充。"),
         ]
     if place and place.kind == Kind.STREET:
-        lines.append(_("还不知道是哪个社区的事，请再发一条，写上社区的名字。"))
+        lines.append(_("请再发一条消息，告诉我们您所在社区的名称。"))
     if message.media_type == "image":
-        lines.append(_("照片不公开，办事的单位看得到。"))
+        lines.append(_("照片不公开，承办单位可以看到。"))
     if voice.danger_since:
         lines.insert(0, _describe_danger(voice.danger, voice.place_path))
     elif message.media_type == "voice":
-        lines.append(_("语音要等社工来听。有危险请直接打 110、119 或 120。"))
+        lines.append(_("语音需等社工收听。如有危险，请直接拨打 110、119 或 120。"))
 
     address = reverse("voice:wechat_in", query={"next": reverse("voice:slip", args=[subject])})
     if find_sign_in_account() is None:  # she opens her report as with a paper receipt
         address = reverse("voice:slip_door", query={"number": subject})
         if outcome is MessageOutcome.RECORDED:
-            lines.append(_("查询码 %(secret)s，请不要告诉别人。") % {"secret": derive_message_secret(message, subject)})
-    return "\n".join([*lines, _("看进展、评一评：%(url)s") % {"url": request.build_absolute_uri(address)}])
+            lines.append(_("查询码 %(secret)s，请勿告诉他人。") % {"secret": derive_message_secret(message, subject)})
+    return "\n".join([*lines, _("查询进度、评价：%(url)s") % {"url": request.build_absolute_uri(address)}])
 
 
 def _process_wechat_message(request: Request, fields: Mapping[str, str], now: datetime) -> str:
@@ -96,16 +98,16 @@ def _process_wechat_message(request: Request, fields: Mapping[str, str], now: da
         raise BadMessageError
     said = "".join(filter(str.isalnum, fields.get("Content", "")))
     if fields.get("Event") == "subscribe" or said in GREETINGS:
-        return _("有事要反映，直接发文字、照片或语音，马上给您编号。第一次请先发您所在社区的名字。")
+        return _("如有问题要反映，请直接发送文字、照片或语音，我们会立即给您编号。首次使用请先发送您所在社区的名称。")
     if fields.get("MsgType") == "event" or said in THANKS:
         return ""
     message = _parse_incoming_message(fields)
     if message is None:
-        return _("这一条没有记下。这里只收文字、照片和语音。")
+        return _("这条消息未能登记，目前只支持文字、照片和语音。")
     try:
         return _build_wechat_reply_text(request, message, *receive_wechat_message(message, now))
     except Refusal as refusal:
-        refused = _("这一条没有记下。%(why)s") % {"why": refusal}
+        refused = _("这条消息未能登记。%(why)s") % {"why": refusal}
         danger = detect_danger(message.text)
         return f"{_describe_danger(danger, '')}\n{refused}" if danger else refused
 

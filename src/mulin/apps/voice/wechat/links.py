@@ -79,7 +79,7 @@ def list_wechat_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     """Yield a person's WeChat links as rows of their personal data export."""
     for link in list_person_wechat_links(person).select_related("voice__thread").order_by("pk"):
         what = link.voice.thread.number if link.voice else _("邻里卡")
-        yield PersonalDataRow(link.linked_at, _("用微信登录"), _("绑定了微信"), what)
+        yield PersonalDataRow(link.linked_at, _("用微信登录"), _("已绑定微信"), what)
 
 
 def delete_merged_wechat_links(work: MergeContext) -> None:

@@ -76,4 +76,4 @@ def fetch_wechat_media(work: JobRun) -> None:
 
 def register_media_job() -> None:
     """Register the media job, with one extra attempt that is reserved for writing the failure note."""
-    jobs.register(JOB, fetch_wechat_media, title=_("取回公众号收到的照片和语音"), attempts=MAX_ATTEMPTS + 1)
+    jobs.register(JOB, fetch_wechat_media, title=_("下载公众号收到的照片和语音"), attempts=MAX_ATTEMPTS + 1)

@@ -57,7 +57,7 @@ def receive_wechat_message(message: IncomingMessage, now: datetime) -> tuple[Mes
             if not rate_limits.consume_rate_limit_attempt(
                 f"wechat:{message.openid}", limit=DAILY_LIMIT, window=timedelta(days=1), now=now
             ):
-                raise Refusal(_("今天从这里说的太多了。请明天再说，或者打值班电话，我们替您记。"))
+                raise Refusal(_("今日提交次数已达上限。请明天再试，或拨打值班电话，由我们为您登记。"))
             result = " ".join(_store_wechat_message(message, now))
             idempotency.store_form_token_result(key, result)
     outcome, _space, subject = result.partition(" ")
@@ -131,5 +131,5 @@ def _store_wechat_message(message: IncomingMessage, now: datetime) -> tuple[Mess
 def _get_subdistrict() -> Place:
     street = Place.objects.filter(kind=Kind.STREET).order_by("path").first()
     if street is None:
-        raise Refusal(_("这里还没有开通，请打社区的值班电话。"))
+        raise Refusal(_("此服务尚未开通，请拨打社区值班电话。"))
     return street

@@ -72,7 +72,7 @@ def sign_in_with_wechat(request: Request) -> HttpResponse:
     except OSError:
         openid = ""
     if not openid:
-        messages.error(request, _("微信那边没有确认，请再试一次。"))
+        messages.error(request, _("微信授权失败，请重试。"))
         return redirect("voice:wechat")
     sender = links.hash_openid(openid)
     request.session.cycle_key()
@@ -122,7 +122,7 @@ def manage_wechat_links(request: Request) -> HttpResponse:
     if request.POST.get("do") == "unlink":
         links.delete_wechat_links(own)
         auth.logout(request)
-        messages.success(request, _("解除了，也已经退出。"))
+        messages.success(request, _("已解除绑定并退出。"))
     elif request.POST.get("do") == "link" and sender and (new_card or new_receipts):
         for voice in new_receipts:
             links.link_receipt_to_wechat(sender, voice, now)
@@ -130,7 +130,7 @@ def manage_wechat_links(request: Request) -> HttpResponse:
             links.link_card_to_wechat(sender, new_card, now)
             new_card.person.login.refresh_from_db()  # replacing a link ended her sessions, and this one stays
             auth.update_session_auth_hash(request, new_card.person.login)
-        messages.success(request, _("绑定好了，以后在微信里按一下就能进来。"))
+        messages.success(request, _("绑定成功，以后可在微信中一键登录。"))
     if request.method == "POST":
         return redirect("voice:wechat")
     context = {

@@ -72,7 +72,7 @@ def open311_view(*, post: bool = False) -> Callable[[Method], Method]:
             except (DatabaseError, InterfaceError) as fault:
                 if not is_transient_error(fault):
                     raise
-                said = _("存东西的地方一时连不上，收下了没有还说不准。请过一分钟原样再递，不会记成两条。")
+                said = _("存储服务暂时不可用，无法确认是否已保存。请一分钟后原样重试，不会重复登记。")
                 response = build_open311_error_response(form, Wrong(503, said))
             if response.status_code in {429, 503}:
                 response["Retry-After"] = "60"
@@ -88,7 +88,7 @@ def open311_view(*, post: bool = False) -> Callable[[Method], Method]:
 def _require_subdistrict() -> Place:
     found = find_subdistrict()
     if found is None:
-        raise Wrong(404, _("这里还没有建好街道。"))
+        raise Wrong(404, _("尚未设置街道。"))
     return found
 
 
@@ -105,11 +105,11 @@ def show_open311_discovery(request: Request, whole: Place, form: str) -> HttpRes
         }
         for way, kind in (("v2", "production"), ("test/v2", "test"))
     ]
-    contact = _("%(street)s，值班电话 %(phone)s") if whole.phone else _("%(street)s，值班电话还没有登记")
+    contact = _("%(street)s，值班电话 %(phone)s") if whole.phone else _("%(street)s，值班电话未登记")
     found = {
         "changeset": SERVICES_CHANGED_AT,
         "contact": contact % {"street": whole.name, "phone": whole.phone},
-        "key_service": _("请向%(street)s的管理员要 api_key；读不用密钥。") % {"street": whole.name},
+        "key_service": _("请向%(street)s的管理员申请 api_key；查询无需密钥。") % {"street": whole.name},
         "endpoints": endpoints,
     }
     return build_open311_response(form, "discovery", found)
@@ -179,7 +179,7 @@ def show_open311_request(request: Request, whole: Place, form: str, *, number: s
         queries.filter_service_requests(ServiceRequestFilters(numbers=(number,)))
     )
     if not found:
-        raise Wrong(404, _("没有这个 service_request_id：%(given)s") % {"given": number[:80]})
+        raise Wrong(404, _("service_request_id 不存在：%(given)s") % {"given": number[:80]})
     return build_open311_response(form, "service_requests", found)
 
 
@@ -187,35 +187,35 @@ def show_open311_request(request: Request, whole: Place, form: str, *, number: s
 def resolve_open311_token(request: Request, whole: Place, form: str, *, number: str, testing: bool) -> HttpResponse:  # noqa: ARG001
     """Return the request number for a token; numbers are issued at once, so each is its own token."""
     if not queries.filter_service_requests(ServiceRequestFilters(numbers=(number,))).exists():
-        raise Wrong(404, _("没有这个 token：%(given)s") % {"given": number[:80]})
+        raise Wrong(404, _("token 不存在：%(given)s") % {"given": number[:80]})
     return build_open311_response(form, "service_requests", [{"service_request_id": number, "token": number}])
 
 
 def _read_posted_form(request: Request) -> QueryDict:
     """Return the posted form data, rejecting files and any other content type, above all XML."""
     if request.content_type not in _FORM:
-        raise Wrong(400, _("请用 application/x-www-form-urlencoded 递送。"))
+        raise Wrong(400, _("请使用 application/x-www-form-urlencoded 格式提交。"))
     try:
         post = request.POST
         files = request.FILES
     except (RequestDataTooBig, TooManyFieldsSent) as error:
-        raise Wrong(400, _("递来的太大了。")) from error
+        raise Wrong(400, _("请求内容过大。")) from error
     except _UNREADABLE as error:
-        raise Wrong(400, _("递来的表单读不出来：要用 UTF-8。")) from error
+        raise Wrong(400, _("无法解析表单，请使用 UTF-8 编码。")) from error
     if files:
-        raise Wrong(400, _("不收文件；照片请写网址（media_url）。"))
+        raise Wrong(400, _("不支持上传文件，照片请提供网址（media_url）。"))
     return post
 
 
 def _require_api_key(post: QueryDict, *, testing: bool) -> ApiKey:
     token = parsing.clean_parameter(post.get("api_key", ""))
     if not token:
-        raise Wrong(403, _("缺 api_key。"))
+        raise Wrong(403, _("缺少 api_key。"))
     key = find_api_key_by_token(token)
     if key is None:
-        raise Wrong(403, _("api_key 不对，或者已经作废。"))
+        raise Wrong(403, _("api_key 无效或已作废。"))
     if key.scope != ApiKey.Scope.POST and not testing:
-        raise Wrong(403, _("这把 api_key 只能用来测试：请递到 /open311/test/v2。"))
+        raise Wrong(403, _("该 api_key 仅用于测试，请提交到 /open311/test/v2。"))
     return key
 
 
@@ -226,27 +226,27 @@ def _create_service_request(request: Request, whole: Place, form: str, *, testin
     if not rate_limits.consume_rate_limit_attempt(
         f"open311:{key.uuid}", limit=POSTS_PER_MINUTE, window=timedelta(minutes=1), now=now
     ):
-        raise Wrong(429, _("这个程序一分钟里递得太多了，请过一分钟再递；已经收下的都在。"))
+        raise Wrong(429, _("请求过于频繁，请一分钟后重试。已接收的请求不受影响。"))
     parsing.check_jurisdiction(parsing.clean_parameter(post.get("jurisdiction_id", "")), whole, request.get_host())
     sent, sure = parsing.parse_open311_post(post, whole)
     notice = {
         LocationMatch.PLACE: "",
-        LocationMatch.OUTSIDE: _("这个位置不在%(street)s里，先由街道收下。") % {"street": whole.name},
-        LocationMatch.UNKNOWN: _("看不出是哪个社区，先由街道收下。"),
+        LocationMatch.OUTSIDE: _("该位置不在%(street)s辖区内，暂由街道接收。") % {"street": whole.name},
+        LocationMatch.UNKNOWN: _("无法确定所属社区，暂由街道接收。"),
     }[sure]
     try:
         if testing:
             open311_intake.validate_open311_request(sent=sent, now=now)
             number = f"{TESTED}-{sent.print[:12]}"
             new = True
-            notice += _("这是测试：都对，什么都没有留下。")
+            notice += _("测试通过，未保存任何数据。")
         else:
             slip, new = open311_intake.record_open311_request(sent=sent, key=key, now=now)
             number = slip.voice.thread.number
             door = request.build_absolute_uri(reverse("voice:slip_door"))
             notice += _(
-                "记下了，编号 %(number)s。社区一天之内会看。"
-                "凭编号和密码 %(secret)s，可以在 %(door)s 看办到哪里、评一评、补充或者收回。"
+                "已收到，编号 %(number)s，社区将在一天内查看。凭编号和查询码 %(secret)s，"
+                "可在 %(door)s 查询进度、评价、补充或撤回。"
             ) % {"number": number, "secret": slip.secret, "door": door}
             if advice := find_current_danger_advice(slip.voice, now):
                 notice = advice.sentence + _("这里不是报警和急救平台，请不要等社区回复。") + notice

@@ -43,7 +43,7 @@ def check_jurisdiction(given: str, street: Place, host: str) -> None:
         404: it is somebody else's.
     """
     if given and given.casefold() not in {street.code.casefold(), host.partition(":")[0].casefold()}:
-        raise Wrong(404, _("没有这个 jurisdiction_id：%(given)s") % {"given": given[:80]})
+        raise Wrong(404, _("jurisdiction_id 不存在：%(given)s") % {"given": given[:80]})
 
 
 def get_requested_service(code: str, *, ended: bool = False) -> Open311Service:
@@ -55,9 +55,9 @@ def get_requested_service(code: str, *, ended: bool = False) -> Open311Service:
         400: none was given; 404: there is no such service.
     """
     if not code:
-        raise Wrong(400, _("缺 service_code。"))
+        raise Wrong(400, _("缺少 service_code。"))
     if code not in (categories.get_all_categories() if ended else categories.get_current_category_names()):
-        raise Wrong(404, _("没有这个 service_code：%(given)s") % {"given": code[:80]})
+        raise Wrong(404, _("service_code 不存在：%(given)s") % {"given": code[:80]})
     return get_open311_service(code)
 
 
@@ -76,7 +76,7 @@ def parse_aware_datetime(name: str, text: str) -> datetime | None:
     except ValueError:
         at = None
     if at is None or at.tzinfo is None or not 1 < at.year < 9999:
-        raise Wrong(400, _("%(name)s 要像 2026-11-24T08:00:00+08:00 这样写，带时区。") % {"name": name})
+        raise Wrong(400, _("%(name)s 的格式应为 2026-11-24T08:00:00+08:00，须含时区。") % {"name": name})
     return at
 
 
@@ -90,13 +90,13 @@ def parse_request_filters(get: QueryDict, *, now: datetime) -> ServiceRequestFil
     """
     numbers = _split_comma_list(clean_parameter(get.get("service_request_id", "")))
     if len(numbers) > MAX_PAGE_SIZE:
-        raise Wrong(400, _("一次最多问 %(most)s 个号。") % {"most": MAX_PAGE_SIZE})
+        raise Wrong(400, _("每次最多查询 %(most)s 个编号。") % {"most": MAX_PAGE_SIZE})
     services = _split_comma_list(get.get("service_code", ""))
     for code in services:
         get_requested_service(code, ended=True)
     statuses = _split_comma_list(get.get("status", ""))
     if not set(statuses) <= {OPEN, CLOSED}:
-        raise Wrong(400, _("status 只能是 open 或者 closed。"))
+        raise Wrong(400, _("status 只能是 open 或 closed。"))
     start = parse_aware_datetime("start_date", get.get("start_date", ""))
     end = parse_aware_datetime("end_date", get.get("end_date", ""))
     after, before = (parse_aware_datetime(name, get.get(name, "")) for name in ("updated_after", "updated_before"))
@@ -110,7 +110,7 @@ def parse_request_filters(get: QueryDict, *, now: datetime) -> ServiceRequestFil
     if end is None:
         end = start + MAX_DATE_RANGE
     if end - start > MAX_DATE_RANGE:
-        raise Wrong(400, _("start_date 和 end_date 之间最多 90 天。"))
+        raise Wrong(400, _("start_date 与 end_date 的间隔不能超过 90 天。"))
     return replace(asked, start=start, end=end)
 
 
@@ -126,7 +126,7 @@ def parse_page_range(get: QueryDict) -> tuple[int, int]:
     for name, usual, most in (("page", 1, 100_000), ("page_size", MAX_PAGE_SIZE, MAX_PAGE_SIZE)):
         text = (get.get(name, "") or str(usual)).lstrip("0")[:9]  # nine digits are already out of range
         if not (text.isascii() and text.isdigit() and int(text) <= most):
-            raise Wrong(400, _("%(name)s 要是 1 到 %(most)s 的整数。") % {"name": name, "most": most})
+            raise Wrong(400, _("%(name)s 须为 1 到 %(most)s 的整数。") % {"name": name, "most": most})
         values.append(int(text))
     page, size = values
     return (page - 1) * size, page * size
@@ -138,7 +138,7 @@ def _parse_posted_coordinates(post: QueryDict, wrong: list[str]) -> Point | None
     if not lat and not lon:
         return None
     if not lat or not lon:
-        wrong.append(_("lat 和 long 要一起给。"))
+        wrong.append(_("lat 和 long 须同时提供。"))
         return None
     try:
         return parse_degrees(lon, 180), parse_degrees(lat, 90)
@@ -177,7 +177,7 @@ def parse_open311_post(post: QueryDict, street: Place) -> tuple[Open311Request, 
     address = clean_parameter(post.get("address_string", ""))
     address_id = clean_parameter(post.get("address_id", ""))
     if point is None and not address and not address_id and not wrong:
-        wrong.append(_("要说在哪里：lat 和 long，或者 address_string，或者 address_id。"))
+        wrong.append(_("请提供位置：lat 和 long、address_string 或 address_id。"))
     kept, faults = clean_service_attributes(service, _parse_posted_attributes(post))
     wrong += faults
     if wrong:
