@@ -42,7 +42,7 @@ def test_a_class_from_the_counter_to_the_certificate(world):
     assert (row.places, row.closes_at, row.leader) == (30, at(3, 17), world.li)
     page = f"/activities/{row.number}/"
     keep = f"/desk/activities/{row.number}/"
-    assert "没有找到“王贵方”" in desk.post(page, {"do": "come", "who": "王贵方"}).text
+    assert "未找到“王贵方”" in desk.post(page, {"do": "come", "who": "王贵方"}).text
     slip = desk.post(page, {"do": "come", "who": "王桂芳", "others": "小宝，不在册"})["Location"]
     assert ("小宝" in desk.get(slip).text, "王桂芳" in Client().get(slip).text) == (True, False)
     assert desk.get(f"{keep}slip.pdf?{slip.partition('?')[2]}").content.startswith(b"%PDF")
@@ -51,20 +51,20 @@ def test_a_class_from_the_counter_to_the_certificate(world):
         roll = f"{keep}1/"
         lottery.advance_due_lotteries(now=timezone.now())
         sent = {"do": "roll", "based_on": "new", f"m-{world.wang.uuid.hex}": "1", "others": "李志强 过路人"}
-        assert "还没有标到没到：小宝" in desk.post(roll, sent).text
+        assert "以下人员尚未标记：小宝" in desk.post(roll, sent).text
         assert desk.post(roll, sent | {"rest": "on"}).status_code == 302
         assert sorted((one.who, one.person and one.person.guest) for one in Presence.objects.all()) == sorted(
             [("王桂芳", False), ("小宝", True), ("李志强", False), ("过路人", None)]
         )
         stale = desk.post(roll, sent | {"others": ""}).text
-        assert "有人记过这张点名册" in stale
+        assert "点名册已被他人修改" in stale
         assert 'name="based_on" value="new"' in stale, "a second press does not replace the roll that she has not seen"
         assert 'name="based_on" value="new"' not in desk.get(roll, {"do": "roll"}).text
         hers = with_card(world.wang)
         assert hers.post(page, {"do": "certify"}, follow=True).content.startswith(b"%PDF")
         assert "手机课" in hers.get("/me/year/").text
         checked = Client().get("/hours/proof/", {"number": Proof.objects.get().number.lower()}).text
-        assert ("和现在的点名册一样" in checked, "王桂芳" in checked) == (True, False)
+        assert ("与当前点名册一致" in checked, "王桂芳" in checked) == (True, False)
 
 
 def test_a_leader_with_her_card_sees_names_but_no_door_or_telephone(world):

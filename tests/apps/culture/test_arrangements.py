@@ -30,7 +30,7 @@ from tests.browsers import signed_in
 from tests.pending_notifications import ring, waiting_for
 from tests.queries import statements
 
-CLOSED = "“手机课”：活动室停用了。请先别去那里，社区定好地方再通知您。"
+CLOSED = "“手机课”：活动室已停用，请暂勿前往。新地点确定后社区会通知您。"
 
 
 @pytest.fixture
@@ -65,7 +65,7 @@ def test_a_closed_room_is_said_once_and_so_is_that_it_is_open_again(world, hall,
     assert [waiting_for(one, at(1, 9)) for one in (world.wang, world.li)] == [[], [CLOSED]]
     facilities.reopen_facility(facility=hall, by=SYSTEM, now=at(1, 10))
     assert tasks(world, at(1, 11)) == tasks(world, at(1, 12)) == []
-    assert waiting_for(world.wang, at(1, 12)) == ["“手机课”：活动室又能用了，照常在那里办。"]
+    assert waiting_for(world.wang, at(1, 12)) == ["“手机课”：活动室已恢复使用，活动照常在此举办。"]
     assert waiting_for(world.li, at(1, 12)) == []
 
 
@@ -117,22 +117,20 @@ def test_a_smaller_room_is_news_only_when_those_with_a_place_do_not_fit(world, h
     sign_ups.sign_up_party(party=[world.wang, world.li], **course.how())
     SignUp.objects.update(state=SignUp.State.IN)
     change(hall, 9.5, capacity=2)
-    assert tasks(world, at(0, 9.5)) == ["手机课 · 场地坐不下"]
-    assert not any("坐不下" in text for text in ring(world.wang, at(0, 9.5)))
+    assert tasks(world, at(0, 9.5)) == ["手机课 · 场地容量不足"]
+    assert not any("无法容纳" in text for text in ring(world.wang, at(0, 9.5)))
     change(hall, 10, capacity=1)
     tasks(world)
-    assert ring(world.wang, at(0, 11)) == [
-        "“手机课”：活动室坐不下所有报了名的人，社区正在想办法。去以前请先打电话问社区。"
-    ]
+    assert ring(world.wang, at(0, 11)) == ["“手机课”：活动室无法容纳所有报名者，社区正在协调。前往前请先致电社区。"]
     change(hall, 11.5, capacity=3)
     assert tasks(world, at(0, 12)) == []
-    assert waiting_for(world.wang, at(0, 12)) == ["“手机课”：活动室坐得下了，有名额的都可以来。"]
+    assert waiting_for(world.wang, at(0, 12)) == ["“手机课”：活动室座位已足够，有名额的居民均可参加。"]
 
 
 def test_a_handled_setback_is_a_task_again_for_another_cause(world, hall, course):
     course.sign(world.li)
     change(hall, 10, capacity=1)
-    assert tasks(world) == ["手机课 · 场地坐不下"]
+    assert tasks(world) == ["手机课 · 场地容量不足"]
     arrangement_checks.mark_setback_handled(setback=Setback.objects.get(), by=world.worker, now=at(0, 11))
     assert (tasks(world), Notification.objects.count()) == ([], 2)
     facilities.close_facility(facility=hall, by=SYSTEM, now=at(0, 11))
@@ -143,7 +141,7 @@ def test_a_party_hears_that_fewer_places_leave_it_no_chance(world):
     course = Class(world.gh, seats=3)
     sign_ups.sign_up_party(party=[world.wang, world.li], **course.how())
     lottery.change_activity_seat_counts(places=1, kept=0, **course.how())
-    assert tasks(world) == ["手机课 · 名额少于一起报名的人数"]
+    assert tasks(world) == ["手机课 · 名额少于同行报名人数"]
     assert "请分开报名" in waiting_for(world.li, at(0, 11))[0]
 
 
@@ -166,10 +164,10 @@ def test_the_forms_of_a_room_name_what_depends_on_it(world, hall, course):
     client = signed_in("office-1", "office", world.street)
     page = f"/desk/nearby/facilities/{hall.uuid}/"
     for path in (f"{page}close/", f"{page}?do=close"):
-        assert "相关的安排（1）" in client.get(path).text
+        assert "相关安排（1）" in client.get(path).text
     assert "手机课 · 场地已停用" in client.post(f"{page}close/", follow=True).text
     assert waiting_for(world.wang, timezone.now()) == [CLOSED]
-    assert "原定的场地停用了" in client.get(f"/activities/{course.number}/").text
+    assert "原定场地已停用" in client.get(f"/activities/{course.number}/").text
     task = f"/desk/setbacks/{Setback.objects.get().uuid}/"
     assert CLOSED in client.get(task).text
     assert client.post(task, {"do": "handled"})["Location"] == "/desk/"
@@ -206,7 +204,7 @@ def test_the_class_hears_of_a_new_leader_once_and_not_that_one_is_sought(world):
     record_departure(person=world.li, by=world.worker, now=at(0, 10))
     name_leader("马兰")
     name_leader("周青")
-    assert ring(world.wang, at(0, 12)) == ["“手机课”：老师或带队人有调整，已经安排好了。"]
+    assert ring(world.wang, at(0, 12)) == ["“手机课”：老师或带队人已调整，活动已安排妥当。"]
     name_leader("周青")
     assert waiting_for(world.wang, at(0, 12)) == []
 
@@ -220,7 +218,7 @@ def fair(world):
     return festival, banquet
 
 
-LEFT = "百家宴 · 所属的活动那天不办了，这一项还没有跟着改"
+LEFT = "百家宴 · 所属活动当天已取消，本项尚未调整"
 
 
 def move_to(activity, day: int, hour: float = 9) -> None:
@@ -241,11 +239,11 @@ def test_a_part_left_behind_is_a_task_and_its_people_are_warned(world, fair, ste
     assert LEFT in worker.post(f"/desk/activities/{festival.number}/1/", form, follow=True).text
     assert tasks(world) == [LEFT]
     assert LEFT.partition(" · ")[2] in worker.get(f"/desk/setbacks/{Setback.objects.get().uuid}/").text
-    warning = f"“百家宴”：“睦邻节”有变动，{name_day(3)}这一项办不办还没有定。去以前请先打电话问社区。"
+    warning = f"“百家宴”：“睦邻节”有变动，{name_day(3)}的本项目是否举办尚未确定。前往前请先致电社区。"
     assert ring(world.wang, at(0, 11)) == [warning]
     move_to(festival, 3)
     assert tasks(world, at(0, 12)) == []
-    assert ring(world.wang, at(0, 12)) == [f"“百家宴”：{name_day(3)}照常办，请按最近通知的时间来。"]
+    assert ring(world.wang, at(0, 12)) == [f"“百家宴”：{name_day(3)}照常举办，请按最新通知的时间参加。"]
 
 
 def test_a_part_that_follows_its_festival_is_announced_once(world, fair):
@@ -269,7 +267,7 @@ def test_a_part_that_is_arranged_for_a_day_without_its_festival_is_left_alone(wo
     assert tasks(world, at(1, 9)) == []
 
 
-OUTSIDE = "百家宴 · 所属的活动改了时间，这一项落在了外面"
+OUTSIDE = "百家宴 · 所属活动已改期，本项不在其时间内"
 
 
 def set_hours(activity, starts: float, ends: float, day: int = 3) -> None:
@@ -291,11 +289,11 @@ def test_who_comes_to_a_part_hears_of_the_new_hours_and_that_they_were_put_back(
     form = {"do": "move", "day": to_local_date(at(3)), "starts": "14:00", "ends": "16:00", "spot": "二楼", "why": "冷"}
     worker = signed_in("gh-worker", "worker", world.gh)
     assert OUTSIDE in worker.post(f"/desk/activities/{festival.number}/1/", form, follow=True).text
-    warning = f"“百家宴”：“睦邻节”改了时间，{name_day(3)}这一项几点办还没有定。去以前请先打电话问社区。"
+    warning = f"“百家宴”：“睦邻节”时间有调整，{name_day(3)}的本项目具体时间尚未确定。前往前请先致电社区。"
     assert ring(world.wang, at(0, 11)) == [warning]
     set_hours(festival, 9, 11)
     assert tasks(world, at(0, 12)) == []
-    assert ring(world.wang, at(0, 12)) == [f"“百家宴”：{name_day(3)}照常办，请按最近通知的时间来。"]
+    assert ring(world.wang, at(0, 12)) == [f"“百家宴”：{name_day(3)}照常举办，请按最新通知的时间参加。"]
 
 
 def test_a_part_stays_outside_after_its_shortened_festival_has_ended(world, fair):

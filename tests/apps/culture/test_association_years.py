@@ -67,10 +67,10 @@ def test_hours_are_rounded_to_tenths_and_the_balance_may_be_negative() -> None:
     assert dict(year.lines) == {
         "成员人数": "10",
         "活动次数": "2",
-        "活动了几小时": "1.5",
+        "活动时长（小时）": "1.5",
         "到场人次": "12",
-        "来过的居民人数": "3",
-        "义工帮忙几小时": "1.6",
+        "参加居民人数": "3",
+        "志愿服务（小时）": "1.6",
         "上年结余": "100 元",
         "收入": "30.5 元",
         "支出": "200 元",
@@ -138,5 +138,5 @@ def test_filing_lies_not_in_the_future_and_registering_not_before_filing(world: 
             actions.record_association_filing, step=step, papers=(), on=day(on), code="50000000000000000T", **how
         )
 
-    assert [file("filed", "2026-04-11"), file("filed", "2026-04-10")] == ["这一天还没到。办好了以后再记。", ""]
-    assert [file("registered", "2026-04-09"), file("registered", "2026-04-10")] == ["登记的日子不能比备案早。", ""]
+    assert [file("filed", "2026-04-11"), file("filed", "2026-04-10")] == ["办理日期不能晚于今天。", ""]
+    assert [file("registered", "2026-04-09"), file("registered", "2026-04-10")] == ["登记日期不能早于备案日期。", ""]

@@ -64,7 +64,7 @@ def tasks(viewer: Viewer, days: int = 0) -> dict[str, date]:
 def test_from_the_idea_through_sleep_to_its_end(world: World, choir: Association) -> None:
     leader: dict[str, Any] = {"number": choir.number, "by": Viewer("login:li", person=str(world.li.uuid)), "now": NOON}
     joined(world, choir, 8)
-    with pytest.raises(Refusal, match=r"要有 10 人，名单上现在是 9 人.*本地做法"):
+    with pytest.raises(Refusal, match=r"须达到 10 人，现有 9 人.*本地做法"):
         actions.request_association_filing(**leader)
     joined(world, choir, 1)
     actions.request_association_filing(**leader)
@@ -73,12 +73,12 @@ def test_from_the_idea_through_sleep_to_its_end(world: World, choir: Association
         filed(world, choir, by=world.worker)
     with pytest.raises(Refusal, match="任职"):
         filed(world, choir, by=replace(world.clerk, person=str(world.li.uuid)))
-    with pytest.raises(Refusal, match="还缺材料：备案申请表。"):
+    with pytest.raises(Refusal, match="缺少材料：备案申请表。"):
         filed(world, choir, papers=FILING.papers[1:])
     filed(world, choir)
     assert "culture.filing" not in tasks(world.clerk)
     assert "已在街道备案" in Notification.objects.get().text
-    with pytest.raises(Refusal, match="要改请找街道"):
+    with pytest.raises(Refusal, match="如需变更请联系街道办"):
         actions.update_association(about=replace(CHOIR, name="另一个团"), **leader)
     actions.suspend_or_close_association(why="天冷", for_good=False, **leader)
     actions.reactivate_association(**leader)
@@ -106,8 +106,8 @@ def test_registering_wants_fifty_members_thirty_thousand_yuan_and_its_code(world
     joined(world, choir, 1)
     for wrong, why in (
         ({"fen": 29_999_99}, "30,000"),
-        ({"code": CODE.replace("MJ", "JM")}, "抄错"),
-        ({"code": "91350100M000100Y43"}, "公司"),
+        ({"code": CODE.replace("MJ", "JM")}, "代码有误"),
+        ({"code": "91350100M000100Y43"}, "企业"),
     ):
         with pytest.raises(Refusal, match=why):
             filed(world, choir, **said | wrong)
@@ -135,7 +135,7 @@ def test_local_terms_hold_from_their_day(world: World, choir: Association) -> No
 )
 def test_a_committee_or_a_shop_is_refused_with_the_rule(world: World, name: str, founders: str) -> None:
     about = replace(CHOIR, name=name)
-    with pytest.raises(Refusal, match=r"不算社团.*第二条"):
+    with pytest.raises(Refusal, match=r"不属于社团.*单位和组织"):
         actions.found_association(
             about=about, founders=founders, place=world.street, leader=world.li, by=world.clerk, now=NOON
         )
@@ -198,7 +198,7 @@ def test_the_counter_names_all_it_cannot_find_and_strangers_see_no_member(world:
     assert min(refused.text.count(name) for name in ("张无名", "赵没有")) > 1
     worker.post(keep, {"do": "admit", "names": "王桂芳，王桂芳"})
     assert queries.list_current_memberships(choir).count() == 2
-    assert "请先换一位" in worker.post(keep, {"do": "release", "member": world.li.uuid}).text
+    assert "请先更换负责人" in worker.post(keep, {"do": "release", "member": world.li.uuid}).text
     worker.post(
         keep, {"do": "pay", "kind": "grant", "fen": "八百元", "day": "2026-03-02", "what": "扶持金", "key": "k"}
     )

@@ -35,7 +35,7 @@ def test_a_festival_sums_its_parts_for_its_page_and_the_newspaper(world: World) 
     span = news.NewsPeriod("BG/GH/", moment(NOW), moment("2027-03-12 09:00"))
     (piece,) = (one for one in news.collect_stories(span) if one.number == festival.number)
     assert piece.title == "睦邻节：办了2场，到场12人次"
-    for words in ("原来希望来40人次", "邻居来帮忙3人次，一共3小时45分钟", "一共花了71元"):
+    for words in ("原计划40人次", "志愿者参与3人次，共服务3小时45分钟", "共支出71元"):
         assert words in "".join(piece.text)
 
 
@@ -44,7 +44,7 @@ def test_the_newspaper_invites_to_what_begins_within_45_days(world: World) -> No
         announce(world, starts, kind="lecture", words=ActivityDescription(starts))
     pieces = news.collect_stories(news.NewsPeriod("BG/GH/", moment(NOW), moment("2027-03-02 12:00")))
     invited = sorted(one.title for one in pieces if one.key.startswith("coming:"))
-    assert invited == ["请您来：2027-03-02 12:01", "请您来：2027-04-16 11:59"]
+    assert invited == ["邀您参加：2027-03-02 12:01", "邀您参加：2027-04-16 11:59"]
 
 
 def test_a_certificate_sums_the_dates_she_came_to_as_a_learner(world: World) -> None:

@@ -79,7 +79,7 @@ def test_from_the_public_page_to_a_receipt_that_opens_on_another_phone(world):
     phone = Client()
     other = Client()
     page = phone.get(f"/activities/{course.number}/")
-    assert "还没核对的报名最多先算 5 位" in page.text
+    assert "未经核对的报名最多先计入 5 人" in page.text
     receipt = phone.post(f"/activities/{course.number}/join/", read_form(page, "join") | WANG, follow=True)
     row = SignUp.objects.get()
     secret = re.search(r"口令 (\w{4}-\w{4})", read_main(receipt))[1]
@@ -89,9 +89,9 @@ def test_from_the_public_page_to_a_receipt_that_opens_on_another_phone(world):
     leave = {"do": "give_back", "code": row.code}
     assert "王桂芳" not in other.get(f"/activities/{course.number}/?code={row.code}").text
     assert other.post(url, leave).status_code == 404
-    assert "对不上" in other.post(url, {"code": row.code, "secret": "AAAA-AAAA"}).text
+    assert "不正确" in other.post(url, {"code": row.code, "secret": "AAAA-AAAA"}).text
     assert "王桂芳" in other.post(url, {"code": row.code, "secret": secret.lower().replace("-", " ")}, follow=True).text
-    assert "退出了" in other.post(url, leave, follow=True).text
+    assert "已退出" in other.post(url, leave, follow=True).text
     assert "王桂芳" not in phone.post(url, {"do": "forget"}, follow=True).text
 
 
@@ -137,10 +137,10 @@ def test_guessing_secrets_and_signing_up_in_masses_are_stopped(world, monkeypatc
     receipt = scan(course)
     assert [phone.post(f"{url}join/", STRANGER).status_code for _ in range(3)] == [302, 302, 422]
     for _ in range(10):
-        assert "对不上" in phone.post(f"{url}receipt/", {"code": receipt.code, "secret": "0000"}).text
-    assert "次数太多" in phone.post(f"{url}receipt/", receipt._asdict()).text
+        assert "不正确" in phone.post(f"{url}receipt/", {"code": receipt.code, "secret": "0000"}).text
+    assert "次数过多" in phone.post(f"{url}receipt/", receipt._asdict()).text
     monkeypatch.setattr(cardless, "MOST_UNCHECKED", 3)
-    with pytest.raises(Refusal, match="太多"):
+    with pytest.raises(Refusal, match="报名较多"):
         scan(course)
 
 
@@ -191,7 +191,7 @@ def test_the_receipt_accepts_an_offered_place(world):
     url = f"/activities/{course.number}/receipt/"
     sign_ups.cancel_sign_up(code=codes[0], **course.how(2))
     with time_machine.travel(at(2, 10)):
-        assert "要这个名额" in phone.post(url, receipt._asdict(), follow=True).text
+        assert "确认参加" in phone.post(url, receipt._asdict(), follow=True).text
         phone.post(url, {"do": "accept", "code": receipt.code})
     assert states(course) == ["gone", "in", "in"]
 
@@ -240,7 +240,7 @@ def test_a_shift_of_a_stall_is_taken_on_the_festivals_page(world):
     festival = Class(world.gh, kind="festival")
     phone = Client()
     stall = Class(world.gh, kind="stall", helpers=2, parent=festival.row)
-    for said, shown in ((WANG, "说好了来帮忙"), (STRANGER, "等社区核对")):
+    for said, shown in ((WANG, "已报名志愿者"), (STRANGER, "待社区核对")):
         form = read_form(phone.get(f"/activities/{festival.number}/"), "help")
         assert shown in phone.post(f"/activities/{festival.number}/help/", form | said, follow=True).text
     sign_ups.sign_up_helpers(order=1, people=[world.li], **stall.how())

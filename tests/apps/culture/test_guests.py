@@ -60,7 +60,7 @@ def test_a_name_with_a_telephone_is_a_guest_who_is_known_the_next_time(world, de
     second = Class(world.gh)
     come(desk, second, who="马兰")
     assert second.standing("in")[0].person == guests.list_guests().get()
-    assert "已经在名单上了" in come(desk, course, **typed).text
+    assert "已在名单中" in come(desk, course, **typed).text
 
 
 def test_a_guest_hears_of_her_turn_and_of_a_cancelled_date(world, desk):
@@ -71,7 +71,7 @@ def test_a_guest_hears_of_her_turn_and_of_a_cancelled_date(world, desk):
     sign_ups.cancel_sign_up(code=first, **course.how(1, 19))
     dates.cancel_activity_occasion(order=2, why="停电", **course.how(1, 20))
     hers = " ".join(Notification.objects.filter(person__guest=True, way="call").values_list("text", flat=True))
-    assert ["轮到" in hers, "不办了" in hers] == [True, True]
+    assert ["轮到" in hers, "已取消" in hers] == [True, True]
 
 
 def test_a_teacher_from_outside_leads_a_course(world, desk):
@@ -88,9 +88,9 @@ def test_whoever_a_neighbour_names_is_that_resident_and_hears_of_it(world, desk,
     (she,) = neighbours(world.gh, 1)
     page = come(with_card(world.wang), course, others=f"{she.name}\n马兰，{PHONE}").text
     assert [row.person for row in course.standing("in")] == [world.wang, she, guests.list_guests().get()]
-    assert [she.name in page, "马兰" in page, "没有对上" in page] == [True, True, False]
-    assert "替您报了名" in Notification.objects.get(person=she).text
-    assert "已经在名单上了" in come(desk, course, who=she.name).text
+    assert [she.name in page, "马兰" in page, "（无居民档案）" in page] == [True, True, False]
+    assert "已为您报名" in Notification.objects.get(person=she).text
+    assert "已在名单中" in come(desk, course, who=she.name).text
 
 
 def test_a_door_tells_namesakes_apart_and_without_one_a_worker_is_asked(world, desk, course):
@@ -113,7 +113,7 @@ def test_a_door_tells_namesakes_apart_and_without_one_a_worker_is_asked(world, d
 def test_a_namesake_at_the_counter_is_asked_whether_the_name_on_the_list_is_hers(world, desk, course):
     here, _there = (add_person(name="陈秀英", place=home, by=SYSTEM, now=at(-9)) for home in (world.door, world.gh))
     course.sign([world.wang, "陈秀英"])
-    assert "就是本人" in come(desk, course, who=f"陈秀英 {world.door.name}").text
+    assert "是同一人" in come(desk, course, who=f"陈秀英 {world.door.name}").text
     come(desk, course, who=f"陈秀英 {world.door.name}", same="on")
     assert ([row.person for row in course.standing("in")], guests.list_guests().count()) == ([world.wang, here], 0)
 

@@ -33,9 +33,9 @@ def test_an_upload_has_at_most_4_gb_and_needs_thrice_its_size_and_1_gb_free(
 ) -> None:
     disk = SimpleNamespace(free=13 * GB)
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: disk)
-    assert begin_upload(world, number, 0) == "这个文件是空的。"
-    assert begin_upload(world, number, 4 * GB + 1) == "文件太大了，最多 4 GB。请分成几课。"
-    assert begin_upload(world, number, 4 * GB) == "磁盘上放不下这个文件。请告诉管系统的人。"
+    assert begin_upload(world, number, 0) == "文件为空。"
+    assert begin_upload(world, number, 4 * GB + 1) == "文件不能超过 4 GB，请拆分为多个课时。"
+    assert begin_upload(world, number, 4 * GB) == "磁盘空间不足，请联系系统管理员。"
     disk.free += 1
     assert begin_upload(world, number, 4 * GB) == ""
 

@@ -90,7 +90,7 @@ def test_an_upload_goes_on_where_it_broke_off(world: World, number: str) -> None
 
     assert [send(0, 0), send(0, 1000), send(0, 1000), send(5000, 6000), send(0, 0)] == [0, 1000, 1000, 1000, 1000]
     assert send(1000, 2000, mark="another") == 0
-    with pytest.raises(Refusal, match="还没有传完"):
+    with pytest.raises(Refusal, match="尚未上传或转换完成"):
         lessons.submit_lesson_for_review(number=number, by=world.worker, now=NOON)
     assert [send(1000, len(MP3)), send(1000, len(MP3))] == [len(MP3)] * 2
     assert work() == 1
@@ -102,7 +102,7 @@ def test_without_ffmpeg_an_iphone_film_says_what_to_set(world: World, number: st
     assert "兼容性最佳" in uploaded(world, number, mp4(b"hvc1")).get_problem_display()
     assert "culture.mend" in {task.kind.name for task in tasks.list_open_tasks(world.worker, now=NOON)}
     assert uploaded(world, number, mp4(b"avc1")[:3000]).problem == "broken"
-    with pytest.raises(Refusal, match="不是录像"):
+    with pytest.raises(Refusal, match="请选择录像或录音文件"):
         uploaded(world, number, photo())
     row = uploaded(world, number, mp4(b"avc1"))
     kept = (recording_storage.get_recordings_folder() / row.film).read_bytes()
@@ -173,7 +173,7 @@ def test_nobody_publishes_her_own_and_what_nobody_finishes_goes(world: World, nu
     assert Upload.objects.exists()
     recording_uploads.sweep_recordings(now=later(days=40_000))
     assert not list(recording_storage.get_recordings_folder().iterdir())
-    with pytest.raises(Refusal, match="您写过"):
+    with pytest.raises(Refusal, match="您参与过"):
         publish(world, number)
 
 

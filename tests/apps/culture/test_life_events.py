@@ -85,7 +85,7 @@ def test_whoever_has_heard_of_the_free_place_hears_that_it_was_a_mistake(world, 
     hear_all(world, at(2, 9.5))
     undo(world, she)
     assert course.standing("waiting")[0].person == next_one
-    assert "登记错了" in waiting_news(next_one)
+    assert "登记有误" in waiting_news(next_one)
 
 
 def test_an_accepted_place_stays_given_and_she_is_first_in_line(world, people):
@@ -93,9 +93,7 @@ def test_an_accepted_place_stays_given_and_she_is_first_in_line(world, people):
     hers, other = course.standing("in")
     leave(world, hers.person)
     sign_ups.accept_offered_seat(code=course.standing("offered")[0].code, **course.how(2, 9.5))
-    assert undo(world, hers.person) == [
-        "“手机课”的名额这期间给了别人。本人排在候补第一位，会通知本人；也可以增加名额。"
-    ]
+    assert undo(world, hers.person) == ["“手机课”的名额已给他人。该居民现排在候补第一位，将收到通知；也可以增加名额。"]
     assert "候补第一位" in waiting_news(hers.person)
     assert not list(checks.run_integrity_checks())
     sign_ups.cancel_sign_up(code=other.code, **course.how(2, 11))
@@ -112,7 +110,7 @@ def test_before_the_list_closes_she_is_entered_again_and_after_it_she_waits(worl
         course.draw()
     said = undo(world, people[0], at(*back))
     assert SignUp.objects.get(person=people[0]).state == state
-    assert ("没能参加抽签" in "".join(said)) == (state == "waiting")
+    assert ("未能参加抽签" in "".join(said)) == (state == "waiting")
 
 
 def test_her_lot_counts_if_the_draw_was_made_while_she_was_entered_as_gone(world, people):
@@ -134,7 +132,7 @@ def test_she_hears_of_a_date_that_was_cancelled_meanwhile(world, people):
     leave(world, people[0], at(1, 9))
     dates.cancel_activity_occasion(order=2, why="停电", **course.how(1, 10))
     undo(world, people[0])
-    assert "不办了" in waiting_news(people[0])
+    assert "已取消" in waiting_news(people[0])
 
 
 def test_whoever_really_was_away_signs_up_anew(world, people):
@@ -150,7 +148,7 @@ def test_a_shift_is_hers_again_unless_it_was_filled(world, people, filled):
     course = Class(world.gh, helpers=1, leader=world.li)
     sign_ups.sign_up_helpers(order=1, people=[people[0]], **course.how())
     leave(world, people[0])
-    assert "又缺人了" in waiting_news(world.li)
+    assert "需要补人" in waiting_news(world.li)
     if filled:
         sign_ups.sign_up_helpers(order=1, people=[people[1]], **course.how(2, 9.5))
     assert len(undo(world, people[0])) == filled
@@ -171,7 +169,7 @@ def test_a_class_hears_that_its_teacher_is_gone_and_a_worker_looks_for_another(w
         assert vacancies(world) == []
     assert len(undo(world, world.li)) == replaced
     assert (course.row.leader, vacancies(world)) == (world.wang if replaced else world.li, [])
-    assert ("没有变" in waiting_news(people[0])) == (not replaced)
+    assert ("未变" in waiting_news(people[0])) == (not replaced)
 
 
 def test_an_association_stops_naming_its_leader_on_the_day_he_founded_it(world, people):
@@ -228,6 +226,6 @@ def test_a_merge_leaves_one_certificate_and_the_other_number_says_so(world, peop
     assert list(Proof.objects.filter(person=people[0])) == [fuller]
     assert attendance.issue_course_certificates(**course.how(5, 11)) == [fuller]
     answers = [Client().get("/hours/proof/", {"number": one.number}).text for one in (lesser, fuller)]
-    assert ["已经作废" in answers[0], "是真的" in answers[1]] == [True, True]
+    assert ["已作废" in answers[0], "真实有效" in answers[1]] == [True, True]
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at(5, 12))
     assert [Proof.objects.get(person=one) for one in people[:2]] == [lesser, fuller]

@@ -45,7 +45,7 @@ def test_27_want_20_places_and_the_tick_draws_them_overnight(world, people):
     run_minute_tick(at(2, 0.1))
     assert (len(course.standing("in")), SignUp.objects.filter(lost=True).count()) == (20, 7)
     assert sign_up_lists.find_sign_up_parties_for_viewer(course.row, world.worker, late)[0].head.state == "waiting"
-    assert [Notification.objects.filter(text__contains=word).count() for word in ("抽中了", "没有抽中")] == [20, 7]
+    assert [Notification.objects.filter(text__contains=word).count() for word in ("已中签", "未中签")] == [20, 7]
     assert not [one for one in people if Entry.objects.filter(payload__regex=f"{one.name}|{one.uuid}").exists()]
     assert not found()
 
@@ -90,14 +90,14 @@ def test_a_place_given_back_goes_to_the_next_that_fits_who_has_a_day(world, peop
         sign_ups.cancel_sign_up(code=gone, **course.how(2, by=card(people[5])))
     sign_ups.cancel_sign_up(code=gone, **course.how(2, 10, card(people[0])))
     assert [one.code for one in course.standing("offered")] == [slow]
-    with pytest.raises(Refusal, match="还没有轮到"):
+    with pytest.raises(Refusal, match="尚未获得递补名额"):
         sign_ups.accept_offered_seat(code=party, **course.how(2, 11))
     Notification.objects.update(way="sms")  # written news counts weekends too
     ring_everybody(at(2, 10))
     lottery.advance_due_lotteries(now=at(3, 9.9))
     assert [one.code for one in course.standing("offered")] == [slow]
     lottery.advance_due_lotteries(now=at(3, 10))
-    with pytest.raises(Refusal, match="时间过了"):
+    with pytest.raises(Refusal, match="已超过确认时间"):
         sign_ups.accept_offered_seat(code=slow, **course.how(3, 11))
     sign_ups.accept_offered_seat(code=quick, **course.how(3, 11, card(people[5])))
     assert [one.person for one in course.standing("in")] == [people[1], people[5]]
@@ -112,7 +112,7 @@ def test_kept_places_are_not_drawn_and_open_ones_only_become_more(world, people)
         sign_ups.sign_up_party(party=[world.wang], kept=True, **course.how(by=card(world.wang)))
     sign_ups.sign_up_party(party=[world.wang], kept=True, **course.how())
     assert len(course.draw().standing("in")) == 3
-    with pytest.raises(Refusal, match="只能加，不能减"):
+    with pytest.raises(Refusal, match="只能增加，不能减少"):
         lottery.change_activity_seat_counts(places=4, kept=3, **course.how(2))
     turn = course.standing("waiting")[0]
     lottery.change_activity_seat_counts(places=4, kept=1, **course.how(2))
@@ -126,13 +126,13 @@ def test_twice_on_a_list_and_a_party_too_large_are_refused(world, people):
     course = Class(world.gh, by=world.worker, seats=3, room=room("小间", 3))
     course.sign([world.wang, "小宝"])
     for party, why in (
-        ([world.wang], "王桂芳已经在名单上"),
-        ([world.li, world.wang], "王桂芳已经在名单上"),
-        ([world.li, world.li], "李志强已经在名单上"),
-        ([world.li, "小 宝"], "已经有一位小宝"),
-        ([world.li, "王桂芳"], "王桂芳已经在名单上"),
-        ([world.li, GuestDetails("王桂芳")], "已经有一位王桂芳"),
-        (people[:4], "一共 4 位，这里只有 3 个位子"),
+        ([world.wang], "王桂芳已在名单中"),
+        ([world.li, world.wang], "王桂芳已在名单中"),
+        ([world.li, world.li], "李志强已在名单中"),
+        ([world.li, "小 宝"], "名单中已有小宝"),
+        ([world.li, "王桂芳"], "王桂芳已在名单中"),
+        ([world.li, GuestDetails("王桂芳")], "名单中已有王桂芳"),
+        (people[:4], "共 4 人，但只有 3 个名额"),
     ):
         with pytest.raises(Refusal, match=why):
             course.sign(party)
@@ -146,10 +146,13 @@ def test_twice_on_a_list_and_a_party_too_large_are_refused(world, people):
 @pytest.mark.parametrize(
     ("change", "finding"),
     [
-        (lambda rows: rows.filter(rank=3).update(slips=2), "名单在截止以后被改过"),
-        (lambda rows: rows.filter(rank=3).delete(), "名单在截止以后被改过"),
-        (lambda rows: (rows.filter(rank=1).update(state="gone"), rows.filter(rank=3).update(state="in")), "不一样"),
-        (lambda rows: Activity.objects.update(words="别的话"), "和台账不一致"),
+        (lambda rows: rows.filter(rank=3).update(slips=2), "名单在截止后被修改"),
+        (lambda rows: rows.filter(rank=3).delete(), "名单在截止后被修改"),
+        (
+            lambda rows: (rows.filter(rank=1).update(state="gone"), rows.filter(rank=3).update(state="in")),
+            "与重新计算的不一致",
+        ),
+        (lambda rows: Activity.objects.update(words="别的话"), "与台账不一致"),
     ],
 )
 def test_verify_sees_what_was_changed_after_closing(world, people, change, finding):
@@ -176,7 +179,7 @@ def test_a_teacher_keeps_no_place_for_herself_and_takes_nobody_off_unheard(world
     course = Class(world.gh, seats=4, kept=2, leader=world.li)
     teacher = course.how(by=card(world.li))
     (code,) = course.sign(world.wang)
-    with pytest.raises(Refusal, match="不能给自己"):
+    with pytest.raises(Refusal, match="不能将预留名额给本人"):
         sign_ups.sign_up_party(party=[world.li], kept=True, **teacher)
     sign_ups.cancel_sign_up(code=code, **teacher)
-    assert f"报名号{code}退掉了" in Notification.objects.get(person=world.wang).text
+    assert f"报名号{code}已取消" in Notification.objects.get(person=world.wang).text

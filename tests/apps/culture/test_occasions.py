@@ -79,11 +79,11 @@ def test_a_cancelled_day_earns_no_hours_and_a_day_with_a_roll_is_not_cancelled(w
     course = Class(world.gh, dates=2, helpers=1)
     sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how())
     dates.cancel_activity_occasion(order=1, why="停电", **course.how(1))
-    assert "不办了" in Notification.objects.get(person=world.li).text
-    with pytest.raises(Refusal, match="不能记帮忙的时间"):
+    assert "已取消" in Notification.objects.get(person=world.li).text
+    with pytest.raises(Refusal, match="不能点名或登记服务时长"):
         course.roll([world.li])
     course.roll([world.wang], order=2)
-    with pytest.raises(Refusal, match="不能再算取消"):
+    with pytest.raises(Refusal, match="不能取消"):
         dates.cancel_activity_occasion(order=2, why="停电", **course.how(5))
 
 
@@ -100,7 +100,7 @@ def test_moving_one_date_touches_no_other_tells_everybody_and_frees_a_helper_who
     assert list(Occasion.objects.filter(activity=course.row, order=2).values()) == second
     assert "上午10点到中午12点，三楼。老师有事" in Notification.objects.get(person=world.wang).text
     assert "另有安排" in Notification.objects.get(person=world.li).text
-    with pytest.raises(Refusal, match=r"李志强.*已经约好去帮忙"):
+    with pytest.raises(Refusal, match=r"李志强.*已有服务安排"):
         sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how(1))
 
 
@@ -108,13 +108,13 @@ def test_a_room_that_is_taken_says_who_has_it_and_what_is_free(world):
     hall = room("礼堂", 50)
     other = room("棋牌室", 60)
     Class(world.gh, room=hall, words=ActivityDescription("书法课"))
-    with pytest.raises(Refusal, match=r"礼堂.*已经有安排：书法课.*还空着的：棋牌室"):
+    with pytest.raises(Refusal, match=r"礼堂.*已有安排：书法课.*空闲的场地：棋牌室"):
         Class(world.gh, room=hall)
-    with pytest.raises(Refusal, match="只坐得下 50 位"):
+    with pytest.raises(Refusal, match="只能容纳 50 人"):
         Class(world.gh, day=1, room=hall, seats=51)
     number = meetings.create_meeting(kind="talk", title="停车", place=world.gh, by=world.clerk, now=at(0)).thread.number
     meetings.call_meeting(number=number, starts_at=at(5, 10), room="棋牌室", by=world.clerk, now=at(0))
-    with pytest.raises(Refusal, match=r"已经有安排：会议“停车”.*还空着的：礼堂"):
+    with pytest.raises(Refusal, match=r"已有安排：会议“停车”.*空闲的场地：礼堂"):
         Class(world.gh, day=2, room=other, seats=20)
     Class(world.gh, kind="shift", room=hall)
     assert len(bookings.group_bookings_by_room([hall.pk], at(0), at(9))[hall.pk]) == 1
@@ -126,7 +126,7 @@ def test_rain_moves_or_cancels_a_whole_day_of_a_festival_with_its_parts(world):
     festival = Class(world.gh, kind="festival", dates=2, room=ground)
     stalls = [Class(world.gh, kind="stall", dates=2, helpers=1, room=ground, parent=festival.row) for _ in range(2)]
     sign_ups.sign_up_helpers(order=1, people=[world.li], **stalls[0].how())
-    with pytest.raises(Refusal, match="不能约两次"):
+    with pytest.raises(Refusal, match="已有服务安排"):
         sign_ups.sign_up_helpers(order=1, people=[world.li], **stalls[1].how())
     dates.move_or_cancel_activity_day(day=to_local_date(at(3)), room=hall, why="下雨", **festival.how(2))
     dates.move_or_cancel_activity_day(day=to_local_date(at(4)), why="还下雨", **festival.how(2))
@@ -178,7 +178,7 @@ def test_an_office_holder_runs_what_her_group_runs_and_nothing_else(world):
 def test_a_certificate_is_counted_from_presence_and_follows_a_correction(world):
     course = Class(world.gh, dates=2)
     course.roll([world.wang, world.li])
-    with pytest.raises(Refusal, match="还有课没上"):
+    with pytest.raises(Refusal, match="还有课程未结束"):
         attendance.issue_course_certificates(**course.how(4))
     course.roll([world.wang], order=2)
     hers, his = attendance.issue_course_certificates(**course.how(5))
@@ -192,7 +192,7 @@ def test_hopes_stay_once_people_were_counted_and_verify_sees_a_roll_changed(db):
     world = build()
     course = Class(world.gh, words=ActivityDescription("手机课", hoped=30))
     course.roll([world.wang, world.li])
-    with pytest.raises(Refusal, match="事先的打算不能再改"):
+    with pytest.raises(Refusal, match="不能再修改活动目标"):
         planning.update_activity(words=ActivityDescription("手机课", hoped=2), leader=None, **course.how(4, by=SYSTEM))
     Presence.objects.filter(person=world.li).delete()
     assert [one.what for one in checks.run_integrity_checks()] == ["第 1 场的点名册和台账里的人数不一致"]
@@ -203,7 +203,7 @@ def test_a_stall_outside_its_festivals_hours_needs_the_room_and_its_changes_reac
     festival = Class(world.gh, kind="festival", room=ground, leader=world.li)
     stall = Class(world.gh, kind="stall", room=ground, parent=festival.row)
     Class(world.gh, day=1, room=ground)
-    with pytest.raises(Refusal, match="已经有安排"):
+    with pytest.raises(Refusal, match="已有安排"):
         dates.reschedule_activity_occasion(
             order=1, to=OccasionPlan(at(4, 9), at(4, 10), ground), why="晚一天", **stall.how()
         )

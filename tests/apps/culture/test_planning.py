@@ -16,10 +16,10 @@ from tests.world import World
 
 
 def test_which_dates_can_be_announced(world: World) -> None:
-    past = "已经过去了。已经办过的活动，请在“工作台账”里补记。"
-    far = "最远只能排到一年半以后，请核对年份。"
-    helpers = "一场最多请 200 位帮手。"
-    closed = "礼堂那一天不能用，请换个地方。"
+    past = "已过。已举办的活动请在“工作台账”中补记。"
+    far = "日期不能晚于一年半以后，请核对年份。"
+    helpers = "每场最多招募 200 名志愿者。"
+    closed = "礼堂当天不可用，请更换场地。"
     hall = add_room("礼堂", starts_on="2027-04-01", ends_on="2027-04-30")
     for one in (
         when("2027-03-01 00:00"),
@@ -33,8 +33,8 @@ def test_which_dates_can_be_announced(world: World) -> None:
         assert refusal_of(announce, world, one) == "", one
     for one, refusal in (
         (when("2027-02-28 22:00"), past),
-        (when("2027-03-02 09:00", 0), "结束比开始还早，请核对时间。"),
-        (when("2027-03-02 22:00", 121), "一场要在当天结束。跨天的，请分成几场。"),
+        (when("2027-03-02 09:00", 0), "结束时间不能早于开始时间。"),
+        (when("2027-03-02 22:00", 121), "每个场次须在当天结束，跨天的请分成多场。"),
         (when("2028-09-01 07:01"), far),
         (when("2027-03-02 09:00", helpers=201), helpers),
         (when("2027-03-02 09:00", helpers=-1), helpers),
@@ -52,7 +52,7 @@ def test_an_activity_has_at_most_400_dates_numbered_in_order_of_time(world: Worl
     practice = announce(world, *days[398::-1], kind="practice")
     assert (
         refusal_of(dates.add_occasions_to_activity, when=days[399:], **on(practice))
-        == "一个活动最多排 400 场，请另开一期。"
+        == "每个活动最多安排 400 场，请另开一期。"
     )
     dates.add_occasions_to_activity(when=days[399:400], **on(practice))
     assert list(practice.occasions.order_by("starts_at").values_list("order", flat=True)) == list(range(1, 401))
@@ -78,7 +78,7 @@ def test_dates_at_one_spot_may_meet_but_not_overlap(world: World) -> None:
     refused = [
         refusal_of(dates.add_occasions_to_activity, when=[when(f"2027-03-10 {at}")], **on(course)) for at in starts
     ]
-    assert [text[-11:] for text in refused] == ["这个时候已经排了一场。", "这个时候已经排了一场。", "", ""]
+    assert [text[-11:] for text in refused] == ["该时段已有场次。", "该时段已有场次。", "", ""]
 
 
 def test_a_room_is_taken_to_the_minute_until_its_date_is_cancelled(world: World) -> None:
@@ -121,11 +121,11 @@ def test_which_places_and_closing_times_can_be_announced(world: World) -> None:
         Occasion.objects.update(cancelled=True)
         return text
 
-    assert [refusal(12), refusal(13)] == ["", "小间只坐得下 12 位，名额却有 13 个。"]
-    assert [refusal(kept=11), refusal(kept=12), refusal(kept=-1)] == ["", *["留出的名额要比总名额少。"] * 2]
+    assert [refusal(12), refusal(13)] == ["", "小间只能容纳 12 人，少于 13 个名额。"]
+    assert [refusal(kept=11), refusal(kept=12), refusal(kept=-1)] == ["", *["预留名额须少于总名额。"] * 2]
     assert [refusal(closes="2027-03-01 08:00"), refusal(closes="2027-03-09 23:59")] == ["", ""]
-    assert "不到一小时" in refusal(closes="2027-03-01 07:59")
-    assert "头一次的前一天截止" in refusal(closes="2027-03-10 00:00")
+    assert "至少在一小时以后" in refusal(closes="2027-03-01 07:59")
+    assert "首场前一天截止" in refusal(closes="2027-03-10 00:00")
 
 
 def test_a_whole_day_moves_from_midnight_to_midnight_and_keeps_its_hours(world: World) -> None:
@@ -147,5 +147,5 @@ def test_the_outcome_is_written_once_the_last_date_has_ended(world: World) -> No
         refusal_of(planning.report_activity_outcome, outcome="很好", **on(course, now))
         for now in ("2027-03-10 10:59", "2027-03-10 11:00")
     )
-    assert (early, in_time) == ("还有没办完的场次，办完了再写。", "")
+    assert (early, in_time) == ("还有场次未结束，请在全部结束后填写。", "")
     assert activities.get_activity_or_404(course.number, SYSTEM, moment(NOW)).row.thread.state == "reported"

@@ -42,7 +42,7 @@ def test_which_step_may_follow_which_state() -> None:
         "asleep": {"woke": "filed", "closed": "closed"},
         "closed": {},
     }
-    assert refusal_of(fold, "filed").startswith("这个社团现在不能这样办")
+    assert refusal_of(fold, "filed").startswith("社团状态已变化")
 
 
 def test_it_wakes_as_what_it_was_and_other_entries_change_nothing() -> None:
@@ -61,18 +61,18 @@ def test_terms_are_met_at_their_figures_and_all_that_lacks_is_named() -> None:
         return refusal_of(associations.require_filing_requirements_met, TERMS, members=members, fen=fen, papers=papers)
 
     assert lacks(10, 500_00) == lacks(11, 500_01) == ""
-    assert lacks(9, 500_00) == "成员要有 10 人，名单上现在是 9 人。 依据：区里的办法。"
-    assert lacks(10, 499_99) == "活动资金要有 500 元。 依据：区里的办法。"
-    assert lacks(10, 0, ("名单",)) == "活动资金要有 500 元。 还缺材料：章程、照片。 依据：区里的办法。"
+    assert lacks(9, 500_00) == "成员须达到 10 人，现有 9 人。 依据：区里的办法。"
+    assert lacks(10, 499_99) == "活动资金须达到 500 元。 依据：区里的办法。"
+    assert lacks(10, 0, ("名单",)) == "活动资金须达到 500 元。 缺少材料：章程、照片。 依据：区里的办法。"
 
 
 def test_committees_and_businesses_are_no_associations() -> None:
     for name in ("桂花合唱团", "居委会之友", "店小二剧社"):
         assert refusal_of(associations.require_resident_founders, "neighbours", name) == ""
     for name in ("桂花居委会", "李村村民委员会", "便民超市 ", "老王理发店（东门）"):
-        assert "不算社团" in refusal_of(associations.require_resident_founders, "neighbours", name)
+        assert "不属于社团" in refusal_of(associations.require_resident_founders, "neighbours", name)
     for founders in ("committee", "owners", "business"):
-        assert "不算社团" in refusal_of(associations.require_resident_founders, founders, "桂花合唱团")
+        assert "不属于社团" in refusal_of(associations.require_resident_founders, founders, "桂花合唱团")
 
 
 def test_the_check_sign_of_a_credit_code() -> None:
@@ -83,6 +83,6 @@ def test_the_check_sign_of_a_credit_code() -> None:
 def test_a_credit_code_has_18_signs_a_right_check_sign_and_begins_with_five() -> None:
     assert associations.parse_credit_code(" ５0000000-00000000 0t") == "50000000000000000T"
     for text in ("5000000000000000T", "500000000000000000T", "5O000000000000000T"):
-        assert refusal_of(associations.parse_credit_code, text).startswith("统一社会信用代码是 18 位")
-    assert refusal_of(associations.parse_credit_code, "50000000000000000U").startswith("这个代码抄错了一位")
-    assert refusal_of(associations.parse_credit_code, "91350100M000100Y43").startswith("这不是民政部门发的代码")
+        assert refusal_of(associations.parse_credit_code, text).startswith("统一社会信用代码应为 18 位")
+    assert refusal_of(associations.parse_credit_code, "50000000000000000U").startswith("代码有误")
+    assert refusal_of(associations.parse_credit_code, "91350100M000100Y43").startswith("该代码不是民政部门核发的")

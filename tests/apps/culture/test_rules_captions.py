@@ -20,8 +20,8 @@ def test_times_are_written_in_full() -> None:
 
 def test_a_cue_that_does_not_end_after_it_begins_is_refused_with_its_line() -> None:
     for line in ("00:02.000 --> 00:02.000", "00:02.000 --> 00:01.999", "00:59.000 --> 00:60.000", "开头 --> 结尾"):
-        assert refusal_of(convert_to_webvtt, f"{CUE}\n{line}\n好".encode()) == f"字幕第 4 行的时间不对：{line}"
-    assert refusal_of(convert_to_webvtt, ("-->" + "长" * 58).encode()) == "字幕第 1 行的时间不对：-->" + "长" * 57
+        assert refusal_of(convert_to_webvtt, f"{CUE}\n{line}\n好".encode()) == f"字幕第 4 行的时间有误：{line}"
+    assert refusal_of(convert_to_webvtt, ("-->" + "长" * 58).encode()) == "字幕第 1 行的时间有误：-->" + "长" * 57
 
 
 def test_numbers_notes_and_markup_are_dropped_and_words_stay_text() -> None:
@@ -44,9 +44,9 @@ def test_the_usual_encodings_are_read() -> None:
     files += [b"\xfe\xff" + CUE.encode("utf-16-be"), CUE.replace("家", "\x00家").encode()]
     assert {convert_to_webvtt(data) for data in files} == {READ}
     for data in (b"", "只有字".encode(), b"\x80\xff"):
-        assert refusal_of(convert_to_webvtt, data) == "这个文件里没有字幕。请选 SRT 或 VTT 文件。"
+        assert refusal_of(convert_to_webvtt, data) == "文件中没有字幕，请选择 SRT 或 VTT 文件。"
 
 
 def test_a_file_has_at_most_one_megabyte() -> None:
     assert convert_to_webvtt(CUE.encode().ljust(1_048_576)) == READ
-    assert refusal_of(convert_to_webvtt, CUE.encode().ljust(1_048_577)) == "字幕文件太大了，最多 1 MB。"
+    assert refusal_of(convert_to_webvtt, CUE.encode().ljust(1_048_577)) == "字幕文件不能超过 1 MB。"

@@ -30,5 +30,7 @@ def test_minutes_are_said_as_hours_and_minutes() -> None:
 
 def test_the_announced_rules_name_the_figures_that_hold() -> None:
     first, slips, party, answer = formatting.describe_lottery_rules()
-    assert ("先报后报一样" in first, "多一支" in slips, "头一位" in party, "一天之内" in answer) == (True,) * 4
+    assert ("报名不分先后" in first, "增加一支" in slips, "第一位报名人" in party, "一天内答复" in answer) == (
+        True,
+    ) * 4
     assert "SHA-256" in formatting.describe_lottery_algorithm()

@@ -27,5 +27,5 @@ def test_signing_up_ends_at_five_three_days_before_and_lasts_at_least_six_hours(
 def test_the_sentence_keeps_only_letters_and_digits() -> None:
     read = {"活到老， 学到老！２０２６": "活到老学到老2026", " ": "远亲不如近邻", "Ａ-b": "Ab", "好，" * 40: "好" * 40}
     assert {text: sign_up_period.normalize_lottery_seed_phrase(text) for text in read} == read
-    assert refusal_of(sign_up_period.normalize_lottery_seed_phrase, "好" * 41) == "最多 40 个字，现在有 41 个。"
-    assert refusal_of(sign_up_period.normalize_lottery_seed_phrase, "……") == "抽签用的话里要有字。"
+    assert refusal_of(sign_up_period.normalize_lottery_seed_phrase, "好" * 41) == "最多 40 字，当前 41 字。"
+    assert refusal_of(sign_up_period.normalize_lottery_seed_phrase, "……") == "抽签用语须包含文字或数字。"

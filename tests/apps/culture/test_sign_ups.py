@@ -46,12 +46,12 @@ def states(activity: Activity) -> list[str]:
 def test_a_party_has_at_most_eight_people_and_no_more_than_the_open_places(world: World) -> None:
     large = limited(world, 20)
     small = limited(world, 5, kept=2)
-    assert [sign(large, 9), sign(large, 8)] == ["一起报名最多 8 位，请分开报。", "entered"]
-    assert [sign(small, 4), sign(small, 3)] == ["你们一共 4 位，这里只有 3 个位子。", "entered"]
+    assert [sign(large, 9), sign(large, 8)] == ["每次最多 8 人一起报名，请分开报名。", "entered"]
+    assert [sign(small, 4), sign(small, 3)] == ["本次报名共 4 人，但只有 3 个名额。", "entered"]
     assert [sign(small, size, kept=True) for size in (3, 1, 2, 1)] == [
-        "留出的名额只剩 2 个。",
+        "预留名额仅剩 2 个。",
         "in",
-        "留出的名额只剩 1 个。",
+        "预留名额仅剩 1 个。",
         "in",
     ]
     assert sign_up_lists.compute_sign_up_totals(small) == sign_up_lists.SignUpTotals(all=5, placed=2, waiting=0, kept=2)
@@ -59,11 +59,11 @@ def test_a_party_has_at_most_eight_people_and_no_more_than_the_open_places(world
 
 def test_without_a_draw_the_room_fills_to_its_last_seat(world: World) -> None:
     outing = announce(world, when("2027-03-01 14:00", room=add_room("小间", 4)))
-    full = "场地只坐得下 4 位，已经报满了。"
+    full = "场地最多容纳 4 人，报名已满。"
     assert [sign(outing, size) for size in (3, 2, 1, 1)] == ["in", full, "in", full]
     sign_ups.cancel_sign_up(code=outing.sign_ups.latest("pk").code, **on(outing))
     assert [sign(outing, now=now) for now in ("2027-03-01 16:00", "2027-03-01 15:59")] == [
-        "这个活动已经办完或者取消了。",
+        "该活动已结束或已取消。",
         "in",
     ]
 
@@ -135,10 +135,10 @@ def test_which_numbers_of_places_can_be_set(world: World) -> None:
     def change(total: int, kept: int, now: str = NOW) -> str:
         return refusal_of(lottery.change_activity_seat_counts, places=total, kept=kept, **on(course, now))
 
-    assert [change(9, 3), change(8, 3)] == ["场地只坐得下 8 位。", ""]
-    assert [change(3, 3), change(4, 3)] == ["留出的名额要比总名额少。", ""]
-    assert [change(6, 1), change(6, 2)] == ["留出的名额已经给了 2 位，不能比这还少。", ""]
-    assert [change(6, 3, CLOSES), change(7, 3, CLOSES)] == ["报名已经截止，公开的 4 个名额只能加，不能减。", ""]
+    assert [change(9, 3), change(8, 3)] == ["场地最多容纳 8 人。", ""]
+    assert [change(3, 3), change(4, 3)] == ["预留名额须少于总名额。", ""]
+    assert [change(6, 1), change(6, 2)] == ["预留名额已使用 2 个，不能少于此数。", ""]
+    assert [change(6, 3, CLOSES), change(7, 3, CLOSES)] == ["报名已截止，已公布的 4 个名额只能增加，不能减少。", ""]
 
 
 def test_staying_away_ends_only_the_losses_up_to_the_last_day_she_missed(world: World) -> None:
@@ -166,9 +166,9 @@ def help_at(activity: Activity, *people: object, now: str = NOW) -> str:
 def test_a_shift_takes_as_many_helpers_as_are_wanted_until_it_ends(world: World) -> None:
     stall = announce(world, when("2027-03-10 09:00", helpers=3), kind="stall")
     assert help_at(stall, "赵春兰") == ""
-    assert "帮手已经够了" in help_at(stall, "钱春兰", "孙春兰", "周春兰")
+    assert "志愿者已招满" in help_at(stall, "钱春兰", "孙春兰", "周春兰")
     assert activities.get_activity_or_404(stall.number, SYSTEM, moment(NOW)).slots[0].gap == 2
-    assert "已经结束了" in help_at(stall, "钱春兰", now="2027-03-10 11:00")
+    assert "该场次已结束" in help_at(stall, "钱春兰", now="2027-03-10 11:00")
     assert help_at(stall, "钱春兰", "孙春兰", now="2027-03-10 10:59") == ""
     assert not activities.list_understaffed_occasions(moment(NOW)).exists()
     fewer = [
@@ -177,7 +177,7 @@ def test_a_shift_takes_as_many_helpers_as_are_wanted_until_it_ends(world: World)
         )
         for n in (2, 3)
     ]
-    assert ("已经有 3 位答应" in fewer[0], fewer[1]) == (True, "")
+    assert ("已有 3 名志愿者报名" in fewer[0], fewer[1]) == (True, "")
 
 
 def test_a_shift_is_given_back_until_it_ends(world: World) -> None:
@@ -187,7 +187,7 @@ def test_a_shift_is_given_back_until_it_ends(world: World) -> None:
     times = ("2027-03-10 11:00", "2027-03-10 10:59")
     assert [sign_up_lists.list_own_upcoming_sign_ups(card(world.wang), moment(now)).count() for now in times] == [0, 1]
     assert [refusal_of(sign_ups.cancel_sign_up, code=code, **on(stall, now)) for now in times] == [
-        "已经办过了，不用再退。",
+        "活动已结束，无需取消报名。",
         "",
     ]
     assert states(stall) == ["gone"]
@@ -221,8 +221,8 @@ def test_a_roll_is_taken_from_the_start_and_is_due_three_days_after_the_end(worl
         [],
         ["2027-03-13"],
     ]
-    assert [take("2027-03-10 04:59"), take("2027-03-10 05:00")] == ["这一场还没有开始，开始了再点名。", ""]
-    wrong = "请核对没有留名字的人数。"
+    assert [take("2027-03-10 04:59"), take("2027-03-10 05:00")] == ["该场次尚未开始，请在开始后点名。", ""]
+    wrong = "请核对未留名的人数。"
     assert [take("2027-03-10 07:00", guests) for guests in (-1, 50_001, 50_000)] == [wrong, wrong, ""]
     assert Occasion.objects.values_list("came", "guests").get() == (50_002, 50_000)
     Presence.objects.filter(person=world.wang).update(person=None)  # as erasure leaves it
@@ -240,7 +240,7 @@ def test_hours_are_confirmed_from_the_end_within_a_week_and_count_from_signing_u
         refusal_of(attendance.confirm_helper_shifts, order=1, **on(stall, now) | {"by": world.worker})
         for now in (early, ended)
     ]
-    assert refused == ["还没有到结束的时间，帮完了再记。", ""]
+    assert refused == ["服务尚未结束，请在结束后登记。", ""]
     assert Help.objects.values_list("began", "ended").get() == (moment("2027-03-10 09:30"), moment(ended))
 
 
@@ -254,10 +254,10 @@ def test_a_shift_that_was_signed_for_on_paper_is_typed_after_it_ended_and_counts
         signed_on = moment(f"{day} 09:00").date()
         return refusal_of(sign_ups.sign_up_helpers, order=1, people=[world.wang], signed_on=signed_on, **after | more)
 
-    assert ["报名的日子要在" in type_paper(day) for day in ("2026-01-01", "2027-03-11")] == [True, True]
-    assert "请同事来补录" in type_paper("2027-03-10", by=replace(world.worker, name=world.wang.name))
+    assert ["报名日期须在" in type_paper(day) for day in ("2026-01-01", "2027-03-11")] == [True, True]
+    assert "须由同事补录" in type_paper("2027-03-10", by=replace(world.worker, name=world.wang.name))
     herself = Viewer(ref="card:wang", person=str(world.wang.uuid))
-    assert "请社区工作人员补录" in type_paper("2027-03-10", by=herself)
+    assert "须由社区工作人员补录" in type_paper("2027-03-10", by=herself)
     time_machine.move_to(after["now"])
     client = signed_in("gh-worker", "worker", world.gh)
     page = reverse("culture:occasion", args=[stall.number, 1])

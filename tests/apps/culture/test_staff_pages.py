@@ -44,6 +44,20 @@ def test_sign_ups_are_typed_one_after_another_and_one_of_a_party_cancels(world, 
     assert worker.get(names, {"code": "no such"}).status_code == 404
 
 
+def test_the_page_that_withdraws_a_sign_up_names_the_person_and_the_activity(world, worker):
+    course = Class(world.gh)
+    names = f"/desk/activities/{course.number}/sign-ups/"
+    worker.post(names, {"do": "come", "who": "王桂芳"})
+
+    page = worker.get(names, {"code": SignUp.objects.get().code, "do": "give_back"}).text
+
+    form = page[page.index('name="do" value="give_back"') :].partition("</form>")[0]
+    assert "<dd>手机课</dd>" in form
+    assert "<dd>王桂芳</dd>" in form
+    assert "退出报名</button>" in form
+    assert "取消报名" not in form
+
+
 def test_a_freed_place_is_offered_and_accepted_on_the_record(world, worker):
     course = Class(world.gh, day=-2, seats=1)
     course.sign(*neighbours(world.door, 2))
@@ -95,7 +109,7 @@ def test_an_association_names_its_next_step_for_each_role(world, worker):
     about = {"name": "合唱队", "kind": "culture", "field": "leisure", "purpose": "唱歌", "founders": "neighbours"}
     keep = worker.post("/desk/associations/", about | {"place": "BG/GH/", "leader": "李志强", "key": uuid4().hex}).url
     page = worker.get(keep).text
-    assert (read_filled_button(page)[0], "再有 9 位成员" in page) == ("新增成员", True)
+    assert (read_filled_button(page)[0], "再增加 9 名成员" in page) == ("新增成员", True)
     worker.post(keep, {"do": "admit", "names": "、".join(one.name for one in neighbours(world.door, 9))})
     assert read_filled_button(worker.get(keep).text)[0] == "申请备案"
     worker.post(keep, {"do": "apply"})

@@ -61,11 +61,11 @@ def test_her_time_begins_when_she_is_rung_and_skips_the_weekend(world):
     assert outing.tasks("2027-03-12 08:00") == ["看梅花"]
     assert Notification.objects.filter(person=her).count() == 1
     assert ring(her, moment("2027-03-12 09:20")) == [
-        "“看梅花”：空出了名额，轮到您了。要来的话，请在3月15日（星期一）下午5点以前回个话，打电话或者到窗口都行。"
+        "“看梅花”：有名额空出，已轮到您。如参加，请在3月15日（星期一）下午5点前致电社区或到窗口确认。"
     ]
     assert outing.tasks("2027-03-12 09:30") == []
     assert outing.states("2027-03-15 16:59") == ["offered", "waiting"]
-    with pytest.raises(Refusal, match="时间过了"):
+    with pytest.raises(Refusal, match="已超过确认时间"):
         sign_ups.accept_offered_seat(code=outing.codes[1], **outing.at("2027-03-15 17:00"))
     assert outing.states("2027-03-15 17:00") == ["lapsed", "offered"]
     assert "3月16日（星期二）下午5点" in waiting_for(following, moment("2027-03-15 17:00"))[0]
@@ -75,7 +75,7 @@ def test_an_offer_ends_when_the_bus_goes_and_who_never_heard_has_not_lapsed(worl
     outing = Outing(world, "2027-03-10").free("2027-03-09 18:00")
     assert "3月10日（星期三）上午8点以前" in waiting_for(outing.people[1], moment("2027-03-09 18:05"))[0]
     assert waiting_for(outing.people[1], moment("2027-03-10 08:00")) == []
-    with pytest.raises(Refusal, match="已经开始、办完或者取消"):
+    with pytest.raises(Refusal, match="已开始、结束或取消"):
         sign_ups.accept_offered_seat(code=outing.codes[1], **outing.at("2027-03-10 08:00"))
     assert outing.states("2027-03-10 08:00") == ["waiting", "waiting"]
 
@@ -90,7 +90,7 @@ def test_a_cancelled_outing_takes_no_yes_and_she_has_her_turn_when_it_is_on_agai
     outing = Outing(world, "2027-03-25").free("2027-03-08 09:00")
     ring(outing.people[1], moment("2027-03-08 09:00"))
     dates.cancel_activity_occasion(order=1, why="下雨", **outing.at("2027-03-08 10:00"))
-    with pytest.raises(Refusal, match="取消了"):
+    with pytest.raises(Refusal, match="结束或取消"):
         sign_ups.accept_offered_seat(code=outing.codes[1], **outing.at("2027-03-08 10:00"))
     assert outing.states("2027-03-08 10:01") == ["waiting", "waiting"]
     dates.reschedule_activity_occasion(
@@ -106,7 +106,7 @@ def test_she_hears_of_a_shorter_time_when_the_outing_is_brought_forward(world):
         order=1, to=outing.when("2027-03-06"), why="花开早了", **outing.at("2027-03-05 10:00")
     )
     outing.states("2027-03-05 10:01")
-    assert "3月6日（星期六）上午8点以前回个话" in ring(outing.people[1], moment("2027-03-05 11:00"))[-1]
+    assert "3月6日（星期六）上午8点前致电社区或到窗口确认" in ring(outing.people[1], moment("2027-03-05 11:00"))[-1]
 
 
 def test_an_offer_whose_message_was_lost_is_put_down_again(world):
@@ -161,14 +161,14 @@ def test_signing_up_ends_earlier_when_the_first_date_is_brought_forward(course, 
 
 
 def test_a_worker_changes_the_end_of_signing_up_until_the_list_is_closed(world, course):
-    for typed, why in (("2027-04-20 07:00", "前一天截止"), ("2027-03-01 14:30", "不到一小时")):
+    for typed, why in (("2027-04-20 07:00", "前一天截止"), ("2027-03-01 14:30", "至少在一小时以后")):
         with pytest.raises(Refusal, match=why):
             sign_up_deadline.change_sign_up_deadline(closes_at=moment(typed), **course)
     sign_up_deadline.change_sign_up_deadline(closes_at=moment("2027-03-10 12:00"), **course)
     assert waiting_for(world.wang, course["now"]) == [
-        "“剪纸”：报名改到3月10日（星期三）下午12点截止，第二天早上出结果。"
+        "“剪纸”：报名改到3月10日（星期三）下午12点截止，次日早上公布结果。"
     ]
-    with pytest.raises(Refusal, match="已经截止"):
+    with pytest.raises(Refusal, match="报名已截止"):
         sign_up_deadline.change_sign_up_deadline(
             closes_at=moment("2027-03-20 12:00"), **course | {"now": moment("2027-03-10 12:00")}
         )

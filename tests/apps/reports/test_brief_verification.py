@@ -19,7 +19,7 @@ from tests.prebuilt import prebuilt
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
-DIFFERS = "公布以后改动过：标题、请谁办、办什么、数字或者根据，和台账记下的指纹对不上"
+DIFFERS = "公布后被修改：标题、主送单位、建议内容、数据或依据与台账的校验值不一致"
 
 
 def found() -> list[tuple[str, str]]:
@@ -51,9 +51,9 @@ def test_a_cited_entry_that_is_not_there_or_another_is_named(one: Brief) -> None
     counted = json.loads(one.figures)
     first, second = counted["cited"]
     changed: list[tuple[list[object], str]] = [
-        ([first[0], 9999, first[2]], f"引的台账第 9999 条（{first[0]}）不在了"),
-        ([first[0], second[1], first[2]], f"引的台账第 {second[1]} 条（{first[0]}）不是公布时的那一条"),
-        ([first[0], first[1], "0" * 64], f"引的台账第 {first[1]} 条（{first[0]}）不是公布时的那一条"),
+        ([first[0], 9999, first[2]], f"引用的台账第 9999 条（{first[0]}）已丢失"),
+        ([first[0], second[1], first[2]], f"引用的台账第 {second[1]} 条（{first[0]}）与公布时不一致"),
+        ([first[0], first[1], "0" * 64], f"引用的台账第 {first[1]} 条（{first[0]}）与公布时不一致"),
     ]
     for row, what in changed:
         Brief.objects.filter(pk=one.pk).update(figures=canon.to_canonical_json({**counted, "cited": [row, second]}))
@@ -66,16 +66,16 @@ def test_a_cited_entry_that_is_not_there_or_another_is_named(one: Brief) -> None
 def test_another_matter_as_evidence_is_found(world: World, one: Brief) -> None:
     third = a_matter(world, "灯", Speaker(person=world.li))
     one.matters.add(Matter.objects.get(thread__number=third))
-    assert found() == [(one.thread.number, "作根据的事项和公布时的不一样")]
+    assert found() == [(one.thread.number, "依据事项与公布时不一致")]
 
 
 @pytest.mark.parametrize(
     ("change", "what"),
     [
-        ({"head": "f" * 64}, "公布时写下的台账指纹，台账里没有"),
-        ({"state": "draft"}, "台账里已经公布，却还是草稿"),
-        ({"figures": "["}, "公布时记下的数字读不出来"),
-        ({"state": "answered", "answer": "好"}, "答复和台账里记的不一样"),
+        ({"head": "f" * 64}, "台账中找不到公布时记录的校验值"),
+        ({"state": "draft"}, "台账显示已公布，但建议仍为草稿"),
+        ({"figures": "["}, "无法读取公布时记录的数据"),
+        ({"state": "answered", "answer": "好"}, "答复与台账不一致"),
     ],
 )
 def test_head_state_and_figures_belong_together(one: Brief, change: dict[str, str], what: str) -> None:
@@ -89,10 +89,10 @@ def test_one_character_of_an_answer_is_found(one: Brief, world: World) -> None:
     brief.record_brief_answer(number=number, text="已列入明年", on=to_local_date(at), by=deputy(world), now=at)
     assert not found()
     Brief.objects.filter(pk=one.pk).update(answer="已列入后年")
-    assert found() == [(number, "答复和台账里记的不一样")]
+    assert found() == [(number, "答复与台账不一致")]
 
 
 def test_a_brief_published_behind_the_registers_back_is_found(one: Brief, world: World) -> None:
     number = brief.create_brief(asking=ASKING, place=world.street, by=deputy(world), now=later(days=9)).thread.number
     Brief.objects.filter(thread__number=number).update(state="published", figures=one.figures, head=one.head)
-    assert (number, "公布了的建议，台账里没有公布的条目") in found()
+    assert (number, "建议已公布，但台账中没有公布记录") in found()

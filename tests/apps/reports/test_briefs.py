@@ -101,11 +101,11 @@ def test_every_figure_is_as_many_rows_as_its_link_shows(world: World) -> None:
 
 def test_the_page_says_when_later_entries_changed_a_figure(world: World) -> None:
     one, numbers = published(world)
-    assert "公布那天" not in page_of(one)
+    assert "公布时为" not in page_of(one)
     other = intake.record_voice(by=world.worker, now=later(), words="没有灯", channel="box", place=world.gh)
     linking.link_voice_to_matter(voice=other.voice.thread.number, matter=numbers[1], by=world.worker, now=later(days=9))
-    assert "一共说了 3 次（公布那天 2）" in page_of(one)
-    assert "对不上是哪位的 1 次（公布那天 0）" in page_of(one)
+    assert "共收到反映 3 次（公布时为 2）" in page_of(one)
+    assert "身份未确认的反映 1 次（公布时为 0）" in page_of(one)
     changed = [
         (row.name, row.then, row.now) for row in compute_brief_evidence(one, now=later(days=9)).compared if row.changed
     ]
@@ -132,11 +132,11 @@ def test_five_figures_stand_in_sentences_and_each_part_leads_to_as_many_rows(wor
     one, _numbers = published(world)
     told = build_brief_sentences(one, compute_brief_evidence(one, now=later(days=8)))
     assert [sentence.figure + " " + sentence.words for sentence in told] == [
-        "2 件事，一共说了 2 次，来自 2 位登记过的居民，最早一次说于 2026年3月2日。",
-        "1 次有单位答应办，办完 1 次，办晚了 1 次。",
-        "1 次评为解决了，有人评的 1 次（太少，不算比例），还在办 1 次。",
-        "1 次按时答复，该答复的 2 次（太少，不算比例），一直没有答复 1 次。",
-        "1 次过半的人满意，说了满不满意的 1 次（太少，不算比例）。",
+        "2 件事项，共收到反映 2 次，来自 2 位已登记的居民，最早反映于 2026年3月2日。",
+        "1 次承诺办理，办结 1 次，逾期办结 1 次。",
+        "1 次评为已解决，有评价的共 1 次（样本过少，不计比例），办理中 1 次。",
+        "1 次按时答复，应答复的共 2 次（样本过少，不计比例），始终未答复 1 次。",
+        "1 次获过半数满意，有满意度评价的共 1 次（样本过少，不计比例）。",
     ]
     page = page_of(one)
     for clause in (part for sentence in told for part in sentence.parts):
@@ -189,8 +189,8 @@ def test_what_is_done_and_not_yet_judged_is_not_said_to_be_under_way(world: Worl
         one, compute_brief_evidence(one, now=later(days=7)), link="https://street.example/", now=later(days=7)
     )
     [tried] = [section.rows for section in sheet.sections if section.way == "tried"]
-    assert tried[0][1].endswith("办完；等反映人评。")
-    assert "<span>等反映人评</span>" in page_of(one)
+    assert tried[0][1].endswith("办完；待反映人评价。")
+    assert "<span>待反映人评价</span>" in page_of(one)
     assert "满意" not in "".join(
         told.words for told in build_brief_sentences(one, compute_brief_evidence(one, now=later(days=7)))
     )
@@ -200,7 +200,7 @@ def test_it_says_how_long_it_has_waited_for_an_answer(world: World) -> None:
     one, _numbers = published(world)
     one.published_at = timezone.now() - timedelta(days=11)
     one.save(update_fields=["published_at"])
-    assert "公布 11 天了，还没有答复。" in page_of(one)
+    assert "公布 11 天了，待答复。" in page_of(one)
 
 
 def test_a_brief_is_read_in_a_fixed_number_of_questions(world: World) -> None:

@@ -150,6 +150,8 @@ def test_the_document_opens_with_headings_tables_comments_and_chinese_fonts(worl
     assert ["来源 · 窗口", "2", "—", "—"] in cells
     assert len(list(body.iter(f"{W}tbl"))) >= 6
     assert len(list(body.iter(f"{W}drawing"))) == 2
+    assert texts[1].startswith("数据来源：公开台账")
+    assert not any("点击" in text for text in texts)
     assert texts[3] == "1. 2026年3月，百果街道收到诉求4条。"
     fonts = {one.get(f"{W}eastAsia") for one in found["word/styles.xml"].iter(f"{W}rFonts")}
     assert {"仿宋", "黑体", "方正小标宋简体"} <= fonts

@@ -68,7 +68,7 @@ def test_a_watch_cannot_be_merged_away_and_ends_with_the_matter(world: World) ->
         matter_merging.merge_matters(number=number, into=other, reason="同一处", by=world.worker, now=later(hours=2))
     delivered(world, number, number, solved=True)
     assert not tasks(world.clerk, 7)
-    with pytest.raises(Refusal, match="没有在督办"):
+    with pytest.raises(Refusal, match="未在督办"):
         reminders.end_matter_supervision(number=number, text="好了", by=world.clerk, now=later(days=7))
 
 
@@ -83,11 +83,11 @@ def test_a_month_that_is_over_says_with_whom_it_was_late_then(world: World) -> N
 
     march, now = (build_month_report(Month(number), [], world.clerk, now=april) for number in (202603, 202604))
     assert [(one.name, one.n) for one in march.holders] == [(world.property.name, 1)]
-    assert describe_office_follow_up(march.late[0]) == "催办 1 次 · 在督办"
+    assert describe_office_follow_up(march.late[0]) == "催办 1 次 · 督办中"
     lines = build_summary_sentences(march, "百果街道")
     assert (len(lines), lines[0], lines[-1]) == (10, "2026年3月，百果街道收到诉求1条。", "街道催办1次，督办1件。")
     assert f"{world.property.name}1件" in lines[-2]
-    assert build_summary_sentences(now, "百果街道")[0].endswith("收到诉求0条，上月是1。")
+    assert build_summary_sentences(now, "百果街道")[0].endswith("收到诉求0条（上月1条）。")
     assert now.get_total_line("opened").compared == (1, None)
     assert (
         build_month_report(Month(202703), [], world.clerk, now=later(days=400)).get_total_line("opened").compared[1]

@@ -30,8 +30,8 @@ AGED = build_sheet(
 def test_title_and_headings_fill_a_list(worker, roll):
     page = worker.upload(AGED, "补贴名册.xlsx")
     assert "年龄：80 岁及以上" in page
-    assert "共 5 行，这里显示 3 行" in page
-    assert "身份证号：1 行档案里没有 蒋宝林" in page
+    assert "共 5 行，当前显示 3 行" in page
+    assert "身份证号：1 行在档案中未登记 蒋宝林" in page
     assert "留空的栏目 开户银行" in page
     assert "990101********0124" in page
     assert roll.numbers["shen91"] not in page
@@ -65,8 +65,8 @@ def test_next_month_is_two_presses_and_says_who_is_new_and_gone(worker, roll):
     worker.download()
     Fill.objects.update(done_at=timezone.now() - timedelta(days=30))
     Person.objects.filter(pk=roll["zhou"].pk).update(left_on=date(2026, 7, 2))
-    page = worker.follow(worker.press("再填一次", "/desk/sheets/"))
-    assert "表上印的统计日是 2026年6月30日，现在按 2026年7月31日 算" in page
+    page = worker.follow(worker.press("再次填写", "/desk/sheets/"))
+    assert "表上的统计日期为 2026年6月30日，当前按 2026年7月31日 统计" in page
     assert "新增 共 1 人 顾秀珍 减少 共 1 人 周德明 (已迁出或去世)" in page
     names = [row.split()[1] for row in read_rows(worker.press("下载填好的表").content)]
     assert names == ["沈桂英", "陆阿根", "顾秀珍", "吴月娥", "蒋宝林"]
@@ -83,7 +83,7 @@ def test_the_street_shares_columns_but_not_typed_values(worker, world, roll):
     assert read_rows(other.download()) == ["_ 许文彬 65"]
     assert RememberedForm.objects.count() == 1
     page = other.upload(build_sheet("空巢老人名单", "姓名 几岁 慰问金"))
-    assert "从标题看不出这张表要填哪些人" in page, "under another title, the columns alone are remembered"
+    assert "无法从标题判断填报对象" in page, "under another title, the columns alone are remembered"
     assert "B 几岁 年龄" in page
     assert "C 几岁 年龄" in other.upload(build_sheet("独居老人走访表", "序号 姓名 几岁 住址"))
 
@@ -103,8 +103,8 @@ def test_codes_are_confirmed_once_and_a_missing_one_is_asked(worker):
     lists = {"B": "1-男,2-女", "D": "01-户主,99-其他"}
     form = build_sheet("流动人口登记表", "*姓名 *性别 出生日期(YYYYMMDD) 与户主关系 *民族", lists=lists)
     page = worker.upload(form)
-    assert "表里没有“配偶”这个选项" in page
-    assert "民族：2 行档案里没有 必填" in page
+    assert "表中没有“配偶”选项" in page
+    assert "民族：2 行在档案中未登记 必填" in page
     assert "女 → 2-女" in worker.read("?do=download")
     assert worker.post("download", recipient="派出所").status_code == 422
     worker.do("codes", **{"与户主关系：配偶": "99-其他"})
@@ -116,7 +116,7 @@ def test_codes_are_confirmed_once_and_a_missing_one_is_asked(worker):
 
 def test_unknown_is_not_no_unless_she_says_so(worker):
     form = build_sheet("退役军人名册", "姓名 政治面貌 是否低保", lists={"B": "中共党员,群众", "C": "是,否"})
-    assert "是否低保：2 行没有登记，留空" in worker.upload(form)
+    assert "是否低保：2 行未登记，已留空" in worker.upload(form)
     assert read_rows(worker.download()) == ["陆阿根 中共党员 _", "龙志强 _ _"]
     worker.do("columns", **{"C 是否低保": "or-no:mark.dibao"})
     assert read_rows(worker.download()) == ["陆阿根 中共党员 否", "龙志强 _ 否"]
@@ -140,13 +140,13 @@ def test_one_row_for_each_household(worker, roll):
     form = build_sheet(
         "困难家庭慰问名单", "序号 户主姓名 家庭人口 家庭类型 金额 领取人签字", lists={"D": "低保户,特困户"}
     )
-    assert "请先选人" in worker.upload(form)
+    assert "请先选择人员" in worker.upload(form)
     assert worker.client.get(worker.url + "?do=download").status_code == 302
     worker.do("who", marks=["mark.dibao"])
     worker.do("columns", **{"E 金额：统一填写的内容": "500"})
     assert read_rows(worker.download()) == ["1 沈桂英 1 低保户 500 _", "2 周德明 3 低保户 500 _"]
     Person.objects.filter(pk=roll["zhou"].pk).update(relation="")
-    assert "户主姓名：1 行档案里没有" in worker.read()
+    assert "户主姓名：1 行在档案中未登记" in worker.read()
 
 
 def test_a_saved_list_and_either_of_two_marks(worker):
@@ -164,7 +164,7 @@ def test_a_saved_list_and_either_of_two_marks(worker):
 
 def test_a_list_for_the_wall_is_masked_each_time_unless_she_says_otherwise(worker):
     form = build_sheet("90岁以上老人公示名单", "姓名 身份证号 电话 出生日期 是否低保", note=JUNE)
-    assert "是否低保：公示名单不填这类信息" in worker.upload(form)
+    assert "是否低保：公示名单不填写此类信息" in worker.upload(form)
     masked = ["沈桂英 990101********0124 138****0001 1935年 _", "蒋宝林 _ 138****0008 1932年 _"]
     assert read_rows(worker.download()) == masked
     worker.do("who", wall=False)
@@ -211,7 +211,7 @@ def test_a_name_that_begins_with_an_equals_sign_stays_text(worker, roll):
 
 def test_a_lost_key_is_named_and_everything_else_is_filled(worker):
     IdentityNumber.objects.update(under_key="gone")
-    assert "密钥丢失了" in worker.upload(AGED)
+    assert "密钥丢失" in worker.upload(AGED)
     assert read_rows(worker.download())[0] == "1 沈桂英 女 _ 1935.03 91 _"
 
 
@@ -223,8 +223,8 @@ def test_typed_values_are_checked(worker):
         "C 备注：统一填写的内容": "990101193503080124",
     }
     page = read_text(worker.post("columns", **changes))
-    assert "左边请选“统一填写”" in page
-    assert "这一列只能填：正式、预备" in page
+    assert "请在左侧选择“统一填写”" in page
+    assert "此列只能填写：正式、预备" in page
     assert "身份证号不能统一填写" in page
 
 
@@ -239,9 +239,9 @@ def _add_part(data: bytes, name: str) -> bytes:
     ("data", "said"),
     [
         (b"\xd0\xcf\x11\xe0" + "Workbook".encode("utf-16-le") + bytes(600), "另存为"),
-        (_add_part(AGED, "xl/vbaProject.bin"), "带有宏"),
-        ("姓名,性别".encode(), "打不开这个文件"),
-        (AGED[:900], "打不开这个文件"),
+        (_add_part(AGED, "xl/vbaProject.bin"), "含有宏"),
+        ("姓名,性别".encode(), "无法打开该文件"),
+        (AGED[:900], "无法打开该文件"),
     ],
     ids=["xls", "macro", "csv", "cut"],
 )

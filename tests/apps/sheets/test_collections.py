@@ -38,7 +38,7 @@ def list_tasks(viewer) -> list[str]:
 
 
 def test_lists_are_joined_as_they_were_reported(office, worker, other, world, roll):
-    assert "4 个社区，0 个已报送" in send(office, ALONE)
+    assert "共 4 个社区，已报送 0 个" in send(office, ALONE)
     assert (list_tasks(world.worker), list_tasks(world.clerk)) == (["sheets.answer"], [])
     start(worker, "BG/GH/")
     worker.do("columns", **{"D 经办人：统一填写的内容": "小王"})
@@ -46,8 +46,8 @@ def test_lists_are_joined_as_they_were_reported(office, worker, other, world, ro
     start(other, "BG/HB/")
     other.do("submit")
     assert list_tasks(world.worker) == []
-    assert "4 个社区，2 个已报送" in office.read()
-    assert "还没有报送，不在汇总表里：青石桥社区、银杏里社区" in office.read("?do=join")
+    assert "共 4 个社区，已报送 2 个" in office.read()
+    assert "以下社区尚未报送，未计入汇总表：青石桥社区、银杏里社区" in office.read("?do=join")
     Mark.objects.filter(person=roll["shen68"]).delete()
     joined = ["1 桂花新村社区 沈桂英 小王", "2 桂花新村社区 沈桂英 小王", "3 河埠头社区 许文彬 _"]
     assert read_rows(office.download("join")) == joined
@@ -87,7 +87,7 @@ def test_a_report_goes_back_and_a_closed_collection_takes_none(office, worker, w
     start(worker, "BG/GH/")
     office.do("close")
     assert list_tasks(world.worker) == []
-    assert "街道已经结束收表" in read_text(worker.post("submit"))
+    assert "街道已结束收表" in read_text(worker.post("submit"))
     office.do("deadline", due_on=to_local_date(timezone.now()))
     assert (list_tasks(world.worker), list_tasks(world.clerk)) == (["sheets.answer"], ["sheets.join"])
 
@@ -97,7 +97,7 @@ def test_what_cannot_be_joined_is_not_handed_out(office, worker):
     office.upload(build_sheet("独居老人名单", "姓名 性别", "沈桂英 _"))
     assert "请上传空白表" in read_text(office.client.post(office.url, due))
     office.upload(build_sheet("数据表", "指标 第一网格 第二网格", "户数 _ _", "党员 _ _", free=0))
-    assert "各社区的网格不一样" in read_text(office.client.post(office.url, due))
+    assert "各社区的网格不同" in read_text(office.client.post(office.url, due))
     worker.upload(ALONE)
     assert worker.client.post(worker.url, due).status_code == 404
     assert not Collection.objects.exists()

@@ -46,7 +46,7 @@ def test_completed_files_and_lists_from_the_roll_are_joined(submitted, office, o
     other.do("submit")
 
     page = office.read()
-    assert "社区：空 1 格 困难原因：空 2 格 符合条件、没有列入：2 人" in page
+    assert "社区：空 1 格 困难原因：空 2 格 符合条件但未列入：2 人" in page
     assert "月收入：空 1 格 困难原因：空 1 格" in page
     assert read_rows(office.download("join")) == [
         "1 桂花新村社区 周德明 820.5 因病",
@@ -75,7 +75,7 @@ def test_submitted_rows_are_encrypted_and_go_after_their_period(submitted, offic
     now = timezone.now()
     assert not retention._list_expired_submissions(now + timedelta(days=34), 30)
     retention._delete_submitted_rows(list(retention._list_expired_submissions(now + timedelta(days=37), 30)), now)
-    assert "桂花新村社区报的表已经过了保存期" in read_text(office.post("join", recipient="区民政局"))
+    assert "桂花新村社区报送的表格已过保存期限" in read_text(office.post("join", recipient="区民政局"))
 
 
 def test_an_erased_residents_row_leaves_the_submission(submitted, office, world, roll):
@@ -88,8 +88,8 @@ def test_an_erased_residents_row_leaves_the_submission(submitted, office, world,
     ("data", "cause"),
     [
         (type_into(DIBAO, C3="周德明", D2="年收入"), "少了：月收入；多了：年收入"),
-        (build_sheet("另一张表", "项目 数量", "党员 3"), "这不是街道下发的那张表"),
-        (DIBAO, "还没有填内容"),
+        (build_sheet("另一张表", "项目 数量", "党员 3"), "该文件不是街道下发的表格"),
+        (DIBAO, "尚未填写内容"),
     ],
     ids=["renamed", "other", "blank"],
 )

@@ -30,13 +30,13 @@ QS = "青石桥社区 _ _ _ _ _ _"
 
 
 def test_the_office_counts_by_community_and_an_unknown_one_stays_empty(office):
-    assert "青石桥社区：档案里没有这里的居民，留空，不写 0。" in office.upload(BY_COMMUNITY)
+    assert "青石桥社区：档案中没有该区域的居民，已留空（不填 0）。" in office.upload(BY_COMMUNITY)
     assert read_rows(office.press("下载填好的表").content, 4) == [HB, GH, QS, "合计 11 8 4 3 5 3"]
     assert not Handover.objects.exists()
 
 
 def test_a_worker_counts_her_community_alone(worker):
-    assert "不在本次填报的范围内" in worker.upload(BY_COMMUNITY)
+    assert "不在本次填报范围内" in worker.upload(BY_COMMUNITY)
     assert read_rows(worker.download(), 4) == ["河埠头 _ _ _ _ _ _", GH, QS, "合计 10 7 4 2 5 2"]
 
 
@@ -62,7 +62,7 @@ def test_a_count_links_to_its_people_and_to_those_who_could_not_be_counted(worke
         build_sheet("人口统计表", "年龄段 人数 其中：女", "80岁及以上 _ _", "80岁以下 _ _", free=0, note=JUNE)
     )
     assert "80岁及以上 · 人数 1 人无法判断" in page
-    assert "档案里还没有登记这一项" in page
+    assert "档案中尚未登记此项" in page
     assert read_rows(worker.download()) == ["80岁及以上 4 _", "80岁以下 5 _"]
     link = re.search(r'href="([^"]*uncounted=1[^"]*)"', worker.client.get(worker.url).text)[1]
     listed = worker.client.get(html.unescape(link)).text
@@ -78,7 +78,7 @@ def test_marks_are_unknown_where_a_community_records_none(office, roll):
 
 def test_last_months_figures_are_compared_or_replaced(worker):
     form = build_sheet("统计表", "指标 人数", ["老年人", 6], ["党员", 1], "独居 _", free=0, note=JUNE)
-    assert "第 3 行 人数 表里：6；档案：7 老年人 还缺什么" in worker.upload(form)
+    assert "第 3 行 人数 表中：6；档案：7 老年人 缺项" in worker.upload(form)
     assert read_rows(worker.download()) == ["老年人 6", "党员 1", "独居 2"]
     assert read_rows(bytes(RememberedForm.objects.get().blank)) == ["老年人 _", "党员 _", "独居 _"]
     worker.do("who", replace_rows="on")

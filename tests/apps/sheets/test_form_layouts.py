@@ -36,8 +36,8 @@ def test_those_of_no_section_are_named_and_an_unclear_section_is_refused(worker)
     def upload(other: str) -> str:
         return worker.upload(draw("高龄老人名册", "#序号|姓名", "#低保对象|<", "#|", f"#{other}|<", "#|", JUNE))
 
-    assert "2 人不属于表里的任何一部分，没有填：陆阿根、蒋宝林" in upload("残疾人")
-    assert "这张表分成几部分（低保对象、本月停发）" in upload("本月停发")
+    assert "2 人不属于表中任何部分，未填入：陆阿根、蒋宝林" in upload("残疾人")
+    assert "该表格分为多个部分（低保对象、本月停发）" in upload("本月停发")
     assert worker.client.get(worker.url + "?do=download").status_code == 302
 
 
@@ -48,7 +48,7 @@ def test_a_protected_section_that_runs_out_of_rows_is_refused(worker):
             cell.protection = openpyxl.styles.Protection(locked=False)
 
     form = draw("高龄老人名册", "#序号|姓名", "#80-89岁|<", "#|", "#90岁以上|<", "#|", JUNE, then=protect)
-    assert "请先撤销工作表保护" in worker.upload(form)
+    assert "请撤销工作表保护" in worker.upload(form)
 
 
 def test_two_lists_side_by_side_under_heads_of_their_own(worker):
@@ -111,7 +111,7 @@ def test_brackets_narrow_a_count_or_leave_it_empty(worker, label, expected):
 
 def test_a_count_table_whose_title_is_not_understood_asks(worker):
     table = ("#社区|人数|女", "#桂花新村||", JUNE)
-    assert "从标题看不出这张表统计哪些人" in worker.upload(draw("空巢老人统计表", *table))
+    assert "无法从标题判断统计对象" in worker.upload(draw("空巢老人统计表", *table))
     worker.do("who", marks=["mark.alone"])
     assert show(worker.download(), 3)[0] == "桂花新村|2|2"
     assert fill(worker, "桂花新村社区人口统计表", *table[:2]) == ["桂花新村|10|5"]
@@ -162,7 +162,7 @@ def test_a_wifes_disability_is_not_written_beside_the_head(worker):
 
 def test_printed_rows_without_names_are_refused_until_she_lets_them_go(worker):
     form = draw("党员名册", "#户号|姓名|与户主关系", "#1||户主", "#2||户主", JUNE)
-    assert "已经印了内容，但没有姓名" in worker.upload(form)
+    assert "已有内容，但没有姓名" in worker.upload(form)
     worker.do("who", replace_rows="on")
     assert show(worker.download(), 3)[0] == "|陆阿根|户主"
 

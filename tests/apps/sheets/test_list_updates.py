@@ -72,7 +72,7 @@ def test_the_preview_masks_a_bank_account_and_says_that_it_is_kept(worker):
 
     assert "6200********1234" in page
     assert "6200000000000001234" not in page
-    assert "保留表里填的内容" in page
+    assert "保留表中内容" in page
 
 
 def test_bank_accounts_are_stored_only_encrypted(world, worker):
@@ -89,13 +89,13 @@ def test_bank_accounts_are_stored_only_encrypted(world, worker):
 def test_a_column_that_she_added_herself_stays(world, worker):
     page = worker.upload(type_into(fill_in_june(world), E2="开户行", E4="农商行"))
 
-    assert "这次更新了什么" in page
+    assert "本次更新" in page
     assert "2 周德明 85 620002 农商行" in read_rows(worker.download())
 
 
 def test_filling_the_blank_again_names_the_new_month_and_points_to_her_own_file(world, worker):
     fill_in_june(world)
-    page = worker.follow(worker.press("再填一次", "/desk/sheets/"))
+    page = worker.follow(worker.press("再次填写", "/desk/sheets/"))
 
     assert "上传上次填好的表" in page
     assert read_title(worker.download()) == "2026年7月高龄津贴花名册"
@@ -128,7 +128,7 @@ def test_an_update_that_removes_most_rows_is_asked_about(worker):
     rows = [f"{number} {name} _ _" for number, name in enumerate(("陆阿根", "顾秀珍", "周德明", "吴月娥"), 1)]
     worker.upload(build_sheet("高龄津贴花名册", HEADINGS, *rows))
 
-    assert "表里 4 行要去掉 4 行" in worker.do("who", age_from=90)
+    assert "表中 4 行将删除 4 行" in worker.do("who", age_from=90)
 
 
 def test_who_enters_another_age_band_moves_there_with_her_account(worker):

@@ -41,7 +41,7 @@ def test_an_upload_waits_encrypted_for_its_job_and_then_opens(worker, install_pr
     (tmp_path / "converted").write_bytes(LIST)
     install_program(f"import shutil; shutil.copy({str(tmp_path / 'converted')!r}, 'form.xlsx')")
 
-    assert "排着队" in worker.upload(OLD_EXCEL, "残疾人.et")
+    assert "排队中" in worker.upload(OLD_EXCEL, "残疾人.et")
     assert b"\xd0\xcf" not in bytes(Fill.objects.get().unconverted)[:40]
 
     run_next_job(timezone.now)
@@ -51,7 +51,7 @@ def test_an_upload_waits_encrypted_for_its_job_and_then_opens(worker, install_pr
 
 @pytest.mark.parametrize(
     ("script", "cause"),
-    [("import time; time.sleep(60)", "转换格式超过 0.2 秒"), ("raise SystemExit(1)", "这个文件转换不了")],
+    [("import time; time.sleep(60)", "格式转换超过 0.2 秒"), ("raise SystemExit(1)", "文件无法转换")],
 )
 def test_a_conversion_that_hangs_or_fails_is_refused_with_the_cause(
     worker, install_program, monkeypatch, script, cause

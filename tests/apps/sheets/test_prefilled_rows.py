@@ -45,13 +45,13 @@ def list_phones(desk: Desk) -> list[str]:
 def test_only_sure_rows_are_filled_and_only_their_gaps(worker):
     page = worker.upload(CHECK)
     for said in (
-        "第 5 行 钱福生 档案里没有",
-        "第 6 行 顾秀珍 表里的号码或姓名带星号",
-        "第 7 行 周德明 表里的身份证号不对",
-        "第 8 行 沈桂英 有同名的居民",
+        "第 5 行 钱福生 档案中无此人",
+        "第 6 行 顾秀珍 表中号码或姓名含星号",
+        "第 7 行 周德明 表中身份证号有误",
+        "第 8 行 沈桂英 存在同名居民",
         "第 9 行 孙阿娣 已迁出或去世",
-        "第 10 行 吴月娥 号码对得上，姓名不一样",
-        "第 11 行 许文彬 档案里没有",
+        "第 10 行 吴月娥 号码一致，姓名不一致",
+        "第 11 行 许文彬 档案中无此人",
         "第 4 行 电话 表里：139****0000；档案：138****0002",
     ):
         assert said in page
@@ -61,7 +61,7 @@ def test_only_sure_rows_are_filled_and_only_their_gaps(worker):
 def test_her_answers_settle_the_questions(worker, roll):
     worker.upload(CHECK)
     answers = {"row_6": roll["gu"].uuid, "row_8": roll["shen91"].uuid, "row_7": "nobody", "cell_5_4": "查无此人"}
-    assert "第 7 行 周德明 档案里没有" in worker.do("rows", **answers)
+    assert "第 7 行 周德明 档案中无此人" in worker.do("rows", **answers)
     assert list_phones(worker) == ["13800000007", "13900000000", "_", "13800000003", "_", "13800000001", *"___"]
     assert read_rows(worker.download())[2] == "钱福生 990101194909099911 _ 查无此人"
     assert worker.post("rows", row_8=roll["xu"].uuid).status_code == 422
@@ -69,14 +69,14 @@ def test_her_answers_settle_the_questions(worker, roll):
 
 def test_a_door_tells_namesakes_apart(worker):
     rows = ("沈桂英 3-301 _ 甲", "沈桂英 1栋101室 _ 乙", "陆阿根 9幢101 _ 丙", "蒋宝林 _ _ 丁")
-    assert "姓名对得上，住址不一样" in worker.upload(build_sheet("核对表", "姓名 住址 电话 备注", *rows, free=0))
+    assert "姓名一致，住址不一致" in worker.upload(build_sheet("核对表", "姓名 住址 电话 备注", *rows, free=0))
     assert list_phones(worker) == ["13800000007", "13800000001", "_", "13800000008"]
 
 
 def test_last_months_rows_are_compared_or_replaced(worker):
     rows = ("1 沈桂英 990101193503080124", "2 顾秀珍 990101194607010248")
     page = worker.upload(build_sheet("低保人员名单", "序号 姓名 身份证号", *rows))
-    assert "符合条件，表里没有 共 3 人 周德明 吴月娥 周建华 表里有，不符合条件 共 1 人 顾秀珍" in page
+    assert "符合条件但未列入 共 3 人 周德明 吴月娥 周建华 已列入但不符合条件 共 1 人 顾秀珍" in page
     worker.do("who", replace_rows="on")
     assert [row.split()[1] for row in read_rows(worker.download())] == ["沈桂英", "周德明", "吴月娥", "周建华"]
     assert read_rows(bytes(RememberedForm.objects.get().blank)) in ([], ["1 _ _", "2 _ _"])
@@ -90,7 +90,7 @@ def test_a_file_with_people_opens_only_in_its_browser_and_goes_after_a_day(worke
     assert bytes(RememberedForm.objects.get().blank) == b""
     elsewhere = Desk(signed_in("gh-worker", "worker", world.gh))
     elsewhere.url = worker.url
-    assert "这份文件已经打不开了" in elsewhere.read()
+    assert "该文件已无法打开" in elsewhere.read()
     assert elsewhere.client.post(worker.url, {"do": "download", "recipient": "某", "purpose": "某"}).status_code == 200
     assert Handover.objects.count() == 1
     (kept,) = [one for one in retention.list_data_categories() if one.name == "sheets.files"]
@@ -133,9 +133,9 @@ def test_rows_of_another_source_are_matched_by_their_key(worker):
     source = RowSource("repairs", "维修单", "voice.read", columns, "number", lambda _query: rows)
     with row_sources._SOURCES.override({"repairs": source}):
         heads = "维修单号 完工日期(YYYYMMDD) 是否修好"
-        assert "完工日期：1 行档案里没有 A2" in worker.upload(build_sheet("维修回复表", heads))
+        assert "完工日期：1 行在档案中未登记 A2" in worker.upload(build_sheet("维修回复表", heads))
         assert read_rows(worker.download()) == ["007 20260602 是", "008 _ _"]
-        assert "第 3 行 009：系统里没有" in worker.upload(build_sheet("维修回复表", heads, "009 _ _", "007 _ _"))
+        assert "第 3 行 009：未找到记录" in worker.upload(build_sheet("维修回复表", heads, "009 _ _", "007 _ _"))
         assert read_rows(worker.download()) == ["009 _ _", "007 20260602 是"]
 
 

@@ -30,7 +30,7 @@ def test_a_part_is_counted_within_its_whole_or_stays_empty(worker, rows, merges,
     page = worker.upload(build_sheet("社区基本情况统计表", *rows, free=1, merges=merges, note=JUNE))
 
     assert read_rows(worker.download())[-1] == figures
-    assert ("没有看懂这些栏" in page) == ("_" in figures)
+    assert ("无法识别以下栏目" in page) == ("_" in figures)
 
 
 def test_the_preview_says_whom_each_column_counts(worker):
@@ -42,7 +42,7 @@ def test_the_preview_says_whom_each_column_counts(worker):
 def test_a_row_inherits_the_bracket_that_was_not_understood_and_the_answer_about_it(worker):
     rows = ("项目 数量", "低保人数（不含单人保） _", "其中：女 _")
     page = worker.upload(build_sheet("社区基本情况统计表", *rows, free=0, note=JUNE))
-    assert "先留空：低保人数（不含单人保）。" in page
+    assert "已留空：低保人数（不含单人保）。" in page
 
     worker.do("columns", **{"3 低保人数": "count:mark.dibao=yes"})
     assert read_rows(worker.download()) == ["低保人数（不含单人保） 4", "其中：女 2"]
@@ -59,19 +59,19 @@ def test_a_part_that_exceeds_a_typed_whole_is_left_out_and_asked_about(worker):
     worker.upload(build_sheet("社区基本情况统计表", "社区 低保人数 其中：女", free=1, note=JUNE))
     page = worker.do("columns", **{"B 低保人数": "typed", "B 低保人数：统一填写的内容": "1"})
 
-    assert "是 2，比“桂花新村社区 · 低保人数”的 1 还多，所以没有填" in page
+    assert "为 2，大于“桂花新村社区 · 低保人数”的 1，未填写" in page
     assert worker.post("download").status_code == 422
     assert read_rows(worker.download()) == ["桂花新村社区 1 _"]
 
 
 def test_a_title_that_is_not_understood_is_asked_about(worker):
-    assert "标题里有没看懂的词" in worker.upload(build_sheet("空巢家庭统计表", "社区 低保人数", free=1, note=JUNE))
+    assert "标题中有无法识别的词" in worker.upload(build_sheet("空巢家庭统计表", "社区 低保人数", free=1, note=JUNE))
 
 
 def test_a_value_that_its_drop_down_lacks_is_not_written(worker):
     page = worker.upload(build_sheet("独居老人名单", "姓名 家庭住址", lists={"B": "东区,西区"}, note=JUNE))
 
-    assert "家庭住址：要填的内容不在下拉选项里，没有填（沈桂英、沈桂英）" in page
+    assert "家庭住址：内容不在下拉选项中，未填写（沈桂英、沈桂英）" in page
     assert read_rows(worker.download()) == ["沈桂英 _", "沈桂英 _"]
 
 
@@ -92,7 +92,7 @@ def test_a_members_details_do_not_stand_beside_the_heads_name(worker):
     worker.upload(build_sheet("残疾人名单", "户主姓名 性别", note=JUNE))
     page = worker.do("layout", mode="people")
 
-    assert "性别：排在户主的姓名旁边，却是别人的，没有填（吴月娥）" in page
+    assert "性别：该列紧邻户主姓名，但对应的不是户主，未填写（吴月娥）" in page
     assert read_rows(worker.download()) == ["周德明 _"]
 
 
@@ -105,16 +105,16 @@ def test_details_that_are_asked_again_after_the_heads_name_are_the_heads(worker)
 def test_a_sex_that_contradicts_the_identity_number_is_asked_about(worker, roll):
     page = worker.upload(build_sheet("核对表", "姓名 性别 身份证号 电话", f"陆阿根 女 {roll.numbers['lu']} _"))
 
-    assert "性别或出生日期和身份证号里的对不上，请核对（陆阿根）" in page
+    assert "性别或出生日期与身份证号不一致，请核对（陆阿根）" in page
 
 
 def test_a_form_left_empty_is_not_called_filled(worker):
     page = worker.upload(build_sheet("百岁老人名单", "序号 姓名 性别", note=JUNE))
 
-    assert "这张表一格也没有填上" in page
+    assert "未填写任何单元格" in page
     assert "填好" not in page
-    assert "都填上了" not in page
-    assert "上面的内容已经核对过" in read_text(worker.client.get(f"{worker.url}?do=download"))
+    assert "已全部填写" not in page
+    assert "已核对以上内容" in read_text(worker.client.get(f"{worker.url}?do=download"))
 
 
 @pytest.mark.parametrize(
@@ -135,8 +135,8 @@ def test_a_heading_is_read_by_its_core_word_and_a_guess_is_asked_about(worker, h
     page = worker.upload(build_sheet("残疾人名单", headings, note=JUNE))
 
     assert read_rows(worker.download()) == [row]
-    assert guess in page if guess else "不能确定" not in page
-    assert "不能确定" not in worker.read()
+    assert guess in page if guess else "无法确定" not in page
+    assert "无法确定" not in worker.read()
 
 
 @pytest.mark.parametrize(("title", "mapped"), [("紧急联系人名单", True), ("商铺名单", False)])

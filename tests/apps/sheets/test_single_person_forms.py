@@ -36,9 +36,9 @@ def read_values(data: bytes) -> list[str]:
 
 
 def test_namesakes_are_asked_and_the_agent_gets_nothing_of_hers(worker, roll):
-    assert "请先选择给哪位居民填" in worker.upload(build_document(), "申请表.docx")
-    assert "可能是下面几位" in read_text(worker.post("person", name="沈桂英"))
-    assert "民族：1 行档案里没有" in worker.do("person", name="沈桂英", name_is=roll["shen91"].uuid)
+    assert "请先选择居民" in worker.upload(build_document(), "申请表.docx")
+    assert "可能是以下居民" in read_text(worker.post("person", name="沈桂英"))
+    assert "民族：1 行在档案中未登记" in worker.do("person", name="沈桂英", name_is=roll["shen91"].uuid)
     assert read_values(worker.download()) == [
         *("沈桂英", "女", "1935年3月8日", "", "990101193503080124", "13800000001", "☑独居 ☑低保 □残疾", "", "", ""),
     ]
@@ -52,7 +52,7 @@ def test_a_remembered_form_is_filled_from_a_residents_record(worker, roll):
     assert RememberedForm.objects.get().file_name == "助餐补贴申请表.docx"
     address = f"/desk/sheets/people/{roll['wu'].uuid}/"
     assert address in worker.client.get(f"/desk/people/{roll['wu'].uuid}/").text
-    worker.follow(worker.press("填这张", address))
+    worker.follow(worker.press("填写此表", address))
     values = read_values(worker.press("下载填好的表").content)
     assert (values[0], values[6]) == ("吴月娥", "□独居 ☑低保 ☑残疾")
     assert worker.client.get(f"/desk/sheets/people/{roll['xu'].uuid}/").status_code == 404

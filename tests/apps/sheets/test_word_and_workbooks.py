@@ -54,7 +54,7 @@ def test_labels_with_a_blank_beside_each_are_counted(worker):
 
     page = worker.upload(data, "情况表.docx")
 
-    assert "没有看懂这些栏统计哪些人，先留空：老年人(失能)" in page
+    assert "无法识别以下栏目的统计对象，已留空：老年人(失能)" in page
     assert read_document_rows(worker.download()) == expected
     assert "低保：是；性别：女" in worker.upload(data, "情况表.docx")
 
@@ -103,7 +103,7 @@ def read_first_rows(data: bytes) -> list[list[object]]:
 
 
 def test_a_workbooks_sheets_are_filled_in_one_go_and_remembered(worker):
-    assert "空巢：没有填。从标题看不出" in worker.upload(build_workbook())
+    assert "空巢：未填写。无法从标题判断" in worker.upload(build_workbook())
     first_url = worker.url
     worker.url += "4/"
     worker.do("who", marks="mark.veteran")
@@ -113,7 +113,7 @@ def test_a_workbooks_sheets_are_filled_in_one_go_and_remembered(worker):
     assert read_first_rows(worker.download()) == rows
     assert Handover.objects.count() == 3
 
-    worker.follow(worker.press("再填一次", "/desk/sheets/"))
+    worker.follow(worker.press("再次填写", "/desk/sheets/"))
     assert read_first_rows(worker.press("下载填好的表").content) == rows
 
 
@@ -144,7 +144,7 @@ def test_the_reply_to_one_ticket_is_filled_by_its_printed_or_typed_number(worker
         build_document("工单回复单", [f"工单编号 {printed} 所属社区 _", "诉求内容 _ 是否办结 _"]), "表.docx"
     )
     if printed == "_":
-        assert "请先填写这张表对应的编号" in page
+        assert "请先填写该表对应的编号" in page
         worker.do("record", key="dh20260001")
 
     assert read_document_rows(worker.download()) == [

@@ -67,25 +67,25 @@ def test_a_sheet_is_named_after_its_community():
 
 def test_the_office_imports_one_sheet_after_the_other(town):
     office = client("office", town.street)
-    page = press(office, upload(office), "全部导入")
+    page = press(office, upload(office), "依次导入全部")
     assert "算桂花新村社区的" in page.text
-    page = press(office, press(office, page, "全部存进去"), "接着检查“银杏村”")
-    assert "已经导入过" not in page.text
-    page = press(office, press(office, page, "按这些回答", answer="skip"), "全部存进去", answer="skip")
-    page = press(office, page, "接着检查“白云村”")
-    assert ("请写是哪个社区" in page.text, "还有工作表" in page.text, stored()) == (True, False, STORED)
-    press(office, page, "不导入了")
+    page = press(office, press(office, page, "确认导入"), "继续检查“银杏村”")
+    assert "导入过" not in page.text
+    page = press(office, press(office, page, "按以上选择", answer="skip"), "确认导入", answer="skip")
+    page = press(office, page, "继续检查“白云村”")
+    assert ("请填写所属社区" in page.text, "还有未导入的工作表" in page.text, stored()) == (True, False, STORED)
+    press(office, page, "取消导入")
     assert list(staging.get_uploads_folder().iterdir()) == []
 
 
 def test_a_worker_gets_no_sheet_of_another_community_into_her_own(town):
     worker = client("worker", town.gh)
     page = upload(worker)
-    assert "全部导入时跳过：银杏村。" in page.text
-    page = press(worker, press(worker, page, "全部导入，"), "跳过这一个，检查“白云村”")
-    assert "请写是哪个社区" in page.text
+    assert "全部导入时将跳过：银杏村。" in page.text
+    page = press(worker, press(worker, page, "依次导入全部"), "跳过，检查“白云村”")
+    assert "请填写所属社区" in page.text
     page = worker.post(upload(worker).request["PATH_INFO"], {"sheet": "银杏村"}, follow=True)
-    assert "请写是哪个社区" in press(worker, page, "按这些回答", answer="keep").text
+    assert "请填写所属社区" in press(worker, page, "按以上选择", answer="keep").text
 
 
 def test_the_command_reads_all_sheets(tmp_path, capsys):
@@ -101,8 +101,8 @@ def test_the_command_reads_all_sheets(tmp_path, capsys):
     status, said = run()
     assert (status, "--all-sheets" in said, stored()) == (2, True, [])
     status, said = run("--all-sheets", "--answer", "state:状态:走了=skip", "--errors", str(tmp_path / "错.csv"))
-    assert (status, said.splitlines()[-1], stored()) == (1, "读了 3 个工作表。这些没有存或者没有存全：白云村", STORED)
+    assert (status, said.splitlines()[-1], stored()) == (1, "已读取 3 个工作表。以下未导入或未全部导入：白云村", STORED)
     assert [one.name for one in tmp_path.glob("*.csv")] == ["错-白云村.csv"]
     assert run("--all-sheets", "--community", "GH")[0] == 0
     assert stored() == [*STORED, ("孙玉梅", "BG/GH/")]
-    assert "没变 1" in run("--sheet", "银杏村")[1]
+    assert "无变化 1" in run("--sheet", "银杏村")[1]

@@ -69,20 +69,20 @@ def bring(browser: Any, text: str) -> tuple[str, str]:
     """Upload, look, press the button: addresses of the upload and of the job's page."""
     staged = upload(browser, text)
     page = browser.get(staged)
-    assert f"这份名单有 {text.count(chr(10)) - 1} 行" in page.content.decode()
+    assert f"名单共 {text.count(chr(10)) - 1} 行" in page.content.decode()
     return staged, browser.post(staged, hidden(page))["Location"]
 
 
 def test_from_the_button_to_the_people(worker: Any) -> None:
     _staged, job = bring(worker, the_list())
     assert not Person.objects.exists()
-    assert "排着队" in worker.get(job).content.decode()
+    assert "排队中" in worker.get(job).content.decode()
     done = run_next_job(timezone.now)
     assert done is not None
     assert (done.state, done.done, done.size) == (State.DONE, ROWS, ROWS)
     assert [number for _word, number in list_job_counters(done)] == [ROWS, 0, 0, 0]
     assert Person.objects.count() == ROWS
-    assert "看看存了什么" in worker.get(job).content.decode()
+    assert "查看导入结果" in worker.get(job).content.decode()
     assert Import.objects.get().new == ROWS
     assert list(staging.get_uploads_folder().iterdir()) == []
     _staged, again = bring(worker, the_list())
@@ -112,7 +112,7 @@ def test_good_rows_come_in_and_the_page_says_which_did_not(worker: Any) -> None:
     assert done is not None
     assert [number for _word, number in list_job_counters(done)] == [ROWS - 2, 0, 0, 2]
     page = worker.get(staged, follow=True).content.decode()
-    assert "有 2 行没有存进去" in page
+    assert "有 2 行未导入" in page
     assert [f"第 {line} 行" in page for line in (2, 3, 4)] == [True, True, False]
     assert (Import.objects.get().left_out, Person.objects.count()) == (2, ROWS - 2)
 
@@ -124,7 +124,7 @@ def test_a_long_list_without_one_good_row_stores_nothing(worker: Any) -> None:
     assert done is not None
     assert (done.state, done.refused) == (State.FAILED, True)
     assert (Person.objects.count(), Import.objects.count()) == (0, 0)
-    assert "每一行都要改" in worker.get(job).content.decode()
+    assert "所有行均有错误" in worker.get(job).content.decode()
     assert staged in worker.get(job).content.decode()
 
 
@@ -134,8 +134,8 @@ def test_a_long_list_is_undone_in_the_background(worker: Any) -> None:
     page = f"/desk/import/past/{Import.objects.get().uuid}/"
     job = worker.post(f"{page}undo/")["Location"]
     run_next_job(timezone.now)
-    assert "看看撤销了什么" in worker.get(job).content.decode()
-    assert "登记和导入以前一样" in worker.get(page).content.decode()
+    assert "查看撤销结果" in worker.get(job).content.decode()
+    assert "数据已恢复到导入前" in worker.get(page).content.decode()
     assert not Person.objects.exists()
 
 

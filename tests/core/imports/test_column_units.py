@@ -37,43 +37,43 @@ def formatted(*forms, head="原值"):
 @pytest.mark.parametrize(
     ("data", "answer", "evidence"),
     [
-        (assets(head="原值（万元）"), ("万元", "preselected"), "列名写着“原值（万元）”"),
-        (assets(head="原值/万元"), ("万元", "preselected"), "列名写着"),
-        (assets(head="原值（万）"), ("万元", "preselected"), "列名写着"),
-        (assets("单位：万元"), ("万元", "preselected"), "表头上写着“单位：万元”"),
-        (assets("固定资产明细表（千元）"), ("千元", "preselected"), "表头上写着"),
+        (assets(head="原值（万元）"), ("万元", "preselected"), "列名为“原值（万元）”"),
+        (assets(head="原值/万元"), ("万元", "preselected"), "列名为"),
+        (assets(head="原值（万）"), ("万元", "preselected"), "列名为"),
+        (assets("单位：万元"), ("万元", "preselected"), "表头注明“单位：万元”"),
+        (assets("固定资产明细表（千元）"), ("千元", "preselected"), "表头注明"),
         (assets("填报单位：荷塘村 单位：元、个、台、㎡"), ("元", "preselected"), "单位：元"),
-        (assets(note="注：金额单位为万元。"), ("万元", "preselected"), "说明里写着"),
-        (assets(note="本表金额以万元计"), ("万元", "preselected"), "说明里写着"),
-        (assets(head="原值,单位", cells=("90,万元", "35,万元")), ("万元", "preselected"), "“单位”这一列写着“万元”"),
-        (assets(head="原值,单位", cells=("90,万元", "35,元")), ("rows", "preselected"), "“单位”这一列"),
+        (assets(note="注：金额单位为万元。"), ("万元", "preselected"), "说明中注明"),
+        (assets(note="本表金额以万元计"), ("万元", "preselected"), "说明中注明"),
+        (assets(head="原值,单位", cells=("90,万元", "35,万元")), ("万元", "preselected"), "“单位”列的内容为“万元”"),
+        (assets(head="原值,单位", cells=("90,万元", "35,元")), ("rows", "preselected"), "“单位”列"),
         (formatted('0.00"万元"', '0.00"万元"'), ("万元", "preselected"), "数字格式"),
         (formatted('0.00"万元"', "General"), ("rows", "preselected"), "数字格式"),
-        (formatted('0!.0,"万元"', '0\\.0000"万元"'), ("元", "preselected"), "存的数是元"),
+        (formatted('0!.0,"万元"', '0\\.0000"万元"'), ("元", "preselected"), "数值单位为元"),
         (assets("1万元以上固定资产 单位：元"), ("元", "preselected"), "单位：元"),
-        (assets("单位：元、万元", head="原值（万元）"), ("万元", "preselected"), "列名写着"),
-        (assets(head="面积（亩）"), ("亩", "preselected"), "列名写着"),
-        (assets("单位：万元、㎡", head="面积"), ("平方米", "preselected"), "表头上写着"),
-        (assets("单位：亩", "面积,计量单位", cells=("9,亩", "3,㎡")), ("rows", "preselected"), "“计量单位”这一列"),
-        (assets(head="原值,单位：万元"), ("万元", "preselected"), "表头上写着“单位：万元”"),
-        (xlsx(**{"资产（万元）": [["名称", "类别", "原值"], ["甲", "房", 9]]}), ("万元", "preselected"), "工作表叫"),
+        (assets("单位：元、万元", head="原值（万元）"), ("万元", "preselected"), "列名为"),
+        (assets(head="面积（亩）"), ("亩", "preselected"), "列名为"),
+        (assets("单位：万元、㎡", head="面积"), ("平方米", "preselected"), "表头注明"),
+        (assets("单位：亩", "面积,计量单位", cells=("9,亩", "3,㎡")), ("rows", "preselected"), "“计量单位”列"),
+        (assets(head="原值,单位：万元"), ("万元", "preselected"), "表头注明“单位：万元”"),
+        (xlsx(**{"资产（万元）": [["名称", "类别", "原值"], ["甲", "房", 9]]}), ("万元", "preselected"), "工作表名为"),
         # as version 0.2.0 read them
-        (assets(), ("元", "default"), "表里没有写单位"),
-        (assets("5000元以上资产", note="注：5万元以上的须经会议"), ("元", "default"), "表里没有写单位"),
-        (assets(cells=("1.2万", "8000")), ("元", "default"), "表里没有写单位"),
-        (assets(head="面积"), ("none", "default"), "表里没有写单位"),
+        (assets(), ("元", "default"), "表中未注明单位"),
+        (assets("5000元以上资产", note="注：5万元以上的须经会议"), ("元", "default"), "表中未注明单位"),
+        (assets(cells=("1.2万", "8000")), ("元", "default"), "表中未注明单位"),
+        (assets(head="面积"), ("none", "default"), "表中未注明单位"),
         # hints and conflicts
-        (assets(head="原值,备注", cells=("90,单位万元", "35,")), OPEN, "“备注”这一列写着“单位万元”"),
+        (assets(head="原值,备注", cells=("90,单位万元", "35,")), OPEN, "“备注”列的内容为“单位万元”"),
         (assets("荷塘村1万元以上固定资产明细表"), OPEN, "1万元以上"),
-        (assets("万元以上固定资产"), OPEN, "看不出这是不是"),
+        (assets("万元以上固定资产"), OPEN, "无法确定这是否为"),
         (assets("单位：百万元"), OPEN, "百万元"),
-        (assets("单位：元、万元"), OPEN, "看不出这是不是"),
-        (assets(cells=("35万元", "90")), OPEN, "别的格子写着万元"),
-        (assets("单位：元", head="原值（万元）"), OPEN, "对不上"),
-        (assets("单位：万元", note="单位：元"), OPEN, "对不上"),
-        (assets("单位：元", "原值,单位", cells=("90,万元", "35,万元")), OPEN, "对不上"),
-        (formatted('0!.0,"万元"', '0!.0,"万元"', head="原值（万元）"), OPEN, "对不上"),
-        (assets("单位：平方米", head="面积（亩）"), OPEN, "对不上"),
+        (assets("单位：元、万元"), OPEN, "无法确定这是否为"),
+        (assets(cells=("35万元", "90")), OPEN, "其他单元格的单位为万元"),
+        (assets("单位：元", head="原值（万元）"), OPEN, "以上信息不一致"),
+        (assets("单位：万元", note="单位：元"), OPEN, "以上信息不一致"),
+        (assets("单位：元", "原值,单位", cells=("90,万元", "35,万元")), OPEN, "以上信息不一致"),
+        (formatted('0!.0,"万元"', '0!.0,"万元"', head="原值（万元）"), OPEN, "以上信息不一致"),
+        (assets("单位：平方米", head="面积（亩）"), OPEN, "以上信息不一致"),
     ],
     ids=range(35),
 )
@@ -90,7 +90,7 @@ def test_a_rent_for_each_mu_in_the_title_is_no_clear_unit():
 
 def test_cells_with_their_own_unit_need_no_question():
     draft = draft_of(assets("5万元以下资产", cells=("1.2万", "800元")))
-    assert (draft.asked, draft.sheet.told[-1]) == ({}, "“原值”这一列每一格都写了单位，照写的读。")
+    assert (draft.asked, draft.sheet.told[-1]) == ({}, "“原值”列各单元格均已注明单位，按所注单位读取。")
 
 
 @pytest.mark.parametrize(
@@ -117,7 +117,7 @@ def test_large_sums_are_also_shown_in_wan_or_yi(fen, said):
         ("books", "书名,册数\n甲,3\n乙,2\n合计,6册", "差 1"),
         ("people", "姓名,门牌\n甲,3-201\n乙,3-201\n合计,1户2人", ""),
         ("people", "姓名,门牌,人口\n甲,3-201,3\n乙,3-202,4\n合计,,7人", ""),
-        ("people", "姓名,门牌\n甲,3-201\n乙,3-201\n合计,3人", "写着 3，名单里是 2 行"),
+        ("people", "姓名,门牌\n甲,3-201\n乙,3-201\n合计,3人", "为 3，名单实有 2 行"),
     ],
 )
 def test_a_total_that_disagrees_is_an_open_question(kind, text, difference):
@@ -134,4 +134,4 @@ def test_a_merged_quantity_counts_once_and_its_rows_go_back():
     draft = draft_of(xlsx(["姓名", "股数"], ["甲", 30], ["乙"], ["丙", 5], [], ["合计", 35], change=merge), "stakes")
     assert draft.open_questions == []
     assert {line: list(faults) for line, faults in draft.sheet.faults.items()} == {2: ["shares"], 3: ["shares"]}
-    assert "第 2 至 3 行合用一格“30”" in draft.sheet.faults[3]["shares"]
+    assert "第 2 至 3 行共用合并单元格“30”" in draft.sheet.faults[3]["shares"]

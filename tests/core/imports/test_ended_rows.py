@@ -46,11 +46,11 @@ def test_the_day_of_an_import_is_not_shown_as_the_day_of_leaving(world, known):
     client = signed_in(world.worker.name, "worker", world.gh)
     record = reverse("people:person", args=[person.uuid])
     page = client.get(record).content.decode()
-    assert ("日期不详" in page, "起不在这里住" in page) == (True, False)
+    assert ("日期不详" in page, "起不在此居住" in page) == (True, False)
 
     record_departure(person=person, on=date(2025, 3, 1), by=SYSTEM, now=NOON)
     page = client.get(record).content.decode()
-    assert ("日期不详" in page, "2025年3月1日起不在这里住" in page) == (False, True)
+    assert ("日期不详" in page, "2025年3月1日起不在此居住" in page) == (False, True)
 
 
 def test_residents_who_died_or_left(world):
@@ -77,7 +77,7 @@ def test_helpers_and_those_who_needed_help(world):
         ("homes", homes.format(",,,,去世\n没登记,GH,,,,,去世"), {"state:状态:去世": "ended"}),
     ]
     pair = Pair.objects.create(helper=Helper.objects.get(), person=world.wang, made_at=NOON)
-    assert ["还结着对" in bring(*one)[3] for one in lists] == [True, True]
+    assert ["仍在结对中" in bring(*one)[3] for one in lists] == [True, True]
     pair.delete()
     current = (Helper.objects.filter(left_at=None), Assessment.objects.filter(ended_at=None))
     for one, rows in zip(lists, current, strict=True):
@@ -111,7 +111,7 @@ def test_units_that_were_dissolved(world):
     closed = text.format("注销") + "红叶饭店,企业,GH,注销\n"
     answers = {"state:状态:注销": "ended"}
     ended = Group.objects.exclude(ended_on=None).order_by("pk").values_list("name", flat=True)
-    assert bring("units", closed, answers) == (1, 1, 0, "白云药房还有成员或者任职的人。请到“单位”里撤销。")
+    assert bring("units", closed, answers) == (1, 1, 0, "白云药房仍有成员或任职人员，请在“单位和组织”中撤销。")
     assert (list(ended.all()), bring("units", closed, answers)[:3]) == (["青松超市", "红叶饭店"], (0, 0, 2))
     undo_last()
     assert list(ended.all()) == []
@@ -123,7 +123,7 @@ def test_workers_who_left(world):
     left = text.format("离职") + "孙三,社工,GH,离职\n"
     answers = {"state:状态:离职": "ended"}
     active = Login.objects.filter(username__startswith="孙").order_by("pk").values_list("is_active", flat=True)
-    assert bring("logins", left, answers) == (0, 1, 1, "这个登录不能用名单停用，请到它的页面上办。")
+    assert bring("logins", left, answers) == (0, 1, 1, "该账号不能通过导入停用，请在账号页面操作。")
     assert (list(active.all()), bring("logins", left, answers)[:3]) == ([False, True], (0, 0, 2))
     undo_last()
     assert list(active.all()) == [True, True]

@@ -132,12 +132,12 @@ def test_a_masked_telephone_of_somebody_new_is_named(town: Street) -> None:
     with translation.override("en"):
         (told,) = people.remarks(sheet, mapped)
     assert "line 2" in told
-    assert "no phone number yet" in told
+    assert "new ones have none" in told
     assert people.remarks(sheet.slice_rows(1, 1), mapped) == []
     upload = io.BytesIO("姓名,社区,电话\n赵小兰,GH,139****0001\n".encode())
     upload.name = "名单.csv"
     page = client("secretary", town.gh).post("/desk/import/people/", {"file": upload}, follow=True)
-    assert "第一处在第 2 行" in page.content.decode()
+    assert "首次出现在第 2 行" in page.content.decode()
 
 
 def test_nobody_is_asked_which_map_saved_points_are_from(town: Street) -> None:
@@ -146,7 +146,7 @@ def test_nobody_is_asked_which_map_saved_points_are_from(town: Street) -> None:
     upload.name = "设施名单.xlsx"
     page = secretary.post("/desk/import/facilities/", {"file": upload}, follow=True)
     assert page.context["upload"].coordinates == "wgs84"
-    assert "全部存进去" in page.content.decode()
+    assert "确认导入" in page.content.decode()
 
 
 def test_days_go_out_as_days(town: Street) -> None:

@@ -60,7 +60,7 @@ def test_kinds_are_known_by_what_people_call_them(world: World) -> None:
 def test_latitude_and_longitude_the_wrong_way_round_are_named(world: World) -> None:
     plan = run(LIST.replace("30.001,120.002", "120.002,30.001"))
     assert [(one.line, one.column) for one in plan.problems] == [(2, "纬度")]
-    assert "写反了" in plan.problems[0].what
+    assert "填反了" in plan.problems[0].what
 
 
 def test_a_head_may_say_which_map_the_points_come_from() -> None:
@@ -104,11 +104,11 @@ def test_the_page_asks_which_map_the_points_come_from(world: World) -> None:
     file = SimpleUploadedFile("设施.csv", amap.encode("utf-8-sig"))
     page = client.post(reverse("imports:facilities"), {"file": file})["Location"]
     first = client.get(page).content.decode()
-    assert all(name in first for name in ("高德或腾讯地图", "百度地图", "先选上面的点是从哪里抄来的"))
+    assert all(name in first for name in ("高德或腾讯地图", "百度地图", "请先在上方选择坐标来源"))
     client.post(page, {"coordinates": "gcj02"})
     asked = client.get(page).content.decode()
-    assert "选了这个" in asked
-    assert "先选上面的点" not in asked
+    assert "已选择" in asked
+    assert "请先在上方选择坐标来源" not in asked
     columns = {"name": "0", "need": "1", "community": "2", "lat": "3", "lon": "4"}
     assert client.post(page, columns).status_code == 302
     pharmacy = Facility.objects.get()

@@ -50,7 +50,7 @@ def test_a_later_list_moves_only_what_it_names_and_is_undone(town: Street) -> No
 
 def test_one_door_has_one_grid_and_its_workers_name_is_no_grid(town: Street) -> None:
     _source, plan = bring("people", HEAD + "甲一,GH,3-301,1\n甲二,GH,3-301,2\n")
-    assert [(one.line, one.what) for one in plan.problems] == [(3, "同一门牌在第 2 行写的是第1网格，请核对网格。")]
+    assert [(one.line, one.what) for one in plan.problems] == [(3, "同一门牌在第 2 行属于第1网格，请核对网格。")]
     bring("people", "姓名,社区,门牌,网格员,网格员电话\n乙一,GH,4-101,白小雨,13800000001\n")
     assert list_links() == {"3/": "第1网格"}
 

@@ -38,7 +38,7 @@ def read_dwellings():
 
 def test_a_grid_sheet_comes_in_with_nothing_dropped_unasked(street):
     preview = preview_list(street, SHEET)
-    assert "这些列不会读：序号、学历、车牌号" in preview.text.replace(" ", "")
+    assert "以下列不导入：序号、学历、车牌号" in preview.text.replace(" ", "")
 
     preview = preview.follow("把“学历”加入档案").submit()
     preview = preview.follow("把“车牌号”加入档案").submit(purpose="safety")
@@ -109,15 +109,15 @@ def test_two_heads_at_a_door_are_two_households(street, table):
 def test_a_remark_about_a_diagnosis_is_named_and_not_stored(street):
     preview = preview_list(street, "姓名,门牌,备注\n甄一心,3-901,有高血压\n")
 
-    assert "存不进去：有高血压" in preview.text
-    finish_import(preview.submit(**preview.choose("照常导入，不存这些内容"), do="check"))
+    assert "无法导入：有高血压" in preview.text
+    finish_import(preview.submit(**preview.choose("继续导入，忽略这些内容"), do="check"))
     assert read_columns("甄一心") == {}
 
 
 def test_a_new_row_that_says_he_died_is_stored_as_a_death(street):
     preview = preview_list(street, "姓名,门牌,状态\n甄一心,3-901,已去世\n禹二喜,3-902,\n")
 
-    finish_import(preview.submit(**preview.choose("导入，记为已经离开"), do="check"))
+    finish_import(preview.submit(**preview.choose("导入，并登记为已迁出或去世"), do="check"))
 
     assert get_person("甄一心").died
 
@@ -132,7 +132,7 @@ def test_an_older_list_keeps_the_corrected_name_door_telephone_and_remark(street
     correct_everything(street)
 
     preview = preview_list(street, OLD_ROW + "禹二喜,3-903,1990,,,\n")
-    assert "4 处在档案里后来改过，没有照名单改" in preview.text
+    assert "4 处内容已在档案中修改过，未按名单更新" in preview.text
     finish_import(preview)
 
     person = get_person("甄一新")
@@ -148,7 +148,7 @@ def test_the_worker_can_say_that_the_list_is_newer(street):
     correct_everything(street)
     preview = preview_list(street, OLD_ROW)
 
-    finish_import(preview.submit(**preview.choose("名单更新"), do="check"))
+    finish_import(preview.submit(**preview.choose("名单较新"), do="check"))
 
     person = get_person("甄一心")
     assert (person.place.name, person.phone, read_columns("甄一心")) == (
@@ -187,7 +187,7 @@ def test_an_older_list_skips_somebody_who_was_handed_to_another_community(street
 
     preview = preview_list(street, table + "禹二喜,3-902\n")
 
-    assert "1 位的档案已经转到其他社区，这次跳过：甄一心" in preview.text
+    assert "1 人的档案已转至其他社区，本次跳过：甄一心" in preview.text
     assert "银杏" not in preview.text
     finish_import(preview)
     assert get_person("甄一心").place == community
@@ -199,14 +199,14 @@ def test_a_list_asks_about_a_namesake_with_the_same_birthday_in_another_communit
 
     preview = preview_list(street, "姓名,门牌,出生日期\n甄一心,3-901,1950-03-08\n")
 
-    assert "别的社区登记了甄一心，电话或出生日期一样" in preview.text
+    assert "其他社区已登记甄一心，电话或出生日期相同" in preview.text
     assert "1幢101" not in preview.text
 
 
 def test_two_telephones_before_the_name_are_asked_about(street):
     preview = preview_list(street, "电话,紧急联系人,电话,门牌,姓名\n13800000003,甄梅,13800000001,3-901,甄一心\n")
 
-    assert "有几列都可能是“电话”" in preview.text
+    assert "有多列可能是“电话”" in preview.text
     assert all(example in preview.text for example in ("比如 13800000003", "比如 13800000001"))
 
 
@@ -214,4 +214,4 @@ def test_a_grid_column_after_the_owner_is_read_without_a_question(street):
     preview = preview_list(street, "姓名,门牌,房东,网格\n甄一心,3-901,钱有房,2\n")
 
     assert "第2网格" in preview.text
-    assert "“网格”说的是" not in preview.text
+    assert "“网格”是否为" not in preview.text

@@ -57,9 +57,9 @@ def read_notes(world: World, text: str) -> str:
 
 
 def test_a_deadline_that_is_not_understood_or_has_changed_is_named(world: World) -> None:
-    assert "看不懂" in read_notes(world, LIST.format("尽快"))
+    assert "无法识别" in read_notes(world, LIST.format("尽快"))
     assert Voice.objects.get().ticket_due_at is None
-    assert "不一样" in read_notes(world, LIST.format("2026-03-06"))
+    assert "与本次不同" in read_notes(world, LIST.format("2026-03-06"))
 
 
 @pytest.mark.parametrize(("answer", "phone"), [("keep", "13900001234"), ("secret", "")])

@@ -38,9 +38,9 @@ def test_dry_run_then_real_then_again(import_, capsys):
     assert import_(text, "--community", "GH") == 0
     assert Person.objects.get().place_path == "BG/GH/3/201/"
     said = capsys.readouterr().out
-    assert "试读" in said
-    assert "新 1" in said
-    assert "没变 1" in said
+    assert "试运行" in said
+    assert "新增 1" in said
+    assert "无变化 1" in said
 
 
 def test_mistakes_are_written_down(import_, capsys, tmp_path):
@@ -59,9 +59,9 @@ def test_columns_by_hand(import_):
 @pytest.mark.parametrize(
     ("text", "options", "words"),
     [
-        ("谁\n王\n", [], "看不出哪一列"), ("姓名\n王\n", ["--map", "x=姓名"], "没有“x”"),
-        ("姓名\n王\n", ["--map", "name=谁"], "没有叫“谁”"), ("姓名\n王\n", ["--community", "XX"], "XX"),
-        ("", [], "空的"),
+        ("谁\n王\n", [], "无法识别以下列"), ("姓名\n王\n", ["--map", "x=姓名"], "字段“x”不存在"),
+        ("姓名\n王\n", ["--map", "name=谁"], "未找到“谁”列"), ("姓名\n王\n", ["--community", "XX"], "XX"),
+        ("", [], "为空"),
     ],
 )  # fmt: skip
 def test_what_cannot_be_read(import_, capsys, text, options, words):
@@ -74,7 +74,7 @@ def test_no_such_file(capsys, tmp_path):
     add_list_import_parsers(parser.add_subparsers(required=True))
     args = parser.parse_args(["units", str(tmp_path / "no.csv")])
     assert args.run(args) == 2
-    assert "没有这个文件" in capsys.readouterr().out
+    assert "文件不存在" in capsys.readouterr().out
 
 
 def test_good_rows_come_in_and_the_others_go_into_a_file(import_, capsys, tmp_path):
@@ -83,8 +83,8 @@ def test_good_rows_come_in_and_the_others_go_into_a_file(import_, capsys, tmp_pa
     assert import_(text, "--community", "GH", "--good-rows", "--errors", str(errors)) == 1
     assert Person.objects.get().name == "王"
     said = capsys.readouterr().out
-    assert "没有读的列：爱好" in said
-    assert "有 1 行没有存" in said
+    assert "未读取的列：爱好" in said
+    assert "有 1 行未导入" in said
     assert errors.read_text("gb18030").splitlines()[0] == "姓名,门牌,爱好,哪里不对"
     assert import_(errors.read_text("gb18030").replace("99-1", "3-202"), "--community", "GH") == 0
     assert Person.objects.count() == 2
@@ -96,9 +96,9 @@ def test_an_import_is_undone_by_its_number(import_, capsys):
     import_("姓名,门牌\n王桂芳,3-201\n", "--community", "GH")
     number = re.search(r"mulin import undo (\S+)", capsys.readouterr().out)[1]
     for words, status, told in (
-        (["undo"], 0, "新 1"),
-        (["undo", number], 0, "撤销了"),
-        (["undo", str(uuid4())], 2, "没有"),
+        (["undo"], 0, "新增 1"),
+        (["undo", number], 0, "已全部撤销"),
+        (["undo", str(uuid4())], 2, "未找到"),
     ):
         args = parser.parse_args(words)
         assert args.run(args) == status

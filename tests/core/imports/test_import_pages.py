@@ -48,18 +48,18 @@ def hidden(page):
 def test_from_the_file_to_the_people(town, worker):
     staged = upload(worker)["Location"]
     page = worker.get(staged)
-    assert "前二十行" in body(page)
+    assert "前 20 行" in body(page)
     assert "住在哪" in body(page)  # nobody guessed that it is the door
     mapped = {"mapped": "1", "name": "0", "door": "1", "phone": "2", "whose": "GH"}
     page = worker.get(staged, mapped)
-    assert "2 行都看得懂" in body(page)
+    assert "校验通过 2 行" in body(page)
     assert not Person.objects.exists()
     done = worker.post(staged, hidden(page), follow=True)
     assert "新 2" in body(done)
     assert list(Person.objects.order_by("pk").values_list("place_path", flat=True)) == ["BG/GH/3/201/", "BG/GH/4/101/"]
     page = done.redirect_chain[-1][0]
     assert worker.post(staged, mapped)["Location"] == page  # pressed twice
-    assert "撤销这次导入" in body(worker.get(staged))  # the browser's way back
+    assert "撤销本次导入" in body(worker.get(staged))  # the browser's way back
     assert list(staging.get_uploads_folder().iterdir()) == []
 
 
@@ -67,13 +67,13 @@ def test_good_rows_come_in_and_bad_ones_go_back(town, worker):
     rows = "".join(f"人{n},99-1,\n" for n in range(150))
     staged = upload(worker, f"姓名,门牌,手机\n王桂芳,3-201,\n{rows}")["Location"]
     page = worker.get(staged)
-    assert "有 150 行要改" in body(page)
+    assert "有 150 行需要修改" in body(page)
     assert "第 3 行" in body(page)
     assert "下一页" in body(page)
     assert "第 152 行" in body(worker.get(staged, {"page": "2"}))
-    assert "全部存进去" not in body(page)
+    assert "确认导入" not in body(page)
     done = worker.post(staged, {"name": "0", "door": "1", "whose": "GH"}, follow=True)
-    assert "有 150 行没有存进去" in body(done)
+    assert "有 150 行未导入" in body(done)
     assert Person.objects.get().name == "王桂芳"
     back = worker.get(f"{staged}left-out.csv")
     assert back["Content-Type"] == "text/csv; charset=gb18030"
@@ -86,7 +86,7 @@ def test_good_rows_come_in_and_bad_ones_go_back(town, worker):
 
 def test_nothing_is_stored_when_every_row_is_wrong(town, worker):
     staged = upload(worker, "姓名,门牌\n王桂芳,99-1\n")["Location"]
-    assert "把对的存进去" not in body(worker.get(staged))
+    assert "仅导入无误的行" not in body(worker.get(staged))
     assert worker.post(staged, {"name": "0", "door": "1", "whose": "GH"}).status_code == 422
     assert (Person.objects.count(), Import.objects.count()) == (0, 0)
 
@@ -94,7 +94,7 @@ def test_nothing_is_stored_when_every_row_is_wrong(town, worker):
 @pytest.mark.parametrize(
     ("data", "words"),
     [
-        (b"\xd0\xcf\x11\xe0" + b"x" * 99, "另存一份"), (b"PK\x03\x04no", "损坏"), (b"\x00\x01\x02" * 99, "CSV"),
+        (b"\xd0\xcf\x11\xe0" + b"x" * 99, "另存后重新上传"), (b"PK\x03\x04no", "损坏"), (b"\x00\x01\x02" * 99, "CSV"),
         ("王,3-201,1\n".encode(), "列名"), (b"a" * (10 * 1024 * 1024 + 1), "10 MB"), (b"", "文件"),
     ],
 )  # fmt: skip
@@ -116,7 +116,7 @@ def test_columns_that_make_no_sense(town, worker):
     ):
         page = worker.get(staged, {"mapped": "1", **wrong})
         assert page.status_code == 200
-        assert "全部存进去" not in body(page)
+        assert "确认导入" not in body(page)
     assert worker.post(staged, {"name": "99"}).status_code == 422
 
 
@@ -162,7 +162,7 @@ def test_the_empty_list_is_guessed_right_when_it_comes_back(town):
         kind = re.search(r"(places|people|units)\.csv", address).group(1)
         staged = upload(secretary, empty.content + row.encode(), f"/desk/import/{kind}/")["Location"]
         page = secretary.get(staged)
-        assert "1 行都看得懂" in body(page), address
+        assert "校验通过 1 行" in body(page), address
         assert "新 1" in body(secretary.post(staged, hidden(page), follow=True))
     assert Place.objects.filter(path="BG/GH/9/").exists()
     assert secretary.get("/desk/import/form/castle.csv").status_code == 404
@@ -170,8 +170,8 @@ def test_the_empty_list_is_guessed_right_when_it_comes_back(town):
 
 def test_a_list_without_rows_is_named(town, worker):
     page = body(worker.get(upload(worker, "姓名,门牌\n")["Location"]))
-    assert "一行也没有" in page
-    assert "存进去" not in page
+    assert "没有数据" in page
+    assert 'value="store"' not in page
 
 
 @pytest.mark.parametrize("rows", [5, 25])
@@ -179,4 +179,4 @@ def test_checking_asks_the_same_few_questions(town, worker, rows):
     text = "姓名,门牌\n" + "".join(f"人{n},3-{n + 300}\n" for n in range(rows))
     staged = upload(worker, text)["Location"]
     with no_query_per_row():
-        assert f"{rows} 行都看得懂" in body(worker.get(staged))
+        assert f"校验通过 {rows} 行" in body(worker.get(staged))

@@ -61,7 +61,7 @@ def test_a_list_without_doors_is_asked_about():
 
 @pytest.mark.parametrize("door", ["701", "2-701", ""])
 def test_an_entrance_never_becomes_the_building(door):
-    with pytest.raises(Wrong, match="没有写楼栋"):
+    with pytest.raises(Wrong, match="缺少楼栋"):
         join_address_cells(ImportRow({"unit": "2", "door": door}))
 
 
@@ -80,7 +80,7 @@ def test_one_answer_gives_rows_without_a_door_the_door_above():
 
 @pytest.mark.parametrize(
     ("key", "question", "row"),
-    [("door:entrance", "第 3 行的住址没有写单元", 3), ("door:room", "第 4 行的住址没有写房号", 4)],
+    [("door:entrance", "第 3 行的住址缺少单元", 3), ("door:room", "第 4 行的住址缺少房号", 4)],
 )
 def test_an_address_without_its_entrance_or_room_is_asked_about(key, question, row):
     text = "姓名,住址\n甄大海,5栋2单元701\n禹春兰,5栋702\n甄小河,5栋2单元\n郦水根,6栋101\n"
@@ -92,7 +92,7 @@ def test_an_address_without_its_entrance_or_room_is_asked_about(key, question, r
 def test_rows_with_a_value_that_would_be_dropped_can_be_sent_back():
     text = "姓名,门牌,民族\n甄大海,5-701,汉\n禹春兰,5-701,看不清\n"
 
-    assert "存不进去：看不清" in ask("people", text).asked["dropped:民族"].question.text
+    assert "无法导入：看不清" in ask("people", text).asked["dropped:民族"].question.text
     assert list(ask("people", text, {"dropped:民族": "back"}).sheet.faults) == [3]
 
 
@@ -116,4 +116,4 @@ def test_volumes_stay_apart_and_a_lent_book_is_asked_about():
     draft = ask("books", "书名,卷次,状态\n红楼梦,上,在架\n红楼梦,下,借出\n")
 
     assert read_texts(draft, "title") == ["红楼梦（上）", "红楼梦（下）"]
-    assert draft.asked["lent"].question.text.startswith("第 3 行的书借出去了")
+    assert draft.asked["lent"].question.text.startswith("第 3 行的图书已借出")

@@ -164,7 +164,7 @@ def test_every_fault_of_a_row_is_told_at_once(town, kind, row, columns):
 def test_a_building_written_only_beside_its_first_household_is_asked_for(town):
     plan = run("people", "姓名,社区,楼栋,房号\n王桂芳,GH,3幢,201\n李国强,GH,,202\n赵秀英,GH,,3-203\n")
     assert said(plan) == [(3, "楼栋或组")]
-    assert "请每一行都写上" in plan.problems[0].what
+    assert "请在每行补全" in plan.problems[0].what
 
 
 def test_rows_that_do_not_say_belong_to_the_chosen_community(town):
@@ -197,7 +197,7 @@ def test_formulas_are_kept_as_text(town):
 def test_a_worker_brings_in_only_her_own(town):
     plan = run("people", PEOPLE, by=town.worker)
     assert said(plan) == [(4, "社区或村")]
-    assert "不归您" in plan.problems[0].what
+    assert "登记权限" in plan.problems[0].what
     assert said(run("units", "名称,类别\n物业,物业\n", by=town.secretary)) == [(2, "在哪里")]
     assert said(run("places", "类别,代号,名称\n社区,AB,新社区\n", by=town.secretary)) == [(2, "在哪里下面")]
 

@@ -63,8 +63,8 @@ def test_a_roll_that_is_there_already_changes_nothing(tmp_path: Path) -> None:
         before = home.ask(PRINT)
         assert before.count("BG/GH/") == len(PEOPLE)
         for people in (PEOPLE, PEOPLE[::-1]):  # as it was, and numbered anew
-            assert "新 0，改 0，没变 4" in bring(home, tmp_path / "roll.csv", people)
+            assert "新增 0，更新 0，无变化 4" in bring(home, tmp_path / "roll.csv", people)
         assert home.ask(PRINT) == before
         others = [("周阿婆", "6-1", "1939", ""), ("竺大伯", "6-2", "1950", "")]  # 1 and 2 in another community
-        assert "新 2，改 0，没变 0" in bring(home, tmp_path / "roll.csv", others, "YX")
+        assert "新增 2，更新 0，无变化 0" in bring(home, tmp_path / "roll.csv", others, "YX")
         assert home.ask(PRINT).startswith(before[:-1])

@@ -44,12 +44,12 @@ def test_a_place_is_found_and_what_was_written_stays(
 def test_the_chosen_community_is_meant_unless_the_address_names_another_in_full(world: World) -> None:
     found = LocationResolver(by=world.worker, community=world.gh)
     assert found.resolve_location("", "银杏树下", "")[0] == world.gh
-    with pytest.raises(Wrong, match="银杏里社区不归您登记"):
+    with pytest.raises(Wrong, match="您没有银杏里社区的登记权限"):
         found.resolve_location("", "银杏里社区门口", "")
 
 
 @pytest.mark.parametrize(
-    ("named", "spot", "why"), [("", "小广场", "请写是哪个社区"), ("梧桐社区", "", "没有“梧桐社区”")]
+    ("named", "spot", "why"), [("", "小广场", "请填写所属社区"), ("梧桐社区", "", "没有“梧桐社区”")]
 )
 def test_a_row_of_no_community_is_sent_back(world: World, named: str, spot: str, why: str) -> None:
     with pytest.raises(Wrong, match=why):

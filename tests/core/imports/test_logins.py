@@ -57,7 +57,7 @@ def test_roles_places_and_namesakes(world):
     plan, _source = bring(rows)
     wrong = [(3, "登录名"), (6, "在哪里工作"), (9, "角色"), (10, "登录名")]
     assert [(one.line, one.column) for one in plan.problems] == wrong
-    assert "看不懂“主任”" in str(plan.problems[2])
+    assert "无法识别“主任”" in str(plan.problems[2])
     assert "街道办 1" in plan.notes[0]
     assert set(RoleGrant.objects.values_list("login__username", "role", "place__path")) == {
         ("王芳", "secretary", "BG/GH/"),

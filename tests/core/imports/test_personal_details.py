@@ -91,7 +91,7 @@ def test_the_preview_shows_what_was_read_and_masks_the_numbers(town):
     assert shown["身份证号"] == ("990101********0248", "1946 年生")
     assert (shown["性别"], shown["与户主关系"]) == (("2-女", "女"), ("妻子", "配偶"))
     assert shown["标签"] == ("低保户、残疾（二级）", "低保、残疾 二级")
-    assert "“标记”里有 1 种写法没有对应的项，不存：党员。" in draft.sheet.told
+    assert "“标记”中有 1 种内容没有对应选项，不导入：党员。" in draft.sheet.told
     assert list(draft.asked) == ["dropped:标记"]
 
 
@@ -115,8 +115,8 @@ def test_a_mark_that_was_checked_since_stays_with_its_resident(take):
     confirm_resident_marks_still_true(marks=list(Mark.objects.filter(kind="veteran")), by=SYSTEM, now=NOW)
     source = undoing.undo_whole_import(Import.objects.get(), by=SYSTEM, now=timezone.now())
     assert set(undoing.list_unreverted_rows(source)) == {
-        ("陆阿根", "后来又有人改过"),
-        ("陆阿根", "后来登记或核实过标签"),
+        ("陆阿根", "导入后已被修改"),
+        ("陆阿根", "导入后登记或核实过标签"),
     }
     assert list_people() == [("陆阿根",)]
 
@@ -152,7 +152,7 @@ def test_numbers_as_lists_write_them(take, cell, stored):
 
 def test_rows_with_a_wrong_number_can_be_sent_back(take):
     text = f"姓名,门牌,身份证号\n沈桂英,3-101,990101193503080125\n陆阿根,3-102,{LU}\n"
-    assert take(text, {"id_card:wrong": "back"}) == (1, 0, 0, "身份证号的校验位对不上，有一位写错了，请对照证件核对。")
+    assert take(text, {"id_card:wrong": "back"}) == (1, 0, 0, "身份证号校验不通过，请对照证件核对。")
 
 
 @pytest.mark.parametrize(
@@ -175,16 +175,16 @@ def test_the_number_says_who_is_meant(take):
     take(f"姓名,门牌,身份证号\n沈桂英,3-101,{SHEN}\n")
     assert take(f"姓名,门牌,身份证号\n沈桂英,4-101,{SHEN}\n") == (0, 1, 0)  # she moved
     assert take("姓名,门牌,身份证号\n沈桂英,4-102,99010119350308028X\n") == (1, 0, 0)  # a namesake of her year
-    assert "已经登记给沈桂英" in take(f"姓名,门牌,身份证号\n沈桂瑛,4-101,{SHEN}\n")[3]
+    assert "已登记在沈桂英名下" in take(f"姓名,门牌,身份证号\n沈桂瑛,4-101,{SHEN}\n")[3]
     assert take(f"姓名,门牌,身份证号,同一位\n沈桂瑛,4-101,{SHEN},是\n") == (0, 1, 0)
     assert list_people("place_path") == [("沈桂瑛", "BG/GH/4/101/"), ("沈桂英", "BG/GH/4/102/")]
 
 
 def test_a_list_never_replaces_a_number_or_contradicts_one(take):
     take(f"姓名,门牌,身份证号\n沈桂英,3-101,{SHEN}\n")
-    assert "已经登记的身份证号不一样" in take("姓名,门牌,身份证号\n沈桂英,3-101,99010119350308028X\n")[3]
-    assert "已经登记的身份证号不一致" in take("姓名,门牌,性别\n沈桂英,3-101,男\n")[3]
-    assert take(f"姓名,门牌,身份证号\n陆阿根,3-102,{LU}\n陆阿大,3-103,{LU}\n")[3] == "身份证号和第 2 行的一样，请核对。"
+    assert "已登记的身份证号不一致。如为另一人" in take("姓名,门牌,身份证号\n沈桂英,3-101,99010119350308028X\n")[3]
+    assert "出生日期或性别与已登记的身份证号不一致" in take("姓名,门牌,性别\n沈桂英,3-101,男\n")[3]
+    assert take(f"姓名,门牌,身份证号\n陆阿根,3-102,{LU}\n陆阿大,3-103,{LU}\n")[3] == "身份证号与第 2 行重复，请核对。"
     assert list_numbers() == {"沈桂英": SHEN, "陆阿根": LU}
 
 

@@ -121,7 +121,7 @@ def test_a_changed_answer_is_shown_before_it_is_stored(worker):
     page = worker.get(upload(worker, f"都要\n{LIST}"))
     assert (ticked(page), "标题说都要。" in page.text) == (["all"], True)
     page = press(worker, page, "store", **{FIELD: "first"})
-    assert ("回答改了" in page.text, ticked(page), names()) == (True, ["first"], [])
+    assert ("选项已更改" in page.text, ticked(page), names()) == (True, ["first"], [])
     press(worker, page, "store")
     assert names() == ["王桂芳"]
 
@@ -130,7 +130,7 @@ def test_a_default_has_to_be_chosen_on_the_page(worker):
     page = worker.get(upload(worker, f"旧表\n{LIST}"))
     assert ticked(page) == []
     page = press(worker, page, "store")
-    assert ("还有问题没有回答" in page.text, names()) == (True, [])
+    assert ("还有问题待确认" in page.text, names()) == (True, [])
     press(worker, page, "store", **{FIELD: "all"})
     assert names() == ["王桂芳", "李四"]
 
@@ -138,7 +138,7 @@ def test_a_default_has_to_be_chosen_on_the_page(worker):
 def test_a_remembered_answer_yields_to_new_evidence_and_is_forgotten_by_undoing(town, worker):
     store(worker, "first")
     page = worker.get(upload(worker))
-    assert (ticked(page), "上次导入同样列名" in page.text) == (["first"], True)
+    assert (ticked(page), "上次导入同类表格" in page.text) == (["first"], True)
     assert ticked(worker.get(upload(worker, f"都要\n{LIST}"))) == ["all"]
     assert ticked(worker.get(upload(worker, LIST.replace("门牌", "住址")))) == []
     colleague = client("worker", town.gh, "colleague")
@@ -151,7 +151,7 @@ def test_column_choices_are_remembered(worker):
     text = f"都要\n{LIST}".replace("门牌", "住在哪")
     press(worker, worker.get(upload(worker, text), {"mapped": "1", "name": "0", "door": "1", "whose": "GH"}), "store")
     page = worker.get(upload(worker, text.replace("王桂芳", "赵五")))
-    assert "照您上次导入同样列名的表时选的" in page.text
+    assert "已沿用您上次导入同类表格时的列对应关系" in page.text
     press(worker, page, "store")
     assert Person.objects.get(name="赵五").place_path == "BG/GH/3/201/"
 
@@ -175,5 +175,5 @@ def test_the_command_prints_the_option_that_answers(tmp_path, capsys):
         status, said = run(*options)
         assert (status, words in said, names()) == (2, True, [])
     assert (run("--answer", "which=只要第一位")[0], names()) == (0, ["王桂芳"])
-    assert "只要第一位。这是上次导入同样列名的表时选的。" in run()[1]
+    assert "只要第一位。沿用上次导入同类表格的选择。" in run()[1]
     assert run("--afresh")[0] == 2

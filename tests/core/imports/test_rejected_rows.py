@@ -63,4 +63,4 @@ def test_examples_of_the_empty_list_are_not_read():
         read_spreadsheet("姓名,门牌\n例：王桂芳,3-201\n李建国,3-202\n".encode())
     )
     assert [line.cells[0].text for line in sheet.lines] == ["李建国"]
-    assert sheet.told == ("第 2 行是例子，没有读。",)
+    assert sheet.told == ("第 2 行为示例，已跳过。",)

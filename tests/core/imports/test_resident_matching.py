@@ -84,7 +84,7 @@ def test_two_of_one_name_and_year_without_doors_are_two(town: Street) -> None:
 def test_two_of_one_name_behind_one_door(town: Street) -> None:
     plan = run("姓名,门牌\n王秀兰,3-201\n王秀兰,3-201\n", town.gh)
     assert [one.line for one in plan.problems] == [3]
-    assert "写“不是”" in plan.problems[0].what
+    assert "填“不是”" in plan.problems[0].what
     run("姓名,门牌\n王秀兰,3-201\n", town.gh)
     assert counts(run("姓名,门牌,出生年份,同一位\n王秀兰,3-201,1970,不是\n", town.gh)) == (1, 0, 0)
     assert [row[3] for row in people().values()] == [None, 1970]
@@ -151,8 +151,8 @@ def test_the_year_is_read_from_the_identity_card_which_is_not_kept(town: Street)
 @pytest.mark.parametrize(
     ("row", "column", "words"),
     [
-        ("王秀兰、李建国,3-201,,", "姓名", "一人写一行"),
-        ("王秀兰 李建国,3-201,,", "姓名", "一人写一行"),
+        ("王秀兰、李建国,3-201,,", "姓名", "每人填写一行"),
+        ("王秀兰 李建国,3-201,,", "姓名", "每人填写一行"),
         ("王?,3-201,,", "姓名", "生僻字"),
         ("王秀兰,3-201,1944,", "电话", "出生年月"),
         ("王秀兰,3-201,,13800001234", "出生年份", "电话"),
@@ -196,7 +196,7 @@ def test_who_is_on_the_rolls_of_two_communities_is_one_person(town: Street) -> N
     place(town.yx, Kind.BUILDING, "2", "2组")
     run(ROLL, town.gh)
     second = "姓名,门牌,电话,出生年份,同一位\n王秀兰,2-101,13800001234,1944,"
-    assert "电话或出生日期一样" in run(f"{second}\n", town.yx).problems[0].what
+    assert "电话或出生日期相同" in run(f"{second}\n", town.yx).problems[0].what
     assert counts(run(f"{second}不是\n", town.yx)) == (1, 0, 0)
     first, other = Person.objects.filter(name="王秀兰").order_by("pk")
     merge_people(keep=first, other=other, by=SYSTEM, now=NOW)
@@ -216,7 +216,7 @@ def test_a_second_home_is_no_way_to_a_record_of_another_community(town: Street) 
     row = "姓名,门牌,电话,出生年份\n王秀兰,2-101,13800001234,1944\n"
     assert counts(run(row, town.yx, by=town.stranger)) == (0, 0, 1)
     plan = run(row.replace("1234", "9999"), town.yx, by=town.stranger)
-    assert ["别的社区" in one.what for one in plan.problems] == [True]
+    assert ["其他社区" in one.what for one in plan.problems] == [True]
     assert people()[first.pk] == ("王秀兰", "BG/GH/3/201/", "13800001234", 1944)
 
 
@@ -251,9 +251,9 @@ def test_who_the_list_calls_dead_or_gone_is_not_registered(town: Street) -> None
     rows = ["孙一,已故,", "孙二,,2025年3月去世", "孙三（迁出）,,", "孙四,在住,独居", "孙五（大）,,"]
     plan = run("姓名,状态,备注\n" + "\n".join(rows), town.gh)
     assert [(one.line, one.what.split("。")[0]) for one in plan.problems] == [
-        (2, "这一行写着“已故”"),
-        (3, "这一行写着“2025年3月去世”"),
-        (4, "这一行写着“迁出”"),
+        (2, "本行填有“已故”"),
+        (3, "本行填有“2025年3月去世”"),
+        (4, "本行填有“迁出”"),
     ]
     assert plan.new == 2
 
@@ -262,15 +262,15 @@ def test_death_is_read_in_a_longer_remark_and_in_a_column_of_its_own(town: Stree
     gone = ["2025年3月去世，已销户,,", "已去世（2024）,,", "已搬至杭州,,", ",是,", ",,2025-03-01", "电话核实已死亡,,"]
     rows = [*gone, "独居,否,无"]
     plan = run("姓名,备注,是否死亡,迁出日期\n" + "".join(f"孙{at},{row}\n" for at, row in enumerate(rows)), town.gh)
-    assert [rows[one.line - 2] for one in plan.problems if "这一行写着" in one.what] == gone
+    assert [rows[one.line - 2] for one in plan.problems if "本行填有" in one.what] == gone
 
 
 def test_what_cannot_be_meant_as_it_stands_is_sent_back(town: Street) -> None:
     for text, words in (
-        ("姓名,生产队,门牌号\n孙一,4,3", "没有楼栋"),
-        ("姓名,楼栋,楼层,房号\n孙一,3,2,01\n孙二,3,2,202", "没有带楼层"),
-        ("姓名,门牌\n孙一,2025/3/12", "也许是 3-12"),
-        ("姓名,出生年份\n孙一,1905-04-27", "变成了日期"),  # 1944 in a cell that shows dates
+        ("姓名,生产队,门牌号\n孙一,4,3", "缺少楼栋"),
+        ("姓名,楼栋,楼层,房号\n孙一,3,2,01\n孙二,3,2,202", "缺少楼层"),
+        ("姓名,门牌\n孙一,2025/3/12", "原值可能是 3-12"),
+        ("姓名,出生年份\n孙一,1905-04-27", "转成了日期"),  # 1944 in a cell that shows dates
     ):
         assert [words in one.what for one in run(text, town.gh).problems] == [True], text
 
@@ -298,7 +298,7 @@ def test_a_number_below_a_heading_is_no_building(town: Street) -> None:
 
 def test_another_entrance_in_a_later_list_does_not_join_strangers(town: Street) -> None:
     run(ROLL, town.gh)
-    assert "没有写单元" in run("姓名,门牌\n孙二,3-2-201\n", town.gh).problems[0].what
+    assert "没有单元" in run("姓名,门牌\n孙二,3-2-201\n", town.gh).problems[0].what
     assert counts(run("姓名,门牌\n孙二,3-2-201\n王秀兰,3-2-201\n", town.gh)) == (1, 0, 1)
 
 
@@ -307,7 +307,7 @@ def test_no_does_not_double_somebody_who_has_no_year_of_birth(town: Street) -> N
     head = "姓名,门牌,电话,出生年份,同一位\n"
     moved = "王秀兰,3-301,13800001234,1944,"
     [problem] = run(f"{head}{moved}不是\n", town.gh).problems
-    assert "对得上" in problem.what
+    assert "与已登记的" in problem.what
     assert counts(run(f"{head}{moved}是\n", town.gh)) == (0, 1, 0)
 
 

@@ -38,14 +38,14 @@ def test_residents_of_a_second_form_are_other_people(bring, prefix):
     assert bring("people", head, *second) == (2, 0, 0)
     assert bring("people", head, *second) == (0, 0, 2)
     namesake = bring("people", head, f"{prefix}1,王秀兰,4-301", f"{prefix}2,周大伯,4-302")
-    assert "门牌不一样" in namesake[3]
+    assert "门牌不同" in namesake[3]
     assert Person.objects.get(name="王秀兰").place_path == "BG/GH/3/201/"
 
 
 def test_a_row_number_moves_a_resident_only_within_its_own_list(bring):
     head = "编号,姓名,门牌"
     bring("people", head, "1,王秀兰,3-201", "2,李建国,3-202")
-    assert "门牌不一样" in bring("people", head, "1,王秀兰,4-301")[3]
+    assert "门牌不同" in bring("people", head, "1,王秀兰,4-301")[3]
     assert bring("people", head, "1,王秀兰,4-301", "2,李建国,3-202") == (0, 1, 1)
 
 

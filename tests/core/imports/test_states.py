@@ -154,4 +154,4 @@ def test_a_row_is_asked_about_once():
 def test_rows_that_are_left_out_are_named():
     answers = {"state:馆藏状态:丢失": "skip", "state:馆藏状态:剔旧": "keep"}
     sheet = ask_column("books", "馆藏状态", "在馆", "丢失", "剔旧", "丢失", answers=answers).sheet
-    assert ([line.number for line in sheet.lines], sheet.told) == ([2, 4], ("照您的回答没有导入：第 3、5 行。",))
+    assert ([line.number for line in sheet.lines], sheet.told) == ([2, 4], ("已按您的选择跳过：第 3、5 行。",))

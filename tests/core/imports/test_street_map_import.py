@@ -85,7 +85,7 @@ def test_a_dry_run_and_a_broken_file_store_nothing(file: Path, capsys: pytest.Ca
     assert bring(file, dry_run=True) == 0
     file.write_text(MAP[: len(MAP) // 2], encoding="utf-8")
     assert bring(file) == 2
-    assert "读不了" in capsys.readouterr().out
+    assert "无法读取" in capsys.readouterr().out
     file.write_text(MAP.replace("highway", "railway"), encoding="utf-8")
     assert bring(file) == 2
     assert "没有可以步行的路" in capsys.readouterr().out

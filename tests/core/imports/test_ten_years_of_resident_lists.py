@@ -175,7 +175,7 @@ class Town:
         new = list(Person.objects.filter(pk__gt=last).order_by("pk"))
         self.steps += len(rows)
         for problem in plan.problems:
-            if "名单里有几位" in problem.what:  # refused before anybody is looked for
+            if "名单中有多位" in problem.what:  # refused before anybody is looked for
                 answers.insert(problem.line - 2, MatchResult())
         asked = {problem.line - 2 for problem in plan.problems}
         for at, (one, answer) in enumerate(zip(people, answers, strict=True)):

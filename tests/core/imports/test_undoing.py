@@ -68,7 +68,7 @@ def test_what_somebody_changed_since_stays_and_is_named(town):
         person = Person.objects.get(name=name)
         update_person(person=person, name=name, phone="13700001234", by=SYSTEM, now=NOW)
     assert undo(source) == Import.State.PARTLY
-    assert sorted(whys(source)) == [("张三", "后来又有人改过"), ("王桂芳", "后来又有人改过")]
+    assert sorted(whys(source)) == [("张三", "导入后已被修改"), ("王桂芳", "导入后已被修改")]
     assert sorted(Person.objects.values_list("name", "phone")) == [("张三", "13700001234"), ("王桂芳", "13700001234")]
 
 
@@ -77,7 +77,7 @@ def test_nobody_is_removed_who_was_used(town):
     person = Person.objects.get(name="王桂芳")
     given = record_consent(person=person, purpose=Purpose.NEWS, wording="好", by=SYSTEM, now=NOW)
     assert undo(source) == Import.State.PARTLY
-    assert whys(source) == [("王桂芳", "已经登记了本人的同意")]
+    assert whys(source) == [("王桂芳", "已登记本人的授权同意")]
     given.delete()
     assert undo(source) == Import.State.UNDONE  # pressed again when nothing stands in the way any more
     assert not Person.objects.exists()
@@ -108,13 +108,13 @@ def test_a_place_where_something_is_registered_stays(town):
     source, _plan = bring("places", "类别,代号,名称,在哪里下面\n楼栋,9,9幢,GH\n")
     bring("people", "姓名,社区,门牌\n王桂芳,GH,9-101\n")
     assert undo(source) == Import.State.PARTLY
-    assert whys(source) == [("9幢", "下面还登记了别的地方")]
+    assert whys(source) == [("9幢", "已有下级地点")]
 
 
 def test_an_import_is_undone_once_and_not_while_it_is_written(town):
     source, _plan = bring("people", "姓名,社区\n王桂芳,GH\n")
     Import.objects.update(state=Import.State.WRITING)
-    with pytest.raises(Refusal, match="还在存"):
+    with pytest.raises(Refusal, match="正在导入"):
         undo(source)
     Import.objects.update(state=Import.State.DONE)
     assert undoing.begin_import_undo(source, by=SYSTEM, now=LATER)

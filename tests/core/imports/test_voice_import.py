@@ -60,7 +60,7 @@ def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World, mo
     assert [f"第 {line} 行" in page for line in (5, 10, 13, 6)] == [True, True, True, False]
     back = worker.get(f"{staged}left-out.csv").content.decode("gb18030")
     assert len(back.splitlines()) == 4
-    assert "看不懂日期“上个月”" in back
+    assert "无法识别日期“上个月”" in back
     mended = back.replace("上个月", "2025/3/1 9:10:11").replace("长" * 20_001, "第 11 户漏水")
     mended = mended.replace("3/1 9:10:11,,", "3/1 9:10:11,第 8 户漏水,")
     bring(worker, mended)
@@ -82,5 +82,5 @@ def test_rows_of_another_community_are_not_hers_to_bring(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     staged, _job = bring(worker, "内容,社区\n路灯坏了,桂花新村\n路灯坏了,银杏里\n")
     assert Voice.objects.get().place == world.gh
-    assert "银杏里社区不归您登记" in worker.get(staged).content.decode()
+    assert "您没有银杏里社区的登记权限" in worker.get(staged).content.decode()
     assert signed_in("yx-worker", "worker", world.yx).get(f"{staged}left-out.csv").status_code == 404

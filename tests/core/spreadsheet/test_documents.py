@@ -66,7 +66,7 @@ def test_a_scan_is_refused_with_the_cause():
 
 @pytest.mark.parametrize(
     ("data", "cause"),
-    [(b"%PDF-1.7 broken", "已经损坏"), (build_document("只有一段话"), "没有带框线的表格")],
+    [(b"%PDF-1.7 broken", "已损坏"), (build_document("只有一段话"), "没有带框线的表格")],
     ids=["broken", "prose"],
 )
 def test_a_document_without_a_table_is_refused_with_the_cause(data, cause):
@@ -77,5 +77,5 @@ def test_a_document_without_a_table_is_refused_with_the_cause(data, cause):
 def test_a_pdf_past_the_limit_is_refused_before_it_is_read(monkeypatch):
     monkeypatch.setattr(pdf, "MOST_PAGES", 1)
 
-    with pytest.raises(BadTable, match="一次最多 1 页"):
+    with pytest.raises(BadTable, match="不能超过 1 页"):
         read_spreadsheet(build_pdf("one #pagebreak() two"))

@@ -28,7 +28,7 @@ def test_the_row_that_describes_the_columns_is_no_entry(row):
     sheet = read_spreadsheet(f"{HEAD}{row}\n{WANG}".encode())
     assert sheet.head == ("序号", "社区", "姓名", "门牌", "年龄")
     assert [line.number for line in sheet.lines] == [3]
-    assert sheet.told[0].startswith("栏号或填写说明没有当作名单里的一条：第 2 行")
+    assert sheet.told[0].startswith("已跳过栏号或填写说明：第 2 行")
 
 
 def test_column_numbers_below_a_merged_head_do_not_name_the_columns():
@@ -42,7 +42,7 @@ def test_column_numbers_below_a_merged_head_do_not_name_the_columns():
 )
 def test_a_numbered_row_that_nobody_filled_in_is_no_entry(row):
     sheet = read_spreadsheet(f"{HEAD}{WANG}{row}\n{row}\n".encode())
-    assert (len(sheet.lines), sheet.told) == (1, ("只有序号、没有填的行没有读：第 3 行、第 4 行。",))
+    assert (len(sheet.lines), sheet.told) == (1, ("已跳过只有序号的行：第 3 行、第 4 行。",))
 
 
 @pytest.mark.parametrize(

@@ -32,7 +32,7 @@ def test_a_title_above_is_passed_over():
     assert sheet.head == ("姓名", "门牌", "电话")
     assert texts(sheet) == PEOPLE_ROWS
     assert [line.number for line in sheet.lines] == [4, 5]
-    assert sheet.told == ("列名在第 3 行，它上面的标题没有读。",)
+    assert sheet.told == ("列名位于第 3 行，已跳过上方的标题。",)
 
 
 def test_heads_in_two_rows():
@@ -78,7 +78,7 @@ def test_hidden_rows_are_left_out_and_told():
 
     sheet = read_spreadsheet(xlsx(["姓名", "门牌", "电话"], *PEOPLE_ROWS, change=hide))
     assert texts(sheet) == PEOPLE_ROWS[1:]
-    assert "没有读：第 2 行。" in sheet.told[0]
+    assert "已跳过隐藏或被筛选掉的行：第 2 行。" in sheet.told[0]
 
 
 OLD_AND_NEW = [["姓名", "电话", "手机"], ["王", "13800001234", "13900005678"]]
@@ -109,7 +109,7 @@ def test_a_hidden_column_is_told_and_gives_way_to_the_visible_one(data):
     sheet = read_spreadsheet(data)
     assert sheet.head == ("姓名", "电话（隐藏）", "手机")
     assert guess_column_mapping(PEOPLE, sheet.head) == {"name": 0, "phone": 2}
-    assert "不选就不读：“电话（隐藏）”" in sheet.told[0]
+    assert "默认不导入：“电话（隐藏）”" in sheet.told[0]
 
 
 def test_a_hidden_column_is_not_read_unasked_even_where_no_other_holds_the_same():
@@ -160,7 +160,7 @@ def test_a_year_of_birth_is_no_total():
 
 
 def test_a_second_list_below_is_refused():
-    with pytest.raises(BadTable, match="第 3 行又是列名"):
+    with pytest.raises(BadTable, match="第 3 行再次出现列名"):
         read_spreadsheet("姓名,门牌\n王,3-201\n名称,类别,电话\n物业,单位,1\n".encode())
 
 

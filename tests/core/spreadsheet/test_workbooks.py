@@ -45,7 +45,7 @@ def test_values_as_people_see_them(value, form, expected):
 
 
 @pytest.mark.parametrize(
-    ("value", "fault"), [(330106194403051234, "后面几位丢了"), ("=A2&B2", "还没有算出来"), ("#REF!", "算错了")]
+    ("value", "fault"), [(330106194403051234, "末尾几位已丢失"), ("=A2&B2", "尚未计算"), ("#REF!", "公式有错误")]
 )
 def test_what_was_lost_is_named(value, fault):
     assert fault in cell(value).fault
@@ -79,7 +79,7 @@ def test_a_sheet_that_lies_about_its_size_is_not_walked():
 def test_what_stands_far_to_the_right_is_told():
     sheet = read_spreadsheet(xlsx(["姓名"], ["王"], change=lambda book: book.active.__setitem__("XFD2", "x")))
     assert sheet.head == ("姓名",)
-    assert "第 2 行在 GR 列右边" in sheet.told[0]
+    assert "第 2 行在 GR 列右侧" in sheet.told[0]
 
 
 ROLL = [["姓名", "门牌"], ["王", "3-201"]]
@@ -97,7 +97,7 @@ def test_the_visible_sheet_with_a_list_is_read():
     data = xlsx(*ROLL, 名单=[["姓名", "门牌"], ["李", "3-202"]], 说明=[["请按格式填写"]], 空的=[], change=hide("Sheet"))
     sheet = read_spreadsheet(data)
     assert texts(sheet) == [["李", "3-202"]]
-    assert sheet.told == ("读了工作表“名单”，没有读“Sheet”、“说明”、“空的”。",)
+    assert sheet.told == ("已读取工作表“名单”，未读取“Sheet”、“说明”、“空的”。",)
 
 
 def test_of_several_lists_somebody_says_which():
@@ -106,7 +106,7 @@ def test_of_several_lists_somebody_says_which():
         read_spreadsheet(data)
     assert asked.value.names == ("Sheet", "月季")
     assert texts(read_spreadsheet(data, sheet="月季")) == [["李", "3-202"]]
-    with pytest.raises(BadTable, match="没有叫“桂花”的工作表"):
+    with pytest.raises(BadTable, match="未找到工作表“桂花”"):
         read_spreadsheet(data, sheet="桂花")
 
 
@@ -121,4 +121,7 @@ def test_what_is_struck_through_is_asked_about():
         book.active["A3"].font = Font(strike=False, bold=True)
 
     sheet = read_spreadsheet(xlsx(["姓名", "电话"], ["王", "1"], ["李", "2"], change=change))
-    assert [["划掉了" in one.fault for one in line.cells] for line in sheet.lines] == [[True, False], [False, False]]
+    assert [["带有删除线" in one.fault for one in line.cells] for line in sheet.lines] == [
+        [True, False],
+        [False, False],
+    ]

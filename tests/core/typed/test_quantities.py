@@ -71,7 +71,7 @@ def test_a_sum_is_read(text: str, fen: int) -> None:
 
 @pytest.mark.parametrize("text", NO_SUMS.split("|"))
 def test_what_is_no_single_sum_is_refused(text: str) -> None:
-    with pytest.raises(Refusal, match="看不出是多少"):
+    with pytest.raises(Refusal, match="无法识别数额"):
         parsing.parse_money(text)
 
 
@@ -111,7 +111,7 @@ def test_an_area_is_read(text: str, hundredths: int) -> None:
 
 @pytest.mark.parametrize("text", NO_AREAS.split("|"))
 def test_what_is_no_single_area_is_refused(text: str) -> None:
-    with pytest.raises(Refusal, match=r"看不出是多少|是亩还是平方米"):
+    with pytest.raises(Refusal, match=r"无法识别数额|是亩还是平方米"):
         parsing.parse_area(text)
 
 
@@ -166,7 +166,7 @@ def test_a_term_in_one_text(text: str) -> None:
     "text", ["2024.1.1", "2024-2028", "2024.1-2028.12", "2024.1.1-12.31", "2024.1.1-长期", "2028.1.1-2024.1.1", "5年"]
 )
 def test_a_term_without_both_days_in_order_is_refused(text: str) -> None:
-    with pytest.raises(Refusal, match=r"看不懂期限|结束日在开始日之前"):
+    with pytest.raises(Refusal, match=r"无法识别期限|结束日期早于开始日期"):
         parsing.parse_date_range(text)
 
 

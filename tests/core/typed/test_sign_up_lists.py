@@ -48,7 +48,7 @@ def test_a_line_gives_names_door_telephone_and_size(line, words, door, phone, si
 
 def test_a_withdrawal_and_a_spare_number_are_doubts():
     assert parse_sign_up_line("郑春兰（取消）").doubt == "写着“取消”。"
-    assert parse_sign_up_line("郑春兰 3-201 5-302").doubt == "有数字没有看懂，请核对门牌和人数。"
+    assert parse_sign_up_line("郑春兰 3-201 5-302").doubt == "有数字无法识别，请核对门牌和人数。"
 
 
 def test_every_kind_of_running_number_is_read_and_headings_are_set_aside():

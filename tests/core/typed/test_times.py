@@ -36,9 +36,9 @@ def test_a_time_is_read(text: str, meant: str) -> None:
 
 @pytest.mark.parametrize("text", NO_CLOCKS.split("|"))
 def test_what_is_no_single_time_is_refused(text: str) -> None:
-    with pytest.raises(Refusal, match="看不懂时间"):
+    with pytest.raises(Refusal, match="无法识别时间"):
         parsing.parse_time_of_day(text)
-    with pytest.raises(Refusal, match="看不懂"):
+    with pytest.raises(Refusal, match="无法识别"):
         parsing.parse_typed_datetime(f"2026年11月3日 {text}")
 
 
@@ -65,7 +65,7 @@ def test_a_24_hour_clock_settles_figures_but_not_speech() -> None:
         == parsing.parse_typed_datetime("2026/11/3 4:30", twenty_four=True).time()
         == time(4, 30)
     )
-    with pytest.raises(Refusal, match="分不清"):
+    with pytest.raises(Refusal, match="无法确定"):
         parsing.parse_time_of_day("四点半", twenty_four=True)
 
 

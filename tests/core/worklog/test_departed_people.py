@@ -26,7 +26,7 @@ def test_he_is_ticked_and_found_for_a_day_on_which_he_lived(street: NewStreet) -
     form.submit(category="party_day", title="清理楼道", **form.choose("吕福生"))
     street.write_up(category="activity", title="剪纸课", day="2026-12-18", names="吕福生")
     question = street.write_up(category="activity", title="包饺子", day="2026-12-26", names="吕福生")
-    question.submit(**question.choose("要，只记姓名"))
+    question.submit(**question.choose("是，仅登记姓名"))
 
     person = street.people["吕福生"]
     assert Attendance.objects.get().person == person

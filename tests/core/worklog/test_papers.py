@@ -125,7 +125,7 @@ def test_a_summary_has_no_empty_section_and_a_worker_gets_only_her_own(street: N
         "二、下一步工作打算",
     ]
     assert street.open("/desk/worklog/summary/?place=BG/GH/", "worker").status == 404
-    assert "这段时间还没有记录" in street.open("/desk/worklog/summary/?period=last_year&save=docx").text
+    assert "该时段暂无记录" in street.open("/desk/worklog/summary/?period=last_year&save=docx").text
 
 
 def test_the_streets_summary_takes_a_letterhead_and_the_monthly_report(street: NewStreet) -> None:
@@ -147,7 +147,7 @@ def test_an_offices_own_word_form_is_filled_from_an_event(street: NewStreet) -> 
     blank.save(file)
     page = street.write_up(room="车棚", names="贺敏 高立群")
 
-    preview = page.follow("填入本单位的表格").submit(file=SimpleUploadedFile("记录表.docx", file.getvalue()))
+    preview = page.follow("填入本单位表格").submit(file=SimpleUploadedFile("记录表.docx", file.getvalue()))
 
     assert "主持人 留空" in preview.text
     assert read_word_text(preview.submit().content).splitlines() == [

@@ -35,7 +35,7 @@ def test_yesterdays_talk_is_one_form_and_becomes_a_held_meeting(street: NewStree
 
     assert "2026年12月27日 19:00 · 车棚" in page.text
     assert "桂明月 · 12月28日补记" in page.text
-    assert "档案中没有，只记了姓名：林晓舟" in page.text
+    assert "以下人员无居民档案，仅记录姓名：林晓舟" in page.text
     meeting = Meeting.objects.get()
     assert (meeting.kind, meeting.state, meeting.unnamed) == ("talk", "held", 20)
     assert {(seat.name, seat.person is None) for seat in meeting.attendance.all()} == {
@@ -105,7 +105,7 @@ def test_a_bad_photo_among_nine_loses_neither_the_others_nor_the_text(street: Ne
 
     page = street.write_up(photo=photos, agreed="加两排插座。")
 
-    assert "“bad.jpg”没有保存：这不是照片" in page.text
+    assert "“bad.jpg”未保存：文件不是照片" in page.text
     assert "加两排插座。" in page.text
     assert len(page.main.xpath(".//img")) == 8
 
@@ -133,7 +133,7 @@ def test_a_form_sent_twice_records_once(street: NewStreet) -> None:
 
 def test_a_namesake_is_asked_about(street: NewStreet) -> None:
     question = street.write_up(names="王建国\n贺敏")
-    assert "“王建国”是哪一位？" in question.text
+    assert "请选择“王建国”对应的居民" in question.text
 
     question.submit(**question.choose("王建国 · 3幢402"))
 
@@ -143,11 +143,11 @@ def test_a_namesake_is_asked_about(street: NewStreet) -> None:
 @pytest.mark.parametrize(
     ("typed", "message"),
     [
-        ({"day": "2026-12-29"}, "这个时间还没到"),
+        ({"day": "2026-12-29"}, "补记的时间不能晚于当前时间"),
         ({"day": "2016-12-27"}, "请核对年份"),
-        ({"names": "贺敏 高立群", "headcount": 1}, "名单上有 2 人，比总人数多"),
-        ({"category": "party_meeting"}, "请勾选是党员大会、支委会、党小组会还是党课"),
-        ({"category": "service", "minutes": 60}, "请填写开始的时间"),
+        ({"names": "贺敏 高立群", "headcount": 1}, "名单中有 2 人，多于总人数"),
+        ({"category": "party_meeting"}, "请勾选会议类型：党员大会、支委会、党小组会或党课"),
+        ({"category": "service", "minutes": 60}, "须填写开始时间"),
     ],
 )
 def test_what_cannot_be_true_comes_back_with_its_cause(street: NewStreet, typed: dict[str, Any], message: str) -> None:
@@ -184,7 +184,7 @@ def test_a_deleted_record_counts_nowhere_and_leaves_its_report(street: NewStreet
 
     log = page.follow("删除").submit()
 
-    assert "这段时间还没有记录" in log.text
+    assert "该时段暂无记录" in log.text
     assert street.open(page.url).status == 404
     assert [model.objects.count() for model in (Attendance, Presence, Attachment, Note, Voice)] == [0, 0, 0, 0, 1]
     assert list_verify_findings() == []

@@ -66,16 +66,16 @@ def _find_booked_room_problem(
     activity: Activity, room: Facility, dates: Sequence[Occasion], listed: _SignUpCounts, history: HoursHistory
 ) -> Obstacle | None:
     if any(is_permanently_closed(room, to_local_date(row.starts_at)) for row in dates):
-        text = f"“{activity.title}”：{room.name}停用了。请先别去那里，社区定好地方再通知您。"
+        text = f"“{activity.title}”：{room.name}已停用，请暂勿前往。新地点确定后社区会通知您。"
         return Obstacle(
-            Cause.ROOM_CLOSED, MessageWording(text, ShortMessage(f"{room.name}停用了，请先别去", title=activity.title))
+            Cause.ROOM_CLOSED, MessageWording(text, ShortMessage(f"{room.name}已停用，请勿前往", title=activity.title))
         )
     if any(history.is_now_outside_hours(room, row.starts_at, row.ends_at, arranged_at=row.changed_at) for row in dates):
         return arrangement_checks.build_opening_hours_obstacle(activity.title, room.name)
     if room.capacity and room.capacity < listed.placed:
-        text = f"“{activity.title}”：{room.name}坐不下所有报了名的人，社区正在想办法。去以前请先打电话问社区。"
+        text = f"“{activity.title}”：{room.name}无法容纳所有报名者，社区正在协调。前往前请先致电社区。"
         return Obstacle(
-            Cause.ROOM_SMALL, MessageWording(text, ShortMessage("场地坐不下，去以前请先打电话", title=activity.title))
+            Cause.ROOM_SMALL, MessageWording(text, ShortMessage("场地容量不足，请先致电社区", title=activity.title))
         )
     if room.capacity and room.capacity < (activity.places or 0):  # everybody who has a place still has a seat
         return Obstacle(Cause.ROOM_SMALL)
@@ -143,21 +143,21 @@ def list_activity_arrangements(now: datetime) -> Iterator[Arrangement]:
                 obstacle=_find_booked_room_problem(activity, room, there, people, history),
                 people=partial(list_participants_and_helpers, activity, there, now),
                 all_clear=MessageWording(
-                    f"“{title}”：{room.name}又能用了，照常在那里办。",
-                    ShortMessage(f"{room.name}又能用了，照常办", title=title),
+                    f"“{title}”：{room.name}已恢复使用，活动照常在此举办。",
+                    ShortMessage(f"{room.name}已恢复，照常举办", title=title),
                 ),
                 all_clear_after={
                     **arrangement_checks.build_opening_hours_all_clear(title, room.name),
                     Cause.ROOM_SMALL: MessageWording(
-                        f"“{title}”：{room.name}坐得下了，有名额的都可以来。",
-                        ShortMessage("坐得下了，有名额的都可以来", title=title),
+                        f"“{title}”：{room.name}座位已足够，有名额的居民均可参加。",
+                        ShortMessage("座位已足够，可照常参加", title=title),
                     ),
                 },
             )
         yield from festivals.list_arrangements(whole, activity, now)
         if activity.places and people.people:
-            text = f"“{title}”：名额减少了，你们一起报名坐不下。还想来，请分开报名或者少报几位。"
-            too_few = Obstacle(Cause.SEATS, MessageWording(text, ShortMessage("名额减少了，请分开报名", title=title)))
+            text = f"“{title}”：名额已减少，不够您和同行人员一起参加。如仍想参加，请分开报名或减少人数。"
+            too_few = Obstacle(Cause.SEATS, MessageWording(text, ShortMessage("名额已减少，请分开报名", title=title)))
             yield replace(
                 whole,
                 obstacle=too_few if people.largest > activity.places - activity.kept else None,

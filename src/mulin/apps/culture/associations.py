@@ -65,21 +65,21 @@ def _describe_legal_basis(fact: dict[str, Any]) -> str:
 
 def _describe_annual_account(fact: dict[str, Any]) -> tuple[str, str]:
     lines = AnnualFigures(**fact["figures"]).lines
-    return _("社团公示了 %(year)s 年的账") % fact, " · ".join(f"{name} {value}" for name, value in lines)
+    return _("社团已公示 %(year)s 年度账目") % fact, " · ".join(f"{name} {value}" for name, value in lines)
 
 
 ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
-    "association_begun": lambda _fact: (_("有人想办一个社团"), ""),
-    "association_changed": lambda _fact: (_("社团改了名称或类别"), ""),
-    "association_applied": lambda _fact: (_("社团申请了备案"), ""),
-    "association_returned": lambda _fact: (_("社团还不能备案"), ""),
-    "association_filed": lambda fact: (_("社团在街道备案了"), _describe_legal_basis(fact)),
-    "association_registered": lambda fact: (_("社团在民政部门登记了"), _describe_legal_basis(fact)),
-    "association_asleep": lambda _fact: (_("社团暂停了活动"), ""),
-    "association_woke": lambda _fact: (_("社团恢复了活动"), ""),
-    "association_closed": lambda _fact: (_("社团解散了"), ""),
+    "association_begun": lambda _fact: (_("社团开始筹备"), ""),
+    "association_changed": lambda _fact: (_("社团已变更名称或类别"), ""),
+    "association_applied": lambda _fact: (_("社团已申请备案"), ""),
+    "association_returned": lambda _fact: (_("社团备案申请已退回"), ""),
+    "association_filed": lambda fact: (_("社团已在街道备案"), _describe_legal_basis(fact)),
+    "association_registered": lambda fact: (_("社团已在民政部门登记"), _describe_legal_basis(fact)),
+    "association_asleep": lambda _fact: (_("社团已暂停活动"), ""),
+    "association_woke": lambda _fact: (_("社团已恢复活动"), ""),
+    "association_closed": lambda _fact: (_("社团已解散"), ""),
     "association_account": _describe_annual_account,
-    "redacted": lambda _fact: (_("去掉了一张照片"), ""),
+    "redacted": lambda _fact: (_("已删除一张照片"), ""),
 }
 
 
@@ -97,11 +97,11 @@ def _verify_associations() -> Iterator[int | checks.Finding]:
         except Refusal:
             state = ""
         if state != row.state:
-            yield checks.Finding(row.number, "社团现在的样子和台账里记的对不上")
+            yield checks.Finding(row.number, "社团的当前信息与台账不一致")
         posted = [line.payload for line in lines if line.verb == "association_account"]
         figures = {fact["year"]: canon.to_canonical_json(fact["figures"]) for fact in posted}
         if figures != {one.year: one.figures for one in row.accounts.all()}:
-            yield checks.Finding(row.number, "社团公示的账和台账里记的对不上")
+            yield checks.Finding(row.number, "社团公示的账目与台账不一致")
         yield 1
 
 
@@ -135,7 +135,7 @@ def _list_associations_showing_phone(person: Person) -> QuerySet[Group]:
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for group in _list_associations_showing_phone(person):
-        yield PersonalDataRow(None, _("想加入打哪个电话"), group.phone, group.title)
+        yield PersonalDataRow(None, _("入会联系电话"), group.phone, group.title)
 
 
 def register_associations() -> None:

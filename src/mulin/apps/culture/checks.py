@@ -50,12 +50,12 @@ def _find_lottery_inconsistencies(row: Activity, said: RegisteredActivity) -> It
     if (sample.list_hash(tickets), row.drawn_for) != (
         (closed["list"], closed["places"]) if closed else (sample.list_hash([]), 0)
     ):
-        yield "报名的名单在截止以后被改过"
+        yield "报名名单在截止后被修改"
         return
     placed = row.sign_ups.filter(occasion=None, kept=False, state__in=(State.IN, State.OFFERED))
     day = sign_up_lists.find_sealed_sign_up_closing_day(row) if drawn else None
     if not row.day_code == (drawn["code"] if drawn else "") == (day.code if day else ""):
-        yield "抽签用的不是截止那天的校验码"
+        yield "抽签未使用截止日的校验码"
     elif drawn:
         turns = {
             lot.ticket.code: (rank, lot.placed)
@@ -67,17 +67,17 @@ def _find_lottery_inconsistencies(row: Activity, said: RegisteredActivity) -> It
             # A sign-up restored after a mistaken departure or merge may rightly stand first in line.
             owed = one.rank == SignUp.FIRST_IN_LINE and (won or one.offer_until is not None)
             if jumped or (not owed and (one.rank != rank or (won and one.state == State.WAITING))):
-                yield f"报名号 {one.code} 的结果和重新算出来的不一样"
+                yield f"报名号 {one.code} 的结果与重新计算的不一致"
     elif row.stage != Activity.Stage.FITS and placed.exists():
-        yield "还没有抽签，已经有人得了名额"
+        yield "尚未抽签，但已有人获得名额"
     if sign_up_lists.count_free_seats(row) < 0 or row.sign_ups.filter(kept=True, state=State.IN).count() > row.kept:
-        yield "给出去的名额比公布的多"
+        yield "已分配的名额多于公布的名额"
 
 
 def _find_activity_inconsistencies(row: Activity, said: RegisteredActivity, occasions: list[Occasion]) -> Iterator[str]:
     announced = said.last.get("activity_announced") or said.last.get("activity_recorded", {})
     if (row.kind, row.words, (row.places, row.kept)) != (announced.get("kind"), announced.get("words"), said.places):
-        yield "活动的类别、名额或者抽签用的话和台账不一致"
+        yield "活动的类别、名额或抽签用语与台账不一致"
     if {one.order: (serialize_occasion(one), one.cancelled, one.came) for one in occasions} != said.occasions:
         yield "活动的场次和台账不一致"
     for one in occasions:
@@ -103,7 +103,7 @@ def _verify_activities() -> Iterator[int | checks.Finding]:
         yield 1
     # Threads left in `folded` have register entries but no activity row any more.
     for number in Entry.objects.filter(thread__in=folded).values_list("thread__number", flat=True).distinct():
-        yield checks.Finding(number, "台账记着这个活动，如今不见了")
+        yield checks.Finding(number, "台账中有该活动，但活动记录已丢失")
 
 
 def register_checks() -> None:

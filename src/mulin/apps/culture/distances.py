@@ -27,7 +27,7 @@ from mulin.engines import reach
 
 WALK_LIMIT_S = 600
 ELDERLY_AGE = 75
-WHAT_IS_ON = (IndicatorLink(_("看最近有什么事"), "calendar", query="place={path}"),)
+WHAT_IS_ON = (IndicatorLink(_("查看近期活动"), "calendar", query="place={path}"),)
 
 
 def _count_doors_near_activities(span: MonthRange) -> Counter[Observation]:
@@ -80,18 +80,18 @@ def _list_seat_request_outcomes(span: MonthRange) -> Iterator[Observation]:
 def register_distances() -> None:
     """Register the culture indicators, and attendance at activities as a form of participation."""
     participation.register("culture", _list_attendee_ids)
-    came = _("看十二个月的点名，一个人来几次都算一位，算在她住的社区。只点了人头、没有记名字的不算。")
+    came = _("按近十二个月的点名记录统计，同一人只计一次，计入其居住的社区。未留姓名的不计入。")
     indicator_definitions.register(
         IndicatorDefinition(
             key="nearby",
             heading="culture",
             lead=True,
-            title=_("十分钟里有活动的人家"),
-            sentence=_("每 100 户，有 %(n)s 户走十分钟就到得了一个最近办过活动的地方。"),
+            title=_("步行十分钟内有活动的住户"),
+            sentence=_("每 100 户中，有 %(n)s 户步行十分钟可到达近期举办过活动的场地。"),
             of=DOORS,
-            silent=_("另有 %(n)s 户算不出来：楼或活动场地还没有标到地图上，社区可以补上。"),
-            nobody=_("还没有地图，或者楼和活动场地还没有标上去，算不出来。街道办和社区可以补上。"),
-            how=_("按老人的步子沿地图上的路走。只算三个月里真的办了、点过名有人来、场地在地图上的活动。"),
+            silent=_("另有 %(n)s 户因楼栋或活动场地未在地图上标注而无法统计，可由社区补充。"),
+            nobody=_("暂无地图，或楼栋和活动场地尚未标注，无法统计。可由街道办或社区补充。"),
+            how=_("按老年人步速沿地图道路计算。仅统计三个月内实际举办、点名有人到场且场地已标注的活动。"),
             count=_count_doors_near_activities,
             months=3,
             rows="buildings",
@@ -100,10 +100,10 @@ def register_distances() -> None:
         IndicatorDefinition(
             key="came",
             heading="culture",
-            title=_("来过活动的人"),
-            sentence=_("每 100 位居民，有 %(n)s 位一年里至少来过一次。"),
+            title=_("参加过活动的居民"),
+            sentence=_("每 100 位居民中，有 %(n)s 位一年内至少参加过一次活动。"),
             of=PEOPLE,
-            nobody=_("还没有登记居民。"),
+            nobody=_("暂无居民档案。"),
             how=came,
             count=lambda span: participation.count_residents_by_compound(span, _list_attendee_ids(span)),
             caveat=True,
@@ -113,10 +113,10 @@ def register_distances() -> None:
         IndicatorDefinition(
             key="came-old",
             heading="culture",
-            title=_("来过活动的高龄老人"),
-            sentence=_("过了 75 岁的，每 100 位有 %(n)s 位一年里至少来过一次。"),
+            title=_("参加过活动的高龄老人"),
+            sentence=_("每 100 位 75 岁以上的居民中，有 %(n)s 位一年内至少参加过一次活动。"),
             of=PEOPLE,
-            nobody=_("没有登记过了 75 岁的居民。"),
+            nobody=_("暂无 75 岁以上居民的档案。"),
             how=came,
             count=lambda span: participation.count_residents_by_compound(
                 span, _list_attendee_ids(span), older_than=ELDERLY_AGE
@@ -127,14 +127,12 @@ def register_distances() -> None:
         IndicatorDefinition(
             key="places",
             heading="culture",
-            title=_("报了名、得到名额的人"),
-            sentence=_("名额有限的活动，每 100 位报名的有 %(n)s 位得到了名额。"),
+            title=_("报名后获得名额的居民"),
+            sentence=_("限名额的活动中，每 100 位报名者有 %(n)s 位获得名额。"),
             of=PEOPLE,
-            silent=_("另有 %(n)s 位自己退出了，或者还在等抽签、等回话。"),
-            nobody=_("没有人报名要过名额。"),
-            how=_(
-                "一次报名算一位，算在报名截止的那个月。候补轮到了、回话说要的才算得到；没有回话、名额给了下一位的，算没有得到。"
-            ),
+            silent=_("另有 %(n)s 位已自行退出，或仍在等待抽签、确认。"),
+            nobody=_("暂无限名额活动的报名。"),
+            how=_("每次报名计一人，计入报名截止当月。候补者确认递补后才算获得名额，逾期未确认的算未获得。"),
             count=_list_seat_request_outcomes,
             version=2,  # the first counted an offer as a place
             caveat=True,

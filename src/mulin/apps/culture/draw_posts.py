@@ -61,14 +61,14 @@ def _list_result_facts(activity: Activity, parties: Sequence[Party]) -> list[tup
         lots = sign_up_lists.compute_lottery_result(activity, sign_up_lists.list_lottery_tickets(activity))
         won_codes = {lot.ticket.code for lot in lots if lot.placed}
         facts = [
-            (_("抽中的"), _describe_in_list_order([party for party in placed if party[0].code in won_codes])),
-            (_("后来补上的"), _describe_in_list_order([party for party in placed if party[0].code not in won_codes])),
+            (_("中签名单"), _describe_in_list_order([party for party in placed if party[0].code in won_codes])),
+            (_("递补名单"), _describe_in_list_order([party for party in placed if party[0].code not in won_codes])),
         ]
     else:
         facts = [(_("有名额"), _describe_in_list_order(placed))]
 
-    facts.append((_("轮到了，请给社区回个话"), _describe_in_list_order(offered)))
-    facts.append((_("候补，按先后"), "\n".join(_describe_party(party) for party in waiting)))
+    facts.append((_("已轮到递补，请答复社区"), _describe_in_list_order(offered)))
+    facts.append((_("候补名单（按顺序）"), "\n".join(_describe_party(party) for party in waiting)))
     return [(label, value) for label, value in facts if value]
 
 
@@ -88,12 +88,12 @@ def build_result_posts_for_group(thread: Thread, viewer: Viewer, now: datetime) 
 
     if activity.day_code:
         counts = {"n": activity.sign_ups.filter(slips__gt=0).count(), "places": activity.drawn_for}
-        summary = _("%(n)s 位报名，抽 %(places)s 个名额。") % counts
+        summary = _("共 %(n)s 人报名，抽取 %(places)s 个名额。") % counts
     else:
-        summary = _("报名截止时名额够用，不用抽签。")
-    lines = [summary, _("名字前面是接龙里的序号。")]
+        summary = _("报名截止时名额充足，无需抽签。")
+    lines = [summary, _("姓名前的数字为接龙序号。")]
     if len(pasted) < len(parties):
-        lines.append(_("不是在接龙里报的，请对一对报名条上的号。"))
+        lines.append(_("未通过接龙报名的，请核对报名条上的报名号。"))
 
     yield GroupPost(
         name="draw",
@@ -101,6 +101,6 @@ def build_result_posts_for_group(thread: Thread, viewer: Viewer, now: datetime) 
         title=activity.title,
         text="\n".join(lines),
         facts=_list_result_facts(activity, parties),
-        call=_("看详情"),
+        call=_("查看详情"),
         people=[row.person.uuid for party in pasted for row in party if row.person],
     )

@@ -9,20 +9,20 @@ from mulin.core.records import entry_text
 from mulin.core.records.writing import EntryData
 
 ENTRY_TEXTS = {
-    "activity_announced": _("公布了活动"),
+    "activity_announced": _("活动已发布"),
     "activity_recorded": _("事后补记"),
-    "activity_described": _("改了活动的介绍"),
-    "occasions_added": _("加了场次"),
-    "occasion_moved": _("一场改了时间或者地方"),
-    "occasion_cancelled": _("第 %(order)s 场取消了"),
-    "places_changed": _("名额改成 %(places)s 个，其中留出 %(kept)s 个"),
-    "sign_up_end_moved": _("改了报名截止的时间"),
-    "sign_up_closed": _("报名截止：%(people)s 位报名，%(places)s 个名额"),
-    "places_drawn": _("抽了签：%(in)s 位抽中，%(waiting)s 位候补"),
-    "draw_posted": _("抽签结果贴上了墙"),
-    "roll_taken": _("第 %(order)s 场点了名：到场 %(came)s 位"),
-    "activity_reported": _("写了办得怎么样"),
-    "redacted": _("删除了一个文件"),
+    "activity_described": _("活动介绍已修改"),
+    "occasions_added": _("已新增场次"),
+    "occasion_moved": _("场次的时间或地点已调整"),
+    "occasion_cancelled": _("第 %(order)s 场已取消"),
+    "places_changed": _("名额调整为 %(places)s 个，其中预留 %(kept)s 个"),
+    "sign_up_end_moved": _("报名截止时间已调整"),
+    "sign_up_closed": _("报名截止：%(people)s 人报名，%(places)s 个名额"),
+    "places_drawn": _("已抽签：%(in)s 人中签，%(waiting)s 人候补"),
+    "draw_posted": _("抽签结果已张贴"),
+    "roll_taken": _("第 %(order)s 场已点名：到场 %(came)s 人"),
+    "activity_reported": _("活动总结已填写"),
+    "redacted": _("已删除一个文件"),
 }
 
 
@@ -36,4 +36,4 @@ def _describe_activity_entry(line: EntryData) -> tuple[str, str]:
 
 def register_entry_text() -> None:
     entry_text.register([THREAD], _describe_activity_entry)
-    entry_text.register_resident_label(THREAD, _("办活动的居民"))
+    entry_text.register_resident_label(THREAD, _("组织活动的居民"))

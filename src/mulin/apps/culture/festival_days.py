@@ -94,12 +94,12 @@ def _find_disruptive_festival_change(
 
 def _build_festival_change_warning(cause: Cause, part: Activity, festival: Activity, when: str) -> Obstacle:
     if cause == Cause.FESTIVAL_DAY:
-        news = f"有变动，{when}这一项办不办还没有定"
-        short = f"{when}可能不办，请先打电话"
+        news = f"有变动，{when}的本项目是否举办尚未确定"
+        short = f"{when}可能取消，请先致电"
     else:
-        news = f"改了时间，{when}这一项几点办还没有定"
-        short = f"{when}时间未定，请先打电话"
-    text = f"“{part.title}”：“{festival.title}”{news}。去以前请先打电话问社区。"
+        news = f"时间有调整，{when}的本项目具体时间尚未确定"
+        short = f"{when}时间未定，请先致电"
+    text = f"“{part.title}”：“{festival.title}”{news}。前往前请先致电社区。"
     return Obstacle(cause, MessageWording(text, ShortMessage(short, title=part.title)))
 
 
@@ -145,7 +145,7 @@ class FestivalDays:
                 obstacle=obstacle,
                 people=partial(list_participants_and_helpers, part, left or own, now),
                 all_clear=MessageWording(
-                    f"“{part.title}”：{when}照常办，请按最近通知的时间来。",
-                    ShortMessage(f"{when}照常办", title=part.title),
+                    f"“{part.title}”：{when}照常举办，请按最新通知的时间参加。",
+                    ShortMessage(f"{when}照常举办", title=part.title),
                 ),
             )

@@ -37,19 +37,19 @@ def register_figures() -> None:
     for figure in (
         QuotableFigure(
             "occasions",
-            _("办了的活动场次"),
+            _("举办活动场次"),
             lambda *of: list_held_occasions(*of).count(),
             lambda *of: _list_activity_threads(list_held_occasions(*of)),
         ),
         QuotableFigure(
             "came",
-            _("参加活动的人次"),
+            _("活动参加人次"),
             lambda *of: _sum_attendance(list_held_occasions(*of)),
             lambda *of: _list_activity_threads(list_held_occasions(*of)),
         ),
         QuotableFigure(
             "learners",
-            _("来上课、听讲座的人次"),
+            _("课程和讲座参加人次"),
             lambda *of: _sum_attendance(_list_held_classes(*of)),
             lambda *of: _list_activity_threads(_list_held_classes(*of)),
         ),

@@ -44,13 +44,13 @@ def _list_activity_date_lines(file: ActivityDetails) -> Iterator[tuple[str, str]
                 _("每次 %(hours)s") % {"hours": hours.pop()},
                 *(formatting.format_day_with_weekday(to_local_date(row.starts_at)) for row in shown),
             ]
-        more = [_("后面还有 %(n)s 次") % {"n": len(held) - len(shown)}] if len(held) > len(shown) else []
+        more = [_("之后还有 %(n)s 次") % {"n": len(held) - len(shown)}] if len(held) > len(shown) else []
         yield _("时间"), "\n".join(line.strip() for line in (*spans, *more))
     if len(rooms) == 1 and held[0].where:
         yield _("地点"), held[0].where
     if held and (cancelled := [row for row in coming if row.cancelled]):
         yield (
-            _("不办了"),
+            _("已取消"),
             shorten_text("\n".join(formatting.format_day_and_hours(row.starts_at, row.ends_at) for row in cancelled)),
         )
 
@@ -58,35 +58,33 @@ def _list_activity_date_lines(file: ActivityDetails) -> Iterator[tuple[str, str]
 def _describe_how_to_sign_up(file: ActivityDetails) -> str:
     row = file.row
     if row.places and row.closes_at and row.closes_at <= file.now:
-        return _("报名已经截止。现在报，有空位就进，没有就排在候补的最后。")
+        return _("报名已截止。现在报名，有空位可直接参加，否则排在候补末位。")
     if row.places and row.closes_at:
-        return _("%(n)s 个名额，报名到 %(until)s") % {
+        return _("共 %(n)s 个名额，%(until)s 截止报名") % {
             "n": row.places,
             "until": formatting.format_weekday_and_time(row.closes_at),
         }
     if row.traits.signs_up:
-        return _("请先报名")
+        return _("需提前报名")
     if file.parts_to_sign_up:
-        return shorten_text("\n".join([*file.signing_notes, _("别的项目，来就是了。")]))
-    return _("不用报名，来就是了")
+        return shorten_text("\n".join([*file.signing_notes, _("其他项目无需报名。")]))
+    return _("无需报名，欢迎参加")
 
 
 def _build_activity_notice_chat_post(file: ActivityDetails) -> GroupPost:
     row = file.row
     if not file.open:
-        text = (
-            _("这个活动不办了。") if row.thread.state == "cancelled" else _("这个活动已经结束。") + f"\n{row.outcome}"
-        )
-        return GroupPost(kind=str(row.traits.title), title=row.title, text=shorten_text(text), call=_("看详情"))
-    facts = [*_list_activity_date_lines(file), (_("报名"), _describe_how_to_sign_up(file))]
+        text = _("本活动已取消。") if row.thread.state == "cancelled" else _("本活动已结束。") + f"\n{row.outcome}"
+        return GroupPost(kind=str(row.traits.title), title=row.title, text=shorten_text(text), call=_("查看详情"))
+    facts = [*_list_activity_date_lines(file), (_("报名须知"), _describe_how_to_sign_up(file))]
     if row.traits.signs_up or file.gaps:
-        online = _("扫码或者点链接，写上姓名、门牌、电话就行，不用邻里卡")
-        facts.append((_("怎么报"), online if has_public_address() else _("在群里接龙、打电话或者到社区窗口报名")))
+        online = _("扫码或点击链接，填写姓名、门牌和电话即可，无需邻里卡")
+        facts.append((_("报名方式"), online if has_public_address() else _("群内接龙、致电社区或到窗口报名")))
     if row.rain_plan:
-        facts.append((_("下雨怎么办"), row.rain_plan))
+        facts.append((_("雨天安排"), row.rain_plan))
     if gap := sum(slot.gap for slot in file.gaps):
-        facts.append((_("帮手"), _("还缺 %(n)s 位") % {"n": gap}))
-    call = _("报名参加") if row.traits.signs_up else _("看详情")
+        facts.append((_("志愿者"), _("还缺 %(n)s 人") % {"n": gap}))
+    call = _("报名参加") if row.traits.signs_up else _("查看详情")
     return GroupPost(kind=str(row.traits.title), title=row.title, text=shorten_text(row.text), facts=facts, call=call)
 
 
@@ -94,17 +92,17 @@ def _build_lottery_result_chat_post(row: Activity) -> GroupPost:
     tickets = sign_up_lists.list_lottery_tickets(row)
     lots = sign_up_lists.compute_lottery_result(row, tickets) if len(tickets) <= MOST_CODES else []
     codes = [
-        (_("抽中的报名号"), _("、").join(sorted(lot.ticket.code for lot in lots if lot.placed))),
-        (_("候补，按先后"), _("、").join(lot.ticket.code for lot in lots if not lot.placed)),
+        (_("中签报名号"), _("、").join(sorted(lot.ticket.code for lot in lots if lot.placed))),
+        (_("候补名单（按顺序）"), _("、").join(lot.ticket.code for lot in lots if not lot.placed)),
     ]
     sums = {"n": sum(ticket.people for ticket in tickets), "places": row.drawn_for}
     return GroupPost(
         name="draw",
         kind=_("抽签结果"),
         title=row.title,
-        text=_("%(n)s 位报名，抽 %(places)s 个名额。请对一对报名条上的号。") % sums,
+        text=_("共 %(n)s 人报名，抽取 %(places)s 个名额。请核对您报名条上的报名号。") % sums,
         facts=[(label, value) for label, value in codes if value],
-        call=_("查我的报名号"),
+        call=_("查询报名号"),
     )
 
 

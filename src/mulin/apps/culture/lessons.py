@@ -26,12 +26,12 @@ from mulin.core.records.writing import group_entries_by_thread
 REVIEW_PERIOD = timedelta(days=3)  # to review or rework one; a local custom
 PUBLIC = Q(state=Lesson.State.PUBLISHED)
 ENTRY_TEXTS = {
-    "lesson_begun": _("在写空中课堂的一课"),
-    "lesson_sent": _("一课写好了，请别人看"),
-    "lesson_published": _("空中课堂发布了一课"),
-    "lesson_returned": _("一课退回去改了"),
-    "lesson_muted": _("一课去掉了录像和录音"),
-    "lesson_dropped": _("这一课不要了"),
+    "lesson_begun": _("空中课堂新建课时"),
+    "lesson_sent": _("课时已提交审核"),
+    "lesson_published": _("课时已在空中课堂发布"),
+    "lesson_returned": _("课时已退回修改"),
+    "lesson_muted": _("课时的录像和录音已删除"),
+    "lesson_dropped": _("课时已作废"),
 }
 
 
@@ -61,9 +61,9 @@ def _verify_lessons() -> Iterator[int | checks.Finding]:
     for row in Lesson.objects.select_related("thread").iterator(chunk_size=200):
         line = last.get(row.thread_id)
         if line is None or STEPS[line.verb][1] != row.state:
-            yield checks.Finding(row.number, "这一课现在的样子和台账里记的对不上")
+            yield checks.Finding(row.number, "课时的当前信息与台账不一致")
         elif line.payload.get("content", row.digest) != row.digest:
-            yield checks.Finding(row.number, "这一课发布以后被改动过")
+            yield checks.Finding(row.number, "课时在发布后被修改")
         yield 1
 
 
@@ -84,7 +84,7 @@ def _list_lessons_showing_person(person: Person) -> QuerySet[Lesson]:
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for row in _list_lessons_showing_person(person).select_related("thread").order_by("pk"):
-        yield PersonalDataRow(row.published_at, str(_("有您的录像或录音")), row.title, row.number)
+        yield PersonalDataRow(row.published_at, str(_("含有您的录像或录音")), row.title, row.number)
 
 
 def register_lessons() -> None:

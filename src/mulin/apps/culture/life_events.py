@@ -68,16 +68,16 @@ def _cancel_departing_person_sign_ups(work: DepartureContext) -> None:
             SignUp.objects.filter(pk=row.pk).update(state=State.GONE, untold=False)
             if row.occasion:
                 leader = activity.leader or (activity.parent.leader if activity.parent else None)
-                shift = f"“{activity.title}”：{format_spoken_time(row.occasion.starts_at)}的一场"
-                text = f"{shift}，有一位帮手来不了，又缺人了。"
-                undone = f"{shift}，那位帮手照旧来。"
+                shift = f"“{activity.title}”：{format_spoken_time(row.occasion.starts_at)}的场次"
+                text = f"{shift}有一名志愿者退出，需要补人。"
+                undone = f"{shift}，该志愿者仍会参加。"
                 work.notify_affected([leader] if leader else [], text, undone=undone, subject=str(row.uuid))
             elif row.first:
                 party = activity.sign_ups.filter(code=row.code, state__in=ACTIVE).values("person")
                 work.notify_affected(
                     Person.with_guests.filter(pk__in=party).order_by("pk"),
-                    f"“{activity.title}”：替您报名的那一位来不了了。您的报名还在，报名号{row.code}。",
-                    undone=f"“{activity.title}”：先前通知错了，替您报名的那一位没有退出。",
+                    f"“{activity.title}”：为您报名的人无法参加，您的报名仍有效，报名号{row.code}。",
+                    undone=f"“{activity.title}”：此前通知有误，为您报名的人并未退出。",
                     subject=str(row.uuid),
                 )
             lottery.advance_lottery(held)
@@ -108,18 +108,16 @@ def _report_restored_sign_up(work: DepartureUndoContext, held: ActivityTransacti
     text = ""
     if row.state == State.GONE:
         work.replaced.add(str(row.uuid))
-        work.add_warning(_("“%(title)s”的报名没有恢复：这期间已经满员或者办过了。") % said)
-        text = (
-            "因为登记出错，您的报名被取消，现在已经满员了，对不起。" if held.list_upcoming_occasions().exists() else ""
-        )
+        work.add_warning(_("“%(title)s”的报名未恢复：活动已满员或已结束。") % said)
+        text = "很抱歉，因登记有误，您的报名被取消，目前名额已满。" if held.list_upcoming_occasions().exists() else ""
     elif row.state == State.WAITING and row.rank == SignUp.FIRST_IN_LINE and before != State.WAITING:
-        work.add_warning(_("“%(title)s”的名额这期间给了别人。本人排在候补第一位，会通知本人；也可以增加名额。") % said)
-        text = "因为登记出错，您的名额给了别人，对不起。您排在候补第一位，一有空位就通知您。"
+        work.add_warning(_("“%(title)s”的名额已给他人。该居民现排在候补第一位，将收到通知；也可以增加名额。") % said)
+        text = "很抱歉，因登记有误，您的名额已给他人。您现排在候补第一位，有空位会立即通知您。"
     elif before == State.ENTERED and row.state != State.ENTERED and not row.slips and row.state != State.IN:
-        work.add_warning(_("“%(title)s”这期间截止了报名，本人没能参加抽签，排在候补里；会通知本人。") % said)
-        text = "因为登记出错，您没能参加抽签，对不起。您排在候补里，有人退出会通知您。"
+        work.add_warning(_("“%(title)s”已截止报名，该居民未能参加抽签，现列入候补，将收到通知。") % said)
+        text = "很抱歉，因登记有误，您未能参加抽签。您已列入候补，如有名额空出会通知您。"
     elif before == State.ENTERED and row.state in (State.IN, State.WAITING):
-        text = "您有名额了。" if row.state == State.IN else "这次没有抽中。有人退出会通知您。"
+        text = "您已获得名额。" if row.state == State.IN else "本次未中签。如有名额空出会通知您。"
     if row.state != State.OFFERED and (text or row.state == State.GONE):
         private_notices.cancel_pending_private_notices([format_sign_up_reference(row)], now=work.now)
     if text:
@@ -144,7 +142,7 @@ def _remove_departing_leader(work: DepartureContext) -> None:
         work.notify_affected(
             Person.with_guests.filter(pk__in=listed).order_by("pk"),
             date_notices.format_leader_vacancy_message(activity.title),
-            undone=f"“{activity.title}”：先前通知错了，老师或带队人没有变。",
+            undone=f"“{activity.title}”：此前通知有误，老师或带队人未变。",
             subject=subject,
         )
 
@@ -154,7 +152,7 @@ def _restore_leader(work: DepartureUndoContext) -> None:
         activity = Activity.objects.select_related("leader").get(pk=key)
         if activity.leader and activity.leader_id != leader:
             work.replaced.add(format_leader_vacancy_key(activity))
-            said = _("“%(title)s”已改由%(name)s带，没有恢复。要换回来，请编辑活动。")
+            said = _("“%(title)s”已改由%(name)s带队，未恢复。如需换回，请编辑活动。")
             work.add_warning(said % {"title": activity.title, "name": activity.leader.name})
     work.restore_updated_rows()
 

@@ -42,25 +42,25 @@ def _build_past_activity_news_story(file: ActivityDetails, span: news.NewsPeriod
     days = dict.fromkeys(news.format_chinese_date(to_local_date(slot.row.starts_at)) for slot in (held[0], held[-1]))
     came = sum(slot.row.came for slot in held)
     times = len(held)
-    counted = f"来了{came}位" if times == 1 else f"办了{times}场，到场{came}人次"
+    counted = f"到场{came}人" if times == 1 else f"举办{times}场，到场{came}人次"
     text = [f"{'到'.join(days)}，{row.group.name if row.group else row.place.name}的“{row.title}”{counted}"]
     whole = len(there) == len(file.slots)
     if row.hoped and whole:
-        text[0] += f"，原来希望来{row.hoped}人次"
+        text[0] += f"，原计划{row.hoped}人次"
     if row.day_code and held[0] == next(slot for slot in file.slots if slot.row.came):
         wanted = sum(one.people for one in sign_up_lists.list_lottery_tickets(row))
-        text.append(f"{wanted}位报名，{row.drawn_for}个名额是抽签定的；没抽中的，下次多一支签")
+        text.append(f"{wanted}人报名，{row.drawn_for}个名额由抽签产生；未中签的居民下次可多得一支签")
     if helped := sum(slot.helped for slot in held):
         minutes = sum(slot.helped * slot.row.minutes for slot in held)
-        text.append(f"邻居来帮忙{helped}人次，一共{formatting.format_duration(minutes).replace(' ', '')}")
+        text.append(f"志愿者参与{helped}人次，共服务{formatting.format_duration(minutes).replace(' ', '')}")
     off = {
         (news.format_chinese_date(to_local_date(slot.row.starts_at)), slot.row.why): None
         for slot in there
         if slot.row.cancelled
     }
-    text += [f"{day}的安排取消了：{why}" for day, why in off]
+    text += [f"{day}的场次已取消：{why}" for day, why in off]
     if whole and (went := money.compute_money_totals(file.money).went):
-        text.append(f"一共花了{amounts.format_hundredths(went)}元，每一笔都可以查")
+        text.append(f"共支出{amounts.format_hundredths(went)}元，明细均可查询")
     return _build_activity_news_story(
         row, "held", f"{row.title}：{counted}", [*text, row.outcome if whole else ""], 7 if row.traits.whole else 4
     )
@@ -72,18 +72,18 @@ def _build_upcoming_activity_news_story(file: ActivityDetails) -> news.Story:
     text = [f"{format_spoken_time(first.starts_at)}，{first.where}", row.text]
     if row.closes_at and row.closes_at > file.now:
         text.append(
-            f"{row.places}个名额，{format_spoken_time(row.closes_at)}以前到窗口或者打电话报名。先报后报一样，人多就抽签"
+            f"{row.places}个名额，{format_spoken_time(row.closes_at)}前可到窗口或致电报名。报名不分先后，人数超出则抽签"
         )
     elif row.traits.signs_up:
-        text.append("报名已经截止，现在报要看有没有空位" if row.closes_at else "请先到窗口或者打电话报名")
+        text.append("报名已截止，如有空位仍可补报" if row.closes_at else "请提前到窗口或致电报名")
     elif file.parts_to_sign_up:
         with translation.override("zh-hans"):
-            text += [*(note.rstrip("。") for note in file.signing_notes), "别的项目，来就是了"]
+            text += [*(note.rstrip("。") for note in file.signing_notes), "其他项目无需报名"]
     else:
-        text.append("不用报名，来就是了")
+        text.append("无需报名，欢迎参加")
     if gap := sum(slot.gap for slot in file.gaps):
-        text.append(f"还缺帮手{gap}人次")
-    return _build_activity_news_story(row, "coming", f"请您来：{row.title}", text, 5)
+        text.append(f"还需志愿者{gap}人次")
+    return _build_activity_news_story(row, "coming", f"邀您参加：{row.title}", text, 5)
 
 
 def _list_activity_stories(span: news.NewsPeriod) -> Iterator[news.Story]:

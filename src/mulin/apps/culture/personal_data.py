@@ -50,14 +50,14 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         text = f"{one.activity.title} {one.code} {one.get_state_display()} {one.door}".strip()
         text = f"{text} {one.line_name}".strip()
         yield PersonalDataRow(
-            one.signed_at, str(_("报名帮忙") if one.occasion_id else _("报名参加")), text, one.activity.number
+            one.signed_at, str(_("志愿者报名") if one.occasion_id else _("报名参加")), text, one.activity.number
         )
     for row in Presence.objects.filter(person=person).select_related("occasion__activity__thread").order_by("pk"):
         yield PersonalDataRow(
             row.occasion.starts_at, str(_("到场")), row.occasion.activity.title, row.occasion.activity.number
         )
     for led in Activity.objects.filter(leader=person).select_related("thread").order_by("pk"):
-        yield PersonalDataRow(led.thread.opened_at, str(_("老师或者带队的人")), led.title, led.number)
+        yield PersonalDataRow(led.thread.opened_at, str(_("老师或带队人")), led.title, led.number)
     for proof in _list_certificates(person).order_by("pk"):
         yield PersonalDataRow(proof.issued_at, str(_("学习证明")), proof.number, proof.place_path)
 
@@ -82,7 +82,7 @@ def _list_person_history_items(person: Person, viewer: Viewer, most: int) -> Ite
     for row in rows.order_by("-signed_at", "-pk")[:most]:
         yield HistoryItem(
             at=row.signed_at,
-            what=_("报名帮忙") if row.occasion_id else _("报名参加"),
+            what=_("志愿者报名") if row.occasion_id else _("报名参加"),
             text=f"{row.activity.title} · {row.code}",
             stands=str(row.get_state_display()),
             url=f"{reverse('culture:activity', args=[row.activity.number])}?code={row.code}",
@@ -93,7 +93,7 @@ def register_personal_data() -> None:
     """Register the export, erasure, merging and history of a person's activity data."""
     personal_data.register(
         "activities",
-        _("活动的报名和到场"),
+        _("活动报名和到场记录"),
         lines=_list_personal_data_rows,
         fates=_list_rows_affected_by_erasure,
         erase=_erase_personal_data,

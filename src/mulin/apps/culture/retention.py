@@ -33,11 +33,11 @@ def _anonymize_activities(rows: Sequence[Activity], _now: datetime) -> int:
 
 
 def register_retention() -> None:
-    source = _("活动办完五年：没抽中的次数要往后带，学习证明要对得上。这是本地定的，没有法定期限")
+    source = _("活动结束后五年，用于累计未中签次数和查验学习证明。本地规定，无法定期限")
     retention.register(
         retention.RetentionCategory(
             "culture.names",
-            _("活动报名和点名册上的姓名，扫码报名写的门牌"),
+            _("活动报名和点名册中的姓名、扫码报名填写的门牌"),
             DAYS,
             source,
             _list_expired_activities,

@@ -129,7 +129,7 @@ def register_tasks() -> None:
         ),
         tasks.TaskType(
             name="culture.helpers",
-            title=_("招募帮手"),
+            title=_("招募志愿者"),
             rows=lambda viewer, now: list_understaffed_occasions(now).filter(
                 _build_managed_activities_filter(viewer), starts_at__lt=now + SOON
             ),
@@ -139,7 +139,7 @@ def register_tasks() -> None:
         ),
         tasks.TaskType(
             name="culture.offer",
-            title=_("联系候补的人"),
+            title=_("联系候补人员"),
             verb=RUN_PERMISSION,
             rows=_list_unnotified_seat_offers,
             day="offer_until",
@@ -160,7 +160,7 @@ def register_tasks() -> None:
         ),
         tasks.TaskType(
             name="culture.paste",
-            title=_("群里有接龙就贴进来"),
+            title=_("导入群接龙报名"),
             verb=RUN_PERMISSION,
             rows=_list_activities_awaiting_chat_list,
             day="closes_at",

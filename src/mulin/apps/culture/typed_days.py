@@ -23,7 +23,7 @@ DAYS = {"association_filed": ("on", _("备案日期")), "association_registered"
 
 def _apply_filing_date_correction(row: Association, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     require(
-        not may_manage_group(writer.by, row.group, to_local_date(writer.now)), _("您在这个社团里任职，请别的同事来办。")
+        not may_manage_group(writer.by, row.group, to_local_date(writer.now)), _("您在该社团任职，请交由其他同事办理。")
     )
     days = {
         line.verb: date.fromisoformat(line.payload["on"])
@@ -32,7 +32,7 @@ def _apply_filing_date_correction(row: Association, _was: Mapping[str, Any], wri
     }
     row.filed_on, row.registered_on = (days.get(verb) for verb in DAYS)
     require(
-        not (row.filed_on and row.registered_on and row.registered_on < row.filed_on), _("登记的日子不能比备案早。")
+        not (row.filed_on and row.registered_on and row.registered_on < row.filed_on), _("登记日期不能早于备案日期。")
     )
     row.save(update_fields=["filed_on", "registered_on"])
 

@@ -32,18 +32,18 @@ def _list_brief_mismatches(brief: Brief, said: dict[str, dict[str, object]], hea
     published, answered = (said.get(verb) for verb in CHECKED_ENTRY_TYPES)
     if brief.state == Brief.State.DRAFT:
         if said:
-            yield "台账里已经公布，却还是草稿"
+            yield "台账显示已公布，但建议仍为草稿"
         return
     if published is None:
-        yield "公布了的建议，台账里没有公布的条目"
+        yield "建议已公布，但台账中没有公布记录"
         return
     if published["content"] != brief.digest:
-        yield "公布以后改动过：标题、请谁办、办什么、数字或者根据，和台账记下的指纹对不上"
+        yield "公布后被修改：标题、主送单位、建议内容、数据或依据与台账的校验值不一致"
     if brief.head not in heads:
-        yield "公布时写下的台账指纹，台账里没有"
+        yield "台账中找不到公布时记录的校验值"
     now = (brief.answer, str(brief.answered_on)) if brief.state == Brief.State.ANSWERED else None
     if now != ((answered["text"], answered["on"]) if answered else None):
-        yield "答复和台账里记的不一样"
+        yield "答复与台账不一致"
     yield from _list_citation_mismatches(brief)
 
 
@@ -53,17 +53,17 @@ def _list_citation_mismatches(brief: Brief) -> Iterator[str]:
         cited = {number: (seq, hashed) for number, seq, hashed in counted["cited"]}
         numbers = [*counted["matters"]]
     except (ValueError, KeyError, TypeError):
-        yield "公布时记下的数字读不出来"
+        yield "无法读取公布时记录的数据"
         return
     if {*numbers} != {*cited} or {*numbers} != {*brief.matters.values_list("thread__number", flat=True)}:
-        yield "作根据的事项和公布时的不一样"
+        yield "依据事项与公布时不一致"
     entries = Entry.objects.filter(seq__in=[seq for seq, _hashed in cited.values()])
     stand = {seq: (number, hashed) for seq, number, hashed in entries.values_list("seq", "thread__number", "hash")}
     for number, (seq, hashed) in cited.items():
         if seq not in stand:
-            yield f"引的台账第 {seq} 条（{number}）不在了"
+            yield f"引用的台账第 {seq} 条（{number}）已丢失"
         elif stand[seq] != (number, hashed):
-            yield f"引的台账第 {seq} 条（{number}）不是公布时的那一条"
+            yield f"引用的台账第 {seq} 条（{number}）与公布时不一致"
 
 
 def register_checks() -> None:

@@ -13,12 +13,12 @@ from mulin.core.records.writing import EntryData
 
 def _describe_brief_publication(fact: dict[str, Any]) -> tuple[str, str]:
     n = len(fact["matters"])
-    said = ngettext("公布了建议，以 %(n)d 件事为据", "公布了建议，以 %(n)d 件事为据", n) % {"n": n}
-    return said, _("请%(asked)s办") % {"asked": fact["asked"]}
+    said = ngettext("公布了建议，依据 %(n)d 件事项", "公布了建议，依据 %(n)d 件事项", n) % {"n": n}
+    return said, _("提请%(asked)s办理") % {"asked": fact["asked"]}
 
 
 ENTRY_DESCRIBERS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
-    "brief_made": lambda _fact: (_("在写一份建议"), ""),
+    "brief_made": lambda _fact: (_("开始起草建议"), ""),
     "brief_published": _describe_brief_publication,
     "brief_answered": lambda fact: (_("%(asked)s答复了建议") % {"asked": fact["asked"]}, fact["text"]),
 }

@@ -22,7 +22,7 @@ class BriefTextForm(TokenForm):
         label=_("建议内容"),
         widget=forms.Textarea(attrs={"rows": 5}),
         max_length=LONGEST_ASK,
-        help_text=_("公布后对外公开，请勿写反映人。件数、人数由系统统计"),
+        help_text=_("公布后对外公开，请勿填写反映人信息。"),
     )
     version = forms.IntegerField(widget=forms.HiddenInput(), required=False)
 

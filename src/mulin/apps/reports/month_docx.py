@@ -102,7 +102,7 @@ def add_month_report(document: Document, report: MonthReport, *, where: str, sit
 
     document.add_heading(_format_report_title(report, where), level=0)
     made = {"day": _format_full_date(report.made_at)}
-    source = document.add_paragraph(_("%(day)s根据公开台账统计。点击数字可查看明细。") % made, style=IN_TABLES)
+    source = document.add_paragraph(_("数据来源：公开台账（%(day)s统计）") % made, style=IN_TABLES)
     source.alignment = CENTER
     source.paragraph_format.space_after = Pt(16)
     _add_summary_section(document, report, where)
@@ -117,9 +117,7 @@ def add_month_report(document: Document, report: MonthReport, *, where: str, sit
         _add_report_section_details(document, report, section.code, site)
     if report.across:
         _add_numbered_heading(document, _("各社区"), len(report.sections) + 1)
-        document.add_paragraph(
-            _("每个数下面的小字：上月 / 去年同月"), style=SMALL
-        ).paragraph_format.keep_with_next = True
+        document.add_paragraph(_("小字为上月 / 去年同月数据"), style=SMALL).paragraph_format.keep_with_next = True
         across = [(DocxCell(name), *map(build_stacked_cell, lines)) for name, lines in report.across]
         add_table(document, [_("社区"), *report.heads], across, (3, *[1.5] * len(report.heads)))
 
@@ -171,7 +169,9 @@ def _add_meeting_decisions(document: Document, report: MonthReport) -> None:
     for item in report.decided:
         day = _format_full_date(item.meeting.starts_at or report.made_at)
         said = {"day": day, "where": get_community_title(item.meeting.place_path), "title": item.title}
-        add_body_paragraph(document, _("%(day)s，%(where)s议“%(title)s”：") % said + " ".join(item.disposition.split()))
+        add_body_paragraph(
+            document, _("%(day)s，%(where)s商议“%(title)s”：") % said + " ".join(item.disposition.split())
+        )
 
 
 def _add_overdue_table(document: Document, late: Sequence[Matter], site: str) -> None:
@@ -196,11 +196,11 @@ def _add_overdue_table(document: Document, late: Sequence[Matter], site: str) ->
 
 def _add_hot_topics(document: Document, report: MonthReport, site: str) -> None:
     for topic in report.topics:
-        people = ngettext("%(n)s 个人", "%(n)s 个人", topic.people) % {"n": topic.people}
+        people = ngettext("%(n)s 人", "%(n)s 人", topic.people) % {"n": topic.people}
         said = topic.public_title or _("尚未受理的问题")
-        where = topic.where or _("不止一处")
+        where = topic.where or _("多个地点")
         line = document.add_paragraph(f"{said} · {where} · ", style="List Bullet")
         add_linked_text(line, DocxCell(people, site + reverse("reports:topic", args=[topic.uuid])))
     if not report.topics:
-        over = _("本节反映当前情况，只列入当月月报。")
-        add_body_paragraph(document, over if report.over else _("现在没有。"))
+        over = _("本节为实时数据，仅列入当月月报。")
+        add_body_paragraph(document, over if report.over else _("暂无。"))

@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from django.utils import dateformat
 from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
 
 from mulin.apps.reports.queries.month_report import MonthReport, ReportLine
 from mulin.apps.voice.models import Matter
@@ -40,7 +41,7 @@ def get_comparison_headings() -> tuple[str, str, str]:
 
 def format_rate_for_table(rate: Rate) -> str:
     """Format a rate as a percentage, or say that there are too few cases for one."""
-    return f"{rate.percent}%" if rate.enough else _("太少，不算比例") if rate.n else "—"
+    return f"{rate.percent}%" if rate.enough else _("样本过少") if rate.n else "—"
 
 
 def build_rate_comparison_rows(report: MonthReport) -> list[tuple[str, list[str]]]:
@@ -56,24 +57,28 @@ def describe_office_follow_up(matter: Matter) -> str:
     """Describe how often the sub-district office has chased an overdue matter and whether it supervises it."""
     urged = getattr(matter, "urged", 0)
     watched = getattr(matter, "watched", False)
-    said = [_("催办 %(n)s 次") % {"n": urged} if urged else "", _("在督办") if watched else ""]
+    said = [_("催办 %(n)s 次") % {"n": urged} if urged else "", _("督办中") if watched else ""]
     return " · ".join(filter(None, said))
 
 
-def _build_summary_sentence_values(line: ReportLine) -> dict[str, object]:
-    """Return a figure and its comparison with earlier months for a sentence; months without data are omitted."""
+def _build_summary_sentence_values(line: ReportLine, with_unit: str) -> dict[str, object]:
+    """Return a figure and its comparison with earlier months for a sentence; months without data are omitted.
+
+    `with_unit` formats an earlier month's figure with its measure word.
+    """
     before, year_ago = line.compared
     said = [
-        _("，上月是%(n)s") % {"n": before} if before is not None else "",
-        _("，去年同月是%(n)s") % {"n": year_ago} if year_ago is not None else "",
+        _("上月%(figure)s") % {"figure": with_unit % {"n": before}} if before is not None else "",
+        _("去年同月%(figure)s") % {"figure": with_unit % {"n": year_ago}} if year_ago is not None else "",
     ]
-    return {"n": line.n, "then": "".join(said)}
+    earlier = _("，").join(filter(None, said))
+    return {"n": line.n, "then": _("（%(earlier)s）") % {"earlier": earlier} if earlier else ""}
 
 
 def _describe_top_category(report: MonthReport) -> str:
     about = [line for _section, line in report.iter_lines() if line.what == "about" and line.n]
     if not about:
-        return _("没有诉求归入事项。")
+        return _("无诉求归入事项。")
     most = [line.label for line in about if line.n == about[0].n]
     said = {"what": _("、").join(most), "n": about[0].n}
     return (_("反映最多的是%(what)s，各%(n)s条。") if most[1:] else _("反映最多的是%(what)s，%(n)s条。")) % said
@@ -81,7 +86,7 @@ def _describe_top_category(report: MonthReport) -> str:
 
 def _describe_timely_answers(rate: Rate) -> str:
     if not rate.n:
-        return _("没有到期应答复的事项。")
+        return _("无到期应答复的事项。")
     said = {
         "n": rate.n,
         "good": rate.good,
@@ -101,8 +106,8 @@ def _describe_units_with_overdue_matters(report: MonthReport) -> str:
         "day": format_short_date(to_local_date(first.due_at or report.made_at), report.month.first),
     }
     if report.holders[3:]:
-        return _("逾期较多的有%(whose)s；最久的是“%(title)s”，%(day)s起逾期。") % said
-    return _("其中%(whose)s；最久的是“%(title)s”，%(day)s起逾期。") % said
+        return _("逾期较多的单位有%(whose)s；逾期最久的是“%(title)s”，自%(day)s起逾期。") % said
+    return _("其中%(whose)s；逾期最久的是“%(title)s”，自%(day)s起逾期。") % said
 
 
 def build_summary_sentences(report: MonthReport, where: str) -> list[str]:
@@ -111,15 +116,21 @@ def build_summary_sentences(report: MonthReport, where: str) -> list[str]:
     today = to_local_date(report.made_at)
     when = dateformat.format(month.first, _("Y年n月"))
     if month.start <= report.made_at < month.end:
-        when = _("%(month)s（到%(day)s为止）") % {"month": when, "day": format_short_date(today, today)}
+        when = _("%(month)s（截至%(day)s）") % {"month": when, "day": format_short_date(today, today)}
+
+    units = {
+        "heard": pgettext("earlier requests", "%(n)s条"),
+        "delivered": pgettext("earlier commitments", "%(n)s项"),
+        **dict.fromkeys(("opened", "late"), pgettext("earlier matters", "%(n)s件")),
+    }
 
     def build_placeholders(what: str) -> dict[str, object]:
-        return _build_summary_sentence_values(report.get_total_line(what))
+        return _build_summary_sentence_values(report.get_total_line(what), units[what])
 
     def get_totals(*names: str) -> dict[str, int]:
         return {what: report.get_total_line(what).n for what in names}
 
-    late = _("截至月底逾期%(n)s件%(then)s。") if report.over else _("截至今天逾期%(n)s件%(then)s。")
+    late = _("截至月底逾期%(n)s件%(then)s。") if report.over else _("截至今日逾期%(n)s件%(then)s。")
     heard = _("%(when)s，%(where)s收到诉求%(n)s条%(then)s。") % (
         build_placeholders("heard") | {"when": when, "where": where}
     )
@@ -127,7 +138,7 @@ def build_summary_sentences(report: MonthReport, where: str) -> list[str]:
     met = report.get_total_line("meetings").n or get_feature_switches().is_on_within("meetings", month.place)
     steering = _("催办%(urged)s次。") if is_community_alone() else _("街道催办%(urged)s次，督办%(watched)s件。")
     return [
-        heard + (_("这个月没有任何记录，0 只表示没有登记。") if unrecorded else ""),
+        heard + (_("本月无任何记录，0 仅表示未登记。") if unrecorded else ""),
         _describe_top_category(report),
         _("受理事项%(n)s件%(then)s。") % build_placeholders("opened"),
         _("单位承诺%(promised)s项；办结%(n)s项%(then)s。") % (build_placeholders("delivered") | get_totals("promised")),
@@ -140,7 +151,7 @@ def build_summary_sentences(report: MonthReport, where: str) -> list[str]:
         ),
         _("召开会议%(meetings)s次，%(decided)s个议题已有结果。") % get_totals("meetings", "decided")
         if met
-        else _("会议功能没有启用，开了几次会这里不知道。"),
+        else _("未启用会议功能，无会议统计数据。"),
         late % build_placeholders("late"),
         _describe_units_with_overdue_matters(report),
         steering % get_totals("urged", "watched"),

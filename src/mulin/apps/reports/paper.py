@@ -34,23 +34,23 @@ def _format_full_date(day: date) -> str:
 
 def _describe_round_result(result: str) -> str:
     return {
-        RoundResult.SOLVED: _("反映人说解决了"),
-        RoundResult.NOT_SOLVED: _("反映人说没有解决"),
-        RoundResult.EXPLAINED: _("说明了办不了"),
-        RoundResult.UNJUDGED: _("没有人来评"),
-        RoundResult.AGAIN: _("后来又坏了"),
-    }.get(RoundResult(result), _("还在办"))
+        RoundResult.SOLVED: _("反映人确认已解决"),
+        RoundResult.NOT_SOLVED: _("反映人评为未解决"),
+        RoundResult.EXPLAINED: _("已解释，未解决"),
+        RoundResult.UNJUDGED: _("未评价"),
+        RoundResult.AGAIN: _("问题复发"),
+    }.get(RoundResult(result), _("仍在办理"))
 
 
 def _describe_timeline_event(event: TimelineEvent) -> str:
     number = event.matter.thread.number
     if event.what == "heard":
-        return _("第一次有人说起（%(number)s）") % {"number": number}
+        return _("首次反映（%(number)s）") % {"number": number}
     said = {"what": event.text, "number": number}
     if event.what == "promised":
-        return _("答应办：%(what)s（%(number)s）") % said
+        return _("承诺办理：%(what)s（%(number)s）") % said
     if event.what == "delivered":
-        return _("办完了：%(what)s（%(number)s）") % said
+        return _("办结：%(what)s（%(number)s）") % said
     return _("%(what)s（%(number)s）") % {"what": _describe_round_result(event.text), "number": number}
 
 
@@ -59,9 +59,9 @@ def _describe_attempt_to_solve_matter(attempt: Attempt) -> str:
     if promise is None:
         return _("%(unit)s：%(result)s。") % {"unit": attempt.unit, "result": _describe_round_result(attempt.result)}
     if promise.delivered_at:
-        done = _("%(day)s办完") % {"day": format_short_date(to_local_date(promise.delivered_at))}
+        done = _("%(day)s办结") % {"day": format_short_date(to_local_date(promise.delivered_at))}
     else:
-        done = _("后来没有办") if promise.dropped_at else _("还没有办完")
+        done = _("承诺已取消") if promise.dropped_at else _("尚未办结")
     if promise.promised_at:
         sentence = _("%(unit)s：%(what)s（%(days)s），%(done)s；%(result)s。")
     else:
@@ -71,7 +71,7 @@ def _describe_attempt_to_solve_matter(attempt: Attempt) -> str:
         "what": promise.what,
         "days": promise.days,
         "done": done,
-        "result": _("等反映人评") if attempt.asked else _describe_round_result(attempt.result),
+        "result": _("待反映人评价") if attempt.asked else _describe_round_result(attempt.result),
     }
 
 
@@ -95,24 +95,24 @@ def _build_brief_sections(brief: Brief, found: BriefEvidence) -> Iterator[typese
         return next((name for home, name in homes.items() if path.startswith(home)), "")
 
     yield typeset.Section(
-        _("有多少"), "figures", [[one.figure, one.words] for one in build_brief_sentences(brief, found)]
+        _("总体情况"), "figures", [[one.figure, one.words] for one in build_brief_sentences(brief, found)]
     )
     if found.places:
-        yield typeset.Section(_("在哪里（件）"), "bars", [[name, str(n)] for _path, name, n in found.places])
+        yield typeset.Section(_("地点分布（件）"), "bars", [[name, str(n)] for _path, name, n in found.places])
     if found.months:
         rows = [[dateformat.format(month.first, _("Y年n月")), str(n)] for month, n in found.months]
-        yield typeset.Section(_("哪个月有人说（次）"), "bars", rows)
+        yield typeset.Section(_("每月反映次数"), "bars", rows)
     if found.events:
         rows = [
             [_format_full_date(event.day), _describe_timeline_event(event)]
             for event in found.events[:MAX_TIMELINE_EVENTS]
         ]
-        yield typeset.Section(_("一步一步"), "events", rows)
+        yield typeset.Section(_("办理经过"), "events", rows)
     if found.tried:
         rows = [
             [one.matter.title, "\n".join(map(_describe_attempt_to_solve_matter, one.attempts))] for one in found.tried
         ]
-        yield typeset.Section(_("试过什么"), "tried", rows)
+        yield typeset.Section(_("已采取的措施"), "tried", rows)
     if found.quotes:
         rows = [
             [
@@ -121,13 +121,13 @@ def _build_brief_sections(brief: Brief, found: BriefEvidence) -> Iterator[typese
             ]
             for voice in found.quotes[:QUOTES]
         ]
-        yield typeset.Section(_("他们自己说的"), "quotes", rows, note=_("本人同意公开的话。"))
+        yield typeset.Section(_("居民原话"), "quotes", rows, note=_("经本人同意公开。"))
     rows = [
         [row.thread.number, row.title, get_community_name(row.place_path), _format_voice_count(row.voice_count)]
         for row in found.matters
     ]
     if rows:
-        yield typeset.Section(_("根据是这些事"), "matters", rows)
+        yield typeset.Section(_("依据事项"), "matters", rows)
 
 
 def _format_brief_status_line(brief: Brief) -> str:
@@ -146,13 +146,13 @@ def build_brief_document(brief: Brief, found: BriefEvidence, *, link: str, now: 
         number=brief.thread.number,
         title=brief.title,
         standing=_format_brief_status_line(brief),
-        asked=_("请%(asked)s办") % asked,
+        asked=_("提请%(asked)s办理") % asked,
         ask=brief.ask,
         answered=_("%(asked)s %(day)s答复") % answered if answered else "",
         answer=brief.answer,
         sections=[*_build_brief_sections(brief, found)],
-        scan=_("扫码看每个数后面的事"),
-        proof=_("数字是从台账里算出来的。公布时台账的指纹是 %(head)s，这份建议的指纹是 %(digest)s。")
+        scan=_("扫码查看数据明细"),
+        proof=_("数据来自公开台账。公布时台账的校验值为 %(head)s，本建议的校验值为 %(digest)s。")
         % {"head": brief.head[:12], "digest": brief.digest[:12]},
         community=brief.place.title,
         phone=choose_duty_phone(brief.place, find_subdistrict()),

@@ -34,18 +34,18 @@ from mulin.core.web.pages import Request, declare_page_access
 ROWS = 30
 NAMES: dict[str, str | Promise] = {
     "matters": _("事项"),
-    "voices": _("说过的话"),
-    "people": _("登记过的居民，每人一行"),
-    "nameless": _("对不上是哪位居民的话"),
-    "first": _("最早说的一次"),
-    "promised": _("答应办的"),
-    "delivered": _("办完了的"),
-    "late": _("办晚了的"),
-    "dropped": _("答应了又没有办的"),
-    "solved": _("评为解决了的"),
-    "not_solved": _("没有解决的"),
-    "unjudged": _("没有人来评的"),
-    "running": _("还在办的"),
+    "voices": _("反映记录"),
+    "people": _("已登记的居民（每人一行）"),
+    "nameless": _("身份未确认的反映"),
+    "first": _("首次反映"),
+    "promised": _("已承诺办理"),
+    "delivered": _("已办结"),
+    "late": _("逾期办结"),
+    "dropped": _("承诺后未办理"),
+    "solved": _("评为已解决"),
+    "not_solved": _("未解决"),
+    "unjudged": _("未评价"),
+    "running": _("办理中"),
 }
 RATES: dict[RateKind, str | Promise] = {
     RateKind.ANSWERED: _("按时答复"),
@@ -53,10 +53,10 @@ RATES: dict[RateKind, str | Promise] = {
     RateKind.SATISFIED: _("满意"),
 }
 PART_NAMES: dict[str, str | Promise] = {
-    "good": _("算数的"),
-    "all": _("一共的"),
-    "rest": _("不算数的"),
-    "silent": _("没有说的"),
+    "good": _("达标"),
+    "all": _("全部"),
+    "rest": _("未达标"),
+    "silent": _("未答复或未评价"),
 }
 FORMS = {Matter: "matter", Voice: "voice", Commitment: "promise", Round: "round"}
 

@@ -118,7 +118,7 @@ class OwnFormForm(TokenForm):
     """The form that takes an office's blank record sheet."""
 
     file = forms.FileField(
-        label=gettext_lazy("空白的记录表"), required=False, help_text=gettext_lazy("Word（.docx）或 Excel（.xlsx）")
+        label=gettext_lazy("空白记录表"), required=False, help_text=gettext_lazy("Word（.docx）或 Excel（.xlsx）")
     )
 
 
@@ -126,18 +126,18 @@ def _fill_record_sheet(data: bytes, row: SourceRow) -> tuple[bytes, str, list[tu
     """Return a filled record sheet, its content type, and each of its blanks with what was written there."""
     try:
         form = read_form(data)
-        require(not isinstance(form, Layout), _("这是一张多行的汇总表，请到“填表”里填。"))
+        require(not isinstance(form, Layout), _("这是多行汇总表，请在“填表”中填写。"))
         blanks = [blank for blank in form.blanks if not blank.reserved]
         values = {
             blank.key: row.values.get(KEYS_BY_HEADING.get(normalize_heading(blank.heading), "")) for blank in blanks
         }
         answers = {key: value for key, value in values.items() if value is not None}
-        require(answers, _("没有认出可以填的栏目。表上要有“活动主题”“时间”“地点”这样的栏目名。"))
+        require(answers, _("未识别到可填写的栏目。表中须有“活动主题”“时间”“地点”等栏目名。"))
         filled = fill_document(data, answers)
     except BadWorkbookError as error:
         raise BadFile(str(REFUSALS[error.reason])) from error
     except (ReadBackError, CellRefusedError) as error:
-        raise BadFile(_("填好后重新读了一遍，内容对不上，所以不能下载。请用 Excel 或 WPS 另存一份再上传。")) from error
+        raise BadFile(_("填写后的文件校验未通过，无法下载。请用 Excel 或 WPS 另存后重新上传。")) from error
 
     unwritten = {problem.cell for problem in filled.problems}
     written = [(blank.heading, "" if blank.key in unwritten else str(answers.get(blank.key, ""))) for blank in blanks]
@@ -148,7 +148,7 @@ def _download_filled_sheet(request: Request, event: Event, token: str) -> HttpRe
     file = list_temporary_files(token, request.viewer).filter(role="form").last()
     data = storage.read_file(file.path) if file else None
     if file is None or data is None:
-        raise BadFile(_("请选择一个文件。"))
+        raise BadFile(_("请选择文件。"))
 
     ending = next(ending for ending, content_type in TYPES.items() if content_type == file.content_type)
     disclosure = Disclosure(_build_row(event, request.viewer).people, "name", gettext_noop("导出工作台账"))
@@ -175,7 +175,7 @@ def _build_own_form_action(request: Request, event: Event) -> dict[str, Action]:
         return render_action(request, subject, preview, "own_form", form)
 
     action = Action(
-        _("填入本单位的表格"), fill_or_download, OwnFormForm, success="", button=_("填入"), icon="clipboard-list"
+        _("填入本单位表格"), fill_or_download, OwnFormForm, success="", button=_("填入"), icon="clipboard-list"
     )
     return {"own_form": action}
 

@@ -21,7 +21,7 @@ from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, Perso
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     rows = Listed.objects.filter(person=person).order_by("pk")
     for done_at, title in rows.values_list("fill__done_at", "fill__title"):
-        yield PersonalDataRow(done_at, _("列入了社区填的表"), title, _("填表记录"))
+        yield PersonalDataRow(done_at, _("列入社区填报的表格"), title, _("填表记录"))
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
@@ -49,7 +49,7 @@ def _erase_person_from_fills(person: Person, by: Viewer, now: datetime) -> Erasu
 def register_personal_data() -> None:
     personal_data.register(
         "sheets",
-        gettext_lazy("列入过的表格"),
+        gettext_lazy("含有您信息的表格"),
         lines=_list_personal_data_rows,
         fates=_list_erasure_outcomes,
         erase=_erase_person_from_fills,

@@ -56,19 +56,19 @@ def _delete_rows(rows: Sequence[Fill | Collection], now: datetime) -> int:  # no
 
 
 def register_retention() -> None:
-    shortest = _("填完就不再需要（个人信息保护法第十九条）")
-    compared = _("下次填表时对比新增和减少；本地定的")
+    shortest = _("填写完成后不再需要（个人信息保护法第十九条）")
+    compared = _("用于下次填表时对比人员增减；本地规定")
     retention.register(
         RetentionCategory(
-            "sheets.files", _("上传来填的表格"), 1, shortest, _list_expired_uploads, _delete_drafts_and_files, most=1
+            "sheets.files", _("上传待填的表格"), 1, shortest, _list_expired_uploads, _delete_drafts_and_files, most=1
         )
     )
     retention.register(
         RetentionCategory(
             "sheets.submissions",
-            _("社区报送的表里的内容"),
+            _("社区报送的表格内容"),
             SUBMISSION_DAYS,
-            _("截止以后留给街道汇总和核对；本地定的"),
+            _("截止后供街道汇总和核对；本地规定"),
             _list_expired_submissions,
             _delete_submitted_rows,
             most=3 * SUBMISSION_DAYS,

@@ -50,7 +50,7 @@ def register_tasks() -> None:
         ),
         tasks.TaskType(
             name="sheets.join",
-            title=_("汇总各社区的表"),
+            title=_("汇总各社区报表"),
             verb=COLLECT_PERMISSION,
             rows=_list_collections_ready_to_merge,
             day="due_on",

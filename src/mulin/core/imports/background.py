@@ -46,7 +46,7 @@ def run_import_job(work: JobRun) -> None:
         staged = staging.find_staged_upload(UUID(upload), owner=by.ref, now=work.now())
         if staged is None:
             _finish_import_record(work)
-            raise Refusal(_("上传的名单已经不在了，请再上传一次。"))
+            raise Refusal(_("上传的名单已失效，请重新上传。"))
         kind = with_coordinate_system(kind, staged.coordinates)
         sheet = rejected_rows.strip_error_column_and_example_rows(
             read_spreadsheet(staged.data, sheet=staged.sheet, longest=kind.longest)
@@ -56,7 +56,7 @@ def run_import_job(work: JobRun) -> None:
         draft = prepare_import_draft(kind, sheet, columns, by=by, community=community, given=staged.answers)
         if draft.open_questions:
             _finish_import_record(work)
-            raise Refusal(_("还有问题没有回答：%(question)s") % {"question": draft.open_questions[0].text})
+            raise Refusal(_("还有问题待确认：%(question)s") % {"question": draft.open_questions[0].text})
         if "source" not in work.cursor:
             _validate_whole_list(work, kind, draft)
             _begin_import_record(
@@ -99,7 +99,7 @@ def _validate_whole_list(work: JobRun, kind: ImportType, draft: ImportDraft) -> 
         problems = job.check(sheet, draft.mapped, send_heartbeat).problems
     staging.save_upload_problems(work.facts["upload"], problems)
     if sheet.lines and len({one.line for one in problems}) == len(sheet.lines):
-        raise Refusal(_("每一行都要改，什么都还没有存。"))
+        raise Refusal(_("所有行均有错误，未导入任何数据。"))
 
 
 def _begin_import_record(
@@ -108,7 +108,7 @@ def _begin_import_record(
     """Create the upload's `Import` row, refusing an upload that was already imported."""
     with work.step(done=0, size=work.facts["rows"]) as step:
         if Import.objects.filter(upload=staged.uuid).exists():
-            raise Refusal(_("这份名单已经导入过了。"))
+            raise Refusal(_("该名单已导入。"))
         source = history.create_import_record(
             kind=staged.kind,
             name=staged.name,
@@ -179,10 +179,10 @@ def run_undo_job(work: JobRun) -> None:
 
 
 RESULT_LABELS: dict[str, Text] = {
-    "new": gettext_lazy("新的"),
-    "changed": gettext_lazy("改了的"),
-    "same": gettext_lazy("没变的"),
-    "left_out": gettext_lazy("没有存进去的"),
+    "new": gettext_lazy("新增"),
+    "changed": gettext_lazy("更新"),
+    "same": gettext_lazy("无变化"),
+    "left_out": gettext_lazy("未导入"),
 }
 
 
@@ -193,14 +193,14 @@ def _get_import_job_title(job: Job) -> Text:
 def _build_import_result_link(job: Job) -> tuple[str, Text] | None:
     source = Import.objects.filter(upload=job.asked["upload"]).first()
     if source is not None:
-        return reverse("imports:one", args=[source.uuid]), _("看看存了什么")
+        return reverse("imports:one", args=[source.uuid]), _("查看导入结果")
     if job.state == State.FAILED:
-        return reverse("imports:staged", args=[job.asked["upload"]]), _("看看要改哪里")
-    return reverse(f"imports:{job.asked['list']}"), _("再导入一份")
+        return reverse("imports:staged", args=[job.asked["upload"]]), _("查看错误")
+    return reverse(f"imports:{job.asked['list']}"), _("继续导入")
 
 
 def _build_undo_result_link(job: Job) -> tuple[str, Text] | None:
-    return reverse("imports:one", args=[job.asked["import"]]), _("看看撤销了什么")
+    return reverse("imports:one", args=[job.asked["import"]]), _("查看撤销结果")
 
 
 def register_import_jobs() -> None:

@@ -42,9 +42,9 @@ def parse_coordinates(lat: str, lon: str, coordinates: str) -> Point | None:
     if not lat and not lon:
         return None
     if not lat or not lon:
-        raise Wrong("lon" if lat else "lat", _("经度和纬度要一起写。"))
+        raise Wrong("lon" if lat else "lat", _("经度和纬度须同时填写。"))
     if _is_china_longitude(lat) and not _is_china_longitude(lon):
-        raise Wrong("lat", _("纬度和经度好像写反了：%(lat)s 是经度。") % {"lat": lat})
+        raise Wrong("lat", _("纬度和经度可能填反了：%(lat)s 应为经度。") % {"lat": lat})
     north = geometry.parse_degrees(lat, 90)
     east = geometry.parse_degrees(lon, 180)
     return (

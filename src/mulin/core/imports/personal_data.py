@@ -49,7 +49,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for staged in list_pending_uploads():
         if _is_person_in_upload(person, staged):
             at = datetime.fromisoformat(staged.at)
-            yield PersonalDataRow(at, _("等着导入的名单里有本人"), staged.name or staged.kind, _("导入"))
+            yield PersonalDataRow(at, _("待导入的名单中含有本人信息"), staged.name or staged.kind, _("导入"))
 
 
 def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
@@ -93,7 +93,7 @@ def _delete_uploads(rows: Sequence[StagedUpload], now: datetime) -> int:  # noqa
 
 def register_personal_data() -> None:
     """Register pending uploads as personal data, with their one-day retention and deletion job."""
-    title = gettext_lazy("等着导入的名单")
+    title = gettext_lazy("待导入的名单")
     personal_data.register(
         "imports",
         title,
@@ -104,7 +104,7 @@ def register_personal_data() -> None:
         rank=30,
     )
     jobs.register(DROP_EARLIER, _run_upload_deletion_job, title=gettext_lazy("删除文件"))
-    source = gettext_lazy("只等一天，等人决定要不要导入")
+    source = gettext_lazy("仅保留一天，供确认是否导入")
     retention.register(
         RetentionCategory("imports.staged", title, 1, source, _list_expired_uploads, _delete_uploads, most=1)
     )

@@ -105,7 +105,7 @@ class PlaceIndex:
         """
         place = self.find_place_by_name(text, tuple(COMMUNITIES))
         if place is None:
-            raise Wrong(field, _("没有“%(text)s”这个社区（村）。") % {"text": text[:40]})
+            raise Wrong(field, _("未找到社区（村）“%(text)s”。") % {"text": text[:40]})
         return place
 
     @property
@@ -129,13 +129,13 @@ class PlaceIndex:
         """
         houses, written = self._match_address(community, text)
         if written is None:
-            raise Wrong(field, _("看不懂门牌“%(text)s”。请像 3-201 这样写。") % {"text": text[:40]})
+            raise Wrong(field, _("无法识别门牌“%(text)s”，请按 3-201 的格式填写。") % {"text": text[:40]})
         if not houses and (community.path, written.building) in self._buildings:
             raise Wrong(field, describe_unknown_compound(written))
         if not houses:
             raise Wrong(field, _("%(place)s没有 %(n)s 幢（组）。") % {"place": community.title, "n": written.building})
         if len(houses) > 1:
-            raise Wrong(field, _("有几处 %(n)s 幢，请在前面写上小区的名字。") % {"n": written.building})
+            raise Wrong(field, _("存在多个 %(n)s 幢，请在前面加上小区名称。") % {"n": written.building})
         return self._find_door(houses[0], written, field)
 
     def plan_home(self, community: Place, estate: str, name: str, written: address.Address) -> ResolvedHome:
@@ -159,7 +159,7 @@ class PlaceIndex:
             if (one.kind == Kind.BUILDING) == (kind == Kind.BUILDING) and one.name_key == build_name_key(name):
                 return one
         if code in children:
-            raise Wrong("door", _("代号 %(code)s 在这里已经有了。") % {"code": code})
+            raise Wrong("door", _("同一上级下已有代号 %(code)s，请更换。") % {"code": code})
         code = code or suggest_place_code(name, children)
         place = Place(kind=kind, code=code, path=f"{parent.path}{code}/", name=name, name_key=build_name_key(name))
         children[code] = self.by_path[place.path] = place
@@ -188,7 +188,7 @@ class PlaceIndex:
         if written.unit:
             near = [door for door in near if door.code == written.door and len(self._entrances[door.path]) < 2]
         if len(near) > 1:
-            raise Wrong(field, _("%(house)s有几个 %(n)s，请写明单元。") % {"house": house.name, "n": written.door})
+            raise Wrong(field, _("%(house)s有多个 %(n)s，请注明单元。") % {"house": house.name, "n": written.door})
         return ResolvedHome(near[0], entrance=written.unit) if near else ResolvedHome(house, written)
 
     def _match_address(self, community: Place, text: str) -> tuple[list[Place], address.Address | None]:

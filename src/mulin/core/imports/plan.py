@@ -196,12 +196,12 @@ def validate_import_rows(
                 row.faults[one.code] = cells[one.code].fault
             elif one.identifier and cells[one.code].number and not _is_intact_phone_number(one, row):
                 row.faults[one.code] = _(
-                    "这一格在 Excel 里是数字，前面的 0 会丢。请把这一列设成“文本”格式，重新填好再来。"
+                    "该单元格为数字格式，开头的 0 会丢失。请将该列设为“文本”格式，重新填写后上传。"
                 )
             elif REPLACEMENT_CHARACTER in row.text(one.code):
-                row.faults[one.code] = _("有的字坏了，看不出是什么，请照原件补上。")
+                row.faults[one.code] = _("部分文字为乱码，请对照原件补全。")
             elif one.required and not row.texts[one.code] and not row.text(one.unless):
-                row.faults[one.code] = _("不能空着。")
+                row.faults[one.code] = _("不能为空。")
         row.faults.update(sheet.faults.get(line.number, ()))
         outcome = row.parse_field("", "", take, row)
         if row.faults:

@@ -69,7 +69,7 @@ def strip_error_column_and_example_rows(sheet: Sheet) -> Sheet:
     if len(keep) == len(sheet.head) and not examples:
         return sheet
     lines = (line for line in sheet.lines if line.number not in examples)
-    told = [_("第 %(line)s 行是例子，没有读。") % {"line": number} for number in examples]
+    told = [_("第 %(line)s 行为示例，已跳过。") % {"line": number} for number in examples]
     return replace(
         sheet,
         head=tuple(sheet.head[index] for index in keep),
@@ -144,7 +144,7 @@ def build_rejected_rows_file(
     ):
         if any(line.number in why for line in group):
             for line in group:
-                why.setdefault(line.number, [_("和有错的一行合用一格，一起退回。")])
+                why.setdefault(line.number, [_("与有错误的行共用合并单元格，一并退回。")])
     if sheet.overflow_head in sheet.head and sheet.overflow and (choices or {}).get(commas.KEY) != commas.JOIN:
         sheet = commas.split_overflow_cells(sheet)
     more = [name for name in more if name not in sheet.head]

@@ -121,7 +121,7 @@ def _format_parsed_cell_value(row: ImportRow, code: str, text: str, value: str |
     if code in row.faults:
         return UNREAD
     if not row.text(code) or value == "":
-        return _("不存") if text else ""
+        return _("不予导入") if text else ""
     value = row.text(code) if value is None else value
     return "" if value == text else value
 
@@ -142,7 +142,7 @@ def _build_parsed_cell_previews(
         )
     for column, (label, describe) in sorted(draft.further.items()):
         text = line.cells[column].text
-        value = describe(text) or (_("不存") if text else "")
+        value = describe(text) or (_("不予导入") if text else "")
         yield CellReading(label, mask_identity_numbers_in_text(text), "" if value == text else value)
 
 

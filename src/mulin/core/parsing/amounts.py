@@ -49,7 +49,7 @@ def parse_amount(text: str, unit: str = "") -> int:
     """
     read = parsing.parse_counted_quantity(text, unit) if unit else parsing.parse_money(text)
     if not read.hundredths or read.rounded or (unit and _THOUSANDS.search(_strip_unit_from_amount(text, unit))):
-        raise parsing.build_invalid_input_refusal(_("“%(text)s”看不出是多少，请像 8000 或 1.2万 这样写。"), text)
+        raise parsing.build_invalid_input_refusal(_("无法识别数额“%(text)s”，请按 8000 或 1.2万 的格式填写。"), text)
     return read.hundredths
 
 
@@ -68,13 +68,13 @@ def strip_line_numbers(lines: Sequence[str]) -> list[str]:
 
 def _parse_option_name_and_cost(line: str, words: str, unit: str) -> tuple[str, int]:
     words = " ".join(words.split())
-    require(len(words) <= LONGEST_LINE, _("每一项的名字最多 %(n)s 个字。") % {"n": LONGEST_NAME})
+    require(len(words) <= LONGEST_LINE, _("每项名称不能超过 %(n)s 个字。") % {"n": LONGEST_NAME})
     found = _COST_LAST.fullmatch(_strip_unit_from_amount(words, unit))
     name = " ".join(found[1].rstrip(_BETWEEN).split()) if found else ""
     if not found or not name or _UNCLEAR.search(name):
-        why = _("“%(line)s”看不出一共要多少。一行写一项，最后写总数，像“长凳两张 4600”。")
+        why = _("无法识别“%(line)s”的总额。请每行填写一项，末尾写总额，例如“长凳两张 4600”。")
         raise Refusal(why % {"line": line.strip()[:40]})
-    require(len(name) <= LONGEST_NAME, _("每一项的名字最多 %(n)s 个字。") % {"n": LONGEST_NAME})
+    require(len(name) <= LONGEST_NAME, _("每项名称不能超过 %(n)s 个字。") % {"n": LONGEST_NAME})
     return name, parse_amount(found[2], unit)
 
 
@@ -95,11 +95,11 @@ def parse_costed_options(text: str, money: int, unit: str = "") -> list[tuple[st
 
 def validate_costed_options(listed: list[tuple[str, int]], money: int, unit: str = "") -> None:
     """Refuse a list with too few or too many options, a repeated name, or a cost that is zero or over budget."""
-    require(2 <= len(listed) <= MOST_OPTIONS, _("选项要有 2 到 %(n)s 个，一行一个。") % {"n": MOST_OPTIONS})
-    require(len({name for name, _cost in listed}) == len(listed), _("有两个选项是一样的。"))
+    require(2 <= len(listed) <= MOST_OPTIONS, _("请填写 2 至 %(n)s 个选项，每行一个。") % {"n": MOST_OPTIONS})
+    require(len({name for name, _cost in listed}) == len(listed), _("选项不能重复。"))
     for name, cost in listed:
         facts = {"name": name, "cost": format_amount(cost, unit), "money": format_amount(money, unit)}
-        require(0 < cost <= money, _("“%(name)s”要 %(cost)s，一共只有 %(money)s，勾了也办不成。") % facts)
+        require(0 < cost <= money, _("“%(name)s”需要 %(cost)s，超出总额 %(money)s，无法实施。") % facts)
 
 
 def format_hundredths(hundredths: int) -> str:

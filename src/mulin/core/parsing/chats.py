@@ -247,9 +247,9 @@ def parse_chat_messages(text: str, now: datetime) -> list[ChatMessage]:
     >>> [(message.name, f"{message.at:%d %H:%M}", message.words) for message in chat]
     [('王阿姨', '20 09:12', '灯坏了\n三天了'), ('小李', '20 09:15', '收到')]
     """
-    require(len(text) <= LONGEST, _("一次最多粘贴 %(n)s 个字。") % {"n": LONGEST})
+    require(len(text) <= LONGEST, _("每次最多粘贴 %(n)s 个字。") % {"n": LONGEST})
     lines, begins = _split_chat_lines(text)
     heads = _find_message_headers(lines, begins)
     messages = _parse_timestamped_messages(lines, heads, now) if heads else _parse_untimed_messages(lines, begins, now)
-    require(len(messages) <= MOST_MESSAGES, _("一次最多粘贴 %(n)s 条消息。") % {"n": MOST_MESSAGES})
+    require(len(messages) <= MOST_MESSAGES, _("每次最多粘贴 %(n)s 条消息。") % {"n": MOST_MESSAGES})
     return [message for message in messages if message.lines]

@@ -51,9 +51,9 @@ _COUNTED_YEAR = re.compile(r"\d,?\d{3}(?:\.0+)?")
 _UNTIL = re.compile(r"起? ?(?:至|到|[-~〜]+|to) ?|起,?| ")
 
 _NO_DAY = (
-    (_YEAR_LAST, gettext_lazy("“%(text)s”分不清哪个是月、哪个是日。请把年份写在前面，像 2026-11-03 这样。")),
-    (_YEAR_SHORT, gettext_lazy("“%(text)s”的年份请写四位数字，像 2026-11-03 这样。")),
-    (_YEAR_MISSING, gettext_lazy("“%(text)s”没有写是哪一年，请像 2026-11-03 这样写。")),
+    (_YEAR_LAST, gettext_lazy("无法区分“%(text)s”的月和日。请将年份写在前面，例如 2026-11-03。")),
+    (_YEAR_SHORT, gettext_lazy("“%(text)s”的年份须为四位数字，例如 2026-11-03。")),
+    (_YEAR_MISSING, gettext_lazy("“%(text)s”缺少年份，请按 2026-11-03 的格式填写。")),
 )
 
 
@@ -69,7 +69,7 @@ def _parse_leading_date(text: str) -> tuple[date, str]:
     """Return the date that a text begins with, and the rest of the text."""
     written = _normalize_english_date(normalize_for_parsing(text))
     if not written:
-        raise Refusal(_("这里还没有填"))
+        raise Refusal(_("请填写此项"))
     weekday = _WEEKDAY.search(written)
     spelled = _AROUND.sub("", _NOUGHT.sub("〇", _WEEKDAY.sub(" ", written).strip())).replace("年元月", "年1月")
     written = (
@@ -77,18 +77,18 @@ def _parse_leading_date(text: str) -> tuple[date, str]:
     )
     found = next((found for form in _DAYS if (found := form.match(written))), None)
     if found is None:
-        other = _("看不懂日期“%(text)s”。请像 2026-11-03 这样写。")
+        other = _("无法识别日期“%(text)s”，请按 2026-11-03 的格式填写。")
         raise build_invalid_input_refusal(next((why for form, why in _NO_DAY if form.fullmatch(written)), other), text)
     if found["day"] is None:
-        raise build_invalid_input_refusal(_("“%(text)s”没有写是哪一天，请像 2026-11-03 这样写。"), text)
+        raise build_invalid_input_refusal(_("“%(text)s”缺少具体日期，请按 2026-11-03 的格式填写。"), text)
     try:
         read = date(int(found["year"]), int(found["month"]), int(found["day"]))
     except ValueError as error:
-        raise build_invalid_input_refusal(_("没有“%(text)s”这一天，请核对。"), text) from error
+        raise build_invalid_input_refusal(_("日期“%(text)s”不存在，请核对。"), text) from error
     if read.year not in YEARS:
         raise build_invalid_input_refusal(_("请核对“%(text)s”的年份。"), text)
     if weekday and "一二三四五六日".index(weekday[1].replace("天", "日")) != read.weekday():
-        raise build_invalid_input_refusal(_("“%(text)s”的日期和星期对不上，请核对。"), text)
+        raise build_invalid_input_refusal(_("“%(text)s”的日期与星期不符，请核对。"), text)
     return read, written[found.end() :].strip()
 
 
@@ -122,7 +122,7 @@ def parse_typed_datetime(text: str, *, twenty_four: bool = False) -> datetime:
     begun, rest = _parse_leading_date(text)
     found = _parse_time_and_zone(rest) if rest else (ParsedTime(timedelta(), certain=True), ZONE)
     if found is None:
-        raise build_invalid_input_refusal(_("看不懂时间“%(text)s”。请像 2026-11-03 08:05 这样写。"), text)
+        raise build_invalid_input_refusal(_("无法识别时间“%(text)s”，请按 2026-11-03 08:05 的格式填写。"), text)
     read, zone = found
     if read.doubtful and (read.spoken or not twenty_four):
         raise build_am_pm_refusal(read, text)
@@ -146,7 +146,7 @@ def parse_typed_date(text: str) -> date:
     begun, rest = _parse_leading_date(text)
     found = _parse_time_and_zone(rest) if rest else None
     if rest and found is None and not re.fullmatch(DAY_PART_PATTERN, rest):
-        raise build_invalid_input_refusal(_("看不懂日期“%(text)s”。请像 2026-11-03 这样写。"), text)
+        raise build_invalid_input_refusal(_("无法识别日期“%(text)s”，请按 2026-11-03 的格式填写。"), text)
     return begun if found is None or found[1] is ZONE else parse_typed_datetime(text).date()
 
 
@@ -170,9 +170,11 @@ def parse_birth_year(text: str) -> int:
     if not found and re.match(r"\d{8}(?!\d)|\d{4}\D", written):
         read = parse_typed_date(written).year
     if not found and not read and re.search(r"\d[-./年月]\d+[-./年月]|^\d{5,7}$", written):
-        raise build_invalid_input_refusal(_("看不懂出生日期“%(text)s”。请像 1944-03-05 这样写。"), text)
+        raise build_invalid_input_refusal(_("无法识别出生日期“%(text)s”，请按 1944-03-05 的格式填写。"), text)
     if read not in YEARS:
-        raise build_invalid_input_refusal(_("看不懂出生年份“%(text)s”。请写四位数字，像 1944 这样；不写年龄。"), text)
+        raise build_invalid_input_refusal(
+            _("无法识别出生年份“%(text)s”。请填写四位数的年份（如 1944），不要填年龄。"), text
+        )
     return read
 
 
@@ -191,9 +193,9 @@ def parse_date_range(text: str) -> tuple[date, date]:
             found.add((parse_typed_date(written[: mark.start()]), parse_typed_date(written[mark.end() :])))
     if len(found) != 1:
         raise build_invalid_input_refusal(
-            _("看不懂期限“%(text)s”。起止两天都请写全，像 2024-01-01至2028-12-31 这样。"), text
+            _("无法识别期限“%(text)s”。请填写完整的起止日期，例如 2024-01-01至2028-12-31。"), text
         )
     first, last = found.pop()
     if last < first:
-        raise build_invalid_input_refusal(_("“%(text)s”的结束日在开始日之前，请核对。"), text)
+        raise build_invalid_input_refusal(_("“%(text)s”的结束日期早于开始日期，请核对。"), text)
     return first, last

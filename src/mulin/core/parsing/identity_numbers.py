@@ -46,20 +46,20 @@ def parse_identity_number(text: str) -> str:
     """Validate an identity number and return its 18 characters, extending an old 15-digit one."""
     written = normalise_identity_number(text)
     if is_masked_identity_number(written):
-        raise Refusal(_("身份证号有几位被遮住了，不能登记。请填完整的号码，或者留空。"))
+        raise Refusal(_("身份证号部分被遮盖，无法登记。请填写完整号码或留空。"))
     if _ROUNDED.fullmatch(written):
-        raise Refusal(_("身份证号被表格当成了数字，后几位已经丢失。请把这一列设成“文本”，再重新输入。"))
+        raise Refusal(_("身份证号被表格软件当作数字，末尾几位已丢失。请将该列设为“文本”格式后重新填写。"))
     if not re.fullmatch(r"[0-9]+X?", written):
-        raise Refusal(_("身份证号只有数字，最后一位可以是 X。护照等其他证件的号码不在这里登记。"))
+        raise Refusal(_("身份证号只能包含数字，末位可以是 X。此处不登记护照等其他证件号码。"))
     if len(written) == OLD_LENGTH and written.isdigit():
         written = f"{written[:6]}19{written[6:]}"
         written += compute_identity_check_digit(written)
     if len(written) != LENGTH:
-        raise Refusal(_("身份证号应是 18 位，这里有 %(n)s 位。") % {"n": len(written)})
+        raise Refusal(_("身份证号应为 18 位，当前为 %(n)s 位。") % {"n": len(written)})
     if written[-1] != compute_identity_check_digit(written[:-1]):
         if written.endswith("000"):
-            raise Refusal(_("身份证号被表格当成了数字，后几位已经丢失。请把这一列设成“文本”，再重新输入。"))
-        raise Refusal(_("身份证号的校验位对不上，有一位写错了，请对照证件核对。"))
+            raise Refusal(_("身份证号被表格软件当作数字，末尾几位已丢失。请将该列设为“文本”格式后重新填写。"))
+        raise Refusal(_("身份证号校验不通过，请对照证件核对。"))
     extract_birth_date(written)
     return written
 
@@ -71,7 +71,7 @@ def extract_birth_date(number: str) -> date:
     except ValueError:
         born = date.min
     if born.year < _FIRST_YEAR:
-        raise Refusal(_("身份证号里的出生日期不存在，请对照证件核对。"))
+        raise Refusal(_("身份证号中的出生日期无效，请对照证件核对。"))
     return born
 
 

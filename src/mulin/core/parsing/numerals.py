@@ -125,5 +125,5 @@ def parse_int(text: str) -> int:
     unsigned = written[1:] if written[:1] in {"+", "-"} else written
     value = parse_number(unsigned)
     if value is None or value.denominator != 1 or value >= 10**15 or _NOT_A_COUNT.search(unsigned):
-        raise build_invalid_input_refusal(_("“%(text)s”不是整数。请只写数字，像 12 这样。"), text)
+        raise build_invalid_input_refusal(_("“%(text)s”不是整数，请只填写数字，例如 12。"), text)
     return -int(value) if written[0] == "-" else int(value)

@@ -54,24 +54,24 @@ def clean_phone_number(text: str, stored: Container[str] = ()) -> str:
     own = _CHINA.sub("", kept.partition("转")[0])
     said = {"text": kept[:40]}
     if _TWO.search(own):
-        raise Refusal(_("“%(text)s”像是两个电话号码，请只留一个。") % said)
+        raise Refusal(_("“%(text)s”似乎包含两个电话号码，请只填写一个。") % said)
     if _BORN.fullmatch(own):
-        raise Refusal(_("“%(text)s”像是出生年月，不是电话号码。") % said)
+        raise Refusal(_("“%(text)s”似乎是出生年月，不是电话号码。") % said)
     if not _WRITTEN.fullmatch(kept) or len(extract_phone_digits(kept)) < 3:
-        raise Refusal(_("电话号码只写数字，比如 13800001234 或 0571-88001234。"))
+        raise Refusal(_("电话号码只能填写数字，例如 13800001234 或 0571-88001234。"))
     if re.match(r"1[3-9]", extract_phone_digits(own)) and len(extract_phone_digits(own)) not in {*range(7), 11}:
         raise Refusal(
-            _("手机号码是 11 位，“%(text)s”有 %(n)s 位，请核对。") % {**said, "n": len(extract_phone_digits(own))}
+            _("手机号码应为 11 位，“%(text)s”有 %(n)s 位，请核对。") % {**said, "n": len(extract_phone_digits(own))}
         )
     if not _is_possible_phone_number(own):
-        raise build_invalid_input_refusal(_("没有“%(text)s”这样的电话号码，请核对位数和区号。"), kept)
+        raise build_invalid_input_refusal(_("“%(text)s”不是有效的电话号码，请核对位数和区号。"), kept)
     return kept
 
 
 def refuse_identity_number(text: str) -> None:
     """Refuse text that looks like an identity number, which must never be stored as a telephone number."""
     if _IDENTITY.fullmatch(text.lower()):
-        raise Refusal(_("这像是身份证号，不是电话号码。"))
+        raise Refusal(_("填写的似乎是身份证号，请填写电话号码。"))
 
 
 def _is_possible_phone_number(number: str) -> bool:

@@ -74,7 +74,7 @@ def _normalize_quantity_text(text: str) -> str:
 
 
 def _build_unreadable_amount_error(text: str) -> Refusal:
-    return build_invalid_input_refusal(_("“%(text)s”看不出是多少，请像 8000 或 1.2万 这样写。"), text)
+    return build_invalid_input_refusal(_("无法识别数额“%(text)s”，请按 8000 或 1.2万 的格式填写。"), text)
 
 
 def _parse_number_part(written: str | None, text: str, *, clipped: bool = True) -> Fraction:
@@ -113,9 +113,13 @@ def parse_money(text: str, unit: str = "元") -> Quantity:
     sign = _find_largest_chinese_magnitude(found["number"])
     own_unit = f"{sign}元" if sign or found["yuan"] else ""
     if not own_unit and not unit:
-        raise build_invalid_input_refusal(_("“%(text)s”是元还是万元？请写上单位，像 8000元 或 1.2万元。"), text)
+        raise build_invalid_input_refusal(
+            _("无法确定“%(text)s”是元还是万元，请注明单位，例如 8000元 或 1.2万元。"), text
+        )
     if sign == "千" and not found["yuan"] and MONEY_UNITS.get(unit, 1) > MONEY_UNITS[own_unit]:  # 三千 under 万元
-        raise build_invalid_input_refusal(_("“%(text)s”是元还是万元？请写上单位，像 8000元 或 1.2万元。"), text)
+        raise build_invalid_input_refusal(
+            _("无法确定“%(text)s”是元还是万元，请注明单位，例如 8000元 或 1.2万元。"), text
+        )
     if (own_unit or unit) == "元" and _THREE_DECIMALS.search(found["number"]):
         raise _build_unreadable_amount_error(text)
     return _round_quantity_to_hundredths(value if own_unit else value * MONEY_UNITS[unit], own_unit, text)
@@ -151,7 +155,9 @@ def parse_area(text: str, unit: str = "") -> Quantity:
         return _round_quantity_to_hundredths(_parse_area_in_mu(written, text) * AREA_UNITS["亩"], "亩", text)
     own_unit = _AREA_WORDS.get(found["word"], "")
     if not own_unit and (not unit or (unit.startswith("万") and _find_largest_chinese_magnitude(found["number"]))):
-        raise build_invalid_input_refusal(_("“%(text)s”是亩还是平方米？请写上单位，像 3.5亩 或 120平方米。"), text)
+        raise build_invalid_input_refusal(
+            _("无法确定“%(text)s”是亩还是平方米，请注明单位，例如 3.5亩 或 120平方米。"), text
+        )
     return _round_quantity_to_hundredths(
         _parse_number_part(found["number"], text) * AREA_UNITS[own_unit or unit], own_unit, text
     )
@@ -190,7 +196,7 @@ def parse_percent(text: str, unit: str = "") -> Quantity:
     value = parse_number(found["number"]) if found else None
     named = [word for word in (found["before"], found["sign"]) if word] if found else []
     if value is None or len(named) > 1 or not (named or (unit and not 0 < value < 1)):
-        raise build_invalid_input_refusal(_("看不懂“%(text)s”。请写上百分号，像 5%% 这样。"), text)
+        raise build_invalid_input_refusal(_("无法识别“%(text)s”，请加上百分号，例如 5%%。"), text)
     return _round_quantity_to_hundredths(
         value / 10 if {"千分之", "‰"} & set(named) else value, "%" if named else "", text
     )

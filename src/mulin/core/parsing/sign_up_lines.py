@@ -217,9 +217,9 @@ def parse_sign_up_line(line: str) -> SignUpParty:
 
     doubt = ""
     if doubtful := withdrawn or _PLACEHOLDER.search(text) or _HESITANT.search(text):
-        doubt = _("写着“%(word)s”。") % {"word": doubtful[0]}
+        doubt = _("内容含“%(word)s”。") % {"word": doubtful[0]}
     elif re.search(r"(?<![A-Za-z\d])\d", text):
-        doubt = _("有数字没有看懂，请核对门牌和人数。")
+        doubt = _("有数字无法识别，请核对门牌和人数。")
     return SignUpParty(
         words,
         door,

@@ -230,7 +230,7 @@ def _build_sign_up_lines(lines: list[_PastedLine]) -> list[SignUpLine]:
         if not line.aside:
             party = parse_sign_up_line(line.text)
             if (line.unsure or line.is_sentence) and not party.withdrawn:
-                party = replace(party, doubt=_("像是一句说明，可能不是报名。"))
+                party = replace(party, doubt=_("疑似说明文字，可能不是报名。"))
             entries.append(SignUpLine(line.number, line.text[:LONGEST_LINE], party))
     return entries
 
@@ -244,14 +244,14 @@ def parse_sign_up_list(text: str) -> SignUpList:
     >>> [(entry.number, entry.party.words, entry.party.size) for entry in read.entries], read.other
     ([(1, ('王桂芳',), 1), (2, ('李志强',), 2)], ('#接龙', '剪纸课', '例 3-201 张三', '3.'))
     """
-    require(len(text) <= LONGEST, _("一次最多粘贴 %(n)s 个字。") % {"n": LONGEST})
+    require(len(text) <= LONGEST, _("每次最多粘贴 %(n)s 个字。") % {"n": LONGEST})
     written = [
         part
         for line in text.translate(_CIRCLED).splitlines()
         if normalize_input(line)
         for part in _split_sign_ups_on_one_line(line.strip())
     ]
-    require(len(written) <= MOST_LINES, _("一次最多粘贴 %(n)s 行。") % {"n": MOST_LINES})
+    require(len(written) <= MOST_LINES, _("每次最多粘贴 %(n)s 行。") % {"n": MOST_LINES})
     lines = _split_off_line_numbers(written)
     _classify_pasted_chat_messages(lines)
     entries: list[SignUpLine] = []

@@ -37,7 +37,7 @@ def normalize_for_parsing(text: str, longest: int = LONGEST) -> str:
     """Return the `normalize_input` text in lower case, refusing one that is too long to be a single value."""
     short = " ".join(text.split())
     if len(short) > longest:
-        raise build_invalid_input_refusal(_("“%(text)s…”太长了，这里只写一项。"), short)
+        raise build_invalid_input_refusal(_("“%(text)s…”过长，此处只能填写一项。"), short)
     return normalize_input(short).lower()
 
 

@@ -103,7 +103,7 @@ def build_am_pm_refusal(read: ParsedTime, text: str) -> Refusal:
     """Build the refusal that asks whether an ambiguous time is morning or afternoon."""
     early = read.time
     late = ParsedTime(read.after_midnight + HALF_DAY, certain=True).time
-    asked = _("“%(text)s”分不清是 %(early)s 还是 %(late)s，请照这样按 24 小时写。")
+    asked = _("无法确定“%(text)s”是 %(early)s 还是 %(late)s，请按 24 小时制填写。")
     return Refusal(asked % {"text": text.strip()[:40], "early": f"{early:%H:%M}", "late": f"{late:%H:%M}"})
 
 
@@ -114,9 +114,9 @@ def parse_time_of_day(text: str, *, twenty_four: bool = False) -> time:
     """
     read = match_time_of_day(normalize_for_parsing(text))
     if read is None:
-        raise build_invalid_input_refusal(_("看不懂时间“%(text)s”。请像 08:05 这样写。"), text)
+        raise build_invalid_input_refusal(_("无法识别时间“%(text)s”，请按 08:05 的格式填写。"), text)
     if read.after_midnight == WHOLE_DAY:
-        raise build_invalid_input_refusal(_("“%(text)s”是第二天的零点，请写 00:00。"), text)
+        raise build_invalid_input_refusal(_("“%(text)s”即次日零点，请填写 00:00。"), text)
     if read.doubtful and (read.spoken or not twenty_four):
         raise build_am_pm_refusal(read, text)
     return read.time

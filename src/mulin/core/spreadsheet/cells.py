@@ -85,19 +85,21 @@ def flag_struck_through(cell: SheetCell) -> SheetCell:
     """Flag a struck-through cell as an error, since offices mark obsolete values that way."""
     if cell is EMPTY:
         return cell
-    return cell._replace(fault=_("这一格在表里划掉了。不要了，请删掉；还要，请去掉删除线。"))
+    return cell._replace(fault=_("该单元格带有删除线。如不需要请删除内容，如需保留请去掉删除线。"))
 
 
 def build_error_cell(text: str) -> SheetCell:
     """Build an invalid cell from a spreadsheet error value such as #REF! or ####."""
     if text.startswith("##"):
-        return SheetCell(text, fault=_("这一格只有 ####：列太窄，存的时候丢了内容。请把列拉宽，重新保存再来。"))
-    return SheetCell(text, fault=_("这一格是算错了的公式（%(error)s），请改成要写的内容。") % {"error": text})
+        return SheetCell(
+            text, fault=_("该单元格只有 ####，可能因列宽不足在保存时丢失了内容。请加宽该列，保存后重新上传。")
+        )
+    return SheetCell(text, fault=_("该单元格的公式有错误（%(error)s），请直接填写内容。") % {"error": text})
 
 
 def build_formula_cell(text: str) -> SheetCell:
     """Build an invalid cell for a formula whose result the file does not store."""
-    said = _("这一格是公式（%(formula)s），还没有算出来。请用 Excel 或 WPS 打开，保存一次再来。")
+    said = _("该单元格的公式（%(formula)s）尚未计算。请用 Excel 或 WPS 打开并保存后重新上传。")
     return SheetCell(text, fault=said % {"formula": text[:40]})
 
 
@@ -114,7 +116,7 @@ def _expand_exponent_notation(text: str, first: str, part: str, moved: int) -> S
 
 
 def _format_rounded_number_error(text: str) -> str:
-    said = _("表格软件把这个长数字变成了 %(text)s，后面几位丢了。请把这一列设成“文本”格式，照原件重新填。")
+    said = _("长数字被表格软件转成了 %(text)s，末尾几位已丢失。请将该列设为“文本”格式，对照原件重新填写。")
     return said % {"text": text}
 
 

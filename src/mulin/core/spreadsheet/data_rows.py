@@ -83,7 +83,10 @@ def extract_data_rows(
         if not why and line.cells[here[0]].text in known and 2 * count_known_headings(line, known) >= max(len(here), 4):
             if [cell.text for cell in line.cells] not in names:
                 raise BadTable(
-                    _("第 %(line)s 行又是列名，下面是另一份名单。一个工作表只放一份名单：请把它移到别的工作表或文件。")
+                    _(
+                        "第 %(line)s 行再次出现列名，其下为另一份名单。每个工作表只能有一份名单，"
+                        "请将其移至其他工作表或文件。"
+                    )
                     % {"line": line.number}
                 )
             why = "heads"
@@ -195,12 +198,12 @@ def _describe_skipped_rows(why: str, lines: Sequence[str]) -> str:
     if len(lines) > MAX_LINES_SHOWN:
         named = _("%(lines)s 等 %(count)s 行") % {"lines": named, "count": len(lines)}
     said = {
-        "hidden": _("被隐藏或筛选掉的行没有读：%(lines)s。要读它们，请在表格里取消筛选和隐藏，再来一次。"),
-        "total": _("合计没有当作名单里的一条：%(lines)s。"),
-        "note": _("说明没有当作名单里的一条：%(lines)s。"),
-        "part": _("小标题没有当作名单里的一条：%(lines)s。"),
-        "unfilled": _("只有序号、没有填的行没有读：%(lines)s。"),
-        "columns": _("栏号或填写说明没有当作名单里的一条：%(lines)s。"),
-        "heads": _("重复的列名没有当作名单里的一条：%(lines)s。"),
+        "hidden": _("已跳过隐藏或被筛选掉的行：%(lines)s。如需导入，请取消筛选和隐藏后重新上传。"),
+        "total": _("已跳过合计行：%(lines)s。"),
+        "note": _("已跳过说明文字：%(lines)s。"),
+        "part": _("已跳过小标题：%(lines)s。"),
+        "unfilled": _("已跳过只有序号的行：%(lines)s。"),
+        "columns": _("已跳过栏号或填写说明：%(lines)s。"),
+        "heads": _("已跳过重复的列名：%(lines)s。"),
     }
     return said[why] % {"lines": named}

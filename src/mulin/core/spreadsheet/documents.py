@@ -67,7 +67,7 @@ def _read_word_blocks(data: bytes) -> Iterator[Block]:
     try:
         blocks = list_word_blocks(OfficePackage(data))
     except BadWorkbookError as error:
-        raise BadTable(_("这个 Word 文件打不开，或者带有宏。请另存为 .docx 再来。")) from error
+        raise BadTable(_("该 Word 文件无法打开或含有宏，请另存为 .docx 后重新上传。")) from error
 
     for block in blocks:
         if isinstance(block, WordPassage):
@@ -84,9 +84,9 @@ def _build_workbook(blocks: Sequence[Block]) -> bytes:
     """Write tables of one width below one another, as a list that runs over pages; another width begins a sheet."""
     tables = [block for block in blocks if isinstance(block, DocumentTable)]
     if not tables:
-        raise BadTable(_("这个文件里没有带框线的表格；表格是图片的也读不了。请向对方要 Excel 文件。"))
+        raise BadTable(_("文件中没有带框线的表格，图片形式的表格也无法读取。请向对方索取 Excel 文件。"))
     if sum(len(table.cells) for table in tables) > MOST_CELLS:
-        raise BadTable(_("文件里的表格太大了。请向对方要 Excel 文件，或者分成几个文件。"))
+        raise BadTable(_("文件中的表格过大。请向对方索取 Excel 文件，或拆分为多个文件。"))
 
     book = openpyxl.Workbook()
     sheet = book.worksheets[0]

@@ -41,7 +41,7 @@ def decode_unknown_encoding(data: bytes) -> str:
         (data.decode(encoding, "replace") for encoding in ENCODINGS), key=lambda one: one.count(REPLACEMENT_CHARACTER)
     )
     if text.count(REPLACEMENT_CHARACTER) * MIN_CHARACTERS_PER_ERROR > max(len(text), MIN_CHARACTERS_PER_ERROR):
-        raise BadTable(_("这个文件的文字编码看不懂。请在 Excel 里另存为“CSV UTF-8”再来。"))
+        raise BadTable(_("无法识别文件的文字编码。请在 Excel 中另存为“CSV UTF-8”后重新上传。"))
     return _strip_bom_and_nuls(text)
 
 

@@ -36,7 +36,7 @@ def open_spreadsheet(data: bytes, most_unpacked: int) -> list[SheetSource]:
         It is no table, or broken, or has a password. The message says what to do.
     """
     if other := _detect_non_spreadsheet(data):
-        raise BadTable(_("这是%(kind)s，不是表格。只收 Excel、CSV，和有表格的 Word、PDF。") % {"kind": other})
+        raise BadTable(_("该文件是%(kind)s，不是表格。仅支持 Excel、CSV，以及含表格的 Word、PDF。") % {"kind": other})
     try:
         if data.startswith(b"PK"):
             return _open_zip_workbook(data, most_unpacked)
@@ -57,7 +57,7 @@ def open_spreadsheet(data: bytes, most_unpacked: int) -> list[SheetSource]:
 
 def get_damaged_file_message() -> str:
     """Return the message that tells the user what to do about a corrupt Excel file."""
-    return _("这个 Excel 文件打不开，可能已经损坏。请用 Excel 或 WPS 打开，另存一份再来。")
+    return _("该 Excel 文件无法打开，可能已损坏。请用 Excel 或 WPS 另存后重新上传。")
 
 
 def _detect_non_spreadsheet(data: bytes) -> str:
@@ -89,19 +89,19 @@ def _open_zip_workbook(data: bytes, most_unpacked: int) -> list[SheetSource]:
     with zipfile.ZipFile(io.BytesIO(data)) as file:
         names = {name.replace("\\", "/").lower() for name in file.namelist()}
         said = file.read("mimetype")[:80] if "mimetype" in names else b""
-    save = _("请用能打开它的程序另存为 .xlsx 再来。")
+    save = _("请用相应的软件另存为 .xlsx 后重新上传。")
     if "xl/workbook.bin" in names:
         raise BadTable(_("这是二进制的 Excel 文件（.xlsb）。") + save)
     if b"opendocument.spreadsheet" in said:
         raise BadTable(_("这是 OpenDocument 表格（.ods）。") + save)
     if any(name.endswith(".iwa") or name == "index.zip" for name in names):
-        raise BadTable(_("这是苹果电脑的 Numbers 表格（.numbers）。请在 Numbers 里导出为 Excel 再来。"))
+        raise BadTable(_("这是苹果电脑的 Numbers 表格（.numbers）。请在 Numbers 中导出为 Excel 后重新上传。"))
     if b"opendocument.text" in said:
-        raise BadTable(_("这是 OpenDocument 文档（.odt）。请另存为 .docx 再来。"))
+        raise BadTable(_("这是 OpenDocument 文档（.odt）。请另存为 .docx 后重新上传。"))
     if any(name.startswith("ppt/") for name in names):
-        raise BadTable(_("这是演示文稿，不是表格。只收 Excel、CSV，和有表格的 Word、PDF。"))
+        raise BadTable(_("该文件是演示文稿，不是表格。仅支持 Excel、CSV，以及含表格的 Word、PDF。"))
     if not any(name.startswith("xl/") for name in names):
-        raise BadTable(_("这是压缩包。请先解开，再上传里面的表格。"))
+        raise BadTable(_("该文件是压缩包，请解压后上传其中的表格。"))
     return XlsxReader(data, most_unpacked).list_worksheets()
 
 
@@ -109,5 +109,5 @@ def _open_legacy_workbook(data: bytes) -> list[SheetSource]:
     if "EncryptedPackage".encode("utf-16-le") in data:
         raise BadTable(xls.get_password_protected_message())
     if "WordDocument".encode("utf-16-le") in data:
-        raise BadTable(_("这是旧格式的 Word 文档。请用 Word 或 WPS 另存为 .docx 再来。"))
+        raise BadTable(_("这是旧格式的 Word 文档。请用 Word 或 WPS 另存为 .docx 后重新上传。"))
     return xls.open_xls_workbook(data)

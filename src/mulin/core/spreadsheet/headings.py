@@ -51,7 +51,7 @@ def find_heading_rows(grid: RawGrid, known: Collection[str]) -> tuple[int, int]:
         best = next(index for index, fits in enumerate(wide) if fits)
         if not found[best] and not _could_be_heading_row(start[best]):
             raise BadTable(
-                _("第 %(line)s 行应该是列名，现在像是名单的内容。请在上面加一行列名，例如“姓名”“门牌”“电话”。")
+                _("第 %(line)s 行应为列名，但疑似名单数据。请在上方添加一行列名，例如“姓名”“门牌”“电话”。")
                 % {"line": start[best].number}
             )
     top = best

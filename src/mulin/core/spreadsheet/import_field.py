@@ -73,5 +73,5 @@ class ImportField:
             return cell
         if cell.typed:
             return cell._replace(text=cell.typed)
-        said = gettext("表格软件把它变成了日期（%(date)s）。请把这一列设成“文本”格式，重新填。")
+        said = gettext("内容被表格软件转成了日期（%(date)s）。请将该列设为“文本”格式后重新填写。")
         return cell._replace(fault=said % {"date": cell.text})

@@ -51,7 +51,7 @@ def convert_office_file(data: bytes, source: str, target: str) -> bytes:
     """
     program = find_libreoffice()
     if program is None:
-        raise BadFile(_("服务器上没有装 LibreOffice，不能转换格式。请用 Excel、Word 或 WPS 另存。"))
+        raise BadFile(_("服务器未安装 LibreOffice，无法转换格式。请用 Excel、Word 或 WPS 另存。"))
 
     with tempfile.TemporaryDirectory(prefix="mulin-convert-", ignore_cleanup_errors=True) as name:
         folder = Path(name)
@@ -62,10 +62,10 @@ def convert_office_file(data: bytes, source: str, target: str) -> bytes:
 
         result = folder / f"form.{target}"
         if not result.exists():
-            message = _("这个文件转换不了，可能设了密码或者已经损坏。请用 WPS 或 Office 打开，另存为 .%(format)s。")
+            message = _("文件无法转换，可能已加密或损坏。请用 WPS 或 Office 打开，另存为 .%(format)s。")
             raise BadFile(message % {"format": target})
         if result.stat().st_size > LARGEST_RESULT:
-            raise BadFile(_("这个文件太大了。请删掉用不着的工作表和图片再上传。"))
+            raise BadFile(_("文件过大，请删除不需要的工作表和图片后重新上传。"))
         return result.read_bytes()
 
 
@@ -109,7 +109,7 @@ def _run(command: list[str], folder: Path) -> None:
         try:
             process.wait(TIME_LIMIT)
         except subprocess.TimeoutExpired as error:
-            message = _("转换格式超过 %(n)s 秒，已经停止。请用 WPS 或 Office 另存为新格式（.xlsx、.docx）。")
+            message = _("格式转换超过 %(n)s 秒，已停止。请用 WPS 或 Office 另存为新格式（.xlsx、.docx）。")
             raise BadFile(message % {"n": TIME_LIMIT}) from error
         finally:
             if process.poll() is None:  # `soffice` only starts the program that does the work

@@ -47,7 +47,7 @@ def open_html_tables(data: bytes) -> list[SheetSource]:
     """
     root = html.document_fromstring(strip_xml_declaration(decode_unknown_encoding(data)))
     if root.find(".//table") is None:
-        raise BadTable(_("这是一个网页，里面没有表格。请用 Excel 或 WPS 打开它，另存为 .xlsx 再来。"))
+        raise BadTable(_("该文件是网页，其中没有表格。请用 Excel 或 WPS 打开，另存为 .xlsx 后重新上传。"))
     return [SheetSource("", hidden=False, grid=lambda most: _read_html_grid(root, most))]
 
 

@@ -44,8 +44,8 @@ def read_pdf_blocks(data: bytes) -> list[Block]:
         raise
     except _DAMAGE as error:
         if any(isinstance(cause, PDFEncryptionError) for cause in error.args):
-            raise BadTable(_("这个文件设了打开密码。请先去掉密码，另存一份再上传。")) from error
-        raise BadTable(_("这个 PDF 文件打不开，可能已经损坏。请重新要一份。")) from error
+            raise BadTable(_("该文件设有打开密码，请取消密码并另存后重新上传。")) from error
+        raise BadTable(_("该 PDF 文件无法打开，可能已损坏，请重新获取。")) from error
 
     kept: list[Block] = []
     for block in blocks:
@@ -57,7 +57,7 @@ def read_pdf_blocks(data: bytes) -> list[Block]:
 
 
 def _read_pages(pages: Sequence[Any]) -> Iterator[Block]:
-    too_long = _("这个 PDF 太长，一次最多 %(n)s 页。请向对方要 Excel 文件，或者分成几个文件。") % {"n": MOST_PAGES}
+    too_long = _("PDF 不能超过 %(n)s 页。请向对方索取 Excel 文件，或拆分为多个文件。") % {"n": MOST_PAGES}
     if len(pages) > MOST_PAGES:
         raise BadTable(too_long)
 
@@ -66,9 +66,7 @@ def _read_pages(pages: Sequence[Any]) -> Iterator[Block]:
         if time.monotonic() > deadline or len(page.edges) > MOST_LINES:
             raise BadTable(too_long)
         if _is_scan(page):
-            message = _(
-                "这个 PDF 的第 %(page)s 页是扫描件或照片，里面没有文字，读不了。请向对方要 Excel 或 Word 文件。"
-            )
+            message = _("该 PDF 的第 %(page)s 页是扫描件或照片，无法读取文字。请向对方索取 Excel 或 Word 文件。")
             raise BadTable(message % {"page": page.page_number})
 
         yield from _read_page(page)

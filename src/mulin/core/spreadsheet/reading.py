@@ -57,13 +57,13 @@ def read_spreadsheet(
     lines, left_out, totals, notes = data_rows.extract_data_rows(grid, slice(top, below), known)
     if len(lines) > most_rows or len(grid.lines) >= most_rows + EXTRA_ROWS_ALLOWED:
         raise BadTable(
-            _("行数太多，这里一次最多 %(most)s 行。请分成几个文件，或者请管理员用命令导入。") % {"most": most_rows}
+            _("每次最多导入 %(most)s 行。请拆分为多个文件，或请管理员通过命令行导入。") % {"most": most_rows}
         )
     if top and not any(_MEANINGFUL_TITLE.search(cell.text) for line in above[:top] for cell in line.cells):
-        told.append(_("列名在第 %(line)s 行，它上面的标题没有读。") % {"line": above[top].number})
+        told.append(_("列名位于第 %(line)s 行，已跳过上方的标题。") % {"line": above[top].number})
     if grid.far:
         told.append(
-            _("第 %(line)s 行在 %(letter)s 列右边还有内容，离名单太远，没有读。")
+            _("第 %(line)s 行在 %(letter)s 列右侧还有内容，因距名单过远已跳过。")
             % {"line": grid.far, "letter": format_column_letters(MAX_COLUMNS - 1)}
         )
     last, overflow = text.join_overflow_cells(grid, above[top:], lines)
@@ -72,7 +72,7 @@ def read_spreadsheet(
     del grid
     names = headings.build_column_names(above[top:], used, hidden)
     if unseen := [f"“{names[column]}”" for column in sorted(hidden & used)]:
-        said = _("这些列在表格里是隐藏的，不选就不读：%(names)s。要读它们，请取消隐藏再来，或者指明哪一列是什么。")
+        said = _("以下隐藏列默认不导入：%(names)s。如需导入，请取消隐藏后重新上传，或手动指定对应的列。")
         told.append(said % {"names": "、".join(unseen)})
     while names and not names[-1]:
         names.pop()
@@ -142,9 +142,9 @@ def convert_to_spreadsheet(data: bytes, *, most_bytes: int = MOST_BYTES) -> byte
     from mulin.core.spreadsheet import documents  # noqa: PLC0415 - its libraries are slow to load
 
     if len(data) > most_bytes:
-        raise BadTable(_("文件太大了，最多 %(most)s MB。请分成几个文件。") % {"most": most_bytes // 1024 // 1024})
+        raise BadTable(_("文件不能超过 %(most)s MB，请拆分为多个文件。") % {"most": most_bytes // 1024 // 1024})
     if not data.strip():
-        raise BadTable(_("这个文件是空的。"))
+        raise BadTable(_("文件为空。"))
     return documents.convert_document_to_workbook(data)
 
 
@@ -173,7 +173,7 @@ def _choose_sheet(parts: Sequence[SheetSource], name: str) -> tuple[SheetSource,
         chosen = next((part for part in visible if part.name == name), None)
         if chosen is None:
             there = "、".join(part.name for part in visible)
-            raise BadTable(_("没有叫“%(name)s”的工作表。文件里有：%(there)s") % {"name": name, "there": there})
+            raise BadTable(_("未找到工作表“%(name)s”。文件中的工作表有：%(there)s") % {"name": name, "there": there})
         return chosen, []
     if len(parts) == 1:
         return parts[0], []
@@ -187,12 +187,12 @@ def _choose_sheet(parts: Sequence[SheetSource], name: str) -> tuple[SheetSource,
     names = tuple(part.name for part in lists)
     if len(lists) > 1:
         raise WhichSheet(
-            _("这个文件有 %(count)s 个工作表有名单：%(names)s。请说明读哪一个。")
+            _("该文件有 %(count)s 个工作表含名单：%(names)s。请指定其中一个。")
             % {"count": len(names), "names": "、".join(names)},
             names,
         )
     others = "、".join(f"“{part.name}”" for part in parts if part is not lists[0])
-    return lists[0], [_("读了工作表“%(name)s”，没有读%(others)s。") % {"name": names[0], "others": others}]
+    return lists[0], [_("已读取工作表“%(name)s”，未读取%(others)s。") % {"name": names[0], "others": others}]
 
 
 def _looks_like_list(grid: RawGrid, known: Collection[str]) -> bool:
@@ -204,9 +204,9 @@ def _looks_like_list(grid: RawGrid, known: Collection[str]) -> bool:
 def _describe_empty_file(parts: Sequence[SheetSource]) -> str:
     for part in parts:
         if part.hidden and _read_sheet_grid(part, 1).lines:
-            said = _("看得见的工作表都是空的，内容在隐藏的工作表“%(name)s”里。请先取消隐藏，保存后再来。")
+            said = _("可见的工作表均为空，内容位于隐藏的工作表“%(name)s”中。请取消隐藏，保存后重新上传。")
             return said % {"name": part.name}
-    return _("这个文件里没有内容。")
+    return _("文件内容为空。")
 
 
 def _find_used_columns(lines: Sequence[SheetRow]) -> set[int]:
@@ -227,7 +227,7 @@ def _normalize_row_widths(lines: list[SheetRow], width: int, longest: int) -> tu
         if len(row) != width:
             row = (*row, *[EMPTY] * (width - len(row)))[:width]
         if any(len(cell.text) > longest for cell in row):
-            said = _("太长了，最多 %(most)s 个字。") % {"most": longest}
+            said = _("不能超过 %(most)s 个字。") % {"most": longest}
             row = tuple(cell._replace(fault=said) if len(cell.text) > longest else cell for cell in row)
         if row is not line.cells:
             lines[index] = SheetRow(line.number, row)

@@ -33,7 +33,7 @@ def parse_csv_grid(text: str, most: int) -> RawGrid:
         It is no text, or a quotation mark has no end.
     """
     if "\x00" in text or sum(not sign.isprintable() and sign not in "\r\n\t" for sign in text[:4000]) > 40:
-        raise BadTable(_("这不是表格文件。只收 Excel 表格（XLSX、XLS）和 CSV。"))
+        raise BadTable(_("该文件不是表格。仅支持 Excel（XLSX、XLS）和 CSV。"))
     said = _SEPARATOR_DIRECTIVE.match(text)
     separator = said[1] if said else _detect_separator(text)
     found = RawGrid(read_rest=partial(_read_trailing_csv_cells, text, separator))
@@ -53,7 +53,7 @@ def parse_csv_grid(text: str, most: int) -> RawGrid:
                 break
             found.lines.append(SheetRow(number, line))
     except csv.Error as error:
-        raise BadTable(_("第 %(line)s 行读不下去：引号没有配对。") % {"line": number + 1}) from error
+        raise BadTable(_("第 %(line)s 行无法读取：引号不成对。") % {"line": number + 1}) from error
     return found
 
 

@@ -36,8 +36,8 @@ def open_xls_workbook(data: bytes) -> list[SheetSource]:
 def get_password_protected_message() -> str:
     """Return the message that tells the user how to remove a workbook's password."""
     return _(
-        "这个文件有打开密码，读不了。请在 Excel 或 WPS 里打开它，在“文件”的“信息”（WPS 是“文档加密”）里去掉密码，"
-        "保存后再来。"
+        "该文件设有打开密码，无法读取。请用 Excel 或 WPS 打开，"
+        "在“文件”的“信息”（WPS 为“文档加密”）中取消密码，保存后重新上传。"
     )
 
 

@@ -37,7 +37,7 @@ class XlsxReader:
         pictures = ("xl/media/", "xl\\media\\")
         # A small file may unpack to a huge size, so the declared sizes are checked before anything is read.
         if sum(one.file_size for one in self._zip.infolist() if not one.filename.startswith(pictures)) > most_unpacked:
-            raise BadTable(_("这个 Excel 文件展开后太大了，请另存一份只有名单的再来。"))
+            raise BadTable(_("该 Excel 文件解压后过大，请另存一份只含名单的文件后重新上传。"))
         self._epoch: datetime = WINDOWS_EPOCH
         self._texts: list[SheetCell] | None = None
         self._formats: list[str] = []

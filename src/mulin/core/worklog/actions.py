@@ -46,9 +46,9 @@ class WriteupInput:
 
 
 def _require_possible_day(facts: EventFacts, notified_on: date | None, now: datetime) -> None:
-    require(facts.starts_at <= now, _("这个时间还没到。补记只记已经办过的，请核对日期和时间。"))
-    require(facts.starts_at >= now - MAX_AGE, _("日期在三年以前，请核对年份。"))
-    require(notified_on is None or notified_on <= to_local_date(facts.starts_at), _("通知的日期不能晚于举办的日期。"))
+    require(facts.starts_at <= now, _("补记的时间不能晚于当前时间，请核对日期和时间。"))
+    require(facts.starts_at >= now - MAX_AGE, _("日期已超过三年，请核对年份。"))
+    require(notified_on is None or notified_on <= to_local_date(facts.starts_at), _("通知日期不能晚于举办日期。"))
 
 
 def _lock_event(key: str, by: Viewer) -> Event:
@@ -134,7 +134,7 @@ def write_up_event(
             return earlier_key
 
         if event and based_on and event.version != based_on:
-            raise Changed(_("您打开以后，有人改过这条记录。您写的还在，请对照新的内容再保存一次。"))
+            raise Changed(_("该记录已被他人修改。您填写的内容仍保留，请对照最新内容后重新保存。"))
         _require_possible_day(facts, content.notified_on, now)
 
         source = get_event_source(event) if event else get_source_for_category(facts.category)
@@ -187,7 +187,7 @@ def delete_recorded_event(*, event_key: str, by: Viewer, now: datetime) -> None:
     """Take back an event that was entered afterwards by mistake, with its write-up; its reports stay."""
     with write_to_register(by=by, now=now) as writer:
         event = _lock_event(event_key, by)
-        require(not event.own_url, _("这一场是事先安排的，请到它自己的页面上更正。"))
+        require(not event.own_url, _("该场次为事先安排，请在其详情页更正。"))
 
         get_event_source(event).withdraw(event, by, now)
         nobody = EventFacts(

@@ -32,7 +32,7 @@ MAX_EVENTS = 1000
 def request_archive(*, events: Sequence[Event], period: Period, by: Viewer, now: datetime, key: str = "") -> Job:
     """Queue the job that packs some events, which the caller has read through the gate."""
     require(events, _("没有符合条件的记录。"))
-    require(len(events) <= MAX_EVENTS, _("一次最多打包 %(n)s 场，请缩短时间或按社区筛选。") % {"n": MAX_EVENTS})
+    require(len(events) <= MAX_EVENTS, _("每次最多打包 %(n)s 场，请缩短时间范围或按社区筛选。") % {"n": MAX_EVENTS})
 
     facts = {"events": [event.key for event in events], **period.query}
     return jobs.enqueue_job(JOB, by=by, now=now, facts=facts, key=f"{JOB}:{key}" if key else "")

@@ -11,7 +11,7 @@ WRITTEN_UP = "written_up"
 
 
 def _describe_writeup_entry(_entry: EntryData) -> tuple[str, str]:
-    return _("整理了工作台账"), ""
+    return _("已整理工作台账"), ""
 
 
 def register_entry_text() -> None:

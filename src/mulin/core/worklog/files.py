@@ -37,9 +37,9 @@ def store_temporary_file(file: TemporaryFile, content: bytes | IO[bytes]) -> Non
 
 
 def _hold_upload(upload: UploadedFile, role: str, token: str, owner: Viewer, now: datetime) -> None:
-    require(list_temporary_files(token, owner).count() < MAX_FILES, _("一场最多存 %(n)s 个文件。") % {"n": MAX_FILES})
+    require(list_temporary_files(token, owner).count() < MAX_FILES, _("每场最多上传 %(n)s 个文件。") % {"n": MAX_FILES})
     data, content_type, width, height = attachments.sanitize_upload(upload.read(attachments.BYTES + 1))
-    require(role == SHEET or content_type == "image/jpeg", _("这里只放照片。"))
+    require(role == SHEET or content_type == "image/jpeg", _("只能上传照片。"))
 
     # Named by its content, so that a form that is sent twice, even at the same moment, keeps the file once.
     name = uuid.uuid5(uuid.NAMESPACE_OID, f"{owner.ref} {token} {role} {hashlib.sha256(data).hexdigest()}")
@@ -61,7 +61,7 @@ def hold_uploads(uploads: Mapping[str, Sequence[UploadedFile]], token: str, owne
             with catch_refusal() as attempt:
                 _hold_upload(upload, role, token, owner, now)
             if attempt.refusal:
-                problems.append(_("“%(file)s”没有保存：%(why)s") % {"file": upload.name, "why": attempt.why})
+                problems.append(_("“%(file)s”未保存：%(why)s") % {"file": upload.name, "why": attempt.why})
     return problems
 
 
@@ -84,7 +84,7 @@ def attach_held_uploads(writeup: Writeup, token: str, owner: Viewer, now: dateti
         if data is None or (role, hashlib.sha256(data).hexdigest()) in attached:
             continue
 
-        require(len(attached) < MAX_FILES, _("一场最多存 %(n)s 个文件。") % {"n": MAX_FILES})
+        require(len(attached) < MAX_FILES, _("每场最多上传 %(n)s 个文件。") % {"n": MAX_FILES})
         upload = (data, file.content_type, file.width, file.height)
         # Only the work log hands these out: a sheet names people, and a branch's is not for every worker.
         attachment = attachments.store_sanitized_upload(

@@ -91,15 +91,15 @@ class UploadsForm(TokenForm):
         held_counts = Counter(list_temporary_files(token, viewer).values_list("role", flat=True) if token else ())
         for role, count in held_counts.items():
             if role in self.fields:
-                self.fields[role].help_text = _("已上传 %(n)s 个，不用再选") % {"n": count}
+                self.fields[role].help_text = _("已上传 %(n)s 个，无需重复选择") % {"n": count}
 
 
 class EventFilesForm(UploadsForm):
     """The form that adds and deletes an event's files, or says that none are needed."""
 
-    removed = TickedKeysField(label=gettext_lazy("要删除的"), required=False)
-    no_photos = forms.BooleanField(label=gettext_lazy("这一场不需要照片"), required=False)
-    no_sheet = forms.BooleanField(label=gettext_lazy("这一场不需要签到表"), required=False)
+    removed = TickedKeysField(label=gettext_lazy("要删除的文件"), required=False)
+    no_photos = forms.BooleanField(label=gettext_lazy("本场无需照片"), required=False)
+    no_sheet = forms.BooleanField(label=gettext_lazy("本场无需签到表"), required=False)
 
     def __init__(self, *args: Any, event: Event, viewer: Viewer) -> None:
         writeup = event.writeup
@@ -181,7 +181,7 @@ class WriteupForm(UploadsForm):
         widget=forms.Textarea(attrs={"rows": 2}),
     )
     notified_on = DayField(label=gettext_lazy("通知日期"), required=False)
-    is_new = forms.BooleanField(label=gettext_lazy("不是同一场，另记一条"), required=False)
+    is_new = forms.BooleanField(label=gettext_lazy("不是同一场，另行记录"), required=False)
     based_on = forms.CharField(required=False, max_length=24, widget=forms.HiddenInput)
 
     def __init__(
@@ -219,7 +219,9 @@ class WriteupForm(UploadsForm):
 
         places = [event.place] if event else list_permitted_places(self.viewer, queries.PERMISSION)
         self.places = {place.path: place for place in places}
-        self._set_field_choices("place", [("", _("同组织所在")), *((path, p.title) for path, p in self.places.items())])
+        self._set_field_choices(
+            "place", [("", _("与组织所在社区相同")), *((path, p.title) for path, p in self.places.items())]
+        )
         if len(self.places) == 1:
             del self.fields["place"]
 
@@ -341,7 +343,7 @@ class WriteupForm(UploadsForm):
             title = data.get("title", "")
             data["counts_as"] = [code.value for code, words in PARTY_FORM_WORDS.items() if re.search(words, title)]
             if not data["counts_as"]:
-                self.add_error("counts_as", _("请勾选是党员大会、支委会、党小组会还是党课。"))
+                self.add_error("counts_as", _("请勾选会议类型：党员大会、支委会、党小组会或党课。"))
 
     def clean(self) -> dict[str, Any]:
         """Check what depends on several fields."""
@@ -355,15 +357,15 @@ class WriteupForm(UploadsForm):
         if self.name_reading.refusal:
             self.add_error("names", self.name_reading.why)
         if self.has_stale_ticks:
-            self.add_error(None, _("组织或日期变了，有勾选的人不在成员名单里。请核对参加人员，再保存一次。"))
+            self.add_error(None, _("组织或日期已更改，部分已勾选人员不在成员名单中。请核对参加人员后重新保存。"))
 
         if data.get("category") != Category.SERVICE:
             data["minutes"] = 0
         if data.get("minutes") and not data.get("clock") and "clock" not in self.errors:
-            self.add_error("clock", _("要记服务时长，请填写开始的时间。"))
+            self.add_error("clock", _("登记服务时长须填写开始时间。"))
 
         if not self.errors and (data["headcount"] or MAX_HEADCOUNT) < len(self.list_attendees()):
-            message = _("名单上有 %(n)s 人，比总人数多。请核对，或者不填总人数。")
+            message = _("名单中有 %(n)s 人，多于总人数。请核对，或将总人数留空。")
             self.add_error("headcount", message % {"n": len(self.list_attendees())})
         return data
 
@@ -406,7 +408,7 @@ class WriteupForm(UploadsForm):
     def build_content(self) -> WriteupInput:
         """Return the write-up of the valid form."""
         notes = list(self._list_notes())
-        require(len(notes) <= MAX_NOTES, _("主要内容最多 %(n)s 条，请合并一些。") % {"n": MAX_NOTES})
+        require(len(notes) <= MAX_NOTES, _("主要内容最多 %(n)s 条，请适当合并。") % {"n": MAX_NOTES})
 
         unchanged = self.initial.get("counts_as", ())
         return WriteupInput(

@@ -104,7 +104,7 @@ def register_party_rules() -> None:
         laxer=_is_rarer_than_required,
         verb="meeting.call",
         fields=_build_form_fields,
-        title=gettext_lazy("党支部的组织生活"),
+        title=gettext_lazy("党支部组织生活"),
         kept=gettext_lazy("以前的月份仍按当时的规则统计。"),
     )
     rule_kinds.register("worklog", kind)

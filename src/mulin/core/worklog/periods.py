@@ -121,5 +121,5 @@ def parse_requested_period(query: Mapping[str, Any], today: date) -> Period:
     first = parsing.parse_typed_date(query["from"]) if query.get("from") else date(last.year, 1, 1)
     require_plausible_year(first)
     require_plausible_year(last)
-    require(first <= last, _("结束的日子比开始还早，请核对。"))
+    require(first <= last, _("结束日期不能早于开始日期。"))
     return build_period(first, last)

@@ -36,7 +36,7 @@ def _list_agreements_naming(person: Person) -> QuerySet[Writeup]:
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    label = _("工作台账里写到的")
+    label = _("工作台账中的相关记录")
     for note in _list_notes_naming(person).select_related("writeup__thread"):
         yield PersonalDataRow(note.writeup.recorded_at, label, note.text, note.writeup.thread.number)
 
@@ -60,7 +60,7 @@ def _erase_name(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
 def register_personal_data() -> None:
     personal_data.register(
         "worklog",
-        gettext_lazy("工作台账里写到的"),
+        gettext_lazy("工作台账中的相关记录"),
         lines=_list_personal_data_rows,
         fates=_list_erasure_outcomes,
         erase=_erase_name,

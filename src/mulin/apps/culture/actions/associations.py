@@ -68,7 +68,7 @@ def lock_association(number: str, by: Viewer, verb: str = KEEP) -> Association:
 
 
 def _require_not_closed(row: Association) -> None:
-    require(row.state != associations.CLOSED, _("%(name)s已经解散了。") % {"name": row})
+    require(row.state != associations.CLOSED, _("%(name)s已解散。") % {"name": row})
 
 
 def _apply_association_transition(writer: RegisterWriter, row: Association, verb: str, **facts: Any) -> None:
@@ -88,7 +88,7 @@ def _find_unfiled_group_by_name(name: str, path: str) -> Group | None:
     if same is not None:
         require(same.kind in {GroupKind.ASSOCIATION, GroupKind.TEAM}, associations.EXCLUDED)
         if known := queries.get_association_queryset().filter(group=same).first():
-            raise Refusal(_("这里已经有“%(name)s”了：%(number)s。") % {"name": known, "number": known.number})
+            raise Refusal(_("已有同名社团“%(name)s”，编号 %(number)s。") % {"name": known, "number": known.number})
     return same
 
 
@@ -161,15 +161,15 @@ def update_association(
         row = lock_association(number, by)
         _require_not_closed(row)
         if based_on and based_on != compute_association_version(row):
-            raise Changed(_("您打开以后，有人改过这个组织。您写的还在，请对照新的内容再保存一次。"))
+            raise Changed(_("该组织已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
         group = row.group
         name = collapse_whitespace(about.name)
         if (name, about.kind, about.field) != (group.name, row.kind, row.field):
             allowed = row.state == associations.IDEA or by.can(FILE, group.place_path)
-            require(allowed, _("名称、类别和领域是备过案的，要改请找街道。"))
+            require(allowed, _("名称、类别和领域已备案，如需变更请联系街道办。"))
             if build_name_key(name, groups.LONGEST_NAME) != group.name_key:
                 associations.require_resident_founders(associations.NEIGHBOURS, name)
-                require(not _find_unfiled_group_by_name(name, group.place_path), _("这里已经有一个同名的组织了。"))
+                require(not _find_unfiled_group_by_name(name, group.place_path), _("已有同名组织，请更换名称。"))
             writer.add_entry(row.thread, "association_changed", {"kind": about.kind, "field": about.field})
             writer.update_thread(row.thread, title=name)
         groups.update_group(
@@ -182,7 +182,7 @@ def update_association(
 
 def _appoint_leader(row: Association, person: Person, now: datetime, *, new: bool = False) -> None:
     today = to_local_date(now)
-    require(not may_be_under_14(person.birth_year, today, person.birth_date), _("孩子不能当负责人。"))
+    require(not may_be_under_14(person.birth_year, today, person.birth_date), _("不满十四周岁的居民不能担任负责人。"))
     held = [] if new else list(list_office_holders(row.group, today).filter(title=LEADER).exclude(ends_on=today))
     if [office.person_id for office in held] == [person.pk]:
         return
@@ -223,7 +223,7 @@ def remove_association_member(*, number: str, person: Person, by: Viewer, now: d
         row = lock_association(number, by)
         today = to_local_date(now)
         leads = list_office_holders(row.group, today).filter(title=LEADER, person=person).exclude(ends_on=today)
-        require(not leads.exists(), _("%(name)s是负责人，请先换一位。") % {"name": person.name})
+        require(not leads.exists(), _("%(name)s是负责人，请先更换负责人。") % {"name": person.name})
         groups.end_group_membership(group=row.group, person=person, by=SYSTEM, now=now)
 
 
@@ -255,14 +255,14 @@ def request_association_filing(*, number: str, by: Viewer, now: datetime) -> Non
 
 def send_back_filing_request(*, number: str, why: str, by: Viewer, now: datetime) -> None:
     """Send back an association's request for official filing, with a reason, and notify its officers."""
-    require(why.strip(), _("请写明原因。"))
+    require(why.strip(), _("请填写原因。"))
     with write_to_register(by=by, now=now) as writer:
         row = lock_association(number, by, FILE)
-        require(row.applied_at, _("这个社团现在不能这样办，可能别人刚处理过。请看一看它现在的样子。"))
+        require(row.applied_at, _("社团状态已变化，无法执行此操作，请刷新页面。"))
         row.applied_at = None
         row.why = collapse_whitespace(why)
         _apply_association_transition(writer, row, "association_returned")
-        _notify_officers(row, _("%(name)s还不能备案：%(why)s") % {"name": row, "why": row.why}, by, now)
+        _notify_officers(row, _("%(name)s的备案申请已退回：%(why)s") % {"name": row, "why": row.why}, by, now)
 
 
 def record_association_filing(
@@ -283,20 +283,20 @@ def record_association_filing(
     today = to_local_date(now)
     day = on or today
     groups.require_plausible_year(day)
-    require(day <= today, _("这一天还没到。办好了以后再记。"))
+    require(day <= today, _("办理日期不能晚于今天。"))
     with write_to_register(by=by, now=now) as writer:
         row = lock_association(number, by, FILE)
         terms = queries.get_filing_requirements(step, day)
-        require(not may_manage_group(by, row.group, today), _("您在这个社团里任职，请别的同事来办。"))
+        require(not may_manage_group(by, row.group, today), _("您在该社团任职，请交由其他同事办理。"))
         members = queries.list_current_memberships(row).count()
         row.applied_at = None
         row.why = ""
         if step == associations.REGISTERED:
-            require(not row.filed_on or row.filed_on <= day, _("登记的日子不能比备案早。"))
+            require(not row.filed_on or row.filed_on <= day, _("登记日期不能早于备案日期。"))
             row.registered_on = day
             row.credit_code = associations.parse_credit_code(code)
             taken = Association.objects.filter(credit_code=row.credit_code).exclude(pk=row.pk)
-            require(not taken.exists(), _("这个代码是另一个社团的。"))
+            require(not taken.exists(), _("该代码已被其他社团使用。"))
         else:
             row.filed_on = day
         asked = {"members": terms.members, "fen": terms.fen, "papers": list(terms.papers), "source": terms.source}
@@ -321,17 +321,17 @@ def suspend_or_close_association(*, number: str, why: str, for_good: bool, by: V
 
     Only the sub-district may close a filed association.
     """
-    require(why.strip(), _("请写明原因。"))
+    require(why.strip(), _("请填写原因。"))
     with write_to_register(by=by, now=now) as writer:
         row = lock_association(number, by, RUN if for_good else KEEP)
         ahead = Occasion.objects.filter(activity__group=row.group, ends_at__gt=now, cancelled=False).count()
-        require(not ahead, _("它还有 %(n)s 场活动没办。请先取消，报了名的人才会接到通知。") % {"n": ahead})
+        require(not ahead, _("该社团还有 %(n)s 场活动未举办。请先取消这些场次，以便通知已报名的居民。") % {"n": ahead})
         was = row.state
         row.why = collapse_whitespace(why)
         row.applied_at = None
         _apply_association_transition(writer, row, "association_closed" if for_good else "association_asleep")
         if for_good:
-            require(was == associations.IDEA or by.can(FILE, row.group.place_path), _("备过案的社团要由街道办解散。"))
+            require(was == associations.IDEA or by.can(FILE, row.group.place_path), _("已备案的社团须由街道办解散。"))
             _notify_officers(row, _("%(name)s：%(state)s。") % {"name": row, "state": row.get_state_display()}, by, now)
             if was != associations.IDEA:
                 _store_annual_account(writer, row, to_local_date(now).year)
@@ -358,7 +358,7 @@ def post_annual_account(*, number: str, year: int, by: Viewer, now: datetime) ->
     with write_to_register(by=by, now=now) as writer:
         row = lock_association(number, by)
         require(
-            to_local_date(row.thread.opened_at).year <= year <= to_local_date(now).year, _("这一年没有这个社团的记录。")
+            to_local_date(row.thread.opened_at).year <= year <= to_local_date(now).year, _("该年度没有此社团的记录。")
         )
         _store_annual_account(writer, row, year)
 

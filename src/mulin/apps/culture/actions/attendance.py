@@ -120,11 +120,11 @@ def record_attendance(
         activity = held.activity
         if held.is_replay:
             return occasion
-        require(not occasion.cancelled, _("这一场取消了，不能点名，也不能记帮忙的时间。"))
-        require(occasion.starts_at <= now, _("这一场还没有开始，开始了再点名。"))
-        require(0 <= guests <= MAX_UNNAMED_ATTENDEES, _("请核对没有留名字的人数。"))
+        require(not occasion.cancelled, _("该场次已取消，不能点名或登记服务时长。"))
+        require(occasion.starts_at <= now, _("该场次尚未开始，请在开始后点名。"))
+        require(0 <= guests <= MAX_UNNAMED_ATTENDEES, _("请核对未留名的人数。"))
         if based_on is not None and based_on != attendance.get_attendance_version(occasion):
-            raise Changed(_("您打开这一页以后，有人记过这张点名册。请重新打开，看过再改。"))
+            raise Changed(_("点名册已被他人修改，请刷新页面，核对后再保存。"))
         expected = attendance.list_expected_sign_ups(occasion, names=False)
         known = [
             get_or_create_participant(who, activity.place_path, now) if isinstance(who, GuestDetails) else who
@@ -179,14 +179,14 @@ def confirm_helper_shifts(*, number: str, order: int, by: Viewer, now: datetime,
     """Confirm an occasion's shifts; the actor must be neither the helper nor the recorder of attendance."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         occasion = held.get_occasion(order)
-        require(not occasion.cancelled, _("这一场取消了，不能点名，也不能记帮忙的时间。"))
+        require(not occasion.cancelled, _("该场次已取消，不能点名或登记服务时长。"))
         waiting = list(attendance.list_occasion_unconfirmed_shifts(occasion))
         if held.is_replay or not waiting:
             return
-        require(occasion.ends_at <= now, _("还没有到结束的时间，帮完了再记。"))
+        require(occasion.ends_at <= now, _("服务尚未结束，请在结束后登记。"))
         # staff logins are seldom tied to a resident, so a helper's namesake stands aside too
         others = [row for row in waiting if row.person and str(row.person.uuid) != by.person and row.who != by.name]
-        require(others and _get_timebank_actor_id(by) != occasion.recorder, _("要由帮忙的人和记录的人以外的人来确认。"))
+        require(others and _get_timebank_actor_id(by) != occasion.recorder, _("须由志愿者和记录人以外的人确认。"))
         _send_shifts_to_timebank(held, occasion, others, _get_timebank_actor_id(by))
 
 
@@ -204,11 +204,11 @@ def issue_course_certificates(
             or (person and (str(person.uuid) == by.person or by.can(RUN_PERMISSION, person.place_path)))
         ):
             raise Http404
-        require(activity.traits.learning, _("只有课程和讲座开学习证明。"))
+        require(activity.traits.learning, _("只有课程和讲座可以开具学习证明。"))
         unfinished = activity.occasions.filter(cancelled=False, rolled_at=None)
-        require(not unfinished.exists(), _("还有课没上，或者点名册没录。都录好了再开证明。"))
+        require(not unfinished.exists(), _("还有课程未结束或点名册未录入，暂不能开具证明。"))
         attended = attendance.list_attended_occasions(activity, person)
-        require(attended, _("点名册上没有到课的记录，开不了证明。"))
+        require(attended, _("点名册中没有到课记录，无法开具证明。"))
         known = {(row.person_id, row.times, row.minutes): row for row in Proof.objects.filter(thread=activity.thread)}
         made = [
             known.get((who, len(rows), sum(row.minutes for row in rows)))

@@ -74,19 +74,19 @@ def resolve_pending_sign_up(held: ActivityTransaction, row: SignUp, state: str) 
     row.state = state
     row.save(update_fields=["state"])
     if state == State.FULL:
-        held.notify_people([(row.person, format_sign_up_reference(row), "核对到您的时候已经满了，没有报上，对不起。")])
+        held.notify_people([(row.person, format_sign_up_reference(row), "很抱歉，核对时名额已满，您未能报名成功。")])
     elif row.occasion:
         held.notify_people(
             [
                 (
                     row.person,
                     format_sign_up_reference(row),
-                    f"报上了，请{format_spoken_time(row.occasion.starts_at)}来帮忙。",
+                    f"报名成功，请{format_spoken_time(row.occasion.starts_at)}到场服务。",
                 )
             ]
         )
     elif state == State.IN and held.activity.stage == Stage.DRAWN:
-        held.notify_people([(row.person, format_sign_up_reference(row), f"还有空位，报名号{row.code}有名额了。")])
+        held.notify_people([(row.person, format_sign_up_reference(row), f"尚有空位，报名号{row.code}已获得名额。")])
     elif state == State.IN:
         notify_admitted_people(held, [row])
 
@@ -113,13 +113,13 @@ def admit_pending_sign_ups(held: ActivityTransaction, shift: Occasion | None) ->
 
 def _require_sign_up_open(held: ActivityTransaction, shift: Occasion | None) -> None:
     if shift:
-        require(not shift.cancelled, _("这一场取消了。"))
-        require(held.writer.now < shift.ends_at, _("这一场已经结束了。帮忙要事先报名才记时间。"))
+        require(not shift.cancelled, _("该场次已取消。"))
+        require(held.writer.now < shift.ends_at, _("该场次已结束。志愿者须事先报名才能计入服务时长。"))
     else:
-        require(held.activity.traits.signs_up, _("这个活动不用报名，来就是了。"))
-        require(held.list_upcoming_occasions().exists(), _("这个活动已经办完或者取消了。"))
+        require(held.activity.traits.signs_up, _("本活动无需报名，可直接参加。"))
+        require(held.list_upcoming_occasions().exists(), _("该活动已结束或已取消。"))
     waiting = cardless_review.list_unverified_sign_ups(held.writer.now).filter(activity=held.activity, occasion=shift)
-    require(waiting.count() < MOST_UNCHECKED, _("等社区核对的报名太多了。请打电话或者到窗口报名。"))
+    require(waiting.count() < MOST_UNCHECKED, _("待核对的报名较多，请致电社区或到窗口报名。"))
 
 
 def sign_up_without_card(
@@ -138,12 +138,12 @@ def sign_up_without_card(
             return SignUpReceipt(held.earlier_result, secret)
         activity = held.activity
         shift = None if order is None else held.get_occasion(order)
-        require(door.strip() and len(door) <= LONGEST_DOOR and phone.strip(), _("请写上门牌和电话。"))
+        require(door.strip() and len(door) <= LONGEST_DOOR and phone.strip(), _("请填写门牌和电话。"))
         _require_sign_up_open(held, shift)
         lottery.advance_lottery(held)
         admit_pending_sign_ups(held, shift)
         state = choose_sign_up_state(held, shift)
-        full = _("这一场的帮手已经够了，谢谢您。请看看别的场次。") if shift else _("场地坐不下了，已经报满了。")
+        full = _("该场次志愿者已招满，感谢您的支持，请选择其他场次。") if shift else _("场地座位有限，报名已满。")
         require(state != State.FULL, full)
         # Always a new guest: matching the name would reveal who lives here or has signed up.
         guest = guests.create_guest(name=name, phone=phone, place_path=activity.place_path, now=now)
@@ -179,7 +179,7 @@ def accept_offer_by_receipt(*, number: str, receipt: SignUpReceipt, by: Viewer, 
     """Accept the place offered to the sign-up that a receipt identifies."""
     with activity_transaction(number, by=by, now=now, check_permission=False):
         row = _get_sign_up_or_404(number, receipt)
-        require(row.state != State.PENDING, _("还没有轮到这个报名号。"))
+        require(row.state != State.PENDING, _("该报名号尚未获得递补名额。"))
         sign_ups.accept_offered_seat(number=number, code=row.code, by=SYSTEM, now=now)
 
 

@@ -73,8 +73,8 @@ def _confirm_sign_up(held: ActivityTransaction, row: SignUp, guest: Person, resi
     by = held.writer.by
     now = held.writer.now
     person = resident or _find_matching_verified_guest(guest)
-    require(not person.left_on, _("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
-    require(person == guest or guest.guest, _("这条报名已经并到一位居民的档案里了，请重新打开这一页。"))
+    require(not person.left_on, _("%(name)s已不在本地居住，无法安排。") % {"name": person.name})
+    require(person == guest or guest.guest, _("该报名已合并到居民档案，请刷新页面。"))
     _drop_duplicate_sign_up(held, row, person)
     row.person = person
     row.unchecked = False

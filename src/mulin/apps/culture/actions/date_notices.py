@@ -25,12 +25,12 @@ MAY_COME_BACK = timedelta(days=366)
 STYLE = DateWordingStyle(
     "activity",
     heading="“{title}”：",
-    new=Phrase("加了{n}场：{when}，{place}。", "加场：{when}，{place}", "加了一场"),
-    moved=Phrase("原定{was}的一场，改在{when}，{place}。", "{was}改在{when}，{place}", "改时间了"),
-    relocated=Phrase("{when}的一场，地方改在{place}。", "{when}改到{place}", "改地方了"),
-    kept=Phrase("{when}的{n}场照常办，在{place}。", "{when}照常，{place}", "照常办"),
-    off=Phrase("{was}的{n}场不办了，请不要跑空。", "{was}不办了", "不办了"),
-    all_off=Phrase("{was}起的{n}场都不办了，请不要跑空。", "{was}起都不办了"),
+    new=Phrase("新增{n}场：{when}，{place}。", "加场：{when}，{place}", "新增场次"),
+    moved=Phrase("原定{was}的场次改在{when}，{place}。", "{was}改在{when}，{place}", "时间变更"),
+    relocated=Phrase("{when}的场次，地点改在{place}。", "{when}改到{place}", "地点变更"),
+    kept=Phrase("{when}的{n}场照常举办，地点在{place}。", "{when}照常，{place}", "照常举办"),
+    off=Phrase("{was}的{n}场已取消，请勿前往。", "{was}已取消", "已取消"),
+    all_off=Phrase("{was}起的{n}场全部取消，请勿前往。", "{was}起全部取消"),
 )
 
 
@@ -130,7 +130,7 @@ def notify_leader_changed(held: ActivityTransaction, former_title: str) -> None:
         person__in=listed.values("person"), text=format_leader_vacancy_message(former_title)
     )
     delivery_records.expire_pending_notifications(sought, now)
-    held.notify_people((person, about, "老师或带队人有调整，已经安排好了。") for person in people)
+    held.notify_people((person, about, "老师或带队人已调整，活动已安排妥当。") for person in people)
 
 
 def drop_date_notices_for_leavers(held: ActivityTransaction, people: Collection[Person | None]) -> None:

@@ -66,23 +66,23 @@ def serialize_occasion(row: Occasion) -> list[Any]:
 def _validate_occasion(activity: Activity, one: OccasionPlan, now: datetime) -> None:
     day = to_local_date(one.starts)
     room = one.room
-    require(one.starts < one.ends, _("结束比开始还早，请核对时间。"))
-    require(one.ends <= end_of_day(day), _("一场要在当天结束。跨天的，请分成几场。"))
+    require(one.starts < one.ends, _("结束时间不能早于开始时间。"))
+    require(one.ends <= end_of_day(day), _("每个场次须在当天结束，跨天的请分成多场。"))
     require(
         day >= to_local_date(now),
-        _("%(day)s已经过去了。已经办过的活动，请在“工作台账”里补记。") % {"day": format_short_date(day)},
+        _("%(day)s已过。已举办的活动请在“工作台账”中补记。") % {"day": format_short_date(day)},
     )
-    require(one.starts <= now + PLANNING_HORIZON, _("最远只能排到一年半以后，请核对年份。"))
-    require(room or collapse_whitespace(one.spot), _("请选一个场地，或者写在哪里。"))
-    require(0 <= one.helpers <= MOST_HELPERS, _("一场最多请 %(n)s 位帮手。") % {"n": MOST_HELPERS})
+    require(one.starts <= now + PLANNING_HORIZON, _("日期不能晚于一年半以后，请核对年份。"))
+    require(room or collapse_whitespace(one.spot), _("请选择场地或填写具体位置。"))
+    require(0 <= one.helpers <= MOST_HELPERS, _("每场最多招募 %(n)s 名志愿者。") % {"n": MOST_HELPERS})
     if room:
         there = room.starts_on <= day and (room.ends_on is None or day <= room.ends_on)
-        require(there, _("%(room)s那一天不能用，请换个地方。") % {"room": room.title})
+        require(there, _("%(room)s当天不可用，请更换场地。") % {"room": room.title})
         if room.capacity and activity.places and activity.places > room.capacity:
             said = {"room": room.title, "seats": room.capacity, "n": activity.places}
-            raise Refusal(_("%(room)s只坐得下 %(seats)s 位，名额却有 %(n)s 个。") % said)
+            raise Refusal(_("%(room)s只能容纳 %(seats)s 人，少于 %(n)s 个名额。") % said)
     if activity.closes_at and activity.stage in (Activity.Stage.OPEN, Activity.Stage.CLOSED):
-        require(day > to_local_date(activity.closes_at), _("报名最晚要在头一次的前一天截止：签是截止那天夜里抽的。"))
+        require(day > to_local_date(activity.closes_at), _("报名最迟须在首场前一天截止，以便当晚抽签。"))
 
 
 def _require_rooms_free(activity: Activity, when: Sequence[OccasionPlan], others: Sequence[Occasion]) -> None:
@@ -98,7 +98,7 @@ def _require_rooms_free(activity: Activity, when: Sequence[OccasionPlan], others
         ).append(one)
     for first, second in (pair for same in days.values() for pair in combinations(same, 2)):
         if first.starts < second.ends and second.starts < first.ends:
-            raise Refusal(_("%(day)s这个时候已经排了一场。") % {"day": format_short_date(to_local_date(first.starts))})
+            raise Refusal(_("%(day)s该时段已有场次。") % {"day": format_short_date(to_local_date(first.starts))})
     if activity.traits.takes_room:
         whole = (activity.parent or activity).number
         if activity.parent_id:  # while its whole has the room, nobody else can
@@ -118,7 +118,7 @@ def create_activity_occasions(
     """Validate and create an activity's dates (occasions); return their data for the register entry."""
     activity = held.activity
     now = held.writer.now
-    require(first + len(when) - 1 <= MAX_OCCASIONS, _("一个活动最多排 %(n)s 场，请另开一期。") % {"n": MAX_OCCASIONS})
+    require(first + len(when) - 1 <= MAX_OCCASIONS, _("每个活动最多安排 %(n)s 场，请另开一期。") % {"n": MAX_OCCASIONS})
     for one in when:
         _validate_occasion(activity, one, now)
     _require_rooms_free(activity, when, list(activity.occasions.select_related("room")) if first > 1 else [])
@@ -162,7 +162,7 @@ def add_occasions_to_activity(
     with activity_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        require(when, _("请写哪一天、几点到几点。"))
+        require(when, _("请填写日期和起止时间。"))
         sign_up_deadline.bring_sign_up_deadline_forward(held, min(one.starts for one in when))
         last = held.activity.occasions.aggregate(last=Max("order"))["last"] or 0
         held.writer.add_entry(
@@ -196,7 +196,7 @@ def _apply_occasion_move(held: ActivityTransaction, row: Occasion, to: OccasionP
     now = held.writer.now
     before = get_occasion_time_and_location(row)
     was = row.starts_at
-    require(not row.came, _("这一场已经点过名，不能再改时间和地方。"))
+    require(not row.came, _("该场次已点名，不能再修改时间和地点。"))
     sign_up_deadline.bring_sign_up_deadline_forward(held, to.starts)
     _validate_occasion(activity, to, now)
     _require_rooms_free(activity, [to], list(activity.occasions.exclude(pk=row.pk).select_related("room")))
@@ -207,7 +207,9 @@ def _apply_occasion_move(held: ActivityTransaction, row: Occasion, to: OccasionP
         collapse_whitespace(to.spot),
     )
     there = row.helpers.filter(state=SignUp.State.IN).count()
-    require(to.helpers >= there, _("已经有 %(n)s 位答应来帮忙。要少请几位，请先跟本人说好、退掉。") % {"n": there})
+    require(
+        to.helpers >= there, _("已有 %(n)s 名志愿者报名。如需减少人数，请先与本人沟通并取消其报名。") % {"n": there}
+    )
     row.helpers_wanted = to.helpers
     if same and not row.cancelled:
         row.save(update_fields=["helpers_wanted"])
@@ -216,7 +218,7 @@ def _apply_occasion_move(held: ActivityTransaction, row: Occasion, to: OccasionP
     row.ends_at = to.ends
     row.room = to.room
     row.spot = collapse_whitespace(to.spot)[:60]
-    row.why = clean_required_line(why, 120, _("请写一句为什么，大家会看到。"))
+    row.why = clean_required_line(why, 120, _("请填写原因，该内容将公开。"))
     row.cancelled = False
     row.changed_at = now
     row.rolled_at = None
@@ -226,7 +228,7 @@ def _apply_occasion_move(held: ActivityTransaction, row: Occasion, to: OccasionP
     notify_date_changes(held, [(row, before)])
     old_time = format_spoken_time(was)
     new_time = format_spoken_time(row.starts_at)
-    text = f"原定{old_time}的一场改在{new_time}。那时您另有安排，这一场就不请您帮忙了。"
+    text = f"原定{old_time}的场次改在{new_time}。因您届时另有安排，已取消您本场的志愿者报名。"
     held.notify_people((one.person, private_notices.format_arrangement_reference("CC", row.uuid), text) for one in busy)
 
 
@@ -244,9 +246,9 @@ def _mark_occasion_cancelled(held: ActivityTransaction, row: Occasion, why: str)
     now = held.writer.now
     if row.came:
         said = {"title": held.activity.title, "day": format_short_date(to_local_date(row.starts_at)), "n": row.came}
-        raise Refusal(_("“%(title)s”%(day)s点过名，记着 %(n)s 位到场，不能再算取消。点错了，请先改点名册。") % said)
+        raise Refusal(_("“%(title)s”%(day)s已点名，到场 %(n)s 人，不能取消。如点名有误，请先更正点名册。") % said)
     row.cancelled = True
-    row.why = clean_required_line(why, 120, _("请写一句为什么，大家会看到。"))
+    row.why = clean_required_line(why, 120, _("请填写原因，该内容将公开。"))
     row.changed_at = now
     row.rolled_at = None
     row.save()
@@ -292,12 +294,12 @@ def move_or_cancel_activity_day(
     with activity_transaction(number, by=by, now=now, key=key) as whole:
         if whole.is_replay:
             return
-        require(day or not (to or room), _("请选是哪一天的安排要改。"))
+        require(day or not (to or room), _("请选择要调整的日期。"))
         rows = Occasion.objects.filter(
             build_occasions_filter(whole.activity), _build_day_filter(day), cancelled=False, came=0, ends_at__gt=now
         )
         numbers = list(dict.fromkeys(rows.order_by("activity").values_list("activity__thread__number", flat=True)))
-        require(numbers, _("这一天没有还能改的安排。"))
+        require(numbers, _("当天没有可调整的场次。"))
         for one in numbers:
             with activity_transaction(one, by=by, now=now) as held:
                 own = list(rows.filter(activity=held.activity).select_related("room").order_by("starts_at"))

@@ -69,14 +69,14 @@ def lock_lesson(number: str, by: Viewer, verb: str = WRITE) -> Lesson:
 def lock_draft_for_editing(number: str, by: Viewer) -> Lesson:
     """Lock a draft lesson and add the actor to its writers; the caller saves the row."""
     row = lock_lesson(number, by)
-    require(row.state == State.DRAFT, _("这一课已经提交审核。要改，请先退回修改。"))
+    require(row.state == State.DRAFT, _("该课时已提交审核，如需编辑请先退回修改。"))
     row.writers = " ".join(sorted({*row.writers.split(), by.ref}))
     return row
 
 
 def _apply_lesson_transition(writer: RegisterWriter, row: Lesson, verb: str, **facts: Any) -> None:
     before, after = STEPS[verb]
-    require(row.state in before, _("这一课现在不能这样做，可能别人刚处理过。请看一看它现在的样子。"))
+    require(row.state in before, _("课时状态已变化，无法执行此操作，请刷新页面。"))
     row.state = after
     row.save()
     writer.add_entry(row.thread, verb, facts)
@@ -88,8 +88,8 @@ def _set_lesson_content(row: Lesson, words: LessonContent) -> None:
     row.teacher = collapse_whitespace(words.teacher)
     row.course = words.course
     row.text = "\n".join(words.text.strip().splitlines())
-    require(row.title, _("请写标题。"))
-    require(row.parts, _("正文还空着。"))
+    require(row.title, _("请填写标题。"))
+    require(row.parts, _("请填写正文。"))
 
 
 def create_lesson(*, words: LessonContent, place: Place, by: Viewer, now: datetime, key: str = "") -> Lesson:
@@ -118,7 +118,7 @@ def update_lesson_draft(*, number: str, words: LessonContent, by: Viewer, now: d
     with write_to_register(by=by, now=now) as writer:
         row = lock_draft_for_editing(number, by)
         if based_on and based_on != compute_lesson_version(row):
-            raise Changed(_("您打开以后，有人改过这篇文章。您写的还在，请对照新的内容再保存一次。"))
+            raise Changed(_("内容已被他人修改。您填写的内容仍保留，请对照最新内容后重新保存。"))
         _set_lesson_content(row, words)
         row.save()
         writer.update_thread(row.thread, title=row.title)
@@ -160,14 +160,14 @@ def submit_lesson_for_review(*, number: str, by: Viewer, now: datetime, shown: S
     with write_to_register(by=by, now=now) as writer:
         row = lock_lesson(number, by)
         waits = Upload.objects.filter(lesson=row).exists()
-        require(not waits, _("录像或录音还没有传完、转好。请等一等，或者把它去掉。"))
+        require(not waits, _("录像或录音尚未上传或转换完成，请稍候，或将其删除。"))
         for person in shown:
             # A child under 14 cannot consent: the guardian's consent must already be on record.
             if needs_guardian_consent(person, now=now):
-                why = _("%(name)s未满十四周岁。请先在孩子的资料里记下监护人同意用照片。") % {"name": person.name}
+                why = _("%(name)s未满十四周岁，请先在其档案中登记监护人对使用照片的同意。") % {"name": person.name}
                 require(has_consented(person, Purpose.PHOTO, subject=number, now=now), why)
             else:
-                wording = _("可以在空中课堂里放有我的录像和录音。")
+                wording = _("同意在空中课堂播放含有本人的录像和录音。")
                 record_consent(person=person, purpose=Purpose.PHOTO, subject=number, wording=wording, by=by, now=now)
         row.shown.add(*shown)
         row.note = row.problem = ""
@@ -178,7 +178,7 @@ def publish_lesson(*, number: str, by: Viewer, now: datetime) -> None:
     """Publish a reviewed lesson and queue the job that copies its recordings to the proxy."""
     with write_to_register(by=by, now=now) as writer:
         row = lock_lesson(number, by, PUBLISH)
-        require(by.ref not in row.writers.split(), _("这一课您写过，要请别人看过才能发布。"))
+        require(by.ref not in row.writers.split(), _("您参与过该课时的编写，须由他人审核发布。"))
         row.published_at = row.published_at or now
         _apply_lesson_transition(writer, row, "lesson_published", content=row.digest)
         if recording_storage.get_proxy_recordings_folder() and (row.film or row.sound):
@@ -187,7 +187,7 @@ def publish_lesson(*, number: str, by: Viewer, now: datetime) -> None:
 
 def return_lesson_to_draft(*, number: str, note: str, by: Viewer, now: datetime) -> None:
     """Return a lesson under review, or a published one, to draft with a note."""
-    require(note.strip(), _("请写明要改什么。"))
+    require(note.strip(), _("请填写修改意见。"))
     with write_to_register(by=by, now=now) as writer:
         row = lock_lesson(number, by)
         if row.state == State.PUBLISHED:

@@ -75,8 +75,8 @@ def _draw_lots_for_seats(held: ActivityTransaction, day: Day) -> None:
     held.writer.add_entry(activity.thread, "places_drawn", facts)
     won = [row for row in there if turns[row.code][1]]
     notify_admitted_people(held, won)
-    lost = "这次没有抽中。有人退出会通知您；下次报名，您多一支签。"
-    short = ShortMessage("没有抽中，有人退出会通知您", title=activity.title)
+    lost = "本次未中签。如有名额空出会通知您；下次报名您可多得一支签。"
+    short = ShortMessage("未中签，如有名额空出会通知您", title=activity.title)
     notes = [
         private_notices.PersonalNote(
             row.person,
@@ -132,15 +132,15 @@ def change_activity_seat_counts(
             return
         activity = held.activity
         advance_lottery(held)
-        require(activity.places, _("这个活动不限名额。"))
-        require(0 <= kept < places, _("留出的名额要比总名额少。"))
+        require(activity.places, _("该活动不限名额。"))
+        require(0 <= kept < places, _("预留名额须少于总名额。"))
         used = activity.sign_ups.filter(kept=True, state=State.IN).count()
-        require(kept >= used, _("留出的名额已经给了 %(n)s 位，不能比这还少。") % {"n": used})
+        require(kept >= used, _("预留名额已使用 %(n)s 个，不能少于此数。") % {"n": used})
         seats = held.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
-        require(not seats or places <= seats, _("场地只坐得下 %(n)s 位。") % {"n": seats})
+        require(not seats or places <= seats, _("场地最多容纳 %(n)s 人。") % {"n": seats})
         if activity.stage != Stage.OPEN:
             before = (activity.places or 0) - activity.kept
-            require(places - kept >= before, _("报名已经截止，公开的 %(n)s 个名额只能加，不能减。") % {"n": before})
+            require(places - kept >= before, _("报名已截止，已公布的 %(n)s 个名额只能增加，不能减少。") % {"n": before})
         activity.places = places
         activity.kept = kept
         activity.save(update_fields=["places", "kept"])
@@ -152,7 +152,7 @@ def record_lottery_result_posted(*, number: str, by: Viewer, now: datetime, key:
     """Record that the result of an activity's seat lottery has been posted on the notice board."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         activity = held.activity
-        require(activity.stage == Stage.DRAWN, _("还没有抽签。"))
+        require(activity.stage == Stage.DRAWN, _("尚未抽签。"))
         if activity.posted_on is None:
             activity.posted_on = to_local_date(now)
             activity.save(update_fields=["posted_on"])

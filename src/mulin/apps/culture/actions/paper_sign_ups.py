@@ -25,10 +25,10 @@ def may_enter_paper_sign_ups(activity: Activity, viewer: Viewer) -> bool:
 def compute_paper_sign_up_time(held: ActivityTransaction, occasion: Occasion, day: date) -> datetime:
     """Validate the day of a paper sign-up for a shift, and return the time from which the sign-up counts."""
     announced = held.activity.thread.opened_at
-    require(may_enter_paper_sign_ups(held.activity, held.writer.by), _("纸上的报名要请社区工作人员补录。"))
-    require(announced < occasion.starts_at, _("这一场开始以后才发布，没有事先的报名。"))
+    require(may_enter_paper_sign_ups(held.activity, held.writer.by), _("纸质报名须由社区工作人员补录。"))
+    require(announced < occasion.starts_at, _("该场次在开始后才发布，不能补录报名。"))
     last = to_local_date(min(occasion.starts_at, held.writer.now))
-    require(to_local_date(announced) <= day <= last, _("报名的日子要在活动发布以后、这一场开始以前，也不能在将来。"))
+    require(to_local_date(announced) <= day <= last, _("报名日期须在活动发布之后、场次开始之前，且不能晚于今天。"))
     return max(start_of_day(day), announced)
 
 

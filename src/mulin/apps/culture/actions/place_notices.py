@@ -23,17 +23,17 @@ KIND = "culture.placed"
 
 def _build_admission_message(activity: Activity, row: SignUp, first: Occasion | None) -> MessageWording:
     drawn = activity.stage == Activity.Stage.DRAWN
-    news = f"报名号{row.code}抽中了。" if drawn else "报名的都有名额，不用抽签。"
+    news = f"报名号{row.code}已中签。" if drawn else "名额充足，无需抽签，您已报名成功。"
     if first is None:
         return MessageWording(
-            f"“{activity.title}”：{news}眼下没有要办的场次。", ShortMessage("有名额，眼下不办", title=activity.title)
+            f"“{activity.title}”：{news}目前暂无场次安排。", ShortMessage("有名额，暂无场次", title=activity.title)
         )
     place = f"{first.room.name if first.room else ''}{first.spot}"
-    request = "来不了请说一声。" if drawn else ""
+    request = "如不能参加请告知社区。" if drawn else ""
     text = f"“{activity.title}”：{news}请{format_spoken_time(first.starts_at)}到{place}。{request}"
     brief = f"有名额，{format_brief_time(first.starts_at)}到{place}"
     return MessageWording(
-        text, ShortMessage(brief, TemplateKind.DATE, activity.title, "有名额了", first.starts_at, place=place)
+        text, ShortMessage(brief, TemplateKind.DATE, activity.title, "报名成功", first.starts_at, place=place)
     )
 
 

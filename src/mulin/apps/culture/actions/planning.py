@@ -67,7 +67,7 @@ class ActivityDescription:
 
     def copy_to_activity(self, activity: Activity) -> None:
         """Validate the texts and set them on the activity, without saving."""
-        activity.title = clean_required_line(self.title, 60, _("请写活动的名字。"))
+        activity.title = clean_required_line(self.title, 60, _("请填写活动名称。"))
         activity.text = clean_long_text(self.text, MAX_TEXT_LENGTH)
         activity.needs = clean_long_text(self.needs, 200)
         activity.rain_plan = clean_long_text(self.rain_plan, 200)
@@ -87,19 +87,19 @@ class PlaceSettings:
 
 def _open_sign_up_period(activity: Activity, seats: PlaceSettings, when: Sequence[OccasionPlan], now: datetime) -> None:
     if not activity.traits.signs_up:
-        require(seats == PlaceSettings(), _("这一类活动不用报名，来就是了。名额和截止时间请空着，或者换一类。"))
+        require(seats == PlaceSettings(), _("此类活动无需报名。请清空名额和截止时间，或更换类别。"))
         return
     first = min(one.starts for one in when)
     closes_at = seats.closes_at or sign_up_period.compute_default_sign_up_deadline(first, now)
     room = min((one.room.capacity for one in when if one.room and one.room.capacity), default=None)
     places = seats.places or (room if closes_at else None)
     if places is None:
-        require(seats == PlaceSettings(), _("请写一共多少个名额。"))
+        require(seats == PlaceSettings(), _("请填写名额总数。"))
         return
-    require(0 <= seats.kept < places, _("留出的名额要比总名额少。"))
-    require(closes_at, _("限名额的活动要留出报名和抽签的时间，最晚在头一次的前一天截止。"))
+    require(0 <= seats.kept < places, _("预留名额须少于总名额。"))
+    require(closes_at, _("限名额的活动须留出报名和抽签时间，报名最迟在首场前一天截止。"))
     assert closes_at is not None  # noqa: S101 - just insisted on
-    require(closes_at >= now + timedelta(hours=1), _("报名截止的时间已经过了，或者不到一小时。请往后定。"))
+    require(closes_at >= now + timedelta(hours=1), _("报名截止时间须至少在一小时以后。"))
     activity.places = places
     activity.kept = seats.kept
     activity.words = sign_up_period.normalize_lottery_seed_phrase(seats.words)
@@ -141,11 +141,11 @@ def announce_activity(
     if not _may_announce_activity(by, place, group, parent, now):
         raise Http404
     require(kind in kinds.KINDS, _("请选择活动类别。"))
-    require(when, _("请写哪一天、几点到几点。"))
-    require(group is None or group.ended_on is None, _("这个组织已经结束了，不能再办活动。"))
+    require(when, _("请填写日期和起止时间。"))
+    require(group is None or group.ended_on is None, _("该组织已终止，不能再举办活动。"))
     require(
         parent is None or (parent.traits.whole and not kinds.KINDS[kind].whole),
-        _("只有睦邻节和公益行动下面可以再分项目，而且只分一层。"),
+        _("只有睦邻节和公益行动可以下设项目，且项目不能再细分。"),
     )
     activity = Activity(kind=kind, place=place, place_path=place.path, group=group, parent=parent)
     words.copy_to_activity(activity)
@@ -196,7 +196,7 @@ def update_activity(
         activity = held.activity
         if (activity.hope, activity.hoped) != (words.hope.strip(), words.hoped):
             counted = Occasion.objects.filter(build_occasions_filter(activity), rolled_at__isnull=False)
-            require(not counted.exists(), _("已经点过名了，事先的打算不能再改。有话请写在“办得怎么样”里。"))
+            require(not counted.exists(), _("活动已点名，不能再修改活动目标。如需说明，请写入活动总结。"))
         title = activity.title
         before = activity.leader
         words.copy_to_activity(activity)
@@ -217,9 +217,9 @@ def report_activity_outcome(*, number: str, outcome: str, by: Viewer, now: datet
             return
         activity = held.activity
         coming = Occasion.objects.filter(build_occasions_filter(activity), cancelled=False, ends_at__gt=now)
-        require(not coming.exists(), _("还有没办完的场次，办完了再写。"))
+        require(not coming.exists(), _("还有场次未结束，请在全部结束后填写。"))
         activity.outcome = clean_long_text(outcome, MAX_TEXT_LENGTH)
-        require(activity.outcome, _("请写内容。"))
+        require(activity.outcome, _("请填写内容。"))
         activity.save(update_fields=["outcome"])
         held.writer.update_thread(activity.thread, state=CANCELLED if activity.thread.state == CANCELLED else REPORTED)
         held.writer.add_entry(activity.thread, "activity_reported", {})

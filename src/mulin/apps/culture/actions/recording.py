@@ -118,7 +118,7 @@ def record_past_activity(
 ) -> Activity:
     """Record an activity that was held without Mulin, which stays private, or finish or correct a date of `number`."""
     require_permission_at(by, RUN_PERMISSION, past.place.path)
-    require(past.starts_at + timedelta(minutes=past.minutes) <= now, _("还没有到结束的时间，帮完了再记。"))
+    require(past.starts_at + timedelta(minutes=past.minutes) <= now, _("服务尚未结束，请在结束后登记。"))
 
     with write_to_register(by=by, now=now) as writer:
         number = number or _create_private_activity(past, writer).number
@@ -136,7 +136,7 @@ def withdraw_recorded_activity(*, number: str, by: Viewer, now: datetime) -> Non
     """Take back an activity that was recorded afterwards by mistake."""
     with activity_transaction(number, by=by, now=now) as locked:
         thread = locked.activity.thread
-        require(not thread.public, _("这一场是事先安排的，请到它自己的页面上更正。"))
+        require(not thread.public, _("该场次为事先安排，请在其详情页更正。"))
 
         Presence.objects.filter(occasion__activity=locked.activity).delete()
         locked.activity.occasions.update(cancelled=True, came=0, guests=0, rolled_at=None, changed_at=now)

@@ -39,8 +39,8 @@ def receive_upload_chunk(
     A chunk is added only if it begins where the file ends, so a repeated or empty chunk changes nothing.
     The first chunk of another file replaces the unfinished upload.
     """
-    require(size > 0, _("这个文件是空的。"))
-    require(size <= MAX_GIGABYTES * 2**30, _("文件太大了，最多 %(n)s GB。请分成几课。") % {"n": MAX_GIGABYTES})
+    require(size > 0, _("文件为空。"))
+    require(size <= MAX_GIGABYTES * 2**30, _("文件不能超过 %(n)s GB，请拆分为多个课时。") % {"n": MAX_GIGABYTES})
     pieces = iter(data)
     first = next(pieces, b"")
     with transaction.atomic():
@@ -66,11 +66,9 @@ def receive_upload_chunk(
 
 def _start_upload(lesson: Lesson, size: int, mark: str, head: bytes, now: datetime) -> Upload:
     kind = recordings.detect_container_format(head)
-    require(kind, _("这不是录像，也不是录音。请另选一个文件。"))
+    require(kind, _("请选择录像或录音文件。"))
     require(kind != recordings.OTHER or ffmpeg.is_ffmpeg_installed(), Problem.FORMAT.label)
-    require(
-        upload_parts.count_free_bytes() > 3 * size + SPARE_DISK_BYTES, _("磁盘上放不下这个文件。请告诉管系统的人。")
-    )
+    require(upload_parts.count_free_bytes() > 3 * size + SPARE_DISK_BYTES, _("磁盘空间不足，请联系系统管理员。"))
     lessons.discard_lesson_uploads(lesson)
     lesson.problem = ""
     return Upload.objects.create(lesson=lesson, size=size, mark=mark, touched_at=now)
@@ -200,4 +198,4 @@ def sweep_recordings(*, now: datetime) -> None:
 
 def register_recording_jobs() -> None:
     jobs.register(CONVERT, _run_conversion_job, title=gettext_lazy("转换空中课堂的录像和录音"))
-    jobs.register(lessons.OFFER, _run_proxy_copy_job, title=gettext_lazy("把空中课堂的录像放到网上"))
+    jobs.register(lessons.OFFER, _run_proxy_copy_job, title=gettext_lazy("发布空中课堂的录像"))

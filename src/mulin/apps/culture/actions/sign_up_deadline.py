@@ -52,20 +52,18 @@ def change_sign_up_deadline(*, number: str, closes_at: datetime, by: Viewer, now
             return
         activity = held.activity
         lottery.advance_lottery(held)
-        require(activity.stage == Activity.Stage.OPEN, _("报名已经截止，截止时间不能再改。后来的人仍然可以报名候补。"))
+        require(activity.stage == Activity.Stage.OPEN, _("报名已截止，不能再修改截止时间。居民仍可报名候补。"))
         if closes_at == activity.closes_at:
             return
-        require(closes_at >= now + MINIMUM_NOTICE, _("报名截止的时间已经过了，或者不到一小时。请往后定。"))
+        require(closes_at >= now + MINIMUM_NOTICE, _("报名截止时间须至少在一小时以后。"))
         first = activity.occasions.filter(cancelled=False).aggregate(at=Min("starts_at"))["at"]
-        require(first, _("这个活动已经办完或者取消了。"))
+        require(first, _("该活动已结束或已取消。"))
         # The draw takes place in the night after the deadline, so the first date must be on a later day.
-        require(
-            to_local_date(closes_at) < to_local_date(first), _("报名最晚要在头一次的前一天截止：签是截止那天夜里抽的。")
-        )
+        require(to_local_date(closes_at) < to_local_date(first), _("报名最迟须在首场前一天截止，以便当晚抽签。"))
         _store_sign_up_deadline(held, closes_at)
         entered = activity.sign_ups.filter(state=lottery.State.ENTERED).select_related("person").order_by("pk")
         title = activity.title
-        text = f"“{title}”：报名改到{format_spoken_time(closes_at)}截止，第二天早上出结果。"
+        text = f"“{title}”：报名改到{format_spoken_time(closes_at)}截止，次日早上公布结果。"
         short = ShortMessage(f"报名改到{format_brief_time(closes_at)}截止", title=title)
         notes = [
             private_notices.PersonalNote(row.person, format_sign_up_reference(row), text, short=short, until=closes_at)

@@ -110,7 +110,7 @@ def _withdraw_mistaken_seat_offer(held: ActivityTransaction, party: list[SignUp]
         [format_sign_up_reference(row) for row in party], now=held.writer.now
     )
     if heard:
-        text = "对不起，先前说空出的名额是登记错了。您还在候补里，先后没有变。"
+        text = "很抱歉，此前通知的空余名额系登记有误。您仍在候补名单中，顺序不变。"
         held.notify_people((row.person, format_sign_up_reference(row), text) for row in party)
 
 

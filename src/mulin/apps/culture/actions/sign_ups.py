@@ -57,7 +57,7 @@ def _build_sign_up(
         person = get_or_create_participant(who, held.activity.place_path, held.writer.now)
         name = "" if isinstance(who, Person) else person.name
     if person.left_on:
-        raise Refusal(_("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
+        raise Refusal(_("%(name)s已不在本地居住，无法安排。") % {"name": person.name})
     writer = held.writer
     return SignUp(
         activity=held.activity, person=person, name=name, signed_at=writer.now, recorded_by=writer.by.ref, **more
@@ -111,9 +111,9 @@ class _SignUpRoster:
         for index, row in enumerate(party):
             said = {"name": row.who}
             alike = self.names.get(build_name_key(row.who), set())
-            require(row.person_id not in self.people, _("%(name)s已经在名单上了，一个人只能报一次。") % said)
+            require(row.person_id not in self.people, _("%(name)s已在名单中，不能重复报名。") % said)
             if not namesake and (False in alike or (alike and not row.is_resident)):
-                raise Refusal(_("名单上已经有一位%(name)s。要是同名的另一位，请到窗口说明。") % said)
+                raise Refusal(_("名单中已有%(name)s。如为同名的另一人，请到窗口说明。") % said)
             row.code = code
             row.first = index == 0
             self._record_member(row.person_id, row.who, resident=row.is_resident)
@@ -132,12 +132,12 @@ def _choose_party_sign_up_state(held: ActivityTransaction, size: int, taken: int
     room = seats if activity.places is None else activity.kept if kept else activity.places - activity.kept
     if kept:
         left = activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
-        require(size <= left, _("留出的名额只剩 %(n)s 个。") % {"n": left})
+        require(size <= left, _("预留名额仅剩 %(n)s 个。") % {"n": left})
         return State.IN
-    require(not room or size <= room, _("你们一共 %(size)s 位，这里只有 %(n)s 个位子。") % (said | {"n": room}))
-    require(size <= LARGEST_PARTY, _("一起报名最多 %(n)s 位，请分开报。") % {"n": LARGEST_PARTY})
+    require(not room or size <= room, _("本次报名共 %(size)s 人，但只有 %(n)s 个名额。") % (said | {"n": room}))
+    require(size <= LARGEST_PARTY, _("每次最多 %(n)s 人一起报名，请分开报名。") % {"n": LARGEST_PARTY})
     if activity.places is None:
-        require(not seats or taken + size <= seats, _("场地只坐得下 %(n)s 位，已经报满了。") % {"n": seats})
+        require(not seats or taken + size <= seats, _("场地最多容纳 %(n)s 人，报名已满。") % {"n": seats})
         return State.IN
     if activity.stage == Stage.OPEN:
         return State.ENTERED
@@ -192,8 +192,8 @@ def sign_up_parties(
             raise Http404
         if held.earlier_result is not None:
             return held.earlier_result.split()
-        require(held.activity.traits.signs_up, _("这个活动不用报名，来就是了。"))
-        require(held.list_upcoming_occasions().exists(), _("这个活动已经办完或者取消了。"))
+        require(held.activity.traits.signs_up, _("本活动无需报名，可直接参加。"))
+        require(held.list_upcoming_occasions().exists(), _("该活动已结束或已取消。"))
         # A new sign-up's state depends on the stage, so close the list or draw first if that is due.
         lottery.advance_lottery(held)
         listed = _SignUpRoster(held)
@@ -219,14 +219,14 @@ def sign_up_parties(
             codes.append(listed.add_party(rows, namesake=namesake))
             require(
                 not (kept and any(_is_actor_or_household(row, by) for row in rows)),
-                _("留出的名额不能给自己和家里人，请别人来办。"),
+                _("不能将预留名额给本人或家人，请交由他人办理。"),
             )
             if state == State.ENTERED:
                 entered += rows
             else:  # takes a place from the next party
                 SignUp.objects.bulk_create(rows)
         SignUp.objects.bulk_create(entered, batch_size=500)
-        text = "有亲友替您报了名，报名号%s。不去的话，请告诉社区。"
+        text = "亲友已为您报名，报名号%s。如不参加，请告知社区。"
         held.notify_people((row.person, format_sign_up_reference(row), text % row.code) for row in named)
         if on_paper:
             paper_sign_ups.add_sign_ups_to_lottery(held, [code for code in codes if code not in claimed])
@@ -262,18 +262,18 @@ def sign_up_helpers(
         if held.earlier_result is not None:
             return held.earlier_result.split()
         occasion = held.get_occasion(order)
-        require(not occasion.cancelled, _("这一场取消了。"))
-        require(signed_on or now < occasion.ends_at, _("这一场已经结束了。帮忙要事先报名才记时间。"))
+        require(not occasion.cancelled, _("该场次已取消。"))
+        require(signed_on or now < occasion.ends_at, _("该场次已结束。志愿者须事先报名才能计入服务时长。"))
         listed = _SignUpRoster(held, occasion.pk)
         gap = occasion.helpers_wanted - listed.size
         rows = [_build_sign_up(held, who, state=State.IN, occasion=occasion) for who in people]
         if signed_on:
             signed_at = paper_sign_ups.compute_paper_sign_up_time(held, occasion, signed_on)
             for row in rows:
-                require(not _is_actor_or_household(row, by), _("自己和家里人的报名，要请同事来补录。"))
+                require(not _is_actor_or_household(row, by), _("本人或家人的报名须由同事补录。"))
                 row.signed_at = signed_at
         codes = [listed.add_party([row]) for row in rows]
-        require(len(rows) <= gap, _("这一场的帮手已经够了，谢谢您。请看看别的场次。"))
+        require(len(rows) <= gap, _("该场次志愿者已招满，感谢您的支持，请选择其他场次。"))
         availability.require_helpers_available(
             [
                 availability.BusyPeriod(row.person_id, occasion.starts_at, occasion.ends_at)
@@ -303,9 +303,9 @@ def accept_offered_seat(*, number: str, code: str, by: Viewer, now: datetime, ke
         if held.is_replay or (rows and rows[0].state == State.IN):
             return
         last_start = waiting_list_offers.find_last_occasion_start_time(held.activity)
-        require(last_start and now < last_start, _("活动已经开始、办完或者取消了，这个名额不能再要。"))
-        require(rows, _("回话的时间过了，或者已经退出。还想来，请重新报名。"))
-        require(rows[0].state == State.OFFERED, _("还没有轮到这个报名号。"))
+        require(last_start and now < last_start, _("活动已开始、结束或取消，无法再确认名额。"))
+        require(rows, _("已超过确认时间或已取消报名。如仍想参加，请重新报名。"))
+        require(rows[0].state == State.OFFERED, _("该报名号尚未获得递补名额。"))
         SignUp.objects.filter(pk__in=[row.pk for row in rows]).update(state=State.IN, lost=False, untold=False)
         private_notices.cancel_pending_private_notices([format_sign_up_reference(row) for row in rows], now=now)
         lottery.advance_lottery(held)
@@ -321,12 +321,12 @@ def _cancel_sign_ups(held: ActivityTransaction, going: Sequence[SignUp]) -> None
     if first.occasion:
         leader = activity.leader or (activity.parent.leader if activity.parent else None)
         if leader != first.person:
-            text = f"{format_spoken_time(first.occasion.starts_at)}的一场，有一位帮手来不了，又缺人了。"
+            text = f"{format_spoken_time(first.occasion.starts_at)}的场次有一名志愿者退出，需要补人。"
             held.notify_people([(leader, activity.number, text)])
     by = held.writer.by
     asked = by.ref == SYSTEM.ref or by.can_somewhere(RUN_PERMISSION)  # at the counter the first is there herself
     held.notify_people(
-        (row.person, format_sign_up_reference(row), f"报名号{row.code}退掉了。")
+        (row.person, format_sign_up_reference(row), f"报名号{row.code}已取消。")
         for row in (going[1:] if asked else going)
     )
     lottery.advance_lottery(held)
@@ -349,7 +349,7 @@ def cancel_sign_up(*, number: str, code: str, by: Viewer, now: datetime, only: s
         over = (
             shift.ends_at <= now or rows[0].presences.exists() if shift else not held.list_upcoming_occasions().exists()
         )
-        require(not over, _("已经办过了，不用再退。"))
+        require(not over, _("活动已结束，无需取消报名。"))
         _cancel_sign_ups(held, rows)
 
 

@@ -46,9 +46,9 @@ def _update_sign_ups(rows: Sequence[SignUp], **values: object) -> None:
 
 
 def _build_seat_offer_message(activity: Activity, until: datetime) -> MessageWording:
-    text = f"空出了名额，轮到您了。要来的话，请在{format_spoken_time(until)}以前回个话，打电话或者到窗口都行。"
+    text = f"有名额空出，已轮到您。如参加，请在{format_spoken_time(until)}前致电社区或到窗口确认。"
     short = ShortMessage(
-        f"轮到您了，{format_brief_time(until)}前回话", TemplateKind.ANSWER, activity.title, "有名额了", until
+        f"轮到您了，{format_brief_time(until)}前答复", TemplateKind.ANSWER, activity.title, "名额待确认", until
     )
     return MessageWording(f"“{activity.title}”：{text}", short)
 
@@ -156,7 +156,8 @@ def _expire_or_renew_seat_offer(
         private_notices.cancel_pending_private_notices([format_sign_up_reference(row) for row in party], now=now)
         if latest > now:
             held.notify_people(
-                (row.person, format_sign_up_reference(row), "没有等到您回话，名额给了下一位。") for row in party
+                (row.person, format_sign_up_reference(row), "因未按时收到您的答复，名额已顺延给下一位。")
+                for row in party
             )
     elif latest < until:
         _update_sign_ups(party, untold=True, offer_until=if_told_now)

@@ -82,7 +82,7 @@ def list_managed_activities(request: Request) -> HttpResponse:
     rows = rows.filter(Q(thread__public=True) | Q(pk__in=logged))
     theirs = Q(activity=OuterRef("pk")) | Q(activity__parent=OuterRef("pk"))
     short = Exists(activities.list_understaffed_occasions(now).filter(theirs))
-    flags = {"open": (_("报名中"), Q(stage=Activity.Stage.OPEN)), "helpers": (_("缺帮手"), Q(short=True))}
+    flags = {"open": (_("报名中"), Q(stage=Activity.Stage.OPEN)), "helpers": (_("缺志愿者"), Q(short=True))}
     held = Occasion.objects.filter(cancelled=False)
 
     def build_title_cell(row: Any) -> Cell:
@@ -95,7 +95,7 @@ def list_managed_activities(request: Request) -> HttpResponse:
         return Cell(row.title, url, row.number, tags=tags)
 
     listing = Listing(
-        title=TITLE if viewer.grants else _("我来办的活动"),
+        title=TITLE if viewer.grants else _("我负责的活动"),
         rows=rows.annotate(
             signed=activities.build_count_subquery(signed, "activity"),
             dates=activities.build_count_subquery(held, "activity"),
@@ -141,10 +141,10 @@ def list_managed_activities(request: Request) -> HttpResponse:
                 if viewer.can_somewhere(RUN_PERMISSION)
                 else []
             ),
-            Link(_("全街道的活动"), reverse("culture:activities"), "eye"),
+            Link(_("全部活动"), reverse("culture:activities"), "eye"),
         ],
         primary=Link(_("发布活动"), reverse("culture:new"), "plus") if _may_create_activity(request) else "",
-        empty=_("这里还没有活动"),
+        empty=_("暂无活动"),
         layout=choose_base_template(request.viewer),
     )
     return serve_list(request, listing)
@@ -181,7 +181,7 @@ def create_activity(request: Request) -> HttpResponse:
         _("新增项目") if parent else _("发布活动"),
         save_new_activity,
         partial(forms.NewActivityForm, viewer=viewer, parent=parent, today=to_local_date(now), initial=initial),
-        note=_("除带队人的姓名外，发布后全部公开。"),
+        note=_("除带队人姓名外，其余内容发布后均公开。"),
         success=_("已发布。请打印通知并张贴。"),
         fields="culture/new_fields.html",
     )
@@ -211,7 +211,7 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
             forms.ChangeDayForm,
             dates.move_or_cancel_activity_day,
             offered=file.open,
-            note=_("原因公开。报名的人和帮手都会收到通知。"),
+            note=_("原因将公开，并通知已报名的居民和志愿者。"),
             button=_("保存并通知"),
             frequent=True,
             icon="calendar-days",
@@ -220,7 +220,7 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
             _("新增场次"),
             forms.AddOccasionsForm,
             dates.add_occasions_to_activity,
-            note=_("新的场次立即公开。"),
+            note=_("新增场次将立即公开。"),
             icon="plus",
         ),
         "places": plan(
@@ -228,7 +228,7 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
             forms.PlaceCountsForm,
             lottery.change_activity_seat_counts,
             offered=bool(row.places),
-            note=_("名额公开。抽签后增加的名额，按顺序给候补的人。"),
+            note=_("名额数量公开。抽签后新增的名额按候补顺序递补。"),
             frequent=True,
             icon="users-round",
             edits=True,
@@ -238,7 +238,7 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
             forms.SignUpDeadlineForm,
             sign_up_deadline.change_sign_up_deadline,
             offered=row.stage == Activity.Stage.OPEN and file.open,
-            note=_("新的时间记入公开台账，已报名的人会收到通知。贴出的通知请重新打印。"),
+            note=_("新的截止时间将记入公开台账，并通知已报名的居民。已张贴的通知请重新打印。"),
             icon="clock",
             edits=True,
         ),
@@ -246,7 +246,7 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
             _("编辑活动介绍"),
             forms.EditActivityForm,
             planning.update_activity,
-            note=_("除带队人的姓名外，发布后全部公开。"),
+            note=_("除带队人姓名外，其余内容发布后均公开。"),
             button=_("保存"),
             icon="pencil-line",
             edits=True,
@@ -263,7 +263,7 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
             forms.ReverseMoneyForm,
             planning.reverse_activity_money,
             offered=any(one.thread_id == row.thread_id for one in money.list_unreversed_money_lines(file.money)),
-            note=_("原记录和冲销原因都公开。"),
+            note=_("原记录和冲销原因均公开。"),
             icon="undo-2",
         ),
         "report": close(
@@ -271,7 +271,7 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
             forms.OutcomeForm,
             planning.report_activity_outcome,
             offered=not file.open,
-            note=_("总结公开，请不要写居民的姓名。"),
+            note=_("总结将公开，请勿填写居民姓名。"),
             button=_("保存"),
             icon="file-text",
             edits=True,
@@ -282,7 +282,7 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
             attendance.issue_course_certificates,
             then=lambda _proofs: desk.build_page_url("paper", "certificate"),
             offered=bool(row.traits.learning and not file.open and file.outcome.came and not unrolled),
-            note=_("为每位到过课的居民开一份，学时按点名册计算，随后打开打印文件。"),
+            note=_("为每位到课居民开具一份，学时按点名册计算。"),
             success="",
             icon="graduation-cap",
         ),
@@ -302,14 +302,14 @@ def _suggest_next_activity_step(
     if actions["posted"].offered:
         return _("已抽签，请打印并张贴结果。"), "posted"
     if n := len(unrolled):
-        text = ngettext("有 %(n)s 场的点名册还没有录入。", "有 %(n)s 场的点名册还没有录入。", n) % {"n": n}
+        text = ngettext("有 %(n)s 场的点名册尚未录入。", "有 %(n)s 场的点名册尚未录入。", n) % {"n": n}
         return text, build_occasion_link(unrolled[0], _("录入点名册"), "roll", "list-checks")
     if file.open and row.traits.signs_up:
         return "", Link(_("登记报名"), desk.build_page_url("sign_ups", do="come"), "plus")
     if file.gaps:
         gap = sum(slot.gap for slot in file.gaps)
-        text = ngettext("还缺 %(n)s 位帮手。", "还缺 %(n)s 位帮手。", gap) % {"n": gap}
-        return text, build_occasion_link(file.gaps[0], _("登记帮手"), "help", "hand-heart")
+        text = ngettext("还缺 %(n)s 名志愿者。", "还缺 %(n)s 名志愿者。", gap) % {"n": gap}
+        return text, build_occasion_link(file.gaps[0], _("登记志愿者"), "help", "hand-heart")
     if not file.open and file.outcome.came and not row.outcome:
         return _("活动已结束，请填写总结。"), "report"
     return "", "certify"

@@ -130,7 +130,7 @@ class ActivityDesk:
     def build_context(self, section: str = "") -> dict[str, Any]:
         """Return the context of the activity's templates; tabs appear only with sign-ups or shifts."""
         row = self.file.row
-        labels = {"keep": _("概况"), "sign_ups": _("报名名单"), "helpers": _("帮手名单")}
+        labels = {"keep": _("概况"), "sign_ups": _("报名名单"), "helpers": _("志愿者名单")}
         shown = {"keep": True, "sign_ups": row.traits.signs_up, "helpers": self.file.wants_helpers}
         sections = [
             (label, self.build_page_url(name), name == section) for name, label in labels.items() if shown[name]

@@ -83,7 +83,7 @@ def _build_list_actions(by: Viewer) -> dict[str, Action]:
             _("新建社团"),
             create_association,
             partial(association_forms.FoundAssociationForm, places=list_permitted_places(by, RUN)),
-            note=_("社团资料立即公开。下一步登记成员，人数够了即可申请备案。"),
+            note=_("社团资料将立即公开。成员达到规定人数后可申请备案。"),
             icon="plus",
         )
     }
@@ -92,7 +92,7 @@ def _build_list_actions(by: Viewer) -> dict[str, Action]:
             _("修改备案条件"),
             save_filing_requirements,
             association_forms.FilingRequirementsForm,
-            note=_("对全街道生效，连同文件依据一起公开。"),
+            note=_("对所有社区生效，并连同文件依据一起公开。"),
             button=_("保存"),
             icon="scale",
             edits=True,
@@ -153,5 +153,5 @@ def build_association_listing(request: Request) -> Listing:
         primary="found",
         default_post="found",
         links=[Link(_("预览公开页面"), reverse("culture:associations"), "eye")],
-        empty=_("没有找到社团"),
+        empty=_("未找到社团"),
     )

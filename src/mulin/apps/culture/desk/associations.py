@@ -51,10 +51,10 @@ ENTRIES = {
 }
 KINDS = {
     "dues": money.MoneyCategory(_("会费"), incoming=True),
-    "grant": money.MoneyCategory(_("街道或社区的资助"), incoming=True),
+    "grant": money.MoneyCategory(_("街道或社区资助"), incoming=True),
     "gift": money.MoneyCategory(_("捐赠"), incoming=True),
-    "goods": money.MoneyCategory(_("买东西"), incoming=False),
-    "other": money.MoneyCategory(_("别的开支"), incoming=False),
+    "goods": money.MoneyCategory(_("物品采购"), incoming=False),
+    "other": money.MoneyCategory(_("其他支出"), incoming=False),
 }
 
 
@@ -77,7 +77,7 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
             label,
             lambda sent: actions.record_association_filing(step=step, **sent.cleaned_data, **how),
             partial(association_forms.FilingForm, step=step, rules=rules),
-            note=_("结果和依据公开，负责人会收到通知。"),
+            note=_("结果和依据将公开，并通知负责人。"),
             intro="culture/filing_intro.html",
             icon="shield-check",
             **options,
@@ -88,7 +88,7 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
             _("申请备案"),
             lambda _form: actions.request_association_filing(**how),
             offered=state == associations.IDEA and not row.applied_at,
-            note=_("申请后请把材料送到街道。"),
+            note=_("申请后请将材料报送街道办。"),
             intro="culture/filing_intro.html",
             icon="send",
         ),
@@ -97,14 +97,13 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
             lambda form: actions.suspend_or_close_association(for_good=False, **form.cleaned_data, **how),
             association_forms.AssociationReasonForm,
             offered=state in associations.ACTIVE,
-            note=_("须先取消还没办的场次。以后可以恢复。"),
+            note=_("须先取消未举办的场次。暂停后可以恢复。"),
             icon="pause",
         ),
         "wake": build(
             _("恢复活动"),
             lambda _form: actions.reactivate_association(**how),
             offered=state == associations.ASLEEP,
-            note=_("社团回到暂停以前的状态。"),
             icon="rotate-ccw",
         ),
     }
@@ -117,7 +116,7 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
             lambda form: actions.send_back_filing_request(**form.cleaned_data, **how),
             association_forms.AssociationReasonForm,
             offered=bool(row.applied_at),
-            note=_("负责人会收到通知，补齐后可以再申请。"),
+            note=_("将通知负责人，补齐材料后可重新申请。"),
             icon="undo-2",
         )
         found["register"] = build_filing_action(
@@ -129,7 +128,7 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
             lambda form: actions.suspend_or_close_association(for_good=True, **form.cleaned_data, **how),
             association_forms.AssociationReasonForm,
             offered=state != associations.CLOSED and (files or state == associations.IDEA),
-            note=_("解散以后不能恢复。备过案的，今年的账会一起公示。"),
+            note=_("解散后不可恢复。已备案的社团将同时公示本年度账目。"),
             icon="circle-x",
         )
     return found
@@ -151,7 +150,7 @@ def _build_member_actions(row: Association, by: Viewer, members: list[Person]) -
                 initial=told | {"based_on": actions.compute_association_version(row)},
             ),
             offered=alive,
-            note=_("这些内容都在社团的页面上公开。"),
+            note=_("以上内容将在社团页面公开。"),
             button=_("保存"),
             icon="pencil-line",
             edits=True,
@@ -161,7 +160,7 @@ def _build_member_actions(row: Association, by: Viewer, members: list[Person]) -
             lambda form: actions.remove_association_member(person=form.members[form.cleaned_data["member"]], **how),
             partial(association_forms.RemoveMemberForm, members=members),
             offered=alive and bool(members),
-            note=_("负责人退出以前，须先变更负责人。"),
+            note=_("负责人退出前，须先变更负责人。"),
             icon="log-out",
         ),
     }
@@ -181,7 +180,7 @@ def _build_member_actions(row: Association, by: Viewer, members: list[Person]) -
             lambda form: actions.change_association_leader(leader=resolve_person_field(form, "leader", by), **how),
             association_forms.LeaderForm,
             offered=alive,
-            note=_("原负责人从此不能再管理这个社团。"),
+            note=_("变更后，原负责人不能再管理该社团。"),
             icon="user-round",
         )
     return found
@@ -208,7 +207,7 @@ def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year:
             record_money_line,
             partial(MoneyForm, kinds=KINDS),
             offered=row.state != associations.CLOSED or by.can(RUN, row.group.place_path),
-            note=_("一场活动的钱记在那场活动里，这里会算上，不用再记。"),
+            note=_("已在活动中登记的收支会自动计入，请勿重复登记。"),
             icon="piggy-bank",
         ),
         "counter": build(
@@ -216,7 +215,7 @@ def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year:
             reverse_line,
             partial(MoneyReversalForm, rows=lines),
             offered=bool(money.list_unreversed_money_lines(lines)),
-            note=_("原记录和冲销原因都公开。"),
+            note=_("原记录和冲销原因均公开。"),
             icon="undo-2",
         ),
         "post": build(
@@ -224,7 +223,7 @@ def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year:
             publish_annual_account,
             partial(association_forms.AccountYearForm, initial={"year": year["chosen"]}),
             offered=not year["stands"],
-            note=_("这些数字立即公开并记入公开台账，随后可以打印张贴。"),
+            note=_("以上数据将立即公开并记入公开台账。"),
             intro="culture/year_intro.html",
             icon="megaphone",
         ),
@@ -250,14 +249,14 @@ def _suggest_next_association_step(
     row: Association, *, lacking: int, owed: bool, files: bool
 ) -> tuple[Text, str | Link]:
     if row.applied_at:
-        return (_("核对材料，备案或退回。"), "file") if files else (_("请把材料送到街道，等待审核。"), "")
+        return (_("请核对材料，通过备案或退回申请。"), "file") if files else (_("请将材料报送街道办，等待审核。"), "")
     if row.state == associations.IDEA:
         if lacking > 0:
-            text = ngettext("再有 %(n)s 位成员即可申请备案。", "再有 %(n)s 位成员即可申请备案。", lacking)
+            text = ngettext("再增加 %(n)s 名成员即可申请备案。", "再增加 %(n)s 名成员即可申请备案。", lacking)
             return text % {"n": lacking}, "admit"
-        return _("成员人数已够，可以申请备案。"), "apply"
+        return _("成员人数已达标，可以申请备案。"), "apply"
     if owed:
-        return _("去年的账目还没有公示。"), "post"
+        return _("上年度账目尚未公示。"), "post"
     return "", _build_new_activity_link(row) if row.state in associations.ACTIVE else "wake"
 
 

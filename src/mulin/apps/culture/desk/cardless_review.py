@@ -43,7 +43,7 @@ def verify_sign_up_identities(request: Request, number: str) -> HttpResponse:
             number=number, answers=form.read_answers(), by=viewer, now=now
         )
         left = waiting.count()
-        messages.success(request, _("核对了 %(done)s 条，还有 %(left)s 条没有核对。") % {"done": done, "left": left})
+        messages.success(request, _("已核对 %(done)s 条，剩余 %(left)s 条待核对。") % {"done": done, "left": left})
         return request.path if left else ""
 
     def build_context() -> dict[str, int]:
@@ -58,7 +58,7 @@ def verify_sign_up_identities(request: Request, number: str) -> HttpResponse:
         partial(CheckSignUpsForm, proposals=proposals),
         button=_("确认"),
         note=_(
-            "记作居民的，并入本人的档案，可以在档案里拆开；档案里没有电话的，会记上这个号码。不予报名的，不另行通知。"
+            "确认为居民的报名将合并到其档案（可在档案中拆分），档案中没有电话的将补入该号码。不予报名的不另行通知。"
         ),
         success="",
         fields="culture/check_fields.html",

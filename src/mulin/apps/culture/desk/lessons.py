@@ -101,7 +101,7 @@ def list_managed_lessons(request: Request) -> HttpResponse:
         _("新建课时"),
         save_new_lesson,
         partial(lesson_forms.NewLessonForm, places=places, courses=_list_selectable_courses(viewer)),
-        note=_("先保存为草稿，再上传录像或录音。经他人审核后才公开。"),
+        note=_("保存草稿后可上传录像或录音，经他人审核后公开。"),
         button=_("保存草稿"),
         icon="plus",
     )
@@ -162,7 +162,7 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
             ),
             partial(lesson_forms.EditLessonForm, initial=words, courses=_list_selectable_courses(by, row.course_id)),
             offered=draft,
-            note=_("草稿不公开。参与修改的人不能审核这一课。"),
+            note=_("草稿不公开。参与编辑的人不能审核该课时。"),
             button=_("保存"),
             icon="pencil-line",
             edits=True,
@@ -172,7 +172,7 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
             upload_whole_recording,
             lesson_forms.RecordingForm,
             offered=draft,
-            note=_("中断后再选同一个文件，会接着上传。"),
+            note=_("如上传中断，重新选择同一文件即可续传。"),
             fields="culture/upload_fields.html",
             icon="upload",
         ),
@@ -183,14 +183,13 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
             ),
             lesson_forms.CaptionsForm,
             offered=draft and bool(row.film),
-            note=_("字幕随录像一起发布。"),
             icon="upload",
         ),
         "mute": Action(
             _("删除录像、录音和字幕"),
             lambda _form: actions.remove_draft_recordings(**who),
             offered=draft and (recorded or waits),
-            note=_("讲义保留。需要时可以重新上传。"),
+            note=_("讲义将保留。"),
             icon="trash-2",
         ),
         "send": Action(
@@ -200,7 +199,7 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
             ),
             partial(lesson_forms.SubmitLessonForm, recorded=recorded),
             offered=draft,
-            note=_("由书记或街道办审核。提交后要再修改，须先退回。"),
+            note=_("由书记或街道办审核。提交后如需修改，须先退回。"),
             icon="send",
         ),
         "back": Action(
@@ -208,7 +207,7 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
             lambda form: actions.return_lesson_to_draft(**form.cleaned_data, **how),
             lesson_forms.ReviewNoteForm,
             offered=row.state in {State.REVIEW, State.PUBLISHED},
-            note=_("已发布的会先撤下，修改后须重新审核。"),
+            note=_("已发布的课时将先撤下，修改后须重新审核。"),
             icon="undo-2",
         ),
         "drop": Action(
@@ -234,14 +233,14 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
 
 def _suggest_next_lesson_step(row: Lesson, upload: Upload | None, *, reviews: bool) -> tuple[Text, str]:
     if row.state == State.REVIEW:
-        return (_("看过讲义和录像后，发布或退回修改。"), "publish") if reviews else (_("等待他人审核。"), "")
+        return (_("请查看讲义和录像，然后发布或退回修改。"), "publish") if reviews else (_("等待他人审核。"), "")
     if row.state != State.DRAFT:
         return "", ""
     if upload and upload.whole:
-        return _("等录像或录音处理完，再提交审核。"), ""
+        return _("请在录像或录音处理完成后提交审核。"), ""
     if upload or row.problem:
-        return _("重新上传录像或录音。"), "upload"
-    return (_("按审核意见修改，再提交审核。") if row.note else _("讲义和录像备齐后，提交审核。")), "send"
+        return _("请重新上传录像或录音。"), "upload"
+    return (_("请按审核意见修改后重新提交。") if row.note else _("讲义和录像备齐后，请提交审核。")), "send"
 
 
 @declare_page_access(verb=WRITE, post=True)
@@ -288,7 +287,7 @@ def upload_recording_chunk(request: Request, number: str) -> HttpResponse:
     get_lesson_or_404(request, number, "desk")
     form = lesson_forms.UploadChunkForm(request.POST, request.FILES)
     if not form.is_valid():
-        return JsonResponse({"refused": _("这个文件没有传上来，请再选一次。")}, status=422)
+        return JsonResponse({"refused": _("文件上传失败，请重新选择。")}, status=422)
     said = form.cleaned_data
     data = file.chunks() if (file := said.pop("piece")) else ()
     try:

@@ -50,7 +50,7 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
             AttendanceForm,
             attendance.record_attendance,
             offered=on and row.starts_at <= now,
-            note=_("只公开到场人数。录错了可以更正。"),
+            note=_("只公开到场人数。"),
             button=_("保存点名册"),
             fields="culture/roll_fields.html",
             icon="list-checks",
@@ -61,16 +61,16 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
             ActivityActionForm,
             attendance.confirm_helper_shifts,
             offered=bool(waiting) and over and not wrote,
-            note=_("您以自己的名义证明这几位确实帮了忙，时长随即转给爱心储蓄卡。"),
+            note=_("您将以本人名义证明以上志愿者已提供服务，时长随即转入爱心储蓄卡。"),
             intro="culture/confirm_intro.html",
             icon="shield-check",
         ),
         "help": desk.build_action(
-            _("登记帮手"),
+            _("登记志愿者"),
             ShiftSignUpForm,
             sign_ups.sign_up_helpers,
             offered=gap > 0 or paper_fits,
-            note=_("帮手的姓名不公开。"),
+            note=_("志愿者姓名不公开。"),
             icon="hand-heart",
         ),
         "move": desk.build_action(
@@ -78,7 +78,7 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
             forms.MoveOccasionForm,
             dates.reschedule_activity_occasion,
             offered=not row.came,
-            note=_("只动这一场。报了名的人和帮手都会得到通知。"),
+            note=_("仅影响本场次，将通知已报名的居民和志愿者。"),
             icon="calendar-days",
             edits=True,
         ),
@@ -87,19 +87,20 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
             forms.CancelOccasionForm,
             dates.cancel_activity_occasion,
             offered=on and not row.came,
-            note=_("只动这一场。报了名的人和帮手都会得到通知。"),
+            note=_("仅影响本场次，将通知已报名的居民和志愿者。"),
+            button=_("停办并通知"),
             icon="circle-x",
         ),
     }
     if file.row.traits.whole:
-        note = _("只动这一场，当天的项目不跟着动。要一起改期或取消，请在活动页选“整天改期或取消”。")
+        note = _("仅影响本场次，当天的项目不变。如需一并调整，请在活动页选择“整天改期或取消”。")
         actions |= {
             name: add_dependency_check(request, replace(actions[name], note=note), row) for name in ("move", "cancel")
         }
     turns = {
-        "roll": actions["roll"].offered and not row.rolled_at and _("照纸上的点名册录入到场情况。"),
-        "confirm": waiting and _("帮手的服务时长，须由点名人以外的人确认。"),
-        "help": gap and ngettext("还缺 %(n)s 位帮手。", "还缺 %(n)s 位帮手。", gap) % {"n": gap},
+        "roll": actions["roll"].offered and not row.rolled_at and _("请按纸质点名册录入到场情况。"),
+        "confirm": waiting and _("志愿者的服务时长须由点名人以外的人员确认。"),
+        "help": gap and ngettext("还缺 %(n)s 名志愿者。", "还缺 %(n)s 名志愿者。", gap) % {"n": gap},
     }
     next_step, turn = next(((name, text) for name, text in turns.items() if text), ("", ""))
     parent = file.row.parent

@@ -104,6 +104,6 @@ def paste_sign_ups(request: Request, number: str, order: int | None = None) -> H
         number=number,
         parent=Link(row.title, reverse("culture:keep", args=[number])),
     )
-    note = _("按接龙的先后报名，姓名不公开。来宾以后可以和居民档案合并。")
+    note = _("按接龙顺序报名，姓名不公开。来宾可在之后与居民档案合并。")
     target = SignUpTarget(row, occasion, request.viewer)
     return serve_signup_paste_page(request, subject, target, note=note, record_lines=target.record_lines)

@@ -46,7 +46,7 @@ STATES = {
     "waiting": (pgettext_lazy("sign-up", "候补"), DOING),
     "gone": (_("已退出"), ENDED),
     "lapsed": (_("逾期未确认"), ENDED),
-    "pending": (_("核对后才计入"), WAITING),
+    "pending": (_("核对后计入"), WAITING),
     "declined": (_("不予报名"), ENDED),
     "double": (_("重复报名"), ENDED),
     "full": (_("已满，未计入"), ENDED),
@@ -55,7 +55,7 @@ TITLE = _("报名名单")
 
 
 def _build_sign_up_state_cell(row: SignUp) -> Cell:
-    word, style = (_("帮手"), DONE) if row.occasion_id and row.state == "in" else STATES[row.state]
+    word, style = (_("志愿者"), DONE) if row.occasion_id and row.state == "in" else STATES[row.state]
     return Cell(word, style=style, note=_("预留名额") if row.kept else "")
 
 
@@ -81,22 +81,23 @@ def _serve_party_sign_up_page(desk: ActivityDesk, party: sign_up_lists.SignUpPar
             lambda _form: sign_ups.accept_offered_seat(**how),
             forms.Form,
             offered=head.state == SignUp.State.OFFERED,
-            note=_("本人答复要这个名额后再确认。"),
+            note=_("请在本人答复参加后再确认。"),
             icon="check",
         ),
         "told": Action(
-            _("已通知，等本人回话"),
+            _("已通知，待答复"),
             lambda _form: waiting_list_offers.record_seat_offer_notified(**how),
             offered=head.state == SignUp.State.OFFERED and head.untold,
-            note=_("请告诉本人：下一个工作日下班以前回话，最晚不过活动开始。过时名额给下一位。"),
+            note=_("请告知本人在下一个工作日下班前答复，最迟不晚于活动开始。逾期名额将顺延给下一位。"),
             icon="phone",
         ),
         "give_back": Action(
-            _("取消报名"),
+            _("退出报名"),
             lambda form: sign_ups.cancel_sign_up(only=form.cleaned_data.get("only", ""), **how),
             lambda *sent: CancelSignUpForm(*sent, party=party.active),
             offered=bool(party.active) and desk.file.open,
-            note=_("空出的名额按顺序给候补的人，不能撤回。"),
+            note=_("空出的名额将按候补顺序递补。此操作不可撤销。"),
+            intro="culture/withdraw_intro.html",
             icon="log-out",
         ),
     }
@@ -104,15 +105,19 @@ def _serve_party_sign_up_page(desk: ActivityDesk, party: sign_up_lists.SignUpPar
     if head.occasion:
         parent = Link(desk.file.row.title, desk.build_page_url("occasion", head.occasion.order))
     members = [(one, _build_sign_up_state_cell(one)) for one in party.shown]
+    party_context = {
+        "head": head,
+        "status": _build_sign_up_state_cell(head),
+        "members": members,
+        "active_names": [one.who for one in party.shown if one in party.active],
+    }
     record = Record(
         title=_("报名号 %(code)s") % {"code": head.code},
         url=desk.build_page_url("sign_ups", code=head.code),
         parent=parent,
         template="culture/sign_up.html",
         facts="culture/activity_facts.html",
-        context=lambda: (
-            desk.build_context() | {"head": head, "status": _build_sign_up_state_cell(head), "members": members}
-        ),
+        context=lambda: desk.build_context() | party_context,
         layout=choose_base_template(request.viewer),
     )
     return serve_record(request, record, actions, next_step="accept")
@@ -165,7 +170,7 @@ def list_activity_helpers(request: Request, number: str) -> HttpResponse:
     desk = ActivityDesk(request, activities.get_activity_or_404(number, viewer, timezone.now(), "run"))
     rows = gate.filter_visible(desk.file.row.sign_ups.exclude(occasion=None), viewer, "list")
     listing = Listing(
-        title=_("帮手名单"),
+        title=_("志愿者名单"),
         parent=desk.parent,
         rows=rows.select_related("person__place", "occasion").order_by("occasion__starts_at", "pk"),
         columns=_build_sign_up_columns(desk, Column(_("场次"), "occasion__starts_at", sort="occasion__starts_at")),
@@ -195,14 +200,14 @@ def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
         sign_ups.sign_up_party,
         then=lambda code: desk.build_page_url("sign_ups", do="come", last=code),
         offered=row.traits.signs_up and file.open,
-        note=_("只公开报名号，不公开姓名。保存后可以打印报名条，并接着登记下一位。"),
+        note=_("只公开报名号，不公开姓名。"),
         intro="culture/come_intro.html",
         icon="plus",
     )
     rows = gate.filter_visible(row.sign_ups.filter(occasion=None), viewer, "list").select_related("person__place")
     listing = Listing(
         title=TITLE,
-        subtitle=_("报名 %(all)s 位，有名额 %(placed)s 位，候补 %(waiting)s 位。")
+        subtitle=_("报名 %(all)s 人，录取 %(placed)s 人，候补 %(waiting)s 人。")
         % sign_up_lists.compute_sign_up_totals(row)._asdict(),
         parent=desk.parent,
         rows=rows.order_by(F("rank").asc(nulls_last=True), "pk"),

@@ -39,7 +39,7 @@ def resolve_typed_people(typed: str, viewer: Viewer) -> list[Person]:
     names = split_names(typed)
     found = []
     unknown = []
-    require(len(names) <= MOST_NAMES, _("一次最多 %(n)s 位。") % {"n": MOST_NAMES})
+    require(len(names) <= MOST_NAMES, _("每次最多 %(n)s 人。") % {"n": MOST_NAMES})
     for name in names:
         try:
             found.append(get_person_by_typed_text(name, viewer))
@@ -59,12 +59,12 @@ class AssociationProfileForm(forms.Form):
     )
     purpose = forms.CharField(label=_("宗旨和活动内容"), max_length=300, widget=forms.Textarea(attrs={"rows": 3}))
     meets = forms.CharField(
-        label=_("日常活动时间和地点"), max_length=120, required=False, help_text=_("像：每周二上午九点，活动室")
+        label=_("日常活动时间和地点"), max_length=120, required=False, help_text=_("例如：每周二上午九点，活动室")
     )
     open_to = forms.CharField(label=_("加入条件"), max_length=120, required=False)
     phone = PhoneField(
-        label=_("想加入打哪个电话"),
-        help_text=_("会公开，私人号码要先问本人。空着就写社区的电话。"),
+        label=_("入会联系电话"),
+        help_text=_("号码将公开，私人号码须先征得本人同意。留空则显示社区电话。"),
     )
 
     def to_association_profile(self) -> AssociationProfile:
@@ -82,7 +82,9 @@ class LeaderForm(forms.Form):
     """The form that names an association's leader."""
 
     leader = forms.CharField(
-        label=_("负责人"), max_length=120, help_text=_("姓名、门牌或卡号。名字会公开；凭邻里卡就能自己办活动。")
+        label=_("负责人"),
+        max_length=120,
+        help_text=_("填写姓名、门牌或卡号。姓名将公开，负责人可凭邻里卡自行组织活动。"),
     )
 
 
@@ -109,7 +111,7 @@ class AddMembersForm(forms.Form):
         label=_("新成员"),
         max_length=6000,
         widget=forms.Textarea(attrs={"rows": 4}),
-        help_text=_("一行一位，或者用顿号隔开。同名的加上门牌，像：王桂芳 3-201"),
+        help_text=_("每行一人，或用顿号分隔。同名的请加门牌，例如：王桂芳 3-201"),
     )
 
 
@@ -132,7 +134,7 @@ class RemoveMemberForm(forms.Form):
 class AssociationReasonForm(forms.Form):
     """The public reason for suspending or closing an association, or returning its filing request."""
 
-    why = forms.CharField(label=_("原因"), max_length=200, help_text=_("会公开。不要写居民的姓名。"))
+    why = forms.CharField(label=_("原因"), max_length=200, help_text=_("内容将公开，请勿填写居民姓名。"))
 
 
 class AccountYearForm(forms.Form):
@@ -146,7 +148,7 @@ class FilingForm(forms.Form):
 
     papers = forms.MultipleChoiceField(label=_("已核对的材料"), widget=forms.CheckboxSelectMultiple)
     fen = AmountField(label=_("活动资金（元）"))
-    code = forms.CharField(label=_("统一社会信用代码"), max_length=40, help_text=_("登记证书上的 18 位"))
+    code = forms.CharField(label=_("统一社会信用代码"), max_length=40, help_text=_("见登记证书，共 18 位"))
     on = DayField(label=_("办理日期"), initial=timezone.localdate)
 
     def __init__(self, *args: Any, step: str, rules: Iterable[FilingRule], **kwargs: Any) -> None:
@@ -173,14 +175,14 @@ class FilingRequirementsForm(forms.Form):
     members = WholeNumberField(label=_("最少成员人数"), min_value=1, max_value=10_000)
     fen = AmountField(label=_("最低活动资金（元）"), required=False)
     papers = forms.CharField(label=_("所需材料（每行一项）"), max_length=800, widget=forms.Textarea(attrs={"rows": 5}))
-    source = forms.CharField(label=_("文件依据"), max_length=200, help_text=_("文件的名称、文号和第几条"))
+    source = forms.CharField(label=_("文件依据"), max_length=200, help_text=_("文件名称、文号和条款"))
     key = TokenField()
 
     def to_filing_requirements(self) -> associations.FilingRequirements:
         """Return the cleaned data as filing requirements."""
         said = self.cleaned_data
         papers = tuple(dict.fromkeys(" ".join(line.split()) for line in said["papers"].splitlines() if line.strip()))
-        require(len(papers) <= MOST_PAPERS, _("材料最多 %(n)s 样。") % {"n": MOST_PAPERS})
+        require(len(papers) <= MOST_PAPERS, _("材料最多 %(n)s 项。") % {"n": MOST_PAPERS})
         return associations.FilingRequirements(
             said["starts_on"], said["members"], said["fen"] or 0, papers, said["source"]
         )

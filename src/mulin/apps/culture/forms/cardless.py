@@ -30,13 +30,13 @@ class CardlessForm(ActivityActionForm):
     name = forms.CharField(
         label=gettext_lazy("姓名"),
         max_length=LONGEST_NAME,
-        help_text=gettext_lazy("写全名，一次报一位"),
+        help_text=gettext_lazy("请填写全名，每次限报一人"),
         widget=forms.TextInput(attrs={"autocomplete": "name"}),
     )
     door = forms.CharField(
         label=gettext_lazy("门牌"),
         max_length=LONGEST_DOOR,
-        help_text=gettext_lazy("像“3 幢 201”；不住这里的，写小区或者村"),
+        help_text=gettext_lazy("例如“3 幢 201”；非本社区居民请填写所住小区或村"),
     )
     phone = PhoneField(required=True, autocomplete="tel")
 
@@ -74,14 +74,14 @@ class ReceiptForm(forms.Form):
         label=gettext_lazy("报名号"), max_length=40, widget=forms.TextInput(attrs={"inputmode": "numeric"})
     )
     secret = forms.CharField(
-        label=gettext_lazy("回执上的口令"),
+        label=gettext_lazy("查询码"),
         max_length=40,
         widget=forms.TextInput(attrs={"autocomplete": "off", "autocapitalize": "characters"}),
     )
 
 
 def _list_sign_up_identity_choices(proposal: ResidentMatch) -> Iterator[tuple[str, str]]:
-    yield "", _("先不定")
+    yield "", _("暂不确定")
     for person in proposal.candidates:
         yield (
             str(person.uuid),
@@ -89,7 +89,7 @@ def _list_sign_up_identity_choices(proposal: ResidentMatch) -> Iterator[tuple[st
             % {"who": disambiguation.describe_person_among_namesakes(build_namesake_details(person))},
         )
     if not proposal.row.is_resident:
-        yield "guest", _("来宾，没有居民档案")
+        yield "guest", _("来宾（无居民档案）")
     yield "decline", _("不予报名")
 
 
@@ -97,12 +97,12 @@ class CheckSignUpsForm(forms.Form):
     """The form for deciding who each unverified sign-up is; only a clearly matching resident is preselected."""
 
     rest = forms.ChoiceField(
-        label=gettext_lazy("上面“先不定”的"),
+        label=gettext_lazy("“暂不确定”的报名"),
         required=False,
         choices=[
-            ("", gettext_lazy("留着，以后再核对")),
-            ("guest", gettext_lazy("档案里没有的，都记作来宾")),
-            ("decline", gettext_lazy("都不予报名")),
+            ("", gettext_lazy("保留，稍后核对")),
+            ("guest", gettext_lazy("无档案的全部登记为来宾")),
+            ("decline", gettext_lazy("全部不予报名")),
         ],
     )
 
@@ -111,7 +111,7 @@ class CheckSignUpsForm(forms.Form):
         self.proposals = proposals
         for one in proposals:
             self.fields[f"who{one.row.code}"] = forms.ChoiceField(
-                label=_("记作"),
+                label=_("登记为"),
                 choices=list(_list_sign_up_identity_choices(one)),
                 initial=str(one.clear.uuid) if one.clear else "",
                 required=False,

@@ -26,19 +26,21 @@ class LessonContentForm(forms.Form):
     """The form for a lesson's title, teacher, course and text."""
 
     title = forms.CharField(label=_("标题"), max_length=60)
-    teacher = forms.CharField(label=_("主讲人"), max_length=60, required=False, help_text=_("会公开，请先问本人。"))
+    teacher = forms.CharField(
+        label=_("主讲人"), max_length=60, required=False, help_text=_("将公开，请先征得本人同意。")
+    )
     course = _CourseField(
         label=_("所属课程"),
         queryset=Activity.objects.none(),
         to_field_name="thread__number",
         required=False,
-        empty_label=_("单独的一课"),
+        empty_label=_("不属于任何课程"),
     )
     text = forms.CharField(
         label=_("正文"),
         max_length=12_000,
         widget=forms.Textarea(attrs={"rows": 14}),
-        help_text=_("一段一行，小标题前面写 #。不看录像的人光读这些字也要能学会。"),
+        help_text=_("每段一行，小标题前加 #。请确保只读讲义也能学会。"),
     )
 
     def __init__(self, *args: Any, courses: Any, **kwargs: Any) -> None:
@@ -91,9 +93,9 @@ class SubmitLessonForm(forms.Form):
         label=_("可辨认的居民"),
         max_length=600,
         required=False,
-        help_text=_("写姓名和门牌，用顿号隔开。以后谁不愿意了，录像和录音都会撤下来。"),
+        help_text=_("填写姓名和门牌，用顿号分隔。任何一人撤回同意后，录像和录音都将撤下。"),
     )
-    agreed = forms.BooleanField(label=_("录像、录音里认得出的人都同意公开"))
+    agreed = forms.BooleanField(label=_("录像、录音中可辨认的人员均已同意公开"))
 
     def __init__(self, *args: Any, recorded: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -48,7 +48,7 @@ class _RoomChoiceForm(forms.Form):
 
     room = forms.ChoiceField(label=_("场地"), required=False)
 
-    def set_room_choices(self, rooms: Sequence[Facility], home: str, nowhere: object = _("别的地方")) -> None:
+    def set_room_choices(self, rooms: Sequence[Facility], home: str, nowhere: object = _("其他地点")) -> None:
         """Set the room choices, each labelled with its number of seats."""
         self.rooms = {str(room.uuid): room for room in sorted(rooms, key=lambda room: room.place_path != home)}
         seats = _("%(room)s（%(n)s 座）")
@@ -65,9 +65,9 @@ class _ScheduleForm(_RoomChoiceForm):
     day = DayField(label=_("日期"))
     starts = ClockField(label=_("开始时间"))
     ends = ClockField(label=_("结束时间"))
-    weeks = WholeNumberField(label=_("每周重复的次数"), required=False, min_value=1, max_value=53)
-    spot = forms.CharField(label=_("具体位置"), max_length=60, required=False, help_text=_("像“东门”“3 号桌”"))
-    helpers = WholeNumberField(label=_("每场帮手人数"), required=False, min_value=0, max_value=MOST_HELPERS)
+    weeks = WholeNumberField(label=_("每周一次，总次数"), required=False, min_value=1, max_value=53)
+    spot = forms.CharField(label=_("具体位置"), max_length=60, required=False, help_text=_("例如“东门”“3 号桌”"))
+    helpers = WholeNumberField(label=_("每场志愿者人数"), required=False, min_value=0, max_value=MOST_HELPERS)
 
     WHEN = ("day", "starts", "ends", "weeks", "room", "spot", "helpers")
 
@@ -91,14 +91,14 @@ class _DescriptionForm(forms.Form):
     """A base form for an activity's description and leader."""
 
     title = forms.CharField(label=_("活动名称"), max_length=60)
-    text = build_textarea_field(_("活动介绍"), MAX_TEXT_LENGTH, 3, help_text=_("做什么、谁来教、要带什么"))
+    text = build_textarea_field(_("活动介绍"), MAX_TEXT_LENGTH, 3, help_text=_("活动内容、授课人、需自带的物品"))
     leader = forms.CharField(
         label=_("老师或带队人"),
         max_length=120,
         required=False,
-        help_text=_("姓名或卡号；外面请来的，在名字后面写上电话。名字不上网；本人凭邻里卡可以点名、改时间"),
+        help_text=_("填写姓名或卡号，外聘人员请在姓名后加电话。姓名不公开，本人可凭邻里卡点名、调整时间。"),
     )
-    needs = forms.CharField(label=_("所需物资"), max_length=200, required=False, help_text=_("桌椅、电源、热水"))
+    needs = forms.CharField(label=_("所需物资"), max_length=200, required=False, help_text=_("例如：桌椅、电源、热水"))
     rain_plan = forms.CharField(label=_("雨天预案"), max_length=200, required=False)
     hope = forms.CharField(label=_("活动目标"), max_length=200, required=False)
     hoped = WholeNumberField(label=_("预计人次"), required=False, min_value=1, max_value=1_000_000)
@@ -122,19 +122,20 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
         required=False,
         min_value=1,
         max_value=MOST_PLACES,
-        help_text=_("空着，就照场地的座位"),
+        help_text=_("留空则按场地座位数"),
     )
     kept = WholeNumberField(
-        label=_("其中预留名额（给没法报名的人）"), required=False, min_value=0, max_value=MOST_PLACES
+        label=_("其中预留名额（供无法报名的居民）"), required=False, min_value=0, max_value=MOST_PLACES
     )
-    closes_at = MomentField(label=_("报名截止时间"), required=False, help_text=_("空着，就到头一次的三天前"))
+    closes_at = MomentField(label=_("报名截止时间"), required=False, help_text=_("留空则为首场前三天"))
     sentence = forms.CharField(
-        label=_("抽签用的一句话"),
+        label=_("抽签用语"),
         max_length=60,
         required=False,
-        help_text=_("事先公布，只留字和数字；空着就用“%(words)s”") % {"words": sign_up_period.DEFAULT_DRAW_PHRASE},
+        help_text=_("事先公布，仅保留文字和数字。留空则使用“%(words)s”")
+        % {"words": sign_up_period.DEFAULT_DRAW_PHRASE},
     )
-    then_post = forms.BooleanField(label=_("发布以后，接着发到群里"), required=False, initial=True)
+    then_post = forms.BooleanField(label=_("发布后发到群里"), required=False, initial=True)
 
     PARTS = (
         (_("基本信息"), ("kind", "title", "text", "place", "group", "leader", "leader_is")),
@@ -242,7 +243,7 @@ class MoveOccasionForm(AddOccasionsForm):
     """The form for changing one occasion's time, place or number of helpers."""
 
     why = forms.CharField(
-        label=_("调整原因（公开）"), max_length=120, required=False, help_text=_("只改帮手的人数，不用写")
+        label=_("调整原因（公开）"), max_length=120, required=False, help_text=_("仅修改志愿者人数时无需填写")
     )
 
     def adapt_fields(self) -> None:
@@ -276,7 +277,7 @@ class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
     how = forms.ChoiceField(
         label=_("处理方式"),
         widget=forms.RadioSelect,
-        choices=[("move", _("改到别的日子或者别的场地")), ("cancel", _("这些都不办了"))],
+        choices=[("move", _("改期或更换场地")), ("cancel", _("全部取消"))],
     )
     to = DayField(label=_("新日期"), required=False)
     why = forms.CharField(label=_("原因（公开）"), max_length=120)
@@ -290,7 +291,7 @@ class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
         )
         self.set_choices(
             "day",
-            [*((str(day), formatting.format_day_with_weekday(day)) for day in days), (self.ALL, _("还没办的全部"))],
+            [*((str(day), formatting.format_day_with_weekday(day)) for day in days), (self.ALL, _("全部未举办的场次"))],
         )
 
     def build_action_arguments(self) -> dict[str, Any]:
@@ -298,8 +299,8 @@ class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
         data = self.cleaned_data
         room = self.rooms.get(self.cleaned_data["room"])
         moved = bool(data["to"] or room)
-        require(moved or data["how"] == "cancel", _("请写改到哪一天，或者选另一个场地。"))
-        require(not moved or data["how"] == "move", _("选了不办，就不要再写新的日子和场地。"))
+        require(moved or data["how"] == "cancel", _("请填写新日期或选择其他场地。"))
+        require(not moved or data["how"] == "move", _("已选择取消，请勿填写新日期和场地。"))
         day = None if data["day"] == self.ALL else date.fromisoformat(data["day"])
         return {"day": day, "to": data["to"], "room": room, "why": data["why"], "key": data["key"]}
 
@@ -309,10 +310,10 @@ class PlaceCountsForm(ActivityActionForm):
 
     places = WholeNumberField(label=pgettext_lazy("activity", "名额"), min_value=1, max_value=MOST_PLACES)
     kept = WholeNumberField(
-        label=_("其中预留名额（给没法报名的人）"),
+        label=_("其中预留名额（供无法报名的居民）"),
         min_value=0,
         max_value=MOST_PLACES,
-        help_text=_("少留的，按次序给候补的人"),
+        help_text=_("减少的预留名额按候补顺序递补"),
     )
 
     def adapt_fields(self) -> None:
@@ -323,7 +324,7 @@ class PlaceCountsForm(ActivityActionForm):
 class SignUpDeadlineForm(ActivityActionForm):
     """The form for changing an activity's sign-up deadline."""
 
-    closes_at = MomentField(label=_("报名截止时间"), help_text=_("最晚在头一次的前一天"))
+    closes_at = MomentField(label=_("报名截止时间"), help_text=_("最迟为首场前一天"))
 
     def adapt_fields(self) -> None:
         """Prefill the current sign-up deadline."""
@@ -368,7 +369,7 @@ class OutcomeForm(ActivityActionForm):
     """The form for the written outcome of a finished activity."""
 
     outcome = build_textarea_field(
-        _("活动总结"), MAX_TEXT_LENGTH, 4, required=True, help_text=_("人数、时间和钱会自己算出来，不用写")
+        _("活动总结"), MAX_TEXT_LENGTH, 4, required=True, help_text=_("人数、时长和收支自动统计，无需填写")
     )
 
     def adapt_fields(self) -> None:

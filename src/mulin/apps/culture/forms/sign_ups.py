@@ -27,8 +27,8 @@ from mulin.core.refusals import require
 
 MAX_SHIFTS_SHOWN = 40
 MARKS = (
-    (attendance.THERE, pgettext_lazy("roll", "到了")),
-    (attendance.AWAY, gettext_lazy("没到")),
+    (attendance.THERE, pgettext_lazy("roll", "已到")),
+    (attendance.AWAY, gettext_lazy("未到")),
     (attendance.EXCUSED, pgettext_lazy("roll", "请假")),
 )
 
@@ -39,7 +39,7 @@ class _ParticipantForm(ActivityActionForm):
     who = forms.CharField(
         label=gettext_lazy("报名人"), max_length=120, widget=forms.TextInput(attrs={"autocomplete": "off"})
     )
-    phone = PhoneField(label=gettext_lazy("来宾的电话"), help_text=gettext_lazy("没有居民登记的才填，有变动好通知"))
+    phone = PhoneField(label=gettext_lazy("来宾电话"), help_text=gettext_lazy("无居民档案的请填写，用于通知变动"))
 
     @property
     def for_others(self) -> bool:
@@ -51,9 +51,9 @@ class _ParticipantForm(ActivityActionForm):
         if not self.for_others:
             del self.fields["who"], self.fields["phone"]
         elif self.names.searches:
-            self.fields["who"].help_text = _("姓名、门牌或卡号；没有居民登记的，在名字后面写“不在册”")
+            self.fields["who"].help_text = _("填写姓名、门牌或卡号；无居民档案的，在姓名后加“不在册”")
         else:
-            self.fields["who"].help_text = _("姓名，或者邻里卡的卡号；给自己报就空着")
+            self.fields["who"].help_text = _("填写姓名或邻里卡卡号；为本人报名请留空")
             self.fields["who"].required = not self.viewer.person
 
     def resolve_participant(self) -> Person | GuestDetails | str:
@@ -61,7 +61,7 @@ class _ParticipantForm(ActivityActionForm):
         if self.cleaned_data.get("who"):
             who = self.names.resolve_field(self, "who", self.cleaned_data["phone"])
             hers = isinstance(who, Person) and self.viewer.can(RUN_PERMISSION, who.place_path)
-            require(hers or self.runs, _("这一位不在本社区的居民登记里，请办活动的社区替他报。"))
+            require(hers or self.runs, _("该人员不是本社区居民，请由主办社区代为报名。"))
             return who
         if not self.viewer.person:
             raise Http404
@@ -72,17 +72,17 @@ class SignUpForm(_ParticipantForm):
     """The form for signing up one person or a party to attend an activity."""
 
     others = build_textarea_field(
-        gettext_lazy("一起来的人"), 600, help_text=gettext_lazy("写名字，一行一位；不住这里的，名字后面写上电话")
+        gettext_lazy("同行人员"), 600, help_text=gettext_lazy("每行一个姓名；非本地居民请在姓名后加电话")
     )
     kept = forms.BooleanField(
-        label=gettext_lazy("不抽签，用留出的名额：只给住院、出不了门这样没法报名的人"), required=False
+        label=gettext_lazy("使用预留名额，不参加抽签（仅限住院、行动不便等无法报名的居民）"), required=False
     )
-    namesake = forms.BooleanField(label=gettext_lazy("名单上同名的那位，是另一个人"), required=False)
-    same = forms.BooleanField(label=gettext_lazy("名单上同名的那位，就是本人"), required=False)
+    namesake = forms.BooleanField(label=gettext_lazy("与名单中的同名者不是同一人"), required=False)
+    same = forms.BooleanField(label=gettext_lazy("与名单中的同名者是同一人"), required=False)
     on_paper = forms.BooleanField(
-        label=gettext_lazy("截止以前已经报在纸上，现在补录"),
+        label=gettext_lazy("补录截止前的纸质报名"),
         required=False,
-        help_text=gettext_lazy("勾上的还参加今天夜里的抽签；不勾就排在候补的最后。"),
+        help_text=gettext_lazy("勾选后参加今晚的抽签，否则排在候补末位。"),
     )
 
     def adapt_fields(self) -> None:
@@ -116,7 +116,7 @@ class CounterSignUpForm(SignUpForm):
 class CancelSignUpForm(forms.Form):
     """The form for cancelling the sign-up of a whole party or of one member."""
 
-    only = forms.ChoiceField(label=gettext_lazy("取消谁的报名"), required=False)
+    only = forms.ChoiceField(label=gettext_lazy("退出人员"), required=False)
 
     def __init__(self, *args: Any, party: Sequence[SignUp], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -133,11 +133,11 @@ class _ShiftSelect(forms.RadioSelect):
 class ShiftSignUpForm(_ParticipantForm):
     """The form for taking a shift, at a given occasion or at any that still needs helpers."""
 
-    shift = forms.ChoiceField(label=gettext_lazy("帮哪一场"), widget=_ShiftSelect)
+    shift = forms.ChoiceField(label=gettext_lazy("服务场次"), widget=_ShiftSelect)
     signed_on = DayField(
-        label=gettext_lazy("纸上报名的日期"),
+        label=gettext_lazy("纸质报名日期"),
         required=False,
-        help_text=gettext_lazy("事先报在纸上、现在补录的才填。已经录过点名册的，请再到点名册里标上。"),
+        help_text=gettext_lazy("仅补录纸质报名时填写。如点名册已录入，请同时更正点名册。"),
     )
 
     def adapt_fields(self) -> None:
@@ -157,7 +157,7 @@ class ShiftSignUpForm(_ParticipantForm):
         sent = self.data.get("shift")
         shown = self.file.gaps[:MAX_SHIFTS_SHOWN]
         shown += [slot for slot in self.file.slots if sent and str(slot.row.uuid) == sent and slot not in shown]
-        gap = _("还缺 %(n)s 位")
+        gap = _("还缺 %(n)s 人")
         days = [
             (
                 formatting.format_day_with_weekday(day),
@@ -184,9 +184,9 @@ class ShiftSignUpForm(_ParticipantForm):
 class AttendanceForm(ActivityActionForm):
     """The form for typing in a paper attendance list, with a field of three buttons per person."""
 
-    rest = forms.BooleanField(label=gettext_lazy("上面没有标的，都到了"), required=False)
+    rest = forms.BooleanField(label=gettext_lazy("未标记的人员均已到场"), required=False)
     others = build_textarea_field(
-        gettext_lazy("未报名的到场人员"), 4000, help_text=gettext_lazy("写名字，一行一位；同名的写上门牌或卡号")
+        gettext_lazy("未报名的到场人员"), 4000, help_text=gettext_lazy("每行一个姓名；同名的请加门牌或卡号")
     )
     guests = WholeNumberField(
         label=gettext_lazy("未留名的人数"), required=False, min_value=0, max_value=MAX_UNNAMED_ATTENDEES
@@ -207,7 +207,9 @@ class AttendanceForm(ActivityActionForm):
             and self.occasion.helpers_wanted
             and str(row.leader.uuid) != self.viewer.person
         ):
-            self.fields["signed"].label = _("纸上有%(name)s的签名，证明帮手都在") % {"name": row.leader.name}
+            self.fields["signed"].label = _("%(name)s已在纸质点名册上签名，证明志愿者均已到场") % {
+                "name": row.leader.name
+            }
         else:
             del self.fields["signed"]
         if self.occasion.rolled_at or not self.lines:
@@ -242,7 +244,7 @@ class AttendanceForm(ActivityActionForm):
         there = {attendance.THERE, ""} if self.cleaned_data.get("rest") else {attendance.THERE}
         marked = [(line, mark) for line, _field, mark in self.list_rows()]
         unmarked = [line.name for line, mark in marked if line.sign_up and not mark and "" not in there]
-        require(not unmarked, _("还没有标到没到：%(names)s。") % {"names": _("、").join(unmarked[:10])})
+        require(not unmarked, _("以下人员尚未标记：%(names)s。") % {"names": _("、").join(unmarked[:10])})
         came: list[Attendee] = [line.who for line, mark in marked if mark in there]
         listed = {build_name_key(line.name) for line in self.lines}
         for typed in self.names.resolve_names(data["others"], strangers=True):
@@ -250,7 +252,7 @@ class AttendanceForm(ActivityActionForm):
                 typed.name if isinstance(typed, GuestDetails) and not typed.phone else typed
             )  # nobody to tell, so no record
             twice = isinstance(who, str) and build_name_key(who) in listed
-            require(not twice, _("点名册上已经有%(name)s。是同名的另一位，请算在没有留名字的里面。") % {"name": who})
+            require(not twice, _("点名册中已有%(name)s。如为同名的另一人，请计入未留名的人数。") % {"name": who})
             came.append(who)
         return {
             "order": self.occasion.order if self.occasion else 0,

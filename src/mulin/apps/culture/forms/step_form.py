@@ -79,14 +79,14 @@ class NameResolver:
         if name and phone:
             return GuestDetails(name, phone)
         near = [person for person in self._people_viewer_may_find if person.name_key == build_name_key(typed)]
-        require(len(near) < 2, _("有几位都叫%(name)s，请改写邻里卡的卡号。") % {"name": typed[:60]})
+        require(len(near) < 2, _("有多位居民名叫%(name)s，请改填邻里卡卡号。") % {"name": typed[:60]})
         if near:
             return near[0]
         with_door = not (self.searches or self.runs or strangers or typed[:1].isascii())
         if (any(sign.isdigit() for sign in typed) and not with_door) or (
             self.searches and (typed.isascii() or not strangers)
         ):
-            why = _("没有找到“%(text)s”。请核对姓名、门牌或卡号；没有居民登记的，在名字后面写“不在册”。")
+            why = _("未找到“%(text)s”。请核对姓名、门牌或卡号；无居民档案的，在姓名后加“不在册”。")
             raise Refusal(why % {"text": typed[:60]})
         return typed
 
@@ -99,7 +99,7 @@ class NameResolver:
         pieces = [
             name for piece in pieces for name in (piece.split() if SPACED_NAMES.fullmatch(piece) else [piece]) if name
         ]
-        require(len(pieces) <= MOST_NAMES, _("一次最多写 %(n)s 个名字。") % {"n": MOST_NAMES})
+        require(len(pieces) <= MOST_NAMES, _("每次最多填写 %(n)s 个姓名。") % {"n": MOST_NAMES})
         return [self.resolve_name(piece, strangers=strangers) for piece in pieces]
 
     def resolve_field(self, form: forms.Form, name: str, phone: str = "") -> Person | GuestDetails | str:
@@ -115,7 +115,7 @@ class NameResolver:
             if not phone and len(found := gate.filter_visible(known, self.viewer, "search")[:2]) == 1:
                 return found[0]
         bare = guests.split_name_and_phone(typed)[0].partition(UNREGISTERED)[0].rstrip("，,")
-        require(not NAME_SEPARATORS.search(bare), _("这一格只写一位。"))
+        require(not NAME_SEPARATORS.search(bare), _("此处只能填写一人。"))
         if phone and not person_lookup.find_scanned_or_typed_card(typed):
             return GuestDetails(parse_unregistered_name(bare) or bare.rstrip(" （("), phone)
         return self.resolve_name(typed, strangers=False)
@@ -124,7 +124,7 @@ class NameResolver:
         """Resolve a field to a resident or guest, refusing an unmatched name; return None if it is empty."""
         found = self.resolve_field(form, name) if form.cleaned_data[name] else None
         if isinstance(found, str):
-            why = _("“%(text)s”没有对上居民登记。请写邻里卡的卡号；外面请来的，在名字后面写上电话。")
+            why = _("未找到“%(text)s”的居民档案。请填写邻里卡卡号；外聘人员请在姓名后加电话。")
             raise Refusal(why % {"text": found[:60]})
         return found
 

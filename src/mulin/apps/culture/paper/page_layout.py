@@ -58,7 +58,7 @@ def build_dates_block(slots: Sequence[ProgrammeSlot]) -> Block:
         return Facts([(_("时间"), when), (_("地点"), on[0].where)], large=True)
     if len(alike) == 1 and len(on) == len(slots):
         days = _("、").join(format_short_date(to_local_date(row.starts_at)) for row in on[:100])
-        first = _("%(when)s 起，一共 %(n)s 次") % {
+        first = _("%(when)s 起，共 %(n)s 次") % {
             "when": formatting.format_day_and_hours(on[0].starts_at, on[0].ends_at),
             "n": len(on),
         }
@@ -66,7 +66,7 @@ def build_dates_block(slots: Sequence[ProgrammeSlot]) -> Block:
     rows = [
         [
             formatting.format_day_and_hours(row.starts_at, row.ends_at),
-            f"{_('不办了')} {row.why}" if row.cancelled else row.where,
+            f"{_('已取消')} {row.why}" if row.cancelled else row.where,
         ]
         for row, *_rest in slots
     ]

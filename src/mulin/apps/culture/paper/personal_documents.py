@@ -27,25 +27,25 @@ def build_sign_up_receipt(frame: ActivityPrintContext, party: SignUpParty) -> Po
     row = file.row
     stands = str(head.get_state_display())
     own = [slot for slot in file.slots if slot.activity == row and head.occasion_id in (None, slot.row.pk)]
-    note = _("来不了，请打电话说一声。")
+    note = _("如不能参加，请致电告知社区。")
     if head.occasion_id and head.state == State.IN:
-        stands = _("说好了来帮忙")
+        stands = _("已报名志愿者")
     elif head.state == State.ENTERED and row.closes_at:
-        note = _("报名到 %(until)s。人多就抽签，第二天早上请到公告栏找这个号，社区也会通知您。")
+        note = _("%(until)s 截止报名。如人数超出名额将抽签，请于次日早上到公告栏查看结果，社区也会通知您。")
         note %= {"until": formatting.format_weekday_and_time(row.closes_at)}
     elif head.state == State.OFFERED and head.offer_until:
-        note = _("请在 %(until)s 以前回话。") % {"until": formatting.format_weekday_and_time(head.offer_until)}
+        note = _("请在 %(until)s 前答复。") % {"until": formatting.format_weekday_and_time(head.offer_until)}
     elif head.state == State.WAITING:
-        note = _("有人退出，社区会通知您。")
+        note = _("如有名额空出，社区会通知您。")
     who = _("、").join(one.who for one in party.shown if one in party.active or not party.active)
     blocks: list[Block] = [
-        Facts([(_("活动"), row.title), (_("姓名"), who)]),
+        Facts([(_("活动名称"), row.title), (_("姓名"), who)]),
         build_dates_block([slot for slot in own if slot.open] or own),
         Framed(stands, note, "warm"),
     ]
     title = _("报名号 %(code)s") % {"code": head.code}
     link = f"{frame.link}?code={head.code}"
-    return frame.build_poster(_("报名条"), blocks, title=title, link=link, scan=_("扫一扫，看有没有名额"))
+    return frame.build_poster(_("报名条"), blocks, title=title, link=link, scan=_("扫码查看报名结果"))
 
 
 def build_attendance_sheet(frame: ActivityPrintContext, occasion: Occasion) -> ListSheet:
@@ -53,19 +53,19 @@ def build_attendance_sheet(frame: ActivityPrintContext, occasion: Occasion) -> L
     row = frame.file.row
     lines = attendance.list_attendance_rows(row, occasion)
     rows = [
-        [line.name, (_("帮手") if line.sign_up.occasion_id else line.sign_up.code) if line.sign_up else "", *"□□□"]
+        [line.name, (_("志愿者") if line.sign_up.occasion_id else line.sign_up.code) if line.sign_up else "", *"□□□"]
         for line in lines
     ]
-    marks = [Column(title, 2, "center") for title in (_("1 到了"), _("0 没到"), _("2 请假"))]
+    marks = [Column(title, 2, "center") for title in (_("1 已到"), _("0 未到"), _("2 请假"))]
     when = formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at)
     return ListSheet(
         title=_("点名册：%(title)s") % {"title": row.title},
         intro=[
             f"{when} · {occasion.where} · {row.number}",
-            _("每人打一个勾。没报名也来了的，写在后面的空行里。")
+            _("请为每人勾选一项。未报名的到场人员填在末尾空行。")
             + " "
             + _("名单号 %(code)s") % {"code": attendance.compute_attendance_checksum(lines)},
-            _("老师或者带队的人签名：________________"),
+            _("老师或带队人签名：________________"),
         ],
         columns=[Column(_("姓名"), 5), Column(_("报名号"), 3), *marks],
         rows=rows,
@@ -98,15 +98,15 @@ def build_duty_roster(frame: ActivityPrintContext) -> ListSheet:
             slot.row.where,
             slot.activity.needs,
             _("、").join(
-                [*helpers.get(slot.row.pk, ()), *([_("还缺 %(n)s 位") % {"n": slot.gap}] if slot.gap else ())]
+                [*helpers.get(slot.row.pk, ()), *([_("还缺 %(n)s 人") % {"n": slot.gap}] if slot.gap else ())]
             )[:2000],
         ]
         for slot in _list_planned_occasions(frame)
     ]
-    heads = ((_("时间"), 6), (_("项目"), 5), (_("地点"), 5), (_("要准备什么"), 6), (_("帮手"), 6))
+    heads = ((_("时间"), 6), (_("项目"), 5), (_("地点"), 5), (_("所需物资"), 6), (_("志愿者"), 6))
     return ListSheet(
         title=_("分工表：%(title)s") % {"title": file.row.title},
-        intro=[f"{_('下雨怎么办')} · {file.row.rain_plan}"] if file.row.rain_plan else [],
+        intro=[f"{_('雨天安排')} · {file.row.rain_plan}"] if file.row.rain_plan else [],
         columns=[Column(title, share) for title, share in heads],
         rows=rows,
         blank_rows=0 if rows else 1,
@@ -120,22 +120,22 @@ def build_course_certificate(frame: ActivityPrintContext, proof: Proof, check: s
     held = sum(not slot.row.cancelled for slot in frame.file.slots)
     facts = [
         (_("姓名"), proof.person.name),
-        (_("学的是"), frame.file.row.title),
+        (_("学习内容"), frame.file.row.title),
         (
-            _("从哪天到哪天"),
+            _("起止日期"),
             f"{formatting.format_date_with_year(proof.first_on)} — {formatting.format_date_with_year(proof.last_on)}",
         ),
-        (_("到课的次数"), _("%(n)s 次，共开课 %(all)s 次") % {"n": proof.times, "all": held}),
-        (_("一共"), formatting.format_duration(proof.minutes)),
+        (_("到课次数"), _("%(n)s 次，共开课 %(all)s 次") % {"n": proof.times, "all": held}),
+        (_("合计"), formatting.format_duration(proof.minutes)),
         (_("编号"), proof.number),
     ]
     return Record(
         title=_("学习证明"),
         number=frame.file.row.number,
-        standing=_("由每一次课的点名册算出。"),
-        blocks=[Facts(facts, large=True), Signing([_("开证明的单位盖章"), _("日期")])],
-        proof=_("真不真，扫码或者在网页上输编号，和点名册对一对。"),
+        standing=_("本证明依据各次课程的点名册出具。"),
+        blocks=[Facts(facts, large=True), Signing([_("出具单位（盖章）"), _("日期")])],
+        proof=_("可扫码或在网站输入编号，查验本证明的真伪。"),
         link=f"{check}?number={proof.number}",
-        scan=_("扫一扫，对一对"),
+        scan=_("扫码查验"),
         **frame.head | {"day": to_local_date(proof.issued_at)},
     )

@@ -39,19 +39,19 @@ def _build_programme_blocks(file: ActivityDetails) -> Iterator[Block]:
             [
                 formatting.format_time_range(slot.row.starts_at, slot.row.ends_at),
                 slot.activity.title,
-                _("取消了") if slot.row.cancelled else (slot.row.room_id in ground and slot.row.spot) or slot.row.where,
-                _("还缺 %(n)s 位") % {"n": slot.gap} if slot.gap else "",
+                _("已取消") if slot.row.cancelled else (slot.row.room_id in ground and slot.row.spot) or slot.row.where,
+                _("还缺 %(n)s 人") % {"n": slot.gap} if slot.gap else "",
             ]
             for slot in slots
         ]
-        yield Table([Column(_("时间"), 5), Column(_("项目"), 8), Column(_("地点"), 5), Column(_("帮手"), 4)], rows)
+        yield Table([Column(_("时间"), 5), Column(_("摘要"), 8), Column(_("地点"), 5), Column(_("志愿者"), 4)], rows)
 
 
 def _build_sign_up_blocks(file: ActivityDetails) -> Iterator[Block]:
     row = file.row
     if row.places and row.closes_at and row.closes_at <= file.now:
-        closed = _("报名已经截止。现在报，有空位就进，没有就排在候补的最后。")
-        yield Framed(_("请先报名"), closed + _describe_ways_to_sign_up(), "warm")
+        closed = _("报名已截止。现在报名，有空位可直接参加，否则排在候补末位。")
+        yield Framed(_("需提前报名"), closed + _describe_ways_to_sign_up(), "warm")
     elif row.places and row.closes_at:
         said = {
             "n": row.places,
@@ -59,18 +59,21 @@ def _build_sign_up_blocks(file: ActivityDetails) -> Iterator[Block]:
             "until": formatting.format_weekday_and_time(row.closes_at),
             "words": row.words,
         }
-        note = _describe_ways_to_sign_up() + (_("其中 %(kept)s 个留给没法报名的人。") % said if row.kept else "")
-        yield Framed(_("%(n)s 个名额，报名到 %(until)s") % said, note, "warm")
+        note = _describe_ways_to_sign_up() + (
+            _("其中 %(kept)s 个预留给无法自行报名的居民。") % said if row.kept else ""
+        )
+        yield Framed(_("共 %(n)s 个名额，%(until)s 截止报名") % said, note, "warm")
         yield Paragraph(
-            "".join(formatting.describe_lottery_rules()) + _("抽签用“%(words)s”这句话和截止那天的校验码。") % said
+            "".join(formatting.describe_lottery_rules())
+            + _("抽签依据为抽签用语“%(words)s”和截止日的当日校验码。") % said
         )
     elif row.traits.signs_up:
-        yield Framed(_("请先报名"), _describe_ways_to_sign_up(), "warm")
+        yield Framed(_("需提前报名"), _describe_ways_to_sign_up(), "warm")
     elif file.parts_to_sign_up:
-        yield Framed(_("有的项目要先报名"), _describe_ways_to_sign_up(), "warm")
-        yield from map(Paragraph, [*file.signing_notes, _("别的项目，来就是了。")])
+        yield Framed(_("部分项目需提前报名"), _describe_ways_to_sign_up(), "warm")
+        yield from map(Paragraph, [*file.signing_notes, _("其他项目无需报名。")])
     else:
-        yield Framed(_("不用报名，来就是了"), tone="good")
+        yield Framed(_("无需报名，欢迎参加"), tone="good")
 
 
 def build_activity_notice_posters(frame: ActivityPrintContext) -> list[Poster]:
@@ -82,11 +85,11 @@ def build_activity_notice_posters(frame: ActivityPrintContext) -> list[Poster]:
         *_build_programme_blocks(file),
         *(_build_sign_up_blocks(file) if file.open else ()),
     ]
-    more = [(_("下雨怎么办"), row.rain_plan)] if row.rain_plan else []
+    more = [(_("雨天安排"), row.rain_plan)] if row.rain_plan else []
     if gap := sum(slot.gap for slot in file.gaps):
-        earns = _("帮忙的时间记进爱心储蓄卡。") if row.traits.earns else ""
-        more.append((_("帮手"), _("还缺 %(n)s 人次，扫码或者到窗口报名。") % {"n": gap} + earns))
-    scan = _("扫一扫就能报名") if gap or (file.open and row.traits.signs_up) else _("扫一扫，看最新的安排")
+        earns = _("服务时长将计入爱心储蓄卡。") if row.traits.earns else ""
+        more.append((_("志愿者"), _("还缺 %(n)s 人次，请扫码或到窗口报名。") % {"n": gap} + earns))
+    scan = _("扫码报名") if gap or (file.open and row.traits.signs_up) else _("扫码查看最新安排")
     return [frame.build_poster(row.traits.title, [*blocks, *([Facts(more)] if more else [])], scan=scan)]
 
 
@@ -100,32 +103,34 @@ def build_lottery_result_posters(frame: ActivityPrintContext) -> list[Poster]:
         placed = sorted(lot.ticket.code for lot in lots if lot.placed)
         waiting = [lot.ticket.code for lot in lots if not lot.placed]
         said = {"n": sum(one.people for one in tickets), "places": row.drawn_for}
-        blocks: list[Block] = [Paragraph(_("%(n)s 位报名，抽 %(places)s 个名额。请对一对报名条上的号。") % said)]
-        for title, codes in ((_("抽中的报名号"), placed), (_("候补，按先后"), waiting)):
+        blocks: list[Block] = [
+            Paragraph(_("共 %(n)s 人报名，抽取 %(places)s 个名额。请核对您报名条上的报名号。") % said)
+        ]
+        for title, codes in ((_("中签报名号"), placed), (_("候补名单（按顺序）"), waiting)):
             blocks.append(Heading(title))
             blocks += [
                 Framed("\u3000".join(codes[at : at + 200]), tone="good" if codes is placed else "plain")
                 for at in range(0, len(codes), 200)
             ]
-        blocks.append(Paragraph(_("有人退出，社区会通知候补的人。没抽中的，下次报名多一支签。")))
+        blocks.append(Paragraph(_("如有名额空出，社区将通知候补人员。未中签的居民下次报名可多得一支签。")))
         sheets.append(frame.build_poster(_("抽签结果"), blocks))
     digest = sample.list_hash(tickets)
-    unknown = _("今夜封存，明早公布")
+    unknown = _("今晚生成，明早公布")
     seed = _("%(day)s的校验码") % {"day": format_short_date(row.closed_on) if row.closed_on else ""}
     columns = [Column(_("报名号"), 6, "right"), Column(_("人数"), 3, "center"), Column(_("签数"), 3, "center")]
     listed = [
-        Facts([(_("抽签用的话"), row.words), (seed, row.day_code or unknown), (_("名额"), str(row.drawn_for))]),
+        Facts([(_("抽签用语"), row.words), (seed, row.day_code or unknown), (_("名额总数"), str(row.drawn_for))]),
         Table(
             columns * 3,
             _arrange_table_rows_side_by_side([[one.code, str(one.people), str(one.slips)] for one in tickets], 3),
         ),
-        Paragraph(_("名单的 SHA-256，截止时记进了台账：")),
+        Paragraph(_("名单的 SHA-256 值（截止时已记入公开台账）：")),
         Code(digest),
     ]
-    sheets.append(frame.build_poster(_("报名的名单"), listed))  # type: ignore[arg-type]
+    sheets.append(frame.build_poster(_("抽签名单"), listed))  # type: ignore[arg-type]
     return [
         *sheets,
-        frame.build_poster(_("自己再算一遍"), [Paragraph(formatting.describe_lottery_algorithm()), Code(SCRIPT)]),
+        frame.build_poster(_("核验抽签结果"), [Paragraph(formatting.describe_lottery_algorithm()), Code(SCRIPT)]),
     ]
 
 
@@ -140,32 +145,30 @@ def build_activity_report_posters(frame: ActivityPrintContext) -> list[Poster]:
     rows = [
         [_("场次"), str(len(file.slots)), str(outcome.held)],
         [_("到场人次"), str(row.hoped or "—"), str(outcome.came)],
-        [_("帮手人次"), str(wanted), f"{outcome.shifts} · {formatting.format_duration(outcome.minutes)}"],
+        [_("志愿者人次"), str(wanted), f"{outcome.shifts} · {formatting.format_duration(outcome.minutes)}"],
         [_("收入"), amounts.format_amount(planned.came), amounts.format_amount(real.came)],
         [_("支出"), amounts.format_amount(planned.went), amounts.format_amount(real.went)],
     ]
-    blocks: list[Block] = [Table([Column(_("项目"), 2), Column(_("原来的打算"), 2), Column(_("实际"), 3)], rows)]
-    if words := [
-        (name, text) for name, text in ((_("想办成什么样"), row.hope), (_("活动办得怎么样"), row.outcome)) if text
-    ]:
+    blocks: list[Block] = [Table([Column(_("摘要"), 2), Column(_("计划"), 2), Column(_("实际"), 3)], rows)]
+    if words := [(name, text) for name, text in ((_("活动目标"), row.hope), (_("活动成效"), row.outcome)) if text]:
         blocks.append(Facts(words))
     sums = [
         [
             format_short_date(one.day),
             one.what or str(MONEY_KINDS[one.kind].title),
             ("+" if one.incoming else "−") + amounts.format_hundredths(one.fen),
-            _("有") if one.receipt else _("没有"),
+            _("有") if one.receipt else _("无"),
         ]
         for one in money.list_unreversed_money_lines(file.money)
         if not one.planned
     ]
     if sums:
-        heads = [Column(_("日期"), 3), Column(_("是什么钱"), 7), Column(_("多少元"), 3, "right"), Column(_("票据"), 2)]
+        heads = [Column(_("日期"), 3), Column(_("摘要"), 7), Column(_("金额（元）"), 3, "right"), Column(_("票据"), 2)]
         blocks.append(Table(heads, sums))
-    return [frame.build_poster(_("活动的账"), blocks)]
+    return [frame.build_poster(_("活动账目"), blocks)]
 
 
 def _describe_ways_to_sign_up() -> str:
     if has_public_address():
-        return _("扫码就能报，不用邻里卡；到窗口、打电话也行。")
-    return _("请到社区窗口或者打电话报名。")
+        return _("可扫码报名（无需邻里卡），也可到窗口或致电报名。")
+    return _("请到社区窗口或致电报名。")

@@ -85,10 +85,10 @@ class AnnualFigures:
         return [
             (_("成员人数"), str(self.members)),
             (_("活动次数"), str(self.held)),
-            (_("活动了几小时"), _format_hours(self.minutes)),
+            (_("活动时长（小时）"), _format_hours(self.minutes)),
             (_("到场人次"), str(self.came)),
-            (_("来过的居民人数"), str(self.people)),
-            (_("义工帮忙几小时"), _format_hours(self.helped_minutes)),
+            (_("参加居民人数"), str(self.people)),
+            (_("志愿服务（小时）"), _format_hours(self.helped_minutes)),
             (_("上年结余"), _format_signed_yuan(self.fen_before)),
             (_("收入"), _format_signed_yuan(self.fen_in)),
             (_("支出"), _format_signed_yuan(self.fen_out)),

@@ -100,14 +100,14 @@ def match_sign_ups_to_residents(rows: Sequence[SignUp], within: str, viewer: Vie
             continue
         if clear and not clear.phone:
             clear = None
-            remark = _("姓名和门牌对得上，档案里没有电话。")
+            remark = _("姓名和门牌一致，档案中无电话。")
         elif clear and phone.extract_phone_digits(clear.phone) != party.phone:
             clear = None
-            remark = _("电话和档案里的不一样。")
+            remark = _("电话与档案不一致。")
         elif not match.candidates:
-            remark = match.question or _("居民档案里没有这个人。")
+            remark = match.question or _("未找到对应的居民档案。")
         if not clear and (row.occasion_id, party.phone) in seen:
-            remark += _("上面有一条用的是同一个电话。")
+            remark += _("电话与上方一条报名相同。")
         seen.add((row.occasion_id, party.phone))
         proposals.append(ResidentMatch(row, clear, match.candidates, remark))
     return proposals

@@ -43,7 +43,7 @@ def compute_association_state(verbs: Iterable[str]) -> str:
     state = before = ""
     for verb in verbs:
         if verb in STEPS:
-            require(state in STEPS[verb], _("这个社团现在不能这样办，可能别人刚处理过。请看一看它现在的样子。"))
+            require(state in STEPS[verb], _("社团状态已变化，无法执行此操作，请刷新页面。"))
             state, before = STEPS[verb][state] or before, state
     return state
 
@@ -102,25 +102,24 @@ def require_filing_requirements_met(
     """Refuse unless the filing requirements are met, naming everything that is missing."""
     lacks = []
     if members < terms.members:
-        lacks.append(_("成员要有 %(least)s 人，名单上现在是 %(n)s 人。") % {"least": terms.members, "n": members})
+        lacks.append(_("成员须达到 %(least)s 人，现有 %(n)s 人。") % {"least": terms.members, "n": members})
     if fen < terms.fen:
-        lacks.append(_("活动资金要有 %(least)s。") % {"least": amounts.format_amount(terms.fen)})
+        lacks.append(_("活动资金须达到 %(least)s。") % {"least": amounts.format_amount(terms.fen)})
     if missing := [paper for paper in terms.papers if paper not in papers]:
-        lacks.append(_("还缺材料：%(papers)s。") % {"papers": _("、").join(map(translate_stored_text, missing))})
+        lacks.append(_("缺少材料：%(papers)s。") % {"papers": _("、").join(map(translate_stored_text, missing))})
     if lacks:
         raise Refusal(" ".join([*lacks, _("依据：%(source)s。") % {"source": translate_stored_text(terms.source)}]))
 
 
 NEIGHBOURS = "neighbours"
 FOUNDERS = {
-    NEIGHBOURS: gettext_lazy("居民自己办的，不为赚钱"),
-    "committee": gettext_lazy("居（村）委会下面的机构"),
+    NEIGHBOURS: gettext_lazy("居民自发成立，非营利"),
+    "committee": gettext_lazy("居（村）委会下属机构"),
     "owners": gettext_lazy("业委会或楼栋自治组织"),
-    "business": gettext_lazy("商店、公司，或者别的赚钱的营生"),
+    "business": gettext_lazy("商店、公司或其他营利组织"),
 }
 EXCLUDED = gettext_lazy(
-    "居（村）委会的机构、业委会、楼栋自治组织和营利的组织都不算社团（参照《四川省社区社会组织登记备案管理暂行办法》第二条）。"
-    "请把它记在“单位和组织”里，它照样可以办活动。"
+    "居（村）委会下属机构、业委会、楼栋自治组织和营利组织不属于社团。请在“单位和组织”中登记，登记后同样可以举办活动。"
 )
 _INELIGIBLE_NAME = re.compile(
     r"(居委会?|村委会?|业委会|[居村]民委员会|业主委员会|公司|超市|商行|药房|物业|店)(\([^()]*\))?$"
@@ -140,10 +139,10 @@ def parse_credit_code(text: str) -> str:
     code = re.sub(r"[\s-]", "", parsing.normalize_input(text)).upper()
     require(
         re.fullmatch(f"[{_CREDIT_CODE_ALPHABET}]{{18}}", code),
-        _("统一社会信用代码是 18 位数字和字母，里面没有 I、O、S、V、Z。"),
+        _("统一社会信用代码应为 18 位数字和字母，不含 I、O、S、V、Z。"),
     )
-    require(code[-1] == compute_credit_check_character(code[:-1]), _("这个代码抄错了一位，请对着登记证书再看一遍。"))
-    require(code[0] == "5", _("这不是民政部门发的代码。社会组织的代码是 5 开头的，公司是 9 开头的。"))
+    require(code[-1] == compute_credit_check_character(code[:-1]), _("代码有误，请对照登记证书核对。"))
+    require(code[0] == "5", _("该代码不是民政部门核发的。社会组织的代码以 5 开头，企业以 9 开头。"))
     return code
 
 

@@ -36,7 +36,7 @@ def convert_to_webvtt(data: bytes) -> str:
     >>> convert_to_webvtt("1\\n00:00:01,5 --> 00:00:03,000\\n<i>大家好</i>\\n".encode("gbk")).split("\\n")
     ['WEBVTT', '', '00:00:01.500 --> 00:00:03.000', '大家好', '']
     """  # noqa: D301 - the doctest writes line ends
-    require(len(data) <= MAX_CAPTION_BYTES, _("字幕文件太大了，最多 1 MB。"))
+    require(len(data) <= MAX_CAPTION_BYTES, _("字幕文件不能超过 1 MB。"))
     lines = [line.strip() for line in _decode_caption_file(data).splitlines()]
     cues: list[list[str]] = []
     inside = False
@@ -49,7 +49,7 @@ def convert_to_webvtt(data: bytes) -> str:
             # Zero-padded times compare correctly as text; an unreadable line gives two empty strings and fails
             # too.
             if times[0] >= times[1]:
-                raise Refusal(_("字幕第 %(n)s 行的时间不对：%(line)s") % {"n": number, "line": line[:60]})
+                raise Refusal(_("字幕第 %(n)s 行的时间有误：%(line)s") % {"n": number, "line": line[:60]})
             if inside and cues[-1][-1].isdecimal():  # the number of this cue, with no empty line before it
                 cues[-1].pop()
             cues.append([" --> ".join(times)])
@@ -58,5 +58,5 @@ def convert_to_webvtt(data: bytes) -> str:
             inside = False
         elif inside and (words := html.unescape(_MARKUP.sub("", line)).strip()):
             cues[-1].append(html.escape(words, quote=False))
-    require(cues, _("这个文件里没有字幕。请选 SRT 或 VTT 文件。"))
+    require(cues, _("文件中没有字幕，请选择 SRT 或 VTT 文件。"))
     return "\n\n".join(["WEBVTT", *("\n".join(cue) for cue in cues)]) + "\n"

@@ -29,11 +29,11 @@ def format_weekday_and_time(at: datetime) -> str:
 def describe_sub_activity_sign_up(title: str, places: int | None, closes_at: datetime | None, now: datetime) -> str:
     """Return the sentence saying that a part of a festival requires sign-up, and until when."""
     if not (places and closes_at):
-        return _("“%(title)s”要先报名。") % {"title": title}
+        return _("“%(title)s”需提前报名。") % {"title": title}
     said = {"title": title, "n": places, "until": format_weekday_and_time(closes_at)}
     if closes_at <= now:
-        return _("“%(title)s”只有报上名的能参加；报名已经截止，现在报要看有没有空位。") % said
-    return _("“%(title)s”要先报名：%(n)s 个名额，报名到 %(until)s，人多就抽签。") % said
+        return _("“%(title)s”仅限已报名者参加。报名已截止，如有空位仍可补报。") % said
+    return _("“%(title)s”需提前报名：共 %(n)s 个名额，%(until)s 截止，人数超出则抽签。") % said
 
 
 def format_day_and_hours(starts: datetime, ends: datetime) -> str:
@@ -58,12 +58,12 @@ def format_duration(minutes: int) -> str:
 def describe_lottery_rules() -> list[str]:
     """Return the published sentences that explain how an activity's seats are allotted by lottery."""
     return [
-        _("先报后报一样，窗口报和手机报一样。名额够，人人都有；不够，就抽签。"),
-        _("每人一支签；以前每没抽中一次，多一支。有名额却一次没来、也没说一声的，重新从一支算起。"),
-        _("一起报名的算一个号，按头一位的签数抽，要么都进，要么都候补。"),
+        _("报名不分先后，窗口报名和手机报名机会相同。名额充足时全部录取，不足时抽签。"),
+        _("每人一支签，此前每有一次未中签，增加一支。获得名额却从未到场且未请假的，重新从一支算起。"),
+        _("一起报名的共用一个报名号，按第一位报名人的签数抽签，同时录取或同时候补。"),
         _(
-            "有人退出，名额给候补里头一个坐得下的，接到通知一天之内回话；电话通知的，不算休息日。"
-            "留出的名额到头一次前还空着，也给候补。"
+            "有人退出时，名额给候补中人数符合的第一位，"
+            "请在接到通知后一天内答复（电话通知的不计休息日）。首场开始前仍空余的预留名额也用于递补。"
         ),
     ]
 
@@ -71,23 +71,29 @@ def describe_lottery_rules() -> list[str]:
 def describe_lottery_algorithm() -> str:
     """Return the seat lottery's algorithm in words, for anybody who wants to write their own script."""
     return _(
-        "每支签是一个 SHA-256：抽签的话、校验码、报名号、第几支（从 1 起），各占一行，UTF-8，末尾不换行。"
-        "每个号取最小的一支，从小到大排；坐得下的进，坐不下的候补。"
+        "每支签是一个 SHA-256 值，由抽签用语、校验码、报名号、"
+        "签的序号（从 1 起）各占一行计算得出（UTF-8，末尾不换行）。每个报名号取最小值，"
+        "从小到大排序；名额足够的录取，其余候补。"
     )
 
 
 def describe_sign_up_consent() -> str:
     """Return the consent text of a sign-up without a card, which is stored with the consent."""
-    return _("报名就是同意社区用姓名、门牌和电话核对身份、联系您。这些都不公开。不满十四周岁的，请由家长来报。")
+    return _(
+        "报名即表示您同意社区使用姓名、门牌和电话核对身份并与您联系，以上信息不会公开。"
+        "不满十四周岁的，请由家长代为报名。"
+    )
 
 
 def describe_unverified_sign_up_limit(limit: int | None) -> str:
     """Return the sentence on how many unverified sign-ups can hold a seat, or an empty string if all can."""
     if limit is None:
         return ""
-    return _("为了防止冒名占位，还没核对的报名最多先算 %(n)s 位；后面的，社区核对以后就算。") % {"n": limit}
+    return _("未经核对的报名最多先计入 %(n)s 人，其余经社区核对后计入。") % {"n": limit}
 
 
 def describe_unverified_helper_limit() -> str:
     """Return the sentence limiting unverified sign-ups for shifts, as a fraction since shifts vary in size."""
-    return _("还没核对的报名，最多先占一场帮手的四分之一（不足一位算一位，不占满）。核对是居民以后才记时间。")
+    return _(
+        "未经核对的报名最多先占每场志愿者名额的四分之一（不足一人按一人计，且不占满）。核实居民身份后才计服务时长。"
+    )

@@ -28,9 +28,9 @@ def normalize_lottery_seed_phrase(typed: str) -> str:
     ('活到老学到老2026', '远亲不如近邻')
     """
     kept = "".join(sign for sign in unicodedata.normalize("NFKC", typed) if sign.isalnum())
-    require(kept or not typed.strip(), _("抽签用的话里要有字。"))
+    require(kept or not typed.strip(), _("抽签用语须包含文字或数字。"))
     require(
         len(kept) <= MAX_PHRASE_LENGTH,
-        _("最多 %(most)s 个字，现在有 %(now)s 个。") % {"most": MAX_PHRASE_LENGTH, "now": len(kept)},
+        _("最多 %(most)s 字，当前 %(now)s 字。") % {"most": MAX_PHRASE_LENGTH, "now": len(kept)},
     )
     return kept or DEFAULT_DRAW_PHRASE

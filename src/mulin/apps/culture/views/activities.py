@@ -51,7 +51,7 @@ MOST_DATES = 60
 MOST_CODES = 300
 SIGN_UP_FORMS: dict[str, FormSpec] = {
     "come": (gettext_lazy("报名参加"), SignUpForm, sign_ups.sign_up_party),
-    "help": (gettext_lazy("报名帮忙"), ShiftSignUpForm, sign_ups.sign_up_helpers),
+    "help": (gettext_lazy("志愿者报名"), ShiftSignUpForm, sign_ups.sign_up_helpers),
 }
 
 
@@ -94,10 +94,10 @@ def _handle_activity_page_button(request: Request, file: ActivityDetails) -> Htt
     with refusal_as_message(request):
         if do == "accept":
             sign_ups.accept_offered_seat(code=code, **how)
-            messages.success(request, _("名额定下了。"))
+            messages.success(request, _("名额已确认。"))
         elif do == "give_back":
             sign_ups.cancel_sign_up(code=code, only=request.POST.get("only", ""), **how)
-            messages.success(request, _("退掉了，谢谢您说一声。"))
+            messages.success(request, _("报名已取消，感谢您的告知。"))
         elif viewer.person:
             attendance.issue_course_certificates(person=Person.objects.get(uuid=viewer.person), **how)
             return redirect("culture:paper", file.row.number, "certificate")
@@ -157,7 +157,7 @@ def show_activity(request: Request, number: str) -> HttpResponse:
     if request.method == "POST" and not (writes or viewer.person):
         raise Http404
     if steps.handle_submission() and steps.bound:
-        messages.success(request, _("报上了。"))
+        messages.success(request, _("报名成功。"))
         if steps.bound.do == "come":
             return redirect(f"{request.path}?code={steps.result}")
         shift = steps.bound.form.cleaned_data["shift"]

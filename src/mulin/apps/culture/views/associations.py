@@ -88,20 +88,20 @@ def download_annual_account(request: Request, number: str, year: int) -> HttpRes
         raise Http404
     place = row.group.place
     sealed = find_latest_day_with_checksum()
-    part = _("这一年还没过完，算到公示的这一天。") if not account.whole else ""
+    part = _("该年度尚未结束，数据截至公示当日。") if not account.whole else ""
     poster = Poster(
         community=place.title,
         kind=_("社团年报"),
-        title=f"{row}\n" + _("%(year)s 年的账") % {"year": year},
+        title=f"{row}\n" + _("%(year)s 年度账目") % {"year": year},
         blocks=[
             Facts(queries.parse_posted_figures(account).lines),
-            Paragraph(f"{_('数字是从签到表和收支记录里数出来的。')}{' ' if is_english_active() else ''}{part}"),
+            Paragraph(f"{_('数据根据签到表和收支记录统计。')}{' ' if is_english_active() else ''}{part}"),
         ],
         signed=str(row),
         day=account.posted_on,
         phone=choose_duty_phone(place, find_subdistrict()),
         link=request.build_absolute_uri(f"{reverse('culture:association', args=[number])}?year={year}"),
-        scan=_("扫码看每一笔收支和票据"),
+        scan=_("扫码查看收支明细和票据"),
         day_code=sealed.code if sealed else "",
         number=number,
         english=is_english_active(),

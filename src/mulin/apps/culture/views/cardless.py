@@ -62,7 +62,7 @@ def build_cardless_form_context(request: Request, file: ActivityDetails, *data: 
     return {
         "form": form(*data, auto_id=f"{do}-%s", file=file, viewer=request.viewer, runs=False),
         "url": reverse("culture:join_shift" if helping else "culture:join", args=[file.row.number]),
-        "label": _("报名帮忙") if helping else _("报名参加"),
+        "label": _("志愿者报名") if helping else _("报名参加"),
         "limit": formatting.describe_unverified_helper_limit()
         if helping
         else formatting.describe_unverified_sign_up_limit(limit),
@@ -81,7 +81,7 @@ def _serve_cardless_form(request: Request, number: str, *, helping: bool) -> Htt
             allowed = rate_limits.consume_rate_limit_attempt(
                 f"join:{rate_limits.get_client_ip(request)}", limit=SIGN_UPS_AN_HOUR, window=HOUR, now=file.now
             )
-            require(allowed, _("这个网络上报名的太多了。请过一个小时再报，或者给社区打电话。"))
+            require(allowed, _("当前网络报名次数过多，请一小时后再试，或致电社区。"))
             said = {"number": number} | form.build_action_arguments()
             receipt = cardless.sign_up_without_card(by=request.viewer, now=file.now, **said)
             return _redirect_setting_receipt_cookie(
@@ -114,10 +114,10 @@ def _authenticate_receipt(request: Request, file: ActivityDetails, typed: dict[s
     buckets = {f"receipt:{address} {number} {receipt.code}": TRIES, f"receipt-from:{address}": TRIES_PER_ADDRESS}
     for bucket, limit in buckets.items():
         allowed = rate_limits.consume_rate_limit_attempt(bucket, limit=limit, window=HOUR, now=file.now)
-        require(allowed, _("试的次数太多了。请过一个小时再试，或者给社区打电话。"))
+        require(allowed, _("尝试次数过多，请一小时后再试，或致电社区。"))
     require(
         cardless.find_sign_up_by_receipt(number, receipt),
-        _("报名号和口令对不上。请照着回执再输一遍，或者给社区打电话。"),
+        _("报名号或查询码不正确。请对照回执重新输入，或致电社区。"),
     )
     for bucket in buckets:
         # Only wrong attempts count towards the limit.
@@ -136,7 +136,7 @@ def _handle_receipt_button(request: Request, file: ActivityDetails, kept: list[S
     with refusal_as_message(request):
         action = cardless.accept_offer_by_receipt if do == "accept" else cardless.cancel_sign_up_by_receipt
         action(number=number, receipt=chosen, by=request.viewer, now=file.now)
-        messages.success(request, _("名额定下了。") if do == "accept" else _("退掉了，谢谢您说一声。"))
+        messages.success(request, _("名额已确认。") if do == "accept" else _("报名已取消，感谢您的告知。"))
     return redirect("culture:receipt", number)
 
 

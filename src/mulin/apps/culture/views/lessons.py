@@ -102,7 +102,7 @@ def _serve_recording(request: Request, recording: str, kind: str) -> HttpRespons
     if asked is None:
         # A whole file occupies a thread until it is sent, so each process sends only one at a time.
         if not _downloads.acquire(blocking=False):
-            busy = _("别人正在下载，请过几分钟再试。")
+            busy = _("当前下载人数较多，请几分钟后再试。")
             return HttpResponse(busy, "text/plain; charset=utf-8", status=503, headers={"Retry-After": "120"})
         try:
             file = _LimitedDownload(storage.get_storage_backend().open_stream(name))

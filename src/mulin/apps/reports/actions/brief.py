@@ -48,7 +48,7 @@ def _clean_brief_text(asking: BriefText) -> BriefText:
     if not asking.title or not asking.asked or not asking.ask:
         raise Refusal(_("请填写标题、主送单位和建议内容。"))
     if len(asking.ask) > rules.LONGEST_ASK:
-        raise Refusal(_("建议内容最多 %(n)s 个字。") % {"n": rules.LONGEST_ASK})
+        raise Refusal(_("建议内容不能超过 %(n)s 个字。") % {"n": rules.LONGEST_ASK})
     return asking
 
 
@@ -56,7 +56,7 @@ def _lock_brief_in_state(number: str, by: Viewer, *states: str) -> Brief:
     brief = lock_row_or_404(Brief, "thread", "place", thread__number=number)
     gate.require_permission(by, "write", brief)
     if brief.state not in states:
-        raise Refusal(_("这份建议现在是“%(state)s”，不能这样做。") % {"state": brief.get_state_display()})
+        raise Refusal(_("该建议当前状态为“%(state)s”，无法执行此操作。") % {"state": brief.get_state_display()})
     return brief
 
 
@@ -99,7 +99,7 @@ def update_brief_text(*, number: str, asking: BriefText, version: int, by: Viewe
     with write_to_register(by=by, now=now) as writer:
         brief = _lock_brief_in_state(number, by, Brief.State.DRAFT)
         if brief.version != version:
-            raise Changed(_("同事刚修改过这份建议。请先看现在的内容，再保存一次。"))
+            raise Changed(_("该建议已被他人修改，请查看最新内容后重新保存。"))
         brief.title = asking.title
         brief.asked = asking.asked
         brief.ask = asking.ask
@@ -118,7 +118,7 @@ def add_matters_to_brief(*, number: str, matters: Iterable[str], by: Viewer) -> 
         brief.matters.add(*known.filter(thread__number__in=list(matters)[: rules.MOST_MATTERS + 1]))
         many = brief.matters.count()
         if many > rules.MOST_MATTERS:
-            raise Refusal(_("一份建议最多选 %(n)s 件事项。") % {"n": rules.MOST_MATTERS})
+            raise Refusal(_("每份建议最多选择 %(n)s 件事项。") % {"n": rules.MOST_MATTERS})
     return many
 
 
@@ -134,7 +134,7 @@ def publish_brief(*, number: str, by: Viewer, now: datetime) -> Brief:
         brief = _lock_brief_in_state(number, by, Brief.State.DRAFT)
         found = compute_brief_evidence(brief, now=now)
         if not found.matters:
-            raise Refusal(_("还没有选事项。建议要有根据。"))
+            raise Refusal(_("请至少选择一件依据事项。"))
         rates = {str(which): [rate.good, rate.n, rate.silent] for which, rate in found.three.list_rates_with_kinds()}
         numbers = [matter.thread.number for matter in found.matters]
         chain = Chain.objects.filter(name=REGISTER).first()
@@ -158,7 +158,7 @@ def record_brief_answer(*, number: str, text: str, on: date, by: Viewer, now: da
     """Record the addressee's answer to a published brief, with its date."""
     text = text.strip()
     if not text or len(text) > rules.LONGEST_ANSWER:
-        raise Refusal(_("请写下答复，最多 %(n)s 个字。") % {"n": rules.LONGEST_ANSWER})
+        raise Refusal(_("请填写答复内容，不超过 %(n)s 个字。") % {"n": rules.LONGEST_ANSWER})
     with write_to_register(by=by, now=now) as writer:
         brief = _lock_brief_in_state(number, by, Brief.State.PUBLISHED)
         if brief.published_at is None or not to_local_date(brief.published_at) <= on <= to_local_date(now):

@@ -28,12 +28,12 @@ def save_monthly_report_comment(
         key = {"month": month.number, "place_path": month.place, "section": section}
         note = MonthNote.objects.select_for_update().filter(**key).first()
         if (note.version if note else 0) != version:
-            raise Changed(_("同事刚修改过这段说明。请先看现在的内容，再保存一次。"))
+            raise Changed(_("该说明已被他人修改，请查看最新内容后重新保存。"))
         if note is None:
             # A missing row cannot be locked, so a colleague may be creating the first comment at this moment.
             note, made = MonthNote.objects.get_or_create(**key, defaults={"text": text, "by": by.ref, "at": now})
             if not made:
-                raise Changed(_("同事刚修改过这段说明。请先看现在的内容，再保存一次。"))
+                raise Changed(_("该说明已被他人修改，请查看最新内容后重新保存。"))
             return note
         note.text = text
         note.by = by.ref

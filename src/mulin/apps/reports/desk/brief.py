@@ -78,7 +78,7 @@ def list_staff_briefs(request: Request) -> HttpResponse:
         _("新增建议"),
         create_draft_brief,
         partial(NewBriefForm, places=list_permitted_places(viewer, brief_actions.WRITE)),
-        note=_("先存为草稿，居民看不到。下一步选择作为依据的事项。"),
+        note=_("草稿对居民不可见。保存后选择依据事项。"),
         button=_("保存并选择事项"),
         icon="plus",
     )
@@ -106,7 +106,7 @@ def list_staff_briefs(request: Request) -> HttpResponse:
         primary="new",
         default_post="new",
         export=Export(NOBODY, table=list_brief_export_rows),
-        empty=_("还没有写过建议"),
+        empty=_("暂无建议"),
     )
     return serve_list(request, listing)
 
@@ -171,7 +171,7 @@ def _build_brief_actions(request: Request, one: Brief) -> dict[str, Action]:
             _("公布建议"),
             lambda _form: brief_actions.publish_brief(number=number, by=by, now=timezone.now()),
             offered=draft and one.matters.exists(),
-            note=_("公布后人人可见，并记入公开台账；内容和依据不能再修改，也不能撤回。"),
+            note=_("公布后所有人可见，并记入公开台账；内容和依据不能再修改，也不能撤回。"),
             success=_("已公布。"),
             icon="send",
         ),
@@ -187,7 +187,7 @@ def _build_brief_actions(request: Request, one: Brief) -> dict[str, Action]:
             _("移除依据事项"),
             lambda _form: brief_actions.remove_matter_from_brief(number=number, matter=dropped, by=by),
             offered=draft,
-            note=_("%(number)s 不再作为这份建议的依据，事项本身不受影响。") % {"number": dropped[:24]},
+            note=_("%(number)s 将不再作为该建议的依据，事项本身不受影响。") % {"number": dropped[:24]},
             in_menu=False,
         ),
     }

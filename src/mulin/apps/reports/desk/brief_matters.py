@@ -57,9 +57,7 @@ def select_brief_matters(request: Request, number: str) -> HttpResponse:
             brief_actions.add_matters_to_brief(number=number, matters=[row.thread.number for row in ticked], by=viewer)
             return None if "more" in request.POST else back.href
 
-        return Action(
-            _("加入建议"), add_ticked_matters, fields="reports/brief_more.html", note=_("公布之前可以随时增减。")
-        )
+        return Action(_("加入建议"), add_ticked_matters, fields="reports/brief_more.html", note=_("公布前可随时增减。"))
 
     def build_matter_cell(row: Matter) -> Cell:
         """Link to the matter's public page, because a deputy may not open its staff page."""

@@ -130,7 +130,7 @@ def _serve_section_comment_form(request: Request, month: Month, place: Place) ->
         _("填写情况说明"),
         save_section_comment,
         partial(MonthNoteForm, initial=initial),
-        note=_("说明列在这一节后面，也写入导出的 Word 文档；不对居民公开。"),
+        note=_("说明将列在本节之后，并写入导出的 Word 文档，不对居民公开。"),
         button=_("保存说明"),
         edits=True,
     )

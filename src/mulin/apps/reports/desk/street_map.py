@@ -55,7 +55,7 @@ def show_street_map(request: Request) -> HttpResponse:
         "categories": categories.get_current_category_names(),
         "drawing": render_map_svg(
             lay_out_community_map(shown, [(number, topic.place_path) for number, topic in enumerate(topics, 1)]),
-            _("各社区的位置和件数；同样的数在下面"),
+            _("各社区位置及事项数量，数据见下方列表"),
         ),
         "steps": build_map_legend(max((one.n for one in shown), default=0)),
         "topics": topics,

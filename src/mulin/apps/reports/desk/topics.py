@@ -20,7 +20,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, DateFilter, Link, Listing, SearchFilter, serve_list
 
 TITLE = _("热点问题")
-NO_WORDS = _("（没有共同的词）")
+NO_WORDS = _("（无共同关键词）")
 
 
 @declare_page_access(verb="matter.steer", post=True)
@@ -34,16 +34,18 @@ def list_hot_topics(request: Request) -> HttpResponse:
         job = jobs.enqueue_job(topics.JOB_NAME, by=viewer, now=now, key=f"{key}:{viewer.ref}")
         return reverse("jobs:progress", args=[job.uuid])
 
-    note = _("系统每晚分析近一年的诉求，至少 %(n)s 人反映同一件事才算热点。热度按人数计，越近越高；不对外公开。")
+    note = _(
+        "每晚分析近一年的诉求，至少 %(n)s 人反映的同一问题列为热点。热度按人数计算，时间越近权重越高。不对外公开。"
+    )
     listing = Listing(
         title=TITLE,
-        subtitle=_("至少 %(n)s 人反映的同一件事，仅街道可见") % {"n": topics.MIN_PEOPLE},
+        subtitle=_("至少 %(n)s 人反映的同一问题，仅街道可见") % {"n": topics.MIN_PEOPLE},
         parent=build_overview_link(viewer),
         rows=gate.filter_visible(Topic.objects.order_by("rank"), viewer, "list"),
         filters=[SearchFilter(_("关键词或地点"), ["words", "place"]), DateFilter(_("最近反映"), "last_at__date")],
         columns=[
             Column(_("关键词"), lambda row: Cell(row.words or NO_WORDS, reverse("reports:topic", args=[row.uuid]))),
-            Column(_("地点"), lambda row: row.where or _("不止一处"), sort="place"),
+            Column(_("地点"), lambda row: row.where or _("多个地点"), sort="place"),
             Column(_("反映人数"), "people", sort="people", numeric=True),
             Column(_("首次反映"), lambda row: to_local_date(row.first_at), sort="first_at"),
             Column(_("最近反映"), lambda row: to_local_date(row.last_at), sort="last_at"),
@@ -86,6 +88,6 @@ def list_topic_voices(request: Request, name: uuid.UUID) -> HttpResponse:
             Column(_("状态"), lambda row: row.get_state_display(), sort="state"),
         ],
         export=None,
-        empty=_("没有您可以查看的诉求"),
+        empty=_("暂无您可查看的诉求"),
     )
     return serve_list(request, listing)

@@ -39,7 +39,7 @@ class Clause:
     @property
     def text(self) -> str:
         """Return the clause's words, followed by the figure at publication if that differs."""
-        return self.words + (_("（公布那天 %(n)s）") % {"n": self.then} if self.changed else "")
+        return self.words + (_("（公布时为 %(n)s）") % {"n": self.then} if self.changed else "")
 
 
 @dataclass(frozen=True)
@@ -80,18 +80,18 @@ def build_brief_sentences(brief: Brief, found: BriefEvidence) -> list[Sentence]:
     n = figures
     first, *others = [
         _build_sentence(
-            build_count_clause(ngettext("件事", "件事", n["matters"]), "matters"),
+            build_count_clause(ngettext("件事项", "件事项", n["matters"]), "matters"),
             [
                 build_count_clause(
-                    ngettext("一共说了 %(n)d 次", "一共说了 %(n)d 次", n["voices"]) % {"n": n["voices"]}, "voices"
+                    ngettext("共收到反映 %(n)d 次", "共收到反映 %(n)d 次", n["voices"]) % {"n": n["voices"]}, "voices"
                 ),
                 build_count_clause(
-                    ngettext("来自 %(n)d 位登记过的居民", "来自 %(n)d 位登记过的居民", n["people"])
+                    ngettext("来自 %(n)d 位已登记的居民", "来自 %(n)d 位已登记的居民", n["people"])
                     % {"n": n["people"]},
                     "people",
                 ),
                 build_count_clause(
-                    ngettext("对不上是哪位的 %(n)d 次", "对不上是哪位的 %(n)d 次", n["nameless"])
+                    ngettext("身份未确认的反映 %(n)d 次", "身份未确认的反映 %(n)d 次", n["nameless"])
                     % {"n": n["nameless"]},
                     "nameless",
                 ),
@@ -99,45 +99,48 @@ def build_brief_sentences(brief: Brief, found: BriefEvidence) -> list[Sentence]:
             ],
         ),
         _build_sentence(
-            build_count_clause(ngettext("次有单位答应办", "次有单位答应办", n["promised"]), "promised"),
+            build_count_clause(ngettext("次承诺办理", "次承诺办理", n["promised"]), "promised"),
             [
-                build_count_clause(_("办完 %(n)d 次") % {"n": n["delivered"]}, "delivered"),
-                build_count_clause(_("办晚了 %(n)d 次") % {"n": n["late"]}, "late"),
-                build_count_clause(_("答应了又没有办 %(n)d 次") % {"n": n["dropped"]}, "dropped"),
+                build_count_clause(_("办结 %(n)d 次") % {"n": n["delivered"]}, "delivered"),
+                build_count_clause(_("逾期办结 %(n)d 次") % {"n": n["late"]}, "late"),
+                build_count_clause(_("承诺后未办理 %(n)d 次") % {"n": n["dropped"]}, "dropped"),
             ],
         ),
         _build_sentence(
-            build_rate_clause(RateKind.SOLVED, ngettext("次评为解决了", "次评为解决了", solved.good), 0, GOOD),
+            build_rate_clause(RateKind.SOLVED, ngettext("次评为已解决", "次评为已解决", solved.good), 0, GOOD),
             [
                 build_rate_clause(
-                    RateKind.SOLVED, _append_percentage(_("有人评的 %(n)s 次") % {"n": solved.n}, solved), 1, ALL
+                    RateKind.SOLVED, _append_percentage(_("有评价的共 %(n)s 次") % {"n": solved.n}, solved), 1, ALL
                 ),
-                build_count_clause(_("没有解决 %(n)d 次") % {"n": n["not_solved"]}, "not_solved"),
-                build_count_clause(_("没有人来评 %(n)d 次") % {"n": n["unjudged"]}, "unjudged"),
-                build_count_clause(_("还在办 %(n)d 次") % {"n": n["running"]}, "running"),
+                build_count_clause(_("未解决 %(n)d 次") % {"n": n["not_solved"]}, "not_solved"),
+                build_count_clause(_("未评价 %(n)d 次") % {"n": n["unjudged"]}, "unjudged"),
+                build_count_clause(_("办理中 %(n)d 次") % {"n": n["running"]}, "running"),
             ],
         ),
         _build_sentence(
             build_rate_clause(RateKind.ANSWERED, ngettext("次按时答复", "次按时答复", answered.good), 0, GOOD),
             [
                 build_rate_clause(
-                    RateKind.ANSWERED, _append_percentage(_("该答复的 %(n)s 次") % {"n": answered.n}, answered), 1, ALL
+                    RateKind.ANSWERED,
+                    _append_percentage(_("应答复的共 %(n)s 次") % {"n": answered.n}, answered),
+                    1,
+                    ALL,
                 ),
-                build_rate_clause(RateKind.ANSWERED, _("一直没有答复 %(n)d 次") % {"n": answered.silent}, 2, SILENT),
+                build_rate_clause(RateKind.ANSWERED, _("始终未答复 %(n)d 次") % {"n": answered.silent}, 2, SILENT),
             ],
         ),
         _build_sentence(
             build_rate_clause(
-                RateKind.SATISFIED, ngettext("次过半的人满意", "次过半的人满意", satisfied.good), 0, GOOD
+                RateKind.SATISFIED, ngettext("次获过半数满意", "次获过半数满意", satisfied.good), 0, GOOD
             ),
             [
                 build_rate_clause(
                     RateKind.SATISFIED,
-                    _append_percentage(_("说了满不满意的 %(n)s 次") % {"n": satisfied.n}, satisfied),
+                    _append_percentage(_("有满意度评价的共 %(n)s 次") % {"n": satisfied.n}, satisfied),
                     1,
                     ALL,
                 ),
-                build_rate_clause(RateKind.SATISFIED, _("没有人说 %(n)d 次") % {"n": satisfied.silent}, 2, SILENT),
+                build_rate_clause(RateKind.SATISFIED, _("未评满意度 %(n)d 次") % {"n": satisfied.silent}, 2, SILENT),
             ],
         ),
     ]
@@ -153,11 +156,11 @@ def _build_earliest_voice_date_clause(found: BriefEvidence) -> list[Clause]:
     if found.first is None:
         return []
     day = dateformat.format(to_local_date(found.first), _("Y年n月j日"))
-    return [Clause(_("最早一次说于 %(day)s") % {"day": day}, "first", 1)]
+    return [Clause(_("最早反映于 %(day)s") % {"day": day}, "first", 1)]
 
 
 def _append_percentage(words: str, rate: Rate) -> str:
     if not rate.n:
         return words
-    few = _("%(words)s（太少，不算比例）") % {"words": words}
+    few = _("%(words)s（样本过少，不计比例）") % {"words": words}
     return _("%(words)s（占 %(percent)s%%）") % {"words": words, "percent": rate.percent} if rate.enough else few

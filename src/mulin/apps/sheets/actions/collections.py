@@ -31,10 +31,8 @@ from mulin.core.refusals import require
 
 
 def _require_mergeable_form(fill: Fill, opened: OpenForm) -> None:
-    require(
-        not fill.sealed and not opened.came_filled, _("这个文件里可能已经有居民信息或数字，不能下发。请上传空白表。")
-    )
-    require(opened.layout, _("一人一张的表不能合并，不能下发。"))
+    require(not fill.sealed and not opened.came_filled, _("该文件可能含有居民信息或数据，不能下发。请上传空白表。"))
+    require(opened.layout, _("一人一表的表格无法汇总，不能下发。"))
     if opened.setup.mode == RowMode.COUNTS:
         counter = count_tables.ResidentCounter(opened)
         numbered = [slot for slot in opened.slots if re.search(r"第.+网格|网格\d", slot.label)]
@@ -42,7 +40,7 @@ def _require_mergeable_form(fill: Fill, opened: OpenForm) -> None:
             {area.key for area in count_tables.list_community_and_grid_conditions(counter.parse_slot_measure(slot))}
             for slot in numbered
         ]
-        said = _("各社区的网格不一样，印好网格名称的表不能合并。请把网格名称留空，由各社区填。")
+        said = _("各社区的网格不同，预填了网格名称的表格无法汇总。请将网格名称留空，由各社区填写。")
         require(all("community" in keys for keys in areas), said)
 
 
@@ -61,7 +59,7 @@ def send_form_to_communities(
     gate.require_permission(by, "change", fill)
     if fill.place.kind != Kind.STREET or not by.can(COLLECT_PERMISSION, fill.place_path):
         raise Http404
-    require(communities, _("请至少选一个社区。"))
+    require(communities, _("请至少选择一个社区。"))
     require(due_on >= to_local_date(now), _("截止日期不能早于今天。"))
     plan = compute_form_fill_values(opened)
     _require_mergeable_form(fill, opened)
@@ -99,7 +97,7 @@ def start_filling_requested_form(*, answer: Answer, by: Viewer, now: datetime) -
     """Start filling in a form that the office asked a community for, reusing its previous setup if any."""
     gate.require_permission(by, "answer", answer)
     collection = answer.collection
-    require(collection.closed_at is None, _("街道已经结束收表。"))
+    require(collection.closed_at is None, _("街道已结束收表。"))
     before = Fill.objects.filter(collection=collection, place=answer.place, done_at__isnull=False)
     setups = before.order_by("-done_at", "-pk").values_list("setup", flat=True)
     last = next((setup for setup in setups if not FormSetup.from_json(setup).is_submission), None)

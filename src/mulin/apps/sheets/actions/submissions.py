@@ -36,7 +36,7 @@ def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer,
     """Submit a community's filled form to the office, which freezes its people, its counts or its own rows."""
     gate.require_permission(by, "change", fill)
     if fill.collection is None:
-        raise Refusal(_("街道已经结束收表。"))
+        raise Refusal(_("街道已结束收表。"))
 
     plan = compute_form_fill_values(opened, log=opened.setup.is_submission)
     require(not plan.refusal, plan.refusal)
@@ -51,7 +51,7 @@ def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer,
     with transaction.atomic():
         answer = Answer.objects.select_for_update().filter(collection=fill.collection, place=fill.place).first()
         if answer is None or answer.collection.closed_at:
-            raise Refusal(_("街道已经结束收表。"))
+            raise Refusal(_("街道已结束收表。"))
         if answer.fill_id == fill.pk:
             return
 
@@ -72,8 +72,8 @@ def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer,
 def return_submitted_form_to_community(*, answer: Answer, reason: str, by: Viewer) -> None:
     """Send a submitted form back to its community, whose task it becomes again."""
     gate.require_permission(by, "steer", answer.collection)
-    require(answer.collection.closed_at is None, _("街道已经结束收表。"))
-    require(answer.fill_id, _("这个社区还没有报送。"))
+    require(answer.collection.closed_at is None, _("街道已结束收表。"))
+    require(answer.fill_id, _("该社区尚未报送。"))
 
     with transaction.atomic():
         _delete_submitted_rows(answer)
@@ -100,7 +100,7 @@ def merge_submitted_community_forms(
     answers = collection.answers.exclude(fill=None).select_related("fill__place").defer("fill__file")
     answers = answers.filter(pk=only.pk) if only else answers
     fills = [answer.fill for answer in answers.order_by("place__kind", "place_path") if answer.fill]
-    require(fills, _("还没有社区报送。"))
+    require(fills, _("暂无社区报送。"))
 
     blank = submissions.open_collected_form(collection, by, now)
     rows: list[PlannedRow] = []
@@ -125,7 +125,7 @@ def _write_joined_file(blank: OpenForm, rows: list[PlannedRow]) -> Filled:
 
     lost = [problem for problem in filled.problems if problem.reason == "too-long"]
     if lost:
-        refusal = _("汇总表的 %(cell)s 有 %(length)s 个字，超过了表格的限制。请精简以后再报送。")
+        refusal = _("汇总表 %(cell)s 的内容有 %(length)s 个字，超出表格限制，请精简后重新报送。")
         raise Refusal(refusal % {"cell": lost[0].cell, "length": len(str(lost[0].wanted))})
     return filled
 
@@ -159,10 +159,10 @@ def _load_community_rows(blank: OpenForm, fill: Fill) -> list[PlannedRow]:
         require(not plan.refusal, plan.refusal)
         return plan.lines
 
-    require(blank.viewer.can(SENSITIVE, fill.place_path), _("社区报的表里可能有敏感信息，您没有查看的权限。"))
+    require(blank.viewer.can(SENSITIVE, fill.place_path), _("社区报送的表格可能含有敏感信息，您无权查看。"))
     rows = submissions.decrypt_rows(bytes(fill.submitted_rows))
     if rows is None:
-        raise Refusal(_("%(place)s报的表已经过了保存期。请退回，让社区重新报送。") % {"place": fill.place.title})
+        raise Refusal(_("%(place)s报送的表格已过保存期限，请退回并由社区重新报送。") % {"place": fill.place.title})
     return rows
 
 

@@ -61,7 +61,7 @@ def start_form_fill(*, upload: Upload, place: Place, by: Viewer, now: datetime, 
 def start_completed_form_fill(*, answer: Answer, upload: Upload, by: Viewer, now: datetime) -> Fill:
     """Take a community's completed copy of a form that the office asked for, to be checked and submitted."""
     gate.require_permission(by, "answer", answer)
-    require(answer.collection.closed_at is None, _("街道已经结束收表。"))
+    require(answer.collection.closed_at is None, _("街道已结束收表。"))
 
     fill = Fill(place=answer.place, place_path=answer.place_path, collection=answer.collection)
     return _store_upload(fill, upload, by, now)
@@ -100,7 +100,7 @@ def _read_upload(fill: Fill, upload: Upload, by: Viewer, now: datetime) -> None:
 
     names_a_record = opened.source is not None and bool(find_printed_record_key(opened, opened.source))
     fill.sealed = names_a_record or may_contain_personal_data(upload.data, opened.form)
-    require(upload.secret or not fill.sealed, _("这个文件里可能有居民信息，请重新上传。"))
+    require(upload.secret or not fill.sealed, _("该文件可能含有居民信息，请重新上传。"))
     fill.file = encryption.encrypt_upload(upload.data, upload.secret) if fill.sealed else upload.data
     fill.form = proposal.form
     fill.title = proposal.title
@@ -120,7 +120,7 @@ def _queue_conversion(fill: Fill, upload: Upload, by: Viewer, now: datetime) -> 
 def _convert_upload(work: JobRun) -> None:
     fill = Fill.objects.filter(uuid=work.facts["fill"]).exclude(unconverted=b"").first()
     if fill is None:
-        raise Refusal(_("上传的文件已经删掉了，请重新上传。"))
+        raise Refusal(_("上传的文件已删除，请重新上传。"))
 
     waiting = json.loads(decrypt_file(bytes(fill.unconverted)))
     upload = Upload(**{**waiting, "data": base64.b64decode(waiting["data"])})
@@ -141,5 +141,5 @@ def _link_to_fill(job: Job) -> tuple[str, str]:
 
 def register_conversion_job() -> None:
     """Register the job that converts an upload."""
-    title = gettext_lazy("转换旧格式的表")
+    title = gettext_lazy("转换旧格式表格")
     jobs.register(CONVERSION, _convert_upload, title=title, leads_to=_link_to_fill, attempts=1)

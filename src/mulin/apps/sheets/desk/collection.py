@@ -91,7 +91,7 @@ def list_form_collections(request: Request) -> HttpResponse:
         views=list_form_tabs(viewer),
         links=[Link(_("上传表格"), reverse("sheets:forms", query={"do": "upload"}), "upload")],
         export=None,
-        empty=_("还没有下发过表。上传空白表，核对后选“下发给社区”。") if collects else _("街道还没有下发过表。"),
+        empty=_("暂无下发的表格。上传空白表并核对后，选择“下发给社区”。") if collects else _("暂无街道下发的表格。"),
     )
     return serve_list(request, listing)
 
@@ -150,7 +150,7 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
     initial = {"recipient": setup.recipient, "purpose": setup.purpose or collection.title}
     top = find_subdistrict()
     for_checking = {"recipient": top.name if top else "", "purpose": collection.title}
-    lacking = _("还没有报送，不在汇总表里：%(names)s。") % {"names": _("、").join(waiting)} if waiting else ""
+    lacking = _("以下社区尚未报送，未计入汇总表：%(names)s。") % {"names": _("、").join(waiting)} if waiting else ""
     actions = {
         "join": Action(
             _("下载汇总表"),
@@ -159,11 +159,11 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
             offered=len(waiting) < len(answers),
             success="",
             note=lacking
-            + (_("上传了填好的表的社区，以表里的为准；其余社区的各栏内容取自现在的居民档案。") if names_people else ""),
+            + (_("已上传填好表格的社区以其表格为准，其余社区的内容取自当前居民档案。") if names_people else ""),
             icon="download",
         ),
         "one": Action(
-            _("下载这个社区报的表"),
+            _("下载该社区的报表"),
             lambda form: download_merged_file(form, get_chosen_answer()),
             partial(FileRecipientForm, initial=for_checking, names_people=names_people),
             offered=len(waiting) < len(answers),
@@ -183,7 +183,7 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
             _("结束收表"),
             lambda _form: collections.close_form_collection(collection=collection, by=viewer, now=now),
             offered=is_open,
-            note=_("各社区的待办随之结束，不能再报送。汇总表仍然可以下载。"),
+            note=_("结束后各社区不能再报送，相关待办随之关闭。汇总表仍可下载。"),
             icon="check",
         ),
         "return": Action(
@@ -249,7 +249,7 @@ def show_form_requested_from_community(request: Request, uuid: UUID) -> HttpResp
             upload_completed_file,
             FileForm,
             offered=is_open,
-            note=_("下一步先核对，再报送。档案里有的空格会补上，您填的内容不会改。"),
+            note=_("核对后再报送。空白单元格将从居民档案补全，已填内容不变。"),
             success="",
             icon="upload",
             frequent=True,

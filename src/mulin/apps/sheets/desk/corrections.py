@@ -114,14 +114,14 @@ class SheetCorrections:
         opened = self.opened
         collected = self.fill.collection_id is not None
         listing = self.setup.mode in LISTS
-        selection_label = _("一次填多份") if self.setup.mode == RowMode.ONE else _("范围和日期")
+        selection_label = _("批量填写") if self.setup.mode == RowMode.ONE else _("范围和日期")
         actions = {
             "who": Action(
-                _("选人和日期") if listing else selection_label,
+                _("人员和日期") if listing else selection_label,
                 self.save_selection,
                 partial(ResidentSelectionForm, opened=opened, fixed_place=collected),
                 button=_("保存"),
-                note=_("什么条件都不选，就是全部居民。") if listing and not opened.has_rows else "",
+                note=_("不选条件则包含全部居民。") if listing and not opened.has_rows else "",
                 icon="funnel",
                 frequent=self.setup.mode == RowMode.ONE,
                 edits=True,
@@ -131,7 +131,7 @@ class SheetCorrections:
                 lambda form: self.change(setup=replace(self.setup, slots=form.assignments)),
                 partial(ColumnsForm, opened=opened),
                 button=_("保存"),
-                note=_("下载以后，全街道再填这张表都会沿用；统一填写的内容只留给本社区。"),
+                note=_("下载后，所有社区再填此表时都将沿用该设置；统一填写的内容仅用于本社区。"),
                 fields="sheets/columns_fields.html",
                 icon="layout-list",
                 edits=True,
@@ -142,7 +142,7 @@ class SheetCorrections:
                 partial(CodesForm, opened=opened, plan=self.plan),
                 offered=bool(self.plan.codes),
                 button=_("保存"),
-                note=_("档案里的每种说法在这张表里怎么写。核对一次，以后不再问。"),
+                note=_("请核对档案中的各项内容在本表中的写法，只需核对一次。"),
                 icon="list-checks",
             ),
         }
@@ -188,7 +188,7 @@ class SheetCorrections:
                 or self.setup.uses_source(BY_ROW)
                 or any(match.candidates for match in plan.matches),
                 button=_("保存"),
-                note=_("没有确认的行不会填。"),
+                note=_("未确认的行不会填写。"),
                 icon="check",
                 edits=True,
             )
@@ -199,12 +199,17 @@ class SheetCorrections:
                 self.start_update,
                 offered=not self.setup.update_rows,
                 note=_(
-                    "去掉不再符合的，加上新符合的，年龄和标题的月份跟着改；其余各行填过的内容不动。下载前先看变化。"
+                    "移除不再符合条件的人员，加入新符合的人员，并更新年龄和标题中的月份；其余已填内容不变。"
+                    "下载前可预览变化。"
                 ),
                 success="",
                 icon="rotate-ccw",
             )
             actions["keep_rows"] = Action(
-                _("不更新名单，只补空格"), self.cancel_update, offered=self.setup.update_rows, success="", icon="undo-2"
+                _("不更新名单，仅补全空白"),
+                self.cancel_update,
+                offered=self.setup.update_rows,
+                success="",
+                icon="undo-2",
             )
         return actions

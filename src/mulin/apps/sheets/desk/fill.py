@@ -188,7 +188,7 @@ class FillPage:
 
         one_press = not self.find_next_step()
         actions["download"] = Action(
-            _("换个单位或用途下载") if one_press else self.download_label,
+            _("更换单位或用途后下载") if one_press else self.download_label,
             self.download_filled_form,
             partial(
                 FileRecipientForm,
@@ -199,7 +199,7 @@ class FillPage:
             ),
             offered=ready,
             success="",
-            note=_("交给谁、做什么用、有哪些栏目，会记入表上每位居民的查阅记录，本人看得到。填好的文件系统不保存。")
+            note=_("接收单位、用途和所含栏目将记入表中每位居民的查阅记录，居民本人可见。系统不保存填好的文件。")
             if self.names_people
             else "",
             intro="sheets/confirm.html",
@@ -214,9 +214,9 @@ class FillPage:
                 partial(FileRecipientForm, names_people=False, asks=self.asks),
                 offered=ready,
                 success=_("已报送。"),
-                note=_("表里的内容加密保存，街道汇总以后按保存期限删除；报送会记入每位居民的查阅记录。")
+                note=_("表格内容加密保存，街道汇总后按保存期限删除。本次报送将记入每位居民的查阅记录。")
                 if setup.is_submission
-                else _("名单和数字以现在为准，并记入每位居民的查阅记录。要留底的话，请先下载。"),
+                else _("名单和数据以当前为准，并记入每位居民的查阅记录。如需留底，请先下载。"),
                 intro="sheets/confirm.html",
                 icon="send",
             )
@@ -227,8 +227,8 @@ class FillPage:
                 SendToCommunitiesForm,
                 offered=not self.fill.sealed and self.opened.layout is not None,
                 success=_("已下发。"),
-                note=_("每个社区会收到一条待办，按现在的各列、条件和日期填。报齐以后可以下载汇总表。")
-                + (_("只收“%(sheet)s”这一张工作表。") % {"sheet": self.opened.form.sheet} if setup.others else ""),
+                note=_("每个社区将收到一条待办，按当前的各列设置、条件和日期填报。")
+                + (_("仅收集工作表“%(sheet)s”。") % {"sheet": self.opened.form.sheet} if setup.others else ""),
                 intro="sheets/confirm.html",
                 icon="send",
             )
@@ -338,5 +338,5 @@ def show_other_sheet(request: Request, uuid: UUID, number: int) -> HttpResponse:
     first_url = reverse("sheets:fill", args=[fill.uuid])
     title = opened.setup.title or opened.form.title or opened.form.sheet
     record = replace(record, title=title, parent=Link(record.title, first_url), context=page.build_context)
-    next_step = page.find_next_step() or Link(_("返回，下载整个文件"), first_url)
+    next_step = page.find_next_step() or Link(_("返回并下载整个文件"), first_url)
     return serve_record(request, record, page.build_actions(), next_step=next_step)

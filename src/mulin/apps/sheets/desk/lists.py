@@ -51,7 +51,7 @@ def list_form_tabs(viewer: Viewer) -> list[ListTab]:
     """Return the tabs shared by the form-filling lists."""
     owed = list_unsubmitted_community_forms(viewer, timezone.now()).count()
     return [
-        ListTab(_("记住的表"), reverse("sheets:forms")),
+        ListTab(_("已存表格"), reverse("sheets:forms")),
         ListTab(_("街道下发"), reverse("sheets:collections"), owed or None),
         ListTab(_("填表记录"), reverse("sheets:fills")),
     ]
@@ -76,7 +76,7 @@ def build_upload_action(request: Request, person: Person | None = None) -> Actio
         _("上传表格"),
         start_fill_from_upload,
         partial(UploadForm, viewer=request.viewer, home=find_community_of_path(person.place_path) if person else None),
-        note=_("下一步先看填出来的样子，再下载。已经有名单的文件只加密暂存一天，只有这个浏览器打得开。"),
+        note=_("下载前可先预览。含名单的文件仅加密暂存一天，且只能在当前浏览器打开。"),
         success="",
         icon="upload",
     )
@@ -94,19 +94,19 @@ def _list_remembered_forms(viewer: Viewer) -> QuerySet[RememberedForm]:
 
 def _describe_form_row_meaning(form: RememberedForm) -> str:
     mode = RowMode(FormSetup.from_json(form.setup).mode)
-    return str(MODES.get(mode, _("一件事一行")))
+    return str(MODES.get(mode, _("一事一行")))
 
 
 def _build_fill_again_button_cell(form: RememberedForm, query: dict[str, str] | None = None) -> Cell:
     if not getattr(form, "size", 0):
         return Cell(_("上传新表"), href=reverse("sheets:forms", query={"do": "upload"}), style="button")
-    return Cell(_("填这张") if query else _("再填一次"), post=reverse("sheets:again", args=[form.uuid], query=query))
+    return Cell(_("填写此表") if query else _("再次填写"), post=reverse("sheets:again", args=[form.uuid], query=query))
 
 
 def _build_bulk_delete_action(viewer: Viewer, ticked: list[RememberedForm]) -> Action:
     def delete_ticked_forms(_form: object) -> None:
         require(
-            all(gate.has_permission(viewer, "forget", one) for one in ticked), _("只有街道办和最后保存的人可以删除。")
+            all(gate.has_permission(viewer, "forget", one) for one in ticked), _("只有街道办和最后保存者可以删除。")
         )
         for one in ticked:
             delete_remembered_form(form=one, by=viewer)
@@ -114,7 +114,7 @@ def _build_bulk_delete_action(viewer: Viewer, ticked: list[RememberedForm]) -> A
     return Action(
         _("删除"),
         delete_ticked_forms,
-        note=_("全街道都不再记得这些表的填法，下次上传要重新核对。"),
+        note=_("将为所有社区删除这些表格的填写设置，下次上传时须重新核对。"),
         success=_("已删除。"),
     )
 
@@ -125,13 +125,13 @@ def show_remembered_forms(request: Request) -> HttpResponse:
     viewer = request.viewer
     listing = Listing(
         title=gettext_lazy("填表"),
-        subtitle=_("上传上级的表，用居民档案填好，原样下载"),
+        subtitle=_("上传上级表格，按居民档案自动填写，按原格式下载"),
         rows=_list_remembered_forms(viewer),
         views=list_form_tabs(viewer),
-        filters=[SearchFilter(_("表的名称"), ["title"])],
+        filters=[SearchFilter(_("表格名称"), ["title"])],
         columns=[
             Column(gettext_lazy("表格"), "title", sort="title"),
-            Column(gettext_lazy("表的样式"), _describe_form_row_meaning),
+            Column(gettext_lazy("表格类型"), _describe_form_row_meaning),
             Column(gettext_lazy("上次填写"), "filled_at", sort="filled_at"),
             Column(gettext_lazy("操作"), _build_fill_again_button_cell),
         ],
@@ -141,7 +141,7 @@ def show_remembered_forms(request: Request) -> HttpResponse:
         primary="upload",
         default_post="upload",
         export=None,
-        empty=_("还没有填过表。上传一张，填过一次就记住了。"),
+        empty=_("暂无表格。上传并填写一次后会自动保存。"),
     )
     return serve_list(request, listing)
 
@@ -163,7 +163,7 @@ def list_forms_for_resident(request: Request, uuid: UUID) -> HttpResponse:
         primary="upload",
         default_post="upload",
         export=None,
-        empty=_("还没有一人一张的表。上传一张 Word 表，填过一次就记住了。"),
+        empty=_("暂无一人一表的表格。上传 Word 表格并填写一次后会自动保存。"),
     )
     return serve_list(request, listing)
 
@@ -179,7 +179,7 @@ def _choose_place_for_form_fill(viewer: Viewer, form: RememberedForm, person: Pe
     )
     if found := place or places.first():
         return found
-    raise Refusal(_("填表需要整个社区的权限，请找管理员开通。"))
+    raise Refusal(_("填表需要整个社区的权限，请联系管理员开通。"))
 
 
 @declare_page_access(verb=FILL_PERMISSION, get=False, post=True)
@@ -192,7 +192,7 @@ def refill_remembered_form(request: Request, uuid: UUID) -> HttpResponse:
         raise Http404
     person = get_person_or_404(viewer, parse_uuid(asked), FILL_PERMISSION) if asked else None
     with refusal_as_message(request, messages.WARNING):
-        require(form.blank, _("这张表上次带着名单，没有保存。请上传新表，填法还记得。"))
+        require(form.blank, _("该表格上次含有名单，文件未保存。请重新上传，原填写设置仍可沿用。"))
         secret = encryption.get_browser_secret(request)
         fill = start_form_fill(
             upload=Upload(form.file_name, bytes(form.blank), secret, is_stored_blank=True),
@@ -216,14 +216,14 @@ def list_form_fills(request: Request) -> HttpResponse:
         title=gettext_lazy("填表"),
         rows=gate.filter_visible(rows, viewer, "list"),
         views=list_form_tabs(viewer),
-        filters=[SearchFilter(_("表的名称"), ["title"])],
+        filters=[SearchFilter(_("表格名称"), ["title"])],
         columns=[
             Column(gettext_lazy("表格"), lambda fill: Cell(fill.title, href=reverse("sheets:fill", args=[fill.uuid]))),
             Column(gettext_lazy("填报范围"), "place__title"),
-            Column(gettext_lazy("统计到哪天"), "day", sort="day"),
+            Column(gettext_lazy("统计日期"), "day", sort="day"),
             Column(gettext_lazy("行数"), lambda fill: fill.rows if fill.done_at else "", numeric=True),
             Column(
-                gettext_lazy("交给哪个单位"),
+                gettext_lazy("接收单位"),
                 lambda fill: FormSetup.from_json(fill.setup).recipient if fill.done_at else "",
             ),
             Column(gettext_lazy("完成时间"), lambda fill: fill.done_at or Cell(_("草稿"), style="tag"), sort="done_at"),

@@ -30,14 +30,12 @@ SHOWN_ROWS = 3
 SHOWN_COUNTS = 200
 SHOWN_NAMES = 100
 PROBLEMS = {
-    "formula": gettext_lazy("%(cell)s 是公式，没有填。"),
-    "locked": gettext_lazy("%(cell)s 受保护，没有填。"),
-    "merged": gettext_lazy("%(cell)s 是合并的格子，没有填。"),
-    "too-long": gettext_lazy(
-        "%(cell)s 的内容有 %(length)s 个字，超过了表格的限制。没有截断，也没有填，请精简后手工填入。"
-    ),
-    "not-a-choice": gettext_lazy("%(cell)s 填的内容不在下拉选项里，请核对。"),
-    "differs": gettext_lazy("%(cell)s 已经有别的内容，没有改。"),
+    "formula": gettext_lazy("%(cell)s 是公式，未填写。"),
+    "locked": gettext_lazy("%(cell)s 受保护，未填写。"),
+    "merged": gettext_lazy("%(cell)s 是合并单元格，未填写。"),
+    "too-long": gettext_lazy("%(cell)s 的内容有 %(length)s 个字，超出表格限制，未填写。请精简后手工填入。"),
+    "not-a-choice": gettext_lazy("%(cell)s 的内容不在下拉选项中，请核对。"),
+    "differs": gettext_lazy("%(cell)s 已有其他内容，未修改。"),
 }
 
 
@@ -282,37 +280,37 @@ class FillPreview:
                 if one.figures and all((one.item.label, key) in found for key in one.figures)
             ]
             rest = dict.fromkeys(self.slots[key].label for label, key in cells if label not in rows)
-            yield _("%(labels)s：%(why)s，留空，不写 0。") % {"labels": _("、").join((*rows, *rest)), "why": why}
+            yield _("%(labels)s：%(why)s，已留空（不填 0）。") % {"labels": _("、").join((*rows, *rest)), "why": why}
 
     def _list_value_warnings(self) -> Iterator[str]:
         opened = self.opened
         plan = self.plan
         for key, number in plan.unrecorded.items():
             if number:
-                said = _("%(column)s：%(n)s 行没有登记，留空。确认他们都不是的话，可以在“调整各列”里改为写“否”。")
+                said = _("%(column)s：%(n)s 行未登记，已留空。如确认均不属于此类，可在“调整各列”中改为填“否”。")
                 yield said % {"column": self.slots[key].label, "n": number}
         if withheld := [self.slots[key].label for key in self.slots if key in self.speller.withheld]:
             said = (
-                _("%(columns)s：公示名单不填这类信息。")
+                _("%(columns)s：公示名单不填写此类信息。")
                 if opened.setup.wall
-                else _("%(columns)s：您没有权限，或者这里没有这一项，留空。")
+                else _("%(columns)s：您没有权限或本地未设此项，已留空。")
             )
             yield said % {"columns": _("、").join(withheld)}
         if opened.setup.wall and opened.has_rows:
-            yield _("表里原有的内容不会改动，也不会隐去。张贴前请自己检查。")
+            yield _("表中原有内容不会修改或隐去，张贴前请自行检查。")
         numbers = opened.find_column_by_source(FACT + "id_number") or any(
             one.fact == "id_number" for one in opened.setup.slots.values()
         )
         if numbers and list_undecryptable_numbers().filter(person__place_path__startswith=opened.place.path).exists():
-            yield _("加密用的密钥丢失了，有些身份证号读不出来，只能留空。请联系管理员。")
+            yield _("加密密钥丢失，部分身份证号无法读取，已留空。请联系管理员。")
         if plan.unplaced:
             names = _("、").join(item.label for item in plan.unplaced[:SHOWN_NAMES])
-            yield _("%(n)s 人不属于表里的任何一部分，没有填：%(names)s") % {"n": len(plan.unplaced), "names": names}
+            yield _("%(n)s 人不属于表中任何部分，未填入：%(names)s") % {"n": len(plan.unplaced), "names": names}
         for row, key in plan.not_found[:SHOWN_NAMES]:
-            yield _("第 %(row)s 行 %(key)s：系统里没有，没有填。") % {"row": row, "key": key}
+            yield _("第 %(row)s 行 %(key)s：未找到记录，未填写。") % {"row": row, "key": key}
         asked = {slot.key for slot in self.slots.values() if opened.setup.get(slot).source == BY_ROW}
         if waiting := sum(key in asked and value is None for line in plan.lines for key, value in line.cells.items()):
-            yield _("还有 %(n)s 格要您在“逐行核对”里选择。") % {"n": waiting}
+            yield _("还有 %(n)s 个单元格需在“逐行核对”中选择。") % {"n": waiting}
 
     def _list_file_warnings(self) -> Iterator[str]:
         if self.filled is None:
@@ -322,11 +320,11 @@ class FillPreview:
         totals = self.opened.layout.total_rows if self.opened.layout else ()
         has_typed_total = any(not isinstance(value, str) for row in totals for value in row.values.values())
         if update and (update.added or update.removed) and has_typed_total:
-            yield _("合计是手填的数，没有跟着改。下载后请重新算。")
+            yield _("合计为手工填写的数字，未自动更新，请下载后重新计算。")
         if len(self.filled.files) > 1:
-            yield _("这张表受保护，不能加行，所以分成 %(n)s 份，打包下载。") % {"n": len(self.filled.files)}
+            yield _("表格受保护，无法增加行，已分为 %(n)s 份打包下载。") % {"n": len(self.filled.files)}
         if self.filled.uncomputed:
-            yield _("有 %(n)s 个公式要打开文件才会算出结果。上报前请用 Excel 或 WPS 打开，保存一次。") % {
+            yield _("有 %(n)s 个公式须打开文件后才会计算。上报前请用 Excel 或 WPS 打开并保存一次。") % {
                 "n": len(self.filled.uncomputed)
             }
 
@@ -339,13 +337,13 @@ class FillPreview:
         for slot in self.slots.values():
             one = opened.setup.get(slot)
             if not slot.writable:
-                words = _("不改动")
+                words = _("不修改")
             elif one.source.startswith((AS_LABELLED, COUNT)):
                 words = self.plan.readings.get(slot.key) or _("留空")
             elif self._is_answered(slot):
-                words = _("上门问到的回答")
+                words = _("上门采集的信息")
             elif self._keeps_typed_values(slot):
-                words = _("保留表里填的内容")
+                words = _("保留表中内容")
             elif self.is_counts and one.fact in opened.catalogue:
                 words = str(opened.catalogue[one.fact].label)
             else:

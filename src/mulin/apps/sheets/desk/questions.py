@@ -15,10 +15,10 @@ from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.rules.setup import RowMode
 
 DOUBTS = {
-    "sheet": gettext_lazy("文件里还有别的工作表也有表格，现在填的是“%(sheet)s”。"),
-    "heads": gettext_lazy("不能确定哪几行是列名，现在按第 %(first)s 至 %(last)s 行读。"),
-    "example": gettext_lazy("有一行分不清是示例还是真人，请核对。示例行会去掉，真人会保留。"),
-    "second-table": gettext_lazy("这张工作表下面还有一个表格，只填上面的一个。"),
+    "sheet": gettext_lazy("文件中的其他工作表也含有表格，当前填写的是“%(sheet)s”。"),
+    "heads": gettext_lazy("无法确定列名所在行，暂按第 %(first)s 至 %(last)s 行读取。"),
+    "example": gettext_lazy("有一行无法判断是否为示例，请核对。示例行将删除，真实数据将保留。"),
+    "second-table": gettext_lazy("该工作表下方还有一个表格，仅填写上方的表格。"),
 }
 
 
@@ -36,7 +36,7 @@ def list_questions(opened: OpenForm, plan: FillPlan) -> list[Question]:
 
     needs_values = not (plan.update or opened.setup.is_submission)
     if plan.is_empty and needs_values and not plan.refusal:
-        questions.append(Question(_("这张表一格也没有填上，和上传的一样。")))
+        questions.append(Question(_("未填写任何单元格，表格与上传时相同。")))
     return questions
 
 
@@ -44,7 +44,7 @@ def list_other_sheet_questions(sheet: PlannedSheet) -> list[Question]:
     """Return the questions of a further sheet, each under its name; one that cannot be filled says why."""
     texts = [question.text for question in list_questions(*sheet)]
     if sheet.plan.refusal:
-        texts = [_("没有填。") + sheet.plan.refusal]
+        texts = [_("未填写。") + sheet.plan.refusal]
     return [Question(_("%(sheet)s：%(text)s") % {"sheet": sheet.opened.form.sheet, "text": text}) for text in texts]
 
 
@@ -69,4 +69,6 @@ def _list_guessed_fields(opened: OpenForm) -> Iterator[Question]:
 
     labels = dict(sources.list_data_source_choices(opened))
     pairs = (f"{slot.label} → {labels.get(opened.setup.get(slot).source, '')}" for slot in guessed)
-    yield Question(_("这几栏不能确定，现在填的是本人的：%(fields)s。") % {"fields": _("；").join(pairs)}, "columns")
+    yield Question(
+        _("以下栏目无法确定归属，暂按居民本人填写：%(fields)s。") % {"fields": _("；").join(pairs)}, "columns"
+    )

@@ -56,14 +56,16 @@ def _add_place_field(form: forms.Form, viewer: Viewer) -> Place | None:
 class FileForm(forms.Form):
     """A form to upload an Excel or Word file."""
 
-    file = forms.FileField(label=gettext_lazy("填好的表"), help_text=gettext_lazy("街道下发的那张表，栏目不要改。"))
+    file = forms.FileField(
+        label=gettext_lazy("填好的表"), help_text=gettext_lazy("请使用街道下发的表格，不要修改栏目。")
+    )
 
     def clean_file(self) -> UploadedFile:
         """Reject a file over the size limit."""
         file: UploadedFile = self.cleaned_data["file"]
         if (file.size or 0) > MAX_UPLOAD_MEGABYTES * 2**20:
             raise forms.ValidationError(
-                _("文件不能超过 %(n)s MB。请删掉用不着的工作表和图片。") % {"n": MAX_UPLOAD_MEGABYTES}
+                _("文件不能超过 %(n)s MB，请删除不需要的工作表和图片。") % {"n": MAX_UPLOAD_MEGABYTES}
             )
         return file
 
@@ -72,12 +74,12 @@ class UploadForm(FileForm):
     """A form to upload the Excel or Word file sent by a higher authority."""
 
     file = forms.FileField(
-        label=gettext_lazy("上级发来的表"),
-        help_text=gettext_lazy("Excel、Word 或 WPS 文件，最多 10 MB。空白的、已经有名单的、上个月填好的都可以。"),
+        label=gettext_lazy("上级下发的表格"),
+        help_text=gettext_lazy("支持 Excel、Word、WPS 文件，不超过 10 MB。可以是空白表、已有名单的表或上月填好的表。"),
     )
     head_row = WholeNumberField(
-        label=gettext_lazy("列名在第几行"),
-        help_text=gettext_lazy("一般不用填，系统会自己找。"),
+        label=gettext_lazy("列名所在行"),
+        help_text=gettext_lazy("留空则自动识别。"),
         min_value=1,
         max_value=LAST_HEAD_ROW,
         required=False,
@@ -92,35 +94,35 @@ class UploadForm(FileForm):
         """Default the place, and reject a viewer who has no permission for a whole community."""
         self.cleaned_data["place"] = self.cleaned_data.get("place") or self.home
         if self.cleaned_data["place"] is None:
-            raise forms.ValidationError(_("填表需要整个社区的权限，请找管理员开通。"))
+            raise forms.ValidationError(_("填表需要整个社区的权限，请联系管理员开通。"))
 
 
 class ResidentSelectionForm(forms.Form):
     """A form for the residents to list and the reference date, with only the fields that fit the sheet."""
 
     saved = forms.ChoiceField(
-        label=gettext_lazy("用保存的名单"), help_text=gettext_lazy("选了名单，下面的条件就不再使用。"), required=False
+        label=gettext_lazy("使用已存名单"), help_text=gettext_lazy("选择名单后，下方条件不再生效。"), required=False
     )
-    age_from = WholeNumberField(label=gettext_lazy("年龄从（周岁）"), min_value=0, max_value=150, required=False)
-    age_to = WholeNumberField(label=gettext_lazy("年龄到（周岁）"), min_value=0, max_value=150, required=False)
+    age_from = WholeNumberField(label=gettext_lazy("最小年龄（周岁）"), min_value=0, max_value=150, required=False)
+    age_to = WholeNumberField(label=gettext_lazy("最大年龄（周岁）"), min_value=0, max_value=150, required=False)
     sex = forms.ChoiceField(label=gettext_lazy("性别"), required=False)
     marks = forms.MultipleChoiceField(label=gettext_lazy("标签"), widget=forms.CheckboxSelectMultiple, required=False)
-    any_mark = forms.BooleanField(label=gettext_lazy("有其中一个标签就算（不勾则要全部符合）"), required=False)
+    any_mark = forms.BooleanField(label=gettext_lazy("符合任一标签即可（不勾选则须全部符合）"), required=False)
     grid = forms.ChoiceField(label=gettext_lazy("网格"), required=False)
     keep = forms.BooleanField(required=False)
-    first_day = DayField(label=gettext_lazy("从哪天起"))
-    day = DayField(label=gettext_lazy("统计到哪天"))
+    first_day = DayField(label=gettext_lazy("开始日期"))
+    day = DayField(label=gettext_lazy("统计日期"))
     title = forms.CharField(label=gettext_lazy("标题"), max_length=120, required=False)
-    for_each = forms.BooleanField(label=gettext_lazy("给符合条件的每人（户）各填一份，打包下载"), required=False)
+    for_each = forms.BooleanField(label=gettext_lazy("为符合条件的每人（户）各填一份，打包下载"), required=False)
     update_rows = forms.BooleanField(
-        label=gettext_lazy("按档案更新名单：去掉不再符合的，加上新符合的，其余各行填过的内容不动"),
-        help_text=gettext_lazy("改了选人的条件，名单也会更新。"),
+        label=gettext_lazy("按档案更新名单：移除不再符合条件的，加入新符合的，其余已填内容不变"),
+        help_text=gettext_lazy("修改筛选条件后，名单也会更新。"),
         required=False,
     )
     wall = forms.BooleanField(
         label=gettext_lazy("用于张贴公示：隐去身份证号、电话、门牌和生日，不填标签"), required=False
     )
-    replace_rows = forms.BooleanField(label=gettext_lazy("去掉表里原有的名单或数字，重新填写"), required=False)
+    replace_rows = forms.BooleanField(label=gettext_lazy("清除表中原有的名单或数据，重新填写"), required=False)
 
     def __init__(self, *args: Any, opened: OpenForm, fixed_place: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -149,7 +151,7 @@ class ResidentSelectionForm(forms.Form):
         here = [one for one in grids.list_grids(opened.viewer) if one.place_path.startswith(opened.place.path)]
         saved = [(query or EVERYBODY, name) for query, name in list_saved_resident_lists(opened.viewer)]
         choices: dict[str, Sequence[tuple[str, Any]]] = {
-            "saved": [("", _("不用")), *saved] if saved else [],
+            "saved": [("", _("不使用")), *saved] if saved else [],
             "sex": [*nothing, *((one.code, one.label) for one in opened.catalogue["sex"].choices)],
             "marks": list(flags.items()),
             "grid": [*nothing, *grids.build_grid_choices(here)] if here else [],
@@ -190,12 +192,12 @@ class ResidentSelectionForm(forms.Form):
         """Check that age and date ranges ascend, and that "any of" combines only resident tags (marks)."""
         given = self.cleaned_data
         if None not in (low := given.get("age_from"), high := given.get("age_to")) and low > high:  # type: ignore[operator]
-            self.add_error("age_to", _("不能小于开始的年龄。"))
+            self.add_error("age_to", _("不能小于最小年龄。"))
         if given.get("first_day") and given.get("day") and given["first_day"] > given["day"]:
-            self.add_error("day", _("不能早于开始的日期。"))
+            self.add_error("day", _("不能早于开始日期。"))
         marks = given.get("marks", ())
         if given.get("any_mark") and len(marks) > 1 and not all(key.startswith("mark.") for key in marks):
-            self.add_error("any_mark", _("党员、流动人口不是标签，不能和标签“任选其一”。请分开填。"))
+            self.add_error("any_mark", _("党员、流动人口不是标签，不能与标签按“任一”方式组合，请分别填表。"))
 
     def _build_query(self) -> str:
         given = self.cleaned_data
@@ -255,18 +257,18 @@ class RecordKeyForm(forms.Form):
 class PersonForm(forms.Form):
     """A form to choose the resident that a one-person form is about."""
 
-    name = forms.CharField(label=gettext_lazy("居民"), help_text=gettext_lazy("姓名，可以加门牌。"), max_length=120)
+    name = forms.CharField(label=gettext_lazy("居民"), help_text=gettext_lazy("填写姓名，可加门牌。"), max_length=120)
 
 
 class FileRecipientForm(forms.Form):
     """A form for a file's recipient and purpose. `confirm` is required if codes or layout were guessed."""
 
     recipient = forms.CharField(
-        label=gettext_lazy("交给哪个单位"), help_text=gettext_lazy("例如：街道民政办"), max_length=120
+        label=gettext_lazy("接收单位"), help_text=gettext_lazy("例如：街道民政办"), max_length=120
     )
     purpose = forms.CharField(label=gettext_lazy("用途"), max_length=200)
     old_format = forms.BooleanField(required=False)
-    confirm = forms.BooleanField(label=gettext_lazy("上面的内容已经核对过"))
+    confirm = forms.BooleanField(label=gettext_lazy("已核对以上内容"))
 
     def __init__(
         self, *args: Any, names_people: bool = True, asks: bool = False, old_format: str = "", **kwargs: Any
@@ -277,7 +279,7 @@ class FileRecipientForm(forms.Form):
 
         if old_format and find_libreoffice():
             names = {"old": old_format, "new": NEW_FORMATS[old_format]}
-            self.fields["old_format"].label = _("转回原来的 .%(old)s 格式（不勾则是 .%(new)s）") % names
+            self.fields["old_format"].label = _("转回原 .%(old)s 格式（不勾选则为 .%(new)s）") % names
         else:
             del self.fields["old_format"]
 
@@ -303,7 +305,7 @@ class SendToCommunitiesForm(TokenForm, DeadlineForm):
         label=gettext_lazy("填报要求"), max_length=300, required=False, widget=forms.Textarea({"rows": 3})
     )
     communities = CommunitiesField(
-        Place.objects.none(), label=gettext_lazy("发给"), to_field_name="path", widget=forms.CheckboxSelectMultiple
+        Place.objects.none(), label=gettext_lazy("下发社区"), to_field_name="path", widget=forms.CheckboxSelectMultiple
     )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -316,5 +318,5 @@ class ReturnAnswerForm(forms.Form):
     """A form for the reason why a community's answer is sent back."""
 
     reason = forms.CharField(
-        label=gettext_lazy("退回原因"), help_text=gettext_lazy("不要写居民的姓名和号码。"), max_length=200
+        label=gettext_lazy("退回原因"), help_text=gettext_lazy("请勿填写居民姓名和号码。"), max_length=200
     )

@@ -66,7 +66,7 @@ class RowsForm(forms.Form):
     def _add_person_field(self, match: RowMatch, label: str) -> None:
         people = [(str(person.uuid), describe_match_candidate(person)) for person in match.candidates]
         self.fields[f"row_{match.row.number}"] = forms.ChoiceField(
-            label=_("%(row)s：是哪一位？") % {"row": label},
+            label=_("%(row)s：选择对应居民") % {"row": label},
             help_text=match.why,
             choices=[*people, (NOBODY, _("都不是"))],
             widget=forms.RadioSelect,
@@ -75,7 +75,7 @@ class RowsForm(forms.Form):
 
     def _add_fate_field(self, match: RowMatch, label: str, *, default: str) -> None:
         """Add the choice whether a row stays; the default is stored as no answer, so that it follows the roll."""
-        choices = {KEEP: _("保留这一行"), REMOVE: _("去掉这一行")}
+        choices = {KEEP: _("保留此行"), REMOVE: _("删除此行")}
         self.fields[f"fate_{match.row.number}"] = forms.ChoiceField(
             label=label,
             help_text=match.why or _("不再符合条件"),
@@ -88,7 +88,7 @@ class RowsForm(forms.Form):
             if slot.column and slot.column.number in row.open:
                 self.fields[f"cell_{row.number}_{slot.column.number}"] = forms.ChoiceField(
                     label=f"{label}：{slot.label}",
-                    help_text=(match.why or _("档案里有")) if match and not match.candidates else "",
+                    help_text=(match.why or _("已有档案")) if match and not match.candidates else "",
                     choices=[("", _("留空")), *((one, one) for one in slot.choices)],
                     required=False,
                 )

@@ -29,23 +29,23 @@ MODES = {
     RowMode.HOUSEHOLDS: gettext_lazy("一户一行"),
     RowMode.MEMBERS: gettext_lazy("按户排列，每个成员一行"),
     RowMode.COUNTS: gettext_lazy("统计表，只填数字"),
-    RowMode.ONE: gettext_lazy("一人一张"),
+    RowMode.ONE: gettext_lazy("一人一表"),
 }
 
 
 class LayoutForm(forms.Form):
     """A form for the worksheet to fill, its header and example rows, and the meaning of a row."""
 
-    sheet = forms.ChoiceField(label=gettext_lazy("填哪张工作表"))
-    first = WholeNumberField(label=gettext_lazy("列名从第几行起"), min_value=1, max_value=LAST_HEAD_ROW)
-    last = WholeNumberField(label=gettext_lazy("列名到第几行止"), min_value=1, max_value=LAST_HEAD_ROW)
+    sheet = forms.ChoiceField(label=gettext_lazy("要填写的工作表"))
+    first = WholeNumberField(label=gettext_lazy("列名起始行"), min_value=1, max_value=LAST_HEAD_ROW)
+    last = WholeNumberField(label=gettext_lazy("列名结束行"), min_value=1, max_value=LAST_HEAD_ROW)
     examples = forms.CharField(
-        label=gettext_lazy("哪几行是示例"),
-        help_text=gettext_lazy("写行号，用逗号隔开。示例行在填好的表里会去掉。"),
+        label=gettext_lazy("示例行"),
+        help_text=gettext_lazy("填写行号，用逗号分隔。示例行将从填好的表中删除。"),
         max_length=60,
         required=False,
     )
-    mode = forms.ChoiceField(label=gettext_lazy("表的样式"), widget=forms.RadioSelect)
+    mode = forms.ChoiceField(label=gettext_lazy("表格类型"), widget=forms.RadioSelect)
 
     def __init__(self, *args: Any, opened: OpenForm, **kwargs: Any) -> None:
         layout = opened.layout
@@ -65,13 +65,13 @@ class LayoutForm(forms.Form):
         """Parse the example row numbers."""
         parts = [part for part in re.split(r"[,、;\s]+", normalize_input(self.cleaned_data["examples"])) if part]
         if not all(re.fullmatch("[0-9]{1,4}", part) for part in parts):
-            raise forms.ValidationError(_("请写行号，例如：5,6"))
+            raise forms.ValidationError(_("请填写行号，例如：5,6"))
         return sorted({int(part) for part in parts})
 
     def clean(self) -> None:
         """Check that the last header row is not above the first."""
         if self.cleaned_data.get("first", 0) > self.cleaned_data.get("last", LAST_HEAD_ROW):
-            self.add_error("last", _("不能小于开始的行号。"))
+            self.add_error("last", _("不能小于起始行号。"))
 
     def build_setup(self) -> FormSetup:
         """Return the setup with the layout changes; choosing another worksheet resets the other overrides."""
@@ -95,7 +95,7 @@ class OtherSheetsForm(forms.Form):
     """A form to choose the further sheets that are filled in the same go."""
 
     sheets = forms.MultipleChoiceField(
-        label=gettext_lazy("一起填的工作表"), widget=forms.CheckboxSelectMultiple, required=False
+        label=gettext_lazy("同时填写的工作表"), widget=forms.CheckboxSelectMultiple, required=False
     )
 
     def __init__(self, *args: Any, opened: OpenForm, **kwargs: Any) -> None:
@@ -113,7 +113,7 @@ class OtherSheetsForm(forms.Form):
             elif other := propose_other_sheet(self.opened, name):
                 setups[name] = other.setup
             else:
-                raise forms.ValidationError(_("“%(sheet)s”里没有可以填的表格。") % {"sheet": name})
+                raise forms.ValidationError(_("“%(sheet)s”中没有可填写的表格。") % {"sheet": name})
         return setups
 
 
@@ -154,18 +154,18 @@ class ColumnsForm(forms.Form):
             text = collapse_whitespace(self.cleaned_data.get(name, ""))
             if text and text != before.text and source != TYPED:
                 if source != EMPTY and not (source == before.source and not before.fact):
-                    self.add_error(name, _("这一列要统一填写的话，左边请选“统一填写”。"))
+                    self.add_error(name, _("如需统一填写此列，请在左侧选择“统一填写”。"))
                 source = TYPED
             text = self._validate_fixed_text(name, slot, text) if source == TYPED else ""
             self.assignments[slot.key] = SlotAssignment(source, text, before.codes if source == before.source else {})
 
     def _validate_fixed_text(self, name: str, slot: Slot, text: str) -> str:
         if has_identity_number(text):
-            self.add_error(name, _("身份证号不能统一填写，请登记到居民档案里。"))
+            self.add_error(name, _("身份证号不能统一填写，请在居民档案中登记。"))
         elif text and slot.choices and text not in slot.choices:
             if found := find_matching_choice(Word(text), slot.choices):
                 return found
-            self.add_error(name, _("这一列只能填：%(choices)s") % {"choices": _("、").join(slot.choices[:20])})
+            self.add_error(name, _("此列只能填写：%(choices)s") % {"choices": _("、").join(slot.choices[:20])})
         return text
 
 

@@ -108,10 +108,10 @@ def _ask_about_title(speller: CellFormatter, *, depends_on_title: bool) -> None:
     if propose_resident_query(opened, opened.form.title, counting=True) is not None:
         return
 
-    refusal = _("从标题看不出这张表统计哪些人。请在“范围和日期”里选好再保存；统计全部居民的，不选条件直接保存。")
+    refusal = _("无法从标题判断统计对象。请在“范围和日期”中选择后保存；如统计全部居民，不选条件直接保存即可。")
     require(not depends_on_title, refusal)
     if not opened.setup.checked:
-        question = _("标题里有没看懂的词，现在各栏都在全部居民里统计。只统计一部分人的，请在“范围和日期”里选。")
+        question = _("标题中有无法识别的词，各栏暂按全部居民统计。如只统计部分居民，请在“范围和日期”中选择。")
         speller.plan.questions.append(question)
 
 
@@ -130,7 +130,7 @@ def _list_label_questions(
         if whole or labels.mentions_known_group(slot.printed, counter.vocabulary) or slot.key in wholes:
             names.append(slot.printed.strip())
 
-    question = _("没有看懂这些栏统计哪些人，先留空：%(labels)s。请在“调整各列”里选择，或者直接填数。")
+    question = _("无法识别以下栏目的统计对象，已留空：%(labels)s。请在“调整各列”中选择，或直接填写数字。")
     return [question % {"labels": _("、").join(dict.fromkeys(names))}] if names else []
 
 

@@ -224,16 +224,16 @@ class ResidentCounter:
     def count_cell(self, measure: Measure | None) -> CountCell:
         """Count the residents for one table cell; unknown, not 0, if its area has no residents or no such data."""
         if measure is None:
-            return CountCell(why=_("看不出要统计什么，或者档案里没有这一项"))
+            return CountCell(why=_("无法识别统计内容，或档案中没有此项"))
         areas = list_community_and_grid_conditions(measure)
         if self.is_elsewhere(measure):
-            return CountCell(why=_("不在本次填报的范围内"), elsewhere=True)
+            return CountCell(why=_("不在本次填报范围内"), elsewhere=True)
         sets = {one: found for one in measure.conditions if (found := self._get_matching_residents(one))}
         if len(sets) < len(measure.conditions):
-            return CountCell(why=_("没有权限，或者这一项已经停用"))
+            return CountCell(why=_("没有权限，或此项已停用"))
         there = set(self.residents).intersection(*(sets[area][0] for area in areas))
         if not there:
-            return CountCell(why=_("档案里没有这里的居民"))
+            return CountCell(why=_("档案中没有该区域的居民"))
         return self._count_within_area(measure, there, sets)
 
     def _count_within_area(
@@ -243,9 +243,9 @@ class ResidentCounter:
         neighbours = self._list_community_residents(frozenset(homes))
         # The fact is recorded for nobody in these communities, so 0 would be a false figure.
         if any(neighbours <= unknown for one, (_met, unknown) in sets.items() if one.key not in AREAS):
-            return CountCell(why=_("档案里还没有登记这一项"))
+            return CountCell(why=_("档案中尚未登记此项"))
         if any(one.key.startswith("mark") for one in sets) and not homes & self.homes_with_marks:
-            return CountCell(why=_("档案里还没有登记这一项"))
+            return CountCell(why=_("档案中尚未登记此项"))
         met = there.intersection(*(found[0] for found in sets.values()))
         possible = neighbours.intersection(*(found[0] | found[1] for found in sets.values()))
         number = len(met)
@@ -255,7 +255,7 @@ class ResidentCounter:
             number = len(set(keys) - {None})
             uncounted = uncounted + keys.count(None)
             if keys and not number:
-                return CountCell(why=_("档案里还没有登记门牌"))
+                return CountCell(why=_("档案中尚未登记门牌"))
         selection = self.opened.select_residents(*measure.conditions)
         return CountCell(SelectionCount(number, uncounted, selection.url, selection.uncounted_url))
 
@@ -310,7 +310,7 @@ class ResidentCounter:
         with catch_refusal():
             words = Selection(measure.conditions).run(self.opened.viewer, self.opened.now).describe()
             return _("%(who)s（按户统计）") % {"who": words} if measure.households else words
-        return _("不在本次填报的范围内")
+        return _("不在本次填报范围内")
 
 
 def build_cell_counting_criteria(title: Measure, row: Measure | None, column: Measure | None) -> Measure | None:

@@ -60,11 +60,11 @@ def write_filled_file(opened: OpenForm, plan: FillPlan, others: Sequence[Planned
             if not other.plan.refusal:
                 filled = _add_filled_sheet(filled, _fill_sheet(other.opened, other.plan, filled.files[0]))
     except ReadBackError as error:
-        raise Refusal(_("填好后重新读了一遍，内容对不上，所以不能下载。请用 Excel 或 WPS 另存一份再上传。")) from error
+        raise Refusal(_("填写后的文件校验未通过，无法下载。请用 Excel 或 WPS 另存后重新上传。")) from error
     except CellRefusedError as error:
-        message = _("表格在 %(cell)s 处不能填写或加行。请先撤销工作表保护，再上传。")
+        message = _("表格的 %(cell)s 处无法填写或增加行，请撤销工作表保护后重新上传。")
         if error.reason == "picture":
-            message = _("%(cell)s 这一行贴着图片，去掉别的行以后会对错人。请先删掉图片，或者手工删行。")
+            message = _("%(cell)s 所在行含有图片，删除其他行后图片会错位。请先删除图片，或手工删除行。")
         raise Refusal(message % {"cell": error.cell}) from error
     except BadWorkbookError as error:
         raise Refusal(str(REFUSALS[error.reason])) from error
@@ -143,8 +143,8 @@ def build_file_download(
 
 def _convert_to_old_format(opened: OpenForm, files: Sequence[bytes]) -> list[bytes]:
     """Convert files while the worker waits, and not in a job, as a filled file is never stored."""
-    require(len(files) <= MOST_CONVERTED, _("份数太多，不能一次转成旧格式。请选新格式下载。"))
+    require(len(files) <= MOST_CONVERTED, _("份数过多，无法一次转为旧格式，请选择新格式下载。"))
     if opened.form.extension == "xlsx":
         rows = max(sheet.extent.bottom for data in files for sheet in Workbook(data).sheets)
-        require(rows <= OLD_LAST_ROW, _("行数太多，旧格式放不下。请选新格式下载。"))
+        require(rows <= OLD_LAST_ROW, _("行数超出旧格式的上限，请选择新格式下载。"))
     return [convert_office_file(data, opened.form.extension, opened.setup.old_format) for data in files]

@@ -33,18 +33,18 @@ FILL_PERMISSION = "people.edit"
 MOBILE_DIGITS = 11
 REFUSALS = {
     "xls": gettext_lazy(
-        "这是旧格式的 .xls 文件。请用 Excel 或 WPS 打开，点“文件”→“另存为”，类型选 .xlsx，再上传新文件。"
+        "该文件为旧版 .xls 格式。请用 Excel 或 WPS 打开，选择“文件”→“另存为”，保存为 .xlsx 后重新上传。"
     ),
     "doc": gettext_lazy(
-        "这是旧格式的 Word 文件。请用 Word 或 WPS 打开，点“文件”→“另存为”，类型选 .docx，再上传新文件。"
+        "该文件为旧版 Word 格式。请用 Word 或 WPS 打开，选择“文件”→“另存为”，保存为 .docx 后重新上传。"
     ),
     "macro": gettext_lazy(
-        "这个文件带有宏，不能填。请另存为不带宏的 .xlsx 或 .docx 再上传；如果上级要求保留宏，只能手工填。"
+        "该文件含有宏，无法填写。请另存为不含宏的 .xlsx 或 .docx 后上传；如上级要求保留宏，请手工填写。"
     ),
-    "encrypted": gettext_lazy("这个文件设了打开密码。请先去掉密码，另存一份再上传。"),
-    "too-large": gettext_lazy("这个文件太大了。请删掉用不着的工作表和图片再上传。"),
-    "not-xlsx": gettext_lazy("打不开这个文件。请上传 .xlsx 表格或 .docx 文档；文件损坏的，请重新另存一份。"),
-    "no-table": gettext_lazy("文件里没有找到可以填的表格。表格要有一行列名，例如“姓名”“性别”“身份证号”。"),
+    "encrypted": gettext_lazy("该文件设有打开密码，请取消密码并另存后重新上传。"),
+    "too-large": gettext_lazy("文件过大，请删除不需要的工作表和图片后重新上传。"),
+    "not-xlsx": gettext_lazy("无法打开该文件。请上传 .xlsx 表格或 .docx 文档；如文件已损坏，请另存后重试。"),
+    "no-table": gettext_lazy("文件中未找到可填写的表格。表格须有一行列名，例如“姓名”“性别”“身份证号”。"),
 }
 _PERSONAL_NUMBER = re.compile(r"(?<![\d.])(?:\d{6}(?:19|20)\d{9}[\dXx]|\d{6}\*{4,}\d{3}[\dXx]|1[3-9]\d{9})(?!\d)")
 

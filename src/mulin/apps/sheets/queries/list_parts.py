@@ -40,5 +40,5 @@ def assign_rows_to_sections(
 
 def describe_ambiguous_form_sections(opened: OpenForm) -> str:
     """Return the refusal of a list whose parts are not understood."""
-    message = _("这张表分成几部分（%(parts)s），看不出每一行该填在哪一部分。请每次只留一部分，另存后再上传。")
+    message = _("该表格分为多个部分（%(parts)s），无法判断各行应填入哪一部分。请每次只保留一部分，另存后上传。")
     return message % {"parts": _("、").join(part.label for part in (opened.layout.parts if opened.layout else ()))}

@@ -39,8 +39,8 @@ def plan_list_update(speller: CellFormatter, *, log: bool) -> None:
     layout = opened.layout
     selection = opened.selection
     if layout is None or selection is None:
-        raise Refusal(_("从标题看不出这张表要填哪些人，请先选人。"))
-    require(not _has_lists_side_by_side(opened), _("左右并排的名单不能更新。请上传空白表重新填。"))
+        raise Refusal(_("无法从标题判断填报对象，请先选择人员。"))
+    require(not _has_lists_side_by_side(opened), _("左右并排的名单无法更新，请上传空白表重新填写。"))
 
     result = selection.run(opened.viewer, opened.now)
     people = list(result.people)
@@ -56,7 +56,7 @@ def plan_list_update(speller: CellFormatter, *, log: bool) -> None:
     _add_rows(speller, update, layout, wanted)
 
     if len(update.removed) > max(FEWEST_TO_QUESTION, len(plan.matches) / 2):
-        question = _("表里 %(all)s 行要去掉 %(n)s 行。请核对选人的条件，以及档案里是否登记了这些情况。")
+        question = _("表中 %(all)s 行将删除 %(n)s 行。请核对筛选条件，以及档案中是否已登记相关信息。")
         plan.questions.append(question % {"all": len(plan.matches), "n": len(update.removed)})
 
 

@@ -24,14 +24,14 @@ from mulin.engines.workbook import Row
 NOBODY = "nobody"  # the answer that a row means none of the candidates
 MOST_CANDIDATES = 20
 REASONS = {
-    "namesakes": _("有同名的居民"),
-    "masked": _("表里的号码或姓名带星号"),
-    "invalid": _("表里的身份证号不对"),
-    "other-name": _("号码对得上，姓名不一样"),
-    "other-number": _("姓名对得上，号码不一样"),
-    "no-number": _("姓名对得上，档案里没有号码可以核对"),
-    "other-door": _("姓名对得上，住址不一样"),
-    "absent": _("档案里没有"),
+    "namesakes": _("存在同名居民"),
+    "masked": _("表中号码或姓名含星号"),
+    "invalid": _("表中身份证号有误"),
+    "other-name": _("号码一致，姓名不一致"),
+    "other-number": _("姓名一致，号码不一致"),
+    "no-number": _("姓名一致，档案中无号码可核对"),
+    "other-door": _("姓名一致，住址不一致"),
+    "absent": _("档案中无此人"),
     "left": _("已迁出或去世"),
 }
 

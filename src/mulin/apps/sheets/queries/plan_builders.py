@@ -62,9 +62,9 @@ def _compute_resident_list_values(speller: CellFormatter, reported: Sequence[Per
     plan = speller.plan
     selection = speller.opened.selection
     if selection is None:
-        raise Refusal(_("从标题看不出这张表要填哪些人，请先选人。"))
+        raise Refusal(_("无法从标题判断填报对象，请先选择人员。"))
     reads = any(one.fact or one.source == MARKS for one in map(opened.setup.get, opened.slots))
-    require(reads, _("没有一列能从档案里填。请在“调整各列”里指定，或者在“调整表头”里改正列名所在的行。"))
+    require(reads, _("没有可从档案填写的列。请在“调整各列”中指定，或在“调整表头”中更正列名所在行。"))
     people = reported
     if people is None:
         result = selection.run(opened.viewer, opened.now)
@@ -107,16 +107,14 @@ def _compute_prefilled_row_values(speller: CellFormatter, *, log: bool) -> None:
         plan.lines = [PlannedRow(RowSubject("", ""), row=row.number) for row in rows]
         return
 
-    require(named, _("表里已经有内容，但看不出哪一列是姓名或身份证号。请在“调整各列”里指定。"))
+    require(named, _("表中已有内容，但未识别到姓名或身份证号列。请在“调整各列”中指定。"))
     number = opened.find_column_by_source(FACT + "id_number")
     require(
         any(matching.read_cell_text(row, slot) for row in rows for slot in (named, number)),
-        _(
-            "表里的行已经印了内容，但没有姓名。请在“选人和日期”里勾选“去掉表里原有的名单或数字”，或者先删掉这些内容再上传。"
-        ),
+        _("表中各行已有内容，但没有姓名。请在“人员和日期”中勾选“清除表中原有的名单或数据”，或删除这些内容后重新上传。"),
     )
     plan.matches = matching.match_rows_to_residents(opened)
-    plan.who = _("表里已有的人，只补空格")
+    plan.who = _("表中已有人员，仅补全空白")
     here = list({one.person: None for one in plan.matches if one.person and one.reason != "left"})
     found = dict(zip(here, row_subjects.load_person_rows(opened, here, log=log), strict=True))
     for match in plan.matches:
@@ -133,7 +131,7 @@ def _compute_record_list_values(speller: CellFormatter) -> None:
     plan = speller.plan
     source = speller.opened.source
     if source is None:
-        raise Refusal(_("您没有填这类表格的权限。"))
+        raise Refusal(_("您没有填写此类表格的权限。"))
     if not opened.has_rows or opened.layout is None:
         require(not (opened.layout and opened.layout.parts), describe_ambiguous_form_sections(opened))
         span = {"what": source.title, "first": row_subjects.get_form_period_start(opened), "last": opened.day}
@@ -144,11 +142,11 @@ def _compute_record_list_values(speller: CellFormatter) -> None:
         ]
         return
     slot = opened.find_column_by_source(FACT + source.key)
-    require(slot, _("表里已经有内容，但看不出哪一列是编号。请在“调整各列”里指定。"))
+    require(slot, _("表中已有内容，但未识别到编号列。请在“调整各列”中指定。"))
     keys = [matching.read_cell_text(row, slot) for row in opened.layout.rows]
     loaded = row_subjects.load_non_resident_record_rows(opened, [key for key in keys if key])
     found = {_normalize_record_key(item.values.get(FACT + source.key)): item for item in loaded}
-    plan.who = _("表里已有的编号，只补空格")
+    plan.who = _("表中已有编号，仅补全空白")
     for row, key in zip(opened.layout.rows, keys, strict=True):
         item = found.get(_normalize_record_key(key))
         plan.not_found += [] if item else [(row.number, key)]

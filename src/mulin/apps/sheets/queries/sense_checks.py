@@ -76,10 +76,10 @@ def _check_dropdowns(opened: OpenForm, plan: FillPlan, rows: Mapping[int, Row]) 
             line.cells[slot.key] = None
 
         if ours:
-            question = _("%(column)s：要填的内容不在下拉选项里，没有填（%(names)s）。")
+            question = _("%(column)s：内容不在下拉选项中，未填写（%(names)s）。")
             yield question % {"column": slot.label, "names": _name_lines(ours)}
         if theirs:
-            question = _("%(column)s：表里原有的内容不在下拉选项里，请核对（%(names)s）。")
+            question = _("%(column)s：表中原有内容不在下拉选项中，请核对（%(names)s）。")
             yield question % {"column": slot.label, "names": _name_lines(theirs)}
 
 
@@ -119,9 +119,9 @@ def _check_parts(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
             if line.is_filled(slot):
                 line.cells[slot.key] = None
                 line.figures.pop(slot.key, None)
-                yield _("“%(part)s”是 %(n)s，比“%(whole)s”的 %(all)s 还多，所以没有填。请核对。") % names
+                yield _("“%(part)s”为 %(n)s，大于“%(whole)s”的 %(all)s，未填写，请核对。") % names
             else:
-                yield _("“%(part)s”是 %(n)s，比“%(whole)s”的 %(all)s 还多。请核对。") % names
+                yield _("“%(part)s”为 %(n)s，大于“%(whole)s”的 %(all)s，请核对。") % names
 
 
 def _counts_households(slot: Slot) -> bool:
@@ -160,7 +160,7 @@ def _check_owners(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
             line.cells[slot.key] = None
         if lines:
             question = _(
-                "%(column)s：排在户主的姓名旁边，却是别人的，没有填（%(names)s）。请在“调整各列”里改成户主的。"
+                "%(column)s：该列紧邻户主姓名，但对应的不是户主，未填写（%(names)s）。请在“调整各列”中改为户主的信息。"
             )
             yield question % {"column": slot.label, "names": _name_lines(lines)}
 
@@ -182,7 +182,7 @@ def _check_identity_numbers(opened: OpenForm, plan: FillPlan, rows: Mapping[int,
         if "id_number" in slots and len(slots) > 1:
             lines = [line for line in plan.lines if _contradicts_identity_number(line, slots, rows)]
             if lines:
-                yield _("性别或出生日期和身份证号里的对不上，请核对（%(names)s）。") % {"names": _name_lines(lines)}
+                yield _("性别或出生日期与身份证号不一致，请核对（%(names)s）。") % {"names": _name_lines(lines)}
 
 
 def _contradicts_identity_number(line: PlannedRow, slots: Mapping[str, Slot], rows: Mapping[int, Row]) -> bool:

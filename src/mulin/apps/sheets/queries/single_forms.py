@@ -40,7 +40,7 @@ def plan_forms_for_residents(speller: CellFormatter, *, log: bool) -> None:
     people = _select_people(speller)
     homes = row_subjects.group_by_household(opened, people)
     copies = len(homes) if opened.setup.is_about_household else len(people)
-    refusal = _("一次最多填 %(most)s 份，现在有 %(n)s 份。请按网格或别的条件分几次填。")
+    refusal = _("每次最多填写 %(most)s 份，当前为 %(n)s 份。请按网格或其他条件分批填写。")
     require(copies <= MOST_COPIES, refusal % {"most": MOST_COPIES, "n": copies})
 
     if opened.setup.is_about_household:
@@ -66,7 +66,7 @@ def _select_people(speller: CellFormatter) -> list[Person]:
     if opened.answers.get(FOR_EACH) and selection is not None:
         result = selection.run(opened.viewer, opened.now)
         people = row_subjects.sort_in_roll_order(result.people)
-        require(people, _("没有符合条件的居民。请重新选人。"))
+        require(people, _("没有符合条件的居民，请修改筛选条件。"))
         speller.plan.who = result.describe()
         speller.plan.count = SelectionCount(
             len(people), result.uncounted.count(), selection.url, selection.uncounted_url
@@ -75,7 +75,7 @@ def _select_people(speller: CellFormatter) -> list[Person]:
 
     person = find_resident_for_individual_form(opened)
     if person is None:
-        raise Refusal(_("请先选择给哪位居民填。"))
+        raise Refusal(_("请先选择居民。"))
     return [person]
 
 
@@ -129,12 +129,12 @@ def plan_form_for_one_record(speller: CellFormatter) -> None:
     opened = speller.opened
     source = opened.source
     if source is None:
-        raise Refusal(_("您没有填这类表格的权限。"))
+        raise Refusal(_("您没有填写此类表格的权限。"))
 
     key = opened.answers.get(RECORD) or find_printed_record_key(opened, source)
-    require(key, _("请先填写这张表对应的编号。"))
+    require(key, _("请先填写该表对应的编号。"))
     items = row_subjects.load_non_resident_record_rows(opened, [key])
-    require(items, _("系统里没有“%(key)s”，请核对编号。") % {"key": key[:40]})
+    require(items, _("未找到“%(key)s”，请核对编号。") % {"key": key[:40]})
 
     line = speller.build_planned_row(items[-1], [slot for slot in opened.slots if slot.writable])
     speller.plan.lines = [line]

@@ -47,13 +47,13 @@ def list_data_source_choices(opened: OpenForm) -> Choices:
         areas = [(sources.FACT + key, str(known[key].label)) for key in ("street", "community", "grid") if key in known]
         named_rows = any(slot.row for slot in opened.slots)
         return [
-            (sources.AS_LABELLED, _("按表上的名称统计")),
+            (sources.AS_LABELLED, _("按栏目名称统计")),
             *([] if named_rows else areas),
             *_list_resident_count_choices(opened),
         ]
     found = [(sources.MARKS if key == "mark" else sources.FACT + key, str(fact.label)) for key, fact in known.items()]
     found += [
-        (sources.OR_NO + key, _("%(fact)s（没有登记的写“否”）") % {"fact": fact.label})
+        (sources.OR_NO + key, _("%(fact)s（未登记的填“否”）") % {"fact": fact.label})
         for key, fact in known.items()
         if fact.type == FactType.YES_NO
     ]
@@ -67,9 +67,9 @@ def list_field_data_source_choices(opened: OpenForm, slot: Slot, of_facts: Choic
     """Return all choices for filling one form field: constants, serial numbers and data fields."""
     found = [(sources.EMPTY, _("留空")), (sources.TYPED, _("统一填写"))]
     if slot.blank and opened.layout:
-        return [*found, (sources.PLACE, _("填报单位的名称")), (sources.TODAY, _("填表当天的日期"))]
+        return [*found, (sources.PLACE, _("填报单位名称")), (sources.TODAY, _("填表日期"))]
     if not slot.row:
-        found.append((sources.TODAY, _("填表当天的日期")))
+        found.append((sources.TODAY, _("填表日期")))
     if slot.column:
         found.append((sources.SERIAL, _("序号")))
     if (
@@ -88,5 +88,5 @@ def list_field_data_source_choices(opened: OpenForm, slot: Slot, of_facts: Choic
     found += of_facts
     current = opened.setup.get(slot).source
     if current.startswith(sources.IS):
-        found.append((current, _("是不是“%(label)s”") % {"label": slot.label}))
-    return found if current in dict(found) else [*found, (current, _("上次选的（现在不可用）"))]
+        found.append((current, _("是否为“%(label)s”") % {"label": slot.label}))
+    return found if current in dict(found) else [*found, (current, _("上次的选择（当前不可用）"))]

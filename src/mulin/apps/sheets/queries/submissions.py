@@ -59,10 +59,10 @@ def require_same_headings(blank: OpenForm, completed: OpenForm) -> None:
 
     wanted = list_labels(blank)
     given = list_labels(completed)
-    require(wanted & given, _("这不是街道下发的那张表。请核对文件。"))
+    require(wanted & given, _("该文件不是街道下发的表格，请核对。"))
 
     names = {"missing": _("、").join(wanted - given) or _("无"), "extra": _("、").join(given - wanted) or _("无")}
-    require(wanted == given, _("栏目和街道下发的表不一样，没法汇总。少了：%(missing)s；多了：%(extra)s。") % names)
+    require(wanted == given, _("栏目与街道下发的表格不一致，无法汇总。缺少：%(missing)s；多出：%(extra)s。") % names)
 
 
 def list_submitted_rows(blank: OpenForm, opened: OpenForm, plan: FillPlan) -> list[PlannedRow]:

@@ -163,7 +163,7 @@ def propose_completed_form(
     setup = replace(setup, slots={**named_rows, **setup.slots})
     opened = replace(opened, setup=setup, form=parse_form_file(data, setup, viewer))
 
-    require(opened.layout and opened.layout.rows, _("这个文件里还没有填内容。没有要报的，请点“开始填报”，直接报送。"))
+    require(opened.layout and opened.layout.rows, _("该文件尚未填写内容。如无内容可报，请点击“开始填报”后直接报送。"))
     return Proposal(opened, collection.title, collection.form)
 
 

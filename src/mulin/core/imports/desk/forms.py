@@ -19,7 +19,7 @@ class UploadForm(forms.Form):
 
     file = forms.FileField(
         label=_("名单文件"),
-        help_text=_("Excel、CSV，或者有表格的 Word、PDF；最多 10 MB、20000 行"),
+        help_text=_("支持 Excel、CSV，或含表格的 Word、PDF；不超过 10 MB、20000 行"),
         widget=forms.ClearableFileInput(attrs={"accept": ".xlsx,.xls,.et,.csv,.tsv,.txt,.docx,.doc,.wps,.pdf"}),
     )
 
@@ -32,15 +32,15 @@ class ColumnMappingForm(forms.Form):
     ) -> None:
         super().__init__(*args, **kwargs)
         self.chosen = "mapped" in self.data  # somebody looked at the columns
-        columns = [("", _("没有这一列")), *((str(index), name) for index, name in enumerate(head) if name)]
+        columns = [("", _("无此列")), *((str(index), name) for index, name in enumerate(head) if name)]
         for one in wanted:
             required = one.required and not self.data.get(one.unless)
             self.fields[one.code] = forms.ChoiceField(label=one.label, choices=columns, required=required)
         self.fields["whose"] = forms.ModelChoiceField(
-            label=_("没写社区的算哪里的"),
+            label=_("默认社区（未填写社区的行）"),
             queryset=communities,
             required=False,
-            empty_label=_("都写了"),
+            empty_label=_("各行均已填写"),
             to_field_name="code",
         )
 
@@ -57,7 +57,7 @@ class ColumnMappingForm(forms.Form):
             if code == "whose" or not column:
                 continue
             if column in taken:
-                self.add_error(code, _("这一列已经用作别的了。"))
+                self.add_error(code, _("该列已对应其他字段。"))
             taken[column] = code
         return data
 
@@ -81,8 +81,8 @@ class QuestionsForm(forms.Form):
     def __init__(self, draft: ImportDraft) -> None:
         super().__init__()
         origins = {
-            AnswerOrigin.REMEMBERED: gettext("这是您上次导入同样列名的表时选的，可以改。"),
-            AnswerOrigin.RETURNED: gettext("这些行退回以前是这样选的，可以改。"),
+            AnswerOrigin.REMEMBERED: gettext("已沿用您上次导入同类表格时的选择，可修改。"),
+            AnswerOrigin.RETURNED: gettext("已沿用这些行退回前的选择，可修改。"),
         }
         for question, answer, origin in draft.asked.values():
             self.fields[question.field_name] = forms.ChoiceField(

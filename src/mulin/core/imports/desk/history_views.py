@@ -89,7 +89,7 @@ def list_past_imports(request: Request) -> HttpResponse:
         columns=COLUMNS,
         prepare=_attach_importer_names,
         export=Export(NOBODY),
-        empty=_("还没有导入过名单"),
+        empty=_("暂无导入记录"),
     )
     offered = [kind for kind in kinds if get_feature_switches().is_enabled_for(f"imports:{kind.code}", viewer)]
     return serve_list(request, listing, "imports/past.html", {"kinds": offered})
@@ -140,15 +140,15 @@ def show_import(request: Request, uuid: UUID) -> HttpResponse:
         context=partial(_build_import_context, source, request),
     )
     action = Action(
-        _("撤销这次导入"),
+        _("撤销本次导入"),
         lambda _form: _undo_now_or_in_background(source, request.viewer),
         offered=_is_undoable(source),
         intro="imports/undo.html",
-        note=_("撤销以后还想要，得把文件重新导入一遍。"),
+        note=_("撤销后如需恢复，须重新导入文件。"),
         success="",
         icon="undo-2",
     )
-    again = Link(_("再导入一份"), reverse(f"imports:{source.kind}"), "upload")
+    again = Link(_("继续导入"), reverse(f"imports:{source.kind}"), "upload")
     return serve_record(request, record, {"undo": action}, links=[again])
 
 

@@ -195,9 +195,9 @@ def _needs_preview_again(request: Request, draft: ImportDraft) -> bool:
     """Return whether to show the preview again, so that only what the user has seen and confirmed is stored."""
     pressed = request.POST.get("do", "")
     if pressed == "store" and any(one.origin is AnswerOrigin.DEFAULT for one in draft.asked.values()):
-        messages.warning(request, _("还有问题没有回答，什么都还没有存。"))
+        messages.warning(request, _("还有问题待确认，尚未导入。"))
     elif pressed == "store" and request.POST.get("shown") != draft.fingerprint:
-        messages.warning(request, _("回答改了，什么都还没有存。请看一遍现在读成了什么，再存。"))
+        messages.warning(request, _("选项已更改，尚未导入。请核对新的预览后再导入。"))
     else:
         return pressed == "check"
     return True
@@ -232,7 +232,7 @@ def _build_preview_context(
     other = suggest_import_type(kind, sheet.head)
     return {
         "rows": len(sheet.lines),
-        "tree_columns": [_("楼栋或组"), _("单元"), _("门牌数"), _("名单里的行数")],
+        "tree_columns": [_("楼栋或组"), _("单元"), _("门牌数"), _("名单行数")],
         "told": [*sheet.told, *kind.remarks(sheet, mapped)],
         "key": secrets.token_hex(16),
         "earlier": history.find_previous_import(upload.data, kind.code, upload.sheet),

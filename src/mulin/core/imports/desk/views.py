@@ -161,5 +161,5 @@ def discard_upload(request: Request, uuid: UUID) -> HttpResponse:
     """Delete an uploaded list without importing it."""
     upload, kind = get_own_upload_or_404(request, uuid)
     staging.delete_staged_upload(upload.uuid)
-    messages.success(request, _("不导入了，上传的文件已经删掉。"))
+    messages.success(request, _("已取消导入，上传的文件已删除。"))
     return redirect(f"imports:{kind.code}")

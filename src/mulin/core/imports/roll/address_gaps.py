@@ -87,23 +87,23 @@ def _ask_for_door_column(draft: ImportDraft) -> None:
         return
 
     has_buildings = _has_values(draft, "building")
-    no_door = _("没有门牌，新登记的人只记到楼栋") if has_buildings else _("不读门牌，新登记的人只记到社区（村）")
+    no_door = _("没有门牌，新增居民只登记到楼栋") if has_buildings else _("不导入门牌，新增居民只登记到社区（村）")
 
     if columns:
-        question = ImportQuestion("", _("没有认出哪一列是门牌。门牌读哪一列？"), ((NONE, no_door),))
+        question = ImportQuestion("", _("未识别到门牌列，请选择门牌所在的列。"), ((NONE, no_door),))
         ask_to_choose_column(draft, draft.get_field("door"), columns, question)
         return
 
-    choices = ((NONE, no_door), (BACK, _("退回这些行，改好再导入")))
-    question = ImportQuestion("door:none", _("这份名单没有门牌。照样导入吗？"), choices, default=NONE)
+    choices = ((NONE, no_door), (BACK, _("退回这些行，修改后再导入")))
+    question = ImportQuestion("door:none", _("该名单没有门牌，是否继续导入？"), choices, default=NONE)
     if draft.ask_question(question) == BACK:
         for line in draft.sheet.lines:
-            draft.reject_row(line.number, "door", _("请写上门牌。"))
+            draft.reject_row(line.number, "door", _("请填写门牌。"))
 
 
 def _ask_for_building_column(draft: ImportDraft) -> None:
     if columns := _list_address_like_columns(draft):
-        text = _("名单里有单元或房号，没有认出哪一列是楼栋。楼栋读哪一列？")
+        text = _("名单中有单元或房号，但未识别到楼栋列，请选择楼栋所在的列。")
         question = ImportQuestion("", text, ((NONE, _("都不是")),))
         ask_to_choose_column(draft, draft.get_field("building"), columns, question)
 
@@ -114,19 +114,19 @@ def ask_about_rows_without_door(draft: ImportDraft) -> None:
     if len(lines) in {0, len(draft.sheet.lines)}:
         return
 
-    choices = [(NONE, _("照样导入，新登记的人没有门牌")), (BACK, _("退回这些行，改好再导入"))]
+    choices = [(NONE, _("继续导入，新增居民不登记门牌")), (BACK, _("退回这些行，修改后再导入"))]
     if not draft.sheet.partial:  # rows that were sent back no longer stand below their neighbours
-        choices.insert(0, (ABOVE, _("和上一行是一家，照上一行的门牌")))
-    text = _("%(lines)s没有写门牌。这些行怎么办？") % {"lines": format_line_numbers(lines)}
+        choices.insert(0, (ABOVE, _("与上一行为同一户，沿用其门牌")))
+    text = _("%(lines)s未填写门牌，如何处理？") % {"lines": format_line_numbers(lines)}
     answer = draft.ask_question(ImportQuestion("door:empty", text, tuple(choices), default=NONE, remember=False))
 
     if answer == ABOVE:
         _copy_addresses_from_above(draft, lines)
     elif answer == BACK:
         for number in lines:
-            draft.reject_row(number, "door", _("请写上门牌。"))
+            draft.reject_row(number, "door", _("请填写门牌。"))
     else:
-        draft.add_note(_("%(lines)s没有写门牌，新登记的人没有门牌。") % {"lines": format_line_numbers(lines)})
+        draft.add_note(_("%(lines)s未填写门牌，新增居民将没有门牌。") % {"lines": format_line_numbers(lines)})
 
 
 def _copy_addresses_from_above(draft: ImportDraft, numbers: Sequence[int]) -> None:
@@ -141,18 +141,18 @@ def _copy_addresses_from_above(draft: ImportDraft, numbers: Sequence[int]) -> No
             for code, text in above.items():
                 draft.set_text(line.number, code, text)
         else:
-            draft.reject_row(line.number, "door", _("请写上门牌。"))
+            draft.reject_row(line.number, "door", _("请填写门牌。"))
             above = {}
 
 
 def ask_about_short_addresses(draft: ImportDraft) -> None:
     """Ask about newcomers whose address ends at the building, or lacks the entrance that others in it have."""
     roomless = [line for line in draft.sheet.lines if _BUILDING_ALONE.search(draft.get_row_text(line, "door"))]
-    text = _("%(lines)s的住址没有写房号。这些行怎么办？")
-    _ask_about_missing_part(draft, roomless, "door:room", text, _("请写上门牌。"))
+    text = _("%(lines)s的住址缺少房号，如何处理？")
+    _ask_about_missing_part(draft, roomless, "door:room", text, _("请填写门牌。"))
 
-    text = _("%(lines)s的住址没有写单元，同一幢的其他行写了。这些行怎么办？")
-    _ask_about_missing_part(draft, _list_rows_without_entrance(draft), "door:entrance", text, _("请写上单元。"))
+    text = _("%(lines)s的住址缺少单元，而同一幢的其他行已填写，如何处理？")
+    _ask_about_missing_part(draft, _list_rows_without_entrance(draft), "door:entrance", text, _("请填写单元。"))
 
 
 def _list_rows_without_entrance(draft: ImportDraft) -> list[SheetRow]:
@@ -184,7 +184,7 @@ def _ask_about_missing_part(draft: ImportDraft, lines: Sequence[SheetRow], key: 
     if not numbers:
         return
 
-    choices = ((NONE, _("按写的住址导入")), (BACK, _("退回这些行，改好再导入")))
+    choices = ((NONE, _("按现有住址导入")), (BACK, _("退回这些行，修改后再导入")))
     text %= {"lines": format_line_numbers(numbers)}
     if draft.ask_question(ImportQuestion(key, text, choices, default=NONE, remember=False)) == BACK:
         for number in numbers:

@@ -14,8 +14,8 @@ from mulin.core.spreadsheet.import_field import ImportField
 
 ADDRESS_FIELDS = ("community", "compound", "building", "unit", "door")
 DOOR = (
-    "门牌", "门牌号", "门牌号码", *vocabulary.ADDRESS, *vocabulary.ROOM, "室", "号", "door", "address",
-    *vocabulary.RESIDENCE,
+    "门牌", "门牌号", "门牌号码", *vocabulary.ADDRESS, *vocabulary.ROOM, "室", "号", "door", "door number",
+    "address", *vocabulary.RESIDENCE,
 )  # fmt: skip
 VILLAGE_GROUP = ("组", "组别", "小组", "所在组")
 _BUILDING = (*vocabulary.BUILDING, "幢", "栋", "幢数", "栋数", *VILLAGE_GROUP, "building")
@@ -51,7 +51,7 @@ PERSON_FIELDS: tuple[ImportField, ...] = (
     ImportField(
         "id_card",
         _("身份证号"),
-        vocabulary.IDENTITY_NUMBER,
+        (*vocabulary.IDENTITY_NUMBER, "identity card number"),
         offered=False,
         others=RELATIVES,
         personal=True,

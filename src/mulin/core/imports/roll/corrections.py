@@ -37,8 +37,8 @@ def ask_about_newer_corrections(draft: ImportDraft) -> None:
     has_dwellings = any(draft.get_row_text(line, code) for line in draft.sheet.lines for code in DWELLING_TEXTS)
 
     if has_changed_people or (has_dwellings and Dwelling.objects.filter(corrected_by_hand=True).exists()):
-        text = _("有些档案后来改过。名单和改过的内容不一样时，以哪个为准？")
-        choices = ((KEEP, _("以档案为准")), (TAKE_LIST, _("名单更新，以名单为准")))
+        text = _("部分档案后来有过修改。名单与修改后的内容不一致时，以哪个为准？")
+        choices = ((KEEP, _("以档案为准")), (TAKE_LIST, _("名单较新，以名单为准")))
         draft.ask_question(ImportQuestion(QUESTION, text, choices, preselected=KEEP, remember=False))
 
 
@@ -73,10 +73,10 @@ class NewerCorrections:
         """Yield the messages that say what was not taken from the list."""
         kept = list(dict.fromkeys(self._kept))
         if kept:
-            text = _("%(n)s 处在档案里后来改过，没有照名单改：%(names)s。")
+            text = _("%(n)s 处内容已在档案中修改过，未按名单更新：%(names)s。")
             yield text % {"n": len(kept), "names": _join_first_names(kept)}
         if self._handed_over:
-            text = _("%(n)s 位的档案已经转到其他社区，这次跳过：%(names)s。又搬回来的，请那边转回。")
+            text = _("%(n)s 人的档案已转至其他社区，本次跳过：%(names)s。如已迁回，请联系该社区转回档案。")
             yield text % {"n": len(self._handed_over), "names": _join_first_names(self._handed_over)}
 
 

@@ -28,8 +28,8 @@ def fill_ditto_marks(draft: ImportDraft) -> None:
                     draft.set_text(line.number, code, text)
                     filled.add(line.number)
                 else:
-                    draft.reject_row(line.number, code, _("看不出“同上”指的是哪一行，请写全。"))
+                    draft.reject_row(line.number, code, _("无法确定“同上”指哪一行，请填写完整。"))
             above = {line.number + 1: text}
     if filled:
-        said = _("%(n)s 行的住址写着“同上”（第一处在第 %(line)s 行），照上一行读。")
+        said = _("%(n)s 行的住址为“同上”（首次出现在第 %(line)s 行），已按上一行读取。")
         draft.add_note(said % {"n": len(filled), "line": min(filled)})

@@ -135,4 +135,4 @@ def read_rows_of_empty_flats(draft: ImportDraft) -> None:
             count += 1
 
     if count:
-        draft.add_note(_("%(n)s 行没有写居民，只存门牌、网格、房屋使用和房东，备注等其他格不存。") % {"n": count})
+        draft.add_note(_("%(n)s 行未填写居民，仅导入门牌、网格、房屋使用和房东，不导入备注等其他内容。") % {"n": count})

@@ -94,8 +94,8 @@ class FactColumnFinder:
     def _confirm_column_describes_resident(self, column: int, owner: ColumnOwner) -> bool:
         head = self._draft.sheet.head
         names = {"column": head[column], "subject": head[self._draft.mapped["name"]]}
-        text = _("一行里写着几个人。“%(column)s”说的是“%(subject)s”这一位吗？") % names
-        choices = ((READ, _("是，照读")), (SKIP, _("不读，是别人的")))
+        text = _("每行包含多人。“%(column)s”是否为“%(subject)s”的信息？") % names
+        choices = ((READ, _("是，导入")), (SKIP, _("否，属于他人，不导入")))
         default = READ if owner is ColumnOwner.LIKELY else SKIP
         return self._draft.ask_question(ImportQuestion(f"whose:{head[column]}", text, choices, default=default)) == READ
 
@@ -110,13 +110,13 @@ def ask_about_unknown_values(
 ) -> dict[str, str]:
     """Ask what a column's unrecognised values mean and return the answers; too many share one question."""
     head = draft.sheet.head[column]
-    offered = (*choices, (SKIP, _("不存这一格")))
+    offered = (*choices, (SKIP, _("不导入此单元格")))
     # A question quotes its value, so long texts and texts with numbers to be masked share one question too.
     is_askable = all(len(word) <= LONGEST_WORD and mask_identity_numbers_in_text(word) == word for word in words)
     if len(offered) == 1 or len(words) > MOST_QUESTIONS or not is_askable or head not in draft.unread_columns:
         ask_about_dropped_values(draft, column, words)
         return {}
-    text = _("“%(column)s”里的“%(word)s”是什么意思？")
+    text = _("“%(column)s”中的“%(word)s”对应哪一项？")
     questions = {
         word: ImportQuestion(f"word:{head}:{word}", text % {"column": head, "word": word}, offered, default=SKIP)
         for word in words

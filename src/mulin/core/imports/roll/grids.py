@@ -48,7 +48,7 @@ def read_management_grid_column(draft: ImportDraft) -> None:
                 draft.set_text(line.number, GRID, name)
         draft.add_preview_column(column, _("网格"), partial(_get_management_grid_name, names))
         if some := list(dict.fromkeys(names.values())):
-            said = _("按“%(column)s”把楼栋和门牌划入网格，还没有的网格会新建：%(names)s。没有门牌的行不划。")
+            said = _("将按“%(column)s”把楼栋和门牌划入网格，不存在的网格将新建：%(names)s。没有门牌的行不划分。")
             named = _("、").join(some[:MAX_NAMES_SHOWN]) + "…" * (len(some) > MAX_NAMES_SHOWN)
             draft.add_note(said % {"column": draft.sheet.head[column], "names": named})
 
@@ -84,9 +84,7 @@ class GridAssignments:
             return
         first, line = self._homes.get(path, (name, row.line))
         if normalize_grid_name(first) != normalize_grid_name(name):
-            raise Wrong(
-                "door", _("同一门牌在第 %(line)s 行写的是%(grid)s，请核对网格。") % {"line": line, "grid": first}
-            )
+            raise Wrong("door", _("同一门牌在第 %(line)s 行属于%(grid)s，请核对网格。") % {"line": line, "grid": first})
         self._pending = who, path
 
     def accept_row_grid(self, row: ImportRow, outcome: str) -> str:

@@ -52,7 +52,7 @@ def plan_places_for_new_addresses(draft: ImportDraft) -> None:
     _infer_row_communities(draft, atlas)
     _ask_if_worksheet_names_estate(draft, atlas)
     if draft.community and not _may_create_places(draft, draft.community) and not atlas.has_buildings(draft.community):
-        said = _("%(place)s还没有楼栋。请社区书记或街道办来导入这份名单，楼栋会照住址一起建好。")
+        said = _("%(place)s尚无楼栋。请由社区书记或街道办导入该名单，系统将按住址自动创建楼栋。")
         draft.add_note(said % {"place": draft.community.title})
     for community, homes in _collect_unregistered_homes(draft, atlas).items():
         _CommunityPlanner(draft, atlas, community, homes).plan_new_places()
@@ -83,7 +83,7 @@ def _ask_if_worksheet_names_estate(draft: ImportDraft, atlas: PlaceIndex) -> Non
     bare = [line for line, door in doors.items() if "building" in draft.mapped or (door and not door.compound)]
     if not bare:
         return
-    text = _("工作表叫“%(name)s”。没有写小区的行，都是这个小区的吗？") % {"name": name}
+    text = _("工作表名为“%(name)s”。未填写小区的行是否都属于该小区？") % {"name": name}
     if (
         draft.ask_question(ImportQuestion(f"sheet:{name}", text, (("yes", _("是")), ("no", _("不是"))), default="no"))
         == "yes"
@@ -173,10 +173,10 @@ class _CommunityPlanner:
             if key in new and not creates:
                 continue
             if home.word and not address.matches_building_type(f"1{home.word}", name):
-                said = _("这里的 %(n)s 已经是“%(name)s”。是另一处，请在前面写上小区或自然村的名字。")
+                said = _("此处的 %(n)s 已登记为“%(name)s”。如为另一地点，请在前面加上小区或自然村名称。")
                 self._draft.reject_row(line, "door", said % {"n": home.number, "name": name})
             elif not home.unit and (key, home.door) in entrances and key in new:
-                said = _("名单里%(house)s的 %(n)s 别的行写了单元，这一行没有。请写明单元。")
+                said = _("%(house)s的 %(n)s 在其他行填写了单元，本行未填写，请注明单元。")
                 self._draft.reject_row(line, "door", said % {"house": name, "n": home.door})
             else:
                 self._draft.set_text(line, PLANNED, json.dumps([home.estate, home.number, name, home.unit, home.door]))
@@ -199,8 +199,8 @@ class _CommunityPlanner:
             if second in written and names[second] not in known and names[first] != names[second]:
                 if not is_similar_estate_name(first, second):
                     continue
-                text = _("“%(one)s”和“%(other)s”是同一个地方吗？") % {"one": names[first], "other": names[second]}
-                choices = [("same", _("是，都算“%(name)s”") % {"name": names[first]}), ("other", _("不是，是两个地方"))]
+                text = _("“%(one)s”和“%(other)s”是否为同一地点？") % {"one": names[first], "other": names[second]}
+                choices = [("same", _("是，统一为“%(name)s”") % {"name": names[first]}), ("other", _("否，是两个地点"))]
                 pair = "|".join(sorted((first, second)))
                 if (
                     self._ask_for_community(f"same:{pair}", text, choices, default="other" if self._buildings else "")
@@ -225,8 +225,8 @@ class _CommunityPlanner:
                 same = having[home.is_group, home.number]
                 bare[tuple(sorted(same or having[home.is_group, ""])), bool(same)].append(line)
         for (estates, is_taken), lines in bare.items():
-            text = _("%(n)s 行没有写小区或自然村（第一处在第 %(line)s 行），它们在哪里？")
-            choices = [(name, name) for name in estates] + [(NONE, _("都不在，直接记在社区（村）下面"))] * (
+            text = _("%(n)s 行未填写小区或自然村（首次出现在第 %(line)s 行），请选择其所在位置。")
+            choices = [(name, name) for name in estates] + [(NONE, _("都不是，直接登记在社区（村）下"))] * (
                 not is_taken
             )
             answer = self._ask_for_community(
@@ -238,7 +238,7 @@ class _CommunityPlanner:
             for line in lines:
                 if answer == BACK:
                     del self._homes[line]
-                    self._draft.reject_row(line, "door", _("请在门牌前面写上小区或自然村的名字。"))
+                    self._draft.reject_row(line, "door", _("请在门牌前加上小区或自然村名称。"))
                 elif answer != NONE:
                     self._homes[line] = self._homes[line]._replace(estate=answer)
 
@@ -257,7 +257,7 @@ class _CommunityPlanner:
             elif said or key in flats or self._community.kind != Kind.VILLAGE:
                 names[key] = key[1] + (said.most_common(1)[0][0] if said else "幢")
             else:
-                text = _("像 3-12 这样的门牌，前面的数是组还是楼？")
+                text = _("3-12 这类门牌中，前面的数字表示组还是楼栋？")
                 is_group = (
                     self._ask_for_community("word", text, [("group", "3组12号"), ("block", "3幢12")], default="group")
                     == "group"
@@ -270,11 +270,11 @@ class _CommunityPlanner:
         named = _("、").join(sorted(some, key=build_natural_sort_key)[:MAX_NAMES_SHOWN]) + "…" * (
             len(some) > MAX_NAMES_SHOWN
         )
-        text = _("%(place)s还没有这些楼栋（组、路），要照名单新建吗？%(names)s")
+        text = _("%(place)s尚无以下楼栋（组、路），是否按名单新建？%(names)s")
         question = ImportQuestion(
             f"buildings:{self._community.code}",
             text % {"place": self._community.title, "names": named},
-            (("create", _("照名单新建")), (BACK, _("退回这些行"))),
+            (("create", _("按名单新建")), (BACK, _("退回这些行"))),
             preselected=BACK if self._buildings else "create",
             remember=False,
         )

@@ -62,7 +62,7 @@ def _ask_to_split_by_heads(draft: ImportDraft) -> None:
     if not shared_doors:
         return
 
-    text = _("%(n)s 个门牌有不止一位户主（第一处在第 %(line)s 行）。每位户主和下面的人算一户吗？")
+    text = _("%(n)s 个门牌有多位户主（首次出现在第 %(line)s 行）。是否将每位户主及其下方人员登记为一户？")
     text %= {"n": len(shared_doors), "line": shared_doors[0][0].number}
     choices = ((SPLIT, _("是，分开登记")), ("together", _("不分户")))
     if draft.ask_question(ImportQuestion("households:heads", text, choices, preselected=SPLIT)) != SPLIT:

@@ -63,7 +63,7 @@ class HouseholdAssignments:
 
         is_news = known is not None and self._differs_from_record(key, known)
         if known and is_news:
-            if self._corrections.keeps_stored_value(known.pk, former_values.HOUSEHOLD, key, who, _("所在的户")):
+            if self._corrections.keeps_stored_value(known.pk, former_values.HOUSEHOLD, key, who, _("所属户")):
                 return False
             old_number = self._stored.get(known.pk, (None, ""))[1]
             row.note_change(who, _("户号") if key.number else _("户主"), old_number or "", key.number or row.text(HEAD))

@@ -31,9 +31,7 @@ def match_resident_by_identity_number(
     if answer.person and further.has_another_number(row, answer.person.pk):
         if said.same is False or answer.person.pk < 0:
             return MatchResult()
-        text = _(
-            "和%(name)s已经登记的身份证号不一样。是另一位，在“同一位”这一列写“不是”；号码登记错了，请到本人的档案里更正。"
-        )
+        text = _("与%(name)s已登记的身份证号不一致。如为另一人，请在“同一位”列填“不是”；如登记有误，请在其档案中更正。")
         raise Wrong("id_card", text % {"name": residents.get_display_name(answer.person)})
     possible = tuple(one for one in answer.ask if not further.has_another_number(row, one.pk))
     return MatchResult(answer.person, possible, answer.why if possible else None)
@@ -48,7 +46,7 @@ def _confirm_identity_number_match(
 ) -> MatchResult:
     """Accept a match by identity number, or ask first if the name differs or the person left or moved away."""
     if said.same is False or (holder.name != said.name and not said.same):
-        text = _("这个身份证号已经登记给%(name)s。是同一位，在“同一位”这一列写“是”，就照名单改；不是，请核对号码。")
+        text = _("该身份证号已登记在%(name)s名下。如为同一人，请在“同一位”列填“是”，将按名单更新；否则请核对号码。")
         raise Wrong("id_card", text % {"name": name})
     if said.same or gone or not (holder.left or _is_in_other_community(holder, said)):
         return MatchResult(holder)

@@ -222,7 +222,7 @@ def describe_imported_resident_mark(said: ImportedMark, label: str) -> str:
     if not said.holds:
         return _("不是“%(mark)s”") % {"mark": label}
     since = said.starts_on and _("%(day)s 起") % {"day": said.starts_on}
-    until = said.ends_on and _("到 %(day)s 为止") % {"day": said.ends_on}
+    until = said.ends_on and _("至 %(day)s") % {"day": said.ends_on}
     return " ".join(filter(None, (label, said.value, since, until)))
 
 
@@ -261,6 +261,6 @@ def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, cat
         if marks := [one for one in said if one.name != NEWCOMER]:
             draft.set_text(line.number, MARKS, json.dumps(marks, ensure_ascii=False))
     if contradicting:
-        text = _("%(n)s 行里，同一个标签一列写是、另一列写否（第一处在第 %(line)s 行），这个标签不存也不改。")
+        text = _("%(n)s 行中同一标签在不同列分别填了“是”和“否”（首次出现在第 %(line)s 行），该标签不导入，也不修改。")
         draft.add_note(text % {"n": len(contradicting), "line": contradicting[0]})
     return newcomers

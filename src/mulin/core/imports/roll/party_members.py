@@ -61,7 +61,7 @@ def offer_branch_membership(draft: ImportDraft) -> None:
     facts = {"column": heading, "n": len(lines)}
     branches = _list_editable_branches(draft.by)
     if not branches:
-        note = _("“%(column)s”里有 %(n)s 位党员，这一列不保存。社区书记可以在党支部的页面上传同一份名单，添加为成员。")
+        note = _("“%(column)s”中有 %(n)s 名党员，该列不导入。社区书记可在党支部页面上传同一名单，将其添加为成员。")
         draft.add_note(note % facts)
         return
 
@@ -70,7 +70,7 @@ def offer_branch_membership(draft: ImportDraft) -> None:
         choices.insert(0, (OWN_BRANCH, _("各自所在社区的党支部")))
     question = ImportQuestion(
         f"branch:{heading}",
-        _("“%(column)s”里有 %(n)s 位党员，添加为哪个党支部的成员？这一列的其他内容不保存。") % facts,
+        _("“%(column)s”中有 %(n)s 名党员，添加到哪个党支部？该列的其他内容不导入。") % facts,
         (*choices, (SKIP, _("不添加"))),
         default=SKIP,
         remember=False,
@@ -108,7 +108,7 @@ class BranchMemberships:
 
         local = [branch for branch in self._branches if branch.place_path == get_community_path(home_path)]
         if len(local) != 1:
-            raise Wrong("name", _("这位党员所在的社区没有党支部，或者不止一个。请选“不添加”，再到党支部的页面添加。"))
+            raise Wrong("name", _("该党员所在社区没有党支部或有多个党支部。请选择“不添加”，再到党支部页面添加。"))
         return local[0]
 
     def write(self, journal: ImportJournal, joining: Sequence[tuple[int, Group]], now: datetime) -> None:

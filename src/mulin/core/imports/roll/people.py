@@ -74,8 +74,8 @@ def _warn_of_decimal_door_numbers(sheet: Sheet, mapped: Mapped) -> list[str]:
     if not decimal or any(re.fullmatch(r"\d+\.\d*0", door) for door in doors.values()):
         return []
     said = _(
-        "门牌写成了小数（第 %(line)s 行的 %(door)s）。表格软件会去掉末尾的 0，3.10 就成了 3.1，两户会并成一户。"
-        "请对一对原件，最好写成 3-10 这样。"
+        "门牌被填成了小数（第 %(line)s 行的 %(door)s）。表格软件会去掉末尾的 0（3.10 变为 3.1），"
+        "导致两户合为一户。请核对原件，建议按 3-10 的格式填写。"
     )
     return [said % {"line": min(decimal), "door": decimal[min(decimal)]}]
 
@@ -88,8 +88,8 @@ def _warn_of_masked_phones(sheet: Sheet, mapped: Mapped) -> list[str]:
     if not lines:
         return []
     said = ngettext(
-        "%(n)s 行的电话有几位是星号（第一处在第 %(line)s 行），没有读：已经登记的人电话不变，新登记的人还没有电话。",
-        "%(n)s 行的电话有几位是星号（第一处在第 %(line)s 行），没有读：已经登记的人电话不变，新登记的人还没有电话。",
+        "%(n)s 行的电话含星号（首次出现在第 %(line)s 行），未导入：已有居民的电话不变，新增居民的电话留空。",
+        "%(n)s 行的电话含星号（首次出现在第 %(line)s 行），未导入：已有居民的电话不变，新增居民的电话留空。",
         len(lines),
     )
     return [said % {"n": len(lines), "line": lines[0]}]
@@ -168,10 +168,10 @@ class PeopleImport:
         further.log_sensitive_access()
         plan.notes += self._corrections.list_notes()
         if self._undated:
-            said = _("%(n)s 行没有写哪天迁出或去世，日期记为不详。知道日子以后，请在居民档案里更正。")
+            said = _("%(n)s 行未填写迁出或去世日期，已记为不详。确认日期后请在居民档案中更正。")
             plan.notes.append(said % {"n": self._undated})
         for name in further.foreign_kinds:
-            plan.notes.append(_("标签“%(name)s”是别的社区自设的，没有启用它的社区不存这一项。") % {"name": name})
+            plan.notes.append(_("标签“%(name)s”为其他社区自设，未启用该标签的社区不导入此项。") % {"name": name})
         return plan
 
     def _read_row_person(self, row: ImportRow) -> ImportedPerson | None:
@@ -196,7 +196,7 @@ class PeopleImport:
         if home is None or row.faults:
             return ""
         if home.door is None and home.place.kind != Kind.DOOR:
-            raise Wrong("door", _("没有人住的房屋，请写到门牌。"))
+            raise Wrong("door", _("无人居住的房屋须填写完整门牌。"))
 
         self._grids.check(row, row.text("name"), home.path, gone=False)
         if not self._dwellings.accept_row(row, home):
@@ -211,7 +211,7 @@ class PeopleImport:
         if (said.year, said.phone, said.path) == (None, "", get_community_path(said.path)) and listed.is_repeated_row(
             said
         ):
-            raise Wrong("name", _("名单里有几位%(name)s。请写出生年份、门牌或电话。") % {"name": someone.name})
+            raise Wrong("name", _("名单中有多位%(name)s，请填写出生年份、门牌或电话以区分。") % {"name": someone.name})
         leaving = self._read_move_out_or_death(row)
         further.require_unique_number(row)
         answer = match_resident_by_identity_number(residents, further, row, said, gone=leaving is not None)
@@ -221,7 +221,7 @@ class PeopleImport:
         if (known and known.pk in self._taken) or (
             answer.why is MatchDoubt.SEVERAL and all(one.pk < 0 for one in answer.ask)
         ):
-            raise Wrong("name", _("和前面一行重复了。是另一位，请写出生年份或电话，再在“同一位”这一列写“不是”。"))
+            raise Wrong("name", _("与前面的行重复。如为另一人，请填写出生年份或电话，并在“同一位”列填“不是”。"))
         if answer.ask:
             raise Wrong("name", residents.format_match_question(answer, someone.name, self._reader))
         if known and known.former:
@@ -238,7 +238,8 @@ class PeopleImport:
             return self._plan_new_resident(residents, further, row, someone, leaving)
         if not self._reader.may_edit_at(known.path):
             elsewhere = _(
-                "现在登记在别的社区，不归您改。搬来了，请那边转过来；两处都住，写“不是”先登记下来，再请街道办并成一份。"
+                "该居民已登记在其他社区，您无权修改。如已迁入，请联系该社区转移档案；如两处均有居住，"
+                "请先填“不是”完成登记，再请街道办合并档案。"
             )
             raise Wrong("community", elsewhere)
         self._taken.add(known.pk)
@@ -303,7 +304,7 @@ class PeopleImport:
             self._undated += 1
             return _Departure(today, day_unknown=True, died=died)
         if not date(1900, 1, 1) <= day <= today:
-            raise Wrong("name", _("离开的日子“%(text)s”不对，请核对。") % {"text": row.text(ENDED_ON)[:20]})
+            raise Wrong("name", _("迁出或去世日期“%(text)s”有误，请核对。") % {"text": row.text(ENDED_ON)[:20]})
         return _Departure(day, day_unknown=False, died=died)
 
     def _plan_move_out_or_death(self, row: ImportRow, known: RegisteredPerson, name: str, leaving: _Departure) -> str:
@@ -312,7 +313,7 @@ class PeopleImport:
             return "same"
         self._reader.require_edit_at(known.path)
         door = self._reader.atlas.by_path[known.path].title
-        row.note_change(name, _("门牌"), door, _("已去世") if leaving.died else _("离开了"))
+        row.note_change(name, _("门牌"), door, _("已去世") if leaving.died else _("已迁出或去世"))
         self._leaving[known.pk] = leaving
         return "changed"
 
@@ -360,7 +361,7 @@ class PeopleImport:
         if known.name != someone.said.name:
             row.note_change(who, labels["name"], name, who)
         if known.path != home.path or known.left:
-            row.note_change(who, labels["door"], _("离开了") if known.left else place.title, new)
+            row.note_change(who, labels["door"], _("已迁出或去世") if known.left else place.title, new)
         if someone.phone and known.phone != someone.said.phone:
             row.note_change(who, labels["phone"], phones.mask_phone(known.phone), someone.phone)
         row.note_change(who, labels["birth_year"], known.year, someone.birth_year or known.year)
@@ -413,7 +414,8 @@ def _require_unambiguous_entrance(home: ResolvedHome, residents: ResidentIndex) 
     """Refuse to take address 3-2-201 for the registered flat 3-201 if it has residents, none in the list."""
     if home.entrance not in {"", "1"} and residents.has_only_unlisted_residents(home.path):
         said = _(
-            "登记的%(door)s没有写单元，住的是别人。是同一户，请去掉单元；是另一户，请先在“地方”里加上带单元的门牌。"
+            "已登记的%(door)s没有单元，且有其他居民居住。如为同一户，请去掉单元；如为另一户，"
+            "请先在“楼栋房屋”中新增带单元的门牌。"
         )
         raise Wrong("door", said % {"door": home.place.title})
 

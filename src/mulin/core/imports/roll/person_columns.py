@@ -162,7 +162,7 @@ class PersonRowParser:
     def require_edit_at(self, path: str) -> None:
         """Require the importing user to have permission to change records at a place."""
         if not self.may_edit_at(path):
-            raise Wrong("community", _("这一位登记在别的社区。有了新的情况，请那边改。"))
+            raise Wrong("community", _("该居民登记在其他社区，如有变动请联系该社区修改。"))
 
     def _get_cached_home(self, row: ImportRow) -> ResolvedHome:
         written = tuple(map(row.text, (*ADDRESS_FIELDS, PLANNED)))
@@ -174,16 +174,16 @@ class PersonRowParser:
         named = row.text("community")
         community = self.atlas.get_community(named, "community") if named else self._community
         if community is None:
-            raise Wrong("community", _("请写是哪个社区（村）的。"))
+            raise Wrong("community", _("请填写所属社区（村）。"))
         return community
 
     def _resolve_row_home(self, row: ImportRow) -> ResolvedHome:
         door = join_address_cells(row)
         if self._by_building and not row.text("building") and _BARE_DOOR.fullmatch(door):
-            said = _("只有房号“%(door)s”，没有楼栋。楼栋只写在头一户或小标题里的，请每一行都写上。")
+            said = _("只有房号“%(door)s”，缺少楼栋。如楼栋只写在首行或小标题中，请在每行补全。")
             raise Wrong("building", said % {"door": door[:20]})
         if self._by_floor and (bare := _BARE_DOOR.fullmatch(row.text("door"))) and len(bare[1]) < 3:
-            said = _("房号“%(door)s”没有带楼层，几层楼会变成一户。请写全，像 201 这样。")
+            said = _("房号“%(door)s”缺少楼层，不同楼层会被合为一户。请填写完整，例如 201。")
             raise Wrong("door", said % {"door": bare[0]})
         community = self._get_row_community(row)
         if row.text(PLANNED):
@@ -192,7 +192,7 @@ class PersonRowParser:
         else:
             home = self.atlas.resolve_address(community, door, "door") if door else ResolvedHome(community)
         if not self.may_edit_at(home.path):
-            raise Wrong("community", _("%(name)s不归您登记。") % {"name": community.title})
+            raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": community.title})
         return home
 
 
@@ -205,17 +205,17 @@ def _get_birth_date(row: ImportRow) -> date | None:
 
 def _parse_person_name(text: str) -> str:
     if _SEVERAL_NAMES.fullmatch(text) or _TWO_NAMES.fullmatch(text):
-        raise Wrong("name", _("这一格里像是有几个人。请一人写一行。"))
+        raise Wrong("name", _("该单元格疑似包含多人，请每人填写一行。"))
     if "?" in text or "？" in text:
-        raise Wrong("name", _("名字里有问号，多半是生僻字在保存时丢了。请照原件补上。"))
+        raise Wrong("name", _("姓名中含问号，可能是生僻字在保存时丢失，请对照原件补全。"))
     if _CONTROL.search(text):
-        raise Wrong("name", _("有的字坏了，看不出是什么，请照原件补上。"))
+        raise Wrong("name", _("部分文字为乱码，请对照原件补全。"))
     if _NO_NAME.fullmatch(text) or _HEADING.fullmatch(text) or _FOOTER_TEXT.search(text):
-        raise Wrong("name", _("“%(text)s”不是姓名。请写上姓名；没有人住的，删掉这一行。") % {"text": text[:20]})
+        raise Wrong("name", _("“%(text)s”不是有效的姓名。请填写姓名；如无人居住，请删除此行。") % {"text": text[:20]})
     if re.search(r"[\u4e00-\u9fff][*＊×]+(?:[\u4e00-\u9fff]|$)", text):
-        raise Wrong("name", _("名字里有几个字是星号，认不出是谁。请照原件补上。"))
+        raise Wrong("name", _("姓名中含星号，请对照原件补全。"))
     if _MOBILE.search(text):
-        raise Wrong("name", _("电话写在姓名这一格里了。请移到电话那一列。"))
+        raise Wrong("name", _("姓名中含电话号码，请移至电话列。"))
     return clean_place_name(text, LONGEST_NAME)
 
 
@@ -224,9 +224,9 @@ def _parse_birth_year(text: str, now: datetime) -> int | None:
     if not text:
         return None
     if _MOBILE.fullmatch(phones.extract_phone_digits(text)):
-        raise Wrong("birth_year", _("“%(text)s”像是电话，不是出生年份。请看看是不是写错了列。") % {"text": text[:20]})
+        raise Wrong("birth_year", _("“%(text)s”疑似电话号码，不是出生年份，请检查是否填错列。") % {"text": text[:20]})
     if re.match(r"1905[-/]", text):  # day 1944 of a spreadsheet's calendar is 27 April 1905
-        said = _("表格软件把它变成了日期（%(date)s）。请把这一列设成“文本”格式，重新填。")
+        said = _("内容被表格软件转成了日期（%(date)s）。请将该列设为“文本”格式后重新填写。")
         raise Wrong("birth_year", said % {"date": text})
     return clean_birth_year(parsing.parse_birth_year(text), now)
 
@@ -238,14 +238,14 @@ def _derive_birth_year_from_id(text: str, year: int | None, now: datetime) -> in
         return year
     born = clean_birth_year(int(found[1] or f"19{found[2]}"), now)
     if year and born != year:
-        raise Wrong("birth_year", _("出生年份和身份证号里的对不上。"))
+        raise Wrong("birth_year", _("出生年份与身份证号不一致。"))
     return born
 
 
 def _parse_external_record_number(text: str) -> str:
     kept = collapse_whitespace(text)
     if len(kept) > 80:
-        raise Wrong("source_key", _("编号最多 80 个字。"))
+        raise Wrong("source_key", _("编号不能超过 80 个字。"))
     return kept
 
 
@@ -253,7 +253,7 @@ def _parse_same_person_flag(text: str) -> bool | None:
     if not text:
         return None
     if build_name_key(text) not in _YES | _NO:
-        raise Wrong("same", _("这里只写“是”或“不是”。"))
+        raise Wrong("same", _("只能填“是”或“不是”。"))
     return build_name_key(text) in _YES
 
 
@@ -266,7 +266,7 @@ def join_address_cells(row: ImportRow) -> str:
         guess = f"{int(date[1])}-{int(date[2])}"
         raise Wrong(
             "door",
-            _("Excel 把这个门牌变成了日期（也许是 %(guess)s）。请把这一列设成“文本”，重新填好。") % {"guess": guess},
+            _("门牌被 Excel 转成了日期（原值可能是 %(guess)s）。请将该列设为“文本”格式后重新填写。") % {"guess": guess},
         )
     if row.text("unit") and not row.text("building"):
         return _join_entrance_without_building(row)
@@ -289,12 +289,12 @@ def _join_entrance_without_building(row: ImportRow) -> str:
     """Return the address of a row whose door cell names the building; the entrance must never pass for it."""
     written = address.parse_address(row.text("door"))
     if written is None or not written.door:
-        raise Wrong("building", _("写了单元，没有写楼栋。请写上是哪一幢。"))
+        raise Wrong("building", _("已填写单元，但缺少楼栋，请补充。"))
 
     compound = "" if written.compound else row.text("compound")
     entrance = address.normalize_address_number(row.text("unit").removesuffix("单元"))
     if written.unit:
         return compound + row.text("door")
     if written.building == entrance and "-" in row.text("door"):  # 2-701 may be entrance and room
-        raise Wrong("building", _("写了单元，没有写楼栋。请写上是哪一幢。"))
+        raise Wrong("building", _("已填写单元，但缺少楼栋，请补充。"))
     return f"{compound}{written.compound}{written.building}-{entrance}-{written.door}"

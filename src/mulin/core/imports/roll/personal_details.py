@@ -117,7 +117,7 @@ def _read_birth_dates(draft: ImportDraft) -> None:
     # A spreadsheet stores 1940年10月 as its first day.
     only_months = all(day.day == 1 for day in days.values()) and (len(days) > 2 or not re.search("日|时间", head))
     if days and (only_months or _LUNAR.search(head)):
-        said = _("“%(column)s”是农历，或者只写到月份，所以只存出生年份。")
+        said = _("“%(column)s”为农历或只填到月份，仅导入出生年份。")
         draft.add_note(said % {"column": head})
         return
     for line in draft.sheet.lines:
@@ -141,7 +141,7 @@ def _read_row_identity_number(draft: ImportDraft, line: SheetRow) -> str:
         and text.endswith("000")
     ):
         # Every eleventh of these has the right check digit by chance.
-        raise Refusal(_("身份证号被表格当成了数字，后几位已经丢失。请把这一列设成“文本”，再重新输入。"))
+        raise Refusal(_("身份证号被表格软件当作数字，末尾几位已丢失。请将该列设为“文本”格式后重新填写。"))
     return parse_identity_number(text)
 
 
@@ -162,9 +162,9 @@ def _read_identity_numbers(draft: ImportDraft) -> dict[int, str]:
         elif tried.refusal:
             wrong[line.number] = tried.why
     if numbers:
-        draft.add_note(_("%(n)s 个身份证号会加密保存。办事用不着的，请不要导入这一列。") % {"n": len(numbers)})
+        draft.add_note(_("%(n)s 个身份证号将加密保存。如非工作必需，请勿导入该列。") % {"n": len(numbers)})
     if masked:
-        said = _("%(n)s 行的身份证号有几位被遮住了（第一处在第 %(line)s 行），不存；已经登记的号码不变。")
+        said = _("%(n)s 行的身份证号不完整（部分被遮盖，首次出现在第 %(line)s 行），不导入；已登记的号码不变。")
         draft.add_note(said % {"n": len(masked), "line": masked[0]})
     if wrong:
         _ask_about_invalid_identity_numbers(draft, wrong)
@@ -172,9 +172,9 @@ def _read_identity_numbers(draft: ImportDraft) -> dict[int, str]:
 
 
 def _ask_about_invalid_identity_numbers(draft: ImportDraft, wrong: dict[int, str]) -> None:
-    said = _("%(n)s 行的身份证号不能登记。第一处在第 %(line)s 行：%(why)s这些行怎么办？")
+    said = _("%(n)s 行的身份证号无法登记，首次出现在第 %(line)s 行：%(why)s这些行如何处理？")
     text = said % {"n": len(wrong), "line": min(wrong), "why": wrong[min(wrong)]}
-    choices = ((WITHOUT, _("照常导入，不存这些号码")), (BACK, _("退回这些行，改好再导入")))
+    choices = ((WITHOUT, _("继续导入，不保存这些号码")), (BACK, _("退回这些行，修改后再导入")))
     if draft.ask_question(ImportQuestion("id_card:wrong", text, choices, default=WITHOUT, remember=False)) == BACK:
         for at, why in wrong.items():
             draft.reject_row(at, "id_card", why)
@@ -193,12 +193,12 @@ def _ask_about_identity_number_conflicts(draft: ImportDraft, numbers: dict[int, 
                 differing[line.number] = given
     if not differing:
         return
-    said = _("%(n)s 行的出生日期或性别和身份证号里的不一样（第一处在第 %(line)s 行）。以哪个为准？")
-    choices = ((BY_NUMBER, _("以身份证号为准")), (BY_LIST, _("以名单写的为准")), (BACK, _("退回这些行，改好再导入")))
+    said = _("%(n)s 行的出生日期或性别与身份证号不一致（首次出现在第 %(line)s 行），以哪个为准？")
+    choices = ((BY_NUMBER, _("以身份证号为准")), (BY_LIST, _("以名单为准")), (BACK, _("退回这些行，修改后再导入")))
     text = said % {"n": len(differing), "line": min(differing)}
     answer = draft.ask_question(ImportQuestion("id_card:differs", text, choices, default=BY_NUMBER, remember=False))
     for at, given in differing.items():
         if answer == BACK:
-            draft.reject_row(at, "birth_year", _("出生日期或性别和身份证号里的不一样。"))
+            draft.reject_row(at, "birth_year", _("出生日期或性别与身份证号不一致。"))
         for name, value in given.items() if answer == BY_NUMBER else ():
             draft.set_text(at, name, value)

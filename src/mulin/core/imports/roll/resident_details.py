@@ -87,7 +87,7 @@ class StoredDetails:
     def require_unique_number(self, row: ImportRow) -> None:
         """Refuse an identity number that an earlier row already has."""
         if (number := row.text(NUMBER)) and (first := self._lines.setdefault(number, row.line)) != row.line:
-            raise Wrong("id_card", _("身份证号和第 %(line)s 行的一样，请核对。") % {"line": first})
+            raise Wrong("id_card", _("身份证号与第 %(line)s 行重复，请核对。") % {"line": first})
 
     def has_another_number(self, row: ImportRow, key: int) -> bool:
         """Return whether the row and the person both have an identity number and the two differ."""
@@ -137,7 +137,7 @@ class StoredDetails:
             if person and corrections.keeps_stored_value(person.pk, field, value, who, self._facts[name].label):
                 continue
             if not row.text(NUMBER) and value != given.get(name, value):
-                raise Wrong("birth_year", _("出生日期或性别和已经登记的身份证号不一致，请核对。"))
+                raise Wrong("birth_year", _("出生日期或性别与已登记的身份证号不一致，请核对。"))
             if name == "birth_date" and isinstance(value, date):
                 self._check_birth_date(row, value)
             if person:

@@ -111,13 +111,14 @@ class ResidentIndex:
         params = {"name": name, "who": who}
         if answer.why is MatchDoubt.UNASKED:
             fits = _(
-                "写了“不是”，可是这一行和登记的%(who)s对得上。是这一位，请改成“是”；确实是另一位，请到“居民”里登记。"
+                "本行填了“不是”，但与已登记的%(who)s一致。如为同一人，请改填“是”；如确为另一人，请在“居民档案”中登记。"
             )
             return fits % params
         if len(answer.ask) > 1:
             return (
                 _(
-                    "分不清是哪一位%(name)s。已经登记的有：%(who)s。请写出生年份、门牌或电话；都不是，在“同一位”这一列写“不是”。"
+                    "无法确定是哪位%(name)s，已登记的有：%(who)s。请填写出生年份、门牌或电话；如都不是，"
+                    "请在“同一位”列填“不是”。"
                 )
                 % params
             )
@@ -125,22 +126,22 @@ class ResidentIndex:
         deaths = Departure.objects.filter(person=answer.ask[0].pk, died=True)
         if answer.why is MatchDoubt.LEFT and is_own and deaths.exists():
             text = _(
-                "%(who)s已经登记为去世，请删掉这一行。是另一位，在“同一位”这一列写“不是”；登记错了，请在档案里撤销。"
+                "%(who)s已登记为去世，请删除此行。如为另一人，请在“同一位”列填“不是”；如登记有误，请在档案中撤销。"
             )
             return text % params
         asked = {
-            MatchDoubt.SEVERAL: _("已经登记了%(who)s。"),
-            MatchDoubt.MOVED: _("已经登记了%(who)s，门牌不一样。"),
-            MatchDoubt.PHONE: _("已经登记了%(who)s，电话不一样。"),
-            MatchDoubt.YEAR: _("已经登记了%(who)s，出生年份不一样。"),
-            MatchDoubt.RENAMED: _("这里登记的是%(who)s，只有名字不一样。"),
-            MatchDoubt.NUMBER: _("这个编号是%(who)s的。"),
-            MatchDoubt.LEFT: _("%(who)s已经登记为离开了。"),
-            MatchDoubt.ELSEWHERE: _("别的社区登记了%(who)s，电话或出生日期一样。"),
+            MatchDoubt.SEVERAL: _("已有%(who)s的档案。"),
+            MatchDoubt.MOVED: _("已有%(who)s的档案，但门牌不同。"),
+            MatchDoubt.PHONE: _("已有%(who)s的档案，但电话不同。"),
+            MatchDoubt.YEAR: _("已有%(who)s的档案，但出生年份不同。"),
+            MatchDoubt.RENAMED: _("此处已登记%(who)s，仅姓名不同。"),
+            MatchDoubt.NUMBER: _("该编号属于%(who)s。"),
+            MatchDoubt.LEFT: _("%(who)s已登记为离开。"),
+            MatchDoubt.ELSEWHERE: _("其他社区已登记%(who)s，电话或出生日期相同。"),
         }[answer.why or MatchDoubt.MOVED]
         if answer.ask[0].pk < 0:
-            asked = _("前面一行也有%(who)s。")
-        how = _("%(asked)s是同一位，在“同一位”这一列写“是”，就照名单改；是另一位，写“不是”。")
+            asked = _("前面的行中已有%(who)s。")
+        how = _("%(asked)s如为同一人，请在“同一位”列填“是”，将按名单更新；如为另一人，请填“不是”。")
         return how % {"asked": asked % params}
 
     def _describe_candidate(self, person: RegisteredPerson, reader: PersonRowParser) -> str:

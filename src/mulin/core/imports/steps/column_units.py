@@ -79,10 +79,10 @@ def _collect_measurement_units_from_text(
 ) -> None:
     """Record the units of measurement named in a heading, title, sheet name or note, and where each stood."""
     said = {
-        "head": _("列名写着“%(text)s”。"),
-        "title": _("表头上写着“%(text)s”。"),
-        "name": _("工作表叫“%(text)s”。"),
-        "note": _("说明里写着“%(text)s”。"),
+        "head": _("列名为“%(text)s”。"),
+        "title": _("表头注明“%(text)s”。"),
+        "name": _("工作表名为“%(text)s”。"),
+        "note": _("说明中注明“%(text)s”。"),
     }
     text = text[:LONGEST_TEXT]
     stated = dict[str, str]()
@@ -141,7 +141,7 @@ def _collect_row_measurement_units(
                 found[unit] = at
             elif measure is MONEY and not evidence.hints and _MENTION[measure.name].match(text):
                 evidence.hints.append(
-                    _("“%(column)s”这一列写着“%(text)s”。") % {"column": heads[at], "text": text[:20]}
+                    _("“%(column)s”列的内容为“%(text)s”。") % {"column": heads[at], "text": text[:20]}
                 )
         found.pop("", None)
         evidence.contradicted |= len(found) > 1
@@ -150,9 +150,9 @@ def _collect_row_measurement_units(
             if source is not None:
                 draft.mark_columns_read(source)
             if unit not in evidence.rows_say and source is None:
-                evidence.rows_say[unit] = _("按单元格的数字格式，存的数是%(unit)s。") % {"unit": unit}
+                evidence.rows_say[unit] = _("按单元格的数字格式，数值单位为%(unit)s。") % {"unit": unit}
             elif unit not in evidence.rows_say and source is not None:
-                evidence.rows_say[unit] = _("“%(column)s”这一列写着“%(text)s”。") % {
+                evidence.rows_say[unit] = _("“%(column)s”列的内容为“%(text)s”。") % {
                     "column": heads[source],
                     "text": unit,
                 }
@@ -164,7 +164,7 @@ def _collect_measurement_unit_remarks(draft: ImportDraft, bare: Sequence[SheetRo
     for at, head in enumerate(draft.sheet.head):
         texts = (line.cells[at].text for line in bare if head in unread)
         if found := next(filter(_STRAY_UNIT.fullmatch, texts), ""):
-            evidence.hints.append(_("“%(column)s”这一列写着“%(text)s”。") % {"column": head, "text": found})
+            evidence.hints.append(_("“%(column)s”列的内容为“%(text)s”。") % {"column": head, "text": found})
 
 
 def _collect_conflicting_measurement_units(
@@ -175,11 +175,11 @@ def _collect_conflicting_measurement_units(
         units = {parsing.find_area_unit(text) for text in texts} - {""}
         if evidence.clear and not evidence.by_row and units - evidence.clear.keys():
             evidence.contradicted = True
-            evidence.hints.append(_("别的格子写着%(unit)s。") % {"unit": min(units - evidence.clear.keys())})
+            evidence.hints.append(_("其他单元格的单位为%(unit)s。") % {"unit": min(units - evidence.clear.keys())})
     elif any("万" in text for text in texts):
         figures = (float(text) for text in bare if re.fullmatch(r"\d{1,9}(\.\d+)?", text))
         if any(0 < figure < SMALL for figure in figures):
-            evidence.hints.append(_("别的格子写着%(unit)s。") % {"unit": "万元"})
+            evidence.hints.append(_("其他单元格的单位为%(unit)s。") % {"unit": "万元"})
 
 
 def _gather_measurement_unit_clues(
@@ -231,15 +231,15 @@ def _list_measurement_unit_choices(
         ):
             yield unit, names.get(unit, unit)
     if evidence.by_row:
-        yield BY_ROW, _("各行照自己的单位")
-    yield SEND_BACK, _("不一定，没写单位的行退回")
+        yield BY_ROW, _("按各行注明的单位")
+    yield SEND_BACK, _("不统一，退回未注明单位的行")
 
 
 def _build_measurement_unit_question(
     draft: ImportDraft, column: int, measure: Measure, bare: Sequence[SheetRow], evidence: UnitEvidence
 ) -> ImportQuestion:
     head = draft.sheet.head[column]
-    text = _("“%(column)s”这一列的数是什么单位？比如第 %(line)s 行的 %(text)s。")
+    text = _("“%(column)s”列的数值是什么单位？例如第 %(line)s 行的 %(text)s。")
     text %= {"column": head, "line": bare[0].number, "text": bare[0].cells[column].text[:20]}
     question = ImportQuestion(
         f"unit:{head}",
@@ -253,10 +253,10 @@ def _build_measurement_unit_question(
     found = "".join(list(dict.fromkeys((*stated, *evidence.hints)))[:MOST_QUOTES])
     if stated:
         mixed = measure is AREA and len(stated) == 1  # among cells in another unit
-        return replace(question, evidence=found + _("这几处对不上。"), default=SEND_BACK if mixed else "")
+        return replace(question, evidence=found + _("以上信息不一致。"), default=SEND_BACK if mixed else "")
     if found:
-        return replace(question, evidence=found + _("看不出这是不是这一列的单位。"))
-    return replace(question, evidence=_("表里没有写单位。"), default=YUAN if measure is MONEY else SEND_BACK)
+        return replace(question, evidence=found + _("无法确定这是否为该列的单位。"))
+    return replace(question, evidence=_("表中未注明单位。"), default=YUAN if measure is MONEY else SEND_BACK)
 
 
 def ask_about_measurement_units(draft: ImportDraft) -> None:
@@ -271,7 +271,7 @@ def ask_about_measurement_units(draft: ImportDraft) -> None:
         bare = [line for line, text in figures if not own.search(text.partition("/")[0])]
         if not bare:
             if figures:
-                draft.add_note(_("“%(column)s”这一列每一格都写了单位，照写的读。") % {"column": head})
+                draft.add_note(_("“%(column)s”列各单元格均已注明单位，按所注单位读取。") % {"column": head})
             continue
         evidence = _gather_measurement_unit_clues(draft, code, measure, bare)
         answer = draft.ask_question(_build_measurement_unit_question(draft, column, measure, bare, evidence))

@@ -52,7 +52,7 @@ def ask_to_choose_column(
     choices = list(question.choices)
     for at, column in enumerate(columns):
         example = next((text for line in draft.sheet.lines if (text := line.cells[column].text)), "")
-        label = _("读“%(column)s”（比如 %(example)s）") % {
+        label = _("使用“%(column)s”（例如 %(example)s）") % {
             "column": head[column],
             "example": mask_identity_numbers_in_text(example)[:20],
         }
@@ -100,8 +100,8 @@ def _ask_which_person_to_import(draft: ImportDraft, heads: SheetHeadings, field:
     ]
     if others:
         name = draft.sheet.head[chosen]
-        text = _("一行里写着几个人，每行只登记一位。登记哪一列的人？")
-        evidence = _("从列名看，每行说的是“%(column)s”这一位。别的人要登记，请再导入一次，选那一列。") % {
+        text = _("每行包含多人，但只能登记一人。请选择要登记的人员所在的列。")
+        evidence = _("根据列名判断，每行的登记对象为“%(column)s”。如需登记其他人员，请再次导入并选择相应的列。") % {
             "column": name
         }
         ask_to_choose_column(
@@ -123,7 +123,7 @@ def _ask_which_column_holds_field(draft: ImportDraft, field: ImportField, column
     outdated = _ANY_HOME.fullmatch(normalize_heading(head[chosen])) and any(
         _CURRENT_HOME.match(head[one]) for one in others
     )
-    text = _("有几列都可能是“%(field)s”，写的不一样。读哪一列？") % {"field": field.label}
+    text = _("有多列可能是“%(field)s”，且内容不同，请选择一列。") % {"field": field.label}
     ask_to_choose_column(
         draft, field, [chosen, *others], ImportQuestion("", text, (), default="" if outdated else head[chosen])
     )
@@ -136,17 +136,17 @@ def _ask_about_address_column(draft: ImportDraft, heads: SheetHeadings, field: I
     former = _filter_available_columns(
         draft, field, [column for column, key in enumerate(heads.keys) if _FORMER_HOME.fullmatch(key)]
     )
-    none = ((NONE, _("不读门牌，新登记的人只记到社区（村）")),)
+    none = ((NONE, _("不导入门牌，新增居民只登记到社区（村）")),)
     if chosen is None:
         if former and field.others:
-            text = _("没有现在的住址，只有“%(column)s”。人就住在那里吗？") % {"column": head[former[0]]}
+            text = _("名单中没有现住址，只有“%(column)s”。是否将其作为现住址？") % {"column": head[former[0]]}
             ask_to_choose_column(draft, field, former, ImportQuestion("", text, none, default=NONE))
         return True
     numbers = heads.keys[chosen] == "户号" and "building" not in draft.mapped and not draft.sheet.divided
     texts = {field.normalize_cell(line.cells[chosen]).text for line in draft.sheet.lines} - {""} if numbers else set()
     if not texts or not all(map(str.isdecimal, texts)):
         return False
-    text = _("“%(column)s”只有一个数，像是户的编号，不是门牌。门牌读哪一列？") % {"column": head[chosen]}
+    text = _("“%(column)s”只有一个数字，疑似户编号而非门牌。请选择门牌所在的列。") % {"column": head[chosen]}
     ask_to_choose_column(draft, field, [*former, chosen], ImportQuestion("", text, none))
     return True
 
@@ -193,16 +193,16 @@ def _build_column_ownership_question(
     subject = draft.mapped["name"]
     other = heads.people.find_preceding_name_column(column) or 0
     facts = {"column": head[column], "subject": head[subject], "other": head[other], "field": field.label}
-    text = _("“%(column)s”排在“%(other)s”后面，可能是那一位的。它是“%(subject)s”的%(field)s吗？") % facts
-    question = ImportQuestion("", text, ((NONE, _("不读，是别人的")),))
+    text = _("“%(column)s”位于“%(other)s”之后，可能是后者的信息。该列是否为“%(subject)s”的%(field)s？") % facts
+    question = ImportQuestion("", text, ((NONE, _("否，属于他人，不导入")),))
     shared = _is_value_repeated_per_other_person(draft, column, subject, other)
     if shared is False:
-        evidence = _("“%(other)s”是同一位的几行，这一列各不相同。") % facts
+        evidence = _("“%(other)s”相同的各行，该列内容不同。") % facts
         return replace(question, preselected=head[column], evidence=evidence)
     if owner is ColumnOwner.EARLIER:
-        return replace(question, preselected=NONE, evidence=_("“%(subject)s”排在这一列后面。") % facts)
+        return replace(question, preselected=NONE, evidence=_("“%(subject)s”位于该列之后。") % facts)
     if shared and field.code in {"birth_year", "id_card"}:
-        return replace(question, evidence=_("“%(other)s”是同一位的几行，这一列都一样。") % facts)
+        return replace(question, evidence=_("“%(other)s”相同的各行，该列内容也相同。") % facts)
     return replace(question, default=head[column] if owner is ColumnOwner.LIKELY else "")
 
 

@@ -32,7 +32,7 @@ def ask_about_extra_commas(draft: ImportDraft) -> None:
     else:
         draft.sheet = replace(sheet, head=(*sheet.head[: column + 1], *[""] * (len(sheet.head) - column - 1)))
     for line in lines if answer == BACK else ():
-        said = _("这一行的格子比列名多，多半是内容里有逗号。请核对每一格是不是在自己的列里。")
+        said = _("本行的单元格多于列名，可能是内容中含逗号。请核对各项内容是否在对应的列。")
         draft.reject_row(line.number, fields.get(column, ""), said)
 
 
@@ -56,11 +56,11 @@ def _build_extra_csv_commas_question(draft: ImportDraft, lines: list[SheetRow], 
         "first": draft.sheet.overflow[lines[0].number].text[:EXAMPLE_LENGTH],
     }
     choices = (
-        (JOIN, _("连同逗号都算“%(column)s”：%(whole)s") % facts),
-        (APART, _("多出来的是别的东西，不读。“%(column)s”只是：%(first)s") % facts),
-        (BACK, _("逗号在前面的列里，把这些行退回来")),
+        (JOIN, _("连同逗号均归入“%(column)s”：%(whole)s") % facts),
+        (APART, _("忽略多出的内容，“%(column)s”仅取：%(first)s") % facts),
+        (BACK, _("逗号在前面的列中，退回这些行")),
     )
-    text = _("%(lines)s的格子比列名多，多半是“%(column)s”里有逗号，又没有加引号。多出来的怎么读？") % facts
+    text = _("%(lines)s的单元格多于列名，可能是“%(column)s”中含逗号且未加引号。多出的内容如何处理？") % facts
     harmless = column not in draft.mapped.values() and not FREE_TEXT & draft.mapped.keys()
     # Not remembered: in the next file the commas may stand in another column.
     return ImportQuestion(KEY, text, choices, default=JOIN if harmless else "", remember=False)

@@ -26,14 +26,14 @@ def ask_about_dropped_values(draft: ImportDraft, column: int, words: Sequence[st
     heading = draft.sheet.head[column]
     quoted = _("、").join(mask_identity_numbers_in_text(word)[:LONGEST_QUOTE] for word in words[:MOST_QUOTED])
     facts = {"column": heading, "n": len(words), "words": quoted}
-    text = _("“%(column)s”里有 %(n)s 种写法存不进去：%(words)s。这些行怎么办？") % facts
-    choices = ((DROP, _("照常导入，不存这些内容")), (BACK, _("退回这些行，改好再导入")))
+    text = _("“%(column)s”中有 %(n)s 种内容无法导入：%(words)s。这些行如何处理？") % facts
+    choices = ((DROP, _("继续导入，忽略这些内容")), (BACK, _("退回这些行，修改后再导入")))
 
     if draft.ask_question(ImportQuestion(f"dropped:{heading}", text, choices, default=DROP, remember=False)) != BACK:
-        draft.add_note(_("“%(column)s”里有 %(n)s 种写法没有对应的项，不存：%(words)s。") % facts)
+        draft.add_note(_("“%(column)s”中有 %(n)s 种内容没有对应选项，不导入：%(words)s。") % facts)
         return
 
     dropped = set(cells or words)
     for line in draft.sheet.lines:
         if line.cells[column].text in dropped:
-            draft.reject_row(line.number, "", _("“%(column)s”这一格存不进去，请改写。") % {"column": heading})
+            draft.reject_row(line.number, "", _("“%(column)s”的内容无法导入，请修改。") % {"column": heading})

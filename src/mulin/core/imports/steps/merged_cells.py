@@ -32,9 +32,7 @@ def resolve_quantities_in_merged_cells(draft: ImportDraft) -> None:
             groups = join_rows(draft, groups)
 
         for group in groups:
-            message = _(
-                "第 %(first)s 至 %(last)s 行合用一格“%(text)s”，这是几行一共的数。请拆开合并的格子，每一行写自己的数。"
-            )
+            message = _("第 %(first)s 至 %(last)s 行共用合并单元格“%(text)s”，该数值为多行合计。请取消合并，逐行填写。")
             details = {"first": group[0].number, "last": group[-1].number, "text": group[0].cells[column].text[:20]}
             for line in group:
                 draft.reject_row(line.number, code, message % details)

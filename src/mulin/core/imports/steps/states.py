@@ -368,17 +368,17 @@ def _build_status_question(draft: ImportDraft, words: StatusVocabulary, group: S
     )
     facts = {"column": head, "words": quoted, "lines": format_line_numbers(list(group.cells))}
     if ending is None:
-        text = _("“%(column)s”写着%(words)s（%(lines)s），看不出是什么意思。这些行怎么办？")
+        text = _("“%(column)s”的内容为%(words)s（%(lines)s），无法识别其含义。这些行如何处理？")
         default = BACK if draft.mapped.get(words.state_field) == group.column.position else ""
     else:
-        text = _("“%(column)s”写着%(words)s（%(lines)s）。这些行怎么办？")
+        text = _("“%(column)s”的内容为%(words)s（%(lines)s）。这些行如何处理？")
         default = ending.default if group.column.sort is StatusColumnType.STATE else ending.default_elsewhere
     labels = {one.code: str(one.label) for one in words.endings if one.label}
     choices = {
         code: label for code, label in labels.items() if ending is None or (ending.label and code == ending.code)
     }
-    choices |= {SKIP: _("不导入"), KEEP: _("不管这个词，照常导入")}
-    choices |= {BACK: _("先退回来，核对了再导入")} if default == BACK else {}
+    choices |= {SKIP: _("不导入"), KEEP: _("忽略该内容，继续导入")}
+    choices |= {BACK: _("先退回，核对后再导入")} if default == BACK else {}
     return ImportQuestion(
         f"state:{head}:{group.word[: MAX_QUOTE_LENGTH * 2]}", text % facts, tuple(choices.items()), default=default
     )
@@ -392,7 +392,7 @@ def _apply_status_answer(
     if draft.mapped.get(words.state_field) == column.position and answer in {KEEP, BACK, ""}:
         draft.set_text(line, words.state_field, "")
     if answer == BACK:
-        said = _("这一行写着“%(text)s”。请核对“%(column)s”，再上传时选这样的行怎么办。")
+        said = _("本行填有“%(text)s”。请核对“%(column)s”，并在重新上传时选择处理方式。")
         shown = next((aside for aside in BRACKETED_TEXT.findall(text) if words.search_remark(aside)), "")
         facts = {
             "text": (shown if column.sort is StatusColumnType.NAME else text)[:MAX_QUOTE_LENGTH],
@@ -413,4 +413,4 @@ def skip_declined_rows(draft: ImportDraft, lines: set[int]) -> None:
     """Drop the rows that the user chose not to import, and add a note saying so."""
     if lines:
         draft.skip_rows(lines)
-        draft.add_note(_("照您的回答没有导入：%(lines)s。") % {"lines": format_line_numbers(sorted(lines))})
+        draft.add_note(_("已按您的选择跳过：%(lines)s。") % {"lines": format_line_numbers(sorted(lines))})

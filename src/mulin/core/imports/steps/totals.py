@@ -30,7 +30,7 @@ def separate_total_rows(draft: ImportDraft) -> None:
         totals = tuple(sorted([*draft.sheet.totals, *more.values()], key=lambda line: line.number))
         draft.sheet = replace(draft.sheet, lines=lines, totals=totals)
         named = _("、").join(_("第 %(line)s 行") % {"line": number} for number in list(more)[:10])
-        draft.add_note(_("合计没有当作名单里的一条：%(lines)s。") % {"lines": named})
+        draft.add_note(_("已跳过合计行：%(lines)s。") % {"lines": named})
 
 
 class CandidateSums:
@@ -80,8 +80,8 @@ def ask_about_wrong_totals(draft: ImportDraft) -> None:
 def _ask_to_confirm_mismatched_totals(draft: ImportDraft, name: str, differences: Sequence[str]) -> None:
     if differences:
         text = "".join(differences[:MAX_DIFFERENCES_SHOWN]) + ("…" if differences[MAX_DIFFERENCES_SHOWN:] else "")
-        advice = _("可能有一行写错了、漏了或者被隐藏了。要改，请改好文件再上传。")
-        choices = (("rows", _("核对过了，照各行写的存")),)
+        advice = _("可能有行填错、遗漏或被隐藏。如需更正，请修改文件后重新上传。")
+        choices = (("rows", _("已核对，按各行数据导入")),)
         draft.ask_question(ImportQuestion(f"{KEY}{name}", text, choices, evidence=advice, remember=False))
 
 
@@ -117,12 +117,12 @@ def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> I
         if readings and not any(sums.matches_total(total, written) for written in readings):
             written = readings[0]
             added = sums.get_expected_total(total)
-            said = _("第 %(line)s 行“%(column)s”的合计写着 %(written)s，各行加起来是 %(added)s，差 %(gap)s。")
+            said = _("第 %(line)s 行“%(column)s”的合计为 %(written)s，各行相加为 %(added)s，相差 %(gap)s。")
             figures = {"written": written, "added": added, "gap": abs(written - added)}
             said %= {"line": total.number, "column": draft.sheet.head[column]} | {
                 name: measure.show(value) for name, value in figures.items()
             }
-            yield said + (_("有 %(n)s 格没看懂，没有算。") % {"n": unread} if unread else "")
+            yield said + (_("有 %(n)s 个单元格无法识别，未计入。") % {"n": unread} if unread else "")
 
 
 def _parse_possible_total_values(draft: ImportDraft, total: SheetRow, code: str, measure: Measure) -> list[int]:
@@ -162,7 +162,7 @@ def _compare_row_counts(draft: ImportDraft) -> Iterator[str]:
         if counts[total.number] and not any(
             sums.matches_total(total, n) for n in counts[total.number] for sums in every
         ):
-            said = _("第 %(line)s 行的合计写着 %(written)s，名单里是 %(added)s 行。")
+            said = _("第 %(line)s 行的合计为 %(written)s，名单实有 %(added)s 行。")
             yield said % {
                 "line": total.number,
                 "written": counts[total.number][0],

@@ -25,7 +25,10 @@ UNITS: tuple[ImportField, ...] = (
     ImportField("name", _("名称"), ("名称", "单位", "单位名称", "名字", "name"), required=True),
     ImportField("kind", _("类别"), ("类别", "类型", "种类", "单位类别", "kind"), required=True),
     ImportField(
-        "community", _("在哪里"), ("社区", "所属社区", "在哪里", "社区代号", "范围", "community"), may_lack=False
+        "community",
+        _("在哪里"),
+        ("社区", "所属社区", "在哪里", "社区代号", "范围", "community", "where"),
+        may_lack=False,
     ),
     ImportField("key", _("代号"), ("代号", "代码", "编码", "key", "code"), identifier=True, numbered=True),
     ImportField("phone", _("电话"), ("电话", "值班电话", "联系电话", "手机", "phone"), identifier=True),
@@ -49,7 +52,7 @@ PLACE_STATUSES = StatusVocabulary(
 )
 UNIT_STATUSES = StatusVocabulary(
     f"{OPEN}|在管|服务中|合作中|迁入",
-    (EndedStatus(ENDED, f"{CLOSED}|解散|破产|撤场|退场|退出|已合并|并入", _("导入，记为已经撤销")),),
+    (EndedStatus(ENDED, f"{CLOSED}|解散|破产|撤场|退场|退出|已合并|并入", _("导入，并登记为已撤销")),),
     others=HOURS,
 )
 LOGIN_STATUSES = StatusVocabulary(
@@ -58,7 +61,7 @@ LOGIN_STATUSES = StatusVocabulary(
         EndedStatus(
             ENDED,
             f"离职|辞职|离任|离岗|退休|调[离走出]|免职|辞退|解聘|开除|停用|禁用|注销|{DEAD}",
-            _("停用已有的登录；没有的不开通"),
+            _("停用已有账号，不开通新账号"),
         ),
     ),
     others="返聘|接替|顶替|前任|干部|人员|工作",

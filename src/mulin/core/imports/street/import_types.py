@@ -45,7 +45,7 @@ def _build_login_import_column_hints() -> Hints:
 
 PLACES = ImportType(
     "places",
-    gettext_lazy("地方名单"),
+    gettext_lazy("楼栋房屋名单"),
     "places.edit",
     columns.PLACES,
     PlacesImport,
@@ -54,7 +54,7 @@ PLACES = ImportType(
     points=True,
     has_total_rows=True,
     hints=_build_place_import_column_hints,
-    note=gettext_lazy("小区、楼栋和门牌也可以不单独导入：导入居民名单时会照住址一起建好。"),
+    note=gettext_lazy("导入居民名单时会按住址自动创建小区、楼栋和门牌，可不单独导入。"),
     template_page="imports:form",
 )
 UNITS = ImportType(
@@ -71,7 +71,7 @@ UNITS = ImportType(
 )
 LOGINS = ImportType(
     "logins",
-    gettext_lazy("登录名单"),
+    gettext_lazy("账号名单"),
     "access.manage",
     columns.LOGINS,
     LoginsImport,
@@ -79,8 +79,8 @@ LOGINS = ImportType(
     rank=40,
     hints=_build_login_import_column_hints,
     value_labels=lambda: {"role": {code: role.name for code, role in ROLES.items()}},
-    note=gettext_lazy("一行一位，各社区的可以写在一张表里。存好以后印初始密码。"),
-    undo_note=gettext_lazy("这份名单给的角色全部收回；还没有设过密码的账号停用，条子作废。"),
+    note=gettext_lazy("每行一人，多个社区可填在同一张表中。导入后请打印初始密码。"),
+    undo_note=gettext_lazy("该名单授予的角色将全部撤销；尚未设置密码的账号将停用，初始密码作废。"),
     template_page="imports:form",
 )
 

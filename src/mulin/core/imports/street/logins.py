@@ -84,11 +84,11 @@ def _parse_roles(text: str) -> list[str]:
         codes = {word: code for word, code in codes.items() if build_name_key(word) not in _DIRECTOR}
     found = list(codes.values())
     if not found or not all(found):
-        unknown = [_("看不懂“%(word)s”。") % {"word": word} for word, code in codes.items() if not code]
-        allowed = _("角色只能写：%(roles)s。") % {"roles": _("、").join(get_role_labels().values())}
+        unknown = [_("无法识别“%(word)s”。") % {"word": word} for word, code in codes.items() if not code]
+        allowed = _("角色只能填写：%(roles)s。") % {"roles": _("、").join(get_role_labels().values())}
         raise Wrong("role", " ".join([*unknown, allowed]))
     if UNIT in found and len(set(found)) > 1:
-        raise Wrong("role", _("只有工作人员的登录可以担任角色。"))
+        raise Wrong("role", _("只能为工作人员账号授予角色。"))
     return list(dict.fromkeys(found))
 
 
@@ -137,7 +137,7 @@ class LoginsImport:
         )
         if wide:
             told = _("、").join(f"{name} {count}" for name, count in wide.items())
-            plan.notes.append(_("这些角色管全街道，请再看一眼：%(roles)s。") % {"roles": told})
+            plan.notes.append(_("以下角色的权限覆盖所有社区，请核对：%(roles)s。") % {"roles": told})
         return plan
 
     def _plan_account_row(self, row: ImportRow) -> str:
@@ -153,7 +153,7 @@ class LoginsImport:
         # The user needs the permission both at the new workplace and at the account's current one.
         paths = [_get_place_path(at), *([_get_place_path(who.home)] if who and who.home else [])]
         if self._by.ref != SYSTEM.ref and not all(self._by.can("access.manage", path) for path in paths):
-            raise Wrong("community", _("%(name)s不归您登记。") % {"name": at.title})
+            raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": at.title})
         if row.text(ENDED):
             return self._plan_account_disabling(row, who)
         outcome = "changed" if who and who.login else "new"
@@ -162,7 +162,7 @@ class LoginsImport:
             return "same"
         who = who or _Account(name, typed or _derive_username(name), at, set())
         if self._people.setdefault(who.username, who) is not who:
-            raise Wrong("username", _("已经有一位%(name)s了，请写一个登录名来分开。") % {"name": name})
+            raise Wrong("username", _("已有同名人员%(name)s，请填写登录名以区分。") % {"name": name})
         who.roles |= {(role, _get_place_path(at)) for role in adding}
         self._wanted.append((who, adding, at))
         given = _("、").join(get_role_labels()[role] for role in adding or roles)
@@ -177,8 +177,8 @@ class LoginsImport:
             self._by.can("access.manage", path) for _role, path in who.roles
         )
         if not manages_all or any(role == "steward" for role, _path in who.roles):
-            raise Wrong("name", _("这个登录不能用名单停用，请到它的页面上办。"))
-        row.note_change(who.name, _("登录名"), who.username, _("停用了"))
+            raise Wrong("name", _("该账号不能通过导入停用，请在账号页面操作。"))
+        row.note_change(who.name, _("登录名"), who.username, _("已停用"))
         self._closing[who.login.pk] = who.login
         return "changed"
 
@@ -188,7 +188,7 @@ class LoginsImport:
             who = self._people.get(typed)
             other_kind = who and (isinstance(at, Group) or isinstance(who.home, Group)) and who.home != at
             if who and (build_name_key(who.name) != build_name_key(name) or other_kind):
-                raise Wrong("username", _("登录名“%(name)s”已经有人用了，请换一个。") % {"name": typed})
+                raise Wrong("username", _("登录名“%(name)s”已被使用，请更换。") % {"name": typed})
         else:
             there = [
                 one
@@ -197,10 +197,10 @@ class LoginsImport:
             ]
             there = [one for one in there if one.login is None or one.login.is_active]
             if len(there) > 1:
-                raise Wrong("username", _("已经有一位%(name)s了，请写一个登录名来分开。") % {"name": name})
+                raise Wrong("username", _("已有同名人员%(name)s，请填写登录名以区分。") % {"name": name})
             who = there[0] if there else None
         if who and who.login and not who.login.is_active and not ended:
-            raise Wrong("username", _("这个登录已经停用了。"))
+            raise Wrong("username", _("该账号已停用。"))
         return who
 
     def _find_groups_by_name(self, text: str) -> list[Group]:
@@ -220,7 +220,7 @@ class LoginsImport:
         if len(streets) == 1 and (build_name_key(text) in _STREET or not (text or COMMUNITY_ROLES & set(roles))):
             return streets[0]
         if not text:
-            raise Wrong("community", _("请写在哪个社区。"))
+            raise Wrong("community", _("请填写所属社区。"))
         bodies = {one.place for one in self._find_groups_by_name(text) if one.kind in OWN_BODIES}
         found = self._atlas.find_place_by_name(text, (Kind.STREET, *COMMUNITIES)) or (
             bodies.pop() if len(bodies) == 1 else None
@@ -233,7 +233,7 @@ class LoginsImport:
             here = self._atlas.get_community(row.text("community"), "community")
             found = [one for one in found if one.place_path.startswith(here.path)]
         if len(found) != 1:
-            raise Wrong("group", _("请写一家登记过、承接事项的单位；几家同名的，再写上在哪个社区。"))
+            raise Wrong("group", _("请填写已登记且承接事项的单位；如有同名单位，请同时填写所属社区。"))
         return found[0]
 
     def write(self, journal: ImportJournal) -> None:

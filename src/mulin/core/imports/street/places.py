@@ -48,7 +48,7 @@ def _parse_place_kind(text: str) -> Kind | None:
     kind = _KINDS.get(build_name_key(text))
     if kind is None:
         labels = _("、").join(str(one.label) for one in Kind)
-        raise Wrong("kind", _("类别只能写：%(kinds)s。") % {"kinds": labels})
+        raise Wrong("kind", _("类别只能填写：%(kinds)s。") % {"kinds": labels})
     return kind
 
 
@@ -105,9 +105,7 @@ class PlacesImport:
                 tails = (f"{root}{text.strip('/').upper()}/" for root in roots)
                 place = next((self._atlas.by_path[tail] for tail in tails if tail in self._atlas.by_path), None)
             if place is None:
-                raise Wrong(
-                    "parent", _("没有“%(text)s”这个地方，或者有好几个。可以写成 GH/3 这样。") % {"text": text[:40]}
-                )
+                raise Wrong("parent", _("地点“%(text)s”不存在或有重名，可按 GH/3 的格式填写。") % {"text": text[:40]})
             return place
         if kind == Kind.STREET:
             return None
@@ -140,7 +138,7 @@ class PlacesImport:
         self._validate_place_path(kind, code, above, path)
         before = self._atlas.by_path.get(path)
         if before is not None and _is_place_code_match_accidental(before, name):
-            said = _("代号 %(code)s 是%(name)s的。改了名，请到“地方”里改；是另一处，请换一个代号。")
+            said = _("代号 %(code)s 已被%(name)s使用。如已更名，请在“楼栋房屋”中修改；如为另一地点，请更换代号。")
             raise Wrong("code", said % {"code": code, "name": before.title})
         phone = row.parse_field(
             "phone", "", phones.clean_phone_number, row.text("phone"), [before.phone] if before else []
@@ -164,19 +162,19 @@ class PlacesImport:
 
     def _validate_place_path(self, kind: Kind, code: str, above: str, path: str) -> None:
         if len(path) > LONGEST_PATH:
-            raise Wrong("parent", _("这个地方的层级太深了。"))
+            raise Wrong("parent", _("地点层级过多。"))
         if path in self._seen:
-            raise Wrong("code", _("和前面一行重复了。"))
+            raise Wrong("code", _("与前面的行重复。"))
         before = self._atlas.by_path.get(path)
         if self._by.ref != SYSTEM.ref and not self._by.can("places.edit", path if before else above or path):
-            raise Wrong("parent", _("这里不归您登记。"))
+            raise Wrong("parent", _("您没有此处的登记权限。"))
         if before is not None and before.kind != kind:
             kinds = {"code": code, "kind": before.get_kind_display()}
-            raise Wrong("kind", _("代号 %(code)s 已经登记为%(kind)s。") % kinds)
+            raise Wrong("kind", _("代号 %(code)s 已登记为%(kind)s。") % kinds)
         if before is None and kind in COMMUNITIES:
             taken = [row for row in self._atlas.by_path.values() if row.kind in COMMUNITIES and row.code == code]
             if taken:
-                raise Wrong("code", _("代号 %(code)s 已经有别的社区在用。") % {"code": code})
+                raise Wrong("code", _("代号 %(code)s 已被其他社区使用。") % {"code": code})
 
     def _queue_place(self, row: Place, before: Place | None) -> str:
         self._seen.add(row.path)

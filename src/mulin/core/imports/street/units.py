@@ -106,21 +106,21 @@ class UnitsImport:
         if text:
             found = self._atlas.find_place_by_name(text)
             if found is None or found.kind in {PlaceKind.BUILDING, PlaceKind.DOOR}:
-                raise Wrong("community", _("没有“%(text)s”这个社区、小区或街道。") % {"text": text[:40]})
+                raise Wrong("community", _("未找到社区、小区或街道“%(text)s”。") % {"text": text[:40]})
             place = found
         elif self._community is not None:
             place = self._community
         else:
             streets = [row for row in self._atlas.by_path.values() if row.kind == PlaceKind.STREET]
             if len(streets) != 1:
-                raise Wrong("community", _("请写在哪个社区。"))
+                raise Wrong("community", _("请填写所属社区。"))
             place = streets[0]
         return place
 
     def _require_edit_permission(self, place: Place) -> None:
         """Require permission to edit a place; called only for changes, so an export may list others' units."""
         if self._by.ref != SYSTEM.ref and not self._by.can("places.edit", place.path):
-            raise Wrong("community", _("%(name)s不归您登记。") % {"name": place.title})
+            raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": place.title})
 
     def _plan_unit_row_import(self, row: ImportRow) -> str:
         kind = row.parse_field("kind", None, _parse_unit_kind, row.text("kind"))
@@ -136,7 +136,7 @@ class UnitsImport:
         known = self._find_existing_unit(key, name, kind, place)
         key = known.key if known else key or f"{place.code}:{build_name_key(name)}"[:LONGEST_KEY]
         if key in self._seen or (known is None and key in self._by_key):
-            raise Wrong("name", _("和前面一行重复了。") if key in self._seen else _("代号已经有了，请写另一个代号。"))
+            raise Wrong("name", _("与前面的行重复。") if key in self._seen else _("代号已存在，请更换。"))
         self._seen.add(key)
         if answers is None:
             answers = known.answers if known else kind in RESPONSIBLE_KINDS
@@ -164,8 +164,8 @@ class UnitsImport:
             return "same"
         self._require_edit_permission(place)
         if known.memberships.filter(ends_on=None).exists() or known.offices.filter(ends_on=None).exists():
-            raise Wrong("name", _("%(name)s还有成员或者任职的人。请到“单位”里撤销。") % {"name": known.title})
-        row.note_change(known.title, _("单位"), "", _("撤销了"))
+            raise Wrong("name", _("%(name)s仍有成员或任职人员，请在“单位和组织”中撤销。") % {"name": known.title})
+        row.note_change(known.title, _("单位"), "", _("已撤销"))
         self._ending.append(known)
         return "changed"
 
@@ -181,14 +181,14 @@ class UnitsImport:
             return False
         if holder.name_key == wanted or (phone and phone == holder.phone):
             return True
-        said = _("代号 %(key)s 是%(name)s的。改了名，请到“单位”里改；是另一家，请把代号空着。")
+        said = _("代号 %(key)s 已被%(name)s使用。如已更名，请在“单位和组织”中修改；如为另一单位，请将代号留空。")
         raise Wrong("key", said % {"key": key, "name": holder.title})
 
     def _find_existing_unit(self, key: str, name: str, kind: GroupKind, place: Place) -> Group | None:
         known = self._by_key.get(key) if key else self._by_name.get((place.path, build_name_key(name, LONGEST_NAME)))
         if known is not None and (known.kind != kind or known.place_path != place.path):
             where = {"where": known.place_path, "name": known.title}
-            raise Wrong("key", _("这个代号已经是%(where)s的%(name)s。") % where)
+            raise Wrong("key", _("该代号已被%(where)s的%(name)s使用。") % where)
         return known
 
     def write(self, journal: ImportJournal) -> None:
@@ -233,19 +233,19 @@ def _parse_unit_kind(text: str) -> GroupKind | None:
     kind = _KINDS.get(build_name_key(text))
     if kind is None:
         labels = _("、").join(str(one.label) for one in GroupKind)
-        raise Wrong("kind", _("类别只能写：%(kinds)s。") % {"kinds": labels})
+        raise Wrong("kind", _("类别只能填写：%(kinds)s。") % {"kinds": labels})
     return kind
 
 
 def _parse_unit_code(text: str) -> str:
     kept = collapse_whitespace(text)
     if len(kept) > LONGEST_KEY:
-        raise Wrong("key", _("代号最多 %(most)s 个字。") % {"most": LONGEST_KEY})
+        raise Wrong("key", _("代号不能超过 %(most)s 个字。") % {"most": LONGEST_KEY})
     return kept
 
 
 def _parse_handles_matters_flag(text: str) -> bool | None:
     said = build_name_key(text)
     if said and said not in _YES | _NO:
-        raise Wrong("answers", _("承接事项请写“是”或“否”。"))
+        raise Wrong("answers", _("“承接事项”请填“是”或“否”。"))
     return said in _YES if said else None

@@ -61,7 +61,7 @@ def get_undo_handler(model: str) -> UndoHandler:
 def describe_row_in_use(user: str) -> str:
     """Return why a row stays; `user` is the label of a model that refers to it, or already a message."""
     if _MODEL_LABEL.fullmatch(user):
-        return str(_in_use_reasons.get(user, _("别处已经用到")))
+        return str(_in_use_reasons.get(user, _("已被其他记录使用")))
     return user
 
 

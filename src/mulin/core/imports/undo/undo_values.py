@@ -32,7 +32,7 @@ LABELS = {
     "ends_on": gettext_lazy("结束日期"),
     "checked_on": gettext_lazy("上次核实"),
     "source_key": gettext_lazy("编号"),
-    "left_on": gettext_lazy("离开了"),
+    "left_on": gettext_lazy("已迁出或去世"),
 }
 
 
@@ -59,7 +59,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
             if name in labels
         ]
         text = "；".join(said) or "；".join(f"{old[name]} → {new[name]}" for name in old)
-        yield PersonalDataRow(one.source.at, _("一份名单改了登记，原来的留着备撤销"), text, _("导入"))
+        yield PersonalDataRow(one.source.at, _("档案经名单导入更新，原内容保留以备撤销"), text, _("导入"))
 
 
 def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
@@ -97,7 +97,7 @@ def get_undo_period_days(now: datetime) -> int:
 def register_import_undo_data() -> None:
     """Register the old values kept for undoing imports with person merging, personal data and retention."""
     merging.register("imports", MergeRules(stays=("imports.Changed.person",)))  # it is undone on the row it was made on
-    title = gettext_lazy("名单改过的登记")
+    title = gettext_lazy("经导入更新的档案")
     personal_data.register(
         "imports-changes",
         title,
@@ -107,13 +107,13 @@ def register_import_undo_data() -> None:
         covers=["imports.Changed"],
         rank=31,
     )
-    ground = gettext_lazy("只为撤销导入留着原来的内容")
+    ground = gettext_lazy("原内容仅用于撤销导入")
     retention.register(
         RetentionCategory(UNDO_RETENTION_KEY, title, MONTH, ground, _list_imports_past_undo_period, _delete_undo_data)
     )
-    ground = gettext_lazy("查得到哪天导入过哪份名单")
+    ground = gettext_lazy("用于查询名单的导入记录")
     retention.register(
         RetentionCategory(
-            "imports.list", gettext_lazy("导入过的名单"), YEAR, ground, _list_expired_imports, retention.delete_rows
+            "imports.list", gettext_lazy("已导入的名单"), YEAR, ground, _list_expired_imports, retention.delete_rows
         )
     )

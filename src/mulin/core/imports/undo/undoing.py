@@ -53,7 +53,7 @@ def begin_import_undo(source: Import, *, by: Viewer, now: datetime) -> bool:
     with transaction.atomic():
         row = Import.objects.select_for_update().get(pk=source.pk)
         if row.state == Import.State.WRITING:
-            raise Refusal(_("这份名单还在存，等存好了再撤销。"))
+            raise Refusal(_("该名单正在导入，请在完成后撤销。"))
         if row.state not in UNDOABLE_STATES:
             return False
         row.state = Import.State.UNDOING
@@ -129,10 +129,10 @@ def _revert_changed_row(row: Model, one: Changed, by: Viewer, now: datetime) -> 
             with transaction.atomic():
                 get_undo_handler(one.model).restore(row, back, by, now)
     except Http404:
-        return _("这里不归您登记")
+        return _("您没有此处的登记权限")
     except Refusal as refusal:
         return str(refusal)
-    return _("后来又有人改过") if since else ""
+    return _("导入后已被修改") if since else ""
 
 
 def _remove_batch_of_imported_rows(made: Made, by: Viewer, now: datetime) -> None:
@@ -162,7 +162,7 @@ DOORS_OF_RESIDENT_IMPORT = (
 
 def _find_rows_edited_since_import(rows: dict[int, Any], listed: dict[int, list[str]]) -> dict[int, str]:
     """Return the created rows that somebody has changed since the import, each with a message."""
-    return {key: _("后来又有人改过") for key, row in rows.items() if listed[key][0] not in _list_row_checksums(row)}
+    return {key: _("导入后已被修改") for key, row in rows.items() if listed[key][0] not in _list_row_checksums(row)}
 
 
 # The columns that the check of a person covered before the roll had more. Such imports can still be undone.
@@ -192,7 +192,7 @@ def _remove_permitted_rows(label: str, rows: list[Any], by: Viewer, now: datetim
             stay = get_undo_handler(label).remove(rows, by, now)
     except Http404:
         if len(rows) == 1:
-            return {rows[0].pk: _("这里不归您登记")}
+            return {rows[0].pk: _("您没有此处的登记权限")}
         half = len(rows) // 2
         return _remove_permitted_rows(label, rows[:half], by, now) | _remove_permitted_rows(label, rows[half:], by, now)
     return {key: describe_row_in_use(why) for key, why in stay.items()}

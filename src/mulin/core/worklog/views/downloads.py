@@ -69,7 +69,7 @@ def download_archive(request: Request, job: UUID) -> HttpResponse:
 
     # An event that was deleted since, or that the viewer may no longer see, must not leave in an older file.
     if file is None or not size or len(events) < len(keys):
-        messages.warning(request, _("这个压缩包已经过期，请重新打包。"))
+        messages.warning(request, _("压缩包已过期，请重新打包。"))
         return redirect("worklog:list")
 
     response = StreamingHttpResponse(storage.read_file_chunks(file.path), content_type=file.content_type)

@@ -83,7 +83,7 @@ def _build_delete_action(request: Request, event: Event) -> Action:
         _("删除"),
         delete_event,
         offered=not event.own_url,
-        note=_("这条记录连同参加人员、照片和签到表一起删除，不能恢复。已转的诉求不受影响。"),
+        note=_("该记录及其参加人员、照片和签到表将一并删除，不可恢复。已转的诉求不受影响。"),
         success=_("已删除。"),
         button=_("确认删除"),
         icon="trash-2",
@@ -93,7 +93,7 @@ def _build_delete_action(request: Request, event: Event) -> Action:
 def _list_event_links(event: Event) -> list[Link]:
     links = [
         Link(_("编辑"), f"{event.url}?do=edit", "pencil-line", frequent=True),
-        Link(_("照此再记一次"), reverse("worklog:new", query={"like": event.key}), "plus"),
+        Link(_("复制新建"), reverse("worklog:new", query={"like": event.key}), "plus"),
         Link(_("发到群里"), f"{event.url}?show=post", "send", frequent=True),
     ]
     if event.own_url:

@@ -111,7 +111,7 @@ def _build_download_action(request: Request, events: Sequence[Event], period: Pe
         )
         return reverse("jobs:progress", args=[job.uuid])
 
-    note = _("把列表中的 %(n)s 场打成一个压缩包：一份目录，每场一个 Word 文件，附照片和签到表。")
+    note = _("将列表中的 %(n)s 场打包下载，包含目录和每场的 Word 文件（附照片和签到表）。")
     return Action(
         _("全部下载"),
         start_archive,
@@ -146,7 +146,7 @@ def list_work_log(request: Request) -> HttpResponse:
             Link(_("补记走访"), reverse("care:visits", query={"do": "past"}), "door-open"),
         ],
         primary=Link(_("补记"), reverse("worklog:new"), "plus"),
-        empty=_("这段时间还没有记录"),
+        empty=_("该时段暂无记录"),
     )
 
     asked = ListRequest(request, listing)

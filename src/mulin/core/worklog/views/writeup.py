@@ -42,7 +42,7 @@ def hold_posted_uploads(request: Request) -> None:
 def _report_unmatched_names(request: Request, form: WriteupForm) -> None:
     names = [entry.label for entry, person in form.name_questions.list_people() if person is None]
     if names:
-        messages.info(request, _("档案中没有，只记了姓名：%(names)s") % {"names": _("、").join(names)})
+        messages.info(request, _("以下人员无居民档案，仅记录姓名：%(names)s") % {"names": _("、").join(names)})
 
 
 def _save_writeup_form(request: Request, form: WriteupForm) -> str:
@@ -54,7 +54,7 @@ def _save_writeup_form(request: Request, form: WriteupForm) -> str:
     is_repeated = Once.objects.filter(key=data["key"]).exists()
     if form.event is None and not data["is_new"] and not is_repeated:
         form.duplicates = queries.list_likely_duplicates(facts, viewer)
-        require(not form.duplicates, _("已经有相近的记录，请先看是不是同一场。"))
+        require(not form.duplicates, _("已有相似记录，请先确认是否为同一场。"))
 
     event_key = actions.write_up_event(
         facts=facts,
