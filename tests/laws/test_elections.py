@@ -118,8 +118,8 @@ def both(law, counting, handover):
         Rule("objection", "5 天", law(17), objects, 5, 6),
         Rule("ruling", "3 天", law(17), ruling_in_time, 3, 4),
         Rule("candidates", "多于名额", law(18), enough(5), 6, 5),
-        Rule("turnout", "有选举权的人里超过一半", law(counting), valid, 31, 30),
-        Rule("majority", "参加投票的人里超过一半", law(counting), wins(1), 25, 24),
+        Rule("turnout", "有选举权的人员过半数", law(counting), valid, 31, 30),
+        Rule("majority", "参加投票人员过半数", law(counting), wins(1), 25, 24),
         Rule("second vote", "至少 1/3", law(counting), wins(2), 16, 15),
         Rule("hand-over", "10 天", law(handover), handover_in_time, 10, 11),
     ]
@@ -132,7 +132,7 @@ RULES = {
         Rule("proposers", "至少 10 名选民", city(18), proposed, 10, 9),
         *both(city, 19, 25),
     ],
-    "households": [Rule("turnout", "超过一半", city(19), valid, 31, 30)],
+    "households": [Rule("turnout", "过半数", city(19), valid, 31, 30)],
     "representatives": [Rule("turnout", "超过 2/3", city(19), valid, 41, 40)],
     "villagers": [
         Rule("fewest", "3 到 7 人", village(8), seats, 3, 2),
@@ -142,7 +142,7 @@ RULES = {
     "party": [
         Rule("candidates", "至少 1/5", NOT_CHECKED, enough(7), 9, 8),
         Rule("turnout", "至少 4/5", NOT_CHECKED, valid, 48, 47),
-        Rule("majority", "应到的人里超过一半", NOT_CHECKED, wins(1), 31, 30),
+        Rule("majority", "应到人员过半数", NOT_CHECKED, wins(1), 31, 30),
     ],
 }
 
@@ -157,11 +157,11 @@ def test_the_page_shows_each_figure_with_its_source(db, code):
     page = Client().get(f"/procedures/{code}/").content.decode()
     for rule in RULES[code]:
         rule.check_shown(page)
-    assert ("没有对过原文" in page) == (code == "party")
+    assert ("未核对原文" in page) == (code == "party")
 
 
 def test_a_place_can_only_be_stricter(db):
     how = {"code": "residents", "starts_on": TODAY, "source": "省选举办法", "by": build().clerk, "now": NOW}
-    with pytest.raises(Refusal, match="只能定得更严"):
+    with pytest.raises(Refusal, match="不得放宽"):
         create_procedure_version(figures={"list_days": 19}, **how)
     assert create_procedure_version(figures={"proxies": 2}, **how).sources["proxies"] == "省选举办法"

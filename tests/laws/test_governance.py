@@ -50,10 +50,10 @@ def mandate_lasts(until, town):
 
 RULES = {
     "rating": [
-        Rule("dismissal", "连续两次不称职", "《城市居民委员会组织法》第 37 条", dismissed_after, 2, 1),
+        Rule("dismissal", "连续两次被评议不称职", "《城市居民委员会组织法》第 37 条", dismissed_after, 2, 1),
         Rule(
             "unfit",
-            "超过一半",
+            "过半数",
             "本地做法",
             lambda votes, _town: compute_appraisal_grade(0, votes, 32) == "unfit",
             17,
@@ -61,7 +61,7 @@ RULES = {
         ),
     ],
     "demand": [Rule("calling", "30 天内", "本地做法", called_in_time, 30, 31)],
-    "mandate": [Rule("term", "最长五年", "本地做法", mandate_lasts, date(2031, 11, 24), date(2031, 11, 25))],
+    "mandate": [Rule("term", "不超过五年", "本地做法", mandate_lasts, date(2031, 11, 24), date(2031, 11, 25))],
 }
 
 

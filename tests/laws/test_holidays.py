@@ -96,10 +96,10 @@ def test_a_missing_year_is_named_beside_the_date_until_its_file_is_uploaded() ->
     class Promising(forms.Form):
         due = DayField(planned=True)
 
-    assert "2060 年的放假安排还没有录" in Promising({"due": "2060-03-01"}).as_div()
+    assert "2060 年的节假日安排尚未录入" in Promising({"due": "2060-03-01"}).as_div()
     assert calendar.list_years_without_holidays(date(2059, 12, 1)) == [2059, 2060]
     sent = {"year": 2059, "source": "通知", "file": SimpleUploadedFile("2060.json", year_file().encode())}
     signed_in("office-1", "office", build().street).post("/desk/calendar/", sent)
     cache.delete(calendar.KEY)
-    assert "2060 年的放假" not in Promising({"due": "2060-03-01"}).as_div()
+    assert "2060 年的节假日" not in Promising({"due": "2060-03-01"}).as_div()
     cache.delete(calendar.KEY)

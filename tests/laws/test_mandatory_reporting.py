@@ -79,7 +79,7 @@ def test_it_is_urgent_until_reported_and_then_stays_as_recorded(world: World) ->
     assert noted(world, key="twice") == row
     [task] = tasks.list_open_tasks(world.worker, now=NOON)
     assert (task.kind.urgent, task.due) == (True, to_local_date(NOON))
-    with pytest.raises(Refusal, match="还没有到"):
+    with pytest.raises(Refusal, match="不能晚于当前时间"):
         actions.record_report_to_authority(
             uuid=row.uuid, authority="police", at=later(hours=1), text="张警官", by=world.worker, now=NOON
         )
@@ -87,14 +87,14 @@ def test_it_is_urgent_until_reported_and_then_stays_as_recorded(world: World) ->
         uuid=row.uuid, authority="police", at=NOON, text="张警官", by=world.worker, now=NOON
     )
     assert not tasks.list_open_tasks(world.worker, now=NOON)
-    with pytest.raises(Refusal, match="已经有人"):
+    with pytest.raises(Refusal, match="已登记结果"):
         actions.dismiss_mandatory_report(uuid=row.uuid, text="记错了", by=world.colleague, now=NOON)
     assert "张警官" in signed_in("gh-colleague", "worker", world.gh).get(task.url, follow=True).text
 
 
 def test_who_noted_it_does_not_dismiss_it(world: World) -> None:
     row = noted(world, by=world.worker)
-    with pytest.raises(Refusal, match="另一位"):
+    with pytest.raises(Refusal, match="其他同事"):
         actions.dismiss_mandatory_report(uuid=row.uuid, text="记重了", by=world.worker, now=NOON)
     actions.dismiss_mandatory_report(uuid=row.uuid, text="记重了", by=world.colleague, now=NOON)
     assert not tasks.list_open_tasks(world.worker, now=NOON)

@@ -44,8 +44,10 @@ def law(articles):
 
 
 RULES = [
-    Rule("consent", "有一方拒绝就不能调解", law("17、23"), lambda who: takes("session_noted", agreed=who), BOTH, ONE),
-    Rule("in public", "决定公开不公开", law("17、23"), lambda who: replace(DRAFTED, openly=who).public, BOTH, ONE),
+    Rule(
+        "consent", "任何一方拒绝的，不得调解", law("17、23"), lambda who: takes("session_noted", agreed=who), BOTH, ONE
+    ),
+    Rule("in public", "决定是否公开", law("17、23"), lambda who: replace(DRAFTED, openly=who).public, BOTH, ONE),
     Rule("file", "立卷归档", law(27), lambda day: takes("agreement_drafted", session_on=day), TODAY, None),
     Rule("parties sign", "各方签名", law(29), signs("parties"), [1, 2], [1]),
     Rule("mediator signs", "调解员签名", law(29), signs("mediator"), accepted=True, refused=False),

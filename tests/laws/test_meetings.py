@@ -28,8 +28,8 @@ CITY, VILLAGE, CODE, PROPERTY, LAND, DECISIONS, BRANCH, COLLECTIVE = (
         "农村集体经济组织法",
     )
 )
-LOCAL = "本地定的"
-UNREAD = "没有对过原文"
+LOCAL = "本地规定"
+UNREAD = "未核对原文"
 NANTANG = "罗伯特议事规则的做法（不是法规）"
 ASSEMBLY = "assembly household_assembly"
 VILLAGERS = "village_assembly village_households"
@@ -40,8 +40,8 @@ OWNERS = "owners owners_major"
 MAJOR = "major_hearing land_hearing"
 SMALL = f"talk appraisal party_talk party_council party_appraisal supervisors {DELEGATES} {VILLAGE_DELEGATES} {GROUP}"
 MEMBERS = "member_assembly member_delegates"
-PRESENT = "在场有表决权的人超过一半"
-ENTITLED = "应到的人超过一半"
+PRESENT = "在场有表决权人员超过一半"
+ENTITLED = "应到人员超过一半"
 
 TABLE = {
     "notice_days": [
@@ -90,24 +90,24 @@ TABLE = {
         ("committees_discuss", "超过一半", LOCAL, 25, 24),
     ],
     "majority": [
-        ("member_assembly", "应到的人至少三分之二", COLLECTIVE(27), 32, 31),
-        ("member_delegates", "应到的人至少三分之二", COLLECTIVE(28), 32, 31),
+        ("member_assembly", "应到人员至少三分之二", COLLECTIVE(27), 32, 31),
+        ("member_delegates", "应到人员至少三分之二", COLLECTIVE(28), 32, 31),
         (ASSEMBLY, PRESENT, CITY(27), 21, 20),
         ("delegates", PRESENT, CITY(29), 21, 20),
         (VILLAGERS, PRESENT, VILLAGE(26), 21, 20),
         ("village_delegates", PRESENT, VILLAGE(30), 21, 20),
         (GROUP, PRESENT, VILLAGE(32), 21, 20),
-        ("owners", "参与表决的人超过一半", CODE(278), 21, 20),
-        ("owners_major", "参与表决的人至少 3/4", CODE(278), 30, 29),
+        ("owners", "参与表决人员超过一半", CODE(278), 21, 20),
+        ("owners_major", "参与表决人员至少 3/4", CODE(278), 30, 29),
         ("branch_proposes members_review", ENTITLED, BRANCH(11), 25, 24),
         ("party_council", ENTITLED, UNREAD, 25, 24),
         ("council supervisors committees_discuss", PRESENT, LOCAL, 21, 20),
     ],
     "by_area": [
         (OWNERS, "按人数", CODE(278), (32, 2000, 1900), (31, 2000, 1900)),
-        (OWNERS, "按面积", CODE(278), (32, 2000, 1900), (32, 1999, 1900)),
-        ("owners", "按面积", CODE(278), (32, 2000, 1001), (32, 2000, 1000)),
-        ("owners_major", "按面积", CODE(278), (32, 2000, 1500), (32, 2000, 1499)),
+        (OWNERS, "按人数和面积", CODE(278), (32, 2000, 1900), (32, 1999, 1900)),
+        ("owners", "按人数和面积", CODE(278), (32, 2000, 1001), (32, 2000, 1000)),
+        ("owners_major", "按人数和面积", CODE(278), (32, 2000, 1500), (32, 2000, 1499)),
     ],
     "representatives_share": [
         (DELEGATES, "至少 4/5", CITY(28), 28, 27),
@@ -138,17 +138,23 @@ TABLE = {
         ("village_appraisal", "每 12 个月", VILLAGE(38), "2027-12-31", "2028-01-01"),
     ],
     "powers": [
-        ("member_assembly", "一切事", COLLECTIVE(26), {"subject": "members_only"}, {}),
-        ("member_delegates", "五样除外", COLLECTIVE(28), {"subject": "collective"}, {"subject": "members_only"}),
+        ("member_assembly", "全部事务", COLLECTIVE(26), {"subject": "members_only"}, {}),
+        ("member_delegates", "五项除外", COLLECTIVE(28), {"subject": "collective"}, {"subject": "members_only"}),
         (f"{ASSEMBLY} delegates", "先经党组织", CITY(30), {}, {"party_on": None}),
         (f"{VILLAGERS} village_delegates", "先经党组织", VILLAGE(28), {}, {"party_on": None}),
         ("delegates", "授权的事", CITY(30), {}, {"mandate_until": None}),
         ("village_delegates", "授权的事", VILLAGE(28), {}, {"mandate_until": None}),
-        ("council supervisors", "日常的事", CITY(30), {"subject": "everyday"}, {}),
-        (GROUP, "日常的事", VILLAGE(28), {"subject": "everyday"}, {}),
+        ("council supervisors", "日常事务", CITY(30), {"subject": "everyday"}, {}),
+        (GROUP, "日常事务", VILLAGE(28), {"subject": "everyday"}, {}),
         ("owners", "使用维修资金", CODE(278), {"subject": "owners"}, {"subject": "owners_major"}),
         ("owners_major", "筹集维修资金", CODE(278), {"subject": "owners_major"}, {}),
-        ("party_council branch_proposes committees_discuss members_review", "提议", LOCAL, {"subject": "everyday"}, {}),
+        (
+            "party_council branch_proposes committees_discuss members_review",
+            "只提出建议",
+            LOCAL,
+            {"subject": "everyday"},
+            {},
+        ),
     ],
     "speech_seconds": [
         ("council party_council", "每次 2 分钟", NANTANG, 120, 121),
@@ -189,9 +195,9 @@ def test_a_procedure_applies_and_shows_the_figures_of_the_table(code, client):
         rule.check(procedure)
         rule.check_shown(shown[rule.name])
         if "组织法" in rule.source:
-            assert re.search(f"{2025 if '集体' in rule.source else 2026}.*起.*必须照办", shown[rule.name])
+            assert re.search(f"{2025 if '集体' in rule.source else 2026}.*起.*法定要求", shown[rule.name])
         elif rule.source in (LOCAL, UNREAD, NANTANG):
-            assert "本地可以改" in shown[rule.name]
+            assert "本地可调整" in shown[rule.name]
 
 
 def test_the_notice_does_not_round_a_local_speaking_time():

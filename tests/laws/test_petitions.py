@@ -120,7 +120,7 @@ def test_rule(rule: Rule, world: World) -> None:
     rule.check(world)
     shown = signed_in("office-1", "office", world.street).get("/desk/petitions/rules/").text
     rule.check_shown(shown)
-    assert f"必须照办：{rule.source}，2022年5月1日起施行" in shown
+    assert f"法定要求：{rule.source}，2022年5月1日起施行" in shown
     assert not list(checks.run_integrity_checks())
 
 
@@ -129,7 +129,7 @@ def test_it_is_owed_until_the_last_letter_is_served(world: World) -> None:
     whole = Complaint(world)
     unsent.write(DECLINED, 1)
     assert unsent.due() == [15]
-    with pytest.raises(Refusal, match="还没有送达"):
+    with pytest.raises(Refusal, match="尚未送达"):
         unsent.write(ANSWERED, 2)
     assert whole.send(ACCEPTED, 3).due() == [63]
     with pytest.raises(Refusal, match="不能再延期"):
@@ -161,14 +161,14 @@ def test_neither_the_speaker_nor_staff_with_an_interest_handle_it(world: World) 
 
 def test_somebody_must_be_left_to_handle_it(world: World) -> None:
     signed_in("office-1", "office", world.street)
-    with pytest.raises(Refusal, match="没有人能办"):
+    with pytest.raises(Refusal, match="无人办理"):
         Complaint(world, world.clerk.ref)
 
 
 def test_local_limits_are_shorter_and_leave_earlier_complaints_alone(world: World) -> None:
     earlier = Complaint(world)
     local = {"starts_on": to_local_date(NOON), "source": "省里的办法", "by": world.clerk, "now": NOON}
-    with pytest.raises(Refusal, match="只能定得更短"):
+    with pytest.raises(Refusal, match="只能缩短"):
         petitions.set_petition_time_limits(limits=PetitionLimits(15, 61, 30), **local)
     petitions.set_petition_time_limits(limits=PetitionLimits(15, 45, 30), **local)
     assert (earlier.send(ACCEPTED, 0).due(), Complaint(world).send(ACCEPTED, 0).due()) == ([60], [45])
@@ -201,8 +201,8 @@ def test_the_speaker_reads_its_stage_and_that_no_unit_sees_it(world: World) -> N
     Login.objects.filter(username="gh-worker").update(person=world.wang)
     for page in ("/", f"/slip/{number}/"):
         shown = speaker.get(page).text
-        assert [words for words in ("等告知是否受理", "已转给别处", "单位会看到") if words in shown] == [
-            "等告知是否受理"
+        assert [words for words in ("待告知是否受理", "已转其他部门", "单位能看到") if words in shown] == [
+            "待告知是否受理"
         ]
 
 

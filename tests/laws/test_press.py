@@ -116,7 +116,7 @@ def test_nothing_is_printed_on_a_lapsed_permit_or_as_a_newspaper_it_is_not() -> 
     entered({"ends_on": date(2026, 3, 4)}, world)
     published(world, "楼道灯亮了", f"本报讯：{SAID}")
     issue = laid(begun(world))
-    for days, cause in ((2, "不能自称"), (3, "许可的情况变了")):
+    for days, cause in ((2, "不得自称"), (3, "出版许可有变动")):
         with pytest.raises(Refusal, match=cause):
             issue_publishing.publish_newspaper_issue(
                 uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=days)
@@ -125,4 +125,4 @@ def test_nothing_is_printed_on_a_lapsed_permit_or_as_a_newspaper_it_is_not() -> 
 
 def test_the_rule_whose_text_was_not_read_has_no_source() -> None:
     page = signed_in("office-1", "office", build().street).get("/desk/newspaper/permits/").text
-    assert "每期印上版本记录。<small>还没有核对过原文" in page
+    assert "每期刊载版本记录。<small>尚未与原文核对" in page

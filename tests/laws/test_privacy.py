@@ -81,13 +81,13 @@ RULES = [
     Rule("a guardian agrees", "未满 14 周岁", "《个人信息保护法》第 31 条", agrees_alone, 2011, 2012),
     Rule(
         "assessments are kept",
-        "至少留 3 年",
+        "至少保存 3 年",
         "《个人信息保护法》第 55、56 条",
         lambda days, _world: may_set("privacy.sheets", days),
         1096,
         1095,
     ),
-    Rule("access is approved", "要经过审批", "《未成年人网络保护条例》第 36 条", passes_the_audit, 2026, 2025),
+    Rule("access is approved", "须经审批", "《未成年人网络保护条例》第 36 条", passes_the_audit, 2026, 2025),
     Rule("audited yearly", "每年审计一次", "《未成年人网络保护条例》第 37 条", audited, 2026, 2025),
 ]
 

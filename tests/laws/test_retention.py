@@ -103,7 +103,7 @@ def test_a_local_period_is_shown_with_its_own_source() -> None:
     assert may_set("care.pairs", 200)
     shown = signed_in("office-1", "office", build().street).get("/desk/archives/").text
     assert "200 天" in shown
-    assert "区档案局（本地定的，2026-03-02 起）" in shown
+    assert "区档案局（本地设定，2026-03-02 起）" in shown
 
 
 def test_somebody_who_was_entitled_and_stayed_away_is_not_forgotten_at_night() -> None:
@@ -133,6 +133,6 @@ def test_a_shorter_period_does_not_reach_a_formal_complaint_or_a_villages_record
 def test_the_page_of_an_archive_cites_its_law_and_announces_no_deletion() -> None:
     typed = {"days": 1, "starts_on": "2099-01-01", "source": "区里", "try": "1"}
     shown = signed_in("office-1", "steward", build().street).post("/desk/retention/meetings.names/", typed).text
-    assert "必须照办：《档案法》" in shown
-    assert "等人鉴定" in shown
-    assert "今夜会删" not in shown
+    assert "法定要求：《档案法》" in shown
+    assert "到期待鉴定" in shown
+    assert "今晚将删除" not in shown

@@ -57,7 +57,7 @@ def test_a_pasted_line_is_that_resident_once(evening: Evening) -> None:
     town = evening.town
     other = add_person(name="王桂芳", place=town.li.place, by=SYSTEM, now=timezone.now())
     for unclear in ("王桂芳", "李志强 3-201", "楼长 李志强 3-201"):
-        assert "请写对门牌" in paste(unclear).content.decode()
+        assert "请核对门牌" in paste(unclear).content.decode()
     assert (
         paste("序号\t姓名\t门牌\n1\t王桂芳\t3-202\t13800001234\n王桂芳，3幢202\n陆春梅\n外来客\n外来客").status_code
         == 302
@@ -66,8 +66,8 @@ def test_a_pasted_line_is_that_resident_once(evening: Evening) -> None:
         ("王桂芳", other.pk),
         ("外来客", None),
     ]
-    assert "都已经在名单上" in paste("外来客\n王桂芳 3-202\n楼长,王桂芳,68岁,3-202,党员").content.decode()
-    assert "请写对门牌" in evening.sends("sheet", sheet="王桂芳 3-202\n李志强 3-201")["error"]
+    assert "均已在名单中" in paste("外来客\n王桂芳 3-202\n楼长,王桂芳,68岁,3-202,党员").content.decode()
+    assert "请核对门牌" in evening.sends("sheet", sheet="王桂芳 3-202\n李志强 3-201")["error"]
     assert list(Attendance.objects.values_list("person", "capacity")) == [(other.pk, "member")]
 
 
@@ -83,11 +83,11 @@ def test_one_person_is_one_seat_however_she_came(evening: Evening) -> None:
 def test_missing_hands_are_asked_about(evening: Evening) -> None:
     to_the_vote(evening)
     asked = evening.sends("count", item=1, hand_yes=4)
-    assert "还差 2 位" in asked["error"]
-    assert "还差 3 位" in evening.sends("count", item=1, hand_yes=3, pick=asked["choices"][0]["key"])["error"]
-    assert "还有动议没有表决" in evening.sends("result", item=1, text="装")["error"]
+    assert "相差 2 票" in asked["error"]
+    assert "相差 3 票" in evening.sends("count", item=1, hand_yes=3, pick=asked["choices"][0]["key"])["error"]
+    assert "还有动议未表决" in evening.sends("result", item=1, text="装")["error"]
     evening.sends("count", item=1, hand_yes=4, pick=asked["choices"][0]["key"])
-    assert "另有 2 位在场，没有表决" in evening.page()
+    assert "另有 2 人在场未表决" in evening.page()
     assert not findings()
 
 
@@ -95,17 +95,17 @@ def test_a_typing_error_is_corrected_once_and_both_figures_stay(evening: Evening
     motion = to_the_vote(evening)
     second = signed_in("gh-worker", "secretary", evening.town.gh)
     evening.sends("count", item=1, hand_yes=1, hand_no=5)
-    assert "已经记过票数" in evening.sends("count", second, motion=motion.uuid, hand_yes=6)["error"]
+    assert "已登记票数" in evening.sends("count", second, motion=motion.uuid, hand_yes=6)["error"]
     evening.sends("result", item=1, text="不装")
     evening.sends("end")
     url = f"/desk/meetings/{evening.number}/count/{motion.uuid}/"
     sent = {"reason": "填反了", "based_on": 0}
     assert "多于在场" in second.post(url, {**sent, "hand_yes": 51}).content.decode()
     assert evening.keeper.post(url, {**sent, "hand_yes": 5, "hand_no": 1}).status_code == 302
-    assert "有人改过票数" in second.post(url, {**sent, "hand_yes": 6}).content.decode()
+    assert "票数已被他人修改" in second.post(url, {**sent, "hand_yes": 6}).content.decode()
     page = Client().get(f"/meetings/{evening.number}/").content.decode()
-    assert all(words in page for words in ("赞成 5，反对 1", "原来记成赞成 1，反对 5", "填反了"))
-    assert told(evening.people[0], "票数更正以后，动议通过")
+    assert all(words in page for words in ("赞成 5 票，反对 1 票", "原登记为赞成 1 票、反对 5 票", "填反了"))
+    assert told(evening.people[0], "票数更正后，动议通过")
     assert "meetings.resolve" in tasks(evening.town.clerk)
     actions.create_resolution(number=evening.number, motion=motion.uuid, by=SYSTEM, now=timezone.now())
     assert "先撤销决议" in second.post(url, {"reason": "又错了", "hand_no": 6}).content.decode()
@@ -124,7 +124,7 @@ def test_two_corrections_of_one_count_are_merged_figure_by_figure(evening: Eveni
     assert list(motion.counts.values_list("yes", "no", "abstain")) == [(4, 1, 1)]
 
     conflict = other_figures.send(hand_yes="3", hand_no="2", reason="又数了一遍")
-    assert "同事刚把这一项改成了“1”，您填的是“2”" in conflict.text
+    assert "同事刚将此项改为“1”，您填写的是“2”" in conflict.text
 
     conflict.submit()
     assert list(motion.counts.values_list("yes", "no", "abstain")) == [(3, 2, 1)]
@@ -135,17 +135,17 @@ def test_who_moved_or_stands_aside_does_not_count(evening: Evening) -> None:
     evening.sends("aside", item=1, who="3")
     for person, refused in ((0, True), (2, True), (4, False)):
         Login.objects.filter(username="gh-colleague").update(person=evening.people[person])
-        assert ("另一位同事" in evening.sends("count", item=1, hand_yes=5).get("error", "")) == refused
+        assert ("其他工作人员" in evening.sends("count", item=1, hand_yes=5).get("error", "")) == refused
     assert Motion.objects.get().state == "passed"
 
 
 def test_a_candidate_does_not_count(evening: Evening) -> None:
     motion = to_the_vote(evening, "推选何小兰当楼长").uuid
     Login.objects.filter(username="gh-colleague").update(display_name="何小兰")
-    assert "人选里有您" in evening.sends("count", item=1, hand_yes=6)["error"]
+    assert "您是本次表决的人选" in evening.sends("count", item=1, hand_yes=6)["error"]
     assert "said" in evening.sends("count", signed_in("gh-worker", "secretary", evening.town.gh), item=1, hand_no=6)
     again = evening.keeper.post(f"/desk/meetings/{evening.number}/count/{motion}/", {"hand_yes": 6, "reason": "反了"})
-    assert "人选里有您" in again.content.decode()
+    assert "您是本次表决的人选" in again.content.decode()
 
 
 @pytest.mark.parametrize("counted", [False, True])
@@ -175,9 +175,9 @@ def test_a_vote_found_invalid_after_the_end_goes_to_another_meeting(evening: Eve
     evening.sends("end")
     actions.create_resolution(number=evening.number, motion=motion, by=SYSTEM, now=timezone.now())
     url = f"/desk/meetings/{evening.number}/count/{motion}/"
-    assert "是算数的" in evening.keeper.post(url, {"reopen": 1}).content.decode()
+    assert "本次表决有效" in evening.keeper.post(url, {"reopen": 1}).content.decode()
     three_had_gone(evening)
-    assert "这次表决要重来" in evening.keeper.get(f"/meetings/{evening.number}/").text
+    assert "本次表决须重新进行" in evening.keeper.get(f"/meetings/{evening.number}/").text
     assert evening.keeper.post(url, {"reopen": 1}).status_code == 302
     assert (Motion.objects.get().state, Resolution.objects.get().state) == ("void", "revoked")
     assert AgendaItem.objects.get(meeting__state="wanted").title == "第1件事"
@@ -197,4 +197,4 @@ def test_namesakes_on_the_list_are_told_apart_by_their_doors(evening: Evening) -
     assert buttons() == doors
     assert [one["note"].partition(" ")[2] for one in evening.sends("come", who="王桂芳")["choices"]] == doors
     record_departure(person=other, by=SYSTEM, now=timezone.now())
-    assert buttons() == [doors[0], "登记上已经不在这里住了"]
+    assert buttons() == [doors[0], "居民档案显示已不在此居住"]

@@ -53,7 +53,7 @@ def test_minutes_and_posting_are_due_in_a_week_and_signatures_a_week_after_the_m
 def test_the_days_of_posting_objections_and_duties(town, sitting):
     how = {"number": sitting.resolve()}
     sitting.close()
-    with pytest.raises(Refusal, match="公示最早到12月9日才满"):
+    with pytest.raises(Refusal, match="公示最早于12月9日期满"):
         actions.add_resolution_duty(owner=town.property, what="装灯", due=date(2026, 12, 8), **how, **on(1))
     for what, day in (("装灯", 9), ("补漆", 14), ("立牌子", 20)):
         actions.add_resolution_duty(owner=town.property, what=what, due=date(2026, 12, day), **how, **on(1))

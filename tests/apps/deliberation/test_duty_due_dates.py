@@ -32,7 +32,7 @@ def how(story: Story) -> dict[str, Any]:
 def test_no_duty_falls_due_before_the_posting_ends(story: Story, how: dict[str, Any]) -> None:
     passed = to_local_date(Resolution.objects.get(thread__number=story.waiting).passed_at)
     today = to_local_date(how["now"])
-    with pytest.raises(Refusal, match="公示最早到"):
+    with pytest.raises(Refusal, match="公示最早于"):
         actions.add_resolution_duty(owner=story.unit, what="立牌子", due=passed + timedelta(days=1), **how)
     actions.add_resolution_duty(owner=story.unit, what="立牌子", due=today + timedelta(days=1), **how)
     keeper = signed_in("gh-worker", "secretary", story.place)
@@ -41,7 +41,7 @@ def test_no_duty_falls_due_before_the_posting_ends(story: Story, how: dict[str, 
     actions.add_resolution_duty(owner=story.unit, what="立牌子", due=today + timedelta(days=2), **how)
     until = actions.post_resolution(where="北门", **how).posted_until
     assert Duty.objects.get(what="立牌子").due_on == until
-    with pytest.raises(Refusal, match="张贴以后"):
+    with pytest.raises(Refusal, match="决议张贴后"):
         actions.delete_resolution_duty(duty=Duty.objects.get(what="立牌子").uuid, **how)
     assert not findings()
 
@@ -58,7 +58,7 @@ def test_a_day_that_passed_before_it_was_in_force_is_put_off_in_public(story: St
     days = dict(Commitment.objects.values_list("what", "due_on"))
     assert days["补漆"] - (today + timedelta(days=30)) == today + timedelta(days=20) - until
     assert days["立牌子"] == today + timedelta(days=90)
-    assert Client().get(f"/resolutions/{story.waiting}/").text.count("顺延到") == 1
+    assert Client().get(f"/resolutions/{story.waiting}/").text.count("顺延至") == 1
     assert not findings()
 
 
@@ -68,8 +68,8 @@ def test_what_cannot_be_done_is_not_called_done(story: Story) -> None:
     unit_actions.explain_why_matter_unsolvable(number=story.matter, text="地下有管线", ground="图纸", by=unit, now=now)
     evaluations.close_evaluation_windows(now=now + timedelta(days=9))
     assert Duty.objects.get(number=story.matter).done_at is None
-    assert "办不了，已经说明原因" in Client().get(f"/resolutions/{story.resolution}/").text
-    assert told(story.unit, "办不了")
+    assert "无法办理，已说明原因" in Client().get(f"/resolutions/{story.resolution}/").text
+    assert told(story.unit, "无法办理")
     notifying.send_due_duty_reminders(now=now + timedelta(days=400))
     assert Duty.objects.get(number=story.matter).reminded_at is None
     assert not findings()

@@ -25,9 +25,9 @@ def test_a_motion_from_its_mover_to_its_count() -> None:
 
 def test_a_motion_wants_a_mover_who_votes_and_another_who_seconds() -> None:
     rules = Rules()
-    with refused("要有人提"):
+    with refused("请选择动议人"):
         rules.move(0, "装道闸", at=1)
-    with refused("请写动议"):
+    with refused("请填写动议"):
         rules.move(1, "", at=1)
     rules.seats(5, capacity="guest")
     rules.seats(6, conflicts=frozenset({1}))
@@ -35,19 +35,19 @@ def test_a_motion_wants_a_mover_who_votes_and_another_who_seconds() -> None:
         with refused("列席"):
             rules.move(n, "装道闸", at=1)
     motion = rules.move(1, "装道闸", at=1)
-    with refused("自己附议"):
+    with refused("为自己的动议附议"):
         rules.say("motion_seconded", 2, motion=motion, seat=seat(1))
     with refused("附议"):
         rules.say("debate_closed", 2, motion=motion)
     rules.say("motion_seconded", 2, motion=motion, seat=seat(2))
-    with refused("不在等附议"):
+    with refused("无需附议"):
         rules.say("motion_seconded", 3, motion=motion, seat=seat(3))
 
 
 def test_one_motion_at_a_time_on_each_item() -> None:
     rules = Rules()
     first = rules.move(1, "装道闸", at=1)
-    with refused("一次只议一个"):
+    with refused("一次只能审议一个"):
         rules.move(2, "画车位", at=2)
     rules.move(2, "换灯", at=2, item=2)
     rules.say("motion_withdrawn", 3, motion=first)
@@ -65,7 +65,7 @@ def test_an_amendment_is_voted_first_and_changes_the_text() -> None:
         rules.say("debate_closed", 3, motion=main)
     with refused("前一个"):
         rules.move(4, "装道闸，都免费", at=3, amends=main)
-    with refused("正在议的"):
+    with refused("正在审议的"):
         rules.move(4, "再改", at=3, amends=change)
     rules.say("motion_seconded", 3, motion=change, seat=seat(4))
     rules.say("debate_closed", 4, motion=change)
@@ -73,7 +73,7 @@ def test_an_amendment_is_voted_first_and_changes_the_text() -> None:
     assert rules.room.motions[main].text == "装道闸，三轮车免费"
     rules.say("motion_amended", 6, motion=main, text="装道闸，三轮车和来客免费")
     rules.say("debate_closed", 7, motion=main)
-    with refused("正在议"):
+    with refused("正在审议"):
         rules.say("motion_amended", 8, motion=main, text="别的")
     assert rules.count(main, hand(6), at=9).text == "装道闸，三轮车和来客免费"
 
@@ -92,7 +92,7 @@ def test_everybody_who_waits_is_heard_before_the_vote() -> None:
     motion = rules.move(1, "装道闸", at=1)
     rules.say("motion_seconded", 1, motion=motion, seat=seat(2))
     waits = rules.ask(3, "against", at=2)
-    with refused("还有 1 位"):
+    with refused("还有 1 人"):
         rules.say("debate_closed", 3, motion=motion)
     rules.say("speech_waived", 4, speech=waits)
     rules.say("debate_closed", 5, motion=motion)
@@ -133,9 +133,9 @@ def test_who_stands_aside_is_not_counted_on_that_item_only() -> None:
 def test_who_took_a_ballot_raises_no_hand() -> None:
     rules = Rules()
     motion = rules.ready()
-    with refused("领了票的和举手的一共 7 人"):
+    with refused("领票和举手的共 7 人"):
         rules.count(motion, hand(3), ChannelCount("secret", 2, 0, 0, issued=4))
-    with refused("收回 3 张，只发出 2 张"):
+    with refused("收回 3 张，多于发出的 2 张"):
         rules.count(motion, hand(3), ChannelCount("secret", 3, 0, 0, issued=2))
     assert rules.count(motion, hand(2), ChannelCount("secret", 2, 1, 0, 1, issued=4)).state == "passed"
 
@@ -154,7 +154,7 @@ def test_a_late_leaving_makes_a_vote_questioned_until_it_is_taken_again() -> Non
         rules.count(motion, hand(5), at=20)
     assert rules.count(motion, hand(2, 2), at=20).state == "failed"
     assert not vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])
-    with refused("已经记过票数"):
+    with refused("已登记票数"):
         rules.count(motion, hand(4), at=21)
 
 
@@ -162,7 +162,7 @@ def test_a_late_leaving_makes_a_vote_questioned_until_it_is_taken_again() -> Non
 def test_an_entry_that_says_other_figures_than_the_rules_is_refused(wrong: dict[str, object]) -> None:
     rules = Rules()
     motion = rules.ready()
-    with refused("算出来的不一样"):
+    with refused("与计算结果不一致"):
         rules.count(motion, hand(6), **wrong)
 
 
@@ -170,18 +170,18 @@ def test_an_item_that_may_not_be_voted_takes_no_motion() -> None:
     rules = Rules()
     items = dict(rules.meeting.items)
     for changes, words in (
-        ({"unannounced": True}, "没有写进通知"),
-        ({"purpose": "hear"}, "不是拿来表决"),
-        ({"disposition": "装"}, "已经有结果"),
+        ({"unannounced": True}, "未列入通知"),
+        ({"purpose": "hear"}, "不是表决议题"),
+        ({"disposition": "装"}, "已有结果"),
     ):
         rules.meeting = replace(rules.meeting, items=items | {1: replace(items[1], **changes)})
         with refused(words):
             rules.move(1, "装道闸", at=1)
     rules.meeting = replace(rules.meeting, items=items, procedure=replace(COUNCIL, majority=None))
-    with refused("不表决"):
+    with refused("不进行表决"):
         rules.move(1, "装道闸", at=1)
     rules.meeting = replace(rules.meeting, procedure=None)
-    with refused("没有定议事规程"):
+    with refused("未选择议事规程"):
         rules.move(1, "装道闸", at=1)
 
 
@@ -190,12 +190,12 @@ def test_after_the_end_only_notes_of_before_it_come_in() -> None:
     ends = OPENED + timedelta(minutes=60)
     rules.meeting = replace(rules.meeting, phase=MeetingPhase.HELD, closed_at=ends)
     rules.say("remark_noted", 59, late=10, item=1, seat=seat(1), voice="GH-2026-000001-0", text="")
-    with refused("没有开着"):
+    with refused("未在进行中"):
         rules.say("remark_noted", 61, late=10, item=1, seat=seat(1), voice="GH-2026-000002-0", text="")
-    with refused("没有开着"):
+    with refused("未在进行中"):
         rules.move(1, "装道闸", at=59)
     rules.meeting = replace(rules.meeting, phase=MeetingPhase.MINUTES)
-    with refused("没有开着"):
+    with refused("未在进行中"):
         rules.say("remark_noted", 59, late=10, item=1, seat=seat(1), voice="GH-2026-000003-0", text="")
 
 

@@ -23,7 +23,7 @@ def test_a_meeting_is_told_with_what_came_of_it(story: Story) -> None:
     text = "".join(council.text)
     assert "通过。" in text
     assert set(council.about) - {council.number}, "its matters, by which the paper tells a story once"
-    assert "谁去办，也写下来了" in text
+    assert "会议明确了分工和时限" in text
     assert not any(name in "".join(piece.text) for piece in pieces for name in ("王桂芳", "李建国"))
 
 

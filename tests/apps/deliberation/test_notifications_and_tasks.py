@@ -36,17 +36,17 @@ pytestmark = pytest.mark.django_db
 
 def test_who_spoke_and_who_is_invited_hear_each_step_once(story: Story) -> None:
     wang = Person.objects.get(name="王桂芳")
-    for word in ("开会通知", "公示到", "生效了"):
+    for word in ("开会通知", "公示至", "已生效"):
         assert (len(told(wang, word)), len(told(story.unit, word))) == (1, 1), word
     assert len(told(wang, "照动议办")) == 1
-    assert told(story.unit, "留到下次")
+    assert told(story.unit, "留待下次")
     assert not told(Person.objects.get(name="李志强"))
 
 
 def test_the_due_day_is_told_once(story: Story) -> None:
     for days, times in ((16, 0), (17, 1), (18, 1)):
         notifying.send_due_duty_reminders(now=story.start + timedelta(days=days))
-        assert len(told(story.unit, "日子到了")) == times
+        assert len(told(story.unit, "已到办理时限")) == times
 
 
 def test_a_duty_without_a_matter_is_on_its_units_page_until_it_is_done(story: Story) -> None:
@@ -74,7 +74,7 @@ def test_an_item_without_a_number_comes_back_and_another_day_asks_again(story: S
     assert "meetings.invitation" not in tasks(story.keeper)
     meetings.call_meeting(starts_at=now + timedelta(days=10), room="三楼", **how)
     assert "答复会议邀请" in unit.get("/unit/").content.decode()
-    assert "再回个话" in Notification.objects.get(about=how["number"], done_at=None).text
+    assert "重新回复是否参加" in Notification.objects.get(about=how["number"], done_at=None).text
     assert tasks(story.keeper)["meetings.hold"].due == to_local_date(now) + timedelta(days=10)
     meetings.cancel_meeting(reason="台风", **how)
     assert "台风" in Notification.objects.get(about=how["number"], done_at=None).text
@@ -113,14 +113,14 @@ def test_an_opinion_waits_for_its_answer_and_she_hears_it(story: Story) -> None:
     hang(story, how["now"])
     assert "meetings.opinions" not in tasks(story.keeper)
     assert told(li, "采纳：字放大一倍")
-    assert told(li, "公示到")
+    assert told(li, "公示至")
 
 
 def test_a_revoked_resolution_leaves_no_promise_behind(story: Story) -> None:
     actions.revoke_resolution(number=story.resolution, reason="改建车库", by=story.keeper, now=timezone.now())
     assert Commitment.objects.get().dropped_at
     assert Matter.objects.filter(phase="accepted", due_at__gt=timezone.now()).exists()
-    assert "这一项不再办" in Client().get(reverse("voice:thread", args=[story.matter])).content.decode()
+    assert "该项不再办理" in Client().get(reverse("voice:thread", args=[story.matter])).content.decode()
     assert not findings()
 
 
@@ -192,11 +192,11 @@ def list_waiting(word: str) -> list[str]:
 
 
 def test_a_reminder_and_the_call_for_objections_leave_the_list_when_they_are_overtaken(story: Story) -> None:
-    assert not list_waiting("有异议可以")
+    assert not list_waiting("如有异议")
     notifying.send_due_duty_reminders(now=story.start + timedelta(days=17))
-    assert len(list_waiting("日子到了")) == 1
+    assert len(list_waiting("已到办理时限")) == 1
     actions.revoke_resolution(number=story.resolution, reason="改建车库", by=story.keeper, now=timezone.now())
-    assert not list_waiting("日子到了")
+    assert not list_waiting("已到办理时限")
 
 
 def test_a_corrected_day_of_posting_replaces_the_last_day_that_people_were_given(story: Story) -> None:
@@ -209,4 +209,4 @@ def test_a_corrected_day_of_posting_replaces_the_last_day_that_people_were_given
     last = row.posted_until - timedelta(days=1)
     waiting = Notification.objects.filter(about=story.waiting, done_at=None)
     assert sorted(one.number for one in waiting) == sorted(number for number, _stale_at in first)
-    assert all(f"张贴的日子更正了：贴在北门，公示到{last.month}月{last.day}日" in one.text for one in waiting)
+    assert all(f"张贴日期已更正：张贴在北门，公示至{last.month}月{last.day}日" in one.text for one in waiting)

@@ -80,9 +80,9 @@ def test_revoked_while_it_hangs(story: Story, how: dict[str, Any]) -> None:
     assert ResolutionObjection.objects.get().answer == "moot"
     assert all(told(who, "街道统一做") for who in (li, story.unit, Person.objects.get(name="王桂芳")))
     assert not {"resolutions.force", "resolutions.objections"} & tasks(story.keeper).keys()
-    with pytest.raises(Refusal, match="已经撤销"):
+    with pytest.raises(Refusal, match="已撤销"):
         actions.put_resolution_in_force(**how)
-    with pytest.raises(Refusal, match="已经撤销"):
+    with pytest.raises(Refusal, match="已撤销"):
         actions.object_to_resolution(text="还有", channel="web", **how)
     assert "街道统一做" in Client().get(f"/meetings/{story.council}/paper/result/").content.decode()
     assert not findings()
@@ -91,7 +91,7 @@ def test_revoked_while_it_hangs(story: Story, how: dict[str, Any]) -> None:
 def test_nobody_answers_her_own_objection(story: Story, how: dict[str, Any]) -> None:
     li = str(Person.objects.get(name="李志强").uuid)
     actions.object_to_resolution(text="不同意", channel="web", **(how | {"by": Viewer(ref="login:card", person=li)}))
-    with pytest.raises(Refusal, match="自己提的"):
+    with pytest.raises(Refusal, match="本人提出的"):
         actions.answer_objections(
             orders=[1], upheld=True, reason="对", **(how | {"by": replace(story.keeper, person=li)})
         )

@@ -32,7 +32,7 @@ def test_whoever_both_signed_in_sits_there_once_and_every_note_finds_her():
     first = evening.sends("come", act=one, who="陆春梅", at=minute(1))
     second = evening.sends("come", client=other, who="陆春梅", at=minute(2))
     assert first["seat"] == second["seat"] == str(one), "the second device goes on with the seat she has"
-    assert "已经签到" in second["said"]
+    assert "已签到" in second["said"]
     said = uuid4()
     for _time in range(2):  # the answer was lost
         evening.sends("say", client=other, act=said, seat=one, item=1, words="灯坏了", how="remark", at=minute(9))

@@ -44,12 +44,12 @@ def test_a_slip_is_read(typed: str, top: int, slip: object) -> None:
 
 @pytest.mark.parametrize("typed", ["1-3", "4", "10", "十二", "长凳", "。"])
 def test_a_slip_is_not_guessed(typed: str) -> None:
-    with pytest.raises(Refusal, match="看不懂"):
+    with pytest.raises(Refusal, match="无法识别"):
         parse_option_ballot(typed, 3)
 
 
 def test_from_the_list_to_the_wall(evening: Evening) -> None:
-    assert "还没有列出选项" in evening.does("slips", item=1, text="1")
+    assert "暂无选项" in evening.does("slips", item=1, text="1")
     evening.does("options", **LIST)
     assert evening.keeper.get(f"/meetings/{evening.number}/paper/options/").text.count("1. 长凳") == 5
     evening.does("slips", item=1, text="12\n1 2\n1、3\nx")
@@ -61,11 +61,11 @@ def test_from_the_list_to_the_wall(evening: Evening) -> None:
     evening.does("count", item=1, hand_yes=5)
     assert priorities.list_budget_results(evening.number, ANONYMOUS) == []
     evening.does("result", item=1, text=text)
-    assert "已经记了结果" in evening.sends("slips", item=1, text="2")["error"]
+    assert "已登记结果" in evening.sends("slips", item=1, text="2")["error"]
     evening.does("end")
     pages = [Client().get(f"/meetings/{evening.number}/{more}").text for more in ("", "paper/result/")]
     for page in (*pages, draft_minutes(load_meeting_record(Meeting.objects.get()), now=timezone.now())):
-        assert all(part in page for part in ("还差 3,000 元", "再多 2 个勾", "收回 4 张", "作废 1 张", "剩 1,000 元"))
+        assert all(part in page for part in ("还差 3,000 元", "再多 2 票", "收回 4 张", "作废 1 张", "结余 1,000 元"))
     assert [row.name for row in priorities.list_budget_results(evening.number, ANONYMOUS)[0].rows] == [
         "长凳",
         "坡道",
@@ -90,7 +90,7 @@ def test_two_recorders_changes_to_the_options_are_merged(evening: Evening) -> No
     assert read_listed_options() == (9000_00, ["长凳", "花坛"], 2)
 
     conflict = other_list.send("options/", text="长凳 5000\n凉亭 6000")
-    assert all(words in conflict.text for words in ("同事刚把这一项改成了", "花坛", "凉亭"))
+    assert all(words in conflict.text for words in ("同事刚将此项改为", "花坛", "凉亭"))
 
     conflict.submit("options/")
     assert read_listed_options() == (9000_00, ["长凳", "凉亭"], 2)
@@ -99,18 +99,18 @@ def test_two_recorders_changes_to_the_options_are_merged(evening: Evening) -> No
 def test_mistakes_at_the_table(evening: Evening) -> None:
     assert "路灯 800-900</textarea>" in evening.does("options", **LIST | {"text": "长凳 5000\n路灯 800-900"})
     evening.does("options", **LIST)
-    assert "超过了 2 项" in evening.does("slips", item=1, text="1\n123")
-    assert "写了两次" in evening.does("slips", item=1, text="11")
+    assert "超过 2 项" in evening.does("slips", item=1, text="1\n123")
+    assert "重复的序号" in evening.does("slips", item=1, text="11")
     act = uuid4()
     for _again in range(2):
         assert evening.sends("slips", act=act, item=1, text="1\n1\n1\n2\n2")["said"] == "第 5 张：2"
-    assert "多于能投票的 5 位" in evening.does("slips", item=1, text="3")
-    assert "没有第 6 张" in evening.does("slip", item=1, slip=6, text="1")
+    assert "多于有表决权的 5 人" in evening.does("slips", item=1, text="3")
+    assert "第 6 张不存在" in evening.does("slip", item=1, slip=6, text="1")
     evening.does("slip", item=1, slip=3, text="删")
-    assert "“长凳”、“路灯”勾数一样" in evening.page()
+    assert "“长凳”、“路灯”票数相同" in evening.page()
     assert evening.sends("slips", item=1, text="2")["said"] == "第 6 张：2"
     assert "重新勾" in evening.sends("options", **LIST)["error"]
     before = timezone.now()
     evening.does("options", **LIST, anew="1")
     assert "收回" not in evening.page()
-    assert "重新列过" in evening.sends("slips", item=1, text="1", at=before.isoformat())["error"]
+    assert "已重新设置" in evening.sends("slips", item=1, text="1", at=before.isoformat())["error"]

@@ -40,11 +40,11 @@ def test_minutes_write_themselves_in_the_form_people_expect(story: Story) -> Non
     read = minutes.parse_minutes(text)
     facts = dict(read.facts)
     assert (facts["地点"], facts["主持"], facts["应到"]) == ("二楼会议室", "沈主任（主任）", f"{PEOPLE} 人")
-    assert facts["实到"] == "11 人（任职的人 1，议事会成员 10）"
-    assert facts["缺席"] == "桂花新村物业（已请，没有到）"
+    assert facts["实到"] == "11 人（任职人员 1，议事会成员 10）"
+    assert facts["缺席"] == "桂花新村物业（受邀未到会）"
     assert facts["议题"].splitlines() == ["1. 消防通道上的车", "2. 晚上外来的车", "3. 指路的牌子"]
     assert [part.heading for part in read.parts] == ["一、消防通道上的车", "二、晚上外来的车", "三、指路的牌子"]
-    assert f"赞成的说：{FOR}" in read.parts[0].paragraphs
+    assert f"赞成意见：{FOR}" in read.parts[0].paragraphs
     assert f"动议：{MOTION}" in read.parts[0].paragraphs
     assert "邻居0" not in text
     assert "".join(minutes.format_minutes_text(read).split()) == "".join(text.split()), (
@@ -86,7 +86,7 @@ def test_minutes_are_corrected_posted_objected_to_and_confirmed(story: Story, ke
     assert keeper.post(f"{address}confirm/", {"version": 1, "signed": [seat]}).status_code == 302
     assert keeper.post(f"{address}annotate/", {"text": "自行车另外议"}).status_code == 302
     refused = keeper.post(f"{address}minutes/", typed | {"based_on": 1}).content.decode()
-    assert ("纪要已经确认" in refused, "那天晚上" in refused) == (True, True)
+    assert ("纪要已确认" in refused, "那天晚上" in refused) == (True, True)
     public = body(f"/meetings/{story.council}/minutes/")
     for word in ("桂花新村会议纪要", "那天晚上", "还说到了自行车", "自行车另外议"):
         assert word in public
@@ -111,7 +111,7 @@ def test_a_resolution_hangs_only_when_every_opinion_of_the_hearing_is_answered(s
     assert keeper.post(f"{desk}duty/", owed | {"matter": story.matter}).status_code == 302
     assert "¥120.50" in body(desk, keeper)
     early = keeper.post(f"{desk}post/", {"where": "公开栏"})
-    assert "还有 2 条意见没有答复" in early.content.decode()
+    assert "还有 2 条意见未答复" in early.content.decode()
     address = f"/desk/meetings/{number}/opinions/"
     for n in range(2):
         page = body(address, keeper)
@@ -119,12 +119,12 @@ def test_a_resolution_hangs_only_when_every_opinion_of_the_hearing_is_answered(s
         empty = keeper.post(address, {"opinion": opinion, "answer": "partly", "reason": ""})
         assert (empty.status_code, "老周" in empty.content.decode()) == (422, True)
         assert keeper.post(address, {"opinion": opinion, "answer": "partly", "reason": f"理由{n}"}).status_code == 302
-    assert "还没有答复" not in body(f"/meetings/{number}/")
+    assert "待答复" not in body(f"/meetings/{number}/")
     assert "理由0" in body(f"/meetings/{number}/")
     assert "老周" not in body(f"/meetings/{number}/")
     wall = SimpleUploadedFile("wall.jpg", photo(), "image/jpeg")
     assert keeper.post(f"{desk}post/", {"where": "公开栏", "photo": wall}).status_code == 302
-    assert "贴在墙上的决议" in body(f"/resolutions/{story.waiting}/")
+    assert "已张贴的决议照片" in body(f"/resolutions/{story.waiting}/")
     assert "?do=force" not in body(desk, keeper), "its days are not over"
     assert list(checks.run_integrity_checks()) == []
 
@@ -132,7 +132,7 @@ def test_a_resolution_hangs_only_when_every_opinion_of_the_hearing_is_answered(s
 @pytest.mark.parametrize(
     ("what", "typed", "said"),
     [
-        ("duty", {"what": "立牌子", "due": "2001-01-01"}, "不能早于通过的那天"),
+        ("duty", {"what": "立牌子", "due": "2001-01-01"}, "不能早于决议通过日期"),
         ("duty", {"what": "", "due": "x"}, "办理内容"),
         ("duty", {"what": "立牌子", "due": "2030-01-01", "budget": "-1"}, "预算"),
         ("revoke", {"reason": ""}, "撤销"),
@@ -158,7 +158,7 @@ def test_the_next_meeting_takes_up_what_is_left(story: Story, keeper: Client) ->
     for page in (story.talk, story.council, following.thread.number):
         text = body(f"/meetings/{page}/")
         assert [name for name in ("停车恳谈会", "桂花新村的车怎么停", "停车办得怎么样") if name not in text] == []
-    assert "为这件事开过的会" in body(f"/t/{story.matter}/")
+    assert "相关会议" in body(f"/t/{story.matter}/")
 
 
 def test_every_figure_of_a_year_leads_to_its_rows(story: Story, keeper: Client) -> None:

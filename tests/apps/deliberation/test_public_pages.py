@@ -34,7 +34,7 @@ def body(address: str, browser: Client | None = None) -> str:
 
 def test_the_page_of_a_meeting_tells_the_whole_story(story: Story) -> None:
     text = body(f"/meetings/{story.council}/")
-    figures = f"应到 {PEOPLE} 人。在场有表决权的 10 人：赞成 7，反对 2，弃权 1；至少要 6 票赞成，通过。"
+    figures = f"应到 {PEOPLE} 人。在场有表决权的 10 人：赞成 7 票，反对 2 票，弃权 1 票；通过需 6 票赞成，通过。"
     told = (
         FOR,
         AGAINST,
@@ -42,10 +42,10 @@ def test_the_page_of_a_meeting_tells_the_whole_story(story: Story) -> None:
         figures,
         "划车位线",
         "¥8,600.00",
-        "晚了",
-        "留到下次",
+        "已逾期",
+        "留待下次",
         "沈主任",
-        "没有到",
+        "未到会",
         "那天要值班",
     )
     assert [word for word in told if word not in text] == []
@@ -68,7 +68,7 @@ def test_a_resolution_and_the_list_of_them(story: Story) -> None:
     address = f"/resolutions/{story.resolution}/"
     with no_query_per_row():
         text = body(address)
-    for word in (MOTION, "应到 12，在场能投票 10", "桂花新村物业", "消防通道上停满了车", "决议贴出来了"):
+    for word in (MOTION, "应到 12 人，在场有表决权 10 人", "桂花新村物业", "消防通道上停满了车", "决议已张贴公示"):
         assert word in text
     assert address in body("/resolutions/?state=late")
     assert address not in body("/resolutions/?state=passed")
@@ -105,7 +105,7 @@ def test_the_list_asks_the_same_few_questions(story: Story) -> None:
     assert "28 个会" in text  # one of them for the item that was left over
     assert "恳谈00" in body("/meetings/?page=2")
     assert "恳谈00" in body("/meetings/?page=99&state=wanted&place=BG/GH/")
-    assert "没有这样的会" in body("/meetings/?state=cancelled")
+    assert "暂无符合条件的会议" in body("/meetings/?state=cancelled")
 
 
 @pytest.mark.parametrize("name", ["notice", "agenda", "result", "promises"])
@@ -121,7 +121,7 @@ def test_papers_of_the_room_are_for_those_who_keep_it(story: Story) -> None:
     address = f"/meetings/{story.council}/paper/"
     assert "邻居07" in body(f"{address}sign-in/", keeper)
     assert body(f"{address}slips/?n=3", keeper).count("发言条") == 4  # and the title
-    assert body(f"{address}slips/?n=99999999999", keeper).count("叫到号再说") == 12
+    assert body(f"{address}slips/?n=99999999999", keeper).count("按叫号顺序发言") == 12
     assert body(f"{address}ballots/", keeper).count("北门立一块牌子") == 10, "as many as are there with a vote"
     motion = Motion.objects.get(text=MOTION).uuid
     assert MOTION in body(f"{address}tally/?motion={motion}", keeper)

@@ -32,7 +32,7 @@ def posted(at="11-24T20:00", **duty):
 def test_a_duty_is_due_no_earlier_than_the_day_of_the_vote_and_costs_nothing_or_more():
     duty = with_duty("2026-11-24", passed_at="11-24T00:30").duties["d"]
     assert (duty.due, duty.budget, with_duty(budget=500_00).duties["d"].budget) == (date(2026, 11, 24), 0, 500_00)
-    for wrong, words in (({"due": "2026-11-23"}, "不能早于通过"), ({"budget": -1}, "不能是负数")):
+    for wrong, words in (({"due": "2026-11-23"}, "不能早于决议通过"), ({"budget": -1}, "不能为负数")):
         with pytest.raises(Refusal, match=words):
             with_duty(passed_at="11-24T00:30", **wrong)
 
@@ -42,14 +42,14 @@ def test_a_duty_is_due_no_earlier_than_the_day_of_the_vote_and_costs_nothing_or_
 )
 def test_it_hangs_between_the_vote_and_now(accepted, refused):
     assert posted(accepted).posted_at == wall(accepted)
-    with pytest.raises(Refusal, match="张贴的时间"):
+    with pytest.raises(Refusal, match="张贴时间"):
         posted(refused)
 
 
 def test_it_comes_into_force_on_the_day_the_posting_is_over():
     assert step(posted(), "resolution_in_force", "12-09T00:00").in_force_at == wall("12-09T00:00")
     for state, at, words in (
-        (posted(), "12-08T23:59:59", "到 12月9日 才满"),
+        (posted(), "12-08T23:59:59", "至 12月9日 届满"),
         (with_duty(), "12-31T10:00", "先张贴公示"),
     ):
         with pytest.raises(Refusal, match=words):
@@ -83,5 +83,5 @@ def test_only_a_day_before_it_is_owed_is_put_off_and_only_to_one_on_which_it_is(
 
     assert put_off(before, first) == date.fromisoformat(first)
     for was, due in ((first, "2026-12-31"), ("2026-12-01", before)):
-        with pytest.raises(Refusal, match="不能再改"):
+        with pytest.raises(Refusal, match="不能修改分工和时限"):
             put_off(was, due)

@@ -79,7 +79,7 @@ def test_a_speech_is_sealed_and_its_gist_can_be_forgotten(town, keeper, talk):
     assert "三轮车" not in "".join(Entry.objects.values_list("payload", flat=True))
     nothing_found()
     told = [entry_text.describe_entry("meeting", line)[0] for line in load_thread_entries(said.meeting.thread)]
-    assert told[-2:] == ["一人举手要发言", "一人发言"]
+    assert told[-2:] == ["1 人申请发言", "1 人发言"]
     copy = [row.text for part in personal_data.collect_personal_data(town.wang) for row in part.rows]
     assert "三轮车没有地方停" in copy
     for part in personal_data.list_personal_data_stores():
@@ -118,10 +118,10 @@ def test_a_remark_is_a_voice_of_who_said_it(town, keeper, talk):
     assert (voice.speaker, voice.words.text, voice.state) == (town.wang, "北门晚上没有灯", "waiting")
     assert (remark.text, remark.seat_id) == (voice.words, Attendance.objects.get(uuid=wang).pk), "said once, kept once"
     guest = meetings.sign_in_attendee(number=talk, name="路过的人", by=keeper, now=at(9))
-    actions.record_meeting_remark(number=talk, words="我也说一句", seat=guest.uuid, by=keeper, now=at(10))
+    actions.record_meeting_remark(number=talk, words="我要发言", seat=guest.uuid, by=keeper, now=at(10))
     assert Voice.objects.latest("pk").speaker_name == "路过的人"
     actions.record_meeting_remark(number=talk, words="不知道谁说的", by=keeper, now=at(11))
-    with pytest.raises(Refusal, match="还没有写说了什么"):
+    with pytest.raises(Refusal, match="请填写反映的内容"):
         actions.record_meeting_remark(number=talk, words="  ", by=keeper, now=at(12))
     assert Voice.objects.count() == Remark.objects.count() == 3
     nothing_found()
@@ -148,15 +148,15 @@ def test_a_remark_on_the_item_of_a_matter_joins_that_matter(town, keeper, talk):
 
 def test_nothing_is_noted_before_the_meeting_or_by_others(town, keeper, talk):
     wang = sits(talk, keeper, town.wang)
-    with pytest.raises(Refusal, match="没有开着"):
+    with pytest.raises(Refusal, match="未在进行中"):
         actions.record_meeting_remark(number=talk, words="早了", seat=wang, by=keeper, now=at(-1))
-    with pytest.raises(Refusal, match="将来"):
+    with pytest.raises(Refusal, match="不能晚于当前时间"):
         actions.record_meeting_remark(number=talk, words="晚了", seat=wang, by=keeper, now=at(1), at=at(2))
     with pytest.raises(Http404):
         actions.record_meeting_remark(number=talk, words="别人", seat=wang, by=town.stranger, now=at(1))
-    with pytest.raises(Refusal, match="没有定议事规程"):
+    with pytest.raises(Refusal, match="未选择议事规程"):
         actions.propose_motion(number=talk, item=1, text="装灯", mover=wang, by=keeper, now=at(1))
-    with pytest.raises(Refusal, match="没有这个议题"):
+    with pytest.raises(Refusal, match="该议题不存在"):
         actions.record_meeting_remark(number=talk, words="哪一个", item=9, seat=wang, by=keeper, now=at(1))
     assert not Voice.objects.exists()
     nothing_found()
@@ -197,13 +197,13 @@ def test_the_next_of_the_three_meetings_takes_up_what_came_of_this_one(town, kee
     series = following.series_step.series
     assert [step.meeting.thread.number for step in series.steps.order_by("pk")] == [talk, following.thread.number]
     nothing_found()
-    with pytest.raises(Refusal, match="没有要接着议的事"):
+    with pytest.raises(Refusal, match="没有需要继续审议的事项"):
         actions.create_follow_up_meeting(number=talk, kind="council", title="又一次", by=keeper, now=at(80))
 
 
 @pytest.mark.parametrize("act", [actions.request_floor, actions.record_speech])
 def test_nobody_speaks_on_an_item_that_is_not_on_the_agenda(town, keeper, talk, act):
     wang = sits(talk, keeper, town.wang)
-    with pytest.raises(Refusal, match="没有这个议题"):
+    with pytest.raises(Refusal, match="该议题不存在"):
         act(number=talk, item=9, seat=wang, side="for", by=keeper, now=at(3))
     assert not Speech.objects.exists()

@@ -37,7 +37,7 @@ def test_whoever_spoke_judges_what_was_done(story: Story) -> None:
     duty = Duty.objects.get(number=story.matter).uuid
     sent = {"item": 1, "duty": duty, "who": "1", "heard": "1"}
     refused = keeper.post(f"{room}appraise/", sent)
-    assert (refused.status_code, "满意程度请选 1 到 5" in refused.content.decode()) == (422, True)
+    assert (refused.status_code, "满意度请选择 1 至 5" in refused.content.decode()) == (422, True)
     assert keeper.post(f"{room}appraise/", {**sent, "satisfied": 2}).status_code == 302
     assert [(one.heard, one.solved, one.satisfied) for one in Appraisal.objects.all()] == [(True, False, 2)]
-    assert "说没有解决，满意 2 分" in keeper.get(room).content.decode()
+    assert "认为未解决，满意度 2 分" in keeper.get(room).content.decode()

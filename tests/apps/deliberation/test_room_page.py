@@ -31,7 +31,7 @@ def test_an_evening_with_plain_forms():
     assert all(f"<dd><b>{figure}</b></dd>" in page for figure in (6, 5, 4)), "entitled, present, needed"
     assert evening.does("say", item=1, who="2+").endswith("?item=1&on=say#say")
     evening.does("say", item=1, who="3-")
-    assert "还有 2 位在排队" in moved(evening)
+    assert "还有 2 人等待发言" in moved(evening)
     for who in ("2", "3"):
         evening.does("say", item=1, who=who, words="说完了", usual="speech", seconds=95)
     assert list(Speech.objects.order_by("pk").values_list("state", "side", "seconds")) == [
@@ -44,19 +44,19 @@ def test_an_evening_with_plain_forms():
     assert Motion.objects.get().state == "passed"
     assert "北门装道闸</textarea>" in evening.page(), "the result begins with what was voted"
     evening.does("result", item=1, text="北门装道闸")
-    assert "还没有结果" in evening.does("end")
+    assert "尚无结果" in evening.does("end")
     evening.does("result", item=2, postponed="1")
     evening.does("end", summary="装道闸")
     assert [one.state for one in Meeting.objects.order_by("pk")] == ["held", "wanted"]
-    assert "会开完了" in evening.page()
+    assert "会议已结束" in evening.page()
     assert list(checks.run_integrity_checks()) == []
 
 
 def moved(evening) -> str:
     """A motion with its seconder; the debate is not over while somebody waits."""
-    assert "动议要有人提" in evening.does("move", item=1, text="北门装道闸")
+    assert "请选择动议人" in evening.does("move", item=1, text="北门装道闸")
     evening.does("move", item=1, who="1", text="北门装道闸")
-    assert "自己附议" in evening.does("second", item=1, who="1")
+    assert "为自己的动议附议" in evening.does("second", item=1, who="1")
     evening.does("second", item=1, who="4")
     return evening.does("vote", item=1)
 
@@ -66,11 +66,11 @@ def test_what_is_refused_stands_beside_what_was_typed():
     evening.does("come", who="陆春梅")
     evening.does("open")
     page = evening.does("say", item=2, who="9", words="车位不够", usual="speech")
-    assert "签到的人里没有“9”" in page
+    assert "“9”尚未签到" in page
     assert 'value="9"' in page
     assert ">车位不够</textarea>" in page
     assert 'name="item" value="2"' in page, "the item one was at stays open"
-    assert "陆春梅 已经签到了" in evening.does("come", who="陆春")
+    assert "陆春梅 已签到" in evening.does("come", who="陆春")
     assert Attendance.objects.count() == 1
     assert evening.keeper.post(f"{evening.address}nothing/").status_code == 404
     stranger = signed_in("yx-worker", "secretary", evening.town.yx)
@@ -80,17 +80,17 @@ def test_what_is_refused_stands_beside_what_was_typed():
 def test_one_of_several_is_chosen_and_who_is_not_registered_comes_by_name():
     evening = begin()
     page = evening.does("come", who="3幢20")
-    assert "是哪一位" in page
+    assert "相符，请选择" in page
     assert f'name="pick" value="person:{evening.town.wang.uuid}"' in page
     evening.does("come", who="3幢20", pick=f"person:{evening.town.wang.uuid}")
     page = evening.does("come", who="路过的人")
-    assert "没有查到" in page
+    assert "未找到" in page
     evening.does("come", who="路过的人", pick="name")
     assert list(Attendance.objects.order_by("pk").values_list("name", "capacity")) == [
         ("王桂芳", "guest"),
         ("路过的人", "guest"),
     ], "only those on the list decide"
-    assert "请再选一次" in evening.does("come", who="王", pick="person:x")
+    assert "请重新选择" in evening.does("come", who="王", pick="person:x")
 
 
 def test_a_card_that_is_read_or_typed_signs_her_in():
@@ -98,7 +98,7 @@ def test_a_card_that_is_read_or_typed_signs_her_in():
     now = timezone.now()
     card = issue_neighbour_card(evening.town.wang, by=SYSTEM, now=now)
     evening.does("come", who=f"https://mulin.example/in/card/?t={card.token}")
-    assert "已经签到" in evening.does("come", who=card.card.number.lower())
+    assert "已签到" in evening.does("come", who=card.card.number.lower())
     issue_neighbour_card(evening.town.wang, by=SYSTEM, now=now)
     assert "停用" in evening.does("come", who=card.card.number)
     assert Attendance.objects.get().person == evening.town.wang
@@ -116,7 +116,7 @@ def test_the_paper_sheet_is_typed_back_in_one_go():
     assert {row.came_at for row in rows} == {came.replace(second=0, microsecond=0)}
     assert [row.name for row in rows if row.left_at] == ["顾秀英"]
     page = evening.does("sheet", sheet=f"范建平\n3幢20 {came:%H:%M}")
-    assert "签到了 1 位" in page
+    assert "已签到 1 人" in page
     assert f">3幢20 {came:%H:%M}</textarea>" in page, "only what is left has to be put right"
     assert list(checks.run_integrity_checks()) == []
 
@@ -153,7 +153,7 @@ def test_two_names_or_a_remark_are_not_signed_in_as_a_stranger():
     page = begin().does("sheet", sheet=f"{left}\n阿依古丽·买买提\nLi Ming")
     assert [row.name for row in Attendance.objects.order_by("pk")] == ["阿依古丽·买买提", "Li Ming"]
     assert f">{left}</textarea>" in page
-    assert "一行只写一位" in page
+    assert "每行只填一人" in page
 
 
 def test_the_room_says_since_when_too_few_are_there_and_breaks_off():
@@ -161,10 +161,10 @@ def test_the_room_says_since_when_too_few_are_there_and_breaks_off():
     for name in NAMES[:4]:
         evening.does("come", who=name)
     evening.does("open")
-    assert "够法定人数" in evening.page()
+    assert "符合法定人数" in evening.page()
     evening.does("went", who="4")
     page = evening.page()
-    assert f"{timezone.localtime():%H:}" in page.partition("起不足")[0][-20:]
+    assert f"{timezone.localtime():%H:}" in page.partition("起人数不足")[0][-20:]
     assert "应到 6，在场 3" in page
     evening.does("break")
     assert ">改期</a>" in evening.page()

@@ -48,20 +48,20 @@ def test_a_member_who_shows_her_card_to_the_camera_is_counted_as_one():
     evening.does("card", photo=photographed(f"https://mulin.example/in/card/?t={card.token}"))
     seat = Attendance.objects.get()
     assert (seat.person, seat.capacity) == (evening.people[0], "member")
-    assert "没有看清二维码" in evening.does("card", photo=BytesIO(photo()))
+    assert "无法识别照片中的二维码" in evening.does("card", photo=BytesIO(photo()))
 
 
 def test_names_of_the_list_are_pressed_until_everybody_is_there():
     evening = begin()
     page = evening.page()
     lines = [f"listed:{uuid}" for uuid in Listed.objects.order_by("pk").values_list("uuid", flat=True)]
-    assert f"还有 {len(lines)} 位没到" in page
+    assert f"还有 {len(lines)} 人未到" in page
     assert all(line in page for line in lines)
     for line in lines:
         evening.does("come", pick=line)
     assert list(Attendance.objects.order_by("pk").values_list("name", flat=True)) == list(NAMES)
-    assert "位没到" not in evening.page()
-    assert "请写谁来了" in evening.does("come")
+    assert "人未到" not in evening.page()
+    assert "请填写签到人" in evening.does("come")
 
 
 def test_whoever_comes_for_a_unit_has_no_vote():
@@ -70,13 +70,13 @@ def test_whoever_comes_for_a_unit_has_no_vote():
     seat = Attendance.objects.get(name="郑师傅")
     assert (seat.unit, seat.capacity) == (evening.town.property, "unit")
     assert "<dd><b>6</b></dd>" in evening.page()
-    assert "请选替哪个单位来的" in evening.does("unit", who="郑师傅")
+    assert "请选择所代表的单位" in evening.does("unit", who="郑师傅")
 
 
 def test_an_amendment_is_voted_first_and_who_stands_aside_does_not_vote():
     evening = opened()
     evening.does("aside", item=1, who="6")
-    assert "能投票的 5 位" in evening.page()
+    assert "有表决权 5 人" in evening.page()
     evening.does("move", item=1, who="1", text="北门装道闸")
     evening.does("second", item=1, who="2")
     main = Motion.objects.get()
@@ -108,7 +108,7 @@ def test_a_meeting_without_a_procedure_is_kept_in_the_same_room():
     evening.does("say", item=1, who="1", words="楼道里堆着纸箱", usual="remark")
     evening.does("result", item=1, text="周日一起清")
     evening.does("result", item=2, postponed="1")
-    assert "请写会议纪要" in evening.does("end")
+    assert "请填写会议纪要" in evening.does("end")
     evening.does("end", summary="周日上午一起清楼道")
     assert [one.state for one in Meeting.objects.order_by("pk")] == ["held", "wanted"]
     page = evening.keeper.get(f"/desk/meetings/{evening.number}/").content.decode()

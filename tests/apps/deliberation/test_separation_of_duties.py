@@ -54,7 +54,7 @@ def appraisal(story: Story) -> dict[str, Any]:
 
 def test_who_wrote_done_does_not_enter_the_judgement(story: Story) -> None:
     deliver(story, staff("gh-worker"))
-    with pytest.raises(Refusal, match="是您替单位记的"):
+    with pytest.raises(Refusal, match="您曾代单位录入"):
         evaluations.record_evaluation(
             voice=story.matter, how="phone", by=staff("gh-worker"), now=timezone.now(), **SOLVED
         )
@@ -77,14 +77,14 @@ def test_who_wrote_accepted_does_not_enter_the_judgement(story: Story) -> None:
         number=story.matter, what="重划", due=to_local_date(now), by=staff("gh-colleague"), now=now
     )
     deliver(story, staff("gh-colleague"))
-    with pytest.raises(Refusal, match="是您替单位记的"):
+    with pytest.raises(Refusal, match="您曾代单位录入"):
         evaluations.record_evaluation(voice=story.matter, how="phone", by=staff("gh-worker"), now=now, **SOLVED)
 
 
 def test_nor_at_a_meeting(story: Story) -> None:
     deliver(story, staff("gh-worker"))
     said = appraisal(story) | {"duty": Duty.objects.get(number=story.matter).uuid}
-    with pytest.raises(Refusal, match="是您替单位记的"):
+    with pytest.raises(Refusal, match="您曾代单位录入"):
         actions.record_duty_appraisal(by=staff("gh-worker"), **said)
     assert not Appraisal.objects.exists()
     actions.record_duty_appraisal(by=staff("gh-colleague"), **said)
@@ -98,9 +98,9 @@ def test_nor_as_a_neighbour_with_her_card_slip_or_seat(story: Story) -> None:
     card = Viewer(ref="login:card", person=str(wang.uuid))
     slip = Viewer(slips=frozenset({story.matter}))
     for how, by in (("card", card), ("slip", slip), ("phone", staff("callback"))):
-        with pytest.raises(Refusal, match="不参加评议"):
+        with pytest.raises(Refusal, match="不参加评价"):
             evaluations.record_evaluation(voice=story.matter, how=how, by=by, now=timezone.now(), **SOLVED)
-    with pytest.raises(Refusal, match="不参加评议"):
+    with pytest.raises(Refusal, match="不能参加评议"):
         actions.record_duty_appraisal(
             by=staff("gh-colleague"), duty=Duty.objects.get(number=story.matter).uuid, **appraisal(story)
         )
@@ -109,7 +109,7 @@ def test_nor_as_a_neighbour_with_her_card_slip_or_seat(story: Story) -> None:
 def test_who_reported_a_duty_done_does_not_enter_its_appraisal(story: Story) -> None:
     duty = Duty.objects.get(number="").uuid
     actions.record_duty_done(number=story.resolution, duty=duty, text="数了", by=story.keeper, now=timezone.now())
-    with pytest.raises(Refusal, match="不能替人记评议"):
+    with pytest.raises(Refusal, match="不能代他人登记评价"):
         actions.record_duty_appraisal(by=story.keeper, duty=duty, **appraisal(story))
 
 
@@ -123,7 +123,7 @@ def test_nor_from_a_seat_taken_by_name_or_for_the_unit(story: Story) -> None:
         meetings.sign_in_attendee(name="白小雨", **how),
         meetings.sign_in_attendee(name="老范", unit=duty.owner, **how),
     ):
-        with pytest.raises(Refusal, match="不参加评议"):
+        with pytest.raises(Refusal, match=r"不能?参加评议"):
             actions.record_duty_appraisal(by=story.keeper, duty=duty.uuid, **judgement | {"seat": seat.uuid})
 
 
@@ -131,12 +131,12 @@ def test_minutes_are_confirmed_only_by_those_who_signed(story: Story) -> None:
     Login.objects.filter(username="gh-worker").update(display_name="沈主任")
     how: dict[str, Any] = {"number": story.council, "by": staff("gh-worker"), "now": timezone.now()}
     meetings.post_minutes(text="纪要", **how)
-    with pytest.raises(Refusal, match="还没有人签字"):
+    with pytest.raises(Refusal, match="无人签字不能确认"):
         meetings.confirm_minutes(version=1, refused=story.seats[:1], **how)
-    with pytest.raises(Refusal, match="写纪要的人自己"):
+    with pytest.raises(Refusal, match="仅由纪要撰写人签字"):
         meetings.confirm_minutes(version=1, signed=[Attendance.objects.get(name="沈主任").uuid], **how)
     meetings.confirm_minutes(version=1, signed=story.seats[1:4], refused=story.seats[:1], **how)
     for page in ("minutes", "paper/minutes"):
         assert (
-            "到会 11 位，3 位签了字，1 位不肯签" in Client().get(f"/meetings/{story.council}/{page}/").content.decode()
+            "到会 11 人，3 人签字，1 人拒绝签字" in Client().get(f"/meetings/{story.council}/{page}/").content.decode()
         )

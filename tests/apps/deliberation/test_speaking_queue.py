@@ -53,7 +53,7 @@ def test_twice_is_enough_but_a_new_motion_begins_anew() -> None:
 def test_one_hand_is_raised_once() -> None:
     rules = Rules()
     rules.ask(1, "for", at=1)
-    with pytest.raises(Refusal, match="已经在排队"):
+    with pytest.raises(Refusal, match="已在发言队列中"):
         rules.ask(1, "against", at=2)
 
 
@@ -74,12 +74,12 @@ def test_only_who_is_there_speaks_and_a_neutral_chair_does_not() -> None:
 def test_the_floor_goes_to_who_was_asked() -> None:
     rules = Rules()
     first = rules.ask(1, "for", at=1)
-    with pytest.raises(Refusal, match="不是这位"):
+    with pytest.raises(Refusal, match="与排队记录不符"):
         rules.speak(2, "for", at=2, speech=first)
     rules.speak(1, "against", at=2, speech=first, seconds=118)
     spoken = rules.room.speeches[first]
     assert (spoken.state, spoken.side, spoken.seconds) == ("spoken", "against", 118)
-    with pytest.raises(Refusal, match="已经说过"):
+    with pytest.raises(Refusal, match="已发言"):
         rules.speak(1, "for", at=3, speech=first)
     second = rules.ask(2, "for", at=4)
     rules.say("speech_waived", 5, speech=second)
@@ -89,7 +89,7 @@ def test_the_floor_goes_to_who_was_asked() -> None:
 def test_the_same_act_is_said_once() -> None:
     rules = Rules()
     rules.say("speech_asked", 1, act="one", item=1, seat=seat(1), side="for")
-    with pytest.raises(Refusal, match="已经记过"):
+    with pytest.raises(Refusal, match="该操作已登记"):
         rules.say("speech_asked", 1, act="one", item=2, seat=seat(1), side="for")
 
 

@@ -46,7 +46,7 @@ def test_two_thirds_are_counted_without_those_who_stand_aside():
     assert (
         vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED + timedelta(minutes=9), (hand(6),)).counted == 6
     )
-    with pytest.raises(Refusal, match="19:10 起不足法定人数：应到 9，在场 6，其中回避 1，至少要 6"):
+    with pytest.raises(Refusal, match="19:10 起不足法定人数：应到 9 人，在场 6 人，其中回避 1 人，至少需 6 人"):
         vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED + timedelta(minutes=10), (hand(5),))
 
 
@@ -55,7 +55,7 @@ def test_sheets_given_out_and_hands_together_are_no_more_than_those_with_a_vote(
     paper = ChannelCount("paper", 1, 1, 0, issued=4)
     made = vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (hand(3), paper))
     assert (made.passed, vote_counts.count_non_voters(made)) == (True, 2)
-    with pytest.raises(Refusal, match="一共 8 人，多于有表决权的 7 人"):
+    with pytest.raises(Refusal, match="共 8 人，多于有表决权的 7 人"):
         vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (hand(4), paper))
 
 
@@ -67,8 +67,9 @@ def test_the_account_of_a_motion_gives_the_silent_and_every_replaced_count():
     )
     motion = Motion(1, "装道闸", "", OPENED, vote=last, earlier=((first, ""), (second, "抄错了。")))
     assert vote_counts.describe_motion_result(meeting, motion) == (
-        "在场有表决权的 7 人：赞成 4，反对 2，弃权 0；至少要 4 票赞成，通过。 另有 1 位在场，没有表决。 "
-        "前一次点票（赞成 1，反对 2，弃权 3）因在场人数不对，不算。 原来记成赞成 2，反对 5，弃权 0，已更正：抄错了。"
+        "在场有表决权的 7 人：赞成 4 票，反对 2 票，弃权 0 票；通过需 4 票赞成，通过。 另有 1 人在场未表决。 "
+        "前次计票（赞成 1 票，反对 2 票，弃权 3 票）因在场人数不符而作废。 "
+        "原登记为赞成 2 票、反对 5 票、弃权 0 票，已更正：抄错了。"
     )
 
 
@@ -112,11 +113,16 @@ def slips(rules, *ticks, at=5):
 def test_a_slip_ticks_listed_options_up_to_the_most():
     assert slips(listed(), [1, 3]).slips == ((1, 3),)
     assert [slips(listed(most), [1, 2, 3]).returned for most in (0, 3)] == [1, 1]
-    for ticks, words in (([0], "没有的号码"), ([4], "没有的号码"), ([1, 1], "写了两次"), ([1, 2, 3], "超过了 2 项")):
+    for ticks, words in (
+        ([0], "不存在的选项序号"),
+        ([4], "不存在的选项序号"),
+        ([1, 1], "重复的序号"),
+        ([1, 2, 3], "超过 2 项"),
+    ):
         with pytest.raises(Refusal, match=words):
             slips(listed(), ticks)
     for most in (-1, 4):
-        with pytest.raises(Refusal, match="不能比选项还多"):
+        with pytest.raises(Refusal, match="不能超过选项总数"):
             listed(most)
 
 
@@ -124,9 +130,9 @@ def test_no_more_slips_come_back_than_could_vote_when_the_list_was_made():
     rules = listed()
     rules.leaves(1, 6)
     assert slips(rules, *[[1]] * 6, "void", at=7).returned == 7
-    with pytest.raises(Refusal, match="8 张单子，多于能投票的 7 位"):
+    with pytest.raises(Refusal, match="8 张，多于有表决权的 7 人"):
         slips(rules, [2], at=7)
-    with pytest.raises(Refusal, match="后来重新列过"):
+    with pytest.raises(Refusal, match="已重新设置"):
         slips(listed(), [1], at=4.9)
 
 
@@ -134,7 +140,7 @@ def test_a_corrected_slip_keeps_its_number_and_a_struck_one_is_not_counted():
     rules = listed()
     slips(rules, [1], [2], [3])
     for number in (0, 4):
-        with pytest.raises(Refusal, match=f"没有第 {number} 张"):
+        with pytest.raises(Refusal, match=f"第 {number} 张不存在"):
             rules.say("slip_corrected", 6, item=1, slip=number, ticks=[1])
     for number, ticks in ((1, [2, 3]), (3, "struck")):
         rules.say("slip_corrected", 6, item=1, slip=number, ticks=ticks)

@@ -43,12 +43,12 @@ def three(world):
     ("born", "asked", "left_on", "why"),
     [
         (2007, False, None, ""),
-        (2008, False, None, "今年才满 18 周岁"),
+        (2008, False, None, "今年满 18 周岁"),
         (2008, True, None, ""),
-        (2009, True, None, "还不满 18 周岁"),
-        (None, False, None, "没有登记"),
+        (2009, True, None, "未满 18 周岁"),
+        (None, False, None, "未登记出生年份"),
         (None, True, None, ""),
-        (1960, False, "2026-12-20", "迁出或者去世"),
+        (1960, False, "2026-12-20", "迁出或去世"),
         (1960, False, "2026-12-21", ""),
     ],
 )
@@ -83,7 +83,7 @@ def test_age_is_that_of_election_day_for_voters_and_candidates(world):
     offered = {one.name for one in voter_register.list_unregistered_residents(poll.file, world.gh, world.clerk)}
     assert offered == {"生于2008", "生于2009", "李志强"}
     assert voters.register_voters(people=[born[2008]], ground="hukou", **poll.how) == []
-    for year, asked, why in ((2009, False, "今年才满 18 周岁"), (2010, True, "还不满 18 周岁")):
+    for year, asked, why in ((2009, False, "今年满 18 周岁"), (2010, True, "未满 18 周岁")):
         with refused(why):
             poll.nominate(born[year], of_age=asked)
     assert len(poll.nominate(born[2008]).nominate(born[2009], of_age=True).state.runners) == 2
@@ -103,7 +103,7 @@ def test_a_voter_of_another_community_is_refused_within_a_year(world, here, same
     first = Poll(world.committee, "residents", days=here).register(1, hung=None)
     other = Poll(Group.objects.get(key="YX:committee"), "residents")
     scheduling.reschedule_election(starts_at=other.now + timedelta(days=same_round), room="礼堂", **other.how)
-    with refused("只能登记一处"):
+    with refused("不得重复登记"):
         voters.register_voters(people=first.people, ground="resident", **other.how)
     scheduling.reschedule_election(starts_at=other.now + timedelta(days=next_round), room="礼堂", **other.how)
     assert voters.register_voters(people=first.people, ground="resident", **other.how) == []
@@ -141,7 +141,7 @@ def test_a_candidate_makes_five_promises_at_most_for_days_within_her_term(world)
         )
 
     for day in (DAY, "2031-12-25"):
-        with refused("任期以内"):
+        with refused("任期之内"):
             promise("2027-06-01", day)
     promise("2026-12-21", *["2031-12-24"] * 5)
     assert Pledge.objects.count() == 5
@@ -149,14 +149,14 @@ def test_a_candidate_makes_five_promises_at_most_for_days_within_her_term(world)
 
 def test_a_ballot_is_printed_for_every_voter(town):
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
-    with refused("至少要印 12 张"):
+    with refused("至少需印制 12 张"):
         town.seven().print(11)
     assert town.print(12).state.running.printed == 12
 
 
 def test_in_a_meeting_that_has_begun_enough_are_printed_for_a_valid_vote(world):
     poll = Poll(world.committee).representatives(9, 7).seven()
-    with refused("至少要印 7 张"):
+    with refused("至少需印制 7 张"):
         poll.print(6)
     assert poll.print(7).state.running.printed == 7
 
@@ -185,7 +185,7 @@ def test_the_time_of_a_hand_over_is_corrected_within_the_order_of_hand_overs(tow
         days = {f"box_handed_{nth}": town.now - timedelta(hours=hours)}
         correct_record_dates(row=town.row, days=days, by=town.how["by"], now=town.now)
 
-    for nth, hours, words in ((0, 1, "比上一次交接还早"), (1, 6, "比上一次交接还早"), (1, -1, "不能晚于")):
+    for nth, hours, words in ((0, 1, "不能早于上一次交接时间"), (1, 6, "不能早于上一次交接时间"), (1, -1, "不能晚于")):
         with refused(words):
             correct(nth, hours)
     for nth, hours in ((1, 1), (0, 3), (1, 3)):
@@ -209,12 +209,12 @@ def test_a_box_has_two_keepers_and_changes_hands_in_order_of_time(town):
         )
 
     for keepers in ("甲一", "甲一、甲一", "甲一、乙二、甲一"):
-        with refused("至少两位"):
+        with refused("至少两名"):
             hand(keepers)
-    with refused("还没有到"):
+    with refused("不能晚于当前时间"):
         hand(minutes=5, seconds=1)
     hand(seconds=30)
-    with refused("比上一次交接还早"):
+    with refused("不能早于上一次交接时间"):
         hand(seconds=-1)
     hand(seconds=0)  # a form knows only the minute
     hand(minutes=5)
@@ -223,11 +223,11 @@ def test_a_box_has_two_keepers_and_changes_hands_in_order_of_time(town):
 
 def test_ballots_are_typed_in_order_up_to_the_number_returned(three):
     three.print().open(3).table()
-    for first, why in ((0, "不能先录第 0 张"), (2, "第 1 张还没有录")):
+    for first, why in ((0, "再录入第 0 张"), (2, "请先录入第 1 张")):
         with refused(why):
             three.type("first", [ALL_WIN], first)
     three.type("first", [ALL_WIN] * 3).type("second", [ALL_WIN, "-------"])
-    with refused("一共只收回 3 张票，没有第 4 张"):
+    with refused("共收回 3 张选票，没有第 4 张"):
         three.type("first", [ALL_WIN], 4)
     file = three.file
     assert count.list_counting_table_progress(file, file.state.running) == [

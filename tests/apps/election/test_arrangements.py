@@ -35,9 +35,9 @@ def test_closing_the_room_names_the_election_warns_its_candidates_and_asks_for_a
     assert "桂花新村居委会换届选举" in secretary.get(page).text
     assert secretary.post(page).status_code == 302
     assert tasks() == ["桂花新村居委会换届选举 · 场地已停用"]
-    assert ring(world.li, poll.now) == ["桂花新村居委会换届选举：议事厅停用了。请先别去，社区定好地方再通知您。"]
+    assert ring(world.li, poll.now) == ["桂花新村居委会换届选举：议事厅已停用，请暂勿前往，新地点确定后另行通知。"]
     later = poll.now + timedelta(days=37)
-    with pytest.raises(Refusal, match="议事厅那一天不能用"):
+    with pytest.raises(Refusal, match="议事厅当天不可用"):
         scheduling.reschedule_election(starts_at=later, room="议事厅", **poll.how)
     scheduling.reschedule_election(starts_at=later, room="食堂", **poll.how)
     assert tasks() == []
@@ -59,6 +59,6 @@ def test_unregistered_candidates_of_one_name_each_hear_of_a_change(db: None) -> 
 
     close_facility(facility=hall, by=SYSTEM, now=poll.now)
     arrangement_checks.check_arrangements(now=poll.now)
-    assert read_endings() == [("马兰", "方再通知您。"), ("马兰（1970 年生）", "方再通知您。")]
+    assert read_endings() == [("马兰", "后另行通知。"), ("马兰（1970 年生）", "后另行通知。")]
     scheduling.reschedule_election(starts_at=poll.now + timedelta(days=37), room="社区大食堂", **poll.how)
     assert read_endings() == [("马兰", "社区大食堂。"), ("马兰（1970 年生）", "社区大食堂。")]

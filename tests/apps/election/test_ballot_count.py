@@ -56,9 +56,9 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
         )
     hall.vote(FOUR_WIN)
     assert hall.elected == ["丁一", "冯三", "刘四", "李五"]
-    assert said(hall)["陈六"] == "没当选：还差 1 票"
+    assert said(hall)["陈六"] == "未当选：还差 1 票"
     assert on_ballot(hall) == ["陈六", "黄七"]
-    with pytest.raises(Refusal, match="先再选一次"):
+    with pytest.raises(Refusal, match="先另行选举"):
         hall.conclude(vacant=True)
     hall.vote(["o-"] * 14 + ["-o"] * 13 + ["xx"] * 14).conclude()  # a third is enough now
 
@@ -94,7 +94,7 @@ def test_more_returned_than_issued_is_void_and_a_new_vote_is_offered(hall):
     ballot_boxes.begin_ballot_count(mixed=False, **hall.how)
     assert (
         result_text.describe_void_vote(hall.state, hall.state.votes[0])
-        == "收回 42 张，比发出的 41 张多，这次投票无效。"
+        == "收回 42 张，多于发出的 41 张，本次投票无效。"
     )
     assert schedule.build_election_plan(hall.file).step == "ballots"
     assert hall.vote(FOUR_WIN).state.votes[1].result.needed == 21
@@ -102,10 +102,10 @@ def test_more_returned_than_issued_is_void_and_a_new_vote_is_offered(hall):
 
 def test_ballots_have_to_add_up_and_nobody_gets_one_without_signing_in(hall):
     hall.seven().print()
-    with pytest.raises(Refusal, match="= 44 张，印的是 45 张"):
+    with pytest.raises(Refusal, match="= 44 张，与印制的 45 张不符"):
         ballot_boxes.record_ballot_box_opened(issued=41, spoiled=1, left=2, returned=41, **hall.how)
     hall.open(42)
-    with pytest.raises(Refusal, match="能领票的只有 41 位"):
+    with pytest.raises(Refusal, match="可领票的只有 41 人"):
         ballot_boxes.begin_ballot_count(mixed=False, **hall.how)
 
 
@@ -116,22 +116,22 @@ def test_an_open_difference_or_a_missing_ballot_blocks_the_result(hall):
     (sheet,) = count.list_disputed_ballots()
     assert (sheet.number, count.list_typist_differences_on_ballot(file, file.state.running, sheet)[0]) == (
         17,
-        ("主任 丁一", "赞成", "没画"),
+        ("主任 丁一", "赞成", "未画"),
     )
-    with pytest.raises(Refusal, match="请找监票人"):
+    with pytest.raises(Refusal, match="请联系监票人"):
         hall.type("second", FOUR_WIN[16:17], 17)
-    with pytest.raises(Refusal, match="第 17 张两人录得不一样"):
+    with pytest.raises(Refusal, match="第 17 张两人录入不一致"):
         counting.close_counting_table(**judge)
     with pytest.raises(Http404):
         counting.rule_on_ballot(seat=hall.seats["first"], number=17, reading=Reading(FOUR_WIN[16]), now=hall.now)
     counting.rule_on_ballot(number=17, reading=Reading(FOUR_WIN[16]), **judge)
-    with pytest.raises(Refusal, match="第 18 张只有一个人录了"):
+    with pytest.raises(Refusal, match="第 18 张仅有一人录入"):
         counting.close_counting_table(**judge)
-    with pytest.raises(Refusal, match="第 1 桌还没有计完"):
+    with pytest.raises(Refusal, match="第 1 桌尚未完成计票"):
         results.announce_vote_result(**hall.how)
     hall.type("second", FOUR_WIN[17:40], 18)
     counting.close_counting_table(**judge)
-    with pytest.raises(Refusal, match="计了 40 张，收回的是 41 张"):
+    with pytest.raises(Refusal, match="共计 40 张，与收回的 41 张不符"):
         results.announce_vote_result(**hall.how)
     with pytest.raises(Refusal, match="不能公布结果"):
         hall.hang("result")
@@ -146,7 +146,7 @@ def test_a_device_that_sends_again_counts_nothing_twice(hall):
     hall.seven().print().open(41).table().type("first", FOUR_WIN[:30]).type("second", FOUR_WIN[:30])
     hall.type("first", FOUR_WIN[25:31], 26)
     assert (Sheet.objects.count(), counting.get_last_typed_ballot_number(hall.seats["first"])) == (31, 31)
-    with pytest.raises(Refusal, match="第 32 张还没有录"):
+    with pytest.raises(Refusal, match="请先录入第 32 张"):
         hall.type("first", ["void"], 33)
     counting.delete_last_typed_ballot(seat=hall.seats["scrutineer"], number=31, now=hall.now)
     assert counting.get_last_typed_ballot_number(hall.seats["first"]) == 30
@@ -154,7 +154,7 @@ def test_a_device_that_sends_again_counts_nothing_twice(hall):
 
 def test_after_a_tie_only_the_tied_stand_again(hall):
     hall.seven().nominate("魏八").vote(["o-oooo--"] * 10 + ["o-ooo-o-"] * 10 + ["o-o--oo-"] * 11 + ["o--oo--o"] * 10)
-    assert [name for name, why in said(hall).items() if why == "票数相同，要再选"] == ["陈六", "黄七"]
+    assert [name for name, why in said(hall).items() if why == "票数相同，须再次投票"] == ["陈六", "黄七"]
     assert on_ballot(hall) == ["陈六", "黄七"]
 
 
@@ -177,10 +177,10 @@ def test_nobody_sits_twice_or_lives_with_a_candidate(hall, world):
     son = add_person(name="王小军", place=world.door, birth_year=1975, by=SYSTEM, now=hall.now)
     hall.seven().nominate(world.wang).print()
     for crew, why in (
-        ((CREW[0], world.li, world.li, CREW[3]), "已经是第 1 桌的计票人甲"),
-        ((CREW[0], world.li, "李志强", CREW[3]), "只能坐一个位子"),
-        ((*CREW[:3], son), "和候选人王桂芳住一个门里"),
-        ((*CREW[:3], "王小军"), "住一个门里"),
+        ((CREW[0], world.li, world.li, CREW[3]), "已是第 1 桌的计票人甲"),
+        ((CREW[0], world.li, "李志强", CREW[3]), "只能担任一个岗位"),
+        ((*CREW[:3], son), "与候选人王桂芳同住"),
+        ((*CREW[:3], "王小军"), "同住"),
         (("丁一", *CREW[1:]), "丁一 是候选人"),
     ):
         with pytest.raises(Refusal, match=why):
@@ -189,7 +189,7 @@ def test_nobody_sits_twice_or_lives_with_a_candidate(hall, world):
     counting.replace_counting_table_member(seat=hall.seats["first"].uuid, who=world.li, declared=True, **hall.how)
     with pytest.raises(Http404):
         hall.type("first", ["void"])
-    with pytest.raises(Refusal, match="只能坐一个位子"):
+    with pytest.raises(Refusal, match="只能担任一个岗位"):
         counting.replace_counting_table_member(seat=hall.seats["second"].uuid, who=CREW[1], declared=True, **hall.how)
 
 
@@ -199,21 +199,21 @@ def test_whoever_stands_or_lives_with_a_candidate_runs_nothing(hall, world):
     for viewer in (replace(world.clerk, name="王桂芳"), replace(world.clerk, name="王小军"), world.worker):
         with pytest.raises(Http404):
             scheduling.post_election_notices(kind="day", on=hall.today, where="墙上", **hall.how | {"by": viewer})
-    with pytest.raises(Refusal, match="请街道办来登记"):
+    with pytest.raises(Refusal, match="请由街道办登记"):
         hall.nominate(world.clerk.name)
 
 
 def test_two_of_one_name_are_told_apart_and_a_name_written_in_can_win(hall):
     hall.seven()
-    with pytest.raises(Refusal, match="请写上区别"):
+    with pytest.raises(Refusal, match="请填写“同名区分”"):
         hall.nominate("李五")
     hall.nominate("李五", note="东院")
-    with pytest.raises(Refusal, match="两位都叫李五"):
+    with pytest.raises(Refusal, match="两名候选人同名（李五）"):
         hall.print()
     candidates.update_candidate_profile(order=5, woman=False, note="西院", **hall.how)
     hall.vote([Reading("--oo----", (("head", "赵𠮷"), ("member", "李五"), ("member", "陈六")))] * 41)
     assert hall.elected == ["赵𠮷", "冯三", "刘四", "陈六"]
-    assert said(hall)["李五（分不清是哪一位）"] == "不能当选"
+    assert said(hall)["李五（无法确认是哪一位）"] == "不能当选"
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -235,7 +235,7 @@ def test_relatives_and_the_womans_seat(hall):
     hall.seven()
     candidates.update_candidate_profile(order=4, woman=False, kin=[1], **hall.how)
     hall.nominate("魏八").nominate("魏九").vote(["o--ooo-o-"] * 21 + ["o---oo-oo"] * 20)
-    assert said(hall)["刘四"] == "没当选：近亲属丁一排在前面"
+    assert said(hall)["刘四"] == "未当选：近亲属丁一排序在前"
     assert on_ballot(hall) == ["冯三", "黄七"]
 
 
@@ -272,8 +272,8 @@ def test_a_branch_is_recommended_then_confirmed_then_elected_by_half_of_those_du
     assert poll.vote(["o-oo-"] * 30).elected == []  # residents recommend too
     shown = Client().get(f"/elections/{poll.how['number']}/").content.decode()
     assert "发出 30 张" in shown
-    assert "有选举权的 30 位" not in shown
-    with pytest.raises(Refusal, match="推荐的人还不是正式候选人"):
+    assert "有选举权的 30 人" not in shown
+    with pytest.raises(Refusal, match="被推荐人尚不是正式候选人"):
         poll.vote(["o-oo"] * 20)
     for order in (1, 2, 3, 4):
         candidates.confirm_candidate_eligible(order=order, checker="街道党工委", **poll.how)

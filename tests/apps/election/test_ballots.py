@@ -112,16 +112,16 @@ def test_whoever_sat_out_the_last_vote_fills_up_with_no_votes():
     [
         ("villagers", {"heads": "A"}, []),
         ("villagers", {"others": "WC"}, []),
-        ("villagers", {"heads": "A", "others": "WC"}, ["选 3 位，候选人至少要 4 位，现在有 3 位。"]),
-        ("villagers", {"heads": "ABG", "others": "W"}, ["委员的候选人至少要 2 位，现在有 1 位。"]),
+        ("villagers", {"heads": "A", "others": "WC"}, ["应选 3 名，候选人至少需 4 名，现有 3 名。"]),
+        ("villagers", {"heads": "ABG", "others": "W"}, ["委员候选人至少需 2 名，现有 1 名。"]),
         ("villagers", {"margin": "each"}, []),
-        ("villagers", {"margin": "each", "heads": "A"}, ["主任的候选人至少要 2 位，现在有 1 位。"]),
-        ("villagers", {"margin": "each", "others": "WC"}, ["委员的候选人至少要 3 位，现在有 2 位。"]),
-        ("villagers", {"others": "CDE"}, ["成员里应当有妇女，候选人里还没有。"]),
+        ("villagers", {"margin": "each", "heads": "A"}, ["主任候选人至少需 2 名，现有 1 名。"]),
+        ("villagers", {"margin": "each", "others": "WC"}, ["委员候选人至少需 3 名，现有 2 名。"]),
+        ("villagers", {"others": "CDE"}, ["成员中应当有妇女，目前尚无妇女候选人。"]),
         ("party", {"others": "CDE"}, []),
         ("party", {"members": 4, "others": "CDEF"}, []),
         ("party", {"members": 5, "others": "CDEFGH"}, []),
-        ("party", {"members": 5, "others": "CDEFG"}, ["选 6 位，候选人至少要 8 位，现在有 7 位。"]),
+        ("party", {"members": 5, "others": "CDEFG"}, ["应选 6 名，候选人至少需 8 名，现有 7 名。"]),
     ],
 )
 def test_how_many_must_stand(code, facts, expected):
@@ -130,19 +130,19 @@ def test_how_many_must_stand(code, facts, expected):
 
 def test_somebody_who_stands_for_two_posts_counts_once():
     state = nominate(ready(heads="", others="WC"), "A", "head member")
-    assert too_few(state) == ["选 3 位，候选人至少要 4 位，现在有 3 位。"]
+    assert too_few(state) == ["应选 3 名，候选人至少需 4 名，现有 3 名。"]
 
 
 def test_a_further_vote_needs_one_more_than_seats_and_no_rival_for_a_filled_post():
     assert too_few(one_seat_open(margin="each")) == []
-    assert too_few(withdraw(one_seat_open(), "BD")) == ["选 1 位，候选人至少要 2 位，现在有 1 位。"]
+    assert too_few(withdraw(one_seat_open(), "BD")) == ["应选 1 名，候选人至少需 2 名，现有 1 名。"]
 
 
 def test_the_fifth_more_is_asked_of_a_branchs_first_vote_only():
     state = voted(ready("party", members=5, others="CDEFGH"), ["--------"])
     for key in "ABCDEFGH":
         state = step(state, "candidate_checked", key=key)
-    assert too_few(withdraw(state, "H")) == ["选 6 位，候选人至少要 8 位，现在有 7 位。"]
+    assert too_few(withdraw(state, "H")) == ["应选 6 名，候选人至少需 8 名，现有 7 名。"]
     assert too_few(withdraw(voted(state, ["--------"] * 16), "H")) == []
 
 
@@ -153,12 +153,12 @@ def against(state):
 def test_unchecked_candidates_hold_the_ballot_up_unless_they_withdrew():
     state = nominate(ready(), "EF", checked=False)
     assert [against(withdraw(state, gone)) for gone in ("", "E", "EF")] == [
-        "还有 2 位候选人没有审查资格。",
-        "还有 1 位候选人没有审查资格。",
+        "还有 2 名候选人未审查资格。",
+        "还有 1 名候选人未审查资格。",
         "",
     ]
     lapsed = step(state, "candidate_check_lapsed", key="C")
-    assert against(lapsed).startswith("有 1 位候选人要换人重新审查")
+    assert against(lapsed).startswith("1 名候选人须更换审查人重新审查")
     assert against(withdraw(lapsed, "CEF")) == ""
 
 
@@ -169,18 +169,18 @@ def test_a_name_written_in_that_does_not_stand_again_holds_nothing_up():
 
 
 def test_those_recommended_stand_only_once_enough_are_confirmed():
-    assert against(ready("party", heads="A", others="WC")) == "选 3 位，候选人至少要 4 位，现在有 3 位。"
+    assert against(ready("party", heads="A", others="WC")) == "应选 3 名，候选人至少需 4 名，现有 3 名。"
     state = voted(ready("party"), ["o-oo-"])
     for key in "AWC":
         state = step(state, "candidate_checked", key=key)
-    assert against(state).startswith("推荐的人还不是正式候选人")
-    assert against(withdraw(state, "BD")) == "选 3 位，候选人至少要 4 位，现在有 3 位。"
+    assert against(state).startswith("被推荐人尚不是正式候选人")
+    assert against(withdraw(state, "BD")) == "应选 3 名，候选人至少需 4 名，现有 3 名。"
     assert against(step(state, "candidate_checked", key="B")) == ""
 
 
 def test_nobody_is_recommended_by_a_void_recommendation():
     state = withdraw(printed(ready("party")), "BD")
-    assert against(state) == "选 3 位，候选人至少要 4 位，现在有 3 位。"
+    assert against(state) == "应选 3 名，候选人至少需 4 名，现有 3 名。"
 
 
 def objections(many, ruled=0):
@@ -196,19 +196,19 @@ def objections(many, ruled=0):
     ("make", "listed", "why"),
     [
         (ready, 20, None),
-        (ready, 19, "名单公布以后改过"),
-        (ready, 21, "名单公布以后改过"),
-        (lambda: step(ready(), "voters_changed", by=1), 21, "名单公布以后改过"),
-        (ready, 0, "还没有登记选民"),
-        (lambda: opened("representatives", members=4), 0, "还没有居民代表"),
-        (opened, 20, "名单还没有公布"),
+        (ready, 19, "名单公布后有改动"),
+        (ready, 21, "名单公布后有改动"),
+        (lambda: step(ready(), "voters_changed", by=1), 21, "名单公布后有改动"),
+        (ready, 0, "暂无选民"),
+        (lambda: opened("representatives", members=4), 0, "暂无居民代表"),
+        (opened, 20, "名单尚未公布"),
         (lambda: opened("party"), 1, None),
-        (lambda: hang(opened(), "list", "2026-12-01"), 20, "最早 12月21日 可以选"),
+        (lambda: hang(opened(), "list", "2026-12-01"), 20, "最早可于 12月21日 选举"),
         (lambda: hang(ready(), "list", "2026-12-19"), 20, None),  # hanging it again does not restart the days
-        (lambda: objections(3, ruled=1), 20, "还有 2 件申诉没有处理"),
-        (lambda: objections(1, ruled=1), 20, "处理结果还没有贴出来"),
+        (lambda: objections(3, ruled=1), 20, "还有 2 件申诉未处理"),
+        (lambda: objections(1, ruled=1), 20, "处理结果尚未张贴"),
         (lambda: hang(objections(1, ruled=1), "rulings"), 20, None),
-        (lambda: step(ready(), "proxy_changed", by=1, on="2026-12-01"), 20, "委托投票的名单"),
+        (lambda: step(ready(), "proxy_changed", by=1, on="2026-12-01"), 20, "委托投票名单"),
     ],
 )
 def test_what_speaks_against_the_list(make, listed, why):

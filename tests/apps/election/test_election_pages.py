@@ -45,7 +45,7 @@ def test_a_code_opens_one_seat_on_one_device_until_the_count_ends(hall):
     _same, other_page = seated(hall, "second", first)
     assert first.get(other_page)["Location"] == "/count/"
     assert first.post(page, {"do": "close"}).status_code == 404
-    assert "一处也没有点" in first.post(page, marked(1, "-------")).content.decode()
+    assert "未选择任何符号" in first.post(page, marked(1, "-------")).content.decode()
     first.post(page, marked(1, "o------", member="赵 六"))
     second, other_page = seated(hall, "second")
     second.post(other_page, marked(1, "o------", member="赵六。"))
@@ -53,7 +53,7 @@ def test_a_code_opens_one_seat_on_one_device_until_the_count_ends(hall):
     ballot_boxes.declare_running_vote_void(reason="停电", **hall.how)
     assert first.post(page, marked(2, "o------")).status_code == 404
     assert (
-        "已经结束了"
+        "已结束"
         in Client()
         .post("/count/", {"code": counting.compute_counting_seat_access_code(hall.seats["first"])})
         .content.decode()
@@ -74,7 +74,7 @@ def test_whoever_uses_anothers_code_is_noticed_and_only_the_scrutineer_undoes_it
         )
     )
     typist = Client()
-    assert "已经在另一台设备上入座" in typist.post("/count/", {"code": code}).text
+    assert "已在其他设备上使用" in typist.post("/count/", {"code": code}).text
     assert keeper.post(page, {"do": "free", "role": "first"}).status_code == 404
     judge, her_page = seated(hall, "scrutineer")
     judge.post(her_page, {"do": "free", "role": "first"})
@@ -126,7 +126,7 @@ def test_a_rare_character_is_printed_or_named_before_printing(hall, world):
     hall.print()
     office = signed_in("office-1", "office", world.street)
     address = reverse("election:ballots", args=[hall.number, 45])
-    assert "字体里没有“𪚥”" in office.get(address, follow=True).text
+    assert "字体缺少“𪚥”" in office.get(address, follow=True).text
     printed = "".join(text_of(office.get(address + "?anyway=1").content).split())
     assert sorted(rare, key=printed.index) == rare
 
@@ -231,7 +231,7 @@ def test_the_posted_list_has_six_neighbours_in_a_line_and_no_door(town, world):
     (sheet,) = notices.build_posted_voter_list(ElectionLetterhead(town.file, "", "", town.today, ""))
     assert [sum(map(bool, row[1:])) for row in sheet.rows] == [6, 6, 1]
     assert sheet.number_head == "行"
-    assert (sheet.rows[-1][0], sheet.intro[1][-7:]) == (world.door.parent.title, "共 13 位。")
+    assert (sheet.rows[-1][0], sheet.intro[1][-7:]) == (world.door.parent.title, "共 13 人。")
 
 
 def test_cached_parts_follow_the_register_and_the_viewer(hall, world, monkeypatch):
@@ -253,7 +253,7 @@ def test_the_register_names_door_ground_and_proxy(town, world):
     )
     page = signed_in("office-1", "office", world.street).get(reverse("election:register", args=[town.number])).text
     rows = {row[0]: row[1:] for row in read_rows(page)}
-    assert rows[world.wang.name] == [world.door.title, "户籍不在这里，在这里常住", "本人到站"]
-    assert rows["不在册的人"] == ["", "户籍不在这里，在这里常住", "本人到站"]
-    assert rows["选民00"][2] == "由选民01代"
-    assert all(words in page for words in ("?do=notice", "名单上有 14 位"))
+    assert rows[world.wang.name] == [world.door.title, "户籍不在本社区（村）的常住居民", "到站投票"]
+    assert rows["不在册的人"] == ["", "户籍不在本社区（村）的常住居民", "到站投票"]
+    assert rows["选民00"][2] == "由选民01代投"
+    assert all(words in page for words in ("?do=notice", "共登记 14 人"))

@@ -26,4 +26,4 @@ def test_whoever_entrusted_her_vote_hears_that_she_must_come_herself(db: None) -
     giver, holder = poll.people
     Voter.objects.filter(person=giver).update(holder=Voter.objects.get(person=holder))
     record_departure(person=holder, by=world.worker, now=poll.now)
-    assert Notification.objects.filter(person=giver, text__contains="不能替您投了").count() == 1
+    assert Notification.objects.filter(person=giver, text__contains="无法代您投票").count() == 1

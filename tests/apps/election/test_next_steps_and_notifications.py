@@ -40,9 +40,9 @@ def test_a_candidate_and_her_household_cannot_keep_the_meeting_that_elects(world
     line = poll.row.meeting.roll.last()
     for name in ("王桂芳", "王小军"):
         hers = how | {"by": replace(world.clerk, name=name)}
-        with pytest.raises(Refusal, match="别的同事来办"):
+        with pytest.raises(Refusal, match="其他工作人员办理"):
             meetings.add_to_meeting_roll(lines=[meetings.NewRollLine("representative", name="自己人")], **hers)
-        with pytest.raises(Refusal, match="别的同事来办"):
+        with pytest.raises(Refusal, match="其他工作人员办理"):
             meetings.sign_in_attendee(listed=line.uuid, **hers)
     meetings.sign_in_attendee(listed=line.uuid, by=world.clerk, **how)
     assert poll.file.headcount == (3, 1)
@@ -80,7 +80,7 @@ def test_the_room_and_the_election_lead_to_each_other(hall, world):
     office = signed_in("office-1", "office", world.street)
     meeting = hall.row.meeting.thread.number
     day = office.get(reverse("election:day", args=[hall.seven().print().number])).text
-    assert "还没有宣布开会" in day
+    assert "代表会议尚未开始" in day
     back = f'href="{reverse("election:election", args=[hall.number])}"'
     assert all(back in office.get(reverse(f"deliberation:{name}", args=[meeting])).text for name in ("room", "meeting"))
     with no_query_per_row():
@@ -114,7 +114,7 @@ def test_each_box_says_how_many_sign_there_and_when_more_were_issued(town, world
     day = reverse("election:day", args=[town.number])
     for issued in (3, 4):
         town.open(issued, box=2, seal="2")
-        assert ("发出的比领票的人多" in office.get(day).text) == (issued == 4)
+        assert ("发出张数多于领票人数" in office.get(day).text) == (issued == 4)
     with no_query_per_row():
         office.get(day)
 
@@ -126,7 +126,7 @@ def test_voters_hear_of_proxies_and_of_the_mobile_box(town):
     ballot_boxes.add_ballot_box(name="上门", mobile=True, **town.how)
     voters.assign_mobile_ballot_box(voter=town.lines[2], box=1, **town.how)
     ballot_boxes.remove_ballot_box(box=1, **town.how)
-    assert heard(giver)[-1] == heard(holder)[-1] == "选民00的委托撤回了，由本人投票。"
+    assert heard(giver)[-1] == heard(holder)[-1] == "选民00的委托已撤回，改由本人投票。"
     assert "选民00委托您" in heard(holder)[0]
     assert heard(housebound) == [voters.MOBILE_BOX_NOTICE, voters.MOBILE_BOX_CANCELLED_NOTICE]
 
@@ -134,14 +134,17 @@ def test_voters_hear_of_proxies_and_of_the_mobile_box(town):
 def test_a_holder_hears_that_her_proxy_ended_with_its_giver(town):
     voters.record_proxy(voter=town.lines[0], holder=town.lines[1], on=town.today - timedelta(days=2), **town.how)
     voters.remove_voter(voter=town.lines[0], **town.how)
-    assert heard(town.people[1])[-1] == "选民00不在选民名单上了，不用再代为投票。"
+    assert heard(town.people[1])[-1] == "选民00已不在选民名单中，您无需再代为投票。"
 
 
 def test_candidates_hear_that_they_are_checked_and_that_a_vote_is_void(hall, world):
     hall.seven().nominate(world.wang, checker="")
     candidates.confirm_candidate_eligible(order=8, checker="选举委员会", **hall.how)
     ballot_boxes.declare_running_vote_void(reason="印错了", **hall.print().how)
-    assert heard(world.wang)[1:] == ["经选举委员会审查，您是正式候选人了。", "这次投票作废了，要重新投，您还是候选人。"]
+    assert heard(world.wang)[1:] == [
+        "经选举委员会审查，您已成为正式候选人。",
+        "本次投票作废，将重新投票，您仍是候选人。",
+    ]
 
 
 @pytest.mark.parametrize("checker", ["周审", "周审的老伴"])
@@ -150,9 +153,9 @@ def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall
     add_person(name="周审的老伴", place=world.door, by=SYSTEM, now=hall.now)
     rival = add_person(name="钱八", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
     hall.seven().nominate(rival, checker=f"老严、{checker}").nominate(late)
-    assert "要换人再审查" in heard(rival)[-1]
+    assert "由他人重新审查" in heard(rival)[-1]
     assert [one.row.name for one in schedule.list_candidate_rows(hall.file) if one.lapsed] == ["钱八"]
-    with pytest.raises(Refusal, match="有 1 位候选人要换人重新审查"):
+    with pytest.raises(Refusal, match="1 名候选人须更换审查人重新审查"):
         hall.print()
     candidates.confirm_candidate_eligible(order=8, checker="老严", **hall.how)
     assert len(hall.print().state.running.ballot.lines) == 9
@@ -171,8 +174,8 @@ def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_fro
     )
     ballot_boxes.begin_ballot_count(mixed=True, **poll.open(3, seal="7").how)
     results.announce_vote_result(**poll.count(["o-ooo--"] * 2 + [Reading("o-ooo--", (("member", name),))]).how)
-    assert "还是候选人" in heard(she)[-1]
-    with pytest.raises(Refusal, match=f"{name} 是选票上另选的"):
+    assert "仍是下一次投票的候选人" in heard(she)[-1]
+    with pytest.raises(Refusal, match=f"{name} 是另选人"):
         poll.print()
     office = signed_in("office-1", "office", world.street)
     hers = reverse("election:candidate", args=[poll.number, 8])
@@ -180,7 +183,7 @@ def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_fro
     assert "登记资格审查" in office.get(hers).content.decode()
     assert office.post(hers, {"do": "check", "checker": son.name}).status_code == 422
     assert office.post(hers, {"do": "check", "checker": "选举委员会"}).status_code == 302
-    with pytest.raises(Refusal, match="住一个门里"):
+    with pytest.raises(Refusal, match="同住"):
         poll.print().table((son, *CREW[1:]))
     assert list(checks.run_integrity_checks()) == []
 
@@ -189,7 +192,7 @@ def test_candidates_hear_of_another_day_and_of_a_cancellation(town, world):
     town.nominate(world.wang)
     scheduling.reschedule_election(starts_at=(town.now + timedelta(days=1)).replace(minute=0), room="食堂", **town.how)
     scheduling.cancel_election(reason="台风", **town.how)
-    assert [words[-7:] for words in heard(world.wang)[1:]] == [":00，食堂。", "取消了。台风。"]
+    assert [words[-9:] for words in heard(world.wang)[1:]] == [":00在食堂投票。", "已取消。台风。"]
 
 
 def test_who_stands_again_and_whose_office_ends_hears_of_it(hall, world):
@@ -199,9 +202,9 @@ def test_who_stands_again_and_whose_office_ends_hears_of_it(hall, world):
     for name, post in SEVEN.items():
         hall.nominate(sixth if name == "陈六" else name, post)
     hall.vote(FOUR_WIN)
-    assert "还是候选人" in heard(sixth)[-1]
+    assert "仍是下一次投票的候选人" in heard(sixth)[-1]
     results.install_elected_officers(where="墙上", **hall.vote(["o-"] * 41).how)
-    assert "上一届的主任任期到" in heard(world.li)[-1]
+    assert "您的主任任期至" in heard(world.li)[-1]
 
 
 @pytest.mark.parametrize("registered", [True, False])

@@ -53,9 +53,9 @@ def test_the_stubs_run_from_one_to_the_number_printed_in_files_of_two_hundred(to
 
 def test_the_posted_list_names_its_length_and_the_last_day_for_objections(world):
     poll = Poll(world.committee, "residents", days=30).register(3, hung=None)
-    assert "共 3 位" in repr(notices.build_posted_voter_list(frame(poll)))
-    assert "2026年12月25日以前" in repr(notices.build_posted_voter_list(frame(poll)))
-    assert "2026年12月23日以前" in repr(notices.build_posted_voter_list(frame(poll.hang("list", 2))))
+    assert "共 3 人" in repr(notices.build_posted_voter_list(frame(poll)))
+    assert "2026年12月25日前" in repr(notices.build_posted_voter_list(frame(poll)))
+    assert "2026年12月23日前" in repr(notices.build_posted_voter_list(frame(poll.hang("list", 2))))
 
 
 def test_the_published_figures_of_a_vote(world):
@@ -76,9 +76,9 @@ def test_the_published_figures_of_a_vote(world):
     assert {name: vote[name] for name in figures} == figures
     sheet = repr(notices.build_election_result_notice(frame(poll)))
     for words in (
-        "有选举权的 9 位；印 12 张，发出 8 张，写坏 1 张，剩下 3 张；收回 7 张。",
+        "有选举权的 9 人；印制 12 张，发出 8 张，写错换回 1 张，剩余 3 张；收回 7 张。",
         "整张无效 1 张",
-        "任期 5 年。还有 1 个名额没有选出。",
+        "任期 5 年。尚有 1 个缺额。",
     ):
         assert words in sheet
 

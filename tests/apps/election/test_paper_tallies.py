@@ -104,8 +104,8 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
         "委员 黄七",
     ]
     public = compact_markup(Client().get(record.removeprefix("/desk")).text)
-    assert ("纸上画正字" in public, "反对 5 · 弃权 122 · 无效 3" in public) == (True, True)
-    assert Client().get(re.search(r'href="([^"]+)">第 1 桌的计票单', public)[1]).status_code == 200
+    assert ("纸面画“正”字" in public, "反对 5 · 弃权 122 · 无效 3" in public) == (True, True)
+    assert Client().get(re.search(r'href="([^"]+)">第 1 桌计票单', public)[1]).status_code == 200
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -113,11 +113,11 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
     ("change", "why"),
     [
         ({"papers": 42}, "只有 41 张"),
-        ({"void": 42}, "无效票比这一桌的票还多"),
-        ({"no": [11, 0, 0, 0, 0, 0, 0]}, "丁一的票数比有效票 40 张还多"),
-        ({"yes": [30, 11, 40, 30, 30, 20, 10]}, "40 张有效票上不会有 41 个赞成"),
-        ({"written": {"member": {"冯三": 1}}}, "冯三的票数比有效票"),
-        ({"written": {"member": {"丁一": 11}}}, "丁一的票数比有效票"),
+        ({"void": 42}, "无效票多于本桌选票总数"),
+        ({"no": [11, 0, 0, 0, 0, 0, 0]}, "丁一的票数多于有效票 40 张"),
+        ({"yes": [30, 11, 40, 30, 30, 20, 10]}, "40 张有效票不可能有 41 票赞成"),
+        ({"written": {"member": {"冯三": 1}}}, "冯三的票数多于有效票"),
+        ({"written": {"member": {"丁一": 11}}}, "丁一的票数多于有效票"),
     ],
 )
 def test_sums_that_no_ballots_can_give_are_refused(hall, change, why):
@@ -128,16 +128,16 @@ def test_sums_that_no_ballots_can_give_are_refused(hall, change, why):
 
 def test_tables_of_both_kinds_must_add_up_and_verify_notices_a_changed_sum(hall):
     hall.seven().print().open(41).add_up(replace(SUMS, papers=31, yes=[20, 10, 30, 20, 20, 10, 10]))
-    with pytest.raises(Refusal, match="只录合计"):
+    with pytest.raises(Refusal, match="只需录入合计"):
         hall.type("first", ["o------"])
-    with pytest.raises(Refusal, match="一共计了 31 张，收回的是 41 张"):
+    with pytest.raises(Refusal, match="共计 31 张，与收回的 41 张不符"):
         results.announce_vote_result(photos={1: make_photo()}, **hall.how)
     hall.count(["o-ooo--"] * 10, ("唱二", "录二", "记二", "监二"))
     with pytest.raises(Refusal, match="计票单照片"):
         results.announce_vote_result(**hall.how)
     results.announce_vote_result(photos={1: make_photo()}, **hall.how)
     assert [line.yes for line in hall.state.votes[0].sums.lines] == [30, 10, 40, 30, 30, 10, 10]
-    assert "第 1 桌纸上画正字" in count.list_vote_reports(hall.file)[0].method
+    assert "第 1 桌纸面画“正”字" in count.list_vote_reports(hall.file)[0].method
     assert list(checks.run_integrity_checks()) == []
     Sheet.objects.filter(number=0).update(agreed=SUMS.text)
     assert ["第 1 桌录的票被改动过" in one.what for one in checks.run_integrity_checks()] == [True]
@@ -145,7 +145,7 @@ def test_tables_of_both_kinds_must_add_up_and_verify_notices_a_changed_sum(hall)
 
 def test_a_reopened_table_takes_both_entries_anew(hall):
     hall.seven().print().open(41).add_up(SUMS)
-    with pytest.raises(Refusal, match="已经计完了"):
+    with pytest.raises(Refusal, match="已完成计票"):
         counting.enter_tally_sheet_totals(seat=hall.seats["first"], sums=replace(SUMS, void=0), now=hall.now)
     counting.reopen_counting_table(seat=hall.seats["scrutineer"], now=hall.now)
     counting.enter_tally_sheet_totals(seat=hall.seats["first"], sums=SUMS, now=hall.now)
@@ -161,7 +161,7 @@ def test_spellings_are_joined_only_when_asked_and_the_result_says_so(hall, world
     assert office.post(url, {"joins": ["赵桂芳 +赵贵方", "赵贵方 +赵桂芳"]}).status_code == 422
     with pytest.raises(Refusal, match="读音相近"):
         results.announce_vote_result(joins=[("赵桂兰", "+赵桂芳")], **hall.how)
-    assert "另选的“赵贵方”算作赵桂芳" in office.post(url, {"joins": "赵贵方 +赵桂芳"}, follow=True).text
+    assert "另选的“赵贵方”计给赵桂芳" in office.post(url, {"joins": "赵贵方 +赵桂芳"}, follow=True).text
     assert hall.elected == ["丁一", "冯三", "刘四", "李五", "赵桂芳"]
     assert list(checks.run_integrity_checks()) == []
 

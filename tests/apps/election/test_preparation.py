@@ -46,7 +46,7 @@ def with_open_box():
 )
 def test_head_deputies_and_members_together_make_the_seats(code, accepted, too):
     assert opened(code, deputies=1, members=accepted - 2).seats == {"head": 1, "deputy": 1, "member": accepted - 2}
-    with refused(f"一共写了 {too} 个名额"):
+    with refused(f"所填名额共 {too} 个"):
         opened(code, deputies=1, members=too - 2)
 
 
@@ -59,7 +59,7 @@ def test_a_notice_hung_today_or_within_a_year(accepted, too):
 
 def test_a_list_hangs_with_at_least_one_name():
     assert hang(hang(opened(), "list", listed=1), "day").listed == 1
-    with refused("还没有人"):
+    with refused("暂无人员"):
         hang(opened(), "list", listed=0)
 
 
@@ -69,7 +69,7 @@ def test_a_result_hangs_no_earlier_than_the_last_vote_ended():
     counted = voted(void, ["o-oo-"] * 12)
     assert (counted.stale, hang(counted, "result", DAY, today="2026-12-22").stale) == ({"result"}, set())
     for state, day in ((void, "2026-12-17"), (counted, "2026-12-19"), (ready(), DAY)):
-        with refused("那一天还没有结果"):
+        with refused("早于选举结果产生的日期"):
             hang(state, "result", day)
     with refused("不能公布结果"):
         hang(printed(void), "result")
@@ -80,13 +80,13 @@ def test_another_day_outdates_the_notices_that_name_it_until_a_box_is_open():
     state = step(hang(hang(printed(ready()), "day"), "candidates"), "election_moved", **later)
     assert (state.day, state.room, state.stale) == (iso("2026-12-27"), "食堂", {"day"})
     assert step(hang(state, "voting"), "election_moved", **later).stale == {"day", "voting"}
-    with refused("不能改日子"):
+    with refused("不能变更日期"):
         step(with_open_box(), "election_moved", **later)
 
 
 def test_an_election_is_cancelled_only_while_nobody_is_elected_and_no_vote_runs():
     assert step(voted(ready(), ["-----"] * 12), "election_cancelled", reason="台风").cancelled == "台风"
-    for state, why in ((one_seat_open(), "已经有人当选"), (printed(ready()), "选票已经印了")):
+    for state, why in ((one_seat_open(), "已有人当选"), (printed(ready()), "选票已印制")):
         with refused(why):
             step(state, "election_cancelled", reason="台风")
 
@@ -103,7 +103,7 @@ def test_the_register_closes_on_the_morning_of_a_vote(verb, fact):
     assert step(ready(), verb, DAY, **fact) != ready()
     assert step(printed(ready()), verb, "2026-12-19", **fact) != printed(ready())
     for day in (DAY, "2026-12-21"):
-        with refused("不能再改"):
+        with refused("不能再修改"):
             step(printed(ready()), verb, day, **fact)
 
 
@@ -116,7 +116,7 @@ def test_added_and_struck_voters_change_the_length_of_the_list_and_outdate_it():
 def test_the_last_day_for_a_proxy(days, last, late):
     state = step(opened(proxy_days=days), "proxy_changed", by=1, on=last)
     assert state.proxies == 1
-    with refused("办得太晚了"):
+    with refused("已超过委托办理期限"):
         step(state, "proxy_changed", by=1, on=late)
     assert step(state, "proxy_changed", by=-1).proxies == 0  # taking one back has no last day
 
@@ -130,7 +130,7 @@ def test_the_list_of_proxies_has_to_hang_unless_there_never_was_one_to_read():
 
 @pytest.mark.parametrize(
     ("accepted", "too", "why"),
-    [("2026-11-30", "2026-11-29", "公布以后才能"), ("2026-12-05", "2026-12-06", "到 12月5日 为止")],
+    [("2026-11-30", "2026-11-29", "公布后才能"), ("2026-12-05", "2026-12-06", "于 12月5日 截止")],
 )
 def test_objections_come_within_five_days_of_the_list(accepted, too, why):
     assert step(ready(), "list_objected", on=accepted).objections == (Objection(iso(accepted)),)
@@ -140,7 +140,7 @@ def test_objections_come_within_five_days_of_the_list(accepted, too, why):
 
 def test_there_is_no_objection_without_a_posted_list_or_days_for_it():
     for state in (opened(), hang(opened("party"), "list")):
-        with refused("公布以后才能"):
+        with refused("公布后才能"):
             step(state, "list_objected", on=DAY)
 
 
@@ -151,7 +151,7 @@ def test_each_objection_is_ruled_on_once():
         (Objection(iso("2026-12-01"), False), Objection(iso("2026-12-02"))),
         {"rulings"},
     )
-    with refused("已经处理了"):
+    with refused("已处理"):
         step(state, "list_ruled", order=1, upheld=True)
 
 
@@ -159,7 +159,7 @@ def test_each_objection_is_ruled_on_once():
 def test_so_many_voters_put_somebody_forward(code, least):
     state = opened(code, members=4)
     assert set(nominate(state, "A", proposer="voters", proposers=least).runners) == {"A"}
-    with refused(f"联名的只有 {least - 1} 位"):
+    with refused(f"联名人数仅 {least - 1} 人"):
         nominate(state, "A", proposer="voters", proposers=least - 1)
 
 
@@ -168,7 +168,7 @@ def test_thirty_are_nominated_at_most_beside_those_written_in():
     state = voted(ready(), ["-----"] * 11 + [Reading("-----", (("head", "Z"),))], written)
     state = nominate(state, map(str, range(25)))
     assert len(state.runners) == 31
-    with refused("候选人太多了"):
+    with refused("候选人数量已达上限"):
         nominate(state, "Y")
 
 
@@ -176,7 +176,7 @@ def test_somebody_is_nominated_only_for_posts_with_an_open_seat():
     state = nominate(one_seat_open(), "X", checked=False, kin=["A"])
     assert state.runners["X"] == CandidateState(("member",), "X", woman=True, kin=frozenset("A"), since=1)
     for posts in ("head", "head member", "deputy", ""):
-        with refused("还有名额的职务"):
+        with refused("尚有名额的职务"):
             nominate(state, "Y", posts)
 
 
@@ -192,7 +192,7 @@ def test_describing_a_candidate_sets_her_relatives_on_both_sides():
 
 def test_the_words_of_somebody_who_was_voted_on_stay():
     state = nominate(one_seat_open(), "E")
-    with refused("投过票"):
+    with refused("已据此投票"):
         describe(state, "C")
     assert describe(describe(state, "E"), "C", note_only=True).women == {"C", "E", "W"}
 
@@ -207,7 +207,7 @@ def test_the_words_of_somebody_who_was_voted_on_stay():
 )
 def test_a_change_of_candidates_outdates_their_notice_and_is_refused_once_ballots_are_printed(change):
     assert (change(ready()).stale, change(hang(ready(), "candidates")).stale) == (set(), {"candidates"})
-    with refused("选票已经印了"):
+    with refused("选票已印制"):
         change(printed(ready()))
 
 
@@ -220,10 +220,10 @@ def test_a_candidate_is_checked_once_and_again_after_the_check_lapsed():
     assert (lapsed.runners["C"].checked, lapsed.runners["C"].lapsed) == (False, True)
     assert step(lapsed, "candidate_checked", key="C") == ready()
     for state, why in (
-        (ready(), "已经审查过了"),
-        (withdraw(lapsed, "C"), "已经退出"),
+        (ready(), "已审查"),
+        (withdraw(lapsed, "C"), "已退出"),
         (ready("party"), "先由党员和居民推荐"),
-        (printed(ready()), "选票已经印了"),
+        (printed(ready()), "选票已印制"),
     ):
         with refused(why):
             step(state, "candidate_checked", key="C")
@@ -234,7 +234,7 @@ def test_printed_ballots_hold_while_one_more_stands_than_there_are_seats():
     assert (state.running.ballot.struck, state.runners["D"].withdrawn) == ({"D"}, "本人退出")
     (vote,) = withdraw(state, "B").votes
     assert (vote.phase, vote.ballot.struck, vote.ended_at) == ("void", {"B", "D"}, moment(DAY))
-    with refused("已经退出了"):
+    with refused("已退出"):
         withdraw(state, "D")
 
 
@@ -243,7 +243,7 @@ def test_no_withdrawal_voids_a_vote_whose_box_is_open():
 
 
 def test_somebody_elected_does_not_withdraw_while_a_further_vote_runs():
-    with refused("有了结果再记"):
+    with refused("产生结果后再登记"):
         withdraw(printed(one_seat_open()), "W")
     assert [vote.phase for vote in withdraw(printed(one_seat_open()), "D").votes] == ["counted", "void"]
 
@@ -253,7 +253,7 @@ def test_forty_boxes_at_most_and_none_once_one_is_open():
     for box in range(2, 41):
         state = step(state, "box_added", box=box, mobile=True)
     assert (len(state.boxes), state.boxes[1], state.boxes[40]) == (40, False, True)
-    for full, why in ((state, "票箱太多了"), (with_open_box(), "不能再加")):
+    for full, why in ((state, "票箱数量已达上限"), (with_open_box(), "不能再新增")):
         with refused(why):
             step(full, "box_added", box=41, mobile=True)
 
@@ -264,7 +264,7 @@ def test_a_box_is_removed_only_before_it_is_sealed_and_before_any_is_open():
     for held, box, why in (
         (state, 1, "不能撤"),
         (open_box(state, (1, 0, 0, 1)), 2, "不能撤"),
-        (state, 3, "没有这个票箱"),
+        (state, 3, "该票箱不存在"),
     ):
         with refused(why):
             step(held, "box_removed", box=box)
@@ -274,17 +274,17 @@ def test_offices_begin_on_the_local_day_once_the_latest_result_hangs():
     assert in_office(elected(), "2026-12-22").begun_on == iso("2026-12-22")
     outdated = voted(hang(one_seat_open(), "result"), ["o-"] * 12)
     for state, why in (
-        (elected(), "先把选举结果贴出来"),
-        (outdated, "先把选举结果贴出来"),
-        (hang(counting(ready(), 10), "result"), "还没有选举结果"),
-        (printed(hang(one_seat_open(), "result")), "还没有选举结果"),
+        (elected(), "先张贴选举结果"),
+        (outdated, "先张贴选举结果"),
+        (hang(counting(ready(), 10), "result"), "暂无选举结果"),
+        (printed(hang(one_seat_open(), "result")), "暂无选举结果"),
     ):
         with refused(why):
             step(state, "offices_begun", vacant=True)
 
 
 def test_a_seat_stays_vacant_only_after_a_second_vote_and_when_that_is_said():
-    with refused("请先再选一次"):
+    with refused("请先另行选举"):
         in_office(one_seat_open(), vacant=True)
     twice = voted(one_seat_open(), ["--"] * 12)
     with refused("缺额以后补选"):
@@ -303,10 +303,10 @@ def test_two_elected_relatives_do_not_both_take_office():
 
 def test_the_work_is_handed_over_once_and_not_before_election_day():
     state = in_office(elected())
-    with refused("不会在选举日以前"):
+    with refused("不能早于选举日"):
         step(state, "work_handed_over", on="2026-12-19")
     handed = step(state, "work_handed_over", "2026-12-25", on=DAY)
     assert handed.handed_on == iso(DAY)
     for other in (handed, elected()):
-        with refused("没有要移交的"):
+        with refused("没有待移交的"):
             preparation.apply_committee_handover(other, {"on": DAY}, moment(DAY))

@@ -55,7 +55,7 @@ def test_a_running_election_keeps_its_copy_and_the_next_takes_the_new_rules(worl
     assert get_rules_in_force("residents", running.today, world.yx.path).list_days == 20
     page = Client().get("/procedures/residents/?place=GH").text
     assert "居民会议 · 《城市居民委员会组织法》第 17 条" in page
-    assert "施行日期没有核对" not in page
+    assert "施行日期未核对" not in page
 
 
 def test_what_the_office_has_set_binds_a_community(world, office):
@@ -64,7 +64,7 @@ def test_what_the_office_has_set_binds_a_community(world, office):
     change(office, STREET, proxies=2, two_posts="void")
     assert get_rules_in_force("residents", timezone.localdate(), world.gh.path).two_posts == "void"
     for figures in ({"proxies": 3}, {"two_posts": "higher"}, {"objection_days": 4}):
-        assert "只能定得更严" in change(secretary, OWN, **figures).text
+        assert "不得放宽" in change(secretary, OWN, **figures).text
     elsewhere = (STREET, "/desk/procedures/residents/YX/", "/desk/procedures/villagers/GH/")
     assert {secretary.get(address).status_code for address in elsewhere} == {404}
 
@@ -76,7 +76,7 @@ def test_no_meeting_follows_the_rules_of_an_election(office):
     procedure_upgrade.install_shipped_procedures(using="default")
     assert (list_procedures_in_force(today), get_rules_in_force("residents", today).proxies) == (before, 2)
     assert not SHIPPED.keys() & rule_kinds.MEETING_RULE_KIND.shipped.keys()
-    with pytest.raises(Refusal, match="没有这个议事规程"):
+    with pytest.raises(Refusal, match="该议事规程不存在"):
         get_procedure_in_force("residents", today)
     assert 'href="/procedures/residents/"' in Client().get("/procedures/").text
     assert "?way=" not in office.get("/procedures/residents/").text

@@ -37,18 +37,18 @@ def test_a_recount_changes_the_winner_and_both_counts_stay_public(hall, world):
     record = f"/desk/elections/{hall.number}/"
     resident = Client()
     resident.force_login(get_or_create_resident_login(world.wang, now=hall.now))
-    assert "结果哪里不对" in resident.get(f"/elections/{hall.number}/voters/").text
+    assert "异议内容" in resident.get(f"/elections/{hall.number}/voters/").text
     resident.post(f"/elections/{hall.number}/voters/", {"do": "contest", "text": "第七张念错了"})
     label, answer = read_filled_button(secretary.get(record).text)
     assert (label, "第七张念错了" in secretary.get(answer).text) == ("答复异议", True)
-    with pytest.raises(Refusal, match="异议还没有答复"):
+    with pytest.raises(Refusal, match="异议尚未答复"):
         hall.conclude()
     upheld = {"order": 1, "upheld": "yes", "reason": "重计属实"}
     assert "请先重新计票" in secretary.post(answer, upheld).text
     assert secretary.post(record, {"do": "annul", "reason": "不服"}).status_code == 404
     secretary.post(record, {"do": "recount", "vote": 1, "reason": "唱票可能有误"})
     assert hall.elected == []
-    assert "要由街道（乡镇）认定" in secretary.post(record, {"do": "void", "reason": "不数了"}).text
+    assert "须由街道（乡镇）认定" in secretary.post(record, {"do": "void", "reason": "不数了"}).text
     results.announce_vote_result(**hall.count(WANG_WINS).how)
     secretary.post(answer, upheld)
     hall.conclude()
@@ -63,8 +63,8 @@ def test_a_recount_changes_the_winner_and_both_counts_stay_public(hall, world):
         "唱票可能有误",
         "原结果：当选",
         "第 1 次投票（重新计票）",
-        "认为成立：重计属实",
-        "对结果有异议，可以向",
+        "认定成立：重计属实",
+        "对结果有异议的，可向",
     ):
         assert (words, words in page, words in sheet) == (words, True, True)
     assert "第七张" not in page + sheet
@@ -89,7 +89,7 @@ def test_an_annulment_ends_the_new_offices_and_the_old_go_on(hall, world, monkey
         hall.conclude()
     secretary = signed_in("gh-colleague", "secretary", world.gh)
     refused = secretary.post(f"/desk/elections/{hall.number}/", {"do": "recount", "vote": 1, "reason": "再数"})
-    assert "要由街道（乡镇）处理" in refused.text
+    assert "须由街道（乡镇）处理" in refused.text
     told = []
     monkeypatch.setattr(
         audience, "notify_recipients", lambda people, *, text, **_how: told.extend([text] * len(people))
@@ -111,14 +111,14 @@ def test_an_annulment_ends_the_new_offices_and_the_old_go_on(hall, world, monkey
 def test_a_result_that_a_later_election_followed_stays(hall, world):
     hall.seven().vote(DING_WINS).conclude()
     Poll(world.committee, "residents")
-    with pytest.raises(Refusal, match="后来又办了选举"):
+    with pytest.raises(Refusal, match="此后已另行选举"):
         result_objections.annul_election(reason="查实贿选", **hall.how)
     assert len(holders(world, hall.today)) == 5
 
 
 def test_when_too_few_come_again_the_elected_take_office_and_the_seat_stays_vacant(hall, world):
     hall.seven().vote(FOUR_WIN)
-    with pytest.raises(Refusal, match="请先再选一次"):
+    with pytest.raises(Refusal, match="请先另行选举"):
         hall.conclude(vacant=True)
     ballot_boxes.begin_ballot_count(mixed=True, **hall.print().open(12).how)
     office = signed_in("office-1", "office", world.street)

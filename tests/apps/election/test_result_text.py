@@ -36,11 +36,11 @@ def test_votes_are_numbered_without_the_recommendation():
 @pytest.mark.parametrize(
     ("make", "why"),
     [
-        (lambda: counting(ready(), 14, 10), "20 位里至少要 11 位参加，只有 10 位，这次投票无效。"),
-        (lambda: counting(ready(base="entitled"), 10, 7), "20 位里至少要 11 位参加，只有 10 位，这次投票无效。"),
-        (lambda: counting(ready(), 12, 13), "收回 13 张，比发出的 12 张多，这次投票无效。"),
+        (lambda: counting(ready(), 14, 10), "20 人中至少需 11 人参加，实际参加 10 人，本次投票无效。"),
+        (lambda: counting(ready(base="entitled"), 10, 7), "20 人中至少需 11 人参加，实际参加 10 人，本次投票无效。"),
+        (lambda: counting(ready(), 12, 13), "收回 13 张，多于发出的 12 张，本次投票无效。"),
         (lambda: step(printed(ready()), "ballots_voided", reason="印错了"), "宣布作废：印错了"),
-        (lambda: withdraw(printed(ready()), "BD"), "有人退出以后候选人不够了"),
+        (lambda: withdraw(printed(ready()), "BD"), "有候选人退出，候选人数不足"),
     ],
 )
 def test_why_a_vote_is_void(make, why):
@@ -51,25 +51,25 @@ def test_why_a_vote_is_void(make, why):
 def test_more_issued_than_voters_is_said_before_the_count_begins():
     state = open_box(seal(printed(ready())), (21, 0, 4, 21))
     said = result_text.describe_void_vote(state, voting.compute_turnout_and_faults(state, state.running, 20, None))
-    assert said == "发出 21 张，比有选举权的 20 位多，这次投票无效。"
+    assert said == "发出 21 张，多于有选举权的 20 人，本次投票无效。"
 
 
 def test_a_valid_vote_names_the_turnout_and_the_votes_that_it_needed():
     state = voted(one_seat_open(), ["o-"] * 13)
     (turnout, first), (_turnout, second) = (result_text.describe_valid_vote(state, vote) for vote in state.votes)
-    assert turnout.startswith("这次投票有效：20 位里至少要 11 位参加，也就是有选举权的人里超过一半")
-    assert first.startswith("至少 7 票才能当选：参加投票的人里超过一半赞成")
-    assert second.startswith("至少 5 票才能当选：得票多的再选一次")
+    assert turnout.startswith("本次投票有效：20 人中至少需 11 人参加，即有选举权的人员过半数")
+    assert first.startswith("当选至少需 7 票：参加投票人员过半数赞成")
+    assert second.startswith("当选至少需 5 票：得票较多者再次投票")
 
 
 @pytest.mark.parametrize(
     ("reason", "facts", "said"),
     [
         (Reason.ELECTED, {}, "当选"),
-        (Reason.ELECTED, {"carried": 4}, "当选（加上较高职务的 4 票，共 9 票）"),
-        (Reason.TOO_FEW_VOTES, {"missing": 2}, "没当选：还差 2 票"),
-        (Reason.RELATIVE, {"because": "a"}, "没当选：近亲属A排在前面"),
-        (Reason.HOLDS_POST, {"because": "head"}, "已经当选主任"),
+        (Reason.ELECTED, {"carried": 4}, "当选（计入较高职务的 4 票，共 9 票）"),
+        (Reason.TOO_FEW_VOTES, {"missing": 2}, "未当选：还差 2 票"),
+        (Reason.RELATIVE, {"because": "a"}, "未当选：近亲属A排序在前"),
+        (Reason.HOLDS_POST, {"because": "head"}, "已当选主任"),
     ],
 )
 def test_what_became_of_a_name(reason, facts, said):

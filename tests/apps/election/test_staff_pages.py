@@ -51,7 +51,7 @@ def test_the_record_names_the_next_step_from_the_empty_list_to_the_handover(worl
         assert next_step() == label
         advance()
     page = office.get(address(poll, "keep")).text
-    assert (read_filled_button(page), "没有待办的步骤" in page) == (None, True)
+    assert (read_filled_button(page), "无待办步骤" in page) == (None, True)
 
 
 def test_a_cancelled_election_gives_its_reason_and_offers_nothing(town, office):
@@ -94,5 +94,5 @@ def test_the_export_follows_the_filter_and_is_logged_for_giver_and_holder(town, 
         voter=town.lines[0], holder=town.lines[1], on=town.state.find_first_posting_date("list"), **town.how
     )
     lines = office.get(address(town, "register"), {"way": "proxy", "save": "csv"}).text.splitlines()
-    assert [line.split(",")[::3] for line in lines[1:]] == [["选民00", "由选民01代"]]
+    assert [line.split(",")[::3] for line in lines[1:]] == [["选民00", "由选民01代投"]]
     assert set(Look.objects.values_list("subject", flat=True)) == {one.uuid for one in town.people[:2]}

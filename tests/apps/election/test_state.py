@@ -97,5 +97,5 @@ def test_a_fold_takes_every_entry_after_the_first_and_passes_over_others():
 
 def test_nothing_but_the_handover_follows_the_end():
     for state in (in_office(elected()), step(ready(), "election_cancelled", reason="台风")):
-        with pytest.raises(Refusal, match="已经结束了"):
+        with pytest.raises(Refusal, match="已结束"):
             hang(state, "day")

@@ -54,7 +54,7 @@ def test_a_child_who_is_written_in_is_not_elected(hall, world):
 
 def test_a_name_written_in_is_checked_and_asked_for_relatives_before_she_takes_office(hall, world):
     stand(hall, "丁一").vote([written("oooo--", member="赵九")] * 41)
-    with pytest.raises(Refusal, match="赵九 是选票上另选的，上任以前要审查资格"):
+    with pytest.raises(Refusal, match="赵九 是另选人，任职前须审查资格"):
         hall.conclude()
     office = signed_in("office-1", "office", world.street)
     assert read_filled_button(office.get(f"/desk/elections/{hall.number}/").text)[0] == "确定候选人"
@@ -67,7 +67,7 @@ def test_a_name_written_in_is_checked_and_asked_for_relatives_before_she_takes_o
 def test_somebody_who_died_after_the_vote_takes_no_office(hall, world):
     stand(hall, world.li).vote(["ooooo-"] * 41)
     Person.objects.filter(pk=world.li.pk).update(left_on=hall.today)
-    with pytest.raises(Refusal, match="已经迁出或者去世"):
+    with pytest.raises(Refusal, match="已迁出或去世"):
         hall.conclude()
 
 
@@ -86,7 +86,7 @@ def test_an_office_given_by_hand_meets_the_same_guards(world, branch):
     appoint_unless_terms_overlap(group=world.committee, person=world.li, **term)
     for group, person, why in (
         (world.committee, wife, "近亲属不能同时"),
-        (world.committee, add_person(name="赵小宝", place=world.gh, birth_year=2009, **ACTING), "不满 18 周岁"),
+        (world.committee, add_person(name="赵小宝", place=world.gh, birth_year=2009, **ACTING), "未满 18 周岁"),
         (branch, world.wang, "不在本支部的党员名单上"),
     ):
         with pytest.raises(Refusal, match=why):
@@ -125,7 +125,7 @@ def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approve
     Login.objects.create(username="ding", display_name="丁一", kind="staff", created_at=NOON)
     assert sorted(one.name for one in kind.rows(steward, poll.now)) == ["冯三", "刘四"]
     assert not kind.rows(steward, poll.now + timedelta(days=31)).exists()
-    assert "给新当选的人开通账号" in signed_in("gh-colleague", "steward", world.street).get("/desk/").text
+    assert "为新当选人员开通账号" in signed_in("gh-colleague", "steward", world.street).get("/desk/").text
 
 
 def test_somebody_outside_the_branch_takes_no_office_in_it(world, branch):
@@ -153,7 +153,7 @@ def test_nomination_by_vote_needs_its_turnout_and_passes_nobody_over(nominating)
     ballot_boxes.begin_ballot_count(mixed=True, **poll.print().open(20).how)
     assert poll.state.votes[0].phase == "void"
     poll.vote([written("", head="丁一")] * 25 + [written("", head="王二")] * 16)
-    with pytest.raises(Refusal, match="得票更多的人没有审查"):
+    with pytest.raises(Refusal, match="得票更多的人选未审查"):
         candidates.confirm_candidate_eligible(order=2, checker="选举委员会", **poll.how)
     candidates.confirm_several_candidates(orders=[2, 1], checker="选举委员会", **poll.how)
     assert [one.checked for one in poll.state.runners.values()] == [True, True]
@@ -161,7 +161,7 @@ def test_nomination_by_vote_needs_its_turnout_and_passes_nobody_over(nominating)
 
 def test_with_self_nomination_the_vote_needs_no_full_slate(nominating):
     poll = nominating("self")
-    with pytest.raises(Refusal, match="是谁提名的"):
+    with pytest.raises(Refusal, match="请选择提名方式"):
         poll.nominate("丁一", "head")
     poll.nominate("丁一", "head", proposer="self").print().open(41).count([written("o", member="冯三")] * 41)
     results.announce_vote_result(women=["冯三"], **poll.how)

@@ -46,19 +46,19 @@ def test_ballots_are_printed_in_the_order_of_their_entry():
     fact = {"printed": 25, "listed": 20}
     vote = step(ready(), "ballots_printed", names={"head": list("BA"), "member": list("DWC")}, **fact).running
     assert (vote.number, vote.printed, "".join(key for _post, key in vote.ballot.lines)) == (1, 25, "BADWC")
-    with refused("候选人对不上"):
+    with refused("候选人信息不一致"):
         step(ready(), "ballots_printed", names={"head": list("AB"), "member": list("WC")}, **fact)
 
 
 @pytest.mark.parametrize(
     ("make", "why"),
     [
-        (lambda: printed(ready()), "上一次投票还没有结果"),
-        (elected, "已经选满了"),
-        (lambda: step(ready(), "box_removed", box=1), "先设一个投票站"),
-        (lambda: step(step(ready(), "box_added", box=2, mobile=True), "box_removed", box=1), "先设一个投票站"),
-        (lambda: step(ready(), "voters_changed", by=0), "重新贴出来"),
-        (lambda: withdraw(ready(), "BD"), "至少要 4 位"),
+        (lambda: printed(ready()), "上一次投票尚无结果"),
+        (elected, "已选满"),
+        (lambda: step(ready(), "box_removed", box=1), "先设置投票站"),
+        (lambda: step(step(ready(), "box_added", box=2, mobile=True), "box_removed", box=1), "先设置投票站"),
+        (lambda: step(ready(), "voters_changed", by=0), "重新张贴"),
+        (lambda: withdraw(ready(), "BD"), "至少需 4 名"),
     ],
 )
 def test_what_stops_the_printing(make, why):
@@ -68,7 +68,7 @@ def test_what_stops_the_printing(make, why):
 
 
 def test_a_mobile_box_has_three_keepers():
-    with refused("只写了 2 位"):
+    with refused("仅填写了 2 人"):
         seal(two_boxes(), 2, keepers=2)
     vote = seal(seal(two_boxes(), 1, keepers=2), 2, keepers=3).running
     assert (vote.seals, vote.custody) == ({1: "S1", 2: "S2"}, ("D1", "D2"))
@@ -78,15 +78,15 @@ def test_a_box_keeps_its_own_seal_until_it_is_opened():
     state = seal(two_boxes())
     assert seal(state).running.custody == ("D1", "D1")
     for act, why in (
-        (lambda: seal(state, 1, number="S9"), "和封箱时记的不一样"),
-        (lambda: seal(state, 2, number="S1"), "用在别的票箱上"),
-        (lambda: seal(state, 3), "已经开了"),
-        (lambda: seal(open_box(state, (1, 0, 0, 1))), "已经开了"),
-        (lambda: open_box(state, (1, 0, 0, 1), seal="S9"), "和封箱时记的不一样"),
-        (lambda: open_box(state, (1, 0, 0, 1), box=2), "没有封箱的记录"),
-        (lambda: open_box(state, (1, 0, 0, 1), box=3), "没有这个票箱"),
-        (lambda: seal(ready()), "没有正在进行的投票"),
-        (lambda: seal(counting(ready(), 12)), "已经开始计票了"),
+        (lambda: seal(state, 1, number="S9"), "与封箱时登记的不一致"),
+        (lambda: seal(state, 2, number="S1"), "已用于其他票箱"),
+        (lambda: seal(state, 3), "已开启"),
+        (lambda: seal(open_box(state, (1, 0, 0, 1))), "已开启"),
+        (lambda: open_box(state, (1, 0, 0, 1), seal="S9"), "与封箱时登记的不一致"),
+        (lambda: open_box(state, (1, 0, 0, 1), box=2), "没有封箱记录"),
+        (lambda: open_box(state, (1, 0, 0, 1), box=3), "该票箱不存在"),
+        (lambda: seal(ready()), "没有进行中的投票"),
+        (lambda: seal(counting(ready(), 12)), "计票已开始"),
     ):
         with refused(why):
             act()
@@ -95,7 +95,7 @@ def test_a_box_keeps_its_own_seal_until_it_is_opened():
 def test_a_box_is_opened_on_election_day_at_the_earliest_but_a_recommendation_before():
     state = seal(printed(ready()))
     papers = (12, 1, 12, 11)
-    with refused("还没到选举日"):
+    with refused("尚未到选举日"):
         open_box(state, papers, today="2026-12-19")
     for before, day in ((state, DAY), (state, "2026-12-21"), (printed(ready("party")), "2026-12-01")):
         assert open_box(before, papers, today=day).running.papers == BallotFigures(
@@ -105,7 +105,7 @@ def test_a_box_is_opened_on_election_day_at_the_earliest_but_a_recommendation_be
 
 @pytest.mark.parametrize(("left", "total"), [(9, 24), (11, 26)])
 def test_issued_spoiled_and_left_make_what_was_printed(left, total):
-    with refused(rf"发出 12 \+ 写坏 3 \+ 剩下 {left} = {total} 张，印的是 25 张"):
+    with refused(rf"发出 12 \+ 写错换回 3 \+ 剩余 {left} = {total} 张，与印制的 25 张不符"):
         open_box(seal(printed(ready())), (12, 3, left, 12))
 
 
@@ -114,9 +114,9 @@ def test_the_papers_of_all_boxes_are_added_before_the_count():
         return step(state, "count_begun", due=20, present=None).running
 
     first = open_box(seal(seal(two_boxes()), 2), (9, 1, 5, 8))
-    with refused("还有票箱没有开"):
+    with refused("还有票箱未开启"):
         count(first)
-    with refused("= 24 张，印的是 25 张"):
+    with refused("= 24 张，与印制的 25 张不符"):
         count(open_box(first, (4, 2, 3, 3), box=2))
     vote = count(open_box(first, (4, 2, 4, 3), box=2))
     assert (vote.phase, vote.papers, vote.turnout) == ("counting", BallotFigures(13, 3, 9, 11), Turnout(20, 13, 13, 11))
@@ -151,12 +151,12 @@ def test_the_turnout_of_twenty_voters(make, issued, returned, present, faults):
 @pytest.mark.parametrize(("present", "most"), [(None, 20), (15, 15), (25, 20)])
 def test_no_more_ballots_are_issued_than_voters_are_listed_and_signed_in(present, most):
     assert counting(ready(), most, present=present).phase == "counting"
-    with refused(f"发出了 {most + 1} 张，可是能领票的只有 {most} 位"):
+    with refused(f"发出 {most + 1} 张，但可领票的只有 {most} 人"):
         counting(ready(), most + 1, present=present)
 
 
 def test_the_count_does_not_begin_on_another_list_than_the_one_that_hangs():
-    with refused("重新贴出来"):
+    with refused("重新张贴"):
         step(open_box(seal(printed(ready())), (12, 0, 13, 12)), "count_begun", due=19, present=None)
 
 
@@ -176,7 +176,7 @@ def test_a_void_vote_keeps_its_number_and_the_next_is_still_the_first_to_elect()
 def test_thirty_tables_at_most():
     state = tables(printed(ready()), *[None] * 30)
     assert len(state.running.tables) == 30
-    with refused("计票桌太多了"):
+    with refused("计票桌数量已达上限"):
         tables(state, None)
 
 
@@ -190,10 +190,10 @@ def test_a_table_decides_ballots_only_while_it_is_open():
     assert closed.running.tables == {1: ClosedTable(12, "d")}
     assert step(closed, "table_reopened", table=1) == state == step(state, "seat_relieved")
     for act, why in (
-        (lambda: decide(closed, 5), "已经计完了"),
-        (lambda: step(state, "table_reopened", table=1), "还没有计完"),
-        (lambda: decide(tables(printed(ready()), None), 1), "还没有开始计票"),
-        (lambda: step(elected(), "seat_relieved"), "没有正在进行的投票"),
+        (lambda: decide(closed, 5), "已完成计票"),
+        (lambda: step(state, "table_reopened", table=1), "尚未完成计票"),
+        (lambda: decide(tables(printed(ready()), None), 1), "计票尚未开始"),
+        (lambda: step(elected(), "seat_relieved"), "没有进行中的投票"),
     ):
         with refused(why):
             act()
@@ -203,9 +203,9 @@ def test_a_table_decides_ballots_only_while_it_is_open():
     ("sizes", "why"),
     [
         ((7, 5), ""),
-        ((7, 4), "各桌一共计了 11 张，收回的是 12 张，对不上，不能出结果。"),
-        ((7, 6), "各桌一共计了 13 张，收回的是 12 张，对不上，不能出结果。"),
-        ((None, 12, None), "第 1、3 桌还没有计完。"),
+        ((7, 4), "各桌共计 11 张，与收回的 12 张不符，不能公布结果。"),
+        ((7, 6), "各桌共计 13 张，与收回的 12 张不符，不能公布结果。"),
+        ((None, 12, None), "第 1、3 桌尚未完成计票。"),
     ],
 )
 def test_the_tables_add_up_to_the_ballots_returned(sizes, why):
@@ -213,7 +213,7 @@ def test_the_tables_add_up_to_the_ballots_returned(sizes, why):
 
 
 def test_no_result_without_a_table_even_if_no_ballot_came_back():
-    assert "计了 0 张" in voting.describe_obstacle_to_announcing_result(counting(ready("party"), 1, 0).running)
+    assert "共计 0 张" in voting.describe_obstacle_to_announcing_result(counting(ready("party"), 1, 0).running)
 
 
 @pytest.mark.parametrize(
@@ -250,9 +250,9 @@ def test_published_sums_that_do_not_add_up_are_refused():
     wrong_line = pile(state, ["o-oo-"] * 12)
     wrong_line["lines"][0][2] = 13
     for wrong in (pile(state, ["o-oo-"] * 11), pile(state, ["o-oo-"] * 13), wrong_line):
-        with refused("加起来对不上"):
+        with refused("票数合计不符"):
             step(state, "result_announced", piles=[wrong], written=[])
-    with refused("第 2 桌还没有计完"):
+    with refused("第 2 桌尚未完成计票"):
         step(tables(state, None), "result_announced", piles=[pile(state, ["o-oo-"] * 12)], written=[])
 
 

@@ -45,7 +45,7 @@ def test_only_two_unfit_grades_in_a_row_end_the_office(town):
     rate(last, UNFIT, confirmed=True)
     town.head.refresh_from_db()
     assert town.head.ends_on == TODAY
-    with pytest.raises(Refusal, match="不能再改"):
+    with pytest.raises(Refusal, match="不能修改"):
         rate(last, HALF_UNFIT)
 
 
@@ -76,9 +76,9 @@ def test_a_committee_member_neither_supervises_nor_chairs_nor_counts(town):
     chair = supervisor(town.gh)
     sitting = Sitting(town.gh, "yearly_appraisal", "representative", 5)
     meetings.record_meeting_chair(seat=meetings.sign_in_attendee(office=town.head, **sitting.how).uuid, **sitting.how)
-    with pytest.raises(Refusal, match="监督委员会的成员主持"):
+    with pytest.raises(Refusal, match="监督委员会成员主持"):
         meetings.open_meeting_sitting(**sitting.how)
-    with pytest.raises(Refusal, match="不能记票"):
+    with pytest.raises(Refusal, match="不能登记票数"):
         rate(appraisal(town, chair), UNFIT, by=replace(town.secretary, name="俞主任"))
     with pytest.raises(Refusal, match="不能同时"):
         serve(chair.group, "俞主任")
@@ -124,7 +124,7 @@ def test_an_appraisal_needs_two_thirds_present_and_is_graded_by_those(town):
     sitting.how["now"] = later(minutes=10)
     for seat in sitting.seats[-3:]:
         meetings.sign_out_attendee(seat=seat, **sitting.how)
-    with pytest.raises(Refusal, match="应到 6，在场 3，至少要 4"):
+    with pytest.raises(Refusal, match="应到 6 人，在场 3 人，至少需 4 人"):
         rate(sitting, (3, 0, 0))
     meetings.record_attendee_return(seat=sitting.seats[-1], **sitting.how)
     rate(sitting, (3, 0, 0))

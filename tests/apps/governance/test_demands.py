@@ -61,14 +61,14 @@ def test_enough_signatures_bring_a_meeting_that_cancelling_does_not_remove(town,
     meetings.cancel_meeting(number=meeting, reason="下雪", **ACTING)
     assert waits(town)
     assert queries.list_demanded_meetings(number, "assembly").get().state == "wanted"
-    with pytest.raises(Refusal, match="已经结束"):
+    with pytest.raises(Refusal, match="已结束"):
         demands.withdraw_demand_signature(number=number, person=people[0], **ACTING)
 
 
 def test_only_adults_of_the_place_sign_and_each_for_herself(town, people):
     number = start(town, people[0])
     for other in (person("小孩", town.door, birth_year=2009), person("外村人", town.yx)):
-        with pytest.raises(Refusal, match="不能算一票"):
+        with pytest.raises(Refusal, match=r"未满 18 周岁|没有表决权"):
             demands.sign_meeting_demand(number=number, people=[other], of_age=True, **ACTING)
     for by in (herself(people[0]), town.stranger):
         with pytest.raises(Http404):
@@ -81,7 +81,7 @@ def test_only_representatives_demand_their_meeting(town, people):
     body = group(town.gh, "GH:delegates", "delegates", "居民代表")
     for one in people[:6]:
         serve(body, person=one)
-    with pytest.raises(Refusal, match="不是登记的代表"):
+    with pytest.raises(Refusal, match="不是已登记的代表"):
         start(town, people[6], "delegates")
     start(town, people[0], "delegates")
     assert missing() == {"representatives": 1}
@@ -106,9 +106,9 @@ def test_a_sheet_is_taken_whole_and_the_public_sees_only_numbers(town, people):
     worker = client("worker", town.gh)
     assert worker.post(address, {"do": "sheet", "names": "王乙\n查无此人"}).status_code == 422
     assert missing()["adults"] == 2
-    assert "新登记 1 位" in worker.post(address, {"do": "sheet", "names": "1. 王乙 3-101\n\n王甲"}, follow=True).text
+    assert "新登记 1 人" in worker.post(address, {"do": "sheet", "names": "1. 王乙 3-101\n\n王甲"}, follow=True).text
     public = Client().get(address).text
-    assert "按成年人算：还差 1 个签名" in public
+    assert "按成年居民计：还差 1 个签名" in public
     assert "王乙" not in public
     assert Client().post(address, {"do": "sheet", "names": "王丙"}).status_code == 404
 

@@ -51,9 +51,9 @@ def test_she_changes_nothing_elsewhere(town):
 
 
 def test_a_binding_figure_is_no_laxer_than_the_law_or_the_sub_district(town):
-    with pytest.raises(Refusal, match="第 26 条规定“提前 10 天贴出”"):
+    with pytest.raises(Refusal, match="第 26 条规定“提前 10 天张贴”"):
         differ(town, notice_days=9)
-    with pytest.raises(Refusal, match="请人代"):
+    with pytest.raises(Refusal, match="委托参会"):
         differ(town, proxies=1)
     differ(town, notice_days=12, summary_days=10)
     street(town, 3, notice_days=14, posting_days=20)
@@ -74,7 +74,7 @@ def test_each_figure_keeps_its_source_and_can_be_taken_back(town):
 
 @pytest.mark.parametrize("source", [" ", "\u200b", "?", "local", "law:residents:26"])
 def test_a_source_cannot_pass_for_the_law_or_be_left_out(town, source):
-    with pytest.raises(Refusal, match="按什么定的"):
+    with pytest.raises(Refusal, match="依据"):
         differ(town, source=source, notice_days=12)
 
 
@@ -92,7 +92,7 @@ def test_the_page_changes_new_meetings_and_shows_everybody_why(town):
         assert SOURCE in desk.post(address, typed, follow=True).text
         new = actions.create_meeting(procedure="assembly", title="新会", place=town.gh, **how)
         call = {"way": "assembly", "title": "新会", "room": "礼堂", "starts_at": f"{TODAY + timedelta(14)} 19:00"}
-        assert "通知少 1 天" in desk.post(f"/desk/meetings/{new.thread.number}/call/", call).text
+        assert "通知期还差 1 天" in desk.post(f"/desk/meetings/{new.thread.number}/call/", call).text
         common = Client().get("/procedures/assembly/").text
         assert SOURCE not in common
         assert f"?place={town.gh.code}" in common

@@ -67,11 +67,11 @@ def test_the_meetings_page_leads_to_what_is_missing(town):
     assert address in secretary.get(keep).text
     assert secretary.post(address, {"subject": "charter", "party_record": "支委会"}).status_code == 422
     assert secretary.post(address, {"subject": "everyday"}).status_code == 302
-    assert "还没有记下是哪天" not in secretary.get(keep).text
+    assert "请登记研究日期" not in secretary.get(keep).text
 
 
 def test_a_mandate_is_given_today_at_the_latest_and_covers_no_earlier_meeting(town):
-    with pytest.raises(Refusal, match="不能在将来"):
+    with pytest.raises(Refusal, match="不能晚于今天"):
         grant(town.gh, starts_on=TODAY + DAY, ends_on=TODAY + DAY)
     sitting = Sitting(town.gh, "delegates", "representative", 4, later(days=-1)).open()
     mandates.set_agenda_item_topic_category(

@@ -54,7 +54,7 @@ def test_an_area_is_read_as_people_write_it():
 def test_the_result_of_a_talk_says_how_long_it_hangs(town):
     sitting = Sitting(town.gh, "talk", "resident", 1).open()
     sitting.close()
-    assert "张贴至少15天" in "".join(
+    assert "张贴期限至少15天" in "".join(
         text_of(Client().get(f"/meetings/{sitting.number}/paper/result.pdf").content).split()
     )
 
@@ -66,7 +66,7 @@ def test_short_notice_needs_a_reason(town):
     }
     actions.add_agenda_item(title="抢修", **how)
     actions.call_meeting(starts_at=later(days=9), room="礼堂", **how)
-    with pytest.raises(Refusal, match="通知少 1 天"):
+    with pytest.raises(Refusal, match="通知期还差 1 天"):
         actions.record_notice_posted(posted_at=NOW, where="公开栏", **how)
     actions.call_meeting(starts_at=later(days=1), room="礼堂", particulars=CallDetails(urgent="围墙要倒"), **how)
     actions.record_notice_posted(posted_at=NOW, where="公开栏", **how)
@@ -75,11 +75,11 @@ def test_short_notice_needs_a_reason(town):
 def test_a_child_attends_an_assembly_only_as_a_guest(town):
     sitting = Sitting(town.gh, "assembly", "resident", 1)
     child = person("小孩", town.door, birth_year=2009)
-    with pytest.raises(Refusal, match="不满 18"):
+    with pytest.raises(Refusal, match="未满 18"):
         actions.add_to_meeting_roll(
             lines=[actions.NewRollLine("resident", name="小孩")], **sitting.how | {"by": town.secretary}
         )
-    with pytest.raises(Refusal, match="不满 18"):
+    with pytest.raises(Refusal, match="未满 18"):
         actions.sign_in_attendee(person=child, **sitting.how)
     actions.sign_in_attendee(person=child, capacity="guest", **sitting.how)
 
@@ -88,10 +88,10 @@ def test_a_list_shorter_than_the_register_is_pointed_out(town):
     keep = f"/desk/meetings/{Sitting(town.gh, 'assembly', 'resident', 1).number}/"
     secretary = client("secretary", town.gh)
     person("王甲", town.door)
-    assert "按居民登记应到" not in secretary.get(keep).text
+    assert "按居民档案应到" not in secretary.get(keep).text
     person("王乙", town.door)
-    assert "按居民登记应到 2" in secretary.get(keep).text
-    assert "按居民登记应到 2" in secretary.get(f"{keep}room/").text
+    assert "按居民档案应到 2" in secretary.get(keep).text
+    assert "按居民档案应到 2" in secretary.get(f"{keep}room/").text
 
 
 def test_meetings_keep_their_rules_through_an_upgrade_and_a_local_change(town):
@@ -108,7 +108,7 @@ def test_meetings_keep_their_rules_through_an_upgrade_and_a_local_change(town):
         "by": viewer("office", town.street),
         "now": NOW,
     }
-    with pytest.raises(Refusal, match="只能定得更严"):
+    with pytest.raises(Refusal, match="不得放宽"):
         create_procedure_version(figures={"notice_days": 9}, **local)
     assert create_procedure_version(figures={"notice_days": 11}, **local).source("notice_days") == local["source"]
     sitting.open().resolve()
@@ -150,5 +150,5 @@ def test_a_mistyped_local_figure_or_day_is_corrected_until_a_meeting_follows_it(
     assert [get_procedure_in_force("assembly", TODAY + timedelta(n)).notice_days for n in (-1, 0, 4000)] == [10, 15, 15]
     assert [one.code for one in queries.list_procedures_in_force(TODAY)].count("assembly") == 1
     Sitting(town.gh, "assembly", "resident", 1)
-    with pytest.raises(Refusal, match="更晚的日子"):
+    with pytest.raises(Refusal, match="须晚于该日"):
         create_procedure_version(figures={"notice_days": 12}, starts_on=TODAY, **local)

@@ -41,10 +41,10 @@ def test_who_comes_hears_that_the_room_is_closed_and_that_it_is_open_again(world
     assert [
         task.text for task in records_tasks.list_open_tasks(world.clerk, now=at(1, 9), only="meetings.setback")
     ] == ["停车 · 场地已停用"]
-    assert ring(world.wang, at(1, 9)) == ["“停车”原定的活动室停用了。请先别去，社区定好地方再通知您。"]
+    assert ring(world.wang, at(1, 9)) == ["“停车”原定的活动室已停用，请暂勿前往，新地点确定后另行通知。"]
     Facility.objects.update(ends_on=None)
     arrangement_checks.check_arrangements(now=at(2, 9))
-    assert ring(world.wang, at(2, 9)) == ["活动室又能用了，“停车”照常在那里开。"]
+    assert ring(world.wang, at(2, 9)) == ["活动室已恢复使用，“停车”在原地点照常召开。"]
 
 
 def test_an_invited_unit_and_a_speaker_known_only_by_telephone_hear_of_the_closed_room(world, meeting):
@@ -55,13 +55,13 @@ def test_an_invited_unit_and_a_speaker_known_only_by_telephone_hear_of_the_close
     actions.invite_to_meeting(unit=world.property, **how)
     ring_everybody(at(0, 11))
     for day, ends_on, words in [
-        (1, at(0, 12).date(), "“停车”原定的活动室停用了。请先别去，社区定好地方再通知您。"),
-        (2, None, "活动室又能用了，“停车”照常在那里开。"),
+        (1, at(0, 12).date(), "“停车”原定的活动室已停用，请暂勿前往，新地点确定后另行通知。"),
+        (2, None, "活动室已恢复使用，“停车”在原地点照常召开。"),
     ]:
         Facility.objects.update(ends_on=ends_on)
         for _tick in range(2):
             arrangement_checks.check_arrangements(now=at(day, 9))
-        assert read_call_list(world.worker, at(day, 9)) == [("不留名", words), (world.property.name, words)]
+        assert read_call_list(world.worker, at(day, 9)) == [("匿名", words), (world.property.name, words)]
         assert list(Notification.objects.filter(done_at=None).values_list("person", "way")) == [(None, "call")] * 2
         ring_everybody(at(day, 10))
 
@@ -101,5 +101,5 @@ def test_a_unit_cannot_accept_an_invitation_after_the_hours_of_the_meeting(world
     invited = Invitation.objects.get(unit=world.property).uuid
     how = {"number": number, "invited": invited, "answer": "comes", "by": world.unit}
     actions.answer_invitation(now=at(9, 15.9), **how)
-    with pytest.raises(Refusal, match="开会的时间已经过了"):
+    with pytest.raises(Refusal, match="会议时间已过"):
         actions.answer_invitation(now=at(9, 16), **how)

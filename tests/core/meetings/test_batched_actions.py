@@ -62,7 +62,7 @@ def test_each_line_of_a_sheet_knows_of_those_above_it_and_is_refused_alone():
 def test_a_refused_line_can_be_sent_again_and_a_done_one_changes_nothing():
     hall = council(1)
     lines = [SignInLine(person=hall.people[0], act=uuid4())]
-    assert "离开会还早" in str(hall.does(actions.record_sign_in_sheet, NOW, lines=lines)[0])
+    assert "尚未到签到时间" in str(hall.does(actions.record_sign_in_sheet, NOW, lines=lines)[0])
     seats = hall.does(actions.record_sign_in_sheet, at(0), lines=lines)
     entries = Entry.objects.count()
     assert hall.does(actions.record_sign_in_sheet, at(9), lines=lines) == seats == [Attendance.objects.get()]

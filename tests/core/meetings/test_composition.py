@@ -19,12 +19,12 @@ def roll(**capacities):
     ("lines", "women", "words"),
     [
         ({"representative": 12, "committee": 3, "guest": 9}, 5, None),
-        ({"representative": 11, "committee": 4}, 5, "15 名组成人员里至少要 12 名，现有 11 名"),
-        ({"representative": 12, "committee": 3}, 4, "至少要 5 名（组成人员 15 名），“修改时间地点”里写的是 4 名"),
+        ({"representative": 11, "committee": 4}, 5, "15 名组成人员中至少需 12 名，现有 11 名"),
+        ({"representative": 12, "committee": 3}, 4, "至少需 5 名（组成人员 15 名），“修改时间地点”中填写的是 4 名"),
         ({"representative": 12, "committee": 3}, 12, None),
-        ({"representative": 12, "committee": 3}, 13, "比名单上的代表还多"),
+        ({"representative": 12, "committee": 3}, 13, "多于名单中的代表总数"),
         ({"representative": 12}, 5, "委会成员也是"),
-        ({"committee": 3}, 0, "把全体代表加到名单上"),
+        ({"committee": 3}, 0, "将全体代表加入名单"),
     ],
 )
 def test_four_fifths_are_representatives_and_a_third_women(lines, women, words):
@@ -37,7 +37,7 @@ def test_a_hearing_says_how_many_affected_are_missing():
     (finding,) = list_meeting_action_violations(
         SHIPPED["major_hearing"], meeting(roll=lines), "notice", START - timedelta(days=15)
     )
-    assert finding.words == "利害关系人太少：16 名代表里至少要 6 名，现有 5 名。"
+    assert finding.words == "利害关系人不足：16 名代表中至少需 6 名，现有 5 名。"
 
 
 @pytest.mark.parametrize(

@@ -30,7 +30,7 @@ def test_other_words_than_those_on_the_wall_are_not_voted_on() -> None:
     hall.does(actions.add_agenda_item, NOW, title="写错了")
     hall.does(actions.remove_agenda_item, NOW, order=2, reason="写错了")
     hall.does(actions.record_notice_posted, NOW, posted_at=NOW, where="东门")
-    with pytest.raises(Refusal, match="仅有的"):
+    with pytest.raises(Refusal, match="唯一的议题"):
         hall.does(actions.remove_agenda_item, NOW, order=1, reason="不想议")
     for title, unannounced in (("南门不装道闸", True), ("南门装道闸", False)):
         hall.does(actions.correct_agenda_item, at(-60), order=1, title=title)
@@ -51,16 +51,16 @@ def test_a_vote_that_rested_on_somebody_who_never_came_is_questioned() -> None:
     room.second_motion(motion=motion, seat=hall.seats[seconder], **how)
     room.close_debate(motion=motion, **how)
     room.record_vote_count(motion=motion, counts=[ChannelCount("hand", 3, 0, 0)], **how)
-    with pytest.raises(Refusal, match="议起来了"):
+    with pytest.raises(Refusal, match="已开始审议"):
         hall.does(actions.correct_agenda_item, at(6), order=1, title="别的")
-    with pytest.raises(Refusal, match="有人来过"):
+    with pytest.raises(Refusal, match="已有发言、动议或评议记录"):
         hall.does(actions.remove_sign_in, at(6), seat=hall.seats[mover])
     hall.does(actions.remove_sign_in, at(6), seat=act)
     state = queries.load_meeting_state(hall.row)
     assert find_reason_vote_is_invalid(state, load_meeting_room_state(hall.row).motions[str(motion)])
     people = list_current_sitting_attendees(hall.row, state, hall.town.secretary, at(6))
     assert ([one.n for one in people], get_attendee_by_name(people, "3").name) == ([2, 3], seconder.name)
-    with pytest.raises(Refusal, match="已经去掉"):
+    with pytest.raises(Refusal, match="已删除"):
         hall.does(actions.sign_in_attendee, at(7), person=never, act=act)
     assert not list(checks.run_integrity_checks())
 
@@ -82,6 +82,6 @@ def test_who_was_called_for_a_mistyped_number_need_not_come(*, heard: bool) -> N
     if heard:
         notifications.record_contact_attempt(numbers=[hers], reached=True, **how)
     actions.correct_agenda_item(number=number, order=1, title="停车", **how)
-    assert ["不用专门来" in text for text in waiting.all()] == [True] * heard
+    assert ["无需到会" in text for text in waiting.all()] == [True] * heard
     actions.correct_agenda_item(number=number, order=1, title="停车", about=hers, **how)
-    assert "请您来" in waiting.order_by("pk").last()
+    assert "请您参加" in waiting.order_by("pk").last()

@@ -211,7 +211,7 @@ def test_nobody_signs_in_twice(town, matter):
     sign_out_attendee(number=number, seat=seat.uuid, by=town.secretary, now=START)
     sign_in_attendee(number=number, person=wang, by=town.secretary, now=START)  # came back
     sign_in_attendee(number=number, name="同名的人", by=town.secretary, now=START)
-    with pytest.raises(Refusal, match="名字后面写上门牌"):
+    with pytest.raises(Refusal, match="姓名后注明门牌"):
         sign_in_attendee(number=number, name="同名的人", by=town.secretary, now=START)
     sign_in_attendee(number=number, name="同名的人 3-201", by=town.secretary, now=START)
     nothing_found()

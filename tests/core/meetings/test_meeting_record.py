@@ -36,7 +36,7 @@ def test_the_filled_button_follows_the_steps(town, desk):
     main = lxml.html.fromstring(shown).find(".//main")
     assert main.xpath(".//form") == []
     history = main.xpath(".//ol[@class='timeline']/li/header/b/text()")
-    assert history == ["张贴通知", "名单上加了 2 人", "新增议题", "确定时间地点", "新建会议"]
+    assert history == ["张贴通知", "名单新增 2 人", "新增议题", "确定时间地点", "新建会议"]
 
 
 def test_a_cancelled_meeting_offers_no_change(town, desk):

@@ -31,22 +31,22 @@ def test_a_council_loses_its_quorum_is_called_again_and_decides():
     hall.does(actions.record_meeting_chair, at(-1), seat=hall.seats[hall.people[0]])
     assert hall.does(actions.open_meeting_sitting, at(0)).phase == "open"
     assert queries.list_procedure_violations(hall.row, "vote", at(41), 1) == []
-    with pytest.raises(Refusal, match="够法定人数"):
+    with pytest.raises(Refusal, match="符合法定人数"):
         hall.does(actions.adjourn_without_quorum, at(41))
     hall.does(actions.sign_out_attendee, at(42), seat=hall.seats[hall.people[13]])
     (lost,) = queries.list_procedure_violations(hall.row, "vote", at(50), 1)
-    assert lost.words == "19:42 起不足法定人数：应到 21，在场 13，至少要 14。"
+    assert lost.words == "19:42 起不足法定人数：应到 21 人，在场 13 人，至少需 14 人。"
     broken = hall.does(actions.adjourn_without_quorum, at(50)).broken[0]
     assert (broken.entitled, broken.present, hall.row.state) == (21, 13, "inquorate")
     nothing_found()
 
-    with pytest.raises(Refusal, match="另外定时间"):
+    with pytest.raises(Refusal, match="另定时间"):
         hall.does(actions.sign_in_attendee, at(55), person=hall.people[20])
     again = START + timedelta(days=7)
     hall.does(actions.call_meeting, at(60), starts_at=again, room="二楼")
     assert list(hall.row.agenda.values_list("title", flat=True)) == ["北门装道闸"]
     assert queries.load_meeting_state(hall.row).sitting == 2
-    with pytest.raises(Refusal, match="没有贴出通知"):
+    with pytest.raises(Refusal, match="未登记通知张贴情况"):
         hall.does(actions.open_meeting_sitting, again)
     hall.does(actions.record_notice_posted, at(70), posted_at=at(70), where="东门宣传栏")
     for person in hall.people:
@@ -68,11 +68,11 @@ def test_a_council_loses_its_quorum_is_called_again_and_decides():
 
 def test_a_notice_that_hung_late_is_refused_and_one_for_another_day_hangs_anew():
     hall = council(3, posted=False)
-    with pytest.raises(Refusal, match="通知少 2 天：要提前 3 天"):
+    with pytest.raises(Refusal, match="通知期还差 2 天：须提前 3 天"):
         hall.does(
             actions.record_notice_posted, START - timedelta(days=1), posted_at=START - timedelta(days=1), where="东门"
         )
-    with pytest.raises(Refusal, match="将来"):
+    with pytest.raises(Refusal, match="不能晚于当前时间"):
         hall.does(actions.record_notice_posted, NOW, posted_at=NOW + timedelta(hours=1), where="东门")
     hall.does(actions.record_notice_posted, NOW, posted_at=NOW, where="东门", photo=photo())
     (notice,) = queries.load_meeting_state(hall.row).notices
@@ -110,7 +110,7 @@ def test_material_that_was_in_their_hands_on_paper_counts_from_that_day():
     hall.come(*hall.people)
     hall.does(actions.open_meeting_sitting, at(0))
     assert [one.code for one in queries.list_procedure_violations(hall.row, "vote", at(1), 2)] == ["unannounced"]
-    with pytest.raises(Refusal, match="将来"):
+    with pytest.raises(Refusal, match="不能晚于当前时间"):
         hall.does(actions.publish_agenda_item_material, at(2), order=2, text="明天才发", handed_at=at(60))
 
 
@@ -118,7 +118,7 @@ def test_people_leave_and_come_back_stand_aside_and_are_there_once():
     hall = council(3)
     hall.come(*hall.people)
     first = hall.people[0]
-    with pytest.raises(actions.AlreadyThere, match="已经签到了") as there:
+    with pytest.raises(actions.AlreadyThere, match="已签到") as there:
         hall.does(actions.sign_in_attendee, at(0), person=first, act=uuid4())
     assert there.value.seat.uuid == hall.seats[first]  # another recorder goes on with the seat she has
     hall.does(actions.open_meeting_sitting, at(0))
@@ -146,10 +146,10 @@ def test_a_device_that_was_cut_off_brings_its_people_after_the_end():
     late = hall.does(actions.sign_in_attendee, at(90), person=hall.people[2], at=at(5))
     hall.does(actions.sign_out_attendee, at(90), seat=late.uuid, at=at(30))
     assert compute_meeting_headcount(hall.row, at(20)).present == 3
-    with pytest.raises(Refusal, match="已经开完了"):
+    with pytest.raises(Refusal, match="已结束"):
         hall.does(actions.sign_in_attendee, at(95), name="后来的人")
     hall.does(actions.post_minutes, at(100), text="到会三人。")
-    with pytest.raises(Refusal, match="已经开完了"):
+    with pytest.raises(Refusal, match="已结束"):
         hall.does(actions.sign_in_attendee, at(110), name="又一位", at=at(6))
     nothing_found()
 
@@ -161,7 +161,7 @@ def test_one_vote_for_each_door_and_one_person_stands_for_one():
     hall.does(actions.call_meeting, NOW, starts_at=START, room="二楼", entitled=2)
     hall.come(*hall.people)
     assert compute_meeting_headcount(hall.row, at(0)).present == 1  # both live behind one door
-    with pytest.raises(Refusal, match="不能请人代"):
+    with pytest.raises(Refusal, match="不能委托他人参会"):
         hall.does(actions.sign_in_attendee, at(0), name="没来的人", proxy=hall.seats[hall.people[0]])
 
 
@@ -177,7 +177,7 @@ def test_those_with_power_are_asked_by_name_and_everybody_reads_what_they_answer
     hall.does(actions.sign_in_attendee, START, unit=hall.town.bureau, name="城管科来的人")
     head, bureau = queries.list_meeting_invitees(hall.row)
     assert (head.title, head.answer, head.words, head.came_at) == (
-        "桂花新村居委会 主任 俞主任", "不来", "那天在区里开会", None,
+        "桂花新村居委会 主任 俞主任", "不参加", "那天在区里开会", None,
     )  # fmt: skip
     assert (bureau.row, bureau.title, bureau.answer, bureau.came_at) == (roads, "城管科", "", START)
     committee = hall.does(actions.invite_to_meeting, START, unit=hall.town.committee)
@@ -196,9 +196,11 @@ def test_on_another_day_those_who_had_said_yes_are_asked_again():
     hall.does(actions.answer_invitation, NOW, invited=mayor.uuid, answer="comes", words="一定到")
     hall.does(actions.answer_invitation, NOW, invited=roads.uuid, answer="declines")
     hall.does(actions.call_meeting, NOW, starts_at=START, room="三楼")
-    assert [one.answer for one in queries.list_meeting_invitees(hall.row)] == ["来", "不来"], "only the room changed"
+    assert [one.answer for one in queries.list_meeting_invitees(hall.row)] == ["参加", "不参加"], (
+        "only the room changed"
+    )
     hall.does(actions.call_meeting, NOW, starts_at=START + timedelta(days=1), room="三楼")
-    assert [one.answer for one in queries.list_meeting_invitees(hall.row)] == ["", "不来"]
+    assert [one.answer for one in queries.list_meeting_invitees(hall.row)] == ["", "不参加"]
     nothing_found()
 
 
@@ -213,23 +215,23 @@ def test_minutes_are_corrected_objected_to_confirmed_and_then_only_added_to():
     hall = council(3)
     held(hall)
     seat = hall.seats[hall.people[0]]
-    with pytest.raises(Refusal, match="还没有公布纪要"):
+    with pytest.raises(Refusal, match="纪要尚未公布"):
         hall.does(actions.confirm_minutes, at(50), version=1)
     hall.does(actions.post_minutes, at(50), text="定了装道闸。")
     hall.does(actions.object_to_minutes, at(60), seat=seat, text="我说的是先试三个月")
     with pytest.raises(Changed):
         hall.does(actions.post_minutes, at(61), text="别人改的", based_on=0)
     hall.does(actions.post_minutes, at(62), text="定了装道闸，先试三个月。", based_on=1)
-    with pytest.raises(Refusal, match="已经改过"):
+    with pytest.raises(Refusal, match="已被修改"):
         hall.does(actions.confirm_minutes, at(70), version=1)
-    with pytest.raises(Refusal, match="还没有确认"):
+    with pytest.raises(Refusal, match="尚未确认"):
         hall.does(actions.annotate_minutes, at(70), text="补一句")
     confirmed = hall.does(actions.confirm_minutes, at(70), version=2, signed=[seat]).minutes
     assert confirmed.sha256 == hashlib.sha256("定了装道闸，先试三个月。".encode()).hexdigest()
     assert len(confirmed.objections) == 1
-    with pytest.raises(Refusal, match="已经确认，不能再改；可以加一条说明"):
+    with pytest.raises(Refusal, match="已确认，不能修改，可以补充说明"):
         hall.does(actions.post_minutes, at(80), text="偷偷改")
-    with pytest.raises(Refusal, match="不能再改"):
+    with pytest.raises(Refusal, match="不能修改"):
         hall.does(actions.object_to_minutes, at(80), seat=seat, text="晚了")
     assert (
         hall.does(actions.annotate_minutes, at(80), text="道闸 12 月 1 日装好。").annotations[0].text
@@ -287,12 +289,12 @@ def test_the_usual_procedures_stand_in_the_table_with_their_sources():
     assert found["council"].source("majority") == "local"
     for course in (one for one in found.values() if one.steps):
         assert set(course.steps) <= set(found)
-        with pytest.raises(Refusal, match="要开几次会"):
+        with pytest.raises(Refusal, match="包含多次会议"):
             queries.get_procedure_in_force(course.code, NOW.date())
     row = ProcedureVersion.objects.get(code="council")
     row.ends_on = NOW.date() - timedelta(days=1)
     row.save()
-    with pytest.raises(Refusal, match="没有这个议事规程"):
+    with pytest.raises(Refusal, match="该议事规程不存在"):
         queries.get_procedure_in_force("council", NOW.date())
 
 

@@ -50,7 +50,7 @@ def begun(desk, town, way="council", days=5, **more):
 
 def test_from_the_procedure_to_the_notice_on_the_wall(town, desk):
     text = body(desk.get("/desk/meetings/new/?way=council"))
-    for word in ("居（村）委会、党支部、街道办事处", "至少三分之二", "罗伯特议事规则", "没有对过原文", "本地定的"):
+    for word in ("居（村）委会、党支部、街道办事处", "至少三分之二", "罗伯特议事规则", "未核对原文", "本地规定"):
         assert word in text  # every figure with where it comes from
     page = begun(desk, town)
     assert "新增至少一项议题" in body(desk.get(page))
@@ -64,7 +64,7 @@ def test_from_the_procedure_to_the_notice_on_the_wall(town, desk):
     assert desk.post(page + "roll/?q=王", adding).status_code == 302
     assert set(Listed.objects.values_list("name", flat=True)) == {"王桂芳", "李老师", "周师傅", "吴阿姨"}
     again = desk.post(page + "roll/", {"group": town.committee.pk, "capacity": "member"})
-    assert (again.status_code, "都已经在名单上了" in body(again)) == (422, True)
+    assert (again.status_code, "均已在名单中" in body(again)) == (422, True)
     desk.post(f"{page}roll/{Listed.objects.get(name='吴阿姨').uuid}/off/")
 
     assert "打印通知并张贴" in body(desk.get(page))
@@ -77,7 +77,7 @@ def test_from_the_procedure_to_the_notice_on_the_wall(town, desk):
     assert list(checks.run_integrity_checks()) == []
 
     second = begun(desk, town)
-    assert "上一次名单上的 3 位" in body(desk.get(second + "roll/?do=add"))
+    assert "沿用上次名单（3 人）" in body(desk.get(second + "roll/?do=add"))
     desk.post(second + "roll/", {"last": "on", "capacity": "member"})
     assert Listed.objects.count() == 6
 
@@ -88,7 +88,7 @@ def test_a_name_is_published_and_taken_back_as_she_says(town, desk):
     desk.post(page + "roll/", {"names": "周师傅\n吴阿姨", "capacity": "representative", "affected": "on"})
     line = Listed.objects.get(name="周师傅")
     public = page.removeprefix("/desk")
-    assert "名单上 2 位，2 位自己就牵涉在里面" in body(Client().get(public))
+    assert "名单共 2 人，其中利害关系人 2 人" in body(Client().get(public))
     for named in (True, False):
         desk.post(f"{page}roll/{line.uuid}/name/", {"named": "yes"} if named else {})
         for address in (public, f"{public}paper/notice/"):
@@ -100,10 +100,10 @@ def test_a_name_is_published_and_taken_back_as_she_says(town, desk):
 def test_what_speaks_against_a_notice_is_read_before_it_is_pressed(town, desk):
     page = begun(desk, town, days=2)
     desk.post(page + "item/", {"title": "北门装道闸"})
-    assert "通知少 1 天" in body(desk.get(page + "posted/"))
+    assert "通知期还差 1 天" in body(desk.get(page + "posted/"))
     late = desk.post(page + "posted/", {"posted_at": in_days(0), "where": "东门"})
     assert late.status_code == 422
-    assert "通知少 1 天：要提前 3 天" in body(late)
+    assert "通知期还差 1 天：须提前 3 天" in body(late)
     assert 'value="东门"' in body(late)  # what was typed is kept
     broken = desk.post(page + "posted/", {"posted_at": in_days(-3), "where": "东门", "photo": BytesIO(b"no photo")})
     assert broken.status_code == 422
@@ -125,7 +125,7 @@ def test_those_with_power_are_asked_and_answer(town, desk):
 def test_material_that_comes_too_late_is_said_before_it_is_sent(town, desk):
     page = begun(desk, town, days=1)
     desk.post(page + "item/", {"title": "北门装道闸"})
-    assert "只能谈，不能表决" in body(desk.get(page + "items/1/material/"))
+    assert "只能讨论，不能表决" in body(desk.get(page + "items/1/material/"))
     assert desk.post(page + "items/1/material/", {}).status_code == 422
     assert desk.post(page + "items/1/material/", {"text": "两家的报价"}).status_code == 302
     assert "两家的报价" in body(desk.get(page + "items/1/material/"))
@@ -167,9 +167,9 @@ def test_a_procedure_is_read_by_everybody_and_changed_from_a_day_on(town, desk):
     assert office.post("/desk/procedures/council/", typed | {"source": " "}).status_code == 422
     assert office.post("/desk/procedures/council/", typed | {"notice_days": -1}).status_code == 422
     assert office.post("/desk/procedures/council/", typed).status_code == 302
-    assert "没有改动" in body(office.post("/desk/procedures/council/", typed | {"starts_on": "2099-01-01"}))
+    assert "内容未修改" in body(office.post("/desk/procedures/council/", typed | {"starts_on": "2099-01-01"}))
     text = body(reader.get("/procedures/council/"))
-    assert "提前 5 天贴出" in text
+    assert "提前 5 天张贴" in text
     assert "社区议事规则第五条" in text
     held = queries.load_meeting_state(Meeting.objects.get()).procedure
     assert held.notice_days == 3  # what was called before keeps its rules

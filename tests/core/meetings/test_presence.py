@@ -19,7 +19,10 @@ def test_enough_are_there_until_one_too_many_goes():
     count = compute_headcount_at(COUNCIL, held, minutes(50))
     assert (count.entitled, count.present, count.counted, count.needed, count.ok) == (21, 13, 13, 14, False)
     assert find_quorum_lost_time(COUNCIL, held, minutes(50)) == minutes(42)
-    assert describe_missing_quorum(COUNCIL, held, minutes(50)) == "19:42 起不足法定人数：应到 21，在场 13，至少要 14。"
+    assert (
+        describe_missing_quorum(COUNCIL, held, minutes(50))
+        == "19:42 起不足法定人数：应到 21 人，在场 13 人，至少需 14 人。"
+    )
     assert describe_missing_quorum(COUNCIL, held, minutes(41)) == ""
 
 
@@ -83,7 +86,7 @@ def test_guests_and_people_who_are_not_listed_do_not_count():
 
 def test_a_meeting_that_never_had_enough_lost_it_when_it_began():
     assert find_quorum_lost_time(COUNCIL, meeting(3), minutes(20)) == START
-    assert "还没有写应到多少人" in describe_missing_quorum(COUNCIL, meeting(3, 0), minutes(20))
+    assert "尚未填写应到人数" in describe_missing_quorum(COUNCIL, meeting(3, 0), minutes(20))
 
 
 def test_too_few_are_counted_from_the_opening_or_before_it_from_the_hour_called():

@@ -18,7 +18,7 @@ from tests.browsers import signed_in
 from tests.pending_notifications import read_call_list, ring, ring_everybody, waiting_for
 from tests.world import build
 
-OFF = "开会通知有误：“停车”的名单上没有您了，不用专门来。"
+OFF = "开会通知有误：您已不在“停车”的参会名单中，无需到会。"
 
 
 @pytest.fixture
@@ -48,7 +48,7 @@ def test_somebody_unregistered_is_a_guest_who_hears_of_another_room(world, how):
     ma, namesake, resident = (line.person for line in Listed.objects.order_by("pk"))
     assert [(one.name, one.guest) for one in (ma, namesake)] == [("马兰", True), ("王桂芳", True)]
     assert resident == world.wang
-    assert "在活动室开" in ring(ma, at(0, 10))[0]
+    assert "在活动室召开" in ring(ma, at(0, 10))[0]
     actions.call_meeting(starts_at=at(9, 14), room="食堂", **how)
     assert "在食堂开" in ring(ma, at(0, 11))[0]
     assert len(tasks.list_open_tasks(world.worker, now=at(0, 11), only="notifications.unreachable")) == 1
@@ -64,14 +64,14 @@ def test_whoever_leaves_the_list_is_not_called_or_hears_that_she_need_not_come(w
     assert waiting_for(world.wang, at(9, 14)) == []
     enlist(how, world.wang, world.li)
     for person in (world.wang, world.li):
-        assert [text[-4:] for text in waiting_for(person, at(1, 9))] == ["请您来。"]
+        assert [text[-5:] for text in waiting_for(person, at(1, 9))] == ["请您参加。"]
 
 
 def test_somebody_who_said_that_she_comes_keeps_her_call(world, how):
     (line,) = enlist(how, world.wang)
     following.follow_thread(thread=line.meeting.thread, person=world.wang, comes=True, by=world.worker, now=at(0, 9))
     actions.remove_from_meeting_roll(listed=line.uuid, **how)
-    assert [text[-4:] for text in waiting_for(world.wang, at(1, 9))] == ["请您来。"]
+    assert [text[-5:] for text in waiting_for(world.wang, at(1, 9))] == ["请您参加。"]
 
 
 def test_taking_her_second_record_off_the_list_does_not_send_her_away(world, how):
@@ -109,10 +109,10 @@ def test_a_bare_name_that_is_struck_off_is_named_only_if_she_was_called(world, h
     for line in (called, enlist_name(how, "周青")):
         actions.remove_from_meeting_roll(listed=line.uuid, **how)
     assert read_call_list(world.worker, at(0, 10)) == [
-        ("已移出名单的人", "开会通知有误：请转告马兰，“停车”的名单上没有这一位了，不用专门来。")
+        ("已移出名单的人员", "开会通知有误：请转告马兰，“停车”的参会名单已调整，本人无需到会。")
     ]
     enlist_name(how)
-    assert [(name, words[-4:]) for name, words in read_call_list(world.worker, at(0, 10))] == [("马兰", "请您来。")]
+    assert [(name, words[-5:]) for name, words in read_call_list(world.worker, at(0, 10))] == [("马兰", "请您参加。")]
 
 
 def test_an_erased_line_is_told_nothing(world, how):
@@ -130,6 +130,6 @@ def test_a_bare_name_is_warned_of_a_closed_room(world, how):
     close_facility(facility=hall, by=SYSTEM, now=at(0, 10))
     for _tick in range(2):
         arrangement_checks.check_arrangements(now=at(0, 10))
-    warning = "“停车”原定的议事厅停用了。请先别去，社区定好地方再通知您。"
+    warning = "“停车”原定的议事厅已停用，请暂勿前往，新地点确定后另行通知。"
     assert read_call_list(world.worker, at(0, 10)) == [("马兰", warning)]
     assert Notification.objects.filter(text=warning).count() == 1

@@ -28,7 +28,7 @@ def of(present, *counts, entitled=21):
 def test_half_and_half_plus_one_by_what_it_is_counted_of(base, votes, ok, needed):
     verdict = compute_motion_verdict(replace(COUNCIL, base=base), of(14, hands(*votes)))
     assert (verdict.ok, verdict.needed) == (ok, needed)
-    assert ("没有通过" in verdict.words) is not ok
+    assert ("未通过" in verdict.words) is not ok
     assert str(needed) in verdict.words
 
 
@@ -41,14 +41,14 @@ def test_two_thirds_over_two_channels():
 @pytest.mark.parametrize(
     ("tally", "words"),
     [
-        (of(14, hands(15)), "一共 15 票，多于在场有表决权的 14 人"),
-        (of(14, hands(10), ChannelCount("paper", 5, 0, 0)), "一共 15 票"),
-        (of(14, ChannelCount("paper", 9, 1, 1, 1, issued=11)), "收回 12 张，只发出 11 张"),
+        (of(14, hands(15)), "共 15 票，多于在场有表决权的 14 人"),
+        (of(14, hands(10), ChannelCount("paper", 5, 0, 0)), "共 15 票"),
+        (of(14, ChannelCount("paper", 9, 1, 1, 1, issued=11)), "收回 12 张，多于发出的 11 张"),
         (of(14, ChannelCount("paper", 9, 1, 1, issued=15)), "发出 15 张"),
         (of(14, hands(-1)), "小于 0"),
-        (of(14, hands(1), hands(2)), "两次"),
-        (of(14, ChannelCount("secret", 1, 0, 0)), "没有这种表决方式"),
-        (of(14), "还没有填票数"),
+        (of(14, hands(1), hands(2)), "重复填写"),
+        (of(14, ChannelCount("secret", 1, 0, 0)), "不允许这种表决方式"),
+        (of(14), "请填写票数"),
     ],
 )
 def test_counts_that_cannot_be_are_refused_with_the_figures(tally, words):
@@ -57,7 +57,7 @@ def test_counts_that_cannot_be_are_refused_with_the_figures(tally, words):
 
 
 def test_a_talk_does_not_vote():
-    with pytest.raises(Refusal, match="不表决"):
+    with pytest.raises(Refusal, match="不进行表决"):
         compute_motion_verdict(replace(COUNCIL, majority=None), of(14, hands(14)))
 
 
@@ -69,7 +69,7 @@ def test_invalid_votes_are_returned_but_not_cast(base, counted_of, needed):
         replace(COUNCIL, base=base), of(14, hands(3, 1, 1), ChannelCount("paper", 2, 1, 1, invalid=2))
     )
     assert (verdict.of, verdict.needed, verdict.ok) == (counted_of, needed, base == "cast")
-    assert f"赞成 5，反对 2，弃权 2；至少要 {needed} 票赞成" in verdict.words
+    assert f"赞成 5 票，反对 2 票，弃权 2 票；通过需 {needed} 票赞成" in verdict.words
 
 
 def test_as_many_sheets_as_people_may_go_out_and_come_back():
@@ -115,21 +115,21 @@ def test_the_areas_of_all_channels_are_added_and_said():
     enough, short = (
         owners(by_hand, ChannelCount("paper", 2, 2, 0, area=area, area_yes=100_00)) for area in (349_50, 349_48)
     )
-    assert enough.words.endswith("；参与的面积 600 平方米，赞成 300.25，至少要 300.01，通过。")
-    assert short.words.endswith("至少要 300；参与的不够，至少要 8 人、600 平方米，没有通过。")
+    assert enough.words.endswith("；参与表决面积 600 平方米，赞成 300.25 平方米，通过需 300.01 平方米，通过。")
+    assert short.words.endswith("通过需 300 平方米；参与比例不足，至少需 8 人、600 平方米，未通过。")
 
 
 @pytest.mark.parametrize(
     ("votes", "area", "area_yes", "words"),
     [
-        ((5, 3), 0, 0, "请写参与表决的面积"),
-        ((5, 3), 900_01, 500_00, "不能多于全体业主的 900 平方米"),
-        ((5, 3), 600_00, 600_01, "对不上"),
-        ((5, 3), 600_00, 600_00, "对不上"),
-        ((5, 3), 600_00, 0, "对不上"),
-        ((5, 3), 600_00, -1, "对不上"),
-        ((8, 0), 600_00, 599_99, "对不上"),
-        ((0, 8), 600_00, 1, "对不上"),
+        ((5, 3), 0, 0, "请填写参与表决的面积"),
+        ((5, 3), 900_01, 500_00, "不能超过全体业主的 900 平方米"),
+        ((5, 3), 600_00, 600_01, "与票数不符"),
+        ((5, 3), 600_00, 600_00, "与票数不符"),
+        ((5, 3), 600_00, 0, "与票数不符"),
+        ((5, 3), 600_00, -1, "与票数不符"),
+        ((8, 0), 600_00, 599_99, "与票数不符"),
+        ((0, 8), 600_00, 1, "与票数不符"),
     ],
 )
 def test_areas_that_do_not_fit_the_votes_are_refused(votes, area, area_yes, words):

@@ -67,7 +67,7 @@ def codes(procedure, state, act, at=START, item=None):
 
 
 @pytest.mark.parametrize(
-    ("accepted", "beyond", "words"), [(START + YEAR, SECOND, "太远"), (START - YEAR, -SECOND, "太早")]
+    ("accepted", "beyond", "words"), [(START + YEAR, SECOND, "过晚"), (START - YEAR, -SECOND, "过早")]
 )
 def test_a_meeting_is_called_for_a_day_within_a_year(accepted, beyond, words):
     assert call(starts_at=accepted).starts_at == accepted
@@ -101,14 +101,17 @@ def test_notice_days_are_whole_days_of_the_wall():
         0,
         1,
     ]
-    assert describe_short_notice_period(COUNCIL, START, late) == "通知少 1 天：要提前 3 天，最早 11月25日 可以开。"
+    assert (
+        describe_short_notice_period(COUNCIL, START, late)
+        == "通知期还差 1 天：须提前 3 天通知，最早可于 11月25日 召开。"
+    )
     assert post(CALLED, last).notices == (PostedNotice(last, "东门"),)
-    with pytest.raises(Refusal, match="通知少 1 天"):
+    with pytest.raises(Refusal, match="通知期还差 1 天"):
         post(CALLED, late)
 
 
 def test_a_notice_hung_within_the_last_year_and_not_in_the_future():
-    for accepted, beyond, words in ((START, SECOND, "不能在将来"), (START - YEAR, -SECOND, "太早")):
+    for accepted, beyond, words in ((START, SECOND, "不能晚于"), (START - YEAR, -SECOND, "过早")):
         assert post(NOTICED, accepted).notices[-1].posted_at == accepted
         with pytest.raises(Refusal, match=words):
             post(NOTICED, accepted + beyond)
@@ -144,7 +147,7 @@ def test_material_that_is_added_to_counts_from_the_later_day():
     early = send(CALLED, handed_at=wall("11-20T10:00"))
     assert [state.items[1].material_at for state in (early, send(early))] == [wall("11-20T10:00"), START]
     assert send(CALLED, handed_at=START).items[1].material_at == START
-    with pytest.raises(Refusal, match="不能在将来"):
+    with pytest.raises(Refusal, match="不能晚于"):
         send(CALLED, handed_at=START + SECOND)
 
 
@@ -156,7 +159,7 @@ def test_the_party_organisation_discussed_it_today_at_the_latest():
     item = classify(date(2026, 11, 24))
     assert (item.party_on, item.mandate_until) == (date(2026, 11, 24), date(2027, 1, 1))
     assert classify(None).party_on is None
-    with pytest.raises(Refusal, match="不能在将来"):
+    with pytest.raises(Refusal, match="不能晚于"):
         classify(date(2026, 11, 25))
 
 
@@ -175,7 +178,7 @@ def test_a_mandate_and_the_partys_discussion_hold_on_the_day_of_the_meeting(part
 def test_the_doors_open_three_hours_before():
     doors = wall("11-24T16:00")
     assert sign_in(CALLED, doors).seats["new"].came_at == doors
-    for written, words in ((doors - SECOND, "离开会还早"), (START, "早太多了")):
+    for written, words in ((doors - SECOND, "尚未到签到时间"), (START, "签到时间过早")):
         with pytest.raises(Refusal, match=words):
             sign_in(CALLED, doors - SECOND, written)
     anyone = replace(COUNCIL, quorum=None)
@@ -185,9 +188,9 @@ def test_the_doors_open_three_hours_before():
 def test_a_sign_in_that_arrives_after_the_end_lies_between_the_doors_and_the_end():
     for accepted, beyond in ((minutes(-180), -SECOND), (minutes(60), SECOND)):
         assert sign_in(HELD, accepted, minutes(90)).seats["new"].came_at == accepted
-        with pytest.raises(Refusal, match="已经开完了"):
+        with pytest.raises(Refusal, match="已结束"):
             sign_in(HELD, accepted + beyond, minutes(90))
-    with pytest.raises(Refusal, match="已经开完了"):
+    with pytest.raises(Refusal, match="已结束"):
         sign_in(replace(HELD, phase=MeetingPhase.MINUTES), START, minutes(90))
 
 
@@ -238,10 +241,10 @@ def break_off(state, at, present):
 def test_a_sitting_breaks_off_only_once_it_has_begun_and_too_few_are_there():
     thin = left(meeting(), "s0", at=minutes(30))
     for state, at, present, words in (
-        (thin, minutes(30) - SECOND, 14, "够法定人数"),
-        (thin, minutes(30), 14, "人数不对"),
-        (meeting(13), START - SECOND, 0, "还没有开"),
-        (replace(thin, procedure=replace(COUNCIL, quorum=None)), minutes(30), 13, "没有法定人数的要求"),
+        (thin, minutes(30) - SECOND, 14, "符合法定人数"),
+        (thin, minutes(30), 14, "人数有误"),
+        (meeting(13), START - SECOND, 0, "尚未开始"),
+        (replace(thin, procedure=replace(COUNCIL, quorum=None)), minutes(30), 13, "没有法定人数要求"),
     ):
         with pytest.raises(Refusal, match=words):
             break_off(state, at, present)
@@ -258,7 +261,7 @@ def test_nobody_of_a_broken_sitting_counts_in_the_next():
     assert (before.seats["new"].sitting, before.seats["new"].left_at) == (1, minutes(40))
     assert (after.seats["new"].sitting, after.seats["new"].left_at) == (2, None)
     assert do(again, "signed_out", minutes(60), seat="s0", left_at=minutes(39)).seats["s0"].left_at == minutes(39)
-    with pytest.raises(Refusal, match="已经签退了"):
+    with pytest.raises(Refusal, match="已签退"):
         do(again, "signed_out", minutes(60), seat="s0", left_at=minutes(40))
 
 
@@ -271,14 +274,14 @@ def test_a_sitting_that_breaks_off_began_at_its_opening_or_else_at_the_hour_call
 def test_a_line_of_the_list_is_one_seat_in_each_sitting():
     state = meeting(0, roll={"r1": RollLineState("member"), "r2": RollLineState("member")})
     state = sign_in(sign_in(state, START, seat="a", listed="r1"), START, seat="b", listed="r2")
-    for line, words in (("r1", "已经签到了"), ("r3", "没有这一位")):
+    for line, words in (("r1", "已签到"), ("r3", "没有此人")):
         with pytest.raises(Refusal, match=words):
             sign_in(state, START, listed=line)
     assert sign_in(replace(state, sitting=2), START, listed="r1").attendees == {"new"}
 
 
 def test_no_notice_is_hung_once_the_meeting_is_open():
-    with pytest.raises(Refusal, match="还没有定开会的时间"):
+    with pytest.raises(Refusal, match="尚未确定会议的时间"):
         post(meeting(), wall("11-20T10:00"))
 
 
@@ -287,10 +290,10 @@ def test_one_person_stands_for_as_many_as_the_procedure_allows():
     for name, holder in (("a", "s1"), ("b", "s0"), ("c", "s0"), ("d", "s0")):
         state = sign_in(state, START, seat=name, proxy=holder)
     for held, holder, words in (
-        (state, "s0", "最多代 3 位"),
-        (state, "a", "要自己在场"),
-        (meeting(), "s0", "不能请人代"),
-        (meeting(procedure=None), "s0", "不能请人代"),
+        (state, "s0", "最多接受 3 人委托"),
+        (state, "a", "须本人在场"),
+        (meeting(), "s0", "不能委托他人参会"),
+        (meeting(procedure=None), "s0", "不能委托他人参会"),
     ):
         with pytest.raises(Refusal, match=words):
             sign_in(held, START, proxy=holder)
@@ -300,7 +303,7 @@ def test_minutes_are_late_from_the_day_after_their_last():
     held = do(meeting(items={}), "closed", summary="", minutes_by=date(2026, 12, 1))
     assert list_meeting_action_violations(COUNCIL, held, "post_minutes", wall("12-01T23:59:59")) == []
     (late,) = list_meeting_action_violations(COUNCIL, held, "post_minutes", wall("12-02T00:00"))
-    assert late.words == "纪要晚了 1 天：应当在 2026-12-01 以前公布。"
+    assert late.words == "纪要已逾期 1 天，应于 2026-12-01 前公布。"
     assert projection._get_meeting_deadline(held) == wall("12-02T00:00")
 
 

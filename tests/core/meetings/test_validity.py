@@ -39,7 +39,7 @@ def codes(findings):
 def test_a_notice_hangs_so_many_days_before(days, short):
     findings = list_meeting_action_violations(COUNCIL, NOTICED, "notice", START - timedelta(days=days))
     assert codes(findings) == (["notice"] if short else [])
-    assert all(f"通知少 {short} 天" in finding.words for finding in findings)
+    assert all(f"通知期还差 {short} 天" in finding.words for finding in findings)
 
 
 def test_days_are_those_of_the_wall_not_of_greenwich():
@@ -53,7 +53,7 @@ def test_opening_wants_a_notice_that_hung_in_time():
     assert codes(list_meeting_action_violations(COUNCIL, replace(NOTICED, notices=()), "open", START)) == ["posted"]
     late = replace(NOTICED, notices=(PostedNotice(START - timedelta(days=1), "东门"),))
     assert (
-        "通知少 2 天：要提前 3 天，最早 11月26日 可以开。"
+        "通知期还差 2 天：须提前 3 天通知，最早可于 11月26日 召开。"
         in list_meeting_action_violations(COUNCIL, late, "open", START)[0].words
     )
     assert codes(list_meeting_action_violations(COUNCIL, replace(NOTICED, entitled=0), "open", START)) == ["entitled"]
@@ -72,7 +72,7 @@ def test_a_hearing_wants_representatives_of_whom_a_third_is_affected():
         "affected"
     ]
     few = list_meeting_action_violations(HEARING, replace(NOTICED, roll=roll(12, 5)), "notice", early)
-    assert few[0].words == "代表少 3 人：至少 15 人，名单上有 12 人。"
+    assert few[0].words == "代表还差 3 人：至少需 15 人，名单现有 12 人。"
 
 
 def test_a_vote_wants_an_announced_item_material_and_enough_people():
@@ -110,7 +110,7 @@ def test_closing_minutes_and_resolutions():
     assert list_meeting_action_violations(COUNCIL, over, "post_minutes", minutes(60)) == []
     late = list_meeting_action_violations(COUNCIL, over, "post_minutes", START + timedelta(days=9))
     assert [(one.code, one.blocks) for one in late] == [("late", False)]
-    assert "纪要晚了 2 天" in late[0].words
+    assert "纪要已逾期 2 天" in late[0].words
     require_no_blocking_violations(late)  # late minutes are better than none
     assert codes(list_meeting_action_violations(COUNCIL, over, "confirm", minutes(90))) == ["minutes"]
     confirmed = replace(over, phase=MeetingPhase.CONFIRMED)

@@ -7,6 +7,7 @@ from datetime import date
 from typing import Any
 
 from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
 
 from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings import entry_text as meetings_entry_text
@@ -20,8 +21,10 @@ Fact = dict[str, Any]
 def _describe_vote_count(fact: Fact) -> tuple[str, str]:
     sums = {name: sum(row[name] for row in fact["counts"]) for name in ("yes", "no", "abstain")}
     head = {"entitled": fact["entitled"], "present": fact["present"] - fact["conflicted"]}
-    said = _("通过了") if fact["passed"] else _("没有通过")
-    text = _("应到 %(entitled)s，在场能投票 %(present)s；赞成 %(yes)s，反对 %(no)s，弃权 %(abstain)s") % {
+    said = _("通过") if fact["passed"] else pgettext("vote", "未通过")
+    text = _(
+        "应到 %(entitled)s 人，在场有表决权 %(present)s 人；赞成 %(yes)s 票，反对 %(no)s 票，弃权 %(abstain)s 票"
+    ) % {
         **head,
         **sums,
     }
@@ -30,62 +33,62 @@ def _describe_vote_count(fact: Fact) -> tuple[str, str]:
 
 def _describe_duty_postponed(fact: Fact) -> tuple[str, str]:
     days = {name: format_short_date(date.fromisoformat(fact[name])) for name in ("was", "due")}
-    return _("原定的 %(was)s 在决议生效以前，顺延到 %(due)s") % days, fact["what"]
+    return _("原定时限 %(was)s 早于决议生效日，顺延至 %(due)s") % days, fact["what"]
 
 
 _ANSWERED = {
-    "adopted": lambda: _("一条意见采纳了"),
-    "partly": lambda: _("一条意见部分采纳"),
-    "refused": lambda: _("一条意见没有采纳"),
+    "adopted": lambda: _("1 条意见已采纳"),
+    "partly": lambda: _("1 条意见部分采纳"),
+    "refused": lambda: _("1 条意见未采纳"),
 }
 
 _ROOM: dict[str, Callable[[Fact], tuple[str, str]]] = {
-    "speech_asked": lambda _fact: (_("一人举手要发言"), ""),
-    "speech_waived": lambda _fact: (_("一人放下了手"), ""),
-    "spoken": lambda _fact: (_("一人发言"), ""),
-    "motion_moved": lambda fact: (_("提出修正") if fact["amends"] else _("提出动议"), fact["text"]),
-    "motion_seconded": lambda _fact: (_("有人附议"), ""),
-    "motion_amended": lambda fact: (_("提议的人改了动议"), fact["text"]),
-    "motion_withdrawn": lambda _fact: (_("动议撤回了"), ""),
-    "debate_closed": lambda _fact: (_("讨论完了，准备表决"), ""),
+    "speech_asked": lambda _fact: (_("1 人申请发言"), ""),
+    "speech_waived": lambda _fact: (_("1 人取消发言"), ""),
+    "spoken": lambda _fact: (_("1 人发言"), ""),
+    "motion_moved": lambda fact: (_("提出修正案") if fact["amends"] else _("1 人提出动议"), fact["text"]),
+    "motion_seconded": lambda _fact: (_("动议获得附议"), ""),
+    "motion_amended": lambda fact: (_("动议人修改了动议"), fact["text"]),
+    "motion_withdrawn": lambda _fact: (_("动议已撤回"), ""),
+    "debate_closed": lambda _fact: (_("讨论结束，待表决"), ""),
     "counted": _describe_vote_count,
-    "count_corrected": lambda fact: (_("票数更正了：%(reason)s") % fact, " ".join(_describe_vote_count(fact))),
-    "motion_reopened": lambda _fact: (_("人数不够时的动议，重新来议"), ""),
+    "count_corrected": lambda fact: (_("票数已更正：%(reason)s") % fact, " ".join(_describe_vote_count(fact))),
+    "motion_reopened": lambda _fact: (_("人数不足时表决的动议已重新审议"), ""),
     "options_listed": lambda fact: (
-        _("列出选项，一共 %(money)s") % {"money": amounts.format_amount(fact["money"])},
+        _("已列出备选项目，总额 %(money)s") % {"money": amounts.format_amount(fact["money"])},
         _("；").join(f"{name} {amounts.format_amount(cost)}" for name, cost in fact["options"]),
     ),
-    "slips_typed": lambda _fact: (_("录了勾的单子"), ""),
-    "slip_corrected": lambda fact: (_("第 %(slip)s 张单子更正了") % fact, ""),
-    "queue_cleared": lambda _fact: (_("会没有开成，发言下次重新排队"), ""),
-    "opinion_given": lambda _fact: (_("一人提出意见"), ""),
+    "slips_typed": lambda _fact: (_("已录入勾选票"), ""),
+    "slip_corrected": lambda fact: (_("第 %(slip)s 张勾选票已更正") % fact, ""),
+    "queue_cleared": lambda _fact: (_("会议中止，发言队列已清空"), ""),
+    "opinion_given": lambda _fact: (_("1 人提出意见"), ""),
     "opinion_answered": lambda fact: (_ANSWERED[fact["answer"]](), fact["reason"]),
-    "appraised": lambda fact: (_("一人评议：解决了") if fact["solved"] else _("一人评议：没有解决"), ""),
-    "remark_noted": lambda fact: (_("记下一句话，成了民声"), fact["voice"]),
-    "series_joined": lambda _fact: (_("排进一组三会"), ""),
+    "appraised": lambda fact: (_("1 人评议：已解决") if fact["solved"] else _("1 人评议：未解决"), ""),
+    "remark_noted": lambda fact: (_("会上反映的问题已登记"), fact["voice"]),
+    "series_joined": lambda _fact: (_("已列入三会系列"), ""),
 }
 
 _RESOLUTION: dict[str, Callable[[Fact], tuple[str, str]]] = {
-    "resolution_passed": lambda fact: (_("通过了一项决议"), fact["text"]),
-    "duty_set": lambda fact: (_("定了由谁办、哪天办完"), fact["what"]),
-    "duty_struck": lambda fact: (_("张贴以前去掉了写错的一项"), fact["what"]),
+    "resolution_passed": lambda fact: (_("决议已通过"), fact["text"]),
+    "duty_set": lambda fact: (_("已确定分工和时限"), fact["what"]),
+    "duty_struck": lambda fact: (_("张贴前删除了有误的分工"), fact["what"]),
     "duty_put_off": _describe_duty_postponed,
-    "resolution_posted": lambda fact: (_("决议贴出来了"), fact["where"]),
-    "resolution_in_force": lambda _fact: (_("决议生效，各家开始办"), ""),
-    "duty_done": lambda fact: (_("一项办完了"), fact["text"]),
-    "duty_detached": lambda fact: (_("那件事已经不在办理中，这一项单独办"), fact["what"]),
+    "resolution_posted": lambda fact: (_("决议已张贴公示"), fact["where"]),
+    "resolution_in_force": lambda _fact: (_("决议已生效，开始办理"), ""),
+    "duty_done": lambda fact: (_("1 项分工已办结"), fact["text"]),
+    "duty_detached": lambda fact: (_("关联事项已不在办理中，该项分工单独办理"), fact["what"]),
     "objection_raised": lambda fact: (_("收到第 %(order)s 条异议") % fact, ""),
     "objection_answered": lambda fact: (
-        (_("第 %(order)s 条异议成立") if fact["upheld"] else _("答复第 %(order)s 条异议，决议不变")) % fact,
+        (_("第 %(order)s 条异议成立") if fact["upheld"] else _("已答复第 %(order)s 条异议，维持决议")) % fact,
         fact["reason"],
     ),
-    "duty_kept": lambda _fact: (_("决议的一项办完了"), ""),
-    "matter_delivered": lambda fact: (_("决议的一件事办完了"), fact["number"]),
-    "delivery_taken_back": lambda fact: (_("更正：决议的一件事还没有办完"), fact["number"]),
-    "matter_closed": lambda fact: (_("决议的一件事评议完了"), fact["number"]),
-    "matter_verdict_undone": lambda fact: (_("一位反映人点错了，撤回了评价"), fact["number"]),
-    "matter_reopened": lambda fact: (_("决议的一件事没有解决，重新打开"), fact["number"]),
-    "resolution_revoked": lambda fact: (_("决议撤销了"), fact["reason"]),
+    "duty_kept": lambda _fact: (_("决议的 1 项分工已办结"), ""),
+    "matter_delivered": lambda fact: (_("决议的 1 个关联事项已办结"), fact["number"]),
+    "delivery_taken_back": lambda fact: (_("更正：决议的 1 个关联事项尚未办结"), fact["number"]),
+    "matter_closed": lambda fact: (_("决议的 1 个关联事项已评议"), fact["number"]),
+    "matter_verdict_undone": lambda fact: (_("反映人误操作，已撤回评价"), fact["number"]),
+    "matter_reopened": lambda fact: (_("决议的 1 个关联事项未解决，重新办理"), fact["number"]),
+    "resolution_revoked": lambda fact: (_("决议已撤销"), fact["reason"]),
 }
 DESCRIBERS = {**_ROOM, **_RESOLUTION}
 

@@ -33,7 +33,7 @@ def register_figures() -> None:
     figures.register(
         QuotableFigure(
             "meetings",
-            _("开过的会"),
+            _("召开的会议"),
             lambda *asked: _list_held_meeting_threads(*asked).count(),
             _list_held_meeting_threads,
         )

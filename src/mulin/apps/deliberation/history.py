@@ -20,7 +20,7 @@ def _list_attended_meetings(person: Person, viewer: Viewer, most: int) -> Iterat
     for seat in rows.select_related("meeting__thread").order_by("-came_at", "-pk")[:most]:
         yield HistoryItem(
             at=seat.came_at,
-            what=gettext_lazy("参加的会"),
+            what=gettext_lazy("参加的会议"),
             text=seat.meeting.title,
             stands=str(seat.get_capacity_display()),
             url=reverse("deliberation:meeting", args=[seat.meeting.thread.number]),

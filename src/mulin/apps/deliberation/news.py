@@ -82,14 +82,14 @@ def _write_meeting_story_opening(read: MeetingPage, on: str, kind: str) -> str:
     where = meeting.room or meeting.place.name
     asked = ensure_full_stop(meeting.notice)
     units = sum(power.came for power in read.powers)
-    beside = f"，有权办事的也来了{format_chinese_count(units)}家" if units else ""
+    beside = f"，{format_chinese_count(units)}家相关单位到会" if units else ""
     if not asked:
-        return f"{on}，{where}开{kind}，到了{came}个人{beside}。"
+        return f"{on}，{kind}在{where}召开，{came}人参加{beside}。"
     return choose_wording(
         meeting.thread.number,
-        f"请帖上写着：“{asked}”{on}，{where}来了{came}个人{beside}。",
-        f"{on}的{kind}，地方是{where}，到了{came}个人{beside}。事先贴出来的话是：“{asked}”",
-        f"“{asked}”照着这句话，{on}有{came}个人到了{where}{beside}。",
+        f"会议通知上写着：“{asked}”{on}，{came}人来到{where}参加会议{beside}。",
+        f"{on}，{kind}在{where}召开，{came}人参加{beside}。会前的通知写道：“{asked}”",
+        f"“{asked}”看到这份通知，{on}，{came}人来到{where}参加会议{beside}。",
     )
 
 
@@ -111,21 +111,21 @@ def _describe_agenda_item(number: str, topic: AgendaItemSummary) -> Iterator[str
     if said:
         yield said
     for vote in topic.votes:
-        yield f"表决的是这一句：“{ensure_full_stop(vote.text)}”{ensure_full_stop(vote.words)}"
+        yield f"会议表决了以下动议：“{ensure_full_stop(vote.text)}”{ensure_full_stop(vote.words)}"
     if topic.became:
         became = ensure_full_stop(topic.became).removeprefix("定了：")
         yield choose_wording(
             f"{number}{topic.order}",
-            f"散会以前定下来：{became}",
-            f"谈到最后，说定了：{became}",
-            f"结果是这样：{became}",
+            f"会议决定：{became}",
+            f"经过讨论，会议商定：{became}",
+            f"会议结果：{became}",
         )
     if topic.owed:
         owed = "；".join(
-            f"{one.duty.owner.name}，{format_chinese_date(one.duty.due_on)}以前，{one.duty.what.rstrip('。')}"
+            f"{one.duty.owner.name}，{format_chinese_date(one.duty.due_on)}前，{one.duty.what.rstrip('。')}"
             for one in topic.owed
         )
-        yield f"谁去办，也写下来了：{owed}。"
+        yield f"会议明确了分工和时限：{owed}。"
 
 
 def _list_upcoming_meeting_stories(span: NewsPeriod) -> Iterator[Story]:
@@ -141,8 +141,8 @@ def _list_upcoming_meeting_stories(span: NewsPeriod) -> Iterator[Story]:
         yield Story(
             key="coming",
             section=TALKS,
-            title="下面几次，您也来" if len(lines) > 1 else "下一次，您也来",
-            text=("谁都可以来，来了都可以说。走不动的，打电话请人把话带到。", *lines),
+            title="近期会议，欢迎参加" if len(lines) > 1 else "下次会议，欢迎参加",
+            text=("欢迎居民到会发言。行动不便的，可以打电话请工作人员转达意见。", *lines),
             weight=6,
             must=True,
             link=reverse("calendar"),

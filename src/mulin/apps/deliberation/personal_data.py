@@ -29,7 +29,7 @@ def _select_meeting_rows_of_person(model: type[Any], person: Person, **more: Any
 
 
 def _describe_retention_reason() -> str:
-    return _("会上的票数和次数要能重算；名字随签到删掉")
+    return _("用于复核票数和发言次数；姓名随签到记录一并删除")
 
 
 def _list_person_objections(person: Person) -> QuerySet[ResolutionObjection]:
@@ -50,7 +50,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for speech in _select_meeting_rows_of_person(Speech, person).select_related("gist"):
         number = speech.meeting.thread.number
         if speech.gist and speech.gist.text:
-            yield PersonalDataRow(speech.spoke_at, _("会上说的话"), speech.gist.text, number)
+            yield PersonalDataRow(speech.spoke_at, _("会上发言内容"), speech.gist.text, number)
         yield PersonalDataRow(
             speech.asked_at, _("会上发言"), str(speech.get_side_display()), number, _describe_retention_reason()
         )
@@ -59,11 +59,11 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         if opinion.text.text:
             yield PersonalDataRow(opinion.at, _("听证会上的意见"), opinion.text.text, number)
         yield PersonalDataRow(
-            opinion.at, _("提过意见"), str(opinion.get_side_display()), number, _describe_retention_reason()
+            opinion.at, _("提出意见"), str(opinion.get_side_display()), number, _describe_retention_reason()
         )
     for motion in _select_meeting_rows_of_person(Motion, person, mover__person=person):
         yield PersonalDataRow(
-            motion.moved_at, _("提的动议"), motion.text, motion.meeting.thread.number, _describe_retention_reason()
+            motion.moved_at, _("提出的动议"), motion.text, motion.meeting.thread.number, _describe_retention_reason()
         )
     for motion in _select_meeting_rows_of_person(Motion, person, seconder__person=person):
         yield PersonalDataRow(
@@ -71,11 +71,11 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         )
     for remark in _select_meeting_rows_of_person(Remark, person):
         yield PersonalDataRow(
-            remark.at, _("会上记成民声的话"), remark.number, remark.meeting.thread.number, _describe_retention_reason()
+            remark.at, _("会上反映的问题"), remark.number, remark.meeting.thread.number, _describe_retention_reason()
         )
     for one in _select_meeting_rows_of_person(Appraisal, person):
-        said = _("解决了") if one.solved else _("没有解决")
-        yield PersonalDataRow(one.at, _("会上的评议"), said, one.meeting.thread.number, _describe_retention_reason())
+        said = _("已解决") if one.solved else _("未解决")
+        yield PersonalDataRow(one.at, _("会上评议"), said, one.meeting.thread.number, _describe_retention_reason())
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
@@ -109,7 +109,7 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
 def register_personal_data() -> None:
     personal_data.register(
         "deliberation",
-        gettext_lazy("会上说的话和评议"),
+        gettext_lazy("会议发言和评议"),
         lines=_list_personal_data_rows,
         fates=_list_erasure_outcomes,
         erase=_erase_personal_data,

@@ -45,11 +45,11 @@ def _erase_expired_meeting_texts(rows: Sequence[Any], now: datetime) -> int:
 
 
 def register_retention() -> None:
-    source = _("会议记录永久保存（村级档案管理办法附表）；城市社区的保管期限表还没有核对")
+    source = _("会议记录永久保存（村级档案管理办法附表）；城市社区的保管期限表尚未核对")
     retention.register(
         RetentionCategory(
             "deliberation.words",
-            _("会上说的原话"),
+            _("会议发言原文"),
             FOREVER,
             source,
             _list_expired_meeting_texts,

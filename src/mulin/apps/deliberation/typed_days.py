@@ -52,7 +52,7 @@ register(
         may_correct=lambda row, by: gate.has_permission(by, "keep", row),
         list_days=_list_correctable_dates,
         follow=_postpone_duties_after_date_correction,
-        note=_("公示期随之重新计算，更正会公开。"),
+        note=_("更正后将重新计算公示期，更正记录会公开。"),
         thread=attrgetter("thread"),
     ),
 )

@@ -46,9 +46,9 @@ def list_election_arrangements(now: datetime) -> Iterator[Arrangement]:
         day = to_local_date(row.starts_at)
         obstacle = None
         if is_permanently_closed(room, day):
-            text = f"{title}：{room.name}停用了。请先别去，社区定好地方再通知您。"
+            text = f"{title}：{room.name}已停用，请暂勿前往，新地点确定后另行通知。"
             obstacle = Obstacle(
-                Cause.ROOM_CLOSED, MessageWording(text, ShortMessage(f"{room.name}停用了，请先别去", title=title))
+                Cause.ROOM_CLOSED, MessageWording(text, ShortMessage(f"{room.name}已停用，请暂勿前往", title=title))
             )
         elif history.is_now_outside_hours(
             room, row.starts_at, row.starts_at + CHECKED_DURATION, arranged_at=row.thread.opened_at
@@ -67,8 +67,8 @@ def list_election_arrangements(now: datetime) -> Iterator[Arrangement]:
             people=partial(list_people_affected_by_rescheduling, row),
             others=partial(list_addressees_without_person_record, row),
             all_clear=MessageWording(
-                f"{title}：{room.name}又能用了，照常在那里投票。",
-                ShortMessage(f"{room.name}又能用了，照常投票", title=title),
+                f"{title}：{room.name}已恢复使用，投票在原地点照常进行。",
+                ShortMessage(f"{room.name}已恢复，照常投票", title=title),
             ),
             all_clear_after=arrangement_checks.build_opening_hours_all_clear(title, room.name),
         )

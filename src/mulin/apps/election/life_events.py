@@ -37,8 +37,8 @@ def _handle_person_departure(work: DepartureContext) -> None:
     entrusted = Voter.objects.filter(holder__person=work.person, election__phase__in=RUNNING).select_related("person")
     work.notify_affected(
         [voter.person for voter in entrusted.order_by("pk") if voter.person],
-        "您委托投票的人不能替您投了。请自己来投，或者另请一位。",
-        undone="先前通知错了：您的委托投票照旧有效。",
+        "您的受托人已无法代您投票。请您本人投票，或另行委托。",
+        undone="此前通知有误，您的委托投票仍然有效。",
     )
 
 

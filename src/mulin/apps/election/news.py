@@ -33,8 +33,8 @@ def _list_election_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
         ]
         text = [
             f"{day.month}月{day.day}日，{file.row.group.name}换届，当众唱票计票。",
-            f"有选举权的{first.due}位，发出选票{first.papers.issued}张，收回{first.papers.returned}张。",
-            f"当选的是：{'、'.join(won)}。",
+            f"有选举权的{first.due}人，发出选票{first.papers.issued}张，收回{first.papers.returned}张。",
+            f"当选人员：{'、'.join(won)}。",
         ]
         text += [
             f"{one.row}承诺：{'；'.join(row.text.rstrip('。') for row in one.pledges)}。"

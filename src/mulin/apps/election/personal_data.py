@@ -25,8 +25,8 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.records.sealed_texts import redact_sealed_texts
 from mulin.core.refusals import require
 
-KEPT_WHILE_RUNNING = _("选举还没有结束，名单要留着")
-KEPT_AS_PUBLIC_RECORD = _("候选人和得票要依法公布、存档")
+KEPT_WHILE_RUNNING = _("选举尚未结束，名单须保留")
+KEPT_AS_PUBLIC_RECORD = _("候选人和得票情况须依法公布、存档")
 OVER = Q(election__phase__in=ENDED_PHASES)
 TABLE_OVER = Q(table__election__phase__in=ENDED_PHASES)
 
@@ -66,12 +66,12 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
             objection.order in election_file.load_election_with_state(objection.election).state.result_objections
         )
         yield build_data_row(
-            objection.election, _("对结果的异议") if to_result else _("对名单的申诉"), objection.text.text
+            objection.election, _("对结果的异议") if to_result else _("选民名单申诉表"), objection.text.text
         )
     for seat in Seat.objects.filter(person=person):
         yield build_data_row(seat.table.election, _("唱票、计票"), seat.get_role_display())
     for one in _list_person_ballot_box_custodies(person):
-        yield build_data_row(one.box.election, _("看管票箱"), one.box.name)
+        yield build_data_row(one.box.election, _("保管票箱"), one.box.name)
     for candidate in Candidate.objects.filter(person=person):
         words = " ".join([candidate.speech, *(one.text for one in candidate.pledges.all())])
         yield build_data_row(candidate.election, _("候选人"), words.strip(), KEPT_AS_PUBLIC_RECORD)
@@ -107,7 +107,7 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
 def _require_not_registered_twice(work: merging.MergeContext) -> None:
     kinds = Voter.objects.filter(~OVER, person=work.kept).values("election__group__kind")
     twice = Voter.objects.filter(~OVER, person=work.other, election__group__kind__in=kinds)
-    require(not twice.exists(), _("这两份登记都在选民名单上，请先从名单上去掉一份。"))
+    require(not twice.exists(), _("两份档案都在选民名单中，请先从名单删除其中一份。"))
 
 
 def register_personal_data() -> None:

@@ -69,7 +69,7 @@ def register_procedures() -> None:
         laxer=_is_laxer_than_mandatory_rule,
         verb=RUN_PERMISSION,
         fields=_build_election_rule_form_fields,
-        title=_("选举的规则"),
-        kept=_("已经开始办的选举还按原来的规则。"),
+        title=_("选举规则"),
+        kept=_("已开始的选举仍适用原规则。"),
     )
     rule_kinds.register("election", kind)

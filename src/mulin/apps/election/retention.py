@@ -39,8 +39,8 @@ def _erase_election_names(rows: Sequence[Election], now: datetime) -> int:
 
 
 def register_retention() -> None:
-    source = _("选举文件永久保存（村级档案管理办法附表）；城市社区的保管期限表还没有核对")
-    title = _("选民名单和计票的人")
+    source = _("选举文件永久保存（村级档案管理办法附表）；城市社区的保管期限表尚未核对")
+    title = _("选民名单和计票人员")
     retention.register(
         retention.RetentionCategory(
             "election.names",

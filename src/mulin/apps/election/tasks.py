@@ -55,7 +55,7 @@ def register_tasks() -> None:
         ),
         tasks.TaskType(
             name="election.login",
-            title=_("给新当选的人开通账号"),
+            title=_("为新当选人员开通账号"),
             verb=MANAGE,
             icon="key-round",
             rows=_list_elected_without_login,

@@ -55,7 +55,7 @@ def _save_corrected_custody_times(row: Election, lines: list[EntryData]) -> None
         if "at" in line.payload:  # only a correction puts the time into an entry
             one.at = datetime.fromisoformat(line.payload["at"])
             one.save(update_fields=["at"])
-        require(last.get((one.box_id, one.vote), one.at) <= one.at, _("这个时间比上一次交接还早。"))
+        require(last.get((one.box_id, one.vote), one.at) <= one.at, _("时间不能早于上一次交接时间。"))
         last[one.box_id, one.vote] = one.at.replace(second=0, microsecond=0)
 
 
@@ -96,7 +96,7 @@ register(
         may_correct=lambda row, by: gate.has_permission(by, "run", row),
         list_days=lambda row: () if row.phase == Election.Phase.CANCELLED else _list_correctable_days(row),
         follow=_update_election_after_date_correction,
-        note=_("公告填张贴的那一天。申诉期和各项期限随之重新计算，更正会公开。"),
+        note=_("公告请填写实际张贴日期。更正后将重新计算申诉期和各项期限，更正记录会公开。"),
         thread=attrgetter("thread"),
     ),
 )

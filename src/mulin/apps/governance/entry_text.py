@@ -8,14 +8,14 @@ from mulin.apps.governance.checks import MODELS_BY_THREAD_KIND
 from mulin.core.records import entry_text
 
 ENTRY_SENTENCES = {
-    "demand_started": _("有人提议开会"),
-    "demand_signed": _("又有人联名"),
-    "demand_withdrawn": _("有人撤回联名"),
-    "demand_reached": _("人数够了，必须开会"),
-    "demand_stopped": _("联名停止了"),
-    "mandate_given": _("登记了授权"),
-    "mandate_ended": _("授权收回了"),
-    "committee_rated": _("记下了民主评议的票数"),
+    "demand_started": _("居民提议召开会议"),
+    "demand_signed": _("新增联名签名"),
+    "demand_withdrawn": _("1 人撤回签名"),
+    "demand_reached": _("联名已达法定人数，应当召开会议"),
+    "demand_stopped": _("联名已停止"),
+    "mandate_given": _("已登记授权"),
+    "mandate_ended": _("授权已终止"),
+    "committee_rated": _("已登记民主评议票数"),
 }
 
 

@@ -19,7 +19,7 @@ from mulin.core.places.models import Kind, Place
 class SignForm(forms.Form):
     """The form for signing a demand; it asks about age only if the year of birth leaves a doubt."""
 
-    of_age = forms.BooleanField(label=_("核对过生日，已经成年"), required=False, widget=forms.HiddenInput)
+    of_age = forms.BooleanField(label=_("已核实生日，确已成年"), required=False, widget=forms.HiddenInput)
 
 
 class SignatureSheetForm(SignForm):
@@ -29,7 +29,7 @@ class SignatureSheetForm(SignForm):
         label=_("签名的居民"),
         max_length=20_000,
         widget=forms.Textarea(attrs={"rows": 5}),
-        help_text=_("一行一位：姓名、门牌。可以从表格里贴过来"),
+        help_text=_("每行一人：姓名、门牌。可从表格粘贴"),
     )
 
 
@@ -43,9 +43,9 @@ class DemandForm(SignForm, TokenForm):
     """The form for a new demand for a meeting; a worker also names the initiator."""
 
     who = forms.CharField(label=_("发起人"), max_length=120, help_text=_("姓名、门牌或卡号"))
-    topic = forms.CharField(label=_("要议什么"), max_length=120, help_text=_("这句话是公开的，请不要写人名"))
+    topic = forms.CharField(label=_("提议的议题"), max_length=120, help_text=_("议题会公开，请勿填写他人姓名"))
     body = forms.ChoiceField(
-        label=_("开什么会"), choices=Demand.Body.choices, initial="assembly", widget=forms.RadioSelect
+        label=_("会议类别"), choices=Demand.Body.choices, initial="assembly", widget=forms.RadioSelect
     )
 
     def __init__(self, *args: Any, place: Place, worker: bool, **kwargs: Any) -> None:
@@ -53,10 +53,10 @@ class DemandForm(SignForm, TokenForm):
         parts = Place.objects.filter(path__startswith=place.path).exclude(kind=Kind.DOOR).order_by("path")
         self.fields["area"] = forms.ModelChoiceField(
             parts,
-            label=_("业主大会：哪个小区、哪幢楼"),
+            label=_("小区或楼栋（仅业主大会）"),
             to_field_name="path",
             required=False,
-            empty_label=_("不是业主大会"),
+            empty_label=_("非业主大会"),
         )
         if not worker:
             del self.fields["who"]
@@ -74,7 +74,7 @@ class MandateForm(TokenForm):
     record = forms.CharField(
         label=_("授权依据"),
         max_length=120,
-        help_text=_("居民（村民）会议决议的编号；早先在纸上的，写哪本记录、第几页"),
+        help_text=_("填写居民（村民）会议决议的编号；早期的纸质记录，请填写记录本名称和页码"),
     )
     starts_on = DayField(label=_("授权日期"))
     ends_on = DayField(label=_("截止日期"))
@@ -92,7 +92,7 @@ class SubjectForm(TokenForm):
     """The form for an agenda item's subject and its prior discussion by the party organisation."""
 
     subject = forms.ChoiceField(label=_("议题类别"), choices=list(SUBJECTS.items()), widget=forms.RadioSelect)
-    party_on = DayField(label=_("党组织研究日期"), required=False, help_text=_("日常的事和业主的事不用写"))
+    party_on = DayField(label=_("党组织研究日期"), required=False, help_text=_("日常事务和业主事项无需填写"))
     party_record = forms.CharField(label=_("研究记录出处（公开）"), max_length=120, required=False)
 
     def clean(self) -> dict[str, Any]:

@@ -39,10 +39,10 @@ def build_signature_sheet(demand: Demand, day: date, link: str) -> typeset.Recor
     """Build a blank sheet for collecting a demand's signatures from door to door."""
     blocks: list[typeset.Block] = [
         typeset.Facts(
-            [(_("开什么会"), f"{demand.area.title} {demand.get_body_display()}"), (_("要议什么"), demand.topic)]
+            [(_("会议类别"), f"{demand.area.title} {demand.get_body_display()}"), (_("提议的议题"), demand.topic)]
         ),
         typeset.Table(_build_equal_columns(_("姓名"), _("门牌"), _("签名"), _("日期")), [[""] * 4] * 10, row_mm=12),
-        typeset.Paragraph(_("请本人签名，签好交到服务台。")),
+        typeset.Paragraph(_("请本人签名，签好后交到服务台。")),
     ]
     return _build_governance_printout(demand, _("联名提议开会"), blocks, day, link)
 
@@ -52,7 +52,7 @@ def build_appraisal_ballot(meeting: Meeting, names: Iterable[str], day: date) ->
     columns = [typeset.Column(_("姓名"), 4), *(typeset.Column(str(one), 2, "center") for one in GRADES.values())]
     table = typeset.Table(columns, [[name, "", "", ""] for name in names], row_mm=14)
     made = _build_governance_printout(
-        meeting, _("民主评议票"), [typeset.Paragraph(_("每行只打一个勾，不写自己的名字。")), table], day
+        meeting, _("民主评议票"), [typeset.Paragraph(_("每行限勾选一项，不记名。")), table], day
     )
     return replace(made, size=16)
 
@@ -61,8 +61,8 @@ def build_appraisal_result_sheet(review: Review, day: date, link: str) -> typese
     """Build the printout of a committee appraisal's published result."""
     rows = [[one.name, str(one.fit), str(one.fair), str(one.unfit), one.result] for one in review.ratings.all()]
     blocks: list[typeset.Block] = [
-        typeset.Facts([(_("会议"), review.meeting.title), (_("在场有表决权的人"), str(review.present))]),
+        typeset.Facts([(_("会议"), review.meeting.title), (_("在场有表决权人员"), str(review.present))]),
         typeset.Table(_build_equal_columns(_("姓名"), *GRADES.values(), _("结果")), rows),
-        typeset.Signing([_("主持人"), _("监票")]),
+        typeset.Signing([_("主持人"), _("监票人")]),
     ]
     return _build_governance_printout(review, _("民主评议结果"), blocks, day, link)

@@ -13,7 +13,7 @@ from mulin.core.people import merging, personal_data
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 
-RETENTION_REASON = _("任职期间的评议结果要依法公布、存档")
+RETENTION_REASON = _("任职期间的评议结果须依法公布、存档")
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:

@@ -22,8 +22,8 @@ def _anonymize_signatures(rows: Sequence[Signature], _now: datetime) -> int:
 
 
 def register_retention() -> None:
-    title = _("联名的名单")
-    source = _("跟会议记录一起保存，是本地定的")
+    title = _("联名名单")
+    source = _("按本地规定，随会议记录保存")
     retention.register(
         retention.RetentionCategory(
             "governance.signatures",

@@ -22,22 +22,22 @@ PROCEDURES = {
 }
 REGULAR = ("assembly", "delegates", "appraisal")
 COUNTING_METHODS = {
-    "adults": _("按成年人算"),
-    "households": _("按户算"),
-    "representatives": _("按代表算"),
-    "owners": _("按业主算（登记的每户一位）"),
+    "adults": _("按成年居民计"),
+    "households": _("按户计"),
+    "representatives": _("按代表计"),
+    "owners": _("按业主计（每户一人）"),
 }
 GRADES = {"fit": _("称职"), "fair": _("基本称职"), "unfit": _("不称职")}
 
-DEMANDS = (Provision(_("人数够了，30 天内定下开会的日子。")),)
-_EMPOWERED = _("代表会议凭授权决定牵涉全体的事；重要事项先经党组织研究讨论。")
-_TERM = Provision(_("一次授权最长五年。"))
+DEMANDS = (Provision(_("达到法定人数后，30 天内确定会议日期。")),)
+_EMPOWERED = _("代表会议经授权可决定涉及全体居民利益的事项；重要事项先经党组织研究讨论。")
+_TERM = Provision(_("每次授权期限不超过五年。"))
 MANDATES = {
     "community": (Provision(_EMPOWERED, laws.RESIDENTS, (30,)), _TERM),
     "village": (Provision(_EMPOWERED, laws.VILLAGERS, (27, 28)), _TERM),
 }
-_TWICE = _("监督委员会主持；连续两次不称职，职务终止")
-_GRADING = Provision(_("到会的人超过一半评为称职或者不称职，就照此定；其余算基本称职。"))
+_TWICE = _("由监督委员会主持；连续两次被评议不称职的，职务终止")
+_GRADING = Provision(_("到会人员过半数评为称职或不称职的，按该等次确定；其余为基本称职。"))
 APPRAISALS = {
     "community": (Provision(_TWICE, laws.RESIDENTS, (37,)), _GRADING),
     "village": (Provision(_TWICE, laws.VILLAGERS, (38,)), _GRADING),

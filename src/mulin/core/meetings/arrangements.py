@@ -48,9 +48,9 @@ def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
         assert room and starts  # noqa: S101, PT018 - by the filter
         title = audience.shorten_title(meeting.title)
         if is_permanently_closed(room, to_local_date(starts)):
-            text = f"“{title}”原定的{room.name}停用了。请先别去，社区定好地方再通知您。"
+            text = f"“{title}”原定的{room.name}已停用，请暂勿前往，新地点确定后另行通知。"
             obstacle = Obstacle(
-                Cause.ROOM_CLOSED, MessageWording(text, ShortMessage(f"{room.name}停用了，请先别去", title=title))
+                Cause.ROOM_CLOSED, MessageWording(text, ShortMessage(f"{room.name}已停用，请暂勿前往", title=title))
             )
         elif history.is_now_outside_hours(
             room, starts, starts + timedelta(hours=meeting.hours), arranged_at=meeting.thread.opened_at
@@ -68,8 +68,8 @@ def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
             people=partial(_list_people_affected_by_room_change, meeting),
             others=partial(_list_non_resident_addressees, meeting),
             all_clear=MessageWording(
-                f"{room.name}又能用了，“{title}”照常在那里开。",
-                ShortMessage(f"{room.name}又能用了，照常开会", title=title),
+                f"{room.name}已恢复使用，“{title}”在原地点照常召开。",
+                ShortMessage(f"{room.name}已恢复，照常开会", title=title),
             ),
             all_clear_after=arrangement_checks.build_opening_hours_all_clear(title, room.name),
         )

@@ -19,17 +19,17 @@ def _refuse_merge_of_two_attendees(work: MergeContext) -> None:
     coming = Listed.objects.exclude(meeting__state__in=[*HELD_STATES, Meeting.State.CANCELLED])
     both = coming.filter(person=work.other, meeting__in=coming.filter(person=work.kept).values("meeting"))
     if title := both.values_list("meeting__title", flat=True).first():
-        raise Refusal(_("“%(title)s”的应到名单上两份登记都有。请先从名单上去掉一份，再并。") % {"title": title})
+        raise Refusal(_("两份档案都在“%(title)s”的应到名单中。请先移出其中一份，再合并。") % {"title": title})
     here = Attendance.objects.filter(left_at=None, meeting__state=Meeting.State.OPEN)
     twice = here.filter(person=work.other, meeting__in=here.filter(person=work.kept).values("meeting"))
     seat = twice.select_related("meeting").first()
     if seat is not None:
-        said = _("正在开的会“%(title)s”上，两份登记都签了到。请先给其中一份签退，再并。")
+        said = _("两份档案都已在正在召开的“%(title)s”签到。请先为其中一份签退，再合并。")
         raise Refusal(said % {"title": seat.meeting.title})
 
 
 def _count_meetings_attended(person: Person) -> Iterator[RecordFigure]:
-    yield RecordFigure(_("参加的会"), Attendance.objects.filter(person=person).count())
+    yield RecordFigure(_("参加的会议"), Attendance.objects.filter(person=person).count())
 
 
 def register_merging() -> None:

@@ -37,7 +37,7 @@ def _is_still_in_office(row: Attendance, today: date) -> bool:
 
 
 def _describe_why_officer_name_is_kept() -> str:
-    return _("以现任职务参加的会，纪要上要有名字；卸任以后可以删")
+    return _("以现任职务参会的，纪要须保留姓名；卸任后可删除")
 
 
 def _get_reason_not_to_erase_name(row: Attendance, today: date) -> str:
@@ -64,16 +64,16 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for row in _list_person_attendance(person):
         text = f"{row.meeting.title} · {row.get_capacity_display()} · {row.name}"
         yield PersonalDataRow(
-            row.came_at, _("参加的会"), text, row.meeting.thread.number, _get_reason_not_to_erase_name(row, today)
+            row.came_at, _("参加的会议"), text, row.meeting.thread.number, _get_reason_not_to_erase_name(row, today)
         )
     for line in _list_person_roll_lines(person):
         text = f"{line.meeting.title} · {line.get_capacity_display()} · {line.name}"
-        yield PersonalDataRow(line.meeting.starts_at, _("在应到的名单上"), text, line.meeting.thread.number)
+        yield PersonalDataRow(line.meeting.starts_at, _("列入应到名单"), text, line.meeting.thread.number)
     for said in _list_person_objections(person):
         yield PersonalDataRow(said.at, _("对会议纪要的异议"), said.text.text, said.meeting.thread.number)
     for asked in _list_person_invitation_answers(person):
         text = asked.words.text if asked.words else ""
-        yield PersonalDataRow(asked.meeting.starts_at, _("请她到会时的答复"), text, asked.meeting.thread.number)
+        yield PersonalDataRow(asked.meeting.starts_at, _("对会议邀请的答复"), text, asked.meeting.thread.number)
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
@@ -118,7 +118,7 @@ def _list_people_in_meeting_records() -> QuerySet[Any, Any]:
 def register_personal_data() -> None:
     personal_data.register(
         "meetings",
-        gettext_lazy("参加的会"),
+        gettext_lazy("参加的会议"),
         lines=_list_personal_data_rows,
         fates=_list_erasure_outcomes,
         erase=_erase_personal_data,

@@ -43,11 +43,11 @@ def _erase_meeting_names(rows: Sequence[Any], now: datetime) -> int:
 
 
 def register_retention() -> None:
-    source = _("签到和名单跟会议记录一起永久保存（村级档案管理办法附表）；城市社区的保管期限表还没有核对")
+    source = _("签到表和名单随会议记录永久保存（村级档案管理办法附表）；城市社区的保管期限表尚未核对")
     retention.register(
         RetentionCategory(
             "meetings.names",
-            _("会议的签到和名单"),
+            _("会议签到和名单"),
             FOREVER,
             source,
             _list_expired_meeting_names,

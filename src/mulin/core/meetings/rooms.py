@@ -43,7 +43,7 @@ def require_room_open(room: str, place_path: str, day: date) -> None:
     """
     closed = Facility.objects.filter(name=room, place_path__startswith=place_path, ends_on__lt=day)
     if closed.exists() and bookings.find_room_by_name(room, place_path, day) is None:
-        raise Refusal(_("%(room)s那一天不能用，请换个地方。") % {"room": room})
+        raise Refusal(_("%(room)s当天不可用，请更换场地。") % {"room": room})
 
 
 def book_meeting_room(meeting: Meeting, room: str, starts_at: datetime, *, hours: int | None, now: datetime) -> None:

@@ -32,7 +32,7 @@ def register_tasks() -> None:
     tasks.register(
         tasks.TaskType(
             name="meetings.gone",
-            title=_("应到名单上有人迁出或去世，请核对"),
+            title=_("核对应到名单（有人迁出或去世）"),
             verb=PERMISSION,
             rows=_list_meetings_with_departed_voters,
             day="gone_at",

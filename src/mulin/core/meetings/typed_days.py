@@ -41,7 +41,7 @@ register(
         may_correct=lambda row, by: by.can("meeting.call", row.place_path),
         list_days=_list_correctable_dates,
         follow=_refresh_after_date_correction,
-        note=_("通知和材料是否及时随之重新判断，更正会公开。"),
+        note=_("更正后将重新判定通知和材料是否按时，更正记录会公开。"),
         thread=attrgetter("thread"),
     ),
 )

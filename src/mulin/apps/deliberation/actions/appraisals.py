@@ -25,13 +25,13 @@ def _require_impartial_appraisal(duty: Duty, seat: Attendance, by: Viewer) -> No
     owner = str(duty.owner.uuid)
     writers = {line.actor for line in lines if line.verb == "duty_done" and line.payload["duty"] == str(duty.uuid)}
     if owner in by.groups or by.ref in writers:
-        raise Refusal(_("办这件事的单位不能评，也不能替人记评议。"))
+        raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
     since = to_local_date(duty.resolution.passed_at)
     people = [seat.person] if seat.person else []
     comes_for = seat.office.group if seat.office else seat.unit
     of_unit = comes_for == duty.owner or owner in list_employing_units(people, since=since)
     if of_unit or writers & (list_login_actor_references(people) | list_logins_named_like_attendee(seat)):
-        raise Refusal(_("这位在办这件事的单位做事，或者替单位记过答复，不参加评议。"))
+        raise Refusal(_("此人在承办单位工作，或曾代该单位登记答复，不能参加评议。"))
 
 
 def record_duty_appraisal(
@@ -53,7 +53,7 @@ def record_duty_appraisal(
         if not room.is_replay:
             owed = Duty.objects.select_related("resolution__thread", "owner").filter(uuid=duty).first()
             if owed is None:
-                raise Refusal(_("没有这一项承诺。"))
+                raise Refusal(_("该项承诺不存在。"))
             room.apply_entry(
                 "appraised",
                 {

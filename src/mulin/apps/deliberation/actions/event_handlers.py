@@ -70,7 +70,7 @@ def on_delivery_taken_back(event: DeliveryTakenBack) -> None:
             held.apply_entry("delivery_taken_back", {"number": event.number, "duties": [*done_at], "stands": stands})
             retracting.retract_notifications(
                 Notification.objects.filter(about=number, at__in=done_at.values()),
-                text=f"更正：决议 {number} 里先前说办完的一项记错了，还在办。",
+                text=f"更正：决议 {number} 中此前通知已办结的一项登记有误，仍在办理中。",
                 now=event.at,
             )
 
@@ -96,7 +96,7 @@ def on_matter_verdict_undone(event: events.MatterVerdictUndone) -> None:
     for number in covering.values_list("resolution__thread__number", flat=True):
         announcements = retracting.list_notifications_created_at(number, event.decided_at)
         retracting.retract_notifications(
-            announcements, text=f"决议 {number} 的上一条通知不算：有一位反映人点错了。", now=event.at
+            announcements, text=f"决议 {number} 的上一条通知有误（反映人误操作），请忽略。", now=event.at
         )
 
 
@@ -104,7 +104,7 @@ def on_meeting_closing(event: MeetingClosing) -> None:
     """Refuse to close a meeting while a motion is neither voted on nor withdrawn."""
     undecided = Motion.objects.filter(meeting__thread__number=event.meeting, state__in=OPEN).order_by("pk")
     for text in undecided.values_list("text", flat=True)[:1]:
-        raise Refusal(_("还有动议没有表决，也没有撤回：%(text)s") % {"text": text[:60]})
+        raise Refusal(_("以下动议尚未表决或撤回：%(text)s") % {"text": text[:60]})
 
 
 def register_event_handlers() -> None:

@@ -60,7 +60,7 @@ def arrange_follow_up_meeting(*, number: str, plan: FollowUpPlan, by: Viewer, no
         if meeting.starts_at or meeting.roll.exists():  # the same form was sent before
             return meeting
 
-        require(plan.starts_at or not plan.posted_on, _("还没有定开会的时间和地点。"))
+        require(plan.starts_at or not plan.posted_on, _("尚未确定会议的时间和地点。"))
         if plan.starts_at:
             meetings.call_meeting(
                 number=meeting.thread.number, starts_at=plan.starts_at, room=plan.room, by=by, now=now

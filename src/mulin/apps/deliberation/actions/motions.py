@@ -60,7 +60,7 @@ def second_motion(
             room.apply_entry("motion_seconded", {"motion": str(motion), "seat": str(seat)})
             mover = Motion.objects.get(uuid=motion).mover  # in a later sitting the mover has another seat
             if mover.person_id and Attendance.objects.filter(uuid=seat, person=mover.person_id).exists():
-                raise Refusal(_("提议的人不能自己附议，要另外一位。"))
+                raise Refusal(_("动议人不能为自己的动议附议，请选择其他人员。"))
         return Motion.objects.get(uuid=motion)
 
 
@@ -117,7 +117,7 @@ def record_vote_count(
         if not room.is_replay:
             motion_state = room.state.motions.get(str(motion))
             if motion_state is None:
-                raise Refusal(_("没有这个动议。"))
+                raise Refusal(_("该动议不存在。"))
             require_impartial_vote_counter(room, motion_state)
             require_votable_agenda_item(room.meeting_transaction.state, motion_state.item, room.at)
             # The entry stores the verdict with its figures; `apply_vote_counted` recomputes and compares them.

@@ -72,7 +72,7 @@ def get_objector_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return each objector's name and phone number, keyed by objection number."""
     rows = ResolutionObjection.objects.filter(resolution__thread__number__in={one.partition(".")[0] for one in numbers})
     return {
-        format_objection_number(row): Contact(row.name or _("不留名"), "", row.phone, row.uuid)
+        format_objection_number(row): Contact(row.name or _("匿名"), "", row.phone, row.uuid)
         for row in rows.select_related("resolution__thread")
     }
 
@@ -163,26 +163,26 @@ def notify_corrected_objection_period(held: ResolutionTransaction, last: date) -
     where = format_for_quoting(held.state.posted_where)
     ends = end_of_day(last)
     if ends <= held.writer.now:
-        news = f"公示到{format_chinese_date(last)}，已经满了。"
-        short = ShortMessage(f"决议公示到{format_chinese_date(last)}，已经满了")
+        news = f"公示已于{format_chinese_date(last)}结束。"
+        short = ShortMessage(f"决议公示已于{format_chinese_date(last)}结束")
     else:
-        news = f"贴在{where}，公示到{format_chinese_date(last)}。有异议可以到窗口说、写条子，或者在网上提。"
+        news = f"张贴在{where}，公示至{format_chinese_date(last)}。如有异议，您可到服务窗口或在网上提出。"
         short = ShortMessage(
-            f"决议公示改到{format_chinese_date(last)}，可提异议",
+            f"决议公示改至{format_chinese_date(last)}，可提异议",
             TemplateKind.ANSWER,
             event="可提异议",
             when=last,
             place=where,
         )
     details = MessageDetails(kind=POSTED, until=ends if ends > held.writer.now else None)
-    _notify_resolution_audience(held, f"张贴的日子更正了：{news}", short, details=details)
+    _notify_resolution_audience(held, f"的张贴日期已更正：{news}", short, details=details)
 
 
 def notify_resolution_posted(held: ResolutionTransaction) -> None:
     """Notify the people concerned that a resolution is posted and open to objections."""
     state = held.state
     assert state.posted_until is not None  # noqa: S101  it was just posted
-    news = f"决议公示到{format_chinese_date(state.posted_until)}，可提异议"
+    news = f"决议公示至{format_chinese_date(state.posted_until)}，可提异议"
     short = ShortMessage(
         news,
         TemplateKind.ANSWER,
@@ -190,9 +190,9 @@ def notify_resolution_posted(held: ResolutionTransaction) -> None:
         when=state.posted_until,
         place=format_for_quoting(state.posted_where),
     )
-    where = f"贴在{format_for_quoting(state.posted_where)}，公示到{format_chinese_date(state.posted_until)}。"
+    where = f"已张贴在{format_for_quoting(state.posted_where)}，公示至{format_chinese_date(state.posted_until)}。"
     details = MessageDetails(kind=POSTED, until=end_of_day(state.posted_until))
-    _notify_resolution_audience(held, f"{where}有异议可以到窗口说、写条子，或者在网上提。", short, details=details)
+    _notify_resolution_audience(held, f"{where}如有异议，您可到服务窗口或在网上提出。", short, details=details)
 
 
 def notify_resolution_in_force(held: ResolutionTransaction) -> None:
@@ -202,8 +202,8 @@ def notify_resolution_in_force(held: ResolutionTransaction) -> None:
     duties = _describe_duties_with_deadlines(held.row.duties.select_related("owner").order_by("due_on", "pk"))
     _notify_resolution_audience(
         held,
-        f"生效了：{duties}。",
-        ShortMessage("决议生效了", note=duties),
+        f"已生效：{duties}。",
+        ShortMessage("决议已生效", note=duties),
         on_matters=numbers if len(numbers) == 1 else (),
     )
 
@@ -215,10 +215,10 @@ def notify_duty_done(held: ResolutionTransaction, name: str, how: str = "") -> N
     if not any(one.due <= today for one in held.state.left):
         _cancel_pending_resolution_notices(held, DUE)
     short = ShortMessage(
-        "决议里的这一项办完了", title=shorten_title(duty.what, MAX_TITLE_LENGTH), note=format_for_quoting(how)
+        "决议中的这一项已办结", title=shorten_title(duty.what, MAX_TITLE_LENGTH), note=format_for_quoting(how)
     )
     _notify_resolution_audience(
-        held, f"里的“{shorten_title(duty.what)}”办完了。{format_for_quoting(how)}", short, on_matters=[duty.number]
+        held, f"中的“{shorten_title(duty.what)}”已办结。{format_for_quoting(how)}", short, on_matters=[duty.number]
     )
 
 
@@ -229,9 +229,9 @@ def notify_duties_unfeasible(held: ResolutionTransaction, number: str) -> None:
     )
     if left:
         short = ShortMessage(
-            "决议里的这一项办不了", title=shorten_title(left, MAX_TITLE_LENGTH), note=f"原因见{number}"
+            "决议中的这一项无法办理", title=shorten_title(left, MAX_TITLE_LENGTH), note=f"原因见{number}"
         )
-        _notify_resolution_audience(held, f"里的“{left}”办不了，原因写在 {number} 上。", short, on_matters=[number])
+        _notify_resolution_audience(held, f"中的“{left}”无法办理，原因详见 {number}。", short, on_matters=[number])
 
 
 def notify_resolution_revoked(held: ResolutionTransaction, on_matters: Iterable[str]) -> None:
@@ -239,8 +239,8 @@ def notify_resolution_revoked(held: ResolutionTransaction, on_matters: Iterable[
     _cancel_pending_resolution_notices(held, POSTED, DUE)
     _notify_resolution_audience(
         held,
-        f"撤销了：{format_for_quoting(held.state.why)}。",
-        ShortMessage("决议撤销了", note=format_for_quoting(held.state.why)),
+        f"已撤销：{format_for_quoting(held.state.why)}。",
+        ShortMessage("决议已撤销", note=format_for_quoting(held.state.why)),
         on_matters=on_matters,
     )
 
@@ -256,9 +256,9 @@ def send_due_duty_reminders(*, now: datetime) -> None:
             rows = due.filter(resolution=held.row)
             if duties := _describe_duties_with_deadlines(rows.select_related("owner").order_by("pk")):
                 rows.update(reminded_at=now)
-                short = ShortMessage("决议定的日子到了，还没办完", note=duties)
+                short = ShortMessage("决议已到办理时限，尚未办结", note=duties)
                 _notify_resolution_audience(
-                    held, f"定的日子到了，还没有记办完：{duties}。", short, details=MessageDetails(kind=DUE)
+                    held, f"已到办理时限，尚未办结：{duties}。", short, details=MessageDetails(kind=DUE)
                 )
 
 
@@ -267,7 +267,7 @@ def notify_opinion_answered(row: Opinion, now: datetime) -> None:
     with override("zh-hans"):
         title = shorten_title(row.meeting.title)
         reason = format_for_quoting(row.reason)
-        text = f"您在“{title}”上提的意见，{row.get_answer_display()}：{reason}。"
+        text = f"您在“{title}”上提出的意见已答复，{row.get_answer_display()}：{reason}。"
     audience.notify_recipients(
         _list_recipients_for_attendee(row.seat, row.meeting.place_path),
         about=row.meeting.thread.number,
@@ -280,5 +280,5 @@ def notify_objection_answered(row: ResolutionObjection, now: datetime) -> None:
     """Notify an objector of the answer to the objection."""
     with override("zh-hans"):
         answer = f"{row.get_answer_display()}：{format_for_quoting(row.reason)}。"
-    text = f"您对决议“{shorten_title(row.resolution.text, 40)}”的异议有答复了。{answer}"
+    text = f"您对决议“{shorten_title(row.resolution.text, 40)}”的异议已答复。{answer}"
     audience.notify_recipients([_build_objector_recipient(row)], about=row.resolution.thread.number, text=text, now=now)

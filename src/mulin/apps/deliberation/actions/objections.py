@@ -46,7 +46,7 @@ def object_to_resolution(
     """Record an objection to a posted resolution, sent by anybody online or taken down by a worker."""
     said = clean_long_text(text, LONGEST_TEXT)
     if not said or channel not in Channel.values:
-        raise Refusal(_("请写哪里不同意、为什么。"))
+        raise Refusal(_("请填写异议内容和理由。"))
     with resolution_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
         if channel == Channel.WEB:
             person = Person.objects.filter(uuid=by.person).first() if by.person else None
@@ -84,7 +84,7 @@ def answer_objections(
         Resolution.objects.select_related("meeting__thread", "motion"), by, "read", thread__number=number
     )
     if not orders:
-        raise Refusal(_("请选答复哪一条。"))
+        raise Refusal(_("请选择要答复的异议。"))
     with meeting_transaction(
         row.meeting.thread.number, by=by, now=now, key=key
     ) as meeting:  # always locked before its resolution
@@ -96,11 +96,11 @@ def answer_objections(
             raised = [one.payload for one in held.writer.list_thread_entries(held.row.thread) if one.actor == by.ref]
             hers = any(fact.get("channel") == Channel.WEB and fact["order"] in orders for fact in raised)
             if hers or (by.person and chosen.filter(person__uuid=by.person).exists()):
-                raise Refusal(_("自己提的异议不能自己答复，请另一位同事或者街道来答复。"))
+                raise Refusal(_("不能答复本人提出的异议，请由其他工作人员答复。"))
             for order in sorted(set(orders)):
                 held.apply_entry("objection_answered", {"order": order, "upheld": upheld, "reason": said})
         for one in chosen:
             notifying.notify_objection_answered(one, now)
         if upheld:
-            revoke_resolution(number=number, reason=f"异议成立，开会重议。{said}", by=by, now=now)
+            revoke_resolution(number=number, reason=f"异议成立，将重新开会审议。{said}", by=by, now=now)
             carry_agenda_items_to_new_meeting(meeting, [row.motion.order])

@@ -30,7 +30,7 @@ def record_opinion(
     """Record an attendee's opinion on an agenda item; the text is stored erasably, outside the register."""
     said = clean_long_text(text, LONGEST_GIST)
     if not said:
-        raise Refusal(_("请写意见的内容。"))
+        raise Refusal(_("请填写意见内容。"))
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
             room.apply_entry(

@@ -51,7 +51,7 @@ def _apply_ballot_event(
             hers = aside and aside & list_meeting_sign_ins_of_logins(
                 room.meeting_transaction.meeting, [room.meeting_transaction.writer.by.ref]
             )
-            require(not hers, _("这个议题您要回避，请另一位同事登录来记。"))
+            require(not hers, _("您须回避该议题，请由其他工作人员登录后登记。"))
             room.apply_entry(verb, {"item": item, **facts(room)})
         return option_ballots.get_spending_option_poll(room.state, item)
 

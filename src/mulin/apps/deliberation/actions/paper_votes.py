@@ -55,7 +55,7 @@ def _enter_paper_vote_steps(vote: PaperVote, text: str, at: datetime, how: dict[
     state = _read_meeting_state(how)
     seats = {UUID(seat.listed): UUID(name) for name, seat in state.sitting_seats.items() if seat.listed}
     require(
-        {vote.mover, vote.seconder, vote.aside or vote.mover} <= seats.keys(), _("动议人、附议人和回避的人都要到会。")
+        {vote.mover, vote.seconder, vote.aside or vote.mover} <= seats.keys(), _("动议人、附议人和回避人员均须到会。")
     )
     if state.phase is not rules.MeetingPhase.OPEN:
         meetings.open_meeting_sitting(at=at, **how)
@@ -65,7 +65,7 @@ def _enter_paper_vote_steps(vote: PaperVote, text: str, at: datetime, how: dict[
     motions.second_motion(motion=motion, seat=seats[vote.seconder], at=at, **how)
     motions.close_debate(motion=motion, at=at, **how)
     row = motions.record_vote_count(motion=motion, counts=[vote.count], at=at, **how)
-    said = _("到会有表决权的 %(present)s 人，票数加起来是 %(votes)s。请核对；到会没有表决的算弃权。")
+    said = _("到会有表决权的 %(present)s 人，票数合计 %(votes)s 票，请核对。到会未表决的计为弃权。")
     require(row.counted == vote.count.returned, said % {"present": row.counted, "votes": vote.count.returned})
     return row
 
@@ -75,7 +75,7 @@ def _describe_duty(vote: PaperVote, draft: Any, about: str, posting_end: date) -
     if draft:
         return {"what": draft.duty, "due": max(draft.due, posting_end + DUTY_DAYS)}
 
-    require(vote.due, _("请写承办单位哪天以前办完。"))
+    require(vote.due, _("请填写承办单位的办理时限。"))
     return {"what": vote.text, "due": vote.due, "matter": about}
 
 
@@ -92,15 +92,15 @@ def record_paper_vote(*, number: str, vote: PaperVote, by: Viewer, now: datetime
         item = held.state.items.get(vote.item)
         draft = drafts.find_undecided_draft(state.kind, item.about) if item else None
         if item is None or state.procedure is None or not (draft or vote.text):
-            raise Refusal(_("这个议题没有等待表决的草案。请写表决的内容。"))
+            raise Refusal(_("该议题没有待表决的草案，请填写表决内容。"))
         text = draft.motion if draft else vote.text
-        require(state.starts_at and state.starts_at <= now, _("会还没有开。"))
+        require(state.starts_at and state.starts_at <= now, _("会议尚未开始。"))
         at = state.latest_known_time or now
         made = None
         motion = _enter_paper_vote_steps(vote, text, at, how)
         passed = motion.state == Motion.State.PASSED
         meetings.record_agenda_item_result(
-            order=vote.item, text=f"{'通过' if passed else '没有通过'}：{text}", at=at, **how
+            order=vote.item, text=f"{'通过' if passed else '未通过'}：{text}", at=at, **how
         )
         if passed:
             made = resolutions.create_resolution(motion=motion.uuid, **how)

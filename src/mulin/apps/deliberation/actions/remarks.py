@@ -35,7 +35,7 @@ def _create_voice_for_remark(event: RemarkNoted) -> RemarkHeard:
     finally:
         _heard.reset(token)
     if event.act not in told:
-        raise Refusal(_("这里没有开通诉求登记，无法保存。"))
+        raise Refusal(_("未开通诉求登记功能，无法保存。"))
     return told[event.act]
 
 

@@ -48,7 +48,7 @@ def _parse_thread_numbers(texts: list[str]) -> list[str]:
     for text in texts:
         number = parse_register_number(text)
         if not Thread.objects.filter(number=number).exists():
-            raise Refusal(_("没有 %(number)s 这个编号。") % {"number": number})
+            raise Refusal(_("编号 %(number)s 不存在，请核对。") % {"number": number})
         if number not in found:
             found.append(number)
     return found
@@ -64,7 +64,7 @@ def create_resolution(
     with meeting_transaction(number, by=by, now=now, key=key) as held:
         row = Motion.objects.filter(uuid=motion, meeting=held.meeting).first()
         if row is None:
-            raise Refusal(_("没有这个动议。"))
+            raise Refusal(_("该动议不存在。"))
         there = Resolution.objects.filter(motion=row).select_related("thread").first()
         if there is not None:
             return there
@@ -73,7 +73,7 @@ def create_resolution(
         if moved.state != "passed" or moved.amends:
             raise Refusal(_("只有表决通过的动议才能成为决议。"))
         if doubt := vote_counts.find_reason_vote_is_invalid(meeting, moved):
-            raise Refusal(_("这次表决要重来：%(why)s") % {"why": doubt})
+            raise Refusal(_("本次表决须重新进行：%(why)s") % {"why": doubt})
         require_no_blocking_violations(
             list_meeting_action_violations(
                 vote_counts.get_meeting_procedure(meeting), meeting, "resolve", now, moved.item
@@ -128,11 +128,11 @@ def add_resolution_duty(
     key: str = "",
 ) -> Resolution:
     """Add a duty to a resolution: responsible unit, task, deadline, budget in fen and the related `matter`."""
-    said = clean_required_line(what, LONGEST_WHAT, _("请写清楚办什么。"))
+    said = clean_required_line(what, LONGEST_WHAT, _("请填写办理内容。"))
     if owner is None or not owner.answers or owner.ended_on is not None:
-        raise Refusal(_("请选由谁来办。"))
+        raise Refusal(_("请选择承办单位。"))
     if not 0 <= budget < MAX_BUDGET:
-        raise Refusal(_("预算的数字不对，请检查。"))
+        raise Refusal(_("预算金额有误，请检查。"))
     with resolution_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
             about = _parse_thread_numbers([matter])[0] if matter.strip() else ""
@@ -153,7 +153,7 @@ def add_resolution_duty(
                     vote_counts.get_meeting_procedure(meeting), held.state.passed_at
                 )
             ):
-                early = _("公示最早到%(day)s才满，满了才开始办。请写这一天或者以后的日子。")
+                early = _("公示最早于%(day)s期满，期满后才开始办理。办理时限不能早于该日。")
                 raise Refusal(early % {"day": format_short_date(until)})
     return held.row
 
@@ -178,7 +178,7 @@ def post_resolution(
     key: str = "",
 ) -> Resolution:
     """Record where and when a resolution was posted, with an optional photo; this starts its notice period."""
-    place = clean_required_line(where, LONGEST_WHERE, _("请写贴在哪里。"))
+    place = clean_required_line(where, LONGEST_WHERE, _("请填写张贴位置。"))
     hung = posted_at or now
     with resolution_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
@@ -188,9 +188,9 @@ def post_resolution(
         procedure = vote_counts.get_meeting_procedure(meeting)
         require_no_blocking_violations(list_meeting_action_violations(procedure, meeting, "post_resolution", hung))
         if doubt := vote_counts.find_reason_vote_is_invalid(meeting, moved):
-            raise Refusal(_("这次表决要重来：%(why)s") % {"why": doubt})
+            raise Refusal(_("本次表决须重新进行：%(why)s") % {"why": doubt})
         if left := len(room.list_unanswered_opinions(moved.item)) + _count_unanswered_opinions_elsewhere(held):
-            raise Refusal(_("还有 %(n)s 条意见没有答复；每条都要写采纳、部分采纳还是没有采纳，和理由。") % {"n": left})
+            raise Refusal(_("还有 %(n)s 条意见未答复，请逐条填写处理结果和理由。") % {"n": left})
         until = compute_resolution_posting_end(procedure, hung)
         shown = _store_posting_photo(held, photo, now) if photo else ""
         held.apply_entry(
@@ -230,7 +230,7 @@ def put_resolution_in_force(*, number: str, by: Viewer, now: datetime, key: str 
         held.apply_entry("resolution_in_force", {})
         meeting, room = room_rules.compute_meeting_and_room_states(load_thread_entries(held.row.meeting.thread))
         if doubt := vote_counts.find_reason_vote_is_invalid(meeting, room.motions[held.state.motion]):
-            raise Refusal(_("这次表决要重来：%(why)s") % {"why": doubt})
+            raise Refusal(_("本次表决须重新进行：%(why)s") % {"why": doubt})
         postpone_duties_due_too_early(held, to_local_date(now))
         save_resolution_rows(held)
         for name, duty in held.state.duties.items():

@@ -57,7 +57,7 @@ def create_follow_up_meeting(
     with write_to_register(by=by, now=now):
         before = Meeting.objects.select_related("place", "convenor").filter(thread__number=number).first()
         if before is None:
-            raise Refusal(_("没有这个会。"))
+            raise Refusal(_("该会议不存在。"))
         following = create_meeting(
             kind=kind,
             procedure=procedure,
@@ -84,5 +84,5 @@ def create_follow_up_meeting(
                 add_agenda_item(number=following.thread.number, title=name[:120], about=about, by=by, now=now)
                 taken += 1
         if not taken:
-            raise Refusal(_("没有要接着议的事：都已经排在别的会上了。"))
+            raise Refusal(_("没有需要继续审议的事项，相关事项均已列入其他会议。"))
     return following

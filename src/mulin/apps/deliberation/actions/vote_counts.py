@@ -23,7 +23,7 @@ from mulin.core.refusals import Changed, Refusal
 LONGEST_REASON = 200
 # A motion has no list of candidates, so an election is recognised by these words in its text.
 ELECTION_KEYWORDS = ("选", "推荐", "推举", "提名", "担任", "聘", "罢免")
-VOID_VOTE_REASON = "表决时在场的人数不对，这次表决不算，下次重议。"
+VOID_VOTE_REASON = "表决时在场人数不符，本次表决作废，下次会议重新审议。"
 
 
 def require_impartial_vote_counter(room: RoomTransaction, motion: state.Motion) -> None:
@@ -35,12 +35,12 @@ def require_impartial_vote_counter(room: RoomTransaction, motion: state.Motion) 
         motion.mover,
         *recused_seats,
     }:
-        raise Refusal(_("这个动议是您提的，或者您要回避，票数请另一位同事登录来记。"))
+        raise Refusal(_("您是动议人或须回避，请由其他工作人员登录后登记票数。"))
     subject = f"{room.meeting_transaction.state.items[motion.item].title} {motion.text}"
     if any(word in subject for word in ELECTION_KEYWORDS) and any(
         name in subject for name in list_viewer_names(room.meeting_transaction.writer.by)
     ):
-        raise Refusal(_("这次表决的人选里有您，票数请另一位同事登录来记。"))
+        raise Refusal(_("您是本次表决的人选，请由其他工作人员登录后登记票数。"))
 
 
 def correct_vote_count(
@@ -69,9 +69,9 @@ def correct_vote_count(
         if not room.is_replay:
             motion_state = room.state.motions.get(str(motion))
             if motion_state is None or motion_state.vote is None:
-                raise Refusal(_("这个动议还没有记过票数。"))
+                raise Refusal(_("该动议尚未登记票数。"))
             if based_on not in {None, len(motion_state.earlier)}:
-                raise Changed(_("您打开以后，有人改过票数。请对照上面新的票数再保存一次。"))
+                raise Changed(_("票数已被他人修改，请对照上方最新票数后重新保存。"))
             require_impartial_vote_counter(room, motion_state)
             # The corrected figures are judged against the attendance at the time of the original vote.
             vote = vote_counts.compute_motion_vote_result(
@@ -89,10 +89,10 @@ def correct_vote_count(
             )
             if vote.passed != motion_state.vote.passed and not motion_state.amends:
                 if Resolution.objects.filter(motion__uuid=motion).exclude(state=Resolution.State.REVOKED).exists():
-                    raise Refusal(_("照新的票数，动议没有通过。它已经立成决议，请先撤销决议，再更正。"))
-                verdict = "通过" if vote.passed else "没有通过"
+                    raise Refusal(_("按更正后的票数，动议未通过。该动议已形成决议，请先撤销决议再更正。"))
+                verdict = "通过" if vote.passed else "未通过"
                 correct_agenda_item_result(
-                    room.meeting_transaction, motion_state.item, f"票数更正以后，动议{verdict}：{motion_state.text}"
+                    room.meeting_transaction, motion_state.item, f"票数更正后，动议{verdict}：{motion_state.text}"
                 )
         return Motion.objects.get(uuid=motion)
 

@@ -108,7 +108,7 @@ def _build_minutes_actions(held: MeetingFollowUp, by: Viewer) -> dict[str, Actio
         "correct": post(
             _("修改纪要"),
             offered=unconfirmed,
-            note=_("新的一稿会立即公开，此前各稿留在公开台账。"),
+            note=_("新稿会立即公开，此前各稿保留在公开台账中。"),
             button=_("公布纪要"),
             icon="pencil-line",
         ),
@@ -192,7 +192,7 @@ def _list_printout_links(held: MeetingFollowUp) -> list[Link]:
     votes = before and state.procedure and state.procedure.majority
     papers = (
         (before and state.starts_at, _("通知"), "notice", ""),
-        (before and state.starts_at, _("大张通知（A3）"), "notice", "?paper=A3"),
+        (before and state.starts_at, _("大幅通知（A3）"), "notice", "?paper=A3"),
         (before, _("议程和材料"), "agenda", ""),
         (before, _("签到表"), "sign-in", ""),
         (before, _("发言条"), "slips", ""),
@@ -244,13 +244,11 @@ def build_meeting_page_additions(request: Request, meeting: Meeting) -> MeetingR
     turn = _find_post_meeting_step(held, opinions) if held.over else None
     decides_drafts = meeting.kind in DRAFT_MEETING_KINDS
     if decides_drafts and found and found["vote"].offered and not held.record.room_state.undecided:
-        turn = MeetingNextStep(
-            "vote", _("会开完后，照签到表和计票单登记表决结果；也可以进入会场边开边记。"), first=True
-        )
+        turn = MeetingNextStep("vote", _("会后按签到表和计票单登记表决结果，也可以进入会场实时记录。"), first=True)
 
     ratings = build_ratings_action(meeting, held.state, request.viewer, held.now)
     if ratings.offered and held.over and not held.record.room_state.appraisals:
-        turn = MeetingNextStep("ratings", _("照评议票登记各人的评议意见。"))
+        turn = MeetingNextStep("ratings", _("按评议票登记每人的评议意见。"))
 
     later_actions = _build_post_meeting_actions(held, request.viewer) if held.over else {}
     if not meeting.thread.public:  # minutes are published, and a record that was entered afterwards is not

@@ -60,7 +60,7 @@ def build_paper_vote_action(
         save_paper_vote,
         build_form,
         offered=bool(motions and state.roll and state.notices),
-        note=_("票数公开，通过的随即形成决议。会上改动了表决案、另提了动议或者有人委托参会的，请在会场里登记。"),
+        note=_("票数会公开，通过的随即形成决议。会上修改了表决案、另提动议或有人委托参会的，请在会场中登记。"),
         paper=_("签到表和表决票"),
         success=_("表决结果已登记。"),
         icon="vote",

@@ -24,7 +24,7 @@ from mulin.core.refusals import catch_refusal, require
 from mulin.core.workbench import Action
 
 GRADES = (
-    ("", gettext_lazy("未评")),
+    ("", gettext_lazy("未评议")),
     (5, gettext_lazy("满意")),
     (4, gettext_lazy("基本满意")),
     (3, gettext_lazy("一般")),
@@ -79,8 +79,8 @@ class RatingsForm(forms.Form):
                 )
             }
             if was_duty_done_at(rating.duty, rating.at):
-                fields[f"heard-{rating.key}"] = forms.BooleanField(label=_("听进去了"), required=False)
-                fields[f"solved-{rating.key}"] = forms.BooleanField(label=_("解决了"), required=False)
+                fields[f"heard-{rating.key}"] = forms.BooleanField(label=_("意见被听取"), required=False)
+                fields[f"solved-{rating.key}"] = forms.BooleanField(label=_("已解决"), required=False)
 
             self.fields.update(fields)
             self.fields_by_duty.setdefault(rating.duty, []).append([self[name] for name in fields])
@@ -109,7 +109,7 @@ def build_ratings_action(meeting: Meeting, state: rules.MeetingState, by: Viewer
 
     def save_ratings(form: RatingsForm) -> None:
         given = [rating for rating in ratings if form.cleaned_data[f"grade-{rating.key}"]]
-        require(given, _("还没有选任何人的评议意见。"))
+        require(given, _("请至少登记一人的评议意见。"))
         with batch_meeting_actions(number, by=by, now=now):
             for rating in given:
                 record_rating(rating, form.cleaned_data)
@@ -119,7 +119,7 @@ def build_ratings_action(meeting: Meeting, state: rules.MeetingState, by: Viewer
         save_ratings,
         partial(RatingsForm, ratings=ratings),
         offered=bool(ratings),
-        note=_("只公开人数，不公开谁怎么评。保存后不能修改，请先核对。"),
+        note=_("只公开人数，不公开个人评议意见。保存后不能修改，请先核对。"),
         button=_("保存"),
         icon="star",
         group=_("会后办理"),

@@ -117,7 +117,7 @@ def _build_resolution_actions(held: ResolutionPage, by: Viewer) -> dict[str, Act
             save_posting,
             PostResolutionForm,
             offered=unposted and bool(duties),
-            note=_("公示期从张贴当天算起，分工从此不能修改。位置和照片会公开。"),
+            note=_("公示期从张贴当天算起，张贴后不能修改分工。张贴位置和照片会公开。"),
             success=_("已登记公示。"),
             button=_("登记张贴"),
             icon="megaphone",
@@ -191,7 +191,7 @@ def _find_next_resolution_step(
     if name := next((name for name in own if name in offered), ""):
         return MeetingNextStep(name, own[name])
     if row.state == State.POSTED and row.posted_until:
-        text = _("公示到%(day)s，收到异议请及时登记。") % {"day": format_short_date(row.posted_until)}
+        text = _("公示至%(day)s，收到异议请及时登记。") % {"day": format_short_date(row.posted_until)}
         return MeetingNextStep(links["object"], text, waits=True)
     if row.state == State.IN_FORCE and (step := drafts.find_draft_next_step(row.meeting.kind, row.thread.number)):
         return MeetingNextStep(Link(step.label, step.href, "check"), step.text)

@@ -24,34 +24,34 @@ from mulin.core.refusals import Refusal
 
 def _handle_sign_out(submission: RoomSubmission) -> RoomActionResult:
     attendee = meetings.sign_out_attendee(seat=submission.resolve_seat_id(), **submission.action_kwargs)
-    return RoomActionResult(_("%(name)s 走了。") % {"name": attendee.name})
+    return RoomActionResult(_("%(name)s 已离场。") % {"name": attendee.name})
 
 
 def _handle_attendee_return(submission: RoomSubmission) -> RoomActionResult:
     attendee = meetings.record_attendee_return(seat=submission.resolve_seat_id(), **submission.action_kwargs)
-    return RoomActionResult(_("%(name)s 回来了。") % {"name": attendee.name})
+    return RoomActionResult(_("%(name)s 已返回会场。") % {"name": attendee.name})
 
 
 def _handle_set_meeting_chairperson(submission: RoomSubmission) -> RoomActionResult:
     meetings.record_meeting_chair(seat=submission.resolve_seat_id(), **submission.action_kwargs)
-    return RoomActionResult(_("主持人已记录。"))
+    return RoomActionResult(_("已设置主持人。"))
 
 
 def _handle_recusal(submission: RoomSubmission) -> RoomActionResult:
     meetings.record_attendee_recusal(
         seat=submission.resolve_seat_id(), order=submission.item, **submission.action_kwargs
     )
-    return RoomActionResult(_("已登记回避，这个议题表决时不算这位。"))
+    return RoomActionResult(_("已登记回避，此人不计入该议题的表决人数。"))
 
 
 def _handle_open_meeting_session(submission: RoomSubmission) -> RoomActionResult:
     meetings.open_meeting_sitting(**submission.action_kwargs)
-    return RoomActionResult(_("开会了。"))
+    return RoomActionResult(_("会议已开始。"))
 
 
 def _handle_break_off_meeting(submission: RoomSubmission) -> RoomActionResult:
     meetings.adjourn_without_quorum(**submission.action_kwargs)
-    return RoomActionResult(_("人不够，今天的会不算。请另外定时间，议题都还在。"))
+    return RoomActionResult(_("到会人数不足，本次会议中止。议题已保留，请另定时间。"))
 
 
 def _handle_speech_opinion_or_remark(submission: RoomSubmission) -> RoomActionResult:
@@ -69,7 +69,7 @@ def _handle_speech_opinion_or_remark(submission: RoomSubmission) -> RoomActionRe
     seat = submission.resolve_seat_id()
     if kind == "hand":
         actions.request_floor(item=item, seat=seat, side=side, **submission.action_kwargs)
-        return RoomActionResult(_("排上队了。"))
+        return RoomActionResult(_("已加入发言队列。"))
     if kind == "opinion":
         actions.record_opinion(item=item, seat=seat, side=side, text=data["words"], **submission.action_kwargs)
         return RoomActionResult(_("意见已记录。"))
@@ -96,7 +96,7 @@ def _find_floor_request(submission: RoomSubmission, seat: UUID) -> tuple[UUID | 
 
 def _handle_withdraw_floor_request(submission: RoomSubmission) -> RoomActionResult:
     actions.withdraw_floor_request(speech=submission.data["speech"], **submission.action_kwargs)
-    return RoomActionResult(_("不说了，手放下了。"))
+    return RoomActionResult(_("已取消发言。"))
 
 
 def _get_target_motion_id(submission: RoomSubmission) -> UUID:
@@ -106,7 +106,7 @@ def _get_target_motion_id(submission: RoomSubmission) -> UUID:
     room = load_meeting_room_state(submission.meeting)
     main = room.find_pending_motion(submission.item)
     if not main:
-        raise Refusal(_("这个议题还没有人提动议。"))
+        raise Refusal(_("该议题暂无动议。"))
     return UUID((room.list_pending_amendments(main) or [main])[0])
 
 
@@ -126,24 +126,24 @@ def _handle_second_motion(submission: RoomSubmission) -> RoomActionResult:
     actions.second_motion(
         motion=_get_target_motion_id(submission), seat=submission.resolve_seat_id(), **submission.action_kwargs
     )
-    return RoomActionResult(_("有人附议了。"))
+    return RoomActionResult(_("附议已记录。"))
 
 
 def _handle_reword_motion(submission: RoomSubmission) -> RoomActionResult:
     actions.reword_motion(
         motion=_get_target_motion_id(submission), text=submission.data["text"], **submission.action_kwargs
     )
-    return RoomActionResult(_("动议改好了，原来的话台账里还有。"))
+    return RoomActionResult(_("动议已修改，原文保留在公开台账中。"))
 
 
 def _handle_withdraw_motion(submission: RoomSubmission) -> RoomActionResult:
     actions.withdraw_motion(motion=_get_target_motion_id(submission), **submission.action_kwargs)
-    return RoomActionResult(_("动议撤回了。"))
+    return RoomActionResult(_("动议已撤回。"))
 
 
 def _handle_close_debate(submission: RoomSubmission) -> RoomActionResult:
     actions.close_debate(motion=_get_target_motion_id(submission), **submission.action_kwargs)
-    return RoomActionResult(_("讨论完了，请表决。"))
+    return RoomActionResult(_("讨论已结束，请表决。"))
 
 
 def _handle_vote_count(submission: RoomSubmission) -> RoomActionResult:
@@ -168,7 +168,7 @@ def _handle_set_spending_options(submission: RoomSubmission) -> RoomActionResult
         anew=data["anew"],
         **submission.action_kwargs,
     )
-    return RoomActionResult(_("列好了，请大家勾。"))
+    return RoomActionResult(_("选项已保存，请组织勾选。"))
 
 
 def _handle_spending_option_ballots(submission: RoomSubmission) -> RoomActionResult:
@@ -184,7 +184,7 @@ def _handle_ballot_correction(submission: RoomSubmission) -> RoomActionResult:
     actions.correct_option_ballot(
         item=submission.item, slip=submission.data["slip"], text=submission.data["text"], **submission.action_kwargs
     )
-    return RoomActionResult(_("改好了。"))
+    return RoomActionResult(_("已更正。"))
 
 
 def _handle_duty_appraisal(submission: RoomSubmission) -> RoomActionResult:
@@ -199,8 +199,8 @@ def _handle_duty_appraisal(submission: RoomSubmission) -> RoomActionResult:
 def _handle_agenda_item_result(submission: RoomSubmission) -> RoomActionResult:
     # A settled item takes no vote, so its pending motion would keep the meeting from ever closing.
     if load_meeting_room_state(submission.meeting).find_pending_motion(submission.item):
-        raise Refusal(_("这个议题还有动议没有表决。请先表决，或者在“修正、撤回”里撤回。"))
-    text = submission.data["text"] or (_("没有议到，留到下次。") if submission.data["postponed"] else "")
+        raise Refusal(_("该议题还有动议未表决。请先表决，或在“修正、撤回”中撤回。"))
+    text = submission.data["text"] or (_("本次未审议，留待下次会议。") if submission.data["postponed"] else "")
     meetings.record_agenda_item_result(
         order=submission.item, text=text, postponed=submission.data["postponed"], **submission.action_kwargs
     )
@@ -209,7 +209,7 @@ def _handle_agenda_item_result(submission: RoomSubmission) -> RoomActionResult:
 
 def _handle_close_meeting(submission: RoomSubmission) -> RoomActionResult:
     meetings.close_meeting(summary=submission.data["summary"], **submission.action_kwargs)
-    return RoomActionResult(_("散会了。纪要在会议的页面上写。"))
+    return RoomActionResult(_("已散会，请到会议详情页撰写纪要。"))
 
 
 # The form and the handler for each action name in the URL.

@@ -68,7 +68,7 @@ def _parse_picked_attendee(submission: RoomSubmission, key: str, typed: str) -> 
     try:
         uuid = UUID(value) if value else None
     except ValueError as error:
-        raise Refusal(_("请再选一次。")) from error
+        raise Refusal(_("请重新选择。")) from error
     if kind == "listed" and uuid:
         return SignInMatch(typed, "", listed=uuid)
     if kind == "office" and uuid:
@@ -100,11 +100,11 @@ def _require_single_matching_attendee(found: list[SignInMatch], typed: str) -> S
     if len(found) == 1:
         return found[0]
     if not found:
-        message = _("没有查到“%(who)s”。不在册的，按这个名字签到：") % {"who": typed}
-        raise Choices(message, [(NAME, typed, _("按名字签到"))])
+        message = _("未找到“%(who)s”。如为不在册人员，可按此姓名签到：") % {"who": typed}
+        raise Choices(message, [(NAME, typed, _("按姓名签到"))])
     if len(found) > MOST:
-        raise Refusal(_("“%(who)s”有很多位，请多写一个字，或者写门牌。") % {"who": typed})
-    message = _("“%(who)s”有 %(n)s 位，是哪一位？") % {"who": typed, "n": len(found)}
+        raise Refusal(_("与“%(who)s”匹配的居民较多，请输入更完整的姓名或门牌。") % {"who": typed})
+    message = _("有 %(n)s 人与“%(who)s”相符，请选择：") % {"who": typed, "n": len(found)}
     raise Choices(message, [(one.key, one.name, one.note) for one in found])
 
 
@@ -122,11 +122,11 @@ def _build_sign_in_arguments(submission: RoomSubmission, match: SignInMatch) -> 
 
 
 def _build_signed_in_result(row: Attendance) -> RoomActionResult:
-    return RoomActionResult(_("%(name)s 签到了。") % {"name": row.name}, seat=str(row.uuid))
+    return RoomActionResult(_("%(name)s 签到成功。") % {"name": row.name}, seat=str(row.uuid))
 
 
 def _build_same_name_attendee_question(refusal: Namesake, key: str) -> Choices:
-    return Choices(str(refusal), [(key + ANOTHER, refusal.seat.name, _("是另一位，签到"))])
+    return Choices(str(refusal), [(key + ANOTHER, refusal.seat.name, _("不是同一人，签到"))])
 
 
 def handle_sign_in(submission: RoomSubmission) -> RoomActionResult:
@@ -157,7 +157,7 @@ def handle_card_sign_in(submission: RoomSubmission) -> RoomActionResult:
     """Sign an attendee in from a photo of the QR code on a neighbour card."""
     found = read_qr_codes(submission.data["photo"].read())
     if not found:
-        raise Refusal(_("照片上没有看清二维码，请靠近一点再拍，或者输入卡号。"))
+        raise Refusal(_("无法识别照片中的二维码，请靠近重拍或输入卡号。"))
     return _build_signed_in_result(
         actions.sign_in_attendee(
             **_build_sign_in_arguments(submission, _identify_attendee(submission, found[0])), **submission.action_kwargs
@@ -189,7 +189,7 @@ def handle_proxy_sign_in(submission: RoomSubmission) -> RoomActionResult:
     # Among namesakes on the list, prefer the one who lives at the proxy's address.
     at_home = [line for line in found if line.person and seat.person and line.person.place_id == seat.person.place_id]
     if len(found := at_home or found) != 1:
-        raise Refusal(_("名单上没有“%(who)s”，或者不止一位。") % {"who": submission.data["absent"]})
+        raise Refusal(_("名单中没有“%(who)s”，或有多人同名。") % {"who": submission.data["absent"]})
     row = actions.sign_in_attendee(listed=found[0].uuid, proxy=seat.uuid, **submission.action_kwargs)
     return RoomActionResult(
         _("%(name)s 由 %(other)s 代为参加。") % {"name": row.name, "other": seat.name}, seat=str(row.uuid)
@@ -218,7 +218,7 @@ def handle_sign_in_sheet(submission: RoomSubmission) -> RoomActionResult:
             signed_in += 1
         elif isinstance(outcome, Namesake) or not isinstance(outcome, AlreadyThere):
             failed.append((typed, str(outcome)))
-    message = ngettext("签到了 %(n)s 位。", "签到了 %(n)s 位。", signed_in) % {"n": signed_in}
+    message = ngettext("已签到 %(n)s 人。", "已签到 %(n)s 人。", signed_in) % {"n": signed_in}
     if failed:
         why = "\n".join(_("%(line)s：%(why)s") % {"line": line, "why": why} for line, why in failed)
         raise Rest(f"{message}\n{why}", {"sheet": "\n".join(line for line, _why in failed)})
@@ -234,7 +234,7 @@ def _resolve_sign_in_sheet_line(
         went = sign_in_sheet.resolve_clock_time_near_meeting(start, line.went) if line.went else None
         found = find_people_to_sign_in(line.who, submission.meeting, submission.by, submission.now, door=line.door)
         if not (found or line.is_one_name):
-            message = _("没有查到“%(who)s”。一行只写一位的姓名、门牌和时间，别的话不写；名字分两段的，中间写“·”。")
+            message = _("未找到“%(who)s”。每行只填一人的姓名、门牌和时间；姓名分两段的，中间用“·”连接。")
             return Refusal(message % {"who": line.who})
         # The person attended, whether or not a known resident.
         match = _require_single_matching_attendee(found, line.who) if found else SignInMatch(line.who, "")

@@ -34,7 +34,7 @@ def correct_sign_in(request: Request, number: str, seat: UUID) -> HttpResponse:
         action = Action(
             _("删除签到"),
             lambda _form: actions.remove_sign_in(number=number, seat=seat, by=viewer, now=now),
-            note=_("到会的人数少一位，别人的号码不变。已经表决过的重新核算，人数或者票数对不上的要重新表决。"),
+            note=_("到会人数减少 1 人，其他人的签到号不变。已完成的表决将重新核算，人数或票数不符的须重新表决。"),
             success=_("已删除%(name)s的签到。") % {"name": row.name},
             intro="deliberation/strike_seat_intro.html",
         )
@@ -45,9 +45,9 @@ def correct_sign_in(request: Request, number: str, seat: UUID) -> HttpResponse:
         _("更正签到人"),
         what=row.meeting.title,
         was=f"{row.name} · {row.person.place.title}" if row.person else row.name,
-        then=[_("到会的人数不变；这个座位上的发言和表决还算在这个座位上。")],
+        then=[_("到会人数不变，该签到号下的发言和表决记录保留。")],
         move=lambda person, _form: actions.reassign_meeting_sign_in(
             number=number, seat=seat, person=person, by=viewer, now=now
         ),
-        instead=Link(_("删除签到"), "?do=strike", "trash-2", _("这个签到没有对应的人？")),
+        instead=Link(_("删除签到"), "?do=strike", "trash-2", _("实际无人到会？")),
     )

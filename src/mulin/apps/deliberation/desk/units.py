@@ -37,7 +37,7 @@ def answer_meeting_invitation(request: Request, uuid: UUID) -> HttpResponse:
 
     def save_answer(form: InvitationAnswerForm) -> None:
         # The form carries the start time it showed, so nobody accepts a meeting that has since been moved.
-        require(request.POST.get("when", when) == when, _("您打开以后，开会的时间改了。请看过新的时间再答复。"))
+        require(request.POST.get("when", when) == when, _("会议时间已变更，请确认新的时间后再答复。"))
         answer_invitation(number=number, invited=uuid, by=by, now=now, **form.cleaned_data)
 
     subject = ActionSubject(

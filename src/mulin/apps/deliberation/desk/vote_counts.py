@@ -41,9 +41,10 @@ def require_vote_shortfall_confirmed(motion: Motion, answer: str) -> None:
     confirmation_key = f"missing:{params['n']}"
     if params["n"] and answer != confirmation_key:
         question = _(
-            "在场能投票的有 %(present)s 位，只数到 %(votes)s 票，还差 %(n)s 位。请再数一遍；有人走了，先记“走了”。"
+            "在场有表决权的 %(present)s 人，票数合计 %(votes)s 票，相差 %(n)s 票。请重新清点；"
+            "如有人离场，请先登记“离场”。"
         )
-        raise Choices(question % params, [(confirmation_key, _("数过了，这 %(n)s 位没有表决") % params, "")])
+        raise Choices(question % params, [(confirmation_key, _("已核对，%(n)s 人未表决") % params, "")])
 
 
 def _build_count_correction_action(request: Request, record: MeetingRecord, motion: UUID) -> Action:
@@ -111,8 +112,8 @@ def edit_vote_count(request: Request, number: str, motion: UUID) -> HttpResponse
     reopen = Action(
         _("重新审议动议"),
         lambda _form: actions.reopen_motion(number=number, motion=motion, by=request.viewer, now=timezone.now()),
-        note=_("这次表决作废，动议需要重新表决。原票数留在公开台账。"),
-        success=_("这次表决不算，重新来议。"),
+        note=_("本次表决作废，动议须重新表决。原票数保留在公开台账中。"),
+        success=_("本次表决已作废，动议将重新审议。"),
         intro="deliberation/count_intro.html",
     )
     return serve_action(

@@ -19,18 +19,18 @@ class OwnObjectionForm(TokenForm):
     """The objection form for a resident who signed in with a neighbour card."""
 
     text = forms.CharField(
-        label=_("哪里不同意、为什么"),
+        label=_("异议内容和理由"),
         max_length=2000,
         widget=forms.Textarea(attrs={"rows": 4}),
-        help_text=_("原话和名字只有工作人员看得到；答复是公开的"),
+        help_text=_("异议原文和姓名仅工作人员可见，答复会公开"),
     )
 
 
 class VisitorObjectionForm(OwnObjectionForm):
     """The objection form for any visitor, with an optional name and phone number."""
 
-    name = forms.CharField(label=_("怎么称呼"), max_length=120, required=False)
-    phone = PhoneField(help_text=_("留了电话，答复以后打给本人"))
+    name = forms.CharField(label=_("称呼"), max_length=120, required=False)
+    phone = PhoneField(help_text=_("留下电话的，答复后将电话告知"))
 
 
 class CounterObjectionForm(VisitorObjectionForm):
@@ -40,7 +40,7 @@ class CounterObjectionForm(VisitorObjectionForm):
         label=_("提出人"),
         max_length=120,
         required=False,
-        help_text=_("姓名、门牌或卡号；不在册的空着，写下面的称呼和电话"),
+        help_text=_("姓名、门牌或卡号；不在册人员请留空，改填下方的称呼和电话"),
     )
     channel = forms.ChoiceField(
         label=_("来源"),
@@ -58,7 +58,7 @@ class ObjectionAnswerForm(TokenForm):
         label=_("待答复的异议"),
         coerce=int,
         widget=forms.CheckboxSelectMultiple,
-        error_messages={"invalid_choice": _("这条异议已经答复过了，或者没有这一条。")},
+        error_messages={"invalid_choice": _("该异议已答复或不存在。")},
     )
     upheld = forms.TypedChoiceField(
         label=_("处理结果"),
@@ -70,7 +70,7 @@ class ObjectionAnswerForm(TokenForm):
         label=_("理由（公开）"),
         max_length=1000,
         widget=forms.Textarea(attrs={"rows": 3}),
-        help_text=_("先说异议是什么，再说理由；不写是谁提的"),
+        help_text=_("请先概述异议，再说明理由，不要写提出人"),
     )
 
     def __init__(self, *args: Any, waiting: Choices, **kwargs: Any) -> None:

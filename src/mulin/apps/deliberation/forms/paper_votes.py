@@ -24,17 +24,17 @@ class PaperVoteForm(TokenForm):
     """The form for a paper vote: attendance, mover and count; absentees may be ticked instead, as most attend."""
 
     item = forms.TypedChoiceField(label=_("表决案"), coerce=int, widget=forms.RadioSelect)
-    text = forms.CharField(label=_("表决的内容（公开）"), max_length=200)
+    text = forms.CharField(label=_("表决内容（公开）"), max_length=200)
     ticks = forms.ChoiceField(
-        label=_("照签到表勾选"),
-        choices=[("present", _("勾的是到会的人")), ("absent", _("勾的是没有到会的人"))],
+        label=_("按签到表勾选"),
+        choices=[("present", _("勾选到会人员")), ("absent", _("勾选缺席人员"))],
         initial="present",
         widget=forms.RadioSelect,
     )
     people = forms.MultipleChoiceField(label=_("应到名单"), required=False, widget=forms.CheckboxSelectMultiple)
     mover = forms.TypedChoiceField(label=_("动议人"), coerce=UUID)
     seconder = forms.TypedChoiceField(label=_("附议人"), coerce=UUID)
-    aside = forms.TypedChoiceField(label=_("回避的人"), coerce=UUID, required=False, empty_value=None)
+    aside = forms.TypedChoiceField(label=_("回避人员"), coerce=UUID, required=False, empty_value=None)
     channel = forms.ChoiceField(label=_("表决方式"))
     yes = WholeNumberField(label=_("赞成"), min_value=0, max_value=MOST)
     no = WholeNumberField(label=_("反对"), min_value=0, max_value=MOST)
@@ -66,7 +66,7 @@ class PaperVoteForm(TokenForm):
             set_field_choices(self, name, [("", str(_("无") if name == "aside" else CHOOSE[1])), *roll])
         set_field_choices(self, "channel", [(code, str(CHANNEL[code])) for code in procedure.channels])
         set_field_choices(
-            self, "owner", [*((name, unit.title) for name, unit in self.units.items()), ("", str(_("以后再定")))]
+            self, "owner", [*((name, unit.title) for name, unit in self.units.items()), ("", str(_("暂不确定")))]
         )
         self.fields["owner"].initial = next(iter(self.units), "")
         unasked = [

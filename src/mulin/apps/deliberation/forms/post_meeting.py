@@ -48,9 +48,9 @@ class DutyForm(TokenForm):
 
     what = forms.CharField(label=_("办理内容"), max_length=300)
     owner = forms.ModelChoiceField(
-        label=_("承办单位"), queryset=Group.objects.none(), to_field_name="uuid", empty_label=_("请选一家")
+        label=_("承办单位"), queryset=Group.objects.none(), to_field_name="uuid", empty_label=_("请选择单位")
     )
-    due = DayField(label=_("办理时限"), planned=True, help_text=_("公示满了才开始办，请把公示的日子算进去"))
+    due = DayField(label=_("办理时限"), planned=True, help_text=_("公示期满后才开始办理，请预留公示时间"))
     budget = AmountField(label=_("预算（元）"), required=False, allow_zero=True, empty=0)
     matter = forms.ChoiceField(label=_("关联事项"), required=False)
 
@@ -78,9 +78,9 @@ class PostResolutionForm(TokenForm):
     """The form for where and when a resolution was posted, with an optional photo."""
 
     where = forms.CharField(label=_("张贴位置"), max_length=200, help_text=_("例如：居委会门口公开栏、3 幢楼下"))
-    photo = forms.FileField(label=_("现场照片"), required=False, help_text=_("拍下贴好的样子，公开作证"))
+    photo = forms.FileField(label=_("现场照片"), required=False, help_text=_("请拍摄张贴现场，照片将公开"))
     posted_at = MomentField(
-        label=_("张贴时间"), required=False, help_text=_("空着就是现在。公示满以前到期的，顺延到公示满的那天")
+        label=_("张贴时间"), required=False, help_text=_("不填则为当前时间。时限早于公示期满的分工，顺延至期满当天")
     )
 
 
@@ -121,7 +121,7 @@ class OpinionAnswerForm(TokenForm):
         label=_("理由（公开）"),
         max_length=4000,
         widget=forms.Textarea(attrs={"rows": 3}),
-        help_text=_("采纳了哪些、怎么用，或者为什么没有采纳；不写提意见的人是谁"),
+        help_text=_("说明采纳的内容和落实方式，或未采纳的原因；不要写提出人"),
     )
 
 
@@ -157,7 +157,7 @@ class AnnotateMinutesForm(TokenForm):
         label=_("补充说明（公开）"),
         max_length=4000,
         widget=forms.Textarea(attrs={"rows": 3}),
-        help_text=_("确认过的纪要不再改；说明附在后面，不写住户的名字"),
+        help_text=_("请勿填写居民姓名"),
     )
 
 
@@ -169,9 +169,9 @@ class FollowUpMeetingForm(TokenForm):
     starts_at = MomentField(label=_("会议时间"), required=False, planned=True)
     room = forms.CharField(label=_("会议地点"), required=False, max_length=80)
     same_people = forms.BooleanField(
-        label=_("沿用应到名单：支部的全体党员，或上次到会的人"), required=False, initial=True
+        label=_("沿用应到名单（支部全体党员或上次到会人员）"), required=False, initial=True
     )
-    posted_on = DayField(label=_("通知贴在公开栏的日期"), required=False, help_text=_("还没有张贴的不用填"))
+    posted_on = DayField(label=_("通知在公开栏的张贴日期"), required=False)
 
     def __init__(self, *args: Any, procedures: Sequence[Any], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -189,6 +189,6 @@ class MinutesForm(forms.Form):
         label=_("会议纪要"),
         max_length=60_000,
         widget=forms.Textarea(attrs={"rows": 30}),
-        help_text=_("照会上的记录写好了，请改到说得清楚为止。公开给大家看，不写住户的名字和门牌。"),
+        help_text=_("初稿根据会场记录生成，请核对修改。纪要将公开，请勿填写居民姓名和门牌。"),
     )
     based_on = forms.IntegerField(required=False, widget=forms.HiddenInput)

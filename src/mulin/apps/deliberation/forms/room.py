@@ -40,14 +40,14 @@ class ActForm(forms.Form):
 class AttendeeForm(ActForm):
     """A form that identifies a meeting's attendee by number or name, or by a hidden id (`seat`)."""
 
-    who = forms.CharField(label=_("谁"), required=False, max_length=120)
+    who = forms.CharField(label=_("参会人"), required=False, max_length=120)
     seat = forms.UUIDField(required=False)
 
 
 class ProxyForm(AttendeeForm):
     """The form that names an attendee and the absent person whom the attendee represents."""
 
-    absent = forms.CharField(label=_("代哪一位"), max_length=120, error_messages={"required": _("请写代哪一位。")})
+    absent = forms.CharField(label=_("委托人"), max_length=120, error_messages={"required": _("请填写委托人。")})
 
 
 class MeetingSignInForm(ActForm):
@@ -61,37 +61,37 @@ class MeetingSignInForm(ActForm):
         """Require a name unless a person was picked from a list."""
         data = super().clean() or {}
         if not data.get("who") and ":" not in data.get("pick", "") and "who" not in self.errors:
-            self.add_error("who", _("请写谁来了。"))
+            self.add_error("who", _("请填写签到人。"))
         return data
 
 
 class UnitSignInForm(ActForm):
     """The form for signing in a unit's representative."""
 
-    who = forms.CharField(label=_("姓名"), max_length=120, error_messages={"required": _("请写谁来了。")})
+    who = forms.CharField(label=_("姓名"), max_length=120, error_messages={"required": _("请填写签到人。")})
     pick = forms.CharField(required=False, max_length=60)
-    unit = forms.UUIDField(label=_("哪个单位"), error_messages={"required": _("请选替哪个单位来的。")})
+    unit = forms.UUIDField(label=_("单位"), error_messages={"required": _("请选择所代表的单位。")})
 
 
 class SignInSheetForm(ActForm):
     """The form for typing in a paper sign-in sheet."""
 
     sheet = forms.CharField(
-        label=_("纸上的签到表"), max_length=20_000, error_messages={"required": _("还没有写名字。")}
+        label=_("纸质签到表"), max_length=20_000, error_messages={"required": _("请至少填写一个姓名。")}
     )
 
 
 class CardPhotoForm(ActForm):
     """The form for signing in with a photo of a neighbour card."""
 
-    photo = forms.FileField(label=_("拍邻里卡"), error_messages={"required": _("请先拍一张。")})
+    photo = forms.FileField(label=_("邻里卡照片"), error_messages={"required": _("请先拍照。")})
 
 
 class ContributionForm(AttendeeForm):
     """The form for an attendee's contribution; `how` stores it as a speech, opinion, remark or raised hand."""
 
-    words = forms.CharField(label=_("说了什么"), required=False, max_length=20_000, strip=True)
-    side = forms.ChoiceField(label=_("哪一边"), required=False, choices=[("", ""), *Side.choices])
+    words = forms.CharField(label=_("发言内容"), required=False, max_length=20_000, strip=True)
+    side = forms.ChoiceField(label=_("立场"), required=False, choices=[("", ""), *Side.choices])
     how = forms.ChoiceField(required=False, choices=[(one, one) for one in ("", "speech", "opinion", "remark", "hand")])
     usual = forms.ChoiceField(required=False, choices=[(one, one) for one in ("", "speech", "opinion", "remark")])
     seconds = WholeNumberField(required=False, min_value=0, max_value=86_400)
@@ -132,9 +132,9 @@ class VoteCountForm(ActForm):
         for channel in CHANNELS:
             for name, label in COUNT_FIELD_LABELS.items():
                 error_messages = {
-                    "invalid": _("票数请写数字。"),
+                    "invalid": _("票数请填写数字。"),
                     "min_value": _("票数不能小于 0。"),
-                    "max_value": _("票数太大了。"),
+                    "max_value": _("票数过大，请核对。"),
                 }
                 field = WholeNumberField(
                     label=label, required=False, min_value=0, max_value=MAX_VOTES, error_messages=error_messages
@@ -194,19 +194,21 @@ class CountCorrectionForm(VoteCountForm):
 class OptionBallotsForm(ActForm):
     """The form for ballots on spending options, one per line."""
 
-    text = forms.CharField(max_length=20_000, error_messages={"required": _("还没有写勾了哪几项。")})
+    text = forms.CharField(max_length=20_000, error_messages={"required": _("请填写勾选的选项。")})
 
 
 class BallotCorrectionForm(OptionBallotsForm):
     """The form for correcting one ballot on spending options."""
 
-    slip = WholeNumberField(min_value=1, max_value=MAX_VOTES, error_messages={"required": _("请写改第几张。")})
+    slip = WholeNumberField(
+        min_value=1, max_value=MAX_VOTES, error_messages={"required": _("请填写要更正的勾选票序号。")}
+    )
 
 
 class SpendingOptionsForm(ActForm):
     """The form for a budget and the options it could pay for."""
 
-    money = forms.CharField(max_length=40, error_messages={"required": _("请写一共有多少。")})
+    money = forms.CharField(max_length=40, error_messages={"required": _("请填写总额。")})
     text = forms.CharField(required=False, max_length=4000)
     most = WholeNumberField(required=False, min_value=0, max_value=MAX_VOTES)
     anew = forms.BooleanField(required=False)
@@ -218,17 +220,17 @@ class AppraiseForm(AttendeeForm):
     duty = forms.UUIDField()
     heard = forms.BooleanField(required=False)
     solved = forms.BooleanField(required=False)
-    satisfied = WholeNumberField(min_value=1, max_value=5, error_messages={"required": _("满意程度请选 1 到 5。")})
+    satisfied = WholeNumberField(min_value=1, max_value=5, error_messages={"required": _("满意度请选择 1 至 5。")})
 
 
 class ItemResultForm(ActForm):
     """The form for an agenda item's result or postponement."""
 
-    text = forms.CharField(label=_("怎么定的"), required=False, max_length=4000)
-    postponed = forms.BooleanField(label=_("这次没定，留到下次"), required=False)
+    text = forms.CharField(label=_("议题结果"), required=False, max_length=4000)
+    postponed = forms.BooleanField(label=_("本次未决定，留待下次"), required=False)
 
 
 class CloseMeetingForm(ActForm):
     """The form for closing a meeting with a short summary."""
 
-    summary = forms.CharField(label=_("简单说说定了什么"), required=False, max_length=20_000)
+    summary = forms.CharField(label=_("会议结果摘要"), required=False, max_length=20_000)

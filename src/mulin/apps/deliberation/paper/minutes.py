@@ -40,7 +40,7 @@ def build_minutes_printout(
             typeset.Heading(_("补充说明")),
             typeset.Paragraph(f"{format_short_date(to_local_date(one.at))}　{one.text}"),
         ]
-    blocks.append(typeset.Signing([_("主持人"), _("记录人"), _("到会的人"), _("到会的人")]))
+    blocks.append(typeset.Signing([_("主持人"), _("记录人"), _("到会人员"), _("到会人员")]))
     return typeset.Record(
         community=frame.community,
         title=title or meeting.title,
@@ -50,8 +50,8 @@ def build_minutes_printout(
         phone=frame.phone,
         day=frame.day,
         link=frame.link,
-        scan=_("扫码看这个会"),
-        proof=_("这份纪要的指纹是 %(sha256)s") % {"sha256": state.minutes.sha256[:24]} if state.minutes else "",
+        scan=_("扫码查看会议详情"),
+        proof=_("本纪要校验值：%(sha256)s") % {"sha256": state.minutes.sha256[:24]} if state.minutes else "",
         english=is_english_active(),
     )
 
@@ -66,12 +66,12 @@ def describe_minutes_status(state: rules.MeetingState) -> str:
             "refused": len(state.minutes.refused),
         }
         if not state.minutes.signed:
-            return _("%(day)s定稿，没有记下谁签了字") % facts
+            return _("%(day)s定稿，未登记签字情况") % facts
         if state.minutes.refused:
-            return _("%(day)s确认：到会 %(came)s 位，%(signed)s 位签了字，%(refused)s 位不肯签") % facts
-        return _("%(day)s确认：到会 %(came)s 位，%(signed)s 位签了字") % facts
+            return _("%(day)s确认：到会 %(came)s 人，%(signed)s 人签字，%(refused)s 人拒绝签字") % facts
+        return _("%(day)s确认：到会 %(came)s 人，%(signed)s 人签字") % facts
     if state.minutes:
-        return _("第 %(n)s 稿，%(day)s公布，还没有确认") % {
+        return _("第 %(n)s 稿，%(day)s公布，待确认") % {
             "n": state.minutes.version,
             "day": format_short_date(to_local_date(state.minutes.posted_at)),
         }

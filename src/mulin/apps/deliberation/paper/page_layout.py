@@ -37,7 +37,7 @@ MAX_POSTER_TEXT = 600
 
 def truncate_for_poster(text: str, most: int = MAX_POSTER_TEXT) -> str:
     """Truncate a text to fit a poster, ending with a pointer to the full text online."""
-    more = _("……（全文扫码看）")
+    more = _("……（扫码查看全文）")
     return text if len(text) <= most else text[: most - len(more)] + more
 
 

@@ -20,7 +20,7 @@ ON_THE_BOARD = ("talk", "council", "hearing")
 
 
 def _build_duty_table(owed: Sequence[DutyProgress]) -> typeset.Table:
-    columns = [typeset.Column(_("做什么"), 5), typeset.Column(_("谁来做"), 5), typeset.Column(_("到哪天"), 4)]
+    columns = [typeset.Column(_("办理内容"), 5), typeset.Column(_("承办单位"), 5), typeset.Column(_("办理时限"), 4)]
     return typeset.Table(
         columns, [(one.duty.what, one.duty.owner.title, format_short_date(one.duty.due_on)) for one in owed]
     )
@@ -29,12 +29,14 @@ def _build_duty_table(owed: Sequence[DutyProgress]) -> typeset.Table:
 def _build_objection_or_revocation_blocks(row: Resolution) -> Iterator[typeset.Block]:
     """Yield the blocks on how to object to a resolution and the answers so far, or on its revocation."""
     if row.state == Resolution.State.REVOKED:
-        yield typeset.Framed(_("这个决议撤销了"), truncate_for_poster(row.revoked_why), tone="warm")
+        yield typeset.Framed(_("本决议已撤销"), truncate_for_poster(row.revoked_why), tone="warm")
     elif row.state in {Resolution.State.PASSED, Resolution.State.POSTED}:
         until = (
-            _("公示到 %(day)s") % {"day": format_short_date(row.posted_until)} if row.posted_until else _("张贴公示")
+            _("公示至 %(day)s") % {"day": format_short_date(row.posted_until)} if row.posted_until else _("张贴公示")
         )
-        yield typeset.Framed(until, _("有异议可以到窗口说、写条子，或者在网上提。每条都答复了，决议才生效。"))
+        yield typeset.Framed(
+            until, _("如有异议，您可到服务窗口当面或书面提出，也可在网上提出。异议全部答复后，决议才生效。")
+        )
         for reason in dict.fromkeys(
             row.objections.exclude(answer="").order_by("order").values_list("reason", flat=True)
         ):
@@ -46,8 +48,8 @@ def build_objection_forms(shown: MeetingPage, frame: MeetingLetterhead, *, count
     fields = [
         typeset.Blank(_("姓名、门牌")),
         typeset.Blank(_("电话")),
-        typeset.Blank(_("哪一项决议")),
-        typeset.Blank(_("哪里不同意、为什么"), 4),
+        typeset.Blank(_("针对的决议")),
+        typeset.Blank(_("异议内容和理由"), 4),
     ]
     slip = typeset.SmallForm(
         title=_("异议条"),
@@ -55,7 +57,7 @@ def build_objection_forms(shown: MeetingPage, frame: MeetingLetterhead, *, count
         meeting=shown.meeting.title,
         number=shown.meeting.thread.number,
         fields=fields,
-        rule=_("公示期内交到窗口。每条都答复，不公布名字。"),
+        rule=_("请在公示期内交到服务窗口。我们逐条答复，不公开姓名。"),
         phone=frame.phone,
     )
     return [slip] * count
@@ -66,7 +68,7 @@ def _build_agenda_item_result_blocks(topic: AgendaItemSummary, several: bool) ->
         yield typeset.Heading(topic.item.title)
     counted = [vote for vote in topic.votes if not vote.amends]
     for vote in counted:
-        said = _("通过：%(text)s") if vote.passed else _("没有通过：%(text)s")
+        said = _("通过：%(text)s") if vote.passed else _("未通过：%(text)s")
         figures = _("应到 %(entitled)s 人。%(words)s") % {"entitled": vote.entitled, "words": vote.words}
         yield typeset.Framed(
             said % {"text": truncate_for_poster(vote.text)}, figures, tone="good" if vote.passed else "plain"
@@ -95,9 +97,9 @@ def build_meeting_result_poster(shown: MeetingPage, frame: MeetingLetterhead) ->
     facts = [(_("时间"), there)]
     absent = [one.name for one in shown.powers if one.asked and not one.came]
     if absent:
-        facts.append((_("请了没有到"), "\n".join(absent)))
+        facts.append((_("受邀未到会"), "\n".join(absent)))
     if meeting.kind in ON_THE_BOARD and not any(topic.resolutions for topic in shown.topics):
-        facts.append((_("张贴"), _("至少 %(days)s 天") % {"days": POSTING_DAYS}))
+        facts.append((_("张贴期限"), _("至少 %(days)s 天") % {"days": POSTING_DAYS}))
     blocks: list[typeset.Block] = [typeset.Facts(facts)]
     for topic in shown.topics:
         blocks += _build_agenda_item_result_blocks(topic, several=len(shown.topics) > 1)
@@ -107,9 +109,9 @@ def build_meeting_result_poster(shown: MeetingPage, frame: MeetingLetterhead) ->
 def build_commitments_poster(shown: MeetingPage, frame: MeetingLetterhead) -> typeset.Poster:
     """Build the poster that lists a meeting's duties and whether each was carried out."""
     columns = [
-        typeset.Column(_("我们答应的"), 5),
-        typeset.Column(_("到哪天，谁"), 5),
-        typeset.Column(_("做到了没有"), 4),
+        typeset.Column(_("承诺事项"), 5),
+        typeset.Column(_("时限和单位"), 5),
+        typeset.Column(_("落实情况"), 4),
     ]
     rows = [
         (one.duty.what, f"{format_short_date(one.duty.due_on)} {one.duty.owner.title}", _describe_duty_progress(one))
@@ -117,11 +119,11 @@ def build_commitments_poster(shown: MeetingPage, frame: MeetingLetterhead) -> ty
         for one in topic.owed
     ]
     blocks: list[typeset.Block] = [
-        typeset.Facts([(_("哪次会定的"), f"{shown.meeting.title}\n{format_meeting_time(shown.meeting.starts_at)}")]),
-        typeset.Table(columns, rows) if rows else typeset.Paragraph(_("这个会没有定下要办的事。")),
-        typeset.Paragraph(_("办完不等于解决。没有解决的，请告诉我们，重新来办。")),
+        typeset.Facts([(_("决定会议"), f"{shown.meeting.title}\n{format_meeting_time(shown.meeting.starts_at)}")]),
+        typeset.Table(columns, rows) if rows else typeset.Paragraph(_("本次会议没有确定需办理的事项。")),
+        typeset.Paragraph(_("如果问题仍未解决，请告诉我们，我们将重新办理。")),
     ]
-    return _build_meeting_poster(shown, frame, _("兑现情况"), _("我们答应的，我们做到的"), blocks)
+    return _build_meeting_poster(shown, frame, _("兑现情况"), _("承诺事项及落实情况"), blocks)
 
 
 def _describe_duty_progress(one: DutyProgress) -> str:
@@ -133,7 +135,7 @@ def _describe_duty_progress(one: DutyProgress) -> str:
     )
     if not one.judged:
         return said
-    return said + _("；%(n)s 位评了，%(solved)s 位说解决了") % {"n": one.judged, "solved": one.solved}
+    return said + _("；%(n)s 人参加评议，%(solved)s 人认为已解决") % {"n": one.judged, "solved": one.solved}
 
 
 def _build_meeting_poster(
@@ -149,7 +151,7 @@ def _build_meeting_poster(
         day=frame.day,
         phone=frame.phone,
         link=frame.link,
-        scan=_("扫码看全文和进度"),
+        scan=_("扫码查看全文和进度"),
         day_code=frame.day_code,
         number=meeting.thread.number,
         english=is_english_active(),

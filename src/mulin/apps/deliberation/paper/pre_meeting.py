@@ -23,20 +23,18 @@ SPARE = 4  # rows left for whoever is not on the list
 def describe_who_may_attend(procedure: Procedure | None) -> str:
     """Describe in everyday words who votes at a meeting and who may come to listen."""
     told = {
-        "residents": _("住在这里的人都可以来，成年人都有一票"),
-        "delegates": _("代表和居（村）委会成员表决；大家都可以来听、来说"),
+        "residents": _("本地居民均可参加，成年居民每人一票"),
+        "delegates": _("代表和居（村）委会成员表决；欢迎居民旁听、发言"),
         "owners": _("业主表决，按人数和专有部分面积计票"),
-        "stakeholders": _("集体经济组织的成年成员；来不了的可以书面委托同一户的成年成员"),
-        "member_delegates": _("成员代表表决；大家都可以来听"),
-        "households": _("每户来一位，一户一票"),
-        "representatives": _("居民代表表决；大家都可以来听")
-        if procedure and procedure.majority
-        else _("代表来说；大家都可以来听"),
-        "members": _("议事会成员表决；大家都可以来听、来说"),
-        "party": _("党员表决；大家都可以来听"),
-        "affected": _("和这件事有关的人都请来；别人也可以来听"),
+        "stakeholders": _("集体经济组织的成年成员；不能到会的，可书面委托同一户的成年成员"),
+        "member_delegates": _("成员代表表决；欢迎旁听"),
+        "households": _("每户派一名代表，一户一票"),
+        "representatives": _("居民代表表决；欢迎旁听") if procedure and procedure.majority else _("代表发言；欢迎旁听"),
+        "members": _("议事会成员表决；欢迎居民旁听、发言"),
+        "party": _("党员表决；欢迎旁听"),
+        "affected": _("请与议题有关的居民参加；欢迎其他居民旁听"),
     }
-    return told.get(procedure.eligible if procedure else "", _("住在这里的人都可以来，来听来说都行"))
+    return told.get(procedure.eligible if procedure else "", _("本地居民均可参加，欢迎旁听、发言"))
 
 
 def describe_speaking_rules(procedure: Procedure | None) -> str:
@@ -44,18 +42,18 @@ def describe_speaking_rules(procedure: Procedure | None) -> str:
     said = []
     if procedure and procedure.speeches_each and procedure.speech_seconds:
         facts = {"times": procedure.speeches_each, "minutes": format_speaking_time(procedure)}
-        said.append(_("每人就一个动议最多说 %(times)s 次，每次 %(minutes)s 分钟，没说过的先说。") % facts)
+        said.append(_("每人就同一动议最多发言 %(times)s 次，每次 %(minutes)s 分钟，未发言者优先。") % facts)
     elif procedure and procedure.speech_seconds:
-        said.append(_("每人一次说 %(minutes)s 分钟，没说过的先说。") % {"minutes": format_speaking_time(procedure)})
-    return "".join([*said, _("来不了的打值班电话，我们替您带话。")])
+        said.append(_("每人每次发言 %(minutes)s 分钟，未发言者优先。") % {"minutes": format_speaking_time(procedure)})
+    return "".join([*said, _("如您不能到会，可拨打值班电话，我们代为转达意见。")])
 
 
 def _describe_agenda_item_purpose(item: AgendaItemState) -> str:
     told = {
-        "inform": _("通报一下"),
-        "hear": _("听一听大家的意见"),
-        "decide": _("议一议，定下来"),
-        "evaluate": _("请大家评一评"),
+        "inform": _("情况通报"),
+        "hear": _("征求居民意见"),
+        "decide": _("讨论并决定"),
+        "evaluate": _("请居民评议"),
     }
     return told.get(item.purpose, "")
 
@@ -66,14 +64,14 @@ def build_meeting_notice(
     """Build the poster that announces a meeting."""
     meeting = shown.meeting
     procedure = shown.state.procedure
-    facts = [(_("谁可以来"), describe_who_may_attend(procedure))]
+    facts = [(_("参加对象"), describe_who_may_attend(procedure))]
     if shown.state.part:
-        facts.insert(0, (_("哪里的会"), shown.state.part_name))
+        facts.insert(0, (_("会议范围"), shown.state.part_name))
     if shown.state.urgent:
         facts.append((_("临时通知"), shown.state.urgent))
     asked = [one.name for one in shown.powers if one.asked]
     if asked:
-        facts.append((_("请到场"), truncate_for_poster("\n".join(asked), 2000)))
+        facts.append((_("邀请到会"), truncate_for_poster("\n".join(asked), 2000)))
     if shown.delegates and shown.delegates.names:
         facts.append((_("代表名单"), truncate_for_poster(_("、").join(shown.delegates.names), 2000)))
     blocks: list[typeset.Block] = [typeset.Paragraph(meeting.notice)] if meeting.notice else []
@@ -83,8 +81,8 @@ def build_meeting_notice(
     ]
     if shown.topics:
         points = [typeset.Point(topic.item.title, _describe_agenda_item_purpose(topic.item)) for topic in shown.topics]
-        blocks += [typeset.Heading(_("议什么")), typeset.Points(points)]
-    blocks += [typeset.Heading(_("怎么说话")), typeset.Paragraph(describe_speaking_rules(procedure))]
+        blocks += [typeset.Heading(_("会议议题")), typeset.Points(points)]
+    blocks += [typeset.Heading(_("发言须知")), typeset.Paragraph(describe_speaking_rules(procedure))]
     return typeset.Poster(
         community=frame.community,
         kind=str(meeting.get_kind_display()),
@@ -94,7 +92,7 @@ def build_meeting_notice(
         day=frame.day,
         phone=frame.phone,
         link=frame.link,
-        scan=_("扫码看这个会"),
+        scan=_("扫码查看会议详情"),
         day_code=frame.day_code,
         number=meeting.thread.number,
         paper=paper,
@@ -106,7 +104,7 @@ def _build_reading_material_blocks(shown: MeetingPage) -> Iterator[typeset.Block
     for topic in shown.topics:
         if topic.item.material or topic.item.files:
             yield typeset.Heading(_("材料：%(title)s") % {"title": topic.item.title})
-            yield typeset.Paragraph(topic.item.material or _("见附上的文件；网上也能看，扫右上角的码。"))
+            yield typeset.Paragraph(topic.item.material or _("详见附件，也可扫描右上角二维码在线查看。"))
 
 
 def build_agenda_printout(shown: MeetingPage, frame: MeetingLetterhead) -> typeset.Record:
@@ -115,7 +113,7 @@ def build_agenda_printout(shown: MeetingPage, frame: MeetingLetterhead) -> types
     state = shown.state
     facts = [(_("时间"), format_meeting_time(meeting.starts_at)), (_("地点"), meeting.room)]
     if state.procedure is not None:
-        facts.append((_("按什么规矩"), describe_voting_rules(state.procedure)))
+        facts.append((_("适用规程"), describe_voting_rules(state.procedure)))
     points = [typeset.Point(topic.item.title, _describe_agenda_item_purpose(topic.item)) for topic in shown.topics]
     return typeset.Record(
         community=frame.community,
@@ -130,7 +128,7 @@ def build_agenda_printout(shown: MeetingPage, frame: MeetingLetterhead) -> types
         phone=frame.phone,
         day=frame.day,
         link=frame.link,
-        scan=_("扫码看这个会"),
+        scan=_("扫码查看会议详情"),
         english=is_english_active(),
     )
 
@@ -142,14 +140,21 @@ def describe_voting_rules(procedure: Procedure) -> str:
         share = {"of": procedure.quorum.of, "out_of": procedure.quorum.out_of}
         more = procedure.quorum.strictly
         said.append(
-            (_("超过应到的 %(of)s/%(out_of)s 到场才能定") if more else _("应到的 %(of)s/%(out_of)s 到场才能定")) % share
+            (
+                _("到会人数须超过应到人数的 %(of)s/%(out_of)s")
+                if more
+                else _("到会人数须达到应到人数的 %(of)s/%(out_of)s")
+            )
+            % share
         )
     if procedure.majority:
         share = {"of": procedure.majority.of, "out_of": procedure.majority.out_of}
         more = procedure.majority.strictly
-        said.append((_("超过 %(of)s/%(out_of)s 赞成才算通过") if more else _("%(of)s/%(out_of)s 赞成才算通过")) % share)
+        said.append(
+            (_("超过 %(of)s/%(out_of)s 赞成方可通过") if more else _("至少 %(of)s/%(out_of)s 赞成方可通过")) % share
+        )
     else:
-        said.append(_("这个会听意见，不表决"))
+        said.append(_("本次会议只听取意见，不表决"))
     return _("；").join(said)
 
 
@@ -159,18 +164,18 @@ def build_sign_in_sheet(shown: MeetingPage, frame: MeetingLetterhead, roll: Sequ
     labels = dict(Capacity.choices)
     rows = [(line.name, str(labels[line.capacity]), "", "") for line in roll]
     return typeset.ListSheet(
-        title=_("%(title)s：签到") % {"title": meeting.title},
+        title=_("%(title)s：签到表") % {"title": meeting.title},
         community=frame.community,
         phone=frame.phone,
         day=frame.day,
         columns=[
             typeset.Column(_("姓名"), 4),
             typeset.Column(_("身份（门牌或单位）"), 5),
-            typeset.Column(_("几点来的"), 2),
+            typeset.Column(_("到场时间"), 2),
             typeset.Column(_("签名"), 4),
         ],
         rows=rows,
-        intro=[f"{format_meeting_time(meeting.starts_at)}　{meeting.room}", _("中途离开的，请在签名旁写上几点走的。")],
+        intro=[f"{format_meeting_time(meeting.starts_at)}　{meeting.room}", _("中途离场的，请在签名旁注明离场时间。")],
         blank_rows=_round_up_to_full_pages(len(rows) + SPARE) - len(rows),
         row_mm=12,
         link=frame.link,

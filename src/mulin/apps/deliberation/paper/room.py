@@ -22,13 +22,13 @@ def build_speaking_request_forms(
     procedure = shown.state.procedure
     fields: list[typeset.Blank | typeset.Choice] = [
         typeset.Blank(_("姓名")),
-        typeset.Blank(_("第几个议题")),
-        typeset.Choice(_("您"), [_("赞成"), _("反对"), _("问一问")]),
-        typeset.Blank(_("想说什么"), 4),
+        typeset.Blank(_("议题序号")),
+        typeset.Choice(_("立场"), [_("赞成"), _("反对"), _("提问")]),
+        typeset.Blank(_("发言要点"), 4),
     ]
-    rule = _("写好交给工作人员，叫到号再说。")
+    rule = _("填好后请交给工作人员，按叫号顺序发言。")
     if procedure and procedure.speech_seconds:
-        rule += _("一次 %(minutes)s 分钟。") % {"minutes": format_speaking_time(procedure)}
+        rule += _("每次发言 %(minutes)s 分钟。") % {"minutes": format_speaking_time(procedure)}
     return [
         typeset.SmallForm(
             title=_("发言条"),
@@ -49,7 +49,7 @@ def build_motion_ballots(
 ) -> list[typeset.Ballot]:
     """Build identical ballots for a motion; a long motion is truncated and refers to the posted text."""
     meeting = shown.meeting
-    text = motion if len(motion) <= LONGEST_MOTION else motion[: LONGEST_MOTION - 16] + _("……（全文见墙上）")
+    text = motion if len(motion) <= LONGEST_MOTION else motion[: LONGEST_MOTION - 16] + _("……（全文见张贴公告）")
     ballot = typeset.Ballot(
         community=frame.community,
         title=_("表决票"),
@@ -57,9 +57,9 @@ def build_motion_ballots(
         number=meeting.thread.number,
         motion=text,
         options=[_("赞成"), _("反对"), _("弃权")],
-        rule=_("只打一个勾，背面写门牌和专有部分面积。")
+        rule=_("限勾选一项，请在背面填写门牌和专有部分面积。")
         if shown.state.area
-        else _("只在一个框里打勾；都不打或打了几个的，不算。"),
+        else _("限勾选一项，不选或多选无效。"),
         phone=frame.phone,
         seal=_("盖章有效"),
     )
@@ -76,14 +76,14 @@ def build_tally_sheet(shown: MeetingPage, frame: MeetingLetterhead, motion: str)
         number=shown.meeting.thread.number,
         standing=shown.meeting.title,
         blocks=[
-            typeset.Facts([(_("动议"), motion), (_("发出几张"), ""), (_("收回几张"), ""), *areas]),
+            typeset.Facts([(_("动议"), motion), (_("发出张数"), ""), (_("收回张数"), ""), *areas]),
             typeset.Table(
-                [typeset.Column(_("票"), 2), typeset.Column(_("画“正”字"), 8), typeset.Column(_("张数"), 2)],
+                [typeset.Column(_("表决意见"), 2), typeset.Column(_("画“正”字"), 8), typeset.Column(_("张数"), 2)],
                 rows,
                 row_mm=26,
             ),
-            typeset.Paragraph(_("收回的不能比发出的多。请两个人各数一遍；数的不一样，从头再数。")),
-            typeset.Signing([_("唱票"), _("计票"), _("监票"), _("时间")]),
+            typeset.Paragraph(_("收回张数不得多于发出张数。请两人分别清点，结果不一致的须重新清点。")),
+            typeset.Signing([_("唱票人"), _("计票人"), _("监票人"), _("时间")]),
         ],
         phone=frame.phone,
         day=frame.day,
@@ -96,11 +96,11 @@ def build_option_ballots(
 ) -> list[typeset.LargePrint]:
     """Build anonymous, unnumbered ballots on which members tick an item's spending options."""
     state = ticked.state
-    rule = _("一共 %(money)s。想办的，在框里打勾；勾多的先办，钱不够的跳过。不写名字。") % {
+    rule = _("资金共 %(money)s。请勾选您希望办理的项目，得票多的优先，剩余资金不足的项目跳过。不记名。") % {
         "money": amounts.format_amount(state.money)
     }
     if state.most:
-        rule += _("最多勾 %(n)s 项，多了作废。") % {"n": state.most}
+        rule += _("最多勾选 %(n)s 项，多选作废。") % {"n": state.most}
     offered = [
         _("%(name)s（%(title)s）") % {"name": f"{n}. {name}", "title": amounts.format_amount(cost)}
         for n, (name, cost) in enumerate(state.options, 1)
@@ -109,7 +109,7 @@ def build_option_ballots(
         community=frame.community,
         title=ticked.title,
         number=shown.meeting.thread.number,
-        blocks=[typeset.Paragraph(rule), typeset.Question(_("先办哪几样？"), options=offered)],
+        blocks=[typeset.Paragraph(rule), typeset.Question(_("您希望优先办理哪些项目？"), options=offered)],
         phone=frame.phone,
         printed=frame.day,
         points=20,

@@ -78,7 +78,7 @@ def get_attendee_by_name(people: Sequence[RoomAttendee], typed: str) -> RoomAtte
     """Return the one attendee matching a number, a name, part of one or initials, preferring those present."""
     text = typed.strip()
     if not text:
-        raise Refusal(_("请写是谁：号码，或者名字。"))
+        raise Refusal(_("请填写签到号或姓名。"))
     number, _blank, rest = text.partition(" ")
     if number.isdecimal():
         one = next((one for one in people if one.n == int(number)), None)
@@ -93,8 +93,8 @@ def get_attendee_by_name(people: Sequence[RoomAttendee], typed: str) -> RoomAtte
     found = [one for one in found if build_name_key(one.name) == key] or found
     found = [one for one in found if one.here] or found
     if not found:
-        raise Refusal(_("签到的人里没有“%(who)s”，请先签到。") % {"who": text})
+        raise Refusal(_("“%(who)s”尚未签到，请先签到。") % {"who": text})
     if len(found) > 1:
         who = "、".join(str(one) for one in found[:MAX_MATCHES])
-        raise Refusal(_("“%(who)s”有几位：%(found)s。请写号码。") % {"who": text, "found": who})
+        raise Refusal(_("有多人与“%(who)s”相符：%(found)s。请填写签到号。") % {"who": text, "found": who})
     return found[0]

@@ -41,28 +41,28 @@ def _compute_duty_progress(duty: Duty, today: date) -> DutyProgress:
     matter, judged, solved = (getattr(duty, name) for name in ("matter_state", "judged", "solved"))
     if stands == Resolution.State.REVOKED:
         standing = "closed"
-        label = _("决议撤销了")
+        label = _("决议已撤销")
     elif matter == "reopened":
         standing = "again"
-        label = _("没有解决，重新办")
+        label = _("未解决，重新办理")
     elif duty.done_at:
         late = (to_local_date(duty.done_at) - duty.due_on).days
         standing = "done"
-        label = _("办完了")
+        label = _("已办结")
         if late > 0:
-            label = ngettext("办完了，晚了 %(n)s 天", "办完了，晚了 %(n)s 天", late) % {"n": late}
+            label = ngettext("已办结，逾期 %(n)s 天", "已办结，逾期 %(n)s 天", late) % {"n": late}
     elif matter == "explained":
         standing = "closed"
-        label = _("办不了，已经说明原因")
+        label = _("无法办理，已说明原因")
     elif stands in {Resolution.State.PASSED, Resolution.State.POSTED}:
         standing = "waiting"
-        label = _("公示以后开始办")
+        label = _("公示期满后办理")
     elif duty.due_on < today:
         standing = "late"
-        label = _("晚了")
+        label = _("已逾期")
     else:
         standing = "now"
-        label = _("正在办")
+        label = _("办理中")
     return DutyProgress(duty, standing, label, judged, solved)
 
 

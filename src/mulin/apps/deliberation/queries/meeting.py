@@ -178,7 +178,7 @@ def _load_visible_texts(record: MeetingRecord, viewer: Viewer) -> dict[str, str]
 
 
 def _group_speeches_by_side(room_state: Room, order: int, texts: Mapping[str, str]) -> list[tuple[str, list[str]]]:
-    titles = {Side.FOR: _("赞成的说"), Side.AGAINST: _("反对的说"), Side.ASK: _("还有人问")}
+    titles = {Side.FOR: _("赞成意见"), Side.AGAINST: _("反对意见"), Side.ASK: _("现场提问")}
     spoken = sorted(
         (one for one in room_state.speeches.values() if one.item == order and one.gist in texts and one.spoke_at),
         key=lambda one: one.spoke_at or one.asked_at,
@@ -190,7 +190,7 @@ def _group_speeches_by_side(room_state: Room, order: int, texts: Mapping[str, st
 def _describe_vote_and_validity(meeting: rules.MeetingState, motion: state.Motion) -> str:
     doubt = vote_counts.find_reason_vote_is_invalid(meeting, motion)
     return vote_counts.describe_motion_result(meeting, motion) + (
-        _("这次表决要重来：%(why)s") % {"why": doubt} if doubt else ""
+        _("本次表决须重新进行：%(why)s") % {"why": doubt} if doubt else ""
     )
 
 

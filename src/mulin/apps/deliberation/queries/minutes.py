@@ -53,7 +53,7 @@ def _list_minutes_header_lines(record: MeetingRecord, page: MeetingPage) -> Iter
     yield _("时间"), format_meeting_time(state.opened_at or meeting.starts_at, state.closed_at)
     yield _("地点"), meeting.room
     if meeting.convenor:
-        yield _("召集"), meeting.convenor.title
+        yield _("召集单位"), meeting.convenor.title
     if chair := _describe_meeting_chairperson(record):
         yield _("主持"), chair
     yield _("记录"), _format_minute_taker_names(record)
@@ -64,12 +64,12 @@ def _list_minutes_header_lines(record: MeetingRecord, page: MeetingPage) -> Iter
     yield _("实到"), _("%(n)s 人（%(counts)s）") % {"n": page.total, "counts": counts}
     came = [one.name for one in page.powers if one.came]
     if came:
-        yield _("任职到会"), _("；").join(came)
+        yield _("到会单位及任职人员"), _("；").join(came)
     away = [one.name for one in page.powers if one.asked and not one.came]
     if away:
-        yield _("缺席"), _("；").join(_("%(name)s（已请，没有到）") % {"name": name} for name in away)
+        yield _("缺席"), _("；").join(_("%(name)s（受邀未到会）") % {"name": name} for name in away)
     for one in page.state.broken:
-        yield _("前一次"), _describe_inquorate_sitting(one.at, one.entitled, one.present)
+        yield _("前次会议"), _describe_inquorate_sitting(one.at, one.entitled, one.present)
     yield _("议题"), "\n" + "\n".join(f"{n}. {topic.item.title}" for n, topic in enumerate(page.topics, 1))
 
 
@@ -80,7 +80,7 @@ def _describe_inquorate_sitting(at: datetime, entitled: int, present: int) -> st
         "entitled": entitled,
         "present": present,
     }
-    return _("%(day)s %(time)s 不足法定人数，应到 %(entitled)s，在场 %(present)s，改期再开") % facts
+    return _("%(day)s %(time)s 不足法定人数（应到 %(entitled)s 人，在场 %(present)s 人），会议改期") % facts
 
 
 def _add_full_stop(text: str) -> str:
@@ -102,15 +102,15 @@ def _list_agenda_item_paragraphs(topic: AgendaItemSummary) -> Iterator[str]:
         yield result.summary
         yield from (f"{row.name}（{row.cost}）：{row.ticked}，{row.label}。{row.why}" for row in result.rows)
     for vote in topic.votes:
-        kind = _("修正") if vote.amends else _("修正后的动议") if vote.changed else _("动议")
+        kind = _("修正案") if vote.amends else _("修正后的动议") if vote.changed else _("动议")
         yield _("%(kind)s：%(text)s") % {"kind": kind, "text": vote.text}
         yield _("表决：应到 %(entitled)s 人。%(words)s") % {"entitled": vote.entitled, "words": vote.words}
     if topic.became:
-        said = _("留到下次：%(text)s") if topic.item.postponed else _("决定：%(text)s")
+        said = _("留待下次：%(text)s") if topic.item.postponed else _("决定：%(text)s")
         yield said % {"text": topic.became}
     for one in topic.owed:
         facts = {"what": one.duty.what, "owner": one.duty.owner.title, "day": format_short_date(one.duty.due_on)}
-        yield _("由%(owner)s在%(day)s以前办好：%(what)s") % facts
+        yield _("由%(owner)s在%(day)s前完成：%(what)s") % facts
 
 
 def draft_minutes(record: MeetingRecord, *, now: datetime) -> str:
@@ -125,7 +125,7 @@ def _compose_minutes_text(record: MeetingRecord, now: datetime) -> str:
     parts = [
         MinutesSection(
             f"{format_chinese_numeral(n)}、{topic.item.title}",
-            tuple(_list_agenda_item_paragraphs(topic)) or (_("没有记下发言。"),),
+            tuple(_list_agenda_item_paragraphs(topic)) or (_("无发言记录。"),),
         )
         for n, topic in enumerate(page.topics, 1)
     ]

@@ -22,7 +22,7 @@ from mulin.engines import budget
 def format_option_ballot(slip: OptionBallot) -> str:
     """Format one ballot as its ticked numbers, or as blank, void or deleted."""
     if isinstance(slip, str):
-        return _("删掉了") if slip == STRUCK else _("废票")
+        return _("已删除") if slip == STRUCK else _("废票")
     return " ".join(map(str, slip)) or _("空白")
 
 
@@ -49,7 +49,7 @@ class OptionBallotSummary:
             "void": state.slips.count(VOID),
             "blank": state.slips.count(()),
         }
-        counted = _("能投票的 %(voters)s 位，收回 %(n)s 张单子，其中空白 %(blank)s 张、作废 %(void)s 张。") % facts
+        counted = _("有表决权的 %(voters)s 人，收回勾选票 %(n)s 张，其中空白 %(blank)s 张、作废 %(void)s 张。") % facts
         return replace(found, notes=[counted, *found.notes])
 
     @property
@@ -78,7 +78,7 @@ class OptionBallotSummary:
         chosen = [row for row in self.result.rows if row.state == budget.State.CHOSEN]
         what = _("、").join(_("%(name)s（%(title)s）") % {"name": row.name, "title": row.cost} for row in chosen)
         return (
-            _("用 %(spent)s办：%(what)s。") % {"spent": amounts.format_amount(self.outcome.spent), "what": what}
+            _("安排 %(spent)s用于：%(what)s。") % {"spent": amounts.format_amount(self.outcome.spent), "what": what}
             if chosen
             else ""
         )

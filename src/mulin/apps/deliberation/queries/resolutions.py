@@ -88,17 +88,17 @@ def list_resolution_steps(row: Resolution, *, undone: bool = False) -> list[Reso
     """Return a resolution's stages, marking the current one; `undone` is set if a duty proved unfeasible."""
     until = format_short_date(row.posted_until) if row.posted_until else ""
     order = [State.PASSED, State.POSTED, State.IN_FORCE, State.DELIVERED, State.EVALUATED]
-    ended = _("都有了结果，有的办不了") if undone else _("都办完了")
-    names_ = [_("通过"), _("张贴公示"), _("生效，各家去办"), ended, _("大家评议")]
+    ended = _("均有结果，部分无法办理") if undone else _("全部办结")
+    names_ = [_("通过"), _("张贴公示"), _("生效办理"), ended, _("居民评议")]
     notes = [
         _format_optional_day(row.passed_at),
-        _("公示到 %(day)s") % {"day": until} if row.state == State.POSTED else _format_optional_day(row.posted_at),
+        _("公示至 %(day)s") % {"day": until} if row.state == State.POSTED else _format_optional_day(row.posted_at),
         _format_optional_day(row.in_force_at),
         "",
         "",
     ]
     if row.state == State.REVOKED:
-        return [ResolutionStep(names_[0], notes[0], "done"), ResolutionStep(_("撤销了"), "", "now")]
+        return [ResolutionStep(names_[0], notes[0], "done"), ResolutionStep(_("已撤销"), "", "now")]
     reached = order.index(State(row.state)) - (row.state in {State.POSTED, State.IN_FORCE})  # these two take time
     return [
         ResolutionStep(name, note, "done" if n <= reached else "now" if n == reached + 1 else "todo")
@@ -113,7 +113,8 @@ def describe_resolution_vote(row: Resolution) -> str:
         return motion.get_state_display()
     sums = motion.counts.aggregate(yes=Sum("yes"), no=Sum("no"), abstain=Sum("abstain"))
     return _(
-        "应到 %(entitled)s，在场能投票 %(present)s；赞成 %(yes)s，反对 %(no)s，弃权 %(abstain)s；要 %(needed)s 票赞成"
+        "应到 %(entitled)s 人，在场有表决权 %(present)s 人；赞成 %(yes)s 票，反对 %(no)s 票，"
+        "弃权 %(abstain)s 票；通过需 %(needed)s 票赞成"
     ) % {"entitled": motion.entitled, "present": motion.counted, "needed": motion.needed, **sums}
 
 

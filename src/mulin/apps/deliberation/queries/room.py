@@ -328,8 +328,8 @@ class _RoomItemBuilder:
         duty_texts = {str(duty.uuid): duty.what for duty in duties}
         for appraisal in self.room.appraisals.values():
             if appraisal.item == order:
-                verdict = _("说解决了") if appraisal.solved else _("说没有解决")
-                side = _("%(said)s，满意 %(n)s 分：") % {"said": verdict, "n": appraisal.satisfied}
+                verdict = _("认为已解决") if appraisal.solved else _("认为未解决")
+                side = _("%(said)s，满意度 %(n)s 分：") % {"said": verdict, "n": appraisal.satisfied}
                 yield ContributionRow(
                     appraisal.at, self.format_attendee(appraisal.seat), duty_texts.get(appraisal.duty, ""), side
                 )

@@ -78,7 +78,7 @@ def describe_listed_person_address(line: Listed) -> str:
     """Return a listed person's address, or a note of having moved away, to tell namesakes apart."""
     if line.person is None:
         return ""
-    return _("登记上已经不在这里住了") if line.person.left_on else str(line.person.place.title)
+    return _("居民档案显示已不在此居住") if line.person.left_on else str(line.person.place.title)
 
 
 def _find_matches_on_meeting_list(

@@ -23,7 +23,7 @@ from mulin.core.refusals import Refusal, require
 def _get_motion(room: Room, motion_id: str) -> Motion:
     motion = room.motions.get(motion_id)
     if motion is None:
-        raise Refusal(_("没有这个动议。"))
+        raise Refusal(_("该动议不存在。"))
     return motion
 
 
@@ -33,7 +33,7 @@ def _replace_motion(room: Room, motion_id: str, motion: Motion) -> Room:
 
 def _require_voting_attendee(meeting: MeetingState, seat: str, entry: MeetingEntry, item: int) -> None:
     require_attendee_may_debate(meeting, seat, get_meeting_action_time(entry))
-    require(vote_counts.may_vote_on_agenda_item(meeting, seat, item), _("列席的和要回避的不能提动议、附议。"))
+    require(vote_counts.may_vote_on_agenda_item(meeting, seat, item), _("列席人员和回避人员不能提出动议或附议。"))
 
 
 def require_votable_agenda_item(meeting: MeetingState, item: int, at: datetime) -> None:
@@ -47,16 +47,16 @@ def apply_motion_moved(room: Room, meeting: MeetingState, entry: MeetingEntry) -
     payload = entry.payload
     require_agenda_item(meeting, payload["item"])
     require_votable_agenda_item(meeting, payload["item"], get_meeting_action_time(entry))
-    require(payload["text"], _("请写动议的原文：一句话，能办、能表决。"))
-    require(payload["mover"], _("动议要有人提：请选提议的人。"))
+    require(payload["text"], _("请填写动议原文，用一句话写明可执行、可表决的内容。"))
+    require(payload["mover"], _("请选择动议人。"))
     _require_voting_attendee(meeting, payload["mover"], entry, payload["item"])
     pending_id = room.find_pending_motion(payload["item"])
     if payload["amends"]:
         main = _get_motion(room, payload["amends"])
-        require(payload["amends"] == pending_id and main.state == "moved", _("只能修正正在议的动议。"))
-        require(not room.list_pending_amendments(payload["amends"]), _("一次只议一个修正，请先表决前一个。"))
+        require(payload["amends"] == pending_id and main.state == "moved", _("只能修正正在审议的动议。"))
+        require(not room.list_pending_amendments(payload["amends"]), _("一次只能审议一个修正案，请先表决前一个。"))
     else:
-        require(not pending_id, _("一次只议一个动议：请先表决或撤回前一个。"))
+        require(not pending_id, _("一次只能审议一个动议，请先表决或撤回前一个。"))
     motion = Motion(
         payload["item"], payload["text"], payload["mover"], get_meeting_action_time(entry), amends=payload["amends"]
     )
@@ -69,8 +69,8 @@ def apply_motion_seconded(room: Room, meeting: MeetingState, entry: MeetingEntry
     """Record a motion's seconder, who must be a voter other than its mover."""
     payload = entry.payload
     motion = _get_motion(room, payload["motion"])
-    require(motion.state == "moved" and not motion.seconder, _("这个动议不在等附议。"))
-    require(payload["seat"] != motion.mover, _("提议的人不能自己附议，要另外一位。"))
+    require(motion.state == "moved" and not motion.seconder, _("该动议当前无需附议。"))
+    require(payload["seat"] != motion.mover, _("动议人不能为自己的动议附议，请选择其他人员。"))
     _require_voting_attendee(meeting, payload["seat"], entry, motion.item)
     return _replace_motion(room, payload["motion"], replace(motion, seconder=payload["seat"]))
 
@@ -79,9 +79,9 @@ def apply_motion_reworded(room: Room, meeting: MeetingState, entry: MeetingEntry
     """Replace a motion's text with its mover's own rewording."""
     payload = entry.payload
     motion = _get_motion(room, payload["motion"])
-    require(motion.state == "moved", _("只能修正正在议的动议。"))
-    require(not room.list_pending_amendments(payload["motion"]), _("还有修正没有表决。"))
-    require(payload["text"] and payload["text"] != motion.text, _("请写修正后的原文。"))
+    require(motion.state == "moved", _("只能修正正在审议的动议。"))
+    require(not room.list_pending_amendments(payload["motion"]), _("还有修正案未表决，请先表决。"))
+    require(payload["text"] and payload["text"] != motion.text, _("请填写修正后的全文。"))
     require_attendee_present(meeting, motion.mover, get_meeting_action_time(entry))
     return _replace_motion(room, payload["motion"], replace(motion, text=payload["text"]))
 
@@ -89,7 +89,7 @@ def apply_motion_reworded(room: Room, meeting: MeetingState, entry: MeetingEntry
 def apply_motion_withdrawn(room: Room, _meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Mark an undecided motion and its pending amendments as withdrawn."""
     motion_id = entry.payload["motion"]
-    require(_get_motion(room, motion_id).state in OPEN, _("已经表决过的动议不能撤回。"))
+    require(_get_motion(room, motion_id).state in OPEN, _("已表决的动议不能撤回。"))
     withdrawn_ids = {motion_id, *room.list_pending_amendments(motion_id)}
     return replace(
         room,
@@ -104,11 +104,11 @@ def apply_debate_closed(room: Room, meeting: MeetingState, entry: MeetingEntry) 
     """Close the debate on a seconded motion once no amendment is pending and the speaking queue is empty."""
     motion_id = entry.payload["motion"]
     motion = _get_motion(room, motion_id)
-    require(motion.state == "moved", _("这个动议不在议。"))
-    require(motion.seconder, _("还没有人附议，不能表决。"))
-    require(not room.list_pending_amendments(motion_id), _("还有修正没有表决。"))
+    require(motion.state == "moved", _("该动议不在审议中。"))
+    require(motion.seconder, _("该动议尚无人附议，不能表决。"))
+    require(not room.list_pending_amendments(motion_id), _("还有修正案未表决，请先表决。"))
     queue_length = len(room.list_floor_requests(motion.item))
-    require(not queue_length, _("还有 %(n)s 位在排队，没有说完不能表决。") % {"n": queue_length})
+    require(not queue_length, _("还有 %(n)s 人等待发言，发言结束后才能表决。") % {"n": queue_length})
     require_agenda_item(meeting, motion.item)
     return _replace_motion(room, motion_id, replace(motion, state="closed"))
 
@@ -121,8 +121,8 @@ def apply_vote_counted(room: Room, meeting: MeetingState, entry: MeetingEntry) -
     payload = entry.payload
     motion = _get_motion(room, payload["motion"])
     is_revote = motion.state in DECIDED and vote_counts.find_reason_vote_is_invalid(meeting, motion)
-    require(motion.state not in DECIDED or is_revote, _("这个动议已经记过票数了。记错了，请用“更正票数”。"))
-    require(motion.state == "closed" or is_revote, _("先结束讨论，再表决。"))
+    require(motion.state not in DECIDED or is_revote, _("该动议已登记票数。如有错误，请使用“更正票数”。"))
+    require(motion.state == "closed" or is_revote, _("请先结束讨论，再表决。"))
     require_votable_agenda_item(meeting, motion.item, get_meeting_action_time(entry))
     vote = vote_counts.compute_motion_vote_result(
         meeting, motion.item, get_meeting_action_time(entry), vote_counts.parse_vote_counts(payload["counts"])
@@ -130,7 +130,7 @@ def apply_vote_counted(room: Room, meeting: MeetingState, entry: MeetingEntry) -
     require(
         vote_counts.serialize_vote_figures(vote)
         == {field: payload[field] for field in vote_counts.RECORDED_VOTE_FIELDS},
-        _("记下的票数和算出来的不一样。"),
+        _("登记的票数与计算结果不一致。"),
     )
     motion = _archive_superseded_motion_vote(motion)
     after = _replace_motion(
@@ -150,17 +150,17 @@ def apply_vote_count_corrected(room: Room, meeting: MeetingState, entry: Meeting
     payload = entry.payload
     motion = _get_motion(room, payload["motion"])
     if motion.vote is None:
-        raise Refusal(_("这个动议还没有记过票数。"))
-    require(meeting.confirmed_at is None, _("纪要已经确认，不能再改；可以加一条说明。"))
-    require(payload["reason"], _("请写为什么更正，比如照计票单核对过。"))
+        raise Refusal(_("该动议尚未登记票数。"))
+    require(meeting.confirmed_at is None, _("纪要已确认，不能修改，可以补充说明。"))
+    require(payload["reason"], _("请填写更正原因，例如：已按计票单核对。"))
     vote = vote_counts.compute_motion_vote_result(
         meeting, motion.item, motion.vote.at, vote_counts.parse_vote_counts(payload["counts"])
     )
-    require(vote.counts != motion.vote.counts, _("和现在记的票数一样，不用更正。"))
+    require(vote.counts != motion.vote.counts, _("票数与现有记录相同，无需更正。"))
     require(
         vote_counts.serialize_vote_figures(vote)
         == {field: payload[field] for field in vote_counts.RECORDED_VOTE_FIELDS},
-        _("记下的票数和算出来的不一样。"),
+        _("登记的票数与计算结果不一致。"),
     )
     # Reversing an amendment's verdict changes the main motion's text, which is possible only while that is
     # untouched.
@@ -169,7 +169,7 @@ def apply_vote_count_corrected(room: Room, meeting: MeetingState, entry: Meeting
         expected_text, new_text = (motion.replaces, motion.text) if vote.passed else (motion.text, motion.replaces)
         require(
             main.state in OPEN and main.text == expected_text,
-            _("原动议后来已经改过或表决过，这个修正的结果不能再变；请另提动议。"),
+            _("原动议此后已修改或表决，该修正案的结果不能变更。请另行提出动议。"),
         )
         room = _replace_motion(room, motion.amends, replace(main, text=new_text))
     after = replace(
@@ -186,7 +186,7 @@ def apply_motion_reopened(room: Room, meeting: MeetingState, entry: MeetingEntry
     motion = _get_motion(room, motion_id)
     require(
         motion.state == "closed" or vote_counts.find_reason_vote_is_invalid(meeting, motion),
-        _("这次表决是算数的，不用重议。"),
+        _("本次表决有效，无需重新审议。"),
     )
     state = "void" if meeting.items[motion.item].disposition else "moved"
     if motion.amends:

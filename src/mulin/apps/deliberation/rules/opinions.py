@@ -26,7 +26,7 @@ def apply_opinion_given(room: Room, meeting: MeetingState, entry: MeetingEntry) 
     """Add an attendee's opinion to the room state."""
     payload = entry.payload
     require_agenda_item(meeting, payload["item"])
-    require(payload["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
+    require(payload["side"] in SIDES, _("请选择发言立场。"))
     require_attendee_present(meeting, payload["seat"], get_meeting_action_time(entry))
     opinion = Opinion(
         payload["item"], payload["seat"], payload["side"], get_meeting_action_time(entry), payload["text"]["sealed"]
@@ -38,11 +38,11 @@ def apply_opinion_answered(room: Room, _meeting: MeetingState, entry: MeetingEnt
     """Mark an opinion as adopted, partly adopted or refused, requiring a reason."""
     payload = entry.payload
     opinion = room.opinions.get(payload["opinion"])
-    require(opinion is not None, _("没有这条意见。"))
+    require(opinion is not None, _("该意见不存在。"))
     assert opinion is not None  # noqa: S101  asked just above
-    require(not opinion.answer, _("这条意见已经答复过了。"))
-    require(payload["answer"] in ANSWERS, _("请选采纳、部分采纳，或者没有采纳。"))
-    require(payload["reason"], _("请写理由：采纳了哪些、怎么用，或者为什么没有采纳。"))
+    require(not opinion.answer, _("该意见已答复。"))
+    require(payload["answer"] in ANSWERS, _("请选择处理结果。"))
+    require(payload["reason"], _("请填写理由：采纳的内容和落实方式，或未采纳的原因。"))
     after = replace(
         opinion, answer=payload["answer"], reason=payload["reason"], answered_at=get_meeting_action_time(entry)
     )
@@ -57,12 +57,12 @@ def apply_appraisal_given(room: Room, meeting: MeetingState, entry: MeetingEntry
     require_attendee_present(meeting, payload["seat"], at)
     require(
         meeting.seats[payload["seat"]].capacity not in CAPACITIES_BARRED_FROM_APPRAISAL,
-        _("责任单位、任职的人和工作人员不参加评议，由说过这件事的邻居来评。"),
+        _("承办单位、任职人员和工作人员不参加评议，评议由反映该事项的居民进行。"),
     )
-    require(1 <= payload["satisfied"] <= 5, _("满意程度请选 1 到 5。"))
+    require(1 <= payload["satisfied"] <= 5, _("满意度请选择 1 至 5。"))
     require(
         all((one.duty, one.seat) != (payload["duty"], payload["seat"]) for one in room.appraisals.values()),
-        _("这位对这项承诺已经评过了。"),
+        _("此人已评议过该项承诺。"),
     )
     one = Appraisal(
         payload["item"],

@@ -40,7 +40,7 @@ def parse_option_ballot(line: str, top: int) -> OptionBallot:
     numbers = [parsing.convert_chinese_numerals(piece) for piece in pieces]
     for piece in numbers or [text]:
         if not re.fullmatch("[0-9]{1,2}", piece) or not 1 <= int(piece) <= top:
-            why = _("“%(typed)s”看不懂：请写 1 到 %(top)s 的号码，用空格分开；空白的写 0，作废的写 x。")
+            why = _("无法识别“%(typed)s”。请填写 1 至 %(top)s 的序号，用空格分隔；空白票填 0，废票填 x。")
             raise Refusal(why % {"typed": line.strip()[:30], "top": top})
     return tuple(sorted(map(int, numbers)))
 
@@ -49,14 +49,14 @@ def get_spending_option_poll(room: Room, item: int) -> OptionPoll:
     """Return an agenda item's poll on spending options, refusing if it has none."""
     found = room.tickings.get(item)
     if found is None:
-        raise Refusal(_("这个议题还没有列出选项，请先列。"))
+        raise Refusal(_("该议题暂无选项，请先设置选项。"))
     return found
 
 
 def _require_open_agenda_item(meeting: MeetingState, entry: MeetingEntry) -> int:
     item: int = entry.payload["item"]
     require_agenda_item(meeting, item)
-    require(not meeting.items[item].disposition, _("这个议题已经记了结果，不能再改勾的单子。"))
+    require(not meeting.items[item].disposition, _("该议题已登记结果，不能再修改勾选票。"))
     require_votable_agenda_item(meeting, item, get_meeting_action_time(entry))
     return item
 
@@ -65,11 +65,11 @@ def _clean_option_ballot(ticking: OptionPoll, plain: Any) -> OptionBallot:
     if plain in (VOID, STRUCK):
         return str(plain)
     facts = {"typed": " ".join(map(str, plain)), "most": ticking.most}
-    require(set(plain) <= set(range(1, len(ticking.options) + 1)), _("“%(typed)s”里有单子上没有的号码。") % facts)
-    require(len(set(plain)) == len(plain), _("“%(typed)s”里同一个号码写了两次。") % facts)
+    require(set(plain) <= set(range(1, len(ticking.options) + 1)), _("“%(typed)s”包含不存在的选项序号。") % facts)
+    require(len(set(plain)) == len(plain), _("“%(typed)s”中有重复的序号。") % facts)
     require(
         not ticking.most or len(plain) <= ticking.most,
-        _("“%(typed)s”超过了 %(most)s 项。单子上真是这样的，请写 x，算作废。") % facts,
+        _("“%(typed)s”超过 %(most)s 项。如票面确实如此，请填 x，计为废票。") % facts,
     )
     return tuple(plain)
 
@@ -78,13 +78,13 @@ def _store_spending_option_poll(room: Room, meeting: MeetingState, entry: Meetin
     """Store a poll, refusing more ballots than voters; voters who left since the options were listed still count."""
     item = entry.payload["item"]
     before = get_spending_option_poll(room, item)
-    require(before.at <= get_meeting_action_time(entry), _("选项后来重新列过，这张单子是原来的，不算。"))
+    require(before.at <= get_meeting_action_time(entry), _("选项已重新设置，按原选项填写的勾选票无效。"))
     voters = max(
         before.voters, vote_counts.compute_agenda_item_headcount(meeting, item, get_meeting_action_time(entry)).counted
     )
     require(
         ticking.returned <= voters,
-        _("这样就有 %(n)s 张单子，多于能投票的 %(voters)s 位，没有记。请对一对是不是录重了。")
+        _("未保存：录入后共 %(n)s 张，多于有表决权的 %(voters)s 人。请核对是否重复录入。")
         % {"n": ticking.returned, "voters": voters},
     )
     return replace(room, tickings={**room.tickings, item: replace(ticking, voters=voters)})
@@ -96,11 +96,11 @@ def apply_spending_options_listed(room: Room, meeting: MeetingState, entry: Meet
     item = _require_open_agenda_item(meeting, entry)
     options = [(name, cost) for name, cost in payload["options"]]
     amounts.validate_costed_options(options, payload["money"])
-    require(0 <= payload["most"] <= len(options), _("最多选几个，不能比选项还多。"))
+    require(0 <= payload["most"] <= len(options), _("最多可选项数不能超过选项总数。"))
     before = room.tickings.get(item)
     require(
         payload["anew"] or not (before and before.returned),
-        _("已经录了单子。要重新列，请勾上“录过的单子不算，重新勾”。"),
+        _("已录入勾选票。如需重设选项，请勾选“作废已录入的票，重新勾选”。"),
     )
     voters = vote_counts.compute_agenda_item_headcount(meeting, item, get_meeting_action_time(entry)).counted
     ticking = OptionPoll(payload["money"], tuple(options), payload["most"], get_meeting_action_time(entry), voters)
@@ -111,8 +111,8 @@ def apply_option_ballots_entered(room: Room, meeting: MeetingState, entry: Meeti
     """Append ballots to a poll on spending options; each gets the next number."""
     ticking = get_spending_option_poll(room, _require_open_agenda_item(meeting, entry))
     slips = [_clean_option_ballot(ticking, plain) for plain in entry.payload["slips"]]
-    require(slips, _("还没有写勾了哪几项。"))
-    require(STRUCK not in slips, _("要删掉一张，请用“改一张”。"))
+    require(slips, _("请填写勾选的选项。"))
+    require(STRUCK not in slips, _("如需删除，请使用“更正勾选票”。"))
     return _store_spending_option_poll(room, meeting, entry, replace(ticking, slips=(*ticking.slips, *slips)))
 
 
@@ -120,7 +120,7 @@ def apply_option_ballot_corrected(room: Room, meeting: MeetingState, entry: Meet
     """Correct or delete one ballot of a poll; the other ballots keep their numbers."""
     ticking = get_spending_option_poll(room, _require_open_agenda_item(meeting, entry))
     number = entry.payload["slip"]
-    require(1 <= number <= len(ticking.slips), _("没有第 %(n)s 张。") % {"n": number})
+    require(1 <= number <= len(ticking.slips), _("第 %(n)s 张不存在。") % {"n": number})
     slips = (
         *ticking.slips[: number - 1],
         _clean_option_ballot(ticking, entry.payload["ticks"]),

@@ -18,17 +18,17 @@ def get_meeting_action_time(entry: MeetingEntry) -> datetime:
 
 def require_agenda_item(meeting: MeetingState, order: int) -> None:
     """Refuse unless the item is on the meeting's agenda."""
-    require(order in meeting.items, _("没有这个议题。"))
+    require(order in meeting.items, _("该议题不存在。"))
 
 
 def require_attendee_present(meeting: MeetingState, seat: str, at: datetime) -> None:
     """Refuse unless the attendee was signed in and present at the given time."""
     require(seat in meeting.seats, _("请先签到。"))
-    require(seat in list_attendees_present(meeting.seats, at), _("这位那时候不在会场。"))
+    require(seat in list_attendees_present(meeting.seats, at), _("此人当时不在会场。"))
 
 
 def require_attendee_may_debate(meeting: MeetingState, seat: str, at: datetime) -> None:
     """Refuse unless the attendee is present and is not a chair whom the procedure requires to be neutral."""
     require_attendee_present(meeting, seat, at)
     neutral = meeting.procedure is not None and meeting.procedure.neutral_chair
-    require(not neutral or seat != meeting.chair, _("主持人不参加讨论；要说话，请先请别人来主持。"))
+    require(not neutral or seat != meeting.chair, _("主持人不参加讨论。如需发言，请先更换主持人。"))

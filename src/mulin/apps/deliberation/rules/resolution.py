@@ -75,7 +75,7 @@ class Resolution:
 
 def _apply_resolution_passed(_state: None, said: MeetingEntry) -> Resolution:
     fact = said.payload
-    require(fact["text"], _("请写决议的原文。"))
+    require(fact["text"], _("请填写决议原文。"))
     return Resolution(
         "passed",
         fact["text"],
@@ -88,21 +88,21 @@ def _apply_resolution_passed(_state: None, said: MeetingEntry) -> Resolution:
 
 def _apply_duty_added(state: Resolution, said: MeetingEntry) -> Resolution:
     fact = said.payload
-    require(state.state == "passed", _("决议张贴以后，不能再改谁来办、哪天办完。"))
-    require(not fact["number"] or fact["number"] in state.matters, _("决议里没有这件事。"))
-    require(fact["what"], _("请写清楚办什么。"))
-    require(fact["owner"], _("请选由谁来办。"))
+    require(state.state == "passed", _("决议张贴后，不能修改分工和时限。"))
+    require(not fact["number"] or fact["number"] in state.matters, _("该事项不在本决议范围内。"))
+    require(fact["what"], _("请填写办理内容。"))
+    require(fact["owner"], _("请选择承办单位。"))
     due = date.fromisoformat(fact["due"])
-    require(due >= to_local_date(state.passed_at), _("办完的日子不能早于通过的那天。"))
-    require(fact["budget"] >= 0, _("预算不能是负数。"))
+    require(due >= to_local_date(state.passed_at), _("办理时限不能早于决议通过日期。"))
+    require(fact["budget"] >= 0, _("预算不能为负数。"))
     duty = Duty(fact["owner"], fact["number"], fact["what"], due, fact["budget"])
     return replace(state, duties={**state.duties, fact["duty"]: duty})
 
 
 def _apply_duty_deleted(state: Resolution, said: MeetingEntry) -> Resolution:
     name = said.payload["duty"]
-    require(state.state == "passed", _("决议张贴以后，不能再改谁来办、哪天办完。"))
-    require(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
+    require(state.state == "passed", _("决议张贴后，不能修改分工和时限。"))
+    require(name in state.duties, _("该分工已办结或不存在。"))
     return replace(state, duties={other: duty for other, duty in state.duties.items() if other != name})
 
 
@@ -110,36 +110,36 @@ def _apply_duty_postponed(state: Resolution, said: MeetingEntry) -> Resolution:
     """Postpone a duty whose deadline falls before the resolution takes effect, since nobody could meet it."""
     name = said.payload["duty"]
     due = date.fromisoformat(said.payload["due"])
-    require(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
+    require(name in state.duties, _("该分工已办结或不存在。"))
     owed_from = to_local_date(state.in_force_at) if state.in_force_at else state.posted_until
-    require(owed_from and state.duties[name].due < owed_from <= due, _("决议张贴以后，不能再改谁来办、哪天办完。"))
+    require(owed_from and state.duties[name].due < owed_from <= due, _("决议张贴后，不能修改分工和时限。"))
     return replace(state, duties={**state.duties, name: replace(state.duties[name], due=due)})
 
 
 def _apply_resolution_posted(state: Resolution, said: MeetingEntry) -> Resolution:
     fact = said.payload
-    require(state.state == "passed", _("这个决议已经张贴过了，或者已经撤销。"))
-    require(state.duties, _("张贴以前要写明由谁办、哪天办完。"))
-    require(fact["where"], _("请写贴在哪里。"))
+    require(state.state == "passed", _("该决议已张贴或已撤销。"))
+    require(state.duties, _("请先填写分工和时限，再张贴。"))
+    require(fact["where"], _("请填写张贴位置。"))
     posted_at = datetime.fromisoformat(fact["posted_at"])
-    require(state.passed_at <= posted_at <= said.at, _("张贴的时间不能早于通过，也不能在将来。"))
+    require(state.passed_at <= posted_at <= said.at, _("张贴时间不能早于决议通过时间，也不能晚于当前时间。"))
     until = date.fromisoformat(fact["until"])
     return replace(state, state="posted", posted_at=posted_at, posted_where=fact["where"], posted_until=until)
 
 
 def _apply_objection_raised(state: Resolution, said: MeetingEntry) -> Resolution:
     fact = said.payload
-    require(state.state != "revoked", _("这个决议已经撤销了。"))
-    require(state.state == "posted", _("这个决议不在公示。有意见请当作一件事说出来，一样会答复。"))
+    require(state.state != "revoked", _("该决议已撤销。"))
+    require(state.state == "posted", _("该决议不在公示期。如有意见，您可以向社区反映，我们同样会答复。"))
     one = Objection(fact["text"]["sealed"], fact["channel"], said.at, date.fromisoformat(fact["due"]))
     return replace(state, objections={**state.objections, fact["order"]: one})
 
 
 def _apply_objection_answered(state: Resolution, said: MeetingEntry) -> Resolution:
     fact = said.payload
-    require(state.state != "revoked", _("这个决议已经撤销了。"))
-    require(fact["order"] in state.unanswered, _("这条异议已经答复过了，或者没有这一条。"))
-    require(fact["reason"], _("请写答复的理由。"))
+    require(state.state != "revoked", _("该决议已撤销。"))
+    require(fact["order"] in state.unanswered, _("该异议已答复或不存在。"))
+    require(fact["reason"], _("请填写答复理由。"))
     answer = "upheld" if fact["upheld"] else "rejected"
     one = replace(state.objections[fact["order"]], answer=answer, reason=fact["reason"], answered_at=said.at)
     return replace(state, objections={**state.objections, fact["order"]: one})
@@ -148,18 +148,18 @@ def _apply_objection_answered(state: Resolution, said: MeetingEntry) -> Resoluti
 def _apply_duty_detached_from_matter(state: Resolution, said: MeetingEntry) -> Resolution:
     """Unlink a resolution's duty from a matter that can take no commitment, so the duty is tracked by itself."""
     name = said.payload["duty"]
-    require(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
+    require(name in state.duties, _("该分工已办结或不存在。"))
     return replace(state, duties={**state.duties, name: replace(state.duties[name], number="")})
 
 
 def _apply_resolution_in_force(state: Resolution, said: MeetingEntry) -> Resolution:
-    require(state.state != "revoked", _("这个决议已经撤销了。"))
-    require(not state.unanswered, _("还有 %(n)s 条异议没有答复，都答复了才能生效。") % {"n": len(state.unanswered)})
-    require(state.state == "posted" and state.posted_until is not None, _("决议要先张贴公示，才能生效。"))
+    require(state.state != "revoked", _("该决议已撤销。"))
+    require(not state.unanswered, _("还有 %(n)s 条异议未答复，全部答复后才能生效。") % {"n": len(state.unanswered)})
+    require(state.state == "posted" and state.posted_until is not None, _("决议须先张贴公示，才能生效。"))
     assert state.posted_until is not None  # noqa: S101  asked just above
     require(
         to_local_date(said.at) >= state.posted_until,
-        _("公示到 %(day)s 才满，还不能生效。") % {"day": format_short_date(state.posted_until)},
+        _("公示期至 %(day)s 届满，暂不能生效。") % {"day": format_short_date(state.posted_until)},
     )
     return replace(state, state="in_force", in_force_at=said.at)
 
@@ -175,11 +175,11 @@ def _advance_resolution_if_complete(state: Resolution) -> Resolution:
 def _apply_duty_done(state: Resolution, said: MeetingEntry) -> Resolution:
     fact = said.payload
     duty = state.duties.get(fact["duty"])
-    require(state.state == "in_force", _("决议没有生效，或者已经办完了。"))
-    require(duty is not None and not duty.done, _("这一项已经办完了，或者没有这一项。"))
+    require(state.state == "in_force", _("决议尚未生效，或已全部办结。"))
+    require(duty is not None and not duty.done, _("该分工已办结或不存在。"))
     assert duty is not None  # noqa: S101  asked just above
-    require(not duty.number, _("这一项已经成了事项上的承诺，请在那件事里记“办完了”。"))
-    require(fact["text"], _("请写办得怎么样。"))
+    require(not duty.number, _("该分工已转为关联事项的承诺，请在该事项中办结。"))
+    require(fact["text"], _("请填写办理情况。"))
     return _advance_resolution_if_complete(
         replace(state, duties={**state.duties, fact["duty"]: replace(duty, done=True)})
     )
@@ -188,7 +188,7 @@ def _apply_duty_done(state: Resolution, said: MeetingEntry) -> Resolution:
 def _apply_commitment_delivered(state: Resolution, said: MeetingEntry) -> Resolution:
     """Mark a duty as done because its commitment was delivered; a later evaluation does not change the date."""
     name = said.payload["duty"]
-    require(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
+    require(name in state.duties, _("该分工已办结或不存在。"))
     return _advance_resolution_if_complete(
         replace(state, duties={**state.duties, name: replace(state.duties[name], done=True)})
     )
@@ -199,8 +199,8 @@ def _build_matter_state_recorder(where: str) -> Callable[[Resolution, MeetingEnt
 
     def apply_matter_state(state: Resolution, said: MeetingEntry) -> Resolution:
         number = said.payload["number"]
-        require(number in state.matters, _("决议里没有这件事。"))
-        require(state.state in {"in_force", "delivered", "evaluated"}, _("决议还没有生效。"))
+        require(number in state.matters, _("该事项不在本决议范围内。"))
+        require(state.state in {"in_force", "delivered", "evaluated"}, _("决议尚未生效。"))
         stands = EXPLAINED if said.payload.get("explained") else where
         duties = {
             name: replace(duty, done=True) if duty.number == number and stands in {"delivered", "closed"} else duty
@@ -215,7 +215,7 @@ def _build_matter_state_recorder(where: str) -> Callable[[Resolution, MeetingEnt
 def _apply_matter_verdict_undone(state: Resolution, entry: MeetingEntry) -> Resolution:
     """Give a matter the standing that it had before a mistaken evaluation, and recompute the resolution's."""
     payload = entry.payload
-    require(payload["number"] in state.matters, _("决议里没有这件事。"))
+    require(payload["number"] in state.matters, _("该事项不在本决议范围内。"))
     if payload["closed"]:
         standing = EXPLAINED if payload["unfeasible"] else "closed"
     else:
@@ -227,7 +227,7 @@ def _apply_matter_verdict_undone(state: Resolution, entry: MeetingEntry) -> Reso
 
 def _apply_delivery_taken_back(state: Resolution, said: MeetingEntry) -> Resolution:
     """Put a matter and its duties back to work, because their delivery was reported by mistake."""
-    require(state.state in {"in_force", "delivered", "evaluated"}, _("决议还没有生效。"))
+    require(state.state in {"in_force", "delivered", "evaluated"}, _("决议尚未生效。"))
     number = said.payload["number"]
     duties = {
         name: replace(duty, done=False) if name in said.payload["duties"] else duty
@@ -238,9 +238,9 @@ def _apply_delivery_taken_back(state: Resolution, said: MeetingEntry) -> Resolut
 
 
 def _apply_resolution_revoked(state: Resolution, said: MeetingEntry) -> Resolution:
-    require(state.state != "revoked", _("这个决议已经撤销了。"))
-    require(state.state in {"passed", "posted", "in_force"}, _("已经办完的决议不能撤销。"))
-    require(said.payload["reason"], _("请写为什么撤销、凭哪一个决议。"))
+    require(state.state != "revoked", _("该决议已撤销。"))
+    require(state.state in {"passed", "posted", "in_force"}, _("已办结的决议不能撤销。"))
+    require(said.payload["reason"], _("请填写撤销原因和所依据的决议。"))
     why = said.payload["reason"]
     moot = {n: replace(state.objections[n], answer="moot", reason=why, answered_at=said.at) for n in state.unanswered}
     return replace(state, state="revoked", why=why, objections={**state.objections, **moot})
@@ -272,9 +272,9 @@ def apply_resolution_entry(state: Resolution | None, said: MeetingEntry) -> Reso
     """Return a resolution's state after one more entry, refusing an entry that the rules forbid."""
     move = _STEPS.get(said.verb)
     if move is None:
-        raise Refusal(_("决议里没有这一步：%(verb)s。") % {"verb": said.verb})
+        raise Refusal(_("决议不支持该操作：%(verb)s。") % {"verb": said.verb})
     if (state is None) != (said.verb == "resolution_passed"):
-        raise Refusal(_("还没有这个决议。") if state is None else _("这个决议已经立了。"))
+        raise Refusal(_("该决议不存在。") if state is None else _("该决议已创建。"))
     return move(state, said)
 
 

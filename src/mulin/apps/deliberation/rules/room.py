@@ -40,7 +40,7 @@ def _apply_attendee_remark_recorded(room: Room, meeting: MeetingState, entry: Me
         require_agenda_item(meeting, payload["item"])
     if payload["seat"]:
         require_attendee_present(meeting, payload["seat"], at)
-    require(payload["voice"], _("还没有写说了什么。"))
+    require(payload["voice"], _("请填写反映的内容。"))
     return replace(
         room,
         remarks={
@@ -51,7 +51,7 @@ def _apply_attendee_remark_recorded(room: Room, meeting: MeetingState, entry: Me
 
 
 def _apply_meeting_joined_series(room: Room, _meeting: MeetingState, entry: MeetingEntry) -> Room:
-    require(not room.series, _("这个会已经排在一组三会里了。"))
+    require(not room.series, _("该会议已列入一组三会。"))
     return replace(room, series=entry.payload["series"])
 
 
@@ -89,12 +89,12 @@ _ANY_TIME_EVENT_TYPES = frozenset(
 def apply_meeting_room_entry(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Return a meeting room's state after one more room entry, refusing an entry that the rules forbid."""
     action_id = entry.payload["act"]
-    require(action_id not in room.acts, _("这一笔已经记过了。"))
+    require(action_id not in room.acts, _("该操作已登记，请勿重复提交。"))
     if entry.verb not in _ANY_TIME_EVENT_TYPES:
-        require(get_meeting_action_time(entry) <= entry.at, _("时间不能在将来。"))
+        require(get_meeting_action_time(entry) <= entry.at, _("时间不能晚于当前时间。"))
         require(
             is_meeting_in_session(meeting, get_meeting_action_time(entry), late=entry.verb in LATE_EVENT_TYPES),
-            _("会没有开着，不能记这一笔。"),
+            _("会议未在进行中，无法登记。"),
         )
     return replace(_TRANSITIONS[entry.verb](room, meeting, entry), acts=room.acts | {action_id})
 
@@ -111,5 +111,5 @@ def compute_meeting_and_room_states(entries: Iterable[MeetingEntry]) -> tuple[Me
         else:
             room = apply_meeting_room_entry(room, meeting, entry)
     if meeting is None:
-        raise Refusal(_("还没有这个会。"))
+        raise Refusal(_("该会议不存在。"))
     return meeting, room

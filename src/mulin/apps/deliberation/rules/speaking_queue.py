@@ -76,14 +76,14 @@ def _require_within_speech_limit(room: Room, meeting: MeetingState, speech: Spee
     )
     require(
         taken < procedure.speeches_each,
-        _("每人就一个动议最多说 %(most)s 次，这位已经说过或排着了。") % {"most": procedure.speeches_each},
+        _("每人就同一动议最多发言 %(most)s 次，此人已发言或正在排队。") % {"most": procedure.speeches_each},
     )
 
 
 def apply_floor_requested(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Add an attendee's request for the floor to the speaking queue."""
     payload = entry.payload
-    require(payload["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
+    require(payload["side"] in SIDES, _("请选择发言立场。"))
     require_attendee_may_debate(meeting, payload["seat"], get_meeting_action_time(entry))
     speech = Speech(
         payload["item"],
@@ -97,7 +97,7 @@ def apply_floor_requested(room: Room, meeting: MeetingState, entry: MeetingEntry
             (room.speeches[name].seat, room.speeches[name].item) != (speech.seat, speech.item)
             for name in room.list_floor_requests(speech.item)
         ),
-        _("这位已经在排队了。"),
+        _("此人已在发言队列中。"),
     )
     _require_within_speech_limit(room, meeting, speech)
     return replace(room, speeches={**room.speeches, payload["act"]: speech})
@@ -107,17 +107,17 @@ def apply_speech_given(room: Room, meeting: MeetingState, entry: MeetingEntry) -
     """Record a speech; a speaker who was not in the queue counts as having asked at the same time."""
     payload = entry.payload
     at = get_meeting_action_time(entry)
-    require(payload["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
-    require(0 <= payload["seconds"] <= MAX_SPEECH_SECONDS, _("说话的时间不对。"))
+    require(payload["side"] in SIDES, _("请选择发言立场。"))
+    require(0 <= payload["seconds"] <= MAX_SPEECH_SECONDS, _("发言时间有误，请核对。"))
     require_attendee_may_debate(meeting, payload["seat"], at)
     name = payload["speech"] or payload["act"]
     waiting = room.speeches.get(name)
     if payload["speech"]:
-        require(waiting is not None and waiting.state == "asked", _("这位没有在排队，或者已经说过了。"))
+        require(waiting is not None and waiting.state == "asked", _("此人不在发言队列中，或已发言。"))
     speech = waiting or Speech(
         payload["item"], payload["seat"], payload["side"], at, room.find_pending_motion(payload["item"])
     )
-    require((speech.item, speech.seat) == (payload["item"], payload["seat"]), _("排队的不是这位，或者不是这个议题。"))
+    require((speech.item, speech.seat) == (payload["item"], payload["seat"]), _("发言人或议题与排队记录不符。"))
     _require_within_speech_limit(room, meeting, speech, besides=name)
     gist = payload["gist"]["sealed"] if payload["gist"] else ""
     after = replace(speech, side=payload["side"], state="spoken", spoke_at=at, seconds=payload["seconds"], gist=gist)
@@ -128,7 +128,7 @@ def apply_floor_request_withdrawn(room: Room, _meeting: MeetingState, entry: Mee
     """Mark a request for the floor as withdrawn."""
     name = entry.payload["speech"]
     speech = room.speeches.get(name)
-    require(speech is not None and speech.state == "asked", _("这位没有在排队，或者已经说过了。"))
+    require(speech is not None and speech.state == "asked", _("此人不在发言队列中，或已发言。"))
     assert speech is not None  # noqa: S101  asked just above
     return replace(room, speeches={**room.speeches, name: replace(speech, state="waived")})
 

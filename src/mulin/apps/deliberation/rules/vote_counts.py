@@ -50,7 +50,7 @@ def build_vote_count_column_values(count: ChannelCount) -> dict[str, Any]:
 def get_meeting_procedure(meeting: MeetingState) -> Procedure:
     """Return a meeting's procedure, refusing if it has none."""
     if meeting.procedure is None:
-        raise Refusal(_("这个会没有定议事规程，不能表决；请在通知里选好规程。"))
+        raise Refusal(_("本次会议未选择议事规程，不能表决。请在会议通知中选择规程。"))
     return meeting.procedure
 
 
@@ -87,7 +87,7 @@ def compute_motion_vote_result(
     if participants > headcount.counted:
         params = {"people": participants, "counted": headcount.counted}
         raise Refusal(
-            _("领了票的和举手的一共 %(people)s 人，多于有表决权的 %(counted)s 人：领了票的不再举手。") % params
+            _("领票和举手的共 %(people)s 人，多于有表决权的 %(counted)s 人。已领票的不能再举手表决。") % params
         )
     return Vote(
         at=at,
@@ -123,15 +123,17 @@ def describe_motion_result(meeting: MeetingState, motion: Motion) -> str:
     """Describe a motion's verdict, the number who did not vote, and every earlier count that was replaced."""
     sentences = [describe_vote_verdict(meeting, motion.vote)] if motion.vote else []
     if motion.vote and (non_voters := count_non_voters(motion.vote)):
-        sentences.append(_("另有 %(n)s 位在场，没有表决。") % {"n": non_voters})
+        sentences.append(_("另有 %(n)s 人在场未表决。") % {"n": non_voters})
     for vote, reason in motion.earlier:
         tally = MotionTally(vote.entitled, vote.counted, vote.counts)
         params = {"yes": tally.yes, "no": tally.no, "abstain": tally.abstain, "why": reason.rstrip("。")}
         if reason:
-            sentences.append(_("原来记成赞成 %(yes)s，反对 %(no)s，弃权 %(abstain)s，已更正：%(why)s。") % params)
+            sentences.append(
+                _("原登记为赞成 %(yes)s 票、反对 %(no)s 票、弃权 %(abstain)s 票，已更正：%(why)s。") % params
+            )
         else:
             sentences.append(
-                _("前一次点票（赞成 %(yes)s，反对 %(no)s，弃权 %(abstain)s）因在场人数不对，不算。") % params
+                _("前次计票（赞成 %(yes)s 票，反对 %(no)s 票，弃权 %(abstain)s 票）因在场人数不符而作废。") % params
             )
     return " ".join(sentences)
 
@@ -149,5 +151,5 @@ def find_reason_vote_is_invalid(meeting: MeetingState, motion: Motion) -> str:
     except Refusal as refusal:
         return str(refusal)
     if recomputed.passed != motion.vote.passed:
-        return _("照后来补记的到会情况重算，结果变了。")
+        return _("按补录的到会情况重新核算，表决结果发生变化。")
     return ""

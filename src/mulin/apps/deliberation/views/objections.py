@@ -43,7 +43,7 @@ def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
         if not worker and not rate_limits.consume_rate_limit_attempt(
             f"object:{sender}", limit=MAX_OBJECTIONS_PER_DAY, window=timedelta(days=1), now=now
         ):
-            raise Refusal(_("今天从这里说的太多了。请明天再说，或者打值班电话，我们替您记。"))
+            raise Refusal(_("今日提交次数已达上限。请明天再试，或拨打值班电话，由我们为您登记。"))
         made = actions.object_to_resolution(
             number=number,
             text=data["text"],
@@ -55,13 +55,13 @@ def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
             by=by,
             now=now,
         )
-        said = _("记下了，是第 %(n)s 条异议。%(day)s以前答复，写在这一页上；答复以前，决议不会生效。")
+        said = _("已收到，这是第 %(n)s 条异议。我们将在%(day)s前在本页答复，答复前决议不会生效。")
         messages.success(request, said % {"n": made.order, "day": format_short_date(made.due_on)})
 
     if worker and (row.state == Resolution.State.POSTED or request.method == "POST"):
         back = "deliberation:resolution_desk" if gate.has_permission(by, "keep", row) else "deliberation:resolution"
         subject = ActionSubject(title=Truncator(row.text).chars(40), url=reverse(back, args=[number]), number=number)
-        note = _("原话和姓名不公开，答复公开。答复以前，决议不能生效。")
+        note = _("异议原文和姓名不公开，答复公开。答复前决议不能生效。")
         return serve_action(request, subject, Action(_("登记异议"), save_objection, kind, note=note, success=""))
     form = kind(request.POST or None)
     if submit_form_action(form, lambda _data: save_objection(form)):

@@ -155,7 +155,7 @@ PAPERS: dict[str, MeetingPrintoutType] = {
     "tally": MeetingPrintoutType(
         _("计票单"), "record", lambda asked: room.build_tally_sheet(asked.page, asked.frame, asked.motion()), kept=True
     ),
-    "options": MeetingPrintoutType(_("勾的单子"), "large_print", _build_requested_option_ballots, kept=True),
+    "options": MeetingPrintoutType(_("勾选票"), "large_print", _build_requested_option_ballots, kept=True),
     "result": MeetingPrintoutType(
         _("结果"), "poster", lambda asked: post_meeting.build_meeting_result_poster(asked.page, asked.frame)
     ),
@@ -165,7 +165,7 @@ PAPERS: dict[str, MeetingPrintoutType] = {
         lambda asked: post_meeting.build_objection_forms(asked.page, asked.frame, count=asked.get_copy_count(4)),
     ),
     "promises": MeetingPrintoutType(
-        _("答应的和做到的"), "poster", lambda asked: post_meeting.build_commitments_poster(asked.page, asked.frame)
+        _("承诺落实情况"), "poster", lambda asked: post_meeting.build_commitments_poster(asked.page, asked.frame)
     ),
     "minutes": MeetingPrintoutType(_("会议纪要"), "record", _build_latest_minutes),
 }

@@ -31,14 +31,14 @@ def add_ballot_box(
         if held.is_replay:
             return
         boxes = held.row.boxes.filter(order__in=held.state.boxes)
-        said = clean_required_line(name, 40, _("请写票箱的名称。"))
-        require(not held.state.rules.in_hall, _("这种选举只在会场里投票。"))
-        require(not boxes.filter(name=said).exists(), _("已经有一个票箱叫这个名称了。"))
+        said = clean_required_line(name, 40, _("请填写票箱名称。"))
+        require(not held.state.rules.in_hall, _("此类选举只在会场投票。"))
+        require(not boxes.filter(name=said).exists(), _("票箱名称已存在。"))
         first = all(held.state.boxes.values())
-        require(mobile or first or places, _("请选住在哪里的人到这个站投票。"))
-        require(not (mobile and places), _("流动票箱不按住处分：请在选民名单里给要上门的人选上它。"))
+        require(mobile or first or places, _("请选择本站覆盖的楼栋或村组。"))
+        require(not (mobile and places), _("流动票箱不按住址分配，请在选民名单中为需要上门的选民安排。"))
         if other := boxes.filter(places__in=places).first():
-            raise Refusal(_("有的地方已经分给%(box)s了。") % {"box": other.name})
+            raise Refusal(_("部分楼栋或村组已分配给%(box)s。") % {"box": other.name})
         order = held.row.boxes.aggregate(last=Max("order", default=0))["last"] + 1
         held.apply_entry("box_added", {"box": order, "mobile": mobile})
         Box.objects.create(election=held.row, order=order, name=said, mobile=mobile).places.set(places)
@@ -48,9 +48,9 @@ def remove_ballot_box(*, number: str, box: int, by: Viewer, now: datetime, key: 
     """Remove a ballot box and send its voters to the first polling station."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            require(not held.state.rules.in_hall, _("这种选举只在会场里投票。"))
+            require(not held.state.rules.in_hall, _("此类选举只在会场投票。"))
             held.apply_entry("box_removed", {"box": box})
-            require(not held.state.running or not all(held.state.boxes.values()), _("请先设一个投票站。"))
+            require(not held.state.running or not all(held.state.boxes.values()), _("请先设置投票站。"))
             served = held.row.voters.filter(box__order=box)
             held.notify_people([one.person for one in served.select_related("person")], MOBILE_BOX_CANCELLED_NOTICE)
             served.update(box=None)
@@ -65,7 +65,7 @@ def record_ballots_printed(*, number: str, printed: int, by: Viewer, now: dateti
         require(not against, "".join(against))
         listed, present = held.headcount
         least = held.state.rules.turnout.least(listed) if present else listed
-        require(printed >= least, _("至少要印 %(n)s 张。") % {"n": least})
+        require(printed >= least, _("至少需印制 %(n)s 张。") % {"n": least})
         names = {
             post.key: held.sort_by_stroke_order(post.names) for post in ballots.build_next_ballot(held.state).posts
         }
@@ -93,16 +93,16 @@ def record_ballot_box_custody(
             return
         vote = voting.get_running_vote(held.state, "voting")
         names = ballot_marks.split_typed_names(keepers)
-        require(box in held.state.boxes and _normalize_seal_number(seal), _("请选票箱，写上封条号。"))
-        require(
-            len(set(map(build_name_key, names))) == len(names) >= 2, _("请写至少两位看管的人，名字之间用顿号隔开。")
-        )
+        require(box in held.state.boxes and _normalize_seal_number(seal), _("请选择票箱并填写封条号。"))
+        require(len(set(map(build_name_key, names))) == len(names) >= 2, _("请填写至少两名保管人员，姓名用顿号分隔。"))
         for name in names:
             held.require_no_conflict(name)
         before = held.boxes[box].custody.filter(vote=vote.number).last()
         moment = at or now
-        require(moment <= now + timedelta(minutes=5), _("这个时间还没有到。"))
-        require(before is None or before.at.replace(second=0, microsecond=0) <= moment, _("这个时间比上一次交接还早。"))
+        require(moment <= now + timedelta(minutes=5), _("时间不能晚于当前时间。"))
+        require(
+            before is None or before.at.replace(second=0, microsecond=0) <= moment, _("时间不能早于上一次交接时间。")
+        )
         row = Custody(
             box=held.boxes[box],
             vote=vote.number,
@@ -110,7 +110,7 @@ def record_ballot_box_custody(
             seal=_normalize_seal_number(seal),
             at=moment,
         )
-        require(len(row.keepers) <= 400 and len(row.seal) <= 40, _("写得太长了。"))
+        require(len(row.keepers) <= 400 and len(row.seal) <= 40, _("填写的内容过长。"))
         # The public entry holds only the number of custodians and a digest, not their names.
         held.apply_entry(
             "box_handed",
@@ -164,7 +164,7 @@ def begin_ballot_count(*, number: str, mixed: bool, by: Viewer, now: datetime, k
         held.apply_entry("count_begun", {**_build_voter_attendance_payload(held)})
         # Ballots of several boxes are mixed first: counting a small box alone would show who voted for whom.
         needless = len(held.state.boxes) == 1 or not held.state.running
-        require(mixed or needless, _("请先把各箱的票倒在一起混匀，再分到各桌：小票箱单独计，就看得出谁选了谁。"))
+        require(mixed or needless, _("请先将各票箱的选票混匀，再分到各计票桌，以免泄露选民的投票情况。"))
 
 
 def declare_running_vote_void(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -175,6 +175,6 @@ def declare_running_vote_void(*, number: str, reason: str, by: Viewer, now: date
             recount = held.state.running and held.state.running.recounts
             require(
                 not recount or by.ref == SYSTEM.ref or may_oversee_election(by, held.row),
-                _("选举无效要由街道（乡镇）认定。"),
+                _("选举无效须由街道（乡镇）认定。"),
             )
-            held.apply_entry("ballots_voided", {"reason": clean_required_line(reason, 200, _("请写为什么。"))})
+            held.apply_entry("ballots_voided", {"reason": clean_required_line(reason, 200, _("请填写原因。"))})

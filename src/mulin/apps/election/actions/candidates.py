@@ -56,7 +56,7 @@ def list_candidates_in_same_family(held: ElectionTransaction, row: Candidate, sa
 
 
 def _record_eligibility_check(held: ElectionTransaction, row: Candidate, checker: str, kin: Sequence[int] = ()) -> None:
-    row.checker = clean_required_line(checker, 80, _("请写是谁审查的。"))
+    row.checker = clean_required_line(checker, 80, _("请填写审查人。"))
     row.save(update_fields=["checker"])  # first: with it a name that was written in stands, and cannot check itself
     for name in ballot_marks.split_typed_names(row.checker):
         held.require_no_conflict(name)
@@ -80,7 +80,7 @@ def _cancel_conflicted_eligibility_checks(held: ElectionTransaction, row: Candid
         key = str(one.order)
         if one.checker in hers and held.state.runners[key].checked and key not in elected:
             held.apply_entry("candidate_check_lapsed", {"key": key})
-            said = f"审查您的{one.checker}，本人或者家里人也成了候选人，要换人再审查一次。您的提名不变。"
+            said = f"因审查人{one.checker}或其家人成为候选人，您的资格将由他人重新审查，提名仍然有效。"
             held.notify_people([one.person], said)
 
 
@@ -90,8 +90,8 @@ def _enforce_candidate_conflict_rules(held: ElectionTransaction, row: Candidate)
     election = held.row
     hers = election.voters.filter(person=row.person) if row.person else election.voters.filter(name=row.name)
     holds = hers.filter(held__isnull=False)
-    require(not holds.exists(), _("%(name)s 接受了别人的委托。候选人不能接受委托，请先撤回。") % {"name": row.name})
-    said = _("自己或者家里人当候选人，这次选举就要交给别人办：请街道办来登记这一位。")
+    require(not holds.exists(), _("%(name)s 已接受他人委托。候选人不得接受委托，请先撤回委托。") % {"name": row.name})
+    said = _("本人或家庭成员成为候选人后，须回避本次选举的工作。请由街道办登记该候选人。")
     require(by.ref == SYSTEM.ref or gate.has_permission(by, "run", election), said)
 
 
@@ -117,7 +117,7 @@ def nominate_candidate(
             return
         (person, name) = get_person_record_and_name(who)
         rules = held.state.rules
-        require(proposer in list_allowed_nominator_types(rules), _("请选是谁提名的。"))
+        require(proposer in list_allowed_nominator_types(rules), _("请选择提名方式。"))
         if person:
             why = describe_voter_ineligibility(person, held.state.day, of_age=of_age)
             require(not why, why)
@@ -126,10 +126,8 @@ def nominate_candidate(
             for one in held.candidates.values()
             if not one.withdrawn and build_name_key(one.name) == build_name_key(name)
         ]
-        require(
-            not any(one.person == person for one in others if person), _("%(name)s 已经是候选人了。") % {"name": name}
-        )
-        said = _("已经有一位候选人叫%(name)s。确实是另一位，请写上区别，比如住哪个小区、哪年生的。")
+        require(not any(one.person == person for one in others if person), _("%(name)s 已是候选人。") % {"name": name})
+        said = _("已有同名候选人%(name)s。如确为另一人，请填写“同名区分”，例如所住小区或出生年份。")
         require(not others or collapse_whitespace(note), said % {"name": name})
         row = held.row.candidates.create(
             order=len(held.candidates) + 1,
@@ -155,7 +153,7 @@ def nominate_candidate(
         _cancel_conflicted_eligibility_checks(held, row)
         if collapse_whitespace(checker):
             _record_eligibility_check(held, row, checker)
-        held.notify_people([person], "您被提名为候选人。不愿意参选，请告诉选举委员会。")
+        held.notify_people([person], "您已被提名为候选人。如不愿参选，请告知选举委员会。")
 
 
 @dataclass(frozen=True)
@@ -183,7 +181,7 @@ def nominate_several_candidates(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        require(nominees, _("请至少写一位。"))
+        require(nominees, _("请至少填写一人。"))
         for one in nominees:
             nominate_candidate(
                 number=number,
@@ -219,11 +217,11 @@ def update_candidate_profile(
         row = _get_candidate_or_404(held, order)
         state = held.state
         before = (row.speech, [(one.text, one.due_on) for one in row.pledges.all()])
-        said = [(clean_required_line(text, 120, _("请写承诺的内容。")), day) for text, day in pledges[:MAX_PLEDGES]]
+        said = [(clean_required_line(text, 120, _("请填写竞选承诺。")), day) for text, day in pledges[:MAX_PLEDGES]]
         last = state.day + timedelta(days=366 * state.rules.term_years)
         require(
             all(day is None or state.day < day <= last for _text, day in said),
-            _("承诺的日子要在选举日以后、任期以内。"),
+            _("承诺的完成时限须在选举日之后、任期之内。"),
         )
         row.note = collapse_whitespace(note)[:30]
         row.speech = clean_long_text(speech, 1000)
@@ -252,7 +250,7 @@ def confirm_candidate_eligible(
         if row.proposer == _BY.BALLOT:
             _enforce_candidate_conflict_rules(held, row)
             _cancel_conflicted_eligibility_checks(held, row)
-        held.notify_people([row.person], f"经{row.checker}审查，您是正式候选人了。")
+        held.notify_people([row.person], f"经{row.checker}审查，您已成为正式候选人。")
 
 
 def confirm_several_candidates(
@@ -274,9 +272,9 @@ def withdraw_candidate(*, number: str, order: int, reason: str, by: Viewer, now:
             return
         row = _get_candidate_or_404(held, order)
         held.apply_entry(
-            "candidate_withdrew", {"key": str(order), "reason": clean_required_line(reason, 120, _("请写为什么。"))}
+            "candidate_withdrew", {"key": str(order), "reason": clean_required_line(reason, 120, _("请填写原因。"))}
         )
         row.withdrawn = True
         row.save(update_fields=["withdrawn"])
         fill_vacancy(format_replacement_task_key(row))
-        held.notify_people([row.person], f"记下了您不再是候选人：{collapse_whitespace(reason)}")
+        held.notify_people([row.person], f"您已不再是候选人，原因：{collapse_whitespace(reason)}")

@@ -47,7 +47,7 @@ def _create_counting_table_seat(held: ElectionTransaction, table: Table, role: s
     person, name = get_person_record_and_name(who)
     held.require_no_conflict(who)
     if person:
-        require(not person.left_on, _("按登记，%(name)s 已经迁出或者去世。") % {"name": name})
+        require(not person.left_on, _("档案显示，%(name)s 已迁出或去世。") % {"name": name})
     for other in Seat.objects.filter(table__election=held.row, table__vote=table.vote).select_related("table"):
         same = (
             other.person_id == person.pk
@@ -56,7 +56,7 @@ def _create_counting_table_seat(held: ElectionTransaction, table: Table, role: s
         )
         # Whoever was relieved has already worked on this table's ballots, so she may only come back to her own seat.
         if same and (not other.relieved or (other.table == table and other.role != role)):
-            said = _("%(name)s 已经是第 %(table)s 桌的%(role)s，一个人只能坐一个位子。")
+            said = _("%(name)s 已是第 %(table)s 桌的%(role)s，每人只能担任一个岗位。")
             raise Refusal(said % {"name": name, "table": other.table.order, "role": other.get_role_display()})
     seat = Seat(uuid=uuid.uuid4(), table=table, role=role, person=person, name=name)
     seat.code_mac = tokens.compute_mac("seat-code", canon.normalize_typed_code(compute_counting_seat_access_code(seat)))
@@ -84,7 +84,7 @@ def create_counting_table(
         table = held.row.tables.create(vote=vote.number, order=len(vote.tables) + 1)
         for role, who in zip(Seat.Role.values, (caller, first, second, scrutineer), strict=True):
             _create_counting_table_seat(held, table, role, who)
-        require(declared, _("请问过每一位有没有近亲属当候选人。"))
+        require(declared, _("请逐一确认计票人员没有近亲属是候选人。"))
         held.apply_entry("table_seated", {"table": table.order, **({"on_paper": True} if on_paper else {})})
 
 
@@ -99,8 +99,8 @@ def replace_counting_table_member(
         rows = Seat.objects.filter(table__election=held.row, table__vote=vote.number, uuid=seat)
         old = rows.filter(relieved=False).first()
         if old is None:
-            raise Refusal(_("这个位子已经换过人了。"))
-        require(declared, _("请问过每一位有没有近亲属当候选人。"))
+            raise Refusal(_("该岗位已更换人员。"))
+        require(declared, _("请逐一确认计票人员没有近亲属是候选人。"))
         rows.update(relieved=True)
         fill_vacancy(format_replacement_task_key(old))
         _create_counting_table_seat(held, old.table, old.role, who)
@@ -117,13 +117,13 @@ def _lock_election_for_counting_seat(
     ) as held:
         if not Seat.objects.filter(pk=seat.pk, role__in=roles, relieved=False).exists():
             raise Http404
-        require(len(held.state.votes) == seat.table.vote, _("这次计票已经结束了。"))
+        require(len(held.state.votes) == seat.table.vote, _("本次计票已结束。"))
         yield held
 
 
 def _require_table_types_each_ballot(held: ElectionTransaction, seat: Seat) -> None:
     on_paper = held.state.votes[-1].on_paper
-    require(seat.table.order not in on_paper, _("这一桌在纸上计票，只录合计。"))
+    require(seat.table.order not in on_paper, _("本桌采用纸面计票，只需录入合计。"))
 
 
 def bind_counting_seat_to_device(*, seat: Seat, device: str) -> None:
@@ -131,11 +131,11 @@ def bind_counting_seat_to_device(*, seat: Seat, device: str) -> None:
     # One conditional update, so that two devices cannot both claim the seat.
     if not Seat.objects.filter(pk=seat.pk, device__in=("", device)).update(device=device):
         how = (
-            _("是您自己换了设备，请监票人按“让这一位换设备”；不是，请马上告诉监票人。")
+            _("如是您本人更换了设备，请监票人点击“允许更换设备”；如不是，请立即告知监票人。")
             if seat.role in TYPISTS
-            else _("请办选举的人给您换一个口令。")
+            else _("请联系选举工作人员更换口令。")
         )
-        raise Refusal(_("这个口令已经在另一台设备上入座了。") + how)
+        raise Refusal(_("该口令已在其他设备上使用。") + how)
 
 
 def unbind_counting_seat_from_device(*, seat: Seat) -> None:
@@ -159,7 +159,7 @@ def _validate_and_serialize_ballot_marks(ballot: tally.Ballot, reading: tally.Re
     try:
         ballot.check(reading)
     except ValueError as error:
-        raise Refusal(_("录的内容和这次的选票对不上，请重新打开这一页。")) from error
+        raise Refusal(_("录入内容与本次选票不符，请刷新页面。")) from error
     return ballot_marks.serialize_ballot_reading(reading)
 
 
@@ -181,9 +181,9 @@ def record_typed_ballots(*, seat: Seat, readings: Mapping[int, tally.Reading], n
             if getattr(sheet, seat.role) == text:
                 continue
             voting.require_open_counting_table(held.state, seat.table.order)
-            require(number <= vote.papers.returned, _("一共只收回 %(all)s 张票，没有第 %(n)s 张。") % facts)
-            require(0 < number <= last + 1, _("第 %(next)s 张还没有录，不能先录第 %(n)s 张。") % facts)
-            require(not (sheet.first and sheet.second), _("第 %(n)s 张两个人都录过了。要改，请找监票人。") % facts)
+            require(number <= vote.papers.returned, _("共收回 %(all)s 张选票，没有第 %(n)s 张。") % facts)
+            require(0 < number <= last + 1, _("请先录入第 %(next)s 张，再录入第 %(n)s 张。") % facts)
+            require(not (sheet.first and sheet.second), _("第 %(n)s 张两人均已录入。如需修改，请联系监票人。") % facts)
             setattr(sheet, seat.role, text)
             if sheet.first and sheet.second:
                 differ = tally.differences(
@@ -206,7 +206,7 @@ def rule_on_ballot(*, seat: Seat, number: int, reading: tally.Reading, now: date
         _require_table_types_each_ballot(held, seat)
         text = _validate_and_serialize_ballot_marks(voting.get_running_vote(held.state, "counting").ballot, reading)
         rows = seat.table.sheets.filter(number=number).exclude(first="").exclude(second="")
-        require(rows.update(agreed=text, decided=True), _("第 %(n)s 张要等两个人都录了才能定。") % {"n": number})
+        require(rows.update(agreed=text, decided=True), _("第 %(n)s 张须两人均录入后才能认定。") % {"n": number})
         held.apply_entry("ballot_decided", {"table": seat.table.order, "number": number, "struck": False})
 
 
@@ -231,9 +231,9 @@ def close_counting_table(*, seat: Seat, now: datetime, key: str = "") -> None:
         _require_table_types_each_ballot(held, seat)
         if one := seat.table.sheets.filter(agreed="").order_by("number").first():
             said = (
-                _("第 %(n)s 张两人录得不一样，还没有定。")
+                _("第 %(n)s 张两人录入不一致，尚未认定。")
                 if one.first and one.second
-                else _("第 %(n)s 张只有一个人录了。")
+                else _("第 %(n)s 张仅有一人录入。")
             )
             raise Refusal(said % {"n": one.number})
         held.apply_entry(
@@ -264,9 +264,9 @@ def enter_tally_sheet_totals(*, seat: Seat, sums: paper_tallies.PaperSums, now: 
         if getattr(sheet, seat.role) == sums.text:
             return
         vote = voting.require_open_counting_table(held.state, seat.table.order)
-        require(seat.table.order in vote.on_paper, _("这一桌逐张录入，不录合计。"))
+        require(seat.table.order in vote.on_paper, _("本桌采用逐张录入，无需录入合计。"))
         left = vote.papers.returned - sum(one.papers for one in vote.tables.values() if one)
-        said = _("收回的票里，别的桌没有计的只有 %(left)s 张，这里写了 %(papers)s 张。请核对。")
+        said = _("除去其他各桌已计的，收回的选票只剩 %(left)s 张，本桌填写了 %(papers)s 张，请核对。")
         require(sums.papers <= left, said % {"left": left, "papers": sums.papers})
         paper_tallies.convert_tally_sheet_to_sums(
             vote.ballot, sums, held.build_write_in_resolver(vote), held.get_candidate_name

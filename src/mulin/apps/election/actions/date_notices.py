@@ -21,10 +21,10 @@ from mulin.core.people.models import Person
 DATE_WORDING = DateWordingStyle(
     "election",
     heading="{title}：",
-    new=Phrase("定在{when}，{place}。", "定在{when}，{place}", "请您来投票"),
-    moved=Phrase("改在{when}，{place}。", "改在{when}，{place}", "改了"),
-    kept=Phrase("照旧在{when}，{place}。", "照旧{when}，{place}", "照旧"),
-    off=Phrase("取消了。", "取消了", "取消了"),
+    new=Phrase("定于{when}在{place}投票。", "定于{when}，{place}", "请您来投票"),
+    moved=Phrase("改为{when}在{place}投票。", "改在{when}，{place}", "安排有变"),
+    kept=Phrase("仍于{when}在{place}投票。", "仍在{when}，{place}", "安排不变"),
+    off=Phrase("已取消。", "已取消", "已取消"),
     agreed=True,
     digits=True,
 )

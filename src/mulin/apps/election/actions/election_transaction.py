@@ -68,7 +68,7 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
         if before.running and (vote := self.state.votes[-1]).phase == "void":  # three different steps can make it so
             keys = sorted({key for _post, key in vote.ballot.lines} - vote.ballot.struck)
             self.notify_people(
-                [self.candidates[key].person for key in keys], "这次投票作废了，要重新投，您还是候选人。"
+                [self.candidates[key].person for key in keys], "本次投票作废，将重新投票，您仍是候选人。"
             )
 
     def require_no_conflict(self, who: PersonOrName) -> None:
@@ -78,8 +78,8 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
         if one is None:
             return
         if one.name == name:
-            raise Refusal(_("%(name)s 是候选人，不能参加这次选举的工作。") % {"name": name})
-        said = _("%(name)s 和候选人%(other)s住一个门里，不能参加这次选举的工作。")
+            raise Refusal(_("%(name)s 是候选人，不能参与本次选举的工作。") % {"name": name})
+        said = _("%(name)s 与候选人%(other)s同住，不能参与本次选举的工作。")
         raise Refusal(said % {"name": name, "other": one.name})
 
     @property

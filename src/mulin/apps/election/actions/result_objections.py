@@ -43,11 +43,14 @@ def object_to_result(
             return
         words = clean_long_text(text, 1000)
         day = on or to_local_date(now)
-        require(words, _("请写哪里不对。"))
+        require(words, _("请填写具体内容。"))
         if person and herself:
-            require(may_object_to_result(held.row, person), _("这次选举不在您的社区。有线索，请向街道（乡镇）反映。"))
+            require(
+                may_object_to_result(held.row, person),
+                _("本次选举不在您所在的社区。如有问题线索，请向街道（乡镇）反映。"),
+            )
             waiting = held.row.objections.filter(person=person, ruling=None)
-            require(not waiting.exists(), _("您有一件申诉正在处理，请等结果。"))
+            require(not waiting.exists(), _("您有一件申诉正在处理，请等待处理结果。"))
         row, sealed = store_sealed_text(words)
         held.apply_entry("result_objected", {"text": sealed, "on": day.isoformat()})
         held.row.objections.create(order=len(held.state.objections), person=person, text=row, on=day)
@@ -67,7 +70,7 @@ def rule_on_result_objection(
         if held.is_replay:
             return
         objection = held.row.objections.filter(order=order).first()
-        said = clean_required_line(reason, 200, _("请写为什么。"))
+        said = clean_required_line(reason, 200, _("请填写原因。"))
         if objection is None:
             raise Http404
         objection.ruling, sealed = store_sealed_text(said)
@@ -94,7 +97,7 @@ def _end_newly_elected_terms(held: ElectionTransaction, today: date) -> list[int
         last = max(today - ONE_DAY, office.starts_on + ONE_DAY)
         if office.ends_on and office.ends_on < today:
             continue
-        held.notify_people([office.person], f"选举结果撤销了，您的{office.title}职务从今天起终止。")
+        held.notify_people([office.person], f"选举结果已撤销，您的{office.title}职务从今天起终止。")
         Office.objects.filter(pk=office.pk).update(ends_on=last)
         if last >= today:
             with suppress(ProtectedError):
@@ -125,7 +128,7 @@ def _reinstate_previous_office_holders(held: ElectionTransaction, begun_on: date
     today = to_local_date(held.writer.now)
     lock_row(Group, pk=group.pk)
     later = Election.objects.filter(group=group, pk__gt=held.row.pk).exclude(phase=Election.Phase.CANCELLED)
-    require(not later.exists(), _("这个组织后来又办了选举，这一次的结果不能再撤销。"))
+    require(not later.exists(), _("该组织此后已另行选举，本次结果不能撤销。"))
     for office, before in _list_replaced_terms_of_office(held, begun_on, _end_newly_elected_terms(held, today)):
         try:
             require_eligible_for_office(group, office.person, today)
@@ -133,7 +136,7 @@ def _reinstate_previous_office_holders(held: ElectionTransaction, begun_on: date
         except Refusal:
             continue
         Office.objects.filter(pk=office.pk).update(ends_on=before if before >= today.isoformat() else None)
-        held.notify_people([office.person], f"选举结果撤销了，新一届上任以前，请您继续担任{office.title}。")
+        held.notify_people([office.person], f"选举结果已撤销，新一届任职前，请您继续担任{office.title}。")
     if not held.state.rules.party:
         still_in = group.memberships.filter(ends_on=None).values("person")
         ended = group.memberships.filter(ends_on=begun_on - ONE_DAY, person__left_on=None).exclude(person__in=still_in)
@@ -144,7 +147,7 @@ def _reinstate_previous_office_holders(held: ElectionTransaction, begun_on: date
 
 
 def _invalidate_election_result(held: ElectionTransaction, verb: str, reason: str, news: str, **fact: int) -> None:
-    said = clean_required_line(reason, 200, _("请写为什么。"))
+    said = clean_required_line(reason, 200, _("请填写原因。"))
     begun_on = held.state.begun_on
     held.apply_entry(verb, {"reason": said, "body": _get_viewer_election_authority(held), **fact})
     elected = {key for vote in held.state.votes if vote.result for keys in vote.result.seated.values() for key in keys}
@@ -159,9 +162,7 @@ def order_recount(*, number: str, vote: int, reason: str, by: Viewer, now: datet
     """Order a recount of one vote; once the elected have taken office, only the higher body may."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            _invalidate_election_result(
-                held, "recount_ordered", reason, "要重新计票，原来公布的票数不再算数", vote=vote
-            )
+            _invalidate_election_result(held, "recount_ordered", reason, "将重新计票，原公布的票数作废", vote=vote)
 
 
 def annul_election(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -170,4 +171,4 @@ def annul_election(*, number: str, reason: str, by: Viewer, now: datetime, key: 
         if _get_viewer_election_authority(held) != HIGHER:
             raise Http404
         if not held.is_replay:
-            _invalidate_election_result(held, "election_annulled", reason, "认定选举无效，要重新投票")
+            _invalidate_election_result(held, "election_annulled", reason, "选举被认定无效，将重新投票")

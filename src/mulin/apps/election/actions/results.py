@@ -52,7 +52,7 @@ def _create_write_in_candidate(held: ElectionTransaction, name: str, *, woman: b
     shared = any(build_name_key(one.name) == build_name_key(name) for one in held.candidates.values())
     person = None if shared else find_write_in_person(held, name)
     why = (
-        "分不清是哪一位"
+        "无法确认是哪一位"
         if shared
         else "没有被选举权"
         if barred or describe_ineligibility_for_office(person, held.state.day)
@@ -80,9 +80,9 @@ def _clean_write_in_spelling_merges(
     alike = {
         (one.name, one.target) for one in suggest_write_in_spelling_merges(held, count.compute_vote_totals(held, vote))
     }
-    require(alike.issuperset(joins), _("只有读音相近的另选名字才能并在一起。"))
+    require(alike.issuperset(joins), _("只能合并读音相近的另选人姓名。"))
     apart = len(joined) == len(joins) and not {*map(key_of, joined)} & {*joined.values()}
-    require(apart, _("一个写法只能算给一个人，算给别人的写法不能再接收别的票。"))
+    require(apart, _("一种写法只能计给一人；已合并给他人的写法，不能再作为合并对象。"))
     return {compute_write_in_spelling_digest(name): target for name, target in joined.items()}
 
 
@@ -146,7 +146,7 @@ def announce_vote_result(
         if held.state.open_seats and not vote.recommending:
             again = {key for _post, key in ballots.build_next_ballot(held.state).lines}
             held.notify_people(
-                [held.candidates[key].person for key in sorted(again)], "名额没有选满，下一次投票您还是候选人。"
+                [held.candidates[key].person for key in sorted(again)], "名额未选满，您仍是下一次投票的候选人。"
             )
 
 
@@ -171,7 +171,7 @@ def _end_previous_terms_of_office(held: ElectionTransaction, today: date, now: d
         last = max(today - ONE_DAY, office.starts_on + ONE_DAY)
         if office.ends_on is None or office.ends_on > last:
             end_office_term(office=office, on=last, by=SYSTEM, now=now)
-            held.notify_people([office.person], f"新一届上任了，您上一届的{office.title}任期到 {last} 为止。")
+            held.notify_people([office.person], f"新一届已任职，您的{office.title}任期至 {last} 结束。")
     if held.state.rules.body == "committee":  # a branch keeps its members
         for one in group.memberships.filter(ends_on=None).select_related("person"):
             end_group_membership(
@@ -216,7 +216,7 @@ def install_elected_officers(
         }
         if rules.party:
             fact["approved_by"] = clean_required_line(
-                approved_by, 80, _("党组织的选举结果要经上级党委批准，请写批准单位和文号。")
+                approved_by, 80, _("党组织的选举结果须经上级党委批准，请填写批准单位和文号。")
             )
         held.apply_entry("offices_begun", {"vacant": vacant, **fact})
         against = list(list_obstacles_to_taking_office(held, today))
@@ -244,7 +244,7 @@ def install_elected_officers(
                     **term,
                 )
                 row.save(update_fields=["office"])
-                held.notify_people([row.person], f"您当选{title}，任期到 {term['ends_on']}。")
+                held.notify_people([row.person], f"您已当选{title}，任期至 {term['ends_on']}。")
                 for one in held.pledges.get(row.pk, []):
                     if one.due_on and not one.number:
                         holder = f"{title}{office.holder_name}"
@@ -253,7 +253,8 @@ def install_elected_officers(
                             PledgeMade(number, str(one.uuid), str(group.uuid), holder, one.text, due, by.ref, now)
                         )
         held.notify_people(
-            [one.person for one in held.candidates.values() if one.stands and not one.office], "这次您没有当选。"
+            [one.person for one in held.candidates.values() if one.stands and not one.office],
+            "您本次未当选，感谢参选。",
         )
 
 

@@ -45,8 +45,8 @@ from mulin.core.refusals import Refusal, require
 
 
 def _clean_election_date_and_venue(starts_at: datetime, room: str, place_path: str, now: datetime) -> dict[str, str]:
-    require(abs((starts_at - now).days) <= 366, _("选举日要在前后一年以内，请核对年份。"))
-    name = clean_required_line(room, 80, _("请写在哪里选。"))
+    require(abs((starts_at - now).days) <= 366, _("选举日须在今天前后一年以内，请核对年份。"))
+    name = clean_required_line(room, 80, _("请填写投票地点。"))
     if starts_at > now:
         require_room_open(name, place_path, to_local_date(starts_at))
     return {"starts_at": starts_at.isoformat(), "room": name}
@@ -111,7 +111,7 @@ def open_election(
     place = find_community_of_path(group.place_path)
     rules: ElectionRules = get_rules_in_force(code, to_local_date(starts_at), place.path if place else "")
     if place is None or rules.body != group.kind or rules.held_in not in {"", place.kind} or group.ended_on:
-        raise Refusal(_("%(group)s不能按“%(rules)s”来选。") % {"group": group.title, "rules": rules.name})
+        raise Refusal(_("%(group)s不适用“%(rules)s”。") % {"group": group.title, "rules": rules.name})
     fact: dict[str, Any] = {"rules": rules.facts(), "seats": {"head": 1, "deputy": deputies, "member": members}}
     fact |= _clean_election_date_and_venue(starts_at, room, place.path, now)
     if rules.recommends:
@@ -123,7 +123,7 @@ def open_election(
         # The group's lock keeps two requests from both passing the check for a running election.
         lock_row(Group, pk=group.pk)
         if other := Election.objects.filter(group=group).exclude(phase__in=ENDED_PHASES).first():
-            raise Refusal(_("%(title)s已经在办了：%(number)s。") % {"title": other, "number": other.thread.number})
+            raise Refusal(_("%(title)s正在进行中：%(number)s。") % {"title": other, "number": other.thread.number})
         row = Election(place=place, group=group, **build_election_column_values(state))
         with translation.override("zh-hans"):
             title = str(row)
@@ -198,7 +198,7 @@ def require_organiser_not_candidate(meeting: Meeting, by: Viewer) -> None:
     """Keep a candidate's household from running the election's meeting, whose list and sign-in decide who votes."""
     for election in Election.objects.filter(meeting=meeting).values_list("pk", flat=True):
         stands = list_candidacies_forcing_recusal(by).filter(election=election).exists()
-        require(not stands, _("您或者同住的人是候选人，这次选举由街道办或者别的同事来办。"))
+        require(not stands, _("您或同住人员是候选人，本次选举须由街道办或其他工作人员办理。"))
 
 
 def cancel_election(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -206,7 +206,7 @@ def cancel_election(*, number: str, reason: str, by: Viewer, now: datetime, key:
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        held.apply_entry("election_cancelled", {"reason": clean_required_line(reason, 200, _("请写为什么取消。"))})
+        held.apply_entry("election_cancelled", {"reason": clean_required_line(reason, 200, _("请填写取消原因。"))})
         private_notices.cancel_pending_private_notices(
             [number], now=now
         )  # nominations, proxies and the mobile box have ended with it
@@ -214,7 +214,7 @@ def cancel_election(*, number: str, reason: str, by: Viewer, now: datetime, key:
             notify_election_date_change(held, get_election_time_and_room(held), None, held.state.cancelled)
         else:
             appointments.cancel_pending_date_messages([number], now=now)
-            held.notify_people(held.standing, f"取消了：{held.state.cancelled}")
+            held.notify_people(held.standing, f"已取消：{held.state.cancelled}")
         meeting = held.row.meeting
         if meeting and meeting.state == Meeting.State.NOTICED and meeting.agenda.count() == 1:
             meetings.cancel_meeting(number=meeting.thread.number, reason=reason, by=held.convenor, now=now)
@@ -222,7 +222,7 @@ def cancel_election(*, number: str, reason: str, by: Viewer, now: datetime, key:
 
 def record_posted_notice(held: ElectionTransaction, kind: str, on: date, where: str, photo: bytes | None) -> None:
     """Write the entry for one posted notice of a locked election, storing its photo if given."""
-    said = clean_required_line(where, 200, _("请写贴在哪里。"))
+    said = clean_required_line(where, 200, _("请填写张贴位置。"))
     sha256 = ""
     if photo:
         # The photo of a notice that names people is kept off the public web.

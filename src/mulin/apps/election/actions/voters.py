@@ -40,8 +40,8 @@ GROUNDS = {
     "villagers": (Voter.Ground.HUKOU, Voter.Ground.AWAY, Voter.Ground.ADMITTED),
     "party": (Voter.Ground.MEMBER,),
 }
-MOBILE_BOX_NOTICE = "选举那天流动票箱上门，您不用去投票站。"
-MOBILE_BOX_CANCELLED_NOTICE = "流动票箱不上门了，请您到投票站投票。"
+MOBILE_BOX_NOTICE = "选举日流动票箱将上门，您无需去投票站。"
+MOBILE_BOX_CANCELLED_NOTICE = "流动票箱不再上门，请您到投票站投票。"
 SAME_ROUND = timedelta(days=366)  # neighbouring communities vote on different days of one round of elections
 
 
@@ -52,13 +52,13 @@ def describe_voter_ineligibility(person: Person, day: date, *, of_age: bool) -> 
     """
     facts = {"name": person.name, "age": ADULT}
     if person.left_on is not None and person.left_on <= day:
-        return _("按登记，%(name)s 已经迁出或者去世。") % facts
+        return _("档案显示，%(name)s 已迁出或去世。") % facts
     if has_reached_age(person, ADULT, day) is False:
-        return _("%(name)s 还不满 %(age)s 周岁，不能算一票。") % facts
+        return _("%(name)s 未满 %(age)s 周岁，不能参加投票。") % facts
     if not of_age and not person.birth_year:
-        return _("没有登记%(name)s的出生年份：请问清选举日满不满 18 周岁，再勾上那一项。") % facts
+        return _("%(name)s未登记出生年份。请核实其选举日是否年满 18 周岁，并勾选确认。") % facts
     if not of_age and not person.birth_date and day.year - (person.birth_year or 0) == ADULT:
-        return _("%(name)s 今年才满 18 周岁：请问清选举日过没过生日，再勾上那一项。") % facts
+        return _("%(name)s 今年满 18 周岁。请核实其选举日是否已过生日，并勾选确认。") % facts
     return ""
 
 
@@ -75,7 +75,7 @@ def find_already_registered_voters(held: ElectionTransaction, people: Sequence[P
     lines = Voter.objects.filter(election__in=others, person__in=keys).select_related(
         "election__thread", "election__group"
     )
-    said = _("%(name)s 已经登记在%(title)s（%(number)s）的名单上，一个人只能登记一处。")
+    said = _("%(name)s 已列入%(title)s（%(number)s）的选民名单，不得重复登记。")
     return {
         one.person_id: said % {"name": one.name, "title": one.election, "number": one.election.thread.number}
         for one in lines
@@ -105,7 +105,7 @@ def register_voters(
             return []
         code = held.state.rules.code
         voters = held.row.voters
-        require(ground in GROUNDS[code], _("请选凭什么参加这里的选举。"))
+        require(ground in GROUNDS[code], _("请选择登记依据。"))
         taken = find_already_registered_voters(held, [one for one in people if isinstance(one, Person)])
         doors: dict[int | None, str] = {}
         if code == "households":
@@ -115,9 +115,9 @@ def register_voters(
         for person, name in map(get_person_record_and_name, dict.fromkeys(people)):
             if person is None:
                 there = voters.filter(name=name, person=None).exists()
-                why = _("名单上已经有一位不在册的%(name)s。") % {"name": name} if there else ""
+                why = _("名单中已有同名的不在册人员%(name)s。") % {"name": name} if there else ""
             elif person.place_id in doors and person.pk not in taken:
-                why = _("%(name)s 这一户的代表是%(other)s。") % {"name": name, "other": doors[person.place_id]}
+                why = _("%(name)s 所在户的代表是%(other)s。") % {"name": name, "other": doors[person.place_id]}
             else:
                 why = taken.get(person.pk) or describe_voter_ineligibility(person, held.state.day, of_age=of_age)
             if why:
@@ -126,7 +126,7 @@ def register_voters(
             rows.append(Voter(election=held.row, person=person, name=name, ground=ground))
             if person and code == "households" and person.place.kind == Kind.DOOR:
                 doors[person.place_id] = name
-        require(rows, "".join(left_out[:5]) or _("请选要登记的人。"))
+        require(rows, "".join(left_out[:5]) or _("请选择要登记的居民。"))
         _record_voter_register_change(held, len(rows))
         Voter.objects.bulk_create(rows)
     return left_out
@@ -135,7 +135,7 @@ def register_voters(
 def _get_registered_voter(held: ElectionTransaction, voter: UUID) -> Voter:
     row = held.row.voters.select_related("person").filter(uuid=voter).first()
     if row is None:
-        raise Refusal(_("这一位不在选民名单上。"))
+        raise Refusal(_("此人不在选民名单中。"))
     return row
 
 
@@ -149,11 +149,11 @@ def remove_voter(*, number: str, voter: UUID, by: Viewer, now: datetime, key: st
         givers = list(row.held.select_related("person"))
         if ended := len(givers) + (row.holder_id is not None):
             held.apply_entry("proxy_changed", {"by": -ended})
-        held.notify_people([one.person for one in givers], "您委托的人不在选民名单上了，请另外委托。")
+        held.notify_people([one.person for one in givers], "您的受托人已不在选民名单中，请另行委托。")
         if row.holder:
-            held.notify_people([row.holder.person], f"{row.name}不在选民名单上了，不用再代为投票。")
+            held.notify_people([row.holder.person], f"{row.name}已不在选民名单中，您无需再代为投票。")
         if held.state.find_first_posting_date("list") and row.person and not row.person.left_on:
-            held.notify_people([row.person], "您的名字从选民名单上去掉了。有意见，请找选举委员会。")
+            held.notify_people([row.person], "您已被移出选民名单。如有异议，请联系选举委员会。")
         row.delete()
 
 
@@ -168,22 +168,22 @@ def record_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer
         rule = rules_text.format_rule_citation(rules, "proxies")
         facts = {"giver": giver.name, "name": taker.name, "n": taker.held.count()}
         require(rules.proxies, rule)
-        require(giver != taker, _("不能委托自己。"))
-        require(giver.holder_id is None, _("%(giver)s 已经委托过了；要换人，请先撤回。") % facts)
-        require(not giver.held.exists(), _("%(giver)s 接受了别人的委托，不能再委托出去。") % facts)
-        require(taker.holder_id is None, _("%(name)s 自己也外出，不能接受委托。") % facts)
+        require(giver != taker, _("不能委托本人。"))
+        require(giver.holder_id is None, _("%(giver)s 已委托他人。如需更换受托人，请先撤回委托。") % facts)
+        require(not giver.held.exists(), _("%(giver)s 已接受他人委托，不能再委托他人。") % facts)
+        require(taker.holder_id is None, _("%(name)s 本人已委托他人，不能接受委托。") % facts)
         standing = [one for one in held.candidates.values() if one.stands]
         stands = any(
             one.person == taker.person if one.person and taker.person else one.name == taker.name for one in standing
         )
         require(not stands, _("%(name)s 是候选人，不能接受委托。") % facts + rule)
-        require(taker.held.count() < rules.proxies, _("%(name)s 已经接受了 %(n)s 位的委托。") % facts + rule)
+        require(taker.held.count() < rules.proxies, _("%(name)s 已接受 %(n)s 人委托。") % facts + rule)
         held.apply_entry("proxy_changed", {"by": 1, "on": on.isoformat()})
         giver.holder = taker
         giver.box = None
         giver.save(update_fields=["holder", "box"])
-        held.notify_people([giver.person], f"记下了您委托{taker.name}代您投票。不是您的意思，请马上告诉选举委员会。")
-        held.notify_people([taker.person], f"{giver.name}委托您代为投票，请在您自己的投票站一起领票。")
+        held.notify_people([giver.person], f"已登记您委托{taker.name}代为投票。如非本人意愿，请立即告知选举委员会。")
+        held.notify_people([taker.person], f"{giver.name}委托您代为投票，请在您的投票站一并领票。")
 
 
 def revoke_proxy(*, number: str, voter: UUID, by: Viewer, now: datetime, key: str = "") -> None:
@@ -191,10 +191,10 @@ def revoke_proxy(*, number: str, voter: UUID, by: Viewer, now: datetime, key: st
     with election_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
             row = _get_registered_voter(held, voter)
-            require(row.holder_id, _("这一位没有委托别人。"))
+            require(row.holder_id, _("该选民未委托他人。"))
             held.apply_entry("proxy_changed", {"by": -1})
             taker = row.holder.person if row.holder else None
-            held.notify_people([row.person, taker], f"{row.name}的委托撤回了，由本人投票。")
+            held.notify_people([row.person, taker], f"{row.name}的委托已撤回，改由本人投票。")
             held.row.voters.filter(pk=row.pk).update(holder=None)
 
 
@@ -208,8 +208,8 @@ def assign_mobile_ballot_box(
         row = _get_registered_voter(held, voter)
         require_election_ongoing(held)
         preparation.require_open_voter_register(held.state, now)
-        require(box is None or held.state.boxes.get(box), _("请选一个流动票箱。"))
-        require(box is None or row.holder_id is None, _("这一位已经委托别人投票了。"))
+        require(box is None or held.state.boxes.get(box), _("请选择流动票箱。"))
+        require(box is None or row.holder_id is None, _("该选民已委托他人投票。"))
         held.row.voters.filter(pk=row.pk).update(box=held.boxes[box] if box else None)
         if row.box_id != (held.boxes[box].pk if box else None):
             held.notify_people([row.person], MOBILE_BOX_NOTICE if box else MOBILE_BOX_CANCELLED_NOTICE)
@@ -225,10 +225,10 @@ def object_to_voter_list(
             return
         words = clean_long_text(text, 1000)
         day = on or to_local_date(now)
-        require(words, _("请写哪里不对。"))
+        require(words, _("请填写具体内容。"))
         if herself:
             waiting = held.row.objections.filter(person=person, ruling=None, order__in=held.state.list_objections)
-            require(not waiting.exists(), _("您有一件申诉正在处理，请等结果。"))
+            require(not waiting.exists(), _("您有一件申诉正在处理，请等待处理结果。"))
         row, sealed = store_sealed_text(words)
         held.apply_entry("list_objected", {"text": sealed, "on": day.isoformat()})
         held.row.objections.create(order=len(held.state.objections), person=person, text=row, on=day)
@@ -248,10 +248,10 @@ def rule_on_voter_list_objection(
         words = clean_long_text(text, 1000)
         if objection is None:
             raise Http404
-        require(words, _("请写内容。"))
+        require(words, _("请填写内容。"))
         objection.ruling, sealed = store_sealed_text(words)
         held.apply_entry("list_ruled", {"order": order, "upheld": upheld, "text": sealed})
         objection.save(update_fields=["ruling"])
         held.notify_people(
-            [objection.person], "您对名单的申诉成立。" if upheld else "您对名单的申诉不成立，理由贴在公告栏。"
+            [objection.person], "您对名单的申诉成立。" if upheld else "您对名单的申诉不成立，理由详见公告栏。"
         )

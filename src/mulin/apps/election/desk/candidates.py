@@ -58,9 +58,9 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
     desk = ElectionDesk(request, file)
     state = file.state
     wanted = not state.over and not state.running and state.open_seats > 0
-    note = _("姓名和参选职务公开。候选人及同住的人须回避本次选举的工作。") + rules_text.describe_eligibility_criteria(
-        state.rules
-    )
+    note = _(
+        "姓名和参选职务会公开。候选人及其同住人员须回避本次选举的工作。"
+    ) + rules_text.describe_eligibility_criteria(state.rules)
     rows = schedule.list_candidate_rows(file)
     several = desk.build_action(
         _("批量登记提名"),
@@ -68,7 +68,7 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
         candidate_actions.nominate_several_candidates,
         then=desk.build_page_url("keep"),
         offered=wanted,
-        note=note + _("有同名的、互为近亲属的，登记后点名字补记。"),
+        note=note + _("如有同名或互为近亲属的，请在登记后点击姓名补充。"),
         fields="election/nominations_fields.html",
         icon="users-round",
     )
@@ -118,7 +118,7 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
         export=Export(NOBODY),
         actions={"notice": desk.build_notice_action(), "approve": approve, "several": several, "nominate": nominate},
         primary="nominate" if rows else "several",
-        empty=_("还没有人被提名。"),
+        empty=_("暂无候选人。"),
     )
     context = desk.build_context("candidates") | {
         "against": [
@@ -163,7 +163,7 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
             candidate_actions.update_candidate_profile,
             about=one.row,
             offered=live and not state.running,
-            note=_("设想和承诺公开，并印在候选人公告上。"),
+            note=_("任职设想和承诺会公开，并印在候选人公告上。"),
             button=_("保存"),
             icon="pencil-line",
             edits=True,
@@ -174,7 +174,7 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
             candidate_actions.withdraw_candidate,
             about=one.row,
             offered=live,
-            note=_("原因公开，不能撤回。选票已印的，这个名字不再计票。"),
+            note=_("原因会公开，不能撤回。选票已印制的，该候选人的得票不再计入。"),
             icon="log-out",
         ),
     }

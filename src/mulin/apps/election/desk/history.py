@@ -15,7 +15,7 @@ from mulin.core.workbench.register_history import build_register_timeline
 TITLES = {
     "election_opened": (pgettext_lazy("history", "发起换届选举"), "flag"),
     "election_moved": (pgettext_lazy("history", "变更时间地点"), "calendar-days"),
-    "election_cancelled": (pgettext_lazy("history", "取消这次选举"), "circle-x"),
+    "election_cancelled": (pgettext_lazy("history", "取消选举"), "circle-x"),
     "notice_hung": (pgettext_lazy("history", "张贴公告"), "megaphone"),
     "list_objected": (pgettext_lazy("history", "登记申诉"), "inbox"),
     "list_ruled": (pgettext_lazy("history", "处理申诉"), "scale"),
@@ -29,7 +29,7 @@ TITLES = {
     "box_handed": (pgettext_lazy("history", "登记封箱或交接"), "lock"),
     "box_opened": (pgettext_lazy("history", "登记开箱票数"), "vote"),
     "count_begun": (pgettext_lazy("history", "确认票数"), "check"),
-    "ballots_voided": (pgettext_lazy("history", "宣布这次投票作废"), "circle-x"),
+    "ballots_voided": (pgettext_lazy("history", "宣布投票作废"), "circle-x"),
     "table_seated": (pgettext_lazy("history", "设置计票桌"), "users-round"),
     "seat_relieved": (pgettext_lazy("history", "更换计票人员"), "user-round"),
     "result_announced": (pgettext_lazy("history", "公布票数"), "megaphone"),

@@ -30,7 +30,7 @@ def _find_next_voter_list_step(desk: ElectionDesk) -> NextStep:
             _("处理对选民名单的申诉。"), Link(_("处理申诉"), desk.build_page_url("register", do="ruling"), "scale")
         )
     if file.headcount[0] and (file.row.meeting or not state.find_first_posting_date("list") or "list" in state.stale):
-        said = _("张贴选民名单。") if file.row.meeting else _("核对“选民名单”，登记齐了就打印、张贴。")
+        said = _("张贴选民名单。") if file.row.meeting else _("核对“选民名单”，登记完成后打印张贴。")
         return NextStep(said, Link(_("登记公告张贴"), desk.build_page_url("keep", do="notice", kind="list")))
     page = "register" if file.headcount[0] or file.row.meeting or state.rules.party else "many"
     return NextStep(_("登记选民，公布选民名单。"), Link(_("办理选民名单"), desk.build_page_url(page), "clipboard-list"))
@@ -40,9 +40,9 @@ def _find_next_candidate_step(desk: ElectionDesk) -> NextStep:
     state = desk.file.state
     waiting = any(not (one.checked or one.withdrawn) for one in state.runners.values())
     if waiting and state.rules.recommends and state.counted and not state.decided:
-        party = _("把推荐结果报上级党委，登记批准的正式候选人。")
+        party = _("将推荐结果报上级党委，登记经批准的正式候选人。")
         link = Link(_("确定正式候选人"), desk.build_page_url("candidates", do="approve"), "shield-check")
-        return NextStep(party if state.rules.party else _("按得票多少审查，确定正式候选人。"), link)
+        return NextStep(party if state.rules.party else _("按得票顺序审查，确定正式候选人。"), link)
     return NextStep(
         _("登记提名，完成资格审查。"), Link(_("确定候选人"), desk.build_page_url("candidates"), "users-round")
     )
@@ -50,9 +50,9 @@ def _find_next_candidate_step(desk: ElectionDesk) -> NextStep:
 
 def _find_next_ballot_printing_step(state: ElectionState) -> NextStep:
     if all(state.boxes.values()):
-        return NextStep(_("设置投票站，办完委托，再确定选票。"), "box")
+        return NextStep(_("设置投票站，办理委托后确定选票。"), "box")
     if state.recommending:
-        return NextStep(_("有人报名的，先在“候选人”里登记；再确定并打印推荐票。"), "print")
+        return NextStep(_("如有人报名，请先在“候选人”中登记，再确定并打印推荐票。"), "print")
     return NextStep(_("缺额另行选举，确定并打印选票。") if state.decided else _("确定并打印选票。"), "print")
 
 
@@ -61,18 +61,18 @@ def _find_next_ballot_box_step(state: ElectionState, vote: Vote) -> NextStep:
         return NextStep(_("各票箱已开箱，核对票数后开始计票。"), "begin")
     if not state.rules.in_hall and len(vote.seals) < len(state.boxes):
         return NextStep(_("当众验箱、封箱，登记封条号。"), "custody")
-    said = _("发推荐票、填写，然后开箱清点。") if vote.recommending else _("发票、投票，然后开箱清点。")
+    said = _("发放并填写推荐票，然后开箱清点。") if vote.recommending else _("发放选票、投票，然后开箱清点。")
     return NextStep(said, "papers")
 
 
 def _find_next_vote_counting_step(desk: ElectionDesk, vote: Vote, section: str) -> NextStep:
     if vote.tables and all(vote.tables.values()):
-        return NextStep(_("还有票没有计：再设一桌，或者请监票人重新打开计错的那一桌。"), "table")
+        return NextStep(_("还有选票未计。请增设计票桌，或由监票人重新开启计票有误的计票桌。"), "table")
     said = _("唱票、计票，每桌计完由监票人确认。")
     at_tables = Link(_("投屏"), desk.build_page_url("wall"), "monitor")
     if any(vote.tables[order] is None for order in vote.on_paper):
-        said = _("唱票、画正字，计票单签字。两位计票人各凭口令，在自己的手机上录入合计。")
-        at_tables = Link(_("每人一张口令纸"), desk.build_page_url("paper", "seats"), "printer")
+        said = _("唱票、画“正”字，并在计票单上签字。两名计票人凭各自的口令，在本人手机上录入合计。")
+        at_tables = Link(_("口令单（每人一张）"), desk.build_page_url("paper", "seats"), "printer")
     watch = at_tables if section == "tables" else Link(_("查看计票进度"), desk.build_page_url("tables"), "eye")
     return NextStep(said, watch if vote.tables else "table")
 
@@ -80,18 +80,18 @@ def _find_next_vote_counting_step(desk: ElectionDesk, vote: Vote, section: str) 
 def _find_next_inauguration_step(desk: ElectionDesk) -> NextStep:
     state = desk.file.state
     if any(list_obstacles_to_taking_office(desk.file, timezone.localdate())):
-        said = _("当选的人里有人还不能上任：审查资格，或者登记退出。")
+        said = _("有当选人暂不能任职，请审查资格或登记退出。")
         return NextStep(said, Link(_("确定候选人"), desk.build_page_url("candidates"), "users-round"))
     if state.open_seats:
-        return NextStep(_("另行选举没有选满。已当选的人可以先上任，缺额以后补选；也可以再选一次。"), "offices")
-    party = _("把选举结果报上级党委，批准后张贴。")
+        return NextStep(_("另行选举后仍有缺额。已当选人员可先任职，缺额以后补选；也可以再次选举。"), "offices")
+    party = _("将选举结果报上级党委，批准后张贴。")
     return NextStep(party if state.rules.party else _("打印并张贴选举结果公告。"), "offices")
 
 
 def _find_next_objection_step(desk: ElectionDesk) -> NextStep:
     if desk.file.state.begun_on and not may_oversee_election(desk.request.viewer, desk.file.row):
-        return NextStep(_("对结果的异议等街道（乡镇）答复。"))
-    return NextStep(_("答复对结果的异议。需要重新计票的，在“更多操作”里。"), "answer")
+        return NextStep(_("对结果的异议待街道（乡镇）答复。"))
+    return NextStep(_("答复对结果的异议。如需重新计票，请在“更多操作”中办理。"), "answer")
 
 
 def find_election_next_step(desk: ElectionDesk, step: str, section: str = "keep") -> NextStep:

@@ -44,7 +44,7 @@ from mulin.core.workbench import (
 )
 
 STATES = {"preparing": "state state--waiting", "done": "state state--done", "cancelled": "state"}
-RECUSED = _("您或者同住的人是候选人，这次选举由街道办或者别的同事来办。")
+RECUSED = _("您或同住人员是候选人，本次选举须由街道办或其他工作人员办理。")
 
 
 def _build_election_phase_cell(row: Election | None) -> Cell:
@@ -124,7 +124,7 @@ def list_managed_elections(request: Request) -> HttpResponse:
             ChoiceFilter("community", _("社区"), places if len(places) > 1 else [], "place__code"),
             DateFilter(_("投票时间"), "starts_at__date"),
         ],
-        empty=_("还没有办过选举。"),
+        empty=_("暂无选举记录。"),
         **common,
     )
     return serve_list(request, listing)
@@ -146,7 +146,7 @@ def start_election(request: Request) -> HttpResponse:
         _("发起换届选举"),
         open_election,
         partial(ElectionForm, groups=groups.order_by("place_path", "pk")),
-        note=_("选举日和规则立即公开，其他日期从选举日倒推。由居民代表选举的，同时建好代表会议。"),
+        note=_("选举日和规则会立即公开，其他日期按选举日倒推。由居民代表选举的，将同时新建代表会议。"),
     )
     return serve_action(request, ActionSubject(title=_("换届选举"), url=reverse("election:desk")), action)
 

@@ -54,7 +54,8 @@ def download_election_ballots(request: Request, number: str, order: int) -> Http
     if missing and "anyway" not in request.GET:
         signs = "、".join(chr(int(one.split()[0].replace("U+", ""), 16)) for one in missing)
         said = _(
-            "这台机器的字体里没有“%(signs)s”，选票上会印成编码。请管理员装上有这个字的字体；来不及，就照样打印，再逐张手写。"
+            "本机字体缺少“%(signs)s”，选票上将印成编码。请管理员安装包含该字的字体；如时间来不及，"
+            "可照常打印后逐张手写。"
         )
         messages.warning(request, said % {"signs": signs})
         return redirect(reverse("election:day", args=[number]) + "?anyway=1")

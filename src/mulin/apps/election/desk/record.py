@@ -77,7 +77,7 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
             then=keep,
             offered=step == "result",
             paper=_("各票箱的选票和计票单"),
-            note=_("每人的票数立即公开，并记入公开台账。以后要改，只能公开地重新计票或者认定无效。"),
+            note=_("每人的得票数会立即公开，并记入公开台账。此后只能通过公开重新计票或认定无效来变更。"),
             icon="megaphone",
             group=group,
         ),
@@ -87,7 +87,7 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
             results.install_elected_officers,
             then=keep,
             offered=step == "offices" or (state.phase == "open" and seated and state.may_leave_vacant),
-            note=_("贴好以后，上一届的职务结束，新一届从今天算起；写了日子的承诺成为事项。"),
+            note=_("张贴后，上一届职务终止，新一届任期从今天算起；有完成时限的承诺将转为事项。"),
             intro="election/offices_intro.html",
             icon="users-round",
             group=group,
@@ -97,12 +97,12 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
             forms.OfficeHandoverForm,
             results.record_committee_handover,
             offered=state.awaits_handover,
-            note=_("移交日期公开。登记后，本次选举不再出现在待办里。"),
+            note=_("移交日期会公开。登记后，本次选举不再显示在待办中。"),
             icon="handshake",
             group=group,
         ),
         "cancel": desk.build_action(
-            _("取消这次选举"),
+            _("取消选举"),
             ReasonForm,
             scheduling.cancel_election,
             offered=live and not seated and not state.running,
@@ -145,7 +145,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             election_day_forms.BoxChoiceForm,
             ballot_boxes.remove_ballot_box,
             offered=arranging and bool(state.boxes),
-            note=_("安排在这个流动票箱的选民改到投票站投票，并会收到通知。"),
+            note=_("已安排使用该流动票箱的选民将改到投票站投票，并会收到通知。"),
             icon="minus",
         ),
         "print": build_voting_action(
@@ -153,9 +153,9 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             election_day_forms.PrintBallotsForm,
             ballot_boxes.record_ballots_printed,
             offered=step == "ballots" and not all(state.boxes.values()),
-            note=_("推荐票上印已经报名的人，另有空行，可以写别人。确定后即可打印。")
+            note=_("推荐票列出已报名人员，并留有空行供推荐他人。确定后即可打印。")
             if state.recommending
-            else _("确定后即可打印。再改选票，须先宣布本次投票作废。"),
+            else _("确定后即可打印。如需再修改选票，须先宣布本次投票作废。"),
             intro="election/ballot_lines.html",
             icon="file-text",
         ),
@@ -173,7 +173,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             ballot_boxes.record_ballot_box_opened,
             then=choose_url_after_box_opened,
             offered=vote is not None,
-            note=_("发出、写坏和剩余的张数之和须等于印数。登记有误可以重新登记。"),
+            note=_("发出、写错换回和剩余的张数之和须等于印制张数。登记有误的可重新登记。"),
             icon="vote",
         ),
         "begin": build_voting_action(
@@ -192,7 +192,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             counting.create_counting_table,
             then=tables,
             offered=vote is not None,
-            note=_("计票人和监票人各得一个口令，不用账号即可入座。候选人及同住的人不能参加。"),
+            note=_("计票人和监票人各有一个口令，无需账号即可登录。候选人及其同住人员不能参加。"),
             icon="users-round",
         ),
         "relief": build_voting_action(
@@ -206,7 +206,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             icon="user-round",
         ),
         "void": build_voting_action(
-            _("宣布这次推荐作废") if state.recommending else _("宣布这次投票作废"),
+            _("宣布本次推荐作废") if state.recommending else _("宣布本次投票作废"),
             ReasonForm,
             ballot_boxes.declare_running_vote_void,
             offered=vote is not None
@@ -227,10 +227,11 @@ def _list_election_step_obstacles(file: ElectionFile, ahead: schedule.ElectionPl
     all_open = vote.phase == "voting" and vote.boxes.keys() == state.boxes.keys()
     if all_open and (judged := voting.compute_turnout_and_faults(state, vote, *file.headcount)).faults:
         found.append(
-            result_text.describe_void_vote(state, judged) + _("清点有误，请重新登记开箱票数；无误，请按“确认票数”。")
+            result_text.describe_void_vote(state, judged)
+            + _("如清点有误，请重新登记开箱票数；如无误，请点击“确认票数”。")
         )
     if file.row.meeting and file.row.meeting.state == Meeting.State.NOTICED:
-        found.append(_("代表会议还没有宣布开会：请进会场，签完到按“宣布开会”。"))
+        found.append(_("代表会议尚未开始。请进入会场，签到后点击“宣布开会”。"))
     return found
 
 
@@ -273,7 +274,7 @@ def serve_election_staff_page_section(
     )
     links = [
         Link(_("投屏"), desk.build_page_url("wall"), "monitor", group),
-        Link(_("打印申诉、提名、委托空表"), desk.build_page_url("paper", "forms"), "printer", group),
+        Link(_("打印申诉、提名、委托空白表"), desk.build_page_url("paper", "forms"), "printer", group),
         Link(_("预览公开页面"), desk.build_page_url("election"), "eye", group),
     ]
     actions = _build_election_result_actions(desk, ahead.step) | _build_voting_actions(desk, ahead.step, seats)

@@ -19,9 +19,7 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
     higher = may_oversee_election(desk.request.viewer, desk.file.row)
     hers = higher or not state.begun_on
     resting = not state.running and not state.cancelled
-    offices = (
-        _("新班子的职务随即终止，上一届继续任职，到新的结果确认为止；双方都会收到通知。") if state.begun_on else ""
-    )
+    offices = _("新一届的职务随即终止，上一届继续任职至新的结果确认；双方都会收到通知。") if state.begun_on else ""
     actions = {
         "contest": desk.build_action(
             _("登记对结果的异议"),
@@ -29,7 +27,7 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             result_objections.object_to_result,
             then=desk.build_page_url("keep"),
             offered=bool(state.counted) and not state.cancelled,
-            note=_("收到异议这件事公开，异议人和内容不公开。答复以前，新班子不能上任。"),
+            note=_("只公开收到异议的情况，不公开异议人和内容。答复前，新一届不能任职。"),
             icon="inbox",
             group=group,
         ),
@@ -39,7 +37,7 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             result_objections.rule_on_result_objection,
             then=desk.build_page_url("keep"),
             offered=state.contested and hers,
-            note=_("结果和原因公开，异议人会收到通知。需要重新计票或者认定无效的，先在“更多操作”里办，再来答复。"),
+            note=_("结果和原因会公开，异议人会收到通知。如需重新计票或认定无效，请先在“更多操作”中办理，再答复。"),
             intro="election/ruling_intro.html",
             icon="scale",
             group=group,
@@ -50,7 +48,7 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             result_objections.order_recount,
             then=desk.build_page_url("tables"),
             offered=bool(state.counted) and resting and hers,
-            note=_("原因公开，候选人会收到通知。原来的票数不再算数，和新的票数一起公布。") + offices,
+            note=_("原因会公开，候选人会收到通知。原票数作废，与新票数一并公布。") + offices,
             icon="rotate-ccw",
             group=group,
         ),
@@ -62,7 +60,7 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             result_objections.annul_election,
             then=desk.build_page_url("keep"),
             offered=bool(state.decided) and resting,
-            note=_("原因公开，不能撤回。原来的票数仍然公布；名单和候选人保留，重新印票、投票。") + offices,
+            note=_("原因会公开，不能撤回。原票数仍然公布；选民名单和候选人保留，须重新印票、投票。") + offices,
             icon="circle-x",
             group=group,
         )

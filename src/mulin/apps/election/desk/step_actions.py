@@ -53,7 +53,7 @@ class ElectionDesk:
         def run_election_step(sent: StepForm) -> str:
             undone = step(number=file.number, by=request.viewer, now=timezone.now(), **sent.build_action_arguments())
             if undone:
-                said = _("有 %(n)s 位没有登记上：") % {"n": len(undone)}
+                said = _("%(n)s 人未能登记：") % {"n": len(undone)}
                 messages.warning(request, said + "".join(undone[:MAX_WARNINGS_SHOWN]))
             return then() if callable(then) else then
 
@@ -67,7 +67,7 @@ class ElectionDesk:
             scheduling.post_election_notices,
             about=self.request.GET.get("kind"),
             offered=not self.file.state.over,
-            note=_("张贴日期和地点公开。名单的申诉期从张贴那天算起。"),
+            note=_("张贴日期和位置会公开。名单申诉期从张贴当天算起。"),
             icon="megaphone",
             **options,
         )

@@ -44,7 +44,7 @@ from mulin.core.workbench import (
 )
 
 VOTING_METHODS = {
-    "self": (gettext_lazy("本人到站"), Q(holder=None, box=None)),
+    "self": (gettext_lazy("到站投票"), Q(holder=None, box=None)),
     "proxy": (gettext_lazy("委托投票"), Q(holder__isnull=False)),
     "mobile": (gettext_lazy("流动票箱"), Q(holder=None, box__isnull=False)),
 }
@@ -69,7 +69,7 @@ def _build_voter_register_actions(desk: ElectionDesk) -> dict[str, Action]:
             voters.object_to_voter_list,
             then=objections,
             offered=_is_voter_register_open(desk.file) and bool(state.objections_until),
-            note=_("申诉内容不公开。须在规定天数内处理，处理完才能确定选票。"),
+            note=_("申诉内容不公开。须在规定期限内处理，全部处理后才能确定选票。"),
         ),
         "notice": desk.build_notice_action(),
         "voter": desk.build_action(
@@ -78,7 +78,7 @@ def _build_voter_register_actions(desk: ElectionDesk) -> dict[str, Action]:
             voters.register_voters,
             then=desk.build_page_url("register", do="voter"),
             offered=_is_voter_register_open(desk.file) and not state.rules.by_meeting,
-            note=_("保存后可以接着登记下一位。名单公布后再有改动，须重新张贴。"),
+            note=_("保存后可继续登记下一人。名单公布后如有改动，须重新张贴。"),
             icon="plus",
         ),
         "ruling": desk.build_action(
@@ -87,7 +87,7 @@ def _build_voter_register_actions(desk: ElectionDesk) -> dict[str, Action]:
             voters.rule_on_voter_list_objection,
             then=objections,
             offered=any(one.upheld is None for one in state.list_objections.values()),
-            note=_("处理结果须张贴。申诉成立的，请另在名单里登记或删除该选民。"),
+            note=_("处理结果须张贴。申诉成立的，请另行在名单中登记或删除该选民。"),
             intro="election/ruling_intro.html",
             icon="scale",
         ),
@@ -96,8 +96,8 @@ def _build_voter_register_actions(desk: ElectionDesk) -> dict[str, Action]:
 
 def _describe_how_voter_votes(row: Voter) -> str:
     if row.holder:
-        return _("由%(name)s代") % {"name": row.holder.name}
-    return row.box.name if row.box else _("本人到站")
+        return _("由%(name)s代投") % {"name": row.holder.name}
+    return row.box.name if row.box else _("到站投票")
 
 
 def _filter_by_voting_method(rows: QuerySet[Voter], ticked: list[str]) -> QuerySet[Voter]:
@@ -144,7 +144,7 @@ def _build_voters_listing(desk: ElectionDesk, **common: Any) -> Listing:
         ],
         filters=[] if by_meeting else filters,
         export=None if by_meeting else Export(build_export_disclosure),
-        empty=_("由居民代表选举，代表名单在代表会议里维护。") if by_meeting else _("还没有登记选民。"),
+        empty=_("本次由居民代表选举，代表名单请在代表会议中维护。") if by_meeting else _("暂无选民。"),
         **common,
     )
 
@@ -156,7 +156,7 @@ def _build_objections_listing(desk: ElectionDesk, **common: Any) -> Listing:
         upheld = state.objections[row.order - 1].upheld
         if upheld is None:
             return Cell(_("待处理"), style="state state--waiting")
-        return Cell(_("成立，名单照改") if upheld else _("不成立"), style="state state--done")
+        return Cell(_("成立，更正名单") if upheld else _("不成立"), style="state state--done")
 
     return Listing(
         rows=desk.file.row.objections.filter(order__in=list(state.list_objections)).select_related(
@@ -200,7 +200,7 @@ def list_election_voters(request: Request, number: str) -> HttpResponse:
     listing = build(
         desk,
         title=gettext_lazy("选民名单"),
-        subtitle=_("名单上有 %(n)s 位") % {"n": file.headcount[0]},
+        subtitle=_("共登记 %(n)s 人") % {"n": file.headcount[0]},
         parent=desk.parent,
         views=[*views, ListTab(_("申诉"), "?view=objections", len(state.list_objections))],
         actions=actions,
@@ -237,12 +237,12 @@ def register_voters_by_place(request: Request, number: str) -> HttpResponse:
     parent = Link(_("选民名单"), desk.build_page_url("register"))
     if place or request.method == "POST":
         action = desk.build_action(
-            _("登记这些选民"),
+            _("登记所选居民"),
             forms.RegisterPlaceVotersForm,
             voters.register_voters,
             about=place,
             then=desk.build_page_url("keep") if place == file.row.place else "",
-            note=_("只登记表示参加选举的人。名单公布后再有改动，须重新张贴。"),
+            note=_("只登记表示参加选举的居民。名单公布后如有改动，须重新张贴。"),
             intro="election/many_intro.html",
         )
         context = desk.build_context("register") | {"most": voter_register.MOST_AT_ONCE}

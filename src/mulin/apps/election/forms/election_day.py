@@ -32,19 +32,19 @@ def _build_ballot_box_choice_field() -> forms.Field:
 
 
 def _build_not_candidate_relative_field() -> forms.Field:
-    return forms.BooleanField(label=_("问过了：没有近亲属是候选人，会在口令纸上签字"))
+    return forms.BooleanField(label=_("已确认：没有近亲属是候选人，并将在口令单上签字"))
 
 
 class BoxForm(StepForm):
     """The form for adding a polling station or a mobile ballot box."""
 
-    name = forms.CharField(label=_("名称"), max_length=40, help_text=_("比如：东院投票站"))
-    mobile = forms.BooleanField(label=_("这是上门的流动票箱"), required=False)
+    name = forms.CharField(label=_("名称"), max_length=40, help_text=_("例如：东院投票站"))
+    mobile = forms.BooleanField(label=_("流动票箱（上门投票）"), required=False)
     places = forms.MultipleChoiceField(
         label=_("本站覆盖的楼栋或村组"),
         required=False,
         widget=forms.CheckboxSelectMultiple,
-        help_text=_("没分到的都去第一个投票站"),
+        help_text=_("未分配的选民到第一个投票站投票"),
     )
 
     def adapt_fields(self) -> None:
@@ -70,36 +70,36 @@ class BoxChoiceForm(StepForm):
 class PrintBallotsForm(StepForm):
     """The form for the number of ballots to print."""
 
-    printed = _build_ballot_count_field(_("印制张数"), help_text=_("多印几张，写坏了好换。印了以后，候选人就不能再加"))
+    printed = _build_ballot_count_field(_("印制张数"), help_text=_("请留出备用票。印制后不能再增加候选人"))
 
     def adapt_fields(self) -> None:
         """Suggest one ballot per voter plus a few spares."""
         listed = self.file.headcount[0]
         self.initial["printed"] = listed + listed // VOTERS_PER_SPARE_BALLOT + 2
         if self.file.state.recommending and self.file.state.rules.party:
-            self.fields["printed"].help_text = _("到会的居民也领推荐票，请把他们算上")
+            self.fields["printed"].help_text = _("到会居民也领取推荐票，请一并计入")
         if not self.file.state.rules.in_hall and timezone.localdate() >= self.file.state.day:
             self.fields["printed"].help_text = _(
-                "多印几张，写坏了好换。委托和上门的人，请先在“名单”里点名字办好：印了以后，名单和候选人都不能再加"
+                "请留出备用票。委托投票和流动票箱请先在选民名单中登记，印制后不能再增加选民和候选人"
             )
 
 
 class CustodyForm(BoxChoiceForm):
     """The form for a ballot box's seal number and custodians."""
 
-    seal = forms.CharField(label=_("封条号"), max_length=40, help_text=_("照票箱上的写"))
-    keepers = forms.CharField(label=_("保管人员"), max_length=300, help_text=_("几位的名字，用顿号隔开"))
-    at = MomentField(label=_("交接时间"), required=False, help_text=_("就是现在，不用填"))
+    seal = forms.CharField(label=_("封条号"), max_length=40)
+    keepers = forms.CharField(label=_("保管人员"), max_length=300, help_text=_("多人姓名用顿号分隔"))
+    at = MomentField(label=_("交接时间"), required=False, help_text=_("不填则为当前时间"))
 
 
 class BallotFiguresForm(BoxChoiceForm):
     """The form for an opened box's numbers of ballots issued, spoiled, left and returned."""
 
-    seal = forms.CharField(label=_("开箱时的封条号"), max_length=40, help_text=_("照票箱上的写"))
-    issued = _build_ballot_count_field(_("发出张数"), help_text=_("数签了字的，委托的也算；换票不多算"))
-    spoiled = _build_ballot_count_field(_("写坏换回张数"), initial=0)
+    seal = forms.CharField(label=_("开箱时的封条号"), max_length=40)
+    issued = _build_ballot_count_field(_("发出张数"), help_text=_("按领票签名计数，含委托票；换票不重复计算"))
+    spoiled = _build_ballot_count_field(_("写错换回张数"), initial=0)
     left = _build_ballot_count_field(_("剩余张数"))
-    returned = _build_ballot_count_field(_("收回张数"), help_text=_("不展开，只数张数"))
+    returned = _build_ballot_count_field(_("收回张数"), help_text=_("只清点张数，不展开选票"))
 
     def adapt_fields(self) -> None:
         """Drop the box and seal fields for a vote in a hall, which has one unsealed box."""
@@ -111,7 +111,7 @@ class BallotFiguresForm(BoxChoiceForm):
 class BeginCountForm(StepForm):
     """The form that confirms the ballot figures and that the boxes' ballots were mixed."""
 
-    mixed = forms.BooleanField(label=_("各箱的票已经倒在一起混匀了"), required=False)
+    mixed = forms.BooleanField(label=_("各票箱的选票已混匀"), required=False)
 
     def adapt_fields(self) -> None:
         """Hide the question about mixing when there is only one box."""
@@ -129,7 +129,7 @@ class CountingTableForm(StepForm):
     scrutineer = forms.CharField(label=Seat.Role.SCRUTINEER.label, max_length=120)
     on_paper = forms.TypedChoiceField(
         label=_("计票方式"),
-        choices=[("yes", _("纸上画正字，两人分别录入合计")), ("no", _("两人逐张录入（更严格）"))],
+        choices=[("yes", _("纸面画“正”字，两人分别录入合计")), ("no", _("两人逐张录入（更严格）"))],
         coerce="yes".__eq__,
         required=False,
         empty_value=None,
@@ -148,7 +148,7 @@ class ReplaceTableMemberForm(StepForm):
 
     people = ("who",)
     seat = forms.ChoiceField(label=_("岗位"))
-    who = forms.CharField(label=_("接替人"), max_length=120, help_text=_("口令纸丢了，写原来的人，就换一个新口令"))
+    who = forms.CharField(label=_("接替人"), max_length=120, help_text=_("口令单遗失的，填写原人员即可生成新口令"))
     declared = _build_not_candidate_relative_field()
 
     def adapt_fields(self) -> None:
@@ -165,9 +165,9 @@ class SeatCodeForm(forms.Form):
     """The form for the access code printed for a counting seat."""
 
     code = forms.CharField(
-        label=_("纸上的口令"),
+        label=_("计票口令"),
         max_length=40,
-        help_text=_("八个字，像 7K3Q-9XHB"),
+        help_text=_("口令单上的 8 位字符，例如 7K3Q-9XHB"),
         widget=forms.TextInput(attrs={"autocomplete": "off", "autocapitalize": "characters"}),
     )
 
@@ -175,7 +175,7 @@ class SeatCodeForm(forms.Form):
 class BallotNumberForm(forms.Form):
     """A form with the number pencilled on a ballot."""
 
-    number = WholeNumberField(label=_("第几张"), min_value=1, max_value=MAX_BALLOTS, widget=forms.HiddenInput)
+    number = WholeNumberField(label=_("选票序号"), min_value=1, max_value=MAX_BALLOTS, widget=forms.HiddenInput)
 
 
 class BallotEntryForm(BallotNumberForm):
@@ -197,7 +197,7 @@ class BallotEntryForm(BallotNumberForm):
                 initial=tally.BLANK,
             )
         for post in vote.posts:
-            label = gettext("另选他人当%(post)s") % {
+            label = gettext("另选他人（%(post)s）") % {
                 "post": rules_text.get_elected_office_title(file.state.rules, post.key)
             }
             self.fields[post.key] = forms.CharField(label=label, max_length=60, required=False)

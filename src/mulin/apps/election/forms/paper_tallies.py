@@ -37,10 +37,10 @@ class WriteInsField(forms.CharField):
             match = _NAME_AND_VOTES.fullmatch(part)
             name = clean_typed_name(match[1]) if match else ""
             if not (match and build_name_key(name) and int(match[2])):
-                said = gettext("“%(typed)s”看不明白。请写名字和票数，比如：张三 12、李四 3。")
+                said = gettext("无法识别“%(typed)s”。请填写姓名和票数，例如：张三 12、李四 3。")
                 raise forms.ValidationError(said % {"typed": part})
             if build_name_key(name) in map(build_name_key, found):
-                raise forms.ValidationError(gettext("%(name)s 写了两次，请写一个合计。") % {"name": name})
+                raise forms.ValidationError(gettext("%(name)s 重复填写，请合并为一个合计数。") % {"name": name})
             found[name] = int(match[2])
         return found
 
@@ -48,7 +48,7 @@ class WriteInsField(forms.CharField):
 class PaperTotalsForm(forms.Form):
     """The form for the figures of a signed tally sheet, in the order of its lines."""
 
-    papers = _build_vote_count_field(_("这一桌一共多少张"), required=True, least=1)
+    papers = _build_vote_count_field(_("本桌选票总数"), required=True, least=1)
     void = _build_vote_count_field(_("整张无效"))
 
     def __init__(
@@ -68,14 +68,14 @@ class PaperTotalsForm(forms.Form):
         for post in vote.posts:
             facts = {"post": rules_text.get_elected_office_title(file.state.rules, post.key)}
             self.fields[post.key] = WriteInsField(
-                label=gettext("另选他人当%(post)s") % facts,
+                label=gettext("另选他人（%(post)s）") % facts,
                 max_length=2000,
                 required=False,
-                help_text=_("比如：张三 12、李四 3"),
+                help_text=_("例如：张三 12、李四 3"),
             )
             if len(vote.posts) > 1:
                 self.fields[f"spoiled_{post.key}"] = _build_vote_count_field(
-                    gettext("只有%(post)s这一栏无效的张数") % facts
+                    gettext("仅%(post)s一栏无效的张数") % facts
                 )
         if entered:
             self._prefill_from_totals(entered)

@@ -23,7 +23,7 @@ from mulin.core.refusals import Refusal
 
 def _build_age_verified_field() -> forms.Field:
     return forms.BooleanField(
-        label=_("已核实：选举日满 18 周岁"), required=False, help_text=_("今年才满 18 岁，或者没有登记出生年份的才要勾")
+        label=_("已核实：选举日满 18 周岁"), required=False, help_text=_("仅今年满 18 周岁或未登记出生年份的需勾选")
     )
 
 
@@ -57,7 +57,7 @@ class RegisterPlaceVotersForm(RegistrationGroundForm):
     """The form for registering the adults of one building or hamlet who declared on paper that they will vote."""
 
     chosen = forms.MultipleChoiceField(label=_("表示参加的居民"), required=False, widget=forms.CheckboxSelectMultiple)
-    everybody = forms.BooleanField(label=_("上面的人都表示参加，全部登记"), required=False)
+    everybody = forms.BooleanField(label=_("以上居民均表示参加，全部登记"), required=False)
 
     def adapt_fields(self) -> None:
         """Offer the place's residents who are not yet on the voter register."""
@@ -101,7 +101,7 @@ class ProxyForm(VoterStepForm):
         voters = self.file.row.voters
         line = (voters.filter(person=who) if isinstance(who, Person) else voters.filter(name=who, person=None)).first()
         if line is None:
-            raise Refusal(gettext("%(name)s 不在选民名单上，不能接受委托。") % {"name": who})
+            raise Refusal(gettext("%(name)s 不在选民名单中，不能接受委托。") % {"name": who})
         return {**data, "holder": line.uuid}
 
 
@@ -113,14 +113,14 @@ class MobileBoxForm(VoterStepForm):
     def adapt_fields(self) -> None:
         """Offer the polling station and the mobile boxes."""
         mobile = [(order, self.file.boxes[order].name) for order, moves in self.file.state.boxes.items() if moves]
-        self.set_choices("box", [(0, _("自己到投票站")), *mobile])
+        self.set_choices("box", [(0, _("到投票站投票")), *mobile])
         self.initial["box"] = self.about.box.order if self.about.box else 0
 
 
 class OwnObjectionForm(StepForm):
     """The form for a resident's own objection to the voter list."""
 
-    text = build_multiline_field(_("名单哪里不对"), 1000)
+    text = build_multiline_field(_("申诉事由"), 1000)
 
 
 class ObjectionForm(OwnObjectionForm):
@@ -149,8 +149,8 @@ class ListRulingForm(StepForm):
     """The form for the election committee's ruling on an objection to the voter list."""
 
     order = forms.TypedChoiceField(label=_("申诉"), coerce=int, widget=forms.RadioSelect)
-    upheld = build_yes_no_field(_("处理结果"), _("成立，名单照改"), _("不成立"))
-    text = build_multiline_field(_("理由"), 1000, help_text=_("印在贴出去的处理结果上"))
+    upheld = build_yes_no_field(_("处理结果"), _("成立，更正名单"), _("不成立"))
+    text = build_multiline_field(_("理由"), 1000, help_text=_("将印在张贴的处理结果上"))
 
     def adapt_fields(self) -> None:
         """Offer the objections that await a ruling."""
@@ -163,7 +163,7 @@ class _CandidateForm(StepForm):
 
     woman = build_yes_no_field(_("性别"), _("女"), _("男"))
     note = forms.CharField(
-        label=_("同名区分"), max_length=30, required=False, help_text=_("印在选票上，比如：东院，1965 年生")
+        label=_("同名区分"), max_length=30, required=False, help_text=_("将印在选票上，例如：东院，1965 年生")
     )
     kin = forms.TypedMultipleChoiceField(
         label=_("候选人中的近亲属"), coerce=int, required=False, widget=forms.CheckboxSelectMultiple
@@ -183,7 +183,7 @@ class NominationForm(_CandidateForm):
     posts = forms.MultipleChoiceField(label=_("参选职务"), widget=forms.CheckboxSelectMultiple)
     proposer = forms.ChoiceField(label=_("提名方式"), widget=forms.RadioSelect)
     proposers = WholeNumberField(label=_("联名人数"), min_value=0, max_value=30_000, required=False)
-    checker = forms.CharField(label=_("审查人"), max_length=80, required=False, help_text=_("还没有审查就空着"))
+    checker = forms.CharField(label=_("审查人"), max_length=80, required=False)
     of_age = _build_age_verified_field()
     field_order = ["who", "posts", "woman", "proposer", "proposers", "checker"]
 
@@ -205,7 +205,7 @@ class NominationsForm(StepForm):
     hint = PERSON_HELP_TEXT
     proposer = forms.ChoiceField(label=_("提名方式"), widget=forms.RadioSelect)
     proposers = WholeNumberField(label=_("联名人数"), min_value=0, max_value=30_000, required=False)
-    checker = forms.CharField(label=_("审查人"), max_length=80, required=False, help_text=_("还没有审查就空着"))
+    checker = forms.CharField(label=_("审查人"), max_length=80, required=False)
     of_age = _build_age_verified_field()
 
     def adapt_fields(self) -> None:
@@ -237,7 +237,7 @@ class NominationsForm(StepForm):
         """Require each nominee's sex, because the seat reserved for a woman depends on it."""
         for name in self.lines:
             if self.cleaned_data.get(name) and not self.cleaned_data.get(f"{name}_woman"):
-                self.add_error(f"{name}_woman", _("请选性别。"))
+                self.add_error(f"{name}_woman", _("请选择性别。"))
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with the completed lines as `nominees`."""
@@ -254,7 +254,7 @@ class ConfirmCandidatesForm(StepForm):
     """The form for choosing which nominees become official candidates."""
 
     orders = forms.TypedMultipleChoiceField(label=_("正式候选人"), coerce=int, widget=forms.CheckboxSelectMultiple)
-    checker = forms.CharField(label=_("审查人"), max_length=80, help_text=_("比如：选举委员会，或者街道党工委"))
+    checker = forms.CharField(label=_("审查人"), max_length=80, help_text=_("例如：选举委员会或街道党工委"))
 
     def adapt_fields(self) -> None:
         """Offer the unchecked nominees, the most recommended first."""
@@ -273,7 +273,7 @@ class ConfirmCandidatesForm(StepForm):
         )
         if state.rules.party:
             self.fields["checker"].label = _("批准单位和文号（公开）")
-            self.fields["checker"].help_text = _("比如：街道党工委〔2027〕3 号")
+            self.fields["checker"].help_text = _("例如：街道党工委〔2027〕3 号")
 
 
 class CandidateStepForm(StepForm):
@@ -304,7 +304,7 @@ class CandidateProfileForm(CandidateStepForm, _CandidateForm):
             self.fields[f"day{n}"] = DayField(
                 label=gettext("承诺 %(n)s 的完成时限") % {"n": n + 1},
                 required=False,
-                help_text="" if n else _("写了日子的，当选以后就是一件事项，到期看得见"),
+                help_text="" if n else _("填写时限的承诺，当选后将转为事项跟踪办理"),
             )
         for n, one in enumerate(pledges):
             self.initial.update({f"pledge{n}": one.text, f"day{n}": one.due_on})
@@ -329,7 +329,7 @@ class CandidateProfileForm(CandidateStepForm, _CandidateForm):
 class EligibilityCheckForm(CandidateStepForm):
     """The form for who found a candidate eligible; for a write-in it also asks about close relatives."""
 
-    checker = forms.CharField(label=_("审查人"), max_length=80, help_text=_("比如：选举委员会，或者街道党工委"))
+    checker = forms.CharField(label=_("审查人"), max_length=80, help_text=_("例如：选举委员会或街道党工委"))
 
     kin = forms.TypedMultipleChoiceField(
         label=_("候选人中的近亲属"), coerce=int, required=False, widget=forms.CheckboxSelectMultiple
@@ -346,4 +346,4 @@ class EligibilityCheckForm(CandidateStepForm):
 class WithdrawalForm(CandidateStepForm):
     """The form for the public reason why a candidate no longer stands."""
 
-    reason = forms.CharField(label=_("原因（公开）"), max_length=120, help_text=_("比如：本人退出；不符合条件"))
+    reason = forms.CharField(label=_("原因（公开）"), max_length=120, help_text=_("例如：本人退出、不符合条件"))

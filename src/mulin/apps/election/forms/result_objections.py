@@ -14,7 +14,7 @@ from mulin.apps.election.rules import result_text
 class OwnResultObjectionForm(StepForm):
     """The form for a resident's own objection to an election result."""
 
-    text = build_multiline_field(_("结果哪里不对"), 1000)
+    text = build_multiline_field(_("异议内容"), 1000)
 
 
 class ResultObjectionForm(ObjectionForm):
@@ -31,7 +31,7 @@ class ResultRulingForm(StepForm):
 
     order = forms.TypedChoiceField(label=_("异议"), coerce=int, widget=forms.RadioSelect)
     upheld = build_yes_no_field(_("处理结果"), _("成立"), _("不成立"))
-    reason = build_multiline_field(_("原因（公开）"), 200, help_text=_("不要写异议人的名字"))
+    reason = build_multiline_field(_("原因（公开）"), 200, help_text=_("请勿填写异议人姓名"))
 
     def adapt_fields(self) -> None:
         """Offer the objections that await a ruling."""
@@ -42,7 +42,7 @@ class ResultRulingForm(StepForm):
 class RecountForm(ReasonForm):
     """The form for choosing a vote to recount and giving the reason."""
 
-    vote = forms.TypedChoiceField(label=_("重计哪一次"), coerce=int, widget=forms.RadioSelect)
+    vote = forms.TypedChoiceField(label=_("重新计票的轮次"), coerce=int, widget=forms.RadioSelect)
     field_order = ["vote"]
 
     def adapt_fields(self) -> None:
@@ -50,4 +50,4 @@ class RecountForm(ReasonForm):
         state = self.file.state
         self.set_choices("vote", [(vote.number, result_text.format_vote_title(state, vote)) for vote in state.counted])
         if len(state.counted) > 1:
-            self.fields["vote"].help_text = _("重计较早的一次，它以后各次投票的结果一并撤销")
+            self.fields["vote"].help_text = _("重计较早轮次的，其后各轮投票结果一并撤销")

@@ -34,7 +34,7 @@ class ElectionForm(TokenForm):
         Group.objects.none(), label=_("换届的组织"), to_field_name="uuid", empty_label=_("请选择")
     )
     code = forms.ChoiceField(label=_("选举方式"), choices=list(TITLES.items()), widget=forms.RadioSelect)
-    starts_at = MomentField(label=_("投票时间"), planned=True, help_text=_("名单要提前 20 天公布，请留够日子"))
+    starts_at = MomentField(label=_("投票时间"), planned=True, help_text=_("选民名单须提前 20 天公布，请预留时间"))
     room = _build_election_venue_field()
     deputies = WholeNumberField(label=_("副主任（副书记）名额"), min_value=0, max_value=3, initial=1)
     members = WholeNumberField(
@@ -63,10 +63,10 @@ class NoticeForm(StepForm):
     """The form for recording a posted election notice; `about` is the preselected kind of notice."""
 
     kind = forms.ChoiceField(label=_("公告"), widget=forms.RadioSelect)
-    also = forms.MultipleChoiceField(label=_("同时张贴的"), required=False, widget=forms.CheckboxSelectMultiple)
-    on = DayField(label=_("张贴日期"), initial=timezone.localdate, help_text=_("以前贴的，照实写那一天"))
+    also = forms.MultipleChoiceField(label=_("同时张贴的公告"), required=False, widget=forms.CheckboxSelectMultiple)
+    on = DayField(label=_("张贴日期"), initial=timezone.localdate, help_text=_("此前已张贴的，请填写实际日期"))
     where = _build_notice_location_field()
-    photo = forms.FileField(label=_("张贴照片"), required=False, help_text=_("有选民名字的，照片不上网"))
+    photo = forms.FileField(label=_("张贴照片"), required=False, help_text=_("含选民姓名的照片不在网上公开"))
 
     def adapt_fields(self) -> None:
         """Offer this election's notices, and prefill the place where the last one was posted."""
@@ -87,16 +87,14 @@ class AnnounceResultForm(StepForm):
     """The form for announcing a result: facts about write-in names that could matter, and tally sheet photos."""
 
     joins = forms.MultipleChoiceField(
-        label=_("读音相近的名字：确是同一个人的，请勾上"),
+        label=_("读音相近的姓名（确为同一人的请勾选）"),
         required=False,
         widget=forms.CheckboxSelectMultiple,
-        help_text=_("由监票人看票决定；并在一起的写法会公布"),
+        help_text=_("由监票人验票认定，合并的写法会公布"),
     )
-    women = forms.MultipleChoiceField(
-        label=_("另选的人里，哪几位是妇女"), required=False, widget=forms.CheckboxSelectMultiple
-    )
+    women = forms.MultipleChoiceField(label=_("另选人中的妇女"), required=False, widget=forms.CheckboxSelectMultiple)
     barred = forms.MultipleChoiceField(
-        label=_("另选的人里，哪几位没有被选举权"), required=False, widget=forms.CheckboxSelectMultiple
+        label=_("另选人中没有被选举权的人员"), required=False, widget=forms.CheckboxSelectMultiple
     )
 
     def adapt_fields(self) -> None:
@@ -117,8 +115,8 @@ class AnnounceResultForm(StepForm):
                 )
             )
             for table in sorted(vote.on_paper):
-                self.fields[f"sheet{table}"] = forms.FileField(label=_("第 %(n)s 桌签了字的计票单照片") % {"n": table})
-        said = _("“%(written)s”的 %(votes)s 票算给%(name)s")
+                self.fields[f"sheet{table}"] = forms.FileField(label=_("第 %(n)s 桌已签字的计票单照片") % {"n": table})
+        said = _("“%(written)s”的 %(votes)s 票计给%(name)s")
         self.set_choices(
             "joins",
             [
@@ -146,7 +144,7 @@ class InstallOfficersForm(StepForm):
     where = _build_notice_location_field()
     photo = forms.FileField(label=_("张贴照片"), required=False)
     approved_by = forms.CharField(
-        label=_("批准单位和文号（公开）"), max_length=80, help_text=_("比如：街道党工委〔2027〕3 号")
+        label=_("批准单位和文号（公开）"), max_length=80, help_text=_("例如：街道党工委〔2027〕3 号")
     )
     vacant = forms.BooleanField(label=_("缺额以后补选"), required=False)
 

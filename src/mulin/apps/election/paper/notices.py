@@ -48,7 +48,7 @@ def _build_election_summary_block(frame: ElectionLetterhead) -> Facts:
             (_("时间"), frame.when),
             (_("地点"), state.room),
             (_("名额"), schedule.describe_election_seats(state)),
-            (_("谁来选"), who),
+            (_("选举人"), who),
         ]
     )
 
@@ -61,7 +61,7 @@ def _build_election_rules_block(frame: ElectionLetterhead, *names: str) -> Point
 def build_election_day_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the notice of the election day and the deadlines that precede it."""
     dates = Table(
-        [Column(_("最迟"), 2), Column(_("什么事"), 3)],
+        [Column(_("最迟日期"), 2), Column(_("事项安排"), 3)],
         [[format_long_date(one.day), one.title] for one in schedule.list_election_dates(frame.file.state)],
     )
     return [
@@ -76,9 +76,9 @@ def _summarize_candidate_platform(one: schedule.CandidateRow) -> str:
     """Return the beginning of a candidate's statement followed by all the pledges."""
     said = [Truncator(one.row.speech).chars(200)]
     for row in one.pledges:
-        by = _("%(day)s以前") % {"day": format_long_date(row.due_on)} if row.due_on else ""
+        by = _("%(day)s前") % {"day": format_long_date(row.due_on)} if row.due_on else ""
         words = _("%(name)s（%(note)s）") % {"name": row.text, "note": by} if by else row.text
-        said.append(_("%(title)s：%(words)s") % {"title": _("承诺"), "words": words})
+        said.append(_("%(title)s：%(words)s") % {"title": _("竞选承诺"), "words": words})
     return "　".join(filter(None, said))
 
 
@@ -89,7 +89,7 @@ def build_candidates_notice(frame: ElectionLetterhead) -> list[Poster]:
     rows = []
     for one in standing:
         names[one.posts].append(str(one.row))
-        checked = _("%(who)s审查") % {"who": one.row.checker} if one.checked else _("还没有审查")
+        checked = _("%(who)s审查") % {"who": one.row.checker} if one.checked else _("待审查")
         rows.append([str(one.row), _("，").join([one.proposed, checked]), _summarize_candidate_platform(one)])
     blocks: list[Block] = [_build_election_summary_block(frame)]
     if rows:
@@ -108,13 +108,13 @@ def build_voting_notice(frame: ElectionLetterhead) -> list[Poster]:
     if not file.state.rules.in_hall and file.state.boxes:
         rows = []
         for box in file.row.boxes.filter(order__in=file.state.boxes).prefetch_related("places"):
-            served = _("、").join(one.title for one in box.places.all()) or _("其余的选民")
-            rows.append([box.name, _("上门，给行动不便的选民") if box.mobile else served])
-        blocks.append(Table([Column(_("在哪里投票"), 2), Column(_("谁"), 3)], rows))
+            served = _("、").join(one.title for one in box.places.all()) or _("其他选民")
+            rows.append([box.name, _("为行动不便的选民上门服务") if box.mobile else served])
+        blocks.append(Table([Column(_("投票地点"), 2), Column(_("适用选民"), 3)], rows))
     blocks += [
-        Paragraph(describe_ballot_marking() + _("会场有秘密写票处。看不清、写不了的，可以请信得过的人帮忙。")),
+        Paragraph(describe_ballot_marking() + _("会场设有秘密写票处。本人不便填写选票的，可以请信任的人代写。")),
         _build_election_rules_block(frame, "turnout", "majority", "void"),
-        Heading(_("这样计票，能证明什么")),
+        Heading(_("计票和监督说明")),
         Points([Point(one) for one in result_text.describe_what_ballot_count_proves()]),
     ]
     return [frame.build_poster(NOTICES["voting"], blocks, paper="A3")]
@@ -122,7 +122,9 @@ def build_voting_notice(frame: ElectionLetterhead) -> list[Poster]:
 
 def describe_ballot_marking() -> str:
     """Return the instructions for marking a ballot, identical on the notice and on the ballot."""
-    return _("赞成画 ○，反对画 ×，不画是弃权。另选他人，把名字写在空格里，再画 ○。每个职务画的 ○ 不能多于名额。")
+    return _(
+        "赞成画 ○，反对画 ×，不画为弃权。另选他人的，请在空格内写上姓名并画 ○。每个职务画 ○ 的人数不得多于应选名额。"
+    )
 
 
 def _build_votes_table(report: count.VoteReport) -> Table:
@@ -140,7 +142,7 @@ def _build_votes_table(report: count.VoteReport) -> Table:
     rows = [
         [
             post.title,
-            written % {"name": row.name, "note": _("选票上另选的")} if row.line.written else row.name,
+            written % {"name": row.name, "note": _("另选人")} if row.line.written else row.name,
             *map(str, (row.line.yes, row.line.no, row.line.blank, row.line.void)),
             *([" + ".join(str(one.yes) for one in row.piles)] if several else []),
             row.said,
@@ -163,8 +165,10 @@ def _build_vote_report_blocks(report: count.VoteReport, rules: ElectionRules) ->
     papers = [report.papers] if vote.due else []
     if report.sums:
         facts = {"void": report.sums.void, "decided": len(vote.decided)}
-        papers += [_("其中整张无效 %(void)s 张，经监票人决定的 %(decided)s 张。") % facts, report.method]
-    each = [_("%(box)s发出 %(issued)s、收回 %(returned)s") % {"box": name, **vars(one)} for name, one in report.boxes]
+        papers += [_("其中整张无效 %(void)s 张，经监票人认定 %(decided)s 张。") % facts, report.method]
+    each = [
+        _("%(box)s发出 %(issued)s 张、收回 %(returned)s 张") % {"box": name, **vars(one)} for name, one in report.boxes
+    ]
     if len(vote.piles) > 1:
         said = _("第 %(tables)s 桌计 %(n)s 张")
         each += [said % {"tables": _("、").join(map(str, one.tables)), "n": one.sums.papers} for one in vote.piles]
@@ -185,9 +189,9 @@ def build_election_result_notice(frame: ElectionLetterhead) -> list[Poster]:
     state = frame.file.state
     blocks: list[Block] = []
     if won := schedule.list_winners_by_office(file):
-        heading = _("当选的人")
+        heading = _("当选人员")
         term = _("任期 %(n)s 年。") % {"n": state.rules.term_years}
-        vacant = _("还有 %(n)s 个名额没有选出。") % {"n": state.open_seats} if state.open_seats else ""
+        vacant = _("尚有 %(n)s 个缺额。") % {"n": state.open_seats} if state.open_seats else ""
         names = "\n".join(_("%(title)s：%(words)s") % {"title": post, "words": who} for post, who in won)
         blocks.append(Framed(f"{heading}\n{names}", term + vacant, "good"))
     blocks.append(
@@ -197,11 +201,11 @@ def build_election_result_notice(frame: ElectionLetterhead) -> list[Poster]:
     blocks += (
         [block for one in reports for block in _build_vote_report_blocks(one, state.rules)]
         if reports
-        else [Paragraph(_("还没有选举结果。"))]
+        else [Paragraph(_("暂无选举结果。"))]
     )
     gone = [f"{one.row} {one.withdrawn}" for one in schedule.list_candidate_rows(file) if one.withdrawn]
-    blocks += [Paragraph(_("退出的：%(who)s") % {"who": _("；").join(gone)})] if gone else []
-    closing = [_("批准：%(body)s。") % {"body": state.approved_by}] if state.approved_by else []
+    blocks += [Paragraph(_("退出人员：%(who)s") % {"who": _("；").join(gone)})] if gone else []
+    closing = [_("批准单位：%(body)s。") % {"body": state.approved_by}] if state.approved_by else []
     blocks += [
         Paragraph(one)
         for one in (
@@ -237,7 +241,7 @@ def build_posted_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
         ]
     else:
         listed = _list_voters_with_buildings(file)
-    require(listed, _("名单上还没有人。"))
+    require(listed, _("名单中暂无人员。"))
     rows = []
     for home, pairs in groupby(listed, key=lambda pair: pair[0]):
         names = [name for _home, name in pairs]
@@ -245,15 +249,15 @@ def build_posted_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
             [home, *(names[at : at + NAMES_PER_LINE] + [""] * NAMES_PER_LINE)[:NAMES_PER_LINE]]
             for at in range(0, len(names), NAMES_PER_LINE)
         ]
-    columns = [Column(_("住处"), 7), *[Column(_("姓名"), 4)] * NAMES_PER_LINE]
+    columns = [Column(_("住址"), 7), *[Column(_("姓名"), 4)] * NAMES_PER_LINE]
     if file.row.meeting:
         columns = columns[1:]
         rows = [row[1:] for row in rows]
-    intro = [_("%(when)s 投票，共 %(n)s 位。") % {"when": frame.when, "n": len(listed)}]
+    intro = [_("投票时间 %(when)s，选民共 %(n)s 人。") % {"when": frame.when, "n": len(listed)}]
     if rules.objection_days:
         last = file.state.objections_until or frame.day + timedelta(days=rules.objection_days)
         intro.append(
-            _("对名单有意见，请在 %(day)s以前（含当天）向选举委员会申诉。") % {"day": format_long_date(last)}
+            _("对名单有异议的，请于 %(day)s前（含当天）向选举委员会申诉。") % {"day": format_long_date(last)}
             + rules_text.format_rule_citation(rules, "ruling_days")
         )
     return [frame.build_list_sheet(NOTICES["list"], columns, rows, intro, row_mm=6, number_head=_("行"))]
@@ -263,7 +267,8 @@ def build_proxy_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
     """Build the posted list of proxies and their holders."""
     rows = [[one.name, one.holder.name] for one in voter_register.list_voters_by_door(frame.file) if one.holder]
     intro = [
-        _("共 %(n)s 位委托。") % {"n": len(rows)} + rules_text.format_rule_citation(frame.file.state.rules, "proxies")
+        _("共 %(n)s 人委托投票。") % {"n": len(rows)}
+        + rules_text.format_rule_citation(frame.file.state.rules, "proxies")
     ]
     return [
         frame.build_list_sheet(
@@ -276,12 +281,12 @@ def build_voter_list_rulings_notice(frame: ElectionLetterhead) -> list[Record]:
     """Build the notice of rulings on objections to the voter list, without the objectors' names or texts."""
     pairs = zip(frame.file.row.objections.select_related("ruling"), frame.file.state.objections, strict=True)
     rows = [
-        [format_long_date(row.on), _("成立，名单照改") if one.upheld else _("不成立"), row.ruling.text]
+        [format_long_date(row.on), _("成立，更正名单") if one.upheld else _("不成立"), row.ruling.text]
         for row, one in pairs
         if row.ruling and not one.vote
     ]
-    require(rows, _("还没有处理过申诉。"))
-    table = Table([Column(_("哪天收到的"), 3), Column(_("结果"), 3), Column(_("理由"), 6)], rows)
+    require(rows, _("暂无已处理的申诉。"))
+    table = Table([Column(_("收到日期"), 3), Column(_("结果"), 3), Column(_("理由"), 6)], rows)
     return [frame.build_record_sheet(NOTICES["rulings"], [table, Signing([_("选举委员会")])])]
 
 
@@ -293,11 +298,11 @@ def build_blank_election_forms(frame: ElectionLetterhead) -> list[Record]:
         return Facts([(name, "") for name in names])
 
     names = Table([Column(_("姓名")), Column(_("门牌")), Column(_("签名"))], [["", "", ""]] * 12, row_mm=12)
-    words = Table([Column(_("名单哪里不对"))], [[""]], row_mm=70)
+    words = Table([Column(_("申诉事由"))], [[""]], row_mm=70)
     signed = Signing([_("签名"), _("日期")])
     made = [
         frame.build_record_sheet(
-            _("对名单的申诉"), [build_blank_fields(_("姓名"), _("门牌"), _("电话")), words, signed]
+            _("选民名单申诉表"), [build_blank_fields(_("姓名"), _("门牌"), _("电话")), words, signed]
         ),
         frame.build_record_sheet(
             _("联名提名表"),
@@ -310,7 +315,7 @@ def build_blank_election_forms(frame: ElectionLetterhead) -> list[Record]:
     ]
     if rules.proxies:
         said = Paragraph(
-            _("选举期间我外出，委托下面这位选民代我投票。") + rules_text.format_rule_citation(rules, "proxies")
+            _("本人因选举期间外出，委托以下选民代为投票。") + rules_text.format_rule_citation(rules, "proxies")
         )
         who = build_blank_fields(_("委托人"), _("门牌"), _("受托人"), _("门牌"))
         made.append(

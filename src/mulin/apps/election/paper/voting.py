@@ -50,7 +50,10 @@ def build_election_ballots(frame: ElectionLetterhead, first: int) -> list[Electi
         for post in vote.posts
     ]
     title = _("推荐票") if vote.recommending else _("选票")
-    recommend = _("这是推荐，不是选举。推荐谁，就画 ○；没印上的人，把名字写在空格里，再画 ○。每个职务不能多于名额。")
+    recommend = _(
+        "本票仅用于推荐，不是正式选举。请为您推荐的人选画 ○；推荐他人的，"
+        "请在空格内写上姓名并画 ○。每个职务的推荐人数不得多于名额。"
+    )
     return [
         ElectionBallot(
             election=str(file.row),
@@ -58,11 +61,11 @@ def build_election_ballots(frame: ElectionLetterhead, first: int) -> list[Electi
             vote=result_text.format_vote_title(file.state, vote),
             contests=contests,
             rule=(recommend if vote.recommending else _("候选人按姓氏笔画排列。") + describe_ballot_marking())
-            + _("不要签名。"),
+            + _("请勿签名。"),
             write_in=_("推荐他人") if vote.recommending else _("另选他人"),
             seal=_("盖章处"),
             stub=_("存根 第 %(n)s 号") % {"n": f"{n:04}"},
-            tear=_("发票时沿虚线撕下，存根留在发票处"),
+            tear=_("发放时沿虚线撕下，存根由工作人员留存"),
             number=file.number,
         )
         for n in range(first, min(vote.printed + 1, first + BALLOTS_PER_FILE))
@@ -79,13 +82,13 @@ def build_voter_signature_sheets(frame: ElectionLetterhead) -> list[ListSheet]:
     rows: dict[Box | None, list[list[str]]] = defaultdict(list)
     for one in givers[None]:
         for line in (one, *givers.get(one.pk, ())):
-            proxy = _("由%(name)s代") % {"name": one.name} if line != one else ""
+            proxy = _("由%(name)s代投") % {"name": one.name} if line != one else ""
             rows[stations.find_voter_box(one)].append(
                 [line.name, line.person.place.title if line.person else "", proxy, ""]
             )
-    require(rows, _("名单上还没有人。"))
-    columns = [Column(_("姓名"), 3), Column(_("门牌"), 4), Column(_("委托"), 3), Column(_("领票签名"), 4)]
-    said = _("共 %(n)s 位。不在这张表上的，不在这里发票。不要记存根号。")
+    require(rows, _("名单中暂无人员。"))
+    columns = [Column(_("姓名"), 3), Column(_("门牌"), 4), Column(_("委托情况"), 3), Column(_("领票签名"), 4)]
+    said = _("共 %(n)s 人。不在本表的选民不在此领票。请勿记录存根号。")
     return [
         frame.build_list_sheet(
             _("领票签名表 %(box)s") % {"box": box or ""}, columns, rows[box], [said % {"n": len(rows[box])}], row_mm=11
@@ -100,8 +103,8 @@ def build_ballot_box_custody_forms(frame: ElectionLetterhead) -> list[Record]:
     file = frame.file
     made = []
     vote = get_running_vote(file.state, "voting", "counting")
-    columns = [Column(_("时间"), 2), Column(_("封条号"), 2), Column(_("看管的人签名"), 5)]
-    names = (_("发给选民多少张"), _("写坏换回多少张"), _("没用剩下多少张"), _("箱里收回多少张"))
+    columns = [Column(_("时间"), 2), Column(_("封条号"), 2), Column(_("保管人员签名"), 5)]
+    names = (_("发出张数"), _("写错换回张数"), _("剩余张数"), _("收回张数"))
     for order in file.state.boxes:
         box = file.boxes[order]
         papers = vote.boxes.get(order)
@@ -111,7 +114,7 @@ def build_ballot_box_custody_forms(frame: ElectionLetterhead) -> list[Record]:
         ]
         figures = [str(one) for one in vars(papers).values()] if papers else [""] * len(names)
         blocks: list[Block] = [
-            Paragraph(_("投票以前当众验空、加封。每换一次人，看一次封条，记一行。")),
+            Paragraph(_("投票前当众查验空箱并加封。每次交接须查验封条，并登记一行。")),
             Table(columns, [*rows, *[["", "", ""]] * 4], row_mm=13),
             Facts(list(zip(names, figures, strict=True))),
             Signing([_("监票人")]),
@@ -134,19 +137,19 @@ def build_counting_table_tally_sheets(frame: ElectionLetterhead) -> list[Record]
         rows += [[title, "", "", "", ""]] * (post.seats + 2 if vote.recommending else 1)
     offices = [rules_text.get_elected_office_title(file.state.rules, post.key) for post in vote.posts]
     spoiled = [
-        (_("只有%(post)s这一栏无效的张数") % {"post": one}, "") for one in offices if len(offices) > 1 and vote.on_paper
+        (_("仅%(post)s一栏无效的张数") % {"post": one}, "") for one in offices if len(offices) > 1 and vote.on_paper
     ]
     columns = [
         Column(_("职务"), 3),
         Column(_("姓名"), 7),
-        Column(_("赞成（画正字）"), 8),
+        Column(_("赞成（画“正”字）"), 8),
         Column(_("反对"), 3),
         Column(_("赞成合计"), 3),
     ]
     blocks: list[Block] = [
-        Paragraph(_("唱票人在每张票的背面用铅笔写上顺序号，从 1 起，先念号，再念记号。") + _("另选的人写在空行里。")),
+        Paragraph(_("唱票人用铅笔在每张选票背面从 1 起编写序号，先念序号，再唱票。") + _("另选人请填写在空行内。")),
         Table(columns, rows, row_mm=12),
-        Facts([(_("这一桌一共多少张"), ""), (_("整张无效"), ""), *spoiled]),
+        Facts([(_("本桌选票总数"), ""), (_("整张无效"), ""), *spoiled]),
         Signing([str(one) for one in Seat.Role.labels]),
     ]
     title = _("%(vote)s计票单 第 %(n)s 桌")
@@ -165,16 +168,16 @@ def build_counting_access_code_printouts(frame: ElectionLetterhead) -> list[Reco
     file = frame.file
     vote = get_running_vote(file.state, "voting", "counting")
     rows = list_active_counting_seats(file).select_related("table")
-    require(rows, _("还没有计票桌。"))
-    typist = _("听唱票，在自己的设备上录。不看另一位的，也不商量。没有网照样录。")
+    require(rows, _("暂无计票桌。"))
+    typist = _("根据唱票，在本人设备上独立录入，不得查看另一人的录入或相互商量。断网时可继续录入。")
     tasks = {
-        "caller": _("唱票人在每张票的背面用铅笔写上顺序号，从 1 起，先念号，再念记号。"),
-        "scrutineer": _("看着唱票。两位计票人录得不一样时，您看票决定。票唱完，由您按“这一桌计完了”。"),
+        "caller": _("唱票人用铅笔在每张选票背面从 1 起编写序号，先念序号，再唱票。"),
+        "scrutineer": _("监督唱票。两名计票人录入不一致时，由您验票认定。唱票结束后，请点击“完成本桌计票”。"),
     }
-    copying = _("听唱票，在计票单上画正字。大家签字以后，在自己的设备上录入合计，不看另一位的。")
+    copying = _("根据唱票，在计票单上画“正”字。全员签字后，在本人设备上独立录入合计，不得查看另一人的录入。")
     tasks_on_paper = {
-        "caller": _("当众逐张念票上的记号。"),
-        "scrutineer": _("看着唱票和画正字，认定无效票。两人录的合计不一样时，请他们对着计票单再看一遍。"),
+        "caller": _("当众逐张唱票。"),
+        "scrutineer": _("监督唱票和计票，认定无效票。两人录入的合计不一致时，请他们对照计票单重新核对。"),
     }
     standing = _("、").join(dict.fromkeys(file.get_candidate_name(key) for _post, key in vote.ballot.lines))
     made = []
@@ -184,14 +187,14 @@ def build_counting_access_code_printouts(frame: ElectionLetterhead) -> list[Reco
         blocks: list[Block] = [Facts([(_("姓名"), seat.name)]), Paragraph(task)]
         more = {}
         if seat.role != Seat.Role.CALLER and not seat.device:
-            said = _("扫右上角的码，或者打开 %(link)s 输入这个口令。不要给别人看；计票结束就作废。") % {
+            said = _("扫描右上角二维码，或打开 %(link)s 输入此口令。请勿泄露，计票结束后口令失效。") % {
                 "link": frame.door
             }
             blocks.append(Framed(compute_counting_seat_access_code(seat), said))
             # The code is in the URL fragment, which browsers do not send to the server.
-            more = {"link": f"{frame.door}#{compute_counting_seat_access_code(seat)}", "scan": _("扫码入座")}
+            more = {"link": f"{frame.door}#{compute_counting_seat_access_code(seat)}", "scan": _("扫码登录")}
         blocks += [
-            Paragraph(_("候选人是：%(names)s。我不是候选人，也不是他们的近亲属。") % {"names": standing}),
+            Paragraph(_("候选人：%(names)s。本人不是候选人，也不是候选人的近亲属。") % {"names": standing}),
             Signing([_("签名"), _("日期")]),
         ]
         table = _("第 %(n)s 桌") % {"n": seat.table.order}

@@ -63,7 +63,7 @@ def list_write_in_spellings(file: ElectionFile, vote: Vote) -> dict[str, str]:
 
 
 def _describe_write_in_spelling_merges(file: ElectionFile, vote: Vote) -> list[str]:
-    said = _("另选的“%(written)s”算作%(name)s。")
+    said = _("另选的“%(written)s”计给%(name)s。")
     return [
         said % {"written": name, "name": file.get_candidate_name(vote.joined[compute_write_in_spelling_digest(name)])}
         for name in (sorted(list_write_in_spellings(file, vote).values()) if vote.joined else ())
@@ -188,8 +188,10 @@ class VoteReport:
     def papers(self) -> str:
         """Describe the ballots printed, issued and returned; an open recommendation round omits the voter total."""
         vote = self.vote
-        said = _("印 %(printed)s 张，发出 %(issued)s 张，写坏 %(spoiled)s 张，剩下 %(left)s 张；收回 %(returned)s 张。")
-        due = "" if vote.recommending else _("有选举权的 %(due)s 位；") % {"due": vote.due}
+        said = _(
+            "印制 %(printed)s 张，发出 %(issued)s 张，写错换回 %(spoiled)s 张，剩余 %(left)s 张；收回 %(returned)s 张。"
+        )
+        due = "" if vote.recommending else _("有选举权的 %(due)s 人；") % {"due": vote.due}
         return due + said % {**vars(vote.papers), "printed": vote.printed}
 
     @property

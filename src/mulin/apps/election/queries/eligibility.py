@@ -32,8 +32,8 @@ def list_obstacles_to_taking_office(file: ElectionFile, today: date) -> Iterator
         elif state.rules.party and not is_party_branch_member(file, row):
             yield _("%(name)s 不在本支部的党员名单上，不能任职。") % facts
         elif not row.stands:
-            yield _("%(name)s 是选票上另选的，上任以前要审查资格：请在“候选人”里点名字。") % facts
+            yield _("%(name)s 是另选人，任职前须审查资格。请在“候选人”中点击姓名办理。") % facts
     related = {frozenset(pair) for pair in state.relatives}
     for one, other in combinations(rows, 2):
         if {str(one.order), str(other.order)} in related or are_living_together(one.person, other.person):
-            yield _("%(name)s 和 %(other)s 是近亲属或者同住，上任以前要有一位退出。") % {"name": one, "other": other}
+            yield _("%(name)s 与 %(other)s 是近亲属或同住，任职前须有一人退出。") % {"name": one, "other": other}

@@ -18,10 +18,10 @@ from mulin.core.places.normalization import build_name_key
 STEPS = {
     "list": gettext_lazy("名单"),
     "candidates": gettext_lazy("候选人"),
-    "ballots": gettext_lazy("印选票"),
+    "ballots": gettext_lazy("印制选票"),
     "boxes": gettext_lazy("投票"),
     "count": gettext_lazy("唱票、计票"),
-    "result": gettext_lazy("出结果"),
+    "result": gettext_lazy("公布结果"),
     "offices": gettext_lazy("上任"),
 }
 # customs: no national law sets these days
@@ -45,7 +45,7 @@ def describe_ambiguous_names(file: ElectionFile) -> list[str]:
     rows = [file.candidates[key] for key in {key for _post, key in ballots.build_next_ballot(file.state).lines}]
     return sorted(
         {
-            _("有两位都叫%(name)s，请给每一位写上不同的区别。") % {"name": one.name}
+            _("有两名候选人同名（%(name)s），请分别填写不同的“同名区分”。") % {"name": one.name}
             for one in rows
             for other in rows
             if one != other and build_name_key(one.name) == build_name_key(other.name) and one.note in {"", other.note}
@@ -60,7 +60,7 @@ def list_ballot_candidate_name_problems(file: ElectionFile) -> list[str]:
     barred from the count.
     """
     keys = dict.fromkeys(key for _post, key in ballots.build_next_ballot(file.state).lines)
-    said = _("%(name)s 是选票上另选的，要参加下一次投票：请先在“候选人”里点名字，记下审查或者退出。")
+    said = _("%(name)s 是另选人，将参加下一次投票。请先在“候选人”中点击姓名，登记资格审查或退出。")
     return [
         *describe_ambiguous_names(file),
         *(said % {"name": file.get_candidate_name(key)} for key in keys if not file.candidates[key].stands),
@@ -90,7 +90,7 @@ def build_election_plan(file: ElectionFile) -> ElectionPlan:
     titles: dict[str, object] = dict(STEPS)
     if file.state.recommending:
         titles |= {
-            "ballots": _("印推荐票"),
+            "ballots": _("印制推荐票"),
             "boxes": result_text.get_recommendation_round_title(file.state),
             "result": _("推荐结果"),
         }
@@ -141,10 +141,10 @@ def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
         if by
     ]
     if rules.objection_days:
-        found.append(ElectionCalendarRow(last, _("对名单申诉的最后一天")))
+        found.append(ElectionCalendarRow(last, _("选民名单申诉截止")))
     if rules.proxies:
-        found.append(ElectionCalendarRow(day - timedelta(days=rules.proxy_days), _("办委托的最后一天")))
-    found.append(ElectionCalendarRow(day, _("投票，当场计票")))
+        found.append(ElectionCalendarRow(day - timedelta(days=rules.proxy_days), _("委托投票办理截止")))
+    found.append(ElectionCalendarRow(day, _("投票并当场计票")))
     found.append(
         ElectionCalendarRow(
             day, str(NOTICES["result"]), "result", state.find_first_posting_date("result"), "result" in state.stale
@@ -152,9 +152,7 @@ def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
     )
     if rules.handover_days:
         found.append(
-            ElectionCalendarRow(
-                day + timedelta(days=rules.handover_days), _("移交工作的最后一天"), hung=state.handed_on
-            )
+            ElectionCalendarRow(day + timedelta(days=rules.handover_days), _("工作移交截止"), hung=state.handed_on)
         )
     return sorted(found, key=lambda one: one.day)
 

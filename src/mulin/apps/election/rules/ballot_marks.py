@@ -15,11 +15,11 @@ from mulin.engines import tally
 
 VOID = "void"
 EMPTY = "empty"  # nothing written on a ballot without printed names; no text at all means not typed yet
-MARKS = {tally.FOR: _("赞成"), tally.AGAINST: _("反对"), tally.BLANK: _("没画"), tally.UNCLEAR: _("看不清")}
-PAPER = _("整张票")
+MARKS = {tally.FOR: _("赞成"), tally.AGAINST: _("反对"), tally.BLANK: _("未画"), tally.UNCLEAR: _("无法辨认")}
+PAPER = _("整票情况")
 WHOLE = {"": _("有效票"), "blank": _("整张空白"), VOID: _("整张无效")}
-NOTHING = _("一处也没有点。真是空白票，请选“整张空白”。")
-NOT_BLANK = _("选了“整张空白”，上面却有记号。")
+NOTHING = _("未选择任何符号。如确为空白票，请选择“整张空白”。")
+NOT_BLANK = _("已选择“整张空白”，但上方仍有符号，请核对。")
 _BETWEEN = re.compile(r"[、，,;；/\n]+")
 _SHORT_NAMES = re.compile(r"[\u3400-\U0003ffff]{2,4}(?: [\u3400-\U0003ffff]{2,4})+")
 

@@ -78,33 +78,33 @@ def describe_candidate_shortages(state: ElectionState, ballot: tally.Ballot) -> 
     least = tally.fewest_standing(seats, rules.surplus if ballot.vote == 1 else None)
     if len(standing) < least:
         facts = {"seats": seats, "least": least, "have": len(standing)}
-        yield _("选 %(seats)s 位，候选人至少要 %(least)s 位，现在有 %(have)s 位。") % facts
+        yield _("应选 %(seats)s 名，候选人至少需 %(least)s 名，现有 %(have)s 名。") % facts
     for post in ballot.posts:
         least = post.seats + (rules.margin == "each")
         have = len(standing.intersection(post.names))
         if post.seats and have < least:
-            said = _("%(post)s的候选人至少要 %(least)s 位，现在有 %(have)s 位。")
+            said = _("%(post)s候选人至少需 %(least)s 名，现有 %(have)s 名。")
             yield said % {"post": rules_text.get_elected_office_title(rules, post.key), "least": least, "have": have}
     if ballot.vote == 1 and rules.woman == "reserved" and not standing & state.women:
-        yield _("成员里应当有妇女，候选人里还没有。")
+        yield _("成员中应当有妇女，目前尚无妇女候选人。")
 
 
 def list_candidate_problems_blocking_vote(state: ElectionState) -> Iterator[str]:
     """Yield the problems with the candidates that prevent printing the ballots."""
     if lapsed := sum(one.lapsed and not one.withdrawn for one in state.runners.values()):
-        said = _("有 %(n)s 位候选人要换人重新审查：原来审查的人，本人或者家里人也成了候选人。请点名字记下。")
+        said = _("%(n)s 名候选人须更换审查人重新审查，因原审查人或其家庭成员已成为候选人。请点击姓名办理。")
         yield said % {"n": lapsed}
         return
     waiting = sum(not (one.checked or one.withdrawn or one.written) for one in state.runners.values())
     if waiting and not state.rules.recommends:
-        yield _("还有 %(n)s 位候选人没有审查资格。") % {"n": waiting}
+        yield _("还有 %(n)s 名候选人未审查资格。") % {"n": waiting}
         return
     lacking = list(describe_candidate_shortages(state, build_next_ballot(state)))
     if lacking and waiting and any(vote.recommending and vote.piles for vote in state.votes):
         yield (
-            _("推荐的人还不是正式候选人。上级党委确定以后，请点名字记下。")
+            _("被推荐人尚不是正式候选人。经上级党委确定后，请点击姓名登记。")
             if state.rules.party
-            else _("提名的人还不是正式候选人。请按得票多少审查、确定。")
+            else _("被提名人尚不是正式候选人，请按得票顺序审查确定。")
         )
     yield from lacking
 
@@ -114,18 +114,20 @@ def list_voter_list_obstacles(state: ElectionState, listed: int) -> Iterator[str
     rules = state.rules
     hung = state.find_first_posting_date("list")
     if not listed:
-        yield _("会议的名单上还没有居民代表。") if rules.by_meeting else _("还没有登记选民。")
+        yield _("会议名单中暂无居民代表。") if rules.by_meeting else _("暂无选民。")
     elif hung is None:
         if rules.list_days:
-            yield _("名单还没有公布。") + rules_text.format_rule_citation(rules, "list_days")
+            yield _("名单尚未公布。") + rules_text.format_rule_citation(rules, "list_days")
     elif (first := hung + timedelta(days=rules.list_days)) > state.day:
-        said = _("名单公布得晚了，最早 %(day)s 可以选，请改日子。") % {"day": format_short_date(first)}
-        yield said + rules_text.format_rule_citation(rules, "list_days") + _("贴的日子记错了，请照实再记一次。")
+        said = _("名单公布过晚，最早可于 %(day)s 选举，请变更选举日。") % {"day": format_short_date(first)}
+        yield (
+            said + rules_text.format_rule_citation(rules, "list_days") + _("如张贴日期登记有误，请按实际日期重新登记。")
+        )
     elif "list" in state.stale or listed != state.listed:
-        yield _("名单公布以后改过，请重新贴出来。")
+        yield _("名单公布后有改动，请重新张贴。")
     if waiting := sum(one.upheld is None for one in state.list_objections.values()):
-        yield _("还有 %(n)s 件申诉没有处理。") % {"n": waiting}
+        yield _("还有 %(n)s 件申诉未处理。") % {"n": waiting}
     elif "rulings" in state.stale:
-        yield _("申诉的处理结果还没有贴出来。")
+        yield _("申诉处理结果尚未张贴。")
     if "proxies" in state.stale:
-        yield _("委托投票的名单还没有贴出来，或者贴了以后改过。")
+        yield _("委托投票名单尚未张贴，或张贴后有改动。")

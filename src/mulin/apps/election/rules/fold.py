@@ -13,7 +13,7 @@ from mulin.apps.election.rules.state import ElectionState, Fact
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import require
 
-ELECTION_OVER_MESSAGE = _("这次选举已经结束了。")
+ELECTION_OVER_MESSAGE = _("本次选举已结束。")
 STEPS: dict[str, Callable[[ElectionState, Fact, datetime], ElectionState]] = {
     "election_moved": preparation.apply_election_rescheduled,
     "election_cancelled": preparation.apply_election_cancelled,

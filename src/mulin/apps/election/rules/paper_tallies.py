@@ -66,7 +66,7 @@ def convert_tally_sheet_to_sums(
         for name, votes in names.items():
             yes[post, key_of(name)] += votes
     void = {post.key: sums.void + sums.spoiled.get(post.key, 0) for post in ballot.posts}
-    require(max(void.values()) <= sums.papers, _("无效票比这一桌的票还多，请核对。"))
+    require(max(void.values()) <= sums.papers, _("无效票多于本桌选票总数，请核对。"))
     lines = []
     by_post = Counter[str]()
     by_name = Counter[str]()
@@ -77,11 +77,11 @@ def convert_tally_sheet_to_sums(
         against = no[post, key]
         by_post[post] += votes
         by_name[key] += votes
-        said = _("%(name)s的票数比有效票 %(valid)s 张还多，请核对。") % {"name": name_of(key), "valid": valid}
+        said = _("%(name)s的票数多于有效票 %(valid)s 张，请核对。") % {"name": name_of(key), "valid": valid}
         require(votes + against <= valid and by_name[key] <= sums.papers - sums.void, said)
         lines.append(tally.Line(post, key, votes, against, valid - votes - against, void[post]))
     for one in ballot.posts:
         facts = {"seats": one.seats, "valid": sums.papers - void[one.key], "votes": by_post[one.key]}
-        said = _("选 %(seats)s 名的职务，%(valid)s 张有效票上不会有 %(votes)s 个赞成。多选的票要算无效，请核对。")
+        said = _("该职务应选 %(seats)s 名，%(valid)s 张有效票不可能有 %(votes)s 票赞成。多选的票应计为无效，请核对。")
         require(facts["votes"] <= one.seats * facts["valid"], said % facts)
     return tally.total(ballot, [tally.Sums(sums.papers, sums.void, void, tuple(lines))])

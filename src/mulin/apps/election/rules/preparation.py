@@ -33,14 +33,14 @@ WRITTEN_ELSEWHERE = frozenset({"committee", "audit", "meeting"})  # Mulin record
 NOTICES_NAMING_VOTERS = frozenset(
     {"list", "rulings", "proxies"}
 )  # they name voters, so neither they nor their photos are on the web
-BALLOTS_PRINTED_MESSAGE = gettext_lazy("选票已经印了，现在不能改。要改，请先把这次投票作废。")
-REGISTER_CLOSED_MESSAGE = gettext_lazy("投票已经开始，名单和委托不能再改。")
+BALLOTS_PRINTED_MESSAGE = gettext_lazy("选票已印制，不能修改。如需修改，请先宣布本次投票作废。")
+REGISTER_CLOSED_MESSAGE = gettext_lazy("投票已开始，不能再修改名单和委托。")
 
 
 def _parse_past_date(fact: Fact, at: datetime) -> date:
     day = date.fromisoformat(fact["on"])
     if not to_local_date(at) - timedelta(days=366) <= day <= to_local_date(at):
-        raise Refusal(_("日期要是今天，或者一年以内已经过去的一天。"))
+        raise Refusal(_("日期须为今天或过去一年以内。"))
     return day
 
 
@@ -50,7 +50,7 @@ def build_initial_election_state(fact: Fact) -> ElectionState:
     seats = {post: fact["seats"][post] for post in rules_text.POSTS if fact["seats"].get(post)}
     if not rules.least_seats <= sum(seats.values()) <= rules.most_seats:
         raise Refusal(
-            _("一共写了 %(n)s 个名额。") % {"n": sum(seats.values())} + rules_text.format_rule_citation(rules, "seats")
+            _("所填名额共 %(n)s 个。") % {"n": sum(seats.values())} + rules_text.format_rule_citation(rules, "seats")
         )
     starts_at = datetime.fromisoformat(fact["starts_at"])
     return ElectionState(rules, starts_at, fact["room"], seats, blank_lines=fact.get("blank_lines", False))
@@ -58,16 +58,16 @@ def build_initial_election_state(fact: Fact) -> ElectionState:
 
 def apply_election_rescheduled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Change an election's time or room, marking the posted notices that state them as outdated."""
-    require(not (state.running and state.running.boxes), _("票箱已经开了，不能改日子。"))
+    require(not (state.running and state.running.boxes), _("票箱已开启，不能变更日期。"))
     stale = state.stale | ({"day", "voting"} & {one.kind for one in state.notices})
     return replace(state, starts_at=datetime.fromisoformat(fact["starts_at"]), room=fact["room"], stale=stale)
 
 
 def apply_election_cancelled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Cancel an election, unless somebody is elected, a vote is running or an objection to a result is open."""
-    require(not any(state.seated.values()), _("已经有人当选，不能取消。"))
-    require(not state.running, _("选票已经印了，请先把这次投票作废。"))
-    require(not state.contested, _("对结果的异议还没有答复。"))
+    require(not any(state.seated.values()), _("已有人当选，不能取消。"))
+    require(not state.running, _("选票已印制，请先宣布本次投票作废。"))
+    require(not state.contested, _("对结果的异议尚未答复。"))
     return replace(state, cancelled=fact["reason"])
 
 
@@ -75,10 +75,13 @@ def apply_election_notice_posted(state: ElectionState, fact: Fact, at: datetime)
     """Add a posted notice to an election's state."""
     notice = Notice(fact["kind"], _parse_past_date(fact, at), fact["where"], fact["photo"])
     if notice.kind == "list":
-        require(fact["listed"], _("名单上还没有人。"))
+        require(fact["listed"], _("名单中暂无人员。"))
     if notice.kind == "result":
-        require(not state.running, _("票还没有计完，或者还有没对上的地方，不能公布结果。"))
-        require(state.votes and notice.on >= to_local_date(state.votes[-1].ended_at or at), _("那一天还没有结果。"))
+        require(not state.running, _("计票尚未完成或票数不符，不能公布结果。"))
+        require(
+            state.votes and notice.on >= to_local_date(state.votes[-1].ended_at or at),
+            _("所填日期早于选举结果产生的日期。"),
+        )
     return replace(
         state,
         notices=(*state.notices, notice),
@@ -102,7 +105,7 @@ def apply_proxy_changed(state: ElectionState, fact: Fact, at: datetime) -> Elect
     """Adjust the number of proxies, refusing one that was given after the deadline."""
     require_open_voter_register(state, at)
     if fact["by"] > 0 and _parse_past_date(fact, at) > state.day - timedelta(days=state.rules.proxy_days):
-        raise Refusal(_("委托办得太晚了。") + rules_text.format_rule_citation(state.rules, "proxy_days"))
+        raise Refusal(_("已超过委托办理期限。") + rules_text.format_rule_citation(state.rules, "proxy_days"))
     proxies = state.proxies + fact["by"]
     stale = (
         state.stale | {"proxies"} if proxies or state.find_first_posting_date("proxies") else state.stale - {"proxies"}
@@ -116,9 +119,9 @@ def apply_voter_list_objection(state: ElectionState, fact: Fact, at: datetime) -
     hung_on = state.find_first_posting_date("list")
     last = state.objections_until
     if hung_on is None or last is None or day < hung_on:
-        raise Refusal(_("名单公布以后才能申诉。"))
+        raise Refusal(_("名单公布后才能申诉。"))
     if day > last:
-        said = _("申诉到 %(day)s 为止。") % {"day": format_short_date(last)}
+        said = _("申诉已于 %(day)s 截止。") % {"day": format_short_date(last)}
         raise Refusal(said + rules_text.format_rule_citation(state.rules, "objection_days"))
     require_open_voter_register(state, at)
     return replace(state, objections=(*state.objections, Objection(day)))
@@ -128,7 +131,7 @@ def apply_voter_list_ruling(state: ElectionState, fact: Fact, _at: datetime) -> 
     """Record the election committee's ruling on an objection to the voter list."""
     objections = list(state.objections)
     one = objections[fact["order"] - 1]
-    require(one.upheld is None and not one.vote, _("这件申诉已经处理了。"))
+    require(one.upheld is None and not one.vote, _("该申诉已处理。"))
     objections[fact["order"] - 1] = replace(one, upheld=fact["upheld"])
     return replace(state, objections=tuple(objections), stale=state.stale | {"rulings"})
 
@@ -145,11 +148,11 @@ def _replace_candidate(state: ElectionState, key: str, runner: CandidateState) -
 def apply_candidate_nominated(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Add a nominated candidate to an election's state."""
     require(not state.running, BALLOTS_PRINTED_MESSAGE)
-    require(sum(not one.written for one in state.runners.values()) < MAX_CANDIDATES, _("候选人太多了。"))
+    require(sum(not one.written for one in state.runners.values()) < MAX_CANDIDATES, _("候选人数量已达上限。"))
     unfilled = {post for post, held in state.seated.items() if len(held) < state.seats[post]}
-    require(fact["posts"] and unfilled.issuperset(fact["posts"]), _("请选还有名额的职务。"))
+    require(fact["posts"] and unfilled.issuperset(fact["posts"]), _("请选择尚有名额的职务。"))
     if fact["proposer"] == "voters" and fact["proposers"] < state.rules.proposers:
-        said = _("联名的只有 %(n)s 位。") % {"n": fact["proposers"]}
+        said = _("联名人数仅 %(n)s 人。") % {"n": fact["proposers"]}
         raise Refusal(said + rules_text.format_rule_citation(state.rules, "proposers"))
     runner = CandidateState(
         tuple(fact["posts"]), fact["digest"], fact["woman"], frozenset(fact["kin"]), since=len(state.decided)
@@ -162,7 +165,7 @@ def apply_candidate_profile_changed(state: ElectionState, fact: Fact, _at: datet
     one = state.runners[fact["key"]]
     require(not state.running, BALLOTS_PRINTED_MESSAGE)
     voted_on = any(key == fact["key"] for vote in state.decided for _post, key in vote.ballot.lines)
-    require(not voted_on or fact["note_only"], _("大家已经照这些话投过票，不能再改。"))
+    require(not voted_on or fact["note_only"], _("选民已据此投票，不能再修改。"))
     runners = {key: replace(other, kin=other.kin - {fact["key"]}) for key, other in state.runners.items()}
     one = replace(one, digest=fact["digest"], woman=fact["woman"], kin=frozenset(fact["kin"]))
     return _replace_candidate(replace(state, runners=runners), fact["key"], one)
@@ -180,16 +183,18 @@ def _require_most_recommended_nominee_first(state: ElectionState, key: str) -> N
     for other, one in state.runners.items():
         more, under = count_best_recommendation_votes(state, other)
         passed_over = more > votes and post in {"", under} and not (one.checked or one.withdrawn)
-        require(not passed_over, _("还有得票更多的人没有审查。请按得票多少确定；不符合条件的，先取消资格。"))
+        require(not passed_over, _("还有得票更多的人选未审查。请按得票顺序确定；不符合条件的，请先取消资格。"))
 
 
 def apply_candidate_found_eligible(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Mark a candidate as having passed the eligibility check."""
     one = state.runners[fact["key"]]
     require(not state.running, BALLOTS_PRINTED_MESSAGE)
-    first = _("先由党员和居民推荐，再由上级党委确定候选人。") if state.rules.party else _("先投票提名，再审查。")
+    first = (
+        _("须先由党员和居民推荐，再由上级党委确定候选人。") if state.rules.party else _("须先投票提名，再审查资格。")
+    )
     require(not state.recommending, first)
-    require(not one.checked and not one.withdrawn, _("这一位已经审查过了，或者已经退出。"))
+    require(not one.checked and not one.withdrawn, _("该候选人已审查或已退出。"))
     if state.rules.nomination == "vote" and not (state.decided or one.lapsed):
         _require_most_recommended_nominee_first(state, fact["key"])
     kin = one.kin | frozenset(fact.get("kin", ()))
@@ -209,11 +214,11 @@ def apply_candidate_withdrawn(state: ElectionState, fact: Fact, at: datetime) ->
     """
     one = state.runners[fact["key"]]
     vote = state.running
-    require(not one.withdrawn, _("这一位已经退出了。"))
+    require(not one.withdrawn, _("该候选人已退出。"))
     after = _replace_candidate(state, fact["key"], replace(one, withdrawn=fact["reason"]))
     if vote is None:
         return after
-    require(all(fact["key"] not in post.held for post in vote.ballot.posts), _("请等这次投票有了结果再记。"))
+    require(all(fact["key"] not in post.held for post in vote.ballot.posts), _("请在本次投票产生结果后再登记。"))
     vote = replace(vote, ballot=replace(vote.ballot, struck=vote.ballot.struck | {fact["key"]}))
     if not vote.boxes and any(ballots.describe_candidate_shortages(after, vote.ballot)):
         vote = replace(vote, phase="void", ended_at=at)
@@ -222,34 +227,34 @@ def apply_candidate_withdrawn(state: ElectionState, fact: Fact, at: datetime) ->
 
 def apply_ballot_box_added(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Add a polling station or a mobile box to an election's state."""
-    require(not (state.running and state.running.boxes), _("票箱已经开了，不能再加。"))
-    require(len(state.boxes) < MAX_BOXES, _("票箱太多了。"))
+    require(not (state.running and state.running.boxes), _("票箱已开启，不能再新增。"))
+    require(len(state.boxes) < MAX_BOXES, _("票箱数量已达上限。"))
     return replace(state, boxes={**state.boxes, fact["box"]: fact["mobile"]})
 
 
 def apply_ballot_box_removed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Remove a ballot box from future votes, unless it is sealed or a box is already open."""
     vote = state.running
-    require(fact["box"] in state.boxes, _("没有这个票箱。"))
-    require(not (vote and (vote.boxes or fact["box"] in vote.seals)), _("封过的票箱要开箱计票，不能撤。"))
+    require(fact["box"] in state.boxes, _("该票箱不存在。"))
+    require(not (vote and (vote.boxes or fact["box"] in vote.seals)), _("已封箱的票箱须开箱计票，不能撤销。"))
     return replace(state, boxes={key: one for key, one in state.boxes.items() if key != fact["box"]})
 
 
 def apply_winners_took_office(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record that the elected take office, once the result is posted and uncontested."""
-    require(not state.running and any(state.seated.values()), _("还没有选举结果。"))
-    require(state.find_first_posting_date("result") and "result" not in state.stale, _("请先把选举结果贴出来。"))
+    require(not state.running and any(state.seated.values()), _("暂无选举结果。"))
+    require(state.find_first_posting_date("result") and "result" not in state.stale, _("请先张贴选举结果。"))
     if state.open_seats:
-        require(state.may_leave_vacant, _("名额还没有选满，请先再选一次。"))
-        require(fact["vacant"], _("名额还没有选满：请再选一次，或者勾上“缺额以后补选”。"))
+        require(state.may_leave_vacant, _("尚有缺额，请先另行选举。"))
+        require(fact["vacant"], _("尚有缺额，请另行选举，或勾选“缺额以后补选”。"))
     held = {key for keys in state.seated.values() for key in keys}
-    require(not any(held.issuperset(pair) for pair in state.relatives), _("当选的人里有近亲属，上任以前要有一位退出。"))
-    require(not state.contested, _("对结果的异议还没有答复。"))
+    require(not any(held.issuperset(pair) for pair in state.relatives), _("当选人员中有近亲属，任职前须有一人退出。"))
+    require(not state.contested, _("对结果的异议尚未答复。"))
     return replace(state, begun_on=to_local_date(at), approved_by=fact.get("approved_by", ""))
 
 
 def apply_committee_handover(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record the date on which the outgoing body handed over its work."""
-    require(state.begun_on and not state.handed_on, _("现在没有要移交的工作。"))
-    require(_parse_past_date(fact, at) >= state.day, _("移交不会在选举日以前。"))
+    require(state.begun_on and not state.handed_on, _("当前没有待移交的工作。"))
+    require(_parse_past_date(fact, at) >= state.day, _("移交日期不能早于选举日。"))
     return replace(state, handed_on=_parse_past_date(fact, at))

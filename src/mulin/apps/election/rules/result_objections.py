@@ -18,25 +18,25 @@ HIGHER = "higher"
 
 def apply_election_result_objection(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Add an objection to an election result; the national laws set no deadline for one."""
-    require(state.counted, _("还没有选举结果。"))
+    require(state.counted, _("暂无选举结果。"))
     day = date.fromisoformat(fact["on"])
     published = to_local_date(state.counted[0].ended_at or at)
-    require(published <= day <= to_local_date(at), _("收到异议的日子要在公布票数以后，不能晚于今天。"))
+    require(published <= day <= to_local_date(at), _("收到异议的日期不能早于票数公布日，也不能晚于今天。"))
     objection = Objection(day, vote=state.counted[-1].number, changes=state.changes)
     return replace(state, objections=(*state.objections, objection))
 
 
 def _require_higher_body_after_inauguration(state: ElectionState, fact: Fact) -> None:
-    require(not state.begun_on or fact["body"] == HIGHER, _("新班子已经上任，要由街道（乡镇）处理。"))
+    require(not state.begun_on or fact["body"] == HIGHER, _("新一届已任职，须由街道（乡镇）处理。"))
 
 
 def apply_result_objection_ruling(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Record the ruling on an objection to a result; upholding one requires a remedy to have been applied."""
     one = state.result_objections.get(fact["order"])
     if one is None or one.upheld is not None:
-        raise Refusal(_("这件异议已经处理了。"))
+        raise Refusal(_("该异议已处理。"))
     _require_higher_body_after_inauguration(state, fact)
-    said = _("异议成立的，请先重新计票、宣布选举无效或者取消当选资格，再来答复。")
+    said = _("异议成立的，请先重新计票、认定选举无效或取消当选资格，再答复。")
     # `changes` grows with each vote set aside or candidate withdrawn since the objection arrived.
     require(not fact["upheld"] or state.changes > one.changes, said)
     objections = list(state.objections)
@@ -46,7 +46,7 @@ def apply_result_objection_ruling(state: ElectionState, fact: Fact, _at: datetim
 
 def _invalidate_counted_votes(state: ElectionState, kinds: dict[int, str], fact: Fact, at: datetime) -> ElectionState:
     """Mark votes as set aside: their totals stay but elect nobody, and the offices based on them end."""
-    require(not state.running, _("还有一次投票没有结果。请先计完，或者宣布它作废。"))
+    require(not state.running, _("还有投票尚未产生结果，请先完成计票或宣布作废。"))
     _require_higher_body_after_inauguration(state, fact)
     votes = list(state.votes)
     for number, kind in kinds.items():
@@ -60,7 +60,7 @@ def apply_recount_ordered(state: ElectionState, fact: Fact, at: datetime) -> Ele
     """Start a recount of a vote, also setting aside the later votes that depended on its result."""
     old = next((vote for vote in state.counted if vote.number == fact["vote"]), None)
     if old is None:
-        raise Refusal(_("这次投票现在没有可以重新计的结果。"))
+        raise Refusal(_("本次投票当前没有可重新计票的结果。"))
     later = {vote.number: "follows" for vote in state.counted if vote.number > old.number}
     state = _invalidate_counted_votes(state, {old.number: "recount", **later}, fact, at)
     again = Vote(
@@ -80,6 +80,6 @@ def apply_recount_ordered(state: ElectionState, fact: Fact, at: datetime) -> Ele
 
 def apply_election_annulled(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Annul an election on the higher body's order; the voter list and candidates stay, and voting restarts."""
-    require(fact["body"] == HIGHER, _("选举无效要由街道（乡镇）认定。"))
-    require(state.decided, _("还没有选举结果。"))
+    require(fact["body"] == HIGHER, _("选举无效须由街道（乡镇）认定。"))
+    require(state.decided, _("暂无选举结果。"))
     return _invalidate_counted_votes(state, {vote.number: "annulled" for vote in state.decided}, fact, at)

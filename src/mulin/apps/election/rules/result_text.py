@@ -30,9 +30,9 @@ def format_vote_title(state: ElectionState, vote: Vote) -> str:
 def describe_result_invalidation(state: ElectionState, why: SetAside) -> str:
     """Describe who set a result aside, when and why."""
     said = {
-        "recount": _("%(day)s，%(body)s决定重新计票，下面的票数不再算数。原因：%(reason)s"),
-        "follows": _("%(day)s，%(body)s决定重计前一次投票，这次的结果一并撤销。原因：%(reason)s"),
-        "annulled": _("%(day)s，%(body)s认定选举无效，下面的票数不再算数。原因：%(reason)s"),
+        "recount": _("%(day)s，%(body)s决定重新计票，以下票数作废。原因：%(reason)s"),
+        "follows": _("%(day)s，%(body)s决定对此前的投票重新计票，本次结果一并撤销。原因：%(reason)s"),
+        "annulled": _("%(day)s，%(body)s认定选举无效，以下票数作废。原因：%(reason)s"),
     }[why.kind]
     return said % {
         "day": format_short_date(why.on),
@@ -46,9 +46,9 @@ def describe_objection_ruling(state: ElectionState, one: Objection) -> str:
     if one.upheld is None:
         return _("%(day)s收到一件异议，正在处理。") % {"day": format_short_date(one.on)}
     said = (
-        _("%(day)s收到的异议，%(body)s认为成立：%(reason)s")
+        _("%(day)s收到的异议，经%(body)s认定成立：%(reason)s")
         if one.upheld
-        else _("%(day)s收到的异议，%(body)s认为不成立：%(reason)s")
+        else _("%(day)s收到的异议，经%(body)s认定不成立：%(reason)s")
     )
     return said % {
         "day": format_short_date(one.on),
@@ -62,8 +62,8 @@ def describe_counting_method(vote: Vote) -> str:
     if not vote.on_paper:
         return _("计票方式：两人逐张录入。")
     if vote.on_paper == vote.tables.keys():
-        return _("计票方式：纸上画正字，两人分别录入合计，计票单拍照存档。")
-    said = _("计票方式：第 %(tables)s 桌纸上画正字，两人分别录入合计；其余各桌两人逐张录入。")
+        return _("计票方式：纸面画“正”字，两人分别录入合计，计票单拍照存档。")
+    said = _("计票方式：第 %(tables)s 桌纸面画“正”字，两人分别录入合计；其余各桌两人逐张录入。")
     return said % {"tables": _("、").join(map(str, sorted(vote.on_paper)))}
 
 
@@ -73,14 +73,14 @@ def describe_void_vote(state: ElectionState, vote: Vote) -> str:
     if vote.reason:
         return _("宣布作废：%(reason)s") % {"reason": vote.reason}
     if Fault.MORE_THAN_ISSUED in vote.faults:
-        return _("收回 %(returned)s 张，比发出的 %(issued)s 张多，这次投票无效。") % facts
+        return _("收回 %(returned)s 张，多于发出的 %(issued)s 张，本次投票无效。") % facts
     if Fault.MORE_THAN_DUE in vote.faults:
-        return _("发出 %(issued)s 张，比有选举权的 %(due)s 位多，这次投票无效。") % facts
+        return _("发出 %(issued)s 张，多于有选举权的 %(due)s 人，本次投票无效。") % facts
     if vote.faults:
         facts["voted"] = getattr(vote.turnout, state.rules.counting.turnout_of)
-        said = _("%(due)s 位里至少要 %(least)s 位参加，只有 %(voted)s 位，这次投票无效。") % facts
+        said = _("%(due)s 人中至少需 %(least)s 人参加，实际参加 %(voted)s 人，本次投票无效。") % facts
         return said + rules_text.format_rule_citation(state.rules, "turnout")
-    return _("有人退出以后候选人不够了，这批选票作废。")
+    return _("有候选人退出，候选人数不足，本批选票作废。")
 
 
 def describe_valid_vote(state: ElectionState, vote: Vote) -> list[str]:
@@ -89,16 +89,16 @@ def describe_valid_vote(state: ElectionState, vote: Vote) -> list[str]:
     if vote.result is None and not rules.party:
         return [_("投票提名按得票多少确定候选人，不产生当选人。")]
     if vote.result is None:
-        return [_("推荐只是给上级党委确定候选人作参考，不产生当选人。")]
+        return [_("推荐结果仅供上级党委确定候选人时参考，不产生当选人。")]
     facts = {"due": vote.due, "least": rules.turnout.least(vote.due), "needed": vote.result.needed}
     valid_by, won_by = (
         rules_text.get_election_rule_description(rules, one)
         for one in ("turnout", "second" if vote.ballot.vote > 1 else "majority")
     )
     return [
-        _("这次投票有效：%(due)s 位里至少要 %(least)s 位参加，也就是%(words)s（%(ground)s）。")
+        _("本次投票有效：%(due)s 人中至少需 %(least)s 人参加，即%(words)s（%(ground)s）。")
         % {**facts, "words": valid_by.words, "ground": valid_by.ground},
-        _("至少 %(needed)s 票才能当选：%(words)s（%(ground)s）。")
+        _("当选至少需 %(needed)s 票：%(words)s（%(ground)s）。")
         % {**facts, "words": won_by.words, "ground": won_by.ground},
     ]
 
@@ -106,32 +106,32 @@ def describe_valid_vote(state: ElectionState, vote: Vote) -> list[str]:
 def describe_candidate_outcome(state: ElectionState, one: Outcome, name_of: Callable[[str], str]) -> str:
     """Describe whether and why a candidate was elected or not."""
     if one.reason == Reason.RELATIVE:
-        said = _("没当选：近亲属%(name)s排在前面") % {"name": name_of(one.because)}
+        said = _("未当选：近亲属%(name)s排序在前") % {"name": name_of(one.because)}
     elif one.reason == Reason.HOLDS_POST:
-        said = _("已经当选%(post)s") % {"post": rules_text.get_elected_office_title(state.rules, one.because)}
+        said = _("已当选%(post)s") % {"post": rules_text.get_elected_office_title(state.rules, one.because)}
     else:
         said = {
             Reason.ELECTED: _("当选"),
-            Reason.WOMANS_SEAT: _("当选：留给妇女的名额"),
-            Reason.TIED: _("票数相同，要再选"),
-            Reason.TIED_RELATIVES: _("和近亲属票数相同，要再选"),
-            Reason.TOO_FEW_VOTES: _("没当选：还差 %(n)s 票") % {"n": one.missing},
-            Reason.OUTVOTED: _("没当选：票数够了，别人更多"),
-            Reason.SEAT_KEPT: _("没当选：这个名额留给妇女"),
+            Reason.WOMANS_SEAT: _("当选：妇女专设名额"),
+            Reason.TIED: _("票数相同，须再次投票"),
+            Reason.TIED_RELATIVES: _("与近亲属票数相同，须再次投票"),
+            Reason.TOO_FEW_VOTES: _("未当选：还差 %(n)s 票") % {"n": one.missing},
+            Reason.OUTVOTED: _("未当选：达到当选票数，名次靠后"),
+            Reason.SEAT_KEPT: _("未当选：该名额为妇女专设"),
             Reason.WITHDRAWN: _("已退出"),
             Reason.NOT_ELIGIBLE: _("不能当选"),
             Reason.VOTE_VOID: _("投票无效"),
         }[one.reason]
     if one.carried:
-        said += _("（加上较高职务的 %(carried)s 票，共 %(votes)s 票）") % {"carried": one.carried, "votes": one.votes}
+        said += _("（计入较高职务的 %(carried)s 票，共 %(votes)s 票）") % {"carried": one.carried, "votes": one.votes}
     return said
 
 
 def describe_what_ballot_count_proves() -> list[str]:
     """Return the sentences on what the ballot count proves and what it cannot prove."""
     return [
-        _("每张票当众唱一遍。两个人各录一遍每张票，或者各录一遍纸上的合计，对上了才算。谁都可以照各桌的数重算。"),
-        _("结果贴在墙上，也记在公开台账里。以后有人改动，对一对墙上的数，或者凭选举以后的当日校验码，都查得出来。"),
-        _("这些不能证明票箱没被动过、唱票的人没念错、没有人被逼着或者收了好处投票。这要靠大家到场看，纸票封存备查。"),
-        _("选票上没有号码，号码只在存根上。唱票时写在背面的顺序号，是混匀以后才写的，对不上任何人。"),
+        _("每张选票当众唱票。两人分别录入每张选票或纸面合计，核对一致方为有效。任何人都可根据各桌票数复核。"),
+        _("结果张贴公布，并记入公开台账。如事后被改动，对照张贴的票数或选举之后的当日校验码即可发现。"),
+        _("以上措施不能排除票箱被动、唱票出错、胁迫或贿选，欢迎您到场监督。纸质选票封存备查。"),
+        _("选票上没有编号，编号只印在存根上。背面的序号在选票混匀后编写，无法对应到个人。"),
     ]

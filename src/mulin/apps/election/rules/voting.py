@@ -30,9 +30,9 @@ def get_running_vote(state: ElectionState, *phases: str) -> Vote:
     """Return the running vote, refusing unless it is in one of the given phases."""
     vote = state.running
     if vote is None:
-        raise Refusal(_("现在没有正在进行的投票。"))
+        raise Refusal(_("当前没有进行中的投票。"))
     if vote.phase not in phases:
-        raise Refusal(_("已经开始计票了。") if vote.phase == "counting" else _("还没有开始计票。"))
+        raise Refusal(_("计票已开始。") if vote.phase == "counting" else _("计票尚未开始。"))
     return vote
 
 
@@ -42,17 +42,20 @@ def _replace_last_vote(state: ElectionState, vote: Vote, **changes: Any) -> Elec
 
 def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Begin a vote with the number of ballots printed and the names in the entry's order."""
-    require(not state.running, _("上一次投票还没有结果。"))
-    require(state.open_seats, _("名额已经选满了。"))
+    require(not state.running, _("上一次投票尚无结果。"))
+    require(state.open_seats, _("名额已选满。"))
     # A value in `boxes` says whether the box is mobile: at least one fixed station is needed.
-    require(not all(state.boxes.values()), _("请先设一个投票站。"))
+    require(not all(state.boxes.values()), _("请先设置投票站。"))
     against = [
         *ballots.list_voter_list_obstacles(state, fact["listed"]),
         *ballots.list_candidate_problems_blocking_vote(state),
     ]
     require(not against, "".join(against))
     ballot = ballots.build_next_ballot(state)
-    require(all(sorted(post.names) == sorted(fact["names"][post.key]) for post in ballot.posts), _("候选人对不上。"))
+    require(
+        all(sorted(post.names) == sorted(fact["names"][post.key]) for post in ballot.posts),
+        _("候选人信息不一致，请刷新页面。"),
+    )
     posts = tuple(replace(post, names=tuple(fact["names"][post.key])) for post in ballot.posts)
     vote = Vote(len(state.votes) + 1, replace(ballot, posts=posts), fact["printed"], state.recommending)
     # Whoever joined after a vote that was set aside since is on this ballot, and no newcomer to the next.
@@ -62,7 +65,7 @@ def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> El
 
 def _require_matching_ballot_box_seal(vote: Vote, box: int, seal: str) -> None:
     if seal != vote.seals[box]:
-        said = _("封条号“%(seal)s”和封箱时记的不一样。请再看一遍；封条确实被换过，请把这次投票作废。")
+        said = _("封条号“%(seal)s”与封箱时登记的不一致，请核对。如封条确被更换，请宣布本次投票作废。")
         raise Refusal(said % {"seal": seal})
 
 
@@ -70,14 +73,14 @@ def apply_ballot_box_custody_changed(state: ElectionState, fact: Fact, _at: date
     """Record that a ballot box was sealed empty, or changed hands under the same seal."""
     vote = get_running_vote(state, "voting")
     box = fact["box"]
-    require(box in state.boxes and box not in vote.boxes, _("这个票箱已经开了。"))
+    require(box in state.boxes and box not in vote.boxes, _("该票箱已开启。"))
     if box in vote.seals:
         _require_matching_ballot_box_seal(vote, box, fact["seal"])
     else:
-        require(fact["seal"] not in vote.seals.values(), _("这个封条号已经用在别的票箱上了。"))
+        require(fact["seal"] not in vote.seals.values(), _("该封条号已用于其他票箱。"))
     if state.boxes[box] and fact["keepers"] < state.rules.mobile_keepers:
         raise Refusal(
-            _("只写了 %(n)s 位。") % {"n": fact["keepers"]}
+            _("仅填写了 %(n)s 人。") % {"n": fact["keepers"]}
             + rules_text.format_rule_citation(state.rules, "mobile_keepers")
         )
     return _replace_last_vote(
@@ -89,7 +92,8 @@ def _require_ballots_accounted_for(vote: Vote) -> None:
     papers = vote.papers
     if (total := papers.issued + papers.spoiled + papers.left) != vote.printed:
         said = _(
-            "发出 %(issued)s + 写坏 %(spoiled)s + 剩下 %(left)s = %(total)s 张，印的是 %(printed)s 张。请再数一遍。"
+            "发出 %(issued)s + 写错换回 %(spoiled)s + 剩余 %(left)s = %(total)s 张，"
+            "与印制的 %(printed)s 张不符，请重新清点。"
         )
         raise Refusal(said % {**vars(papers), "total": total, "printed": vote.printed})
 
@@ -98,10 +102,10 @@ def apply_ballot_box_opened(state: ElectionState, fact: Fact, at: datetime) -> E
     """Record how many ballots an opened box holds, before they are read; correctable until there is a result."""
     vote = get_running_vote(state, "voting", "counting")
     box = fact["box"]
-    require(box in (vote.boxes if vote.recounts else state.boxes), _("没有这个票箱。"))
-    require(vote.recommending or to_local_date(at) >= state.day, _("还没到选举日。"))
+    require(box in (vote.boxes if vote.recounts else state.boxes), _("该票箱不存在。"))
+    require(vote.recommending or to_local_date(at) >= state.day, _("尚未到选举日。"))
     if not state.rules.in_hall:
-        require(box in vote.seals, _("这个票箱没有封箱的记录，请先记下封条号和看管的人。"))
+        require(box in vote.seals, _("该票箱没有封箱记录，请先登记封条号和保管人员。"))
         _require_matching_ballot_box_seal(vote, box, fact["seal"])
     vote = replace(vote, boxes={**vote.boxes, box: BallotFigures(*fact["papers"])})
     if len(state.boxes) == 1:
@@ -129,7 +133,7 @@ def compute_turnout_and_faults(state: ElectionState, vote: Vote, due: int, prese
 def apply_ballot_count_begun(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Start the count once all boxes are open, or void the vote if its turnout figures are faulty."""
     vote = get_running_vote(state, "voting", "counting")
-    require(vote.recounts or vote.boxes.keys() == state.boxes.keys(), _("还有票箱没有开。"))
+    require(vote.recounts or vote.boxes.keys() == state.boxes.keys(), _("还有票箱未开启。"))
     _require_ballots_accounted_for(vote)
     if vote.recounts:  # who could vote that day does not change
         vote = compute_turnout_and_faults(state, vote, vote.due, None if fact["present"] is None else vote.present)
@@ -138,7 +142,7 @@ def apply_ballot_count_begun(state: ElectionState, fact: Fact, at: datetime) -> 
         require(not against, "".join(against))
         vote = compute_turnout_and_faults(state, vote, fact["due"], fact["present"])
     if vote.papers.issued > (most := min(vote.due, vote.present)):
-        said = _("发出了 %(issued)s 张，可是能领票的只有 %(most)s 位。请核对签到和名单。")
+        said = _("发出 %(issued)s 张，但可领票的只有 %(most)s 人。请核对签到和名单。")
         raise Refusal(said % {"issued": vote.papers.issued, "most": most})
     if vote.faults:
         return _replace_last_vote(replace(state, stale=state.stale | {"result"}), vote, phase="void", ended_at=at)
@@ -155,7 +159,7 @@ def apply_vote_voided(state: ElectionState, fact: Fact, at: datetime) -> Electio
 def apply_counting_table_added(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Add a counting table to the running vote."""
     vote = get_running_vote(state, "voting", "counting")
-    require(len(vote.tables) < MAX_TABLES, _("计票桌太多了。"))
+    require(len(vote.tables) < MAX_TABLES, _("计票桌数量已达上限。"))
     if fact.get("on_paper"):
         vote = replace(vote, on_paper=vote.on_paper | {fact["table"]})
     return _replace_last_vote(state, vote, tables={**vote.tables, fact["table"]: None})
@@ -164,7 +168,7 @@ def apply_counting_table_added(state: ElectionState, fact: Fact, _at: datetime) 
 def require_open_counting_table(state: ElectionState, table: int) -> Vote:
     """Return the vote being counted, refusing if the given counting table is closed."""
     vote = get_running_vote(state, "counting")
-    require(vote.tables[table] is None, _("这一桌已经计完了。还要录，请监票人重新打开。"))
+    require(vote.tables[table] is None, _("本桌已完成计票。如需继续录入，请监票人重新开启。"))
     return vote
 
 
@@ -192,17 +196,17 @@ def apply_counting_table_closed(state: ElectionState, fact: Fact, _at: datetime)
 def apply_counting_table_reopened(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Mark a closed counting table as open again."""
     vote = get_running_vote(state, "counting")
-    require(vote.tables[fact["table"]], _("这一桌还没有计完。"))
+    require(vote.tables[fact["table"]], _("本桌尚未完成计票。"))
     return _replace_last_vote(state, vote, tables={**vote.tables, fact["table"]: None})
 
 
 def describe_obstacle_to_announcing_result(vote: Vote) -> str:
     """Return why a vote's result cannot be announced yet, or "" if it can."""
     if waiting := [str(order) for order, closed in vote.tables.items() if closed is None]:
-        return _("第 %(tables)s 桌还没有计完。") % {"tables": _("、").join(waiting)}
+        return _("第 %(tables)s 桌尚未完成计票。") % {"tables": _("、").join(waiting)}
     counted = sum(closed.papers for closed in vote.tables.values() if closed)
     if counted != vote.papers.returned or not vote.tables:
-        said = _("各桌一共计了 %(counted)s 张，收回的是 %(returned)s 张，对不上，不能出结果。")
+        said = _("各桌共计 %(counted)s 张，与收回的 %(returned)s 张不符，不能公布结果。")
         return said % {"counted": counted, "returned": vote.papers.returned}
     return ""
 
@@ -236,7 +240,7 @@ def _parse_table_group_totals(fact: Fact) -> TableGroupTotals:
     try:
         sums = tally.Sums(fact["papers"], fact["void"], fact["posts"], tuple(tally.Line(*one) for one in fact["lines"]))
     except ValueError as error:
-        raise Refusal(_("票数加起来对不上。")) from error
+        raise Refusal(_("票数合计不符。")) from error
     return TableGroupTotals(tuple(fact["tables"]), sums)
 
 
@@ -245,9 +249,9 @@ def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> El
     vote = get_running_vote(state, "counting")
     require(not describe_obstacle_to_announcing_result(vote), describe_obstacle_to_announcing_result(vote))
     vote = replace(vote, piles=tuple(map(_parse_table_group_totals, fact["piles"])))
-    require(vote.sums.papers == vote.papers.returned, _("票数加起来对不上。"))
+    require(vote.sums.papers == vote.papers.returned, _("票数合计不符。"))
     photos = {int(table): sha256 for table, sha256 in fact.get("photos", {}).items()}
-    require(vote.on_paper <= photos.keys(), _("在纸上计票的每一桌，都要有签了字的计票单照片。"))
+    require(vote.on_paper <= photos.keys(), _("采用纸面计票的各桌，均须上传已签字的计票单照片。"))
     vote = replace(vote, photos=photos, joined=fact.get("joined", {}))
     runners = dict(state.runners)
     for one in fact["written"]:

@@ -12,7 +12,7 @@ register = template.Library()
 def unvetted_candidate(*, lapsed: bool, recommends: bool) -> str:
     """Say why a nominee is not on the ballot yet."""
     if lapsed:
-        return _("要重新审查")
+        return _("须重新审查")
     if recommends:
-        return _("还不是正式候选人")
-    return _("还没有审查")
+        return _("尚非正式候选人")
+    return _("待审查")

@@ -78,22 +78,22 @@ def _claim_counting_seat_with_code(request: Request, code: str) -> Seat:
     bucket = f"seat:{rate_limits.get_client_ip(request)}"
     require(
         rate_limits.consume_rate_limit_attempt(bucket, limit=TRIES, window=WINDOW, now=timezone.now()),
-        _("试的次数太多了，请过十分钟再试。"),
+        _("尝试次数过多，请 10 分钟后再试。"),
     )
     rows = Seat.objects.filter(
         code_mac__in=tokens.compute_macs_for_all_keys("seat-code", canon.normalize_typed_code(code)), relieved=False
     )
     seat = rows.exclude(role=Seat.Role.CALLER).first()
     if seat is None:
-        raise Refusal(_("没有这个口令，或者已经换掉了。请照纸上的再对一遍。"))
+        raise Refusal(_("口令有误或已更换，请对照口令单重新输入。"))
     # Only wrong codes count against the rate limit.
     rate_limits.refund_rate_limit_attempt(bucket)
-    require(_find_vote_of_counting_seat(seat, load_election_with_state(seat.table.election)), _("这次计票已经结束了。"))
+    require(_find_vote_of_counting_seat(seat, load_election_with_state(seat.table.election)), _("本次计票已结束。"))
     # The two readings must be independent, so one device may not serve both typists of a table.
     roles = request.session.get(TYPED, {})
     if seat.role in counting.TYPISTS:
         same = roles.get(str(seat.table_id), seat.role) == seat.role
-        require(same, _("这台设备已经是这一桌另一位计票人的。两位要各用自己的设备。"))
+        require(same, _("本桌另一名计票人已在此设备上登录。两人须使用各自的设备。"))
     counting.bind_counting_seat_to_device(
         seat=seat, device=request.session.setdefault(DEVICE_KEY, secrets.token_hex(16))
     )
@@ -171,7 +171,7 @@ def _handle_scrutineer_button(request: Request, seat: Seat, what: str) -> None:
             counting.reopen_counting_table(seat=seat, now=now)
         elif what == "free":
             counting.release_typist_device(seat=seat, role=request.POST.get("role", "").replace("\x00", ""), now=now)
-            messages.success(request, _("请这一位在新的设备上再输一次口令。"))
+            messages.success(request, _("请该计票人在新设备上重新输入口令。"))
 
 
 def _save_ballot_form(seat: Seat, form: BallotEntryForm) -> bool:
@@ -208,7 +208,7 @@ def show_ballot_counting_page(request: Request, uuid: UUID) -> HttpResponse:  # 
             raise Http404
         if "live" in request.GET:
             return render(request, "election/seat_live.html", {"layout": "over"})
-        messages.info(request, _("这次计票已经结束了，谢谢您。"))
+        messages.info(request, _("本次计票已结束，感谢您的参与。"))
         return redirect("election:election", file.number)
     if what:
         _handle_scrutineer_button(request, row, what)

@@ -19,10 +19,10 @@ from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
 def _format_tally_sheet_figure_label(file: ElectionFile, what: str, post: str, name: str) -> str:
     if not post:
-        return _("这一桌一共多少张") if what == "papers" else _("整张无效")
+        return _("本桌选票总数") if what == "papers" else _("整张无效")
     office = rules_text.get_elected_office_title(file.state.rules, post)
     if what == "spoiled":
-        return _("只有%(post)s这一栏无效的张数") % {"post": office}
+        return _("仅%(post)s一栏无效的张数") % {"post": office}
     said = _("%(name)s 反对") if what == "no" else _("%(name)s 赞成")
     return f"{office} " + said % {"name": name if what == "written" else file.get_candidate_name(name)}
 

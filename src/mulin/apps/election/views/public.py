@@ -171,7 +171,7 @@ def show_my_voter_status(request: Request, number: str) -> HttpResponse:
     if sent.is_valid():
         with refusal_as_form_error(sent):
             send(number=number, person=person, by=by, now=timezone.now(), **sent.cleaned_data)
-            messages.success(request, _("记下了。"))
+            messages.success(request, _("已提交。"))
             return redirect(request.get_full_path())
     line = file.row.voters.select_related("person", "holder").filter(person=person).first() if person else None
     names = (

@@ -39,21 +39,23 @@ def record_committee_ratings(
         meeting = held.meeting
         day = to_local_date(meeting.starts_at or now)
         review = _get_or_create_editable_appraisal(held, day)
-        require(set(votes) == set(meeting.roll.filter(capacity=Capacity.COMMITTEE)), _("每一位成员都要评。"))
+        require(set(votes) == set(meeting.roll.filter(capacity=Capacity.COMMITTEE)), _("请填写每位成员的评议票数。"))
         recorder = Person.objects.filter(uuid=by.person).values_list("pk", flat=True).first() if by.person else None
         review.ratings.all().delete()
         for line, (fit, fair, unfit) in votes.items():
             member = ServingMember(line.person, line.name)
             facts = {"name": line.name, "n": review.present}
-            require(not member.is_same_person(recorder, by.name), _("被评议的人不能记票，请街道或者另一位同事来记。"))
+            require(not member.is_same_person(recorder, by.name), _("被评议人不能登记票数，请由其他工作人员登记。"))
             require(
                 0 < fit + fair + unfit <= review.present,
-                _("%(name)s 的票加起来要在 1 到 %(n)s 之间，请重新清点。") % facts,
+                _("%(name)s 的票数合计须在 1 至 %(n)s 之间，请重新清点。") % facts,
             )
             rating = Rating(review=review, person=line.person, name=line.name, fit=fit, fair=fair, unfit=unfit)
             rating.dismissed = rating.grade == "unfit" and _was_rated_unfit_last_time(review, member)
             if rating.dismissed and not confirmed:
-                raise EndsOffice(_("%(name)s 连续两次不称职，记下以后职务终止，不能再改。请再核对票数。") % facts)
+                raise EndsOffice(
+                    _("%(name)s 连续两次被评议不称职，保存后其职务终止，且不能修改。请再次核对票数。") % facts
+                )
             rating.save()
             if rating.dismissed:
                 _dismiss_committee_member(review, member, day, now)
@@ -61,7 +63,7 @@ def record_committee_ratings(
         rated = [
             audience.Recipient(direct_recipients.build_person_addressee(line.person)) for line in votes if line.person
         ]
-        audience.notify_recipients(rated, about=review.thread.number, text="对您的民主评议结果公布了。", now=now)
+        audience.notify_recipients(rated, about=review.thread.number, text="您的民主评议结果已公布。", now=now)
 
 
 def _get_or_create_editable_appraisal(held: MeetingTransaction, day: date) -> Review:
@@ -69,12 +71,12 @@ def _get_or_create_editable_appraisal(held: MeetingTransaction, day: date) -> Re
     meeting = held.meeting
     state = held.state
     if state.procedure is None or not state.procedure.supervisor_chairs or state.opened_at is None:
-        raise Refusal(_("民主评议的会开起来以后，才能记票。"))
+        raise Refusal(_("民主评议会议开始后，才能登记票数。"))
     later = Review.objects.filter(place=meeting.place, meeting__starts_at__gt=meeting.starts_at)
-    require(not later.exists(), _("后来又评议过，这一次不能再记、再改。"))
+    require(not later.exists(), _("此后已有新的评议，本次评议不能再登记或修改。"))
     if review := Review.objects.filter(meeting=meeting).first():
         final = state.confirmed_at or review.ratings.filter(dismissed=True).exists()
-        require(not final, _("纪要已经确认，或者已有职务终止，票数不能再改。"))
+        require(not final, _("纪要已确认或已有成员职务终止，票数不能修改。"))
         return review
     require_supervisor_in_chair(state, day)
     # Closing signs everybody out, so votes typed in afterwards are measured at the moment before.

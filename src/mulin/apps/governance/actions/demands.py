@@ -48,19 +48,19 @@ def start_meeting_demand(
     key: str = "",
 ) -> Demand:
     """Start collecting signatures for a meeting, with `person` first; only an owners' meeting has an `area`."""
-    require((body == Demand.Body.OWNERS) == (area is not None), _("业主大会要选小区或者楼；别的会不用选。"))
-    topic = clean_required_line(topic, LONGEST_TITLE, _("请写议题。"))
+    require((body == Demand.Body.OWNERS) == (area is not None), _("业主大会须选择小区或楼栋，其他会议无需选择。"))
+    topic = clean_required_line(topic, LONGEST_TITLE, _("请填写议题。"))
     with write_to_register(by=by, now=now) as writer:
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return lock_governance_record(Demand, earlier)
         thread = open_governance_thread(writer, "demand", "联名提议开会", place)
         running = Demand.objects.filter(place=place, state=Demand.State.OPEN)
         same = running.filter(body=body, area=area or place, topic=topic)
-        require(not same.exists(), _("这件事已经在联名了，请加到那一份上。"))
+        require(not same.exists(), _("该议题已有联名提议，请在已有的提议上签名。"))
         hers = running.filter(signatures__person=person, signatures__first=True)
         require(
             hers.count() < MAX_OPEN_DEMANDS_PER_PERSON,
-            _("一个人最多同时发起 %(n)s 份联名。") % {"n": MAX_OPEN_DEMANDS_PER_PERSON},
+            _("每人最多同时发起 %(n)s 份联名提议。") % {"n": MAX_OPEN_DEMANDS_PER_PERSON},
         )
         demand = Demand.objects.create(thread=thread, place=place, area=area or place, body=body, topic=topic)
         _add_signatures(writer, demand, [person], of_age=of_age, first=True)
@@ -89,10 +89,10 @@ def withdraw_demand_signature(*, number: str, person: Person, by: Viewer, now: d
         demand = lock_governance_record(Demand, number)
         _require_editable_demand(demand, by, [person])
         gone, _tables = demand.signatures.filter(person=person).delete()
-        require(gone, _("名单上没有这一位。"))
+        require(gone, _("名单中没有此人。"))
         _recount_demand_signatures(writer, demand, "demand_withdrawn")
         if str(person.uuid) != by.person:
-            _notify_about_demand(demand, [person], "您的联名撤回了。不是您的意思，可以再签。", now)
+            _notify_about_demand(demand, [person], "您的签名已撤回。如非本人意愿，您可以重新签名。", now)
 
 
 def stop_meeting_demand(*, number: str, reason: str, by: Viewer, now: datetime) -> None:
@@ -104,9 +104,9 @@ def stop_meeting_demand(*, number: str, reason: str, by: Viewer, now: datetime) 
         demand = lock_governance_record(Demand, number)
         require_permission_at(by, "office.see", demand.place.path)
         _require_editable_demand(demand, by, [])
-        demand.reason = clean_required_line(reason, 200, _("请写原因。"))
+        demand.reason = clean_required_line(reason, 200, _("请填写原因。"))
         # The notification quotes the topic, so it is sent before the topic is erased.
-        _notify_about_demand(demand, queries.list_demand_signers(demand), f"街道停止了联名：{demand.reason}", now)
+        _notify_about_demand(demand, queries.list_demand_signers(demand), f"街道已停止本次联名：{demand.reason}", now)
         demand.state = Demand.State.CLOSED
         demand.topic = ""
         save_governance_record(writer, demand, "demand_stopped", demand.state)
@@ -117,7 +117,7 @@ def convene_demanded_meeting(*, number: str, by: Viewer, now: datetime) -> Meeti
     with write_to_register(by=by, now=now):
         demand = lock_governance_record(Demand, number)
         require_permission_at(by, "meeting.call", demand.place.path)
-        require(demand.state == Demand.State.REACHED, _("联名的人数还不够。"))
+        require(demand.state == Demand.State.REACHED, _("联名人数尚未达到要求。"))
         if there := queries.list_demanded_meetings(number, demand.body).first():
             return there
         committee = Group.objects.filter(kind=GroupKind.COMMITTEE, place=demand.place, ended_on=None).first()
@@ -140,7 +140,7 @@ def list_demand_signer_recipients(topics: audience.AgendaTopics) -> Iterator[aud
 def _require_editable_demand(demand: Demand, by: Viewer, people: Sequence[Person]) -> None:
     if any(str(one.uuid) != by.person for one in people):
         require_permission_at(by, "voice.record", demand.place.path)
-    require(demand.state == Demand.State.OPEN, _("这份联名已经结束，不能再改。"))
+    require(demand.state == Demand.State.OPEN, _("该联名已结束，不能修改。"))
 
 
 def _add_signatures(
@@ -153,7 +153,8 @@ def _add_signatures(
         require_eligible_voter(person, path=demand.area.path, age=ADULT, day=day, of_age=of_age)
         require(
             demand.body != Demand.Body.DELEGATES or any(one.is_same_person(person.pk, person.name) for one in members),
-            _("%(name)s 不是登记的代表，不能提议开代表会议；可以提议开居民（村民）会议。") % {"name": person.name},
+            _("%(name)s 不是已登记的代表，不能提议召开代表会议，可以提议召开居民（村民）会议。")
+            % {"name": person.name},
         )
     Signature.objects.bulk_create(
         Signature(demand=demand, person=one, first=first, recorded_by=writer.by.ref, at=writer.now) for one in people
@@ -175,7 +176,7 @@ def _recount_demand_signatures(writer: RegisterWriter, demand: Demand, verb: str
     if demand.state == Demand.State.REACHED:
         convene_demanded_meeting(number=demand.thread.number, by=SYSTEM, now=writer.now)
         _notify_about_demand(
-            demand, queries.list_demand_signers(demand), "人数够了，定了开会的日子再告诉您。", writer.now
+            demand, queries.list_demand_signers(demand), "联名已达法定人数，会议日期确定后将通知您。", writer.now
         )
 
 

@@ -36,13 +36,13 @@ def _clean_mandate_authorising_record(text: str, place: Place, starts_on: date) 
     """Validate what authorised a mandate: a paper record (free text) or this community's assembly resolution."""
     written = _NUMBER.search(parsing.normalize_input(text))
     if written is None:
-        return clean_required_line(text, 120, _("请写授权记在哪里。"))
+        return clean_required_line(text, 120, _("请填写授权依据。"))
     number = parse_register_number(written[0])
     thread = Thread.objects.filter(number=number, kind="resolution").exclude(state="revoked").first()
     assemblies = Meeting.objects.filter(place=place, kind=Meeting.Kind.ASSEMBLY, starts_at__date__lte=starts_on)
     require(
         thread and assemblies.filter(thread__number=load_thread_entries(thread)[0].payload["meeting"]).exists(),
-        _("%(number)s 不是本地居民（村民）会议到那天已经通过的有效决议。") % {"number": number},
+        _("%(number)s 不是本地居民（村民）会议在授权日期前已通过的有效决议。") % {"number": number},
     )
     return number
 
@@ -60,10 +60,12 @@ def record_mandate(
 ) -> Mandate:
     """Record a mandate that an assembly has given to the representatives."""
     require_permission_at(by, "meeting.call", place.path)
-    require(subjects and set(subjects) <= set(list_topics_assembly_may_delegate(place.kind)), _("请选是哪一类事。"))
-    require(starts_on <= to_local_date(now), _("授权的日子不能在将来。"))
+    require(subjects and set(subjects) <= set(list_topics_assembly_may_delegate(place.kind)), _("请选择事项类别。"))
+    require(starts_on <= to_local_date(now), _("授权日期不能晚于今天。"))
     latest = (starts_on.year + rules.TERM_YEARS, starts_on.month, starts_on.day)
-    require(starts_on <= ends_on and ends_on.timetuple()[:3] <= latest, _("结束要在授权以后，最长五年。"))
+    require(
+        starts_on <= ends_on and ends_on.timetuple()[:3] <= latest, _("截止日期须晚于授权日期，且授权期限不超过五年。")
+    )
     mandate = Mandate(
         place=place,
         subjects=sorted(subjects),
@@ -87,7 +89,7 @@ def end_mandate(*, number: str, reason: str, by: Viewer, now: datetime) -> None:
         mandate = numbered_records.lock_governance_record(Mandate, number)
         require_permission_at(by, "meeting.call", mandate.place.path)
         if not mandate.ended_why:
-            mandate.ended_why = clean_required_line(reason, 200, _("请写原因。"))
+            mandate.ended_why = clean_required_line(reason, 200, _("请填写原因。"))
             numbered_records.save_governance_record(writer, mandate, "mandate_ended", "closed")
             _refresh_agenda_item_mandates(mandate.place, by, now)
 
@@ -95,7 +97,7 @@ def end_mandate(*, number: str, reason: str, by: Viewer, now: datetime) -> None:
 def on_resolution_revoked(event: ResolutionRevoked) -> None:
     """End the mandates that a revoked resolution had given."""
     for number in Mandate.objects.filter(record=event.number).values_list("thread__number", flat=True):
-        end_mandate(number=number, reason="授权的决议撤销了", by=SYSTEM, now=event.at)
+        end_mandate(number=number, reason="授权所依据的决议已撤销", by=SYSTEM, now=event.at)
 
 
 def _find_mandate_covering_agenda_item(meeting: Meeting, subject: str, now: datetime) -> Mandate | None:

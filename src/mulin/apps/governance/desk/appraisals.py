@@ -52,7 +52,7 @@ def edit_committee_ratings(request: Request, number: str) -> HttpResponse:
     members = _list_committee_members(request, meeting)
     initial = _read_recorded_votes(meeting, members)
     if not members and request.method != "POST":
-        messages.warning(request, _("居（村）委会成员也是代表会议的组成人员，请把他们加到名单上。"))
+        messages.warning(request, _("居（村）委会成员也是代表会议的组成人员，请将其加入名单。"))
         return redirect("meetings:roll", number)
 
     def save_ratings(form: CommitteeVotesForm) -> str:

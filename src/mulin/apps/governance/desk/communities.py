@@ -56,7 +56,7 @@ HEADINGS: dict[str, Heading] = {
     "demand_reached": (_("已达法定人数"), "circle-check"),
     "demand_stopped": (pgettext_lazy("history", "停止联名"), "circle-x"),
     "mandate_given": (pgettext_lazy("history", "登记授权"), "scale"),
-    "mandate_ended": (pgettext_lazy("history", "收回授权"), "undo-2"),
+    "mandate_ended": (pgettext_lazy("history", "终止授权"), "undo-2"),
     "committee_rated": (pgettext_lazy("history", "民主评议计票"), "vote"),
 }
 
@@ -116,7 +116,7 @@ def _build_signature_count_cell(row: Demand) -> Cell:
     if nearest is None:
         return Cell()
     return Cell(
-        _("%(signed)s，需 %(needed)s") % {"signed": nearest.signed, "needed": nearest.needed}, note=nearest.title
+        _("已签 %(signed)s，需 %(needed)s") % {"signed": nearest.signed, "needed": nearest.needed}, note=nearest.title
     )
 
 

@@ -107,7 +107,7 @@ def _build_meeting_demand_staff_actions(request: Request, row: Demand) -> dict[s
         people = _parse_signature_sheet(form.cleaned_data["names"], by)
         with reveal_checkbox_if_age_unclear(form):
             new = demands.sign_meeting_demand(people=people, of_age=form.cleaned_data["of_age"], **how)
-        said = _("新登记 %(new)s 位，重复的 %(again)s 位未计入。")
+        said = _("新登记 %(new)s 人，重复的 %(again)s 人未计入。")
         messages.success(request, said % {"new": new, "again": len(people) - new})
 
     found = {
@@ -135,7 +135,7 @@ def _build_meeting_demand_staff_actions(request: Request, row: Demand) -> dict[s
             lambda form: demands.stop_meeting_demand(**form.cleaned_data, **how),
             ReasonForm,
             offered=is_open,
-            note=_("只用于内容侵害他人的联名。议题会被删除，理由会公开，不能恢复。"),
+            note=_("仅适用于内容侵害他人权益的联名。议题会被删除，理由会公开，不能恢复。"),
             icon="circle-x",
         ),
         "convene": Action(

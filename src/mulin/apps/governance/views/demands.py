@@ -100,7 +100,7 @@ def show_meeting_demand(request: Request, number: str) -> HttpResponse:
     if what and forms[what].is_valid():
         with refusal_as_form_error(forms[what]):
             own[what].run(forms[what])
-            messages.success(request, _("记下了。"))
+            messages.success(request, _("已提交。"))
             return redirect("governance:demand", number)
     context |= {"forms": forms, "refused": forms.get(what)}
     return render(request, "governance/demand.html", context, status=get_form_status_code(request))

@@ -29,11 +29,11 @@ def show_mandate(request: Request, number: str) -> HttpResponse:
             raise Http404
         return render(request, "governance/mandate.html", context)
     end = Action(
-        _("收回授权"),
+        _("终止授权"),
         lambda form: mandates.end_mandate(number=number, by=by, now=timezone.now(), **form.cleaned_data),
         ReasonForm,
         offered=not row.ended_why,
-        note=_("理由会公开。收回后，这些事项须由居民（村民）会议决定。"),
+        note=_("理由会公开。终止后，这些事项须由居民（村民）会议决定。"),
         icon="undo-2",
     )
     context |= {"today": timezone.localdate()}

@@ -133,11 +133,11 @@ def reassign_meeting_sign_in(*, number: str, seat: uuid.UUID, person: Person, by
         taken = held.state.seats[str(seat)]
         procedure = held.state.procedure
         if taken.office or taken.unit or taken.listed or (procedure and procedure.eligible == "households"):
-            raise Refusal(_("这一位是凭职务、单位、名单或者按户来的：请去掉这个签到，再给对的人签到。"))
+            raise Refusal(_("该签到按职务、单位、名单或户登记，不能直接更正。请删除后重新签到。"))
         if row.person == person:
-            raise Refusal(_("记的就是这一位。"))
+            raise Refusal(_("所选居民与原记录相同。"))
         if Attendance.objects.filter(meeting=held.meeting, person=person).exists():
-            raise Refusal(_("%(name)s 已经签到了。") % {"name": person.name})
+            raise Refusal(_("%(name)s 已签到。") % {"name": person.name})
         eligibility.require_voting_eligibility(held, person, row.capacity)
         record_wrong_person_correction(
             what="seat", was=row.person, right=person, path=held.meeting.place_path, by=by, now=now

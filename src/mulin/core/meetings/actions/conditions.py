@@ -31,7 +31,7 @@ def classify_agenda_item(
                 "order": order,
                 "subject": subject,
                 "party_on": party_on.isoformat() if party_on else "",
-                "party_record": clean_required_line(party_record, 120, _("请写党组织的讨论记在哪里。"))
+                "party_record": clean_required_line(party_record, 120, _("请填写党组织研究记录的出处。"))
                 if party_on
                 else "",
                 "mandate": mandate,

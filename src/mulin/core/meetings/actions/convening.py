@@ -36,7 +36,7 @@ def build_convening_details_payload(given: CallDetails | None, state: MeetingSta
     if given is not None:
         facts = {"urgent": collapse_whitespace(given.urgent), "women": given.women, "area": given.area}
         if given.part is not None:
-            require(given.part.path.startswith(state.place), _("没有这个地方。"))
+            require(given.part.path.startswith(state.place), _("该地点不存在。"))
             facts |= {"part": given.part.path, "part_name": given.part.name}
     return {name: value for name, value in facts.items() if value}
 
@@ -57,10 +57,10 @@ def require_valid_place_and_convenor(procedure: Procedure | None, convenor: Grou
     facts = {"title": procedure.name, "hosts": describe_convenors(procedure), "place": place.title}
     require(
         procedure.held_in in ("", place.kind),
-        _("%(place)s不能开“%(title)s”：社区请选居民的会，村请选村民的会。") % facts,
+        _("%(place)s不能召开“%(title)s”。社区请选择居民类会议，村请选择村民类会议。") % facts,
     )
     if convenor is not None and procedure.convenes and convenor.kind not in procedure.convenes:
-        raise Refusal(_("按“%(title)s”的规程，由%(hosts)s召集。") % facts)
+        raise Refusal(_("按“%(title)s”的规程，应由%(hosts)s召集。") % facts)
 
 
 def invite_residents_committee(held: MeetingTransaction) -> None:

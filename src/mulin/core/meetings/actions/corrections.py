@@ -31,12 +31,12 @@ def _get_editable_agenda_item(held: MeetingTransaction, order: int, *, dropping:
     lines = held.lines
     in_the_room = app_event_types.get_claimed_event_types()
     taken_up = any(one.verb in in_the_room and one.payload.get("item") == order for one in lines)
-    require(not taken_up, _("这个议题会上已经议起来了，不能再改。请在结果里写明。"))
+    require(not taken_up, _("该议题已开始审议，不能修改。请在议题结果中说明。"))
     if dropping:
         added = next(one for one in lines if one.verb == "item_added" and one.payload["order"] == order)
         waits = Thread.objects.filter(number=item.about, state="meeting")
         owed = item.earlier or (item.about and (added.at == lines[0].at or waits.exists()))
-        require(not owed, _("这件事是必须上会的，不能去掉，也不能换编号。这次议不了，就在会上记“留到下次”。"))
+        require(not owed, _("该事项必须上会，不能删除或更换编号。本次无法审议的，请在会上登记为“留待下次”。"))
     return item
 
 
@@ -48,7 +48,7 @@ def correct_agenda_item(
         if held.is_replay:
             return
         about = clean_register_number(about)
-        title = clean_required_line(title, LONGEST_TITLE, _("请写议题。"))
+        title = clean_required_line(title, LONGEST_TITLE, _("请填写议题。"))
         kind = held.state.kind
         item = _get_editable_agenda_item(held, order, dropping=about != get_agenda_item(held.state, order).about)
         named = infer_agenda_item_category(title, about, kind)
@@ -63,7 +63,7 @@ def remove_agenda_item(*, number: str, order: int, reason: str, by: Viewer, now:
     with meeting_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
             title = _get_editable_agenda_item(held, order, dropping=True).title
-            why = clean_required_line(reason, LONGEST_REASON, _("请写为什么去掉。"))
+            why = clean_required_line(reason, LONGEST_REASON, _("请填写删除原因。"))
             held.apply_entry("item_struck", {"order": order, "title": title, "reason": why})
 
 
@@ -71,5 +71,5 @@ def remove_sign_in(*, number: str, seat: UUID, by: Viewer, now: datetime) -> Non
     """Remove the sign-in of a person who never came; a vote that depended on it is questioned from now on."""
     with meeting_transaction(number, by=by, now=now) as held:
         rows = list(Attendance.objects.filter(meeting=held.meeting, uuid=seat))
-        require(not find_referenced_rows(rows), _("这个座位上记了发言、动议或者评议，说明有人来过。请改成对的那一位。"))
+        require(not find_referenced_rows(rows), _("该签到已有发言、动议或评议记录，不能删除。请更正签到人。"))
         held.apply_entry("sign_in_struck", {"seat": str(seat)})

@@ -65,13 +65,13 @@ def require_eligible_voter(person: Person, *, path: str, age: int, day: date, of
     # Somebody registered without a door may live in any part of the community.
     here = person.place_path.startswith(path) or path.startswith(person.place_path) or second_home.exists()
     if not here or (person.left_on is not None and person.left_on <= day):
-        raise NoVote(_("按登记，%(name)s 不住在这里，不能算一票。") % facts)
+        raise NoVote(_("%(name)s 登记的住址不在本次会议范围内，没有表决权。") % facts)
     if person.birth_year is None:
         return
     if has_reached_age(person, age, day) is False:
-        raise NoVote(_("%(name)s 还不满 %(age)s 周岁，不能算一票。") % facts)
+        raise NoVote(_("%(name)s 未满 %(age)s 周岁，不能参加投票。") % facts)
     if not person.birth_date and day.year - person.birth_year == age and not of_age:
-        raise AgeUnclear(_("%(name)s 今年才满 %(age)s 周岁，请核对生日过了没有。") % facts)
+        raise AgeUnclear(_("%(name)s 今年满 %(age)s 周岁，请核实是否已过生日。") % facts)
 
 
 def _get_meeting_day(held: MeetingTransaction) -> date:
@@ -126,7 +126,7 @@ def require_removable_from_roll(held: MeetingTransaction, line: Listed | None) -
     """Refuse to strike a serving member off a meeting's roll, which would lower the quorum."""
     if line is not None and line.capacity in EX_OFFICIO:
         serves = any(one.is_same_person(line.person_id, line.name) for one in _list_ex_officio_members(held)[0])
-        require(not serves, _("%(name)s 还在任，是这个会的组成人员，不能去掉。") % {"name": line.name})
+        require(not serves, _("%(name)s 仍在任，是本会议的组成人员，不能移出名单。") % {"name": line.name})
 
 
 def require_proxy_from_household(held: MeetingTransaction, absent: Person | None, proxy: UUID, name: str = "") -> None:
@@ -160,5 +160,5 @@ def require_supervisor_in_chair(state: rules.MeetingState, day: date) -> None:
     supervisors = list_serving_members(GroupKind.SUPERVISORS, state.place, day)
     require(
         chair and any(one.is_same_person(chair.person_id, chair.name) for one in supervisors),
-        _("民主评议要由居（村）务监督委员会的成员主持：请先给这位签到，再记下由这位主持。"),
+        _("民主评议须由居（村）务监督委员会成员主持。请先为其签到，再设为主持人。"),
     )

@@ -99,11 +99,11 @@ def add_to_meeting_roll(
         if held.is_replay:
             return list(Listed.objects.filter(meeting=held.meeting).order_by("pk"))
         if len(lines) + len(held.state.roll) > MOST_LINES:
-            raise Refusal(_("名单太长了，最多 %(most)s 人。") % {"most": MOST_LINES})
+            raise Refusal(_("名单人数过多，最多 %(most)s 人。") % {"most": MOST_LINES})
         rows: list[Listed] = []
         for line in _exclude_people_already_on_roll(held.meeting, lines, by):
             if line.capacity not in Capacity.values:
-                raise Refusal(_("请选以什么身份来。"))
+                raise Refusal(_("请选择参会身份。"))
             person = line.person or _get_or_create_roll_guest(line, held.meeting, now)
             if person and not line.person and _is_on_meeting_roll(person, held.meeting, rows):  # found by telephone
                 continue
@@ -120,7 +120,7 @@ def add_to_meeting_roll(
                 )
             )
         if lines and not rows:
-            raise Refusal(_("这些人都已经在名单上了。"))
+            raise Refusal(_("所选人员均已在名单中。"))
         said = [{"listed": str(row.uuid), "capacity": row.capacity, "affected": row.affected} for row in rows]
         held.apply_entry("enlisted", {"lines": said})
         return Listed.objects.bulk_create(rows)
@@ -188,7 +188,7 @@ def answer_invitation(
             return rows.get()
         ends = held.meeting.starts_at and held.meeting.starts_at + timedelta(hours=held.meeting.hours)
         if ends and ends <= now and held.meeting.state == Meeting.State.NOTICED and not by.can("meeting.call", path):
-            raise Refusal(_("开会的时间已经过了，不用再答复。"))  # its keeper may still write down what was said before
+            raise Refusal(_("会议时间已过，无需答复。"))  # its keeper may still write down what was said before
         text, sealed = store_sealed_text(said) if said else (None, None)
         held.apply_entry("invitation_answered", {"invited": str(invited), "answer": answer, "words": sealed})
         row = rows.get()

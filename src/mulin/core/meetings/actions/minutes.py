@@ -37,7 +37,7 @@ def post_minutes(
     """
     clean_text = clean_long_text(text, LONGEST_MINUTES)
     if not clean_text:
-        raise Refusal(_("请写会议纪要。"))
+        raise Refusal(_("请填写会议纪要。"))
 
     sha256 = hash_minutes_text(clean_text)
     with meeting_transaction(number, by=by, now=now, key=key) as held:
@@ -47,7 +47,7 @@ def post_minutes(
         if held.is_replay or is_unchanged:
             return Minutes.objects.get(meeting=held.meeting, version=last)
         if based_on is not None and based_on != last:
-            raise Changed(_("您打开以后，有人改过纪要。您写的还在，请对照新的内容再保存一次。"))
+            raise Changed(_("纪要已被他人修改。您填写的内容已保留，请对照最新内容后重新保存。"))
 
         held.apply_entry("minutes_posted", {"version": last + 1, "sha256": sha256})
         return Minutes.objects.create(meeting=held.meeting, version=last + 1, text=clean_text, posted_at=now)
@@ -59,7 +59,7 @@ def object_to_minutes(
     """Record an attendee's objection to the minutes; it stays attached to them."""
     said = clean_long_text(text, LONGEST_OBJECTION)
     if not said:
-        raise Refusal(_("请写哪里不对。"))
+        raise Refusal(_("请填写具体内容。"))
     with meeting_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return Objection.objects.filter(meeting=held.meeting, seat__uuid=seat).latest("pk")
@@ -83,12 +83,12 @@ def _require_valid_signatures(held: MeetingTransaction, signed: set[str], refuse
     Checked here and not in the fold, because earlier releases confirmed minutes without signatures.
     """
     if not signed:
-        raise Refusal(_("还没有人签字，不能确认。请勾上在纪要上签了字的人。"))
+        raise Refusal(_("请勾选已在纪要上签字的人员，无人签字不能确认。"))
     if not signed | refused <= held.state.attendees:
-        raise Refusal(_("只有本人到了会的才能签字；请人代的、只来了没开成那一次的不算。"))
+        raise Refusal(_("只有本人到会的才能签字。委托他人参会，或仅出席改期前会议的，不能签字。"))
     writers = {line.actor for line in held.lines if line.verb == "minutes_posted"}
     if signed <= list_meeting_sign_ins_of_logins(held.meeting, writers):
-        raise Refusal(_("不能只有写纪要的人自己签字，还要请一位到会的人看过签字。"))
+        raise Refusal(_("不能仅由纪要撰写人签字，还需至少一名到会人员核对签字。"))
 
 
 def confirm_minutes(

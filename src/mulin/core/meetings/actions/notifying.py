@@ -69,8 +69,8 @@ def notify_meeting_changes(
         _withdraw_meeting_notices(meeting, before, after, now)
     for order, item in after.items.items():
         if order in before.items and item.disposition != before.items[order].disposition:
-            came = "留到下次" if item.postponed else "有结果了"
-            text = f"会上议的“{shorten_title(item.title)}”{came}：{format_for_quoting(item.disposition)}。"
+            came = "留待下次" if item.postponed else "已有结果"
+            text = f"会议议题“{shorten_title(item.title)}”{came}：{format_for_quoting(item.disposition)}。"
             # Followers of the matter already hear of a decision through the matter's own thread.
             concerned = [
                 one
@@ -78,7 +78,7 @@ def notify_meeting_changes(
                 if item.postponed or not one.follows_matter
             ]
             short = ShortMessage(
-                f"会上议的{came}",
+                f"会议议题{came}",
                 title=shorten_title(item.title),
                 event=came,
                 note=format_for_quoting(item.disposition),
@@ -105,7 +105,7 @@ def _retract_needless_meeting_notices(
     stay = {one.key for one in audience.list_meeting_recipients(meeting, after, after.items)}
     gone = [one.draft for one in audience.list_meeting_recipients(meeting, before, before.items) if one.key not in stay]
     theirs = Q(person__in=[one.person for one in gone if one.person]) | Q(number__in=[one.number for one in gone])
-    text = f"{RETRACTION_PREFIX}“{shorten_title(after.title)}”不议您的那件事，不用专门来。"
+    text = f"{RETRACTION_PREFIX}“{shorten_title(after.title)}”不再讨论与您有关的事，您无需到会。"
     retracting.retract_notifications(
         _list_meeting_date_notifications(meeting.thread.number).filter(theirs), text=text, now=now
     )
@@ -144,8 +144,8 @@ def retract_meeting_notice(meeting: Meeting, state: rules.MeetingState, person: 
     called = arrived.exists() or delivery_records.list_delivered_notifications([number]).filter(person=person).exists()
     appointments.cancel_pending_date_messages([number], people=[person], now=now)
     if called:
-        text = f"{RETRACTION_PREFIX}“{title}”的名单上没有您了，不用专门来。"
-        short = ShortMessage("名单上没有您了，不用专门来", title=title)
+        text = f"{RETRACTION_PREFIX}您已不在“{title}”的参会名单中，无需到会。"
+        short = ShortMessage("您已不在参会名单中，无需到会", title=title)
         note = private_notices.PersonalNote(
             person, number, text, kind=STRUCK_OFF.name, short=short, until=state.starts_at
         )
@@ -159,9 +159,7 @@ def retract_meeting_notice_by_name(meeting: Meeting, state: rules.MeetingState, 
     number = meeting.thread.number
     draft = bare_names.build_name_only_addressee(line.uuid, meeting.place_path)
     if delivery_records.list_delivered_notifications([number]).filter(number=draft.number).exists():
-        text = (
-            f"{_format_please_tell_prefix(line.name)}“{shorten_title(state.title)}”的名单上没有这一位了，不用专门来。"
-        )
+        text = f"{_format_please_tell_prefix(line.name)}“{shorten_title(state.title)}”的参会名单已调整，本人无需到会。"
         # A namesake who stays on the roll must not count as this person being put back.
         has_namesake = meeting.roll.filter(name=line.name).exclude(uuid=line.uuid).exists()
         details = MessageDetails(kind="" if has_namesake else STRUCK_OFF.name, until=state.starts_at)
@@ -200,18 +198,20 @@ def _notify_meeting_time_and_room(
     number = meeting.thread.number
     concerned = audience.list_meeting_date_recipients(meeting, after)
     if _get_phase_time_and_room(before) == _get_phase_time_and_room(after):
-        where = f"{CALL_PREFIX}{format_chinese_datetime(localtime(slot.starts, ZONE))}，在{after.room}开"
+        where = f"{CALL_PREFIX}{format_chinese_datetime(localtime(slot.starts, ZONE))}，在{after.room}"
+        calls = f"{where}召开", f"{where}开"  # the second is in the notices of earlier releases
         was = None
         told = Notification.objects.filter(
-            Q(text__startswith=where) | Q(text__startswith=RETRACTION_PREFIX), about=number
+            Q(text__startswith=calls[0]) | Q(text__startswith=calls[1]) | Q(text__startswith=RETRACTION_PREFIX),
+            about=number,
         )
         told = told.exclude(outcome=Notification.Outcome.LAPSED).order_by("pk")
         last = {person or own: said for person, own, said in told.values_list("person", "number", "text")}
-        concerned = [one for one in concerned if not last.get(one.key, "").startswith(where)]
+        concerned = [one for one in concerned if not last.get(one.key, "").startswith(calls)]
     elif was is not None:
         # Followers promised to come to the old time and place, so their promises are cleared.
         Follow.objects.filter(thread=meeting.thread).update(comes=False)
-    why = "" if slot.starts > now else "这个会已经开过了"
+    why = "" if slot.starts > now else "该会议已召开"
     _announce_schedule_change(meeting, after.title, concerned, DateChange("sitting", was, slot, why), now)
 
 
@@ -232,11 +232,11 @@ def _withdraw_meeting_notices(
         appointments.cancel_pending_date_messages([number], now=now)
     off = {
         MeetingPhase.CANCELLED: (
-            f"取消了：{format_for_quoting(after.summary)}。",
-            "会议取消了",
+            f"已取消：{format_for_quoting(after.summary)}。",
+            "会议已取消",
             format_for_quoting(after.summary),
         ),
-        MeetingPhase.INQUORATE: ("人没有到齐，改天再开，定了日子再告诉您。", "人没到齐，改天再开，另行通知", ""),
+        MeetingPhase.INQUORATE: ("因到会人数不足改期，时间确定后另行通知您。", "人数不足，会议改期，另行通知", ""),
     }
     if after.phase in off:
         text, news, note = off[after.phase]

@@ -43,7 +43,7 @@ def record_notice_posted(
     with meeting_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
             sha256 = _store_public_attachment(held, photo, NOTICE) if photo else ""
-            said = clean_required_line(where, LONGEST_WHERE, _("请写贴在哪里。"))
+            said = clean_required_line(where, LONGEST_WHERE, _("请填写张贴位置。"))
             held.apply_entry("notice_posted", {"posted_at": posted_at.isoformat(), "where": said, "photo": sha256})
         return held.state
 

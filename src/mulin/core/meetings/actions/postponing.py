@@ -40,8 +40,8 @@ def cancel_meeting_on_verdict_undone(event: MatterVerdictUndone) -> None:
 
     with meeting_transaction(meeting.thread.number, by=SYSTEM, now=event.at, check_permission=False) as locked:
         is_untouched = locked.state.starts_at is None and len(locked.state.items) == 1
-        require(is_untouched, _("这件事已经往下办了，不能重选。有话请补充，社区看得到。"))
-        locked.apply_entry("cancelled", {"reason": "反映人点错了，撤回了评价。"})
+        require(is_untouched, _("这件事已进入下一步办理，不能重新选择。如有其他情况，请补充说明。"))
+        locked.apply_entry("cancelled", {"reason": "反映人误操作，已撤回评价。"})
 
 
 def _is_statutory_meeting(held: MeetingTransaction) -> bool:

@@ -51,9 +51,9 @@ def _clean_basis_for_rule_change(source: str, starts_on: date, now: datetime) ->
     """
     source = collapse_whitespace(source).lstrip(UNVERIFIED)[:200]
     if not parsing.normalize_input(source) or source == LOCAL or parse_citation(source):
-        raise Refusal(_("请写明按什么定的：哪条规定，或者谁决定的。"))
+        raise Refusal(_("请填写依据（相关规定或决定）。"))
     if starts_on < to_local_date(now):
-        raise Refusal(_("只能从今天或以后的日子算起。"))
+        raise Refusal(_("生效日期不能早于今天。"))
     return source
 
 
@@ -61,7 +61,7 @@ def _refuse_rules_laxer_than_law(above: Any, changed: Mapping[str, Any]) -> None
     kind = rule_kinds.get_rule_kind(above.code)
     for rule in kind.figures(above, ()):
         if rule.name in changed and kind.laxer(above, rule.name, changed[rule.name]):
-            said = _("%(title)s：%(source)s规定“%(words)s”，本地只能定得更严。")
+            said = _("%(title)s：%(source)s规定“%(words)s”，本地规定不得放宽。")
             raise Refusal(said % {"title": rule.title, "source": rule.source, "words": rule.words})
 
 
@@ -85,10 +85,10 @@ def create_procedure_version(
         before = known[0]
         replaced = versions.filter(starts_on__gte=starts_on)
         if Meeting.objects.filter(procedure__in=[f"{code}@{row.starts_on}" for row in replaced]).exists():
-            raise Refusal(_("已经有一个从 %(day)s 起的版本，新的要从更晚的日子起。") % {"day": before.starts_on})
+            raise Refusal(_("已有 %(day)s 起生效的版本，新版本的生效日期须晚于该日。") % {"day": before.starts_on})
         changed = {name: value for name, value in figures.items() if getattr(before, name) != value}
         if not changed and starts_on >= before.starts_on:
-            raise Refusal(_("没有改动。"))
+            raise Refusal(_("内容未修改。"))
         _refuse_rules_laxer_than_law(rule_kinds.get_rule_kind(code).shipped.get(code, before), changed)
         sources = {**before.sources, **dict.fromkeys(changed, source)}
         made = replace(before, starts_on=starts_on, sources=sources, **changed)
@@ -103,7 +103,7 @@ def _require_valid_local_override(street: Procedure, place: Place, figures: Mapp
     require_valid_place_and_convenor(street, None, place)
     in_person = is_laxer_than_law(SHIPPED.get(street.code, street), "quorum", None) and not street.by_area
     if in_person and figures.get("proxies", 0) > street.proxies:
-        raise Refusal(_("这种会的法定人数按到场的人算，社区不能自己定请人代。"))
+        raise Refusal(_("此类会议按到场人数计算法定人数，社区不能自行增设委托参会。"))
 
 
 def override_procedure_locally(
@@ -129,7 +129,7 @@ def override_procedure_locally(
         if kind is rule_kinds.MEETING_RULE_KIND:
             _require_valid_local_override(street, place, changed)
         if not changed and starts_on >= before.starts_on:
-            raise Refusal(_("没有改动。"))
+            raise Refusal(_("内容未修改。"))
         _refuse_rules_laxer_than_law(street, changed)
         rows = LocalFigures.objects.filter(place=place, code=code)
         last = rows.order_by("starts_on").last()

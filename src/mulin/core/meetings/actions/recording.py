@@ -127,5 +127,5 @@ def record_past_meeting(*, past: PastMeeting, by: Viewer, now: datetime, number:
 def withdraw_recorded_meeting(*, number: str, by: Viewer, now: datetime) -> None:
     """Take back a meeting that was recorded afterwards by mistake."""
     with meeting_transaction(number, by=by, now=now) as locked:
-        require(not locked.meeting.thread.public, _("这个会要按议事规程登记，请到会议的页面上办理。"))
+        require(not locked.meeting.thread.public, _("该会议须按议事规程登记，请到会议详情页办理。"))
         locked.apply_entry("record_withdrawn", {})

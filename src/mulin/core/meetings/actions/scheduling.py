@@ -72,7 +72,7 @@ def create_meeting_with_thread(
 ) -> MeetingTransaction:
     """Create a meeting that has no date yet, with its thread and first entry."""
     if kind not in Meeting.Kind.values:
-        raise Refusal(_("请选一种会。"))
+        raise Refusal(_("请选择会议类别。"))
     thread = writer.open_thread(
         kind="meeting",
         place_code=place.code,
@@ -137,7 +137,7 @@ def _get_default_agenda_item_purpose(procedure: Procedure | None) -> str:
 def _get_community(path: str) -> Place:
     place = find_community_of_path(path)
     if place is None:
-        raise Refusal(_("没有这个地方。"))
+        raise Refusal(_("该地点不存在。"))
     return place
 
 
@@ -199,8 +199,8 @@ def create_meeting(
     """
     require_permission_at(by, "meeting.call", place.path)
     if _get_community(place.path).pk != place.pk:
-        raise Refusal(_("会议由社区、村或街道来开。"))
-    name = clean_required_line(title, LONGEST_TITLE, _("请写会议的名称。"))
+        raise Refusal(_("会议只能由社区、村或街道召开。"))
+    name = clean_required_line(title, LONGEST_TITLE, _("请填写会议名称。"))
     follows = get_procedure_in_force(procedure, to_local_date(now), place.path) if procedure else None
     require_valid_place_and_convenor(follows, convenor, place)
     with write_to_register(by=by, now=now) as writer:
@@ -251,17 +251,17 @@ def call_meeting(
         if held.is_replay:
             return meeting
         if based_on and compute_meeting_version(meeting) != based_on:
-            raise Changed(_("您打开以后，有人改过这个会。您写的还在，请对照新的内容再保存一次。"))
+            raise Changed(_("该会议已被他人修改。您填写的内容已保留，请对照最新内容后重新保存。"))
         if kind and kind not in Meeting.Kind.values:
-            raise Refusal(_("请选一种会。"))
+            raise Refusal(_("请选择会议类别。"))
         host = convenor or meeting.convenor
         follows = find_applicable_procedure(held.state, procedure, starts_at)
         require_valid_place_and_convenor(follows, host, meeting.place)
         payload: dict[str, Any] = {
             "kind": follows.kind if follows else kind or meeting.kind,
-            "title": clean_required_line(title or meeting.title, LONGEST_TITLE, _("请写会议的名称。")),
+            "title": clean_required_line(title or meeting.title, LONGEST_TITLE, _("请填写会议名称。")),
             "starts_at": starts_at.isoformat(),
-            "room": clean_required_line(room, LONGEST_ROOM, _("请写在哪里开。")),
+            "room": clean_required_line(room, LONGEST_ROOM, _("请填写会议地点。")),
             "convenor": str(host.uuid) if host else "",
             "notice": clean_long_text(notice, 2000),
             "procedure": follows.facts() if follows else None,
@@ -300,7 +300,7 @@ def clean_register_number(typed: str) -> str:
     """Parse the register number an agenda item is about; refuse an unknown one, allow an empty one."""
     number = parse_register_number(typed) if typed.strip() else ""
     if number and not Thread.objects.filter(number=number).exists():
-        raise Refusal(_("没有 %(number)s 这个编号。") % {"number": number})
+        raise Refusal(_("编号 %(number)s 不存在，请核对。") % {"number": number})
     return number
 
 
@@ -319,5 +319,5 @@ def add_agenda_item(
                 raise Http404
             return last
         return _append_agenda_item(
-            held, clean_required_line(title, LONGEST_TITLE, _("请写议题。")), clean_register_number(about), purpose
+            held, clean_required_line(title, LONGEST_TITLE, _("请填写议题。")), clean_register_number(about), purpose
         )

@@ -55,7 +55,7 @@ class SignInLine:
 def require_attendance_row(row: Attendance | None) -> Attendance:
     """Return the attendance row, or refuse when a device resends an action for a sign-in since removed."""
     if row is None:
-        raise Refusal(_("这个签到记错了，已经去掉。"))
+        raise Refusal(_("该签到登记有误，已删除。"))
     return row
 
 
@@ -109,9 +109,9 @@ class SignInBatch:
         )
         sits_as = one.capacity or (line.capacity if line else _get_default_attendee_role(office, unit))
         if sits_as not in Capacity.values or (sits_as == Capacity.OFFICE) != (office is not None):
-            raise Refusal(_("请选以什么身份来；任职的人请选职务。"))
+            raise Refusal(_("请选择参会身份；任职人员请选择职务。"))
         if office is not None and not _is_in_office_at_time(office, came_at):
-            raise Refusal(_("%(name)s 那天不担任这个职务。") % {"name": shown})
+            raise Refusal(_("%(name)s 在会议当天不担任该职务。") % {"name": shown})
         line = line or eligibility.find_office_holder_roll_line(held, office, self.roll)
         before = self._find_earlier_sign_in(one, who, line, shown)
         if again:
@@ -158,7 +158,7 @@ class SignInBatch:
         if one.listed:
             line = next((line for line in self.roll if str(line.uuid) == str(one.listed)), None)
             if line is None:
-                raise Refusal(_("名单上没有这一位。"))
+                raise Refusal(_("名单中没有此人。"))
             return line
         line = next((line for line in self.roll if one.person and line.person_id == one.person.pk), None)
         return (
@@ -182,7 +182,8 @@ class SignInBatch:
             apart = (who and row.person_id) or (line and self.held.state.seats[str(row.uuid)].listed)
             if row.left_at is None and not apart and build_name_key(row.name) == key:
                 said = _(
-                    "已经有一位%(name)s签到了（%(capacity)s）。是同一位就不用再签；身份记错了，先在“更正签到”里删除再签。"
+                    "已有同名人员%(name)s签到（%(capacity)s）。如为同一人，无需重复签到；如身份有误，"
+                    "请先在“更正签到”中删除，再重新签到。"
                 )
                 raise Namesake(said % {"name": name, "capacity": row.get_capacity_display()}, row)
 
@@ -212,9 +213,9 @@ class SignInBatch:
     def _readmit_attendee(self, row: Attendance, name: str, at: datetime) -> Attendance:
         if row.left_at is None:
             said = (
-                _("%(name)s 已经签到了。")
+                _("%(name)s 已签到。")
                 if row.person_id or row.office_id
-                else _("%(name)s 已经签到了；是另一位同名的，请在名字后面写上门牌。")
+                else _("%(name)s 已签到。如为同名的另一人，请在姓名后注明门牌。")
             )
             raise AlreadyThere(said % {"name": name}, row)
         self.apply_seat_event(row, "came_back", at=at.isoformat())

@@ -21,22 +21,22 @@ class AddToRollForm(TokenForm):
     """Form for adding to a meeting's roll: residents found by search, typed names or a group's members."""
 
     people = forms.MultipleChoiceField(
-        label=_("查到的居民"), required=False, widget=forms.CheckboxSelectMultiple, choices=[]
+        label=_("查询结果"), required=False, widget=forms.CheckboxSelectMultiple, choices=[]
     )
     names = forms.CharField(
         label=_("直接填写姓名"),
         required=False,
         max_length=20_000,
         widget=forms.Textarea(attrs={"rows": 3}),
-        help_text=_("一行一位：姓名、门牌。可以从表格里贴过来"),
+        help_text=_("每行一人：姓名、门牌。可从表格粘贴"),
     )
     group = forms.ModelChoiceField(
-        label=_("一个组织的全部成员"), queryset=Group.objects.none(), required=False, empty_label=_("不加")
+        label=_("按组织添加全部成员"), queryset=Group.objects.none(), required=False, empty_label=_("不添加")
     )
     last = forms.BooleanField(required=False)
     capacity = forms.ChoiceField(label=_("参会身份"), choices=Capacity.choices)
-    affected = forms.BooleanField(label=_("与议题利害相关"), required=False)
-    of_age = forms.BooleanField(label=_("核对过了，开会那天都已成年"), required=False)
+    affected = forms.BooleanField(label=_("与议题有利害关系"), required=False)
+    of_age = forms.BooleanField(label=_("已核实：会议当天均已成年"), required=False)
     named = forms.BooleanField(label=_("本人同意公布姓名"), required=False)
 
     def __init__(
@@ -58,7 +58,7 @@ class AddToRollForm(TokenForm):
         if len(offered) == 1:
             self.fields["capacity"].widget = forms.HiddenInput()
         if last:
-            said = ngettext("上一次名单上的 %(count)s 位", "上一次名单上的 %(count)s 位", last)
+            said = ngettext("沿用上次名单（%(count)s 人）", "沿用上次名单（%(count)s 人）", last)
             self.fields["last"].label = said % {"count": last}
         else:
             del self.fields["last"]
@@ -96,14 +96,14 @@ class MeetingInvitationForm(TokenForm):
         queryset=Office.objects.none(),
         to_field_name="uuid",
         required=False,
-        empty_label=_("请选一位"),
+        empty_label=_("请选择人员"),
     )
     unit = forms.ModelChoiceField(
         label=_("或邀请单位"),
         queryset=Group.objects.none(),
         to_field_name="uuid",
         required=False,
-        empty_label=_("请选一家"),
+        empty_label=_("请选择单位"),
     )
 
     def __init__(self, *args: Any, offices: QuerySet[Office], units: QuerySet[Group], **kwargs: Any) -> None:
@@ -126,8 +126,10 @@ class NoticePostedForm(TokenForm):
     """Form for recording when and where a meeting's notice was posted."""
 
     posted_at = MomentField(label=_("张贴时间"))
-    where = forms.CharField(label=_("张贴位置"), max_length=200, help_text=_("几处都写上，比如：东门宣传栏、3 幢楼道"))
-    photo = forms.FileField(label=_("现场照片"), required=False, help_text=_("拍到通知和周围，公开给大家看"))
+    where = forms.CharField(
+        label=_("张贴位置"), max_length=200, help_text=_("多处张贴的请全部填写，例如：东门宣传栏、3 幢楼道")
+    )
+    photo = forms.FileField(label=_("现场照片"), required=False, help_text=_("请拍到通知及周边环境，照片将公开"))
 
 
 class MaterialForm(TokenForm):
@@ -136,5 +138,5 @@ class MaterialForm(TokenForm):
     text = forms.CharField(
         label=_("说明（公开）"), required=False, max_length=20_000, widget=forms.Textarea(attrs={"rows": 6})
     )
-    file = forms.FileField(label=_("文件"), required=False, help_text=_("照片或者 PDF，公开给大家看"))
-    handed_at = MomentField(label=_("纸质材料送达时间"), required=False, help_text=_("此前已发过纸质材料的才填"))
+    file = forms.FileField(label=_("文件"), required=False, help_text=_("照片或 PDF，上传后公开"))
+    handed_at = MomentField(label=_("纸质材料送达时间"), required=False, help_text=_("仅在此前已发放纸质材料时填写"))

@@ -12,7 +12,7 @@ from mulin.core.meetings import rule_kinds
 from mulin.core.meetings.rules import Share
 
 SHARES = {
-    "1/2+": (_("超过一半"), Share(1, 2, strictly=True)),
+    "1/2+": (_("过半数"), Share(1, 2, strictly=True)),
     "1/20": (_("至少二十分之一"), Share(1, 20)),
     "1/10": (_("至少十分之一"), Share(1, 10)),
     "1/5": (_("至少五分之一"), Share(1, 5)),
@@ -53,29 +53,29 @@ class ProcedureForm(forms.Form):
     Choices that the procedure lacks are omitted. An app's rules supply their own fields.
     """
 
-    notice_days = _CountField(label=_("通知提前几天贴出"))
-    material_days = _CountField(label=_("材料提前几天送到"))
-    representatives_least = _CountField(label=_("代表至少几名"), most=1000)
-    affected_share = ShareField(label=_("代表里牵涉到的人"))
-    quorum = ShareField(label=_("应到的人到多少才算数"))
-    majority = ShareField(label=_("多少人赞成算通过"))
-    speech_seconds = _CountField(label=_("每次发言几秒"), most=3600)
-    speeches_each = _CountField(label=_("每人最多说几次"), most=20)
-    proxies = _CountField(label=_("一个人最多代几位"), most=3)
-    summary_days = _CountField(label=_("散会后几天内公布纪要"))
-    posting_days = _CountField(label=_("决议公示几天"))
-    representatives_share = ShareField(label=_("组成人员里的代表"))
-    women_share = ShareField(label=_("组成人员里的妇女代表"))
-    demand_share = ShareField(label=_("多少人提议就要开"))
-    demand_representatives = ShareField(label=_("多少代表提议就要开"))
+    notice_days = _CountField(label=_("提前通知天数"))
+    material_days = _CountField(label=_("材料提前送达天数"))
+    representatives_least = _CountField(label=_("代表人数下限"), most=1000)
+    affected_share = ShareField(label=_("利害关系人代表比例"))
+    quorum = ShareField(label=_("法定出席比例"))
+    majority = ShareField(label=_("表决通过比例"))
+    speech_seconds = _CountField(label=_("每次发言时长（秒）"), most=3600)
+    speeches_each = _CountField(label=_("每人发言次数上限"), most=20)
+    proxies = _CountField(label=_("接受委托人数上限"), most=3)
+    summary_days = _CountField(label=_("纪要公布时限（天）"))
+    posting_days = _CountField(label=_("决议公示天数"))
+    representatives_share = ShareField(label=_("代表所占比例"))
+    women_share = ShareField(label=_("妇女代表所占比例"))
+    demand_share = ShareField(label=_("提议召开所需比例"))
+    demand_representatives = ShareField(label=_("代表提议所需比例"))
     every_months = forms.TypedChoiceField(
-        label=_("每几个月至少开一次"), choices=[(n, n) for n in (1, 2, 3, 4, 6, 12)], coerce=int
+        label=_("召开周期（月）"), choices=[(n, n) for n in (1, 2, 3, 4, 6, 12)], coerce=int
     )
     starts_on = DayField(label=_("生效日期"))
     source = forms.CharField(
         label=_("依据"),
         max_length=200,
-        help_text=_("哪条规定，或者谁在什么会上决定的；写在改动的每个数字旁边"),
+        help_text=_("填写相关规定或会议决定，将显示在修改的条目旁"),
     )
 
     def __init__(self, *args: Any, procedure: Any, **kwargs: Any) -> None:

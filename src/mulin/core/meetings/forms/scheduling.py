@@ -38,7 +38,7 @@ def group_procedure_choices(procedures: Iterable[Procedure]) -> list[tuple[str, 
     """Return the choices of procedures in two groups: the few usual ones, then the rest."""
     names = {procedure.code: procedure.name for procedure in procedures if not procedure.steps}
     return [
-        (gettext("常用"), [(code, names[code]) for code in USUAL_PROCEDURES if code in names]),
+        (gettext("常用会议"), [(code, names[code]) for code in USUAL_PROCEDURES if code in names]),
         (gettext("其他会议"), [(code, name) for code, name in names.items() if code not in USUAL_PROCEDURES]),
     ]
 
@@ -88,7 +88,7 @@ class NewMeetingForm(PlaceChoicesMixin, ProcedureChoiceForm):
 
     way = ProcedureChoiceField()
     title = forms.CharField(label=_("会议名称"), max_length=120)
-    place = forms.ModelChoiceField(label=_("所属社区"), queryset=Place.objects.none(), empty_label=_("请选一个"))
+    place = forms.ModelChoiceField(label=_("所属社区"), queryset=Place.objects.none(), empty_label=_("请选择"))
 
 
 class CallMeetingForm(ProcedureChoiceForm):
@@ -105,20 +105,20 @@ class CallMeetingForm(ProcedureChoiceForm):
     )
     hours = WholeNumberField(label=_("场地使用时长（小时）"), required=False, min_value=1, max_value=LONGEST_HOURS)
     convenor = forms.ModelChoiceField(
-        label=_("召集单位"), queryset=Group.objects.none(), required=False, empty_label=_("没有写明")
+        label=_("召集单位"), queryset=Group.objects.none(), required=False, empty_label=_("未填写")
     )
     entitled = WholeNumberField(
         label=_("应到人数"),
         required=False,
         min_value=0,
         max_value=100_000,
-        help_text=_("已有应到名单的不用填，按名单计算"),
+        help_text=_("已有应到名单的无需填写"),
     )
     part = forms.ModelChoiceField(
         label=_("小组、小区或楼栋"),
         queryset=Place.objects.none(),
         to_field_name="path",
-        empty_label=_("请选一个"),
+        empty_label=_("请选择"),
     )
     area = AreaField(label=_("全体业主的专有部分面积（平方米）"), required=True)
     women = WholeNumberField(label=_("妇女代表人数"), required=False, min_value=0, max_value=2000)
@@ -126,15 +126,15 @@ class CallMeetingForm(ProcedureChoiceForm):
         label=_("临时通知的原因"),
         required=False,
         max_length=200,
-        help_text=_("来得及就空着；原因会印在通知上"),
+        help_text=_("仅临时通知时填写，将印在通知上"),
     )
-    posted = forms.BooleanField(label=_("通知早就按时贴出了，现在是补录"), required=False)
+    posted = forms.BooleanField(label=_("通知已按时张贴，本次为补录"), required=False)
     notice = forms.CharField(
         label=_("通知内容"),
         required=False,
         max_length=2000,
         widget=forms.Textarea(attrs={"rows": 4}),
-        help_text=_("为什么开、请谁来、要带什么；会贴在墙上"),
+        help_text=_("填写会议目的、参会人员和需携带的材料，将公开张贴"),
     )
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
@@ -164,9 +164,7 @@ class AgendaItemForm(TokenForm):
     """Form for adding or editing an agenda item."""
 
     title = forms.CharField(label=_("议题"), max_length=120)
-    about = forms.CharField(
-        label=_("关联事项编号"), required=False, max_length=40, help_text=_("没有关联事项的可以不填")
-    )
+    about = forms.CharField(label=_("关联事项编号"), required=False, max_length=40)
     purpose = forms.ChoiceField(
         label=_("议题类型"),
         required=False,

@@ -63,10 +63,10 @@ def find_resident_by_typed_name(line: str, meeting: Meeting, viewer: Viewer) -> 
         return named[0]
     if named:
         doors = "、".join(one.place.title for one in named[:8])
-        said = _("登记的%(name)s住在 %(doors)s。请写对门牌；是另一位，请在名字后面写“不在册”。")
+        said = _("居民档案中%(name)s的住址为 %(doors)s，请核对门牌。如为另一人，请在姓名后注明“不在册”。")
         raise Refusal(said % {"name": name, "doors": doors})
     if filter_to_meeting_place(people.list_former_residents_by_name(name, viewer)):
-        raise Refusal(_("登记上%(name)s已经不在这里住了；是另一位，请在名字后面写“不在册”。") % {"name": name})
+        raise Refusal(_("居民档案显示%(name)s已不在此居住。如为另一人，请在姓名后注明“不在册”。") % {"name": name})
     return None
 
 

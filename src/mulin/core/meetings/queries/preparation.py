@@ -85,7 +85,7 @@ def describe_voter_roll_shortfall(state: rules.MeetingState) -> str:
         have = sum(line.capacity == Capacity.REPRESENTATIVE for line in state.roll.values())
     elif counted := {"residents": "adults", "households": "households"}.get(procedure.eligible):
         known = count_electorate(state.part or state.place, day)[counted]
-    said = _("按居民登记应到 %(known)s，这里只算了 %(have)s。漏了人，法定人数就算少了，请核对。")
+    said = _("按居民档案应到 %(known)s，当前仅为 %(have)s。遗漏会导致法定人数偏低，请核对。")
     return said % {"known": known, "have": have} if 0 < have < known else ""
 
 

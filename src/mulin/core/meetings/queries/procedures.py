@@ -123,10 +123,10 @@ def get_procedure_in_force(code: str, day: date, path: str = "") -> Procedure:
     """
     row = _list_procedure_versions_in_force(day).exclude(kind="").filter(code=code).order_by("-starts_on").first()
     if row is None:
-        raise Refusal(_("没有这个议事规程，或者那天还没有施行。"))
+        raise Refusal(_("该议事规程不存在，或在所选日期尚未施行。"))
     found: Procedure = parse_procedure_row(row)
     if found.steps:
-        raise Refusal(_("“%(title)s”要开几次会，请选其中的一次。") % {"title": found.name})
+        raise Refusal(_("“%(title)s”包含多次会议，请选择其中一次。") % {"title": found.name})
     if path:
         found = apply_community_rule_overrides(
             found, list_begun_community_rule_overrides(day).filter(code=code, place__path=path).last()

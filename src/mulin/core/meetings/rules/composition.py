@@ -20,29 +20,29 @@ def list_representative_roll_violations(procedure: Procedure, meeting: MeetingSt
     total = lines.total()
     have = lines["representative"]
     if not lines["committee"]:
-        yield _("居（村）委会成员也是代表会议的组成人员，请把他们加到名单上。")
+        yield _("居（村）委会成员也是代表会议的组成人员，请将其加入名单。")
     if not have:
-        yield _("请把全体代表加到名单上。")
+        yield _("请将全体代表加入名单。")
         return
     if not procedure.representatives_share.reached(have, total):
         facts = {"total": total, "needed": procedure.representatives_share.least(total), "have": have}
-        yield _("代表太少：%(total)s 名组成人员里至少要 %(needed)s 名，现有 %(have)s 名。") % facts
+        yield _("代表人数不足：%(total)s 名组成人员中至少需 %(needed)s 名，现有 %(have)s 名。") % facts
     if procedure.women_share is None:
         return
     if meeting.women > have:
-        yield _("妇女代表比名单上的代表还多，请在“修改时间地点”里改正。")
+        yield _("妇女代表人数多于名单中的代表总数，请在“修改时间地点”中更正。")
     elif not procedure.women_share.reached(meeting.women, total):
         facts = {"total": total, "needed": procedure.women_share.least(total), "have": meeting.women}
-        yield _("妇女代表至少要 %(needed)s 名（组成人员 %(total)s 名），“修改时间地点”里写的是 %(have)s 名。") % facts
+        yield _("妇女代表至少需 %(needed)s 名（组成人员 %(total)s 名），“修改时间地点”中填写的是 %(have)s 名。") % facts
 
 
 def list_meeting_announcement_faults(procedure: Procedure, meeting: MeetingState) -> Iterator[str]:
     """Yield the details that a meeting's announcement lacks, or contains without being allowed to."""
     if procedure.consent and not meeting.consented:
-        yield _("调解要各方都同意，公开开会也要各方都同意：请先在“调解”里登记。")
+        yield _("调解及公开召开会议均须各方同意，请先在“调解”中登记。")
     if meeting.urgent and not procedure.short_notice:
-        yield _("这种会不能临时通知。")
+        yield _("此类会议不能临时通知。")
     if procedure.of_part and not meeting.part:
-        yield _("请选是哪个小组、小区或者哪幢楼的会。")
+        yield _("请选择会议所属的小组、小区或楼栋。")
     if procedure.by_area and meeting.area <= 0:
-        yield _("请写全体业主的专有部分一共多少平方米。")
+        yield _("请填写全体业主的专有部分总面积（平方米）。")

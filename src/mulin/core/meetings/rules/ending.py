@@ -33,9 +33,9 @@ def apply_agenda_item_result(state: MeetingState, said: MeetingEntry) -> Meeting
     fact = said.payload
     at = get_event_time(said)
     item = get_agenda_item(state, fact["order"])
-    require(is_meeting_in_session(state, at), _("会还没有开，不能记结果。"))
-    require(state.sitting_seats, _("还没有人签到：请先签到，再记结果。"))
-    require(not item.disposition, _("这个议题已经记过结果了。"))
+    require(is_meeting_in_session(state, at), _("会议尚未召开，不能登记结果。"))
+    require(state.sitting_seats, _("暂无人员签到，请先签到再登记结果。"))
+    require(not item.disposition, _("该议题已登记结果。"))
     require(fact["text"], _("请填写议题结果。"))
     after = replace(item, disposition=fact["text"], postponed=fact["postponed"])
     return replace(state, items={**state.items, fact["order"]: after})
@@ -55,14 +55,14 @@ def apply_meeting_closed(state: MeetingState, said: MeetingEntry) -> MeetingStat
     require_meeting_not_over(state)
     fact = said.payload
     at = get_event_time(said)
-    require(is_meeting_in_session(state, at), _("会还没有开，不能结束。"))
-    require(state.sitting_seats, _("还没有人签到；没有开成的会请取消。"))
+    require(is_meeting_in_session(state, at), _("会议尚未召开，不能散会。"))
+    require(state.sitting_seats, _("暂无人员签到。如会议未能召开，请取消会议。"))
     if state.phase is MeetingPhase.OPEN:
         require_no_blocking_violations(
             list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "close", at)
         )
-    require(not state.unsettled, _("还有议题没有记结果；没议到的请记“留到下次”。"))
-    require(fact["summary"] or state.procedure is not None, _("请写会议纪要。"))
+    require(not state.unsettled, _("还有议题未登记结果，未审议的请登记为“留待下次”。"))
+    require(fact["summary"] or state.procedure is not None, _("请填写会议纪要。"))
     by = fact.get("minutes_by")
     return replace(
         state,
@@ -76,8 +76,8 @@ def apply_meeting_closed(state: MeetingState, said: MeetingEntry) -> MeetingStat
 def apply_meeting_cancelled(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Cancel a meeting that has no recorded results; a reason is required."""
     require_meeting_not_over(state)
-    require(said.payload["reason"], _("请写为什么取消。"))
-    require(all(not item.disposition for item in state.items.values()), _("已经记了结果的会不能取消。"))
+    require(said.payload["reason"], _("请填写取消原因。"))
+    require(all(not item.disposition for item in state.items.values()), _("会议已登记结果，不能取消。"))
     return replace(state, phase=MeetingPhase.CANCELLED, summary=said.payload["reason"])
 
 
@@ -88,8 +88,8 @@ def apply_minutes_posted(state: MeetingState, said: MeetingEntry) -> MeetingStat
         list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "post_minutes", said.at)
     )
     before = state.minutes
-    require(fact["version"] == (before.version if before else 0) + 1, _("纪要的版本不对。"))
-    require(before is None or before.sha256 != fact["sha256"], _("纪要没有改动。"))
+    require(fact["version"] == (before.version if before else 0) + 1, _("纪要版本已更新，请刷新页面后重试。"))
+    require(before is None or before.sha256 != fact["sha256"], _("纪要内容未修改。"))
     minutes = MinutesState(fact["version"], fact["sha256"], said.at)
     if before is not None:
         minutes = replace(minutes, earlier=(*before.earlier, before.sha256), objections=before.objections)
@@ -100,11 +100,11 @@ def apply_minutes_objection(state: MeetingState, said: MeetingEntry) -> MeetingS
     """Add an attendee's objection to the current version of the minutes."""
     fact = said.payload
     minutes = state.minutes
-    require(state.phase is not MeetingPhase.CONFIRMED, _("纪要已经确认，不能再改；可以加一条说明。"))
-    require(minutes is not None, _("还没有公布纪要。"))
+    require(state.phase is not MeetingPhase.CONFIRMED, _("纪要已确认，不能修改，可以补充说明。"))
+    require(minutes is not None, _("纪要尚未公布。"))
     assert minutes is not None  # noqa: S101  asked just above
     get_signed_in_attendee(state, fact["seat"])
-    require(fact["text"], _("请写哪里不对。"))
+    require(fact["text"], _("请填写具体内容。"))
     said_against = ObjectionState(fact["seat"], minutes.version, fact["text"]["sealed"], said.at)
     objections = {**minutes.objections, fact["objection"]: said_against}
     return replace(state, minutes=replace(minutes, objections=objections))
@@ -119,21 +119,21 @@ def apply_minutes_confirmed(state: MeetingState, said: MeetingEntry) -> MeetingS
     )
     assert minutes is not None  # noqa: S101  why() has refused
     require(
-        (fact["version"], fact["sha256"]) == (minutes.version, minutes.sha256), _("纪要已经改过，请重新看过再确认。")
+        (fact["version"], fact["sha256"]) == (minutes.version, minutes.sha256), _("纪要已被修改，请重新核对后确认。")
     )
     signed = frozenset(fact["signed"])
     refused = frozenset(fact["refused"])
     for name in signed | refused:
         get_signed_in_attendee(state, name)
-    require(not signed & refused, _("同一位不能又签字又拒签。"))
+    require(not signed & refused, _("同一人不能同时选为已签字和拒绝签字。"))
     after = replace(minutes, signed=signed, refused=refused)
     return replace(state, phase=MeetingPhase.CONFIRMED, minutes=after, confirmed_at=said.at)
 
 
 def apply_minutes_annotated(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Add a note to confirmed minutes, whose text stays unchanged."""
-    require(state.phase is MeetingPhase.CONFIRMED, _("纪要还没有确认，直接改就可以。"))
-    require(said.payload["text"], _("请写说明。"))
+    require(state.phase is MeetingPhase.CONFIRMED, _("纪要尚未确认，可直接修改。"))
+    require(said.payload["text"], _("请填写说明。"))
     return replace(state, annotations=(*state.annotations, Annotation(said.payload["text"], said.at)))
 
 

@@ -60,9 +60,9 @@ def apply_meeting_entry(state: MeetingState | None, said: MeetingEntry) -> Meeti
     if move is None and state is not None and said.verb in app_event_types.get_claimed_event_types():
         return state
     if move is None:
-        raise Refusal(_("会议里没有这一步：%(verb)s。") % {"verb": said.verb})
+        raise Refusal(_("会议不支持该操作：%(verb)s。") % {"verb": said.verb})
     if (state is None) != (said.verb == "wanted"):
-        raise Refusal(_("还没有这个会。") if state is None else _("这个会已经立了。"))
+        raise Refusal(_("该会议不存在。") if state is None else _("该会议已创建。"))
     return move(state, said)
 
 

@@ -12,14 +12,14 @@ from mulin.core.meetings.rules.procedure import Procedure
 from mulin.core.meetings.rules.state import AgendaItemState
 
 SUBJECTS = {
-    "everyday": _("日常的事，或者只牵涉一部分人的事"),
-    "everybody": _("牵涉全体的重要事项（村里包括建设、补贴、集体的钱、筹资筹劳、帮扶谁）"),
+    "everyday": _("日常事务，或仅涉及部分居民的事项"),
+    "everybody": _("涉及全体居民利益的重要事项（村含建设项目、补贴、集体资金、筹资筹劳、帮扶对象）"),
     "charter": _("自治章程、居民公约、村规民约"),
-    "report": _("居（村）委会的年度工作报告"),
-    "owners": _("业主共同的事：管理规约、选聘物业、使用维修资金"),
-    "owners_major": _("业主的重大事项：筹集维修资金、改建重建、共有部分改用途或者经营"),
-    "collective": _("集体经济组织的事：资产、合同、工作报告、预决算、收益分配"),
-    "members_only": _("只能由成员大会定的事：章程，确认成员，土地承包、宅基地和份额量化，土地补偿费，合并分立"),
+    "report": _("居（村）委会年度工作报告"),
+    "owners": _("业主共同决定事项：管理规约、选聘物业、使用维修资金"),
+    "owners_major": _("业主重大事项：筹集维修资金、改建重建、改变共有部分用途或用于经营"),
+    "collective": _("集体经济组织事务：资产、合同、工作报告、预决算、收益分配"),
+    "members_only": _("须由成员大会决定的事项：章程，成员确认，土地承包、宅基地和份额量化，土地补偿费，合并分立"),
 }
 RESERVED = ("everybody", "charter", "report")
 _DECIDES = {
@@ -48,11 +48,11 @@ _SUBJECT_PATTERNS = {
     "owners": "维修资金",
 }
 _WRONG_MEETING_MESSAGES = {
-    **dict.fromkeys(RESERVED, _("这件事要由居民（村民）会议决定，这个会只能商量。")),
-    "owners": _("这件事要由业主大会决定，这个会只能商量。"),
-    "owners_major": _("这件事要按“业主大会（重大事项）”的规程决定，这个会只能商量。"),
-    "collective": _("这件事要由集体经济组织的成员（代表）大会决定，这个会只能商量。"),
-    "members_only": _("这件事只能由集体经济组织的成员大会决定，代表大会也不能定（《农村集体经济组织法》第 28 条）。"),
+    **dict.fromkeys(RESERVED, _("该事项须由居民（村民）会议决定，本次会议只能讨论。")),
+    "owners": _("该事项须由业主大会决定，本次会议只能讨论。"),
+    "owners_major": _("该事项须按“业主大会（重大事项）”规程决定，本次会议只能讨论。"),
+    "collective": _("该事项须由集体经济组织成员（代表）大会决定，本次会议只能讨论。"),
+    "members_only": _("该事项只能由集体经济组织成员大会决定，成员代表大会无权决定（《农村集体经济组织法》第 28 条）。"),
 }
 
 
@@ -89,9 +89,9 @@ def list_obstacles_to_resolution(procedure: Procedure, item: AgendaItemState, da
         if procedure.powers == "delegated" and subject not in list_topics_assembly_may_delegate(procedure.held_in):
             yield str(_WRONG_MEETING_MESSAGES[subject])
         elif procedure.powers == "delegated" and (item.mandate_until is None or item.mandate_until < day):
-            yield str(_("代表会议要有居民（村民）会议的授权，才能决定这件事。"))
+            yield str(_("代表会议须经居民（村民）会议授权，才能决定该事项。"))
         if item.party_on is None or item.party_on > day:
-            yield str(_("这件事要先经党组织研究讨论，还没有记下是哪天。"))
+            yield str(_("该事项须先经党组织研究讨论，请登记研究日期。"))
 
 
 def list_obstacles_to_vote(procedure: Procedure, item: AgendaItemState, day: date) -> Iterator[str]:

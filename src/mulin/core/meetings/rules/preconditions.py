@@ -14,21 +14,21 @@ from mulin.core.refusals import Refusal, require
 def get_event_time(said: MeetingEntry, name: str = "at") -> datetime:
     """Return when an event happened, by default when it was recorded; refuse a time in the future."""
     at = parse_entry_datetime(said.payload[name]) if name in said.payload else said.at
-    require(at <= said.at, _("时间不能在将来。"))
+    require(at <= said.at, _("时间不能晚于当前时间。"))
     return at
 
 
 def require_meeting_not_over(state: MeetingState) -> None:
     """Refuse a meeting that has ended or was cancelled."""
-    require(state.phase not in HELD_PHASES, _("这个会已经开完了。"))
-    require(state.phase is not MeetingPhase.CANCELLED, _("这个会已经取消了。"))
+    require(state.phase not in HELD_PHASES, _("该会议已结束。"))
+    require(state.phase is not MeetingPhase.CANCELLED, _("该会议已取消。"))
 
 
 def get_agenda_item(state: MeetingState, order: int) -> AgendaItemState:
     """Return the agenda item with this order number, or refuse."""
     item = state.items.get(order)
     if item is None:
-        raise Refusal(_("没有这个议题。"))
+        raise Refusal(_("该议题不存在。"))
     return item
 
 
@@ -36,7 +36,7 @@ def get_signed_in_attendee(state: MeetingState, name: str) -> Seat:
     """Return the attendee who signed in to a meeting under a uuid, or refuse."""
     seat = state.seats.get(name)
     if seat is None:
-        raise Refusal(_("没有签到，请先签到。"))
+        raise Refusal(_("此人尚未签到，请先签到。"))
     return seat
 
 

@@ -41,11 +41,11 @@ class Headcount:
     def words(self) -> str:
         """Describe the headcount in words."""
         if self.quorum is None:
-            return _("在场 %(present)s") % {"present": self.present}
+            return _("在场 %(present)s 人") % {"present": self.present}
         facts = {"entitled": self.entitled, "present": self.present, "aside": self.conflicted}
         if self.conflicted:
-            return _("应到 %(entitled)s，在场 %(present)s，其中回避 %(aside)s") % facts
-        return _("应到 %(entitled)s，在场 %(present)s") % facts
+            return _("应到 %(entitled)s 人，在场 %(present)s 人，其中回避 %(aside)s 人") % facts
+        return _("应到 %(entitled)s 人，在场 %(present)s 人") % facts
 
 
 def list_attendees_present(seats: Mapping[str, Seat], moment: datetime) -> tuple[str, ...]:
@@ -151,6 +151,6 @@ def describe_missing_quorum(
         return ""
     count = compute_headcount_at(procedure, meeting, until, item)
     if not count.entitled:
-        return _("还没有写应到多少人，算不出够不够法定人数。")
+        return _("尚未填写应到人数，无法计算法定人数。")
     facts = {"time": format_clock_time(since), "count": count.words(), "needed": count.needed}
-    return _("%(time)s 起不足法定人数：%(count)s，至少要 %(needed)s。") % facts
+    return _("%(time)s 起不足法定人数：%(count)s，至少需 %(needed)s 人。") % facts

@@ -17,18 +17,18 @@ from mulin.core.meetings.rules.shipped_procedures import SHIPPED
 from mulin.core.meetings.rules.statutory import SINCE
 
 ELIGIBILITY_LABELS = {
-    "anyone": gettext_lazy("谁都可以来"),
+    "anyone": gettext_lazy("参会人员不限"),
     "residents": gettext_lazy("成年居民（村民）"),
-    "households": gettext_lazy("每户一位"),
+    "households": gettext_lazy("每户一名代表"),
     "representatives": gettext_lazy("代表"),
     "delegates": gettext_lazy("代表和居（村）委会成员"),
-    "supervisors": gettext_lazy("监督委员会成员；居（村）委会成员和他们的近亲属不能担任"),
+    "supervisors": gettext_lazy("监督委员会成员（居（村）委会成员及其近亲属不得担任）"),
     "owners": gettext_lazy("业主"),
-    "stakeholders": gettext_lazy("集体经济组织的成年成员；来不了的可以书面委托同一户的成年成员"),
+    "stakeholders": gettext_lazy("集体经济组织的成年成员；不能到会的，可书面委托同一户的成年成员"),
     "member_delegates": gettext_lazy("成员代表"),
     "members": gettext_lazy("议事会成员"),
     "party": gettext_lazy("党员"),
-    "affected": gettext_lazy("这件事牵涉到的人"),
+    "affected": gettext_lazy("与议题有利害关系的人员"),
 }
 CONVENOR_LABELS = {
     "committee": gettext_lazy("居（村）委会"),
@@ -41,21 +41,21 @@ CONVENOR_LABELS = {
 }
 CHANNEL = {"hand": gettext_lazy("举手"), "paper": gettext_lazy("书面票"), "secret": gettext_lazy("无记名票")}
 MAJORITY_BASE_LABELS = {
-    "present": gettext_lazy("在场有表决权的人"),
-    "entitled": gettext_lazy("应到的人"),
+    "present": gettext_lazy("在场有表决权人员"),
+    "entitled": gettext_lazy("应到人员"),
     "cast": gettext_lazy("有效票"),
-    "returned": gettext_lazy("参与表决的人"),
+    "returned": gettext_lazy("参与表决人员"),
 }
 POWERS = {
-    "everyday": gettext_lazy("日常的事；章程、公约、年度报告和牵涉全体的重要事项，要交居民（村民）会议"),
-    "advises": gettext_lazy("牵涉全体的重要事项只作提议，再交居民（村民）会议决定"),
-    "all": gettext_lazy("章程、公约（要报街道备案）、年度报告和牵涉全体的重要事项；先经党组织研究讨论"),
-    "delegated": gettext_lazy("居民（村民）会议授权的事；重要事项先经党组织研究讨论"),
+    "everyday": gettext_lazy("日常事务；章程、公约、年度报告和涉及全体居民利益的重要事项，须提交居民（村民）会议"),
+    "advises": gettext_lazy("涉及全体居民利益的重要事项只提出建议，提交居民（村民）会议决定"),
+    "all": gettext_lazy("章程、公约（须报街道备案）、年度报告和涉及全体居民利益的重要事项；先经党组织研究讨论"),
+    "delegated": gettext_lazy("居民（村民）会议授权的事项；重要事项先经党组织研究讨论"),
     "owners": SUBJECTS["owners"],
     "owners_major": SUBJECTS["owners_major"],
-    "collective": gettext_lazy("集体经济组织的一切事"),
+    "collective": gettext_lazy("集体经济组织的全部事务"),
     "collective_delegated": gettext_lazy(
-        "集体经济组织的事，五样除外：章程，确认成员，土地承包、宅基地和份额量化，土地补偿费，合并分立"
+        "集体经济组织事务，以下五项除外：章程，成员确认，土地承包、宅基地和份额量化，土地补偿费，合并分立"
     ),
 }
 _SHARES = {(1, 2): gettext_lazy("一半"), (1, 3): gettext_lazy("三分之一"), (2, 3): gettext_lazy("三分之二")}
@@ -76,7 +76,7 @@ class ProcedureFigure:
     @property
     def ground(self) -> str:
         """Return a short label for the legal or other basis of a meeting rule."""
-        return (self.source or _("本地定的")) if self.checked else _("没有对过原文")
+        return (self.source or _("本地规定")) if self.checked else _("未核对原文")
 
 
 def describe_required_fraction(share: Share) -> str:
@@ -128,7 +128,7 @@ def _describe_speaking_rules(procedure: Procedure) -> str:
     if procedure.speech_seconds:
         parts.append(_("每次 %(time)s 分钟") % {"time": format_speaking_time(procedure)})
     if procedure.alternate:
-        parts.append(_("赞成的、反对的轮着说"))
+        parts.append(_("赞成方与反对方轮流发言"))
     if procedure.neutral_chair:
         parts.append(_("主持人不参加讨论"))
     return _("，").join(parts)
@@ -144,42 +144,44 @@ def _make_optional_field_formatter(name: str, words: object) -> Callable[[Proced
 
 
 _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
-    ("convenes", gettext_lazy("谁来召集"), describe_convenors),
-    ("eligible", gettext_lazy("谁来议"), lambda one: str(ELIGIBILITY_LABELS[one.eligible])),
-    ("least_age", gettext_lazy("年龄"), _make_optional_field_formatter("least_age", gettext_lazy("满 %(n)s 周岁"))),
+    ("convenes", gettext_lazy("召集单位"), describe_convenors),
+    ("eligible", gettext_lazy("参会人员"), lambda one: str(ELIGIBILITY_LABELS[one.eligible])),
+    ("least_age", gettext_lazy("年龄"), _make_optional_field_formatter("least_age", gettext_lazy("年满 %(n)s 周岁"))),
     (
         "representatives_share",
-        gettext_lazy("组成人员里的代表"),
+        gettext_lazy("代表所占比例"),
         _make_fraction_field_formatter("representatives_share"),
     ),
-    ("women_share", gettext_lazy("组成人员里的妇女代表"), _make_fraction_field_formatter("women_share")),
-    ("powers", gettext_lazy("能定什么"), lambda one: str(POWERS.get(one.powers, ""))),
+    ("women_share", gettext_lazy("妇女代表所占比例"), _make_fraction_field_formatter("women_share")),
+    ("powers", gettext_lazy("职权范围"), lambda one: str(POWERS.get(one.powers, ""))),
     (
         "consent",
-        gettext_lazy("自愿"),
-        _make_optional_field_formatter("consent", gettext_lazy("各方都同意调解、接受调解员、同意公开，才能开")),
+        gettext_lazy("自愿原则"),
+        _make_optional_field_formatter("consent", gettext_lazy("须各方同意调解、接受调解员并同意公开")),
     ),
     (
         "supervisor_chairs",
         gettext_lazy("民主评议"),
-        _make_optional_field_formatter("supervisor_chairs", gettext_lazy("监督委员会主持；连续两次不称职，职务终止")),
+        _make_optional_field_formatter(
+            "supervisor_chairs", gettext_lazy("由监督委员会主持；连续两次被评议不称职的，职务终止")
+        ),
     ),
     (
         "every_months",
-        gettext_lazy("多久开一次"),
+        gettext_lazy("召开频次"),
         _make_optional_field_formatter("every_months", gettext_lazy("每 %(n)s 个月至少一次")),
     ),
-    ("demand_share", gettext_lazy("多少人提议就要开"), _make_fraction_field_formatter("demand_share")),
+    ("demand_share", gettext_lazy("提议召开所需比例"), _make_fraction_field_formatter("demand_share")),
     (
         "demand_representatives",
-        gettext_lazy("多少代表提议就要开"),
+        gettext_lazy("代表提议所需比例"),
         _make_fraction_field_formatter("demand_representatives"),
     ),
     (
         "notice_days",
-        gettext_lazy("贴通知"),
+        gettext_lazy("会议通知"),
         lambda one: (
-            _("提前 %(days)s贴出") % {"days": describe_day_count(one, "notice_days")} if one.notice_days else ""
+            _("提前 %(days)s张贴") % {"days": describe_day_count(one, "notice_days")} if one.notice_days else ""
         ),
     ),
     (
@@ -191,7 +193,7 @@ _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
         "material_days",
         gettext_lazy("材料"),
         lambda one: (
-            _("提前 %(days)s送到") % {"days": describe_day_count(one, "material_days")} if one.material_days else ""
+            _("提前 %(days)s送达") % {"days": describe_day_count(one, "material_days")} if one.material_days else ""
         ),
     ),
     (
@@ -201,38 +203,38 @@ _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
     ),
     (
         "affected_share",
-        gettext_lazy("代表里牵涉到的人"),
+        gettext_lazy("利害关系人代表比例"),
         _make_fraction_field_formatter("affected_share"),
     ),
     (
         "quorum",
-        gettext_lazy("到多少人才算数"),
+        gettext_lazy("法定出席人数"),
         lambda one: (
-            _("应到的人%(share)s") % {"share": describe_required_fraction(one.quorum)} if one.quorum else _("没有要求")
+            _("应到人员%(share)s") % {"share": describe_required_fraction(one.quorum)} if one.quorum else _("不作要求")
         ),
     ),
-    ("majority", gettext_lazy("怎样算通过"), _describe_majority_rule),
+    ("majority", gettext_lazy("通过条件"), _describe_majority_rule),
     (
         "by_area",
         gettext_lazy("专有部分面积"),
-        _make_optional_field_formatter("by_area", gettext_lazy("参与的、赞成的，按人数和按面积都要够")),
+        _make_optional_field_formatter("by_area", gettext_lazy("参与比例和赞成比例，按人数和面积均须达到")),
     ),
-    ("channels", gettext_lazy("怎么表决"), lambda one: _("、").join(str(CHANNEL[way]) for way in one.channels)),
+    ("channels", gettext_lazy("表决方式"), lambda one: _("、").join(str(CHANNEL[way]) for way in one.channels)),
     ("speech_seconds", gettext_lazy("发言"), _describe_speaking_rules),
     (
         "speeches_each",
-        gettext_lazy("每人最多说几次"),
+        gettext_lazy("每人发言次数上限"),
         lambda one: _("每人最多 %(count)s 次") % {"count": one.speeches_each} if one.speeches_each else "",
     ),
     (
         "answer_opinions",
         gettext_lazy("意见"),
-        lambda one: _("每一条都要答复：采纳、部分采纳，不采纳要说理由") if one.answer_opinions else "",
+        lambda one: _("逐条答复采纳、部分采纳或不采纳；不采纳的须说明理由") if one.answer_opinions else "",
     ),
     (
         "proxies",
-        gettext_lazy("请人代"),
-        lambda one: _("一个人最多代 %(most)s 位") % {"most": one.proxies} if one.proxies else "",
+        gettext_lazy("委托参会"),
+        lambda one: _("每人最多接受 %(most)s 人委托") % {"most": one.proxies} if one.proxies else "",
     ),
     (
         "summary_days",
@@ -288,6 +290,6 @@ def summarize_procedure(procedure: Procedure) -> str:
     if procedure.notice_days:
         parts.append(_("提前 %(days)s通知") % {"days": describe_day_count(procedure, "notice_days")})
     if procedure.quorum:
-        parts.append(_("应到的人%(share)s到场") % {"share": describe_required_fraction(procedure.quorum)})
+        parts.append(_("应到人员%(share)s到场") % {"share": describe_required_fraction(procedure.quorum)})
     parts.append(_describe_majority_rule(procedure))
     return " · ".join(parts)

@@ -21,7 +21,7 @@ def can_record_afterwards(state: MeetingState) -> bool:
 
 def apply_meeting_recorded(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Mark a meeting as held at the stated time, or correct what was stated; its attendees move with the time."""
-    require(can_record_afterwards(state), _("这个会要按议事规程登记，请到会议的页面上办理。"))
+    require(can_record_afterwards(state), _("该会议须按议事规程登记，请到会议详情页办理。"))
     payload = entry.payload
     starts_at = get_event_time(entry, "starts_at")
 
@@ -32,7 +32,7 @@ def apply_meeting_recorded(state: MeetingState, entry: MeetingEntry) -> MeetingS
     items = dict(state.items)
     for order, text in payload["results"]:
         item = get_agenda_item(state, order)
-        require(not item.disposition, _("这个议题已经记过结果了。"))
+        require(not item.disposition, _("该议题已登记结果。"))
         items[order] = replace(item, disposition=text)
 
     return replace(
@@ -55,7 +55,7 @@ def apply_meeting_recorded(state: MeetingState, entry: MeetingEntry) -> MeetingS
 
 def apply_record_withdrawn(state: MeetingState, _entry: MeetingEntry) -> MeetingState:
     """Cancel a meeting that was written down by mistake, and drop its attendance."""
-    require(state.is_recorded and state.phase is MeetingPhase.HELD, _("这个会要按议事规程登记，请到会议的页面上办理。"))
+    require(state.is_recorded and state.phase is MeetingPhase.HELD, _("该会议须按议事规程登记，请到会议详情页办理。"))
     return replace(state, phase=MeetingPhase.CANCELLED, seats={}, unnamed=0)
 
 

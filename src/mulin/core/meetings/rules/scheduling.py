@@ -59,12 +59,12 @@ def apply_meeting_called(state: MeetingState, said: MeetingEntry) -> MeetingStat
     fact = said.payload
     starts_at = parse_entry_datetime(fact["starts_at"])
     again = state.phase is MeetingPhase.INQUORATE
-    require(state.phase is not MeetingPhase.OPEN, _("会正在开，不能改时间地点。"))
-    require(again or not state.sitting_seats, _("已经有人签到，不能再改时间地点。"))
-    require(starts_at <= said.at + MAX_TIME_AHEAD, _("开会的时间太远了，请检查年份。"))
-    require(starts_at >= said.at - MAX_TIME_BACK, _("开会的时间太早了，请检查年份。"))
-    require(fact["room"], _("请写在哪里开。"))
-    require(fact.get("entitled", 0) >= 0, _("应到的人数不能小于 0。"))
+    require(state.phase is not MeetingPhase.OPEN, _("会议正在进行，不能修改时间地点。"))
+    require(again or not state.sitting_seats, _("已有人员签到，不能修改时间地点。"))
+    require(starts_at <= said.at + MAX_TIME_AHEAD, _("会议时间过晚，请检查年份。"))
+    require(starts_at >= said.at - MAX_TIME_BACK, _("会议时间过早，请检查年份。"))
+    require(fact["room"], _("请填写会议地点。"))
+    require(fact.get("entitled", 0) >= 0, _("应到人数不能小于 0。"))
     moved = again or (state.starts_at is not None and starts_at != state.starts_at)
     after = replace(
         state,
@@ -108,12 +108,12 @@ def apply_agenda_item_added(state: MeetingState, said: MeetingEntry) -> MeetingS
     """Add an agenda item; one added after the notice may be discussed but not voted on."""
     require_meeting_not_over(state)
     fact = said.payload
-    require(fact["order"] == state.next_order, _("议题的次序不对。"))
-    require(fact["title"], _("请写议题。"))
+    require(fact["order"] == state.next_order, _("议题顺序有误。"))
+    require(fact["title"], _("请填写议题。"))
     about = fact["about"]
     purpose = fact.get("purpose", "")
-    require(not about or all(item.about != about for item in state.items.values()), _("这件事已经在议题里了。"))
-    require(not purpose or purpose in PURPOSES, _("请选这个议题是通报、听意见、表决还是评议。"))
+    require(not about or all(item.about != about for item in state.items.values()), _("该事项已列入议题。"))
+    require(not purpose or purpose in PURPOSES, _("请选择议题类型：通报、听取意见、表决或评议。"))
     item = AgendaItemState(
         fact["title"], about, purpose=purpose, unannounced=bool(state.notices), subject=fact.get("subject", "")
     )
@@ -126,10 +126,10 @@ def apply_agenda_item_classified(state: MeetingState, said: MeetingEntry) -> Mee
     require_meeting_not_over(state)
     fact = said.payload
     item = get_agenda_item(state, fact["order"])
-    require(not item.disposition, _("这个议题已经有结果了。"))
-    require(fact["subject"] in SUBJECTS, _("请选是哪一类事。"))
+    require(not item.disposition, _("该议题已有结果。"))
+    require(fact["subject"] in SUBJECTS, _("请选择事项类别。"))
     party_on, until = (date.fromisoformat(fact[name]) if fact[name] else None for name in ("party_on", "mandate_until"))
-    require(party_on is None or party_on <= to_local_date(said.at), _("党组织讨论的日子不能在将来。"))
+    require(party_on is None or party_on <= to_local_date(said.at), _("党组织研究日期不能晚于今天。"))
     after = replace(
         item,
         subject=fact["subject"],
@@ -151,9 +151,9 @@ def apply_agenda_material_sent(state: MeetingState, said: MeetingEntry) -> Meeti
     require_meeting_not_over(state)
     fact = said.payload
     item = get_agenda_item(state, fact["order"])
-    require(fact["text"] or fact["files"], _("请写材料的内容，或者选一个文件。"))
+    require(fact["text"] or fact["files"], _("请填写材料内容或上传文件。"))
     at = parse_entry_datetime(fact["handed_at"]) if "handed_at" in fact else said.at
-    require(at <= said.at, _("发材料的时间不能在将来。"))
+    require(at <= said.at, _("材料送达时间不能晚于当前时间。"))
     sent = replace(
         item,
         material_at=at,
@@ -166,10 +166,10 @@ def apply_agenda_material_sent(state: MeetingState, said: MeetingEntry) -> Meeti
 def apply_added_to_meeting_roll(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Add lines to a meeting's roll of entitled people."""
     require_meeting_not_over(state)
-    require(said.payload["lines"], _("名单是空的。"))
+    require(said.payload["lines"], _("名单为空，请至少添加一人。"))
     roll = dict(state.roll)
     for line in said.payload["lines"]:
-        require(line["listed"] not in roll, _("名单上已经有了。"))
+        require(line["listed"] not in roll, _("此人已在名单中。"))
         roll[line["listed"]] = RollLineState(line["capacity"], affected=line["affected"])
     return replace(state, roll=roll)
 
@@ -178,8 +178,8 @@ def apply_removed_from_meeting_roll(state: MeetingState, said: MeetingEntry) -> 
     """Remove a line from a meeting's roll, unless somebody is signed in for it."""
     require_meeting_not_over(state)
     name = said.payload["listed"]
-    require(name in state.roll, _("名单上没有这一位。"))
-    require(all(seat.listed != name for seat in state.sitting_seats.values()), _("已经签到的人不能从名单上去掉。"))
+    require(name in state.roll, _("名单中没有此人。"))
+    require(all(seat.listed != name for seat in state.sitting_seats.values()), _("已签到的人员不能移出名单。"))
     return replace(state, roll={uuid: line for uuid, line in state.roll.items() if uuid != name})
 
 
@@ -187,11 +187,11 @@ def apply_invitation_sent(state: MeetingState, said: MeetingEntry) -> MeetingSta
     """Add the invitation of an office holder or a unit to a meeting's state."""
     require_meeting_not_over(state)
     fact = said.payload
-    require(bool(fact["office"]) != bool(fact["unit"]), _("请选一位任职的人，或者一个单位。"))
+    require(bool(fact["office"]) != bool(fact["unit"]), _("请选择任职人员或单位。"))
     guest = InvitationState(fact["office"], fact["unit"])
     require(
         all((one.office, one.unit) != (guest.office, guest.unit) for one in state.invited.values()),
-        _("已经请过了。"),
+        _("已邀请，无需重复邀请。"),
     )
     return replace(state, invited={**state.invited, fact["invited"]: guest})
 
@@ -201,9 +201,9 @@ def apply_invitation_answered(state: MeetingState, said: MeetingEntry) -> Meetin
     require_meeting_not_over(state)
     fact = said.payload
     guest = state.invited.get(fact["invited"])
-    require(guest is not None, _("没有请过这一位。"))
+    require(guest is not None, _("未邀请该人员或单位。"))
     assert guest is not None  # noqa: S101  asked just above
-    require(fact["answer"] in ANSWERS, _("请选来、派人来，或者不来。"))
+    require(fact["answer"] in ANSWERS, _("请选择是否参会。"))
     words = fact["words"]["sealed"] if fact["words"] else ""
     after = replace(guest, answer=fact["answer"], words=words)
     return replace(state, invited={**state.invited, fact["invited"]: after})
@@ -214,10 +214,10 @@ def apply_notice_posted(state: MeetingState, said: MeetingEntry) -> MeetingState
     require_meeting_not_over(state)
     fact = said.payload
     posted_at = parse_entry_datetime(fact["posted_at"])
-    require(posted_at <= said.at, _("贴通知的时间不能在将来。"))
-    require(posted_at >= said.at - MAX_TIME_BACK, _("贴通知的时间太早了，请检查年份。"))
-    require(fact["where"], _("请写贴在哪里。"))
-    require(state.phase is MeetingPhase.NOTICED and state.starts_at is not None, _("还没有定开会的时间和地点。"))
+    require(posted_at <= said.at, _("张贴时间不能晚于当前时间。"))
+    require(posted_at >= said.at - MAX_TIME_BACK, _("张贴时间过早，请检查年份。"))
+    require(fact["where"], _("请填写张贴位置。"))
+    require(state.phase is MeetingPhase.NOTICED and state.starts_at is not None, _("尚未确定会议的时间和地点。"))
     procedure = state.procedure
     if procedure is not None and not state.notices:
         require_no_blocking_violations(list_meeting_action_violations(procedure, state, "notice", posted_at))

@@ -45,16 +45,16 @@ def apply_attendee_signed_in(state: MeetingState, said: MeetingEntry) -> Meeting
     """Add a person who signed in to the attendees in a meeting's state."""
     fact = said.payload
     came_at = _get_checked_event_time(state, said, "came_at")
-    require(state.starts_at is not None, _("还没有定开会的时间和地点。"))
+    require(state.starts_at is not None, _("尚未确定会议的时间和地点。"))
     sitting, ends = _find_meeting_sitting_at_time(state, came_at)
     if ends is None:
-        require(state.phase is not MeetingPhase.INQUORATE, _("人没有到齐，会要另外定时间。"))
+        require(state.phase is not MeetingPhase.INQUORATE, _("到会人数不足，会议需另定时间。"))
         require(
             state.starts_at and said.at >= state.starts_at - SIGN_IN_LEAD_TIME,
-            _("离开会还早，开会前三小时起可以签到。"),
+            _("尚未到签到时间，会前 3 小时开始签到。"),
         )
-        require(state.starts_at and came_at >= state.starts_at - SIGN_IN_LEAD_TIME, _("签到的时间比开会早太多了。"))
-    require(fact["seat"] not in state.seats, _("已经签到了。"))
+        require(state.starts_at and came_at >= state.starts_at - SIGN_IN_LEAD_TIME, _("签到时间过早，请核对。"))
+    require(fact["seat"] not in state.seats, _("此人已签到。"))
     seat = Seat(
         fact["capacity"],
         fact["office"],
@@ -83,9 +83,9 @@ def _find_meeting_sitting_at_time(state: MeetingState, at: datetime) -> tuple[in
 def _require_voter_not_yet_signed_in(state: MeetingState, seat: Seat) -> None:
     if not seat.listed:
         return
-    require(seat.listed in state.roll, _("名单上没有这一位。"))
+    require(seat.listed in state.roll, _("名单中没有此人。"))
     there = (other for other in state.seats.values() if other.sitting == seat.sitting)
-    require(all(other.listed != seat.listed for other in there), _("名单上的这一位已经签到了。"))
+    require(all(other.listed != seat.listed for other in there), _("名单中的此人已签到。"))
 
 
 def _require_valid_proxy(state: MeetingState, seat: Seat) -> None:
@@ -93,10 +93,10 @@ def _require_valid_proxy(state: MeetingState, seat: Seat) -> None:
     if not seat.proxy:
         return
     most = state.procedure.proxies if state.procedure else 0
-    require(most, _("按规程，这个会不能请人代。"))
-    require(not get_signed_in_attendee(state, seat.proxy).proxy, _("代人来的人要自己在场。"))
+    require(most, _("按规程，本次会议不能委托他人参会。"))
+    require(not get_signed_in_attendee(state, seat.proxy).proxy, _("受托人须本人在场。"))
     standing = sum(other.proxy == seat.proxy for other in state.seats.values())
-    require(standing < most, _("一个人最多代 %(most)s 位。") % {"most": most})
+    require(standing < most, _("每人最多接受 %(most)s 人委托。") % {"most": most})
 
 
 def apply_attendee_signed_out(state: MeetingState, said: MeetingEntry) -> MeetingState:
@@ -105,9 +105,9 @@ def apply_attendee_signed_out(state: MeetingState, said: MeetingEntry) -> Meetin
     left_at = _get_checked_event_time(state, said, "left_at")
     seat = get_signed_in_attendee(state, fact["seat"])
     ended = {one.at for one in state.broken}
-    require(seat.left_at is None or (seat.left_at in ended and left_at < seat.left_at), _("已经签退了。"))
+    require(seat.left_at is None or (seat.left_at in ended and left_at < seat.left_at), _("此人已签退。"))
     since = seat.away[-1][1] if seat.away else seat.came_at
-    require(since <= left_at, _("签退的时间不能早于签到。"))
+    require(since <= left_at, _("签退时间不能早于签到时间。"))
     return replace(state, seats={**state.seats, fact["seat"]: replace(seat, left_at=left_at)})
 
 
@@ -116,10 +116,10 @@ def apply_attendee_returned(state: MeetingState, said: MeetingEntry) -> MeetingS
     fact = said.payload
     at = _get_checked_event_time(state, said)
     seat = get_signed_in_attendee(state, fact["seat"])
-    require(seat.left_at is not None, _("这位没有离场。"))
+    require(seat.left_at is not None, _("此人未离场。"))
     assert seat.left_at is not None  # noqa: S101  asked just above
     sitting, ends = _find_meeting_sitting_at_time(state, at)
-    require(seat.sitting == sitting and seat.left_at <= at, _("回来的时间不能早于离场。"))
+    require(seat.sitting == sitting and seat.left_at <= at, _("返回时间不能早于离场时间。"))
     after = replace(seat, away=(*seat.away, (seat.left_at, at)), left_at=ends)
     return replace(state, seats={**state.seats, fact["seat"]: after})
 
@@ -129,9 +129,9 @@ def apply_attendee_recused(state: MeetingState, said: MeetingEntry) -> MeetingSt
     fact = said.payload
     _get_checked_event_time(state, said)
     item = get_agenda_item(state, fact["order"])
-    require(not item.disposition, _("这个议题已经有结果了。"))
+    require(not item.disposition, _("该议题已有结果。"))
     seat = get_signed_in_attendee(state, fact["seat"])
-    require(fact["order"] not in seat.conflicts, _("已经记了回避。"))
+    require(fact["order"] not in seat.conflicts, _("此人已登记回避。"))
     after = replace(seat, conflicts=seat.conflicts | {fact["order"]})
     return replace(state, seats={**state.seats, fact["seat"]: after})
 
@@ -140,7 +140,7 @@ def apply_meeting_chair_chosen(state: MeetingState, said: MeetingEntry) -> Meeti
     """Make an attendee who is present the chair of the meeting."""
     require_meeting_not_over(state)
     at = _get_checked_event_time(state, said)
-    require(get_signed_in_attendee(state, said.payload["seat"]).is_present_at(at), _("主持的人要在场。"))
+    require(get_signed_in_attendee(state, said.payload["seat"]).is_present_at(at), _("主持人须在场。"))
     return replace(state, chair=said.payload["seat"])
 
 
@@ -158,14 +158,14 @@ def apply_sitting_adjourned(state: MeetingState, said: MeetingEntry) -> MeetingS
     at = _get_checked_event_time(state, said)
     fact = said.payload
     procedure = state.procedure
-    require(procedure is not None and procedure.quorum is not None, _("这个会没有法定人数的要求。"))
+    require(procedure is not None and procedure.quorum is not None, _("本次会议没有法定人数要求。"))
     assert procedure is not None  # noqa: S101  asked just above
     begun = state.opened_at or state.starts_at
-    require(begun is not None and at >= begun, _("会还没有开。"))
+    require(begun is not None and at >= begun, _("会议尚未开始。"))
     assert begun is not None  # noqa: S101  asked just above
-    require(describe_missing_quorum(procedure, state, at), _("在场的人够法定人数，不用改期。"))
+    require(describe_missing_quorum(procedure, state, at), _("在场人数已达法定人数，无需改期。"))
     head = compute_headcount_at(procedure, state, at)
-    require((head.entitled, head.counted) == (fact["entitled"], fact["present"]), _("在场的人数不对。"))
+    require((head.entitled, head.counted) == (fact["entitled"], fact["present"]), _("在场人数有误，请核对。"))
     seats = {
         name: replace(seat, left_at=at) if seat.sitting == state.sitting and seat.left_at is None else seat
         for name, seat in state.seats.items()

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from decimal import Decimal
 
 from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
 
 from mulin.core.meetings.rules.procedure import Procedure
 from mulin.core.meetings.rules.share import Share
@@ -83,24 +84,24 @@ class MotionVerdict:
 def require_plausible_tally(procedure: Procedure, tally: MotionTally) -> None:
     """Refuse vote counts that are impossible or that the procedure does not allow."""
     if procedure.majority is None:
-        raise Refusal(_("按“%(title)s”的规程，这个会不表决。") % {"title": procedure.name})
+        raise Refusal(_("按“%(title)s”的规程，本次会议不进行表决。") % {"title": procedure.name})
     if not tally.counts:
-        raise Refusal(_("还没有填票数。"))
+        raise Refusal(_("请填写票数。"))
     seen: set[str] = set()
     for count in tally.counts:
         if count.channel not in procedure.channels:
-            raise Refusal(_("规程里没有这种表决方式。"))
+            raise Refusal(_("规程不允许这种表决方式。"))
         if count.channel in seen:
-            raise Refusal(_("同一种表决方式填了两次，请合成一行。"))
+            raise Refusal(_("同一表决方式重复填写，请合并为一行。"))
         seen.add(count.channel)
         if min(count.yes, count.no, count.abstain, count.invalid, count.issued or 0) < 0:
             raise Refusal(_("票数不能小于 0。"))
         if count.issued is not None and count.returned > count.issued:
             params = {"returned": count.returned, "issued": count.issued}
-            raise Refusal(_("收回 %(returned)s 张，只发出 %(issued)s 张，请重新清点。") % params)
+            raise Refusal(_("收回 %(returned)s 张，多于发出的 %(issued)s 张，请重新清点。") % params)
     if tally.returned > tally.present:
         params = {"votes": tally.returned, "present": tally.present}
-        raise Refusal(_("一共 %(votes)s 票，多于在场有表决权的 %(present)s 人，请重新清点。") % params)
+        raise Refusal(_("共 %(votes)s 票，多于在场有表决权的 %(present)s 人，请重新清点。") % params)
     if sum(count.issued or 0 for count in tally.counts) > tally.present:
         params = {"votes": sum(count.issued or 0 for count in tally.counts), "present": tally.present}
         raise Refusal(_("发出 %(votes)s 张，多于在场有表决权的 %(present)s 人，请重新清点。") % params)
@@ -118,17 +119,17 @@ def _evaluate_owners_vote(quorum: Share, majority: Share, tally: MotionTally) ->
         "needed": majority.least(area),
     }
     params = {name: Decimal(value) / 100 for name, value in areas.items()} | {"people": quorum.least(tally.entitled)}
-    require(0 < area <= tally.area, _("请写参与表决的面积，不能多于全体业主的 %(all)s 平方米。") % params)
+    require(0 < area <= tally.area, _("请填写参与表决的面积，不能超过全体业主的 %(all)s 平方米。") % params)
     is_consistent = (
         0 <= area_yes <= area
         and bool(area_yes) == bool(tally.yes)
         and (area_yes == area) == (tally.yes == tally.returned)
     )
-    require(is_consistent, _("赞成的面积和票数对不上，请重新加一遍。"))
+    require(is_consistent, _("赞成面积与票数不符，请重新核算。"))
     has_quorum = quorum.reached(tally.returned, tally.entitled) and quorum.reached(area, tally.area)
-    summary = _("；参与的面积 %(area)s 平方米，赞成 %(yes)s，至少要 %(needed)s")
+    summary = _("；参与表决面积 %(area)s 平方米，赞成 %(yes)s 平方米，通过需 %(needed)s 平方米")
     if not has_quorum:
-        summary += _("；参与的不够，至少要 %(people)s 人、%(quorum)s 平方米")
+        summary += _("；参与比例不足，至少需 %(people)s 人、%(quorum)s 平方米")
     return has_quorum and majority.reached(area_yes, area), summary % params
 
 
@@ -148,16 +149,16 @@ def compute_motion_verdict(procedure: Procedure, tally: MotionTally) -> MotionVe
     params = {"of": base_count, "yes": tally.yes, "no": tally.no, "abstain": tally.abstain, "needed": needed}
     base_text = {
         "present": _("在场有表决权的 %(of)s 人"),
-        "entitled": _("应到的 %(of)s 人"),
+        "entitled": _("按应到 %(of)s 人计"),
         "returned": _("参与表决的 %(of)s 人"),
         "cast": _("有效票 %(of)s 张"),
     }[procedure.base] % params
-    votes_text = _("赞成 %(yes)s，反对 %(no)s，弃权 %(abstain)s；至少要 %(needed)s 票赞成") % params
+    votes_text = _("赞成 %(yes)s 票，反对 %(no)s 票，弃权 %(abstain)s 票；通过需 %(needed)s 票赞成") % params
     if procedure.by_area and procedure.quorum:
         passed_by_area, area_text = _evaluate_owners_vote(procedure.quorum, majority, tally)
         passed = passed and passed_by_area
         votes_text = votes_text + area_text
-    result = _("通过") if passed else _("没有通过")
+    result = _("通过") if passed else pgettext("vote", "未通过")
     return MotionVerdict(
         passed,
         needed,

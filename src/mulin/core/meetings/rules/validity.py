@@ -65,7 +65,7 @@ def describe_short_notice_period(procedure: Procedure, starts_at: datetime, post
         "days": procedure.notice_days,
         "first": format_short_date(to_local_date(posted_at) + timedelta(days=procedure.notice_days)),
     }
-    return _("通知少 %(short)s 天：要提前 %(days)s 天，最早 %(first)s 可以开。") % facts
+    return _("通知期还差 %(short)s 天：须提前 %(days)s 天通知，最早可于 %(first)s 召开。") % facts
 
 
 def describe_late_meeting_notice(procedure: Procedure, meeting: MeetingState, posted_at: datetime) -> str:
@@ -73,7 +73,7 @@ def describe_late_meeting_notice(procedure: Procedure, meeting: MeetingState, po
     if meeting.starts_at is None:
         return ""
     if meeting.urgent:
-        return "" if posted_at < meeting.starts_at else _("临时通知也要在开会以前发出。")
+        return "" if posted_at < meeting.starts_at else _("临时通知也须在会议开始前发出。")
     return describe_short_notice_period(procedure, meeting.starts_at, posted_at)
 
 
@@ -88,7 +88,7 @@ def _check_representatives_on_roll(procedure: Procedure, meeting: MeetingState) 
     if have < least:
         facts = {"short": least - have, "least": least, "have": have}
         yield ProcedureViolation(
-            "representatives", _("代表少 %(short)s 人：至少 %(least)s 人，名单上有 %(have)s 人。") % facts
+            "representatives", _("代表还差 %(short)s 人：至少需 %(least)s 人，名单现有 %(have)s 人。") % facts
         )
     share = procedure.affected_share
     if share is not None and have:
@@ -97,7 +97,7 @@ def _check_representatives_on_roll(procedure: Procedure, meeting: MeetingState) 
             facts = {"needed": share.least(have), "have": have, "touched": touched}
             yield ProcedureViolation(
                 "affected",
-                _("利害关系人太少：%(have)s 名代表里至少要 %(needed)s 名，现有 %(touched)s 名。") % facts,
+                _("利害关系人不足：%(have)s 名代表中至少需 %(needed)s 名，现有 %(touched)s 名。") % facts,
             )
 
 
@@ -105,9 +105,9 @@ def _check_notice_may_be_posted(
     procedure: Procedure, meeting: MeetingState, at: datetime, _item: int | None
 ) -> Iterator[ProcedureViolation]:
     if not meeting.items:
-        yield ProcedureViolation("agenda", _("还没有议题：通知上要写明议什么。"))
+        yield ProcedureViolation("agenda", _("请先新增议题，通知须写明会议议题。"))
     if meeting.starts_at is None:
-        yield ProcedureViolation("time", _("还没有定开会的时间和地点。"))
+        yield ProcedureViolation("time", _("尚未确定会议的时间和地点。"))
     elif words := describe_late_meeting_notice(procedure, meeting, at):
         yield ProcedureViolation("notice", words, blocks=procedure.is_binding)
     yield from _check_representatives_on_roll(procedure, meeting)
@@ -117,7 +117,7 @@ def _check_notice_was_posted(procedure: Procedure, meeting: MeetingState) -> Ite
     if not procedure.notice_days or meeting.starts_at is None:
         return
     if not meeting.notices:
-        words = _("没有贴出通知的记录：要提前 %(days)s 天贴出。") % {"days": procedure.notice_days}
+        words = _("未登记通知张贴情况，通知须提前 %(days)s 天张贴。") % {"days": procedure.notice_days}
         yield ProcedureViolation("posted", words, blocks=procedure.is_binding)
         return
     first = min(notice.posted_at for notice in meeting.notices)
@@ -129,13 +129,13 @@ def _check_meeting_may_open(
     procedure: Procedure, meeting: MeetingState, at: datetime, _item: int | None
 ) -> Iterator[ProcedureViolation]:
     if meeting.phase is not MeetingPhase.NOTICED or meeting.starts_at is None:
-        yield ProcedureViolation("phase", _("会没有在“已通知”这一步，不能宣布开会。"))
+        yield ProcedureViolation("phase", _("会议不是“已通知”状态，不能宣布开会。"))
         return
     early = at < meeting.starts_at - SIGN_IN_LEAD_TIME
     if early:
-        yield ProcedureViolation("early", _("离开会还早。"))
+        yield ProcedureViolation("early", _("尚未到会议时间。"))
     if not meeting.items:
-        yield ProcedureViolation("agenda", _("还没有议题：通知上要写明议什么。"))
+        yield ProcedureViolation("agenda", _("请先新增议题，通知须写明会议议题。"))
     yield from _check_notice_was_posted(procedure, meeting)
     yield from (ProcedureViolation("call", words) for words in list_meeting_announcement_faults(procedure, meeting))
     late = procedure.material_first and any(
@@ -144,18 +144,18 @@ def _check_meeting_may_open(
     if late and meeting.material_by:
         yield ProcedureViolation(
             "material",
-            _("听证材料最晚要在 %(day)s 送到，否则要改期。") % {"day": format_short_date(meeting.material_by)},
+            _("听证材料最迟须于 %(day)s 送达，否则须改期。") % {"day": format_short_date(meeting.material_by)},
         )
     yield from _check_representatives_on_roll(procedure, meeting)
     if procedure.quorum is not None and not count_entitled_voters(meeting):
-        yield ProcedureViolation("entitled", _("还没有写应到多少人，算不出够不够法定人数。"))
+        yield ProcedureViolation("entitled", _("尚未填写应到人数，无法计算法定人数。"))
     elif not early and (words := describe_missing_quorum(procedure, meeting, at)):
         # A meeting that votes may open and wait for its quorum; hearings and representatives' meetings may not.
         yield ProcedureViolation(
             "quorum", words, blocks=procedure.majority is None or procedure.eligible == "delegates"
         )
     if procedure.neutral_chair and not meeting.chair:
-        yield ProcedureViolation("chair", _("还没有写谁来主持。"), blocks=False)
+        yield ProcedureViolation("chair", _("请先确定主持人。"), blocks=False)
 
 
 def _check_quorum(
@@ -174,24 +174,24 @@ def _check_vote_may_be_held(
     procedure: Procedure, meeting: MeetingState, at: datetime, order: int | None
 ) -> Iterator[ProcedureViolation]:
     if procedure.majority is None:
-        yield ProcedureViolation("no_votes", _("按“%(title)s”的规程，这个会不表决。") % {"title": procedure.name})
+        yield ProcedureViolation("no_votes", _("按“%(title)s”的规程，本次会议不进行表决。") % {"title": procedure.name})
         return
     if meeting.opened_at is None or at < meeting.opened_at or meeting.phase is not MeetingPhase.OPEN:
-        yield ProcedureViolation("phase", _("会没有在开，不能表决。"))
+        yield ProcedureViolation("phase", _("会议未在进行中，不能表决。"))
         return
     item = meeting.items.get(order) if order is not None else None
     if item is None:
-        yield ProcedureViolation("item", _("没有这个议题。"))
+        yield ProcedureViolation("item", _("该议题不存在。"))
         return
     if item.disposition:
-        yield ProcedureViolation("settled", _("这个议题已经有结果了。"))
+        yield ProcedureViolation("settled", _("该议题已有结果。"))
     if item.unannounced:
-        yield ProcedureViolation("unannounced", _("这个议题没有写进通知，今天只能谈，不能表决。"))
+        yield ProcedureViolation("unannounced", _("该议题未列入通知，本次只能讨论，不能表决。"))
     if item.purpose in ("inform", "hear"):
-        yield ProcedureViolation("purpose", _("这个议题不是拿来表决的。"))
+        yield ProcedureViolation("purpose", _("该议题不是表决议题。"))
     elif _is_agenda_material_late(meeting, item):
         by = format_short_date(meeting.material_by) if meeting.material_by else ""
-        yield ProcedureViolation("material", _("材料没有在 %(day)s 以前送到，今天不能表决。") % {"day": by})
+        yield ProcedureViolation("material", _("材料未在 %(day)s 前送达，本次不能表决。") % {"day": by})
     yield from (
         ProcedureViolation("powers", words) for words in list_obstacles_to_vote(procedure, item, to_local_date(at))
     )
@@ -213,11 +213,11 @@ def _check_meeting_may_close(
     _procedure: Procedure, meeting: MeetingState, at: datetime, _item: int | None
 ) -> Iterator[ProcedureViolation]:
     if meeting.phase is not MeetingPhase.OPEN or meeting.opened_at is None or at < meeting.opened_at:
-        yield ProcedureViolation("phase", _("会没有在开，不能散会。"))
+        yield ProcedureViolation("phase", _("会议未在进行中，不能散会。"))
         return
     for item in meeting.unsettled:
         yield ProcedureViolation(
-            "unsettled", _("“%(title)s”还没有结果；没议到的请记“留到下次”。") % {"title": item.title}
+            "unsettled", _("“%(title)s”尚无结果，未审议的请登记为“留待下次”。") % {"title": item.title}
         )
 
 
@@ -225,31 +225,31 @@ def _check_minutes_may_be_posted(
     _procedure: Procedure, meeting: MeetingState, at: datetime, _item: int | None
 ) -> Iterator[ProcedureViolation]:
     if meeting.phase is MeetingPhase.CONFIRMED:
-        yield ProcedureViolation("confirmed", _("纪要已经确认，不能再改；可以加一条说明。"))
+        yield ProcedureViolation("confirmed", _("纪要已确认，不能修改，可以补充说明。"))
     elif meeting.phase not in HELD_PHASES:
-        yield ProcedureViolation("phase", _("会还没有开完，不能公布纪要。"))
+        yield ProcedureViolation("phase", _("会议尚未结束，不能公布纪要。"))
     elif meeting.minutes is None and meeting.minutes_by is not None and to_local_date(at) > meeting.minutes_by:
         late = (to_local_date(at) - meeting.minutes_by).days
         facts = {"late": late, "by": meeting.minutes_by.isoformat()}
-        yield ProcedureViolation("late", _("纪要晚了 %(late)s 天：应当在 %(by)s 以前公布。") % facts, blocks=False)
+        yield ProcedureViolation("late", _("纪要已逾期 %(late)s 天，应于 %(by)s 前公布。") % facts, blocks=False)
 
 
 def _check_minutes_may_be_confirmed(
     _procedure: Procedure, meeting: MeetingState, _at: datetime, _item: int | None
 ) -> Iterator[ProcedureViolation]:
     if meeting.phase is MeetingPhase.CONFIRMED:
-        yield ProcedureViolation("confirmed", _("纪要已经确认过了。"))
+        yield ProcedureViolation("confirmed", _("纪要已确认，无需重复确认。"))
     elif meeting.minutes is None:
-        yield ProcedureViolation("minutes", _("还没有公布纪要，不能确认。"))
+        yield ProcedureViolation("minutes", _("纪要尚未公布，不能确认。"))
 
 
 def _check_resolution_may_be_posted(
     procedure: Procedure, meeting: MeetingState, _at: datetime, _item: int | None
 ) -> Iterator[ProcedureViolation]:
     if procedure.majority is None:
-        yield ProcedureViolation("no_votes", _("按“%(title)s”的规程，这个会不表决。") % {"title": procedure.name})
+        yield ProcedureViolation("no_votes", _("按“%(title)s”的规程，本次会议不进行表决。") % {"title": procedure.name})
     if meeting.phase not in HELD_PHASES:
-        yield ProcedureViolation("phase", _("会还没有开完，不能公布决议。"))
+        yield ProcedureViolation("phase", _("会议尚未结束，不能公布决议。"))
 
 
 _CHECKS_BY_ACTION: dict[

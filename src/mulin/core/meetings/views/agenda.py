@@ -58,7 +58,7 @@ def edit_agenda_item(request: Request, number: str, order: int) -> HttpResponse:
         act = actions.remove_agenda_item if striking else actions.correct_agenda_item
         act(number=number, order=order, by=by, now=now, **form.cleaned_data)
         if state.notices:
-            messages.warning(request, _("墙上的通知还是原来的，请重新印了贴出去。"))
+            messages.warning(request, _("已张贴的通知内容未更新，请重新打印张贴。"))
 
     if striking:
         note = _("原因会公开。只为这项议题邀请的人会收到不必参会的通知。")

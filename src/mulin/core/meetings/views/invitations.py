@@ -44,7 +44,7 @@ def add_meeting_invitation(request: Request, number: str) -> HttpResponse:
         _("邀请参会"),
         send_invitation,
         partial(MeetingInvitationForm, offices=queries.list_offices_for_meeting(row, now), units=units),
-        note=_("请点名邀请能作决定的人。邀请了谁、如何答复、是否到会，都会公开。"),
+        note=_("请邀请有决定权的人员。受邀方、答复和到会情况都会公开。"),
         success=_("已邀请。"),
         button=_("发出邀请"),
     )

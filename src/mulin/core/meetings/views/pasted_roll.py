@@ -80,7 +80,7 @@ def paste_meeting_signups(request: Request, number: str) -> HttpResponse:
     if (
         state.procedure and state.procedure.quorum and not state.roll
     ):  # the quorum would be counted from those who happened to sign up
-        messages.warning(request, _("这个会按应到名单算法定人数。请先登记应到名单，再粘贴接龙。"))
+        messages.warning(request, _("该会议按应到名单计算法定人数。请先登记应到名单，再粘贴接龙。"))
         return redirect("meetings:roll", number)
     # Where there are votes, writing one's name in a group gives none unless the worker says so.
     codes = (
@@ -92,7 +92,7 @@ def paste_meeting_signups(request: Request, number: str) -> HttpResponse:
     subject = ActionSubject(
         title=_("应到名单"), url=reverse("meetings:roll", args=[number]), number=number, parent=build_meeting_link(row)
     )
-    note = _("来宾和同行的人都记作列席。姓名不公开。")
+    note = _("来宾和同行人员均登记为列席，姓名不公开。")
     return serve_signup_paste_page(
         request, subject, RollPasteTarget(row, request.viewer), note=note, options={"capacity": capacity}
     )

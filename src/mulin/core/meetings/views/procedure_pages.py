@@ -82,7 +82,7 @@ def render_staff_procedure_record(request: Request, context: Mapping[str, Any]) 
     history = [
         TimelineItem(
             None if version is versions[-1] else version.starts_on,
-            _("最早的规程") if version is versions[-1] else _("修订生效"),
+            _("初始版本") if version is versions[-1] else _("修订生效"),
             _("现行") if version == context["current"] else "",
             href=f"?version={version.starts_on.isoformat()}&place={code}",
             icon="book-open",

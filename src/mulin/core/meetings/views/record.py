@@ -157,7 +157,7 @@ def _find_next_meeting_step(
         "agenda": _("新增至少一项议题。"),
         "roll": _("登记应到名单，法定人数按名单计算。"),
         "posted": _("打印通知并张贴，再登记张贴的位置。"),
-        "room": _("进入会场签到、开会；没有开成的，请改期或取消。"),
+        "room": _("进入会场签到并召开会议；未能召开的，请改期或取消。"),
     }
     return MeetingNextStep(link, texts[plan.step])
 

@@ -218,7 +218,7 @@ def list_meeting_roll(request: Request, number: str) -> HttpResponse:
             ),
             build_roll_export_rows,
         ),
-        empty=_("名单为空。没有名单也能开会：安排会议时填写应到人数即可。"),
+        empty=_("暂无名单。也可以在安排会议时直接填写应到人数。"),
     )
     findings = queries.list_procedure_violations(state, "notice", timezone.now())
     against = [one for one in findings if one.code in {"representatives", "affected"}]
@@ -231,7 +231,7 @@ def _serve_action_on_roll_member(
     row = get_managed_meeting_or_404(request, number)
     line = queries.list_visible_meeting_roll(row, request.viewer).filter(uuid=listed).first()
     if line is None:  # a colleague removed the line, or the button was pressed twice
-        messages.warning(request, _("名单上没有这一位。"))
+        messages.warning(request, _("名单中没有此人。"))
         return redirect("meetings:roll", number)
     action = replace(build(request, number, [line]), intro="meetings/roll_line.html")
     return serve_action(request, _build_roll_page_header(row, lambda: {"line": line}), action)

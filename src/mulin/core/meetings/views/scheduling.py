@@ -109,7 +109,7 @@ def _build_schedule_form(row: Meeting, state: rules.MeetingState, now: datetime,
         *sent, groups=list_groups_in_meeting_area(row), parts=parts, procedures=procedures, initial=initial
     )
     if form.chosen.eligible in ("residents", "households") and (state.part or not form.chosen.of_part):
-        hint = _("登记的成年人有 %(adults)s 位，共 %(households)s 户；有名单就按名单算")
+        hint = _("居民档案中有成年人 %(adults)s 人，共 %(households)s 户；有应到名单的，以名单为准")
         form.fields["entitled"].help_text = hint % count_electorate(state.part or row.place_path, to_local_date(now))
     return form
 
@@ -138,7 +138,7 @@ def edit_meeting_schedule(request: Request, number: str) -> HttpResponse:
         said = _("已保存。通知可以打印张贴。")
         late = not called.notices and describe_late_meeting_notice(called.procedure or rules.NO_PROCEDURE, called, now)
         if late and form.chosen.notice_days and form.chosen.is_binding:
-            said = _("已保存。如果通知还没有张贴，需要改期。")
+            said = _("已保存。如通知尚未张贴，需要改期。")
             messages.warning(request, late)
         messages.success(request, said, extra_tags=f"draft-meeting-{number}")
         if coming.count() < before:
