@@ -27,6 +27,7 @@ from mulin.demo.schedule import get_demo_date
 FOLDER = Path(__file__).with_suffix("")
 WEEKDAYS = "一二三四五六日"
 PLACEHOLDER = re.compile(r"\{([^{}]+)\}")
+FIGURE_KEY = re.compile("(?<=【数字】)[a-z]+")  # the files name a figure by its key, as its title may be reworded
 WRITTEN = timedelta(hours=16, minutes=40)
 REVIEWED_AT = timedelta(hours=8, minutes=35)
 LATER = timedelta(hours=30)
@@ -91,9 +92,11 @@ class ArticleSeeder:
             else None
         )
         known = article_display.build_markup_vocabulary(self.place.path)
+        titles = {key: title for title, key in known.figures.items()}
+        text = FIGURE_KEY.sub(lambda key: titles[key[0]], fill_article_placeholders(raw["text"], self.day))
         names = {name: raw.get(name, "") for name in ("title", "title_en", "deck", "section")}
         return ArticleContent(
-            blocks=article_markup.parse_article_markup(fill_article_placeholders(raw["text"], self.day), known),
+            blocks=article_markup.parse_article_markup(text, known),
             kind=raw.get("kind", "story"),
             byline=raw.get("byline", self.writer.name if raw.get("kind") != "notice" else ""),
             until=last,

@@ -9,7 +9,6 @@ from datetime import date, timedelta
 from mulin.apps.voice.actions import deadlines, evaluations, matters, unit_actions
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import CallRequest, Matter
-from mulin.apps.voice.rules.pausing import PAUSE_REASONS
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import EscalationLevel, Group
@@ -191,7 +190,7 @@ class StorySteps:
         self._update_matter(
             deadlines.pause_matter_clock(
                 number=self.number,
-                reason=get_code_for_label(dict(PAUSE_REASONS), step.text("reason")),
+                reason=step.text("reason"),
                 until=self._get_step_date(step, "until"),
                 text=step.text(),
                 by=self._get_worker(),
