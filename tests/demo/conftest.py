@@ -63,7 +63,7 @@ def demo_home(tmp_path_factory: pytest.TempPathFactory, django_db_blocker: Djang
     folder = tmp_path_factory.mktemp("demo")
     home = Home(folder / "mulin.sqlite3", folder / "files")
     with django_db_blocker.unblock(), lives_in(home):
-        built = build.build_demo(build.DemoOptions(TODAY))
+        built = build.build_demo(build.DemoOptions(TODAY, showcase=True))
     return Home(home.database, home.files, built)
 
 
@@ -91,4 +91,5 @@ def all_stories() -> list[stories.Story]:
         *stories.load_all_demo_stories(),
         *year.load_open_matter_stories(),
         *routine_repairs.load_routine_repair_stories(),
+        *routine_repairs.load_showcase_repair_stories(),
     ]

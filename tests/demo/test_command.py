@@ -41,6 +41,13 @@ def test_its_defaults_are_those_of_the_builder() -> None:
     assert (args.seed, args.residents) == (build.SEED, build.RESIDENTS) == (1, 5000)
 
 
+def test_progress_without_a_terminal_is_a_line_for_each_stage(capsys: pytest.CaptureFixture[str]) -> None:
+    report = command.ProgressLines()
+    for stage, hundredths in (("database", 0), ("2026-05", 28), ("2026-05", 30), ("done", 100)):
+        report(stage, hundredths)
+    assert capsys.readouterr().err == "  0%  database\n 28%  2026-05\n100%  done\n"
+
+
 def test_a_taken_port_is_passed_over() -> None:
     with socket.socket() as taken:
         taken.bind((ports.LOOPBACK, 0))

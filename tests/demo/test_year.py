@@ -71,6 +71,7 @@ def test_twelve_months_are_kept_and_the_last_is_the_same_when_counted_again(demo
 
 def test_nothing_is_wrong_with_it(demo: build.DemoInfo) -> None:
     assert list(checks.run_integrity_checks()) == []
+    assert [note for note in checks.list_check_notes() if "高龄老人" in note.what] == [], "ages were known all year"
 
 
 def test_every_day_until_yesterday_is_sealed(demo: build.DemoInfo) -> None:

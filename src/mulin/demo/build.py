@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import gc
 import json
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
@@ -16,6 +16,7 @@ from django.db import connection, connections
 
 from mulin.core import gc_tuning
 from mulin.core.dates import start_of_day
+from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import checks, idempotency
 from mulin.core.records.models import Once
@@ -38,6 +39,7 @@ from mulin.demo import (
 )
 from mulin.demo.attention import settle_old_attention_marks
 from mulin.demo.context import DemoContext
+from mulin.demo.neighbourhood import DemoPlaces
 from mulin.demo.seeded_random import use_seeded_urandom
 from mulin.operating_system import replace_path
 from mulin.operations.demo_marker import BUILT_KEY, has_tables
@@ -56,13 +58,18 @@ class DemoIsWrong(RuntimeError):  # noqa: N818 - named by what it is
 
 @dataclass(frozen=True)
 class DemoOptions:
-    """The options of a demo build: `communities` limits the stories (for tests), `verify` runs all checks."""
+    """The options of a demo build: `communities` limits the stories (for tests), `verify` runs all checks.
+
+    `showcase` adds what only a visitor needs: neighbours in all flats of the community that one enters, on top of
+    `residents`, and the everyday questions and repairs that make each month as busy as the last.
+    """
 
     today: date
     seed: int = SEED
     residents: int = RESIDENTS
     communities: Collection[str] | None = None
     verify: bool = True
+    showcase: bool = False
 
 
 @dataclass(frozen=True)
@@ -109,6 +116,7 @@ def list_selected_demo_stories(options: DemoOptions) -> list[stories.Story]:
         *stories.load_all_demo_stories(),
         *year.load_open_matter_stories(),
         *routine_repairs.load_routine_repair_stories(),
+        *(routine_repairs.load_showcase_repair_stories() if options.showcase else ()),
     )
     chosen = options.communities
     return [story for story in both if chosen is None or story.first.community in chosen]
@@ -120,6 +128,31 @@ def list_needed_demo_photos(options: DemoOptions) -> Iterator[tuple[str, str]]:
         yield from ((step.text("photo"), story.key) for step in story.steps if step.text("photo"))
     for raw in articles.load_articles():
         yield from ((caption, "") for caption in raw.get("photos", ()))
+
+
+def _create_residents(
+    ground: DemoPlaces, told: Sequence[stories.Story], options: DemoOptions, now: datetime
+) -> dict[tuple[str, str], Person]:
+    """Create all residents, and return those who take part in the year: everybody but the showcase's neighbours."""
+    this_year = options.today.year
+    households = people.generate_households(
+        ground.town,
+        list(stories.list_non_anonymous_story_voices(told)),
+        residents=options.residents,
+        seed=options.seed,
+        year=this_year,
+        visited=diaries.list_doors_in_demo_diaries(),
+    )
+    if not options.showcase:
+        return people.create_demo_residents(ground, households, year=this_year, now=now)
+
+    neighbours = people.generate_neighbours(ground.town, households, seed=options.seed, year=this_year)
+    everybody = people.create_demo_residents(ground, [*households, *neighbours], year=this_year, now=now)
+    people.create_empty_flats(ground)
+
+    # Pairs and helpers are shared out by population, so the neighbours would draw them away from other communities.
+    quiet_homes = {f"{home[0].community} {home[0].door}" for home in neighbours}
+    return {(home, name): person for (home, name), person in everybody.items() if home not in quiet_homes}
 
 
 def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress) -> DemoInfo:
@@ -135,20 +168,12 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
     chosen = list_selected_demo_stories(options)
     preload_slow_libraries()  # loading them draws random bytes, which must not come out of the repeatable ones
     with use_seeded_urandom(f"{options.seed} {options.today} {options.residents}"):
-        progress("地方和居民 · places and people", 1)
+        progress("楼栋和居民 · buildings and residents", 3)
         town = layout.generate_town_layout(options.seed)
         ground = neighbourhood.create_demo_places(town)
         walking_network.seed_network_and_facilities(ground, now=start)
-        households = people.generate_households(
-            town,
-            list(stories.list_non_anonymous_story_voices(chosen)),
-            residents=options.residents,
-            seed=options.seed,
-            year=options.today.year,
-            visited=diaries.list_doors_in_demo_diaries(),
-        )
-        known = people.create_demo_residents(ground, households, now=start)
-        progress("单位和登录 · units and logins", 8)
+        known = _create_residents(ground, chosen, options, start)
+        progress("单位和账号 · units and accounts", 8)
         groups = units.create_demo_units(ground, start)
         stage = DemoContext(ground, known, staff.create_demo_staff(ground, groups, now=start), options.today)
         stage.done += 2 * len(stage.cast.viewers)
@@ -156,11 +181,14 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         length = timedelta(days=366)
 
         def report_month_progress(night: datetime) -> None:
-            progress(f"{night:%Y-%m}", 12 + int(80 * ((night - start) / length)))
+            share = (night - start) / length
+            # The end weighs more: most pairs, courses and elections fall into the last weeks.
+            progress(f"一年的工作 · work of {night:%Y-%m}", 12 + int(50 * share + 26 * share**8))
 
-        year.seed_demo_year(stage, chosen, progress=report_month_progress)
-        built = DemoInfo(options.today, options.seed, sum(len(home) for home in households), stage.done)
+        year.seed_demo_year(stage, chosen, showcase=options.showcase, progress=report_month_progress)
+        built = DemoInfo(options.today, options.seed, Person.objects.count(), stage.done)
         now = start_of_day(options.today) + year.MORNING
+        progress("档案和台账 · records and work log", 90)
         personal_details.seed_resident_details(stage, seed=options.seed, now=now)
         settle_old_attention_marks(now)
         grids.seed_grids_and_saved_lists(stage, now)
@@ -169,10 +197,10 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         idempotency.claim_form_token(BUILT_KEY, now=now)
         idempotency.store_form_token_result(BUILT_KEY, built.text)
     if options.verify:
-        progress("核对台账 · verifying", 94)
+        progress("核对数据 · verifying", 96)
         if wrong := list(checks.run_integrity_checks()):
             raise DemoIsWrong("\n".join(f"{finding.where}: {finding.what}" for finding in wrong[:20]))
-    progress("好了 · done", 100)
+    progress("完成 · done", 100)
     return built
 
 
@@ -235,6 +263,7 @@ def reduce_garbage_collection() -> Iterator[None]:
 @reduce_garbage_collection()
 def build_demo(options: DemoOptions, *, progress: Progress = _ignore_progress) -> DemoInfo:
     """Build the demo from nothing: in a scratch file on SQLite, otherwise directly in the empty database."""
+    progress("建立数据库 · database", 0)
     if connection.vendor == "sqlite":
         target = Path(str(connection.settings_dict["NAME"]))
         files = Path(settings.MEDIA_ROOT)
@@ -244,5 +273,5 @@ def build_demo(options: DemoOptions, *, progress: Progress = _ignore_progress) -
             return seed_database(options, progress=progress)
     migrate_database()
     if not is_database_empty():
-        raise DemoIsWrong("数据库里已经有东西，演示不往里面写。 The database is not empty.")
+        raise DemoIsWrong("数据库不是空的，无法写入演示数据。 The database is not empty.")
     return seed_database(options, progress=progress)

@@ -109,9 +109,15 @@ def seed_office_care_tasks(stage: DemoContext) -> Iterator[datetime]:
     office = VisitScheduler(stage, stage.ground.street.path, stage.cast.get_office_member(0))
     for day in range(FIRST_ROUND + ROUND_INTERVAL_DAYS, LAST_ROUND, ROUND_INTERVAL_DAYS):
         office.schedule_on_day(day, time(9), partial(office.arrange_visit_round, PARTY_PAIRS))
-    asked = Pair.objects.filter(state=Pair.State.PROPOSED).only("uuid")
-    office.schedule_on_day(YEAR - 1, time(16), lambda now: accept_proposed_pairs(office, list(asked), now))
+    office.schedule_on_day(YEAR - 1, time(16), partial(_start_remaining_pairs, office))
     return office.run_scheduled_actions()
+
+
+def _start_remaining_pairs(office: VisitScheduler, now: datetime) -> None:
+    """Record the agreement of all pairs that are still proposed, and plan their first visits."""
+    asked = list(Pair.objects.filter(state=Pair.State.PROPOSED).only("uuid"))
+    accept_proposed_pairs(office, asked, now)
+    office.arrange_visit_round(Q(pk__in=[pair.pk for pair in asked]), now)
 
 
 class PairingSeeder(VisitScheduler):
@@ -137,6 +143,8 @@ class PairingSeeder(VisitScheduler):
             )
         if community == PILOT_COMMUNITIES[0]:
             self.schedule_on_day(compute_helper_leaving_day(stage.today), time(8), self._seed_helper_leaving)
+        else:  # the visitor's community alone keeps yesterday's findings for this morning
+            self.schedule_on_day(YEAR - 1, time(17, turn), self.finish_follow_ups)
 
     def _appoint_resident_contact_staff(self, now: datetime) -> None:
         """Appoint the community worker and grid worker whom residents can contact; some of the latter get no photo."""

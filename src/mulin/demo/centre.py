@@ -85,7 +85,7 @@ def _seed_party_members_forum(stage: DemoContext) -> Iterator[datetime]:
         talk.record_item_outcome(1, "这里定不了。连原话一起，明天送到街道。", now)
         talk.close_meeting(now + timedelta(minutes=1))
     yield (now := talk.begins + NEXT_MORNING)
-    talk.post_drafted_minutes(now)
+    talk.post_drafted_minutes(now, signed=talk.seats)
     stage.done += 1
 
 
@@ -141,7 +141,7 @@ def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterat
         number=resolution, owner=stage.cast.groups[OFFICE], what=DUTY_TEXT, due=due, by=by, now=now
     )
     deliberation.post_resolution(number=resolution, where=NOTICE_LOCATION, by=by, now=now)
-    council.post_drafted_minutes(now)
+    council.post_drafted_minutes(now, signed=council.seats)
     yield (now := start_of_day(get_demo_date(stage.today, IN_FORCE_DAY)) + timedelta(hours=10))
     deliberation.put_resolution_in_force(number=resolution, by=by, now=now)
     yield (now := start_of_day(get_demo_date(stage.today, APPROVAL_DAY)) + timedelta(hours=15))

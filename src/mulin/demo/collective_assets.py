@@ -56,7 +56,7 @@ ESTATE_ASSETS = (
     ("快递柜场地", "other", 0, 0, None),
 )
 VALUES = {"building": 360_000, "shop": 90_000, "machine": 68_000, "investment": 200_000}
-OVERDUE_RENT_DAYS = {("HT", 2): 75, ("LJ", 5): 45, ("HT", 4): 10}  # days since their rent fell due
+OVERDUE_RENT_DAYS = {("LJ", 5): 18, ("HT", 4): 5}  # days since their rent fell due
 SPENT = (
     ("repairs", 18_640_00, "修路灯和排水沟"),
     ("welfare", 9_600_00, "给八十岁以上的老人过节"),
@@ -163,7 +163,7 @@ def _open_collective_account_books(stage: DemoContext, code: str, now: datetime)
 
 
 def _collect_due_rent(stage: DemoContext, code: str, books: Books, now: datetime) -> None:
-    """Record the payment of rent that has fallen due, except on the three overdue leases."""
+    """Record the payment of rent that has fallen due, except on the overdue leases."""
     late = [VILLAGE_ASSETS[order][0] for home, order in OVERDUE_RENT_DAYS if home == code]
     rows = books.contracts.filter(next_due__lte=to_local_date(now)).exclude(what__in=late).order_by("pk")
     came = [
@@ -256,7 +256,7 @@ def _seed_factory_rent_meeting(stage: DemoContext, old: Contract) -> Iterator[da
         talk.record_item_outcome(1, "照附近的价钱重新谈，最多签五年，交成员代表大会表决。", now)
     talk.close_meeting(now + timedelta(hours=1))
     yield (now := now + timedelta(hours=15))
-    talk.post_drafted_minutes(now)
+    talk.post_drafted_minutes(now, signed=talk.seats)
 
 
 def _pass_resolution(sitting: MeetingSeeder, item: int, text: str, seats: list[Any], now: datetime) -> str:
@@ -314,7 +314,7 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
     yield (now := now + timedelta(hours=1))
     sitting.close_meeting(now)
     yield (now := _get_datetime_days_ago(stage, 69))
-    sitting.post_drafted_minutes(now)
+    sitting.post_drafted_minutes(now, signed=sitting.seats)
     how = _build_secretary_kwargs(stage, "HT", now)
     for one, what in resolved.items():
         deliberation.add_resolution_duty(

@@ -16,6 +16,19 @@ if TYPE_CHECKING:
 WIDTH = 30
 
 
+class ProgressLines:
+    """A progress report for output that is no terminal, such as a log or a pipe: one line for each stage."""
+
+    def __init__(self) -> None:
+        self.stage = ""
+
+    def __call__(self, what: str, hundredths: int) -> None:
+        if what != self.stage:
+            self.stage = what
+            sys.stderr.write(f"{hundredths:3}%  {what}\n")
+            sys.stderr.flush()
+
+
 def run_demo_command(args: argparse.Namespace) -> int:
     """Build the demo if needed, then serve it; return the exit status."""
     if os.environ.setdefault("MULIN_MODE", "demo") != "demo":
@@ -37,7 +50,7 @@ def run_demo_command(args: argparse.Namespace) -> int:
         try:
             _build_demo_and_print_summary(args)
         except build.DemoIsWrong as wrong:
-            return _print_error(f"演示没有通过核对。 The demo does not verify.\n{wrong}")
+            return _print_error(f"演示数据未通过核对。 The demo does not verify.\n{wrong}")
     if args.newspapers:
         _print_line(newspaper_issues.print_year_of_issues(f"http://127.0.0.1:{args.port}"))
     if not args.no_serve:
@@ -59,7 +72,7 @@ def _describe_database_problem(built: DemoInfo | None, *, fresh: bool, sqlite: b
     if built is None:
         if build.is_database_empty():
             return ""
-        return "数据库里已经有别的东西，演示不动它。 The database holds something else; the demo leaves it alone."
+        return "数据库中已有其他数据，未作改动。 The database holds something else; the demo leaves it alone."
     if fresh:
         return "" if sqlite else "请先清空这个数据库，再用 --fresh。 Empty the database first."
     return check_unknown_migrations()
@@ -81,7 +94,7 @@ def _migrate_old_demo() -> None:
     from mulin.operations.serving.preflight import count_pending_migrations  # noqa: PLC0415
 
     if count_pending_migrations():
-        _print_line("演示是旧版本建的，正在升级。 Upgrading the demo of an earlier version.")
+        _print_line("正在升级旧版本生成的演示数据。 Upgrading the demo of an earlier version.")
         call_command("migrate", verbosity=0, interactive=False)
 
 
@@ -94,26 +107,29 @@ def _build_demo_and_print_summary(args: argparse.Namespace) -> None:
     began = time.monotonic()
     today = year.compute_demo_end_time(timezone.now())
     # A demo that is served is verified by its worker at once, as last night's job.
-    options = build.DemoOptions(to_local_date(today), seed=args.seed, residents=args.residents, verify=args.no_serve)
+    options = build.DemoOptions(
+        to_local_date(today),
+        seed=args.seed,
+        residents=args.residents,
+        verify=args.no_serve,
+        showcase=args.residents >= build.RESIDENTS,  # whoever asks for fewer wants a quick build
+    )
+    _print_line("正在生成演示数据，约需两三分钟。 Building the demo, which takes two or three minutes.")
     pictures.prerender_photos(build.list_needed_demo_photos(options))
-    built = build.build_demo(options, progress=_draw_progress_bar if sys.stderr.isatty() else _ignore_progress)
+    built = build.build_demo(options, progress=_draw_progress_bar if sys.stderr.isatty() else ProgressLines())
     if sys.stderr.isatty():
-        sys.stderr.write("\r" + " " * 78 + "\r")
+        sys.stderr.write("\r" + " " * 86 + "\r")
     seconds = time.monotonic() - began
     checked, done = ("核对无误，", "Built and verified") if options.verify else ("", "Built")
     _print_line(
-        f"演示建好了：{built.residents} 位居民，{built.actions} 次办理，{checked}用了 {seconds:.0f} 秒。\n"
+        f"演示数据已生成：{built.residents} 位居民，{built.actions} 次操作，{checked}用时 {seconds:.0f} 秒。\n"
         f"{done}: {built.residents} residents, {built.actions} actions, {seconds:.0f} s."
     )
 
 
-def _ignore_progress(_what: str, _hundredths: int) -> None:
-    pass
-
-
 def _draw_progress_bar(what: str, hundredths: int) -> None:
     part = WIDTH * hundredths // 100
-    sys.stderr.write(f"\r[{'█' * part}{' ' * (WIDTH - part)}] {hundredths:3}%  {what:<36}")
+    sys.stderr.write(f"\r[{'█' * part}{' ' * (WIDTH - part)}] {hundredths:3}%  {what:<38}")
     sys.stderr.flush()
 
 
@@ -124,11 +140,11 @@ def _describe_existing_demo(built: DemoInfo, args: argparse.Namespace) -> str:
     from mulin.demo.build import RESIDENTS, SEED  # noqa: PLC0415
     from mulin.demo.year import compute_demo_end_time  # noqa: PLC0415
 
-    line = f"演示是 {built.today} 建的。 Built on {built.today}."
+    line = f"演示数据生成于 {built.today}。 Built on {built.today}."
     if built.today < to_local_date(compute_demo_end_time(timezone.now())):
-        line += "\n换成到今天为止的一年：mulin demo --fresh builds the year up to today."
+        line += "\n更新到今天：mulin demo --fresh builds the year up to today."
     if (args.seed, args.residents) not in {(SEED, RESIDENTS), (built.seed, built.residents)}:
-        line += "\n--seed 和 --residents 只在新建时有用。 --seed and --residents need --fresh."
+        line += "\n--seed 和 --residents 仅在重新生成时有效。 --seed and --residents need --fresh."
     return line
 
 
@@ -142,13 +158,13 @@ def format_welcome_message(port: int) -> str:
 
   打开 Open              {home}/
   一分钟导览 Tour (en)   {home}/tour/
-  一键换身份 Any role    {home}/demo/
+  切换身份 Any role      {home}/demo/
 
   也可以自己登录 Or sign in yourself, password {PASSWORD}
     工作人员 staff       {home}/in/staff/   gh-worker 社工 worker · gh-secretary 书记 secretary
-                         office-1 街道办 office · callback 回访员 call-back · steward 管理员 steward
+                         office-1 街道办 office · callback 回访员 follow-up calls · steward 管理员 administrator
     单位 units           {home}/in/unit/    gh-property 物业 property · construction 城建办 · police 派出所
-    居民 residents       凭回执或邻里卡，号码和密码在 {home}/demo/ with a slip or card, see there
+    居民 residents       回执和邻里卡见 receipt and card at {home}/demo/
 
-  停下 Stop              Ctrl-C
+  停止 Stop              Ctrl-C
 """

@@ -25,6 +25,7 @@ from mulin.demo.schedule import get_demo_date
 WRITERS = ("GH", "YX")
 FOLDER = Path(__file__).parent / "everyday"
 KLASS = "ordinary"
+PROMISED_DAYS = 13
 
 Act = Callable[[datetime], object]
 
@@ -159,5 +160,8 @@ class DiarySeeder:
 
         def accept_as_property_company(then: datetime) -> None:
             unit_actions.accept_matter(number=number, by=by, now=then, text="收到，先派人去看。")
+            if "promise" in raw:
+                due = then.date() + timedelta(days=PROMISED_DAYS)
+                unit_actions.make_commitment(number=number, what=raw["promise"], due=due, by=by, now=then)
 
         self._schedule_action(now + timedelta(minutes=50), accept_as_property_company)

@@ -1,20 +1,23 @@
-"""The demo's two rounds that are under way and meet at the same doors: a check of the roll and one of gas alarms."""
+"""The demo's rounds: a finished one to every household, and two under way that meet at the doors of the very old."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from datetime import datetime, timedelta
 
 from mulin.apps.rounds.actions.answers import AnswerInput
-from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit
-from mulin.apps.rounds.actions.rounds import RoundTerms, create_rounds
-from mulin.apps.rounds.models import Round, Stop
+from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit, record_stop_outcomes
+from mulin.apps.rounds.actions.rounds import RoundTerms, create_rounds, set_round_closed
+from mulin.apps.rounds.models import Attempt, Round, Stop
 from mulin.apps.rounds.queries.doors import group_stops_by_door
 from mulin.apps.rounds.queries.stops import RELATED
 from mulin.apps.rounds.queries.targets import find_targets
 from mulin.apps.rounds.rules.kinds import TEMPLATES
 from mulin.apps.rounds.rules.questions import DECLINED, UNCHANGED, UNSURE, RoundQuestion
+from mulin.core.dates import start_of_day
 from mulin.core.questions import ONE
 from mulin.demo.context import DemoContext
+from mulin.demo.schedule import YEAR, get_demo_date
 
 VERY_OLD = "age=80"
 HOME_QUESTIONS = (
@@ -23,6 +26,8 @@ HOME_QUESTIONS = (
 )
 HOME_ANSWERS = (("已装", "需要"), ("未装", "不需要"), ("已装", "不需要"), (UNSURE, "需要"), ("未装", DECLINED))
 MINUTES_PER_DOOR = 6
+OPEN_DOOR_INTERVAL = 5  # every fifth door is left for today
+HOUSEHOLD_VISIT_DAYS = range(YEAR - 118, YEAR - 5, 11)
 
 
 def _answer_stop(stop: Stop, turn: int) -> StopInput:
@@ -35,7 +40,7 @@ def _answer_stop(stop: Stop, turn: int) -> StopInput:
 
 
 def seed_door_rounds(stage: DemoContext, code: str, now: datetime) -> None:
-    """Start both rounds in a community the day before, and answer every third door."""
+    """Start both rounds in a community the day before, and answer most doors."""
     worker = stage.cast.get_worker(code, 0)
     yesterday = now - timedelta(days=1)
     targets = find_targets(Round.Target.PEOPLE, VERY_OLD, [stage.ground.communities[code].path], worker, yesterday)
@@ -53,7 +58,30 @@ def seed_door_rounds(stage: DemoContext, code: str, now: datetime) -> None:
         rounds += create_rounds(kind=kind, terms=terms, targets=targets, by=worker, now=yesterday)
 
     doors = group_stops_by_door(Stop.objects.filter(round__in=rounds).select_related(*RELATED))
-    for turn, stops in enumerate(doors[::3]):
+    del doors[::OPEN_DOOR_INTERVAL]
+    for turn, stops in enumerate(doors):
         at = yesterday + timedelta(minutes=MINUTES_PER_DOOR * (turn + 1))
         visit = DoorVisit(time=VisitTime(at, at), stops=[_answer_stop(stop, turn) for stop in stops])
         record_door_visit(visit=visit, by=worker, now=at)
+
+
+def seed_household_round(stage: DemoContext, code: str) -> Iterator[datetime]:
+    """Visit every household of a community in the last four months, and close the round."""
+    worker = stage.cast.get_worker(code, 0)
+    evenings = [start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=17) for day in HOUSEHOLD_VISIT_DAYS]
+
+    yield (now := evenings[0] - timedelta(days=1))
+    targets = find_targets(Round.Target.HOUSEHOLDS, "", [stage.ground.communities[code].path], worker, now)
+    if not targets.targets:
+        return
+    terms = RoundTerms(title="入户大走访", purpose="认门认人，听取意见", due_on=evenings[-1].date())
+    (round_,) = create_rounds(kind=Round.Kind.VISIT, terms=terms, targets=targets, by=worker, now=now)
+    stops = list(Stop.objects.filter(round=round_).order_by("pk"))
+
+    for turn, now in enumerate(evenings):
+        yield now
+        if batch := stops[turn :: len(evenings)]:
+            visitor = stage.cast.get_worker(code, turn)
+            record_stop_outcomes(stops=batch, outcome=Attempt.Outcome.REACHED, by=visitor, now=now)
+    set_round_closed(round_=round_, closed=True, by=worker, now=now)
+    stage.done += 2 + len(evenings)

@@ -26,12 +26,14 @@ REMARKS = ("敲门请多等一会儿", "上午常在活动室", "午后休息，
 def seed_dwellings(
     stage: DemoContext, homes: Sequence[Sequence[Person]], *, showcase: str, seed: int, now: datetime
 ) -> None:
-    """Give every occupied flat its use, and the showcase community a few owners, contacts and remarks."""
+    """Give every flat its use, and the showcase community a few owners, contacts and remarks."""
     uses = {
         home[0].place_id: DoorUse.LET if home[0].hukou_kind == HukouKind.NEWCOMER else DoorUse.OWNER_OCCUPIED
         for home in homes
     }
-    Dwelling.objects.bulk_create(Dwelling(door_id=door_id, use=use) for door_id, use in uses.items())
+    Dwelling.objects.bulk_create(
+        Dwelling(door=door, use=uses.get(door.pk, DoorUse.EMPTY)) for door in stage.ground.doors.values()
+    )
 
     path = stage.ground.communities[showcase].path
     worker = stage.cast.get_worker(showcase, 0)

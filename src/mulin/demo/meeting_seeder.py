@@ -57,6 +57,7 @@ class MeetingSeeder:
     begins: datetime
     number: str = ""
     asked: list[tuple[Invitation, bool]] = field(default_factory=list)
+    seats: list[UUID] = field(default_factory=list)  # of the latest sign-in sheet
 
     @property
     def by(self) -> Viewer:
@@ -132,6 +133,7 @@ class MeetingSeeder:
                 raise found
             seats.append(found.uuid)
         self._count_actions(len(seats))
+        self.seats = seats
         return seats
 
     def sign_in_attendees(self, people: Sequence[Person], now: datetime, at: datetime | None = None) -> list[UUID]:

@@ -162,7 +162,7 @@ def _seed_parking_discussion_meeting(stage: DemoContext, matter: str) -> Iterato
         )
         talk.close_meeting(now)
     yield (now := talk.begins + NEXT_MORNING)
-    talk.post_drafted_minutes(now)
+    talk.post_drafted_minutes(now, signed=talk.seats)
 
 
 def _seed_parking_hearing(stage: DemoContext, hearing: MeetingSeeder, matter: str) -> Iterator[datetime]:
@@ -201,7 +201,7 @@ def _seed_parking_hearing(stage: DemoContext, hearing: MeetingSeeder, matter: st
             deliberation.answer_opinion(
                 number=hearing.number, opinion=opinion.uuid, answer=answer, reason=reason, by=hearing.by, now=now
             )
-        hearing.post_drafted_minutes(now)
+        hearing.post_drafted_minutes(now, signed=hearing.seats)
     stage.done += 2 * len(given) + 1
 
 
@@ -299,7 +299,7 @@ def _seed_parking_resolution(
             number=number, owner=groups[owed.unit], what=owed.what, due=due, matter=matter, by=by, now=now
         )
     deliberation.post_resolution(number=number, where=NOTICE_LOCATION, by=by, now=now)
-    council.post_drafted_minutes(now)
+    council.post_drafted_minutes(now, signed=council.seats)
     yield (now := _get_demo_datetime(stage, IN_FORCE_DAY, 570))
     deliberation.put_resolution_in_force(number=number, by=by, now=now)
     stage.done += 3 + len(DUTIES)
@@ -355,7 +355,7 @@ def _seed_appraisal_meeting(stage: DemoContext, story: Story, matter: str) -> It
     meeting.record_item_outcome(1, "红线和抽签，说好；外场太黑太远，说没有解决。重新打开，高一级来办。", now)
     meeting.close_meeting(now)
     yield (now := meeting.begins + NEXT_MORNING)
-    meeting.post_drafted_minutes(now)
+    meeting.post_drafted_minutes(now, signed=meeting.seats)
     yield from _seed_final_parking_solution(stage, matter, len(people))
 
 

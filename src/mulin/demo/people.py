@@ -9,7 +9,7 @@ from __future__ import annotations
 import random
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import date, datetime, timedelta
 from types import MappingProxyType
 
 from mulin.core.people import search
@@ -37,6 +37,23 @@ HOUSEHOLD_TYPES = {
     "village": ((OLD_PAIR, 30), (OLD_ALONE, 18), (THREE_AGES, 22), (FULL, 14), (NEWCOMERS, 16)),
     "mixed": ((OLD_PAIR, 14), (OLD_ALONE, 14), (COUPLE, 14), (PARENTS, 18), (NEWCOMERS, 24), (SHARED_ROOM, 16)),
 }
+HouseholdType = tuple[tuple[int, int], ...]
+
+SHOWCASE_COMMUNITY = "GH"  # the one whose staff a visitor plays
+SHOWCASE_BUILDING = 11
+FLOORS_AND_FLATS = ((6, 6), (4, 4), (3, 4))  # of a building in each of its three compounds
+EMPTY_FLAT_INTERVAL = 18  # flats from one empty flat to the next
+# The households of the stories are old, so their neighbours are younger: together they are an ordinary community.
+NEIGHBOUR_TYPES = (
+    (((58, 78), (56, 77)), 22),
+    (((62, 81),), 8),
+    (((23, 58),), 10),
+    (COUPLE, 28),
+    (PARENTS, 24),
+    (((60, 78), *THREE_AGES[1:]), 8),
+)
+# A resident of about 18 may be entered as a voter by birth year alone, and one of this year may not be born yet.
+AGES_WITHOUT_BIRTH_DATE = frozenset({0, 17, 18, 19})
 
 
 @dataclass(frozen=True)
@@ -97,6 +114,9 @@ def _generate_free_doors(area: CommunityLayout, people: int, taken: set[str], ch
         ]
     free = [door for door in doors if door not in taken]
     chance.shuffle(free)
+    if area.plan.code == SHOWCASE_COMMUNITY:  # its planned flats come first, so that no building grows a lone floor
+        planned = set(list_showcase_flats(area))
+        free.sort(key=lambda door: door not in planned)
     yield from free
 
 
@@ -113,24 +133,78 @@ def _generate_community_households(
             yield [PlannedResident(area.plan.code, next(doors), name, year - chance.randint(60, 88))]
     while count < wanted:
         ages = OLD_PAIR if old else chance.choices(types, weights)[0][: max(1, wanted - count)]
-        surname = names.pick_surname()
-        home = []
         door = old.pop() if old else next(doors)
-        for place, (youngest, oldest) in enumerate(ages):
-            born = year - chance.randint(youngest, oldest)
-            woman = (place + (chance.random() < 0.5)) % 2 == 0
-            own = surname if place == 0 or place >= len(ages) - (len(ages) > 2) else ""
-            home.append(
-                PlannedResident(area.plan.code, door, names.pick_full_name(born, woman=woman, surname=own), born)
-            )
+        home = _generate_household(area.plan.code, door, ages, names, year)
         count += len(home)
         yield home
 
 
+def _generate_household(
+    community: str, door: str, ages: HouseholdType, names: NameGenerator, year: int
+) -> list[PlannedResident]:
+    chance = names.chance
+    surname = names.pick_surname()
+    home = []
+    for place, (youngest, oldest) in enumerate(ages):
+        born = year - chance.randint(youngest, oldest)
+        woman = (place + (chance.random() < 0.5)) % 2 == 0
+        own = surname if place == 0 or place >= len(ages) - (len(ages) > 2) else ""
+        home.append(PlannedResident(community, door, names.pick_full_name(born, woman=woman, surname=own), born))
+    return home
+
+
+def list_showcase_flats(area: CommunityLayout) -> list[str]:
+    """Return every flat of the community that a visitor enters, such as `11-606`."""
+    return [
+        f"{building.number}-{floor * 100 + position}"
+        for part, (floors, flats) in zip(area.parts, FLOORS_AND_FLATS, strict=True)
+        for building in part.buildings
+        for floor in range(1, floors + 1)
+        for position in range(1, flats + 1)
+    ]
+
+
+def generate_neighbours(
+    town: Town, households: Sequence[Sequence[PlannedResident]], *, seed: int, year: int
+) -> list[list[PlannedResident]]:
+    """Generate a household for nearly every flat of the showcase community that `households` leave free."""
+    chance = random.Random(f"{seed} neighbours")  # noqa: S311 - a made-up town
+    names = NameGenerator(chance)
+    taken = {home[0].door for home in households if home[0].community == SHOWCASE_COMMUNITY}
+    free = [door for door in list_showcase_flats(town.get_community_layout(SHOWCASE_COMMUNITY)) if door not in taken]
+    del free[EMPTY_FLAT_INTERVAL - 1 :: EMPTY_FLAT_INTERVAL]
+
+    neighbours = []
+    for door in free:
+        is_shown = door.startswith(f"{SHOWCASE_BUILDING}-")  # older people, so that its chart shows every tag
+        types, weights = zip(*(HOUSEHOLD_TYPES["city"] if is_shown else NEIGHBOUR_TYPES), strict=True)
+        (ages,) = chance.choices(types, weights)
+        neighbours.append(_generate_household(SHOWCASE_COMMUNITY, door, ages, names, year))
+    return neighbours
+
+
+def create_empty_flats(ground: DemoPlaces) -> None:
+    """Create the showcase community's flats in which nobody lives."""
+    flats = list_showcase_flats(ground.town.get_community_layout(SHOWCASE_COMMUNITY))
+    doors = [(SHOWCASE_COMMUNITY, door) for door in flats]
+    create_door_places(ground, [door for door in doors if door not in ground.doors])
+
+
+def _pick_birth_date(born: int | None, year: int, chance: random.Random) -> date | None:
+    """Pick a day in the year of birth; a few stay unknown, as on a real roll."""
+    if born is None or year - born in AGES_WITHOUT_BIRTH_DATE or chance.random() < 0.03:
+        return None
+    return date(born, 1, 1) + timedelta(days=chance.randrange(365))
+
+
 def create_demo_residents(
-    ground: DemoPlaces, households: Sequence[Sequence[PlannedResident]], *, now: datetime
+    ground: DemoPlaces, households: Sequence[Sequence[PlannedResident]], *, year: int, now: datetime
 ) -> dict[tuple[str, str], Person]:
-    """Bulk-create doors, households and people; return the people by ("community door", name)."""
+    """Bulk-create doors, households and people; return the people by ("community door", name).
+
+    Birth dates are set at once, because each month's stored indicators count residents by their age.
+    """
+    chance = random.Random("birthdays")  # noqa: S311 - a made-up town
     create_door_places(ground, ((home[0].community, home[0].door) for home in households))
     rows = [Household(door=ground.doors[(home[0].community, home[0].door)]) for home in households]
     Household.objects.bulk_create(rows, batch_size=2000)
@@ -148,6 +222,7 @@ def create_demo_residents(
                     place_path=place.path,
                     phone=f"000-{number // 10_000 + 1:04d}-{number % 10_000:04d}",
                     birth_year=resident.born,
+                    birth_date=_pick_birth_date(resident.born, year, chance),
                     added_at=now,
                 )
             )

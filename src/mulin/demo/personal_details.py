@@ -1,4 +1,4 @@
-"""Birth dates, sexes, relations, identity numbers and marks of the demo's invented residents.
+"""Sexes, relations, identity numbers and marks of the demo's invented residents.
 
 No real district has the code 990101. These details are added after the year has been seeded, so no
 story depends on them.
@@ -23,14 +23,14 @@ from mulin.demo.context import DemoContext
 from mulin.demo.dwellings import seed_dwellings
 from mulin.demo.layout import COMMUNITIES
 from mulin.demo.names import MEN, MINORITY, WOMEN
+from mulin.demo.people import SHOWCASE_COMMUNITY
 
 DISTRICT = "990101"
-SHOWCASE_COMMUNITY = "GH"
 _FEMALE_NAME_CHARACTERS, _MALE_NAME_CHARACTERS = (Counter("".join(names.values())) for names in (WOMEN, MEN))
 _ETHNICITIES = dict(zip(MINORITY, ("维吾尔族",) * 3 + ("藏族",) * 2 + ("蒙古族",) * 2 + ("维吾尔族",), strict=True))
 _HOMETOWNS = ("云岭省青溪县石桥镇", "江原省柳河县双井乡", "南泽省平湾市白沙镇")  # invented
 _UPDATE = (
-    "UPDATE people_person SET birth_date = %s, sex = %s, relation = %s, ethnicity = %s, hukou_kind = %s,"
+    "UPDATE people_person SET sex = %s, relation = %s, ethnicity = %s, hukou_kind = %s,"
     " hukou_area = %s, hukou_address = %s WHERE id = %s"
 )
 
@@ -63,14 +63,11 @@ def _choose_relation_to_household_head(person: Person, home: Sequence[Person], y
 
 def _set_household_details(home: Sequence[Person], kind: str, today: date, chance: random.Random) -> None:
     ages = [today.year - (one.birth_year or 0) for one in home]
-    rents = kind != "city" and all(18 <= age <= 50 for age in ages) and chance.random() < 0.6
+    rents = all(18 <= age <= 50 for age in ages) and chance.random() < (0.35 if kind == "city" else 0.6)
     hometown = chance.choice(_HOMETOWNS) if rents else ""
     for person in home:
         person.sex = _guess_sex(person.name)
     for person, age in zip(home, ages, strict=True):
-        # A resident of about 18 may have been entered as a voter by birth year alone.
-        if person.birth_year and age not in {0, 17, 18, 19} and chance.random() < 0.97:
-            person.birth_date = date(person.birth_year, 1, 1) + timedelta(days=chance.randrange(365))
         person.relation = _choose_relation_to_household_head(person, home, today.year)
         person.ethnicity = _ETHNICITIES.get(person.name, "汉族" if age >= 60 or rents else "")
         person.hukou_kind = HukouKind.NEWCOMER if rents else HukouKind.LOCAL
@@ -157,7 +154,6 @@ def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> No
     people = [person for home in homes.values() for person in home]
     rows = [
         (
-            one.birth_date and one.birth_date.isoformat(),
             *map(str, (one.sex, one.relation, one.ethnicity, one.hukou_kind, one.hukou_area)),
             one.hukou_address,
             one.pk,

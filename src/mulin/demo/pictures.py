@@ -10,6 +10,7 @@ from concurrent.futures import Future, ProcessPoolExecutor
 
 from PIL import Image, ImageDraw
 
+from mulin.demo import things_at_events as events
 from mulin.demo import things_indoors as indoors
 from mulin.demo import things_outdoors as outdoors
 from mulin.demo.drawing import GLOW, Brush, ObjectPainter
@@ -19,6 +20,10 @@ _pending_photos: dict[tuple[str, str], Future[bytes]] = {}
 
 # what a caption names, and what is drawn for it; longer words first where one contains the other
 PAINTERS_BY_KEYWORD: tuple[tuple[str, ObjectPainter], ...] = (
+    ("会场", events.draw_meeting),
+    ("课堂", events.draw_lesson),
+    ("戏台上", events.draw_stage),
+    ("集市", events.draw_stall),
     ("救护车 ", outdoors.draw_ambulance),
     ("轮椅 婴儿车 坡板 坡道 推着车", outdoors.draw_wheelchair_ramp),
     ("粉笔", indoors.draw_chalk_marked_stairs),
@@ -69,7 +74,9 @@ INCLUDED_PAINTERS = {
     indoors.draw_chalk_marked_stairs: {indoors.draw_stairs},
     indoors.draw_burnt_lamp_socket: {indoors.draw_hanging_lamp},
 }
-INDOORS = "扶手 粉笔 灯座 桌 柜台 楼梯 楼 门厅 台板 墙 证 信 表 书 柜 锅 灶 屏幕 水池 女厕 淋浴 村部 活动室 衣领"
+INDOORS = (
+    "扶手 粉笔 灯座 桌 柜台 楼梯 楼 门厅 台板 墙 证 信 表 书 柜 锅 灶 屏幕 水池 女厕 淋浴 村部 活动室 衣领 会场 课堂"
+)
 DARK = "夜 灯 亮起来 车灯 光圈 换电格"
 WET = "河 塘 池 船 水面 埠 浮萍 沟 堤 鸭"
 

@@ -16,7 +16,7 @@ from mulin.apps.care.actions.weekly_visits import HOUR, AgreedVisit, VisitSlip
 from mulin.apps.care.models import Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.queries.weekly_visits import HOURS, SATURDAY
 from mulin.apps.care.rules.codes import NOT_MET, SLOTS, split_codes
-from mulin.core.dates import ZONE, to_local_date
+from mulin.core.dates import ZONE, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal
 from mulin.demo.context import DemoContext
@@ -28,7 +28,7 @@ ROUND_INTERVAL_DAYS = 28
 DAYS = 3
 LAST_ROUND = YEAR - DAYS - 2  # its slips were typed in yesterday
 FIRST_ROUND = LAST_ROUND - 12 * ROUND_INTERVAL_DAYS
-OVERDUE_PAIRS = 2  # pairs that are left out of the last round, and overdue today
+OVERDUE_PAIRS = 1  # pairs of a community that are left out of the last round, and overdue today
 MAX_PLANNING_ATTEMPTS = 50  # to find hours at which every helper is free
 FINDING_PROBABILITY = 0.15  # that a visit finds something
 ABSENCE_PROBABILITY = 0.1  # that somebody is not at home
@@ -83,7 +83,12 @@ class VisitScheduler:
             del pairs[:OVERDUE_PAIRS]
         if made := self._plan_visits(pairs, list_visit_times(to_local_date(now)), now):
             typed = datetime.combine(to_local_date(now) + timedelta(days=DAYS + 1), time(11), ZONE)
-            self.schedule_at(typed, partial(self._enter_visit_receipts, made, last=last))
+            # A month's figures are stored as it ends, so its receipts are typed in on its last evening.
+            month_end = start_of_day(typed.date().replace(day=1))
+            early = [] if last else [visit for visit in made if visit.starts_at < month_end]
+            for at, batch in ((month_end - HOUR, early), (typed, [visit for visit in made if visit not in early])):
+                if batch:
+                    self.schedule_at(at, partial(self._enter_visit_receipts, batch, last=last))
 
     def _plan_visits(self, pairs: Sequence[Pair], times: Sequence[tuple[str, datetime]], now: datetime) -> list[Visit]:
         """Plan each pair's visit at a time that suits both, retrying if a helper is already booked."""

@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+import random
+from collections.abc import Sequence
 from dataclasses import replace
 from functools import cache
 from itertools import cycle
 from pathlib import Path
+from typing import Any
 
 from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 from mulin.demo import stories
+from mulin.demo.names import NameGenerator
+from mulin.demo.people import SHOWCASE_COMMUNITY
 from mulin.demo.stories import Story, StoryStep, StoryVoice
 from mulin.demo.units import PROPERTY_NAMES
 
@@ -35,16 +40,36 @@ def _build_repair_steps(course: str, promised: str, done: str, day: int) -> tupl
     return tuple(steps)
 
 
+def _invent_speaker(day: int) -> StoryVoice:
+    """Invent a resident of the showcase community, whose few story residents would otherwise report everything."""
+    chance = random.Random(f"speaker {day}")  # noqa: S311 - a made-up town
+    born = chance.randint(1952, 1992)
+    name = NameGenerator(chance).pick_full_name(born, woman=chance.random() < 0.5)
+    door = f"{chance.randint(1, 16)}-{chance.randint(1, 6)}0{chance.randint(5, 6)}"
+    return StoryVoice(SHOWCASE_COMMUNITY, channel="", day=day, words="", door=door, speaker=name, born=born)
+
+
 @cache
 def load_routine_repair_stories() -> tuple[Story, ...]:
-    """Load the demo's small routine repairs as scripted cases (stories)."""
-    rows = stories.read_toml_file(FILE)["matters"]
+    """Load the small routine repairs of every demo as scripted cases (stories)."""
+    return _build_repair_stories(stories.read_toml_file(FILE)["matters"], invent_speakers=False)
+
+
+@cache
+def load_showcase_repair_stories() -> tuple[Story, ...]:
+    """Load the further repairs of the full demo, with which no month has far fewer matters than the last."""
+    return _build_repair_stories(stories.read_toml_file(FILE)["showcase"], invent_speakers=True)
+
+
+def _build_repair_stories(rows: Sequence[Sequence[Any]], *, invent_speakers: bool) -> tuple[Story, ...]:
     categories = {usual.code: usual.name for usual in DEFAULT_CATEGORIES}
     speakers = {community: cycle(_list_named_story_residents(community)) for community in {row[0] for row in rows}}
     found = []
     for community, day, category, course, title, _english, words, promised, done in rows:
         channel = ("counter", "phone", "visit")[day % 3]
-        said = replace(next(speakers[community]), channel=channel, day=day, words=words, where="", consent=False)
+        is_invented = invent_speakers and community == SHOWCASE_COMMUNITY
+        speaker = _invent_speaker(day) if is_invented else next(speakers[community])
+        said = replace(speaker, channel=channel, day=day, words=words, where="", consent=False)
         found.append(
             Story(
                 key=f"routine-{community}-{day}",

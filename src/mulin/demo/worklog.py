@@ -5,18 +5,15 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta
 
-from django.core.files.uploadedfile import SimpleUploadedFile
-
 from mulin.core.dates import ZONE
 from mulin.core.groups.member_actions import MembershipDetails, update_membership
 from mulin.core.groups.models import Group, Membership
 from mulin.core.worklog.actions import NoteInput, WriteupInput, write_up_event
-from mulin.core.worklog.files import hold_uploads
 from mulin.core.worklog.models import Category, PartyForm
-from mulin.core.worklog.sources import PHOTO, Attendee, EventFacts
+from mulin.core.worklog.sources import Attendee, EventFacts
 from mulin.demo.context import DemoContext
+from mulin.demo.event_photos import hold_event_files
 from mulin.demo.meeting_seeder import sample_adult_residents
-from mulin.demo.pictures import get_demo_photo
 
 HOME = "GH"
 PARTY_DAYS = (
@@ -36,7 +33,6 @@ class PastEvent:
     notes: tuple[str, ...]
     agreed: str = ""
     counts_as: tuple[str, ...] = ()
-    photo: str = ""
 
 
 def _list_branch_events(today: date) -> list[PastEvent]:
@@ -69,7 +65,6 @@ def _list_recent_events(today: date) -> list[PastEvent]:
             today - timedelta(days=3),
             "社区活动室",
             ("社区民警讲了三种常见的骗局。", "现场帮老人设置了手机的来电拦截。"),
-            photo="活动室里的老人",
         ),
         PastEvent(
             Category.TALK,
@@ -78,7 +73,6 @@ def _list_recent_events(today: date) -> list[PastEvent]:
             "小广场",
             ("低层住户晒不到太阳，被子只好晾在楼道里。", "有居民建议在小广场南侧装晾衣架。"),
             agreed="先在小广场南侧试装两组晾衣架，一个月后再听意见。",
-            photo="香樟树下的长凳和几个人",
         ),
     ]
 
@@ -86,8 +80,7 @@ def _list_recent_events(today: date) -> list[PastEvent]:
 def _write_up(stage: DemoContext, event: PastEvent, group: Group, attendees: list[Attendee], now: datetime) -> None:
     secretary = stage.cast.viewers[f"{HOME.lower()}-secretary"]
     token = f"demo-worklog-{event.category}-{event.day}"
-    if event.photo:
-        hold_uploads({PHOTO: [SimpleUploadedFile("photo.jpg", get_demo_photo(event.photo))]}, token, secretary, now)
+    hold_event_files(event.title, event.day, token, secretary, now, signatures=len(attendees))
 
     facts = EventFacts(
         category=event.category,

@@ -38,7 +38,9 @@ from mulin.demo import (
     community_branding,
     diaries,
     distances,
+    door_rounds,
     elections,
+    event_photos,
     governance,
     hotline,
     methods,
@@ -50,8 +52,10 @@ from mulin.demo import (
     talks,
     timebank_year,
     upcoming_meetings,
+    usual_questions,
 )
 from mulin.demo.context import DemoContext, build_story_form_token
+from mulin.demo.people import SHOWCASE_COMMUNITY
 from mulin.demo.schedule import YEAR, get_demo_date
 from mulin.demo.stories import Story
 from mulin.demo.story_player import StoryPlayer
@@ -135,7 +139,9 @@ def load_open_matter_stories() -> tuple[Story, ...]:
     )
 
 
-def seed_demo_year(stage: DemoContext, told: Sequence[Story], *, progress: Callable[[datetime], None]) -> None:
+def seed_demo_year(
+    stage: DemoContext, told: Sequence[Story], *, showcase: bool, progress: Callable[[datetime], None]
+) -> None:
     """Simulate the whole demo year, up to 7:30 on the day of the build."""
     today = stage.today
     clock = Simulation(start_of_day(get_demo_date(today, 0)), today)
@@ -144,7 +150,8 @@ def seed_demo_year(stage: DemoContext, told: Sequence[Story], *, progress: Calla
         clock.add_timeline(StoryPlayer(story, stage).run_story())
     small = EverydayVoiceSeeder(stage, {story.first.community for story in told})
     associations.seed_associations(stage, small.communities, clock.now)
-    for index, raw in enumerate(load_everyday_voices("answered")):
+    answered = [*load_everyday_voices("answered"), *(usual_questions.list_usual_questions() if showcase else ())]
+    for index, raw in enumerate(answered):
         if raw["community"] in small.communities:
             clock.add_timeline(small.seed_handled_voice(index, raw))
     for index, raw in enumerate(load_everyday_voices("waiting")):
@@ -167,6 +174,8 @@ def seed_demo_year(stage: DemoContext, told: Sequence[Story], *, progress: Calla
     clock.add_timeline(briefs.seed_briefings_on_matters(stage))
     clock.add_timeline(distances.seed_yearly_surveys(stage))
     clock.add_timeline(distances.seed_monthly_indicators(stage))
+    clock.add_timeline(door_rounds.seed_household_round(stage, SHOWCASE_COMMUNITY))
+    clock.add_timeline(event_photos.seed_event_photos(stage))
     clock.add_timeline(elections.seed_village_election(stage))
     clock.add_timeline(methods.seed_demo_working_methods(stage))
     clock.add_timeline(circle.seed_facility_events(stage, small.communities))
@@ -218,8 +227,7 @@ def seed_weekly_calls_and_visits(stage: DemoContext, start: datetime) -> Timelin
                     person=person, way=Channel.VISIT, address="", pace=Pace.ONCE, by=worker, now=start
                 )
                 stage.done += 1
-    while friday < stage.today:
-        now = start_of_day(friday) + timedelta(hours=16)
+    for now in _list_calling_times(friday, stage.today):
         yield now
         waiting = Notification.objects.filter(
             RECIPIENT_NOT_DEPARTED, done_at=None, way__in=notifications.MANUAL_CHANNELS
@@ -229,7 +237,15 @@ def seed_weekly_calls_and_visits(stage: DemoContext, start: datetime) -> Timelin
             if numbers := [number for number, path in homes.items() if worker.can("people.edit", path)]:
                 notifications.record_contact_attempt(numbers=numbers, reached=True, by=worker, now=now)
                 stage.done += 1
-        friday += timedelta(days=14 if (stage.today - friday).days < 90 else 28)
+
+
+def _list_calling_times(friday: date, today: date) -> Iterator[datetime]:
+    """Yield Friday afternoons, and then the evening before last, so that only yesterday's calls are left today."""
+    last_day = today - timedelta(days=2)
+    while friday <= last_day:
+        yield start_of_day(friday) + timedelta(hours=16)
+        friday += timedelta(days=14 if (today - friday).days < 90 else 28)
+    yield start_of_day(last_day) + timedelta(hours=20)
 
 
 def issue_demo_neighbour_cards(stage: DemoContext, told: Sequence[Story], *, now: datetime) -> None:
@@ -299,7 +315,7 @@ class EverydayVoiceSeeder:
         """Seed a voice that is answered, referred or withdrawn shortly after it is recorded."""
         chance = random.Random(f"answered {index}")  # noqa: S311
         at = start_of_day(get_demo_date(self.stage.today, raw["day"])) + timedelta(
-            minutes=chance.randint(510, 990), seconds=index
+            minutes=chance.randint(510, 990), seconds=index % 60
         )
         yield at
         number = self._record_voice(raw, f"small-{index}", index, at, None)

@@ -1,0 +1,46 @@
+"""The questions that every counter hears, asked throughout the demo's year and answered on the spot."""
+
+from __future__ import annotations
+
+import random
+from itertools import cycle
+from pathlib import Path
+from typing import Any
+
+from mulin.demo import stories
+from mulin.demo.layout import COMMUNITIES
+from mulin.demo.people import SHOWCASE_COMMUNITY
+from mulin.demo.schedule import YEAR
+
+FILE = Path(__file__).parent / "everyday" / "questions.toml"
+OTHER_ASKERS = 3  # communities that hear each question besides the showcase
+# The last month is busy already with what is still open, and so is the month of the parking story in the others.
+DAYS = range(2, YEAR - 30)
+PARKING_DAYS = range(95, 125)
+
+
+def list_usual_questions() -> list[dict[str, Any]]:
+    """Return each asking of a question in the form of `answered.toml`, spread evenly over the year."""
+    chance = random.Random("usual questions")  # noqa: S311 - a made-up town
+    questions = stories.read_toml_file(FILE)["questions"]
+    others = cycle(plan.code for plan in COMMUNITIES if plan.code != SHOWCASE_COMMUNITY)
+    quiet_days = [day for day in DAYS if day not in PARKING_DAYS]
+
+    asked = [(SHOWCASE_COMMUNITY, DAYS[turn * len(DAYS) // len(questions)], row) for turn, row in enumerate(questions)]
+    repeated = [row for _turn in range(OTHER_ASKERS) for row in chance.sample(questions, len(questions))]
+    asked += [
+        (next(others), quiet_days[turn * len(quiet_days) // len(repeated)], row) for turn, row in enumerate(repeated)
+    ]
+
+    return [
+        {
+            "community": community,
+            "day": day,
+            "channel": chance.choice(("counter", "counter", "phone", "phone", "visit")),
+            "kind": "need",
+            "after": chance.randint(2, 12),
+            "words": words,
+            "answer": answer,
+        }
+        for community, day, (words, _words_en, answer, _answer_en) in asked
+    ]
