@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 import shutil
+from collections import Counter
+from datetime import timedelta
 from pathlib import Path
 
 import pytest
@@ -14,12 +16,20 @@ from pytest_django.plugin import DjangoDbBlocker
 from mulin.apps.culture.models import Activity
 from mulin.apps.press.models import Issue
 from mulin.apps.reports.queries.overview import compute_overview
-from mulin.apps.voice.models import Matter
+from mulin.apps.voice.models import Matter, Voice
+from mulin.core.access.models import Login
+from mulin.core.access.viewers import build_login_viewer
+from mulin.core.dates import start_of_day
 from mulin.core.gate import Grant, Viewer
 from mulin.core.jobs.models import Job
 from mulin.core.jobs.running import run_next_job
+from mulin.core.people.models import Household
+from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_path
-from mulin.demo import build, english, newspaper_issues
+from mulin.core.records.tasks import list_open_tasks
+from mulin.core.worklog.queries import list_events
+from mulin.core.worklog.sources import EventQuery
+from mulin.demo import build, english, newspaper_issues, year
 from mulin.demo.context import get_story_reference_number
 from tests.demo.conftest import Home, lives_in
 
@@ -55,8 +65,8 @@ def test_an_english_browser_reads_english_titles_in_the_demo_alone(demo: build.D
     assert read_heading("en") == LAMP
     settings.MULIN_MODE = "demo"
     assert (read_heading("en"), read_heading("zh-CN")) == (LAMP_EN, LAMP)
-    tour = Client(headers={"accept-language": "en"}).get("/tour/").text
-    assert "换一盏声控灯" in tour, "the tour shows both languages by itself"
+    tampering = Client(headers={"accept-language": "en"}).post("/tour/tamper/").text
+    assert "焊上" in tampering, "the word that is changed stays Chinese"
 
 
 @pytest.mark.parametrize(
@@ -69,6 +79,66 @@ def test_fields_and_a_visitors_own_sentences_stay_as_they_are(kept: str) -> None
 def test_a_shortened_quotation_is_shortened_in_english_too() -> None:
     shown = english.translate_demo_texts_in_html("<p>“那石墩是我摆的，怕车撞墙…”</p>")
     assert shown == "<p>“I put that stone there, so…”</p>"
+
+
+@pytest.mark.parametrize(
+    ("chinese", "shown"),
+    [
+        ("<p>Earliest: 六号楼顶上的太阳能管子爆了…</p>", "<p>Earliest: A solar heater pipe has burst…</p>"),
+        (
+            "<p><mark>自行车</mark>棚的顶漏雨，我那辆车座垫成了海绵。</p>",
+            "<p>The bike shed&#x27;s roof leaks and my saddle is a sponge.</p>",
+        ),
+        (
+            "<p>主任周超在选举（ZW-2026-000031-2）时的承诺：理发</p>",
+            "<p>Commitment made by 周超 in election ZW-2026-000031-2: Haircuts</p>",
+        ),
+    ],
+)
+def test_cut_highlighted_and_composed_texts_have_subtitles(chinese: str, shown: str) -> None:
+    assert english.translate_demo_texts_in_html(chinese) == shown
+
+
+def test_the_buildings_of_the_community_that_one_enters_are_full(demo: build.DemoInfo) -> None:
+    doors = Place.objects.filter(kind=Kind.DOOR, path__startswith="BG/GH/")
+    per_building = Counter(doors.values_list("parent__code", flat=True))
+    assert per_building["11"] == 36
+    assert Counter(per_building.values()) == {36: 16, 16: 16, 12: 12}
+    assert Household.objects.filter(door__in=doors).count() >= 920
+
+
+@pytest.mark.parametrize(
+    ("username", "most", "most_overdue"), [("gh-worker", 85, 7), ("gh-property", 8, 2), ("office-1", 180, 20)]
+)
+def test_a_morning_has_few_tasks_and_fewer_overdue(
+    demo: build.DemoInfo, username: str, most: int, most_overdue: int
+) -> None:
+    viewer = build_login_viewer(Login.objects.get(username=username), today=demo.today)
+    tasks = list_open_tasks(viewer, now=start_of_day(demo.today) + year.MORNING)
+    assert 3 <= len(tasks) <= most
+    assert sum(task.due < demo.today for task in tasks) <= most_overdue
+
+
+@pytest.mark.parametrize(("place", "percent"), [("BG/", 140), ("BG/GH/", 180)])
+def test_the_last_thirty_days_are_no_spike(demo: build.DemoInfo, place: str, percent: int) -> None:
+    heard = Voice.objects.filter(place_path__startswith=place)
+    recent = heard.filter(heard_at__gte=start_of_day(demo.today - timedelta(days=30))).count()
+    usual = (heard.count() - recent) * 30 / 335
+    assert recent <= usual * percent / 100
+
+
+def test_every_event_of_the_work_log_has_a_photo(demo: build.DemoInfo) -> None:
+    office = build_login_viewer(Login.objects.get(username="office-1"), today=demo.today)
+    events = list_events(EventQuery(viewer=office))
+    assert len(events) >= 90
+    assert [event.title for event in events if event.lacks_photos or event.lacks_sheet] == []
+
+
+@pytest.mark.parametrize(
+    ("question", "errand"), [("电动车在哪充电", "电动车充电卡办理"), ("社保卡丢了", "社保卡挂失、补办")]
+)
+def test_the_search_knows_the_usual_errands(demo: build.DemoInfo, question: str, errand: str) -> None:
+    assert errand in re.sub("<[^>]+>", "", Client().get("/search/", {"q": question}).text)
 
 
 def test_the_worker_prints_one_issue_however_often_the_demo_starts(

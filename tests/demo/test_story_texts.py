@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
-from mulin.demo import pictures, year
+from mulin.demo import english, pictures, year
 from mulin.demo.layout import COMMUNITIES
 from mulin.demo.stories import Story
 from mulin.demo.units import OFFICE, PROPERTY_NAMES, SUBDISTRICT_UNITS
@@ -43,6 +43,12 @@ def test_no_sentence_is_said_twice(all_stories: list[Story]) -> None:
             said[sentence].add(where)
     assert len(said) > 1000
     assert {sentence: where for sentence, where in said.items() if len(where) > 1} == {}
+
+
+def test_every_text_has_its_english(all_stories: list[Story]) -> None:
+    written = {text.strip() for _where, text in texts(all_stories)}
+    written |= {step.text("photo") for story in all_stories for step in story.steps}
+    assert written - {"", *english.load_demo_translations()} == set()
 
 
 def test_stories_name_only_what_there_is(all_stories: list[Story]) -> None:

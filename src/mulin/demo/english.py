@@ -1,4 +1,4 @@
-"""Showing the demo's invented titles in English.
+"""Showing the demo's invented records in English.
 
 Mulin never translates what people type. The demo's records were typed by nobody, and a visitor who reads no Chinese
 should still follow them, so its pages get subtitles on their way out. Nothing stored, posted or exported changes.
@@ -23,12 +23,15 @@ from mulin.core.exports.disclosure import find_disclosure
 from mulin.core.i18n.language import is_english_active
 
 HERE = Path(__file__).parent
-BILINGUAL = "/tour/"  # shows each text beside its English already
+UNTRANSLATED = "/tour/tamper/"  # shows a Chinese word being changed
 HAN = "\u3400-\u9fff"
 # What is passed over: a field's content, which would be posted back, and every tag with its attributes.
 MARKUP = re.compile(r"(<textarea\b.*?</textarea>|<script\b.*?</script>|<[^>]*>)", re.DOTALL)
 PHRASES = re.compile(r'(?:<span class="phrase">[^<]*</span>)+')
-SHORTENED = re.compile(r"(?<=“)([^“”…]{12,})…")  # a quotation of which a page shows the beginning
+HIGHLIGHTED = re.compile(r"(?<=>)[^<>]*(?:<mark>[^<]*</mark>[^<]*)+")  # a text with words that a search has found
+SHORTENED = re.compile(f"(?:(?<=“)|(?=[{HAN}]))([^“”…]{{12,}})…")  # a text of which a page shows the beginning
+# The description of a matter that an election has made of a candidate's commitment; the commitment follows.
+PLEDGE = re.compile(f"(?:副?主任|委员)([{HAN}·]+)在选举（([-A-Z0-9]+)）时的承诺：")
 CHINESE = re.compile(f"[{HAN}]")
 
 
@@ -49,8 +52,18 @@ def _read_toml(file: Path) -> dict[str, Any]:
 @cache
 def load_demo_translations() -> dict[str, str]:
     """Return the English translations of the demo's texts, keyed by the Chinese text."""
-    found = {zh: en for section in _read_toml(HERE / "english.toml").values() for zh, en in section.items()}
-    found |= {row[4]: row[5] for row in _read_toml(HERE / "everyday" / "routine.toml")["matters"]}
+    found: dict[str, str] = {}
+    for name in ("english_records.toml", "english.toml"):
+        for section in _read_toml(HERE / name).values():
+            found |= section
+
+    for repairs in _read_toml(HERE / "everyday" / "routine.toml").values():
+        for title, english in (row[4:6] for row in repairs):
+            found |= {title: english, f"居民反映：{title}。": f"{english}, a resident reports."}
+
+    for question, question_en, answer, answer_en in _read_toml(HERE / "everyday" / "questions.toml")["questions"]:
+        found |= {question: question_en, answer: answer_en}
+
     for file in sorted((HERE / "stories").glob("*.toml")):
         found |= dict(pair for raw in _read_toml(file)["story"] for pair in _list_translation_pairs(raw))
     return found
@@ -62,7 +75,9 @@ def _compile_translation_pattern() -> tuple[re.Pattern[str], dict[str, str]]:
     escaped = {escape(zh): escape(en) for zh, en in load_demo_translations().items()}
     # Longest first, because a regular expression takes the first alternative that matches.
     texts = "|".join(map(re.escape, sorted(escaped, key=len, reverse=True)))
-    return re.compile(f"(?<![{HAN}，。、])(?:{texts})(?![{HAN}，。、])"), escaped
+    # Looking at the first character spares most positions the trial of two thousand alternatives.
+    initials = re.escape("".join(sorted({text[0] for text in escaped})))
+    return re.compile(f"(?<![{HAN}，。、])(?=[{initials}])(?:{texts})(?![{HAN}，。、])"), escaped
 
 
 def translate_demo_texts_in_html(page: str) -> str:
@@ -70,16 +85,22 @@ def translate_demo_texts_in_html(page: str) -> str:
     pattern, english = _compile_translation_pattern()
 
     def translate_phrase_across_tags(found: re.Match[str]) -> str:
-        return english.get(MARKUP.sub("", found[0]), found[0])
+        return english.get(MARKUP.sub("", found[0]).strip(), found[0])
 
     def translate_truncated_text(found: re.Match[str]) -> str:
         whole = next((en for zh, en in load_demo_translations().items() if zh.startswith(unescape(found[1]))), "")
         return escape(Truncator(whole).words(len(found[1]) // 2, truncate="…")) or found[0]
 
     def translate_text_node(text: str) -> str:
-        return pattern.sub(lambda found: english[found[0]], SHORTENED.sub(translate_truncated_text, text))
+        text = SHORTENED.sub(translate_truncated_text, text) if "…" in text else text
+        text = PLEDGE.sub(r"Commitment made by \1 in election \2: ", text)
+        return pattern.sub(lambda found: english[found[0]], text)
 
-    parts = MARKUP.split(PHRASES.sub(translate_phrase_across_tags, page))
+    page = PHRASES.sub(translate_phrase_across_tags, page)
+    if "<mark>" in page:
+        page = HIGHLIGHTED.sub(translate_phrase_across_tags, page)
+
+    parts = MARKUP.split(page)
     parts[::2] = [translate_text_node(text) if CHINESE.search(text) else text for text in parts[::2]]
     return "".join(parts)
 
@@ -98,7 +119,7 @@ class SubtitleMiddleware:
         if (
             is_page
             and is_english_active()
-            and not request.path.startswith(BILINGUAL)
+            and not request.path.startswith(UNTRANSLATED)
             and find_disclosure(response) is None  # no file, and no page to print
         ):
             response.content = translate_demo_texts_in_html(response.content.decode(response.charset))
