@@ -64,7 +64,7 @@ def test_there_is_no_other_role(visitor: Client) -> None:
 
 def test_it_gives_the_day_of_a_list_that_lets_one_elect_today(visitor: Client) -> None:
     listed = timezone.localdate() - timedelta(days=20)
-    assert f"选民名单是 {format_short_date(listed)} 贴出的" in visitor.get(reverse("demo")).text
+    assert f"选民名单的公布日期填 {format_short_date(listed)}" in visitor.get(reverse("demo")).text
 
 
 def test_the_slip_waits_to_be_judged(visitor: Client) -> None:

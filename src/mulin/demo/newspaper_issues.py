@@ -60,7 +60,7 @@ def _print_latest_issue(work: JobRun) -> None:
 
 
 def register_newspaper_job() -> None:
-    jobs.register(JOB, _print_latest_issue, title=_("排印演示用的社区报"), attempts=2)
+    jobs.register(JOB, _print_latest_issue, title=_("生成演示用的社区报"), attempts=2)
 
 
 def _print_backdated_issue(place: Place, site: str, until: datetime) -> None:

@@ -55,29 +55,29 @@ class DemoRole:
 
 
 ROLES = (
+    DemoRole(SLIP, gettext_lazy("居民（凭回执）"), gettext_lazy("查看办理进度，评价是否解决"), "ticket"),
     DemoRole(
-        SLIP, gettext_lazy("老居民，手里只有一张回执"), gettext_lazy("看自己的事办到哪一步，评一评解决没有"), "ticket"
+        CARD, gettext_lazy("居民（凭邻里卡）"), gettext_lazy("在家反映问题，查看自己的全部反映"), "qr-code", to="home"
     ),
-    DemoRole(CARD, gettext_lazy("居民，有邻里卡"), gettext_lazy("在家里说，看自己说过的每一件"), "qr-code", to="home"),
-    DemoRole(KEEPER, gettext_lazy("管书屋的老邻居"), gettext_lazy("凭邻里卡值班：借书、还书、收书箱"), "book-open"),
+    DemoRole(KEEPER, gettext_lazy("书屋志愿者"), gettext_lazy("凭邻里卡值班，办理借还书、签收书箱"), "book-open"),
     DemoRole(
         "worker",
         gettext_lazy("社工"),
-        gettext_lazy("看待办，登记诉求，受理、派单，走访居民"),
+        gettext_lazy("处理待办，登记、受理诉求，派单，走访居民"),
         "pencil-line",
         "gh-worker",
     ),
     DemoRole(
         "secretary",
         gettext_lazy("社区书记"),
-        gettext_lazy("看社区概览，生成月报，召集会议"),
+        gettext_lazy("查看社区概览，生成月报，召集会议"),
         "users-round",
         "gh-secretary",
     ),
     DemoRole(
         "unit",
-        gettext_lazy("承办单位：物业"),
-        gettext_lazy("签收、承诺时限、拍照办结"),
+        gettext_lazy("承办单位（物业）"),
+        gettext_lazy("签收事项，承诺时限，上传照片并办结"),
         "handshake",
         "gh-property",
         "voice:unit",
@@ -85,7 +85,7 @@ ROLES = (
     DemoRole(
         "office",
         gettext_lazy("街道办"),
-        gettext_lazy("看街道概览，催办、督办，重新派单"),
+        gettext_lazy("查看街道概览，催办、督办、转派事项"),
         "building-2",
         "office-1",
         "reports:office",
@@ -93,7 +93,7 @@ ROLES = (
     DemoRole(
         "callback",
         gettext_lazy("回访员"),
-        gettext_lazy("拨打电话，登记回访：解决没有"),
+        gettext_lazy("电话回访居民，登记评价"),
         "phone",
         "callback",
         "voice:calls",
@@ -101,7 +101,7 @@ ROLES = (
     DemoRole(
         "steward",
         gettext_lazy("管理员"),
-        gettext_lazy("管理账号与权限，补发密码"),
+        gettext_lazy("管理账号与权限，重置密码"),
         "key-round",
         "steward",
         "access:logins",
@@ -171,7 +171,7 @@ def show_demo_start(request: Request) -> HttpResponse:
         "card": find_demo_card_and_pin(),
         "password": PASSWORD,
         "days": {name: today - timedelta(days=ago) for name, ago in ELECTION_DAYS_AGO.items()},
-        "town": render_town_svg(built.seed, _("百果街道的地图，全部是编出来的"), english=english),
+        "town": render_town_svg(built.seed, _("百果街道地图（虚构）"), english=english),
     }
     return render(request, "demo/start.html", context)
 
