@@ -76,7 +76,7 @@ class Installation:
 
     def import_list(self, kind: str, user: str, *lines: str) -> None:
         """Upload a table and store it."""
-        self.open(f"/desk/import/{kind}/", user).submit(file=build_csv(*lines)).press("全部存进去")
+        self.open(f"/desk/import/{kind}/", user).submit(file=build_csv(*lines)).press("确认导入")
         run_jobs()
 
     def open_branch(self) -> Page:
@@ -94,7 +94,7 @@ class Installation:
         road = "".join(f'<nd ref="{n}"/>' for n in range(1, 21)) + '<tag k="highway" v="residential"/>'
         file = SimpleUploadedFile("map.osm", f'<osm version="0.6">{nodes}<way id="1">{road}</way></osm>'.encode())
         job = self.open("/desk/nearby/maps/", OFFICE).follow("上传地图").submit(file=file)
-        finish_job(job).follow("查看这份地图").follow("启用这份地图").submit()
+        finish_job(job).follow("查看地图").follow("启用地图").submit()
 
         for longitude in longitudes:
             self.open("/desk/nearby/place/", WORKER).press("保存", points=f"{longitude},30.0")
@@ -122,7 +122,7 @@ def _follow_checklist(site: Installation) -> None:
     }
     for step, lines in steps.items():
         site.open("/desk/setup/", ADMIN).follow(step).press("检查", lines=lines).press("保存")
-    site.open("/desk/setup/", ADMIN).follow("查看常用分工").submit().submit()
+    site.open("/desk/setup/", ADMIN).follow("查看默认分工").submit().submit()
 
 
 @prebuilt

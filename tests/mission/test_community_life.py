@@ -79,7 +79,7 @@ def test_an_article_reaches_the_website_and_the_newspaper(site: Installation) ->
 
 
 def test_a_community_chooses_its_identity_and_gets_the_print_files(site: Installation) -> None:
-    identity = site.open("/desk/face/GH/", SECRETARY).press("启用这套标识", hue="65", motif="osmanthus")
+    identity = site.open("/desk/face/GH/", SECRETARY).press("启用标识", hue="65", motif="osmanthus")
 
     assert "标识已启用" in identity.text
     assert identity.follow("打印 A3").content.startswith(b"%PDF")
@@ -91,6 +91,6 @@ def test_a_working_method_is_published_and_taken_over(site: Installation) -> Non
     method = form.submit(title="楼道恳谈", problem="老人不便下楼", steps="到楼道里谈", result="听到了意见", **needs)
     site.open(method.url, SECRETARY).follow("公开").submit()
 
-    copy = site.open("/methods/", VILLAGE_WORKER).follow("楼道恳谈").press("学到我们这里")
+    copy = site.open("/methods/", VILLAGE_WORKER).follow("楼道恳谈").press("借鉴此做法")
     assert "荷塘村" in copy.text
     assert "到楼道里谈" in copy.text

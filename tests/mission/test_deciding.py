@@ -32,7 +32,7 @@ def test_a_hearing_answers_its_opinions_and_confirms_its_minutes(
 
     site.move_to(time_machine, "2026-12-10T14:00")
     room = site.open(hearing.url, SECRETARY).follow("进入会场")
-    room = room.press("都签到", sheet="\n".join(RESIDENTS)).press("宣布开会")
+    room = room.press("全部签到", sheet="\n".join(RESIDENTS)).press("宣布开会")
     room = room.press("保存", who="贺敏", side="反对", words="老人的车应当减半。")
     room.press("保存结果", text="收费方案照意见修改").press("散会")
 
@@ -71,7 +71,7 @@ def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_
     resolution.open("?do=post").submit(where="公开栏")
 
     job = site.open("/desk/nearby/sites/new/", OFFICE).press("开始测算", need="办事窗口", place="桂花社区")
-    assert "已证明最优" in finish_job(job).follow("看算出来的").text
+    assert "已证明最优" in finish_job(job).follow("查看结果").text
 
     site.move_to(time_machine, "2026-12-24T09:00")
     site.open(resolution.url, SECRETARY).open("?do=force").submit()
@@ -105,7 +105,7 @@ def count_papers(site: Installation, election_url: str, papers_label: str, *vote
     sums = {f"yes{line}": count for line, count in enumerate(votes)}
     for seat in ("first", "second"):
         (code,) = tables.main.xpath(".//*[@data-code=$seat]/text()", seat=seat)
-        Page(Client(), "/count/").submit(code=code).press("录好了", papers=7, **sums)
+        Page(Client(), "/count/").submit(code=code).press("提交合计", papers=7, **sums)
     site.open(election_url, SECRETARY).follow_main_button().submit(sheet1=SimpleUploadedFile("sheet.jpg", photo()))
 
 
@@ -116,7 +116,7 @@ def test_the_branch_elects_its_secretary_after_an_open_recommendation(
     election = form.submit(
         group="桂花社区党支部", code="party", starts_at="2027-01-20T09:00", room="会议室", deputies=0, members=2
     )
-    assert "名单上有 7 位" in election.text
+    assert "共登记 7 人" in election.text
 
     nominees = dict(zip(("head1", "head2", "member1", "member2", "member3"), PARTY_MEMBERS, strict=False))
     sexes = {f"{line}_woman": "女" if name.endswith("敏") else "男" for line, name in nominees.items()}

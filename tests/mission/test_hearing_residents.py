@@ -32,7 +32,7 @@ def test_a_diary_entry_becomes_a_report_that_its_speaker_calls_solved(site: Inst
 
     call = site.open("/desk/calls/", COLLEAGUE).follow("登记回访")
     call.press("保存回访", solved="yes", heard="yes", satisfied="5", how="phone")
-    assert "1幢路灯不亮 反映人说解决了" in site.open("/matters/", PASSER_BY).text
+    assert "1幢路灯不亮 反映人确认已解决" in site.open("/matters/", PASSER_BY).text
 
 
 def test_a_matter_is_carried_up_in_a_proposal_and_answered(site: Installation) -> None:
@@ -67,7 +67,7 @@ def test_a_survey_on_paper_is_published(site: Installation, time_machine: TimeMa
     site.move_to(time_machine, "2026-12-02T09:00")
     site.open(survey.url, OFFICE).follow("公布结果").submit()
     public_text = site.open(survey.url.removeprefix("/desk"), PASSER_BY).text
-    assert "从名单里抽了 10 户，10 户答了" in public_text
+    assert "共抽取 10 户，其中 10 户作答" in public_text
     assert "食堂 100%" in public_text
 
 
@@ -81,4 +81,4 @@ def test_the_four_distances_count_an_activity_that_was_written_up(
     queue_due_nightly_jobs(timezone.now())
     run_jobs()
 
-    assert "每 100 位居民，有 100 位一年里至少来过一次。" in site.open("/distances/", PASSER_BY).text
+    assert "每 100 位居民中，有 100 位一年内至少参加过一次活动。" in site.open("/distances/", PASSER_BY).text

@@ -37,7 +37,7 @@ def test_a_computed_pair_visits_and_the_hour_reaches_the_helpers_card(
     site.move_to(time_machine, "2026-12-02T15:00")
     form = site.open("/desk/care/slips/", WORKER)
     (outcome_field,) = form.main.xpath(".//select/@name")
-    form.submit(**{outcome_field: "都好"}, **form.choose("签了"))
+    form.submit(**{outcome_field: "都好"}, **form.choose("已签名"))
     site.open("/desk/hours/", COLLEAGUE).follow("许志远 → 高立群").follow("审核通过").submit()
 
     card = site.open("/desk/hours/card/", WORKER).open_first_row()
@@ -58,8 +58,8 @@ def test_the_rooms_of_a_centre_are_computed_and_published(site: Installation) ->
     site.add_map("120.002", "120.018")
 
     form = site.open("/desk/nearby/sites/centre/", OFFICE)
-    job = form.press("开始测算", area_m2="1000", place="桂花社区", points="1幢", people=3000, canteen="最想要")
-    study = finish_job(job).follow("看算出来的").follow("公开结果").submit()
+    job = form.press("开始测算", area_m2="1000", place="桂花社区", points="1幢", people=3000, canteen="优先设置")
+    study = finish_job(job).follow("查看结果").follow("公开结果").submit()
 
     assert "老年食堂" in site.open(study.url.removeprefix("/desk"), PASSER_BY).text
 
@@ -67,15 +67,15 @@ def test_the_rooms_of_a_centre_are_computed_and_published(site: Installation) ->
 def test_a_book_and_a_wheelchair_are_lent_and_returned(site: Installation) -> None:
     site.add_activity_room()
     stock = site.open("/desk/lend/", WORKER).submit(facility="桂花活动室", group="桂花社区居委会")
-    stock.follow("没有书号的书").submit(title="平凡的世界", barcode="B0001")
+    stock.follow("无书号图书").submit(title="平凡的世界", barcode="B0001")
     stock.follow("工具、车辆、场地").submit(title="轮椅", barcode="T0001")
 
     counter = site.open("/desk/lend/", WORKER).press("确定", code="贺敏 2幢102")
-    assert "借出：《平凡的世界》，贺敏，12月30日以前还。" in counter.press("办理借出", code="B0001").text
-    assert "借出：" in counter.press("办理借出", code="T0001").text
+    assert "已借出：《平凡的世界》，借用人贺敏，12月30日前归还。" in counter.press("办理借出", code="B0001").text
+    assert "已借出：" in counter.press("办理借出", code="T0001").text
 
     counter = site.open("/desk/lend/", WORKER).press("确定", code="B0001")
-    assert "归还：《平凡的世界》。" in counter.text
+    assert "已归还：《平凡的世界》。" in counter.text
     assert "借出中 0" in counter.press("确定", code="T0001").text
 
 
@@ -91,6 +91,6 @@ def test_a_villages_existing_pairs_are_imported_by_its_own_way_of_writing_doors(
 
     table = build_csv("帮扶人,帮扶对象,门牌", "吴根宝,郑阿娥,六组3号")
     question = site.open("/desk/import/pairs/", VILLAGE_WORKER).submit(file=table)
-    question.press("按这些回答重新检查", **question.choose("都问过本人")).press("全部存进去")
+    question.press("按以上选择重新检查", **question.choose("是，均已征得本人同意")).press("确认导入")
 
     assert "6组3号" in site.open("/desk/care/?show=all", VILLAGE_WORKER).text

@@ -73,7 +73,7 @@ def test_a_conflict_stays_in_its_cell_until_she_decides(table: Page) -> None:
 
     table.keyboard.insert_text("我写的")
     table.keyboard.press("Enter")
-    expect(table.get_by_role("alert")).to_contain_text("同事刚把这一项改成了“同事写的”，您填的是“我写的”")
+    expect(table.get_by_role("alert")).to_contain_text("同事刚将此项改为“同事写的”，您填写的是“我写的”")
     table.keyboard.press("Escape")
     assert not faults(table, "m", desk=True)
     assert read_column("remark") == ["同事写的"]

@@ -41,7 +41,7 @@ def test_a_namesake_is_chosen_on_purpose(
     page.keyboard.press("Tab")
     page.keyboard.type("门口的石阶松了")
     page.keyboard.press("Enter")
-    question = page.get_by_role("group", name="同名的有几位，是哪一位？")
+    question = page.get_by_role("group", name="有多位同名居民，请选择")
     expect(question.get_by_role("radio").first).to_be_focused()
     page.keyboard.press("Enter")
     page.keyboard.press("Enter")

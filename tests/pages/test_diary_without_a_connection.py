@@ -163,7 +163,7 @@ def test_a_browser_without_service_workers_is_warned_beforehand(phone: Phone) ->
     phone.sign_in("gh-worker")
     page = phone.open()
     page.wait_for_selector("[data-diary][data-ready]")
-    warning = page.get_by_text("没有网就打不开日记")
+    warning = page.get_by_text("无法离线打开日记")
     assert warning.is_hidden()
     page.add_init_script("delete Navigator.prototype.serviceWorker")
     page.reload()

@@ -34,7 +34,7 @@ def window(server: LiveServer, windows: Callable[..., Page]) -> Page:
 def kept(page: Page) -> Page:
     page.locator("#id_words").fill(WORDS)
     page.locator("#id_answer_1").check()
-    expect(page.locator(".draft")).to_have_text("已存在这台手机上")
+    expect(page.locator(".draft")).to_have_text("草稿已保存在本机")
     return page
 
 
@@ -42,7 +42,7 @@ def test_typed_words_come_back_after_a_crash(window: Page) -> None:
     kept(window).reload()
     expect(window.locator("#id_words")).to_have_value(WORDS)
     expect(window.locator("#id_answer_1")).to_be_checked()
-    expect(window.locator(".draft")).to_contain_text("上次没交完的话还在")
+    expect(window.locator(".draft")).to_contain_text("已恢复您上次未提交的内容")
 
 
 def test_they_can_be_thrown_away(window: Page) -> None:
@@ -75,7 +75,7 @@ def test_refused_form_keeps_them_and_an_accepted_one_lets_them_go(window: Page) 
     window.locator("#id_door").fill("3-201")
     window.locator("#id_about").select_option("repair")
     window.locator("form[data-draft] button.button--primary").click()
-    expect(window.locator(".note--success[role=status]")).to_contain_text("收到了")
+    expect(window.locator(".note--success[role=status]")).to_contain_text("已收到")
     assert window.evaluate(KEPT) is None
     expect(window.locator("#id_words")).to_have_value("")
 
@@ -148,7 +148,7 @@ def test_a_draft_belongs_to_the_resident_for_whom_it_was_begun(
     first, second = (add_person(name=name, place=home, by=SYSTEM, now=timezone.now()) for name in ("甄一心", "禹二喜"))
     page = open_as_worker(server, windows, f"/desk/say/?person={first.uuid}")
     page.locator("[name=words]").fill(WORDS)
-    expect(page.locator(".draft")).to_have_text("已存在这台电脑上")
+    expect(page.locator(".draft")).to_have_text("草稿已保存在本机")
 
     page.goto(f"{server.url}/desk/say/?person={second.uuid}")
     expect(page.locator("[name=name]")).to_have_value("禹二喜")

@@ -78,11 +78,11 @@ def test_the_evening(live_server: LiveServer, devices: list[Page]) -> None:
         for page, role in ((first, "first"), (second, "second"), (judge, "scrutineer")):
             page.goto("about:blank")
             page.goto(f"{url}/count/#{keeper.locator(f'[data-code={role}]').text_content()}")
-            press(page, "入座")
+            press(page, "进入计票")
 
     def end() -> None:
-        expect(judge.get_by_text("对上 7 张")).to_be_visible()
-        press(judge, "这一桌计完了")
+        expect(judge.get_by_text("核对一致 7 张")).to_be_visible()
+        press(judge, "完成本桌计票")
         send(desk("keep"), "announce")
 
     begin()
@@ -92,15 +92,15 @@ def test_the_evening(live_server: LiveServer, devices: list[Page]) -> None:
         hear(first, number, marks)
         hear(second, number, "o-oo-o-" if number == 2 else marks)
         if number == 2:
-            expect(keeper.get_by_text("第 1 桌第 2 张：两人录得不一样")).to_be_visible()
-            press(judge, "甲录的对")
+            expect(keeper.get_by_text("第 1 桌第 2 张：两人录入不一致")).to_be_visible()
+            press(judge, "以甲为准")
             cut_off(second)
         if number == 4:
             second.reload()  # as after a power cut: the device alone knows where it was
     assert not Sheet.objects.filter(number__gt=2).exclude(second="").exists()
     second.context.set_offline(False)
     end()
-    expect(keeper.get_by_text("还有 1 个名额没有选出")).to_be_visible()
+    expect(keeper.get_by_text("尚有 1 个缺额")).to_be_visible()
 
     begin()
     for number in range(1, 8):

@@ -65,18 +65,18 @@ def type_lines(page: Page, step: str, lines: str) -> None:
 
 def import_residents(page: Page) -> None:
     press(page, "导入居民名单", "link")
-    press(page, "由我兼任，继续")
+    press(page, "兼任并继续")
     file = {"name": "居民.xlsx", "mimeType": "application/octet-stream", "buffer": build_workbook()}
     page.get_by_label("名单文件").set_input_files(file)
     press(page, "上传并检查")
-    press(page, "全部导入，一个接一个")
-    page.get_by_label("是，都算“桂花园”").check()
-    press(page, "按这些回答重新检查")
+    press(page, "依次导入全部")
+    page.get_by_label("是，统一为“桂花园”").check()
+    press(page, "按以上选择重新检查")
     expect(page.get_by_role("table", name="桂花社区 · 桂花园")).to_contain_text("1、2")
-    press(page, "全部存进去")
-    press(page, "接着检查“荷塘村”")
-    press(page, "全部存进去")
-    press(page, "回到开通清单", "link")
+    press(page, "确认导入")
+    press(page, "继续检查“荷塘村”")
+    press(page, "确认导入")
+    press(page, "返回开通清单", "link")
     assert list(Person.objects.order_by("pk").values_list("place__name", flat=True)) == [
         "3幢2单元201",
         "3幢2单元201",
@@ -96,24 +96,24 @@ def set_up(page: Page, checklist: str) -> None:
     with page.expect_navigation():
         page.locator("main .button--primary").click()
     page.goto(checklist)
-    press(page, "查看常用分工", "link")
+    press(page, "查看默认分工", "link")
     press(page, "预览")
-    expect(page.locator("main")).to_contain_text("这些小区没有物业，本该物业办的事归居（村）委会：银河湾。")
+    expect(page.locator("main")).to_contain_text("以下小区无物业，物业类事项由居（村）委会承办：银河湾。")
     press(page, "保存")
     press(page, "填写值班电话", "link")
     page.get_by_label("百果街道").fill("0571-88000000")
     page.get_by_label("荷塘村").fill("0571-88003333")
     press(page, "保存")
     press(page, "保存恢复密钥", "link")
-    page.get_by_label("照纸上输入最后 4 位").fill(derive_recovery_key(django_settings.SECRET_KEY)[-4:])
-    press(page, "已经保管好")
+    page.get_by_label("请输入纸上所记密钥的最后 4 位").fill(derive_recovery_key(django_settings.SECRET_KEY)[-4:])
+    press(page, "已妥善保管")
     press(page, "备份", "link")
-    press(page, "现在备份")
+    press(page, "立即备份")
     page.goto("about:blank")  # its progress bar would ask the database while the backup reads it
     while run_next_job(timezone.now):
         pass
     page.goto(checklist)
-    expect(page.locator("main")).to_contain_text("10 步做好了 9 步")
+    expect(page.locator("main")).to_contain_text("共 10 步，已完成 9 步")
 
 
 @pytest.mark.browser
@@ -146,15 +146,15 @@ def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp
 
     page = windows(live_server, "m")
     page.goto(f"{url}/say/?community={Place.objects.get(name='桂花社区').code}")
-    page.get_by_label("您想说的话").fill("门口的路灯不亮了。")
+    page.get_by_label("您要反映的事").fill("门口的路灯不亮了。")
     page.get_by_label("在哪里").fill("桂花园3幢门口")
-    press(page, "说好了，记下来")
+    press(page, "发给社区")
     number = page.url.split("/")[-2]
     secret = re.findall(r"\b[0-9A-Z]{4}-[0-9A-Z]{4}\b(?!-)", page.locator("main").inner_text().replace(number, ""))[0]
 
     page = windows(live_server, "m", cookies=administrator, width=1280)
     page.goto(f"{url}/desk/setup/")
-    expect(page.locator("main")).to_contain_text("都做好了")
+    expect(page.locator("main")).to_contain_text("开通已完成")
     page.goto(f"{url}/desk/voice/{number}/")
     begin(page, "受理")
     page.get_by_label("标题").fill("路灯不亮")
@@ -171,7 +171,7 @@ def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp
     page = windows(live_server, "m")
     page.goto(f"{url}/slip/?number={number}")
     page.get_by_label("密码").fill(secret)
-    press(page, "打开")
+    press(page, "查询")
     press(page, "解决了")
     assert list(Matter.objects.values_list("phase", "outcome")) == [("closed", "solved")]
     assert list(checks.run_integrity_checks()) == []

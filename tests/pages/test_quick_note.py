@@ -36,7 +36,7 @@ def test_a_fault_with_a_photo_is_reported_and_a_refused_one_is_mended(phone: Pho
     page.wait_for_selector(READY)
     take_photo(page, b"no picture")
     report(page, "车棚的灯不亮")
-    page.wait_for_selector("[data-drafts] .field__error:has-text('这不是照片')")
+    page.wait_for_selector("[data-drafts] .field__error:has-text('文件不是照片')")
     page.click("[data-drafts] button:has-text('修改')")
     page.click("[data-photos] button")
     take_photo(page, photo())

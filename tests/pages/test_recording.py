@@ -65,16 +65,16 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     her = phone.page()
     her.goto(f"{phone.url}/say/")
     her.get_by_label("您住在哪个社区").select_option(label=world.gh.name)
-    her.get_by_label("就在我家里").check()  # without a door, so the form comes back
+    her.get_by_label("问题在我家中").check()  # without a door, so the form comes back
     speak(her)
-    her.get_by_role("button", name="说完了").click()
+    her.get_by_role("button", name="点击结束录音").click()
     expect(her.locator("[data-state]")).to_contain_text("录好了，还没发出。")
     assert her.locator("audio").evaluate(PLAY) is None
     her.get_by_role("button", name="发给社区").click()
-    expect(her.locator("[data-state]")).to_contain_text("刚才的录音还在")
+    expect(her.locator("[data-state]")).to_contain_text("刚才的录音已保留")
     assert her.locator("audio").evaluate(PLAY) is None
-    her.get_by_label("就在我家里").uncheck()
-    her.get_by_role("button", name="说好了，记下来").click()
+    her.get_by_label("问题在我家中").uncheck()
+    her.get_by_role("button", name="发给社区").click()
     her.wait_for_url("**/said/**")
     number = Voice.objects.get().thread.number
     run_jobs()
@@ -106,8 +106,8 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     assert (Matter.objects.get().outcome, len(list_files())) == ("solved", 2)
 
     her.goto(f"{phone.url}/slip/{number}/forget/")
-    her.get_by_role("button", name="收回并删掉原话").click()
-    expect(her.get_by_text("原话已经按您的要求删掉了")).to_be_visible()
+    her.get_by_role("button", name="撤回并删除原话").click()
+    expect(her.get_by_text("原话已按您的要求删除")).to_be_visible()
     assert list_files() == []
     assert list(checks.run_integrity_checks()) == []
 
@@ -117,15 +117,15 @@ def test_silence_and_a_microphone_that_never_opens(phones: Phones) -> None:
     phone = phones(silent=True)
     page = phone.page()
     page.goto(f"{phone.url}/say/")
-    page.get_by_label("您想说的话").fill("楼道灯不亮")
+    page.get_by_label("您要反映的事").fill("楼道灯不亮")
     speak(page)
-    page.get_by_role("button", name="说完了").click()
-    expect(page.locator("[data-state]")).to_contain_text("录音里没有声音")
+    page.get_by_role("button", name="点击结束录音").click()
+    expect(page.locator("[data-state]")).to_contain_text("录音没有声音")
     expect(page.locator("[name=recording]")).to_be_hidden()
     page.evaluate("() => { navigator.mediaDevices.getUserMedia = () => new Promise(() => {}); }")
     page.click("[data-key]")
     page.clock.fast_forward(16_000)
-    expect(page.locator("[data-state]")).to_contain_text("麦克风一直没有打开")
+    expect(page.locator("[data-state]")).to_contain_text("麦克风未能开启")
     expect(page.locator("[name=recording]")).to_be_visible()
     assert page.input_value("[name=words]") == "楼道灯不亮"
 
@@ -140,7 +140,7 @@ def test_it_stops_at_a_minute_and_sends_where_a_file_input_cannot_be_filled(phon
     speak(page)
     page.clock.fast_forward(60_000)
     expect(page.locator("[data-state]")).to_contain_text("满 60 秒")
-    page.get_by_role("button", name="说好了，记下来").click()
+    page.get_by_role("button", name="发给社区").click()
     page.wait_for_url("**/said/**")
     assert [path.suffix for path in list_files()] == [".webm"]
 

@@ -28,6 +28,6 @@ def test_options_that_both_changed_are_both_shown(live_server, windows) -> None:
     evening.does("options", **LIST | {"text": "长凳 5000\n花坛 3000", "money": "9000"})
     page.click("#options .button--primary")
 
-    expect(page.locator("#room")).to_contain_text("同事刚把这一项改成了", timeout=30_000)
+    expect(page.locator("#room")).to_contain_text("同事刚将此项改为", timeout=30_000)
     expect(page.locator("#room")).to_contain_text("凉亭 6000")
     assert read_listed_options() == (9000_00, ["长凳", "花坛"], 2)

@@ -182,7 +182,7 @@ def test_the_evening_by_keyboard(laptop: Laptop) -> None:
     expect(page.locator("#coming")).to_be_focused()
     page.keyboard.type("没有这个人")
     page.keyboard.press("Enter")
-    expect(page.locator("#come [data-wrong]")).to_contain_text("没有查到")
+    expect(page.locator("#come [data-wrong]")).to_contain_text("未找到")
     expect(page.locator("#coming")).to_have_value("没有这个人")
 
 
@@ -197,7 +197,7 @@ def test_a_result_stays_with_its_item_when_a_colleague_was_quicker(laptop: Lapto
     typed(page, "coming", NAMES[5])  # brings the colleague's entry without waiting for the next poll
     page.wait_for_selector("#room[data-item='2']")
     page.click("#result .button--primary")
-    expect(page.locator("#room")).to_contain_text("已经记过结果")
+    expect(page.locator("#room")).to_contain_text("已登记结果")
     assert not AgendaItem.objects.get(order=2).disposition
 
 

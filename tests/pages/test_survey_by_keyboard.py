@@ -94,7 +94,7 @@ def test_what_was_wrong_is_marked_and_typing_puts_the_right_thing_in_its_place(d
         keys.type(text)
         keys.press("Tab")
     keys.press("Enter")
-    expect(page.get_by_role("alert")).to_contain_text("年纪写 1 到 4")
+    expect(page.get_by_role("alert")).to_contain_text("年龄请填 1 至 4")
     expect(page.locator("[name=age]")).to_be_focused()
     keys.type("3")
     expect(page.locator("[name=age]")).to_have_value("3")

@@ -48,7 +48,7 @@ def test_a_party_day_is_written_up_on_a_phone(live_server, windows) -> None:
     page.get_by_label("吕福生").uncheck()
 
     page.locator("[name=note-0]").evaluate(PASTE, "第一条\n第二条\n第三条\n第四条")
-    page.get_by_role("button", name="再加一条").click()
+    page.get_by_role("button", name="添加一条").click()
     page.keyboard.type("第五条")
     page.locator("[name=photo]").set_input_files({"name": "a.jpg", "mimeType": "image/jpeg", "buffer": photo()})
     page.get_by_role("button", name="保存记录").click()

@@ -69,7 +69,7 @@ def test_every_empty_page_has_a_purpose_and_a_first_step(role: str) -> None:
         page = lxml.html.fromstring(answer.content.decode())
         empty = empty + 1
         purpose, step = (page.xpath(f"string(//*[@data-{part}])") for part in ("purpose", "step"))
-        if url != "/gallery/" and not (purpose and step and "由来做" not in step):
+        if url != "/gallery/" and not (purpose and step and "请先由完成" not in step):
             faults.append(answer.resolver_match.view_name)
         offered |= set(page.xpath("//a[@data-step]/@href"))
     faults += [url for url in sorted(offered) if client.get(url, follow=True).status_code != 200]

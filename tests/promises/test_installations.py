@@ -84,7 +84,7 @@ def upgrade(home: Home, step: str = "migrate") -> None:
     assert len(before) > 200
     for command in ("backup", step):
         home.succeeds(*command.split())
-    assert "一天内回话的人家：记下的是" not in home.succeeds("verify")  # its definition changed, not its records
+    assert "一天内获回复的家庭：保存值为" not in home.succeeds("verify")  # its definition changed, not its records
     assert before <= rows(home, *KEPT)
     after = counts(home)
     assert after["django_migrations"] >= len(released("migrations"))

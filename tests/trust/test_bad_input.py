@@ -110,19 +110,19 @@ def text_bomb() -> bytes:
 
 
 HOSTILE: dict[str, tuple[Callable[[], bytes], str, str]] = {
-    "svg with script": (lambda: SVG, "x.jpg", "只收照片"),
-    "html": (lambda: b"<html><script>alert(1)</script>", "x.png", "只收照片"),
-    "page that says it is a GIF": (lambda: b"GIF89a<script>alert(1)</script>", "x.gif", "这不是照片"),
+    "svg with script": (lambda: SVG, "x.jpg", "仅支持照片"),
+    "html": (lambda: b"<html><script>alert(1)</script>", "x.png", "仅支持照片"),
+    "page that says it is a GIF": (lambda: b"GIF89a<script>alert(1)</script>", "x.gif", "文件不是照片"),
     "animated GIF": (lambda: GIF, "x.jpg", "JPG、PNG 或 WebP"),
     "54 million pixels in few bytes": (lambda: huge(6000, 9000), "x.png", "照片"),
-    "900 million pixels": (lambda: huge(30000, 30000), "x.png", "太大"),
-    "cut off": (lambda: photo(size=(400, 300))[:600], "x.jpg", "打不开"),
+    "900 million pixels": (lambda: huge(30000, 30000), "x.png", "照片过大"),
+    "cut off": (lambda: photo(size=(400, 300))[:600], "x.jpg", "无法打开"),
     "half a PDF": (lambda: b"%PDF-1.7 <script>alert(1)</script>", "x.pdf", "不完整"),
     "photo of an iPhone": (lambda: b"\0\0\0\x18ftypheic" + b"\0" * 500, "IMG_1.HEIC", "兼容性最佳"),
-    "program": (lambda: b"MZ\x90\x00" + b"\0" * 500, "x.jpg", "这不是照片"),
-    "office file": (lambda: b"PK\x03\x04" + b"\0" * 500, "x.jpg", "这不是照片"),
+    "program": (lambda: b"MZ\x90\x00" + b"\0" * 500, "x.jpg", "文件不是照片"),
+    "office file": (lambda: b"PK\x03\x04" + b"\0" * 500, "x.jpg", "文件不是照片"),
     "too large": (lambda: b"\xff\xd8\xff" + b"0" * attachments.BYTES, "x.jpg", "12 MB"),
-    "comment that unfolds": (text_bomb, "x.png", "打不开"),
+    "comment that unfolds": (text_bomb, "x.png", "无法打开"),
 }  # fmt: skip
 
 
@@ -207,14 +207,14 @@ def entities() -> bytes:
 @pytest.mark.parametrize(
     ("data", "said"),
     [
-        (b"PK\x03\x04 broken", "打不开，可能已经损坏"),
-        (zipped(xl__worksheets__sheet1_xml=b"<"), "打不开，可能已经损坏"),
-        (zipped(xl__worksheets__sheet1_xml=b"0" * (101 * 1024 * 1024)), "展开后太大"),
+        (b"PK\x03\x04 broken", "无法打开，可能已损坏"),
+        (zipped(xl__worksheets__sheet1_xml=b"<"), "无法打开，可能已损坏"),
+        (zipped(xl__worksheets__sheet1_xml=b"0" * (101 * 1024 * 1024)), "解压后过大"),
         (entities(), "损坏"),
-        (b"\xd0\xcf\x11\xe0" + b"0" * 99, "另存一份"),
+        (b"\xd0\xcf\x11\xe0" + b"0" * 99, "另存后重新上传"),
         (photo(), "CSV"),
         (SVG, "没有"),
-        (b"", "空的"),
+        (b"", "文件为空"),
     ],
     ids=["broken", "no workbook", "unfolds", "doubles itself", "old", "photo", "svg", "empty"],
 )
@@ -241,7 +241,7 @@ def test_half_a_character_in_a_list_is_named_with_its_line(secretary: Client) ->
     answer = secretary.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", data)})
     assert answer.status_code == 302
     page = secretary.get(answer["Location"]).content.decode()
-    assert "有的字坏了" in page
+    assert "部分文字为乱码" in page
     assert "62" in page
 
 
@@ -313,7 +313,8 @@ def first_reason(client: Client, number: str) -> str:
 @pytest.mark.parametrize(
     ("typed", "said"),
     [
-        ("GH-2026-000999-9", "没有找到"), ("12", ""), ("GH-2026-000001-0", "没有找到"), ("𠮷", "没有找到"), ("", ""),
+        ("GH-2026-000999-9", "未找到相关内容"), ("12", ""), ("GH-2026-000001-0", "未找到相关内容"),
+        ("𠮷", "未找到相关内容"), ("", ""),
     ],
 )  # fmt: skip
 def test_a_number_that_does_not_exist(client: Client, world: World, typed: str, said: str) -> None:
@@ -323,7 +324,7 @@ def test_a_number_that_does_not_exist(client: Client, world: World, typed: str, 
     slip = client.post("/slip/", {"number": typed, "secret": "7K3Q9XHB"})
     assert slip.status_code == 422
     assert typed in slip.content.decode()
-    for code, why in ((f"{typed}x", "校验码有 12 个字"), ("7K3Q 9XHB 7K3Q", "没有哪一天是这个校验码")):
+    for code, why in ((f"{typed}x", "校验码应为 12 位"), ("7K3Q 9XHB 7K3Q", "未查到该校验码")):
         day = client.get("/register/check/", {"code": code})
         assert day.status_code == 422
         assert why in day.content.decode()
@@ -335,13 +336,13 @@ def test_a_wrong_a_revoked_and_an_unknown_card(client: Client, world: World) -> 
     for number, pin in ((issued.card.number, "000000"), ("7K3Q9XHB", issued.pin), ("不是卡号", issued.pin)):
         answer = client.post("/card/", {"number": number, "pin": pin})
         assert answer.status_code == 422
-        assert "卡或密码不对，请再试一次" in answer.content.decode()
+        assert "卡号或密码错误，请重试" in answer.content.decode()
         assert number in answer.content.decode()
         assert pin not in answer.content.decode().replace(number, "")
     actions.revoke_card(issued.card, by=SYSTEM, now=now)
     answer = client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
     assert answer.status_code == 422
-    assert "卡或密码不对" in answer.content.decode()
+    assert "卡号或密码错误" in answer.content.decode()
     scanned = client.get("/card/", {"t": issued.token}, follow=True)
     assert scanned.status_code == 200
 

@@ -81,7 +81,7 @@ def carried(page: str) -> tuple[str, dict[str, str]]:
 
 
 @pytest.mark.parametrize("trouble", [locked, cut])
-@pytest.mark.parametrize(("language", "said"), [("zh-hans", "您填的还在"), ("en", "it is still here")])
+@pytest.mark.parametrize(("language", "said"), [("zh-hans", "已填内容仍保留"), ("en", "your answers have been kept")])
 def test_what_was_typed_is_sent_again_by_one_press(
     world: World, trouble: Callable[[], Any], language: str, said: str
 ) -> None:
@@ -124,9 +124,9 @@ def test_secrets_stay_out_and_files_come_along_and_it_says_so(world: World) -> N
     page = opened.content.decode()
     assert (opened.status_code, carried(page)[1].get("number")) == (503, "GH-2026-000001-2")
     assert "7K3Q9XHB" not in page
-    assert "密码和编码不留在这里" in page
+    assert "密码和各类验证码不会保留" in page
     assert carried(said.content.decode())[1]["text"] == "水管换好了"
-    assert "您选的照片或文件也在" in said.content.decode()
+    assert "您选择的照片或文件已保留" in said.content.decode()
 
 
 def test_a_form_of_another_site_is_not_carried(rf: RequestFactory) -> None:
@@ -138,7 +138,7 @@ def test_a_form_of_another_site_is_not_carried(rf: RequestFactory) -> None:
         except OperationalError:
             page = errors.handle_server_error(request).content.decode()
     assert carried(page) == ("", {})
-    assert "再试一次" in page
+    assert "请一分钟后重试" in page
     assert "替您写好的" in page
 
 

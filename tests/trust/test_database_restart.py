@@ -103,9 +103,11 @@ def back(url: str) -> None:
 
 def clear(answer: Answer) -> bool:
     """Either it was done, or the page says in words that it was not."""
-    if answer.status < 400 or (answer.status == 403 and "您写的字没有丢" in answer.text):  # her first page had not come
+    if answer.status < 400 or (
+        answer.status == 403 and "您填写的内容没有丢失" in answer.text
+    ):  # her first page had not come
         return True
-    said = "连不上" in answer.text or "机器出了毛病" in answer.text or "存不下" in answer.text
+    said = "无法连接" in answer.text or "系统出错" in answer.text or "存储空间已满" in answer.text
     return answer.status in {500, 503} and said and "Traceback" not in answer.text and "psycopg" not in answer.text
 
 
@@ -171,7 +173,7 @@ def knocked(times: int) -> None:
                 control(folder, "-m", "immediate", "stop")
                 down = visit.ask("GET", "/matters/")
                 assert down.status == 503
-                assert "连不上" in down.text
+                assert "无法连接" in down.text
                 typed = Visit(visit.port, dict(visit.cookies)).send(
                     "/slip/", {"number": "GH-2026-000001-2", "secret": "x"}
                 )

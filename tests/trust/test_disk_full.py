@@ -99,8 +99,8 @@ def test_a_full_disk_says_so_and_keeps_what_was_typed(limit: Callable[[], Abstra
         before = written()
         code, page = say(client)
         assert code == 507
-        assert "电脑存不下了" in page
-        assert "以前存的都在" in page
+        assert "存储空间已满" in page
+        assert "之前保存的内容不受影响" in page
         assert WORDS in page
         assert "Traceback" not in page
         assert client.get("/matters/").status_code == 200
@@ -151,12 +151,12 @@ def caused(by: BaseException) -> OperationalError:
 @pytest.mark.parametrize(
     ("fault", "status", "words"),
     [
-        (OSError(errno.ENOSPC, "x"), 507, "电脑存不下了"),
-        (OSError(errno.EDQUOT, "x"), 507, "电脑存不下了"),
-        (caused(psycopg.errors.DiskFull("x")), 507, "电脑存不下了"),
-        (caused(psycopg.OperationalError("x")), 503, "连不上"),
-        (OSError(errno.EACCES, "x"), 500, "机器出了毛病"),
-        (ValueError("x"), 500, "机器出了毛病"),
+        (OSError(errno.ENOSPC, "x"), 507, "存储空间已满"),
+        (OSError(errno.EDQUOT, "x"), 507, "存储空间已满"),
+        (caused(psycopg.errors.DiskFull("x")), 507, "存储空间已满"),
+        (caused(psycopg.OperationalError("x")), 503, "无法连接"),
+        (OSError(errno.EACCES, "x"), 500, "系统出错"),
+        (ValueError("x"), 500, "系统出错"),
     ],
 )
 def test_each_fault_has_its_page(fault: BaseException, status: int, words: str, rf: RequestFactory) -> None:

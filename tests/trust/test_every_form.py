@@ -96,7 +96,7 @@ def test_who_means_well_gets_through_and_nobody_without_the_token(ground: Ground
         sent = {name: value for name, value in filled(form).items() if name != "csrfmiddlewaretoken"}
         answer = client.post(form.action, sent)
         assert answer.status_code == 403, form
-        assert "您写的字没有丢" in answer.content.decode(), form
+        assert "您填写的内容没有丢失" in answer.content.decode(), form
     assert checksums() == before
     assert len(ground.accepted) > len(ground.posts()) * 0.6, "the walks below would stop at the first check"
 

@@ -80,8 +80,8 @@ def test_words_photos_and_recording_outlast_two_failed_tries(
         second = client.post(*carried(first.text))
     for answer in (first, second):
         assert (answer.status_code, read_shown(answer.text)) == (503, [WORDS])
-        assert "您的录音也在" in answer.text
-        assert "您选的照片或文件也在" in answer.text
+        assert "您的录音已保留" in answer.text
+        assert "您选择的照片或文件已保留" in answer.text
     assert client.post(*carried(second.text)).status_code == 302
     voice = Voice.objects.get()
     assert (voice.words.text, voice.speaker) == (WORDS, world.wang if signed_in else None)
@@ -102,8 +102,8 @@ def test_whichever_commit_is_lost_it_is_stored_once_and_she_gets_her_receipt(
         if commits.seen < nth:
             break
         assert answer.status_code == 503
-        assert "存上了没有，现在还说不准" in answer.text
-        assert "不会记成两条" in answer.text
+        assert "暂时无法确认本次是否提交成功" in answer.text
+        assert "不会重复记录" in answer.text
         stored_unawares += Voice.objects.count() == nth
         receipt = client.post(*carried(answer.text), follow=True)
         assert Voice.objects.count() == nth
@@ -166,9 +166,9 @@ def test_photos_too_large_to_carry_are_asked_for_again(world: World, settings: A
     large = [SimpleUploadedFile("a.jpg", photo() + bytes(60_000)) for _one in range(2)]
     with refused():
         page = client.post("/say/", sent | {"photos": large, "recording": upload(wav())}).text
-    assert "您的录音也在" in page
-    assert "您选的照片或文件也在" not in page
-    assert "不重新选，就不会一起交上去" in page
+    assert "您的录音已保留" in page
+    assert "您选择的照片或文件已保留" not in page
+    assert "如需提交，请重新选择" in page
     assert re.search(r'<input[^>]* type="file" name="photos"[^>]* multiple>', page)
     address, fields = carried(page)
     assert client.post(address, fields | {"photos": pick_photo()}).status_code == 302
@@ -181,7 +181,7 @@ def test_a_recording_that_a_form_gave_back_is_not_shown_as_her_words(world: Worl
     kept = re.findall(r'name="recording_kept" value="([^"]+)"', wrong.text)[0]
     with refused():
         page = client.post("/say/", sent | {"recording_kept": kept}).text
-    assert (read_shown(page), "您的录音也在" in page) == ([WORDS], True)
+    assert (read_shown(page), "您的录音已保留" in page) == ([WORDS], True)
     assert client.post(*carried(page)).status_code == 302
     assert list_roles(Voice.objects.get()) == ["audio"]
 
@@ -197,7 +197,7 @@ def test_a_form_without_a_token_promises_nothing_about_twice(world: World) -> No
     client, sent = open_form(world, key="")
     with refused():
         page = client.post("/say/", sent).text
-    assert ("不会记成两条" in page, "看看办成了没有" in page) == (False, True)
+    assert ("不会重复记录" in page, "确认是否已成功" in page) == (False, True)
 
 
 @pytest.mark.parametrize("signed_in", [False, True])
@@ -209,7 +209,7 @@ def test_a_reader_gets_a_plain_page_with_the_telephone(world: World, *, signed_i
     for path, answer in answers.items():
         assert answer.status_code == 503
         assert f'href="{path}"' in answer.text
-        assert "请过一分钟再试一次" in answer.text
+        assert "请一分钟后重试" in answer.text
         assert 'href="tel:00012345678"' in answer.text
     assert client.get("/matters/").status_code == 200
 

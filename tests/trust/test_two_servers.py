@@ -19,8 +19,8 @@ from tests.trust.servers import Answer, Visit, server
 from tests.world import build
 
 PASSWORD = "院子里有三棵银杏树"
-WRONG = "登录名或密码不对"
-LOCKED = "试的次数太多了"
+WRONG = "登录名或密码错误"
+LOCKED = "尝试次数过多"
 
 
 @pytest.fixture(scope="module")

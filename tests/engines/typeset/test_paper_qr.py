@@ -35,4 +35,4 @@ def test_a_paper_without_a_link_gives_the_telephone_and_no_address(kind):
     text = text_of(sheet(kind, document).pdf)
 
     assert "88001234" in text
-    assert not re.search("http|扫一扫", text)
+    assert not re.search("http|扫码", text)
