@@ -21,9 +21,8 @@ def test_every_article_reads_as_it_is_meant() -> None:
     told = {story.key for story in stories.load_all_demo_stories()}
     used = set()
     for raw in articles.load_articles():
-        blocks = article_markup.parse_article_markup(
-            articles.PLACEHOLDER.sub("2026-01-01 到 2026-01-30", raw["text"]), known
-        )
+        text = articles.PLACEHOLDER.sub("2026-01-01 到 2026-01-30", raw["text"])
+        blocks = article_markup.parse_article_markup(articles.fill_figure_titles(text, known), known)
         used |= {type(block) for block in blocks}
         shown = [block.photo for block in blocks if isinstance(block, Picture)]
         assert sorted(shown) == list(range(1, len(raw.get("photos", ())) + 1)), raw["title"]

@@ -75,7 +75,8 @@ def test_every_row_of_a_list_is_in_its_table(office: Client) -> None:
     for path, head in SAVED.items():
         page = office.get(path, follow=True)
         lines = _table(office, path)
-        assert "save=xlsx" in page.content.decode(), path
+        # The residents are over 5,000, too many for a workbook to be made within the request.
+        assert ("save=xlsx" in page.content.decode()) == (path != "/desk/people/"), path
         assert lines[0][0] == head, path
         assert len(lines) - 1 == page.context["page"].paginator.count, path
         assert {len(line) for line in lines} == {len(lines[0])}, path

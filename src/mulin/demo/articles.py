@@ -63,6 +63,12 @@ def fill_article_placeholders(text: str, published: date) -> str:
     return "\n".join(line for line in lines if not line.endswith("】"))
 
 
+def fill_figure_titles(text: str, known: article_markup.MarkupVocabulary) -> str:
+    """Replace the keys of an article's figures with the titles by which an author names them."""
+    titles = {key: title for title, key in known.figures.items()}
+    return FIGURE_KEY.sub(lambda key: titles[key[0]], text)
+
+
 class ArticleSeeder:
     """The seeder of one demo article, from draft to publication."""
 
@@ -92,8 +98,7 @@ class ArticleSeeder:
             else None
         )
         known = article_display.build_markup_vocabulary(self.place.path)
-        titles = {key: title for title, key in known.figures.items()}
-        text = FIGURE_KEY.sub(lambda key: titles[key[0]], fill_article_placeholders(raw["text"], self.day))
+        text = fill_figure_titles(fill_article_placeholders(raw["text"], self.day), known)
         names = {name: raw.get(name, "") for name in ("title", "title_en", "deck", "section")}
         return ArticleContent(
             blocks=article_markup.parse_article_markup(text, known),

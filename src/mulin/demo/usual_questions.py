@@ -13,7 +13,7 @@ from mulin.demo.people import SHOWCASE_COMMUNITY
 from mulin.demo.schedule import YEAR
 
 FILE = Path(__file__).parent / "everyday" / "questions.toml"
-OTHER_ASKERS = 3  # communities that hear each question besides the showcase
+OTHER_ASKERS = 2  # communities that hear each question besides the showcase; more would make it a hot topic
 # The last month is busy already with what is still open, and so is the month of the parking story in the others.
 DAYS = range(2, YEAR - 30)
 PARKING_DAYS = range(95, 125)
