@@ -1,19 +1,19 @@
-"""The tour shows real records, and its tampering is caught."""
+"""The tour's stops open the right pages, and tampering with the register is detected."""
 
 from __future__ import annotations
 
 import re
 
+import lxml.html
 import pytest
+from django.contrib.staticfiles import finders
 from django.test import Client
-from django.urls import reverse
 
+from mulin.core.people.models import Person
 from mulin.core.records.models import Chain, Entry
 from mulin.demo import build, tamper
 from mulin.demo.context import get_story_reference_number
-from mulin.demo.stories import get_tour_story
 from tests.apps.sheets.form_filling import Desk, read_rows
-from tests.markup import compact_markup
 
 
 @pytest.fixture
@@ -22,40 +22,37 @@ def visitor(demo: build.DemoInfo, settings: object) -> Client:
     return Client()
 
 
-def test_every_panel_tells_its_record_in_both_languages(visitor: Client) -> None:
-    answer = visitor.get("/tour/")
-    assert answer.status_code == 200
-    told = answer.content.decode()
-    story = get_tour_story()
-    assert story.first.words.strip() in told
-    for step in story.steps:
-        shown = ("text", "text_en", "what", "what_en", "comment", "comment_en")
-        if (step.do, step.text()[:2]) in {("progress", "灯座"), ("promise", "")}:
-            continue  # the second promise and the first report are left to the page of the matter
-        for name in shown:
-            assert step.text(name).replace("'", "&#x27;") in told, (step.do, name)
-    assert told.count('<li class="scene') == 9
-    assert "19:42 起不足法定人数：应到 21，在场 13" in told
-    assert "No quorum since 19:42" in told
+@pytest.mark.parametrize(("language", "code"), [("en", "en"), ("zh-CN", "zh")])
+def test_tour_has_five_stops_with_a_picture_and_a_button(visitor: Client, language: str, code: str) -> None:
+    page = lxml.html.fromstring(visitor.get("/tour/", headers={"accept-language": language}).text)
+
+    stops = ["report", "day", "log", "form", "overview"]
+    assert page.xpath("//li[@class='stop']//button/@value") == stops
+    pictures = [f"demo/tour/{stop}.{code}.png" for stop in stops]
+    assert page.xpath("//li[@class='stop']/img/@src") == [f"/static/{picture}" for picture in pictures]
+    assert [picture for picture in pictures if not finders.find(picture)] == []
 
 
-def test_its_links_lead_somewhere(visitor: Client) -> None:
-    told = visitor.get("/tour/").content.decode()
-    main = told[told.index('<main id="main"') : told.index("</main>")]
-    links = set(re.findall(r'(?:href|src)="(/[^"#]*)"', main))
-    assert len(links) >= 8
-    for link in sorted(links):
-        assert visitor.get(link.replace("&amp;", "&")).status_code == 200, link
+def test_tour_in_english_is_short_and_has_no_chinese(visitor: Client) -> None:
+    page = lxml.html.fromstring(visitor.get("/tour/", headers={"accept-language": "en"}).text)
+
+    text = page.xpath("//main")[0].text_content()
+    assert 100 < len(text.split()) <= 250
+    assert not re.search("[\u3400-\u9fff]", text)
 
 
-def test_the_slip_it_shows_opens(visitor: Client) -> None:
-    told = visitor.get("/tour/").content.decode()
-    number = get_story_reference_number("flagship")
-    found = re.search(r'tourslip__secret">([0-9A-Z-]+)<', told)
-    assert found is not None
-    answer = visitor.post("/slip/", {"number": number, "secret": found[1]})
-    assert answer.status_code == 302
-    assert answer["Location"] == reverse("voice:slip", args=[number])
+@pytest.mark.parametrize(
+    ("stop", "path"), [("report", "/slip/GH-"), ("day", "/desk/"), ("log", "/desk/worklog/"), ("overview", "/office/")]
+)
+def test_stop_opens_its_page_signed_in(visitor: Client, stop: str, path: str) -> None:
+    response = visitor.post("/tour/", {"stop": stop})
+
+    assert response["Location"].startswith(path)
+    assert visitor.get(response["Location"]).status_code == 200
+
+
+def test_unknown_stop_is_not_found(visitor: Client) -> None:
+    assert visitor.post("/tour/", {"stop": "steward"}).status_code == 404
 
 
 def test_the_button_shows_red_for_the_copies_and_green_for_the_original(visitor: Client) -> None:
@@ -98,13 +95,13 @@ def test_a_word_that_is_not_there_cannot_be_changed(demo: build.DemoInfo) -> Non
     )
 
 
-def test_its_form_is_filled_from_the_roll_with_two_presses(visitor: Client) -> None:
-    told = visitor.get("/tour/").text
-    count = int(re.search(r"finds the (\d+) residents", compact_markup(told))[1])
-    assert not re.search(r"\d{17}[\dX]", told)
+@pytest.mark.parametrize("path", ["/tour/", "/tour/fill/"])
+def test_form_is_filled_from_the_resident_records_with_two_presses(visitor: Client, path: str) -> None:
     desk = Desk(visitor)
-    assert "和上次比" in desk.follow(visitor.post("/tour/fill/"))
+    assert "和上次比" in desk.follow(visitor.post(path, {"stop": "form"}))
+
     rows = read_rows(desk.press("下载填好的表").content, 4)[:-1]
-    assert len(rows) == count > 3
-    assert f"<td>{rows[0].split()[1]}</td>" in told
+
+    assert len(rows) > 3
+    assert Person.objects.filter(name=rows[0].split()[1], place_path__contains="/GH/").exists()
     assert visitor.get("/desk/sheets/").text.count("再填一次") == 3

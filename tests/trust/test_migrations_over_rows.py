@@ -55,12 +55,14 @@ def back_and_forth(stay: list[tuple[str, str]], folder: Path) -> int:
 
 
 def test_new_migrations_are_undone_and_done_again_over_rows(tmp_path: Path) -> None:
-    """Those that the demo's dump does not hold yet, and the last one of `voice`. The others cannot change.
+    """Those that the demo's dump does not hold yet, and the last one that changes a table of `voice`.
 
-    Django renders every model again for each migration that is planned after the undone one, and `voice` comes last.
+    The others cannot change. Django renders every model again for each migration that is planned after the undone
+    one, and `voice` comes last.
     """
     dumped = sorted(re.findall(r"""migrations" VALUES \(\d+, '(\w+)', '(\w+)'""", schema_dump.DUMP.read_text("utf-8")))
-    dumped.remove(max(step for step in dumped if step[0] == "voice"))
+    last_change = max(step for step in dumped if step[0] == "voice" and not step[1].endswith("reword_labels"))
+    dumped = [step for step in dumped if step[0] != "voice" or step < last_change]
     assert back_and_forth([*dict(dumped).items()], tmp_path) > 0
 
 

@@ -1,177 +1,96 @@
-"""The one-minute tour (/tour/) of the demo's real records, for a visitor who reads no Chinese."""
+"""The demo's tour (/tour/): five stops, each with a picture and a button that opens the page in the right role."""
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Iterator
-from dataclasses import dataclass, field
-from datetime import datetime, timedelta
-from itertools import takewhile
+from dataclasses import dataclass
 
-from django.db.models import OuterRef, Subquery
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
-from django.urls import reverse
-from django.utils.translation import override
+from django.utils.functional import Promise
+from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.deliberation.models import Resolution
-from mulin.apps.deliberation.rules import room
-from mulin.apps.deliberation.rules.state import Vote
-from mulin.apps.voice.models import Evaluation, Matter, Voice
-from mulin.core.access.qr import render_qr_svg
-from mulin.core.dates import to_local_date
-from mulin.core.meetings.rules import describe_missing_quorum
-from mulin.core.records.models import Attachment, Entry
-from mulin.core.records.queries import find_latest_day_with_checksum
-from mulin.core.records.writing import EntryData, load_thread_entries, parse_entry_rows
+from mulin.core.i18n.language import is_english_active
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.demo.parking import MOTION
-from mulin.demo.start_page import get_built_demo_or_404, get_story_receipt, require_demo_mode
-from mulin.demo.stories import Story, StoryStep, get_tour_story
-from mulin.demo.tamper import TamperingResult, simulate_tampering
-from mulin.demo.tour_form import build_tour_filled_form_scene
+from mulin.demo.start_page import SLIP, get_built_demo_or_404, require_demo_mode, sign_in_as_demo_role
+from mulin.demo.tour_form import start_demo_form_fill
 
-EVENT_TYPE_BY_STEP = {
-    "accept": "accepted",
-    "promise": "promised",
-    "progress": "progress",
-    "deliver": "delivered",
-    "judge": "judged",
-    "reply": "replied",
-}
-# the word an administrator might like to soften, in the first promise of the story
-ORIGINAL_WORD = "焊上"
-FORGED_WORD = "绑好"
-ORIGINAL_WORD_EN = "weld"
-FORGED_WORD_EN = "tie up"
+FORM_STOP = "form"
 
 
 @dataclass(frozen=True)
-class TourStep:
-    """A step of the demo story as recorded in the register, in both languages."""
+class TourStop:
+    """A stop of the tour. Its button signs in as `role` and opens `url_name`, or else that role's first page."""
 
-    at: datetime
-    seq: int
-    zh: str
-    en: str
-    due: str = ""
-    comment: str = ""
-    comment_en: str = ""
-    photos: tuple[Attachment, ...] = field(default_factory=tuple)
-    caption_en: str = ""
+    key: str
+    title: str | Promise
+    text: str | Promise
+    button: str | Promise
+    role: str
+    url_name: str = ""
 
-
-def _build_tour_step(step: StoryStep, row: Entry, line: EntryData, photos: dict[str, Attachment]) -> TourStep:
-    name = "what" if step.do == "promise" else "text"
-    kept = tuple(photos[name] for name in line.payload.get("photos", ()) if name in photos)
-    return TourStep(
-        line.at,
-        row.seq,
-        str(line.payload.get(name) or line.payload.get("reason") or ""),
-        step.text(f"{name}_en"),
-        due=str(line.payload.get("due", "")),
-        comment_en=step.text("comment_en"),
-        photos=kept,
-        caption_en=step.text("photo_en"),
-    )
+    @property
+    def picture(self) -> str:
+        """Return the static path of the stop's screenshot in the active language; `tools/screenshots.py` makes it."""
+        language = "en" if is_english_active() else "zh"
+        return f"demo/tour/{self.key}.{language}.png"
 
 
-def collect_tour_steps(story: Story, matter: Matter) -> dict[str, list[TourStep]]:
-    """Pair a demo story's steps with their register entries, grouped by kind of step."""
-    rows = list(Entry.objects.filter(thread=matter.thread).order_by("seq"))
-    photos = {row.sha256: row for row in Attachment.objects.filter(thread=matter.thread, audience=Attachment.PUBLIC)}
-    lines: dict[str, Iterator[tuple[Entry, EntryData]]] = {
-        verb: iter([pair for pair in zip(rows, parse_entry_rows(rows), strict=True) if pair[1].verb == verb])
-        for verb in EVENT_TYPE_BY_STEP.values()
-    }
-    found: dict[str, list[TourStep]] = defaultdict(list)
-    for step in story.steps:
-        pair = next(lines[EVENT_TYPE_BY_STEP[step.do]], None) if step.do in EVENT_TYPE_BY_STEP else None
-        if pair is not None:
-            found[step.do].append(_build_tour_step(step, *pair, photos))
-    return found
-
-
-@dataclass(frozen=True)
-class CouncilScene:
-    """The tour's meeting that lost its quorum, in both languages, and the resolution passed a week later."""
-
-    number: str
-    zh: str
-    en: str
-    units: int
-    vote: Vote
-    resolution: Resolution
-    voices: int
-
-
-def build_tour_council_meeting_scene() -> CouncilScene | None:
-    """Build the tour's scene of the parking meeting from its entries; None if the demo has no such meeting."""
-    spoke = Matter.objects.filter(thread__number=OuterRef("matters__number")).values("speaker_count")[:1]
-    row = (
-        Resolution.objects.filter(text=MOTION)
-        .select_related("thread", "meeting__thread", "motion")
-        .annotate(voices=Subquery(spoke))
-        .first()
-    )
-    if row is None:
-        return None
-    lines = list(load_thread_entries(row.meeting.thread))
-    before, _said = room.compute_meeting_and_room_states(takewhile(lambda line: line.verb != "broken_off", lines))
-    after, said = room.compute_meeting_and_room_states(lines)
-    vote = said.motions[str(row.motion.uuid)].vote
-    assert before.procedure is not None  # noqa: S101  it votes
-    assert vote is not None  # noqa: S101  it passed
-    words = {}
-    for language in ("zh-hans", "en"):
-        with override(language):
-            words[language] = describe_missing_quorum(before.procedure, before, after.broken[0].at)
-    units = {seat.unit for seat in after.seats.values() if seat.unit}
-    return CouncilScene(row.meeting.thread.number, words["zh-hans"], words["en"], len(units), vote, row, row.voices)
-
-
-def _build_tour_context(request: Request, tampering: TamperingResult | None) -> dict[str, object]:
-    story = get_tour_story()
-    number, secret = get_story_receipt(story.key)
-    voice = Voice.objects.select_related("thread", "words", "speaker", "place").filter(thread__number=number).first()
-    matter = Matter.objects.select_related("thread", "holder", "place").filter(thread__number=number).first()
-    if voice is None or matter is None or not voice.words_public:
-        raise Http404
-    told = collect_tour_steps(story, matter)
-    judged = list(Evaluation.objects.filter(matter=matter).select_related("comment").order_by("at"))
-    link = request.build_absolute_uri(reverse("voice:thread", args=[number]))
-    return {
-        "story": story,
-        "number": number,
-        "secret": secret,
-        "voice": voice,
-        "matter": matter,
-        "told": told,
-        "judged": judged,
-        "answer_by": to_local_date(voice.recorded_at) + timedelta(days=7),
-        "qr": render_qr_svg(link, number),
-        "day": find_latest_day_with_checksum(),
-        "tampering": tampering,
-        "council": build_tour_council_meeting_scene(),
-        "sheet": build_tour_filled_form_scene(),
-        "words": (ORIGINAL_WORD, FORGED_WORD, ORIGINAL_WORD_EN, FORGED_WORD_EN),
-    }
-
-
-@declare_page_access(everybody=True)
-@require_demo_mode
-def show_tour(request: Request) -> HttpResponse:
-    """Show the one-minute tour of the demo."""
-    return render(request, "demo/tour.html", _build_tour_context(request, None))
+STOPS = (
+    TourStop(
+        "report",
+        _("居民反映，居民评价"),
+        _("居民用手机或到窗口反映问题，承办单位限期办理。是否解决，由反映人说了算。"),
+        _("以居民身份评价"),
+        SLIP,
+    ),
+    TourStop(
+        "day",
+        _("社工的一天"),
+        _("诉求、走访和回访汇总在一张待办里，紧急的排在最前，办完自动消除。"),
+        _("查看今日待办"),
+        "worker",
+    ),
+    TourStop(
+        "log",
+        _("补记一次，台账自动生成"),
+        _("会议或活动结束后填一张表，就能导出记录表、工作台账和工作总结。"),
+        _("查看工作台账"),
+        "worker",
+        "worklog:list",
+    ),
+    TourStop(
+        FORM_STOP,
+        _("上级表格，自动填写"),
+        _("上传上级发来的表格，系统按居民档案填写。缺少的信息生成上门任务，采集后填回原表。"),
+        _("试填一张表"),
+        "worker",
+    ),
+    TourStop(
+        "overview",
+        _("街道情况，一屏掌握"),
+        _("各社区的在办、逾期和解决情况一目了然，月报一键生成。"),
+        _("查看街道概览"),
+        "office",
+    ),
+)
 
 
 @declare_page_access(everybody=True, post=True)
 @require_demo_mode
-def show_tampering_demo(request: Request) -> HttpResponse:
-    """Change one word in a scratch copy of the register and show the verification; nothing is stored."""
-    if request.method != "POST":
-        return redirect("tour")
+def show_tour(request: Request) -> HttpResponse:
+    """Show the tour; a POST opens the stop whose button was pressed."""
     get_built_demo_or_404()
-    number, _secret = get_story_receipt(get_tour_story().key)
-    tampering = simulate_tampering(number, verb="promised", field="what", word=ORIGINAL_WORD, other=FORGED_WORD)
-    return render(request, "demo/tour.html", _build_tour_context(request, tampering))
+    if request.method == "POST":
+        return _open_stop(request, request.POST.get("stop", ""))
+    return render(request, "demo/tour.html", {"stops": STOPS})
+
+
+def _open_stop(request: Request, key: str) -> HttpResponse:
+    stop = next((stop for stop in STOPS if stop.key == key), None)
+    if stop is None:
+        raise Http404
+    if stop.key == FORM_STOP:
+        return start_demo_form_fill(request)
+
+    first_page = sign_in_as_demo_role(request, stop.role)
+    return redirect(stop.url_name) if stop.url_name else first_page

@@ -20,19 +20,19 @@ STALE_AFTER = timedelta(minutes=150)  # streets are read every hour; one round m
 class Problem(models.TextChoices):
     """The reasons why a sub-district's response could not be used."""
 
-    UNREACHABLE = "unreachable", _("连不上。请检查地址、网络，以及街道的睦邻是否在运行。")
-    SLOW = "slow", _("等了太久，没有收到完整的回答。")
-    CERTIFICATE = "certificate", _("对方的 HTTPS 证书没有通过验证，密钥没有发出。")
-    REFUSED = "refused", _("密钥不对，或者已被街道作废。请街道另发一把。")
-    REDIRECTED = "redirected", _("这个地址转到了别处，密钥没有跟过去。请改用街道现在的地址。")
-    WRONG_HOST = "wrong-host", _("街道不认这个地址。请用它的 MULIN_HOSTS 里写的地址。")
-    TOO_OLD = "too-old", _("这个地址没有区级接口：不是睦邻，或者版本太旧，要先升级。")
-    TOO_NEW = "too-new", _("街道的版本太新，回答读不懂。请先升级区里的睦邻。")
-    BUSY = "busy", _("街道的服务器出错或者正忙。")
-    TOO_LARGE = "too-large", _("回答太大，没有采用。")
-    INVALID = "invalid", _("回答的内容不合规格，没有采用。")
-    KEY_LOST = "key-lost", _("保存的密钥解不开，MULIN_SECRET_KEY 可能换过。请街道另发一把。")
-    OTHER = "other", _("这个地址回答的是另一个街道，没有采用。")
+    UNREACHABLE = "unreachable", _("无法连接。请检查地址和网络，并确认街道的睦邻正在运行。")
+    SLOW = "slow", _("连接超时，未收到完整响应。")
+    CERTIFICATE = "certificate", _("对方的 HTTPS 证书验证失败，未发送密钥。")
+    REFUSED = "refused", _("密钥无效或已被街道作废。请街道重新签发。")
+    REDIRECTED = "redirected", _("该地址已跳转，未发送密钥。请改用街道当前的地址。")
+    WRONG_HOST = "wrong-host", _("街道不接受该地址。请使用其 MULIN_HOSTS 中配置的地址。")
+    TOO_OLD = "too-old", _("该地址没有区级接口。对方不是睦邻，或版本过旧需要升级。")
+    TOO_NEW = "too-new", _("街道的版本较新，无法解析响应。请先升级区级睦邻。")
+    BUSY = "busy", _("街道的服务器出错或繁忙。")
+    TOO_LARGE = "too-large", _("响应数据过大，未采用。")
+    INVALID = "invalid", _("响应格式不正确，未采用。")
+    KEY_LOST = "key-lost", _("无法解密已保存的密钥，MULIN_SECRET_KEY 可能已更换。请街道重新签发。")
+    OTHER = "other", _("该地址属于另一个街道，未采用。")
 
 
 class Street(models.Model):
@@ -110,9 +110,9 @@ class Alarm(models.Model):
         """The kinds of discrepancy that raise an alarm."""
 
         CHANGED = "changed", _("历史记录被改动")
-        SHORTENED = "shortened", _("历史记录变短")
-        REPLACED = "replaced", _("台账整个被更换")
-        UNVERIFIED = "unverified", _("街道自己的核对发现问题")
+        SHORTENED = "shortened", _("历史记录缺失")
+        REPLACED = "replaced", _("台账被整体替换")
+        UNVERIFIED = "unverified", _("街道自检发现问题")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     street = models.ForeignKey(Street, on_delete=models.PROTECT, related_name="alarms")
@@ -157,10 +157,10 @@ class OfferState(models.TextChoices):
     """The states of a working-method card that the district forwarded to a sub-district."""
 
     QUEUED = "queued", _("待送达")
-    WAITING = "waiting", _("等街道决定")
+    WAITING = "waiting", _("待街道确认")
     TAKEN = "taken", _("已导入")
     DECLINED = "declined", _("未采用")
-    UNREADABLE = "unreadable", _("街道没有收下")
+    UNREADABLE = "unreadable", _("街道未接收")
 
 
 class Delivery(models.Model):

@@ -15,10 +15,10 @@ from django.utils import timezone
 from django.utils.translation import pgettext_lazy
 
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.records import tasks as records_tasks
 from mulin.core.web import menu
 from mulin.core.web.menu import MenuEntry, MenuGroup
 from mulin.core.web.pages import PageAccess, Request, declare_page_access
+from mulin.portal.todo.rows import list_task_items
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -170,8 +170,8 @@ def show_full_menu(request: Request) -> HttpResponse:
 
 @declare_page_access(signed_in=True)
 def serve_menu_task_counts(request: Request) -> HttpResponse:
-    """Return the menu's task counts as JSON, which a script fetches after the page has loaded."""
-    tasks = records_tasks.list_open_tasks(request.viewer, now=timezone.now())
-    return JsonResponse(
-        count_tasks_by_menu_entry(build_staff_menu(request.viewer, "").sections, (task.kind.name for task in tasks))
-    )
+    """Return the counts of the tasks that await the viewer as JSON; a script fetches them after the page has loaded."""
+    items = list_task_items(request.viewer, timezone.now())
+    kinds = [item.task.kind.name for item in items if item.awaits_viewer]
+    sections = build_staff_menu(request.viewer, "").sections
+    return JsonResponse(count_tasks_by_menu_entry(sections, kinds))

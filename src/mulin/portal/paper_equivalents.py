@@ -126,6 +126,7 @@ EXEMPT_PAGES = {
     },
     "gallery": "shows components",
     "demo-step": "only in the demo",
+    "tour": "signs in as one of the demo's made-up people",
     "tour-fill": "fills a made-up form in the demo",
     "tour-tamper": "works on a scratch copy",
 }

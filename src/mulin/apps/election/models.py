@@ -15,11 +15,11 @@ class Election(models.Model):
     class Phase(models.TextChoices):
         """The phase of an election."""
 
-        PREPARING = "preparing", _("正在筹备")
-        VOTING = "voting", _("正在投票")
-        COUNTING = "counting", _("正在计票")
-        OPEN = "open", _("还有名额要再选")
-        ELECTED = "elected", _("选出来了，等公告")
+        PREPARING = "preparing", _("筹备中")
+        VOTING = "voting", _("投票中")
+        COUNTING = "counting", _("计票中")
+        OPEN = "open", _("待另行选举")
+        ELECTED = "elected", _("已选出，待公告")
         DONE = "done", _("选举结束")
         CANCELLED = "cancelled", _("已取消")
 
@@ -73,10 +73,10 @@ class Voter(models.Model):
     class Ground(models.TextChoices):
         """The legal ground on which a person may vote here."""
 
-        HUKOU = "hukou", _("户籍在这里")
-        RESIDENT = "resident", _("户籍不在这里，在这里常住")
-        WORKER = "worker", _("在这里工作六个月以上的社区工作者")
-        AWAY = "away", _("户籍在本村，住在外面，本人表示参加")
+        HUKOU = "hukou", _("户籍在本社区（村）")
+        RESIDENT = "resident", _("户籍不在本社区（村）的常住居民")
+        WORKER = "worker", _("在本社区工作六个月以上的社区工作者")
+        AWAY = "away", _("户籍在本村，不在本村居住，本人表示参加")
         ADMITTED = "admitted", _("在本村居住或者工作一年以上，村民（代表）会议同意")
         MEMBER = "member", _("有选举权的党员")
 
@@ -118,7 +118,7 @@ class Candidate(models.Model):
         MEMBERS = "members", _("党员推荐")
         RESIDENTS = "residents", _("居民推荐")
         SELF = "self", _("本人自荐")
-        BALLOT = "ballot", _("选票上另选的")
+        BALLOT = "ballot", _("另选他人")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     election = models.ForeignKey(Election, on_delete=models.CASCADE, related_name="candidates")

@@ -39,9 +39,9 @@ class Demand(Registered):
     class State(models.TextChoices):
         """The state of a demand for a meeting."""
 
-        OPEN = "open", _("正在联名")
-        REACHED = "reached", _("人数够了，必须开会")
-        CLOSED = "closed", _("联名停止了")
+        OPEN = "open", _("联名中")
+        REACHED = "reached", _("已达法定人数，须召开会议")
+        CLOSED = "closed", _("联名已终止")
 
     body = models.CharField(max_length=12, choices=Body.choices)
     area = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")

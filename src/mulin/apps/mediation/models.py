@@ -5,7 +5,7 @@ from __future__ import annotations
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.mediation.rules import PHASE_LABELS, PHASES
+from mulin.apps.mediation.rules import PHASES
 
 
 class Case(models.Model):
@@ -17,10 +17,6 @@ class Case(models.Model):
     meeting = models.OneToOneField("meetings.Meeting", on_delete=models.PROTECT, null=True, related_name="+")
     phase = models.CharField(max_length=12, choices=list(PHASES.items()))
     due_on = models.DateField(null=True, blank=True)
-
-    def get_phase_display(self) -> str:
-        """Return the phase's label, the same for the parties and for staff."""
-        return str(PHASE_LABELS[self.phase])
 
 
 class Party(models.Model):

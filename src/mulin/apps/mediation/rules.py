@@ -34,17 +34,7 @@ PROVISIONS = (
     Provision(COURT, laws.MEDIATION, (33,)),
     Provision(_("签订协议前，每 7 天至少推进一次。")),
 )
-PHASES = {  # these labels are fixed by the migrations; pages show `PHASE_LABELS`
-    "asking": _("等各方同意"),
-    "talking": _("正在调解"),
-    "drafted": _("协议等签字"),
-    "signed": _("协议生效，等交给各方"),
-    "performing": _("等履行、回访"),
-    "kept": _("已履行，归档"),
-    "broken": _("没有履行，归档"),
-    "ended": _("调解终止"),
-}
-PHASE_LABELS = {
+PHASES = {
     "asking": _("待各方同意"),
     "talking": _("调解中"),
     "drafted": _("协议待签字"),
@@ -194,7 +184,7 @@ def apply_mediation_entry(state: MediationState, line: EntryData) -> MediationSt
         return MediationState(parties=frozenset({1, 2}), moved_on=to_local_date(line.at))
     require(
         state.phase in ALLOWED_IN.get(line.verb, ()),
-        _("当前状态为“%(phase)s”，不能执行此操作。") % {"phase": PHASE_LABELS[state.phase]},
+        _("当前状态为“%(phase)s”，不能执行此操作。") % {"phase": PHASES[state.phase]},
     )
     return _STEPS[line.verb](replace(state, moved_on=to_local_date(line.at)), line.payload)
 

@@ -25,9 +25,9 @@ class Brief(models.Model):
     class State(models.TextChoices):
         """The state of a brief."""
 
-        DRAFT = "draft", _("在写")
-        PUBLISHED = "published", _("公布了，等答复")
-        ANSWERED = "answered", _("有答复了")
+        DRAFT = "draft", _("草稿")
+        PUBLISHED = "published", _("已公布，待答复")
+        ANSWERED = "answered", _("已答复")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="brief")

@@ -16,7 +16,7 @@ from django.utils.translation import gettext_lazy, ngettext, pgettext, pgettext_
 
 from mulin.apps.reports.overview_links import OverviewLinks
 from mulin.apps.reports.queries.overview import TOTAL, LateUnit, Overview, Period
-from mulin.apps.voice.models.voices import STAFF_CHANNELS
+from mulin.apps.voice.models import Channel
 from mulin.apps.voice.queries.matters import to_last_second
 from mulin.apps.voice.rules.rates import Rate
 from mulin.core.dates import to_local_date
@@ -193,7 +193,7 @@ class OverviewPanels:
     def build_channel_counts(self) -> list[LinkedFigure]:
         """Return this month's number of residents' reports (voices) for each intake channel."""
         rows = reverse("reports:month_rows", args=[self.month.months[0].text, "heard"])
-        names = STAFF_CHANNELS
+        names = dict(Channel.choices)
         counted = self.found.count_channels()
         return [
             LinkedFigure(

@@ -102,10 +102,10 @@ class Stop(models.Model):
         """How far the work at a target has come; empty if nobody has tried."""
 
         REACHED = "reached", _("已完成")
-        PARTIAL = "partial", _("没问完")
+        PARTIAL = "partial", _("部分完成")
         MISSED = "missed", _("没人")
         UNANSWERED = "unanswered", _("没打通")
-        SKIPPED = "skipped", _("不用去")
+        SKIPPED = "skipped", _("无需上门")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     round = models.ForeignKey(Round, on_delete=models.CASCADE, related_name="stops")
@@ -151,9 +151,9 @@ class Attempt(models.Model):
     class Outcome(models.TextChoices):
         """The result of an attempt."""
 
-        REACHED = "reached", _("联系上了")
-        MISSED = "missed", _("没联系上")
-        SKIPPED = "skipped", _("不用去")
+        REACHED = "reached", _("已联系")
+        MISSED = "missed", _("未联系上")
+        SKIPPED = "skipped", _("无需上门")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     stop = models.ForeignKey(Stop, on_delete=models.CASCADE, related_name="attempts")
@@ -178,7 +178,7 @@ class Answer(models.Model):
         APPLIED = "applied", _("已更新档案")
         CONFLICT = "conflict", _("和档案不一致")
         KEPT = "kept", _("保留档案")
-        REFUSED = "refused", _("没能保存")
+        REFUSED = "refused", _("保存失败")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     attempt = models.ForeignKey(Attempt, on_delete=models.CASCADE, related_name="answers")

@@ -90,11 +90,11 @@ class Copy(models.Model):
     class State(models.TextChoices):
         """The physical states of a copy, which decide whether it can be lent."""
 
-        KEPT = "kept", _("可以借")  # in stock and in good order, whether on the shelf or on loan
-        TRAVELLING = "travelling", _("在书箱里，正在路上")
-        BROKEN = "broken", _("坏了，等着修")
-        LOST = "lost", _("丢了")
-        WITHDRAWN = "withdrawn", _("不再外借，已经剔除")
+        KEPT = "kept", _("可借")  # in stock and in good order, whether on the shelf or on loan
+        TRAVELLING = "travelling", _("随书箱运送中")
+        BROKEN = "broken", _("已损坏，待修")
+        LOST = "lost", _("已遗失")
+        WITHDRAWN = "withdrawn", _("已剔除")
 
     uuid = models.UUIDField(unique=True, default=uuid4)
     item = models.ForeignKey(Item, on_delete=models.PROTECT, related_name="copies")
@@ -124,24 +124,24 @@ class Loan(models.Model):
     class State(models.TextChoices):
         """The states of a loan, from requested to returned, lost, missed or cancelled."""
 
-        ASKED = "asked", _("在等")
-        READY = "ready", _("留好了")  # a book is held for collection, or a reservation is approved
-        OUT = "out", _("借出去了")
-        BACK = "back", _("还回来了")
-        LOST = "lost", _("丢了")
-        MISSED = "missed", _("没借到")
-        DROPPED = "dropped", pgettext_lazy("loan", "不借了")
+        ASKED = "asked", _("排队中")
+        READY = "ready", _("已预留")  # a book is held for collection, or a reservation is approved
+        OUT = "out", _("已借出")
+        BACK = "back", _("已归还")
+        LOST = "lost", _("已遗失")
+        MISSED = "missed", _("预约未成功")
+        DROPPED = "dropped", pgettext_lazy("loan", "已取消")
 
     class Why(models.TextChoices):
         """The reasons why a loan request ended without a loan."""
 
-        TAKEN = "taken", _("那个时候已经有人用")
-        TURN = "turn", _("两家要同一天，今年借得少的先借")
-        EARLIER = "earlier", _("两家要同一天，今年借得一样多，先说的先借")
-        DECLINED = "declined", _("管理的人没有同意")
-        LAPSED = "lapsed", _("过了日子")
-        SILENT = "silent", _("一个季度没有说还来，场地让出来了")
-        LEFT = "left", _("已经不在这里住了")
+        TAKEN = "taken", _("该时段已被预约")
+        TURN = "turn", _("多人预约同一天，今年借用较少者优先")
+        EARLIER = "earlier", _("多人预约同一天，今年借用次数相同，先预约者优先")
+        DECLINED = "declined", _("管理员未同意")
+        LAPSED = "lapsed", _("已过期")
+        SILENT = "silent", _("一个季度未确认继续使用，场地已释放")
+        LEFT = "left", _("已不在本地居住")
 
     class Reminder(models.IntegerChoices):
         """The latest reminder queued for a loan's current due day."""

@@ -21,8 +21,8 @@ from mulin.core.dates import to_local_date
 class CountingUnit(models.TextChoices):
     """The unit a survey counts, households or people, in its sample, weights and population figures."""
 
-    HOUSEHOLD = "household", _("户：一户答一份，算一户")
-    PERSON = "person", _("人：每户请一位答，家里够年纪的有几位就替几位说")
+    HOUSEHOLD = "household", _("按户：每户填写一份")
+    PERSON = "person", _("按人：每户一人作答，按户内适龄人数加权")
 
 
 class Survey(models.Model):
@@ -34,10 +34,10 @@ class Survey(models.Model):
     class State(models.TextChoices):
         """The states of a survey: draft, open, closed and published."""
 
-        DRAFT = "draft", _("在准备")
-        OPEN = "open", _("正在问")
-        CLOSED = "closed", _("收齐了，在算")
-        PUBLISHED = "published", _("结果公布了")
+        DRAFT = "draft", _("准备中")
+        OPEN = "open", _("调查中")
+        CLOSED = "closed", _("统计中")
+        PUBLISHED = "published", _("已公布")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="survey")
@@ -102,11 +102,11 @@ class Invitation(models.Model):
     class Outcome(models.TextChoices):
         """The outcome of asking a household: waiting, answered, refused, away or vacant."""
 
-        WAITING = "waiting", _("还没答")
-        ANSWERED = "answered", _("答了")
-        REFUSED = "refused", _("不愿意答")
-        AWAY = "away", _("几次都不在家")
-        EMPTY = "empty", _("没人住")
+        WAITING = "waiting", _("未作答")
+        ANSWERED = "answered", _("已作答")
+        REFUSED = "refused", _("拒绝作答")
+        AWAY = "away", _("多次上门无人")
+        EMPTY = "empty", _("无人居住")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     survey = models.ForeignKey(Survey, on_delete=models.CASCADE, related_name="invitations")
@@ -148,7 +148,7 @@ class SurveyAnswer(models.Model):
         PAPER = "paper", _("纸质表")
         COUNTER = "counter", _("窗口")
         PHONE = "phone", _("电话")
-        OPEN = "open", _("没有码、自己来的")
+        OPEN = "open", _("未抽中，自愿填写")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     survey = models.ForeignKey(Survey, on_delete=models.CASCADE, related_name="answers")

@@ -48,7 +48,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         )
     for signed in Signature.objects.filter(signer__person=person).select_related("clearing", "place").order_by("pk"):
         yield PersonalDataRow(
-            signed.clearing.drawn_at, _("社区间结算单"), signed.objection or _("签了"), signed.place.path
+            signed.clearing.drawn_at, _("社区间结算单"), signed.objection or _("已签字"), signed.place.path
         )
     for asked in Application.objects.filter(person=person).order_by("pk"):
         duration = format_minutes(asked.minutes)

@@ -48,7 +48,7 @@ def build_group_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]
 
 def _build_receipt_group_chat_post(voice: Voice) -> GroupPost:
     # Time, channel and kind stand in the public register; they let her tell which of her reports is meant.
-    origin = " · ".join([format_heard_time(voice), voice.staff_channel, str(voice.get_kind_display())])
+    origin = " · ".join([format_heard_time(voice), voice.get_channel_display(), str(voice.get_kind_display())])
     facts = [(_("编号"), voice.thread.number), (_("您的反映"), origin)]
     if voice.state == Voice.State.WAITING and voice.due_at:
         answer_day = format_short_date(to_deadline_day(voice.due_at))

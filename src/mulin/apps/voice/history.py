@@ -29,7 +29,7 @@ def _describe_voice_status(voice: Voice) -> str:
     """Describe a voice's state or, once it is linked, its matter's status and open commitments."""
     link = getattr(voice, "link", None)
     if link is None or voice.state != Voice.State.LINKED:
-        return voice.staff_state
+        return voice.get_state_display()
     matter = link.matter
     return _("；").join(
         [matter.title, str(get_staff_status(matter.phase, matter.outcome).label), *_describe_commitments(matter)]

@@ -182,7 +182,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     texts = group_sealed_texts_by_voice(voices)
     for voice in voices:
         number = voice.thread.number
-        facts = [str(voice.get_kind_display()), voice.staff_channel, str(voice.get_state_display())]
+        facts = [str(voice.get_kind_display()), voice.get_channel_display(), str(voice.get_state_display())]
         if voice.words_public:
             facts.append(_("同意公开原话"))
         facts += [

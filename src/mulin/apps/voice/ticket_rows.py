@@ -72,7 +72,7 @@ def _build_ticket_row(reply: HotlineReply) -> SourceRow:
         "category": categories.get_category_name(category) if category else None,
         "unit": matter.holder.name if matter else None,
         "handler": reply.handler,
-        "state": str(get_staff_status(matter.phase, matter.outcome).label) if matter else voice.staff_state,
+        "state": str(get_staff_status(matter.phase, matter.outcome).label) if matter else voice.get_state_display(),
         "is_finished": reply.finished_on is not None or voice.state == voice.State.ANSWERED,
         "finished": reply.finished_on,
         "reply": voice.mask_confidential_caller(reply.text),

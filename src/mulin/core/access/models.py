@@ -277,14 +277,14 @@ class ApiKey(models.Model):
     class Scope(models.TextChoices):
         """The operations that an API key allows."""
 
-        POST = "open311.post", _("递送民声")
-        TEST = "open311.test", _("只做测试，什么都不留下")
-        DISTRICT = "district.read", _("供区里读取统计数字")
+        POST = "open311.post", _("提交诉求")
+        TEST = "open311.test", _("仅测试，不保存数据")
+        DISTRICT = "district.read", _("供区级读取统计数据")
 
     STAFF_SCOPES = (
         (Scope.POST.value, _("提交诉求")),
         (Scope.TEST.value, _("仅测试，不保存数据")),
-        (Scope.DISTRICT.value, _("供区里读取统计数字")),
+        (Scope.DISTRICT.value, _("供区级读取统计数据")),
     )
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)

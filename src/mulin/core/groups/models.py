@@ -34,7 +34,7 @@ class EscalationLevel(models.IntegerChoices):
     UNIT = 0, _("责任单位")
     COMMUNITY = 1, _("社区")
     STREET = 2, _("街道")
-    MEETING = 3, _("开会议一议")
+    MEETING = 3, _("会议协商")
 
 
 class Group(models.Model):

@@ -19,11 +19,11 @@ class Import(models.Model):
     class State(models.TextChoices):
         """The states of an import."""
 
-        WRITING = "writing", _("正在存")
-        DONE = "done", _("存好了")
-        UNDOING = "undoing", _("正在撤销")
-        PARTLY = "partly", _("撤销了一部分")
-        UNDONE = "undone", _("撤销了")
+        WRITING = "writing", _("导入中")
+        DONE = "done", _("已导入")
+        UNDOING = "undoing", _("撤销中")
+        PARTLY = "partly", _("部分撤销")
+        UNDONE = "undone", _("已全部撤销")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     kind = models.CharField(max_length=20)

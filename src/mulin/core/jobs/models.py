@@ -13,10 +13,10 @@ from django.utils.translation import gettext_lazy as _
 class State(models.TextChoices):
     """The state of a background job."""
 
-    WAITING = "waiting", _("等着做")
-    RUNNING = "running", _("正在做")
-    DONE = "done", _("做好了")
-    FAILED = "failed", _("没做成")
+    WAITING = "waiting", _("排队中")
+    RUNNING = "running", _("进行中")
+    DONE = "done", _("已完成")
+    FAILED = "failed", _("失败")
 
 
 class Job(models.Model):

@@ -39,11 +39,11 @@ class Meeting(models.Model):
 
         WANTED = "wanted", _("待定时间")
         NOTICED = "noticed", _("已通知")
-        OPEN = "open", _("正在开")
-        INQUORATE = "inquorate", _("人没到齐，改期")
-        HELD = "held", _("已开")
-        MINUTES = "minutes", _("已开，纪要已公布")
-        CONFIRMED = "confirmed", _("已开，纪要已确认")
+        OPEN = "open", _("进行中")
+        INQUORATE = "inquorate", _("人数不足，改期")
+        HELD = "held", _("已召开")
+        MINUTES = "minutes", _("已召开，纪要已公布")
+        CONFIRMED = "confirmed", _("已召开，纪要已确认")
         CANCELLED = "cancelled", _("已取消")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
@@ -100,7 +100,7 @@ class Capacity(models.TextChoices):
     RESIDENT = "resident", _("居民")
     REPRESENTATIVE = "representative", _("居民代表")
     UNIT = "unit", _("责任单位")
-    OFFICE = "office", _("任职的人")
+    OFFICE = "office", _("任职人员")
     WORKER = "worker", _("社区工作人员")
     MEMBER = "member", _("议事会成员")
     PARTY = "party", _("党员")
@@ -148,9 +148,9 @@ class Listed(models.Model):
 class Answer(models.TextChoices):
     """The possible answers to a meeting invitation."""
 
-    COMES = "comes", _("来")
-    SENDS = "sends", _("派人来")
-    DECLINES = "declines", _("不来")
+    COMES = "comes", _("参加")
+    SENDS = "sends", _("派人参加")
+    DECLINES = "declines", _("不参加")
 
 
 class Invitation(models.Model):

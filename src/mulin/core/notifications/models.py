@@ -18,20 +18,20 @@ DATE_KIND_PREFIX = "dates."  # begins the kind of every message of `appointments
 class Channel(models.TextChoices):
     """The channels through which a resident can be notified."""
 
-    CALL = "call", _("打电话说一声")
+    CALL = "call", _("电话通知")
     VISIT = "visit", _("上门说一声")
-    SMS = "sms", _("发短信")
-    EMAIL = "email", _("发电子邮件")
-    WECHAT = "wechat", _("发微信")
-    NONE = "none", _("不用，我自己凭回执看")
+    SMS = "sms", _("短信")
+    EMAIL = "email", _("电子邮件")
+    WECHAT = "wechat", _("微信")
+    NONE = "none", _("不用通知，自行查询")
 
 
 class Pace(models.TextChoices):
     """How often a resident is notified: at once, daily or weekly."""
 
-    ONCE = "once", _("一有进展就说")
+    ONCE = "once", _("有进展时立即通知")
     DAY = "day", _("每天最多一次")
-    WEEK = "week", _("每星期一次")
+    WEEK = "week", _("每周一次")
 
 
 class Wish(models.Model):
@@ -56,10 +56,10 @@ class Notification(models.Model):
     class Outcome(models.TextChoices):
         """How a notification ended: told by a worker, sent, read or lapsed."""
 
-        TOLD = "told", _("说到了")
-        SENT = "sent", _("发出了")
-        READ = "read", _("本人看到了")
-        LAPSED = "lapsed", _("过时了")
+        TOLD = "told", _("已告知")
+        SENT = "sent", _("已发送")
+        READ = "read", _("本人已查看")
+        LAPSED = "lapsed", _("已过期")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     app = models.CharField(max_length=20)
@@ -123,19 +123,19 @@ class Setback(models.Model):
         """The reasons why a promised appointment or service cannot be kept."""
 
         ROOM_CLOSED = "room_closed", _("场地已停用")
-        ROOM_HOURS = "room_hours", _("开放时间改了，届时场地不开")
-        ROOM_SMALL = "room_small", _("场地坐不下")
-        SEATS = "seats", _("名额少于一起报名的人数")
-        FESTIVAL_DAY = "festival_day", _("所属的活动那天不办了，这一项还没有跟着改")
-        FESTIVAL_HOURS = "festival_hours", _("所属的活动改了时间，这一项落在了外面")
+        ROOM_HOURS = "room_hours", _("开放时间已调整，届时场地不开放")
+        ROOM_SMALL = "room_small", _("场地容量不足")
+        SEATS = "seats", _("名额少于同行报名人数")
+        FESTIVAL_DAY = "festival_day", _("所属活动当天已取消，本项尚未调整")
+        FESTIVAL_HOURS = "festival_hours", _("所属活动已改期，本项不在其时间内")
         NO_LEADER = "no_leader", _("带队人已卸任或不在本地")
         STATION_CLOSED = "station_closed", _("借用点已停用")
-        STATION_SHUT = "station_shut", _("交接那天借用点不开门")
+        STATION_SHUT = "station_shut", _("交接当天借用点不开放")
         NO_KEEPER = "no_keeper", _("借用点没有管理员")
         NO_COPY = "no_copy", _("已损坏、遗失或剔除")
-        ELSEWHERE = "elsewhere", _("书在别的借用点，需要送回")
-        NOT_BACK = "not_back", _("上一位借用人还没有归还")
-        NOT_BROUGHT = "not_brought", _("还没有人送书上门")
+        ELSEWHERE = "elsewhere", _("图书在其他借用点，需调回")
+        NOT_BACK = "not_back", _("上一位借用人尚未归还")
+        NOT_BROUGHT = "not_brought", _("暂无人送书上门")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     watch = models.CharField(max_length=40)

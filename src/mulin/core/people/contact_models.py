@@ -27,8 +27,8 @@ class ContactRecord(models.Model):
     class Finding(models.TextChoices):
         """The result of an attempt to reach a resident."""
 
-        REACHED = "reached", _("联系上了")
-        MISSED = "missed", _("没联系上")
+        REACHED = "reached", _("已联系")
+        MISSED = "missed", _("未联系上")
         NEEDS_HELP = "help", _("需要帮助")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)

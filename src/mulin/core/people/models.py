@@ -261,8 +261,8 @@ class DataRequest(models.Model):
     class Kind(models.TextChoices):
         """The type of a data request: copy, correction or erasure."""
 
-        COPY = "copy", _("要一份副本")
-        CORRECTION = "correction", _("改正")
+        COPY = "copy", _("获取副本")
+        CORRECTION = "correction", _("更正")
         ERASURE = "erasure", _("删除")
 
     class Channel(models.TextChoices):
@@ -275,18 +275,18 @@ class DataRequest(models.Model):
     class Proof(models.TextChoices):
         """The way the requester, or a representative, proved their identity."""
 
-        IDENTITY = "identity", _("看了身份证件")
+        IDENTITY = "identity", _("已核验身份证件")
         CARD = "card", _("凭邻里卡和密码")
-        KNOWN = "known", _("社工认得本人")
-        DELEGATE = "delegate", _("受托人来办，看了身份证件")
-        KIN = "kin", _("本人已去世，近亲属来办，看了证件和关系证明")
+        KNOWN = "known", _("社工确认为本人")
+        DELEGATE = "delegate", _("受托人代办，已核验身份证件")
+        KIN = "kin", _("本人已去世，近亲属申请，已核验证件和关系证明")
 
     class State(models.TextChoices):
         """The state of a data request: open, done or refused."""
 
-        OPEN = "open", _("等答复")
-        DONE = "done", _("办好了")
-        REFUSED = "refused", _("没有同意")
+        OPEN = "open", _("待答复")
+        DONE = "done", _("已办理")
+        REFUSED = "refused", _("未同意")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="data_request")

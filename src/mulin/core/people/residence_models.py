@@ -52,9 +52,9 @@ class RecordReview(models.Model):
     class Reason(models.TextChoices):
         """The reason for a review; the labels are shown in tasks, so they name no mark."""
 
-        LEFT_ALONE = "left_alone", _("家里只剩一人")
-        NOT_ALONE = "not_alone", _("家里添了人")
-        NO_HEAD = "no_head", _("这一户没有户主")
+        LEFT_ALONE = "left_alone", _("户内仅剩一人")
+        NOT_ALONE = "not_alone", _("户内新增成员")
+        NO_HEAD = "no_head", _("该户无户主")
         ARRIVED = "arrived", _("档案从其他社区转来")
         CLAIMED = "claimed", _("本人可能已搬到其他社区")
 

@@ -39,8 +39,8 @@ class MarkKind(models.Model):
     class Type(models.TextChoices):
         """The value type of a kind of resident tag: a flag, or a column with a text or a telephone number."""
 
-        FLAG = "flag", _("有或没有")
-        TEXT = "text", _("一项内容")
+        FLAG = "flag", _("是 / 否")
+        TEXT = "text", _("文字")
         PHONE = "phone", _("电话号码")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)

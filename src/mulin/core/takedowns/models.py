@@ -18,7 +18,7 @@ class Ground(models.TextChoices):
 
     PERSONAL_DATA = "personal_data", _("涉及个人信息")
     ABUSE = "abuse", _("有辱骂或人身攻击")
-    WRONG_FILE = "wrong_file", _("传错了内容")
+    WRONG_FILE = "wrong_file", _("误传内容")
 
 
 class Takedown(models.Model):

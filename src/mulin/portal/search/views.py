@@ -122,7 +122,7 @@ def _search_voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
 
 def _build_voice_search_hit(row: Voice, words: Sequence[str]) -> SearchHit:
     said = voice_search.join_search_text(row.words.text, row.where, *(one.words.text for one in row.corrections.all()))
-    beside = (row.staff_state, row.staff_channel, str(row.place.title), day(row.heard_at))
+    beside = (row.get_state_display(), row.get_channel_display(), str(row.place.title), day(row.heard_at))
     url = reverse("voice:voice_desk", args=[row.thread.number])
     return SearchHit(url, [ExcerptPart(row.thread.number, found=False)], build_search_excerpt(said, words), beside)
 

@@ -92,6 +92,11 @@ class TaskItem:
         return self.hand.mine or self.hand.worked
 
     @property
+    def awaits_viewer(self) -> bool:
+        """Return whether the task is the viewer's, or is nobody's yet and not for a level that she only supervises."""
+        return self.is_mine or not (self.has_handler or self.hand.supervised)
+
+    @property
     def is_late(self) -> bool:
         """Return whether the task is past its due day, or past its due time today."""
         return self.task.due < self.today or (self.task.ends is not None and self.task.ends <= self.now)

@@ -202,7 +202,7 @@ def list_visits_to_confirm(request: Request) -> HttpResponse:
             Column(_("时间 / 帮扶人"), _build_visit_times_cell, sort="ended_at"),
             Column(_("走访结果"), lambda row: Cell(row.get_service_display(), note=row.get_outcome_display())),
             build_answer_column(_("属实"), "yes"),
-            build_answer_column(_("没有来过"), "no"),
+            build_answer_column(_("未上门"), "no"),
         ],
         export=None,  # whoever only rings up takes no list of households away; 走访记录 has the export
         empty=_("暂无待核实的走访"),

@@ -37,13 +37,19 @@ HELPERS: tuple[ImportField, ...] = (
 )
 HOMES: tuple[ImportField, ...] = (
     *_RESIDENT,
-    ImportField("needs", _("需要帮什么"), ("需要帮什么", "需要", "需求", "needs"), required=True),
-    ImportField("risk", _("有多要紧"), ("有多要紧", "要紧程度", "risk"), required=True),
+    ImportField(
+        "needs", _("需要帮什么"), ("需要帮什么", "需要", "需求", "needs", "What help is needed"), required=True
+    ),
+    ImportField("risk", _("有多要紧"), ("有多要紧", "要紧程度", "risk", "How urgent"), required=True),
     ImportField("every", _("多久去一次"), ("多久去一次", "走访频率", "every"), required=True),
     ImportField("tips", _("上门要注意"), ("上门要注意", "注意", "tips")),
     ImportField("slots", _("什么时候方便"), ("什么时候方便", "方便的时间", "slots")),
-    ImportField("expires_on", _("哪天以前要重新看过"), ("哪天以前要重新看过", "重新评估", "expires_on")),
-    ImportField("agreed", _("本人签了字"), ("本人签了字", "签字", "本人同意", "agreed"), required=True),
+    ImportField(
+        "expires_on", _("哪天以前要重新看过"), ("哪天以前要重新看过", "重新评估", "expires_on", "Assess again by")
+    ),
+    ImportField(
+        "agreed", _("本人签了字"), ("本人签了字", "签字", "本人同意", "agreed", "Signed by the person"), required=True
+    ),
 )
 
 _STOPPED = "退出|退队|离队|除名|终止|停止|取消|解除|结案|不再(?:参加|服务|需要|帮扶|做)|暂停|停用"

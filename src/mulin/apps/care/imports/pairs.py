@@ -40,12 +40,19 @@ def _list_headings(roles: Sequence[str], *suffixes: str) -> tuple[str, ...]:
 
 FIELDS = (
     ImportField("helper", gettext_lazy("帮扶人"), _list_headings(_HELPER, "", "姓名"), required=True),
-    ImportField("helper_door", gettext_lazy("帮扶人门牌"), _list_headings(_HELPER, "门牌", "住址"), numbered=True),
-    ImportField("name", gettext_lazy("帮扶对象"), _list_headings(_PERSON, "", "姓名"), required=True),
+    ImportField(
+        "helper_door",
+        gettext_lazy("帮扶人门牌"),
+        (*_list_headings(_HELPER, "门牌", "住址"), "Helper's door"),
+        numbered=True,
+    ),
+    ImportField(
+        "name", gettext_lazy("帮扶对象"), (*_list_headings(_PERSON, "", "姓名"), "Care recipient"), required=True
+    ),
     ImportField(
         "door",
         gettext_lazy("帮扶对象门牌"),
-        (*_list_headings(_PERSON, "门牌", "住址"), "门牌", *vocabulary.ADDRESS),
+        (*_list_headings(_PERSON, "门牌", "住址"), "门牌", *vocabulary.ADDRESS, "Resident's door"),
         numbered=True,
     ),
     ImportField("kind", gettext_lazy("帮扶人身份"), ("帮扶人身份", "身份")),

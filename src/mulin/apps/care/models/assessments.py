@@ -99,7 +99,7 @@ class Ban(models.Model):
         """The party that asked for a ban."""
 
         HELPER = "helper", _("帮扶人")
-        HOME = "home", _("受帮扶的人")
+        HOME = "home", _("帮扶对象")
         OFFICE = "office", _("社区")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)

@@ -70,10 +70,10 @@ class Emergency(models.Model):
     class Reason(models.TextChoices):
         """The reason for an emergency access, as a code and never free text."""
 
-        SILENT = "silent", _("敲门、打电话都没有人应")
-        HURT = "hurt", _("有人受伤、发病")
-        DANGER = "danger", _("着火、漏气、漏水")
-        LOST = "lost", _("走失了，找到了人")
+        SILENT = "silent", _("敲门、打电话均无人应答")
+        HURT = "hurt", _("有人受伤或发病")
+        DANGER = "danger", _("火灾、漏气或漏水")
+        LOST = "lost", _("找到走失人员")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="+")

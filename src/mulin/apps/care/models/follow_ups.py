@@ -19,13 +19,13 @@ class FollowUp(models.Model):
     class Kind(models.TextChoices):
         """The cause of a follow-up."""
 
-        DANGER = "danger", _("走访时发现有危险")
-        NOT_MET = "nobody", _("上门没有见到人")
-        UNREACHED = "unreached", _("没联系上")
+        DANGER = "danger", _("走访发现险情")
+        NOT_MET = "nobody", _("上门未见到人")
+        UNREACHED = "unreached", _("未联系上")
         HELP = "help", _("需要帮助")
         MISSING = "missing", _("查找未果，已上报")
         LEFT_OPEN = "open", _("帮扶人到达后一直未签退")
-        DENIED = "denied", _("本人说没有人来过")
+        DENIED = "denied", _("本人反映无人上门")
         FOUND = "found", _("走访发现需社区处理的情况")
         ENDED = "ended", _("结对已结束，需告知双方")
         RESUMED = "resumed", _("登记有误，结对照旧，需告知双方")
@@ -33,17 +33,17 @@ class FollowUp(models.Model):
     class Result(models.TextChoices):
         """The result of a follow-up; codes only, so that no illness is recorded."""
 
-        SPOKE = "spoke", _("都问过、说过了，没有别的事")
-        WENT = "went", _("上门看过了，人平安")
-        FAMILY = "family", _("家里人接手了")
-        RESCUE = "rescue", _("叫了急救、消防或者警察")
-        ARRANGED = "arranged", _("社区另外作了安排")
-        MISSING = "missing", _("没有找到人，继续查找")
-        ESCALATED = "escalated", _("没有找到人，上报")
-        HOSPITAL = "hospital", _("住院了，暂停走访")
+        SPOKE = "spoke", _("已核实、已告知，无其他情况")
+        WENT = "went", _("已上门查看，本人平安")
+        FAMILY = "family", _("已由家属照料")
+        RESCUE = "rescue", _("已联系急救、消防或公安")
+        ARRANGED = "arranged", _("社区已另行安排")
+        MISSING = "missing", _("未找到人，继续查找")
+        ESCALATED = "escalated", _("未找到人，上报")
+        HOSPITAL = "hospital", _("已住院，暂停走访")
         DIED = "died", _("已去世")
-        REACHED = "reached", _("后来联系上了")
-        MOOT = "moot", _("记录改过来了，不用再办")
+        REACHED = "reached", _("后续已联系上")
+        MOOT = "moot", _("记录已更正，无需办理")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     kind = models.CharField(max_length=10, choices=Kind.choices)

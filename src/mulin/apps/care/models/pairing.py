@@ -45,23 +45,23 @@ class Pair(models.Model):
     class State(models.TextChoices):
         """The state of a pair."""
 
-        PROPOSED = "proposed", _("在问双方")
+        PROPOSED = "proposed", _("待双方确认")
         ACTIVE = "active", _("结对中")
         ENDED = "ended", _("已结束")
 
     class End(models.TextChoices):
         """The reason why a pair ended."""
 
-        DECLINED = "declined", _("有一方不愿意")
-        REPLACED = "replaced", _("换了人")
-        URGENT = "urgent", _("更要紧的人家需要这位帮扶人")
-        HELPER = "helper", _("帮扶人不做了")
+        DECLINED = "declined", _("一方不同意")
+        REPLACED = "replaced", _("更换帮扶人")
+        URGENT = "urgent", _("帮扶人调配给更急需的居民")
+        HELPER = "helper", _("帮扶人已退出")
         HOME = "home", _("不再需要")
-        CONSENT = "consent", _("本人收回了同意")
-        BANNED = "banned", _("双方分开")
-        COVERED = "covered", _("替班结束了")
-        WITHDRAWN = "withdrawn", _("社区不再问了")
-        ONCE = "once", _("只去过这一次")
+        CONSENT = "consent", _("本人撤回同意")
+        BANNED = "banned", _("双方不再结对")
+        COVERED = "covered", _("替班结束")
+        WITHDRAWN = "withdrawn", _("社区取消邀请")
+        ONCE = "once", _("单次走访")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     helper = models.ForeignKey("care.Helper", on_delete=models.CASCADE, related_name="pairs")

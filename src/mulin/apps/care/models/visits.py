@@ -21,19 +21,19 @@ class Visit(models.Model):
     class State(models.TextChoices):
         """The state of a visit."""
 
-        PLANNED = "planned", _("约好了")
+        PLANNED = "planned", _("已约好")
         BEGUN = "begun", _("正在走访")
-        ENDED = "ended", _("等第三个人核实")
-        CONFIRMED = "confirmed", _("核实了")
-        DENIED = "denied", _("没有来过")
-        CANCELLED = "cancelled", _("没有办成")
+        ENDED = "ended", _("待核实")
+        CONFIRMED = "confirmed", _("已核实")
+        DENIED = "denied", _("未上门")
+        CANCELLED = "cancelled", _("走访未成")
 
     class How(models.TextChoices):
         """The channel by which a helper's arrival was reported."""
 
-        CODE = "code", _("扫了门上的码")
-        PHONE = "phone", _("打电话告诉社区")
-        SLIP = "slip", _("交来了回条")
+        CODE = "code", _("扫门卡二维码")
+        PHONE = "phone", _("电话告知社区")
+        SLIP = "slip", _("纸质回条")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     pair = models.ForeignKey("care.Pair", on_delete=models.CASCADE, related_name="visits")

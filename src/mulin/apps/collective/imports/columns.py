@@ -21,10 +21,11 @@ _OWNER = ImportField(
 )
 _STARTS = (
     "起始日期", "开始日期", "起租日期", "起租日", "合同起始日期", "合同开始日期", "开始时间", "租期起", "starts_on",
+    "First day",
 )  # fmt: skip
 _ENDS = (
     "终止日期", "结束日期", "到期日期", "到期日", "截止日期", "合同终止日期", "合同到期日期", "结束时间", "租期止",
-    "ends_on",
+    "ends_on", "Last day",
 )  # fmt: skip
 _TERMS = (
     "起止日期", "起止时间", "合同起止日期", "合同起止时间", "租赁起止日期", "租赁起止时间", "承包起止时间", "租赁期限",
@@ -34,7 +35,12 @@ _RENTS = ("年租金", "租金", "年承包金", "承包金", "首年租金", "�
 ASSETS: tuple[ImportField, ...] = (
     ImportField("code", _("资产编号"), ("资产编号", "资产编码", "资产代码", "卡片编号", "编号", "code"), numbered=True),
     ImportField("name", _("资产名称"), ("资产名称", "资源名称", "名称", "name"), required=True),
-    ImportField("kind", _("资产类别"), ("资产类别", "资产类型", "资产分类", "类别", "类型", "kind"), required=True),
+    ImportField(
+        "kind",
+        _("资产类别"),
+        ("资产类别", "资产类型", "资产分类", "类别", "类型", "kind", "Kind of asset"),
+        required=True,
+    ),
     QuantityField("area", _("面积"), ("面积", "建筑面积", "占地面积", "area"), measure=AREA),
     ImportField("unit", _("计量单位"), ("计量单位", "面积单位"), offered=False),
     QuantityField(
@@ -58,7 +64,7 @@ CONTRACTS: tuple[ImportField, ...] = (
     ImportField(
         "assets",
         _("租的资产"),
-        ("资产编号", "资产名称", "标的", "合同标的", "标的物", "租赁物", "资产", "assets"),
+        ("资产编号", "资产名称", "标的", "合同标的", "标的物", "租赁物", "资产", "assets", "Assets let"),
         either=True,
         required=True,
         numbered=True,
@@ -78,8 +84,8 @@ CONTRACTS: tuple[ImportField, ...] = (
         measure=MONEY,
     ),
     ImportField("signed_on", _("签订日期"), ("签订日期", "签订时间", "签约日期")),
-    ImportField("found", _("发包方式"), ("发包方式", "交易方式", "招租方式", "出租方式")),
-    ImportField("ground", _("合同类型"), ("合同类型", "合同类别", "承包方式")),
+    ImportField("found", _("发包方式"), ("发包方式", "交易方式", "招租方式", "出租方式", "Tenant found by")),
+    ImportField("ground", _("合同类型"), ("合同类型", "合同类别", "承包方式", "Kind of contract")),
     _OWNER,
 )
 STAKES: tuple[ImportField, ...] = (
@@ -87,7 +93,12 @@ STAKES: tuple[ImportField, ...] = (
     ImportField("household", _("户号"), ("户号", "户编号", "股权证号", "股权证编号"), numbered=True, either=True),
     ImportField("team", _("组别"), ("组别", "村民小组", "所在组", "组"), offered=False),
     ImportField("head", _("户主姓名"), (*vocabulary.HEAD_NAME, "户代表", "股东代表"), offered=False),
-    ImportField("relation", _("与户主关系"), ("与户主关系", "与户主的关系", "与户代表关系", "关系"), offered=False),
+    ImportField(
+        "relation",
+        _("与户主关系"),
+        ("与户主关系", "与户主的关系", "与户代表关系", "关系", "Relation to the head"),
+        offered=False,
+    ),
     ImportField("payee", _("领款人"), ("领款人", "收款人", "户名", "开户名"), offered=False),
     ImportField("birth_year", _("出生年份"), ("出生年份", "出生日期", "出生年月"), offered=False),
     ImportField("door", _("门牌"), DOOR, numbered=True),
@@ -99,7 +110,7 @@ STAKES: tuple[ImportField, ...] = (
         measure=_SHARES,
     ),
     ImportField("starts_on", _("确认日期"), ("确认日期", "取得日期", "起始日期")),
-    ImportField("why", _("取得原因"), ("取得原因", "取得方式", "确认依据", "依据")),
+    ImportField("why", _("取得原因"), ("取得原因", "取得方式", "确认依据", "依据", "Ground of membership")),
     ImportField("account", _("银行账号"), ("银行账号", "银行卡号", "账号", "卡号", "account"), identifier=True),
     ImportField("community", _("现住社区"), ("现住社区",)),
     _OWNER,

@@ -42,9 +42,9 @@ class Contract(Decided):
     class State(models.TextChoices):
         """The state of a contract."""
 
-        DRAFT = "draft", _("草案，还没有开始")
-        SIGNED = "signed", _("签了")
-        DROPPED = "dropped", _("作废了")
+        DRAFT = "draft", _("草案，未生效")
+        SIGNED = "signed", _("已签订")
+        DROPPED = "dropped", _("已作废")
 
     class Ground(models.TextChoices):
         """The legal basis of a contract."""
@@ -129,9 +129,9 @@ class Amendment(Decided):
     class State(models.TextChoices):
         """The state of an amendment."""
 
-        DRAFT = "draft", _("草案，等开会决定")
+        DRAFT = "draft", _("草案，待会议决定")
         APPLIED = "applied", _("已生效")
-        DROPPED = "dropped", _("作废了")
+        DROPPED = "dropped", _("已作废")
 
     contract = models.ForeignKey(Contract, on_delete=models.PROTECT, related_name="amendments")
     order = models.PositiveSmallIntegerField()

@@ -70,10 +70,10 @@ class Payout(Decided):
     class State(models.TextChoices):
         """The state of a payout."""
 
-        DRAFT = "draft", _("方案，等开会决定")
-        DECIDED = "decided", _("定了，还没有发")
-        PAID = "paid", _("发了")
-        DROPPED = "dropped", _("作废了")
+        DRAFT = "draft", _("方案待会议决定")
+        DECIDED = "decided", _("已通过，待发放")
+        PAID = "paid", _("已发放")
+        DROPPED = "dropped", _("已作废")
 
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="payout")
     books = models.ForeignKey(Books, on_delete=models.PROTECT, related_name="payouts")

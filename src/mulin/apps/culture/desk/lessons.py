@@ -56,7 +56,7 @@ STATES = {
     "draft": (_("草稿"), DOING),
     "review": (_("待审核"), WAITING),
     "published": (_("已发布"), DONE),
-    "dropped": (_("已作废"), ENDED),
+    "dropped": (_("已撤下"), ENDED),
 }
 ENTRIES = {
     "lesson_begun": (pgettext_lazy("history", "新建课时"), "pencil-line"),

@@ -26,10 +26,10 @@ class Activity(models.Model):
     class Stage(models.TextChoices):
         """The progress of allotting an activity's seats, from open sign-up to the lottery draw."""
 
-        OPEN = "open", _("正在报名")
-        CLOSED = "closed", _("报名截止了，等抽签")
-        DRAWN = "drawn", _("抽过签了")
-        FITS = "fits", _("不用抽签")
+        OPEN = "open", _("报名中")
+        CLOSED = "closed", _("报名截止，待抽签")
+        DRAWN = "drawn", _("已抽签")
+        FITS = "fits", _("无需抽签")
 
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="+")
     kind = models.CharField(max_length=12)  # a code of `rules.kinds`
@@ -136,16 +136,16 @@ class SignUp(models.Model):
     class State(models.TextChoices):
         """The states of a sign-up."""
 
-        ENTERED = "entered", _("报上了，等截止")
-        IN = "in", _("有名额")
+        ENTERED = "entered", _("已报名，待截止")
+        IN = "in", _("报名成功")
         WAITING = "waiting", pgettext_lazy("sign-up", "候补")
-        OFFERED = "offered", _("轮到了，等回话")
-        GONE = "gone", pgettext_lazy("sign-up", "退出了")
-        LAPSED = "lapsed", _("没有回话，名额给了下一位")
-        PENDING = "pending", _("收到了，等社区核对")
-        DECLINED = "declined", _("没有核对上，没有报上")
-        DOUBLE = "double", _("报重了，按另一次报名算")
-        FULL = "full", _("满了，没有报上")
+        OFFERED = "offered", _("已递补，待确认")
+        GONE = "gone", pgettext_lazy("sign-up", "已退出")
+        LAPSED = "lapsed", _("逾期未确认，名额已顺延")
+        PENDING = "pending", _("已提交，待社区核对")
+        DECLINED = "declined", _("核对未通过，报名未成功")
+        DOUBLE = "double", _("重复报名，以另一次为准")
+        FULL = "full", _("名额已满，报名未成功")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     activity = models.ForeignKey(Activity, on_delete=models.CASCADE, related_name="sign_ups")

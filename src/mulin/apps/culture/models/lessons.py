@@ -22,10 +22,10 @@ class Lesson(models.Model):
     class State(models.TextChoices):
         """The states of a lesson, from draft to published or discarded."""
 
-        DRAFT = "draft", _("在写")
-        REVIEW = "review", _("等人看")
-        PUBLISHED = "published", _("发布了")
-        DROPPED = "dropped", _("撤下了")
+        DRAFT = "draft", _("草稿")
+        REVIEW = "review", _("待审核")
+        PUBLISHED = "published", _("已发布")
+        DROPPED = "dropped", _("已撤下")
 
     class Problem(models.TextChoices):
         """The reasons for rejecting an uploaded recording, each with advice for the user."""
@@ -33,12 +33,12 @@ class Lesson(models.Model):
         HEVC = (
             "hevc",
             _(
-                "这是苹果手机的“高效”格式（HEVC），很多手机放不了。请在手机的“设置、相机、格式”里选“兼容性最佳”再拍；"
-                "已经拍好的，请管系统的人装上 ffmpeg 再传一次。"
+                "该视频为苹果手机的“高效”格式（HEVC），部分手机无法播放。"
+                "请在“设置—相机—格式”中选择“兼容性最佳”后重拍，或请管理员安装 ffmpeg 后重新上传。"
             ),
         )
-        FORMAT = "format", _("这台机器没有装 ffmpeg，只收 H.264 的 MP4 视频和 MP3 录音。请转成这两种再传。")
-        BROKEN = "broken", _("这个文件放不了，可能不完整。请先在自己的手机或电脑上放一放，再传一次。")
+        FORMAT = "format", _("服务器未安装 ffmpeg，仅支持 H.264 编码的 MP4 视频和 MP3 音频。请转换格式后上传。")
+        BROKEN = "broken", _("文件无法播放，可能已损坏。请在手机或电脑上确认能播放后重新上传。")
 
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="+")
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")

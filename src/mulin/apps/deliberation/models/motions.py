@@ -16,12 +16,12 @@ class Motion(models.Model):
     class State(models.TextChoices):
         """The state of a motion."""
 
-        MOVED = "moved", _("在议")
-        CLOSED = "closed", _("议完了，等表决")
+        MOVED = "moved", _("讨论中")
+        CLOSED = "closed", _("待表决")
         PASSED = "passed", _("通过")
         FAILED = "failed", _("没有通过")
-        WITHDRAWN = "withdrawn", _("撤回了")
-        VOID = "void", _("表决不算，下次重议")
+        WITHDRAWN = "withdrawn", _("已撤回")
+        VOID = "void", _("表决无效，下次重议")
 
     uuid = models.UUIDField(unique=True)
     meeting = models.ForeignKey("meetings.Meeting", on_delete=models.PROTECT, related_name="motions")

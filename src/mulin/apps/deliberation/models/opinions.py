@@ -16,7 +16,7 @@ class Opinion(models.Model):
 
         ADOPTED = "adopted", _("采纳")
         PARTLY = "partly", _("部分采纳")
-        REFUSED = "refused", _("没有采纳")
+        REFUSED = "refused", _("未采纳")
 
     uuid = models.UUIDField(unique=True)
     meeting = models.ForeignKey("meetings.Meeting", on_delete=models.PROTECT, related_name="opinions")

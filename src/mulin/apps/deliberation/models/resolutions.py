@@ -14,11 +14,11 @@ class Resolution(models.Model):
     class State(models.TextChoices):
         """The state of a resolution."""
 
-        PASSED = "passed", _("通过了，还没有张贴")
+        PASSED = "passed", _("已通过，待公示")
         POSTED = "posted", _("已张贴公示")
-        IN_FORCE = "in_force", _("生效，正在办")
-        DELIVERED = "delivered", _("都办完了，等评议")
-        EVALUATED = "evaluated", _("评议过了")
+        IN_FORCE = "in_force", _("已生效，办理中")
+        DELIVERED = "delivered", _("已办结，待评议")
+        EVALUATED = "evaluated", _("已评议")
         REVOKED = "revoked", _("已撤销")
 
     uuid = models.UUIDField(unique=True)
@@ -74,16 +74,16 @@ class ResolutionObjection(models.Model):
     class Channel(models.TextChoices):
         """The channel through which an objection arrived."""
 
-        COUNTER = "counter", _("当面或电话说的")
-        PAPER = "paper", _("写在纸上的")
-        WEB = "web", _("网上提的")
+        COUNTER = "counter", _("当面或电话")
+        PAPER = "paper", _("书面")
+        WEB = "web", _("网上提交")
 
     class Answer(models.TextChoices):
         """The outcome of an objection."""
 
-        REJECTED = "rejected", _("决议不变")
+        REJECTED = "rejected", _("维持原决议")
         UPHELD = "upheld", _("异议成立，撤销决议，开会重议")
-        MOOT = "moot", _("决议撤销了")
+        MOOT = "moot", _("决议已撤销")
 
     uuid = models.UUIDField(unique=True, default=uuid4)
     resolution = models.ForeignKey(Resolution, on_delete=models.CASCADE, related_name="objections")

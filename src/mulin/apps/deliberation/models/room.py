@@ -11,7 +11,7 @@ class Side(models.TextChoices):
 
     FOR = "for", _("赞成")
     AGAINST = "against", _("反对")
-    ASK = "ask", _("问一问")
+    ASK = "ask", _("提问")
 
 
 class Speech(models.Model):
@@ -20,9 +20,9 @@ class Speech(models.Model):
     class State(models.TextChoices):
         """The state of a request for the floor."""
 
-        ASKED = "asked", _("等着说")
-        SPOKEN = "spoken", _("说过了")
-        WAIVED = "waived", _("不说了")
+        ASKED = "asked", _("待发言")
+        SPOKEN = "spoken", _("已发言")
+        WAIVED = "waived", _("放弃发言")
 
     uuid = models.UUIDField(unique=True)
     meeting = models.ForeignKey("meetings.Meeting", on_delete=models.PROTECT, related_name="speeches")

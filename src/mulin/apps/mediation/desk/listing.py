@@ -49,7 +49,7 @@ SHOWN = {"running": _("在办"), "late": _("逾期"), "closed": _("已归档")}
 
 def build_case_status_cell(case: Case) -> Cell:
     """Return a table cell with a mediation case's phase."""
-    text, style = rules.PHASE_LABELS[case.phase], PHASE_STYLES[case.phase]
+    text, style = rules.PHASES[case.phase], PHASE_STYLES[case.phase]
     return Cell(text, style=style)
 
 
@@ -84,7 +84,7 @@ def serve_staff_case_list(request: Request) -> HttpResponse:
         filters=[
             SearchFilter(_("当事人或编号"), apply=_search_cases),
             ChoiceFilter("show", _("范围"), SHOWN.items(), apply=narrow),
-            ChoiceFilter("phase", _("状态"), list(rules.PHASE_LABELS.items())),
+            ChoiceFilter("phase", _("状态"), list(rules.PHASES.items())),
             *build_exact_place_filters(request.viewer, WORKER_PERMISSION, "place__path"),
             DateFilter(_("登记日期"), "thread__opened_at__date"),
         ],

@@ -11,7 +11,9 @@ from mulin.core.spreadsheet.import_field import ImportField
 
 FACILITIES: tuple[ImportField, ...] = (
     ImportField("name", _("名称"), ("名称", "名字", "设施", "设施名称", "店名", "name"), required=True),
-    ImportField("need", _("哪一样"), ("哪一样", "类别", "类型", "种类", "设施类别", "need", "kind"), required=True),
+    ImportField(
+        "need", _("哪一样"), ("哪一样", "类别", "类型", "种类", "设施类别", "need", "kind", "Which need"), required=True
+    ),
     ImportField(
         "community", _("社区或村"), ("社区", "村", "所属社区", "社区代号", "在哪里", "community"), may_lack=False
     ),
@@ -21,7 +23,7 @@ FACILITIES: tuple[ImportField, ...] = (
     ImportField("phone", _("电话"), ("电话", "联系电话", "手机", "phone"), identifier=True),
     ImportField("step_free", _("轮椅进得去"), ("轮椅进得去", "轮椅", "无障碍", "step_free"), may_lack=False),
     ImportField("name_en", _("英文名"), ("英文名", "英文名称", "name_en")),
-    ImportField("source", _("怎么知道的"), ("怎么知道的", "来源", "source")),
+    ImportField("source", _("怎么知道的"), ("怎么知道的", "来源", "source", "How you know this")),
 )
 
 FACILITY_STATUSES = StatusVocabulary(

@@ -94,11 +94,11 @@ class HomeService(models.Model):
 class ReportedProblem(models.TextChoices):
     """The kinds of error that residents can report about a facility."""
 
-    CLOSED = "closed", _("关门了，不开了")
-    HOURS = "hours", _("开门时间不对")
-    MOVED = "moved", _("搬走了，不在这里")
-    STEPS = "steps", _("轮椅进不去")
-    OTHER = "other", _("别的不对")
+    CLOSED = "closed", _("已停业")
+    HOURS = "hours", _("开放时间有误")
+    MOVED = "moved", _("已搬迁")
+    STEPS = "steps", _("轮椅无法进入")
+    OTHER = "other", _("其他问题")
 
 
 class Report(models.Model):

@@ -21,7 +21,7 @@ class IssueSettingsForm(forms.Form):
     """The form for a newspaper issue's name, motto, date and number of pages."""
 
     name = forms.CharField(
-        label=_("报名"), max_length=12, help_text=_("有许可的按批准的名称印刷；没有许可的，不得称“××报”“××刊”。")
+        label=_("报纸名称"), max_length=12, help_text=_("有许可的按批准的名称印刷；没有许可的，不得称“××报”“××刊”。")
     )
     motto = forms.CharField(label=_("报头标语"), max_length=26, required=False)
     day = DayField(label=_("出版日期"))

@@ -27,12 +27,12 @@ class Kind(models.TextChoices):
 class State(models.TextChoices):
     """The states of an article, derived from its register entries (`rules.article_states`)."""
 
-    DRAFT = article_states.DRAFT, _("在写")
-    REVIEW = article_states.REVIEW, _("等人看")
-    SCHEDULED = article_states.SCHEDULED, _("到日子就发布")
-    PUBLISHED = article_states.PUBLISHED, _("发布了")
-    WITHDRAWN = article_states.WITHDRAWN, _("撤下了")
-    DROPPED = article_states.DROPPED, pgettext_lazy("article", "不用了")
+    DRAFT = article_states.DRAFT, _("草稿")
+    REVIEW = article_states.REVIEW, _("待审核")
+    SCHEDULED = article_states.SCHEDULED, _("定时发布")
+    PUBLISHED = article_states.PUBLISHED, _("已发布")
+    WITHDRAWN = article_states.WITHDRAWN, _("已撤下")
+    DROPPED = article_states.DROPPED, pgettext_lazy("article", "不予采用")
 
 
 class Article(models.Model):
@@ -126,8 +126,8 @@ class Review(models.Model):
     class Verdict(models.TextChoices):
         """The outcome of a review: approved or returned."""
 
-        APPROVED = "approved", _("可以发布")
-        RETURNED = "returned", _("请再改改")
+        APPROVED = "approved", _("审核通过")
+        RETURNED = "returned", _("退回修改")
 
     article = models.ForeignKey(Article, on_delete=models.CASCADE, related_name="reviews")
     revision = models.PositiveIntegerField()
@@ -149,8 +149,8 @@ class Photo(models.Model):
     class People(models.TextChoices):
         """Whether a photo shows nobody recognisable, or only people who consented."""
 
-        NOBODY = "nobody", _("认不出是谁，或者没有人")
-        AGREED = "agreed", _("认得出的人都同意了")
+        NOBODY = "nobody", _("无人物或无法辨认")
+        AGREED = "agreed", _("可辨认的人均已同意")
 
     article = models.ForeignKey(Article, on_delete=models.CASCADE, null=True, related_name="photos")
     number = models.PositiveSmallIntegerField()

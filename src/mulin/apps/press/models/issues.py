@@ -25,10 +25,10 @@ class Issue(models.Model):
     class State(models.TextChoices):
         """The stages of an issue: collecting, layout, proof and printed."""
 
-        COLLECT = "collect", _("在选稿")
-        LAYOUT = "layout", _("正在排版")
-        PROOF = "proof", _("排好了，等您看")
-        PRINTED = "printed", _("出版了")
+        COLLECT = "collect", _("选稿中")
+        LAYOUT = "layout", _("排版中")
+        PROOF = "proof", _("已排版，待审校")
+        PRINTED = "printed", _("已出版")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")

@@ -20,9 +20,9 @@ class SignKind(models.TextChoices):
 class SignState(models.TextChoices):
     """The states of a street sign: planned, installed or removed."""
 
-    PLANNED = "planned", _("要做")
-    STANDING = "standing", _("立着")
-    GONE = "gone", _("拆了")
+    PLANNED = "planned", _("待制作")
+    STANDING = "standing", _("已安装")
+    GONE = "gone", _("已拆除")
 
 
 class Sign(models.Model):

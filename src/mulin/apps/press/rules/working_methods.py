@@ -18,9 +18,9 @@ DRAFT = "draft"
 SHOWN = "shown"
 WITHDRAWN = "withdrawn"
 STATES: dict[str, str | Promise] = {
-    DRAFT: gettext_lazy("在写"),
+    DRAFT: gettext_lazy("草稿"),
     SHOWN: gettext_lazy("大家看得到"),
-    WITHDRAWN: gettext_lazy("收回了"),
+    WITHDRAWN: gettext_lazy("已撤回"),
 }
 PARTS: dict[str, tuple[str | Promise, int]] = {  # what it is called, and its longest text
     "title": (gettext_lazy("名称"), 40),

@@ -90,7 +90,7 @@ ROW_KINDS: dict[type[Model], RowListSpec] = {
         ("thread",),
         [
             Column(_("编号"), lambda row: Cell(row.thread.number, reverse("voice:thread", args=[row.thread.number]))),
-            Column(_("来源"), lambda row: Cell(row.staff_channel, value=row.get_channel_display()), sort="channel"),
+            Column(_("来源"), lambda row: row.get_channel_display(), sort="channel"),
             _build_community_column("place_path"),
             _build_day_column(_("反映日期"), "heard_at"),
         ],

@@ -68,7 +68,7 @@ def _withdraw_card_closure(event: PersonStayed) -> None:
     asked = Application.objects.filter(person__uuid=event.person, state=Application.State.ASKED)
     with override("zh-hans"):
         asked.filter(kind=Application.Kind.CLOSE, asked_at__gte=event.left_at).update(
-            state=Application.State.REFUSED, why=_("记录改过来了，不用再办"), decided_at=event.at, decided_by=SYSTEM.ref
+            state=Application.State.REFUSED, why=_("记录已更正，无需办理"), decided_at=event.at, decided_by=SYSTEM.ref
         )
 
 

@@ -30,19 +30,19 @@ class Application(models.Model):
     class Kind(models.TextChoices):
         """The change that an application asks for."""
 
-        GRANT = "grant", _("请公益时间池帮一把")
+        GRANT = "grant", _("申请公益时间池资助")
         GIFT = "gift", _("转给亲属")
         REDEEM = "redeem", _("兑换服务")
-        WRITEOFF = "writeoff", _("免掉欠的时间")
-        LAPSE = "lapse", _("清掉过期的时间")
-        CLOSE = "close", _("注销这张卡")
+        WRITEOFF = "writeoff", _("减免所欠时长")
+        LAPSE = "lapse", _("清除过期时长")
+        CLOSE = "close", _("注销储蓄卡")
 
     class State(models.TextChoices):
         """The state of an application."""
 
-        ASKED = "asked", _("等着看")
-        DONE = "done", _("办好了")
-        REFUSED = "refused", _("没有同意")
+        ASKED = "asked", _("待审核")
+        DONE = "done", _("已办理")
+        REFUSED = "refused", _("未同意")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     kind = models.CharField(max_length=10, choices=Kind.choices)

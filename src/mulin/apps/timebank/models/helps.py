@@ -70,19 +70,19 @@ class Help(models.Model):
 
         ASKED = "asked", _("请人帮忙")
         OFFERED = "offered", _("愿意帮忙")
-        PLANNED = "planned", _("约好了")
-        GIVEN = "given", _("帮完了，等对方说一声")
-        CONFIRMED = "confirmed", _("等批准")
-        HELD = "held", _("要再看一看")
-        CREDITED = "credited", _("记进卡里了")
-        REFUSED = "refused", _("没有批准")
-        DROPPED = "dropped", _("不用了")
+        PLANNED = "planned", _("已约好")
+        GIVEN = "given", _("服务结束，待确认")
+        CONFIRMED = "confirmed", _("待审核")
+        HELD = "held", _("待复核")
+        CREDITED = "credited", _("已记入时长")
+        REFUSED = "refused", _("审核未通过")
+        DROPPED = "dropped", _("不再需要")
 
     class Objection(models.TextChoices):
         """The kind of a recipient's objection to a help record."""
 
-        NO = "no", _("没有来帮过")
-        OTHER = "other", _("来过，但不是记的这样")
+        NO = "no", _("未提供服务")
+        OTHER = "other", _("服务情况与记录不符")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     state = models.CharField(max_length=10, choices=State.choices)

@@ -321,7 +321,7 @@ def close_waiting_voice(
 ) -> Voice:
     """Move an already locked, unhandled report (voice) to its final state and write the register entry."""
     if voice.state != Voice.State.WAITING:
-        raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.staff_state})
+        raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.get_state_display()})
     voice.state = state
     voice.due_at = None
     voice.save(update_fields=["state", "due_at"])

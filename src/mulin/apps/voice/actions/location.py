@@ -104,7 +104,7 @@ def transfer_voice_to_community(*, number: str, community: Place, text: str, by:
         gate.require_permission(by, "matter.open", voice)
         home = get_community_path(voice.place_path)
         if voice.state != Voice.State.WAITING:
-            raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.staff_state})
+            raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.get_state_display()})
         if community.path == home or community.kind not in COMMUNITIES:
             raise Refusal(_("请选择其他社区或村。"))
         fact = {"from": home, "to": community.path, "to_name": community.name, "text": text.strip()}

@@ -68,7 +68,7 @@ def open_matter(
         if idempotency.claim_form_token(key, now=now) is not None:
             return Matter.objects.select_related("thread", "holder").get(thread__number=number)
         if voice.state != Voice.State.WAITING:
-            raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.staff_state})
+            raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.get_state_display()})
         if voice.place.kind == PlaceKind.STREET:
             raise Refusal(_("该诉求尚未确定社区，请先转给所在社区或村。"))
         locked = create_matter(writer, [voice], text, holder=get_community_committee(voice.place_path))

@@ -55,7 +55,7 @@ def receive_petition(*, number: str, by: Viewer, now: datetime, aside: Sequence[
         gate.require_permission(by, "matter.open", voice)
         require(
             voice.state == Voice.State.WAITING,
-            _("该诉求已处理：%(state)s。") % {"state": voice.staff_state},
+            _("该诉求已处理：%(state)s。") % {"state": voice.get_state_display()},
         )
         day = to_local_date(voice.heard_at)
         state = rules.compute_petition_state_from_entries(

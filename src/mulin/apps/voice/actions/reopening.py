@@ -22,7 +22,7 @@ def return_voice_to_waiting(
     """Make a locked report wait again, with a new day to respond, and return the entry; nobody is notified."""
     if not voice.can_return_to_waiting:
         raise Refusal(
-            _("只有已当场答复或已转出的诉求可以重新受理，当前状态：%(state)s。") % {"state": voice.staff_state}
+            _("只有已当场答复或已转出的诉求可以重新受理，当前状态：%(state)s。") % {"state": voice.get_state_display()}
         )
 
     entry = writer.add_entry(

@@ -12,8 +12,7 @@ from uuid import UUID
 from django.db.models import Exists, F, OuterRef, Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.models import Matter
-from mulin.apps.voice.models.voices import STAFF_CHANNELS
+from mulin.apps.voice.models import Channel, Matter
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries import matter_filters as conditions
 from mulin.apps.voice.queries.matters import MatterFilters, list_visible_matters, search_matters
@@ -89,7 +88,7 @@ def list_staff_matters(request: Request, now: datetime) -> QuerySet[Matter]:
 def build_matter_filters(request: Request, now: datetime, grids: GridListing | None = None) -> list[Filter]:
     """Build the filters of the staff list of matters; end-date filters are left out for running matters."""
     viewer = request.viewer
-    sources = [(conditions.HOTLINE, _("热线工单")), *((code, str(label)) for code, label in STAFF_CHANNELS.items())]
+    sources = [(conditions.HOTLINE, _("热线工单")), *((code, str(label)) for code, label in Channel.choices)]
     flagged = build_any_choice_filter(lambda flag: conditions.match_matter_flag(flag, viewer, now))
     ends = [
         CompletionFilter(_("办结日期"), "", first="done_from", last="done_to"),

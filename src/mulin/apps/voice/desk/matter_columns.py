@@ -13,7 +13,6 @@ from django.utils.translation import pgettext
 
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.models import Channel, Matter
-from mulin.apps.voice.models.voices import STAFF_CHANNELS
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.matter_filters import HOTLINE, match_matter_intake_channel
 from mulin.apps.voice.queries.status_labels import get_staff_status
@@ -55,7 +54,7 @@ def _build_intake_channel_cell(matter: Any) -> Cell:
         return Cell(_("热线工单"), style="tag tag--lake")
     if not matter.channel:
         return Cell("")
-    return Cell(STAFF_CHANNELS[matter.channel], value=Channel(matter.channel).label)
+    return Cell(Channel(matter.channel).label)
 
 
 def _build_matter_deadline_cell(matter: Matter, now: datetime) -> Cell:

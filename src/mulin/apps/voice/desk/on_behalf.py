@@ -15,7 +15,6 @@ from mulin.apps.voice.desk.attention import warn_of_new_danger
 from mulin.apps.voice.desk.voice_record import build_voice_detail_page
 from mulin.apps.voice.forms import SpeakerActionForm
 from mulin.apps.voice.models import Sheet, Voice
-from mulin.apps.voice.models.voices import SHEET_TITLES
 from mulin.apps.voice.paper import render_paper_forms_pdf
 from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up
 from mulin.apps.voice.queries.voices import build_speaker_page
@@ -52,9 +51,7 @@ def act_on_behalf_of_speaker(request: Request, number: str) -> HttpResponse:
 
     shown = build_speaker_page(voice, now=now)
     follows_up = shown.may_judge and shown.matter and list_voices_for_follow_up(viewer, shown.matter, [voice])
-    record = build_voice_detail_page(
-        viewer, voice, now, own=shown, follows_up=follows_up, forms=list(SHEET_TITLES.items())[1:]
-    )
+    record = build_voice_detail_page(viewer, voice, now, own=shown, follows_up=follows_up, forms=Sheet.Form.choices[1:])
     action = Action(
         _("代反映人办理"),
         run_chosen_action,

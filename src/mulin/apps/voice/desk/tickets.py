@@ -136,7 +136,7 @@ def _build_ticket_columns(replies: dict[int, HotlineReply], now: datetime) -> li
     def build_state_cell(voice: Voice) -> Cell:
         matter = replies[voice.pk].matter
         status = get_staff_status(matter.phase, matter.outcome) if matter else None
-        return Cell(status.label, style=status.style) if status else Cell(voice.staff_state, style="tag")
+        return Cell(status.label, style=status.style) if status else Cell(voice.get_state_display(), style="tag")
 
     def build_ticket_deadline_cell(voice: Voice) -> Cell:
         if voice.replied_at:

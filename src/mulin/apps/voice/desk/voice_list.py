@@ -22,8 +22,7 @@ from mulin.apps.voice.desk.list_filters import build_place_filter
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
 from mulin.apps.voice.forms import build_single_textarea_form
 from mulin.apps.voice.forms.bulk import BulkLinkForm
-from mulin.apps.voice.models import Voice
-from mulin.apps.voice.models.voices import STAFF_CHANNELS
+from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
 from mulin.apps.voice.table import iter_waiting_voice_rows
@@ -178,7 +177,7 @@ def list_waiting_voices(request: Request) -> HttpResponse:
             Column(_("诉求内容"), _build_voice_text_cell, sort="words__text"),
             Column(_("位置"), _build_place_cell, sort="place_path"),
             grids.build_column(),
-            Column(_("来源"), "staff_channel", sort="channel"),
+            Column(_("来源"), Voice.get_channel_display, sort="channel"),
             Column(_("登记时间"), "recorded_at", sort="thread__number"),
             Column(_("受理时限"), lambda voice: build_deadline_cell(voice.due_at, now), sort="due_at"),
         ],
@@ -189,7 +188,7 @@ def list_waiting_voices(request: Request) -> HttpResponse:
         filters=[
             SearchFilter(_("诉求内容或编号"), ["words__text", "thread__number", "ticket"]),
             ChoiceFilter("flag", _("标记"), [("late", _("逾期"))], apply=build_any_choice_filter(lambda _flag: late)),
-            ChoiceFilter("channel", _("来源"), list(STAFF_CHANNELS.items())),
+            ChoiceFilter("channel", _("来源"), Channel.choices),
             build_place_filter(request),
             grids.build_filter(counts=False),  # a row stands for voices of several grids
             DateFilter(_("登记日期"), "recorded_at__date"),

@@ -13,7 +13,7 @@ from mulin.apps.voice.actions.speaker_actions import SpeakerAction
 from mulin.apps.voice.forms.evaluations import EvaluationForm
 from mulin.apps.voice.forms.fields import TELL_SPEAKER_FIRST, WordsField
 from mulin.apps.voice.forms.intake import IntakeForm
-from mulin.apps.voice.models.voices import SHEET_TITLES
+from mulin.apps.voice.models import Sheet
 from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
@@ -42,7 +42,7 @@ class SheetCodeForm(forms.Form):
 class PrintSheetsForm(forms.Form):
     """A form for choosing which paper form to print, for which community, and how many copies."""
 
-    which = forms.ChoiceField(label=_("表格类型"), choices=list(SHEET_TITLES.items()))
+    which = forms.ChoiceField(label=_("表格类型"), choices=Sheet.Form.choices)
     community = forms.ModelChoiceField(
         label=_("社区"), queryset=Place.objects.none(), empty_label=None, to_field_name="path"
     )

@@ -25,7 +25,7 @@ class Channel(models.TextChoices):
     BOX = "box", _("意见箱")
     PAPER = "paper", _("纸质表格")
     WEB = "web", _("网上")
-    SURVEY = "survey", _("问卷填写")
+    SURVEY = "survey", _("问卷留言")
     IMPORT = "import", _("导入")
     OPEN311 = "open311", _("系统对接")
     GROUP = "group", _("微信群")
@@ -63,9 +63,9 @@ class Voice(models.Model):
 
         WAITING = "waiting", _("待受理")
         LINKED = "linked", _("已受理")
-        ANSWERED = "answered", _("当场答复")
-        REFERRED = "referred", _("已转其他部门")
-        WITHDRAWN = "withdrawn", _("本人撤回")
+        ANSWERED = "answered", _("已当场答复")
+        REFERRED = "referred", _("已转交其他部门")
+        WITHDRAWN = "withdrawn", _("本人已撤回")
         MISTAKE = "mistake", _("录入有误")
 
     GONE = (State.WITHDRAWN, State.MISTAKE)  # nobody works on these any more, and no list shows them
@@ -123,20 +123,6 @@ class Voice(models.Model):
 
     def __str__(self) -> str:
         return self.thread.number
-
-    def get_state_display(self) -> str:
-        """Return the state's label for residents; the labels of `State` are fixed by the migrations."""
-        return str(RESIDENT_STATES[self.state])
-
-    @property
-    def staff_state(self) -> str:
-        """Return the state's label for staff; `get_state_display` gives the one for residents."""
-        return str(STAFF_STATES[self.state])
-
-    @property
-    def staff_channel(self) -> str:
-        """Return the channel's label for pages; `get_channel_display` gives the one for exports."""
-        return str(STAFF_CHANNELS[self.channel])
 
     @property
     def speaker_label(self) -> str:
@@ -213,11 +199,6 @@ class Voice(models.Model):
         return self.channel not in SELF_SUBMITTED_CHANNELS
 
 
-STAFF_CHANNELS: dict[str, str | Promise] = {
-    **dict(Channel.choices),
-    Channel.SURVEY: _("问卷留言"),
-    Channel.OPEN311: _("系统对接"),
-}
 DANGER_LABELS: dict[str, str | Promise] = {
     Danger.GAS: _("燃气"),
     Danger.FIRE: _("火情"),
@@ -231,15 +212,6 @@ DANGER_LABELS: dict[str, str | Promise] = {
     Danger.FALLING: _("坍塌或坠物"),
     Danger.STATED: _("情况待核实"),
 }
-STAFF_STATES: dict[str, object] = {
-    Voice.State.WAITING: _("待受理"),
-    Voice.State.LINKED: _("已受理"),
-    Voice.State.ANSWERED: _("已当场答复"),
-    Voice.State.REFERRED: _("已转出"),
-    Voice.State.WITHDRAWN: _("本人已撤回"),
-    Voice.State.MISTAKE: _("录入有误"),
-}
-RESIDENT_STATES = {**STAFF_STATES, Voice.State.REFERRED: _("已转交其他部门")}
 
 
 class Correction(models.Model):
@@ -292,7 +264,7 @@ class Sheet(models.Model):
         """The type of a paper form: new voice, evaluation, or speaker's action."""
 
         SAY = "say", _("有事找社区")
-        JUDGE = "judge", _("请您评一评")
+        JUDGE = "judge", _("请您评价")
         OWN = "own", _("补充、确认或撤回反映")
 
     code = models.CharField(max_length=9, unique=True)
@@ -312,14 +284,3 @@ class Sheet(models.Model):
 
     def __str__(self) -> str:
         return self.code
-
-    def get_form_display(self) -> str:
-        """Return the form's title as it is printed; the labels of `Form` are fixed by the migrations."""
-        return str(SHEET_TITLES[self.form])
-
-
-SHEET_TITLES: dict[str, str | Promise] = {
-    Sheet.Form.SAY: _("有事找社区"),
-    Sheet.Form.JUDGE: _("请您评价"),
-    Sheet.Form.OWN: _("补充、确认或撤回反映"),
-}

@@ -11,7 +11,6 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.apps.voice.models import Sheet, Voice, VoiceLink
-from mulin.apps.voice.models.voices import SHEET_TITLES
 from mulin.apps.voice.rules.text_cleaning import is_text_quoted_from_speaker
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -47,7 +46,7 @@ def count_printed_paper_forms(viewer: Viewer) -> list[dict[str, Any]]:
     counted = rows.annotate(printed=Count("pk"), back=Count("pk", filter=Q(typed_at__isnull=False)))
     found = list(counted.order_by("place__name", "place", "form")[:MAX_SUMMARY_ROWS])
     places = Place.objects.in_bulk([row["place"] for row in found])
-    return [{**row, "name": SHEET_TITLES[row["form"]], "where": places[row["place"]].title} for row in found]
+    return [{**row, "name": Sheet.Form(row["form"]).label, "where": places[row["place"]].title} for row in found]
 
 
 def list_recently_typed_paper_forms(viewer: Viewer) -> QuerySet[Sheet]:

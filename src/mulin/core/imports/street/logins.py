@@ -37,6 +37,7 @@ UNIT = "unit"  # stands in the column of roles, and is none
 COMMUNITY_ROLES = frozenset({"worker", "secretary"})  # an empty cell must not open the whole street to them
 OWN_BODIES = frozenset({GroupKind.COMMITTEE, GroupKind.BRANCH, GroupKind.OFFICE})
 _ROLE_SYNONYMS = {
+    "accountant": ("Collective's accountant",),
     "worker": ("社区工作者", "专职社工", "网格员", "副书记", "副主任", "委员"),
     "secretary": (
         "书记",

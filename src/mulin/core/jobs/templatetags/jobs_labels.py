@@ -14,7 +14,7 @@ register = template.Library()
 def job_activity(job: Job) -> str:
     """Say whether an unfinished job waits or runs."""
     if job.state != "waiting":
-        return _("正在做")
+        return _("进行中")
     if job.failures:
         return _("执行出错，稍后自动重试")
     return _("排队中，即将开始")

@@ -39,7 +39,7 @@ class Need(models.Model):
 class StepFree(models.TextChoices):
     """The wheelchair accessibility of a facility's entrance."""
 
-    UNKNOWN = "", _("没有看过")
+    UNKNOWN = "", _("未核实")
     YES = "yes", _("轮椅进得去")
     NO = "no", _("门口有台阶")
 

@@ -25,10 +25,10 @@ class Survey(models.Model):
 class EditKind(models.TextChoices):
     """The kind of a local correction to the walking network: a gate, a path, a ramp or a closure."""
 
-    GATE = "gate", _("有一道门")
-    PATH = "path", _("有一条小路")
-    RAMP = "ramp", _("台阶边上有坡道")
-    CLOSED = "closed", _("施工，走不通")
+    GATE = "gate", _("出入口")
+    PATH = "path", _("小路")
+    RAMP = "ramp", _("台阶旁有坡道")
+    CLOSED = "closed", _("施工封闭")
 
 
 class WayEdit(models.Model):

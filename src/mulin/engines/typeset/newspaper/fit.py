@@ -169,7 +169,7 @@ def _explain_why_story_was_dropped(story: Story, area: int) -> str:
         return "它的标题、照片或表在哪种宽度里都排不下。请改短，或换一张照片。"
     if story.must:
         return f"必登稿放不下：它约占 {area} 行。请加版、删短，或少设几篇必登。"
-    return f"版面已满：它约占 {area} 行，分量是 {story.priority}，让给了别的稿件。可以删短、指定版面或设为必登。"
+    return f"版面已满：它约占 {area} 行，权重是 {story.priority}，让给了别的稿件。可以删短、指定版面或设为必登。"
 
 
 def _list_editor_warnings(frames: Sequence[Frame], bare: Sequence[int]) -> list[str]:

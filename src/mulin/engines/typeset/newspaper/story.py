@@ -135,7 +135,7 @@ class Story:
         if self.photo and self.table:
             raise BadSheet("照片", "一篇里照片和表只能有一样")
         if not 1 <= self.priority <= 10:
-            raise BadSheet("分量", "要在 1 到 10 之间")
+            raise BadSheet("权重", "要在 1 到 10 之间")
         if not any(isinstance(block, Paragraph) and not document.is_blank(block.text) for block in self.text):
             raise BadSheet("正文", "不能空着")
         for block in self.text:
@@ -192,7 +192,7 @@ class Newspaper:
     numbered: bool = True
 
     def __post_init__(self) -> None:
-        document.validate_text("报名", self.name, 12)
+        document.validate_text("报纸名称", self.name, 12)
         document.validate_text("主办", self.publisher, 26)
         document.validate_text("报头的话", self.motto, 26, needed=False)
         document.validate_text("核对", self.proof, 90, needed=False)
