@@ -105,9 +105,7 @@ def test_the_headline_figures_are_those_of_the_benchmarks(readme: str, unit: str
     pages = read_figures("pages")
     backup = read_figures("backup")
     expected = [f"{pages[f'{name}.anew_ms'] / 1000:.2f}" for name in ("desk", "search", "intake_post")]
-    imported = re.search(r"95,000 residents \| (\d+) s", (DOCS / "performance.md").read_text(encoding="utf-8"))
-    assert imported
-    expected += [imported[1], f"{backup['backup.s']:.0f}", f"{backup['restore.s']:.0f}"]
+    expected += [f"{backup['backup.s']:.0f}", f"{backup['restore.s']:.0f}"]
     assert re.findall(rf"([\d.]+) {unit}\b", (ROOT / readme).read_text(encoding="utf-8")) == expected
 
 

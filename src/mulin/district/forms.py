@@ -21,7 +21,7 @@ class TokenForm(forms.Form):
     token = forms.CharField(
         label=_("密钥"),
         max_length=300,
-        help_text=_("由街道的管理员在“接口密钥”签发，权限选“供区里读取统计数字”。"),
+        help_text=_("由街道的管理员在“接口密钥”中签发，权限选“供区级读取统计数据”。"),
         widget=forms.TextInput(attrs={"autocomplete": "off"}),
     )
 

@@ -49,6 +49,15 @@ def test_a_page_of_notes_becomes_blocks() -> None:
     )
 
 
+@pytest.mark.parametrize(("title", "code"), [("听到的民声", "heard"), ("借出书和东西的次数", "loans")])
+def test_former_title_of_a_figure_is_still_read(title: str, code: str) -> None:
+    vocabulary = MarkupVocabulary(figures={}, places={}, here="BG/")
+
+    blocks = parse_article_markup(f"【数字】{title}，2026-11-01 到 2026-11-30", vocabulary)
+
+    assert blocks == (LiveFigure(code, "BG/", "2026-11-01", "2026-11-30"),)
+
+
 def test_a_figure_may_span_one_day_but_not_run_backwards() -> None:
     assert parse_article_markup("【数字】开过的会，2026-11-02 到 2026-11-02", KNOWN) == (
         LiveFigure("meetings", "BG/GH/", "2026-11-02", "2026-11-02"),

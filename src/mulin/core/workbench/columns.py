@@ -19,6 +19,7 @@ from mulin.core.i18n.language import format_short_date
 from mulin.core.workbench.action_pages import Text
 
 Rows = QuerySet[Any] | Sequence[Any]
+SHORT_TEXT = 10  # characters
 
 
 @dataclass(frozen=True)
@@ -48,6 +49,11 @@ class Cell:
     def is_day(self) -> bool:
         """Return whether the cell's text is a date or a datetime."""
         return isinstance(self.text, date)
+
+    @property
+    def is_short(self) -> bool:
+        """Return whether the cell holds only a few characters, such as "Grid 1", which must not wrap."""
+        return 0 < len(str(self.text)) <= SHORT_TEXT and not self.note
 
     @property
     def is_button(self) -> bool:

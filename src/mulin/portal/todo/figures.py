@@ -126,6 +126,6 @@ def _list_dashboard_matter_counts(viewer: Viewer, now: datetime) -> list[Dashboa
             _("本月已解决"),
             n["solved"],
             build_matter_list_url(state="solved", closed_from=today.replace(day=1)),
-            _("居民确认"),
+            _("经居民确认"),
         ),
     ]

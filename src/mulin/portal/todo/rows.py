@@ -27,6 +27,7 @@ from mulin.core.workbench import Cell, build_hours_late_cell
 from mulin.portal.templatetags.mulin import of_place, retold
 
 LONGEST_TEXT = 30
+LONGEST_ENGLISH_TEXT = 80
 PURPOSE = gettext_noop("办理待办")
 ICONS = {  # by the first part of a kind's name
     "care": "hand-heart",
@@ -73,7 +74,11 @@ class TaskItem:
     @property
     def text(self) -> str:
         """Return the task's description, shortened and in the reader's language."""
-        return truncatechars(of_place(retold(self.task.text)), LONGEST_TEXT) if self.task.text else ""
+        if not self.task.text:
+            return ""
+
+        text = of_place(retold(self.task.text))
+        return truncatechars(text, LONGEST_ENGLISH_TEXT if text.isascii() else LONGEST_TEXT)
 
     @property
     def label(self) -> str:

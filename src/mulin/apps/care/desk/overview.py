@@ -154,7 +154,7 @@ def show_care_overview(request: Request) -> HttpResponse:
         ],
         columns=[*columns[:2], grids.build_column(lambda line: line.row.person.place_path), *columns[2:]],
         export=Export(_build_export_disclosure, export_household_rows),
-        links=[Link(_("帮扶人"), reverse("care:helpers")), Link(_("走访记录"), reverse("care:visits"))],
+        links=[Link(_("帮扶人名单"), reverse("care:helpers")), Link(_("走访记录"), reverse("care:visits"))],
         actions={"pair": build_existing_pair_action(request)},
         primary=Link(_("结对方案"), reverse("care:runs"), "hand-heart"),
         per_page=ROWS,

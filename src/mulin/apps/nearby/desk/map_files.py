@@ -12,6 +12,7 @@ from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
 
 from mulin.apps.nearby.actions import map_files
 from mulin.apps.nearby.actions.map_files import SET_RULES_PERMISSION
@@ -78,7 +79,7 @@ def show_maps(request: Request) -> HttpResponse:
             icon="rotate-ccw",
         )
     record = Record(
-        title=_("地图文件"),
+        title=pgettext("menu", "地图文件"),
         url=reverse("nearby:maps"),
         template="nearby/maps.html",
         context=lambda: {
@@ -141,7 +142,7 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
     record = Record(
         title=row.name,
         url=reverse("nearby:map_file", args=[uuid]),
-        parent=Link(_("地图文件"), listed),
+        parent=Link(pgettext("menu", "地图文件"), listed),
         template="nearby/map_file.html",
         context=lambda: {
             "file": row,

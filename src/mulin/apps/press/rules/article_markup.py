@@ -28,7 +28,22 @@ from mulin.core.refusals import Refusal
 MARKED = re.compile(r"【\s*([^【】]{1,12}?)\s*】\s*(.*)")
 POINT = re.compile(r"(?:[·•●]|[-*]\s)\s*(.+)")
 PHOTO = re.compile(r"照片\s*(\d{1,3})")
-FORMER_FIGURE_TITLES = {"办完的承诺": "delivered"}
+FORMER_FIGURE_TITLES = {
+    "办完的承诺": "delivered",
+    "单位办结的次数": "delivered",
+    "听到的民声": "heard",
+    "新立的事项": "opened",
+    "反映人说解决了的事": "solved",
+    "没有解决、重新来过的次数": "reopened",
+    "开过的会": "meetings",
+    "核实过的走访": "visits",
+    "邻里互相帮忙的小时": "hours",
+    "借出书和东西的次数": "loans",
+    "办了的活动场次": "occasions",
+    "参加活动的人次": "came",
+    "来上课、听讲座的人次": "learners",
+    "集体和业主共有的收入（元）": "collective.income",
+}
 DAY = re.compile(r"\d{4}\s*[-年./]\s*\d{1,2}\s*[-月./]\s*\d{1,2}日?")  # only finds a date; `core.parsing` reads it
 HEADING = "小标题"
 QUOTE = "引语"

@@ -92,7 +92,7 @@ def list_follow_up_calls(request: Request) -> HttpResponse:
         "declined": (_("本人不愿评价"), Q(declined_at__isnull=False)),
     }
     listing = Listing(
-        title=_("回访"),
+        title=pgettext("menu", "回访"),
         subtitle=_("单位办结后，向反映人确认是否解决"),
         rows=rows.select_related("speaker_group", "spoken_by"),
         columns=_build_call_list_columns(now, communities=list_permitted_places(viewer, "voice.judge").count() > 1),

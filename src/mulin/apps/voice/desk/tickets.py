@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
-from functools import partial
+from functools import cache, partial
 from typing import Any
 
 from django.db import transaction
@@ -14,7 +14,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.text import Truncator
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy, gettext_noop
+from django.utils.translation import gettext_lazy, gettext_noop, pgettext
 
 from mulin.apps.voice.actions import tickets
 from mulin.apps.voice.desk.bulk import build_bulk_action
@@ -51,8 +51,12 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
     """Build the actions for replying to and editing a voice's hotline ticket."""
     call: dict[str, Any] = {"number": voice.thread.number, "by": viewer, "now": now}
 
+    @cache
+    def load_reply() -> HotlineReply:
+        return next(build_ticket_replies([voice]))
+
     def build_reply_form(*sent: Any) -> TicketReplyForm:
-        initial = {"text": next(build_ticket_replies([voice])).text, "replied": voice.replied_at is not None}
+        initial = {"text": load_reply().text, "replied": voice.replied_at is not None}
         form = TicketReplyForm(*sent)
         form.initial = initial
         return form
@@ -178,7 +182,7 @@ def list_hotline_tickets(request: Request) -> HttpResponse:
         "people.edit": Link(_("填写回复表"), reverse("sheets:forms"), "file-text"),
     }
     listing = Listing(
-        title=_("热线工单"),
+        title=pgettext("menu", "热线工单"),
         subtitle=_("12345 等热线交办的诉求"),
         rows=rows,
         columns=_build_ticket_columns(replies, now),

@@ -164,7 +164,7 @@ class UnitsImport:
             return "same"
         self._require_edit_permission(place)
         if known.memberships.filter(ends_on=None).exists() or known.offices.filter(ends_on=None).exists():
-            raise Wrong("name", _("%(name)s仍有成员或任职人员，请在“单位和组织”中撤销。") % {"name": known.title})
+            raise Wrong("name", _("%(name)s仍有成员或任职人员，请在“单位与组织”中撤销。") % {"name": known.title})
         row.note_change(known.title, _("单位"), "", _("已撤销"))
         self._ending.append(known)
         return "changed"
@@ -181,7 +181,7 @@ class UnitsImport:
             return False
         if holder.name_key == wanted or (phone and phone == holder.phone):
             return True
-        said = _("代号 %(key)s 已被%(name)s使用。如已更名，请在“单位和组织”中修改；如为另一单位，请将代号留空。")
+        said = _("代号 %(key)s 已被%(name)s使用。如已更名，请在“单位与组织”中修改；如为另一单位，请将代号留空。")
         raise Wrong("key", said % {"key": key, "name": holder.title})
 
     def _find_existing_unit(self, key: str, name: str, kind: GroupKind, place: Place) -> Group | None:

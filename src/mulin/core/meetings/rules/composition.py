@@ -39,7 +39,7 @@ def list_representative_roll_violations(procedure: Procedure, meeting: MeetingSt
 def list_meeting_announcement_faults(procedure: Procedure, meeting: MeetingState) -> Iterator[str]:
     """Yield the details that a meeting's announcement lacks, or contains without being allowed to."""
     if procedure.consent and not meeting.consented:
-        yield _("调解及公开召开会议均须各方同意，请先在“调解”中登记。")
+        yield _("调解及公开召开会议均须各方同意，请先在“纠纷调解”中登记。")
     if meeting.urgent and not procedure.short_notice:
         yield _("此类会议不能临时通知。")
     if procedure.of_part and not meeting.part:
