@@ -127,16 +127,16 @@ def both(law, counting, handover):
 
 RULES = {
     "residents": [
-        Rule("fewest", "5 到 9 人", city(8), seats, 5, 4),
-        Rule("most", "5 到 9 人", city(8), seats, 9, 10),
+        Rule("fewest", "5 至 9 人", city(8), seats, 5, 4),
+        Rule("most", "5 至 9 人", city(8), seats, 9, 10),
         Rule("proposers", "至少 10 名选民", city(18), proposed, 10, 9),
         *both(city, 19, 25),
     ],
     "households": [Rule("turnout", "过半数", city(19), valid, 31, 30)],
     "representatives": [Rule("turnout", "超过 2/3", city(19), valid, 41, 40)],
     "villagers": [
-        Rule("fewest", "3 到 7 人", village(8), seats, 3, 2),
-        Rule("most", "3 到 7 人", village(8), seats, 7, 8),
+        Rule("fewest", "3 至 7 人", village(8), seats, 3, 2),
+        Rule("most", "3 至 7 人", village(8), seats, 7, 8),
         *both(village, 18, 24),
     ],
     "party": [

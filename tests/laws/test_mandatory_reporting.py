@@ -69,9 +69,10 @@ def test_rule(rule: Rule, world: World) -> None:
 
 def test_it_stands_above_the_fields(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    for name in ("voice:say", "voice:intake", "diary:diary"):
+    pages = {"voice:say": "请立即打 110", "voice:intake": "请立即拨打 110", "diary:diary": "请立即拨打 110"}
+    for name, warning in pages.items():
         shown = worker.get(reverse(name)).text
-        assert shown.index("马上打 110") < re.search('<textarea|name="words"', shown).start(), name
+        assert shown.index(warning) < re.search('<textarea|name="words"', shown).start(), name
 
 
 def test_it_is_urgent_until_reported_and_then_stays_as_recorded(world: World) -> None:

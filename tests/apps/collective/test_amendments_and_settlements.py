@@ -122,7 +122,7 @@ def test_a_sheet_brings_rises_by_a_sum_and_arrears_that_are_not_owed_twice(villa
 def test_the_preview_reads_a_rise_by_a_sum_back(village, keeper):
     text = "资产编号,承租方,起始日期,终止日期,年租金（元）,递增\nZ02,店,2020-01-01,2039-12-31,1000,每两年递增100元\n"
     page = keeper.post("/desk/import/contracts/", {"file": file(text.encode(), "表.csv")}, follow=True)
-    assert "每 2 年涨 100 元" in page.text
+    assert "每 2 年递增 100 元" in page.text
 
 
 def draft(row, kind, **facts):
@@ -133,7 +133,7 @@ def draft(row, kind, **facts):
 def test_rent_is_remitted_by_its_own_motion_and_owed_again_when_that_is_revoked(village, keeper):
     row = village.earlier("Z02", years=2, months=6, counts_from=None, starts_on=day(400).replace(day=1))
     second = list(queries.list_contract_instalments(row))[1].day
-    with pytest.raises(Refusal, match=r"只有 18,000\.00"):
+    with pytest.raises(Refusal, match=r"合计仅 18,000\.00"):
         draft(row, "remission", first=second, fen=18_000_01)
     remission = draft(row, "remission", first=second, fen=7000_00)
     assert "?do=propose" in keeper.get(f"/contracts/{row.thread.number}/").context["action_menu"].primary.href

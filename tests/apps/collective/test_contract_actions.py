@@ -92,7 +92,7 @@ def test_a_rise_that_leads_to_an_absurd_rent_is_refused(coop):
 
 def test_an_old_contract_was_signed_by_the_day_the_books_were_opened(coop):
     for first, signed_on in (("2026-01-01", iso("2026-01-11")), ("2026-01-11", None)):
-        with pytest.raises(Refusal, match="从2026年1月10日起记账"):
+        with pytest.raises(Refusal, match="建账日期为2026年1月10日"):
             coop.lease(first, signed_on=signed_on)
     for first, signed_on in (("2026-03-01", iso("2026-01-10")), ("2026-01-10", None)):
         assert coop.lease(first, signed_on=signed_on).state == "signed"
@@ -129,8 +129,8 @@ def test_a_contract_is_signed_and_begins_no_earlier_than_it_was_allowed(coop):
     row = coop.draft("2026-03-05", "2027-03-04")
     Contract.objects.update(in_force_on=iso("2026-03-10"))
     for signed_on, starts_on, why in (
-        ("2026-03-09", "2026-03-10", "不能早于2026年3月10日"),
-        ("2026-03-10", "2026-03-09", "不能早于2026年3月10日"),
+        ("2026-03-09", "2026-03-10", "不能早于批准日期（2026年3月10日）"),
+        ("2026-03-10", "2026-03-09", "不能早于批准日期（2026年3月10日）"),
         ("2026-03-10", "2026-03-04", "不能早于草案中的日期"),
         ("2026-03-21", "2026-03-10", "不能晚于今天"),
     ):

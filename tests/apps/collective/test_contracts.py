@@ -255,7 +255,7 @@ def test_a_lease_dropped_long_after_it_was_listed_stays_on_the_board_for_a_quart
     for code, ago, why in (("Z02", 143, "刚录错的"), ("Z03", 101, "很久以前的"), ("Z04", 100, "说是录错了")):
         contracts.void_contract(contract=village.earlier(code), why=why, **acting(ago))
     shown = page(village.books, at="collective")
-    assert [why in shown for why in ("刚录错的", "很久以前的", "作废了 · 说是录错了")] == [False, False, True]
+    assert [why in shown for why in ("刚录错的", "很久以前的", "已作废 · 说是录错了")] == [False, False, True]
 
 
 def test_no_meeting_is_called_for_a_dissolved_collective(village):

@@ -44,7 +44,7 @@ def test_the_stakes_of_the_decided_day_hold(village, plan):
     members.end_membership(stake=village.stakes["塘三"], on=day(130), reason="died", why="死亡证明", **acting(130))
     with pytest.raises(Refusal, match="决议生效后才能发放"):
         payouts.record_payout_payment(payout=plan, on=day(), **acting())
-    with pytest.raises(Refusal, match=r"只有 9,999\.97"):
+    with pytest.raises(Refusal, match=r"结余仅 9,999\.97"):
         payouts.create_payout_plan(books=village.books, title="再分", fen=10_000_00, pay_on=day(), **acting())
     resolution = village.decide(plan)
     assert portions() == GETS

@@ -41,7 +41,7 @@ def balance(coop):
 
 def test_a_plan_takes_no_more_than_is_there(funded):
     funded.record("tax", 100_00, "2026-03-01")
-    with pytest.raises(Refusal, match=r"只有 900\.00 元"):
+    with pytest.raises(Refusal, match=r"结余仅 900\.00 元"):
         plan(funded, 900_01, reserve=500_00)
     assert plan(funded, 900_00).shared == 900_00
 
@@ -53,7 +53,7 @@ def test_plans_that_wait_hold_their_money_and_dropped_or_paid_ones_do_not(funded
     payouts.record_payout_payment(
         payout=decide(plan(funded, 400_00, reserve=10_00)), on=iso("2026-04-16"), **at("2026-04-16")
     )
-    with pytest.raises(Refusal, match=r"只有 310\.00 元"):
+    with pytest.raises(Refusal, match=r"结余仅 310\.00 元"):
         payouts.create_payout_plan(
             books=funded.books, title="再分", fen=310_01, pay_on=iso("2026-05-01"), **at("2026-05-01")
         )

@@ -47,7 +47,7 @@ def test_contracts_in_arrears_are_listed_and_exported_with_sums_as_numbers(villa
     assert (row[1], row[2], row[-1]) == ("履行中", "欠租户", "9,999.50 元")
     assert keeper.get(address(village, "contracts"), {"due": "late", "save": "csv"}).text.endswith(",9999.5\r\n")
     history = keeper.get(f"/contracts/{late.thread.number}/").context["history"]
-    assert [(one.title, one.text) for one in history] == [("记了 1 笔收支", "收入 2,000.5 元"), ("补录已有合同", "")]
+    assert [(one.title, one.text) for one in history] == [("登记 1 笔收支", "收入 2,000.5 元"), ("补录已有合同", "")]
 
 
 def test_fresh_arrears_of_another_village_are_not_counted_for_a_neighbours_keeper(village, keeper):

@@ -139,9 +139,9 @@ def test_the_cached_programme_follows_the_money_and_the_gaps_are_always_fresh(wo
     desk = signed_in("gh-worker", "worker", world.gh)
     page = f"/activities/{course.number}/"
     keep = f"/desk/activities/{course.number}/"
-    assert "还缺 2 位" in desk.get(page).text
+    assert "还缺 2 人" in desk.get(page).text
     assert desk.post(page, {"do": "help", "who": "王桂芳", "shift": Occasion.objects.get().uuid}).status_code == 302
-    assert "还缺 1 位" in desk.get(page).text
+    assert "还缺 1 人" in desk.get(page).text
     tea = {"do": "money", "planned": "yes", "kind": "food", "what": "茶叶", "fen": "30", "day": to_local_date(at(3))}
     assert desk.post(keep, tea).status_code == 302
     assert "预算 ¥30.00" in desk.get(page).text

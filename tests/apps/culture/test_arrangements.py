@@ -92,7 +92,7 @@ def test_new_hours_matter_only_for_a_date_that_lay_within_the_old_ones(world, ha
     Class(world.gh, day=1, room=hall)
     for hour, hours in ((33, "每天 13:00-17:00"), (34, "每天 10:00-17:00")):
         change(hall, hour, hours=hours)
-        assert tasks(world, at(1, 11)) == ["手机课 · 开放时间改了，届时场地不开"]
+        assert tasks(world, at(1, 11)) == ["手机课 · 开放时间已调整，届时场地不开放"]
     change(hall, 35.5, hours="每天 9:00-11:00")
     assert tasks(world, at(1, 12)) == []
 

@@ -101,7 +101,7 @@ def test_from_the_idea_through_sleep_to_its_end(world: World, choir: Association
 def test_registering_wants_fifty_members_thirty_thousand_yuan_and_its_code(world: World, choir: Association) -> None:
     said = {"step": associations.REGISTERED, "papers": REGISTERING.papers, "fen": 30_000_00, "code": CODE.lower()}
     joined(world, choir, 48)
-    with pytest.raises(Refusal, match=r"要有 50 人.*社会团体登记管理条例"):
+    with pytest.raises(Refusal, match=r"须达到 50 人.*社会团体登记管理条例"):
         filed(world, choir, **said)
     joined(world, choir, 1)
     for wrong, why in (

@@ -34,7 +34,7 @@ def test_a_festival_sums_its_parts_for_its_page_and_the_newspaper(world: World) 
     assert not activities.get_activity_or_404(festival.number, SYSTEM, moment("2027-03-12 09:45")).open
     span = news.NewsPeriod("BG/GH/", moment(NOW), moment("2027-03-12 09:00"))
     (piece,) = (one for one in news.collect_stories(span) if one.number == festival.number)
-    assert piece.title == "睦邻节：办了2场，到场12人次"
+    assert piece.title == "睦邻节：举办2场，到场12人次"
     for words in ("原计划40人次", "志愿者参与3人次，共服务3小时45分钟", "共支出71元"):
         assert words in "".join(piece.text)
 

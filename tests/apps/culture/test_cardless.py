@@ -82,7 +82,7 @@ def test_from_the_public_page_to_a_receipt_that_opens_on_another_phone(world):
     assert "未经核对的报名最多先计入 5 人" in page.text
     receipt = phone.post(f"/activities/{course.number}/join/", read_form(page, "join") | WANG, follow=True)
     row = SignUp.objects.get()
-    secret = re.search(r"口令 (\w{4}-\w{4})", read_main(receipt))[1]
+    secret = re.search(r"查询码 (\w{4}-\w{4})", read_main(receipt))[1]
     assert (row.state, row.person.guest, row.door, row.unchecked) == ("entered", True, "3幢201", True)
     assert (row.code in receipt.text, "no-store" in receipt["Cache-Control"]) == (True, True)
     url = f"/activities/{course.number}/receipt/"

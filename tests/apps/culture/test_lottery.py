@@ -117,7 +117,7 @@ def test_kept_places_are_not_drawn_and_open_ones_only_become_more(world, people)
     turn = course.standing("waiting")[0]
     lottery.change_activity_seat_counts(places=4, kept=1, **course.how(2))
     assert course.standing("offered") == [turn]
-    with pytest.raises(Refusal, match="只剩 0 个"):
+    with pytest.raises(Refusal, match="仅剩 0 个"):
         sign_ups.sign_up_party(party=[world.li], kept=True, **course.how(2))
     assert not found()
 

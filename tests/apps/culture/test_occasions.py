@@ -53,7 +53,7 @@ def test_whoever_made_the_tea_finds_two_hours_on_her_card(world):
     (piece,) = (
         one for one in news.collect_stories(news.NewsPeriod("BG/GH/", at(0), at(5))) if one.number == course.number
     )
-    assert piece.title == "手机课：来了6位"
+    assert piece.title == "手机课：到场6人"
     course.roll([pupil])  # the tea was made by somebody else after all
     assert Help.objects.get().objected_at
 

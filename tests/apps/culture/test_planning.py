@@ -78,7 +78,7 @@ def test_dates_at_one_spot_may_meet_but_not_overlap(world: World) -> None:
     refused = [
         refusal_of(dates.add_occasions_to_activity, when=[when(f"2027-03-10 {at}")], **on(course)) for at in starts
     ]
-    assert [text[-11:] for text in refused] == ["该时段已有场次。", "该时段已有场次。", "", ""]
+    assert [text[-8:] for text in refused] == ["该时段已有场次。", "该时段已有场次。", "", ""]
 
 
 def test_a_room_is_taken_to_the_minute_until_its_date_is_cancelled(world: World) -> None:

@@ -73,7 +73,7 @@ def test_her_time_begins_when_she_is_rung_and_skips_the_weekend(world):
 
 def test_an_offer_ends_when_the_bus_goes_and_who_never_heard_has_not_lapsed(world):
     outing = Outing(world, "2027-03-10").free("2027-03-09 18:00")
-    assert "3月10日（星期三）上午8点以前" in waiting_for(outing.people[1], moment("2027-03-09 18:05"))[0]
+    assert "3月10日（星期三）上午8点前" in waiting_for(outing.people[1], moment("2027-03-09 18:05"))[0]
     assert waiting_for(outing.people[1], moment("2027-03-10 08:00")) == []
     with pytest.raises(Refusal, match="已开始、结束或取消"):
         sign_ups.accept_offered_seat(code=outing.codes[1], **outing.at("2027-03-10 08:00"))
@@ -113,7 +113,7 @@ def test_an_offer_whose_message_was_lost_is_put_down_again(world):
     outing = Outing(world, "2027-03-25").free("2027-03-08 09:00")
     Notification.objects.all().delete()
     assert outing.states("2027-03-09 00:00") == ["offered", "waiting"]
-    assert "轮到您了" in waiting_for(outing.people[1], moment("2027-03-09 09:00"))[0]
+    assert "已轮到您" in waiting_for(outing.people[1], moment("2027-03-09 09:00"))[0]
 
 
 def test_empty_kept_places_go_to_those_who_wait_on_the_last_working_day(world):

@@ -106,7 +106,7 @@ def test_the_quorum_is_counted_anew_at_the_moment_of_the_vote() -> None:
     motion = rules.ready()
     for n in (4, 5, 6):
         rules.leaves(n, at=42)
-    with refused("19:42 起不足法定人数：应到 6，在场 3"):
+    with refused("19:42 起不足法定人数：应到 6 人，在场 3 人"):
         rules.count(motion, hand(3), at=45)
     assert rules.count(motion, hand(5, 1), at=41).state == "passed"  # counted before they went, written down after
 

@@ -53,7 +53,7 @@ def test_from_the_list_to_the_wall(evening: Evening) -> None:
     evening.does("options", **LIST)
     assert evening.keeper.get(f"/meetings/{evening.number}/paper/options/").text.count("1. 长凳") == 5
     evening.does("slips", item=1, text="12\n1 2\n1、3\nx")
-    text = "用 7,000 元办：长凳（5,000 元）、坡道（2,000 元）。"
+    text = "安排 7,000 元用于：长凳（5,000 元）、坡道（2,000 元）。"
     assert f"{text}</textarea>" in evening.page()
     evening.does("move", item=1, who="1", text=text)
     evening.does("second", item=1, who="2")
@@ -65,7 +65,9 @@ def test_from_the_list_to_the_wall(evening: Evening) -> None:
     evening.does("end")
     pages = [Client().get(f"/meetings/{evening.number}/{more}").text for more in ("", "paper/result/")]
     for page in (*pages, draft_minutes(load_meeting_record(Meeting.objects.get()), now=timezone.now())):
-        assert all(part in page for part in ("还差 3,000 元", "再多 2 票", "收回 4 张", "作废 1 张", "结余 1,000 元"))
+        assert all(
+            part in page for part in ("还差 3,000 元", "再多 2 票", "收回勾选票 4 张", "作废 1 张", "结余 1,000 元")
+        )
     assert [row.name for row in priorities.list_budget_results(evening.number, ANONYMOUS)[0].rows] == [
         "长凳",
         "坡道",

@@ -102,7 +102,7 @@ def test_the_list_asks_the_same_few_questions(story: Story) -> None:
             text = body("/meetings/")
         asked.append(len(queries))
     assert asked[0] == asked[1]
-    assert "28 个会" in text  # one of them for the item that was left over
+    assert "共 28 场会议" in text  # one of them for the item that was left over
     assert "恳谈00" in body("/meetings/?page=2")
     assert "恳谈00" in body("/meetings/?page=99&state=wanted&place=BG/GH/")
     assert "暂无符合条件的会议" in body("/meetings/?state=cancelled")

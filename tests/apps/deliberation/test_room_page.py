@@ -165,7 +165,7 @@ def test_the_room_says_since_when_too_few_are_there_and_breaks_off():
     evening.does("went", who="4")
     page = evening.page()
     assert f"{timezone.localtime():%H:}" in page.partition("起人数不足")[0][-20:]
-    assert "应到 6，在场 3" in page
+    assert "应到 6 人，在场 3 人" in page
     evening.does("break")
     assert ">改期</a>" in evening.page()
     assert Meeting.objects.get().state == "inquorate"

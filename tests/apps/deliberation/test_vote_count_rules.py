@@ -36,7 +36,8 @@ def test_the_majority_is_of_those_who_do_not_stand_aside_or_of_all_entitled(base
     made = vote_counts.compute_motion_vote_result(meeting, item, OPENED, (hand(yes),))
     conflicted, *verdict = expected
     assert made == Vote(OPENED, (hand(yes),), 9, 8, conflicted, "council@2000-01-01", *verdict)
-    assert f"的 {verdict[2]} 人：赞成 {yes}，" in vote_counts.describe_vote_verdict(meeting, made)
+    counted = f"在场有表决权的 {verdict[2]} 人" if base == "present" else f"按应到 {verdict[2]} 人计"
+    assert f"{counted}：赞成 {yes} 票，" in vote_counts.describe_vote_verdict(meeting, made)
 
 
 def test_two_thirds_are_counted_without_those_who_stand_aside():

@@ -41,7 +41,7 @@ def test_closing_the_room_names_the_election_warns_its_candidates_and_asks_for_a
         scheduling.reschedule_election(starts_at=later, room="议事厅", **poll.how)
     scheduling.reschedule_election(starts_at=later, room="食堂", **poll.how)
     assert tasks() == []
-    assert [text[-3:] for text in ring(world.li, poll.now)] == ["食堂。"]
+    assert [text[-5:] for text in ring(world.li, poll.now)] == ["食堂投票。"]
 
 
 def test_unregistered_candidates_of_one_name_each_hear_of_a_change(db: None) -> None:
@@ -52,13 +52,13 @@ def test_unregistered_candidates_of_one_name_each_hear_of_a_change(db: None) -> 
         candidates.nominate_candidate(who="马兰", posts=["member"], woman=True, proposer="party", note=note, **poll.how)
 
     def read_endings() -> list[tuple[str, str]]:
-        found = [(name, words[-6:]) for name, words in read_call_list(world.worker, poll.now)]
+        found = [(name, words[-8:]) for name, words in read_call_list(world.worker, poll.now)]
         assert len(records_tasks.list_open_tasks(world.worker, now=poll.now, only="notifications.unreachable")) == 2
         ring_everybody(poll.now)
         return found
 
     close_facility(facility=hall, by=SYSTEM, now=poll.now)
     arrangement_checks.check_arrangements(now=poll.now)
-    assert read_endings() == [("马兰", "后另行通知。"), ("马兰（1970 年生）", "后另行通知。")]
+    assert read_endings() == [("马兰", "确定后另行通知。"), ("马兰（1970 年生）", "确定后另行通知。")]
     scheduling.reschedule_election(starts_at=poll.now + timedelta(days=37), room="社区大食堂", **poll.how)
-    assert read_endings() == [("马兰", "社区大食堂。"), ("马兰（1970 年生）", "社区大食堂。")]
+    assert read_endings() == [("马兰", "社区大食堂投票。"), ("马兰（1970 年生）", "社区大食堂投票。")]

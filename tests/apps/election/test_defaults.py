@@ -76,7 +76,7 @@ def test_rules_are_read_back_from_an_entry_with_their_sources(code):
 @pytest.mark.parametrize(
     ("code", "name", "words"),
     [
-        ("residents", "seats", "5 到 9 人"),
+        ("residents", "seats", "5 至 9 人"),
         ("residents", "term_years", "5 年"),
         ("residents", "list_days", "20 天"),
         ("residents", "proxy_days", "1 天"),
@@ -93,7 +93,7 @@ def test_rules_are_read_back_from_an_entry_with_their_sources(code):
         ("representatives", "proxy_days", None),
         ("representatives", "mobile_keepers", None),
         ("party", "list_days", None),
-        ("party", "surplus", "比名额多至少 1/5"),
+        ("party", "surplus", "比应选名额多至少 1/5"),
         ("party", "majority", "应到人员过半数赞成"),
         ("party", "second", "得票较多者再次投票，当选票数要求不变"),
     ],

@@ -192,7 +192,7 @@ def test_candidates_hear_of_another_day_and_of_a_cancellation(town, world):
     town.nominate(world.wang)
     scheduling.reschedule_election(starts_at=(town.now + timedelta(days=1)).replace(minute=0), room="食堂", **town.how)
     scheduling.cancel_election(reason="台风", **town.how)
-    assert [words[-9:] for words in heard(world.wang)[1:]] == [":00在食堂投票。", "已取消。台风。"]
+    assert [words[-10:] for words in heard(world.wang)[1:]] == [":00 在食堂投票。", "已取消。台风。"]
 
 
 def test_who_stands_again_and_whose_office_ends_hears_of_it(hall, world):

@@ -112,7 +112,7 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
 @pytest.mark.parametrize(
     ("change", "why"),
     [
-        ({"papers": 42}, "只有 41 张"),
+        ({"papers": 42}, "只剩 41 张"),
         ({"void": 42}, "无效票多于本桌选票总数"),
         ({"no": [11, 0, 0, 0, 0, 0, 0]}, "丁一的票数多于有效票 40 张"),
         ({"yes": [30, 11, 40, 30, 30, 20, 10]}, "40 张有效票不可能有 41 票赞成"),

@@ -53,7 +53,7 @@ def test_votes_are_typed_in_after_the_meeting_and_corrected(town):
     sitting = appraisal(town, supervisor(town.gh))
     sitting.close()
     assert "appraisal" in due(town.secretary)
-    with pytest.raises(Refusal, match="1 到 6"):
+    with pytest.raises(Refusal, match="1 至 6"):
         rate(sitting, (7, 0, 0))
     rate(sitting, UNFIT)
     rate(sitting, (4, 0, 2))
@@ -112,7 +112,7 @@ def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
 def test_the_three_grades_together_have_at_least_one_vote_and_no_more_than_are_present(town):
     sitting = appraisal(town, supervisor(town.gh))
     for votes in ((0, 0, 0), (3, 2, 2), (1, 5, 1)):
-        with pytest.raises(Refusal, match="1 到 6"):
+        with pytest.raises(Refusal, match="1 至 6"):
             rate(sitting, votes)
     for votes, grade in (((0, 1, 0), "fair"), ((3, 0, 0), "fair"), ((0, 0, 3), "fair"), ((1, 1, 4), "unfit")):
         rate(sitting, votes)

@@ -58,7 +58,7 @@ def test_lost_and_withdrawn_copies_come_in_as_such_once_and_are_taken_back(town:
     answers = {"state:馆藏状态:丢失": "lost", "state:馆藏状态:剔旧": "withdrawn"}
     ended = Copy.objects.exclude(state="kept").order_by("pk").values_list("item__title", "state")
     *counts, lent, which, some = import_runner.bring("books", head + rows, answers, by=by)
-    assert (counts, "图书已借出" in lent, "哪一册" in which, "仅涉及部分册数" in some) == ([2, 1, 0], True, True, True)
+    assert (counts, "该册已借出" in lent, "哪一册" in which, "仅涉及部分册数" in some) == ([2, 1, 0], True, True, True)
     assert list(ended.all()) == [("老街", "lost"), ("河边", "withdrawn"), ("河边", "withdrawn")]
     assert import_runner.bring("books", head + rows, answers, by=by)[:3] == (0, 0, 3)
     undoing.undo_whole_import(Import.objects.get(changed=1), by=by, now=town.now)

@@ -69,7 +69,7 @@ def test_a_group_hears_that_its_room_went_with_whoever_booked_it(town: Town) -> 
     reservations.reserve_item(item=room.item, person=town.world.wang, group=team, wish=wish, **town.how)
     record_departure(person=town.world.wang, **town.how)
     assert "预约已取消" in Notification.objects.get(person=town.keeper).text
-    assert Vacancy.objects.get().title == "替书屋小组借“活动室”的人"
+    assert Vacancy.objects.get().title == "书屋小组借用“活动室”的经办人"
     reservations.reserve_item(item=room.item, person=town.keeper, group=team, wish=wish, **town.how)
     assert not Vacancy.objects.exists()
 

@@ -70,7 +70,7 @@ def test_a_thing_wanted_on_a_shut_day_is_fetched_before_and_returned_after(town:
     wang = town.world.wang
     assert "3月3日领取" in refusal_of(town.reserve, ladder, wang, "2027-03-02")
     (loan,) = town.promise(ladder, wang, "2027-03-09")
-    assert "请3月6日来拿，3月10日还" in ring(wang, town.now)[0]
+    assert "请于3月6日领取，3月10日归还" in ring(wang, town.now)[0]
     assert [town.reserve(ladder, town.world.li, on)[0].state for on in ("2027-03-08", "2027-03-11")] == [
         "missed",
         "asked",
@@ -121,7 +121,7 @@ def test_new_hours_and_a_new_holiday_move_the_days_and_she_is_told(town: Town) -
 def test_she_is_warned_when_no_open_day_is_left_to_fetch_it(town: Town) -> None:
     town.promise(town.add("梯子", kind="tool"), town.world.li, "2027-03-02")
     set_facility(town.city, hours=TWICE_A_WEEK)
-    assert tasks(town) == ["梯子 · 交接那天借用点不开门"]
+    assert tasks(town) == ["梯子 · 交接当天借用点不开放"]
     assert [text for text in hears(town, town.world.li) if "请于" in text] == []
 
 
@@ -163,7 +163,7 @@ def test_a_book_that_nobody_brought_to_her_door_stays_hers(town: Town) -> None:
     loan = waiting_list.request_book(
         item=book.item, person=wang, station=town.city, to_door=True, by=own(wang), now=town.now
     )
-    assert tasks(town.at("2027-03-12 09:00")) == ["桂花图书室 · 还没有人送书上门"]
+    assert tasks(town.at("2027-03-12 09:00")) == ["桂花图书室 · 暂无人送书上门"]
     assert stored(loan).state == "ready"
 
 
@@ -174,7 +174,7 @@ def test_her_book_comes_back_next_door(town: Town) -> None:
     loan = town.ask(book, wang)
     assert town.back(book, town.village).home_station_request == loan
     assert "您预约的书目前在银杏书屋" in ring(wang, town.now)[0]
-    assert tasks(town) == ["桂花图书室 · 书在别的借用点，需要送回"]
+    assert tasks(town) == ["桂花图书室 · 图书在其他借用点，需调回"]
     book.refresh_from_db()
     assert town.lend(book, town.keeper).objections == ["桂花图书室有读者预约了此书，请送回。"]
     assert town.back(book, town.city).reserved_for == loan
@@ -215,7 +215,7 @@ def test_the_borrower_before_her_is_late(town: Town) -> None:
     ring(li, town.now)
     assert hears(town, li, "2027-03-10 09:00") == []
     assert "3月15日使用的“梯子”仍被他人借用，可能无法按时还回桂花图书室" in hears(town, li, "2027-03-11 09:00")[0]
-    assert tasks(town) == ["梯子 · 上一位借用人还没有归还"]
+    assert tasks(town) == ["梯子 · 上一位借用人尚未归还"]
     town.back(ladder)
     assert ring(li, town.now) == ["您预约的“梯子”已可借用，请按预约日期领取。"]
 

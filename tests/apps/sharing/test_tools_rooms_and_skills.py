@@ -74,8 +74,8 @@ def test_who_had_it_less_this_year_gets_it_and_the_page_says_so(town: Town) -> N
     assert [(loan.person, turns) for loan, turns in page.context["rivals"]] == [(li, 0), (wang, 1)]
     assert agree(town, hers).behind == hers
     assert agree(town, his).given == his
-    assert "今年借得少的先借" in with_card(wang).get("/borrow/mine/").content.decode()
-    assert "今年借得少的先借" in Notification.objects.get(person=wang).text
+    assert "今年借用较少者优先" in with_card(wang).get("/borrow/mine/").content.decode()
+    assert "今年借用较少者优先" in Notification.objects.get(person=wang).text
 
 
 def test_two_ladders_serve_two_and_a_promised_day_shortens_a_loan_at_the_desk(town: Town) -> None:
@@ -163,9 +163,9 @@ def test_she_is_told_when_what_was_kept_for_her_goes_to_another(town: Town) -> N
     wang = town.world.wang
     waiting_list.request_book(item=book.item, person=wang, station=town.city, by=own(wang), now=town.now)
     agree(town, want(town, ladder, wang, 0))
-    for copy, thing in ((book, "图书"), (ladder, "“梯子”")):
+    for copy, words in ((book, "为您预留的图书目前不在"), (ladder, "“梯子”仍被他人借用，可能无法按时还回")):
         assert town.lend(copy, town.world.li, override=True).loan
-        assert f"为您预留的{thing}目前不在" in told(wang)
+        assert words in told(wang)
 
 
 def test_a_keeper_cancels_no_rival_of_his_own_and_none_unheard(town: Town) -> None:

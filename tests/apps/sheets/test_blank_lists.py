@@ -186,7 +186,7 @@ def test_new_detail_is_masked_on_the_wall_by_default(worker):
 
 
 def test_a_protected_form_is_copied_when_its_rows_run_out(worker):
-    assert "分成 2 份" in worker.upload(build_sheet("高龄老人名单", "姓名 性别", free=3, protected=True, note=JUNE))
+    assert "分为 2 份" in worker.upload(build_sheet("高龄老人名单", "姓名 性别", free=3, protected=True, note=JUNE))
     archive = zipfile.ZipFile(io.BytesIO(worker.download()))
     assert [read_rows(archive.read(name)) for name in archive.namelist()] == [
         ["沈桂英 女", "陆阿根 男", "周德明 男"],

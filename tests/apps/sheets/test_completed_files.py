@@ -87,7 +87,7 @@ def test_an_erased_residents_row_leaves_the_submission(submitted, office, world,
 @pytest.mark.parametrize(
     ("data", "cause"),
     [
-        (type_into(DIBAO, C3="周德明", D2="年收入"), "少了：月收入；多了：年收入"),
+        (type_into(DIBAO, C3="周德明", D2="年收入"), "缺少：月收入；多出：年收入"),
         (build_sheet("另一张表", "项目 数量", "党员 3"), "该文件不是街道下发的表格"),
         (DIBAO, "尚未填写内容"),
     ],

@@ -52,7 +52,7 @@ def test_only_sure_rows_are_filled_and_only_their_gaps(worker):
         "第 9 行 孙阿娣 已迁出或去世",
         "第 10 行 吴月娥 号码一致，姓名不一致",
         "第 11 行 许文彬 档案中无此人",
-        "第 4 行 电话 表里：139****0000；档案：138****0002",
+        "第 4 行 电话 表中：139****0000；档案：138****0002",
     ):
         assert said in page
     assert list_phones(worker) == ["13800000007", "13900000000", *"_______"]

@@ -31,7 +31,7 @@ def test_a_council_loses_its_quorum_is_called_again_and_decides():
     hall.does(actions.record_meeting_chair, at(-1), seat=hall.seats[hall.people[0]])
     assert hall.does(actions.open_meeting_sitting, at(0)).phase == "open"
     assert queries.list_procedure_violations(hall.row, "vote", at(41), 1) == []
-    with pytest.raises(Refusal, match="符合法定人数"):
+    with pytest.raises(Refusal, match="已达法定人数"):
         hall.does(actions.adjourn_without_quorum, at(41))
     hall.does(actions.sign_out_attendee, at(42), seat=hall.seats[hall.people[13]])
     (lost,) = queries.list_procedure_violations(hall.row, "vote", at(50), 1)
@@ -51,7 +51,7 @@ def test_a_council_loses_its_quorum_is_called_again_and_decides():
     hall.does(actions.record_notice_posted, at(70), posted_at=at(70), where="东门宣传栏")
     for person in hall.people:
         hall.does(actions.sign_in_attendee, again, person=person)
-    assert compute_meeting_headcount(hall.row, again).words() == "应到 21，在场 21"
+    assert compute_meeting_headcount(hall.row, again).words() == "应到 21 人，在场 21 人"
     hall.does(actions.open_meeting_sitting, again)
     hall.does(actions.record_agenda_item_result, again + timedelta(hours=1), order=1, text="装刷卡道闸")
     hall.does(actions.close_meeting, again + timedelta(hours=1))
@@ -63,7 +63,7 @@ def test_a_council_loses_its_quorum_is_called_again_and_decides():
         for line in load_thread_entries(hall.row.thread)
         if line.verb == "broken_off"
     ]
-    assert told == ["应到 21，在场 13"]
+    assert told == ["应到 21 人，在场 13 人"]
 
 
 def test_a_notice_that_hung_late_is_refused_and_one_for_another_day_hangs_anew():
@@ -128,7 +128,7 @@ def test_people_leave_and_come_back_stand_aside_and_are_there_once():
     held = queries.load_meeting_state(hall.row)
     assert [compute_meeting_headcount(held, at(minute)).present for minute in (5, 15, 25)] == [3, 2, 3]
     hall.does(actions.record_attendee_recusal, at(26), seat=hall.seats[first], order=1)
-    assert compute_meeting_headcount(hall.row, at(27), 1).words() == "应到 3，在场 3，其中回避 1"
+    assert compute_meeting_headcount(hall.row, at(27), 1).words() == "应到 3 人，在场 3 人，其中回避 1 人"
     act = uuid4()
     for _sent in range(2):
         guest = hall.does(actions.sign_in_attendee, at(30), name="路过的人", capacity="guest", at=at(3), act=act)

@@ -47,7 +47,7 @@ def test_one_who_stands_aside_is_there_but_does_not_count_for_that_item():
     held = replace(held, seats={**held.seats, "s0": replace(held.seats["s0"], conflicts=frozenset({1}))})
     count = compute_headcount_at(COUNCIL, held, START, 1)
     assert (count.present, count.conflicted, count.counted, count.ok) == (14, 1, 13, False)
-    assert count.words() == "应到 21，在场 14，其中回避 1"
+    assert count.words() == "应到 21 人，在场 14 人，其中回避 1 人"
     assert compute_headcount_at(COUNCIL, held, START, 2).ok
     assert compute_headcount_at(COUNCIL, held, START).ok
     assert "s0" not in list_attendees_who_may_vote(COUNCIL, held, START, 1)
@@ -105,4 +105,4 @@ def test_only_somebody_who_signs_in_by_her_office_counts_by_her_line_on_the_list
 
 def test_without_a_quorum_any_number_is_enough():
     count = compute_headcount_at(replace(COUNCIL, quorum=None), meeting(1), START)
-    assert (count.ok, count.needed, count.words()) == (True, 0, "在场 1")
+    assert (count.ok, count.needed, count.words()) == (True, 0, "在场 1 人")

@@ -50,7 +50,7 @@ def test_somebody_unregistered_is_a_guest_who_hears_of_another_room(world, how):
     assert resident == world.wang
     assert "在活动室召开" in ring(ma, at(0, 10))[0]
     actions.call_meeting(starts_at=at(9, 14), room="食堂", **how)
-    assert "在食堂开" in ring(ma, at(0, 11))[0]
+    assert "在食堂召开" in ring(ma, at(0, 11))[0]
     assert len(tasks.list_open_tasks(world.worker, now=at(0, 11), only="notifications.unreachable")) == 1
     assert list(checks.run_integrity_checks()) == []
 
@@ -96,7 +96,7 @@ def test_a_bare_name_is_a_task_for_the_call_and_for_each_change(world, how):
     enlist(how, world.wang)
     assert [name for name, _words in read_call_list(world.worker, at(0, 10))] == ["王桂芳"]
     actions.call_meeting(starts_at=at(9, 14), room="食堂", **how)
-    assert "在食堂开" in dict(read_call_list(world.worker, at(0, 10)))["马兰"]
+    assert "在食堂召开" in dict(read_call_list(world.worker, at(0, 10)))["马兰"]
     assert len(tasks.list_open_tasks(world.worker, now=at(0, 10), only="notifications.unreachable")) == 1
     actions.cancel_meeting(reason="停电", **how)
     assert "停电" in dict(read_call_list(world.worker, at(0, 10)))["马兰"]

@@ -241,7 +241,7 @@ def break_off(state, at, present):
 def test_a_sitting_breaks_off_only_once_it_has_begun_and_too_few_are_there():
     thin = left(meeting(), "s0", at=minutes(30))
     for state, at, present, words in (
-        (thin, minutes(30) - SECOND, 14, "符合法定人数"),
+        (thin, minutes(30) - SECOND, 14, "已达法定人数"),
         (thin, minutes(30), 14, "人数有误"),
         (meeting(13), START - SECOND, 0, "尚未开始"),
         (replace(thin, procedure=replace(COUNCIL, quorum=None)), minutes(30), 13, "没有法定人数要求"),
