@@ -142,8 +142,8 @@ def test_columns_can_be_named(tmp_path: Path, world: World) -> None:
 @pytest.mark.parametrize(
     ("name", "data", "why"),
     [
-        ("m.xls", b"\xd0\xcf\x11\xe0", "另存一份"),
-        ("m.xlsx", b"PK\x03\x04 broken", "打不开"),
+        ("m.xls", b"\xd0\xcf\x11\xe0", "另存后重新上传"),
+        ("m.xlsx", b"PK\x03\x04 broken", "无法打开"),
         ("m.csv", b"\xff\xfe\x00\x81\xff", "编码"),
         ("m.pdf", b"%PDF-1.4" + bytes(range(256)), "编码|PDF"),
     ],

@@ -136,7 +136,7 @@ def test_the_glass_opens_one_door_for_a_day_and_a_second_person_looks(world: Wor
     row = Emergency.objects.get()
     assert (
         entry_text.describe_care_entry(load_thread_entries(Thread.objects.get(kind="care"))[-1])[0]
-        == "紧急调阅了一户居民的资料：敲门、打电话都没有人应"
+        == "紧急调阅了一户居民的资料：敲门、打电话均无人应答"
     )
     with pytest.raises(Http404):
         emergency.review_emergency_access(emergency=row, by=world.worker, now=timezone.now())

@@ -67,7 +67,7 @@ def test_pairs_are_imported_and_the_import_is_undone(street: NewStreet) -> None:
     table = "序号,结对党员,帮扶对象,门牌,结对时间\n1,高立群,钱美芳,3幢302,2019.3.1\n2,高立群,王建国,3-402,\n"
     question = street.open("/desk/import/pairs/", "worker").send(file=SimpleUploadedFile("结对.csv", table.encode()))
 
-    finished = finish_import(question.send(do="check", **question.choose("均已征得本人同意")))
+    finished = finish_import(question.send(do="check", **question.choose("是，均已征得本人同意")))
     assert {pair.person for pair in Pair.objects.filter(state="active")} == {
         street.people["钱美芳"],
         street.people["王建国"],

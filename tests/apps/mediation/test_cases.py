@@ -95,7 +95,7 @@ def test_a_changed_agreement_or_mediator_needs_a_new_yes(how):
     with pytest.raises(Refusal, match="协议已修改"):
         actions.record_agreement_signing(**SIGNED, **how)
     actions.change_mediator(mediator="老平", **how)
-    with pytest.raises(Refusal, match="等各方同意"):
+    with pytest.raises(Refusal, match="待各方同意"):
         actions.record_agreement_signing(**SIGNED | {"draft": 2}, **how)
 
 
@@ -246,7 +246,7 @@ def test_an_outsider_with_a_telephone_is_asked_and_hears_of_a_moved_sitting(town
     how["number"] = Case.objects.get().meeting.thread.number
     for place in ("二楼", "三楼"):
         meetings.call_meeting(starts_at=now + timedelta(days=9), room=place, **how)
-        assert f"在{place}开“协调会”" in ring(party.person, now)[-1]
+        assert f"在{place}召开“协调会”" in ring(party.person, now)[-1]
 
 
 def test_nobody_is_rung_with_a_step_that_is_over(how, wang):
@@ -273,7 +273,7 @@ def test_a_party_without_a_telephone_is_a_task_when_the_sitting_moves_and_become
     for place in ("二楼", "三楼"):
         ring_everybody(NOW)
         meetings.call_meeting(starts_at=NOW + timedelta(days=9), room=place, **sitting)
-        assert f"在{place}开“协调会”" in dict(read_call_list(town.secretary, NOW))["装修公司"]
+        assert f"在{place}召开“协调会”" in dict(read_call_list(town.secretary, NOW))["装修公司"]
     tasks = records_tasks.list_open_tasks(town.secretary, now=NOW, only="notifications.unreachable")
     assert [task.text for task in tasks] == [""]
     assert not Notification.objects.filter(text__contains="装修公司").exists()

@@ -43,7 +43,7 @@ def test_a_reported_mistake_is_the_next_step_until_it_is_checked(worker: Client)
     history = worker.get(at("keep")).context["history"]()
     assert [(item.title, item.text) for item in history[:2]] == [
         ("现场核实", "情况不属实"),
-        ("居民报错", "开门时间不对"),
+        ("居民报错", "开放时间有误"),
     ]
     assert [bool(item.who) for item in history[:2]] == [True, False], "staff are named, residents are not"
     assert next_step(worker) == "编辑设施"

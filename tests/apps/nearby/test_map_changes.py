@@ -107,7 +107,7 @@ def test_what_is_marked_on_the_ways_counts_at_once_and_can_be_taken_off(world: W
     map_corrections.end_map_correction(row=ramp, by=world.worker, now=later(days=1))
     map_corrections.end_map_correction(row=ramp, by=world.worker, now=later(days=1))
     assert (minutes("pharmacy", "wheelchair"), minutes("pharmacy", "wheelchair", days=1)) == (4, None)
-    assert told() == ["已新增路网标注：台阶边上有坡道", "已删除路网标注：台阶边上有坡道"]
+    assert told() == ["已新增路网标注：台阶旁有坡道", "已删除路网标注：台阶旁有坡道"]
 
 
 def test_what_somebody_noticed_is_looked_at_and_her_words_go(world: World) -> None:

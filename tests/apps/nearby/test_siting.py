@@ -141,7 +141,7 @@ def test_a_point_that_no_way_leads_to_ends_with_a_sentence(world: World) -> None
     job = run_next_job(lambda: NOON)
     assert job
     assert (job.state, job.refused) == ("failed", True)
-    assert "未接入路网" in job.failure
+    assert "与道路连通的候选位置不足" in job.failure
 
 
 @pytest.mark.django_db

@@ -99,7 +99,7 @@ def test_an_unplaced_facility_is_not_said_to_be_missing(world: World, worker: Cl
     add(worker, need="school", name="桂花小学")
     sheet = Client().get(house("sheet")).text
     assert (sheet.count("附近暂无"), "桂花小学" in sheet, sheet.count("暂无数据")) == (5, True, 1)
-    assert "至少有 3 样" in Client().get(house("building")).text
+    assert "至少有 3 类" in Client().get(house("building")).text
     assert Client().get(house("way", "school"))["Location"] == house("building")
     assert "有 1 处设施尚未定位" in worker.get(reverse("nearby:gaps", args=["school"])).text
 

@@ -29,8 +29,8 @@ def test_praise_is_printed_with_what_became_of_the_matter(world: World) -> None:
         for piece in news.collect_stories(news.NewsPeriod("BG/", NOON, later(days=7)))
         if piece.title == "灯亮了"
     )
-    assert text[1].startswith("单位办结的次数：1；未解决重办次数：1")
-    assert text[2].endswith("没有解决，重新来过。")
+    assert text[1].startswith("单位办结次数：1；未解决重办次数：1")
+    assert text[2].endswith("未解决，重新办理。")
 
 
 def test_no_check_code_is_read_aloud() -> None:

@@ -189,7 +189,7 @@ def test_what_is_done_and_not_yet_judged_is_not_said_to_be_under_way(world: Worl
         one, compute_brief_evidence(one, now=later(days=7)), link="https://street.example/", now=later(days=7)
     )
     [tried] = [section.rows for section in sheet.sections if section.way == "tried"]
-    assert tried[0][1].endswith("办完；待反映人评价。")
+    assert tried[0][1].endswith("办结；待反映人评价。")
     assert "<span>待反映人评价</span>" in page_of(one)
     assert "满意" not in "".join(
         told.words for told in build_brief_sentences(one, compute_brief_evidence(one, now=later(days=7)))
@@ -200,7 +200,7 @@ def test_it_says_how_long_it_has_waited_for_an_answer(world: World) -> None:
     one, _numbers = published(world)
     one.published_at = timezone.now() - timedelta(days=11)
     one.save(update_fields=["published_at"])
-    assert "公布 11 天了，待答复。" in page_of(one)
+    assert "已公布 11 天，尚未收到答复。" in page_of(one)
 
 
 def test_a_brief_is_read_in_a_fixed_number_of_questions(world: World) -> None:

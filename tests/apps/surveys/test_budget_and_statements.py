@@ -86,7 +86,8 @@ def test_from_phone_and_paper_to_the_published_result(world: World) -> None:
     wall = "".join(text_of(Client().get(address + "results.pdf").content).split())
     assert "再多 11 票即可入选。如用结余办理，还差 3 元" in page
     assert "再多11票" in wall
-    for text in (page, wall):
+    for shown in (page, wall):
+        text = shown.replace("“分歧较大”指", "")  # the note that explains the heading
         assert text.index("普遍同意") < text.index("楼道不停车") < text.index("分歧较大") < text.index("停车该收费")
     assert "按年龄" not in page
     assert ["sample", "q2.2", "", "", "40", "no", "15"] in [row[:7] for row in export.build_results_csv_rows(survey)]

@@ -91,11 +91,10 @@ def test_nobody_gives_it_hours_or_is_helped_in_his_name(town: Town) -> None:
             person=world.wang, kind="gift", minutes=30, to=world.li, relation="spouse", by=world.worker, now=DIED
         )
     when = {"day": f"{later(days=7):%Y-%m-%d}", "starts": "09:00", "ends": "10:00", "service": "visit", "key": "p"}
-    by_card = {"helper": str(town.card.account), "served": world.wang.name}
-    for pair, reason in ((by_card, "已不在此居住"), ({"helper": world.li.name}, "已迁出或去世")):
+    for pair in ({"helper": str(town.card.account), "served": world.wang.name}, {"helper": world.li.name}):
         answer = town.desk.post(reverse("timebank:plan"), when | pair)
         assert answer.status_code == 422
-        assert reason in answer.content.decode()
+        assert "已迁出或去世" in answer.content.decode()
         assert pair["helper"] in answer.content.decode(), "what was typed stays"
 
 

@@ -92,7 +92,7 @@ def test_not_like_this_stops_approval_until_it_is_corrected(world: World, card: 
     page = reverse("timebank:own_help", args=[give(world, booked).uuid])
     by_card(world.li).post(page, {"do": "object", "objection": "other", "words": "只待了半个钟头"})
     shown = by_card(booked.helper).get(page).content.decode()
-    assert "不是记的这样" in shown
+    assert "服务情况与记录不符" in shown
     assert "半个钟头" not in shown
     with pytest.raises(Refusal, match="已提出异议"):
         claims.approve_help(row=booked, by=world.colleague, now=OVER)

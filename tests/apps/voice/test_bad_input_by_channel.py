@@ -96,7 +96,7 @@ def test_whom_her_card_let_in_is_not_asked_who_she_is_and_sees_what_is_alike_at_
     opened(world, heard(world, "三楼的楼道灯不亮").voice.thread.number)
     door = SignedIn(world, tmp_path)
     page = door.client.get("/say/").content.decode()
-    assert "您是王桂芳，住3 幢 201" in page
+    assert "王桂芳（3 幢 201），您好" in page
     assert 'name="community"' not in page
     assert "已有人反映过" in door.client.post("/say/alike/", {"words": "三楼的楼道灯不亮"}).content.decode()
     assert (

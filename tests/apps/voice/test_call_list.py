@@ -79,7 +79,7 @@ def test_in_turn_the_next_number_opens_and_the_list_says_what_came_of_each(town:
     end = caller.post(f"/desk/judge/{town.second}/", said, follow=True)
     assert end.redirect_chain == [("/desk/calls/", 302)]
     assert (
-        end.text.index("没人接</small>")
+        end.text.index("未接通</small>")
         < end.text.index("今日已回访")
         < end.text.index("· 满意 ·")
         < end.text.index("亮堂多了")

@@ -185,7 +185,7 @@ def test_a_pause_moves_every_open_promise_and_its_early_end_moves_them_back(worl
 def test_another_units_promise_is_not_moved(world: World, two: str) -> None:
     duty = "7b0e51f6-37a5-4d3c-8e0d-2f5a4c8b7a10"
     publish_event(ResolutionInForce("R", duty, two, str(world.water.uuid), "接水管", on(70), world.clerk.ref, NOON))
-    with pytest.raises(Refusal, match="自来水营业所承诺的"):
+    with pytest.raises(Refusal, match="该承诺由自来水营业所作出"):
         unit_actions.propose_commitment_date(
             number=two, due=on(80), text="忙", by=world.unit, now=NOON, commitment=UUID(duty)
         )

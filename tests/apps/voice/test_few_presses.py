@@ -157,7 +157,7 @@ def test_a_worker_accepts_a_plain_report_in_two_presses(world: World) -> None:
     worker = start_as_worker(world)
 
     worker.follow(number)
-    assert "按分工表，“楼道与公共设施”派给桂花新村物业。" in worker.main.text_content()
+    assert "按分工表，“楼道与公共设施”由桂花新村物业承办；" in worker.main.text_content()
     worker.press("受理")
 
     matter = Matter.objects.get()

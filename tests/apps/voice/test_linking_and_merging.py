@@ -291,7 +291,7 @@ def test_a_thousand_equal_voices_are_one_row_and_one_press_joins_them_all(world:
     )
     assert [same for _number, same in heaps] == [1000, 1]
     page = signed_in("gh-worker", "worker", world.gh).get("/desk/voices/").content.decode()
-    assert "相同的 1000 条" in page
+    assert "相同诉求 1000 条" in page
     assert '待受理<i class="n">1001</i>' in page
     first = heaps[0][0]
     matter = opened(world, first, same=True)

@@ -105,7 +105,7 @@ def test_one_firms_overdue_matters_of_last_month_are_two_links_from_the_overdue_
     office = signed_in("office-1", "office", world.street)
     figures = dict(office.get(LIST, {"state": "late"}).context["overdue"])["桂花新村物业"]
     assert [count for _label, count, _href in figures] == [0, 1, 1, 2]
-    download = re.search(r'href="([^"]+)" download>下载这 1 件', compact_markup(office.get(figures[1][2]).text))
+    download = re.search(r'href="([^"]+)" download>导出 1 件', compact_markup(office.get(figures[1][2]).text))
     assert download is not None
     file = office.get(LIST + html.unescape(download[1]).replace("xlsx", "csv").removeprefix(LIST)).text
     assert [number in file for number in (wanted, older, other)] == [True, False, False]

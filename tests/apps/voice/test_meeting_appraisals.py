@@ -105,12 +105,12 @@ def test_who_wrote_the_units_answer_neither_enters_nor_gives_a_judgement(world: 
     )  # fmt: skip
     with pytest.raises(Refusal, match="请由其他同事登记回访"):
         appraise(world, number, by=writer.ref, person="")
-    with pytest.raises(Refusal, match="不参加评价"):
+    with pytest.raises(Refusal, match="不能参加评议"):
         appraise(world, number, logins=(writer.ref,), person="")
 
 
 def test_staff_of_the_unit_do_not_judge(world: World, number: str) -> None:
     add_group_member(group=world.property, person=world.li, by=world.clerk, now=later())
     done(world, number)
-    with pytest.raises(Refusal, match="不参加评价"):
+    with pytest.raises(Refusal, match="不能参加评议"):
         appraise(world, number, person=str(world.li.uuid))

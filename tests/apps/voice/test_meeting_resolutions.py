@@ -33,7 +33,7 @@ def test_the_decision_and_its_promise_stand_on_the_matter(world: World) -> None:
     number = a_matter(world, "水管漏", intake.ANONYMOUS)
     decided(world, number)
     page = Client().get(f"/t/{number}/").content.decode()
-    for said in ("会议 GH-2026-000900-1 议过了", "先修东门那一段", "按决议 GH-2026-000901-2，承诺 ", "修东门水管"):
+    for said in ("已在会议 GH-2026-000900-1 上讨论", "先修东门那一段", "按决议 GH-2026-000901-2，承诺 ", "修东门水管"):
         assert said in page
     assert Matter.objects.get().phase == "promised"
     assert not list(checks.run_integrity_checks())

@@ -76,7 +76,7 @@ def test_lateness_is_told_from_the_end_one_step_at_a_time():
     told = step(opened(), "late_told", "10T00:00", step=1)
     assert (told.told, step(told, "late_told", "13T00:00", step=2).told) == (1, 2)
     for state, at, number in ((opened(), "09T23:59:59", 1), (told, "13T00:00", 1), (told, "13T00:00", 3)):
-        with pytest.raises(Refusal, match="晚"):
+        with pytest.raises(Refusal, match="逾期"):
             step(state, "late_told", at, step=number)
     assert pause(told, 20, "11T12:00").told == 0
 

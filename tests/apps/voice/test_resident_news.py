@@ -26,7 +26,7 @@ def test_a_step_names_the_matter_the_unit_and_what_it_wrote(world: World) -> Non
 def test_a_request_to_evaluate_in_the_words_of_an_earlier_version_is_still_recognised(world: World) -> None:
     done(world, a_matter(world, "灯不亮", Speaker(person=world.wang)))
     Notification.objects.filter(ASKS_TO_EVALUATE).update(
-        text="“楼道灯”：已办好，请反映人评价。换了。", short={"news": "已办好，请反映人评价"}
+        text="“楼道灯”：办完了，请反映人评一评。换了。", short={"news": "办完了，请反映人评一评"}
     )
     message = Notification.objects.get(ASKS_TO_EVALUATE)
 

@@ -153,7 +153,7 @@ def test_opening_by_the_table_asks_its_unit_and_says_why(world: World) -> None:
     matter = Matter.objects.get()
     assert matter.holder == world.property
     asked = next(line for line in build_thread_history(matter.thread) if line.verb == "asked")
-    assert "按分工表：桂花新村社区的楼道与公共设施归桂花新村物业" in asked.text
+    assert "按分工表：桂花新村社区的楼道与公共设施由桂花新村物业负责" in asked.text
     with translation.override("en"):
         told = next(line for line in build_thread_history(matter.thread) if line.verb == "asked").text
     assert "桂花新村社区" in told, "names without an English one stay"

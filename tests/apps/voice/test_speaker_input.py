@@ -119,7 +119,7 @@ def test_broken_again_is_read_by_the_unit_and_goes_with_her_words(world: World) 
 
 
 def test_a_fourth_photo_is_refused_and_nothing_is_recorded(world: World) -> None:
-    with pytest.raises(Refusal, match="最多 3 张"):
+    with pytest.raises(Refusal, match="最多上传 3 张"):
         heard(world, photos=pictures(4))
     assert not Voice.objects.exists()
 

@@ -103,7 +103,7 @@ def test_every_channel_raises_a_danger(world: World, tmp_path: Path, door_type: 
     voice = Voice.objects.get()
     assert (voice.danger, voice.escalates_at is not None) == ("gas", True)
     if door_type in {OfficialAccount, Program}:
-        assert "先到室外，再打电话：打消防 119" in answer.said
+        assert "先到室外，再打电话：火警电话 119" in answer.said
 
 
 def test_gas_stands_first_and_is_proposed_as_a_danger(world: World, worker: Client) -> None:
@@ -160,7 +160,7 @@ def test_resident_says_that_it_is_urgent(world: World) -> None:
 
 def test_worker_who_types_it_is_told_what_to_say(worker: Client) -> None:
     form = {"community": "BG/GH/", "heard_on": timezone.localdate(), "channel": "phone", "key": uuid4().hex}
-    assert "先到室外，再打电话：打消防 119" in worker.post("/desk/say/", {**form, "words": GAS}, follow=True).text
+    assert "先到室外，再打电话：火警电话 119" in worker.post("/desk/say/", {**form, "words": GAS}, follow=True).text
 
 
 def test_private_note_of_a_danger_says_that_nobody_else_sees_it(worker: Client) -> None:

@@ -68,7 +68,7 @@ def test_a_sheet_is_named_after_its_community():
 def test_the_office_imports_one_sheet_after_the_other(town):
     office = client("office", town.street)
     page = press(office, upload(office), "依次导入全部")
-    assert "算桂花新村社区的" in page.text
+    assert "将归入桂花新村社区" in page.text
     page = press(office, press(office, page, "确认导入"), "继续检查“银杏村”")
     assert "导入过" not in page.text
     page = press(office, press(office, page, "按以上选择", answer="skip"), "确认导入", answer="skip")

@@ -131,7 +131,7 @@ def test_a_masked_telephone_of_somebody_new_is_named(town: Street) -> None:
     mapped = guess_column_mapping(people.fields, sheet.head)
     with translation.override("en"):
         (told,) = people.remarks(sheet, mapped)
-    assert "line 2" in told
+    assert "row 2" in told
     assert "new ones have none" in told
     assert people.remarks(sheet.slice_rows(1, 1), mapped) == []
     upload = io.BytesIO("姓名,社区,电话\n赵小兰,GH,139****0001\n".encode())

@@ -51,7 +51,7 @@ def test_a_time_without_a_day_is_sent_back(world: World, time: str) -> None:
     plan = bring(f"时间,内容\n{time},停水了\n", world.gh)
     assert counts(plan) == (0, 0, 1)
     assert time in plan.problems[0].what
-    assert ("哪一天" in plan.problems[0].what) == (time in {"9:05", "下午3点"})
+    assert ("缺少具体日期" in plan.problems[0].what) == (time in {"9:05", "下午3点"})
 
 
 @pytest.mark.parametrize(

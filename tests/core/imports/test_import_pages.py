@@ -55,7 +55,7 @@ def test_from_the_file_to_the_people(town, worker):
     assert "校验通过 2 行" in body(page)
     assert not Person.objects.exists()
     done = worker.post(staged, hidden(page), follow=True)
-    assert "新 2" in body(done)
+    assert "新增 2" in body(done)
     assert list(Person.objects.order_by("pk").values_list("place_path", flat=True)) == ["BG/GH/3/201/", "BG/GH/4/101/"]
     page = done.redirect_chain[-1][0]
     assert worker.post(staged, mapped)["Location"] == page  # pressed twice
@@ -81,7 +81,7 @@ def test_good_rows_come_in_and_bad_ones_go_back(town, worker):
     assert (len(lines), lines[0]) == (151, "姓名,门牌,手机,哪里不对")
     mended = back.content.decode("gb18030").replace("99-1", "3-305").encode("gb18030")
     staged = upload(worker, mended)["Location"]
-    assert "新 150" in body(worker.post(staged, hidden(worker.get(staged)), follow=True))
+    assert "新增 150" in body(worker.post(staged, hidden(worker.get(staged)), follow=True))
 
 
 def test_nothing_is_stored_when_every_row_is_wrong(town, worker):
@@ -163,7 +163,7 @@ def test_the_empty_list_is_guessed_right_when_it_comes_back(town):
         staged = upload(secretary, empty.content + row.encode(), f"/desk/import/{kind}/")["Location"]
         page = secretary.get(staged)
         assert "校验通过 1 行" in body(page), address
-        assert "新 1" in body(secretary.post(staged, hidden(page), follow=True))
+        assert "新增 1" in body(secretary.post(staged, hidden(page), follow=True))
     assert Place.objects.filter(path="BG/GH/9/").exists()
     assert secretary.get("/desk/import/form/castle.csv").status_code == 404
 

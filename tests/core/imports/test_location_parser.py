@@ -49,7 +49,7 @@ def test_the_chosen_community_is_meant_unless_the_address_names_another_in_full(
 
 
 @pytest.mark.parametrize(
-    ("named", "spot", "why"), [("", "小广场", "请填写所属社区"), ("梧桐社区", "", "没有“梧桐社区”")]
+    ("named", "spot", "why"), [("", "小广场", "请填写所属社区"), ("梧桐社区", "", "未找到社区（村）“梧桐社区”")]
 )
 def test_a_row_of_no_community_is_sent_back(world: World, named: str, spot: str, why: str) -> None:
     with pytest.raises(Wrong, match=why):

@@ -56,7 +56,7 @@ def test_units_of_a_second_form_are_other_units(bring):
     second = ("1,金桥修车行,企业,", "2,蓝天干洗店,企业,")
     assert bring("units", head, *second) == (2, 0, 0)
     assert bring("units", head, *second) == (0, 0, 2)
-    assert "代号 3 是红叶饭店的" in bring("units", head, *first, "3,绿地花店,企业,88004444")[3]
+    assert "代号 3 已被红叶饭店使用" in bring("units", head, *first, "3,绿地花店,企业,88004444")[3]
     assert bring("units", head, *first, "3,绿地花店,企业,", "4,红叶饭店,企业,") == (1, 0, 3)
     assert bring("units", head, *first, "3,红叶酒楼,企业,88003333") == (0, 1, 2)
     names = Group.objects.filter(key__in=["1", "2", "3"]).order_by("key").values_list("name", flat=True)
@@ -66,8 +66,8 @@ def test_units_of_a_second_form_are_other_units(bring):
 def test_a_place_is_not_renamed_by_the_row_number_of_another_form(bring):
     head = "类别,代号,名称"
     bring("places", head, "小区,1,桂花苑")
-    assert "代号 1 是桂花苑的" in bring("places", head, "小区,1,翠竹苑")[3]
-    assert "代号 3 是3幢的" in bring("places", head, "楼栋,3,13幢")[3]
+    assert "代号 1 已被桂花苑使用" in bring("places", head, "小区,1,翠竹苑")[3]
+    assert "代号 3 已被3幢使用" in bring("places", head, "楼栋,3,13幢")[3]
     assert bring("places", head, "小区,1,桂花苑小区", "楼栋,3,3号楼", "楼栋,4,敬老楼") == (0, 3, 0)
     assert Place.objects.get(path="BG/GH/1/").name == "桂花苑小区"
 

@@ -81,7 +81,7 @@ def test_every_kind_has_its_words():
 def test_a_word_that_may_end_a_row_is_asked_about(kind, head, cell, word, offered):
     question = ask_column(kind, head, "", cell).asked[f"state:{head}:{word}"].question
     assert " ".join(dict(question.choices)) == offered
-    assert f"“{head}”写着“{cell}”（第 3 行）" in question.text
+    assert f"“{head}”的内容为“{cell}”（第 3 行）" in question.text
 
 
 @pytest.mark.parametrize(

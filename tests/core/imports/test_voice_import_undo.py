@@ -55,7 +55,7 @@ def test_a_worker_undoes_the_wrong_file(world: World) -> None:
     )
     address = f"/desk/import/past/{Import.objects.get().uuid}/"
     page = worker.post(f"{address}undo/", follow=True).content.decode()
-    assert f"{answered.thread.number} 已处理（当场答复）" in page
+    assert f"{answered.thread.number} 已处理（已当场答复）" in page
     assert list(Voice.objects.order_by("pk").values_list("state", flat=True)) == ["mistake", "answered", "mistake"]
     assert set(Voice.objects.values_list("thread__number", flat=True)) == numbers
     assert list(checks.run_integrity_checks()) == []

@@ -248,7 +248,7 @@ def test_a_selection_survives_its_address(world: World) -> None:
     old = Selection(day=DAY).with_conditions(Condition.between("age", 60, None), Condition.between("age", 80, 89))
     assert old.url == "/desk/people/?age=60..&also=age%3A80..89&on=2026-06-30"
     assert Selection.from_query(old.url.partition("?")[2]) == old
-    assert old.run(world.worker, NOON).describe() == "年龄：60 岁及以上；年龄：80 至 89 岁；算到 2026-06-30"
+    assert old.run(world.worker, NOON).describe() == "年龄：60 岁及以上；年龄：80 至 89 岁；截至 2026-06-30"
 
 
 @pytest.mark.parametrize(

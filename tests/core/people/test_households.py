@@ -134,10 +134,10 @@ def test_correcting_the_day_of_a_death_keeps_it_a_death(street):
 
 def test_a_widow_who_is_left_alone_becomes_a_task(street):
     confirmation = open_record(street, "禹大成", "left/").submit(died="on")
-    assert "柯秀云：家里只剩一人" in confirmation.text
+    assert "柯秀云：户内仅剩一人" in confirmation.text
 
     review = open_only_review(street)
-    review.submit(**review.choose("柯秀云是独居"))
+    review.submit(**review.choose("柯秀云独居"))
 
     assert read_columns("柯秀云") == {"alone": ""}
     assert get_person("柯秀云").relation == "head"

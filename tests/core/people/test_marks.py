@@ -192,7 +192,7 @@ def test_she_reads_who_looked_and_who_was_given_what(roll, world, worker):
     page = her.get("/in/looks/").text
     assert "查看了身份证号，用途：办事时核对身份" in page
     assert "查看了登记的情况（如独居、低保），用途：查看居民档案" in page
-    assert ("交给了区民政局，用于发补贴。内容：姓名" in page, "区残联" in page) == (True, False)
+    assert ("已提供给区民政局，用于发补贴。内容：姓名" in page, "区残联" in page) == (True, False)
 
 
 def test_marks_go_two_years_after_their_end_or_their_missed_check_and_handovers_after_three(roll):

@@ -114,7 +114,7 @@ def test_people_of_one_name_are_told_apart_by_door(town, worker):
 @pytest.mark.parametrize(
     ("wrong", "words"),
     [
-        ({"door": "99-1"}, "没有 99 幢"), ({"name": "长" * 500}, "120"), ({"birth_year": "1899"}, "出生年份"),
+        ({"door": "99-1"}, "未找到 99 幢"), ({"name": "长" * 500}, "120"), ({"birth_year": "1899"}, "出生年份"),
         ({"birth_year": "2999"}, "出生年份"), ({"phone": "=cmd|x"}, "电话"), ({"name": ""}, "姓名"),
         ({"name": "\x00"}, "姓名"), ({"birth_year": "9" * 30}, "出生年份"),
     ],

@@ -184,7 +184,7 @@ def test_her_copy_has_all_of_it_and_her_erasure_leaves_only_the_count_of_a_hando
         ("户口性质", "农业户口"),
         ("身份证号", "990101194301200620"),
         ("登记的情况", "残疾 · 二级"),
-        ("提供给其他单位", "交给了区残联，用于核发补贴。内容：姓名"),
+        ("提供给其他单位", "已提供给区残联，用于核发补贴。内容：姓名"),
     }
     erasure.erase_person(person=wu, **HOW)
     assert (read_number(wu), Mark.objects.filter(person=wu.pk).count()) == (None, 0)

@@ -104,10 +104,10 @@ def test_the_list_answers(worker: Client, query: str, names: list[str]) -> None:
         ("on=某天", "无法识别日期"),
         ("on=9999-12-31", "的年份"),
         ("mark.gone=yes", "已失效"),
-        ("mark=gone", "没有该选项"),
-        ("name=王", "没有该选项"),
-        ("grid=%00", "没有该选项"),
-        ("community=BG/HB/", "没有该选项"),
+        ("mark=gone", "选项无效"),
+        ("name=王", "选项无效"),
+        ("grid=%00", "选项无效"),
+        ("community=BG/HB/", "选项无效"),
     ],
 )
 def test_a_question_that_is_not_understood_has_no_rows_and_no_file(worker: Client, query: str, said: str) -> None:

@@ -86,6 +86,6 @@ def test_a_handover_is_kept_for_each_person_in_it(world, roll):
         log_data_handover([roll["lu"]], recipient=" ", **said)
     log_data_handover([roll["lu"], roll["wu"]], recipient="区民政局", **said)
     assert [describe_handover(row) for row in list_data_handovers(roll["wu"])] == [
-        "交给了区民政局，用于发高龄津贴。内容：姓名、身份证号"
+        "已提供给区民政局，用于发高龄津贴。内容：姓名、身份证号"
     ]
     assert not list_data_handovers(roll["gu"])

@@ -83,7 +83,7 @@ class ContractTermsForm(AssetSelectionForm):
     yearly = AmountField(label=_("首年租金（元）"))
     months = forms.TypedChoiceField(label=_("付款周期"), coerce=int, choices=Contract.MONTHS)
     rise = RentIncreaseField(
-        label=_("租金递增"), required=False, help_text=_("如：每年3%、每3年5%、每年500元。不递增可留空")
+        label=_("租金递增"), required=False, help_text=_("例如每年3%、每3年5%或每年500元，不递增可留空")
     )
     found = forms.ChoiceField(label=_("招租方式"), choices=[CHOOSE, *Contract.Found.choices])
 

@@ -122,7 +122,7 @@ def test_from_a_post_to_the_judged_result(client_of: Make, town: World) -> None:
         number=number, commitment=promise.uuid, text="换好了", photos=[Photo(photo())], by=town.unit, now=now
     )
     assert client.get(f"requests/{number}").value[0]["status"] == "open"  # done is not solved
-    secret = row["service_notice"].split("密码 ")[1][:9]  # she who spoke can judge
+    secret = row["service_notice"].split("查询码 ")[1][:9]  # she who spoke can judge
     assert receipts.is_receipt_secret_valid(Voice.objects.select_related("thread").get(pk=voice.pk), secret)
     speaker = Viewer(slips=frozenset({number}))
     evaluations.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", by=speaker, now=now)
@@ -167,7 +167,7 @@ def test_the_same_post_again_is_the_same_voice(client_of: Make) -> None:
 def test_outside_the_street_it_is_kept_and_said(client_of: Make) -> None:
     client = client_of(token())
     [row] = client.post(service_code="other", description="在外地看到的", **OUTSIDE).valid("posted")
-    assert "不在百果街道里" in row["service_notice"]
+    assert "不在百果街道辖区内" in row["service_notice"]
     voice = Voice.objects.select_related("place", "posted").get(thread__number=row["service_request_id"])
     assert (voice.place.path, voice.posted.lat_e7) == ("BG/", 488566000)
     [row] = client.post(service_code="other", description="说不清在哪", address_string="河边那棵大树下").valid("posted")

@@ -65,7 +65,7 @@ def describe_ledger_refusal(code: str, detail: str = "") -> str:
     """Return the readable message for a ledger refusal code, with its figures filled in.
 
     >>> describe_ledger_refusal("day_cap", "cap=120 credited=90")
-    '一天最多记 2 小时，那天已经记了 1 小时 30 分钟。'
+    '每天最多计 2 小时，当天已计 1 小时 30 分钟。'
     """
     figures: dict[str, str] = {}
     for part in detail.split():
