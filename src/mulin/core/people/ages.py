@@ -32,10 +32,10 @@ def compute_age(person: HasBirthDate, day: date) -> int | None:
 
 def has_reached_age(person: HasBirthDate, age: int, day: date) -> bool | None:
     """Return whether a person has reached an age on a day; None if the known birth data cannot tell."""
-    reached = compute_age(person, day)
-    if reached is None or (reached == age and not person.birth_date and (day.month, day.day) != (12, 31)):
+    age_on_day = compute_age(person, day)
+    if age_on_day is None or (age_on_day == age and not person.birth_date and (day.month, day.day) != (12, 31)):
         return None
-    return reached >= age
+    return age_on_day >= age
 
 
 def compute_latest_birth_date(age: int, day: date) -> date:
@@ -45,9 +45,9 @@ def compute_latest_birth_date(age: int, day: date) -> date:
 
 def build_min_age_filter(age: int, day: date) -> Q:
     """Return a `Q` for people who have certainly reached an age on a day."""
-    last = compute_latest_birth_date(age, day)
-    whole_year = last.year if (day.month, day.day) == (12, 31) else last.year - 1
-    return Q(birth_date__lte=last) | Q(birth_date=None, birth_year__lte=whole_year)
+    latest_birth_date = compute_latest_birth_date(age, day)
+    latest_birth_year = latest_birth_date.year if (day.month, day.day) == (12, 31) else latest_birth_date.year - 1
+    return Q(birth_date__lte=latest_birth_date) | Q(birth_date=None, birth_year__lte=latest_birth_year)
 
 
 def build_under_age_filter(age: int, day: date) -> Q:
@@ -57,6 +57,6 @@ def build_under_age_filter(age: int, day: date) -> Q:
 
 def build_age_column(day: date) -> Expression:
     """Return a database expression for a person's age on a day, equivalent to `compute_age`."""
-    later = Q(birth_date__month__gt=day.month) | Q(birth_date__month=day.month, birth_date__day__gt=day.day)
-    reached = Value(day.year) - F("birth_year")
-    return Case(When(later, then=reached - 1), default=reached, output_field=IntegerField())
+    birthday_is_later = Q(birth_date__month__gt=day.month) | Q(birth_date__month=day.month, birth_date__day__gt=day.day)
+    age_this_year = Value(day.year) - F("birth_year")
+    return Case(When(birthday_is_later, then=age_this_year - 1), default=age_this_year, output_field=IntegerField())

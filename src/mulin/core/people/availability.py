@@ -52,16 +52,16 @@ def register_booking_remark(name: str, say: Callable[[datetime], str]) -> None:
 
 def list_booking_remarks(at: datetime) -> list[str]:
     """Return the apps' remarks to show a worker who books a session of help at this time."""
-    return [said for say in _REMARKS.values() if (said := say(at))]
+    return [remark for get_remark in _REMARKS.values() if (remark := get_remark(at))]
 
 
 def list_busy_periods(people: Collection[int], first: datetime, last: datetime) -> dict[int, list[BusyPeriod]]:
     """Return each person's bookings, from all apps, between two times."""
-    found: dict[int, list[BusyPeriod]] = defaultdict(list)
+    periods_by_person: dict[int, list[BusyPeriod]] = defaultdict(list)
     for source in _SOURCES.values():
-        for span in source(people, first, last):
-            found[span.person].append(span)
-    return found
+        for period in source(people, first, last):
+            periods_by_person[period.person].append(period)
+    return periods_by_person
 
 
 def require_helpers_available(wanted: Sequence[BusyPeriod], *, instead_of: str = "") -> None:
@@ -71,28 +71,34 @@ def require_helpers_available(wanted: Sequence[BusyPeriod], *, instead_of: str =
     """
     if not wanted:
         return
-    people = sorted({span.person for span in wanted})
-    rows = Person.objects.select_for_update(no_key=True).filter(pk__in=people).order_by("pk")
-    names = dict(rows.values_list("pk", "name"))  # two who arrange for one at the same time wait for each other
-    taken = list_busy_periods(people, min(span.starts for span in wanted), max(span.ends for span in wanted))
-    for span in wanted:
-        for other in taken[span.person]:
-            again = instead_of and other.what == instead_of
-            if not again and other.starts < span.ends and span.starts < other.ends:
-                raise Refusal(_describe_booking_conflict(names.get(span.person, ""), other))
+
+    helper_ids = sorted({period.person for period in wanted})
+    helpers = Person.objects.select_for_update(no_key=True).filter(pk__in=helper_ids).order_by("pk")
+    # This query takes the locks, so that two workers who book the same helper wait for each other.
+    names = dict(helpers.values_list("pk", "name"))
+
+    bookings = list_busy_periods(
+        helper_ids, min(period.starts for period in wanted), max(period.ends for period in wanted)
+    )
+    for period in wanted:
+        for booking in bookings[period.person]:
+            is_rescheduled = instead_of and booking.what == instead_of
+            if not is_rescheduled and booking.starts < period.ends and period.starts < booking.ends:
+                raise Refusal(_describe_booking_conflict(names.get(period.person, ""), booking))
         # The requested periods must not overlap one another either.
-        taken[span.person].append(span)
+        bookings[period.person].append(period)
 
 
-def _describe_booking_conflict(name: str, span: BusyPeriod) -> str:
-    if span.away:
-        back = {"name": name, "day": format_short_date(to_local_date(span.ends))}
-        return _("%(name)s已请假，%(day)s返回。请更换时间或人员。") % back
-    begins = span.starts.astimezone(ZONE)
-    ends = span.ends.astimezone(ZONE)
+def _describe_booking_conflict(name: str, booking: BusyPeriod) -> str:
+    if booking.away:
+        absence = {"name": name, "day": format_short_date(to_local_date(booking.ends))}
+        return _("%(name)s已请假，%(day)s返回。请更换时间或人员。") % absence
+
+    starts = booking.starts.astimezone(ZONE)
+    ends = booking.ends.astimezone(ZONE)
     return _("%(name)s在 %(day)s %(starts)s 至 %(ends)s 已有服务安排，请更换时间或人员。") % {
         "name": name,
-        "day": format_short_date(to_local_date(span.starts)),
-        "starts": f"{begins:%H:%M}",
+        "day": format_short_date(to_local_date(booking.starts)),
+        "starts": f"{starts:%H:%M}",
         "ends": f"{ends:%H:%M}",
     }

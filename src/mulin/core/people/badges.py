@@ -24,7 +24,7 @@ TONES = {mark_kinds.ALONE: "warm", mark_kinds.DIBAO: "lake", mark_kinds.DISABLED
 
 @dataclass(frozen=True, order=True)
 class Badge:
-    """A resident's tag (mark) as displayed, with the filter that finds all who have it; sorted by importance."""
+    """A resident's mark as displayed, with the filter that finds all who have it; sorted by importance."""
 
     rank: int
     title: str
@@ -35,18 +35,24 @@ class Badge:
 def list_resident_badges(
     people: Sequence[Person], viewer: Viewer, now: datetime, day: date | None = None
 ) -> dict[int, list[Badge]]:
-    """Return each resident's displayed tags (badges) on a day; reading stored ones needs permission, is logged."""
+    """Return each resident's badges on a day; reading stored marks needs permission and is logged."""
     kinds = mark_kinds.list_visible_resident_mark_kinds(viewer) if people else []
-    stored = read_resident_marks(people, viewer=viewer, purpose=PURPOSE, now=now, on=day) if kinds else {}
-    known = {
+    marks_by_person = read_resident_marks(people, viewer=viewer, purpose=PURPOSE, now=now, on=day) if kinds else {}
+
+    badges_by_code = {
         kind.code: Badge(rank, kind.title, TONES.get(kind.code, ""), Condition("mark", (kind.code,)))
         for rank, kind in enumerate(kind for kind in kinds if kind.is_flag)
     }
-    old = Badge(len(known), _("高龄"), "gold", Condition("age", (str(VERY_OLD),)))
-    new = Badge(len(known) + 1, str(HukouKind.NEWCOMER.label), "", Condition("hukou", (HukouKind.NEWCOMER.value,)))
-    found = {}
+    very_old_badge = Badge(len(badges_by_code), _("高龄"), "gold", Condition("age", (str(VERY_OLD),)))
+    newcomer_badge = Badge(
+        len(badges_by_code) + 1, str(HukouKind.NEWCOMER.label), "", Condition("hukou", (HukouKind.NEWCOMER.value,))
+    )
+
+    badges_by_person = {}
     for person in people:
-        badges = [known[code] for code in stored.get(person.pk, {}) if code in known]
-        badges += [old] * (not person.left_on and (compute_age(person, day or to_local_date(now)) or 0) >= VERY_OLD)
-        found[person.pk] = sorted(badges + [new] * (person.hukou_kind == HukouKind.NEWCOMER))
-    return found
+        badges = [badges_by_code[code] for code in marks_by_person.get(person.pk, {}) if code in badges_by_code]
+        badges += [very_old_badge] * (
+            not person.left_on and (compute_age(person, day or to_local_date(now)) or 0) >= VERY_OLD
+        )
+        badges_by_person[person.pk] = sorted(badges + [newcomer_badge] * (person.hukou_kind == HukouKind.NEWCOMER))
+    return badges_by_person

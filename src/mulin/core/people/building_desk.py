@@ -60,23 +60,24 @@ class DoorCell:
 
 def get_visible_place(viewer: Viewer, uuid: UUID, kind: Kind) -> Place:
     """Return a building or door whose residents the viewer may read, or raise 404."""
-    rows = Place.objects.filter(viewer.build_scope_filter("people.read", "path"), kind=kind).select_related("parent")
-    return gate.get_visible_or_404(rows, viewer, "read", uuid=uuid)
+    places = Place.objects.filter(viewer.build_scope_filter("people.read", "path"), kind=kind).select_related("parent")
+    return gate.get_visible_or_404(places, viewer, "read", uuid=uuid)
 
 
 def group_residents_by_door(place: Place, viewer: Viewer) -> dict[int, list[Person]]:
     """Return the residents at or below a place by the primary key of their door, counting second homes."""
-    living = gate.filter_visible(queries.list_current_residents(), viewer, "list").order_by("pk")
-    found = defaultdict(list)
-    for person in living.filter(place_path__below=place.path):
-        found[person.place_id].append(person)
-    second = Merge.objects.filter(two_homes=True, other__place_path__below=place.path)
-    homes = list(second.values_list("other__merged_into", "other__place"))
-    people = living.in_bulk([pk for pk, _door in homes])
-    for pk, door in homes:
-        if pk in people and people[pk] not in found[door]:
-            found[door].append(people[pk])
-    return found
+    residents = gate.filter_visible(queries.list_current_residents(), viewer, "list").order_by("pk")
+    residents_by_door = defaultdict(list)
+    for person in residents.filter(place_path__below=place.path):
+        residents_by_door[person.place_id].append(person)
+
+    merges = Merge.objects.filter(two_homes=True, other__place_path__below=place.path)
+    second_homes = list(merges.values_list("other__merged_into", "other__place"))
+    people = residents.in_bulk([person_id for person_id, _door_id in second_homes])
+    for person_id, door_id in second_homes:
+        if person_id in people and people[person_id] not in residents_by_door[door_id]:
+            residents_by_door[door_id].append(people[person_id])
+    return residents_by_door
 
 
 def _build_door_cells(
@@ -84,22 +85,24 @@ def _build_door_cells(
 ) -> list[DoorCell]:
     people = [person for household in residents.values() for person in household]
     visits = profile.find_last_visits(people, viewer, now)
-    cases = profile.find_open_cases(people, viewer)
+    open_matters = profile.find_open_cases(people, viewer)
     dwellings = gate.filter_visible(Dwelling.objects.filter(door__parent=building), viewer, "list")
-    uses = {row.door_id: row.get_use_display() for row in dwellings.exclude(use=DoorUse.OWNER_OCCUPIED)}
+    uses = {dwelling.door_id: dwelling.get_use_display() for dwelling in dwellings.exclude(use=DoorUse.OWNER_OCCUPIED)}
+
     cells = []
     for door in gate.filter_visible(building.children.filter(kind=Kind.DOOR), viewer, "list").defer("shape"):
         household = residents.get(door.pk, [])
-        last = max((visits[person.pk] for person in household if person.pk in visits), default=None)
-        if last:
-            days = (to_local_date(now) - to_local_date(last)).days
+        last_visit = max((visits[person.pk] for person in household if person.pk in visits), default=None)
+        if last_visit:
+            days = (to_local_date(now) - to_local_date(last_visit)).days
             tone = "brand" if days <= RECENT else "gold" if days <= STALE else "warm"
             visited = describe_days_ago(days)
         else:
             tone = "empty" if not household else "none" * profile.may_see_visits(viewer, door.path)
             visited = ""
+
         label = door.name.removeprefix(building.name) or door.code
-        has_open_case = any(person.pk in cases for person in household)
+        has_open_case = any(person.pk in open_matters for person in household)
         cells.append(DoorCell(door, label, household, tone, visited, has_open_case, use=uses.get(door.pk, "")))
     return cells
 
@@ -108,22 +111,22 @@ def _add_resident_badges_to_door_cells(
     cells: list[DoorCell], badges: dict[int, list[Badge]], *, coloured: bool
 ) -> list[DoorCell]:
     """Add the residents' badges to each door cell; if `coloured`, the first badge sets the cell's colour."""
-    found = []
+    marked_cells = []
     for cell in cells:
         marks = sorted({badge for person in cell.people for badge in badges.get(person.pk, [])})
         tone = (marks[0].tone or "brand" if marks else "none") if coloured and cell.people else cell.tone
-        found.append(replace(cell, marks=marks, tone=tone))
-    return found
+        marked_cells.append(replace(cell, marks=marks, tone=tone))
+    return marked_cells
 
 
 def _count_building_residents_by_badge(
     building: Place, people: list[Person], badges: dict[int, list[Badge]]
 ) -> list[tuple[Badge, int, str]]:
     """Return each badge with the number of the building's residents who have it and the URL of their list."""
-    here = Selection((Condition("building", (building.path,)),))
-    own = (person for person in people if person.place_path.startswith(building.path))
-    counts = Counter(badge for person in own for badge in badges.get(person.pk, []))
-    return [(badge, number, here.with_conditions(badge.condition).url) for badge, number in sorted(counts.items())]
+    in_building = Selection((Condition("building", (building.path,)),))
+    registered_here = (person for person in people if person.place_path.startswith(building.path))
+    counts = Counter(badge for person in registered_here for badge in badges.get(person.pk, []))
+    return [(badge, count, in_building.with_conditions(badge.condition).url) for badge, count in sorted(counts.items())]
 
 
 def _build_floor_plan_context(building: Place, cells: list[DoorCell]) -> dict[str, Any]:
@@ -168,13 +171,16 @@ def show_building(request: Request, uuid: UUID) -> HttpResponse:
     building = get_visible_place(viewer, uuid, Kind.BUILDING)
     residents = group_residents_by_door(building, viewer)
     cells = _build_door_cells(building, residents, viewer, now)
-    tones = Counter(cell.tone for cell in cells)
+
+    tone_counts = Counter(cell.tone for cell in cells)
     occupied = [cell for cell in cells if cell.people]
-    visited = tones["brand"] + tones["gold"]
+    visited = tone_counts["brand"] + tone_counts["gold"]
+
     people = list({person.pk: person for household in residents.values() for person in household}.values())
     badges = list_resident_badges(people, viewer, now)
     by_marks = request.GET.get("by") == "marks"
     cells = _add_resident_badges_to_door_cells(cells, badges, coloured=by_marks)
+
     grid = GridMap().find_grid(building.path)
     siblings = Place.objects.filter(
         viewer.build_scope_filter("people.read", "path"), parent=building.parent, kind=Kind.BUILDING
@@ -184,14 +190,16 @@ def show_building(request: Request, uuid: UUID) -> HttpResponse:
         "building": building,
         "by_marks": by_marks,
         "marks": _count_building_residents_by_badge(building, people, badges),
-        "without_age": sum(one.birth_year is None and one.place_path.startswith(building.path) for one in people),
+        "without_age": sum(
+            person.birth_year is None and person.place_path.startswith(building.path) for person in people
+        ),
         "without_age_url": reverse("people:list", query={"building": building.path, "age": "unknown"}),
         "grid": grid and Link(get_grid_title(grid), reverse("grid", args=[grid.uuid])),
         "doors": len(cells),
         "households": len({(cell.door.pk, person.household_id) for cell in occupied for person in cell.people}),
         "residents": len(people),
         "without_door": residents.get(building.pk, []),
-        "legend": [(tone, label, tones[tone]) for tone, label in TONES.items() if tones[tone]],
+        "legend": [(tone, label, tone_counts[tone]) for tone, label in TONES.items() if tone_counts[tone]],
         "open_cases": sum(cell.has_open_case for cell in cells),
         "sees_visits": profile.may_see_visits(viewer, building.path),
         "visited": visited,
@@ -199,6 +207,7 @@ def show_building(request: Request, uuid: UUID) -> HttpResponse:
         "siblings": sorted(siblings.defer("shape"), key=lambda place: build_natural_sort_key(place.path)),
         "residents_url": reverse("people:list", query={"building": building.path}),
     }
+
     record = Record(
         title=f"{building.parent.title} {building.title}" if building.parent else building.title,
         url=request.path,

@@ -31,17 +31,17 @@ def _read_column_phone(person: Person, code: str, viewer: Viewer, now: datetime)
 
 
 def reveal_phone(person: Person, viewer: Viewer, now: datetime, kind: str = "") -> str:
-    """Log the access and return a person's number, or that in her telephone column with the code `kind`.
+    """Log the access and return a person's number, or that in the telephone column with the code `kind`.
 
-    Refuse if there is none, or if it is her own and she has withdrawn her consent to calls.
+    Refuse if there is none, or if it is the person's own and the person has withdrawn consent to calls.
     """
-    name = {"name": person.name}
+    placeholders = {"name": person.name}
     number = _read_column_phone(person, kind, viewer, now) if kind else person.phone
-    require(number, _("%(name)s未登记电话，可联系其家庭成员或上门走访。") % name)
+    require(number, _("%(name)s未登记电话，可联系其家庭成员或上门走访。") % placeholders)
     if kind in {"", SECOND_PHONE}:
         require(
             not queries.has_withdrawn_consent(person, Purpose.CONTACT, now=now),
-            _("%(name)s已撤回电话联系授权，号码不再显示。如本人重新同意，请先登记授权。") % name,
+            _("%(name)s已撤回电话联系授权，号码不再显示。如本人重新同意，请先登记授权。") % placeholders,
         )
 
     log_person_access([person.uuid], field="phone", purpose=gettext_noop("打电话联系"), viewer=viewer, now=now)

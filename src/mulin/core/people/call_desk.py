@@ -34,7 +34,7 @@ class CallResultForm(TokenForm):
 
 @declare_page_access(verb=CONTACT_PERMISSION, get=False, post=True)
 def submit_call_result(request: Request, uuid: UUID) -> HttpResponse:
-    """Note whether a resident answered the telephone, and return to the page from which she was rung."""
+    """Note whether a resident answered the telephone, and return to the page from which the call was made."""
     person = get_person_or_404(request.viewer, uuid, CONTACT_PERMISSION)
     form = CallResultForm(request.POST)
     if not form.is_valid():

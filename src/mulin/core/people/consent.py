@@ -38,8 +38,8 @@ class DelegationTerms:
 
     def covers(self, delegate: str, purpose: str, day: date) -> bool:
         """Return whether this delegation lets the delegate act for a purpose on a day."""
-        begun = self.starts_on <= day and (self.ends_on is None or day <= self.ends_on)
-        return begun and delegate == self.delegate and purpose in self.purposes
+        is_in_force = self.starts_on <= day and (self.ends_on is None or day <= self.ends_on)
+        return is_in_force and delegate == self.delegate and purpose in self.purposes
 
 
 @dataclass(frozen=True)
@@ -69,22 +69,23 @@ def may_be_under_14(birth_year: int | None, day: date, birth_date: date | None =
 
 def may_act_as_delegate(person: ConsentFacts, delegate: str, purpose: str, day: date) -> bool:
     """Return whether a delegate may act for the person for a purpose on a day."""
-    return any(trust.covers(delegate, purpose, day) for trust in person.entrusted)
+    return any(delegation.covers(delegate, purpose, day) for delegation in person.entrusted)
 
 
 def has_valid_consent(person: ConsentFacts, purpose: str, subject: str, now: datetime) -> bool:
     """Return whether the person's consent to a purpose, and to the given item if any, is valid now."""
-    child = may_be_under_14(person.birth_year, to_local_date(now), person.birth_date)
-    for yes in person.agreed:
-        if yes.purpose != purpose or yes.subject not in {"", subject} or yes.given_at > now:
+    may_be_child = may_be_under_14(person.birth_year, to_local_date(now), person.birth_date)
+    for consent in person.agreed:
+        if consent.purpose != purpose or consent.subject not in {"", subject} or consent.given_at > now:
             continue
-        if yes.withdrawn_at is not None and yes.withdrawn_at <= now:
+        if consent.withdrawn_at is not None and consent.withdrawn_at <= now:
             continue
-        if yes.given_by:
+
+        if consent.given_by:
             # The delegation must have been valid on the day of the consent; it may have ended since.
-            if may_act_as_delegate(person, yes.given_by, purpose, to_local_date(yes.given_at)):
+            if may_act_as_delegate(person, consent.given_by, purpose, to_local_date(consent.given_at)):
                 return True
-        elif not child:
+        elif not may_be_child:
             return True
     return False
 
@@ -96,10 +97,10 @@ def is_consent_withdrawn(person: ConsentFacts, purpose: str, subject: str, now: 
     where an objection is still respected.
     """
     withdrawn = any(
-        yes.purpose == purpose
-        and yes.subject in {"", subject}
-        and yes.withdrawn_at is not None
-        and yes.withdrawn_at <= now
-        for yes in person.agreed
+        consent.purpose == purpose
+        and consent.subject in {"", subject}
+        and consent.withdrawn_at is not None
+        and consent.withdrawn_at <= now
+        for consent in person.agreed
     )
     return withdrawn and not has_valid_consent(person, purpose, subject, now)

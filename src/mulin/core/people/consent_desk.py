@@ -24,7 +24,7 @@ def add_consent(request: Request, uuid: UUID) -> HttpResponse:
     """Show and process the form that records a resident's consent."""
     person = get_person_or_404(request.viewer, uuid, "people.edit")
     now = timezone.now()
-    rows = person.delegations_given.select_related("delegate").order_by("pk")
+    delegations = person.delegations_given.select_related("delegate").order_by("pk")
 
     def record_consent_from_form(form: ConsentForm) -> None:
         data = form.cleaned_data
@@ -34,7 +34,9 @@ def add_consent(request: Request, uuid: UUID) -> HttpResponse:
     note = _("本人可随时撤回。")
     if queries.needs_guardian_consent(person, now=now):
         note = _("该居民可能未满十四周岁，须由监护人同意。请先将监护人登记为受托人。")
-    form = partial(ConsentForm, delegates=[(str(row.delegate.uuid), row.delegate.name) for row in rows])
+    form = partial(
+        ConsentForm, delegates=[(str(delegation.delegate.uuid), delegation.delegate.name) for delegation in delegations]
+    )
     action = Action(_("登记授权同意"), record_consent_from_form, form, note=note, success=_("已登记授权同意。"))
     return serve_action(request, build_person_action_page_header(person), action)
 
@@ -69,13 +71,14 @@ def add_delegation(request: Request, uuid: UUID) -> HttpResponse:
     def create_delegation_from_form(form: DelegationForm) -> None:
         data = form.cleaned_data
         typed = f"{data['delegate']} {data['delegate_door']}".strip()
-        named = queries.find_people_by_typed_name(typed, viewer)[1]
-        like = named or list(queries.search_people(typed, viewer=viewer)[: disambiguation.MOST + 1])
+        exact_matches = queries.find_people_by_typed_name(typed, viewer)[1]
+        candidates = exact_matches or list(queries.search_people(typed, viewer=viewer)[: disambiguation.MOST + 1])
         delegate = (
-            disambiguation.resolve_person_or_ask(form, "delegate", like, sure=bool(named))
-            if like
+            disambiguation.resolve_person_or_ask(form, "delegate", candidates, sure=bool(exact_matches))
+            if candidates
             else queries.get_person_by_typed_name(typed, viewer)
         )
+
         terms = {name: data[name] for name in ("purposes", "starts_on", "ends_on")}
         actions.create_delegation(principal=person, delegate=delegate, by=viewer, now=now, **terms)
 
@@ -92,14 +95,15 @@ def add_delegation(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb="people.edit", post=True)
 def terminate_delegation(request: Request, uuid: UUID) -> HttpResponse:
     """Show and process the form that ends a delegation today."""
-    row = gate.get_visible_or_404(
+    delegation = gate.get_visible_or_404(
         Delegation.objects.select_related("principal__place", "delegate"), request.viewer, "read", uuid=uuid
     )
-    gate.require_permission(request.viewer, "people.edit", row.principal)
+    gate.require_permission(request.viewer, "people.edit", delegation.principal)
+
     action = Action(
         _("终止委托"),
-        lambda _form: actions.end_delegation(delegation=row, by=request.viewer, now=timezone.now()),
-        note=_("对%(name)s的委托将于今天结束，已代办的事项仍然有效。") % {"name": row.delegate.name},
+        lambda _form: actions.end_delegation(delegation=delegation, by=request.viewer, now=timezone.now()),
+        note=_("对%(name)s的委托将于今天结束，已代办的事项仍然有效。") % {"name": delegation.delegate.name},
         success=_("委托已终止，今天之后失效。"),
     )
-    return serve_action(request, build_person_action_page_header(row.principal), action)
+    return serve_action(request, build_person_action_page_header(delegation.principal), action)

@@ -32,8 +32,8 @@ class ContactRecordPolicy:
     """Access to contact records: the care workers of the resident's place, and a private one only for its author."""
 
     def visible(self, rows: QuerySet[ContactRecord], viewer: Viewer, purpose: str) -> QuerySet[ContactRecord]:  # noqa: ARG002
-        nearby = viewer.build_scope_filter(CONTACT_PERMISSION, "person__place_path")
-        return rows.filter(nearby, Q(private=False) | Q(actor=viewer.ref))
+        in_scope = viewer.build_scope_filter(CONTACT_PERMISSION, "person__place_path")
+        return rows.filter(in_scope, Q(private=False) | Q(actor=viewer.ref))
 
     def may(self, viewer: Viewer, verb: str, row: ContactRecord) -> bool:
         """Allow reading whatever `visible` returns; the actions check everything else."""
@@ -41,12 +41,12 @@ class ContactRecordPolicy:
 
 
 def _select_workers_contacts(person: Person) -> QuerySet[ContactRecord]:
-    """Return the contacts that no other line tells of: a helper's visit and a private note have their own."""
+    """Return a person's contacts without helpers' visits and private notes, which are listed elsewhere."""
     return ContactRecord.objects.filter(person=person, private=False).exclude(channel=Channel.HELPER)
 
 
-def _list_contact_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
-    records = list(gate.filter_visible(_select_workers_contacts(person), viewer, "list").order_by("-at", "-pk")[:most])
+def _list_contact_history(person: Person, viewer: Viewer, limit: int) -> Iterator[HistoryItem]:
+    records = list(gate.filter_visible(_select_workers_contacts(person), viewer, "list").order_by("-at", "-pk")[:limit])
     names = get_actor_names({record.actor for record in records})
     for record in records:
         url = reverse("people:undo_call", args=[record.uuid]) if record.source == CALL_SOURCE else ""
@@ -62,13 +62,13 @@ def _list_contact_history(person: Person, viewer: Viewer, most: int) -> Iterator
 
 def _list_summary_parts(scope: SummaryScope) -> Iterator[SummaryPart]:
     in_scope = scope.build_filter(at="at", path="person__place_path", actor=Q(actor=scope.viewer.ref))
-    reached = ContactRecord.objects.filter(in_scope, channel__in=(Channel.VISIT, Channel.CALL))
+    attempts = ContactRecord.objects.filter(in_scope, channel__in=(Channel.VISIT, Channel.CALL))
     columns = ("channel", "actor", "at", "person", "person__place_path", "person__place__kind")
 
-    # What one worker records at one door on one day is one visit; a resident without a door stands for hers.
+    # What one worker records at one door on one day is one visit; a resident without a door counts as a door.
     visits = set()
     calls = set()
-    for channel, actor, at, person_id, path, kind in reached.exclude(finding=Finding.MISSED).values_list(*columns):
+    for channel, actor, at, person_id, path, kind in attempts.exclude(finding=Finding.MISSED).values_list(*columns):
         if channel == Channel.CALL:
             calls.add((actor, person_id, to_local_date(at)))
         else:

@@ -9,11 +9,11 @@ from django.utils.translation import gettext_lazy as _
 
 
 class ContactRecord(models.Model):
-    """One attempt to reach a resident: who, when, how, and whether she was reached. It holds no words.
+    """One attempt to reach a resident: who, when, how, and with what result. It holds no words.
 
     `source` and `source_uuid` name the app and the row that it follows. `actor` is the reference of a login, or a
-    helper's uuid. With `checks_safety` the attempt was made to learn whether she is safe. A `private` record stands for
-    a diary note of an earlier version, and only its author sees it.
+    helper's uuid. With `checks_safety` the attempt was made to learn whether the resident is safe. A `private` record
+    stands for a diary note of an earlier version, and only its author sees it.
     """
 
     class Channel(models.TextChoices):

@@ -1,4 +1,4 @@
-"""Writing and reading the contact record, which says who was visited or rung, and whether she was reached."""
+"""Writing and reading the contact record, which says who was visited or rung, and with what result."""
 
 from __future__ import annotations
 
@@ -30,8 +30,10 @@ def replace_contacts(source_uuids: Collection[UUID], records: Iterable[ContactRe
     A record that stays keeps its key, so that an alarm which points to it stays too.
     """
     stored = {
-        (row.source_uuid, row.person_id): row for row in ContactRecord.objects.filter(source_uuid__in=source_uuids)
+        (contact.source_uuid, contact.person_id): contact
+        for contact in ContactRecord.objects.filter(source_uuid__in=source_uuids)
     }
+
     added = []
     changed = []
     for record in records:
@@ -45,7 +47,7 @@ def replace_contacts(source_uuids: Collection[UUID], records: Iterable[ContactRe
     ContactRecord.objects.bulk_create(added)
     ContactRecord.objects.bulk_update(changed, _REPLACED_FIELDS)
     if stored:
-        ContactRecord.objects.filter(pk__in=[row.pk for row in stored.values()]).delete()
+        ContactRecord.objects.filter(pk__in=[contact.pk for contact in stored.values()]).delete()
 
     if person_ids := {record.person_id for record in (*added, *changed, *stored.values())}:
         uuids = Person.records.filter(pk__in=person_ids).values_list("uuid", flat=True)
@@ -59,11 +61,11 @@ def _select_visits(viewer: Viewer) -> QuerySet[ContactRecord]:
 
 
 def find_last_visits(people: Sequence[Person], viewer: Viewer, now: datetime) -> list[tuple[int, datetime]]:
-    """Return each resident's primary key with the time of her last visit by a worker, and of that by a helper."""
+    """Return each resident's primary key with the time of the last visit by a worker, and of that by a helper."""
     visits = _select_visits(viewer).filter(person__in=people)
     latest = list(visits.values_list("person", "channel").annotate(last=Max("at")))
 
-    # A helper's visit tells that she is looked after.
+    # A helper's visit reveals that the resident receives care, so reading it is logged.
     helped_ids = {person_id for person_id, channel, _at in latest if channel == Channel.HELPER}
     helped = [person.uuid for person in people if person.pk in helped_ids]
     log_person_access(helped, field="care", purpose=gettext_noop("了解走访情况"), viewer=viewer, now=now)

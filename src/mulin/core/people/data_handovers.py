@@ -30,21 +30,23 @@ def log_data_handover(
     purpose = require_max_length(collapse_whitespace(purpose), 200)
     require(recipient, _("请填写接收单位。"))
     require(purpose, _("请填写用途。"))
-    keys = list(dict.fromkeys(person.pk for person in people))
-    if not keys:
+
+    person_ids = list(dict.fromkeys(person.pk for person in people))
+    if not person_ids:
         return None
+
     with transaction.atomic(), connection.cursor() as cursor:
-        row = Handover.objects.create(
+        handover = Handover.objects.create(
             recipient=recipient,
             purpose=purpose,
             columns=json.dumps(list(dict.fromkeys(map(str, columns))), ensure_ascii=False),
-            count=len(keys),
+            count=len(person_ids),
             made_at=now,
             made_by=viewer.ref,
         )
         # Not `bulk_create`: on SQLite that sends a query for every 499 rows.
-        cursor.executemany(_INSERT, [(row.pk, key) for key in keys])
-    return row
+        cursor.executemany(_INSERT, [(handover.pk, person_id) for person_id in person_ids])
+    return handover
 
 
 def list_data_handovers(person: Person) -> QuerySet[Handover]:
@@ -63,5 +65,9 @@ def list_own_handovers(viewer: Viewer) -> QuerySet[Handover]:
 
 def describe_handover(row: Handover) -> str:
     """Return a sentence for the resident with a data handover's recipient, purpose and columns."""
-    said = _("已提供给%(recipient)s，用于%(purpose)s。内容：%(columns)s")
-    return said % {"recipient": row.recipient, "purpose": row.purpose, "columns": _("、").join(json.loads(row.columns))}
+    sentence = _("已提供给%(recipient)s，用于%(purpose)s。内容：%(columns)s")
+    return sentence % {
+        "recipient": row.recipient,
+        "purpose": row.purpose,
+        "columns": _("、").join(json.loads(row.columns)),
+    }

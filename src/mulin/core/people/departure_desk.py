@@ -54,6 +54,7 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
             response = _redirect_after_transfer(request, moved)
             report_open_reviews(request, [person.household_id])
             return response
+
         require(to is None, _("档案已在该社区。如需更改门牌，请使用“编辑档案”。"))
         actions.record_departure(person=person, on=day, died=died, based_on=based_on, by=viewer, now=now)
         messages.success(request, _("已登记，往来记录保留。待接替的职务和待注销的爱心储蓄卡已列入待办。"))
@@ -70,6 +71,7 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
         "迁出本街道或去世后，职务、邻里卡、报名、预约和结对随即终止，并通知相关人员，"
         "往来记录保留。登记有误可在“更多操作”中撤销。"
     )
+
     form = partial(DepartureForm, has_died=person.died, initial=initial)
     action = Action(
         _("迁出或去世登记"),
@@ -97,6 +99,7 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
         return redirect(subject.url)
     if request.method != "POST" and person.died and not get_requested_action(request):
         return redirect(f"{request.path}?do=mistake")
+
     if get_requested_action(request) == "mistake":
         undo = Action(
             _("撤销迁出或去世登记"),

@@ -30,35 +30,37 @@ def has_died(person: Person) -> bool:
 
 
 def annotate_deaths(people: QuerySet[Person]) -> QuerySet[Person]:
-    """Give each person her `departure_died`, so that a list needs no query for each of those who left."""
+    """Annotate people with `departure_died`, so that a list needs no query for each of those who left."""
     causes = Departure.objects.filter(person=OuterRef("pk")).order_by("-died").values("died")[:1]
     return people.annotate(departure_died=Subquery(causes))  # type: ignore[no-redef]
 
 
 def list_departure_consequences(person: Person, now: datetime) -> list[str]:
     """Return sentences for staff that say what would end if the person's departure were recorded."""
-    parts = life_events.list_life_event_handlers().values()
-    return list(dict.fromkeys(line for part in parts if part.preview for line in part.preview(person, now)))
+    handlers = life_events.list_life_event_handlers().values()
+    return list(dict.fromkeys(line for handler in handlers if handler.preview for line in handler.preview(person, now)))
 
 
 def run_departure_handlers(person: Person, *, by: Viewer, now: datetime, died: bool = False) -> None:
     """End everything in every app that still runs for a departed person, and record how to undo it."""
     departure = Departure.objects.create(person=person, died=died, noted_at=now)
-    done = {}
-    for name, part in life_events.list_life_event_handlers().items():
-        if part.end is not None:
-            work = _build_departure_context(person, died=died, by=by, now=now)
-            part.end(work)
-            for vacancy in work.vacancies:
+    undo_data = {}
+    for name, handler in life_events.list_life_event_handlers().items():
+        if handler.end is not None:
+            context = _build_departure_context(person, died=died, by=by, now=now)
+            handler.end(context)
+            for vacancy in context.vacancies:
                 vacancy.departure = departure
-            Vacancy.objects.bulk_create(work.vacancies)
+            Vacancy.objects.bulk_create(context.vacancies)
+
             news = [
-                (_notify_affected_people(people, text, now), undone, subject)
-                for people, text, undone, subject in work.news
+                (_notify_affected_people(people, text, now), retraction, subject)
+                for people, text, retraction, subject in context.news
             ]
-            if work.steps or work.notes or news:
-                done[name] = {STEPS: work.steps, NOTES: work.notes, NEWS: news}
-    _save_undo_steps(departure, done)
+            if context.steps or context.notes or news:
+                undo_data[name] = {STEPS: context.steps, NOTES: context.notes, NEWS: news}
+
+    _save_undo_steps(departure, undo_data)
 
 
 def _build_departure_context(
@@ -68,31 +70,32 @@ def _build_departure_context(
     return DepartureContext(person, person.left_on, died, by, now, quiet=quiet)
 
 
-def _save_undo_steps(departure: Departure, done: dict[str, Any]) -> None:
-    departure.done = json.dumps(done, ensure_ascii=False)
+def _save_undo_steps(departure: Departure, undo_data: dict[str, Any]) -> None:
+    departure.done = json.dumps(undo_data, ensure_ascii=False)
     departure.save(update_fields=["done"])
 
 
 def _notify_affected_people(people: list[Person], text: str, now: datetime) -> str:
-    about = f"BD-{uuid4().hex[:12].upper()}"
+    reference = f"BD-{uuid4().hex[:12].upper()}"
     for messenger in life_events.list_messengers():
-        messenger.tell(people, about, text, now)
-    return about
+        messenger.tell(people, reference, text, now)
+    return reference
 
 
 def correct_departure(person: Person, *, died: bool, by: Viewer, now: datetime) -> None:
     """Apply a corrected departure date or cause: move the last day of terms, and end what a death ends."""
-    rows = list(Departure.objects.filter(person=person).order_by("pk"))
-    for departure in rows:
-        done = json.loads(departure.done)
-        for name, part in life_events.list_life_event_handlers().items():
-            if part.dated and part.end is not None and name in done:
-                merging.undo_recorded_steps(done[name][STEPS])
-                work = _build_departure_context(person, died=departure.died, by=by, now=now, quiet=True)
-                part.end(work)
-                done[name][STEPS] = work.steps
-        _save_undo_steps(departure, done)
-    if not rows or (died and not any(row.died for row in rows)):
+    departures = list(Departure.objects.filter(person=person).order_by("pk"))
+    for departure in departures:
+        undo_data = json.loads(departure.done)
+        for name, handler in life_events.list_life_event_handlers().items():
+            if handler.dated and handler.end is not None and name in undo_data:
+                merging.undo_recorded_steps(undo_data[name][STEPS])
+                context = _build_departure_context(person, died=departure.died, by=by, now=now, quiet=True)
+                handler.end(context)
+                undo_data[name][STEPS] = context.steps
+        _save_undo_steps(departure, undo_data)
+
+    if not departures or (died and not any(earlier.died for earlier in departures)):
         run_departure_handlers(person, died=died, by=by, now=now)
 
 
@@ -102,27 +105,30 @@ def undo_departures(rows: QuerySet[Departure], *, by: Viewer, now: datetime, mis
     Without `mistake` the person really was away: only handlers with `returns` are undone, and successors
     are still sought.
     """
-    said: list[str] = []
+    warnings: list[str] = []
     # Newest first, because each departure's steps hold the values that the one before left.
     for departure in rows.order_by("-pk"):
-        done = json.loads(departure.done)
-        for name, part in life_events.list_life_event_handlers().items():
-            if name not in done or not (mistake or part.returns):
+        undo_data = json.loads(departure.done)
+        for name, handler in life_events.list_life_event_handlers().items():
+            if name not in undo_data or not (mistake or handler.returns):
                 continue
-            work = DepartureUndoContext(
-                departure.noted_at, done[name][NOTES], done[name][STEPS], by, now, said, mistake
+
+            context = DepartureUndoContext(
+                departure.noted_at, undo_data[name][NOTES], undo_data[name][STEPS], by, now, warnings, mistake
             )
-            (part.undo or DepartureUndoContext.restore_updated_rows)(work)
-            for about, undone, subject in done[name][NEWS]:
+            (handler.undo or DepartureUndoContext.restore_updated_rows)(context)
+
+            for reference, retraction, subject in undo_data[name][NEWS]:
                 for messenger in life_events.list_messengers():
                     # Only people who had already received the first notice are told that it no longer holds.
-                    heard = messenger.withdraw(about, now)
-                    if heard and subject not in work.replaced:
-                        messenger.tell(heard, about, undone, now)
+                    recipients = messenger.withdraw(reference, now)
+                    if recipients and subject not in context.replaced:
+                        messenger.tell(recipients, reference, retraction, now)
+
         if mistake:
             departure.vacancies.all().delete()
         departure.delete()
-    return said
+    return warnings
 
 
 def record_return_of_departed_people(people: Iterable[Person], *, by: Viewer, now: datetime) -> None:
@@ -134,21 +140,23 @@ def find_active_rows_of_departed_people(link: PersonLink, now: datetime) -> Quer
     """Return the rows of a foreign key that are still active though their person left; None if they may stay."""
     if link.running is None or link.died is not OnDeparture.ENDS:
         return None
-    gone = Q(**{f"{link.column}__left_on__isnull": False, f"{link.column}__merged_into": None})
+
+    has_departed = Q(**{f"{link.column}__left_on__isnull": False, f"{link.column}__merged_into": None})
     if link.left is not OnDeparture.ENDS:
-        gone &= Q(**{f"{link.column}__in": Departure.objects.filter(died=True).values("person")})
-    return link.running(now).filter(gone)
+        has_departed &= Q(**{f"{link.column}__in": Departure.objects.filter(died=True).values("person")})
+    return link.running(now).filter(has_departed)
 
 
 def end_rows_of_departed_people(*, now: datetime) -> None:
     """End rows still active for departed people: left by an older version, or begun after the departure."""
-    keys: set[int] = set()
-    for part in life_events.list_life_event_handlers().values():
-        for link in part.links if part.end else ():
+    person_ids: set[int] = set()
+    for handler in life_events.list_life_event_handlers().values():
+        for link in handler.links if handler.end else ():
             if (rows := find_active_rows_of_departed_people(link, now)) is not None:
-                keys.update(rows.values_list(link.column, flat=True))
-    for key in sorted(keys):
+                person_ids.update(rows.values_list(link.column, flat=True))
+
+    for person_id in sorted(person_ids):
         with transaction.atomic():
-            person = Person.objects.select_for_update(no_key=True).filter(pk=key, left_on__isnull=False).first()
+            person = Person.objects.select_for_update(no_key=True).filter(pk=person_id, left_on__isnull=False).first()
             if person is not None:
                 run_departure_handlers(person, died=has_died(person), by=SYSTEM, now=now)

@@ -49,7 +49,7 @@ def build_initial_address(place: Place) -> dict[str, object]:
 
 
 def _choose_household_for_newcomer(form: NewPersonForm, place: Place) -> Household | None:
-    """Return the household that a new resident joins; ask if the door has several, or a head beside her."""
+    """Return the household that a new resident joins; ask if the door has several, or would get a second head."""
     households = list_households_at_door(place) if place.kind == Kind.DOOR else {}
     answer = form.cleaned_data["household"]
     if answer == OWN_HOUSEHOLD and households:
@@ -74,19 +74,21 @@ def _choose_household_for_newcomer(form: NewPersonForm, place: Place) -> Househo
 def _continue_with_known_resident(request: Request, person: Person, place: Place, phone: str) -> str:
     """Say that the typed person has a record already, and return the address of what is to be done about it."""
     viewer = request.viewer
-    names = {"name": person.name, "phone": phone}
+    placeholders = {"name": person.name, "phone": phone}
     if not viewer.can("people.edit", person.place_path):
         request_record_handover(person=person, to=place, by=viewer, now=timezone.now())
         messages.success(request, _("未新建档案。已请原社区核实并转出档案，转入后将列入您的待办。"))
         return reverse("people:list")
 
     if person.left_on and not person.died:
-        messages.info(request, _("%(name)s曾建立档案，请登记迁回。") % names)
+        messages.info(request, _("%(name)s曾建立档案，请登记迁回。") % placeholders)
         return reverse("people:back", args=[person.uuid], query={"at": place.uuid})
 
-    messages.success(request, _("%(name)s 已有档案，已为您打开。") % names)
+    messages.success(request, _("%(name)s 已有档案，已为您打开。") % placeholders)
     if phone and extract_phone_digits(person.phone) != extract_phone_digits(phone):
-        messages.warning(request, _("电话 %(phone)s 与档案不一致，未保存。如需更换电话，请使用“编辑档案”。") % names)
+        messages.warning(
+            request, _("电话 %(phone)s 与档案不一致，未保存。如需更换电话，请使用“编辑档案”。") % placeholders
+        )
     return reverse("people:person", args=[person.uuid])
 
 
@@ -140,7 +142,7 @@ def build_initial_from_query(request: Request) -> dict[str, object]:
 
 @declare_page_access(verb="people.edit", post=True)
 def add_resident(request: Request) -> HttpResponse:
-    """Register a resident, at the door `at` and in the `household` of the query; ask first if she may be known."""
+    """Register a resident, at the door `at` and in the `household` of the query; ask first about likely matches."""
     communities = list_permitted_communities(request.viewer, "people.edit")
     initial = build_initial_from_query(request) or {"community": communities.first()}
     initial["household"] = parse_uuid(request.GET.get("household", ""))
@@ -157,7 +159,7 @@ def add_resident(request: Request) -> HttpResponse:
 
 @declare_page_access(verb="people.edit", post=True)
 def edit_resident(request: Request, uuid: UUID) -> HttpResponse:
-    """Edit a resident's record; a new door asks about her household there."""
+    """Edit a resident's record; a new door asks about the household there."""
     viewer = request.viewer
     person = get_person_or_404(request.viewer, uuid, "people.edit")
     home = build_initial_address(person.place)
@@ -174,8 +176,8 @@ def edit_resident(request: Request, uuid: UUID) -> HttpResponse:
         stays = data["door"].strip() == home["door"] and data["community"].path == get_community_path(person.place_path)
         place = person.place if stays else resolve_typed_address(form, viewer)
         # A program that posts the fields alone could not answer; its resident joins the door's household.
-        asks = place != person.place and SNAPSHOT in form.data and person.left_on is None
-        destination = ask_about_destination(form, [person], place) if asks else None
+        must_ask = place != person.place and SNAPSHOT in form.data and person.left_on is None
+        destination = ask_about_destination(form, [person], place) if must_ask else None
 
         with transaction.atomic():
             updated = actions.update_person(

@@ -14,7 +14,7 @@ from mulin.core.people.queries import Namesake, build_namesake_details
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal
 
-MOST = 8  # who could be meant, as many as one sees at a glance
+MOST = 8  # candidates offered: as many as can be taken in at a glance
 NEW = "new"
 LONGEST_ANSWER = 250  # "none of them" with the longest name and door
 
@@ -35,9 +35,9 @@ def find_chosen_person(answer: str, people: Sequence[Namesake]) -> Person | None
 
 
 def _get_choice_value(namesake: Namesake) -> str:
-    """Return a candidate's form value; that of another community's resident does not name her record."""
-    key = str(namesake.person.uuid)
-    return salted_hmac("people.elsewhere", key, algorithm="sha256").hexdigest()[:32] if namesake.is_elsewhere else key
+    """Return a candidate's form value; that of another community's resident does not reveal the record's uuid."""
+    uuid = str(namesake.person.uuid)
+    return salted_hmac("people.elsewhere", uuid, algorithm="sha256").hexdigest()[:32] if namesake.is_elsewhere else uuid
 
 
 def describe_person_among_namesakes(namesake: Namesake) -> str:
@@ -78,16 +78,25 @@ def add_person_choice_field(form: forms.Form, name: str, people: Sequence[Namesa
     """
     for field in form.fields.values():
         field.widget.attrs.pop("autofocus", None)
-    choices = [(_get_choice_value(namesake), describe_person_among_namesakes(namesake)) for namesake in people]
+
+    choices = [
+        (_get_choice_value(has_one_namesake), describe_person_among_namesakes(has_one_namesake))
+        for has_one_namesake in people
+    ]
     if other:
         choices.append((other, _("以上都不是")))
-    bound = form[name]
-    bound.label = _("请选择居民")
+
+    bound_field = form[name]
+    bound_field.label = _("请选择居民")
     if other:
-        namesake = len(people) == 1
-        bound.label = _("有一位同名居民，但住址不符。是否为同一人？") if namesake else _("有多位同名居民，请选择")
-    bound.field.widget = _PersonChoiceWidget(attrs={"autocomplete": "off", "data-draft-skip": True}, choices=choices)
-    bound.field.required = True
+        has_one_namesake = len(people) == 1
+        bound_field.label = (
+            _("有一位同名居民，但住址不符。是否为同一人？") if has_one_namesake else _("有多位同名居民，请选择")
+        )
+    bound_field.field.widget = _PersonChoiceWidget(
+        attrs={"autocomplete": "off", "data-draft-skip": True}, choices=choices
+    )
+    bound_field.field.required = True
 
 
 def build_too_many_matches_refusal(typed: str) -> Refusal:
@@ -98,21 +107,24 @@ def build_too_many_matches_refusal(typed: str) -> Refusal:
 def resolve_person_or_ask(form: forms.Form, name: str, found: Sequence[Person], *, sure: bool) -> Person:
     """Return the person a submitted form field means, out of the candidates; if uncertain, the form asks.
 
-    If that is not certain, add a choice below the field and raise a `Refusal`.
+    To ask, add a choice below the field and raise a `Refusal`.
     """
     typed = str(form.cleaned_data[name])
-    answer = f"{name}_is"
+    answer_field = f"{name}_is"
     if sure and len(found) == 1:
         return found[0]
     if len(found) > MOST:
         raise build_too_many_matches_refusal(typed)
-    people = [build_namesake_details(person) for person in found]
-    order = list(form.fields)
-    # an answer stays on the form
-    form.fields[answer] = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
-    form.order_fields([*order[: order.index(name) + 1], answer])
-    person = find_chosen_person(form.data.get(answer, ""), people)
+
+    namesakes = [build_namesake_details(person) for person in found]
+    field_names = list(form.fields)
+    # Hidden, so that an answer already given is sent again if the form is shown again.
+    form.fields[answer_field] = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
+    form.order_fields([*field_names[: field_names.index(name) + 1], answer_field])
+
+    person = find_chosen_person(form.data.get(answer_field, ""), namesakes)
     if person is not None:
         return person
-    add_person_choice_field(form, answer, people)
+
+    add_person_choice_field(form, answer_field, namesakes)
     raise Refusal(_("“%(who)s”可能是以下居民，请选择。") % {"who": typed[:60]})

@@ -43,20 +43,21 @@ def _list_household_events(people: list[Person], visits: dict[int, datetime]) ->
     for person in people:
         url = reverse("people:person", args=[person.uuid])
         moments = [(person.added_at, _("建立档案"), "user-round"), (visits.get(person.pk), _("上次走访"), "hand-heart")]
-        left = person.departure_label
+        departure_label = person.departure_label
         if person.left_day_unknown:
-            left = _("登记为%(state)s，日期不详") % {"state": left}
-        moments.append((start_of_day(person.left_on) if person.left_on else None, left, "door-open"))
+            departure_label = _("登记为%(state)s，日期不详") % {"state": departure_label}
+        moments.append((start_of_day(person.left_on) if person.left_on else None, departure_label, "door-open"))
+
         events += [
-            (at, TimelineItem(to_local_date(at), what, person.name, href=url, icon=icon))
-            for at, what, icon in moments
+            (at, TimelineItem(to_local_date(at), label, person.name, href=url, icon=icon))
+            for at, label, icon in moments
             if at
         ]
-    return [item for _at, item in sorted(events, key=lambda event: event[0], reverse=True)]
+    return [timeline_item for _at, timeline_item in sorted(events, key=lambda event: event[0], reverse=True)]
 
 
 class HouseholdPanel(NamedTuple):
-    """A household on its door's page, with each member and a line about her; `key` names it in an address."""
+    """A household on its door's page, with each member and a line of details; `key` names it in an address."""
 
     key: str
     household: Household | None
@@ -98,13 +99,14 @@ def _build_door_context(dwelling: Dwelling, residents: list[Person], viewer: Vie
     door = dwelling.door
     now = timezone.now()
     today = to_local_date(now)
-    gone = gate.filter_visible(Person.objects.filter(place=door, left_on__isnull=False), viewer, "list")
-    gone = annotate_deaths(gone).order_by(F("left_on").desc(), "pk")
+    former_residents = gate.filter_visible(Person.objects.filter(place=door, left_on__isnull=False), viewer, "list")
+    former_residents = annotate_deaths(former_residents).order_by(F("left_on").desc(), "pk")
+
     visits = profile.find_last_visits(residents, viewer, now)
-    cases = profile.find_open_cases(residents, viewer)
-    raising = [person for person in residents if person.pk in cases]
+    open_matters = profile.find_open_cases(residents, viewer)
+    residents_with_matters = [person for person in residents if person.pk in open_matters]
     log_person_access(
-        [resident.uuid for resident in raising],
+        [resident.uuid for resident in residents_with_matters],
         field="dealings",
         purpose=gettext_noop("查看住户情况"),
         viewer=viewer,
@@ -133,8 +135,8 @@ def _build_door_context(dwelling: Dwelling, residents: list[Person], viewer: Vie
         "address": format_full_address(door),
         "members": residents,
         "panels": panels,
-        "cases": [(person, case) for person in raising for case in cases[person.pk]],
-        "history": _list_household_events([*residents, *gone], visits),
+        "cases": [(person, matter) for person in residents_with_matters for matter in open_matters[person.pk]],
+        "history": _list_household_events([*residents, *former_residents], visits),
         "visit": build_last_visit_cell(max(visits.values(), default=None), today),
         "sees_visits": bool(residents) and profile.may_see_visits(viewer, door.path),
     }
@@ -142,7 +144,7 @@ def _build_door_context(dwelling: Dwelling, residents: list[Person], viewer: Vie
 
 @declare_page_access(verb="people.read", post=True)
 def show_door(request: Request, uuid: UUID) -> HttpResponse:
-    """Show a flat's households, its use and owner, its residents' open cases and its former residents."""
+    """Show a flat's households, its use and owner, its residents' open matters and its former residents."""
     viewer = request.viewer
     door = get_visible_place(viewer, uuid, Kind.DOOR)
     residents = group_residents_by_door(door, viewer).get(door.pk, [])

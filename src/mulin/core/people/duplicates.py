@@ -33,66 +33,77 @@ def list_likely_duplicate_people(viewer: Viewer) -> list[tuple[Person, Person]]:
     pair the older record comes first.
     """
     different = set(Different.objects.values_list("one", "other"))
-    numbered = list(_list_duplicates_by_identity_number(viewer))
-    alike = _skip_pairs_with_two_id_numbers(
+    same_number = list(_list_duplicates_by_identity_number(viewer))
+    same_name = _skip_pairs_with_two_id_numbers(
         [pair for pair in _list_duplicate_people_by_name(viewer) if pair[1:] not in different]
     )
-    pairs = [*(pair for pair in numbered if pair[1:] not in different), *alike]
+
+    pairs = [*(pair for pair in same_number if pair[1:] not in different), *same_name]
     pairs.sort(key=lambda pair: pair[0])  # those who fit equally well stay in the order of their names
-    keys = [key for pair in pairs[:MOST] for key in pair[1:]]
-    people = Person.objects.select_related("place").in_bulk(keys)
-    return [(people[one], people[other]) for _weight, one, other in pairs[:MOST]]
+
+    person_ids = [person_id for pair in pairs[:MOST] for person_id in pair[1:]]
+    people = Person.objects.select_related("place").in_bulk(person_ids)
+    return [(people[older_id], people[newer_id]) for _rank, older_id, newer_id in pairs[:MOST]]
 
 
 def _list_duplicates_by_identity_number(viewer: Viewer) -> Iterator[tuple[int, int, int]]:
     """Yield pairs of records that have the same identity number, whatever their names."""
-    mine = (viewer.build_scope_filter(verb, "person__place_path") for verb in (SENSITIVE, "people.edit"))
-    rows = IdentityNumber.objects.filter(*mine, person__merged_into=None)
+    in_scope = (viewer.build_scope_filter(verb, "person__place_path") for verb in (SENSITIVE, "people.edit"))
+    numbers = IdentityNumber.objects.filter(*in_scope, person__merged_into=None)
     # Equal keyed hashes mean equal numbers, so nothing has to be decrypted.
-    shared = rows.filter(Exists(IdentityNumber.objects.filter(mac=OuterRef("mac")).exclude(pk=OuterRef("pk"))))
-    for _mac, found in groupby(shared.order_by("mac", "person").values_list("mac", "person"), key=lambda row: row[0]):
-        for one, other in combinations([person for _same, person in found], 2):
-            yield -1, one, other
+    shared = numbers.filter(Exists(IdentityNumber.objects.filter(mac=OuterRef("mac")).exclude(pk=OuterRef("pk"))))
+    for _mac, same_number_rows in groupby(
+        shared.order_by("mac", "person").values_list("mac", "person"), key=lambda row: row[0]
+    ):
+        for older_id, newer_id in combinations([person_id for _same_mac, person_id in same_number_rows], 2):
+            yield -1, older_id, newer_id
 
 
 def _skip_pairs_with_two_id_numbers(pairs: list[tuple[int, int, int]]) -> list[tuple[int, int, int]]:
     """Drop pairs in which both records have an identity number, since the numbers decide those."""
-    keys = list({key for pair in pairs for key in pair[1:]})
-    numbered = {
-        key
-        for some in split_into_batches(keys)
-        for key in IdentityNumber.objects.filter(person__in=some).values_list("person", flat=True)
+    person_ids = list({person_id for pair in pairs for person_id in pair[1:]})
+    ids_with_number = {
+        person_id
+        for batch in split_into_batches(person_ids)
+        for person_id in IdentityNumber.objects.filter(person__in=batch).values_list("person", flat=True)
     }
-    return [pair for pair in pairs if not numbered.issuperset(pair[1:])]
+    return [pair for pair in pairs if not ids_with_number.issuperset(pair[1:])]
 
 
 def _list_duplicate_people_by_name(viewer: Viewer) -> Iterator[tuple[int, int, int]]:
-    same = Q(birth_year=OuterRef("birth_year")) | Q(phone=OuterRef("phone")) & ~Q(phone="")
-    others = Person.objects.filter(same, name_key=OuterRef("name_key")).exclude(pk=OuterRef("pk"))
-    found = (
+    same_year_or_phone = Q(birth_year=OuterRef("birth_year")) | Q(phone=OuterRef("phone")) & ~Q(phone="")
+    namesakes = Person.objects.filter(same_year_or_phone, name_key=OuterRef("name_key")).exclude(pk=OuterRef("pk"))
+    candidates = (
         Person.objects.filter(viewer.build_scope_filter("people.edit"))
-        .filter(Exists(others))
+        .filter(Exists(namesakes))
         .order_by("name_key", "pk")
     )
-    rows = found.values_list("name_key", "pk", "birth_year", "phone", "place", "place__kind")
+
+    rows = candidates.values_list("name_key", "pk", "birth_year", "phone", "place", "place__kind")
     for _name, people in groupby((_PersonRow(*row) for row in rows), key=lambda record: record.name):
-        for one, other in combinations(people, 2):
-            if (weight := _rank_duplicate_likelihood(one, other)) is not None:
-                yield weight, one.pk, other.pk
+        for older, newer in combinations(people, 2):
+            if (rank := _rank_duplicate_likelihood(older, newer)) is not None:
+                yield rank, older.pk, newer.pk
 
 
-def _rank_duplicate_likelihood(one: _PersonRow, other: _PersonRow) -> int | None:
+def _rank_duplicate_likelihood(first: _PersonRow, second: _PersonRow) -> int | None:
     """Rank how likely two namesakes are one person: 0 is most likely, None is not a duplicate.
 
     Namesakes with different doors and different telephones are not duplicates: many people share a name
     and a birth year.
     """
-    if one.year and other.year and one.year != other.year:
+    if first.year and second.year and first.year != second.year:
         return None
-    numbers = {extract_phone_digits(one.phone), extract_phone_digits(other.phone)} - {""}
-    if one.phone and other.phone and len(numbers) == 1:
+
+    phone_numbers = {extract_phone_digits(first.phone), extract_phone_digits(second.phone)} - {""}
+    if first.phone and second.phone and len(phone_numbers) == 1:
         return 0
-    at_doors = one.kind == other.kind == Kind.DOOR
-    if one.year != other.year or one.year is None or (at_doors and one.place != other.place and len(numbers) > 1):
+
+    at_doors = first.kind == second.kind == Kind.DOOR
+    if (
+        first.year != second.year
+        or first.year is None
+        or (at_doors and first.place != second.place and len(phone_numbers) > 1)
+    ):
         return None
-    return 1 if at_doors and one.place == other.place else 2
+    return 1 if at_doors and first.place == second.place else 2

@@ -32,15 +32,17 @@ def erase_person(*, person: Person, by: Viewer, now: datetime) -> list[AppErasur
     An app may refuse: a staff member, for instance, must be released from their roles first.
     """
     with transaction.atomic():
-        row = Person.records.select_for_update().get(pk=person.pk)
-        person_records = personal_data.list_records_of_person(row)
-        done = [
+        current = Person.records.select_for_update().get(pk=person.pk)
+        person_records = personal_data.list_records_of_person(current)
+        results = [
             AppErasureResult(
-                part, personal_data.sum_erasure_results(part.erase(one, by, now) for one in reversed(person_records))
+                store,
+                personal_data.sum_erasure_results(store.erase(record, by, now) for record in reversed(person_records)),
             )
-            for part in sorted(personal_data.list_personal_data_stores(), key=lambda p: p.rank)
+            for store in sorted(personal_data.list_personal_data_stores(), key=lambda store: store.rank)
         ]
+
         vacuum.optimize_fts_tables()
         # Deleted rows leave traces in the database file, which can be cleaned only after the commit.
         transaction.on_commit(vacuum.checkpoint_database_wal, robust=True)
-    return done
+    return results

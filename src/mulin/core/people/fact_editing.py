@@ -46,7 +46,7 @@ def is_editable_fact(fact: Fact) -> bool:
 
 
 def is_phone_fact(fact: Fact) -> bool:
-    """Return whether a fact is a telephone number, her own or one in a column."""
+    """Return whether a fact is a telephone number, the resident's own or one in a column."""
     return fact.key == PHONE or bool(get_mark_code(fact) and fact.read)
 
 
@@ -78,7 +78,7 @@ def mask_fact_text(fact: Fact, text: str) -> str:
     """Return a fact's text without any whole telephone or identity number."""
     if not text or fact.type is not FactType.TEXT:
         return text
-    if not any(sign.isdigit() for sign in text):
+    if not any(character.isdigit() for character in text):
         return text
     if fact.key == ID_NUMBER:
         return str(fact.on_walls(text))

@@ -38,31 +38,42 @@ def arrange_doors_by_floor(codes: Iterable[str], *, has_floors: bool) -> tuple[l
     ordered = sorted(codes, key=build_natural_sort_key)
     placed: dict[tuple[Column, int], str] = {}
     for code in ordered if has_floors else ():
-        if (found := _FLAT.fullmatch(code)) and 0 < int(found["position"]) <= MOST_ON_A_FLOOR:
-            placed[(found["unit"] or "", int(found["position"])), int(found["floor"])] = code
+        if (match := _FLAT.fullmatch(code)) and 0 < int(match["position"]) <= MOST_ON_A_FLOOR:
+            placed[(match["unit"] or "", int(match["position"])), int(match["floor"])] = code
     if 2 * len(placed) < len(ordered):
         return [], ordered
+
     columns = sorted(
         {column for column, _floor in placed}, key=lambda column: (build_natural_sort_key(column[0]), column[1])
     )
     wings = []
-    for part in _split_floor_plan_into_tables(columns):
-        floors = sorted({floor for column, floor in placed if column in part}, reverse=True)
-        units = [(unit, len(list(same))) for unit, same in groupby(part, key=lambda column: column[0])]
+    for wing_columns in _split_floor_plan_into_tables(columns):
+        floors = sorted({floor for column, floor in placed if column in wing_columns}, reverse=True)
+        units = [
+            (unit, len(list(unit_columns)))
+            for unit, unit_columns in groupby(wing_columns, key=lambda column: column[0])
+        ]
         wings.append(
-            FloorPlanWing(units, [(floor, [placed.get((one, floor), "") for one in part]) for floor in floors])
+            FloorPlanWing(
+                units,
+                [
+                    (floor, [placed.get((column_in_wing, floor), "") for column_in_wing in wing_columns])
+                    for floor in floors
+                ],
+            )
         )
-    known = set(placed.values())
-    return wings, [code for code in ordered if code not in known]
+
+    placed_codes = set(placed.values())
+    return wings, [code for code in ordered if code not in placed_codes]
 
 
 def _split_floor_plan_into_tables(columns: list[Column]) -> list[list[Column]]:
     """Split a building's columns into tables of limited width, between entrances where possible."""
-    parts: list[list[Column]] = []
-    for _unit, same in groupby(columns, key=lambda column: column[0]):
-        entrance = list(same)
-        if parts and len(parts[-1]) + len(entrance) <= WIDEST:
-            parts[-1] += entrance
+    tables: list[list[Column]] = []
+    for _unit, unit_columns in groupby(columns, key=lambda column: column[0]):
+        entrance = list(unit_columns)
+        if tables and len(tables[-1]) + len(entrance) <= WIDEST:
+            tables[-1] += entrance
         else:
-            parts += [entrance[start : start + WIDEST] for start in range(0, len(entrance), WIDEST)]
-    return parts
+            tables += [entrance[start : start + WIDEST] for start in range(0, len(entrance), WIDEST)]
+    return tables

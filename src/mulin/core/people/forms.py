@@ -34,7 +34,8 @@ class PersonForm(forms.Form):
         label=_("出生年份"), required=False, help_text=_("用于区分同名居民"), min_value=0, max_value=9999
     )
 
-    def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:  # those where the worker registers people
+    def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
+        """Offer `communities`: those in which the worker registers people."""
         super().__init__(*args, **kwargs)
         limit_place_choices(self.fields["community"], communities)
 
@@ -104,7 +105,7 @@ class DepartureForm(forms.Form):
     def __init__(self, *args: Any, has_died: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.fields["to"].queryset = list_communities()  # type: ignore[attr-defined]
-        if has_died:  # only its day is corrected here
+        if has_died:  # only the day of death is corrected here
             self.fields["on"].label = _("去世日期")
             self.fields["died"].widget = forms.HiddenInput()
         if has_died or is_community_alone():

@@ -43,13 +43,14 @@ def _build_guest_name_cell(guest: Person) -> Cell:
 def show_guest_list(request: Request) -> HttpResponse:
     """List the people who take part without being residents, newest first."""
     viewer = request.viewer
-    rows = gate.filter_visible(guests.list_guests(), viewer, "list").annotate(
+    visible_guests = gate.filter_visible(guests.list_guests(), viewer, "list").annotate(
         has_namesake=guests.build_namesake_subquery()
     )
+
     listing = Listing(
         title=_("来宾"),
         subtitle=_("来宾没有居民档案，不计入居民人数和各类名单。"),
-        rows=rows.select_related("place").order_by("-pk"),
+        rows=visible_guests.select_related("place").order_by("-pk"),
         views=list_resident_tabs(viewer),
         more_views=list_more_resident_views(viewer),
         filters=[SearchFilter(_("姓名"), ["name"])],
@@ -59,7 +60,9 @@ def show_guest_list(request: Request) -> HttpResponse:
             Column(_("登记时间"), lambda guest: to_local_date(guest.added_at), sort="added_at"),
             Column(_("电话"), lambda guest: build_call_cell(guest, viewer), exported=False),
         ],
-        export=Export(lambda found: Disclosure(iter_column_uuids(found, "uuid"), "name", gettext_noop("导出来宾名单"))),
+        export=Export(
+            lambda exported: Disclosure(iter_column_uuids(exported, "uuid"), "name", gettext_noop("导出来宾名单"))
+        ),
         empty=_("暂无来宾。为没有居民档案的人报名活动时会自动登记。"),
     )
     return serve_list(request, listing)
@@ -74,8 +77,8 @@ def edit_guest(request: Request, uuid: UUID) -> HttpResponse:
 
     def update_guest_from_form(form: GuestForm) -> None:
         data = form.cleaned_data
-        said = {"name": data["name"], "phone": "" if data["no_phone"] else data["phone"] or None}
-        actions.update_person(person=guest, based_on=data["based_on"], by=request.viewer, now=timezone.now(), **said)
+        changes = {"name": data["name"], "phone": "" if data["no_phone"] else data["phone"] or None}
+        actions.update_person(person=guest, based_on=data["based_on"], by=request.viewer, now=timezone.now(), **changes)
 
     form = partial(GuestForm, initial={"name": guest.name, "based_on": actions.compute_person_version(guest)})
     action = Action(

@@ -57,9 +57,9 @@ def split_name_and_phone(typed: str) -> tuple[str, str]:
     (('马兰', '138 0000 1234'), ('王桂芳 3-201', ''))
     """
     text = normalize_input(typed)
-    for found in _NUMBER.finditer(text):
-        if phones.looks_like_phone_number(found[0]):
-            return f"{text[: found.start()]} {text[found.end() :]}".strip(_AROUND), found[0]
+    for match in _NUMBER.finditer(text):
+        if phones.looks_like_phone_number(match[0]):
+            return f"{text[: match.start()]} {text[match.end() :]}".strip(_AROUND), match[0]
     return typed, ""
 
 
@@ -70,25 +70,26 @@ def get_or_create_guest(*, name: str, place_path: str, now: datetime, phone: str
     merged. A name without a number identifies nobody, so it always creates a guest. An invalid number is
     refused.
     """
-    kept = clean_place_name(name, LONGEST_NAME)
-    number = phones.clean_phone_number(phone)
+    clean_name = clean_place_name(name, LONGEST_NAME)
+    clean_phone = phones.clean_phone_number(phone)
     path = get_community_path(place_path) or place_path
+
     with transaction.atomic():
-        Place.objects.select_for_update(no_key=True).get(path=path)  # two counters, one guest
-        known = _find_by_name_and_phone(kept, number, path) if number else None
-        return known or create_guest(name=kept, phone=number, place_path=path, now=now)
+        Place.objects.select_for_update(no_key=True).get(path=path)  # so that two workers cannot add the same guest
+        existing = _find_by_name_and_phone(clean_name, clean_phone, path) if clean_phone else None
+        return existing or create_guest(name=clean_name, phone=clean_phone, place_path=path, now=now)
 
 
 def create_guest(*, name: str, place_path: str, now: datetime, phone: str = "") -> Person:
     """Create a guest in a community without looking for an existing record, as for self-reported details."""
-    kept = clean_place_name(name, LONGEST_NAME)
-    number = phones.clean_phone_number(phone)
+    clean_name = clean_place_name(name, LONGEST_NAME)
+    clean_phone = phones.clean_phone_number(phone)
     place = Place.objects.get(path=get_community_path(place_path) or place_path)
     return Person.records.create(
         guest=True,
-        name=kept,
-        name_key=build_name_key(kept),
-        phone=number,
+        name=clean_name,
+        name_key=build_name_key(clean_name),
+        phone=clean_phone,
         place=place,
         place_path=place.path,
         added_at=now,
@@ -96,30 +97,31 @@ def create_guest(*, name: str, place_path: str, now: datetime, phone: str = "") 
 
 
 def _find_by_name_and_phone(name: str, number: str, path: str) -> Person | None:
-    rows = (
+    namesakes = (
         Person.records.filter(name_key=build_name_key(name))
         .exclude(phone="")
         .select_related("merged_into")
         .order_by("pk")
     )
-    found = dict.fromkeys(
-        row.merged_into or row
-        for row in rows
-        if phones.extract_phone_digits(row.phone) == phones.extract_phone_digits(number)
+    matches = dict.fromkeys(
+        namesake.merged_into or namesake
+        for namesake in namesakes
+        if phones.extract_phone_digits(namesake.phone) == phones.extract_phone_digits(number)
     )
-    residents = [one for one in found if not one.guest and one.left_on is None]
+
+    residents = [person for person in matches if not person.guest and person.left_on is None]
     if len(residents) == 1:
         return residents[0]
-    return next((one for one in found if one.guest and one.place_path == path), None)
+    return next((person for person in matches if person.guest and person.place_path == path), None)
 
 
 def find_named_resident(typed: str, within: str) -> tuple[str, Person | None]:
     """Parse a name, perhaps with a door, and return the name and the one matching resident, or None."""
     name, door = re.fullmatch(r"(\D*)(.*)", normalize_input(typed), re.DOTALL).groups()  # type: ignore[union-attr]
     name = name.strip(_AROUND)
-    found = list(queries.list_residents_by_name(name, within)) if name else []
-    found = queries.narrow_namesakes(found, door.strip(_AROUND)) if door else found
-    return name or typed, found[0] if len(found) == 1 else None
+    residents = list(queries.list_residents_by_name(name, within)) if name else []
+    residents = queries.narrow_namesakes(residents, door.strip(_AROUND)) if door else residents
+    return name or typed, residents[0] if len(residents) == 1 else None
 
 
 def list_guests() -> QuerySet[Person]:
@@ -136,22 +138,22 @@ def exclude_active_guests(rows: QuerySet[Person], since: datetime) -> QuerySet[P
 
 def list_guests_with_namesakes() -> QuerySet[Person]:
     """Return the guests who have the same name as a resident, except those an app already asks staff about."""
-    rows = list_guests().filter(build_namesake_subquery())
+    guests = list_guests().filter(build_namesake_subquery())
     for find_keys in _namesake_checks.values():
-        rows = rows.exclude(pk__in=find_keys())
-    return rows
+        guests = guests.exclude(pk__in=find_keys())
+    return guests
 
 
 def list_resident_namesakes(guest: Person) -> QuerySet[Person]:
     """Return the residents of a guest's community with the same name, unless marked as different people."""
-    rows = Person.objects.filter(name_key=guest.name_key, place_path__startswith=guest.place_path, left_on=None)
-    rows = rows.exclude(pk__in=Different.objects.filter(one=guest).values("other"))
-    return rows.exclude(pk__in=Different.objects.filter(other=guest).values("one")).order_by("place_path", "pk")
+    namesakes = Person.objects.filter(name_key=guest.name_key, place_path__startswith=guest.place_path, left_on=None)
+    namesakes = namesakes.exclude(pk__in=Different.objects.filter(one=guest).values("other"))
+    return namesakes.exclude(pk__in=Different.objects.filter(other=guest).values("one")).order_by("place_path", "pk")
 
 
 def build_namesake_subquery() -> Exists:
     """Return an `Exists` expression for a guest queryset: whether `list_resident_namesakes` would find anybody."""
     guest = OuterRef(OuterRef("pk"))
-    apart = Different.objects.filter(Q(one=guest, other=OuterRef("pk")) | Q(one=OuterRef("pk"), other=guest))
-    alike = Person.objects.filter(name_key=OuterRef("name_key"), place_path__startswith=OuterRef("place_path"))
-    return Exists(alike.filter(~Exists(apart), left_on=None))
+    marked_different = Different.objects.filter(Q(one=guest, other=OuterRef("pk")) | Q(one=OuterRef("pk"), other=guest))
+    namesakes = Person.objects.filter(name_key=OuterRef("name_key"), place_path__startswith=OuterRef("place_path"))
+    return Exists(namesakes.filter(~Exists(marked_different), left_on=None))

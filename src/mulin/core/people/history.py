@@ -65,9 +65,12 @@ def register(name: str, source: HistorySource, topic: Topic = Topic.OTHER) -> No
 
 def list_person_history(person: Person, viewer: Viewer, most: int, topic: str = "") -> list[HistoryItem]:
     """Return a person's latest history items from all apps, or of one topic, newest first."""
-    parts = [
-        [replace(one, icon=one.icon or ICONS[its]) for one in source(person, viewer, most)]
-        for source, its in _SOURCES.values()
-        if topic in {"", its}
+    items_by_source = [
+        [
+            replace(history_item, icon=history_item.icon or ICONS[source_topic])
+            for history_item in source(person, viewer, most)
+        ]
+        for source, source_topic in _SOURCES.values()
+        if topic in {"", source_topic}
     ]
-    return list(islice(merge(*parts, key=lambda one: one.at, reverse=True), most))
+    return list(islice(merge(*items_by_source, key=lambda history_item: history_item.at, reverse=True), most))

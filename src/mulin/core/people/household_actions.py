@@ -60,11 +60,11 @@ class HouseholdForm(forms.Form):
             name = f"relation-{person.uuid}"
             self.fields[name] = build_relation_field(_("%(name)s与户主关系") % {"name": person.name})
             self.initial[name] = person.relation if len(members) > 1 else Relation.HEAD
-        self.fields["number"] = self.fields.pop("number")
+        self.fields["number"] = self.fields.pop("number")  # shown last
 
 
 def _read_who_lives_alone(members: Sequence[Person], viewer: Viewer) -> dict[Person, bool]:
-    """Return the members about whom 独居 is asked: those who have the tag, and one who is by herself."""
+    """Return the members about whom 独居 is asked: those who have the mark, and a household's only member."""
     kind = mark_kinds.BUILTIN_KINDS[mark_kinds.ALONE]
     marks = read_column_values(members, [kind], viewer=viewer, now=timezone.now())
     return {

@@ -37,14 +37,14 @@ def build_household(door: Place, taken_labels: Collection[str], number: str = ""
 @transaction.atomic
 def create_household(door: Place, number: str = "") -> Household:
     """Create a household at a door, beside any that it has."""
-    Place.objects.select_for_update(no_key=True).get(pk=door.pk)  # two workers, one label
+    Place.objects.select_for_update(no_key=True).get(pk=door.pk)  # so that two workers cannot take the same label
     household = build_household(door, set(door.households.values_list("label", flat=True)), number)
     household.save()
     return household
 
 
 def get_or_create_default_households(places: Iterable[Place]) -> dict[int, Household | None]:
-    """Return, by door, the household that a newcomer joins unless she names one; None where there is a choice."""
+    """Return, by door, the household that a newcomer joins by default; None where there is a choice."""
     doors = {place.pk: place for place in places if place.kind == Kind.DOOR}
     states = {
         "is_occupied": Exists(list_current_residents().filter(household=OuterRef("pk"))),
@@ -76,7 +76,7 @@ def get_or_create_household(place: Place) -> Household | None:
     if place.kind != Kind.DOOR:
         return None
     with transaction.atomic(savepoint=False):
-        Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # two counters, one household
+        Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # so that two workers cannot both create it
         return get_or_create_default_households([place])[place.pk]
 
 

@@ -62,30 +62,32 @@ def bulk_register_people(*, listed: Sequence[ImportedPerson], by: Viewer, now: d
     """
     for path in {listed_person.place.path for listed_person in listed}:
         require_permission_at(by, "people.edit", path)
+
     with transaction.atomic():
-        homes = get_or_create_default_households(listed_person.place for listed_person in listed)
+        households = get_or_create_default_households(listed_person.place for listed_person in listed)
         for listed_person in listed:
             require_residential_place(listed_person.place)
-        new = _create_listed_people(
-            [listed_person for listed_person in listed if listed_person.known is None], homes, now
+
+        new_people = _create_listed_people(
+            [listed_person for listed_person in listed if listed_person.known is None], households, now
         )
         _update_listed_people(
             {listed_person.known: listed_person for listed_person in listed if listed_person.known is not None},
-            homes,
+            households,
             by,
             now,
         )
-        reviews.review_households_of_newcomers((person.household_id for person in new), now)
-    return new
+        reviews.review_households_of_newcomers((person.household_id for person in new_people), now)
+    return new_people
 
 
 def _create_listed_people(
-    listed: Sequence[ImportedPerson], homes: dict[int, Household | None], now: datetime
+    listed: Sequence[ImportedPerson], households: dict[int, Household | None], now: datetime
 ) -> list[Person]:
     people = []
     for listed_person in listed:
         person = Person(added_at=now)
-        _copy_row_to_person(person, listed_person, homes, now)
+        _copy_row_to_person(person, listed_person, households, now)
         person.left_on = listed_person.left_on
         person.left_noted_at = listed_person.left_on and now
         person.left_day_unknown = listed_person.left_day_unknown
@@ -102,14 +104,14 @@ def _create_listed_people(
 
 
 def _update_listed_people(
-    listed: Mapping[int, ImportedPerson], homes: dict[int, Household | None], by: Viewer, now: datetime
+    listed: Mapping[int, ImportedPerson], households: dict[int, Household | None], by: Viewer, now: datetime
 ) -> None:
-    keys = list(listed)
+    person_ids = list(listed)
     old_household_ids: dict[Person, int | None] = {}  # of those who move
     returned = []
     replaced_values = []
-    for start in range(0, len(keys), BATCH):
-        for person in Person.objects.select_for_update(no_key=True).filter(pk__in=keys[start : start + BATCH]):
+    for start in range(0, len(person_ids), BATCH):
+        for person in Person.objects.select_for_update(no_key=True).filter(pk__in=person_ids[start : start + BATCH]):
             require_permission_at(by, "people.edit", person.place_path)
             if listed[person.pk].place.pk != person.place_id:
                 old_household_ids[person] = person.household_id
@@ -117,7 +119,7 @@ def _update_listed_people(
                 returned.append(person)
 
             before = former_values.read_tracked_values(person)
-            _copy_row_to_person(person, listed[person.pk], homes, now)
+            _copy_row_to_person(person, listed[person.pk], households, now)
             search.index_person(person)
             person.save(update_fields=[*UPDATED_FIELDS, *facts.list_detail_columns()])
             replaced_values += former_values.build_former_values(person, before, now=now, by_hand=False)
@@ -126,47 +128,58 @@ def _update_listed_people(
     for start in range(0, len(returned), BATCH):
         departures.record_return_of_departed_people(returned[start : start + BATCH], by=by, now=now)
 
-    stated = {key for key, listed_person in listed.items() if "relation" in dict(listed_person.particulars)}
-    _forget_relations_to_former_heads(old_household_ids, stated)
+    ids_with_relation = {
+        person_id for person_id, listed_person in listed.items() if "relation" in dict(listed_person.particulars)
+    }
+    _forget_relations_to_former_heads(old_household_ids, ids_with_relation)
     reviews.review_households(old_household_ids.values(), now)
     reviews.review_households_of_newcomers((person.household_id for person in [*old_household_ids, *returned]), now)
 
-    moved = [str(person.uuid) for person in old_household_ids]
-    for start in range(0, len(moved), BATCH):
-        publish_event(PeopleMoved(tuple(moved[start : start + BATCH]), now))
+    moved_uuids = [str(person.uuid) for person in old_household_ids]
+    for start in range(0, len(moved_uuids), BATCH):
+        publish_event(PeopleMoved(tuple(moved_uuids[start : start + BATCH]), now))
 
 
-def _forget_relations_to_former_heads(old_household_ids: Mapping[Person, int | None], stated: Collection[int]) -> None:
-    """Clear the relation of each mover for whom the list states none, unless her household moved as a whole."""
+def _forget_relations_to_former_heads(
+    old_household_ids: Mapping[Person, int | None], ids_with_relation: Collection[int]
+) -> None:
+    """Clear the relation of each mover for whom the list states none, unless the household moved as a whole."""
     companions = defaultdict(set)
     for person, old_household_id in old_household_ids.items():
         companions[old_household_id, person.household_id].add(person.pk)
 
-    for (old_household_id, household_id), keys in companions.items():
+    for (old_household_id, household_id), mover_ids in companions.items():
         if old_household_id is None:
             continue
-        others = list_current_residents().filter(household__in=[old_household_id, household_id]).exclude(pk__in=keys)
+        others = (
+            list_current_residents().filter(household__in=[old_household_id, household_id]).exclude(pk__in=mover_ids)
+        )
         if others.exists():
-            Person.objects.filter(pk__in=keys.difference(stated)).update(relation="")
+            Person.objects.filter(pk__in=mover_ids.difference(ids_with_relation)).update(relation="")
 
 
-def _copy_row_to_person(person: Person, row: ImportedPerson, homes: dict[int, Household | None], now: datetime) -> None:
+def _copy_row_to_person(
+    person: Person, row: ImportedPerson, households: dict[int, Household | None], now: datetime
+) -> None:
     if row.name or not person.name:
         person.name = clean_place_name(row.name, LONGEST_NAME)
         person.name_key = build_name_key(person.name)
     person.phone = phones.clean_phone_number(row.phone) or person.phone
+
     person.birth_year = clean_birth_year(row.birth_year, now) or person.birth_year
     if person.birth_date and person.birth_date.year != person.birth_year:
         person.birth_date = None
-    for name, value in row.particulars:
-        setattr(person, name, value)
+    for column, value in row.particulars:
+        setattr(person, column, value)
     if person.birth_date:
         person.birth_year = person.birth_date.year
+
     if row.source_key:
         person.source_key = collapse_whitespace(row.source_key)[:80]
         person.source_list = row.source_list
+
     person.left_on = person.left_noted_at = None
     if person.place_id != row.place.pk:
         person.place = row.place
         person.place_path = row.place.path
-        person.household = homes.get(row.place.pk)
+        person.household = households.get(row.place.pk)

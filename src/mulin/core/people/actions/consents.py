@@ -23,8 +23,8 @@ LONGEST_WORDING = 300
 
 
 def _require_self_or_editor(by: Viewer, person: Person) -> None:
-    own = bool(by.person) and by.person == str(person.uuid)
-    if not own and by.ref != gate.SYSTEM.ref and not gate.has_permission(by, "people.edit", person):
+    is_self = bool(by.person) and by.person == str(person.uuid)
+    if not is_self and by.ref != gate.SYSTEM.ref and not gate.has_permission(by, "people.edit", person):
         raise Http404
 
 
@@ -44,30 +44,37 @@ def record_consent(
     withdrawn is returned unchanged.
     """
     _require_self_or_editor(by, person)
-    sentence = collapse_whitespace(wording)
-    about = collapse_whitespace(subject)
+    clean_wording = collapse_whitespace(wording)
+    clean_subject = collapse_whitespace(subject)
     if purpose not in Purpose.values:
         raise Refusal(_("授权内容无效，请重新选择。"))
-    if not sentence or len(sentence) > LONGEST_WORDING:
+    if not clean_wording or len(clean_wording) > LONGEST_WORDING:
         raise Refusal(_("请填写本人同意的内容，最多 300 个字。"))
-    if len(about) > 40:
+    if len(clean_subject) > 40:
         raise Refusal(_("请填写授权所涉事项的编号。"))
+
     with transaction.atomic():
         Person.objects.select_for_update(no_key=True).get(pk=person.pk)
-        known = load_person_consent_data(person)
-        day = to_local_date(now)
-        if given_by is not None and not consent.may_act_as_delegate(known, str(given_by.uuid), purpose, day):
+        consent_facts = load_person_consent_data(person)
+        today = to_local_date(now)
+        if given_by is not None and not consent.may_act_as_delegate(consent_facts, str(given_by.uuid), purpose, today):
             raise Refusal(_("%(name)s 未获委托，不能代为同意此项，请先登记委托代办。") % {"name": given_by.name})
-        if given_by is None and consent.may_be_under_14(known.birth_year, day, known.birth_date):
+        if given_by is None and consent.may_be_under_14(consent_facts.birth_year, today, consent_facts.birth_date):
             raise Refusal(_("未满十四周岁须由监护人同意，请先将监护人登记为受托人。"))
-        standing = Consent.objects.filter(
-            person=person, purpose=purpose, subject=about, wording=sentence, given_by=given_by, withdrawn_at=None
-        ).first()
-        return standing or Consent.objects.create(
+
+        existing = Consent.objects.filter(
             person=person,
             purpose=purpose,
-            subject=about,
-            wording=sentence,
+            subject=clean_subject,
+            wording=clean_wording,
+            given_by=given_by,
+            withdrawn_at=None,
+        ).first()
+        return existing or Consent.objects.create(
+            person=person,
+            purpose=purpose,
+            subject=clean_subject,
+            wording=clean_wording,
             given_at=now,
             given_by=given_by,
             recorded_by=by.ref,
@@ -79,18 +86,21 @@ def record_consents_in_bulk(*, people: Sequence[Person], purpose: str, wording: 
 
     Refused if any of them is under 14: a guardian's consent is recorded one person at a time.
     """
-    sentence = collapse_whitespace(wording)
-    day = to_local_date(now)
+    clean_wording = collapse_whitespace(wording)
+    today = to_local_date(now)
     if purpose not in Purpose.values:
         raise Refusal(_("授权内容无效，请重新选择。"))
-    if not sentence or len(sentence) > LONGEST_WORDING:
+    if not clean_wording or len(clean_wording) > LONGEST_WORDING:
         raise Refusal(_("请填写本人同意的内容，最多 300 个字。"))
+
     for person in people:
         _require_self_or_editor(by, person)
-        if consent.may_be_under_14(person.birth_year, day, person.birth_date):
+        if consent.may_be_under_14(person.birth_year, today, person.birth_date):
             raise Refusal(_("未满十四周岁须由监护人同意，请先将监护人登记为受托人。"))
+
     Consent.objects.bulk_create(
-        Consent(person=person, purpose=purpose, wording=sentence, given_at=now, recorded_by=by.ref) for person in people
+        Consent(person=person, purpose=purpose, wording=clean_wording, given_at=now, recorded_by=by.ref)
+        for person in people
     )
 
 
@@ -101,12 +111,14 @@ def withdraw_consent(*, person: Person, purpose: str, by: Viewer, now: datetime,
     consent was given elsewhere (on a paper slip).
     """
     _require_self_or_editor(by, person)
-    about = None if subject is None else collapse_whitespace(subject)
+    clean_subject = None if subject is None else collapse_whitespace(subject)
+
     with transaction.atomic():
-        rows = Consent.objects.filter(person=person, purpose=purpose, withdrawn_at=None)
-        if about is not None:
-            rows = rows.filter(subject=about)
-        count = rows.update(withdrawn_at=now)
+        consents = Consent.objects.filter(person=person, purpose=purpose, withdrawn_at=None)
+        if clean_subject is not None:
+            consents = consents.filter(subject=clean_subject)
+        count = consents.update(withdrawn_at=now)
+
         # Published even if no row changed: an app may hold a consent of its own for this purpose.
-        publish_event(ConsentWithdrawn(str(person.uuid), purpose, about or "", by.ref, now))
+        publish_event(ConsentWithdrawn(str(person.uuid), purpose, clean_subject or "", by.ref, now))
     return count

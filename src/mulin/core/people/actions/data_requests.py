@@ -72,22 +72,27 @@ class Correction:
 
 
 def _require_identity_proof(person: Person, proof: str, delegate: Person | None, by: Viewer, now: datetime) -> None:
-    own = bool(by.person) and by.person == str(person.uuid)
-    if proof not in Proof.values or (own and proof != Proof.CARD):
+    is_self = bool(by.person) and by.person == str(person.uuid)
+    if proof not in Proof.values or (is_self and proof != Proof.CARD):
         raise Refusal(_("请选择身份核验方式。"))
-    day = to_local_date(now)
-    known = load_person_consent_data(person)
+
+    today = to_local_date(now)
+    consent_facts = load_person_consent_data(person)
     if (proof == Proof.DELEGATE) != (delegate is not None):
         raise Refusal(_("由受托人办理的，请选择受托人；本人办理的，无需选择。"))
-    if delegate is not None and not consent.may_act_as_delegate(known, str(delegate.uuid), RIGHTS, day):
+    if delegate is not None and not consent.may_act_as_delegate(consent_facts, str(delegate.uuid), RIGHTS, today):
         raise Refusal(_("%(name)s 目前未获委托办理此项，请先登记委托代办。") % {"name": delegate.name})
-    if delegate is None and proof != Proof.KIN and consent.may_be_under_14(known.birth_year, day, known.birth_date):
+    if (
+        delegate is None
+        and proof != Proof.KIN
+        and consent.may_be_under_14(consent_facts.birth_year, today, consent_facts.birth_date)
+    ):
         raise Refusal(_("未满十四周岁须由监护人申请，请先将监护人登记为受托人。"))
 
 
 def _require_self_or_editor(by: Viewer, person: Person) -> None:
-    own = bool(by.person) and by.person == str(person.uuid)
-    if not own and not gate.has_permission(by, "people.edit", person):
+    is_self = bool(by.person) and by.person == str(person.uuid)
+    if not is_self and not gate.has_permission(by, "people.edit", person):
         raise Http404
 
 
@@ -111,24 +116,27 @@ def create_data_request(
     if (kind == Kind.CORRECTION) != (wrong is not None):
         raise Refusal(_("请填写更正项目和正确内容。"))
     _require_identity_proof(person, proof, delegate, by, now)
-    said = _clean_correction(wrong).to_json() if wrong else collapse_whitespace(note)[:LONGEST]
-    own = by.person == str(person.uuid)
-    with write_to_register(by=by, now=now, on_behalf_of="" if own else str(person.uuid)) as writer:
-        earlier = idempotency.claim_form_token(key, now=now)
-        if earlier is not None:
-            return DataRequest.objects.select_related("thread").get(uuid=earlier)
-        home = find_community_of_path(person.place_path)
-        due = to_local_date(now) + timedelta(days=ANSWER_DAYS)
+
+    text = _clean_correction(wrong).to_json() if wrong else collapse_whitespace(note)[:LONGEST]
+    is_self = by.person == str(person.uuid)
+    with write_to_register(by=by, now=now, on_behalf_of="" if is_self else str(person.uuid)) as writer:
+        earlier_uuid = idempotency.claim_form_token(key, now=now)
+        if earlier_uuid is not None:
+            return DataRequest.objects.select_related("thread").get(uuid=earlier_uuid)
+
+        community = find_community_of_path(person.place_path)
+        due_on = to_local_date(now) + timedelta(days=ANSWER_DAYS)
         thread = writer.open_thread(
             kind=KIND,
-            place_code=home.code if home else person.place_path.split("/")[0],
+            place_code=community.code if community else person.place_path.split("/")[0],
             place_path=get_community_path(person.place_path) or person.place_path,
             state=State.OPEN,
             year=to_local_date(now).year,
             title="资料申请",
         )
-        words, reference = store_sealed_text(said) if said else (None, None)
-        row = DataRequest.objects.create(
+
+        words, reference = store_sealed_text(text) if text else (None, None)
+        data_request = DataRequest.objects.create(
             thread=thread,
             person=person,
             delegate=delegate,
@@ -138,9 +146,10 @@ def create_data_request(
             proof=proof,
             words=words,
             asked_at=now,
-            due_on=due,
+            due_on=due_on,
             recorded_by=by.ref,
         )
+
         writer.add_entry(
             thread,
             "rights.asked",
@@ -149,19 +158,21 @@ def create_data_request(
                 "channel": channel,
                 "proof": proof,
                 "delegate": str(delegate.uuid) if delegate else "",
-                "due": due.isoformat(),
+                "due": due_on.isoformat(),
                 "words": reference,
             },
         )
-        idempotency.store_form_token_result(key, str(row.uuid))
-    return row
+        idempotency.store_form_token_result(key, str(data_request.uuid))
+    return data_request
 
 
-def _clean_correction(wrong: Correction) -> Correction:
-    if wrong.field not in dict(FIELDS) or not collapse_whitespace(wrong.right):
+def _clean_correction(correction: Correction) -> Correction:
+    if correction.field not in dict(FIELDS) or not collapse_whitespace(correction.right):
         raise Refusal(_("请填写更正项目和正确内容。"))
     return Correction(
-        wrong.field, collapse_whitespace(wrong.wrong)[:LONGEST], collapse_whitespace(wrong.right)[:LONGEST]
+        correction.field,
+        collapse_whitespace(correction.wrong)[:LONGEST],
+        collapse_whitespace(correction.right)[:LONGEST],
     )
 
 
@@ -171,96 +182,110 @@ def _answer_open_request(
 ) -> Iterator[tuple[RegisterWriter, DataRequest]]:
     """Lock and yield an open data request of the given kind, and save it as answered when the block ends."""
     require_permission_at(by, verb, request.place_path)
+
     with write_to_register(by=by, now=now) as writer:
         writer.lock_thread(request.thread.number)
-        row = DataRequest.objects.select_related("thread", "words", "person__place").get(pk=request.pk)
-        if row.state != State.OPEN:
+        current = DataRequest.objects.select_related("thread", "words", "person__place").get(pk=request.pk)
+        if current.state != State.OPEN:
             raise Refusal(_("该申请已答复。"))
-        if row.person is None or (kind and row.kind != kind):
+        if current.person is None or (kind and current.kind != kind):
             raise Http404
-        writer.on_behalf_of = str(row.person.uuid)
-        yield writer, row
-        row.answered_at = now
-        row.answered_by = by.ref
-        row.save()
-        writer.update_thread(row.thread, state=row.state)
+
+        writer.on_behalf_of = str(current.person.uuid)
+        yield writer, current
+
+        current.answered_at = now
+        current.answered_by = by.ref
+        current.save()
+        writer.update_thread(current.thread, state=current.state)
 
 
 def grant_copy_request(*, request: DataRequest, by: Viewer, now: datetime) -> DataRequest:
     """Grant a request for a copy of personal data; the granting worker may print it for a limited time."""
-    with _answer_open_request(request, Kind.COPY, "people.edit", by, now) as (writer, row):
-        row.state = State.DONE
-        writer.add_entry(row.thread, "rights.given", {"proof": row.proof})
-    return row
+    with _answer_open_request(request, Kind.COPY, "people.edit", by, now) as (writer, current):
+        current.state = State.DONE
+        writer.add_entry(current.thread, "rights.given", {"proof": current.proof})
+    return current
 
 
 def grant_correction_request(*, request: DataRequest, by: Viewer, now: datetime) -> DataRequest:
     """Apply a requested correction through `update_person`; one of field "other" was already made by hand."""
-    with _answer_open_request(request, Kind.CORRECTION, "people.edit", by, now) as (writer, row):
-        wrong = Correction.from_request(row)
-        if wrong is None or row.person is None:
+    with _answer_open_request(request, Kind.CORRECTION, "people.edit", by, now) as (writer, current):
+        correction = Correction.from_request(current)
+        if correction is None or current.person is None:
             raise Http404
-        _apply_correction(row.person, wrong, by=by, now=now)
-        row.state = State.DONE
-        writer.add_entry(row.thread, "rights.corrected", {"field": wrong.field})
-    return row
+
+        _apply_correction(current.person, correction, by=by, now=now)
+        current.state = State.DONE
+        writer.add_entry(current.thread, "rights.corrected", {"field": correction.field})
+    return current
 
 
-def _apply_correction(person: Person, wrong: Correction, *, by: Viewer, now: datetime) -> None:
+def _apply_correction(person: Person, correction: Correction, *, by: Viewer, now: datetime) -> None:
     name = person.name
-    year = person.birth_year
+    birth_year = person.birth_year
     phone = None
     place: Place | None = None
-    if wrong.field == "name":
-        name = wrong.right
-    elif wrong.field == "birth_year":
-        if not wrong.right.isdecimal():
+
+    if correction.field == "name":
+        name = correction.right
+    elif correction.field == "birth_year":
+        if not correction.right.isdecimal():
             raise Refusal(_("出生年份请填写四位数字。"))
-        year = int(wrong.right)
-    elif wrong.field == "phone":
-        phone = wrong.right
-    elif wrong.field == "address":
-        home = find_community_of_path(person.place_path)
-        if home is None:
+        birth_year = int(correction.right)
+    elif correction.field == "phone":
+        phone = correction.right
+    elif correction.field == "address":
+        community = find_community_of_path(person.place_path)
+        if community is None:
             raise Refusal(_("未找到该居民所在的社区。"))
-        place = get_or_create_door(community=home, text=wrong.right, by=by, now=now)
+        place = get_or_create_door(community=community, text=correction.right, by=by, now=now)
     else:
         return
-    update_person(person=person, name=name, birth_year=year, phone=phone, place=place, by=by, now=now)
+
+    update_person(person=person, name=name, birth_year=birth_year, phone=phone, place=place, by=by, now=now)
 
 
 def refuse_data_request(*, request: DataRequest, reason: str, by: Viewer, now: datetime) -> DataRequest:
     """Refuse a data request with a written reason (Personal Information Protection Law, article 50)."""
-    why = collapse_whitespace(reason)[:LONGEST]
-    if not why:
+    clean_reason = collapse_whitespace(reason)[:LONGEST]
+    if not clean_reason:
         raise Refusal(_("请填写驳回理由。"))
-    with _answer_open_request(request, "", "people.edit", by, now) as (writer, row):
-        row.reason, reference = store_sealed_text(why)
-        row.state = State.REFUSED
-        writer.add_entry(row.thread, "rights.refused", {"reason": reference})
-    return row
+
+    with _answer_open_request(request, "", "people.edit", by, now) as (writer, current):
+        current.reason, reference = store_sealed_text(clean_reason)
+        current.state = State.REFUSED
+        writer.add_entry(current.thread, "rights.refused", {"reason": reference})
+    return current
 
 
 def grant_erasure_request(*, request: DataRequest, by: Viewer, now: datetime) -> list[AppErasureResult]:
     """Erase a person's data in every app, and record how many rows had to be kept and why."""
-    with _answer_open_request(request, Kind.ERASURE, "people.erase", by, now) as (writer, row):
-        person = row.person
+    with _answer_open_request(request, Kind.ERASURE, "people.erase", by, now) as (writer, current):
+        person = current.person
         if person is None:
             raise Http404
-        done = erase_person(person=person, by=by, now=now)
-        row.person = row.delegate = None
-        if row.words is not None:
-            row.words.refresh_from_db()
-        row.state = State.DONE
-        row.result = json.dumps(
+
+        erasures = erase_person(person=person, by=by, now=now)
+        current.person = current.delegate = None
+        if current.words is not None:
+            current.words.refresh_from_db()
+
+        current.state = State.DONE
+        current.result = json.dumps(
             [
-                {"part": each.holding.name, "gone": each.done.gone, "kept": [list(pair) for pair in each.done.kept]}
-                for each in done
-                if each.done.gone or each.done.kept
+                {
+                    "part": erasure.holding.name,
+                    "gone": erasure.done.gone,
+                    "kept": [list(pair) for pair in erasure.done.kept],
+                }
+                for erasure in erasures
+                if erasure.done.gone or erasure.done.kept
             ],
             ensure_ascii=False,
         )
-        gone = sum(each.done.gone for each in done)
-        kept = sum(count for each in done for count, _why in each.done.kept)
-        writer.add_entry(row.thread, "rights.erased", {"gone": gone, "kept": kept})
-    return done
+
+        erased_count = sum(erasure.done.gone for erasure in erasures)
+        kept_count = sum(count for erasure in erasures for count, _reason in erasure.done.kept)
+        writer.add_entry(current.thread, "rights.erased", {"gone": erased_count, "kept": kept_count})
+    return erasures

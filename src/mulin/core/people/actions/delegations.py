@@ -47,18 +47,19 @@ def create_delegation(
 ) -> Delegation:
     """Record that one person may act for another, for the given purposes and dates."""
     require_permission_at(by, "people.edit", principal.place_path)
-    known = [code for code, _label in DELEGABLE_PURPOSES]
-    wanted = set(purposes)
+    delegable = [code for code, _label in DELEGABLE_PURPOSES]
+    chosen = set(purposes)
     if principal.pk == delegate.pk:
         raise Refusal(_("不能委托本人。"))
-    if not wanted or not wanted <= set(known):
+    if not chosen or not chosen <= set(delegable):
         raise Refusal(_("请选择委托事项。"))
     validate_date_range(starts_on, ends_on)
+
     fill_vacancy(build_delegate_vacancy_key(principal))
     return Delegation.objects.create(
         principal=principal,
         delegate=delegate,
-        purposes=",".join(code for code in known if code in wanted),
+        purposes=",".join(code for code in delegable if code in chosen),
         starts_on=starts_on,
         ends_on=ends_on,
         recorded_by=by.ref,
@@ -68,12 +69,14 @@ def create_delegation(
 def end_delegation(*, delegation: Delegation, by: Viewer, now: datetime, on: date | None = None) -> Delegation:
     """End a delegation on the given day: by default today, or its first day if it has not begun."""
     require_permission_at(by, "people.edit", delegation.principal.place_path)
+
     with transaction.atomic():
-        row = Delegation.objects.select_for_update(of=("self",)).select_related("principal").get(pk=delegation.pk)
-        day = on or max(to_local_date(now), row.starts_on)
-        if row.ends_on is not None and row.ends_on <= day:
+        current = Delegation.objects.select_for_update(of=("self",)).select_related("principal").get(pk=delegation.pk)
+        last_day = on or max(to_local_date(now), current.starts_on)
+        if current.ends_on is not None and current.ends_on <= last_day:
             raise Refusal(_("该委托已终止。"))
-        validate_date_range(row.starts_on, day)
-        row.ends_on = day
-        row.save(update_fields=["ends_on"])
-    return row
+        validate_date_range(current.starts_on, last_day)
+
+        current.ends_on = last_day
+        current.save(update_fields=["ends_on"])
+    return current

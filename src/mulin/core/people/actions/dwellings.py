@@ -37,8 +37,8 @@ def _find_registered_owner(door: Place, name: str, phone: str) -> Person | None:
             return True
         return bool(person.place_id == door.pk or (person.is_owner and not digits))
 
-    fitting = list(filter(is_meant, namesakes))
-    return fitting[0] if len(fitting) == 1 else None
+    matches = list(filter(is_meant, namesakes))
+    return matches[0] if len(matches) == 1 else None
 
 
 def _get_or_create_owner(dwelling: Dwelling, owner: GuestDetails, now: datetime) -> Person | None:
@@ -53,7 +53,7 @@ def _get_or_create_owner(dwelling: Dwelling, owner: GuestDetails, now: datetime)
     if person is None:
         return guests.get_or_create_guest(name=owner.name, phone=phone, place_path=dwelling.door.path, now=now)
 
-    # A resident's own number is changed only on her record.
+    # A resident's own number is changed only on the resident's record.
     if phone and (person.guest or not person.phone):
         person.phone = phone
         person.save(update_fields=["phone"])
@@ -78,7 +78,7 @@ def update_dwelling(
     require(use in {None, "", *DoorUse.values}, _("请从列表中选择。"))
 
     with transaction.atomic():
-        Place.objects.select_for_update(no_key=True).get(pk=door.pk)  # two workers, one row
+        Place.objects.select_for_update(no_key=True).get(pk=door.pk)  # so that two workers cannot both create the row
         dwelling = Dwelling.objects.filter(door=door).first() or Dwelling(door=door)
         if use is not None:
             dwelling.use = use

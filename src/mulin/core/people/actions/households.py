@@ -35,17 +35,20 @@ LONGEST_NUMBER = 40
 
 
 def _lock_current_residents(people: Iterable[Person], by: Viewer) -> list[Person]:
-    """Lock and reload residents, refusing if one of them has moved, left or been merged since she was read."""
+    """Lock and reload residents, refusing if one of them has moved, left or been merged since being read."""
     homes = {person.pk: (person.place_id, person.household_id) for person in people}
-    rows = list(Person.records.select_for_update(no_key=True).filter(pk__in=homes).order_by("pk"))
-    for row in rows:
-        require_permission_at(by, "people.edit", row.place_path)
+    residents = list(Person.records.select_for_update(no_key=True).filter(pk__in=homes).order_by("pk"))
+    for resident in residents:
+        require_permission_at(by, "people.edit", resident.place_path)
 
     is_current = all(
-        not row.left_on and not row.merged_into_id and (row.place_id, row.household_id) == homes[row.pk] for row in rows
+        not resident.left_on
+        and not resident.merged_into_id
+        and (resident.place_id, resident.household_id) == homes[resident.pk]
+        for resident in residents
     )
-    require(is_current and len(rows) == len(homes), _("该户成员已有变动，请刷新页面。"))
-    return rows
+    require(is_current and len(residents) == len(homes), _("该户成员已有变动，请刷新页面。"))
+    return residents
 
 
 def require_single_head(relations: Iterable[str]) -> None:
@@ -74,19 +77,19 @@ def move_household_members(
         require_permission_at(by, "people.edit", to.path)
 
     with transaction.atomic():
-        rows = _lock_current_residents(people, by)
-        old_community = get_community_path(rows[0].place_path)
-        old_households = {row.household for row in rows if row.household}
-        hosts = list_current_residents().filter(household=joins).exclude(pk__in=[row.pk for row in rows])
+        movers = _lock_current_residents(people, by)
+        old_community = get_community_path(movers[0].place_path)
+        old_households = {mover.household for mover in movers if mover.household}
+        hosts = list_current_residents().filter(household=joins).exclude(pk__in=[mover.pk for mover in movers])
         require_single_head([*relations.values(), *(hosts.values_list("relation", flat=True) if joins else ())])
 
         household = joins or _get_or_create_empty_household(to)
-        relocate_people(rows, to, household, relations, now)
+        relocate_people(movers, to, household, relations, now)
         for old_household in old_households - {household}:
             _close_emptied_household(old_household, None if joins else household)
 
-        for row in rows if to.kind in COMMUNITIES and to.path != old_community else ():
-            reviews.open_review(row, RecordReview.Reason.ARRIVED, old_community, now)
+        for mover in movers if to.kind in COMMUNITIES and to.path != old_community else ():
+            reviews.open_review(mover, RecordReview.Reason.ARRIVED, old_community, now)
 
 
 def _get_or_create_empty_household(place: Place) -> Household | None:
@@ -145,7 +148,7 @@ def close_record_review(*, review: RecordReview, by: Viewer, now: datetime) -> N
 
 
 def request_record_handover(*, person: Person, to: Place, by: Viewer, now: datetime) -> None:
-    """Ask the community that holds a resident's record to check whether she has moved to the actor's."""
+    """Ask the community that holds a resident's record to check whether the resident has moved to the actor's."""
     require_permission_at(by, "people.edit", to.path)
     with transaction.atomic():
         reviews.open_review(person, RecordReview.Reason.CLAIMED, get_community_path(to.path), now)

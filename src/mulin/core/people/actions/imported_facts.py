@@ -20,38 +20,45 @@ BATCH = 500
 UPDATED_FIELDS = ["value", "starts_on", "ends_on", "checked_on", "checked_by", "check_due_on"]
 
 
-def _require_sensitive_data_permission(keys: Iterable[int], by: Viewer) -> None:
-    for path in Person.records.filter(pk__in=set(keys)).values_list("place_path", flat=True).distinct():
+def _require_sensitive_data_permission(person_ids: Iterable[int], by: Viewer) -> None:
+    for path in Person.records.filter(pk__in=set(person_ids)).values_list("place_path", flat=True).distinct():
         require_permission_at(by, SENSITIVE, path)
 
 
 def _record_replaced_mark_values(marks: Sequence[Mark], now: datetime) -> None:
     """Remember what stored marks said, so that a still older list does not bring it back."""
-    former = []
+    replaced_values = []
     for mark in Mark.objects.in_bulk([mark.pk for mark in marks if mark.pk]).values():
         field = former_values.get_mark_field(mark.kind)
         value = former_values.encode_former_value(field, mark.value)
-        former.append(FormerValue(person_id=mark.person_id, field=field, value=value, replaced_at=now, by_hand=False))
-    FormerValue.objects.bulk_create(former, batch_size=BATCH)
+        replaced_values.append(
+            FormerValue(person_id=mark.person_id, field=field, value=value, replaced_at=now, by_hand=False)
+        )
+    FormerValue.objects.bulk_create(replaced_values, batch_size=BATCH)
 
 
 def save_imported_id_numbers_and_marks(
     *, numbers: Mapping[int, str], marks: Sequence[Mark], by: Viewer, now: datetime
 ) -> list[IdentityNumber | Mark]:
-    """Store imported identity numbers and new or changed resident tags (marks); return the new rows."""
+    """Store imported identity numbers and new or changed marks; return the new rows."""
     _require_sensitive_data_permission([*numbers, *(mark.person_id for mark in marks)], by)
-    rows = [
-        encryption.encrypt_identity_number(IdentityNumber(person_id=key, recorded_at=now, recorded_by=by.ref), number)
-        for key, number in numbers.items()
+
+    identity_numbers = [
+        encryption.encrypt_identity_number(
+            IdentityNumber(person_id=person_id, recorded_at=now, recorded_by=by.ref), number
+        )
+        for person_id, number in numbers.items()
     ]
-    new = [mark for mark in marks if mark.pk is None]
+    new_marks = [mark for mark in marks if mark.pk is None]
+
     with transaction.atomic():
-        IdentityNumber.objects.filter(person__in=list(numbers)).delete()  # those whose key is lost
-        IdentityNumber.objects.bulk_create(rows, batch_size=BATCH)
+        IdentityNumber.objects.filter(person__in=list(numbers)).delete()  # old ones whose encryption key is lost
+        IdentityNumber.objects.bulk_create(identity_numbers, batch_size=BATCH)
+
         _record_replaced_mark_values(marks, now)
         Mark.objects.bulk_update([mark for mark in marks if mark.pk], UPDATED_FIELDS, batch_size=BATCH)
-        Mark.objects.bulk_create(new, batch_size=BATCH)
-    return [*rows, *new]
+        Mark.objects.bulk_create(new_marks, batch_size=BATCH)
+    return [*identity_numbers, *new_marks]
 
 
 def delete_imported_id_numbers_and_marks(
@@ -60,14 +67,14 @@ def delete_imported_id_numbers_and_marks(
     by: Viewer,
     now: datetime,  # noqa: ARG001
 ) -> None:
-    """Delete the identity numbers, or the resident tags (marks), that an import created."""
+    """Delete the identity numbers, or the marks, that an import created."""
     _require_sensitive_data_permission((row.person_id for row in rows), by)
     if rows:
         type(rows[0]).objects.filter(pk__in=[row.pk for row in rows]).delete()
 
 
 def restore_resident_mark_before_import(*, mark: Mark, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:  # noqa: ARG001
-    """Restore the fields of a resident's tag (mark) to the values they had before an import changed them."""
+    """Restore the fields of a resident's mark to the values they had before an import changed them."""
     _require_sensitive_data_permission([mark.person_id], by)
     try:
         with transaction.atomic():

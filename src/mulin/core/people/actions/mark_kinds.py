@@ -25,9 +25,16 @@ LONGEST_PERIOD = 60  # months
 
 def _validate_resident_mark_kind_name(name: str, path: str, by: Viewer) -> None:
     require_mark_not_duplicating_field(name)
-    others = MarkKind.objects.filter(retired_at=None).values_list("name", "place_path")
-    near = {build_name_key(other) for other, at in others if at.startswith(path) or path.startswith(at)}
-    taken = build_name_key(name) in near or facts.find_fact_by_heading(name, facts.list_facts(by, path, internal=True))
+
+    kinds_in_use = MarkKind.objects.filter(retired_at=None).values_list("name", "place_path")
+    names_in_use = {
+        build_name_key(other_name)
+        for other_name, other_path in kinds_in_use
+        if other_path.startswith(path) or path.startswith(other_path)
+    }
+    taken = build_name_key(name) in names_in_use or facts.find_fact_by_heading(
+        name, facts.list_facts(by, path, internal=True)
+    )
     require(not taken, _("“%(name)s”已存在，无需重复添加。") % {"name": name})
 
 
@@ -42,26 +49,29 @@ def propose_resident_mark_kind(
     now: datetime,
     type: str = MarkKind.Type.FLAG,  # noqa: A002 - the name of the column
 ) -> MarkKind:
-    """Propose a kind of resident tag (mark) for a community or the sub-district; it is unusable until approved."""
+    """Propose a kind of mark for a community or the sub-district; it is unusable until approved."""
     require_permission_at(by, SENSITIVE, place.path)
+
     name = clean_unencrypted_text(name, LONGEST_NAME)
     purpose = clean_unencrypted_text(purpose, 200)
     ground = clean_unencrypted_text(ground, 200)
-    # the notice adds the full stop
+    # The privacy notice adds its own full stop.
     purpose = purpose.rstrip("。.")
     ground = ground.rstrip("。.")
+
     require(name and purpose and ground, _("请填写名称、用途和依据，这些内容将写入隐私说明。"))
     require(type in MarkKind.Type.values, _("请从列表中选择。"))
     require(1 <= months <= LONGEST_PERIOD, _("核实周期须为 1 至 %(most)s 个月。") % {"most": LONGEST_PERIOD})
     require_no_forbidden_topic(name)
     require_no_forbidden_topic(purpose)
+
     with transaction.atomic():
-        Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # one of two presses proposes it
+        Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # so that a double click proposes it once
         _validate_resident_mark_kind_name(name, place.path, by)
-        key = uuid4()
+        uuid = uuid4()
         return MarkKind.objects.create(
-            uuid=key,
-            code=f"own{key.hex}",
+            uuid=uuid,
+            code=f"own{uuid.hex}",
             place_path=place.path,
             name=name,
             type=type,
@@ -78,7 +88,7 @@ def add_resident_column(
 ) -> MarkKind:
     """Add a column with one of the ready-made purposes to a community's roll; it can be used at once.
 
-    A secretary is asked to review a column that a worker has named herself.
+    A secretary is asked to review a column whose name the worker typed.
     """
     require_permission_at(by, SENSITIVE, place.path)
     require(purpose in PURPOSES, _("请从列表中选择。"))
@@ -104,30 +114,31 @@ def add_resident_column(
 
 
 def _lock_resident_mark_kind(kind: MarkKind) -> MarkKind:
-    row = MarkKind.objects.select_for_update().filter(pk=kind.pk, retired_at=None).first()
-    if row is None:
+    current = MarkKind.objects.select_for_update().filter(pk=kind.pk, retired_at=None).first()
+    if current is None:
         raise Refusal(_("该标签已撤回、驳回或停用。"))
-    return row
+    return current
 
 
 def approve_resident_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> None:
-    """Approve a kind of resident tag (mark) that another worker proposed, adding it to the privacy notice."""
+    """Approve a kind of mark that another worker proposed, adding it to the privacy notice."""
     require_permission_at(by, APPROVE, kind.place_path)
     with transaction.atomic():
-        row = _lock_resident_mark_kind(kind)
-        require(row.proposed_by != by.ref, _("本人提交的标签须由其他社区书记或街道办审核。"))
-        if not row.approved_by:
-            row.approved_at = row.approved_at or now
-            row.approved_by = by.ref
-            row.save(update_fields=["approved_at", "approved_by"])
+        current = _lock_resident_mark_kind(kind)
+        require(current.proposed_by != by.ref, _("本人提交的标签须由其他社区书记或街道办审核。"))
+        if not current.approved_by:
+            current.approved_at = current.approved_at or now
+            current.approved_by = by.ref
+            current.save(update_fields=["approved_at", "approved_by"])
 
 
 def retire_resident_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> int:
-    """Decline, withdraw or retire a kind of resident tag (mark), delete its tags and return how many."""
+    """Decline, withdraw or retire a kind of mark, delete its marks and return how many."""
     with transaction.atomic():
-        row = _lock_resident_mark_kind(kind)
-        is_own_proposal = not row.approved_by and row.proposed_by == by.ref
-        require_permission_at(by, SENSITIVE if is_own_proposal else APPROVE, row.place_path)
-        row.retired_at = now
-        row.save(update_fields=["retired_at"])
-        return Mark.objects.filter(kind=row.code).delete()[0]
+        current = _lock_resident_mark_kind(kind)
+        is_own_proposal = not current.approved_by and current.proposed_by == by.ref
+        require_permission_at(by, SENSITIVE if is_own_proposal else APPROVE, current.place_path)
+
+        current.retired_at = now
+        current.save(update_fields=["retired_at"])
+        return Mark.objects.filter(kind=current.code).delete()[0]

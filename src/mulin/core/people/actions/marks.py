@@ -24,7 +24,7 @@ LONGEST_VALUE = 200
 
 
 def clean_resident_mark_detail(kind: MarkKind, text: str) -> str:
-    """Validate and normalise the detail text of a tag (mark) on a resident's record."""
+    """Validate and normalise the detail text of a mark on a resident's record."""
     value = clean_unencrypted_text(text, LONGEST_VALUE)
     require_no_forbidden_topic(value)
     if kind.type == MarkKind.Type.PHONE:
@@ -34,7 +34,7 @@ def clean_resident_mark_detail(kind: MarkKind, text: str) -> str:
 
 
 def set_resident_mark_reviewed(mark: Mark, kind: MarkKind, viewer: Viewer, today: date) -> None:
-    """Record that a resident's tag (mark) was reviewed today and set its next review date; the caller saves."""
+    """Record that a resident's mark was reviewed today and set its next review date; the caller saves."""
     mark.checked_on = today
     mark.checked_by = viewer.ref
     mark.check_due_on = add_months(today, kind.months)
@@ -45,18 +45,18 @@ def _validate_date_order(starts_on: date | None, ends_on: date | None) -> None:
 
 
 def _lock_person_and_reload_mark(mark: Mark, by: Viewer) -> Mark:
-    """Reload a resident's tag (mark) with the person locked, so that two workers cannot add two of one kind."""
+    """Reload a resident's mark with the person locked, so that two workers cannot add two of one kind."""
     require_permission_at(
         by, SENSITIVE, Person.records.select_for_update(no_key=True).get(pk=mark.person_id).place_path
     )
-    row = Mark.objects.filter(pk=mark.pk).first()
-    if row is None:
+    current = Mark.objects.filter(pk=mark.pk).first()
+    if current is None:
         raise Refusal(_("该标签已删除。"))
-    return row
+    return current
 
 
 def _refuse_duplicate_resident_mark(mark: Mark, kind: MarkKind, today: date) -> None:
-    """Refuse a resident's tag (mark) if the person has another of the same kind and neither has ended."""
+    """Refuse a resident's mark if the person has another of the same kind and neither has ended."""
     running = Q(ends_on=None) | Q(ends_on__gte=today)
     if mark.ends_on is None or mark.ends_on >= today:
         others = Mark.objects.filter(running, person=mark.person_id, kind=mark.kind).exclude(pk=mark.pk)
@@ -86,19 +86,25 @@ def add_resident_mark(
     starts_on: date | None = None,
     ends_on: date | None = None,
 ) -> Mark:
-    """Add a tag (mark) to a resident's record; its kind must be in use where the person lives."""
+    """Add a mark to a resident's record; its kind must be in use where the person lives."""
     with transaction.atomic():
-        row = Person.records.select_for_update(no_key=True).get(pk=person.pk)
+        resident = Person.records.select_for_update(no_key=True).get(pk=person.pk)
         today = to_local_date(now)
-        require_permission_at(by, SENSITIVE, row.place_path)
-        require(row.merged_into_id is None, _("该档案已合并或删除，请刷新页面。"))
-        known = _get_kind_in_use(kind, row)
+        require_permission_at(by, SENSITIVE, resident.place_path)
+        require(resident.merged_into_id is None, _("该档案已合并或删除，请刷新页面。"))
+
+        mark_kind = _get_kind_in_use(kind, resident)
         _validate_date_order(starts_on, ends_on)
         mark = Mark(
-            person=row, kind=kind, value=clean_resident_mark_detail(known, value), starts_on=starts_on, ends_on=ends_on
+            person=resident,
+            kind=kind,
+            value=clean_resident_mark_detail(mark_kind, value),
+            starts_on=starts_on,
+            ends_on=ends_on,
         )
-        _refuse_duplicate_resident_mark(mark, known, today)
-        set_resident_mark_reviewed(mark, known, by, today)
+        _refuse_duplicate_resident_mark(mark, mark_kind, today)
+
+        set_resident_mark_reviewed(mark, mark_kind, by, today)
         mark.save()
         _record_mark_correction(mark, now)
     return mark
@@ -107,56 +113,59 @@ def add_resident_mark(
 def update_resident_mark(
     *, mark: Mark, value: str, starts_on: date | None, ends_on: date | None, by: Viewer, now: datetime
 ) -> Mark:
-    """Update the detail and dates of a resident's tag (mark), which may end or reopen it; counts as a review."""
+    """Update the detail and dates of a resident's mark, which may end or reopen it; counts as a review."""
     with transaction.atomic():
-        row = _lock_person_and_reload_mark(mark, by)
+        current = _lock_person_and_reload_mark(mark, by)
         kind = get_resident_mark_kinds_by_code()[mark.kind]
         today = to_local_date(now)
         _validate_date_order(starts_on, ends_on)
-        row.value = clean_resident_mark_detail(kind, value)
-        row.starts_on = starts_on
-        row.ends_on = ends_on
-        _refuse_duplicate_resident_mark(row, kind, today)
-        set_resident_mark_reviewed(row, kind, by, today)
-        row.save()
-        _record_mark_correction(row, now)
-    return row
+
+        current.value = clean_resident_mark_detail(kind, value)
+        current.starts_on = starts_on
+        current.ends_on = ends_on
+        _refuse_duplicate_resident_mark(current, kind, today)
+
+        set_resident_mark_reviewed(current, kind, by, today)
+        current.save()
+        _record_mark_correction(current, now)
+    return current
 
 
 def confirm_resident_marks_still_true(*, marks: Sequence[Mark], by: Viewer, now: datetime) -> None:
-    """Record that these tags (marks) on residents' records were reviewed and are still true."""
-    rows = list(Mark.objects.filter(pk__in=[one.pk for one in marks]).select_related("person"))
+    """Record that these marks on residents' records were reviewed and are still true."""
+    current_marks = list(Mark.objects.filter(pk__in=[mark.pk for mark in marks]).select_related("person"))
     kinds = get_resident_mark_kinds_by_code()
-    for row in rows:
-        require_permission_at(by, SENSITIVE, row.person.place_path)
-        set_resident_mark_reviewed(row, kinds[row.kind], by, to_local_date(now))
-    Mark.objects.bulk_update(rows, ["checked_on", "checked_by", "check_due_on"])
+    for current in current_marks:
+        require_permission_at(by, SENSITIVE, current.person.place_path)
+        set_resident_mark_reviewed(current, kinds[current.kind], by, to_local_date(now))
+    Mark.objects.bulk_update(current_marks, ["checked_on", "checked_by", "check_due_on"])
 
 
 def delete_resident_mark(*, mark: Mark, by: Viewer, now: datetime) -> None:
-    """Delete a tag (mark) that was put on a resident's record by mistake."""
+    """Delete a mark that was put on a resident's record by mistake."""
     with transaction.atomic():
         _lock_person_and_reload_mark(mark, by).delete()
         _record_mark_correction(mark, now)
 
 
 def set_resident_column(*, person: Person, kind: str, value: str, by: Viewer, now: datetime) -> None:
-    """Set or empty a resident's value in a column; for a tag, any value gives it and an empty one ends it."""
+    """Set or empty a resident's value in a column; for a yes/no mark, any value gives it and an empty one ends it."""
     today = to_local_date(now)
     with transaction.atomic():
-        row = Person.records.select_for_update(no_key=True).get(pk=person.pk)
-        require_permission_at(by, SENSITIVE, row.place_path)
-        if kind == mark_kinds.CONTACT:  # lists show her name, and never her number
+        resident = Person.records.select_for_update(no_key=True).get(pk=person.pk)
+        require_permission_at(by, SENSITIVE, resident.place_path)
+
+        if kind == mark_kinds.CONTACT:  # lists show the contact's name, and never the number
             value, phone = split_off_phone(value)
             if phone:
-                set_resident_column(person=row, kind=mark_kinds.CONTACT_PHONE, value=phone, by=by, now=now)
+                set_resident_column(person=resident, kind=mark_kinds.CONTACT_PHONE, value=phone, by=by, now=now)
 
-        mark = row.marks.in_force_on(today).filter(kind=kind).order_by("checked_on", "pk").last()
+        mark = resident.marks.in_force_on(today).filter(kind=kind).order_by("checked_on", "pk").last()
 
-        if _get_kind_in_use(kind, row).is_flag:
-            _set_resident_flag(row, kind, mark, holds=bool(value), by=by, now=now)
+        if _get_kind_in_use(kind, resident).is_flag:
+            _set_resident_flag(resident, kind, mark, holds=bool(value), by=by, now=now)
         elif mark is None and value.strip():
-            add_resident_mark(person=row, kind=kind, value=value, by=by, now=now)
+            add_resident_mark(person=resident, kind=kind, value=value, by=by, now=now)
         elif mark and not value.strip():
             delete_resident_mark(mark=mark, by=by, now=now)
         elif mark and value != mark.value:
@@ -164,7 +173,7 @@ def set_resident_column(*, person: Person, kind: str, value: str, by: Viewer, no
 
 
 def _set_resident_flag(person: Person, kind: str, mark: Mark | None, *, holds: bool, by: Viewer, now: datetime) -> None:
-    """Give or end a tag so that doing the opposite on the same day leaves it as it was."""
+    """Give or end a yes/no mark so that doing the opposite on the same day leaves it as it was."""
     yesterday = to_local_date(now) - timedelta(days=1)
     if holds == (mark is not None):
         return

@@ -41,20 +41,21 @@ def get_selectable_fields() -> dict[str, tuple[str, ...]]:
 @contextmanager
 def _open_community_register_writer(person: Person, by: Viewer, now: datetime) -> Iterator[PlaceEntryWriter]:
     path = get_community_path(person.place_path) or person.place_path
-    with write_place_register_entries(path, kind=LIST_KIND, title=LIST_TITLE, by=by, now=now) as acts:
-        yield acts
+    with write_place_register_entries(path, kind=LIST_KIND, title=LIST_TITLE, by=by, now=now) as writer:
+        yield writer
 
 
-def _lock_both_people(one: Person, other: Person, by: Viewer) -> tuple[Person, Person]:
+def _lock_both_people(first: Person, second: Person, by: Viewer) -> tuple[Person, Person]:
     """Lock and reload two people; raise 404 if either is gone or the actor may not edit them."""
     # Locked in primary key order, so that two concurrent merges cannot deadlock.
-    rows = Person.records.select_for_update().select_related(None).filter(pk__in=[one.pk, other.pk]).order_by("pk")
-    found = {row.pk: row for row in rows}
-    if one.pk not in found or other.pk not in found:
+    people = Person.records.select_for_update().select_related(None).filter(pk__in=[first.pk, second.pk]).order_by("pk")
+    people_by_id = {person.pk: person for person in people}
+    if first.pk not in people_by_id or second.pk not in people_by_id:
         raise Http404
-    for row in found.values():
-        require_permission_at(by, "people.edit", row.place_path)
-    return found[one.pk], found[other.pk]
+
+    for person in people_by_id.values():
+        require_permission_at(by, "people.edit", person.place_path)
+    return people_by_id[first.pk], people_by_id[second.pk]
 
 
 def merge_people(
@@ -78,36 +79,41 @@ def merge_people(
         taken = [name for name in taken if name != HOME]
         two_homes = False
     require(keep.pk != other.pk, _("不能与同一份档案合并。"))
-    with transaction.atomic(), _open_community_register_writer(keep, by, now) as acts:
-        kept, gone = _lock_both_people(keep, other, by)
-        if kept.merged_into_id or gone.merged_into_id:
+
+    with transaction.atomic(), _open_community_register_writer(keep, by, now) as writer:
+        kept, absorbed = _lock_both_people(keep, other, by)
+        if kept.merged_into_id or absorbed.merged_into_id:
             raise Refusal(_("其中一份档案已与其他档案合并，请刷新页面。"))
-        work = MergeContext(kept, gone, by, now)
-        if (gone if HOME in taken else kept).left_on is None:
-            departures.record_return_of_departed_people((kept, gone), by=by, now=now)
-        one_lived_here = kept.left_on is None or gone.left_on is None
-        merging.apply_merge_rules(work)
+
+        context = MergeContext(kept, absorbed, by, now)
+        if (absorbed if HOME in taken else kept).left_on is None:
+            departures.record_return_of_departed_people((kept, absorbed), by=by, now=now)
+        either_lived_here = kept.left_on is None or absorbed.left_on is None
+        merging.apply_merge_rules(context)
+
         kept_row = Person.records.filter(pk=kept.pk)
         for name, fields in get_selectable_fields().items():
-            unknown = name != HOME and not getattr(kept, name) and getattr(gone, name)
-            if name in taken or unknown:
-                work.update_rows(kept_row, **{field: getattr(gone, field) for field in fields})
-        if kept.birth_year == gone.birth_year and bool(kept.birth_date) != bool(gone.birth_date):
-            work.update_rows(
-                kept_row, birth_date=kept.birth_date or gone.birth_date
-            )  # the day says more than the same year
-        if not kept.source_key and gone.source_key:
-            work.update_rows(kept_row, source_key=gone.source_key, source_list=gone.source_list)
-        work.update_rows(Person.records.filter(pk=gone.pk), merged_into=kept)
-        made = {"made_at": now, "made_by": by.ref, "steps": work.dump_undo_steps(), "two_homes": two_homes}
-        Merge.objects.create(other=gone, kept=kept, one_of_each=True, **made)
+            fills_gap = name != HOME and not getattr(kept, name) and getattr(absorbed, name)
+            if name in taken or fills_gap:
+                context.update_rows(kept_row, **{field: getattr(absorbed, field) for field in fields})
+        if kept.birth_year == absorbed.birth_year and bool(kept.birth_date) != bool(absorbed.birth_date):
+            # A full date is more exact than the same year alone.
+            context.update_rows(kept_row, birth_date=kept.birth_date or absorbed.birth_date)
+        if not kept.source_key and absorbed.source_key:
+            context.update_rows(kept_row, source_key=absorbed.source_key, source_list=absorbed.source_list)
+
+        context.update_rows(Person.records.filter(pk=absorbed.pk), merged_into=kept)
+        merge_fields = {"made_at": now, "made_by": by.ref, "steps": context.dump_undo_steps(), "two_homes": two_homes}
+        Merge.objects.create(other=absorbed, kept=kept, one_of_each=True, **merge_fields)
+
         kept.refresh_from_db()
-        if kept.left_on and one_lived_here:
+        if kept.left_on and either_lived_here:
             _apply_person_departure(kept, departures.has_died(kept), by, now)
+
         search.index_person(kept)
-        search.remove_person_from_index(gone)
+        search.remove_person_from_index(absorbed)
         publish_event(PeopleMoved((str(kept.uuid),), now))
-        acts.add_entry("people.merged", kept=str(kept.uuid), other=str(gone.uuid))
+        writer.add_entry("people.merged", kept=str(kept.uuid), other=str(absorbed.uuid))
     return kept
 
 
@@ -116,20 +122,21 @@ def _apply_person_departure(person: Person, died: bool, by: Viewer, now: datetim
     publish_event(PersonLeft(str(person.uuid), now))
 
 
-def _reassign_departures_after_unmerge(work: MergeContext, since: datetime) -> None:
+def _reassign_departures_after_unmerge(context: MergeContext, since: datetime) -> None:
     """After an unmerge, restore what a departure ended for the person who stays, and end it for one who left."""
-    later = Departure.objects.filter(person=work.kept, noted_at__gte=since)
-    moments = sorted(set(later.values_list("noted_at", flat=True)))
-    died = later.filter(died=True).exists()
-    work.said += departures.undo_departures(later, by=work.by, now=work.now)
-    for person in (work.kept, work.other):
+    later_departures = Departure.objects.filter(person=context.kept, noted_at__gte=since)
+    noted_times = sorted(set(later_departures.values_list("noted_at", flat=True)))
+    died = later_departures.filter(died=True).exists()
+    context.said += departures.undo_departures(later_departures, by=context.by, now=context.now)
+
+    for person in (context.kept, context.other):
         if person.left_on:
             _apply_person_departure(
-                person, (died and person == work.kept) or departures.has_died(person), work.by, work.now
+                person, (died and person == context.kept) or departures.has_died(person), context.by, context.now
             )
         else:
-            for moment in moments:
-                publish_event(PersonStayed(str(person.uuid), moment, work.now))
+            for noted_at in noted_times:
+                publish_event(PersonStayed(str(person.uuid), noted_at, context.now))
 
 
 def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[[str], object] | None = None) -> Person:
@@ -138,32 +145,36 @@ def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[
     Data added since the merge stays with the kept record. `report` is called with a sentence for each
     thing that could not be restored.
     """
-    with transaction.atomic(), _open_community_register_writer(merge.kept, by, now) as acts:
-        kept, gone = _lock_both_people(merge.kept, merge.other, by)
-        row = Merge.objects.filter(pk=merge.pk).first()
-        if row is None:
+    with transaction.atomic(), _open_community_register_writer(merge.kept, by, now) as writer:
+        kept, absorbed = _lock_both_people(merge.kept, merge.other, by)
+        current_merge = Merge.objects.filter(pk=merge.pk).first()
+        if current_merge is None:
             raise Http404
-        if find_undoable_merge(kept) != row:
+        if find_undoable_merge(kept) != current_merge:
             raise Refusal(_("此后还合并过其他档案，请先撤销较晚的合并。"))
-        work = MergeContext(kept, gone, by, now, since=row.made_at)
-        for part in merging.list_merge_rules():
-            if part.apart is not None:
-                part.apart(work)
-        merging.undo_stored_steps(row.steps)
-        row.delete()
-        for person in (kept, gone):
+
+        context = MergeContext(kept, absorbed, by, now, since=current_merge.made_at)
+        for rules in merging.list_merge_rules():
+            if rules.apart is not None:
+                rules.apart(context)
+        merging.undo_stored_steps(current_merge.steps)
+        current_merge.delete()
+
+        for person in (kept, absorbed):
             person.refresh_from_db()
             search.index_person(person)
-        _reassign_departures_after_unmerge(work, row.made_at)
-        for part in merging.list_merge_rules():
-            if part.parted is not None:
-                part.parted(work)
-        publish_event(PeopleMoved((str(kept.uuid), str(gone.uuid)), now))
-        acts.add_entry("people.parted", kept=str(kept.uuid), other=str(gone.uuid))
-    for sentence in dict.fromkeys(work.said):
+        _reassign_departures_after_unmerge(context, current_merge.made_at)
+        for rules in merging.list_merge_rules():
+            if rules.parted is not None:
+                rules.parted(context)
+
+        publish_event(PeopleMoved((str(kept.uuid), str(absorbed.uuid)), now))
+        writer.add_entry("people.parted", kept=str(kept.uuid), other=str(absorbed.uuid))
+
+    for sentence in dict.fromkeys(context.said):
         if report is not None:
             report(sentence)
-    return gone
+    return absorbed
 
 
 def remove_second_home(*, merge: Merge, by: Viewer, now: datetime) -> None:  # noqa: ARG001

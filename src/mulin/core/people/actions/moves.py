@@ -34,25 +34,26 @@ def move_person(*, person: Person, to: Place, by: Viewer, now: datetime, based_o
     """
     if to.kind not in COMMUNITIES:
         require_permission_at(by, "people.edit", to.path)
+
     with transaction.atomic():
-        row = lock_unchanged_person(person, based_on)
-        require_permission_at(by, "people.edit", row.place_path)
+        resident = lock_unchanged_person(person, based_on)
+        require_permission_at(by, "people.edit", resident.place_path)
         require_residential_place(to)
-        old_community = get_community_path(row.place_path)
-        stays = row.place_id == to.pk
-        household = row.household if stays and row.household else get_or_create_household(to)
+        old_community = get_community_path(resident.place_path)
+        stays = resident.place_id == to.pk
+        household = resident.household if stays and resident.household else get_or_create_household(to)
 
-        row.left_on = None
-        row.left_noted_at = None
-        row.save(update_fields=["left_on", "left_noted_at"])
-        departures.record_return_of_departed_people([row], by=by, now=now)
+        resident.left_on = None
+        resident.left_noted_at = None
+        resident.save(update_fields=["left_on", "left_noted_at"])
+        departures.record_return_of_departed_people([resident], by=by, now=now)
 
-        relocate_people([row], to, household, {}, now)
-        if stays:  # a return to the old door is news to the apps too
-            publish_event(PeopleMoved((str(row.uuid),), now))
+        relocate_people([resident], to, household, {}, now)
+        if stays:  # the apps must also learn of a return to the same door
+            publish_event(PeopleMoved((str(resident.uuid),), now))
         if to.kind in COMMUNITIES and to.path != old_community:
-            reviews.open_review(row, RecordReview.Reason.ARRIVED, old_community, now)
-    return row
+            reviews.open_review(resident, RecordReview.Reason.ARRIVED, old_community, now)
+    return resident
 
 
 def undo_departure(
@@ -63,21 +64,25 @@ def undo_departure(
     `report` is called with a sentence for each thing that could not be restored as it was.
     """
     require_permission_at(by, "people.edit", person.place_path)
+
     with transaction.atomic():
-        row = lock_unchanged_person(person, "")
-        require(row.left_on is not None, _("该居民当前登记为在住。"))
-        noted = row.left_noted_at
-        row.left_on = None
-        row.left_noted_at = None
-        row.save(update_fields=["left_on", "left_noted_at"])
-        said = departures.undo_departures(Departure.objects.filter(person=row), by=by, now=now)
-        reviews.review_households_of_newcomers([row.household_id], now)
-        if noted is not None:
-            publish_event(PersonStayed(str(row.uuid), noted, now))
-    for sentence in dict.fromkeys(said):
+        resident = lock_unchanged_person(person, "")
+        require(resident.left_on is not None, _("该居民当前登记为在住。"))
+
+        noted_at = resident.left_noted_at
+        resident.left_on = None
+        resident.left_noted_at = None
+        resident.save(update_fields=["left_on", "left_noted_at"])
+
+        warnings = departures.undo_departures(Departure.objects.filter(person=resident), by=by, now=now)
+        reviews.review_households_of_newcomers([resident.household_id], now)
+        if noted_at is not None:
+            publish_event(PersonStayed(str(resident.uuid), noted_at, now))
+
+    for sentence in dict.fromkeys(warnings):
         if report is not None:
             report(sentence)
-    return row
+    return resident
 
 
 def record_departure(
@@ -97,22 +102,27 @@ def record_departure(
         raise Refusal(_("迁出日期不能晚于今天。"))
     if day.year < 1900:
         raise Refusal(_("迁出日期过早，请核对年份。"))
+
     with transaction.atomic():
-        row = lock_unchanged_person(person, based_on)
-        corrected = row.left_on is not None
-        record_date_correction(row, gettext_noop("迁出或去世日期"), row.known_left_on, day, ref=by.ref, now=now)
-        # A corrected day keeps the first moment, by which `undo_departure` finds what ended.
-        row.left_noted_at = (row.left_on and row.left_noted_at) or now
-        row.left_on = day
-        row.left_day_unknown = day_unknown
-        row.save(update_fields=["left_on", "left_noted_at", "left_day_unknown"])
-        (departures.correct_departure if corrected else departures.run_departure_handlers)(
-            row, died=died, by=by, now=now
+        resident = lock_unchanged_person(person, based_on)
+        is_correction = resident.left_on is not None
+        record_date_correction(
+            resident, gettext_noop("迁出或去世日期"), resident.known_left_on, day, ref=by.ref, now=now
         )
-        if not corrected:
-            reviews.review_households([row.household_id], now)
-        publish_event(PersonLeft(str(row.uuid), now))
-    return row
+
+        # A corrected day keeps the first moment, by which `undo_departure` finds what ended.
+        resident.left_noted_at = (resident.left_on and resident.left_noted_at) or now
+        resident.left_on = day
+        resident.left_day_unknown = day_unknown
+        resident.save(update_fields=["left_on", "left_noted_at", "left_day_unknown"])
+
+        (departures.correct_departure if is_correction else departures.run_departure_handlers)(
+            resident, died=died, by=by, now=now
+        )
+        if not is_correction:
+            reviews.review_households([resident.household_id], now)
+        publish_event(PersonLeft(str(resident.uuid), now))
+    return resident
 
 
 def close_vacancy_without_successor(*, vacancy: Vacancy, by: Viewer, now: datetime) -> None:  # noqa: ARG001 - as every action

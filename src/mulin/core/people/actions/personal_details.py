@@ -25,7 +25,7 @@ from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import format_full_address
 from mulin.core.refusals import Changed, Refusal
 
-# which of the two is right where they disagree
+# Values of `right`: which is right where the identity number and the record disagree.
 NUMBER = "number"
 RECORD = "record"
 
@@ -40,23 +40,25 @@ def compute_personal_details_version(person: Person) -> str:
 
 
 def _lock_person(person: Person, by: Viewer, verb: str) -> Person:
-    row = Person.objects.select_for_update(no_key=True).filter(pk=person.pk).first()
-    if row is None:
+    resident = Person.objects.select_for_update(no_key=True).filter(pk=person.pk).first()
+    if resident is None:
         raise Refusal(_("该档案已合并或删除，请刷新页面。"))
-    require_permission_at(by, verb, row.place_path)
-    return row
+    require_permission_at(by, verb, resident.place_path)
+    return resident
 
 
 def _describe_identity_number_conflicts(number: str, born: date | int | None, sex: str) -> list[str]:
     """Return a sentence for each conflict between an identity number and a birth date, year or sex."""
-    day = extract_birth_date(number)
-    said = []
-    if born not in {None, day, day.year}:
-        said.append(_("身份证号中的出生日期为 %(number)s，档案中为 %(record)s。") % {"number": day, "record": born})
+    date_in_number = extract_birth_date(number)
+    conflicts = []
+    if born not in {None, date_in_number, date_in_number.year}:
+        conflicts.append(
+            _("身份证号中的出生日期为 %(number)s，档案中为 %(record)s。") % {"number": date_in_number, "record": born}
+        )
     if sex not in {"", parse_sex_from_identity_number(number)}:
-        both = {"number": Sex(parse_sex_from_identity_number(number)).label, "record": Sex(sex).label}
-        said.append(_("身份证号中的性别为%(number)s，档案中为%(record)s。") % both)
-    return said
+        sex_labels = {"number": Sex(parse_sex_from_identity_number(number)).label, "record": Sex(sex).label}
+        conflicts.append(_("身份证号中的性别为%(number)s，档案中为%(record)s。") % sex_labels)
+    return conflicts
 
 
 def update_personal_details(
@@ -76,34 +78,37 @@ def update_personal_details(
         values = {**values, "hukou_kind": "", "hukou_area": values["hukou_kind"]}
 
     with transaction.atomic():
-        row = _lock_person(person, by, "people.edit")
-        details = facts.list_detail_facts()
-        for fact in details:
+        resident = _lock_person(person, by, "people.edit")
+        detail_facts = facts.list_detail_facts()
+        for fact in detail_facts:
             if fact.verb and fact.column in values:
-                require_permission_at(by, fact.verb, row.place_path)
-        if based_on and compute_personal_details_version(row) != based_on:
+                require_permission_at(by, fact.verb, resident.place_path)
+        if based_on and compute_personal_details_version(resident) != based_on:
             raise Changed(_("该档案已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
+
         changed = [
-            name for name in facts.list_detail_columns() if name in values and values[name] != getattr(row, name)
+            name for name in facts.list_detail_columns() if name in values and values[name] != getattr(resident, name)
         ]
-        before = former_values.read_tracked_values(row)
+        before = former_values.read_tracked_values(resident)
         for name in changed:
-            setattr(row, name, values[name])
-        clean_birth_date(row.birth_date if "birth_date" in changed else None, now)
-        clean_ethnicity(row.ethnicity)
-        for fact in details:
-            setattr(row, fact.column, clean_detail(fact, getattr(row, fact.column)))
-        stored = IdentityNumber.objects.filter(person=row).first()
-        if stored and not despite_number and (number := encryption.decrypt_identity_number(stored)):
-            born = row.birth_date if "birth_date" in changed else None
-            sex = row.sex if "sex" in changed else ""
+            setattr(resident, name, values[name])
+        clean_birth_date(resident.birth_date if "birth_date" in changed else None, now)
+        clean_ethnicity(resident.ethnicity)
+        for fact in detail_facts:
+            setattr(resident, fact.column, clean_detail(fact, getattr(resident, fact.column)))
+
+        stored_number = IdentityNumber.objects.filter(person=resident).first()
+        if stored_number and not despite_number and (number := encryption.decrypt_identity_number(stored_number)):
+            born = resident.birth_date if "birth_date" in changed else None
+            sex = resident.sex if "sex" in changed else ""
             if _describe_identity_number_conflicts(number, born, sex):
                 raise Disagreement(_("出生日期或性别与已登记的身份证号不一致，请核对。"))
-        row.save(update_fields=changed)
-        former_values.record_corrections(row, before, now)
+
+        resident.save(update_fields=changed)
+        former_values.record_corrections(resident, before, now)
         if "relation" in changed:
-            reviews.review_households([row.household_id], now, reasons=())
-    return row
+            reviews.review_households([resident.household_id], now, reasons=())
+    return resident
 
 
 def set_identity_number(*, person: Person, number: str, by: Viewer, now: datetime, right: str = "") -> list[str]:
@@ -112,36 +117,49 @@ def set_identity_number(*, person: Person, number: str, by: Viewer, now: datetim
     Where the two disagree, `right` says which is right: `NUMBER` or `RECORD`. Returns the columns that were set.
     """
     with transaction.atomic():
-        row = _lock_person(person, by, SENSITIVE)
-        read = parse_identity_number(number)
-        born = clean_birth_date(extract_birth_date(read), now)
-        sex = parse_sex_from_identity_number(read)
-        others = [key for key in find_people_by_identity_numbers([read], viewer=by).get(read, []) if key != row.pk]
-        if other := Person.objects.filter(pk__in=others).select_related("place").order_by("pk").first():
-            said = _("该身份证号已登记在%(name)s（%(home)s）名下。如为同一人，请合并档案；否则请核对号码。")
-            raise Refusal(said % {"name": other.name, "home": format_full_address(other.place)})
+        resident = _lock_person(person, by, SENSITIVE)
+        clean_number = parse_identity_number(number)
+        born = clean_birth_date(extract_birth_date(clean_number), now)
+        sex = parse_sex_from_identity_number(clean_number)
+
+        other_ids = [
+            person_id
+            for person_id in find_people_by_identity_numbers([clean_number], viewer=by).get(clean_number, [])
+            if person_id != resident.pk
+        ]
+        if other := Person.objects.filter(pk__in=other_ids).select_related("place").order_by("pk").first():
+            message = _("该身份证号已登记在%(name)s（%(home)s）名下。如为同一人，请合并档案；否则请核对号码。")
+            raise Refusal(message % {"name": other.name, "home": format_full_address(other.place)})
+
         if (
-            differences := _describe_identity_number_conflicts(read, row.birth_date or row.birth_year, row.sex)
+            conflicts := _describe_identity_number_conflicts(
+                clean_number, resident.birth_date or resident.birth_year, resident.sex
+            )
         ) and right not in {NUMBER, RECORD}:
-            raise Disagreement(" ".join(differences))
-        taken = []
-        if row.birth_date != born and (
-            right == NUMBER or not _describe_identity_number_conflicts(read, row.birth_date or row.birth_year, "")
+            raise Disagreement(" ".join(conflicts))
+
+        set_columns = []
+        if resident.birth_date != born and (
+            right == NUMBER
+            or not _describe_identity_number_conflicts(clean_number, resident.birth_date or resident.birth_year, "")
         ):
-            row.birth_date = born
-            taken.append("birth_date")
-        if row.sex != sex and (right == NUMBER or not row.sex):
-            row.sex = sex
-            taken.append("sex")
-        row.save(update_fields=taken)
+            resident.birth_date = born
+            set_columns.append("birth_date")
+        if resident.sex != sex and (right == NUMBER or not resident.sex):
+            resident.sex = sex
+            set_columns.append("sex")
+        resident.save(update_fields=set_columns)
+
         # A new row: a restore then knows that the old number was removed.
-        IdentityNumber.objects.filter(person=row).delete()
-        encryption.encrypt_identity_number(IdentityNumber(person=row, recorded_at=now, recorded_by=by.ref), read).save()
-    return taken
+        IdentityNumber.objects.filter(person=resident).delete()
+        encryption.encrypt_identity_number(
+            IdentityNumber(person=resident, recorded_at=now, recorded_by=by.ref), clean_number
+        ).save()
+    return set_columns
 
 
 def remove_identity_number(*, person: Person, by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Delete a person's identity number, also from records merged into theirs; birth date and sex stay."""
     with transaction.atomic():
-        row = _lock_person(person, by, SENSITIVE)
-        IdentityNumber.objects.filter(person__in=[row, *Person.records.filter(merged_into=row)]).delete()
+        resident = _lock_person(person, by, SENSITIVE)
+        IdentityNumber.objects.filter(person__in=[resident, *Person.records.filter(merged_into=resident)]).delete()

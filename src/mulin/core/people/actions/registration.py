@@ -44,9 +44,9 @@ class FindOrAddResult:
 
 def clean_birth_year(year: int | None, now: datetime) -> int | None:
     """Return a birth year, refusing one that is in the future or implausibly early."""
-    this = to_local_date(now).year
-    if year is not None and not this - OLDEST <= year <= this:
-        raise Refusal(_("出生年份须在 %(first)s 至 %(last)s 之间。") % {"first": this - OLDEST, "last": this})
+    this_year = to_local_date(now).year
+    if year is not None and not this_year - OLDEST <= year <= this_year:
+        raise Refusal(_("出生年份须在 %(first)s 至 %(last)s 之间。") % {"first": this_year - OLDEST, "last": this_year})
     return year
 
 
@@ -65,22 +65,24 @@ def add_person(
     """Register a person at a door, or in a community if no door is known; a repeated `key` adds nobody."""
     require_permission_at(by, "people.edit", place.path)
     require_residential_place(place)
-    kept = clean_place_name(name, LONGEST_NAME)
-    number = phones.clean_phone_number(phone)
+    clean_name = clean_place_name(name, LONGEST_NAME)
+    clean_phone = phones.clean_phone_number(phone)
     year = clean_birth_year(birth_year, now)
     if household is not None and household.door_id != place.pk:
         raise Refusal(_("该户不在此门牌下。"))
+
     with transaction.atomic():
-        earlier = idempotency.claim_form_token(key, now=now)
-        if earlier is not None:
-            return Person.objects.select_related("place").get(uuid=earlier)
+        earlier_uuid = idempotency.claim_form_token(key, now=now)
+        if earlier_uuid is not None:
+            return Person.objects.select_related("place").get(uuid=earlier_uuid)
+
         person = Person.objects.create(
-            name=kept,
-            name_key=build_name_key(kept),
+            name=clean_name,
+            name_key=build_name_key(clean_name),
             household=household or get_or_create_household(place),
             place=place,
             place_path=place.path,
-            phone=number,
+            phone=clean_phone,
             birth_year=year,
             source_key=collapse_whitespace(source_key)[:80],
             added_at=now,
@@ -111,25 +113,32 @@ def find_or_add_person(
     of them. `choose_household` is asked only if somebody is added.
     """
     require_permission_at(by, "people.edit", place.path)
-    kept = clean_place_name(name, LONGEST_NAME)
-    number = phones.clean_phone_number(phone)
+    clean_name = clean_place_name(name, LONGEST_NAME)
+    clean_phone = phones.clean_phone_number(phone)
     year = clean_birth_year(birth_year, now)
 
     with transaction.atomic():
-        Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # two counters, one new person
+        Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # so that two workers cannot add the same person
         if not another:
             typed = PersonInRow(
-                build_name_key(kept), place.path, year, phones.extract_phone_digits(number), born=birth_date
+                build_name_key(clean_name), place.path, year, phones.extract_phone_digits(clean_phone), born=birth_date
             )
             ((match, doubtful),) = match_typed_people([typed])
             if match:
-                _fill_missing_phone(match, number)
+                _fill_missing_phone(match, clean_phone)
                 return FindOrAddResult(match)
             if doubtful:
                 return FindOrAddResult(None, tuple(build_candidate(person, by) for person in doubtful))
 
         person = add_person(
-            name=kept, place=place, phone=number, birth_year=year, household=choose_household(), by=by, now=now, key=key
+            name=clean_name,
+            place=place,
+            phone=clean_phone,
+            birth_year=year,
+            household=choose_household(),
+            by=by,
+            now=now,
+            key=key,
         )
     return FindOrAddResult(person, added=True)
 
@@ -147,10 +156,10 @@ def compute_person_version(person: Person) -> str:
 
 def lock_unchanged_person(person: Person, based_on: str) -> Person:
     """Lock and reload a person, refusing if the row has changed since the form was shown."""
-    row = Person.with_guests.select_for_update(no_key=True).get(pk=person.pk)
-    if based_on and compute_person_version(row) != based_on:
+    current = Person.with_guests.select_for_update(no_key=True).get(pk=person.pk)
+    if based_on and compute_person_version(current) != based_on:
         raise Changed(_("该档案已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
-    return row
+    return current
 
 
 def update_person(
@@ -165,26 +174,27 @@ def update_person(
     based_on: str = "",
 ) -> Person:
     """Update a person's name and birth year and, if given, telephone and address."""
-    kept = clean_place_name(name, LONGEST_NAME)
+    clean_name = clean_place_name(name, LONGEST_NAME)
     year = clean_birth_year(birth_year, now)
-    number = None if phone is None else phones.clean_phone_number(phone)
+    clean_phone = None if phone is None else phones.clean_phone_number(phone)
+
     with transaction.atomic():
-        row = lock_unchanged_person(person, based_on)
+        current = lock_unchanged_person(person, based_on)
         if by.ref != gate.SYSTEM.ref:
-            gate.require_permission(by, "people.edit", row)
+            gate.require_permission(by, "people.edit", current)
 
-        before = former_values.read_tracked_values(row)
-        row.name = kept
-        row.name_key = build_name_key(kept)
-        row.birth_year = year
-        if row.birth_date and row.birth_date.year != year:
-            row.birth_date = None
-        row.phone = row.phone if number is None else number
-        row.save()
-        former_values.record_corrections(row, before, now)
+        before = former_values.read_tracked_values(current)
+        current.name = clean_name
+        current.name_key = build_name_key(clean_name)
+        current.birth_year = year
+        if current.birth_date and current.birth_date.year != year:
+            current.birth_date = None
+        current.phone = current.phone if clean_phone is None else clean_phone
+        current.save()
+        former_values.record_corrections(current, before, now)
 
-        if place is not None and place.pk != row.place_id:
+        if place is not None and place.pk != current.place_id:
             require_permission_at(by, "people.edit", place.path)
-            relocate_people([row], place, get_or_create_household(place), {}, now)
-        search.index_person(row)
-    return row
+            relocate_people([current], place, get_or_create_household(place), {}, now)
+        search.index_person(current)
+    return current

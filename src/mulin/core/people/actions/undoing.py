@@ -34,15 +34,20 @@ def delete_unused_people(
     """
     for path in {person.place_path for person in people}:
         require_permission_at(by, "people.edit", path)
+
     with transaction.atomic():
+        # `list` runs the query, which takes the locks.
         list(Person.objects.select_for_update().filter(pk__in=[person.pk for person in people]))
-        stay = find_referenced_rows(people, but=(*but, "people.Departure", "people.RecordReview", "people.FormerValue"))
-        gone = [person for person in people if person.pk not in stay]
-        Person.objects.filter(pk__in=[person.pk for person in gone]).delete()
-        homes = {person.household_id for person in gone if person.household_id}
-        Household.objects.filter(pk__in=homes, people=None).delete()
-        reviews.review_households(homes, now, reasons=())
-    return stay
+        referenced = find_referenced_rows(
+            people, but=(*but, "people.Departure", "people.RecordReview", "people.FormerValue")
+        )
+        unused = [person for person in people if person.pk not in referenced]
+        Person.objects.filter(pk__in=[person.pk for person in unused]).delete()
+
+        household_ids = {person.household_id for person in unused if person.household_id}
+        Household.objects.filter(pk__in=household_ids, people=None).delete()
+        reviews.review_households(household_ids, now, reasons=())
+    return referenced
 
 
 def restore_person_fields(*, person: Person, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:
@@ -51,21 +56,25 @@ def restore_person_fields(*, person: Person, values: Mapping[str, Any], by: View
     with transaction.atomic():
         if person.left_on and values.get("left_on", person.left_on) is None:
             undo_departure(person=person, by=by, now=now)
+
         leaves_again = person.left_on is None and values.get("left_on") is not None
-        household_id = person.household_id
+        old_household_id = person.household_id
         for column, value in values.items():
             setattr(person, column, value)
+
         # The restored values may name another place: it must still exist, and permission is checked there too.
         place = Place.objects.filter(pk=person.place_id).first()
         if place is None:
             raise Refusal(_("原住址已不存在。"))
         require_permission_at(by, "people.edit", person.place_path)
+
         if person.household_id and not Household.objects.filter(pk=person.household_id).exists():
             person.household = get_or_create_household(place)
         person.save(update_fields=list(values))
+
         if leaves_again:
             departures.run_departure_handlers(person, by=by, now=now)
-        if household_id != person.household_id:
-            delete_unused_households([household_id])
-        reviews.review_households([household_id, person.household_id], now, reasons=())
+        if old_household_id != person.household_id:
+            delete_unused_households([old_household_id])
+        reviews.review_households([old_household_id, person.household_id], now, reasons=())
         search.index_person(person)
