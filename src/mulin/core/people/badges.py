@@ -51,8 +51,9 @@ def list_resident_badges(
     badges_by_person = {}
     for person in people:
         badges = [badges_by_code[code] for code in marks_by_person.get(person.pk, {}) if code in badges_by_code]
-        badges += [very_old_badge] * (
-            not person.left_on and (compute_age(person, day or to_local_date(now)) or 0) >= VERY_OLD
-        )
-        badges_by_person[person.pk] = sorted(badges + [newcomer_badge] * (person.hukou_kind == HukouKind.NEWCOMER))
+        if not person.left_on and (compute_age(person, day or to_local_date(now)) or 0) >= VERY_OLD:
+            badges.append(very_old_badge)
+        if person.hukou_kind == HukouKind.NEWCOMER:
+            badges.append(newcomer_badge)
+        badges_by_person[person.pk] = sorted(badges)
     return badges_by_person

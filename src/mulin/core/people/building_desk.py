@@ -80,6 +80,14 @@ def group_residents_by_door(place: Place, viewer: Viewer) -> dict[int, list[Pers
     return residents_by_door
 
 
+def _get_visit_tone(days_ago: int) -> str:
+    if days_ago <= RECENT:
+        return "brand"
+    if days_ago <= STALE:
+        return "gold"
+    return "warm"
+
+
 def _build_door_cells(
     building: Place, residents: dict[int, list[Person]], viewer: Viewer, now: datetime
 ) -> list[DoorCell]:
@@ -95,10 +103,13 @@ def _build_door_cells(
         last_visit = max((visits[person.pk] for person in household if person.pk in visits), default=None)
         if last_visit:
             days = (to_local_date(now) - to_local_date(last_visit)).days
-            tone = "brand" if days <= RECENT else "gold" if days <= STALE else "warm"
+            tone = _get_visit_tone(days)
             visited = describe_days_ago(days)
+        elif household:
+            tone = "none" if profile.may_see_visits(viewer, door.path) else ""
+            visited = ""
         else:
-            tone = "empty" if not household else "none" * profile.may_see_visits(viewer, door.path)
+            tone = "empty"
             visited = ""
 
         label = door.name.removeprefix(building.name) or door.code
@@ -114,7 +125,12 @@ def _add_resident_badges_to_door_cells(
     marked_cells = []
     for cell in cells:
         marks = sorted({badge for person in cell.people for badge in badges.get(person.pk, [])})
-        tone = (marks[0].tone or "brand" if marks else "none") if coloured and cell.people else cell.tone
+        if not coloured or not cell.people:
+            tone = cell.tone
+        elif marks:
+            tone = marks[0].tone or "brand"
+        else:
+            tone = "none"
         marked_cells.append(replace(cell, marks=marks, tone=tone))
     return marked_cells
 
@@ -159,8 +175,12 @@ def list_place_action_links(place: Place, viewer: Viewer) -> tuple[Link | str, l
     if viewer.can("places.edit", place.path):
         is_door = place.kind == Kind.DOOR
         links.append(Link(_("编辑门牌") if is_door else _("编辑楼栋"), f"{edit_url}?do=edit", "pencil-line"))
-        links += [] if is_door else [Link(_("新增门牌"), reverse("places:add", args=[place.uuid]), "door-open")]
-    return build_record_visit_link(place) if viewer.can("voice.record", place.path) else "", links
+        if not is_door:
+            links.append(Link(_("新增门牌"), reverse("places:add", args=[place.uuid]), "door-open"))
+
+    if viewer.can("voice.record", place.path):
+        return build_record_visit_link(place), links
+    return "", links
 
 
 @declare_page_access(verb="people.read")

@@ -26,7 +26,9 @@ def describe_age(person: Person, today: date) -> str:
 
 def describe_days_ago(days: int) -> str:
     """Return "today", "yesterday" or "n days ago" for a number of days."""
-    return _("%(n)s 天前") % {"n": days} if days > 1 else _("昨天") if days == 1 else _("今天")
+    if days > 1:
+        return _("%(n)s 天前") % {"n": days}
+    return _("昨天") if days == 1 else _("今天")
 
 
 def build_last_visit_cell(at: datetime | None, today: date) -> Cell:

@@ -71,13 +71,12 @@ def add_delegation(request: Request, uuid: UUID) -> HttpResponse:
     def create_delegation_from_form(form: DelegationForm) -> None:
         data = form.cleaned_data
         typed = f"{data['delegate']} {data['delegate_door']}".strip()
-        exact_matches = queries.find_people_by_typed_name(typed, viewer)[1]
+        _name, exact_matches = queries.find_people_by_typed_name(typed, viewer)
         candidates = exact_matches or list(queries.search_people(typed, viewer=viewer)[: disambiguation.MOST + 1])
-        delegate = (
-            disambiguation.resolve_person_or_ask(form, "delegate", candidates, sure=bool(exact_matches))
-            if candidates
-            else queries.get_person_by_typed_name(typed, viewer)
-        )
+        if candidates:
+            delegate = disambiguation.resolve_person_or_ask(form, "delegate", candidates, sure=bool(exact_matches))
+        else:
+            delegate = queries.get_person_by_typed_name(typed, viewer)
 
         terms = {name: data[name] for name in ("purposes", "starts_on", "ends_on")}
         actions.create_delegation(principal=person, delegate=delegate, by=viewer, now=now, **terms)

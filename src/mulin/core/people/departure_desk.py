@@ -46,7 +46,9 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
     person = get_person_or_404(viewer, uuid, "people.edit")
 
     def record_departure_from_form(form: DepartureForm) -> HttpResponse | None:
-        to, day, based_on = (form.cleaned_data[name] for name in ("to", "on", "based_on"))
+        to = form.cleaned_data["to"]
+        day = form.cleaned_data["on"]
+        based_on = form.cleaned_data["based_on"]
         died = form.cleaned_data["died"]
         require(not (died and to), _("登记去世时无需选择迁往社区，请核对。"))
         if to is not None and to.path != get_community_path(person.place_path):
@@ -118,9 +120,8 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
         to = form.cleaned_data["community"]
         based_on = form.cleaned_data["based_on"]
         if not viewer.can("people.edit", to.path):
-            return _redirect_after_transfer(
-                request, actions.move_person(person=person, to=to, based_on=based_on, by=viewer, now=now)
-            )
+            moved = actions.move_person(person=person, to=to, based_on=based_on, by=viewer, now=now)
+            return _redirect_after_transfer(request, moved)
 
         place = resolve_typed_address(form, viewer)
         returned = actions.move_person(person=person, to=place, based_on=based_on, by=viewer, now=now)

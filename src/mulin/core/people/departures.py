@@ -116,7 +116,8 @@ def undo_departures(rows: QuerySet[Departure], *, by: Viewer, now: datetime, mis
             context = DepartureUndoContext(
                 departure.noted_at, undo_data[name][NOTES], undo_data[name][STEPS], by, now, warnings, mistake
             )
-            (handler.undo or DepartureUndoContext.restore_updated_rows)(context)
+            undo = handler.undo or DepartureUndoContext.restore_updated_rows
+            undo(context)
 
             for reference, retraction, subject in undo_data[name][NEWS]:
                 for messenger in life_events.list_messengers():
@@ -151,7 +152,9 @@ def end_rows_of_departed_people(*, now: datetime) -> None:
     """End rows still active for departed people: left by an older version, or begun after the departure."""
     person_ids: set[int] = set()
     for handler in life_events.list_life_event_handlers().values():
-        for link in handler.links if handler.end else ():
+        if handler.end is None:
+            continue
+        for link in handler.links:
             if (rows := find_active_rows_of_departed_people(link, now)) is not None:
                 person_ids.update(rows.values_list(link.column, flat=True))
 

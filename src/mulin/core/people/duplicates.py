@@ -26,6 +26,16 @@ class _PersonRow(NamedTuple):
     kind: str
 
 
+class _Pair(NamedTuple):
+    rank: int  # the lower, the more likely the two are one person
+    older_id: int
+    newer_id: int
+
+    @property
+    def ids(self) -> tuple[int, int]:
+        return self.older_id, self.newer_id
+
+
 def list_likely_duplicate_people(viewer: Viewer) -> list[tuple[Person, Person]]:
     """Return likely duplicate pairs that the viewer may merge, without those marked as different people.
 
@@ -35,42 +45,43 @@ def list_likely_duplicate_people(viewer: Viewer) -> list[tuple[Person, Person]]:
     different = set(Different.objects.values_list("one", "other"))
     same_number = list(_list_duplicates_by_identity_number(viewer))
     same_name = _skip_pairs_with_two_id_numbers(
-        [pair for pair in _list_duplicate_people_by_name(viewer) if pair[1:] not in different]
+        [pair for pair in _list_duplicate_people_by_name(viewer) if pair.ids not in different]
     )
 
-    pairs = [*(pair for pair in same_number if pair[1:] not in different), *same_name]
-    pairs.sort(key=lambda pair: pair[0])  # those who fit equally well stay in the order of their names
+    pairs = [*(pair for pair in same_number if pair.ids not in different), *same_name]
+    pairs.sort(key=lambda pair: pair.rank)  # those who fit equally well stay in the order of their names
 
-    person_ids = [person_id for pair in pairs[:MOST] for person_id in pair[1:]]
+    person_ids = [person_id for pair in pairs[:MOST] for person_id in pair.ids]
     people = Person.objects.select_related("place").in_bulk(person_ids)
-    return [(people[older_id], people[newer_id]) for _rank, older_id, newer_id in pairs[:MOST]]
+    return [(people[pair.older_id], people[pair.newer_id]) for pair in pairs[:MOST]]
 
 
-def _list_duplicates_by_identity_number(viewer: Viewer) -> Iterator[tuple[int, int, int]]:
+def _list_duplicates_by_identity_number(viewer: Viewer) -> Iterator[_Pair]:
     """Yield pairs of records that have the same identity number, whatever their names."""
     in_scope = (viewer.build_scope_filter(verb, "person__place_path") for verb in (SENSITIVE, "people.edit"))
     numbers = IdentityNumber.objects.filter(*in_scope, person__merged_into=None)
     # Equal keyed hashes mean equal numbers, so nothing has to be decrypted.
     shared = numbers.filter(Exists(IdentityNumber.objects.filter(mac=OuterRef("mac")).exclude(pk=OuterRef("pk"))))
-    for _mac, same_number_rows in groupby(
-        shared.order_by("mac", "person").values_list("mac", "person"), key=lambda row: row[0]
-    ):
-        for older_id, newer_id in combinations([person_id for _same_mac, person_id in same_number_rows], 2):
-            yield -1, older_id, newer_id
+    rows = shared.order_by("mac", "person").values_list("mac", "person")
+
+    for _mac, same_number_rows in groupby(rows, key=lambda row: row[0]):
+        person_ids = [person_id for _same_mac, person_id in same_number_rows]
+        for older_id, newer_id in combinations(person_ids, 2):
+            yield _Pair(-1, older_id, newer_id)
 
 
-def _skip_pairs_with_two_id_numbers(pairs: list[tuple[int, int, int]]) -> list[tuple[int, int, int]]:
+def _skip_pairs_with_two_id_numbers(pairs: list[_Pair]) -> list[_Pair]:
     """Drop pairs in which both records have an identity number, since the numbers decide those."""
-    person_ids = list({person_id for pair in pairs for person_id in pair[1:]})
+    person_ids = list({person_id for pair in pairs for person_id in pair.ids})
     ids_with_number = {
         person_id
         for batch in split_into_batches(person_ids)
         for person_id in IdentityNumber.objects.filter(person__in=batch).values_list("person", flat=True)
     }
-    return [pair for pair in pairs if not ids_with_number.issuperset(pair[1:])]
+    return [pair for pair in pairs if not ids_with_number.issuperset(pair.ids)]
 
 
-def _list_duplicate_people_by_name(viewer: Viewer) -> Iterator[tuple[int, int, int]]:
+def _list_duplicate_people_by_name(viewer: Viewer) -> Iterator[_Pair]:
     same_year_or_phone = Q(birth_year=OuterRef("birth_year")) | Q(phone=OuterRef("phone")) & ~Q(phone="")
     namesakes = Person.objects.filter(same_year_or_phone, name_key=OuterRef("name_key")).exclude(pk=OuterRef("pk"))
     candidates = (
@@ -83,7 +94,7 @@ def _list_duplicate_people_by_name(viewer: Viewer) -> Iterator[tuple[int, int, i
     for _name, people in groupby((_PersonRow(*row) for row in rows), key=lambda record: record.name):
         for older, newer in combinations(people, 2):
             if (rank := _rank_duplicate_likelihood(older, newer)) is not None:
-                yield rank, older.pk, newer.pk
+                yield _Pair(rank, older.pk, newer.pk)
 
 
 def _rank_duplicate_likelihood(first: _PersonRow, second: _PersonRow) -> int | None:
@@ -100,10 +111,8 @@ def _rank_duplicate_likelihood(first: _PersonRow, second: _PersonRow) -> int | N
         return 0
 
     at_doors = first.kind == second.kind == Kind.DOOR
-    if (
-        first.year != second.year
-        or first.year is None
-        or (at_doors and first.place != second.place and len(phone_numbers) > 1)
-    ):
+    if first.year != second.year or first.year is None:
+        return None
+    if at_doors and first.place != second.place and len(phone_numbers) > 1:
         return None
     return 1 if at_doors and first.place == second.place else 2

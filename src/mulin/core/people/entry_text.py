@@ -38,7 +38,9 @@ named_by = DeprecatedList(register_name_lookup)
 def get_actor_names(refs: Iterable[str]) -> dict[str, str]:
     """Return the names of staff members by their actor references."""
     wanted = set(refs)
-    return {ref: name for lookup in _name_lookups.values() for ref, name in lookup(wanted).items()} if wanted else {}
+    if not wanted:
+        return {}
+    return {ref: name for lookup in _name_lookups.values() for ref, name in lookup(wanted).items()}
 
 
 def describe_people_entry(line: EntryData) -> tuple[str, str]:

@@ -34,13 +34,13 @@ def erase_person(*, person: Person, by: Viewer, now: datetime) -> list[AppErasur
     with transaction.atomic():
         current = Person.records.select_for_update().get(pk=person.pk)
         person_records = personal_data.list_records_of_person(current)
-        results = [
-            AppErasureResult(
-                store,
-                personal_data.sum_erasure_results(store.erase(record, by, now) for record in reversed(person_records)),
+
+        results = []
+        for store in sorted(personal_data.list_personal_data_stores(), key=lambda store: store.rank):
+            total = personal_data.sum_erasure_results(
+                store.erase(record, by, now) for record in reversed(person_records)
             )
-            for store in sorted(personal_data.list_personal_data_stores(), key=lambda store: store.rank)
-        ]
+            results.append(AppErasureResult(store, total))
 
         vacuum.optimize_fts_tables()
         # Deleted rows leave traces in the database file, which can be cleaned only after the commit.

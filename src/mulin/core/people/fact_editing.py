@@ -94,7 +94,7 @@ def find_fact_change_time(person: Person, fact: Fact) -> datetime | None:
     if fact.key == ID_NUMBER:
         return IdentityNumber.objects.filter(person=person).values_list("recorded_at", flat=True).first()
 
-    field = former_values.BIRTH if fact.column == "birth_date" else fact.column or fact.key
+    field = former_values.BIRTH if fact.column == "birth_date" else (fact.column or fact.key)
     changes = person.former_values.filter(field=field).order_by("-replaced_at")
     return changes.values_list("replaced_at", flat=True).first()
 

@@ -37,9 +37,12 @@ def arrange_doors_by_floor(codes: Iterable[str], *, has_floors: bool) -> tuple[l
     """
     ordered = sorted(codes, key=build_natural_sort_key)
     placed: dict[tuple[Column, int], str] = {}
-    for code in ordered if has_floors else ():
-        if (match := _FLAT.fullmatch(code)) and 0 < int(match["position"]) <= MOST_ON_A_FLOOR:
-            placed[(match["unit"] or "", int(match["position"])), int(match["floor"])] = code
+    if has_floors:
+        for code in ordered:
+            match = _FLAT.fullmatch(code)
+            if match and 0 < int(match["position"]) <= MOST_ON_A_FLOOR:
+                door_column = (match["unit"] or "", int(match["position"]))
+                placed[door_column, int(match["floor"])] = code
     if 2 * len(placed) < len(ordered):
         return [], ordered
 
@@ -53,15 +56,8 @@ def arrange_doors_by_floor(codes: Iterable[str], *, has_floors: bool) -> tuple[l
             (unit, len(list(unit_columns)))
             for unit, unit_columns in groupby(wing_columns, key=lambda column: column[0])
         ]
-        wings.append(
-            FloorPlanWing(
-                units,
-                [
-                    (floor, [placed.get((column_in_wing, floor), "") for column_in_wing in wing_columns])
-                    for floor in floors
-                ],
-            )
-        )
+        rows = [(floor, [placed.get((column, floor), "") for column in wing_columns]) for floor in floors]
+        wings.append(FloorPlanWing(units, rows))
 
     placed_codes = set(placed.values())
     return wings, [code for code in ordered if code not in placed_codes]

@@ -120,8 +120,11 @@ def find_named_resident(typed: str, within: str) -> tuple[str, Person | None]:
     name, door = re.fullmatch(r"(\D*)(.*)", normalize_input(typed), re.DOTALL).groups()  # type: ignore[union-attr]
     name = name.strip(_AROUND)
     residents = list(queries.list_residents_by_name(name, within)) if name else []
-    residents = queries.narrow_namesakes(residents, door.strip(_AROUND)) if door else residents
-    return name or typed, residents[0] if len(residents) == 1 else None
+    if door:
+        residents = queries.narrow_namesakes(residents, door.strip(_AROUND))
+
+    resident = residents[0] if len(residents) == 1 else None
+    return name or typed, resident
 
 
 def list_guests() -> QuerySet[Person]:

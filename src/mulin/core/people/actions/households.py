@@ -88,8 +88,9 @@ def move_household_members(
         for old_household in old_households - {household}:
             _close_emptied_household(old_household, None if joins else household)
 
-        for mover in movers if to.kind in COMMUNITIES and to.path != old_community else ():
-            reviews.open_review(mover, RecordReview.Reason.ARRIVED, old_community, now)
+        if to.kind in COMMUNITIES and to.path != old_community:
+            for mover in movers:
+                reviews.open_review(mover, RecordReview.Reason.ARRIVED, old_community, now)
 
 
 def _get_or_create_empty_household(place: Place) -> Household | None:

@@ -46,9 +46,9 @@ def _validate_date_order(starts_on: date | None, ends_on: date | None) -> None:
 
 def _lock_person_and_reload_mark(mark: Mark, by: Viewer) -> Mark:
     """Reload a resident's mark with the person locked, so that two workers cannot add two of one kind."""
-    require_permission_at(
-        by, SENSITIVE, Person.records.select_for_update(no_key=True).get(pk=mark.person_id).place_path
-    )
+    resident = Person.records.select_for_update(no_key=True).get(pk=mark.person_id)
+    require_permission_at(by, SENSITIVE, resident.place_path)
+
     current = Mark.objects.filter(pk=mark.pk).first()
     if current is None:
         raise Refusal(_("该标签已删除。"))

@@ -74,7 +74,8 @@ def merge_people(
     When a resident and a guest are merged, the resident's record is kept.
     """
     if keep.guest and not other.guest:
-        keep, other, taken = other, keep, ()
+        keep, other = other, keep
+        taken = ()
     if other.guest:
         taken = [name for name in taken if name != HOME]
         two_homes = False
@@ -86,7 +87,8 @@ def merge_people(
             raise Refusal(_("其中一份档案已与其他档案合并，请刷新页面。"))
 
         context = MergeContext(kept, absorbed, by, now)
-        if (absorbed if HOME in taken else kept).left_on is None:
+        record_with_home = absorbed if HOME in taken else kept
+        if record_with_home.left_on is None:
             departures.record_return_of_departed_people((kept, absorbed), by=by, now=now)
         either_lived_here = kept.left_on is None or absorbed.left_on is None
         merging.apply_merge_rules(context)
@@ -131,9 +133,8 @@ def _reassign_departures_after_unmerge(context: MergeContext, since: datetime) -
 
     for person in (context.kept, context.other):
         if person.left_on:
-            _apply_person_departure(
-                person, (died and person == context.kept) or departures.has_died(person), context.by, context.now
-            )
+            is_death = (died and person == context.kept) or departures.has_died(person)
+            _apply_person_departure(person, is_death, context.by, context.now)
         else:
             for noted_at in noted_times:
                 publish_event(PersonStayed(str(person.uuid), noted_at, context.now))

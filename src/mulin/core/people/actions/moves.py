@@ -116,10 +116,10 @@ def record_departure(
         resident.left_day_unknown = day_unknown
         resident.save(update_fields=["left_on", "left_noted_at", "left_day_unknown"])
 
-        (departures.correct_departure if is_correction else departures.run_departure_handlers)(
-            resident, died=died, by=by, now=now
-        )
-        if not is_correction:
+        if is_correction:
+            departures.correct_departure(resident, died=died, by=by, now=now)
+        else:
+            departures.run_departure_handlers(resident, died=died, by=by, now=now)
             reviews.review_households([resident.household_id], now)
         publish_event(PersonLeft(str(resident.uuid), now))
     return resident

@@ -131,17 +131,14 @@ def set_identity_number(*, person: Person, number: str, by: Viewer, now: datetim
             message = _("该身份证号已登记在%(name)s（%(home)s）名下。如为同一人，请合并档案；否则请核对号码。")
             raise Refusal(message % {"name": other.name, "home": format_full_address(other.place)})
 
-        if (
-            conflicts := _describe_identity_number_conflicts(
-                clean_number, resident.birth_date or resident.birth_year, resident.sex
-            )
-        ) and right not in {NUMBER, RECORD}:
+        recorded_birth = resident.birth_date or resident.birth_year
+        conflicts = _describe_identity_number_conflicts(clean_number, recorded_birth, resident.sex)
+        if conflicts and right not in {NUMBER, RECORD}:
             raise Disagreement(" ".join(conflicts))
 
         set_columns = []
         if resident.birth_date != born and (
-            right == NUMBER
-            or not _describe_identity_number_conflicts(clean_number, resident.birth_date or resident.birth_year, "")
+            right == NUMBER or not _describe_identity_number_conflicts(clean_number, recorded_birth, "")
         ):
             resident.birth_date = born
             set_columns.append("birth_date")
@@ -152,9 +149,8 @@ def set_identity_number(*, person: Person, number: str, by: Viewer, now: datetim
 
         # A new row: a restore then knows that the old number was removed.
         IdentityNumber.objects.filter(person=resident).delete()
-        encryption.encrypt_identity_number(
-            IdentityNumber(person=resident, recorded_at=now, recorded_by=by.ref), clean_number
-        ).save()
+        identity_number = IdentityNumber(person=resident, recorded_at=now, recorded_by=by.ref)
+        encryption.encrypt_identity_number(identity_number, clean_number).save()
     return set_columns
 
 

@@ -189,7 +189,8 @@ def update_person(
         current.birth_year = year
         if current.birth_date and current.birth_date.year != year:
             current.birth_date = None
-        current.phone = current.phone if clean_phone is None else clean_phone
+        if clean_phone is not None:
+            current.phone = clean_phone
         current.save()
         former_values.record_corrections(current, before, now)
 
