@@ -59,17 +59,17 @@ def list_append_only_tables() -> list[str]:
 
 def _build_tombstone_condition(table: str) -> str:
     """Return the SQL condition that a tombstone covers the old row, or "" for a table without tombstones."""
-    tombs = _tombstone_tables.get(table)
-    return f"EXISTS (SELECT 1 FROM {tombs} t WHERE OLD.id BETWEEN t.first_id AND t.last_id)" if tombs else ""  # noqa: S608
+    tombstones = _tombstone_tables.get(table)
+    return f"EXISTS (SELECT 1 FROM {tombstones} t WHERE OLD.id BETWEEN t.first_id AND t.last_id)" if tombstones else ""  # noqa: S608
 
 
 def _build_tombstone_trigger_sql(table: str) -> list[str]:
     """Return the SQL that replaces the standard trigger by one that allows deleting tombstoned rows."""
-    stands = _build_tombstone_condition(table)
+    has_tombstone = _build_tombstone_condition(table)
     return [
         (
             f"CREATE OR REPLACE FUNCTION {table}_only_grows() RETURNS trigger LANGUAGE plpgsql AS "
-            f"$$ BEGIN IF TG_OP = 'DELETE' THEN IF {stands} THEN RETURN OLD; END IF; END IF; "
+            f"$$ BEGIN IF TG_OP = 'DELETE' THEN IF {has_tombstone} THEN RETURN OLD; END IF; END IF; "
             f"RAISE EXCEPTION '{MESSAGE}'; END $$"
         ),
         f"DROP TRIGGER IF EXISTS {table}_no_update ON {table}",
@@ -81,16 +81,17 @@ def _build_tombstone_trigger_sql(table: str) -> list[str]:
 
 
 def _build_trigger_sql(connection: BaseDatabaseWrapper, table: str) -> list[str]:
-    stands = _build_tombstone_condition(table)
+    has_tombstone = _build_tombstone_condition(table)
     if connection.vendor == "sqlite":
-        conditions = {"UPDATE": "", "DELETE": f"WHEN NOT {stands} " if stands else ""}
-        drop = [f"DROP TRIGGER IF EXISTS {table}_no_delete"] if stands else []
+        conditions = {"UPDATE": "", "DELETE": f"WHEN NOT {has_tombstone} " if has_tombstone else ""}
+        drop = [f"DROP TRIGGER IF EXISTS {table}_no_delete"] if has_tombstone else []
         return drop + [
             f"CREATE TRIGGER IF NOT EXISTS {table}_no_{verb.lower()} BEFORE {verb} ON {table} "
             f"{conditions[verb]}BEGIN SELECT RAISE(ABORT, '{MESSAGE}'); END"
             for verb in ("UPDATE", "DELETE")
         ]
-    plain = [
+
+    statements = [
         (
             "CREATE OR REPLACE FUNCTION mulin_only_grows() RETURNS trigger LANGUAGE plpgsql AS "
             f"$$ BEGIN RAISE EXCEPTION '{MESSAGE}'; END $$"
@@ -106,7 +107,7 @@ def _build_trigger_sql(connection: BaseDatabaseWrapper, table: str) -> list[str]
             "FOR EACH STATEMENT EXECUTE FUNCTION mulin_only_grows()"
         ),
     ]
-    return plain + (_build_tombstone_trigger_sql(table) if stands else [])
+    return statements + (_build_tombstone_trigger_sql(table) if has_tombstone else [])
 
 
 def list_trigger_names(connection: BaseDatabaseWrapper, table: str) -> list[str]:
@@ -119,14 +120,16 @@ def install_append_only_triggers(using: str = DEFAULT_DB_ALIAS) -> None:
     """Create the triggers of every append-only table that exists."""
     connection = connections[using]
     existing = set(connection.introspection.table_names())
+
     with connection.cursor() as cursor:
         for table in _list_tables_with_standard_triggers():
             if table in existing and _tombstone_tables.get(table, table) in existing:
                 for statement in _build_trigger_sql(connection, table):
                     cursor.execute(statement)
-        for one in _custom_triggers.values():
-            if one.table in existing:
-                for statement in one.put(connection.vendor):
+
+        for triggers in _custom_triggers.values():
+            if triggers.table in existing:
+                for statement in triggers.put(connection.vendor):
                     cursor.execute(statement)
 
 
@@ -134,15 +137,17 @@ def remove_append_only_triggers(using: str = DEFAULT_DB_ALIAS) -> None:
     """Drop the append-only triggers; only for flushing test databases."""
     connection = connections[using]
     existing = set(connection.introspection.table_names())
+
     with connection.cursor() as cursor:
         for table in _list_tables_with_standard_triggers():
             if table in existing:
                 for name in list_trigger_names(connection, table):
-                    on = "" if connection.vendor == "sqlite" else f" ON {table}"
-                    cursor.execute(f"DROP TRIGGER IF EXISTS {name}{on}")
-        for one in _custom_triggers.values():
-            if one.table in existing:
-                for statement in one.take(connection.vendor):
+                    on_table = "" if connection.vendor == "sqlite" else f" ON {table}"
+                    cursor.execute(f"DROP TRIGGER IF EXISTS {name}{on_table}")
+
+        for triggers in _custom_triggers.values():
+            if triggers.table in existing:
+                for statement in triggers.take(connection.vendor):
                     cursor.execute(statement)
 
 
@@ -158,10 +163,13 @@ def list_missing_triggers(using: str = DEFAULT_DB_ALIAS) -> list[str]:
     with connection.cursor() as cursor:
         cursor.execute(query)
         present = {row[0] for row in cursor.fetchall()}
-    wanted = [name for table in _list_tables_with_standard_triggers() for name in list_trigger_names(connection, table)]
-    for one in _custom_triggers.values():
-        wanted += re.findall(r"CREATE TRIGGER (\w+)", "\n".join(one.put(connection.vendor)))
-    return [name for name in wanted if name not in present]
+
+    expected = [
+        name for table in _list_tables_with_standard_triggers() for name in list_trigger_names(connection, table)
+    ]
+    for triggers in _custom_triggers.values():
+        expected += re.findall(r"CREATE TRIGGER (\w+)", "\n".join(triggers.put(connection.vendor)))
+    return [name for name in expected if name not in present]
 
 
 def reinstall_triggers_after_migrate(using: str = DEFAULT_DB_ALIAS, **_: Any) -> None:

@@ -31,15 +31,18 @@ class RecordsConfig(AppConfig):
         appendonly.register_append_only_model(models.Entry)
         appendonly.register_append_only_model(models.Day)
         appendonly.register_append_only_model(models.Measured)
+
         gate.register(models.Thread, policies.ThreadPolicy())
         gate.register(models.Attachment, policies.AttachmentPolicy())
         gate.register(models.Money, policies.MoneyPolicy())
+
         checks.register_checks()
         money.register_money_checks_and_text()
         file_removal.register_file_deletion_job()
         day_corrections.register_entry_text()
         archive_tasks.register_tasks()
         retention_job.register_retention()
+
         # SQLite drops a table's triggers when a migration rebuilds it.
         post_migrate.connect(appendonly.reinstall_triggers_after_migrate, sender=self)
         post_migrate.connect(calendar.seed_official_holidays, sender=self)

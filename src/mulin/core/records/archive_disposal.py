@@ -45,9 +45,14 @@ def list_disposal_labels(row: Appraisal) -> list[str]:
 
 def record_archives_due_for_disposal(*, now: datetime) -> None:
     """Record which archive categories have expired rows not yet listed for destruction, so staff get a task."""
-    in_hand = set(Appraisal.objects.filter(ended_at=None).exclude(agreed=False).values_list("kind", flat=True))
-    unlisted = (kept for kept in retention.list_data_categories() if kept.archive and kept.name not in in_hand)
-    due = [kept.name for kept in unlisted if retention.list_expired_rows(kept, now=now)[:1]]
+    already_listed = set(Appraisal.objects.filter(ended_at=None).exclude(agreed=False).values_list("kind", flat=True))
+    unlisted = (
+        category
+        for category in retention.list_data_categories()
+        if category.archive and category.name not in already_listed
+    )
+    due = [category.name for category in unlisted if retention.list_expired_rows(category, now=now)[:1]]
+
     ArchivesDue.objects.exclude(kind__in=due).delete()
     ArchivesDue.objects.bulk_create(
         [ArchivesDue(kind=name, since=to_local_date(now)) for name in due], ignore_conflicts=True
@@ -62,17 +67,19 @@ def create_disposal_list(*, kept: RetentionCategory, reason: str, by: Viewer, no
         raise Refusal(_("请填写鉴定意见，说明无需继续保存的理由。"))
     if Appraisal.objects.filter(kind=kept.name, ended_at=None).exclude(agreed=False).exists():
         raise Refusal(_("该类档案已有待处理的销毁清单。"))
+
     days = retention.get_retention_days(kept, on=to_local_date(now))
-    rows = {_build_model_and_pk_key(row): get_disposal_list_label(row) for row in kept.due(now, days)[:MOST]}
-    if not rows:
+    labels = {_build_model_and_pk_key(row): get_disposal_list_label(row) for row in kept.due(now, days)[:MOST]}
+    if not labels:
         raise Refusal(_("该类档案暂无到期记录。"))
+
     ArchivesDue.objects.filter(kind=kept.name).delete()
     return Appraisal.objects.create(
         kind=kept.name,
         days=days,
         until=now,
-        listed=json.dumps(rows),
-        size=len(rows),
+        listed=json.dumps(labels),
+        size=len(labels),
         reason=reason.strip()[:LONGEST_REASON],
         asked_by=by.ref,
     )
@@ -82,18 +89,20 @@ def decide_disposal_list(*, row: Appraisal, agreed: bool, by: Viewer, now: datet
     """Approve or reject a disposal list; the nightly job destroys what was approved."""
     if not by.can_somewhere(VERB):
         raise Http404
+
     with transaction.atomic():
-        held = Appraisal.objects.select_for_update(no_key=True).get(pk=row.pk)
-        if held.agreed is not None:
+        appraisal = Appraisal.objects.select_for_update(no_key=True).get(pk=row.pk)
+        if appraisal.agreed is not None:
             raise Refusal(_("该清单已审批。"))
         # Archive law requires two people: the author of a list cannot decide on it.
-        if held.asked_by == by.ref:
+        if appraisal.asked_by == by.ref:
             raise Refusal(_("清单编制人不能自行审批，请由其他同事审批。"))
-        held.agreed = agreed
-        held.decided_by = by.ref
-        held.decided_at = now
-        held.save(update_fields=["agreed", "decided_by", "decided_at"])
-    return held
+
+        appraisal.agreed = agreed
+        appraisal.decided_by = by.ref
+        appraisal.decided_at = now
+        appraisal.save(update_fields=["agreed", "decided_by", "decided_at"])
+    return appraisal
 
 
 def can_edit_disposal_list(row: Appraisal) -> bool:
@@ -105,41 +114,44 @@ def remove_from_disposal_list(*, row: Appraisal, names: Collection[str], by: Vie
     """Take files off a disposal list, which needs only one person; taking off all of them rejects the list."""
     if not by.can_somewhere(VERB):
         raise Http404
+
     with transaction.atomic():
-        held = Appraisal.objects.select_for_update(no_key=True).get(pk=row.pk)
-        if not can_edit_disposal_list(held):
+        appraisal = Appraisal.objects.select_for_update(no_key=True).get(pk=row.pk)
+        if not can_edit_disposal_list(appraisal):
             raise Refusal(_("该清单已审批。"))
-        if left := {key: name for key, name in json.loads(held.listed).items() if name not in names}:
-            held.listed = json.dumps(left)
-            held.size = len(left)
+
+        if remaining := {key: name for key, name in json.loads(appraisal.listed).items() if name not in names}:
+            appraisal.listed = json.dumps(remaining)
+            appraisal.size = len(remaining)
         else:
-            held.agreed = False
-            held.decided_by = by.ref
-            held.decided_at = now
-        held.save()
+            appraisal.agreed = False
+            appraisal.decided_by = by.ref
+            appraisal.decided_at = now
+        appraisal.save()
 
 
 def list_approved_disposals() -> Iterator[tuple[RetentionCategory, Callable[..., int]]]:
     """Yield each approved, unfinished disposal list's category and a function that destroys a batch."""
-    for row in Appraisal.objects.filter(agreed=True, ended_at=None).order_by("pk"):
-        kept = retention.find_retention_category(row.kind)
-        if kept is not None:
-            yield kept, partial(destroy_archive_batch, row.pk, kept)
+    for appraisal in Appraisal.objects.filter(agreed=True, ended_at=None).order_by("pk"):
+        category = retention.find_retention_category(appraisal.kind)
+        if category is not None:
+            yield category, partial(destroy_archive_batch, appraisal.pk, category)
 
 
 def destroy_archive_batch(pk: int, kept: RetentionCategory, *, now: datetime) -> int:
     """Destroy one batch of a disposal list's rows that are still expired; return how many, 0 when finished."""
     with transaction.atomic():
-        row = Appraisal.objects.select_for_update(no_key=True).get(pk=pk)
-        if not row.agreed:  # sent back since the night began
+        appraisal = Appraisal.objects.select_for_update(no_key=True).get(pk=pk)
+        if not appraisal.agreed:  # rejected since the nightly job started
             return 0
-        names = json.loads(row.listed)
-        days = max(
-            row.days, retention.get_retention_days(kept, on=to_local_date(now))
-        )  # a period made longer since then holds
-        rows = [one for one in kept.due(row.until, days) if _build_model_and_pk_key(one) in names][:BATCH]
-        gone = kept.remove(rows, now) if rows else 0
-        row.gone += len(rows)
-        row.ended_at = None if rows else now
-        row.save(update_fields=["gone", "ended_at"])
-    return gone
+
+        labels = json.loads(appraisal.listed)
+        # If the period was lengthened after the list was drawn up, the longer one applies.
+        days = max(appraisal.days, retention.get_retention_days(kept, on=to_local_date(now)))
+        rows = [row for row in kept.due(appraisal.until, days) if _build_model_and_pk_key(row) in labels][:BATCH]
+        destroyed = kept.remove(rows, now) if rows else 0
+
+        appraisal.gone += len(rows)
+        appraisal.ended_at = None if rows else now
+        appraisal.save(update_fields=["gone", "ended_at"])
+    return destroyed

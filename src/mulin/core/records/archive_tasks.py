@@ -19,7 +19,9 @@ TASK_DEADLINE = timedelta(days=30)  # a local custom: the archive rules set no d
 
 def _build_archive_title_expression() -> Case:
     titles = [
-        When(kind=kept.name, then=Value(str(kept.title))) for kept in retention.list_data_categories() if kept.archive
+        When(kind=category.name, then=Value(str(category.title)))
+        for category in retention.list_data_categories()
+        if category.archive
     ]
     return Case(*titles, default=F("kind"))
 

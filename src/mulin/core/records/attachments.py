@@ -34,7 +34,7 @@ MIN_SHORT_EDGE = 1000  # the shorter edge of a long one, say a screenshot of a c
 PHOTOS = {"JPEG", "MPO", "PNG", "WEBP"}  # MPO: a JPEG with more pictures behind it, as phones with two lenses save it
 HEIC = {"heic", "heix", "heim", "heis", "hevc", "hevx", "mif1", "msf1"}
 VIDEO_SIGNATURES = (b"\x1aE\xdf\xa3", b"\x00\x00\x01\xba", b"FLV")  # Matroska and WebM, MPEG, Flash
-PDF_TRAILER_BYTES = 1024  # the last line of a PDF stands within so many bytes of its end
+PDF_TRAILER_BYTES = 1024  # a PDF's %%EOF marker lies within this many bytes of its end
 
 
 TOO_LARGE = gettext_lazy("照片过大（超过五千万像素），请缩小后重新上传。")
@@ -58,8 +58,8 @@ def _flatten_to_rgb(image: Image.Image) -> Image.Image:
         return image.point(lambda grey: grey * (1 / 256)).convert("L").convert("RGB")
     if not image.has_transparency_data:
         return image.convert("RGB")
-    seen = image.convert("RGBA")
-    return Image.alpha_composite(Image.new("RGBA", seen.size, "white"), seen).convert("RGB")
+    rgba = image.convert("RGBA")
+    return Image.alpha_composite(Image.new("RGBA", rgba.size, "white"), rgba).convert("RGB")
 
 
 def _reencode_photo(data: bytes) -> tuple[bytes, int, int]:
@@ -69,11 +69,12 @@ def _reencode_photo(data: bytes) -> tuple[bytes, int, int]:
             with Image.open(io.BytesIO(data)) as image:
                 if image.format not in PHOTOS:
                     raise BadFile(_("请上传 JPG、PNG 或 WebP 格式的照片。"))
-                whole = image.width * image.height
-                in_part = image.format in {"JPEG", "MPO"} and not image.info.get("progressive")
+
+                full_pixels = image.width * image.height
+                can_decode_smaller = image.format in {"JPEG", "MPO"} and not image.info.get("progressive")
                 image.draft("RGB", (MAX_LONG_EDGE, MAX_LONG_EDGE))
-                read = image.width * image.height if in_part else whole
-                if whole > PIXELS_JPEG or read > PIXELS:
+                decoded_pixels = image.width * image.height if can_decode_smaller else full_pixels
+                if full_pixels > PIXELS_JPEG or decoded_pixels > PIXELS:
                     raise BadFile(str(TOO_LARGE))
                 upright = _flatten_to_rgb(ImageOps.exif_transpose(image))
     except Image.DecompressionBombError as error:
@@ -84,10 +85,11 @@ def _reencode_photo(data: bytes) -> tuple[bytes, int, int]:
         if isinstance(error, BadFile):
             raise
         raise BadFile(_("照片无法打开，可能已损坏，请另选一张。")) from error
-    kept = upright.resize(_compute_stored_image_size(*upright.size), Image.Resampling.LANCZOS, reducing_gap=2)
-    out = io.BytesIO()
-    kept.save(out, "JPEG", quality=85, optimize=True)
-    return out.getvalue(), kept.width, kept.height
+
+    resized = upright.resize(_compute_stored_image_size(*upright.size), Image.Resampling.LANCZOS, reducing_gap=2)
+    output = io.BytesIO()
+    resized.save(output, "JPEG", quality=85, optimize=True)
+    return output.getvalue(), resized.width, resized.height
 
 
 def _reject_heic_and_video(data: bytes) -> None:
@@ -97,8 +99,9 @@ def _reject_heic_and_video(data: bytes) -> None:
         raise BadFile(
             _("暂不支持苹果手机的 HEIC 照片。请在手机“设置 > 相机 > 格式”中选择“兼容性最佳”后重拍，或上传截图。")
         )
-    film = (brand and brand not in {"avif", "avis"}) or data[4:8] in {b"moov", b"mdat", b"wide"}
-    if film or data.startswith(VIDEO_SIGNATURES) or (data.startswith(b"RIFF") and data[8:12] == b"AVI "):
+
+    is_movie = (brand and brand not in {"avif", "avis"}) or data[4:8] in {b"moov", b"mdat", b"wide"}
+    if is_movie or data.startswith(VIDEO_SIGNATURES) or (data.startswith(b"RIFF") and data[8:12] == b"AVI "):
         raise BadFile(_("不支持视频，仅支持照片和 PDF。请截图后上传。"))
 
 
@@ -114,10 +117,12 @@ def sanitize_upload(data: bytes) -> tuple[bytes, str, int | None, int | None]:
         raise BadFile(_("文件为空。"))
     if len(data) > BYTES:
         raise BadFile(_("文件过大，不能超过 %(most)s MB。") % {"most": MEGABYTES})
+
     if data.startswith(b"%PDF-"):
         if b"%%EOF" not in data[-PDF_TRAILER_BYTES:]:
             raise BadFile(_("PDF 文件不完整，请重新保存后上传。"))
         return data, "application/pdf", None, None
+
     if data.lstrip()[:1] == b"<":
         raise BadFile(_("仅支持照片（JPG、PNG、WebP）和 PDF。"))
     _reject_heic_and_video(data)

@@ -85,12 +85,13 @@ def _measure_audio_from_headers(data: bytes, content_type: str) -> tuple[float, 
         raise formats.Broken
     if content_type == "audio/webm" and b"A_OPUS" not in data and b"A_VORBIS" not in data:
         raise formats.Broken
+
     seconds = audio_lengths.measure_audio_seconds(data)
     if content_type == "audio/wav":
         with suppress(wave.Error, EOFError, RuntimeError), wave.open(io.BytesIO(data)) as file:
             if file.getsampwidth() == 2:
                 return seconds, _is_audio_silent(file.readframes(len(data)), file.getframerate() * file.getnchannels())
-    return seconds, not seconds and content_type not in {"audio/webm", "audio/mp4"}  # a short stream names no length
+    return seconds, not seconds and content_type not in {"audio/webm", "audio/mp4"}  # a short stream has no duration
 
 
 def validate_audio_upload(recording: bytes | ValidatedRecording) -> ValidatedRecording:
@@ -99,16 +100,18 @@ def validate_audio_upload(recording: bytes | ValidatedRecording) -> ValidatedRec
     Raises
     ------
     BadSound
-        It is too large, no sound, too long or silent.
+        It is too large, not audio, too long or silent.
     """
     if isinstance(recording, ValidatedRecording):
         return recording
-    no_sound = _("文件不是录音或已损坏。请重新录音，或改用文字。")
+
+    not_audio_message = _("文件不是录音或已损坏。请重新录音，或改用文字。")
     content_type = audio_lengths.detect_audio_type(recording)
     if not content_type:
-        raise BadSound(no_sound)
+        raise BadSound(not_audio_message)
     if len(recording) > attachments.BYTES:
         raise BadSound(_("文件过大，不能超过 %(most)s MB。") % {"most": attachments.MEGABYTES})
+
     try:
         seconds, silent = (
             _measure_audio_with_ffmpeg(recording)
@@ -116,7 +119,8 @@ def validate_audio_upload(recording: bytes | ValidatedRecording) -> ValidatedRec
             else _measure_audio_from_headers(recording, content_type)
         )
     except formats.Broken as error:
-        raise BadSound(no_sound) from error
+        raise BadSound(not_audio_message) from error
+
     if seconds > MAX_SECONDS + GRACE:
         raise BadSound(_("每段录音最长 60 秒，请重新录制。没说完的可以稍后补充。"))
     if silent:
@@ -128,6 +132,7 @@ def convert_to_aac(data: bytes) -> ValidatedRecording | None:
     """Convert a recording to mono 24 kbit/s AAC without video or metadata; None if ffmpeg is absent or fails."""
     if not ffmpeg.is_ffmpeg_installed():
         return None
+
     with _write_temporary_file(data) as source:
         target = source.with_name("target")
         try:
@@ -144,10 +149,11 @@ def convert_to_aac(data: bytes) -> ValidatedRecording | None:
 def serve_audio_recording(request: HttpRequest, data: bytes, content_type: str) -> HttpResponse:
     """Return a response with the recording or the requested byte range; Safari needs range support to play."""
     headers = {"Accept-Ranges": "bytes", "Cache-Control": "private, no-store"}
-    asked = formats.parse_range_header(len(data), request.headers.get("Range", ""))
-    if asked is None:
+    byte_range = formats.parse_range_header(len(data), request.headers.get("Range", ""))
+    if byte_range is None:
         return HttpResponse(data, content_type, headers=headers)
-    if not asked:
+    if not byte_range:
         return HttpResponse(status=416, headers={**headers, "Content-Range": f"bytes */{len(data)}"})
-    headers["Content-Range"] = f"bytes {asked.start}-{asked[-1]}/{len(data)}"
-    return HttpResponse(data[asked.start : asked.stop], content_type, status=206, headers=headers)
+
+    headers["Content-Range"] = f"bytes {byte_range.start}-{byte_range[-1]}/{len(data)}"
+    return HttpResponse(data[byte_range.start : byte_range.stop], content_type, status=206, headers=headers)

@@ -72,11 +72,11 @@ def load_working_calendar() -> WorkingCalendar:
 
 def get_cached_calendar() -> WorkingCalendar:
     """Return the working calendar for read-only pages, cached for a minute."""
-    known: WorkingCalendar | None = cache.get(KEY)
-    if known is None:
-        known = load_working_calendar()
-        cache.set(KEY, known, SECONDS)
-    return known
+    calendar: WorkingCalendar | None = cache.get(KEY)
+    if calendar is None:
+        calendar = load_working_calendar()
+        cache.set(KEY, calendar, SECONDS)
+    return calendar
 
 
 def list_years_without_holidays(today: date, chosen: date | None = None) -> list[int]:
@@ -88,8 +88,8 @@ def list_years_without_holidays(today: date, chosen: date | None = None) -> list
 
 def list_calendar_days(year: int) -> list[CalendarDay]:
     """Return a year's holidays and make-up working days in date order, each as last entered."""
-    last = {row.day: row for row in CalendarDay.objects.filter(year=year).order_by("pk")}
-    return [last[day] for day in sorted(last)]
+    latest_by_day = {row.day: row for row in CalendarDay.objects.filter(year=year).order_by("pk")}
+    return [latest_by_day[day] for day in sorted(latest_by_day)]
 
 
 def record_calendar_days(*, year: int, days: Sequence[EnteredDay], source: str, by: Viewer, now: datetime) -> int:
@@ -100,11 +100,12 @@ def record_calendar_days(*, year: int, days: Sequence[EnteredDay], source: str, 
         raise Refusal(_("请填写依据，如通知名称或决定人。"))
     if not days:
         raise Refusal(_("请至少填写一个日期。"))
-    if len({one.day for one in days}) < len(days):
+    if len({entered.day for entered in days}) < len(days):
         raise Refusal(_("日期有重复，请删除重复项。"))
-    for one in days:
-        if abs(one.day.year - year) > 1:
-            raise Refusal(_("%(day)s 不在 %(year)s 年内，请核对。") % {"day": one.day, "year": year})
+    for entered in days:
+        if abs(entered.day.year - year) > 1:
+            raise Refusal(_("%(day)s 不在 %(year)s 年内，请核对。") % {"day": entered.day, "year": year})
+
     _insert_calendar_days(year, days, source.strip()[:200], by.ref, now)
     return len(days)
 
@@ -116,23 +117,23 @@ def _insert_calendar_days(
         CalendarDay.objects.using(using).bulk_create(
             CalendarDay(
                 year=year,
-                day=one.day,
-                works=one.works,
-                name=one.name.strip()[:40],
+                day=entered.day,
+                works=entered.works,
+                name=entered.name.strip()[:40],
                 source=source,
                 set_by=ref,
                 set_at=now,
             )
-            for one in days
+            for entered in days
         )
         transaction.on_commit(lambda: shared_cache.drop_cached_value(KEY), using=using)
 
 
-def seed_official_holidays(*, using: str, **_more: Any) -> None:
+def seed_official_holidays(*, using: str, **_kwargs: Any) -> None:
     """Add this version's holiday notices after a migration, leaving days that are already entered alone."""
-    known = set(CalendarDay.objects.using(using).values_list("day", flat=True))
+    entered_days = set(CalendarDay.objects.using(using).values_list("day", flat=True))
     for notice in NOTICES:
-        if days := [EnteredDay(day, works, name) for day, works, name in notice.days() if day not in known]:
+        if days := [EnteredDay(day, works, name) for day, works, name in notice.days() if day not in entered_days]:
             _insert_calendar_days(
                 notice.year, days, notice.source, SYSTEM.ref, datetime(notice.year, 1, 1, tzinfo=UTC), using=using
             )

@@ -50,16 +50,18 @@ def parse_calendar_lines(text: str) -> list[EnteredDay]:
     ValidationError
         A line is not understood; the message names it.
     """
-    found = []
+    days = []
     lines = [(number, line.strip()) for number, line in enumerate(text.splitlines(), start=1) if line.strip()]
     if len(lines) > MOST_LINES:
         raise forms.ValidationError(
             _("每年最多 %(most)s 行，当前为 %(now)s 行。") % {"most": MOST_LINES, "now": len(lines)}
         )
+
     for number, line in lines:
         cells = [cell.strip().strip('"') for cell in CELL_SEPARATOR.split(line)]
-        if number == lines[0][0] and not any(sign.isdigit() for sign in line):
+        if number == lines[0][0] and not any(character.isdigit() for character in line):
             continue
+
         works = WORKDAY_WORDS.get(cells[1].lower()) if len(cells) > 1 else None
         try:
             day = parsing.parse_typed_date(cells[0])
@@ -70,8 +72,9 @@ def parse_calendar_lines(text: str) -> list[EnteredDay]:
                 _("第 %(line)s 行无法识别。格式示例：“2027-01-01，放假，元旦”，第二项须为“放假”或“上班”。")
                 % {"line": number}
             )
-        found.append(EnteredDay(day, works, cells[2] if len(cells) > 2 else ""))
-    return found
+
+        days.append(EnteredDay(day, works, cells[2] if len(cells) > 2 else ""))
+    return days
 
 
 class CalendarDaysForm(forms.Form):
@@ -96,17 +99,19 @@ class CalendarDaysForm(forms.Form):
         data = super().clean() or {}
         upload = self.files.get("file")
         text = data.get("days") or ""
-        listed: list[EnteredDay] = []
+        file_days: list[EnteredDay] = []
+
         if upload is not None:
             if (upload.size or 0) > MOST_BYTES:
                 raise forms.ValidationError(_("文件过大，请确认只包含一年的放假安排。"))
             content = _decode_upload(upload.read())
             if content.lstrip().startswith("{"):
                 with refusal_as_validation_error():
-                    data["year"], listed, _source = holiday_file.parse_holiday_file(content)
+                    data["year"], file_days, _source = holiday_file.parse_holiday_file(content)
             else:
                 text += "\n" + content
-        data["entered"] = listed + parse_calendar_lines(text)
+
+        data["entered"] = file_days + parse_calendar_lines(text)
         return data
 
 
@@ -124,8 +129,8 @@ def _describe_rescheduled_loans(now: datetime) -> str:
     moves = Counter(calendar.collect_dates_moved_by_holidays(now))
     today = to_local_date(now)
     lines = [
-        f"{one.where} {format_short_date(one.was, today)} → {format_short_date(one.becomes, today)} × {count}"
-        for one, count in sorted(moves.items())
+        f"{move.where} {format_short_date(move.was, today)} → {format_short_date(move.becomes, today)} × {count}"
+        for move, count in sorted(moves.items())
     ]
     return _("以下借用的日期将调整，保存后会通知借用人：%(loans)s") % {"loans": _("；").join(lines)} if lines else ""
 
@@ -135,9 +140,9 @@ def edit_working_calendar(request: Request) -> HttpResponse:
     """Show and edit one year of the working calendar, warning if this year or the next has no days."""
     now = timezone.now()
     today = to_local_date(now)
-    known = sorted(CalendarDay.objects.order_by().values_list("year", flat=True).distinct())
-    asked = request.GET.get("year", "")
-    shown = int(asked) if asked.isdecimal() and len(asked) == 4 else today.year
+    entered_years = sorted(CalendarDay.objects.order_by().values_list("year", flat=True).distinct())
+    year_text = request.GET.get("year", "")
+    shown_year = int(year_text) if year_text.isdecimal() and len(year_text) == 4 else today.year
 
     def save_calendar_days(form: CalendarDaysForm) -> str:
         data = form.cleaned_data
@@ -148,6 +153,7 @@ def edit_working_calendar(request: Request) -> HttpResponse:
             moves = _describe_rescheduled_loans(now)
             if data["trial"]:  # rolls the days back, and the form returns as it was typed
                 raise Refusal(_("尚未保存。%(moves)s") % {"moves": moves or _("没有需要调整日期的借用。")})
+
         if moves:
             messages.warning(request, moves)
         messages.success(request, ngettext("已保存 %(count)s 天。", "已保存 %(count)s 天。", count) % {"count": count})
@@ -156,7 +162,7 @@ def edit_working_calendar(request: Request) -> HttpResponse:
     enter = Action(
         _("录入放假安排"),
         save_calendar_days,
-        partial(CalendarDaysForm, initial={"year": shown}),
+        partial(CalendarDaysForm, initial={"year": shown_year}),
         note=_(
             "请按国务院办公厅通知录入，本地假日须注明依据。已起算的办理时限不变；"
             "借用到期日逢闭馆的自动顺延，并通知借用人。"
@@ -165,10 +171,14 @@ def edit_working_calendar(request: Request) -> HttpResponse:
         success="",
         icon="plus",
     )
+
     listing = Listing(
         title=_("工作日"),
-        rows=list(calendar.list_calendar_days(shown)),
-        views=[ListTab(str(one), "?" if one == today.year else f"?year={one}") for one in sorted({*known, shown})],
+        rows=list(calendar.list_calendar_days(shown_year)),
+        views=[
+            ListTab(str(year), "?" if year == today.year else f"?year={year}")
+            for year in sorted({*entered_years, shown_year})
+        ],
         columns=COLUMNS,
         export=Export(NOBODY),
         actions={"enter": enter},
@@ -177,5 +187,6 @@ def edit_working_calendar(request: Request) -> HttpResponse:
         empty=_("该年度暂无放假安排"),
         per_page=MOST_LINES,
     )
-    missing = [one for one in (today.year, today.year + 1) if one not in known]
-    return serve_list(request, listing, "records/calendar.html", {"missing": missing})
+
+    missing_years = [year for year in (today.year, today.year + 1) if year not in entered_years]
+    return serve_list(request, listing, "records/calendar.html", {"missing": missing_years})

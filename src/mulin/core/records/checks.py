@@ -78,8 +78,8 @@ def report_thread_differences(where: str, differences: Iterator[str], *, part: s
     the rules refuse is a finding too; `part` prefixes its sentence where several checks replay one thread.
     """
     try:
-        for what in differences:
-            yield Finding(where, what)
+        for difference in differences:
+            yield Finding(where, difference)
     except Refusal as refusal:
         yield Finding(where, f"{part}台账里有不合规矩的一步：{refusal}")
     yield 1
@@ -92,6 +92,7 @@ def _verify_hash_chain() -> Iterator[int | Finding]:
     rows = Entry.objects.order_by("seq").values_list(
         "seq", "thread__number", "verb", "actor", "on_behalf_of", "at", "payload", "previous", "hash", named=True
     )
+
     for row in rows.iterator(chunk_size=2000):
         seq += 1
         if row.seq != seq:
@@ -99,6 +100,7 @@ def _verify_hash_chain() -> Iterator[int | Finding]:
             seq = row.seq
         if row.previous != head:
             yield Finding(f"#{row.seq}", f"第 {row.seq} 条（{row.thread__number}）接不上前一条")
+
         text = build_entry_hash_input(
             seq=row.seq,
             number=row.thread__number,
@@ -112,6 +114,7 @@ def _verify_hash_chain() -> Iterator[int | Finding]:
             yield Finding(f"#{row.seq}", f"第 {row.seq} 条（{row.thread__number}）的内容被改动过")
         head = row.hash
         yield 1
+
     chain = Chain.objects.filter(name=REGISTER).first()
     stored = (chain.seq, chain.head) if chain else (0, canon.GENESIS)
     if stored != (seq, head):
@@ -120,14 +123,15 @@ def _verify_hash_chain() -> Iterator[int | Finding]:
 
 def _verify_daily_checksums() -> Iterator[int | Finding]:
     """Verify each closed day's checksum, and that the last hash it covered is still in the register."""
-    before = ""
+    previous_code = ""
     heads = {day: json.loads(day.heads).get(REGISTER) for day in Day.objects.order_by("date")}
-    wanted = Entry.objects.filter(seq__in={head["seq"] for head in heads.values() if head})
-    hashes = dict(wanted.values_list("seq", "hash"))
+    head_entries = Entry.objects.filter(seq__in={head["seq"] for head in heads.values() if head})
+    hashes = dict(head_entries.values_list("seq", "hash"))
+
     for day, head in heads.items():
-        if canon.compute_check_code(build_daily_checksum_input(day.date, day.heads, before)) != day.code:
+        if canon.compute_check_code(build_daily_checksum_input(day.date, day.heads, previous_code)) != day.code:
             yield Finding(day.date.isoformat(), f"{day.date} 的校验码和当日记录对不上")
-        before = day.code
+        previous_code = day.code
         if head and head["seq"] and hashes.get(head["seq"]) != head["head"]:
             yield Finding(day.date.isoformat(), f"{day.date} 封存的台账第 {head['seq']} 条，如今已不是原样")
         yield 1
@@ -138,9 +142,11 @@ def _verify_sealed_texts() -> Iterator[int | Finding]:
     redacted: set[str] = set()
     for payload in Entry.objects.filter(verb="redacted").values_list("payload", flat=True).iterator():
         redacted.update(json.loads(payload)["sealed"])
+
     keys = {str(name): bytes(key) for name, key in SealKey.objects.values_list("sealed__uuid", "secret").iterator()}
     texts = {str(name): text for name, text in Sealed.objects.values_list("uuid", "text").iterator()}
     entries = Entry.objects.filter(payload__contains='"sealed":"').annotate(shown=SHOWN_PAYLOAD)
+
     for row in entries.values_list("seq", "thread__number", "shown", named=True).iterator():
         for value in json.loads(row.shown).values():
             if not (isinstance(value, dict) and "sealed" in value):
@@ -163,8 +169,8 @@ def _verify_append_only_triggers() -> Iterator[int | Finding]:
 
 
 def _verify_threads_have_entries() -> Iterator[int | Finding]:
-    silent = Thread.objects.annotate(said=Count("entries")).filter(said=0)
-    for number in silent.values_list("number", flat=True):
+    empty_threads = Thread.objects.annotate(said=Count("entries")).filter(said=0)
+    for number in empty_threads.values_list("number", flat=True):
         yield Finding(number, f"{number} 在台账里没有任何条目")
     yield 1
 

@@ -104,16 +104,16 @@ def list_entry_dates(
     lines: Iterable[EntryData], wanted: Mapping[str, tuple[str, Text | Callable[[EntryData], Text]]]
 ) -> Iterator[CorrectableDate]:
     """Yield the correctable dates in a thread's register entries; `wanted` gives key and label by entry type."""
-    seen = Counter[str]()
+    counts_by_type = Counter[str]()
     for line in lines:
-        nth = seen[line.verb]
-        seen[line.verb] += 1
+        nth = counts_by_type[line.verb]
+        counts_by_type[line.verb] += 1
         fact, label = wanted.get(line.verb, ("", ""))
         if fact in line.payload:
-            words = label if isinstance(label, str | Promise) else label(line)
+            label_text = label if isinstance(label, str | Promise) else label(line)
             yield CorrectableDate(
                 f"{line.verb}_{nth}",
-                words,
+                label_text,
                 parse_iso_date_or_datetime(line.payload[fact]),
                 (line.verb, nth, fact),
                 line.at,
@@ -182,14 +182,15 @@ def _is_date_unchanged(day: CorrectableDate, value: date) -> bool:
 
 
 def _validate_corrected_date(day: CorrectableDate, value: date, now: datetime) -> None:
-    last = day.typed_at or now
-    said = {
+    latest = day.typed_at or now
+    placeholders = {
         "label": day.label,
-        "last": format_date_with_year(last if isinstance(value, datetime) else to_local_date(last)),
+        "last": format_date_with_year(latest if isinstance(value, datetime) else to_local_date(latest)),
     }
-    require(value.year >= FIRST_YEAR, _("“%(label)s”过早，请核对年份。") % said)
-    too_late = value > last if isinstance(value, datetime) else value > to_local_date(last)
-    require(day.planned or not too_late, _("“%(label)s”不能晚于 %(last)s。") % said)
+
+    require(value.year >= FIRST_YEAR, _("“%(label)s”过早，请核对年份。") % placeholders)
+    too_late = value > latest if isinstance(value, datetime) else value > to_local_date(latest)
+    require(day.planned or not too_late, _("“%(label)s”不能晚于 %(last)s。") % placeholders)
 
 
 def correct_record_dates(
@@ -199,36 +200,43 @@ def correct_record_dates(
     source = _sources[type(row)]
     with write_to_register(by=by, now=now) as writer:
         # The parent is locked first, in the same order as in the app's own actions.
-        for one in [source.parent(row), row] if source.parent else [row]:
-            held = lock_row_or_404(type(one), pk=one.pk)
-        if by.ref != SYSTEM.ref and not source.may_correct(held, by):
+        for record in [source.parent(row), row] if source.parent else [row]:
+            locked = lock_row_or_404(type(record), pk=record.pk)
+        if by.ref != SYSTEM.ref and not source.may_correct(locked, by):
             raise Http404
-        typed = {day.name: day for day in source.list_days(held)}
-        if days.keys() - typed.keys() or (based_on and based_on != compute_dates_version(typed.values())):
+
+        stored_dates = {day.name: day for day in source.list_days(locked)}
+        if days.keys() - stored_dates.keys() or (based_on and based_on != compute_dates_version(stored_dates.values())):
             raise Changed(_("日期已被修改，请查看最新记录后再更正。"))
-        wrong = [(typed[name], value) for name, value in days.items() if not _is_date_unchanged(typed[name], value)]
-        require(wrong, _("内容没有变化。"))
-        for day, value in wrong:
+        corrections = [
+            (stored_dates[name], value)
+            for name, value in days.items()
+            if not _is_date_unchanged(stored_dates[name], value)
+        ]
+        require(corrections, _("内容没有变化。"))
+
+        for day, value in corrections:
             _validate_corrected_date(day, value, now)
-            record_date_correction(held, day.label, day.value, value, ref=by.ref, now=now)
+            record_date_correction(locked, day.label, day.value, value, ref=by.ref, now=now)
             if source.thread:
-                write_date_correction_entry(writer, source.thread(held), day, value)
+                write_date_correction_entry(writer, source.thread(locked), day, value)
             if not day.entry:
-                setattr(held, day.name, value)
+                setattr(locked, day.name, value)
+
         try:
-            source.follow(held, {day.name: day.value for day, _value in wrong}, writer)
+            source.follow(locked, {day.name: day.value for day, _value in corrections}, writer)
         except Refusal as refusal:
             raise Refusal(_("与其他记录冲突：%(why)s") % {"why": refusal}) from refusal
 
 
 def describe_date_correction(label: str, was: str, value: str) -> str:
     """Describe one date correction from its stored label, old value and new value."""
-    said = {
+    placeholders = {
         "label": _(label),
         "was": format_date_with_year(parse_iso_date_or_datetime(was)),
         "now": format_date_with_year(parse_iso_date_or_datetime(value)),
     }
-    return _("%(label)s：原为 %(was)s，更正为 %(now)s") % said
+    return _("%(label)s：原为 %(was)s，更正为 %(now)s") % placeholders
 
 
 def register_entry_text() -> None:

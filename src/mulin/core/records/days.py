@@ -27,38 +27,43 @@ def record_daily_checksum(day: date, *, now: datetime) -> Day:
     with transaction.atomic():
         chains = Chain.objects.select_for_update().order_by("pk").values_list("name", "seq", "head")
         heads = {name: {"seq": seq, "head": head} for name, seq, head in chains}
-        before = Day.objects.filter(date__lte=day).order_by("-date").first()
-        if before and before.date == day:
-            return before
+        previous_day = Day.objects.filter(date__lte=day).order_by("-date").first()
+        if previous_day and previous_day.date == day:
+            return previous_day
+
         if REGISTER in heads:
-            last = (
+            last_entry = (
                 Entry.objects.filter(at__lt=dates.end_of_day(day)).order_by("-seq").values_list("seq", "hash").first()
             )
-            seq, head = last or (0, canon.GENESIS)
+            seq, head = last_entry or (0, canon.GENESIS)
             heads[REGISTER] = {"seq": seq, "head": head}
-        text = canon.to_canonical_json(heads)
-        code = canon.compute_check_code(build_daily_checksum_input(day, text, before.code if before else ""))
-        return Day.objects.create(date=day, heads=text, code=code, sealed_at=now)
+
+        heads_json = canon.to_canonical_json(heads)
+        code = canon.compute_check_code(
+            build_daily_checksum_input(day, heads_json, previous_day.code if previous_day else "")
+        )
+        return Day.objects.create(date=day, heads=heads_json, code=code, sealed_at=now)
 
 
 def record_missing_daily_checksums(today: date, *, now: datetime) -> list[Day]:
     """Record a checksum for each day before today, from the last that has one or the register's first entry."""
-    sealed_last = Day.objects.order_by("-date").values_list("date", flat=True).first()
-    if sealed_last:
-        day = sealed_last + timedelta(days=1)
-    elif written_first := Entry.objects.order_by("seq").values_list("at", flat=True).first():
-        day = dates.to_local_date(written_first)
+    last_sealed_day = Day.objects.order_by("-date").values_list("date", flat=True).first()
+    if last_sealed_day:
+        day = last_sealed_day + timedelta(days=1)
+    elif first_entry_at := Entry.objects.order_by("seq").values_list("at", flat=True).first():
+        day = dates.to_local_date(first_entry_at)
     else:
         return []
-    sealed = []
+
+    sealed_days = []
     while day < today:
-        sealed.append(record_daily_checksum(day, now=now))
+        sealed_days.append(record_daily_checksum(day, now=now))
         day += timedelta(days=1)
-    return sealed
+    return sealed_days
 
 
 def find_day_by_checksum(typed: str) -> Day | None:
     """Return the closed register day whose checksum was typed in from paper, or None."""
-    wanted = canon.normalize_typed_code(typed)
-    grouped = "-".join(wanted[start : start + 4] for start in range(0, len(wanted), 4))
+    code = canon.normalize_typed_code(typed)
+    grouped = "-".join(code[start : start + 4] for start in range(0, len(code), 4))
     return Day.objects.filter(code=grouped).first()

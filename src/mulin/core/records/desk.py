@@ -48,15 +48,21 @@ class RetentionRuleForm(forms.Form):
 
 def build_retention_basis_cell(period: retention.RetentionPeriod) -> Cell:
     """Return the table cell with the basis of a retention period and its legal minimum."""
-    kept = period.kept
-    floor = _("至少 %(days)s 天：%(law)s") % {"days": kept.floor, "law": kept.floor_source} if kept.floor else ""
+    category = period.kept
+    floor = (
+        _("至少 %(days)s 天：%(law)s") % {"days": category.floor, "law": category.floor_source}
+        if category.floor
+        else ""
+    )
     return Cell(period.source, note=floor)
 
 
 def build_retention_columns(url_name: str) -> list[Column]:
     """Return the columns of a list of retention periods; each category links to the URL `url_name`."""
     return [
-        Column(gettext_lazy("类别"), lambda one: Cell(one.kept.title, reverse(url_name, args=[one.kept.name]))),
+        Column(
+            gettext_lazy("类别"), lambda period: Cell(period.kept.title, reverse(url_name, args=[period.kept.name]))
+        ),
         Column(gettext_lazy("保存期限"), "span", sort="days"),
         Column(gettext_lazy("依据"), build_retention_basis_cell, wraps=True),
     ]
@@ -65,7 +71,7 @@ def build_retention_columns(url_name: str) -> list[Column]:
 @declare_page_access(verb="system.run")
 def list_retention_categories(request: Request) -> HttpResponse:
     """List every category of data with its current retention period."""
-    archives = reverse("archives")
+    archives_url = reverse("archives")
     listing = Listing(
         title=TITLE,
         subtitle=_("到期资料每晚自动删除；销毁档案须经两人办理。保存期限不得低于法定最短期限。"),
@@ -73,7 +79,7 @@ def list_retention_categories(request: Request) -> HttpResponse:
         filters=[SearchFilter(_("类别"), ["kept__title"], storable=True)],
         columns=build_retention_columns("records:kept"),
         export=Export(NOBODY),
-        links=[Link(_("到期档案"), archives)] if may_open_url(archives, request.viewer) else [],
+        links=[Link(_("到期档案"), archives_url)] if may_open_url(archives_url, request.viewer) else [],
     )
     return serve_list(request, listing, "workbench/list_with_provisions.html", {"provisions": retention_laws.RETENTION})
 
@@ -81,25 +87,27 @@ def list_retention_categories(request: Request) -> HttpResponse:
 @declare_page_access(verb="system.run", post=True)
 def edit_retention_period(request: Request, name: str) -> HttpResponse:
     """Show a data category with what would be deleted tonight, and preview or change its retention period."""
-    kept = retention.find_retention_category(name)
-    if kept is None:
+    category = retention.find_retention_category(name)
+    if category is None:
         raise Http404
+
     now = timezone.now()
-    period = retention.RetentionPeriod(kept, retention.find_retention_rule(name, on=to_local_date(now)))
-    rules = RetentionRule.objects.filter(kind=kept.name).order_by("-starts_on", "-pk")[:ROWS]
-    tried: dict[str, int] = {}
+    period = retention.RetentionPeriod(category, retention.find_retention_rule(name, on=to_local_date(now)))
+    rules = RetentionRule.objects.filter(kind=category.name).order_by("-starts_on", "-pk")[:ROWS]
+    preview: dict[str, int] = {}
+
     record = Record(
-        title=kept.title,
+        title=category.title,
         url=request.path,
         parent=Link(TITLE, reverse("records:retention")),
         template="records/kept.html",
         facts="records/kept_facts.html",
         default_post="change",
         context=lambda: {
-            "kept": kept,
+            "kept": category,
             "period": period,
-            "provisions": retention_laws.ARCHIVES if kept.archive else (),
-            "tonight": retention.count_expired_rows(retention.list_expired_rows(kept, now=now)),
+            "provisions": retention_laws.ARCHIVES if category.archive else (),
+            "tonight": retention.count_expired_rows(retention.list_expired_rows(category, now=now)),
             "history": [
                 TimelineItem(
                     rule.starts_on,
@@ -109,21 +117,23 @@ def edit_retention_period(request: Request, name: str) -> HttpResponse:
                 )
                 for rule in rules
             ],
-            "tried": tried,
+            "tried": preview,
         },
     )
+
     action = Action(
         _("修改保存期限"),
-        lambda form: retention.create_retention_rule(kept=kept, by=request.viewer, now=now, **form.cleaned_data),
+        lambda form: retention.create_retention_rule(kept=category, by=request.viewer, now=now, **form.cleaned_data),
         partial(RetentionRuleForm, initial={"days": period.days, "starts_on": to_local_date(now)}),
-        note="" if kept.archive else _("超过保存期限的资料将在夜间自动删除，无法恢复。"),
+        note="" if category.archive else _("超过保存期限的资料将在夜间自动删除，无法恢复。"),
         fields="records/kept_form.html",
         edits=True,
     )
+
     if "try" in request.POST and (form := RetentionRuleForm(request.POST)).is_valid():
         days = form.cleaned_data["days"]
-        tried.update(
-            days=days, count=retention.count_expired_rows(retention.list_expired_rows(kept, now=now, days=days))
+        preview.update(
+            days=days, count=retention.count_expired_rows(retention.list_expired_rows(category, now=now, days=days))
         )
         return render_action(request, record, action, "change", form)
     return serve_record(request, record, {"change": action}, next_step="change")

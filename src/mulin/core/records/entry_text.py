@@ -11,7 +11,7 @@ from mulin.core.records.writing import EntryData
 from mulin.core.registry import Registry
 
 ANONYMOUS_ACTOR = "passer-by"
-TYPES_BEFORE_RECEIPT = frozenset({"heard", "slip_issued"})  # the slip comes of these
+TYPES_BEFORE_RECEIPT = frozenset({"heard", "slip_issued"})  # written before the resident has a receipt
 
 EntryDescriber = Callable[[EntryData], tuple[str, str]]
 _describers_by_kind: Registry[str, EntryDescriber] = Registry()
@@ -48,6 +48,6 @@ def describe_entry(kind: str, line: EntryData) -> tuple[str, str]:
     Raises
     ------
     LookupError
-        Nobody tells threads of that kind.
+        No function is registered for that kind of thread.
     """
     return (_describers_by_type.get(line.verb) or _describers_by_kind[kind])(line)

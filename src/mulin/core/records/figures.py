@@ -49,7 +49,7 @@ class QuotableFigure:
 
     def count_caveats(self, place: str, first: date, last: date) -> list[tuple[Text, int]]:
         """Return the title and value of each companion statistic shown beside this one, unless it is withheld."""
-        counted = ((one.title, one.ask(place, first, last)) for one in self.caveats)
+        counted = ((caveat.title, caveat.ask(place, first, last)) for caveat in self.caveats)
         return [(title, number) for title, number in counted if number is not None]
 
 

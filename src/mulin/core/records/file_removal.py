@@ -17,9 +17,8 @@ from mulin.core.jobs.work import JobRun
 
 KIND = "files.delete"
 ATTEMPTS = 30_000  # years, at one an hour: an erasure is not given up
-BACKOFF_SECONDS = (
-    30  # seconds after a failure in which deleting is left to the worker, so that no page waits for each file
-)
+# For this long after a failure, deleting is left to the worker, so that no page waits for each file.
+BACKOFF_SECONDS = 30
 log = logging.getLogger(__name__)
 _failed_at: dict[str, float] = {}
 
@@ -32,14 +31,15 @@ def delete_files_on_commit(*names: str, now: datetime) -> None:
     job = None if storage.is_storage_local() else _enqueue_file_deletion(names, now)
 
     def try_deleting_files() -> None:
-        where = storage.get_storage_backend().describe()
-        if job and time.monotonic() - _failed_at.get(where, -BACKOFF_SECONDS) < BACKOFF_SECONDS:
+        backend = storage.get_storage_backend().describe()
+        if job and time.monotonic() - _failed_at.get(backend, -BACKOFF_SECONDS) < BACKOFF_SECONDS:
             return
+
         try:
             _delete_files(names)
         except (storage.StorageUnavailable, OSError):
             log.exception("deleting a file failed; the worker tries again")
-            _failed_at[where] = time.monotonic()
+            _failed_at[backend] = time.monotonic()
             if job is None:
                 _enqueue_file_deletion(names, now)
         else:
@@ -56,8 +56,8 @@ def _enqueue_file_deletion(names: Sequence[str], now: datetime) -> Job:
 
 def _delete_files(names: Sequence[str]) -> None:
     for name in names:
-        for one in [file.name for file in storage.list_files(name)] if name.endswith(".") else [name]:
-            storage.delete_file(one)
+        for file_name in [file.name for file in storage.list_files(name)] if name.endswith(".") else [name]:
+            storage.delete_file(file_name)
 
 
 def _run_file_deletion_job(work: JobRun) -> None:

@@ -20,11 +20,13 @@ SECONDS = 60
 
 def get_cached_fragment(name: str, make: Callable[[], SafeString]) -> SafeString:
     """Return a cached HTML fragment, building it if needed; `make` must not depend on the viewer."""
-    state = get_latest_register_hash()
-    key = f"mulin.built.{state}.{get_feature_switches().seq}.{get_language()}.{sha256(name.encode()).hexdigest()}"
-    found: SafeString | None = cache.get(key)
-    if found is None:
-        with pin_latest_register_hash(state):
-            found = make()
-        cache.set(key, found, SECONDS)
-    return found
+    register_hash = get_latest_register_hash()
+    key = (
+        f"mulin.built.{register_hash}.{get_feature_switches().seq}.{get_language()}.{sha256(name.encode()).hexdigest()}"
+    )
+    fragment: SafeString | None = cache.get(key)
+    if fragment is None:
+        with pin_latest_register_hash(register_hash):
+            fragment = make()
+        cache.set(key, fragment, SECONDS)
+    return fragment

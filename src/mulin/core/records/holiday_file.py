@@ -24,17 +24,24 @@ class HolidayYear(NamedTuple):
 
 def parse_holiday_file(data: bytes | str) -> HolidayYear:
     """Parse a holiday-cn file such as `2027.json`."""
-    wrong = _("该文件不是 holiday-cn 年度文件：须包含 year、papers 和 days，每个日期须包含 name、date 和 isOffDay。")
-    try:
-        whole = json.loads(data)
-        year = whole["year"]
-        source = " ".join(["holiday-cn", *whole["papers"]])
-        rows = [(date.fromisoformat(day["date"]), day["isOffDay"], day["name"]) for day in whole["days"]]
-    except (ValueError, TypeError, KeyError, RecursionError) as fault:
-        raise Refusal(wrong) from fault
-    require(isinstance(year, int) and year in YEARS and source.isprintable(), wrong)
-    require(
-        all(isinstance(off, bool) and isinstance(name, str) and name.isprintable() for _day, off, name in rows), wrong
+    invalid_message = _(
+        "该文件不是 holiday-cn 年度文件：须包含 year、papers 和 days，每个日期须包含 name、date 和 isOffDay。"
     )
-    require(rows, _("文件中暂无 %(year)s 年的安排，请在通知发布后重新下载。") % {"year": year})
-    return HolidayYear(year, [EnteredDay(day, not off, name if off else "调休上班") for day, off, name in rows], source)
+    try:
+        document = json.loads(data)
+        year = document["year"]
+        source = " ".join(["holiday-cn", *document["papers"]])
+        days = [(date.fromisoformat(day["date"]), day["isOffDay"], day["name"]) for day in document["days"]]
+    except (ValueError, TypeError, KeyError, RecursionError) as fault:
+        raise Refusal(invalid_message) from fault
+
+    require(isinstance(year, int) and year in YEARS and source.isprintable(), invalid_message)
+    require(
+        all(isinstance(is_off, bool) and isinstance(name, str) and name.isprintable() for _day, is_off, name in days),
+        invalid_message,
+    )
+    require(days, _("文件中暂无 %(year)s 年的安排，请在通知发布后重新下载。") % {"year": year})
+
+    return HolidayYear(
+        year, [EnteredDay(day, not is_off, name if is_off else "调休上班") for day, is_off, name in days], source
+    )

@@ -63,8 +63,8 @@ class MonthRange:
         """Compute a value once per key, for all the indicators that are counted over this range of months."""
         if key not in self.memo:
             self.memo[key] = make()
-        found: T = self.memo[key]
-        return found
+        value: T = self.memo[key]
+        return value
 
 
 class Observation(NamedTuple):
@@ -120,7 +120,7 @@ class IndicatorDefinition:
         The figure in words, with `%(n)s`; how many of how many; who is silent, with `%(n)s`; what is said where there
         is nothing to count; and how it is counted.
     count
-        Its cases in a span. Where many are alike, a `Counter` of them is faster.
+        Its observations in a range of months. Where many are alike, a `Counter` of them is faster.
     months
         How far back a standing figure looks.
     chance
@@ -164,14 +164,17 @@ _versions: Registry[str, dict[int, IndicatorDefinition]] = Registry()
 
 def register(*definitions: IndicatorDefinition) -> None:
     """Register indicator definitions, replacing any of the same key and version."""
-    for one in definitions:
-        _versions.add(one.key, {**_versions.get(one.key, {}), one.version: one})
+    for definition in definitions:
+        _versions.add(definition.key, {**_versions.get(definition.key, {}), definition.version: definition})
 
 
 def list_indicators_in_force(month: date) -> list[IndicatorDefinition]:
     """Return the version of each indicator that applies to a month, in order of registration."""
-    begun = ([one for one in versions.values() if one.starts_on <= month] for versions in _versions.values())
-    return [max(some, key=lambda one: one.version) for some in begun if some]
+    begun = (
+        [definition for definition in versions.values() if definition.starts_on <= month]
+        for versions in _versions.values()
+    )
+    return [max(candidates, key=lambda definition: definition.version) for candidates in begun if candidates]
 
 
 def find_indicator_definition(key: str, version: int) -> IndicatorDefinition | None:
@@ -186,7 +189,7 @@ def list_caveat_indicators(one: IndicatorDefinition, month: date) -> list[Indica
         return "survey" if it.shape is Aggregation.ASKED else it.heading
 
     return [
-        it
-        for it in list_indicators_in_force(month)
-        if it.caveat and it.key != one.key and get_indicator_topic(it) == get_indicator_topic(one)
+        other
+        for other in list_indicators_in_force(month)
+        if other.caveat and other.key != one.key and get_indicator_topic(other) == get_indicator_topic(one)
     ]

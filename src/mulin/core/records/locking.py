@@ -20,11 +20,11 @@ def lock_row(model: type[AnyModel], *joins: str, **lookup: Any) -> AnyModel | No
 
     In a single query PostgreSQL would find nothing if the row's foreign key changed during the wait.
     """
-    rows = model._base_manager  # noqa: SLF001 - public by name
+    manager = model._base_manager  # noqa: SLF001 - public by name
     if not connection.features.has_select_for_update:  # SQLite: the transaction holds the whole database
-        return next(iter(rows.select_related(*joins).filter(**lookup)), None)
-    locked_pks = list(rows.select_for_update(of=("self",)).filter(**lookup).values_list("pk", flat=True))
-    return rows.select_related(*joins).get(pk=locked_pks[0]) if locked_pks else None
+        return next(iter(manager.select_related(*joins).filter(**lookup)), None)
+    locked_pks = list(manager.select_for_update(of=("self",)).filter(**lookup).values_list("pk", flat=True))
+    return manager.select_related(*joins).get(pk=locked_pks[0]) if locked_pks else None
 
 
 def lock_row_or_404(model: type[AnyModel], *joins: str, **lookup: Any) -> AnyModel:
@@ -56,7 +56,7 @@ def is_transient_error(error: BaseException) -> bool:
     `SQLITE_ERROR` (no such table, say) is a bug and is not transient.
     """
     causes = list(iter_exception_chain(error))
-    if any(isinstance(cause, StorageUnavailable) for cause in causes):  # the store of files is waited for likewise
+    if any(isinstance(cause, StorageUnavailable) for cause in causes):  # the file storage may come back too
         return True
     if any(getattr(cause, "sqlite_errorname", "") == "SQLITE_ERROR" for cause in causes):
         return False

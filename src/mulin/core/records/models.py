@@ -17,7 +17,7 @@ class Series(models.Model):
 
     place_code = models.CharField(max_length=8)
     year = models.PositiveSmallIntegerField()
-    last = models.PositiveIntegerField(default=0)
+    last = models.PositiveIntegerField(default=0)  # the running number allocated last
 
     class Meta:
         constraints = [models.UniqueConstraint(fields=["place_code", "year"], name="series_of_place_and_year")]
@@ -55,8 +55,8 @@ class Chain(models.Model):
     """The latest hash of one hash chain (register, access log, ledger, ballots); this row is locked last."""
 
     name = models.CharField(max_length=20, unique=True)
-    seq = models.PositiveBigIntegerField(default=0)
-    head = models.CharField(max_length=64)
+    seq = models.PositiveBigIntegerField(default=0)  # the sequence number of the chain's last entry
+    head = models.CharField(max_length=64)  # the hash of that entry
 
 
 class EntryManager(models.Manager["Entry"]):
@@ -75,12 +75,12 @@ class Entry(models.Model):
 
     seq = models.PositiveBigIntegerField(unique=True)
     thread = models.ForeignKey(Thread, on_delete=models.PROTECT, related_name="entries")
-    verb = models.CharField(max_length=30)
+    verb = models.CharField(max_length=30)  # the event type, such as "accepted"
     actor = models.CharField(max_length=60)
     on_behalf_of = models.CharField(max_length=60, blank=True)
     at = models.DateTimeField()
     payload = models.TextField()
-    previous = models.CharField(max_length=64)
+    previous = models.CharField(max_length=64)  # the hash of the entry before this one
     hash = models.CharField(max_length=64)
 
     objects = EntryManager()
@@ -110,7 +110,7 @@ class Sealed(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     text = models.TextField(blank=True)
-    shredded_at = models.DateTimeField(null=True)
+    shredded_at = models.DateTimeField(null=True)  # when the text and its key were erased
 
 
 class SealKey(models.Model):
@@ -124,8 +124,8 @@ class Day(models.Model):
     """The heads of all hash chains at the end of a day, with the checksum that is posted publicly; append-only."""
 
     date = models.DateField(unique=True)
-    heads = models.TextField()
-    code = models.CharField(max_length=20)
+    heads = models.TextField()  # JSON: each chain's last sequence number and hash, by its name
+    code = models.CharField(max_length=20)  # the checksum
     sealed_at = models.DateTimeField()
 
 
@@ -146,7 +146,7 @@ class Attachment(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     thread = models.ForeignKey(Thread, on_delete=models.PROTECT, related_name="attachments")
-    role = models.CharField(max_length=20)
+    role = models.CharField(max_length=20)  # what the file is to its thread, such as "receipt"
     caption = models.CharField(max_length=200, blank=True)
     audience = models.CharField(max_length=10, default=STAFF)
     content_type = models.CharField(max_length=60)
@@ -161,7 +161,7 @@ class Attachment(models.Model):
 class Money(models.Model):
     """An immutable line of income or expense of a thread, in fen, planned or actual; written by `records.money`.
 
-    A counter-line repeats the line it `counters` with the sum below nought, so that plain sums come out right.
+    A reversal repeats the line it `counters` with a negative amount, so that plain sums come out right.
     `kind` and `about` (a due day, a stall) are codes of the thread's app.
     """
 
@@ -172,7 +172,7 @@ class Money(models.Model):
     kind = models.CharField(max_length=20)
     fen = models.BigIntegerField()
     day = models.DateField()
-    what = models.CharField(max_length=120, blank=True)
+    what = models.CharField(max_length=120, blank=True)  # the typed description, or the reason for a reversal
     about = models.CharField(max_length=40, blank=True)
     receipt = models.ForeignKey(Attachment, null=True, on_delete=models.SET_NULL, related_name="+")
     counters = models.OneToOneField("self", null=True, on_delete=models.PROTECT, related_name="countered_by")
@@ -209,16 +209,16 @@ class Appraisal(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     kind = models.CharField(max_length=40)
-    days = models.PositiveIntegerField()
+    days = models.PositiveIntegerField()  # the retention period when the list was drawn up
     until = models.DateTimeField()
     listed = models.TextField()
-    size = models.PositiveIntegerField()
+    size = models.PositiveIntegerField()  # the number of rows listed
     reason = models.CharField(max_length=300)
-    asked_by = models.CharField(max_length=60)
-    agreed = models.BooleanField(null=True)
+    asked_by = models.CharField(max_length=60)  # the reference of whoever drew up the list
+    agreed = models.BooleanField(null=True)  # None until it is approved or rejected
     decided_by = models.CharField(max_length=60, blank=True)
     decided_at = models.DateTimeField(null=True, blank=True)
-    gone = models.PositiveIntegerField(default=0)
+    gone = models.PositiveIntegerField(default=0)  # the number of rows destroyed so far
     ended_at = models.DateTimeField(null=True, blank=True)
 
     class Meta:
@@ -240,7 +240,7 @@ class CalendarDay(models.Model):
 
     year = models.PositiveSmallIntegerField(db_index=True)
     day = models.DateField(db_index=True)
-    works = models.BooleanField()
+    works = models.BooleanField()  # True for a make-up working day, False for a holiday
     name = models.CharField(max_length=40, blank=True)
     source = models.CharField(max_length=200)
     set_by = models.CharField(max_length=60)
@@ -263,12 +263,12 @@ class Measured(models.Model):
     first = models.DateField()
     last = models.DateField()
     number = models.CharField(max_length=24, blank=True)
-    good = models.PositiveIntegerField(default=0)
-    n = models.PositiveIntegerField(default=0)
-    silent = models.PositiveIntegerField(default=0)
-    noted = models.PositiveIntegerField(default=0)
-    noted_good = models.PositiveIntegerField(default=0)
-    rushed = models.PositiveIntegerField(default=0)
+    good = models.PositiveIntegerField(default=0)  # the numerator
+    n = models.PositiveIntegerField(default=0)  # the denominator
+    silent = models.PositiveIntegerField(default=0)  # those who did not answer
+    noted = models.PositiveIntegerField(default=0)  # answers that a worker wrote down for somebody
+    noted_good = models.PositiveIntegerField(default=0)  # those of `noted` that count as `good`
+    rushed = models.PositiveIntegerField(default=0)  # answers that came in a burst
     value = models.PositiveIntegerField(null=True)
     low = models.PositiveSmallIntegerField(null=True)
     high = models.PositiveSmallIntegerField(null=True)

@@ -85,41 +85,44 @@ def _insert_money_lines(writer: RegisterWriter, rows: Sequence[Money]) -> None:
     for row in rows:
         require(len(row.what) <= LONGEST, _("说明最多 %(n)s 个字。") % {"n": LONGEST})
         by_thread.setdefault(row.thread_id, []).append(row)
+
     Money.objects.bulk_create(rows)
-    for some in by_thread.values():
-        writer.add_entry(some[0].thread, VERB, {"lines": [_build_money_payload(row) for row in some]})
+    for thread_rows in by_thread.values():
+        writer.add_entry(thread_rows[0].thread, VERB, {"lines": [_build_money_payload(row) for row in thread_rows]})
 
 
 def record_money_for_threads(
     sums: Iterable[tuple[Thread, MoneyLineInput]], *, by: Viewer, now: datetime, key: str = ""
 ) -> list[Money]:
     """Record money lines of several threads, with one entry per thread; a repeated form token records none."""
-    listed = list(sums)
+    lines = list(sums)
     today = to_local_date(now)
-    for _thread, one in listed:
-        require(0 < one.fen <= amounts.LARGEST, _("金额须大于零，且不超过十亿元。"))
-        require(one.planned or one.day <= today, _("日期不能晚于今天，请在实际收付后登记。"))
+    for _thread, line in lines:
+        require(0 < line.fen <= amounts.LARGEST, _("金额须大于零，且不超过十亿元。"))
+        require(line.planned or line.day <= today, _("日期不能晚于今天，请在实际收付后登记。"))
+
     with write_to_register(by=by, now=now) as writer:
         if idempotency.claim_form_token(key, now=now) is not None:
             return []
+
         rows = [
             Money(
                 thread=thread,
-                incoming=one.incoming,
-                planned=one.planned,
-                kind=one.kind,
-                fen=one.fen,
-                day=one.day,
-                what=one.what.strip(),
-                about=one.about,
+                incoming=line.incoming,
+                planned=line.planned,
+                kind=line.kind,
+                fen=line.fen,
+                day=line.day,
+                what=line.what.strip(),
+                about=line.about,
                 receipt=None
-                if one.receipt is None
+                if line.receipt is None
                 else attachments.create_attachment(
-                    thread, one.receipt, role="receipt", audience=Attachment.PUBLIC, now=now
+                    thread, line.receipt, role="receipt", audience=Attachment.PUBLIC, now=now
                 ),
                 at=now,
             )
-            for thread, one in listed
+            for thread, line in lines
         ]
         _insert_money_lines(writer, rows)
     return rows
@@ -129,7 +132,7 @@ def record_money_lines(
     thread: Thread, sums: Iterable[MoneyLineInput], *, by: Viewer, now: datetime, key: str = ""
 ) -> list[Money]:
     """Record lines of income or expense on one thread, with one register entry."""
-    return record_money_for_threads(((thread, one) for one in sums), by=by, now=now, key=key)
+    return record_money_for_threads(((thread, line) for line in sums), by=by, now=now, key=key)
 
 
 def reverse_money_line(
@@ -139,14 +142,16 @@ def reverse_money_line(
     with write_to_register(by=by, now=now) as writer:
         if idempotency.claim_form_token(key, now=now) is not None:
             return None
-        wrong = lock_row_or_404(Money, uuid=uuid, thread=thread)
+
+        original = lock_row_or_404(Money, uuid=uuid, thread=thread)
         require(why.strip(), _("请填写冲销原因。"))
-        require(wrong.counters_id is None, _("冲销记录不能再次冲销。如需恢复原记录，请重新登记。"))
-        require(not Money.objects.filter(counters=wrong).exists(), _("该笔记录已冲销。"))
-        same = {name: getattr(wrong, name) for name in ("incoming", "planned", "kind", "day", "about")}
-        row = Money(thread=thread, fen=-wrong.fen, what=why.strip(), counters=wrong, at=now, **same)
-        _insert_money_lines(writer, [row])
-    return row
+        require(original.counters_id is None, _("冲销记录不能再次冲销。如需恢复原记录，请重新登记。"))
+        require(not Money.objects.filter(counters=original).exists(), _("该笔记录已冲销。"))
+
+        copied_fields = {name: getattr(original, name) for name in ("incoming", "planned", "kind", "day", "about")}
+        reversal = Money(thread=thread, fen=-original.fen, what=why.strip(), counters=original, at=now, **copied_fields)
+        _insert_money_lines(writer, [reversal])
+    return reversal
 
 
 def list_money_lines(*threads: Thread) -> QuerySet[Money]:
@@ -156,9 +161,9 @@ def list_money_lines(*threads: Thread) -> QuerySet[Money]:
 
 def list_unreversed_money_lines(rows: Iterable[Money]) -> list[Money]:
     """Return the money lines that are neither reversals nor reversed by one of the given rows."""
-    listed = list(rows)
-    cancelled = {row.counters_id for row in listed}
-    return [row for row in listed if row.counters_id is None and row.pk not in cancelled]
+    lines = list(rows)
+    reversed_ids = {line.counters_id for line in lines}
+    return [line for line in lines if line.counters_id is None and line.pk not in reversed_ids]
 
 
 def compute_money_totals(rows: Iterable[Money], *, planned: bool = False) -> MoneyTotals:
@@ -174,40 +179,42 @@ def build_money_table(
 ) -> dict[str, Any]:
     """Return the `table` context of `records/money.html`: the actual or planned lines and their totals."""
     shown = [row for row in rows if row.planned == planned]
-    cancelled = {row.counters_id for row in shown}
+    reversed_ids = {row.counters_id for row in shown}
     return {
-        "rows": [(row, kinds[row.kind].title, row.pk in cancelled) for row in shown],
+        "rows": [(row, kinds[row.kind].title, row.pk in reversed_ids) for row in shown],
         "totals": compute_money_totals(shown, planned=planned),
     }
 
 
 def describe_money_entry(line: EntryData) -> tuple[str, str]:
     """Return the public register's sentence for an entry that records money."""
-    said = line.payload["lines"]
-    if said[0]["counters"]:
+    money_lines = line.payload["lines"]
+    if money_lines[0]["counters"]:
         return _("冲销 1 笔有误的收支"), ""
-    if all(one["planned"] for one in said):
-        return ngettext("新增 %(n)s 笔预算", "新增 %(n)s 笔预算", len(said)) % {"n": len(said)}, ""
-    return ngettext("登记 %(n)s 笔收支", "登记 %(n)s 笔收支", len(said)) % {"n": len(said)}, ""
+    if all(money_line["planned"] for money_line in money_lines):
+        return ngettext("新增 %(n)s 笔预算", "新增 %(n)s 笔预算", len(money_lines)) % {"n": len(money_lines)}, ""
+    return ngettext("登记 %(n)s 笔收支", "登记 %(n)s 笔收支", len(money_lines)) % {"n": len(money_lines)}, ""
 
 
 def _verify_money_lines() -> Iterator[int | checks.Finding]:
     """Verify that money lines match their entries and none is missing; a redacted receipt may be absent."""
-    said = {
-        one["id"]: (number, one)
+    recorded = {
+        line["id"]: (number, line)
         for number, payload in Entry.objects.filter(verb=VERB).values_list("thread__number", SHOWN_PAYLOAD).iterator()
-        for one in json.loads(payload)["lines"]
+        for line in json.loads(payload)["lines"]
     }
     redactions = Entry.objects.filter(verb="redacted").values_list("payload", flat=True)
-    removed = {file for payload in redactions.iterator() for file in json.loads(payload).get("files", ())}
+    removed_files = {file for payload in redactions.iterator() for file in json.loads(payload).get("files", ())}
+
     for row in Money.objects.select_related("thread", "receipt", "counters").iterator(chunk_size=2000):
-        number, facts = said.pop(str(row.uuid), ("", {}))
-        if row.receipt is None and facts.get("receipt") in removed:
+        number, facts = recorded.pop(str(row.uuid), ("", {}))
+        if row.receipt is None and facts.get("receipt") in removed_files:
             facts["receipt"] = ""
         if (number, facts) != (row.thread.number, _build_money_payload(row)):
             yield checks.Finding(row.thread.number, f"{row.day} 的一笔收支和台账对不上")
         yield 1
-    for number, facts in said.values():
+
+    for number, facts in recorded.values():
         yield checks.Finding(number, f"台账记着 {facts['day']} 的一笔收支，如今不见了")
 
 

@@ -37,19 +37,19 @@ class MoneyForm(forms.Form):
             (title, [(code, kind.title) for code, kind in kinds.items() if kind.incoming == incoming])
             for title, incoming in ((_("收入"), True), (_("支出"), False))
         ]
-        self.fields["kind"].choices = [("", _("请选择")), *(one for one in groups if one[1])]  # type: ignore[attr-defined]
+        self.fields["kind"].choices = [("", _("请选择")), *(group for group in groups if group[1])]  # type: ignore[attr-defined]
 
     def build_money_line(self, about: str = "") -> money.MoneyLineInput:
         """Return the valid form's data as a line for `money.record_money_lines`."""
-        said = self.cleaned_data
+        data = self.cleaned_data
         return money.MoneyLineInput(
-            kind=said["kind"],
-            fen=said["fen"],
-            day=said["day"],
-            incoming=self.kinds[said["kind"]].incoming,
-            what=said["what"],
+            kind=data["kind"],
+            fen=data["fen"],
+            day=data["day"],
+            incoming=self.kinds[data["kind"]].incoming,
+            what=data["what"],
             about=about,
-            receipt=said["receipt"].read() if said.get("receipt") else None,
+            receipt=data["receipt"].read() if data.get("receipt") else None,
         )
 
 
@@ -64,9 +64,10 @@ class MoneyReversalForm(forms.Form):
 
     def __init__(self, *args: Any, rows: Iterable[Money], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        listed = list(rows)
-        # a second press names a line that the first has cancelled; the action answers for that
-        offered = listed if self.is_bound else money.list_unreversed_money_lines(listed)
+
+        lines = list(rows)
+        # A repeated submission names a line that the first has reversed; the action handles that, not the form.
+        offered = lines if self.is_bound else money.list_unreversed_money_lines(lines)
         self.fields["line"].choices = [  # type: ignore[attr-defined]
             ("", _("请选择")),
             *(

@@ -27,7 +27,7 @@ def compute_check_digit(text: str) -> str:
     >>> compute_check_digit("GH-2026-000123")
     '4'
     """
-    digits = "".join(str(int(sign, 36)) for sign in text if sign.isalnum())
+    digits = "".join(str(int(character, 36)) for character in text if character.isalnum())
     carry = 10
     for digit in digits:
         total = (carry + int(digit)) % 10 or 10
@@ -47,15 +47,16 @@ def parse_register_number(typed: str) -> str:
     Raises
     ------
     BadNumber
-        It is no register number, or one sign is wrong.
+        It is no register number, or one character is wrong.
     """
     match = _TYPED.fullmatch(re.sub(r"[\s._-]+", "", normalize_input(typed)).upper())
     if match is None:
         raise BadNumber(_("编号格式不正确。编号印在回执顶部，如 GH-2026-000123-4。"))
-    text = "-".join(match.groups())
-    if compute_check_digit(text[:-2]) != text[-1]:
+
+    number = "-".join(match.groups())
+    if compute_check_digit(number[:-2]) != number[-1]:
         raise BadNumber(_("编号有误，请对照回执重新输入。"))
-    return text
+    return number
 
 
 _NEXT = """
@@ -71,7 +72,7 @@ def allocate_register_number(place_code: str, year: int) -> str:
 
 def allocate_register_numbers(place_code: str, year: int, many: int) -> list[str]:
     """Allocate `many` consecutive register numbers of a place and year."""
-    with connection.cursor() as cursor:  # in one statement, which both databases understand and Django cannot say
+    with connection.cursor() as cursor:  # one upsert that both databases accept and the ORM cannot express
         cursor.execute(_NEXT, [place_code, year, many])
         (last,) = cursor.fetchone()
     return [format_register_number(place_code, year, running) for running in range(last - many + 1, last + 1)]

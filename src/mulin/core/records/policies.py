@@ -24,8 +24,8 @@ class ThreadPolicy:
         """Allow only reading a visible thread; changes go through the thread's app."""
         if verb != "read":
             return False
-        holds = row.kind == "matter" and row.holder_ref in viewer.groups
-        return row.public or holds or viewer.can("voice.read", row.place_path) or row.number in viewer.slips
+        is_holder = row.kind == "matter" and row.holder_ref in viewer.groups
+        return row.public or is_holder or viewer.can("voice.read", row.place_path) or row.number in viewer.slips
 
 
 class AttachmentPolicy:
@@ -44,9 +44,9 @@ class AttachmentPolicy:
         """Allow only reading a visible attachment; files are added by actions."""
         if verb != "read" or row.audience == Attachment.WORDS:
             return False
-        everybody = row.audience == Attachment.PUBLIC and row.thread.public
-        holds = row.thread.holder_ref in viewer.groups
-        return everybody or holds or viewer.can("voice.read", row.thread.place_path)
+        is_public = row.audience == Attachment.PUBLIC and row.thread.public
+        is_holder = row.thread.holder_ref in viewer.groups
+        return is_public or is_holder or viewer.can("voice.read", row.thread.place_path)
 
 
 class MoneyPolicy:

@@ -21,9 +21,9 @@ def read_qr_codes(photo: bytes, formats: Iterable[zxingcpp.BarcodeFormat] = QR) 
     BadFile
         It is no photo, or one that is broken or too large.
     """
-    kept, _kind, _width, _height = sanitize_upload(photo)
-    if kept.startswith(b"%PDF-"):
+    sanitized, _content_type, _width, _height = sanitize_upload(photo)
+    if sanitized.startswith(b"%PDF-"):
         return []
-    with Image.open(io.BytesIO(kept)) as image:
+    with Image.open(io.BytesIO(sanitized)) as image:
         barcodes = zxingcpp.read_barcodes(image.convert("RGB"), formats=zxingcpp.BarcodeFormats(list(formats)))
     return [barcode.text for barcode in sorted(barcodes, key=lambda barcode: barcode.position.top_left.y)]

@@ -41,8 +41,10 @@ class RegisterPaginator(Paginator):  # type: ignore[type-arg]  # generic only in
     def page(self, number: int | str) -> Page:  # type: ignore[type-arg]
         """Return one page of register entries, newest first."""
         number = self.validate_number(number)
-        top = self.count - (number - 1) * self.per_page
-        return Page(list_register_entries().filter(seq__lte=top, seq__gt=top - self.per_page), number, self)
+        newest_seq = self.count - (number - 1) * self.per_page
+        return Page(
+            list_register_entries().filter(seq__lte=newest_seq, seq__gt=newest_seq - self.per_page), number, self
+        )
 
 
 def get_latest_register_hash() -> str:
@@ -52,18 +54,18 @@ def get_latest_register_hash() -> str:
 
 def annotate_latest_register_hash(rows: QuerySet[AnyRow]) -> QuerySet[AnyRow]:
     """Annotate rows with the register's latest hash as `head`, saving a query before `pin_latest_register_hash`."""
-    found: QuerySet[AnyRow] = rows.annotate(head=Subquery(Chain.objects.filter(name=REGISTER).values("head")))
-    return found
+    annotated: QuerySet[AnyRow] = rows.annotate(head=Subquery(Chain.objects.filter(name=REGISTER).values("head")))
+    return annotated
 
 
 @contextmanager
 def pin_latest_register_hash(state: str) -> Iterator[None]:
     """Make `get_latest_register_hash` return the given hash inside the block, without querying again."""
-    before = _as_of.set(state)
+    token = _as_of.set(state)
     try:
         yield
     finally:
-        _as_of.reset(before)
+        _as_of.reset(token)
 
 
 def find_latest_day_with_checksum() -> Day | None:
@@ -93,13 +95,13 @@ def verify_day_checksum_in_register(day: Day) -> DayVerification:
     The head matches if that entry still has the sealed hash; `mulin verify` checks that the earlier
     entries lead to it.
     """
-    before = Day.objects.filter(date__lt=day.date).order_by("-date").values_list("code", flat=True).first() or ""
+    previous_code = Day.objects.filter(date__lt=day.date).order_by("-date").values_list("code", flat=True).first() or ""
     head = json.loads(day.heads).get(REGISTER, {"seq": 0, "head": ""})
-    stored = Entry.objects.filter(seq=head["seq"]).values_list("hash", flat=True).first()
+    stored_hash = Entry.objects.filter(seq=head["seq"]).values_list("hash", flat=True).first()
     return DayVerification(
         day=day,
         seq=head["seq"],
         head=head["head"],
-        code_fits=compute_check_code(build_daily_checksum_input(day.date, day.heads, before)) == day.code,
-        head_fits=head["seq"] == 0 or stored == head["head"],
+        code_fits=compute_check_code(build_daily_checksum_input(day.date, day.heads, previous_code)) == day.code,
+        head_fits=head["seq"] == 0 or stored_hash == head["head"],
     )

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from math import ceil, floor, sqrt
 
-Z = 1.959964  # 95 in 100
-MIN_SAMPLE_SIZE = 10  # local default: from so many on a rate is shown
+Z = 1.959964  # the normal quantile for 95% confidence
+MIN_SAMPLE_SIZE = 10  # a local default: the smallest denominator for which a rate is shown
 
 
 @dataclass(frozen=True)
@@ -41,9 +41,10 @@ class Rate:
         """
         if not self.n:
             return 0, 100
+
         share = self.good / self.n
         z2 = Z * Z
         middle = share + z2 / (2 * self.n)
-        wide = Z * sqrt(share * (1 - share) / self.n + z2 / (4 * self.n * self.n))
+        half_width = Z * sqrt(share * (1 - share) / self.n + z2 / (4 * self.n * self.n))
         scale = 100 / (1 + z2 / self.n)
-        return max(0, floor(scale * (middle - wide) + 1e-9)), min(100, ceil(scale * (middle + wide) - 1e-9))
+        return max(0, floor(scale * (middle - half_width) + 1e-9)), min(100, ceil(scale * (middle + half_width) - 1e-9))

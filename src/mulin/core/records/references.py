@@ -14,16 +14,19 @@ def find_referenced_rows(rows: Sequence[Model], *, but: Collection[str] = ()) ->
     """
     if not rows:
         return {}
+
     keys = [row.pk for row in rows]
-    found = dict[int, str]()
-    for one in rows[0]._meta.get_fields(include_hidden=True):  # noqa: SLF001 - Django's documented options
-        if not isinstance(one, ForeignObjectRel) or one.many_to_many:  # its hidden table is among the others
+    referrers = dict[int, str]()
+    for relation in rows[0]._meta.get_fields(include_hidden=True):  # noqa: SLF001 - Django's documented options
+        # A many-to-many relation is covered by the hidden foreign key of its through table.
+        if not isinstance(relation, ForeignObjectRel) or relation.many_to_many:
             continue
-        model = one.field.model
-        name = one.field.name
+
+        model = relation.field.model
+        name = relation.field.name
         if model._meta.label in but:  # noqa: SLF001
             continue
-        pointing = model._base_manager.filter(**{f"{name}__in": keys}).values_list(name, flat=True)  # noqa: SLF001
-        for key in pointing.distinct():
-            found.setdefault(key, model._meta.label)  # noqa: SLF001
-    return found
+        referenced_keys = model._base_manager.filter(**{f"{name}__in": keys}).values_list(name, flat=True)  # noqa: SLF001
+        for key in referenced_keys.distinct():
+            referrers.setdefault(key, model._meta.label)  # noqa: SLF001
+    return referrers

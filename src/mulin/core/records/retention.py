@@ -44,17 +44,17 @@ class RetentionCategory:
     Attributes
     ----------
     name, title
-        Its code, and what the steward reads.
+        Its code, and the name that the administrator sees.
     days, source
         How long by default, and on what ground.
     due
-        Given the moment and the days: what has to go.
+        Given the moment and the days, returns the expired rows.
     remove
-        Let a batch of these go, inside a transaction that is already open; gives how many went.
+        Deletes a batch of them, inside a transaction that is already open, and returns how many.
     floor, floor_source
         The least days a law demands, and which law.
     most
-        The most days a setting may say: some things are swept by the minute, whatever the nights do.
+        The most days that can be set: some data is also deleted by periodic work, apart from the nightly job.
     archive
         Whether the law calls it archives, which nobody may destroy without appraisal and approval.
     exempt
@@ -92,6 +92,7 @@ class RetentionPeriod:
         """Return the retention period in words: permanent, whole years, or days."""
         if self.days >= FOREVER:
             return _("永久")
+
         years = round(self.days / YEAR)
         if years and abs(self.days - years * YEAR) < 1:
             return ngettext("%(n)s 年", "%(n)s 年", years) % {"n": years}
@@ -137,7 +138,7 @@ def list_data_categories() -> list[RetentionCategory]:
 
 def list_auto_deleted_categories() -> list[RetentionCategory]:
     """Return the retention categories that are deleted automatically: all except archives."""
-    return [kept for kept in list_data_categories() if not kept.archive]
+    return [category for category in list_data_categories() if not category.archive]
 
 
 def find_retention_category(name: str) -> RetentionCategory | None:
@@ -158,7 +159,7 @@ def get_retention_days(kept: RetentionCategory, *, on: date) -> int:
 def list_retention_periods(*, on: date) -> list[RetentionPeriod]:
     """Return every category's retention period on a day, in one query."""
     rules = {rule.kind: rule for rule in RetentionRule.objects.filter(starts_on__lte=on).order_by("starts_on", "pk")}
-    return [RetentionPeriod(kept, rules.get(kept.name)) for kept in list_data_categories()]
+    return [RetentionPeriod(category, rules.get(category.name)) for category in list_data_categories()]
 
 
 def create_retention_rule(
@@ -175,6 +176,7 @@ def create_retention_rule(
         raise Refusal(_("请填写依据（相关规定或决定）。"))
     if starts_on < to_local_date(now):
         raise Refusal(_("生效日期不能早于今天。"))
+
     return RetentionRule.objects.create(
         kind=kept.name, days=days, starts_on=starts_on, source=source.strip()[:200], set_by=by.ref, set_at=now
     )
@@ -199,11 +201,11 @@ def delete_expired_batch(kept: RetentionCategory, *, now: datetime) -> int:
 
 def delete_all_expired(*, now: datetime) -> Iterator[tuple[str, int]]:
     """Delete all expired non-archive data, one transaction per batch, yielding each category's name and count."""
-    for kept in list_auto_deleted_categories():
-        gone = 0
-        while went := delete_expired_batch(kept, now=now):
-            gone += went
-        yield kept.name, gone
+    for category in list_auto_deleted_categories():
+        total = 0
+        while deleted := delete_expired_batch(category, now=now):
+            total += deleted
+        yield category.name, total
 
 
 def compute_retention_cutoff(now: datetime, days: int) -> datetime:

@@ -19,24 +19,30 @@ from mulin.core.records.retention import RetentionCategory, compute_retention_cu
 NAME = "retention"
 
 
-def _get_deletion_counter_name(kept: RetentionCategory) -> str:
-    return kept.name.replace(".", "_")
+def _get_deletion_counter_name(category: RetentionCategory) -> str:
+    return category.name.replace(".", "_")
 
 
 def run_retention_job(work: JobRun) -> None:
     """Delete each category's expired rows, then the archives approved for disposal, counting finished batches."""
     steps: list[tuple[RetentionCategory, Callable[..., int]]] = [
-        (kept, partial(retention.delete_expired_batch, kept)) for kept in retention.list_auto_deleted_categories()
+        (category, partial(retention.delete_expired_batch, category))
+        for category in retention.list_auto_deleted_categories()
     ]
-    for kept, step in [*steps, *archive_disposal.list_approved_disposals()]:
-        gone = -1
-        while gone:
+
+    for category, delete_batch in [*steps, *archive_disposal.list_approved_disposals()]:
+        deleted = -1
+        while deleted:
             with work.step():
-                gone = step(now=work.now())
-                if gone:
+                deleted = delete_batch(now=work.now())
+                if deleted:
                     work.report_counters(
-                        **{_get_deletion_counter_name(kept): work.told.get(_get_deletion_counter_name(kept), 0) + gone}
+                        **{
+                            _get_deletion_counter_name(category): work.told.get(_get_deletion_counter_name(category), 0)
+                            + deleted
+                        }
                     )
+
     with work.keep_lease_alive():
         archive_disposal.record_archives_due_for_disposal(now=work.now())
         vacuum.optimize_fts_tables()
@@ -45,8 +51,8 @@ def run_retention_job(work: JobRun) -> None:
 
 
 def _list_expired_jobs(now: datetime, days: int) -> QuerySet[Job]:
-    rows = Job.objects.filter(state__in=[State.DONE, State.FAILED], ended_at__lt=compute_retention_cutoff(now, days))
-    return rows.order_by("pk")
+    expired = Job.objects.filter(state__in=[State.DONE, State.FAILED], ended_at__lt=compute_retention_cutoff(now, days))
+    return expired.order_by("pk")
 
 
 def register_retention() -> None:
@@ -67,5 +73,7 @@ def register_retention() -> None:
 
 def register_retention_job() -> None:
     """Register the nightly retention job; call this after every package has registered its categories."""
-    tells = {_get_deletion_counter_name(kept): kept.title for kept in retention.list_data_categories()}
-    jobs.register(NAME, run_retention_job, title=_("删除到期资料"), tells=tells)
+    counter_titles = {
+        _get_deletion_counter_name(category): category.title for category in retention.list_data_categories()
+    }
+    jobs.register(NAME, run_retention_job, title=_("删除到期资料"), tells=counter_titles)

@@ -41,19 +41,21 @@ def erase_sealed_text(row: Sealed, *, now: datetime) -> None:
     row.text = ""
     row.shredded_at = now
     row.save(update_fields=["text", "shredded_at"])
-    for heard in _listeners.values():
-        heard(row)
+
+    for listener in _listeners.values():
+        listener(row)
 
 
 def redact_sealed_texts(found: Iterable[tuple[Thread, Sealed]], *, by: Viewer, now: datetime) -> int:
     """Erase sealed texts, writing one redaction entry per thread, and return how many were erased."""
-    going: dict[int, tuple[Thread, list[Sealed]]] = {}
-    for thread, row in found:
-        if row.shredded_at is None:
-            going.setdefault(thread.pk, (thread, []))[1].append(row)
+    texts_by_thread: dict[int, tuple[Thread, list[Sealed]]] = {}
+    for thread, sealed in found:
+        if sealed.shredded_at is None:
+            texts_by_thread.setdefault(thread.pk, (thread, []))[1].append(sealed)
+
     with write_to_register(by=by, now=now) as writer:
-        for _key, (thread, rows) in sorted(going.items()):
-            writer.add_entry(thread, "redacted", {"sealed": [str(row.uuid) for row in rows]})
-            for row in rows:
-                erase_sealed_text(row, now=now)
-    return sum(len(rows) for _thread, rows in going.values())
+        for _thread_id, (thread, texts) in sorted(texts_by_thread.items()):
+            writer.add_entry(thread, "redacted", {"sealed": [str(sealed.uuid) for sealed in texts]})
+            for sealed in texts:
+                erase_sealed_text(sealed, now=now)
+    return sum(len(texts) for _thread, texts in texts_by_thread.values())

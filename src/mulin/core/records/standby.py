@@ -7,10 +7,8 @@ from typing import Any
 from django.db import connections
 
 READ_ONLY = "25006"  # SQLSTATE of a write that reached a standby
-READ_ONLY_PARAMETERS = (
-    "in_hot_standby",
-    "default_transaction_read_only",
-)  # the server reports both unasked, since PostgreSQL 14
+# Since PostgreSQL 14 the server reports both without being asked.
+READ_ONLY_PARAMETERS = ("in_hot_standby", "default_transaction_read_only")
 
 
 def is_read_only_error(fault: BaseException) -> bool:
@@ -23,9 +21,9 @@ def close_read_only_connections(**_signal: Any) -> None:
 
     Such a connection passes Django's health check, and would refuse writes for ten minutes.
     """
-    for one in connections.all(initialized_only=True):
-        raw = one.connection
-        if one.vendor != "postgresql" or raw is None or raw.closed or one.in_atomic_block:
+    for connection in connections.all(initialized_only=True):
+        raw = connection.connection
+        if connection.vendor != "postgresql" or raw is None or raw.closed or connection.in_atomic_block:
             continue
-        if any(raw.info.parameter_status(sign) == "on" for sign in READ_ONLY_PARAMETERS):
-            one.close()
+        if any(raw.info.parameter_status(parameter) == "on" for parameter in READ_ONLY_PARAMETERS):
+            connection.close()

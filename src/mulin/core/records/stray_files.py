@@ -21,12 +21,13 @@ def delete_orphaned_duplicates(*, now: datetime) -> None:
 
     Other files without a row stay: with a wrong or an older database they would be the only copies.
     """
-    old = [file for file in storage.list_files() if now - file.modified > MIN_AGE]
-    named = [(found[1], file.name) for file in old if (found := NAME.fullmatch(file.name))]
-    known = {uuid.hex for uuid in Attachment.objects.values_list("uuid", flat=True)} if named else set()
-    for uuid, name in named:
+    old_files = [file for file in storage.list_files() if now - file.modified > MIN_AGE]
+    candidates = [(match[1], file.name) for file in old_files if (match := NAME.fullmatch(file.name))]
+    known_uuids = {uuid.hex for uuid in Attachment.objects.values_list("uuid", flat=True)} if candidates else set()
+
+    for uuid, name in candidates:
         if (
-            uuid not in known
+            uuid not in known_uuids
             and (data := storage.read_file(name))
             and _is_file_duplicate_or_erased(hashlib.sha256(data).hexdigest())
         ):

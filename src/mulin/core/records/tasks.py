@@ -184,22 +184,33 @@ def is_always_listed_task(kind: TaskType) -> bool:
 def list_open_tasks(viewer: Viewer, *, now: datetime, only: str = "") -> list[Task]:
     """Return the viewer's open tasks, or `only` one type: urgent first, then today's appointments, then by due date."""
     verbs = {"", *(grant.verb for grant in viewer.grants)}
-    asked = [kind for kind in _KINDS.values() if only in {"", kind.name} and kind.verb in verbs]
+    task_types = [kind for kind in _KINDS.values() if only in {"", kind.name} and kind.verb in verbs]
     switches = get_feature_switches()
-    asked = [kind for kind in asked if is_always_listed_task(kind) or switches.is_enabled_for(kind.name, viewer)]
+    task_types = [
+        kind for kind in task_types if is_always_listed_task(kind) or switches.is_enabled_for(kind.name, viewer)
+    ]
+
     today = to_local_date(now)
-    recused = _find_recused_task_keys(viewer, {kind.verb for kind in asked})
+    recused = _find_recused_task_keys(viewer, {kind.verb for kind in task_types})
     tasks = [
         _defer_task_until_feature_enabled(shown, switches)
-        for kind in asked
+        for kind in task_types
         for task in _load_tasks_of_type(kind, viewer, now)
         if is_always_listed_task(kind) or switches.is_enabled_for(kind.name, viewer, task.place)
         if (kind.verb, task.key) not in recused and (shown := kind.refine(task, today) if kind.refine else task)
     ]
 
     def get_task_sort_key(task: Task) -> tuple[object, ...]:
-        later = task.at is None or task.due != today
-        return not task.kind.urgent, later, task.due, task.at or now, task.kind.name, task.ends or now, task.key
+        is_not_appointment_today = task.at is None or task.due != today
+        return (
+            not task.kind.urgent,
+            is_not_appointment_today,
+            task.due,
+            task.at or now,
+            task.kind.name,
+            task.ends or now,
+            task.key,
+        )
 
     return sorted(tasks, key=get_task_sort_key)
 
@@ -210,14 +221,14 @@ def find_listed_tasks(pairs: Iterable[tuple[Viewer, Task]], *, now: datetime) ->
     All viewers and task types are asked about in one query.
     """
     viewers: dict[str, Viewer] = {}
-    asked = defaultdict[tuple[str, str], list[Task]](list)
+    tasks_by_viewer_and_type = defaultdict[tuple[str, str], list[Task]](list)
     for viewer, task in pairs:
         if not task.kind.verb or viewer.can_somewhere(task.kind.verb):
             viewers[viewer.ref] = viewer
-            asked[viewer.ref, task.kind.name].append(task)
+            tasks_by_viewer_and_type[viewer.ref, task.kind.name].append(task)
 
     queries: dict[tuple[str, str, str], tuple[QuerySet[Any], Column]] = {}
-    for (ref, name), tasks in asked.items():
+    for (ref, name), tasks in tasks_by_viewer_and_type.items():
         kind = tasks[0].kind
         queries[ref, "task", name] = (kind.rows(viewers[ref], now), kind.key)
         for recusal_name, recusal in _recusals.items():
@@ -226,8 +237,10 @@ def find_listed_tasks(pairs: Iterable[tuple[Viewer, Task]], *, now: datetime) ->
     keys = dict(zip(queries, _load_keys_together(list(queries.values())), strict=True))
 
     listed = []
-    for (ref, name), tasks in asked.items():
-        recusal_names = [known for known, recusal in _recusals.items() if recusal.verb == tasks[0].kind.verb]
+    for (ref, name), tasks in tasks_by_viewer_and_type.items():
+        recusal_names = [
+            recusal_name for recusal_name, recusal in _recusals.items() if recusal.verb == tasks[0].kind.verb
+        ]
         recused = {key for recusal_name in recusal_names for key in keys[ref, "recusal", recusal_name]}
         own_keys = keys[ref, "task", name]
         listed += [(viewers[ref], task) for task in tasks if task.stored_key in own_keys and task.key not in recused]
@@ -241,6 +254,7 @@ def _load_keys_together(queries: Sequence[tuple[QuerySet[Any], Column]]) -> list
         for index, (rows, column) in enumerate(queries)
         if not isinstance(rows, EmptyQuerySet)
     ]
+
     keys: list[set[str]] = [set() for _query in queries]
     for start in range(0, len(parts), MAX_UNITED_QUERIES):
         first, *others = parts[start : start + MAX_UNITED_QUERIES]
@@ -254,18 +268,19 @@ def _defer_task_until_feature_enabled(task: Task, switches: FeatureSwitches) -> 
     owner = find_owning_feature(task.kind.name)
     if owner is None or is_always_listed_task(task.kind):
         return task
-    first = switches.get_enabled_since(owner.code, task.place or switches.street)
-    return replace(task, due=first, ends=None) if task.due < first else task
+    enabled_since = switches.get_enabled_since(owner.code, task.place or switches.street)
+    return replace(task, due=enabled_since, ends=None) if task.due < enabled_since else task
 
 
 def _load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterator[Task]:
     rows = kind.rows(viewer, now)
     if isinstance(rows, EmptyQuerySet):  # `none()` lacks the aliases that the kind's columns name
         return
-    own = any(column.name == "place_path" for column in rows.model._meta.fields)  # noqa: SLF001 - Django's documented options
-    place = kind.place or ("place_path" if own else "")
+
+    has_place_path = any(column.name == "place_path" for column in rows.model._meta.fields)  # noqa: SLF001 - Django's documented options
+    place = kind.place or ("place_path" if has_place_path else "")
     # The database writes the key as text, because who took a task is stored under the hash of that spelling.
-    named = {
+    sources = {
         "text": kind.text,
         "key": kind.key,
         "by": kind.by,
@@ -273,15 +288,17 @@ def _load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterat
         "whom": kind.whom,
         "person": kind.person,
     }
-    columns = {name: Cast(column, TextField()) for name, column in named.items() if column}
+    columns = {name: Cast(column, TextField()) for name, column in sources.items() if column}
+
     last_day = cache(kind.due or (lambda day: day))  # counting working days is slow, and days repeat
     day_column = F(kind.day) if isinstance(kind.day, str) else kind.day  # an alias cannot be selected by its name
-    for stored, *written in rows.order_by().values_list(day_column, *columns.values()):
-        texts = dict.fromkeys(named, "") | {name: one or "" for name, one in zip(columns, written, strict=True)}
-        when = _parse_sql_date_or_datetime(stored) if isinstance(stored, str) else stored or now
+
+    for stored_day, *values in rows.order_by().values_list(day_column, *columns.values()):
+        texts = dict.fromkeys(sources, "") | {name: value or "" for name, value in zip(columns, values, strict=True)}
+        when = _parse_sql_date_or_datetime(stored_day) if isinstance(stored_day, str) else stored_day or now
         day = to_local_date(when) if isinstance(when, datetime) else when
-        at = when if kind.timed and stored and isinstance(when, datetime) else None
-        ends = when + timedelta(seconds=1) if kind.hourly and stored and isinstance(when, datetime) else None
+        at = when if kind.timed and stored_day and isinstance(when, datetime) else None
+        ends = when + timedelta(seconds=1) if kind.hourly and stored_day and isinstance(when, datetime) else None
         yield Task(kind, due=last_day(day), at=at, ends=ends, stored_key=texts["key"], **texts)
 
 

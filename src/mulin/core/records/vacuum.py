@@ -13,7 +13,7 @@ from pathlib import Path
 
 from django.db import connection
 
-WAIT = 1.0  # seconds in which readers and writers may let the log be gathered
+WAIT = 1.0  # seconds that a checkpoint waits for readers and writers
 
 
 def list_fts_tables() -> list[str]:
@@ -46,6 +46,6 @@ def checkpoint_database_wal() -> None:
 
 def checkpoint_wal_file(file: str | Path) -> bool:
     """Checkpoint and truncate the write-ahead log of any SQLite file; return False if the file stayed busy."""
-    with closing(sqlite3.connect(file, timeout=WAIT)) as plain:
-        busy: int = plain.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()[0]
+    with closing(sqlite3.connect(file, timeout=WAIT)) as database:
+        busy: int = database.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchone()[0]
     return not busy

@@ -52,7 +52,7 @@ class WorkingCalendar:
 
     def count_working_days(self, first: date, last: date) -> int:
         """Count the working days from `first` to `last` inclusive; 0 if `last` is earlier."""
-        return sum(self.is_working_day(first + timedelta(days=n)) for n in range((last - first).days + 1))
+        return sum(self.is_working_day(first + timedelta(days=offset)) for offset in range((last - first).days + 1))
 
     def list_unknown_years(self, first: date, last: date) -> list[int]:
         """Return the years between two days whose holidays are not known."""

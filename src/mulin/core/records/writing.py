@@ -48,12 +48,13 @@ def apply_date_corrections(lines: list[EntryData]) -> list[EntryData]:
     """
     if all(entry.verb != DAY_CORRECTED for entry in lines):
         return lines
-    kept = [entry for entry in lines if entry.verb != DAY_CORRECTED]
+
+    entries = [entry for entry in lines if entry.verb != DAY_CORRECTED]
     for correction in (entry.payload for entry in lines if entry.verb == DAY_CORRECTED and "set" in entry.payload):
-        positions = [index for index, entry in enumerate(kept) if entry.verb == correction["verb"]]
+        positions = [index for index, entry in enumerate(entries) if entry.verb == correction["verb"]]
         for index in positions[correction["nth"] : correction["nth"] + 1]:  # a slice, because there may be none
-            kept[index] = replace(kept[index], payload=kept[index].payload | correction["set"])
-    return kept
+            entries[index] = replace(entries[index], payload=entries[index].payload | correction["set"])
+    return entries
 
 
 def format_chain_timestamp(at: datetime) -> str:
@@ -149,6 +150,7 @@ class RegisterWriter:
         """Append the queued entries to the hash chain."""
         if not self.pending:
             return
+
         seq, head = _lock_last_register_hash()
         rows = []
         for thread, entry in self.pending:
@@ -178,6 +180,7 @@ class RegisterWriter:
                     hash=head,
                 )
             )
+
         Entry.objects.bulk_create(rows)
         _HEAD.update(seq=seq, head=head)
         self.pending.clear()
@@ -216,6 +219,7 @@ def write_to_register(
             del outer.pending[count_before:]  # the inner action's entries are rolled back with it
             raise
         return
+
     token = _outer_writer.set(inner)
     try:
         with transaction.atomic():

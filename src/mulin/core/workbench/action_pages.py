@@ -100,8 +100,8 @@ def serve_action(request: HttpRequest, subject: ActionSubject, action: Action, n
         form = action.form(request.POST, request.FILES)
 
     if form.is_valid():
-        upload = next((key for key, field in form.fields.items() if field.widget.needs_multipart_form), "")
-        with refusal_as_form_error(form, files=upload) as tried:
+        upload_field = next((key for key, field in form.fields.items() if field.widget.needs_multipart_form), "")
+        with refusal_as_form_error(form, files=upload_field) as attempt:
             result = action.run(form)
             if action.success:
                 messages.success(
@@ -110,9 +110,11 @@ def serve_action(request: HttpRequest, subject: ActionSubject, action: Action, n
             if isinstance(result, HttpResponse):
                 return result
             return redirect(result if isinstance(result, str) and result.startswith("/") else subject.url)
+
         # Saving over a newer version is a choice only once the user has been told of it.
-        if isinstance(tried.refusal, Changed) and VERSION in form.initial:
+        if isinstance(attempt.refusal, Changed) and VERSION in form.initial:
             update_form_version(form, form.initial[VERSION])
+
     response = render_action(request, subject, action, name, form)
     response.status_code = get_form_status_code(request)
     return response

@@ -108,6 +108,7 @@ def _apply_change(asked: ListRequest, row: Any, change: CellChange) -> dict[str,
         return {"error": str(conflict), "value": conflict.stored, "text": editor.describe(conflict.stored)}
     except Refusal as refusal:
         return {"error": str(refusal)}
+
     result = {"value": stored, "text": editor.describe(stored)}
     return {**result, "remark": remark} if remark else result
 
@@ -155,8 +156,8 @@ def _build_fill_action(asked: ListRequest, column: Column, editor: CellEditor, r
     keys = {subject: asked.get_row_key(row) for subject, row in zip(subjects, rows, strict=True) if subject}
     single = subjects[0] if len(rows) == 1 else None
 
-    def build_form(*sent: Any) -> forms.Form:
-        form = forms.Form(*sent)
+    def build_form(*args: Any) -> forms.Form:
+        form = forms.Form(*args)
         form.initial = {"value": editor.read(single)} if single else {}
         form.fields["value"] = _build_value_field(column, editor)
         return form

@@ -67,7 +67,7 @@ class Cell:
             return "", ""
 
         tags = "、".join(str(word) for word, _tone in self.tags)
-        if self.value is not None:  # it says what the text and its second line say
+        if self.value is not None:  # the value replaces both the text and its second line
             return self.exported, tags
         if self.text == "":
             return tags, str(self.note)
@@ -167,12 +167,13 @@ def build_due_cell(due: date | None, today: date) -> Cell:
     """Return a table cell with the days left or overdue, above the due date; `<c-ui.clock>` also shows it."""
     if due is None:
         return Cell()
-    left = (due - today).days
-    if left < 0:
-        text = ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", -left) % {"n": -left}
+
+    days_left = (due - today).days
+    if days_left < 0:
+        text = ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", -days_left) % {"n": -days_left}
         style = "late"
-    elif left:
-        text = ngettext("剩 %(n)s 天", "剩 %(n)s 天", left) % {"n": left}
+    elif days_left:
+        text = ngettext("剩 %(n)s 天", "剩 %(n)s 天", days_left) % {"n": days_left}
         style = ""
     else:
         text = _("今天到期")
@@ -201,5 +202,5 @@ def sort_rows(rows: Rows, order: str) -> Rows:
         value = resolve_attribute_path(row, lookup)
         return pad_numbers(value) if isinstance(value, str) else value
 
-    known = sorted((row for row in rows if read_sort_key(row) is not None), key=read_sort_key, reverse=descending)
-    return known + [row for row in rows if read_sort_key(row) is None]
+    with_value = sorted((row for row in rows if read_sort_key(row) is not None), key=read_sort_key, reverse=descending)
+    return with_value + [row for row in rows if read_sort_key(row) is None]

@@ -25,13 +25,13 @@ class DateCorrectionForm(forms.Form):
 
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
-    def __init__(self, *sent: Any, days: list[CorrectableDate]) -> None:
-        super().__init__(*sent)
+    def __init__(self, *args: Any, days: list[CorrectableDate]) -> None:
+        super().__init__(*args)
         self.initial = {VERSION: day_corrections.compute_dates_version(days), **{day.name: day.value for day in days}}
         for day in days:
-            kind = MomentField if isinstance(day.value, datetime) else DayField
-            recorded = _("当前为 %(day)s") % {"day": day_corrections.format_date_with_year(day.value)}
-            self.fields[day.name] = kind(label=day.label, required=False, help_text=recorded)
+            field_class = MomentField if isinstance(day.value, datetime) else DayField
+            help_text = _("当前为 %(day)s") % {"day": day_corrections.format_date_with_year(day.value)}
+            self.fields[day.name] = field_class(label=day.label, required=False, help_text=help_text)
 
     @property
     def days(self) -> dict[str, date]:
@@ -53,7 +53,7 @@ def build_date_correction_action(row: Model, viewer: Viewer) -> Action | None:
     return Action(
         _("更正日期"),
         correct_dates_from_form,
-        lambda *sent: DateCorrectionForm(*sent, days=days),
+        lambda *args: DateCorrectionForm(*args, days=days),
         offered=bool(days),
         note=_("日期可提前或推后，更正前后的记录均会保留。%(follows)s") % {"follows": source.note},
         success=_("日期已更正。"),

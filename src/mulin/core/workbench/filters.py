@@ -45,13 +45,16 @@ class SearchFilter:
         """Keep the rows that match the search text."""
         if self.apply:
             return self.apply(rows, values[self.name])
+
         text = values[self.name]
         if isinstance(rows, QuerySet):
             return rows.filter(build_column_search_filter(text, self.lookups))
         return [
             row
             for row in rows
-            if contains_all_search_words(text, (str(resolve_attribute_path(row, one) or "") for one in self.lookups))
+            if contains_all_search_words(
+                text, (str(resolve_attribute_path(row, lookup) or "") for lookup in self.lookups)
+            )
         ]
 
     def describe(self, values: dict[str, Any]) -> str:
@@ -175,25 +178,28 @@ class FilterForm(forms.Form):
         for name, values in query.lists():
             data.setlist(name, [value for value in values if value])
         super().__init__(data, auto_id="filter-%s")
-        self.filters = [(one, one.build_fields()) for one in filters]
+
+        self.filters = [(list_filter, list_filter.build_fields()) for list_filter in filters]
         for _filter, fields in self.filters:
             self.fields.update(fields)
 
     def clean(self) -> dict[str, Any]:
         """Reject a date range that ends before it begins."""
         values = self.cleaned_data
-        for one, _fields in self.filters:
-            if isinstance(one, DateFilter) and (values.get(one.first) or date.min) > (values.get(one.last) or date.max):
-                self.add_error(one.last, _("结束日期不能早于开始日期。"))
+        for list_filter, _fields in self.filters:
+            if isinstance(list_filter, DateFilter) and (values.get(list_filter.first) or date.min) > (
+                values.get(list_filter.last) or date.max
+            ):
+                self.add_error(list_filter.last, _("结束日期不能早于开始日期。"))
         return values
 
     def filter_rows(self, rows: Rows, but: Filter | None = None) -> Rows:
         """Apply the filters; invalid input gives no rows, so that nobody mistakes all rows for the result."""
         if not self.is_valid():
             return rows.none() if isinstance(rows, QuerySet) else []
-        for one, _fields in self.filters:
-            if one is not but and one.describe(self.cleaned_data):
-                rows = one.filter_rows(rows, self.cleaned_data)
+        for list_filter, _fields in self.filters:
+            if list_filter is not but and list_filter.describe(self.cleaned_data):
+                rows = list_filter.filter_rows(rows, self.cleaned_data)
         return rows
 
     @property
@@ -201,9 +207,11 @@ class FilterForm(forms.Form):
         """Return each filter with its bound fields, for the template."""
         return [
             FilterControl(
-                one, [self[name] for name in fields], one.describe(self.cleaned_data) if self.is_valid() else ""
+                list_filter,
+                [self[name] for name in fields],
+                list_filter.describe(self.cleaned_data) if self.is_valid() else "",
             )
-            for one, fields in self.filters
+            for list_filter, fields in self.filters
         ]
 
 

@@ -33,77 +33,77 @@ def serve_list(
     context: Mapping[str, Any] | None = None,
 ) -> HttpResponse:
     """Render a staff list, export it, or serve the action that the request names."""
-    asked = ListRequest(request, listing)
+    list_request = ListRequest(request, listing)
     name = get_requested_action(request, listing.default_post)
     context = context or {}
 
-    if name == SAVE_CELLS and asked.editable_columns and request.method == "POST":
-        return save_posted_cells(asked)
+    if name == SAVE_CELLS and list_request.editable_columns and request.method == "POST":
+        return save_posted_cells(list_request)
     if name or request.method == "POST":
-        return _serve_list_action(asked, name, context)
-    if listing.export and "save" in request.GET and (response := export_rows(asked, listing.export)):
+        return _serve_list_action(list_request, name, context)
+    if listing.export and "save" in request.GET and (response := export_rows(list_request, listing.export)):
         return response
     return render_list(request, listing, template, context)
 
 
 def render_list(request: HttpRequest, listing: Listing, template: str, context: Mapping[str, Any]) -> HttpResponse:
     """Render a staff list without handling actions, for a page with its own entry form above the table."""
-    asked = ListRequest(request, listing)
-    page = Paginator(asked.select_rows(listing.rows), listing.per_page).get_page(request.GET.get("page"))
-    rows = asked.build_rows(page)
+    list_request = ListRequest(request, listing)
+    page = Paginator(list_request.select_rows(listing.rows), listing.per_page).get_page(request.GET.get("page"))
+    rows = list_request.build_rows(page)
 
-    shown = {
+    list_context = {
         "listing": listing,
-        "asked": asked,
+        "asked": list_request,
         "page": page,
         "page_numbers": list(page.paginator.get_elided_page_range(page.number, on_each_side=1, on_ends=1)),
         "table_rows": rows,
         "row_button_url": next((cell.post for row in rows for _column, cell in row.cells if cell.post), ""),
-        "export_links": list_export_links(asked, page.paginator.count),
-        "undo_changes": pop_undo_changes(asked),
+        "export_links": list_export_links(list_request, page.paginator.count),
+        "undo_changes": pop_undo_changes(list_request),
     }
-    return render(request, template, {**context, **shown}, status=get_form_status_code(request))
+    return render(request, template, {**context, **list_context}, status=get_form_status_code(request))
 
 
-def _serve_list_action(asked: ListRequest, name: str, context: Mapping[str, Any]) -> HttpResponse:
-    listing = asked.listing
-    action = listing.actions.get(name) or find_export_job_action(asked, name)
+def _serve_list_action(list_request: ListRequest, name: str, context: Mapping[str, Any]) -> HttpResponse:
+    listing = list_request.listing
+    action = listing.actions.get(name) or find_export_job_action(list_request, name)
     if action is None:
-        return _serve_bulk_action(asked, name, context)
-    if not action.offered and asked.request.method != "POST":
-        return redirect(asked.build_url())
-    return serve_action(asked.request, _build_list_subject(asked, context, []), action, name)
+        return _serve_bulk_action(list_request, name, context)
+    if not action.offered and list_request.request.method != "POST":
+        return redirect(list_request.build_url())
+    return serve_action(list_request.request, _build_list_subject(list_request, context, []), action, name)
 
 
-def _serve_bulk_action(asked: ListRequest, name: str, context: Mapping[str, Any]) -> HttpResponse:
-    request = asked.request
-    bulk = asked.listing.bulk.get(name)
+def _serve_bulk_action(list_request: ListRequest, name: str, context: Mapping[str, Any]) -> HttpResponse:
+    request = list_request.request
+    bulk = list_request.listing.bulk.get(name)
     build = bulk.build if bulk else None
     if name == FILL and bulk is None:
-        build = find_fill_builder(asked)
+        build = find_fill_builder(list_request)
     if build is None:
         raise Http404
 
-    ticked = list(asked.filter_selected_rows(asked.listing.rows)[: MAX_BULK_ROWS + 1])
+    ticked = list(list_request.filter_selected_rows(list_request.listing.rows)[: MAX_BULK_ROWS + 1])
     if not ticked:
-        return redirect_for_empty_selection(request, asked.listing.tick_name)
+        return redirect_for_empty_selection(request, list_request.listing.tick_name)
     if len(ticked) > MAX_BULK_ROWS:
         messages.warning(request, _("一次最多处理 %(n)s 项，请先筛选。") % {"n": MAX_BULK_ROWS})
-        return redirect(asked.build_url())
-    return serve_action(request, _build_list_subject(asked, context, ticked), build(ticked), name)
+        return redirect(list_request.build_url())
+    return serve_action(request, _build_list_subject(list_request, context, ticked), build(ticked), name)
 
 
-def _build_list_subject(asked: ListRequest, context: Mapping[str, Any], ticked: list[Any]) -> ActionSubject:
-    listing = asked.listing
+def _build_list_subject(list_request: ListRequest, context: Mapping[str, Any], ticked: list[Any]) -> ActionSubject:
+    listing = list_request.listing
     return ActionSubject(
         title=listing.title,
-        url=asked.build_url(),
+        url=list_request.build_url(),
         parent=listing.parent,
         layout=listing.layout,
         facts="workbench/ticked.html" if ticked else "",
         context=lambda: {
             **context,
-            "table_rows": asked.build_rows(ticked[:MAX_ROWS_BESIDE_FORM]),
+            "table_rows": list_request.build_rows(ticked[:MAX_ROWS_BESIDE_FORM]),
             "ticked_count": len(ticked),
         },
     )

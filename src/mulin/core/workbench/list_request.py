@@ -238,11 +238,13 @@ class ListRequest:
                 numbers = list_filter.count(self.form.filter_rows(self.listing.rows, list_filter))
                 ticked = self.form[list_filter.name].value()
                 for value, label in list_filter.choices:
-                    is_on = ticked == [value]
+                    is_selected = ticked == [value]
                     url = (
-                        self.build_url(list_filter.name) if is_on else self.build_url(**{list_filter.name: str(value)})
+                        self.build_url(list_filter.name)
+                        if is_selected
+                        else self.build_url(**{list_filter.name: str(value)})
                     )
-                    counts.append((label, numbers.get(str(value), 0), url, is_on))
+                    counts.append((label, numbers.get(str(value), 0), url, is_selected))
         return counts
 
     @property

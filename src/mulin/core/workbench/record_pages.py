@@ -70,13 +70,14 @@ def build_action_menu(
     url: str, actions: Mapping[str, Action], next_step: str | Link, links: Iterable[Link]
 ) -> ActionMenu:
     """Build a record's action menu, with the next step, if offered, as the primary button."""
-    start = f"{url}{'&' if '?' in url else '?'}{PARAMETER}="
+    url_prefix = f"{url}{'&' if '?' in url else '?'}{PARAMETER}="
     offered = {
-        name: Link(action.label, start + name, action.icon, action.group, action.frequent)
+        name: Link(action.label, url_prefix + name, action.icon, action.group, action.frequent)
         for name, action in actions.items()
         if action.offered and action.in_menu
     }
     primary = next_step if isinstance(next_step, Link) else offered.get(next_step)
+
     groups: dict[str, list[Link]] = {}
     for link in (*offered.values(), *links):
         if primary is None or link.href != primary.href:
@@ -100,6 +101,7 @@ def serve_record(
     name = get_requested_action(request, record.default_post)
     if record.dated and (correction := build_date_correction_action(record.dated, cast("Request", request).viewer)):
         actions = {**actions, CORRECT_DAY: replace(correction, in_menu=CORRECT not in actions)}
+
     if name or request.method == "POST":
         if name not in actions:
             raise Http404
@@ -125,5 +127,6 @@ def render_record(
     links = [link for link in links if switches.should_show_link(link.href, request)]
     if isinstance(next_step, Link) and not switches.should_show_link(next_step.href, request):
         next_step = ""
+
     menu = build_action_menu(record.url, actions or {}, next_step, links)
     return render(request, record.template, {**record.context(), "subject": record, "action_menu": menu})

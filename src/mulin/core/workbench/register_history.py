@@ -18,10 +18,10 @@ from mulin.core.workbench.record_pages import TimelineItem
 def _describe_money_sums(line: EntryData) -> str:
     """Describe a money entry's income and expenses separately; a reversal is shown without its sign."""
     sums = {
-        word: abs(sum(one["fen"] for one in line.payload["lines"] if one["in"] == incoming))
-        for word, incoming in ((_("收入"), True), (_("支出"), False))
+        label: abs(sum(money_line["fen"] for money_line in line.payload["lines"] if money_line["in"] == incoming))
+        for label, incoming in ((_("收入"), True), (_("支出"), False))
     }
-    return " · ".join(f"{word} {amounts.format_amount(fen)}" for word, fen in sums.items() if fen)
+    return " · ".join(f"{label} {amounts.format_amount(fen)}" for label, fen in sums.items() if fen)
 
 
 def build_register_timeline(
@@ -38,7 +38,8 @@ def build_register_timeline(
     """
     lines = [line for line in parse_entry_rows(thread.entries.order_by("-seq")[:limit]) if keep is None or keep(line)]
     names = actor_names.get_public_actor_names(line.actor for line in lines)
-    items = []
+
+    timeline = []
     for line in lines:
         if line.verb == money.VERB:
             title = money.describe_money_entry(line)[0]
@@ -48,8 +49,8 @@ def build_register_timeline(
             (title, text) = entry_text.describe_entry(thread.kind, line)
             icon = "calendar-days"
         else:
-            word, icon = titles.get(line.verb, ("", "check"))
-            title = str(word) or entry_text.describe_entry(thread.kind, line)[0]
+            staff_title, icon = titles.get(line.verb, ("", "check"))
+            title = str(staff_title) or entry_text.describe_entry(thread.kind, line)[0]
             text = describe(line) if describe else ""
-        items.append(TimelineItem(line.at, title, names.get(line.actor, ""), text, icon=icon))
-    return items
+        timeline.append(TimelineItem(line.at, title, names.get(line.actor, ""), text, icon=icon))
+    return timeline

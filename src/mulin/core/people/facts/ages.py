@@ -41,39 +41,46 @@ def _compute_age_if_certain(person: Person, day: date) -> int | None:
     return age if age is not None and age >= 0 and has_reached_age(person, age, day) else None
 
 
-def _build_age_filter(value: str, reading: FactContext) -> ConditionMatch:
+def _build_age_filter(value: str, context: FactContext) -> ConditionMatch:
     if value == UNKNOWN:
         return ConditionMatch(_NO_YEAR)
-    day = reading.day
+
+    day = context.day
     (low, high) = BANDS.get(value) or parse_number_range(value) or (None, None)
     if high is not None and high < (low or 0):
         return ConditionMatch(NOBODY)
+
     low = min(low or 0, OLDEST)
-    above = OLDEST if high is None else min(high + 1, OLDEST)
-    inside = (build_min_age_filter(low, day) if low else Q()) & build_under_age_filter(above, day)
-    if value in BANDS and reading.named_day is None:  # the list's bands go by the age it shows: that reached this year
+    under = OLDEST if high is None else min(high + 1, OLDEST)
+    in_range = (build_min_age_filter(low, day) if low else Q()) & build_under_age_filter(under, day)
+    if value in BANDS and context.named_day is None:
+        # With only a birth year, the list shows the age reached this year, and its bands agree with that.
         return ConditionMatch(
-            inside | Q(birth_date=None, birth_year__range=(day.year - above + 1, day.year - low)), _NO_YEAR
+            in_range | Q(birth_date=None, birth_year__range=(day.year - under + 1, day.year - low)), _NO_YEAR
         )
-    return ConditionMatch(inside, _NO_YEAR | Q(birth_date=None, birth_year__range=(day.year - above, day.year - low)))
+    return ConditionMatch(in_range, _NO_YEAR | Q(birth_date=None, birth_year__range=(day.year - under, day.year - low)))
 
 
-def _merge_age_ranges(values: list[str], reading: FactContext) -> list[str]:
+def _merge_age_ranges(values: list[str], context: FactContext) -> list[str]:
     """Merge adjacent age ranges: a person aged 79 or 80 is certain only in 70..79 and 80.. taken together."""
-    kept = [one for one in values if one == UNKNOWN or (one in BANDS and reading.named_day is None)]
-    spans = [span for one in values if one not in kept and (span := BANDS.get(one) or parse_number_range(one))]
-    joined: list[list[int]] = []
+    unmerged = [value for value in values if value == UNKNOWN or (value in BANDS and context.named_day is None)]
+    spans = [
+        span for value in values if value not in unmerged and (span := BANDS.get(value) or parse_number_range(value))
+    ]
+
+    merged: list[list[int]] = []
     for low, high in sorted((low or 0, OLDEST if high is None else high) for low, high in spans):
-        if joined and low <= joined[-1][1] + 1:
-            joined[-1][1] = max(high, joined[-1][1])
+        if merged and low <= merged[-1][1] + 1:
+            merged[-1][1] = max(high, merged[-1][1])
         else:
-            joined.append([low, high])
-    return [*kept, *(f"{low}..{high}" for low, high in joined)]
+            merged.append([low, high])
+    return [*unmerged, *(f"{low}..{high}" for low, high in merged)]
 
 
-def _describe_age_range(value: str, _reading: FactContext) -> str:
+def _describe_age_range(value: str, _context: FactContext) -> str:
     if not (span := BANDS.get(value) or parse_number_range(value)):
         return _("不详") if value == UNKNOWN else ""
+
     low, high = span
     if high is None:
         return _("%(n)s 岁及以上") % {"n": low}
@@ -82,26 +89,30 @@ def _describe_age_range(value: str, _reading: FactContext) -> str:
     return _("%(low)s 至 %(high)s 岁") % {"low": low, "high": high} if low else _("%(n)s 岁以下") % {"n": high + 1}
 
 
-def _build_birthday_filter(value: str, reading: FactContext) -> ConditionMatch:
+def _build_birthday_filter(value: str, context: FactContext) -> ConditionMatch:
     age, _dash, period = value.partition("-")
-    first_day = shift_month(reading.day, 1 if period == "next" else 0)
+    first_day = shift_month(context.day, 1 if period == "next" else 0)
     born = EVERYBODY if age == "any" else Q(birth_year=first_day.year - int(age))
     if period == "year":
         return ConditionMatch(born, _NO_YEAR)
     return ConditionMatch(born & Q(birth_date__month=first_day.month), _NO_YEAR | (_NO_DAY & born))
 
 
-def _describe_birthday_filter(value: str, _reading: FactContext) -> str:
-    if not (found := _TURNING.fullmatch(value)):
+def _describe_birthday_filter(value: str, _context: FactContext) -> str:
+    if not (match := _TURNING.fullmatch(value)):
         return ""
-    if found[1] == "any":
-        return {"month": _("本月过生日"), "next": _("下月过生日")}.get(found[2], "")
-    words = {"month": _("本月满 %(n)s 岁"), "next": _("下月满 %(n)s 岁"), "year": _("今年满 %(n)s 岁")}
-    return words[found[2]] % {"n": found[1]}
+    if match[1] == "any":
+        return {"month": _("本月过生日"), "next": _("下月过生日")}.get(match[2], "")
+    templates = {"month": _("本月满 %(n)s 岁"), "next": _("下月满 %(n)s 岁"), "year": _("今年满 %(n)s 岁")}
+    return templates[match[2]] % {"n": match[1]}
 
 
-def _load_birthdays(reading: FactContext) -> dict[int, Value]:
-    return {one.pk: f"{one.birth_date.month}月{one.birth_date.day}日" for one in reading.people if one.birth_date}
+def _load_birthdays(context: FactContext) -> dict[int, Value]:
+    return {
+        person.pk: f"{person.birth_date.month}月{person.birth_date.day}日"
+        for person in context.people
+        if person.birth_date
+    }
 
 
 FACTS = (
@@ -113,7 +124,7 @@ FACTS = (
         gettext_lazy("出生年份"),
         FactType.NUMBER,
         vocabulary.BIRTH_YEAR,
-        lambda reading: {one.pk: one.birth_year for one in reading.people},
+        lambda context: {person.pk: person.birth_year for person in context.people},
         build_range_criterion("birth_year"),
         read=parsing.parse_birth_year,
         on_walls=masks.show_value,
@@ -124,7 +135,7 @@ FACTS = (
         gettext_lazy("年龄"),
         FactType.NUMBER,
         ("年龄", "周岁", "实足年龄", "实际年龄", "岁数", "现年"),
-        lambda reading: {one.pk: _compute_age_if_certain(one, reading.day) for one in reading.people},
+        lambda context: {person.pk: _compute_age_if_certain(person, context.day) for person in context.people},
         Criterion(_build_age_filter, _describe_age_range, (*BANDS, "90..", UNKNOWN), _merge_age_ranges),
         read=lambda text: parsing.parse_int(text.removesuffix("岁").removesuffix("周")),
         on_walls=masks.show_value,

@@ -27,7 +27,7 @@ from mulin.core.spreadsheet.core_words import list_heading_spellings
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 from mulin.core.workbench.action_pages import Text
 
-Value = str | int | bool | date | None  # None is unknown: neither no nor nought
+Value = str | int | bool | date | None  # None is unknown: neither no nor zero
 Shared = TypeVar("Shared")
 
 # values of conditions
@@ -82,7 +82,7 @@ class FactContext:
 
     @property
     def day(self) -> date:
-        """The day on which residents' ages and tags (marks) are evaluated."""
+        """The day on which residents' ages and marks are evaluated."""
         return self.named_day or to_local_date(self.now)
 
     @cached_property
@@ -101,8 +101,8 @@ class FactContext:
         """Run a loader once and cache its result for all resident attributes (facts) that need it."""
         if load not in self._shared:
             self._shared[load] = load(self)
-        found: Shared = self._shared[load]
-        return found
+        result: Shared = self._shared[load]
+        return result
 
 
 @dataclass(frozen=True)
@@ -117,7 +117,7 @@ class Criterion:
     match: Callable[[str, FactContext], ConditionMatch]
     describe: Callable[[str, FactContext], Text]
     offered: tuple[str, ...] = ()
-    join: Callable[[list[str], FactContext], list[str]] = lambda values, _reading: values
+    join: Callable[[list[str], FactContext], list[str]] = lambda values, _context: values
 
 
 @dataclass(frozen=True)
@@ -192,9 +192,10 @@ class Fact:
 
     def parse(self, text: str) -> Value:
         """Parse a spreadsheet cell; return None if empty or "not known", and raise `Refusal` if unreadable."""
-        written = collapse_whitespace(text)
-        if parsing.normalize_input(written) in _SAID_UNKNOWN:
+        cleaned = collapse_whitespace(text)
+        if parsing.normalize_input(cleaned) in _SAID_UNKNOWN:
             return None
+
         readers: dict[FactType, Callable[[str], Value]] = {
             FactType.TEXT: str,
             FactType.NUMBER: parsing.parse_int,
@@ -202,7 +203,7 @@ class Fact:
             FactType.YES_NO: self._parse_yes_no,
             FactType.CHOICE: self._parse_choice,
         }
-        return (self.read or readers[self.type])(written)
+        return (self.read or readers[self.type])(cleaned)
 
     def _parse_yes_no(self, text: str) -> bool:
         word = _CODE.sub("", build_name_key(text))
@@ -217,9 +218,10 @@ class Fact:
         for choice in self.choices:
             if word in map(build_name_key, (*choice.spellings, str(choice.label))):
                 return choice.code
-        words = _("、").join(str(choice.label) for choice in self.choices[:12])
-        said = _("无法识别“%(text)s”，%(fact)s可填写：%(words)s。")
-        raise Refusal(said % {"text": text[:40], "fact": self.label, "words": words})
+
+        labels = _("、").join(str(choice.label) for choice in self.choices[:12])
+        message = _("无法识别“%(text)s”，%(fact)s可填写：%(words)s。")
+        raise Refusal(message % {"text": text[:40], "fact": self.label, "words": labels})
 
     def describe(self, value: Value) -> str:
         """Return a value of this resident attribute as text in the user's language."""
@@ -252,13 +254,14 @@ def list_facts(viewer: Viewer, path: str = "", *, internal: bool = False) -> lis
         return one.startswith(other) or other.startswith(one)
 
     def may_read_attribute(fact: Fact) -> bool:
-        paths = (grant.path for grant in viewer.grants if grant.verb == (fact.verb or "people.read"))
+        grant_paths = (grant.path for grant in viewer.grants if grant.verb == (fact.verb or "people.read"))
         return place_paths_overlap(fact.place_path, path) and any(
-            place_paths_overlap(one, path) and place_paths_overlap(one, fact.place_path) for one in paths
+            place_paths_overlap(grant_path, path) and place_paths_overlap(grant_path, fact.place_path)
+            for grant_path in grant_paths
         )
 
-    found = [*_facts.values(), *(fact for source in _sources.values() for fact in source())]
-    return [fact for fact in found if may_read_attribute(fact) and (internal or not fact.internal)]
+    all_facts = [*_facts.values(), *(fact for source in _sources.values() for fact in source())]
+    return [fact for fact in all_facts if may_read_attribute(fact) and (internal or not fact.internal)]
 
 
 def list_detail_facts() -> list[Fact]:

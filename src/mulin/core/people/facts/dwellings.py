@@ -20,27 +20,29 @@ _USE_SPELLINGS = {
 USES = tuple(FactChoice(use.value, use.label, tuple(words.split())) for use, words in _USE_SPELLINGS.items())
 
 
-def _load_dwellings(reading: FactContext) -> dict[int, Dwelling]:
-    homes = Person.objects.filter(reading.build_people_filter("pk")).values("place")
-    dwellings = {row.door_id: row for row in Dwelling.objects.filter(door__in=homes).select_related("owner")}
-    return {person.pk: dwellings[person.place_id] for person in reading.people if person.place_id in dwellings}
+def _load_dwellings(context: FactContext) -> dict[int, Dwelling]:
+    homes = Person.objects.filter(context.build_people_filter("pk")).values("place")
+    dwellings = {
+        dwelling.door_id: dwelling for dwelling in Dwelling.objects.filter(door__in=homes).select_related("owner")
+    }
+    return {person.pk: dwellings[person.place_id] for person in context.people if person.place_id in dwellings}
 
 
-def _load_door_uses(reading: FactContext) -> dict[int, Value]:
-    return {pk: dwelling.use or None for pk, dwelling in reading.load_once(_load_dwellings).items()}
+def _load_door_uses(context: FactContext) -> dict[int, Value]:
+    return {pk: dwelling.use or None for pk, dwelling in context.load_once(_load_dwellings).items()}
 
 
-def _load_owner_names(reading: FactContext) -> dict[int, Value]:
-    dwellings = reading.load_once(_load_dwellings)
+def _load_owner_names(context: FactContext) -> dict[int, Value]:
+    dwellings = context.load_once(_load_dwellings)
     return {pk: dwelling.owner.name for pk, dwelling in dwellings.items() if dwelling.owner}
 
 
-def _load_household_numbers(reading: FactContext) -> dict[int, Value]:
-    people = Person.objects.filter(reading.build_people_filter("pk"), household__number__gt="")
+def _load_household_numbers(context: FactContext) -> dict[int, Value]:
+    people = Person.objects.filter(context.build_people_filter("pk"), household__number__gt="")
     return dict(people.values_list("pk", "household__number"))
 
 
-def _build_door_use_filter(value: str, _reading: FactContext) -> ConditionMatch:
+def _build_door_use_filter(value: str, _context: FactContext) -> ConditionMatch:
     is_unknown = ~Q(place__in=Dwelling.objects.exclude(use="").values("door"))
     return ConditionMatch(Q(place__in=Dwelling.objects.filter(use=value).values("door")), is_unknown)
 
@@ -52,7 +54,7 @@ DOOR_USE = Fact(
     ("房屋使用", "房屋性质", "房屋用途", "房屋状态", "房屋使用情况", "住房性质", "居住性质", "居住类型", "居住方式"),
     _load_door_uses,
     Criterion(
-        _build_door_use_filter, lambda value, _reading: dict(DoorUse.choices).get(value, ""), tuple(DoorUse.values)
+        _build_door_use_filter, lambda value, _context: dict(DoorUse.choices).get(value, ""), tuple(DoorUse.values)
     ),
     USES,
     of_household=True,

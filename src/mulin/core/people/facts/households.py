@@ -46,7 +46,7 @@ class HouseholdRow:
     @property
     def has_head(self) -> bool:
         """Whether the household has exactly one recorded head, or a single member who counts as its head."""
-        relations = [one.relation for one in self.members]
+        relations = [member.relation for member in self.members]
         return relations.count(Relation.HEAD) == 1 or (relations == [""] and self.has_door)
 
 
@@ -63,30 +63,35 @@ def get_member_sort_key(person: Person) -> tuple[int, date, int]:
     return _RANKS.get(person.relation, len(_RANKS)), born, person.pk
 
 
-def _build_household_rows(reading: FactContext) -> list[HouseholdRow]:
-    people = reading.people
-    near = Q(place__in={one.place_id for one in people}) if len(people) <= MOST_KEYS else reading.communities
-    rows = gate.filter_visible(
-        list_current_residents(reading.named_day).filter(near, place__kind=Kind.DOOR), reading.viewer, "list"
+def _build_household_rows(context: FactContext) -> list[HouseholdRow]:
+    people = context.people
+    near = Q(place__in={person.place_id for person in people}) if len(people) <= MOST_KEYS else context.communities
+    residents = gate.filter_visible(
+        list_current_residents(context.named_day).filter(near, place__kind=Kind.DOOR), context.viewer, "list"
     )
+
     members = defaultdict[HouseholdKey | None, list[Person]](list)
     doors = set()
-    for one in rows.exclude(birth_date__gt=reading.day):
-        members[build_household_key(one.household_id, one.place_id, Kind.DOOR)].append(one)
-        doors.add(one.place_id)
+    for person in residents.exclude(birth_date__gt=context.day):
+        members[build_household_key(person.household_id, person.place_id, Kind.DOOR)].append(person)
+        doors.add(person.place_id)
+
     chosen = defaultdict[HouseholdKey, list[Person]](list)
-    alone = []
-    for one in people:
-        key = build_household_key(one.household_id, one.place_id, Kind.DOOR if one.place_id in doors else "")
-        if key and one in members[key]:
-            chosen[key].append(one)
+    without_household = []
+    for person in people:
+        key = build_household_key(person.household_id, person.place_id, Kind.DOOR if person.place_id in doors else "")
+        if key and person in members[key]:
+            chosen[key].append(person)
         else:
-            alone.append(HouseholdRow([one], [one], has_door=False))
-    found = [
-        HouseholdRow(sorted(members[key], key=get_member_sort_key), sorted(some, key=get_member_sort_key))
-        for key, some in chosen.items()
+            without_household.append(HouseholdRow([person], [person], has_door=False))
+
+    households = [
+        HouseholdRow(sorted(members[key], key=get_member_sort_key), sorted(chosen_members, key=get_member_sort_key))
+        for key, chosen_members in chosen.items()
     ]
-    return sorted([*found, *alone], key=lambda row: (build_natural_sort_key(row.head.place_path), row.head.pk))
+    return sorted(
+        [*households, *without_household], key=lambda row: (build_natural_sort_key(row.head.place_path), row.head.pk)
+    )
 
 
 def group_households(
@@ -96,14 +101,21 @@ def group_households(
     return _build_household_rows(FactContext(viewer, now or timezone.now(), day, list(people)))
 
 
-def _load_household_head_names(reading: FactContext) -> dict[int, Value]:
-    rows = reading.load_once(_build_household_rows)
-    return {one.pk: row.head.name for row in rows if row.has_head for one in row.chosen}
+def _load_household_head_names(context: FactContext) -> dict[int, Value]:
+    households = context.load_once(_build_household_rows)
+    return {
+        person.pk: household.head.name for household in households if household.has_head for person in household.chosen
+    }
 
 
-def _load_household_sizes(reading: FactContext) -> dict[int, Value]:
-    rows = reading.load_once(_build_household_rows)
-    return {one.pk: len(row.members) for row in rows if row.has_door for one in row.chosen}
+def _load_household_sizes(context: FactContext) -> dict[int, Value]:
+    households = context.load_once(_build_household_rows)
+    return {
+        person.pk: len(household.members)
+        for household in households
+        if household.has_door
+        for person in household.chosen
+    }
 
 
 _SIZE = (

@@ -68,65 +68,65 @@ DETAIL_HEADINGS = {
 }
 
 
-def _load_resident_marks_by_kind(reading: FactContext) -> dict[str, dict[int, Mark]]:
-    """Return, by kind and person, the resident's tag (mark) in force on the day, or else one that has ended."""
-    rows = gate.filter_visible(Mark.objects.filter(reading.build_people_filter()), reading.viewer, "list")
-    found = defaultdict[str, dict[int, Mark]](dict)
-    begun = rows.exclude(starts_on__gt=reading.day).order_by("checked_on", "pk")
-    for mark in sorted(begun, key=partial(_is_resident_mark_in_force, reading)):
-        found[mark.kind][mark.person_id] = mark
-    return found
+def _load_resident_marks_by_kind(context: FactContext) -> dict[str, dict[int, Mark]]:
+    """Return, by kind and person, the resident's mark in force on the day, or else one that has ended."""
+    marks = gate.filter_visible(Mark.objects.filter(context.build_people_filter()), context.viewer, "list")
+    marks_by_kind = defaultdict[str, dict[int, Mark]](dict)
+    begun = marks.exclude(starts_on__gt=context.day).order_by("checked_on", "pk")
+    for mark in sorted(begun, key=partial(_is_resident_mark_in_force, context)):
+        marks_by_kind[mark.kind][mark.person_id] = mark
+    return marks_by_kind
 
 
-def _is_resident_mark_in_force(reading: FactContext, mark: Mark) -> bool:
-    return mark.ends_on is None or mark.ends_on >= reading.day
+def _is_resident_mark_in_force(context: FactContext, mark: Mark) -> bool:
+    return mark.ends_on is None or mark.ends_on >= context.day
 
 
-def _load_whether_residents_have_mark(code: str, reading: FactContext) -> dict[int, Value]:
-    """Return by person whether a tag (mark) is in force: unknown if never recorded, no only if it has ended."""
+def _load_whether_residents_have_mark(code: str, context: FactContext) -> dict[int, Value]:
+    """Return by person whether a mark is in force: unknown if never recorded, no only if it has ended."""
     return {
-        pk: _is_resident_mark_in_force(reading, mark)
-        for pk, mark in reading.load_once(_load_resident_marks_by_kind)[code].items()
+        pk: _is_resident_mark_in_force(context, mark)
+        for pk, mark in context.load_once(_load_resident_marks_by_kind)[code].items()
     }
 
 
-def _load_resident_mark_detail_texts(code: str, reading: FactContext) -> dict[int, Value]:
+def _load_resident_mark_detail_texts(code: str, context: FactContext) -> dict[int, Value]:
     return {
         pk: mark.value or None
-        for pk, mark in reading.load_once(_load_resident_marks_by_kind)[code].items()
-        if _is_resident_mark_in_force(reading, mark)
+        for pk, mark in context.load_once(_load_resident_marks_by_kind)[code].items()
+        if _is_resident_mark_in_force(context, mark)
     }
 
 
 def load_visible_resident_mark_kinds(reading: FactContext) -> dict[str, MarkKind]:
-    """Return the kinds of resident tag (mark) that the viewer may see, by code."""
+    """Return the kinds of resident mark that the viewer may see, by code."""
     return {kind.code: kind for kind in mark_kinds.list_visible_resident_mark_kinds(reading.viewer)}
 
 
-def _load_mark_names_per_resident(reading: FactContext) -> dict[int, Value]:
+def _load_mark_names_per_resident(context: FactContext) -> dict[int, Value]:
     names = defaultdict[int, list[str]](list)
-    for code, kind in reading.load_once(load_visible_resident_mark_kinds).items():
-        for pk, holds in _load_whether_residents_have_mark(code, reading).items():
-            names[pk] += [kind.name] * bool(holds and kind.is_flag)
-    return {pk: "、".join(some) or None for pk, some in names.items()}
+    for code, kind in context.load_once(load_visible_resident_mark_kinds).items():
+        for pk, in_force in _load_whether_residents_have_mark(code, context).items():
+            names[pk] += [kind.name] * bool(in_force and kind.is_flag)
+    return {pk: "、".join(mark_names) or None for pk, mark_names in names.items()}
 
 
-def _build_residents_with_mark_filter(code: str, reading: FactContext) -> ConditionMatch:
-    rows = gate.filter_visible(Mark.objects.in_force_on(reading.day).filter(kind=code), reading.viewer, "list")
-    return ConditionMatch(Q(pk__in=rows.values("person")))
+def _build_residents_with_mark_filter(code: str, context: FactContext) -> ConditionMatch:
+    marks = gate.filter_visible(Mark.objects.in_force_on(context.day).filter(kind=code), context.viewer, "list")
+    return ConditionMatch(Q(pk__in=marks.values("person")))
 
 
-def _build_community_mark_filter(kind: MarkKind, reading: FactContext) -> ConditionMatch:
-    """Match the residents who have a tag (mark); outside the community that defined its kind, it is unknown."""
-    found = _build_residents_with_mark_filter(kind.code, reading)
-    return ConditionMatch(found.yes, ~Q(place_path__startswith=kind.place_path)) if kind.place_path else found
+def _build_community_mark_filter(kind: MarkKind, context: FactContext) -> ConditionMatch:
+    """Match the residents who have a mark; outside the community that defined its kind, it is unknown."""
+    marked = _build_residents_with_mark_filter(kind.code, context)
+    return ConditionMatch(marked.yes, ~Q(place_path__startswith=kind.place_path)) if kind.place_path else marked
 
 
-def _get_resident_mark_kind_title(code: str, reading: FactContext) -> str:
-    if code in mark_kinds.BUILTIN_KINDS and reading.viewer.can_somewhere(SENSITIVE):
+def _get_resident_mark_kind_title(code: str, context: FactContext) -> str:
+    if code in mark_kinds.BUILTIN_KINDS and context.viewer.can_somewhere(SENSITIVE):
         return mark_kinds.BUILTIN_KINDS[code].title
 
-    kind = reading.load_once(load_visible_resident_mark_kinds).get(code)
+    kind = context.load_once(load_visible_resident_mark_kinds).get(code)
     return kind.title if kind else ""
 
 
@@ -136,31 +136,37 @@ def _read_phone(text: str) -> str | None:
 
 def _build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
     key = f"{PREFIX}.{kind.code}"
-    offered = mark_kinds.OFFERED_COLUMNS.get(kind.name)
-    names = (kind.name, *HEADINGS.get(kind.code, offered.headings if offered else ()))
-    asked = tuple(f"{lead}{name}" for name in names for lead in ("是否", "是否为", "是否是"))
-    build = partial(Fact, verb=SENSITIVE, logged_as=LOGGED_AS, place_path=kind.place_path)
+    offered_column = mark_kinds.OFFERED_COLUMNS.get(kind.name)
+    names = (kind.name, *HEADINGS.get(kind.code, offered_column.headings if offered_column else ()))
+    questions = tuple(f"{lead}{name}" for name in names for lead in ("是否", "是否为", "是否是"))
+
+    build_fact = partial(Fact, verb=SENSITIVE, logged_as=LOGGED_AS, place_path=kind.place_path)
     criterion = build_flag_criterion(partial(_build_community_mark_filter, kind))
-    details = partial(_load_resident_mark_detail_texts, kind.code)
+    load_details = partial(_load_resident_mark_detail_texts, kind.code)
+
     if not kind.is_flag:
         read = _read_phone if kind.type == MarkKind.Type.PHONE else None
         internal = kind.code in INTERNAL_KINDS
-        yield build(key, kind.title, FactType.TEXT, names, details, criterion, read=read, internal=internal)
+
+        yield build_fact(key, kind.title, FactType.TEXT, names, load_details, criterion, read=read, internal=internal)
         return
-    yield build(
+
+    yield build_fact(
         key,
         kind.title,
         FactType.YES_NO,
-        (*names, *asked),
+        (*names, *questions),
         partial(_load_whether_residents_have_mark, kind.code),
         criterion,
     )
     headings = DETAIL_HEADINGS.get(kind.code, (f"{kind.name}情况", f"{kind.name}类别"))
-    yield build(f"{key}.detail", _("%(mark)s：具体情况") % {"mark": kind.title}, FactType.TEXT, headings, details)
+    yield build_fact(
+        f"{key}.detail", _("%(mark)s：具体情况") % {"mark": kind.title}, FactType.TEXT, headings, load_details
+    )
 
 
 def list_mark_facts() -> list[Fact]:
-    """Return the filterable resident attributes for every kind of tag (mark) in use, with one query."""
+    """Return the filterable resident attributes for every kind of mark in use, with one query."""
     return [fact for kind in mark_kinds.list_mark_kinds_for_places([""]) for fact in _build_mark_facts(kind)]
 
 

@@ -66,75 +66,79 @@ def _build_choices(labels: type[TextChoices], spellings: Mapping[str, str]) -> t
     return tuple(FactChoice(choice.value, choice.label, tuple(spellings[choice.value].split())) for choice in labels)
 
 
-def _load_phones(reading: FactContext) -> dict[int, Value]:
+def _load_phones(context: FactContext) -> dict[int, Value]:
     """Return telephone numbers by person, leaving out those who withdrew their consent to be called."""
-    consents = Consent.objects.filter(reading.build_people_filter(), purpose=Purpose.CONTACT, subject="")
+    consents = Consent.objects.filter(context.build_people_filter(), purpose=Purpose.CONTACT, subject="")
     rows = list(consents.values_list("person", "withdrawn_at"))
-    barred = {pk for pk, withdrawn in rows if withdrawn} - {pk for pk, withdrawn in rows if not withdrawn}
-    return {person.pk: person.phone for person in reading.people if person.phone and person.pk not in barred}
+    barred = {pk for pk, withdrawn_at in rows if withdrawn_at} - {pk for pk, withdrawn_at in rows if not withdrawn_at}
+    return {person.pk: person.phone for person in context.people if person.phone and person.pk not in barred}
 
 
-def _load_identity_numbers(reading: FactContext) -> dict[int, Value]:
-    rows = IdentityNumber.objects.filter(
-        reading.build_people_filter(), reading.viewer.build_scope_filter(SENSITIVE, "person__place_path")
+def _load_identity_numbers(context: FactContext) -> dict[int, Value]:
+    numbers = IdentityNumber.objects.filter(
+        context.build_people_filter(), context.viewer.build_scope_filter(SENSITIVE, "person__place_path")
     )
-    wanted = {person.pk for person in reading.people}
-    return {row.person_id: encryption.decrypt_identity_number(row) for row in rows if row.person_id in wanted}
-
-
-def _load_migrant_flags(reading: FactContext) -> dict[int, Value]:
-    return {one.pk: one.hukou_kind == HukouKind.NEWCOMER for one in reading.people if one.hukou_kind}
-
-
-def _load_last_visits(reading: FactContext) -> dict[int, Value]:
+    person_ids = {person.pk for person in context.people}
     return {
-        pk: to_local_date(at)
-        for some in split_into_batches(reading.people)
-        for pk, at in profile.find_last_visits(some, reading.viewer, reading.now).items()
+        number.person_id: encryption.decrypt_identity_number(number)
+        for number in numbers
+        if number.person_id in person_ids
     }
 
 
-def _build_last_visit_filter(value: str, reading: FactContext) -> ConditionMatch:
+def _load_migrant_flags(context: FactContext) -> dict[int, Value]:
+    return {person.pk: person.hukou_kind == HukouKind.NEWCOMER for person in context.people if person.hukou_kind}
+
+
+def _load_last_visits(context: FactContext) -> dict[int, Value]:
+    return {
+        pk: to_local_date(visited_at)
+        for batch in split_into_batches(context.people)
+        for pk, visited_at in profile.find_last_visits(batch, context.viewer, context.now).items()
+    }
+
+
+def _build_last_visit_filter(value: str, context: FactContext) -> ConditionMatch:
     """Match people by their last visit, counted back from today whatever day the selection names."""
-    found = _VISITED.fullmatch(value)
-    seen = profile.build_visits_visible_filter(reading.viewer)
-    since = start_of_day(to_local_date(reading.now) - timedelta(days=int(found[2]))) if found else None
-    visited = profile.build_visited_since_filter(reading.viewer, since)
-    return ConditionMatch(seen & (visited if found and found[1] == "within" else ~visited), ~seen)
+    match = _VISITED.fullmatch(value)
+    visits_visible = profile.build_visits_visible_filter(context.viewer)
+    since = start_of_day(to_local_date(context.now) - timedelta(days=int(match[2]))) if match else None
+    visited = profile.build_visited_since_filter(context.viewer, since)
+    return ConditionMatch(visits_visible & (visited if match and match[1] == "within" else ~visited), ~visits_visible)
 
 
-def _describe_last_visit(value: str, _reading: FactContext) -> str:
-    if not (found := _VISITED.fullmatch(value)):
+def _describe_last_visit(value: str, _context: FactContext) -> str:
+    if not (match := _VISITED.fullmatch(value)):
         return _("无走访记录") if value == NEVER else ""
-    return (_("%(n)s 天内走访过") if found[1] == "within" else _("%(n)s 天内未走访")) % {"n": found[2]}
+    return (_("%(n)s 天内走访过") if match[1] == "within" else _("%(n)s 天内未走访")) % {"n": match[2]}
 
 
-def _build_resident_or_departed_filter(value: str, reading: FactContext) -> ConditionMatch:
-    here = Q(left_on=None) | Q(left_on__gt=reading.named_day) if reading.named_day else Q(left_on=None)
+def _build_resident_or_departed_filter(value: str, context: FactContext) -> ConditionMatch:
+    here = Q(left_on=None) | Q(left_on__gt=context.named_day) if context.named_day else Q(left_on=None)
     has_died = Q(pk__in=Departure.objects.filter(died=True).values("person"))
     has_moved = Q(pk__in=Departure.objects.values("person")) & ~has_died
     conditions = {HERE.code: here, LEFT.code: ~here, MOVED.code: ~here & has_moved, DIED.code: ~here & has_died}
     return ConditionMatch(conditions[value])
 
 
-def _load_residence_states(reading: FactContext) -> dict[int, Value]:
-    departures = Departure.objects.filter(reading.build_people_filter()).order_by("died")
+def _load_residence_states(context: FactContext) -> dict[int, Value]:
+    departures = Departure.objects.filter(context.build_people_filter()).order_by("died")
     states = {person_id: DIED if died else MOVED for person_id, died in departures.values_list("person", "died")}
 
     def get_state(person: Person) -> FactChoice:
-        if person.left_on is None or person.left_on > reading.day:
+        if person.left_on is None or person.left_on > context.day:
             return HERE
         return states.get(person.pk, LEFT)
 
-    return {person.pk: get_state(person).code for person in reading.people}
+    return {person.pk: get_state(person).code for person in context.people}
 
 
-def _load_missing_fields_per_resident(reading: FactContext) -> dict[int, Value]:
-    rows = Person.objects.filter(reading.build_people_filter("pk"))
+def _load_missing_fields_per_resident(context: FactContext) -> dict[int, Value]:
+    people = Person.objects.filter(context.build_people_filter("pk"))
     flags = {f"lacks_{code}": ExpressionWrapper(gap, BooleanField()) for code, (_label, gap) in _MISSING_FIELDS.items()}
     labels = [str(label) for label, _gap in _MISSING_FIELDS.values()]
     return {
-        pk: _("、").join(compress(labels, lacks)) for pk, *lacks in rows.annotate(**flags).values_list("pk", *flags)
+        pk: _("、").join(compress(labels, lacks)) for pk, *lacks in people.annotate(**flags).values_list("pk", *flags)
     }
 
 
@@ -192,8 +196,8 @@ def _build_hukou_criterion() -> Criterion:
         return areas if value in HukouArea.values else kinds
 
     return Criterion(
-        lambda value, reading: get_criterion(value).match(value, reading),
-        lambda value, reading: get_criterion(value).describe(value, reading),
+        lambda value, context: get_criterion(value).match(value, context),
+        lambda value, context: get_criterion(value).describe(value, context),
         kinds.offered,
     )
 
@@ -264,7 +268,7 @@ FACTS = (
         FactType.YES_NO,
         ("流动人口", "外来人口", "是否流动人口", "是否外来人口", "是否为流动人口"),
         _load_migrant_flags,
-        build_flag_criterion(lambda _reading: ConditionMatch(Q(hukou_kind=HukouKind.NEWCOMER), Q(hukou_kind=""))),
+        build_flag_criterion(lambda _context: ConditionMatch(Q(hukou_kind=HukouKind.NEWCOMER), Q(hukou_kind=""))),
         on_walls=masks.show_value,
     ),
     Fact(
@@ -275,7 +279,7 @@ FACTS = (
         _load_residence_states,
         Criterion(
             _build_resident_or_departed_filter,
-            lambda value, _reading: _STATE_LABELS.get(value, ""),
+            lambda value, _context: _STATE_LABELS.get(value, ""),
             tuple(_STATE_LABELS),
         ),
         (HERE, LEFT, MOVED, DIED),
@@ -288,8 +292,8 @@ FACTS = (
         (),
         _load_missing_fields_per_resident,
         Criterion(
-            lambda value, _reading: ConditionMatch(_MISSING_FIELDS[value][1]),
-            lambda value, _reading: _MISSING_FIELDS[value][0] if value in _MISSING_FIELDS else "",
+            lambda value, _context: ConditionMatch(_MISSING_FIELDS[value][1]),
+            lambda value, _context: _MISSING_FIELDS[value][0] if value in _MISSING_FIELDS else "",
             tuple(_MISSING_FIELDS),
         ),
         on_walls=masks.show_value,

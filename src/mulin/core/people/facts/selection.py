@@ -90,16 +90,19 @@ class Selection:
     @classmethod
     def from_query(cls, query: QueryDict | str) -> Selection:
         """Parse the residents' list query string into filter conditions, ignoring other parameters such as order."""
-        asked = QueryDict(query) if isinstance(query, str) else query
-        given = {key: tuple(dict.fromkeys(filter(None, values))) for key, values in asked.lists() if any(values)}
-        known = get_facts(given)
+        parameters = QueryDict(query) if isinstance(query, str) else query
+        given = {key: tuple(dict.fromkeys(filter(None, values))) for key, values in parameters.lists() if any(values)}
+        facts = get_facts(given)
+
         # A key with a dot names a row, such as a mark. If that is gone, the list must not silently grow.
-        conditions = [Condition(key, values) for key, values in given.items() if key in known or "." in key]
+        conditions = [Condition(key, values) for key, values in given.items() if key in facts or "." in key]
         conditions += map(Condition.from_text, given.get(ALSO, ()))
+
         low, high = (parsing.parse_int(given[end][-1]) if end in given else None for end in (AGE_FROM, AGE_TO))
         if low is not None and high is not None and low > high:
             raise Refusal(_("最小年龄不能大于最大年龄。"))
         conditions += [] if low is None and high is None else [Condition.between("age", low, high)]
+
         return cls(
             tuple(conditions), parse_resident_filter_date(given[DAY][-1]) if DAY in given else None, UNCOUNTED in given
         )
@@ -112,6 +115,7 @@ class Selection:
                 query.appendlist(ALSO, str(condition))
             else:
                 query.setlist(condition.key, list(condition.values))
+
         if self.day:
             query[DAY] = self.day.isoformat()
         if self.uncounted:
@@ -139,13 +143,18 @@ class Selection:
         """
         if sum(len(condition.values) for condition in self.conditions) > MOST_VALUES:
             raise Refusal(_("筛选条件过多，请减少后重试。"))
-        reading = FactContext(viewer, now, self.day)
-        known = get_facts(one.key for one in self.conditions)
-        checked = [validate_resident_filter_condition(one, known.get(one.key), reading) for one in self.conditions]
+
+        context = FactContext(viewer, now, self.day)
+        facts = get_facts(condition.key for condition in self.conditions)
+        checked = [
+            validate_resident_filter_condition(condition, facts.get(condition.key), context)
+            for condition in self.conditions
+        ]
+
         if among is None:
-            among = Person.objects.all() if STATE in known else list_current_residents(self.day)
-            among = among.exclude(birth_date__gt=reading.day).exclude(birth_year__gt=reading.day.year)
-        return SelectionResult(self, reading, gate.filter_visible(among, viewer, "search"), checked)
+            among = Person.objects.all() if STATE in facts else list_current_residents(self.day)
+            among = among.exclude(birth_date__gt=context.day).exclude(birth_year__gt=context.day.year)
+        return SelectionResult(self, context, gate.filter_visible(among, viewer, "search"), checked)
 
 
 @dataclass(frozen=True)
@@ -178,10 +187,11 @@ def validate_resident_filter_condition(
         raise Refusal(_("有筛选条件已失效，请清除后重新选择。"))
     if fact.verb and not reading.viewer.can_somewhere(fact.verb):
         raise Refusal(_("您无权按此项筛选或统计。"))
-    values = {value: str(fact.criterion.describe(value, reading)) for value in condition.values}
-    if not (values and all(values.values())):
+
+    labels = {value: str(fact.criterion.describe(value, reading)) for value in condition.values}
+    if not (labels and all(labels.values())):
         raise Refusal(_("%(fact)s中没有该选项，请重新选择。") % {"fact": fact.label})
-    return CheckedCondition(fact, fact.criterion, values)
+    return CheckedCondition(fact, fact.criterion, labels)
 
 
 @dataclass(frozen=True)
@@ -201,13 +211,17 @@ class SelectionResult:
     def _people_meeting_conditions(self) -> QuerySet[Person]:
         return self.among.filter(*(match.yes for match in self._condition_filters))
 
-    def _log_sensitive_access(self, rows: QuerySet[Person]) -> QuerySet[Person]:
+    def _log_sensitive_access(self, people: QuerySet[Person]) -> QuerySet[Person]:
         viewer = self.reading.viewer
-        for field, verb in {one.fact.logged_as: one.fact.verb for one in self.conditions if one.fact.sensitive}.items():
+        for field, verb in {
+            condition.fact.logged_as: condition.fact.verb for condition in self.conditions if condition.fact.sensitive
+        }.items():
             # Being in a list filtered by a sensitive fact discloses that fact, so it counts as an access.
-            subjects = (rows.filter(viewer.build_scope_filter(verb)) if verb else rows).values_list("uuid", flat=True)
+            subjects = (people.filter(viewer.build_scope_filter(verb)) if verb else people).values_list(
+                "uuid", flat=True
+            )
             log_person_access(subjects, field=field, purpose=PURPOSE, viewer=viewer, now=self.reading.now)
-        return rows
+        return people
 
     @cached_property
     def people(self) -> QuerySet[Person]:
@@ -246,7 +260,10 @@ class SelectionResult:
 
     def describe(self) -> str:
         """Return the selection's conditions as text."""
-        parts = [_("%(act)s：%(subject)s") % {"act": one.fact.label, "subject": one.setting} for one in self.conditions]
+        parts = [
+            _("%(act)s：%(subject)s") % {"act": condition.fact.label, "subject": condition.setting}
+            for condition in self.conditions
+        ]
         parts += [_("截至 %(day)s") % {"day": self.selection.day}] if self.selection.day else []
         parts += [_("仅看资料不全的居民")] if self.selection.uncounted else []
         return _("；").join(parts) or _("全部居民")

@@ -37,20 +37,22 @@ def load_fact_values(
     is logged for each person, with or without a value; only a caller that shows none of the values, or logs
     by itself, may turn that off.
     """
-    reading = FactContext(viewer, now, day, list(people))
-    wanted = list(keys)
-    values: dict[int, dict[str, Value]] = {person.pk: dict.fromkeys(wanted) for person in reading.people}
-    seen = {}
-    for key, fact in get_facts(wanted).items():
-        admitted = _keep_people_with_readable_attribute(reading.people, fact, viewer)
-        loaded = fact.load(reading) if admitted else {}
-        for person in admitted:
+    context = FactContext(viewer, now, day, list(people))
+    fact_keys = list(keys)
+    values: dict[int, dict[str, Value]] = {person.pk: dict.fromkeys(fact_keys) for person in context.people}
+
+    people_to_log = {}
+    for key, fact in get_facts(fact_keys).items():
+        readable_people = _keep_people_with_readable_attribute(context.people, fact, viewer)
+        loaded = fact.load(context) if readable_people else {}
+        for person in readable_people:
             values[person.pk][key] = loaded.get(person.pk)
         if fact.sensitive and log:
-            seen[fact.logged_as] = admitted
-    for field, subjects in seen.items():
+            people_to_log[fact.logged_as] = readable_people
+
+    for field, subjects in people_to_log.items():
         log_person_access(
-            dict.fromkeys(one.uuid for one in subjects), field=field, purpose=purpose, viewer=viewer, now=now
+            dict.fromkeys(person.uuid for person in subjects), field=field, purpose=purpose, viewer=viewer, now=now
         )
     return values
 
@@ -69,16 +71,20 @@ def load_household_values(
 
     A household has a mark, or any other yes, if one of its members has. Everything else is the head's.
     """
-    wanted = list(keys)
-    shared = [key for key, fact in get_facts(wanted).items() if fact.type == FactType.YES_NO or key == "mark"]
-    heads = [row.head for row in households]
-    members = [one for row in households for one in row.members]
-    own = [key for key in wanted if key not in shared]
-    values = load_fact_values(heads, own, viewer=viewer, now=now, day=day, purpose=purpose, log=log)
-    each = load_fact_values(members, shared, viewer=viewer, now=now, day=day, purpose=purpose, log=log)
-    for row in households:
-        for key in shared:
-            values[row.head.pk][key] = _combine_household_member_values([each[one.pk][key] for one in row.members])
+    fact_keys = list(keys)
+    shared_keys = [key for key, fact in get_facts(fact_keys).items() if fact.type == FactType.YES_NO or key == "mark"]
+    heads = [household.head for household in households]
+    members = [member for household in households for member in household.members]
+    head_keys = [key for key in fact_keys if key not in shared_keys]
+
+    values = load_fact_values(heads, head_keys, viewer=viewer, now=now, day=day, purpose=purpose, log=log)
+    member_values = load_fact_values(members, shared_keys, viewer=viewer, now=now, day=day, purpose=purpose, log=log)
+
+    for household in households:
+        for key in shared_keys:
+            values[household.head.pk][key] = _combine_household_member_values(
+                [member_values[member.pk][key] for member in household.members]
+            )
     return values
 
 

@@ -18,32 +18,33 @@ def build_regex_filter(pattern: str, columns: Sequence[str]) -> Q:
     return reduce(or_, (Q((f"{column}__regex", pattern)) for column in columns))
 
 
-def _build_word_filter(ways: Spellings, columns: Sequence[str]) -> Q:
-    if pattern := build_numbered_word_regex(ways):
+def _build_word_filter(spellings: Spellings, columns: Sequence[str]) -> Q:
+    if pattern := build_numbered_word_regex(spellings):
         return build_regex_filter(pattern, columns)
-    return reduce(or_, (Q((f"{column}__icontains", ways[0])) for column in columns))
+    return reduce(or_, (Q((f"{column}__icontains", spellings[0])) for column in columns))
 
 
 def build_column_search_filter(text: str, columns: Sequence[str]) -> Q:
     """Return a Q for rows that contain every search word in one of the columns; blank text matches nothing."""
 
     def build_all_words_filter(words: Iterable[Spellings]) -> Q:
-        each = [_build_word_filter(ways, columns) for ways in words]
-        return reduce(and_, each) if each else Q(pk__in=[])
+        filters = [_build_word_filter(spellings, columns) for spellings in words]
+        return reduce(and_, filters) if filters else Q(pk__in=[])
 
-    found = build_all_words_filter(parse_search_question(text))
+    normalized_filter = build_all_words_filter(parse_search_question(text))
     # Columns are stored as written, so full-width signs are also looked for as they were typed.
-    typed = text.replace("\x00", " ").split()
+    typed_words = text.replace("\x00", " ").split()
     return (
-        found
-        if normal(text).split() == [word.lower() for word in typed]
-        else found | build_all_words_filter((word,) for word in typed)
+        normalized_filter
+        if normal(text).split() == [word.lower() for word in typed_words]
+        else normalized_filter | build_all_words_filter((word,) for word in typed_words)
     )
 
 
 def contains_all_search_words(text: str, texts: Iterable[str]) -> bool:
     """Return whether every search word occurs in one of the texts."""
-    whole = "\n".join(map(normal, texts))
+    searched = "\n".join(map(normal, texts))
     return all(
-        re.search(build_numbered_word_regex(ways) or re.escape(ways[0]), whole) for ways in parse_search_question(text)
+        re.search(build_numbered_word_regex(spellings) or re.escape(spellings[0]), searched)
+        for spellings in parse_search_question(text)
     )

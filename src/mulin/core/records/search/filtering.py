@@ -23,7 +23,7 @@ from mulin.engines.text.tokens import Query, build_query_from_spellings, query
 
 ROWS = Findable._meta.db_table  # noqa: SLF001 - Django's documented options
 FTS_TABLE = "records_found"  # SQLite's full-text table over it
-LONGEST = 200  # characters of a question; what is longer than any sentence is cut there
+LONGEST = 200  # characters of a search text; the rest is ignored
 
 Row = TypeVar("Row", bound=Model)
 
@@ -43,7 +43,7 @@ class IndexMatch(Func):
     def as_sqlite(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # type: ignore[override] # noqa: ARG002
         """Compile the match for SQLite, so that the full-text table drives the join."""
         key, parameters = compiler.compile(self.source_expressions[0])
-        marks = " OR ".join(f'"{one}"' for one in self.marks)
+        marks = " OR ".join(f'"{term}"' for term in self.marks)
         words = " AND ".join(part for part in (self.asked.fts5, f"({marks})" if marks else "") if part)
         start = compute_search_key_offset(self.kind)
         return (
@@ -54,21 +54,28 @@ class IndexMatch(Func):
     def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # noqa: ARG002
         """Compile the match for PostgreSQL as a join with the index table."""
         key, parameters = compiler.compile(self.source_expressions[0])
-        said, asked = self._build_tsquery_sql()
-        return f"({key} = {ROWS}.id - %s AND {said})", (*parameters, compute_search_key_offset(self.kind), *asked)
+        condition, condition_parameters = self._build_tsquery_sql()
+        return f"({key} = {ROWS}.id - %s AND {condition})", (
+            *parameters,
+            compute_search_key_offset(self.kind),
+            *condition_parameters,
+        )
 
     def _build_tsquery_sql(self) -> tuple[str, list[Any]]:
         """Return the tsquery condition: phrases where all positions are indexed, else character pairs and LIKE."""
-        marks = " | ".join(f"'{one}'" for one in self.marks)
+        marks = " | ".join(f"'{term}'" for term in self.marks)
         tagged = f" & ({marks})" if marks else ""
         start = compute_search_key_offset(self.kind)
         exact = f"{self.asked.tsquery}{tagged}".lstrip(" &")
         loose = f"'{OVERFLOW_TERM}' & {self.asked.tsquery_any_length}{tagged}"
+
         patterns = self.asked.like_any
-        like = " AND ".join("(" + " OR ".join([f"{ROWS}.text LIKE %s"] * len(ways)) + ")" for ways in patterns)
-        long = f" OR ({ROWS}.terms @@ %s::tsquery AND {like})" if like else ""
+        like = " AND ".join(
+            "(" + " OR ".join([f"{ROWS}.text LIKE %s"] * len(spellings)) + ")" for spellings in patterns
+        )
+        overflow_sql = f" OR ({ROWS}.terms @@ %s::tsquery AND {like})" if like else ""
         return (
-            f"{ROWS}.id BETWEEN %s AND %s AND ({ROWS}.terms @@ %s::tsquery{long})",
+            f"{ROWS}.id BETWEEN %s AND %s AND ({ROWS}.terms @@ %s::tsquery{overflow_sql})",
             [start, start + KEYS_PER_KIND - 1, exact, *([loose, *chain(*patterns)] if like else [])],
         )
 
@@ -82,9 +89,13 @@ class RareWordMatch(IndexMatch):
     def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # noqa: ARG002
         """Compile the match as membership in an array of the matching keys."""
         key, parameters = compiler.compile(self.source_expressions[0])
-        said, asked = self._build_tsquery_sql()
-        found = f"SELECT {ROWS}.id - %s FROM {ROWS} WHERE {said}"  # noqa: S608 - the table's own name
-        return f"({key} = ANY(ARRAY({found})))", (*parameters, compute_search_key_offset(self.kind), *asked)
+        condition, condition_parameters = self._build_tsquery_sql()
+        subquery = f"SELECT {ROWS}.id - %s FROM {ROWS} WHERE {condition}"  # noqa: S608 - the table's own name
+        return f"({key} = ANY(ARRAY({subquery})))", (
+            *parameters,
+            compute_search_key_offset(self.kind),
+            *condition_parameters,
+        )
 
 
 class IndexOrder(Func):
@@ -101,14 +112,14 @@ class IndexOrder(Func):
         return f"{ROWS}.id", ()
 
 
-def _exclude_partial_number_matches(rows: QuerySet[Row], asked: Query, columns: Sequence[str]) -> QuerySet[Row]:
+def _exclude_partial_number_matches(rows: QuerySet[Row], search_query: Query, columns: Sequence[str]) -> QuerySet[Row]:
     """Drop rows in which a searched number occurs only as the end of a longer one (7号楼 in 17号楼)."""
-    same = rows.model._default_manager.filter(pk=OuterRef("pk"))  # noqa: SLF001 - documented by Django
-    for ways in asked.spellings if columns else ():
-        if whole := build_numbered_word_regex(ways):
+    same_row = rows.model._default_manager.filter(pk=OuterRef("pk"))  # noqa: SLF001 - documented by Django
+    for spellings in search_query.spellings if columns else ():
+        if whole_number_regex := build_numbered_word_regex(spellings):
             # The columns are not in normal form: a row in which they show no spelling at all stays.
-            spelled = Exists(same.filter(build_regex_filter("|".join(ways), columns)))
-            rows = rows.filter(Exists(same.filter(build_regex_filter(whole, columns))) | ~spelled)
+            spelled = Exists(same_row.filter(build_regex_filter("|".join(spellings), columns)))
+            rows = rows.filter(Exists(same_row.filter(build_regex_filter(whole_number_regex, columns))) | ~spelled)
     return rows
 
 
@@ -121,13 +132,17 @@ def filter_by_search(
     many rows of the kind, as with names. The words are parsed as people type them (`parse_search_question`);
     `exact` takes them literally.
     """
-    asked = query(words[:LONGEST]) if exact else build_query_from_spellings(parse_search_question(words[:LONGEST]))
-    if not asked and not marks:
+    search_query = (
+        query(words[:LONGEST]) if exact else build_query_from_spellings(parse_search_question(words[:LONGEST]))
+    )
+    if not search_query and not marks:
         return queryset.order_by("-pk")
-    queryset = _exclude_partial_number_matches(queryset, asked, get_search_columns(kind))
-    sqlite = connections[queryset.db].vendor == "sqlite"
-    if few and not sqlite:
-        return queryset.filter(RareWordMatch(F("pk"), kind, asked, marks)).order_by("-pk")
-    rows = queryset.filter(IndexMatch(F("pk"), kind, asked, marks))
-    rows.query.extra_tables += (FTS_TABLE if sqlite else ROWS,)
+
+    queryset = _exclude_partial_number_matches(queryset, search_query, get_search_columns(kind))
+    is_sqlite = connections[queryset.db].vendor == "sqlite"
+    if few and not is_sqlite:
+        return queryset.filter(RareWordMatch(F("pk"), kind, search_query, marks)).order_by("-pk")
+
+    rows = queryset.filter(IndexMatch(F("pk"), kind, search_query, marks))
+    rows.query.extra_tables += (FTS_TABLE if is_sqlite else ROWS,)
     return rows.order_by(IndexOrder().desc())

@@ -36,10 +36,12 @@ def install_search_index(using: str = DEFAULT_DB_ALIAS, **_: Any) -> None:
     connection = connections[using]
     if ROWS not in connection.introspection.table_names():
         return
+
     with connection.cursor() as cursor:
         if connection.vendor == "postgresql":
             cursor.execute(GIN)
             return
+
         missing = list_missing_index_objects(using)
         if FTS_TABLE in missing:
             cursor.execute(TABLE)

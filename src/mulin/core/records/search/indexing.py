@@ -20,9 +20,9 @@ One = TypeVar("One")
 
 def iter_batches(many: Iterable[One]) -> Iterator[list[One]]:
     """Yield the items in lists of at most `BATCH`."""
-    rest = iter(many)
-    while some := list(islice(rest, BATCH)):
-        yield some
+    iterator = iter(many)
+    while batch := list(islice(iterator, BATCH)):
+        yield batch
 
 
 def build_index_row(kind: str, one: SearchText, vendor: str) -> Findable:
@@ -39,9 +39,9 @@ def index_search_texts(kind: str, texts: Iterable[SearchText], *, using: str = D
     """Add many texts to the search index, replacing earlier versions."""
     vendor = connections[using].vendor
     rows = Findable.objects.using(using)
-    for some in iter_batches(texts):
+    for batch in iter_batches(texts):
         rows.bulk_create(
-            [build_index_row(kind, one, vendor) for one in some],
+            [build_index_row(kind, text, vendor) for text in batch],
             update_conflicts=True,
             unique_fields=["id"],
             update_fields=["terms", "text"],
@@ -55,13 +55,13 @@ def index_search_text(kind: str, pk: int, text: str, *, marks: Sequence[str] = (
 
 def remove_from_search_index(kind: str, pks: Iterable[int]) -> None:
     """Remove objects' texts from the search index."""
-    for some in iter_batches(pks):
-        Findable.objects.filter(id__in=[compute_search_key_offset(kind) + pk for pk in some]).delete()
+    for batch in iter_batches(pks):
+        Findable.objects.filter(id__in=[compute_search_key_offset(kind) + pk for pk in batch]).delete()
 
 
 def refresh_search_index(kind: str, pks: Sequence[int]) -> None:
     """Reindex some objects from their current texts, removing those that no longer have one."""
-    for some in iter_batches(pks):
-        texts = list(get_search_kind(kind).texts(some))
+    for batch in iter_batches(pks):
+        texts = list(get_search_kind(kind).texts(batch))
         index_search_texts(kind, texts)
-        remove_from_search_index(kind, set(some) - {one.pk for one in texts})
+        remove_from_search_index(kind, set(batch) - {text.pk for text in texts})

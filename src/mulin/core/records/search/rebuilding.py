@@ -43,12 +43,12 @@ def rebuild_search_index(*, using: str = DEFAULT_DB_ALIAS, progress: Progress = 
         _clear_search_index(using)
         for kind in list_search_kinds():
             size = kind.size()
-            of_kind = 0
-            for some in iter_batches(kind.texts(None)):
-                index_search_texts(kind.name, some, using=using)
-                of_kind += len(some)
-                progress(str(kind.title), of_kind, size)
-            done += of_kind
+            done_of_kind = 0
+            for batch in iter_batches(kind.texts(None)):
+                index_search_texts(kind.name, batch, using=using)
+                done_of_kind += len(batch)
+                progress(str(kind.title), done_of_kind, size)
+            done += done_of_kind
     return done
 
 
@@ -64,20 +64,23 @@ def _clear_search_index(using: str) -> None:
 def verify_search_kind(kind: SearchKind) -> Iterator[int | Finding]:
     """Yield a finding wherever an object type's search index differs from its texts, and progress counts."""
     start = compute_search_key_offset(kind.name)
-    behind = start
-    for some in iter_batches(kind.texts(None)):
-        top = start + some[-1].pk
-        there = set(Findable.objects.filter(id__gt=behind, id__lte=top).values_list("id", flat=True))
-        wanted = {start + one.pk: one for one in some}
-        for key in sorted(there - set(wanted)):
+    checked_up_to = start
+    for batch in iter_batches(kind.texts(None)):
+        last_key = start + batch[-1].pk
+        indexed_keys = set(Findable.objects.filter(id__gt=checked_up_to, id__lte=last_key).values_list("id", flat=True))
+        expected = {start + text.pk: text for text in batch}
+
+        for key in sorted(indexed_keys - set(expected)):
             yield _build_search_index_finding(kind, key - start, "检索里还有它，原文已经没有了")
-        for key in sorted(set(wanted) - there):
+        for key in sorted(set(expected) - indexed_keys):
             yield _build_search_index_finding(kind, key - start, "检索里找不到它")
-        for key in _list_stale_index_keys(kind.name, [one for one in some if start + one.pk in there]):
+        for key in _list_stale_index_keys(kind.name, [text for text in batch if start + text.pk in indexed_keys]):
             yield _build_search_index_finding(kind, key - start, "检索里的字和原文不一样")
-        behind = top
-        yield len(some)
-    for key in Findable.objects.filter(id__gt=behind, id__lt=start + KEYS_PER_KIND).values_list("id", flat=True):
+
+        checked_up_to = last_key
+        yield len(batch)
+
+    for key in Findable.objects.filter(id__gt=checked_up_to, id__lt=start + KEYS_PER_KIND).values_list("id", flat=True):
         yield _build_search_index_finding(kind, key - start, "检索里还有它，原文已经没有了")
 
 
@@ -88,14 +91,15 @@ def _build_search_index_finding(kind: SearchKind, pk: int, what: str) -> Finding
 def _list_stale_index_keys(kind: str, texts: list[SearchText]) -> list[int]:
     """Return the keys of index rows whose terms differ from their texts; PostgreSQL compares in SQL."""
     connection = connections[DEFAULT_DB_ALIAS]
-    wanted = {one.id: one for one in (build_index_row(kind, text, connection.vendor) for text in texts)}
+    expected = {row.id: row for row in (build_index_row(kind, text, connection.vendor) for text in texts)}
     if connection.vendor == "sqlite":
-        stored = Findable.objects.filter(id__in=list(wanted)).values_list("id", "terms", "text")
-        return sorted(key for key, terms, text in stored if (terms, text) != (wanted[key].terms, wanted[key].text))
+        stored = Findable.objects.filter(id__in=list(expected)).values_list("id", "terms", "text")
+        return sorted(key for key, terms, text in stored if (terms, text) != (expected[key].terms, expected[key].text))
+
     field = Findable._meta.get_field("terms")  # noqa: SLF001 - Django's documented options
-    terms = [field.get_db_prep_save(one.terms, connection) for one in wanted.values()]
+    terms = [field.get_db_prep_save(row.terms, connection) for row in expected.values()]
     with connection.cursor() as cursor:
-        cursor.execute(STALE, [list(wanted), terms, [one.text for one in wanted.values()]])
+        cursor.execute(STALE, [list(expected), terms, [row.text for row in expected.values()]])
         return [key for (key,) in cursor.fetchall()]
 
 
@@ -105,15 +109,17 @@ def _verify_search_index() -> Iterator[int | Finding]:
         yield Finding(name, f"数据库里少了检索用的 {name}：运行 mulin migrate 可以装回")
     if not index_schema.list_missing_index_objects():
         yield from _verify_fts_integrity()
+
     for kind in list_search_kinds():
         yield from verify_search_kind(kind)
-    known = [compute_search_key_offset(kind.name) for kind in list_search_kinds()]
-    others = Findable.objects.all()
-    for start in known:
-        others = others.exclude(id__gte=start, id__lt=start + KEYS_PER_KIND)
-    left = others.count()
-    if left:
-        yield Finding("检索", f"检索里有 {left} 条不知道是什么的：运行 mulin reindex 可以重建")
+
+    offsets = [compute_search_key_offset(kind.name) for kind in list_search_kinds()]
+    stray_rows = Findable.objects.all()
+    for start in offsets:
+        stray_rows = stray_rows.exclude(id__gte=start, id__lt=start + KEYS_PER_KIND)
+    stray_count = stray_rows.count()
+    if stray_count:
+        yield Finding("检索", f"检索里有 {stray_count} 条不知道是什么的：运行 mulin reindex 可以重建")
 
 
 def _verify_fts_integrity() -> Iterator[Finding]:
