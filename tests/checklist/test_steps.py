@@ -130,7 +130,7 @@ def test_she_can_put_the_checklist_away(admin):
 def test_a_doubtful_line_is_named_and_nothing_is_stored(admin):
     answer = admin.post("/desk/setup/communities/", {"lines": "荷塘村\n桂花新村"})
     assert answer.status_code == 422
-    assert "第 2 行“桂花新村”：“桂花新村”是社区还是村" in answer.text
+    assert "第 2 行“桂花新村”：无法判断“桂花新村”是社区还是村" in answer.text
     assert Place.objects.count() == 1
 
 

@@ -43,5 +43,5 @@ def test_a_house_number_is_not_taken_for_the_number_of_the_line(text: str, name:
     ],
 )  # fmt: skip
 def test_what_could_be_misread_is_refused(line: str) -> None:
-    with pytest.raises(Refusal, match=r"看不出|办不成"):
+    with pytest.raises(Refusal, match=r"无法识别|无法实施"):
         amounts.parse_costed_options(f"{line}\n别的 1", 2_000_000)

@@ -101,7 +101,7 @@ def test_blanks_are_gone_before_a_grammar_sees_them() -> None:
         ("长凳", 90_000),
         ("坡道", 30_000),
     ]
-    with pytest.raises(Refusal, match="最多"):
+    with pytest.raises(Refusal, match="不能超过 60 个字"):
         amounts.parse_costed_options("长凳" + " 9" * 100_000, 200_000)
 
 

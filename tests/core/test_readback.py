@@ -46,7 +46,7 @@ def press(shown: forms.Form, initial: dict[str, Any] | None = None, **typed: str
         ("sum", "三千五", "3,500 元"),
         ("area", "一亩半", "1,000 平方米（1.5 亩）"),
         ("area", "一百二", "120 平方米"),
-        ("rise", "三年一递增5%", "每 3 年涨 5%"),
+        ("rise", "三年一递增5%", "每 3 年递增 5%"),
         ("shares", "一百二", "120 股"),
         ("hours", "工作日朝九晚五", "周一至周五 09:00–17:00"),
         ("hours", "每天 8-20 点；周一休息", "周二至周日 08:00–20:00"),
@@ -62,7 +62,7 @@ def test_a_reading_is_shown_once(name: str, text: str, reading: str) -> None:
     assert first.errors == {name: [f"{text} → {reading}"]}
     page = first.as_div()
     assert "尚未保存" in page
-    assert "要改" not in page
+    assert "需要修改" not in page
     assert press(first).is_valid()
 
 
@@ -95,7 +95,7 @@ def test_a_changed_text_is_read_back_again() -> None:
 
 def test_a_reading_stays_confirmed_while_a_mistake_is_mended() -> None:
     first = press(Everything(), sum="1.2万", phone="没有")
-    assert "要改" in first.as_div()
+    assert "需要修改" in first.as_div()
     second = press(first, phone="还是没有")
     assert list(second.errors) == ["phone"]
     assert "→ 12,000 元" in second.as_div()

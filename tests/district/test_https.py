@@ -35,7 +35,7 @@ def test_only_a_trusted_certificate_gets_the_token(start, tmp_path, monkeypatch)
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     tls.load_cert_chain(pem)
     with serving(street, tls) as street.address:
-        with pytest.raises(Refusal, match="证书没有通过验证"):
+        with pytest.raises(Refusal, match="证书验证失败"):
             street.add()
         assert street.tokens == []
         monkeypatch.setenv("SSL_CERT_FILE", str(pem))

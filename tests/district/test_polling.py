@@ -73,7 +73,7 @@ def test_distances_pool_amounts_and_leave_out_another_version(start, office):
         one.add()
     care = next(one for one in office.get(PAGE).context["distances"] if one["title"] == "弱势关爱")
     assert [(cell.text, cell.note) for cell in care["total"]] == [
-        ("40%", "20/50 · 重数后 60%"),
+        ("40%", "20/50 · 重新统计后 60%"),
         ("—", "无可比数据"),
         ("2 分钟", "13"),
     ]
@@ -168,7 +168,7 @@ def test_the_token_does_not_follow_a_redirect(start):
         handler.end_headers()
 
     street.instead["status"] = redirect
-    with pytest.raises(Refusal, match="转到了别处"):
+    with pytest.raises(Refusal, match="该地址已跳转"):
         street.add()
     assert (street.tokens, elsewhere.tokens, Street.objects.count()) == ([f"Bearer {TOKEN}"], [], 0)
 

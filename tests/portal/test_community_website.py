@@ -157,7 +157,7 @@ def test_what_is_new_can_be_followed_by_community(town: world.World) -> None:
     a_talk(town)
     found = Client().get("/news.atom?place=BG/GH/")
     titles = re.findall("<title>(.+?)</title>", found.content.decode())
-    assert titles == ["桂花新村社区：最近的事", "会议：晾衣绳放在哪里"]
+    assert titles == ["桂花新村社区：最新动态", "会议：晾衣绳放在哪里"]
     assert "晾衣绳" not in body("/news.atom?place=BG/YX/")
     assert Client().get("/news.atom", headers={"If-Modified-Since": found["Last-Modified"]}).status_code == 304
     assert Client().get("/news.atom?place=BG/GH/3/").status_code == 404

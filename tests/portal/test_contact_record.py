@@ -18,7 +18,7 @@ __all__ = ["street"]
 
 
 def note_visit(street: NewStreet, name: str, **typed: str) -> Page:
-    return open_record(street, name).follow("记走访").submit(**typed)
+    return open_record(street, name).follow("登记走访").submit(**typed)
 
 
 def ring(street: NewStreet, name: str, button: str) -> Page:
@@ -31,7 +31,7 @@ def test_colleagues_learn_of_a_visit_but_not_its_words(street: NewStreet) -> Non
     assert "已根据内容记为：高立群，见到了" in saved.text
     assert [read_last_visit(street, "高立群", role) for role in ("worker", "secretary", "office")] == ["今天"] * 3
     record = open_record(street, "高立群", role="secretary").text
-    assert "联系上了 · 王芳" in record
+    assert "已联系 · 王芳" in record
     assert "女儿春节" not in record
 
 
@@ -90,7 +90,7 @@ def test_a_visit_belongs_to_the_person_and_not_to_the_flat(street: NewStreet) ->
         "无走访记录",
     ]
 
-    open_door(street, "101").follow("记走访").submit(text="两位都在，挺好")
+    open_door(street, "101").follow("登记走访").submit(text="两位都在，挺好")
     assert [read_last_visit(street, name) for name in ("高小明", "新住户")] == ["今天", "今天"]
 
 
@@ -105,33 +105,33 @@ def test_no_answer_from_somebody_alone_is_urgent_until_she_is_reached(street: Ne
     note_visit(street, "孙国平", text="敲门没人应")
     note_visit(street, "钱美芳", text="敲门没人应")
     note_visit(street, "钱美芳", text="还是没人")
-    assert list_urgent_tasks(street) == [("钱美芳", "没联系上")]
+    assert list_urgent_tasks(street) == [("钱美芳", "未联系上")]
     assert read_last_visit(street, "钱美芳") == "无走访记录"
 
     seen = note_visit(street, "钱美芳", result="seen")
     assert list_urgent_tasks(street) == []
 
     seen.follow("登记走访结果").submit(result="")
-    assert list_urgent_tasks(street) == [("钱美芳", "没联系上")]
+    assert list_urgent_tasks(street) == [("钱美芳", "未联系上")]
 
 
 def test_a_very_old_man_with_family_is_searched_for_when_telephone_and_door_both_fail(street: NewStreet) -> None:
     add_resident(street, "祁望山", "101", 1943, phone="13900007001")
-    ring(street, "祁望山", "没打通")
+    ring(street, "祁望山", "未接通")
     assert list_urgent_tasks(street) == []
 
     note_visit(street, "祁望山", result="missed")
-    assert list_urgent_tasks(street) == [("祁望山", "没联系上")]
+    assert list_urgent_tasks(street) == [("祁望山", "未联系上")]
 
-    ring(street, "祁望山", "打通了")
+    ring(street, "祁望山", "已接通")
     assert list_urgent_tasks(street) == []
     assert read_last_visit(street, "祁望山") == "无走访记录"
 
 
 def test_a_call_pressed_by_mistake_is_taken_back_with_its_alarm(street: NewStreet) -> None:
     add_resident(street, "祁望山", "501", 1943, phone="13900007001")
-    record = ring(street, "祁望山", "没打通")
-    assert list_urgent_tasks(street) == [("祁望山", "没联系上")]
+    record = ring(street, "祁望山", "未接通")
+    assert list_urgent_tasks(street) == [("祁望山", "未联系上")]
 
     record.follow("电话联系").submit()
     assert list_urgent_tasks(street) == []
@@ -145,9 +145,9 @@ def test_a_search_goes_up_to_the_secretary_and_may_end_in_a_death(street: NewStr
     assert first.owner == street.logins["worker"]
 
     page = street.open(f"/desk/care/follow-ups/{first.uuid}/", "worker")
-    assert re.search("没联系上.*上门走访 · 王芳", page.text)
+    assert re.search("未联系上.*上门走访 · 王芳", page.text)
     page = page.follow_main_button().submit(result="missing").follow_main_button().submit(result="missing")
-    assert "请马上打电话告诉桂明月" in page.text
+    assert "请立即电话告知桂明月" in page.text
     assert list_urgent_tasks(street) == [("钱美芳", "查找未果，已上报")]
 
     page.follow_main_button().submit(result="died").submit()

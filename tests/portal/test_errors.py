@@ -38,7 +38,7 @@ def test_missing_page(client: Client) -> None:
 
 def test_too_much_is_413_and_nonsense_400(rf: RequestFactory) -> None:
     large = errors.handle_bad_request(rf.get("/"), RequestDataTooBig())
-    assert (large.status_code, "太大" in large.content.decode()) == (413, True)
+    assert (large.status_code, "照片过大" in large.content.decode()) == (413, True)
     assert errors.handle_bad_request(rf.get("/"), SuspiciousOperation()).status_code == 400
 
 
@@ -53,7 +53,7 @@ def test_our_own_fault_asks_nothing_of_the_database(rf: RequestFactory, django_a
         answer = errors.handle_server_error(request)
     page = answer.content.decode()
     assert answer.status_code == 500
-    assert "抱歉，系统出错了" in page
+    assert "系统出错了" in page
     assert "之前提交的内容不受影响" in page
     assert 'data-size="xl"' in page
     assert "tel:" in page

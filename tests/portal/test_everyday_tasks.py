@@ -118,7 +118,7 @@ def test_export_one_firms_overdue_matters_of_last_month(world: World, time_machi
         opened(world, number, title=title, ask=unit, now=later(days=days, hours=1))
     time_machine.move_to(later(days=50))
     walk = Walk(signed_in("office-1", "office", world.street))
-    for label in ("逾期事项", "桂花新村物业.*上月", "下载这 1 件"):
+    for label in ("逾期事项", "桂花新村物业.*上月", "导出 1 件"):
         walk.follow(label)
     sheet = openpyxl.load_workbook(io.BytesIO(walk.answer.getvalue())).worksheets[0]
     titles = {"上月的灯", "上月的水", "本月的灯"} & {cell for row in sheet.values for cell in row}

@@ -179,7 +179,7 @@ def test_a_new_rule_counts_from_its_day_and_future_quarters_show_a_dash(
 def test_a_photo_of_the_roll_is_refused_with_its_cause(street: NewStreet) -> None:
     answer = street.open_branch().follow("添加成员").send(file=build_photo())
 
-    assert (answer.status, "这是图片，不是表格" in answer.text) == (422, True)
+    assert (answer.status, "该文件是图片，不是表格" in answer.text) == (422, True)
 
 
 def test_an_uploaded_roll_may_pad_names_and_number_subgroups_in_chinese(street: NewStreet) -> None:

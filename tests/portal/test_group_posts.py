@@ -64,7 +64,12 @@ def test_the_reply_to_a_report_has_its_number_and_nothing_of_hers_even_for_her_w
     assert read_page(f"/desk/voice/{number}/", worker).xpath(f"//a[@href='/post/{number}/']")
     (text,) = read_posts(number, worker)
     lines = text.splitlines()
-    assert lines[:3] == ["【桂花新村社区 · 回执】", "您说的事，社区记下了", f"编号：{number}"]
+    assert lines[:4] == [
+        "【桂花新村社区 · 回执】",
+        "您12月16日反映的事，社区已收到",
+        "这是给反映人的回执，请核对编号和时间。为保护隐私，不显示姓名和内容。",
+        f"编号：{number}",
+    ]
     assert lines[-1] == f"http://testserver/t/{number}/"
     assert not [word for word in (slip.secret, "存折", "王阿姨", "13800001234") if word in text]
 
@@ -83,12 +88,17 @@ def test_a_matter_is_called_solved_only_when_its_reporter_has_said_so(world: Wor
         commitment=matter.commitments.get().uuid, text="换好了", photos=[unit_actions.Photo(photo())], **how
     )
     (text,) = read_posts(number)
-    assert text.splitlines()[:4] == ["【桂花新村社区 · 办理进展】", "楼道灯", "三幢的灯不亮", "到哪一步了：请反映人评"]
+    assert text.splitlines()[:4] == [
+        "【桂花新村社区 · 办理进展】",
+        "楼道灯",
+        "三幢的灯不亮",
+        "当前进度：已办好，待评价",
+    ]
     holder = Viewer(slips=frozenset([number]))
     evaluations.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", by=holder, now=now)
     (text,) = read_posts(number)
-    assert text.startswith("【桂花新村社区 · 反映人说解决了】")
-    assert "做了什么：换好了" in text
+    assert text.startswith("【桂花新村社区 · 反映人确认已解决】")
+    assert "办理情况：换好了" in text
     assert "存折" not in text
 
 
@@ -105,12 +115,12 @@ def test_a_draw_gives_codes_and_no_names_and_stands_before_the_notice(world: Wor
     assert all(code in draw for code in signed)
     assert not [person.name for person in people if person.name in draw + notice]
     assert (notice.count("09:00–11:00"), "时间：\n每次 09:00–11:00\n" in notice) == (1, True)
-    assert "之后还有 2 次\n地点：二楼\n报名：报名已截止。" in notice
+    assert "之后还有 2 次\n地点：二楼\n报名须知：报名已截止。" in notice
 
 
 def test_a_cancelled_activity_invites_nobody(world: World) -> None:
     course = Class(world.gh, seats=2)
-    assert "报名：2 个名额" in read_posts(course.number)[0]
+    assert "报名须知：共 2 个名额" in read_posts(course.number)[0]
     dates.cancel_activity_occasion(order=1, why="老师病了", **course.how())
     (text,) = read_posts(course.number)
     assert "本活动已取消。" in text
@@ -127,7 +137,7 @@ def test_a_meeting_and_its_resolution_say_what_passed_and_who_does_it(world: Wor
     assert "划出四十个车位，消防通道一律不停车。" in read_posts(story.council)[0].partition("表决通过：")[2]
     (text,) = read_posts(story.resolution)
     assert "划出四十个车位，消防通道一律不停车。" in text
-    assert world.property.name in text.partition("谁来办：")[2]
+    assert world.property.name in text.partition("承办单位：")[2]
 
 
 def test_only_a_published_notice_has_a_post(world: World) -> None:

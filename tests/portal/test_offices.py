@@ -38,7 +38,7 @@ def address(key: str = "GH:committee") -> str:
 def test_an_office_is_given_once_ended_and_given_again(town: world.World, secretary: Client) -> None:
     person = add_person(name="钱月琴", place=town.gh, by=SYSTEM, now=world.NOON)
     assert secretary.post(address(), TERM).status_code == 302
-    assert "已经是委员了" in secretary.post(address(), TERM).text
+    assert "已担任委员" in secretary.post(address(), TERM).text
     office = Office.objects.get(person=person)
     end = f"/desk/offices/{office.uuid}/end/"
     assert "只能结束" in secretary.post(end, {"mistaken": "1"}).text

@@ -100,7 +100,7 @@ def test_she_reads_her_helper_and_he_what_became_of_his_visit(world: World, monk
     assert "我的走访" not in read(her, "care:mine")
     his = read(by_card(world.li), "care:mine")
     assert visit.minutes > 0
-    assert his.index("我的走访") < his.index("等第三个人核实") < his.index("社工会尽快了解")
+    assert his.index("我的走访") < his.index("待核实") < his.index("社工会尽快了解")
 
 
 def test_a_follower_is_told_through_a_merge_until_she_stops(world: World) -> None:
@@ -149,7 +149,7 @@ def test_the_desk_sees_who_comes_and_what_was_sent_and_a_new_day_asks_again(worl
     assert "先说电动车" in read(desk, "deliberation:room", number)
     assert "先说电动车" not in read(Client(), "deliberation:meeting", number)
     meetings.call_meeting(number=number, starts_at=later(days=12), room="二楼", by=CALLER, now=NOON)
-    assert "再回个话" in news(world.wang)
+    assert "请重新回复是否参加" in news(world.wang)
     assert "王桂芳" not in read(desk, "meetings:keep", number)
     meetings.cancel_meeting(number=number, reason="下雪", by=CALLER, now=NOON)
     assert "下雪" in news(world.wang)

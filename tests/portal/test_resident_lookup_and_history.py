@@ -71,7 +71,7 @@ def test_everything_of_hers_stands_on_one_page_newest_first(world: World) -> Non
     say(world, "门口台阶缺一块", days_ago=1)
     assert "电梯怎么装" not in her_page(world, world.wang)  # who came to a meeting is for those who keep its minutes
     page = her_page(world, world.wang, "gh-colleague", "secretary")
-    places = [page.index(text) for text in ("台阶缺一块", "李志强来看过", "电梯怎么装", "1 小时 30 分钟", "灯不亮")]
+    places = [page.index(text) for text in ("台阶缺一块", "李志强上门看望", "电梯怎么装", "1 小时 30 分钟", "灯不亮")]
     assert places == sorted(places)
     looks = Look.objects.filter(subject=world.wang.uuid, field="dealings")
     assert looks.count() == 2

@@ -93,9 +93,9 @@ def test_the_draw_names_lines_as_they_were_written(world: World, worker: Client)
 
     labels = {"何秀英": "1. 何阿姨", "高明": "2. 高明", "马兰 9-909": "3. 马兰", world.wang.name: f"报名号 {code}"}
     results = read_results(course, worker)
-    assert results["中签"] == sorted(labels[row.who] for row in course.standing("in"))
+    assert results["中签名单"] == sorted(labels[row.who] for row in course.standing("in"))
     assert results["候补名单（按顺序）"] == [labels[row.who] for row in course.standing("waiting")]
-    assert (len(results["中签"]), len(results["候补名单（按顺序）"])) == (2, 2)
+    assert (len(results["中签名单"]), len(results["候补名单（按顺序）"])) == (2, 2)
 
     for outsider in (Client(), signed_in("yx-worker", "worker", world.yx)):
         public = "".join(read_posts(course.number, outsider))
@@ -118,7 +118,7 @@ def test_who_left_after_the_draw_gives_way_to_the_next(world: World, worker: Cli
     time_machine.move_to(at(2, 10))
 
     results = read_results(course, signed_in("gh-colleague", "worker", world.gh))
-    assert "中签" not in results
+    assert "中签名单" not in results
     assert results["已轮到递补，请答复社区"] == ["2. 李四" if winner.who == "马兰" else "1. 马兰"]
 
 
@@ -160,7 +160,7 @@ def test_a_referral_names_nobody_from_the_roll(world: World, worker: Client) -> 
     number = paste_report(world, worker, "开心果 13900000001", "公司欠薪", person0="何秀英")
     intake.refer_voice_elsewhere(number=number, where="区劳动监察大队", by=world.worker, now=timezone.now())
     (reply,) = read_posts(number, worker)
-    assert "已转给别处：区劳动监察大队" in reply
+    assert "已转交：区劳动监察大队" in reply
     assert "何秀英" not in reply
 
 
@@ -175,9 +175,9 @@ def test_a_linked_report_gets_its_matters_progress_until_it_is_withdrawn(world: 
 
     for reply in (read_posts(number, worker)[0], read_posts(matter, worker)[0]):
         assert "回复 @老张" in reply
-        assert "“灯又不亮了”\n在办的事：修楼道灯\n到哪一步了：" in reply
+        assert "“灯又不亮了”\n办理事项：修楼道灯\n当前进度：" in reply
     assert read_posts(matter)[0].count("修楼道灯") == 1
-    assert "在办的事：修楼道灯" in read_posts(number)[0]
+    assert "办理事项：修楼道灯" in read_posts(number)[0]
 
     intake.withdraw_voice(number=number, **how)
     assert "灯又不亮了" not in "".join(read_posts(number, worker) + read_posts(matter, worker))

@@ -95,7 +95,7 @@ def test_an_errand_is_found_by_its_everyday_names() -> None:
     assert {question: list_headings(ask(question)) for question in expected} == expected
 
     shown = ask("医保怎么交").text_content()
-    assert [fact in shown for fact in ("要带：身份证", "便民中心", "8:30", "0571-8800 0004")] == [True] * 4
+    assert [fact in shown for fact in ("所需材料：身份证", "便民中心", "8:30", "0571-8800 0004")] == [True] * 4
 
 
 def test_a_telephone_is_that_of_her_own_community(town: World) -> None:

@@ -207,7 +207,7 @@ def test_a_worker_cannot_assign(world: World) -> None:
 def test_tasks_go_to_the_stand_in_from_the_first_day_to_the_last(world: World, time_machine: Any) -> None:
     open_unassigned_matter(world)
     record_absence(world, WORKER, COLLEAGUE, (4, 5))
-    assert "3月4日到3月5日，由您代办gh-worker的待办" in sign_in(world, COLLEAGUE).get("/desk/").text
+    assert "3月4日至3月5日，由您代办gh-worker的待办" in sign_in(world, COLLEAGUE).get("/desk/").text
 
     assignees = []
     for days in (1, 2, 3, 4):
@@ -256,7 +256,7 @@ def test_standing_in_for_the_secretary_grants_no_permission(world: World) -> Non
         (COLLEAGUE, (1, 2), "所选日期已过"),
         (WORKER, (20, 21), "不能是同一人"),
         ("yx-worker", (20, 21), "没有权限"),
-        (SECRETARY, (9, 12), "3月3日到3月9日已经由gh-colleague代岗"),
+        (SECRETARY, (9, 12), "3月3日至3月9日已由gh-colleague代岗"),
         (COLLEAGUE, (3, 9), "已安排代岗"),
     ],
     ids=["reversed", "past", "herself", "other_community", "overlap", "pressed_twice"],

@@ -123,9 +123,9 @@ def test_the_head_of_its_community_answers_for_a_task_nobody_touched() -> None:
     for name, place in (("yx-worker", world.yx), ("gh-colleague", world.gh)):
         grant_role(Login.objects.get(username=name), role="secretary", place=place, by=SYSTEM, now=NOON)
     head = world.colleague.name
-    for browser in (office, signed_in("gh-worker", "worker", world.gh)):
+    for browser, supervised in ((office, True), (signed_in("gh-worker", "worker", world.gh), False)):
         (item,) = browser.get("/desk/tasks/?kind=notifications.tell").context["page"]
-        assert item.hand == Assignee(head, head=True)
+        assert item.hand == Assignee(head, head=True, supervised=supervised)
     assert f"{head}负责" in office.get("/desk/tasks/").text
 
 

@@ -13,7 +13,9 @@ from django.urls import reverse
 from django.utils import timezone
 
 from mulin.apps.voice.actions import linking, unit_actions
+from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.access.models import Look
+from mulin.core.gate import Viewer
 from tests.apps.care.town import arranged, helps, needs, paired, person, visited
 from tests.apps.voice.test_matter_workflow import delivered, heard, opened
 from tests.browsers import signed_in
@@ -43,10 +45,10 @@ def read_figures(browser: Client) -> dict[str, int]:
 
 
 def test_menu_numbers_count_what_awaits_the_viewer(world: World, worker: Client) -> None:
-    colleague = signed_in("gh-worker-2", "worker", world.gh)
+    colleague = signed_in("gh-colleague", "worker", world.gh)
     office = signed_in("office-1", "office", world.street)
-    heard(world)
-    heard(world)
+    for _ in range(2):  # sent in by a resident, since a request that staff record is in their name already
+        heard(world, by=Viewer(), channel="web", speaker=Speaker(name="王阿姨"))
     claimed = colleague.get("/desk/").context["rows"][0][0].first
 
     colleague.post("/desk/tasks/", {"take": claimed.token})
@@ -85,13 +87,13 @@ def test_a_request_is_overdue_from_its_hour_on_both_pages(world: World, worker: 
     assert ("voice.waiting", 1) not in read_rows(worker, "?view=today")
 
 
-def test_staff_read_the_source_in_their_words_and_the_export_keeps_its_own(world: World, worker: Client) -> None:
+def test_the_list_and_its_export_name_the_source_alike(world: World, worker: Client) -> None:
     voice = heard(world).voice
     type(voice).objects.filter(pk=voice.pk).update(channel="open311")
     page = worker.get(reverse("voice:pile"))
-    assert "外部系统" in [cell.text for _column, cell in page.context["table_rows"][0].cells]
+    assert "系统对接" in [cell.text for _column, cell in page.context["table_rows"][0].cells]
     assert "别的程序" not in page.text
-    assert "别的程序" in worker.get(reverse("voice:pile"), {"save": "csv"}).getvalue().decode()
+    assert "系统对接" in worker.get(reverse("voice:pile"), {"save": "csv"}).getvalue().decode()
 
 
 def test_claiming_a_pile_leaves_a_colleague_what_she_has(world: World, worker: Client) -> None:

@@ -214,7 +214,7 @@ def entities() -> bytes:
         (b"\xd0\xcf\x11\xe0" + b"0" * 99, "另存后重新上传"),
         (photo(), "CSV"),
         (SVG, "没有"),
-        (b"", "文件为空"),
+        (b"", "文件内容为空"),
     ],
     ids=["broken", "no workbook", "unfolds", "doubles itself", "old", "photo", "svg", "empty"],
 )

@@ -31,7 +31,7 @@ PHRASES = re.compile(r'(?:<span class="phrase">[^<]*</span>)+')
 HIGHLIGHTED = re.compile(r"(?<=>)[^<>]*(?:<mark>[^<]*</mark>[^<]*)+")  # a text with words that a search has found
 SHORTENED = re.compile(f"(?:(?<=“)|(?=[{HAN}]))([^“”…]{{12,}})…")  # a text of which a page shows the beginning
 # The description of a matter that an election has made of a candidate's commitment; the commitment follows.
-PLEDGE = re.compile(f"(?:副?主任|委员)([{HAN}·]+)在选举（([-A-Z0-9]+)）时的承诺：")
+PLEDGE = re.compile(f"(?:副?主任|委员)(?P<name>[{HAN}·]+)在选举（(?P<election>[-A-Z0-9]+)）时的承诺：")
 CHINESE = re.compile(f"[{HAN}]")
 
 
@@ -93,7 +93,7 @@ def translate_demo_texts_in_html(page: str) -> str:
 
     def translate_text_node(text: str) -> str:
         text = SHORTENED.sub(translate_truncated_text, text) if "…" in text else text
-        text = PLEDGE.sub(r"Commitment made by \1 in election \2: ", text)
+        text = PLEDGE.sub(r"Commitment made by \g<name> in election \g<election>: ", text)
         return pattern.sub(lambda found: english[found[0]], text)
 
     page = PHRASES.sub(translate_phrase_across_tags, page)

@@ -54,7 +54,7 @@ from mulin.portal.public_pages import get_thread_link
 PAGE_SIZE = 20
 WITHHELD_MARK = "-"
 TITLE = gettext_lazy("我们离得有多近")
-METHOD_NOTE = gettext_lazy("数据来自办理记录和随机抽样调查，不能人工填报，也不用于排名或评奖。")
+METHOD_NOTE = gettext_lazy("数据来自办理记录和随机抽样调查，不能人工填报，不排名、不评奖。")
 BREAKDOWN_LABELS = {
     compute.VILLAGE: gettext_lazy("各村合计"),
     **dict(Estate.choices),

@@ -126,7 +126,7 @@ def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) 
             [(row.meeting.title, format_local_date(row.meeting.starts_at)) for row in found["meetings"]],
         ),
     ]
-    blocks: list[Any] = [typeset.Paragraph(_("%(name)s。本记录不用于评分或排名。") % {"name": person.name})]
+    blocks: list[Any] = [typeset.Paragraph(_("%(name)s。本记录不评分、不排名。") % {"name": person.name})]
     for title, lines in parts:
         if lines:
             steps = [typeset.Step(text, when, "line") for text, when in lines]

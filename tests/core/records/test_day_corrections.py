@@ -118,7 +118,7 @@ def test_the_page_offers_the_form_shows_both_values_and_notices_a_colleague(worl
     version = browser.get(url, {"do": "correct_day"}).context["form"].initial["based_on"]
     sent = {"do": "correct_day", "based_on": version, "session_noted_0": "2026-03-03"}
     shown = browser.post(url, sent | {"agreement_signed_0": "2026-03-04"}, follow=True).text
-    assert "签订日期：原记 2026年3月5日，更正为 2026年3月4日" in shown
+    assert "签订日期：原为 2026年3月5日，更正为 2026年3月4日" in shown
     assert browser.post(url, sent | {"agreement_signed_0": "2026-03-06"}).status_code == 422
     with pytest.raises(Changed):
         correct_record_dates(row=case, days={"due_on": TODAY}, by=world.worker, now=timezone.now())
@@ -203,7 +203,7 @@ def test_a_term_that_was_ended_too_early_and_a_wrong_day_of_leaving(world: World
     for day in (date(2026, 2, 1), date(2026, 2, 11)):
         people.record_departure(person=world.wang, on=day, by=world.worker, now=NOON)
     shown = signed_in("gh-colleague", "worker", world.gh).get(f"/desk/people/{world.wang.uuid}/").text
-    assert "迁出或去世日期：原记 2026年2月1日，更正为 2026年2月11日" in shown
+    assert "迁出或去世日期：原为 2026年2月1日，更正为 2026年2月11日" in shown
 
 
 def test_the_days_on_which_an_authority_was_told(world: World) -> None:
@@ -223,7 +223,7 @@ def test_the_days_on_which_an_authority_was_told(world: World) -> None:
         now=NOON,
     )
     type(audit).objects.update(approved=True, decided_at=NOON, filed_with="区网信办", filed_on=TODAY)
-    with pytest.raises(Refusal, match="批准那天"):
+    with pytest.raises(Refusal, match="须在批准日期至今天之间"):
         correct(audit, world.clerk, filed_on=TODAY - DAY)
     correct(audit, world.clerk, filed_on=TODAY + DAY)
     assert kept(audit) == [("2026-03-02", "2026-03-03")]

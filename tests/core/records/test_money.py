@@ -40,7 +40,7 @@ def test_many_lines_are_one_entry_and_plans_are_summed_apart(thread: Thread) -> 
         money.record_money_lines(thread, [GIFT, TEA, plan], by=SYSTEM, now=NOON, key="once")
     rows = list(money.list_money_lines(thread))
     assert (money.compute_money_totals(rows).left, money.compute_money_totals(rows, planned=True).came) == (37_655, 7)
-    assert [entry_text.describe_entry("test", line)[0] for line in load_thread_entries(thread)[1:]] == ["记了 3 笔收支"]
+    assert [entry_text.describe_entry("test", line)[0] for line in load_thread_entries(thread)[1:]] == ["登记 3 笔收支"]
     assert not gate.filter_visible(Money.objects.all(), ANONYMOUS, "list").exists()
     assert not list(checks.run_integrity_checks())
 

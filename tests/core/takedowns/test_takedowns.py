@@ -243,8 +243,8 @@ def test_a_full_title_still_fits_its_column(world: World) -> None:
         ("菊", "至少输入两个字"),
         ("12月3日前", "日期、数量"),
         ("12", "日期、数量"),
-        ("解决了", "没有“解决了”"),
-        ("桂花新村物业", "没有“桂花"),
+        ("解决了", "未找到“解决了”"),
+        ("桂花新村物业", "未找到“桂花"),
     ],
 )
 def test_what_is_no_typed_text_cannot_be_hidden(world: World, words: str, reason: str) -> None:

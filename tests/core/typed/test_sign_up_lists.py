@@ -47,7 +47,7 @@ def test_a_line_gives_names_door_telephone_and_size(line, words, door, phone, si
 
 
 def test_a_withdrawal_and_a_spare_number_are_doubts():
-    assert parse_sign_up_line("郑春兰（取消）").doubt == "写着“取消”。"
+    assert parse_sign_up_line("郑春兰（取消）").doubt == "内容含“取消”。"
     assert parse_sign_up_line("郑春兰 3-201 5-302").doubt == "有数字无法识别，请核对门牌和人数。"
 
 

@@ -189,7 +189,7 @@ def test_a_mark_that_both_changed_shows_both(street):
     theirs.submit(**mark("贺敏", "0"), others="段建军")
 
     conflict = hers.send(**mark("贺敏", "2"))
-    assert "贺敏：同事刚将此项改为“没到”，您填写的是“请假”" in conflict.text.replace(" ", "")
+    assert "贺敏：同事刚将此项改为“未到”，您填写的是“请假”" in conflict.text.replace(" ", "")
 
     conflict.submit()
     assert list_attendees() == ["段建军", "高立群"]

@@ -221,7 +221,7 @@ def test_a_planned_talk_with_a_short_notice_is_finished_through_the_same_form(st
 def test_a_meeting_that_votes_keeps_its_procedure(street: NewStreet) -> None:
     record = call_meeting(street, "council", entitled=9)
 
-    assert "通知少 2 天" in record.open("posted/").send(posted_at="2026-12-26T09:00", where="公开栏").text
+    assert "通知期还差 2 天" in record.open("posted/").send(posted_at="2026-12-26T09:00", where="公开栏").text
     assert "补记" not in record.text
     assert street.open(f"/desk/worklog/{Meeting.objects.get().thread.number}/0/").status == 404
 

@@ -67,7 +67,7 @@ def _describe_how_to_sign_up(file: ActivityDetails) -> str:
     if row.traits.signs_up:
         return _("需提前报名")
     if file.parts_to_sign_up:
-        return shorten_text("\n".join([*file.signing_notes, _("其他项目无需报名。")]))
+        return shorten_text("\n".join([*file.signing_notes, _("其他项目可直接参加。")]))
     return _("无需报名，欢迎参加")
 
 

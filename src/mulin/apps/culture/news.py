@@ -78,7 +78,7 @@ def _build_upcoming_activity_news_story(file: ActivityDetails) -> news.Story:
         text.append("报名已截止，如有空位仍可补报" if row.closes_at else "请提前到窗口或致电报名")
     elif file.parts_to_sign_up:
         with translation.override("zh-hans"):
-            text += [*(note.rstrip("。") for note in file.signing_notes), "其他项目无需报名"]
+            text += [*(note.rstrip("。") for note in file.signing_notes), "其他项目可直接参加"]
     else:
         text.append("无需报名，欢迎参加")
     if gap := sum(slot.gap for slot in file.gaps):

@@ -54,6 +54,28 @@ EXPORT_HEADINGS = {
     "rated": "有满意度评价",
     "satisfied": "满意",
 }
+# The released headings of the indicators whose title on pages has changed since; spreadsheets refer to them.
+EXPORT_INDICATOR_HEADINGS = {
+    "helped": "有人结对的最要紧的人家",
+    "visited": "走访没有晚的人家",
+    "walk": "帮扶人走到门口要几分钟",
+    "contact": "有人管、一天内回话的人家",
+    "contact-asked": "自己找过、一天内得到回话的人家",
+    "nearby": "十分钟里有活动的人家",
+    "came": "来过活动的人",
+    "came-old": "来过活动的高龄老人",
+    "places": "报了名、得到名额的人",
+    "recognition": "觉得自己是这里的人",
+    "participation": "觉得说得上话的人",
+    "respect": "觉得受尊重的人",
+    "happiness": "觉得过得幸福的人",
+    "not-asked": "抽到了、没有问到的人家",
+    "answered": "按时有了答复的事",
+    "solved": "反映人说解决了的事",
+    "closed-at-once": "没有立成事项的话",
+    "left-waiting": "搁着没有人理的话",
+    "took-part": "一年里参加过的人",
+}
 
 
 def _build_case_statistics_cells(counts: Counter[str] | None, least: int) -> list[Cell]:
@@ -126,7 +148,8 @@ def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[l
         for one in figures
         for part in (("median", "n") if one.definition.shape.name == "MEDIAN" else ("good", "n"))
     ]
-    heads = [f"{month:%Y-%m} {one.definition.title}（{parts[part]}）" for one, part in columns]
+    titles = {one.definition.key: one.definition.title for one in figures} | EXPORT_INDICATOR_HEADINGS
+    heads = [f"{month:%Y-%m} {titles[one.definition.key]}（{parts[part]}）" for one, part in columns]
     yield [
         "街道",
         "统计期间",

@@ -71,7 +71,7 @@ def _build_sign_up_blocks(file: ActivityDetails) -> Iterator[Block]:
         yield Framed(_("需提前报名"), _describe_ways_to_sign_up(), "warm")
     elif file.parts_to_sign_up:
         yield Framed(_("部分项目需提前报名"), _describe_ways_to_sign_up(), "warm")
-        yield from map(Paragraph, [*file.signing_notes, _("其他项目无需报名。")])
+        yield from map(Paragraph, [*file.signing_notes, _("其他项目可直接参加。")])
     else:
         yield Framed(_("无需报名，欢迎参加"), tone="good")
 
