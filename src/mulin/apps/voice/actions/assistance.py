@@ -65,10 +65,12 @@ def add_assisting_unit(*, number: str, unit: Group, text: str, by: Viewer, now: 
     with matter_transaction(number, "matter.open", by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return locked.matter
+
         require(part, _("请填写协办内容。"))
         require(
             unit.answers and unit.ended_on is None, _("%(unit)s目前不承接事项，请选择其他单位。") % {"unit": unit.title}
         )
+
         _ask_unit_to_assist(locked, unit, part)
         return locked.save_and_notify()
 
@@ -97,6 +99,7 @@ def report_assistance(
             locked.writer.on_behalf_of = f"unit:{unit.uuid}"
         if str(unit.uuid) not in locked.state.assistants:
             raise Http404
+
         if locked.is_replay:
             return locked.matter
         require(text.strip(), _("请填写进展情况。"))
@@ -116,6 +119,7 @@ def remove_assisting_unit(*, number: str, unit: Group, text: str, by: Viewer, no
     with matter_transaction(number, "matter.open", by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return locked.matter
+
         require(text.strip(), _("请填写取消协办的原因。"))
         _apply_assistance_entry(locked, ASSISTANCE_ENDED, unit, text.strip()[:MAX_PART_LENGTH])
 

@@ -50,7 +50,7 @@ def _raise_if_dangerous(voice: Voice, text: str, now: datetime, *, urgent: bool,
     if kind is None:
         return
     if kind is Danger.STATED and voice.danger:
-        kind = Danger(voice.danger)  # "help!" adds nothing to the advice that she already has
+        kind = Danger(voice.danger)  # "help!" adds nothing to the advice that the speaker already has
     if voice.danger_since is None or kind != voice.danger:
         _open_danger(voice, kind, now, with_alarm=with_alarm)
 
@@ -59,6 +59,7 @@ def note_first_words(voice: Voice, text: str, *, recording: bool, urgent: bool, 
     """Mark a new report as urgent or unheard, as its words require; `urgent` means that its speaker said so."""
     is_recent = urgent or now - voice.heard_at <= MAX_AGE_FOR_ALARM
     _raise_if_dangerous(voice, text, now, urgent=urgent, with_alarm=is_recent)
+
     if recording:
         _update_voice(voice, unheard_since=now)
 

@@ -21,11 +21,12 @@ def run_bulk_action(
     with write_to_register(by=by, now=now):
         if idempotency.claim_form_token(key, now=now) is not None:
             return
+
         # A fixed order, so that concurrent bulk actions lock their rows in the same order.
         for number in sorted(numbers):
             try:
                 step(number)
-            except (Refusal, Http404) as no:
-                why = str(no) if isinstance(no, Refusal) else _("您无权执行此操作。")
-                said = _("%(number)s 处理失败，本次操作均未生效：%(why)s")
-                raise Refusal(said % {"number": number, "why": why}) from no
+            except (Refusal, Http404) as error:
+                reason = str(error) if isinstance(error, Refusal) else _("您无权执行此操作。")
+                message = _("%(number)s 处理失败，本次操作均未生效：%(why)s")
+                raise Refusal(message % {"number": number, "why": reason}) from error

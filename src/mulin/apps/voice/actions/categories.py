@@ -40,11 +40,17 @@ def recategorise_matter(*, number: str, category: str, reason: str, by: Viewer, 
         raise Refusal(_("请选择类别。"))
     if not reason.strip():
         raise Refusal(_("请填写修改类别的原因。"))
+
     with matter_transaction(number, "matter.open", by=by, now=now) as locked:
-        was = locked.state.category
-        locked.apply_entry("recategorised", {"category": category, "was": was, "reason": reason.strip()})
+        previous_category = locked.state.category
+        locked.apply_entry("recategorised", {"category": category, "was": previous_category, "reason": reason.strip()})
         Decision.objects.create(
-            matter=locked.matter, kind=Decision.Kind.CORRECTED, category=category, was=was, by=by.ref, at=now
+            matter=locked.matter,
+            kind=Decision.Kind.CORRECTED,
+            category=category,
+            was=previous_category,
+            by=by.ref,
+            at=now,
         )
         return locked.save_and_notify()
 
@@ -63,19 +69,22 @@ def create_or_reword_category(
     """Create a category or reword one from today on; the categories of existing matters stay readable."""
     if not by.can_somewhere(EDIT):
         raise Http404
+
     name = " ".join(name.split())
     words = " ".join(re.split(r"[\s、，,；;]+", words)).strip()
     if not CODE.fullmatch(code):
         raise Refusal(_("代号须以小写字母开头，至少 2 位，可含数字和短横线。"))
     if not name:
         raise Refusal(_("请填写类别名称。"))
+
     today = to_local_date(now)
     if ends_on is not None and ends_on < today:
         raise Refusal(_("停用日期不能早于今天。"))
-    if any(row.name == name and row.code != code for row in categories.list_categories_on_date(today)):
+    if any(existing.name == name and existing.code != code for existing in categories.list_categories_on_date(today)):
         raise Refusal(_("类别“%(name)s”已存在。") % {"name": name})
+
     with transaction.atomic():
-        row, _new = Category.objects.update_or_create(
+        category, _created = Category.objects.update_or_create(
             code=code,
             starts_on=today,
             defaults={
@@ -89,23 +98,25 @@ def create_or_reword_category(
             },
         )
     shared_cache.drop_cached_value(categories.KEY)
-    return row
+    return category
 
 
 def activate_classifier_version(*, version: int, by: Viewer, now: datetime) -> Learnt:  # noqa: ARG001
     """Activate a trained classifier version; an older one stays pinned until the newest is activated again."""
     if not by.can_somewhere(GO_BACK):
         raise Http404
+
     with transaction.atomic():
-        rows = list(Learnt.objects.select_for_update().defer("data").order_by("-version"))
-        row = next((row for row in rows if row.version == version), None)
-        if row is None:
+        classifiers = list(Learnt.objects.select_for_update().defer("data").order_by("-version"))
+        classifier = next((classifier for classifier in classifiers if classifier.version == version), None)
+        if classifier is None:
             raise Http404
-        if row.forgotten_at is not None:
+        if classifier.forgotten_at is not None:
             raise Refusal(_("该版本已删除，无法启用。"))
+
         Learnt.objects.filter(in_use=True).update(in_use=False, held_by="")
-        row.in_use = True
-        row.held_by = "" if row is rows[0] else by.ref
-        row.save(update_fields=["in_use", "held_by"])
+        classifier.in_use = True
+        classifier.held_by = "" if classifier is classifiers[0] else by.ref
+        classifier.save(update_fields=["in_use", "held_by"])
     shared_cache.drop_cached_value(categories.IN_USE)
-    return row
+    return classifier

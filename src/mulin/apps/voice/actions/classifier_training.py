@@ -32,15 +32,16 @@ KIND = "detail"  # suggestions are made from what was said, before a title is wr
 
 def iter_training_examples(codes: set[str]) -> Iterator[Example]:
     """Yield each decided matter's current category, public title and the words of its first voice."""
-    decided = Decision.objects.order_by("matter", "-pk")
-    seen = set()
-    rows = decided.values_list(
+    decisions = Decision.objects.order_by("matter", "-pk")
+    seen_matters = set()
+    rows = decisions.values_list(
         "matter", "matter__category", "matter__title", "matter__thread__voice__words__text", "matter__description"
     )
-    for matter, label, title, words, description in rows.iterator():
-        if matter not in seen and label in codes:
+
+    for matter_id, label, title, words, description in rows.iterator():
+        if matter_id not in seen_matters and label in codes:
             yield Example(label, title, words or description)
-        seen.add(matter)
+        seen_matters.add(matter_id)
 
 
 def list_classifiers_using_erased_text() -> QuerySet[Learnt]:
@@ -55,31 +56,36 @@ def list_classifiers_using_erased_text() -> QuerySet[Learnt]:
 def train_category_classifier(work: JobRun) -> None:
     """Retrain the classifier after new decisions or erasures, and activate it unless an older version is pinned."""
     now = work.now()
-    erased = list(list_classifiers_using_erased_text().values_list("version", flat=True))
+    erased_versions = list(list_classifiers_using_erased_text().values_list("version", flat=True))
     newest = Learnt.objects.order_by("-version").defer("data").first()
-    last = Decision.objects.aggregate(last=Max("pk"))["last"] or 0
-    work.report_counters(examples=newest.examples if newest else 0, erased=len(erased))
-    if not erased and newest is not None and newest.last_decision == last:
+    last_decision = Decision.objects.aggregate(last=Max("pk"))["last"] or 0
+    work.report_counters(examples=newest.examples if newest else 0, erased=len(erased_versions))
+    if not erased_versions and newest is not None and newest.last_decision == last_decision:
         return
+
     taxonomy = categories.build_category_keywords(categories.list_categories_on_date(to_local_date(now)))
     with work.keep_lease_alive():
-        lesson = list(iter_training_examples(set(taxonomy)))
-        model = train(lesson, taxonomy) if len(lesson) >= MIN_TRAINING_EXAMPLES else None
+        examples = list(iter_training_examples(set(taxonomy)))
+        model = train(examples, taxonomy) if len(examples) >= MIN_TRAINING_EXAMPLES else None
+
     with work.step():
-        held = Learnt.objects.filter(in_use=True).exclude(held_by="").exclude(version__in=erased).exists()
-        _erase_classifier_versions(Learnt.objects.filter(version__in=erased), now)
+        is_pinned = Learnt.objects.filter(in_use=True).exclude(held_by="").exclude(version__in=erased_versions).exists()
+        _erase_classifier_versions(Learnt.objects.filter(version__in=erased_versions), now)
         if model is not None:
             _save_classifier_version(
-                model, number=(newest.version if newest else 0) + 1, last=last, now=now, use=not held
+                model, number=(newest.version if newest else 0) + 1, last=last_decision, now=now, use=not is_pinned
             )
+
         stale = Learnt.objects.filter(forgotten_at=None, in_use=False).order_by("-version")[VERSIONS_KEPT:]
-        _erase_classifier_versions(Learnt.objects.filter(pk__in=[row.pk for row in stale.defer("data")]), now)
-        work.report_counters(examples=len(lesson))
+        _erase_classifier_versions(
+            Learnt.objects.filter(pk__in=[classifier.pk for classifier in stale.defer("data")]), now
+        )
+        work.report_counters(examples=len(examples))
     shared_cache.drop_cached_value(categories.IN_USE)
 
 
-def _erase_classifier_versions(rows: QuerySet[Learnt], now: datetime) -> None:
-    rows.update(data=b"", forgotten_at=now, in_use=False, held_by="")
+def _erase_classifier_versions(classifiers: QuerySet[Learnt], now: datetime) -> None:
+    classifiers.update(data=b"", forgotten_at=now, in_use=False, held_by="")
 
 
 def _save_classifier_version(model: Model, *, number: int, last: int, now: datetime, use: bool) -> Learnt:
@@ -106,12 +112,14 @@ def _build_classifier_accuracy_fields(model: Model) -> dict[str, object]:
     quality: Quality | None = model.qualities.get(KIND)
     if quality is None:
         return {}
+
     table = {
-        f"{model.labels[truth]} {model.labels[said]}": count
-        for truth, row in enumerate(quality.table)
-        for said, count in enumerate(row)
+        f"{model.labels[actual]} {model.labels[predicted]}": count
+        for actual, row in enumerate(quality.table)
+        for predicted, count in enumerate(row)
         if count
     }
+
     return {
         "measured": quality.examples,
         "right": _to_thousandths(quality.accuracy),
@@ -125,9 +133,9 @@ def _build_classifier_accuracy_fields(model: Model) -> dict[str, object]:
 
 def parse_confusion_matrix(row: Learnt) -> dict[tuple[str, str], int]:
     """Return a classifier version's counts by (true category, predicted category)."""
-    return {(pair.split()[0], pair.split()[1]): n for pair, n in json.loads(row.table).items()}
+    return {(pair.split()[0], pair.split()[1]): count for pair, count in json.loads(row.table).items()}
 
 
 def register_training_job() -> None:
-    tells = {"examples": _("训练事项数"), "erased": _("随原话删除的版本数")}
-    jobs.register(JOB_NAME, train_category_classifier, title=_("训练分类模型"), tells=tells)
+    counter_labels = {"examples": _("训练事项数"), "erased": _("随原话删除的版本数")}
+    jobs.register(JOB_NAME, train_category_classifier, title=_("训练分类模型"), tells=counter_labels)

@@ -41,6 +41,7 @@ def create_commitment(
     now = locked.writer.now
     payload = {"id": name, "owner": str(owner.uuid), "owner_name": owner.name, "what": what, "due": due.isoformat()}
     locked.apply_entry("promised", {**payload, **NEAREST, **extra_payload})
+
     Commitment.objects.create(
         uuid=name,
         matter=locked.matter,
@@ -55,17 +56,18 @@ def create_commitment(
 
 def _get_first_commitment_day(locked: MatterTransaction, now: datetime) -> date:
     """Return the day on which a matter's responsible unit first named a due date, or today if it has not yet."""
-    first = before = None
+    first_named_at = before_acceptance = None
     for entry in locked.writer.list_thread_entries(locked.matter.thread):
         if entry.verb in handovers.ACCEPTANCE_EVENT_TYPES:
-            before = first
+            before_acceptance = first_named_at
         if entry.verb == handovers.ACCEPTANCE_UNDONE:
-            first = before
+            first_named_at = before_acceptance
         elif entry.verb in RESTARTING_EVENT_TYPES:
-            first = None
-        elif first is None and entry.verb in {"promised", "milestone"} and "resolution" not in entry.payload:
-            first = entry.at
-    return to_local_date(first or now)
+            first_named_at = None
+        elif first_named_at is None and entry.verb in {"promised", "milestone"} and "resolution" not in entry.payload:
+            first_named_at = entry.at
+
+    return to_local_date(first_named_at or now)
 
 
 def is_same_wording(one: str, other: str) -> bool:
@@ -86,9 +88,11 @@ def compute_max_date_without_approval(locked: MatterTransaction, now: datetime) 
     state = locked.state
     if state.phase is not Phase.PROMISED and state.due is not None and state.due <= now:
         return to_deadline_day(state.due)
+
     agreed_days = [promise.due for promise in state.open_promises]
     if state.phase is Phase.PLANNED and state.own_due is not None:
         agreed_days.append(to_deadline_day(state.own_due))
+
     today = to_local_date(now)
     max_span = timedelta(days=get_matter_response_class(locked).promise_days)
     return min(today + max_span, max(_get_first_commitment_day(locked, now) + max_span, today, *agreed_days))
@@ -102,10 +106,12 @@ def add_or_reschedule_commitment(locked: MatterTransaction, *, what: str, due: d
         if promise.owner == str(holder.uuid) and is_same_wording(promise.what, what):
             reschedule_commitment(locked, promise, due, "", now)
             return
+
     commitment_id = str(uuid.uuid4())
     latest_allowed = compute_max_date_without_approval(locked, now)
     late_payload = {"late": True} if latest_allowed < to_local_date(now) else {}
     create_commitment(locked, name=commitment_id, owner=holder, what=what, due=min(due, latest_allowed), **late_payload)
+
     if due > latest_allowed:
         reason = _("已超过办理时限") if late_payload else _("超出单位可自行承诺的期限")
         reschedule_commitment(locked, locked.state.promises[-1], due, reason, now)
@@ -122,6 +128,7 @@ def reschedule_commitment(
         "due": clean_due_date(due, now),
         "text": text,
     }
+
     if due == promise.due:
         raise Refusal(_("承诺时限已是%(day)s，无需修改。") % {"day": format_short_date(due)})
     if due < promise.due:
@@ -140,15 +147,17 @@ def get_commitment_to_reschedule(
         promises = tuple(promise for promise in promises if promise.id == str(commitment))
     if not promises:
         raise Refusal(_("该事项尚无承诺，无法修改日期。"))
+
     own_promises = [promise for promise in promises if promise.owner in by.groups]
     if own_promises:
         return max(own_promises, key=lambda promise: promise.due)
-    last = max(promises, key=lambda promise: promise.due)
+
+    last_due = max(promises, key=lambda promise: promise.due)
     if not gate.has_permission(by, "matter.open", locked.matter):
-        owner = Group.objects.get(uuid=last.owner)
+        owner = Group.objects.get(uuid=last_due.owner)
         raise Refusal(_("该承诺由%(unit)s作出，须由该单位申请延期。") % {"unit": owner.title})
-    locked.writer.on_behalf_of = f"unit:{last.owner}"
-    return last
+    locked.writer.on_behalf_of = f"unit:{last_due.owner}"
+    return last_due
 
 
 def find_extension_request(locked: MatterTransaction, commitment: uuid.UUID | None) -> CommitmentState | None:
@@ -156,14 +165,16 @@ def find_extension_request(locked: MatterTransaction, commitment: uuid.UUID | No
     state = locked.state
     if state.phase is Phase.PLANNED:
         return None
-    waiting = [row for row in state.open_promises if row.wanted]
-    if state.proposal and state.open_promises:  # asked for before each promise had a day of its own
-        waiting = [max(state.open_promises, key=lambda row: row.due)]
+
+    waiting = [promise for promise in state.open_promises if promise.wanted]
+    if state.proposal and state.open_promises:  # requested before commitments had dates of their own
+        waiting = [max(state.open_promises, key=lambda promise: promise.due)]
     if commitment is not None:
-        waiting = [row for row in waiting if row.id == str(commitment)]
+        waiting = [promise for promise in waiting if promise.id == str(commitment)]
+
     if not waiting:
         raise Refusal(_("没有待审核的延期申请。"))
-    return max(waiting, key=lambda row: row.wanted or row.due)
+    return max(waiting, key=lambda promise: promise.wanted or promise.due)
 
 
 def find_extension_requester(locked: MatterTransaction, promise: CommitmentState | None) -> str | None:

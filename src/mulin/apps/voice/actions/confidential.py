@@ -19,10 +19,12 @@ def unlink_confidential_caller(voice: Voice) -> None:
         voice.speaker_phone = voice.telephone
     if voice.speaker is not None and voice.spot_id in {voice.place_id, voice.speaker.place_id}:
         voice.spot = None
+
     voice.place = find_community_of_path(voice.place_path) or voice.place
     voice.place_path = voice.place.path
     voice.address = ""
     voice.speaker = voice.spoken_by = None
+
     voice.confidential = True
     voice.for_unit = False
     voice.words_public = False
@@ -32,7 +34,8 @@ def forbid_naming_confidential_callers(texts: Iterable[str], voices: Iterable[Vo
     """Refuse public texts that contain the name or phone number of a confidential caller."""
     text = "\n".join(texts)
     if any(
-        one.confidential and redact_caller_details(text, one.speaker_name, one.speaker_phone) != text for one in voices
+        voice.confidential and redact_caller_details(text, voice.speaker_name, voice.speaker_phone) != text
+        for voice in voices
     ):
         raise Refusal(_("来电人要求保密。此处内容将公开，请删除来电人的姓名和电话。"))
 

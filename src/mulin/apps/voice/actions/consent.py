@@ -28,11 +28,13 @@ def on_consent_withdrawn(said: ConsentWithdrawn) -> None:
     """Unpublish a person's words when consent is withdrawn, however the consent was given."""
     if said.purpose != Purpose.WORDS:
         return
-    rows = Voice.objects.filter(speaker__uuid=said.person, words_public=True).select_related("thread")
+
+    voices = Voice.objects.filter(speaker__uuid=said.person, words_public=True).select_related("thread")
     if said.subject:
-        rows = rows.filter(thread__number=said.subject)
+        voices = voices.filter(thread__number=said.subject)
+
     with write_to_register(by=Viewer(ref=said.by), now=said.at, on_behalf_of=said.person) as writer:
-        for voice in rows.order_by("pk"):
+        for voice in voices.order_by("pk"):
             voice.words_public = False
             voice.save(update_fields=["words_public"])
             writer.add_entry(voice.thread, "consent_withdrawn", {})
@@ -43,6 +45,7 @@ def set_voice_publication_consent(*, number: str, public: bool, by: Viewer, now:
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         require_speaker_or_worker(by, voice)
+
         if public and voice.confidential:
             raise Refusal(_("来电人要求保密，原话不能公开。"))
         # A recording identifies its speaker.
@@ -50,6 +53,7 @@ def set_voice_publication_consent(*, number: str, public: bool, by: Viewer, now:
             raise Refusal(_("录音可能暴露身份，不能公开。"))
         if public:
             require_guardian_consent(voice.speaker, now, number)
+
         if voice.words_public != public:
             voice.words_public = public
             voice.save(update_fields=["words_public"])

@@ -53,17 +53,17 @@ def list_notifications_of_step(
 ) -> QuerySet[Notification]:
     """Return the messages that told of a step, in its first wording or in a corrected one, and those of `also_at`."""
     moments = [entries[position].at for position in step.versions]
-    rows = Notification.objects.filter(about=number, at__in=[*moments, *also_at])
-    return rows.exclude(app=direct_recipients.APP, number__startswith=direct_recipients.UNIT)
+    messages = Notification.objects.filter(about=number, at__in=[*moments, *also_at])
+    return messages.exclude(app=direct_recipients.APP, number__startswith=direct_recipients.UNIT)
 
 
 def notify_units(matter: Matter, units: Iterable[str], text: str, *, by: Viewer, now: datetime) -> None:
     """Tell the units with these uuids of a change that they did not make themselves."""
-    others = Group.objects.filter(uuid__in=set(units) - by.groups).order_by("pk")
+    other_units = Group.objects.filter(uuid__in=set(units) - by.groups).order_by("pk")
     notifications.queue_notifications(
         app=direct_recipients.APP,
         about=matter.thread.number,
         text=f"“{matter.title}”：{text}",
-        drafts=[direct_recipients.build_unit_addressee(unit, matter.place_path) for unit in others],
+        drafts=[direct_recipients.build_unit_addressee(unit, matter.place_path) for unit in other_units],
         now=now,
     )

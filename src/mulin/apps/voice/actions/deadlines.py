@@ -49,11 +49,11 @@ def clean_due_date(day: date, now: datetime) -> str:
 
 def get_response_class_on_date(code: str, day: date) -> ResponseClass:
     """Return the version of a response class (a matter's time limit) that is in force on a day."""
-    rows = ResponseClass.objects.filter(code=code, starts_on__lte=day).exclude(ends_on__lt=day)
-    row = rows.order_by("-starts_on").first()
-    if row is None:
+    versions = ResponseClass.objects.filter(code=code, starts_on__lte=day).exclude(ends_on__lt=day)
+    response_class = versions.order_by("-starts_on").first()
+    if response_class is None:
         raise Refusal(_("请选择办理时限。"))
-    return row
+    return response_class
 
 
 def get_matter_response_class(locked: MatterTransaction) -> ResponseClass:
@@ -61,8 +61,8 @@ def get_matter_response_class(locked: MatterTransaction) -> ResponseClass:
     return ResponseClass.objects.get(code=locked.state.klass, starts_on=locked.state.klass_from)
 
 
-def _find_working_calendar(row: ResponseClass) -> WorkingCalendar | None:
-    return load_working_calendar() if row.working_days else None
+def _find_working_calendar(response_class: ResponseClass) -> WorkingCalendar | None:
+    return load_working_calendar() if response_class.working_days else None
 
 
 def compute_response_deadline(row: ResponseClass, start: datetime) -> datetime:
@@ -77,36 +77,42 @@ def compute_deadline_with_older_voice(locked: MatterTransaction, recorded_at: da
     due = locked.state.own_due
     if due is None or state.phase not in UNANSWERED or state.round > 1 or recorded_at >= state.clock_start:
         return ""
-    row = get_matter_response_class(locked)
-    end = deadlines.shift_deadline_to_new_start(
-        due, was=compute_response_deadline(row, state.clock_start), now=compute_response_deadline(row, recorded_at)
+
+    response_class = get_matter_response_class(locked)
+    shifted_due = deadlines.shift_deadline_to_new_start(
+        due,
+        was=compute_response_deadline(response_class, state.clock_start),
+        now=compute_response_deadline(response_class, recorded_at),
     )
-    return min(end, due).isoformat()
+    return min(shifted_due, due).isoformat()
 
 
 def pause_matter_clock(*, number: str, reason: str, until: date, text: str, by: Viewer, now: datetime) -> Matter:
     """Pause a matter's clock until a date, for a listed reason; the reason, date and actor are public."""
     if reason not in PAUSE_REASONS:
         raise Refusal(_("请从列表中选择挂起理由。"))
+
     with matter_transaction(number, "matter.open", by=by, now=now) as locked:
-        if by.groups & {locked.state.holder, *(one.owner for one in locked.state.open_promises)}:
+        if by.groups & {locked.state.holder, *(promise.owner for promise in locked.state.open_promises)}:
             raise Refusal(_("承办单位不能自行挂起，请联系社区办理。"))
-        fact: dict[str, Any] = {"reason": reason, "until": clean_due_date(until, now), "text": text.strip()}
+
+        payload: dict[str, Any] = {"reason": reason, "until": clean_due_date(until, now), "text": text.strip()}
         if locked.state.own_due is not None:
-            working = _find_working_calendar(get_matter_response_class(locked))
-            fact["due"] = deadlines.extend_deadline_for_pause(
-                locked.state.own_due, at=now, until=until, working=working
+            calendar = _find_working_calendar(get_matter_response_class(locked))
+            payload["due"] = deadlines.extend_deadline_for_pause(
+                locked.state.own_due, at=now, until=until, working=calendar
             ).isoformat()
             if locked.state.open_promises:
-                fact["days"] = {
+                payload["days"] = {
                     promise.id: to_deadline_day(
                         deadlines.extend_deadline_for_pause(
-                            end_of_day(promise.due), at=now, until=until, working=working
+                            end_of_day(promise.due), at=now, until=until, working=calendar
                         )
                     ).isoformat()
                     for promise in locked.state.open_promises
                 }
-        locked.apply_entry("paused", fact)
+
+        locked.apply_entry("paused", payload)
         save_commitment_dates(locked.matter, locked.state)
         return locked.save_and_notify()
 
@@ -121,20 +127,23 @@ def resume_matter_clock(*, number: str, by: Viewer, now: datetime) -> Matter:
 def resume_locked_matter_clock(locked: MatterTransaction, now: datetime) -> None:
     """End the pause of a matter that is already locked; the caller saves it."""
     state = locked.state
-    fact: dict[str, Any] = {"due": ""}
+    payload: dict[str, Any] = {"due": ""}
     if state.paused_at is not None and state.paused_until is not None and now < end_of_day(state.paused_until):
-        working = _find_working_calendar(get_matter_response_class(locked))
-        back = partial(deadlines.compute_resumed_deadline, paused_at=state.paused_at, at=now, working=working)
+        calendar = _find_working_calendar(get_matter_response_class(locked))
+        resume_deadline = partial(
+            deadlines.compute_resumed_deadline, paused_at=state.paused_at, at=now, working=calendar
+        )
         if state.unpaused_due is not None:
-            fact["due"] = back(state.unpaused_due).isoformat()
+            payload["due"] = resume_deadline(state.unpaused_due).isoformat()
         if any(promise.unpaused for promise in state.open_promises):
-            fact["due"] = ""
-            fact["days"] = {
-                promise.id: to_deadline_day(back(end_of_day(promise.unpaused))).isoformat()
+            payload["due"] = ""
+            payload["days"] = {
+                promise.id: to_deadline_day(resume_deadline(end_of_day(promise.unpaused))).isoformat()
                 for promise in state.open_promises
                 if promise.unpaused
             }
-    locked.apply_entry("resumed", fact)
+
+    locked.apply_entry("resumed", payload)
     save_commitment_dates(locked.matter, locked.state)
 
 
@@ -147,16 +156,16 @@ def _list_overdue_matters(now: datetime) -> QuerySet[Matter, tuple[str, str, dat
 
 def resume_expired_pauses(*, now: datetime) -> int:
     """Resume every matter whose pause is over and return how many. Runs every minute; safe to repeat."""
-    ended = 0
-    over = Matter.objects.filter(paused_until__lt=to_local_date(now), phase__in=[*LIVE])
-    for number in over.order_by("pk").values_list("thread__number", flat=True):
+    resumed_count = 0
+    expired = Matter.objects.filter(paused_until__lt=to_local_date(now), phase__in=[*LIVE])
+    for number in expired.order_by("pk").values_list("thread__number", flat=True):
         with write_to_register(by=SYSTEM, now=now) as writer:
             locked = lock_matter(writer, number)
             if locked.state.paused_until is not None and end_of_day(locked.state.paused_until) <= now:
                 resume_locked_matter_clock(locked, now)
                 locked.save_and_notify()
-                ended += 1
-    return ended
+                resumed_count += 1
+    return resumed_count
 
 
 def escalate_overdue_matters(*, now: datetime) -> int:
@@ -166,11 +175,22 @@ def escalate_overdue_matters(*, now: datetime) -> int:
     skipped. Runs every minute; safe to repeat.
     """
     _record_missed_commitments(now)
-    late = _list_overdue_matters(now)
-    versions = {(row.code, row.starts_on): row for row in ResponseClass.objects.all()} if late else {}
+
+    overdue = _list_overdue_matters(now)
+    versions = (
+        {
+            (response_class.code, response_class.starts_on): response_class
+            for response_class in ResponseClass.objects.all()
+        }
+        if overdue
+        else {}
+    )
+
     steps = 0
-    for number, code, version, due, told in late:
-        if deadlines.is_escalation_due(due, told, _get_escalation_threshold_hours(versions[code, version]), now=now):
+    for number, code, version, due, steps_taken in overdue:
+        if deadlines.is_escalation_due(
+            due, steps_taken, _get_escalation_threshold_hours(versions[code, version]), now=now
+        ):
             with write_to_register(by=SYSTEM, now=now) as writer:
                 steps += _escalate_overdue_matter_one_level(lock_matter(writer, number), now)
     return steps
@@ -184,8 +204,8 @@ def _list_matters_with_missed_commitment(now: datetime, today: date) -> QuerySet
     owed = Commitment.objects.filter(
         matter=OuterRef("pk"), round=OuterRef("round"), delivered_at=None, dropped_at=None, due_on__lt=today
     )
-    rows = Matter.objects.filter(Exists(owed), phase=Phase.PROMISED, paused_until=None, due_at__gt=now)
-    return rows.order_by("pk").values_list("thread__number", flat=True)
+    matters = Matter.objects.filter(Exists(owed), phase=Phase.PROMISED, paused_until=None, due_at__gt=now)
+    return matters.order_by("pk").values_list("thread__number", flat=True)
 
 
 def _record_missed_commitments(now: datetime) -> None:
@@ -197,23 +217,31 @@ def _record_missed_commitments(now: datetime) -> None:
             locked.save_and_notify()
 
 
-def _get_escalation_threshold_hours(row: ResponseClass) -> tuple[int, ...]:
-    return (row.tell_community, row.tell_office, row.tell_leaders)
+def _get_escalation_threshold_hours(response_class: ResponseClass) -> tuple[int, ...]:
+    return (response_class.tell_community, response_class.tell_office, response_class.tell_leaders)
 
 
 def _escalate_overdue_matter_one_level(locked: MatterTransaction, now: datetime) -> int:
     state = locked.state
     matter = locked.matter
+
     # Checked again under the lock: the caller chose the matter from an unlocked query.
     if state.phase not in LIVE or not deadlines.is_escalation_due(
         state.due, state.told, _get_escalation_threshold_hours(get_matter_response_class(locked)), now=now
     ):
         return 0
+
     step = state.told + 1
-    to = get_community_committee(matter.place_path) if step == deadlines.COMMUNITY else get_subdistrict_office()
-    name = to.name + (deadlines.LEADERS_SUFFIX if step == deadlines.LEADERS else "")
-    fact = {"step": step, "to": str(to.uuid), "to_name": name, "due": state.due.isoformat() if state.due else ""}
-    locked.apply_entry("late_told", fact, on_behalf_of="")
+    recipient = get_community_committee(matter.place_path) if step == deadlines.COMMUNITY else get_subdistrict_office()
+    recipient_name = recipient.name + (deadlines.LEADERS_SUFFIX if step == deadlines.LEADERS else "")
+    payload = {
+        "step": step,
+        "to": str(recipient.uuid),
+        "to_name": recipient_name,
+        "due": state.due.isoformat() if state.due else "",
+    }
+
+    locked.apply_entry("late_told", payload, on_behalf_of="")
     locked.save_and_notify()
-    publish_event(MatterLate(matter.thread.number, step, str(to.uuid), now))
+    publish_event(MatterLate(matter.thread.number, step, str(recipient.uuid), now))
     return 1

@@ -46,7 +46,7 @@ def forbid_evaluation_by_answer_recorder(actor_ref: str, locked: MatterTransacti
         raise Refusal(_("您曾代单位录入该事项的签收、承诺或办结，请由其他同事登记回访。"))
 
 
-def _require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, how: str) -> None:
+def _require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, channel: str) -> None:
     if by.groups & locked.state.owners:
         raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
     if is_speaker_in_responsible_unit(voice, locked.matter, locked.state):
@@ -54,21 +54,23 @@ def _require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, h
     forbid_evaluation_by_answer_recorder(by.ref, locked)
     if is_viewer_in_responsible_unit(by, locked.matter, locked.state):
         raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
+
     is_own_voice = gate.has_permission(by, "own", voice)
-    if how in Evaluation.SELF_GIVEN:
+    if channel in Evaluation.SELF_GIVEN:
         if not is_own_voice:
             raise Http404
-        if how == Evaluation.How.SLIP and claims_registered_speaker_identity(voice, locked.matter):
+        if channel == Evaluation.How.SLIP and claims_registered_speaker_identity(voice, locked.matter):
             raise Refusal(_("该反映人还通过邻里卡或窗口反映过此事，请用邻里卡登录或凭当时的回执评价。"))
     elif not gate.has_permission(by, "voice.judge", voice):
         raise Http404
+
     speaker = str(voice.speaker.uuid) if voice.speaker else ""
     if by.ref and by.ref == voice.recorded_by and by.person != speaker:
         raise Refusal(_("登记人不能登记回访，请由其他同事回访。"))
 
 
 def _check_late_evaluation_allowed(
-    locked: MatterTransaction, voice_number: str, how: str, filled_on: date | None
+    locked: MatterTransaction, voice_number: str, channel: str, filled_on: date | None
 ) -> dict[str, object]:
     """Return the payload that lets an evaluation count after the evaluation period; empty during that period."""
     now = locked.writer.now
@@ -79,10 +81,12 @@ def _check_late_evaluation_allowed(
     )
     if own_deadline is None:
         return {}
+
     if now < own_deadline.ends:
         return {"told_late": True}
-    if how != Evaluation.How.PAPER:
+    if channel != Evaluation.How.PAPER:
         return {}
+
     last_day = to_deadline_day(own_deadline.ends)
     params = {"day": language.format_short_date(last_day), "n": PAPER_DAYS}
     in_time = (filled_on or last_day) <= last_day and (to_local_date(now) - last_day).days <= PAPER_DAYS
@@ -108,7 +112,7 @@ def record_evaluation(
     filled_on: date | None = None,
     key: str = "",
 ) -> Matter:
-    """Record a resident's evaluation of a matter: whether it was solved and, if she says so, heard and satisfied.
+    """Record a resident's evaluation of a matter: whether it was solved and, optionally, heard and satisfied.
 
     `voice` is the voice's number and `how` an `Evaluation.How`: the speaker submits it with a receipt or card, or
     a worker records it who is neither in the unit nor the voice's recorder. `for_unit` means the speaker was told
@@ -117,24 +121,31 @@ def record_evaluation(
     """
     if satisfied is not None and not 1 <= satisfied <= 5:
         raise Refusal(_("满意度请选择 1 至 5。"))
+
     checked_recording = recordings.validate_optional_audio_recording(recording)
     comment_text = clean_limited_text(comment) or (RECORDING_PLACEHOLDER if checked_recording else "")
+
     with voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
-        voice_row = lock_voice(voice)
+        locked_voice = lock_voice(voice)
         matter_number = locked.thread.number
         if locked.is_replay:
             # Not `_require_may_evaluate`: the first submission may have changed what that looks at.
-            if not (gate.has_permission(by, "own", voice_row) or gate.has_permission(by, "voice.judge", voice_row)):
+            if not (
+                gate.has_permission(by, "own", locked_voice) or gate.has_permission(by, "voice.judge", locked_voice)
+            ):
                 raise Http404
             return locked.matter
-        require_active_voice(voice_row)
-        _require_may_evaluate(by, voice_row, locked, how)
+
+        require_active_voice(locked_voice)
+        _require_may_evaluate(by, locked_voice, locked, how)
         late_payload = _check_late_evaluation_allowed(locked, voice, how, filled_on)
+
         sealed, comment_ref = store_sealed_text(comment_text) if comment_text else (None, None)
         via_worker = how not in Evaluation.SELF_GIVEN
         # A worker who records the evaluation has spoken with the speaker, which verifies a mere follower.
         speaker_marks.update_matter_evaluator_flags(locked, judge=[voice] if via_worker else ())
-        on_behalf = via_worker and voice_row.speaker is not None
+        on_behalf = via_worker and locked_voice.speaker is not None
+
         locked.apply_entry(
             "judged",
             {
@@ -145,14 +156,15 @@ def record_evaluation(
                 "how": how,
                 "comment": comment_ref,
                 **late_payload,
-                **store_resident_photos(voice_row.thread, photos, role="judged", now=now),
+                **store_resident_photos(locked_voice.thread, photos, role="judged", now=now),
                 **recordings.build_recording_payload(checked_recording),
             },
-            on_behalf_of=str(voice_row.speaker.uuid) if on_behalf and voice_row.speaker else "",
+            on_behalf_of=str(locked_voice.speaker.uuid) if on_behalf and locked_voice.speaker else "",
         )
+
         Evaluation.objects.create(
             matter=locked.matter,
-            voice=voice_row,
+            voice=locked_voice,
             round=locked.state.round,
             heard=heard,
             solved=solved,
@@ -163,18 +175,21 @@ def record_evaluation(
             by=by.ref,
             at=now,
         )
+
         if solved and via_worker and not checked_recording:  # a worker has heard these words, and nothing is open
-            attention.note_danger_in_words(voice_row, comment_text, now)
+            attention.note_danger_in_words(locked_voice, comment_text, now)
         elif comment_text or photos:
-            attention.note_later_words(voice_row, comment_text, recording=checked_recording is not None, now=now)
+            attention.note_later_words(locked_voice, comment_text, recording=checked_recording is not None, now=now)
+
         cancel_notifications_about(number=voice, about=matter_number, now=now)  # they ask for this evaluation
         if late_payload:
             notifying.cancel_late_evaluation_invitation(locked.matter, locked.state, voice, now)
+
         recompute_matter_outcome(locked)
         locked.store_result(matter_number)
         matter = locked.save_and_notify()
         # Stored last: a rollback after a refusal would leave the file behind.
-        recordings.store_audio_recording(voice_row.thread, checked_recording, role=EVALUATION_RECORDING, now=now)
+        recordings.store_audio_recording(locked_voice.thread, checked_recording, role=EVALUATION_RECORDING, now=now)
         return matter
 
 
@@ -216,10 +231,12 @@ def _close_or_reopen_matter(locked: MatterTransaction, *, window_over: bool) -> 
     verdict = compute_joint_evaluation_verdict(state.speakers, solved_by_speaker, window_over=window_over)
     if verdict is None:
         return
+
     number = locked.matter.thread.number
     if verdict is Verdict.NOT_SOLVED:
         _reopen_and_escalate_matter(locked)
         return
+
     explained = state.phase is Phase.EXPLAINED
     outcome = Outcome.EXPLAINED if explained else Outcome.SOLVED if verdict is Verdict.SOLVED else Outcome.UNJUDGED
     share = [sum(solved_by_speaker.values()), len(solved_by_speaker), len(state.speakers)]
@@ -235,11 +252,13 @@ def recompute_matter_outcome(locked: MatterTransaction) -> None:
         return
     if state.phase is not Phase.CLOSED:
         return
+
     solved_by_speaker = {voice: evaluation.solved for voice, evaluation in state.counted.items()}
     verdict = compute_joint_evaluation_verdict(state.speakers, solved_by_speaker, window_over=True)
     if verdict is Verdict.NOT_SOLVED:
         _reopen_and_escalate_matter(locked)
         return
+
     explained = state.outcome is Outcome.EXPLAINED
     outcome = Outcome.EXPLAINED if explained else Outcome.SOLVED if verdict is Verdict.SOLVED else Outcome.UNJUDGED
     share = [sum(solved_by_speaker.values()), len(solved_by_speaker), len(state.speakers)]
@@ -255,6 +274,7 @@ def _reopen_and_escalate_matter(locked: MatterTransaction) -> None:
     holder = get_community_committee(matter.place_path) if level == 1 else get_unit_of_last_resort(matter.place_path)
     due = compute_response_deadline(get_matter_response_class(locked), now)
     evaluations = locked.state.counted
+
     locked.apply_entry(
         "reopened",
         {
@@ -270,6 +290,7 @@ def _reopen_and_escalate_matter(locked: MatterTransaction) -> None:
         },
         on_behalf_of="",
     )
+
     publish_event(MatterReopened(number, level, now))
     if level == MEETING_LEVEL:
         publish_event(MeetingWanted(number, matter.title, matter.place_path, now))
@@ -295,14 +316,16 @@ def reopen_closed_matter(
     clean_text = clean_limited_text(text) or (RECORDING_PLACEHOLDER if checked_recording else "")
     if not clean_text:
         raise Refusal(_("请简单说明现在的情况。"))
+
     with voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
-        voice_row = lock_voice(voice)
+        locked_voice = lock_voice(voice)
         matter_number = locked.thread.number
-        if not (gate.has_permission(by, "own", voice_row) or gate.has_permission(by, "voice.record", voice_row)):
+        if not (gate.has_permission(by, "own", locked_voice) or gate.has_permission(by, "voice.record", locked_voice)):
             raise Http404
         if locked.is_replay:
             return locked.matter
-        require_active_voice(voice_row)
+
+        require_active_voice(locked_voice)
         if voice in locked.state.following:
             raise Refusal(_("您只是关注了这件事，不能申请重新办理。如仍有问题，请重新反映。"))
         closed_at = locked.state.closed_at
@@ -310,24 +333,28 @@ def reopen_closed_matter(
             raise Refusal(_("这件事还在办理或评价中。"))
         if now - closed_at > timedelta(days=RECURRENCE_DAYS):
             raise Refusal(_("这件事结案已超过 %(days)s 天，请重新反映。") % {"days": RECURRENCE_DAYS})
+
         sealed, text_ref = store_sealed_text(clean_text)
         files = {
-            **store_resident_photos(voice_row.thread, photos, role="added", now=now),
+            **store_resident_photos(locked_voice.thread, photos, role="added", now=now),
             **recordings.build_recording_payload(checked_recording),
         }
         payload = {"voice": voice, "text": text_ref, **files}
-        Correction.objects.create(voice=voice_row, words=sealed, at=now, by=by.ref, again=True, for_unit=for_unit)
+        Correction.objects.create(voice=locked_voice, words=sealed, at=now, by=by.ref, again=True, for_unit=for_unit)
+
         attention.note_later_words(
-            voice_row, clean_text, recording=checked_recording is not None, urgent=urgent, now=now
+            locked_voice, clean_text, recording=checked_recording is not None, urgent=urgent, now=now
         )
-        search_index.refresh_search_index(search.VOICE, [voice_row.pk])
+        search_index.refresh_search_index(search.VOICE, [locked_voice.pk])
+
         locked.writer.add_entry(
-            locked.matter.thread, "said_again", payload, on_behalf_of=get_represented_speaker(by, voice_row)
+            locked.matter.thread, "said_again", payload, on_behalf_of=get_represented_speaker(by, locked_voice)
         )
         _reopen_and_escalate_matter(locked)
+
         locked.store_result(matter_number)
         matter = locked.save_and_notify()
-        recordings.store_audio_recording(voice_row.thread, checked_recording, role=ADDITION_RECORDING, now=now)
+        recordings.store_audio_recording(locked_voice.thread, checked_recording, role=ADDITION_RECORDING, now=now)
         return matter
 
 
@@ -357,6 +384,7 @@ def record_call_attempt(
     again, but can still evaluate with the receipt.
     """
     gate.require_permission(by, "voice.judge", voice)
+
     with transaction.atomic():
         if idempotency.claim_form_token(key, now=now) is not None:
             return
@@ -364,10 +392,12 @@ def record_call_attempt(
         link = links.filter(voice=voice, undone_at=None, matter__phase__in=[*JUDGING]).first()
         if link is None:
             raise Refusal(_("该事项不在回访期内，无需再拨打。"))
+
         if again_at and not declined:
             require(again_at > now, _("再次拨打的时间须晚于当前时间。"))
             if (window_ends := link.matter.window_ends) and again_at >= window_ends:
                 raise Refusal(_("评价于 %(day)s 截止，请约在此之前。") % {"day": language.format_deadline(window_ends)})
+
         link.tries = (link.tries or 0) + 1 if link.rung_round == link.matter.round else 1
         link.rung_round = link.matter.round
         link.rung_at = now

@@ -123,9 +123,9 @@ def _identify_unpromised_work(locked: MatterTransaction, unit: Group) -> dict[st
 
 def _clean_completion_time(locked: MatterTransaction, relayed: RelayedAnswer) -> datetime:
     """Return when relayed work counts as done: as the worker says, within the current round."""
-    began = locked.state.clock_start
-    require(to_local_date(relayed.at) >= to_local_date(began), _("办结日期不能早于反映或重办日期，请核对。"))
-    return min(max(relayed.at, began), locked.writer.now)
+    round_start = locked.state.clock_start
+    require(to_local_date(relayed.at) >= to_local_date(round_start), _("办结日期不能早于反映或重办日期，请核对。"))
+    return min(max(relayed.at, round_start), locked.writer.now)
 
 
 def _create_unpromised_work(locked: MatterTransaction, unit: Group, done_at: datetime) -> None:

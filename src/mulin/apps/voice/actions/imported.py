@@ -19,6 +19,7 @@ def close_imported_voice(*, voice: Voice, state: str, reply: str, by: Viewer, no
     """Mark a newly imported voice as answered or withdrawn; the speaker already knows and is not notified."""
     if by.ref != SYSTEM.ref:
         gate.require_permission(by, "matter.open", voice)
+
     with write_to_register(by=by, now=now) as writer:
         voice.state = state
         voice.due_at = None

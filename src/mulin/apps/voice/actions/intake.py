@@ -75,10 +75,11 @@ class Speaker:
         A phone number in the name field is moved, since an API client or a file cannot be asked again.
         """
         if self.person:
-            registered = phone.extract_phone_digits(self.phone) == phone.extract_phone_digits(self.person.phone)
-            return "", "" if registered else strip_unstorable_characters(self.phone)[:40]
-        misplaced = phone.looks_like_phone_number(self.name) and not self.phone
-        name, telephone = ("", self.name) if misplaced else (self.name, self.phone)
+            is_registered = phone.extract_phone_digits(self.phone) == phone.extract_phone_digits(self.person.phone)
+            return "", "" if is_registered else strip_unstorable_characters(self.phone)[:40]
+
+        is_phone_in_name = phone.looks_like_phone_number(self.name) and not self.phone
+        name, telephone = ("", self.name) if is_phone_in_name else (self.name, self.phone)
         return strip_unstorable_characters(name)[:120], strip_unstorable_characters(telephone)[:40]
 
 
@@ -164,6 +165,7 @@ def record_voice(
     words_public = words_public and bool(text)
     location_fields = (ProblemLocation(where) if isinstance(where, str) else where).to_voice_fields()
     due = min(now + FIRST_RESPONSE_TIME, ticket_due_at or now + FIRST_RESPONSE_TIME)
+
     if confidential:
         # A confidential voice is not linked to the person's record or home, and its text does not name the caller.
         person = speaker.person
@@ -174,9 +176,11 @@ def record_voice(
         place = find_community_of_path(place.path) or place
         words_public = False
         location_fields["for_unit"] = False
+
     name, telephone = speaker.get_contact_for_voice()
     if words_public:
         require_guardian_consent(speaker.person, now)
+
     person_ref = str(speaker.person.uuid) if speaker.person else ""
     on_behalf = bool(by.grants) and by.person != person_ref
     with write_to_register(by=by, now=now, on_behalf_of=person_ref if on_behalf else "") as writer:
@@ -185,6 +189,7 @@ def record_voice(
             voice = Voice.objects.select_related("thread", "place", "words").get(thread__number=earlier_number)
             # The secret is derived from the form token, so a repeated submission gets the same receipt.
             return Receipt(voice, receipts.derive_receipt_secret(earlier_number, key) if with_slip else "")
+
         thread = writer.open_thread(
             kind="voice",
             place_code=_get_community_code(place.path),
@@ -193,6 +198,7 @@ def record_voice(
             year=to_local_date(now).year,
             due=due,
         )
+
         sealed, words_ref = store_sealed_text(text or (name_file or format_recording_placeholder)(thread.number))
         voice = Voice.objects.create(
             thread=thread,
@@ -221,6 +227,7 @@ def record_voice(
             category=category,
             source_key=source_key,
         )
+
         writer.add_entry(
             thread,
             "heard",
@@ -237,6 +244,7 @@ def record_voice(
                 **recordings.build_recording_payload(checked_recording),
             },
         )
+
         search_text = search.join_search_text(sealed.text, location_fields["where"])
         search_index.index_search_text(
             search.VOICE, voice.pk, search_text, marks=search.build_community_search_tags(place.path)
@@ -245,6 +253,7 @@ def record_voice(
             has_recording = checked_recording is not None or voice.only_aloud
             words_and_place = f"{text}。{location_fields['where']}"
             attention.note_first_words(voice, words_and_place, recording=has_recording, urgent=urgent, now=now)
+
         receipt = receipts.issue_receipt(writer, voice, key=key) if with_slip else Receipt(voice, "")
         idempotency.store_form_token_result(key, thread.number)
         publish_event(VoiceHeard(thread.number, place.path, channel, now))
@@ -278,12 +287,14 @@ def add_voice_supplement(
     """
     checked_recording = recordings.validate_optional_audio_recording(recording)
     text = (clean_limited_text(words) or RECORDING_PLACEHOLDER) if checked_recording else clean_voice_text(words)
+
     with write_to_register(by=by, now=now) as writer:
         if idempotency.claim_form_token(key, now=now) is not None:
             return None
         voice = lock_voice(number)
         require_speaker_or_worker(by, voice)
         require_active_voice(voice)
+
         sealed, words_ref = store_sealed_text(text)
         payload: dict[str, object] = {
             "words": words_ref,
@@ -292,6 +303,7 @@ def add_voice_supplement(
         payload |= recordings.build_recording_payload(checked_recording)
         writer.add_entry(voice.thread, "corrected", payload, on_behalf_of=get_represented_speaker(by, voice))
         idempotency.store_form_token_result(key, number)
+
         correction = Correction.objects.create(voice=voice, words=sealed, at=now, by=by.ref, for_unit=for_unit)
         attention.note_later_words(voice, text, recording=checked_recording is not None, urgent=urgent, now=now)
         search_index.refresh_search_index(search.VOICE, [voice.pk])
@@ -309,6 +321,7 @@ def confirm_transcribed_voice_text(*, number: str, by: Viewer, now: datetime) ->
         require_active_voice(voice)
         if by.ref and by.ref == voice.recorded_by and not gate.has_permission(by, "own", voice):
             raise Refusal(_("登记人不能代本人确认，请由其他同事办理。"))
+
         if voice.confirmed_at is None:
             voice.confirmed_at = now
             voice.save(update_fields=["confirmed_at"])
@@ -322,10 +335,12 @@ def close_waiting_voice(
     """Move an already locked, unhandled report (voice) to its final state and write the register entry."""
     if voice.state != Voice.State.WAITING:
         raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.get_state_display()})
+
     voice.state = state
     voice.due_at = None
     voice.save(update_fields=["state", "due_at"])
     attention.end_tasks_on_triage(voice)
+
     entry = writer.add_entry(voice.thread, event_type, payload)
     writer.update_thread(voice.thread, state=state, due=None)
     notifying.notify_voice_speaker(voice, entry, writer)
@@ -336,6 +351,7 @@ def answer_voice_directly(*, number: str, text: str, by: Viewer, now: datetime, 
     """Answer a resident's report at once, opening no matter; the resident reads the answer with the receipt."""
     if not text.strip():
         raise Refusal(_("请填写答复内容，反映人可凭回执查看。"))
+
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)
@@ -363,22 +379,29 @@ def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = Fal
         require_speaker_or_worker(by, voice)
         require_active_voice(voice)
         speakers.forbid_withdrawal_by_interested_staff(by, voice, locked_matter)
+
         voice.state = Voice.State.WITHDRAWN
         voice.due_at = None
         voice.save(update_fields=["state", "due_at"])
         writer.add_entry(voice.thread, "withdrawn", {}, on_behalf_of=get_represented_speaker(by, voice))
         if voice.thread.kind == "voice":
             writer.update_thread(voice.thread, state=Voice.State.WITHDRAWN, due=None)
+
         if forget:
             voice.speaker_name = voice.speaker_phone = voice.ticket = voice.danger = ""
             voice.save(update_fields=["speaker_name", "speaker_phone", "ticket", "danger"])
             erase_voice_location(voice)
-            sealed = [voice.words, *(row.words for row in voice.corrections.select_related("words"))]
-            sealed += list_sealed_letter_texts(writer.list_thread_entries(voice.thread))
-            sealed += list_sealed_correction_texts(writer.list_thread_entries(voice.thread))
-            writer.add_entry(voice.thread, "redacted", {"sealed": [str(row.uuid) for row in sealed]})
-            for row in sealed:
-                erase_sealed_text(row, now=now)
+            sealed_texts = [
+                voice.words,
+                *(correction.words for correction in voice.corrections.select_related("words")),
+            ]
+            sealed_texts += list_sealed_letter_texts(writer.list_thread_entries(voice.thread))
+            sealed_texts += list_sealed_correction_texts(writer.list_thread_entries(voice.thread))
+            writer.add_entry(
+                voice.thread, "redacted", {"sealed": [str(sealed_text.uuid) for sealed_text in sealed_texts]}
+            )
+            for sealed_text in sealed_texts:
+                erase_sealed_text(sealed_text, now=now)
             WeChatLink.erase_for_voice(voice)
             Posted.erase_for_voice(voice)
             request_review_of_matters([voice], now=now)

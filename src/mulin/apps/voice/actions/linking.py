@@ -44,14 +44,15 @@ def build_voice_link_payload(
 ) -> dict[str, Any]:
     """Build the entry payload for linking a voice; `same` maps repeat speakers' voices to their first ones."""
     number = voice.thread.number
-    facts = {
+    payload = {
         "voice": number,
         "recorded_at": voice.recorded_at.isoformat(),
         "reason": reason,
         "due": compute_deadline_with_older_voice(locked, voice.recorded_at),
     }
+
     marks: dict[str, Any] = {"follows": True} if follows else {"same_as": same[number]} if number in same else {}
-    return facts | marks | ({"gone": True} if voice.state in Voice.GONE else {})
+    return payload | marks | ({"gone": True} if voice.state in Voice.GONE else {})
 
 
 def build_hotline_deadline_payload(end: datetime | None) -> dict[str, str]:
@@ -73,8 +74,8 @@ def find_repeat_speakers(locked: MatterTransaction, voices: Sequence[Voice]) -> 
     """Map each report by somebody who has already reported on the matter to that person's first report."""
     if not voices:
         return {}
-    here = [number for number in locked.state.heard if number not in locked.state.following]
-    return speaker_marks.map_repeat_speakers([voice.thread.number for voice in voices], before=here)
+    linked_numbers = [number for number in locked.state.heard if number not in locked.state.following]
+    return speaker_marks.map_repeat_speakers([voice.thread.number for voice in voices], before=linked_numbers)
 
 
 def attach_voices_to_matter(
@@ -99,6 +100,7 @@ def attach_voices_to_matter(
         )
         locked.apply_entry("linked", payload | build_hotline_deadline_payload(voice.hotline_limit))
         notifying.notify_voice_speaker(voice, writer.add_entry(voice.thread, "linked_to", {"matter": number}), writer)
+
     create_voice_links(locked.matter, voices, by=writer.by, now=writer.now, reason=reason)
     Thread.objects.filter(pk__in=[voice.thread_id for voice in voices]).update(
         state=Voice.State.LINKED, due=None, continues_in=number, changed_at=writer.now
@@ -116,14 +118,15 @@ def link_voice_to_matter(
     """
     with write_to_register(by=by, now=now) as writer:
         locked = lock_matter(writer, matter)
-        row = lock_voice(voice)
-        gate.require_permission(by, "matter.open", row)
-        elsewhere = get_community_path(row.place_path) != get_community_path(locked.matter.place_path)
-        if elsewhere and not gate.has_permission(by, "matter.open", locked.matter):
+        locked_voice = lock_voice(voice)
+        gate.require_permission(by, "matter.open", locked_voice)
+        is_other_community = get_community_path(locked_voice.place_path) != get_community_path(locked.matter.place_path)
+        if is_other_community and not gate.has_permission(by, "matter.open", locked.matter):
             raise Refusal(_("该事项属于其他社区。请将诉求转给该社区，或请街道办合并。"))
-        _require_voice_still_waiting(row)
+        _require_voice_still_waiting(locked_voice)
+
         return attach_voices_to_matter(
-            writer, locked, [row, *lock_voices_to_link_together(row, by=by, same=same)], reason
+            writer, locked, [locked_voice, *lock_voices_to_link_together(locked_voice, by=by, same=same)], reason
         )
 
 
@@ -134,17 +137,20 @@ def lock_voices_to_link_together(
 
     These are the voices in `together` and, with `same`, those with identical text.
     """
-    rows = {}
+    voices_by_pk = {}
     for number in sorted({*together} - {voice.thread.number}):
-        row = lock_voice(number)
-        gate.require_permission(by, "matter.open", row)
-        _require_voice_still_waiting(row)
-        rows[row.pk] = row
+        other = lock_voice(number)
+        gate.require_permission(by, "matter.open", other)
+        _require_voice_still_waiting(other)
+        voices_by_pk[other.pk] = other
+
     if same:
-        keys = list(list_identical_voices(voice, by).values_list("pk", flat=True)[:MAX_IDENTICAL_VOICES])
-        locked = Voice.objects.select_for_update(of=("self",)).filter(pk__in=keys, state=Voice.State.WAITING)
-        rows |= {row.pk: row for row in locked.select_related("thread").order_by("pk")}
-    return [rows[key] for key in sorted(rows)]
+        identical_pks = list(list_identical_voices(voice, by).values_list("pk", flat=True)[:MAX_IDENTICAL_VOICES])
+        identical = Voice.objects.select_for_update(of=("self",)).filter(
+            pk__in=identical_pks, state=Voice.State.WAITING
+        )
+        voices_by_pk |= {other.pk: other for other in identical.select_related("thread").order_by("pk")}
+    return [voices_by_pk[pk] for pk in sorted(voices_by_pk)]
 
 
 def link_own_voice_to_matter(*, voice: str, matter: str, by: Viewer, now: datetime) -> Matter:
@@ -155,11 +161,11 @@ def link_own_voice_to_matter(*, voice: str, matter: str, by: Viewer, now: dateti
     """
     with write_to_register(by=by, now=now) as writer:
         locked = lock_matter(writer, matter)
-        row = lock_voice(voice)
-        gate.require_permission(by, "own", row)
-        _require_voice_still_waiting(row)
-        _require_joinable_matter(locked, row)
-        return attach_voices_to_matter(writer, locked, [row], SELF_LINK_REASON, herself=True)
+        locked_voice = lock_voice(voice)
+        gate.require_permission(by, "own", locked_voice)
+        _require_voice_still_waiting(locked_voice)
+        _require_joinable_matter(locked, locked_voice)
+        return attach_voices_to_matter(writer, locked, [locked_voice], SELF_LINK_REASON, herself=True)
 
 
 def _require_joinable_matter(locked: MatterTransaction, voice: Voice) -> None:
@@ -189,17 +195,19 @@ def build_voice_unlink_payload(locked: MatterTransaction, voice: Voice, reason: 
     """Build the payload for unlinking a report from a matter; the deadline then counts from the oldest left."""
     state = locked.state
     payload: dict[str, Any] = {"voice": voice.thread.number, "reason": reason}
-    stay = [number for number in state.voices if number != voice.thread.number]
-    if state.round > 1 or voice.recorded_at != state.clock_start or not stay:
+    remaining = [number for number in state.voices if number != voice.thread.number]
+    if state.round > 1 or voice.recorded_at != state.clock_start or not remaining:
         return payload
-    start = Voice.objects.filter(thread__number__in=stay).earliest("recorded_at").recorded_at
+
+    start = Voice.objects.filter(thread__number__in=remaining).earliest("recorded_at").recorded_at
     payload["clock_start"] = max(start, state.clock_start).isoformat()
+
     if state.own_due is not None and state.phase in UNANSWERED:
-        row = get_matter_response_class(locked)
+        response_class = get_matter_response_class(locked)
         due = deadlines.shift_deadline_to_new_start(
             state.own_due,
-            was=compute_response_deadline(row, state.clock_start),
-            now=compute_response_deadline(row, start),
+            was=compute_response_deadline(response_class, state.clock_start),
+            now=compute_response_deadline(response_class, start),
         )
         payload["due"] = max(due, state.own_due).isoformat()
     return payload
@@ -211,21 +219,27 @@ def unlink_voice_from_matter(*, voice: str, matter: str, by: Viewer, now: dateti
         raise Refusal(_("请填写移出原因。"))
     if voice == matter:
         raise Refusal(_("该诉求是本事项的原始诉求，不能移出。可将本事项合并到其他事项。"))
+
     with write_to_register(by=by, now=now) as writer:
         locked = lock_matter(writer, matter)
-        row = lock_voice(voice)
-        gate.require_permission(by, "matter.open", row)
+        locked_voice = lock_voice(voice)
+        gate.require_permission(by, "matter.open", locked_voice)
         if Matter.objects.filter(thread__number=voice).exists():
             raise Refusal(_("该诉求是某个已合并事项的原始诉求，请通过“取消合并”整体分出。"))
-        locked.apply_entry("unlinked", build_voice_unlink_payload(locked, row, reason.strip()))
+
+        locked.apply_entry("unlinked", build_voice_unlink_payload(locked, locked_voice, reason.strip()))
         if locked.state.phase in JUDGING:
             evaluations.recompute_matter_outcome(locked)
-        undo_voice_links(locked.matter, [row], now=now)
-        row.due_at = row.cap_at_hotline_deadline(deadlines.add_time_allowance(row.recorded_at, TimeAllowance(hours=24)))
-        row.state = Voice.State.WAITING
-        row.save(update_fields=["state", "due_at"])
-        writer.add_entry(row.thread, "unlinked_from", {"matter": matter, "reason": reason.strip()})
-        writer.update_thread(row.thread, state=Voice.State.WAITING, due=row.due_at, continues_in="")
+
+        undo_voice_links(locked.matter, [locked_voice], now=now)
+        locked_voice.due_at = locked_voice.cap_at_hotline_deadline(
+            deadlines.add_time_allowance(locked_voice.recorded_at, TimeAllowance(hours=24))
+        )
+        locked_voice.state = Voice.State.WAITING
+        locked_voice.save(update_fields=["state", "due_at"])
+
+        writer.add_entry(locked_voice.thread, "unlinked_from", {"matter": matter, "reason": reason.strip()})
+        writer.update_thread(locked_voice.thread, state=Voice.State.WAITING, due=locked_voice.due_at, continues_in="")
         return locked.save_and_notify()
 
 

@@ -61,11 +61,13 @@ def parse_problem_location(text: str, *, home: Place, at_home: bool = False, doo
     `at_home` means the problem is in the speaker's home, and the speaker agrees that the unit sees the door.
     """
     if at_home:
-        known = home if home.kind == Kind.DOOR else None
-        return ProblemLocation(" ".join(part for part in ("" if known else door, text) if part), known, for_unit=True)
-    known = find_place_by_description(get_community_path(home.path), text) if text else None
-    hers = known is not None and known.kind == Kind.DOOR and known == home  # nobody is told that she lives there
-    return ProblemLocation(text, None if hers else known, for_unit=True)
+        place = home if home.kind == Kind.DOOR else None
+        return ProblemLocation(" ".join(part for part in ("" if place else door, text) if part), place, for_unit=True)
+
+    place = find_place_by_description(get_community_path(home.path), text) if text else None
+    # The speaker's own door is left out, so that nobody learns who lives there.
+    is_own_door = place is not None and place.kind == Kind.DOOR and place == home
+    return ProblemLocation(text, None if is_own_door else place, for_unit=True)
 
 
 def erase_voice_location(voice: Voice) -> None:
@@ -81,10 +83,12 @@ def set_voice_location(*, number: str, text: str, at_home: bool, by: Viewer, now
         voice = lock_voice(number)
         gate.require_permission(by, "voice.record", voice)
         require_active_voice(voice)
+
         home = voice.speaker.place if voice.speaker and voice.place.kind != Kind.DOOR else voice.place
         where = parse_problem_location(text.strip(), home=home, at_home=at_home, door=voice.address)
         if not where.words and where.place is None:
             raise Refusal(_("请填写位置。"))
+
         columns = {**where.to_voice_fields(), "lat_e7": voice.lat_e7, "lon_e7": voice.lon_e7}
         for name, value in columns.items():
             setattr(voice, name, value)
@@ -102,23 +106,27 @@ def transfer_voice_to_community(*, number: str, community: Place, text: str, by:
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)
-        home = get_community_path(voice.place_path)
+        old_community_path = get_community_path(voice.place_path)
         if voice.state != Voice.State.WAITING:
             raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.get_state_display()})
-        if community.path == home or community.kind not in COMMUNITIES:
+        if community.path == old_community_path or community.kind not in COMMUNITIES:
             raise Refusal(_("请选择其他社区或村。"))
-        fact = {"from": home, "to": community.path, "to_name": community.name, "text": text.strip()}
-        forbid_publishing_speaker_addresses(fact, Voice.objects.filter(pk=voice.pk))
-        if voice.place.path != home:
+
+        payload = {"from": old_community_path, "to": community.path, "to_name": community.name, "text": text.strip()}
+        forbid_publishing_speaker_addresses(payload, Voice.objects.filter(pk=voice.pk))
+
+        if voice.place.path != old_community_path:
             voice.address = voice.address or format_full_address(voice.place)[:200]
-        if voice.spot is None or voice.spot.kind != Kind.DOOR or voice.spot != voice.place:  # not in her own home
+        # A problem in the speaker's own home keeps its door.
+        if voice.spot is None or voice.spot.kind != Kind.DOOR or voice.spot != voice.place:
             voice.spot = find_place_by_description(community.path, voice.where) if voice.where else None
         voice.place = community
         voice.place_path = community.path
         voice.save(update_fields=TRANSFER_FIELDS)
+
         writer.update_thread(voice.thread, place_path=community.path)
-        line = writer.add_entry(voice.thread, "passed_on", fact)
+        entry = writer.add_entry(voice.thread, "passed_on", payload)
         attention.repeat_alarm_at_new_place(voice, now)
         search_index.refresh_search_index(search.VOICE, [voice.pk])
-        notifying.notify_voice_speaker(voice, line, writer)
+        notifying.notify_voice_speaker(voice, entry, writer)
     return voice

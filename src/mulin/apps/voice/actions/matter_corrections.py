@@ -37,28 +37,36 @@ from mulin.core.takedowns.masking import iter_typed_texts
 Deadlines = tuple[datetime, dict[str, date]]  # the matter's own, and the days of the commitments that move
 
 
-def _compute_raised_deadlines(state: MatterState, due: datetime, row: ResponseClass, now: datetime) -> Deadlines:
+def _compute_raised_deadlines(
+    state: MatterState, due: datetime, response_class: ResponseClass, now: datetime
+) -> Deadlines:
     """Count a more urgent class from now: a unit cannot have been late for a time that it did not know."""
-    raised = min(due, deadlines.compute_response_deadline(row, now))
+    raised = min(due, deadlines.compute_response_deadline(response_class, now))
     last_day = max(to_deadline_day(raised), to_local_date(now))
     return raised, {promise.id: last_day for promise in state.open_promises if promise.due > last_day}
 
 
 def _compute_lowered_deadlines(
-    state: MatterState, due: datetime, row: ResponseClass, last_correction: EntryData | None
+    state: MatterState, due: datetime, response_class: ResponseClass, last_correction: EntryData | None
 ) -> Deadlines:
     """Count a less urgent class from the matter's start; a promised day stands unless a raise had moved it."""
     days = {}
     lowered = due
     if last_correction is not None and parse_entry_datetime(last_correction.payload["due"]) == due:
-        facts = last_correction.payload
+        payload = last_correction.payload
         open_ids = {promise.id for promise in state.open_promises}
-        days = {name: parse_entry_date(day) for name, day in facts["was_days"].items() if name in open_ids}
-        lowered = parse_entry_datetime(facts["was_due"])
+        days = {
+            promise_id: parse_entry_date(day)
+            for promise_id, day in payload["was_days"].items()
+            if promise_id in open_ids
+        }
+        lowered = parse_entry_datetime(payload["was_due"])
 
     if state.phase in {Phase.PROMISED, Phase.PLANNED}:
         return max(due, lowered), days
-    from_start = deadlines.compute_response_deadline(row, state.clock_start) + timedelta(days=state.paused_days)
+    from_start = deadlines.compute_response_deadline(response_class, state.clock_start) + timedelta(
+        days=state.paused_days
+    )
     return max(due, from_start), {}
 
 
@@ -82,30 +90,36 @@ def correct_matter_urgency(
         correcting.require_unchanged(entries, based_on)
         require(locked.state.phase in LIVE, _("该事项不在办理中，无需更正紧急程度。"))
 
-        wrong = deadlines.get_matter_response_class(locked)
-        right = deadlines.get_response_class_on_date(klass, to_local_date(now))
-        is_raised = deadlines.compute_response_deadline(right, now) < deadlines.compute_response_deadline(wrong, now)
+        old_class = deadlines.get_matter_response_class(locked)
+        new_class = deadlines.get_response_class_on_date(klass, to_local_date(now))
+        is_raised = deadlines.compute_response_deadline(new_class, now) < deadlines.compute_response_deadline(
+            old_class, now
+        )
         if is_raised and locked.state.paused_until is not None:
             deadlines.resume_locked_matter_clock(locked, now)
 
         state = locked.state
         was_due = state.own_due or now
-        earlier = [entry for entry in entries if entry.verb == MATTER_CORRECTED and "class" in entry.payload]
+        earlier_corrections = [
+            entry for entry in entries if entry.verb == MATTER_CORRECTED and "class" in entry.payload
+        ]
         if is_raised:
-            due, days = _compute_raised_deadlines(state, was_due, right, now)
+            due, days = _compute_raised_deadlines(state, was_due, new_class, now)
         else:
-            due, days = _compute_lowered_deadlines(state, was_due, right, earlier[-1] if earlier else None)
+            due, days = _compute_lowered_deadlines(
+                state, was_due, new_class, earlier_corrections[-1] if earlier_corrections else None
+            )
 
         payload = correcting.build_correction_payload(Corrected.URGENCY, reason) | {
-            "was_class": wrong.code,
-            "was_class_from": wrong.starts_on.isoformat(),
+            "was_class": old_class.code,
+            "was_class_from": old_class.starts_on.isoformat(),
             "was_due": was_due.isoformat(),
             "was_days": {promise.id: promise.due.isoformat() for promise in state.open_promises if promise.id in days},
-            "class": right.code,
-            "class_from": right.starts_on.isoformat(),
-            "pause_days": right.pause_days,
+            "class": new_class.code,
+            "class_from": new_class.starts_on.isoformat(),
+            "pause_days": new_class.pause_days,
             "due": due.isoformat(),
-            "days": {name: day.isoformat() for name, day in days.items()},
+            "days": {promise_id: day.isoformat() for promise_id, day in days.items()},
         }
         if state.limit is not None and state.limit < due:
             payload["limit"] = state.limit.isoformat()
@@ -114,7 +128,7 @@ def correct_matter_urgency(
         locked.apply_entry(MATTER_CORRECTED, payload)
         save_commitment_dates(locked.matter, locked.state)
 
-        outdated = Notification.objects.filter(about=number, at__in=[entry.at for entry in earlier])
+        outdated = Notification.objects.filter(about=number, at__in=[entry.at for entry in earlier_corrections])
         delivery_records.expire_pending_notifications(outdated, now)
         with translation.override("zh-hans"):
             news = describe_voice_entry(locked.new_entries[-1])[0]
@@ -210,11 +224,11 @@ def correct_unit_report(
         earlier_versions = [_format_report(entries[position]) for position in step.versions]
         right = {name: keep_words_hidden(value, earlier_versions) for name, value in right.items()}
         changed = [name for name, value in right.items() if value != wrong[name]]
-        removed = [name for name in wrong.get("photos", ()) if name in remove]
+        removed = [digest for digest in wrong.get("photos", ()) if digest in remove]
         require(changed or removed or photos, _("内容没有变化。"))
         wrong_photos = _list_report_photos(locked, removed)
 
-        kept = [name for name in wrong.get("photos", ()) if name not in removed]
+        kept = [digest for digest in wrong.get("photos", ()) if digest not in removed]
         role = "after" if step.entry.verb in corrections.RESULT_EVENT_TYPES else "before"
         right = {name: right[name] for name in changed}
         right["photos"] = kept + store_public_photos(locked.matter, photos, role=role, now=now)
@@ -232,9 +246,9 @@ def correct_unit_report(
 
 def _restore_commitment_rows(locked: MatterTransaction) -> list[str]:
     """Bring the round's commitment rows back in line with the state, and return the ids of those that are open."""
-    rows = locked.matter.commitments.filter(round=locked.state.round)
+    commitments = locked.matter.commitments.filter(round=locked.state.round)
     open_ids = [promise.id for promise in locked.state.open_promises]
-    rows.filter(uuid__in=open_ids).update(delivered_at=None, dropped_at=None)
+    commitments.filter(uuid__in=open_ids).update(delivered_at=None, dropped_at=None)
 
     unpromised = Commitment.with_unpromised.filter(matter=locked.matter, round=locked.state.round, promised_at=None)
     unpromised.exclude(uuid__in=[promise.id for promise in locked.state.promises]).delete()

@@ -50,6 +50,7 @@ def clean_matter_text(*, title: str, description: str, category: str, klass: str
         raise Refusal(_("请填写标题。标题将公开，请勿包含姓名、门牌和电话。"))
     if len(title) > LONGEST_TITLE:
         raise Refusal(_("标题最多 60 个字。"))
+
     if category not in categories.get_current_category_names():
         raise Refusal(_("请选择类别。"))
     return MatterText(title, description, category, klass, clean_limited_text(where, MAX_LOCATION_LENGTH))
@@ -62,6 +63,7 @@ def create_voice_links(matter: Matter, voices: Sequence[Voice], *, by: Viewer, n
     )
     if by.grants and matter.klass == DANGER_CLASS:
         attention.end_danger_tasks([voice for voice in voices if voice.state == Voice.State.WAITING])
+
     for voice in voices:
         voice.state = Voice.State.LINKED
         voice.due_at = None
@@ -88,6 +90,7 @@ def create_matter(
     hotline_deadlines = extra_payload.pop(
         "limits", {voice.thread.number: end for voice in voices if (end := voice.hotline_limit)}
     )
+
     payload = {
         "title": text.title,
         "description": text.description,
@@ -105,6 +108,7 @@ def create_matter(
     }
     if hotline_deadlines:
         payload["limits"] = {number: end.isoformat() for number, end in hotline_deadlines.items()}
+
     forbid_naming_confidential_callers([text.title, text.description, text.where], voices)
     if repeat_speakers := speaker_marks.map_repeat_speakers(
         [number for number in numbers if number not in extra_payload.get("follow", ())]
@@ -112,6 +116,7 @@ def create_matter(
         payload["same"] = repeat_speakers
     forbid_publishing_speaker_addresses(payload, Voice.objects.filter(pk__in=[voice.pk for voice in voices]))
     opened_entry = writer.add_entry(first.thread, "opened", payload)
+
     # A matter is public, and the exact place may be a speaker's own door.
     public_place = coarsen_place_to_building(first.spot or first.place)
     writer.update_thread(first.thread, place_path=public_place.path)
@@ -132,10 +137,12 @@ def create_matter(
         clock_start=first.recorded_at,
         due_at=due,
     )
+
     search_index.index_search_texts(search.MATTER, [search.build_matter_search_text(matter)])
     if first.state == Voice.State.WAITING:
         attention.end_tasks_on_triage(first)
     create_voice_links(matter, voices, by=writer.by, now=writer.now, reason=extra_payload.get("reason", ""))
+
     locked = lock_matter(writer, first.thread.number)
     # Neither the first round nor the speaker marks have rows yet; `save_and_notify` will create them.
     locked.saved_rounds = ()

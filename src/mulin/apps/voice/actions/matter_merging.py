@@ -57,33 +57,37 @@ def _list_voices_by_number(numbers: Sequence[str]) -> list[Voice]:
     return list(Voice.objects.filter(thread__number__in=numbers).select_related("thread").order_by("pk"))
 
 
-def _forbid_merge_losing_commitment(away: MatterTransaction, home: MatterTransaction, now: datetime) -> None:
+def _forbid_merge_losing_commitment(source: MatterTransaction, target: MatterTransaction, now: datetime) -> None:
     """Refuse a merge that would hide a missed date, postpone one, or drop a commitment that a meeting resolved."""
-    state = away.state
-    other = home.state
-    into = home.matter.thread.number
-    if state.phase not in PHASES_WITH_DUE_DATE or (due := state.own_due) is None:
+    source_state = source.state
+    target_state = target.state
+    into = target.matter.thread.number
+    if source_state.phase not in PHASES_WITH_DUE_DATE or (due := source_state.own_due) is None:
         return
-    resolved = {
-        line.payload["id"]
-        for line in away.writer.list_thread_entries(away.matter.thread)
-        if _is_resolution_commitment(line)
+
+    resolved_ids = {
+        entry.payload["id"]
+        for entry in source.writer.list_thread_entries(source.matter.thread)
+        if _is_resolution_commitment(entry)
     }
-    if any(one.id in resolved for one in state.open_promises):
+    if any(promise.id in resolved_ids for promise in source_state.open_promises):
         raise Refusal(
             _("该事项有会议决定且未办结的承诺，不能合并到其他事项。可将 %(into)s 合并到本事项。") % {"into": into}
         )
-    if (other.own_due is None or due < other.own_due) and (other.phase in PHASES_WITH_DUE_DATE or due <= now):
+
+    if (target_state.own_due is None or due < target_state.own_due) and (
+        target_state.phase in PHASES_WITH_DUE_DATE or due <= now
+    ):
         raise _build_merge_delays_deadline_refusal(due, into)
 
 
-def _is_resolution_commitment(line: EntryData) -> bool:
-    return line.verb == "promised" and "resolution" in line.payload
+def _is_resolution_commitment(entry: EntryData) -> bool:
+    return entry.verb == "promised" and "resolution" in entry.payload
 
 
 def _build_merge_delays_deadline_refusal(due: datetime, into: str) -> Refusal:
-    said = _("本事项%(day)s到期，早于 %(into)s，合并后时限会推迟。请改为将 %(into)s 合并到本事项。")
-    return Refusal(said % {"day": format_short_date(to_deadline_day(due)), "into": into})
+    message = _("本事项%(day)s到期，早于 %(into)s，合并后时限会推迟。请改为将 %(into)s 合并到本事项。")
+    return Refusal(message % {"day": format_short_date(to_deadline_day(due)), "into": into})
 
 
 def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: str) -> Matter:
@@ -95,29 +99,40 @@ def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: 
         raise Refusal(_("不能合并到事项本身。"))
     if not reason.strip():
         raise Refusal(_("请填写合并原因。"))
+
     with write_to_register(by=by, now=now) as writer:
         # Lock in the order of the numbers, so that two opposite merges cannot deadlock.
-        first, second = (lock_matter(writer, name) for name in sorted((number, into)))
-        away, home = (first, second) if first.matter.thread.number == number else (second, first)
-        gate.require_permission(by, "matter.open", away.matter)
-        gate.require_permission(by, "matter.open", home.matter)
-        _forbid_merge_losing_commitment(away, home, now)
-        due = away.state.due if away.state.phase in UNANSWERED else None
-        away.apply_entry("merged", {"into": into, "reason": reason.strip()})
-        voices = _list_voices_by_number(away.state.voices)
-        follow = away.state.following
-        same = find_repeat_speakers(home, [row for row in voices if row.thread.number not in follow])
-        for row in voices:
-            facts = build_voice_link_payload(home, row, reason.strip(), same, follows=row.thread.number in follow)
-            home.apply_entry("linked", facts | build_hotline_deadline_payload(away.state.limits.get(row.thread.number)))
+        first, second = (lock_matter(writer, matter_number) for matter_number in sorted((number, into)))
+        source, target = (first, second) if first.matter.thread.number == number else (second, first)
+        gate.require_permission(by, "matter.open", source.matter)
+        gate.require_permission(by, "matter.open", target.matter)
+        _forbid_merge_losing_commitment(source, target, now)
+
+        due = source.state.due if source.state.phase in UNANSWERED else None
+        source.apply_entry("merged", {"into": into, "reason": reason.strip()})
+
+        voices = _list_voices_by_number(source.state.voices)
+        followers = source.state.following
+        repeat_speakers = find_repeat_speakers(
+            target, [voice for voice in voices if voice.thread.number not in followers]
+        )
+        for voice in voices:
+            payload = build_voice_link_payload(
+                target, voice, reason.strip(), repeat_speakers, follows=voice.thread.number in followers
+            )
+            target.apply_entry(
+                "linked", payload | build_hotline_deadline_payload(source.state.limits.get(voice.thread.number))
+            )
+
         # Checked only after linking, because an older voice may just have brought the surviving matter's deadline
         # forward.
-        if due and home.state.due and home.state.phase in UNANSWERED and due < home.state.due:
+        if due and target.state.due and target.state.phase in UNANSWERED and due < target.state.due:
             raise _build_merge_delays_deadline_refusal(due, into)
-        _move_voice_links(voices, away=away.matter, home=home.matter, by=by, now=now, reason=reason.strip())
-        assistance.carry_over_assistance(away, home)
-        away.save_and_notify()
-        return home.save_and_notify()
+
+        _move_voice_links(voices, away=source.matter, home=target.matter, by=by, now=now, reason=reason.strip())
+        assistance.carry_over_assistance(source, target)
+        source.save_and_notify()
+        return target.save_and_notify()
 
 
 def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Matter:
@@ -129,34 +144,48 @@ def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Ma
     """
     if not reason.strip():
         raise Refusal(_("请填写取消合并的原因。"))
-    with matter_transaction(number, "matter.open", by=by, now=now) as away:
-        if away.state.phase is not Phase.MERGED:
+
+    with matter_transaction(number, "matter.open", by=by, now=now) as source:
+        if source.state.phase is not Phase.MERGED:
             raise Refusal(_("该事项未被合并。"))
-        home = lock_matter(away.writer, away.state.merged_into)
-        if home.state.phase is Phase.MERGED:
+        target = lock_matter(source.writer, source.state.merged_into)
+        if target.state.phase is Phase.MERGED:
             raise Refusal(
                 _("该事项合并到 %(home)s 后，又合并到了 %(third)s。请先取消 %(home)s 的合并。")
-                % {"home": away.state.merged_into, "third": home.state.merged_into}
+                % {"home": source.state.merged_into, "third": target.state.merged_into}
             )
-        voices = [row for row in _list_voices_by_number(away.state.voices) if row.thread.number in home.state.voices]
-        for name in sorted(set(away.state.voices) - {row.thread.number for row in voices}):
-            away.apply_entry("unlinked", {"voice": name, "reason": reason.strip()})
-        judged = len(home.state.counted)
-        for row in voices:
-            home.apply_entry("unlinked", build_voice_unlink_payload(home, row, reason.strip()) | {"back_to": number})
-        _move_voice_links(voices, away=home.matter, home=away.matter, by=by, now=now, reason=reason.strip())
-        for name in (row.thread.number for row in voices):  # a hotline's deadline may have changed meanwhile
-            if (end := home.state.limits.get(name)) != away.state.limits.get(name):
-                away.apply_entry(TICKET_DUE_SET, {"voice": name, "due": end.isoformat() if end else ""})
-        due = away.state.stood_due or compute_response_deadline(get_matter_response_class(away), away.state.clock_start)
-        phase = str(away.state.stood or Phase.OPEN)
-        away.apply_entry("unmerged", {"due": due.isoformat(), "phase": phase, "reason": reason.strip()})
-        speaker_marks.update_matter_evaluator_flags(away, judge=away.state.following - home.state.following)
-        away.saved_marks = {}  # its voices are tied anew
-        if judged != len(home.state.counted) or home.state.phase in JUDGING:
-            evaluations.recompute_matter_outcome(home)
-        home.save_and_notify()
-        return away.save_and_notify()
+
+        voices = [
+            voice for voice in _list_voices_by_number(source.state.voices) if voice.thread.number in target.state.voices
+        ]
+        for voice_number in sorted(set(source.state.voices) - {voice.thread.number for voice in voices}):
+            source.apply_entry("unlinked", {"voice": voice_number, "reason": reason.strip()})
+
+        counted_before = len(target.state.counted)
+        for voice in voices:
+            target.apply_entry(
+                "unlinked", build_voice_unlink_payload(target, voice, reason.strip()) | {"back_to": number}
+            )
+        _move_voice_links(voices, away=target.matter, home=source.matter, by=by, now=now, reason=reason.strip())
+
+        for voice_number in (
+            voice.thread.number for voice in voices
+        ):  # a hotline's deadline may have changed meanwhile
+            if (end := target.state.limits.get(voice_number)) != source.state.limits.get(voice_number):
+                source.apply_entry(TICKET_DUE_SET, {"voice": voice_number, "due": end.isoformat() if end else ""})
+
+        due = source.state.stood_due or compute_response_deadline(
+            get_matter_response_class(source), source.state.clock_start
+        )
+        phase = str(source.state.stood or Phase.OPEN)
+        source.apply_entry("unmerged", {"due": due.isoformat(), "phase": phase, "reason": reason.strip()})
+        speaker_marks.update_matter_evaluator_flags(source, judge=source.state.following - target.state.following)
+        source.saved_marks = {}  # its voices have new links, which carry no marks yet
+
+        if counted_before != len(target.state.counted) or target.state.phase in JUDGING:
+            evaluations.recompute_matter_outcome(target)
+        target.save_and_notify()
+        return source.save_and_notify()
 
 
 def split_matter(
@@ -181,30 +210,44 @@ def split_matter(
     if not reason:
         raise Refusal(_("请填写拆分原因。"))
     text = clean_matter_text(title=title, description=description, category=category, klass=klass)
-    with matter_transaction(number, "matter.open", by=by, now=now) as old:
-        rows = sorted((lock_voice(name) for name in sorted({*voices})), key=lambda row: (row.recorded_at, row.pk))
-        if not rows:
+
+    with matter_transaction(number, "matter.open", by=by, now=now) as source:
+        split_voices = sorted(
+            (lock_voice(voice_number) for voice_number in sorted({*voices})),
+            key=lambda voice: (voice.recorded_at, voice.pk),
+        )
+        if not split_voices:
             raise Refusal(_("请勾选要拆分的诉求。"))
-        if Matter.objects.filter(thread__in=[row.thread_id for row in rows]).exists():
+        if Matter.objects.filter(thread__in=[voice.thread_id for voice in split_voices]).exists():
             raise Refusal(_("所选诉求中有事项的原始诉求，不能单独拆分。"))
-        follow = [row.thread.number for row in rows if row.thread.number in old.state.following]
-        for row in rows:
-            old.apply_entry("unlinked", build_voice_unlink_payload(old, row, reason))
-        first = rows[0]
-        level = old.state.level
-        new = first.thread.number
-        old.writer.add_entry(old.matter.thread, "split", {"into": new, "count": len(rows), "reason": reason})
-        undo_voice_links(old.matter, rows, now=now)
-        holder = old.matter.holder if level else get_community_committee(first.place_path)
-        more: dict[str, Any] = {"follow": follow} if follow else {}
-        more["limits"] = {name: end for name, end in old.state.limits.items() if name in voices}
-        locked = create_matter(old.writer, rows, text, holder=holder, level=level, out_of=number, reason=reason, **more)
-        for row in rows[1:]:
-            old.writer.add_entry(row.thread, "linked_to", {"matter": new})
-            old.writer.update_thread(row.thread, continues_in=new)
+
+        followers = [voice.thread.number for voice in split_voices if voice.thread.number in source.state.following]
+        for voice in split_voices:
+            source.apply_entry("unlinked", build_voice_unlink_payload(source, voice, reason))
+
+        first = split_voices[0]
+        level = source.state.level
+        new_number = first.thread.number
+        source.writer.add_entry(
+            source.matter.thread, "split", {"into": new_number, "count": len(split_voices), "reason": reason}
+        )
+        undo_voice_links(source.matter, split_voices, now=now)
+
+        holder = source.matter.holder if level else get_community_committee(first.place_path)
+        extra_payload: dict[str, Any] = {"follow": followers} if followers else {}
+        extra_payload["limits"] = {
+            voice_number: end for voice_number, end in source.state.limits.items() if voice_number in voices
+        }
+        locked = create_matter(
+            source.writer, split_voices, text, holder=holder, level=level, out_of=number, reason=reason, **extra_payload
+        )
+        for voice in split_voices[1:]:
+            source.writer.add_entry(voice.thread, "linked_to", {"matter": new_number})
+            source.writer.update_thread(voice.thread, continues_in=new_number)
         record_category_decision(locked.matter, category, by=by, now=now)
-        if old.state.phase in JUDGING:
-            recompute_matter_outcome(old)
-        old.save_and_notify()
-        publish_event(MatterOpened(new, text.title, locked.matter.place_path, now))
+
+        if source.state.phase in JUDGING:
+            recompute_matter_outcome(source)
+        source.save_and_notify()
+        publish_event(MatterOpened(new_number, text.title, locked.matter.place_path, now))
         return locked.save_and_notify()

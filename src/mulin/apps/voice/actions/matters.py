@@ -71,10 +71,12 @@ def open_matter(
             raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.get_state_display()})
         if voice.place.kind == PlaceKind.STREET:
             raise Refusal(_("该诉求尚未确定社区，请先转给所在社区或村。"))
+
         locked = create_matter(writer, [voice], text, holder=get_community_committee(voice.place_path))
         record_category_decision(locked.matter, category, suggested=suggested, by=by, now=now)
         if ask is not None:
             _apply_unit_assignment(locked, ask, message, why)
+
         # This also saves the matter and notifies its speakers.
         attach_voices_to_matter(
             writer, locked, lock_voices_to_link_together(voice, by=by, together=together, same=same), ""
@@ -87,6 +89,7 @@ def open_matter(
 def _apply_unit_assignment(locked: MatterTransaction, unit: Group, message: str, why: AssignmentReason | None) -> None:
     if not unit.answers or unit.ended_on is not None:
         raise Refusal(_("%(unit)s目前不承接事项，请选择其他单位。") % {"unit": unit.title})
+
     payload = {
         "to": str(unit.uuid),
         "to_name": unit.name,
@@ -111,9 +114,11 @@ def edit_matter_text(
     """
     if not title.strip():
         raise Refusal(_("请填写标题。标题将公开，请勿包含姓名、门牌和电话。"))
+
     with matter_transaction(number, "matter.open", by=by, now=now) as locked:
         if locked.matter.version != based_on:
             raise Changed(_("该事项已有更新。您填写的内容已保留，请核对最新内容后重新保存。"))
+
         payload = {"title": " ".join(title.split())[:60], "description": description.strip()}
         if where is not None:
             locked.matter.where = payload["where"] = clean_limited_text(where, MAX_LOCATION_LENGTH)
@@ -121,6 +126,7 @@ def edit_matter_text(
         forbid_exposing_matter_hotline_callers(locked.matter.pk, *payload.values())
         if payload["title"] != locked.matter.title:
             retracting.retitle_notifications(number, was=locked.matter.title, title=payload["title"])
+
         locked.apply_entry("edited", payload)
         locked.matter.description = description.strip()
         edited = locked.save_and_notify()
@@ -166,6 +172,7 @@ def decide_extension_request(
         payload = {"text": text.strip(), **NEAREST}
         if agreed and commitments.find_extension_requester(locked, promise) == by.ref:
             raise Refusal(_("该延期申请由您代单位提交，请由其他同事审核。"))
+
         if promise is not None:
             day = promise.wanted or locked.state.proposal or promise.due
             payload |= {"id": promise.id, "what": promise.what, "was": promise.due.isoformat(), "due": day.isoformat()}
@@ -178,10 +185,12 @@ def record_call_outcome(*, request: CallRequest, outcome: str, by: Viewer, now: 
     """Record the outcome of calling a speaker at a unit's request."""
     if not outcome.strip():
         raise Refusal(_("请填写联系结果。"))
+
     with matter_transaction(request.matter.thread.number, "voice.record", by=by, now=now) as locked:
         call_request = CallRequest.objects.select_for_update().get(pk=request.pk)
         if call_request.done_at is not None:
             raise Refusal(_("该请求已被处理。"))
+
         call_request.done_at = now
         call_request.outcome = outcome.strip()[:300]
         call_request.save(update_fields=["done_at", "outcome"])

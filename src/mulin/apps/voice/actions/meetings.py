@@ -50,12 +50,13 @@ def on_meeting_decided(event: MeetingDecided) -> None:
         return
     with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
         locked = lock_matter(writer, number)
-        fact = {"meeting": event.meeting, "text": event.disposition}
+
+        payload = {"meeting": event.meeting, "text": event.disposition}
         if locked.state.phase is Phase.MEETING:
             due = compute_response_deadline(get_matter_response_class(locked), event.at)
-            locked.apply_entry("met", {**fact, "due": due.isoformat()})
+            locked.apply_entry("met", {**payload, "due": due.isoformat()})
         else:
-            locked.apply_entry("discussed", fact)
+            locked.apply_entry("discussed", payload)
         locked.save_and_notify()
 
 
@@ -67,7 +68,8 @@ def _resolve_matter_number_after_merges(number: str) -> str:
 
 def on_meeting_remark_recorded(event: RemarkNoted) -> None:
     """Record a remark at a meeting as a voice, linked to the agenda item's matter if that is in progress."""
-    keeper = Viewer(ref=event.by, grants=(Grant("voice.record", event.place_path),))  # who keeps a meeting hears it
+    # Whoever keeps a meeting's minutes may record what is said there.
+    keeper = Viewer(ref=event.by, grants=(Grant("voice.record", event.place_path),))
     with write_to_register(by=keeper, now=event.at) as writer:
         person = Person.objects.filter(uuid=event.person).first() if event.person else None
         receipt = record_voice(
@@ -82,10 +84,13 @@ def on_meeting_remark_recorded(event: RemarkNoted) -> None:
             with_slip=False,
             source_key=f"meeting:{event.act}",
         )
+
         number = receipt.voice.thread.number
-        about = _resolve_matter_number_after_merges(event.about) if event.about else ""
-        if about and Matter.objects.filter(thread__number=about, phase__in=LIVE).exists():
-            attach_voices_to_matter(writer, lock_matter(writer, about), [lock_voice(number)], MEETING_LINK_REASON)
+        matter_number = _resolve_matter_number_after_merges(event.about) if event.about else ""
+        if matter_number and Matter.objects.filter(thread__number=matter_number, phase__in=LIVE).exists():
+            attach_voices_to_matter(
+                writer, lock_matter(writer, matter_number), [lock_voice(number)], MEETING_LINK_REASON
+            )
         publish_event(RemarkHeard(event.act, number, str(receipt.voice.words.uuid), event.at))
 
 
@@ -102,6 +107,7 @@ def on_resolution_in_force(event: ResolutionInForce) -> None:
         unit = Group.objects.get(uuid=event.unit)
         if locked.state.phase not in ANSWERING:
             return
+
         _assign_unit_named_in_resolution(locked, unit, event)
         what = _redact_address_in_resolution_duty(event, locked.matter)
         create_commitment(locked, name=event.duty, owner=unit, what=what, due=event.due, resolution=event.number)
@@ -127,45 +133,50 @@ def on_resolution_revoked(event: ResolutionRevoked) -> None:
             locked = lock_matter(writer, number)
             locked.apply_entry("discussed", {"meeting": event.meeting, "text": f"会议决议已撤销：{event.reason}"})
             locked.save_and_notify()
-    rows = Commitment.objects.filter(uuid__in=event.duties, delivered_at=None, dropped_at=None)
-    for row in rows.select_related("matter__thread").order_by("matter", "pk"):
+
+    open_commitments = Commitment.objects.filter(uuid__in=event.duties, delivered_at=None, dropped_at=None)
+    for commitment in open_commitments.select_related("matter__thread").order_by("matter", "pk"):
         with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
-            locked = lock_matter(writer, row.matter.thread.number)
+            locked = lock_matter(writer, commitment.matter.thread.number)
             state = locked.state
-            name = str(row.uuid)
-            if state.phase is Phase.PROMISED and any(one.id == name for one in state.open_promises):
+            commitment_id = str(commitment.uuid)
+            if state.phase is Phase.PROMISED and any(promise.id == commitment_id for promise in state.open_promises):
                 due = compute_response_deadline(get_matter_response_class(locked), event.at).isoformat()
-                locked.apply_entry("released", {"id": name, "what": row.what, "resolution": event.number, "due": due})
-                rows.filter(pk=row.pk).update(dropped_at=event.at)
+                locked.apply_entry(
+                    "released", {"id": commitment_id, "what": commitment.what, "resolution": event.number, "due": due}
+                )
+                open_commitments.filter(pk=commitment.pk).update(dropped_at=event.at)
                 locked.save_and_notify()
 
 
 def list_reporters_of_agenda_matters(topics: AgendaTopics) -> Iterator[Recipient]:
     """Yield, as notification recipients, the residents whose reports or matters are on a meeting's agenda."""
-    homes = {number: _resolve_matter_number_after_merges(number) for number in topics.numbers}
-    if matters := [home for home in homes.values() if home]:
-        behind = notifying.ACTIVE_VOICES.filter(links__matter__thread__number__in=matters, links__undone_at=None)
+    matter_numbers = {number: _resolve_matter_number_after_merges(number) for number in topics.numbers}
+    if matters := [matter_number for matter_number in matter_numbers.values() if matter_number]:
+        linked_voices = notifying.ACTIVE_VOICES.filter(links__matter__thread__number__in=matters, links__undone_at=None)
         yield from (
             Recipient(draft, notifying.APP, follows_matter=True)
-            for draft in notifying.build_speaker_notification_drafts(behind)
+            for draft in notifying.build_speaker_notification_drafts(linked_voices)
         )
-    if others := [number for number, home in homes.items() if not home]:
-        alone = notifying.ACTIVE_VOICES.filter(thread__number__in=others)
-        yield from (Recipient(draft, notifying.APP) for draft in notifying.build_speaker_notification_drafts(alone))
+    if voice_numbers := [number for number, matter_number in matter_numbers.items() if not matter_number]:
+        unlinked_voices = notifying.ACTIVE_VOICES.filter(thread__number__in=voice_numbers)
+        yield from (
+            Recipient(draft, notifying.APP) for draft in notifying.build_speaker_notification_drafts(unlinked_voices)
+        )
 
 
 def _assign_unit_named_in_resolution(locked: MatterTransaction, unit: Group, event: ResolutionInForce) -> None:
     """Assign a matter to the unit named in a resolution, unless the matter already has commitments."""
     if locked.state.phase is Phase.PROMISED or locked.state.holder == event.unit:
         return
-    fact = {
+    payload = {
         "to": event.unit,
         "to_name": unit.name,
         "level": unit.level,
         "text": "",
         "why": build_meeting_assignment_reason(event.number),
     }
-    locked.apply_entry("asked", fact)
+    locked.apply_entry("asked", payload)
 
 
 def on_commitment_appraised(event: CommitmentAppraised) -> None:
@@ -174,37 +185,40 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
     The voice's recorder cannot enter it, nor can the staff of a unit that held the matter or made a
     commitment on it; in those cases somebody else calls the speaker.
     """
-    home = _resolve_matter_number_after_merges(event.number)
-    if not home:
+    matter_number = _resolve_matter_number_after_merges(event.number)
+    if not matter_number:
         return
+
     with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
-        locked = lock_matter(writer, home)
+        locked = lock_matter(writer, matter_number)
         evaluations.forbid_evaluation_by_answer_recorder(event.by, locked)
-        wrote = any(ref in locked.state.writers for ref in event.logins)
-        if wrote or is_person_in_responsible_unit(event.person, locked.matter, locked.state):
+        recorded_answer = any(ref in locked.state.writers for ref in event.logins)
+        if recorded_answer or is_person_in_responsible_unit(event.person, locked.matter, locked.state):
             raise Refusal(_("此人在承办单位工作，或曾代该单位登记答复，不能参加评议。"))
     if not event.person:
         return
+
     voices = Voice.objects.filter(
         speaker__uuid=event.person,
         state=Voice.State.LINKED,
         links__undone_at=None,
-        links__matter__thread__number=home,
+        links__matter__thread__number=matter_number,
     )
-    for place, voice in enumerate(voices.select_related("thread", "speaker").order_by("pk")):
-        if place:  # her voice before this one may have been judged
+    for index, voice in enumerate(voices.select_related("thread", "speaker").order_by("pk")):
+        if index:  # reload the state: the person's previous voice may just have been evaluated
             with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
-                locked = lock_matter(writer, home)
+                locked = lock_matter(writer, matter_number)
+
         state = locked.state
         number = voice.thread.number
-        barred = voice.recorded_by == event.by or state.owners & set(event.groups)
-        over = state.window_ends is None or event.at >= state.window_ends
-        said = number in state.judged or state.get_speaker_key(number) in state.counted
+        is_barred = voice.recorded_by == event.by or state.owners & set(event.groups)
+        is_window_over = state.window_ends is None or event.at >= state.window_ends
+        has_evaluated = number in state.judged or state.get_speaker_key(number) in state.counted
         if (
             state.phase not in JUDGING
-            or said
-            or over
-            or barred
+            or has_evaluated
+            or is_window_over
+            or is_barred
             or is_speaker_in_responsible_unit(voice, locked.matter, state)
         ):
             continue
@@ -242,6 +256,7 @@ def on_election_pledge_made(event: PledgeMade) -> None:
         ref=event.by,
         grants=tuple(Grant(verb, group.place_path) for verb in ("voice.record", "voice.read", "matter.open")),
     )
+
     with write_to_register(by=by, now=event.at) as writer:
         receipt = record_voice(
             by=by,
@@ -253,6 +268,7 @@ def on_election_pledge_made(event: PledgeMade) -> None:
             with_slip=False,
             source_key=f"pledge:{event.pledge}",
         )
+
         number = receipt.voice.thread.number
         open_matter(
             number=number,
@@ -264,6 +280,7 @@ def on_election_pledge_made(event: PledgeMade) -> None:
             by=by,
             now=event.at,
         )
+
         locked = lock_matter(writer, number)
         create_commitment(locked, name=event.pledge, owner=owner, what=event.what, due=event.due)
         locked.save_and_notify()

@@ -40,7 +40,7 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.records.writing import EntryData, RegisterWriter
 
 APP = "voice"
-ASSESSMENT = kinds.NotificationKind("voice.assessment", at_once=True)  # a weekly digest would use up her days to answer
+ASSESSMENT = kinds.NotificationKind("voice.assessment", at_once=True)  # a weekly digest would use up the days to answer
 OPENS_ASSESSMENT = frozenset({"delivered", "explained"})
 ENDS_ASSESSMENT = frozenset({"settled", "reopened"})
 # Tells a speaker who was notified late, or never, that a closed matter can still be evaluated.
@@ -97,10 +97,10 @@ def _build_notification_details(
 
 def build_speaker_notification_drafts(voices: Iterable[Voice]) -> list[Addressee]:
     """Build one notification draft per speaker, under that speaker's first voice, so nobody is notified twice."""
-    rows = sorted(voices, key=lambda voice: voice.pk)
-    people_by_voice = map_voices_to_people(rows)
+    ordered_voices = sorted(voices, key=lambda voice: voice.pk)
+    people_by_voice = map_voices_to_people(ordered_voices)
     drafts: dict[object, Addressee] = {}
-    for voice in rows:
+    for voice in ordered_voices:
         person = (
             people_by_voice[voice.pk][0] if len(people_by_voice[voice.pk]) == 1 and not voice.confidential else None
         )
@@ -121,7 +121,7 @@ def _map_voices_to_links(voices: Iterable[Voice]) -> dict[str, str]:
 def _ask_speakers_to_evaluate(
     matter: Matter, voices: Sequence[Voice], text: str, details: MessageDetails, now: datetime
 ) -> None:
-    """Queue the request to evaluate, for each speaker with the link that opens her own list."""
+    """Queue the request to evaluate, for each speaker with the link that opens their own list."""
     links = _map_voices_to_links(voices)
     messages = []
     for draft in build_speaker_notification_drafts(voices):
@@ -137,12 +137,12 @@ def _list_matter_voices(matter: int) -> list[Voice]:
 
 def remove_evaluation_requests(rows: Sequence[Notification]) -> None:
     """Remove the request to evaluate from unsent notifications, keeping the unit's report in them."""
-    for row in rows:
+    for notification in rows:
         for request in REQUESTS:
-            row.text = row.text.replace(request, "")
-        if "news" in row.short:
+            notification.text = notification.text.replace(request, "")
+        if "news" in notification.short:
             for request in (SHORT_REQUEST, *REQUESTS):
-                row.short["news"] = row.short["news"].replace(request, "")
+                notification.short["news"] = notification.short["news"].replace(request, "")
     Notification.objects.bulk_update(rows, ["text", "short"])
 
 
@@ -167,6 +167,7 @@ def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: da
     }
     voices = ACTIVE_VOICES.filter(thread__number__in=deadlines).defer(None)
     links = _map_voices_to_links(voices)
+
     messages = []
     for draft in build_speaker_notification_drafts(
         voice for voice in voices if not is_speaker_in_responsible_unit(voice, matter, state)
@@ -186,19 +187,19 @@ def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: da
 
 
 def _find_speakers_who_said_so(matter: Matter, announced: Sequence[EntryData], writer: RegisterWriter) -> set[str]:
-    """Return the reports of the speaker whose word has just decided a round her way: the news would be her own."""
+    """Return the reports of the speaker whose own answer has just decided a round, and who needs no news of it."""
     verdict = announced[-1]
     if len(announced) > 1 or verdict.verb not in ENDS_ASSESSMENT:
         return set()
 
     entries = list(writer.list_thread_entries(matter.thread))
-    words = [entry for entry in entries if entry.verb in {"judged", "said_again"} and entry.at == verdict.at]
-    if not words or bool(words[-1].payload.get("solved")) == (verdict.verb == "reopened"):
+    answers = [entry for entry in entries if entry.verb in {"judged", "said_again"} and entry.at == verdict.at]
+    if not answers or bool(answers[-1].payload.get("solved")) == (verdict.verb == "reopened"):
         return set()
 
     state = compute_matter_state_from_entries(entries)
     assert state is not None  # noqa: S101  a matter with a verdict has been opened
-    speaker = state.get_speaker_key(words[-1].payload["voice"])
+    speaker = state.get_speaker_key(answers[-1].payload["voice"])
     return {number for number in state.voices if state.get_speaker_key(number) == speaker}
 
 
@@ -207,12 +208,14 @@ def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer:
     announced = [entry for entry in entries if entry.verb not in SILENT_EVENT_TYPES]
     if not announced:
         return
+
     event_types = {entry.verb for entry in announced}
     if event_types & ENDS_ASSESSMENT:
         unsent = Notification.objects.filter(ASKS_TO_EVALUATE, about=matter.thread.number, done_at=None)
         remove_evaluation_requests(list(unsent))
     if "reopened" in event_types:
         delivery_records.expire_pending_notifications(_list_late_evaluation_invitations(matter), writer.now)
+
     voices = _list_matter_voices(matter.pk)
     followers = following.list_thread_followers(matter.thread.number) if matter.thread.public else []
     if not voices and not followers:
@@ -231,8 +234,8 @@ def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer:
     speakers = build_speaker_notification_drafts(voices)
     if event_types & OPENS_ASSESSMENT and not has_open_work:
         text += ASK_IF_ACCEPTED if "explained" in event_types else ASK_IF_SOLVED
-        asking = _build_notification_details(steps, matter.title, link, SHORT_REQUEST)
-        _ask_speakers_to_evaluate(matter, voices, text, asking, writer.now)
+        request_details = _build_notification_details(steps, matter.title, link, SHORT_REQUEST)
+        _ask_speakers_to_evaluate(matter, voices, text, request_details, writer.now)
     else:
         informed = _find_speakers_who_said_so(matter, announced, writer)
         uninformed = [draft for draft in speakers if draft.number not in informed]
@@ -241,14 +244,14 @@ def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer:
         )
 
     speaker_people = {draft.person for draft in speakers}
-    others = [
+    follower_drafts = [
         direct_recipients.build_person_addressee(follower) for follower in followers if follower not in speaker_people
     ]
     notifications.queue_notifications(
         app=direct_recipients.APP,
         about=matter.thread.number,
         text=_write_notification_text(f"您关注的“{matter.title}”", steps),
-        drafts=others,
+        drafts=follower_drafts,
         now=writer.now,
         details=details,
     )
@@ -273,13 +276,13 @@ def notify_voice_speaker(voice: Voice, entry: EntryData, writer: RegisterWriter)
 
 def get_speaker_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return the name, address and phone number of each voice's speaker, by voice number."""
-    rows = Voice.objects.filter(thread__number__in=list(numbers)).select_related("thread", "speaker", "place")
+    voices = Voice.objects.filter(thread__number__in=list(numbers)).select_related("thread", "speaker", "place")
     return {
-        row.thread.number: Contact(
-            name=row.listed_name or _("匿名"),
-            door=(row.speaker or row).place.title,
-            phone=row.telephone,
-            subject=row.speaker.uuid if row.speaker else row.uuid,
+        voice.thread.number: Contact(
+            name=voice.listed_name or _("匿名"),
+            door=(voice.speaker or voice).place.title,
+            phone=voice.telephone,
+            subject=voice.speaker.uuid if voice.speaker else voice.uuid,
         )
-        for row in rows.select_related("speaker__place")
+        for voice in voices.select_related("speaker__place")
     }

@@ -48,8 +48,8 @@ class Open311Request:
         if self.words.strip():
             return self.words
         lines = [
-            f"{ask}：{answer}"
-            for ask, answer in describe_service_attributes(get_open311_service(self.service_code), self.answers)
+            f"{question}：{answer}"
+            for question, answer in describe_service_attributes(get_open311_service(self.service_code), self.answers)
         ]
         return "\n".join([categories.get_category_name(self.service_code), *lines])
 
@@ -73,8 +73,9 @@ def record_open311_request(*, sent: Open311Request, key: ApiKey, now: datetime) 
     by = Viewer(ref=key.ref, name=key.name)
     source = hashlib.sha256(f"{key.uuid} {sent.print}".encode()).hexdigest()
     # Identical posts older than the window are counted into the form token, so a later one is a new voice.
-    before = Voice.objects.filter(source_key=source, recorded_at__lte=now - DUPLICATE_WINDOW).count()
-    known = sent.place if sent.place.path != get_community_path(sent.place.path) else None
+    earlier_count = Voice.objects.filter(source_key=source, recorded_at__lte=now - DUPLICATE_WINDOW).count()
+    spot = sent.place if sent.place.path != get_community_path(sent.place.path) else None
+
     with write_to_register(by=by, now=now):
         receipt = intake.record_voice(
             by=by,
@@ -82,13 +83,13 @@ def record_open311_request(*, sent: Open311Request, key: ApiKey, now: datetime) 
             words=sent.said,
             channel=Channel.OPEN311,
             place=coarsen_place_to_building(sent.place),
-            where=ProblemLocation(sent.address[:MAX_LOCATION_LENGTH], known, sent.point, for_unit=True),
+            where=ProblemLocation(sent.address[:MAX_LOCATION_LENGTH], spot, sent.point, for_unit=True),
             kind=VoiceKind.COMPLAINT,
             speaker=Speaker(name=sent.name, phone=sent.phone),
             source_key=source,
-            key=f"311:{source}:{before}",
+            key=f"311:{source}:{earlier_count}",
         )
-        _row, new = Posted.objects.get_or_create(
+        _posted, created = Posted.objects.get_or_create(
             voice=receipt.voice,
             defaults={
                 "key": key,
@@ -101,4 +102,4 @@ def record_open311_request(*, sent: Open311Request, key: ApiKey, now: datetime) 
                 "attributes": json.dumps(sent.answers, ensure_ascii=False) if sent.answers else "",
             },
         )
-    return receipt, new
+    return receipt, created

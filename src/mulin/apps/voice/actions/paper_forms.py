@@ -42,6 +42,7 @@ def create_coded_paper_forms(
         raise Refusal(_("每次可打印 1 到 %(most)s 张。") % {"most": MAX_SHEETS_PER_RUN})
     if not by.can("voice.record", place.path):
         raise Http404
+
     return Sheet.objects.bulk_create(
         Sheet(
             code=canon.compute_check_code(secrets.token_hex(32), CODE_LENGTH, 4),
@@ -71,6 +72,7 @@ def process_paper_form_once(*, code: str, act: Callable[[Sheet], str], by: Viewe
             raise Http404
         if sheet.typed_at is not None:
             raise Typed(sheet.number)
+
         sheet.number = act(sheet)
         sheet.typed_at = now
         sheet.typed_by = by.ref

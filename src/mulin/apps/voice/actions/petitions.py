@@ -41,11 +41,11 @@ def _notify_petitioner(voice: Voice, text: str, now: datetime) -> None:
 
 
 def _clean_recused_staff(voice: Voice, refs: Iterable[str], now: datetime) -> str:
-    named = set(refs)
+    recused = set(refs)
     handlers = queries.list_staff_with_permission(voice, queries.HANDLE_PERMISSION, to_local_date(now))
     # At least one member of the office must remain to handle the petition.
-    require(not handlers or handlers.keys() - named, _("街道办人员不能全部回避，否则无人办理。请转上一级信访部门。"))
-    return " ".join(sorted(named))
+    require(not handlers or handlers.keys() - recused, _("街道办人员不能全部回避，否则无人办理。请转上一级信访部门。"))
+    return " ".join(sorted(recused))
 
 
 def receive_petition(*, number: str, by: Viewer, now: datetime, aside: Sequence[str] = ()) -> Petition:
@@ -57,6 +57,7 @@ def receive_petition(*, number: str, by: Viewer, now: datetime, aside: Sequence[
             voice.state == Voice.State.WAITING,
             _("该诉求已处理：%(state)s。") % {"state": voice.get_state_display()},
         )
+
         day = to_local_date(voice.heard_at)
         state = rules.compute_petition_state_from_entries(
             [
@@ -67,6 +68,7 @@ def receive_petition(*, number: str, by: Viewer, now: datetime, aside: Sequence[
                 )
             ]
         )
+
         voice.state = Voice.State.REFERRED
         voice.due_at = None
         voice.save(update_fields=["state", "due_at"])
@@ -80,20 +82,20 @@ def receive_petition(*, number: str, by: Viewer, now: datetime, aside: Sequence[
 def _lock_petition(number: str, by: Viewer) -> Petition:
     """Lock a petition by locking its underlying report (voice), and check the permission to handle it."""
     voice = lock_voice(number)
-    row = get_object_or_404(Petition, voice=voice)
-    row.voice = voice
-    gate.require_permission(by, queries.HANDLE_PERMISSION, row)
+    petition = get_object_or_404(Petition, voice=voice)
+    petition.voice = voice
+    gate.require_permission(by, queries.HANDLE_PERMISSION, petition)
     require_active_voice(voice)
-    return row
+    return petition
 
 
-def _apply_petition_entry(writer: RegisterWriter, row: Petition, verb: str, fact: dict[str, Any]) -> None:
-    writer.add_entry(row.voice.thread, verb, fact)
-    state = rules.compute_petition_state_from_entries(writer.list_thread_entries(row.voice.thread))
-    row.stage = state.stage
-    row.due_on = state.due_on
-    row.save(update_fields=["stage", "due_on"])
-    writer.update_thread(row.voice.thread)
+def _apply_petition_entry(writer: RegisterWriter, petition: Petition, verb: str, payload: dict[str, Any]) -> None:
+    writer.add_entry(petition.voice.thread, verb, payload)
+    state = rules.compute_petition_state_from_entries(writer.list_thread_entries(petition.voice.thread))
+    petition.stage = state.stage
+    petition.due_on = state.due_on
+    petition.save(update_fields=["stage", "due_on"])
+    writer.update_thread(petition.voice.thread)
 
 
 def issue_petition_letter(
@@ -114,19 +116,21 @@ def issue_petition_letter(
     with write_to_register(by=by, now=now) as writer:
         if idempotency.claim_form_token(key, now=now) is not None:
             return
-        row = _lock_petition(number, by)
+        petition = _lock_petition(number, by)
+
         require(
             verb == rules.ACCEPTED or (text.strip() and authority.strip()),
             _("请填写理由或处理意见，以及有关机关或负责人。"),
         )
-        fact = {
+
+        payload = {
             "text": store_sealed_text(text.strip())[1],
             "authority": authority.strip(),
             "days": days,
             "sender": get_subdistrict_office().name,
         }
-        _apply_petition_entry(writer, row, verb, fact)
-        _notify_petitioner(row.voice, "街道办有一份文书将送达给您，也可凭回执查看。", now)
+        _apply_petition_entry(writer, petition, verb, payload)
+        _notify_petitioner(petition.voice, "街道办有一份文书将送达给您，也可凭回执查看。", now)
 
 
 def record_petition_letter_delivery(
@@ -144,10 +148,10 @@ def recuse_petition_staff(*, number: str, aside: Sequence[str], by: Viewer, now:
     No entry is written: the register is public, and the recusal may identify the accused.
     """
     with transaction.atomic():
-        row = _lock_petition(number, by)
+        petition = _lock_petition(number, by)
         require(aside, _("请选择回避人员。"))
-        row.aside = _clean_recused_staff(row.voice, [*row.aside.split(), *aside], now)
-        row.save(update_fields=["aside"])
+        petition.aside = _clean_recused_staff(petition.voice, [*petition.aside.split(), *aside], now)
+        petition.save(update_fields=["aside"])
 
 
 def set_petition_time_limits(
@@ -156,11 +160,12 @@ def set_petition_time_limits(
     """Set local time limits for petitions from a date on; the row, not an entry, records who set them and when."""
     if not by.can_somewhere(VERB):
         raise Http404
-    for days, most in zip(limits, rules.STATUTORY, strict=True):
+    for days, statutory_days in zip(limits, rules.STATUTORY, strict=True):
         require(
-            days <= most,
-            _("%(days)s 天超过了条例规定的 %(most)s 天，本地期限只能缩短。") % {"days": days, "most": most},
+            days <= statutory_days,
+            _("%(days)s 天超过了条例规定的 %(most)s 天，本地期限只能缩短。") % {"days": days, "most": statutory_days},
         )
+
     require(source.strip(), _("请填写依据（相关规定或决定）。"))
     require(starts_on >= to_local_date(now), _("生效日期不能早于今天。"))
     return PetitionRule.objects.create(

@@ -29,7 +29,7 @@ class Photo:
 
 def read_uploaded_photos(data: Mapping[str, Any]) -> list[Photo]:
     """Return the photos in a form's cleaned data."""
-    return [Photo(one.read()) for one in data.get("photos", ())]
+    return [Photo(upload.read()) for upload in data.get("photos", ())]
 
 
 def store_resident_photos(thread: Thread, photos: Sequence[Photo], *, role: str, now: datetime) -> dict[str, list[str]]:
@@ -41,23 +41,24 @@ def store_resident_photos(thread: Thread, photos: Sequence[Photo], *, role: str,
         One cannot be kept.
     """
     if len(photos) > MAX_PHOTOS:
-        said = ngettext("每次最多上传 %(n)s 张照片。", "每次最多上传 %(n)s 张照片。", MAX_PHOTOS)
-        raise Refusal(said % {"n": MAX_PHOTOS})
-    kept = [
+        message = ngettext("每次最多上传 %(n)s 张照片。", "每次最多上传 %(n)s 张照片。", MAX_PHOTOS)
+        raise Refusal(message % {"n": MAX_PHOTOS})
+
+    stored = [
         attachments.create_attachment(thread, photo.data, role=role, audience=Attachment.STAFF, now=now)
         for photo in photos
     ]
-    return {"photos": [row.sha256 for row in kept]} if kept else {}
+    return {"photos": [attachment.sha256 for attachment in stored]} if stored else {}
 
 
 def delete_resident_attachments(voice: Voice, *, by: Viewer, now: datetime) -> None:
     """Remove every photo and recording that was sent with a voice."""
-    for row in (
+    for attachment in (
         voice.thread.attachments.filter(role__in=[*RESIDENT_PHOTO_ROLES, *RECORDING_ROLES, REPLACED_PHOTO])
         .select_related("thread")
         .order_by("pk")
     ):
-        attachments.delete_attachment(row, by=by, now=now)
+        attachments.delete_attachment(attachment, by=by, now=now)
 
 
 def store_public_photos(matter: Matter, photos: Sequence[Photo], *, role: str, now: datetime) -> list[str]:
@@ -73,4 +74,4 @@ def store_public_photos(matter: Matter, photos: Sequence[Photo], *, role: str, n
         )
         for photo in photos
     ]
-    return [row.sha256 for row in stored]
+    return [attachment.sha256 for attachment in stored]

@@ -89,9 +89,11 @@ def save_matter_state(
         matter.holder = changed["holder"] = Group.objects.get(uuid=state.holder)
     matter.version += 1
     matter.save(update_fields=[*changed, "description", "version"])
+
     save_matter_rounds(matter, (round_state for round_state in state.rounds if round_state not in saved_rounds))
     if len(state.rounds) < len(saved_rounds):  # a reopening was undone
         Round.objects.filter(matter=matter, number__gt=state.round).delete()
+
     thread: Thread = matter.thread
     writer.update_thread(
         thread,
@@ -108,19 +110,21 @@ def save_matter_state(
 
 def save_commitment_dates(matter: Matter, state: rules.MatterState) -> None:
     """Copy the dates of the current round's commitments from the state to their rows."""
-    rows = {str(row.uuid): row for row in Commitment.objects.filter(matter=matter, round=state.round)}
+    commitments_by_id = {
+        str(commitment.uuid): commitment for commitment in Commitment.objects.filter(matter=matter, round=state.round)
+    }
     for promise in state.promises:
-        row = rows[promise.id]
+        commitment = commitments_by_id[promise.id]
         days = (promise.due, promise.first, promise.wanted)
-        if (row.due_on, row.first_on, row.wanted_on) != days:
-            row.due_on, row.first_on, row.wanted_on = days
-            row.save(update_fields=["due_on", "first_on", "wanted_on"])
+        if (commitment.due_on, commitment.first_on, commitment.wanted_on) != days:
+            commitment.due_on, commitment.first_on, commitment.wanted_on = days
+            commitment.save(update_fields=["due_on", "first_on", "wanted_on"])
 
 
-def _round_row_matches_replayed_state(row: Round, round_state: RoundState) -> bool:
+def _round_row_matches_replayed_state(stored_round: Round, round_state: RoundState) -> bool:
     expected = build_matter_round_db_values(round_state)
-    return str(row.unit.uuid) == round_state.unit and all(
-        getattr(row, name) == value for name, value in expected.items()
+    return str(stored_round.unit.uuid) == round_state.unit and all(
+        getattr(stored_round, name) == value for name, value in expected.items()
     )
 
 
@@ -132,34 +136,48 @@ def find_projection_mismatches(matter: Matter, state: rules.MatterState) -> Iter
             yield f"{name} 记着 {stored!s}，台账算出 {value!s}"
     if str(matter.holder.uuid) != state.holder:
         yield f"holder 记着 {matter.holder.name}"
-    stored = {row.number: row for row in matter.rounds.all()}
+
+    stored = {stored_round.number: stored_round for stored_round in matter.rounds.all()}
     round_states = {round_state.number: round_state for round_state in state.rounds}
     if stored.keys() != round_states.keys() or not all(
         _round_row_matches_replayed_state(stored[number], round_state) for number, round_state in round_states.items()
     ):
         yield "各轮的答复、评议或日子"
-    current = (row for row in matter.commitments.all() if row.round == state.round)
-    current = (row for row in current if not (row.dropped_at and str(row.uuid) in state.released))
+
+    current = (commitment for commitment in matter.commitments.all() if commitment.round == state.round)
+    current = (
+        commitment for commitment in current if not (commitment.dropped_at and str(commitment.uuid) in state.released)
+    )
     stored_promises = {
-        (str(row.uuid), row.due_on, row.first_on, row.wanted_on, row.delivered_at is not None) for row in current
+        (
+            str(commitment.uuid),
+            commitment.due_on,
+            commitment.first_on,
+            commitment.wanted_on,
+            commitment.delivered_at is not None,
+        )
+        for commitment in current
     }
     if stored_promises != {
         (promise.id, promise.due, promise.first, promise.wanted, promise.delivered) for promise in state.promises
     }:
         yield "承诺的条数、日子或办完的记录"
-    assisting = {str(row.unit.uuid): row.done for row in matter.assistance.all()}
+
+    assisting = {str(assistance.unit.uuid): assistance.done for assistance in matter.assistance.all()}
     if assisting != {unit: part.done for unit, part in state.assistants.items()}:
         yield "协办单位"
 
 
 def backfill_matter_rounds(*, using: str, **_kwargs: Any) -> None:
     """Create the rounds of matters from before rounds were stored, from their entries; runs after migrations."""
-    rows = Matter.objects.using(using).filter(rounds=None).select_related("holder")
-    matters_by_thread = {matter.thread_id: matter for matter in rows}
+    matters = Matter.objects.using(using).filter(rounds=None).select_related("holder")
+    matters_by_thread = {matter.thread_id: matter for matter in matters}
     if not matters_by_thread:
         return
+
     groups = {str(group.uuid): group for group in Group.objects.using(using)}
     entries = Entry.objects.using(using).filter(thread__matter__rounds=None, thread__matter__isnull=False)
+
     new_rounds = []
     for thread_id, thread_entries in group_entries_by_thread(entries):
         state = rules.compute_matter_state_from_entries(thread_entries)

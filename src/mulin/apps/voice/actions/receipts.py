@@ -69,6 +69,7 @@ def issue_receipt(writer: RegisterWriter, voice: Voice, *, key: str, reason: str
         writer.add_entry(
             voice.thread, "slip_issued", {"again": bool(voice.slip_mac), "reason": reason}, on_behalf_of=""
         )
+
     voice.slip_mac = mac
     voice.slip_printed_at = writer.now
     voice.save(update_fields=["slip_mac", "slip_printed_at"])
@@ -87,6 +88,7 @@ def issue_receipts_for_printing(
         unique_numbers = list(dict.fromkeys(numbers))
         # Evaluated only to take the locks, in the order of the primary keys.
         list(Thread.objects.select_for_update().filter(number__in=unique_numbers).order_by("pk"))
+
         voices_by_number = {
             voice.thread.number: voice
             for voice in Voice.objects.filter(thread__number__in=unique_numbers).select_related(
@@ -94,6 +96,7 @@ def issue_receipts_for_printing(
             )
             if gate.has_permission(by, "voice.record", voice)
         }
+
         receipts = [
             issue_receipt(writer, voices_by_number[number], key=key, reason=reason)
             for number in unique_numbers

@@ -51,43 +51,49 @@ def store_audio_recording(thread: Thread, recording: ValidatedRecording | None, 
     """Attach a recording to a voice's thread. Call this after the last refusal: a rollback leaves the file."""
     if recording is None:
         return
+
     name = uuid.uuid4()
-    file = _store_recording_file(name, recording, audio.SUFFIXES[recording.content_type])
-    Attachment.objects.create(uuid=name, thread=thread, role=role, audience=Attachment.WORDS, at=now, **file)
+    file_fields = _store_recording_file(name, recording, audio.SUFFIXES[recording.content_type])
+    Attachment.objects.create(uuid=name, thread=thread, role=role, audience=Attachment.WORDS, at=now, **file_fields)
     jobs.enqueue_job(CONVERT, by=SYSTEM, now=now, facts={"recording": str(name)})
 
 
 def _convert_recording_to_aac(work: JobRun) -> None:
     """Convert a stored recording to AAC, keeping the row's uuid, since a restore treats a missing uuid as erased."""
-    row = Attachment.objects.select_related("thread").filter(uuid=work.facts["recording"]).first()
-    if row is None or work.cursor.get("converted"):
+    attachment = Attachment.objects.select_related("thread").filter(uuid=work.facts["recording"]).first()
+    if attachment is None or work.cursor.get("converted"):
         return
+
     with work.keep_lease_alive():
-        original = storage.read_file(row.path)
+        original = storage.read_file(attachment.path)
         converted = None if original is None else audio.convert_to_aac(original)
     if converted is None:
         return
+
     with work.step(converted=True), write_to_register(by=SYSTEM, now=work.now()) as writer:
-        lock_voice(row.thread.number)  # an erasure holds this lock too
-        there = Attachment.objects.filter(pk=row.pk)
-        if there.exists():
-            there.update(**_store_recording_file(row.uuid, converted, ".aac.m4a"))
+        lock_voice(attachment.thread.number)  # an erasure holds this lock too
+        still_stored = Attachment.objects.filter(pk=attachment.pk)
+        if still_stored.exists():
+            still_stored.update(**_store_recording_file(attachment.uuid, converted, ".aac.m4a"))
             writer.add_entry(
-                row.thread, "recording_converted", {"was": row.sha256, **build_recording_payload(converted)}
+                attachment.thread,
+                "recording_converted",
+                {"was": attachment.sha256, **build_recording_payload(converted)},
             )
-            file_removal.delete_files_on_commit(row.path, now=work.now())
+            file_removal.delete_files_on_commit(attachment.path, now=work.now())
 
 
 def verify_recording_hashes() -> Iterator[Finding]:
     """Yield a finding for each recording whose hash differs from its row's or is in no register entry."""
     rows = list(Attachment.objects.filter(role__in=RECORDING_ROLES).values_list("thread__number", "path", "sha256"))
-    naming = Entry.objects.filter(payload__contains='"recording":"').values_list("payload", flat=True)
-    named = {json.loads(payload).get("recording") for payload in naming.iterator()} if rows else set()
+    payloads = Entry.objects.filter(payload__contains='"recording":"').values_list("payload", flat=True)
+    registered_hashes = {json.loads(payload).get("recording") for payload in payloads.iterator()} if rows else set()
+
     for number, path, digest in rows:
         data = storage.read_file(path)
         if data is None:  # converted or erased meanwhile; a restore names files that are missing
             continue
-        if hashlib.sha256(data).hexdigest() != digest or digest not in named:
+        if hashlib.sha256(data).hexdigest() != digest or digest not in registered_hashes:
             yield Finding(number, "录音和台账不一致")
 
 

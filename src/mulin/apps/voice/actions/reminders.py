@@ -22,9 +22,10 @@ def _record_reminder_or_supervision(
         if locked.is_replay:
             return locked.matter
         require(text.strip(), _("请填写内容，承办单位和反映人均可查看。"))
+
         holder = locked.matter.holder
-        fact = {"text": text.strip(), "to": str(holder.uuid), "to_name": holder.name}
-        locked.apply_entry(verb, fact | ({"due": clean_due_date(due, now)} if due else {}))
+        payload = {"text": text.strip(), "to": str(holder.uuid), "to_name": holder.name}
+        locked.apply_entry(verb, payload | ({"due": clean_due_date(due, now)} if due else {}))
         return locked.save_and_notify()
 
 

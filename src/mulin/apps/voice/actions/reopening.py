@@ -43,5 +43,5 @@ def disagree_with_answer(*, number: str, by: Viewer, now: datetime) -> Voice:
         if voice.state != Voice.State.WAITING:
             speaker = get_represented_speaker(by, voice)
             return_voice_to_waiting(writer, voice, {"disagreed": True}, on_behalf_of=speaker)
-            cancel_notifications_about(number=number, about=number, now=now)  # they would tell her that answer again
+            cancel_notifications_about(number=number, about=number, now=now)  # they would repeat that answer
     return voice

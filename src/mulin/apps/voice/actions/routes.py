@@ -33,16 +33,18 @@ def add_assignment_route(
         raise Refusal(_("请填写依据（相关规定或决定）。"))
     if starts_on < to_local_date(now):
         raise Refusal(_("生效日期不能早于今天。"))
+
     with transaction.atomic():
-        same = Route.objects.select_for_update().filter(place=place, category=category, ends_on=None)
-        for row in same:
-            if row.starts_on >= starts_on:
+        open_routes = Route.objects.select_for_update().filter(place=place, category=category, ends_on=None)
+        for route in open_routes:
+            if route.starts_on >= starts_on:
                 raise Refusal(
                     _("该区域的这一类别自 %(day)s 起已由%(unit)s负责，请先停用原分工。")
-                    % _build_assignment_route_message_params(row)
+                    % _build_assignment_route_message_params(route)
                 )
-            row.ends_on = starts_on - timedelta(days=1)
-            row.save(update_fields=["ends_on"])
+            route.ends_on = starts_on - timedelta(days=1)
+            route.save(update_fields=["ends_on"])
+
         invalidate_assignment_route_cache(to_local_date(now))
         return Route.objects.create(
             place=place,
@@ -56,15 +58,17 @@ def add_assignment_route(
         )
 
 
-def _build_assignment_route_message_params(row: Route) -> dict[str, object]:
-    return {"day": row.starts_on, "unit": row.unit.name}
+def _build_assignment_route_message_params(route: Route) -> dict[str, object]:
+    return {"day": route.starts_on, "unit": route.unit.name}
 
 
 def end_assignment_route(*, route: Route, by: Viewer, now: datetime) -> None:
     """End a rule that routes matters to a unit, from today on; ending it again changes nothing."""
     if not by.can(VERB, route.place_path):
         raise Http404
-    day = to_local_date(now) - timedelta(days=1)
+    yesterday = to_local_date(now) - timedelta(days=1)
     with transaction.atomic():
-        Route.objects.filter(pk=route.pk, ends_on=None).update(ends_on=max(day, route.starts_on - timedelta(days=1)))
+        Route.objects.filter(pk=route.pk, ends_on=None).update(
+            ends_on=max(yesterday, route.starts_on - timedelta(days=1))
+        )
         invalidate_assignment_route_cache(to_local_date(now))

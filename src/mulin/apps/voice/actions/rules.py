@@ -60,29 +60,32 @@ def add_response_class_version(
         raise Refusal(_("请填写名称和依据（相关规定或决定）。"))
     if starts_on < to_local_date(now):
         raise Refusal(_("新时限的生效日期不能早于今天。"))
+
     with transaction.atomic():
-        last = ResponseClass.objects.select_for_update().filter(code=code).order_by("-starts_on").first()
-        if last is None:
+        latest = ResponseClass.objects.select_for_update().filter(code=code).order_by("-starts_on").first()
+        if latest is None:
             raise Http404
-        if last.starts_on >= starts_on:
-            raise Refusal(_("已有 %(day)s 起生效的版本，新版本的生效日期须晚于该日。") % {"day": last.starts_on})
-        last.ends_on = starts_on - timedelta(days=1)
-        last.save(update_fields=["ends_on"])
-        made = ResponseClass.objects.create(
+        if latest.starts_on >= starts_on:
+            raise Refusal(_("已有 %(day)s 起生效的版本，新版本的生效日期须晚于该日。") % {"day": latest.starts_on})
+
+        latest.ends_on = starts_on - timedelta(days=1)
+        latest.save(update_fields=["ends_on"])
+
+        response_class = ResponseClass.objects.create(
             code=code,
             **{name: getattr(version, name) for name in version.__dataclass_fields__},
             source=source.strip()[:200],
             starts_on=starts_on,
-            order=last.order,
+            order=latest.order,
             set_by=by.ref,
             set_at=now,
         )
         transaction.on_commit(lambda: shared_cache.drop_cached_value(KEY))
-    return made
+    return response_class
 
 
 def set_minimum_sample_size(*, least: int, starts_on: date, source: str, by: Viewer, now: datetime) -> RateRule:
-    """Set, from a date on, the smallest number of cases for which a percentage is shown."""
+    """Set, from a date on, the smallest number of matters for which a percentage is shown."""
     if not by.can_somewhere(VERB):
         raise Http404
     if not 1 <= least <= MAX_MINIMUM_SAMPLE:
@@ -91,11 +94,12 @@ def set_minimum_sample_size(*, least: int, starts_on: date, source: str, by: Vie
         raise Refusal(_("请填写依据（相关规定或决定）。"))
     if starts_on < to_local_date(now):
         raise Refusal(_("生效日期不能早于今天。"))
+
     with transaction.atomic():
         if RateRule.objects.filter(starts_on=starts_on).exists():
             raise Refusal(_("该日期已有设置，请选择其他日期。"))
-        made = RateRule.objects.create(
+        rule = RateRule.objects.create(
             least=least, starts_on=starts_on, source=source.strip()[:200], set_by=by.ref, set_at=now
         )
         transaction.on_commit(lambda: shared_cache.drop_cached_value(rates.KEY))
-    return made
+    return rule

@@ -1,4 +1,4 @@
-"""What a resident can do after her one press: take it back, or answer the other two questions."""
+"""What a resident can do after a one-press evaluation: take it back, or answer the other two questions."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ PHOTO_PLACEHOLDER = "（见照片）"  # stored as the words of a supplement tha
 
 
 def _get_own_evaluation(locked: MatterTransaction, voice: Voice) -> Evaluation:
-    """Return the latest evaluation of a report, or refuse if its author did not give it herself."""
+    """Return the latest evaluation of a report, or refuse if a worker recorded it for its author."""
     require_active_voice(voice)
     evaluations = Evaluation.objects.filter(matter=locked.matter, voice=voice).select_related("comment")
     evaluation = evaluations.order_by("-round").first()
@@ -78,19 +78,19 @@ def _retract_verdict(locked: MatterTransaction, decided_at: datetime) -> None:
 def undo_own_evaluation(*, voice: str, by: Viewer, now: datetime, key: str = "") -> Matter:
     """Take back the evaluation that a resident pressed by mistake, with any closure or reopening that it caused."""
     with voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
-        voice_row = lock_voice(voice)
-        gate.require_permission(by, "own", voice_row)
+        locked_voice = lock_voice(voice)
+        gate.require_permission(by, "own", locked_voice)
         if locked.is_replay:
             return locked.matter
 
-        evaluation = _get_own_evaluation(locked, voice_row)
+        evaluation = _get_own_evaluation(locked, locked_voice)
         require(
             now - evaluation.at < SECOND_THOUGHTS_TIME,
             _("本次评价已不能修改。如有其他意见，可以补充说明，社区会看到。"),
         )
         verdict = locked.state.verdict
         locked.apply_entry(EVALUATION_UNDONE, _build_undo_payload(locked, voice))
-        delete_evaluation(evaluation, voice_row, locked.writer)
+        delete_evaluation(evaluation, locked_voice, locked.writer)
         locked.store_result(locked.thread.number)
         matter = locked.save_and_notify()
 
@@ -132,16 +132,16 @@ def complete_own_evaluation(
     recording: bytes | ValidatedRecording | None = None,
     key: str = "",
 ) -> None:
-    """Add to a resident's evaluation whether she felt heard and how satisfied she is; words become a supplement."""
+    """Add to a resident's evaluation whether they felt heard and are satisfied; words become a supplement."""
     require(satisfied is None or 1 <= satisfied <= 5, _("满意度请选择 1 至 5。"))
     with voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
-        voice_row = lock_voice(voice)
-        gate.require_permission(by, "own", voice_row)
+        locked_voice = lock_voice(voice)
+        gate.require_permission(by, "own", locked_voice)
         if locked.is_replay:
             return
 
         if heard is not None or satisfied is not None:
-            evaluation = _get_own_evaluation(locked, voice_row)
+            evaluation = _get_own_evaluation(locked, locked_voice)
             _record_omitted_answers(locked, evaluation, heard=heard, satisfied=satisfied)
         if words or photos or recording:
             text = words or (PHOTO_PLACEHOLDER if recording is None else "")

@@ -35,7 +35,8 @@ def run_action_on_own_voice(
     """Run a resident's action on their own report; `for_unit` means they were told the unit reads the text."""
     if what in WITH_WORDS and not text.strip():
         raise Refusal(_("请填写补充内容。"))
-    ways: dict[str, Callable[[], object]] = {
+
+    actions: dict[str, Callable[[], object]] = {
         SpeakerAction.MORE: lambda: intake.add_voice_supplement(
             number=number, words=text, for_unit=for_unit, by=by, now=now, key=key
         ),
@@ -48,4 +49,4 @@ def run_action_on_own_voice(
         SpeakerAction.WITHDRAW: lambda: intake.withdraw_voice(number=number, by=by, now=now),
         SpeakerAction.FORGET: lambda: intake.withdraw_voice(number=number, by=by, now=now, forget=True),
     }
-    ways[what]()
+    actions[what]()

@@ -26,13 +26,14 @@ from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
 
 How = Evaluation.How
+# Given by a particular person, whereas a receipt or a paper form is in the true speaker's hands.
 IN_PERSON_METHODS = (
     How.PHONE,
     How.COUNTER,
     How.CARD,
     How.MEETING,
-)  # of a person; a slip or a sheet lies in the speaker's hand
-STAFF_RECORDED_METHODS = (How.PHONE, How.COUNTER, How.PAPER)  # by a worker, for whoever said it
+)
+STAFF_RECORDED_METHODS = (How.PHONE, How.COUNTER, How.PAPER)  # entered by a worker, for whoever answered
 
 
 def is_evaluation_removable(judged: Evaluation | None, voice: Voice, hows: Collection[str]) -> bool:
@@ -41,37 +42,44 @@ def is_evaluation_removable(judged: Evaluation | None, voice: Voice, hows: Colle
 
 
 def _find_removable_evaluation(
-    held: MatterTransaction | None, voice: Voice, hows: Collection[str]
+    locked: MatterTransaction | None, voice: Voice, channels: Collection[str]
 ) -> Evaluation | None:
     """Return the voice's evaluation of the current round while it can still be removed, or None."""
-    if held is None or held.state.phase not in JUDGING:
+    if locked is None or locked.state.phase not in JUDGING:
         return None
-    rows = Evaluation.objects.filter(matter=held.matter, voice=voice, round=held.state.round, how__in=hows)
-    return rows.select_related("comment").first()
+    evaluations = Evaluation.objects.filter(
+        matter=locked.matter, voice=voice, round=locked.state.round, how__in=channels
+    )
+    return evaluations.select_related("comment").first()
 
 
-def _forbid_unit_edits_during_evaluation(by: Viewer, held: MatterTransaction | None) -> None:
-    if held is not None and held.state.phase in JUDGING and is_viewer_in_responsible_unit(by, held.matter, held.state):
+def _forbid_unit_edits_during_evaluation(by: Viewer, locked: MatterTransaction | None) -> None:
+    if (
+        locked is not None
+        and locked.state.phase in JUDGING
+        and is_viewer_in_responsible_unit(by, locked.matter, locked.state)
+    ):
         raise Refusal(_("该事项正在回访，承办单位不能更正反映人或删除评价。"))
 
 
-def _delete_evaluation(judged: Evaluation, voice: Voice, writer: RegisterWriter) -> None:
+def _delete_evaluation(evaluation: Evaluation, voice: Voice, writer: RegisterWriter) -> None:
     """Delete an evaluation that was not the speaker's, with its comment and files; the speaker can be asked again.
 
     Only its recorder or the sub-district office may do so, so that nobody else can remove a negative one.
     """
     # Otherwise any worker could make a negative evaluation disappear.
-    if writer.by.ref != judged.by and not writer.by.can("matter.steer", voice.place_path):
+    if writer.by.ref != evaluation.by and not writer.by.can("matter.steer", voice.place_path):
         raise Refusal(_("该评价不是您登记的，请由登记人或街道修改。"))
-    delete_evaluation(judged, voice, writer)
+    delete_evaluation(evaluation, voice, writer)
 
 
 def _move_voice_to_corrected_address(voice: Voice, person: Person) -> None:
     """Replace the wrong speaker's home, as a voice's place and problem location, with the right speaker's."""
     if voice.speaker is None or voice.place_id != voice.speaker.place_id:
         return
-    near = get_community_path(person.place_path) == get_community_path(voice.place_path)
-    home = person.place if near else find_community_of_path(voice.place_path) or voice.place
+
+    is_same_community = get_community_path(person.place_path) == get_community_path(voice.place_path)
+    home = person.place if is_same_community else find_community_of_path(voice.place_path) or voice.place
     if voice.spot_id is not None and voice.spot_id == voice.place_id:
         voice.spot = person.place if person.place.kind == Kind.DOOR else None
     voice.place = home
@@ -87,19 +95,21 @@ def reassign_voice_speaker(
     wrong person was asked for is removed. `slip_astray` invalidates the receipt, which somebody else holds.
     """
     with write_to_register(by=by, now=now) as writer:
-        held = speakers.lock_matter_of_voice(writer, number)
+        locked = speakers.lock_matter_of_voice(writer, number)
         voice = lock_voice(number)
         gate.require_permission(by, "voice.record", voice)
         gate.require_permission(by, "read", person)
         require_active_voice(voice)
-        _forbid_unit_edits_during_evaluation(by, held)
+        _forbid_unit_edits_during_evaluation(by, locked)
         if voice.confidential:
             raise Refusal(_("来电人要求保密，该诉求不能关联到居民档案。"))
         if voice.speaker_id == person.pk:
             raise Refusal(_("该诉求的反映人已是此人。"))
-        was = str(voice.speaker.uuid) if voice.speaker else ""
+
+        previous_speaker = str(voice.speaker.uuid) if voice.speaker else ""
         _move_voice_to_corrected_address(voice, person)
-        judged = _find_removable_evaluation(held, voice, IN_PERSON_METHODS)
+        evaluation = _find_removable_evaluation(locked, voice, IN_PERSON_METHODS)
+
         voice.speaker = person
         voice.speaker_group = None
         voice.speaker_name = ""
@@ -109,19 +119,21 @@ def reassign_voice_speaker(
         if slip_astray:
             voice.slip_mac = ""
             voice.slip_printed_at = None
+
         writer.add_entry(
             voice.thread,
             "speaker_corrected",
-            {"was": was, "now": str(person.uuid), "slip_stopped": slip_astray},
+            {"was": previous_speaker, "now": str(person.uuid), "slip_stopped": slip_astray},
             on_behalf_of="",
         )
         if voice.words_public and not _may_publish_voice_text(voice, number, now):
             voice.words_public = False
             writer.add_entry(voice.thread, "consent_withdrawn", {}, on_behalf_of="")
         voice.save()
-        if judged is not None:
-            _delete_evaluation(judged, voice, writer)
-        speakers.refresh_matter_evaluators([voice], writer, unjudged=[number] if judged else ())
+
+        if evaluation is not None:
+            _delete_evaluation(evaluation, voice, writer)
+        speakers.refresh_matter_evaluators([voice], writer, unjudged=[number] if evaluation else ())
         notifications.readdress_pending_notifications(
             Addressee(number, person, voice.place_path, phone=bool(voice.speaker_phone)), now=now
         )
@@ -142,13 +154,14 @@ def remove_misattributed_evaluation(*, number: str, by: Viewer, now: datetime) -
     with the speaker's receipt, or another worker recorded it.
     """
     with write_to_register(by=by, now=now) as writer:
-        held = speakers.lock_matter_of_voice(writer, number)
+        locked = speakers.lock_matter_of_voice(writer, number)
         voice = lock_voice(number)
         gate.require_permission(by, "voice.judge", voice)
-        _forbid_unit_edits_during_evaluation(by, held)
-        judged = _find_removable_evaluation(held, voice, STAFF_RECORDED_METHODS)
-        if judged is None:
+        _forbid_unit_edits_during_evaluation(by, locked)
+
+        evaluation = _find_removable_evaluation(locked, voice, STAFF_RECORDED_METHODS)
+        if evaluation is None:
             raise Refusal(_("没有可删除的评价。已结案的事项，可由本人反映“问题又出现了”。"))
-        _delete_evaluation(judged, voice, writer)
+        _delete_evaluation(evaluation, voice, writer)
         speakers.refresh_matter_evaluators([voice], writer, unjudged=[number])
     return voice

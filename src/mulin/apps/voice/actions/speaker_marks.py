@@ -35,8 +35,9 @@ def _load_speaker_identities(numbers: Iterable[str]) -> tuple[list[SpeakerIdenti
     rows = _SPEAKERS.filter(thread__number__in=[*numbers])
     identities = {}
     gone = set()
-    for number, state, person, key, registered_phone, unit, typed_name, phone in rows:
-        name = key or build_name_key(typed_name)
+
+    for number, state, person, name_key, registered_phone, unit, typed_name, phone in rows:
+        name = name_key or build_name_key(typed_name)
         phones = {
             extract_phone_digits(candidate): None
             for candidate in (phone, registered_phone or "")
@@ -47,6 +48,7 @@ def _load_speaker_identities(numbers: Iterable[str]) -> tuple[list[SpeakerIdenti
         )
         if state in Voice.GONE:
             gone.add(number)
+
     return [identities[number] for number in numbers if number in identities], gone
 
 
@@ -71,11 +73,13 @@ def update_matter_evaluator_flags(
     state = locked.state
     if state.phase not in LIVE | JUDGING:
         return False
+
     identities, gone = _load_speaker_identities(state.heard)
     judge = {
         *judge,
         *(identity.voice for identity in identities if identity.person and identity.voice in state.following),
     }
+
     payload = speakers.build_evaluator_flags_payload(state, identities, gone, judge)
     if undone := sorted({*unjudged} & state.judged.keys()):
         payload["unjudged"] = undone
@@ -92,6 +96,7 @@ def save_evaluator_flags_to_links(
     changed = [voice for voice in before.keys() | after.keys() if before.get(voice) != after.get(voice)]
     if not changed:
         return
+
     numbers = {*changed, *(after[voice].first for voice in changed if voice in after)}
     pks = dict(Voice.objects.filter(thread__number__in=numbers).values_list("thread__number", "pk"))
     for voice in changed:

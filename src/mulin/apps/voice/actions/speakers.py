@@ -31,9 +31,9 @@ UNSETTLED = Q(phase__in=[*LIVE, *JUDGING])
 
 def _list_unsettled_matter_numbers(voices: Iterable[Voice]) -> list[str]:
     """Return the numbers of unsettled matters linked to these voices or evaluated through them."""
-    keys = [voice.pk for voice in voices]
-    here = Q(links__voice__in=keys, links__undone_at=None) | Q(evaluations__voice__in=keys)
-    return sorted(set(Matter.objects.filter(here, UNSETTLED).values_list("thread__number", flat=True)))
+    voice_pks = [voice.pk for voice in voices]
+    involves_voices = Q(links__voice__in=voice_pks, links__undone_at=None) | Q(evaluations__voice__in=voice_pks)
+    return sorted(set(Matter.objects.filter(involves_voices, UNSETTLED).values_list("thread__number", flat=True)))
 
 
 def refresh_matter_evaluators(
@@ -54,9 +54,9 @@ def refresh_matter_evaluators(
 
 def lock_matter_of_voice(writer: RegisterWriter, number: str) -> MatterTransaction | None:
     """Lock a voice's unsettled matter, if any. Call this before locking the voice: all actions use that order."""
-    rows = Matter.objects.filter(UNSETTLED, links__voice__thread__number=number, links__undone_at=None)
-    found = rows.values_list("thread__number", flat=True).first()
-    return lock_matter(writer, found) if found else None
+    matters = Matter.objects.filter(UNSETTLED, links__voice__thread__number=number, links__undone_at=None)
+    matter_number = matters.values_list("thread__number", flat=True).first()
+    return lock_matter(writer, matter_number) if matter_number else None
 
 
 def forbid_withdrawal_by_interested_staff(by: Viewer, voice: Voice, held: MatterTransaction | None) -> None:
@@ -76,18 +76,19 @@ def promote_follower_to_evaluator(*, number: str, by: Viewer, now: datetime) -> 
     With a card, the voice is attributed to the card's holder and counts with that person's other voices.
     """
     with write_to_register(by=by, now=now) as writer:
-        held = lock_matter_of_voice(writer, number)
+        locked = lock_matter_of_voice(writer, number)
         voice = lock_voice(number)
-        worker = gate.has_permission(by, "voice.record", voice) or gate.has_permission(by, "voice.judge", voice)
-        if not (worker or (by.person and gate.has_permission(by, "own", voice))):
+        is_worker = gate.has_permission(by, "voice.record", voice) or gate.has_permission(by, "voice.judge", voice)
+        if not (is_worker or (by.person and gate.has_permission(by, "own", voice))):
             raise Http404
         require_active_voice(voice)
         if (
-            held is not None
-            and held.state.phase in JUDGING
-            and is_viewer_in_responsible_unit(by, held.matter, held.state)
+            locked is not None
+            and locked.state.phase in JUDGING
+            and is_viewer_in_responsible_unit(by, locked.matter, locked.state)
         ):
             raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
+
         if by.person and voice.speaker is None and number in by.slips and not voice.confidential:
             voice.speaker = Person.objects.get(uuid=by.person)
             voice.save(update_fields=["speaker"])
@@ -97,18 +98,18 @@ def promote_follower_to_evaluator(*, number: str, by: Viewer, now: datetime) -> 
 
 def promote_followers_to_evaluators(voices: Iterable[Voice], writer: RegisterWriter) -> None:
     """Let these reports' authors evaluate their matter instead of only following it, as staff have met them."""
-    rows = Voice.objects.filter(pk__in=[voice.pk for voice in voices], links__judges=False, links__undone_at=None)
-    if follow := list(rows.select_related("thread").distinct()):
-        refresh_matter_evaluators(follow, writer, judge=[voice.thread.number for voice in follow])
+    following = Voice.objects.filter(pk__in=[voice.pk for voice in voices], links__judges=False, links__undone_at=None)
+    if followers := list(following.select_related("thread").distinct()):
+        refresh_matter_evaluators(followers, writer, judge=[voice.thread.number for voice in followers])
 
 
 def on_person_identities_changed(event: PeopleMoved) -> None:
     """Refresh matters' speakers after person records were merged or split, or a name or phone number changed."""
     voices = Voice.objects.filter(speaker__uuid__in=event.people, links__undone_at=None)
-    standing = list(voices.filter(links__matter__phase__in=[*LIVE, *JUDGING]).distinct())
-    if standing:
+    unsettled_voices = list(voices.filter(links__matter__phase__in=[*LIVE, *JUDGING]).distinct())
+    if unsettled_voices:
         with write_to_register(by=SYSTEM, now=event.at) as writer:
-            refresh_matter_evaluators(standing, writer)
+            refresh_matter_evaluators(unsettled_voices, writer)
 
 
 def subscribe_to_people_events() -> None:

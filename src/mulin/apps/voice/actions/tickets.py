@@ -57,6 +57,7 @@ def _validate_hotline_ticket(ticket: HotlineTicket, now: datetime, voice: Voice 
         and not (voice and voice.ticket_due_at == ticket.due_at)
     ):
         raise Refusal(_("热线时限距今超过一年，请核对年份。"))
+
     others = Voice.objects.filter(ticket=number, recorded_at__gt=now - MAX_DEADLINE_DISTANCE).exclude(
         state__in=Voice.GONE
     )
@@ -82,8 +83,9 @@ def record_hotline_ticket(
     if not by.can("voice.record", community.path):
         raise Http404
     with write_to_register(by=by, now=now):
-        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
-            return Voice.objects.select_related("thread").get(thread__number=earlier)
+        if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
+            return Voice.objects.select_related("thread").get(thread__number=earlier_number)
+
         voice = intake.record_voice(
             by=by,
             now=now,
@@ -106,7 +108,7 @@ def record_hotline_ticket(
 
 
 def _save_voice_with_hotline_deadline(
-    writer: RegisterWriter, voice: Voice, held: MatterTransaction | None, was: datetime | None
+    writer: RegisterWriter, voice: Voice, locked: MatterTransaction | None, previous_limit: datetime | None
 ) -> None:
     """Save a voice and update its own or its matter's deadline to follow the hotline's."""
     limit = voice.hotline_limit
@@ -114,39 +116,44 @@ def _save_voice_with_hotline_deadline(
         voice.due_at = voice.cap_at_hotline_deadline(voice.recorded_at + FIRST_RESPONSE_TIME)
         writer.update_thread(voice.thread, due=voice.due_at)
     voice.save()
-    if held is not None and limit != was:
-        held.apply_entry(TICKET_DUE_SET, {"voice": voice.thread.number, "due": limit.isoformat() if limit else ""})
-        held.save_and_notify()
+
+    if locked is not None and limit != previous_limit:
+        locked.apply_entry(TICKET_DUE_SET, {"voice": voice.thread.number, "due": limit.isoformat() if limit else ""})
+        locked.save_and_notify()
 
 
 def correct_hotline_ticket(*, number: str, ticket: HotlineTicket, by: Viewer, now: datetime) -> Voice:
     """Set or correct a voice's hotline ticket details; a new deadline requires a new reply."""
     with write_to_register(by=by, now=now) as writer:
         # The matter is locked before the voice, as in every other action.
-        held = speakers.lock_matter_of_voice(writer, number)
+        locked = speakers.lock_matter_of_voice(writer, number)
         voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)
         require_active_voice(voice)
-        checked = _validate_hotline_ticket(ticket, now, voice)
+        ticket_number = _validate_hotline_ticket(ticket, now, voice)
         if ticket == HotlineTicket(voice.ticket, voice.ticket_due_at, voice.handed_at, voice.confidential):
             return voice
-        was = voice.hotline_limit
-        concealing = ticket.confidential and not voice.confidential
+
+        previous_limit = voice.hotline_limit
+        becomes_confidential = ticket.confidential and not voice.confidential
         if ticket.due_at and ticket.due_at != voice.ticket_due_at:
             voice.replied_at = None
-        voice.ticket = checked
+        voice.ticket = ticket_number
         voice.ticket_due_at = ticket.due_at
         voice.handed_at = ticket.handed_at
         voice.confidential = ticket.confidential
-        if concealing:
+
+        if becomes_confidential:
             if voice.words_public:
                 writer.add_entry(voice.thread, "consent_withdrawn", {})
             unlink_confidential_caller(voice)
             if voice.thread.kind == "voice":
                 writer.update_thread(voice.thread, place_path=voice.place_path)
+
         writer.add_entry(voice.thread, "ticket_noted", {})
-        _save_voice_with_hotline_deadline(writer, voice, held, was)
-        if concealing:
+        _save_voice_with_hotline_deadline(writer, voice, locked, previous_limit)
+
+        if becomes_confidential:
             speakers.refresh_matter_evaluators([voice], writer)
             search_index.refresh_search_index(search.VOICE, [voice.pk])
             draft = notifications.Addressee(number, None, voice.place_path, phone=bool(voice.speaker_phone))
@@ -179,11 +186,11 @@ def save_ticket_reply(*, number: str, text: str, by: Viewer, now: datetime, key:
 def mark_ticket_replied(*, number: str, by: Viewer, now: datetime, replied: bool = True) -> Voice:
     """Mark a ticket's reply as sent to the hotline, which lifts the hotline's deadline, or undo that."""
     with write_to_register(by=by, now=now) as writer:
-        held = speakers.lock_matter_of_voice(writer, number)
+        locked = speakers.lock_matter_of_voice(writer, number)
         voice = _lock_hotline_ticket_voice(number, by)
         if replied != (voice.replied_at is not None):
-            was = voice.hotline_limit
+            previous_limit = voice.hotline_limit
             voice.replied_at = now if replied else None
             writer.add_entry(voice.thread, "ticket_replied" if replied else "ticket_reply_taken_back", {})
-            _save_voice_with_hotline_deadline(writer, voice, held, was)
+            _save_voice_with_hotline_deadline(writer, voice, locked, previous_limit)
     return voice

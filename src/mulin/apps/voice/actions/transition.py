@@ -33,6 +33,7 @@ def forbid_publishing_speaker_addresses(payload: Mapping[str, Any], voices: Quer
     doors = find_doors_in_payload(payload)
     if not doors:
         return
+
     paths = set()
     addresses = ""
     columns = ("place__kind", "place_path", "speaker__place__kind", "speaker__place_path", "address")
@@ -41,6 +42,7 @@ def forbid_publishing_speaker_addresses(payload: Mapping[str, Any], voices: Quer
             door_path for place_kind, door_path in ((kind, path), (home_kind, home_path)) if place_kind == Kind.DOOR
         }
         addresses += f"{address}\n"
+
     if find_mentioned_speaker_door(doors, paths) or {*doors} & {*find_door_numbers(addresses)}:
         raise Refusal(_("此处内容将公开，不能包含反映人的门牌，写到楼栋即可。上门人员可另行查看详细位置。"))
 
@@ -88,12 +90,15 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
         """Save the matter's columns and notify its speakers; call this once, after the last entry."""
         if any(entry.verb in speaker_marks.SPEAKER_CHANGING_EVENT_TYPES for entry in self.new_entries):
             speaker_marks.update_matter_evaluator_flags(self)
+
         save_matter_state(self.writer, self.matter, self.state, self.saved_rounds)
         speaker_marks.save_evaluator_flags_to_links(
             self.matter, self.saved_marks, marks := compute_evaluator_flags(self.state)
         )
+
         self.saved_rounds = self.state.rounds
         self.saved_marks = marks
+
         notifying.notify_matter_speakers(self.matter, self.new_entries, self.writer)
         self.new_entries = []
         return self.matter

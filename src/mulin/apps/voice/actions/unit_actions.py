@@ -90,6 +90,7 @@ def decline_matter(
             raise Refusal(_("社区不能退单。无法办理的，请使用“转外部门”。"))
         if locked.matter.holder_id == office.pk:
             raise Refusal(_("街道办为兜底单位，不能退单。"))
+
         locked.apply_entry(
             "declined", {"reason": clean_reason, "back_to": str(office.uuid), "back_to_name": office.name}
         )
@@ -244,8 +245,10 @@ def reply_to_evaluation(*, number: str, text: str, by: Viewer, now: datetime, ke
         unit = Group.objects.get(uuid=min(involved_units)) if involved_units else locked.matter.holder
         if str(unit.uuid) not in by.groups:
             locked.writer.on_behalf_of = f"unit:{unit.uuid}"
+
         if locked.is_replay:
             return locked.matter
+
         if by.can("voice.read", locked.matter.place_path):  # staff only: a refusal would reveal the name to a unit
             forbid_exposing_matter_hotline_callers(locked.matter.pk, clean_text)
         locked.apply_entry("replied", {"text": clean_text, "unit": unit.name})
@@ -304,11 +307,13 @@ def undo_matter_acceptance(*, number: str, by: Viewer, now: datetime) -> int:
         state = locked.state
         accepted_at = undo_window.require_undo_window(state.acceptance.at if state.acceptance else None, now)
         require(_may_undo_acceptance(state, by), _("该事项由单位自行签收，须由该单位撤回。"))
+
         if state.holder not in by.groups:
             locked.writer.on_behalf_of = f"unit:{state.holder}"
         params = {"title": matter.title, "unit": matter.holder.name}
         locked.apply_entry(ACCEPTANCE_UNDONE, {"unit": matter.holder.name})
         locked.save_and_notify()
+
         with translation.override("zh-hans"):
             text = _("“%(title)s”：上一条通知有误，%(unit)s尚未接单。事情仍在办理，期限不变。") % params
         return retracting.retract_notifications(
@@ -320,12 +325,14 @@ def propose_matter_handover(*, number: str, unit: Group, text: str, by: Viewer, 
     """Ask another unit to take a matter over; until it agrees, the present unit and deadline stay."""
     if not unit.answers or unit.ended_on is not None:
         raise Refusal(_("%(unit)s目前不承接事项，请选择其他单位。") % {"unit": unit.title})
+
     with matter_transaction(number, "answer", by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return locked.matter
         holder = locked.matter.holder
         if str(holder.uuid) not in by.groups:
             locked.writer.on_behalf_of = f"unit:{holder.uuid}"
+
         payload = {"to": str(unit.uuid), "to_name": unit.name, "holder_name": holder.name, "text": text.strip()[:300]}
         locked.apply_entry("handover_proposed", payload)
         locked.store_result(number)
@@ -338,10 +345,12 @@ def accept_or_refuse_handover(*, number: str, agreed: bool, text: str, by: Viewe
         if not locked.state.handover:
             raise Refusal(_("该事项没有待处理的转派申请。"))
         gate.require_permission(by, "take", locked.matter)
+
         if locked.state.handover not in by.groups:
             if locked.state.holder in by.groups:
                 raise Refusal(_("须由接收单位自行签收，转派单位不能代签。"))
             locked.writer.on_behalf_of = f"unit:{locked.state.handover}"
+
         unit = Group.objects.filter(uuid=locked.state.handover).first()
         if unit is None:
             raise Http404

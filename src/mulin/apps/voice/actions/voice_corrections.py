@@ -1,4 +1,4 @@
-"""Correcting a voice: the answer or referral that ended it, its speaker's telephone, and her photos."""
+"""Correcting a voice: the answer or referral that ended it, and its speaker's telephone and photos."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def correct_voice_ending(
 ) -> Voice:
     """Replace a voice's answer or referral with `text`; with `back`, the voice waits to be handled again.
 
-    The speaker is always told, because she usually heard the wrong answer on the spot.
+    The speaker is always told, having usually heard the wrong answer on the spot.
     """
     correcting.require_reason(reason)
     with write_to_register(by=by, now=now) as writer:
@@ -71,13 +71,13 @@ def correct_voice_ending(
             raise Refusal(_("该诉求没有可更正的答复或转办记录。"))
 
         is_answer = step.entry.verb == "answered"
-        was = read_voice_ending(step)
-        right = keep_words_hidden(clean_limited_text(text), [was])
-        require(back or right, _("请填写更正后的内容。"))
-        require(back or right != was, _("内容没有变化。"))
+        old_text = read_voice_ending(step)
+        new_text = keep_words_hidden(clean_limited_text(text), [old_text])
+        require(back or new_text, _("请填写更正后的内容。"))
+        require(back or new_text != old_text, _("内容没有变化。"))
 
         what = Corrected.ANSWER if is_answer else Corrected.REFERRAL
-        payload = correcting.build_correction_payload(what, reason, step=step, was=was) | {"undone": True}
+        payload = correcting.build_correction_payload(what, reason, step=step, was=old_text) | {"undone": True}
         correction = writer.add_entry(voice.thread, VOICE_CORRECTED, payload | ({"back": True} if back else {}))
         delivery_records.expire_pending_notifications(correcting.list_notifications_of_step(number, step, entries), now)
         if back:
@@ -85,8 +85,8 @@ def correct_voice_ending(
             notifying.notify_voice_speaker(voice, correction, writer)
             return voice
 
-        facts: dict[str, Any] = {"text": store_sealed_text(right)[1]} if is_answer else {"where": right}
-        ending = writer.add_entry(voice.thread, step.entry.verb, facts | {"anew": True})
+        ending_payload: dict[str, Any] = {"text": store_sealed_text(new_text)[1]} if is_answer else {"where": new_text}
+        ending = writer.add_entry(voice.thread, step.entry.verb, ending_payload | {"anew": True})
         writer.update_thread(voice.thread)
         notifying.notify_voice_speaker(voice, ending, writer)
     return voice
@@ -109,13 +109,13 @@ def _forbid_redirecting_own_evaluation(by: Viewer, voice: Voice, locked: MatterT
 
 def _list_messages_for_new_phone(voice: Voice) -> list[Notification]:
     """Return the messages to a voice's speaker, leaving out those about steps that were corrected since."""
-    rows = list(Notification.objects.filter(app=notifying.APP, number=voice.thread.number).order_by("pk"))
+    messages = list(Notification.objects.filter(app=notifying.APP, number=voice.thread.number).order_by("pk"))
     outdated = set()
-    for thread in Thread.objects.filter(number__in={row.about for row in rows}):
+    for thread in Thread.objects.filter(number__in={message.about for message in messages}):
         entries = load_thread_entries(thread)
         for step in corrections.list_steps(entries):
             outdated |= {(thread.number, entries[position].at) for position in step.versions[:-1]}
-    return [row for row in rows if row.done_at is None or (row.about, row.at) not in outdated]
+    return [message for message in messages if message.done_at is None or (message.about, message.at) not in outdated]
 
 
 def correct_voice_phone(
@@ -129,9 +129,9 @@ def correct_voice_phone(
     based_on: str = "",
     key: str = "",
 ) -> Voice:
-    """Change the number at which a voice's speaker is reached, and tell her again what went to the wrong one.
+    """Change the number at which a voice's speaker is reached, and send again what went to the wrong one.
 
-    The speaker herself gives no reason. `on_roll` corrects the number in her resident record too.
+    Only staff must give a reason. `on_roll` corrects the number in the speaker's resident record too.
     """
     with write_to_register(by=by, now=now) as writer:
         locked_matter = speakers.lock_matter_of_voice(writer, number)
@@ -143,22 +143,22 @@ def correct_voice_phone(
         require(voice.words.shredded_at is None, _("相关个人信息已删除，不能再添加电话。"))
         _forbid_redirecting_own_evaluation(by, voice, locked_matter)
 
-        was = voice.telephone
-        right = clean_phone_number(phone)
-        require(right, _("请填写正确的电话。"))
-        require(extract_phone_digits(right) != extract_phone_digits(was), _("该号码与现有号码相同。"))
+        old_phone = voice.telephone
+        new_phone = clean_phone_number(phone)
+        require(new_phone, _("请填写正确的电话。"))
+        require(extract_phone_digits(new_phone) != extract_phone_digits(old_phone), _("该号码与现有号码相同。"))
 
         person = voice.speaker
         if on_roll and person is not None:
             person = update_person(
-                person=person, name=person.name, birth_year=person.birth_year, phone=right, by=by, now=now
+                person=person, name=person.name, birth_year=person.birth_year, phone=new_phone, by=by, now=now
             )
             voice.speaker = person
-        is_on_roll = person is not None and extract_phone_digits(person.phone) == extract_phone_digits(right)
-        voice.speaker_phone = "" if is_on_roll else right
+        is_on_roll = person is not None and extract_phone_digits(person.phone) == extract_phone_digits(new_phone)
+        voice.speaker_phone = "" if is_on_roll else new_phone
         voice.save(update_fields=["speaker_phone"])
 
-        payload = correcting.build_correction_payload(Corrected.PHONE, reason, was=was, right=right)
+        payload = correcting.build_correction_payload(Corrected.PHONE, reason, was=old_phone, right=new_phone)
         writer.add_entry(voice.thread, VOICE_CORRECTED, payload, on_behalf_of=get_represented_speaker(by, voice))
         voice.links.update(rung_round=None, tries=None, rung_at=None, ring_at=None, declined_at=None)
         _tell_again_at_new_phone(voice, by_text_message=is_on_roll, now=now)
@@ -200,17 +200,17 @@ def correct_voice_photos(
         correcting.require_unchanged(writer.list_thread_entries(voice.thread), based_on)
         require(voice.words.shredded_at is None, _("相关个人信息已删除，不能再添加照片。"))
 
-        wrong = [row for row in list_voice_photos(voice) if str(row.uuid) in remove]
-        require(wrong or photos, _("请勾选要移除的照片，或上传新照片。"))
-        Attachment.objects.filter(pk__in=[row.pk for row in wrong]).update(
+        wrong_photos = [photo for photo in list_voice_photos(voice) if str(photo.uuid) in remove]
+        require(wrong_photos or photos, _("请勾选要移除的照片，或上传新照片。"))
+        Attachment.objects.filter(pk__in=[photo.pk for photo in wrong_photos]).update(
             role=REPLACED_PHOTO, audience=Attachment.WORDS
         )
 
         payload = correcting.build_correction_payload(Corrected.PHOTOS, reason)
-        payload["removed"] = [row.sha256 for row in wrong]
+        payload["removed"] = [photo.sha256 for photo in wrong_photos]
         payload |= store_resident_photos(voice.thread, photos, role="said", now=now)
         writer.add_entry(voice.thread, VOICE_CORRECTED, payload, on_behalf_of=get_represented_speaker(by, voice))
-        if wrong:
+        if wrong_photos:
             _tell_units_of_wrong_photo(voice, by=by, now=now)
     return voice
 

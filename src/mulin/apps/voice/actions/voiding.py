@@ -32,10 +32,11 @@ def void_mistaken_voice(*, number: str, by: Viewer, now: datetime) -> Voice:
         if by.ref != SYSTEM.ref:
             gate.require_permission(by, "voice.record", voice)
         if voice.state != Voice.State.WAITING and not is_voice_closed_by_import(voice):
-            said = _("%(number)s 已处理（%(state)s），不能撤销。")
-            raise Refusal(said % {"number": number, "state": voice.get_state_display()})
+            message = _("%(number)s 已处理（%(state)s），不能撤销。")
+            raise Refusal(message % {"number": number, "state": voice.get_state_display()})
         if voice.confirmed_at or voice.corrections.exists():
             raise Refusal(_("%(number)s 已经本人确认或补充，不能撤销。") % {"number": number})
+
         voice.state = Voice.State.MISTAKE
         voice.due_at = None
         voice.save(update_fields=["state", "due_at"])
@@ -51,15 +52,17 @@ def replace_mistyped_voice(*, number: str, record: Callable[[], Receipt], by: Vi
     Refused once its receipt is printed, its speaker has confirmed it, or it is being handled.
     """
     with write_to_register(by=by, now=now) as writer:
-        wrong = lock_voice(number)
-        if wrong.recorded_by != by.ref:
+        mistyped = lock_voice(number)
+        if mistyped.recorded_by != by.ref:
             raise Http404
+
         receipt = record()
-        anew = receipt.voice.thread.number
-        if wrong.thread.continues_in == anew:  # the same button pressed twice
+        new_number = receipt.voice.thread.number
+        if mistyped.thread.continues_in == new_number:  # the same button pressed twice
             return receipt
-        if wrong.state != Voice.State.WAITING or wrong.slip_printed_at or wrong.confirmed_at:
+
+        if mistyped.state != Voice.State.WAITING or mistyped.slip_printed_at or mistyped.confirmed_at:
             raise Refusal(_("该诉求已打印回执或已在办理，不能重新录入。请点击编号，在“更多操作”中代反映人补充。"))
-        close_waiting_voice(writer, wrong, Voice.State.WITHDRAWN, "withdrawn", {"anew": anew})
-        writer.update_thread(wrong.thread, continues_in=anew)
+        close_waiting_voice(writer, mistyped, Voice.State.WITHDRAWN, "withdrawn", {"anew": new_number})
+        writer.update_thread(mistyped.thread, continues_in=new_number)
     return receipt

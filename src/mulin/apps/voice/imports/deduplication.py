@@ -33,12 +33,14 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.numbering import BadNumber, parse_register_number
 
-LEGACY_KEY_PREFIX = "message:"  # begins the key of voices that came in before tickets had a column of their own
+LEGACY_KEY_PREFIX = "message:"  # of voices imported before tickets had a column of their own
 _HASH = re.compile(r"[0-9a-f]{24}")
-_ANYBODY = re.compile(r"(?:匿名|热心|某)?(?:用户|市民|群众|居民|村民|网友|业主|先生|女士)?|无名氏")  # no name tells who
+_ANYBODY = re.compile(
+    r"(?:匿名|热心|某)?(?:用户|市民|群众|居民|村民|网友|业主|先生|女士)?|无名氏"
+)  # names that identify nobody
 _WHOLE = re.compile(r"(\d+|\d{1,3}(?:,\d{3})+)(?:\.0+)?")
 MINUTE = timedelta(minutes=1)
-# what no voice has
+# Values that match no voice, for a message without a time or a ticket.
 LONG_AGO = datetime(1900, 1, 1, tzinfo=ZONE)
 NOTHING = "-"
 SHORTEST_TICKET = 6
@@ -64,10 +66,10 @@ def normalize_ticket_number(number: str) -> str:
     '2025110011'
     """
     number = normalize_for_comparison(number)
-    if whole := _WHOLE.fullmatch(number):
-        number = whole[1].replace(",", "")
-    counted = re.sub(r"\D", "", number).lstrip("0")
-    return number if len(counted) >= SHORTEST_TICKET and len(number) <= LONGEST_TICKET else ""
+    if whole_number := _WHOLE.fullmatch(number):
+        number = whole_number[1].replace(",", "")
+    significant_digits = re.sub(r"\D", "", number).lstrip("0")
+    return number if len(significant_digits) >= SHORTEST_TICKET and len(number) <= LONGEST_TICKET else ""
 
 
 def normalize_for_comparison(text: str) -> str:
@@ -133,18 +135,19 @@ class ImportedMessage:
     @cached_property
     def key(self) -> str:
         """Return the key that identifies a message without a ticket; a hash, as the text may have to be erased."""
-        said = [
+        parts = [
             self.minute.isoformat() if self.minute else "",
             normalize_for_comparison(self.name),
             extract_phone_digits(self.phone),
         ]
-        said += [self.said]
+        parts += [self.said]
         if not self.sure:
-            said += [get_community_path(self.place.path), normalize_for_comparison(self.where)]
+            parts += [get_community_path(self.place.path), normalize_for_comparison(self.where)]
         if self.numbered:
-            said += [normalize_for_comparison(self.number)]
-        name = hashlib.sha256("\n".join(said).encode()).hexdigest()[:32]
-        return f"said:{name}" if self.nth == 1 else f"said:{name}:{self.nth}"
+            parts += [normalize_for_comparison(self.number)]
+
+        digest = hashlib.sha256("\n".join(parts).encode()).hexdigest()[:32]
+        return f"said:{digest}" if self.nth == 1 else f"said:{digest}:{self.nth}"
 
     @property
     def old_keys(self) -> tuple[str, str]:
@@ -187,40 +190,49 @@ class KnownMessage(NamedTuple):
     @classmethod
     def from_voice(cls, voice: Voice) -> KnownMessage:
         """Build a message for duplicate checks from a stored report; undated if made at its recording time."""
-        own = voice.source_key.removeprefix(LEGACY_KEY_PREFIX) if voice.source_key.startswith(LEGACY_KEY_PREFIX) else ""
-        number = voice.ticket or ("" if _HASH.fullmatch(own) else normalize_ticket_number(own))
+        legacy_key = (
+            voice.source_key.removeprefix(LEGACY_KEY_PREFIX) if voice.source_key.startswith(LEGACY_KEY_PREFIX) else ""
+        )
+        number = voice.ticket or ("" if _HASH.fullmatch(legacy_key) else normalize_ticket_number(legacy_key))
         heard = None if voice.heard_at == voice.recorded_at else voice.heard_at.replace(second=0, microsecond=0)
         words = None if voice.words.shredded_at else normalize_for_comparison(voice.words.text)
-        known = cls(voice.thread.number, number, voice.source_key, heard, words, voice.state == Voice.State.WAITING)
-        return known._replace(due=voice.ticket_due_at, confidential=voice.confidential)
+
+        message = cls(voice.thread.number, number, voice.source_key, heard, words, voice.state == Voice.State.WAITING)
+        return message._replace(due=voice.ticket_due_at, confidential=voice.confidential)
 
     def compare_message(self, one: ImportedMessage) -> MatchResult:
         """Return whether an imported message is this one, this one with changed text, or a different one."""
-        known = self.words in {None, one.said, normalize_for_comparison(one.nameless_words)}
-        said = normalize_ticket_number(one.number)
-        undated = self.heard is None or one.minute is None
+        has_same_words = self.words in {None, one.said, normalize_for_comparison(one.nameless_words)}
+        ticket = normalize_ticket_number(one.number)
+        is_undated = self.heard is None or one.minute is None
+
         if (
-            said
-            and self.ticket == said
-            and (undated or to_optional_local_date(self.heard) == to_optional_local_date(one.minute))
+            ticket
+            and self.ticket == ticket
+            and (is_undated or to_optional_local_date(self.heard) == to_optional_local_date(one.minute))
         ):
-            return MatchResult.SAME if known else MatchResult.CHANGED
-        if said and self.ticket:
+            return MatchResult.SAME if has_same_words else MatchResult.CHANGED
+        if ticket and self.ticket:
             return MatchResult.OTHER
+
         if self.key == one.key:
             return MatchResult.SAME
-        old = self.key.startswith(LEGACY_KEY_PREFIX) and one.nth == 1 and known
-        return MatchResult.SAME if old and (undated or self.heard == one.minute) else MatchResult.OTHER
+        matches_legacy_import = self.key.startswith(LEGACY_KEY_PREFIX) and one.nth == 1 and has_same_words
+        return (
+            MatchResult.SAME
+            if matches_legacy_import and (is_undated or self.heard == one.minute)
+            else MatchResult.OTHER
+        )
 
 
 def find_by_register_number(number: str) -> KnownMessage | None:
     """Find the report with a register number, as given in Mulin's own exports; return None if there is none."""
     try:
-        known = parse_register_number(number)
+        register_number = parse_register_number(number)
     except BadNumber:
         return None
-    rows = Voice.objects.filter(thread__number=known).exclude(state=Voice.State.MISTAKE)
-    voice = rows.select_related("thread", "words").first()
+    voices = Voice.objects.filter(thread__number=register_number).exclude(state=Voice.State.MISTAKE)
+    voice = voices.select_related("thread", "words").first()
     return KnownMessage.from_voice(voice) if voice else None
 
 
@@ -228,10 +240,10 @@ def find_duplicate_candidates(one: ImportedMessage) -> Iterable[KnownMessage]:
     """Return the stored reports that may be the same message, except those entered by mistake."""
     since = one.minute or LONG_AGO
     until = since + MINUTE if one.minute else since
-    which = Q(source_key__in=[one.key, *one.old_keys]) | Q(ticket=normalize_ticket_number(one.number) or NOTHING)
-    # an earlier version took the number of the row where the list has a ticket too: only moment and words tell
-    which |= Q(
+    may_match = Q(source_key__in=[one.key, *one.old_keys]) | Q(ticket=normalize_ticket_number(one.number) or NOTHING)
+    # An earlier version keyed a message by its row number even beside a ticket, so only time and words can match it.
+    may_match |= Q(
         heard_at__gte=since, heard_at__lt=until, channel=Channel.IMPORT, source_key__startswith=LEGACY_KEY_PREFIX
     )
-    rows = Voice.objects.filter(which).select_related("thread", "words")
-    return [KnownMessage.from_voice(voice) for voice in rows if voice.state != Voice.State.MISTAKE]
+    voices = Voice.objects.filter(may_match).select_related("thread", "words")
+    return [KnownMessage.from_voice(voice) for voice in voices if voice.state != Voice.State.MISTAKE]

@@ -22,7 +22,7 @@ _UNITS = {"工作日": "working_days", "小时": "hours"}
 
 def find_ticket_handover_time_column(head: tuple[str, ...]) -> int | None:
     """Return the index of the column of hotline tickets' hand-over times, which may also be the call times."""
-    keys = [normalize_heading(one) for one in head]
+    keys = [normalize_heading(heading) for heading in head]
     return next((keys.index(name) for name in _HANDOVER if name in keys), None)
 
 
@@ -45,6 +45,7 @@ def parse_ticket_deadline(text: str, start: datetime | None) -> datetime | None:
     if span := _SPAN.fullmatch(text):
         allowance = deadlines.TimeAllowance(**{_UNITS.get(span[2], "days"): int(span[1])})
         return deadlines.add_time_allowance(start, allowance, load_working_calendar()) if start else None
+
     moment = parse_handover_time(re.sub("(?:之前|以前|前)$", "", text))
-    whole_day = moment is not None and moment.time() in {time(), time(23, 59), time(23, 59, 59)}
-    return end_of_day(moment.date()) if moment and whole_day else moment
+    is_whole_day = moment is not None and moment.time() in {time(), time(23, 59), time(23, 59, 59)}
+    return end_of_day(moment.date()) if moment and is_whole_day else moment

@@ -16,7 +16,7 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.refusals import Refusal
 
-MIN_SHORT_NAME_LENGTH = 3  # characters of a name that is one without 社区 behind it
+MIN_SHORT_NAME_LENGTH = 3  # characters of a community's name without 社区 or 村
 
 
 class LocationResolver:
@@ -27,10 +27,10 @@ class LocationResolver:
         self._otherwise = community
         self._doors: dict[tuple[str, str], Place | None] = {}
         self._atlas = PlaceIndex(doors=False)
-        known = self._atlas.by_path.values()
-        self._whole = next((place for place in known if place.kind == Kind.STREET), None)
+        places = self._atlas.by_path.values()
+        self._whole = next((place for place in places if place.kind == Kind.STREET), None)
         self._street = self._whole.name if self._whole else ""
-        self._communities = [place for place in known if place.kind in COMMUNITIES]
+        self._communities = [place for place in places if place.kind in COMMUNITIES]
 
     def resolve_location(self, named: str, spot: str, home: str) -> tuple[Place, str]:
         """Return the place that a row is about, and the location as the list words it.
@@ -42,45 +42,54 @@ class LocationResolver:
         Wrong
             No community is named, none is called so, or it is another's to record for.
         """
-        said = spot or home
-        community = self._get_community_by_name(named) if named else self._infer_community_from_address(said)
+        address = spot or home
+        community = self._get_community_by_name(named) if named else self._infer_community_from_address(address)
         if self._by.ref != SYSTEM.ref and not self._by.can("voice.record", community.path):
             raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": community.title})
-        asked = (community.path, said)
-        if said and asked not in self._doors:
-            self._doors[asked] = self._find_address_place(community, said)
-        door = self._doors.get(asked)
+
+        cache_key = (community.path, address)
+        if address and cache_key not in self._doors:
+            self._doors[cache_key] = self._find_address_place(community, address)
+        door = self._doors.get(cache_key)
+
         for column, text in (("where", spot), ("door", home)):
             try:
                 clean_limited_text(text, MAX_LOCATION_LENGTH)
             except Refusal as refusal:
                 raise Wrong(column, str(refusal)) from refusal
-        return door or community, clean_limited_text(said if spot or door is None else "", MAX_LOCATION_LENGTH)
+        return door or community, clean_limited_text(address if spot or door is None else "", MAX_LOCATION_LENGTH)
 
-    def _get_community_by_name(self, named: str) -> Place:
+    def _get_community_by_name(self, name: str) -> Place:
         """Return a community by name, allowing the sub-district's name before it or its committee's after it.
 
         A sub-district's lists name the sub-district itself when no community is meant.
         """
-        if self._whole and self._atlas.find_place_by_name(named, (Kind.STREET,)):
+        if self._whole and self._atlas.find_place_by_name(name, (Kind.STREET,)):
             return self._whole
-        short = (named.rpartition(self._street)[2] or named) if self._street else named
-        found = self._atlas.find_place_by_name(named, tuple(COMMUNITIES)) or self._atlas.find_place_by_name(
-            short, tuple(COMMUNITIES)
+
+        short_name = (name.rpartition(self._street)[2] or name) if self._street else name
+        community = self._atlas.find_place_by_name(name, tuple(COMMUNITIES)) or self._atlas.find_place_by_name(
+            short_name, tuple(COMMUNITIES)
         )
-        return found or self._atlas.get_community(named, "community")
+        return community or self._atlas.get_community(name, "community")
 
     def _infer_community_from_address(self, text: str) -> Place:
         """Return the community named in full in an address, else the list's chosen one, else one named in short."""
-        whole = [place for place in self._communities if place.name in text]
-        whole = [place for place in whole if not any(place.name in other.name for other in whole if other != place)]
-        if len(whole) == 1:
-            return whole[0]
+        named_in_full = [place for place in self._communities if place.name in text]
+        named_in_full = [
+            place
+            for place in named_in_full
+            if not any(place.name in other.name for other in named_in_full if other != place)
+        ]
+        if len(named_in_full) == 1:
+            return named_in_full[0]
+
         if self._otherwise is not None and self._otherwise.kind in COMMUNITIES:
             return self._otherwise
-        short = [place for place in self._communities if _mentions_community(_get_short_name(place), text)]
-        if len(short) == 1:
-            return short[0]
+
+        named_in_short = [place for place in self._communities if _mentions_community(_get_short_name(place), text)]
+        if len(named_in_short) == 1:
+            return named_in_short[0]
         if self._otherwise is not None:
             return self._otherwise
         raise Wrong("community", _("请填写所属社区（村）。"))

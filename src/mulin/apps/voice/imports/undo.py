@@ -13,10 +13,10 @@ from mulin.core.imports.undo import handlers
 from mulin.core.imports.undo.handlers import UndoHandler, build_row_by_row_undo
 
 
-def _mark_voice_as_mistake(row: Voice, *, by: Viewer, now: datetime) -> None:
+def _mark_voice_as_mistake(voice: Voice, *, by: Viewer, now: datetime) -> None:
     """Mark an imported report as entered by mistake; it keeps its number, and stays if anything depends on it."""
-    if row.state != Voice.State.MISTAKE:
-        void_mistaken_voice(number=row.thread.number, by=by, now=now)
+    if voice.state != Voice.State.MISTAKE:
+        void_mistaken_voice(number=voice.thread.number, by=by, now=now)
 
 
 def register_undo_handlers() -> None:

@@ -74,7 +74,7 @@ def join_title_and_text(title: str, words: str) -> str:
 
 def parse_message_time(day: str, time: str, *, twenty_four: bool = False) -> datetime | None:
     """Parse a message's time from a date cell, a time cell or both; return None if both are empty."""
-    if not day or not _HALF_DAY.sub("", time):  # which half of the day it was is no time
+    if not day or not _HALF_DAY.sub("", time):  # "上午" or "下午" alone is no time
         written = day or time
         return (
             _parse_datetime_requiring_date(_HALF_DAY.sub("", written) or written, twenty_four=twenty_four)
@@ -124,6 +124,7 @@ def ask_about_confidential_callers(draft: ImportDraft) -> None:
         lines = [number for number, text in texts if text and build_name_key(text) not in _NO_SECRET]
         if not lines:
             continue
+
         draft.mark_columns_read(column)
         choices = (
             (SECRET, _("导入，不保存姓名、电话和住址，位置对承办单位隐藏")),
@@ -134,6 +135,7 @@ def ask_about_confidential_callers(draft: ImportDraft) -> None:
         answer = draft.ask_question(
             ImportQuestion(f"secret:{head}", text % {"column": head, "lines": format_line_numbers(lines)}, choices)
         )
+
         draft.mark_columns_read(column)
         for line in lines if answer in {SECRET, KEEP} else ():
             draft.set_text(line, SECRET, answer)
@@ -146,6 +148,7 @@ def read_ticket_replies(draft: ImportDraft) -> None:
     column = next((keys.index(name) for name in _REPLIES if name in keys), None)
     if column is None:
         return
+
     for line in draft.sheet.lines:
         if draft.get_row_text(line, ENDED) == Voice.State.ANSWERED:
             draft.mark_columns_read(column)
@@ -180,12 +183,14 @@ class VoicesImport:
         """Validate a list or one batch of it, and return the import plan with all problems found."""
         if self._whole is None:
             self.scan_whole_list(sheet, mapped)
+
         self._rows = []
         self._seen = defaultdict(list)
         self._alike = _collect_earlier_identical_rows(self._whole or sheet, sheet, mapped)
         self._still_waiting = []
         self._unread = []
         self._changed = []
+
         column = find_ticket_handover_time_column(sheet.head)
         self._handed = {} if column is None else {line.number: line.cells[column].text for line in sheet.lines}
         plan = validate_import_rows(
@@ -195,23 +200,24 @@ class VoicesImport:
             self._plan_message_row,
             progress,
         )
+
         if self._still_waiting:
-            said = _("%(lines)s此前已导入，目前仍待受理。本次导入不会修改，请在“诉求受理”中答复。")
-            plan.notes.append(said % {"lines": format_line_numbers(self._still_waiting)})
+            note = _("%(lines)s此前已导入，目前仍待受理。本次导入不会修改，请在“诉求受理”中答复。")
+            plan.notes.append(note % {"lines": format_line_numbers(self._still_waiting)})
         if self._unread:
-            said = _("%(lines)s的办理期限无法识别，未保存。请在导入后到“热线工单”中补填。")
-            plan.notes.append(said % {"lines": format_line_numbers(self._unread)})
+            note = _("%(lines)s的办理期限无法识别，未保存。请在导入后到“热线工单”中补填。")
+            plan.notes.append(note % {"lines": format_line_numbers(self._unread)})
         if self._changed:
-            said = _("%(lines)s此前已导入，但办理期限或保密要求与本次不同。本次导入不会修改，请在“热线工单”中修改。")
-            plan.notes.append(said % {"lines": format_line_numbers(self._changed)})
+            note = _("%(lines)s此前已导入，但办理期限或保密要求与本次不同。本次导入不会修改，请在“热线工单”中修改。")
+            plan.notes.append(note % {"lines": format_line_numbers(self._changed)})
         return plan
 
-    def _add_ticket_details(self, one: ImportedMessage, row: ImportRow) -> ImportedMessage:
-        handed = parse_handover_time(self._handed.get(row.line, ""))
-        wish = row.text(SECRET)
-        due = parse_ticket_deadline(row.text("due"), handed or one.heard)
-        self._unread += [row.line] if row.text("due") and due is None and not one.closed else []
-        return replace(one, handed=handed, due=due, secret=wish == SECRET, confidential=bool(wish))
+    def _add_ticket_details(self, message: ImportedMessage, row: ImportRow) -> ImportedMessage:
+        handed_at = parse_handover_time(self._handed.get(row.line, ""))
+        secrecy = row.text(SECRET)
+        due = parse_ticket_deadline(row.text("due"), handed_at or message.heard)
+        self._unread += [row.line] if row.text("due") and due is None and not message.closed else []
+        return replace(message, handed=handed_at, due=due, secret=secrecy == SECRET, confidential=bool(secrecy))
 
     def _parse_report_time(self, day: str, time: str) -> datetime | None:
         heard = parse_message_time(day, time, twenty_four=self._twenty_four)
@@ -220,15 +226,16 @@ class VoicesImport:
 
     def _get_ordinal_among_identical_rows(self, row: ImportRow) -> int:
         """Return a row's ordinal among identical rows; rows with the very same second count as one."""
-        said = row.text("time") or row.text("day")
+        written_time = row.text("time") or row.text("day")
         earlier = self._alike[_build_duplicate_row_key(row.texts)]
-        seconds = _SECONDS.search(said)
+        seconds = _SECONDS.search(written_time)
         if seconds and seconds[0].strip(":0."):
-            apart = list(dict.fromkeys(earlier))
-            nth = apart.index(said) + 1 if said in apart else len(apart) + 1
+            distinct_times = list(dict.fromkeys(earlier))
+            nth = distinct_times.index(written_time) + 1 if written_time in distinct_times else len(distinct_times) + 1
         else:
             nth = len(earlier) + 1
-        earlier.append(said)
+
+        earlier.append(written_time)
         return nth
 
     def _plan_message_row(self, row: ImportRow) -> str:
@@ -243,91 +250,102 @@ class VoicesImport:
                     % {"number": earlier.called},
                 )
             return "same"
+
         row.parse_field("words", "", _clean_report_text, text)
         day = row.text("day")
         time = row.text("time")
         heard = row.parse_field(_choose_date_field(day, time), None, self._parse_report_time, day, time)
-        found = row.parse_field(
+        location = row.parse_field(
             "community", None, self._whereabouts.resolve_location, *map(row.text, ("community", "where", "door"))
         )
         row.parse_field("phone", None, refuse_identity_number, row.text("phone"))
         nth = self._get_ordinal_among_identical_rows(row)
-        if row.faults or found is None:
+        if row.faults or location is None:
             return ""
-        place, where = found
-        number = row.text("phone").removesuffix(".0")  # programs that hold telephones as decimals write that
-        name, phone = Speaker(name=row.text("user"), phone=number).get_contact_for_voice()
-        one = ImportedMessage(row.line, text, place, where, heard, name, phone, row.text("id") or row.text("number"))
-        one = replace(one, spotted=bool(row.text("where")), home=row.text("door"))
-        one = replace(one, category=match_hotline_category(row.text("category")))
-        one = one if one.sure or one.numbered else replace(one, nth=nth)
+
+        place, where = location
+        typed_phone = row.text("phone").removesuffix(".0")  # programs that hold telephones as decimals write that
+        name, phone = Speaker(name=row.text("user"), phone=typed_phone).get_contact_for_voice()
+        message = ImportedMessage(
+            row.line, text, place, where, heard, name, phone, row.text("id") or row.text("number")
+        )
+        message = replace(message, spotted=bool(row.text("where")), home=row.text("door"))
+        message = replace(message, category=match_hotline_category(row.text("category")))
+        message = message if message.sure or message.numbered else replace(message, nth=nth)
         reply = row.text(REPLY) or row.text(ENDED_WORDS)
-        one = self._add_ticket_details(replace(one, closed=row.text(ENDED), reply=reply), row)
-        if self._is_already_imported(one):
+        message = self._add_ticket_details(replace(message, closed=row.text(ENDED), reply=reply), row)
+
+        if self._is_already_imported(message):
             return "same"
-        if one.closed and self._by.ref != SYSTEM.ref and not self._by.can("matter.open", place.path):
+        if message.closed and self._by.ref != SYSTEM.ref and not self._by.can("matter.open", place.path):
             raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": place.title})
-        self._rows.append(one)
-        for key in {one.key, normalize_ticket_number(one.number)} - {""}:
-            self._seen[key].append(KnownMessage.from_import_row(one, _("第 %(line)s 行") % {"line": row.line}))
+
+        self._rows.append(message)
+        for key in {message.key, normalize_ticket_number(message.number)} - {""}:
+            self._seen[key].append(KnownMessage.from_import_row(message, _("第 %(line)s 行") % {"line": row.line}))
         return "new"
 
-    def _is_already_imported(self, one: ImportedMessage) -> bool:
+    def _is_already_imported(self, message: ImportedMessage) -> bool:
         """Return whether a message is already in the register or earlier in the list.
 
         Raises
         ------
         Wrong
-            It did, and said something else.
+            Its ticket number is known, with other words.
         """
-        changed = ""
-        here = [*self._seen[one.key], *self._seen[normalize_ticket_number(one.number)]]
-        for earlier in (*here, *find_duplicate_candidates(one)):
-            outcome = earlier.compare_message(one)
+        changed_in = ""
+        earlier_rows = [*self._seen[message.key], *self._seen[normalize_ticket_number(message.number)]]
+        for earlier in (*earlier_rows, *find_duplicate_candidates(message)):
+            outcome = earlier.compare_message(message)
             if outcome == MatchResult.SAME:
-                self._still_waiting += [one.line] if one.closed and earlier.waiting else []
-                differs = one.due not in {None, earlier.due} or (one.confidential and not earlier.confidential)
-                self._changed += [one.line] if differs and not one.closed else []
+                self._still_waiting += [message.line] if message.closed and earlier.waiting else []
+                differs = message.due not in {None, earlier.due} or (message.confidential and not earlier.confidential)
+                self._changed += [message.line] if differs and not message.closed else []
                 return True
-            changed = changed or (earlier.called if outcome == MatchResult.CHANGED else "")
-        if changed:
-            said = _(
+            changed_in = changed_in or (earlier.called if outcome == MatchResult.CHANGED else "")
+
+        if changed_in:
+            problem = _(
                 "该工单号已存在（%(where)s）且内容不同，本行未导入。如为补充，请在原诉求中补充；"
                 "如为其他诉求，请删除本行的工单号后重新导入。"
             )
-            raise Wrong("id", said % {"where": changed})
+            raise Wrong("id", problem % {"where": changed_in})
         return False
 
     def write(self, journal: ImportJournal) -> None:
         """Record the validated messages as voices."""
         with write_to_register(by=self._by, now=self._now):
-            journal.track_created([self._record_voice(one) for one in self._rows])
+            journal.track_created([self._record_voice(message) for message in self._rows])
 
-    def _record_voice(self, one: ImportedMessage) -> Voice:
-        known = one.place if one.place.path != get_community_path(one.place.path) else None
-        spotted = ProblemLocation(one.where, known, for_unit=True)  # a hotline asks it for whoever goes there
-        speaker = Speaker(name=one.name, phone=one.phone, home=one.home if one.spotted or not known else "")
+    def _record_voice(self, message: ImportedMessage) -> Voice:
+        spot = message.place if message.place.path != get_community_path(message.place.path) else None
+        # A hotline asks for the location on behalf of whoever goes there, so the unit may read it.
+        location = ProblemLocation(message.where, spot, for_unit=True)
+        speaker = Speaker(
+            name=message.name, phone=message.phone, home=message.home if message.spotted or not spot else ""
+        )
+
         voice = intake.record_voice(
             by=self._by,
             now=self._now,
             # A confidential caller's name and phone number are removed from the text as well.
-            words=one.nameless_words if one.confidential else one.words,
+            words=message.nameless_words if message.confidential else message.words,
             channel=Channel.IMPORT,
-            place=coarsen_place_to_building(one.place) if one.spotted else one.place,
-            speaker=intake.ANONYMOUS if one.secret else speaker,
-            heard_at=one.heard,
-            where=spotted if one.spotted else NOWHERE,
-            ticket=normalize_ticket_number(one.number),
-            ticket_due_at=one.due,
-            handed_at=one.handed,
-            confidential=one.confidential,
-            category=one.category,
+            place=coarsen_place_to_building(message.place) if message.spotted else message.place,
+            speaker=intake.ANONYMOUS if message.secret else speaker,
+            heard_at=message.heard,
+            where=location if message.spotted else NOWHERE,
+            ticket=normalize_ticket_number(message.number),
+            ticket_due_at=message.due,
+            handed_at=message.handed,
+            confidential=message.confidential,
+            category=message.category,
             with_slip=False,
-            source_key=one.key,
-            has_ended=bool(one.closed),
+            source_key=message.key,
+            has_ended=bool(message.closed),
         ).voice
-        if one.closed:
-            close_imported_voice(voice=voice, state=one.closed, reply=one.reply, by=self._by, now=self._now)
+        if message.closed:
+            close_imported_voice(voice=voice, state=message.closed, reply=message.reply, by=self._by, now=self._now)
         return voice
 
 
@@ -338,17 +356,20 @@ def _build_duplicate_row_key(texts: Mapping[str, str]) -> tuple[str, ...]:
 
 def _collect_earlier_identical_rows(whole: Sheet, part: Sheet, mapped: Mapped) -> dict[tuple[str, ...], list[str]]:
     """Collect the times of rows in earlier batches that say the same as rows of this batch."""
-    found: dict[tuple[str, ...], list[str]] = defaultdict(list)
+    times_by_key: dict[tuple[str, ...], list[str]] = defaultdict(list)
     column = mapped["words"]
-    first = part.lines[0].number if part.lines else 0
-    here = {line.cells[column].text for line in part.lines}
-    for line in takewhile(lambda line: line.number < first, whole.lines):
-        if line.cells[column].text in here:
+    first_line = part.lines[0].number if part.lines else 0
+    batch_texts = {line.cells[column].text for line in part.lines}
+
+    for line in takewhile(lambda line: line.number < first_line, whole.lines):
+        if line.cells[column].text in batch_texts:
             texts = {
-                one.code: one.normalize_cell(line.cells[mapped[one.code]]).text for one in VOICES if one.code in mapped
+                field.code: field.normalize_cell(line.cells[mapped[field.code]]).text
+                for field in VOICES
+                if field.code in mapped
             }
-            found[_build_duplicate_row_key(texts)].append(texts.get("time") or texts.get("day") or "")
-    return found
+            times_by_key[_build_duplicate_row_key(texts)].append(texts.get("time") or texts.get("day") or "")
+    return times_by_key
 
 
 def find_rounded_ticket_number_rows(sheet: Sheet, mapped: Mapped) -> frozenset[int]:
@@ -360,20 +381,27 @@ def find_rounded_ticket_number_rows(sheet: Sheet, mapped: Mapped) -> frozenset[i
     column = mapped.get("id")
     if column is None:
         return frozenset()
-    every = ((line.number, line.cells[column]) for line in sheet.lines)
+
+    all_cells = ((line.number, line.cells[column]) for line in sheet.lines)
     cells = [
         (number, cell)
-        for number, cell in every
+        for number, cell in all_cells
         if cell.fault or len(cell.text) > SPREADSHEET_PRECISION or "e+" in cell.text
     ]
-    sure = {
+
+    surely_rounded = {
         number
         for number, cell in cells
         if _SCIENTIFIC.fullmatch(cell.text) or (cell.fault and _exceeds_spreadsheet_precision(cell))
     }
-    long = {number: cell.text for number, cell in cells if _exceeds_spreadsheet_precision(cell) and number not in sure}
-    noughts = all(not text[SPREADSHEET_PRECISION:].strip("0") for text in long.values())
-    return frozenset(sure | (long.keys() if noughts else set()))
+
+    long_numbers = {
+        number: cell.text
+        for number, cell in cells
+        if _exceeds_spreadsheet_precision(cell) and number not in surely_rounded
+    }
+    all_end_in_zeros = all(not text[SPREADSHEET_PRECISION:].strip("0") for text in long_numbers.values())
+    return frozenset(surely_rounded | (long_numbers.keys() if all_end_in_zeros else set()))
 
 
 def _exceeds_spreadsheet_precision(cell: SheetCell) -> bool:
@@ -410,8 +438,8 @@ def list_ticket_warnings(sheet: Sheet, mapped: Mapped) -> list[str]:
     lines = find_rounded_ticket_number_rows(sheet, mapped)
     if not lines:
         return []
-    said = _(
+    warning = _(
         "有 %(n)s 行的工单号过长，末几位已被表格软件改写，因此不保存工单号，改按时间、"
         "反映人和原话查重。如需保留，请在导出时将该列设为“文本”格式。"
     )
-    return [said % {"n": len(lines)}]
+    return [warning % {"n": len(lines)}]

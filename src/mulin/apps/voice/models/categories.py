@@ -14,7 +14,7 @@ class Category(models.Model):
     code = models.CharField(max_length=40)
     name = models.CharField(max_length=40)
     name_en = models.CharField(max_length=60, blank=True)
-    words = models.TextField(blank=True)  # one after another, with blanks between
+    words = models.TextField(blank=True)  # keywords, separated by spaces
     order = models.PositiveSmallIntegerField(default=0)
     starts_on = models.DateField()
     ends_on = models.DateField(null=True, blank=True)
@@ -59,19 +59,19 @@ class Learnt(models.Model):
 
     version = models.PositiveIntegerField(unique=True)
     made_at = models.DateTimeField()
-    examples = models.PositiveIntegerField()
-    last_decision = models.PositiveBigIntegerField()
+    examples = models.PositiveIntegerField()  # how many it was trained on
+    last_decision = models.PositiveBigIntegerField()  # the pk of the newest `Decision` at the time
     sha256 = models.CharField(max_length=64)
     data = models.BinaryField()
     in_use = models.BooleanField(default=False)
-    held_by = models.CharField(max_length=60, blank=True)  # whoever went back to it: newer ones wait
+    held_by = models.CharField(max_length=60, blank=True)  # who pinned this older version; newer ones stay inactive
     forgotten_at = models.DateTimeField(null=True, blank=True)  # since then the bytes are gone
-    measured = models.PositiveIntegerField(default=0)
-    right = models.PositiveSmallIntegerField(default=0)
-    right_of_three = models.PositiveSmallIntegerField(default=0)
+    measured = models.PositiveIntegerField(default=0)  # how many examples the shares below were measured on
+    right = models.PositiveSmallIntegerField(default=0)  # share of first suggestions that were right
+    right_of_three = models.PositiveSmallIntegerField(default=0)  # share with the right category among the first three
     sure = models.PositiveSmallIntegerField(default=0)  # share at or above the margin
-    sure_right = models.PositiveSmallIntegerField(default=0)
-    margin = models.IntegerField(null=True)  # thousandths of a decision value; empty: nobody is ever sure
+    sure_right = models.PositiveSmallIntegerField(default=0)  # share of the sure ones that were right
+    margin = models.IntegerField(null=True)  # thousandths of a decision value; None if no suggestion is ever sure
     table = models.TextField(default="{}")
 
     class Meta:

@@ -15,7 +15,7 @@ from mulin.core.i18n.language import format_short_date
 
 
 class Matter(models.Model):
-    """A case to be resolved, opened from one or more residents' reports (voices).
+    """Something to be resolved, opened from one or more residents' reports (voices).
 
     The fields below `where` are written only from the fold of its entries. `where` is public, as a worker
     confirmed it; `place` goes no deeper than the building, because it may come from a speaker's door.
@@ -30,30 +30,32 @@ class Matter(models.Model):
     place_path = models.CharField(max_length=120, db_index=True)
     where = models.CharField(max_length=200, blank=True, default="")
     opened_at = models.DateTimeField()
-    klass = models.CharField(max_length=12)
-    klass_from = models.DateField(default=FIRST_RULES)
+    klass = models.CharField(max_length=12)  # the code of its `ResponseClass`
+    klass_from = models.DateField(default=FIRST_RULES)  # `starts_on` of the version of that class
     phase = models.CharField(max_length=10, db_index=True)
     outcome = models.CharField(max_length=10, blank=True)
-    level = models.PositiveSmallIntegerField()
+    level = models.PositiveSmallIntegerField()  # the escalation level
     round = models.PositiveSmallIntegerField(default=1)
-    holder = models.ForeignKey("groups.Group", on_delete=models.PROTECT, related_name="matters")
+    holder = models.ForeignKey("groups.Group", on_delete=models.PROTECT, related_name="matters")  # the responsible unit
     clock_start = models.DateTimeField()
     due_at = models.DateTimeField(null=True)
-    ticket_due_at = models.DateTimeField(null=True)  # the earliest of a hotline; `due_at` is never later
-    handover = models.CharField(max_length=36, blank=True, default="")
-    told = models.PositiveSmallIntegerField(default=0)
+    ticket_due_at = models.DateTimeField(null=True)  # the earliest hotline deadline; `due_at` is never later
+    handover = models.CharField(
+        max_length=36, blank=True, default=""
+    )  # the uuid of the unit that is asked to take over
+    told = models.PositiveSmallIntegerField(default=0)  # how many escalation steps were taken for being overdue
     paused_until = models.DateField(null=True)
-    proposal = models.DateField(null=True)
+    proposal = models.DateField(null=True)  # a later deadline that awaits approval
     milestone = models.CharField(max_length=300, blank=True)
-    window_ends = models.DateTimeField(null=True)
+    window_ends = models.DateTimeField(null=True)  # the end of the rating period
     closed_at = models.DateTimeField(null=True)
     merged_into = models.CharField(max_length=24, blank=True)
-    judged_yes = models.PositiveIntegerField(default=0)
+    judged_yes = models.PositiveIntegerField(default=0)  # counted evaluations that say "solved"
     judged_count = models.PositiveIntegerField(default=0)
     voice_count = models.PositiveIntegerField(default=0)
     speaker_count = models.PositiveIntegerField(default=0)
     follower_count = models.PositiveIntegerField(default=0)
-    version = models.PositiveIntegerField(default=0)
+    version = models.PositiveIntegerField(default=0)  # raised by every save, to notice a concurrent edit
 
     class Meta:
         indexes = [
@@ -97,11 +99,11 @@ class VoiceLink(models.Model):
     reason = models.CharField(max_length=200, blank=True)
     undone_at = models.DateTimeField(null=True)
     same_as = models.ForeignKey(Voice, on_delete=models.PROTECT, null=True, related_name="+")
-    judges = models.BooleanField(default=True)
+    judges = models.BooleanField(default=True)  # whether its speaker may evaluate
     rung_round = models.PositiveSmallIntegerField(null=True)
     tries = models.PositiveSmallIntegerField(null=True)
     rung_at = models.DateTimeField(null=True)  # the last try
-    ring_at = models.DateTimeField(null=True)
+    ring_at = models.DateTimeField(null=True)  # when to call again
     declined_at = models.DateTimeField(null=True)
 
     class Meta:
@@ -171,14 +173,14 @@ class Commitment(models.Model):
     @property
     def days(self) -> str:
         """Return the due date, with any earlier ones, as public text such as "答应 12月12日，现在 2027年1月20日"."""
-        said = [self.first_on, self.due_on, self.wanted_on if self.asks else None]
-        days = [format_short_date(day) for day in said if day]
+        dates = [self.first_on, self.due_on, self.wanted_on if self.asks else None]
+        days = [format_short_date(day) for day in dates if day]
         if len(days) == 1:
             return _("%(day)s前") % {"day": days[0]}
-        told = {"first": days[0], "between": days[1], "now": days[-1]}
+        params = {"first": days[0], "between": days[1], "now": days[-1]}
         if len(days) == 2:
-            return _("原定 %(first)s，现为 %(now)s") % told
-        return _("原定 %(first)s，曾改为 %(between)s，现为 %(now)s") % told
+            return _("原定 %(first)s，现为 %(now)s") % params
+        return _("原定 %(first)s，曾改为 %(between)s，现为 %(now)s") % params
 
 
 class Assistance(models.Model):
@@ -196,7 +198,7 @@ class Evaluation(models.Model):
     """One speaker's evaluation of one round's result; its comment is sealed, like a voice's words.
 
     `for_unit` means the speaker knew that the unit reads the comment, without the name. `heard` and `satisfied` are
-    None where she left the question out; `rated_at` is set if she gave `satisfied` afterwards.
+    None where the speaker left the question out; `rated_at` is set if `satisfied` was given afterwards.
     """
 
     class How(models.TextChoices):
@@ -257,10 +259,10 @@ class Round(models.Model):
     answered_at = models.DateTimeField(null=True)
     ended_at = models.DateTimeField(null=True)
     result = models.CharField(max_length=10, blank=True)
-    asked = models.PositiveIntegerField(default=0)
-    judged = models.PositiveIntegerField(default=0)
-    yes = models.PositiveIntegerField(default=0)
-    pleased = models.PositiveIntegerField(default=0)
+    asked = models.PositiveIntegerField(default=0)  # speakers who could evaluate
+    judged = models.PositiveIntegerField(default=0)  # those who did
+    yes = models.PositiveIntegerField(default=0)  # those who said "solved"
+    pleased = models.PositiveIntegerField(default=0)  # those who were satisfied
     unrated = models.PositiveIntegerField(default=0, db_default=0)  # judged, without saying how satisfied
     due_month = models.PositiveIntegerField(default=0)
     end_month = models.PositiveIntegerField(default=0)

@@ -39,9 +39,9 @@ class Petition(models.Model):
 class PetitionRule(models.Model):
     """Shorter time limits set by a province or city for petitions received from a date on; never edited."""
 
-    tell_days = models.PositiveSmallIntegerField()
+    tell_days = models.PositiveSmallIntegerField()  # to say whether it is accepted
     answer_days = models.PositiveSmallIntegerField()
-    extra_days = models.PositiveSmallIntegerField()
+    extra_days = models.PositiveSmallIntegerField()  # the longest extension
     source = models.CharField(max_length=200)
     starts_on = models.DateField()
     set_by = models.CharField(max_length=60)

@@ -41,9 +41,9 @@ class ResponseClass(models.Model):
 
 
 class RateRule(models.Model):
-    """The smallest number of cases for which a percentage is shown, from a date on."""
+    """The smallest number of matters for which a percentage is shown, from a date on."""
 
-    least = models.PositiveSmallIntegerField()
+    least = models.PositiveSmallIntegerField()  # the minimum sample
     source = models.CharField(max_length=200)
     starts_on = models.DateField(unique=True)
     set_by = models.CharField(max_length=60, blank=True)

@@ -32,7 +32,7 @@ class Channel(models.TextChoices):
     ACCOUNT = "account", _("公众号")
 
 
-SELF_SUBMITTED_CHANNELS = (Channel.WEB, Channel.ACCOUNT)  # the speaker sent the words herself
+SELF_SUBMITTED_CHANNELS = (Channel.WEB, Channel.ACCOUNT)  # nobody wrote the words down for the speaker
 
 
 class VoiceKind(models.TextChoices):
@@ -80,7 +80,7 @@ class Voice(models.Model):
     address = models.CharField(max_length=200, blank=True, default="")
     where = models.CharField(max_length=200, blank=True, default="")
     spot = models.ForeignKey("places.Place", on_delete=models.PROTECT, null=True, related_name="+")
-    lat_e7 = models.IntegerField(null=True)
+    lat_e7 = models.IntegerField(null=True)  # degrees times 10**7
     lon_e7 = models.IntegerField(null=True)
     for_unit = models.BooleanField(default=False)
     speaker = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, related_name="voices")
@@ -95,15 +95,19 @@ class Voice(models.Model):
     state = models.CharField(max_length=10, choices=State.choices, default=State.WAITING)
     words_public = models.BooleanField(default=False)
     confirmed_at = models.DateTimeField(null=True)
-    slip_mac = models.CharField(max_length=64, blank=True)
+    slip_mac = models.CharField(max_length=64, blank=True)  # the HMAC of the receipt's secret
     slip_printed_at = models.DateTimeField(null=True, blank=True)
-    stack = models.UUIDField(null=True, blank=True, db_index=True)
+    stack = models.UUIDField(
+        null=True, blank=True, db_index=True
+    )  # shared by the paper notes that were entered as one batch
     ticket = models.CharField(max_length=60, blank=True, default="", db_index=True)
     handed_at = models.DateTimeField(null=True, blank=True)
     ticket_due_at = models.DateTimeField(null=True, blank=True)
     replied_at = models.DateTimeField(null=True, blank=True)
     confidential = models.BooleanField(default=False, db_default=False)
-    category = models.CharField(max_length=40, blank=True, default="")  # ours for the one a hotline gave it
+    category = models.CharField(
+        max_length=40, blank=True, default=""
+    )  # our category for the one that a hotline gave it
     source_key = models.CharField(max_length=120, blank=True, db_index=True)
     danger = models.CharField(max_length=12, blank=True, default="", db_default="")  # a `Danger`; empty: not urgent
     danger_since = models.DateTimeField(null=True, blank=True, db_index=True)  # until a worker has acted on it
@@ -190,8 +194,8 @@ class Voice(models.Model):
     @property
     def telephone(self) -> str:
         """Return the number to call: the one given with the voice, else the speaker's, else the representative's."""
-        known = self.speaker_phone or (self.speaker.phone if self.speaker else "")
-        return known or (self.spoken_by.phone if self.spoken_by_id and self.spoken_by else "")
+        own_phone = self.speaker_phone or (self.speaker.phone if self.speaker else "")
+        return own_phone or (self.spoken_by.phone if self.spoken_by_id and self.spoken_by else "")
 
     @property
     def by_another_hand(self) -> bool:
@@ -276,7 +280,7 @@ class Sheet(models.Model):
     printed_by = models.CharField(max_length=60)
     typed_at = models.DateTimeField(null=True)
     typed_by = models.CharField(max_length=60, blank=True)
-    number = models.CharField(max_length=24, blank=True)
+    number = models.CharField(max_length=24, blank=True)  # the register number that typing it in produced
     for_unit = models.BooleanField(default=False)
 
     class Meta:

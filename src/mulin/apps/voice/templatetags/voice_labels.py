@@ -50,7 +50,7 @@ _RATE_GOOD_COUNTS = {
 
 @register.filter
 def own_action_label(action: str) -> str:
-    """Name what a resident is about to do with her own report."""
+    """Name what a resident is about to do with their own report."""
     return str(_OWN_ACTIONS[action])
 
 
@@ -114,7 +114,7 @@ def say_title(meeting: object, send: str) -> str:
 
 @register.simple_tag
 def confirmation_status(*, confirmed_day: str, by_another_hand: bool) -> str:
-    """Say when a resident confirmed the words that somebody wrote down for her."""
+    """Say when a resident confirmed the words that somebody wrote down for them."""
     if confirmed_day:
         return confirmed_day
     if by_another_hand:

@@ -47,6 +47,7 @@ def _parse_incoming_message(fields: Mapping[str, str]) -> IncomingMessage | None
     kind = fields.get("MsgType", "")
     text = strip_unstorable_characters(fields.get("Content", ""))
     media_id = fields.get("MediaId", "")
+
     if not message_id:
         raise BadMessageError
     if kind == "text" and text and not text.startswith(STICKER, 1):
@@ -65,16 +66,18 @@ def _build_wechat_reply_text(request: Request, message: IncomingMessage, outcome
         return _("好的，您接下来反映的事将交给%(place)s，请直接发送。") % {
             "place": Place.objects.get(path=subject).title
         }
+
     voice = Voice.objects.get(thread__number=subject)
     place = find_community_of_path(voice.place_path)
-    names = {"number": subject, "place": place and place.title}
+    params = {"number": subject, "place": place and place.title}
     if outcome is MessageOutcome.ADDED:
-        lines = [_("已补充到 %(number)s，由%(place)s办理。如要反映其他问题，请以“另外”开头。") % names]
+        lines = [_("已补充到 %(number)s，由%(place)s办理。如要反映其他问题，请以“另外”开头。") % params]
     else:
         lines = [
-            _("已收到，编号 %(number)s，已交给%(place)s。") % names,
+            _("已收到，编号 %(number)s，已交给%(place)s。") % params,
             _("5 分钟内继续发送的文字、照片和语音，都会作为这条反映的补充。"),
         ]
+
     if place and place.kind == Kind.STREET:
         lines.append(_("请再发一条消息，告诉我们您所在社区的名称。"))
     if message.media_type == "image":
@@ -85,7 +88,7 @@ def _build_wechat_reply_text(request: Request, message: IncomingMessage, outcome
         lines.append(_("语音需等社工收听。如有危险，请直接拨打 110、119 或 120。"))
 
     address = reverse("voice:wechat_in", query={"next": reverse("voice:slip", args=[subject])})
-    if find_sign_in_account() is None:  # she opens her report as with a paper receipt
+    if find_sign_in_account() is None:  # without sign-in, the report opens as with a paper receipt
         address = reverse("voice:slip_door", query={"number": subject})
         if outcome is MessageOutcome.RECORDED:
             lines.append(_("查询码 %(secret)s，请勿告诉他人。") % {"secret": derive_message_secret(message, subject)})
@@ -96,20 +99,22 @@ def _process_wechat_message(request: Request, fields: Mapping[str, str], now: da
     """Process a WeChat message and return the reply text; empty if none is needed."""
     if not OPENID.fullmatch(fields.get("FromUserName", "")):
         raise BadMessageError
-    said = "".join(filter(str.isalnum, fields.get("Content", "")))
-    if fields.get("Event") == "subscribe" or said in GREETINGS:
+
+    bare_text = "".join(filter(str.isalnum, fields.get("Content", "")))
+    if fields.get("Event") == "subscribe" or bare_text in GREETINGS:
         return _("如有问题要反映，请直接发送文字、照片或语音，我们会立即给您编号。首次使用请先发送您所在社区的名称。")
-    if fields.get("MsgType") == "event" or said in THANKS:
+    if fields.get("MsgType") == "event" or bare_text in THANKS:
         return ""
+
     message = _parse_incoming_message(fields)
     if message is None:
         return _("这条消息未能登记，目前只支持文字、照片和语音。")
     try:
         return _build_wechat_reply_text(request, message, *receive_wechat_message(message, now))
     except Refusal as refusal:
-        refused = _("这条消息未能登记。%(why)s") % {"why": refusal}
+        reply = _("这条消息未能登记。%(why)s") % {"why": refusal}
         danger = detect_danger(message.text)
-        return f"{_describe_danger(danger, '')}\n{refused}" if danger else refused
+        return f"{_describe_danger(danger, '')}\n{reply}" if danger else reply
 
 
 @declare_page_access(everybody=True, post=True, program=True)
@@ -121,6 +126,7 @@ def receive_wechat_callback(request: Request) -> HttpResponse:
     query = request.GET.dict()
     if envelope is None:
         raise Http404
+
     try:
         if request.method != "POST":
             envelope.verify_signature(query, now)
@@ -137,6 +143,7 @@ def receive_wechat_callback(request: Request) -> HttpResponse:
     except BadMessageError:
         log.warning("the message cannot be read", extra={"event": "wechat.bad_message"})
         return HttpResponseBadRequest()
+
     if not text:
         return HttpResponse("success", content_type=TEXT)
     return HttpResponse(envelope.write_reply(fields, text, now), content_type="application/xml; charset=utf-8")

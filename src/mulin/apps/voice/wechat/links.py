@@ -43,8 +43,8 @@ def find_linked_card(sender: Sender) -> Card | None:
 def list_linked_receipts(sender: Sender) -> QuerySet[Voice]:
     """Return the voices whose receipts a WeChat user linked and that are still valid, newest first."""
     linked = WeChatLink.objects.filter(sender_mac__in=sender, slip_mac=F("voice__slip_mac")).exclude(slip_mac="")
-    rows = Voice.objects.filter(pk__in=linked.values("voice"), speaker__left_on=None)
-    return rows.select_related("thread").order_by("-pk")
+    voices = Voice.objects.filter(pk__in=linked.values("voice"), speaker__left_on=None)
+    return voices.select_related("thread").order_by("-pk")
 
 
 def link_receipt_to_wechat(sender: Sender, voice: Voice, now: datetime) -> None:
@@ -56,8 +56,10 @@ def link_receipt_to_wechat(sender: Sender, voice: Voice, now: datetime) -> None:
 def link_card_to_wechat(sender: Sender, card: Card, now: datetime) -> None:
     """Let a WeChat user sign in with a card; each user has one card, and each card one user."""
     with transaction.atomic():
-        hers = Q(sender_mac__in=sender)
-        delete_wechat_links(WeChatLink.objects.filter((hers & ~Q(card=card) & ~Q(card=None)) | (Q(card=card) & ~hers)))
+        of_sender = Q(sender_mac__in=sender)
+        delete_wechat_links(
+            WeChatLink.objects.filter((of_sender & ~Q(card=card) & ~Q(card=None)) | (Q(card=card) & ~of_sender))
+        )
         WeChatLink.objects.update_or_create(card=card, defaults={"sender_mac": sender[0], "linked_at": now})
 
 
@@ -78,8 +80,8 @@ def list_person_wechat_links(*people: Person) -> QuerySet[WeChatLink]:
 def list_wechat_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     """Yield a person's WeChat links as rows of their personal data export."""
     for link in list_person_wechat_links(person).select_related("voice__thread").order_by("pk"):
-        what = link.voice.thread.number if link.voice else _("邻里卡")
-        yield PersonalDataRow(link.linked_at, _("用微信登录"), _("已绑定微信"), what)
+        subject = link.voice.thread.number if link.voice else _("邻里卡")
+        yield PersonalDataRow(link.linked_at, _("用微信登录"), _("已绑定微信"), subject)
 
 
 def delete_merged_wechat_links(work: MergeContext) -> None:

@@ -29,15 +29,16 @@ GONE = "微信没有给出这个文件。"
 UNREACHABLE = "几次都没能从微信取回。"
 
 
-def _download_media(work: JobRun, row: WeChatMessage) -> Photo | ValidatedRecording | str:
+def _download_media(work: JobRun, message: WeChatMessage) -> Photo | ValidatedRecording | str:
     """Return a message's file, or a sentence saying why there is none; raise `OSError` to be retried."""
     account = find_official_account()
     if account is None:
         return UNREACHABLE
+
     try:
         with work.keep_lease_alive():
-            data = account.fetch_media(row.media_key)
-            return Photo(data) if row.media_type == "image" else audio.validate_audio_upload(data)
+            data = account.fetch_media(message.media_key)
+            return Photo(data) if message.media_type == "image" else audio.validate_audio_upload(data)
     except BadSound as refusal:
         return str(refusal)
     except UndeliverableError:
@@ -51,14 +52,14 @@ def _download_media(work: JobRun, row: WeChatMessage) -> Photo | ValidatedRecord
 def _add_media_to_voice(number: str, media_type: str, file: Photo | ValidatedRecording | str, now: datetime) -> None:
     """Add a file to a voice as a supplement or, if it cannot be kept, a note saying so for worker and sender."""
     by = Viewer(slips=frozenset([number]))
-    with catch_refusal() as tried, transaction.atomic():
+    with catch_refusal() as attempt, transaction.atomic():
         if isinstance(file, Photo):
             intake.add_voice_supplement(number=number, words=PHOTO, photos=[file], by=by, now=now)
         elif isinstance(file, ValidatedRecording):
             intake.add_voice_supplement(number=number, words="", recording=file, by=by, now=now)
-    if why := file if isinstance(file, str) else tried.why:
+    if reason := file if isinstance(file, str) else attempt.why:
         intake.add_voice_supplement(
-            number=number, words=MEDIA_LOST_NOTE.format(what=MEDIA_TYPE_NAMES[media_type], why=why), by=by, now=now
+            number=number, words=MEDIA_LOST_NOTE.format(what=MEDIA_TYPE_NAMES[media_type], why=reason), by=by, now=now
         )
 
 
@@ -66,11 +67,12 @@ def fetch_wechat_media(work: JobRun) -> None:
     """Fetch one message's file from WeChat, unless its voice was withdrawn or erased meanwhile."""
     waiting = WeChatMessage.objects.filter(pk=work.facts["message"]).exclude(media_key="")
     wanted = waiting.exclude(voice__state__in=Voice.GONE).select_related("voice__thread")
-    row = wanted.first()
-    file = _download_media(work, row) if row else ""
+    message = wanted.first()
+    file = _download_media(work, message) if message else ""
+
     with work.step():
-        if row and row.voice and wanted.exists():
-            _add_media_to_voice(row.voice.thread.number, row.media_type, file, work.now())
+        if message and message.voice and wanted.exists():
+            _add_media_to_voice(message.voice.thread.number, message.media_type, file, work.now())
         waiting.update(media_key="")
 
 

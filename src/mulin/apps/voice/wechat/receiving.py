@@ -45,7 +45,7 @@ class MessageOutcome(StrEnum):
 
     RECORDED = auto()
     ADDED = auto()
-    COMMUNITY = auto()  # it only named her community
+    COMMUNITY = auto()  # the message only named the sender's community
 
 
 def receive_wechat_message(message: IncomingMessage, now: datetime) -> tuple[MessageOutcome, str]:
@@ -60,6 +60,7 @@ def receive_wechat_message(message: IncomingMessage, now: datetime) -> tuple[Mes
                 raise Refusal(_("今日提交次数已达上限。请明天再试，或拨打值班电话，由我们为您登记。"))
             result = " ".join(_store_wechat_message(message, now))
             idempotency.store_form_token_result(key, result)
+
     outcome, _space, subject = result.partition(" ")
     return MessageOutcome(outcome), subject
 
@@ -76,9 +77,9 @@ def derive_message_secret(message: IncomingMessage, number: str) -> str:
 def _find_sender_recent_waiting_voice(sender: links.Sender, person: Person | None, now: datetime) -> Voice | None:
     """Return the voice of the sender's last message if that is recent, still theirs and still waiting."""
     recent = WeChatMessage.objects.filter(sender_mac__in=sender, at__gte=now - SUPPLEMENT_WINDOW).order_by("-pk")
-    hers = Voice.objects.filter(speaker=person) if person else links.list_linked_receipts(sender)
-    last = recent.values_list("voice", flat=True).first()
-    return hers.filter(pk=last, state=Voice.State.WAITING).first() if last else None
+    own_voices = Voice.objects.filter(speaker=person) if person else links.list_linked_receipts(sender)
+    last_voice_pk = recent.values_list("voice", flat=True).first()
+    return own_voices.filter(pk=last_voice_pk, state=Voice.State.WAITING).first() if last_voice_pk else None
 
 
 def _store_wechat_message(message: IncomingMessage, now: datetime) -> tuple[MessageOutcome, str]:
@@ -87,26 +88,30 @@ def _store_wechat_message(message: IncomingMessage, now: datetime) -> tuple[Mess
     card = links.find_linked_card(sender)
     person = card.person if card else None
     by = build_login_viewer(person.login, today=to_local_date(now), powers=False) if person else ANONYMOUS
-    bare = None if person else communities.find_exact_community(text)
-    named = None if person else bare or communities.find_mentioned_community(text)
+
+    exact_community = None if person else communities.find_exact_community(text)
+    named_community = None if person else exact_community or communities.find_mentioned_community(text)
     voice = None if text.startswith(NEW_SUBJECT) else _find_sender_recent_waiting_voice(sender, person, now)
-    row = WeChatMessage(sender_mac=sender[0], community_path=named.path if named else "", at=now)
+    stored_message = WeChatMessage(
+        sender_mac=sender[0], community_path=named_community.path if named_community else "", at=now
+    )
+
     if voice:
         outcome = MessageOutcome.ADDED
         if not message.media_type:
             number = voice.thread.number
             intake.add_voice_supplement(number=number, words=text, by=replace(by, slips=frozenset([number])), now=now)
-        if named and voice.place.kind == Kind.STREET:
+        if named_community and voice.place.kind == Kind.STREET:
             sorter = replace(SYSTEM, grants=(Grant("matter.open", voice.place_path),))
             location.transfer_voice_to_community(
-                number=voice.thread.number, community=named, text="", by=sorter, now=now
+                number=voice.thread.number, community=named_community, text="", by=sorter, now=now
             )
-    elif bare:
-        row.save()
-        return MessageOutcome.COMMUNITY, bare.path
+    elif exact_community:
+        stored_message.save()
+        return MessageOutcome.COMMUNITY, exact_community.path
     else:
         outcome = MessageOutcome.RECORDED
-        place = person.place if person else named or communities.find_sender_community(sender, message.openid)
+        place = person.place if person else named_community or communities.find_sender_community(sender, message.openid)
         voice = intake.record_voice(
             by=by,
             now=now,
@@ -119,12 +124,13 @@ def _store_wechat_message(message: IncomingMessage, now: datetime) -> tuple[Mess
         ).voice
         if person is None:
             links.link_receipt_to_wechat(sender, voice, now)
-    row.voice = voice
-    row.media_type = message.media_type
-    row.media_key = message.media_id
-    row.save()
+
+    stored_message.voice = voice
+    stored_message.media_type = message.media_type
+    stored_message.media_key = message.media_id
+    stored_message.save()
     if message.media_type:
-        jobs.enqueue_job(media.JOB, by=SYSTEM, now=now, facts={"message": row.pk})
+        jobs.enqueue_job(media.JOB, by=SYSTEM, now=now, facts={"message": stored_message.pk})
     return outcome, voice.thread.number
 
 

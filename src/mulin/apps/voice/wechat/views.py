@@ -25,15 +25,15 @@ from mulin.core.notifications.official_account import get_sign_in_account_or_404
 from mulin.core.web.pages import Request, declare_page_access
 
 ASKED = "wechat.asked"  # session key: the authorisation under way
-SENDER = "wechat.sender"  # session key: whom it found
+SENDER = "wechat.sender"  # session key: the WeChat user whom it identified
 AUTHORISATION_TIMEOUT = timedelta(minutes=10)  # to come back from WeChat
 SESSION_LENGTH = timedelta(hours=2)  # signing in again takes one press, so a visit need not outlast its link for long
 
 
 def _get_session_wechat_user(request: Request, now: datetime) -> links.Sender:
     """Return the hashed openid of the WeChat user identified in this session; empty once that has expired."""
-    known = request.session.get(SENDER)
-    return known["macs"] if known and now.timestamp() < known["until"] else []
+    identified = request.session.get(SENDER)
+    return identified["macs"] if identified and now.timestamp() < identified["until"] else []
 
 
 def _sign_in_with_wechat_links(request: Request, sender: links.Sender) -> bool:
@@ -41,6 +41,7 @@ def _sign_in_with_wechat_links(request: Request, sender: links.Sender) -> bool:
     card = links.find_linked_card(sender)
     numbers = set(links.list_linked_receipts(sender).values_list("thread__number", flat=True))
     signed_in = bool(request.viewer.ref)
+
     if card:
         sessions.start_session(request, card.person.login, how=sessions.CARD)
     if numbers:
@@ -65,45 +66,51 @@ def sign_in_with_wechat(request: Request) -> HttpResponse:
             "next": pending_sign_in.clean_redirect_url(request, request.GET.get("next", "")),
         }
         return redirect(account.authorize_url(request.build_absolute_uri(request.path), state))
-    asked = request.session.pop(ASKED, None)
-    ours = asked and now.timestamp() < asked["until"] and constant_time_compare(asked["state"], request.GET["state"])
+
+    authorisation = request.session.pop(ASKED, None)
+    is_valid = (
+        authorisation
+        and now.timestamp() < authorisation["until"]
+        and constant_time_compare(authorisation["state"], request.GET["state"])
+    )
     try:
-        openid = account.openid(request.GET["code"]) if ours and request.GET.get("code") else ""
+        openid = account.openid(request.GET["code"]) if is_valid and request.GET.get("code") else ""
     except OSError:
         openid = ""
     if not openid:
         messages.error(request, _("微信授权失败，请重试。"))
         return redirect("voice:wechat")
+
     sender = links.hash_openid(openid)
     request.session.cycle_key()
-    opened = not asked["link"] and _sign_in_with_wechat_links(request, sender)
+    signed_in = not authorisation["link"] and _sign_in_with_wechat_links(request, sender)
     request.session[SENDER] = {"macs": sender, "until": int((now + SESSION_LENGTH).timestamp())}
-    return redirect(asked["next"] if opened and asked["next"] else reverse("voice:wechat"))
+    return redirect(authorisation["next"] if signed_in and authorisation["next"] else reverse("voice:wechat"))
 
 
 def _find_session_card(request: Request) -> Card | None:
     """Return the card whose PIN was entered in this session, or None."""
-    shown = request.session.get(sessions.CARD_SHOWN) if request.viewer.person else None
-    return links.list_usable_cards().filter(uuid=shown).first() if shown else None
+    card_uuid = request.session.get(sessions.CARD_SHOWN) if request.viewer.person else None
+    return links.list_usable_cards().filter(uuid=card_uuid).first() if card_uuid else None
 
 
 def _list_session_receipts(request: Request) -> list[Voice]:
     """Return the voices whose receipts were issued or entered in this session and not replaced since."""
-    opened = request.session.get(OPENED, {})
-    rows = Voice.objects.filter(thread__number__in=request.viewer.slips & opened.keys()).exclude(slip_mac="")
+    opened_at = request.session.get(OPENED, {})
+    voices = Voice.objects.filter(thread__number__in=request.viewer.slips & opened_at.keys()).exclude(slip_mac="")
     return [
         voice
-        for voice in rows.filter(speaker__left_on=None).select_related("thread").order_by("-pk")
-        if voice.slip_printed_at and voice.slip_printed_at <= datetime.fromisoformat(opened[voice.thread.number])
+        for voice in voices.filter(speaker__left_on=None).select_related("thread").order_by("-pk")
+        if voice.slip_printed_at and voice.slip_printed_at <= datetime.fromisoformat(opened_at[voice.thread.number])
     ]
 
 
 def _list_removable_wechat_links(request: Request, sender: links.Sender) -> QuerySet[WeChatLink]:
     """Return the links a visitor may remove: their WeChat's and, for a lost phone, their card's and receipts'."""
-    own = Q(sender_mac__in=sender) | Q(voice__in=_list_session_receipts(request))
+    removable = Q(sender_mac__in=sender) | Q(voice__in=_list_session_receipts(request))
     if person := request.viewer.person:
-        own |= Q(card__person__uuid=person) | Q(voice__speaker__uuid=person)
-    return WeChatLink.objects.filter(own)
+        removable |= Q(card__person__uuid=person) | Q(voice__speaker__uuid=person)
+    return WeChatLink.objects.filter(removable)
 
 
 @declare_page_access(everybody=True, post=True)
@@ -115,12 +122,14 @@ def manage_wechat_links(request: Request) -> HttpResponse:
     sender = _get_session_wechat_user(request, now)
     card = links.find_linked_card(sender)
     receipts = list(links.list_linked_receipts(sender))
-    shown = _find_session_card(request)
-    new_card = shown if shown != card else None
+
+    session_card = _find_session_card(request)
+    new_card = session_card if session_card != card else None
     new_receipts = [voice for voice in _list_session_receipts(request) if voice not in receipts]
-    own = _list_removable_wechat_links(request, sender)
+    removable_links = _list_removable_wechat_links(request, sender)
+
     if request.POST.get("do") == "unlink":
-        links.delete_wechat_links(own)
+        links.delete_wechat_links(removable_links)
         auth.logout(request)
         messages.success(request, _("已解除绑定并退出。"))
     elif request.POST.get("do") == "link" and sender and (new_card or new_receipts):
@@ -128,17 +137,19 @@ def manage_wechat_links(request: Request) -> HttpResponse:
             links.link_receipt_to_wechat(sender, voice, now)
         if new_card:
             links.link_card_to_wechat(sender, new_card, now)
-            new_card.person.login.refresh_from_db()  # replacing a link ended her sessions, and this one stays
+            # Replacing a link ended the card holder's sessions, but this one must stay.
+            new_card.person.login.refresh_from_db()
             auth.update_session_auth_hash(request, new_card.person.login)
         messages.success(request, _("绑定成功，以后可在微信中一键登录。"))
     if request.method == "POST":
         return redirect("voice:wechat")
+
     context = {
         "recognised": bool(sender),
         "card": card,
         "receipts": receipts,
         "new_card": new_card,
         "new_receipts": new_receipts,
-        "linked": own.exists(),
+        "linked": removable_links.exists(),
     }
     return render(request, "voice/wechat.html", context)
