@@ -27,9 +27,11 @@ def read_identity_numbers(
     """
     allowed = authorize_sensitive_read(people, field="identity", purpose=purpose, viewer=viewer, now=now)
     return {
-        row.person_id: encryption.decrypt_identity_number(row)
-        for some in split_into_batches([person.pk for person in allowed])
-        for row in IdentityNumber.objects.filter(person__in=some).defer("mac", "recorded_at", "recorded_by")
+        stored_number.person_id: encryption.decrypt_identity_number(stored_number)
+        for person_ids in split_into_batches([person.pk for person in allowed])
+        for stored_number in IdentityNumber.objects.filter(person__in=person_ids).defer(
+            "mac", "recorded_at", "recorded_by"
+        )
     }
 
 
@@ -40,15 +42,16 @@ def find_people_by_identity_numbers(numbers: Iterable[str], *, viewer: Viewer) -
     Nothing is decrypted or logged: the caller logs what it goes on to show.
     """
     keys = encryption.list_encryption_keys()
-    hashes = {key.hash(number): number for number in numbers for key in keys}
-    rows = IdentityNumber.objects.filter(
+    numbers_by_hash = {key.hash(number): number for number in numbers for key in keys}
+    visible_numbers = IdentityNumber.objects.filter(
         viewer.build_scope_filter(SENSITIVE, "person__place_path"), person__merged_into=None
     )
-    found = defaultdict(list)
-    for some in split_into_batches(list(hashes)):
-        for mac, person in rows.filter(mac__in=some).order_by("person").values_list("mac", "person"):
-            found[hashes[mac]].append(person)
-    return dict(found)
+
+    people_by_number = defaultdict(list)
+    for batch in split_into_batches(list(numbers_by_hash)):
+        for mac, person_id in visible_numbers.filter(mac__in=batch).order_by("person").values_list("mac", "person"):
+            people_by_number[numbers_by_hash[mac]].append(person_id)
+    return dict(people_by_number)
 
 
 def list_undecryptable_numbers() -> QuerySet[IdentityNumber]:
@@ -58,14 +61,15 @@ def list_undecryptable_numbers() -> QuerySet[IdentityNumber]:
 
 def list_numbers_under_old_keys() -> QuerySet[IdentityNumber]:
     """Return the identity number rows that still need a key from `MULIN_SECRET_KEY_FALLBACKS`."""
-    present, *former = (key.name for key in encryption.list_encryption_keys())
-    return IdentityNumber.objects.filter(under_key__in=[name for name in former if name != present])
+    current_name, *former_names = (key.name for key in encryption.list_encryption_keys())
+    return IdentityNumber.objects.filter(under_key__in=[name for name in former_names if name != current_name])
 
 
 def reencrypt_identity_numbers() -> int:
     """Re-encrypt a batch of identity numbers with the current key and return how many; run periodically."""
     if not list_numbers_under_old_keys().exists():
         return 0
+
     with transaction.atomic():
         rows = list(list_numbers_under_old_keys().select_for_update().order_by("pk")[:BATCH_SIZE])
         for row in rows:

@@ -29,30 +29,36 @@ def _find_departure_and_merge_problems() -> Iterator[tuple[Finding, bool]]:
         return  # saves up to two queries for each foreign key to a person
 
     now = _get_departure_check_time()
-    recorded = set(Departure.objects.values_list("person__uuid", flat=True))
-    merged = Merge.objects.values("other__merged_into")
-    settled = set(Merge.objects.values_list("other__merged_into__uuid", flat=True))
-    settled -= set(Merge.objects.filter(one_of_each=False).values_list("other__merged_into__uuid", flat=True))
+    departed_uuids = set(Departure.objects.values_list("person__uuid", flat=True))
+    kept_ids = Merge.objects.values("other__merged_into")
+    deduplicated_uuids = set(Merge.objects.values_list("other__merged_into__uuid", flat=True))
+    deduplicated_uuids -= set(
+        Merge.objects.filter(one_of_each=False).values_list("other__merged_into__uuid", flat=True)
+    )
+
     for link in life_events.list_person_links():
-        whose = f"{link.column}__uuid"
+        uuid_column = f"{link.column}__uuid"
         if (rows := departures.find_active_rows_of_departed_people(link, now)) is not None:
-            for uuid in sorted(set(rows.values_list(whose, flat=True))):
+            for uuid in sorted(set(rows.values_list(uuid_column, flat=True))):
                 yield (
                     _build_person_integrity_finding(uuid, f"已迁出或去世，{link.key} 里还有没结束的记录"),
-                    uuid in recorded,
+                    uuid in departed_uuids,
                 )
+
         if link.once and link.running is not None:
-            rows = link.running(now).filter(**{f"{link.column}__in": merged}).order_by().values(whose, *link.once)
-            twice = rows.annotate(rows=Count("pk", distinct=True)).filter(rows__gt=1)
-            for uuid in sorted({row[whose] for row in twice}):
+            rows = (
+                link.running(now).filter(**{f"{link.column}__in": kept_ids}).order_by().values(uuid_column, *link.once)
+            )
+            duplicates = rows.annotate(rows=Count("pk", distinct=True)).filter(rows__gt=1)
+            for uuid in sorted({row[uuid_column] for row in duplicates}):
                 yield (
                     _build_person_integrity_finding(uuid, f"档案合并以后，{link.key} 里还有两条重复的记录"),
-                    uuid in settled,
+                    uuid in deduplicated_uuids,
                 )
 
 
-def _build_person_integrity_finding(uuid: UUID, what: str) -> Finding:
-    return Finding(f"居民档案 {uuid}", what)
+def _build_person_integrity_finding(uuid: UUID, problem: str) -> Finding:
+    return Finding(f"居民档案 {uuid}", problem)
 
 
 def _verify_departures_and_merges() -> Iterator[int | Finding]:

@@ -134,7 +134,7 @@ class DepartureContext:
 
     def notify_affected(self, people: Iterable[Person], text: str, *, undone: str, subject: str = "") -> None:
         """Notify people affected by the departure, without naming who left; `undone` is sent after an undo."""
-        others = {one.pk: one for one in people if one.pk != self.person.pk}
+        others = {person.pk: person for person in people if person.pk != self.person.pk}
         if others and not self.quiet:
             self.news.append((list(others.values()), text, undone, subject))
 
@@ -151,8 +151,8 @@ class DepartureContext:
     ) -> None:
         """Give staff with permission `verb` a task to find a successor, until filled; `url` needs `url_verb`."""
         if not self.quiet:
-            said = {"subject": subject, "title": title[:160], "url": url, "url_verb": url_verb, "verb": verb}
-            self.vacancies.append(Vacancy(person=concerns, place_path=place_path, opened_at=self.now, **said))
+            details = {"subject": subject, "title": title[:160], "url": url, "url_verb": url_verb, "verb": verb}
+            self.vacancies.append(Vacancy(person=concerns, place_path=place_path, opened_at=self.now, **details))
 
 
 @dataclass
@@ -174,11 +174,11 @@ class DepartureUndoContext:
 
     def exclude_from_restore(self, rows: QuerySet[Any]) -> None:
         """Exclude rows from being restored when the departure is undone."""
-        for label, _name, _new, changed in self.steps:
+        for label, _name, _new, keys_by_old_value in self.steps:
             if label == get_stored_label(rows.model):
-                for _old, keys in changed:
-                    left_out = set(rows.filter(pk__in=keys).values_list("pk", flat=True))
-                    keys[:] = [key for key in keys if key not in left_out]
+                for _old, keys in keys_by_old_value:
+                    excluded_keys = set(rows.filter(pk__in=keys).values_list("pk", flat=True))
+                    keys[:] = [key for key in keys if key not in excluded_keys]
 
     def restore_updated_rows(self) -> None:
         """Restore the rows that the departure handler updated; the default for an app without an `undo`."""
@@ -238,7 +238,7 @@ def list_life_event_handlers() -> dict[str, LifeEventHandlers]:
 
 def list_person_links() -> Iterator[PersonLink]:
     """Return every declared foreign key to a person."""
-    return (link for part in _parts.values() for link in part.links)
+    return (link for handlers in _parts.values() for link in handlers.links)
 
 
 def fill_vacancy(subject: str) -> bool:

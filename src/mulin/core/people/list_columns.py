@@ -99,28 +99,28 @@ class ResidentColumns:
     def _build_basic_columns(self) -> list[Column]:
         selection = self.query.selection
         day = selection.day or self.today
-        basic = partial(Column, group=BASICS)
+        basic_column = partial(Column, group=BASICS)
         has_communities = list_permitted_communities(self.viewer, "people.read").count() > 1
         shows_departures = bool(set(self.parameters.getlist("state")) - {"", "here"})
         # Marks are logged as seen, so the first page of everybody, which is opened before each search, has none.
         shows_badges = bool(selection.conditions or self.parameters.get("q"))
         shows_grid = self.is_lookup or "grid" in self.parameters
-        grid = self.query.grids.build_column(lambda row: row.person.place_path)
+        grid_column = self.query.grids.build_column(lambda row: row.person.place_path)
 
         return [
             Column(_("姓名"), _build_name_cell),
-            basic(_("门牌"), self._build_door_cell, sort="place_path", name="door"),
+            basic_column(_("门牌"), self._build_door_cell, sort="place_path", name="door"),
             self._build_detail_column("sex", BASICS, shown=True),
-            basic(_("年龄"), lambda row: describe_age(row.person, day), sort="birth_year", name="age"),
-            basic(
+            basic_column(_("年龄"), lambda row: describe_age(row.person, day), sort="birth_year", name="age"),
+            basic_column(
                 _("出生日期"),
                 lambda row: str(row.person.birth_date or row.person.birth_year or ""),
                 name="birth",
                 shown=self.is_lookup or shows_departures or "birthday" in self.parameters,
             ),
-            basic(_("社区"), "community", name="community", shown=has_communities),
-            replace(grid, name="grid", group=BASICS, exported=True, shown=grid.shown and shows_grid),
-            basic(
+            basic_column(_("社区"), "community", name="community", shown=has_communities),
+            replace(grid_column, name="grid", group=BASICS, exported=True, shown=grid_column.shown and shows_grid),
+            basic_column(
                 _("标签"),
                 lambda row: Cell(tags=tuple((badge.title, badge.tone) for badge in row.badges)),
                 name="marks",
@@ -128,7 +128,9 @@ class ResidentColumns:
             ),
             self._build_detail_column("hukou", BASICS),
             self._build_detail_column("hukou_area", BASICS),
-            basic(_("迁出或去世"), self._build_departure_cell, sort="left_on", name="left", shown=shows_departures),
+            basic_column(
+                _("迁出或去世"), self._build_departure_cell, sort="left_on", name="left", shown=shows_departures
+            ),
         ]
 
     @staticmethod
@@ -137,22 +139,22 @@ class ResidentColumns:
         return f"{day.isoformat() if day else ''} {row.person.departure_label}".strip()
 
     def _build_home_columns(self) -> list[Column]:
-        home = partial(Column, group=HOME, shown=False)
+        home_column = partial(Column, group=HOME, shown=False)
         use_editor = build_door_use_editor(lambda person: None if person.left_on else person.place, self.viewer)
         shows_visits = self.may_edit and (self.is_lookup or bool(self.parameters.get("last_visit")))
 
         return [
             self._build_detail_column("relation", HOME),
-            home(_("户号"), "person__household__number", sort="household__number", name="household"),
-            home(
+            home_column(_("户号"), "person__household__number", sort="household__number", name="household"),
+            home_column(
                 _("房屋使用"),
                 lambda row: row.dwelling.get_use_display() if row.dwelling else "",
                 name="use",
                 shown=not self.is_lookup,
                 editor=use_editor if self.may_edit else None,
             ),
-            home(_("房东"), "dwelling__owner__name", name="owner"),
-            home(_("上次走访"), lambda row: replace(row.visit, note=""), name="visit", shown=shows_visits),
+            home_column(_("房东"), "dwelling__owner__name", name="owner"),
+            home_column(_("上次走访"), lambda row: replace(row.visit, note=""), name="visit", shown=shows_visits),
         ]
 
     def _build_mark_columns(self) -> list[Column]:

@@ -66,12 +66,13 @@ class ResidentQuery:
         self.viewer = request.viewer
         self.now = now
         self.grids = GridListing(request, READ)
+
         self.selection = Selection()
         self.result = None
-        with catch_refusal() as tried:
+        with catch_refusal() as attempt:
             self.selection = Selection.from_query(request.GET)
             self.result = self.selection.run(self.viewer, now)
-        self.refusal = tried.refusal
+        self.refusal = attempt.refusal
         self.reading = self.result.reading if self.result else FactContext(self.viewer, now)
 
     @cached_property
@@ -81,18 +82,27 @@ class ResidentQuery:
             return Person.objects.none()
         if self.selection.uncounted:
             return self.result.people
-        ticked = self.request.GET.getlist(GRID)
-        others = [one for one in self.result.conditions if one.fact.key != GRID or set(one.values) - set(ticked)]
-        return replace(self.result, conditions=others).people
+
+        ticked_grids = self.request.GET.getlist(GRID)
+        other_conditions = [
+            condition
+            for condition in self.result.conditions
+            if condition.fact.key != GRID or set(condition.values) - set(ticked_grids)
+        ]
+        return replace(self.result, conditions=other_conditions).people
 
     def _filter_by_search_text(self, rows: QuerySet[Person], text: str) -> QuerySet[Person]:
-        gone = self.selection.day is not None or any(one.key == STATE for one in self.selection.conditions)
-        return rows.filter(pk__in=queries.search_people(text, viewer=self.viewer, gone=gone).order_by().values("pk"))
+        includes_departed = self.selection.day is not None or any(
+            condition.key == STATE for condition in self.selection.conditions
+        )
+        return rows.filter(
+            pk__in=queries.search_people(text, viewer=self.viewer, gone=includes_departed).order_by().values("pk")
+        )
 
     def select_people(self) -> QuerySet[Person]:
         """Return the people in the residents' list with all filters applied."""
-        found: Any = FilterForm(self.request.GET, self.filters).filter_rows(self.rows)
-        return found  # type: ignore[no-any-return]
+        people: Any = FilterForm(self.request.GET, self.filters).filter_rows(self.rows)
+        return people  # type: ignore[no-any-return]
 
     def count_with_missing_data(self) -> int:
         """Count the people who fail no filter condition but lack the data to check at least one."""
@@ -120,10 +130,10 @@ class ResidentQuery:
     def _build_choice_filter(self, key: str, offered: Iterable[str] = ()) -> ChoiceFilter:
         """Build a checkbox filter with the offered values and any other valid values in the URL."""
         values = dict.fromkeys([*offered, *self.request.GET.getlist(key)])
-        words = {value: self._describe_filter_condition(Condition(key, (value,)))[1] for value in values}
+        descriptions = {value: self._describe_filter_condition(Condition(key, (value,)))[1] for value in values}
         label = self._describe_filter_condition(Condition(key, ()))[0]
         return ChoiceFilter(
-            key, label, [(value, text) for value, text in words.items() if text], apply=_leave_rows_unfiltered
+            key, label, [(value, text) for value, text in descriptions.items() if text], apply=_leave_rows_unfiltered
         )
 
     def _build_filter_with_default_choices(self, key: str) -> ChoiceFilter:
@@ -139,54 +149,81 @@ class ResidentQuery:
     def _build_and_also_filter(self) -> ChoiceFilter:
         """Build the "and also" (并且) filter, where a resident needs every ticked tag; elsewhere one suffices."""
         ticked = set(self.request.GET.getlist(MARK)) - {""}
-        marks = [f"{MARK}:{code}" for code in self._list_flag_codes() if ticked and code not in ticked]
-        texts = dict.fromkeys([*marks, *self.request.GET.getlist(ALSO)])
-        described = {text: self._describe_filter_condition(Condition.from_text(text)) for text in texts}
+        mark_conditions = [f"{MARK}:{code}" for code in self._list_flag_codes() if ticked and code not in ticked]
+        condition_texts = dict.fromkeys([*mark_conditions, *self.request.GET.getlist(ALSO)])
+
+        described = {text: self._describe_filter_condition(Condition.from_text(text)) for text in condition_texts}
         choices = [
-            (text, words if text.startswith(f"{MARK}:") else f"{label} {words}")
-            for text, (label, words) in described.items()
-            if words
+            (text, description if text.startswith(f"{MARK}:") else f"{label} {description}")
+            for text, (label, description) in described.items()
+            if description
         ]
         return ChoiceFilter(ALSO, _("并且"), choices, apply=_leave_rows_unfiltered)
 
     def _build_building_filter(self) -> ChoiceFilter:
         """Build the building filter: all buildings if one community is in view, else only the chosen ones."""
         viewer = self.viewer
-        asked = self.request.GET
-        homes = asked.getlist("community") or [place.path for place in list_permitted_communities(viewer, READ)]
-        chosen = Q(path__in=[path for path in asked.getlist("building") if "\0" not in path])
-        wanted = chosen | Q(path__startswith=homes[0]) if len(homes) == 1 and "\0" not in homes[0] else chosen
+        parameters = self.request.GET
+        community_paths = parameters.getlist("community") or [
+            place.path for place in list_permitted_communities(viewer, READ)
+        ]
+        chosen = Q(path__in=[path for path in parameters.getlist("building") if "\0" not in path])
+        wanted = (
+            chosen | Q(path__startswith=community_paths[0])
+            if len(community_paths) == 1 and "\0" not in community_paths[0]
+            else chosen
+        )
         rows = Place.objects.filter(viewer.build_scope_filter(READ, "path"), wanted, kind=Kind.BUILDING).select_related(
             "parent"
         )
+
         buildings = sorted(rows, key=lambda place: build_natural_sort_key(place.path))
-        apart = len({place.parent_id for place in buildings}) > 1
-        choices = [(one.path, f"{one.parent} {one.title}" if apart and one.parent else one.title) for one in buildings]
+        has_several_compounds = len({place.parent_id for place in buildings}) > 1
+        choices = [
+            (
+                building.path,
+                f"{building.parent} {building.title}" if has_several_compounds and building.parent else building.title,
+            )
+            for building in buildings
+        ]
         return ChoiceFilter("building", _("楼栋"), choices, apply=_leave_rows_unfiltered)
 
     def _describe_age_filter(self, values: dict[str, Any]) -> str:
-        ends = values[AGE_FROM], values[AGE_TO]
-        words = [] if ends == (None, None) else [self._describe_filter_condition(Condition.between("age", *ends))[1]]
-        words += [_("截至 %(day)s") % {"day": values[DAY]}] if values[DAY] else []
-        return _("、").join(words)
+        age_range = values[AGE_FROM], values[AGE_TO]
+        parts = (
+            []
+            if age_range == (None, None)
+            else [self._describe_filter_condition(Condition.between("age", *age_range))[1]]
+        )
+        parts += [_("截至 %(day)s") % {"day": values[DAY]}] if values[DAY] else []
+        return _("、").join(parts)
 
     @cached_property
     def filters(self) -> list[Filter]:
         """The list's filters, plus one for each other resident attribute in the URL (as in a count's link)."""
         grid = self.grids.build_filter()
-        standard = [self._build_filter_with_default_choices(key) for key in AFTER_DAY]
-        standard.insert(AFTER_DAY.index(MARK) + 1, self._build_and_also_filter())
-        found: list[Filter] = [
+        after_day = [self._build_filter_with_default_choices(key) for key in AFTER_DAY]
+        after_day.insert(AFTER_DAY.index(MARK) + 1, self._build_and_also_filter())
+
+        filters: list[Filter] = [
             SearchFilter(_("姓名、首字母、门牌、电话或卡号"), apply=self._filter_by_search_text),
-            *(replace(one, apply=_leave_rows_unfiltered) for one in build_compound_filters(self.viewer, READ)),
+            *(
+                replace(list_filter, apply=_leave_rows_unfiltered)
+                for list_filter in build_compound_filters(self.viewer, READ)
+            ),
             replace(grid, apply=_leave_rows_unfiltered, count=None) if self.selection.uncounted else grid,
             self._build_building_filter(),
             *map(self._build_filter_with_default_choices, BEFORE_DAY),
             FieldsFilter(_("指定年龄和日期"), _build_age_filter_fields, self._describe_age_filter),
-            *standard,
+            *after_day,
         ]
-        taken = {name for one in found for name in one.build_fields()}
-        found += [self._build_choice_filter(key) for key in self.request.GET if key in self._facts and key not in taken]
+
+        field_names = {name for list_filter in filters for name in list_filter.build_fields()}
+        filters += [
+            self._build_choice_filter(key) for key in self.request.GET if key in self._facts and key not in field_names
+        ]
         if self.selection.uncounted:
-            found.append(ChoiceFilter(UNCOUNTED, _("只看"), [("1", _("资料不全的居民"))], apply=_leave_rows_unfiltered))
-        return found
+            filters.append(
+                ChoiceFilter(UNCOUNTED, _("只看"), [("1", _("资料不全的居民"))], apply=_leave_rows_unfiltered)
+            )
+        return filters

@@ -105,10 +105,14 @@ def list_mark_kinds_for_places(paths: Iterable[str]) -> list[MarkKind]:
 
     The built-in columns come last, so that a community's older column of the same name keeps its imports.
     """
-    places = set(paths)
-    own = MarkKind.objects.filter(approved_at__isnull=False, retired_at=None).order_by("pk")
-    near = [one for one in own if any(at.startswith(one.place_path) or one.place_path.startswith(at) for at in places)]
-    return [*BUILTIN_KINDS.values(), *near, *BUILTIN_COLUMNS.values()]
+    place_paths = set(paths)
+    custom_kinds = MarkKind.objects.filter(approved_at__isnull=False, retired_at=None).order_by("pk")
+    local_kinds = [
+        kind
+        for kind in custom_kinds
+        if any(path.startswith(kind.place_path) or kind.place_path.startswith(path) for path in place_paths)
+    ]
+    return [*BUILTIN_KINDS.values(), *local_kinds, *BUILTIN_COLUMNS.values()]
 
 
 def list_visible_resident_mark_kinds(viewer: Viewer) -> list[MarkKind]:

@@ -100,6 +100,7 @@ class NewColumnForm(forms.Form):
             initial |= {"type": MarkKind.Type.PHONE, "purpose": "contact"}
         elif heading.startswith("是否"):
             initial |= {"name": heading.removeprefix("是否"), "type": MarkKind.Type.FLAG}
+
         super().__init__(*args)
         self.initial = initial
 
@@ -157,16 +158,18 @@ def _describe_approval_state(kind: MarkKind) -> str:
 def list_resident_mark_kinds(request: Request) -> HttpResponse:
     """List the kinds of resident tag in use or proposed in the viewer's places, with a form to propose another."""
     viewer = request.viewer
-    own = MarkKind.objects.filter(viewer.build_scope_filter(SENSITIVE)).order_by("pk")
+    custom_kinds = MarkKind.objects.filter(viewer.build_scope_filter(SENSITIVE)).order_by("pk")
     kinds = {
         kind.code: kind
-        for kind in (*list_visible_resident_mark_kinds(viewer), *gate.filter_visible(own, viewer, "list"))
+        for kind in (*list_visible_resident_mark_kinds(viewer), *gate.filter_visible(custom_kinds, viewer, "list"))
     }.values()
-    places = {one.path: one.title for one in Place.objects.filter(path__in={kind.place_path for kind in kinds})}
+    place_titles = {
+        place.path: place.title for place in Place.objects.filter(path__in={kind.place_path for kind in kinds})
+    }
 
     def build_name_cell(kind: MarkKind) -> Cell:
         href = "" if kind.is_shipped else reverse("people:mark_kind", args=[kind.uuid])
-        return Cell(kind.title, href, places.get(kind.place_path) or _("系统内置"))
+        return Cell(kind.title, href, place_titles.get(kind.place_path) or _("系统内置"))
 
     def propose_mark_kind_from_form(form: MarkKindProposalForm) -> str:
         kind = actions.propose_resident_mark_kind(by=viewer, now=timezone.now(), **form.cleaned_data)
@@ -206,30 +209,32 @@ def list_resident_mark_kinds(request: Request) -> HttpResponse:
 
 def _build_resident_mark_kind_actions(kind: MarkKind, viewer: Viewer) -> dict[str, Action]:
     now = timezone.now()
-    is_hers = kind.proposed_by == viewer.ref
-    waits = not kind.approved_by
-    found = {}
+    is_proposer = kind.proposed_by == viewer.ref
+    awaits_approval = not kind.approved_by
+
+    kind_actions = {}
     if gate.has_permission(viewer, APPROVE, kind):
-        found["approve"] = Action(
+        kind_actions["approve"] = Action(
             _("审核通过"),
             lambda _form: actions.approve_resident_mark_kind(kind=kind, by=viewer, now=now),
-            offered=waits and not is_hers and not kind.retired_at,
+            offered=awaits_approval and not is_proposer and not kind.retired_at,
             note=_(
                 "请确认该标签确为工作所需，且不涉及宗教信仰、疾病诊断、违法犯罪和信访。通过后即可使用，并写入隐私说明。"
             ),
             icon="check",
         )
-    if found or (waits and is_hers and gate.has_permission(viewer, SENSITIVE, kind)):
+
+    if kind_actions or (awaits_approval and is_proposer and gate.has_permission(viewer, SENSITIVE, kind)):
         count = Mark.objects.filter(kind=kind.code).count()
-        deleting = _("已登记的 %(n)s 条记录将全部删除，无法恢复。") % {"n": count}
-        found["retire"] = Action(
-            _("停用并删除记录") if kind.approved_at else (_("撤回申请") if is_hers else _("驳回")),
+        deletion_note = _("已登记的 %(n)s 条记录将全部删除，无法恢复。") % {"n": count}
+        kind_actions["retire"] = Action(
+            _("停用并删除记录") if kind.approved_at else (_("撤回申请") if is_proposer else _("驳回")),
             lambda _form: actions.retire_resident_mark_kind(kind=kind, by=viewer, now=now),
             offered=not kind.retired_at,
-            note=deleting if kind.approved_at else _("如有需要，可重新提交。"),
+            note=deletion_note if kind.approved_at else _("如有需要，可重新提交。"),
             icon="x",
         )
-    return found
+    return kind_actions
 
 
 @declare_page_access(verb=SENSITIVE, post=True)

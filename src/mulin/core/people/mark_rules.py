@@ -42,18 +42,18 @@ _STORED_ELSEWHERE = (
 def find_forbidden_topic_in_text(text: str) -> str:
     """Return the topic that must not be recorded, such as religion, which a text's keywords suggest; else ""."""
     key = build_name_key(text)
-    return next((str(subject) for subject, words in _FORBIDDEN if re.search(words, key)), "")
+    return next((str(topic) for topic, pattern in _FORBIDDEN if re.search(pattern, key)), "")
 
 
 def require_no_forbidden_topic(text: str) -> None:
     """Refuse a text about religion, a diagnosis, an offence or petitioning."""
-    if subject := find_forbidden_topic_in_text(text):
-        raise Refusal(_("居民档案不得登记%(subject)s。") % {"subject": subject})
+    if topic := find_forbidden_topic_in_text(text):
+        raise Refusal(_("居民档案不得登记%(subject)s。") % {"subject": topic})
 
 
 def require_mark_not_duplicating_field(name: str) -> None:
     """Refuse a resident tag's name for data that is stored in another way, such as age or an identity number."""
     key = build_name_key(name).removeprefix("是否")
-    for why, words in _STORED_ELSEWHERE:
-        if re.search(words, key):
-            raise Refusal(_("“%(name)s”不能设为标签：%(why)s") % {"name": name, "why": why})
+    for advice, pattern in _STORED_ELSEWHERE:
+        if re.search(pattern, key):
+            raise Refusal(_("“%(name)s”不能设为标签：%(why)s") % {"name": name, "why": advice})

@@ -25,16 +25,17 @@ def read_resident_marks(
     A person without marks has an empty dict. People whom the viewer may not see are left out.
     """
     allowed = authorize_sensitive_read(people, field="marks", purpose=purpose, viewer=viewer, now=now)
-    found: dict[int, dict[str, Mark]] = {person.pk: {} for person in allowed}
-    for some in split_into_batches(list(found)):
+
+    marks_by_person: dict[int, dict[str, Mark]] = {person.pk: {} for person in allowed}
+    for person_ids in split_into_batches(list(marks_by_person)):
         for mark in (
             Mark.objects.in_use()
             .in_force_on(on or to_local_date(now))
-            .filter(person__in=some)
+            .filter(person__in=person_ids)
             .order_by("checked_on", "pk")
         ):
-            found[mark.person_id][mark.kind] = mark
-    return found
+            marks_by_person[mark.person_id][mark.kind] = mark
+    return marks_by_person
 
 
 def read_column_values(
@@ -56,6 +57,8 @@ def read_column_values(
 def list_resident_marks_to_review(viewer: Viewer, now: datetime) -> QuerySet[Mark]:
     """Return current residents' tags (marks) that are due for review soon, unless they end before then."""
     today = to_local_date(now)
-    rows = gate.filter_visible(Mark.objects.in_use().filter(check_due_on__lte=today + REVIEW_LEAD_TIME), viewer, "list")
-    lasting = Q(ends_on=None) | Q(ends_on__gte=today, ends_on__gt=F("check_due_on"))
-    return rows.filter(lasting, person__left_on=None, person__merged_into=None)
+    due_marks = gate.filter_visible(
+        Mark.objects.in_use().filter(check_due_on__lte=today + REVIEW_LEAD_TIME), viewer, "list"
+    )
+    outlasts_review = Q(ends_on=None) | Q(ends_on__gte=today, ends_on__gt=F("check_due_on"))
+    return due_marks.filter(outlasts_review, person__left_on=None, person__merged_into=None)

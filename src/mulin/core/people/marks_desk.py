@@ -97,6 +97,7 @@ def show_add_resident_mark_form(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     person = get_person_or_404(request.viewer, uuid)
     require_permission_at(viewer, SENSITIVE, person.place_path)
+
     action = Action(
         _("添加标签"),
         lambda form: actions.add_resident_mark(person=person, by=viewer, now=timezone.now(), **form.cleaned_data),
@@ -121,19 +122,22 @@ def review_resident_mark(request: Request, uuid: UUID) -> HttpResponse:
 
     def save_review_from_form(form: MarkReviewForm) -> None:
         data = dict(form.cleaned_data)
-        if (found := data.pop("found")) == WRONG:
+        if (outcome := data.pop("found")) == WRONG:
             actions.delete_resident_mark(mark=mark, by=viewer, now=now)
             return
-        if found == ENDED:
+
+        if outcome == ENDED:
             data["ends_on"] = data["ends_on"] or today - timedelta(days=1)
             require(data["ends_on"] <= today, _("结束日期未到。请修改日期，或选择“仍然属实”。"))
         else:
             require((data["ends_on"] or today) >= today, _("结束日期已过。如仍然属实，请清空或修改结束日期。"))
+
         actions.update_resident_mark(mark=mark, by=viewer, now=now, **data)
 
     initial = {name: getattr(mark, name) for name in ("value", "starts_on", "ends_on")}
     initial["found"] = ENDED if (mark.ends_on or today) < today else HOLDS
     note = _("保存后记为今天已核实，%(n)s 个月后再次提醒。已结束的标签不计入名单和统计。") % {"n": kind.months}
+
     action = Action(
         _("核实标签：%(name)s") % {"name": kind.title},
         save_review_from_form,
@@ -157,7 +161,7 @@ def show_resident_marks_to_review(request: Request) -> HttpResponse:
     # The list shows who has which mark, so each displayed page is written to the access log.
     def log_resident_mark_access(rows: list[Mark]) -> list[Mark]:
         authorize_sensitive_read(
-            (row.person for row in rows), field="marks", purpose=REVIEW_PURPOSE, viewer=viewer, now=now
+            (mark.person for mark in rows), field="marks", purpose=REVIEW_PURPOSE, viewer=viewer, now=now
         )
         return rows
 
@@ -183,19 +187,21 @@ def show_resident_marks_to_review(request: Request) -> HttpResponse:
         columns=[
             Column(
                 _("姓名"),
-                lambda row: Cell(
-                    row.person.name, reverse("people:person", args=[row.person.uuid]), row.person.place.title
+                lambda mark: Cell(
+                    mark.person.name, reverse("people:person", args=[mark.person.uuid]), mark.person.place.title
                 ),
             ),
             Column(
                 _("标签"),
-                lambda row: Cell(kinds[row.kind].title, reverse("people:mark", args=[row.uuid]), describe_value(row)),
+                lambda mark: Cell(
+                    kinds[mark.kind].title, reverse("people:mark", args=[mark.uuid]), describe_value(mark)
+                ),
             ),
             Column(_("上次核实"), "checked_on"),
             Column(
-                _("核实期限"), lambda row: build_due_cell(row.check_due_on, to_local_date(now)), sort="check_due_on"
+                _("核实期限"), lambda mark: build_due_cell(mark.check_due_on, to_local_date(now)), sort="check_due_on"
             ),
-            Column(_("电话"), lambda row: build_call_cell(row.person, viewer)),
+            Column(_("电话"), lambda mark: build_call_cell(mark.person, viewer)),
         ],
         key="uuid",
         bulk={"confirm": BulkAction(_("确认仍然属实"), build_confirm_marks_action)},

@@ -23,10 +23,10 @@ class CandidateIndex:
 
     def __init__(self, listed: ImportedListIndex) -> None:
         self._listed = listed
-        self._by_key: dict[str, tuple[RegisteredPerson, ...]] = {}  # nearly all hold one: half the memory of lists
+        self._by_key: dict[str, tuple[RegisteredPerson, ...]] = {}  # tuples take half the memory of lists
         self._behind: dict[str, list[RegisteredPerson]] = {}
-        # Made for a door when a row first names it: a short list would else pay for the whole street.
-        self._unlisted: dict[str, dict[str, list[int]]] = {}  # by door and likeness, positions in `_behind`
+        # Built for a door when a row first names it, so that a short list does not index the whole sub-district.
+        self._unlisted: dict[str, dict[str, list[int]]] = {}  # by door and similarity key, positions in `_behind`
 
     def add(self, person: RegisteredPerson) -> None:
         """Add a registered person to the index."""
@@ -53,22 +53,23 @@ class CandidateIndex:
 
     def _list_similar_housemates(self, row: PersonInRow) -> list[RegisteredPerson]:
         door = row.path
-        there = self.list_at_door(row.path)
-        if there and door not in self._unlisted:
+        housemates = self.list_at_door(row.path)
+        if housemates and door not in self._unlisted:
             self._unlisted[door] = {}
-            for position in range(len(there)):
+            for position in range(len(housemates)):
                 self._index_person_absent_from_import(door, position)
+
         index = self._unlisted.get(door)
         if not index:
             return []
-        positions = {position for likeness in _list_person_similarity_keys(row) for position in index.get(likeness, ())}
-        return [there[position] for position in sorted(positions)]
+        positions = {position for key in _list_person_similarity_keys(row) for position in index.get(key, ())}
+        return [housemates[position] for position in sorted(positions)]
 
     def _index_person_absent_from_import(self, door: str, position: int) -> None:
         person = self._behind[door][position]
         if not self._listed.has_name(person):
-            for likeness in _list_person_similarity_keys(person):
-                self._unlisted[door].setdefault(likeness, []).append(position)
+            for key in _list_person_similarity_keys(person):
+                self._unlisted[door].setdefault(key, []).append(position)
 
 
 def _list_person_similarity_keys(person: PersonInRow | RegisteredPerson) -> Iterator[str]:
@@ -83,7 +84,11 @@ def _list_person_similarity_keys(person: PersonInRow | RegisteredPerson) -> Iter
         yield person.number
     if person.year and person.phone:
         yield f"{person.year}/{person.phone}"
-    for name in (person.name, *(person.name[:at] + person.name[at + 1 :] for at in range(len(person.name)))):
+
+    for name in (
+        person.name,
+        *(person.name[:position] + person.name[position + 1 :] for position in range(len(person.name))),
+    ):
         if person.year:
             yield f"{person.year}/ {name}"
         if person.phone:

@@ -70,9 +70,9 @@ class ImportedListIndex:
         described = _strip_row_number(row)
         self._rows[described] += 1
         self._of[list_person_lookup_keys(row)[0]].add(described)
-        for fact in (get_door_or_building_path(row.path), row.phone):
-            if fact:
-                self._years[row.name, fact].add(row.year)
+        for door_or_phone in (get_door_or_building_path(row.path), row.phone):
+            if door_or_phone:
+                self._years[row.name, door_or_phone].add(row.year)
         if get_door_or_building_path(row.path) and row.phone:
             self._phones[row.name, row.path].add(row.phone)
 
@@ -87,9 +87,9 @@ class ImportedListIndex:
     def has_namesake_of_other_year(self, row: PersonInRow) -> bool:
         """Return whether a namesake with another birth year shares this row's door or telephone."""
         return any(
-            len(self._years.get((row.name, fact), ())) > 1
-            for fact in (get_door_or_building_path(row.path), row.phone)
-            if fact
+            len(self._years.get((row.name, door_or_phone), ())) > 1
+            for door_or_phone in (get_door_or_building_path(row.path), row.phone)
+            if door_or_phone
         )
 
     def has_namesake_at_door(self, row: PersonInRow) -> bool:
@@ -104,15 +104,16 @@ class ImportedListIndex:
         """Return whether another row of the imported list describes the registered person."""
         if person.name != row.name:
             return self.has_name(person)
-        other_year = compare_values_if_known(row.year, person.year) < 0
+
+        years_conflict = compare_values_if_known(row.year, person.year) < 0
         return any(
-            (other_year or compare_values_if_known(fact, row_fact) < 0)
+            (years_conflict or compare_values_if_known(person_value, row_value) < 0)
             and any(compare_values_if_known(year, person.year) >= 0 for year in years)
-            for fact, row_fact in (
+            for person_value, row_value in (
                 (get_door_or_building_path(person.path), get_door_or_building_path(row.path)),
                 (person.phone, row.phone),
             )
-            if (years := self._years.get((person.name, fact)))
+            if (years := self._years.get((person.name, person_value)))
         )
 
 
@@ -130,8 +131,8 @@ def is_mere_row_counter(number: str) -> bool:
     >>> [is_mere_row_counter(number) for number in ("BG/GH/#17", "BG/GH/#A017", "BG/GH/#20230017")]
     [True, False, False]
     """
-    plain = number.rpartition("#")[2]
-    return len(plain) <= 5 and plain.isdecimal() and plain[0] != "0"
+    bare_number = number.rpartition("#")[2]
+    return len(bare_number) <= 5 and bare_number.isdecimal() and bare_number[0] != "0"
 
 
 def list_person_lookup_keys(person: PersonInRow | RegisteredPerson) -> list[str]:
@@ -140,11 +141,11 @@ def list_person_lookup_keys(person: PersonInRow | RegisteredPerson) -> list[str]
     >>> list_person_lookup_keys(PersonInRow("王桂芳", "BG/GH/3/201/", phone="110"))
     ['BG/GH/王桂芳', '110王桂芳', '王桂芳']
     """
-    anywhere = person.name if isinstance(person, PersonInRow) or person.left else ""
-    here = get_community_path(person.path) + person.name
+    by_name_alone = person.name if isinstance(person, PersonInRow) or person.left else ""
+    by_community = get_community_path(person.path) + person.name
     by_phone = person.phone and person.phone + person.name
     by_birth = f"{person.born}{person.name}" if person.born else ""
-    return list(filter(None, (here, by_phone, by_birth, person.number, anywhere)))
+    return list(filter(None, (by_community, by_phone, by_birth, person.number, by_name_alone)))
 
 
 def compare_values_if_known(value: object, other: object) -> int:

@@ -100,17 +100,21 @@ def _rematch_row_after_user_rejection(
     It may not have meant anybody else who fits the row, so that is a new question.
     """
     certain = [person for person in known if _matches_every_given_field(row, person) or _is_certain_match(row, person)]
-    if (answer := _match_against_candidates(row, certain, listed)) != MatchResult():
-        return answer
-    plain = row._replace(same=None)
-    asked = {person.pk for person in _match_against_candidates(plain, known, listed).ask}
-    unasked = _match_against_candidates(plain, [person for person in known if person.pk not in asked], listed).person
+    if (result := _match_against_candidates(row, certain, listed)) != MatchResult():
+        return result
+
+    unanswered_row = row._replace(same=None)
+    rejected_ids = {person.pk for person in _match_against_candidates(unanswered_row, known, listed).ask}
+    unasked = _match_against_candidates(
+        unanswered_row, [person for person in known if person.pk not in rejected_ids], listed
+    ).person
     if unasked is None or unasked.pk < 0:
         return MatchResult()
-    facts = _compare_row_with_person(row, unasked)
+
+    agreement = _compare_row_with_person(row, unasked)
     return (
         MatchResult(ask=(unasked,), why=MatchDoubt.UNASKED)
-        if facts.phone > 0 or min(facts.door, facts.year) > 0
+        if agreement.phone > 0 or min(agreement.door, agreement.year) > 0
         else MatchResult()
     )
 
@@ -120,28 +124,33 @@ def _match_against_candidates(
 ) -> MatchResult:
     sure: list[_ScoredCandidate] = []
     likely: list[_ScoredCandidate] = []
-    asked: list[_ScoredCandidate] = []
+    doubtful: list[_ScoredCandidate] = []
     for person in known:
         if person.name != row.name and compare_values_if_known(row.year, person.year) < 0:
             continue  # somebody else of the household
-        facts = _compare_row_with_person(row, person)
-        verdict = _judge_candidate_against_row(row, person, facts, listed)
+
+        agreement = _compare_row_with_person(row, person)
+        verdict = _judge_candidate_against_row(row, person, agreement, listed)
         # False is not a rejection: it means a match unless somebody else fits. None is the rejection.
         if verdict is True or verdict is False:
-            (sure if verdict else likely).append(_ScoredCandidate(facts.weight, person))
+            (sure if verdict else likely).append(_ScoredCandidate(agreement.weight, person))
         elif verdict is not None:
-            asked.append(_ScoredCandidate(facts.weight, person, verdict))
+            doubtful.append(_ScoredCandidate(agreement.weight, person, verdict))
+
     if len(sure) == 1:
         return MatchResult(sure[0].person)
     if sure:
         return _build_match_result(_keep_best_scored_candidates(sure))
-    if not likely and not asked:
+    if not likely and not doubtful:
         return MatchResult()
-    alone = listed.is_only_row_of_name(row)
-    agreeing = [fit for fit in likely if fit.weight > 0]
-    numbered = [fit for fit in likely if alone and row.number and fit.person.number == row.number]
+
+    is_only_row = listed.is_only_row_of_name(row)
+    agreeing = [candidate for candidate in likely if candidate.weight > 0]
+    numbered = [
+        candidate for candidate in likely if is_only_row and row.number and candidate.person.number == row.number
+    ]
     return _choose_among_weak_matches(
-        row, _keep_best_scored_candidates(agreeing) or numbered or likely, asked, alone=alone
+        row, _keep_best_scored_candidates(agreeing) or numbered or likely, doubtful, alone=is_only_row
     )
 
 
@@ -153,52 +162,62 @@ class _ScoredCandidate(NamedTuple):
     why: MatchDoubt = MatchDoubt.SEVERAL
 
 
-def _keep_best_scored_candidates(fits: list[_ScoredCandidate]) -> list[_ScoredCandidate]:
-    best = max((fit.weight for fit in fits), default=0)
-    return [fit for fit in fits if fit.weight == best]
+def _keep_best_scored_candidates(candidates: list[_ScoredCandidate]) -> list[_ScoredCandidate]:
+    best_weight = max((candidate.weight for candidate in candidates), default=0)
+    return [candidate for candidate in candidates if candidate.weight == best_weight]
 
 
-def _build_match_result(fits: list[_ScoredCandidate], *, sure: bool = True) -> MatchResult:
+def _build_match_result(candidates: list[_ScoredCandidate], *, sure: bool = True) -> MatchResult:
     """Return the single candidate as the match, or a question if there are several or `sure` is false."""
-    people = {fit.person.pk: fit for fit in sorted(fits, key=lambda fit: fit.weight)}
-    if len(people) > 1:
-        return MatchResult(ask=tuple(fit.person for fit in reversed(people.values())), why=MatchDoubt.SEVERAL)
-    for fit in people.values():
-        return MatchResult(fit.person) if sure else MatchResult(ask=(fit.person,), why=fit.why)
+    best_by_person = {
+        candidate.person.pk: candidate for candidate in sorted(candidates, key=lambda candidate: candidate.weight)
+    }
+    if len(best_by_person) > 1:
+        return MatchResult(
+            ask=tuple(candidate.person for candidate in reversed(best_by_person.values())), why=MatchDoubt.SEVERAL
+        )
+    for candidate in best_by_person.values():
+        return MatchResult(candidate.person) if sure else MatchResult(ask=(candidate.person,), why=candidate.why)
     return MatchResult()
 
 
 def _choose_among_weak_matches(
-    row: PersonInRow, likely: list[_ScoredCandidate], asked: list[_ScoredCandidate], *, alone: bool
+    row: PersonInRow, likely: list[_ScoredCandidate], doubtful: list[_ScoredCandidate], *, alone: bool
 ) -> MatchResult:
     """Choose among people whose address and phone do not confirm a row: the name must be unique on both sides."""
-    same_name = [fit for fit in asked if fit.person.name == row.name]
-    certain = {fit.person.pk for fit in likely}
-    if len(certain) == 1 and (alone or row.same) and {fit.person.pk for fit in same_name} <= certain:
+    same_name = [candidate for candidate in doubtful if candidate.person.name == row.name]
+    likely_ids = {candidate.person.pk for candidate in likely}
+    if len(likely_ids) == 1 and (alone or row.same) and {candidate.person.pk for candidate in same_name} <= likely_ids:
         return _build_match_result(likely)
-    questions = likely + (same_name or asked)
+
+    questions = likely + (same_name or doubtful)
     return _build_match_result(_keep_best_scored_candidates(questions) if row.same else questions, sure=bool(row.same))
 
 
 def _judge_candidate_against_row(
-    row: PersonInRow, person: RegisteredPerson, facts: _FieldAgreement, listed: ImportedListIndex
+    row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement, listed: ImportedListIndex
 ) -> bool | MatchDoubt | None:
     """Judge whether a registered person is the one in an imported row, considering the list's other rows."""
     verdict = (
-        _judge_same_name_candidate(row, person, facts)
+        _judge_same_name_candidate(row, person, agreement)
         if person.name == row.name
-        else _judge_differently_named_candidate(row, person, facts)
+        else _judge_differently_named_candidate(row, person, agreement)
     )
+
     if person.former and verdict not in {True, MatchDoubt.LEFT, MatchDoubt.YEAR}:
         return None  # a former entry counts only where its door or telephone fits
     if listed.single and person.name == row.name and verdict is not True:
-        return _doubt_typed_namesake(row, person, facts, verdict)
+        return _doubt_typed_namesake(row, person, agreement, verdict)
+
     if verdict is True:
-        if facts.weight <= 0 and listed.has_other_row_for(person, row):  # door here, telephone in another row
-            return MatchDoubt.PHONE if facts.phone < 0 else MatchDoubt.MOVED
-        either = listed.has_namesake_of_other_year(row) or (facts.phone <= 0 and listed.has_namesake_at_door(row))
-        return MatchDoubt.SEVERAL if facts.year == 0 and either else True
-    came_back = verdict is MatchDoubt.LEFT and facts.phone > 0  # a namesake now at the old door is somebody else
+        if agreement.weight <= 0 and listed.has_other_row_for(person, row):  # door here, telephone in another row
+            return MatchDoubt.PHONE if agreement.phone < 0 else MatchDoubt.MOVED
+        has_namesake = listed.has_namesake_of_other_year(row) or (
+            agreement.phone <= 0 and listed.has_namesake_at_door(row)
+        )
+        return MatchDoubt.SEVERAL if agreement.year == 0 and has_namesake else True
+
+    came_back = verdict is MatchDoubt.LEFT and agreement.phone > 0  # a namesake now at the old door is somebody else
     if verdict is None or (listed.has_other_row_for(person, row) and not came_back):
         return None
     return False if verdict is MatchDoubt.PHONE and listed.bare else verdict
@@ -207,68 +226,81 @@ def _judge_candidate_against_row(
 def _doubt_typed_namesake(
     row: PersonInRow,
     person: RegisteredPerson,
-    facts: _FieldAgreement,
+    agreement: _FieldAgreement,
     verdict: bool | MatchDoubt | None,  # noqa: FBT001
 ) -> MatchDoubt | None:
     """Return why the counter asks about a namesake who is no certain match; a list asks about fewer."""
-    if facts.year < 0:
+    if agreement.year < 0:
         return None
     if isinstance(verdict, MatchDoubt):
         return verdict
 
     is_here = get_community_path(person.path) == get_community_path(row.path)
     if person.left:
-        return MatchDoubt.LEFT if is_here or facts.year > 0 else None
+        return MatchDoubt.LEFT if is_here or agreement.year > 0 else None
     if is_here:
         return MatchDoubt.MOVED
-    return MatchDoubt.ELSEWHERE if facts.year > 0 and compare_values_if_known(row.born, person.born) >= 0 else None
+    return MatchDoubt.ELSEWHERE if agreement.year > 0 and compare_values_if_known(row.born, person.born) >= 0 else None
 
 
 def _judge_same_name_candidate(
-    row: PersonInRow, person: RegisteredPerson, facts: _FieldAgreement
+    row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement
 ) -> bool | MatchDoubt | None:
     """Judge a person with a row's name: True (sure), False (a match unless another fits), a doubt, or None."""
     same_birthday = compare_values_if_known(row.born, person.born)
-    agrees = max(facts.door, facts.phone, facts.number, same_birthday) > 0
-    against = (facts.door < 0) + (facts.phone < 0)
-    nothing_else = (row.path, row.year, row.phone) == (person.path, person.year, person.phone)
+    agrees = max(agreement.door, agreement.phone, agreement.number, same_birthday) > 0
+    conflicts = (agreement.door < 0) + (agreement.phone < 0)
+    is_identical = (row.path, row.year, row.phone) == (person.path, person.year, person.phone)
+
     if person.left:
-        return MatchDoubt.LEFT if facts.year >= 0 and (agrees or facts.year > against - 1) else None
+        return MatchDoubt.LEFT if agreement.year >= 0 and (agrees or agreement.year > conflicts - 1) else None
     if get_community_path(person.path) != get_community_path(row.path):
-        return MatchDoubt.ELSEWHERE if facts.year >= 0 and max(facts.phone, facts.number, same_birthday) > 0 else None
-    if facts.year < 0:
+        return (
+            MatchDoubt.ELSEWHERE
+            if agreement.year >= 0 and max(agreement.phone, agreement.number, same_birthday) > 0
+            else None
+        )
+    if agreement.year < 0:
         return MatchDoubt.YEAR if agrees else None
-    own_number = facts.number > 0 and not is_mere_row_counter(row.number)
-    if nothing_else or facts.door > 0 or facts.phone > 0 or (own_number and against <= facts.year + 1):
+
+    has_same_number = agreement.number > 0 and not is_mere_row_counter(row.number)
+    if (
+        is_identical
+        or agreement.door > 0
+        or agreement.phone > 0
+        or (has_same_number and conflicts <= agreement.year + 1)
+    ):
         return True
-    if against > facts.year + 1:
+    if conflicts > agreement.year + 1:
         return None
+
     why = (
         MatchDoubt.MOVED
-        if facts.door < 0 or facts.number < 0
+        if agreement.door < 0 or agreement.number < 0
         else MatchDoubt.PHONE
-        if facts.phone < 0 and facts.year == 0
+        if agreement.phone < 0 and agreement.year == 0
         else None
     )
-    return False if why is None or facts.number > 0 else why
+    return False if why is None or agreement.number > 0 else why
 
 
 def _judge_differently_named_candidate(
-    row: PersonInRow, person: RegisteredPerson, facts: _FieldAgreement
+    row: PersonInRow, person: RegisteredPerson, agreement: _FieldAgreement
 ) -> MatchDoubt | None:
     """Return why an imported row may mean a person of another name (typo, new name, same number), or None.
 
     `match_candidates._list_person_similarity_keys` must let through everybody who is asked about here.
     """
-    if facts.year < 0 or person.left or get_community_path(person.path) != get_community_path(row.path):
+    if agreement.year < 0 or person.left or get_community_path(person.path) != get_community_path(row.path):
         return None
-    if facts.number > 0 and not is_mere_row_counter(row.number):
+    if agreement.number > 0 and not is_mere_row_counter(row.number):
         return MatchDoubt.NUMBER
-    agree = facts.year + facts.door + (0 if row.shared_phone else facts.phone)
+
+    agreeing_fields = agreement.year + agreement.door + (0 if row.shared_phone else agreement.phone)
     all_three = 3
     two = 2
-    slip = agree == two and min(facts) >= 0 and are_names_similar(row.name, person.name)
-    return MatchDoubt.RENAMED if agree == all_three or slip else None
+    is_typo = agreeing_fields == two and min(agreement) >= 0 and are_names_similar(row.name, person.name)
+    return MatchDoubt.RENAMED if agreeing_fields == all_three or is_typo else None
 
 
 def is_institution_phone(names: Collection[str]) -> bool:
@@ -297,15 +329,17 @@ def are_names_similar(name: str, other_name: str) -> bool:
     short, long = sorted((name, other_name), key=len)
     if len(long) == len(short):
         return sum(a != b for a, b in zip(short, long, strict=True)) == 1
-    return len(long) == len(short) + 1 and any(long[:at] + long[at + 1 :] == short for at in range(len(long)))
+    return len(long) == len(short) + 1 and any(
+        long[:position] + long[position + 1 :] == short for position in range(len(long))
+    )
 
 
 def _compare_row_with_person(row: PersonInRow, person: RegisteredPerson) -> _FieldAgreement:
-    # Nobody is born after being registered.
-    born = person.year or (-1 if row.year and row.year > person.since else None)
+    # Nobody is born after being registered: -1 stands for a year that conflicts with the row's.
+    birth_year = person.year or (-1 if row.year and row.year > person.since else None)
     same_list = row.number.partition("#")[0] == person.number.partition("#")[0]
     return _FieldAgreement(
-        year=compare_values_if_known(row.year, born),
+        year=compare_values_if_known(row.year, birth_year),
         door=_compare_address_paths(row.path, person.path),
         phone=compare_values_if_known(row.phone, person.phone),
         number=max(
@@ -324,15 +358,15 @@ def _compare_address_paths(path: str, other_path: str) -> int:
 
 def _matches_every_given_field(row: PersonInRow, person: RegisteredPerson) -> bool:
     """Return whether a record has every value the row gives, as after an earlier import of the same list."""
-    wanted = (bool(row.year), bool(get_door_or_building_path(row.path)), bool(row.phone))
-    return person.name == row.name and _compare_row_with_person(row, person)[:3] == wanted
+    given_fields = (bool(row.year), bool(get_door_or_building_path(row.path)), bool(row.phone))
+    return person.name == row.name and _compare_row_with_person(row, person)[:3] == given_fields
 
 
 def _is_certain_match(row: PersonInRow, person: RegisteredPerson) -> bool:
     """Return whether a current resident has the row's name, birth year and phone, despite a "no" (不是)."""
-    here = person.pk > 0 and not person.left and get_community_path(person.path) == get_community_path(row.path)
+    lives_here = person.pk > 0 and not person.left and get_community_path(person.path) == get_community_path(row.path)
     return (
-        here
+        lives_here
         and person.name == row.name
         and min(compare_values_if_known(row.year, person.year), compare_values_if_known(row.phone, person.phone)) > 0
     )

@@ -40,9 +40,9 @@ class MergeContext:
     by: Viewer
     now: datetime
     steps: list[UndoStep] = field(default_factory=list)
-    since: datetime | None = None  # while it is taken apart: when it was made
-    said: list[str] = field(default_factory=list)  # what could not be put back, for the worker
-    spared: set[tuple[type[Model], int]] = field(default_factory=set)
+    since: datetime | None = None  # when the merge was made; set only while it is undone
+    said: list[str] = field(default_factory=list)  # warnings for the worker: what could not be restored
+    spared: set[tuple[type[Model], int]] = field(default_factory=set)  # rows that stay with `other`
 
     def update_rows(self, rows: QuerySet[Any], **values: Any) -> None:
         """Update rows and record their old values; a row that the database refuses is left unchanged."""
@@ -101,7 +101,7 @@ def list_merge_rules() -> Collection[MergeRules]:
 
 def list_record_figures(person: Person) -> list[RecordFigure]:
     """Return every app's summary figures of a person's record, for comparing duplicates."""
-    return [one for part in list_merge_rules() if part.figures is not None for one in part.figures(person)]
+    return [figure for rules in list_merge_rules() if rules.figures is not None for figure in rules.figures(person)]
 
 
 def update_with_undo(steps: list[UndoStep], rows: QuerySet[Any], values: Mapping[str, Any]) -> None:
@@ -110,38 +110,42 @@ def update_with_undo(steps: list[UndoStep], rows: QuerySet[Any], values: Mapping
     keys = list(rows.order_by("pk").values_list("pk", flat=True))
     for name, value in values.items():
         column = _get_model_field(model, name)
-        before = dict(_get_unfiltered_queryset(model).filter(pk__in=keys).values_list("pk", column.attname))
+        old_values = dict(_get_unfiltered_queryset(model).filter(pk__in=keys).values_list("pk", column.attname))
         # Rows that the database refused are dropped, so that no undo step is recorded for them.
         keys = [key for key in keys if key in _update_rows_skipping_conflicts(model, keys, name, value)]
-        old: dict[str | None, list[int]] = defaultdict(list)
+
+        keys_by_old_value: dict[str | None, list[int]] = defaultdict(list)
         for key in keys:
-            old[_serialize_value(before[key])].append(key)
-        if old:
-            new = _serialize_value(value.pk if isinstance(value, Model) else value)
-            steps.append((get_stored_label(model), name, new, list(old.items())))
+            keys_by_old_value[_serialize_value(old_values[key])].append(key)
+        if keys_by_old_value:
+            new_value = _serialize_value(value.pk if isinstance(value, Model) else value)
+            steps.append((get_stored_label(model), name, new_value, list(keys_by_old_value.items())))
 
 
 def apply_merge_rules(merging: MergeContext) -> None:
     """Apply every app's merge rules: resolve conflicts, move the references, then run the final hooks."""
     # Every app resolves its conflicts, or refuses, before any reference is moved.
-    for part in list_merge_rules():
-        if part.settle is not None:
-            part.settle(merging)
-    for part in list_merge_rules():
-        for name in part.moves:
+    for rules in list_merge_rules():
+        if rules.settle is not None:
+            rules.settle(merging)
+
+    for rules in list_merge_rules():
+        for name in rules.moves:
             model, column = _parse_model_and_field_name(name)
-            spared = [key for kind, key in merging.spared if kind is model]
-            rows = _get_unfiltered_queryset(model).filter(**{column: merging.other.pk}).exclude(pk__in=spared)
+            spared_keys = [key for spared_model, key in merging.spared if spared_model is model]
+            rows = _get_unfiltered_queryset(model).filter(**{column: merging.other.pk}).exclude(pk__in=spared_keys)
             merging.update_rows(rows, **{column: merging.kept})
-        for name in part.names:
+
+        for name in rules.names:
             model, column = _parse_model_and_field_name(name)
             merging.update_rows(
                 _get_unfiltered_queryset(model).filter(**{column: merging.other.uuid}),
                 **{column: str(merging.kept.uuid)},
             )
-    for part in list_merge_rules():
-        if part.joined is not None:
-            part.joined(merging)
+
+    for rules in list_merge_rules():
+        if rules.joined is not None:
+            rules.joined(merging)
 
 
 def undo_stored_steps(text: str) -> None:
@@ -151,13 +155,15 @@ def undo_stored_steps(text: str) -> None:
 
 def undo_recorded_steps(steps: list[UndoStep]) -> None:
     """Restore the old values of recorded steps, last first; values that changed again since are kept."""
-    for label, name, new, rows in reversed(steps):
+    for label, name, new_value, keys_by_old_value in reversed(steps):
         model = get_model_by_stored_label(label)
         column = _get_model_field(model, name)
-        for old, keys in rows:
-            same = _get_unfiltered_queryset(model).filter(pk__in=keys, **{name: _deserialize_value(column, new)})
+        for old_value, keys in keys_by_old_value:
+            unchanged_rows = _get_unfiltered_queryset(model).filter(
+                pk__in=keys, **{name: _deserialize_value(column, new_value)}
+            )
             _update_rows_skipping_conflicts(
-                model, list(same.values_list("pk", flat=True)), name, _deserialize_value(column, old)
+                model, list(unchanged_rows.values_list("pk", flat=True)), name, _deserialize_value(column, old_value)
             )
 
 
@@ -170,7 +176,9 @@ def _update_rows_skipping_conflicts(model: type[Model], keys: list[int], name: s
         if len(keys) == 1:
             return set()
         # One conflicting row fails the whole update, so retry row by row.
-        return {key for one in keys for key in _update_rows_skipping_conflicts(model, [one], name, value)}
+        return {
+            updated_key for key in keys for updated_key in _update_rows_skipping_conflicts(model, [key], name, value)
+        }
     return set(keys)
 
 
@@ -180,8 +188,8 @@ def _get_unfiltered_queryset(model: type[Model]) -> QuerySet[Any]:
 
 
 def _get_model_field(model: type[Model], name: str) -> Field[Any, Any]:
-    found: Field[Any, Any] = model._meta.get_field(name)  # type: ignore[assignment]  # noqa: SLF001 - Django's documented options
-    return found
+    column: Field[Any, Any] = model._meta.get_field(name)  # type: ignore[assignment]  # noqa: SLF001 - Django's documented options
+    return column
 
 
 def _parse_model_and_field_name(name: str) -> tuple[type[Model], str]:

@@ -99,14 +99,15 @@ def list_duplicate_records(request: Request) -> HttpResponse:
 @declare_page_access(verb="people.edit", get=False, post=True)
 def dismiss_duplicate_pair(request: Request, uuid: UUID) -> HttpResponse:
     """Record that two records are different people, so that the pair is not shown again."""
-    one, other = (
+    person, other = (
         get_person_or_404(request.viewer, key, "people.edit", guests=True)
         for key in (uuid, _parse_duplicate_person_uuid(request))
     )
+
     with refusal_as_message(request, messages.WARNING):
-        actions.record_not_duplicates(one=one, other=other, by=request.viewer, now=timezone.now())
+        actions.record_not_duplicates(one=person, other=other, by=request.viewer, now=timezone.now())
         messages.success(request, _("已排除重复，不再提示。"))
-    return redirect("people:person", one.uuid) if one.guest else redirect("people:doubles")
+    return redirect("people:person", person.uuid) if person.guest else redirect("people:doubles")
 
 
 @declare_page_access(verb="people.edit", post=True)
@@ -114,16 +115,19 @@ def compare_and_merge_people(request: Request, uuid: UUID) -> HttpResponse:
     """Search for a person's duplicate record; once one is chosen, compare and merge the two."""
     viewer = request.viewer
     person = get_person_or_404(request.viewer, uuid, "people.edit", guests=True)
-    if (chosen := _parse_duplicate_person_uuid(request)) is None:
+    if (other_uuid := _parse_duplicate_person_uuid(request)) is None:
         return _serve_merge_candidates(request, person)
-    other = get_person_or_404(viewer, chosen, "people.edit", guests=True)
+
+    other = get_person_or_404(viewer, other_uuid, "people.edit", guests=True)
     if person.guest and not other.guest:  # the resident's record is the one that stays
         person, other = other, person
 
     def merge_people_from_form(_form: object) -> None:
-        taken = [name for name in get_selectable_fields() if request.POST.get(name) == OTHER]
-        two = request.POST.get(HOME) == BOTH
-        actions.merge_people(keep=person, other=other, taken=taken, two_homes=two, by=viewer, now=timezone.now())
+        taken_fields = [name for name in get_selectable_fields() if request.POST.get(name) == OTHER]
+        has_two_homes = request.POST.get(HOME) == BOTH
+        actions.merge_people(
+            keep=person, other=other, taken=taken_fields, two_homes=has_two_homes, by=viewer, now=timezone.now()
+        )
 
     action = Action(
         _("合并重复档案"),
@@ -152,7 +156,7 @@ def _serve_merge_candidates(request: Request, person: Person) -> HttpResponse:
         filters=[
             SearchFilter(
                 _("姓名、首字母、门牌、电话或卡号"),
-                apply=lambda _rows, words: _find_merge_candidates(person, words, viewer),
+                apply=lambda _rows, text: _find_merge_candidates(person, text, viewer),
             )
         ],
         columns=[
@@ -160,7 +164,9 @@ def _serve_merge_candidates(request: Request, person: Person) -> HttpResponse:
             Column(_("档案"), _build_person_details_cell),
             Column(
                 _("是同一人"),
-                lambda one: Cell(_("比对合并"), href=_build_duplicate_pair_url("same", person, one), style="button"),
+                lambda candidate: Cell(
+                    _("比对合并"), href=_build_duplicate_pair_url("same", person, candidate), style="button"
+                ),
             ),
         ],
         export=None,
@@ -169,29 +175,31 @@ def _serve_merge_candidates(request: Request, person: Person) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _find_merge_candidates(person: Person, words: str, viewer: Viewer) -> list[Person]:
+def _find_merge_candidates(person: Person, text: str, viewer: Viewer) -> list[Person]:
     """Return the other records that match a typed name, door, card or telephone."""
-    mine = Person.with_guests.filter(viewer.build_scope_filter("people.edit")).exclude(pk=person.pk)
-    number = extract_phone_digits(words)
-    called = mine.filter(phone__in={words.strip(), number}) if len(number) >= MIN_PHONE_DIGITS else mine.none()
-    rows = (
-        queries.search_people(words, viewer=viewer, gone=True)
+    editable = Person.with_guests.filter(viewer.build_scope_filter("people.edit")).exclude(pk=person.pk)
+    digits = extract_phone_digits(text)
+    by_phone = editable.filter(phone__in={text.strip(), digits}) if len(digits) >= MIN_PHONE_DIGITS else editable.none()
+
+    residents = (
+        queries.search_people(text, viewer=viewer, gone=True)
         .filter(viewer.build_scope_filter("people.edit"))
         .exclude(pk=person.pk)
     )
-    guests = mine.filter(guest=True, name_key=build_name_key(words)).select_related("place").order_by("pk")
-    return list(called.select_related("place").order_by("pk")[:MAX_CANDIDATES]) or [
-        *rows[:MAX_CANDIDATES],
+    guests = editable.filter(guest=True, name_key=build_name_key(text)).select_related("place").order_by("pk")
+    return list(by_phone.select_related("place").order_by("pk")[:MAX_CANDIDATES]) or [
+        *residents[:MAX_CANDIDATES],
         *guests[:MAX_CANDIDATES],
     ]
 
 
-def _build_comparison_rows(person: Person, other: Person, asked: Any, viewer: Viewer) -> list[dict[str, Any]]:
+def _build_comparison_rows(person: Person, other: Person, parameters: Any, viewer: Viewer) -> list[dict[str, Any]]:
     """Return the values of two records side by side, and which of each is kept by default."""
     came_back = person.left_on is not None and other.left_on is None
     titles = {"name": _("姓名"), HOME: _("住址"), "phone": _("电话"), "birth_year": _("出生年份")}
     if person.birth_date or other.birth_date:
         titles["birth_year"] = _("出生日期")
+
     purpose = gettext_noop("比对重复的档案")
     recorded = read_recorded_details([person, other], viewer=viewer, purpose=purpose, now=timezone.now())
     details = {fact.column: fact for fact in recorded if fact.column != "birth_date"}
@@ -200,16 +208,29 @@ def _build_comparison_rows(person: Person, other: Person, asked: Any, viewer: Vi
     rows = []
     for name, title in titles.items():
         own, theirs = (
-            describe_detail(details[name], row) if name in details else _format_person_field(row, name)
-            for row in (person, other)
+            describe_detail(details[name], record) if name in details else _format_person_field(record, name)
+            for record in (person, other)
         )
-        taken = asked[name] == OTHER if name in asked else bool(theirs and (not own or (name == HOME and came_back)))
-        differ = _get_comparable_value(person, name) != _get_comparable_value(other, name) or own != theirs
-        choose = differ and bool(own and theirs)
-        two = choose and name == HOME and person.left_on is None and other.left_on is None
-        both = {"offered": two, "taken": two and asked.get(name) == BOTH}
+        taken = (
+            parameters[name] == OTHER
+            if name in parameters
+            else bool(theirs and (not own or (name == HOME and came_back)))
+        )
+        values_differ = _get_comparable_value(person, name) != _get_comparable_value(other, name) or own != theirs
+        needs_choice = values_differ and bool(own and theirs)
+        offers_both_homes = needs_choice and name == HOME and person.left_on is None and other.left_on is None
+        both = {"offered": offers_both_homes, "taken": offers_both_homes and parameters.get(name) == BOTH}
+
         rows.append(
-            {"name": name, "title": title, "own": own, "theirs": theirs, "choose": choose, "taken": taken, "both": both}
+            {
+                "name": name,
+                "title": title,
+                "own": own,
+                "theirs": theirs,
+                "choose": needs_choice,
+                "taken": taken,
+                "both": both,
+            }
         )
     return rows
 
@@ -222,15 +243,18 @@ def _format_person_field(person: Person, name: str) -> str:
     if name == HOME:
         home = "" if person.guest else format_full_address(person.place)
         return _("%(home)s（已迁出）") % {"home": home} if person.left_on else home
-    worded = {
+
+    display_values = {
         "phone": mask_phone(person.phone),
         "birth_year": person.birth_date or person.birth_year,
     }
-    return str(worded.get(name, getattr(person, name)) or "")
+    return str(display_values.get(name, getattr(person, name)) or "")
 
 
 def _build_count_comparison_rows(person: Person, other: Person) -> list[tuple[Any, Any, Any]]:
-    own, theirs = ({str(one.title): one.value for one in merging.list_record_figures(row)} for row in (person, other))
+    own, theirs = (
+        {str(figure.title): figure.value for figure in merging.list_record_figures(row)} for row in (person, other)
+    )
     rows = [(title, own.get(title, 0), theirs.get(title, 0)) for title in own | theirs]
     return [row for row in rows if row[1] or row[2]]
 
@@ -241,14 +265,16 @@ def undo_person_merge(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     person = get_person_or_404(viewer, uuid, "people.edit", guests=True)
-    chosen = _parse_duplicate_person_uuid(request)
+
+    other_uuid = _parse_duplicate_person_uuid(request)
     merges = Merge.objects.filter(other__merged_into=person).select_related("other__place").order_by("-pk")
     merge = (
-        merges.filter(other__uuid=chosen) if chosen else merges.none() if request.method == "POST" else merges
+        merges.filter(other__uuid=other_uuid) if other_uuid else merges.none() if request.method == "POST" else merges
     ).first()
     if merge is None:
         messages.warning(request, _("这两份档案已撤销合并。"))
         return redirect("people:person", uuid)
+
     names = {"name": person.name, "other": merge.other.name, "home": format_full_address(merge.other.place)}
     if "left" in request.POST or "left" in request.GET:
         action = Action(
@@ -258,12 +284,12 @@ def undo_person_merge(request: Request, uuid: UUID) -> HttpResponse:
             fields="people/merge_chosen.html",
         )
     else:
-        part = partial(
+        unmerge = partial(
             actions.unmerge_people, merge=merge, by=viewer, now=now, report=partial(messages.warning, request)
         )
         action = Action(
             _("撤销合并"),
-            lambda _form: redirect("people:person", part().uuid),
+            lambda _form: redirect("people:person", unmerge().uuid),
             note=_("“%(other)s，%(home)s”将恢复为独立档案。合并后新增的记录保留在%(name)s的档案中。") % names,
             success=_("已撤销合并。"),
             fields="people/merge_chosen.html",

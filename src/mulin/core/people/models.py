@@ -87,9 +87,9 @@ class Person(models.Model):
     source_key = models.CharField(max_length=80, blank=True, db_index=True)
     source_list = models.CharField(max_length=120, blank=True)
     added_at = models.DateTimeField()
-    left_on = models.DateField(null=True, blank=True)
+    left_on = models.DateField(null=True, blank=True)  # the day of moving away or of death
     left_day_unknown = models.BooleanField(default=False, db_default=False)  # then `left_on` is the latest possible day
-    left_noted_at = models.DateTimeField(null=True, blank=True)
+    left_noted_at = models.DateTimeField(null=True, blank=True)  # when the departure was recorded
     merged_into = models.ForeignKey("self", on_delete=models.CASCADE, null=True, blank=True, related_name="+")
     guest = models.BooleanField(default=False, db_default=False)
 
@@ -150,7 +150,8 @@ class Merge(models.Model):
     made_by = models.CharField(max_length=60)
     steps = models.TextField()
     two_homes = models.BooleanField(default=False)
-    one_of_each = models.BooleanField(default=False, db_default=False)  # older versions left some doubles
+    # Whether rows that a person may have only once were reduced to one; older versions left some duplicates.
+    one_of_each = models.BooleanField(default=False, db_default=False)
 
 
 class Departure(models.Model):
@@ -184,7 +185,7 @@ class Vacancy(models.Model):
 class Different(models.Model):
     """A worker's statement that two similar records are different people, so that nobody is asked again."""
 
-    one = models.ForeignKey(Person, on_delete=models.CASCADE, related_name="+")
+    one = models.ForeignKey(Person, on_delete=models.CASCADE, related_name="+")  # the record with the lower key
     other = models.ForeignKey(Person, on_delete=models.CASCADE, related_name="+")
     said_at = models.DateTimeField()
     said_by = models.CharField(max_length=60)
@@ -233,7 +234,7 @@ class Delegation(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     principal = models.ForeignKey(Person, on_delete=models.CASCADE, related_name="delegations_given")
     delegate = models.ForeignKey(Person, on_delete=models.CASCADE, related_name="delegations_held")
-    purposes = models.CharField(max_length=200)
+    purposes = models.CharField(max_length=200)  # codes, with commas between them
     starts_on = models.DateField()
     ends_on = models.DateField(null=True, blank=True)
     recorded_by = models.CharField(max_length=60)
@@ -296,6 +297,7 @@ class DataRequest(models.Model):
     kind = models.CharField(max_length=12, choices=Kind.choices)
     channel = models.CharField(max_length=12, choices=Channel.choices)
     proof = models.CharField(max_length=12, choices=Proof.choices)
+    # The text of the request.
     words = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, null=True, related_name="+")
     asked_at = models.DateTimeField()
     due_on = models.DateField()
@@ -343,7 +345,7 @@ class Proof(models.Model):
     place_path = models.CharField(max_length=120, db_index=True)
     first_on = models.DateField()
     last_on = models.DateField()
-    times = models.PositiveIntegerField()
+    times = models.PositiveIntegerField()  # the number of sessions
     minutes = models.PositiveIntegerField()
     issued_at = models.DateTimeField()
     services = models.CharField(max_length=200, blank=True)  # codes, with commas between them

@@ -1,4 +1,4 @@
-"""The questions that a form asks before residents move: which household they join, and as whose what."""
+"""The questions that a form asks before residents move: which household they join, and their relation to its head."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def build_relation_field(label: Text) -> forms.ChoiceField:
 
 
 def build_household_field(households: Mapping[Household, Sequence[Person]]) -> forms.ChoiceField:
-    """Build the choice between a door's households and one of her own; nothing is preselected."""
+    """Build the choice between a door's households and a separate one; nothing is preselected."""
     choices = [
         (str(household.uuid), _("并入%(household)s") % {"household": describe_household(household, members)})
         for household, members in households.items()
@@ -84,16 +84,16 @@ def ask_about_destination(form: forms.Form, people: Sequence[Person], place: Pla
     form.fields[ASKED] = forms.CharField(required=False, max_length=50, widget=forms.HiddenInput)
     form.data = data
 
-    joins = find_chosen_household(data.get(HOUSEHOLD, ""), households)
-    is_answered = not households or joins is not None or data.get(HOUSEHOLD) == OWN_HOUSEHOLD
+    chosen_household = find_chosen_household(data.get(HOUSEHOLD, ""), households)
+    is_answered = not households or chosen_household is not None or data.get(HOUSEHOLD) == OWN_HOUSEHOLD
     if not (was_asked and is_answered):
         text = _("%(door)s已有住户，请选择所属家庭，并填写与户主关系。") if households else _("请重新填写与户主关系。")
         raise Question(text % {"door": place.title})
 
     relations = {pk: data.get(name, "") for pk, name in relation_names.items()}
-    if joins is None and not any(relations.values()) and do_relations_still_hold(people, None):
+    if chosen_household is None and not any(relations.values()) and do_relations_still_hold(people, None):
         return Destination(None, {})
-    return Destination(joins, relations)
+    return Destination(chosen_household, relations)
 
 
 def resolve_typed_address(form: forms.Form, viewer: Viewer) -> Place:
@@ -110,7 +110,7 @@ def resolve_typed_address(form: forms.Form, viewer: Viewer) -> Place:
 
 
 def report_open_reviews(request: Request, household_ids: Iterable[int | None]) -> None:
-    """Tell the worker what a change to some households has put on her task list."""
+    """Tell the worker what a change to some households has added to the task list."""
     reviews = list_open_reviews(request.viewer).filter(person__household__in=[pk for pk in household_ids if pk])
     for review in reviews.select_related("person").order_by("pk"):
         text = _("%(name)s：%(reason)s，请在待办中核实。")

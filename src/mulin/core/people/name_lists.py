@@ -61,7 +61,7 @@ class ListedName:
     """One name of a list, with what stands beside it and the people whom it may mean.
 
     `is_certain` says that `candidates` holds the one person meant, or nobody because the roll has no such name.
-    `absence` says why a registered namesake is not offered: she has left, or is registered in another community.
+    `absence` says why a registered namesake is not offered: a departure, or a home in another community.
     """
 
     name: str

@@ -20,23 +20,29 @@ def _list_person_history_events(person: Person, viewer: Viewer) -> Iterator[Hist
     yield HistoryItem(person.added_at, _("建立档案"), "")
     if person.left_on:
         text = _("%(day)s去世") if person.died else _("%(day)s起不在此居住")
-        since = text % {"day": format_short_date(person.left_on)}
-        since = _("日期不详") if person.left_day_unknown else since
+        description = text % {"day": format_short_date(person.left_on)}
+        description = _("日期不详") if person.left_day_unknown else description
         title = _("登记去世") if person.died else _("迁出或去世登记")
-        yield HistoryItem(person.left_noted_at or start_of_day(person.left_on), title, since)
+        yield HistoryItem(person.left_noted_at or start_of_day(person.left_on), title, description)
+
     for consent in gate.filter_visible(Consent.objects.filter(person=person), viewer, "read"):
         yield HistoryItem(consent.given_at, _("授权同意"), consent.get_purpose_display())
         if consent.withdrawn_at:
             yield HistoryItem(consent.withdrawn_at, _("撤回授权"), consent.get_purpose_display())
-    for row in queries.list_data_requests(viewer).filter(person=person):
-        url = reverse("access:request", args=[row.uuid])
+
+    for data_request in queries.list_data_requests(viewer).filter(person=person):
+        url = reverse("access:request", args=[data_request.uuid])
         yield HistoryItem(
-            row.asked_at, _("资料申请"), f"{row.get_kind_display()} · {row.thread.number}", row.status, url
+            data_request.asked_at,
+            _("资料申请"),
+            f"{data_request.get_kind_display()} · {data_request.thread.number}",
+            data_request.status,
+            url,
         )
 
 
-def _list_latest_person_events(person: Person, viewer: Viewer, most: int) -> list[HistoryItem]:
-    return sorted(_list_person_history_events(person, viewer), key=lambda one: one.at, reverse=True)[:most]
+def _list_latest_person_events(person: Person, viewer: Viewer, limit: int) -> list[HistoryItem]:
+    return sorted(_list_person_history_events(person, viewer), key=lambda event: event.at, reverse=True)[:limit]
 
 
 def register_history() -> None:

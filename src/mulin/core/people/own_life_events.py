@@ -36,24 +36,31 @@ def _list_active_delegations(now: datetime) -> QuerySet[Delegation]:
     )
 
 
-def _end_delegations(work: DepartureContext) -> None:
+def _end_delegations(departure: DepartureContext) -> None:
     # A principal who only moved away may still send a delegate to the counter; a death ends that too.
-    affected = Q(delegate=work.person) | (Q(principal=work.person) if work.died else Q(pk__in=[]))
-    for row in _list_active_delegations(work.now).filter(affected).select_related("principal").order_by("pk"):
-        # A yes that the proxy gave counts only if the delegation covered its day.
-        given = Consent.objects.filter(person=row.principal, given_by=row.delegate_id).aggregate(at=Max("given_at"))
-        last = max(
-            row.starts_on, work.day - timedelta(days=1), to_local_date(given["at"]) if given["at"] else row.starts_on
+    affected = Q(delegate=departure.person) | (Q(principal=departure.person) if departure.died else Q(pk__in=[]))
+    for delegation in (
+        _list_active_delegations(departure.now).filter(affected).select_related("principal").order_by("pk")
+    ):
+        # A consent that the delegate gave counts only if the delegation covered its day.
+        last_consent = Consent.objects.filter(person=delegation.principal, given_by=delegation.delegate_id).aggregate(
+            at=Max("given_at")
         )
-        work.update_rows(Delegation.objects.filter(pk=row.pk), ends_on=last)
-        principal = row.principal
+        last_day = max(
+            delegation.starts_on,
+            departure.day - timedelta(days=1),
+            to_local_date(last_consent["at"]) if last_consent["at"] else delegation.starts_on,
+        )
+        departure.update_rows(Delegation.objects.filter(pk=delegation.pk), ends_on=last_day)
+
+        principal = delegation.principal
         if principal.left_on is None:
-            work.notify_affected(
+            departure.notify_affected(
                 [principal],
                 "您的受托人已无法继续代办。如需另行委托，请联系社区。",
                 undone="此前通知有误，您的委托仍然有效。",
             )
-            work.open_vacancy(
+            departure.open_vacancy(
                 build_delegate_vacancy_key(principal),
                 "委托代办的人",
                 place_path=principal.place_path,
@@ -64,18 +71,18 @@ def _end_delegations(work: DepartureContext) -> None:
 
 
 def _preview_ending_delegations(person: Person, now: datetime) -> Iterator[str]:
-    if n := _list_active_delegations(now).filter(delegate=person).values("principal").distinct().count():
-        yield _("受托代办：%(n)s 人") % {"n": n}
+    if principal_count := _list_active_delegations(now).filter(delegate=person).values("principal").distinct().count():
+        yield _("受托代办：%(n)s 人") % {"n": principal_count}
 
 
 def register_life_events() -> None:
-    of_records = "it is about the records, not about her life"
+    bookkeeping_reason = "it is about the records, not about her life"
     links = (
         *(
-            build_unchanged_link(f"people.{key}", of_records, OnMerge.STAYS)
+            build_unchanged_link(f"people.{key}", bookkeeping_reason, OnMerge.STAYS)
             for key in ("Merge.other", "Merge.kept", "Different.one", "Different.other")
         ),
-        build_unchanged_link("people.Person.merged_into", of_records),
+        build_unchanged_link("people.Person.merged_into", bookkeeping_reason),
         build_unchanged_link("people.Departure.person", "it is the record of the departure"),
         build_unchanged_link("people.Vacancy.person", "a worker closes it"),
         build_unchanged_link("people.Dwelling.owner", "she owns it wherever she lives, and a worker names the heir"),

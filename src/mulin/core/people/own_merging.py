@@ -14,39 +14,49 @@ from mulin.core.people.models import Consent, DataRequest, Delegation, Person, P
 from mulin.core.refusals import require
 
 
-def _resolve_merge_conflicts(work: MergeContext) -> None:
-    both = (work.kept, work.other)
-    today = to_local_date(work.now)
+def _resolve_merge_conflicts(merge: MergeContext) -> None:
+    records = (merge.kept, merge.other)
+    today = to_local_date(merge.now)
     running = Q(ends_on=None) | Q(ends_on__gte=today)
-    trusts = Delegation.objects.filter(running, principal__in=both, delegate__in=both)
-    require(not trusts.exists(), _("两份档案之间存在委托关系，请先终止该委托再合并。"))
-    erasure = DataRequest.objects.filter(person__in=both, kind=DataRequest.Kind.ERASURE, state=DataRequest.State.OPEN)
-    require(not erasure.exists(), _("其中一份档案有尚未答复的删除申请，请先答复再合并。"))
-    _apply_later_consent_withdrawals(work, work.kept, work.other)
-    _apply_later_consent_withdrawals(work, work.other, work.kept)
-    _keep_fuller_course_certificate(work)
+    delegations = Delegation.objects.filter(running, principal__in=records, delegate__in=records)
+    require(not delegations.exists(), _("两份档案之间存在委托关系，请先终止该委托再合并。"))
+
+    erasure_requests = DataRequest.objects.filter(
+        person__in=records, kind=DataRequest.Kind.ERASURE, state=DataRequest.State.OPEN
+    )
+    require(not erasure_requests.exists(), _("其中一份档案有尚未答复的删除申请，请先答复再合并。"))
+
+    _apply_later_consent_withdrawals(merge, merge.kept, merge.other)
+    _apply_later_consent_withdrawals(merge, merge.other, merge.kept)
+    _keep_fuller_course_certificate(merge)
 
 
-def _keep_fuller_course_certificate(work: MergeContext) -> None:
+def _keep_fuller_course_certificate(merge: MergeContext) -> None:
     """Keep the fuller of two certificates for one course, leaving the other with the merged-away record."""
-    rows = list(Proof.objects.filter(person__in=(work.kept, work.other), thread__isnull=False).order_by("pk"))
-    latest = {(row.thread_id, row.person_id): row for row in rows}
-    for row in rows:
-        own, theirs = (latest.get((row.thread_id, person.pk)) for person in (work.kept, work.other))
-        if own and theirs and row != (theirs if theirs.minutes > own.minutes else own):
-            work.exclude_from_move(row)
-            work.update_rows(Proof.objects.filter(pk=row.pk, person=work.kept), person=work.other)
+    certificates = list(Proof.objects.filter(person__in=(merge.kept, merge.other), thread__isnull=False).order_by("pk"))
+    latest = {(certificate.thread_id, certificate.person_id): certificate for certificate in certificates}
+    for certificate in certificates:
+        own, theirs = (latest.get((certificate.thread_id, person.pk)) for person in (merge.kept, merge.other))
+        if own and theirs and certificate != (theirs if theirs.minutes > own.minutes else own):
+            merge.exclude_from_move(certificate)
+            merge.update_rows(Proof.objects.filter(pk=certificate.pk, person=merge.kept), person=merge.other)
 
 
-def _apply_later_consent_withdrawals(work: MergeContext, one: Person, other: Person) -> None:
+def _apply_later_consent_withdrawals(merge: MergeContext, person: Person, other: Person) -> None:
     """Withdraw a consent in one of a person's duplicate records if the other shows a later withdrawal."""
-    for no in Consent.objects.filter(person=other, withdrawn_at__isnull=False).order_by("pk"):
-        yes = Consent.objects.filter(person=one, purpose=no.purpose, withdrawn_at=None, given_at__lte=no.withdrawn_at)
-        said_again = Consent.objects.filter(
-            person=other, purpose=no.purpose, subject=no.subject, withdrawn_at=None, given_at__gt=no.withdrawn_at
+    for withdrawn in Consent.objects.filter(person=other, withdrawn_at__isnull=False).order_by("pk"):
+        earlier_consents = Consent.objects.filter(
+            person=person, purpose=withdrawn.purpose, withdrawn_at=None, given_at__lte=withdrawn.withdrawn_at
         )
-        if not said_again.exists():
-            work.update_rows(yes.filter(subject=no.subject), withdrawn_at=work.now)
+        renewed_consents = Consent.objects.filter(
+            person=other,
+            purpose=withdrawn.purpose,
+            subject=withdrawn.subject,
+            withdrawn_at=None,
+            given_at__gt=withdrawn.withdrawn_at,
+        )
+        if not renewed_consents.exists():
+            merge.update_rows(earlier_consents.filter(subject=withdrawn.subject), withdrawn_at=merge.now)
 
 
 def _list_active_consent_counts(person: Person) -> Iterator[RecordFigure]:

@@ -47,9 +47,11 @@ def _list_person_data(person: Person) -> Iterator[PersonalDataRow]:
             (_("日期不详") if person.left_day_unknown else person.left_on.isoformat()) if person.left_on else "",
         ),
     ]
-    for what, text in facts:
+
+    for label, text in facts:
         if text:
-            yield PersonalDataRow(person.added_at, what, text, where)
+            yield PersonalDataRow(person.added_at, label, text, where)
+
     if person.household is not None:
         others = person.household.people.exclude(pk=person.pk).order_by("pk").values_list("name", flat=True)
         yield PersonalDataRow(person.added_at, _("家庭成员"), _("、").join(others) or _("无其他成员"), where)
@@ -70,13 +72,13 @@ def _erase_person_record(person: Person, by: Viewer, now: datetime) -> ErasureRe
 
 def _list_consent_data(person: Person) -> Iterator[PersonalDataRow]:
     where = _("授权与撤回")
-    for row in person.consents.select_related("given_by").order_by("pk"):
-        said = [str(row.get_purpose_display()), row.subject, row.wording]
-        if row.given_by:
-            said.append(_("%(name)s代为同意") % {"name": row.given_by.name})
-        if row.withdrawn_at:
-            said.append(_("%(day)s撤回") % {"day": row.withdrawn_at.date().isoformat()})
-        yield PersonalDataRow(row.given_at, _("授权同意"), " · ".join(part for part in said if part), where)
+    for consent in person.consents.select_related("given_by").order_by("pk"):
+        parts = [str(consent.get_purpose_display()), consent.subject, consent.wording]
+        if consent.given_by:
+            parts.append(_("%(name)s代为同意") % {"name": consent.given_by.name})
+        if consent.withdrawn_at:
+            parts.append(_("%(day)s撤回") % {"day": consent.withdrawn_at.date().isoformat()})
+        yield PersonalDataRow(consent.given_at, _("授权同意"), " · ".join(part for part in parts if part), where)
 
 
 def _preview_consent_erasure(person: Person) -> Iterator[ErasureOutcome]:
@@ -92,14 +94,20 @@ def _erase_consents(person: Person, by: Viewer, now: datetime) -> ErasureResult:
 def _list_delegation_data(person: Person) -> Iterator[PersonalDataRow]:
     from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES  # noqa: PLC0415 - actions import this
 
-    names = dict(DELEGABLE_PURPOSES)
-    for row in person.delegations_given.select_related("delegate").order_by("pk"):
+    purpose_labels = dict(DELEGABLE_PURPOSES)
+    for delegation in person.delegations_given.select_related("delegate").order_by("pk"):
         yield PersonalDataRow(
-            row.starts_on, _("委托他人代办"), _describe_delegation(row, row.delegate, names), _("委托")
+            delegation.starts_on,
+            _("委托他人代办"),
+            _describe_delegation(delegation, delegation.delegate, purpose_labels),
+            _("委托"),
         )
-    for row in person.delegations_held.select_related("principal").order_by("pk"):
+    for delegation in person.delegations_held.select_related("principal").order_by("pk"):
         yield PersonalDataRow(
-            row.starts_on, _("受他人委托"), _describe_delegation(row, row.principal, names), _("委托")
+            delegation.starts_on,
+            _("受他人委托"),
+            _describe_delegation(delegation, delegation.principal, purpose_labels),
+            _("委托"),
         )
 
 
@@ -107,11 +115,13 @@ def _preview_delegation_erasure(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(Delegation.objects.filter(Q(principal=person) | Q(delegate=person)))
 
 
-def _describe_delegation(row: Delegation, other: Person, names: Mapping[str, object]) -> str:
-    purposes = _("、").join(str(names[code]) for code in row.purposes.split(",") if code in names)
-    until = row.ends_on.isoformat() if row.ends_on else _("长期")
-    said = _("%(name)s：%(purposes)s（%(start)s — %(until)s）")
-    return said % {"name": other.name, "purposes": purposes, "start": row.starts_on.isoformat(), "until": until}
+def _describe_delegation(delegation: Delegation, other: Person, purpose_labels: Mapping[str, object]) -> str:
+    purposes = _("、").join(
+        str(purpose_labels[code]) for code in delegation.purposes.split(",") if code in purpose_labels
+    )
+    until = delegation.ends_on.isoformat() if delegation.ends_on else _("长期")
+    text = _("%(name)s：%(purposes)s（%(start)s — %(until)s）")
+    return text % {"name": other.name, "purposes": purposes, "start": delegation.starts_on.isoformat(), "until": until}
 
 
 def _erase_delegations(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
@@ -123,16 +133,19 @@ def _describe_request_retention() -> str:
 
 
 def _list_data_request_rows(person: Person) -> Iterator[PersonalDataRow]:
-    stays = _describe_request_retention()
-    rows = person.data_requests.select_related("thread", "words", "reason", "delegate").order_by("pk")
-    for row in rows:
-        said = [str(row.get_kind_display()), str(row.get_state_display())]
-        if row.delegate:
-            said.append(_("由%(name)s代办") % {"name": row.delegate.name})
-        yield PersonalDataRow(row.asked_at, _("资料申请"), " · ".join(said), row.thread.number, stays)
-        for what, text in ((_("申请内容"), row.words), (_("驳回理由"), row.reason)):
-            if text is not None and text.text:
-                yield PersonalDataRow(row.asked_at, what, text.text, row.thread.number)
+    retention_reason = _describe_request_retention()
+    data_requests = person.data_requests.select_related("thread", "words", "reason", "delegate").order_by("pk")
+    for data_request in data_requests:
+        parts = [str(data_request.get_kind_display()), str(data_request.get_state_display())]
+        if data_request.delegate:
+            parts.append(_("由%(name)s代办") % {"name": data_request.delegate.name})
+        yield PersonalDataRow(
+            data_request.asked_at, _("资料申请"), " · ".join(parts), data_request.thread.number, retention_reason
+        )
+
+        for label, sealed in ((_("申请内容"), data_request.words), (_("驳回理由"), data_request.reason)):
+            if sealed is not None and sealed.text:
+                yield PersonalDataRow(data_request.asked_at, label, sealed.text, data_request.thread.number)
 
 
 def _preview_data_request_erasure(person: Person) -> Iterator[ErasureOutcome]:
@@ -141,13 +154,14 @@ def _preview_data_request_erasure(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _erase_data_requests(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    gone = 0
-    rows = list(person.data_requests.select_related("thread", "words", "reason").order_by("pk"))
-    for row in rows:
-        gone += erase_data_request_texts(row, by=by, now=now)
+    erased_count = 0
+    data_requests = list(person.data_requests.select_related("thread", "words", "reason").order_by("pk"))
+    for data_request in data_requests:
+        erased_count += erase_data_request_texts(data_request, by=by, now=now)
+
     DataRequest.objects.filter(delegate=person).update(delegate=None)
     reasons = [line.stays for line in _list_data_request_rows(person)]
-    return ErasureResult(gone, tuple(personal_data.count_retention_reasons(reasons)))
+    return ErasureResult(erased_count, tuple(personal_data.count_retention_reasons(reasons)))
 
 
 def erase_data_request_texts(row: DataRequest, *, by: Viewer, now: datetime) -> int:

@@ -24,21 +24,25 @@ def register(name: str, source: ParticipantSource) -> None:
 
 
 def _map_residents_to_compounds(span: MonthRange, older_than: int) -> dict[int, str]:
-    rows = Person.objects.filter(Q(left_on=None) | Q(left_on__gt=span.last), added_at__lt=span.end)
+    residents = Person.objects.filter(Q(left_on=None) | Q(left_on__gt=span.last), added_at__lt=span.end)
     if older_than:
         by_year = Q(birth_date=None, birth_year__lt=span.last.year - older_than)
-        rows = rows.filter(by_year | Q(birth_date__lte=compute_latest_birth_date(older_than, span.last)))
-    return {pk: "/".join(path.split("/", 3)[:3]).rstrip("/") + "/" for pk, path in rows.values_list("pk", "place_path")}
+        residents = residents.filter(by_year | Q(birth_date__lte=compute_latest_birth_date(older_than, span.last)))
+    return {
+        pk: "/".join(path.split("/", 3)[:3]).rstrip("/") + "/" for pk, path in residents.values_list("pk", "place_path")
+    }
 
 
 def count_residents_by_compound(
     span: MonthRange, among: Iterable[int | None] = (), *, older_than: int = 0
 ) -> Counter[Observation]:
     """Count the residents at the end of a period by compound, and by whether they are in `among`."""
-    homes = span.memoize(f"residents {older_than}", lambda: _map_residents_to_compounds(span, older_than))
-    good = Counter(homes[pk] for pk in set(among) if pk and pk in homes)
-    parts = ((1, good), (0, Counter(homes.values()) - good))
-    return Counter({Observation(path, verdict): n for verdict, some in parts for path, n in some.items()})
+    compound_paths = span.memoize(f"residents {older_than}", lambda: _map_residents_to_compounds(span, older_than))
+    included = Counter(compound_paths[pk] for pk in set(among) if pk and pk in compound_paths)
+    counts_by_verdict = ((1, included), (0, Counter(compound_paths.values()) - included))
+    return Counter(
+        {Observation(path, verdict): count for verdict, counts in counts_by_verdict for path, count in counts.items()}
+    )
 
 
 def register_participation_indicator() -> None:

@@ -60,19 +60,23 @@ def _list_possible_names_in_line(party: SignUpParty) -> set[str]:
     """Return a line's words and every run of 2 to 4 characters in them: a name may be joined to a nickname."""
     keys = {build_name_key(word) for word in party.words}
     return keys | {
-        key[at : at + n] for key in keys if not key.isascii() for n in (2, 3, 4) for at in range(len(key) - n + 1)
+        key[start : start + length]
+        for key in keys
+        if not key.isascii()
+        for length in (2, 3, 4)
+        for start in range(len(key) - length + 1)
     }
 
 
 def _list_surnames(party: SignUpParty) -> set[str]:
-    return {found[1] or found[2] for word in party.words if (found := _SURNAME.fullmatch(word))}
+    return {match[1] or match[2] for word in party.words if (match := _SURNAME.fullmatch(word))}
 
 
 def _lives_at_typed_address(person: Person, door: str) -> bool:
     """Return whether a person lives at a typed door; a bare flat number matches the end of the door code."""
     digits = re.sub(r"\D", "", door)
-    ends_hers = door.removesuffix("室") == digits and person.place.code.rpartition("-")[2] == digits
-    return ends_hers or bool(queries.narrow_namesakes([person], door))
+    is_flat_number = door.removesuffix("室") == digits and person.place.code.rpartition("-")[2] == digits
+    return is_flat_number or bool(queries.narrow_namesakes([person], door))
 
 
 def _split_words_at_name(party: SignUpParty, person: Person) -> tuple[list[str], list[str]] | None:
@@ -82,19 +86,22 @@ def _split_words_at_name(party: SignUpParty, person: Person) -> tuple[list[str],
     """
     keys = [build_name_key(word) for word in party.words]
     if person.name_key in keys:
-        at = keys.index(person.name_key)
-        return list(party.words[:at]), list(party.words[at + 1 :])
+        position = keys.index(person.name_key)
+        return list(party.words[:position]), list(party.words[position + 1 :])
 
-    for at, word in enumerate(party.words):
+    for position, word in enumerate(party.words):
         before, name, after = word.partition(person.name)
         is_longer_name = any(len(rest) == 1 and not rest.isascii() and rest not in _SEXES for rest in (before, after))
         if name and not (is_longer_name or name.isascii() or "·" in word):
-            return [*party.words[:at], *filter(None, [before])], [*filter(None, [after]), *party.words[at + 1 :]]
+            return [*party.words[:position], *filter(None, [before])], [
+                *filter(None, [after]),
+                *party.words[position + 1 :],
+            ]
     return None
 
 
 def _names_somebody_else(word: str, person: Person, neighbours: Sequence[Person]) -> bool:
-    """Return whether a word is a name that is not the resident's; 王阿姨 or 桂芳 beside 王桂芳 is her own."""
+    """Return whether a word is a name that is not the resident's; 王阿姨 or 桂芳 beside 王桂芳 still means 王桂芳."""
     if word in person.name:
         return False
     if any(word == other.name[1:] and len(word) > 1 for other in neighbours if other.place_id == person.place_id):
@@ -115,8 +122,8 @@ def _may_name_another_person(
 ) -> bool:
     """Return whether a sign-up line has a word that may mean somebody other than the matched resident.
 
-    Once the door or telephone has `confirmed` her, only the mention of a person counts. Before that, only a
-    nickname such as 岁月静好 passes, which WeChat puts first.
+    Once the door or telephone has `confirmed` the resident, only the mention of a person counts. Before that,
+    only a nickname such as 岁月静好 passes, which WeChat puts first.
     """
     before, after = _split_words_at_name(party, person) or ([], [])
     if not confirmed:
@@ -136,21 +143,24 @@ def _match_by_full_name(
     party: SignUpParty, named: list[Person], by_phone: list[Person], mentioned: list[Person], near: list[Person]
 ) -> LineMatch:
     """Match a pasted line that contains the full name of at least one resident."""
-    fitting = [one for one in named if one in by_phone] or named
+    fitting = [resident for resident in named if resident in by_phone] or named
     if party.door:
-        fitting = [one for one in fitting if _lives_at_typed_address(one, party.door)]
-    if len({one.name_key for one in named}) > 1:
+        fitting = [resident for resident in fitting if _lives_at_typed_address(resident, party.door)]
+
+    if len({resident.name_key for resident in named}) > 1:
         return LineMatch(question=_("包含多位居民的姓名。"))
     if len(fitting) != 1:
         return LineMatch(question=_("有多位同名居民。") if fitting else _("门牌与档案不一致。"))
+
     person = fitting[0]
     confirmed = bool(party.door) or person in by_phone
     if _may_name_another_person(party, person, near, confirmed=confirmed) or any(
-        (len(one.name_key) > 2 or one.place_id == person.place_id) and one.name_key not in person.name_key
-        for one in mentioned
+        (len(resident.name_key) > 2 or resident.place_id == person.place_id)
+        and resident.name_key not in person.name_key
+        for resident in mentioned
     ):
         return LineMatch(question=_("含有其他姓名或昵称。"))
-    if by_phone and all(one.place_id != person.place_id for one in by_phone):
+    if by_phone and all(resident.place_id != person.place_id for resident in by_phone):
         return LineMatch(question=_("该电话属于另一户居民。"))
     if party.phone and person.phone and not confirmed:
         return LineMatch(question=_("电话与档案不一致。"))
@@ -159,37 +169,41 @@ def _match_by_full_name(
     return LineMatch(resident=person, remarks=(*before, *after))
 
 
-def _match_pasted_line(party: SignUpParty, people: Sequence[Person], doors: set[int]) -> LineMatch:
+def _match_pasted_line(party: SignUpParty, people: Sequence[Person], door_ids: set[int]) -> LineMatch:
     words = {build_name_key(word) for word in party.words}
-    keys = _list_possible_names_in_line(party)
+    possible_names = _list_possible_names_in_line(party)
     surnames = _list_surnames(party)
-    named = [one for one in people if one.name_key in words]
-    by_phone = [one for one in people if party.phone and phone.extract_phone_digits(one.phone) == party.phone]
-    near = [*by_phone, *(one for one in people if one.place_id in doors)]
-    near.sort(key=lambda one: one.name[0] not in surnames)
-    within_words = [one for one in people if one.name_key in keys]
-    # A name that is joined to other words counts only where the door or telephone is hers too.
-    named = named or [one for one in within_words if one in near and _split_words_at_name(party, one)]
-    candidates = tuple(dict.fromkeys([*sorted(named, key=lambda one: one not in near), *within_words, *near]))[:MOST]
-    same_surname = [one for one in dict.fromkeys(near) if one.name[0] in surnames]
+
+    named = [person for person in people if person.name_key in words]
+    by_phone = [person for person in people if party.phone and phone.extract_phone_digits(person.phone) == party.phone]
+    near = [*by_phone, *(person for person in people if person.place_id in door_ids)]
+    near.sort(key=lambda person: person.name[0] not in surnames)
+    within_words = [person for person in people if person.name_key in possible_names]
+    # A name that is joined to other words counts only where the door or telephone fits too.
+    named = named or [person for person in within_words if person in near and _split_words_at_name(party, person)]
+    candidates = tuple(dict.fromkeys([*sorted(named, key=lambda person: person not in near), *within_words, *near]))[
+        :MOST
+    ]
+    same_surname = [person for person in dict.fromkeys(near) if person.name[0] in surnames]
+
     if party.for_another:
-        found = LineMatch(question=_("可能是代他人报名。"))
+        match = LineMatch(question=_("可能是代他人报名。"))
     elif named:
-        found = _match_by_full_name(party, named, by_phone, within_words, near)
+        match = _match_by_full_name(party, named, by_phone, within_words, near)
     elif (
         len(words) == len(same_surname) == 1
         and same_surname[0] in by_phone
-        and same_surname[0].place_id in doors
+        and same_surname[0].place_id in door_ids
         and not _NOT_FOR[same_surname[0].sex].search(party.words[0])
     ):
-        found = LineMatch(resident=same_surname[0])
+        match = LineMatch(resident=same_surname[0])
     elif candidates:
-        found = LineMatch(question=_("姓名不完整或与档案不一致。"))
+        match = LineMatch(question=_("姓名不完整或与档案不一致。"))
     elif party.names:
-        found = LineMatch(question=_("包含多个姓名。"))
+        match = LineMatch(question=_("包含多个姓名。"))
     else:
-        found = LineMatch(question="" if words else _("未填写姓名。"))
-    return replace(found, candidates=candidates)
+        match = LineMatch(question="" if words else _("未填写姓名。"))
+    return replace(match, candidates=candidates)
 
 
 def _add_former_namesakes(match: LineMatch, name: str, former: FormerNamesakes) -> LineMatch:
@@ -230,14 +244,14 @@ def match_signups_to_residents(parties: Sequence[SignUpParty], within: str, view
     wanted = Q(name_key__in={key for party in parties for key in _list_possible_names_in_line(party)})
     wanted |= Q(place__in={pk for ids in door_ids for pk in ids}, place__kind=Kind.DOOR)
     wanted |= Q(digits__in={party.phone for party in parties if party.phone})
-    rows = (
+    residents = (
         queries.list_current_residents()
         .filter(place_path__startswith=within)
         .alias(digits=phone.build_phone_digits_expression("phone"))
         .filter(wanted)
     )
-    rows = rows.select_related("place__parent__parent__parent__parent").order_by("place_path", "pk")
-    people = list(gate.filter_visible(rows, viewer, "search"))
+    residents = residents.select_related("place__parent__parent__parent__parent").order_by("place_path", "pk")
+    people = list(gate.filter_visible(residents, viewer, "search"))
 
     matches = [_match_pasted_line(party, people, ids) for party, ids in zip(parties, door_ids, strict=True)]
     return _ask_about_former_namesakes(parties, doors, matches, within, viewer)

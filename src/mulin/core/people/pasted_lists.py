@@ -78,34 +78,35 @@ class NewPastedLine:
     @property
     def named_guests(self) -> list[str]:
         """The names that match no resident, on a pasted sign-up line that names several people."""
-        residents = {one.name_key for one in self.match.candidates}
-        return [name for name in self.names if build_name_key(name) not in residents]
+        resident_names = {person.name_key for person in self.match.candidates}
+        return [name for name in self.names if build_name_key(name) not in resident_names]
 
     @property
     def everybody(self) -> list[Person | GuestDetails]:
         """All the people a pasted sign-up line names; empty if only one, or if a resident has a namesake."""
-        said = self.entry.party
-        words = {build_name_key(word) for word in said.words}
-        residents = [one for one in self.match.candidates if one.name_key in words]
+        written = self.entry.party
+        words = {build_name_key(word) for word in written.words}
+        residents = [person for person in self.match.candidates if person.name_key in words]
         people: list[Person | GuestDetails] = [
             *residents,
-            *(GuestDetails(name, said.phone) for name in self.named_guests),
+            *(GuestDetails(name, written.phone) for name in self.named_guests),
         ]
-        return people if len(people) > 1 and len({one.name_key for one in residents}) == len(residents) else []
+        return people if len(people) > 1 and len({person.name_key for person in residents}) == len(residents) else []
 
     def build_party(self, answer: str, size: int) -> list[Person | GuestDetails]:
         """Return the people a pasted line signs up: the worker's choice, then other names, then companions."""
-        said = self.entry.party
-        party: list[Person | GuestDetails] = [one for one in self.match.candidates if str(one.uuid) == answer]
+        written = self.entry.party
+        party: list[Person | GuestDetails] = [person for person in self.match.candidates if str(person.uuid) == answer]
         if answer == ALL_NAMED:
             party += self.everybody
         elif not party and self.names and size > 1:
-            party.append(GuestDetails(f"{self.names[0]} {said.door}".strip(), said.phone))
-        party = party or [GuestDetails(self.guest_name, said.phone)]
-        chosen = {build_name_key(one.name.partition(" ")[0]) for one in party}
-        others = [name for name in self.names if build_name_key(name) not in chosen]
-        party += [GuestDetails(name) for name in others[: max(size - len(party), 0)]]
-        return party + [GuestDetails(f"{party[0].name}的同行人{n}") for n in range(1, size - len(party) + 1)]
+            party.append(GuestDetails(f"{self.names[0]} {written.door}".strip(), written.phone))
+        party = party or [GuestDetails(self.guest_name, written.phone)]
+
+        chosen_names = {build_name_key(person.name.partition(" ")[0]) for person in party}
+        other_names = [name for name in self.names if build_name_key(name) not in chosen_names]
+        party += [GuestDetails(name) for name in other_names[: max(size - len(party), 0)]]
+        return party + [GuestDetails(f"{party[0].name}的同行人{number}") for number in range(1, size - len(party) + 1)]
 
 
 @dataclass(frozen=True)
@@ -144,13 +145,15 @@ def _preselect_choice_for_pasted_line(
     """Return the choice preselected for a pasted line, a remark, and whether it may not be a real sign-up."""
     party = entry.party
     name = build_name_key("".join(entry.party.words))
-    organiser = any(word and word in name for word in (build_name_key(viewer.name), *_ORGANISERS))
-    if entry.number == 1 and organiser and not party.door:
+    names_organiser = any(word and word in name for word in (build_name_key(viewer.name), *_ORGANISERS))
+
+    if entry.number == 1 and names_organiser and not party.door:
         return SKIP, _("可能是接龙发起人。"), True
     if doubt := _describe_sign_up_doubt(entry, numbered=numbered):
         return "", doubt, True
     if match.resident in taken:
         return SKIP, _("该居民已在名单中，或与上文重复。"), True
+
     if match.resident:
         remark = _("“%(words)s”已视为备注或昵称。") % {"words": " ".join(match.remarks)} if match.remarks else ""
         return str(match.resident.uuid), remark, False
@@ -162,7 +165,7 @@ def _preselect_choice_for_pasted_line(
 def _could_line_mean_list_member(member: SignUpListMember, entry: SignUpLine, match: LineMatch) -> bool:
     """Return whether a pasted line may refer to this member of the sign-up list."""
     words = {build_name_key(word) for word in entry.party.words}
-    named = [one for one in match.candidates if one.name_key in words]
+    named = [person for person in match.candidates if person.name_key in words]
     return member.person in (named or match.candidates) or any(
         build_name_key(word) in words for word in member.name.split()[:1]
     )
@@ -170,15 +173,19 @@ def _could_line_mean_list_member(member: SignUpListMember, entry: SignUpLine, ma
 
 def _is_line_for_same_people(party: Sequence[SignUpListMember], entry: SignUpLine, match: LineMatch) -> bool:
     """Return whether an edited line, say with a telephone added, still means exactly these people."""
-    said = entry.party
-    first = party[0]
-    if said.doubt or said.for_another or (said.names and not match.resident) or said.size != len(party):
+    written = entry.party
+    first_member = party[0]
+    if written.doubt or written.for_another or (written.names and not match.resident) or written.size != len(party):
         return False
     if match.resident or match.candidates:
-        return match.resident is not None and match.resident == first.person
-    before = parse_sign_up_line(first.name)
-    same_phone = not (said.phone and first.person and first.person.phone) or first.person.phone == said.phone
-    return bool(said.words) and said.words == before.words and before.door in {"", said.door} and same_phone
+        return match.resident is not None and match.resident == first_member.person
+
+    earlier = parse_sign_up_line(first_member.name)
+    same_phone = (
+        not (written.phone and first_member.person and first_member.person.phone)
+        or first_member.person.phone == written.phone
+    )
+    return bool(written.words) and written.words == earlier.words and earlier.door in {"", written.door} and same_phone
 
 
 def _join_member_names(party: Sequence[SignUpListMember]) -> str:
@@ -187,55 +194,73 @@ def _join_member_names(party: Sequence[SignUpListMember]) -> str:
 
 def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped: Collection[str] = ()) -> PastePlan:
     """Compare a pasted chat sign-up list with the stored one; `skipped` are the keys of lines left out before."""
-    read = parse_sign_up_list(text)
+    pasted = parse_sign_up_list(text)
     members = target.list_members()
-    keys = _hash_pasted_lines(read.entries)
+    keys = _hash_pasted_lines(pasted.entries)
+
     parties: dict[str, list[SignUpListMember]] = {}
     for member in members:
         if member.active and member.line_key:
             parties.setdefault(member.line_key, []).append(member)
-    earlier = {member.line_key for member in members}
-    gone = [key for key in parties if key not in keys]
-    unknown = [at for at, key in enumerate(keys) if key not in earlier]
-    found = match_signups_to_residents([read.entries[at].party for at in unknown], target.place_path, viewer)
-    matches = dict(zip(unknown, found, strict=True))
-    for at in unknown:  # an edited line keeps its place on the list
-        if old := next(
-            (key for key in gone if _is_line_for_same_people(parties[key], read.entries[at], matches[at])), None
+
+    earlier_keys = {member.line_key for member in members}
+    vanished_keys = [key for key in parties if key not in keys]
+    new_positions = [position for position, key in enumerate(keys) if key not in earlier_keys]
+    line_matches = match_signups_to_residents(
+        [pasted.entries[position].party for position in new_positions], target.place_path, viewer
+    )
+    matches = dict(zip(new_positions, line_matches, strict=True))
+
+    for position in new_positions:  # an edited line keeps its place on the list
+        if old_key := next(
+            (
+                key
+                for key in vanished_keys
+                if _is_line_for_same_people(parties[key], pasted.entries[position], matches[position])
+            ),
+            None,
         ):
-            gone.remove(old)
-            keys[at] = old
-            del matches[at]
-    staying = [member for member in members if member.active and member.line_key not in gone]
+            vanished_keys.remove(old_key)
+            keys[position] = old_key
+            del matches[position]
+
+    staying = [member for member in members if member.active and member.line_key not in vanished_keys]
     taken: set[object] = {member.person for member in staying if member.person} | {
         build_name_key(member.name) for member in staying
     }
-    numbered = any(entry.number is not None for entry in read.entries)
-    new = []
-    for at, match in matches.items():
-        entry = read.entries[at]
+
+    numbered = any(entry.number is not None for entry in pasted.entries)
+    new_lines = []
+    for position, match in matches.items():
+        entry = pasted.entries[position]
         proposal = _preselect_choice_for_pasted_line(entry, match, numbered=numbered, taken=taken, viewer=viewer)
-        if keys[at] in skipped:
+        if keys[position] in skipped:
             proposal = SKIP, _("上次已选择“不加入”。"), True
         elif (
-            any(_could_line_mean_list_member(parties[key][0], entry, match) for key in gone)
+            any(_could_line_mean_list_member(parties[key][0], entry, match) for key in vanished_keys)
             and not entry.party.withdrawn
         ):
             proposal = "", _("该行可能被修改过。如需以此行为准，请同时在下方勾选原报名。"), True
-        new.append(NewPastedLine(at, keys[at], entry, match, *proposal))
+
+        new_lines.append(NewPastedLine(position, keys[position], entry, match, *proposal))
         if proposal[0] != SKIP:
-            taken.add(match.resident or build_name_key(new[-1].guest_name))
-    leaving = [line for line in new if line.entry.party.withdrawn and line.key not in skipped]
+            taken.add(match.resident or build_name_key(new_lines[-1].guest_name))
+
+    leaving = [line for line in new_lines if line.entry.party.withdrawn and line.key not in skipped]
     return PastePlan(
-        new=new,
-        known=[(entry, keys[at] in parties) for at, entry in enumerate(read.entries) if at not in matches],
-        vanished={key: _join_member_names(parties[key]) for key in gone},
-        other=read.other,
-        lines=dict(zip(keys, read.entries, strict=True)),
+        new=new_lines,
+        known=[
+            (entry, keys[position] in parties)
+            for position, entry in enumerate(pasted.entries)
+            if position not in matches
+        ],
+        vanished={key: _join_member_names(parties[key]) for key in vanished_keys},
+        other=pasted.other,
+        lines=dict(zip(keys, pasted.entries, strict=True)),
         withdrawn={
             key: _join_member_names(party)
             for key, party in parties.items()
-            if key not in gone
+            if key not in vanished_keys
             and any(_could_line_mean_list_member(party[0], line.entry, line.match) for line in leaving)
         },
     )

@@ -44,7 +44,7 @@ def _list_choices_for_pasted_line(line: NewPastedLine) -> Iterator[tuple[str, st
             % {"who": disambiguation.describe_person_among_namesakes(build_namesake_details(person))},
         )
     if everybody := line.everybody:
-        yield ALL_NAMED, _("全部加入：%(who)s") % {"who": _("、").join(one.name for one in everybody)}
+        yield ALL_NAMED, _("全部加入：%(who)s") % {"who": _("、").join(member.name for member in everybody)}
     yield GUEST, _("来宾：%(who)s") % {"who": line.guest_name}
     yield SKIP, _("不加入")
 
@@ -66,10 +66,12 @@ class SignUpListForm(PasteForm):
         super().__init__(*args, **kwargs)
         self.fields["text"].label = _("群接龙内容")
         self.fields["text"].help_text = _("长按接龙消息，复制后整段粘贴。接龙更新后可再次粘贴，只会添加新增的行。")
+
         self.plan = plan_pasted_signups(self.pasted, target, viewer, skipped) if self.pasted else None
         self.options = list(options) if self.plan else []
         if self.plan is None:
             return
+
         self.fields.update(options)
         for line in self.plan.new:
             self.fields[f"who{line.position}"] = forms.ChoiceField(
@@ -81,6 +83,7 @@ class SignUpListForm(PasteForm):
             self.fields[f"size{line.position}"] = WholeNumberField(
                 label=_("人数"), min_value=1, max_value=LARGEST_PARTY, initial=line.entry.party.size, required=False
             )
+
         for key, names in (self.plan.vanished | self.plan.withdrawn).items():
             label = _("取消 %(names)s 的报名") % {"names": names}
             self.fields[f"remove{key}"] = forms.BooleanField(label=label, required=False)
@@ -112,22 +115,22 @@ class SignUpListForm(PasteForm):
     def clean(self) -> None:
         """Require an answer for each line; one that may not be a sign-up never becomes a guest by default."""
         data = self.cleaned_data
-        for line, (who, _size) in self.list_rows():
-            if who.name in data and not data[who.name]:
+        for line, (person_field, _size_field) in self.list_rows():
+            if person_field.name in data and not data[person_field.name]:
                 if data["rest_as_guests"] and not line.may_be_void:
-                    data[who.name] = GUEST
+                    data[person_field.name] = GUEST
                 else:
-                    self.add_error(who.name, _("请为“%(line)s”选择对应的人员。") % {"line": line.entry.text})
+                    self.add_error(person_field.name, _("请为“%(line)s”选择对应的人员。") % {"line": line.entry.text})
 
 
 def _apply_sign_up_change_once(viewer: Viewer, token: str, change: Callable[[], None]) -> str:
     """Apply one line's change in its own transaction; return the reason if it was refused, else ""."""
     now = timezone.now()
-    with catch_refusal() as tried, write_to_register(by=viewer, now=now):
+    with catch_refusal() as attempt, write_to_register(by=viewer, now=now):
         if idempotency.claim_form_token(token, now=now) is None:
             change()
             idempotency.store_form_token_result(token, "done")
-    return tried.why if tried.refusal else ""
+    return attempt.why if attempt.refusal else ""
 
 
 def _build_skipped_line_token_prefix(request: Request) -> str:
@@ -135,8 +138,10 @@ def _build_skipped_line_token_prefix(request: Request) -> str:
     return "skip:" + hashlib.sha256(request.path.encode()).hexdigest()[:16]
 
 
-def _list_skipped_line_keys(mark: str) -> set[str]:
-    return {key.removeprefix(mark) for key in Once.objects.filter(key__startswith=mark).values_list("key", flat=True)}
+def _list_skipped_line_keys(prefix: str) -> set[str]:
+    return {
+        key.removeprefix(prefix) for key in Once.objects.filter(key__startswith=prefix).values_list("key", flat=True)
+    }
 
 
 def _record_skipped_lines(request: Request, form: SignUpListForm) -> None:
@@ -144,38 +149,42 @@ def _record_skipped_lines(request: Request, form: SignUpListForm) -> None:
 
     The first line of somebody who withdrew further down counts as left out too.
     """
-    mark = _build_skipped_line_token_prefix(request)
+    prefix = _build_skipped_line_token_prefix(request)
     now = timezone.now()
-    answers = [(line, form.cleaned_data[who.name]) for line, (who, _size) in form.list_rows()]
+    answers = [(line, form.cleaned_data[person_field.name]) for line, (person_field, _size_field) in form.list_rows()]
     withdrawn = [key for key in form.plan.withdrawn if form.cleaned_data[f"remove{key}"]] if form.plan else []
+
     with write_to_register(by=request.viewer, now=now):
-        Once.objects.filter(key__in=[mark + line.key for line, answer in answers if answer != SKIP]).delete()
+        Once.objects.filter(key__in=[prefix + line.key for line, answer in answers if answer != SKIP]).delete()
         for key in [*withdrawn, *(line.key for line, answer in answers if answer == SKIP != line.answer)]:
-            idempotency.claim_form_token(mark + key, now=now)
+            idempotency.claim_form_token(prefix + key, now=now)
 
 
 def _save_pasted_lines(request: Request, form: SignUpListForm, target: PasteTarget) -> bool:
     """Remove the ticked lines, then add the new ones in order; return whether none was refused."""
     data = form.cleaned_data
-    done = {"added": 0, "removed": 0}
+    counts = {"added": 0, "removed": 0}
     refused = []
+
     changes: list[tuple[str, str, str, Callable[[], None]]] = [
         ("removed", key, names, partial(target.remove_party, key))
         for key, names in (form.plan.vanished | form.plan.withdrawn if form.plan else {}).items()
         if data[f"remove{key}"]
     ]
-    for line, (who, size) in form.list_rows():
-        if data[who.name] != SKIP:
-            party = line.build_party(data[who.name], data[size.name] or line.entry.party.size)
+    for line, (person_field, size_field) in form.list_rows():
+        if data[person_field.name] != SKIP:
+            party = line.build_party(data[person_field.name], data[size_field.name] or line.entry.party.size)
             changes.append(("added", line.key, line.entry.text, partial(target.add_party, party, line.key, data)))
-    for kind, key, said, change in changes:
+
+    for kind, key, line_text, change in changes:
         # Each line has its own form token and transaction, so one refused line does not block the others.
-        if why := _apply_sign_up_change_once(request.viewer, data["key"] and f"{data['key'][:32]}{key}", change):
-            refused.append(_("%(line)s：%(why)s") % {"line": said, "why": why})
+        if reason := _apply_sign_up_change_once(request.viewer, data["key"] and f"{data['key'][:32]}{key}", change):
+            refused.append(_("%(line)s：%(why)s") % {"line": line_text, "why": reason})
         else:
-            done[kind] += 1
+            counts[kind] += 1
+
     _record_skipped_lines(request, form)
-    messages.success(request, _("已加入 %(added)s 行，取消 %(removed)s 行。") % done)
+    messages.success(request, _("已加入 %(added)s 行，取消 %(removed)s 行。") % counts)
     if refused:
         messages.error(request, _("以下各行处理失败：") + " ".join(refused))
     return not refused

@@ -99,14 +99,14 @@ def register(
 
 def list_personal_data_stores() -> list[PersonalDataStore]:
     """Return all personal data stores in reading order: the person's record first, dependent data after."""
-    return sorted(_holdings.values(), key=lambda holding: (-holding.rank, holding.name))
+    return sorted(_holdings.values(), key=lambda store: (-store.rank, store.name))
 
 
 def exclude_people_with_open_items(rows: QuerySet[Person]) -> QuerySet[Person]:
     """Narrow a queryset to the people who have no unfinished business or archived record in any app."""
-    for holding in list_personal_data_stores():
-        if holding.busy is not None:
-            rows = rows.exclude(pk__in=holding.busy())
+    for store in list_personal_data_stores():
+        if store.busy is not None:
+            rows = rows.exclude(pk__in=store.busy())
     return rows
 
 
@@ -136,25 +136,25 @@ def list_records_of_person(person: Person) -> list[Person]:
 
 def sum_erasure_results(done: Iterable[ErasureResult]) -> ErasureResult:
     """Add up the erasure results of several records of one person."""
-    gone = 0
+    deleted_count = 0
     reasons = Counter[str]()
-    for one in done:
-        gone += one.gone
-        for count, reason in one.kept:
+    for result in done:
+        deleted_count += result.gone
+        for count, reason in result.kept:
             reasons[reason] += count
-    return ErasureResult(gone, tuple((count, reason) for reason, count in reasons.items()))
+    return ErasureResult(deleted_count, tuple((count, reason) for reason, count in reasons.items()))
 
 
 def build_data_copy_section(holding: PersonalDataStore, records: Iterable[Person]) -> DataCopySection:
     """Collect the rows that one personal data store holds for the records of one person."""
-    return DataCopySection(holding, tuple(row for one in records for row in holding.lines(one)))
+    return DataCopySection(holding, tuple(row for record in records for row in holding.lines(record)))
 
 
 def collect_personal_data(person: Person) -> list[DataCopySection]:
     """Return all data held about a person, in sections; empty sections are left out."""
     person_records = list_records_of_person(person)
-    parts = [build_data_copy_section(holding, person_records) for holding in list_personal_data_stores()]
-    return [part for part in parts if part.rows]
+    sections = [build_data_copy_section(store, person_records) for store in list_personal_data_stores()]
+    return [section for section in sections if section.rows]
 
 
 @dataclass(frozen=True)
@@ -169,23 +169,30 @@ class ErasurePreview:
 def preview_person_erasure(person: Person) -> list[ErasurePreview]:
     """Return what an erasure would do in each store that holds data on a person, checked in one query."""
     person_records = list_records_of_person(person)
-    fates = [
-        (holding, fate)
-        for holding in list_personal_data_stores()
-        for one in person_records
-        for fate in holding.fates(one)
+    outcomes = [
+        (store, outcome)
+        for store in list_personal_data_stores()
+        for record in person_records
+        for outcome in store.fates(record)
     ]
-    asked = {f"fate_{n}": Exists(fate.rows) for n, (_, fate) in enumerate(fates) if isinstance(fate.rows, QuerySet)}
-    answers: Mapping[str, Any] = Person.with_guests.filter(pk=person.pk).values(**asked).get()
-    found: dict[str, list[ErasureOutcome]] = {}
-    for n, (holding, fate) in enumerate(fates):
-        if answers[f"fate_{n}"] if isinstance(fate.rows, QuerySet) else fate.rows:
-            found.setdefault(holding.name, []).append(fate)
+
+    subqueries = {
+        f"fate_{position}": Exists(outcome.rows)
+        for position, (_, outcome) in enumerate(outcomes)
+        if isinstance(outcome.rows, QuerySet)
+    }
+    has_rows: Mapping[str, Any] = Person.with_guests.filter(pk=person.pk).values(**subqueries).get()
+
+    outcomes_by_store: dict[str, list[ErasureOutcome]] = {}
+    for position, (store, outcome) in enumerate(outcomes):
+        if has_rows[f"fate_{position}"] if isinstance(outcome.rows, QuerySet) else outcome.rows:
+            outcomes_by_store.setdefault(store.name, []).append(outcome)
+
     return [
         ErasurePreview(
             _holdings[name],
-            goes=any(not fate.stays for fate in some),
-            stays=tuple(dict.fromkeys(fate.stays for fate in some if fate.stays)),
+            goes=any(not outcome.stays for outcome in store_outcomes),
+            stays=tuple(dict.fromkeys(outcome.stays for outcome in store_outcomes if outcome.stays)),
         )
-        for name, some in found.items()
+        for name, store_outcomes in outcomes_by_store.items()
     ]

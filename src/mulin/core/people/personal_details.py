@@ -39,12 +39,12 @@ def clean_ethnicity(text: str) -> str:
 
 def clean_unencrypted_text(text: str, most: int) -> str:
     """Normalise a text that is stored unencrypted, refusing one that contains an identity number."""
-    kept = require_max_length(collapse_whitespace(text), most)
+    cleaned = require_max_length(collapse_whitespace(text), most)
     require(
-        identity_numbers.mask_identity_numbers_in_text(kept) == kept,
+        identity_numbers.mask_identity_numbers_in_text(cleaned) == cleaned,
         _("此栏不加密，不能填写身份证号。请在“身份证号”中登记。"),
     )
-    return kept
+    return cleaned
 
 
 def clean_detail(fact: Fact, value: Any) -> Any:
@@ -63,7 +63,7 @@ def describe_detail(fact: Fact, person: Person) -> str:
 
 
 def may_see_detail(fact: Fact, person: Person, viewer: Viewer) -> bool:
-    """Return whether a viewer who sees a person may also see this detail of hers."""
+    """Return whether a viewer who sees a person may also see this detail of that person."""
     return not fact.verb or viewer.can(fact.verb, person.place_path)
 
 
@@ -75,6 +75,7 @@ def read_recorded_details(people: Sequence[Person], *, viewer: Viewer, purpose: 
         if any(getattr(person, fact.column) for person in people)
         and all(may_see_detail(fact, person, viewer) for person in people)
     ]
+
     for fact in details:
         if fact.sensitive:
             subjects = [person.uuid for person in people]

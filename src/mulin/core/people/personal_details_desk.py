@@ -140,10 +140,12 @@ def edit_personal_details(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     person = get_person_or_404(viewer, uuid, "people.edit")
+
     details = [fact for fact in list_detail_facts() if may_see_detail(fact, person, viewer)]
     recorded = read_recorded_details([person], viewer=viewer, purpose=gettext_noop("更正居民档案"), now=now)
     initial = {fact.column: getattr(person, fact.column) for fact in recorded}
     initial["based_on"] = actions.compute_personal_details_version(person)
+
     kinds = list_mark_kinds_for_places([person.place_path]) if may_see_sensitive_data(viewer, person) else []
     kinds = sorted((kind for kind in kinds if not kind.is_flag), key=lambda kind: not kind.is_shipped)
     initial |= _read_column_texts(person, kinds, viewer, now)
@@ -179,6 +181,7 @@ def edit_identity_number(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     person = _get_person_for_sensitive_access(request, uuid)
+
     if get_requested_action(request) == "remove":
         removal = Action(
             _("删除身份证号"),
@@ -190,15 +193,16 @@ def edit_identity_number(request: Request, uuid: UUID) -> HttpResponse:
 
     def set_number_from_form(form: IdentityNumberForm) -> None:
         try:
-            taken = actions.set_identity_number(person=person, by=viewer, now=now, **form.cleaned_data)
+            filled_fields = actions.set_identity_number(person=person, by=viewer, now=now, **form.cleaned_data)
         except actions.Disagreement:
             form.fields["right"].widget = forms.RadioSelect(choices=form.fields["right"].widget.choices)
             form.fields["right"].required = True
             raise
+
         person.refresh_from_db()
-        said = _("身份证号已登记，已自动填入：%(facts)s。") if taken else _("身份证号已登记。")
-        worded = {"birth_date": _("%(day)s 生") % {"day": person.birth_date}, "sex": person.get_sex_display()}
-        messages.success(request, said % {"facts": _("，").join(worded[name] for name in taken)})
+        message = _("身份证号已登记，已自动填入：%(facts)s。") if filled_fields else _("身份证号已登记。")
+        descriptions = {"birth_date": _("%(day)s 生") % {"day": person.birth_date}, "sex": person.get_sex_display()}
+        messages.success(request, message % {"facts": _("，").join(descriptions[name] for name in filled_fields)})
 
     label = _("更正身份证号") if IdentityNumber.objects.filter(person=person).exists() else _("登记身份证号")
     note = _("仅在工作需要时登记。号码加密保存，每次查看均有记录。档案缺少的出生日期和性别将自动填入。")

@@ -32,10 +32,10 @@ _HIDDEN = re.compile(r"[*＊×xX]{2,}")
 
 def build_phone_digits_expression(column: str) -> Any:
     """Return a database expression for a telephone column with its separators removed."""
-    plainly: Any = F(column)
-    for sign in "+-() ":
-        plainly = Replace(plainly, Value(sign))
-    return plainly
+    expression: Any = F(column)
+    for separator in "+-() ":
+        expression = Replace(expression, Value(separator))
+    return expression
 
 
 def is_masked_phone(text: str) -> bool:
@@ -62,16 +62,16 @@ def mask_phone(text: str) -> str:
     >>> mask_phone("138 0000 1234"), mask_phone("0571-88001234"), mask_phone("110"), mask_phone("")
     ('138****1234', '****34', '****', '')
     """
-    shown = extract_phone_digits(text)
-    if len(shown) == 11 and shown.startswith("1"):
-        return f"{shown[:3]}****{shown[-4:]}"
-    if len(shown) >= 7:
-        return f"****{shown[-2:]}"
-    return "****" if shown else ""
+    digits = extract_phone_digits(text)
+    if len(digits) == 11 and digits.startswith("1"):
+        return f"{digits[:3]}****{digits[-4:]}"
+    if len(digits) >= 7:
+        return f"****{digits[-2:]}"
+    return "****" if digits else ""
 
 
 def split_off_phone(text: str) -> tuple[str, str]:
-    """Split a text about somebody into what it says without her telephone number, and that number.
+    """Split a text about somebody into the rest of the text and the telephone number in it.
 
     >>> split_off_phone("韩冬（儿子）138 0000 1234"), split_off_phone("韩冬（13800001234）"), split_off_phone("住3-201")
     (('韩冬（儿子）', '138 0000 1234'), ('韩冬', '13800001234'), ('住3-201', ''))

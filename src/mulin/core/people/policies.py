@@ -74,8 +74,8 @@ class PersonOwnedRowPolicy:
     def may(self, viewer: Viewer, verb: str, row: Consent | Delegation) -> bool:
         """Allow the person concerned anything; staff need people.read to read and people.edit to change."""
         person: Person = getattr(row, self.person)
-        own = str(person.uuid) == viewer.person
-        return own or viewer.can("people.read" if verb == "read" else "people.edit", person.place_path)
+        is_own = str(person.uuid) == viewer.person
+        return is_own or viewer.can("people.read" if verb == "read" else "people.edit", person.place_path)
 
 
 class DataRequestPolicy:
@@ -88,9 +88,9 @@ class DataRequestPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: DataRequest) -> bool:
         """Allow reading a visible data request; answering needs the named permission at the request's place."""
-        own = row.person is not None and str(row.person.uuid) == viewer.person
+        is_own = row.person is not None and str(row.person.uuid) == viewer.person
         if verb == "read":
-            return own or viewer.can("people.edit", row.place_path)
+            return is_own or viewer.can("people.edit", row.place_path)
         return viewer.can(verb, row.place_path)
 
 
@@ -99,10 +99,10 @@ class CertificatePolicy:
 
     def visible(self, rows: QuerySet[Proof], viewer: Viewer, purpose: str) -> QuerySet[Proof]:
         """Return the certificates the viewer manages and, except on staff pages, the viewer's own."""
-        keeping = viewer.build_scope_filter("hours.keep")
-        if purpose == "desk" or not viewer.person or not keeping:
-            return rows.filter(keeping)
-        return rows.filter(keeping | Q(person__uuid=viewer.person))
+        in_scope = viewer.build_scope_filter("hours.keep")
+        if purpose == "desk" or not viewer.person or not in_scope:
+            return rows.filter(in_scope)
+        return rows.filter(in_scope | Q(person__uuid=viewer.person))
 
     def may(self, viewer: Viewer, verb: str, row: Proof) -> bool:
         """Allow staff with hours.keep anything, and the certificate's holder only to read."""
@@ -114,15 +114,15 @@ class SensitivePolicy:
 
     def visible(self, rows: QuerySet[Mark], viewer: Viewer, purpose: str) -> QuerySet[Mark]:
         """Return the sensitive rows within the viewer's permission and, when reading, the viewer's own."""
-        keeping = viewer.build_scope_filter(SENSITIVE, "person__place_path")
-        if purpose != "read" or not viewer.person or not keeping:
-            return rows.filter(keeping)
-        return rows.filter(keeping | Q(person__uuid=viewer.person))
+        in_scope = viewer.build_scope_filter(SENSITIVE, "person__place_path")
+        if purpose != "read" or not viewer.person or not in_scope:
+            return rows.filter(in_scope)
+        return rows.filter(in_scope | Q(person__uuid=viewer.person))
 
     def may(self, viewer: Viewer, verb: str, row: Mark | IdentityNumber) -> bool:
         """Allow staff with the sensitive data permission anything, and the person concerned only to read."""
-        own = verb == "read" and str(row.person.uuid) == viewer.person
-        return own or viewer.can(SENSITIVE, row.person.place_path)
+        reads_own = verb == "read" and str(row.person.uuid) == viewer.person
+        return reads_own or viewer.can(SENSITIVE, row.person.place_path)
 
 
 class MarkKindPolicy:
@@ -130,8 +130,8 @@ class MarkKindPolicy:
 
     def visible(self, rows: QuerySet[MarkKind], viewer: Viewer, purpose: str) -> QuerySet[MarkKind]:  # noqa: ARG002
         """Filter kinds of resident tag to approved ones and those at places where the viewer manages tags."""
-        keeping = viewer.build_scope_filter(SENSITIVE)
-        return rows.filter(keeping | Q(approved_at__isnull=False)) if keeping else rows
+        in_scope = viewer.build_scope_filter(SENSITIVE)
+        return rows.filter(in_scope | Q(approved_at__isnull=False)) if in_scope else rows
 
     def may(self, viewer: Viewer, verb: str, row: MarkKind) -> bool:
         """Allow reading a visible kind of resident tag; anything else needs the named permission at its place."""
@@ -162,8 +162,8 @@ class RecordReviewPolicy:
 
     def visible(self, rows: QuerySet[RecordReview], viewer: Viewer, purpose: str) -> QuerySet[RecordReview]:  # noqa: ARG002
         """Filter reviews to those of residents whose records and marks the viewer keeps."""
-        edits = viewer.build_scope_filter("people.edit", "person__place_path")
-        return rows.filter(edits, viewer.build_scope_filter(SENSITIVE, "person__place_path"))
+        editable = viewer.build_scope_filter("people.edit", "person__place_path")
+        return rows.filter(editable, viewer.build_scope_filter(SENSITIVE, "person__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: RecordReview) -> bool:  # noqa: ARG002
         """Allow anybody who can see a review to answer it."""

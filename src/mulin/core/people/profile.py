@@ -43,7 +43,7 @@ class ProfileSection:
 
 @dataclass(frozen=True)
 class OpenCase:
-    """An unfinished case raised by a resident; `person` is the resident's primary key."""
+    """An unfinished matter raised by a resident; `person` is the resident's primary key."""
 
     person: int
     title: Text
@@ -80,7 +80,7 @@ def register_visit_source(name: str, source: VisitSource, *, verb: str, since: V
 
 
 def register_open_case_source(name: str, source: CaseSource) -> None:
-    """Register a function that lists residents' open cases."""
+    """Register a function that lists residents' open matters."""
     _cases.add(name, source)
 
 
@@ -97,20 +97,21 @@ def build_care_recipient_filter(person_column: str, since_column: str) -> Q:
 
 def build_resident_profile(person: Person, viewer: Viewer, now: datetime) -> ProfileSection:
     """Combine all apps' contributions to a resident's record page."""
-    whole = ProfileSection()
+    combined = ProfileSection()
     switches = get_feature_switches()
     for name, source in reversed([*_profiles.items()]):  # the apps, which register last, before core
         if not switches.is_enabled_for(f"{name}:", viewer, person.place_path):
             continue
-        part = source(person, viewer, now)
-        whole.glances += part.glances
-        whole.links += part.links
-        whole.buttons += part.buttons
-        whole.carers += part.carers
-        whole.tips += part.tips
-        whole.folds += part.folds
-        whole.context |= part.context
-    return whole
+
+        section = source(person, viewer, now)
+        combined.glances += section.glances
+        combined.links += section.links
+        combined.buttons += section.buttons
+        combined.carers += section.carers
+        combined.tips += section.tips
+        combined.folds += section.folds
+        combined.context |= section.context
+    return combined
 
 
 def may_see_visits(viewer: Viewer, path: str) -> bool:
@@ -127,23 +128,27 @@ def build_visits_visible_filter(viewer: Viewer) -> Q:
 
 def build_visited_since_filter(viewer: Viewer, since: datetime | None) -> Q:
     """Return a `Q` for people with a visit visible to the viewer at or after a time, or at any time."""
-    found = (match(viewer, since) for name, match in _visited.items() if viewer.can_somewhere(_visits[name][0]))
-    return reduce(or_, found, Q(pk__in=[]))
+    conditions = (
+        build_condition(viewer, since)
+        for name, build_condition in _visited.items()
+        if viewer.can_somewhere(_visits[name][0])
+    )
+    return reduce(or_, conditions, Q(pk__in=[]))
 
 
 def find_last_visits(people: Sequence[Person], viewer: Viewer, now: datetime) -> dict[int, datetime]:
     """Return the last visit that the viewer may see, by each person's primary key."""
-    last: dict[int, datetime] = {}
+    last_visits: dict[int, datetime] = {}
     for verb, source in _visits.values():
-        for pk, at in source(people, viewer, now) if people and viewer.can_somewhere(verb) else ():
-            last[pk] = max(at, last.get(pk, at))
-    return last
+        for person_id, visited_at in source(people, viewer, now) if people and viewer.can_somewhere(verb) else ():
+            last_visits[person_id] = max(visited_at, last_visits.get(person_id, visited_at))
+    return last_visits
 
 
 def find_open_cases(people: Sequence[Person], viewer: Viewer) -> dict[int, list[OpenCase]]:
-    """Return the open cases that the viewer may see, by each person's primary key."""
-    found = defaultdict(list)
+    """Return the open matters that the viewer may see, by each person's primary key."""
+    matters_by_person = defaultdict(list)
     for source in _cases.values() if people else ():
-        for case in source(people, viewer):
-            found[case.person].append(case)
-    return dict(found)
+        for matter in source(people, viewer):
+            matters_by_person[matter.person].append(matter)
+    return dict(matters_by_person)

@@ -53,8 +53,8 @@ class Namesake:
 
 def list_current_residents(on: date | None = None) -> QuerySet[Person]:
     """Return the residents who have not moved away or died (by the given day)."""
-    stays = Q(left_on__isnull=True)
-    return Person.objects.filter(stays | Q(left_on__gt=on) if on else stays)
+    never_left = Q(left_on__isnull=True)
+    return Person.objects.filter(never_left | Q(left_on__gt=on) if on else never_left)
 
 
 def get_signed_in_resident(viewer: Viewer) -> Person:
@@ -73,7 +73,7 @@ def search_people(
     Results are ordered by name. With `newest`, the most recently registered come first, and no more rows
     are examined than are needed. With `gone`, people who moved away or died are found too.
     """
-    rows = (
+    people = (
         gate.filter_visible(Person.objects.all() if gone else list_current_residents(), viewer, "search")
         .filter(place_path__startswith=within)
         .select_related("place")
@@ -81,70 +81,80 @@ def search_people(
     key = build_name_key(text.strip(_DICTATED_PUNCTUATION))
     by_name = ("name_key", "place_path", "pk")
     if not key:
-        return rows.none() if text.strip() else rows.order_by(*by_name)
-    by_number = _build_card_or_phone_filter(rows, text) or _build_initials_filter(
-        rows, key, _get_single_community_path(viewer, within)
+        return people.none() if text.strip() else people.order_by(*by_name)
+
+    by_number_or_initials = _build_card_or_phone_filter(people, text) or _build_initials_filter(
+        people, key, _get_single_community_path(viewer, within)
     )
-    if by_number is not None:
-        return rows.filter(by_number).order_by(*by_name)
+    if by_number_or_initials is not None:
+        return people.filter(by_number_or_initials).order_by(*by_name)
+
     if len(_NAME_SEPARATORS.sub(" ", text).split()) > 1 and (
-        named := [person.pk for person in find_people_by_typed_name(text, viewer)[1]]
+        named_ids := [person.pk for person in find_people_by_typed_name(text, viewer)[1]]
     ):
-        return rows.filter(pk__in=named).order_by(*by_name)
-    home = address.parse_address(text)
-    if home is not None and home.compound and not home.door:
-        home = None
-    door = Q(place__kind=Kind.DOOR, place__name_key__startswith=key)
-    if home is None and not has_door_with_prefix(key):
-        found = search_index.filter_by_search(rows, people_search.PERSON, key, few=True, exact=True)
-        return found if newest else found.order_by(*by_name)
-    lives = door if home is None else door | _build_address_filter(home, within)
-    return rows.filter(Q(name_key__contains=key) | lives).order_by(*by_name)
+        return people.filter(pk__in=named_ids).order_by(*by_name)
+
+    typed_address = address.parse_address(text)
+    if typed_address is not None and typed_address.compound and not typed_address.door:
+        typed_address = None
+    door_filter = Q(place__kind=Kind.DOOR, place__name_key__startswith=key)
+    if typed_address is None and not has_door_with_prefix(key):
+        matches = search_index.filter_by_search(people, people_search.PERSON, key, few=True, exact=True)
+        return matches if newest else matches.order_by(*by_name)
+
+    home_filter = door_filter if typed_address is None else door_filter | _build_address_filter(typed_address, within)
+    return people.filter(Q(name_key__contains=key) | home_filter).order_by(*by_name)
 
 
-def _build_card_or_phone_filter(rows: QuerySet[Person], text: str) -> Q | None:
+def _build_card_or_phone_filter(people: QuerySet[Person], text: str) -> Q | None:
     """Return a `Q` for the holder of this card number or the people at this telephone number, or None."""
-    if holder := people_search.find_card_holder(text):
-        return Q(pk=holder)
+    if holder_id := people_search.find_card_holder(text):
+        return Q(pk=holder_id)
+
     number = phone.parse_phone_search(text)
-    at = _build_phone_filter(rows, number) if number else Q()
-    return at if number and rows.filter(at).exists() else None
+    phone_filter = _build_phone_filter(people, number) if number else Q()
+    return phone_filter if number and people.filter(phone_filter).exists() else None
 
 
-def _build_initials_filter(rows: QuerySet[Person], key: str, within: str) -> Q | None:
+def _build_initials_filter(people: QuerySet[Person], key: str, within: str) -> Q | None:
     """Return a `Q` for names that have these pinyin initials (wgf) or contain these letters, or None."""
     if not (within and key.isascii() and key.isalpha()):
         return None
-    names = rows.filter(place_path__startswith=within).values_list("pk", "name")
-    found = [pk for pk, name in names.iterator(chunk_size=4000) if matches_pinyin_initials(name, key)]
-    return Q(pk__in=found[:MANY]) | Q(name_key__contains=key)
+    names = people.filter(place_path__startswith=within).values_list("pk", "name")
+    matching_ids = [pk for pk, name in names.iterator(chunk_size=4000) if matches_pinyin_initials(name, key)]
+    return Q(pk__in=matching_ids[:MANY]) | Q(name_key__contains=key)
 
 
-def _build_phone_filter(rows: QuerySet[Person], number: str) -> Q:
+def _build_phone_filter(people: QuerySet[Person], number: str) -> Q:
     """Return a `Q` for people with this telephone number on their record or given with a report."""
-    stands = (
-        rows.exclude(phone="").alias(bare=phone.build_phone_digits_expression("phone")).filter(bare__contains=number)
+    on_record = (
+        people.exclude(phone="").alias(bare=phone.build_phone_digits_expression("phone")).filter(bare__contains=number)
     )
     return reduce(
         or_,
         (Q(pk__in=keys) for keys in people_search.list_phone_match_subqueries(number)),
-        Q(pk__in=stands.values("pk")),
+        Q(pk__in=on_record.values("pk")),
     )
 
 
 def _get_single_community_path(viewer: Viewer, within: str) -> str:
     """Return the one community the search covers, small enough to scan; "" for the whole sub-district."""
     paths = {within} if within else {grant.path for grant in viewer.grants if grant.verb == "people.read"}
-    near = min(paths, key=len, default="")
-    return near if near.count("/") > 1 and all(path.startswith(near) for path in paths) else ""
+    shortest = min(paths, key=len, default="")
+    return shortest if shortest.count("/") > 1 and all(path.startswith(shortest) for path in paths) else ""
 
 
-def _build_address_filter(written: address.Address, within: str) -> Q:
-    there = find_places_matching_address(within, written) if written.compound else []
-    if there:
-        return Q(place__in=there)
-    at = Q(place__kind=Kind.DOOR, place__parent__code=written.building)
-    return at & Q(place__in=Place.objects.filter(build_door_code_filter(written))) if written.door else at
+def _build_address_filter(typed_address: address.Address, within: str) -> Q:
+    places = find_places_matching_address(within, typed_address) if typed_address.compound else []
+    if places:
+        return Q(place__in=places)
+
+    in_building = Q(place__kind=Kind.DOOR, place__parent__code=typed_address.building)
+    return (
+        in_building & Q(place__in=Place.objects.filter(build_door_code_filter(typed_address)))
+        if typed_address.door
+        else in_building
+    )
 
 
 def build_second_home_filter(at: Q) -> Q:
@@ -161,9 +171,9 @@ def list_second_homes(person: Person) -> QuerySet[Place]:
 
 def list_residents_by_name(name: str, within: str) -> QuerySet[Person]:
     """Return a place's residents with this name, without a permission check: for rules, not for pages."""
-    here = Q(place_path__startswith=within) | build_second_home_filter(Q(other__place_path__startswith=within))
-    rows = list_current_residents().filter(here, name_key=build_name_key(name))
-    return rows.select_related("place").order_by("place_path", "pk")
+    lives_here = Q(place_path__startswith=within) | build_second_home_filter(Q(other__place_path__startswith=within))
+    residents = list_current_residents().filter(lives_here, name_key=build_name_key(name))
+    return residents.select_related("place").order_by("place_path", "pk")
 
 
 def list_visible_namesakes(name: str, within: str, *, viewer: Viewer) -> list[Namesake]:
@@ -182,15 +192,16 @@ def build_namesake_details(person: Person) -> Namesake:
 
 def get_person_by_typed_name(text: str, viewer: Viewer) -> Person:
     """Return the one resident a typed name means (`王桂芳`, or `王桂芳 3-201`); refuse none or several."""
-    name, found = find_people_by_typed_name(text, viewer)
-    if len(found) == 1:
-        return found[0]
-    if not found and (left := list_former_residents_by_name(name, viewer)):
-        raise Refusal(_("%(name)s已迁出或去世。") % {"name": left[0].name})
-    if not found:
+    name, people = find_people_by_typed_name(text, viewer)
+    if len(people) == 1:
+        return people[0]
+    if not people and (departed := list_former_residents_by_name(name, viewer)):
+        raise Refusal(_("%(name)s已迁出或去世。") % {"name": departed[0].name})
+    if not people:
         raise Refusal(_("未找到“%(text)s”。请核对姓名和门牌，或先新增居民。") % {"text": text.strip()[:60]})
-    several = [build_namesake_details(person) for person in found[:6]]
-    doors = "、".join(one.door or str(one.birth_year or "") for one in several)
+
+    namesakes = [build_namesake_details(person) for person in people[:6]]
+    doors = "、".join(namesake.door or str(namesake.birth_year or "") for namesake in namesakes)
     raise Refusal(
         _("有多位居民名叫%(name)s：%(doors)s。请在姓名后加上门牌，如 %(name)s 3-201。") % {"name": name, "doors": doors}
     )
@@ -202,15 +213,17 @@ def find_people_by_typed_name(text: str, viewer: Viewer) -> tuple[str, list[Pers
     The name may contain blanks; the door may follow or precede it.
     """
     words = _NAME_SEPARATORS.sub(" ", normalize_input(text)[:LONGEST]).split()
-    parts = [(" ".join(words[:at]), " ".join(words[at:])) for at in range(len(words), 0, -1)]
-    parts += [(rest, door) for door, rest in parts[1:]]
-    written = address.parse_address(text)
-    if written and written.door and written.compound and len(words) == 1:  # 王桂芳3幢201
-        parts.append((written.compound, build_name_key(text).removeprefix(written.compound)))
-    rows = list_current_residents().filter(name_key__in={build_name_key(name) for name, _door in parts} - {""})
-    rows = rows.select_related("place__parent__parent__parent__parent")
-    people = list(gate.filter_visible(rows, viewer, "search").order_by("place_path", "pk"))
-    for name, door in parts:
+    readings = [(" ".join(words[:split]), " ".join(words[split:])) for split in range(len(words), 0, -1)]
+    readings += [(rest, door) for door, rest in readings[1:]]
+    typed_address = address.parse_address(text)
+    if typed_address and typed_address.door and typed_address.compound and len(words) == 1:  # 王桂芳3幢201
+        readings.append((typed_address.compound, build_name_key(text).removeprefix(typed_address.compound)))
+
+    residents = list_current_residents().filter(name_key__in={build_name_key(name) for name, _door in readings} - {""})
+    residents = residents.select_related("place__parent__parent__parent__parent")
+    people = list(gate.filter_visible(residents, viewer, "search").order_by("place_path", "pk"))
+
+    for name, door in readings:
         named = [person for person in people if person.name_key == build_name_key(name)]
         if named:
             return name, narrow_namesakes(named, door) if door else named
@@ -220,60 +233,61 @@ def find_people_by_typed_name(text: str, viewer: Viewer) -> tuple[str, list[Pers
 def list_former_residents_by_name(name: str, viewer: Viewer) -> list[Person]:
     """Return up to two people with this name or card number who have moved away or died."""
     name_or_card = Q(name_key=build_name_key(name)) | Q(pk=people_search.find_card_holder(name))
-    rows = Person.objects.filter(name_or_card, left_on__isnull=False).exclude(name_key="")
-    return list(gate.filter_visible(rows, viewer, "search").order_by("pk")[:2])
+    departed = Person.objects.filter(name_or_card, left_on__isnull=False).exclude(name_key="")
+    return list(gate.filter_visible(departed, viewer, "search").order_by("pk")[:2])
 
 
 def narrow_namesakes(people: list[Person], text: str) -> list[Person]:
     """Narrow a list of namesakes to those who fit a typed door, building, community or birth year."""
     key = build_name_key(text).replace("-", "")
-    written = address.parse_address(text)
-    homes = {place.pk for place in find_places_matching_address("", written)} if written else set()
-    found = []
+    typed_address = address.parse_address(text)
+    place_ids = {place.pk for place in find_places_matching_address("", typed_address)} if typed_address else set()
+
+    fitting = []
     for person in people:
         place = person.place
         codes = build_name_key(person.place_path).replace("-", "").strip("/").split("/")
-        short = {codes[-1], "".join(codes[-2:]), str(person.birth_year)}  # 3201 is 3-201
+        short_forms = {codes[-1], "".join(codes[-2:]), str(person.birth_year)}  # 3201 is 3-201
         if (
-            key in short
-            or {place.pk, place.parent_id} & homes
+            key in short_forms
+            or {place.pk, place.parent_id} & place_ids
             or (
-                written is None
+                typed_address is None
                 and address.matches_ancestor_names(key, [place.name_key, *list_ancestor_name_keys(place)])
             )
         ):
-            found.append(person)
-    return found
+            fitting.append(person)
+    return fitting
 
 
 def list_household_members(person: Person, *, viewer: Viewer) -> list[Person]:
     """Return the members of a person's household, including that person."""
     if person.household_id is None:
         return [person]
-    rows = gate.filter_visible(list_current_residents().filter(household=person.household_id), viewer, "read")
-    return list(rows.select_related("place").order_by("birth_year", "pk"))
+    members = gate.filter_visible(list_current_residents().filter(household=person.household_id), viewer, "read")
+    return list(members.select_related("place").order_by("birth_year", "pk"))
 
 
 def load_person_consent_data(person: Person) -> ConsentFacts:
     """Load a person's consents, delegations and birth data for the consent rules."""
-    agreed = tuple(
+    consents = tuple(
         GivenConsent(
             row.purpose, row.given_at, row.subject, row.withdrawn_at, str(row.given_by.uuid) if row.given_by else ""
         )
         for row in person.consents.select_related("given_by")
     )
-    entrusted = tuple(
+    delegations = tuple(
         DelegationTerms(str(row.delegate.uuid), frozenset(row.purposes.split(",")), row.starts_on, row.ends_on)
         for row in person.delegations_given.select_related("delegate")
     )
-    return ConsentFacts(person.birth_year, agreed, entrusted, person.birth_date)
+    return ConsentFacts(person.birth_year, consents, delegations, person.birth_date)
 
 
 def list_data_requests(viewer: Viewer) -> QuerySet[DataRequest]:
     """Return the data subject requests a viewer may see: open ones first, earliest deadline on top."""
-    rows = gate.filter_visible(DataRequest.objects.all(), viewer, "list")
+    data_requests = gate.filter_visible(DataRequest.objects.all(), viewer, "list")
     open_first = Case(When(state=DataRequest.State.OPEN, then=Value(0)), default=Value(1), output_field=IntegerField())
-    return rows.select_related("thread", "person", "delegate").order_by(open_first, "due_on", "-pk")
+    return data_requests.select_related("thread", "person", "delegate").order_by(open_first, "due_on", "-pk")
 
 
 def has_consented(person: Person, purpose: str, *, now: datetime, subject: str = "") -> bool:
@@ -293,9 +307,11 @@ def needs_guardian_consent(person: Person, *, now: datetime) -> bool:
 
 def list_delegates(person: Person, purpose: str, *, on: date) -> list[Person]:
     """Return the delegates who may act for a person for a purpose on a day."""
-    rows = person.delegations_given.filter(starts_on__lte=on).filter(Q(ends_on=None) | Q(ends_on__gte=on))
-    rows = rows.exclude(delegate__left_on__lte=on)
-    found = {
-        row.delegate.pk: row.delegate for row in rows.select_related("delegate") if purpose in row.purposes.split(",")
+    delegations = person.delegations_given.filter(starts_on__lte=on).filter(Q(ends_on=None) | Q(ends_on__gte=on))
+    delegations = delegations.exclude(delegate__left_on__lte=on)
+    delegates = {
+        delegation.delegate.pk: delegation.delegate
+        for delegation in delegations.select_related("delegate")
+        if purpose in delegation.purposes.split(",")
     }
-    return list(found.values())
+    return list(delegates.values())

@@ -44,8 +44,8 @@ MAX_TIMELINE_PAGES = 50
 
 def get_person_or_404(viewer: Viewer, uuid: UUID | None, verb: str = "read", *, guests: bool = False) -> Person:
     """Return a resident (with `guests`, also a guest) for whom the viewer has this permission, or raise 404."""
-    rows = Person.with_guests if guests else Person.objects
-    person = gate.get_visible_or_404(rows.select_related("place__parent", "household"), viewer, "read", uuid=uuid)
+    people = Person.with_guests if guests else Person.objects
+    person = gate.get_visible_or_404(people.select_related("place__parent", "household"), viewer, "read", uuid=uuid)
     gate.require_permission(viewer, verb, person)
     return person
 
@@ -70,87 +70,92 @@ def build_person_action_page_header(person: Person, **context: object) -> Action
 
 def list_person_merges(person: Person) -> list[dict[str, Any]]:
     """Return the merges into a record with their time and author; the last one can be undone."""
-    rows = list(Merge.objects.filter(other__merged_into=person).select_related("other__place").order_by("-pk"))
-    names = entry_text.get_actor_names(row.made_by for row in rows)
-    last = next((row for row in rows if row.kept_id == person.pk), None)
-    return [{"row": row, "by": names.get(row.made_by, ""), "last": row is last} for row in rows]
+    merges = list(Merge.objects.filter(other__merged_into=person).select_related("other__place").order_by("-pk"))
+    names = entry_text.get_actor_names(merge.made_by for merge in merges)
+    last_merge = next((merge for merge in merges if merge.kept_id == person.pk), None)
+    return [{"row": merge, "by": names.get(merge.made_by, ""), "last": merge is last_merge} for merge in merges]
 
 
 def _list_record_action_links(person: Person) -> list[Link]:
-    record = _("档案")
-    rights = _("授权与权利")
+    record_group = _("档案")
+    rights_group = _("授权与权利")
 
     def build_action_link(
         label: str, name: str, icon: str, group: str, query: str = "", *, frequent: bool = False
     ) -> Link:
         return Link(label, reverse(f"people:{name}", args=[person.uuid]) + query, icon, group, frequent)
 
-    moves = [build_action_link(_("迁出或去世登记"), "left", "door-open", record, frequent=True)]
+    move_links = [build_action_link(_("迁出或去世登记"), "left", "door-open", record_group, frequent=True)]
     if person.died:
-        moves = [
-            build_action_link(_("更正去世日期"), "left", "calendar-days", record),
-            build_action_link(_("撤销去世登记"), "back", "undo-2", record, "?do=mistake"),
+        move_links = [
+            build_action_link(_("更正去世日期"), "left", "calendar-days", record_group),
+            build_action_link(_("撤销去世登记"), "back", "undo-2", record_group, "?do=mistake"),
         ]
     elif person.left_on:
-        moves = [
-            build_action_link(_("更正迁出或去世日期"), "left", "calendar-days", record),
-            build_action_link(_("迁回登记"), "back", "door-open", record, frequent=True),
-            build_action_link(_("撤销迁出或去世登记"), "back", "undo-2", record, "?do=mistake"),
+        move_links = [
+            build_action_link(_("更正迁出或去世日期"), "left", "calendar-days", record_group),
+            build_action_link(_("迁回登记"), "back", "door-open", record_group, frequent=True),
+            build_action_link(_("撤销迁出或去世登记"), "back", "undo-2", record_group, "?do=mistake"),
         ]
     elif person.household:
         query = {"at": str(person.place.uuid), "household": str(person.household.uuid)}
-        moves.append(Link(_("新增家庭成员"), reverse("people:add", query=query), "plus", record))
+        move_links.append(Link(_("新增家庭成员"), reverse("people:add", query=query), "plus", record_group))
+
     return [
-        build_action_link(_("编辑档案"), "edit", "pencil-line", record, frequent=True),
-        build_action_link(_("合并重复档案"), "same", "merge", record),
-        *moves,
-        build_action_link(_("登记授权同意"), "agree", "shield-check", rights),
-        build_action_link(_("登记委托代办"), "entrust", "handshake", rights),
+        build_action_link(_("编辑档案"), "edit", "pencil-line", record_group, frequent=True),
+        build_action_link(_("合并重复档案"), "same", "merge", record_group),
+        *move_links,
+        build_action_link(_("登记授权同意"), "agree", "shield-check", rights_group),
+        build_action_link(_("登记委托代办"), "entrust", "handshake", rights_group),
     ]
 
 
 def _build_timeline(request: Request, person: Person) -> dict[str, Any]:
-    asked = request.GET.get("page", "")
+    page_text = request.GET.get("page", "")
     topic = request.GET.get("topic", "")
-    number = min(max(int(asked), 1), MAX_TIMELINE_PAGES) if asked.isdecimal() and len(asked) < 4 else 1
+    page = min(max(int(page_text), 1), MAX_TIMELINE_PAGES) if page_text.isdecimal() and len(page_text) < 4 else 1
     topic = topic if topic in Topic.values else ""
-    rows = history.list_person_history(person, request.viewer, number * ROWS + 1, topic)[(number - 1) * ROWS :]
+
+    events = history.list_person_history(person, request.viewer, page * ROWS + 1, topic)[(page - 1) * ROWS :]
     return {
-        "timeline": rows[:ROWS],
+        "timeline": events[:ROWS],
         "topic": topic,
         "topics": [("", _("全部")), *Topic.choices],
-        "earlier": number + 1 if len(rows) > ROWS and number < MAX_TIMELINE_PAGES else None,
-        "later": number - 1,
-        "has_slips": any(one.slip for one in rows[:ROWS]),
+        "earlier": page + 1 if len(events) > ROWS and page < MAX_TIMELINE_PAGES else None,
+        "later": page - 1,
+        "has_slips": any(event.slip for event in events[:ROWS]),
         "key": uuid4().hex,
     }
 
 
 def _list_delegations(person: Person, viewer: Viewer, today: date) -> list[tuple[Delegation, list[Any], bool]]:
-    names = dict(DELEGABLE_PURPOSES)
-    rows = gate.filter_visible(Delegation.objects.filter(principal=person), viewer, "read").select_related("delegate")
+    purpose_labels = dict(DELEGABLE_PURPOSES)
+    delegations = gate.filter_visible(Delegation.objects.filter(principal=person), viewer, "read").select_related(
+        "delegate"
+    )
     return [
         (
-            row,
-            [names[code] for code in row.purposes.split(",") if code in names],
-            (row.ends_on or today) < today or bool(row.ends_on and row.delegate.left_on),
+            delegation,
+            [purpose_labels[code] for code in delegation.purposes.split(",") if code in purpose_labels],
+            (delegation.ends_on or today) < today or bool(delegation.ends_on and delegation.delegate.left_on),
         )
-        for row in rows.order_by("-pk")
+        for delegation in delegations.order_by("-pk")
     ]
 
 
 def _list_visit_and_case_summaries(person: Person, viewer: Viewer, now: datetime) -> list[tuple[Any, Cell]]:
     glances = []
     if profile.may_see_visits(viewer, person.place_path):
-        visited = profile.find_last_visits([person], viewer, now).get(person.pk)
-        glances.append((_("上次走访"), build_last_visit_cell(visited, to_local_date(now))))
-    if cases := profile.find_open_cases([person], viewer).get(person.pk):
+        visited_at = profile.find_last_visits([person], viewer, now).get(person.pk)
+        glances.append((_("上次走访"), build_last_visit_cell(visited_at, to_local_date(now))))
+
+    if matters := profile.find_open_cases([person], viewer).get(person.pk):
         url = (
-            cases[0].url
-            if len(cases) == 1
+            matters[0].url
+            if len(matters) == 1
             else reverse("people:person", args=[person.uuid], query={"topic": "requests"})
         )
-        glances.append((_("在办诉求"), Cell(_("共 %(n)s 件") % {"n": len(cases)}, href=url)))
+        glances.append((_("在办诉求"), Cell(_("共 %(n)s 件") % {"n": len(matters)}, href=url)))
     return glances
 
 
@@ -164,8 +169,9 @@ def _render_guest_record(request: Request, guest: Person, call: dict[str, str]) 
     log_person_access(
         [guest.uuid], field="dealings", purpose=gettext_noop("查看居民档案"), viewer=viewer, now=timezone.now()
     )
+
     may_edit = gate.has_permission(viewer, "people.edit", guest)
-    rights = reverse("access:rights", args=[guest.uuid])
+    rights_url = reverse("access:rights", args=[guest.uuid])
     namesakes = (
         gate.filter_visible(list_resident_namesakes(guest), viewer, "search").select_related("place")
         if may_edit
@@ -174,8 +180,8 @@ def _render_guest_record(request: Request, guest: Person, call: dict[str, str]) 
     context = {
         **_build_timeline(request, guest),
         "namesakes": [
-            (one, disambiguation.describe_person_among_namesakes(queries.build_namesake_details(one)))
-            for one in namesakes
+            (namesake, disambiguation.describe_person_among_namesakes(queries.build_namesake_details(namesake)))
+            for namesake in namesakes
         ],
         "merges": list_person_merges(guest),
         "may_edit": may_edit,
@@ -183,12 +189,13 @@ def _render_guest_record(request: Request, guest: Person, call: dict[str, str]) 
         "owned_doors": _list_owned_doors(guest, viewer),
         "call": call,
     }
+
     links = [
         Link(_("编辑档案"), reverse("people:edit_guest", args=[guest.uuid]), "pencil-line"),
         Link(_("合并到居民档案"), reverse("people:same", args=[guest.uuid]), "merge"),
         Link(_("通知方式"), reverse("notifications:hers", args=[guest.uuid]), "bell"),
-        Link(_("申请资料副本"), f"{rights}?kind=copy", "shield-check"),
-        Link(_("申请删除资料"), f"{rights}?kind=erasure", "shield-check"),
+        Link(_("申请资料副本"), f"{rights_url}?kind=copy", "shield-check"),
+        Link(_("申请删除资料"), f"{rights_url}?kind=erasure", "shield-check"),
     ]
     record = Record(**vars(build_person_action_page_header(guest, **context)), template="people/guest.html")
     return render_record(request, record, links=links if may_edit else ())
@@ -203,33 +210,40 @@ def render_person_record(request: Request, person: Person, identity_number: str 
     """Render a person's record and log the access, optionally with a revealed identity or phone number."""
     if person.guest:
         return _render_guest_record(request, person, call)
+
     viewer = request.viewer
     now = timezone.now()
     today = to_local_date(now)
     may_edit = gate.has_permission(viewer, "people.edit", person)
     log_person_access([person.uuid], field="dealings", purpose=gettext_noop("查看居民档案"), viewer=viewer, now=now)
-    parts = profile.build_resident_profile(person, viewer, now)
+
+    sections = profile.build_resident_profile(person, viewer, now)
     merges = list_person_merges(person)
     consents = gate.filter_visible(Consent.objects.filter(person=person), viewer, "read").select_related("given_by")
-    consents_shown = sorted(consents, key=lambda row: (row.withdrawn_at is not None, -row.pk))
+    consents_shown = sorted(
+        consents, key=lambda given_consent: (given_consent.withdrawn_at is not None, -given_consent.pk)
+    )
     delegations = _list_delegations(person, viewer, today)
-    household = [one for one in queries.list_household_members(person, viewer=viewer) if one.pk != person.pk]
-    particulars = build_personal_details_context(person, viewer, now)
+    housemates = [member for member in queries.list_household_members(person, viewer=viewer) if member.pk != person.pk]
+    details_context = build_personal_details_context(person, viewer, now)
+
     context = {
-        **parts.context,
-        **particulars,
+        **sections.context,
+        **details_context,
         "identity_number": identity_number,
         **_build_timeline(request, person),
-        "profile": replace(parts, glances=[*_list_visit_and_case_summaries(person, viewer, now), *parts.glances]),
+        "profile": replace(sections, glances=[*_list_visit_and_case_summaries(person, viewer, now), *sections.glances]),
         "age": describe_age(person, today),
         "home_url": get_home_url(person.place) if viewer.can("people.read", person.place_path) else "",
-        "household": [(one, _describe_household_member(one, today)) for one in household],
+        "household": [(member, _describe_household_member(member, today)) for member in housemates],
         "consents": consents_shown,
-        "consents_held": sum(row.withdrawn_at is None for row in consents_shown),
+        "consents_held": sum(given_consent.withdrawn_at is None for given_consent in consents_shown),
         "delegations": delegations,
-        "proxies": list(dict.fromkeys(row.delegate.name for row, _purposes, over in delegations if not over)),
+        "proxies": list(
+            dict.fromkeys(delegation.delegate.name for delegation, _purposes, has_ended in delegations if not has_ended)
+        ),
         "merges": merges,
-        "second_homes": [format_full_address(one["row"].other.place) for one in merges if one["row"].two_homes],
+        "second_homes": [format_full_address(merge["row"].other.place) for merge in merges if merge["row"].two_homes],
         "child": consent.may_be_under_14(person.birth_year, today, person.birth_date),
         "may_edit": may_edit,
         "version": compute_person_version(person) if may_edit else "",
@@ -237,11 +251,14 @@ def render_person_record(request: Request, person: Person, identity_number: str 
         "owned_doors": _list_owned_doors(person, viewer),
         "call": call,
     }
+
     record = Record(
         **vars(build_person_action_page_header(person, **context)), template="people/person.html", dated=person
     )
-    links = [*_list_record_action_links(person), *list_personal_details_links(person, particulars)] if may_edit else []
-    return render_record(request, record, links=[*links, *parts.links])
+    links = (
+        [*_list_record_action_links(person), *list_personal_details_links(person, details_context)] if may_edit else []
+    )
+    return render_record(request, record, links=[*links, *sections.links])
 
 
 @declare_page_access(verb="people.read")
@@ -261,6 +278,7 @@ def reveal_phone_number(request: Request, uuid: UUID) -> HttpResponse:
     back = request.POST.get("back", "")
     if not may_call_person(request.viewer, person):
         raise Http404
+
     url = reverse("people:person", args=[uuid])
     is_elsewhere = back.startswith("/") and url_has_allowed_host_and_scheme(back, None) and not back.startswith(url)
     with refusal_as_message(request, messages.WARNING):
@@ -270,7 +288,7 @@ def reveal_phone_number(request: Request, uuid: UUID) -> HttpResponse:
             request,
             person,
             number=number,
-            key="" if request.POST.get("kind") else uuid4().hex,  # a relative's answer says nothing about her
+            key="" if request.POST.get("kind") else uuid4().hex,  # a relative's answer is not the resident's
             back=back.removesuffix("call/").removesuffix("number/show/") if is_elsewhere else "",
         )
     return redirect(url)

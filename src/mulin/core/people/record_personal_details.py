@@ -65,6 +65,7 @@ def _list_resident_mark_rows(person: Person, viewer: Viewer, now: datetime) -> l
     marks = list(gate.filter_visible(Mark.objects.in_use().filter(person=person), viewer, "list").order_by("pk"))
     if not marks:
         return []
+
     # Called to log the access; the query above has already applied the permission.
     authorize_sensitive_read([person], field="marks", purpose=PURPOSE, viewer=viewer, now=now)
     kinds = get_resident_mark_kinds_by_code()
@@ -103,8 +104,9 @@ def build_personal_details_context(person: Person, viewer: Viewer, now: datetime
     details = _list_detail_lines(person, viewer, now)
     if not may_see_sensitive_data(viewer, person):
         return {"details": details}
+
     handovers = list(list_data_handovers(person)[:HANDOVERS])
-    names = entry_text.get_actor_names(row.made_by for row in handovers)
+    names = entry_text.get_actor_names(handover.made_by for handover in handovers)
     marks = _list_resident_mark_rows(person, viewer, now)
     return {
         "sees_sensitive": True,
@@ -112,7 +114,9 @@ def build_personal_details_context(person: Person, viewer: Viewer, now: datetime
         "number_state": _get_identity_number_state(person),
         "marks": [line for line in marks if line.kind.is_flag],
         "columns": [line for line in marks if line.holds and not line.kind.is_flag],
-        "handovers": [(row.made_at, names.get(row.made_by, ""), describe_handover(row)) for row in handovers],
+        "handovers": [
+            (handover.made_at, names.get(handover.made_by, ""), describe_handover(handover)) for handover in handovers
+        ],
     }
 
 

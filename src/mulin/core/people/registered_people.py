@@ -101,7 +101,7 @@ def select_people_ever_named(name_keys: Collection[str]) -> QuerySet[Person]:
 
 
 def match_typed_people(typed_people: Sequence[PersonInRow]) -> list[tuple[Person | None, list[Person]]]:
-    """Return, for each typed or pasted person, the resident who she certainly is, or else those who may be meant."""
+    """Return, for each typed or pasted person, the resident who is certainly meant, or else those who may be meant."""
     names = {typed.name for typed in typed_people}
     if not names:
         return []
@@ -142,7 +142,7 @@ def build_pasted_person(name: str, doors: Sequence[Place], phone: str, within: s
 class FormerNamesakes(NamedTuple):
     """What the roll knows of a pasted name that fits no present resident.
 
-    `renamed` had the name before. `absence` says why a namesake cannot be chosen: she has left, or is registered in
+    `renamed` had the name before. `absence` says why a namesake cannot be chosen: a departure, or a home in
     another community.
     """
 
@@ -167,13 +167,13 @@ def find_former_namesakes(typed_people: Sequence[PersonInRow], viewer: Viewer, w
 
 
 def _is_certain_at_counter(typed: PersonInRow, match: RegisteredPerson) -> bool:
-    """Return whether a match needs no question: her present door or her telephone confirms the name."""
+    """Return whether a match needs no question: the resident's present door or telephone confirms the name."""
     is_same_door = typed.path == match.path and Place.objects.filter(path=typed.path, kind=Kind.DOOR).exists()
     return not match.former and (is_same_door or bool(typed.phone and typed.phone == match.phone))
 
 
 def build_candidate(person: Person, viewer: Viewer) -> Namesake:
-    """Return a person to choose from; of one whom the viewer may not read, only that she exists."""
+    """Return a person to choose from; of one whom the viewer may not read, only that the record exists."""
     if gate.has_permission(viewer, "read", person):
         return build_namesake_details(person)
     return Namesake(person, "", None, "", is_elsewhere=True)

@@ -38,7 +38,7 @@ def do_relations_still_hold(people: Sequence[Person], household: Household | Non
     if all(person.household_id == (household and household.pk) for person in people):
         return True
     if household and list_current_residents().filter(household=household).exists():
-        # Somebody who had no door yet only gets the household that her relation was about.
+        # Somebody who had no door yet only gets the household that the recorded relation refers to.
         return all(person.household_id is None for person in people)
     return _is_whole_household(people)
 
@@ -54,7 +54,7 @@ def relocate_people(
     keeps_relations = do_relations_still_hold(people, household)
     is_split_up = not _is_whole_household(people)
     old_household_ids = {person.household_id for person in people}
-    moved = [str(person.uuid) for person in people if person.place_id != place.pk]
+    moved_uuids = [str(person.uuid) for person in people if person.place_id != place.pk]
 
     for person in people:
         before = former_values.read_tracked_values(person)
@@ -72,5 +72,6 @@ def relocate_people(
         reviews.review_households([household.pk], now)
     elif household:
         reviews.review_households_of_newcomers([household.pk], now)
-    if moved:
-        publish_event(PeopleMoved(tuple(moved), now))
+
+    if moved_uuids:
+        publish_event(PeopleMoved(tuple(moved_uuids), now))

@@ -28,13 +28,13 @@ def _list_residence_data(person: Person) -> Iterator[PersonalDataRow]:
     for dwelling in Dwelling.objects.filter(owner=person).select_related("door").order_by("pk"):
         yield PersonalDataRow(None, _("登记为房东"), format_full_address(dwelling.door), where)
 
-    for row in person.former_values.filter(field__in=former_values.READABLE_FIELDS).order_by("pk"):
-        if row.field == former_values.NAME:
-            yield PersonalDataRow(row.replaced_at, _("原登记姓名"), row.value, where)
-        elif row.field == former_values.YEAR:
-            yield PersonalDataRow(row.replaced_at, _("原登记出生年份"), row.value or _("不详"), where)
-        elif place := Place.objects.filter(path=row.value).first():
-            yield PersonalDataRow(row.replaced_at, _("原登记住址"), format_full_address(place), where)
+    for former_value in person.former_values.filter(field__in=former_values.READABLE_FIELDS).order_by("pk"):
+        if former_value.field == former_values.NAME:
+            yield PersonalDataRow(former_value.replaced_at, _("原登记姓名"), former_value.value, where)
+        elif former_value.field == former_values.YEAR:
+            yield PersonalDataRow(former_value.replaced_at, _("原登记出生年份"), former_value.value or _("不详"), where)
+        elif place := Place.objects.filter(path=former_value.value).first():
+            yield PersonalDataRow(former_value.replaced_at, _("原登记住址"), format_full_address(place), where)
 
     for review in RecordReview.objects.filter(person=person).order_by("pk"):
         yield PersonalDataRow(review.opened_at, _("待核实的情况"), review.get_reason_display(), where)

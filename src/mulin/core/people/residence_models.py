@@ -11,7 +11,7 @@ from mulin.core.people.choices import DoorUse
 
 
 class Dwelling(models.Model):
-    """The use of a flat or house, and its owner (房东), who is a guest if she lives elsewhere.
+    """The use of a flat or house, and its owner (房东), who is a guest if living elsewhere.
 
     `corrected_by_hand` says that a worker set the present values, so that an import asks before it replaces them.
     """

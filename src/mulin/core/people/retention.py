@@ -31,40 +31,40 @@ def _list_expired_delegations(now: datetime, days: int) -> QuerySet[Delegation]:
 
 
 def _list_expired_data_requests(now: datetime, days: int) -> QuerySet[DataRequest]:
-    rows = DataRequest.objects.filter(answered_at__lt=compute_retention_cutoff(now, days)).exclude(
+    data_requests = DataRequest.objects.filter(answered_at__lt=compute_retention_cutoff(now, days)).exclude(
         state=DataRequest.State.OPEN
     )
-    return rows.select_related("thread", "words", "reason").order_by("pk")
+    return data_requests.select_related("thread", "words", "reason").order_by("pk")
 
 
-def _delete_data_requests(rows: Sequence[DataRequest], now: datetime) -> int:
-    for row in rows:
-        erase_data_request_texts(row, by=SYSTEM, now=now)
-    return retention.delete_rows(rows, now)
+def _delete_data_requests(data_requests: Sequence[DataRequest], now: datetime) -> int:
+    for data_request in data_requests:
+        erase_data_request_texts(data_request, by=SYSTEM, now=now)
+    return retention.delete_rows(data_requests, now)
 
 
 def _list_long_departed_people(now: datetime, days: int) -> QuerySet[Person]:
     """Return people who left before the cutoff and have no open request and nothing open in any app."""
-    rows = Person.objects.filter(left_on__lt=to_local_date(compute_retention_cutoff(now, days)))
-    rows = rows.exclude(data_requests__state=DataRequest.State.OPEN)
-    return personal_data.exclude_people_with_open_items(rows).order_by("pk")
+    departed = Person.objects.filter(left_on__lt=to_local_date(compute_retention_cutoff(now, days)))
+    departed = departed.exclude(data_requests__state=DataRequest.State.OPEN)
+    return personal_data.exclude_people_with_open_items(departed).order_by("pk")
 
 
 def _list_inactive_guests(now: datetime, days: int) -> QuerySet[Person]:
-    since = compute_retention_cutoff(now, days)
-    rows = guests.list_guests().filter(added_at__lt=since).exclude(data_requests__state=DataRequest.State.OPEN)
-    return personal_data.exclude_people_with_open_items(guests.exclude_active_guests(rows, since)).order_by("pk")
+    cutoff = compute_retention_cutoff(now, days)
+    old_guests = guests.list_guests().filter(added_at__lt=cutoff).exclude(data_requests__state=DataRequest.State.OPEN)
+    return personal_data.exclude_people_with_open_items(guests.exclude_active_guests(old_guests, cutoff)).order_by("pk")
 
 
-def _erase_expired_people(rows: Sequence[Person], now: datetime) -> int:
-    gone = 0
-    for row in rows:
+def _erase_expired_people(people: Sequence[Person], now: datetime) -> int:
+    erased_count = 0
+    for person in people:
         try:
-            erase_person(person=row, by=SYSTEM, now=now)
-        except Refusal:  # something came up since it was asked who is busy: another night
+            erase_person(person=person, by=SYSTEM, now=now)
+        except Refusal:  # something was opened for this person after the query; a later run tries again
             continue
-        gone += 1
-    return gone
+        erased_count += 1
+    return erased_count
 
 
 def _list_expired_resident_marks(now: datetime, days: int) -> QuerySet[Mark]:
@@ -76,9 +76,9 @@ def _list_expired_data_handovers(now: datetime, days: int) -> QuerySet[Handover]
     return Handover.objects.filter(made_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _delete_data_handovers(rows: Sequence[Handover], now: datetime) -> int:
-    retention.delete_rows(rows, now)  # counts the people in them too
-    return len(rows)
+def _delete_data_handovers(handovers: Sequence[Handover], now: datetime) -> int:
+    retention.delete_rows(handovers, now)  # its count would include the handovers' subjects
+    return len(handovers)
 
 
 def register_retention() -> None:
@@ -119,17 +119,20 @@ def register_retention() -> None:
             _erase_expired_people,
         )
     )
+
     source = _("自最后一次参加活动起算；处理目的实现后不再保留（个人信息保护法第十九条），本地设定为两年")
     retention.register(
         RetentionCategory(
             "people.guests", _("来宾姓名和电话"), 731, source, _list_inactive_guests, _erase_expired_people
         )
     )
+
     title = _("已结束或逾期未核实的标签")
     source = _("不再准确的信息不应保留（个人信息保护法第八条、第十九条）；本地设定为两年")
     retention.register(
         RetentionCategory("people.marks", title, 731, source, _list_expired_resident_marks, retention.delete_rows)
     )
+
     title = _("对外提供记录")
     law = _("网络数据安全管理条例第十二条，至少三年")
     retention.register(

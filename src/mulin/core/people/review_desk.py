@@ -29,7 +29,7 @@ Reason = RecordReview.Reason
 
 
 def _build_arrival_action(request: Request, review: RecordReview) -> Action:
-    """Build the action that gives a resident who was handed over her door, or leaves it open."""
+    """Build the action that records the door of a resident from another community, or leaves it unknown."""
     move = build_move_action(request, [review.person])
 
     def build_form(*sent: Any) -> forms.BaseForm:

@@ -85,7 +85,7 @@ def review_households_of_newcomers(household_ids: Iterable[int | None], now: dat
 
 
 def open_review(person: Person, reason: str, other_path: str, now: datetime) -> None:
-    """Ask a resident's community about her move from or to another one, unless it is being asked already."""
+    """Ask a resident's community about a move from or to another one, unless it is being asked already."""
     RecordReview.objects.filter(person=person, reason=reason).delete()
     RecordReview.objects.create(person=person, reason=reason, other_path=other_path, opened_at=now)
 

@@ -35,7 +35,7 @@ by_phone = DeprecatedList(register_phone_lookup)
 
 def find_card_holder(text: str) -> int | None:
     """Return the primary key of the person whose card or other numbered document has this number, or None."""
-    return next((pk for whose in _number_lookups.values() if (pk := whose(text))), None)
+    return next((pk for lookup in _number_lookups.values() if (pk := lookup(text))), None)
 
 
 def list_phone_match_subqueries(digits: str) -> list[QuerySet[Any, Any]]:
@@ -44,8 +44,8 @@ def list_phone_match_subqueries(digits: str) -> list[QuerySet[Any, Any]]:
 
 
 def _list_person_index_texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
-    rows = Person.objects.order_by("pk") if keys is None else Person.objects.filter(pk__in=keys).order_by("pk")
-    for pk, name in rows.values_list("pk", "name_key").iterator(chunk_size=2000):
+    people = Person.objects.order_by("pk") if keys is None else Person.objects.filter(pk__in=keys).order_by("pk")
+    for pk, name in people.values_list("pk", "name_key").iterator(chunk_size=2000):
         yield SearchText(pk, name)
 
 

@@ -20,19 +20,23 @@ from mulin.core.refusals import require
 
 def _list_sensitive_data(person: Person) -> Iterator[PersonalDataRow]:
     where = _("居民登记")
-    for row in IdentityNumber.objects.filter(person=person):
+    for stored_number in IdentityNumber.objects.filter(person=person):
         yield PersonalDataRow(
-            row.recorded_at, _("身份证号"), encryption.decrypt_identity_number(row) or _("已登记，暂时无法读取"), where
+            stored_number.recorded_at,
+            _("身份证号"),
+            encryption.decrypt_identity_number(stored_number) or _("已登记，暂时无法读取"),
+            where,
         )
+
     marks = list(person.marks.order_by("pk"))
     kinds = get_resident_mark_kinds_by_code() if marks else {}
     for mark in marks:
-        said = [kinds[mark.kind].title, mark.value]
+        parts = [kinds[mark.kind].title, mark.value]
         if mark.starts_on:
-            said.append(_("%(day)s 起") % {"day": mark.starts_on.isoformat()})
+            parts.append(_("%(day)s 起") % {"day": mark.starts_on.isoformat()})
         if mark.ends_on:
-            said.append(_("至 %(day)s") % {"day": mark.ends_on.isoformat()})
-        yield PersonalDataRow(mark.checked_on, _("登记的情况"), " · ".join(filter(None, said)), where)
+            parts.append(_("至 %(day)s") % {"day": mark.ends_on.isoformat()})
+        yield PersonalDataRow(mark.checked_on, _("登记的情况"), " · ".join(filter(None, parts)), where)
 
 
 def _preview_sensitive_data_erasure(person: Person) -> Iterator[ErasureOutcome]:
@@ -45,8 +49,8 @@ def _erase_sensitive_data(person: Person, by: Viewer, now: datetime) -> ErasureR
 
 
 def _list_person_data_handovers(person: Person) -> Iterator[PersonalDataRow]:
-    for row in list_data_handovers(person):
-        yield PersonalDataRow(row.made_at, _("提供给其他单位"), describe_handover(row), _("对外提供记录"))
+    for handover in list_data_handovers(person):
+        yield PersonalDataRow(handover.made_at, _("提供给其他单位"), describe_handover(handover), _("对外提供记录"))
 
 
 def _preview_data_handover_erasure(person: Person) -> Iterator[ErasureOutcome]:
@@ -57,28 +61,29 @@ def _erase_person_from_data_handovers(person: Person, by: Viewer, now: datetime)
     return ErasureResult(HandoverSubject.objects.filter(person=person).delete()[0])
 
 
-def _resolve_sensitive_merge_conflicts(work: MergeContext) -> None:
+def _resolve_sensitive_merge_conflicts(merge: MergeContext) -> None:
     """Refuse to merge differing identity numbers; of two current tags of a kind, keep the later reviewed."""
     numbers = [
-        encryption.decrypt_identity_number(row)
-        for row in IdentityNumber.objects.filter(person__in=(work.kept, work.other))
+        encryption.decrypt_identity_number(stored_number)
+        for stored_number in IdentityNumber.objects.filter(person__in=(merge.kept, merge.other))
     ]
     if len(numbers) > 1:
         require(
             None not in numbers, _("两份档案均有身份证号，但因密钥不符无法比对。请先重新登记或删除无法读取的号码。")
         )
         require(len(set(numbers)) == 1, _("两份档案的身份证号不同，不能合并。如号码有误，请先更正。"))
-    kept_marks = {mark.kind: mark for mark in work.kept.marks.filter(ends_on=None)}
-    for mark in work.other.marks.filter(ends_on=None, kind__in=kept_marks).order_by("pk"):
-        kept = kept_marks[mark.kind]
-        row = Mark.objects.filter(pk=kept.pk)
-        later = mark.checked_on > kept.checked_on
-        if later:
-            work.update_rows(
-                row, checked_on=mark.checked_on, checked_by=mark.checked_by, check_due_on=mark.check_due_on
+
+    kept_marks = {mark.kind: mark for mark in merge.kept.marks.filter(ends_on=None)}
+    for mark in merge.other.marks.filter(ends_on=None, kind__in=kept_marks).order_by("pk"):
+        kept_mark = kept_marks[mark.kind]
+        kept_row = Mark.objects.filter(pk=kept_mark.pk)
+        is_checked_later = mark.checked_on > kept_mark.checked_on
+        if is_checked_later:
+            merge.update_rows(
+                kept_row, checked_on=mark.checked_on, checked_by=mark.checked_by, check_due_on=mark.check_due_on
             )
-        if mark.value and (later or not kept.value):
-            work.update_rows(row, value=mark.value)
+        if mark.value and (is_checked_later or not kept_mark.value):
+            merge.update_rows(kept_row, value=mark.value)
 
 
 def register_sensitive_data() -> None:

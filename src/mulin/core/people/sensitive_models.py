@@ -22,8 +22,8 @@ class IdentityNumber(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     person = models.OneToOneField("people.Person", on_delete=models.CASCADE, related_name="identity_number")
     ciphertext = models.CharField(max_length=80)
-    mac = models.CharField(max_length=64, db_index=True)
-    under_key = models.CharField(max_length=16, db_index=True)
+    mac = models.CharField(max_length=64, db_index=True)  # a keyed hash, to find a number without decrypting
+    under_key = models.CharField(max_length=16, db_index=True)  # the encryption key's name; empty if damaged
     recorded_at = models.DateTimeField()
     recorded_by = models.CharField(max_length=60)
 
@@ -134,7 +134,7 @@ class Handover(models.Model):
     recipient = models.CharField(max_length=120)
     purpose = models.CharField(max_length=200)
     columns = models.TextField()
-    count = models.PositiveIntegerField()
+    count = models.PositiveIntegerField()  # how many residents were included
     made_at = models.DateTimeField(db_index=True)
     made_by = models.CharField(max_length=60)
 

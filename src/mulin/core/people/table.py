@@ -24,8 +24,8 @@ class PersonColumns:
 
     def get_cells(self, person: Person) -> tuple[str, str, str]:
         """Return a person's name, community and door."""
-        home = self._communities.get(get_community_path(person.place_path), "")
-        return person.name, home, self._doors.format_address(person.place)
+        community = self._communities.get(get_community_path(person.place_path), "")
+        return person.name, community, self._doors.format_address(person.place)
 
 
 def build_resident_export_rows(rows: QuerySet[Person]) -> Iterator[tuple[object, ...]]:
@@ -33,24 +33,25 @@ def build_resident_export_rows(rows: QuerySet[Person]) -> Iterator[tuple[object,
 
     Sex, grid and departures get a column only if there are any, and birth dates replace birth years if there are any.
     """
-    known = PersonColumns()
+    person_columns = PersonColumns()
     grids = GridMap()
-    further: dict[str, Callable[[Person], object]] = {}
+    extra_columns: dict[str, Callable[[Person], object]] = {}
     if rows.exclude(sex="").exists():
-        further["性别"] = lambda person: person.get_sex_display()
+        extra_columns["性别"] = lambda person: person.get_sex_display()
     if grids.by_path:
-        further["网格"] = lambda person: grids.get_grid_name(person.place_path)
+        extra_columns["网格"] = lambda person: grids.get_grid_name(person.place_path)
     if rows.exclude(left_on=None).exists():
-        further["居住状态"] = lambda person: person.departure_label
-        further["迁出或去世日期"] = lambda person: person.known_left_on
-    has_dates = rows.exclude(birth_date=None).exists()
-    yield *PERSON_HEADINGS, "电话", "出生日期" if has_dates else "出生年份", "编号", *further
-    for row in rows.select_related("place").iterator(chunk_size=2000):
-        birth = row.birth_date or row.birth_year or ""
+        extra_columns["居住状态"] = lambda person: person.departure_label
+        extra_columns["迁出或去世日期"] = lambda person: person.known_left_on
+
+    has_birth_dates = rows.exclude(birth_date=None).exists()
+    yield *PERSON_HEADINGS, "电话", "出生日期" if has_birth_dates else "出生年份", "编号", *extra_columns
+    for person in rows.select_related("place").iterator(chunk_size=2000):
+        birth = person.birth_date or person.birth_year or ""
         yield (
-            *known.get_cells(row),
-            mask_phone(row.phone),
+            *person_columns.get_cells(person),
+            mask_phone(person.phone),
             birth,
-            row.source_key,
-            *(read(row) for read in further.values()),
+            person.source_key,
+            *(read(person) for read in extra_columns.values()),
         )

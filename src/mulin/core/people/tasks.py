@@ -21,17 +21,17 @@ from mulin.core.records import tasks
 
 def _list_open_data_requests(viewer: Viewer, _now: datetime) -> QuerySet[DataRequest]:
     """Return the open data requests a viewer must answer; erasures only with the permission to erase."""
-    rows = gate.filter_visible(DataRequest.objects.filter(state=DataRequest.State.OPEN), viewer, "list")
-    rows = rows.filter(viewer.build_scope_filter("people.edit"))
-    erasures = rows.filter(viewer.build_scope_filter("people.erase"))
-    if viewer.person:  # nobody erases her own record
+    data_requests = gate.filter_visible(DataRequest.objects.filter(state=DataRequest.State.OPEN), viewer, "list")
+    data_requests = data_requests.filter(viewer.build_scope_filter("people.edit"))
+    erasures = data_requests.filter(viewer.build_scope_filter("people.erase"))
+    if viewer.person:  # staff may not erase their own record
         erasures = erasures.exclude(person__uuid=viewer.person)
-    return rows.exclude(kind=DataRequest.Kind.ERASURE) | erasures
+    return data_requests.exclude(kind=DataRequest.Kind.ERASURE) | erasures
 
 
 def _list_proposed_resident_mark_kinds(viewer: Viewer, _now: datetime) -> QuerySet[MarkKind]:
-    rows = gate.filter_visible(MarkKind.objects.filter(approved_by="", retired_at=None), viewer, "list")
-    return rows.filter(viewer.build_scope_filter(APPROVE)).exclude(proposed_by=viewer.ref)
+    kinds = gate.filter_visible(MarkKind.objects.filter(approved_by="", retired_at=None), viewer, "list")
+    return kinds.filter(viewer.build_scope_filter(APPROVE)).exclude(proposed_by=viewer.ref)
 
 
 def register_tasks() -> None:

@@ -21,24 +21,24 @@ from mulin.core.workbench import Action, Link, Record, serve_record
 def show_vacancy(request: Request, uuid: UUID) -> HttpResponse:
     """Show a vacant post and since when it is vacant, with a link to name the successor."""
     viewer = request.viewer
-    row = gate.get_visible_or_404(Vacancy.objects.select_related("departure"), viewer, "read", uuid=uuid)
+    vacancy = gate.get_visible_or_404(Vacancy.objects.select_related("departure"), viewer, "read", uuid=uuid)
     readable = gate.filter_visible(Person.objects.all(), viewer, "read")
 
     def close_without_successor(_form: forms.Form) -> str:
-        close_vacancy_without_successor(vacancy=row, by=viewer, now=timezone.now())
+        close_vacancy_without_successor(vacancy=vacancy, by=viewer, now=timezone.now())
         return reverse("desk")
 
     record = Record(
-        title=row.title,
+        title=vacancy.title,
         url=request.path,
         parent=Link(_("待办"), reverse("desk")),
         template="people/vacancy.html",
         facts="people/vacancy_facts.html",
         context=lambda: {
-            "vacancy": row,
-            "former": readable.filter(pk=row.departure.person_id).first() if row.departure else None,
-            "concerned": readable.filter(pk=row.person_id).first() if row.person_id else None,
-            "may_fill": viewer.can(row.url_verb, row.place_path),
+            "vacancy": vacancy,
+            "former": readable.filter(pk=vacancy.departure.person_id).first() if vacancy.departure else None,
+            "concerned": readable.filter(pk=vacancy.person_id).first() if vacancy.person_id else None,
+            "may_fill": viewer.can(vacancy.url_verb, vacancy.place_path),
         },
     )
     action = Action(
