@@ -99,16 +99,11 @@ def pause_matter_clock(*, number: str, reason: str, until: date, text: str, by: 
         payload: dict[str, Any] = {"reason": reason, "until": clean_due_date(until, now), "text": text.strip()}
         if locked.state.own_due is not None:
             calendar = _find_working_calendar(get_matter_response_class(locked))
-            payload["due"] = deadlines.extend_deadline_for_pause(
-                locked.state.own_due, at=now, until=until, working=calendar
-            ).isoformat()
+            extend_deadline = partial(deadlines.extend_deadline_for_pause, at=now, until=until, working=calendar)
+            payload["due"] = extend_deadline(locked.state.own_due).isoformat()
             if locked.state.open_promises:
                 payload["days"] = {
-                    promise.id: to_deadline_day(
-                        deadlines.extend_deadline_for_pause(
-                            end_of_day(promise.due), at=now, until=until, working=calendar
-                        )
-                    ).isoformat()
+                    promise.id: to_deadline_day(extend_deadline(end_of_day(promise.due))).isoformat()
                     for promise in locked.state.open_promises
                 }
 
@@ -226,9 +221,10 @@ def _escalate_overdue_matter_one_level(locked: MatterTransaction, now: datetime)
     matter = locked.matter
 
     # Checked again under the lock: the caller chose the matter from an unlocked query.
-    if state.phase not in LIVE or not deadlines.is_escalation_due(
-        state.due, state.told, _get_escalation_threshold_hours(get_matter_response_class(locked)), now=now
-    ):
+    if state.phase not in LIVE:
+        return 0
+    thresholds = _get_escalation_threshold_hours(get_matter_response_class(locked))
+    if not deadlines.is_escalation_due(state.due, state.told, thresholds, now=now):
         return 0
 
     step = state.told + 1

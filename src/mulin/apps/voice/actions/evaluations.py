@@ -74,11 +74,9 @@ def _check_late_evaluation_allowed(
 ) -> dict[str, object]:
     """Return the payload that lets an evaluation count after the evaluation period; empty during that period."""
     now = locked.writer.now
-    own_deadline = (
-        map_voices_to_evaluation_deadlines(locked.matter).get(voice_number)
-        if is_evaluation_window_over(locked.matter, now=now)
-        else None
-    )
+    if not is_evaluation_window_over(locked.matter, now=now):
+        return {}
+    own_deadline = map_voices_to_evaluation_deadlines(locked.matter).get(voice_number)
     if own_deadline is None:
         return {}
 
@@ -223,6 +221,12 @@ def voice_matter_transaction(
     )
 
 
+def _choose_outcome(verdict: Verdict | None, *, is_explained: bool) -> Outcome:
+    if is_explained:
+        return Outcome.EXPLAINED
+    return Outcome.SOLVED if verdict is Verdict.SOLVED else Outcome.UNJUDGED
+
+
 def _close_or_reopen_matter(locked: MatterTransaction, *, window_over: bool) -> None:
     """Close or reopen a matter once its speakers' evaluations, or the end of the window, have decided."""
     state = locked.state
@@ -237,8 +241,7 @@ def _close_or_reopen_matter(locked: MatterTransaction, *, window_over: bool) -> 
         _reopen_and_escalate_matter(locked)
         return
 
-    explained = state.phase is Phase.EXPLAINED
-    outcome = Outcome.EXPLAINED if explained else Outcome.SOLVED if verdict is Verdict.SOLVED else Outcome.UNJUDGED
+    outcome = _choose_outcome(verdict, is_explained=state.phase is Phase.EXPLAINED)
     share = [sum(solved_by_speaker.values()), len(solved_by_speaker), len(state.speakers)]
     locked.apply_entry("settled", {"outcome": str(outcome), "share": share}, on_behalf_of="")
     publish_event(MatterClosed(number, str(outcome), now))
@@ -259,8 +262,7 @@ def recompute_matter_outcome(locked: MatterTransaction) -> None:
         _reopen_and_escalate_matter(locked)
         return
 
-    explained = state.outcome is Outcome.EXPLAINED
-    outcome = Outcome.EXPLAINED if explained else Outcome.SOLVED if verdict is Verdict.SOLVED else Outcome.UNJUDGED
+    outcome = _choose_outcome(verdict, is_explained=state.outcome is Outcome.EXPLAINED)
     share = [sum(solved_by_speaker.values()), len(solved_by_speaker), len(state.speakers)]
     locked.apply_entry("recounted", {"outcome": str(outcome), "share": share}, on_behalf_of="")
 
@@ -395,12 +397,14 @@ def record_call_attempt(
 
         if again_at and not declined:
             require(again_at > now, _("再次拨打的时间须晚于当前时间。"))
-            if (window_ends := link.matter.window_ends) and again_at >= window_ends:
+            window_ends = link.matter.window_ends
+            if window_ends and again_at >= window_ends:
                 raise Refusal(_("评价于 %(day)s 截止，请约在此之前。") % {"day": language.format_deadline(window_ends)})
 
         link.tries = (link.tries or 0) + 1 if link.rung_round == link.matter.round else 1
         link.rung_round = link.matter.round
         link.rung_at = now
-        link.ring_at, link.declined_at = (None, now) if declined else (again_at, None)
+        link.ring_at = None if declined else again_at
+        link.declined_at = now if declined else None
         link.save(update_fields=["rung_round", "tries", "rung_at", "ring_at", "declined_at"])
         idempotency.store_form_token_result(key, voice.thread.number)

@@ -157,13 +157,14 @@ def record_voice(
         The recording is invalid.
     """
     checked_recording = recordings.validate_optional_audio_recording(recording)
-    text, heard_time = (
-        (clean_limited_text(words), clean_voice_received_time(heard_at, now))
-        if checked_recording or name_file
-        else clean_voice_text_and_time(words, heard_at, now)
-    )
+    if checked_recording or name_file:
+        text = clean_limited_text(words)
+        heard_time = clean_voice_received_time(heard_at, now)
+    else:
+        text, heard_time = clean_voice_text_and_time(words, heard_at, now)
     words_public = words_public and bool(text)
-    location_fields = (ProblemLocation(where) if isinstance(where, str) else where).to_voice_fields()
+    location = ProblemLocation(where) if isinstance(where, str) else where
+    location_fields = location.to_voice_fields()
     due = min(now + FIRST_RESPONSE_TIME, ticket_due_at or now + FIRST_RESPONSE_TIME)
 
     if confidential:

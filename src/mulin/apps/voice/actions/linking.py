@@ -51,8 +51,14 @@ def build_voice_link_payload(
         "due": compute_deadline_with_older_voice(locked, voice.recorded_at),
     }
 
-    marks: dict[str, Any] = {"follows": True} if follows else {"same_as": same[number]} if number in same else {}
-    return payload | marks | ({"gone": True} if voice.state in Voice.GONE else {})
+    marks: dict[str, Any] = {}
+    if follows:
+        marks["follows"] = True
+    elif number in same:
+        marks["same_as"] = same[number]
+    if voice.state in Voice.GONE:
+        marks["gone"] = True
+    return payload | marks
 
 
 def build_hotline_deadline_payload(end: datetime | None) -> dict[str, str]:
@@ -99,7 +105,8 @@ def attach_voices_to_matter(
             locked, voice, reason, repeat_speakers, follows=herself and is_speaker_unverified(voice)
         )
         locked.apply_entry("linked", payload | build_hotline_deadline_payload(voice.hotline_limit))
-        notifying.notify_voice_speaker(voice, writer.add_entry(voice.thread, "linked_to", {"matter": number}), writer)
+        entry = writer.add_entry(voice.thread, "linked_to", {"matter": number})
+        notifying.notify_voice_speaker(voice, entry, writer)
 
     create_voice_links(locked.matter, voices, by=writer.by, now=writer.now, reason=reason)
     Thread.objects.filter(pk__in=[voice.thread_id for voice in voices]).update(

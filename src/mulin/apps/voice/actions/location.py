@@ -62,7 +62,8 @@ def parse_problem_location(text: str, *, home: Place, at_home: bool = False, doo
     """
     if at_home:
         place = home if home.kind == Kind.DOOR else None
-        return ProblemLocation(" ".join(part for part in ("" if place else door, text) if part), place, for_unit=True)
+        parts = ("" if place else door, text)
+        return ProblemLocation(" ".join(part for part in parts if part), place, for_unit=True)
 
     place = find_place_by_description(get_community_path(home.path), text) if text else None
     # The speaker's own door is left out, so that nobody learns who lives there.

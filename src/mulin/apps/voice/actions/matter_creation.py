@@ -87,9 +87,8 @@ def create_matter(
     response_class = get_response_class_on_date(text.klass, to_local_date(writer.now))
     due = compute_response_deadline(response_class, first.recorded_at)
     numbers = [voice.thread.number for voice in voices]
-    hotline_deadlines = extra_payload.pop(
-        "limits", {voice.thread.number: end for voice in voices if (end := voice.hotline_limit)}
-    )
+    voice_deadlines = {voice.thread.number: voice.hotline_limit for voice in voices if voice.hotline_limit}
+    hotline_deadlines = extra_payload.pop("limits", voice_deadlines)
 
     payload = {
         "title": text.title,
@@ -110,9 +109,9 @@ def create_matter(
         payload["limits"] = {number: end.isoformat() for number, end in hotline_deadlines.items()}
 
     forbid_naming_confidential_callers([text.title, text.description, text.where], voices)
-    if repeat_speakers := speaker_marks.map_repeat_speakers(
-        [number for number in numbers if number not in extra_payload.get("follow", ())]
-    ):
+    followers = extra_payload.get("follow", ())
+    repeat_speakers = speaker_marks.map_repeat_speakers([number for number in numbers if number not in followers])
+    if repeat_speakers:
         payload["same"] = repeat_speakers
     forbid_publishing_speaker_addresses(payload, Voice.objects.filter(pk__in=[voice.pk for voice in voices]))
     opened_entry = writer.add_entry(first.thread, "opened", payload)

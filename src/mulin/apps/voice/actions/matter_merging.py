@@ -62,7 +62,8 @@ def _forbid_merge_losing_commitment(source: MatterTransaction, target: MatterTra
     source_state = source.state
     target_state = target.state
     into = target.matter.thread.number
-    if source_state.phase not in PHASES_WITH_DUE_DATE or (due := source_state.own_due) is None:
+    due = source_state.own_due
+    if source_state.phase not in PHASES_WITH_DUE_DATE or due is None:
         return
 
     resolved_ids = {
@@ -75,9 +76,8 @@ def _forbid_merge_losing_commitment(source: MatterTransaction, target: MatterTra
             _("该事项有会议决定且未办结的承诺，不能合并到其他事项。可将 %(into)s 合并到本事项。") % {"into": into}
         )
 
-    if (target_state.own_due is None or due < target_state.own_due) and (
-        target_state.phase in PHASES_WITH_DUE_DATE or due <= now
-    ):
+    is_due_first = target_state.own_due is None or due < target_state.own_due
+    if is_due_first and (target_state.phase in PHASES_WITH_DUE_DATE or due <= now):
         raise _build_merge_delays_deadline_refusal(due, into)
 
 
@@ -168,10 +168,10 @@ def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Ma
             )
         _move_voice_links(voices, away=target.matter, home=source.matter, by=by, now=now, reason=reason.strip())
 
-        for voice_number in (
-            voice.thread.number for voice in voices
-        ):  # a hotline's deadline may have changed meanwhile
-            if (end := target.state.limits.get(voice_number)) != source.state.limits.get(voice_number):
+        # A hotline's deadline may have changed meanwhile.
+        for voice_number in (voice.thread.number for voice in voices):
+            end = target.state.limits.get(voice_number)
+            if end != source.state.limits.get(voice_number):
                 source.apply_entry(TICKET_DUE_SET, {"voice": voice_number, "due": end.isoformat() if end else ""})
 
         due = source.state.stood_due or compute_response_deadline(
@@ -212,10 +212,8 @@ def split_matter(
     text = clean_matter_text(title=title, description=description, category=category, klass=klass)
 
     with matter_transaction(number, "matter.open", by=by, now=now) as source:
-        split_voices = sorted(
-            (lock_voice(voice_number) for voice_number in sorted({*voices})),
-            key=lambda voice: (voice.recorded_at, voice.pk),
-        )
+        split_voices = [lock_voice(voice_number) for voice_number in sorted({*voices})]
+        split_voices.sort(key=lambda voice: (voice.recorded_at, voice.pk))
         if not split_voices:
             raise Refusal(_("请勾选要拆分的诉求。"))
         if Matter.objects.filter(thread__in=[voice.thread_id for voice in split_voices]).exists():

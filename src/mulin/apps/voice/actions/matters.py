@@ -121,7 +121,8 @@ def edit_matter_text(
 
         payload = {"title": " ".join(title.split())[:60], "description": description.strip()}
         if where is not None:
-            locked.matter.where = payload["where"] = clean_limited_text(where, MAX_LOCATION_LENGTH)
+            payload["where"] = clean_limited_text(where, MAX_LOCATION_LENGTH)
+            locked.matter.where = payload["where"]
             locked.matter.save(update_fields=["where"])
         forbid_exposing_matter_hotline_callers(locked.matter.pk, *payload.values())
         if payload["title"] != locked.matter.title:

@@ -63,7 +63,9 @@ def on_meeting_decided(event: MeetingDecided) -> None:
 def _resolve_matter_number_after_merges(number: str) -> str:
     """Return the number under which a matter continues after any merges, or "" if there is no such matter."""
     into = Matter.objects.filter(thread__number=number).values_list("merged_into", flat=True).first()
-    return number if into == "" else _resolve_matter_number_after_merges(into) if into else ""
+    if into == "":
+        return number
+    return _resolve_matter_number_after_merges(into) if into else ""
 
 
 def on_meeting_remark_recorded(event: RemarkNoted) -> None:
@@ -152,13 +154,16 @@ def on_resolution_revoked(event: ResolutionRevoked) -> None:
 def list_reporters_of_agenda_matters(topics: AgendaTopics) -> Iterator[Recipient]:
     """Yield, as notification recipients, the residents whose reports or matters are on a meeting's agenda."""
     matter_numbers = {number: _resolve_matter_number_after_merges(number) for number in topics.numbers}
-    if matters := [matter_number for matter_number in matter_numbers.values() if matter_number]:
+    matters = [matter_number for matter_number in matter_numbers.values() if matter_number]
+    if matters:
         linked_voices = notifying.ACTIVE_VOICES.filter(links__matter__thread__number__in=matters, links__undone_at=None)
         yield from (
             Recipient(draft, notifying.APP, follows_matter=True)
             for draft in notifying.build_speaker_notification_drafts(linked_voices)
         )
-    if voice_numbers := [number for number, matter_number in matter_numbers.items() if not matter_number]:
+
+    voice_numbers = [number for number, matter_number in matter_numbers.items() if not matter_number]
+    if voice_numbers:
         unlinked_voices = notifying.ACTIVE_VOICES.filter(thread__number__in=voice_numbers)
         yield from (
             Recipient(draft, notifying.APP) for draft in notifying.build_speaker_notification_drafts(unlinked_voices)

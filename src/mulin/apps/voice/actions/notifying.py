@@ -101,9 +101,8 @@ def build_speaker_notification_drafts(voices: Iterable[Voice]) -> list[Addressee
     people_by_voice = map_voices_to_people(ordered_voices)
     drafts: dict[object, Addressee] = {}
     for voice in ordered_voices:
-        person = (
-            people_by_voice[voice.pk][0] if len(people_by_voice[voice.pk]) == 1 and not voice.confidential else None
-        )
+        people = people_by_voice[voice.pk]
+        person = people[0] if len(people) == 1 and not voice.confidential else None
         fallback_key = (
             (extract_phone_digits(voice.speaker_phone), build_name_key(voice.speaker_name))
             if voice.speaker_phone
@@ -169,9 +168,8 @@ def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: da
     links = _map_voices_to_links(voices)
 
     messages = []
-    for draft in build_speaker_notification_drafts(
-        voice for voice in voices if not is_speaker_in_responsible_unit(voice, matter, state)
-    ):
+    evaluators = (voice for voice in voices if not is_speaker_in_responsible_unit(voice, matter, state))
+    for draft in build_speaker_notification_drafts(evaluators):
         ends = deadlines[draft.number].ends
         was_notified = deadlines[draft.number].told
         span = f"{format_brief_time(to_deadline_day(ends))}前" if was_notified else f"{WINDOW_DAYS}天内"

@@ -59,15 +59,9 @@ def receive_petition(*, number: str, by: Viewer, now: datetime, aside: Sequence[
         )
 
         day = to_local_date(voice.heard_at)
-        state = rules.compute_petition_state_from_entries(
-            [
-                writer.add_entry(
-                    voice.thread,
-                    rules.RECEIVED,
-                    {"on": day.isoformat(), "limits": list(queries.get_petition_time_limits(day))},
-                )
-            ]
-        )
+        payload = {"on": day.isoformat(), "limits": list(queries.get_petition_time_limits(day))}
+        entry = writer.add_entry(voice.thread, rules.RECEIVED, payload)
+        state = rules.compute_petition_state_from_entries([entry])
 
         voice.state = Voice.State.REFERRED
         voice.due_at = None

@@ -53,11 +53,8 @@ def store_resident_photos(thread: Thread, photos: Sequence[Photo], *, role: str,
 
 def delete_resident_attachments(voice: Voice, *, by: Viewer, now: datetime) -> None:
     """Remove every photo and recording that was sent with a voice."""
-    for attachment in (
-        voice.thread.attachments.filter(role__in=[*RESIDENT_PHOTO_ROLES, *RECORDING_ROLES, REPLACED_PHOTO])
-        .select_related("thread")
-        .order_by("pk")
-    ):
+    sent_files = voice.thread.attachments.filter(role__in=[*RESIDENT_PHOTO_ROLES, *RECORDING_ROLES, REPLACED_PHOTO])
+    for attachment in sent_files.select_related("thread").order_by("pk"):
         attachments.delete_attachment(attachment, by=by, now=now)
 
 

@@ -86,7 +86,8 @@ def save_matter_state(
     for name, value in changed.items():
         setattr(matter, name, value)
     if str(matter.holder.uuid) != state.holder:
-        matter.holder = changed["holder"] = Group.objects.get(uuid=state.holder)
+        changed["holder"] = Group.objects.get(uuid=state.holder)
+        matter.holder = changed["holder"]
     matter.version += 1
     matter.save(update_fields=[*changed, "description", "version"])
 
@@ -137,10 +138,11 @@ def find_projection_mismatches(matter: Matter, state: rules.MatterState) -> Iter
     if str(matter.holder.uuid) != state.holder:
         yield f"holder 记着 {matter.holder.name}"
 
-    stored = {stored_round.number: stored_round for stored_round in matter.rounds.all()}
+    stored_rounds = {stored_round.number: stored_round for stored_round in matter.rounds.all()}
     round_states = {round_state.number: round_state for round_state in state.rounds}
-    if stored.keys() != round_states.keys() or not all(
-        _round_row_matches_replayed_state(stored[number], round_state) for number, round_state in round_states.items()
+    if stored_rounds.keys() != round_states.keys() or not all(
+        _round_row_matches_replayed_state(stored_rounds[number], round_state)
+        for number, round_state in round_states.items()
     ):
         yield "各轮的答复、评议或日子"
 
@@ -158,9 +160,10 @@ def find_projection_mismatches(matter: Matter, state: rules.MatterState) -> Iter
         )
         for commitment in current
     }
-    if stored_promises != {
+    replayed_promises = {
         (promise.id, promise.due, promise.first, promise.wanted, promise.delivered) for promise in state.promises
-    }:
+    }
+    if stored_promises != replayed_promises:
         yield "承诺的条数、日子或办完的记录"
 
     assisting = {str(assistance.unit.uuid): assistance.done for assistance in matter.assistance.all()}

@@ -89,12 +89,9 @@ def issue_receipts_for_printing(
         # Evaluated only to take the locks, in the order of the primary keys.
         list(Thread.objects.select_for_update().filter(number__in=unique_numbers).order_by("pk"))
 
+        voices = Voice.objects.filter(thread__number__in=unique_numbers).select_related("thread", "place", "words")
         voices_by_number = {
-            voice.thread.number: voice
-            for voice in Voice.objects.filter(thread__number__in=unique_numbers).select_related(
-                "thread", "place", "words"
-            )
-            if gate.has_permission(by, "voice.record", voice)
+            voice.thread.number: voice for voice in voices if gate.has_permission(by, "voice.record", voice)
         }
 
         receipts = [

@@ -143,8 +143,9 @@ def reassign_voice_speaker(
 def _may_publish_voice_text(voice: Voice, number: str, now: datetime) -> bool:
     """Return whether the speaker's words may stay public; under 14 that needs a guardian's consent."""
     person = voice.speaker
-    child = person is not None and people.needs_guardian_consent(person, now=now)
-    return not child or (person is not None and people.has_consented(person, Purpose.WORDS, now=now, subject=number))
+    if person is None or not people.needs_guardian_consent(person, now=now):
+        return True
+    return people.has_consented(person, Purpose.WORDS, now=now, subject=number)
 
 
 def remove_misattributed_evaluation(*, number: str, by: Viewer, now: datetime) -> Voice:

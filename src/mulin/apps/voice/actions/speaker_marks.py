@@ -54,11 +54,10 @@ def _load_speaker_identities(numbers: Iterable[str]) -> tuple[list[SpeakerIdenti
 
 def map_repeat_speakers(numbers: Sequence[str], *, before: Sequence[str] = ()) -> dict[str, str]:
     """Map each further report by the same person to their first one; `before` are the reports already linked."""
-    return (
-        speakers.map_repeat_voices_to_first(_load_speaker_identities([*before, *numbers])[0])
-        if len(numbers) + len(before) > 1
-        else {}
-    )
+    if len(numbers) + len(before) <= 1:
+        return {}
+    identities, _gone = _load_speaker_identities([*before, *numbers])
+    return speakers.map_repeat_voices_to_first(identities)
 
 
 def update_matter_evaluator_flags(

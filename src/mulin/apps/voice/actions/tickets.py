@@ -51,12 +51,10 @@ def _validate_hotline_ticket(ticket: HotlineTicket, now: datetime, voice: Voice 
         raise Refusal(_("交办时间不能晚于当前时间。"))
     if ticket.due_at and ticket.handed_at and ticket.due_at <= ticket.handed_at:
         raise Refusal(_("热线时限不能早于交办时间，请对照工单核对。"))
-    if (
-        ticket.due_at
-        and abs(ticket.due_at - now) > MAX_DEADLINE_DISTANCE
-        and not (voice and voice.ticket_due_at == ticket.due_at)
-    ):
-        raise Refusal(_("热线时限距今超过一年，请核对年份。"))
+    if ticket.due_at and abs(ticket.due_at - now) > MAX_DEADLINE_DISTANCE:
+        is_unchanged = voice and voice.ticket_due_at == ticket.due_at
+        if not is_unchanged:
+            raise Refusal(_("热线时限距今超过一年，请核对年份。"))
 
     others = Voice.objects.filter(ticket=number, recorded_at__gt=now - MAX_DEADLINE_DISTANCE).exclude(
         state__in=Voice.GONE
@@ -83,7 +81,8 @@ def record_hotline_ticket(
     if not by.can("voice.record", community.path):
         raise Http404
     with write_to_register(by=by, now=now):
-        if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
+        earlier_number = idempotency.claim_form_token(key, now=now)
+        if earlier_number is not None:
             return Voice.objects.select_related("thread").get(thread__number=earlier_number)
 
         voice = intake.record_voice(
@@ -174,11 +173,11 @@ def save_ticket_reply(*, number: str, text: str, by: Viewer, now: datetime, key:
     with write_to_register(by=by, now=now) as writer:
         voice = _lock_hotline_ticket_voice(number, by)
         if idempotency.claim_form_token(key, now=now) is None:
-            writer.add_entry(
-                voice.thread,
-                TICKET_REPLY_SAVED,
-                {"text": store_sealed_text(intake.clean_voice_text(text))[1]} if text.strip() else {},
-            )
+            payload: dict[str, object] = {}
+            if text.strip():
+                _sealed, text_ref = store_sealed_text(intake.clean_voice_text(text))
+                payload["text"] = text_ref
+            writer.add_entry(voice.thread, TICKET_REPLY_SAVED, payload)
             idempotency.store_form_token_result(key, number)
     return voice
 

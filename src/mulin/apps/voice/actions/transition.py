@@ -92,9 +92,8 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
             speaker_marks.update_matter_evaluator_flags(self)
 
         save_matter_state(self.writer, self.matter, self.state, self.saved_rounds)
-        speaker_marks.save_evaluator_flags_to_links(
-            self.matter, self.saved_marks, marks := compute_evaluator_flags(self.state)
-        )
+        marks = compute_evaluator_flags(self.state)
+        speaker_marks.save_evaluator_flags_to_links(self.matter, self.saved_marks, marks)
 
         self.saved_rounds = self.state.rounds
         self.saved_marks = marks

@@ -124,9 +124,8 @@ def propose_commitment_date(
     with _lock_matter_for_unit(number, by, now, key, "owe") as locked:
         if locked.is_replay:
             return locked.matter
-        commitments.reschedule_commitment(
-            locked, commitments.get_commitment_to_reschedule(locked, commitment, by), due, clean_reason, now
-        )
+        promise = commitments.get_commitment_to_reschedule(locked, commitment, by)
+        commitments.reschedule_commitment(locked, promise, due, clean_reason, now)
         return locked.save_and_notify()
 
 
@@ -152,7 +151,8 @@ def set_next_milestone(
         if locked.is_replay:
             return locked.matter
         payload: dict[str, Any] = {"text": clean_text, "due": clean_due_date(due, now)}
-        if later_steps := "；".join(filter(None, map(collapse_whitespace, later.splitlines()))):
+        later_steps = "；".join(filter(None, map(collapse_whitespace, later.splitlines())))
+        if later_steps:
             payload["text"] = require_max_length(f"{clean_text}；此后：{later_steps}", 260)
 
         if has_only_resolved_commitments(locked.matter):
@@ -261,13 +261,11 @@ def request_call_to_reporting_resident(
     """Ask the service counter to contact a matter's speaker for the unit."""
     clean_text = _require_non_blank_text(text, _("请填写要了解的问题和方便联系的时间。"))[:300]
     with _lock_matter_for_unit(number, by, now, key) as locked:
-        earlier_request = (
-            CallRequest.objects.filter(matter=locked.matter, text=clean_text).order_by("-pk").first()
-            if locked.is_replay
-            else None
-        )
-        if earlier_request is not None:
-            return earlier_request
+        if locked.is_replay:
+            earlier_request = CallRequest.objects.filter(matter=locked.matter, text=clean_text).order_by("-pk").first()
+            if earlier_request is not None:
+                return earlier_request
+
         locked.apply_entry("call_wanted", {})
         locked.save_and_notify()
         return CallRequest.objects.create(
@@ -285,19 +283,15 @@ def find_acceptance_undo_deadline(matter: Matter, viewer: Viewer, now: datetime)
 
     The register is read only for a matter that has just changed.
     """
-    just_accepted = matter.phase == rules.Phase.ACCEPTED and undo_window.find_undo_deadline(
-        matter.thread.changed_at, now
-    )
-    state = (
-        rules.compute_matter_state_from_entries(load_thread_entries(matter.thread))
-        if just_accepted and gate.has_permission(viewer, "answer", matter)
-        else None
-    )
-    return (
-        undo_window.find_undo_deadline(state.acceptance.at, now)
-        if state and state.acceptance and _may_undo_acceptance(state, viewer)
-        else None
-    )
+    if matter.phase != rules.Phase.ACCEPTED or not undo_window.find_undo_deadline(matter.thread.changed_at, now):
+        return None
+    if not gate.has_permission(viewer, "answer", matter):
+        return None
+
+    state = rules.compute_matter_state_from_entries(load_thread_entries(matter.thread))
+    if state and state.acceptance and _may_undo_acceptance(state, viewer):
+        return undo_window.find_undo_deadline(state.acceptance.at, now)
+    return None
 
 
 def undo_matter_acceptance(*, number: str, by: Viewer, now: datetime) -> int:

@@ -193,7 +193,10 @@ class KnownMessage(NamedTuple):
         legacy_key = (
             voice.source_key.removeprefix(LEGACY_KEY_PREFIX) if voice.source_key.startswith(LEGACY_KEY_PREFIX) else ""
         )
-        number = voice.ticket or ("" if _HASH.fullmatch(legacy_key) else normalize_ticket_number(legacy_key))
+        number = voice.ticket
+        if not number and not _HASH.fullmatch(legacy_key):
+            number = normalize_ticket_number(legacy_key)
+
         heard = None if voice.heard_at == voice.recorded_at else voice.heard_at.replace(second=0, microsecond=0)
         words = None if voice.words.shredded_at else normalize_for_comparison(voice.words.text)
 

@@ -57,7 +57,9 @@ class LocationResolver:
                 clean_limited_text(text, MAX_LOCATION_LENGTH)
             except Refusal as refusal:
                 raise Wrong(column, str(refusal)) from refusal
-        return door or community, clean_limited_text(address if spot or door is None else "", MAX_LOCATION_LENGTH)
+
+        location_text = address if spot or door is None else ""
+        return door or community, clean_limited_text(location_text, MAX_LOCATION_LENGTH)
 
     def _get_community_by_name(self, name: str) -> Place:
         """Return a community by name, allowing the sub-district's name before it or its committee's after it.
@@ -67,11 +69,14 @@ class LocationResolver:
         if self._whole and self._atlas.find_place_by_name(name, (Kind.STREET,)):
             return self._whole
 
-        short_name = (name.rpartition(self._street)[2] or name) if self._street else name
-        community = self._atlas.find_place_by_name(name, tuple(COMMUNITIES)) or self._atlas.find_place_by_name(
-            short_name, tuple(COMMUNITIES)
+        short_name = name
+        if self._street:
+            short_name = name.rpartition(self._street)[2] or name
+        return (
+            self._atlas.find_place_by_name(name, tuple(COMMUNITIES))
+            or self._atlas.find_place_by_name(short_name, tuple(COMMUNITIES))
+            or self._atlas.get_community(name, "community")
         )
-        return community or self._atlas.get_community(name, "community")
 
     def _infer_community_from_address(self, text: str) -> Place:
         """Return the community named in full in an address, else the list's chosen one, else one named in short."""
@@ -100,7 +105,8 @@ class LocationResolver:
             return None
         rest = text
         for name in (self._street, community.name, _get_short_name(community)):
-            rest = (rest.partition(name)[2] or rest) if name else rest
+            if name:
+                rest = rest.partition(name)[2] or rest
         return find_place_by_description(community.path, text) or find_place_by_description(community.path, rest)
 
 

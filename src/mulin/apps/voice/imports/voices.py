@@ -76,11 +76,10 @@ def parse_message_time(day: str, time: str, *, twenty_four: bool = False) -> dat
     """Parse a message's time from a date cell, a time cell or both; return None if both are empty."""
     if not day or not _HALF_DAY.sub("", time):  # "上午" or "下午" alone is no time
         written = day or time
-        return (
-            _parse_datetime_requiring_date(_HALF_DAY.sub("", written) or written, twenty_four=twenty_four)
-            if written
-            else None
-        )
+        if not written:
+            return None
+        return _parse_datetime_requiring_date(_HALF_DAY.sub("", written) or written, twenty_four=twenty_four)
+
     if not _is_time_of_day(time):
         return parsing.parse_typed_datetime(time, twenty_four=twenty_four)
     return datetime.combine(
@@ -137,8 +136,9 @@ def ask_about_confidential_callers(draft: ImportDraft) -> None:
         )
 
         draft.mark_columns_read(column)
-        for line in lines if answer in {SECRET, KEEP} else ():
-            draft.set_text(line, SECRET, answer)
+        if answer in {SECRET, KEEP}:
+            for line in lines:
+                draft.set_text(line, SECRET, answer)
         skip_declined_rows(draft, set(lines) if answer == SKIP else set())
 
 
@@ -216,7 +216,8 @@ class VoicesImport:
         handed_at = parse_handover_time(self._handed.get(row.line, ""))
         secrecy = row.text(SECRET)
         due = parse_ticket_deadline(row.text("due"), handed_at or message.heard)
-        self._unread += [row.line] if row.text("due") and due is None and not message.closed else []
+        if row.text("due") and due is None and not message.closed:
+            self._unread.append(row.line)
         return replace(message, handed=handed_at, due=due, secret=secrecy == SECRET, confidential=bool(secrecy))
 
     def _parse_report_time(self, day: str, time: str) -> datetime | None:
@@ -271,7 +272,8 @@ class VoicesImport:
         )
         message = replace(message, spotted=bool(row.text("where")), home=row.text("door"))
         message = replace(message, category=match_hotline_category(row.text("category")))
-        message = message if message.sure or message.numbered else replace(message, nth=nth)
+        if not (message.sure or message.numbered):
+            message = replace(message, nth=nth)
         reply = row.text(REPLY) or row.text(ENDED_WORDS)
         message = self._add_ticket_details(replace(message, closed=row.text(ENDED), reply=reply), row)
 
@@ -298,11 +300,14 @@ class VoicesImport:
         for earlier in (*earlier_rows, *find_duplicate_candidates(message)):
             outcome = earlier.compare_message(message)
             if outcome == MatchResult.SAME:
-                self._still_waiting += [message.line] if message.closed and earlier.waiting else []
+                if message.closed and earlier.waiting:
+                    self._still_waiting.append(message.line)
                 differs = message.due not in {None, earlier.due} or (message.confidential and not earlier.confidential)
-                self._changed += [message.line] if differs and not message.closed else []
+                if differs and not message.closed:
+                    self._changed.append(message.line)
                 return True
-            changed_in = changed_in or (earlier.called if outcome == MatchResult.CHANGED else "")
+            if outcome == MatchResult.CHANGED and not changed_in:
+                changed_in = earlier.called
 
         if changed_in:
             problem = _(

@@ -135,12 +135,16 @@ class Voice(models.Model):
             return str(_("保密来电人"))
         if self.speaker:
             return self.speaker.name
-        return self.speaker_group.title if self.speaker_group else self.speaker_name or str(_("匿名"))
+        if self.speaker_group:
+            return self.speaker_group.title
+        return self.speaker_name or str(_("匿名"))
 
     @property
     def listed_name(self) -> str:
         """Return the speaker's name for a list or receipt; empty if none was given."""
-        return self.speaker_label if self.confidential else self.speaker.name if self.speaker else self.speaker_name
+        if self.confidential:
+            return self.speaker_label
+        return self.speaker.name if self.speaker else self.speaker_name
 
     @property
     def shown_words(self) -> str:

@@ -57,9 +57,9 @@ def link_card_to_wechat(sender: Sender, card: Card, now: datetime) -> None:
     """Let a WeChat user sign in with a card; each user has one card, and each card one user."""
     with transaction.atomic():
         of_sender = Q(sender_mac__in=sender)
-        delete_wechat_links(
-            WeChatLink.objects.filter((of_sender & ~Q(card=card) & ~Q(card=None)) | (Q(card=card) & ~of_sender))
-        )
+        other_cards_of_sender = of_sender & ~Q(card=card) & ~Q(card=None)
+        other_senders_of_card = Q(card=card) & ~of_sender
+        delete_wechat_links(WeChatLink.objects.filter(other_cards_of_sender | other_senders_of_card))
         WeChatLink.objects.update_or_create(card=card, defaults={"sender_mac": sender[0], "linked_at": now})
 
 

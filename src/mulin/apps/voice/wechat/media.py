@@ -57,7 +57,9 @@ def _add_media_to_voice(number: str, media_type: str, file: Photo | ValidatedRec
             intake.add_voice_supplement(number=number, words=PHOTO, photos=[file], by=by, now=now)
         elif isinstance(file, ValidatedRecording):
             intake.add_voice_supplement(number=number, words="", recording=file, by=by, now=now)
-    if reason := file if isinstance(file, str) else attempt.why:
+
+    reason = file if isinstance(file, str) else attempt.why
+    if reason:
         intake.add_voice_supplement(
             number=number, words=MEDIA_LOST_NOTE.format(what=MEDIA_TYPE_NAMES[media_type], why=reason), by=by, now=now
         )

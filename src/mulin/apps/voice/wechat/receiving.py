@@ -89,8 +89,11 @@ def _store_wechat_message(message: IncomingMessage, now: datetime) -> tuple[Mess
     person = card.person if card else None
     by = build_login_viewer(person.login, today=to_local_date(now), powers=False) if person else ANONYMOUS
 
-    exact_community = None if person else communities.find_exact_community(text)
-    named_community = None if person else exact_community or communities.find_mentioned_community(text)
+    exact_community: Place | None = None
+    named_community: Place | None = None
+    if not person:
+        exact_community = communities.find_exact_community(text)
+        named_community = exact_community or communities.find_mentioned_community(text)
     voice = None if text.startswith(NEW_SUBJECT) else _find_sender_recent_waiting_voice(sender, person, now)
     stored_message = WeChatMessage(
         sender_mac=sender[0], community_path=named_community.path if named_community else "", at=now
