@@ -35,9 +35,8 @@ from mulin.core.records.numbering import BadNumber, parse_register_number
 
 LEGACY_KEY_PREFIX = "message:"  # of voices imported before tickets had a column of their own
 _HASH = re.compile(r"[0-9a-f]{24}")
-_ANYBODY = re.compile(
-    r"(?:匿名|热心|某)?(?:用户|市民|群众|居民|村民|网友|业主|先生|女士)?|无名氏"
-)  # names that identify nobody
+# Names that identify nobody.
+_ANYBODY = re.compile(r"(?:匿名|热心|某)?(?:用户|市民|群众|居民|村民|网友|业主|先生|女士)?|无名氏")
 _WHOLE = re.compile(r"(\d+|\d{1,3}(?:,\d{3})+)(?:\.0+)?")
 MINUTE = timedelta(minutes=1)
 # Values that match no voice, for a message without a time or a ticket.

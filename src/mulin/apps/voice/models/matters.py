@@ -40,9 +40,8 @@ class Matter(models.Model):
     clock_start = models.DateTimeField()
     due_at = models.DateTimeField(null=True)
     ticket_due_at = models.DateTimeField(null=True)  # the earliest hotline deadline; `due_at` is never later
-    handover = models.CharField(
-        max_length=36, blank=True, default=""
-    )  # the uuid of the unit that is asked to take over
+    # The uuid of the unit that is asked to take over.
+    handover = models.CharField(max_length=36, blank=True, default="")
     told = models.PositiveSmallIntegerField(default=0)  # how many escalation steps were taken for being overdue
     paused_until = models.DateField(null=True)
     proposal = models.DateField(null=True)  # a later deadline that awaits approval

@@ -97,17 +97,15 @@ class Voice(models.Model):
     confirmed_at = models.DateTimeField(null=True)
     slip_mac = models.CharField(max_length=64, blank=True)  # the HMAC of the receipt's secret
     slip_printed_at = models.DateTimeField(null=True, blank=True)
-    stack = models.UUIDField(
-        null=True, blank=True, db_index=True
-    )  # shared by the paper notes that were entered as one batch
+    # Shared by the paper notes that were entered as one batch.
+    stack = models.UUIDField(null=True, blank=True, db_index=True)
     ticket = models.CharField(max_length=60, blank=True, default="", db_index=True)
     handed_at = models.DateTimeField(null=True, blank=True)
     ticket_due_at = models.DateTimeField(null=True, blank=True)
     replied_at = models.DateTimeField(null=True, blank=True)
     confidential = models.BooleanField(default=False, db_default=False)
-    category = models.CharField(
-        max_length=40, blank=True, default=""
-    )  # our category for the one that a hotline gave it
+    # Our category for the one that a hotline gave it.
+    category = models.CharField(max_length=40, blank=True, default="")
     source_key = models.CharField(max_length=120, blank=True, db_index=True)
     danger = models.CharField(max_length=12, blank=True, default="", db_default="")  # a `Danger`; empty: not urgent
     danger_since = models.DateTimeField(null=True, blank=True, db_index=True)  # until a worker has acted on it
