@@ -53,29 +53,30 @@ def _match_ended_rounds_changed_since(until: datetime) -> Q:
 
 def select_past_rating_count(until: datetime, *, pleased: bool) -> Combinable:
     """Return an expression for how many in a round had said how satisfied they are, or that they are, at a moment."""
-    today = F("pleased") if pleased else F("judged") - F("unrated")
-    later = Evaluation.objects.filter(
+    current_count = F("pleased") if pleased else F("judged") - F("unrated")
+    later_ratings = Evaluation.objects.filter(
         Q(at__gte=until) | Q(rated_at__gte=until),
         matter=OuterRef("matter"),
         round=OuterRef("number"),
         satisfied__gte=SATISFIED_THRESHOLD if pleased else 1,
     )
-    count = Subquery(later.order_by().values("matter").annotate(n=Count("pk")).values("n"))
+    later_count = Subquery(later_ratings.order_by().values("matter").annotate(n=Count("pk")).values("n"))
+
     return Case(
-        When(_match_ended_rounds_changed_since(until), then=Greatest(today - Coalesce(count, 0), 0)),
-        default=today,
+        When(_match_ended_rounds_changed_since(until), then=Greatest(current_count - Coalesce(later_count, 0), 0)),
+        default=current_count,
         output_field=IntegerField(),
     )
 
 
 def select_past_round_result(until: datetime) -> Combinable:
     """Return an expression for a round's result at a past moment, ignoring later recounts, recurrences and merges."""
-    followed = Round.objects.filter(matter=OuterRef("matter"), number=OuterRef("number") + 1, started_at__lt=until)
-    ended = Entry.objects.filter(thread__matter=OuterRef("matter"), verb__in=("settled", "recounted"), at__lt=until)
+    next_round = Round.objects.filter(matter=OuterRef("matter"), number=OuterRef("number") + 1, started_at__lt=until)
+    closures = Entry.objects.filter(thread__matter=OuterRef("matter"), verb__in=("settled", "recounted"), at__lt=until)
     return Case(
         When(
-            _match_ended_rounds_changed_since(until) & ~Q(result=RoundResult.MERGED) & ~Exists(followed),
-            then=_select_first_payload_value(exclude_undone_verdicts(ended).order_by("-seq"), "outcome"),
+            _match_ended_rounds_changed_since(until) & ~Q(result=RoundResult.MERGED) & ~Exists(next_round),
+            then=_select_first_payload_value(exclude_undone_verdicts(closures).order_by("-seq"), "outcome"),
         ),
         When(result=RoundResult.MERGED, ended_at__gte=until, then=Value(str(RoundResult.RUNNING))),
         default=F("result"),
@@ -91,9 +92,9 @@ def match_matters_merged_before(until: datetime) -> Exists:
 def select_past_matter_category(until: datetime, matter: str = "") -> Combinable:
     """Return an expression for a matter's category at a past moment; `matter` is the lookup path to the matter."""
     thread = f"{matter}__thread" if matter else "thread"
-    changed = Entry.objects.filter(thread=OuterRef(thread), verb="recategorised", at__gte=until).order_by("seq")
+    later_changes = Entry.objects.filter(thread=OuterRef(thread), verb="recategorised", at__gte=until).order_by("seq")
     return Coalesce(
-        _select_first_payload_value(changed, "was"),
+        _select_first_payload_value(later_changes, "was"),
         F(f"{matter}__category" if matter else "category"),
         output_field=CharField(),
     )
@@ -101,8 +102,8 @@ def select_past_matter_category(until: datetime, matter: str = "") -> Combinable
 
 def select_past_voice_place(until: datetime) -> Combinable:
     """Return an expression for a voice's place at a past moment, before any later transfer."""
-    gone = Entry.objects.filter(thread=OuterRef("thread"), verb="passed_on", at__gte=until).order_by("seq")
-    return Coalesce(_select_first_payload_value(gone, "from"), F("place_path"), output_field=CharField())
+    later_transfers = Entry.objects.filter(thread=OuterRef("thread"), verb="passed_on", at__gte=until).order_by("seq")
+    return Coalesce(_select_first_payload_value(later_transfers, "from"), F("place_path"), output_field=CharField())
 
 
 def find_matters_overdue_at_time(until: datetime) -> OverdueByThread:
@@ -113,10 +114,10 @@ def find_matters_overdue_at_time(until: datetime) -> OverdueByThread:
 def find_matters_overdue_at_times(ends: Sequence[datetime]) -> list[OverdueByThread]:
     """Return the overdue matters at each of several moments, reading the entries once."""
     # The entries are read only if some moment is missing from the cache, and then once for all moments.
-    together = cache(lambda: _compute_overdue_matters_from_entries(ends))
+    compute_for_all_ends = cache(lambda: _compute_overdue_matters_from_entries(ends))
 
     def get_matters_overdue_at_time(until: datetime) -> OverdueByThread:
-        return together()[until]
+        return compute_for_all_ends()[until]
 
     return [
         get_cached_count(partial(get_matters_overdue_at_time, until), "late with", until, now=until) for until in ends
@@ -124,28 +125,35 @@ def find_matters_overdue_at_times(ends: Sequence[datetime]) -> list[OverdueByThr
 
 
 def _compute_overdue_matters_from_entries(ends: Sequence[datetime]) -> dict[datetime, OverdueByThread]:
-    then = Q()
+    was_running = Q()
     for until in ends:
-        then |= (Q(ended_at=None) | Q(ended_at__gte=until)) & Q(started_at__lt=until)
-    running = Round.objects.filter(then).values("matter")
-    found: dict[datetime, OverdueByThread] = {until: {} for until in ends}
-    for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__matter__in=running, at__lt=max(ends))):
+        was_running |= (Q(ended_at=None) | Q(ended_at__gte=until)) & Q(started_at__lt=until)
+    running_matters = Round.objects.filter(was_running).values("matter")
+
+    overdue: dict[datetime, OverdueByThread] = {until: {} for until in ends}
+    for thread, entries in group_entries_by_thread(
+        Entry.objects.filter(thread__matter__in=running_matters, at__lt=max(ends))
+    ):
         for until in ends:
-            state = compute_matter_state_from_entries([line for line in lines if line.at < until])
+            state = compute_matter_state_from_entries([entry for entry in entries if entry.at < until])
             if state is not None and state.phase in LIVE and state.due is not None and state.due <= until:
-                found[until][thread] = state.due, state.holder
-    return found
+                overdue[until][thread] = state.due, state.holder
+    return overdue
 
 
 def rewind_overdue_matters_in_memory(rows: Iterable[Matter], until: datetime) -> list[Matter]:
     """Give overdue matters, in memory, their unit and deadline as of a past moment; longest overdue first."""
-    since = find_matters_overdue_at_time(until)
-    found = sorted(rows, key=lambda row: (since[row.thread_id][0], row.pk))
-    moved = {since[row.thread_id][1] for row in found if since[row.thread_id][1] != str(row.holder.uuid)}
-    former = {str(group.uuid): group for group in Group.objects.filter(uuid__in=moved)}
-    for row in found:
-        due, holder = since[row.thread_id]
-        row.holder = former.get(holder, row.holder)
-        if row.due_at is None or row.due_at > until:
-            row.due_at = due
-    return found
+    overdue = find_matters_overdue_at_time(until)
+    matters = sorted(rows, key=lambda matter: (overdue[matter.thread_id][0], matter.pk))
+
+    former_uuids = {
+        overdue[matter.thread_id][1] for matter in matters if overdue[matter.thread_id][1] != str(matter.holder.uuid)
+    }
+    former_holders = {str(group.uuid): group for group in Group.objects.filter(uuid__in=former_uuids)}
+
+    for matter in matters:
+        due, holder = overdue[matter.thread_id]
+        matter.holder = former_holders.get(holder, matter.holder)
+        if matter.due_at is None or matter.due_at > until:
+            matter.due_at = due
+    return matters

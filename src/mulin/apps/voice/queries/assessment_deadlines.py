@@ -1,4 +1,4 @@
-"""Each speaker's own time to assess a matter, which starts when she was told and may outlast the matter's window."""
+"""Each speaker's own time to evaluate a matter, which starts on being told and may outlast the matter's window."""
 
 from __future__ import annotations
 
@@ -45,30 +45,36 @@ def is_evaluation_window_over(matter: Matter, *, now: datetime) -> bool:
 def map_voices_to_evaluation_deadlines(matter: Matter) -> dict[str, OwnDeadline]:
     """Return each resident's deadline for evaluating the unit's latest result, keyed by their reports' numbers.
 
-    She is told when a request to assess reaches her. Whoever declined in a follow-up call has only the window.
+    A speaker is told once a request to evaluate arrives. Whoever declined in a follow-up call has only the window.
     """
     reports = Entry.objects.filter(thread=matter.thread_id, verb__in=("delivered", "explained")).order_by("-seq")
     if (report := reports.values_list("at", "payload").first()) is None:
         return {}
+
     window_ends = datetime.fromisoformat(json.loads(report[1])["window_ends"])
     latest = window_ends + timedelta(days=UNTOLD_DAYS)
     open_days = OpenDays()
+
     links = VoiceLink.objects.filter(matter=matter, undone_at=None, judges=True)
     speakers = {}
     ends = {}
-    for number, voice, first, rung_round, declined_at in links.values_list(
+    for number, voice, first_voice, rung_round, declined_at in links.values_list(
         "voice__thread__number", "voice", "same_as", "rung_round", "declined_at"
     ):
-        speakers[number] = first or voice
+        speakers[number] = first_voice or voice
         if declined_at and rung_round == matter.round:
-            ends[first or voice] = window_ends
-    heard = list_delivered_notifications([matter.thread.number]).filter(
+            ends[first_voice or voice] = window_ends
+
+    requests = list_delivered_notifications([matter.thread.number]).filter(
         ASKS_TO_EVALUATE | Q(kind=KEPT_SAY_KIND), number__in=speakers, at__gte=report[0]
     )
-    for number, told_at in heard.values_list("number", "done_at"):
+    for number, told_at in requests.values_list("number", "done_at"):
         if told_at and speakers[number] not in ends:
-            own = compute_response_deadline(EVALUATION_WINDOW, told_at, rung=True, latest=latest, open_days=open_days)
-            ends[speakers[number]] = max(own, window_ends)
+            own_deadline = compute_response_deadline(
+                EVALUATION_WINDOW, told_at, rung=True, latest=latest, open_days=open_days
+            )
+            ends[speakers[number]] = max(own_deadline, window_ends)
+
     return {number: OwnDeadline(ends.get(speaker, latest), speaker in ends) for number, speaker in speakers.items()}
 
 
@@ -77,5 +83,5 @@ def find_late_evaluation_deadline(matter: Matter, voice: str, *, now: datetime) 
     too_old = matter.closed_at is not None and now - matter.closed_at > timedelta(days=UNTOLD_DAYS)
     if too_old or not is_evaluation_window_over(matter, now=now):
         return None
-    own = map_voices_to_evaluation_deadlines(matter).get(voice)
-    return own.ends if own and now < own.ends else None
+    own_deadline = map_voices_to_evaluation_deadlines(matter).get(voice)
+    return own_deadline.ends if own_deadline and now < own_deadline.ends else None

@@ -25,13 +25,14 @@ def get_cached_count(count: Callable[[], Sums], *asked: object, now: datetime) -
 
     Only lateness changes without an entry, so a new entry shows at once and lateness within a minute.
     """
-    named = f"{get_latest_register_hash()} {asked} {now:%Y-%m-%dT%H:%M}"
-    key = "mulin.counted." + hashlib.sha256(named.encode()).hexdigest()
-    found: Sums | None = cache.get(key)
-    if found is None:
-        found = count()
-        cache.set(key, found, CACHE_SECONDS)
-    return found
+    fingerprint = f"{get_latest_register_hash()} {asked} {now:%Y-%m-%dT%H:%M}"
+    key = "mulin.counted." + hashlib.sha256(fingerprint.encode()).hexdigest()
+
+    result: Sums | None = cache.get(key)
+    if result is None:
+        result = count()
+        cache.set(key, result, CACHE_SECONDS)
+    return result
 
 
 def select_community_path(column: str = "place_path") -> Any:
@@ -46,13 +47,16 @@ def count_closed_matters_by_outcome(within: Q) -> dict[str, int]:
 
     The result is cached by the register's head alone, since no matter closes without an entry.
     """
-    asked = Matter.objects.filter(within, phase=Phase.CLOSED).order_by().values_list("outcome").annotate(n=Count("pk"))
-    now = get_latest_register_hash()
-    if not now:
-        return dict(asked)
-    key = "mulin.settled." + hashlib.sha256(f"{now} {within}".encode()).hexdigest()
-    found: dict[str, int] | None = cache.get(key)
-    if found is None:
-        found = dict(asked)
-        cache.set(key, found, SETTLED_SECONDS)
-    return found
+    outcome_counts = (
+        Matter.objects.filter(within, phase=Phase.CLOSED).order_by().values_list("outcome").annotate(n=Count("pk"))
+    )
+    register_head = get_latest_register_hash()
+    if not register_head:
+        return dict(outcome_counts)
+
+    key = "mulin.settled." + hashlib.sha256(f"{register_head} {within}".encode()).hexdigest()
+    counts: dict[str, int] | None = cache.get(key)
+    if counts is None:
+        counts = dict(outcome_counts)
+        cache.set(key, counts, SETTLED_SECONDS)
+    return counts

@@ -20,35 +20,40 @@ RETRY_DELAY = timedelta(hours=1)  # before somebody who did not answer is rung a
 def list_speakers_to_call(viewer: Viewer, *, now: datetime) -> QuerySet[Voice]:
     """Return the call list: due call-backs first, then by deadline; later call-backs and refusals last."""
     this_round = Q(links__rung_round=F("links__matter__round"))
-    rows = list_voices_awaiting_evaluation(viewer).annotate(
+    voices = list_voices_awaiting_evaluation(viewer).annotate(
         last_day=build_last_second_expression("links__matter__window_ends"),
         **{
             name: Case(When(this_round, then=f"links__{name}"))
             for name in ("tries", "rung_at", "ring_at", "declined_at")
         },
     )
-    turn = Case(
+
+    priority = Case(
         When(declined_at__isnull=False, then=3),
         When(ring_at__gt=now, then=2),
         When(ring_at__lte=now, then=0),
         default=1,
     )
-    return rows.order_by(turn, "links__matter__window_ends", F("tries").asc(nulls_first=True), "pk")
+    return voices.order_by(priority, "links__matter__window_ends", F("tries").asc(nulls_first=True), "pk")
 
 
 def list_speakers_callable_now(viewer: Viewer, *, now: datetime) -> QuerySet[Voice]:
-    """Return the speakers whom the viewer can call now: with a number, due, and not barred to her."""
+    """Return the speakers whom the viewer can call now: with a number, due, and not barred to the viewer."""
     rested = Q(ring_at=None) & (Q(rung_at=None) | Q(rung_at__lte=now - RETRY_DELAY))
     has_number = ~Q(speaker_phone="") | Q(speaker__phone__gt="") | Q(spoken_by__phone__gt="")
-    rows = list_speakers_to_call(viewer, now=now).filter(has_number, rested | Q(ring_at__lte=now), Q(declined_at=None))
-    return rows.exclude(match_voices_barred_to_caller(viewer))
+    voices = list_speakers_to_call(viewer, now=now).filter(
+        has_number, rested | Q(ring_at__lte=now), Q(declined_at=None)
+    )
+    return voices.exclude(match_voices_barred_to_caller(viewer))
 
 
 def list_evaluations_recorded_today(viewer: Viewer, *, now: datetime) -> QuerySet[Evaluation]:
     """Return the evaluations that the viewer recorded today, latest first."""
-    rows = Evaluation.objects.filter(viewer.build_scope_filter("voice.judge", "voice__place_path"), by=viewer.ref)
-    rows = rows.filter(at__gte=start_of_day(to_local_date(now))).exclude(voice__state__in=Voice.GONE)
-    return rows.select_related("voice__thread", "voice__speaker", "matter", "comment").order_by("-pk")
+    evaluations = Evaluation.objects.filter(
+        viewer.build_scope_filter("voice.judge", "voice__place_path"), by=viewer.ref
+    )
+    evaluations = evaluations.filter(at__gte=start_of_day(to_local_date(now))).exclude(voice__state__in=Voice.GONE)
+    return evaluations.select_related("voice__thread", "voice__speaker", "matter", "comment").order_by("-pk")
 
 
 def match_call_list_voices(viewer: Viewer, *, now: datetime) -> Q:
@@ -58,19 +63,21 @@ def match_call_list_voices(viewer: Viewer, *, now: datetime) -> Q:
     that day, and for as long as it can be removed.
     """
     still_open = Q(matter__phase__in=[*JUDGING], round=F("matter__round"))
-    written = Evaluation.objects.filter(viewer.build_scope_filter("voice.judge", "voice__place_path"), by=viewer.ref)
-    written = written.filter(still_open | Q(at__gte=start_of_day(to_local_date(now)))).exclude(
+    recorded = Evaluation.objects.filter(viewer.build_scope_filter("voice.judge", "voice__place_path"), by=viewer.ref)
+    recorded = recorded.filter(still_open | Q(at__gte=start_of_day(to_local_date(now)))).exclude(
         voice__state__in=Voice.GONE
     )
-    return Q(pk__in=list_voices_awaiting_evaluation(viewer).order_by().values("pk")) | Q(pk__in=written.values("voice"))
+    return Q(pk__in=list_voices_awaiting_evaluation(viewer).order_by().values("pk")) | Q(
+        pk__in=recorded.values("voice")
+    )
 
 
 def find_voice_from_todays_call_list(viewer: Viewer, number: str, *, now: datetime) -> Voice | None:
     """Return a report if today's call list may have shown it: its matter is, or was today, under evaluation."""
-    judged = Q(links__matter__phase__in=[*JUDGING]) | Q(
+    under_evaluation = Q(links__matter__phase__in=[*JUDGING]) | Q(
         links__matter__evaluations__at__gte=start_of_day(to_local_date(now))
     )
-    rows = Voice.objects.filter(
-        viewer.build_scope_filter("voice.judge"), judged, links__undone_at=None, thread__number=number
+    voices = Voice.objects.filter(
+        viewer.build_scope_filter("voice.judge"), under_evaluation, links__undone_at=None, thread__number=number
     )
-    return rows.select_related("thread", "speaker").first()
+    return voices.select_related("thread", "speaker").first()

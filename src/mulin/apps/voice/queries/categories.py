@@ -23,11 +23,11 @@ IN_USE = "mulin.categories.in-use"
 
 def list_categories_on_date(day: date) -> list[Category]:
     """Return the categories in force on a day, in order: the latest row of each code, unless it has ended."""
-    rows: dict[str, Category] = {}
-    for row in Category.objects.filter(starts_on__lte=day).order_by("code", "starts_on"):
-        rows[row.code] = row
-    holding = [row for row in rows.values() if row.ends_on is None or row.ends_on >= day]
-    return sorted(holding, key=lambda row: (row.order, row.code))
+    latest: dict[str, Category] = {}
+    for category in Category.objects.filter(starts_on__lte=day).order_by("code", "starts_on"):
+        latest[category.code] = category
+    in_force = [category for category in latest.values() if category.ends_on is None or category.ends_on >= day]
+    return sorted(in_force, key=lambda category: (category.order, category.code))
 
 
 class CategoryInfo(NamedTuple):
@@ -47,38 +47,51 @@ class CategoryInfo(NamedTuple):
 
 def get_all_categories() -> dict[str, CategoryInfo]:
     """Return every current and former category by code, current ones first in form order; cached for a minute."""
-    rows: dict[str, CategoryInfo] | None = cache.get(KEY)
-    if rows is None:
-        today = list_categories_on_date(to_local_date(timezone.now()))
-        codes = {row.code for row in today}
-        gone = {row.code: row for row in Category.objects.filter(~Q(code__in=codes)).order_by("starts_on")}
-        every = (*today, *gone.values())
-        rows = {row.code: CategoryInfo(row.code, row.name, row.name_en, row.words, row.code in codes) for row in every}
-        cache.set(KEY, rows, 60)
-    return rows
+    by_code: dict[str, CategoryInfo] | None = cache.get(KEY)
+    if by_code is None:
+        current = list_categories_on_date(to_local_date(timezone.now()))
+        current_codes = {category.code for category in current}
+        former = {
+            category.code: category
+            for category in Category.objects.filter(~Q(code__in=current_codes)).order_by("starts_on")
+        }
+        categories = (*current, *former.values())
+        by_code = {
+            category.code: CategoryInfo(
+                category.code, category.name, category.name_en, category.words, category.code in current_codes
+            )
+            for category in categories
+        }
+        cache.set(KEY, by_code, 60)
+    return by_code
 
 
 def get_current_category_names() -> dict[str, str]:
     """Return the names of today's categories by code, in form order."""
-    return {row.code: row.title for row in get_all_categories().values() if row.now}
+    return {category.code: category.title for category in get_all_categories().values() if category.now}
 
 
 def get_category_name(code: str) -> str:
     """Return the name for a category code, even one that is no longer in use."""
-    row = get_all_categories().get(code)
-    return row.title if row else code
+    category = get_all_categories().get(code)
+    return category.title if category else code
 
 
 def match_hotline_category(text: str) -> str:
     """Return the code for a hotline's category name, matched by name or else keywords; "" unless just one fits."""
-    rows = [row for row in get_all_categories().values() if row.now]
+    current = [category for category in get_all_categories().values() if category.now]
     typed = "".join(text.split()).lower()
     if len(typed) < 2:
         return ""
+
     for fitting in (
-        [row for row in rows if typed in {row.name, row.code, "".join(row.name_en.split()).lower()}],
-        [row for row in rows if typed in row.name or row.name in typed],
-        [row for row in rows if any(len(word) > 1 and word in typed for word in row.words.split())],
+        [
+            category
+            for category in current
+            if typed in {category.name, category.code, "".join(category.name_en.split()).lower()}
+        ],
+        [category for category in current if typed in category.name or category.name in typed],
+        [category for category in current if any(len(word) > 1 and word in typed for word in category.words.split())],
     ):
         if fitting:
             return fitting[0].code if len(fitting) == 1 and fitting[0].code != "other" else ""
@@ -97,11 +110,11 @@ class CategorySuggestion:
 
 def _get_active_classifier_key() -> tuple[str, int]:
     """Return the hash and primary key of the active classifier version; cached for a minute."""
-    found: tuple[str, int] | None = cache.get(IN_USE)
-    if found is None:
-        found = Learnt.objects.filter(in_use=True).values_list("sha256", "pk").first() or ("", 0)
-        cache.set(IN_USE, found, 60)
-    return found
+    active: tuple[str, int] | None = cache.get(IN_USE)
+    if active is None:
+        active = Learnt.objects.filter(in_use=True).values_list("sha256", "pk").first() or ("", 0)
+        cache.set(IN_USE, active, 60)
+    return active
 
 
 class _ClassifierCache:
@@ -121,13 +134,15 @@ class _ClassifierCache:
                     self._known = sha, Model.from_bytes(bytes(data))
             if self._known is not None and self._known[0] == sha:
                 return self._known[1]
-        words = build_category_keywords(list_categories_on_date(to_local_date(timezone.now())))
-        if not any(words.values()):
+
+        keywords = build_category_keywords(list_categories_on_date(to_local_date(timezone.now())))
+        if not any(keywords.values()):
             return None
-        mark = repr(sorted(words.items()))
+
+        fingerprint = repr(sorted(keywords.items()))
         with self._lock:
-            if self._known is None or self._known[0] != mark:
-                self._known = mark, Model.from_taxonomy(words)
+            if self._known is None or self._known[0] != fingerprint:
+                self._known = fingerprint, Model.from_taxonomy(keywords)
             return self._known[1]
 
 
@@ -136,7 +151,7 @@ _reader = _ClassifierCache()
 
 def build_category_keywords(rows: Sequence[Category]) -> dict[str, list[str]]:
     """Return each category's keywords for training; a category without keywords uses its name."""
-    return {row.code: row.words.split() or [row.name] for row in rows}
+    return {category.code: category.words.split() or [category.name] for category in rows}
 
 
 def suggest_categories(text: str) -> list[CategorySuggestion]:
@@ -144,15 +159,16 @@ def suggest_categories(text: str) -> list[CategorySuggestion]:
     model = _reader.get_classifier() if text.strip() else None
     if model is None:
         return []
-    called = get_current_category_names()
+
+    names = get_current_category_names()
     ranking = categorise(model, text, most=len(model.labels))
-    best = [one for one in ranking.suggestions if one.label in called][:3]
+    best = [suggestion for suggestion in ranking.suggestions if suggestion.label in names][:3]
     return [
         CategorySuggestion(
-            one.label,
-            called[one.label],
-            tuple(term.words for term in one.evidence[:4]),
-            ranking.sure and at == 0 and one is ranking.suggestions[0],
+            suggestion.label,
+            names[suggestion.label],
+            tuple(term.words for term in suggestion.evidence[:4]),
+            ranking.sure and position == 0 and suggestion is ranking.suggestions[0],
         )
-        for at, one in enumerate(best)
+        for position, suggestion in enumerate(best)
     ]

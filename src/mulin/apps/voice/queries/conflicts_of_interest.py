@@ -18,16 +18,18 @@ from mulin.core.records.writing import load_thread_entries
 
 def map_voices_to_people(voices: Sequence[Voice]) -> dict[int, list[Person]]:
     """Return the possible authors of each report by its key; an unlinked report matches by name and phone."""
-    signs = {
-        one.pk: (build_name_key(one.speaker_name), extract_phone_digits(one.speaker_phone))
-        for one in voices
-        if not one.speaker
+    contacts = {
+        voice.pk: (build_name_key(voice.speaker_name), extract_phone_digits(voice.speaker_phone))
+        for voice in voices
+        if not voice.speaker
     }
-    names = {name for name, phone in signs.values() if name and phone}
+    names = {name for name, phone in contacts.values() if name and phone}
+
     people = defaultdict(list)
     for person in Person.objects.filter(name_key__in=names).exclude(phone="") if names else ():
         people[person.name_key, extract_phone_digits(person.phone)].append(person)
-    return {one.pk: [one.speaker] if one.speaker else people[signs[one.pk]] for one in voices}
+
+    return {voice.pk: [voice.speaker] if voice.speaker else people[contacts[voice.pk]] for voice in voices}
 
 
 def _has_conflict_of_interest(

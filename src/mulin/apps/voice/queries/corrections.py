@@ -41,10 +41,10 @@ def find_voice_ending(voice: Voice, entries: Sequence[EntryData]) -> Step | None
 
 def read_voice_ending(step: Step) -> str:
     """Return the text of an answer, or where a referral leads."""
-    facts = step.entry.payload
-    if "where" in facts:
-        return str(facts["where"])
-    return Sealed.objects.filter(uuid=facts["text"]["sealed"]).values_list("text", flat=True).first() or ""
+    payload = step.entry.payload
+    if "where" in payload:
+        return str(payload["where"])
+    return Sealed.objects.filter(uuid=payload["text"]["sealed"]).values_list("text", flat=True).first() or ""
 
 
 def list_voice_photos(voice: Voice) -> list[Attachment]:
@@ -54,9 +54,9 @@ def list_voice_photos(voice: Voice) -> list[Attachment]:
 
 def list_sealed_correction_texts(entries: Iterable[EntryData]) -> list[Sealed]:
     """Return the sealed reasons and versions of a thread's corrections."""
-    facts = [entry.payload for entry in entries if entry.verb in CORRECTION_EVENT_TYPES]
-    names = [fact[name]["sealed"] for fact in facts for name in SEALED_FACTS if name in fact]
-    return list(Sealed.objects.filter(uuid__in=names, shredded_at=None).order_by("pk"))
+    payloads = [entry.payload for entry in entries if entry.verb in CORRECTION_EVENT_TYPES]
+    uuids = [payload[name]["sealed"] for payload in payloads for name in SEALED_FACTS if name in payload]
+    return list(Sealed.objects.filter(uuid__in=uuids, shredded_at=None).order_by("pk"))
 
 
 def map_reports_to_units(steps: Sequence[Step]) -> dict[str, str]:
@@ -80,20 +80,21 @@ def may_correct_report(viewer: Viewer, matter: Matter, unit: str) -> bool:
 
 
 def _get_class_name(code: str, starts_on: str) -> str:
-    versions = (row for row in list_response_class_versions() if row.starts_on.isoformat() == starts_on)
-    return next((get_response_class_name(row) for row in versions if row.code == code), code)
+    versions = (version for version in list_response_class_versions() if version.starts_on.isoformat() == starts_on)
+    return next((get_response_class_name(version) for version in versions if version.code == code), code)
 
 
-def _describe_urgency_correction(fact: dict[str, Any]) -> tuple[str, str]:
+def _describe_urgency_correction(payload: dict[str, Any]) -> tuple[str, str]:
     headline = _("紧急程度更正为“%(name)s”，期限为 %(due)s") % {
-        "name": _get_class_name(fact["class"], fact["class_from"]),
-        "due": format_deadline(datetime.fromisoformat(fact.get("limit", fact["due"]))),
+        "name": _get_class_name(payload["class"], payload["class_from"]),
+        "due": format_deadline(datetime.fromisoformat(payload.get("limit", payload["due"]))),
     }
+
     detail = _("原为“%(name)s”，期限为 %(due)s。") % {
-        "name": _get_class_name(fact["was_class"], fact["was_class_from"]),
-        "due": format_deadline(datetime.fromisoformat(fact.get("missed", fact["was_due"]))),
+        "name": _get_class_name(payload["was_class"], payload["was_class_from"]),
+        "due": format_deadline(datetime.fromisoformat(payload.get("missed", payload["was_due"]))),
     }
-    if "missed" in fact:
+    if "missed" in payload:
         detail += "\n" + _("更正前已逾期，逾期记录保留。")
     return headline, detail
 
@@ -124,10 +125,10 @@ class CorrectionDetails:
     """The reasons, wrong versions and removed photos of a thread's corrections, for local staff only."""
 
     def __init__(self, thread: Thread, facts: Sequence[dict[str, Any]]) -> None:
-        names = [fact[name]["sealed"] for fact in facts for name in SEALED_FACTS if name in fact]
-        self.texts = {str(row.uuid): row.text for row in Sealed.objects.filter(uuid__in=names)}
-        hashes = [name for fact in facts for name in fact.get("removed", ())]
-        self.photos = {row.sha256: row for row in Attachment.objects.filter(thread=thread, sha256__in=hashes)}
+        uuids = [fact[name]["sealed"] for fact in facts for name in SEALED_FACTS if name in fact]
+        self.texts = {str(sealed.uuid): sealed.text for sealed in Sealed.objects.filter(uuid__in=uuids)}
+        hashes = [sha256 for fact in facts for sha256 in fact.get("removed", ())]
+        self.photos = {photo.sha256: photo for photo in Attachment.objects.filter(thread=thread, sha256__in=hashes)}
 
     def read(self, fact: dict[str, Any], name: str) -> str:
         """Return one sealed text of a correction; "" if it has none or it was erased."""
@@ -145,14 +146,14 @@ class CorrectionDetails:
 
     def list_removed_photos(self, fact: dict[str, Any]) -> Iterator[tuple[str, str]]:
         """Yield the address and description of each photo that a correction removed and that is still kept."""
-        for row in (self.photos[name] for name in fact.get("removed", ()) if name in self.photos):
-            page = "voice:her_photo" if row.role == REPLACED_PHOTO else "photo"
-            yield reverse(page, args=[row.uuid]), _("更正前的照片")
+        for photo in (self.photos[sha256] for sha256 in fact.get("removed", ()) if sha256 in self.photos):
+            url_name = "voice:her_photo" if photo.role == REPLACED_PHOTO else "photo"
+            yield reverse(url_name, args=[photo.uuid]), _("更正前的照片")
 
 
 def list_former_phones(voice: Voice, entries: Iterable[EntryData]) -> list[str]:
     """Return the numbers that corrections of a voice replaced, oldest first; the caller logs the access."""
     corrected = (entry.payload for entry in entries if entry.verb in CORRECTION_EVENT_TYPES)
-    facts = [fact for fact in corrected if fact["what"] == Corrected.PHONE]
-    details = CorrectionDetails(voice.thread, facts)
-    return [phone for fact in facts if (phone := details.read(fact, "wrong"))]
+    phone_corrections = [payload for payload in corrected if payload["what"] == Corrected.PHONE]
+    details = CorrectionDetails(voice.thread, phone_corrections)
+    return [phone for payload in phone_corrections if (phone := details.read(payload, "wrong"))]

@@ -13,5 +13,5 @@ from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 
 def build_speaker_disclosure(voices: Iterable[Voice], purpose: str, *, field: str) -> Disclosure:
     """Build the access log record for these reports' authors; an unregistered one goes under the report's uuid."""
-    rows = voices if isinstance(voices, QuerySet) else Voice.objects.filter(pk__in=[voice.pk for voice in voices])
-    return Disclosure(iter_column_uuids(rows, Coalesce("speaker__uuid", "uuid")), field, purpose)
+    queryset = voices if isinstance(voices, QuerySet) else Voice.objects.filter(pk__in=[voice.pk for voice in voices])
+    return Disclosure(iter_column_uuids(queryset, Coalesce("speaker__uuid", "uuid")), field, purpose)

@@ -23,7 +23,7 @@ from mulin.core.places.queries import get_community_path, list_path_prefixes
 
 DUTY = "duty"
 SECRETARY = "secretary"
-ADVICE_LASTS = timedelta(days=1)  # after her last words, also when a worker has taken the report
+ADVICE_LASTS = timedelta(days=1)  # after the speaker's last words, also when a worker has taken the report
 Text = str | Promise
 
 
@@ -112,8 +112,8 @@ def _list_places_upwards(path: str) -> list[Place]:
 
 
 def _find_emergency_phone(places: list[Place], name: str) -> str:
-    rows = EmergencyPhones.objects.filter(place__in=places).order_by("-place__path")
-    return next(filter(None, rows.values_list(name, flat=True)), "")
+    phones = EmergencyPhones.objects.filter(place__in=places).order_by("-place__path")
+    return next(filter(None, phones.values_list(name, flat=True)), "")
 
 
 def build_danger_advice(kind: str, path: str) -> DangerAdvice:

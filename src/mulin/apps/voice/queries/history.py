@@ -87,17 +87,19 @@ _OUTCOMES = {"solved": _("结案：已解决"), "explained": _("结案：已解�
 
 
 def _choose_timeline_entry_wording(line: HistoryLine) -> EntryWording:
-    fact = line.facts
+    payload = line.facts
     if line.verb == "judged":
         solved = EntryWording(_("回访：反映人确认已解决"), "message-circle-heart")
-        return solved if fact["solved"] else EntryWording(_("回访：反映人表示未解决"), "message-circle-heart", "warm")
+        return (
+            solved if payload["solved"] else EntryWording(_("回访：反映人表示未解决"), "message-circle-heart", "warm")
+        )
     if line.verb == "settled":
-        return EntryWording(_OUTCOMES[fact["outcome"]], "flag")
-    if line.verb == "late_told" and fact["step"] >= deadlines.LEADERS:
+        return EntryWording(_OUTCOMES[payload["outcome"]], "flag")
+    if line.verb == "late_told" and payload["step"] >= deadlines.LEADERS:
         return _WORDINGS[line.verb]._replace(title=_("已逾期，自动上报街道领导班子"))
-    if line.verb == "opened" and "out_of" in fact:
+    if line.verb == "opened" and "out_of" in payload:
         return EntryWording(icon="split")
-    if line.verb == "withdrawn" and "anew" not in fact:
+    if line.verb == "withdrawn" and "anew" not in payload:
         return EntryWording(_("反映人撤回诉求"), "undo-2")
     return _WORDINGS.get(line.verb, EntryWording())
 
@@ -135,37 +137,44 @@ def build_entry_timeline(
     """
     for line in lines:
         wording = _choose_timeline_entry_wording(line)
-        files = [(one, reverse("photo", args=[one.uuid])) for one in line.photos]
-        photos = [(url, one.caption or _("办理照片")) for one, url in files if one.content_type == "image/jpeg"]
+        files = [(attachment, reverse("photo", args=[attachment.uuid])) for attachment in line.photos]
+        photos = [
+            (url, attachment.caption or _("办理照片"))
+            for attachment, url in files
+            if attachment.content_type == "image/jpeg"
+        ]
+
         title = _build_entry_title(line, wording)
         text = "" if line.verb == "opened" else line.text
         if corrections is not None and line.verb in CORRECTION_EVENT_TYPES:
             text = "\n".join(filter(None, [text, *corrections.describe(line.facts)]))
             photos += corrections.list_removed_photos(line.facts)
+
         yield TimelineItem(line.at, title, line.who, text, icon=wording.icon, tone=wording.tone, photos=tuple(photos))
-        for one, url in files:
-            if one.content_type != "image/jpeg":
+        for attachment, url in files:
+            if attachment.content_type != "image/jpeg":
                 yield TimelineItem(line.at, _("单据（PDF）"), line.who, href=url, icon="file-text")
 
 
 def build_supplement_timeline(added: Iterable[Supplement], *, linked: bool) -> Iterator[TimelineItem]:
     """Yield a timeline item for each supplement; `linked` adds a link for those who may open the voice."""
-    for one in added:
-        files = [(row, reverse("voice:her_photo", args=[row.uuid])) for row in one.photos]
+    for supplement in added:
+        files = [(attachment, reverse("voice:her_photo", args=[attachment.uuid])) for attachment in supplement.photos]
         yield TimelineItem(
-            one.at,
-            one.what,
+            supplement.at,
+            supplement.what,
             gettext("反映人"),
-            quote=one.text,
-            href=reverse("voice:voice_desk", args=[one.number]) if linked else "",
+            quote=supplement.text,
+            href=reverse("voice:voice_desk", args=[supplement.number]) if linked else "",
             icon="message-circle-heart",
-            tone="warm" if one.first else "",
-            photos=tuple((url, _("反映人提供的照片")) for row, url in files if row.width),
-            recording=reverse("voice:recording", args=[one.recording]) if one.recording else "",
+            tone="warm" if supplement.first else "",
+            photos=tuple((url, _("反映人提供的照片")) for attachment, url in files if attachment.width),
+            recording=reverse("voice:recording", args=[supplement.recording]) if supplement.recording else "",
         )
-        for row, url in files:
-            if not row.width:
-                yield TimelineItem(one.at, _("附件"), gettext("反映人"), href=url, icon="file-text")
+
+        for attachment, url in files:
+            if not attachment.width:
+                yield TimelineItem(supplement.at, _("附件"), gettext("反映人"), href=url, icon="file-text")
 
 
 def build_original_words_timeline(voices: Iterable[Voice], *, staff: bool) -> Iterator[TimelineItem]:
@@ -173,6 +182,7 @@ def build_original_words_timeline(voices: Iterable[Voice], *, staff: bool) -> It
     for voice in voices:
         if voice.words.shredded_at or not (staff or (voice.words_public and voice.state not in Voice.GONE)):
             continue
+
         readers = gettext("本人同意公开") if voice.words_public else gettext("原话不公开")
         yield TimelineItem(
             voice.heard_at,

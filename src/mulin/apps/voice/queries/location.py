@@ -20,22 +20,29 @@ _FLOOR = re.compile(r"\s*[\d一二三四五六七八九十]+\s*楼\s*")  # 三�
 
 def find_place_by_description(community: str, text: str) -> Place | None:
     """Return the compound, building or door that a text names within a community (3幢门口 is 3幢), or None."""
-    written = dict.fromkeys((text, _BESIDE.sub("", text)))
-    found = next((found for one in written if one.strip() and (found := find_place_by_address(community, one))), None)
-    floor = any(map(_FLOOR.fullmatch, written))
-    return None if found and floor and not _FLOOR.fullmatch(found.name) else found
+    spellings = dict.fromkeys((text, _BESIDE.sub("", text)))
+    place = next(
+        (place for spelling in spellings if spelling.strip() and (place := find_place_by_address(community, spelling))),
+        None,
+    )
+    names_only_floor = any(map(_FLOOR.fullmatch, spellings))
+    return None if place and names_only_floor and not _FLOOR.fullmatch(place.name) else place
 
 
 def describe_nearest_building(point: Point) -> str:
     """Return the address of the building nearest to a point, within about 100 metres, or ""."""
     lon, lat = point
-    near = Place.objects.filter(
+    buildings = Place.objects.filter(
         kind=Kind.BUILDING,
         lat_e7__range=(lat - NEARBY_RADIUS, lat + NEARBY_RADIUS),
         lon_e7__range=(lon - NEARBY_RADIUS, lon + NEARBY_RADIUS),
     )
-    found = min(near, key=lambda one: ((one.lat_e7 or 0) - lat) ** 2 + ((one.lon_e7 or 0) - lon) ** 2, default=None)
-    return format_full_address(found) if found else ""
+    nearest = min(
+        buildings,
+        key=lambda building: ((building.lat_e7 or 0) - lat) ** 2 + ((building.lon_e7 or 0) - lon) ** 2,
+        default=None,
+    )
+    return format_full_address(nearest) if nearest else ""
 
 
 class LocationMatch(StrEnum):
@@ -46,21 +53,24 @@ class LocationMatch(StrEnum):
     UNKNOWN = "unknown"  # nothing we know was named: the street takes it
 
 
-def _find_place_containing_point(point: Point, rows: Iterable[Place]) -> Place | None:
+def _find_place_containing_point(point: Point, places: Iterable[Place]) -> Place | None:
     """Return the first of the places whose outline contains the point, or None."""
     return next(
-        (row for row in rows if row.shape and is_point_in_polygons(parse_geojson_outline(row.shape), point)), None
+        (place for place in places if place.shape and is_point_in_polygons(parse_geojson_outline(place.shape), point)),
+        None,
     )
 
 
-def _find_named_community(text: str, rows: Iterable[Place]) -> tuple[Place, str] | None:
+def _find_named_community(text: str, communities: Iterable[Place]) -> tuple[Place, str] | None:
     """Return the community that a written address names, with the rest of the address."""
-    key = build_name_key(text)
-    for row in rows:
-        for name in sorted({row.name, row.name.removesuffix("社区"), row.name.removesuffix("村")}, key=len)[::-1]:
-            short = build_name_key(name)
-            if len(short) > 1 and short in key:
-                return row, key.replace(short, "", 1).removeprefix("社区").strip("，, ")
+    address_key = build_name_key(text)
+    for community in communities:
+        for name in sorted(
+            {community.name, community.name.removesuffix("社区"), community.name.removesuffix("村")}, key=len
+        )[::-1]:
+            name_key = build_name_key(name)
+            if len(name_key) > 1 and name_key in address_key:
+                return community, address_key.replace(name_key, "", 1).removeprefix("社区").strip("，, ")
     return None
 
 
@@ -73,18 +83,20 @@ def resolve_location(
     accepted, because doors are not public.
     """
     if address_id:
-        rows = gate.filter_visible(Place.objects.filter(path=address_id.strip("/")[:119] + "/"), ANONYMOUS, "read")
-        found = rows.first()
-        if found is not None:
-            return found, LocationMatch.PLACE
-    known = list(list_communities())
-    home = _find_place_containing_point(point, known) if point else None
+        places = gate.filter_visible(Place.objects.filter(path=address_id.strip("/")[:119] + "/"), ANONYMOUS, "read")
+        place = places.first()
+        if place is not None:
+            return place, LocationMatch.PLACE
+
+    communities = list(list_communities())
+    community = _find_place_containing_point(point, communities) if point else None
     rest = address
-    named = _find_named_community(address, known) if address else None
-    if named is not None and home in {None, named[0]}:
-        home, rest = named
-    if home is not None:
-        return (find_place_by_address(home.path, rest) if rest else None) or home, LocationMatch.PLACE
+    named = _find_named_community(address, communities) if address else None
+    if named is not None and community in {None, named[0]}:
+        community, rest = named
+
+    if community is not None:
+        return (find_place_by_address(community.path, rest) if rest else None) or community, LocationMatch.PLACE
     if point is not None:
         return street, LocationMatch.PLACE if _find_place_containing_point(point, [street]) else LocationMatch.OUTSIDE
     return street, LocationMatch.UNKNOWN

@@ -68,11 +68,16 @@ def match_matter_flag(flag: str, viewer: Viewer, now: datetime) -> Q:
     if flag == "mine":
         return Q(Exists(entries.filter(actor=viewer.ref, verb__in=("opened", "asked"))))
     if flag == "was_late":
-        answered = Round.objects.filter(matter=OuterRef("pk"), answered_at__gte=F("answer_due"))
-        delivered = Commitment.with_unpromised.filter(matter=OuterRef("pk"), delivered_at__date__gt=F("due_on"))
+        answered_late = Round.objects.filter(matter=OuterRef("pk"), answered_at__gte=F("answer_due"))
+        delivered_late = Commitment.with_unpromised.filter(matter=OuterRef("pk"), delivered_at__date__gt=F("due_on"))
         corrected_when_late = Q(verb=MATTER_CORRECTED, payload__contains='"missed":')
-        told = entries.filter(Q(verb__in=("late_told", "missed")) | corrected_when_late)
-        return build_state_condition("late", now) | Q(Exists(answered)) | Q(Exists(delivered)) | Q(Exists(told))
+        late_entries = entries.filter(Q(verb__in=("late_told", "missed")) | corrected_when_late)
+        return (
+            build_state_condition("late", now)
+            | Q(Exists(answered_late))
+            | Q(Exists(delivered_late))
+            | Q(Exists(late_entries))
+        )
     return match_matter_state(flag, now)
 
 
@@ -87,12 +92,15 @@ def match_matters_completed_between(first: date | None, last: date | None) -> Q:
     """Return the condition that the last work of some round was delivered between two dates (办结)."""
     same_round = Commitment.with_unpromised.filter(matter=OuterRef("matter"), round=OuterRef("round"))
     later = same_round.filter(Q(delivered_at=None, dropped_at=None) | Q(delivered_at__gt=OuterRef("delivered_at")))
-    rows = Commitment.with_unpromised.filter(~Exists(later), matter=OuterRef("pk"), delivered_at__isnull=False)
+    last_deliveries = Commitment.with_unpromised.filter(
+        ~Exists(later), matter=OuterRef("pk"), delivered_at__isnull=False
+    )
+
     if first:
-        rows = rows.filter(delivered_at__date__gte=first)
+        last_deliveries = last_deliveries.filter(delivered_at__date__gte=first)
     if last:
-        rows = rows.filter(delivered_at__date__lte=last)
-    return Q(Exists(rows))
+        last_deliveries = last_deliveries.filter(delivered_at__date__lte=last)
+    return Q(Exists(last_deliveries))
 
 
 def count_matters_by_unit(
@@ -100,13 +108,14 @@ def count_matters_by_unit(
 ) -> list[tuple[object, ...]]:
     """Count matters by responsible unit, most first: uuid, name, English name, a count per opening-date range."""
     counts = {
-        f"span_{n}": Count(
+        f"span_{index}": Count(
             "pk",
             filter=(Q(opened_at__gte=start_of_day(first)) if first else Q())
             & (Q(opened_at__lt=end_of_day(last)) if last else Q()),
         )
-        for n, (first, last) in enumerate(spans)
+        for index, (first, last) in enumerate(spans)
     }
+
     grouped = (
         rows.order_by().values("holder__uuid", "holder__name", "holder__name_en").annotate(n=Count("pk"), **counts)
     )
@@ -119,10 +128,11 @@ def count_matters_by_week(rows: QuerySet[Matter], weeks: int, now: datetime) -> 
     """Count the matters opened in each of the last full weeks, oldest first."""
     today = to_local_date(now)
     mondays = [
-        start_of_day(date.fromordinal(today.toordinal() - today.weekday() - 7 * n)) for n in range(weeks, -1, -1)
+        start_of_day(date.fromordinal(today.toordinal() - today.weekday() - 7 * week)) for week in range(weeks, -1, -1)
     ]
+
     counts = {
-        f"week_{n}": Count("pk", filter=Q(opened_at__gte=mondays[n], opened_at__lt=mondays[n + 1]))
-        for n in range(weeks)
+        f"week_{week}": Count("pk", filter=Q(opened_at__gte=mondays[week], opened_at__lt=mondays[week + 1]))
+        for week in range(weeks)
     }
     return list(rows.filter(opened_at__gte=mondays[0]).aggregate(**counts).values())

@@ -99,25 +99,26 @@ def search_matters(rows: QuerySet[Matter], text: str) -> QuerySet[Matter]:
     words = text.split()
     for number in filter(REGISTER_NUMBER_START.match, words):
         rows = rows.filter(thread__number__icontains=number)
-    said = " ".join(word for word in words if not REGISTER_NUMBER_START.match(word))
-    return search_index.filter_by_search(rows, search.MATTER, said) if said else rows
+    search_text = " ".join(word for word in words if not REGISTER_NUMBER_START.match(word))
+    return search_index.filter_by_search(rows, search.MATTER, search_text) if search_text else rows
 
 
 def list_visible_matters(viewer: Viewer, filters: MatterFilters, *, now: datetime) -> QuerySet[Matter]:
     """Return the filtered matters that the viewer may see: running ones by deadline, otherwise newest first."""
-    rows = gate.filter_visible(Matter.objects.exclude(phase=Phase.MERGED), viewer, "list").filter(
+    matters = gate.filter_visible(Matter.objects.exclude(phase=Phase.MERGED), viewer, "list").filter(
         build_state_condition(filters.state, now)
     )
     if filters.place_path:
-        rows = rows.filter(place_path__below=filters.place_path)
+        matters = matters.filter(place_path__below=filters.place_path)
     if filters.category:
-        rows = rows.filter(category=filters.category)
+        matters = matters.filter(category=filters.category)
     if filters.holder:
-        rows = rows.filter(holder__uuid=filters.holder)
-    rows = search_matters(rows, filters.words)
-    soonest = filters.state in {"running", "late", "week", "returned"}
-    order = F("due_at").asc(nulls_last=True) if soonest else F("opened_at").desc()
-    return rows.select_related("thread", "holder", "place").order_by(order, "-pk")
+        matters = matters.filter(holder__uuid=filters.holder)
+    matters = search_matters(matters, filters.words)
+
+    by_deadline = filters.state in {"running", "late", "week", "returned"}
+    order = F("due_at").asc(nulls_last=True) if by_deadline else F("opened_at").desc()
+    return matters.select_related("thread", "holder", "place").order_by(order, "-pk")
 
 
 def compute_deadline_nearness(matter: Matter, *, now: datetime) -> DeadlineNearness:
@@ -171,22 +172,22 @@ def to_last_second(end: datetime | None) -> datetime | None:
 
 def build_matter_rows(rows: Iterable[tuple[Any, ...]], *, now: datetime) -> list[MatterRow]:
     """Build list rows from tuples of the `ROW_FIELDS` fields."""
-    found = []
-    for *shown, start, end, holder, english, path in rows:
+    matter_rows = []
+    for *shown, start, end, holder, holder_en, path in rows:
         nearness = deadlines.classify_deadline(end, start=start, now=now)
-        how_far = status_labels.get_public_status(*shown[2:4])
-        found.append(
+        status = status_labels.get_public_status(*shown[2:4])
+        matter_rows.append(
             MatterRow._make(
-                (*shown, choose_localized_name(holder, english), nearness, to_last_second(end), how_far, path)
+                (*shown, choose_localized_name(holder, holder_en), nearness, to_last_second(end), status, path)
             )
         )
-    return found
+    return matter_rows
 
 
 def load_matter_rows(matters: QuerySet[Matter] | Page[Matter], *, now: datetime) -> list[MatterRow]:
     """Return a queryset or page of matters as list rows, reading only the fields that lists show."""
-    rows = cast("QuerySet[Matter]", matters.object_list) if isinstance(matters, Page) else matters
-    return build_matter_rows(rows.values_list(*ROW_FIELDS), now=now)
+    queryset = cast("QuerySet[Matter]", matters.object_list) if isinstance(matters, Page) else matters
+    return build_matter_rows(queryset.values_list(*ROW_FIELDS), now=now)
 
 
 @cache
@@ -244,8 +245,12 @@ class MatterPage:
     @property
     def to_judge(self) -> list[HistoryLine]:
         """Return the commitments, deliveries and explanations since the matter was last opened or reopened."""
-        since = max((told.seq for told in self.story if told.verb == "reopened"), default=0)
-        return [told for told in self.story if told.seq > since and told.verb in {"promised", "delivered", "explained"}]
+        reopened_seq = max((line.seq for line in self.story if line.verb == "reopened"), default=0)
+        return [
+            line
+            for line in self.story
+            if line.seq > reopened_seq and line.verb in {"promised", "delivered", "explained"}
+        ]
 
 
 WORDS_COLUMNS = ("words__text", "words__shredded_at")
@@ -253,21 +258,21 @@ WORDS_COLUMNS = ("words__text", "words__shredded_at")
 
 def list_linked_voices(matter: Matter) -> list[Voice]:
     """Return a matter's first fifty voices, each annotated with its link's `judges` and `same_as`."""
-    rows = Voice.objects.filter(links__matter=matter, links__undone_at__isnull=True)
-    rows = rows.annotate(judges=F("links__judges"), same_as=F("links__same_as"))
+    voices = Voice.objects.filter(links__matter=matter, links__undone_at__isnull=True)
+    voices = voices.annotate(judges=F("links__judges"), same_as=F("links__same_as"))
     related = ("thread", "words", "speaker", "speaker_group", "spoken_by", "place", "spot")
-    return list(rows.select_related(*related).order_by("pk")[:MAX_VOICES_SHOWN])
+    return list(voices.select_related(*related).order_by("pk")[:MAX_VOICES_SHOWN])
 
 
 def list_merged_threads(matter: Matter, voices: Sequence[Voice]) -> list[Thread]:
     """Return the threads of the matters merged into this one; each bears the number of one of these voices."""
-    return [row.thread for row in voices if row.thread.kind == "matter" and row.thread_id != matter.thread_id]
+    return [voice.thread for voice in voices if voice.thread.kind == "matter" and voice.thread_id != matter.thread_id]
 
 
 def _load_public_voices(matter: int) -> QuerySet[Voice]:
-    rows = Voice.objects.filter(links__matter=matter, links__undone_at__isnull=True, words_public=True)
+    voices = Voice.objects.filter(links__matter=matter, links__undone_at__isnull=True, words_public=True)
     return (
-        rows.select_related("words")
+        voices.select_related("words")
         .only("heard_at", "state", "words_public", *WORDS_COLUMNS)
         .order_by("pk")[:MAX_VOICES_SHOWN]
     )
@@ -275,22 +280,23 @@ def _load_public_voices(matter: int) -> QuerySet[Voice]:
 
 def list_matter_commitments(matter: Matter) -> list[Commitment]:
     """Return a matter's commitments, oldest first, cached on the instance for a page and its forms."""
-    known = vars(matter)
-    if "promised" not in known:
-        known["promised"] = list(
+    attributes = vars(matter)
+    if "promised" not in attributes:
+        attributes["promised"] = list(
             Commitment.objects.filter(matter=matter).select_related("owner").order_by("round", "promised_at")
         )
-    return list(known["promised"])
+    return list(attributes["promised"])
 
 
 def build_matter_page(matter: Matter, *, now: datetime, voices: Sequence[Voice] | None = None) -> MatterPage:
     """Build the data for a matter's public page; already loaded `voices` are used unless they may be truncated."""
-    heard = _load_public_voices(matter.pk) if voices is None or len(voices) == MAX_VOICES_SHOWN else voices
+    quotable = _load_public_voices(matter.pk) if voices is None or len(voices) == MAX_VOICES_SHOWN else voices
     quotes = [
         PublicQuote(voice.words.text, voice.heard_at)
-        for voice in heard
+        for voice in quotable
         if voice.words_public and voice.words.shredded_at is None and voice.state not in Voice.GONE
     ][:5]
+
     lines = build_thread_history(matter.thread)
     return MatterPage(
         matter=matter,
@@ -316,13 +322,14 @@ def count_matters_by_state(within: Q, *names: str, now: datetime) -> dict[str, i
     Unfinished matters are few and found by phase; closed ones grow without bound and are counted separately.
     """
     running = tuple(name for name in names if name != "solved")
-    rows = Matter.objects.filter(within, phase__in=[*LIVE, *JUDGING])
-    found = rows.aggregate(**{name: Count("pk", filter=build_state_condition(name, now)) for name in running})
+    unfinished = Matter.objects.filter(within, phase__in=[*LIVE, *JUDGING])
+    counts = unfinished.aggregate(**{name: Count("pk", filter=build_state_condition(name, now)) for name in running})
+
     if {"solved", "unsolved"} & {*names}:
-        ended = count_closed_matters_by_outcome(within)
-        solved = ended.pop(Outcome.SOLVED, 0)
-        found |= {"solved": solved, "unsolved": found.get("unsolved", 0) + sum(ended.values())}
-    return {name: found[name] for name in names}
+        closed = count_closed_matters_by_outcome(within)
+        solved = closed.pop(Outcome.SOLVED, 0)
+        counts |= {"solved": solved, "unsolved": counts.get("unsolved", 0) + sum(closed.values())}
+    return {name: counts[name] for name in names}
 
 
 def can_report_recurrence(matter: Matter, *, now: datetime) -> bool:

@@ -1,4 +1,4 @@
-"""The cards of 我反映的事. They hold only what is public and her own verdict: the phone may be the whole family's."""
+"""The cards of 我反映的事. They hold only public facts and the speaker's verdict: a family may share the phone."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from mulin.core.records.models import Attachment, Entry
 from mulin.core.records.writing import group_entries_by_thread
 
 MAX_REPORTS = 60
-MAX_QUESTIONS = 5  # each costs queries of its own; the next ones appear as she answers
+MAX_QUESTIONS = 5  # each costs queries of its own; the next ones appear as these are answered
 
 
 @dataclass(frozen=True)
@@ -36,13 +36,14 @@ class FreshEvaluation:
 
     @property
     def effect(self) -> str:
-        """Tell her what her answer did to the matter."""
+        """Tell the speaker what the evaluation did to the matter."""
         matter = self.evaluation.matter
         solved = self.evaluation.solved
         if matter.round > self.evaluation.round:
             if solved:
                 return _("确认解决的反映人未过半，现由%(holder)s继续办理。") % {"holder": matter.holder.title}
             return _("已反馈给社区，现由%(holder)s继续办理。") % {"holder": matter.holder.title}
+
         if matter.phase in JUDGING:
             return _("已收到您的评价，谢谢。正在等待其他反映人评价。")
         if matter.outcome == Outcome.EXPLAINED:
@@ -56,7 +57,7 @@ class FreshEvaluation:
 
 @dataclass
 class OwnReport:
-    """One card: a report, its matter, her latest evaluation and, if she is asked for one, what the unit did."""
+    """One card: a report, its matter, the speaker's latest evaluation and, if one is due, what the unit did."""
 
     voice: Voice
     matter: Matter | None
@@ -137,7 +138,11 @@ def _keep_fresh_evaluations(evaluations: dict[int, Evaluation], now: datetime) -
         return {}
 
     entries = Entry.objects.filter(thread__in=[evaluation.matter.thread_id for evaluation in fresh])
-    states = {thread: compute_matter_state_from_entries(lines) for thread, lines in group_entries_by_thread(entries)}
+    states = {
+        thread: compute_matter_state_from_entries(thread_entries)
+        for thread, thread_entries in group_entries_by_thread(entries)
+    }
+
     by_voice = {}
     for evaluation in fresh:
         state = states[evaluation.matter.thread_id]
@@ -147,12 +152,12 @@ def _keep_fresh_evaluations(evaluations: dict[int, Evaluation], now: datetime) -
 
 
 def find_fresh_evaluation(voice: Voice, *, now: datetime) -> FreshEvaluation | None:
-    """Return the evaluation that a report's author has just given herself, or None."""
+    """Return the evaluation that a report's author has just given in person, or None."""
     return _keep_fresh_evaluations(_map_voices_to_latest_evaluations([voice]), now).get(voice.pk)
 
 
 def _may_await_evaluation(report: OwnReport, now: datetime) -> bool:
-    """Return whether it is worth finding out if she is asked; who was told late is asked after the closure too."""
+    """Return whether the speaker may be due to evaluate; one who was told late still is after the closure."""
     matter = report.matter
     if matter is None or (report.evaluation and report.evaluation.round == matter.round):
         return False
@@ -179,10 +184,11 @@ def list_own_voices(viewer: Viewer) -> list[Voice]:
     """Return the latest active reports of a viewer's card and receipts."""
     if not (viewer.slips or viewer.person):
         return []
-    own = Q(thread__number__in=viewer.slips)
+
+    is_own = Q(thread__number__in=viewer.slips)
     if viewer.person:
-        own |= Q(speaker__in=Person.objects.filter(uuid=viewer.person))
-    voices = Voice.objects.filter(own).exclude(state__in=Voice.GONE).select_related("thread", "speaker")
+        is_own |= Q(speaker__in=Person.objects.filter(uuid=viewer.person))
+    voices = Voice.objects.filter(is_own).exclude(state__in=Voice.GONE).select_related("thread", "speaker")
     return list(voices.order_by("-recorded_at", "-pk")[:MAX_REPORTS])
 
 
@@ -194,6 +200,7 @@ def build_public_report(voice: Voice, *, now: datetime) -> OwnReport:
 def _build_plain_reports(voices: Sequence[Voice], now: datetime) -> list[OwnReport]:
     links = VoiceLink.objects.filter(voice__in=voices, undone_at=None).order_by("-matter_id")
     matters = {link.voice_id: link.matter for link in links.select_related("matter__thread", "matter__holder")}
+
     reports = []
     for voice in voices:
         matter = matters.get(voice.pk)
@@ -203,9 +210,10 @@ def _build_plain_reports(voices: Sequence[Voice], now: datetime) -> list[OwnRepo
 
 
 def build_own_reports(voices: Sequence[Voice], *, now: datetime) -> list[OwnReport]:
-    """Build the cards of a resident's reports: those that want her answer or have just had it, then the rest."""
+    """Build the cards of a resident's reports: those that await an evaluation or have just had one, then the rest."""
     if not voices:
         return []
+
     reports = _build_plain_reports(voices, now)
     evaluations = _map_voices_to_latest_evaluations(voices)
     fresh = _keep_fresh_evaluations(evaluations, now)

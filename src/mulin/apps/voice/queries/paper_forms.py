@@ -27,32 +27,32 @@ def parse_paper_form_code(text: str) -> str:
     """Return the normalised form code from typed text or a QR code's URL, or "" if there is none."""
     if "/" in text:
         text = urlsplit(text.strip()).path.strip("/").rpartition("/")[2]
-    signs = canon.normalize_typed_code(text)
-    return f"{signs[:4]}-{signs[4:]}" if len(signs) == CODE_LENGTH else ""
+    code = canon.normalize_typed_code(text)
+    return f"{code[:4]}-{code[4:]}" if len(code) == CODE_LENGTH else ""
 
 
 def get_paper_form_by_code(text: str, viewer: Viewer) -> Sheet:
     """Return the paper form with a typed or scanned code, or raise a refusal."""
-    rows = gate.filter_visible(Sheet.objects.select_related("place", "voice__thread"), viewer, "type")
-    found = rows.filter(code=parse_paper_form_code(text)).first()
-    if found is None:
+    sheets = gate.filter_visible(Sheet.objects.select_related("place", "voice__thread"), viewer, "type")
+    sheet = sheets.filter(code=parse_paper_form_code(text)).first()
+    if sheet is None:
         raise Refusal(_("未找到该表格，请核对二维码下方的 8 位编号。通用空白表只有 ML 开头的编号，无法查找。"))
-    return found
+    return sheet
 
 
 def count_printed_paper_forms(viewer: Viewer) -> list[dict[str, Any]]:
     """Count the paper forms printed and typed back in, per form type and community."""
-    rows = gate.filter_visible(Sheet.objects.all(), viewer, "list").values("place", "form")
-    counted = rows.annotate(printed=Count("pk"), back=Count("pk", filter=Q(typed_at__isnull=False)))
-    found = list(counted.order_by("place__name", "place", "form")[:MAX_SUMMARY_ROWS])
-    places = Place.objects.in_bulk([row["place"] for row in found])
-    return [{**row, "name": Sheet.Form(row["form"]).label, "where": places[row["place"]].title} for row in found]
+    sheets = gate.filter_visible(Sheet.objects.all(), viewer, "list").values("place", "form")
+    counted = sheets.annotate(printed=Count("pk"), back=Count("pk", filter=Q(typed_at__isnull=False)))
+    rows = list(counted.order_by("place__name", "place", "form")[:MAX_SUMMARY_ROWS])
+    places = Place.objects.in_bulk([row["place"] for row in rows])
+    return [{**row, "name": Sheet.Form(row["form"]).label, "where": places[row["place"]].title} for row in rows]
 
 
 def list_recently_typed_paper_forms(viewer: Viewer) -> QuerySet[Sheet]:
     """Return the paper forms that the viewer typed in, latest first."""
-    rows = gate.filter_visible(Sheet.objects.filter(typed_by=viewer.ref), viewer, "list")
-    return rows.order_by("-typed_at", "-pk")
+    sheets = gate.filter_visible(Sheet.objects.filter(typed_by=viewer.ref), viewer, "list")
+    return sheets.order_by("-typed_at", "-pk")
 
 
 def _is_place_below_community_level(voice: Voice) -> bool:
@@ -74,23 +74,24 @@ def get_receipt_subject_lines(voices: Sequence[Voice]) -> dict[int, str]:
     """
     links = VoiceLink.objects.filter(voice__in=voices, undone_at=None).order_by("pk")
     titles = dict(links.values_list("voice", "matter__title"))
-    found = {}
+
+    subjects = {}
     for voice in voices:
         title = None if voice.confidential else titles.get(voice.pk)
-        found[voice.pk] = (
+        subjects[voice.pk] = (
             title if title and not is_text_quoted_from_speaker(title, voice.words.text) else voice.get_kind_display()
         )
-    return found
+    return subjects
 
 
 def sort_receipts_for_delivery(numbers: Iterable[str], *, named_only: bool) -> list[str]:
     """Sort voice numbers in walking order: door by door in each community, then written addresses, then others."""
-    rows = Voice.objects.filter(thread__number__in=list(numbers)).select_related("thread")
+    voices = Voice.objects.filter(thread__number__in=list(numbers)).select_related("thread")
     if named_only:
-        rows = rows.exclude(speaker=None, speaker_group=None, speaker_name="")
+        voices = voices.exclude(speaker=None, speaker_group=None, speaker_name="")
 
     def build_walking_order_key(voice: Voice) -> tuple[int, list[str], int]:
         rank = 0 if _is_place_below_community_level(voice) else 1 if voice.address else 2
         return rank, build_natural_sort_key(voice.place_path + (voice.address if rank else "")), voice.pk
 
-    return [voice.thread.number for voice in sorted(rows, key=build_walking_order_key)]
+    return [voice.thread.number for voice in sorted(voices, key=build_walking_order_key)]

@@ -43,16 +43,16 @@ def list_staff_with_permission(voice: Voice, verb: str, today: date) -> dict[str
 
 def list_petitions_viewer_handles(viewer: Viewer) -> QuerySet[Petition]:
     """Return the petitions that the viewer handles, nearest deadline first."""
-    rows = gate.filter_visible(Petition.objects.select_related("voice__thread"), viewer, "desk")
-    return rows.order_by("voice__state", F("due_on").asc(nulls_last=True), "-pk")
+    petitions = gate.filter_visible(Petition.objects.select_related("voice__thread"), viewer, "desk")
+    return petitions.order_by("voice__state", F("due_on").asc(nulls_last=True), "-pk")
 
 
 def list_sealed_letter_texts(lines: Sequence[EntryData]) -> QuerySet[Sealed]:
     """Return the sealed texts of the petition letters and hotline replies among these entries."""
     written = (
-        line for line in lines if line.verb in rules.LETTERS or (line.verb == TICKET_REPLY_SAVED and line.payload)
+        entry for entry in lines if entry.verb in rules.LETTERS or (entry.verb == TICKET_REPLY_SAVED and entry.payload)
     )
-    return Sealed.objects.filter(uuid__in=[line.payload["text"]["sealed"] for line in written])
+    return Sealed.objects.filter(uuid__in=[entry.payload["text"]["sealed"] for entry in written])
 
 
 @dataclass
@@ -69,12 +69,13 @@ class PetitionLetter:
     late: int = 0
 
 
-def _build_letter_paragraphs(line: EntryData, text: str, state: rules.PetitionState) -> list[str]:
-    facts = line.payload | {
+def _build_letter_paragraphs(entry: EntryData, text: str, state: rules.PetitionState) -> list[str]:
+    facts = entry.payload | {
         "day": format_short_date(state.answer_by or state.since, date.min),
         "review": rules.REVIEW_DAYS,
     }
-    before, after = {
+
+    opening, closing = {
         rules.ACCEPTED: (_("您提出的信访事项，本机关已受理。"), _("本机关将在%(day)s前办结，并书面答复您。")),
         rules.DECLINED: (_("您提出的信访事项，本机关不予受理，理由如下："), _("请您向%(authority)s提出。")),
         rules.EXTENDED: (
@@ -89,26 +90,32 @@ def _build_letter_paragraphs(line: EntryData, text: str, state: rules.PetitionSt
                 "向复查机关的上一级机关请求复核（《信访工作条例》第 35、36 条）。"
             ),
         ),
-    }[line.verb]
-    return [before, *filter(str.strip, text.splitlines()), after % facts]
+    }[entry.verb]
+    return [opening, *filter(str.strip, text.splitlines()), closing % facts]
 
 
 def build_petition_letters(lines: Sequence[EntryData]) -> list[PetitionLetter]:
     """Rebuild a petition's letters from its entries, as they were issued, oldest first."""
-    gone = _("（此内容已删除。）")
-    texts = {str(row.uuid): gone if row.shredded_at else row.text for row in list_sealed_letter_texts(lines)}
-    found: list[PetitionLetter] = []
-    for count, line in enumerate(lines, 1):
-        if line.verb in rules.LETTERS:
+    erased_text = _("（此内容已删除。）")
+    texts = {
+        str(sealed.uuid): erased_text if sealed.shredded_at else sealed.text
+        for sealed in list_sealed_letter_texts(lines)
+    }
+
+    letters: list[PetitionLetter] = []
+    for count, entry in enumerate(lines, 1):
+        if entry.verb in rules.LETTERS:
             state = rules.compute_petition_state_from_entries(lines[:count])
-            said = _build_letter_paragraphs(line, texts[line.payload["text"]["sealed"]], state)
-            found.append(
-                PetitionLetter(str(rules.LETTERS[line.verb]), line.payload["sender"], state.since, said, state.due_on)
+            paragraphs = _build_letter_paragraphs(entry, texts[entry.payload["text"]["sealed"]], state)
+            letters.append(
+                PetitionLetter(
+                    str(rules.LETTERS[entry.verb]), entry.payload["sender"], state.since, paragraphs, state.due_on
+                )
             )
-        elif line.verb == rules.SERVED:
-            last = found[-1]
-            day = date.fromisoformat(line.payload["on"])
-            last.served_on = day
-            last.way = str(rules.SERVICE_METHODS[line.payload["way"]])
-            last.late = max(0, (day - (last.due_on or day)).days)
-    return found
+        elif entry.verb == rules.SERVED:
+            letter = letters[-1]
+            day = date.fromisoformat(entry.payload["on"])
+            letter.served_on = day
+            letter.way = str(rules.SERVICE_METHODS[entry.payload["way"]])
+            letter.late = max(0, (day - (letter.due_on or day)).days)
+    return letters

@@ -25,9 +25,9 @@ def propose_category(voice: Voice, suggested: Sequence[CategorySuggestion]) -> t
     if urgent in current:
         return urgent, _("已按紧急情况的类型选择，请核对。")
 
-    given = voice.posted.service_code if hasattr(voice, "posted") else voice.category
-    if given in current:
-        return given, _("该类别由热线提供，请核对。")
+    given_category = voice.posted.service_code if hasattr(voice, "posted") else voice.category
+    if given_category in current:
+        return given_category, _("该类别由热线提供，请核对。")
 
     has_ground = bool(suggested) and (suggested[0].sure or bool(suggested[0].words))
     return (suggested[0].code if has_ground else ""), ""

@@ -33,7 +33,7 @@ def format_local_timestamp(at: datetime | None) -> str | None:
 
 def map_communities_by_path() -> dict[str, Place]:
     """Return the sub-district and its communities by place path."""
-    return {row.path: row for row in (find_subdistrict(), *list_communities()) if row is not None}
+    return {place.path: place for place in (find_subdistrict(), *list_communities()) if place is not None}
 
 
 def _get_public_state(matter: Matter) -> str:
@@ -47,8 +47,8 @@ def serialize_matter(matter: Matter, near: dict[str, Place]) -> dict[str, Any]:
 
     The location is given only down to the community: a door or building could identify the speaker.
     """
-    home = get_community_path(matter.place_path)
-    place = near.get(home)
+    community_path = get_community_path(matter.place_path)
+    place = near.get(community_path)
     holder = matter.holder
     return {
         "number": matter.thread.number,
@@ -56,7 +56,7 @@ def serialize_matter(matter: Matter, near: dict[str, Place]) -> dict[str, Any]:
         "description": matter.description,
         "category": matter.category,
         "category_name": category_queries.get_category_name(matter.category),
-        "place": home,
+        "place": community_path,
         "place_name": place.name if place else "",
         "place_name_en": place.name_en if place else "",
         "state": _get_public_state(matter),
@@ -86,9 +86,9 @@ COLUMNS = (
 
 def serialize_matters(rows: QuerySet[Matter]) -> Iterator[dict[str, Any]]:
     """Yield the public data of each matter, reading in chunks: two queries and bounded memory for any number."""
-    near = map_communities_by_path()
+    communities = map_communities_by_path()
     for matter in rows.iterator(chunk_size=CHUNK):
-        yield serialize_matter(matter, near)
+        yield serialize_matter(matter, communities)
 
 
 def iter_matter_table_rows(rows: Iterable[dict[str, Any]]) -> Iterator[tuple[object, ...]]:

@@ -42,9 +42,11 @@ def _build_unit_work_progress_step(matter: Matter, phase: Phase) -> PublicStep:
         return PublicStep(_("已列入计划"), _("%(day)s 前完成下一步") % {"day": format_deadline(matter.due_at)}, "now")
     if phase is Phase.EXPLAINED or matter.outcome == Outcome.EXPLAINED:
         return PublicStep(_("无法办理"), _("已说明原因"), "done")
+
     note = _("最迟 %(day)s") % {"day": format_deadline(matter.due_at)} if matter.due_at else ""
     if matter.proposal:
         note += _("；有一项申请延到 %(day)s，社区还没同意") % {"day": format_short_date(matter.proposal)}
+
     if phase in {Phase.DONE, Phase.CLOSED}:
         return PublicStep(_("已办结"), "", "done")
     if phase in {Phase.ACCEPTED, Phase.PROMISED}:
@@ -71,10 +73,10 @@ def _build_evaluation_progress_step(matter: Matter, phase: Phase) -> PublicStep:
 
 def build_public_progress_steps(matter: Matter, lines: Sequence[HistoryLine] = ()) -> list[PublicStep]:
     """Build a matter's four public progress steps; its history `lines` give the date it was first reported."""
-    heard = next((line.heard_at for line in lines if line.heard_at), matter.opened_at)
+    heard_at = next((line.heard_at for line in lines if line.heard_at), matter.opened_at)
     phase = Phase(matter.phase)
     return [
-        PublicStep(_("已反映"), format_short_date(to_local_date(heard)), "done"),
+        PublicStep(_("已反映"), format_short_date(to_local_date(heard_at)), "done"),
         _build_assignment_progress_step(matter, phase),
         _build_unit_work_progress_step(matter, phase),
         _build_evaluation_progress_step(matter, phase),

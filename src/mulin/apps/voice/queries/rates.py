@@ -49,36 +49,37 @@ class RateSet(NamedTuple):
 
 
 def get_minimum_sample_size(day: date) -> int:
-    """Return the smallest number of cases for which a percentage is shown on a day."""
-    rows: list[tuple[date, int]] | None = cache.get(KEY)
-    if rows is None:
-        rows = list(RateRule.objects.order_by("starts_on").values_list("starts_on", "least"))
-        cache.set(KEY, rows, SECONDS)
-    return next((least for start, least in reversed(rows) if start <= day), MIN_SAMPLE_SIZE)
+    """Return the smallest number of rounds for which a percentage is shown on a day."""
+    minimums: list[tuple[date, int]] | None = cache.get(KEY)
+    if minimums is None:
+        minimums = list(RateRule.objects.order_by("starts_on").values_list("starts_on", "least"))
+        cache.set(KEY, minimums, SECONDS)
+    return next((least for start, least in reversed(minimums) if start <= day), MIN_SAMPLE_SIZE)
 
 
-def _filter_matter_rounds_for_rates(narrow: RateScope, column: str) -> QuerySet[Round]:
-    rows = Round.objects.filter(**{f"{column}__in": narrow.months})
-    if narrow.until:
-        rows = rows.exclude(result=RoundResult.MERGED, ended_at__lt=narrow.until)
-        rows = rows.annotate(
-            stood=as_of.select_past_round_result(narrow.until),
-            rated_then=as_of.select_past_rating_count(narrow.until, pleased=False),
-            pleased_then=as_of.select_past_rating_count(narrow.until, pleased=True),
+def _filter_matter_rounds_for_rates(scope: RateScope, column: str) -> QuerySet[Round]:
+    rounds = Round.objects.filter(**{f"{column}__in": scope.months})
+    if scope.until:
+        rounds = rounds.exclude(result=RoundResult.MERGED, ended_at__lt=scope.until)
+        rounds = rounds.annotate(
+            stood=as_of.select_past_round_result(scope.until),
+            rated_then=as_of.select_past_rating_count(scope.until, pleased=False),
+            pleased_then=as_of.select_past_rating_count(scope.until, pleased=True),
         )
     else:
-        rows = rows.exclude(result=RoundResult.MERGED)
-    if narrow.place:
-        rows = rows.filter(place_path__below=narrow.place)
-    if narrow.unit:
-        rows = rows.filter(unit__uuid=narrow.unit)
-    if narrow.category:
-        rows = rows.filter(matter__category=narrow.category)
-    return rows.order_by()
+        rounds = rounds.exclude(result=RoundResult.MERGED)
+
+    if scope.place:
+        rounds = rounds.filter(place_path__below=scope.place)
+    if scope.unit:
+        rounds = rounds.filter(unit__uuid=scope.unit)
+    if scope.category:
+        rounds = rounds.filter(matter__category=scope.category)
+    return rounds.order_by()
 
 
-def _get_month_field_for_rate(which: RateKind) -> str:
-    return "due_month" if which is RateKind.ANSWERED else "end_month"
+def _get_month_field_for_rate(kind: RateKind) -> str:
+    return "due_month" if kind is RateKind.ANSWERED else "end_month"
 
 
 def build_rate_conditions(which: RateKind, now: datetime, until: datetime | None = None) -> dict[str, Q]:
@@ -86,18 +87,30 @@ def build_rate_conditions(which: RateKind, now: datetime, until: datetime | None
 
     With `until` they describe that past moment, and the rows must come from `_filter_matter_rounds_for_rates`.
     """
-    result = "stood" if until else "result"
+    result_field = "stood" if until else "result"
     if which is RateKind.ANSWERED:
-        nothing = Q(answered_at__isnull=True) | Q(answered_at__gte=until) if until else Q(answered_at__isnull=True)
-        over = Q(answered_at__isnull=False) | Q(answer_due__lte=until or now)
+        unanswered = Q(answered_at__isnull=True) | Q(answered_at__gte=until) if until else Q(answered_at__isnull=True)
+        answered_or_due = Q(answered_at__isnull=False) | Q(answer_due__lte=until or now)
         good = Q(answered_at__lt=F("answer_due"))
-        silent = nothing & Q(answer_due__lte=until or now)
-        return {"all": over, "good": good, "silent": silent, "rest": Q(answered_at__gte=F("answer_due")) | silent}
+        silent = unanswered & Q(answer_due__lte=until or now)
+        return {
+            "all": answered_or_due,
+            "good": good,
+            "silent": silent,
+            "rest": Q(answered_at__gte=F("answer_due")) | silent,
+        }
+
     if which is RateKind.SOLVED:
-        judged = Q((f"{result}__in", [*map(str, JUDGED)]))
-        good = Q((result, str(RoundResult.SOLVED)))
-        return {"all": judged, "good": good, "rest": judged & ~good, "silent": Q((result, str(RoundResult.UNJUDGED)))}
-    ended = ~Q((result, str(RoundResult.RUNNING)))
+        judged = Q((f"{result_field}__in", [*map(str, JUDGED)]))
+        good = Q((result_field, str(RoundResult.SOLVED)))
+        return {
+            "all": judged,
+            "good": good,
+            "rest": judged & ~good,
+            "silent": Q((result_field, str(RoundResult.UNJUDGED))),
+        }
+
+    ended = ~Q((result_field, str(RoundResult.RUNNING)))
     # Whoever left the question out is neither satisfied nor dissatisfied.
     rated = F("rated_then") if until else F("judged") - F("unrated")
     pleased = F("pleased_then") if until else F("pleased")
@@ -113,31 +126,31 @@ def build_rate_conditions(which: RateKind, now: datetime, until: datetime | None
 
 def list_rounds_counted_in_rate(which: RateKind, part: str, narrow: RateScope, *, now: datetime) -> QuerySet[Round]:
     """Return exactly the handling rounds of matters that one part of a rate counts, latest first."""
-    found = _filter_matter_rounds_for_rates(narrow, _get_month_field_for_rate(which)).filter(
+    rounds = _filter_matter_rounds_for_rates(narrow, _get_month_field_for_rate(which)).filter(
         build_rate_conditions(which, now, narrow.until)[part]
     )
-    return found.select_related("matter__thread", "unit").order_by(f"-{_get_month_field_for_rate(which)}", "-pk")
+    return rounds.select_related("matter__thread", "unit").order_by(f"-{_get_month_field_for_rate(which)}", "-pk")
 
 
-def _build_count_aggregates(which: RateKind, now: datetime, until: datetime | None = None) -> dict[str, Count]:
-    found = build_rate_conditions(which, now, until)
-    return {f"{which}_{part}": Count("pk", filter=found[part]) for part in COUNTED}
+def _build_count_aggregates(kind: RateKind, now: datetime, until: datetime | None = None) -> dict[str, Count]:
+    conditions = build_rate_conditions(kind, now, until)
+    return {f"{kind}_{part}": Count("pk", filter=conditions[part]) for part in COUNTED}
 
 
-def _build_rate_from_counts(found: dict[str, Any], which: RateKind, least: int) -> Rate:
-    good, counted, silent = (int(found.get(f"{which}_{part}", 0)) for part in ("good", "all", "silent"))
+def _build_rate_from_counts(counts: dict[str, Any], kind: RateKind, least: int) -> Rate:
+    good, counted, silent = (int(counts.get(f"{kind}_{part}", 0)) for part in ("good", "all", "silent"))
     return Rate(good, counted, silent, least)
 
 
 def compute_performance_rates(narrow: RateScope, *, now: datetime, least: int) -> RateSet:
     """Compute the answered, solved and satisfied rates for one scope, in two queries."""
-    found: dict[str, int] = {}
-    for column, which in (("due_month", (RateKind.ANSWERED,)), ("end_month", (RateKind.SOLVED, RateKind.SATISFIED))):
+    totals: dict[str, int] = {}
+    for column, kinds in (("due_month", (RateKind.ANSWERED,)), ("end_month", (RateKind.SOLVED, RateKind.SATISFIED))):
         counts = {
-            name: count for one in which for name, count in _build_count_aggregates(one, now, narrow.until).items()
+            name: count for kind in kinds for name, count in _build_count_aggregates(kind, now, narrow.until).items()
         }
-        found |= _filter_matter_rounds_for_rates(narrow, column).aggregate(**counts)
-    return RateSet(*(_build_rate_from_counts(found, which, least) for which in RateKind))
+        totals |= _filter_matter_rounds_for_rates(narrow, column).aggregate(**counts)
+    return RateSet(*(_build_rate_from_counts(totals, kind, least) for kind in RateKind))
 
 
 def compute_rates_for_scopes(narrows: Sequence[RateScope], *, now: datetime, least: int) -> list[RateSet]:
@@ -152,25 +165,29 @@ def compute_rates_for_scopes(narrows: Sequence[RateScope], *, now: datetime, lea
         }
         return rounds.values(tag=Value(tag)).annotate(**counts).values_list("tag", "n_good", "n_all", "n_silent")
 
-    asked = [build_count_query(narrow, which, f"{n} {which}") for n, narrow in enumerate(narrows) for which in RateKind]
-    found = {tag: Rate(good, n, silent, least) for tag, good, n, silent in asked[0].union(*asked[1:], all=True)}
-    none = Rate(0, 0, 0, least)
-    return [RateSet(*(found.get(f"{n} {which}", none) for which in RateKind)) for n in range(len(narrows))]
+    queries = [
+        build_count_query(scope, kind, f"{index} {kind}") for index, scope in enumerate(narrows) for kind in RateKind
+    ]
+    rates = {
+        tag: Rate(good, total, silent, least) for tag, good, total, silent in queries[0].union(*queries[1:], all=True)
+    }
+    empty_rate = Rate(0, 0, 0, least)
+    return [RateSet(*(rates.get(f"{index} {kind}", empty_rate) for kind in RateKind)) for index in range(len(narrows))]
 
 
 def compute_rates_of_matter_rounds(rounds: QuerySet[Round], *, now: datetime, least: int) -> RateSet:
     """Compute the answered, solved and satisfied rates of a queryset of rounds, in one query."""
     counts: dict[str, Count] = {}
-    for which in RateKind:
-        counts |= _build_count_aggregates(which, now)
-    found = rounds.order_by().aggregate(**counts)
-    return RateSet(*(_build_rate_from_counts(found, which, least) for which in RateKind))
+    for kind in RateKind:
+        counts |= _build_count_aggregates(kind, now)
+    totals = rounds.order_by().aggregate(**counts)
+    return RateSet(*(_build_rate_from_counts(totals, kind, least) for kind in RateKind))
 
 
 def compute_rates_by_group(by: str, narrow: RateScope, *, now: datetime, least: int) -> dict[Any, RateSet]:
     """Compute the three rates per community path, unit key, category or month, in two queries."""
-    found: dict[Any, dict[str, Any]] = {}
-    for column, counted in (
+    totals: dict[Any, dict[str, Any]] = {}
+    for column, aggregates in (
         ("due_month", _build_count_aggregates(RateKind.ANSWERED, now, narrow.until)),
         (
             "end_month",
@@ -184,10 +201,11 @@ def compute_rates_by_group(by: str, narrow: RateScope, *, now: datetime, least: 
             "category": F("matter__category"),
             "month": F(column),
         }
-        for row in _filter_matter_rounds_for_rates(narrow, column).values(group=keys[by]).annotate(**counted):
-            found.setdefault(row["group"], {}).update(row)
+        for row in _filter_matter_rounds_for_rates(narrow, column).values(group=keys[by]).annotate(**aggregates):
+            totals.setdefault(row["group"], {}).update(row)
+
     return {
-        group: RateSet(*(_build_rate_from_counts(row, which, least) for which in RateKind))
-        for group, row in found.items()
-        if any(row.get(f"{which}_{part}") for which in RateKind for part in ("all", "silent"))
+        group: RateSet(*(_build_rate_from_counts(row, kind, least) for kind in RateKind))
+        for group, row in totals.items()
+        if any(row.get(f"{kind}_{part}") for kind in RateKind for part in ("all", "silent"))
     }

@@ -26,11 +26,11 @@ def select_payload_value(name: str) -> KeyTextTransform:
 
 def _list_unsuperseded_entries(verb: str, ends: Collection[str], until: datetime | None = None) -> QuerySet[Entry]:
     """Return each thread's last entry of a type, unless an entry of one of the `ends` types followed it."""
-    rows = Entry.objects.filter(at__lt=until) if until else Entry.objects.all()
-    later = rows.filter(thread=OuterRef("thread"), seq__gt=OuterRef("seq"), verb__in=sorted({verb, *ends}))
+    entries = Entry.objects.filter(at__lt=until) if until else Entry.objects.all()
+    later = entries.filter(thread=OuterRef("thread"), seq__gt=OuterRef("seq"), verb__in=sorted({verb, *ends}))
     if "settled" in ends:
         later = exclude_undone_verdicts(later)
-    return rows.filter(~Exists(later), verb=verb)
+    return entries.filter(~Exists(later), verb=verb)
 
 
 def list_unanswered_reminders() -> QuerySet[Entry]:

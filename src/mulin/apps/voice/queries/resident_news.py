@@ -19,7 +19,7 @@ ANY_UNIT = "承办单位"
 class ResidentNews(NamedTuple):
     """One step as a resident hears of it.
 
-    `sentence` follows the name of her matter. `short` stands for it in a provider's template, which takes few
+    `sentence` follows the name of the matter. `short` stands for it in a provider's template, which takes few
     characters. `note` is what staff or the unit wrote.
     """
 
@@ -52,50 +52,52 @@ def _add_label(label: str, text: str) -> str:
     return f"{label}：{text}" if text else ""
 
 
-def _describe_date_change(fact: Payload) -> str:
-    return join_sentences([_add_label("办理内容", fact.get("what", "")), _add_label("说明", fact["text"])])
+def _describe_date_change(payload: Payload) -> str:
+    return join_sentences([_add_label("办理内容", payload.get("what", "")), _add_label("说明", payload["text"])])
 
 
-def _tell_commitment(fact: Payload, _unit: str) -> ResidentNews:
-    day = _format_day(fact["due"])
-    if fact.get("late"):
+def _tell_commitment(payload: Payload, _unit: str) -> ResidentNews:
+    day = _format_day(payload["due"])
+    if payload.get("late"):
         return ResidentNews(
-            f"{fact['owner_name']}已承诺办理，但已超过{day}的期限", "已承诺办理，但已逾期", fact["what"]
+            f"{payload['owner_name']}已承诺办理，但已超过{day}的期限", "已承诺办理，但已逾期", payload["what"]
         )
-    return ResidentNews(f"{fact['owner_name']}承诺{day}前办好", f"承诺{day}前办好", fact["what"])
+    return ResidentNews(f"{payload['owner_name']}承诺{day}前办好", f"承诺{day}前办好", payload["what"])
 
 
-def _tell_earlier_date(fact: Payload, unit: str) -> ResidentNews:
-    day = _format_day(fact["due"])
-    sentence = f"{unit}将提前到{day}办好，原定{_format_day(fact['was'])}"
-    return ResidentNews(sentence, f"将提前到{day}办好", _describe_date_change(fact))
+def _tell_earlier_date(payload: Payload, unit: str) -> ResidentNews:
+    day = _format_day(payload["due"])
+    sentence = f"{unit}将提前到{day}办好，原定{_format_day(payload['was'])}"
+    return ResidentNews(sentence, f"将提前到{day}办好", _describe_date_change(payload))
 
 
-def _tell_extension_request(fact: Payload, unit: str) -> ResidentNews:
-    day = _format_day(fact["due"])
-    deadline = f"；期限仍是{_format_day(fact['was'])}" if "was" in fact else ""
+def _tell_extension_request(payload: Payload, unit: str) -> ResidentNews:
+    day = _format_day(payload["due"])
+    deadline = f"；期限仍是{_format_day(payload['was'])}" if "was" in payload else ""
     return ResidentNews(
-        f"{unit}申请延到{day}，社区还没同意{deadline}", f"申请延到{day}，社区还没同意", _describe_date_change(fact)
+        f"{unit}申请延到{day}，社区还没同意{deadline}", f"申请延到{day}，社区还没同意", _describe_date_change(payload)
     )
 
 
-def _tell_extension(fact: Payload, _unit: str) -> ResidentNews:
-    sentence = f"社区同意延到{_format_day(fact['due'])}" if "due" in fact else "社区已同意延期"
-    return ResidentNews(sentence, note=_describe_date_change(fact))
+def _tell_extension(payload: Payload, _unit: str) -> ResidentNews:
+    sentence = f"社区同意延到{_format_day(payload['due'])}" if "due" in payload else "社区已同意延期"
+    return ResidentNews(sentence, note=_describe_date_change(payload))
 
 
-def _tell_plan(fact: Payload, unit: str) -> ResidentNews:
-    day = _format_day(fact["due"])
-    if "until" not in fact:
-        return ResidentNews(f"{unit}已列入计划，{day}前完成下一步", f"已列入计划，下一步{day}前", fact["text"])
+def _tell_plan(payload: Payload, unit: str) -> ResidentNews:
+    day = _format_day(payload["due"])
+    if "until" not in payload:
+        return ResidentNews(f"{unit}已列入计划，{day}前完成下一步", f"已列入计划，下一步{day}前", payload["text"])
 
-    sentence = f"{unit}申请延到{day}，社区还没同意；期限仍是{_format_day(fact['until'])}"
-    return ResidentNews(sentence, f"申请延到{day}，社区还没同意", _add_label("下一步", fact["text"]))
+    sentence = f"{unit}申请延到{day}，社区还没同意；期限仍是{_format_day(payload['until'])}"
+    return ResidentNews(sentence, f"申请延到{day}，社区还没同意", _add_label("下一步", payload["text"]))
 
 
-def _tell_pause(fact: Payload, _unit: str) -> ResidentNews:
-    pause = f"暂停计时至{_format_day(fact['until'])}"
-    return ResidentNews(f"现{pause}", pause, join_sentences([f"原因：{PAUSE_REASONS[fact['reason']]}", fact["text"]]))
+def _tell_pause(payload: Payload, _unit: str) -> ResidentNews:
+    pause = f"暂停计时至{_format_day(payload['until'])}"
+    return ResidentNews(
+        f"现{pause}", pause, join_sentences([f"原因：{PAUSE_REASONS[payload['reason']]}", payload["text"]])
+    )
 
 
 _ENDINGS = {
@@ -105,34 +107,34 @@ _ENDINGS = {
 }
 
 
-def _tell_recount(fact: Payload, _unit: str) -> ResidentNews:
-    ending = _ENDINGS[fact["outcome"]]
+def _tell_recount(payload: Payload, _unit: str) -> ResidentNews:
+    ending = _ENDINGS[payload["outcome"]]
     return ResidentNews(f"评价已重新统计：{ending.sentence}", f"重新统计后：{ending.short}")
 
 
-def _tell_reopening(fact: Payload, _unit: str) -> ResidentNews:
-    if fact["level"] == MEETING_LEVEL:
+def _tell_reopening(payload: Payload, _unit: str) -> ResidentNews:
+    if payload["level"] == MEETING_LEVEL:
         return ResidentNews("还没有解决，将提交会议讨论", "未解决，将开会讨论")
-    return ResidentNews(f"还没有解决，已交给{fact['holder_name']}重新办理", "未解决，已安排重新办理")
+    return ResidentNews(f"还没有解决，已交给{payload['holder_name']}重新办理", "未解决，已安排重新办理")
 
 
-def _tell_meeting(fact: Payload, _unit: str) -> ResidentNews:
-    return ResidentNews("已开会讨论", note=fact["text"])
+def _tell_meeting(payload: Payload, _unit: str) -> ResidentNews:
+    return ResidentNews("已开会讨论", note=payload["text"])
 
 
-def _tell_assistance(fact: Payload, _unit: str) -> ResidentNews:
-    news = "已完成协办部分" if fact["done"] else "反馈了协办进展"
-    return ResidentNews(f"{fact['to_name']}{news}", news, fact["text"])
+def _tell_assistance(payload: Payload, _unit: str) -> ResidentNews:
+    news = "已完成协办部分" if payload["done"] else "反馈了协办进展"
+    return ResidentNews(f"{payload['to_name']}{news}", news, payload["text"])
 
 
-def _tell_answer(fact: Payload, _unit: str) -> ResidentNews:
-    news = "此前的答复有误，社区已重新答复" if "anew" in fact else "社区已答复"
+def _tell_answer(payload: Payload, _unit: str) -> ResidentNews:
+    news = "此前的答复有误，社区已重新答复" if "anew" in payload else "社区已答复"
     return ResidentNews(f"{news}，请凭回执查看", news)
 
 
-def _tell_referral(fact: Payload, _unit: str) -> ResidentNews:
-    news = "此前转交有误，已重新转交" if "anew" in fact else "已转交其他部门办理"
-    return ResidentNews(news, note=fact["where"])
+def _tell_referral(payload: Payload, _unit: str) -> ResidentNews:
+    news = "此前转交有误，已重新转交" if "anew" in payload else "已转交其他部门办理"
+    return ResidentNews(news, note=payload["where"])
 
 
 def _tell_in_timeline_words(entry: EntryData) -> ResidentNews:
@@ -146,48 +148,54 @@ def _tell_in_timeline_words(entry: EntryData) -> ResidentNews:
 _TELLERS: dict[str, Callable[[Payload, str], ResidentNews]] = {
     "answered": _tell_answer,
     "referred": _tell_referral,
-    "passed_on": lambda fact, _unit: ResidentNews(f"已转交{fact['to_name']}办理，编号和期限不变", note=fact["text"]),
-    "linked_to": lambda _fact, _unit: ResidentNews("之前也有人反映，已合并办理。进度请凭回执查看", "已合并办理"),
-    "opened": lambda _fact, _unit: ResidentNews("社区已受理"),
-    "accepted": lambda fact, unit: ResidentNews(f"{unit}已接单", "承办单位已接单", fact["text"]),
-    "declined": lambda fact, _unit: ResidentNews(
-        f"原承办单位已退回，由{fact['back_to_name']}重新安排",
+    "passed_on": lambda payload, _unit: ResidentNews(
+        f"已转交{payload['to_name']}办理，编号和期限不变", note=payload["text"]
+    ),
+    "linked_to": lambda _payload, _unit: ResidentNews("之前也有人反映，已合并办理。进度请凭回执查看", "已合并办理"),
+    "opened": lambda _payload, _unit: ResidentNews("社区已受理"),
+    "accepted": lambda payload, unit: ResidentNews(f"{unit}已接单", "承办单位已接单", payload["text"]),
+    "declined": lambda payload, _unit: ResidentNews(
+        f"原承办单位已退回，由{payload['back_to_name']}重新安排",
         "已退回，正在重新安排",
-        _add_label("原因", fact["reason"]),
+        _add_label("原因", payload["reason"]),
     ),
-    "handover_proposed": lambda fact, _unit: ResidentNews(
-        f"{fact['holder_name']}申请转交{fact['to_name']}，对方接单前仍由原单位负责",
-        f"申请转交{fact['to_name']}",
-        fact["text"],
+    "handover_proposed": lambda payload, _unit: ResidentNews(
+        f"{payload['holder_name']}申请转交{payload['to_name']}，对方接单前仍由原单位负责",
+        f"申请转交{payload['to_name']}",
+        payload["text"],
     ),
-    "handover_accepted": lambda fact, _unit: ResidentNews(f"已转交{fact['to_name']}办理", note=fact["text"]),
-    "handover_refused": lambda fact, _unit: ResidentNews(
-        f"{fact['to_name']}未接单，仍由原单位办理", "仍由原单位办理", fact["text"]
+    "handover_accepted": lambda payload, _unit: ResidentNews(f"已转交{payload['to_name']}办理", note=payload["text"]),
+    "handover_refused": lambda payload, _unit: ResidentNews(
+        f"{payload['to_name']}未接单，仍由原单位办理", "仍由原单位办理", payload["text"]
     ),
     "promised": _tell_commitment,
     "brought_forward": _tell_earlier_date,
     "date_proposed": _tell_extension_request,
     "date_agreed": _tell_extension,
-    "date_refused": lambda fact, _unit: ResidentNews("社区不同意延期，期限不变", note=_describe_date_change(fact)),
+    "date_refused": lambda payload, _unit: ResidentNews(
+        "社区不同意延期，期限不变", note=_describe_date_change(payload)
+    ),
     "milestone": _tell_plan,
     "paused": _tell_pause,
-    "progress": lambda fact, unit: ResidentNews(f"{unit}反馈了进展", "有新进展", fact["text"]),
+    "progress": lambda payload, unit: ResidentNews(f"{unit}反馈了进展", "有新进展", payload["text"]),
     "assistance_reported": _tell_assistance,
-    "delivered": lambda fact, unit: ResidentNews(f"{unit}说已办好", "单位说已办好", fact["text"]),
-    "explained": lambda fact, unit: ResidentNews(
-        f"{unit}答复无法办理", "单位说无法办理", join_sentences([fact["text"], _add_label("依据", fact["ground"])])
+    "delivered": lambda payload, unit: ResidentNews(f"{unit}说已办好", "单位说已办好", payload["text"]),
+    "explained": lambda payload, unit: ResidentNews(
+        f"{unit}答复无法办理",
+        "单位说无法办理",
+        join_sentences([payload["text"], _add_label("依据", payload["ground"])]),
     ),
-    "replied": lambda fact, _unit: ResidentNews(f"{fact['unit']}作了答复", "有新答复", fact["text"]),
-    "said_again": lambda _fact, _unit: ResidentNews("有反映人说问题又出现了", "问题又出现了"),
-    "settled": lambda fact, _unit: _ENDINGS[fact["outcome"]],
+    "replied": lambda payload, _unit: ResidentNews(f"{payload['unit']}作了答复", "有新答复", payload["text"]),
+    "said_again": lambda _payload, _unit: ResidentNews("有反映人说问题又出现了", "问题又出现了"),
+    "settled": lambda payload, _unit: _ENDINGS[payload["outcome"]],
     "recounted": _tell_recount,
     "reopened": _tell_reopening,
     "met": _tell_meeting,
     "discussed": _tell_meeting,
-    "merged": lambda fact, _unit: ResidentNews(
-        f"邻居也反映了这件事，已合并办理，事项编号{fact['into']}", "已合并办理", fact["reason"]
+    "merged": lambda payload, _unit: ResidentNews(
+        f"邻居也反映了这件事，已合并办理，事项编号{payload['into']}", "已合并办理", payload["reason"]
     ),
-    "unmerged": lambda fact, _unit: ResidentNews("已恢复单独办理", note=fact["reason"]),
+    "unmerged": lambda payload, _unit: ResidentNews("已恢复单独办理", note=payload["reason"]),
 }
 
 

@@ -27,11 +27,11 @@ class ResponseClassInfo(NamedTuple):
 
 def list_response_class_versions() -> list[ResponseClass]:
     """Return every version of every response class; cached for a minute."""
-    rows: list[ResponseClass] | None = cache.get(KEY)
-    if rows is None:
-        rows = list(ResponseClass.objects.order_by("order", "code", "starts_on"))
-        cache.set(KEY, rows, SECONDS)
-    return rows
+    versions: list[ResponseClass] | None = cache.get(KEY)
+    if versions is None:
+        versions = list(ResponseClass.objects.order_by("order", "code", "starts_on"))
+        cache.set(KEY, versions, SECONDS)
+    return versions
 
 
 def get_response_class_name(row: ResponseClass) -> str:
@@ -51,28 +51,32 @@ def format_response_time(row: ResponseClass) -> str:
 def list_response_classes_on_date(day: date) -> list[ResponseClass]:
     """Return the version of each response class that is in force on a day."""
     return [
-        row
-        for row in list_response_class_versions()
-        if row.starts_on <= day and (row.ends_on is None or day <= row.ends_on)
+        version
+        for version in list_response_class_versions()
+        if version.starts_on <= day and (version.ends_on is None or day <= version.ends_on)
     ]
 
 
 def list_response_class_choices(day: date) -> list[tuple[str, str]]:
     """Return the code and name of each response class that may be chosen on a day."""
-    return [(row.code, get_response_class_name(row)) for row in list_response_classes_on_date(day)]
+    return [(version.code, get_response_class_name(version)) for version in list_response_classes_on_date(day)]
 
 
 def get_max_commitment_days(matter: Matter) -> int:
     """Return how many days ahead a unit may commit without approval, under the matter's response class."""
-    own = (
-        row for row in list_response_class_versions() if row.code == matter.klass and row.starts_on == matter.klass_from
+    matching = (
+        version
+        for version in list_response_class_versions()
+        if version.code == matter.klass and version.starts_on == matter.klass_from
     )
-    return next((row.promise_days for row in own), 0)
+    return next((version.promise_days for version in matching), 0)
 
 
 def describe_response_class(matter: Matter) -> ResponseClassInfo:
     """Return the name, time limit and source of the response class version under which a matter was opened."""
-    for row in list_response_class_versions():
-        if row.code == matter.klass and row.starts_on == matter.klass_from:
-            return ResponseClassInfo(get_response_class_name(row), format_response_time(row), _(row.source or LOCAL))
+    for version in list_response_class_versions():
+        if version.code == matter.klass and version.starts_on == matter.klass_from:
+            return ResponseClassInfo(
+                get_response_class_name(version), format_response_time(version), _(version.source or LOCAL)
+            )
     return ResponseClassInfo(matter.klass, "", _(LOCAL))

@@ -58,15 +58,16 @@ def describe_assignment_reason(why: AssignmentReason | str) -> str:
         return _("按会议 %(number)s 的决定") % {"number": why["number"]}
     if why["by"] == SUPPLIER:
         return _("水、电、气分属不同单位，本事项由%(unit)s承办") % {"unit": UNIT_NAMES.translate_name(why["unit"])}
-    what = categories.get_category_name(why["category"]) if why["category"] else _("全部类别")
+
+    category_name = categories.get_category_name(why["category"]) if why["category"] else _("全部类别")
     if why["by"] == FALLBACK:
         return _("分工表未指定“%(what)s”的承办单位，由%(office)s兜底") % {
-            "what": what,
+            "what": category_name,
             "office": UNIT_NAMES.translate_name(why["office"]),
         }
     return _("按分工表：%(place)s的%(what)s由%(unit)s负责（%(source)s）") % {
         "place": PLACE_NAMES.translate_name(why["place"]),
-        "what": what,
+        "what": category_name,
         "unit": UNIT_NAMES.translate_name(why["unit"]),
         "source": _(why["source"]),
     }
@@ -106,17 +107,17 @@ class CachedRoute(NamedTuple):
 
 def list_assignment_routes_in_force(day: date) -> list[CachedRoute]:
     """Return the routing rules in force on a day whose unit still takes matters; cached for a minute."""
-    known: list[CachedRoute] | None = cache.get(f"{KEY}.{day}")
-    if known is None:
-        rows = Route.objects.filter(starts_on__lte=day).filter(Q(ends_on=None) | Q(ends_on__gte=day))
-        rows = rows.filter(unit__answers=True, unit__ended_on=None).order_by("-pk")
-        names = ("place_path", "place__name", "category", "unit__uuid", "unit__name", "source")
-        known = [
-            CachedRoute(path, place, category, str(unit), *more)
-            for path, place, category, unit, *more in rows.values_list(*names)
+    routes: list[CachedRoute] | None = cache.get(f"{KEY}.{day}")
+    if routes is None:
+        in_force = Route.objects.filter(starts_on__lte=day).filter(Q(ends_on=None) | Q(ends_on__gte=day))
+        in_force = in_force.filter(unit__answers=True, unit__ended_on=None).order_by("-pk")
+        columns = ("place_path", "place__name", "category", "unit__uuid", "unit__name", "source")
+        routes = [
+            CachedRoute(path, place, category, str(unit), *name_and_source)
+            for path, place, category, unit, *name_and_source in in_force.values_list(*columns)
         ]
-        cache.set(f"{KEY}.{day}", known, SECONDS)
-    return known
+        cache.set(f"{KEY}.{day}", routes, SECONDS)
+    return routes
 
 
 def invalidate_assignment_route_cache(day: date) -> None:
@@ -162,31 +163,33 @@ def suggest_responsible_units(
     With a report's `words`, gas or power is not suggested for the waterworks. Nothing is suggested until the
     office is registered.
     """
-    near = {str(unit.uuid): unit for unit in units}
+    units_by_uuid = {str(unit.uuid): unit for unit in units}
     office = next((unit for unit in units if unit.kind == GroupKind.OFFICE), None) or _find_unit_of_last_resort(path)
     if office is None:
         return {}
 
-    ways = [way for way in list_assignment_routes_in_force(day) if way.unit in near]
-    found = {}
+    routes = [route for route in list_assignment_routes_in_force(day) if route.unit in units_by_uuid]
+    suggestions = {}
     for code in categories:
-        route = choose_assignment_route(ways, path, code)
-        found[code] = UnitSuggestion(
-            near[route.unit] if route else office, _build_unit_suggestion_reason(route, code, office)
+        route = choose_assignment_route(routes, path, code)
+        suggestions[code] = UnitSuggestion(
+            units_by_uuid[route.unit] if route else office, _build_unit_suggestion_reason(route, code, office)
         )
-    routed = found.get(utilities.CATEGORY)
+
+    routed = suggestions.get(utilities.CATEGORY)
     if routed and (supplier := _find_better_supplier(routed.unit, words, units, office)):
-        found[utilities.CATEGORY] = UnitSuggestion(supplier, {"by": SUPPLIER, "unit": supplier.name})
-    return found
+        suggestions[utilities.CATEGORY] = UnitSuggestion(supplier, {"by": SUPPLIER, "unit": supplier.name})
+    return suggestions
 
 
 def find_categories_lacking_unit(categories: Iterable[tuple[str, object]], *, day: date) -> list[RouteGap]:
     """Return the categories for which some communities have no responsible unit."""
-    ways = list_assignment_routes_in_force(day)
+    routes = list_assignment_routes_in_force(day)
     places = list(list_communities())
-    found = []
+
+    gaps = []
     for code, name in categories:
-        missing = [place for place in places if choose_assignment_route(ways, place.path, code) is None]
+        missing = [place for place in places if choose_assignment_route(routes, place.path, code) is None]
         if missing:
-            found.append(RouteGap(code, str(name), missing, len(missing) == len(places)))
-    return found
+            gaps.append(RouteGap(code, str(name), missing, len(missing) == len(places)))
+    return gaps

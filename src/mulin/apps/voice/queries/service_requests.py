@@ -60,47 +60,52 @@ class ServiceRequestFilters:
 
 def filter_service_requests(asked: ServiceRequestFilters) -> QuerySet[Voice]:
     """Return the voices that match an Open311 query, latest first; request numbers override all other filters."""
-    rows = Voice.objects.select_related("thread", "posted").order_by("-recorded_at", "-pk")
+    voices = Voice.objects.select_related("thread", "posted").order_by("-recorded_at", "-pk")
     if asked.numbers:
-        return rows.filter(thread__number__in=asked.numbers)
+        return voices.filter(thread__number__in=asked.numbers)
+
     if asked.updated_after:  # with those withdrawn as mistakes: a mirror that has one must learn that it is closed
-        rows = rows.filter(_match_requests_changed_since(asked.updated_after))
+        voices = voices.filter(_match_requests_changed_since(asked.updated_after))
     else:
-        rows = rows.exclude(state=Voice.State.MISTAKE)
+        voices = voices.exclude(state=Voice.State.MISTAKE)
     if asked.updated_before:  # `updated_datetime` is told to the second
-        rows = rows.exclude(
+        voices = voices.exclude(
             _match_requests_changed_since(asked.updated_before.replace(microsecond=0) + timedelta(seconds=1))
         )
+
     if asked.start:
-        rows = rows.filter(recorded_at__gte=asked.start)
+        voices = voices.filter(recorded_at__gte=asked.start)
     if asked.end:
-        rows = rows.filter(recorded_at__lte=asked.end)
+        voices = voices.filter(recorded_at__lte=asked.end)
     if asked.services:
-        rows = rows.filter(_match_service_codes(asked.services))
+        voices = voices.filter(_match_service_codes(asked.services))
     if len(set(asked.statuses)) == 1:
-        rows = rows.filter(_match_closed_requests() if asked.statuses[0] == CLOSED else ~_match_closed_requests())
-    return rows
+        voices = voices.filter(_match_closed_requests() if asked.statuses[0] == CLOSED else ~_match_closed_requests())
+    return voices
 
 
-def _match_voices_by_linked_matter(**matter: Any) -> Exists:
-    return Exists(VoiceLink.objects.filter(voice=OuterRef("pk"), undone_at=None, **matter))
+def _match_voices_by_linked_matter(**lookups: Any) -> Exists:
+    return Exists(VoiceLink.objects.filter(voice=OuterRef("pk"), undone_at=None, **lookups))
 
 
 def _match_requests_changed_since(at: datetime) -> Q:
-    seen = gate.filter_visible(Matter.objects.filter(thread__changed_at__gte=at), ANONYMOUS, "export")
-    return Q(thread__changed_at__gte=at) | Q(_match_voices_by_linked_matter(matter__in=seen))
+    changed_matters = gate.filter_visible(Matter.objects.filter(thread__changed_at__gte=at), ANONYMOUS, "export")
+    return Q(thread__changed_at__gte=at) | Q(_match_voices_by_linked_matter(matter__in=changed_matters))
 
 
 def _match_service_codes(codes: Sequence[str]) -> Q:
-    loose = Q(posted__service_code__in=codes)
+    posted_with_code = Q(posted__service_code__in=codes)
     if "other" in codes:
-        loose |= Q(posted=None)
-    return Q(_match_voices_by_linked_matter(matter__category__in=codes)) | ~Q(_match_voices_by_linked_matter()) & loose
+        posted_with_code |= Q(posted=None)
+    return (
+        Q(_match_voices_by_linked_matter(matter__category__in=codes))
+        | ~Q(_match_voices_by_linked_matter()) & posted_with_code
+    )
 
 
 def _match_closed_requests() -> Q:
-    gone = Q(state=Voice.State.WITHDRAWN, thread__kind="voice")
-    return Q(state__in=ENDED) | gone | Q(_match_voices_by_linked_matter(matter__phase=Phase.CLOSED))
+    withdrawn = Q(state=Voice.State.WITHDRAWN, thread__kind="voice")
+    return Q(state__in=ENDED) | withdrawn | Q(_match_voices_by_linked_matter(matter__phase=Phase.CLOSED))
 
 
 def e7_to_degrees(e7: int | None) -> float | None:
@@ -112,31 +117,34 @@ def serialize_service_requests(
     rows: QuerySet[Voice], *, start: int = 0, stop: int | None = None
 ) -> list[dict[str, Any]]:
     """Serialize voices as Open311 service requests, in three queries for any number."""
-    found = list(slice_by_primary_keys(rows, start, stop) if stop is not None else rows)
-    links = VoiceLink.objects.filter(voice__in=[row.pk for row in found], undone_at=None)
-    seen = gate.filter_visible(Matter.objects.all(), ANONYMOUS, "export")
-    links = links.filter(matter__in=seen).select_related("matter__thread", "matter__holder")
+    voices = list(slice_by_primary_keys(rows, start, stop) if stop is not None else rows)
+
+    links = VoiceLink.objects.filter(voice__in=[voice.pk for voice in voices], undone_at=None)
+    public_matters = gate.filter_visible(Matter.objects.all(), ANONYMOUS, "export")
+    links = links.filter(matter__in=public_matters).select_related("matter__thread", "matter__holder")
     matters = {link.voice_id: link.matter for link in links}
-    homes = _map_communities_by_path(found)
+
+    communities = _map_communities_by_path(voices)
     return [
-        _serialize_service_request(row, matters.get(row.pk), homes.get(get_community_path(row.place_path)))
-        for row in found
+        _serialize_service_request(voice, matters.get(voice.pk), communities.get(get_community_path(voice.place_path)))
+        for voice in voices
     ]
 
 
-def _map_communities_by_path(rows: Iterable[Voice]) -> dict[str, Place]:
-    paths = {get_community_path(row.place_path) for row in rows}
+def _map_communities_by_path(voices: Iterable[Voice]) -> dict[str, Place]:
+    paths = {get_community_path(voice.place_path) for voice in voices}
     return {
         place.path: place for place in gate.filter_visible(Place.objects.filter(path__in=paths), ANONYMOUS, "export")
     }
 
 
-def _serialize_service_request(voice: Voice, matter: Matter | None, home: Place | None) -> dict[str, Any]:
+def _serialize_service_request(voice: Voice, matter: Matter | None, community: Place | None) -> dict[str, Any]:
     posted = getattr(voice, "posted", None)
     code = matter.category if matter else posted.service_code if posted else "other"
     status, notes = _compute_open311_status_and_notes(voice, matter)
     thread = matter.thread if matter else voice.thread
     due = matter.due_at if matter and matter.phase in LIVE else voice.due_at
+
     return {
         "service_request_id": voice.thread.number,
         "status": status,
@@ -150,11 +158,11 @@ def _serialize_service_request(voice: Voice, matter: Matter | None, home: Place 
         "updated_datetime": format_local_timestamp(max(voice.thread.changed_at, thread.changed_at)),
         "expected_datetime": format_local_timestamp(due) if status == OPEN else None,
         # Address and coordinates are the community's: a door or building could identify the speaker.
-        "address": home.title if home else None,
-        "address_id": home.path if home else None,
+        "address": community.title if community else None,
+        "address_id": community.path if community else None,
         "zipcode": None,
-        "lat": e7_to_degrees(home.lat_e7) if home else None,
-        "long": e7_to_degrees(home.lon_e7) if home else None,
+        "lat": e7_to_degrees(community.lat_e7) if community else None,
+        "long": e7_to_degrees(community.lon_e7) if community else None,
         "media_url": None,
     }
 
@@ -164,10 +172,11 @@ def _compute_open311_status_and_notes(voice: Voice, matter: Matter | None) -> tu
         return CLOSED, _("反映人已撤回")
     if matter is None:
         return (CLOSED if voice.state in ENDED else OPEN), str(voice.get_state_display())
-    now = [step for step in build_public_progress_steps(matter) if step.state == "now"] or build_public_progress_steps(
-        matter
-    )[-1:]
-    notes = "；".join(f"{step.name}：{step.note}" if step.note else step.name for step in now)
+
+    current_steps = [
+        step for step in build_public_progress_steps(matter) if step.state == "now"
+    ] or build_public_progress_steps(matter)[-1:]
+    notes = "；".join(f"{step.name}：{step.note}" if step.note else step.name for step in current_steps)
     if matter.thread.number != voice.thread.number:
         notes = _("已合并到 %(number)s") % {"number": matter.thread.number} + "；" + notes
     return (CLOSED if matter.phase == Phase.CLOSED else OPEN), notes
@@ -181,9 +190,11 @@ def describe_open311_data(voice: Voice) -> list[tuple[str, str]]:
     posted: Posted | None = getattr(voice, "posted", None)
     if posted is None:
         return []
+
     point = ""
     if posted.lat_e7 is not None and posted.lon_e7 is not None:
         point = ", ".join(f"{Decimal(part) / E7:.7f}" for part in (posted.lat_e7, posted.lon_e7))
+
     facts = [
         (_("来源系统"), posted.key.name),
         (_("所选类别"), categories.get_category_name(posted.service_code)),

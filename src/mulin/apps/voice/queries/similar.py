@@ -70,16 +70,18 @@ def split_excerpt_for_highlighting(text: str, spans: Sequence[tuple[int, int]]) 
     start = max(0, spans[0][0] - 12) if spans else 0
     end = min(len(text), start + _EXCERPT_LENGTH)
     cut = ["…"] if start else []
-    found = [ExcerptPart("".join(cut), shared=False)] if cut else []
-    at = start
-    for first, last in spans:
-        if first >= end:
+    pieces = [ExcerptPart("".join(cut), shared=False)] if cut else []
+
+    position = start
+    for span_start, span_end in spans:
+        if span_start >= end:
             break
-        found.append(ExcerptPart(text[at:first], shared=False))
-        at = min(last, end)
-        found.append(ExcerptPart(text[first:at], shared=True))
-    found.append(ExcerptPart(text[at:end] + ("…" if end < len(text) else ""), shared=False))
-    return tuple(piece for piece in found if piece.text)
+        pieces.append(ExcerptPart(text[position:span_start], shared=False))
+        position = min(span_end, end)
+        pieces.append(ExcerptPart(text[span_start:position], shared=True))
+
+    pieces.append(ExcerptPart(text[position:end] + ("…" if end < len(text) else ""), shared=False))
+    return tuple(piece for piece in pieces if piece.text)
 
 
 def find_similar_items(
@@ -107,11 +109,11 @@ def find_similar_items(
 
     items = []
     for (kind, thread), score in scores.items():
-        row = matters.get(thread) if kind == "matter" else voices[thread]
-        if row is not None and row.thread.number != without:
-            shown = row.title if isinstance(row, Matter) else row.words.text
-            pieces = split_excerpt_for_highlighting(shown, find_shared_spans(text, shown))
-            items.append(SimilarItem(kind, row, pieces, score))
+        record = matters.get(thread) if kind == "matter" else voices[thread]
+        if record is not None and record.thread.number != without:
+            shown_text = record.title if isinstance(record, Matter) else record.words.text
+            pieces = split_excerpt_for_highlighting(shown_text, find_shared_spans(text, shown_text))
+            items.append(SimilarItem(kind, record, pieces, score))
     return _pick_best_items(items, most)
 
 
@@ -156,15 +158,16 @@ def _pick_best_items(items: Sequence[SimilarItem], most: int) -> list[SimilarIte
 def _load_open_matters(viewer: Viewer, threads: Collection[int]) -> dict[int, Matter]:
     if not threads:
         return {}
-    rows = Matter.objects.filter(thread__in=threads, thread__public=True, phase__in=OPEN)
+    matters = Matter.objects.filter(thread__in=threads, thread__public=True, phase__in=OPEN)
     return {
-        row.thread_id: row for row in gate.filter_visible(rows, viewer, "search").select_related("thread", "holder")
+        matter.thread_id: matter
+        for matter in gate.filter_visible(matters, viewer, "search").select_related("thread", "holder")
     }
 
 
 def _load_readable_voices(viewer: Viewer, threads: Collection[int]) -> dict[int, Voice]:
     if not threads:
         return {}
-    rows = Voice.objects.filter(thread__in=threads, words__shredded_at=None).exclude(state__in=Voice.GONE)
-    rows = gate.filter_visible(rows, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
-    return {row.thread_id: row for row in rows.select_related("thread", "place", "words")}
+    voices = Voice.objects.filter(thread__in=threads, words__shredded_at=None).exclude(state__in=Voice.GONE)
+    voices = gate.filter_visible(voices, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
+    return {voice.thread_id: voice for voice in voices.select_related("thread", "place", "words")}

@@ -128,8 +128,8 @@ def _load_linked_words(matters: Sequence[int]) -> dict[int, dict[int, str]]:
 
 def iter_open_items(which: Q) -> Iterator[OpenItem]:
     """Yield the open matters and waiting voices that match a condition on their thread."""
-    rows = Matter.objects.filter(which, phase__in=OPEN).order_by("pk")
-    matters = list(rows.values_list("pk", "thread", "place_path", "title", "description", "where"))
+    open_matters = Matter.objects.filter(which, phase__in=OPEN).order_by("pk")
+    matters = list(open_matters.values_list("pk", "thread", "place_path", "title", "description", "where"))
     for start in range(0, len(matters), _CHUNK):
         chunk = matters[start : start + _CHUNK]
         words = _load_linked_words([matter[0] for matter in chunk])
@@ -146,21 +146,21 @@ def _read_last_register_seq_and_hash() -> tuple[int, str]:
     return Chain.objects.filter(name=REGISTER).values_list("seq", "head").first() or (0, canon.GENESIS)
 
 
-def _register_still_has_indexed_entry(memory: IndexSnapshot, seq: int) -> bool:
+def _register_still_has_indexed_entry(snapshot: IndexSnapshot, seq: int) -> bool:
     """Return whether the register still contains the last entry that the index saw."""
-    if not memory.seq:
+    if not snapshot.seq:
         return True
-    return memory.seq <= seq and Entry.objects.filter(seq=memory.seq, hash=memory.head).exists()
+    return snapshot.seq <= seq and Entry.objects.filter(seq=snapshot.seq, hash=snapshot.head).exists()
 
 
 def build_full_similarity_index(day: date) -> IndexSnapshot:
     """Build the similarity index of all open matters and waiting reports; about a second for a few thousand."""
-    memory = IndexSnapshot(day, *_read_last_register_seq_and_hash())
+    snapshot = IndexSnapshot(day, *_read_last_register_seq_and_hash())
     for item in iter_open_items(Q()):
-        memory.add_item(item)
-    memory.public.sort_terms()
-    memory.private.sort_terms()
-    return memory
+        snapshot.add_item(item)
+    snapshot.public.sort_terms()
+    snapshot.private.sort_terms()
+    return snapshot
 
 
 class OpenTextIndex:
@@ -187,21 +187,23 @@ class OpenTextIndex:
             return self._memory.search(text, most=most, least=least, public=public)
 
     def _catch_up_with_register(self, day: date) -> None:
-        memory = self._memory
-        if memory is not None and memory.day == day and memory.head == queries.get_latest_register_hash():
+        snapshot = self._memory
+        if snapshot is not None and snapshot.day == day and snapshot.head == queries.get_latest_register_hash():
             return
+
         seq, head = _read_last_register_seq_and_hash()
-        if memory is not None and memory.day == day:
-            if _register_still_has_indexed_entry(memory, seq):
-                later = Entry.objects.filter(seq__gt=memory.seq).order_by().values_list("thread", flat=True)
+        if snapshot is not None and snapshot.day == day:
+            if _register_still_has_indexed_entry(snapshot, seq):
+                later = Entry.objects.filter(seq__gt=snapshot.seq).order_by().values_list("thread", flat=True)
                 threads = list(later.distinct()[: MAX_INLINE_TEXTS + 1])
                 if len(threads) <= MAX_INLINE_TEXTS:
-                    memory.reload_threads(threads)
-                    memory.seq = seq
-                    memory.head = head
+                    snapshot.reload_threads(threads)
+                    snapshot.seq = seq
+                    snapshot.head = head
                     return
             else:
                 self._memory = None
+
         fresh = IndexSnapshot(day, seq, head)
         items = iter_open_items(Q())
         for _count, item in zip(range(MAX_INLINE_TEXTS), items, strict=False):

@@ -29,10 +29,10 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import coarsen_place_to_building
 from mulin.core.records.models import Attachment
 
-MAX_VOICES_SHOWN = 50  # of a matter that its page reads
+MAX_VOICES_SHOWN = 50  # voices that a matter's page loads
 MAX_SUPPLEMENTS_SHOWN = 100  # of the latest things that were added to a matter
 FILE_COLUMNS: dict[str, Any] = {"uuid": UUIDField(), "width": IntegerField(), "height": IntegerField()}
-LOCATION_FIELDS = (  # what is read of a voice for it
+LOCATION_FIELDS = (  # the columns that a voice's location needs
     *("thread__number", "state", "place", "where", "for_unit", "confidential", "lat_e7", "lon_e7"),
     *("spot__kind", "spot__name", "spot__name_en"),
 )
@@ -77,8 +77,8 @@ class SpeakerInput:
 
 
 def _load_located_voices(matter: int) -> QuerySet[Voice]:
-    rows = Voice.objects.filter(links__matter=matter, links__undone_at=None)
-    return rows.select_related("thread", "spot").only(*LOCATION_FIELDS).order_by("pk")[:MAX_VOICES_SHOWN]
+    voices = Voice.objects.filter(links__matter=matter, links__undone_at=None)
+    return voices.select_related("thread", "spot").only(*LOCATION_FIELDS).order_by("pk")[:MAX_VOICES_SHOWN]
 
 
 def _build_reported_locations(voices: Iterable[Voice]) -> Iterator[ReportedLocation]:
@@ -121,37 +121,40 @@ def _build_supplement_querysets() -> tuple[QuerySet[Any, Any], ...]:
 
     They are built once and cached, so callers run only copies of them.
     """
-    no = Value(value=False)
-    none = Value(0)
+    false = Value(value=False)
+    zero = Value(0)
     no_file = [Cast(Value(None), field) for field in FILE_COLUMNS.values()]
-    judged = Evaluation.objects.values_list(
+
+    evaluations = Evaluation.objects.values_list(
         _build_sql_text_literal("judged"), "voice", "at", "comment__text", "solved", "for_unit", "round", *no_file
     )
-    added = Correction.objects.values_list(
-        _build_sql_text_literal("added"), "voice", "at", "words__text", "again", "for_unit", none, *no_file
+    additions = Correction.objects.values_list(
+        _build_sql_text_literal("added"), "voice", "at", "words__text", "again", "for_unit", zero, *no_file
     )
     photos = Attachment.objects.filter(role__in=RESIDENT_PHOTO_ROLES).values_list(
         _build_sql_text_literal("photo"),
         "thread__voice",
         "at",
         _build_sql_text_literal(""),
-        no,
-        no,
-        none,
+        false,
+        false,
+        zero,
         *FILE_COLUMNS,
     )
-    aloud = Attachment.objects.filter(role__in=RECORDING_ROLES).values_list(
-        _build_sql_text_literal("aloud"), "thread__voice", "at", "role", no, no, none, *FILE_COLUMNS
+    recordings = Attachment.objects.filter(role__in=RECORDING_ROLES).values_list(
+        _build_sql_text_literal("aloud"), "thread__voice", "at", "role", false, false, zero, *FILE_COLUMNS
     )
-    return judged, added, photos, aloud
+    return evaluations, additions, photos, recordings
 
 
 def _load_supplement_rows(voices: Iterable[int], matter: int | None) -> list[_SupplementRow]:
     """Return the latest additions to these voices, and their evaluations of the matter, in one query."""
-    keys = list(voices)
-    (judged, added, *files) = _build_supplement_querysets()
-    rows = judged.filter(voice__in=keys, matter=matter).union(
-        added.filter(voice__in=keys), *(one.filter(thread__voice__in=keys) for one in files), all=True
+    voice_ids = list(voices)
+    (evaluations, additions, *files) = _build_supplement_querysets()
+    rows = evaluations.filter(voice__in=voice_ids, matter=matter).union(
+        additions.filter(voice__in=voice_ids),
+        *(attachments.filter(thread__voice__in=voice_ids) for attachments in files),
+        all=True,
     )
     return [_SupplementRow(*row) for row in rows.order_by("-at")[:MAX_SUPPLEMENTS_SHOWN]]
 
@@ -168,7 +171,7 @@ def _supplement_explains_why_unsolved(row: _SupplementRow, matter: Matter) -> bo
         return not row.yes and row.round >= matter.round - 1
     if row.at < matter.clock_start:
         return False
-    # 没解决 takes one press, and her reason follows as a supplement.
+    # 没解决 takes one press, and the speaker's reason follows as a supplement.
     return row.yes or (matter.round > 1 and row.at - matter.clock_start < SECOND_THOUGHTS_TIME)
 
 
@@ -177,29 +180,35 @@ def _build_voice_supplements(
 ) -> Iterator[Supplement]:
     """Yield supplements with their photos and, for staff, recordings; `whole` includes the original recording."""
     photos: dict[tuple[int, datetime], list[_SupplementRow]] = defaultdict(list)
-    shown = [key for key, voice in voices.items() if staff or not voice.confidential]
-    rows = _load_supplement_rows(shown, matter.pk if matter else None) if shown else []
+    shown_ids = [key for key, voice in voices.items() if staff or not voice.confidential]
+    rows = _load_supplement_rows(shown_ids, matter.pk if matter else None) if shown_ids else []
     for row in reversed(rows):
         if row.kind == "photo":
             photos[row.voice, row.at].append(row)
+
     # A recording identifies its speaker, so a unit never gets it.
-    aloud = [row for row in rows if row.kind == "aloud" and staff]
-    later = {(row.voice, row.at): row.uuid for row in aloud if row.text != REPORT_RECORDING}
+    recordings = [row for row in rows if row.kind == "aloud" and staff]
+    later_recordings = {(row.voice, row.at): row.uuid for row in recordings if row.text != REPORT_RECORDING}
+
     for row in rows:
         if row.kind in {"photo", "aloud"}:
             continue
-        sent = photos.pop((row.voice, row.at), ())
+        sent_photos = photos.pop((row.voice, row.at), ())
         text = row.text if staff or row.for_unit else ""
-        if text or sent:
+        if text or sent_photos:
             number = voices[row.voice].thread.number
-            presses = matter is not None and _supplement_explains_why_unsolved(row, matter)
-            recording = later.pop((row.voice, row.at), None)
-            yield Supplement(row.at, _describe_supplement_kind(row), text or "", number, sent, presses, recording)
-    for row in aloud:  # the first, and those of a judgement of another matter
-        if whole if row.text == REPORT_RECORDING else (row.voice, row.at) in later:
+            is_pressing = matter is not None and _supplement_explains_why_unsolved(row, matter)
+            recording = later_recordings.pop((row.voice, row.at), None)
+            yield Supplement(
+                row.at, _describe_supplement_kind(row), text or "", number, sent_photos, is_pressing, recording
+            )
+
+    for row in recordings:  # the original recording, and those of another matter's evaluation
+        if whole if row.text == REPORT_RECORDING else (row.voice, row.at) in later_recordings:
             yield Supplement(row.at, _("录音"), "", voices[row.voice].thread.number, recording=row.uuid)
-    for (voice, at), sent in photos.items():  # what is left came with the first words
-        yield Supplement(at, _("反映时提供的照片"), "", voices[voice].thread.number, sent)
+
+    for (voice, at), sent_photos in photos.items():  # the photos left over came with the original voice
+        yield Supplement(at, _("反映时提供的照片"), "", voices[voice].thread.number, sent_photos)
 
 
 def load_locations_and_supplements(
@@ -209,17 +218,24 @@ def load_locations_and_supplements(
 
     `staff` adds what only local workers may read. Pass `voices` if they are already loaded.
     """
-    rows = [
-        row for row in (_load_located_voices(matter.pk) if voices is None else voices) if row.state not in Voice.GONE
+    active_voices = [
+        voice
+        for voice in (_load_located_voices(matter.pk) if voices is None else voices)
+        if voice.state not in Voice.GONE
     ]
-    added = sorted(
-        _build_voice_supplements({row.pk: row for row in rows}, matter, staff=staff),
-        key=lambda one: (one.first, one.at),
+    supplements = sorted(
+        _build_voice_supplements({voice.pk: voice for voice in active_voices}, matter, staff=staff),
+        key=lambda supplement: (supplement.first, supplement.at),
         reverse=True,
     )
-    located = [row for row in rows if (staff or row.for_unit) and (row.where or row.spot or row.lat_e7)]
+
+    located = [
+        voice for voice in active_voices if (staff or voice.for_unit) and (voice.where or voice.spot or voice.lat_e7)
+    ]
     return SpeakerInput(
-        tuple(dict.fromkeys(_build_reported_locations(located))), added, [row.thread.number for row in located]
+        tuple(dict.fromkeys(_build_reported_locations(located))),
+        supplements,
+        [voice.thread.number for voice in located],
     )
 
 
@@ -227,7 +243,7 @@ def list_voice_supplements(voice: Voice, matter: Matter | None) -> list[Suppleme
     """Return one voice's supplements, newest first, for its speaker and for staff."""
     return sorted(
         _build_voice_supplements({voice.pk: voice}, matter, staff=True, whole=False),
-        key=lambda one: one.at,
+        key=lambda supplement: supplement.at,
         reverse=True,
     )
 
@@ -236,5 +252,5 @@ def get_public_place_name(voice: Voice) -> str:
     """Return the name of the known place that a voice is about, at most a building; never the speaker's text."""
     if voice.spot is not None:
         return name_place(coarsen_place_to_building(voice.spot))
-    at_her_door = any(door.matches_path(voice.place_path) for door in find_door_numbers(voice.where))
-    return name_place(coarsen_place_to_building(voice.place)) if at_her_door else ""
+    at_own_door = any(door.matches_path(voice.place_path) for door in find_door_numbers(voice.where))
+    return name_place(coarsen_place_to_building(voice.place)) if at_own_door else ""

@@ -32,11 +32,12 @@ def match_matters_not_left_to_office(viewer: Viewer, prefix: str = "") -> Q:
 
 
 def _list_own_work_under_evaluation(viewer: Viewer) -> QuerySet[Matter]:
-    """Return the matters under evaluation for which the viewer recorded a unit's answer, or her unit gave one."""
+    """Return the matters under evaluation for which the viewer recorded a unit's answer, or whose unit did."""
     verbs = [*UNIT_ANSWER_EVENT_TYPES, ASSISTANCE_REPORTED]
     answers = Entry.objects.filter(thread=OuterRef("thread"), verb__in=verbs, actor=viewer.ref)
     # A commitment that a meeting resolved is not the answer of whoever typed the resolution.
     is_own_work = Q(Exists(answers.exclude(payload__contains='"resolution":')))
+
     if viewer.groups or viewer.person:
         units = Group.objects.filter(match_units_of_viewer(viewer, since=OuterRef(OuterRef("opened_on"))))
         is_own_unit = Exists(
@@ -50,6 +51,7 @@ def _list_own_work_under_evaluation(viewer: Viewer) -> QuerySet[Matter]:
             )
         )
         is_own_work |= Q(is_own_unit)
+
     return Matter.objects.annotate(opened_on=TruncDate("opened_at", tzinfo=ZONE)).filter(
         is_own_work, phase__in=[*JUDGING]
     )
@@ -58,7 +60,7 @@ def _list_own_work_under_evaluation(viewer: Viewer) -> QuerySet[Matter]:
 def match_voices_barred_to_caller(viewer: Viewer) -> Q:
     """Return the condition for voices whose evaluation the viewer may not record.
 
-    She recorded the voice for somebody else, recorded the unit's answer, or belongs to the unit.
+    The viewer recorded the voice for somebody else, recorded the unit's answer, or belongs to the unit.
     """
     recorded = Q(recorded_by=viewer.ref)
     if viewer.person:

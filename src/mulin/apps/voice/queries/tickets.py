@@ -46,13 +46,14 @@ _PHRASES = {
     "petition_received": "转街道办按信访事项书面办理",
     "withdrawn": "来电人撤回诉求",
 }
+# A reply leaves these steps out once the matter is finished.
 _INTERIM_EVENT_TYPES = {
     "promised",
     "brought_forward",
     "date_agreed",
     "milestone",
     "progress",
-}  # left out once it is finished
+}
 _ENDINGS = {"delivered", "explained", "answered", "referred", "withdrawn"}
 
 
@@ -97,23 +98,23 @@ class HotlineReply:
 
 def list_tickets(viewer: Viewer) -> QuerySet[Voice]:
     """Return the tickets of the places where the viewer works."""
-    rows = gate.filter_visible(
+    tickets = gate.filter_visible(
         Voice.objects.filter(viewer.build_scope_filter("voice.read"), ticket__gt=""), viewer, "list"
     )
-    return rows.exclude(state=Voice.State.MISTAKE).select_related(
+    return tickets.exclude(state=Voice.State.MISTAKE).select_related(
         "thread", "words", "place", "speaker", "speaker_group"
     )
 
 
 def list_unreplied_tickets(viewer: Viewer) -> QuerySet[Voice]:
     """Return the unreplied tickets whose deadline is not already tracked by a voice's or matter's clock."""
-    watched = VoiceLink.objects.filter(
+    tracked_links = VoiceLink.objects.filter(
         voice=OuterRef("pk"), undone_at=None, matter__phase__in=[*LIVE], matter__ticket_due_at__isnull=False
     )
-    rows = list_tickets(viewer).filter(
+    tickets = list_tickets(viewer).filter(
         viewer.build_scope_filter("matter.open"), ticket_due_at__isnull=False, replied_at=None
     )
-    return rows.filter(~Exists(watched) | Q(state=Voice.State.WITHDRAWN)).exclude(state=Voice.State.WAITING)
+    return tickets.filter(~Exists(tracked_links) | Q(state=Voice.State.WITHDRAWN)).exclude(state=Voice.State.WAITING)
 
 
 def _format_chinese_day(day: date) -> str:
@@ -129,6 +130,7 @@ def _format_step_for_hotline_reply(step: _ReplyStep, sealed: dict[str, str]) -> 
         if "due" not in facts:
             return ""
         facts["due"] = _format_chinese_day(date.fromisoformat(facts["due"]))
+
     facts = {name: " ".join(str(value).split()).rstrip("。") for name, value in facts.items()}
     phrase = _PHRASES[step.verb].format_map(defaultdict(str, facts)).rstrip("：")
     return (
@@ -140,21 +142,21 @@ def _format_step_for_hotline_reply(step: _ReplyStep, sealed: dict[str, str]) -> 
 
 def _pick_steps_for_hotline_reply(steps: Sequence[_ReplyStep], matter: Matter | None) -> list[_ReplyStep]:
     """Keep the steps that a reply reports: the current assignee, and only the interim steps that still apply."""
-    begun = max((step.seq for step in steps if step.verb == "reopened"), default=0)
-    running = matter is not None and matter.phase in LIVE
-    last = {step.verb: step.seq for step in steps}
+    reopened_seq = max((step.seq for step in steps if step.verb == "reopened"), default=0)
+    is_running = matter is not None and matter.phase in LIVE
+    last_seq = {step.verb: step.seq for step in steps}
     return [
         step
         for step in steps
-        if (step.verb not in _INTERIM_EVENT_TYPES or (running and step.seq > begun))
-        and (step.verb not in {"asked", "progress", "milestone"} or step.seq == last[step.verb])
+        if (step.verb not in _INTERIM_EVENT_TYPES or (is_running and step.seq > reopened_seq))
+        and (step.verb not in {"asked", "progress", "milestone"} or step.seq == last_seq[step.verb])
     ]
 
 
-def _find_caller_evaluation(link: VoiceLink, given: Iterable[tuple[Evaluation, int]]) -> Evaluation | None:
+def _find_caller_evaluation(link: VoiceLink, evaluations: Iterable[tuple[Evaluation, int]]) -> Evaluation | None:
     """Return the caller's evaluation of the current round, or the negative one that reopened the matter."""
-    hers = [one for one, head in given if head == (link.same_as_id or link.voice_id)]
-    last = hers[-1] if hers else None
+    by_caller = [evaluation for evaluation, speaker in evaluations if speaker == (link.same_as_id or link.voice_id)]
+    last = by_caller[-1] if by_caller else None
     matter = link.matter
     if last is None or last.round == matter.round:
         return last
@@ -168,22 +170,29 @@ class _ReplyData:
         links = VoiceLink.objects.filter(voice__in=voices, undone_at=None)
         self.links = {link.voice_id: link for link in links.select_related("matter__holder", "matter__thread")}
         matters = [link.matter for link in self.links.values()]
+
         self.own = self.read_steps([voice.thread_id for voice in voices], _VOICE_EVENT_TYPES)
         self.shared = self.read_steps([matter.thread_id for matter in matters], _MATTER_EVENT_TYPES)
-        own = [step for steps in self.own.values() for step in steps]
-        seals = [step.facts["text"]["sealed"] for step in own if isinstance(step.facts.get("text"), dict)]
+
+        own_steps = [step for steps in self.own.values() for step in steps]
+        sealed_uuids = [step.facts["text"]["sealed"] for step in own_steps if isinstance(step.facts.get("text"), dict)]
         self.sealed = {
-            str(uuid): text for uuid, text in Sealed.objects.filter(uuid__in=seals).values_list("uuid", "text")
+            str(uuid): text for uuid, text in Sealed.objects.filter(uuid__in=sealed_uuids).values_list("uuid", "text")
         }
         with translation.override("zh-hans"):
             self.names = get_public_actor_names(
-                {step.actor for steps in (own, *self.shared.values()) for step in steps}
+                {step.actor for steps in (own_steps, *self.shared.values()) for step in steps}
             )
-        heads = VoiceLink.objects.filter(matter__in=matters, undone_at=None).values_list("matter", "voice", "same_as")
-        head_of = {(matter, voice): same or voice for matter, voice, same in heads}
+
+        link_rows = VoiceLink.objects.filter(matter__in=matters, undone_at=None).values_list(
+            "matter", "voice", "same_as"
+        )
+        speaker_of = {(matter, voice): same_as or voice for matter, voice, same_as in link_rows}
         self.given: dict[int, list[tuple[Evaluation, int]]] = defaultdict(list)
-        for one in Evaluation.objects.filter(matter__in=matters).order_by("round", "at", "pk"):
-            self.given[one.matter_id].append((one, head_of.get((one.matter_id, one.voice_id), 0)))
+        for evaluation in Evaluation.objects.filter(matter__in=matters).order_by("round", "at", "pk"):
+            self.given[evaluation.matter_id].append(
+                (evaluation, speaker_of.get((evaluation.matter_id, evaluation.voice_id), 0))
+            )
 
     @staticmethod
     def read_steps(threads: Sequence[int], verbs: Sequence[str]) -> dict[int, list[_ReplyStep]]:
@@ -205,39 +214,43 @@ class _ReplyData:
     def build_reply(self, voice: Voice) -> HotlineReply:
         link = self.links.get(voice.pk) if voice.state == Voice.State.LINKED else None
         matter = link.matter if link else None
-        own = self.own.get(voice.thread_id, [])
-        every = (
+
+        own_steps = self.own.get(voice.thread_id, [])
+        all_steps = (
             self.shared.get(matter.thread_id, [])
             if matter
-            else [step for step in own if step.verb != TICKET_REPLY_SAVED]
+            else [step for step in own_steps if step.verb != TICKET_REPLY_SAVED]
         )
-        steps = _pick_steps_for_hotline_reply(every, matter)
-        said = _find_caller_evaluation(link, self.given.get(link.matter_id, ())) if link else None
+        steps = _pick_steps_for_hotline_reply(all_steps, matter)
+        evaluation = _find_caller_evaluation(link, self.given.get(link.matter_id, ())) if link else None
+
         ending = next((step for step in reversed(steps) if step.verb in _ENDINGS), None)
         is_waiting_again = voice.state == Voice.State.WAITING and bool(steps)
         finished = not is_waiting_again and (matter is None or matter.phase in {*JUDGING, Phase.CLOSED})
         draft = "".join(_format_step_for_hotline_reply(step, self.sealed) for step in steps) + (
             "" if finished else "目前仍在办理。"
         )
-        saved = next((step for step in reversed(own) if step.verb == TICKET_REPLY_SAVED), None)
-        kept = self.sealed.get(saved.facts["text"]["sealed"], "") if saved and saved.facts else ""
-        since = "".join(
+
+        saved = next((step for step in reversed(own_steps) if step.verb == TICKET_REPLY_SAVED), None)
+        saved_text = self.sealed.get(saved.facts["text"]["sealed"], "") if saved and saved.facts else ""
+        later_text = "".join(
             _format_step_for_hotline_reply(step, self.sealed) for step in steps if saved and step.seq > saved.seq
         )
-        handlers = [step.actor for step in every if step.verb in {"opened", "asked", "answered", "referred"}]
+
+        handlers = [step.actor for step in all_steps if step.verb in {"opened", "asked", "answered", "referred"}]
         return HotlineReply(
             voice,
             matter,
             draft,
-            kept + since if kept else draft,
-            edited=bool(kept),
+            saved_text + later_text if saved_text else draft,
+            edited=bool(saved_text),
             finished_on=ending.day if ending and finished and "elsewhere" not in ending.facts else None,
-            handler=next((self.names.get(one, "") for one in handlers[::-1] if one != "system"), "").rpartition(" · ")[
-                2
-            ],
-            solved=said.solved if said else None,
-            satisfied=said.satisfied if said else None,
-            asked_on=to_local_date(said.at) if said else None,
+            handler=next((self.names.get(actor, "") for actor in handlers[::-1] if actor != "system"), "").rpartition(
+                " · "
+            )[2],
+            solved=evaluation.solved if evaluation else None,
+            satisfied=evaluation.satisfied if evaluation else None,
+            asked_on=to_local_date(evaluation.at) if evaluation else None,
         )
 
 

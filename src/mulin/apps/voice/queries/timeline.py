@@ -51,38 +51,38 @@ def _format_iso_day(text: str) -> str:
     return format_short_date(date.fromisoformat(text))
 
 
-def _describe_meeting_entry(fact: dict[str, Any]) -> tuple[str, str]:
-    return _("已在会议 %(number)s 上讨论") % {"number": fact["meeting"]}, fact["text"]
+def _describe_meeting_entry(payload: dict[str, Any]) -> tuple[str, str]:
+    return _("已在会议 %(number)s 上讨论") % {"number": payload["meeting"]}, payload["text"]
 
 
-def _describe_commitment_entry(fact: dict[str, Any]) -> tuple[str, str]:
-    said = {"day": _format_iso_day(fact["due"]), "number": fact.get("resolution", "")}
-    if said["number"]:
-        return _("按决议 %(number)s，承诺 %(day)s 前办好") % said, fact["what"]
-    if fact.get("late"):
-        return _("超过期限（%(day)s）后才作出承诺") % said, fact["what"]
-    return _("承诺 %(day)s 前办好") % said, fact["what"]
+def _describe_commitment_entry(payload: dict[str, Any]) -> tuple[str, str]:
+    params = {"day": _format_iso_day(payload["due"]), "number": payload.get("resolution", "")}
+    if params["number"]:
+        return _("按决议 %(number)s，承诺 %(day)s 前办好") % params, payload["what"]
+    if payload.get("late"):
+        return _("超过期限（%(day)s）后才作出承诺") % params, payload["what"]
+    return _("承诺 %(day)s 前办好") % params, payload["what"]
 
 
-def _describe_milestone_entry(fact: dict[str, Any]) -> tuple[str, str]:
-    said = _("已列入计划，%(day)s 前完成下一步") % {"day": _format_iso_day(fact["due"])}
-    if "until" not in fact:
-        return said, fact["text"]
-    return said, fact["text"] + "\n" + _("该日期社区还没同意，期限仍是%(day)s") % {
-        "day": _format_iso_day(fact["until"])
+def _describe_milestone_entry(payload: dict[str, Any]) -> tuple[str, str]:
+    headline = _("已列入计划，%(day)s 前完成下一步") % {"day": _format_iso_day(payload["due"])}
+    if "until" not in payload:
+        return headline, payload["text"]
+    return headline, payload["text"] + "\n" + _("该日期社区还没同意，期限仍是%(day)s") % {
+        "day": _format_iso_day(payload["until"])
     }
 
 
-def _format_old_and_new_dates(fact: dict[str, Any]) -> str:
+def _format_old_and_new_dates(payload: dict[str, Any]) -> str:
     return _("原定 %(first)s，现为 %(now)s") % {
-        "first": _format_iso_day(fact["was"]),
-        "now": _format_iso_day(fact["due"]),
+        "first": _format_iso_day(payload["was"]),
+        "now": _format_iso_day(payload["due"]),
     }
 
 
-def _format_commitment_and_reason(fact: dict[str, Any]) -> str:
+def _format_commitment_and_reason(payload: dict[str, Any]) -> str:
     """Return the commitment that a date change concerns, and the reason given."""
-    return "\n".join(part for part in (fact.get("what", ""), fact["text"]) if part)
+    return "\n".join(part for part in (payload.get("what", ""), payload["text"]) if part)
 
 
 def _format_evaluation_counts(share: list[int]) -> str:
@@ -94,32 +94,32 @@ def _format_evaluation_counts(share: list[int]) -> str:
     }
 
 
-def _describe_escalation_entry(fact: dict[str, Any]) -> str:
-    name = fact["to_name"]
-    if fact["step"] < deadlines.LEADERS:
+def _describe_escalation_entry(payload: dict[str, Any]) -> str:
+    name = payload["to_name"]
+    if payload["step"] < deadlines.LEADERS:
         return _("已逾期，已上报%(to)s") % {"to": NAMES.translate_name(name)}
     return _("已逾期，已上报%(to)s领导班子") % {"to": NAMES.translate_name(name.removesuffix(deadlines.LEADERS_SUFFIX))}
 
 
-def _describe_ticket_deadline_entry(fact: dict[str, Any]) -> tuple[str, str]:
-    if not fact["due"]:
+def _describe_ticket_deadline_entry(payload: dict[str, Any]) -> tuple[str, str]:
+    if not payload["due"]:
         return _("不再按热线时限计时"), ""
-    return _("热线时限为 %(day)s") % {"day": format_deadline(datetime.fromisoformat(fact["due"]))}, ""
+    return _("热线时限为 %(day)s") % {"day": format_deadline(datetime.fromisoformat(payload["due"]))}, ""
 
 
-def _build_unit_and_day_params(fact: dict[str, Any]) -> dict[str, str]:
-    return {"unit": NAMES.translate_name(fact["to_name"]), "day": _format_iso_day(fact["due"])}
+def _build_unit_and_day_params(payload: dict[str, Any]) -> dict[str, str]:
+    return {"unit": NAMES.translate_name(payload["to_name"]), "day": _format_iso_day(payload["due"])}
 
 
-def _describe_assistance_report(fact: dict[str, Any]) -> tuple[str, str]:
-    headline = _("%(unit)s已完成协办部分") if fact["done"] else _("%(unit)s反馈了协办进展")
-    return headline % {"unit": NAMES.translate_name(fact["to_name"])}, fact["text"]
+def _describe_assistance_report(payload: dict[str, Any]) -> tuple[str, str]:
+    headline = _("%(unit)s已完成协办部分") if payload["done"] else _("%(unit)s反馈了协办进展")
+    return headline % {"unit": NAMES.translate_name(payload["to_name"])}, payload["text"]
 
 
-def _describe_answer_entry(fact: dict[str, Any]) -> tuple[str, str]:
-    if "anew" in fact:
+def _describe_answer_entry(payload: dict[str, Any]) -> tuple[str, str]:
+    if "anew" in payload:
         return _("此前答复有误，已重新答复"), ""
-    return _("导入前已答复") if "elsewhere" in fact else _("已当场答复"), ""
+    return _("导入前已答复") if "elsewhere" in payload else _("已当场答复"), ""
 
 
 EntryDescriber = Callable[[dict[str, Any]], tuple[str, str]]
@@ -135,8 +135,8 @@ def _name_supervisor() -> str:
     return pgettext("supervisor", "社区") if is_community_alone() else pgettext("supervisor", "街道")
 
 
-def _build_supervision_params(fact: dict[str, Any]) -> dict[str, str]:
-    return {**_build_unit_and_day_params(fact), "who": _name_supervisor()}
+def _build_supervision_params(payload: dict[str, Any]) -> dict[str, str]:
+    return {**_build_unit_and_day_params(payload), "who": _name_supervisor()}
 
 
 _LEVELS: dict[int, Callable[[], str]] = {
@@ -146,184 +146,202 @@ _LEVELS: dict[int, Callable[[], str]] = {
 }
 
 _DESCRIBERS: dict[str, EntryDescriber] = {
-    "heard": lambda fact: (_("已登记居民反映"), ""),
-    "slip_issued": lambda fact: (_("已补发回执") if fact["again"] else _("已发放回执"), fact.get("reason", "")),
-    "corrected": lambda fact: (_("反映人补充了说明"), ""),
-    "recording_converted": lambda _fact: (_("录音已转换格式"), ""),
-    "confirmed": lambda fact: (_("反映人确认记录无误"), ""),
-    "consented": lambda fact: (_("反映人同意公开原话"), ""),
-    "consent_withdrawn": lambda fact: (_("反映人不再公开原话"), ""),
-    "speaker_corrected": lambda _fact: (_("已更正反映人"), ""),
+    "heard": lambda payload: (_("已登记居民反映"), ""),
+    "slip_issued": lambda payload: (
+        _("已补发回执") if payload["again"] else _("已发放回执"),
+        payload.get("reason", ""),
+    ),
+    "corrected": lambda payload: (_("反映人补充了说明"), ""),
+    "recording_converted": lambda _payload: (_("录音已转换格式"), ""),
+    "confirmed": lambda payload: (_("反映人确认记录无误"), ""),
+    "consented": lambda payload: (_("反映人同意公开原话"), ""),
+    "consent_withdrawn": lambda payload: (_("反映人不再公开原话"), ""),
+    "speaker_corrected": lambda _payload: (_("已更正反映人"), ""),
     "answered": _describe_answer_entry,
-    "back_to_waiting": lambda fact: (
-        _("反映人不同意处理结果，社区重新办理") if "disagreed" in fact else _("社区重新办理"),
+    "back_to_waiting": lambda payload: (
+        _("反映人不同意处理结果，社区重新办理") if "disagreed" in payload else _("社区重新办理"),
         "",
     ),
-    "urgency_raised": lambda _fact: (_("标为紧急"), ""),
-    "urgency_lowered": lambda _fact: (_("改为不紧急"), ""),
-    "danger_attended": lambda _fact: (_("社区已接手紧急情况"), ""),
-    "addition_handled": lambda _fact: (_("社区已处理补充内容"), ""),
-    "recording_heard": lambda _fact: (_("社区已收听录音"), ""),
-    "passed_on": lambda fact: (
-        _("已转交%(place)s继续办理，编号和时限不变") % {"place": PLACE_NAMES.translate_name(fact["to_name"])},
-        fact["text"],
+    "urgency_raised": lambda _payload: (_("标为紧急"), ""),
+    "urgency_lowered": lambda _payload: (_("改为不紧急"), ""),
+    "danger_attended": lambda _payload: (_("社区已接手紧急情况"), ""),
+    "addition_handled": lambda _payload: (_("社区已处理补充内容"), ""),
+    "recording_heard": lambda _payload: (_("社区已收听录音"), ""),
+    "passed_on": lambda payload: (
+        _("已转交%(place)s继续办理，编号和时限不变") % {"place": PLACE_NAMES.translate_name(payload["to_name"])},
+        payload["text"],
     ),
-    "ticket_noted": lambda fact: (_("已登记热线信息"), ""),
-    "ticket_reply_saved": lambda fact: (_("已修改热线回复"), ""),
-    "ticket_replied": lambda fact: (_("已回复热线"), ""),
-    "ticket_reply_taken_back": lambda fact: (_("已改为未回复热线"), ""),
+    "ticket_noted": lambda payload: (_("已登记热线信息"), ""),
+    "ticket_reply_saved": lambda payload: (_("已修改热线回复"), ""),
+    "ticket_replied": lambda payload: (_("已回复热线"), ""),
+    "ticket_reply_taken_back": lambda payload: (_("已改为未回复热线"), ""),
     "ticket_due_set": _describe_ticket_deadline_entry,
-    "located": lambda fact: (_("已补充位置"), ""),
-    "petition_received": lambda fact: (_("已转交街道办书面办理"), ""),
-    "petition_accepted": lambda fact: (_("已出具书面告知"), ""),
-    "petition_declined": lambda fact: (_("已出具书面告知"), ""),
-    "petition_extended": lambda fact: (_("已出具书面告知"), ""),
-    "petition_answered": lambda fact: (_("已出具书面答复"), ""),
-    "petition_served": lambda fact: (_("已登记文书送达"), ""),
-    "referred": lambda fact: (_("此前转交有误，已重新转交") if "anew" in fact else _("已转交其他部门"), fact["where"]),
-    "withdrawn": lambda fact: (
-        _("录入有误，已重新登记为 %(number)s") % {"number": fact["anew"]} if "anew" in fact else _("反映人已撤回"),
+    "located": lambda payload: (_("已补充位置"), ""),
+    "petition_received": lambda payload: (_("已转交街道办书面办理"), ""),
+    "petition_accepted": lambda payload: (_("已出具书面告知"), ""),
+    "petition_declined": lambda payload: (_("已出具书面告知"), ""),
+    "petition_extended": lambda payload: (_("已出具书面告知"), ""),
+    "petition_answered": lambda payload: (_("已出具书面答复"), ""),
+    "petition_served": lambda payload: (_("已登记文书送达"), ""),
+    "referred": lambda payload: (
+        _("此前转交有误，已重新转交") if "anew" in payload else _("已转交其他部门"),
+        payload["where"],
+    ),
+    "withdrawn": lambda payload: (
+        _("录入有误，已重新登记为 %(number)s") % {"number": payload["anew"]}
+        if "anew" in payload
+        else _("反映人已撤回"),
         "",
     ),
-    "entered_by_mistake": lambda _fact: (_("录入有误，已撤销"), ""),
-    "redacted": lambda fact: (_("应本人要求，原话已删除"), ""),
-    "linked_to": lambda fact: (_("已合并到 %(number)s") % {"number": fact["matter"]}, ""),
-    "unlinked_from": lambda fact: (_("已从 %(number)s 移出") % {"number": fact["matter"]}, fact["reason"]),
-    "opened": lambda fact: (
-        _("已从 %(number)s 拆分，单独办理") % {"number": fact["out_of"]} if "out_of" in fact else _("已受理"),
-        fact["title"],
+    "entered_by_mistake": lambda _payload: (_("录入有误，已撤销"), ""),
+    "redacted": lambda payload: (_("应本人要求，原话已删除"), ""),
+    "linked_to": lambda payload: (_("已合并到 %(number)s") % {"number": payload["matter"]}, ""),
+    "unlinked_from": lambda payload: (_("已从 %(number)s 移出") % {"number": payload["matter"]}, payload["reason"]),
+    "opened": lambda payload: (
+        _("已从 %(number)s 拆分，单独办理") % {"number": payload["out_of"]} if "out_of" in payload else _("已受理"),
+        payload["title"],
     ),
-    "linked": lambda fact: (
+    "linked": lambda payload: (
         _("一位反映人再次反映")
-        if "same_as" in fact
+        if "same_as" in payload
         else _("又有一位邻居遇到同样问题，正在关注")
-        if "follows" in fact
+        if "follows" in payload
         else _("又有一位邻居反映了同一问题"),
         "",
     ),
-    "speakers_marked": lambda fact: (
+    "speakers_marked": lambda payload: (
         _("已删除一条非本人作出的评价")
-        if "unjudged" in fact
-        else ngettext("现有 %(n)s 位反映人", "现有 %(n)s 位反映人", fact["speakers"]) % {"n": fact["speakers"]},
+        if "unjudged" in payload
+        else ngettext("现有 %(n)s 位反映人", "现有 %(n)s 位反映人", payload["speakers"]) % {"n": payload["speakers"]},
         "",
     ),
-    "unlinked": lambda fact: (
-        _("一条反映已移回 %(number)s") % {"number": fact["back_to"]} if "back_to" in fact else _("已移出一条反映"),
-        fact["reason"],
+    "unlinked": lambda payload: (
+        _("一条反映已移回 %(number)s") % {"number": payload["back_to"]}
+        if "back_to" in payload
+        else _("已移出一条反映"),
+        payload["reason"],
     ),
-    "recategorised": lambda fact: (
+    "recategorised": lambda payload: (
         _("已修改类别：%(was)s → %(now)s")
-        % {"was": categories.get_category_name(fact["was"]), "now": categories.get_category_name(fact["category"])},
-        fact["reason"],
+        % {
+            "was": categories.get_category_name(payload["was"]),
+            "now": categories.get_category_name(payload["category"]),
+        },
+        payload["reason"],
     ),
-    "split": lambda fact: (
-        ngettext("%(n)s 条反映已拆分到 %(number)s", "%(n)s 条反映已拆分到 %(number)s", fact["count"])
-        % {"n": fact["count"], "number": fact["into"]},
-        fact["reason"],
+    "split": lambda payload: (
+        ngettext("%(n)s 条反映已拆分到 %(number)s", "%(n)s 条反映已拆分到 %(number)s", payload["count"])
+        % {"n": payload["count"], "number": payload["into"]},
+        payload["reason"],
     ),
-    "edited": lambda fact: (_("已修改标题和说明"), fact["title"]),
-    "asked": lambda fact: (
-        _("已交给%(unit)s办理") % {"unit": NAMES.translate_name(fact["to_name"])},
-        "\n".join(part for part in (fact["text"], describe_assignment_reason(fact.get("why", ""))) if part),
+    "edited": lambda payload: (_("已修改标题和说明"), payload["title"]),
+    "asked": lambda payload: (
+        _("已交给%(unit)s办理") % {"unit": NAMES.translate_name(payload["to_name"])},
+        "\n".join(part for part in (payload["text"], describe_assignment_reason(payload.get("why", ""))) if part),
     ),
-    "handover_proposed": lambda fact: (
+    "handover_proposed": lambda payload: (
         _("申请转交%(unit)s，对方接单前仍由%(holder)s负责")
-        % {"unit": NAMES.translate_name(fact["to_name"]), "holder": NAMES.translate_name(fact["holder_name"])},
-        fact["text"],
+        % {"unit": NAMES.translate_name(payload["to_name"]), "holder": NAMES.translate_name(payload["holder_name"])},
+        payload["text"],
     ),
-    "handover_accepted": lambda fact: (
-        _("已转交%(unit)s办理") % {"unit": NAMES.translate_name(fact["to_name"])},
-        fact["text"],
+    "handover_accepted": lambda payload: (
+        _("已转交%(unit)s办理") % {"unit": NAMES.translate_name(payload["to_name"])},
+        payload["text"],
     ),
-    "handover_refused": lambda fact: (
-        _("%(unit)s未接单，仍由原单位办理") % {"unit": NAMES.translate_name(fact["to_name"])},
-        fact["text"],
+    "handover_refused": lambda payload: (
+        _("%(unit)s未接单，仍由原单位办理") % {"unit": NAMES.translate_name(payload["to_name"])},
+        payload["text"],
     ),
-    "accepted": lambda fact: (_("已接单"), fact["text"]),
-    "acceptance_taken_back": lambda fact: (
-        _("已撤回上一步，%(unit)s尚未接单") % {"unit": NAMES.translate_name(fact["unit"])},
+    "accepted": lambda payload: (_("已接单"), payload["text"]),
+    "acceptance_taken_back": lambda payload: (
+        _("已撤回上一步，%(unit)s尚未接单") % {"unit": NAMES.translate_name(payload["unit"])},
         "",
     ),
-    "declined": lambda fact: (
-        _("不属于本单位职责，已于当天退回%(unit)s") % {"unit": NAMES.translate_name(fact["back_to_name"])},
-        fact["reason"],
+    "declined": lambda payload: (
+        _("不属于本单位职责，已于当天退回%(unit)s") % {"unit": NAMES.translate_name(payload["back_to_name"])},
+        payload["reason"],
     ),
     "promised": _describe_commitment_entry,
-    "brought_forward": lambda fact: (
-        _("期限提前：%(days)s") % {"days": _format_old_and_new_dates(fact)},
-        _format_commitment_and_reason(fact),
+    "brought_forward": lambda payload: (
+        _("期限提前：%(days)s") % {"days": _format_old_and_new_dates(payload)},
+        _format_commitment_and_reason(payload),
     ),
-    "date_proposed": lambda fact: (
-        _("申请延期：%(days)s") % {"days": _format_old_and_new_dates(fact)}
-        if "was" in fact
-        else _("申请延到 %(day)s") % {"day": _format_iso_day(fact["due"])},
-        _format_commitment_and_reason(fact),
+    "date_proposed": lambda payload: (
+        _("申请延期：%(days)s") % {"days": _format_old_and_new_dates(payload)}
+        if "was" in payload
+        else _("申请延到 %(day)s") % {"day": _format_iso_day(payload["due"])},
+        _format_commitment_and_reason(payload),
     ),
-    "date_agreed": lambda fact: (
-        _("社区同意延期：%(days)s") % {"days": _format_old_and_new_dates(fact)} if "was" in fact else _("社区同意延期"),
-        _format_commitment_and_reason(fact),
+    "date_agreed": lambda payload: (
+        _("社区同意延期：%(days)s") % {"days": _format_old_and_new_dates(payload)}
+        if "was" in payload
+        else _("社区同意延期"),
+        _format_commitment_and_reason(payload),
     ),
-    "date_refused": lambda fact: (_("社区不同意延期，期限不变"), _format_commitment_and_reason(fact)),
+    "date_refused": lambda payload: (_("社区不同意延期，期限不变"), _format_commitment_and_reason(payload)),
     "milestone": _describe_milestone_entry,
-    "paused": lambda fact: (
+    "paused": lambda payload: (
         _("暂停计时至 %(day)s：%(why)s")
-        % {"day": _format_iso_day(fact["until"]), "why": PAUSE_REASONS[fact["reason"]]},
-        fact["text"],
+        % {"day": _format_iso_day(payload["until"]), "why": PAUSE_REASONS[payload["reason"]]},
+        payload["text"],
     ),
-    "resumed": lambda fact: (_("已恢复计时"), ""),
-    "late_told": lambda fact: (_describe_escalation_entry(fact), ""),
-    "urged": lambda fact: (_("%(who)s催办：请%(unit)s在%(day)s前答复") % _build_supervision_params(fact), fact["text"]),
-    "watched": lambda fact: (
-        _("%(who)s督办：由%(unit)s办理，%(who)s将于%(day)s复查") % _build_supervision_params(fact),
-        fact["text"],
+    "resumed": lambda payload: (_("已恢复计时"), ""),
+    "late_told": lambda payload: (_describe_escalation_entry(payload), ""),
+    "urged": lambda payload: (
+        _("%(who)s催办：请%(unit)s在%(day)s前答复") % _build_supervision_params(payload),
+        payload["text"],
     ),
-    "unwatched": lambda fact: (_("%(who)s已结束督办") % {"who": _name_supervisor()}, fact["text"]),
-    "missed": lambda _fact: (_("有一项承诺已逾期，尚未办好"), ""),
-    "progress": lambda fact: (_("反馈了进展"), fact["text"]),
-    "delivered": lambda fact: (_("已办好，请反映人评价"), fact["text"]),
-    "explained": lambda fact: (
+    "watched": lambda payload: (
+        _("%(who)s督办：由%(unit)s办理，%(who)s将于%(day)s复查") % _build_supervision_params(payload),
+        payload["text"],
+    ),
+    "unwatched": lambda payload: (_("%(who)s已结束督办") % {"who": _name_supervisor()}, payload["text"]),
+    "missed": lambda _payload: (_("有一项承诺已逾期，尚未办好"), ""),
+    "progress": lambda payload: (_("反馈了进展"), payload["text"]),
+    "delivered": lambda payload: (_("已办好，请反映人评价"), payload["text"]),
+    "explained": lambda payload: (
         _("答复无法办理"),
-        fact["text"] + "\n" + _("依据：%(ground)s") % {"ground": fact["ground"]},
+        payload["text"] + "\n" + _("依据：%(ground)s") % {"ground": payload["ground"]},
     ),
-    "judged": lambda fact: (
-        _("一位反映人评价：已解决") if fact["solved"] else _("一位反映人评价：未解决"),
+    "judged": lambda payload: (
+        _("一位反映人评价：已解决") if payload["solved"] else _("一位反映人评价：未解决"),
         "",
     ),
-    "judgement_completed": lambda _fact: (_("一位反映人补充了评价"), ""),
-    "judgement_taken_back": lambda _fact: (_("反映人误操作，已撤回评价"), ""),
-    "settled": lambda fact: (_OUTCOMES[fact["outcome"]](), _format_evaluation_counts(fact["share"])),
-    "recounted": lambda fact: (
-        _("评价有变动，已重新统计。") + _OUTCOMES[fact["outcome"]](),
-        _format_evaluation_counts(fact["share"]),
+    "judgement_completed": lambda _payload: (_("一位反映人补充了评价"), ""),
+    "judgement_taken_back": lambda _payload: (_("反映人误操作，已撤回评价"), ""),
+    "settled": lambda payload: (_OUTCOMES[payload["outcome"]](), _format_evaluation_counts(payload["share"])),
+    "recounted": lambda payload: (
+        _("评价有变动，已重新统计。") + _OUTCOMES[payload["outcome"]](),
+        _format_evaluation_counts(payload["share"]),
     ),
-    "reopened": lambda fact: (
+    "reopened": lambda payload: (
         _("未解决，重新办理，%(level)s：%(holder)s")
-        % {"level": _LEVELS[fact["level"]](), "holder": NAMES.translate_name(fact["holder_name"])},
-        _format_evaluation_counts(fact["share"]) if fact["share"][1] else "",
+        % {"level": _LEVELS[payload["level"]](), "holder": NAMES.translate_name(payload["holder_name"])},
+        _format_evaluation_counts(payload["share"]) if payload["share"][1] else "",
     ),
-    "said_again": lambda fact: (_("反映人表示问题再次出现"), ""),
+    "said_again": lambda payload: (_("反映人表示问题再次出现"), ""),
     "met": _describe_meeting_entry,
     "discussed": _describe_meeting_entry,
-    "released": lambda fact: (_("决议 %(resolution)s 已撤销，该项不再办理") % fact, fact["what"]),
-    "merged": lambda fact: (_("已与 %(number)s 合并办理") % {"number": fact["into"]}, fact["reason"]),
-    "unmerged": lambda fact: (_("已取消合并"), fact["reason"]),
-    "replied": lambda fact: (_("公开答复"), fact["text"]),
+    "released": lambda payload: (_("决议 %(resolution)s 已撤销，该项不再办理") % payload, payload["what"]),
+    "merged": lambda payload: (_("已与 %(number)s 合并办理") % {"number": payload["into"]}, payload["reason"]),
+    "unmerged": lambda payload: (_("已取消合并"), payload["reason"]),
+    "replied": lambda payload: (_("公开答复"), payload["text"]),
     "put_right": describe_correction,
     "voice_put_right": describe_correction,
-    "assistance_asked": lambda fact: (
-        _("已请%(unit)s协办") % {"unit": NAMES.translate_name(fact["to_name"])},
-        fact["text"],
+    "assistance_asked": lambda payload: (
+        _("已请%(unit)s协办") % {"unit": NAMES.translate_name(payload["to_name"])},
+        payload["text"],
     ),
     "assistance_reported": _describe_assistance_report,
-    "assistance_ended": lambda fact: (
-        _("%(unit)s不再协办") % {"unit": NAMES.translate_name(fact["to_name"])},
-        fact["text"],
+    "assistance_ended": lambda payload: (
+        _("%(unit)s不再协办") % {"unit": NAMES.translate_name(payload["to_name"])},
+        payload["text"],
     ),
-    "call_wanted": lambda fact: (_("请窗口联系反映人"), ""),
-    "called": lambda fact: (_("窗口已联系反映人"), ""),
+    "call_wanted": lambda payload: (_("请窗口联系反映人"), ""),
+    "called": lambda payload: (_("窗口已联系反映人"), ""),
 }
 
-AUTOMATIC_ACTOR_LABELS: dict[str, Callable[[], str]] = {  # nobody decides these: they follow
+AUTOMATIC_ACTOR_LABELS: dict[str, Callable[[], str]] = {  # entries that no person decides
     **dict.fromkeys(("settled", "recounted", "reopened"), lambda: _("根据评价结果")),
     "late_told": lambda: _("系统提示"),
     "missed": lambda: _("系统提示"),
@@ -338,7 +356,7 @@ VOICE_EVENT_TYPES = (PRIVATE - {"corrected"}) | {  # the rest under its number i
     *("heard", "speaker_corrected", "answered", "passed_on", "referred", "withdrawn", "entered_by_mistake"),
     *("redacted", "linked_to", "unlinked_from", "opened", "petition_received", "back_to_waiting"),
 }
-SECOND_PERSON_TEXTS: dict[str, Callable[[], str]] = {  # what the speaker did, told to herself: 您 goes before it
+SECOND_PERSON_TEXTS: dict[str, Callable[[], str]] = {  # what the speaker did, told to the speaker: 您 goes before it
     "heard": lambda: _("反映了问题，社区已登记"),
     "slip_issued": lambda: _("领取了回执"),
     "corrected": lambda: _("补充了说明"),
@@ -355,16 +373,17 @@ def describe_voice_entry(line: EntryData) -> tuple[str, str]:
     return _DESCRIBERS[line.verb](line.payload)
 
 
-def _describe_actor_for_unit(line: EntryData, told: dict[str, str], worker: str) -> str:
+def _describe_actor_for_unit(entry: EntryData, actor_names: dict[str, str], worker: str) -> str:
     """Name the unit for which a worker recorded an entry, with who in the unit said so, and when."""
-    names = {"unit": told.get(line.on_behalf_of, ""), "worker": worker}
-    if "relayed" not in line.payload:
-        return _("%(unit)s（%(worker)s代录）") % names
-    by = line.payload["relayed"]["by"]
-    at = datetime.fromisoformat(line.payload["relayed"]["at"]).astimezone(ZONE)
-    said = told.get(by, "").rpartition(" · ")[2] or str(UNIT_ROLES.get(by, ""))
-    names |= {"said": said, "at": f"{format_short_date(at.date())} {at:%H:%M}"}
-    return _("%(unit)s（%(said)s于 %(at)s 答复，%(worker)s代录）") % names
+    params = {"unit": actor_names.get(entry.on_behalf_of, ""), "worker": worker}
+    if "relayed" not in entry.payload:
+        return _("%(unit)s（%(worker)s代录）") % params
+
+    by = entry.payload["relayed"]["by"]
+    at = datetime.fromisoformat(entry.payload["relayed"]["at"]).astimezone(ZONE)
+    answerer = actor_names.get(by, "").rpartition(" · ")[2] or str(UNIT_ROLES.get(by, ""))
+    params |= {"said": answerer, "at": f"{format_short_date(at.date())} {at:%H:%M}"}
+    return _("%(unit)s（%(said)s于 %(at)s 答复，%(worker)s代录）") % params
 
 
 # The register keeps these, but they are no steps of the matter.
@@ -377,38 +396,48 @@ def build_thread_history(thread: Thread, *, private: bool = False, unabridged: b
     `private` addresses the speaker. `unabridged` is for staff and includes the steps hidden from the public.
     """
     rows = list(Entry.objects.filter(thread=thread).order_by("seq"))
-    lines = parse_entry_rows(rows)
-    pictured = any(line.payload.get("photos") for line in lines)
-    public = Attachment.objects.filter(thread=thread, audience=Attachment.PUBLIC)
-    photos = {row.sha256: row for row in public} if pictured else {}
-    relayed = [line.payload["relayed"]["by"] for line in lines if "relayed" in line.payload]
-    told = get_public_actor_names(ref for line in lines for ref in (line.actor, line.on_behalf_of, *relayed) if ref)
-    undone = find_undone_entries(lines)
-    last_wording = next((line for line in reversed(lines) if line.verb in WORDING_EVENT_TYPES), None)
-    result = []
-    for position, line in corrections.iter_standing_entries(lines):
+    entries = parse_entry_rows(rows)
+
+    has_photos = any(entry.payload.get("photos") for entry in entries)
+    public_files = Attachment.objects.filter(thread=thread, audience=Attachment.PUBLIC)
+    photos = {photo.sha256: photo for photo in public_files} if has_photos else {}
+
+    relayed = [entry.payload["relayed"]["by"] for entry in entries if "relayed" in entry.payload]
+    actor_names = get_public_actor_names(
+        ref for entry in entries for ref in (entry.actor, entry.on_behalf_of, *relayed) if ref
+    )
+    undone = find_undone_entries(entries)
+    last_wording = next((entry for entry in reversed(entries) if entry.verb in WORDING_EVENT_TYPES), None)
+
+    history = []
+    for position, entry in corrections.iter_standing_entries(entries):
         row = rows[position]
-        if line.verb not in _DESCRIBERS or (line.verb in PRIVATE and not (private or unabridged)):
+        if entry.verb not in _DESCRIBERS or (entry.verb in PRIVATE and not (private or unabridged)):
             continue
-        if row.seq in undone or line.verb in _REGISTER_ONLY_EVENT_TYPES:
+        if row.seq in undone or entry.verb in _REGISTER_ONLY_EVENT_TYPES:
             continue
 
-        what, text = describe_voice_entry(line)
-        if line.verb in WORDING_EVENT_TYPES and line is not last_wording:
+        headline, text = describe_voice_entry(entry)
+        if entry.verb in WORDING_EVENT_TYPES and entry is not last_wording:
             text = ""  # a title is often changed because it should not have been public
-        who = told.get(line.actor) or get_resident_label(line)
-        if line.verb in AUTOMATIC_ACTOR_LABELS:
-            who = AUTOMATIC_ACTOR_LABELS[line.verb]()
-        if line.on_behalf_of.startswith("unit:"):
-            who = _describe_actor_for_unit(line, told, who)
-        elif line.on_behalf_of:
+
+        who = actor_names.get(entry.actor) or get_resident_label(entry)
+        if entry.verb in AUTOMATIC_ACTOR_LABELS:
+            who = AUTOMATIC_ACTOR_LABELS[entry.verb]()
+        if entry.on_behalf_of.startswith("unit:"):
+            who = _describe_actor_for_unit(entry, actor_names, who)
+        elif entry.on_behalf_of:
             who = _("反映人（%(worker)s代办）") % {"worker": who}
-        if private and line.verb in SECOND_PERSON_TEXTS and "anew" not in line.payload:
-            what = SECOND_PERSON_TEXTS[line.verb]()
-            if not lines[0].payload.get("unit"):  # of a unit's own words it matters who in the house said them
-                worker = told.get(line.actor)
+
+        if private and entry.verb in SECOND_PERSON_TEXTS and "anew" not in entry.payload:
+            headline = SECOND_PERSON_TEXTS[entry.verb]()
+            if not entries[0].payload.get("unit"):  # a unit needs to see which of its staff spoke
+                worker = actor_names.get(entry.actor)
                 who = _("您（%(worker)s代办）") % {"worker": worker} if worker else _("您")
-        kept = tuple(photos[name] for name in line.payload.get("photos", ()) if name in photos)
-        heard = datetime.fromisoformat(line.payload["heard_at"]) if "heard_at" in line.payload else None
-        result.append(HistoryLine(line.at, who, what, text, line.verb, row.seq, kept, heard, line.payload))
-    return result
+
+        entry_photos = tuple(photos[name] for name in entry.payload.get("photos", ()) if name in photos)
+        heard_at = datetime.fromisoformat(entry.payload["heard_at"]) if "heard_at" in entry.payload else None
+        history.append(
+            HistoryLine(entry.at, who, headline, text, entry.verb, row.seq, entry_photos, heard_at, entry.payload)
+        )
+    return history

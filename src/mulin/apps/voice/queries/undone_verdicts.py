@@ -11,7 +11,7 @@ from mulin.core.records.models import Entry
 
 
 def exclude_undone_verdicts(entries: QuerySet[Entry]) -> QuerySet[Entry]:
-    """Leave out the closures and reopenings that were undone when a resident took back her evaluation."""
+    """Leave out the closures and reopenings that were undone when a resident took back an evaluation."""
     undone_seq = Cast(KeyTextTransform("verdict_seq", Cast("payload", JSONField())), BigIntegerField())
     undoings = Entry.objects.filter(thread=OuterRef("thread"), verb=EVALUATION_UNDONE).alias(undone_seq=undone_seq)
     return entries.filter(~Exists(undoings.filter(undone_seq=OuterRef("seq"))))

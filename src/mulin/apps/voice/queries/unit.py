@@ -33,15 +33,19 @@ def list_active_unit_matters(units: tuple[int, ...]) -> QuerySet[Matter]:
 
 def _list_commitments_on_others_matters(units: tuple[int, ...]) -> QuerySet[Commitment]:
     """Return these units' open commitments on matters that other units hold."""
-    open_ = Commitment.objects.filter(owner__in=units, delivered_at=None, dropped_at=None, matter__phase__in=[*LIVE])
-    return open_.exclude(matter__holder__in=units)
+    commitments = Commitment.objects.filter(
+        owner__in=units, delivered_at=None, dropped_at=None, matter__phase__in=[*LIVE]
+    )
+    return commitments.exclude(matter__holder__in=units)
 
 
 def match_unit_overdue_matters(units: tuple[int, ...], now: datetime) -> Q:
     """Return the condition for a unit's overdue matters: its own by their deadline, others' by its commitments."""
     missed = _list_commitments_on_others_matters(units).filter(due_on__lt=to_local_date(now)).values("matter")
-    cut_short = Q(pk__in=_list_commitments_on_others_matters(units).values("matter"), ticket_due_at__lte=now)
-    return Q(build_state_condition("late", now), holder__in=units) | Q(pk__in=missed) | cut_short
+    past_hotline_deadline = Q(
+        pk__in=_list_commitments_on_others_matters(units).values("matter"), ticket_due_at__lte=now
+    )
+    return Q(build_state_condition("late", now), holder__in=units) | Q(pk__in=missed) | past_hotline_deadline
 
 
 def list_unit_matters(units: tuple[int, ...], *, past: bool = False) -> QuerySet[Matter]:
@@ -49,22 +53,25 @@ def list_unit_matters(units: tuple[int, ...], *, past: bool = False) -> QuerySet
 
     `promised_on` is the units' own due date in a matter that another unit holds.
     """
-    rows = list_active_unit_matters(units)
+    matters = list_active_unit_matters(units)
     if past:
-        rows = Matter.objects.filter(Q(pk__in=rows.values("pk")) | Q(holder__in=units)).exclude(phase=Phase.MERGED)
-    own_day = Subquery(
+        matters = Matter.objects.filter(Q(pk__in=matters.values("pk")) | Q(holder__in=units)).exclude(
+            phase=Phase.MERGED
+        )
+
+    own_due_on = Subquery(
         _list_commitments_on_others_matters(units).filter(matter=OuterRef("pk")).order_by("due_on").values("due_on")[:1]
     )
-    return rows.annotate(promised_on=own_day).order_by(F("due_at").asc(nulls_last=True), "-pk")
+    return matters.annotate(promised_on=own_due_on).order_by(F("due_at").asc(nulls_last=True), "-pk")
 
 
 def count_unit_matters(units: tuple[int, ...], *, now: datetime) -> dict[str, int]:
     """Count the units' matters that are awaiting acceptance, running and overdue."""
-    when = {name: build_state_condition(name, now) for name in STATES} | {
+    conditions = {name: build_state_condition(name, now) for name in STATES} | {
         "late": match_unit_overdue_matters(units, now)
     }
-    sums = {name: Count("pk", filter=when[name]) for name in STATES}
-    return get_cached_count(lambda: list_active_unit_matters(units).aggregate(**sums), STATES, units, now=now)
+    counts = {name: Count("pk", filter=conditions[name]) for name in STATES}
+    return get_cached_count(lambda: list_active_unit_matters(units).aggregate(**counts), STATES, units, now=now)
 
 
 def list_offered_and_escalated_matters(
@@ -73,20 +80,23 @@ def list_offered_and_escalated_matters(
     """Return, in one query, the matters offered to these units and those escalated after they committed."""
     promised = Commitment.with_unpromised.filter(owner__in=units).values("matter")
     offered = Matter.objects.filter(handover__in=uuids).exclude(handover="").order_by("pk")[:ROWS]
-    climbed = Matter.objects.filter(pk__in=promised, round__gt=1, phase__in=[*LIVE]).exclude(holder__in=units)
-    both = Matter.objects.filter(Q(pk__in=offered) | Q(pk__in=climbed.order_by("-pk")[:10]))
-    rows = list(both.select_related("thread", "holder").only(*NAMED, "handover").order_by("pk"))
-    return [row for row in rows if row.handover in uuids], [row for row in rows[::-1] if row.handover not in uuids]
+    escalated = Matter.objects.filter(pk__in=promised, round__gt=1, phase__in=[*LIVE]).exclude(holder__in=units)
+
+    both = Matter.objects.filter(Q(pk__in=offered) | Q(pk__in=escalated.order_by("-pk")[:10]))
+    matters = list(both.select_related("thread", "holder").only(*NAMED, "handover").order_by("pk"))
+    return [matter for matter in matters if matter.handover in uuids], [
+        matter for matter in matters[::-1] if matter.handover not in uuids
+    ]
 
 
 def list_unit_call_requests(*, units: tuple[int, ...]) -> QuerySet[CallRequest, Any]:
     """Return the units' ten latest call requests with their outcomes."""
-    rows = CallRequest.objects.filter(unit__in=units).order_by("-asked_at")
-    return rows.values("matter__title", "text", "done_at", "outcome")[:10]
+    requests = CallRequest.objects.filter(unit__in=units).order_by("-asked_at")
+    return requests.values("matter__title", "text", "done_at", "outcome")[:10]
 
 
 def find_finishing_unit(matter: Matter, viewer: Viewer) -> Group:
-    """Return the unit whose work the viewer reports as done: her own if it has a part, or else the responsible one."""
+    """Return the unit whose work the viewer reports as done: the viewer's if it has a part, else the holder."""
     if str(matter.holder.uuid) in viewer.groups or viewer.can("matter.open", matter.place_path):
         return matter.holder
 

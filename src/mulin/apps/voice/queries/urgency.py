@@ -31,8 +31,8 @@ def get_urgency_rank(voice: Voice) -> int:
 
 def list_voices_to_attend(viewer: Viewer) -> QuerySet[Voice]:
     """Return the reports, in any state but withdrawn or erased, for which the viewer may be asked to act."""
-    rows = Voice.objects.filter(viewer.build_scope_filter("matter.open"), words__shredded_at=None)
-    return gate.filter_visible(rows.exclude(state__in=Voice.GONE), viewer, "list")
+    voices = Voice.objects.filter(viewer.build_scope_filter("matter.open"), words__shredded_at=None)
+    return gate.filter_visible(voices.exclude(state__in=Voice.GONE), viewer, "list")
 
 
 def propose_response_class(voice: Voice, codes: Collection[str]) -> str:

@@ -45,10 +45,10 @@ PROBLEM_PLACE_PATH = Coalesce("spot__path", "place_path")  # where it is, else w
 
 def list_unhandled_voices(viewer: Viewer, within: str = "") -> QuerySet[Voice]:
     """Return the waiting voices that the viewer may read: urgent ones, unheard recordings, then by deadline."""
-    rows = Voice.objects.filter(state=Voice.State.WAITING).filter(viewer.build_scope_filter("voice.read"))
-    rows = rows.filter(place_path__below=within) if within else rows
-    shown = ("due_at", "channel", "words__text", "place__kind", "place__name", "place__name_en", "thread__number")
-    return rows.select_related("thread", "words", "place").only(*shown).order_by(URGENCY_RANK, "due_at", "pk")
+    voices = Voice.objects.filter(state=Voice.State.WAITING).filter(viewer.build_scope_filter("voice.read"))
+    voices = voices.filter(place_path__below=within) if within else voices
+    columns = ("due_at", "channel", "words__text", "place__kind", "place__name", "place__name_en", "thread__number")
+    return voices.select_related("thread", "words", "place").only(*columns).order_by(URGENCY_RANK, "due_at", "pk")
 
 
 def collapse_identical_voices(rows: QuerySet[Voice]) -> QuerySet[Voice]:
@@ -56,23 +56,24 @@ def collapse_identical_voices(rows: QuerySet[Voice]) -> QuerySet[Voice]:
 
     Filters added later still apply before the collapsing.
     """
-    heap = [F("words__text"), select_community_path()]
-    rank = Window(RowNumber(), partition_by=heap, order_by=[URGENCY_RANK.asc(), "due_at", "pk"])
-    return rows.annotate(same=Window(Count("pk"), partition_by=heap), rank=rank).filter(rank=1)
+    same_text = [F("words__text"), select_community_path()]
+    rank = Window(RowNumber(), partition_by=same_text, order_by=[URGENCY_RANK.asc(), "due_at", "pk"])
+    return rows.annotate(same=Window(Count("pk"), partition_by=same_text), rank=rank).filter(rank=1)
 
 
 def list_ticked_voices(viewer: Viewer, numbers: Sequence[str], *, heaps: bool) -> QuerySet[Voice]:
     """Return waiting reports by number; `heaps` adds those with identical text that share their list row."""
-    rows = gate.filter_visible(list_unhandled_voices(viewer), viewer, "list").defer(None)
-    named = Q(thread__number__in=numbers)
+    waiting = gate.filter_visible(list_unhandled_voices(viewer), viewer, "list").defer(None)
+    is_ticked = Q(thread__number__in=numbers)
     if not heaps:
-        return rows.filter(named)
-    same = (
-        rows.filter(named)
+        return waiting.filter(is_ticked)
+
+    identical = (
+        waiting.filter(is_ticked)
         .alias(home=select_community_path())
         .filter(home=OuterRef("home"), words__text=OuterRef("words__text"))
     )
-    return rows.alias(home=select_community_path()).filter(named | Q(Exists(same), words__shredded_at=None))
+    return waiting.alias(home=select_community_path()).filter(is_ticked | Q(Exists(identical), words__shredded_at=None))
 
 
 def find_next_waiting_voice_number(voice: Voice, viewer: Viewer) -> str:
@@ -81,39 +82,40 @@ def find_next_waiting_voice_number(voice: Voice, viewer: Viewer) -> str:
     if voice.due_at:
         rank = get_urgency_rank(voice)
         behind = Q(urgency__gt=rank) | (Q(urgency=rank) & behind)
-    rows = (
+
+    later_voices = (
         list_unhandled_voices(viewer)
         .filter(viewer.build_scope_filter("matter.open"))
         .alias(urgency=URGENCY_RANK)
         .filter(behind)
         .exclude(pk=voice.pk)
     )
-    return rows.values_list("thread__number", flat=True).first() or ""
+    return later_voices.values_list("thread__number", flat=True).first() or ""
 
 
 def list_identical_voices(voice: Voice, viewer: Viewer) -> QuerySet[Voice]:
     """Return the community's other waiting voices with exactly the same text."""
-    rows = Voice.objects.filter(
+    voices = Voice.objects.filter(
         viewer.build_scope_filter("matter.open"),
         state=Voice.State.WAITING,
         place_path__startswith=get_community_path(voice.place_path),
         words__text=voice.words.text,
         words__shredded_at=None,
     )
-    return rows.exclude(pk=voice.pk).order_by("pk")
+    return voices.exclude(pk=voice.pk).order_by("pk")
 
 
 def list_splittable_voices(matter: Matter) -> list[Voice]:
     """Return a matter's first hundred voices that can be split off, because no matter bears their number."""
-    rows = Voice.objects.filter(links__matter=matter, links__undone_at=None, thread__matter=None)
-    rows = rows.select_related("thread", "words", "place").only(*SPLIT_FORM_COLUMNS)
-    return list(rows.order_by("pk")[:100])
+    voices = Voice.objects.filter(links__matter=matter, links__undone_at=None, thread__matter=None)
+    voices = voices.select_related("thread", "words", "place").only(*SPLIT_FORM_COLUMNS)
+    return list(voices.order_by("pk")[:100])
 
 
 def list_voices_typed_by(viewer: Viewer) -> QuerySet[Voice]:
     """Return the active voices that the viewer typed in, except hotline tickets and imports."""
-    rows = Voice.objects.filter(recorded_by=viewer.ref, ticket="").exclude(state__in=Voice.GONE)
-    return rows.exclude(channel=Channel.IMPORT)
+    voices = Voice.objects.filter(recorded_by=viewer.ref, ticket="").exclude(state__in=Voice.GONE)
+    return voices.exclude(channel=Channel.IMPORT)
 
 
 def list_voice_numbers_without_receipt(rows: QuerySet[Voice]) -> list[str]:
@@ -124,24 +126,24 @@ def list_voice_numbers_without_receipt(rows: QuerySet[Voice]) -> list[str]:
 
 def list_intake_batch_voices(viewer: Viewer, stack: uuid.UUID) -> QuerySet[Voice]:
     """Return the viewer's own voices in one intake batch, latest first, without retyped ones."""
-    rows = list_voices_typed_by(viewer).filter(stack=stack)
-    rows = gate.filter_visible(rows, viewer, "list")
-    return rows.select_related("thread", "words", "place", "speaker", "speaker_group", "spoken_by").order_by("-pk")
+    voices = list_voices_typed_by(viewer).filter(stack=stack)
+    voices = gate.filter_visible(voices, viewer, "list")
+    return voices.select_related("thread", "words", "place", "speaker", "speaker_group", "spoken_by").order_by("-pk")
 
 
 def match_speaker_phone(number: str) -> Q:
     """Return the condition that a voice's or its speaker's phone number contains these digits."""
-    given = (
+    voices = (
         Voice.objects.filter(confidential=False)
         .exclude(speaker_phone="")
         .alias(bare=phone.build_phone_digits_expression("speaker_phone"))
     )
-    hers = (
+    people = (
         Person.objects.exclude(phone="")
         .alias(bare=phone.build_phone_digits_expression("phone"))
         .filter(bare__contains=number)
     )
-    return Q(pk__in=given.filter(bare__contains=number).values("pk")) | Q(speaker__in=hers.values("pk"))
+    return Q(pk__in=voices.filter(bare__contains=number).values("pk")) | Q(speaker__in=people.values("pk"))
 
 
 def match_unregistered_speaker(words: str, communities: Iterable[str]) -> Q:
@@ -152,12 +154,12 @@ def match_unregistered_speaker(words: str, communities: Iterable[str]) -> Q:
 
 def list_speakers_by_given_phone(number: str) -> QuerySet[Voice, dict[str, int]]:
     """Return the keys of the people who gave this phone number with a voice."""
-    given = (
+    voices = (
         Voice.objects.exclude(speaker_phone="")
         .exclude(speaker=None)
         .alias(bare=phone.build_phone_digits_expression("speaker_phone"))
     )
-    return given.filter(bare__contains=number).values("speaker")
+    return voices.filter(bare__contains=number).values("speaker")
 
 
 @dataclass(frozen=True)
@@ -170,15 +172,15 @@ class UnprintedBatch:
 
 def list_batches_with_unprinted_receipts(viewer: Viewer) -> list[UnprintedBatch]:
     """Return the viewer's intake batches that have unprinted receipts."""
-    rows = Voice.objects.filter(recorded_by=viewer.ref, stack__isnull=False, slip_printed_at__isnull=True)
-    stacks = rows.exclude(state__in=Voice.GONE).values_list("stack").annotate(typed=Count("pk")).order_by("stack")
+    unprinted = Voice.objects.filter(recorded_by=viewer.ref, stack__isnull=False, slip_printed_at__isnull=True)
+    stacks = unprinted.exclude(state__in=Voice.GONE).values_list("stack").annotate(typed=Count("pk")).order_by("stack")
     return [UnprintedBatch(stack, typed) for stack, typed in stacks]
 
 
 def read_direct_answer(voice: Voice) -> str:
     """Return the answer given to a voice on the spot, or "" if there was none or it was taken back."""
-    rows = Entry.objects.filter(thread_id=voice.thread_id, verb__in=("answered", VOICE_CORRECTED)).order_by("seq")
-    answers = [step for step in list_steps(parse_entry_rows(rows)) if step.entry.verb == "answered"]
+    entries = Entry.objects.filter(thread_id=voice.thread_id, verb__in=("answered", VOICE_CORRECTED)).order_by("seq")
+    answers = [step for step in list_steps(parse_entry_rows(entries)) if step.entry.verb == "answered"]
     return read_voice_ending(answers[-1]) if answers and not answers[-1].undone else ""
 
 
@@ -195,21 +197,21 @@ class SpeakerPage:
     """The data that a speaker sees with a receipt or card."""
 
     voice: Voice
-    added: list[Supplement]  # by her, the newest first
+    added: list[Supplement]  # by the speaker, the newest first
     replies: list[UnitReply]  # of units to those who spoke
     answer: str
     story: list[HistoryLine]
     matter: Matter | None
     window_ends: datetime | None  # the last moment to judge
-    told_late: bool  # the window is over, but her own time is not
-    judged: Evaluation | None  # her own answer, by whichever of her slips
-    follows: bool  # she joined on a telephone nobody knows, and does not judge yet
-    staff: bool  # she works for a unit that answers for it, and never judges
-    known_better: bool  # she has to use her card or the slip of another voice
+    told_late: bool  # the window is over, but the speaker's own time is not
+    judged: Evaluation | None  # the speaker's evaluation, given with any of their receipts
+    follows: bool  # the speaker joined from an unverified telephone and may not evaluate yet
+    staff: bool  # the speaker works for a responsible unit and never evaluates
+    known_better: bool  # the speaker has to use their card or another voice's receipt
     live: bool  # neither taken back nor entered by mistake
     may_judge: bool
     may_say_again: bool
-    rung: VoiceLink | None  # what came of ringing her in this round
+    rung: VoiceLink | None  # what came of ringing the speaker in this round
     head: str  # of the register when the matter was read
 
     @property
@@ -229,32 +231,38 @@ class SpeakerPage:
 @cache
 def _get_active_voice_links_queryset() -> QuerySet[VoiceLink]:
     """Return the base queryset of active report-to-matter links, each with whether the author has evaluated."""
-    rows = VoiceLink.objects.filter(undone_at=None).annotate(first=Coalesce("same_as", "voice"))
+    links = VoiceLink.objects.filter(undone_at=None).annotate(first=Coalesce("same_as", "voice"))
     related = (f"matter__{name}" for name in PAGE_RELATIONS)
     return annotate_latest_register_hash(
-        rows.annotate(said=_match_speaker_already_evaluated("matter", "first")).select_related(*related)
+        links.annotate(said=_match_speaker_already_evaluated("matter", "first")).select_related(*related)
     )
 
 
-def _list_speaker_evaluations(matter: int, first: int, turn: int) -> QuerySet[Evaluation]:
+def _list_speaker_evaluations(matter: int, first_voice: int, round_number: int) -> QuerySet[Evaluation]:
     """Return a speaker's evaluations of one round, through any of that speaker's voices, latest first."""
-    hers = VoiceLink.objects.filter(matter=matter, same_as=first).values("voice")
-    rows = Evaluation.objects.filter(Q(voice=first) | Q(voice__in=hers), matter=matter, round=turn)
-    return rows.select_related("comment").order_by("-pk")
+    repeat_voices = VoiceLink.objects.filter(matter=matter, same_as=first_voice).values("voice")
+    evaluations = Evaluation.objects.filter(
+        Q(voice=first_voice) | Q(voice__in=repeat_voices), matter=matter, round=round_number
+    )
+    return evaluations.select_related("comment").order_by("-pk")
 
 
 def _list_replies_since_supplement(added: list[Supplement], matter: Matter | None) -> list[UnitReply]:
     """Return the units' latest three replies that came after the speaker's first supplement."""
     if not added or matter is None:
         return []
-    said = parse_entry_rows(Entry.objects.filter(thread=matter.thread_id, verb="replied").order_by("-seq")[:3])
-    return [UnitReply(line.payload["unit"], line.payload["text"], line.at) for line in said if line.at >= added[-1].at]
+    replies = parse_entry_rows(Entry.objects.filter(thread=matter.thread_id, verb="replied").order_by("-seq")[:3])
+    return [
+        UnitReply(reply.payload["unit"], reply.payload["text"], reply.at)
+        for reply in replies
+        if reply.at >= added[-1].at
+    ]
 
 
 def get_own_voice_or_404(viewer: Viewer, number: str) -> Voice:
     """Return the voice with this number if the viewer is its speaker or holds its receipt."""
-    rows = Voice.objects.select_related("thread", "place", "spot", "words", "speaker", "speaker_group", "petition")
-    voice = get_object_or_404(rows, thread__number=number)
+    voices = Voice.objects.select_related("thread", "place", "spot", "words", "speaker", "speaker_group", "petition")
+    voice = get_object_or_404(voices, thread__number=number)
     gate.require_permission(viewer, "own", voice)
     return voice
 
@@ -267,28 +275,43 @@ def claims_registered_speaker_identity(voice: Voice, matter: Matter) -> bool:
     if voice.speaker_id is not None or voice.by_another_hand:
         return False
     links = VoiceLink.objects.filter(matter=matter, undone_at=None).annotate(first=Coalesce("same_as", "voice"))
-    hers = links.filter(voice=voice).values("first")
-    return links.filter(first__in=hers, voice__speaker__isnull=False).exists()
+    first_voice = links.filter(voice=voice).values("first")
+    return links.filter(first__in=first_voice, voice__speaker__isnull=False).exists()
 
 
 def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
     """Build the data of a voice's page for its speaker."""
-    link = min(_get_active_voice_links_queryset().filter(voice=voice), key=lambda one: one.matter_id, default=None)
+    link = min(
+        _get_active_voice_links_queryset().filter(voice=voice),
+        key=lambda active_link: active_link.matter_id,
+        default=None,
+    )
     matter = link.matter if link else None
-    judged = None
+    evaluation = None
     if link and getattr(link, "said", False):
-        judged = _list_speaker_evaluations(link.matter_id, link.same_as_id or voice.pk, link.matter.round).first()
+        evaluation = _list_speaker_evaluations(link.matter_id, link.same_as_id or voice.pk, link.matter.round).first()
+
     live = voice.state not in Voice.GONE
-    judging = (
+    is_window_open = (
         matter is not None and matter.phase in JUDGING and (matter.window_ends is None or now < matter.window_ends)
     )
     follows = live and link is not None and not link.judges
     added = list_voice_supplements(voice, matter)
-    silent = matter if live and judged is None else None
-    kept = find_late_evaluation_deadline(silent, voice.thread.number, now=now) if silent and not follows else None
-    asked = silent if judging or kept else None
-    staff = asked is not None and is_speaker_in_responsible_unit(voice, asked)
-    better = asked is not None and not staff and claims_registered_speaker_identity(voice, asked)
+
+    unevaluated_matter = matter if live and evaluation is None else None
+    late_deadline = (
+        find_late_evaluation_deadline(unevaluated_matter, voice.thread.number, now=now)
+        if unevaluated_matter and not follows
+        else None
+    )
+    matter_to_evaluate = unevaluated_matter if is_window_open or late_deadline else None
+    is_staff = matter_to_evaluate is not None and is_speaker_in_responsible_unit(voice, matter_to_evaluate)
+    known_better = (
+        matter_to_evaluate is not None
+        and not is_staff
+        and claims_registered_speaker_identity(voice, matter_to_evaluate)
+    )
+
     return SpeakerPage(
         voice=voice,
         added=added,
@@ -296,14 +319,14 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
         answer=read_direct_answer(voice) if matter is None else "",
         story=build_thread_history(voice.thread, private=True) if matter is None else [],
         matter=matter,
-        window_ends=to_last_second(kept or matter.window_ends) if matter else None,
-        told_late=kept is not None,
-        judged=judged,
+        window_ends=to_last_second(late_deadline or matter.window_ends) if matter else None,
+        told_late=late_deadline is not None,
+        judged=evaluation,
         follows=follows,
-        staff=staff,
-        known_better=better,
+        staff=is_staff,
+        known_better=known_better,
         live=live,
-        may_judge=asked is not None and not (follows or staff or better),
+        may_judge=matter_to_evaluate is not None and not (follows or is_staff or known_better),
         may_say_again=live and not follows and matter is not None and can_report_recurrence(matter, now=now),
         rung=link if link and link.rung_round == link.matter.round else None,
         head=getattr(link, "head", ""),
@@ -312,16 +335,18 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
 
 def _match_speaker_already_evaluated(matter: str, first: str) -> Exists:
     """Return the condition that a resident evaluated a matter's current round, through any of their reports."""
-    given = Evaluation.objects.filter(matter=OuterRef(matter), round=OuterRef(f"{matter}__round"))
+    evaluations = Evaluation.objects.filter(matter=OuterRef(matter), round=OuterRef(f"{matter}__round"))
     links = VoiceLink.objects.filter(matter=OuterRef("matter"), voice=OuterRef("voice"))
-    return Exists(given.filter(Q(voice=OuterRef(first)) | Exists(links.filter(same_as=OuterRef(OuterRef(first))))))
+    return Exists(
+        evaluations.filter(Q(voice=OuterRef(first)) | Exists(links.filter(same_as=OuterRef(OuterRef(first)))))
+    )
 
 
 def _match_departed_speaker() -> Exists:
     """Return the condition that a person with the voice's name and phone number has died or moved away."""
-    gone = Person.objects.filter(left_on__isnull=False, name_key=OuterRef("speaker_name")).exclude(phone="")
+    departed = Person.objects.filter(left_on__isnull=False, name_key=OuterRef("speaker_name")).exclude(phone="")
     return Exists(
-        gone.alias(bare=Right(phone.build_phone_digits_expression("phone"), MOBILE_NUMBER_DIGITS)).filter(
+        departed.alias(bare=Right(phone.build_phone_digits_expression("phone"), MOBILE_NUMBER_DIGITS)).filter(
             bare=OuterRef("given")
         )
     )
@@ -351,18 +376,18 @@ def _get_unevaluated_voices_queryset() -> QuerySet[Voice]:
 
 def list_open_call_requests(viewer: Viewer) -> QuerySet[CallRequest]:
     """Return units' open requests to contact speakers, oldest first."""
-    rows = CallRequest.objects.filter(done_at__isnull=True).filter(
+    requests = CallRequest.objects.filter(done_at__isnull=True).filter(
         viewer.build_scope_filter("voice.record", "matter__place_path")
     )
-    return rows.select_related("matter__thread", "unit").order_by("asked_at")
+    return requests.select_related("matter__thread", "unit").order_by("asked_at")
 
 
 @cache
 def _get_recent_voices_queryset() -> QuerySet[Voice]:
     """Return the base queryset of recent voices, built once because of its subqueries; only copies are run."""
-    rows = Voice.objects.exclude(state__in=Voice.GONE)
-    rows = rows.select_related("thread", "petition").only("recorded_at", "state", "petition__stage", *NAMED)
-    return rows.annotate(
+    voices = Voice.objects.exclude(state__in=Voice.GONE)
+    voices = voices.select_related("thread", "petition").only("recorded_at", "state", "petition__stage", *NAMED)
+    return voices.annotate(
         to_judge=Exists(_list_voice_links_awaiting_evaluation().filter(voice=OuterRef("pk")))
     ).order_by("-recorded_at", "-pk")
 
@@ -389,5 +414,5 @@ def find_voice_ids_awaiting_evaluation(rows: Sequence[Voice]) -> set[int]:
 
 def list_unit_voices(unit: Group) -> QuerySet[Voice]:
     """Return the voices that a unit submitted itself, latest first."""
-    rows = Voice.objects.filter(speaker_group=unit).exclude(state__in=Voice.GONE)
-    return rows.select_related("thread", "words").order_by("-recorded_at", "-pk")
+    voices = Voice.objects.filter(speaker_group=unit).exclude(state__in=Voice.GONE)
+    return voices.select_related("thread", "words").order_by("-recorded_at", "-pk")

@@ -52,6 +52,7 @@ def _get_open_commitment(state: MatterState, entry: EntryData) -> CommitmentStat
 def apply_commitment_made(state: MatterState, entry: EntryData) -> MatterState:
     """Add a commitment with its due date to a matter's state."""
     require(state.phase in ANSWERING, _("该事项不在办理中，不能承诺。"))
+
     payload = entry.payload
     after = replace(
         state,
@@ -78,10 +79,12 @@ def apply_date_brought_forward(state: MatterState, entry: EntryData) -> MatterSt
 def apply_extension_requested(state: MatterState, entry: EntryData) -> MatterState:
     """Record a request for a later date; the deadline is unchanged until somebody else approves it."""
     require(state.phase is Phase.PROMISED and state.open_promises, _("该事项尚无承诺，无法修改日期。"))
+
     due = parse_entry_date(entry.payload["due"])
     if "id" not in entry.payload:
         require(due > max(promise.due for promise in state.open_promises), _("新日期须晚于原承诺日期。"))
         return replace(state, proposal=due)
+
     promise = _get_open_commitment(state, entry)
     require(due > promise.due, _("新日期须晚于原承诺日期。"))
     return replace(_replace_commitment(state, replace(promise, wanted=due)), proposal=None)
@@ -92,6 +95,7 @@ def apply_extension_approved(state: MatterState, entry: EntryData) -> MatterStat
     require(state.asked_day, _("没有待审核的延期申请。"))
     if state.phase is Phase.PLANNED and state.proposal:
         return replace(state, due=end_of_day(state.proposal), proposal=None)
+
     if "id" in entry.payload:
         promise = _get_open_commitment(state, entry)
         day = promise.wanted or state.proposal
@@ -106,6 +110,7 @@ def apply_extension_approved(state: MatterState, entry: EntryData) -> MatterStat
                 for promise in state.promises
             ),
         )
+
     after = replace(after, proposal=None)
     return replace(after, due=_compute_commitment_deadline(after, entry))
 
@@ -171,9 +176,11 @@ def apply_commitment_delivered(state: MatterState, entry: EntryData) -> MatterSt
 def apply_commitment_released(state: MatterState, entry: EntryData) -> MatterState:
     """Drop the commitment of a revoked resolution; with no other open, the responsible unit must answer again."""
     require(state.phase is Phase.PROMISED, _("该承诺不存在或已办结。"))
+
     released = _get_open_commitment(state, entry)
     others = tuple(promise for promise in state.promises if promise is not released)
     after = replace(state, promises=others, released=state.released | {released.id})
+
     if after.open_promises:
         return replace(after, due=after.nearest)
     return replace(

@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 
 from mulin.core.parsing import convert_chinese_numerals, normalize_input
 
+# The texts of an entry that everybody can read.
 PUBLIC_PAYLOAD_KEYS = (
     "title",
     "description",
@@ -16,7 +17,7 @@ PUBLIC_PAYLOAD_KEYS = (
     "what",
     "reason",
     "ground",
-)  # of an entry: everybody reads them
+)
 _HOUSE = r"(?P<house>\d{1,5})\s*(?:(?:号楼|幢|栋|座|组|队|楼|#)\s*-?\s*"
 _BEFORE_A_FLAT = re.compile(r"(?:(?<=[幢栋座元])|(?<=号楼))\s*[的,]?\s*(?:\d{1,2}[楼层]\s*[的,]?\s*)?(?=\d{3}|\d单元)")
 _WRITTEN = re.compile(
@@ -53,9 +54,9 @@ def find_door_numbers(text: str) -> Iterator[DoorNumber]:
     >>> [*find_door_numbers("三幢二〇一漏水")] == [*find_door_numbers("3幢201")]
     True
     """
-    for found in _WRITTEN.finditer(_BEFORE_A_FLAT.sub("", convert_chinese_numerals(normalize_input(text)))):
-        unit = found["unit"] or found["entrance"] or ""
-        yield DoorNumber(found["house"], unit, found["door"] or found["number"])
+    for match in _WRITTEN.finditer(_BEFORE_A_FLAT.sub("", convert_chinese_numerals(normalize_input(text)))):
+        unit = match["unit"] or match["entrance"] or ""
+        yield DoorNumber(match["house"], unit, match["door"] or match["number"])
 
 
 def find_doors_in_payload(payload: Mapping[str, Any]) -> list[DoorNumber]:
@@ -70,5 +71,5 @@ def find_doors_in_payload(payload: Mapping[str, Any]) -> list[DoorNumber]:
 
 def find_mentioned_speaker_door(doors: Iterable[DoorNumber], paths: Iterable[str]) -> str:
     """Return the first of the speakers' door paths that one of these door numbers matches, or ""."""
-    known = list(paths)
-    return next((path for door in doors for path in known if door.matches_path(path)), "")
+    speaker_paths = list(paths)
+    return next((path for door in doors for path in speaker_paths if door.matches_path(path)), "")

@@ -33,6 +33,7 @@ def apply_acceptance_undone(state: MatterState, _entry: EntryData) -> MatterStat
     acceptance = state.acceptance
     if acceptance is None:
         raise Refusal(_("无法撤回：该操作已撤回，或已有后续操作。"))
+
     restored = replace(
         state, phase=acceptance.phase, holder=acceptance.holder, level=acceptance.level, owners=acceptance.owners
     )

@@ -96,6 +96,7 @@ def _apply_voice_linked(state: MatterState, entry: EntryData) -> MatterState:
         state.phase is not Phase.CLOSED, _("该事项已结案。如仍有问题，请另行受理，或由原反映人反映“问题又出现了”。")
     )
     require(voice not in state.voices, _("该诉求已在本事项中。"))
+
     start = min(state.clock_start, parse_entry_datetime(entry.payload["recorded_at"]))
     due = state.due  # the deadline runs from the oldest voice
     if "due" in entry.payload:
@@ -104,6 +105,7 @@ def _apply_voice_linked(state: MatterState, entry: EntryData) -> MatterState:
     # Entries without a `due` of their own move the deadline by the difference in start times.
     elif due is not None and state.phase in UNANSWERED:
         due -= state.clock_start - start
+
     after = replace(state, voices=(*state.voices, voice), clock_start=start, due=due)
     after = tickets.set_hotline_deadline(after, voice, entry.payload.get("limit", ""))
     return speakers.flag_newly_linked_voice(after, voice, entry.payload)
@@ -123,13 +125,15 @@ def _apply_voice_unlinked(state: MatterState, entry: EntryData) -> MatterState:
         voice not in state.judged or "back_to" in entry.payload,
         _("该反映人已评价，不能单独移出。如合并有误，请取消合并。"),
     )
-    # now runs from the oldest remaining voice
+
+    # The clock now runs from the oldest remaining voice.
     start = state.clock_start
     due = state.due
     if "clock_start" in entry.payload:
         start = parse_entry_datetime(entry.payload["clock_start"])
         due = parse_entry_datetime(entry.payload["due"]) if "due" in entry.payload else due
         require(start >= state.clock_start and state.round == 1, _("移出诉求不能使办理时限提前。"))
+
     remaining = tuple(other for other in state.voices if other != voice)
     return replace(state, voices=remaining, clock_start=start, due=due)
 
@@ -206,13 +210,16 @@ def _apply_matter_declared_unsolvable(state: MatterState, entry: EntryData) -> M
 def _apply_evaluation(state: MatterState, entry: EntryData) -> MatterState:
     payload = entry.payload
     # Typed in after the window from paper that was in time, or given by a speaker who was told late or never.
-    late = "filled_on" in payload or "told_late" in payload
-    require(state.phase in JUDGING or (late and state.phase is Phase.CLOSED), _("现在还不能评价，请在办好后再评价。"))
+    is_late = "filled_on" in payload or "told_late" in payload
+    require(
+        state.phase in JUDGING or (is_late and state.phase is Phase.CLOSED), _("现在还不能评价，请在办好后再评价。")
+    )
     require(payload["voice"] in state.voices, _("只有反映人可以评价。"))
     require(payload["voice"] not in state.following, _("反映人身份尚未核实，目前只能关注进展，不能评价。"))
     require(payload["voice"] not in state.judged, _("本轮已评价，无需重复评价。"))
     require(state.get_speaker_key(payload["voice"]) not in state.counted, _("该反映人本轮已评价，每人只能评价一次。"))
-    require(late or (state.window_ends and entry.at < state.window_ends), _("本轮评价已结束。"))
+    require(is_late or (state.window_ends and entry.at < state.window_ends), _("本轮评价已结束。"))
+
     evaluation = EvaluationAnswers(payload["heard"], payload["solved"], payload["satisfied"])
     return replace(state, judged={**state.judged, payload["voice"]: evaluation})
 
@@ -240,6 +247,7 @@ def _apply_matter_reopened(state: MatterState, entry: EntryData) -> MatterState:
     payload = entry.payload
     level = payload["level"]
     require(level > state.level or level == MEETING_LEVEL, _("重办的事项须由上一级办理。"))
+
     return replace(
         state,
         phase=Phase.MEETING if level == MEETING_LEVEL else Phase.OPEN,
@@ -376,20 +384,25 @@ def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterSta
         return state
     if (state is None) != (entry.verb == "opened"):
         raise Refusal(_("该事项尚未受理。") if state is None else _("该事项已受理。"))
+
     if entry.verb in {second_thoughts.EVALUATION_UNDONE, second_thoughts.EVALUATION_COMPLETED}:
         return transition(state, entry)  # these bring their own rounds and move no clock
     if entry.verb == corrections.MATTER_CORRECTED:  # it sets the clock and the round itself
         return transition(state, entry)
+
     after = transition(state, entry) if entry.verb == "late_told" else _apply_entry_with_hotline_deadline(state, entry)
     holder_changed = state is not None and after.holder != state.holder and entry.verb != handovers.ACCEPTANCE_UNDONE
     if after.handover and (after.phase not in HANDOVER_PHASES or holder_changed):
         after = replace(after, handover="")
+
     if entry.verb in UNIT_ANSWER_EVENT_TYPES and entry.actor.startswith("login:") and "resolution" not in entry.payload:
         # Whoever records a unit's answer is barred from recording its evaluation.
         after = replace(after, writers=after.writers | {entry.actor})
+
     verdict = second_thoughts.track_undoable_verdict(state, entry)
     if verdict is not after.verdict:
         after = replace(after, verdict=verdict)
+
     new_rounds = rounds.update_matter_rounds_for_entry(state, after, entry)
     acceptance = handovers.track_undoable_acceptance(state, after, entry)
     if (new_rounds, acceptance) != (after.rounds, after.acceptance):

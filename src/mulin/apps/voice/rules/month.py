@@ -82,5 +82,5 @@ def parse_month(text: str) -> int:
     year, dash, month = text.partition("-")
     if not (dash and text.isascii() and year.isdecimal() and month.isdecimal() and len(year) == 4 and len(month) == 2):
         return 0
-    good = FIRST_YEAR <= int(year) <= LAST_YEAR and 1 <= int(month) <= MONTHS
-    return int(year + month) if good else 0
+    is_in_range = FIRST_YEAR <= int(year) <= LAST_YEAR and 1 <= int(month) <= MONTHS
+    return int(year + month) if is_in_range else 0

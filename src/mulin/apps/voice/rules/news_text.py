@@ -41,16 +41,17 @@ def compute_commitment_status(due: date, done: date | None, today: date) -> Comm
     '3月3日办好'
     """
     if done:
-        late = (done - due).days
+        days_late = (done - due).days
         return (
-            CommitmentStatus(f"逾期{format_chinese_count(late)}天办好", "late")
-            if late > 0
+            CommitmentStatus(f"逾期{format_chinese_count(days_late)}天办好", "late")
+            if days_late > 0
             else CommitmentStatus(f"{format_chinese_date(done)}办好", "good")
         )
-    late = (today - due).days
+
+    days_late = (today - due).days
     return (
-        CommitmentStatus(f"逾期{format_chinese_count(late)}天，尚未办好", "late")
-        if late > 0
+        CommitmentStatus(f"逾期{format_chinese_count(days_late)}天，尚未办好", "late")
+        if days_late > 0
         else CommitmentStatus("尚未到期", "")
     )
 
@@ -70,19 +71,21 @@ def describe_commitment_status(promise: CommitmentStatus, state: str) -> str:
 
 def summarise_commitments(states: Sequence[CommitmentStatus], listed: int, today: date) -> tuple[str, ...]:
     """Return the summary paragraphs for the commitments table, with all figures counted here for that day."""
-    good = sum(state.tone == "good" for state in states)
-    owed = sum("尚未办好" in state.text for state in states)
+    on_time = sum(state.tone == "good" for state in states)
+    overdue = sum("尚未办好" in state.text for state in states)
     unsolved = states.count(UNSOLVED)
-    late = sum(state.tone == "late" for state in states) - owed - unsolved
-    parts = [f"{good}件按时办好" if good else "", f"{late}件逾期办好" if late else ""]
+    late = sum(state.tone == "late" for state in states) - overdue - unsolved
+
+    parts = [f"{on_time}件按时办好" if on_time else "", f"{late}件逾期办好" if late else ""]
     parts += [
         f"{unsolved}件未解决，重新办理" if unsolved else "",
-        f"{owed}件逾期未办好" if owed else "",
-        f"{n}件尚未到期" if (n := len(states) - good - late - owed - unsolved) else "",
+        f"{overdue}件逾期未办好" if overdue else "",
+        f"{not_due}件尚未到期" if (not_due := len(states) - on_time - late - overdue - unsolved) else "",
     ]
-    told = f"本期共有{len(states)}件承诺事项：" + "，".join(part for part in parts if part) + "。"
-    rest = f"下表列出其中{listed}件，未兑现的优先列出。" if listed < len(states) else ""
-    return (told + rest, f"以上数据来自公开台账，截至{format_chinese_date(today)}。如有出入，欢迎向社区反映。")
+
+    summary = f"本期共有{len(states)}件承诺事项：" + "，".join(part for part in parts if part) + "。"
+    table_note = f"下表列出其中{listed}件，未兑现的优先列出。" if listed < len(states) else ""
+    return (summary + table_note, f"以上数据来自公开台账，截至{format_chinese_date(today)}。如有出入，欢迎向社区反映。")
 
 
 def describe_overdue_matter(key: str, title: str, holder: str, due: date | None, today: date) -> str:
@@ -118,14 +121,14 @@ class MatterStory:
 Payload = dict[str, Any]
 
 
-def _narrate_commitment(key: str, on: date, fact: Payload) -> str:
-    owner = fact["owner_name"]
-    what = fact["what"].rstrip("。")
-    due = format_chinese_date(parse_entry_date(fact["due"]), on)
-    if fact.get("late"):
+def _narrate_commitment(key: str, on: date, payload: Payload) -> str:
+    owner = payload["owner_name"]
+    what = payload["what"].rstrip("。")
+    due = format_chinese_date(parse_entry_date(payload["due"]), on)
+    if payload.get("late"):
         return f"{owner}在{due}的期限过后才作出承诺：{what}。"
     return choose_wording(
-        key + fact["id"],
+        key + payload["id"],
         f"{owner}承诺{due}前办好：{what}。",
         f"{owner}接单后承诺：{what}，最迟{due}完成。",
         f"此事由{owner}承办，办法是：{what}，期限为{due}。",
@@ -135,26 +138,26 @@ def _narrate_commitment(key: str, on: date, fact: Payload) -> str:
     )
 
 
-def _narrate_date_change(_key: str, on: date, fact: Payload) -> str:
-    if "was" not in fact:
+def _narrate_date_change(_key: str, on: date, payload: Payload) -> str:
+    if "was" not in payload:
         return ""
-    was = format_chinese_date(parse_entry_date(fact["was"]), on)
-    due = format_chinese_date(parse_entry_date(fact["due"]), on)
+    was = format_chinese_date(parse_entry_date(payload["was"]), on)
+    due = format_chinese_date(parse_entry_date(payload["due"]), on)
     return f"{format_chinese_date(on)}，期限由{was}调整为{due}。"
 
 
-def _narrate_delivery(key: str, on: date, fact: Payload) -> str:
-    text = ensure_full_stop(fact["text"])
+def _narrate_delivery(key: str, on: date, payload: Payload) -> str:
+    text = ensure_full_stop(payload["text"])
     return choose_wording(
-        key + fact["id"],
+        key + payload["id"],
         f"{format_chinese_date(on)}，承办单位反馈已办好。{text}",
         f"{text}办理结果于{format_chinese_date(on)}反馈。",
         f"{format_chinese_date(on)}有了结果：{text}",
     )
 
 
-def _narrate_progress(key: str, on: date, fact: Payload) -> str:
-    text = ensure_full_stop(fact["text"])
+def _narrate_progress(key: str, on: date, payload: Payload) -> str:
+    text = ensure_full_stop(payload["text"])
     return choose_wording(
         f"{key}{on}",
         f"{format_chinese_date(on)}有了新进展：{text}",
@@ -163,9 +166,9 @@ def _narrate_progress(key: str, on: date, fact: Payload) -> str:
     )
 
 
-def _narrate_reopening(key: str, on: date, fact: Payload) -> str:
-    judged = bool(fact["share"][1])
-    holder = fact["holder_name"]
+def _narrate_reopening(key: str, on: date, payload: Payload) -> str:
+    judged = bool(payload["share"][1])
+    holder = payload["holder_name"]
     if not judged:
         return f"但问题没有解决，已交上一级{holder}重新办理。"
     return choose_wording(
@@ -176,9 +179,9 @@ def _narrate_reopening(key: str, on: date, fact: Payload) -> str:
     )
 
 
-def _narrate_outcome(key: str, _on: date, fact: Payload) -> str:
-    yes, judged, _all = fact["share"]
-    if fact["outcome"] == "solved":
+def _narrate_outcome(key: str, _on: date, payload: Payload) -> str:
+    solved, judged, _speakers = payload["share"]
+    if payload["outcome"] == "solved":
         if judged == 1:
             return choose_wording(
                 key,
@@ -186,8 +189,8 @@ def _narrate_outcome(key: str, _on: date, fact: Payload) -> str:
                 "办得好不好，由反映人说了算。这位居民表示，问题已解决。",
                 "最后，反映人给出了“已解决”的评价。",
             )
-        return f"{format_chinese_count(judged)}位反映人参加评价，其中{format_chinese_count(yes)}位确认已解决。"
-    if fact["outcome"] == "explained":
+        return f"{format_chinese_count(judged)}位反映人参加评价，其中{format_chinese_count(solved)}位确认已解决。"
+    if payload["outcome"] == "explained":
         return "因上述原因，此事未能办成。如情况有变，可以再次反映。"
     return "办好后未收到评价，此事已结案，不计为解决。"
 
@@ -200,16 +203,18 @@ NARRATORS: dict[str, Callable[[str, date, Payload], str]] = {
     "milestone": lambda _key, on, fact: (
         f"{ensure_full_stop(fact['text'])}下一步将在{format_chinese_date(parse_entry_date(fact['due']), on)}前完成。"
     ),
-    "met": lambda key, on, fact: (
+    "met": lambda key, on, payload: (
         choose_wording(key, f"{format_chinese_date(on)}，各方开会协商。", f"{format_chinese_date(on)}开会讨论了此事。")
-        + ensure_full_stop(fact["text"])
+        + ensure_full_stop(payload["text"])
     ),
     "delivered": _narrate_delivery,
-    "explained": lambda _key, _on, fact: f"{ensure_full_stop(fact['text'])}依据是{ensure_full_stop(fact['ground'])}",
-    "replied": lambda _key, _on, fact: f"{fact['unit']}说：“{ensure_full_stop(fact['text'])}”",
-    "paused": lambda _key, on, _fact: f"{format_chinese_date(on)}起暂停计时，期限相应顺延。",
+    "explained": lambda _key, _on, payload: (
+        f"{ensure_full_stop(payload['text'])}依据是{ensure_full_stop(payload['ground'])}"
+    ),
+    "replied": lambda _key, _on, payload: f"{payload['unit']}说：“{ensure_full_stop(payload['text'])}”",
+    "paused": lambda _key, on, _payload: f"{format_chinese_date(on)}起暂停计时，期限相应顺延。",
     "reopened": _narrate_reopening,
-    "said_again": lambda _key, on, _fact: f"{format_chinese_date(on)}，问题再次出现。",
+    "said_again": lambda _key, on, _payload: f"{format_chinese_date(on)}，问题再次出现。",
     "settled": _narrate_outcome,
 }
 OUTCOMES = {"solved": "已解决", "explained": "未能办成，已说明原因"}
@@ -231,51 +236,58 @@ def write_matter_story(
 
     `history` has the entries as written where `lines` leaves out steps that were taken back.
     """
-    opened = next(line for line in lines if line.verb == "opened")
-    on = format_chinese_date(to_local_date(opened.at))
+    opened = next(entry for entry in lines if entry.verb == "opened")
+    opened_on = format_chinese_date(to_local_date(opened.at))
     about = ensure_full_stop(description)
-    several = f"先后有{format_chinese_count(voices)}位居民反映此事。" if voices > 1 else ""
+    speaker_count_text = f"先后有{format_chinese_count(voices)}位居民反映此事。" if voices > 1 else ""
     paragraphs = [
         choose_wording(
             key,
-            f"{about}{on}，社区受理了此事。",
-            f"{on}，社区受理了居民反映的一个问题。{about}",
-            f"此事于{on}受理。{about}",
+            f"{about}{opened_on}，社区受理了此事。",
+            f"{opened_on}，社区受理了居民反映的一个问题。{about}",
+            f"此事于{opened_on}受理。{about}",
         )
-        + several
+        + speaker_count_text
     ]
-    run: list[str] = []
-    for line in lines:
-        if line.verb in NARRATORS:
-            run.append(NARRATORS[line.verb](key, to_local_date(line.at), line.payload))
-        if run and (line.verb in PARAGRAPH_ENDING_EVENT_TYPES or len(run) == 3):
-            paragraphs.append("".join(run))
-            run = []
-    if run:
-        paragraphs.append("".join(run))
-    turn = next(line for line in reversed(lines) if line.verb in DECK_BUILDERS)
-    deck, weight = DECK_BUILDERS[turn.verb](turn.payload, (to_local_date(turn.at) - to_local_date(opened.at)).days)
+
+    sentences: list[str] = []
+    for entry in lines:
+        if entry.verb in NARRATORS:
+            sentences.append(NARRATORS[entry.verb](key, to_local_date(entry.at), entry.payload))
+        if sentences and (entry.verb in PARAGRAPH_ENDING_EVENT_TYPES or len(sentences) == 3):
+            paragraphs.append("".join(sentences))
+            sentences = []
+    if sentences:
+        paragraphs.append("".join(sentences))
+
+    turning_point = next(entry for entry in reversed(lines) if entry.verb in DECK_BUILDERS)
+    deck, weight = DECK_BUILDERS[turning_point.verb](
+        turning_point.payload, (to_local_date(turning_point.at) - to_local_date(opened.at)).days
+    )
     if overdue:
-        deck = f"{deck}，再次逾期" if turn.verb == "reopened" else "已逾期，尚未办好"
+        deck = f"{deck}，再次逾期" if turning_point.verb == "reopened" else "已逾期，尚未办好"
         weight = max(weight, 5)
-    elif owed := _describe_next_commitment(history or lines, today):
-        deck, weight = owed
-    state = OUTCOMES.get(turn.payload.get("outcome", ""), deck or "办理中")
-    if turn.payload.get("outcome") == "solved":
-        done = next((line.payload["text"] for line in reversed(lines) if line.verb == "delivered"), "")
-        title, deck = _choose_solved_matter_headline(key, title, extract_subheading(done), deck)
-    return MatterStory(title, deck, tuple(paragraphs), weight + any(line.verb == "reopened" for line in lines), state)
+    elif commitment_deck := _describe_next_commitment(history or lines, today):
+        deck, weight = commitment_deck
+
+    state = OUTCOMES.get(turning_point.payload.get("outcome", ""), deck or "办理中")
+    if turning_point.payload.get("outcome") == "solved":
+        result = next((entry.payload["text"] for entry in reversed(lines) if entry.verb == "delivered"), "")
+        title, deck = _choose_solved_matter_headline(key, title, extract_subheading(result), deck)
+    return MatterStory(title, deck, tuple(paragraphs), weight + any(entry.verb == "reopened" for entry in lines), state)
 
 
-def _describe_next_commitment(lines: Sequence[EntryData], today: date) -> tuple[str, int] | None:
+def _describe_next_commitment(entries: Sequence[EntryData], today: date) -> tuple[str, int] | None:
     """Return the subheading and weight for the open commitment due first, or None if there is none."""
-    state = compute_matter_state_from_entries(lines)
+    state = compute_matter_state_from_entries(entries)
     if state is None or state.phase not in LIVE:
         return None
-    owners = {line.payload["id"]: line.payload["owner_name"] for line in lines if line.verb == "promised"}
-    waiting = [(one.due, owners[one.id]) for one in state.promises if not one.delivered]
+
+    owners = {entry.payload["id"]: entry.payload["owner_name"] for entry in entries if entry.verb == "promised"}
+    waiting = [(promise.due, owners[promise.id]) for promise in state.promises if not promise.delivered]
     if not waiting:
         return None
+
     due, owner = min(waiting)
     if due < today:
         return f"原定{format_chinese_date(due, today)}，尚未办好", 5
@@ -288,42 +300,46 @@ def extract_subheading(text: str) -> str:
     >>> extract_subheading("请来老石匠，十九级，每级錾了六道，没用机器，桥没受震。")
     '请来老石匠，十九级，每级錾了六道'
     """
-    found = ""
+    subheading = ""
     for clause in re.split("(?<=[，；。：])", text.strip()):
-        if len(found + clause) > MAX_DECK_LENGTH or found.endswith("。"):
+        if len(subheading + clause) > MAX_DECK_LENGTH or subheading.endswith("。"):
             break
-        found += clause
-    found = found.rstrip("，；。：")
-    return found if found.count("“") == found.count("”") else ""
+        subheading += clause
+
+    subheading = subheading.rstrip("，；。：")
+    return subheading if subheading.count("“") == subheading.count("”") else ""
 
 
-def _choose_solved_matter_headline(key: str, title: str, done: str, deck: str) -> tuple[str, str]:
+def _choose_solved_matter_headline(key: str, title: str, result: str, deck: str) -> tuple[str, str]:
     """Return the title and subheading of a solved matter, varied so that a page does not repeat itself."""
     if len(title) > MAX_QUESTION_TITLE_LENGTH or title.endswith(("？", "。", "！")):
         return title, deck
-    if not done:
+    if not result:
         return choose_wording(key, (f"{title}？\n解决了", deck), (title, deck))
     return choose_wording(
-        key, (f"{title}？\n解决了", done), (title, deck), (title, f"{done}：解决了"), (title, f"解决了：{done}")
+        key, (f"{title}？\n解决了", result), (title, deck), (title, f"{result}：解决了"), (title, f"解决了：{result}")
     )
 
 
-def _describe_closed_matter(fact: Payload, days: int) -> tuple[str, int]:
+def _describe_closed_matter(payload: Payload, days: int) -> tuple[str, int]:
     """Return the subheading and news weight of a closed matter's story, by its outcome."""
     decks = {
         "solved": (f"从受理到解决，用时{format_chinese_count(max(1, days))}天", 6),
         "explained": ("未能办成，原因已说明", 5),
         "unjudged": ("已办好，未收到评价", 3),
     }
-    return decks[fact["outcome"]]
+    return decks[payload["outcome"]]
 
 
 DECK_BUILDERS: dict[str, Callable[[Payload, int], tuple[str, int]]] = {
     "settled": _describe_closed_matter,
-    "reopened": lambda _fact, _days: ("未解决，重新办理", 6),
-    "explained": lambda _fact, _days: ("无法办理，已说明原因", 5),
-    "delivered": lambda _fact, _days: ("已办好，待反映人评价", 5),
-    "met": lambda _fact, _days: ("已开会协商", 4),
-    "milestone": lambda fact, _days: (f"已列入计划，下一步{format_chinese_date(parse_entry_date(fact['due']))}前", 4),
-    "promised": lambda _fact, _days: ("", 4),  # see `_describe_next_commitment`
+    "reopened": lambda _payload, _days: ("未解决，重新办理", 6),
+    "explained": lambda _payload, _days: ("无法办理，已说明原因", 5),
+    "delivered": lambda _payload, _days: ("已办好，待反映人评价", 5),
+    "met": lambda _payload, _days: ("已开会协商", 4),
+    "milestone": lambda payload, _days: (
+        f"已列入计划，下一步{format_chinese_date(parse_entry_date(payload['due']))}前",
+        4,
+    ),
+    "promised": lambda _payload, _days: ("", 4),  # see `_describe_next_commitment`
 }

@@ -69,8 +69,8 @@ _SUPPLY = {
 }
 
 SERVICES: dict[str, Open311Service] = {
-    one.code: one
-    for one in (
+    service.code: service
+    for service in (
         Open311Service(
             "shared",
             _HOME,
@@ -113,21 +113,21 @@ def _is_aware_datetime(text: str) -> bool:
         return False
 
 
-def _find_attribute_error(asked: ServiceAttribute, given: Sequence[str]) -> str:
+def _find_attribute_error(attribute: ServiceAttribute, answers: Sequence[str]) -> str:
     """Return the error message for the answers to one service attribute, or "" if they are valid."""
-    if asked.required and not given:
-        return _("attribute[%(code)s] 为必填项：%(ask)s") % {"code": asked.code, "ask": asked.ask}
-    if len(given) > 1 and asked.datatype != MULTI:
-        return _("attribute[%(code)s] 只能有一个值。") % {"code": asked.code}
-    if asked.values is not None and not set(given) <= set(asked.values):
+    if attribute.required and not answers:
+        return _("attribute[%(code)s] 为必填项：%(ask)s") % {"code": attribute.code, "ask": attribute.ask}
+    if len(answers) > 1 and attribute.datatype != MULTI:
+        return _("attribute[%(code)s] 只能有一个值。") % {"code": attribute.code}
+    if attribute.values is not None and not set(answers) <= set(attribute.values):
         return _("attribute[%(code)s] 只能是：%(values)s") % {
-            "code": asked.code,
-            "values": "、".join(asked.values),
+            "code": attribute.code,
+            "values": "、".join(attribute.values),
         }
-    if any(len(one) > MAX_ANSWER_LENGTH for one in given):
-        return _("attribute[%(code)s] 过长。") % {"code": asked.code}
-    if asked.datatype == MOMENT and not all(map(_is_aware_datetime, given)):
-        return _("attribute[%(code)s] 的格式应为 2026-11-24T08:00:00+08:00。") % {"code": asked.code}
+    if any(len(answer) > MAX_ANSWER_LENGTH for answer in answers):
+        return _("attribute[%(code)s] 过长。") % {"code": attribute.code}
+    if attribute.datatype == MOMENT and not all(map(_is_aware_datetime, answers)):
+        return _("attribute[%(code)s] 的格式应为 2026-11-24T08:00:00+08:00。") % {"code": attribute.code}
     return ""
 
 
@@ -138,24 +138,24 @@ def clean_service_attributes(
 
     Attributes that the service does not define are dropped, since they may hold anything.
     """
-    kept: dict[str, list[str]] = {}
-    wrong = []
-    for asked in service.attributes:
-        said = [text for text in map(str.strip, given.get(asked.code, ())) if text]
-        fault = _find_attribute_error(asked, said)
-        if fault:
-            wrong.append(fault)
-        elif said:
-            kept[asked.code] = said
-    return kept, wrong
+    valid_answers: dict[str, list[str]] = {}
+    errors = []
+    for attribute in service.attributes:
+        answers = [text for text in map(str.strip, given.get(attribute.code, ())) if text]
+        error = _find_attribute_error(attribute, answers)
+        if error:
+            errors.append(error)
+        elif answers:
+            valid_answers[attribute.code] = answers
+    return valid_answers, errors
 
 
 def describe_service_attributes(service: Open311Service, kept: Mapping[str, Sequence[str]]) -> list[tuple[str, str]]:
     """Return a request's attribute answers as readable (question, answer) pairs."""
     lines = []
-    for asked in service.attributes:
-        names = asked.values or {}
-        said = [str(names.get(one, one)) for one in kept.get(asked.code, ())]
-        if said:
-            lines.append((str(asked.ask), "、".join(said)))
+    for attribute in service.attributes:
+        labels = attribute.values or {}
+        answers = [str(labels.get(value, value)) for value in kept.get(attribute.code, ())]
+        if answers:
+            lines.append((str(attribute.ask), "、".join(answers)))
     return lines

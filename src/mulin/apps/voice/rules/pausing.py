@@ -30,9 +30,11 @@ def apply_clock_paused(state: MatterState, entry: EntryData) -> MatterState:
     """Pause a matter's clock until a date, within its response class's total pause allowance."""
     require(state.phase in ANSWERING and state.due, _("该事项当前未在计时。"))
     require(state.paused_until is None, _("该事项已挂起。"))
+
     until = parse_entry_date(entry.payload["until"])
     due = state.due
     require(end_of_day(until) > entry.at, _("挂起截止日期不能早于今天。"))
+
     days = deadlines.count_pause_days(entry.at, until)
     if state.pause_limit is not None and state.paused_days + days > state.pause_limit:
         days_left = state.pause_limit - state.paused_days
@@ -41,11 +43,13 @@ def apply_clock_paused(state: MatterState, entry: EntryData) -> MatterState:
         raise Refusal(
             text % {"most": state.pause_limit, "left": days_left, "day": until - timedelta(days=days - days_left)}
         )
+
     if "due" in entry.payload:
         new_due = parse_entry_datetime(entry.payload["due"])
         require(due and new_due >= due, _("挂起不能使办理时限提前。"))
     else:
         new_due = deadlines.extend_legacy_deadline(due or entry.at, at=entry.at, until=until)
+
     shifted = _shift_commitment_dates(state, entry)
     return replace(
         shifted,
@@ -60,11 +64,11 @@ def apply_clock_paused(state: MatterState, entry: EntryData) -> MatterState:
 
 def _shift_commitment_dates(state: MatterState, entry: EntryData) -> MatterState:
     """Give the commitments the dates set by a pause or resume entry; older entries leave the dates unchanged."""
-    days = {name: parse_entry_date(day) for name, day in entry.payload.get("days", {}).items()}
-    pausing = entry.verb == "paused"
+    new_dates = {promise_id: parse_entry_date(day) for promise_id, day in entry.payload.get("days", {}).items()}
+    is_pausing = entry.verb == "paused"
     promises = tuple(
-        promise.with_due_date(days[promise.id], unpaused=promise.due if pausing else None)
-        if promise.id in days
+        promise.with_due_date(new_dates[promise.id], unpaused=promise.due if is_pausing else None)
+        if promise.id in new_dates
         else replace(promise, unpaused=None)
         for promise in state.promises
     )
@@ -74,9 +78,10 @@ def _shift_commitment_dates(state: MatterState, entry: EntryData) -> MatterState
 def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
     """Resume a matter's paused clock, giving back the unused days of the pause."""
     require(state.paused_until, _("该事项未挂起。"))
+
     until = state.paused_until or entry.at.date()
     due = state.due
-    days = state.paused_days
+    paused_days = state.paused_days
     if due is not None and end_of_day(until) > entry.at:
         if "due" not in entry.payload:
             due = deadlines.shorten_legacy_deadline(due, at=entry.at, until=until)
@@ -84,12 +89,13 @@ def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
             due = parse_entry_datetime(entry.payload["due"])
             require(state.unpaused_due and state.due and state.unpaused_due <= due <= state.due, _("时限计算有误。"))
         if state.paused_at is not None:
-            days -= deadlines.count_pause_days(state.paused_at, until) - deadlines.count_elapsed_pause_days(
+            paused_days -= deadlines.count_pause_days(state.paused_at, until) - deadlines.count_elapsed_pause_days(
                 state.paused_at, entry.at
             )
+
     shifted = _shift_commitment_dates(state, entry)
     due = shifted.nearest if "days" in entry.payload else due
-    return replace(shifted, paused_until=None, paused_at=None, unpaused_due=None, paused_days=days, due=due)
+    return replace(shifted, paused_until=None, paused_at=None, unpaused_due=None, paused_days=paused_days, due=due)
 
 
 def apply_overdue_escalated(state: MatterState, entry: EntryData) -> MatterState:

@@ -97,23 +97,25 @@ def _apply_petition_letter_delivered(state: PetitionState, entry: EntryData) -> 
     day = date.fromisoformat(entry.payload["on"])
     require(state.since <= day <= to_local_date(entry.at), _("送达日期不能早于文书出具日期，也不能晚于今天。"))
     require(entry.payload["way"] in SERVICE_METHODS, _("请选择送达方式。"))
+
     # The period for requesting a review runs only from an answer that actually reached the speaker.
-    received = state.stage == ANSWERED and entry.payload["way"] != UNREACHABLE
+    is_answer_received = state.stage == ANSWERED and entry.payload["way"] != UNREACHABLE
     return replace(
         state,
         unserved=False,
         due_on=state.answer_by if state.stage in NEXT_STAGES else None,
-        review_by=day + timedelta(days=REVIEW_DAYS) if received else None,
+        review_by=day + timedelta(days=REVIEW_DAYS) if is_answer_received else None,
     )
 
 
 def _apply_petition_deadline_extension(state: PetitionState, days: int) -> PetitionState:
     if state.answer_by is None or state.since > state.answer_by:
         raise Refusal(str(_("已超过期限，不能再延期，请立即答复。")))
-    most = state.limits.extra_days
+
+    max_days = state.limits.extra_days
     require(
-        0 < days <= most - state.extended,
-        _("累计最多延长 %(most)s 天，还可延长 %(left)s 天。") % {"most": most, "left": most - state.extended},
+        0 < days <= max_days - state.extended,
+        _("累计最多延长 %(most)s 天，还可延长 %(left)s 天。") % {"most": max_days, "left": max_days - state.extended},
     )
     return replace(state, extended=state.extended + days, answer_by=state.answer_by + timedelta(days=days))
 
@@ -122,10 +124,12 @@ def apply_petition_entry(state: PetitionState, entry: EntryData) -> PetitionStat
     """Return a petition's state after one more entry; the voice's other entries leave it unchanged."""
     if entry.verb not in {*LETTERS, SERVED}:
         return state
+
     require(not state.unserved or entry.verb == SERVED, _("上一份文书尚未送达，请先登记送达。"))
     require(entry.verb in state.next, _("当前不能执行此操作，可能已由同事办理。"))
     if entry.verb == SERVED:
         return _apply_petition_letter_delivered(state, entry)
+
     after = replace(state, stage=entry.verb, since=to_local_date(entry.at), unserved=True)
     if entry.verb == ACCEPTED:
         return replace(after, answer_by=after.since + timedelta(days=state.limits.answer_days))
@@ -134,12 +138,13 @@ def apply_petition_entry(state: PetitionState, entry: EntryData) -> PetitionStat
 
 def compute_petition_state_from_entries(lines: Sequence[EntryData]) -> PetitionState:
     """Return a petition's state from its entries, under the time limits stored in the first one."""
-    first = next((line.payload for line in lines if line.verb == RECEIVED), None)
-    if first is None:
+    receipt = next((entry.payload for entry in lines if entry.verb == RECEIVED), None)
+    if receipt is None:
         raise Refusal(str(_("该诉求未登记为信访事项。")))
-    limits = PetitionLimits(*first["limits"])
-    day = date.fromisoformat(first["on"])
-    state = PetitionState(limits, RECEIVED, day, day + timedelta(days=limits.tell_days))
-    for line in lines:
-        state = apply_petition_entry(state, line)
+
+    limits = PetitionLimits(*receipt["limits"])
+    received_on = date.fromisoformat(receipt["on"])
+    state = PetitionState(limits, RECEIVED, received_on, received_on + timedelta(days=limits.tell_days))
+    for entry in lines:
+        state = apply_petition_entry(state, entry)
     return state

@@ -7,7 +7,7 @@ confidence interval. Below a minimum sample nothing is shown.
   silent ones have no answer at all.
 - solved: of the rounds that speakers evaluated, those they called solved; a round that was only explained,
   or whose problem recurred, is not solved; the silent ones were not evaluated.
-- satisfied: of the rounds in which somebody said how satisfied she is, those where more than half of these
+- satisfied: of the rounds in which speakers said how satisfied they are, those where more than half of these
   were satisfied; in the silent ones nobody said it.
 """
 

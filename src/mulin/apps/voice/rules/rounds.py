@@ -59,9 +59,11 @@ def update_matter_rounds_for_entry(
     """Return a matter's handling rounds (answer, then evaluation) after one more register entry."""
     if before is None:
         return (_start_matter_round(after),)
+
     *earlier, last = before.rounds
     if entry.verb == "reopened":
         return (*earlier, _end_round_on_reopening(last, before, entry), _start_matter_round(after))
+
     if entry.verb == "settled":
         last = _end_matter_round(last, before, entry, RoundResult(entry.payload["outcome"]))
     elif entry.verb == "recounted":

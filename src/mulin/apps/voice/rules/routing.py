@@ -25,5 +25,5 @@ AnyRoute = TypeVar("AnyRoute", bound=RouteLike)
 
 def choose_assignment_route(ways: Iterable[AnyRoute], path: str, category: str) -> AnyRoute | None:
     """Return the most specific routing rule for a category at a place, or None if the office is responsible."""
-    fitting = [way for way in ways if path.startswith(way.place_path) and way.category in {"", category}]
-    return max(fitting, key=lambda way: (len(way.place_path), way.category != ""), default=None)
+    fitting = [route for route in ways if path.startswith(route.place_path) and route.category in {"", category}]
+    return max(fitting, key=lambda route: (len(route.place_path), route.category != ""), default=None)

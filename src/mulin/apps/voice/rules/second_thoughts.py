@@ -1,4 +1,4 @@
-"""State transitions that follow a resident's one press: taking it back, and answering the other two questions."""
+"""State transitions that follow a one-press evaluation: taking it back, and answering the other two questions."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ from mulin.core.refusals import require
 EVALUATION_UNDONE = "judgement_taken_back"
 EVALUATION_COMPLETED = "judgement_completed"
 VERDICT_EVENT_TYPES = frozenset({"settled", "reopened", "recounted"})
-SECOND_THOUGHTS_TIME = timedelta(hours=24)  # how long after her press she can take it back, and is offered to add to it
-TIME_TO_CHOOSE_AGAIN = timedelta(hours=1)  # left to her even if the evaluation period has just ended
+SECOND_THOUGHTS_TIME = timedelta(hours=24)  # how long a speaker can take back an evaluation or add to it
+TIME_TO_CHOOSE_AGAIN = timedelta(hours=1)  # left to the speaker even if the evaluation period has just ended
 
 
 def track_undoable_verdict(before: MatterState | None, entry: EntryData) -> UndoableVerdict | None:

@@ -47,29 +47,42 @@ def map_repeat_voices_to_first(known: Iterable[SpeakerIdentity]) -> dict[str, st
     >>> map_repeat_voices_to_first([wang, li, SpeakerIdentity("3"), SpeakerIdentity("4")])
     {}
     """
-    rows = list(known)
+    speakers = list(known)
     registered: dict[tuple[str, str], str] = {}
-    for one in rows:
-        if one.person:
-            registered |= {(one.name, phone): one.person for phone in one.phones if (one.name, phone) not in registered}
-    first: dict[tuple[str, ...], str] = {}
-    same = {}
-    for one in rows:
-        called = [(one.name, phone) for phone in one.phones]
-        person = one.person or next((registered[sign] for sign in called if sign in registered), "")
-        sign = (person,) if person else ("unit", one.unit) if one.unit else ("called", *called[0]) if called else None
-        before = first.setdefault(sign, one.voice) if sign else one.voice
-        if before != one.voice:
-            same[one.voice] = before
-    return same
+    for speaker in speakers:
+        if speaker.person:
+            registered |= {
+                (speaker.name, phone): speaker.person
+                for phone in speaker.phones
+                if (speaker.name, phone) not in registered
+            }
+
+    first_voices: dict[tuple[str, ...], str] = {}
+    repeats = {}
+    for speaker in speakers:
+        contacts = [(speaker.name, phone) for phone in speaker.phones]
+        person = speaker.person or next((registered[key] for key in contacts if key in registered), "")
+        key = (
+            (person,)
+            if person
+            else ("unit", speaker.unit)
+            if speaker.unit
+            else ("called", *contacts[0])
+            if contacts
+            else None
+        )
+        first_voice = first_voices.setdefault(key, speaker.voice) if key else speaker.voice
+        if first_voice != speaker.voice:
+            repeats[speaker.voice] = first_voice
+    return repeats
 
 
 def group_voices_by_speaker(voices: Iterable[str], same: Mapping[str, str]) -> Iterator[list[str]]:
     """Yield the voices of each speaker who has more than one."""
-    found = defaultdict(list)
+    by_speaker = defaultdict(list)
     for voice in voices if same else ():
-        found[same.get(voice, voice)].append(voice)
-    return (group for group in found.values() if len(group) > 1)
+        by_speaker[same.get(voice, voice)].append(voice)
+    return (group for group in by_speaker.values() if len(group) > 1)
 
 
 class SpeakerMark(NamedTuple):
@@ -81,11 +94,11 @@ class SpeakerMark(NamedTuple):
 
 def compute_evaluator_flags(state: MatterState) -> dict[str, SpeakerMark]:
     """Return the evaluator flags of the reports that only follow a matter or share another report's author."""
-    found = {voice: SpeakerMark(judges=False) for voice in state.voices if voice in state.following}
+    flags = {voice: SpeakerMark(judges=False) for voice in state.voices if voice in state.following}
     for group in group_voices_by_speaker(state.heard, state.same):
         first = next((voice for voice in group if voice in state.voices and voice not in state.gone), group[0])
-        found |= {voice: SpeakerMark(first) for voice in group if voice != first}
-    return found
+        flags |= {voice: SpeakerMark(first) for voice in group if voice != first}
+    return flags
 
 
 def flag_newly_linked_voice(state: MatterState, voice: str, payload: Mapping[str, Any]) -> MatterState:
@@ -93,6 +106,7 @@ def flag_newly_linked_voice(state: MatterState, voice: str, payload: Mapping[str
     marked_before = state.same or voice in state.gone or voice in state.following
     if not (marked_before or payload.keys() & {"same_as", "follows", "gone"}):
         return state
+
     same = _detach_voice_from_same_speaker_map(state.same, voice)
     if "same_as" in payload:
         same[voice] = same.get(payload["same_as"], payload["same_as"])
@@ -106,9 +120,9 @@ def flag_newly_linked_voice(state: MatterState, voice: str, payload: Mapping[str
 
 def _detach_voice_from_same_speaker_map(same: Mapping[str, str], voice: str) -> dict[str, str]:
     """Return the same-author map with one report split off; the reports that pointed to it stay one author's."""
-    left = [other for other, first in same.items() if first == voice]
-    rest = {other: first for other, first in same.items() if voice not in {other, first}}
-    return rest | dict.fromkeys(left[1:], left[0] if left else "")
+    repeats = [other for other, first in same.items() if first == voice]
+    unaffected = {other: first for other, first in same.items() if voice not in {other, first}}
+    return unaffected | dict.fromkeys(repeats[1:], repeats[0] if repeats else "")
 
 
 def apply_evaluator_flag_changes(state: MatterState, payload: Mapping[str, Any]) -> MatterState:
@@ -130,15 +144,16 @@ def build_evaluator_flags_payload(
 ) -> dict[str, Any]:
     """Return the entry payload that updates which of a matter's reports may evaluate; empty if nothing changed."""
     following = state.following - {*judge}
-    same = map_repeat_voices_to_first(one for one in known if one.voice not in following)
+    same = map_repeat_voices_to_first(speaker for speaker in known if speaker.voice not in following)
     heard = [voice for voice in state.heard if voice not in following]
-    facts: dict[str, Any] = {}
+
+    payload: dict[str, Any] = {}
     if {frozenset(group) for group in group_voices_by_speaker(heard, same)} != {
-        frozenset(one) for one in group_voices_by_speaker(heard, state.same)
+        frozenset(group) for group in group_voices_by_speaker(heard, state.same)
     }:
-        facts["same"] = same
-    if new := sorted({*gone} - state.gone):
-        facts["gone"] = new
-    if may := sorted({*judge} & state.following):
-        facts["judge"] = may
-    return facts
+        payload["same"] = same
+    if newly_gone := sorted({*gone} - state.gone):
+        payload["gone"] = newly_gone
+    if new_evaluators := sorted({*judge} & state.following):
+        payload["judge"] = new_evaluators
+    return payload

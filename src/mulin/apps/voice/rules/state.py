@@ -36,10 +36,10 @@ class RoundState:
     answered_at: datetime | None = None
     ended_at: datetime | None = None
     result: RoundResult = RoundResult.RUNNING
-    asked: int = 0
+    asked: int = 0  # speakers entitled to evaluate
     judged: int = 0
-    yes: int = 0
-    pleased: int = 0
+    yes: int = 0  # evaluations that say it is solved
+    pleased: int = 0  # evaluations that say satisfied or very satisfied
     unrated: int = 0  # of those judged, how many did not say whether they are satisfied
     missed_due: datetime | None = None  # a deadline that passed unanswered before the urgency was corrected
 

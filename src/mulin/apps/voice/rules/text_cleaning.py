@@ -75,5 +75,5 @@ def is_text_quoted_from_speaker(text: str, words: str) -> bool:
     >>> is_text_quoted_from_speaker("楼道照明维修", "楼道灯坏了三天")
     False
     """
-    part, whole = ("".join(filter(str.isalnum, normal(one))) for one in (text, words))
+    part, whole = ("".join(filter(str.isalnum, normal(raw))) for raw in (text, words))
     return part in whole

@@ -68,10 +68,11 @@ def restore_matter_own_deadline(state: MatterState | None) -> MatterState | None
 
 def cap_with_hotline_deadline(before: MatterState | None, after: MatterState) -> MatterState:
     """Cap a new state's deadline at the hotline's, keeping escalation steps so that nobody is notified twice."""
-    own = after.due
+    own_due = after.due
     limit = after.limit
-    if own is not None and limit is not None and limit < own:
-        after = replace(after, due=limit, unlimited=own)
+    if own_due is not None and limit is not None and limit < own_due:
+        after = replace(after, due=limit, unlimited=own_due)
+
     if before is None or not (before.unlimited or after.unlimited):
         return after
     same_clock = after.due is not None and before.due is not None and after.due <= before.due
