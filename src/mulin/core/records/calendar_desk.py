@@ -132,7 +132,9 @@ def _describe_rescheduled_loans(now: datetime) -> str:
         f"{move.where} {format_short_date(move.was, today)} → {format_short_date(move.becomes, today)} × {count}"
         for move, count in sorted(moves.items())
     ]
-    return _("以下借用的日期将调整，保存后会通知借用人：%(loans)s") % {"loans": _("；").join(lines)} if lines else ""
+    if not lines:
+        return ""
+    return _("以下借用的日期将调整，保存后会通知借用人：%(loans)s") % {"loans": _("；").join(lines)}
 
 
 @declare_page_access(verb=calendar.VERB, post=True)

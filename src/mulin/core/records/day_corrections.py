@@ -170,7 +170,8 @@ def write_date_correction_entry(writer: RegisterWriter, thread: Thread, day: Cor
     }
     if day.entry:
         verb, nth, fact = day.entry
-        facts |= {"verb": verb, "nth": nth, "set": {fact: facts["now"], **(day.derive(value) if day.derive else {})}}
+        derived: Mapping[str, str] = day.derive(value) if day.derive else {}
+        facts |= {"verb": verb, "nth": nth, "set": {fact: facts["now"], **derived}}
     writer.add_entry(thread, DAY_CORRECTED, facts)
 
 
@@ -200,7 +201,8 @@ def correct_record_dates(
     source = _sources[type(row)]
     with write_to_register(by=by, now=now) as writer:
         # The parent is locked first, in the same order as in the app's own actions.
-        for record in [source.parent(row), row] if source.parent else [row]:
+        records = [source.parent(row), row] if source.parent else [row]
+        for record in records:
             locked = lock_row_or_404(type(record), pk=record.pk)
         if by.ref != SYSTEM.ref and not source.may_correct(locked, by):
             raise Http404

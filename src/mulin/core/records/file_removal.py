@@ -56,7 +56,8 @@ def _enqueue_file_deletion(names: Sequence[str], now: datetime) -> Job:
 
 def _delete_files(names: Sequence[str]) -> None:
     for name in names:
-        for file_name in [file.name for file in storage.list_files(name)] if name.endswith(".") else [name]:
+        file_names = [file.name for file in storage.list_files(name)] if name.endswith(".") else [name]
+        for file_name in file_names:
             storage.delete_file(file_name)
 
 

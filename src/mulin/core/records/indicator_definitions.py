@@ -185,8 +185,8 @@ def find_indicator_definition(key: str, version: int) -> IndicatorDefinition | N
 def list_caveat_indicators(one: IndicatorDefinition, month: date) -> list[IndicatorDefinition]:
     """Return the indicators that must be shown beside the given one, as they reveal how it could be gamed."""
 
-    def get_indicator_topic(it: IndicatorDefinition) -> str:
-        return "survey" if it.shape is Aggregation.ASKED else it.heading
+    def get_indicator_topic(definition: IndicatorDefinition) -> str:
+        return "survey" if definition.shape is Aggregation.ASKED else definition.heading
 
     return [
         other

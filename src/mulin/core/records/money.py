@@ -105,25 +105,27 @@ def record_money_for_threads(
         if idempotency.claim_form_token(key, now=now) is not None:
             return []
 
-        rows = [
-            Money(
-                thread=thread,
-                incoming=line.incoming,
-                planned=line.planned,
-                kind=line.kind,
-                fen=line.fen,
-                day=line.day,
-                what=line.what.strip(),
-                about=line.about,
-                receipt=None
-                if line.receipt is None
-                else attachments.create_attachment(
+        rows = []
+        for thread, line in lines:
+            receipt: Attachment | None = None
+            if line.receipt is not None:
+                receipt = attachments.create_attachment(
                     thread, line.receipt, role="receipt", audience=Attachment.PUBLIC, now=now
-                ),
-                at=now,
+                )
+            rows.append(
+                Money(
+                    thread=thread,
+                    incoming=line.incoming,
+                    planned=line.planned,
+                    kind=line.kind,
+                    fen=line.fen,
+                    day=line.day,
+                    what=line.what.strip(),
+                    about=line.about,
+                    receipt=receipt,
+                    at=now,
+                )
             )
-            for thread, line in lines
-        ]
         _insert_money_lines(writer, rows)
     return rows
 

@@ -37,7 +37,8 @@ class MoneyForm(forms.Form):
             (title, [(code, kind.title) for code, kind in kinds.items() if kind.incoming == incoming])
             for title, incoming in ((_("收入"), True), (_("支出"), False))
         ]
-        self.fields["kind"].choices = [("", _("请选择")), *(group for group in groups if group[1])]  # type: ignore[attr-defined]
+        filled_groups = [(title, choices) for title, choices in groups if choices]
+        self.fields["kind"].choices = [("", _("请选择")), *filled_groups]  # type: ignore[attr-defined]
 
     def build_money_line(self, about: str = "") -> money.MoneyLineInput:
         """Return the valid form's data as a line for `money.record_money_lines`."""

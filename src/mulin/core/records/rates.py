@@ -47,4 +47,6 @@ class Rate:
         middle = share + z2 / (2 * self.n)
         half_width = Z * sqrt(share * (1 - share) / self.n + z2 / (4 * self.n * self.n))
         scale = 100 / (1 + z2 / self.n)
-        return max(0, floor(scale * (middle - half_width) + 1e-9)), min(100, ceil(scale * (middle + half_width) - 1e-9))
+        low = floor(scale * (middle - half_width) + 1e-9)
+        high = ceil(scale * (middle + half_width) - 1e-9)
+        return max(0, low), min(100, high)

@@ -184,7 +184,9 @@ def create_retention_rule(
 
 def list_expired_rows(kept: RetentionCategory, *, now: datetime, days: int | None = None) -> ExpiredRows:
     """Return a category's expired rows, under the period in force or under `days` as a preview."""
-    return kept.due(now, get_retention_days(kept, on=to_local_date(now)) if days is None else max(days, kept.floor))
+    if days is None:
+        return kept.due(now, get_retention_days(kept, on=to_local_date(now)))
+    return kept.due(now, max(days, kept.floor))
 
 
 def count_expired_rows(rows: ExpiredRows) -> int:

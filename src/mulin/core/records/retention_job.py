@@ -31,17 +31,13 @@ def run_retention_job(work: JobRun) -> None:
     ]
 
     for category, delete_batch in [*steps, *archive_disposal.list_approved_disposals()]:
+        counter = _get_deletion_counter_name(category)
         deleted = -1
         while deleted:
             with work.step():
                 deleted = delete_batch(now=work.now())
                 if deleted:
-                    work.report_counters(
-                        **{
-                            _get_deletion_counter_name(category): work.told.get(_get_deletion_counter_name(category), 0)
-                            + deleted
-                        }
-                    )
+                    work.report_counters(**{counter: work.told.get(counter, 0) + deleted})
 
     with work.keep_lease_alive():
         archive_disposal.record_archives_due_for_disposal(now=work.now())

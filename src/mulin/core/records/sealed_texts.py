@@ -51,7 +51,8 @@ def redact_sealed_texts(found: Iterable[tuple[Thread, Sealed]], *, by: Viewer, n
     texts_by_thread: dict[int, tuple[Thread, list[Sealed]]] = {}
     for thread, sealed in found:
         if sealed.shredded_at is None:
-            texts_by_thread.setdefault(thread.pk, (thread, []))[1].append(sealed)
+            _thread, texts = texts_by_thread.setdefault(thread.pk, (thread, []))
+            texts.append(sealed)
 
     with write_to_register(by=by, now=now) as writer:
         for _thread_id, (thread, texts) in sorted(texts_by_thread.items()):

@@ -26,11 +26,10 @@ def delete_orphaned_duplicates(*, now: datetime) -> None:
     known_uuids = {uuid.hex for uuid in Attachment.objects.values_list("uuid", flat=True)} if candidates else set()
 
     for uuid, name in candidates:
-        if (
-            uuid not in known_uuids
-            and (data := storage.read_file(name))
-            and _is_file_duplicate_or_erased(hashlib.sha256(data).hexdigest())
-        ):
+        if uuid in known_uuids:
+            continue
+        data = storage.read_file(name)
+        if data and _is_file_duplicate_or_erased(hashlib.sha256(data).hexdigest()):
             storage.delete_file(name)
 
 

@@ -192,13 +192,16 @@ def list_open_tasks(viewer: Viewer, *, now: datetime, only: str = "") -> list[Ta
 
     today = to_local_date(now)
     recused = _find_recused_task_keys(viewer, {kind.verb for kind in task_types})
-    tasks = [
-        _defer_task_until_feature_enabled(shown, switches)
-        for kind in task_types
-        for task in _load_tasks_of_type(kind, viewer, now)
-        if is_always_listed_task(kind) or switches.is_enabled_for(kind.name, viewer, task.place)
-        if (kind.verb, task.key) not in recused and (shown := kind.refine(task, today) if kind.refine else task)
-    ]
+
+    tasks = []
+    for kind in task_types:
+        for task in _load_tasks_of_type(kind, viewer, now):
+            is_enabled = is_always_listed_task(kind) or switches.is_enabled_for(kind.name, viewer, task.place)
+            if not is_enabled or (kind.verb, task.key) in recused:
+                continue
+            refined = kind.refine(task, today) if kind.refine else task
+            if refined:
+                tasks.append(_defer_task_until_feature_enabled(refined, switches))
 
     def get_task_sort_key(task: Task) -> tuple[object, ...]:
         is_not_appointment_today = task.at is None or task.due != today
@@ -258,7 +261,8 @@ def _load_keys_together(queries: Sequence[tuple[QuerySet[Any], Column]]) -> list
     keys: list[set[str]] = [set() for _query in queries]
     for start in range(0, len(parts), MAX_UNITED_QUERIES):
         first, *others = parts[start : start + MAX_UNITED_QUERIES]
-        for key, index in first.union(*others, all=True) if others else first:
+        united = first.union(*others, all=True) if others else first
+        for key, index in united:
             keys[index].add(key or "")
     return keys
 

@@ -10,7 +10,7 @@ from django.db import models
 
 from mulin.engines.text.tokens import index_terms
 
-OVERFLOW_TERM = "0long"  # PostgreSQL: positions ran out, so the text itself has to be asked too
+OVERFLOW_TERM = "0long"  # PostgreSQL: positions ran out, so the text itself has to be searched too
 MAX_POSITION = 16_383  # how far into a text PostgreSQL keeps positions
 MAX_POSITIONS_PER_TERM = 255  # how many it keeps for one term
 
@@ -33,10 +33,10 @@ def build_search_terms(text: str, marks: Iterable[str] = ()) -> str:
 
 def compute_term_positions(terms: Sequence[str]) -> dict[str, list[int]]:
     """Return the positions of each term, counted from 1."""
-    found: dict[str, list[int]] = {}
-    for place, term in enumerate(terms, 1):
-        found.setdefault(term, []).append(place)
-    return found
+    positions: dict[str, list[int]] = {}
+    for position, term in enumerate(terms, 1):
+        positions.setdefault(term, []).append(position)
+    return positions
 
 
 def exceeds_tsvector_limits(terms: str) -> bool:
@@ -47,10 +47,10 @@ def exceeds_tsvector_limits(terms: str) -> bool:
     >>> exceeds_tsvector_limits(build_search_terms("灯" * 200)), exceeds_tsvector_limits(build_search_terms("灯" * 300))
     (False, True)
     """
-    every = terms.split()
+    term_list = terms.split()
     return (
-        len(every) > MAX_POSITION
-        or max(map(len, compute_term_positions(every).values()), default=0) > MAX_POSITIONS_PER_TERM
+        len(term_list) > MAX_POSITION
+        or max(map(len, compute_term_positions(term_list).values()), default=0) > MAX_POSITIONS_PER_TERM
     )
 
 
@@ -62,12 +62,14 @@ def format_tsvector(terms: str) -> str:
     >>> format_tsvector("0long ntbcbpqb bpqb")
     '0long ntbcbpqb:2 bpqb:3'
     """
-    return " ".join(
-        term
-        if term[0] == "0"
-        else f"{term}:{','.join(str(place) for place in places[:MAX_POSITIONS_PER_TERM] if place <= MAX_POSITION) or 1}"
-        for term, places in compute_term_positions(terms.split()).items()
-    )
+    lexemes = []
+    for term, positions in compute_term_positions(terms.split()).items():
+        if term[0] == "0":
+            lexemes.append(term)
+        else:
+            stored = [str(position) for position in positions[:MAX_POSITIONS_PER_TERM] if position <= MAX_POSITION]
+            lexemes.append(f"{term}:{','.join(stored) or 1}")
+    return " ".join(lexemes)
 
 
 class TermsField(models.TextField):  # type: ignore[type-arg]  # generic only in the stubs
@@ -79,5 +81,7 @@ class TermsField(models.TextField):  # type: ignore[type-arg]  # generic only in
 
     def get_db_prep_save(self, value: Any, connection: Any) -> Any:
         """Convert the search terms to a `tsvector` literal on PostgreSQL."""
-        ready = super().get_db_prep_save(value, connection)
-        return format_tsvector(ready) if connection.vendor == "postgresql" and isinstance(ready, str) else ready
+        prepared = super().get_db_prep_save(value, connection)
+        if connection.vendor == "postgresql" and isinstance(prepared, str):
+            return format_tsvector(prepared)
+        return prepared

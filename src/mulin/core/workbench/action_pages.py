@@ -104,9 +104,8 @@ def serve_action(request: HttpRequest, subject: ActionSubject, action: Action, n
         with refusal_as_form_error(form, files=upload_field) as attempt:
             result = action.run(form)
             if action.success:
-                messages.success(
-                    request, str(action.success), extra_tags=f"draft-{action.draft}" if action.draft else ""
-                )
+                tags = f"draft-{action.draft}" if action.draft else ""
+                messages.success(request, str(action.success), extra_tags=tags)
             if isinstance(result, HttpResponse):
                 return result
             return redirect(result if isinstance(result, str) and result.startswith("/") else subject.url)

@@ -66,7 +66,8 @@ class ListRequest:
         self.columns = select_columns(listing.columns, request.GET)
         self.selects_all_pages = bool(listing.key and request.GET.get(ALL_PAGES))
         order = request.GET.get("sort", "")
-        self.order = order if order.removeprefix("-") in {column.sort for column in self.columns} - {""} else ""
+        sortable = {column.sort for column in self.columns} - {""}
+        self.order = order if order.removeprefix("-") in sortable else ""
 
     def select_rows(self, rows: Rows) -> Rows:
         """Filter and sort the rows as the request asks."""
@@ -145,9 +146,10 @@ class ListRequest:
     def is_current_tab(self, href: str) -> bool:
         """Return whether a tab's URL shows the same rows as this request."""
         parts = urlsplit(href)
-        linked = {pair for pair in parse_qsl(parts.query) if pair[0] != "sort"}
+        linked = {(name, value) for name, value in parse_qsl(parts.query) if name != "sort"}
         names_columns = any(name == COLUMNS for name, _value in linked)
-        current = self.build_query("sort", *(() if names_columns else (COLUMNS,))).urlencode()
+        ignored = ["sort"] if names_columns else ["sort", COLUMNS]
+        current = self.build_query(*ignored).urlencode()
         return parts.path in {"", self.request.path} and linked == set(parse_qsl(current))
 
     @property
@@ -232,18 +234,20 @@ class ListRequest:
     @property
     def counts(self) -> list[tuple[Text, int, str, bool]]:
         """Return the choices of filters that show counts: label, rows under the other filters, URL, if selected."""
+        if not self.form.is_valid():
+            return []
+
         counts = []
-        for list_filter in self.listing.filters if self.form.is_valid() else ():
+        for list_filter in self.listing.filters:
             if isinstance(list_filter, ChoiceFilter) and list_filter.count:
                 numbers = list_filter.count(self.form.filter_rows(self.listing.rows, list_filter))
                 ticked = self.form[list_filter.name].value()
                 for value, label in list_filter.choices:
                     is_selected = ticked == [value]
-                    url = (
-                        self.build_url(list_filter.name)
-                        if is_selected
-                        else self.build_url(**{list_filter.name: str(value)})
-                    )
+                    if is_selected:
+                        url = self.build_url(list_filter.name)
+                    else:
+                        url = self.build_url(**{list_filter.name: str(value)})
                     counts.append((label, numbers.get(str(value), 0), url, is_selected))
         return counts
 
@@ -283,7 +287,8 @@ class ListRequest:
             for name, action in listing.actions.items()
             if action.offered and action.in_menu
         ]
-        buttons += [(listing.primary, True)] if isinstance(listing.primary, Link) else []
+        if isinstance(listing.primary, Link):
+            buttons.append((listing.primary, True))
         return sorted(buttons, key=lambda button: button[1])
 
 

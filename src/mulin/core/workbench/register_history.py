@@ -17,10 +17,10 @@ from mulin.core.workbench.record_pages import TimelineItem
 
 def _describe_money_sums(line: EntryData) -> str:
     """Describe a money entry's income and expenses separately; a reversal is shown without its sign."""
-    sums = {
-        label: abs(sum(money_line["fen"] for money_line in line.payload["lines"] if money_line["in"] == incoming))
-        for label, incoming in ((_("收入"), True), (_("支出"), False))
-    }
+    sums: dict[str, int] = {}
+    for label, incoming in ((_("收入"), True), (_("支出"), False)):
+        total = sum(money_line["fen"] for money_line in line.payload["lines"] if money_line["in"] == incoming)
+        sums[label] = abs(total)
     return " · ".join(f"{label} {amounts.format_amount(fen)}" for label, fen in sums.items() if fen)
 
 

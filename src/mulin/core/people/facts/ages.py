@@ -52,21 +52,23 @@ def _build_age_filter(value: str, context: FactContext) -> ConditionMatch:
 
     low = min(low or 0, OLDEST)
     under = OLDEST if high is None else min(high + 1, OLDEST)
-    in_range = (build_min_age_filter(low, day) if low else Q()) & build_under_age_filter(under, day)
+    old_enough = build_min_age_filter(low, day) if low else Q()
+    in_range = old_enough & build_under_age_filter(under, day)
+
     if value in BANDS and context.named_day is None:
         # With only a birth year, the list shows the age reached this year, and its bands agree with that.
-        return ConditionMatch(
-            in_range | Q(birth_date=None, birth_year__range=(day.year - under + 1, day.year - low)), _NO_YEAR
-        )
-    return ConditionMatch(in_range, _NO_YEAR | Q(birth_date=None, birth_year__range=(day.year - under, day.year - low)))
+        shown_in_range = Q(birth_date=None, birth_year__range=(day.year - under + 1, day.year - low))
+        return ConditionMatch(in_range | shown_in_range, _NO_YEAR)
+
+    maybe_in_range = Q(birth_date=None, birth_year__range=(day.year - under, day.year - low))
+    return ConditionMatch(in_range, _NO_YEAR | maybe_in_range)
 
 
 def _merge_age_ranges(values: list[str], context: FactContext) -> list[str]:
     """Merge adjacent age ranges: a person aged 79 or 80 is certain only in 70..79 and 80.. taken together."""
     unmerged = [value for value in values if value == UNKNOWN or (value in BANDS and context.named_day is None)]
-    spans = [
-        span for value in values if value not in unmerged and (span := BANDS.get(value) or parse_number_range(value))
-    ]
+    parsed = [BANDS.get(value) or parse_number_range(value) for value in values if value not in unmerged]
+    spans = [span for span in parsed if span]
 
     merged: list[list[int]] = []
     for low, high in sorted((low or 0, OLDEST if high is None else high) for low, high in spans):
@@ -86,7 +88,9 @@ def _describe_age_range(value: str, _context: FactContext) -> str:
         return _("%(n)s 岁及以上") % {"n": low}
     if low == high:
         return _("%(n)s 岁") % {"n": low}
-    return _("%(low)s 至 %(high)s 岁") % {"low": low, "high": high} if low else _("%(n)s 岁以下") % {"n": high + 1}
+    if low:
+        return _("%(low)s 至 %(high)s 岁") % {"low": low, "high": high}
+    return _("%(n)s 岁以下") % {"n": high + 1}
 
 
 def _build_birthday_filter(value: str, context: FactContext) -> ConditionMatch:
@@ -101,10 +105,12 @@ def _build_birthday_filter(value: str, context: FactContext) -> ConditionMatch:
 def _describe_birthday_filter(value: str, _context: FactContext) -> str:
     if not (match := _TURNING.fullmatch(value)):
         return ""
-    if match[1] == "any":
-        return {"month": _("本月过生日"), "next": _("下月过生日")}.get(match[2], "")
+
+    age, period = match.groups()
+    if age == "any":
+        return {"month": _("本月过生日"), "next": _("下月过生日")}.get(period, "")
     templates = {"month": _("本月满 %(n)s 岁"), "next": _("下月满 %(n)s 岁"), "year": _("今年满 %(n)s 岁")}
-    return templates[match[2]] % {"n": match[1]}
+    return templates[period] % {"n": age}
 
 
 def _load_birthdays(context: FactContext) -> dict[int, Value]:

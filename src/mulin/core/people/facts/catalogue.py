@@ -250,8 +250,8 @@ def register_fact_source(prefix: str, source: Callable[[], Iterable[Fact]]) -> N
 def list_facts(viewer: Viewer, path: str = "", *, internal: bool = False) -> list[Fact]:
     """Return the resident attributes that the viewer may read anywhere, or in communities at or below a path."""
 
-    def place_paths_overlap(one: str, other: str) -> bool:
-        return one.startswith(other) or other.startswith(one)
+    def place_paths_overlap(first: str, second: str) -> bool:
+        return first.startswith(second) or second.startswith(first)
 
     def may_read_attribute(fact: Fact) -> bool:
         grant_paths = (grant.path for grant in viewer.grants if grant.verb == (fact.verb or "people.read"))

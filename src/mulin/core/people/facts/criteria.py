@@ -22,19 +22,21 @@ def parse_number_range(value: str) -> tuple[int | None, int | None] | None:
     >>> parse_number_range("60..79"), parse_number_range("80.."), parse_number_range(".."), parse_number_range("八十")
     ((60, 79), (80, None), None, None)
     """
-    found = _SPAN.fullmatch(value)
-    if not found or not any(found.groups()):
+    match = _SPAN.fullmatch(value)
+    if not match or not any(match.groups()):
         return None
-    return int(found[1]) if found[1] else None, int(found[2]) if found[2] else None
+    low, high = match.groups()
+    return int(low) if low else None, int(high) if high else None
 
 
 def parse_date_range(value: str) -> tuple[date | None, date | None] | None:
     """Parse a date range such as "1946-01-01..1946-06-30"; return None if it is invalid."""
-    found = re.fullmatch(rf"{_DAY}\.\.{_DAY}", value)
-    if not found or not any(found.groups()):
+    match = re.fullmatch(rf"{_DAY}\.\.{_DAY}", value)
+    if not match or not any(match.groups()):
         return None
+
     try:
-        first, last = (date.fromisoformat(end) if end else None for end in found.groups())
+        first, last = (date.fromisoformat(end) if end else None for end in match.groups())
     except ValueError:
         return None
     return first, last
@@ -62,12 +64,12 @@ def build_range_criterion(
     """Build a range filter criterion for a number or date column, in which NULL means unknown."""
     missing = Q((f"{column}__isnull", True))
 
-    def build_range_condition(value: str, _reading: FactContext) -> ConditionMatch:
+    def build_range_condition(value: str, _context: FactContext) -> ConditionMatch:
         span = read(value)
         return ConditionMatch(build_range_filter(column, *span), missing) if span else ConditionMatch(missing)
 
     return Criterion(
-        build_range_condition, lambda value, _reading: _("不详") if value == UNKNOWN else describe_range(read(value))
+        build_range_condition, lambda value, _context: _("不详") if value == UNKNOWN else describe_range(read(value))
     )
 
 
@@ -76,10 +78,10 @@ def build_choice_filter_criterion(column: str, choices: Sequence[FactChoice]) ->
     labels = {choice.code: choice.label for choice in choices}
     missing = Q((column, ""))
     return Criterion(
-        lambda value, _reading: (
+        lambda value, _context: (
             ConditionMatch(missing) if value == UNKNOWN else ConditionMatch(Q((column, value)), missing)
         ),
-        lambda value, _reading: _("不详") if value == UNKNOWN else labels.get(value, ""),
+        lambda value, _context: _("不详") if value == UNKNOWN else labels.get(value, ""),
         (*labels, UNKNOWN),
     )
 
@@ -87,11 +89,11 @@ def build_choice_filter_criterion(column: str, choices: Sequence[FactChoice]) ->
 def build_flag_criterion(listed: Callable[[FactContext], ConditionMatch]) -> Criterion:
     """Build a filter for an attribute of which only a yes is stored (a membership); "no" means not recorded."""
 
-    def build_yes_no_condition(value: str, reading: FactContext) -> ConditionMatch:
-        found = listed(reading)
-        return found if value == YES else ConditionMatch(~found.yes & ~found.unknown, found.unknown)
+    def build_yes_no_condition(value: str, context: FactContext) -> ConditionMatch:
+        flagged = listed(context)
+        return flagged if value == YES else ConditionMatch(~flagged.yes & ~flagged.unknown, flagged.unknown)
 
-    def describe_yes_no_value(value: str, _reading: FactContext) -> Text:
+    def describe_yes_no_value(value: str, _context: FactContext) -> Text:
         return {YES: _("是"), NO: _("未登记")}.get(value, "")
 
     return Criterion(build_yes_no_condition, describe_yes_no_value, (YES, NO))

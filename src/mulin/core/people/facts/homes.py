@@ -17,14 +17,18 @@ from mulin.core.places.table import COMPOUNDS
 from mulin.core.spreadsheet import vocabulary
 
 
-def _load_place_names(reading: FactContext) -> dict[int, dict[str, str]]:
+def _load_place_names(context: FactContext) -> dict[int, dict[str, str]]:
     """Return, for each person, the names of the places that contain their home, by kind of place."""
-    above = {path: list_path_prefixes(path) for path in {person.place_path for person in reading.people}}
-    paths = {path for chain in above.values() for path in chain}
-    rows = Place.objects.filter(path__in=paths) if len(paths) <= MOST_KEYS else Place.objects.all()
-    known = {path: (kind, name) for path, kind, name in rows.values_list("path", "kind", "name")}
-    names = {path: dict(known[one] for one in chain if one in known) for path, chain in above.items()}
-    return {person.pk: names[person.place_path] for person in reading.people}
+    prefixes_by_path = {path: list_path_prefixes(path) for path in {person.place_path for person in context.people}}
+    paths = {path for prefixes in prefixes_by_path.values() for path in prefixes}
+
+    places = Place.objects.filter(path__in=paths) if len(paths) <= MOST_KEYS else Place.objects.all()
+    places_by_path = {path: (kind, name) for path, kind, name in places.values_list("path", "kind", "name")}
+    names = {
+        path: dict(places_by_path[prefix] for prefix in prefixes if prefix in places_by_path)
+        for path, prefixes in prefixes_by_path.items()
+    }
+    return {person.pk: names[person.place_path] for person in context.people}
 
 
 def _pick_place_name_by_kind(names: dict[str, str], kinds: Collection[str]) -> str:
@@ -32,23 +36,24 @@ def _pick_place_name_by_kind(names: dict[str, str], kinds: Collection[str]) -> s
 
 
 def _build_place_name_loader(*kinds: str) -> Callable[[FactContext], dict[int, Value]]:
-    return lambda reading: {
-        pk: _pick_place_name_by_kind(names, kinds) or None for pk, names in reading.load_once(_load_place_names).items()
+    return lambda context: {
+        pk: _pick_place_name_by_kind(names, kinds) or None for pk, names in context.load_once(_load_place_names).items()
     }
 
 
-def _load_addresses(reading: FactContext) -> dict[int, Value]:
+def _load_addresses(context: FactContext) -> dict[int, Value]:
     """Return each person's address as compound plus door; a door's name already includes its building."""
-    found: dict[int, Value] = {}
-    for pk, names in reading.load_once(_load_place_names).items():
+    addresses: dict[int, Value] = {}
+    for pk, names in context.load_once(_load_place_names).items():
         compound = _pick_place_name_by_kind(names, COMPOUNDS)
         house = _pick_place_name_by_kind(names, (Kind.DOOR, Kind.BUILDING))
-        found[pk] = (house if house.startswith(compound) else compound + house) or None
-    return found
+        address = house if house.startswith(compound) else compound + house
+        addresses[pk] = address or None
+    return addresses
 
 
-def _load_door_numbers(reading: FactContext) -> dict[int, Value]:
-    homes = reading.load_once(_load_place_names).items()
+def _load_door_numbers(context: FactContext) -> dict[int, Value]:
+    homes = context.load_once(_load_place_names).items()
     return {
         pk: names[Kind.DOOR].removeprefix(names.get(Kind.BUILDING, "")) or names[Kind.DOOR]
         for pk, names in homes
@@ -56,29 +61,29 @@ def _load_door_numbers(reading: FactContext) -> dict[int, Value]:
     }
 
 
-def _load_entrances(reading: FactContext) -> dict[int, Value]:
-    doors = _load_door_numbers(reading).items()
+def _load_entrances(context: FactContext) -> dict[int, Value]:
+    doors = _load_door_numbers(context).items()
     return {pk: str(door).partition("单元")[0] for pk, door in doors if "单元" in str(door)}
 
 
-def _load_grid_names(reading: FactContext) -> dict[int, Value]:
-    known = grids.GridMap()
-    return {person.pk: grid.name for person in reading.people if (grid := known.find_grid(person.place_path))}
+def _load_grid_names(context: FactContext) -> dict[int, Value]:
+    grid_map = grids.GridMap()
+    return {person.pk: grid.name for person in context.people if (grid := grid_map.find_grid(person.place_path))}
 
 
-def _load_visible_places(reading: FactContext) -> dict[str, tuple[str, str]]:
-    rows = Place.objects.filter(reading.viewer.build_scope_filter("people.read", "path")).exclude(kind=Kind.DOOR)
-    return {place.path: (place.kind, place.title) for place in rows.only("path", "kind", "name", "name_en")}
+def _load_visible_places(context: FactContext) -> dict[str, tuple[str, str]]:
+    places = Place.objects.filter(context.viewer.build_scope_filter("people.read", "path")).exclude(kind=Kind.DOOR)
+    return {place.path: (place.kind, place.title) for place in places.only("path", "kind", "name", "name_en")}
 
 
 def _build_home_place_filter(*kinds: str) -> Criterion:
     """Build a filter by place; a person registered only at an enclosing place counts as unknown."""
 
-    def describe_place(path: str, reading: FactContext) -> str:
-        kind, title = reading.load_once(_load_visible_places).get(path, ("", ""))
+    def describe_place(path: str, context: FactContext) -> str:
+        kind, title = context.load_once(_load_visible_places).get(path, ("", ""))
         return title if kind in kinds else ""
 
-    def build_lives_in_place_condition(path: str, _reading: FactContext) -> ConditionMatch:
+    def build_lives_in_place_condition(path: str, _context: FactContext) -> ConditionMatch:
         return ConditionMatch(Q(place_path__below=path), Q(place_path__in=list_path_prefixes(path)[1:-1]))
 
     return Criterion(build_lives_in_place_condition, describe_place)
@@ -89,18 +94,18 @@ def load_grid_labels(reading: FactContext) -> dict[str, str]:
     return dict(grids.build_grid_choices(grids.list_grids(reading.viewer)))
 
 
-def _describe_grid(value: str, reading: FactContext) -> str:
-    return _("未划入网格") if value == grids.NO_GRID else reading.load_once(load_grid_labels).get(value, "")
+def _describe_grid(value: str, context: FactContext) -> str:
+    return _("未划入网格") if value == grids.NO_GRID else context.load_once(load_grid_labels).get(value, "")
 
 
-def _load_grid_map(_reading: FactContext) -> grids.GridMap:
+def _load_grid_map(_context: FactContext) -> grids.GridMap:
     return grids.GridMap()
 
 
-def _build_lives_in_grid_condition(value: str, reading: FactContext) -> ConditionMatch:
+def _build_lives_in_grid_condition(value: str, context: FactContext) -> ConditionMatch:
     """Match a grid's residents; one who is registered only at a place that contains part of it is unknown."""
-    grid_map = reading.load_once(_load_grid_map)
-    enclosing = {above for path in grid_map.list_assigned_paths(value) for above in list_path_prefixes(path)[:-1]}
+    grid_map = context.load_once(_load_grid_map)
+    enclosing = {prefix for path in grid_map.list_assigned_paths(value) for prefix in list_path_prefixes(path)[:-1]}
     return ConditionMatch(grid_map.build_condition(value), Q(place_path__in=sorted(enclosing)))
 
 

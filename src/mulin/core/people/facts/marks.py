@@ -107,7 +107,7 @@ def _load_mark_names_per_resident(context: FactContext) -> dict[int, Value]:
     names = defaultdict[int, list[str]](list)
     for code, kind in context.load_once(load_visible_resident_mark_kinds).items():
         for pk, in_force in _load_whether_residents_have_mark(code, context).items():
-            names[pk] += [kind.name] * bool(in_force and kind.is_flag)
+            names[pk] += [kind.name] if in_force and kind.is_flag else []
     return {pk: "、".join(mark_names) or None for pk, mark_names in names.items()}
 
 
@@ -119,7 +119,9 @@ def _build_residents_with_mark_filter(code: str, context: FactContext) -> Condit
 def _build_community_mark_filter(kind: MarkKind, context: FactContext) -> ConditionMatch:
     """Match the residents who have a mark; outside the community that defined its kind, it is unknown."""
     marked = _build_residents_with_mark_filter(kind.code, context)
-    return ConditionMatch(marked.yes, ~Q(place_path__startswith=kind.place_path)) if kind.place_path else marked
+    if not kind.place_path:
+        return marked
+    return ConditionMatch(marked.yes, ~Q(place_path__startswith=kind.place_path))
 
 
 def _get_resident_mark_kind_title(code: str, context: FactContext) -> str:

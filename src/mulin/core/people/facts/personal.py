@@ -70,7 +70,9 @@ def _load_phones(context: FactContext) -> dict[int, Value]:
     """Return telephone numbers by person, leaving out those who withdrew their consent to be called."""
     consents = Consent.objects.filter(context.build_people_filter(), purpose=Purpose.CONTACT, subject="")
     rows = list(consents.values_list("person", "withdrawn_at"))
-    barred = {pk for pk, withdrawn_at in rows if withdrawn_at} - {pk for pk, withdrawn_at in rows if not withdrawn_at}
+    withdrawn = {pk for pk, withdrawn_at in rows if withdrawn_at}
+    consenting = {pk for pk, withdrawn_at in rows if not withdrawn_at}
+    barred = withdrawn - consenting
     return {person.pk: person.phone for person in context.people if person.phone and person.pk not in barred}
 
 
@@ -104,17 +106,23 @@ def _build_last_visit_filter(value: str, context: FactContext) -> ConditionMatch
     visits_visible = profile.build_visits_visible_filter(context.viewer)
     since = start_of_day(to_local_date(context.now) - timedelta(days=int(match[2]))) if match else None
     visited = profile.build_visited_since_filter(context.viewer, since)
-    return ConditionMatch(visits_visible & (visited if match and match[1] == "within" else ~visited), ~visits_visible)
+    meets_condition = visited if match and match[1] == "within" else ~visited
+    return ConditionMatch(visits_visible & meets_condition, ~visits_visible)
 
 
 def _describe_last_visit(value: str, _context: FactContext) -> str:
     if not (match := _VISITED.fullmatch(value)):
         return _("无走访记录") if value == NEVER else ""
-    return (_("%(n)s 天内走访过") if match[1] == "within" else _("%(n)s 天内未走访")) % {"n": match[2]}
+
+    comparison, days = match.groups()
+    template = _("%(n)s 天内走访过") if comparison == "within" else _("%(n)s 天内未走访")
+    return template % {"n": days}
 
 
 def _build_resident_or_departed_filter(value: str, context: FactContext) -> ConditionMatch:
-    here = Q(left_on=None) | Q(left_on__gt=context.named_day) if context.named_day else Q(left_on=None)
+    here = Q(left_on=None)
+    if context.named_day:
+        here |= Q(left_on__gt=context.named_day)
     has_died = Q(pk__in=Departure.objects.filter(died=True).values("person"))
     has_moved = Q(pk__in=Departure.objects.values("person")) & ~has_died
     conditions = {HERE.code: here, LEFT.code: ~here, MOVED.code: ~here & has_moved, DIED.code: ~here & has_died}

@@ -101,11 +101,11 @@ class Selection:
         low, high = (parsing.parse_int(given[end][-1]) if end in given else None for end in (AGE_FROM, AGE_TO))
         if low is not None and high is not None and low > high:
             raise Refusal(_("最小年龄不能大于最大年龄。"))
-        conditions += [] if low is None and high is None else [Condition.between("age", low, high)]
+        if low is not None or high is not None:
+            conditions.append(Condition.between("age", low, high))
 
-        return cls(
-            tuple(conditions), parse_resident_filter_date(given[DAY][-1]) if DAY in given else None, UNCOUNTED in given
-        )
+        day = parse_resident_filter_date(given[DAY][-1]) if DAY in given else None
+        return cls(tuple(conditions), day, UNCOUNTED in given)
 
     def to_query(self) -> QueryDict:
         """Return the resident filter as a query string; a second condition on one attribute goes under `also`."""
@@ -213,13 +213,13 @@ class SelectionResult:
 
     def _log_sensitive_access(self, people: QuerySet[Person]) -> QuerySet[Person]:
         viewer = self.reading.viewer
-        for field, verb in {
-            condition.fact.logged_as: condition.fact.verb for condition in self.conditions if condition.fact.sensitive
-        }.items():
+        facts = [condition.fact for condition in self.conditions]
+        verbs_by_field = {fact.logged_as: fact.verb for fact in facts if fact.sensitive}
+
+        for field, verb in verbs_by_field.items():
             # Being in a list filtered by a sensitive fact discloses that fact, so it counts as an access.
-            subjects = (people.filter(viewer.build_scope_filter(verb)) if verb else people).values_list(
-                "uuid", flat=True
-            )
+            disclosed = people.filter(viewer.build_scope_filter(verb)) if verb else people
+            subjects = disclosed.values_list("uuid", flat=True)
             log_person_access(subjects, field=field, purpose=PURPOSE, viewer=viewer, now=self.reading.now)
         return people
 
@@ -264,6 +264,8 @@ class SelectionResult:
             _("%(act)s：%(subject)s") % {"act": condition.fact.label, "subject": condition.setting}
             for condition in self.conditions
         ]
-        parts += [_("截至 %(day)s") % {"day": self.selection.day}] if self.selection.day else []
-        parts += [_("仅看资料不全的居民")] if self.selection.uncounted else []
+        if self.selection.day:
+            parts.append(_("截至 %(day)s") % {"day": self.selection.day})
+        if self.selection.uncounted:
+            parts.append(_("仅看资料不全的居民"))
         return _("；").join(parts) or _("全部居民")

@@ -91,4 +91,6 @@ def load_household_values(
 def _combine_household_member_values(values: list[Value]) -> Value:
     if words := [word for value in values if isinstance(value, str) for word in value.split("、")]:
         return "、".join(dict.fromkeys(words))
-    return True if any(values) else None if None in values else False
+    if any(values):
+        return True
+    return None if None in values else False

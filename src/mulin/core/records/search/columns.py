@@ -34,11 +34,9 @@ def build_column_search_filter(text: str, columns: Sequence[str]) -> Q:
     normalized_filter = build_all_words_filter(parse_search_question(text))
     # Columns are stored as written, so full-width signs are also looked for as they were typed.
     typed_words = text.replace("\x00", " ").split()
-    return (
-        normalized_filter
-        if normal(text).split() == [word.lower() for word in typed_words]
-        else normalized_filter | build_all_words_filter((word,) for word in typed_words)
-    )
+    if normal(text).split() == [word.lower() for word in typed_words]:
+        return normalized_filter
+    return normalized_filter | build_all_words_filter((word,) for word in typed_words)
 
 
 def contains_all_search_words(text: str, texts: Iterable[str]) -> bool:

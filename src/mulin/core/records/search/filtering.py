@@ -115,7 +115,10 @@ class IndexOrder(Func):
 def _exclude_partial_number_matches(rows: QuerySet[Row], search_query: Query, columns: Sequence[str]) -> QuerySet[Row]:
     """Drop rows in which a searched number occurs only as the end of a longer one (7号楼 in 17号楼)."""
     same_row = rows.model._default_manager.filter(pk=OuterRef("pk"))  # noqa: SLF001 - documented by Django
-    for spellings in search_query.spellings if columns else ():
+    if not columns:
+        return rows
+
+    for spellings in search_query.spellings:
         if whole_number_regex := build_numbered_word_regex(spellings):
             # The columns are not in normal form: a row in which they show no spelling at all stays.
             spelled = Exists(same_row.filter(build_regex_filter("|".join(spellings), columns)))
