@@ -73,7 +73,8 @@ def reencrypt_identity_numbers() -> int:
     with transaction.atomic():
         rows = list(list_numbers_under_old_keys().select_for_update().order_by("pk")[:BATCH_SIZE])
         for row in rows:
-            if (number := encryption.decrypt_identity_number(row)) is None:
+            number = encryption.decrypt_identity_number(row)
+            if number is None:
                 row.under_key = ""  # damaged: shown as unreadable, and not tried again
             else:
                 encryption.encrypt_identity_number(row, number)

@@ -38,7 +38,8 @@ def _find_departure_and_merge_problems() -> Iterator[tuple[Finding, bool]]:
 
     for link in life_events.list_person_links():
         uuid_column = f"{link.column}__uuid"
-        if (rows := departures.find_active_rows_of_departed_people(link, now)) is not None:
+        rows = departures.find_active_rows_of_departed_people(link, now)
+        if rows is not None:
             for uuid in sorted(set(rows.values_list(uuid_column, flat=True))):
                 yield (
                     _build_person_integrity_finding(uuid, f"已迁出或去世，{link.key} 里还有没结束的记录"),

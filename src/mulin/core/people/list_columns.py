@@ -81,7 +81,8 @@ class ResidentColumns:
 
     def _build_door_cell(self, row: ResidentRow) -> Cell:
         person = row.person
-        if not (url := get_home_url(person.place)):
+        url = get_home_url(person.place)
+        if not url:
             return Cell(_("门牌不详"), style="soft", value="")
         return Cell(person.place, href=url if self.viewer.can("people.read", person.place_path) else "")
 

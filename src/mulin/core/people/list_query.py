@@ -109,8 +109,10 @@ class ResidentQuery:
         result: SelectionResult | None = self.result
         if result is None or not FilterForm(self.request.GET, self.filters).is_valid():
             return 0
+
         text = self.request.GET.get("q", "").strip()
-        return (self._filter_by_search_text(result.uncounted, text) if text else result.uncounted).count()
+        people = self._filter_by_search_text(result.uncounted, text) if text else result.uncounted
+        return people.count()
 
     def _describe_filter_condition(self, condition: Condition) -> tuple[Text, str]:
         """Return a filter condition's label and value text; the text is empty if the viewer cannot use it."""
@@ -167,35 +169,29 @@ class ResidentQuery:
         community_paths = parameters.getlist("community") or [
             place.path for place in list_permitted_communities(viewer, READ)
         ]
-        chosen = Q(path__in=[path for path in parameters.getlist("building") if "\0" not in path])
-        wanted = (
-            chosen | Q(path__startswith=community_paths[0])
-            if len(community_paths) == 1 and "\0" not in community_paths[0]
-            else chosen
-        )
-        rows = Place.objects.filter(viewer.build_scope_filter(READ, "path"), wanted, kind=Kind.BUILDING).select_related(
-            "parent"
-        )
+        wanted = Q(path__in=[path for path in parameters.getlist("building") if "\0" not in path])
+        if len(community_paths) == 1 and "\0" not in community_paths[0]:
+            wanted |= Q(path__startswith=community_paths[0])
+        places = Place.objects.filter(viewer.build_scope_filter(READ, "path"), wanted, kind=Kind.BUILDING)
 
-        buildings = sorted(rows, key=lambda place: build_natural_sort_key(place.path))
+        buildings = sorted(places.select_related("parent"), key=lambda place: build_natural_sort_key(place.path))
         has_several_compounds = len({place.parent_id for place in buildings}) > 1
-        choices = [
-            (
-                building.path,
-                f"{building.parent} {building.title}" if has_several_compounds and building.parent else building.title,
+        choices = []
+        for building in buildings:
+            label = (
+                f"{building.parent} {building.title}" if has_several_compounds and building.parent else building.title
             )
-            for building in buildings
-        ]
+            choices.append((building.path, label))
         return ChoiceFilter("building", _("楼栋"), choices, apply=_leave_rows_unfiltered)
 
     def _describe_age_filter(self, values: dict[str, Any]) -> str:
         age_range = values[AGE_FROM], values[AGE_TO]
-        parts = (
-            []
-            if age_range == (None, None)
-            else [self._describe_filter_condition(Condition.between("age", *age_range))[1]]
-        )
-        parts += [_("截至 %(day)s") % {"day": values[DAY]}] if values[DAY] else []
+        parts = []
+        if age_range != (None, None):
+            _label, description = self._describe_filter_condition(Condition.between("age", *age_range))
+            parts.append(description)
+        if values[DAY]:
+            parts.append(_("截至 %(day)s") % {"day": values[DAY]})
         return _("、").join(parts)
 
     @cached_property

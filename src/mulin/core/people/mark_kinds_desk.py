@@ -227,11 +227,17 @@ def _build_resident_mark_kind_actions(kind: MarkKind, viewer: Viewer) -> dict[st
     if kind_actions or (awaits_approval and is_proposer and gate.has_permission(viewer, SENSITIVE, kind)):
         count = Mark.objects.filter(kind=kind.code).count()
         deletion_note = _("已登记的 %(n)s 条记录将全部删除，无法恢复。") % {"n": count}
+        if kind.approved_at:
+            label = _("停用并删除记录")
+            note = deletion_note
+        else:
+            label = _("撤回申请") if is_proposer else _("驳回")
+            note = _("如有需要，可重新提交。")
         kind_actions["retire"] = Action(
-            _("停用并删除记录") if kind.approved_at else (_("撤回申请") if is_proposer else _("驳回")),
+            label,
             lambda _form: actions.retire_resident_mark_kind(kind=kind, by=viewer, now=now),
             offered=not kind.retired_at,
-            note=deletion_note if kind.approved_at else _("如有需要，可重新提交。"),
+            note=note,
             icon="x",
         )
     return kind_actions
@@ -255,7 +261,7 @@ def show_resident_mark_kind(request: Request, uuid: UUID) -> HttpResponse:
             "kind": kind,
             "where": place.title if place else "",
             "state": _describe_approval_state(kind),
-            "steps": [step for step in steps if step[1]],
+            "steps": [(label, taken_at, actor) for label, taken_at, actor in steps if taken_at],
             "waits_for_another": kind.proposed_by == viewer.ref and not (kind.approved_at or kind.retired_at),
         }
 

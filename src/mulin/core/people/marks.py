@@ -28,12 +28,8 @@ def read_resident_marks(
 
     marks_by_person: dict[int, dict[str, Mark]] = {person.pk: {} for person in allowed}
     for person_ids in split_into_batches(list(marks_by_person)):
-        for mark in (
-            Mark.objects.in_use()
-            .in_force_on(on or to_local_date(now))
-            .filter(person__in=person_ids)
-            .order_by("checked_on", "pk")
-        ):
+        in_force = Mark.objects.in_use().in_force_on(on or to_local_date(now))
+        for mark in in_force.filter(person__in=person_ids).order_by("checked_on", "pk"):
             marks_by_person[mark.person_id][mark.kind] = mark
     return marks_by_person
 

@@ -122,7 +122,8 @@ def review_resident_mark(request: Request, uuid: UUID) -> HttpResponse:
 
     def save_review_from_form(form: MarkReviewForm) -> None:
         data = dict(form.cleaned_data)
-        if (outcome := data.pop("found")) == WRONG:
+        outcome = data.pop("found")
+        if outcome == WRONG:
             actions.delete_resident_mark(mark=mark, by=viewer, now=now)
             return
 

@@ -106,20 +106,23 @@ class ImportedListIndex:
             return self.has_name(person)
 
         years_conflict = compare_values_if_known(row.year, person.year) < 0
-        return any(
-            (years_conflict or compare_values_if_known(person_value, row_value) < 0)
-            and any(compare_values_if_known(year, person.year) >= 0 for year in years)
-            for person_value, row_value in (
-                (get_door_or_building_path(person.path), get_door_or_building_path(row.path)),
-                (person.phone, row.phone),
-            )
-            if (years := self._years.get((person.name, person_value)))
+        value_pairs = (
+            (get_door_or_building_path(person.path), get_door_or_building_path(row.path)),
+            (person.phone, row.phone),
         )
+        for person_value, row_value in value_pairs:
+            listed_years = self._years.get((person.name, person_value))
+            if not listed_years:
+                continue
+            this_row_conflicts = years_conflict or compare_values_if_known(person_value, row_value) < 0
+            if this_row_conflicts and any(compare_values_if_known(year, person.year) >= 0 for year in listed_years):
+                return True
+        return False
 
 
 def _strip_row_number(row: PersonInRow) -> PersonInRow:
-    number = row.number and not is_mere_row_counter(row.number) and row.number
-    return row._replace(number=number or "", same=None, born=None)
+    number = row.number if row.number and not is_mere_row_counter(row.number) else ""
+    return row._replace(number=number, same=None, born=None)
 
 
 EMPTY_LIST_INDEX = ImportedListIndex()

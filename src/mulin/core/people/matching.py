@@ -100,23 +100,21 @@ def _rematch_row_after_user_rejection(
     It may not have meant anybody else who fits the row, so that is a new question.
     """
     certain = [person for person in known if _matches_every_given_field(row, person) or _is_certain_match(row, person)]
-    if (result := _match_against_candidates(row, certain, listed)) != MatchResult():
+    result = _match_against_candidates(row, certain, listed)
+    if result != MatchResult():
         return result
 
     unanswered_row = row._replace(same=None)
     rejected_ids = {person.pk for person in _match_against_candidates(unanswered_row, known, listed).ask}
-    unasked = _match_against_candidates(
-        unanswered_row, [person for person in known if person.pk not in rejected_ids], listed
-    ).person
+    remaining = [person for person in known if person.pk not in rejected_ids]
+    unasked = _match_against_candidates(unanswered_row, remaining, listed).person
     if unasked is None or unasked.pk < 0:
         return MatchResult()
 
     agreement = _compare_row_with_person(row, unasked)
-    return (
-        MatchResult(ask=(unasked,), why=MatchDoubt.UNASKED)
-        if agreement.phone > 0 or min(agreement.door, agreement.year) > 0
-        else MatchResult()
-    )
+    if agreement.phone > 0 or min(agreement.door, agreement.year) > 0:
+        return MatchResult(ask=(unasked,), why=MatchDoubt.UNASKED)
+    return MatchResult()
 
 
 def _match_against_candidates(
@@ -132,8 +130,10 @@ def _match_against_candidates(
         agreement = _compare_row_with_person(row, person)
         verdict = _judge_candidate_against_row(row, person, agreement, listed)
         # False is not a rejection: it means a match unless somebody else fits. None is the rejection.
-        if verdict is True or verdict is False:
-            (sure if verdict else likely).append(_ScoredCandidate(agreement.weight, person))
+        if verdict is True:
+            sure.append(_ScoredCandidate(agreement.weight, person))
+        elif verdict is False:
+            likely.append(_ScoredCandidate(agreement.weight, person))
         elif verdict is not None:
             doubtful.append(_ScoredCandidate(agreement.weight, person, verdict))
 
@@ -149,9 +149,8 @@ def _match_against_candidates(
     numbered = [
         candidate for candidate in likely if is_only_row and row.number and candidate.person.number == row.number
     ]
-    return _choose_among_weak_matches(
-        row, _keep_best_scored_candidates(agreeing) or numbered or likely, doubtful, alone=is_only_row
-    )
+    best = _keep_best_scored_candidates(agreeing) or numbered or likely
+    return _choose_among_weak_matches(row, best, doubtful, alone=is_only_row)
 
 
 class _ScoredCandidate(NamedTuple):
@@ -191,7 +190,9 @@ def _choose_among_weak_matches(
         return _build_match_result(likely)
 
     questions = likely + (same_name or doubtful)
-    return _build_match_result(_keep_best_scored_candidates(questions) if row.same else questions, sure=bool(row.same))
+    if row.same:
+        return _build_match_result(_keep_best_scored_candidates(questions), sure=True)
+    return _build_match_result(questions, sure=False)
 
 
 def _judge_candidate_against_row(
@@ -274,13 +275,11 @@ def _judge_same_name_candidate(
     if conflicts > agreement.year + 1:
         return None
 
-    why = (
-        MatchDoubt.MOVED
-        if agreement.door < 0 or agreement.number < 0
-        else MatchDoubt.PHONE
-        if agreement.phone < 0 and agreement.year == 0
-        else None
-    )
+    why: MatchDoubt | None = None
+    if agreement.door < 0 or agreement.number < 0:
+        why = MatchDoubt.MOVED
+    elif agreement.phone < 0 and agreement.year == 0:
+        why = MatchDoubt.PHONE
     return False if why is None or agreement.number > 0 else why
 
 
@@ -297,10 +296,8 @@ def _judge_differently_named_candidate(
         return MatchDoubt.NUMBER
 
     agreeing_fields = agreement.year + agreement.door + (0 if row.shared_phone else agreement.phone)
-    all_three = 3
-    two = 2
-    is_typo = agreeing_fields == two and min(agreement) >= 0 and are_names_similar(row.name, person.name)
-    return MatchDoubt.RENAMED if agreeing_fields == all_three or is_typo else None
+    is_typo = agreeing_fields == 2 and min(agreement) >= 0 and are_names_similar(row.name, person.name)
+    return MatchDoubt.RENAMED if agreeing_fields == 3 or is_typo else None
 
 
 def is_institution_phone(names: Collection[str]) -> bool:
@@ -338,14 +335,12 @@ def _compare_row_with_person(row: PersonInRow, person: RegisteredPerson) -> _Fie
     # Nobody is born after being registered: -1 stands for a year that conflicts with the row's.
     birth_year = person.year or (-1 if row.year and row.year > person.since else None)
     same_list = row.number.partition("#")[0] == person.number.partition("#")[0]
+    numbers_can_conflict = same_list and not is_mere_row_counter(row.number)
     return _FieldAgreement(
         year=compare_values_if_known(row.year, birth_year),
         door=_compare_address_paths(row.path, person.path),
         phone=compare_values_if_known(row.phone, person.phone),
-        number=max(
-            compare_values_if_known(row.number, person.number),
-            -1 if same_list and not is_mere_row_counter(row.number) else 0,
-        ),
+        number=max(compare_values_if_known(row.number, person.number), -1 if numbers_can_conflict else 0),
     )
 
 
@@ -359,7 +354,10 @@ def _compare_address_paths(path: str, other_path: str) -> int:
 def _matches_every_given_field(row: PersonInRow, person: RegisteredPerson) -> bool:
     """Return whether a record has every value the row gives, as after an earlier import of the same list."""
     given_fields = (bool(row.year), bool(get_door_or_building_path(row.path)), bool(row.phone))
-    return person.name == row.name and _compare_row_with_person(row, person)[:3] == given_fields
+    if person.name != row.name:
+        return False
+    agreement = _compare_row_with_person(row, person)
+    return (agreement.year, agreement.door, agreement.phone) == given_fields
 
 
 def _is_certain_match(row: PersonInRow, person: RegisteredPerson) -> bool:

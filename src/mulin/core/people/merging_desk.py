@@ -50,15 +50,18 @@ def _build_person_details_cell(person: Person) -> Cell:
     """Return a table cell with the address, birth year and masked phone that tell namesakes apart."""
     door = person.place.title if person.place.kind == Kind.DOOR else ""
     born = _("%(year)s 年生") % {"year": person.birth_year} if person.birth_year else ""
+
+    tags: tuple[tuple[str, str], ...] = ()
+    if person.left_on:
+        tags = ((_("迁出或去世"), ""),)
+    elif person.guest:
+        tags = ((pgettext("one person", "来宾"), ""),)
+
     return Cell(
         f"{get_community_title(person.place_path)} {door}".strip(),
         href=reverse("people:person", args=[person.uuid]),
         note=" · ".join(filter(None, (born, mask_phone(person.phone)))),
-        tags=((_("迁出或去世"), ""),)
-        if person.left_on
-        else ((pgettext("one person", "来宾"), ""),)
-        if person.guest
-        else (),
+        tags=tags,
     )
 
 
@@ -99,10 +102,9 @@ def list_duplicate_records(request: Request) -> HttpResponse:
 @declare_page_access(verb="people.edit", get=False, post=True)
 def dismiss_duplicate_pair(request: Request, uuid: UUID) -> HttpResponse:
     """Record that two records are different people, so that the pair is not shown again."""
-    person, other = (
-        get_person_or_404(request.viewer, key, "people.edit", guests=True)
-        for key in (uuid, _parse_duplicate_person_uuid(request))
-    )
+    other_uuid = _parse_duplicate_person_uuid(request)
+    person = get_person_or_404(request.viewer, uuid, "people.edit", guests=True)
+    other = get_person_or_404(request.viewer, other_uuid, "people.edit", guests=True)
 
     with refusal_as_message(request, messages.WARNING):
         actions.record_not_duplicates(one=person, other=other, by=request.viewer, now=timezone.now())
@@ -115,7 +117,8 @@ def compare_and_merge_people(request: Request, uuid: UUID) -> HttpResponse:
     """Search for a person's duplicate record; once one is chosen, compare and merge the two."""
     viewer = request.viewer
     person = get_person_or_404(request.viewer, uuid, "people.edit", guests=True)
-    if (other_uuid := _parse_duplicate_person_uuid(request)) is None:
+    other_uuid = _parse_duplicate_person_uuid(request)
+    if other_uuid is None:
         return _serve_merge_candidates(request, person)
 
     other = get_person_or_404(viewer, other_uuid, "people.edit", guests=True)
@@ -137,13 +140,9 @@ def compare_and_merge_people(request: Request, uuid: UUID) -> HttpResponse:
         success=_("已合并。如有误，可在“已合并的档案”中撤销。"),
     )
     facts = _build_comparison_rows(person, other, request.POST or request.GET, viewer)
-    return serve_action(
-        request,
-        build_person_action_page_header(
-            person, other=other, facts=facts, figures=_build_count_comparison_rows(person, other)
-        ),
-        action,
-    )
+    figures = _build_count_comparison_rows(person, other)
+    subject = build_person_action_page_header(person, other=other, facts=facts, figures=figures)
+    return serve_action(request, subject, action)
 
 
 def _serve_merge_candidates(request: Request, person: Person) -> HttpResponse:
@@ -187,10 +186,9 @@ def _find_merge_candidates(person: Person, text: str, viewer: Viewer) -> list[Pe
         .exclude(pk=person.pk)
     )
     guests = editable.filter(guest=True, name_key=build_name_key(text)).select_related("place").order_by("pk")
-    return list(by_phone.select_related("place").order_by("pk")[:MAX_CANDIDATES]) or [
-        *residents[:MAX_CANDIDATES],
-        *guests[:MAX_CANDIDATES],
-    ]
+
+    phone_matches = list(by_phone.select_related("place").order_by("pk")[:MAX_CANDIDATES])
+    return phone_matches or [*residents[:MAX_CANDIDATES], *guests[:MAX_CANDIDATES]]
 
 
 def _build_comparison_rows(person: Person, other: Person, parameters: Any, viewer: Viewer) -> list[dict[str, Any]]:
@@ -207,15 +205,18 @@ def _build_comparison_rows(person: Person, other: Person, parameters: Any, viewe
 
     rows = []
     for name, title in titles.items():
-        own, theirs = (
-            describe_detail(details[name], record) if name in details else _format_person_field(record, name)
-            for record in (person, other)
-        )
-        taken = (
-            parameters[name] == OTHER
-            if name in parameters
-            else bool(theirs and (not own or (name == HOME and came_back)))
-        )
+        if name in details:
+            own = describe_detail(details[name], person)
+            theirs = describe_detail(details[name], other)
+        else:
+            own = _format_person_field(person, name)
+            theirs = _format_person_field(other, name)
+
+        if name in parameters:
+            taken = parameters[name] == OTHER
+        else:
+            taken = bool(theirs and (not own or (name == HOME and came_back)))
+
         values_differ = _get_comparable_value(person, name) != _get_comparable_value(other, name) or own != theirs
         needs_choice = values_differ and bool(own and theirs)
         offers_both_homes = needs_choice and name == HOME and person.left_on is None and other.left_on is None
@@ -252,11 +253,10 @@ def _format_person_field(person: Person, name: str) -> str:
 
 
 def _build_count_comparison_rows(person: Person, other: Person) -> list[tuple[Any, Any, Any]]:
-    own, theirs = (
-        {str(figure.title): figure.value for figure in merging.list_record_figures(row)} for row in (person, other)
-    )
+    own = {str(figure.title): figure.value for figure in merging.list_record_figures(person)}
+    theirs = {str(figure.title): figure.value for figure in merging.list_record_figures(other)}
     rows = [(title, own.get(title, 0), theirs.get(title, 0)) for title in own | theirs]
-    return [row for row in rows if row[1] or row[2]]
+    return [(title, own_value, their_value) for title, own_value, their_value in rows if own_value or their_value]
 
 
 @declare_page_access(verb="people.edit", post=True)
@@ -268,9 +268,11 @@ def undo_person_merge(request: Request, uuid: UUID) -> HttpResponse:
 
     other_uuid = _parse_duplicate_person_uuid(request)
     merges = Merge.objects.filter(other__merged_into=person).select_related("other__place").order_by("-pk")
-    merge = (
-        merges.filter(other__uuid=other_uuid) if other_uuid else merges.none() if request.method == "POST" else merges
-    ).first()
+    if other_uuid:
+        merges = merges.filter(other__uuid=other_uuid)
+    elif request.method == "POST":
+        merges = merges.none()
+    merge = merges.first()
     if merge is None:
         messages.warning(request, _("这两份档案已撤销合并。"))
         return redirect("people:person", uuid)

@@ -222,7 +222,8 @@ class NameQuestions:
         ]
         if choices:
             label = _("请选择“%(name)s”对应的居民")
-            choices += [] if self.residents_only else [(BY_NAME, _("以上都不是，仅登记姓名"))]
+            if not self.residents_only:
+                choices.append((BY_NAME, _("以上都不是，仅登记姓名")))
         elif entry.absence:
             label = _("档案显示“%(name)s”%(absence)s，是否仍要登记？")
             choices = [(BY_NAME, _("是，仅登记姓名")), (SKIP, _("否，跳过"))]

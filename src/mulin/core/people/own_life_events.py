@@ -46,11 +46,8 @@ def _end_delegations(departure: DepartureContext) -> None:
         last_consent = Consent.objects.filter(person=delegation.principal, given_by=delegation.delegate_id).aggregate(
             at=Max("given_at")
         )
-        last_day = max(
-            delegation.starts_on,
-            departure.day - timedelta(days=1),
-            to_local_date(last_consent["at"]) if last_consent["at"] else delegation.starts_on,
-        )
+        consent_day = to_local_date(last_consent["at"]) if last_consent["at"] else delegation.starts_on
+        last_day = max(delegation.starts_on, departure.day - timedelta(days=1), consent_day)
         departure.update_rows(Delegation.objects.filter(pk=delegation.pk), ends_on=last_day)
 
         principal = delegation.principal
@@ -71,7 +68,8 @@ def _end_delegations(departure: DepartureContext) -> None:
 
 
 def _preview_ending_delegations(person: Person, now: datetime) -> Iterator[str]:
-    if principal_count := _list_active_delegations(now).filter(delegate=person).values("principal").distinct().count():
+    principal_count = _list_active_delegations(now).filter(delegate=person).values("principal").distinct().count()
+    if principal_count:
         yield _("受托代办：%(n)s 人") % {"n": principal_count}
 
 

@@ -36,8 +36,13 @@ def _keep_fuller_course_certificate(merge: MergeContext) -> None:
     certificates = list(Proof.objects.filter(person__in=(merge.kept, merge.other), thread__isnull=False).order_by("pk"))
     latest = {(certificate.thread_id, certificate.person_id): certificate for certificate in certificates}
     for certificate in certificates:
-        own, theirs = (latest.get((certificate.thread_id, person.pk)) for person in (merge.kept, merge.other))
-        if own and theirs and certificate != (theirs if theirs.minutes > own.minutes else own):
+        own = latest.get((certificate.thread_id, merge.kept.pk))
+        theirs = latest.get((certificate.thread_id, merge.other.pk))
+        if not (own and theirs):
+            continue
+
+        fuller = theirs if theirs.minutes > own.minutes else own
+        if certificate != fuller:
             merge.exclude_from_move(certificate)
             merge.update_rows(Proof.objects.filter(pk=certificate.pk, person=merge.kept), person=merge.other)
 

@@ -33,6 +33,10 @@ def _describe_door_use(person: Person) -> str:
 
 def _list_person_data(person: Person) -> Iterator[PersonalDataRow]:
     where = _("来宾登记") if person.guest else _("居民登记")
+    departure_day = ""
+    if person.left_on:
+        departure_day = _("日期不详") if person.left_day_unknown else person.left_on.isoformat()
+
     facts = [
         (_("姓名"), person.name),
         (_("登记的社区") if person.guest else _("住址"), format_full_address(person.place)),
@@ -42,10 +46,7 @@ def _list_person_data(person: Person) -> Iterator[PersonalDataRow]:
         (_("户号"), person.household.number if person.household else ""),
         (_("房屋使用"), _describe_door_use(person)),
         (_("原名单编号"), person.source_key),
-        (
-            _("去世日期") if person.left_on and has_died(person) else _("迁出日期"),
-            (_("日期不详") if person.left_day_unknown else person.left_on.isoformat()) if person.left_on else "",
-        ),
+        (_("去世日期") if person.left_on and has_died(person) else _("迁出日期"), departure_day),
     ]
 
     for label, text in facts:

@@ -28,9 +28,12 @@ def _map_residents_to_compounds(span: MonthRange, older_than: int) -> dict[int, 
     if older_than:
         by_year = Q(birth_date=None, birth_year__lt=span.last.year - older_than)
         residents = residents.filter(by_year | Q(birth_date__lte=compute_latest_birth_date(older_than, span.last)))
-    return {
-        pk: "/".join(path.split("/", 3)[:3]).rstrip("/") + "/" for pk, path in residents.values_list("pk", "place_path")
-    }
+
+    compound_paths = {}
+    for person_id, path in residents.values_list("pk", "place_path"):
+        segments = path.split("/", 3)[:3]  # sub-district, community, compound
+        compound_paths[person_id] = "/".join(segments).rstrip("/") + "/"
+    return compound_paths
 
 
 def count_residents_by_compound(

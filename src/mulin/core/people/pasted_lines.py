@@ -155,9 +155,8 @@ def _match_by_full_name(
     person = fitting[0]
     confirmed = bool(party.door) or person in by_phone
     if _may_name_another_person(party, person, near, confirmed=confirmed) or any(
-        (len(resident.name_key) > 2 or resident.place_id == person.place_id)
-        and resident.name_key not in person.name_key
-        for resident in mentioned
+        (len(other.name_key) > 2 or other.place_id == person.place_id) and other.name_key not in person.name_key
+        for other in mentioned
     ):
         return LineMatch(question=_("含有其他姓名或昵称。"))
     if by_phone and all(resident.place_id != person.place_id for resident in by_phone):
@@ -181,9 +180,9 @@ def _match_pasted_line(party: SignUpParty, people: Sequence[Person], door_ids: s
     within_words = [person for person in people if person.name_key in possible_names]
     # A name that is joined to other words counts only where the door or telephone fits too.
     named = named or [person for person in within_words if person in near and _split_words_at_name(party, person)]
-    candidates = tuple(dict.fromkeys([*sorted(named, key=lambda person: person not in near), *within_words, *near]))[
-        :MOST
-    ]
+
+    near_first = sorted(named, key=lambda person: person not in near)
+    candidates = tuple(dict.fromkeys([*near_first, *within_words, *near]))[:MOST]
     same_surname = [person for person in dict.fromkeys(near) if person.name[0] in surnames]
 
     if party.for_another:

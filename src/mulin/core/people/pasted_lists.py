@@ -66,9 +66,9 @@ class NewPastedLine:
     def guest_name(self) -> str:
         """The name to store if the line is a guest: as written, plus the door to tell namesakes apart."""
         party = self.entry.party
-        return f"{' '.join(party.words) or self.entry.text} {party.door if party.words else ''}".strip()[
-            : LONGEST_NAME - 20
-        ]
+        name = " ".join(party.words) or self.entry.text
+        door = party.door if party.words else ""
+        return f"{name} {door}".strip()[: LONGEST_NAME - 20]
 
     @property
     def names(self) -> list[str]:
@@ -91,7 +91,8 @@ class NewPastedLine:
             *residents,
             *(GuestDetails(name, written.phone) for name in self.named_guests),
         ]
-        return people if len(people) > 1 and len({person.name_key for person in residents}) == len(residents) else []
+        has_namesakes = len({person.name_key for person in residents}) != len(residents)
+        return people if len(people) > 1 and not has_namesakes else []
 
     def build_party(self, answer: str, size: int) -> list[Person | GuestDetails]:
         """Return the people a pasted line signs up: the worker's choice, then other names, then companions."""
@@ -136,7 +137,9 @@ def _describe_sign_up_doubt(entry: SignUpLine, *, numbered: bool) -> str:
     """Return why a pasted line may not be a sign-up for this list, or ""."""
     if entry.begins_list:
         return _("序号从此处重新开始。如以下是其他活动的名单，请在“修改粘贴的内容”中删除。") + entry.party.doubt
-    return entry.party.doubt or (_("该行没有序号，可能不是报名信息。") if numbered and entry.number is None else "")
+    if entry.party.doubt:
+        return entry.party.doubt
+    return _("该行没有序号，可能不是报名信息。") if numbered and entry.number is None else ""
 
 
 def _preselect_choice_for_pasted_line(
@@ -159,16 +162,17 @@ def _preselect_choice_for_pasted_line(
         return str(match.resident.uuid), remark, False
     if name and (build_name_key(name + party.door) in taken or (name in taken and not match.candidates)):
         return "", _("已有同名人员报名。"), True
-    return "" if match.question else GUEST, match.question, False
+    answer = "" if match.question else GUEST
+    return answer, match.question, False
 
 
 def _could_line_mean_list_member(member: SignUpListMember, entry: SignUpLine, match: LineMatch) -> bool:
     """Return whether a pasted line may refer to this member of the sign-up list."""
     words = {build_name_key(word) for word in entry.party.words}
     named = [person for person in match.candidates if person.name_key in words]
-    return member.person in (named or match.candidates) or any(
-        build_name_key(word) in words for word in member.name.split()[:1]
-    )
+    if member.person in (named or match.candidates):
+        return True
+    return any(build_name_key(word) in words for word in member.name.split()[:1])
 
 
 def _is_line_for_same_people(party: Sequence[SignUpListMember], entry: SignUpLine, match: LineMatch) -> bool:
@@ -212,22 +216,19 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
     matches = dict(zip(new_positions, line_matches, strict=True))
 
     for position in new_positions:  # an edited line keeps its place on the list
-        if old_key := next(
-            (
-                key
-                for key in vanished_keys
-                if _is_line_for_same_people(parties[key], pasted.entries[position], matches[position])
-            ),
-            None,
-        ):
+        same_party_keys = (
+            key
+            for key in vanished_keys
+            if _is_line_for_same_people(parties[key], pasted.entries[position], matches[position])
+        )
+        if old_key := next(same_party_keys, None):
             vanished_keys.remove(old_key)
             keys[position] = old_key
             del matches[position]
 
     staying = [member for member in members if member.active and member.line_key not in vanished_keys]
-    taken: set[object] = {member.person for member in staying if member.person} | {
-        build_name_key(member.name) for member in staying
-    }
+    taken: set[object] = {member.person for member in staying if member.person}
+    taken |= {build_name_key(member.name) for member in staying}
 
     numbered = any(entry.number is not None for entry in pasted.entries)
     new_lines = []
@@ -242,9 +243,10 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
         ):
             proposal = "", _("该行可能被修改过。如需以此行为准，请同时在下方勾选原报名。"), True
 
-        new_lines.append(NewPastedLine(position, keys[position], entry, match, *proposal))
-        if proposal[0] != SKIP:
-            taken.add(match.resident or build_name_key(new_lines[-1].guest_name))
+        new_line = NewPastedLine(position, keys[position], entry, match, *proposal)
+        new_lines.append(new_line)
+        if new_line.answer != SKIP:
+            taken.add(match.resident or build_name_key(new_line.guest_name))
 
     leaving = [line for line in new_lines if line.entry.party.withdrawn and line.key not in skipped]
     return PastePlan(

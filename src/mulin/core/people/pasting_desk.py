@@ -38,11 +38,8 @@ def _list_choices_for_pasted_line(line: NewPastedLine) -> Iterator[tuple[str, st
     if not line.answer:
         yield "", _("请选择")
     for person in line.match.candidates:
-        yield (
-            str(person.uuid),
-            _("居民：%(who)s")
-            % {"who": disambiguation.describe_person_among_namesakes(build_namesake_details(person))},
-        )
+        description = disambiguation.describe_person_among_namesakes(build_namesake_details(person))
+        yield str(person.uuid), _("居民：%(who)s") % {"who": description}
     if everybody := line.everybody:
         yield ALL_NAMED, _("全部加入：%(who)s") % {"who": _("、").join(member.name for member in everybody)}
     yield GUEST, _("来宾：%(who)s") % {"who": line.guest_name}
@@ -90,11 +87,9 @@ class SignUpListForm(PasteForm):
 
     def list_rows(self) -> list[tuple[NewPastedLine, tuple[forms.BoundField, forms.BoundField]]]:
         """Return each new pasted line with its person and size fields."""
-        return (
-            [(line, (self[f"who{line.position}"], self[f"size{line.position}"])) for line in self.plan.new]
-            if self.plan
-            else []
-        )
+        if not self.plan:
+            return []
+        return [(line, (self[f"who{line.position}"], self[f"size{line.position}"])) for line in self.plan.new]
 
     def list_vanished(self) -> list[forms.BoundField]:
         """Return a removal checkbox for each line that was pasted before and is missing now."""
@@ -156,7 +151,8 @@ def _record_skipped_lines(request: Request, form: SignUpListForm) -> None:
 
     with write_to_register(by=request.viewer, now=now):
         Once.objects.filter(key__in=[prefix + line.key for line, answer in answers if answer != SKIP]).delete()
-        for key in [*withdrawn, *(line.key for line, answer in answers if answer == SKIP != line.answer)]:
+        newly_skipped = [line.key for line, answer in answers if answer == SKIP and line.answer != SKIP]
+        for key in [*withdrawn, *newly_skipped]:
             idempotency.claim_form_token(prefix + key, now=now)
 
 
@@ -166,9 +162,10 @@ def _save_pasted_lines(request: Request, form: SignUpListForm, target: PasteTarg
     counts = {"added": 0, "removed": 0}
     refused = []
 
+    removable = form.plan.vanished | form.plan.withdrawn if form.plan else {}
     changes: list[tuple[str, str, str, Callable[[], None]]] = [
         ("removed", key, names, partial(target.remove_party, key))
-        for key, names in (form.plan.vanished | form.plan.withdrawn if form.plan else {}).items()
+        for key, names in removable.items()
         if data[f"remove{key}"]
     ]
     for line, (person_field, size_field) in form.list_rows():
@@ -178,7 +175,8 @@ def _save_pasted_lines(request: Request, form: SignUpListForm, target: PasteTarg
 
     for kind, key, line_text, change in changes:
         # Each line has its own form token and transaction, so one refused line does not block the others.
-        if reason := _apply_sign_up_change_once(request.viewer, data["key"] and f"{data['key'][:32]}{key}", change):
+        token = data["key"] and f"{data['key'][:32]}{key}"
+        if reason := _apply_sign_up_change_once(request.viewer, token, change):
             refused.append(_("%(line)s：%(why)s") % {"line": line_text, "why": reason})
         else:
             counts[kind] += 1

@@ -185,7 +185,8 @@ def preview_person_erasure(person: Person) -> list[ErasurePreview]:
 
     outcomes_by_store: dict[str, list[ErasureOutcome]] = {}
     for position, (store, outcome) in enumerate(outcomes):
-        if has_rows[f"fate_{position}"] if isinstance(outcome.rows, QuerySet) else outcome.rows:
+        applies = has_rows[f"fate_{position}"] if isinstance(outcome.rows, QuerySet) else outcome.rows
+        if applies:
             outcomes_by_store.setdefault(store.name, []).append(outcome)
 
     return [

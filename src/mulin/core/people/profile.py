@@ -140,15 +140,19 @@ def find_last_visits(people: Sequence[Person], viewer: Viewer, now: datetime) ->
     """Return the last visit that the viewer may see, by each person's primary key."""
     last_visits: dict[int, datetime] = {}
     for verb, source in _visits.values():
-        for person_id, visited_at in source(people, viewer, now) if people and viewer.can_somewhere(verb) else ():
-            last_visits[person_id] = max(visited_at, last_visits.get(person_id, visited_at))
+        if people and viewer.can_somewhere(verb):
+            for person_id, visited_at in source(people, viewer, now):
+                last_visits[person_id] = max(visited_at, last_visits.get(person_id, visited_at))
     return last_visits
 
 
 def find_open_cases(people: Sequence[Person], viewer: Viewer) -> dict[int, list[OpenCase]]:
     """Return the open matters that the viewer may see, by each person's primary key."""
+    if not people:
+        return {}
+
     matters_by_person = defaultdict(list)
-    for source in _cases.values() if people else ():
+    for source in _cases.values():
         for matter in source(people, viewer):
             matters_by_person[matter.person].append(matter)
     return dict(matters_by_person)

@@ -89,10 +89,10 @@ def search_people(
     if by_number_or_initials is not None:
         return people.filter(by_number_or_initials).order_by(*by_name)
 
-    if len(_NAME_SEPARATORS.sub(" ", text).split()) > 1 and (
-        named_ids := [person.pk for person in find_people_by_typed_name(text, viewer)[1]]
-    ):
-        return people.filter(pk__in=named_ids).order_by(*by_name)
+    if len(_NAME_SEPARATORS.sub(" ", text).split()) > 1:
+        _name, named = find_people_by_typed_name(text, viewer)
+        if named:
+            return people.filter(pk__in=[person.pk for person in named]).order_by(*by_name)
 
     typed_address = address.parse_address(text)
     if typed_address is not None and typed_address.compound and not typed_address.door:
@@ -112,8 +112,10 @@ def _build_card_or_phone_filter(people: QuerySet[Person], text: str) -> Q | None
         return Q(pk=holder_id)
 
     number = phone.parse_phone_search(text)
-    phone_filter = _build_phone_filter(people, number) if number else Q()
-    return phone_filter if number and people.filter(phone_filter).exists() else None
+    if not number:
+        return None
+    phone_filter = _build_phone_filter(people, number)
+    return phone_filter if people.filter(phone_filter).exists() else None
 
 
 def _build_initials_filter(people: QuerySet[Person], key: str, within: str) -> Q | None:
@@ -150,11 +152,9 @@ def _build_address_filter(typed_address: address.Address, within: str) -> Q:
         return Q(place__in=places)
 
     in_building = Q(place__kind=Kind.DOOR, place__parent__code=typed_address.building)
-    return (
-        in_building & Q(place__in=Place.objects.filter(build_door_code_filter(typed_address)))
-        if typed_address.door
-        else in_building
-    )
+    if not typed_address.door:
+        return in_building
+    return in_building & Q(place__in=Place.objects.filter(build_door_code_filter(typed_address)))
 
 
 def build_second_home_filter(at: Q) -> Q:
@@ -195,9 +195,9 @@ def get_person_by_typed_name(text: str, viewer: Viewer) -> Person:
     name, people = find_people_by_typed_name(text, viewer)
     if len(people) == 1:
         return people[0]
-    if not people and (departed := list_former_residents_by_name(name, viewer)):
-        raise Refusal(_("%(name)s已迁出或去世。") % {"name": departed[0].name})
     if not people:
+        if departed := list_former_residents_by_name(name, viewer):
+            raise Refusal(_("%(name)s已迁出或去世。") % {"name": departed[0].name})
         raise Refusal(_("未找到“%(text)s”。请核对姓名和门牌，或先新增居民。") % {"text": text.strip()[:60]})
 
     namesakes = [build_namesake_details(person) for person in people[:6]]
@@ -272,13 +272,22 @@ def load_person_consent_data(person: Person) -> ConsentFacts:
     """Load a person's consents, delegations and birth data for the consent rules."""
     consents = tuple(
         GivenConsent(
-            row.purpose, row.given_at, row.subject, row.withdrawn_at, str(row.given_by.uuid) if row.given_by else ""
+            given.purpose,
+            given.given_at,
+            given.subject,
+            given.withdrawn_at,
+            str(given.given_by.uuid) if given.given_by else "",
         )
-        for row in person.consents.select_related("given_by")
+        for given in person.consents.select_related("given_by")
     )
     delegations = tuple(
-        DelegationTerms(str(row.delegate.uuid), frozenset(row.purposes.split(",")), row.starts_on, row.ends_on)
-        for row in person.delegations_given.select_related("delegate")
+        DelegationTerms(
+            str(delegation.delegate.uuid),
+            frozenset(delegation.purposes.split(",")),
+            delegation.starts_on,
+            delegation.ends_on,
+        )
+        for delegation in person.delegations_given.select_related("delegate")
     )
     return ConsentFacts(person.birth_year, consents, delegations, person.birth_date)
 

@@ -52,12 +52,12 @@ def get_person_or_404(viewer: Viewer, uuid: UUID | None, verb: str = "read", *, 
 
 def build_person_action_page_header(person: Person, **context: object) -> ActionSubject:
     """Build the header and sidebar (`ActionSubject`) of an action page about a person."""
+    parent = Link(_("来宾"), reverse("people:guests")) if person.guest else Link(_("居民档案"), reverse("people:list"))
+
     return ActionSubject(
         title=person.name,
         url=reverse("people:person", args=[person.uuid]),
-        parent=Link(_("来宾"), reverse("people:guests"))
-        if person.guest
-        else Link(_("居民档案"), reverse("people:list")),
+        parent=parent,
         facts="people/guest_facts.html" if person.guest else "people/person_facts.html",
         context=lambda: {
             "person": person,
@@ -111,10 +111,14 @@ def _list_record_action_links(person: Person) -> list[Link]:
 
 
 def _build_timeline(request: Request, person: Person) -> dict[str, Any]:
+    page = 1
     page_text = request.GET.get("page", "")
+    if page_text.isdecimal() and len(page_text) < 4:
+        page = min(max(int(page_text), 1), MAX_TIMELINE_PAGES)
+
     topic = request.GET.get("topic", "")
-    page = min(max(int(page_text), 1), MAX_TIMELINE_PAGES) if page_text.isdecimal() and len(page_text) < 4 else 1
-    topic = topic if topic in Topic.values else ""
+    if topic not in Topic.values:
+        topic = ""
 
     events = history.list_person_history(person, request.viewer, page * ROWS + 1, topic)[(page - 1) * ROWS :]
     return {
@@ -133,14 +137,13 @@ def _list_delegations(person: Person, viewer: Viewer, today: date) -> list[tuple
     delegations = gate.filter_visible(Delegation.objects.filter(principal=person), viewer, "read").select_related(
         "delegate"
     )
-    return [
-        (
-            delegation,
-            [purpose_labels[code] for code in delegation.purposes.split(",") if code in purpose_labels],
-            (delegation.ends_on or today) < today or bool(delegation.ends_on and delegation.delegate.left_on),
-        )
-        for delegation in delegations.order_by("-pk")
-    ]
+
+    entries: list[tuple[Delegation, list[Any], bool]] = []
+    for delegation in delegations.order_by("-pk"):
+        purposes = [purpose_labels[code] for code in delegation.purposes.split(",") if code in purpose_labels]
+        has_ended = (delegation.ends_on or today) < today or bool(delegation.ends_on and delegation.delegate.left_on)
+        entries.append((delegation, purposes, has_ended))
+    return entries
 
 
 def _list_visit_and_case_summaries(person: Person, viewer: Viewer, now: datetime) -> list[tuple[Any, Cell]]:
@@ -150,11 +153,10 @@ def _list_visit_and_case_summaries(person: Person, viewer: Viewer, now: datetime
         glances.append((_("上次走访"), build_last_visit_cell(visited_at, to_local_date(now))))
 
     if matters := profile.find_open_cases([person], viewer).get(person.pk):
-        url = (
-            matters[0].url
-            if len(matters) == 1
-            else reverse("people:person", args=[person.uuid], query={"topic": "requests"})
-        )
+        if len(matters) == 1:
+            url = matters[0].url
+        else:
+            url = reverse("people:person", args=[person.uuid], query={"topic": "requests"})
         glances.append((_("在办诉求"), Cell(_("共 %(n)s 件") % {"n": len(matters)}, href=url)))
     return glances
 

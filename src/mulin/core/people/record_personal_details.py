@@ -77,9 +77,10 @@ def _list_resident_mark_rows(person: Person, viewer: Viewer, now: datetime) -> l
 def _get_identity_number_state(person: Person) -> str:
     """Return whether an identity number's encryption key is "kept" or "lost"; "" if no number. Decrypts nothing."""
     key = IdentityNumber.objects.filter(person=person).values_list("under_key", flat=True).first()
-    return (
-        "" if key is None else "kept" if any(one.name == key for one in encryption.list_encryption_keys()) else "lost"
-    )
+    if key is None:
+        return ""
+    has_key = any(known_key.name == key for known_key in encryption.list_encryption_keys())
+    return "kept" if has_key else "lost"
 
 
 class DetailLine(NamedTuple):
