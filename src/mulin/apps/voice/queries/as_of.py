@@ -144,16 +144,16 @@ def _compute_overdue_matters_from_entries(ends: Sequence[datetime]) -> dict[date
 def rewind_overdue_matters_in_memory(rows: Iterable[Matter], until: datetime) -> list[Matter]:
     """Give overdue matters, in memory, their unit and deadline as of a past moment; longest overdue first."""
     overdue = find_matters_overdue_at_time(until)
-    matters = sorted(rows, key=lambda matter: (overdue[matter.thread_id][0], matter.pk))
+    due_times = {thread: due for thread, (due, _holder) in overdue.items()}
+    holders = {thread: holder for thread, (_due, holder) in overdue.items()}
+    matters = sorted(rows, key=lambda matter: (due_times[matter.thread_id], matter.pk))
 
-    former_uuids = {
-        overdue[matter.thread_id][1] for matter in matters if overdue[matter.thread_id][1] != str(matter.holder.uuid)
-    }
+    moved = [matter for matter in matters if holders[matter.thread_id] != str(matter.holder.uuid)]
+    former_uuids = {holders[matter.thread_id] for matter in moved}
     former_holders = {str(group.uuid): group for group in Group.objects.filter(uuid__in=former_uuids)}
 
     for matter in matters:
-        due, holder = overdue[matter.thread_id]
-        matter.holder = former_holders.get(holder, matter.holder)
+        matter.holder = former_holders.get(holders[matter.thread_id], matter.holder)
         if matter.due_at is None or matter.due_at > until:
-            matter.due_at = due
+            matter.due_at = due_times[matter.thread_id]
     return matters

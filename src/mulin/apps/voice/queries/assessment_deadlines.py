@@ -48,10 +48,12 @@ def map_voices_to_evaluation_deadlines(matter: Matter) -> dict[str, OwnDeadline]
     A speaker is told once a request to evaluate arrives. Whoever declined in a follow-up call has only the window.
     """
     reports = Entry.objects.filter(thread=matter.thread_id, verb__in=("delivered", "explained")).order_by("-seq")
-    if (report := reports.values_list("at", "payload").first()) is None:
+    report = reports.values_list("at", "payload").first()
+    if report is None:
         return {}
 
-    window_ends = datetime.fromisoformat(json.loads(report[1])["window_ends"])
+    reported_at, payload = report
+    window_ends = datetime.fromisoformat(json.loads(payload)["window_ends"])
     latest = window_ends + timedelta(days=UNTOLD_DAYS)
     open_days = OpenDays()
 
@@ -66,7 +68,7 @@ def map_voices_to_evaluation_deadlines(matter: Matter) -> dict[str, OwnDeadline]
             ends[first_voice or voice] = window_ends
 
     requests = list_delivered_notifications([matter.thread.number]).filter(
-        ASKS_TO_EVALUATE | Q(kind=KEPT_SAY_KIND), number__in=speakers, at__gte=report[0]
+        ASKS_TO_EVALUATE | Q(kind=KEPT_SAY_KIND), number__in=speakers, at__gte=reported_at
     )
     for number, told_at in requests.values_list("number", "done_at"):
         if told_at and speakers[number] not in ends:

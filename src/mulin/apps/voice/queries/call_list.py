@@ -64,12 +64,11 @@ def match_call_list_voices(viewer: Viewer, *, now: datetime) -> Q:
     """
     still_open = Q(matter__phase__in=[*JUDGING], round=F("matter__round"))
     recorded = Evaluation.objects.filter(viewer.build_scope_filter("voice.judge", "voice__place_path"), by=viewer.ref)
-    recorded = recorded.filter(still_open | Q(at__gte=start_of_day(to_local_date(now)))).exclude(
-        voice__state__in=Voice.GONE
-    )
-    return Q(pk__in=list_voices_awaiting_evaluation(viewer).order_by().values("pk")) | Q(
-        pk__in=recorded.values("voice")
-    )
+    recorded = recorded.filter(still_open | Q(at__gte=start_of_day(to_local_date(now))))
+    recorded = recorded.exclude(voice__state__in=Voice.GONE)
+
+    awaiting = list_voices_awaiting_evaluation(viewer).order_by().values("pk")
+    return Q(pk__in=awaiting) | Q(pk__in=recorded.values("voice"))
 
 
 def find_voice_from_todays_call_list(viewer: Viewer, number: str, *, now: datetime) -> Voice | None:

@@ -26,8 +26,9 @@ def map_voices_to_people(voices: Sequence[Voice]) -> dict[int, list[Person]]:
     names = {name for name, phone in contacts.values() if name and phone}
 
     people = defaultdict(list)
-    for person in Person.objects.filter(name_key__in=names).exclude(phone="") if names else ():
-        people[person.name_key, extract_phone_digits(person.phone)].append(person)
+    if names:
+        for person in Person.objects.filter(name_key__in=names).exclude(phone=""):
+            people[person.name_key, extract_phone_digits(person.phone)].append(person)
 
     return {voice.pk: [voice.speaker] if voice.speaker else people[contacts[voice.pk]] for voice in voices}
 
@@ -35,12 +36,15 @@ def map_voices_to_people(voices: Sequence[Voice]) -> dict[int, list[Person]]:
 def _has_conflict_of_interest(
     people: list[Person], groups: set[str], matter: Matter, state: rules.MatterState | None
 ) -> bool:
-    groups = groups | (list_employing_units(people, since=to_local_date(matter.opened_at)) if people else set())
+    if people:
+        groups = groups | list_employing_units(people, since=to_local_date(matter.opened_at))
     if groups and state is None:
         state = rules.compute_matter_state_from_entries(load_thread_entries(matter.thread))
-    return bool(
-        state and (groups & {*state.owners, state.holder} or state.writers & list_login_actor_references(people))
-    )
+    if state is None:
+        return False
+
+    responsible_units = {*state.owners, state.holder}
+    return bool(groups & responsible_units or state.writers & list_login_actor_references(people))
 
 
 def is_speaker_in_responsible_unit(voice: Voice, matter: Matter, state: rules.MatterState | None = None) -> bool:

@@ -115,10 +115,9 @@ def _format_payload_value(facts: dict[str, Any], name: str) -> object:
 def _build_entry_title(line: HistoryLine, wording: EntryWording) -> str:
     title = str(wording.title)
     try:
-        return (
-            title % {name: _format_payload_value(line.facts, name) for name in re.findall(r"%\((\w+)\)", title)}
-            or line.what
-        )
+        names = re.findall(r"%\((\w+)\)", title)
+        values = {name: _format_payload_value(line.facts, name) for name in names}
+        return (title % values) or line.what
     except KeyError:
         return line.what
 

@@ -21,12 +21,13 @@ _FLOOR = re.compile(r"\s*[\d一二三四五六七八九十]+\s*楼\s*")  # 三�
 def find_place_by_description(community: str, text: str) -> Place | None:
     """Return the compound, building or door that a text names within a community (3幢门口 is 3幢), or None."""
     spellings = dict.fromkeys((text, _BESIDE.sub("", text)))
-    place = next(
-        (place for spelling in spellings if spelling.strip() and (place := find_place_by_address(community, spelling))),
-        None,
-    )
+    candidates = (find_place_by_address(community, spelling) for spelling in spellings if spelling.strip())
+    place = next((candidate for candidate in candidates if candidate), None)
+
     names_only_floor = any(map(_FLOOR.fullmatch, spellings))
-    return None if place and names_only_floor and not _FLOOR.fullmatch(place.name) else place
+    if place and names_only_floor and not _FLOOR.fullmatch(place.name):
+        return None
+    return place
 
 
 def describe_nearest_building(point: Point) -> str:
@@ -96,7 +97,8 @@ def resolve_location(
         community, rest = named
 
     if community is not None:
-        return (find_place_by_address(community.path, rest) if rest else None) or community, LocationMatch.PLACE
+        addressed = find_place_by_address(community.path, rest) if rest else None
+        return addressed or community, LocationMatch.PLACE
     if point is not None:
         return street, LocationMatch.PLACE if _find_place_containing_point(point, [street]) else LocationMatch.OUTSIDE
     return street, LocationMatch.UNKNOWN

@@ -107,14 +107,11 @@ def count_matters_by_unit(
     rows: QuerySet[Matter], spans: list[tuple[date | None, date | None]]
 ) -> list[tuple[object, ...]]:
     """Count matters by responsible unit, most first: uuid, name, English name, a count per opening-date range."""
-    counts = {
-        f"span_{index}": Count(
-            "pk",
-            filter=(Q(opened_at__gte=start_of_day(first)) if first else Q())
-            & (Q(opened_at__lt=end_of_day(last)) if last else Q()),
-        )
-        for index, (first, last) in enumerate(spans)
-    }
+    counts = {}
+    for index, (first, last) in enumerate(spans):
+        from_first = Q(opened_at__gte=start_of_day(first)) if first else Q()
+        until_last = Q(opened_at__lt=end_of_day(last)) if last else Q()
+        counts[f"span_{index}"] = Count("pk", filter=from_first & until_last)
 
     grouped = (
         rows.order_by().values("holder__uuid", "holder__name", "holder__name_en").annotate(n=Count("pk"), **counts)

@@ -87,11 +87,9 @@ def build_state_condition(state: str, now: datetime, week_ends: datetime | None 
         return _LIVE & Q(thread__in=reminders.list_active_supervisions().values("thread"))
     if state == "late":
         return _LIVE & Q(due_at__lte=now)
-    return (
-        _LIVE & Q(due_at__gt=now, due_at__lte=week_ends or compute_week_end(now))
-        if state == "week"
-        else _STATES.get(state, Q())
-    )
+    if state == "week":
+        return _LIVE & Q(due_at__gt=now, due_at__lte=week_ends or compute_week_end(now))
+    return _STATES.get(state, Q())
 
 
 def search_matters(rows: QuerySet[Matter], text: str) -> QuerySet[Matter]:
@@ -175,12 +173,10 @@ def build_matter_rows(rows: Iterable[tuple[Any, ...]], *, now: datetime) -> list
     matter_rows = []
     for *shown, start, end, holder, holder_en, path in rows:
         nearness = deadlines.classify_deadline(end, start=start, now=now)
-        status = status_labels.get_public_status(*shown[2:4])
-        matter_rows.append(
-            MatterRow._make(
-                (*shown, choose_localized_name(holder, holder_en), nearness, to_last_second(end), status, path)
-            )
-        )
+        phase, outcome = shown[2:4]
+        status = status_labels.get_public_status(phase, outcome)
+        holder_name = choose_localized_name(holder, holder_en)
+        matter_rows.append(MatterRow._make((*shown, holder_name, nearness, to_last_second(end), status, path)))
     return matter_rows
 
 
@@ -200,9 +196,8 @@ def _get_matter_page_queryset() -> QuerySet[Matter]:
 
 def find_matter_by_number(number: str) -> Matter | None:
     """Return the publicly readable matter with this number, or None."""
-    return next(
-        iter(gate.filter_visible(_get_matter_page_queryset().filter(thread__number=number), ANONYMOUS, "read")), None
-    )
+    matters = _get_matter_page_queryset().filter(thread__number=number)
+    return next(iter(gate.filter_visible(matters, ANONYMOUS, "read")), None)
 
 
 @dataclass(frozen=True)

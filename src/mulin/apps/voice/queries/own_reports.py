@@ -48,11 +48,9 @@ class FreshEvaluation:
             return _("已收到您的评价，谢谢。正在等待其他反映人评价。")
         if matter.outcome == Outcome.EXPLAINED:
             return _("已结案：无法办理，已说明原因。")
-        return (
-            _("这件事已解决，感谢您的评价。")
-            if solved
-            else _("多数反映人确认已解决，已结案。如仍有问题，可申请重新办理。")
-        )
+        if solved:
+            return _("这件事已解决，感谢您的评价。")
+        return _("多数反映人确认已解决，已结案。如仍有问题，可申请重新办理。")
 
 
 @dataclass

@@ -78,9 +78,10 @@ def get_receipt_subject_lines(voices: Sequence[Voice]) -> dict[int, str]:
     subjects = {}
     for voice in voices:
         title = None if voice.confidential else titles.get(voice.pk)
-        subjects[voice.pk] = (
-            title if title and not is_text_quoted_from_speaker(title, voice.words.text) else voice.get_kind_display()
-        )
+        if title and not is_text_quoted_from_speaker(title, voice.words.text):
+            subjects[voice.pk] = title
+        else:
+            subjects[voice.pk] = voice.get_kind_display()
     return subjects
 
 
@@ -91,7 +92,12 @@ def sort_receipts_for_delivery(numbers: Iterable[str], *, named_only: bool) -> l
         voices = voices.exclude(speaker=None, speaker_group=None, speaker_name="")
 
     def build_walking_order_key(voice: Voice) -> tuple[int, list[str], int]:
-        rank = 0 if _is_place_below_community_level(voice) else 1 if voice.address else 2
+        if _is_place_below_community_level(voice):
+            rank = 0
+        elif voice.address:
+            rank = 1
+        else:
+            rank = 2
         return rank, build_natural_sort_key(voice.place_path + (voice.address if rank else "")), voice.pk
 
     return [voice.thread.number for voice in sorted(voices, key=build_walking_order_key)]

@@ -32,9 +32,9 @@ def _build_assignment_progress_step(matter: Matter, phase: Phase) -> PublicStep:
         Phase.RETURNED: _("%(holder)s正在重新安排") % holder,
         Phase.MEETING: _("待开会讨论"),
     }
-    return (
-        PublicStep(name, waiting[phase], "now") if phase in waiting else PublicStep(name, matter.holder.title, "done")
-    )
+    if phase in waiting:
+        return PublicStep(name, waiting[phase], "now")
+    return PublicStep(name, matter.holder.title, "done")
 
 
 def _build_unit_work_progress_step(matter: Matter, phase: Phase) -> PublicStep:

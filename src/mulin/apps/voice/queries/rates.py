@@ -89,7 +89,9 @@ def build_rate_conditions(which: RateKind, now: datetime, until: datetime | None
     """
     result_field = "stood" if until else "result"
     if which is RateKind.ANSWERED:
-        unanswered = Q(answered_at__isnull=True) | Q(answered_at__gte=until) if until else Q(answered_at__isnull=True)
+        unanswered = Q(answered_at__isnull=True)
+        if until:
+            unanswered |= Q(answered_at__gte=until)
         answered_or_due = Q(answered_at__isnull=False) | Q(answer_due__lte=until or now)
         good = Q(answered_at__lt=F("answer_due"))
         silent = unanswered & Q(answer_due__lte=until or now)
@@ -157,9 +159,8 @@ def compute_rates_for_scopes(narrows: Sequence[RateScope], *, now: datetime, lea
     """Compute the answered, solved and satisfied rates for each of several scopes, in one query."""
 
     def build_count_query(narrow: RateScope, which: RateKind, tag: str) -> Any:
-        rounds: Any = _filter_matter_rounds_for_rates(
-            narrow, _get_month_field_for_rate(which)
-        )  # the type checker does not know the columns made here
+        # `Any`, because the type checker does not know the columns made here.
+        rounds: Any = _filter_matter_rounds_for_rates(narrow, _get_month_field_for_rate(which))
         counts = {
             f"n_{part}": Count("pk", filter=build_rate_conditions(which, now, narrow.until)[part]) for part in COUNTED
         }
@@ -187,14 +188,11 @@ def compute_rates_of_matter_rounds(rounds: QuerySet[Round], *, now: datetime, le
 def compute_rates_by_group(by: str, narrow: RateScope, *, now: datetime, least: int) -> dict[Any, RateSet]:
     """Compute the three rates per community path, unit key, category or month, in two queries."""
     totals: dict[Any, dict[str, Any]] = {}
-    for column, aggregates in (
-        ("due_month", _build_count_aggregates(RateKind.ANSWERED, now, narrow.until)),
-        (
-            "end_month",
-            _build_count_aggregates(RateKind.SOLVED, now, narrow.until)
-            | _build_count_aggregates(RateKind.SATISFIED, now, narrow.until),
-        ),
-    ):
+    by_due_month = _build_count_aggregates(RateKind.ANSWERED, now, narrow.until)
+    by_end_month = _build_count_aggregates(RateKind.SOLVED, now, narrow.until)
+    by_end_month |= _build_count_aggregates(RateKind.SATISFIED, now, narrow.until)
+
+    for column, aggregates in (("due_month", by_due_month), ("end_month", by_end_month)):
         keys = {
             "community": select_community_path(),
             "unit": F("unit_id"),

@@ -140,7 +140,13 @@ def _map_communities_by_path(voices: Iterable[Voice]) -> dict[str, Place]:
 
 def _serialize_service_request(voice: Voice, matter: Matter | None, community: Place | None) -> dict[str, Any]:
     posted = getattr(voice, "posted", None)
-    code = matter.category if matter else posted.service_code if posted else "other"
+    if matter:
+        code = matter.category
+    elif posted:
+        code = posted.service_code
+    else:
+        code = "other"
+
     status, notes = _compute_open311_status_and_notes(voice, matter)
     thread = matter.thread if matter else voice.thread
     due = matter.due_at if matter and matter.phase in LIVE else voice.due_at
@@ -173,9 +179,8 @@ def _compute_open311_status_and_notes(voice: Voice, matter: Matter | None) -> tu
     if matter is None:
         return (CLOSED if voice.state in ENDED else OPEN), str(voice.get_state_display())
 
-    current_steps = [
-        step for step in build_public_progress_steps(matter) if step.state == "now"
-    ] or build_public_progress_steps(matter)[-1:]
+    steps = build_public_progress_steps(matter)
+    current_steps = [step for step in steps if step.state == "now"] or steps[-1:]
     notes = "；".join(f"{step.name}：{step.note}" if step.note else step.name for step in current_steps)
     if matter.thread.number != voice.thread.number:
         notes = _("已合并到 %(number)s") % {"number": matter.thread.number} + "；" + notes

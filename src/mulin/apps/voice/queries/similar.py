@@ -69,8 +69,7 @@ def split_excerpt_for_highlighting(text: str, spans: Sequence[tuple[int, int]]) 
     """
     start = max(0, spans[0][0] - 12) if spans else 0
     end = min(len(text), start + _EXCERPT_LENGTH)
-    cut = ["…"] if start else []
-    pieces = [ExcerptPart("".join(cut), shared=False)] if cut else []
+    pieces = [ExcerptPart("…", shared=False)] if start else []
 
     position = start
     for span_start, span_end in spans:

@@ -132,7 +132,7 @@ def iter_open_items(which: Q) -> Iterator[OpenItem]:
     matters = list(open_matters.values_list("pk", "thread", "place_path", "title", "description", "where"))
     for start in range(0, len(matters), _CHUNK):
         chunk = matters[start : start + _CHUNK]
-        words = _load_linked_words([matter[0] for matter in chunk])
+        words = _load_linked_words([matter_id for matter_id, *_columns in chunk])
         for pk, thread, path, *texts in chunk:
             yield OpenItem("matter", thread, path, " ".join(dict.fromkeys(texts)), words[pk])
 

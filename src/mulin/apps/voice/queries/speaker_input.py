@@ -204,7 +204,8 @@ def _build_voice_supplements(
             )
 
     for row in recordings:  # the original recording, and those of another matter's evaluation
-        if whole if row.text == REPORT_RECORDING else (row.voice, row.at) in later_recordings:
+        is_shown = whole if row.text == REPORT_RECORDING else (row.voice, row.at) in later_recordings
+        if is_shown:
             yield Supplement(row.at, _("录音"), "", voices[row.voice].thread.number, recording=row.uuid)
 
     for (voice, at), sent_photos in photos.items():  # the photos left over came with the original voice
@@ -218,11 +219,8 @@ def load_locations_and_supplements(
 
     `staff` adds what only local workers may read. Pass `voices` if they are already loaded.
     """
-    active_voices = [
-        voice
-        for voice in (_load_located_voices(matter.pk) if voices is None else voices)
-        if voice.state not in Voice.GONE
-    ]
+    linked_voices = _load_located_voices(matter.pk) if voices is None else voices
+    active_voices = [voice for voice in linked_voices if voice.state not in Voice.GONE]
     supplements = sorted(
         _build_voice_supplements({voice.pk: voice for voice in active_voices}, matter, staff=staff),
         key=lambda supplement: (supplement.first, supplement.at),

@@ -87,13 +87,11 @@ class HotlineReply:
         """Return the caller's five-point satisfaction on the hotline's three-point scale."""
         if self.satisfied is None:
             return "未评价"
-        return (
-            "满意"
-            if self.satisfied >= SATISFIED_THRESHOLD
-            else "基本满意"
-            if self.satisfied == SATISFIED_THRESHOLD - 1
-            else "不满意"
-        )
+        if self.satisfied >= SATISFIED_THRESHOLD:
+            return "满意"
+        if self.satisfied == SATISFIED_THRESHOLD - 1:
+            return "基本满意"
+        return "不满意"
 
 
 def list_tickets(viewer: Viewer) -> QuerySet[Voice]:
@@ -133,11 +131,9 @@ def _format_step_for_hotline_reply(step: _ReplyStep, sealed: dict[str, str]) -> 
 
     facts = {name: " ".join(str(value).split()).rstrip("。") for name, value in facts.items()}
     phrase = _PHRASES[step.verb].format_map(defaultdict(str, facts)).rstrip("：")
-    return (
-        ("" if "elsewhere" in facts else _format_chinese_day(step.day))
-        + phrase
-        + ("" if phrase[-1] in "！？" else "。")
-    )
+    day = "" if "elsewhere" in facts else _format_chinese_day(step.day)
+    full_stop = "" if phrase[-1] in "！？" else "。"
+    return day + phrase + full_stop
 
 
 def _pick_steps_for_hotline_reply(steps: Sequence[_ReplyStep], matter: Matter | None) -> list[_ReplyStep]:
@@ -160,7 +156,9 @@ def _find_caller_evaluation(link: VoiceLink, evaluations: Iterable[tuple[Evaluat
     matter = link.matter
     if last is None or last.round == matter.round:
         return last
-    return last if last.round == matter.round - 1 and matter.phase in LIVE and not last.solved else None
+
+    caused_reopening = last.round == matter.round - 1 and matter.phase in LIVE and not last.solved
+    return last if caused_reopening else None
 
 
 class _ReplyData:
@@ -216,20 +214,19 @@ class _ReplyData:
         matter = link.matter if link else None
 
         own_steps = self.own.get(voice.thread_id, [])
-        all_steps = (
-            self.shared.get(matter.thread_id, [])
-            if matter
-            else [step for step in own_steps if step.verb != TICKET_REPLY_SAVED]
-        )
+        if matter:
+            all_steps = self.shared.get(matter.thread_id, [])
+        else:
+            all_steps = [step for step in own_steps if step.verb != TICKET_REPLY_SAVED]
         steps = _pick_steps_for_hotline_reply(all_steps, matter)
         evaluation = _find_caller_evaluation(link, self.given.get(link.matter_id, ())) if link else None
 
         ending = next((step for step in reversed(steps) if step.verb in _ENDINGS), None)
         is_waiting_again = voice.state == Voice.State.WAITING and bool(steps)
         finished = not is_waiting_again and (matter is None or matter.phase in {*JUDGING, Phase.CLOSED})
-        draft = "".join(_format_step_for_hotline_reply(step, self.sealed) for step in steps) + (
-            "" if finished else "目前仍在办理。"
-        )
+        draft = "".join(_format_step_for_hotline_reply(step, self.sealed) for step in steps)
+        if not finished:
+            draft += "目前仍在办理。"
 
         saved = next((step for step in reversed(own_steps) if step.verb == TICKET_REPLY_SAVED), None)
         saved_text = self.sealed.get(saved.facts["text"]["sealed"], "") if saved and saved.facts else ""
@@ -238,6 +235,8 @@ class _ReplyData:
         )
 
         handlers = [step.actor for step in all_steps if step.verb in {"opened", "asked", "answered", "referred"}]
+        handler = next((self.names.get(actor, "") for actor in handlers[::-1] if actor != "system"), "")
+
         return HotlineReply(
             voice,
             matter,
@@ -245,9 +244,7 @@ class _ReplyData:
             saved_text + later_text if saved_text else draft,
             edited=bool(saved_text),
             finished_on=ending.day if ending and finished and "elsewhere" not in ending.facts else None,
-            handler=next((self.names.get(actor, "") for actor in handlers[::-1] if actor != "system"), "").rpartition(
-                " · "
-            )[2],
+            handler=handler.rpartition(" · ")[2],
             solved=evaluation.solved if evaluation else None,
             satisfied=evaluation.satisfied if evaluation else None,
             asked_on=to_local_date(evaluation.at) if evaluation else None,

@@ -68,9 +68,8 @@ def _describe_milestone_entry(payload: dict[str, Any]) -> tuple[str, str]:
     headline = _("已列入计划，%(day)s 前完成下一步") % {"day": _format_iso_day(payload["due"])}
     if "until" not in payload:
         return headline, payload["text"]
-    return headline, payload["text"] + "\n" + _("该日期社区还没同意，期限仍是%(day)s") % {
-        "day": _format_iso_day(payload["until"])
-    }
+    note = _("该日期社区还没同意，期限仍是%(day)s") % {"day": _format_iso_day(payload["until"])}
+    return headline, payload["text"] + "\n" + note
 
 
 def _format_old_and_new_dates(payload: dict[str, Any]) -> str:

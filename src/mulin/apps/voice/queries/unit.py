@@ -67,9 +67,8 @@ def list_unit_matters(units: tuple[int, ...], *, past: bool = False) -> QuerySet
 
 def count_unit_matters(units: tuple[int, ...], *, now: datetime) -> dict[str, int]:
     """Count the units' matters that are awaiting acceptance, running and overdue."""
-    conditions = {name: build_state_condition(name, now) for name in STATES} | {
-        "late": match_unit_overdue_matters(units, now)
-    }
+    conditions = {name: build_state_condition(name, now) for name in STATES}
+    conditions["late"] = match_unit_overdue_matters(units, now)
     counts = {name: Count("pk", filter=conditions[name]) for name in STATES}
     return get_cached_count(lambda: list_active_unit_matters(units).aggregate(**counts), STATES, units, now=now)
 
@@ -84,9 +83,9 @@ def list_offered_and_escalated_matters(
 
     both = Matter.objects.filter(Q(pk__in=offered) | Q(pk__in=escalated.order_by("-pk")[:10]))
     matters = list(both.select_related("thread", "holder").only(*NAMED, "handover").order_by("pk"))
-    return [matter for matter in matters if matter.handover in uuids], [
-        matter for matter in matters[::-1] if matter.handover not in uuids
-    ]
+    offered_matters = [matter for matter in matters if matter.handover in uuids]
+    escalated_matters = [matter for matter in matters[::-1] if matter.handover not in uuids]
+    return offered_matters, escalated_matters
 
 
 def list_unit_call_requests(*, units: tuple[int, ...]) -> QuerySet[CallRequest, Any]:

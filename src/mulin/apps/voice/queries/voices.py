@@ -78,10 +78,11 @@ def list_ticked_voices(viewer: Viewer, numbers: Sequence[str], *, heaps: bool) -
 
 def find_next_waiting_voice_number(voice: Voice, viewer: Viewer) -> str:
     """Return the number of the next waiting voice that the viewer may handle, or "" at the end of the list."""
-    behind = Q(due_at__gt=voice.due_at) | Q(due_at=voice.due_at, pk__gt=voice.pk) if voice.due_at else Q()
+    behind = Q()
     if voice.due_at:
+        due_later = Q(due_at__gt=voice.due_at) | Q(due_at=voice.due_at, pk__gt=voice.pk)
         rank = get_urgency_rank(voice)
-        behind = Q(urgency__gt=rank) | (Q(urgency=rank) & behind)
+        behind = Q(urgency__gt=rank) | (Q(urgency=rank) & due_later)
 
     later_voices = (
         list_unhandled_voices(viewer)
@@ -148,7 +149,8 @@ def match_speaker_phone(number: str) -> Q:
 
 def match_unregistered_speaker(words: str, communities: Iterable[str]) -> Q:
     """Return the condition that a voice's unregistered speaker gave this name or door."""
-    doors = [door for path in communities if (door := find_place_by_address(path, words)) and door.kind == Kind.DOOR]
+    places = (find_place_by_address(path, words) for path in communities)
+    doors = [place for place in places if place and place.kind == Kind.DOOR]
     return Q(speaker=None, confidential=False) & (Q(speaker_name=words) | Q(address=words) | Q(place__in=doors))
 
 
@@ -218,9 +220,9 @@ class SpeakerPage:
     def phone(self) -> str:
         """Return the number given with the voice; one from the roll is masked, as anybody may hold the receipt."""
         voice = self.voice
-        return (
-            voice.speaker_phone if voice.speaker_phone and not voice.confidential else phone.mask_phone(voice.telephone)
-        )
+        if voice.speaker_phone and not voice.confidential:
+            return voice.speaker_phone
+        return phone.mask_phone(voice.telephone)
 
     @property
     def has_photos(self) -> bool:
@@ -299,11 +301,9 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
     added = list_voice_supplements(voice, matter)
 
     unevaluated_matter = matter if live and evaluation is None else None
-    late_deadline = (
-        find_late_evaluation_deadline(unevaluated_matter, voice.thread.number, now=now)
-        if unevaluated_matter and not follows
-        else None
-    )
+    late_deadline = None
+    if unevaluated_matter and not follows:
+        late_deadline = find_late_evaluation_deadline(unevaluated_matter, voice.thread.number, now=now)
     matter_to_evaluate = unevaluated_matter if is_window_open or late_deadline else None
     is_staff = matter_to_evaluate is not None and is_speaker_in_responsible_unit(voice, matter_to_evaluate)
     known_better = (

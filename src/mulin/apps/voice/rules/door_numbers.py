@@ -54,19 +54,20 @@ def find_door_numbers(text: str) -> Iterator[DoorNumber]:
     >>> [*find_door_numbers("三幢二〇一漏水")] == [*find_door_numbers("3幢201")]
     True
     """
-    for match in _WRITTEN.finditer(_BEFORE_A_FLAT.sub("", convert_chinese_numerals(normalize_input(text)))):
+    normalized = convert_chinese_numerals(normalize_input(text))
+    for match in _WRITTEN.finditer(_BEFORE_A_FLAT.sub("", normalized)):
         unit = match["unit"] or match["entrance"] or ""
         yield DoorNumber(match["house"], unit, match["door"] or match["number"])
 
 
 def find_doors_in_payload(payload: Mapping[str, Any]) -> list[DoorNumber]:
     """Return the door numbers mentioned in the public texts of an entry's payload."""
-    return [
-        door
-        for name in PUBLIC_PAYLOAD_KEYS
-        if isinstance(text := payload.get(name), str)
-        for door in find_door_numbers(text)
-    ]
+    doors: list[DoorNumber] = []
+    for name in PUBLIC_PAYLOAD_KEYS:
+        text = payload.get(name)
+        if isinstance(text, str):
+            doors.extend(find_door_numbers(text))
+    return doors
 
 
 def find_mentioned_speaker_door(doors: Iterable[DoorNumber], paths: Iterable[str]) -> str:

@@ -42,18 +42,14 @@ def compute_commitment_status(due: date, done: date | None, today: date) -> Comm
     """
     if done:
         days_late = (done - due).days
-        return (
-            CommitmentStatus(f"逾期{format_chinese_count(days_late)}天办好", "late")
-            if days_late > 0
-            else CommitmentStatus(f"{format_chinese_date(done)}办好", "good")
-        )
+        if days_late > 0:
+            return CommitmentStatus(f"逾期{format_chinese_count(days_late)}天办好", "late")
+        return CommitmentStatus(f"{format_chinese_date(done)}办好", "good")
 
     days_late = (today - due).days
-    return (
-        CommitmentStatus(f"逾期{format_chinese_count(days_late)}天，尚未办好", "late")
-        if days_late > 0
-        else CommitmentStatus("尚未到期", "")
-    )
+    if days_late > 0:
+        return CommitmentStatus(f"逾期{format_chinese_count(days_late)}天，尚未办好", "late")
+    return CommitmentStatus("尚未到期", "")
 
 
 def describe_commitment_status(promise: CommitmentStatus, state: str) -> str:
@@ -75,12 +71,14 @@ def summarise_commitments(states: Sequence[CommitmentStatus], listed: int, today
     overdue = sum("尚未办好" in state.text for state in states)
     unsolved = states.count(UNSOLVED)
     late = sum(state.tone == "late" for state in states) - overdue - unsolved
+    not_due = len(states) - on_time - late - overdue - unsolved
 
-    parts = [f"{on_time}件按时办好" if on_time else "", f"{late}件逾期办好" if late else ""]
-    parts += [
+    parts = [
+        f"{on_time}件按时办好" if on_time else "",
+        f"{late}件逾期办好" if late else "",
         f"{unsolved}件未解决，重新办理" if unsolved else "",
         f"{overdue}件逾期未办好" if overdue else "",
-        f"{not_due}件尚未到期" if (not_due := len(states) - on_time - late - overdue - unsolved) else "",
+        f"{not_due}件尚未到期" if not_due else "",
     ]
 
     summary = f"本期共有{len(states)}件承诺事项：" + "，".join(part for part in parts if part) + "。"
@@ -166,6 +164,12 @@ def _narrate_progress(key: str, on: date, payload: Payload) -> str:
     )
 
 
+def _narrate_milestone(_key: str, on: date, payload: Payload) -> str:
+    text = ensure_full_stop(payload["text"])
+    due = format_chinese_date(parse_entry_date(payload["due"]), on)
+    return f"{text}下一步将在{due}前完成。"
+
+
 def _narrate_reopening(key: str, on: date, payload: Payload) -> str:
     judged = bool(payload["share"][1])
     holder = payload["holder_name"]
@@ -200,9 +204,7 @@ NARRATORS: dict[str, Callable[[str, date, Payload], str]] = {
     "brought_forward": _narrate_date_change,
     "date_agreed": _narrate_date_change,
     "progress": _narrate_progress,
-    "milestone": lambda _key, on, fact: (
-        f"{ensure_full_stop(fact['text'])}下一步将在{format_chinese_date(parse_entry_date(fact['due']), on)}前完成。"
-    ),
+    "milestone": _narrate_milestone,
     "met": lambda key, on, payload: (
         choose_wording(key, f"{format_chinese_date(on)}，各方开会协商。", f"{format_chinese_date(on)}开会讨论了此事。")
         + ensure_full_stop(payload["text"])
@@ -261,9 +263,8 @@ def write_matter_story(
         paragraphs.append("".join(sentences))
 
     turning_point = next(entry for entry in reversed(lines) if entry.verb in DECK_BUILDERS)
-    deck, weight = DECK_BUILDERS[turning_point.verb](
-        turning_point.payload, (to_local_date(turning_point.at) - to_local_date(opened.at)).days
-    )
+    days_taken = (to_local_date(turning_point.at) - to_local_date(opened.at)).days
+    deck, weight = DECK_BUILDERS[turning_point.verb](turning_point.payload, days_taken)
     if overdue:
         deck = f"{deck}，再次逾期" if turning_point.verb == "reopened" else "已逾期，尚未办好"
         weight = max(weight, 5)
@@ -274,7 +275,9 @@ def write_matter_story(
     if turning_point.payload.get("outcome") == "solved":
         result = next((entry.payload["text"] for entry in reversed(lines) if entry.verb == "delivered"), "")
         title, deck = _choose_solved_matter_headline(key, title, extract_subheading(result), deck)
-    return MatterStory(title, deck, tuple(paragraphs), weight + any(entry.verb == "reopened" for entry in lines), state)
+
+    was_reopened = any(entry.verb == "reopened" for entry in lines)
+    return MatterStory(title, deck, tuple(paragraphs), weight + was_reopened, state)
 
 
 def _describe_next_commitment(entries: Sequence[EntryData], today: date) -> tuple[str, int] | None:

@@ -89,9 +89,9 @@ def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
             due = parse_entry_datetime(entry.payload["due"])
             require(state.unpaused_due and state.due and state.unpaused_due <= due <= state.due, _("时限计算有误。"))
         if state.paused_at is not None:
-            paused_days -= deadlines.count_pause_days(state.paused_at, until) - deadlines.count_elapsed_pause_days(
-                state.paused_at, entry.at
-            )
+            planned_days = deadlines.count_pause_days(state.paused_at, until)
+            used_days = deadlines.count_elapsed_pause_days(state.paused_at, entry.at)
+            paused_days -= planned_days - used_days
 
     shifted = _shift_commitment_dates(state, entry)
     due = shifted.nearest if "days" in entry.payload else due

@@ -51,27 +51,26 @@ def map_repeat_voices_to_first(known: Iterable[SpeakerIdentity]) -> dict[str, st
     registered: dict[tuple[str, str], str] = {}
     for speaker in speakers:
         if speaker.person:
-            registered |= {
-                (speaker.name, phone): speaker.person
-                for phone in speaker.phones
-                if (speaker.name, phone) not in registered
-            }
+            for phone in speaker.phones:
+                registered.setdefault((speaker.name, phone), speaker.person)
 
     first_voices: dict[tuple[str, ...], str] = {}
     repeats = {}
     for speaker in speakers:
         contacts = [(speaker.name, phone) for phone in speaker.phones]
-        person = speaker.person or next((registered[key] for key in contacts if key in registered), "")
-        key = (
-            (person,)
-            if person
-            else ("unit", speaker.unit)
-            if speaker.unit
-            else ("called", *contacts[0])
-            if contacts
-            else None
-        )
-        first_voice = first_voices.setdefault(key, speaker.voice) if key else speaker.voice
+        person = speaker.person or next((registered[contact] for contact in contacts if contact in registered), "")
+
+        key: tuple[str, ...]
+        if person:
+            key = (person,)
+        elif speaker.unit:
+            key = ("unit", speaker.unit)
+        elif contacts:
+            key = ("called", *contacts[0])
+        else:
+            continue
+
+        first_voice = first_voices.setdefault(key, speaker.voice)
         if first_voice != speaker.voice:
             repeats[speaker.voice] = first_voice
     return repeats
@@ -128,14 +127,16 @@ def _detach_voice_from_same_speaker_map(same: Mapping[str, str], voice: str) -> 
 def apply_evaluator_flag_changes(state: MatterState, payload: Mapping[str, Any]) -> MatterState:
     """Update a matter's state with reports' shared authors, withdrawals, new evaluators and void evaluations."""
     undone = payload.get("unjudged", ())
+    judged = state.judged
+    if undone:
+        judged = {voice: evaluation for voice, evaluation in judged.items() if voice not in undone}
+
     return replace(
         state,
         same=payload.get("same", state.same),
         gone=state.gone | {*payload.get("gone", ())},
         following=state.following - {*payload.get("judge", ())},
-        judged={voice: evaluation for voice, evaluation in state.judged.items() if voice not in undone}
-        if undone
-        else state.judged,
+        judged=judged,
     )
 
 
@@ -146,11 +147,11 @@ def build_evaluator_flags_payload(
     following = state.following - {*judge}
     same = map_repeat_voices_to_first(speaker for speaker in known if speaker.voice not in following)
     heard = [voice for voice in state.heard if voice not in following]
+    new_groups = {frozenset(group) for group in group_voices_by_speaker(heard, same)}
+    old_groups = {frozenset(group) for group in group_voices_by_speaker(heard, state.same)}
 
     payload: dict[str, Any] = {}
-    if {frozenset(group) for group in group_voices_by_speaker(heard, same)} != {
-        frozenset(group) for group in group_voices_by_speaker(heard, state.same)
-    }:
+    if new_groups != old_groups:
         payload["same"] = same
     if newly_gone := sorted({*gone} - state.gone):
         payload["gone"] = newly_gone
