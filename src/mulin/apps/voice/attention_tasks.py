@@ -92,8 +92,8 @@ LATER_WORDS = _build_task_type(
 
 def list_task_claims(voice: Voice, *kinds: tasks.TaskType) -> QuerySet[TakenTask]:
     """Return the claims on a report's tasks of these types."""
-    marks = [compute_task_hash(tasks.Task(kind, "", voice.thread.number, date.min)) for kind in kinds]
-    return TakenTask.objects.filter(mark__in=marks)
+    task_hashes = [compute_task_hash(tasks.Task(kind, "", voice.thread.number, date.min)) for kind in kinds]
+    return TakenTask.objects.filter(mark__in=task_hashes)
 
 
 def is_danger_task_claimed(voice: Voice) -> bool:

@@ -16,27 +16,27 @@ from mulin.core.records.models import Entry
 from mulin.core.records.writing import EntryData, group_entries_by_thread
 
 
-def _find_matter_mismatches(matter: Matter, lines: list[EntryData]) -> Iterator[str]:
-    state = rules.compute_matter_state_from_entries(lines)
+def _find_matter_mismatches(matter: Matter, entries: list[EntryData]) -> Iterator[str]:
+    state = rules.compute_matter_state_from_entries(entries)
     if state is None:
         yield "事项在台账里没有立项的条目"
     else:
-        for what in (
+        for mismatch in (
             *find_projection_mismatches(matter, state),
             *speaker_marks.find_evaluator_flag_mismatches(matter, state),
         ):
-            yield f"事项和台账不一致：{what}"
+            yield f"事项和台账不一致：{mismatch}"
 
 
 def _verify_matters() -> Iterator[int | Finding]:
     """Recompute every matter from its entries and compare it with the stored rows."""
-    every = Matter.objects.prefetch_related(
+    all_matters = Matter.objects.prefetch_related(
         "holder", "rounds__unit", "commitments", "assistance__unit", speaker_marks.LINKS
     )
-    matters = {matter.thread_id: matter for matter in every.iterator(2000)}
-    for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__matter__isnull=False)):
+    matters = {matter.thread_id: matter for matter in all_matters.iterator(2000)}
+    for thread_id, entries in group_entries_by_thread(Entry.objects.filter(thread__matter__isnull=False)):
         yield from report_thread_differences(
-            matters[thread].thread.number, _find_matter_mismatches(matters[thread], lines)
+            matters[thread_id].thread.number, _find_matter_mismatches(matters[thread_id], entries)
         )
 
 
@@ -45,22 +45,26 @@ def _verify_voices() -> Iterator[int | Finding]:
 
     This is promise 1. Each state needs its evidence: a link, or the entry that records it.
     """
-    heard = Entry.objects.filter(verb="heard").count()
-    states = dict(Voice.objects.values_list("state").annotate(n=Count("pk")).order_by())
-    if heard != sum(states.values()):
-        yield Finding("民声", f"台账记下 {heard} 条民声，现有 {sum(states.values())} 条")
-    unknown = set(states) - set(Voice.State.values)
+    heard_entries = Entry.objects.filter(verb="heard").count()
+    count_by_state = dict(Voice.objects.values_list("state").annotate(n=Count("pk")).order_by())
+    if heard_entries != sum(count_by_state.values()):
+        yield Finding("民声", f"台账记下 {heard_entries} 条民声，现有 {sum(count_by_state.values())} 条")
+
+    unknown = set(count_by_state) - set(Voice.State.values)
     if unknown:
         yield Finding("民声", f"有不认识的状态：{'、'.join(sorted(unknown))}")
-    mistaken = states.get(Voice.State.MISTAKE, 0)
-    said = Entry.objects.filter(verb="entered_by_mistake").count()
-    if mistaken != said:
-        yield Finding("民声", f"台账记下 {said} 条录入有误，现有 {mistaken} 条")
+
+    mistaken = count_by_state.get(Voice.State.MISTAKE, 0)
+    mistake_entries = Entry.objects.filter(verb="entered_by_mistake").count()
+    if mistaken != mistake_entries:
+        yield Finding("民声", f"台账记下 {mistake_entries} 条录入有误，现有 {mistaken} 条")
+
     linked = set(Voice.objects.filter(links__undone_at__isnull=True, links__isnull=False).values_list("pk", flat=True))
     for voice in Voice.objects.select_related("thread").only("pk", "state", "thread__number").iterator():
         if (voice.state == Voice.State.LINKED) != (voice.pk in linked) and voice.state != Voice.State.WITHDRAWN:
             yield Finding(voice.thread.number, "民声的状态和它关联的事项不一致")
         yield 1
+
     yield from recordings.verify_recording_hashes()
 
 

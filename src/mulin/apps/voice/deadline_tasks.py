@@ -26,8 +26,8 @@ STEER = "matter.steer"
 
 def _list_voices_awaiting_triage(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
     """Return the waiting reports, except those that stand first on the list as a danger or an unheard recording."""
-    rows = voices.list_unhandled_voices(viewer).filter(viewer.build_scope_filter(OPEN))
-    return rows.filter(danger_since=None, unheard_since=None)
+    unhandled = voices.list_unhandled_voices(viewer).filter(viewer.build_scope_filter(OPEN))
+    return unhandled.filter(danger_since=None, unheard_since=None)
 
 
 def _list_matters_in_phase(phase: Phase, verb: str, viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
@@ -49,11 +49,11 @@ def _list_open_commitments() -> QuerySet[Commitment]:
 def _list_overdue_matters(viewer: Viewer, now: datetime) -> QuerySet[Matter]:
     """Return overdue matters, except those that already have a task for a due commitment or for assignment."""
     promise_due = _list_open_commitments().filter(matter=OuterRef("pk"), due_on__lte=to_local_date(now))
-    rows = Matter.objects.filter(
+    overdue = Matter.objects.filter(
         viewer.build_scope_filter(OPEN), ~Exists(promise_due), phase__in=[*LIVE], due_at__lte=now
     )
-    rows = rows.filter(task_bars.match_matters_not_left_to_office(viewer))
-    return rows.exclude(phase__in=[Phase.OPEN, Phase.RETURNED])
+    overdue = overdue.filter(task_bars.match_matters_not_left_to_office(viewer))
+    return overdue.exclude(phase__in=[Phase.OPEN, Phase.RETURNED])
 
 
 def _list_unit_matters_in_phase(phase: Phase, viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
@@ -86,13 +86,13 @@ def _build_task_url(page: str, action: str, number: str) -> str:
 
 
 def register_deadline_tasks() -> None:
-    matter: dict[str, Any] = {
+    matter_options: dict[str, Any] = {
         "day": tasks.build_last_second_expression("due_at"),
         "hourly": True,
         "text": "title",
         "key": "thread__number",
     }
-    of_unit = partial(_build_task_url, "unit_matter", "")
+    unit_url = partial(_build_task_url, "unit_matter", "")
     tasks.register(
         tasks.TaskType(
             name="voice.waiting",
@@ -117,7 +117,7 @@ def register_deadline_tasks() -> None:
             _list_matters_to_assign,
             url=partial(_build_task_url, "matter_desk", "ask"),
             icon="send",
-            **matter,
+            **matter_options,
         ),
         tasks.TaskType(
             "voice.escalated",
@@ -126,7 +126,7 @@ def register_deadline_tasks() -> None:
             _list_escalated_matters_to_assign,
             url=partial(_build_task_url, "matter_desk", "ask"),
             icon="send",
-            **matter,
+            **matter_options,
         ),
         tasks.TaskType(
             "voice.returned",
@@ -135,7 +135,7 @@ def register_deadline_tasks() -> None:
             partial(_list_matters_in_phase, Phase.RETURNED, STEER),
             url=partial(_build_task_url, "matter_desk", "ask"),
             icon="undo-2",
-            **matter,
+            **matter_options,
         ),
         tasks.TaskType(
             "voice.overdue",
@@ -146,7 +146,7 @@ def register_deadline_tasks() -> None:
             whom="holder__name",
             covers=("voice.Matter.due_at", "voice.Matter.ticket_due_at"),
             icon="hourglass",
-            **matter,
+            **matter_options,
         ),
         tasks.TaskType(
             name="voice.ticket_reply",
@@ -163,15 +163,20 @@ def register_deadline_tasks() -> None:
             icon="send",
         ),
         tasks.TaskType(
-            "voice.unit_accept", _("签收"), "", partial(_list_unit_matters_in_phase, Phase.ASKED), url=of_unit, **matter
+            "voice.unit_accept",
+            _("签收"),
+            "",
+            partial(_list_unit_matters_in_phase, Phase.ASKED),
+            url=unit_url,
+            **matter_options,
         ),
         tasks.TaskType(
             "voice.unit_promise",
             _("承诺时限"),
             "",
             partial(_list_unit_matters_in_phase, Phase.ACCEPTED),
-            url=of_unit,
-            **matter,
+            url=unit_url,
+            **matter_options,
         ),
         tasks.TaskType(
             name="voice.assist",
@@ -194,7 +199,7 @@ def register_deadline_tasks() -> None:
             day=_build_due_date_expression(),
             text="what",
             key="matter__thread__number",
-            url=of_unit,
+            url=unit_url,
             place="matter__place_path",
         ),
     )

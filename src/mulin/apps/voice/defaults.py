@@ -12,12 +12,13 @@ from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 DEFAULT_MINIMUM_SAMPLE = 10  # so many judged rounds make a share worth showing
 SOURCE = gettext_noop("参照各地接诉即办的通行做法（非法规条文），本地可改")
 LOCAL = gettext_noop("本地规定")
+# How many days ahead a unit may commit to without approval.
 PROMISE_DAYS = {
     "danger": 7,
     "utility": 15,
     "ordinary": 60,
     "complex": 180,
-}  # days ahead that a unit may promise by itself
+}
 CLASSES = [  # code, names, hours, days, days of pause, and so many hours late for community, office, leaders
     ("danger", "有危险，2 小时", "Danger: 2 hours", 2, 0, 3, (0, 2, 24)),
     ("utility", "水电气热，24 小时", "Water, power and gas: 24 hours", 24, 0, 7, (0, 24, 72)),
@@ -38,8 +39,8 @@ def _create_default_categories(using: str) -> None:
     if Category.objects.using(using).exists():
         return
     Category.objects.using(using).bulk_create(
-        Category(**usual._asdict(), starts_on=date(2000, 1, 1), order=order)
-        for order, usual in enumerate(DEFAULT_CATEGORIES)
+        Category(**category._asdict(), starts_on=date(2000, 1, 1), order=order)
+        for order, category in enumerate(DEFAULT_CATEGORIES)
     )
 
 
@@ -48,6 +49,7 @@ def _create_default_deadline_rules(using: str) -> None:
 
     if not RateRule.objects.using(using).exists():
         RateRule.objects.using(using).create(least=DEFAULT_MINIMUM_SAMPLE, source=LOCAL, starts_on=date(2000, 1, 1))
+
     if ResponseClass.objects.using(using).exists():
         return
     ResponseClass.objects.using(using).bulk_create(

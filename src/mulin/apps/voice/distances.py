@@ -28,29 +28,38 @@ WAITING = (IndicatorLink(_("查看待办事项"), "voice:matters", query="state=
 
 def _list_matter_rounds_in_period(span: MonthRange, column: str) -> QuerySet[Round]:
     months = [day.year * 100 + day.month for day in (span.first, span.last)]
-    rows = Round.objects.filter(**{f"{column}__range": months}, place_path__startswith=span.path)
-    return rows.exclude(result=RoundResult.MERGED).order_by(f"-{column}", "-pk")
+    rounds = Round.objects.filter(**{f"{column}__range": months}, place_path__startswith=span.path)
+    return rounds.exclude(result=RoundResult.MERGED).order_by(f"-{column}", "-pk")
 
 
 def _measure_matters_answered_in_time(span: MonthRange) -> Iterator[Observation]:
-    for path, number, turn, at, due in _list_matter_rounds_in_period(span, "due_month").values_list(
+    for path, number, round_number, answered_at, due in _list_matter_rounds_in_period(span, "due_month").values_list(
         *ROUND_KEY_FIELDS, "answered_at", "answer_due"
     ):
-        yield Observation(path, int(bool(at and due and at < due)), silent=at is None, number=number, again=turn > 1)
+        yield Observation(
+            path,
+            int(bool(answered_at and due and answered_at < due)),
+            silent=answered_at is None,
+            number=number,
+            again=round_number > 1,
+        )
 
 
 def _measure_matters_solved(span: MonthRange) -> Iterator[Observation]:
-    ways = (Evaluation.How.PHONE, Evaluation.How.COUNTER, Evaluation.How.PAPER, Evaluation.How.MEETING)
-    written = Evaluation.objects.filter(matter=OuterRef("matter"), round=OuterRef("number"), how__in=ways)
-    rows = (
+    staff_methods = (Evaluation.How.PHONE, Evaluation.How.COUNTER, Evaluation.How.PAPER, Evaluation.How.MEETING)
+    staff_recorded = Evaluation.objects.filter(
+        matter=OuterRef("matter"), round=OuterRef("number"), how__in=staff_methods
+    )
+    rounds = (
         _list_matter_rounds_in_period(span, "end_month")
         .filter(result__in=[*JUDGED, RoundResult.UNJUDGED])
-        .annotate(noted=Exists(written))
+        .annotate(noted=Exists(staff_recorded))
     )
-    for path, number, turn, result, noted in rows.values_list(*ROUND_KEY_FIELDS, "result", "noted"):
+
+    for path, number, round_number, result, noted in rounds.values_list(*ROUND_KEY_FIELDS, "result", "noted"):
         silent = result == RoundResult.UNJUDGED
-        good = None if silent else int(result == RoundResult.SOLVED)
-        yield Observation(path, good, silent=silent, noted=noted, number=number, again=turn > 1)
+        solved = None if silent else int(result == RoundResult.SOLVED)
+        yield Observation(path, solved, silent=silent, noted=noted, number=number, again=round_number > 1)
 
 
 def _list_voices_received_in_period(span: MonthRange) -> QuerySet[Voice]:
@@ -63,10 +72,10 @@ def _measure_voices_closed_without_matter(span: MonthRange) -> Iterator[Observat
 
 
 def _measure_voices_left_waiting(span: MonthRange) -> Iterator[Observation]:
-    rows = Voice.objects.filter(
+    voices = Voice.objects.filter(
         recorded_at__gte=span.start - FIRST_RESPONSE_TIME, recorded_at__lt=span.end - FIRST_RESPONSE_TIME
     )
-    for path, state in rows.exclude(state=Voice.State.MISTAKE).values_list("place_path", "state"):
+    for path, state in voices.exclude(state=Voice.State.MISTAKE).values_list("place_path", "state"):
         yield Observation(path, int(state == Voice.State.WAITING))
 
 

@@ -31,18 +31,18 @@ def _build_row_counter(rows: QuerySet[Any], column: str, at: str) -> Callable[[s
 
 
 def _list_threads_of_opened_matters(place: str, since: date, until: date) -> QuerySet[Thread]:
-    rows = Matter.objects.exclude(phase=Phase.MERGED).filter(_build_date_range_filter("opened_at", since, until))
-    return Thread.objects.filter(matter__in=rows.filter(place_path__below=place))
+    matters = Matter.objects.exclude(phase=Phase.MERGED).filter(_build_date_range_filter("opened_at", since, until))
+    return Thread.objects.filter(matter__in=matters.filter(place_path__below=place))
 
 
 def _list_threads_of_solved_matters(place: str, since: date, until: date) -> QuerySet[Thread]:
     """Return the threads of matters that speakers confirmed as solved in a period and that have not recurred."""
-    rows = Matter.objects.exclude(phase=Phase.MERGED).filter(
+    matters = Matter.objects.exclude(phase=Phase.MERGED).filter(
         _build_date_range_filter("rounds__ended_at", since, until),
         rounds__result=RoundResult.SOLVED,
         place_path__below=place,
     )
-    return Thread.objects.filter(matter__in=rows)
+    return Thread.objects.filter(matter__in=matters)
 
 
 def register_figures() -> None:
@@ -59,7 +59,7 @@ def register_figures() -> None:
         QuotableFigure(
             "opened",
             _("新受理的事项"),
-            lambda *asked: _list_threads_of_opened_matters(*asked).count(),
+            lambda *place_and_period: _list_threads_of_opened_matters(*place_and_period).count(),
             _list_threads_of_opened_matters,
         ),
         QuotableFigure(
@@ -71,7 +71,7 @@ def register_figures() -> None:
         QuotableFigure(
             "solved",
             _("反映人确认解决的事项"),
-            lambda *asked: _list_threads_of_solved_matters(*asked).count(),
+            lambda *place_and_period: _list_threads_of_solved_matters(*place_and_period).count(),
             _list_threads_of_solved_matters,
             against=reopened,
         ),

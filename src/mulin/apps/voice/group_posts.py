@@ -26,6 +26,7 @@ def build_group_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]
     if matter is None:
         yield from map(_build_receipt_group_chat_post, Voice.objects.select_related("thread").filter(thread=thread))
         return
+
     facts = [(_("当前进度"), str(get_public_status(matter.phase, matter.outcome)[1]))]
     if matter.phase == Phase.MERGED:
         facts.append((_("编号"), matter.merged_into))
@@ -37,6 +38,7 @@ def build_group_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]
         reports = [line.text for line in build_thread_history(matter.thread) if line.verb == "delivered"]
         if reports and reports[-1]:
             facts.append((_("办理情况"), shorten_text(reports[-1])))
+
     yield GroupPost(
         kind=_("反映人确认已解决") if matter.outcome == Outcome.SOLVED else _("办理进展"),
         title=matter.title,
@@ -47,7 +49,7 @@ def build_group_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]
 
 
 def _build_receipt_group_chat_post(voice: Voice) -> GroupPost:
-    # Time, channel and kind stand in the public register; they let her tell which of her reports is meant.
+    # Time, channel and kind are in the public register; they let the speaker tell which report is meant.
     origin = " · ".join([format_heard_time(voice), voice.get_channel_display(), str(voice.get_kind_display())])
     facts = [(_("编号"), voice.thread.number), (_("您的反映"), origin)]
     if voice.state == Voice.State.WAITING and voice.due_at:

@@ -43,11 +43,11 @@ def format_heard_time(voice: Voice) -> str:
 def _list_pasted_voices(thread: Thread, viewer: Viewer) -> list[Voice]:
     """Return a thread's own report and those linked to its matter, if pasted and in the viewer's care."""
     linked = VoiceLink.objects.filter(matter__thread=thread, undone_at=None).values("voice")
-    rows = Voice.objects.filter(Q(thread=thread) | Q(pk__in=linked), viewer.build_scope_filter("voice.read"))
-    rows = rows.filter(source_key__startswith=PASTED_KEY_PREFIX, confidential=False)
-    rows = rows.filter(words__shredded_at=None, petition=None).exclude(state__in=Voice.GONE)
-    rows = gate.filter_visible(rows, viewer, "read").select_related("thread", "words", "speaker")
-    return list(rows.order_by("-heard_at", "-pk")[:MOST_REPLIES])
+    voices = Voice.objects.filter(Q(thread=thread) | Q(pk__in=linked), viewer.build_scope_filter("voice.read"))
+    voices = voices.filter(source_key__startswith=PASTED_KEY_PREFIX, confidential=False)
+    voices = voices.filter(words__shredded_at=None, petition=None).exclude(state__in=Voice.GONE)
+    voices = gate.filter_visible(voices, viewer, "read").select_related("thread", "words", "speaker")
+    return list(voices.order_by("-heard_at", "-pk")[:MOST_REPLIES])
 
 
 def _read_referral(voice: Voice) -> str:
@@ -81,7 +81,7 @@ def list_links_after_reply(thread: Thread, viewer: Viewer, _now: datetime) -> It
 def build_replies_for_group(thread: Thread, viewer: Viewer, now: datetime) -> Iterator[GroupPost]:
     """Yield, for staff, a reply to each pasted report that quotes it and says what became of it."""
     for voice in _list_pasted_voices(thread, viewer):
-        # Only the nickname is used: the group never saw the name that the roll has for her.
+        # Only the nickname is used: the group never saw the speaker's name in the resident records.
         nickname = choose_written_name(parse_sign_up_line(voice.speaker_name))
         quote = {
             "when": format_heard_time(voice),

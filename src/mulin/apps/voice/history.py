@@ -20,9 +20,9 @@ from mulin.core.people.models import Person
 
 
 def _describe_commitments(matter: Matter) -> Iterator[str]:
-    for row in matter.commitments.all():
-        said = {"unit": row.owner.title, "what": row.what, "day": format_short_date(row.due_on)}
-        yield _("%(unit)s承诺 %(day)s 前：%(what)s") % said
+    for commitment in matter.commitments.all():
+        details = {"unit": commitment.owner.title, "what": commitment.what, "day": format_short_date(commitment.due_on)}
+        yield _("%(unit)s承诺 %(day)s 前：%(what)s") % details
 
 
 def _describe_voice_status(voice: Voice) -> str:
@@ -37,18 +37,22 @@ def _describe_voice_status(voice: Voice) -> str:
 
 
 def _list_voice_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
-    open_ones = Commitment.objects.filter(delivered_at=None, dropped_at=None).select_related("owner").order_by("due_on")
-    rows = gate.filter_visible(Voice.objects.filter(Q(speaker=person) | Q(spoken_by=person)), viewer, "list").exclude(
-        state=Voice.State.MISTAKE
+    open_commitments = (
+        Commitment.objects.filter(delivered_at=None, dropped_at=None).select_related("owner").order_by("due_on")
     )
-    rows = rows.annotate(link=FilteredRelation("links", condition=Q(links__undone_at=None)))
-    rows = rows.select_related("thread", "words", "link__matter")  # type: ignore[misc]
-    said = list(dict.fromkeys(rows.order_by("-heard_at", "-pk")[:most]))
-    matters = [link.matter for voice in said if (link := getattr(voice, "link", None))]
-    prefetch_related_objects(matters, Prefetch("commitments", open_ones))
-    for voice in said:
+    visible = gate.filter_visible(
+        Voice.objects.filter(Q(speaker=person) | Q(spoken_by=person)), viewer, "list"
+    ).exclude(state=Voice.State.MISTAKE)
+    visible = visible.annotate(link=FilteredRelation("links", condition=Q(links__undone_at=None)))
+    visible = visible.select_related("thread", "words", "link__matter")  # type: ignore[misc]
+    voices = list(dict.fromkeys(visible.order_by("-heard_at", "-pk")[:most]))
+
+    matters = [link.matter for voice in voices if (link := getattr(voice, "link", None))]
+    prefetch_related_objects(matters, Prefetch("commitments", open_commitments))
+
+    for voice in voices:
         number = voice.thread.number
-        records = voice.state not in Voice.GONE and viewer.can("voice.record", voice.place_path)
+        may_record = voice.state not in Voice.GONE and viewer.can("voice.record", voice.place_path)
         yield HistoryItem(
             at=voice.heard_at,
             what=gettext_lazy("反映诉求") if voice.speaker_id == person.pk else gettext_lazy("代他人反映"),
@@ -56,8 +60,8 @@ def _list_voice_history(person: Person, viewer: Viewer, most: int) -> Iterator[H
             quoted=True,
             stands=_describe_voice_status(voice),
             url=reverse("voice:voice_desk", args=[number]),
-            slip=number if records else "",
-            wrong=reverse("voice:who", args=[number]) if records else "",
+            slip=number if may_record else "",
+            wrong=reverse("voice:who", args=[number]) if may_record else "",
         )
 
 

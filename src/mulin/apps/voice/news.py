@@ -28,8 +28,8 @@ NEWSWORTHY_EVENT_TYPES = (
     "explained",
     "reopened",
     "settled",
-)  # worth a piece of its own
-MAX_STORIES = 40  # stories
+)
+MAX_STORIES = 40
 ROWS = 12
 LISTED = 8
 
@@ -41,7 +41,7 @@ def _is_listed_as_overdue(matter: Matter, span: NewsPeriod) -> bool:
 
 def _build_matter_stories(span: NewsPeriod) -> Iterator[Story]:
     """Yield a story, told from the beginning, for each matter with a newsworthy step in the period."""
-    turned = Entry.objects.filter(
+    newsworthy = Entry.objects.filter(
         thread__kind="matter",
         thread__public=True,
         thread__place_path__below=span.path,
@@ -49,21 +49,24 @@ def _build_matter_stories(span: NewsPeriod) -> Iterator[Story]:
         at__gt=span.since,
         at__lte=span.until,
     )
-    rows = Matter.objects.filter(thread__in=exclude_undone_verdicts(turned).values("thread")).exclude(
+    with_news = Matter.objects.filter(thread__in=exclude_undone_verdicts(newsworthy).values("thread")).exclude(
         phase=Phase.MERGED
     )
-    matters = list(rows.select_related("thread").order_by("-thread__changed_at", "-pk")[:MAX_STORIES])
+    matters = list(with_news.select_related("thread").order_by("-thread__changed_at", "-pk")[:MAX_STORIES])
     threads = [matter.thread_id for matter in matters]
-    said: dict[int, list[Entry]] = defaultdict(list)
+
+    entries_by_thread: dict[int, list[Entry]] = defaultdict(list)
     # A text that was corrected after the period is still told in its right wording.
     entries = Entry.objects.filter(Q(at__lte=span.until) | Q(verb=MATTER_CORRECTED), thread__in=threads)
     for entry in exclude_undone_verdicts(entries).order_by("seq"):
-        said[entry.thread_id].append(entry)
+        entries_by_thread[entry.thread_id].append(entry)
+
     photos: dict[int, dict[str, Attachment]] = defaultdict(dict)
     for photo in Attachment.objects.filter(thread__in=threads, audience=Attachment.PUBLIC).exclude(caption=""):
         photos[photo.thread_id][photo.sha256] = photo
+
     for matter in matters:
-        history = parse_entry_rows(said[matter.thread_id])
+        history = parse_entry_rows(entries_by_thread[matter.thread_id])
         if any(line.verb in NEWSWORTHY_EVENT_TYPES for line in _list_lines_to_retell(history)):
             yield _build_matter_story(matter, history, photos[matter.thread_id], span)
 
@@ -85,7 +88,7 @@ def _build_matter_story(
 ) -> Story:
     number = matter.thread.number
     lines = _list_lines_to_retell(history)
-    told = news_text.write_matter_story(
+    story_text = news_text.write_matter_story(
         number,
         matter.title,
         matter.details,
@@ -95,19 +98,20 @@ def _build_matter_story(
         overdue=_is_listed_as_overdue(matter, span),
         history=[entry for entry in history if entry.at <= span.until],
     )
-    shown = [photos[name] for line in lines for name in line.payload.get("photos", ()) if name in photos]
+
+    story_photos = [photos[name] for line in lines for name in line.payload.get("photos", ()) if name in photos]
     return Story(
         key=f"matter:{number}",
         section=DEEDS,
-        title=told.title,
-        deck=told.deck,
-        text=told.text,
-        weight=min(8, told.weight + (matter.speaker_count > 2) + bool(shown)),
+        title=story_text.title,
+        deck=story_text.deck,
+        text=story_text.text,
+        weight=min(8, story_text.weight + (matter.speaker_count > 2) + bool(story_photos)),
         place_path=matter.place_path,
         number=number,
         link=reverse("voice:thread", args=[number]),
-        photo=str(shown[-1].uuid) if shown else "",
-        state=told.state,
+        photo=str(story_photos[-1].uuid) if story_photos else "",
+        state=story_text.state,
     )
 
 
@@ -115,53 +119,60 @@ def _list_commitments_in_period(span: NewsPeriod) -> QuerySet[Commitment]:
     """Return the commitments that were made or fell due in the period."""
     first = to_local_date(span.since)
     last = to_local_date(span.until)
-    fresh = Q(promised_at__gt=span.since, promised_at__lte=span.until) | Q(due_on__gt=first, due_on__lte=last)
-    rows = Commitment.objects.filter(fresh, matter__place_path__below=span.path, dropped_at=None)
+    in_period = Q(promised_at__gt=span.since, promised_at__lte=span.until) | Q(due_on__gt=first, due_on__lte=last)
+    commitments = Commitment.objects.filter(in_period, matter__place_path__below=span.path, dropped_at=None)
     return (
-        rows.exclude(matter__phase=Phase.MERGED, delivered_at=None)
+        commitments.exclude(matter__phase=Phase.MERGED, delivered_at=None)
         .select_related("matter__thread", "owner")
         .order_by("due_on", "pk")
     )
 
 
-def _format_commitment_dates(row: Commitment, today: date) -> str:
+def _format_commitment_dates(commitment: Commitment, today: date) -> str:
     """Format a commitment's original due date and, if it has changed, the current one."""
-    due = format_chinese_date(row.due_on, today)
-    return f"{format_chinese_date(row.first_on, today)}，后改为{due}" if row.first_on else due
+    due = format_chinese_date(commitment.due_on, today)
+    return f"{format_chinese_date(commitment.first_on, today)}，后改为{due}" if commitment.first_on else due
 
 
-def _find_commitment_delivery_day(row: Commitment, until: datetime) -> date | None:
-    return to_local_date(row.delivered_at) if row.delivered_at and row.delivered_at <= until else None
+def _find_commitment_delivery_day(commitment: Commitment, until: datetime) -> date | None:
+    return (
+        to_local_date(commitment.delivered_at) if commitment.delivered_at and commitment.delivered_at <= until else None
+    )
 
 
-def _compute_commitment_statuses(rows: Sequence[Commitment], span: NewsPeriod) -> Iterator[news_text.CommitmentStatus]:
+def _compute_commitment_statuses(
+    commitments: Sequence[Commitment], span: NewsPeriod
+) -> Iterator[news_text.CommitmentStatus]:
     """Yield each commitment's status; one whose matter was reopened afterwards does not count as kept."""
-    turns = Entry.objects.filter(
+    reopenings = Entry.objects.filter(
         thread__in=_list_commitments_in_period(span).values("matter__thread"), verb="reopened", at__lte=span.until
     )
-    reopened = Counter(exclude_undone_verdicts(turns).values_list("thread", flat=True))
-    for row in rows:
+    reopen_counts = Counter(exclude_undone_verdicts(reopenings).values_list("thread", flat=True))
+
+    for commitment in commitments:
         state = news_text.compute_commitment_status(
-            row.due_on, _find_commitment_delivery_day(row, span.until), to_local_date(span.until)
+            commitment.due_on, _find_commitment_delivery_day(commitment, span.until), to_local_date(span.until)
         )
-        if row.round <= reopened[row.matter.thread_id]:
+        if commitment.round <= reopen_counts[commitment.matter.thread_id]:
             yield news_text.UNSOLVED
-        elif state.tone != "late" and _is_listed_as_overdue(row.matter, span):
+        elif state.tone != "late" and _is_listed_as_overdue(commitment.matter, span):
             yield state._replace(text=f"{state.text}，事项整体逾期")
         else:
             yield state
 
 
-def _build_commitments_news_table(span: NewsPeriod, told: dict[str, str]) -> Iterator[Story]:
+def _build_commitments_news_table(span: NewsPeriod, story_states: dict[str, str]) -> Iterator[Story]:
     """Yield the newspaper table of the period's commitments and their results."""
     today = to_local_date(span.until)
-    rows = list(_list_commitments_in_period(span))
-    if not rows:
+    commitments = list(_list_commitments_in_period(span))
+    if not commitments:
         return
-    states = list(_compute_commitment_statuses(rows, span))
+
+    states = list(_compute_commitment_statuses(commitments, span))
     # When the table is cut short, the commitments that were not kept are the ones that stay in it.
-    late_first = sorted(zip(rows, states, strict=True), key=lambda one: one[1].tone != "late")[:ROWS]
-    listed = sorted(late_first, key=lambda one: (one[0].due_on, one[0].pk))
+    late_first = sorted(zip(commitments, states, strict=True), key=lambda pair: pair[1].tone != "late")[:ROWS]
+    listed = sorted(late_first, key=lambda pair: (pair[0].due_on, pair[0].pk))
+
     yield Story(
         key="promises",
         section=DEEDS,
@@ -174,15 +185,15 @@ def _build_commitments_news_table(span: NewsPeriod, told: dict[str, str]) -> Ite
             heads=(("事项", 9), ("承办单位", 7), ("承诺内容", 10), ("承诺期限", 7), ("办理情况", 9)),
             rows=tuple(
                 (
-                    row.matter.title,
-                    row.owner.name,
-                    row.what,
-                    _format_commitment_dates(row, today),
-                    news_text.describe_commitment_status(state, told.get(row.matter.thread.number, "")),
+                    commitment.matter.title,
+                    commitment.owner.name,
+                    commitment.what,
+                    _format_commitment_dates(commitment, today),
+                    news_text.describe_commitment_status(state, story_states.get(commitment.matter.thread.number, "")),
                 )
-                for row, state in listed
+                for commitment, state in listed
             ),
-            tones=tuple(state.tone for _row, state in listed),
+            tones=tuple(state.tone for _commitment, state in listed),
         ),
     )
 
@@ -191,36 +202,45 @@ def _build_overdue_and_new_matter_articles(span: NewsPeriod) -> Iterator[Story]:
     """Yield one newspaper article that lists overdue matters and one that lists newly opened ones."""
     today = to_local_date(span.until)
     running = Matter.objects.filter(place_path__below=span.path, phase__in=[*LIVE]).select_related("holder", "thread")
+
     late = running.filter(due_at__lte=span.until).order_by("due_at", "pk")
     if count := late.count():
         lines = [
             news_text.describe_overdue_matter(
-                row.thread.number,
-                row.title,
-                row.holder.name,
-                (to_deadline_day(row.due_at) if row.due_at else None),
+                matter.thread.number,
+                matter.title,
+                matter.holder.name,
+                (to_deadline_day(matter.due_at) if matter.due_at else None),
                 today,
             )
-            for row in late[:LISTED]
+            for matter in late[:LISTED]
         ]
-        more = (f"另有{count - LISTED}件，详见社区网站。",) if count > LISTED else ()
+        remainder = (f"另有{count - LISTED}件，详见社区网站。",) if count > LISTED else ()
         yield Story(
             key="late",
             section=DEEDS,
             title=f"{format_chinese_count(count)}个事项逾期未办好",
-            text=(f"截至{format_chinese_date(today)}，以下事项已超过期限，尚未办好。", *lines, *more),
+            text=(f"截至{format_chinese_date(today)}，以下事项已超过期限，尚未办好。", *lines, *remainder),
             weight=6,
             link=reverse("voice:matters") + "?state=late",
         )
-    fresh = running.filter(phase__in=[Phase.OPEN, Phase.ASKED, Phase.ACCEPTED], opened_at__gt=span.since)
-    fresh = fresh.exclude(Exists(Entry.objects.filter(thread=OuterRef("thread"), verb__in=NEWSWORTHY_EVENT_TYPES)))
-    fresh = fresh.filter(opened_at__lte=span.until).exclude(due_at__lte=span.until).order_by("-opened_at", "-pk")
-    if count := fresh.count():
+
+    new_matters = running.filter(phase__in=[Phase.OPEN, Phase.ASKED, Phase.ACCEPTED], opened_at__gt=span.since)
+    new_matters = new_matters.exclude(
+        Exists(Entry.objects.filter(thread=OuterRef("thread"), verb__in=NEWSWORTHY_EVENT_TYPES))
+    )
+    new_matters = (
+        new_matters.filter(opened_at__lte=span.until).exclude(due_at__lte=span.until).order_by("-opened_at", "-pk")
+    )
+    if count := new_matters.count():
         lines = [
             news_text.describe_new_matter(
-                row.thread.number, row.title, row.holder.name, (to_deadline_day(row.due_at) if row.due_at else None)
+                matter.thread.number,
+                matter.title,
+                matter.holder.name,
+                (to_deadline_day(matter.due_at) if matter.due_at else None),
             )
-            for row in fresh[:LISTED]
+            for matter in new_matters[:LISTED]
         ]
         yield Story(
             key="fresh",

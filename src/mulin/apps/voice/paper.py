@@ -35,11 +35,12 @@ from mulin.core.places.queries import (
 from mulin.core.web.public_links import to_public_url
 from mulin.engines import typeset
 
+# The codes printed on the blank forms that anybody may print.
 BLANK_FORM_CODES = {
     Sheet.Form.SAY: "ML-1",
     Sheet.Form.JUDGE: "ML-2",
     Sheet.Form.OWN: "ML-4",
-}  # on blank forms for everybody
+}
 ONLINE_FORM_ROUTES = {
     Sheet.Form.SAY: "voice:say",
     Sheet.Form.JUDGE: "voice:slip_door",
@@ -49,11 +50,11 @@ ONLINE_FORM_ROUTES = {
 
 def build_form_header_and_footer(place: Place | None = None) -> dict[str, Any]:
     """Return the header and footer values of a paper form: community, phone, language and where to hand it in."""
-    whole = find_subdistrict()
-    place = place or whole
+    subdistrict = find_subdistrict()
+    place = place or subdistrict
     return {
         "community": place.title if place else _("睦邻"),
-        "phone": choose_duty_phone(place, whole),
+        "phone": choose_duty_phone(place, subdistrict),
         "english": is_english_active(),
         "hand_in": _("社区服务窗口或您的社工"),
     }
@@ -100,7 +101,7 @@ def _build_speaker_action_form_content(number: str) -> dict[str, Any]:
             *_build_receipt_number_fill_in(number),
             typeset.Choice(_("您要办理什么"), [str(label) for label in SpeakerAction.labels]),
             typeset.Space(
-                " / ".join(str(SpeakerAction(one).label) for one in SpeakerAction if one in WITH_WORDS),
+                " / ".join(str(SpeakerAction(action).label) for action in SpeakerAction if action in WITH_WORDS),
                 70,
                 str(UNIT_READS),
             ),
@@ -131,11 +132,11 @@ def build_blank_paper_form(request: HttpRequest, form: str) -> typeset.Form:
 def build_coded_paper_form(request: HttpRequest, sheet: Sheet) -> typeset.Form:
     """Build a paper form with its unique code and, if printed for one voice, that voice's number."""
     number = sheet.voice.thread.number if sheet.voice else ""
-    made = _build_paper_form_content(sheet.form, number)
+    content = _build_paper_form_content(sheet.form, number)
     if number:
-        made["intro"] = [*made["intro"], _("编号：%(number)s") % {"number": number}]
+        content["intro"] = [*content["intro"], _("编号：%(number)s") % {"number": number}]
     link = request.build_absolute_uri(reverse("voice:scanned", args=[sheet.code]))
-    return typeset.Form(**made, **build_form_header_and_footer(sheet.place), link=link, code=sheet.code)
+    return typeset.Form(**content, **build_form_header_and_footer(sheet.place), link=link, code=sheet.code)
 
 
 def build_receipt_disclosure(slips: Sequence[Receipt]) -> Disclosure:
@@ -150,13 +151,14 @@ def build_receipt_url(request: HttpRequest, number: str) -> str:
 
 def render_receipts_pdf(request: HttpRequest, slips: Sequence[Receipt], paper: str) -> HttpResponse:
     """Render receipts as a PDF for an 80 mm roll, or in A5, two to a page."""
-    named = {place.path: place for place in list_communities()}
-    whole = find_subdistrict()
+    communities = {place.path: place for place in list_communities()}
+    subdistrict = find_subdistrict()
     pieces = []
-    about = get_receipt_subject_lines([slip.voice for slip in slips])
+    subject_lines = get_receipt_subject_lines([slip.voice for slip in slips])
+
     for slip in slips:
         voice = slip.voice
-        place = named.get(get_community_path(voice.place_path)) or whole
+        place = communities.get(get_community_path(voice.place_path)) or subdistrict
         pieces.append(
             typeset.Slip(
                 number=voice.thread.number,
@@ -165,9 +167,9 @@ def render_receipts_pdf(request: HttpRequest, slips: Sequence[Receipt], paper: s
                 heard=to_local_date(voice.heard_at),
                 recorded=to_local_date(voice.recorded_at),
                 answer_by=to_deadline_day(voice.due_at) if voice.due_at else to_local_date(voice.recorded_at),
-                phone=choose_duty_phone(place, whole),
+                phone=choose_duty_phone(place, subdistrict),
                 link=build_receipt_url(request, voice.thread.number),
-                about=about[voice.pk][:60],
+                about=subject_lines[voice.pk][:60],
                 door=format_receipt_address(voice)[:120],
                 # A confidential caller's name is never printed.
                 handed_to="" if voice.confidential else voice.listed_name[:60],
@@ -175,8 +177,9 @@ def render_receipts_pdf(request: HttpRequest, slips: Sequence[Receipt], paper: s
                 english=is_english_active(),
             )
         )
-    homes = {get_community_path(slip.voice.place_path) for slip in slips}
-    path = homes.pop() if len(homes) == 1 else ""
+
+    community_paths = {get_community_path(slip.voice.place_path) for slip in slips}
+    path = community_paths.pop() if len(community_paths) == 1 else ""
     return render_pdf_response("slip", pieces, file="slips", place_path=path, discloses=build_receipt_disclosure(slips))
 
 
@@ -189,8 +192,9 @@ def render_paper_forms_pdf(request: HttpRequest, sheets: Sequence[Sheet]) -> Htt
 def render_large_print_matter(page: MatterPage, *, today: date) -> HttpResponse:
     """Render a matter as a large-print PDF, to be read aloud or taken home."""
     matter = page.matter
-    whole = find_subdistrict()
-    place = list_communities().filter(path=get_community_path(matter.place_path)).first() or whole
+    subdistrict = find_subdistrict()
+    place = list_communities().filter(path=get_community_path(matter.place_path)).first() or subdistrict
+
     states = {"done": "done", "now": "now", "todo": "next"}
     blocks: list[typeset.Heading | typeset.Paragraph | typeset.Steps] = [
         *([typeset.Paragraph(matter.details)] if matter.details else []),
@@ -201,16 +205,19 @@ def render_large_print_matter(page: MatterPage, *, today: date) -> HttpResponse:
         blocks.append(typeset.Heading(_("办理承诺")))
         blocks += [
             typeset.Paragraph(
-                _("%(owner)s：%(what)s，%(days)s。") % {"owner": row.owner.title, "what": row.what, "days": row.days}
+                _("%(owner)s：%(what)s，%(days)s。")
+                % {"owner": commitment.owner.title, "what": commitment.what, "days": commitment.days}
             )
-            for row in page.commitments
+            for commitment in page.commitments
         ]
-    told = [
+
+    latest_lines = [
         _("%(day)s %(who)s：%(what)s")
-        % {"day": format_short_date(to_local_date(told.at)), "who": told.who, "what": told.what}
-        for told in page.story[-8:]
+        % {"day": format_short_date(to_local_date(event.at)), "who": event.who, "what": event.what}
+        for event in page.story[-8:]
     ]
-    blocks += [typeset.Heading(_("最新动态")), *(typeset.Paragraph(line) for line in told)]
+    blocks += [typeset.Heading(_("最新动态")), *(typeset.Paragraph(line) for line in latest_lines)]
+
     piece = typeset.LargePrint(
         title=matter.title,
         blocks=blocks,
@@ -240,10 +247,11 @@ def render_work_order_pdf(
         blocks += [typeset.Heading(_("说明")), typeset.Paragraph(matter.details)]
     if owed:
         blocks.append(typeset.Heading(_("办理承诺")))
-        blocks += [typeset.Paragraph(f"{row.what} · {row.days}") for row in owed]
-    said = [f"{one.what}{_('：')}{one.text}" for one in told.added if one.text]
-    if said:
-        blocks += [typeset.Heading(_("反映人补充")), *(typeset.Paragraph(line) for line in said)]
+        blocks += [typeset.Paragraph(f"{commitment.what} · {commitment.days}") for commitment in owed]
+    supplement_lines = [f"{supplement.what}{_('：')}{supplement.text}" for supplement in told.added if supplement.text]
+    if supplement_lines:
+        blocks += [typeset.Heading(_("反映人补充")), *(typeset.Paragraph(line) for line in supplement_lines)]
+
     piece = typeset.LargePrint(
         title=matter.title,
         blocks=blocks,
@@ -253,7 +261,8 @@ def render_work_order_pdf(
         number=matter.thread.number,
         english=is_english_active(),
     )
-    quoted = Q(thread__number__in=[*told.located, *(one.number for one in told.added if one.text)])
+
+    quoted = Q(thread__number__in=[*told.located, *(supplement.number for supplement in told.added if supplement.text)])
     discloses = build_speaker_disclosure(
         Voice.objects.filter(quoted), gettext_noop("打印上门办事的单子"), field="words"
     )

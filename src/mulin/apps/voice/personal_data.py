@@ -63,11 +63,11 @@ _unties: Registry[str, Callable[[Voice], None]] = Registry()
 
 def list_person_voices(person: Person) -> QuerySet[Voice]:
     """Return the voices linked to a person, and the unlinked ones with that person's name and phone number."""
-    hers = Q(speaker=person)
+    is_own = Q(speaker=person)
     if extract_phone_digits(person.phone):
-        hers |= Q(speaker=None, speaker_name=person.name, speaker_phone=person.phone)
-    rows = Voice.objects.filter(hers).select_related("thread", "words", "speaker", "place", "posted")
-    return rows.order_by("pk")
+        is_own |= Q(speaker=None, speaker_name=person.name, speaker_phone=person.phone)
+    voices = Voice.objects.filter(is_own).select_related("thread", "words", "speaker", "place", "posted")
+    return voices.order_by("pk")
 
 
 def group_sealed_texts_by_voice(voices: Sequence[Voice]) -> dict[int, list[SealedVoiceText]]:
@@ -79,7 +79,8 @@ def group_sealed_texts_by_voice(voices: Sequence[Voice]) -> dict[int, list[Seale
         Q(thread__in=list(by_thread), verb__in=_VOICE_THREAD_EVENT_TYPES)
         | Q(thread__in=matters, verb__in=["judged", "said_again"])
     )
-    named: dict[str, tuple[Voice, Entry]] = {}
+
+    source_by_seal: dict[str, tuple[Voice, Entry]] = {}
     for entry in entries.select_related("thread").order_by("seq"):
         payload = json.loads(entry.payload)
         voice = (
@@ -89,12 +90,13 @@ def group_sealed_texts_by_voice(voices: Sequence[Voice]) -> dict[int, list[Seale
         )
         if voice is not None:
             seals = [value["sealed"] for value in payload.values() if isinstance(value, dict) and "sealed" in value]
-            named |= dict.fromkeys(seals, (voice, entry))
-    rows = {str(row.uuid): row for row in Sealed.objects.filter(uuid__in=named)}
+            source_by_seal |= dict.fromkeys(seals, (voice, entry))
+
+    sealed_by_uuid = {str(row.uuid): row for row in Sealed.objects.filter(uuid__in=source_by_seal)}
     texts: dict[int, list[SealedVoiceText]] = {voice.pk: [] for voice in voices}
-    for name, (voice, entry) in named.items():
-        if name in rows:
-            texts[voice.pk].append(SealedVoiceText(entry.thread, entry.verb, entry.at, rows[name]))
+    for name, (voice, entry) in source_by_seal.items():
+        if name in sealed_by_uuid:
+            texts[voice.pk].append(SealedVoiceText(entry.thread, entry.verb, entry.at, sealed_by_uuid[name]))
     return texts
 
 
@@ -103,23 +105,23 @@ def shred_texts(texts: Sequence[SealedVoiceText], *, by: Viewer, now: datetime) 
     open_texts = [text for text in texts if text.row.shredded_at is None]
     threads = {text.thread.pk: text.thread for text in open_texts}
     with write_to_register(by=by, now=now) as writer:
-        for key, thread in sorted(threads.items()):
-            going = [text.row for text in open_texts if text.thread.pk == key]
-            writer.add_entry(thread, "redacted", {"sealed": [str(row.uuid) for row in going]}, on_behalf_of="")
-            for row in going:
-                erase_sealed_text(row, now=now)
+        for thread_id, thread in sorted(threads.items()):
+            to_erase = [text.row for text in open_texts if text.thread.pk == thread_id]
+            writer.add_entry(thread, "redacted", {"sealed": [str(sealed.uuid) for sealed in to_erase]}, on_behalf_of="")
+            for sealed in to_erase:
+                erase_sealed_text(sealed, now=now)
     return len(open_texts)
 
 
 def _list_calls_with_sole_speaker_flag(voices: Sequence[Voice]) -> list[tuple[CallRequest, bool]]:
     """Return the call requests in these reports' matters, each with whether the matter has no other reports."""
-    mine = [voice.pk for voice in voices]
-    rows = (
-        _list_call_requests(mine)
-        .annotate(shared=_match_matter_with_other_voices(mine))
+    voice_ids = [voice.pk for voice in voices]
+    calls = (
+        _list_call_requests(voice_ids)
+        .annotate(shared=_match_matter_with_other_voices(voice_ids))
         .select_related("matter__thread", "unit")
     )
-    return [(row, not row.shared) for row in rows.order_by("pk")]
+    return [(call, not call.shared) for call in calls.order_by("pk")]
 
 
 def _list_call_requests(voices: Sequence[int] | QuerySet[Voice, Any]) -> QuerySet[CallRequest]:
@@ -156,14 +158,15 @@ def _explain_why_call_not_erased() -> str:
 def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
     """Yield the rows that erasure removes or keeps; a voice's texts, receipt and files go with the voice."""
     voices = list_person_voices(person)
-    mine = voices.order_by().values("pk")
-    said = ~Q(text="", outcome="")
+    voice_ids = voices.order_by().values("pk")
+    has_notes = ~Q(text="", outcome="")
     yield ErasureOutcome(person.spoke_for.all())
     yield ErasureOutcome(voices)
     yield ErasureOutcome(list_person_wechat_links(person))
-    yield ErasureOutcome(Evaluation.objects.filter(voice__in=mine), _explain_why_evaluation_not_erased())
+    yield ErasureOutcome(Evaluation.objects.filter(voice__in=voice_ids), _explain_why_evaluation_not_erased())
     yield ErasureOutcome(
-        _list_call_requests(mine).filter(said, _match_matter_with_other_voices(mine)), _explain_why_call_not_erased()
+        _list_call_requests(voice_ids).filter(has_notes, _match_matter_with_other_voices(voice_ids)),
+        _explain_why_call_not_erased(),
     )
 
 
@@ -178,8 +181,9 @@ def _describe_evaluation(evaluation: Evaluation) -> str:
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     voices = list(list_person_voices(person).prefetch_related("thread__attachments"))
-    what = _get_text_type_labels()
+    labels = _get_text_type_labels()
     texts = group_sealed_texts_by_voice(voices)
+
     for voice in voices:
         number = voice.thread.number
         facts = [str(voice.get_kind_display()), voice.get_channel_display(), str(voice.get_state_display())]
@@ -194,15 +198,20 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         yield from _list_attachment_rows(voice, number)
         for text in texts[voice.pk]:
             if text.row.text:
-                yield PersonalDataRow(text.at, what[text.verb], text.row.text, text.thread.number)
-    judged = Evaluation.objects.filter(voice__in=[voice.pk for voice in voices]).select_related("matter__thread")
-    for row in judged.order_by("pk"):
-        said = _describe_evaluation(row)
-        yield PersonalDataRow(row.at, _("评价"), said, row.matter.thread.number, _explain_why_evaluation_not_erased())
+                yield PersonalDataRow(text.at, labels[text.verb], text.row.text, text.thread.number)
+
+    evaluations = Evaluation.objects.filter(voice__in=[voice.pk for voice in voices]).select_related("matter__thread")
+    for evaluation in evaluations.order_by("pk"):
+        said = _describe_evaluation(evaluation)
+        yield PersonalDataRow(
+            evaluation.at, _("评价"), said, evaluation.matter.thread.number, _explain_why_evaluation_not_erased()
+        )
+
     for spoken in person.spoke_for.select_related("thread").order_by("pk"):
         yield PersonalDataRow(spoken.heard_at, _("代他人反映"), str(spoken.get_kind_display()), spoken.thread.number)
     yield from list_wechat_data_rows(person)
-    for call, alone in _list_calls_with_sole_speaker_flag(voices):
+
+    for call, is_sole_speaker in _list_calls_with_sole_speaker_flag(voices):
         said = "　".join(part for part in (call.text, call.outcome) if part)
         if said:
             yield PersonalDataRow(
@@ -210,41 +219,53 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
                 _("代单位联系"),
                 said,
                 call.matter.thread.number,
-                "" if alone else _explain_why_call_not_erased(),
+                "" if is_sole_speaker else _explain_why_call_not_erased(),
             )
 
 
 def _list_attachment_rows(voice: Voice, number: str) -> Iterator[PersonalDataRow]:
     """Yield a row for each photo and recording sent with a voice, and for its Open311 data."""
-    photos = (row for row in voice.thread.attachments.all() if row.role in {*RESIDENT_PHOTO_ROLES, REPLACED_PHOTO})
-    for photo in sorted(photos, key=lambda row: row.pk):
+    photos = (
+        attachment
+        for attachment in voice.thread.attachments.all()
+        if attachment.role in {*RESIDENT_PHOTO_ROLES, REPLACED_PHOTO}
+    )
+    for photo in sorted(photos, key=lambda attachment: attachment.pk):
         yield PersonalDataRow(photo.at, _("随附照片"), photo.caption or photo.content_type, number)
-    for row in sorted(voice.thread.attachments.all(), key=lambda row: row.pk):
-        if row.role in RECORDING_ROLES:
-            yield PersonalDataRow(row.at, _("录音"), _("凭回执或邻里卡打开该记录，即可收听或下载"), number)
+
+    for attachment in sorted(voice.thread.attachments.all(), key=lambda attachment: attachment.pk):
+        if attachment.role in RECORDING_ROLES:
+            yield PersonalDataRow(attachment.at, _("录音"), _("凭回执或邻里卡打开该记录，即可收听或下载"), number)
+
     posted: Posted | None = getattr(voice, "posted", None)
     if posted is not None:
-        sent = " · ".join(part for part in (posted.address, posted.email, posted.media_url, posted.attributes) if part)
-        if sent:
-            yield PersonalDataRow(voice.heard_at, _("随附信息"), sent, number)
+        details = " · ".join(
+            part for part in (posted.address, posted.email, posted.media_url, posted.attributes) if part
+        )
+        if details:
+            yield PersonalDataRow(voice.heard_at, _("随附信息"), details, number)
 
 
 def _erase_person_voices(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     voices = list(list_person_voices(person))
-    before = list(_list_personal_data_rows(person))
+    data_rows = list(_list_personal_data_rows(person))
+
     # Notes of a call that also concerned other speakers cannot be separated, so they stay.
-    calls = [call for call, alone in _list_calls_with_sole_speaker_flag(voices) if alone]
+    calls = [call for call, is_sole_speaker in _list_calls_with_sole_speaker_flag(voices) if is_sole_speaker]
     for call in calls:
         call.text = ""
         call.outcome = ""
         call.save(update_fields=["text", "outcome"])
+
     request_review_of_matters(voices, now=now)
     for voice in voices:
         erase_voice(voice, by=by, now=now)
     list_person_wechat_links(person).delete()
     person.spoke_for.update(spoken_by=None)
+
     return ErasureResult(
-        sum(not row.stays for row in before), tuple(personal_data.count_retention_reasons(row.stays for row in before))
+        sum(not row.stays for row in data_rows),
+        tuple(personal_data.count_retention_reasons(row.stays for row in data_rows)),
     )
 
 
@@ -261,16 +282,22 @@ def erase_voice(voice: Voice, *, by: Viewer, now: datetime) -> None:
         voice.save(update_fields=["ticket"])
         erase_voice_location(voice)  # first: shredding brings the search index up to date
         shred_texts(group_sealed_texts_by_voice([voice])[voice.pk], by=by, now=now)
-        running = voice.links.filter(undone_at=None).exclude(matter__phase__in=_FINISHED_PHASES).exists()
-        petitioned = (
+
+        has_running_matter = voice.links.filter(undone_at=None).exclude(matter__phase__in=_FINISHED_PHASES).exists()
+        has_open_petition = (
             voice.state == Voice.State.REFERRED and Petition.objects.filter(voice=voice).exclude(due_on=None).exists()
         )
-        if petitioned or voice.state == Voice.State.WAITING or (voice.state == Voice.State.LINKED and running):
+        if (
+            has_open_petition
+            or voice.state == Voice.State.WAITING
+            or (voice.state == Voice.State.LINKED and has_running_matter)
+        ):
             writer.add_entry(voice.thread, "withdrawn", {}, on_behalf_of="")
             voice.state = Voice.State.WITHDRAWN
             voice.due_at = None
             if voice.thread.kind == "voice":
                 writer.update_thread(voice.thread, state=Voice.State.WITHDRAWN, due=None)
+
         voice.speaker = None
         voice.speaker_name = ""
         voice.speaker_phone = ""
@@ -279,6 +306,7 @@ def erase_voice(voice: Voice, *, by: Viewer, now: datetime) -> None:
         voice.slip_mac = ""
         voice.danger = ""  # its kind tells what the words said
         voice.danger_since = voice.escalates_at = None
+
         for untie in _unties.values():
             untie(voice)
         WeChatLink.erase_for_voice(voice)

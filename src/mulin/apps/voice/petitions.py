@@ -35,34 +35,40 @@ class PetitionPolicy:
         """Return whether the viewer may handle a petition; `read` is also granted to its speaker."""
         if verb == "read" and gate.has_permission(viewer, "own", row.voice):
             return True
-        hers = row.voice.speaker is not None and str(row.voice.speaker.uuid) == viewer.person
-        return viewer.can(HANDLE_PERMISSION, row.voice.place_path) and not hers and viewer.ref not in row.aside.split()
+        is_speaker = row.voice.speaker is not None and str(row.voice.speaker.uuid) == viewer.person
+        return (
+            viewer.can(HANDLE_PERMISSION, row.voice.place_path)
+            and not is_speaker
+            and viewer.ref not in row.aside.split()
+        )
 
 
 def _match_calls_hidden_by_recusal(viewer: Viewer) -> Q:
     """Return the condition for calls about petitions from which the viewer is recused; they name the speaker."""
-    hers = Petition.objects.filter(aside__contains=viewer.ref).values("voice")  # in a join SQLite walks every voice
-    return Q(about__in=Voice.objects.filter(pk__in=hers).values("thread__number"))
+    recused = Petition.objects.filter(aside__contains=viewer.ref).values("voice")  # in a join SQLite walks every voice
+    return Q(about__in=Voice.objects.filter(pk__in=recused).values("thread__number"))
 
 
 def _list_open_petitions(viewer: Viewer, _now: datetime) -> QuerySet[Petition]:
     return list_petitions_viewer_handles(viewer).filter(due_on__isnull=False, voice__state=Voice.State.REFERRED)
 
 
-def _find_petition_mismatches(row: Petition, lines: list[EntryData]) -> Iterator[str]:
-    state = rules.compute_petition_state_from_entries(lines)
-    if (row.stage, row.due_on) != (state.stage, state.due_on):
+def _find_petition_mismatches(petition: Petition, entries: list[EntryData]) -> Iterator[str]:
+    state = rules.compute_petition_state_from_entries(entries)
+    if (petition.stage, petition.due_on) != (state.stage, state.due_on):
         yield "信访事项和台账不一致"
 
 
 def _verify_petitions() -> Iterator[int | Finding]:
-    rows = {row.voice.thread_id: row for row in Petition.objects.select_related("voice__thread")}
-    if len(rows) != Entry.objects.filter(verb=rules.RECEIVED).count():
+    petitions = {petition.voice.thread_id: petition for petition in Petition.objects.select_related("voice__thread")}
+    if len(petitions) != Entry.objects.filter(verb=rules.RECEIVED).count():
         yield Finding("信访", "信访事项的件数和台账不一致")
-    for thread, lines in group_entries_by_thread(
+    for thread_id, entries in group_entries_by_thread(
         Entry.objects.filter(thread__in=Petition.objects.values("voice__thread"))
     ):
-        yield from report_thread_differences(str(rows[thread].voice), _find_petition_mismatches(rows[thread], lines))
+        yield from report_thread_differences(
+            str(petitions[thread_id].voice), _find_petition_mismatches(petitions[thread_id], entries)
+        )
 
 
 def register_petitions() -> None:

@@ -43,21 +43,24 @@ class VoicePolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Voice) -> bool:
         """Check `read`, `own` (the speaker's rights: evaluate, supplement, consent, withdraw) or a staff permission."""
-        own = (
+        is_own = (
             row.thread.number in viewer.slips
             or (row.speaker is not None and str(row.speaker.uuid) == viewer.person != "")
             or bool(viewer.groups and row.speaker_group and str(row.speaker_group.uuid) in viewer.groups)
         )
         if verb == "own":
-            return own
+            return is_own
+
         if row.state in _AFTER_PETITION and hasattr(row, "petition") and viewer.ref in row.petition.aside.split():
             return False
+
         if verb == "read":
-            if own or viewer.can("voice.read", row.place_path):
+            if is_own or viewer.can("voice.read", row.place_path):
                 return True
-            rings = viewer.can("voice.judge", row.place_path)
+            may_call = viewer.can("voice.judge", row.place_path)
             return (
-                rings and Voice.objects.filter(match_call_list_voices(viewer, now=timezone.now()), pk=row.pk).exists()
+                may_call
+                and Voice.objects.filter(match_call_list_voices(viewer, now=timezone.now()), pk=row.pk).exists()
             )
         return viewer.can(verb, row.place_path)
 
@@ -78,44 +81,46 @@ def list_viewer_commitments(viewer: Viewer, row: Matter) -> QuerySet[Commitment]
     return row.commitments.filter(owner__uuid__in=viewer.groups, delivered_at=None, dropped_at=None)
 
 
-def _may_answer_matter(viewer: Viewer, row: Matter) -> bool:
+def _may_answer_matter(viewer: Viewer, matter: Matter) -> bool:
     """Return whether the viewer belongs to a matter's responsible unit or is a local worker who may act for it."""
-    return str(row.holder.uuid) in viewer.groups or viewer.can("matter.open", row.place_path)
+    return str(matter.holder.uuid) in viewer.groups or viewer.can("matter.open", matter.place_path)
 
 
-def _may_deliver_matter_commitment(viewer: Viewer, row: Matter) -> bool:
+def _may_deliver_matter_commitment(viewer: Viewer, matter: Matter) -> bool:
     """Return whether the viewer may answer for a matter or belongs to a unit with an open commitment on it."""
-    return _may_answer_matter(viewer, row) or bool(viewer.groups and list_viewer_commitments(viewer, row).exists())
+    return _may_answer_matter(viewer, matter) or bool(
+        viewer.groups and list_viewer_commitments(viewer, matter).exists()
+    )
 
 
-def _may_answer_handover(viewer: Viewer, row: Matter) -> bool:
+def _may_answer_handover(viewer: Viewer, matter: Matter) -> bool:
     """Return whether the viewer belongs to, or may act for, the unit to which a matter is being handed."""
-    return row.handover != "" and (row.handover in viewer.groups or viewer.can("matter.open", row.place_path))
+    return matter.handover != "" and (matter.handover in viewer.groups or viewer.can("matter.open", matter.place_path))
 
 
-def _may_reply_on_matter(viewer: Viewer, row: Matter) -> bool:
+def _may_reply_on_matter(viewer: Viewer, matter: Matter) -> bool:
     """Return whether the viewer may answer for a matter or is in a unit that committed or answered earlier."""
-    if _may_answer_matter(viewer, row) or not viewer.groups:
-        return _may_answer_matter(viewer, row)
-    answered = row.rounds.filter(unit__uuid__in=viewer.groups, answered_at__isnull=False)
-    return row.commitments.filter(owner__uuid__in=viewer.groups).exists() or answered.exists()
+    if _may_answer_matter(viewer, matter) or not viewer.groups:
+        return _may_answer_matter(viewer, matter)
+    answered = matter.rounds.filter(unit__uuid__in=viewer.groups, answered_at__isnull=False)
+    return matter.commitments.filter(owner__uuid__in=viewer.groups).exists() or answered.exists()
 
 
-def _may_finish_matter(viewer: Viewer, row: Matter) -> bool:
+def _may_finish_matter(viewer: Viewer, matter: Matter) -> bool:
     """Return whether the viewer owes work on a matter, or did it before and nobody else is asked since it reopened."""
-    if _may_deliver_matter_commitment(viewer, row):
+    if _may_deliver_matter_commitment(viewer, matter):
         return True
     # Also once it is done, so that a second press of the button is answered kindly.
-    return row.round > 1 and row.phase in {Phase.OPEN, Phase.DONE} and _may_reply_on_matter(viewer, row)
+    return matter.round > 1 and matter.phase in {Phase.OPEN, Phase.DONE} and _may_reply_on_matter(viewer, matter)
 
 
-def _may_work_on_matter(viewer: Viewer, row: Matter) -> bool:
+def _may_work_on_matter(viewer: Viewer, matter: Matter) -> bool:
     """Return whether the viewer is local staff or in an involved unit, and so may open a matter's working page."""
     return (
-        viewer.can("voice.read", row.place_path)
-        or _may_answer_handover(viewer, row)
-        or _may_reply_on_matter(viewer, row)
-        or bool(viewer.groups and row.assistance.filter(unit__uuid__in=viewer.groups).exists())
+        viewer.can("voice.read", matter.place_path)
+        or _may_answer_handover(viewer, matter)
+        or _may_reply_on_matter(viewer, matter)
+        or bool(viewer.groups and matter.assistance.filter(unit__uuid__in=viewer.groups).exists())
     )
 
 
@@ -137,8 +142,8 @@ class MatterPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Matter) -> bool:
         """Let everybody read a matter; only those involved may answer, deliver, take over, reply or work on it."""
-        way = _MATTER_PERMISSIONS.get(verb)
-        return verb == "read" or (way(viewer, row) if way else viewer.can(verb, row.place_path))
+        rule = _MATTER_PERMISSIONS.get(verb)
+        return verb == "read" or (rule(viewer, row) if rule else viewer.can(verb, row.place_path))
 
 
 def register_policies() -> None:

@@ -26,6 +26,7 @@ def _find_open_cases(people: Sequence[Person], viewer: Viewer) -> Iterator[OpenC
     waiting = voices.filter(state=Voice.State.WAITING).order_by("pk")
     for person, number in waiting.values_list("speaker", "thread__number"):
         yield OpenCase(person, _("待受理诉求"), number, reverse("voice:voice_desk", args=[number]))
+
     links = VoiceLink.objects.filter(voice__in=voices.filter(state=Voice.State.LINKED), undone_at=None)
     links = links.exclude(matter__phase__in=[Phase.CLOSED, Phase.MERGED]).order_by("matter")
     for person, title, number in dict.fromkeys(

@@ -27,10 +27,10 @@ def _list_voices_ended_before(now: datetime, days: int) -> QuerySet[Voice]:
     cutoff = compute_retention_cutoff(now, days)
     links = VoiceLink.objects.filter(voice=OuterRef("pk"), undone_at=None)
     open_or_young = links.filter(~Q(matter__phase__in=[Phase.CLOSED, Phase.MERGED]) | Q(matter__closed_at__gte=cutoff))
-    alone = Q(state__in=_ENDED, thread__changed_at__lt=cutoff)
-    together = Q(state=Voice.State.LINKED, thread__changed_at__lt=cutoff) & ~Exists(open_or_young)
-    rows = Voice.objects.filter(alone | together, words__shredded_at=None)
-    return rows.select_related("thread", "words", "speaker").order_by("pk")
+    ended_alone = Q(state__in=_ENDED, thread__changed_at__lt=cutoff)
+    ended_with_matter = Q(state=Voice.State.LINKED, thread__changed_at__lt=cutoff) & ~Exists(open_or_young)
+    voices = Voice.objects.filter(ended_alone | ended_with_matter, words__shredded_at=None)
+    return voices.select_related("thread", "words", "speaker").order_by("pk")
 
 
 def _list_expired_voices(now: datetime, days: int) -> QuerySet[Voice]:
@@ -44,33 +44,33 @@ def _list_expired_voices(now: datetime, days: int) -> QuerySet[Voice]:
     )
 
 
-def _erase_voices(rows: Sequence[Voice], now: datetime) -> int:
-    for row in rows:
-        erase_voice(row, by=SYSTEM, now=now)
-    return len(rows)
+def _erase_voices(voices: Sequence[Voice], now: datetime) -> int:
+    for voice in voices:
+        erase_voice(voice, by=SYSTEM, now=now)
+    return len(voices)
 
 
 def _list_expired_withdrawn_voice_files(now: datetime, days: int) -> QuerySet[Attachment]:
     """Return the files of voices withdrawn more than `days` ago under whose number no matter was opened."""
     opened = Matter.objects.filter(thread=OuterRef("thread"))
-    rows = Attachment.objects.filter(
+    files = Attachment.objects.filter(
         ~Exists(opened),
         thread__voice__state=Voice.State.WITHDRAWN,
         thread__changed_at__lt=compute_retention_cutoff(now, days),
     )
-    return rows.select_related("thread").order_by("pk")
+    return files.select_related("thread").order_by("pk")
 
 
 def _list_expired_mistaken_voices(now: datetime, days: int) -> QuerySet[Voice]:
     """Return the voices that were voided as mistakes more than `days` ago."""
-    rows = Voice.objects.filter(state=Voice.State.MISTAKE, thread__changed_at__lt=compute_retention_cutoff(now, days))
-    return rows.filter(words__shredded_at=None).select_related("thread", "words", "speaker").order_by("pk")
+    voices = Voice.objects.filter(state=Voice.State.MISTAKE, thread__changed_at__lt=compute_retention_cutoff(now, days))
+    return voices.filter(words__shredded_at=None).select_related("thread", "words", "speaker").order_by("pk")
 
 
-def _delete_attachments(rows: Sequence[Attachment], now: datetime) -> int:
-    for row in rows:
-        attachments.delete_attachment(row, by=SYSTEM, now=now)
-    return len(rows)
+def _delete_attachments(files: Sequence[Attachment], now: datetime) -> int:
+    for attachment in files:
+        attachments.delete_attachment(attachment, by=SYSTEM, now=now)
+    return len(files)
 
 
 def _list_expired_wechat_messages(now: datetime, days: int) -> QuerySet[WeChatMessage]:

@@ -43,18 +43,20 @@ def list_viewer_community_search_tags(viewer: Viewer, verb: str) -> list[str]:
 
 
 def _iter_voice_search_texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
-    rows = Voice.objects.exclude(state=Voice.State.MISTAKE).order_by("pk")
-    added = Correction.objects.exclude(words__text="").order_by("pk")
+    voices = Voice.objects.exclude(state=Voice.State.MISTAKE).order_by("pk")
+    supplements = Correction.objects.exclude(words__text="").order_by("pk")
     if keys is not None:
-        rows = rows.filter(pk__in=keys)
-        added = added.filter(voice__in=keys)
-    later: dict[int, list[str]] = {}
-    for voice, text in added.values_list("voice_id", "words__text"):
-        later.setdefault(voice, []).append(text)
-    shown = rows.values_list("pk", "words__text", "where", "place_path")
-    for pk, text, where, path in shown.iterator(chunk_size=2000):
-        if whole := join_search_text(text, where, *later.get(pk, ())):
-            yield SearchText(pk, whole, build_community_search_tags(path))
+        voices = voices.filter(pk__in=keys)
+        supplements = supplements.filter(voice__in=keys)
+
+    supplements_by_voice: dict[int, list[str]] = {}
+    for voice_id, text in supplements.values_list("voice_id", "words__text"):
+        supplements_by_voice.setdefault(voice_id, []).append(text)
+
+    rows = voices.values_list("pk", "words__text", "where", "place_path")
+    for pk, text, where, path in rows.iterator(chunk_size=2000):
+        if search_text := join_search_text(text, where, *supplements_by_voice.get(pk, ())):
+            yield SearchText(pk, search_text, build_community_search_tags(path))
 
 
 def build_matter_search_text(matter: Matter) -> SearchText:
@@ -67,21 +69,21 @@ def build_matter_search_text(matter: Matter) -> SearchText:
 
 
 def _iter_matter_search_texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
-    rows = Matter.objects.order_by("pk").only("title", "description", "where", "place_path")
-    rows = rows if keys is None else rows.filter(pk__in=keys)
-    yield from map(build_matter_search_text, rows.iterator(chunk_size=2000))
+    matters = Matter.objects.order_by("pk").only("title", "description", "where", "place_path")
+    matters = matters if keys is None else matters.filter(pk__in=keys)
+    yield from map(build_matter_search_text, matters.iterator(chunk_size=2000))
 
 
-def _on_text_shredded(row: Sealed) -> None:
+def _on_text_shredded(sealed: Sealed) -> None:
     """Reindex the voices of a shredded text, so that search no longer finds it."""
-    voices = Voice.objects.filter(Q(words=row) | Q(corrections__words=row))
+    voices = Voice.objects.filter(Q(words=sealed) | Q(corrections__words=sealed))
     search.refresh_search_index(VOICE, list(voices.values_list("pk", flat=True).distinct()))
 
 
 def register_search() -> None:
     """Register voices and matters with the search index, and reindex them when text is shredded."""
-    spoken = ("words__text", "where", "corrections__words__text")
-    search.register(SearchKind(VOICE, _("诉求"), Voice.objects.count, _iter_voice_search_texts, spoken))
+    voice_fields = ("words__text", "where", "corrections__words__text")
+    search.register(SearchKind(VOICE, _("诉求"), Voice.objects.count, _iter_voice_search_texts, voice_fields))
     search.register(
         SearchKind(
             MATTER, _("事项"), Matter.objects.count, _iter_matter_search_texts, ("title", "description", "where")

@@ -26,7 +26,7 @@ def _list_reports(scope: SummaryScope) -> QuerySet[Voice]:
 
 
 def _list_matters_of_reports(reports: QuerySet[Voice]) -> list[Matter]:
-    """Return each linked report's case, so that a case stands here once for each of its reports."""
+    """Return each linked report's matter, so that a matter appears once for each of its reports."""
     links = VoiceLink.objects.filter(voice__in=reports.filter(state=Voice.State.LINKED), undone_at=None)
     links = links.exclude(matter__phase=Phase.MERGED).select_related("matter")
     return list({link.voice_id: link.matter for link in links}.values())

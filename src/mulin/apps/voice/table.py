@@ -30,13 +30,28 @@ def iter_matter_export_rows(rows: QuerySet[Matter]) -> Iterator[tuple[object, ..
         "哪天立的",
         "几位反映人",
     )
-    for row in rows.select_related("thread", "holder").iterator(chunk_size=500):
-        home = get_community_title(row.place_path)
-        far = get_staff_status(row.phase, row.outcome).label
-        due = to_last_second(row.due_at)
-        opened = to_local_date(row.opened_at)
-        what = row.thread.number, row.title, row.description, categories.get_category_name(row.category)
-        yield *what, home, far, due, row.holder.name, row.round, row.voice_count, opened, row.speaker_count
+    for matter in rows.select_related("thread", "holder").iterator(chunk_size=500):
+        community = get_community_title(matter.place_path)
+        status = get_staff_status(matter.phase, matter.outcome).label
+        due = to_last_second(matter.due_at)
+        opened = to_local_date(matter.opened_at)
+        description_cells = (
+            matter.thread.number,
+            matter.title,
+            matter.description,
+            categories.get_category_name(matter.category),
+        )
+        yield (
+            *description_cells,
+            community,
+            status,
+            due,
+            matter.holder.name,
+            matter.round,
+            matter.voice_count,
+            opened,
+            matter.speaker_count,
+        )
 
 
 COMMITMENT_HEADINGS = ("谁答应的", "答应了什么", "哪天答应的", "哪天前办好", "到哪一步", "哪天办好的")
@@ -47,33 +62,48 @@ def iter_commitment_export_rows(rows: QuerySet[Matter]) -> Iterator[tuple[object
     """Yield a header and one row per commitment of these matters, earliest due first."""
     yield "台账号", "事项", "在哪个社区", *COMMITMENT_HEADINGS, *DATE_CHANGE_HEADINGS
     promised = Commitment.objects.filter(matter__in=rows.order_by().values("pk"))
-    for row in promised.select_related("matter__thread", "owner").order_by("due_on", "pk").iterator(chunk_size=500):
-        far = "已办结" if row.delivered_at else "已终止" if row.dropped_at else "办理中"
-        done = to_local_date(row.delivered_at) if row.delivered_at else ""
-        what = row.matter.thread.number, row.matter.title, get_community_title(row.matter.place_path)
-        promised_on = to_local_date(row.promised_at) if row.promised_at else ""
-        days = promised_on, row.due_on
-        yield *what, row.owner.name, row.what, *days, far, done, row.first_on or "", row.wanted_on or ""
+    for commitment in (
+        promised.select_related("matter__thread", "owner").order_by("due_on", "pk").iterator(chunk_size=500)
+    ):
+        status = "已办结" if commitment.delivered_at else "已终止" if commitment.dropped_at else "办理中"
+        delivered_on = to_local_date(commitment.delivered_at) if commitment.delivered_at else ""
+        matter_cells = (
+            commitment.matter.thread.number,
+            commitment.matter.title,
+            get_community_title(commitment.matter.place_path),
+        )
+        promised_on = to_local_date(commitment.promised_at) if commitment.promised_at else ""
+        days = promised_on, commitment.due_on
+        yield (
+            *matter_cells,
+            commitment.owner.name,
+            commitment.what,
+            *days,
+            status,
+            delivered_on,
+            commitment.first_on or "",
+            commitment.wanted_on or "",
+        )
 
 
 def iter_waiting_voice_rows(rows: QuerySet[Voice]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per waiting voice; its number identifies it if the file is imported again."""
     yield "台账号", "时限", "什么时候说的", "社区", "在哪里", "说了什么", "来路"
-    for row in rows.defer(None).iterator(chunk_size=500):
-        where = get_community_title(row.place_path), ("" if row.confidential else row.where) or row.place.title
+    for voice in rows.defer(None).iterator(chunk_size=500):
+        where = get_community_title(voice.place_path), ("" if voice.confidential else voice.where) or voice.place.title
         yield (
-            row.thread.number,
-            row.due_at,
-            row.heard_at,
+            voice.thread.number,
+            voice.due_at,
+            voice.heard_at,
             *where,
-            row.mask_confidential_caller(row.words.text),
-            row.get_channel_display(),
+            voice.mask_confidential_caller(voice.words.text),
+            voice.get_channel_display(),
         )
 
 
 def iter_call_list_rows(rows: QuerySet[Voice]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per speaker to call, without phone numbers, which the page shows one at a time."""
     yield "台账号", "谁说的", "社区", "哪里", "什么事"
-    for row in rows.iterator(chunk_size=500):
-        who = row.listed_name
-        yield row.thread.number, who, get_community_title(row.place_path), row.place.title, row.about  # type: ignore[attr-defined]
+    for voice in rows.iterator(chunk_size=500):
+        name = voice.listed_name
+        yield voice.thread.number, name, get_community_title(voice.place_path), voice.place.title, voice.about  # type: ignore[attr-defined]

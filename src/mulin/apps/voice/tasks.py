@@ -27,8 +27,8 @@ RUNNING = Q(thread__matter__phase__in=[*LIVE])
 
 
 def _list_open_commitments(viewer: Viewer) -> QuerySet[Commitment]:
-    here = viewer.build_scope_filter("matter.open", MATTER_PLACE_LOOKUP)
-    return Commitment.objects.filter(here, matter__phase__in=[*LIVE], delivered_at=None, dropped_at=None)
+    in_scope = viewer.build_scope_filter("matter.open", MATTER_PLACE_LOOKUP)
+    return Commitment.objects.filter(in_scope, matter__phase__in=[*LIVE], delivered_at=None, dropped_at=None)
 
 
 def _list_due_commitments(viewer: Viewer, now: datetime) -> QuerySet[Commitment]:
@@ -59,23 +59,27 @@ def _list_reminders_to_unit(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
     """Return unanswered reminders to the viewer's units, except those already among the viewer's place tasks."""
     if not viewer.groups:
         return Entry.objects.none()
-    rows = reminders.list_unanswered_reminders().filter(RUNNING, thread__matter__holder__uuid__in=viewer.groups)
-    return rows.exclude(viewer.build_scope_filter("matter.open", ENTRY_PLACE_LOOKUP))
+    unanswered = reminders.list_unanswered_reminders().filter(RUNNING, thread__matter__holder__uuid__in=viewer.groups)
+    return unanswered.exclude(viewer.build_scope_filter("matter.open", ENTRY_PLACE_LOOKUP))
 
 
 def _list_reminders_at_viewer_places(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
     """Return unanswered reminders at the viewer's places; for the office, only on matters that it holds."""
-    hers = ~viewer.build_scope_filter(STEER, ENTRY_PLACE_LOOKUP) | Q(thread__matter__holder__kind=GroupKind.OFFICE)
+    is_addressed_to_viewer = ~viewer.build_scope_filter(STEER, ENTRY_PLACE_LOOKUP) | Q(
+        thread__matter__holder__kind=GroupKind.OFFICE
+    )
     return (
         reminders.list_unanswered_reminders()
-        .filter(RUNNING, viewer.build_scope_filter("matter.open", ENTRY_PLACE_LOOKUP), hers)
+        .filter(RUNNING, viewer.build_scope_filter("matter.open", ENTRY_PLACE_LOOKUP), is_addressed_to_viewer)
         .exclude(actor=viewer.ref)
     )
 
 
 def _list_overdue_reminders(viewer: Viewer, now: datetime) -> QuerySet[Entry]:
-    rows = reminders.list_unanswered_reminders().filter(RUNNING, viewer.build_scope_filter(STEER, ENTRY_PLACE_LOOKUP))
-    return rows.alias(day=Cast(reminders.select_payload_value("due"), TextField())).filter(
+    unanswered = reminders.list_unanswered_reminders().filter(
+        RUNNING, viewer.build_scope_filter(STEER, ENTRY_PLACE_LOOKUP)
+    )
+    return unanswered.alias(day=Cast(reminders.select_payload_value("due"), TextField())).filter(
         day__lt=to_local_date(now).isoformat()
     )
 

@@ -80,22 +80,25 @@ def _build_ticket_row(reply: HotlineReply) -> SourceRow:
         "solved": reply.solved,
         "satisfaction": reply.satisfaction,
     }
+
     url = reverse("voice:voice_desk", args=[voice.thread.number])
-    people = (voice.speaker or voice).uuid
-    return SourceRow(voice.ticket, url, {key: None if one == "" else one for key, one in values.items()}, (people,))
+    person_uuid = (voice.speaker or voice).uuid
+    return SourceRow(
+        voice.ticket, url, {key: None if value == "" else value for key, value in values.items()}, (person_uuid,)
+    )
 
 
 def list_ticket_rows(query: RowQuery) -> list[SourceRow]:
     """Return the tickets with these numbers, the latest of each; without numbers, those handed over in the period."""
-    rows = list_tickets(query.viewer).filter(place_path__startswith=query.path)
-    rows = rows.alias(came=Coalesce("handed_at", "heard_at")).order_by("came", "pk")
+    tickets = list_tickets(query.viewer).filter(place_path__startswith=query.path)
+    tickets = tickets.alias(came=Coalesce("handed_at", "heard_at")).order_by("came", "pk")
     if query.keys is None:
-        voices = list(rows.filter(came__gte=start_of_day(query.first_day), came__lt=end_of_day(query.last_day)))
+        voices = list(tickets.filter(came__gte=start_of_day(query.first_day), came__lt=end_of_day(query.last_day)))
     else:
-        wanted = rows.alias(upper=Upper("ticket")).filter(
+        matching = tickets.alias(upper=Upper("ticket")).filter(
             upper__in={normalise_ticket_number(key).upper() for key in query.keys}
         )
-        voices = list({voice.ticket.upper(): voice for voice in wanted}.values())
+        voices = list({voice.ticket.upper(): voice for voice in matching}.values())
     with translation.override("zh-hans"):
         return [_build_ticket_row(reply) for reply in build_ticket_replies(voices)]
 

@@ -30,30 +30,34 @@ HEARD: dict[str, tuple[str, Text]] = {"heard": ("heard_at", _("反映日期"))}
 
 def _list_correctable_received_date(voice: Voice) -> list[CorrectableDate]:
     """Return the day a report was received as a correctable date, unless the resident submitted it directly."""
-    typed = voice.by_another_hand and voice.state not in Voice.GONE
-    return list(list_entry_dates(load_thread_entries(voice.thread), HEARD)) if typed else []
+    is_typed_by_staff = voice.by_another_hand and voice.state not in Voice.GONE
+    return list(list_entry_dates(load_thread_entries(voice.thread), HEARD)) if is_typed_by_staff else []
 
 
 def _sync_voice_received_date(voice: Voice, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    heard = next(line for line in writer.list_thread_entries(voice.thread) if line.verb == "heard")
-    voice.heard_at = clean_voice_received_time(datetime.fromisoformat(heard.payload["heard_at"]), writer.now)
+    heard_entry = next(line for line in writer.list_thread_entries(voice.thread) if line.verb == "heard")
+    voice.heard_at = clean_voice_received_time(datetime.fromisoformat(heard_entry.payload["heard_at"]), writer.now)
     voice.save(update_fields=["heard_at"])
 
 
-def _list_correctable_petition_dates(row: Petition) -> list[CorrectableDate]:
-    served = list_entry_dates(load_thread_entries(row.voice.thread), {petition.SERVED: ("on", _("送达日期"))})
-    return [*_list_correctable_received_date(row.voice), *served]
+def _list_correctable_petition_dates(petition_record: Petition) -> list[CorrectableDate]:
+    served = list_entry_dates(
+        load_thread_entries(petition_record.voice.thread), {petition.SERVED: ("on", _("送达日期"))}
+    )
+    return [*_list_correctable_received_date(petition_record.voice), *served]
 
 
-def _sync_petition_dates(row: Petition, was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _sync_petition_dates(petition_record: Petition, was: Mapping[str, Any], writer: RegisterWriter) -> None:
     """Recompute a petition's dates after a correction; its deadlines count from the day it was received."""
-    voice = row.voice
+    voice = petition_record.voice
     _sync_voice_received_date(voice, was, writer)
     for day in list_entry_dates(load_thread_entries(voice.thread), {petition.RECEIVED: ("on", _("收到日期"))}):
         if day.value != to_local_date(voice.heard_at):
             write_date_correction_entry(writer, voice.thread, day, to_local_date(voice.heard_at))
-    row.due_on = petition.compute_petition_state_from_entries(writer.list_thread_entries(voice.thread)).due_on
-    row.save(update_fields=["due_on"])
+    petition_record.due_on = petition.compute_petition_state_from_entries(
+        writer.list_thread_entries(voice.thread)
+    ).due_on
+    petition_record.save(update_fields=["due_on"])
 
 
 register(

@@ -30,16 +30,21 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
     arguments: dict[str, Any] = {"number": matter.thread.number, "by": viewer, "now": now}
     is_worker = viewer.can("matter.open", matter.place_path)
     is_running = matter.phase in LIVE | JUDGING
-    rows = [row for row in list_matter_assistance(matter) if is_worker or str(row.unit.uuid) in viewer.groups]
-    units = [row.unit for row in rows]
 
-    def build_adding_form(*sent: Any) -> AssistingUnitForm:
-        busy = {matter.holder, *(row.unit for row in rows if not row.done)}
-        free = [unit for unit in list_units_for_place(matter.place_path) if unit not in busy]
-        return AssistingUnitForm(*sent, units=free, label=_("协办内容（公开）"))
+    assignments = [
+        assignment
+        for assignment in list_matter_assistance(matter)
+        if is_worker or str(assignment.unit.uuid) in viewer.groups
+    ]
+    units = [assignment.unit for assignment in assignments]
 
-    def build_report_form(*sent: Any) -> AssistanceReportForm:
-        form = AssistanceReportForm(*sent, units=units, label=_("协办情况（公开）"))
+    def build_adding_form(*form_args: Any) -> AssistingUnitForm:
+        busy_units = {matter.holder, *(assignment.unit for assignment in assignments if not assignment.done)}
+        free_units = [unit for unit in list_units_for_place(matter.place_path) if unit not in busy_units]
+        return AssistingUnitForm(*form_args, units=free_units, label=_("协办内容（公开）"))
+
+    def build_report_form(*form_args: Any) -> AssistanceReportForm:
+        form = AssistanceReportForm(*form_args, units=units, label=_("协办情况（公开）"))
         if len(units) == 1 and not is_worker:
             form.fields["unit"].widget = forms.HiddenInput()
         return form
@@ -50,12 +55,12 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
         )
 
     actions = {}
-    if rows or is_worker:
+    if assignments or is_worker:
         actions[REPORT] = Action(
             _("反馈协办情况"),
             save_report,
             build_report_form,
-            offered=is_running and bool(rows),
+            offered=is_running and bool(assignments),
             note=_("文字和照片将公开。事项仍由主办单位办结。"),
             icon="pencil-line",
             group=_("代单位录入") if is_worker else _("办理"),
@@ -74,7 +79,7 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
             _("取消协办"),
             lambda form: assistance.remove_assisting_unit(**arguments, **form.cleaned_data),
             partial(AssistingUnitForm, units=units, label=_("原因（公开）")),
-            offered=is_running and bool(rows),
+            offered=is_running and bool(assignments),
             note=_("已收到协办通知的单位将收到取消通知。"),
             icon="minus",
             group=_("跟进"),
@@ -88,5 +93,6 @@ def find_assisting_unit_next_step(matter: Matter, viewer: Viewer, actions: Mappi
         return None
     if not list_open_assistance().filter(matter=matter, unit__uuid__in=viewer.groups).exists():
         return None
+
     text = _("该事项由%(unit)s主办，本单位协办。完成后请反馈协办情况。") % {"unit": matter.holder.title}
     return NextStep(text, REPORT, mine=True)

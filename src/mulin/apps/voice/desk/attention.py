@@ -1,4 +1,4 @@
-"""A worker's single presses on a report's urgency, recordings and later words, and the warning after typing one in."""
+"""A worker's one-button actions on a request's urgency, recordings and later additions, and the danger warning."""
 
 from __future__ import annotations
 
@@ -41,8 +41,8 @@ def read_seen_additions(request: HttpRequest) -> int | None:
 
 def warn_of_new_danger(request: HttpRequest, *numbers: str) -> None:
     """Tell whoever has just typed words of danger for a report what to say to its speaker, and whom to ring."""
-    urgent = Voice.objects.filter(thread__number__in=numbers, danger_since__isnull=False).exclude(danger="")
-    for voice in urgent.select_related("thread").order_by("pk"):
+    urgent_voices = Voice.objects.filter(thread__number__in=numbers, danger_since__isnull=False).exclude(danger="")
+    for voice in urgent_voices.select_related("thread").order_by("pk"):
         advice = build_danger_advice(voice.danger, voice.place_path)
         warning = _("%(number)s 已列为紧急。本系统不能代替报警，请立即告知：%(advice)s")
         messages.warning(request, warning % {"number": voice.thread.number, "advice": advice.sentence})

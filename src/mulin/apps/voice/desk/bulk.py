@@ -25,8 +25,8 @@ from mulin.engines import typeset
 
 def read_selected_reference_numbers(request: Request, name: str = "n") -> list[str]:
     """Return the reference numbers submitted under a parameter name, skipping non-ASCII or unprintable values."""
-    sent = request.POST.getlist(name) or request.GET.getlist(name)
-    return [number for number in sent[:MAX_BATCH_SIZE] if number.isascii() and number.isprintable()]
+    numbers = request.POST.getlist(name) or request.GET.getlist(name)
+    return [number for number in numbers[:MAX_BATCH_SIZE] if number.isascii() and number.isprintable()]
 
 
 def build_bulk_action(
@@ -45,7 +45,7 @@ def build_bulk_action(
         now = timezone.now()
         numbers = [row.thread.number for row in rows]
         run_bulk_action(
-            numbers=numbers, step=lambda one: step(one, data, now), by=request.viewer, now=now, key=data["key"]
+            numbers=numbers, step=lambda number: step(number, data, now), by=request.viewer, now=now, key=data["key"]
         )
 
     success = _("%(what)s：已处理 %(n)s 项。") % {"what": label, "n": len(rows)}
@@ -57,16 +57,16 @@ def render_ticked_rows_pdf(
     title: str, columns: dict[str, int], rows: Sequence[Any], lines: list[list[str]], discloses: Disclosure
 ) -> HttpResponse:
     """Return the ticked rows as a PDF; `columns` maps each heading to its share of the width."""
-    whole = find_subdistrict()
-    homes = {get_community_title(row.place_path) for row in rows}
-    piece = typeset.ListSheet(
+    subdistrict = find_subdistrict()
+    community_titles = {get_community_title(row.place_path) for row in rows}
+    sheet = typeset.ListSheet(
         title=title,
-        community=homes.pop() if len(homes) == 1 else whole.title if whole else "",
-        phone=choose_duty_phone(whole),
+        community=community_titles.pop() if len(community_titles) == 1 else subdistrict.title if subdistrict else "",
+        phone=choose_duty_phone(subdistrict),
         day=to_local_date(timezone.now()),
         columns=[typeset.Column(name, share) for name, share in columns.items()],
         rows=lines,
         lying=True,
         english=is_english_active(),
     )
-    return render_pdf_response("list", piece, file="ticked", discloses=discloses)
+    return render_pdf_response("list", sheet, file="ticked", discloses=discloses)

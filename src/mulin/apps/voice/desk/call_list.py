@@ -84,35 +84,40 @@ def list_follow_up_calls(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     is_barred = Case(When(match_voices_barred_to_caller(viewer), then=True), default=False)
-    rows = list_speakers_to_call(viewer, now=now).annotate(is_barred=is_barred)
-    tries = {
+    speakers = list_speakers_to_call(viewer, now=now).annotate(is_barred=is_barred)
+    attempt_filters = {
         "none": (_("未拨打"), Q(tries=None)),
         "missed": (_("未接通"), Q(tries__gt=0, ring_at=None, declined_at=None)),
         "later": (_("已约回电"), Q(ring_at__isnull=False, declined_at=None)),
         "declined": (_("本人不愿评价"), Q(declined_at__isnull=False)),
     }
+
     listing = Listing(
         title=pgettext("menu", "回访"),
         subtitle=_("单位办结后，向反映人确认是否解决"),
-        rows=rows.select_related("speaker_group", "spoken_by"),
+        rows=speakers.select_related("speaker_group", "spoken_by"),
         columns=_build_call_list_columns(now, communities=list_permitted_places(viewer, "voice.judge").count() > 1),
-        views=[ListTab(_("待回访")), *(ListTab(tries[name][0], f"?tried={name}") for name in ("none", "later"))],
+        views=[
+            ListTab(_("待回访")),
+            *(ListTab(attempt_filters[name][0], f"?tried={name}") for name in ("none", "later")),
+        ],
         filters=[
             SearchFilter(_("姓名、事项或编号"), ["speaker__name", "open_name", "about", "thread__number"]),
             ChoiceFilter(
                 "tried",
                 _("拨打情况"),
-                [(name, label) for name, (label, _condition) in tries.items()],
-                apply=build_any_choice_filter(lambda name: tries[name][1]),
+                [(name, label) for name, (label, _condition) in attempt_filters.items()],
+                apply=build_any_choice_filter(lambda name: attempt_filters[name][1]),
             ),
             build_place_filter(request, "voice.judge"),
         ],
         export=Export(
-            lambda found: build_speaker_disclosure(found, gettext_noop("导出回访名单"), field="address"),
+            lambda exported: build_speaker_disclosure(exported, gettext_noop("导出回访名单"), field="address"),
             iter_call_list_rows,
         ),
         empty=_("暂无待回访的反映人"),
     )
+
     context = {
         "calls": voices.list_open_call_requests(viewer)[:MAX_SIDE_ROWS],
         "first": list_speakers_callable_now(viewer, now=now).first(),

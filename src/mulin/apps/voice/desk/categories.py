@@ -52,24 +52,27 @@ class CategoryAccuracyRow:
 
 
 def _build_classifier_accuracy_rows(
-    rows: list[Category], table: dict[tuple[str, str], int]
+    current_categories: list[Category], confusion: dict[tuple[str, str], int]
 ) -> list[CategoryAccuracyRow]:
     return [
         CategoryAccuracyRow(
-            row,
-            categories.get_category_name(row.code),
-            table.get((row.code, row.code), 0),
-            sum(n for (truth, _said), n in table.items() if truth == row.code),
+            category,
+            categories.get_category_name(category.code),
+            confusion.get((category.code, category.code), 0),
+            sum(count for (actual, _predicted), count in confusion.items() if actual == category.code),
         )
-        for row in rows
+        for category in current_categories
     ]
 
 
-def _list_categories_classifier_confuses(table: dict[tuple[str, str], int]) -> list[tuple[str, str, int]]:
-    wrong = sorted(((n, pair) for pair, n in table.items() if pair[0] != pair[1]), key=lambda one: (-one[0], one[1]))
+def _list_categories_classifier_confuses(confusion: dict[tuple[str, str], int]) -> list[tuple[str, str, int]]:
+    mistakes = sorted(
+        ((count, pair) for pair, count in confusion.items() if pair[0] != pair[1]),
+        key=lambda mistake: (-mistake[0], mistake[1]),
+    )
     return [
-        (categories.get_category_name(truth), categories.get_category_name(said), n)
-        for n, (truth, said) in wrong[:PAIRS]
+        (categories.get_category_name(actual), categories.get_category_name(predicted), count)
+        for count, (actual, predicted) in mistakes[:PAIRS]
     ]
 
 
@@ -79,43 +82,53 @@ def list_matter_categories(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     versions = list(Learnt.objects.defer("data").order_by("-version")[:VERSIONS])
-    current = next((row for row in versions if row.in_use), None) or Learnt.objects.filter(in_use=True).first()
-    table = parse_confusion_matrix(current) if current else {}
+    current = (
+        next((version for version in versions if version.in_use), None) or Learnt.objects.filter(in_use=True).first()
+    )
+    confusion = parse_confusion_matrix(current) if current else {}
+
     corrected = Decision.objects.filter(kind=Decision.Kind.CORRECTED).select_related("matter__thread")
-    made = {kind: Decision.objects.filter(kind=kind).count() for kind in (Decision.Kind.ACCEPTED, Decision.Kind.CHOSEN)}
-    edits = viewer.can_somewhere(EDIT)
+    decision_counts = {
+        kind: Decision.objects.filter(kind=kind).count() for kind in (Decision.Kind.ACCEPTED, Decision.Kind.CHOSEN)
+    }
+
+    may_edit = viewer.can_somewhere(EDIT)
     listing = Listing(
         title=_("事项类别"),
         subtitle=_("受理时根据原话推荐三个类别，由社工选定"),
-        rows=_build_classifier_accuracy_rows(categories.list_categories_on_date(to_local_date(now)), table),
+        rows=_build_classifier_accuracy_rows(categories.list_categories_on_date(to_local_date(now)), confusion),
         columns=[
             Column(
                 gettext_lazy("类别"),
-                lambda line: Cell(line.name, href=reverse("voice:category", args=[line.row.code]) if edits else ""),
+                lambda accuracy: Cell(
+                    accuracy.name, href=reverse("voice:category", args=[accuracy.row.code]) if may_edit else ""
+                ),
                 sort="name",
             ),
             Column(
                 gettext_lazy("认对的"),
-                lambda line: f"{line.right} / {line.of}" if line.of else _("未测试"),
+                lambda accuracy: f"{accuracy.right} / {accuracy.of}" if accuracy.of else _("未测试"),
                 numeric=True,
             ),
             Column(
-                gettext_lazy("常用的词"), lambda line: Cell(Truncator(line.row.words).chars(60), value=line.row.words)
+                gettext_lazy("常用的词"),
+                lambda accuracy: Cell(Truncator(accuracy.row.words).chars(60), value=accuracy.row.words),
             ),
         ],
         filters=[SearchFilter(_("类别或关键词"), ["name", "row__words"], storable=True)],
-        primary=Link(_("新增类别"), reverse("voice:new_category"), "plus") if edits else "",
+        primary=Link(_("新增类别"), reverse("voice:new_category"), "plus") if may_edit else "",
         export=Export(NOBODY),
     )
+
     context = {
         "versions": versions,
         "current": current,
-        "pairs": _list_categories_classifier_confuses(table),
+        "pairs": _list_categories_classifier_confuses(confusion),
         "corrections": [
-            (row, categories.get_category_name(row.was), categories.get_category_name(row.category))
-            for row in corrected.order_by("-at", "-pk")[:CORRECTIONS]
+            (decision, categories.get_category_name(decision.was), categories.get_category_name(decision.category))
+            for decision in corrected.order_by("-at", "-pk")[:CORRECTIONS]
         ],
-        "made": made,
+        "made": decision_counts,
         "may_go_back": viewer.can_somewhere(GO_BACK),
     }
     return serve_list(request, listing, "voice/categories.html", context)
@@ -125,8 +138,8 @@ def list_matter_categories(request: Request) -> HttpResponse:
 def switch_classifier_version(request: Request, version: int) -> HttpResponse:
     """Activate another trained version of the category classifier."""
     with refusal_as_message(request):
-        row = activate_classifier_version(version=version, by=request.viewer, now=timezone.now())
-        messages.success(request, _("已启用第 %(version)s 版。") % {"version": row.version})
+        activated = activate_classifier_version(version=version, by=request.viewer, now=timezone.now())
+        messages.success(request, _("已启用第 %(version)s 版。") % {"version": activated.version})
     return redirect("voice:categories")
 
 
@@ -134,21 +147,22 @@ def switch_classifier_version(request: Request, version: int) -> HttpResponse:
 def edit_category(request: Request, code: str = "") -> HttpResponse:
     """Show and save the form that creates a category or rewords one from today on."""
     now = timezone.now()
-    row = Category.objects.filter(code=code).order_by("-starts_on").first() if code else None
-    if code and row is None:
+    category = Category.objects.filter(code=code).order_by("-starts_on").first() if code else None
+    if code and category is None:
         raise Http404
-    kind = CategoryForm if row else NewCategoryForm
+
+    form_class = CategoryForm if category else NewCategoryForm
     fields = ("name", "name_en", "words", "order", "ends_on")
-    initial = {name: getattr(row, name) for name in fields} if row else {"order": 50}
+    initial = {name: getattr(category, name) for name in fields} if category else {"order": 50}
 
     def save_category(form: CategoryForm) -> None:
-        made = create_or_reword_category(**{"code": code, **form.cleaned_data}, by=request.viewer, now=now)
-        messages.success(request, _("已保存：%(name)s。新关键词今晚起生效。") % {"name": made.name})
+        saved = create_or_reword_category(**{"code": code, **form.cleaned_data}, by=request.viewer, now=now)
+        messages.success(request, _("已保存：%(name)s。新关键词今晚起生效。") % {"name": saved.name})
 
     action = Action(
-        _("编辑类别：%(name)s") % {"name": categories.get_category_name(code)} if row else _("新增类别"),
+        _("编辑类别：%(name)s") % {"name": categories.get_category_name(code)} if category else _("新增类别"),
         save_category,
-        partial(kind, initial=initial),
+        partial(form_class, initial=initial),
         note=_("今天起生效，此前受理的事项类别不变。"),
         success="",
         button=_("保存"),

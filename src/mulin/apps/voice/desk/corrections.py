@@ -77,8 +77,8 @@ def _build_correction_action(
     initial = {**part.values, "part": part.name} if part else {}
     initial["based_on"] = queries.compute_correction_version(entries)
 
-    def build_form(*sent: Any) -> forms.CorrectionForm:
-        form = part.form(*sent, initial=initial) if part else forms.CorrectionForm(*sent, asks_reason=False)
+    def build_form(*form_args: Any) -> forms.CorrectionForm:
+        form = part.form(*form_args, initial=initial) if part else forms.CorrectionForm(*form_args, asks_reason=False)
         form.tabs = tabs
         if "text" in initial and form.is_bound and form["based_on"].value() != initial["based_on"]:
             form.fields["text"].help_text = _("当前内容：%(text)s") % {"text": initial["text"]}
@@ -126,7 +126,7 @@ def _build_report_part(step: Step, photos: Mapping[str, Attachment], arguments: 
             **shared,
         )
 
-    facts = step.entry.payload
+    payload = step.entry.payload
     reported_at = to_local_time(step.entry.at)
     kinds = {"delivered": pgettext("history", "办结"), "explained": _("无法办理")}
     kind = kinds.get(step.entry.verb, pgettext("history", "反馈进展"))
@@ -136,14 +136,14 @@ def _build_report_part(step: Step, photos: Mapping[str, Attachment], arguments: 
         partial(
             forms.ReportCorrectionForm,
             is_result=step.entry.verb in rules.RESULT_EVENT_TYPES,
-            photos=[photos[name] for name in facts.get("photos", ()) if name in photos],
+            photos=[photos[name] for name in payload.get("photos", ()) if name in photos],
         ),
         correct_report,
         _(
             "反映人评价前可以更正。原内容不再公开，社区仍可查看；已通知的人将收到更正通知。"
             "已发到群里或已回复热线的，请另行更正。"
         ),
-        {name: facts[name] for name in ("text", "ground") if name in facts},
+        {name: payload[name] for name in ("text", "ground") if name in payload},
         offered=not step.undone,
         edits=True,
     )
@@ -169,7 +169,7 @@ def build_matter_correction_action(request: Request, matter: Matter, now: dateti
     entries = load_thread_entries(matter.thread)
     reports = rules.list_current_reports(entries)
     units = queries.map_reports_to_units(reports)
-    photos = {row.sha256: row for row in matter.thread.attachments.filter(audience=Attachment.PUBLIC)}
+    photos = {photo.sha256: photo for photo in matter.thread.attachments.filter(audience=Attachment.PUBLIC)}
 
     parts = [_build_urgency_part(matter, arguments)] if is_worker else []
     for step in reports:
@@ -217,16 +217,16 @@ def _build_phone_part(voice: Voice, entries: Sequence[EntryData], arguments: dic
     viewer = arguments["by"]
     may_edit_roll = voice.speaker is not None and gate.has_permission(viewer, "people.edit", voice.speaker)
 
-    def build_form(*sent: Any, initial: dict[str, Any]) -> forms.CorrectionForm:
-        form = forms.PhoneCorrectionForm(*sent, may_edit_roll=may_edit_roll, initial=initial)
+    def build_form(*form_args: Any, initial: dict[str, Any]) -> forms.CorrectionForm:
+        form = forms.PhoneCorrectionForm(*form_args, may_edit_roll=may_edit_roll, initial=initial)
         if voice.confidential or not voice.telephone or not gate.has_permission(viewer, "voice.judge", voice):
             return form
 
         subject = voice.speaker.uuid if voice.speaker else voice.uuid
         log_person_access([subject], field="phone", purpose=voice.thread.number, viewer=viewer, now=arguments["now"])
         form.fields["phone"].help_text = _("当前号码：%(phone)s。") % {"phone": voice.telephone}
-        if former := queries.list_former_phones(voice, entries):
-            form.fields["phone"].help_text += _("历史号码：%(phones)s。") % {"phones": _("、").join(former)}
+        if former_phones := queries.list_former_phones(voice, entries):
+            form.fields["phone"].help_text += _("历史号码：%(phones)s。") % {"phones": _("、").join(former_phones)}
         return form
 
     def correct_phone(form: forms.CorrectionForm) -> None:

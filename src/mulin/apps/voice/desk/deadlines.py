@@ -14,8 +14,10 @@ def build_deadline_cell(end: datetime | None, now: datetime) -> Cell:
     """Build a list cell with the time left or overdue, and the deadline's date or time below it."""
     if end is None:
         return Cell()
+
     cell = replace(build_due_cell(to_deadline_day(end), to_local_date(now)), note=format_deadline(end))
     if now < end or to_deadline_day(end) < to_local_date(now):
         return cell
-    late = build_hours_late_cell(end, now)
-    return replace(cell, text=late.text, style=late.style)
+
+    late_cell = build_hours_late_cell(end, now)
+    return replace(cell, text=late_cell.text, style=late_cell.style)

@@ -43,11 +43,11 @@ class EmergencyPhonesForm(forms.Form):
     def __init__(self, *args: Any, places: Sequence[Place], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.places = places
-        saved = {row.place_id: row for row in EmergencyPhones.objects.filter(place__in=places)}
+        saved_phones = {phones.place_id: phones for phones in EmergencyPhones.objects.filter(place__in=places)}
         for place in places:
             for name, label in LABELS.items():
                 self.fields[_format_field_name(name, place)] = PhoneField(
-                    label=label, initial=getattr(saved.get(place.pk), name, ""), show_hidden_initial=True
+                    label=label, initial=getattr(saved_phones.get(place.pk), name, ""), show_hidden_initial=True
                 )
 
     def group_fields_by_place(self) -> Iterator[tuple[Place, list[forms.BoundField]]]:

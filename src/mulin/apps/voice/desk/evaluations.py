@@ -34,7 +34,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import Action, ActionSubject, serve_action
 
-IN_TURN = "next"  # as `back`: she rings one after the other
+IN_TURN = "next"  # as `back`: the worker rings one speaker after the other
 
 
 def _find_reason_not_to_call(voice: Voice) -> str:
@@ -44,7 +44,8 @@ def _find_reason_not_to_call(voice: Voice) -> str:
         voice.speaker, Purpose.CONTACT, now=timezone.now(), subject=number
     ):
         return _("本人已撤回电话联系的授权，请上门或等本人来访时回访。")
-    if (spoke := map_voices_to_people([voice])[voice.pk]) and all(one.left_on for one in spoke):
+
+    if (speakers := map_voices_to_people([voice])[voice.pk]) and all(person.left_on for person in speakers):
         return _("该居民已登记为迁出或去世，无需回访。如登记有误，请在居民档案中更正。")
     return ""
 
@@ -71,8 +72,9 @@ def _explain_removal_from_call_list(request: Request, number: str) -> HttpRespon
     )
     if voice is None:
         raise Http404
-    why = _find_reason_not_to_call(voice) or _("该反映人已不在回访名单中，本次未保存。")
-    messages.warning(request, f"{number} {why}")
+
+    reason = _find_reason_not_to_call(voice) or _("该反映人已不在回访名单中，本次未保存。")
+    messages.warning(request, f"{number} {reason}")
     return _redirect_to_next_call(request)
 
 
@@ -80,23 +82,29 @@ def _explain_removal_from_call_list(request: Request, number: str) -> HttpRespon
 def record_follow_up_call(request: Request, number: str) -> HttpResponse:
     """Record a speaker's evaluation or a failed call; neither the unit nor the voice's recorder may evaluate."""
     viewer = request.viewer
-    rows = Voice.objects.select_related("thread", "words", "place", "speaker__place")
-    voice = gate.filter_visible(rows, viewer, "read").filter(thread__number=number).first()
+    all_voices = Voice.objects.select_related("thread", "words", "place", "speaker__place")
+    voice = gate.filter_visible(all_voices, viewer, "read").filter(thread__number=number).first()
     if voice is None:
         return _explain_removal_from_call_list(request, number)
     gate.require_permission(viewer, "voice.judge", voice)
+
     now = timezone.now()
-    missed = "rung" in request.POST
-    rung = CallAttemptForm(request.POST if missed else None, prefix="rung")
-    if rung.is_valid():
-        with refusal_as_form_error(rung):
+    is_attempt = "rung" in request.POST
+    attempt_form = CallAttemptForm(request.POST if is_attempt else None, prefix="rung")
+    if attempt_form.is_valid():
+        with refusal_as_form_error(attempt_form):
             record_call_attempt(
-                voice=voice, declined=request.POST["rung"] == "declined", by=viewer, now=now, **rung.cleaned_data
+                voice=voice,
+                declined=request.POST["rung"] == "declined",
+                by=viewer,
+                now=now,
+                **attempt_form.cleaned_data,
             )
-            said = _("本人不愿评价") if request.POST["rung"] == "declined" else _("未接通或稍后再打")
-            messages.success(request, _("已保存：%(what)s") % {"what": f"{number} {said}"})
+            outcome = _("本人不愿评价") if request.POST["rung"] == "declined" else _("未接通或稍后再打")
+            messages.success(request, _("已保存：%(what)s") % {"what": f"{number} {outcome}"})
             return _redirect_to_next_call(request)
-    form = StaffEvaluationForm() if missed else StaffEvaluationForm(request.POST or None, request.FILES or None)
+
+    form = StaffEvaluationForm() if is_attempt else StaffEvaluationForm(request.POST or None, request.FILES or None)
     if form.is_valid():
         data = form.cleaned_data
         with refusal_as_form_error(form, files="photos"):
@@ -116,33 +124,40 @@ def record_follow_up_call(request: Request, number: str) -> HttpResponse:
             messages.success(request, f"{number} " + _("回访已登记。"))
             warn_of_new_danger(request, number)
             return _redirect_to_next_call(request)
+
     return render(
         request,
         "voice/judge_desk.html",
-        _build_follow_up_context(request, voice, form, rung),
+        _build_follow_up_context(request, voice, form, attempt_form),
         status=get_form_status_code(request),
     )
 
 
 def _build_follow_up_context(
-    request: Request, voice: Voice, form: StaffEvaluationForm, rung: CallAttemptForm
+    request: Request, voice: Voice, form: StaffEvaluationForm, attempt_form: CallAttemptForm
 ) -> dict[str, object]:
-    own = build_speaker_page(voice, now=timezone.now())
-    form.add_explained_help_text(own.matter)
-    matter = own.matter
+    speaker_page = build_speaker_page(voice, now=timezone.now())
+    form.add_explained_help_text(speaker_page.matter)
+    matter = speaker_page.matter
+
     lines = build_thread_history(matter.thread) if matter else []
-    since = max((line.seq for line in lines if line.verb == "reopened"), default=0)
-    work = [line for line in lines if line.seq > since and line.verb in {"promised", "delivered", "explained"}]
+    reopened_seq = max((line.seq for line in lines if line.verb == "reopened"), default=0)
+    work_lines = [
+        line for line in lines if line.seq > reopened_seq and line.verb in {"promised", "delivered", "explained"}
+    ]
+
     return {
-        "own": own,
+        "own": speaker_page,
         "barred": matter is not None and not list_voices_for_follow_up(request.viewer, matter, [voice]),
-        "asks": matter is not None and (matter.phase in JUDGING or own.told_late) and not (own.judged or own.staff),
-        "work": history.sort_newest_first(history.build_entry_timeline(work)),
+        "asks": matter is not None
+        and (matter.phase in JUDGING or speaker_page.told_late)
+        and not (speaker_page.judged or speaker_page.staff),
+        "work": history.sort_newest_first(history.build_entry_timeline(work_lines)),
         "rings": bool(voice.telephone),
         "form": form,
-        "rung": rung,
+        "rung": attempt_form,
         "in_turn": request.POST.get("back") == IN_TURN,
-        "wrongly": is_evaluation_removable(own.judged, voice, STAFF_RECORDED_METHODS),
+        "wrongly": is_evaluation_removable(speaker_page.judged, voice, STAFF_RECORDED_METHODS),
     }
 
 
@@ -150,42 +165,46 @@ def _build_follow_up_context(
 def show_speaker_phone(request: Request, number: str) -> HttpResponse:
     """Show a speaker's phone number and log the access, with viewer and purpose, for the person concerned."""
     viewer = request.viewer
-    rows = Voice.objects.select_related("thread", "place", "speaker")
-    voice = gate.filter_visible(rows, viewer, "read").filter(thread__number=number).first()
+    all_voices = Voice.objects.select_related("thread", "place", "speaker")
+    voice = gate.filter_visible(all_voices, viewer, "read").filter(thread__number=number).first()
     if voice is None:
         return _explain_removal_from_call_list(request, number)
     gate.require_permission(viewer, "voice.judge", voice)
-    if why := _find_reason_not_to_call(voice):
-        messages.warning(request, f"{number} {why}")
+
+    if reason := _find_reason_not_to_call(voice):
+        messages.warning(request, f"{number} {reason}")
         return _redirect_to_next_call(request)
+
     subject = voice.speaker.uuid if voice.speaker else voice.uuid
     with log_access(subjects=[subject], field="phone", purpose=number, by=viewer, now=timezone.now()):
         digits = voice.telephone
-    wanted = request.POST.get("call", "")
+
+    call_id = request.POST.get("call", "")
     if (
-        wanted.isascii()
-        and wanted.isdigit()
-        and (call := voices.list_open_call_requests(viewer).filter(pk=wanted).first())
+        call_id.isascii()
+        and call_id.isdigit()
+        and (call := voices.list_open_call_requests(viewer).filter(pk=call_id).first())
     ):
-        shown = {
+        context = {
             "voice": voice,
             "digits": digits,
             "call": call,
             "form": _build_record_call_outcome_action(request, call).form(),
         }
-        response = render(request, "voice/phone.html", shown)
+        response = render(request, "voice/phone.html", context)
     elif voices.find_voice_ids_awaiting_evaluation([voice]):
         form = StaffEvaluationForm(initial={"how": Evaluation.How.PHONE})
         form.fields["solved"].widget.attrs["autofocus"] = request.POST.get("back") == IN_TURN
-        asked = _build_follow_up_context(request, voice, form, CallAttemptForm(prefix="rung"))
-        response = render(request, "voice/judge_desk.html", {**asked, "digits": digits})
+        follow_up_context = _build_follow_up_context(request, voice, form, CallAttemptForm(prefix="rung"))
+        response = render(request, "voice/judge_desk.html", {**follow_up_context, "digits": digits})
     else:
-        reads = viewer.can("voice.read", voice.place_path)
+        may_read = viewer.can("voice.read", voice.place_path)
         response = render(
             request,
             "voice/phone.html",
-            {"voice": voice, "digits": digits, "reads": reads, "back": _get_return_url(request, number)},
+            {"voice": voice, "digits": digits, "reads": may_read, "back": _get_return_url(request, number)},
         )
+
     # The page shows a phone number.
     response["Cache-Control"] = "no-store"
     return response
@@ -193,8 +212,10 @@ def show_speaker_phone(request: Request, number: str) -> HttpResponse:
 
 def _get_return_url(request: Request, number: str) -> str:
     """Return the URL of the matter page from which the call (拨打) was started, or else of the voice page."""
-    matter = Matter.objects.filter(links__voice__thread__number=number, thread__number=request.POST.get("matter", ""))
-    if matter.exists():
+    origin_matters = Matter.objects.filter(
+        links__voice__thread__number=number, thread__number=request.POST.get("matter", "")
+    )
+    if origin_matters.exists():
         return reverse("voice:matter_desk", args=[request.POST["matter"]])
     return reverse("voice:voice_desk", args=[number])
 
@@ -222,6 +243,7 @@ def complete_call_request(request: Request, pk: int) -> HttpResponse:
     call = voices.list_open_call_requests(request.viewer).filter(pk=pk).first()
     if call is None:
         raise Http404
+
     subject = ActionSubject(
         title=_("回访"),
         url=reverse("voice:calls"),

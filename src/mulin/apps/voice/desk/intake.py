@@ -61,9 +61,9 @@ def _compute_voice_received_time(form: IntakeForm, now: datetime) -> datetime:
 
 def _find_mistyped_voice_to_replace(viewer: Viewer, number: str) -> Voice | None:
     """Return the voice with this number if the viewer recorded it and it is no hotline ticket."""
-    rows = Voice.objects.filter(recorded_by=viewer.ref, ticket="")
-    rows = rows.select_related("thread", "words", "place", "spot", "speaker", "speaker_group")
-    return rows.filter(thread__number=number.replace("\x00", "")).first() if number else None
+    own_voices = Voice.objects.filter(recorded_by=viewer.ref, ticket="")
+    own_voices = own_voices.select_related("thread", "words", "place", "spot", "speaker", "speaker_group")
+    return own_voices.filter(thread__number=number.replace("\x00", "")).first() if number else None
 
 
 def _format_voice_door_number(voice: Voice) -> str:
@@ -89,13 +89,14 @@ def _prefill_form_from_mistyped_voice(voice: Voice) -> dict[str, Any]:
 def _prefill_speaker(request: Request) -> dict[str, Any]:
     """Return the community, door and name of the resident in `?person=` as initial values for the intake form."""
     try:
-        wanted = uuid.UUID(request.GET.get("person", ""))
+        person_uuid = uuid.UUID(request.GET.get("person", ""))
     except ValueError:
         return {}
-    person = gate.get_visible_or_404(Person.objects.select_related("place"), request.viewer, "read", uuid=wanted)
-    home = get_community_path(person.place_path)
-    door_title = "" if person.place_path == home else person.place.title
-    return {"community": home, "door": door_title, "name": person.name, "person": str(person.uuid)}
+
+    person = gate.get_visible_or_404(Person.objects.select_related("place"), request.viewer, "read", uuid=person_uuid)
+    community_path = get_community_path(person.place_path)
+    door_title = "" if person.place_path == community_path else person.place.title
+    return {"community": community_path, "door": door_title, "name": person.name, "person": str(person.uuid)}
 
 
 def save_intake_form(
@@ -110,12 +111,12 @@ def save_intake_form(
     """
     data = form.cleaned_data
     place: Place = data["community"]
-    with refusal_as_form_error(form, "door") as tried:
+    with refusal_as_form_error(form, "door") as attempt:
         if wrong and _format_voice_door_number(wrong) == data["door"] and wrong.place_path.startswith(place.path):
             place = wrong.place
         elif data["door"].strip():
             place = get_or_create_door(community=place, text=data["door"], by=viewer, now=now)
-    if tried.refusal:
+    if attempt.refusal:
         return None
 
     def record_typed_voice() -> Receipt:
@@ -136,12 +137,12 @@ def save_intake_form(
         )
 
     with refusal_as_form_error(form, "words"):
-        slip = (
+        receipt = (
             replace_mistyped_voice(number=wrong.thread.number, record=record_typed_voice, by=viewer, now=now)
             if wrong
             else record_typed_voice()
         )
-        return slip.voice
+        return receipt.voice
     return None
 
 
@@ -151,9 +152,10 @@ def _get_default_community_path(viewer: Viewer) -> str:
 
 def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpResponse:
     viewer = request.viewer
-    mine = list_communities_allowed_for_intake(viewer)
+    communities = list_communities_allowed_for_intake(viewer)
     now = timezone.now()
-    rows = (
+
+    typed_voices = (
         voices.list_intake_batch_voices(viewer, stack)
         if stack
         else voices.list_voices_typed_by(viewer)
@@ -161,56 +163,72 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
         .select_related("thread", "words", "place", "speaker", "speaker_group", "spoken_by")
         .order_by("-pk")
     )
-    pages = Paginator(rows, ROWS)
-    shown = pages.get_page(request.GET.get("page"))
-    last = shown[0] if shown.number == 1 and pages.count else rows.first()
-    sticky = {
-        "community": get_community_path(last.place_path) if last else _get_default_community_path(viewer),
-        "heard_on": to_local_date(last.heard_at) if last else to_local_date(now),
-        "channel": last.channel if last else (Channel.PAPER if stack else Channel.COUNTER),
+    paginator = Paginator(typed_voices, ROWS)
+    page = paginator.get_page(request.GET.get("page"))
+    latest = page[0] if page.number == 1 and paginator.count else typed_voices.first()
+
+    initial = {
+        "community": get_community_path(latest.place_path) if latest else _get_default_community_path(viewer),
+        "heard_on": to_local_date(latest.heard_at) if latest else to_local_date(now),
+        "channel": latest.channel if latest else (Channel.PAPER if stack else Channel.COUNTER),
     }
     speaker = _prefill_speaker(request)
-    sticky |= speaker
-    wrong = _find_mistyped_voice_to_replace(viewer, request.GET.get("anew", ""))
+    initial |= speaker
+    mistyped = _find_mistyped_voice_to_replace(viewer, request.GET.get("anew", ""))
     form = IntakeForm(
-        request.POST or None, communities=mine, initial=_prefill_form_from_mistyped_voice(wrong) if wrong else sticky
+        request.POST or None,
+        communities=communities,
+        initial=_prefill_form_from_mistyped_voice(mistyped) if mistyped else initial,
     )
-    draft_subject = wrong or stack or speaker.get("person")
+
+    draft_subject = mistyped or stack or speaker.get("person")
     draft = f"line-{draft_subject}" if draft_subject else "line"
+
     status = 200
     if request.method == "POST":
         status = 422
         if form.is_valid():
             try:
-                voice = save_intake_form(form, viewer, stack, now, wrong=wrong)
+                voice = save_intake_form(form, viewer, stack, now, wrong=mistyped)
             except Unclear:
                 voice = None
             if voice is not None:
-                said = _("已登记，编号 %(number)s。") % {"number": voice.thread.number}
-                messages.success(request, said, extra_tags=f"draft-{draft}")
+                message = _("已登记，编号 %(number)s。") % {"number": voice.thread.number}
+                messages.success(request, message, extra_tags=f"draft-{draft}")
                 warn_of_new_danger(request, voice.thread.number)
                 return redirect(request.path)
         form.focus_first_error()
-    asked = last if last and not wrong and last.state == Voice.State.WAITING and not last.words.shredded_at else None
-    near = (
+
+    waiting_voice = (
+        latest
+        if latest and not mistyped and latest.state == Voice.State.WAITING and not latest.words.shredded_at
+        else None
+    )
+    similar = (
         find_similar_items(
-            asked.words.text, viewer=viewer, path=asked.place_path, now=now, without=asked.thread.number, most=3
+            waiting_voice.words.text,
+            viewer=viewer,
+            path=waiting_voice.place_path,
+            now=now,
+            without=waiting_voice.thread.number,
+            most=3,
         )
-        if asked
+        if waiting_voice
         else []
     )
+
     context = {
         "form": form,
         "line_draft": draft,
-        "last": asked,
+        "last": waiting_voice,
         "back": stack or "line",
-        "alike": near,
-        "page": shown,
+        "alike": similar,
+        "page": page,
         "stack": stack,
-        "wrong": wrong,
-        "to_print": voices.list_voice_numbers_without_receipt(rows),
+        "wrong": mistyped,
+        "to_print": voices.list_voice_numbers_without_receipt(typed_voices),
         "print_form": TokenForm(),
-        "open_stacks": voices.list_batches_with_unprinted_receipts(viewer) if stack is None and not near else [],
+        "open_stacks": voices.list_batches_with_unprinted_receipts(viewer) if stack is None and not similar else [],
     }
     return render(request, "voice/line.html", context, status=status)
 
@@ -247,22 +265,23 @@ class ReprintForm(TokenForm):
 
 def _serve_receipt_reprint_form(request: Request, stack: uuid.UUID) -> HttpResponse:
     """Reprint all receipts of a batch, which invalidates those printed before."""
-    rows = voices.list_intake_batch_voices(request.viewer, stack).order_by("pk")
-    numbers = list(rows.values_list("thread__number", flat=True)[: voices.MAX_BATCH_SIZE])
+    batch_voices = voices.list_intake_batch_voices(request.viewer, stack).order_by("pk")
+    numbers = list(batch_voices.values_list("thread__number", flat=True)[: voices.MAX_BATCH_SIZE])
     if not numbers:
         raise Http404
 
     def reprint_receipts(form: ReprintForm) -> HttpResponse:
-        wanted = sort_receipts_for_delivery(numbers, named_only=form.cleaned_data["named_only"])
+        numbers_to_print = sort_receipts_for_delivery(numbers, named_only=form.cleaned_data["named_only"])
         key = form.cleaned_data["key"]
-        if not wanted:
+        if not numbers_to_print:
             raise Refusal(_("所选均为匿名诉求，没有可打印的回执。"))
-        made = receipts.issue_receipts_for_printing(
-            numbers=wanted, by=request.viewer, now=timezone.now(), key=key, reason=_("补发")
+
+        issued = receipts.issue_receipts_for_printing(
+            numbers=numbers_to_print, by=request.viewer, now=timezone.now(), key=key, reason=_("补发")
         )
-        if not made:
+        if not issued:
             raise Http404
-        return render_receipts_pdf(request, made, "a5")
+        return render_receipts_pdf(request, issued, "a5")
 
     note = _("已发给居民的回执将全部失效，需逐一更换。此操作不可撤销。")
     action = Action(_("整批重印（原回执作废）"), reprint_receipts, ReprintForm, note=note, success="")
@@ -275,16 +294,18 @@ def print_voice_receipts(request: Request) -> HttpResponse:
     viewer = request.viewer
     if request.method != "POST":
         return redirect("voice:intake")
+
     numbers = request.POST.getlist("number")
     if request.POST.get("stack"):
         try:
-            wanted = uuid.UUID(request.POST["stack"])
-        except ValueError as bad:
-            raise Http404 from bad
-        rows = voices.list_intake_batch_voices(viewer, wanted).order_by("pk")
-        numbers = [voice.thread.number for voice in rows]
+            batch_uuid = uuid.UUID(request.POST["stack"])
+        except ValueError as error:
+            raise Http404 from error
+        batch_voices = voices.list_intake_batch_voices(viewer, batch_uuid).order_by("pk")
+        numbers = [voice.thread.number for voice in batch_voices]
     if not numbers:
         raise Http404
+
     named_only = "named_only" in request.POST
     numbers = sort_receipts_for_delivery(
         (number.replace("\x00", "") for number in numbers[: voices.MAX_BATCH_SIZE]), named_only=named_only
@@ -292,33 +313,36 @@ def print_voice_receipts(request: Request) -> HttpResponse:
     if named_only and not numbers:
         messages.info(request, _("所选均为匿名诉求，没有可打印的回执。"))
         return redirect("voice:intake")
-    made = receipts.issue_receipts_for_printing(
+
+    issued = receipts.issue_receipts_for_printing(
         numbers=numbers,
         by=viewer,
         now=timezone.now(),
         key=request.POST.get("key", ""),
         reason=request.POST.get("reason", ""),
     )
-    if not made:
+    if not issued:
         raise Http404
-    width = request.POST.get("paper", "a5")
+
+    paper_size = request.POST.get("paper", "a5")
     if request.POST.get("as") == "pdf":
-        return render_receipts_pdf(request, made, width)
-    about = get_receipt_subject_lines([slip.voice for slip in made])
-    shown = [
+        return render_receipts_pdf(request, issued, paper_size)
+
+    subject_lines = get_receipt_subject_lines([receipt.voice for receipt in issued])
+    slips = [
         (
-            slip,
-            build_receipt_url(request, slip.voice.thread.number),
-            format_receipt_address(slip.voice),
-            about[slip.voice.pk],
+            receipt,
+            build_receipt_url(request, receipt.voice.thread.number),
+            format_receipt_address(receipt.voice),
+            subject_lines[receipt.voice.pk],
         )
-        for slip in made
+        for receipt in issued
     ]
     return render_printout(
         request,
         "voice/slips.html",
-        {"slips": shown, "paper": width, "post": request.POST},
-        discloses=build_receipt_disclosure(made),
+        {"slips": slips, "paper": paper_size, "post": request.POST},
+        discloses=build_receipt_disclosure(issued),
     )
 
 
@@ -327,7 +351,7 @@ def show_similar_items_while_typing(request: Request) -> HttpResponse:
     """Render the intake page's fragment of items similar to the text being typed, which is not stored."""
     viewer = request.viewer
     path = request.POST.get("community", "")
-    found = find_similar_items(
+    similar = find_similar_items(
         request.POST.get("words", "")[:MAX_TYPED_CHARACTERS], viewer=viewer, path=path, now=timezone.now(), most=3
     )
-    return render(request, "voice/alike_typing.html", {"alike": found, "public": False})
+    return render(request, "voice/alike_typing.html", {"alike": similar, "public": False})

@@ -24,6 +24,7 @@ def translate_legacy_query(request: Request, sorts: Mapping[str, str]) -> None:
         packed = QueryDict(request.GET["from"])
         del query["from"]
         query.update({name: packed[name] for name in ("q", "state", "place", "category", "sort") if name in packed})
+
     order = query.get("sort", "")
     if (name := order.removeprefix("-")) in sorts:
         query["sort"] = order.replace(name, sorts[name])

@@ -32,26 +32,29 @@ class CompletionFilter(DateFilter):
 
     def filter_rows(self, rows: Any, values: dict[str, Any]) -> Rows:
         """Keep the matters completed within the chosen dates."""
-        found: Rows = rows.filter(conditions.match_matters_completed_between(values[self.first], values[self.last]))
-        return found
+        completed: Rows = rows.filter(conditions.match_matters_completed_between(values[self.first], values[self.last]))
+        return completed
 
 
 def build_place_filter(request: Request, verb: str = "voice.read") -> ChoiceFilter:
     """Build a place filter offering the viewer's communities, if several, and any place named in the URL."""
-    asked = {clean_public_place_path(path) for path in request.GET.getlist("place")}
+    requested_paths = {clean_public_place_path(path) for path in request.GET.getlist("place")}
     places = list(list_permitted_places(request.viewer, verb))
-    several = len(places) > 1
-    return list_filters.build_place_filter(one for one in places if one.path in asked or (several and one.parent_id))
+    has_several = len(places) > 1
+    return list_filters.build_place_filter(
+        place for place in places if place.path in requested_paths or (has_several and place.parent_id)
+    )
 
 
 def _list_unit_filter_choices(request: Request) -> list[tuple[object, str]]:
     """Return, as choices, the units holding matters that the viewer may read, and any unit named in the URL."""
-    asked = []
+    requested_uuids = []
     for text in request.GET.getlist("unit"):
         with suppress(ValueError):
-            asked.append(UUID(text))
-    holds = Matter.objects.filter(request.viewer.build_scope_filter("voice.read"), holder=OuterRef("pk"))
-    units = Group.objects.filter(Q(Exists(holds)) | Q(uuid__in=asked)).order_by("place_path", "pk")
+            requested_uuids.append(UUID(text))
+
+    held_matters = Matter.objects.filter(request.viewer.build_scope_filter("voice.read"), holder=OuterRef("pk"))
+    units = Group.objects.filter(Q(Exists(held_matters)) | Q(uuid__in=requested_uuids)).order_by("place_path", "pk")
     return [(unit.uuid, unit.title) for unit in units]
 
 
@@ -62,9 +65,13 @@ def build_state_filter(request: Request, match: Callable[[str], Q]) -> ChoiceFil
 
 def build_category_filter(request: Request) -> ChoiceFilter:
     """Build a filter offering today's categories and any ended one named in the URL."""
-    asked = request.GET.getlist("category")
-    known = [(code, row.title) for code, row in categories.get_all_categories().items() if row.now or code in asked]
-    return ChoiceFilter("category", _("类别"), known)
+    requested_codes = request.GET.getlist("category")
+    choices = [
+        (code, category.title)
+        for code, category in categories.get_all_categories().items()
+        if category.now or code in requested_codes
+    ]
+    return ChoiceFilter("category", _("类别"), choices)
 
 
 def build_search_filter() -> SearchFilter:
@@ -80,24 +87,25 @@ def _is_filtered_to_open_matters(request: Request) -> bool:
 def list_staff_matters(request: Request, now: datetime) -> QuerySet[Matter]:
     """Return the matters of the viewer's places: by deadline if filtered to running ones, else newest first."""
     viewer = request.viewer
-    running = _is_filtered_to_open_matters(request)
-    rows = list_visible_matters(viewer, MatterFilters(), now=now).filter(viewer.build_scope_filter("voice.read"))
-    return rows.order_by(F("due_at").asc(nulls_last=True), "-pk") if running else rows
+    only_running = _is_filtered_to_open_matters(request)
+    matters = list_visible_matters(viewer, MatterFilters(), now=now).filter(viewer.build_scope_filter("voice.read"))
+    return matters.order_by(F("due_at").asc(nulls_last=True), "-pk") if only_running else matters
 
 
 def build_matter_filters(request: Request, now: datetime, grids: GridListing | None = None) -> list[Filter]:
     """Build the filters of the staff list of matters; end-date filters are left out for running matters."""
     viewer = request.viewer
     sources = [(conditions.HOTLINE, _("热线工单")), *((code, str(label)) for code, label in Channel.choices)]
-    flagged = build_any_choice_filter(lambda flag: conditions.match_matter_flag(flag, viewer, now))
-    ends = [
+    apply_flags = build_any_choice_filter(lambda flag: conditions.match_matter_flag(flag, viewer, now))
+    end_filters = [
         CompletionFilter(_("办结日期"), "", first="done_from", last="done_to"),
         DateFilter(_("结案日期"), "closed_at__date", first="closed_from", last="closed_to"),
     ]
+
     return [
         build_search_filter(),
         build_state_filter(request, lambda state: conditions.match_matter_state(state, now)),
-        ChoiceFilter("flag", _("标记"), conditions.FLAGS.items(), apply=flagged),
+        ChoiceFilter("flag", _("标记"), conditions.FLAGS.items(), apply=apply_flags),
         ChoiceFilter("unit", _("承办单位"), _list_unit_filter_choices(request), lookup="holder__uuid"),
         build_category_filter(request),
         ChoiceFilter(
@@ -106,5 +114,9 @@ def build_matter_filters(request: Request, now: datetime, grids: GridListing | N
         build_place_filter(request),
         (grids or GridListing(request, "voice.read")).build_filter(),
         DateFilter(_("受理日期"), "opened_at__date"),
-        *(one for one in ends if not _is_filtered_to_open_matters(request) or {one.first, one.last} & set(request.GET)),
+        *(
+            end_filter
+            for end_filter in end_filters
+            if not _is_filtered_to_open_matters(request) or {end_filter.first, end_filter.last} & set(request.GET)
+        ),
     ]

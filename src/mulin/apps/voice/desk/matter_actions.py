@@ -64,10 +64,12 @@ class MatterActions:
             ("answer", self._build_defer_or_decline_actions),
             ("matter.open", partial(build_editing_actions, self.matter, self.kwargs)),
         )
+
         actions: Actions = {}
         for permission, build_group in groups:
             if gate.has_permission(self.viewer, permission, self.matter):
                 actions |= build_group()
+
         if "accept" in actions or gate.has_permission(self.viewer, "take", self.matter):
             actions["take"] = self._build_handover_answer_action()
         return {name: self._add_message_and_redirect(name, action) for name, action in actions.items()}
@@ -86,6 +88,7 @@ class MatterActions:
             note = (
                 _("热线时限为 %(day)s，延期和挂起均不影响该时限。") % {"day": format_deadline(hotline_due)} + f" {note}"
             )
+
         wrapped = replace(
             action,
             note=note,
@@ -115,8 +118,8 @@ class MatterActions:
         return call_with_fields
 
     def _build_supervision_actions(self) -> Actions:
-        live = self.matter.phase in LIVE
-        watched = bool(getattr(self.matter, "watched", False))
+        is_live = self.matter.phase in LIVE
+        is_watched = bool(getattr(self.matter, "watched", False))
         follow_up = partial(Action, group=_("跟进"))
         supervise = self._run_with_all_fields(reminders.supervise_matter)
         note = _("督办要求将公开，到检查日期时列入待办。")
@@ -125,19 +128,21 @@ class MatterActions:
                 _("催办"),
                 self._run_with_all_fields(reminders.remind_responsible_unit),
                 UrgeForm,
-                offered=live and self.matter.paused_until is None,
+                offered=is_live and self.matter.paused_until is None,
                 icon="megaphone",
                 note=_("催办内容将公开，并列入各承办单位的待办，直至单位回复。"),
             ),
             "watch": follow_up(
-                _("督办"), supervise, SuperviseForm, offered=live and not watched, icon="eye", note=note
+                _("督办"), supervise, SuperviseForm, offered=is_live and not is_watched, icon="eye", note=note
             ),
-            "look": follow_up(_("继续督办"), supervise, SuperviseForm, offered=live and watched, icon="eye", note=note),
+            "look": follow_up(
+                _("继续督办"), supervise, SuperviseForm, offered=is_live and is_watched, icon="eye", note=note
+            ),
             "unwatch": follow_up(
                 _("结束督办"),
                 self._run_with_all_fields(reminders.end_matter_supervision),
                 EndSupervisionForm,
-                offered=watched,
+                offered=is_watched,
                 icon="eye-off",
             ),
         }
@@ -157,7 +162,7 @@ class MatterActions:
     def _build_matter_dispatch_actions(self) -> Actions:
         matter = self.matter
         follow_up = partial(Action, group=_("跟进"))
-        steers = matter.phase == Phase.RETURNED and gate.has_permission(self.viewer, reminders.STEER, matter)
+        may_reassign = matter.phase == Phase.RETURNED and gate.has_permission(self.viewer, reminders.STEER, matter)
 
         def review_extension(form: Any) -> None:
             matters.decide_extension_request(
@@ -169,7 +174,7 @@ class MatterActions:
                 _("重新派单") if matter.phase == Phase.ASKED else _("派单"),
                 self._run_with_all_fields(matters.assign_matter_to_unit),
                 partial(matter_forms.build_unit_assignment_form, matter),
-                offered=matter.phase in {Phase.OPEN, Phase.ASKED} or steers,
+                offered=matter.phase in {Phase.OPEN, Phase.ASKED} or may_reassign,
                 note=_("派单后单位可在本单位事项中查看，反映人将收到通知。办理时限不变。"),
                 icon="send",
             ),
@@ -359,12 +364,12 @@ class MatterActions:
             data = form.cleaned_data
             unit_actions.accept_or_refuse_handover(**self.kwargs, agreed=data["agreed"] == "yes", text=data["text"])
 
-        own_offer = self.is_holder and self.matter.handover not in self.viewer.groups
+        is_own_offer = self.is_holder and self.matter.handover not in self.viewer.groups
         return Action(
             _("答复转派"),
             save_handover_answer,
             matter_handling.AnswerHandoverForm,
-            offered=gate.has_permission(self.viewer, "take", self.matter) and not own_offer,
+            offered=gate.has_permission(self.viewer, "take", self.matter) and not is_own_offer,
             note=_("签收后由该单位负责，反映人将收到通知，办理时限不变。10 分钟内可撤回。"),
             icon="check",
             group=self.unit_group,

@@ -25,7 +25,7 @@ from mulin.core.workbench import Cell, Column
 
 def annotate_matter_list(rows: QuerySet[Matter]) -> QuerySet[Matter]:
     """Annotate a queryset of matters with the values that the list columns show and sort by."""
-    progress = Case(*(When(phase=phase, then=n) for n, phase in enumerate(Phase)))
+    progress = Case(*(When(phase=phase, then=position) for position, phase in enumerate(Phase)))
     rows = rows.select_related("thread", "holder").alias(due=F("due_at"), step=progress)
     return rows.annotate(channel=F("thread__voice__channel"), has_ticket=match_matter_intake_channel(HOTLINE))
 
@@ -62,8 +62,10 @@ def _build_matter_deadline_cell(matter: Matter, now: datetime) -> Cell:
     if matter.phase in JUDGING and matter.window_ends:
         return Cell(note=_("回访截至 %(day)s") % {"day": format_deadline(matter.window_ends)})
     promised_on = getattr(matter, "promised_on", None)
-    own = min(end_of_day(promised_on), matter.ticket_due_at or end_of_day(promised_on)) if promised_on else None
-    return build_deadline_cell(own or matter.due_at, now)
+    own_deadline = (
+        min(end_of_day(promised_on), matter.ticket_due_at or end_of_day(promised_on)) if promised_on else None
+    )
+    return build_deadline_cell(own_deadline or matter.due_at, now)
 
 
 def build_matter_list_columns(

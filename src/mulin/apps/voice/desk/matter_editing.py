@@ -20,7 +20,7 @@ from mulin.core.workbench import Action
 def build_editing_actions(matter: Matter, kwargs: dict[str, Any]) -> dict[str, Action]:
     """Return the actions that edit, merge or split a matter; `kwargs` has its `number`, `by` and `now`."""
     edit_action = partial(Action, group=_("整理"))
-    merged = matter.phase == Phase.MERGED
+    is_merged = matter.phase == Phase.MERGED
     by = kwargs["by"]
     now = kwargs["now"]
 
@@ -44,7 +44,7 @@ def build_editing_actions(matter: Matter, kwargs: dict[str, Any]) -> dict[str, A
             _("编辑标题和说明"),
             run_with_all_fields(matters.edit_matter_text),
             partial(matter_forms.build_matter_edit_form, matter),
-            offered=not merged,
+            offered=not is_merged,
             note=_("内容将公开，请勿填写姓名、门牌和电话。"),
             button=_("保存"),
             icon="file-text",
@@ -54,7 +54,7 @@ def build_editing_actions(matter: Matter, kwargs: dict[str, Any]) -> dict[str, A
             _("修改类别"),
             run_with_all_fields(categories.recategorise_matter),
             partial(matter_handling.RecategoriseForm, initial={"category": matter.category}),
-            offered=not merged,
+            offered=not is_merged,
             icon="layers",
             edits=True,
         ),
@@ -70,14 +70,14 @@ def build_editing_actions(matter: Matter, kwargs: dict[str, Any]) -> dict[str, A
             _("取消合并"),
             run_with_all_fields(matter_merging.unmerge_matter),
             matter_handling.PublicReasonForm,
-            offered=merged,
+            offered=is_merged,
             icon="split",
         ),
         "split": edit_action(
             _("拆分"),
             run_with_all_fields(matter_merging.split_matter),
             partial(matter_forms.build_matter_split_form, matter),
-            offered=matter.voice_count > 1 and not merged,
+            offered=matter.voice_count > 1 and not is_merged,
             note=_("勾选的诉求将成为新事项，单独编号。"),
             icon="split",
         ),

@@ -31,10 +31,10 @@ from mulin.core.workbench.filters import FilterForm
 def stream_json_array(rows: Iterator[dict[str, object]]) -> Iterator[bytes]:
     """Yield rows as the bytes of a JSON array, one object per line."""
     yield b"["
-    before = b"\n"
+    separator = b"\n"
     for row in rows:
-        yield before + json.dumps(row, ensure_ascii=False).encode("utf-8", "replace")
-        before = b",\n"
+        yield separator + json.dumps(row, ensure_ascii=False).encode("utf-8", "replace")
+        separator = b",\n"
     yield b"\n]\n"
 
 
@@ -43,11 +43,12 @@ def download_matters(request: Request, form: str) -> HttpResponse:
     """Stream the whole filtered list of matters, unpaginated, as CSV or JSON."""
     now = timezone.now()
     viewer = request.viewer
-    rows = FilterForm(request.GET, build_matter_filters(request, now)).filter_rows(list_staff_matters(request, now))
-    found = serialize_matters(gate.filter_visible(cast("QuerySet[Matter]", rows), viewer, "export"))
-    lines = stream_csv(iter_matter_table_rows(found)) if form == "csv" else stream_json_array(found)
-    kind = "text/csv" if form == "csv" else "application/json"
-    response = StreamingHttpResponse(lines, content_type=f"{kind}; charset=utf-8")
+    matters = FilterForm(request.GET, build_matter_filters(request, now)).filter_rows(list_staff_matters(request, now))
+    serialized = serialize_matters(gate.filter_visible(cast("QuerySet[Matter]", matters), viewer, "export"))
+
+    lines = stream_csv(iter_matter_table_rows(serialized)) if form == "csv" else stream_json_array(serialized)
+    content_type = "text/csv" if form == "csv" else "application/json"
+    response = StreamingHttpResponse(lines, content_type=f"{content_type}; charset=utf-8")
     mark_as_download(response, f"matters-{to_local_date(now)}.{form}", discloses=NOBODY)
     return cast("HttpResponse", response)
 

@@ -30,27 +30,33 @@ def _list_open_commitment_choices(
 ) -> list[tuple[str, str]]:
     """Return the current round's undelivered commitments, with their dates, as form choices."""
     return [
-        (str(row.uuid), _("%(what)s（%(days)s）") % {"what": row.what, "days": row.staff_days})
-        for row in list_matter_commitments(matter)
-        if row.round == matter.round and not (row.delivered_at or row.dropped_at) and include(row)
+        (str(commitment.uuid), _("%(what)s（%(days)s）") % {"what": commitment.what, "days": commitment.staff_days})
+        for commitment in list_matter_commitments(matter)
+        if commitment.round == matter.round
+        and not (commitment.delivered_at or commitment.dropped_at)
+        and include(commitment)
     ]
 
 
 def _describe_allowed_due_dates(matter: Matter) -> str:
     """Describe which due dates a unit may set without the community's approval."""
     if matter.phase != Phase.PROMISED and matter.due_at is not None and matter.due_at <= timezone.now():
-        late = _("已超过办理时限 %(day)s。新日期须经社区同意，同意前仍算逾期。")
-        return late % {"day": format_short_date(to_deadline_day(matter.due_at))}
+        overdue_text = _("已超过办理时限 %(day)s。新日期须经社区同意，同意前仍算逾期。")
+        return overdue_text % {"day": format_short_date(to_deadline_day(matter.due_at))}
+
     days = response_classes.get_max_commitment_days(matter)
     if matter.phase in {Phase.PROMISED, Phase.PLANNED}:
         return _("距首次承诺之日超过 %(days)s 天，或推迟已有承诺的，须经社区同意。") % {"days": days}
-    last = format_short_date(timezone.localdate() + timedelta(days=days))
-    return _("晚于%(day)s的日期须经社区同意，同意前期限仍为%(day)s。") % {"day": last}
+    last_day = format_short_date(timezone.localdate() + timedelta(days=days))
+    return _("晚于%(day)s的日期须经社区同意，同意前期限仍为%(day)s。") % {"day": last_day}
 
 
 def _list_splittable_voices(matter: Matter) -> list[tuple[str, str]]:
-    rows = list_splittable_voices(matter)
-    return [(row.thread.number, f"{row.thread.number} · {row.place.title} · {row.words.text[:40]}") for row in rows]
+    voices = list_splittable_voices(matter)
+    return [
+        (voice.thread.number, f"{voice.thread.number} · {voice.place.title} · {voice.words.text[:40]}")
+        for voice in voices
+    ]
 
 
 def build_commitment_form(matter: Matter, *form_args: Any) -> forms.Form:
@@ -73,9 +79,9 @@ def build_outside_referral_form(matter: Matter, *form_args: Any) -> forms.Form:
 def build_commitment_delivery_form(matter: Matter, viewer: Viewer, *form_args: Any) -> forms.Form:
     """Build the form for reporting work as done (办结), with the unit's own open commitments ticked."""
     unit = find_finishing_unit(matter, viewer)
-    own = _list_open_commitment_choices(matter, lambda row: row.owner_id == unit.pk)
-    offered = _list_open_commitment_choices(matter) if gate.has_permission(viewer, "answer", matter) else own
-    return matter_handling.DeliverForm(*form_args, commitments=offered, own=[name for name, _label in own])
+    own_choices = _list_open_commitment_choices(matter, lambda commitment: commitment.owner_id == unit.pk)
+    choices = _list_open_commitment_choices(matter) if gate.has_permission(viewer, "answer", matter) else own_choices
+    return matter_handling.DeliverForm(*form_args, commitments=choices, own=[name for name, _label in own_choices])
 
 
 def build_deadline_extension_form(matter: Matter, *form_args: Any) -> forms.Form:
@@ -86,7 +92,7 @@ def build_deadline_extension_form(matter: Matter, *form_args: Any) -> forms.Form
 def build_extension_review_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for approving or refusing an extension (审核延期)."""
     return matter_handling.ReviewExtensionForm(
-        *form_args, commitments=_list_open_commitment_choices(matter, lambda row: row.asks)
+        *form_args, commitments=_list_open_commitment_choices(matter, lambda commitment: commitment.asks)
     )
 
 
@@ -124,7 +130,10 @@ def build_matter_merge_form(matter: Matter, *form_args: Any) -> forms.Form:
         if is_new
         else []
     )
-    choices = [(item.number, f"{item.number} · {item.row.title}") for item in similar if isinstance(item.row, Matter)]
+    choices = [
+        (match.number, f"{match.number} · {match.row.title}") for match in similar if isinstance(match.row, Matter)
+    ]
+
     form = matter_handling.MergeForm(*form_args, near=choices)
     if matter.phase == Phase.PROMISED:
         form.fields["reason"].help_text = _("合并后，本事项的承诺不再跟踪。如需保留，请将另一事项合并到本事项。")

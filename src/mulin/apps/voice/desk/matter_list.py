@@ -55,10 +55,15 @@ def _build_list_tabs(rows: QuerySet[Matter], viewer: Viewer, now: datetime) -> l
         ),
         (_("已办结，待回访"), "?state=judging", conditions.match_matter_state("judging", now)),
     ]
-    sums = {f"tab_{n}": Count("pk", filter=condition) for n, (_label, _href, condition) in enumerate(tabs)}
-    counts = rows.filter(phase__in=[*LIVE, *JUDGING]).aggregate(**sums)
-    counted = [ListTab(label, href, counts[f"tab_{n}"]) for n, (label, href, _condition) in enumerate(tabs)]
-    return [*counted, ListTab(_("已解决"), "?state=solved"), ListTab(_("全部"))]
+
+    aggregates = {
+        f"tab_{position}": Count("pk", filter=condition) for position, (_label, _href, condition) in enumerate(tabs)
+    }
+    counts = rows.filter(phase__in=[*LIVE, *JUDGING]).aggregate(**aggregates)
+    counted_tabs = [
+        ListTab(label, href, counts[f"tab_{position}"]) for position, (label, href, _condition) in enumerate(tabs)
+    ]
+    return [*counted_tabs, ListTab(_("已解决"), "?state=solved"), ListTab(_("全部"))]
 
 
 def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
@@ -70,8 +75,8 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             rows,
             _("派单"),
             partial(BulkAssignForm, rows=rows),
-            lambda one, data, now: matters.assign_matter_to_unit(
-                number=one, unit=data["unit"], message=data["message"], by=by, now=now
+            lambda number, data, now: matters.assign_matter_to_unit(
+                number=number, unit=data["unit"], message=data["message"], by=by, now=now
             ),
             note=_("所选事项均派给该单位，办理时限不变。"),
         )
@@ -82,8 +87,8 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             rows,
             _("催办"),
             UrgeForm,
-            lambda one, data, now: reminders.remind_responsible_unit(
-                number=one, text=data["text"], due=data["due"], by=by, now=now
+            lambda number, data, now: reminders.remind_responsible_unit(
+                number=number, text=data["text"], due=data["due"], by=by, now=now
             ),
             note=_("催办内容将公开，并列入各承办单位的待办，直至单位回复。"),
         )
@@ -104,7 +109,9 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             rows,
             _("批量答复"),
             build_single_textarea_form(_("答复内容（公开）")),
-            lambda one, data, now: unit_actions.reply_to_evaluation(number=one, text=data["text"], by=by, now=now),
+            lambda number, data, now: unit_actions.reply_to_evaluation(
+                number=number, text=data["text"], by=by, now=now
+            ),
             note=_("答复将以承办单位名义发布到每个所选事项，内容公开，不能撤回。"),
         )
         return with_saved_replies(request, action)
@@ -119,24 +126,27 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
     return {name: bulk for name, (verb, bulk) in offered.items() if by.can_somewhere(verb)}
 
 
-def _print_matters(rows: Sequence[Matter]) -> HttpResponse:
-    heads = (_("编号"), pgettext("kind", "事项"), _("位置"), _("承办单位"), _("状态"), _("办理时限"))
+def _print_matters(ticked: Sequence[Matter]) -> HttpResponse:
+    headings = (_("编号"), pgettext("kind", "事项"), _("位置"), _("承办单位"), _("状态"), _("办理时限"))
     lines = [
         [
-            *(row.thread.number, row.title, row.where, row.holder.title),
-            *(str(get_staff_status(row.phase, row.outcome).label), format_deadline(row.due_at)),
+            *(matter.thread.number, matter.title, matter.where, matter.holder.title),
+            *(str(get_staff_status(matter.phase, matter.outcome).label), format_deadline(matter.due_at)),
         ]
-        for row in rows
+        for matter in ticked
     ]
-    return render_ticked_rows_pdf(_("事项"), dict(zip(heads, (4, 6, 3, 4, 3, 3), strict=True)), rows, lines, NOBODY)
+    return render_ticked_rows_pdf(
+        _("事项"), dict(zip(headings, (4, 6, 3, 4, 3, 3), strict=True)), ticked, lines, NOBODY
+    )
 
 
 def _build_weekly_matter_count_chart(rows: QuerySet[Matter], now: datetime) -> dict[str, object]:
     counts = conditions.count_matters_by_week(rows, WEEKS, now)
     if not any(counts):
         return {}
+
     heights = [max(1, count * BAR_HEIGHT // max(counts)) for count in counts]
-    bars = [(n * BAR_STEP, BAR_HEIGHT - height, height) for n, height in enumerate(heights)]
+    bars = [(week * BAR_STEP, BAR_HEIGHT - height, height) for week, height in enumerate(heights)]
     return {"bars": bars, "counts": counts, "last": counts[-1]}
 
 
@@ -151,13 +161,18 @@ def _build_overdue_matters_table(rows: QuerySet[Matter], now: datetime) -> list[
         (None, None),
     ]
     labels = (_("本月"), _("上月"), _("更早"), _("合计"))
+
     table: list[object] = []
-    for uuid, name, english, *counts in conditions.count_matters_by_unit(
+    for uuid, name, english_name, *counts in conditions.count_matters_by_unit(
         rows.filter(conditions.match_matter_state("late", now)), spans
     ):
         queries = [{"state": "late", "unit": uuid, "from": first, "to": last} for first, last in spans]
-        links = [reverse("voice:desk", query={key: one for key, one in query.items() if one}) for query in queries]
-        table.append((choose_localized_name(str(name), str(english)), list(zip(labels, counts, links, strict=True))))
+        links = [
+            reverse("voice:desk", query={key: value for key, value in query.items() if value}) for query in queries
+        ]
+        table.append(
+            (choose_localized_name(str(name), str(english_name)), list(zip(labels, counts, links, strict=True)))
+        )
     return table
 
 
@@ -168,17 +183,18 @@ def show_staff_matter_list(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     visible = list_staff_matters(request, now)
-    rows = annotate_matter_list(visible)
-    ticked = rows.filter(thread__number__in=read_selected_reference_numbers(request))
+    annotated = annotate_matter_list(visible)
+    ticked = annotated.filter(thread__number__in=read_selected_reference_numbers(request))
     if request.GET.get("do") == "print":
         return _print_matters(list(ticked)) if ticked else redirect_for_empty_selection(request, "n")
+
     places = list(list_permitted_places(viewer, "voice.read")[:2])
     grids = GridListing(request, "voice.read")
     columns = build_matter_list_columns(now, communities=len(places) > 1)
     listing = Listing(
         title=_("事项"),
         subtitle=places[0].title if places else "",
-        rows=rows,
+        rows=annotated,
         columns=[*columns[:4], grids.build_column(), *columns[4:]],
         views=_build_list_tabs(visible, viewer, now),
         filters=build_matter_filters(request, now, grids),
@@ -186,12 +202,13 @@ def show_staff_matter_list(request: Request) -> HttpResponse:
         tick_name="n",
         bulk=_build_bulk_actions(request),
         primary=Link(_("登记诉求"), reverse("voice:intake"), "plus") if viewer.can_somewhere("voice.record") else "",
-        export=build_matter_export(request, ticked if "n" in request.GET else rows),
+        export=build_matter_export(request, ticked if "n" in request.GET else annotated),
         empty=_("暂无事项，诉求受理后将显示在这里。"),
     )
-    only_late = request.GET.getlist("state") == ["late"] and set(request.GET) <= {"state", "sort"}
+
+    shows_only_overdue = request.GET.getlist("state") == ["late"] and set(request.GET) <= {"state", "sort"}
     context = {
         "trend": _build_weekly_matter_count_chart(visible, now),
-        "overdue": _build_overdue_matters_table(visible, now) if only_late else [],
+        "overdue": _build_overdue_matters_table(visible, now) if shows_only_overdue else [],
     }
     return serve_list(request, listing, "voice/matter_list_desk.html", context)

@@ -48,19 +48,21 @@ def build_progress_steps(matter: Matter, lines: Sequence[HistoryLine], now: date
     """Build the progress steps of a matter's current round; the last is ticked only if it was solved."""
     if matter.phase == Phase.MERGED:
         return []
-    since = max((line.seq for line in lines if line.verb == "reopened"), default=0)
-    last = {line.verb: to_local_date(line.at) for line in lines if line.seq >= since}
+
+    reopened_seq = max((line.seq for line in lines if line.verb == "reopened"), default=0)
+    day_by_verb = {line.verb: to_local_date(line.at) for line in lines if line.seq >= reopened_seq}
 
     def format_entry_day(*verbs: str) -> str:
-        return next((format_short_date(last[verb]) for verb in verbs if verb in last), "")
+        return next((format_short_date(day_by_verb[verb]) for verb in verbs if verb in day_by_verb), "")
 
     current = _CURRENT_STEP[matter.phase]
-    began = last.get("reopened", to_local_date(matter.opened_at))
-    explained = "explained" in last and current > 4
-    running = _("第 %(n)s 天") % {"n": (to_local_date(now) - began).days + 1} if current == 3 else ""
+    began = day_by_verb.get("reopened", to_local_date(matter.opened_at))
+    explained = "explained" in day_by_verb and current > 4
+    day_count = _("第 %(n)s 天") % {"n": (to_local_date(now) - began).days + 1} if current == 3 else ""
     unsolved = matter.outcome not in {Outcome.NONE, Outcome.SOLVED}
+
     steps = [
-        (_("重办") if since else pgettext("history", "受理"), format_short_date(began)),
+        (_("重办") if reopened_seq else pgettext("history", "受理"), format_short_date(began)),
         (
             _("待上会") if matter.phase == Phase.MEETING else pgettext("history", "派单"),
             format_entry_day("asked") if current > 1 else "",
@@ -69,7 +71,7 @@ def build_progress_steps(matter: Matter, lines: Sequence[HistoryLine], now: date
             pgettext("history", "签收"),
             format_entry_day("handover_accepted", "accepted", "promised", "milestone") if current > 2 else "",
         ),
-        (_("已列入计划") if matter.phase == Phase.PLANNED else _("办理中"), running),
+        (_("已列入计划") if matter.phase == Phase.PLANNED else _("办理中"), day_count),
         (
             _("无法办理") if explained else pgettext("history", "办结"),
             format_entry_day("explained", "delivered") if current > 4 else _("单位反馈"),
@@ -79,11 +81,14 @@ def build_progress_steps(matter: Matter, lines: Sequence[HistoryLine], now: date
             format_entry_day("settled") or _("居民确认"),
         ),
     ]
-    states = ["done" if n < current else "now" if n == current else "todo" for n in range(len(steps))]
+
+    states = [
+        "done" if position < current else "now" if position == current else "todo" for position in range(len(steps))
+    ]
     states[-1] = "todo" if unsolved else states[-1]
-    shown = [PublicStep(name, note, state) for (name, note), state in zip(steps, states, strict=True)]
-    skipped = _find_skipped_steps(last.keys()) if current > 4 else set()
-    return [step for position, step in enumerate(shown) if position not in skipped]
+    public_steps = [PublicStep(name, note, state) for (name, note), state in zip(steps, states, strict=True)]
+    skipped = _find_skipped_steps(day_by_verb.keys()) if current > 4 else set()
+    return [step for position, step in enumerate(public_steps) if position not in skipped]
 
 
 def _find_skipped_steps(verbs: Collection[str]) -> set[int]:
@@ -97,30 +102,32 @@ def _build_unit_next_step(matter: Matter, viewer: Viewer, offered: set[str], now
     """Return the next step when the unit must act; staff may record it for the unit, or urge a late unit."""
     unit = {"unit": matter.holder.title}
     is_office = viewer.can("matter.steer", matter.place_path) and not is_community_alone()
-    house = GroupKind.OFFICE if is_office else GroupKind.COMMITTEE
-    own = str(matter.holder.uuid) in viewer.groups or (matter.holder.kind == house and "promise" in offered)
-    step, ours, theirs = {
+    own_kind = GroupKind.OFFICE if is_office else GroupKind.COMMITTEE
+    is_own_unit = str(matter.holder.uuid) in viewer.groups or (matter.holder.kind == own_kind and "promise" in offered)
+
+    step, own_text, waiting_text = {
         Phase.ASKED: ("accept", _("请签收。已办好的可直接办结，不属于本单位职责的请退单。"), _("等待%(unit)s签收。")),
         Phase.ACCEPTED: ("promise", _("请填写承诺内容和时限，已办好的可直接办结。"), _("等待%(unit)s承诺时限。")),
         Phase.PLANNED: ("promise", _("已列入计划，日期确定后请承诺时限。"), _("%(unit)s已列入计划，尚未承诺时限。")),
         Phase.PROMISED: ("deliver", _("完成后请填写办理结果并办结。"), _("%(unit)s正在办理。")),
     }[Phase(matter.phase)]
-    if own or (step in offered and not viewer.can("voice.read", matter.place_path)):
-        return NextStep(ours, step, mine=True)
-    text = theirs % unit
-    late = bool(matter.due_at and matter.due_at <= now)
-    if late and "urge" in offered:
+    if is_own_unit or (step in offered and not viewer.can("voice.read", matter.place_path)):
+        return NextStep(own_text, step, mine=True)
+
+    text = waiting_text % unit
+    is_late = bool(matter.due_at and matter.due_at <= now)
+    if is_late and "urge" in offered:
         return NextStep(text + _("已逾期，可以催办。"), "urge")
     if step in offered:
-        text += (_("已逾期，请先电话联系单位。") if late else "") + _("单位口头答复的，可以代为录入。")
+        text += (_("已逾期，请先电话联系单位。") if is_late else "") + _("单位口头答复的，可以代为录入。")
     return NextStep(text, step)
 
 
 def _find_next_step_for_request(matter: Matter, viewer: Viewer, offered: set[str]) -> NextStep | None:
     """Return the next step for a pending extension, handover or pause, which precedes the ordinary one."""
     if matter.proposal and "agree" in offered:
-        asked = {"unit": matter.holder.title, "day": format_short_date(matter.proposal)}
-        return NextStep(_("%(unit)s申请延期到 %(day)s。") % asked, "agree", mine=True)
+        extension = {"unit": matter.holder.title, "day": format_short_date(matter.proposal)}
+        return NextStep(_("%(unit)s申请延期到 %(day)s。") % extension, "agree", mine=True)
     if matter.handover:
         units = {"holder": matter.holder.title, "unit": Group.objects.get(uuid=matter.handover).title}
         text = _("%(holder)s申请转派给%(unit)s，对方签收前仍由%(holder)s负责。") % units
@@ -136,12 +143,14 @@ def _find_unassigned_matter_next_step(matter: Matter, viewer: Viewer, offered: s
         return NextStep(_("多次重办仍未解决，待提交会议讨论。"))
     if matter.phase not in {Phase.OPEN, Phase.RETURNED}:
         return None
+
     is_escalated = matter.phase == Phase.OPEN and matter.round > 1 and matter.holder.kind == GroupKind.OFFICE
     if is_escalated and "ask" in offered and not viewer.can("matter.steer", matter.place_path):
         return NextStep(_("已提级到街道，待街道派单。"))
     if "refer" in offered and matter.round > 1:
         text = _("反映人评价未解决，请重新派单；社区无法办理的，请转外部门。")
         return NextStep(text, "ask", mine=True)
+
     text = _describe_returned_matter() if matter.phase == Phase.RETURNED else _("尚未派单。")
     return NextStep(text, "ask", mine=True) if "ask" in offered else NextStep(text, "reply")
 
@@ -169,18 +178,21 @@ def compute_matter_next_step(
     offered = {name for name, action in actions.items() if action.offered}
     if matter.phase in {Phase.CLOSED, Phase.MERGED}:
         return NextStep(_describe_final_outcome(matter))
+
     if matter.phase in JUDGING:
         day = {"day": format_deadline(matter.window_ends)}
         if rings:
             return NextStep(_("请在 %(day)s 前回访反映人，确认是否解决。") % day, FOLLOW_UP, mine=True)
         return NextStep(_("等待反映人在 %(day)s 前评价。承办单位、代录人和诉求登记人不能登记回访。") % day)
-    if waiting := _find_next_step_for_request(matter, viewer, offered) or _find_unassigned_matter_next_step(
+
+    if pending_step := _find_next_step_for_request(matter, viewer, offered) or _find_unassigned_matter_next_step(
         matter, viewer, offered
     ):
-        return waiting
-    turn = _build_unit_next_step(matter, viewer, offered, now)
+        return pending_step
+
+    unit_step = _build_unit_next_step(matter, viewer, offered, now)
     if matter.proposal:
-        return turn._replace(
-            text=_("已申请延期到 %(day)s，待社区审核。") % {"day": format_short_date(matter.proposal)} + turn.text
+        return unit_step._replace(
+            text=_("已申请延期到 %(day)s，待社区审核。") % {"day": format_short_date(matter.proposal)} + unit_step.text
         )
-    return turn
+    return unit_step

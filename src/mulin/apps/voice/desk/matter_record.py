@@ -45,7 +45,7 @@ from mulin.core.workbench.day_pages import CORRECT
 
 
 def _list_history_tabs(
-    items: list[TimelineItem], shown: str
+    items: list[TimelineItem], selected: str
 ) -> tuple[list[tuple[str, str, int, bool]], list[TimelineItem]]:
     """Return the non-empty tabs of a matter's history, and the items of the selected one."""
     parts = {
@@ -53,10 +53,11 @@ def _list_history_tabs(
         "words": (_("诉求原话"), [item for item in items if item.quote or item.recording]),
         "photos": (_("照片"), [item for item in items if item.photos]),
     }
-    shown = shown if shown in parts and parts[shown][1] else ""
+    selected = selected if selected in parts and parts[selected][1] else ""
+
     counts = {"": 0, "words": len(parts["words"][1]), "photos": sum(len(item.photos) for item in items)}
-    tabs = [(name, label, counts[name], name == shown) for name, (label, tab_items) in parts.items() if tab_items]
-    return tabs if len(tabs) > 1 else [], parts[shown][1]
+    tabs = [(name, label, counts[name], name == selected) for name, (label, tab_items) in parts.items() if tab_items]
+    return tabs if len(tabs) > 1 else [], parts[selected][1]
 
 
 def _build_matter_context(request: Request, matter: Matter, next_step: NextStep, now: datetime) -> dict[str, Any]:
@@ -65,6 +66,7 @@ def _build_matter_context(request: Request, matter: Matter, next_step: NextStep,
     voices = list_linked_voices(matter)
     lines = build_thread_history(matter.thread)
     speaker_input = load_locations_and_supplements(matter, staff=is_staff, voices=voices)
+
     corrections = history.load_correction_details(matter.thread, lines) if is_staff else None
     items = [
         *history.build_original_words_timeline(voices, staff=is_staff),
@@ -72,10 +74,12 @@ def _build_matter_context(request: Request, matter: Matter, next_step: NextStep,
         *history.build_supplement_timeline(speaker_input.added, linked=is_staff),
     ]
     tabs, timeline = _list_history_tabs(history.sort_newest_first(items), request.GET.get("show", ""))
+
     date_requests = [line for line in lines if line.verb in {"date_proposed", "milestone"}]
-    promises = list_matter_commitments(matter)
-    waiting = {str(row.uuid) for row in promises if row.asks}
-    pending_requests = {line.facts["id"]: line for line in date_requests if line.facts.get("id") in waiting}
+    commitments = list_matter_commitments(matter)
+    waiting_ids = {str(commitment.uuid) for commitment in commitments if commitment.asks}
+    pending_requests = {line.facts["id"]: line for line in date_requests if line.facts.get("id") in waiting_ids}
+
     return {
         "matter": matter,
         "works_here": is_staff,
@@ -88,7 +92,7 @@ def _build_matter_context(request: Request, matter: Matter, next_step: NextStep,
         "tabs": tabs,
         "timeline": timeline,
         "from_speakers": speaker_input,
-        "promises": promises,
+        "promises": commitments,
         "assisting": list_assisting_units(matter, lines),
         "extensions": list(history.build_entry_timeline(pending_requests.values() or date_requests[-1:])),
         "handler": next((line.who for line in reversed(lines) if line.verb in {"opened", "asked"}), ""),
@@ -106,11 +110,11 @@ def _build_matter_context(request: Request, matter: Matter, next_step: NextStep,
 
 def _list_distinct_speakers(voices: Sequence[Voice]) -> list[Voice]:
     """Return one voice per speaker, skipping withdrawn voices."""
-    first: dict[int, Voice] = {}
+    first_by_speaker: dict[int, Voice] = {}
     for voice in voices:
         if voice.state not in Voice.GONE:
-            first.setdefault(getattr(voice, "same_as", None) or voice.pk, voice)
-    return list(first.values())
+            first_by_speaker.setdefault(getattr(voice, "same_as", None) or voice.pk, voice)
+    return list(first_by_speaker.values())
 
 
 def _list_follow_up_links(matter: Matter, viewer: Viewer) -> list[Link]:
@@ -128,7 +132,7 @@ def _list_follow_up_links(matter: Matter, viewer: Viewer) -> list[Link]:
 
 def _list_ticket_links(matter: Matter) -> list[Link]:
     """Return links to the reply forms of a matter's first five hotline tickets."""
-    rows = Voice.objects.filter(links__matter=matter, links__undone_at=None, ticket__gt="").order_by("pk")
+    ticket_voices = Voice.objects.filter(links__matter=matter, links__undone_at=None, ticket__gt="").order_by("pk")
     return [
         Link(
             _("回复热线 %(ticket)s") % {"ticket": ticket},
@@ -136,7 +140,7 @@ def _list_ticket_links(matter: Matter) -> list[Link]:
             "send",
             _("跟进"),
         )
-        for ticket, number in rows.values_list("ticket", "thread__number")[:5]
+        for ticket, number in ticket_voices.values_list("ticket", "thread__number")[:5]
     ]
 
 
@@ -145,8 +149,8 @@ def _is_unit_ready_to_finish(matter: Matter, viewer: Viewer, actions: Mapping[st
     if "deliver" not in actions or not actions["deliver"].offered:
         return False
 
-    parts = matter.commitments.filter(round=matter.round, owner__uuid__in=viewer.groups, dropped_at=None)
-    delivered_at = list(parts.values_list("delivered_at", flat=True))
+    own_commitments = matter.commitments.filter(round=matter.round, owner__uuid__in=viewer.groups, dropped_at=None)
+    delivered_at = list(own_commitments.values_list("delivered_at", flat=True))
     return not delivered_at or None in delivered_at
 
 
@@ -156,14 +160,17 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
     matter = find_matter_by_number(number)
     if matter is None or not gate.has_permission(viewer, "work", matter):
         raise Http404
+
     actions = MatterActions(request, matter, now).build_permitted_actions()
     actions[CORRECT] = build_matter_correction_action(request, matter, now)
     actions |= build_assistance_actions(matter, viewer, now)
     if action_name and (action_name in actions or request.method == "POST"):
         set_requested_action(request, action_name)
+
     follow_ups = _list_follow_up_links(matter, viewer)
     progress = compute_matter_next_step(matter, viewer, actions, now, rings=bool(follow_ups))
     progress = find_assisting_unit_next_step(matter, viewer, actions) or progress
+
     is_staff = url_name == "voice:matter_desk"
     menu_group = _("整理") if "edit" in actions else _("跟进")
     finishes_here = not is_staff and _is_unit_ready_to_finish(matter, viewer, actions)
@@ -178,12 +185,14 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
         facts="voice/matter_side.html",
         context=lambda: _build_matter_context(request, matter, progress, now) | {"actions": actions},
     )
+
     links = [
         Link(_("打印派工单"), reverse("voice:carried", args=[number]), "printer", menu_group, frequent=is_staff),
         Link(_("预览公开页面"), reverse("voice:thread", args=[number]), "eye", menu_group),
     ]
     if is_staff and gate.has_permission(viewer, "matter.open", matter):
         links += _list_ticket_links(matter)
+
     next_step: str | Link = follow_ups[0] if progress.step == FOLLOW_UP else progress.step
     if finishes_here:
         next_step = ""  # the page's one filled button is that of its form

@@ -1,4 +1,4 @@
-"""Counter pages where a worker acts on a voice for its speaker (她来窗口); the register keeps both names."""
+"""Counter pages where a worker acts on a voice for its speaker; the register keeps both names."""
 
 from __future__ import annotations
 
@@ -26,8 +26,8 @@ from mulin.core.workbench import Action, serve_action
 
 
 def _get_voice_or_404(viewer: Viewer, number: str) -> Voice:
-    rows = Voice.objects.select_related("thread", "words", "place", "speaker", "speaker_group")
-    voice = gate.get_visible_or_404(rows, viewer, "read", thread__number=number)
+    voices = Voice.objects.select_related("thread", "words", "place", "speaker", "speaker_group")
+    voice = gate.get_visible_or_404(voices, viewer, "read", thread__number=number)
     gate.require_permission(viewer, "voice.record", voice)
     return voice
 
@@ -44,14 +44,20 @@ def act_on_behalf_of_speaker(request: Request, number: str) -> HttpResponse:
         speaker_actions.run_action_on_own_voice(
             number=number, what=data["what"], text=data["text"], for_unit=True, by=viewer, now=now, key=data["key"]
         )
-        said = _("已按本人意愿保存：%(what)s") % {"what": speaker_actions.SpeakerAction(data["what"]).label}
-        messages.success(request, said, extra_tags=f"draft-hers-{number}")
+        message = _("已按本人意愿保存：%(what)s") % {"what": speaker_actions.SpeakerAction(data["what"]).label}
+        messages.success(request, message, extra_tags=f"draft-hers-{number}")
         warn_of_new_danger(request, number)
         return request.path
 
-    shown = build_speaker_page(voice, now=now)
-    follows_up = shown.may_judge and shown.matter and list_voices_for_follow_up(viewer, shown.matter, [voice])
-    record = build_voice_detail_page(viewer, voice, now, own=shown, follows_up=follows_up, forms=Sheet.Form.choices[1:])
+    speaker_page = build_speaker_page(voice, now=now)
+    follows_up = (
+        speaker_page.may_judge
+        and speaker_page.matter
+        and list_voices_for_follow_up(viewer, speaker_page.matter, [voice])
+    )
+    record = build_voice_detail_page(
+        viewer, voice, now, own=speaker_page, follows_up=follows_up, forms=Sheet.Form.choices[1:]
+    )
     action = Action(
         _("代反映人办理"),
         run_chosen_action,
@@ -83,7 +89,8 @@ def download_paper_form_for_speaker(request: Request, number: str) -> HttpRespon
     form = request.POST.get("which", "")
     if form not in {Sheet.Form.JUDGE, Sheet.Form.OWN}:
         raise Http404
-    made = paper_forms.create_coded_paper_forms(
+
+    sheets = paper_forms.create_coded_paper_forms(
         form=form, place=voice.place, copies=1, voice=voice, by=viewer, now=timezone.now()
     )
-    return render_paper_forms_pdf(request, made)
+    return render_paper_forms_pdf(request, sheets)

@@ -58,17 +58,18 @@ def _read_paper_form_code(form: SheetCodeForm) -> str:
     Raises
     ------
     BadFile
-        The photo is none.
+        The upload is not a photo.
     """
     photo = form.cleaned_data["photo"]
     if photo is None:
         if not form.cleaned_data["code"].strip():
             raise Refusal(_("请输入表格编号，或上传表格照片。"))
         return str(form.cleaned_data["code"])
-    found = qr_reading.read_qr_codes(photo.read())
-    if not found:
+
+    qr_texts = qr_reading.read_qr_codes(photo.read())
+    if not qr_texts:
         raise Refusal(_("未识别到二维码。请对准后靠近重拍，或输入二维码下方的 8 位编号。"))
-    return next((text for text in found if queries.parse_paper_form_code(text)), found[0])
+    return next((text for text in qr_texts if queries.parse_paper_form_code(text)), qr_texts[0])
 
 
 @declare_page_access(verb="voice.record", post=True)
@@ -80,18 +81,19 @@ def look_up_paper_form(request: Request) -> HttpResponse:
         with refusal_as_form_error(form, "photo" if form.cleaned_data["photo"] else "code"):
             text = _read_paper_form_code(form)
             for reader in _readers.values():
-                if (elsewhere := reader(request, text)) is not None:
-                    return elsewhere
+                if (response := reader(request, text)) is not None:
+                    return response
             return redirect("voice:sheet", code=queries.get_paper_form_by_code(text, viewer).code)
-    typed = queries.list_recently_typed_paper_forms(viewer)[:MAX_RECENT_SHEETS]
+
+    typed_sheets = queries.list_recently_typed_paper_forms(viewer)[:MAX_RECENT_SHEETS]
     context = {
         "form": form,
         "blank_form": PrintSheetsForm(communities=list_communities_allowed_for_intake(viewer)),
         "print_form": TokenForm(),
         "runs": queries.count_printed_paper_forms(viewer),
-        "typed": typed,
+        "typed": typed_sheets,
         "to_print": list_voice_numbers_without_receipt(
-            Voice.objects.filter(thread__number__in=[row.number for row in typed])
+            Voice.objects.filter(thread__number__in=[sheet.number for sheet in typed_sheets])
         ),
     }
     return render(request, "voice/sheets.html", context, status=get_form_status_code(request))
@@ -105,11 +107,12 @@ def download_blank_paper_forms(request: Request) -> HttpResponse:
     if not form.is_valid():
         messages.error(request, _("请选择表格和社区，并填写打印份数（1 到 100）。"))
         return redirect("voice:sheets")
+
     data = form.cleaned_data
-    made = paper_forms.create_coded_paper_forms(
+    sheets = paper_forms.create_coded_paper_forms(
         form=data["which"], place=data["community"], copies=data["copies"], by=viewer, now=timezone.now()
     )
-    return render_paper_forms_pdf(request, made)
+    return render_paper_forms_pdf(request, sheets)
 
 
 def _record_voice_from_paper(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:  # noqa: ARG001
@@ -159,8 +162,8 @@ def _build_paper_data_entry_form(sheet: Sheet, viewer: Viewer, data: Any) -> dja
     if sheet.form == Sheet.Form.SAY:
         initial = {"community": get_community_path(sheet.place_path), "heard_on": to_local_date(timezone.now())}
         return VoiceSheetForm(data, communities=list_communities_allowed_for_intake(viewer), initial=initial)
-    kind = EvaluationSheetForm if sheet.form == Sheet.Form.JUDGE else SpeakerActionSheetForm
-    return kind(data, initial={"number": sheet.voice.thread.number if sheet.voice else ""})
+    form_class = EvaluationSheetForm if sheet.form == Sheet.Form.JUDGE else SpeakerActionSheetForm
+    return form_class(data, initial={"number": sheet.voice.thread.number if sheet.voice else ""})
 
 
 @declare_page_access(verb="voice.record", post=True)
@@ -168,16 +171,17 @@ def enter_paper_form(request: Request, code: str) -> HttpResponse:
     """Show and save the form for typing in one paper sheet, then ask for the next code."""
     viewer = request.viewer
     try:
-        row = queries.get_paper_form_by_code(code, viewer)
-    except Refusal as no:
-        raise Http404 from no
-    form = _build_paper_data_entry_form(row, viewer, request.POST or None)
+        sheet = queries.get_paper_form_by_code(code, viewer)
+    except Refusal as refusal:
+        raise Http404 from refusal
+
+    form = _build_paper_data_entry_form(sheet, viewer, request.POST or None)
     if request.method == "POST" and form.is_valid():
         now = timezone.now()
         try:
             number = paper_forms.process_paper_form_once(
-                code=row.code,
-                act=lambda found: _SHEET_HANDLERS[row.form](request, found, form, viewer, now),
+                code=sheet.code,
+                act=lambda locked_sheet: _SHEET_HANDLERS[sheet.form](request, locked_sheet, form, viewer, now),
                 by=viewer,
                 now=now,
             )
@@ -185,16 +189,17 @@ def enter_paper_form(request: Request, code: str) -> HttpResponse:
             form.order_fields(["person"])
         except Http404:
             form.add_error("number", _("未找到该诉求，请核对编号。"))
-        except Refusal as no:
-            if str(no):
-                form.add_error(None, str(no))
+        except Refusal as refusal:
+            if str(refusal):
+                form.add_error(None, str(refusal))
         else:
             messages.success(
-                request, _("已录入：%(number)s") % {"number": number}, extra_tags=f"draft-sheet-{row.code}"
+                request, _("已录入：%(number)s") % {"number": number}, extra_tags=f"draft-sheet-{sheet.code}"
             )
             warn_of_new_danger(request, number)
             return redirect("voice:sheets")
-    context = {"sheet": row, "form": form}
+
+    context = {"sheet": sheet, "form": form}
     return render(request, "voice/sheet.html", context, status=get_form_status_code(request))
 
 
@@ -202,12 +207,13 @@ def enter_paper_form(request: Request, code: str) -> HttpResponse:
 def redirect_scanned_paper_form(request: Request, code: str) -> HttpResponse:
     """Redirect a paper form's QR code: workers go to typing it in, everybody else to the online form."""
     viewer = request.viewer
-    found = Sheet.objects.filter(code=queries.parse_paper_form_code(code)).values_list("code", "form").first()
-    if found is None:
+    row = Sheet.objects.filter(code=queries.parse_paper_form_code(code)).values_list("code", "form").first()
+    if row is None:
         raise Http404
+
     if viewer.can_somewhere("voice.record"):
-        return redirect("voice:sheet", code=found[0])
-    return redirect("voice:say" if found[1] == Sheet.Form.SAY else "voice:slip_door")
+        return redirect("voice:sheet", code=row[0])
+    return redirect("voice:say" if row[1] == Sheet.Form.SAY else "voice:slip_door")
 
 
 @declare_page_access(everybody=True)
@@ -217,6 +223,11 @@ def download_work_order(request: Request, number: str) -> HttpResponse:
     matter = find_matter_by_number(number)
     if matter is None or not gate.has_permission(viewer, "work", matter):
         raise Http404
-    told = load_locations_and_supplements(matter, staff=viewer.can("voice.read", matter.place_path))
-    owed = [row for row in list_matter_commitments(matter) if not (row.delivered_at or row.dropped_at)]
-    return render_work_order_pdf(matter, told, owed, today=to_local_date(timezone.now()))
+
+    speaker_input = load_locations_and_supplements(matter, staff=viewer.can("voice.read", matter.place_path))
+    open_commitments = [
+        commitment
+        for commitment in list_matter_commitments(matter)
+        if not (commitment.delivered_at or commitment.dropped_at)
+    ]
+    return render_work_order_pdf(matter, speaker_input, open_commitments, today=to_local_date(timezone.now()))

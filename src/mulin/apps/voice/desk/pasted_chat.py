@@ -81,24 +81,29 @@ class ChatForm(PasteForm):
         limit_place_choices(self.fields["community"], list_communities_allowed_for_intake(viewer))
         self.fields["text"].label = _("群聊消息")
         self.fields["text"].help_text = _("在微信中多选、复制后粘贴到这里。下一步勾选要登记的消息，其余不保存。")
-        said = parse_chat_messages(self.pasted, to_local_time(now))
-        within = str((self.data or self.initial).get("community", "")).replace("\x00", "")
+
+        chat_messages = parse_chat_messages(self.pasted, to_local_time(now))
+        community_path = str((self.data or self.initial).get("community", "")).replace("\x00", "")
         matches = (
-            match_signups_to_residents([parse_sign_up_line(message.name) for message in said], within, viewer)
-            if said
+            match_signups_to_residents(
+                [parse_sign_up_line(message.name) for message in chat_messages], community_path, viewer
+            )
+            if chat_messages
             else []
         )
-        keys = [_build_chat_message_dedup_key(message) for message in said]
+
+        keys = [_build_chat_message_dedup_key(message) for message in chat_messages]
         earlier = gate.filter_visible(Voice.objects.filter(source_key__in=keys), viewer, "read")
         numbers = dict(earlier.order_by("pk").values_list("source_key", "thread__number"))
         self.rows = [
             ChatMessageRow(message, key, match.candidates, {}, numbers.get(key, ""))
-            for message, key, match in zip(said, keys, matches, strict=True)
+            for message, key, match in zip(chat_messages, keys, matches, strict=True)
         ]
-        for at, row in enumerate(self.rows):
-            for name, field in self._build_fields(row, self.rows[at - 1] if at else None):
-                self.fields[f"{name}{at}"] = field
-                row.fields[name] = self[f"{name}{at}"]
+
+        for index, row in enumerate(self.rows):
+            for name, field in self._build_fields(row, self.rows[index - 1] if index else None):
+                self.fields[f"{name}{index}"] = field
+                row.fields[name] = self[f"{name}{index}"]
 
     @staticmethod
     def _build_fields(row: ChatMessageRow, above: ChatMessageRow | None) -> Iterator[tuple[str, forms.Field]]:
@@ -108,10 +113,11 @@ class ChatForm(PasteForm):
             yield "join", forms.BooleanField(label=_("与上一条合并"), required=False)
         yield "name", forms.CharField(label=_("群昵称"), initial=message.name, max_length=120, required=False)
         yield "at", MomentField(label=_("时间"), initial=message.at, required=False)
+
         if row.candidates:  # anybody can take any nickname, so no resident is preselected
             people = [
-                (str(one.uuid), disambiguation.describe_person_among_namesakes(build_namesake_details(one)))
-                for one in row.candidates
+                (str(person.uuid), disambiguation.describe_person_among_namesakes(build_namesake_details(person)))
+                for person in row.candidates
             ]
             yield (
                 "person",
@@ -139,12 +145,16 @@ def _record_ticked_messages(form: ChatForm, by: Viewer, now: datetime) -> list[s
     numbers = []
     reports = form.list_reports()
     require(reports, _("请勾选要登记的消息。"))
+
     screenshots = photos.read_uploaded_photos(data)
     with write_to_register(by=by, now=now):
-        for at, rows in enumerate(reports):
+        for index, rows in enumerate(reports):
             first = rows[0]
-            person = next((one for one in first.candidates if str(one.uuid) == form.get_value(first, "person")), None)
-            slip = intake.record_voice(
+            person = next(
+                (candidate for candidate in first.candidates if str(candidate.uuid) == form.get_value(first, "person")),
+                None,
+            )
+            receipt = intake.record_voice(
                 by=by,
                 now=now,
                 words="\n".join(row.message.words for row in rows),
@@ -156,9 +166,9 @@ def _record_ticked_messages(form: ChatForm, by: Viewer, now: datetime) -> list[s
                 photos=screenshots,
                 source_key=first.source_key,
                 # One form records several voices, so each gets a form token of its own.
-                key=data["key"] and f"{data['key'][:60]}-{at}",
+                key=data["key"] and f"{data['key'][:60]}-{index}",
             )
-            numbers.append(slip.voice.thread.number)
+            numbers.append(receipt.voice.thread.number)
     return numbers
 
 
@@ -169,8 +179,8 @@ def paste_group_chat(request: Request) -> HttpResponse:
     now = timezone.now()
     subject = ActionSubject(title=_("登记诉求"), url=reverse("voice:intake"))
 
-    def build_form(*sent: Any, **more: Any) -> ChatForm:
-        return ChatForm(*sent, viewer=by, now=now, **more)
+    def build_form(*form_args: Any, **form_kwargs: Any) -> ChatForm:
+        return ChatForm(*form_args, viewer=by, now=now, **form_kwargs)
 
     def preview_or_record(form: ChatForm) -> HttpResponse | None:
         data = form.cleaned_data
@@ -179,6 +189,7 @@ def paste_group_chat(request: Request) -> HttpResponse:
             messages.success(request, _("已登记，编号 %(number)s。") % {"number": _("、").join(numbers)})
             warn_of_new_danger(request, *numbers)
             return None
+
         preview = build_form(pasted=data["text"], initial={"community": data["community"].path})
         return render_action(request, subject, replace(action, button=_("登记所选消息")), "", preview)
 

@@ -50,18 +50,18 @@ from mulin.core.workbench import (
 RECUSE_ACTION = "aside"
 
 
-def _describe_petition_stage(row: Petition) -> str:
-    return _("本人已撤回") if row.withdrawn else row.get_stage_display()
+def _describe_petition_stage(petition: Petition) -> str:
+    return _("本人已撤回") if petition.withdrawn else petition.get_stage_display()
 
 
-def _build_petition_due_cell(row: Petition) -> Cell:
-    return build_due_cell(None if row.withdrawn else row.due_on, timezone.localdate())
+def _build_petition_due_cell(petition: Petition) -> Cell:
+    return build_due_cell(None if petition.withdrawn else petition.due_on, timezone.localdate())
 
 
 @declare_page_access(verb=queries.HANDLE_PERMISSION)
 def list_petitions(request: Request) -> HttpResponse:
     """List the petitions that the viewer may handle."""
-    rows = queries.list_petitions_viewer_handles(request.viewer)
+    petitions = queries.list_petitions_viewer_handles(request.viewer)
     running = Q(due_on__isnull=False) & ~Q(voice__state=Voice.State.WITHDRAWN)
     flags = {"running": running, "late": running & Q(due_on__lt=timezone.localdate())}
 
@@ -71,7 +71,7 @@ def list_petitions(request: Request) -> HttpResponse:
     listing = Listing(
         title=_("信访事项"),
         subtitle=_("请先登记诉求，再在诉求页面登记为信访事项"),
-        rows=rows,
+        rows=petitions,
         columns=[
             Column(gettext_lazy("编号"), build_number_cell, sort="voice__thread__number"),
             Column(gettext_lazy("状态"), _describe_petition_stage, sort="stage"),
@@ -83,8 +83,8 @@ def list_petitions(request: Request) -> HttpResponse:
         ],
         views=[
             ListTab(_("全部")),
-            ListTab(_("在办"), "?flag=running", rows.filter(running).count()),
-            ListTab(_("逾期"), "?flag=late", rows.filter(flags["late"]).count()),
+            ListTab(_("在办"), "?flag=running", petitions.filter(running).count()),
+            ListTab(_("逾期"), "?flag=late", petitions.filter(flags["late"]).count()),
         ],
         filters=[
             SearchFilter(_("编号"), ["voice__thread__number"], storable=True),
@@ -112,9 +112,9 @@ def register_voice_as_petition(request: Request, number: str) -> HttpResponse:
     gate.require_permission(viewer, "matter.open", voice)
 
     def save_petition(form: RecusalForm) -> str:
-        row = actions.receive_petition(number=number, by=viewer, now=now, **form.cleaned_data)
-        handles = gate.has_permission(viewer, queries.HANDLE_PERMISSION, row)
-        return reverse("voice:petition_desk", args=[number]) if handles else reverse("voice:pile")
+        petition = actions.receive_petition(number=number, by=viewer, now=now, **form.cleaned_data)
+        may_handle = gate.has_permission(viewer, queries.HANDLE_PERMISSION, petition)
+        return reverse("voice:petition_desk", args=[number]) if may_handle else reverse("voice:pile")
 
     action = Action(
         _("登记为信访事项"),
@@ -129,78 +129,100 @@ def register_voice_as_petition(request: Request, number: str) -> HttpResponse:
 
 
 def _build_petition_actions(
-    request: Request, row: Petition, due: Sequence[str], staff: dict[str, str]
+    request: Request, petition: Petition, next_verbs: Sequence[str], staff: dict[str, str]
 ) -> dict[str, Action]:
-    call: dict[str, Any] = {"number": row.voice.thread.number, "by": request.viewer, "now": timezone.now()}
+    arguments: dict[str, Any] = {"number": petition.voice.thread.number, "by": request.viewer, "now": timezone.now()}
 
     def run_petition_step(verb: str, form: forms.Form) -> None:
         if verb == rules.SERVED:
-            actions.record_petition_letter_delivery(**call, **form.cleaned_data)
+            actions.record_petition_letter_delivery(**arguments, **form.cleaned_data)
         else:
-            actions.issue_petition_letter(verb=verb, **call, **form.cleaned_data)
+            actions.issue_petition_letter(verb=verb, **arguments, **form.cleaned_data)
 
     def recuse_staff(form: RecusalForm) -> str:
-        actions.recuse_petition_staff(**call, **form.cleaned_data)
+        actions.recuse_petition_staff(**arguments, **form.cleaned_data)
         return reverse("voice:petitions")
 
-    letter = _("文书出具后不能修改。请打印盖章，送达后登记送达。")
+    letter_note = _("文书出具后不能修改。请打印盖章，送达后登记送达。")
     steps = {
         verb: Action(
             getattr(form, "title"),  # noqa: B009 - the forms share no class that declares it
             partial(run_petition_step, verb),
             form,
-            offered=verb in due and not row.withdrawn,
-            note="" if verb == rules.SERVED else letter,
+            offered=verb in next_verbs and not petition.withdrawn,
+            note="" if verb == rules.SERVED else letter_note,
             icon="send" if verb == rules.SERVED else "file-text",
         )
         for verb, form in STEPS.items()
     }
+
     form = partial(RecusalForm, staff=staff)
     return steps | {
-        RECUSE_ACTION: Action(RecusalForm.title, recuse_staff, form, offered=not row.withdrawn, icon="eye-off")
+        RECUSE_ACTION: Action(RecusalForm.title, recuse_staff, form, offered=not petition.withdrawn, icon="eye-off")
     }
 
 
-def _build_petition_timeline(row: Petition, letters: Sequence[queries.PetitionLetter]) -> list[TimelineItem]:
-    number = row.voice.thread.number
-    items = [TimelineItem(to_local_date(row.voice.heard_at), _("收到信访"), quote=row.voice.words.text, icon="inbox")]
+def _build_petition_timeline(petition: Petition, letters: Sequence[queries.PetitionLetter]) -> list[TimelineItem]:
+    number = petition.voice.thread.number
+    items = [
+        TimelineItem(
+            to_local_date(petition.voice.heard_at), _("收到信访"), quote=petition.voice.words.text, icon="inbox"
+        )
+    ]
     for order, letter in enumerate(letters, 1):
         href = reverse("voice:petition_letter", args=[number, order])
         text = "\n".join(letter.paragraphs)
         items.append(TimelineItem(letter.day, letter.title, text=text, href=href, icon="file-text"))
         if letter.served_on:
-            late = ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", letter.late) % {"n": letter.late} if letter.late else ""
+            late_text = (
+                ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", letter.late) % {"n": letter.late} if letter.late else ""
+            )
             served = _("已送达")
-            items.append(TimelineItem(letter.served_on, served, letter.way, late, icon="send", tone=late and "warm"))
+            items.append(
+                TimelineItem(letter.served_on, served, letter.way, late_text, icon="send", tone=late_text and "warm")
+            )
     return items[::-1]
 
 
 @declare_page_access(verb=queries.HANDLE_PERMISSION, post=True)
 def show_petition(request: Request, number: str) -> HttpResponse:
     """Show a petition's file to staff, with the actions for its next steps."""
-    row = get_petition_or_404(request.viewer, number, queries.HANDLE_PERMISSION)
-    file = build_petition_context(row)
-    staff = queries.list_staff_with_permission(row.voice, "voice.read", file["today"])
-    aside = [staff.pop(ref) for ref in row.aside.split() if ref in staff]
-    shown = {"aside": aside, "stage": _describe_petition_stage(row), "due": _build_petition_due_cell(row)}
+    petition = get_petition_or_404(request.viewer, number, queries.HANDLE_PERMISSION)
+    petition_context = build_petition_context(petition)
+    staff = queries.list_staff_with_permission(petition.voice, "voice.read", petition_context["today"])
+    recused = [staff.pop(ref) for ref in petition.aside.split() if ref in staff]
+    status = {"aside": recused, "stage": _describe_petition_stage(petition), "due": _build_petition_due_cell(petition)}
+
     record = Record(
         title=_("信访事项 %(number)s") % {"number": number},
         url=request.path,
         parent=Link(_("信访事项"), reverse("voice:petitions")),
         template="voice/petition_desk.html",
         facts="voice/petition_side.html",
-        dated=row,
-        context=lambda: file | shown | {"timeline": _build_petition_timeline(row, file["letters"])},
+        dated=petition,
+        context=lambda: (
+            petition_context | status | {"timeline": _build_petition_timeline(petition, petition_context["letters"])}
+        ),
         default_post=request.POST.get("step", ""),
     )
+
     links = [
-        Link(_("打印%(title)s") % {"title": one.title}, reverse("voice:petition_letter", args=[number, n]), "printer")
-        for n, one in enumerate(file["letters"], 1)
+        Link(
+            _("打印%(title)s") % {"title": letter.title},
+            reverse("voice:petition_letter", args=[number, order]),
+            "printer",
+        )
+        for order, letter in enumerate(petition_context["letters"], 1)
     ]
     links.append(Link(_("查看信访人及补充内容"), reverse("voice:voice_desk", args=[number]), "user-round"))
-    due = list(file["state"].next)
+
+    next_verbs = list(petition_context["state"].next)
     return serve_record(
-        request, record, _build_petition_actions(request, row, due, staff), next_step=next(iter(due), ""), links=links
+        request,
+        record,
+        _build_petition_actions(request, petition, next_verbs, staff),
+        next_step=next(iter(next_verbs), ""),
+        links=links,
     )
 
 
@@ -212,9 +234,9 @@ def edit_petition_time_limits(request: Request) -> HttpResponse:
     def save_petition_time_limits(form: PetitionLimitsForm) -> None:
         data = form.cleaned_data
         by = request.viewer
-        days = rules.PetitionLimits(*(data[name] for name in rules.PetitionLimits._fields))
+        limits = rules.PetitionLimits(*(data[name] for name in rules.PetitionLimits._fields))
         actions.set_petition_time_limits(
-            limits=days, starts_on=data["starts_on"], source=data["source"], by=by, now=timezone.now()
+            limits=limits, starts_on=data["starts_on"], source=data["source"], by=by, now=timezone.now()
         )
 
     sentence = _("%(tell_days)s 天告知，%(answer_days)s 天办结，最多延长 %(extra_days)s 天")
@@ -228,10 +250,13 @@ def edit_petition_time_limits(request: Request) -> HttpResponse:
         context=lambda: {
             "current": sentence % current._asdict(),
             "provisions": rules.list_petition_provisions(),
-            "timeline": [TimelineItem(one.starts_on, sentence % vars(one), text=one.source) for one in versions],
+            "timeline": [
+                TimelineItem(version.starts_on, sentence % vars(version), text=version.source) for version in versions
+            ],
         },
         default_post="set",
     )
+
     action = Action(
         _("设定本地期限"),
         save_petition_time_limits,

@@ -26,8 +26,8 @@ def _list_unit_contact_choices(matter: Matter) -> list[tuple[str, Any]]:
     """Return the responsible unit's accounts and the generic job titles as choices, cached on the matter."""
     cache = vars(matter)
     if "speaking_for_it" not in cache:
-        rows = Login.objects.filter(group=matter.holder, is_active=True).order_by("display_name", "pk")
-        staff = [(f"login:{uuid}", name) for uuid, name in rows.values_list("uuid", "display_name")[:20]]
+        logins = Login.objects.filter(group=matter.holder, is_active=True).order_by("display_name", "pk")
+        staff = [(f"login:{uuid}", name) for uuid, name in logins.values_list("uuid", "display_name")[:20]]
         cache["speaking_for_it"] = [("", _("请选择")), *staff, *UNIT_ROLES.items()]
     return list(cache["speaking_for_it"])
 
@@ -49,8 +49,8 @@ def add_who_answered_fields(form: AnyForm, action_name: str, matter: Matter, vie
     is_own_unit = str(matter.holder.uuid) in viewer.groups or matter.holder.kind == GroupKind.COMMITTEE
     if action_name in RELAYABLE_ACTIONS and not is_own_unit and (not form.is_bound or "told_by" in form.data):
         form.fields["told_by"] = forms.ChoiceField(label=_("单位答复人"), choices=_list_unit_contact_choices(matter))
-        when = _("办结时间") if action_name == "deliver" else _("答复时间")
-        form.fields["told_at"] = MomentField(label=when, initial=timezone.localtime)
+        label = _("办结时间") if action_name == "deliver" else _("答复时间")
+        form.fields["told_at"] = MomentField(label=label, initial=timezone.localtime)
         form.fields["told_by"].required = action_name != "deliver" or _is_dated_back(form)
     return form
 

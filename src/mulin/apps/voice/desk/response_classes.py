@@ -21,16 +21,16 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_record
 
 
-def _build_version_timeline_item(row: ResponseClass, today: date) -> TimelineItem:
-    later = row.starts_on > today
-    ended = row.ends_on is not None and row.ends_on < today
+def _build_version_timeline_item(version: ResponseClass, today: date) -> TimelineItem:
+    is_future = version.starts_on > today
+    has_ended = version.ends_on is not None and version.ends_on < today
     return TimelineItem(
-        None if row.starts_on == FIRST_RULES else row.starts_on,
-        f"{response_classes.get_response_class_name(row)} · {response_classes.format_response_time(row)}",
-        _("未生效") if later else "" if ended else _("现行"),
-        _(row.source) if row.source else _("本地规定"),
+        None if version.starts_on == FIRST_RULES else version.starts_on,
+        f"{response_classes.get_response_class_name(version)} · {response_classes.format_response_time(version)}",
+        _("未生效") if is_future else "" if has_ended else _("现行"),
+        _(version.source) if version.source else _("本地规定"),
         icon="clock",
-        tone="gold" if later else "",
+        tone="gold" if is_future else "",
     )
 
 
@@ -39,11 +39,12 @@ def edit_response_class(request: Request, code: str) -> HttpResponse:
     """Show a response class's versions and let the office add one from a date on."""
     now = timezone.now()
     today = to_local_date(now)
-    rows = list(ResponseClass.objects.filter(code=code).order_by("-starts_on"))
-    if not rows:
+    versions = list(ResponseClass.objects.filter(code=code).order_by("-starts_on"))
+    if not versions:
         raise Http404
+
     names = [*ResponseClassValues.__dataclass_fields__]
-    current = next((row for row in rows if row.starts_on <= today), rows[-1])
+    current = next((listed for listed in versions if listed.starts_on <= today), versions[-1])
 
     def save_new_version(form: ResponseClassForm) -> None:
         data = form.cleaned_data
@@ -56,14 +57,15 @@ def edit_response_class(request: Request, code: str) -> HttpResponse:
     action = Action(
         _("调整时限"),
         save_new_version,
-        partial(ResponseClassForm, initial={name: getattr(rows[0], name) for name in names} | {"starts_on": today}),
+        partial(ResponseClassForm, initial={name: getattr(versions[0], name) for name in names} | {"starts_on": today}),
         note=_("此前受理的事项仍按原时限办理。"),
         button=_("保存"),
         icon="pencil-line",
         edits=True,
     )
+
     record = Record(
-        title=response_classes.get_response_class_name(rows[0]),
+        title=response_classes.get_response_class_name(versions[0]),
         url=request.path,
         parent=Link(_("规则设置"), reverse("voice:rules")),
         template="voice/rule.html",
@@ -71,7 +73,7 @@ def edit_response_class(request: Request, code: str) -> HttpResponse:
         context=lambda: {
             "row": current,
             "current": response_classes.format_response_time(current),
-            "timeline": [_build_version_timeline_item(row, today) for row in rows],
+            "timeline": [_build_version_timeline_item(listed, today) for listed in versions],
         },
         default_post="set",
     )

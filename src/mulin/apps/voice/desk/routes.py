@@ -42,18 +42,20 @@ from mulin.core.workbench import (
 KINDS = (Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE, Kind.COMPOUND, Kind.HAMLET)
 
 
-def _build_responsible_unit_cell(row: Route) -> Cell:
-    return Cell(row.unit.title, tags=((_("已停止承接"), "warm"),) if row.unit.ended_on or not row.unit.answers else ())
+def _build_responsible_unit_cell(route: Route) -> Cell:
+    return Cell(
+        route.unit.title, tags=((_("已停止承接"), "warm"),) if route.unit.ended_on or not route.unit.answers else ()
+    )
 
 
-def _build_end_date_cell(row: Route) -> Cell:
-    if row.ends_on:
-        return Cell(_("%(last)s 止") % {"last": format_short_date(row.ends_on)})
-    return Cell(_("停用"), href=reverse("voice:route_end", args=[row.uuid]), style="button", value="")
+def _build_end_date_cell(route: Route) -> Cell:
+    if route.ends_on:
+        return Cell(_("%(last)s 止") % {"last": format_short_date(route.ends_on)})
+    return Cell(_("停用"), href=reverse("voice:route_end", args=[route.uuid]), style="button", value="")
 
 
-def _format_assignment_route_category(row: Route) -> str:
-    return category_queries.get_category_name(row.category) if row.category else _("全部类别")
+def _format_assignment_route_category(route: Route) -> str:
+    return category_queries.get_category_name(route.category) if route.category else _("全部类别")
 
 
 @declare_page_access(verb=VERB, post=True)
@@ -62,32 +64,34 @@ def list_assignment_routes(request: Request) -> HttpResponse:
     now = timezone.now()
     today = to_local_date(now)
     by = request.viewer
+
     places = Place.objects.filter(kind__in=KINDS).filter(by.build_scope_filter(VERB, "path")).order_by("path")
     note = _("按小区、社区、街道的顺序匹配；均未设置的，由街道办兜底。")
     if is_community_alone():
         places = places.exclude(kind=Kind.STREET)
         note = _("按小区、社区的顺序匹配；均未设置的，由居（村）委会兜底。")
 
-    answering = list_responsible_units().order_by("place_path", "name")
-    rows = Route.objects.exclude(ends_on__lt=today).select_related("place", "unit")
-    add = Action(
+    units = list_responsible_units().order_by("place_path", "name")
+    current_routes = Route.objects.exclude(ends_on__lt=today).select_related("place", "unit")
+    add_action = Action(
         _("新增分工"),
         lambda form: add_assignment_route(by=by, now=now, **form.cleaned_data),
-        partial(RouteForm, places=places, units=answering, initial={"starts_on": today}),
+        partial(RouteForm, places=places, units=units, initial={"starts_on": today}),
         note=note,
         button=_("保存"),
         icon="plus",
     )
+
     listing = Listing(
         title=_("派单分工表"),
         subtitle=_("受理时据此推荐承办单位"),
         parent=Link(_("规则设置"), reverse("voice:rules")),
-        rows=rows.order_by("place_path", "category", "pk"),
+        rows=current_routes.order_by("place_path", "category", "pk"),
         columns=[
             Column(gettext_lazy("适用范围"), "place__title", sort="place_path"),
             Column(gettext_lazy("类别"), _format_assignment_route_category, sort="category"),
             Column(gettext_lazy("承办单位"), _build_responsible_unit_cell, sort="unit__name"),
-            Column(gettext_lazy("依据"), lambda row: _(row.source)),
+            Column(gettext_lazy("依据"), lambda route: _(route.source)),
             Column(gettext_lazy("生效日期"), "starts_on", sort="starts_on"),
             Column(gettext_lazy("停用"), _build_end_date_cell),
         ],
@@ -95,12 +99,13 @@ def list_assignment_routes(request: Request) -> HttpResponse:
             SearchFilter(_("区域或单位"), ["place__name", "unit__name"], storable=True),
             ChoiceFilter("category", _("类别"), category_queries.get_current_category_names().items()),
         ],
-        actions={"add": add},
+        actions={"add": add_action},
         primary="add",
         default_post="add",
         export=Export(NOBODY),
         empty=_("暂无派单分工"),
     )
+
     return serve_list(
         request,
         listing,
@@ -112,11 +117,15 @@ def list_assignment_routes(request: Request) -> HttpResponse:
 @declare_page_access(verb=VERB, post=True)
 def confirm_ending_assignment_route(request: Request, route: uuid.UUID) -> HttpResponse:
     """Ask for confirmation, then end a rule that routes matters to a unit."""
-    row = get_object_or_404(Route, uuid=route)
-    names = {"place": row.place.title, "category": _format_assignment_route_category(row), "unit": row.unit.title}
+    ending_route = get_object_or_404(Route, uuid=route)
+    names = {
+        "place": ending_route.place.title,
+        "category": _format_assignment_route_category(ending_route),
+        "unit": ending_route.unit.title,
+    }
     action = Action(
         _("停用分工"),
-        lambda _form: end_assignment_route(route=row, by=request.viewer, now=timezone.now()),
+        lambda _form: end_assignment_route(route=ending_route, by=request.viewer, now=timezone.now()),
         note=_("%(place)s的“%(category)s”将不再推荐%(unit)s承办。已派单的事项不变。") % names,
         success=_("已停用。"),
     )

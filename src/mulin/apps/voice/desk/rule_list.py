@@ -40,20 +40,32 @@ def _list_columns() -> list[Column]:
     else:
         escalation = Column(
             _("逾期几小时报社区、街道、领导班子"),
-            lambda row: f"{row.tell_community} → {row.tell_office} → {row.tell_leaders}",
+            lambda response_class: (
+                f"{response_class.tell_community} → {response_class.tell_office} → {response_class.tell_leaders}"
+            ),
         )
 
     return [
         Column(
             _("类别"),
-            lambda row: Cell(response_classes.get_response_class_name(row), reverse("voice:rule", args=[row.code])),
+            lambda response_class: Cell(
+                response_classes.get_response_class_name(response_class),
+                reverse("voice:rule", args=[response_class.code]),
+            ),
         ),
         Column(_("时限"), response_classes.format_response_time),
         Column(_("最多挂起天数"), "pause_days", numeric=True),
         Column(_("最长承诺天数"), "promise_days", numeric=True),
         escalation,
-        Column(_("生效日期"), lambda row: _("一开始") if row.starts_on == FIRST_RULES else row.starts_on),
-        Column(_("依据"), lambda row: _(row.source) if row.source else _("本地规定"), wraps=True),
+        Column(
+            _("生效日期"),
+            lambda response_class: _("一开始") if response_class.starts_on == FIRST_RULES else response_class.starts_on,
+        ),
+        Column(
+            _("依据"),
+            lambda response_class: _(response_class.source) if response_class.source else _("本地规定"),
+            wraps=True,
+        ),
     ]
 
 
@@ -63,14 +75,17 @@ def show_deadline_and_rate_settings(request: Request) -> HttpResponse:
     by = request.viewer
     now = timezone.now()
     today = to_local_date(now)
-    least = RateRule.objects.filter(starts_on__lte=today).order_by("-starts_on").first()
-    change_least = Action(
+    rate_rule = RateRule.objects.filter(starts_on__lte=today).order_by("-starts_on").first()
+    change_minimum = Action(
         _("修改最低样本数"),
         lambda form: set_minimum_sample_size(by=by, now=now, **form.cleaned_data),
-        partial(MinimumSampleForm, initial={"least": least.least if least else MIN_SAMPLE_SIZE, "starts_on": today}),
+        partial(
+            MinimumSampleForm, initial={"least": rate_rule.least if rate_rule else MIN_SAMPLE_SIZE, "starts_on": today}
+        ),
         note=_("件数低于该值时，公开页面不显示比例。"),
         edits=True,
     )
+
     listing = Listing(
         title=pgettext("menu", "规则设置"),
         subtitle=_("修改自生效日期起适用，此前受理的事项仍按原规则办理。"),
@@ -78,8 +93,11 @@ def show_deadline_and_rate_settings(request: Request) -> HttpResponse:
         views=[ListTab(label, reverse(name)) for label, name in RULE_PAGES if may_open_url(reverse(name), by)],
         columns=_list_columns(),
         export=Export(NOBODY),
-        actions={"least": change_least},
+        actions={"least": change_minimum},
         default_post="least",
     )
-    unknown = get_cached_calendar().list_unknown_years(today, today.replace(year=today.year + (today.month == 12)))
-    return serve_list(request, listing, "voice/rules.html", {"least": least, "unknown": unknown})
+
+    unknown_years = get_cached_calendar().list_unknown_years(
+        today, today.replace(year=today.year + (today.month == 12))
+    )
+    return serve_list(request, listing, "voice/rules.html", {"least": rate_rule, "unknown": unknown_years})

@@ -53,17 +53,19 @@ def add_saved_reply_fields(form: AnyForm, request: Request) -> AnyForm:
     """Add a choice of the worker's saved replies above a form's `text` field, and a save checkbox below it."""
     if not request.viewer.grants:
         return form
+
     names = list(form.fields)
-    at = names.index("text")
-    if kept := _read_saved_replies(request):
-        choices = [("", _("不使用")), *((line, Truncator(line).chars(60)) for line in kept)]
+    text_position = names.index("text")
+    if saved_replies := _read_saved_replies(request):
+        choices = [("", _("不使用")), *((line, Truncator(line).chars(60)) for line in saved_replies)]
         widget = forms.Select({"data-sentence": _("插入后修改")}, choices)
         form.fields["sentence"] = forms.CharField(
-            label=_("常用语"), required=False, max_length=max(map(len, kept)), widget=widget
+            label=_("常用语"), required=False, max_length=max(map(len, saved_replies)), widget=widget
         )
         form.use_required_attribute = False  # a chosen sentence is enough
+
     form.fields["keep"] = forms.BooleanField(label=_("存为常用语"), required=False)
-    form.order_fields([*names[:at], "sentence", "text", "keep"])
+    form.order_fields([*names[:text_position], "sentence", "text", "keep"])
     return form
 
 
@@ -106,18 +108,20 @@ def manage_saved_replies(request: Request) -> HttpResponse:
         delete_ticked_replies([SavedReplyRow(request.POST["drop"])])
         messages.success(request, _("已删除。"))
         return redirect("voice:sentences")
-    add = Action(
+
+    add_action = Action(
         _("新增常用语"),
         lambda form: add_saved_phrase(text=form.cleaned_data["text"], by=by),
         SavedReplyForm,
         button=_("保存"),
         icon="plus",
     )
-    drop = BulkAction(
+    delete_action = BulkAction(
         _("删除"),
         lambda rows: Action(_("删除"), lambda _form: delete_ticked_replies(rows), success=_("已删除。")),
         icon="trash-2",
     )
+
     listing = Listing(
         title=_("常用语"),
         subtitle=_("答复时可直接选用，仅自己可见"),
@@ -125,8 +129,8 @@ def manage_saved_replies(request: Request) -> HttpResponse:
         rows=[SavedReplyRow(line) for line in _read_saved_replies(request)],
         columns=[Column(gettext_lazy("常用语"), "text")],
         key="key",
-        bulk={"drop": drop},
-        actions={"add": add},
+        bulk={"drop": delete_action},
+        actions={"add": add_action},
         primary="add",
         default_post="add",
         export=Export(NOBODY),

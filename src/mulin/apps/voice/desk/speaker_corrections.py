@@ -29,10 +29,11 @@ def correct_voice_speaker(request: Request, number: str) -> HttpResponse:
     """Show the form that attributes a voice to another speaker, with the consequences of doing so."""
     viewer = request.viewer
     now = timezone.now()
-    rows = Voice.objects.select_related("thread", "words", "place", "speaker__place", "speaker_group")
-    voice = gate.get_visible_or_404(rows, viewer, "read", thread__number=number)
+    voices = Voice.objects.select_related("thread", "words", "place", "speaker__place", "speaker_group")
+    voice = gate.get_visible_or_404(voices, viewer, "read", thread__number=number)
     gate.require_permission(viewer, "voice.record", voice)
-    judged = speaker_corrections.is_evaluation_removable(
+
+    loses_evaluation = speaker_corrections.is_evaluation_removable(
         build_speaker_page(voice, now=now).judged, voice, speaker_corrections.IN_PERSON_METHODS
     )
     name = getattr(voice.speaker_group, "name", voice.listed_name) or _("匿名")
@@ -46,7 +47,7 @@ def correct_voice_speaker(request: Request, number: str) -> HttpResponse:
             _("更正后，新反映人可凭邻里卡查看和评价，原反映人无法再查看。"),
             _("回执仍然有效；如勾选作废，请为本人补发。") if voice.slip_printed_at else _("尚未打印回执。"),
             _("尚未发出的通知将改发给新反映人。"),
-            _("原反映人的回访记录不再计入，请重新回访。") if judged else _("已结案的回访结果不变。"),
+            _("原反映人的回访记录不再计入，请重新回访。") if loses_evaluation else _("已结案的回访结果不变。"),
         ],
         move=lambda person, form: speaker_corrections.reassign_voice_speaker(
             number=number, person=person, slip_astray=form.cleaned_data["slip_astray"], by=viewer, now=now
@@ -62,6 +63,7 @@ def confirm_evaluation_removal(request: Request, number: str) -> HttpResponse:
     gate.require_permission(
         viewer, "voice.judge", gate.get_visible_or_404(Voice.objects.all(), viewer, "read", thread__number=number)
     )
+
     action = Action(
         _("删除回访"),
         lambda _form: speaker_corrections.remove_misattributed_evaluation(number=number, by=viewer, now=timezone.now()),

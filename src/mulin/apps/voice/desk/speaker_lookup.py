@@ -57,36 +57,43 @@ class _NameLookup(NamedTuple):
 def identify_speaker(form: IntakeForm, place: Place, viewer: Viewer, now: datetime) -> Speaker:
     """Return the speaker for a typed name: a unit, the chosen person, the resident at that door, or a new one.
 
-    Who speaks for somebody else is kept beside her whose words they are.
+    When somebody speaks for another person, that person is the speaker and the one who came is kept as `through`.
 
     Raises
     ------
     Unclear
-        Several may be meant, which the form then asks.
+        Several people may be meant; the form then asks which.
     """
     name = form.cleaned_data["name"].strip()
     phone = form.cleaned_data["phone"]
     if not name:
         return Speaker(phone=phone) if phone else ANONYMOUS
+
     unit = find_unit_by_name(name, place)
     if unit is not None:
         return Speaker(group=unit, phone=phone)
-    here = _resolve_or_add_person(_NameLookup(form, "name", "person", place), viewer, now, phone)
+
+    present_person = _resolve_or_add_person(_NameLookup(form, "name", "person", place), viewer, now, phone)
     if not form.cleaned_data.get("for_whom"):
-        return Speaker(person=here, phone=phone)
-    hers = _resolve_or_add_person(_NameLookup(form, "for_whom", "for_person", place), viewer, now)
-    return Speaker(person=hers, phone=phone, through=None if hers == here else here)
+        return Speaker(person=present_person, phone=phone)
+
+    represented_person = _resolve_or_add_person(_NameLookup(form, "for_whom", "for_person", place), viewer, now)
+    return Speaker(
+        person=represented_person, phone=phone, through=None if represented_person == present_person else present_person
+    )
 
 
-def _resolve_or_add_person(asked: _NameLookup, viewer: Viewer, now: datetime, phone: str = "") -> Person:
-    new = disambiguation.is_none_of_them_answer(asked.answer, asked.name, asked.form.cleaned_data["door"])
-    person = None if new else _find_picked_or_identified_person(asked, viewer)
+def _resolve_or_add_person(lookup: _NameLookup, viewer: Viewer, now: datetime, phone: str = "") -> Person:
+    is_new_person = disambiguation.is_none_of_them_answer(lookup.answer, lookup.name, lookup.form.cleaned_data["door"])
+    person = None if is_new_person else _find_picked_or_identified_person(lookup, viewer)
     if person is None:
-        match = find_or_add_person(name=asked.name, place=asked.home, phone=phone, by=viewer, now=now, another=new)
-        person = match.person or disambiguation.find_chosen_person(asked.answer, match.candidates)
+        match = find_or_add_person(
+            name=lookup.name, place=lookup.home, phone=phone, by=viewer, now=now, another=is_new_person
+        )
+        person = match.person or disambiguation.find_chosen_person(lookup.answer, match.candidates)
         if person is None:
             disambiguation.add_person_choice_field(
-                asked.form, asked.question, match.candidates, other=asked.none_of_them
+                lookup.form, lookup.question, match.candidates, other=lookup.none_of_them
             )
             raise Unclear
         _require_resident_within_reach(person, viewer)
@@ -94,39 +101,42 @@ def _resolve_or_add_person(asked: _NameLookup, viewer: Viewer, now: datetime, ph
 
 
 def _require_resident_within_reach(person: Person, viewer: Viewer) -> None:
-    """Refuse a speaker whose record is in another community or says that she has died."""
+    """Refuse a speaker who is recorded in another community, or as dead."""
     if not gate.has_permission(viewer, "read", person):
         raise Refusal(_("该居民的档案在其他社区。请先只登记电话，不填姓名；如已迁入，请在“新增居民”中申请转入。"))
     if person.died:
         raise Refusal(_("%(name)s已登记为去世。如登记有误，请先在其档案中撤销。") % {"name": person.name})
 
 
-def _find_resident_by_name_and_door(asked: _NameLookup, viewer: Viewer) -> tuple[list[Person], bool] | None:
+def _find_resident_by_name_and_door(lookup: _NameLookup, viewer: Viewer) -> tuple[list[Person], bool] | None:
     """Return the resident for a name and door typed in one field, as lists print them; None for a plain name."""
-    if find_scanned_or_typed_card(asked.name) or not any(find_door_numbers(asked.name)):
+    if find_scanned_or_typed_card(lookup.name) or not any(find_door_numbers(lookup.name)):
         return None
-    found, sure = find_people_by_typed_text(asked.name, viewer)
-    if not sure or len(found) != 1:
-        raise Refusal(_("未找到居民“%(typed)s”。此处请只填姓名，门牌请填在“门牌”栏。") % {"typed": asked.name})
-    return found, True
+    people, is_certain = find_people_by_typed_text(lookup.name, viewer)
+    if not is_certain or len(people) != 1:
+        raise Refusal(_("未找到居民“%(typed)s”。此处请只填姓名，门牌请填在“门牌”栏。") % {"typed": lookup.name})
+    return people, True
 
 
-def _find_picked_or_identified_person(asked: _NameLookup, viewer: Viewer) -> Person | None:
+def _find_picked_or_identified_person(lookup: _NameLookup, viewer: Viewer) -> Person | None:
     """Return the person whose card number or initials were typed, or who was picked; None for a full name."""
     try:
-        found, sure = _find_resident_by_name_and_door(asked, viewer) or find_people_by_card_or_initials(
-            asked.name, viewer, home=asked.home
+        people, is_certain = _find_resident_by_name_and_door(lookup, viewer) or find_people_by_card_or_initials(
+            lookup.name, viewer, home=lookup.home
         )
-    except Refusal as no:
-        asked.form.add_error(asked.field, str(no))
-        raise Unclear from no
-    if sure:
-        return found[0]
-    like = [build_namesake_details(one) for one in found]
-    if asked.answer:
-        like = like or list_visible_namesakes(asked.name, asked.form.cleaned_data["community"].path, viewer=viewer)
-    person = disambiguation.find_chosen_person(asked.answer, like)
-    if person is None and found:
-        disambiguation.add_person_choice_field(asked.form, asked.question, like, other=asked.none_of_them)
+    except Refusal as refusal:
+        lookup.form.add_error(lookup.field, str(refusal))
+        raise Unclear from refusal
+    if is_certain:
+        return people[0]
+
+    candidates = [build_namesake_details(namesake) for namesake in people]
+    if lookup.answer:
+        candidates = candidates or list_visible_namesakes(
+            lookup.name, lookup.form.cleaned_data["community"].path, viewer=viewer
+        )
+    person = disambiguation.find_chosen_person(lookup.answer, candidates)
+    if person is None and people:
+        disambiguation.add_person_choice_field(lookup.form, lookup.question, candidates, other=lookup.none_of_them)
         raise Unclear
     return person

@@ -49,26 +49,26 @@ from mulin.core.workbench import (
 
 def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[str, Action]:
     """Build the actions for replying to and editing a voice's hotline ticket."""
-    call: dict[str, Any] = {"number": voice.thread.number, "by": viewer, "now": now}
+    arguments: dict[str, Any] = {"number": voice.thread.number, "by": viewer, "now": now}
 
     @cache
     def load_reply() -> HotlineReply:
         return next(build_ticket_replies([voice]))
 
-    def build_reply_form(*sent: Any) -> TicketReplyForm:
+    def build_reply_form(*form_args: Any) -> TicketReplyForm:
         initial = {"text": load_reply().text, "replied": voice.replied_at is not None}
-        form = TicketReplyForm(*sent)
+        form = TicketReplyForm(*form_args)
         form.initial = initial
         return form
 
     @transaction.atomic
     def save_reply(form: TicketReplyForm) -> None:
         data = form.cleaned_data
-        known = next(build_ticket_replies([voice]))
-        text = "" if data["text"].strip() == known.draft else data["text"]
-        if text.split() != (known.text.split() if known.edited else []):
-            tickets.save_ticket_reply(**call, text=text, key=data["key"])
-        tickets.mark_ticket_replied(**call, replied=data["replied"])
+        current_reply = next(build_ticket_replies([voice]))
+        text = "" if data["text"].strip() == current_reply.draft else data["text"]
+        if text.split() != (current_reply.text.split() if current_reply.edited else []):
+            tickets.save_ticket_reply(**arguments, text=text, key=data["key"])
+        tickets.mark_ticket_replied(**arguments, replied=data["replied"])
 
     return {
         "ticket_reply": Action(
@@ -84,7 +84,7 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
         ),
         "ticket": Action(
             _("修改工单信息") if voice.ticket else _("登记工单信息"),
-            lambda form: tickets.correct_hotline_ticket(**call, ticket=form.read_ticket()),
+            lambda form: tickets.correct_hotline_ticket(**arguments, ticket=form.read_ticket()),
             partial(TicketForm, initial=build_ticket_initial(voice)),
             offered=voice.state not in Voice.GONE,
             note=_("热线同意延期或退回重办的，请在此修改时限。修改将记入公开台账。"),
@@ -98,9 +98,11 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
 
 def _build_new_ticket_action(request: Request) -> Action:
     def save_new_ticket(form: NewTicketForm) -> str:
-        said = {name: form.cleaned_data[name] for name in ("words", "community", "where", "name", "phone", "heard_at")}
+        details = {
+            name: form.cleaned_data[name] for name in ("words", "community", "where", "name", "phone", "heard_at")
+        }
         voice = tickets.record_hotline_ticket(
-            ticket=form.read_ticket(), key=form.cleaned_data["key"], by=request.viewer, now=timezone.now(), **said
+            ticket=form.read_ticket(), key=form.cleaned_data["key"], by=request.viewer, now=timezone.now(), **details
         )
         return reverse("voice:voice_desk", args=[voice.thread.number])
 
@@ -120,7 +122,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             rows,
             _("记为已回复"),
             TokenForm,
-            lambda one, _data, now: tickets.mark_ticket_replied(number=one, by=request.viewer, now=now),
+            lambda number, _data, now: tickets.mark_ticket_replied(number=number, by=request.viewer, now=now),
             note=_("所选工单不再按热线时限计时，未办结的事项继续办理。"),
         )
 
@@ -168,28 +170,37 @@ def list_hotline_tickets(request: Request) -> HttpResponse:
     replies: dict[int, HotlineReply] = {}
 
     def load_replies(shown: list[Voice]) -> list[Voice]:
-        replies.update({one.voice.pk: one for one in build_ticket_replies(shown)})
+        replies.update({reply.voice.pk: reply for reply in build_ticket_replies(shown)})
         return shown
 
     order = (F("replied_at").desc(nulls_first=True), F("ticket_due_at").asc(nulls_last=True), "-pk")
-    rows = list_tickets(viewer).order_by(*order)
-    owed = Q(replied_at=None, ticket_due_at__isnull=False)
-    states = {"owed": owed, "late": owed & Q(ticket_due_at__lte=now), "replied": Q(replied_at__isnull=False)}
+    ticket_voices = list_tickets(viewer).order_by(*order)
+    awaiting_reply = Q(replied_at=None, ticket_due_at__isnull=False)
+    states = {
+        "owed": awaiting_reply,
+        "late": awaiting_reply & Q(ticket_due_at__lte=now),
+        "replied": Q(replied_at__isnull=False),
+    }
     labels = {"owed": _("待回复"), "late": _("逾期"), "replied": _("已回复")}
-    records = viewer.can_somewhere("voice.record")
+
+    may_record = viewer.can_somewhere("voice.record")
     links = {
         "voice.record": Link(_("从文件导入"), reverse("imports:voices"), "upload"),
         "people.edit": Link(_("填写回复表"), reverse("sheets:forms"), "file-text"),
     }
+
     listing = Listing(
         title=pgettext("menu", "热线工单"),
         subtitle=_("12345 等热线交办的诉求"),
-        rows=rows,
+        rows=ticket_voices,
         columns=_build_ticket_columns(replies, now),
         prepare=load_replies,
         views=[
             ListTab(_("全部")),
-            *(ListTab(labels[name], f"?reply={name}", rows.filter(states[name]).count()) for name in ("owed", "late")),
+            *(
+                ListTab(labels[name], f"?reply={name}", ticket_voices.filter(states[name]).count())
+                for name in ("owed", "late")
+            ),
         ],
         filters=[
             SearchFilter(_("工单号或诉求内容"), ["ticket", "words__text", "thread__number"]),
@@ -200,10 +211,10 @@ def list_hotline_tickets(request: Request) -> HttpResponse:
         ],
         key="thread__number",
         bulk=_build_bulk_actions(request),
-        actions={"new": _build_new_ticket_action(request)} if records else {},
-        primary="new" if records else "",
+        actions={"new": _build_new_ticket_action(request)} if may_record else {},
+        primary="new" if may_record else "",
         links=[link for verb, link in links.items() if viewer.can_somewhere(verb)],
-        export=Export(lambda found: build_speaker_disclosure(found, gettext_noop("导出热线工单"), field="words")),
+        export=Export(lambda exported: build_speaker_disclosure(exported, gettext_noop("导出热线工单"), field="words")),
         empty=_("暂无热线工单。可逐条登记，或导入热线表格。"),
     )
     return serve_list(request, listing)

@@ -55,8 +55,9 @@ def show_unit_home(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     groups = list_units_by_uuid(viewer.groups)
-    units = tuple(row.pk for row in groups)
-    rows = annotate_matter_list(list_unit_matters(units, past=any(request.GET.getlist("state"))))
+    unit_ids = tuple(group.pk for group in groups)
+    matters = annotate_matter_list(list_unit_matters(unit_ids, past=any(request.GET.getlist("state"))))
+
     scope = (
         replace(build_recent_months_scope(now, RATE_MONTHS), unit=str(groups[0].uuid))
         if groups
@@ -64,17 +65,18 @@ def show_unit_home(request: Request) -> HttpResponse:
     )
     minimum_sample = rates.get_minimum_sample_size(to_local_date(now))
     with pin_latest_register_hash(get_latest_register_hash()):
-        counts = count_unit_matters(units, now=now)
+        counts = count_unit_matters(unit_ids, now=now)
         unit_rates = get_cached_count(
             lambda: rates.compute_performance_rates(scope, now=now, least=minimum_sample),
             scope,
             minimum_sample,
             now=now,
         )
+
     listing = Listing(
         title=_("本单位事项"),
         subtitle=groups[0].title if groups else "",
-        rows=gate.filter_visible(rows, viewer, "list"),
+        rows=gate.filter_visible(matters, viewer, "list"),
         columns=build_matter_list_columns(now, "voice:unit_matter"),
         views=[
             ListTab(STATES["running"], count=counts["running"]),
@@ -88,28 +90,29 @@ def show_unit_home(request: Request) -> HttpResponse:
             build_state_filter(
                 request,
                 lambda state: (
-                    match_unit_overdue_matters(units, now) if state == "late" else match_matter_state(state, now)
+                    match_unit_overdue_matters(unit_ids, now) if state == "late" else match_matter_state(state, now)
                 ),
             ),
             build_category_filter(request),
             DateFilter(_("受理日期"), "opened_at__date"),
         ],
         links=[Link(_("本单位提诉求"), reverse("voice:unit_say"), "message-circle-heart")],
-        export=build_matter_export(request, rows),
+        export=build_matter_export(request, matters),
         empty=_("暂无在办事项"),
     )
-    clocks = list_active_unit_matters(units).filter(due_at__gt=now).values_list("due_at", "clock_start")
-    offered, escalated = list_offered_and_escalated_matters(units=units, uuids=viewer.groups)
+
+    clocks = list_active_unit_matters(unit_ids).filter(due_at__gt=now).values_list("due_at", "clock_start")
+    offered, escalated = list_offered_and_escalated_matters(units=unit_ids, uuids=viewer.groups)
     context = {
         "warnings": sum(classify_deadline(end, start=start, now=now) is DeadlineNearness.SOON for end, start in clocks),
-        # Its own matters are the rows of this list.
+        # The unit's tasks for its own matters are left out: those are the rows of this list.
         "tasks": [
             task for task in tasks.list_open_tasks(viewer, now=now) if not task.kind.name.startswith("voice.unit_")
         ],
         "today": to_local_date(now),
         "climbed": escalated,
         "offered": offered,
-        "calls": list_unit_call_requests(units=units),
+        "calls": list_unit_call_requests(units=unit_ids),
         "three": unit_rates.list_rates_with_kinds(),
         "link": f"span={RATE_MONTHS}&unit={groups[0].uuid}" if groups else "",
     }

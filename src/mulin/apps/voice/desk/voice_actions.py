@@ -77,11 +77,12 @@ class VoiceActions:
         """Return the matters and voices similar to this voice, except voices with identical text."""
         if not self.offers_suggestions or self.together:
             return []
+
         text = self.voice.words.text
-        items = find_similar_items(
+        matches = find_similar_items(
             text, viewer=self.viewer, path=self.voice.place_path, now=self.now, without=self.number
         )
-        return [item for item in items if not (isinstance(item.row, Voice) and item.row.words.text == text)]
+        return [match for match in matches if not (isinstance(match.row, Voice) and match.row.words.text == text)]
 
     @cached_property
     def same(self) -> int:
@@ -130,6 +131,7 @@ class VoiceActions:
                 if self.waits:
                     raise
                 raise Refusal(_("该诉求刚被同事处理，您填写的内容未保存。")) from refusal
+
             messages.success(self.request, message, extra_tags=f"draft-open-{self.number}")
             is_reply_to_send = url == reverse("group-post", args=[self.number])
             return url if is_reply_to_send else self._find_next_url(url)
@@ -144,6 +146,7 @@ class VoiceActions:
         location_path = voice.spot.path if voice.spot else voice.place_path
         if not location_path.startswith(voice.place_path):
             units = list(dict.fromkeys([*list_units_for_place(location_path), *units]))
+
         classes = response_classes.list_response_class_choices(today)
         category, category_note = propose_category(voice, self.suggested)
         initial: dict[str, Any] = {
@@ -153,8 +156,9 @@ class VoiceActions:
             "ask": OpenMatterForm.ROUTED,
             "where": get_public_place_name(voice),
         }
-        initial["together"] = [row.thread.number for row in self.together]
-        candidates = self.together or [item.row for item in self.similar if isinstance(item.row, Voice)]
+        initial["together"] = [other.thread.number for other in self.together]
+
+        candidates = self.together or [match.row for match in self.similar if isinstance(match.row, Voice)]
         form = OpenMatterForm(
             *form_args,
             units=units,
@@ -163,8 +167,11 @@ class VoiceActions:
                 location_path, categories.get_current_category_names(), units=units, day=today, words=voice.words.text
             ),
             near=[
-                (item.thread.number, f"{item.thread.number} · {item.place.title} · {item.words.text[:40]}")
-                for item in candidates
+                (
+                    candidate.thread.number,
+                    f"{candidate.thread.number} · {candidate.place.title} · {candidate.words.text[:40]}",
+                )
+                for candidate in candidates
             ],
             same=self.same,
             suggested=self.suggested,
@@ -176,15 +183,18 @@ class VoiceActions:
 
     def _build_link_form(self, *form_args: Any) -> ChooseMatterForm:
         """Build the form for linking, which lists the similar matters and the community's latest open ones."""
-        similar = [item.row for item in self.similar if isinstance(item.row, Matter)]
+        similar = [match.row for match in self.similar if isinstance(match.row, Matter)]
         nearby = Matter.objects.filter(place_path__below=get_community_path(self.voice.place_path), phase__in=OPEN)
         nearby = gate.filter_visible(nearby.exclude(pk__in=[matter.pk for matter in similar]), self.viewer, "list")
         latest = list(nearby.select_related("thread").order_by("-opened_at", "-pk")[:MAX_LISTED_MATTERS])
 
         choices = [
-            (heading, [(matter.thread.number, f"{matter.title} · {matter.thread.number}") for matter in rows])
-            for heading, rows in ((_("疑似同一事项"), similar), (_("本社区在办事项"), latest))
-            if rows
+            (
+                heading,
+                [(matter.thread.number, f"{matter.title} · {matter.thread.number}") for matter in section_matters],
+            )
+            for heading, section_matters in ((_("疑似同一事项"), similar), (_("本社区在办事项"), latest))
+            if section_matters
         ]
         return ChooseMatterForm(*form_args, matters=choices, same=self.same)
 
@@ -200,8 +210,8 @@ class VoiceActions:
         return False
 
     def _open_matter(self, data: dict[str, Any]) -> tuple[str, str]:
-        best = self.suggested[0].code if self.suggested else ""
-        matters.open_matter(number=self.number, by=self.viewer, now=self.now, suggested=best, **data)
+        best_category = self.suggested[0].code if self.suggested else ""
+        matters.open_matter(number=self.number, by=self.viewer, now=self.now, suggested=best_category, **data)
         message = _("已受理，编号仍为 %(number)s。") % {"number": self.number}
         if data["ask"]:
             message += _("已派给%(unit)s。") % {"unit": data["ask"].title}
@@ -236,7 +246,7 @@ class VoiceActions:
         triage_action = partial(
             Action, offered=self.waits, success="", group=_("其他处理方式"), intro="voice/seen_additions.html"
         )
-        refer_readers = _("反映人可凭回执查看。内容将记入公开台账，请勿填写反映人的姓名和门牌。")
+        referral_help = _("反映人可凭回执查看。内容将记入公开台账，请勿填写反映人的姓名和门牌。")
         answer = triage_action(
             pgettext("button", "当场答复"),
             self._wrap_triage_action_with_redirect(self._answer_directly),
@@ -248,10 +258,11 @@ class VoiceActions:
         refer = triage_action(
             _("转外部门"),
             self._wrap_triage_action_with_redirect(self._refer_elsewhere),
-            build_single_textarea_form(_("转办部门和联系人（不公开）"), refer_readers),
+            build_single_textarea_form(_("转办部门和联系人（不公开）"), referral_help),
             note=_("适用于应由外部门办理的诉求，转出后不再计时。"),
             icon="log-out",
         )
+
         return {
             "open": triage_action(
                 _("受理"),

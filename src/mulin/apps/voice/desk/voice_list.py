@@ -55,11 +55,12 @@ OLD_SORTS = {"number": "thread__number", "due": "due_at", "place": "place_path",
 
 def _build_voice_text_cell(voice: Any) -> Cell:
     number = voice.thread.number
-    same = getattr(voice, "same", 1)
+    identical_count = getattr(voice, "same", 1)
+
     tags = [(_("紧急：%(kind)s") % {"kind": voice.danger_label}, "urgent")] if voice.danger else []
     tags += [(_("录音未听"), "urgent")] if voice.unheard_since else []
     tags += [(_("有补充"), "gold")] if voice.added_since else []
-    tags += [(_("相同诉求 %(n)s 条") % {"n": same}, "gold")] if same > 1 else []
+    tags += [(_("相同诉求 %(n)s 条") % {"n": identical_count}, "gold")] if identical_count > 1 else []
     tags += [(_("热线工单"), "lake")] if voice.ticket else []
     tags += [(_("保密"), "plum")] if voice.confidential else []
     text = Truncator(voice.shown_words).chars(80) or _("原话已删除")
@@ -80,8 +81,8 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             rows,
             _("合并到已有事项"),
             BulkLinkForm,
-            lambda one, data, now: linking.link_voice_to_matter(
-                voice=one, matter=data["number"], reason=data["reason"], by=by, now=now
+            lambda number, data, now: linking.link_voice_to_matter(
+                voice=number, matter=data["number"], reason=data["reason"], by=by, now=now
             ),
             note=_("所选诉求均合并到该事项，办理时限以最早的诉求为准。"),
         )
@@ -92,8 +93,8 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             rows,
             _("批量答复"),
             build_single_textarea_form(_("答复内容（不公开）")),
-            lambda one, data, now: intake.answer_voice_directly(
-                number=one, text=data["text"], by=by, now=now, in_bulk=True
+            lambda number, data, now: intake.answer_voice_directly(
+                number=number, text=data["text"], by=by, now=now, in_bulk=True
             ),
             note=_("各反映人可凭回执查看同一答复。所选诉求随即结案，不能撤回。"),
         )
@@ -111,7 +112,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
 
 def _redirect_to_new_matter_form(_request: Request, rows: Sequence[Voice]) -> HttpResponse:
     """Redirect to the oldest ticked voice's form for opening a matter, with the others ticked to join it."""
-    first, *rest = (row.thread.number for row in sorted(rows, key=lambda row: row.pk))
+    first, *rest = (voice.thread.number for voice in sorted(rows, key=lambda voice: voice.pk))
     query = {"do": "open", "together": rest[: voices.MAX_NUMBERS_IN_URL]}
     return redirect(reverse("voice:voice_desk", args=[first], query=query))
 
@@ -119,30 +120,32 @@ def _redirect_to_new_matter_form(_request: Request, rows: Sequence[Voice]) -> Ht
 def _show_receipt_print_page(request: Request, rows: Sequence[Voice]) -> HttpResponse:
     if not request.viewer.can_somewhere("voice.record"):
         raise Http404
-    unprinted = [row.thread.number for row in rows if row.slip_printed_at is None]
+    unprinted = [voice.thread.number for voice in rows if voice.slip_printed_at is None]
     return render(request, "voice/ticked_slips.html", {"rows": rows, "to_print": unprinted, "print_form": TokenForm()})
 
 
 def _print_voices(_request: Request, rows: Sequence[Voice]) -> HttpResponse:
     lines = [
         [
-            row.thread.number,
-            Truncator(row.mask_confidential_caller(row.words.text)).chars(400),
-            row.place.title,
-            format_deadline(row.due_at),
+            voice.thread.number,
+            Truncator(voice.mask_confidential_caller(voice.words.text)).chars(400),
+            voice.place.title,
+            format_deadline(voice.due_at),
         ]
-        for row in rows
+        for voice in rows
     ]
+
     columns = {_("编号"): 4, _("诉求内容"): 11, _("位置"): 3, _("受理时限"): 3}
     discloses = build_speaker_disclosure(rows, gettext_noop("打印等处理的民声"), field="words")
     return render_ticked_rows_pdf(_("待受理诉求"), columns, rows, lines, discloses)
 
 
+# Bulk buttons without a form.
 PAGES = {
     "open": _redirect_to_new_matter_form,
     "slips": _show_receipt_print_page,
     "print": _print_voices,
-}  # bulk buttons without a form
+}
 
 
 @declare_page_access(verb="voice.read", post=True)
@@ -151,7 +154,7 @@ def list_waiting_voices(request: Request) -> HttpResponse:
     translate_legacy_query(request, OLD_SORTS)
     viewer = request.viewer
     now = timezone.now()
-    name = get_requested_action(request)
+    action_name = get_requested_action(request)
     waiting = (
         gate.filter_visible(voices.list_unhandled_voices(viewer), viewer, "list")
         .defer(None)
@@ -159,20 +162,25 @@ def list_waiting_voices(request: Request) -> HttpResponse:
     )
     ticked = voices.list_ticked_voices(viewer, read_selected_reference_numbers(request), heaps=request.method != "POST")
     ticked = ticked.annotate(ground_path=voices.PROBLEM_PLACE_PATH)
-    if name in PAGES:
-        found = list(ticked[: voices.MAX_BATCH_SIZE])
-        return PAGES[name](request, found) if found else redirect_for_empty_selection(request, "n")
+
+    if action_name in PAGES:
+        batch = list(ticked[: voices.MAX_BATCH_SIZE])
+        return PAGES[action_name](request, batch) if batch else redirect_for_empty_selection(request, "n")
     if "n" in request.GET and request.method != "POST":
         numbers = ticked.values_list("thread__number", flat=True)[: voices.MAX_BATCH_SIZE]
         request.GET.setlist("n", list(numbers))  # type: ignore[misc]  # a copy by now
+
     late = Q(due_at__lte=now)
-    first = waiting.filter(viewer.build_scope_filter("matter.open")).values_list("thread__number", flat=True).first()
-    in_turn = reverse("voice:voice_desk", args=[first], query={"back": "next"}) if first else ""
+    first_number = (
+        waiting.filter(viewer.build_scope_filter("matter.open")).values_list("thread__number", flat=True).first()
+    )
+    in_turn_url = reverse("voice:voice_desk", args=[first_number], query={"back": "next"}) if first_number else ""
     grids = GridListing(request, "voice.read", "ground_path")
+
     listing = Listing(
         title=_("诉求受理"),
         subtitle=_("紧急和录音未听的诉求置顶，其余按受理时限排序"),
-        rows=waiting if name else voices.collapse_identical_voices(waiting),
+        rows=waiting if action_name else voices.collapse_identical_voices(waiting),
         columns=[
             Column(_("诉求内容"), _build_voice_text_cell, sort="words__text"),
             Column(_("位置"), _build_place_cell, sort="place_path"),
@@ -196,7 +204,7 @@ def list_waiting_voices(request: Request) -> HttpResponse:
         key="thread__number",
         tick_name="n",
         bulk=_build_bulk_actions(request),
-        primary=Link(_("逐条受理"), in_turn, "arrow-right") if in_turn else "",
+        primary=Link(_("逐条受理"), in_turn_url, "arrow-right") if in_turn_url else "",
         links=[Link(_("常用语"), reverse("voice:sentences"))],
         export=Export(
             lambda rows: build_speaker_disclosure(rows, gettext_noop("导出等处理的民声"), field="words"),

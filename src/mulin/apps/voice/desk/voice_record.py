@@ -36,10 +36,10 @@ NON_TRIAGE_ACTIONS = (CORRECT, "locate", "ticket", "ticket_reply")  # actions th
 
 def get_staff_voice_or_404(viewer: Viewer, number: str) -> Voice:
     """Return the voice with this number if the viewer is staff of its place, or raise `Http404`."""
-    rows = Voice.objects.select_related(
+    voices = Voice.objects.select_related(
         "thread", "words", "place", "spot", "speaker", "speaker_group", "spoken_by", "posted__key", "petition"
     )
-    voice = gate.get_visible_or_404(rows, viewer, "read", thread__number=number)
+    voice = gate.get_visible_or_404(voices, viewer, "read", thread__number=number)
     if not viewer.can("voice.read", voice.place_path):
         raise Http404
     return voice
@@ -55,11 +55,13 @@ def _build_voice_context(viewer: Viewer, voice: Voice, matter: Matter | None, no
     lines = [line for line in build_thread_history(voice.thread, unabridged=True) if line.verb in VOICE_EVENT_TYPES]
     answer = read_direct_answer(voice) if voice.state == Voice.State.ANSWERED else ""
     lines = [replace(line, text=answer) if line.verb == "answered" else line for line in lines]
+
     supplements = list_voice_supplements(voice, matter)
     items = [
         *history.build_entry_timeline(lines, history.load_correction_details(voice.thread, lines)),
         *history.build_supplement_timeline(supplements, linked=False),
     ]
+
     return {
         "voice": voice,
         "matter": matter,
@@ -75,7 +77,7 @@ def _build_voice_context(viewer: Viewer, voice: Voice, matter: Matter | None, no
     }
 
 
-def build_voice_detail_page(viewer: Viewer, voice: Voice, now: datetime, **more: Any) -> Record:
+def build_voice_detail_page(viewer: Viewer, voice: Voice, now: datetime, **extra_context: Any) -> Record:
     """Build the staff detail page of a resident's report, which actions with their own URL also use as context."""
     number = voice.thread.number
     return Record(
@@ -86,7 +88,7 @@ def build_voice_detail_page(viewer: Viewer, voice: Voice, now: datetime, **more:
         group_post=number,
         facts="voice/voice_side.html",
         dated=voice,
-        context=lambda: _build_voice_context(viewer, voice, _find_linked_matter(voice), now) | more,
+        context=lambda: _build_voice_context(viewer, voice, _find_linked_matter(voice), now) | extra_context,
     )
 
 
@@ -106,6 +108,7 @@ def _list_voice_page_menu_links(viewer: Viewer, voice: Voice) -> Iterator[Link]:
 def _find_voice_next_action(viewer: Viewer, voice: Voice) -> str | Link:
     if hasattr(voice, "petition") and gate.has_permission(viewer, "matter.steer", voice.petition):
         return Link(_("办理信访事项"), reverse("voice:petition_desk", args=[voice.thread.number]), "scale")
+
     matter = _find_linked_matter(voice)
     return (
         Link(_("打开事项"), reverse("voice:matter_desk", args=[matter.thread.number]), "arrow-right")
@@ -128,16 +131,19 @@ def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     voice = get_staff_voice_or_404(viewer, number)
+
     voice_actions = VoiceActions(request, voice, now)
     actions = voice_actions.build_permitted_actions()
     if gate.has_permission(viewer, "voice.record", voice):
         actions[CORRECT] = build_voice_correction_action(request, voice, now)
     if what and (what in actions or request.method == "POST"):
         set_requested_action(request, what)
+
     opens_at_once = (
         voice_actions.waits and voice_actions.may_open and (voice_actions.back == IN_TURN or "together" in request.GET)
     )
     action_name = get_requested_action(request) or ("open" if opens_at_once else "")
+
     in_turn = (
         {"in_turn": True, "back": IN_TURN, "following": voice_actions.following}
         if voice_actions.back == IN_TURN
@@ -146,6 +152,7 @@ def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
     record = build_voice_detail_page(
         viewer, voice, now, ways=voice_actions, other_ways=_list_other_triage_actions(actions, action_name), **in_turn
     )
+
     if opens_at_once and action_name == "open":
         return serve_action(request, record, actions[action_name], action_name)
     return serve_record(

@@ -38,9 +38,13 @@ class BulkMergeForm(TokenForm):
     reason = PublicReasonForm.base_fields["reason"]
 
     def __init__(self, *args: Any, rows: Sequence[Matter]) -> None:
-        first = min((row for row in rows if row.due_at), key=lambda row: row.due_at or row.opened_at, default=rows[0])
+        earliest = min(
+            (matter for matter in rows if matter.due_at),
+            key=lambda matter: matter.due_at or matter.opened_at,
+            default=rows[0],
+        )
         super().__init__(*args)
-        self.initial["into"] = first.thread.number
+        self.initial["into"] = earliest.thread.number
         self.alone = len(rows) == 1
         self.fields["into"].choices = [(row.thread.number, f"{row.thread.number} · {row.title}") for row in rows]  # type: ignore[attr-defined]
 
@@ -59,7 +63,7 @@ class BulkAssignForm(TokenForm):
 
     def __init__(self, *args: Any, rows: Sequence[Matter]) -> None:
         super().__init__(*args)
-        paths = [row.place_path for row in rows]
+        paths = [matter.place_path for matter in rows]
         units = [
             unit
             for unit in list_units_for_place(paths[0])
@@ -68,5 +72,5 @@ class BulkAssignForm(TokenForm):
         self.fields["unit"].set_unit_choices(units)  # type: ignore[attr-defined]
 
 
-def _paths_overlap(one: str, other: str) -> bool:
-    return one.startswith(other) or other.startswith(one)
+def _paths_overlap(path: str, other: str) -> bool:
+    return path.startswith(other) or other.startswith(path)

@@ -29,8 +29,8 @@ class CorrectionForm(TokenForm):
     part = forms.CharField(required=False, max_length=40, widget=forms.HiddenInput)
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
-    def __init__(self, *sent: Any, asks_reason: bool = True, **kwargs: Any) -> None:
-        super().__init__(*sent, **kwargs)
+    def __init__(self, *args: Any, asks_reason: bool = True, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         if asks_reason:
             self.fields["reason"] = forms.CharField(label=_("更正原因（不公开）"), max_length=200)
 
@@ -48,15 +48,15 @@ class CorrectionForm(TokenForm):
         if not photos:
             del self.fields["remove"]
             return
-        choices = [(value, _render_photo_label(row, page, order)) for order, (value, row) in enumerate(photos, 1)]
+        choices = [(value, _render_photo_label(photo, page, order)) for order, (value, photo) in enumerate(photos, 1)]
         self.fields["remove"].choices = choices  # type: ignore[attr-defined]
 
 
-def _render_photo_label(row: Attachment, page: str, order: int) -> str:
-    if not row.width:
+def _render_photo_label(photo: Attachment, page: str, order: int) -> str:
+    if not photo.width:
         return gettext("第 %(n)s 个：单据（PDF）") % {"n": order}
     name = gettext("第 %(n)s 张") % {"n": order}
-    return format_html('<span class="thumbs"><img src="{}" alt=""></span>{}', reverse(page, args=[row.uuid]), name)
+    return format_html('<span class="thumbs"><img src="{}" alt=""></span>{}', reverse(page, args=[photo.uuid]), name)
 
 
 def _build_manner_field(take_back_label: Any) -> forms.ChoiceField:
@@ -69,8 +69,8 @@ class UrgencyCorrectionForm(CorrectionForm):
 
     klass = forms.ChoiceField(label=_("紧急程度"), widget=forms.RadioSelect)
 
-    def __init__(self, *sent: Any, classes: Sequence[tuple[str, str]], **kwargs: Any) -> None:
-        super().__init__(*sent, **kwargs)
+    def __init__(self, *args: Any, classes: Sequence[tuple[str, str]], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         self.fields["klass"].choices = classes  # type: ignore[attr-defined]
 
 
@@ -80,8 +80,8 @@ class EndingCorrectionForm(CorrectionForm):
     how = _build_manner_field(_("处理有误，退回待受理"))
     text = WordsField(required=False)
 
-    def __init__(self, *sent: Any, is_answer: bool, **kwargs: Any) -> None:
-        super().__init__(*sent, **kwargs)
+    def __init__(self, *args: Any, is_answer: bool, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         self.require_unless_taken_back("text")
         if is_answer:
             self.fields["text"].label = _("答复内容（不公开）")
@@ -101,9 +101,9 @@ class ReportCorrectionForm(CorrectionForm):
     remove = TickedKeysField(label=_("要移除的照片"), required=False)
     photos = PhotosField(label=_("补充照片（公开）"), required=False)
 
-    def __init__(self, *sent: Any, is_result: bool, photos: Sequence[Attachment], **kwargs: Any) -> None:
-        super().__init__(*sent, **kwargs)
-        self.offer_photos([(row.sha256, row) for row in photos], "photo")
+    def __init__(self, *args: Any, is_result: bool, photos: Sequence[Attachment], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.offer_photos([(photo.sha256, photo) for photo in photos], "photo")
         if not is_result:
             del self.fields["how"]
         del self.fields["photos" if "ground" in self.initial else "ground"]
@@ -116,8 +116,8 @@ class PhoneCorrectionForm(CorrectionForm):
     phone = PhoneField(label=_("更正后的电话"), required=True)
     on_roll = forms.BooleanField(label=_("同步修改居民档案中的电话"), required=False)
 
-    def __init__(self, *sent: Any, may_edit_roll: bool = False, **kwargs: Any) -> None:
-        super().__init__(*sent, **kwargs)
+    def __init__(self, *args: Any, may_edit_roll: bool = False, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
         if not may_edit_roll:
             del self.fields["on_roll"]
 
@@ -128,9 +128,9 @@ class PhotoCorrectionForm(CorrectionForm):
     remove = TickedKeysField(label=_("要移除的照片"), required=False)
     photos = build_resident_photos_field()
 
-    def __init__(self, *sent: Any, photos: Sequence[Attachment], **kwargs: Any) -> None:
-        super().__init__(*sent, **kwargs)
-        self.offer_photos([(str(row.uuid), row) for row in photos], "voice:her_photo")
+    def __init__(self, *args: Any, photos: Sequence[Attachment], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.offer_photos([(str(photo.uuid), photo) for photo in photos], "voice:her_photo")
         self.fields["photos"].label = _("补充照片（最多 3 张）")
 
 
@@ -140,8 +140,8 @@ class AssistingUnitForm(TokenForm):
     unit = UnitField(empty=_("请选择单位"))
     text = forms.CharField(max_length=MAX_PART_LENGTH)
 
-    def __init__(self, *sent: Any, units: Sequence[Group], label: str) -> None:
-        super().__init__(*sent)
+    def __init__(self, *args: Any, units: Sequence[Group], label: str) -> None:
+        super().__init__(*args)
         self.fields["unit"].set_unit_choices(units)  # type: ignore[attr-defined]
         self.fields["unit"].label = _("协办单位")
         self.fields["text"].label = label

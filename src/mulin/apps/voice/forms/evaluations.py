@@ -64,7 +64,7 @@ class EvaluationForm(TokenForm):
 
 
 class AfterEvaluationForm(TokenForm):
-    """What a resident may add after her one press: words, and the questions that she has not answered."""
+    """A form for what a resident may add after rating: words, and the questions not yet answered."""
 
     text = WordsField(required=False, widget=forms.Textarea(attrs={"rows": 2}), help_text=UNIT_READS)
     recording = RecordingField()
@@ -85,7 +85,7 @@ class AfterEvaluationForm(TokenForm):
         return any(self.cleaned_data.get(name) for name in ("text", "recording", "photos"))
 
     def fit_to_evaluation(self, evaluation: Evaluation) -> None:
-        """Ask what fits her answer, and nothing that she has already told."""
+        """Word the text's label to fit the rating, and drop the questions that are already answered."""
         self.fields["text"].label = _("还有其他意见吗？") if evaluation.solved else _("还有哪些问题没解决？")
         for name in ("heard", "satisfied"):
             if getattr(evaluation, name) is not None:

@@ -44,8 +44,8 @@ class NameField(forms.CharField):
         """Reject a value that looks like a phone number."""
         super().validate(value)
         if value and phone.looks_like_phone_number(value):
-            said = _("此处请填写称呼，“%(name)s”像是电话号码。")
-            raise forms.ValidationError(said, code="telephone", params={"name": value})
+            message = _("此处请填写称呼，“%(name)s”像是电话号码。")
+            raise forms.ValidationError(message, code="telephone", params={"name": value})
 
 
 class WordsField(forms.CharField):
@@ -131,6 +131,6 @@ class PhotosField(forms.FileField):
         if self.required and not files:
             raise forms.ValidationError(self.error_messages["required"], code="required")
         if self.most and len(files) > self.most:
-            said = _("最多上传 %(most)s 张，您选了 %(n)s 张。请重新选择，其他内容已保留。")
-            raise forms.ValidationError(said, code="many", params={"most": self.most, "n": len(files)})
-        return [super(PhotosField, self).clean(one, initial) for one in files]
+            message = _("最多上传 %(most)s 张，您选了 %(n)s 张。请重新选择，其他内容已保留。")
+            raise forms.ValidationError(message, code="many", params={"most": self.most, "n": len(files)})
+        return [super(PhotosField, self).clean(upload, initial) for upload in files]

@@ -24,7 +24,7 @@ from mulin.core.places.fields import DoorField
 from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
 
-# how it reaches a worker who takes it down; what is left writes its own way down
+# The channels that a worker chooses from when typing a voice in; the others are set where the voice arrives.
 STAFF_RECORDED_CHANNELS = (
     Channel.COUNTER,
     Channel.PHONE,
@@ -89,14 +89,14 @@ class ResidentVoiceForm(TokenForm):
 
     @property
     def settled_community(self) -> Place | None:
-        """Return the community that she need not choose, unless she has chosen another."""
+        """Return the community that the page already knew, unless the resident has chosen another."""
         community: Place | None = self.initial.get("community")
         if "community" not in self.fields or community is None:
             return None
         return community if str(self["community"].value() or community.pk) == str(community.pk) else None
 
     def clean_community(self) -> Place | None:
-        """Take the community that the page already knew if she chose none."""
+        """Take the community that the page already knew if the resident chose none."""
         community: Place | None = self.cleaned_data["community"] or self.initial.get("community")
         return community
 
@@ -131,7 +131,7 @@ class WordsForm(TokenForm):
 
 def build_single_textarea_form(label: str, readers: str = "") -> Callable[..., WordsForm]:
     """Return a factory for forms with one text box that has this label and help text."""
-    return lambda *sent: WordsForm(*sent).set_text_label(label, readers)
+    return lambda *form_args: WordsForm(*form_args).set_text_label(label, readers)
 
 
 class SupplementForm(WordsForm):
@@ -163,7 +163,9 @@ class IntakeForm(TokenForm):
         label=_("社区"), queryset=Place.objects.none(), empty_label=None, to_field_name="path"
     )
     heard_on = DayField(label=_("反映日期"))
-    channel = forms.ChoiceField(label=_("来源"), choices=[(one.value, one.label) for one in STAFF_RECORDED_CHANNELS])
+    channel = forms.ChoiceField(
+        label=_("来源"), choices=[(choice.value, choice.label) for choice in STAFF_RECORDED_CHANNELS]
+    )
     door = DoorField(
         label=_("门牌"),
         required=False,

@@ -33,10 +33,10 @@ def _describe_category_suggestions(suggested: Sequence[CategorySuggestion]) -> s
     if not suggested:
         return ""
     parts = [_describe_category_suggestion(suggestion) for suggestion in suggested]
-    said = gettext("根据原话推荐：%(list)s。") % {"list": gettext("；").join(parts)}
+    text = gettext("根据原话推荐：%(list)s。") % {"list": gettext("；").join(parts)}
     if suggested[0].sure:
-        return said + gettext("已自动选择第一项（可信度高），请核对。")
-    return said + (gettext("已自动选择第一项（可信度较低），请核对。") if suggested[0].words else "")
+        return text + gettext("已自动选择第一项（可信度高），请核对。")
+    return text + (gettext("已自动选择第一项（可信度较低），请核对。") if suggested[0].words else "")
 
 
 def _describe_route(category: str, routes: Mapping[str, UnitSuggestion]) -> str:
@@ -49,20 +49,20 @@ def _describe_route(category: str, routes: Mapping[str, UnitSuggestion]) -> str:
 
 def _group_category_choices(suggested: Sequence[CategorySuggestion]) -> list[tuple[Any, Any]]:
     """Return the category choices with the suggested ones in a group on top."""
-    every = get_current_category_names()
-    first = {suggestion.code: suggestion.name for suggestion in suggested}
-    rest = [(code, name) for code, name in every.items() if code not in first]
-    return [(_("推荐类别"), list(first.items())), (_("其他"), rest)] if first else rest
+    all_names = get_current_category_names()
+    suggested_names = {suggestion.code: suggestion.name for suggestion in suggested}
+    rest = [(code, name) for code, name in all_names.items() if code not in suggested_names]
+    return [(_("推荐类别"), list(suggested_names.items())), (_("其他"), rest)] if suggested_names else rest
 
 
 def build_public_location_field() -> LocationField:
     """Build the field for a matter's public location, which must name no door."""
-    said = _("写到楼栋或常见地标即可，请勿填写门牌。上门人员可另行查看详细位置。")
-    return LocationField(label=_("位置（公开）"), help_text=said)
+    help_text = _("写到楼栋或常见地标即可，请勿填写门牌。上门人员可另行查看详细位置。")
+    return LocationField(label=_("位置（公开）"), help_text=help_text)
 
 
 class OpenMatterForm(TokenForm):
-    """The form in which a worker opens a case (matter) from a resident's report (voice)."""
+    """The form in which a worker opens a matter from a voice."""
 
     title = forms.CharField(
         label=_("标题（公开）"), max_length=60, help_text=_("用一句话概括，请勿包含姓名、门牌和电话")
@@ -101,13 +101,16 @@ class OpenMatterForm(TokenForm):
             self.fields["together"].choices = near  # type: ignore[attr-defined]
         else:
             del self.fields["together"]
+
         if same:
             self.fields["same"].label = format_identical_voices_label(same)
         else:
             del self.fields["same"]
+
         self.fields["category"].help_text = _describe_category_suggestions(suggested)
         if category_note:
             self.fields["category"].help_text = category_note
+
         routed = [(self.ROUTED, _("按分工表派单"))] if routes else []
         self.fields["ask"].set_unit_choices(units, routed)  # type: ignore[attr-defined]
         self.fields["ask"].help_text = _describe_route(self["category"].value() or "", routes)

@@ -1,4 +1,4 @@
-"""Forms for handling a formal complaint."""
+"""Forms for handling a petition (信访)."""
 
 from __future__ import annotations
 

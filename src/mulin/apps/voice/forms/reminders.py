@@ -12,8 +12,8 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.forms.fields import DayField, TokenForm
 
 
-def _make_future_date_default(n: int) -> Callable[[], date]:
-    return lambda: timezone.localdate() + timedelta(days=n)
+def _make_future_date_default(days: int) -> Callable[[], date]:
+    return lambda: timezone.localdate() + timedelta(days=days)
 
 
 class UrgeForm(TokenForm):

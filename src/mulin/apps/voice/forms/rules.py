@@ -49,7 +49,7 @@ class ResponseClassForm(forms.Form):
             del self.fields["tell_leaders"]
 
     def clean(self) -> dict[str, Any]:
-        """Give the steps that a community alone does not have the hours of its only one."""
+        """Use the community's hours for the two higher levels, which an installation without an office lacks."""
         data = super().clean() or {}
         if "tell_office" not in self.fields:
             data["tell_office"] = data.get("tell_community")
@@ -58,7 +58,7 @@ class ResponseClassForm(forms.Form):
 
 
 class MinimumSampleForm(forms.Form):
-    """A form for the smallest number of cases for which a percentage is shown."""
+    """A form for the smallest number of matters for which a percentage is shown."""
 
     least = _CountField(label=_("最低样本数（件）"))
     starts_on = DayField(label=_("生效日期"))

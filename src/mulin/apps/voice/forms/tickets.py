@@ -48,12 +48,12 @@ class TicketForm(TokenForm):
 def build_ticket_initial(voice: Voice) -> dict[str, Any]:
     """Return a voice's ticket as the initial values of `TicketForm`."""
     due = voice.ticket_due_at
-    timed = due is not None and due != end_of_day(to_deadline_day(due))
+    has_time = due is not None and due != end_of_day(to_deadline_day(due))
     return {
         "ticket": voice.ticket,
         "handed_at": voice.handed_at,
         "due_on": to_deadline_day(due) if due else None,
-        "due_time": due.astimezone(ZONE).time() if due and timed else None,
+        "due_time": due.astimezone(ZONE).time() if due and has_time else None,
         "confidential": voice.confidential,
     }
 

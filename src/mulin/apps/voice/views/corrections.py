@@ -1,4 +1,4 @@
-"""The pages on which a speaker corrects her own telephone and photos."""
+"""The pages on which a speaker corrects their own telephone number and photos."""
 
 from __future__ import annotations
 
@@ -32,10 +32,10 @@ def _serve_own_correction(
 ) -> HttpResponse:
     """Show the form or, once it is sent, run `correct` and show the sentence that it returns on the receipt."""
     if form.is_valid() and not reject_over_daily_limit(request, form, now=timezone.now()):
-        with refusal_as_form_error(form, files="photos" if "photos" in form.fields else "") as tried:
+        with refusal_as_form_error(form, files="photos" if "photos" in form.fields else "") as attempt:
             messages.success(request, correct())
             return redirect("voice:slip", number=voice.thread.number)
-        if isinstance(tried.refusal, Changed):
+        if isinstance(attempt.refusal, Changed):
             update_form_version(form, form.initial["based_on"])
 
     context = {"voice": voice, "form": form, "title": title, "note": note}
@@ -44,7 +44,7 @@ def _serve_own_correction(
 
 @declare_page_access(everybody=True, post=True)
 def edit_own_phone(request: Request, number: str) -> HttpResponse:
-    """Let a speaker change the number at which she is reached about her voice."""
+    """Let a speaker change the number at which they are reached about their voice."""
     voice = get_own_voice_or_404(request.viewer, number)
     initial = {**_read_initial_values(voice), "phone": "" if voice.confidential else voice.speaker_phone}
     form = PhoneCorrectionForm(request.POST if request.method == "POST" else None, asks_reason=False, initial=initial)
@@ -63,11 +63,11 @@ def edit_own_phone(request: Request, number: str) -> HttpResponse:
 
 @declare_page_access(everybody=True, post=True)
 def edit_own_photos(request: Request, number: str) -> HttpResponse:
-    """Let a speaker remove or replace her photos without withdrawing her voice."""
+    """Let a speaker remove or replace their photos without withdrawing the voice."""
     voice = get_own_voice_or_404(request.viewer, number)
-    sent = (request.POST, request.FILES) if request.method == "POST" else ()
+    form_args = (request.POST, request.FILES) if request.method == "POST" else ()
     form = PhotoCorrectionForm(
-        *sent, photos=list_voice_photos(voice), asks_reason=False, initial=_read_initial_values(voice)
+        *form_args, photos=list_voice_photos(voice), asks_reason=False, initial=_read_initial_values(voice)
     )
 
     def correct_photos() -> str:

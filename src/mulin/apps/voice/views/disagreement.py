@@ -1,4 +1,4 @@
-"""A speaker's one press against an answer on the spot or a referral."""
+"""The button with which a speaker disputes a direct answer or a referral."""
 
 from __future__ import annotations
 

@@ -46,8 +46,8 @@ def _resolve_door_or_community(community: Place, door: str) -> Place:
 def _find_matter_to_join(request: Request) -> Matter | None:
     """Return the live public matter on whose page the resident pressed "me too" (我也是), or None."""
     number = request.GET.get("about", "").replace("\x00", "")
-    rows = Matter.objects.select_related("thread").filter(phase__in=[*LIVE], thread__public=True)
-    return rows.filter(thread__number=number).first() if number else None
+    live_matters = Matter.objects.select_related("thread").filter(phase__in=[*LIVE], thread__public=True)
+    return live_matters.filter(thread__number=number).first() if number else None
 
 
 def _find_thread_being_asked_about(request: Request) -> Thread | None:
@@ -60,8 +60,8 @@ def _find_meeting_for_submission(request: Request) -> Meeting | None:
     """Return the meeting to which the resident is sending an agenda item or a statement, or None."""
     if request.GET.get("send") not in {ITEM, WORDS}:
         return None
-    rows = gate.filter_visible(Meeting.objects.select_related("thread"), request.viewer, "read")
-    return rows.filter(thread__number=request.GET.get("about", "").replace("\x00", "")).first()
+    meetings = gate.filter_visible(Meeting.objects.select_related("thread"), request.viewer, "read")
+    return meetings.filter(thread__number=request.GET.get("about", "").replace("\x00", "")).first()
 
 
 def _find_referring_map_facility(request: Request) -> Facility | None:
@@ -86,10 +86,12 @@ def _record_resident_voice(
     place = person.place if person else _resolve_door_or_community(data["community"], data["door"])
     door = "" if person or place != data["community"] else data["door"]  # an unknown door is kept as typed
     location = parse_problem_location(data["where"], home=place, at_home=data["at_home"], door=door)
+
     if to_meeting and not place.path.startswith(to_meeting[0].place_path):
         place = to_meeting[0].place  # those who prepare the meeting must be able to read it
     if facility and facility.point and facility.title in data["where"]:
         location = replace(location, point=facility.point)
+
     return intake.record_voice(
         by=viewer,
         now=now,
@@ -118,6 +120,7 @@ def submit_resident_voice(request: Request) -> HttpResponse:
     facility = _find_referring_map_facility(request)
     meeting = _find_meeting_for_submission(request)
     submission_kind = request.GET.get("send", "")
+
     initial: dict[str, object] = {}
     if matter:
         initial = {"community": find_community_of_path(matter.place_path), "words": _("我也遇到了同样的问题。")}
@@ -136,6 +139,7 @@ def submit_resident_voice(request: Request) -> HttpResponse:
         initial = {"words": question, "kind": VoiceKind.NEED}
     if person is None and not initial.get("community"):
         initial["community"] = find_known_community(request, list(list_communities()))
+
     subject = request.GET.get("about") or request.GET.get("at")
     draft = f"say-{slugify(subject)[:40]}" if subject else "say"
     files = request.FILES or None
@@ -146,6 +150,7 @@ def submit_resident_voice(request: Request) -> HttpResponse:
         form.fields["words"].help_text = _("筹备会议的社工会看到，可能在会上匿名宣读。答复可凭回执查看。")
         for name in ("where", "at_home"):
             form.fields[name].widget = HiddenInput()
+
     if request.method == "POST" and form.is_valid() and not reject_over_daily_limit(request, form, now=now):
         record = partial(
             _record_resident_voice,
@@ -166,6 +171,7 @@ def submit_resident_voice(request: Request) -> HttpResponse:
             remember_receipt_in_session(request, number, key=form.cleaned_data["key"])
             messages.success(request, _("已收到，谢谢您。"), extra_tags=f"draft-{draft}")
             return redirect("voice:said", number=number)
+
     # An unverified resident who joins a matter can follow it, but not evaluate it.
     would_follow = not viewer.ref.startswith("login:")
     context = {

@@ -1,4 +1,4 @@
-"""Finding a resident's community without asking her."""
+"""Finding a resident's community without asking for it."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from mulin.core.web.pages import Request
 
 
 def _find_referring_community_code(request: Request) -> str:
-    """Return the code of the community on whose own page she pressed a link of the page frame, or ""."""
+    """Return the code of the community from whose page the resident followed a link, or ""."""
     try:
         page = resolve(urlsplit(request.headers.get("Referer", "")).path)
     except (Resolver404, ValueError):
@@ -23,7 +23,7 @@ def _find_referring_community_code(request: Request) -> str:
 
 
 def find_known_community(request: Request, communities: Sequence[Place]) -> Place | None:
-    """Return the only community, the one from whose page she came, or that of this phone's last report."""
+    """Return the only community, the one from whose page the resident came, or that of this phone's last report."""
     if len(communities) == 1:
         return communities[0]
 

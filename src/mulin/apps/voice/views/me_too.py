@@ -33,8 +33,8 @@ def _find_visitor_community(viewer: Viewer, chosen: str) -> Place | None:
     """Return the community chosen in the form, or else that of the signed-in resident."""
     if chosen.isdecimal() and len(chosen) < 10:
         return Place.objects.filter(pk=int(chosen)).first()
-    me = Person.objects.filter(uuid=viewer.person).first() if viewer.person else None
-    return find_community_of_path(me.place_path) if me else None
+    person = Person.objects.filter(uuid=viewer.person).first() if viewer.person else None
+    return find_community_of_path(person.place_path) if person else None
 
 
 @declare_page_access(everybody=True, get=False, post=True)
@@ -43,11 +43,11 @@ def show_similar_public_matters(request: Request) -> HttpResponse:
     viewer = request.viewer
     chosen = request.POST.get("community", "")
     place = _find_visitor_community(viewer, chosen)
-    found = []
+    similar = []
     if place is not None:
         words = request.POST.get("words", "")[:MAX_TYPED_CHARACTERS]
-        found = find_similar_items(words, viewer=viewer, path=place.path, now=timezone.now(), public=True, most=3)
-    return render(request, "voice/alike_typing.html", {"alike": found, "public": True})
+        similar = find_similar_items(words, viewer=viewer, path=place.path, now=timezone.now(), public=True, most=3)
+    return render(request, "voice/alike_typing.html", {"alike": similar, "public": True})
 
 
 @declare_page_access(everybody=True, get=False, post=True)
@@ -58,16 +58,17 @@ def join_similar_matter(request: Request, number: str) -> HttpResponse:
         matter = link_own_voice_to_matter(
             voice=number, matter=parse_register_number(request.POST.get("number", "")), by=viewer, now=timezone.now()
         )
-    except Refusal as no:
-        messages.error(request, str(no))
+    except Refusal as refusal:
+        messages.error(request, str(refusal))
         return redirect("voice:said", number=number)
-    judges = matter.links.filter(voice__thread__number=number, undone_at=None, judges=True).exists()
-    said = (
+
+    may_rate = matter.links.filter(voice__thread__number=number, undone_at=None, judges=True).exists()
+    message = (
         _("已与“%(title)s”合并办理。您可凭回执查询进度，办好后会请您评价。")
-        if judges
+        if may_rate
         else _("已与“%(title)s”合并办理。您可凭回执查询进度。")
     )
-    messages.success(request, said % {"title": matter.title})
+    messages.success(request, message % {"title": matter.title})
     return redirect("voice:said", number=number)
 
 
@@ -77,8 +78,10 @@ def _get_return_link_signer() -> TimestampSigner:
 
 def build_card_sign_in_url(number: str) -> str:
     """Return the card sign-in URL with a signed link back to this receipt, since signing in forgets open receipts."""
-    back = reverse("voice:recognise", args=[number]) + "?" + urlencode({"t": _get_return_link_signer().sign(number)})
-    return reverse("access:card") + "?" + urlencode({"next": back})
+    return_url = (
+        reverse("voice:recognise", args=[number]) + "?" + urlencode({"t": _get_return_link_signer().sign(number)})
+    )
+    return reverse("access:card") + "?" + urlencode({"next": return_url})
 
 
 @declare_page_access(everybody=True, post=True)
@@ -86,13 +89,14 @@ def claim_voice_after_card_sign_in(request: Request, number: str) -> HttpRespons
     """Reopen a receipt after card sign-in; a POST attributes its voice to the resident, who may then evaluate."""
     if request.method != "POST":
         try:
-            opened = _get_return_link_signer().unsign(request.GET.get("t", ""), max_age=SIGN_IN_TIMEOUT)
+            signed_number = _get_return_link_signer().unsign(request.GET.get("t", ""), max_age=SIGN_IN_TIMEOUT)
         except BadSignature:
-            opened = ""
-        if opened != number:
+            signed_number = ""
+        if signed_number != number:
             return redirect(reverse("voice:slip_door") + "?" + urlencode({"number": number}))
         remember_receipt_in_session(request, number)
         return redirect("voice:slip", number=number)
+
     with refusal_as_message(request):
         speakers.promote_follower_to_evaluator(number=number, by=request.viewer, now=timezone.now())
         messages.success(request, _("已确认，办好后会请您评价。"))

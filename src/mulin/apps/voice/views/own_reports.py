@@ -1,4 +1,4 @@
-"""我反映的事: the reports that this phone, card or link stands for, and one report's progress without her words."""
+"""我反映的事: the reports of this phone, card or link, and one report's progress without the speaker's words."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from mulin.core.web.pages import Request, declare_page_access
 
 @dataclass(frozen=True)
 class VerdictForms:
-    """The forms under a report: the token of its two buttons and, just after a press, what she may add."""
+    """The forms under a report: the token of its two rating buttons and, just after rating, the form for additions."""
 
     press: TokenForm
     fresh: FreshEvaluation | None
@@ -54,13 +54,13 @@ def _build_card(report: OwnReport, submitted: AfterEvaluationForm | None = None)
 
 def _render_uncached(request: Request, template: str, context: dict[str, Any], status: int) -> HttpResponse:
     response = render(request, template, context, status=status)
-    # The key Back must not bring a cleared list back, or a form token that is used up.
+    # The Back button must not restore a cleared list or a form token that is used up.
     response.headers["Cache-Control"] = "private, no-store"
     return response
 
 
 def render_own_report_list(request: Request, form: ReceiptForm, *, status: int = 200) -> HttpResponse:
-    """Render the list of her reports, with the form that adds one from a paper receipt."""
+    """Render the list of the resident's reports, with the form that adds one from a paper receipt."""
     viewer = receipt_session.build_phone_viewer(request)
     if receipt_session.is_signed_in_for_work(request):
         viewer = viewer.with_slips(frozenset())  # they are the receipts of those who came to the counter

@@ -24,20 +24,20 @@ from mulin.engines import typeset
 
 def get_petition_or_404(viewer: Viewer, number: str, verb: str) -> Petition:
     """Return the petition with this number, or raise `Http404` unless the viewer has the permission."""
-    rows = Petition.objects.select_related("voice__thread", "voice__words", "voice__speaker", "voice__place")
-    row = get_object_or_404(rows, voice__thread__number=number)
-    gate.require_permission(viewer, verb, row)
-    return row
+    petitions = Petition.objects.select_related("voice__thread", "voice__words", "voice__speaker", "voice__place")
+    petition = get_object_or_404(petitions, voice__thread__number=number)
+    gate.require_permission(viewer, verb, petition)
+    return petition
 
 
 def build_petition_context(row: Petition) -> dict[str, Any]:
     """Return the template context that a petition's speaker page and staff page share."""
-    lines = load_thread_entries(row.voice.thread)
+    entries = load_thread_entries(row.voice.thread)
     return {
         "row": row,
         "number": row.voice.thread.number,
-        "state": rules.compute_petition_state_from_entries(lines),
-        "letters": build_petition_letters(lines),
+        "state": rules.compute_petition_state_from_entries(entries),
+        "letters": build_petition_letters(entries),
         "provisions": rules.list_petition_provisions(),
         "today": timezone.localdate(),
     }
@@ -56,23 +56,25 @@ def download_petition_letter(request: Request, number: str, order: int) -> HttpR
     """Return one of a petition's letters as a PDF, always in Chinese."""
     voice = get_petition_or_404(request.viewer, number, "read").voice
     with translation.override("zh-hans"):
-        issued = build_petition_letters(load_thread_entries(voice.thread))
+        letters = build_petition_letters(load_thread_entries(voice.thread))
         address = voice.address or format_full_address(voice.speaker.place if voice.speaker else voice.place)
-    if not 1 <= order <= len(issued):
+    if not 1 <= order <= len(letters):
         raise Http404
-    one = issued[order - 1]
+
+    letter = letters[order - 1]
     speaker = voice.speaker or voice.speaker_group
     name = (speaker.name if speaker else voice.speaker_name)[:100] or "信访人"
     sheet = typeset.Letter(
-        sender=one.sender,
+        sender=letter.sender,
         phone=choose_duty_phone(find_subdistrict()),
         recipient=[name, address[:120]],
-        day=one.day,
-        subject=one.title,
+        day=letter.day,
+        subject=letter.title,
         greeting=f"{name}：",
-        paragraphs=[*one.paragraphs, f"如需查询，请提供编号 {number}。"],
-        signature=[f"{one.sender}（盖章）"],
+        paragraphs=[*letter.paragraphs, f"如需查询，请提供编号 {number}。"],
+        signature=[f"{letter.sender}（盖章）"],
         large=needs_large_print(voice.speaker_id),
     )
+
     discloses = build_speaker_disclosure([voice], gettext_noop("打印信访的告知书"), field="address")
     return render_pdf_response("letter", sheet, file=f"{number}-{order}", discloses=discloses)

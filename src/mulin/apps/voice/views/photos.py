@@ -26,20 +26,21 @@ def _may_see_voice_photo(viewer: Viewer, voice: Voice) -> bool:
 def serve_resident_photo(request: Request, uuid: str) -> HttpResponse:
     """Serve a photo or document sent with a voice; anybody without access gets a 404."""
     viewer = request.viewer
-    row = Attachment.objects.filter(uuid=uuid, role__in=[*RESIDENT_PHOTO_ROLES, REPLACED_PHOTO]).first()
-    rows = Voice.objects.select_related("thread", "speaker", "speaker_group")
-    voice = rows.filter(thread=row.thread_id).first() if row else None
+    attachment = Attachment.objects.filter(uuid=uuid, role__in=[*RESIDENT_PHOTO_ROLES, REPLACED_PHOTO]).first()
+    voices = Voice.objects.select_related("thread", "speaker", "speaker_group")
+    voice = voices.filter(thread=attachment.thread_id).first() if attachment else None
     if (
-        row is None
+        attachment is None
         or voice is None
         or not _may_see_voice_photo(viewer, voice)
-        or (row.role == REPLACED_PHOTO and not viewer.can("voice.read", voice.place_path))
-        or (data := storage.read_file(row.path)) is None
+        or (attachment.role == REPLACED_PHOTO and not viewer.can("voice.read", voice.place_path))
+        or (data := storage.read_file(attachment.path)) is None
     ):
         raise Http404
-    response = HttpResponse(data, content_type=row.content_type)
-    if row.content_type != "image/jpeg":
+
+    response = HttpResponse(data, content_type=attachment.content_type)
+    if attachment.content_type != "image/jpeg":
         discloses = build_speaker_disclosure([voice], gettext_noop("下载交来的文件"), field="words")
-        mark_as_download(response, f"{row.uuid}.pdf", discloses=discloses)
+        mark_as_download(response, f"{attachment.uuid}.pdf", discloses=discloses)
     response["Cache-Control"] = "private, no-store"
     return response

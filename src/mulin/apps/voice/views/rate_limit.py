@@ -25,22 +25,25 @@ def reject_over_daily_limit(request: Request, form: forms.Form, *, now: datetime
     viewer = request.viewer
     if viewer.can_somewhere("voice.record"):
         return False
+
     sender = viewer.person or viewer.ref
     address = rate_limits.get_client_ip(request)
     words = "" if sender else form.cleaned_data.get("words") or form.cleaned_data.get("text", "")
     if not sender and (recording := form.cleaned_data.get("recording")):
         words += recording.sha256
-    enough = rate_limits.consume_rate_limit_attempt(
+
+    is_within_limit = rate_limits.consume_rate_limit_attempt(
         f"say:{sender or address} {words}", limit=DAILY_LIMIT, window=DAY, now=now
     )
-    if enough and (
+    if is_within_limit and (
         sender
         or rate_limits.consume_rate_limit_attempt(f"say-from:{address}", limit=DAILY_LIMIT_PER_IP, window=DAY, now=now)
     ):
         return False
-    if idempotency.is_form_token_used(
-        form.cleaned_data.get("key", "")
-    ):  # sent again for her receipt: it stores nothing
+
+    # A form that is sent again only shows its receipt and stores nothing.
+    if idempotency.is_form_token_used(form.cleaned_data.get("key", "")):
         return False
+
     form.add_error(None, _("今日提交次数已达上限。请明天再试，或拨打值班电话，由我们为您登记。"))
     return True

@@ -62,8 +62,8 @@ def build_recent_months_scope(now: datetime, span: int = 3) -> RateScope:
 
 def parse_month_parameter(text: str) -> int:
     """Parse a month parameter such as 202611, or return 0 if it is invalid."""
-    known = text.isascii() and text.isdecimal() and len(text) == 6
-    return int(text) if known and text[:4] >= "2000" and 1 <= int(text[4:]) <= 12 else 0
+    is_six_digits = text.isascii() and text.isdecimal() and len(text) == 6
+    return int(text) if is_six_digits and text[:4] >= "2000" and 1 <= int(text[4:]) <= 12 else 0
 
 
 def _clean_uuid_parameter(text: str) -> str:
@@ -75,80 +75,90 @@ def _clean_uuid_parameter(text: str) -> str:
 
 def parse_rate_scope(request: Request, now: datetime) -> tuple[RateScope, LinkParams]:
     """Return the rate scope that a request's query asks for, and the same as link parameters."""
-    get = request.GET
-    span = int(get["span"]) if get.get("span") in {str(span) for span in SPANS} else 3
-    month = parse_month_parameter(get.get("month", ""))
-    wanted = {
-        "place": clean_public_place_path(get.get("place", "")),
-        "unit": _clean_uuid_parameter(get.get("unit", "")),
-        "category": get.get("category", "")[:40].replace("\x00", ""),
+    query = request.GET
+    span = int(query["span"]) if query.get("span") in {str(span) for span in SPANS} else 3
+    month = parse_month_parameter(query.get("month", ""))
+    filters = {
+        "place": clean_public_place_path(query.get("place", "")),
+        "unit": _clean_uuid_parameter(query.get("unit", "")),
+        "category": query.get("category", "")[:40].replace("\x00", ""),
     }
-    told = bool(month and get.get("report"))  # as the report of that month says it
-    until = Month(month).end if told and Month(month).end <= now else None
-    narrow = RateScope((month,) if month else build_recent_months_scope(now, span).months, until=until, **wanted)
-    kept: LinkParams = {name: value for name, value in wanted.items() if value} | ({"report": 1} if told else {})
-    return narrow, kept | ({"month": month} if month else {"span": span})
+
+    as_reported = bool(month and query.get("report"))  # the figures as that month's report gives them
+    until = Month(month).end if as_reported and Month(month).end <= now else None
+    scope = RateScope((month,) if month else build_recent_months_scope(now, span).months, until=until, **filters)
+
+    link_params: LinkParams = {name: value for name, value in filters.items() if value} | (
+        {"report": 1} if as_reported else {}
+    )
+    return scope, link_params | ({"month": month} if month else {"span": span})
 
 
-def _describe_rate_filters(narrow: RateScope) -> list[str]:
+def _describe_rate_filters(scope: RateScope) -> list[str]:
     """Return the names of the place, unit and category to which the rates are restricted."""
-    found: list[str] = []
-    if narrow.place:
-        found += [place.title for place in Place.objects.filter(path=narrow.place)]
-    if narrow.unit:
-        found += [unit.title for unit in Group.objects.filter(uuid=narrow.unit)]
-    if narrow.category:
-        found.append(categories.get_category_name(narrow.category))
-    return found
+    names: list[str] = []
+    if scope.place:
+        names += [place.title for place in Place.objects.filter(path=scope.place)]
+    if scope.unit:
+        names += [unit.title for unit in Group.objects.filter(uuid=scope.unit)]
+    if scope.category:
+        names.append(categories.get_category_name(scope.category))
+    return names
 
 
-def _build_rate_table_rows(by: str, found: dict[Any, RateSet], chosen: LinkParams) -> list[RateTableRow]:
+def _build_rate_table_rows(by: str, rates_by_group: dict[Any, RateSet], link_params: LinkParams) -> list[RateTableRow]:
     """Return a named row per group with figures: places in order, months latest first, others largest first."""
     names: dict[Any, tuple[str, LinkParams]]
     if by == "community":
         names = {place.path: (place.title, {"place": place.path}) for place in list_communities()}
     elif by == "unit":
-        units = Group.objects.filter(pk__in=found)
+        units = Group.objects.filter(pk__in=rates_by_group)
         names = {unit.pk: (unit.title, {"unit": str(unit.uuid)}) for unit in units}
     elif by == "category":
-        names = {code: (categories.get_category_name(code), {"category": code}) for code in found}
+        names = {code: (categories.get_category_name(code), {"category": code}) for code in rates_by_group}
     else:
-        names = {month: (format_month_name(month), {"month": month}) for month in sorted(found, reverse=True)}
-    order = [key for key in names if key in found]
+        names = {month: (format_month_name(month), {"month": month}) for month in sorted(rates_by_group, reverse=True)}
+
+    order = [key for key in names if key in rates_by_group]
     if by in {"unit", "category"}:
-        order.sort(key=lambda key: (-found[key].answered.n, names[key][0]))
+        order.sort(key=lambda key: (-rates_by_group[key].answered.n, names[key][0]))
+
     return [
-        RateTableRow(names[key][0], found[key], urlencode(_merge_link_params(chosen, names[key][1]))) for key in order
+        RateTableRow(names[key][0], rates_by_group[key], urlencode(_merge_link_params(link_params, names[key][1])))
+        for key in order
     ]
 
 
-def _merge_link_params(chosen: LinkParams, more: LinkParams) -> LinkParams:
-    both = chosen | more
-    if "month" in both:
-        both.pop("span", None)
-    return both
+def _merge_link_params(current: LinkParams, added: LinkParams) -> LinkParams:
+    merged = current | added
+    if "month" in merged:
+        merged.pop("span", None)
+    return merged
 
 
 @declare_page_access(everybody=True)
 def show_public_performance_rates(request: Request) -> HttpResponse:
     """Show the answered, solved and satisfied rates, with a table by community, unit, category or month."""
     now = timezone.now()
-    narrow, chosen = parse_rate_scope(request, now)
+    scope, link_params = parse_rate_scope(request, now)
     by = request.GET.get("by", "")
     by = by if by in GROUPINGS else "community"
-    least = rates.get_minimum_sample_size(to_local_date(now))
-    lines = _build_rate_table_rows(by, rates.compute_rates_by_group(by, narrow, now=now, least=least), chosen)
+
+    minimum_sample = rates.get_minimum_sample_size(to_local_date(now))
+    table_rows = _build_rate_table_rows(
+        by, rates.compute_rates_by_group(by, scope, now=now, least=minimum_sample), link_params
+    )
     context = {
-        "three": rates.compute_performance_rates(narrow, now=now, least=least).list_rates_with_kinds(),
-        "link": urlencode(chosen),
-        "page": Paginator(lines, ROWS).get_page(request.GET.get("page")),
-        "of_what": _describe_rate_filters(narrow),
-        "month": format_month_name(narrow.months[0]) if "month" in chosen else "",
-        "span": chosen.get("span"),
+        "three": rates.compute_performance_rates(scope, now=now, least=minimum_sample).list_rates_with_kinds(),
+        "link": urlencode(link_params),
+        "page": Paginator(table_rows, ROWS).get_page(request.GET.get("page")),
+        "of_what": _describe_rate_filters(scope),
+        "month": format_month_name(scope.months[0]) if "month" in link_params else "",
+        "span": link_params.get("span"),
         "spans": SPANS,
         "by": by,
         "groups": GROUPS,
-        "least": least,
+        "least": minimum_sample,
     }
     return render(request, "voice/rates.html", context)
 
@@ -157,20 +167,21 @@ def show_public_performance_rates(request: Request) -> HttpResponse:
 def show_rounds_counted_in_rate(request: Request) -> HttpResponse:
     """List the handling rounds of matters that are counted in one figure of the performance rates page."""
     now = timezone.now()
-    narrow, chosen = parse_rate_scope(request, now)
-    which = RateKind(request.GET["rate"]) if request.GET.get("rate") in {*RateKind} else RateKind.ANSWERED
+    scope, link_params = parse_rate_scope(request, now)
+    rate_kind = RateKind(request.GET["rate"]) if request.GET.get("rate") in {*RateKind} else RateKind.ANSWERED
     part = request.GET.get("part", "")
     part = part if part in PARTS else "all"
+
     context = {
-        "page": DeepPaginator(rates.list_rounds_counted_in_rate(which, part, narrow, now=now), ROWS).get_page(
+        "page": DeepPaginator(rates.list_rounds_counted_in_rate(rate_kind, part, scope, now=now), ROWS).get_page(
             request.GET.get("page")
         ),
-        "which": str(which),
+        "which": str(rate_kind),
         "part": part,
         "parts": PARTS,
-        "of_what": _describe_rate_filters(narrow),
-        "months": [format_month_name(month) for month in (narrow.months[-1], narrow.months[0])],
-        "link": urlencode(chosen),
+        "of_what": _describe_rate_filters(scope),
+        "months": [format_month_name(month) for month in (scope.months[-1], scope.months[0])],
+        "link": urlencode(link_params),
         "now": now,
     }
     return render(request, "voice/rate_rows.html", context)

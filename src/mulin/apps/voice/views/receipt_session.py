@@ -1,6 +1,6 @@
 """What a browser keeps of its receipts: a week of full access in the session, and a cookie that lasts.
 
-The session shows a resident's own words. The cookie outlives it and only lets her follow, evaluate and add to her
+The session shows a resident's own words. The cookie outlives it and only allows following, evaluating and adding to
 reports, because whoever picks up the family's phone next has it too. Both end when the receipt is replaced.
 """
 
@@ -26,7 +26,7 @@ from mulin.core.web.pages import Request
 FORM_TOKENS_SESSION_KEY = "slip-keys"
 OPENED = "slips-opened"  # session key: when each secret was made or typed
 TAGS = "slip-tags"  # session key: which issue of each receipt that was
-FULL_ACCESS_TIME = timedelta(days=7)  # long enough to read an answer, which is as private as her words
+FULL_ACCESS_TIME = timedelta(days=7)  # long enough to read an answer, which is as private as the speaker's words
 
 COOKIE_SALT = "mulin.voice.remembered"
 COOKIE_LIFETIME = timedelta(days=400)  # the longest that browsers allow
@@ -38,7 +38,7 @@ def _get_cookie_name() -> str:
 
 
 def is_signed_in_for_work(request: Request) -> bool:
-    """Return whether staff or a unit are signed in; a worker who shows her own card is a resident."""
+    """Return whether staff or a unit are signed in; a worker who signs in with a resident's card is a resident."""
     if not isinstance(request.user, Login) or request.session.get(sessions.SIGN_IN_METHOD_KEY) == sessions.CARD:
         return False
     return request.user.kind != Login.Kind.RESIDENT
@@ -58,7 +58,7 @@ def _read_remembered_tags(request: Request) -> dict[str, str]:
     if pending is not None:
         return pending
     cookie = request.get_signed_cookie(_get_cookie_name(), default="", salt=COOKIE_SALT) or ""
-    return dict(item.split(".") for item in cookie.split("_") if item)
+    return dict(pair.split(".") for pair in cookie.split("_") if pair)
 
 
 def remember_report_on_phone(request: Request, number: str, tag: str) -> None:
@@ -92,7 +92,7 @@ def list_remembered_voices(request: Request) -> list[Voice]:
 
 
 def build_phone_viewer(request: Request) -> Viewer:
-    """Return the viewer as the holder of the reports that the phone remembers; never show her words to this one."""
+    """Return the viewer as holder of the reports that the phone remembers; never show it the speaker's words."""
     remembered = {voice.thread.number for voice in list_remembered_voices(request)}
     return request.viewer.with_slips(request.viewer.slips | remembered)
 

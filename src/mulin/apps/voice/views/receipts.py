@@ -82,6 +82,7 @@ def show_new_receipt(request: Request, number: str) -> HttpResponse:
             public=True,
             most=3,
         )
+
     context = {
         "voice": voice,
         "secret": secret,
@@ -107,7 +108,7 @@ def download_new_receipt(request: Request, number: str) -> HttpResponse:
 
 @declare_page_access(everybody=True, post=True)
 def enter_receipt_secret(request: Request) -> HttpResponse:
-    """List her reports and ask for a receipt's secret; a QR code's number alone shows that report's progress."""
+    """List own reports and ask for a receipt's secret; a QR code's number alone shows that report's progress."""
     if request.method != "POST" and (scanned := _find_scanned_voice(request)):
         if gate.has_permission(request.viewer, "own", scanned):
             return redirect("voice:slip", number=scanned.thread.number)
@@ -139,6 +140,7 @@ def _check_receipt_credentials(request: Request, form: ReceiptForm) -> str:
     except BadNumber as error:
         form.add_error("number", str(error))
         return ""
+
     buckets = {
         f"slip:{number}": MAX_TRIES_PER_NUMBER,
         f"slip-from:{rate_limits.get_client_ip(request)}": MAX_TRIES_PER_IP,
@@ -147,10 +149,12 @@ def _check_receipt_credentials(request: Request, form: ReceiptForm) -> str:
         if not rate_limits.consume_rate_limit_attempt(bucket, limit=limit, window=timedelta(hours=1), now=now):
             form.add_error(None, _("尝试次数过多，请一小时后再试，或拨打值班电话。"))
             return ""
+
     voice = Voice.objects.select_related("thread").filter(thread__number=number).first()
     if voice is None or not receipts.is_receipt_secret_valid(voice, form.cleaned_data["secret"]):
         form.add_error("secret", _("编号或查询码不正确，请对照回执核对。回执遗失可到窗口补领。"))
         return ""
+
     for bucket in buckets:
         # Only wrong secrets count towards the limits.
         rate_limits.refund_rate_limit_attempt(bucket)
@@ -192,6 +196,7 @@ def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, *
     elif speaker_page.matter:
         with pin_latest_register_hash(speaker_page.head):
             matter_html = get_cached_matter_body(speaker_page.matter)
+
     fresh = find_fresh_evaluation(voice, now=now) if speaker_page.matter and speaker_page.live else None
     context: dict[str, Any] = {
         "own": speaker_page,
@@ -224,7 +229,7 @@ def _get_evaluation_channel(viewer: Viewer, voice: Voice) -> str:
 
 
 def _redirect_to_verdict(request: Request, number: str) -> HttpResponse:
-    """Lead back to the card on which she pressed, in the list or on the report's own page."""
+    """Redirect to the card on which the speaker rated, in the list or on the report's own page."""
     if request.POST.get("back") == "list":
         return redirect(reverse("voice:slip_door") + f"#report-{number}")
     return redirect("voice:slip", number=number)
@@ -269,7 +274,7 @@ def take_back_own_evaluation(request: Request, number: str) -> HttpResponse:
 
 @declare_page_access(everybody=True, post=True)
 def add_to_own_evaluation(request: Request, number: str) -> HttpResponse:
-    """Take what she adds after her press: words go to the community as a supplement, answers to her evaluation."""
+    """Take additions after a rating: words go to the community as a supplement, answers to the evaluation."""
     viewer, voice = _get_viewer_and_own_voice(request, number)
     form = AfterEvaluationForm(request.POST or None, request.FILES or None)
     now = timezone.now()
@@ -347,7 +352,7 @@ _SUCCESS_MESSAGES: dict[str, Callable[[], str]] = {
 @declare_page_access(everybody=True, post=True)
 def confirm_action_on_own_voice(request: Request, number: str, what: str) -> HttpResponse:
     """Confirm, then run a speaker's action: confirm, publish or hide the words, withdraw, or withdraw and erase."""
-    viewer = request.viewer  # a phone that only remembers the report must not publish or erase her words
+    viewer = request.viewer  # a phone that only remembers the report must not publish or erase its words
     voice = voices.get_own_voice_or_404(viewer, number)
     if request.method == "POST":
         now = timezone.now()

@@ -26,7 +26,7 @@ def _log_playback(viewer: Viewer, voice: Voice, now: datetime) -> None:
     subject = voice.speaker.uuid if voice.speaker else voice.uuid
     purpose = gettext_noop("听录音")
     earlier = Look.objects.filter(subject=subject, viewer=viewer.ref, purpose=purpose, at__gt=now - PLAYBACK_LOG_WINDOW)
-    if viewer.ref and not earlier.exists():  # whoever is not signed in holds her slip
+    if viewer.ref and not earlier.exists():  # a listener who is not signed in holds the speaker's receipt
         write_access_log_rows(subjects=[subject], field="words", purpose=purpose, by=viewer, now=now)
 
 
@@ -38,15 +38,17 @@ def _note_worker_listened(viewer: Viewer, voice: Voice, recording: Attachment, n
 @declare_page_access(everybody=True)
 def play_recording(request: Request, uuid: str) -> HttpResponse:
     """Serve a recording, or the byte range that a player asks for; anybody without access gets a 404."""
-    row = Attachment.objects.filter(uuid=uuid, role__in=RECORDING_ROLES).first()
-    rows = Voice.objects.select_related("thread", "speaker", "speaker_group")
-    voice = rows.filter(thread=row.thread_id).first() if row else None
-    if row is None or voice is None or not gate.has_permission(request.viewer, "read", voice):
+    recording = Attachment.objects.filter(uuid=uuid, role__in=RECORDING_ROLES).first()
+    voices = Voice.objects.select_related("thread", "speaker", "speaker_group")
+    voice = voices.filter(thread=recording.thread_id).first() if recording else None
+    if recording is None or voice is None or not gate.has_permission(request.viewer, "read", voice):
         raise Http404
-    data = storage.read_file(row.path)
+
+    data = storage.read_file(recording.path)
     if data is None:
         raise Http404
+
     if request.method == "GET":
         _log_playback(request.viewer, voice, timezone.now())
-        _note_worker_listened(request.viewer, voice, row, timezone.now())
-    return audio.serve_audio_recording(request, data, row.content_type)
+        _note_worker_listened(request.viewer, voice, recording, timezone.now())
+    return audio.serve_audio_recording(request, data, recording.content_type)

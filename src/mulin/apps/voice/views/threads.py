@@ -39,12 +39,14 @@ from mulin.core.web.submit import get_form_status_code
 
 def parse_matter_filters(request: Request) -> MatterFilters:
     """Return the matter list filters from a request's query string."""
-    get = request.GET
+    query = request.GET
     return MatterFilters(
-        state=get.get("state", ""),
-        place_path=clean_public_place_path(get.get("place", "")),
-        category=get.get("category", "") if get.get("category", "") in categories.get_current_category_names() else "",
-        words=get.get("q", "")[:60],
+        state=query.get("state", ""),
+        place_path=clean_public_place_path(query.get("place", "")),
+        category=query.get("category", "")
+        if query.get("category", "") in categories.get_current_category_names()
+        else "",
+        words=query.get("q", "")[:60],
     )
 
 
@@ -55,18 +57,20 @@ def show_public_matter_list(request: Request) -> HttpResponse:
     def render_matter_list() -> SafeString:
         now = timezone.now()
         filters = parse_matter_filters(request)
-        rows = DeepPaginator(list_visible_matters(ANONYMOUS, filters, now=now), ROWS).get_page(request.GET.get("page"))
-        narrowed = (
+        page = DeepPaginator(list_visible_matters(ANONYMOUS, filters, now=now), ROWS).get_page(request.GET.get("page"))
+        filter_labels = (
             filters.words,
             STATES.get(filters.state),
-            next((one.title for one in list_cached_communities() if one.path == filters.place_path), ""),
+            next(
+                (community.title for community in list_cached_communities() if community.path == filters.place_path), ""
+            ),
             categories.get_current_category_names().get(filters.category) if filters.category else "",
         )
         context = {
-            "narrowed": [one for one in narrowed if one],
+            "narrowed": [label for label in filter_labels if label],
             "request": request,
-            "page": rows,
-            "rows": load_matter_rows(rows, now=now),
+            "page": page,
+            "rows": load_matter_rows(page, now=now),
             "filters": filters,
             "states": STATES,
             "categories": categories.get_current_category_names(),
@@ -102,15 +106,16 @@ def _render_cached_matter_page(matter: Matter) -> SafeString:
 def show_public_thread(request: Request, number: str) -> HttpResponse:
     """Show a thread's public page: a matter in full, or only the status of a voice."""
     now = timezone.now()
-    found = find_matter_by_number(number)
-    if found is not None:
-        if found.phase == Phase.MERGED:
-            return redirect("voice:thread", number=found.merged_into)
-        follow = handle_follow_form(request, found.thread, going_on=found.phase != Phase.CLOSED)
+    matter = find_matter_by_number(number)
+    if matter is not None:
+        if matter.phase == Phase.MERGED:
+            return redirect("voice:thread", number=matter.merged_into)
+        follow = handle_follow_form(request, matter.thread, going_on=matter.phase != Phase.CLOSED)
         if follow.done:
             return redirect("voice:thread", number=number)
-        context = {"matter": found, "whole": _render_cached_matter_page(found), "offer": follow, "live": LIVE}
+        context = {"matter": matter, "whole": _render_cached_matter_page(matter), "offer": follow, "live": LIVE}
         return render(request, "voice/thread.html", context, status=get_form_status_code(request))
+
     voice = Voice.objects.select_related("thread").filter(thread__number=number).first()
     if voice is None or request.method == "POST":
         raise Http404
@@ -121,8 +126,8 @@ def show_public_thread(request: Request, number: str) -> HttpResponse:
 def show_large_print_matter(request: Request, number: str) -> HttpResponse:
     """Show a matter in large print, to be read aloud at the counter or taken home."""
     viewer = request.viewer
-    rows = Matter.objects.select_related(*PAGE_RELATIONS)
-    matter = gate.get_visible_or_404(rows, viewer, "print", thread__number=number)
+    matters = Matter.objects.select_related(*PAGE_RELATIONS)
+    matter = gate.get_visible_or_404(matters, viewer, "print", thread__number=number)
     now = timezone.now()
     return render_printout(
         request,
@@ -136,7 +141,7 @@ def show_large_print_matter(request: Request, number: str) -> HttpResponse:
 def download_large_print_matter(request: Request, number: str) -> HttpResponse:
     """Return a matter in large print as a PDF."""
     viewer = request.viewer
-    rows = Matter.objects.select_related(*PAGE_RELATIONS)
-    matter = gate.get_visible_or_404(rows, viewer, "print", thread__number=number)
+    matters = Matter.objects.select_related(*PAGE_RELATIONS)
+    matter = gate.get_visible_or_404(matters, viewer, "print", thread__number=number)
     now = timezone.now()
     return paper.render_large_print_matter(build_matter_page(matter, now=now), today=to_local_date(now))

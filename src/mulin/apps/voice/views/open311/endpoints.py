@@ -55,25 +55,27 @@ def open311_view(*, post: bool = False) -> Callable[[Method], Method]:
 
     def decorate_view(view: Method) -> Method:
         @wraps(view)
-        def serve_with_error_handling(request: Request, *, form: str = "", **given: Any) -> HttpResponse:
-            named = {}
-            for name, value in given.items():
-                named[name] = value
+        def serve_with_error_handling(request: Request, *, form: str = "", **url_kwargs: Any) -> HttpResponse:
+            view_kwargs = {}
+            for name, value in url_kwargs.items():
+                view_kwargs[name] = value
                 if name in {"code", "number"}:
-                    named[name], form = split_format_suffix(value)
+                    view_kwargs[name], form = split_format_suffix(value)
             form = choose_response_format(request, form)
+
             try:
-                whole = _require_subdistrict()
-                sent = request.GET
-                parsing.check_jurisdiction(sent.get("jurisdiction_id", "").strip(), whole, request.get_host())
-                response = view(request, whole, form, **named)
-            except Wrong as wrong:
-                response = build_open311_error_response(form, wrong)
+                subdistrict = _require_subdistrict()
+                query = request.GET
+                parsing.check_jurisdiction(query.get("jurisdiction_id", "").strip(), subdistrict, request.get_host())
+                response = view(request, subdistrict, form, **view_kwargs)
+            except Wrong as error:
+                response = build_open311_error_response(form, error)
             except (DatabaseError, InterfaceError) as fault:
                 if not is_transient_error(fault):
                     raise
-                said = _("存储服务暂时不可用，无法确认是否已保存。请一分钟后原样重试，不会重复登记。")
-                response = build_open311_error_response(form, Wrong(503, said))
+                message = _("存储服务暂时不可用，无法确认是否已保存。请一分钟后原样重试，不会重复登记。")
+                response = build_open311_error_response(form, Wrong(503, message))
+
             if response.status_code in {429, 503}:
                 response["Retry-After"] = "60"
             if request.method != "POST":
@@ -86,10 +88,10 @@ def open311_view(*, post: bool = False) -> Callable[[Method], Method]:
 
 
 def _require_subdistrict() -> Place:
-    found = find_subdistrict()
-    if found is None:
+    subdistrict = find_subdistrict()
+    if subdistrict is None:
         raise Wrong(404, _("尚未设置街道。"))
-    return found
+    return subdistrict
 
 
 @open311_view()
@@ -98,21 +100,22 @@ def show_open311_discovery(request: Request, whole: Place, form: str) -> HttpRes
     endpoints = [
         {
             "specification": SPECIFICATION,
-            "url": request.build_absolute_uri(f"/open311/{way}"),
+            "url": request.build_absolute_uri(f"/open311/{api_path}"),
             "changeset": SERVICES_CHANGED_AT,
             "type": kind,
             "formats": [kind.partition(";")[0] for kind in TYPES.values()],
         }
-        for way, kind in (("v2", "production"), ("test/v2", "test"))
+        for api_path, kind in (("v2", "production"), ("test/v2", "test"))
     ]
+
     contact = _("%(street)s，值班电话 %(phone)s") if whole.phone else _("%(street)s，值班电话未登记")
-    found = {
+    discovery = {
         "changeset": SERVICES_CHANGED_AT,
         "contact": contact % {"street": whole.name, "phone": whole.phone},
         "key_service": _("请向%(street)s的管理员申请 api_key；查询无需密钥。") % {"street": whole.name},
         "endpoints": endpoints,
     }
-    return build_open311_response(form, "discovery", found)
+    return build_open311_response(form, "discovery", discovery)
 
 
 def _serialize_service(service: Open311Service) -> dict[str, Any]:
@@ -141,21 +144,21 @@ def list_open311_services(request: Request, whole: Place, form: str, *, testing:
 @open311_view()
 def show_open311_service(request: Request, whole: Place, form: str, *, code: str, testing: bool) -> HttpResponse:  # noqa: ARG001
     """Return an Open311 service's definition, with its extra attributes."""
-    found = parsing.get_requested_service(code)
+    service = parsing.get_requested_service(code)
     attributes = [
         {
             "variable": True,
-            "code": asked.code,
-            "datatype": asked.datatype,
-            "required": asked.required,
-            "datatype_description": str(asked.hint) or None,
+            "code": attribute.code,
+            "datatype": attribute.datatype,
+            "required": attribute.required,
+            "datatype_description": str(attribute.hint) or None,
             "order": order,
-            "description": str(asked.ask),
-            "values": [{"key": key, "name": str(name)} for key, name in (asked.values or {}).items()],
+            "description": str(attribute.ask),
+            "values": [{"key": key, "name": str(name)} for key, name in (attribute.values or {}).items()],
         }
-        for order, asked in enumerate(found.attributes, 1)
+        for order, attribute in enumerate(service.attributes, 1)
     ]
-    return build_open311_response(form, "service_definition", {"service_code": found.code, "attributes": attributes})
+    return build_open311_response(form, "service_definition", {"service_code": service.code, "attributes": attributes})
 
 
 @open311_view(post=True)
@@ -163,24 +166,25 @@ def list_or_create_open311_requests(request: Request, whole: Place, form: str, *
     """List the service requests that match the query, or create one on POST."""
     if request.method == "POST":
         return _create_service_request(request, whole, form, testing=testing)
-    asked = parsing.parse_request_filters(request.GET, now=timezone.now())
+
+    filters = parsing.parse_request_filters(request.GET, now=timezone.now())
     start, stop = parsing.parse_page_range(request.GET)
     return build_open311_response(
         form,
         "service_requests",
-        queries.serialize_service_requests(queries.filter_service_requests(asked), start=start, stop=stop),
+        queries.serialize_service_requests(queries.filter_service_requests(filters), start=start, stop=stop),
     )
 
 
 @open311_view()
 def show_open311_request(request: Request, whole: Place, form: str, *, number: str, testing: bool) -> HttpResponse:  # noqa: ARG001
     """Return one service request by its number."""
-    found = queries.serialize_service_requests(
+    service_requests = queries.serialize_service_requests(
         queries.filter_service_requests(ServiceRequestFilters(numbers=(number,)))
     )
-    if not found:
+    if not service_requests:
         raise Wrong(404, _("service_request_id 不存在：%(given)s") % {"given": number[:80]})
-    return build_open311_response(form, "service_requests", found)
+    return build_open311_response(form, "service_requests", service_requests)
 
 
 @open311_view()
@@ -219,7 +223,7 @@ def _require_api_key(post: QueryDict, *, testing: bool) -> ApiKey:
     return key
 
 
-def _create_service_request(request: Request, whole: Place, form: str, *, testing: bool) -> HttpResponse:
+def _create_service_request(request: Request, subdistrict: Place, form: str, *, testing: bool) -> HttpResponse:
     now = timezone.now()
     post = _read_posted_form(request)
     key = _require_api_key(post, testing=testing)
@@ -227,39 +231,46 @@ def _create_service_request(request: Request, whole: Place, form: str, *, testin
         f"open311:{key.uuid}", limit=POSTS_PER_MINUTE, window=timedelta(minutes=1), now=now
     ):
         raise Wrong(429, _("请求过于频繁，请一分钟后重试。已接收的请求不受影响。"))
-    parsing.check_jurisdiction(parsing.clean_parameter(post.get("jurisdiction_id", "")), whole, request.get_host())
-    sent, sure = parsing.parse_open311_post(post, whole)
+
+    parsing.check_jurisdiction(
+        parsing.clean_parameter(post.get("jurisdiction_id", "")), subdistrict, request.get_host()
+    )
+    submission, location_match = parsing.parse_open311_post(post, subdistrict)
     notice = {
         LocationMatch.PLACE: "",
-        LocationMatch.OUTSIDE: _("该位置不在%(street)s辖区内，暂由街道接收。") % {"street": whole.name},
+        LocationMatch.OUTSIDE: _("该位置不在%(street)s辖区内，暂由街道接收。") % {"street": subdistrict.name},
         LocationMatch.UNKNOWN: _("无法确定所属社区，暂由街道接收。"),
-    }[sure]
+    }[location_match]
+
     try:
         if testing:
-            open311_intake.validate_open311_request(sent=sent, now=now)
-            number = f"{TESTED}-{sent.print[:12]}"
-            new = True
+            open311_intake.validate_open311_request(sent=submission, now=now)
+            number = f"{TESTED}-{submission.print[:12]}"
+            is_new = True
             notice += _("测试通过，未保存任何数据。")
         else:
-            slip, new = open311_intake.record_open311_request(sent=sent, key=key, now=now)
-            number = slip.voice.thread.number
-            door = request.build_absolute_uri(reverse("voice:slip_door"))
+            receipt, is_new = open311_intake.record_open311_request(sent=submission, key=key, now=now)
+            number = receipt.voice.thread.number
+            receipt_url = request.build_absolute_uri(reverse("voice:slip_door"))
             notice += _(
                 "已收到，编号 %(number)s，社区将在一天内查看。凭编号和查询码 %(secret)s，"
                 "可在 %(door)s 查询进度、评价、补充或撤回。"
-            ) % {"number": number, "secret": slip.secret, "door": door}
-            if advice := find_current_danger_advice(slip.voice, now):
+            ) % {"number": number, "secret": receipt.secret, "door": receipt_url}
+            if advice := find_current_danger_advice(receipt.voice, now):
                 notice = advice.sentence + _("这里不是报警和急救平台，请不要等社区回复。") + notice
     except Refusal as refusal:
         raise Wrong(400, str(refusal)) from refusal
-    row = {"service_request_id": number, "service_notice": notice, "account_id": None}
-    return build_open311_response(form, "service_requests", [row], status=201 if new else 200)
+
+    result = {"service_request_id": number, "service_notice": notice, "account_id": None}
+    return build_open311_response(form, "service_requests", [result], status=201 if is_new else 200)
 
 
-def _build_xml_and_json_url_patterns(name: str, route: str, view: Method, **given: object) -> list[URLPattern]:
+def _build_xml_and_json_url_patterns(name: str, route: str, view: Method, **url_kwargs: object) -> list[URLPattern]:
     """Return the URL patterns of a collection: bare, `.xml` and `.json`."""
-    plain = [path(route, view, given, name=name)]
-    return plain + [path(f"{route}.{form}", view, {"form": form, **given}, name=f"{name}_{form}") for form in TYPES]
+    bare_patterns = [path(route, view, url_kwargs, name=name)]
+    return bare_patterns + [
+        path(f"{route}.{form}", view, {"form": form, **url_kwargs}, name=f"{name}_{form}") for form in TYPES
+    ]
 
 
 urlpatterns = _build_xml_and_json_url_patterns("open311", "open311/discovery", show_open311_discovery)

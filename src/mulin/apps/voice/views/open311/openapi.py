@@ -84,18 +84,21 @@ def _build_post_form_schema(code: Schema) -> Schema:
     }
 
 
-def _build_response_spec(about: str, schema: Schema) -> Schema:
-    return {"description": about, "content": {"application/json": {"schema": schema}}}
+def _build_response_spec(description: str, schema: Schema) -> Schema:
+    return {"description": description, "content": {"application/json": {"schema": schema}}}
 
 
 def _build_operation_spec(name: str, summary: str, schema: Schema, *parameters: Schema, status: str = "200") -> Schema:
-    wrong = {code: _build_response_spec(about, _ERRORS) for code, about in (("400", "Wrong"), ("404", "There is none"))}
+    error_responses = {
+        code: _build_response_spec(description, _ERRORS)
+        for code, description in (("400", "Wrong"), ("404", "There is none"))
+    }
     return {
         "operationId": f"open311_{name}",
         "tags": ["Open311 GeoReport v2"],
         "summary": summary,
         "parameters": [_build_query_parameter("jurisdiction_id", {"type": "string"}), *parameters],
-        "responses": {status: _build_response_spec(summary, schema), **wrong},
+        "responses": {status: _build_response_spec(summary, schema), **error_responses},
     }
 
 
@@ -116,9 +119,10 @@ def build_open311_openapi_paths(way: str = "/open311/v2") -> Schema:
         "required": True,
         "content": {"application/x-www-form-urlencoded": {"schema": _build_post_form_schema(service)}},
     }
-    for code, about in (("403", "No key, or a wrong one"), ("429", "Too much within a minute")):
-        post["responses"][code] = _build_response_spec(about, _ERRORS)
+    for code, description in (("403", "No key, or a wrong one"), ("429", "Too much within a minute")):
+        post["responses"][code] = _build_response_spec(description, _ERRORS)
     post["responses"]["200"] = _build_response_spec("The same was sent before", _build_array_schema(_POSTED))
+
     definition = _build_object_schema(service_code=_TEXT, attributes=_build_array_schema(_ATTRIBUTE))
     return {
         f"{way}/services.json": {

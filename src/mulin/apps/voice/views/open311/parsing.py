@@ -31,7 +31,7 @@ def clean_parameter(text: str) -> str:
 
 
 def _split_comma_list(text: str) -> tuple[str, ...]:
-    return tuple(one for one in map(str.strip, text.split(",")) if one)
+    return tuple(part for part in map(str.strip, text.split(",")) if part)
 
 
 def check_jurisdiction(given: str, street: Place, host: str) -> None:
@@ -40,7 +40,7 @@ def check_jurisdiction(given: str, street: Place, host: str) -> None:
     Raises
     ------
     Wrong
-        404: it is somebody else's.
+        404: it names another jurisdiction.
     """
     if given and given.casefold() not in {street.code.casefold(), host.partition(":")[0].casefold()}:
         raise Wrong(404, _("jurisdiction_id 不存在：%(given)s") % {"given": given[:80]})
@@ -67,17 +67,17 @@ def parse_aware_datetime(name: str, text: str) -> datetime | None:
     Raises
     ------
     Wrong
-        400: it is none.
+        400: the text is not such a datetime.
     """
     if not text:
         return None
     try:  # a plus that was not encoded arrives as a blank
-        at = datetime.fromisoformat(text.replace(" ", "+"))
+        moment = datetime.fromisoformat(text.replace(" ", "+"))
     except ValueError:
-        at = None
-    if at is None or at.tzinfo is None or not 1 < at.year < 9999:
+        moment = None
+    if moment is None or moment.tzinfo is None or not 1 < moment.year < 9999:
         raise Wrong(400, _("%(name)s 的格式应为 2026-11-24T08:00:00+08:00，须含时区。") % {"name": name})
-    return at
+    return moment
 
 
 def parse_request_filters(get: QueryDict, *, now: datetime) -> ServiceRequestFilters:
@@ -86,32 +86,36 @@ def parse_request_filters(get: QueryDict, *, now: datetime) -> ServiceRequestFil
     Raises
     ------
     Wrong
-        400: a date, a status, too long a span, too many numbers; 404: a service there is not.
+        400: a bad date or status, too long a span, or too many numbers; 404: an unknown service.
     """
     numbers = _split_comma_list(clean_parameter(get.get("service_request_id", "")))
     if len(numbers) > MAX_PAGE_SIZE:
         raise Wrong(400, _("每次最多查询 %(most)s 个编号。") % {"most": MAX_PAGE_SIZE})
+
     services = _split_comma_list(get.get("service_code", ""))
     for code in services:
         get_requested_service(code, ended=True)
     statuses = _split_comma_list(get.get("status", ""))
     if not set(statuses) <= {OPEN, CLOSED}:
         raise Wrong(400, _("status 只能是 open 或 closed。"))
+
     start = parse_aware_datetime("start_date", get.get("start_date", ""))
     end = parse_aware_datetime("end_date", get.get("end_date", ""))
     after, before = (parse_aware_datetime(name, get.get(name, "")) for name in ("updated_after", "updated_before"))
     if numbers:  # they override everything else
         return ServiceRequestFilters(numbers=numbers)
-    asked = ServiceRequestFilters(services=services, statuses=statuses, updated_after=after, updated_before=before)
-    if (after or before) and not (start or end):  # an old request that changed lately is what is looked for
-        return asked
+
+    filters = ServiceRequestFilters(services=services, statuses=statuses, updated_after=after, updated_before=before)
+    if (after or before) and not (start or end):  # no default range, so an old request that changed lately is found
+        return filters
+
     if start is None:
         start = (end or now) - MAX_DATE_RANGE
     if end is None:
         end = start + MAX_DATE_RANGE
     if end - start > MAX_DATE_RANGE:
         raise Wrong(400, _("start_date 与 end_date 的间隔不能超过 90 天。"))
-    return replace(asked, start=start, end=end)
+    return replace(filters, start=start, end=end)
 
 
 def parse_page_range(get: QueryDict) -> tuple[int, int]:
@@ -123,37 +127,37 @@ def parse_page_range(get: QueryDict) -> tuple[int, int]:
         400: no number, or out of range.
     """
     values = []
-    for name, usual, most in (("page", 1, 100_000), ("page_size", MAX_PAGE_SIZE, MAX_PAGE_SIZE)):
-        text = (get.get(name, "") or str(usual)).lstrip("0")[:9]  # nine digits are already out of range
-        if not (text.isascii() and text.isdigit() and int(text) <= most):
-            raise Wrong(400, _("%(name)s 须为 1 到 %(most)s 的整数。") % {"name": name, "most": most})
+    for name, default, maximum in (("page", 1, 100_000), ("page_size", MAX_PAGE_SIZE, MAX_PAGE_SIZE)):
+        text = (get.get(name, "") or str(default)).lstrip("0")[:9]  # nine digits are already out of range
+        if not (text.isascii() and text.isdigit() and int(text) <= maximum):
+            raise Wrong(400, _("%(name)s 须为 1 到 %(most)s 的整数。") % {"name": name, "most": maximum})
         values.append(int(text))
     page, size = values
     return (page - 1) * size, page * size
 
 
-def _parse_posted_coordinates(post: QueryDict, wrong: list[str]) -> Point | None:
+def _parse_posted_coordinates(post: QueryDict, errors: list[str]) -> Point | None:
     lat = clean_parameter(post.get("lat", ""))
     lon = clean_parameter(post.get("long", ""))
     if not lat and not lon:
         return None
     if not lat or not lon:
-        wrong.append(_("lat 和 long 须同时提供。"))
+        errors.append(_("lat 和 long 须同时提供。"))
         return None
     try:
         return parse_degrees(lon, 180), parse_degrees(lat, 90)
     except Refusal as refusal:
-        wrong.append(str(refusal))
+        errors.append(str(refusal))
         return None
 
 
 def _parse_posted_attributes(post: QueryDict) -> Mapping[str, Sequence[str]]:
-    given: dict[str, list[str]] = {}
+    answers: dict[str, list[str]] = {}
     for name, values in post.lists():
         match = _ATTRIBUTE.fullmatch(name)
         if match:
-            given.setdefault(match[1], []).extend(clean_parameter(str(value)) for value in values)
-    return given
+            answers.setdefault(match[1], []).extend(clean_parameter(str(value)) for value in values)
+    return answers
 
 
 def _join_first_and_last_name(post: QueryDict) -> str:
@@ -169,21 +173,23 @@ def parse_open311_post(post: QueryDict, street: Place) -> tuple[Open311Request, 
     Raises
     ------
     Wrong
-        400 with everything that is wrong; 404: a service there is not.
+        400 with everything that is wrong; 404: an unknown service.
     """
     service = get_requested_service(clean_parameter(post.get("service_code", "")))
-    wrong: list[str] = []
-    point = _parse_posted_coordinates(post, wrong)
+    errors: list[str] = []
+    point = _parse_posted_coordinates(post, errors)
     address = clean_parameter(post.get("address_string", ""))
     address_id = clean_parameter(post.get("address_id", ""))
-    if point is None and not address and not address_id and not wrong:
-        wrong.append(_("请提供位置：lat 和 long、address_string 或 address_id。"))
-    kept, faults = clean_service_attributes(service, _parse_posted_attributes(post))
-    wrong += faults
-    if wrong:
-        raise Wrong(400, *wrong)
-    place, sure = resolve_location(street, point=point, address=address, address_id=address_id)
-    sent = Open311Request(
+    if point is None and not address and not address_id and not errors:
+        errors.append(_("请提供位置：lat 和 long、address_string 或 address_id。"))
+
+    answers, faults = clean_service_attributes(service, _parse_posted_attributes(post))
+    errors += faults
+    if errors:
+        raise Wrong(400, *errors)
+
+    place, location_match = resolve_location(street, point=point, address=address, address_id=address_id)
+    submission = Open311Request(
         service_code=service.code,
         words=post.get("description", ""),
         place=place,
@@ -193,7 +199,7 @@ def parse_open311_post(post: QueryDict, street: Place) -> tuple[Open311Request, 
         phone=clean_parameter(post.get("phone", "")),
         email=clean_parameter(post.get("email", "")),
         media_url=clean_parameter(post.get("media_url", "")),
-        answers=kept,
+        answers=answers,
         print=compute_request_fingerprint({name: values for name, values in post.lists() if name != "api_key"}),
     )
-    return sent, sure
+    return submission, location_match

@@ -73,9 +73,9 @@ def render_xml_element(name: str, value: Any) -> str:
     if value is None or value == "":
         return f"<{name}/>"
     if isinstance(value, Mapping):
-        inner = "".join(render_xml_element(key, one) for key, one in value.items())
+        inner = "".join(render_xml_element(key, child) for key, child in value.items())
     elif isinstance(value, list):
-        inner = "".join(render_xml_element(LIST_ITEM_TAGS[name], one) for one in value)
+        inner = "".join(render_xml_element(LIST_ITEM_TAGS[name], child) for child in value)
     else:
         inner = _format_xml_text(value)
     return f"<{name}>{inner}</{name}>"
