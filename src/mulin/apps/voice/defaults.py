@@ -61,12 +61,12 @@ def _create_default_deadline_rules(using: str) -> None:
             days=days,
             pause_days=pause,
             promise_days=PROMISE_DAYS[code],
-            tell_community=late[0],
-            tell_office=late[1],
-            tell_leaders=late[2],
+            tell_community=community,
+            tell_office=office,
+            tell_leaders=leaders,
             source=SOURCE,
             starts_on=date(2000, 1, 1),
             order=order,
         )
-        for order, (code, name, name_en, hours, days, pause, late) in enumerate(CLASSES)
+        for order, (code, name, name_en, hours, days, pause, (community, office, leaders)) in enumerate(CLASSES)
     )

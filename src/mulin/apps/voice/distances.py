@@ -33,16 +33,10 @@ def _list_matter_rounds_in_period(span: MonthRange, column: str) -> QuerySet[Rou
 
 
 def _measure_matters_answered_in_time(span: MonthRange) -> Iterator[Observation]:
-    for path, number, round_number, answered_at, due in _list_matter_rounds_in_period(span, "due_month").values_list(
-        *ROUND_KEY_FIELDS, "answered_at", "answer_due"
-    ):
-        yield Observation(
-            path,
-            int(bool(answered_at and due and answered_at < due)),
-            silent=answered_at is None,
-            number=number,
-            again=round_number > 1,
-        )
+    rows = _list_matter_rounds_in_period(span, "due_month").values_list(*ROUND_KEY_FIELDS, "answered_at", "answer_due")
+    for path, number, round_number, answered_at, due in rows:
+        is_on_time = bool(answered_at and due and answered_at < due)
+        yield Observation(path, int(is_on_time), silent=answered_at is None, number=number, again=round_number > 1)
 
 
 def _measure_matters_solved(span: MonthRange) -> Iterator[Observation]:

@@ -113,11 +113,9 @@ def _build_speaker_action_form_content(number: str) -> dict[str, Any]:
 def _build_paper_form_content(form: str, number: str) -> dict[str, Any]:
     if form == Sheet.Form.SAY:
         return _build_voice_form_content()
-    return (
-        _build_evaluation_form_content(number)
-        if form == Sheet.Form.JUDGE
-        else _build_speaker_action_form_content(number)
-    )
+    if form == Sheet.Form.JUDGE:
+        return _build_evaluation_form_content(number)
+    return _build_speaker_action_form_content(number)
 
 
 def build_blank_paper_form(request: HttpRequest, form: str) -> typeset.Form:

@@ -83,11 +83,10 @@ def group_sealed_texts_by_voice(voices: Sequence[Voice]) -> dict[int, list[Seale
     source_by_seal: dict[str, tuple[Voice, Entry]] = {}
     for entry in entries.select_related("thread").order_by("seq"):
         payload = json.loads(entry.payload)
-        voice = (
-            by_thread.get(entry.thread_id)
-            if entry.verb in _VOICE_THREAD_EVENT_TYPES
-            else by_number.get(payload["voice"])
-        )
+        if entry.verb in _VOICE_THREAD_EVENT_TYPES:
+            voice = by_thread.get(entry.thread_id)
+        else:
+            voice = by_number.get(payload["voice"])
         if voice is not None:
             seals = [value["sealed"] for value in payload.values() if isinstance(value, dict) and "sealed" in value]
             source_by_seal |= dict.fromkeys(seals, (voice, entry))
@@ -202,9 +201,9 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
 
     evaluations = Evaluation.objects.filter(voice__in=[voice.pk for voice in voices]).select_related("matter__thread")
     for evaluation in evaluations.order_by("pk"):
-        said = _describe_evaluation(evaluation)
+        answers = _describe_evaluation(evaluation)
         yield PersonalDataRow(
-            evaluation.at, _("评价"), said, evaluation.matter.thread.number, _explain_why_evaluation_not_erased()
+            evaluation.at, _("评价"), answers, evaluation.matter.thread.number, _explain_why_evaluation_not_erased()
         )
 
     for spoken in person.spoke_for.select_related("thread").order_by("pk"):
@@ -212,12 +211,12 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     yield from list_wechat_data_rows(person)
 
     for call, is_sole_speaker in _list_calls_with_sole_speaker_flag(voices):
-        said = "　".join(part for part in (call.text, call.outcome) if part)
-        if said:
+        notes = "　".join(part for part in (call.text, call.outcome) if part)
+        if notes:
             yield PersonalDataRow(
                 call.asked_at,
                 _("代单位联系"),
-                said,
+                notes,
                 call.matter.thread.number,
                 "" if is_sole_speaker else _explain_why_call_not_erased(),
             )

@@ -142,8 +142,10 @@ class MatterPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Matter) -> bool:
         """Let everybody read a matter; only those involved may answer, deliver, take over, reply or work on it."""
+        if verb == "read":
+            return True
         rule = _MATTER_PERMISSIONS.get(verb)
-        return verb == "read" or (rule(viewer, row) if rule else viewer.can(verb, row.place_path))
+        return rule(viewer, row) if rule else viewer.can(verb, row.place_path)
 
 
 def register_policies() -> None:

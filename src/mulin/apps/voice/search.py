@@ -35,11 +35,9 @@ def build_community_search_tags(path: str) -> list[str]:
 def list_viewer_community_search_tags(viewer: Viewer, verb: str) -> list[str]:
     """Return the tags of the communities where the viewer holds a permission; none if held above community level."""
     paths = [grant.path for grant in viewer.grants if grant.verb == verb]
-    return (
-        []
-        if any(path.count("/") < COMMUNITY_PATH_DEPTH for path in paths)
-        else sorted({get_community_path(path) for path in paths})
-    )
+    if any(path.count("/") < COMMUNITY_PATH_DEPTH for path in paths):
+        return []
+    return sorted({get_community_path(path) for path in paths})
 
 
 def _iter_voice_search_texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
@@ -70,7 +68,8 @@ def build_matter_search_text(matter: Matter) -> SearchText:
 
 def _iter_matter_search_texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
     matters = Matter.objects.order_by("pk").only("title", "description", "where", "place_path")
-    matters = matters if keys is None else matters.filter(pk__in=keys)
+    if keys is not None:
+        matters = matters.filter(pk__in=keys)
     yield from map(build_matter_search_text, matters.iterator(chunk_size=2000))
 
 

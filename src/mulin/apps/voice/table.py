@@ -65,7 +65,13 @@ def iter_commitment_export_rows(rows: QuerySet[Matter]) -> Iterator[tuple[object
     for commitment in (
         promised.select_related("matter__thread", "owner").order_by("due_on", "pk").iterator(chunk_size=500)
     ):
-        status = "已办结" if commitment.delivered_at else "已终止" if commitment.dropped_at else "办理中"
+        if commitment.delivered_at:
+            status = "已办结"
+        elif commitment.dropped_at:
+            status = "已终止"
+        else:
+            status = "办理中"
+
         delivered_on = to_local_date(commitment.delivered_at) if commitment.delivered_at else ""
         matter_cells = (
             commitment.matter.thread.number,
@@ -90,12 +96,14 @@ def iter_waiting_voice_rows(rows: QuerySet[Voice]) -> Iterator[tuple[object, ...
     """Yield a header and one row per waiting voice; its number identifies it if the file is imported again."""
     yield "台账号", "时限", "什么时候说的", "社区", "在哪里", "说了什么", "来路"
     for voice in rows.defer(None).iterator(chunk_size=500):
-        where = get_community_title(voice.place_path), ("" if voice.confidential else voice.where) or voice.place.title
+        community = get_community_title(voice.place_path)
+        location = "" if voice.confidential else voice.where
         yield (
             voice.thread.number,
             voice.due_at,
             voice.heard_at,
-            *where,
+            community,
+            location or voice.place.title,
             voice.mask_confidential_caller(voice.words.text),
             voice.get_channel_display(),
         )

@@ -40,8 +40,8 @@ def build_bulk_action(
 ) -> Action:
     """Build an action that applies one step to all the given rows in one transaction, or to none."""
 
-    def run_on_ticked_rows(sent: forms.Form) -> None:
-        data = sent.cleaned_data
+    def run_on_ticked_rows(bound_form: forms.Form) -> None:
+        data = bound_form.cleaned_data
         now = timezone.now()
         numbers = [row.thread.number for row in rows]
         run_bulk_action(
@@ -49,7 +49,8 @@ def build_bulk_action(
         )
 
     success = _("%(what)s：已处理 %(n)s 项。") % {"what": label, "n": len(rows)}
-    note += _("已达单次处理上限，其余仍在列表中。") if len(rows) == MAX_BATCH_SIZE else ""
+    if len(rows) == MAX_BATCH_SIZE:
+        note += _("已达单次处理上限，其余仍在列表中。")
     return Action(label, run_on_ticked_rows, form, note=note, success=success, intro="voice/ticked_numbers.html")
 
 
@@ -59,9 +60,11 @@ def render_ticked_rows_pdf(
     """Return the ticked rows as a PDF; `columns` maps each heading to its share of the width."""
     subdistrict = find_subdistrict()
     community_titles = {get_community_title(row.place_path) for row in rows}
+    subdistrict_title = subdistrict.title if subdistrict else ""
+
     sheet = typeset.ListSheet(
         title=title,
-        community=community_titles.pop() if len(community_titles) == 1 else subdistrict.title if subdistrict else "",
+        community=community_titles.pop() if len(community_titles) == 1 else subdistrict_title,
         phone=choose_duty_phone(subdistrict),
         day=to_local_date(timezone.now()),
         columns=[typeset.Column(name, share) for name, share in columns.items()],

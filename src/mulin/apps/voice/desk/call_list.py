@@ -52,7 +52,8 @@ def _build_call_attempts_cell(voice: Any) -> Cell:
         return Cell(text, tags=((_("本人不愿评价"), ""),))
     if voice.ring_at:
         return Cell(text, tags=((_("%(when)s 再次拨打") % {"when": format_deadline(voice.ring_at)}, "gold"),))
-    return Cell(text, note=_("%(when)s 未接通") % {"when": format_deadline(voice.rung_at)} if voice.rung_at else "")
+    note = _("%(when)s 未接通") % {"when": format_deadline(voice.rung_at)} if voice.rung_at else ""
+    return Cell(text, note=note)
 
 
 def _build_call_list_columns(now: datetime, *, communities: bool) -> list[Column]:

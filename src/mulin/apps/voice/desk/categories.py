@@ -66,10 +66,8 @@ def _build_classifier_accuracy_rows(
 
 
 def _list_categories_classifier_confuses(confusion: dict[tuple[str, str], int]) -> list[tuple[str, str, int]]:
-    mistakes = sorted(
-        ((count, pair) for pair, count in confusion.items() if pair[0] != pair[1]),
-        key=lambda mistake: (-mistake[0], mistake[1]),
-    )
+    mistakes = [(count, (actual, predicted)) for (actual, predicted), count in confusion.items() if actual != predicted]
+    mistakes.sort(key=lambda mistake: (-mistake[0], mistake[1]))  # the most frequent first
     return [
         (categories.get_category_name(actual), categories.get_category_name(predicted), count)
         for count, (actual, predicted) in mistakes[:PAIRS]

@@ -45,7 +45,8 @@ def _find_reason_not_to_call(voice: Voice) -> str:
     ):
         return _("本人已撤回电话联系的授权，请上门或等本人来访时回访。")
 
-    if (speakers := map_voices_to_people([voice])[voice.pk]) and all(person.left_on for person in speakers):
+    speakers = map_voices_to_people([voice])[voice.pk]
+    if speakers and all(person.left_on for person in speakers):
         return _("该居民已登记为迁出或去世，无需回访。如登记有误，请在居民档案中更正。")
     return ""
 
@@ -65,11 +66,9 @@ def _redirect_to_next_call(request: Request) -> HttpResponse:
 
 def _explain_removal_from_call_list(request: Request, number: str) -> HttpResponse:
     """Explain why a voice has left the call list that the worker still sees; any other hidden voice is a 404."""
-    voice = (
-        find_voice_from_todays_call_list(request.viewer, number, now=timezone.now())
-        if request.method == "POST"
-        else None
-    )
+    if request.method != "POST":
+        raise Http404
+    voice = find_voice_from_todays_call_list(request.viewer, number, now=timezone.now())
     if voice is None:
         raise Http404
 
@@ -180,11 +179,9 @@ def show_speaker_phone(request: Request, number: str) -> HttpResponse:
         digits = voice.telephone
 
     call_id = request.POST.get("call", "")
-    if (
-        call_id.isascii()
-        and call_id.isdigit()
-        and (call := voices.list_open_call_requests(viewer).filter(pk=call_id).first())
-    ):
+    is_valid_id = call_id.isascii() and call_id.isdigit()
+    call = voices.list_open_call_requests(viewer).filter(pk=call_id).first() if is_valid_id else None
+    if call:
         context = {
             "voice": voice,
             "digits": digits,

@@ -137,11 +137,10 @@ def save_intake_form(
         )
 
     with refusal_as_form_error(form, "words"):
-        receipt = (
-            replace_mistyped_voice(number=wrong.thread.number, record=record_typed_voice, by=viewer, now=now)
-            if wrong
-            else record_typed_voice()
-        )
+        if wrong:
+            receipt = replace_mistyped_voice(number=wrong.thread.number, record=record_typed_voice, by=viewer, now=now)
+        else:
+            receipt = record_typed_voice()
         return receipt.voice
     return None
 
@@ -167,11 +166,19 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
     page = paginator.get_page(request.GET.get("page"))
     latest = page[0] if page.number == 1 and paginator.count else typed_voices.first()
 
-    initial = {
-        "community": get_community_path(latest.place_path) if latest else _get_default_community_path(viewer),
-        "heard_on": to_local_date(latest.heard_at) if latest else to_local_date(now),
-        "channel": latest.channel if latest else (Channel.PAPER if stack else Channel.COUNTER),
-    }
+    initial: dict[str, Any]
+    if latest:
+        initial = {
+            "community": get_community_path(latest.place_path),
+            "heard_on": to_local_date(latest.heard_at),
+            "channel": latest.channel,
+        }
+    else:
+        initial = {
+            "community": _get_default_community_path(viewer),
+            "heard_on": to_local_date(now),
+            "channel": Channel.PAPER if stack else Channel.COUNTER,
+        }
     speaker = _prefill_speaker(request)
     initial |= speaker
     mistyped = _find_mistyped_voice_to_replace(viewer, request.GET.get("anew", ""))
@@ -250,11 +257,9 @@ def start_intake_batch(request: Request) -> HttpResponse:
 @declare_page_access(verb="voice.record", post=True)
 def show_intake_batch(request: Request, stack: uuid.UUID) -> HttpResponse:
     """Show and process the intake form for a batch of paper notes, or reprint the batch's receipts."""
-    return (
-        _serve_receipt_reprint_form(request, stack)
-        if get_requested_action(request) == "reprint"
-        else _serve_intake_form(request, stack)
-    )
+    if get_requested_action(request) == "reprint":
+        return _serve_receipt_reprint_form(request, stack)
+    return _serve_intake_form(request, stack)
 
 
 class ReprintForm(TokenForm):

@@ -26,6 +26,7 @@ def translate_legacy_query(request: Request, sorts: Mapping[str, str]) -> None:
         query.update({name: packed[name] for name in ("q", "state", "place", "category", "sort") if name in packed})
 
     order = query.get("sort", "")
-    if (name := order.removeprefix("-")) in sorts:
+    name = order.removeprefix("-")
+    if name in sorts:
         query["sort"] = order.replace(name, sorts[name])
     request.GET = query  # type: ignore[assignment]  # only the stubs forbid a mutable one

@@ -62,10 +62,13 @@ def _build_matter_deadline_cell(matter: Matter, now: datetime) -> Cell:
     if matter.phase in JUDGING and matter.window_ends:
         return Cell(note=_("回访截至 %(day)s") % {"day": format_deadline(matter.window_ends)})
     promised_on = getattr(matter, "promised_on", None)
-    own_deadline = (
-        min(end_of_day(promised_on), matter.ticket_due_at or end_of_day(promised_on)) if promised_on else None
-    )
-    return build_deadline_cell(own_deadline or matter.due_at, now)
+    if not promised_on:
+        return build_deadline_cell(matter.due_at, now)
+
+    own_deadline = end_of_day(promised_on)
+    if matter.ticket_due_at:
+        own_deadline = min(own_deadline, matter.ticket_due_at)
+    return build_deadline_cell(own_deadline, now)
 
 
 def build_matter_list_columns(

@@ -69,22 +69,22 @@ def _build_list_tabs(rows: QuerySet[Matter], viewer: Viewer, now: datetime) -> l
 def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
     by = request.viewer
 
-    def build_assign_action(rows: Sequence[Matter]) -> Action:
+    def build_assign_action(ticked: Sequence[Matter]) -> Action:
         return build_bulk_action(
             request,
-            rows,
+            ticked,
             _("派单"),
-            partial(BulkAssignForm, rows=rows),
+            partial(BulkAssignForm, rows=ticked),
             lambda number, data, now: matters.assign_matter_to_unit(
                 number=number, unit=data["unit"], message=data["message"], by=by, now=now
             ),
             note=_("所选事项均派给该单位，办理时限不变。"),
         )
 
-    def build_reminder_action(rows: Sequence[Matter]) -> Action:
+    def build_reminder_action(ticked: Sequence[Matter]) -> Action:
         return build_bulk_action(
             request,
-            rows,
+            ticked,
             _("催办"),
             UrgeForm,
             lambda number, data, now: reminders.remind_responsible_unit(
@@ -97,16 +97,16 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
         if number != data["into"]:
             matter_merging.merge_matters(number=number, into=data["into"], reason=data["reason"], by=by, now=now)
 
-    def build_merge_action(rows: Sequence[Matter]) -> Action:
+    def build_merge_action(ticked: Sequence[Matter]) -> Action:
         note = _("其余事项均合并到保留的事项，之后可取消合并。")
         return build_bulk_action(
-            request, rows, _("合并"), partial(BulkMergeForm, rows=rows), merge_one_matter, note=note
+            request, ticked, _("合并"), partial(BulkMergeForm, rows=ticked), merge_one_matter, note=note
         )
 
-    def build_reply_action(rows: Sequence[Matter]) -> Action:
+    def build_reply_action(ticked: Sequence[Matter]) -> Action:
         action = build_bulk_action(
             request,
-            rows,
+            ticked,
             _("批量答复"),
             build_single_textarea_form(_("答复内容（公开）")),
             lambda number, data, now: unit_actions.reply_to_evaluation(
@@ -130,8 +130,12 @@ def _print_matters(ticked: Sequence[Matter]) -> HttpResponse:
     headings = (_("编号"), pgettext("kind", "事项"), _("位置"), _("承办单位"), _("状态"), _("办理时限"))
     lines = [
         [
-            *(matter.thread.number, matter.title, matter.where, matter.holder.title),
-            *(str(get_staff_status(matter.phase, matter.outcome).label), format_deadline(matter.due_at)),
+            matter.thread.number,
+            matter.title,
+            matter.where,
+            matter.holder.title,
+            str(get_staff_status(matter.phase, matter.outcome).label),
+            format_deadline(matter.due_at),
         ]
         for matter in ticked
     ]
@@ -162,10 +166,9 @@ def _build_overdue_matters_table(rows: QuerySet[Matter], now: datetime) -> list[
     ]
     labels = (_("本月"), _("上月"), _("更早"), _("合计"))
 
+    overdue = rows.filter(conditions.match_matter_state("late", now))
     table: list[object] = []
-    for uuid, name, english_name, *counts in conditions.count_matters_by_unit(
-        rows.filter(conditions.match_matter_state("late", now)), spans
-    ):
+    for uuid, name, english_name, *counts in conditions.count_matters_by_unit(overdue, spans):
         queries = [{"state": "late", "unit": uuid, "from": first, "to": last} for first, last in spans]
         links = [
             reverse("voice:desk", query={key: value for key, value in query.items() if value}) for query in queries

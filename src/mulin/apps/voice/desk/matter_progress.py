@@ -82,13 +82,18 @@ def build_progress_steps(matter: Matter, lines: Sequence[HistoryLine], now: date
         ),
     ]
 
-    states = [
-        "done" if position < current else "now" if position == current else "todo" for position in range(len(steps))
-    ]
-    states[-1] = "todo" if unsolved else states[-1]
+    states = [_get_step_state(position, current) for position in range(len(steps))]
+    if unsolved:
+        states[-1] = "todo"
     public_steps = [PublicStep(name, note, state) for (name, note), state in zip(steps, states, strict=True)]
     skipped = _find_skipped_steps(day_by_verb.keys()) if current > 4 else set()
     return [step for position, step in enumerate(public_steps) if position not in skipped]
+
+
+def _get_step_state(position: int, current: int) -> str:
+    if position < current:
+        return "done"
+    return "now" if position == current else "todo"
 
 
 def _find_skipped_steps(verbs: Collection[str]) -> set[int]:
@@ -119,7 +124,9 @@ def _build_unit_next_step(matter: Matter, viewer: Viewer, offered: set[str], now
     if is_late and "urge" in offered:
         return NextStep(text + _("已逾期，可以催办。"), "urge")
     if step in offered:
-        text += (_("已逾期，请先电话联系单位。") if is_late else "") + _("单位口头答复的，可以代为录入。")
+        if is_late:
+            text += _("已逾期，请先电话联系单位。")
+        text += _("单位口头答复的，可以代为录入。")
     return NextStep(text, step)
 
 
@@ -185,9 +192,10 @@ def compute_matter_next_step(
             return NextStep(_("请在 %(day)s 前回访反映人，确认是否解决。") % day, FOLLOW_UP, mine=True)
         return NextStep(_("等待反映人在 %(day)s 前评价。承办单位、代录人和诉求登记人不能登记回访。") % day)
 
-    if pending_step := _find_next_step_for_request(matter, viewer, offered) or _find_unassigned_matter_next_step(
-        matter, viewer, offered
-    ):
+    pending_step = _find_next_step_for_request(matter, viewer, offered)
+    if pending_step is None:
+        pending_step = _find_unassigned_matter_next_step(matter, viewer, offered)
+    if pending_step:
         return pending_step
 
     unit_step = _build_unit_next_step(matter, viewer, offered, now)

@@ -53,7 +53,8 @@ def _list_history_tabs(
         "words": (_("诉求原话"), [item for item in items if item.quote or item.recording]),
         "photos": (_("照片"), [item for item in items if item.photos]),
     }
-    selected = selected if selected in parts and parts[selected][1] else ""
+    if selected not in parts or not parts[selected][1]:
+        selected = ""
 
     counts = {"": 0, "words": len(parts["words"][1]), "photos": sum(len(item.photos) for item in items)}
     tabs = [(name, label, counts[name], name == selected) for name, (label, tab_items) in parts.items() if tab_items]

@@ -211,9 +211,10 @@ def redirect_scanned_paper_form(request: Request, code: str) -> HttpResponse:
     if row is None:
         raise Http404
 
+    sheet_code, sheet_form = row
     if viewer.can_somewhere("voice.record"):
-        return redirect("voice:sheet", code=row[0])
-    return redirect("voice:say" if row[1] == Sheet.Form.SAY else "voice:slip_door")
+        return redirect("voice:sheet", code=sheet_code)
+    return redirect("voice:say" if sheet_form == Sheet.Form.SAY else "voice:slip_door")
 
 
 @declare_page_access(everybody=True)

@@ -65,8 +65,10 @@ def list_petitions(request: Request) -> HttpResponse:
     running = Q(due_on__isnull=False) & ~Q(voice__state=Voice.State.WITHDRAWN)
     flags = {"running": running, "late": running & Q(due_on__lt=timezone.localdate())}
 
-    def build_number_cell(row: Petition) -> Cell:
-        return Cell(row.voice.thread.number, href=reverse("voice:petition_desk", args=[row.voice.thread.number]))
+    def build_number_cell(petition: Petition) -> Cell:
+        return Cell(
+            petition.voice.thread.number, href=reverse("voice:petition_desk", args=[petition.voice.thread.number])
+        )
 
     listing = Listing(
         title=_("信访事项"),
@@ -76,9 +78,15 @@ def list_petitions(request: Request) -> HttpResponse:
             Column(gettext_lazy("编号"), build_number_cell, sort="voice__thread__number"),
             Column(gettext_lazy("状态"), _describe_petition_stage, sort="stage"),
             Column(
-                gettext_lazy("社区"), lambda row: get_community_title(row.voice.place_path), sort="voice__place_path"
+                gettext_lazy("社区"),
+                lambda petition: get_community_title(petition.voice.place_path),
+                sort="voice__place_path",
             ),
-            Column(gettext_lazy("收到日期"), lambda row: to_local_date(row.voice.heard_at), sort="voice__heard_at"),
+            Column(
+                gettext_lazy("收到日期"),
+                lambda petition: to_local_date(petition.voice.heard_at),
+                sort="voice__heard_at",
+            ),
             Column(gettext_lazy("送达期限"), _build_petition_due_cell, sort="due_on"),
         ],
         views=[

@@ -24,10 +24,17 @@ from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_recor
 def _build_version_timeline_item(version: ResponseClass, today: date) -> TimelineItem:
     is_future = version.starts_on > today
     has_ended = version.ends_on is not None and version.ends_on < today
+    if is_future:
+        status = _("未生效")
+    elif has_ended:
+        status = ""
+    else:
+        status = _("现行")
+
     return TimelineItem(
         None if version.starts_on == FIRST_RULES else version.starts_on,
         f"{response_classes.get_response_class_name(version)} · {response_classes.format_response_time(version)}",
-        _("未生效") if is_future else "" if has_ended else _("现行"),
+        status,
         _(version.source) if version.source else _("本地规定"),
         icon="clock",
         tone="gold" if is_future else "",

@@ -43,9 +43,8 @@ KINDS = (Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE, Kind.COMPOUND, Kind.HAMLET)
 
 
 def _build_responsible_unit_cell(route: Route) -> Cell:
-    return Cell(
-        route.unit.title, tags=((_("已停止承接"), "warm"),) if route.unit.ended_on or not route.unit.answers else ()
-    )
+    has_stopped = route.unit.ended_on or not route.unit.answers
+    return Cell(route.unit.title, tags=((_("已停止承接"), "warm"),) if has_stopped else ())
 
 
 def _build_end_date_cell(route: Route) -> Cell:
@@ -106,12 +105,8 @@ def list_assignment_routes(request: Request) -> HttpResponse:
         empty=_("暂无派单分工"),
     )
 
-    return serve_list(
-        request,
-        listing,
-        "voice/routes.html",
-        {"gaps": routes.find_categories_lacking_unit(category_queries.get_current_category_names().items(), day=today)},
-    )
+    gaps = routes.find_categories_lacking_unit(category_queries.get_current_category_names().items(), day=today)
+    return serve_list(request, listing, "voice/routes.html", {"gaps": gaps})
 
 
 @declare_page_access(verb=VERB, post=True)

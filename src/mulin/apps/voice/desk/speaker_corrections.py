@@ -60,9 +60,8 @@ def correct_voice_speaker(request: Request, number: str) -> HttpResponse:
 def confirm_evaluation_removal(request: Request, number: str) -> HttpResponse:
     """Ask for confirmation, then remove an evaluation given by somebody other than the speaker."""
     viewer = request.viewer
-    gate.require_permission(
-        viewer, "voice.judge", gate.get_visible_or_404(Voice.objects.all(), viewer, "read", thread__number=number)
-    )
+    voice = gate.get_visible_or_404(Voice.objects.all(), viewer, "read", thread__number=number)
+    gate.require_permission(viewer, "voice.judge", voice)
 
     action = Action(
         _("删除回访"),

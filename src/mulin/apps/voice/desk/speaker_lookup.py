@@ -86,17 +86,20 @@ def identify_speaker(form: IntakeForm, place: Place, viewer: Viewer, now: dateti
 def _resolve_or_add_person(lookup: _NameLookup, viewer: Viewer, now: datetime, phone: str = "") -> Person:
     is_new_person = disambiguation.is_none_of_them_answer(lookup.answer, lookup.name, lookup.form.cleaned_data["door"])
     person = None if is_new_person else _find_picked_or_identified_person(lookup, viewer)
+    if person is not None:
+        return person
+
+    match = find_or_add_person(
+        name=lookup.name, place=lookup.home, phone=phone, by=viewer, now=now, another=is_new_person
+    )
+    person = match.person or disambiguation.find_chosen_person(lookup.answer, match.candidates)
     if person is None:
-        match = find_or_add_person(
-            name=lookup.name, place=lookup.home, phone=phone, by=viewer, now=now, another=is_new_person
+        disambiguation.add_person_choice_field(
+            lookup.form, lookup.question, match.candidates, other=lookup.none_of_them
         )
-        person = match.person or disambiguation.find_chosen_person(lookup.answer, match.candidates)
-        if person is None:
-            disambiguation.add_person_choice_field(
-                lookup.form, lookup.question, match.candidates, other=lookup.none_of_them
-            )
-            raise Unclear
-        _require_resident_within_reach(person, viewer)
+        raise Unclear
+
+    _require_resident_within_reach(person, viewer)
     return person
 
 

@@ -126,11 +126,9 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             note=_("所选工单不再按热线时限计时，未办结的事项继续办理。"),
         )
 
-    return (
-        {"replied": BulkAction(_("记为已回复"), build_mark_replied_action, icon="check")}
-        if request.viewer.can_somewhere("matter.open")
-        else {}
-    )
+    if not request.viewer.can_somewhere("matter.open"):
+        return {}
+    return {"replied": BulkAction(_("记为已回复"), build_mark_replied_action, icon="check")}
 
 
 def _build_ticket_columns(replies: dict[int, HotlineReply], now: datetime) -> list[Column]:
@@ -169,9 +167,9 @@ def list_hotline_tickets(request: Request) -> HttpResponse:
     now = timezone.now()
     replies: dict[int, HotlineReply] = {}
 
-    def load_replies(shown: list[Voice]) -> list[Voice]:
-        replies.update({reply.voice.pk: reply for reply in build_ticket_replies(shown)})
-        return shown
+    def load_replies(page_voices: list[Voice]) -> list[Voice]:
+        replies.update({reply.voice.pk: reply for reply in build_ticket_replies(page_voices)})
+        return page_voices
 
     order = (F("replied_at").desc(nulls_first=True), F("ticket_due_at").asc(nulls_last=True), "-pk")
     ticket_voices = list_tickets(viewer).order_by(*order)

@@ -58,11 +58,9 @@ def show_unit_home(request: Request) -> HttpResponse:
     unit_ids = tuple(group.pk for group in groups)
     matters = annotate_matter_list(list_unit_matters(unit_ids, past=any(request.GET.getlist("state"))))
 
-    scope = (
-        replace(build_recent_months_scope(now, RATE_MONTHS), unit=str(groups[0].uuid))
-        if groups
-        else build_recent_months_scope(now, RATE_MONTHS)
-    )
+    scope = build_recent_months_scope(now, RATE_MONTHS)
+    if groups:
+        scope = replace(scope, unit=str(groups[0].uuid))
     minimum_sample = rates.get_minimum_sample_size(to_local_date(now))
     with pin_latest_register_hash(get_latest_register_hash()):
         counts = count_unit_matters(unit_ids, now=now)

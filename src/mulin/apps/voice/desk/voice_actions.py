@@ -61,16 +61,13 @@ class VoiceActions:
     @cached_property
     def together(self) -> list[Voice]:
         """Return the other voices that were ticked to become one matter with this voice."""
-        numbers = (
-            read_selected_reference_numbers(self.request, "together")
-            if self.offers_suggestions and "together" in self.request.GET
-            else []
-        )
-        return (
-            list(voices.list_ticked_voices(self.viewer, numbers, heaps=False).exclude(pk=self.voice.pk))
-            if numbers
-            else []
-        )
+        if not self.offers_suggestions or "together" not in self.request.GET:
+            return []
+
+        numbers = read_selected_reference_numbers(self.request, "together")
+        if not numbers:
+            return []
+        return list(voices.list_ticked_voices(self.viewer, numbers, heaps=False).exclude(pk=self.voice.pk))
 
     @cached_property
     def similar(self) -> Sequence[SimilarItem]:
@@ -92,11 +89,9 @@ class VoiceActions:
     @cached_property
     def suggested(self) -> Sequence[CategorySuggestion]:
         """Return the categories suggested by the voice's words."""
-        return (
-            categories.suggest_categories(self.voice.words.text)
-            if self.offers_suggestions and not self.voice.only_aloud
-            else []
-        )
+        if not self.offers_suggestions or self.voice.only_aloud:
+            return []
+        return categories.suggest_categories(self.voice.words.text)
 
     @cached_property
     def following(self) -> str:

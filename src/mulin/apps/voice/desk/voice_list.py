@@ -57,12 +57,20 @@ def _build_voice_text_cell(voice: Any) -> Cell:
     number = voice.thread.number
     identical_count = getattr(voice, "same", 1)
 
-    tags = [(_("紧急：%(kind)s") % {"kind": voice.danger_label}, "urgent")] if voice.danger else []
-    tags += [(_("录音未听"), "urgent")] if voice.unheard_since else []
-    tags += [(_("有补充"), "gold")] if voice.added_since else []
-    tags += [(_("相同诉求 %(n)s 条") % {"n": identical_count}, "gold")] if identical_count > 1 else []
-    tags += [(_("热线工单"), "lake")] if voice.ticket else []
-    tags += [(_("保密"), "plum")] if voice.confidential else []
+    tags = []
+    if voice.danger:
+        tags.append((_("紧急：%(kind)s") % {"kind": voice.danger_label}, "urgent"))
+    if voice.unheard_since:
+        tags.append((_("录音未听"), "urgent"))
+    if voice.added_since:
+        tags.append((_("有补充"), "gold"))
+    if identical_count > 1:
+        tags.append((_("相同诉求 %(n)s 条") % {"n": identical_count}, "gold"))
+    if voice.ticket:
+        tags.append((_("热线工单"), "lake"))
+    if voice.confidential:
+        tags.append((_("保密"), "plum"))
+
     text = Truncator(voice.shown_words).chars(80) or _("原话已删除")
     return Cell(text, href=reverse("voice:voice_desk", args=[number]), note=number, tags=tuple(tags))
 

@@ -110,11 +110,9 @@ def _find_voice_next_action(viewer: Viewer, voice: Voice) -> str | Link:
         return Link(_("办理信访事项"), reverse("voice:petition_desk", args=[voice.thread.number]), "scale")
 
     matter = _find_linked_matter(voice)
-    return (
-        Link(_("打开事项"), reverse("voice:matter_desk", args=[matter.thread.number]), "arrow-right")
-        if matter
-        else "open"
-    )
+    if matter:
+        return Link(_("打开事项"), reverse("voice:matter_desk", args=[matter.thread.number]), "arrow-right")
+    return "open"
 
 
 def _list_other_triage_actions(actions: dict[str, Action], shown: str) -> list[tuple[str, object]]:
@@ -144,11 +142,9 @@ def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
     )
     action_name = get_requested_action(request) or ("open" if opens_at_once else "")
 
-    in_turn = (
-        {"in_turn": True, "back": IN_TURN, "following": voice_actions.following}
-        if voice_actions.back == IN_TURN
-        else {}
-    )
+    in_turn: dict[str, object] = {}
+    if voice_actions.back == IN_TURN:
+        in_turn = {"in_turn": True, "back": IN_TURN, "following": voice_actions.following}
     record = build_voice_detail_page(
         viewer, voice, now, ways=voice_actions, other_ways=_list_other_triage_actions(actions, action_name), **in_turn
     )

@@ -46,7 +46,8 @@ class BulkMergeForm(TokenForm):
         super().__init__(*args)
         self.initial["into"] = earliest.thread.number
         self.alone = len(rows) == 1
-        self.fields["into"].choices = [(row.thread.number, f"{row.thread.number} · {row.title}") for row in rows]  # type: ignore[attr-defined]
+        choices = [(matter.thread.number, f"{matter.thread.number} · {matter.title}") for matter in rows]
+        self.fields["into"].choices = choices  # type: ignore[attr-defined]
 
     def clean(self) -> dict[str, Any] | None:
         """Reject a merge of fewer than two matters."""

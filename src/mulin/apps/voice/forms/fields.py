@@ -127,7 +127,13 @@ class PhotosField(forms.FileField):
 
     def clean(self, data: Any, initial: Any = None) -> list[Any]:
         """Return the uploaded files as a list, whether none, one or several were sent."""
-        files = data if isinstance(data, list | tuple) else [data] if data else []
+        if isinstance(data, list | tuple):
+            files = list(data)
+        elif data:
+            files = [data]
+        else:
+            files = []
+
         if self.required and not files:
             raise forms.ValidationError(self.error_messages["required"], code="required")
         if self.most and len(files) > self.most:

@@ -40,8 +40,10 @@ class TicketForm(TokenForm):
     def read_ticket(self) -> HotlineTicket:
         """Return the ticket of a valid form."""
         data = self.cleaned_data
-        day = self.cleaned_data["due_on"]
-        due = day and (datetime.combine(day, data["due_time"], ZONE) if data["due_time"] else end_of_day(day))
+        day = data["due_on"]
+        due = None
+        if day:
+            due = datetime.combine(day, data["due_time"], ZONE) if data["due_time"] else end_of_day(day)
         return HotlineTicket(data["ticket"], due, data["handed_at"], data["confidential"])
 
 

@@ -87,8 +87,12 @@ def _record_resident_voice(
     door = "" if person or place != data["community"] else data["door"]  # an unknown door is kept as typed
     location = parse_problem_location(data["where"], home=place, at_home=data["at_home"], door=door)
 
-    if to_meeting and not place.path.startswith(to_meeting[0].place_path):
-        place = to_meeting[0].place  # those who prepare the meeting must be able to read it
+    source_key = ""
+    if to_meeting:
+        meeting, submission_kind = to_meeting
+        source_key = build_pre_meeting_voice_key(meeting.thread.number, submission_kind)
+        if not place.path.startswith(meeting.place_path):
+            place = meeting.place  # those who prepare the meeting must be able to read it
     if facility and facility.point and facility.title in data["where"]:
         location = replace(location, point=facility.point)
 
@@ -104,7 +108,7 @@ def _record_resident_voice(
         photos=read_uploaded_photos(data),
         recording=data["recording"],
         words_public=data["words_public"],
-        source_key=build_pre_meeting_voice_key(to_meeting[0].thread.number, to_meeting[1]) if to_meeting else "",
+        source_key=source_key,
         urgent=data["urgent"],
         key=data["key"],
     )

@@ -63,11 +63,10 @@ def join_similar_matter(request: Request, number: str) -> HttpResponse:
         return redirect("voice:said", number=number)
 
     may_rate = matter.links.filter(voice__thread__number=number, undone_at=None, judges=True).exists()
-    message = (
-        _("已与“%(title)s”合并办理。您可凭回执查询进度，办好后会请您评价。")
-        if may_rate
-        else _("已与“%(title)s”合并办理。您可凭回执查询进度。")
-    )
+    if may_rate:
+        message = _("已与“%(title)s”合并办理。您可凭回执查询进度，办好后会请您评价。")
+    else:
+        message = _("已与“%(title)s”合并办理。您可凭回执查询进度。")
     messages.success(request, message % {"title": matter.title})
     return redirect("voice:said", number=number)
 

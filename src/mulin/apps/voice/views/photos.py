@@ -29,13 +29,13 @@ def serve_resident_photo(request: Request, uuid: str) -> HttpResponse:
     attachment = Attachment.objects.filter(uuid=uuid, role__in=[*RESIDENT_PHOTO_ROLES, REPLACED_PHOTO]).first()
     voices = Voice.objects.select_related("thread", "speaker", "speaker_group")
     voice = voices.filter(thread=attachment.thread_id).first() if attachment else None
-    if (
-        attachment is None
-        or voice is None
-        or not _may_see_voice_photo(viewer, voice)
-        or (attachment.role == REPLACED_PHOTO and not viewer.can("voice.read", voice.place_path))
-        or (data := storage.read_file(attachment.path)) is None
-    ):
+    if attachment is None or voice is None or not _may_see_voice_photo(viewer, voice):
+        raise Http404
+    if attachment.role == REPLACED_PHOTO and not viewer.can("voice.read", voice.place_path):
+        raise Http404
+
+    data = storage.read_file(attachment.path)
+    if data is None:
         raise Http404
 
     response = HttpResponse(data, content_type=attachment.content_type)

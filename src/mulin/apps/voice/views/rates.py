@@ -86,12 +86,17 @@ def parse_rate_scope(request: Request, now: datetime) -> tuple[RateScope, LinkPa
 
     as_reported = bool(month and query.get("report"))  # the figures as that month's report gives them
     until = Month(month).end if as_reported and Month(month).end <= now else None
-    scope = RateScope((month,) if month else build_recent_months_scope(now, span).months, until=until, **filters)
+    months: tuple[int, ...] = (month,) if month else build_recent_months_scope(now, span).months
+    scope = RateScope(months, until=until, **filters)
 
-    link_params: LinkParams = {name: value for name, value in filters.items() if value} | (
-        {"report": 1} if as_reported else {}
-    )
-    return scope, link_params | ({"month": month} if month else {"span": span})
+    link_params: LinkParams = {name: value for name, value in filters.items() if value}
+    if as_reported:
+        link_params["report"] = 1
+    if month:
+        link_params["month"] = month
+    else:
+        link_params["span"] = span
+    return scope, link_params
 
 
 def _describe_rate_filters(scope: RateScope) -> list[str]:
@@ -123,10 +128,11 @@ def _build_rate_table_rows(by: str, rates_by_group: dict[Any, RateSet], link_par
     if by in {"unit", "category"}:
         order.sort(key=lambda key: (-rates_by_group[key].answered.n, names[key][0]))
 
-    return [
-        RateTableRow(names[key][0], rates_by_group[key], urlencode(_merge_link_params(link_params, names[key][1])))
-        for key in order
-    ]
+    rows = []
+    for key in order:
+        name, group_params = names[key]
+        rows.append(RateTableRow(name, rates_by_group[key], urlencode(_merge_link_params(link_params, group_params))))
+    return rows
 
 
 def _merge_link_params(current: LinkParams, added: LinkParams) -> LinkParams:

@@ -65,7 +65,7 @@ def remember_report_on_phone(request: Request, number: str, tag: str) -> None:
     """Add a report to this browser's cookie, unless it is a counter's."""
     if _is_counter_browser(request):
         return
-    earlier = [item for item in _read_remembered_tags(request).items() if item[0] != number]
+    earlier = [(other, other_tag) for other, other_tag in _read_remembered_tags(request).items() if other != number]
     request.remembered_reports = dict([*earlier, (number, tag)][-MAX_REMEMBERED:])  # type: ignore[attr-defined]
 
 

@@ -57,13 +57,16 @@ def _get_voice_and_secret(request: Request, number: str) -> tuple[Voice, str]:
     voice = voices.get_own_voice_or_404(request.viewer, number)
     key = request.session.get(FORM_TOKENS_SESSION_KEY, {}).get(number, "")
     secret = receipts.derive_receipt_secret(number, key) if key else ""
-    return voice, secret if secret and receipts.is_receipt_secret_valid(voice, secret) else ""
+    if secret and receipts.is_receipt_secret_valid(voice, secret):
+        return voice, secret
+    return voice, ""
 
 
 @declare_page_access(everybody=True)
 def show_new_receipt(request: Request, number: str) -> HttpResponse:
     """Thank the resident and show the new receipt to copy or print, for as long as the session lasts."""
-    if not gate.has_permission(request.viewer, "own", _get_viewer_and_own_voice(request, number)[1]):
+    _viewer, own_voice = _get_viewer_and_own_voice(request, number)
+    if not gate.has_permission(request.viewer, "own", own_voice):
         return redirect("voice:slip", number=number)  # reopened from the browser's history, weeks later
 
     voice, secret = _get_voice_and_secret(request, number)
