@@ -98,10 +98,10 @@ def test_a_word_that_is_not_there_cannot_be_changed(demo: build.DemoInfo) -> Non
 @pytest.mark.parametrize("path", ["/tour/", "/tour/fill/"])
 def test_form_is_filled_from_the_resident_records_with_two_presses(visitor: Client, path: str) -> None:
     desk = Desk(visitor)
-    assert "和上次比" in desk.follow(visitor.post(path, {"stop": "form"}))
+    assert "与上次对比" in desk.follow(visitor.post(path, {"stop": "form"}))
 
     rows = read_rows(desk.press("下载填好的表").content, 4)[:-1]
 
     assert len(rows) > 3
     assert Person.objects.filter(name=rows[0].split()[1], place_path__contains="/GH/").exists()
-    assert visitor.get("/desk/sheets/").text.count("再填一次") == 3
+    assert visitor.get("/desk/sheets/").text.count("再次填写") == 3

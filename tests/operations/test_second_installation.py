@@ -161,7 +161,7 @@ def begin_every_practice(office: Client) -> None:
         "/desk/diary/": {"text": "楼道里堆了纸箱", "door": "3-201"},
         "/desk/sheets/?do=upload": {"file": SimpleUploadedFile("表.xlsx", file.getvalue()), "place": gh},
         "/desk/mediation/new/": {"first": "王桂芳", "second": "何田", "text": "漏水", "place": gh},
-        f"/desk/care/people/{uuid}/?do=assess": {"needs": "company", "risk": "一个人", "agreed": "on"},
+        f"/desk/care/people/{uuid}/?do=assess": {"needs": "company", "risk": "高度关注", "agreed": "on"},
         "/desk/care/pairing/?do=propose": {"place": gh},
         f"/desk/hours/card/{uuid}/?do=open": {},
         "/desk/meetings/new/": {"title": "说说停车", "place": gh},

@@ -70,11 +70,11 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     her.get_by_role("button", name="点击结束录音").click()
     expect(her.locator("[data-state]")).to_contain_text("录好了，还没发出。")
     assert her.locator("audio").evaluate(PLAY) is None
-    her.get_by_role("button", name="发给社区").click()
+    her.get_by_role("button", name="发给社区").first.click()
     expect(her.locator("[data-state]")).to_contain_text("刚才的录音已保留")
     assert her.locator("audio").evaluate(PLAY) is None
     her.get_by_label("问题在我家中").uncheck()
-    her.get_by_role("button", name="发给社区").click()
+    her.get_by_role("button", name="发给社区").first.click()
     her.wait_for_url("**/said/**")
     number = Voice.objects.get().thread.number
     run_jobs()
@@ -140,7 +140,7 @@ def test_it_stops_at_a_minute_and_sends_where_a_file_input_cannot_be_filled(phon
     speak(page)
     page.clock.fast_forward(60_000)
     expect(page.locator("[data-state]")).to_contain_text("满 60 秒")
-    page.get_by_role("button", name="发给社区").click()
+    page.get_by_role("button", name="发给社区").first.click()
     page.wait_for_url("**/said/**")
     assert [path.suffix for path in list_files()] == [".webm"]
 

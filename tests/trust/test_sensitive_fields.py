@@ -92,7 +92,7 @@ def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch)
         f">{ETHNICITY}</dd>",
         f",{ETHNICITY}",
         HANDED,
-        "为了办事时核对身份",
+        "用途：办事时核对身份",
         "核实居民标签",
         ">低保</span>",
     }

@@ -152,13 +152,13 @@ def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> No
             mark, alone, stage.cast.get_worker(SHOWCASE_COMMUNITY, 0), today - timedelta(days=359)
         )  # due within the week
     people = [person for home in homes.values() for person in home]
-    rows = [
-        (
-            *map(str, (one.sex, one.relation, one.ethnicity, one.hukou_kind, one.hukou_area)),
-            one.hukou_address,
-            one.pk,
-        )
-        for one in people
+    rows: list[list[str | int]] = [
+        [
+            *map(str, (person.sex, person.relation, person.ethnicity, person.hukou_kind, person.hukou_area)),
+            person.hukou_address,
+            person.pk,
+        ]
+        for person in people
     ]
     with connection.cursor() as cursor:
         cursor.executemany(_UPDATE, rows)  # `bulk_update` takes several seconds for a whole street

@@ -90,9 +90,9 @@ def test_each_format_is_measured_and_converted(name: str, tmp_path: Path, monkey
 def test_compressed_silence_and_a_film_without_sound(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     assert find_refusal(encode(tmp_path, "anullsrc=d=2", FORMATS["chrome"][0])) == "录音没有声音"
     film = encode(tmp_path, "color=s=32x32:d=1", "-f mp4")
-    assert find_refusal(film) == "文件不是录音"
+    assert find_refusal(film) == "文件不是录音或已损坏"
     monkeypatch.setenv("PATH", "")
-    assert find_refusal(film) == "文件不是录音"
+    assert find_refusal(film) == "文件不是录音或已损坏"
 
 
 @pytest.mark.parametrize(

@@ -14,10 +14,15 @@ from mulin.apps.privacy.queries import list_staff_with_permission
 from mulin.apps.privacy.rules import QUESTIONS
 from mulin.core.forms.fields import DayField, TokenField, WholeNumberField
 
+_CONTROLLER_LABELS: dict[str, Any] = {  # Django's type stubs do not admit lazy texts here
+    "name": _("负责单位"),
+    "contact": _("联系人及电话"),
+    "recipients": _("其他接收单位及用途"),
+}
 ControllerForm = forms.modelform_factory(
     Controller,
     fields=["name", "address", "contact", "recipients"],
-    labels={"name": _("负责单位"), "contact": _("联系人及电话"), "recipients": _("其他接收单位及用途")},
+    labels=_CONTROLLER_LABELS,
     widgets={"recipients": forms.Textarea(attrs={"rows": 3})},
 )
 
