@@ -12,7 +12,7 @@ import unicodedata
 from typing import Any
 
 GENESIS = "0" * 64
-ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"  # base 32 without I, L, O, U: nothing to mistake on paper
+ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"  # base 32 without I, L, O and U, which are easily misread on paper
 
 
 class NotCanonical(ValueError):  # noqa: N818 - named by what it is
@@ -22,6 +22,7 @@ class NotCanonical(ValueError):  # noqa: N818 - named by what it is
 def _require_canonical_json_value(value: Any, path: str) -> None:
     if value is None or isinstance(value, bool | int):
         return
+
     if isinstance(value, str):
         if "\x00" in value:
             raise NotCanonical(f"{path}: NUL")
@@ -30,10 +31,12 @@ def _require_canonical_json_value(value: Any, path: str) -> None:
         except UnicodeEncodeError as error:
             raise NotCanonical(f"{path}: lone surrogate") from error
         return
+
     if isinstance(value, list | tuple):
         for index, item in enumerate(value):
             _require_canonical_json_value(item, f"{path}[{index}]")
         return
+
     if isinstance(value, dict):
         for key, item in value.items():
             if not isinstance(key, str):
@@ -41,10 +44,11 @@ def _require_canonical_json_value(value: Any, path: str) -> None:
             _require_canonical_json_value(key, f"{path}.key")
             _require_canonical_json_value(item, f"{path}.{key}")
         return
+
     raise NotCanonical(f"{path}: {type(value).__name__} has no canonical form")
 
 
-# Writes what is known to have a canonical form; `dumps` looks first. Made once: making it costs as much as writing.
+# For values known to be canonical; `to_canonical_json` checks first. Built once: that costs as much as encoding.
 encode_json_unchecked = json.JSONEncoder(
     ensure_ascii=False, sort_keys=True, separators=(",", ":"), allow_nan=False
 ).encode
@@ -90,8 +94,8 @@ def compute_check_code(text: str, length: int = 12, group: int = 4) -> str:
     'MGSW-HEM3-20E7'
     """
     number = int.from_bytes(hashlib.sha256(text.encode()).digest(), "big") >> (256 - 5 * length)
-    signs = "".join(ALPHABET[(number >> (5 * place)) & 31] for place in reversed(range(length)))
-    return "-".join(signs[start : start + group] for start in range(0, length, group))
+    characters = "".join(ALPHABET[(number >> (5 * position)) & 31] for position in reversed(range(length)))
+    return "-".join(characters[start : start + group] for start in range(0, length, group))
 
 
 def normalize_typed_code(typed: str) -> str:
@@ -106,5 +110,9 @@ def normalize_typed_code(typed: str) -> str:
     >>> normalize_typed_code("ＭＧＳＷ－ＨＥＭ３－２０Ｅ７。")
     'MGSWHEM320E7'
     """
-    kept = "".join(sign for sign in unicodedata.normalize("NFKC", typed).upper() if sign.isascii() and sign.isalnum())
-    return kept.translate(str.maketrans("OILU", "011V"))
+    characters = "".join(
+        character
+        for character in unicodedata.normalize("NFKC", typed).upper()
+        if character.isascii() and character.isalnum()
+    )
+    return characters.translate(str.maketrans("OILU", "011V"))

@@ -31,8 +31,8 @@ def _get_private_cache_folder() -> Path:
 
 def compute_library_name(source: Path) -> str:
     """Return the file name of a C source's library: `siting/kernel.c` becomes `siting-<hash>.so`."""
-    mark = hashlib.sha256(source.read_bytes() + platform.machine().encode()).hexdigest()[:16]
-    return f"{source.parent.name}-{mark}.so"
+    digest = hashlib.sha256(source.read_bytes() + platform.machine().encode()).hexdigest()[:16]
+    return f"{source.parent.name}-{digest}.so"
 
 
 def compile_c_library(source: Path, target: Path) -> bool:
@@ -40,6 +40,7 @@ def compile_c_library(source: Path, target: Path) -> bool:
     compiler = shutil.which("cc") or shutil.which("gcc") or shutil.which("clang")
     if compiler is None:
         return False
+
     with tempfile.TemporaryDirectory(dir=target.parent) as scratch:
         built = Path(scratch) / target.name
         command = [compiler, "-O3", "-shared", "-fPIC", "-o", str(built), str(source), "-lm"]
@@ -48,6 +49,7 @@ def compile_c_library(source: Path, target: Path) -> bool:
         except subprocess.SubprocessError:
             return False
         built.replace(target)
+
     return True
 
 
@@ -56,9 +58,10 @@ def load_c_library(source: Path) -> Any | None:
     """Load a C file's library, building it if needed; None if that is impossible or `MULIN_KERNEL=0`."""
     if os.environ.get("MULIN_KERNEL") == "0" or os.name != "posix":
         return None
-    shipped = source.with_name(compute_library_name(source))
+
+    shipped_library = source.with_name(compute_library_name(source))
     try:
-        target = shipped if shipped.exists() else _get_private_cache_folder() / shipped.name
+        target = shipped_library if shipped_library.exists() else _get_private_cache_folder() / shipped_library.name
         there = target.exists() or (os.environ.get("MULIN_MODE") != "production" and compile_c_library(source, target))
         return ctypes.CDLL(str(target)) if there else None
     except (OSError, RuntimeError):

@@ -102,16 +102,20 @@ def get_cpu_seconds() -> float:
 
 def time_callables_in_alternation(rounds: int, **contestants: Callable[[], object]) -> dict[str, Timing]:
     """Time the given callables in alternation for several rounds, and return each one's medians."""
-    walls: dict[str, list[float]] = {name: [] for name in contestants}
-    cpus: dict[str, list[float]] = {name: [] for name in contestants}
+    wall_times: dict[str, list[float]] = {name: [] for name in contestants}
+    cpu_times: dict[str, list[float]] = {name: [] for name in contestants}
     for _ in range(rounds):
         for name, contestant in contestants.items():
-            wall = time.perf_counter()
-            cpu = get_cpu_seconds()
+            wall_start = time.perf_counter()
+            cpu_start = get_cpu_seconds()
             contestant()
-            walls[name].append(time.perf_counter() - wall)
-            cpus[name].append(get_cpu_seconds() - cpu)
-    return {name: Timing(statistics.median(walls[name]), statistics.median(cpus[name]), rounds) for name in contestants}
+            wall_times[name].append(time.perf_counter() - wall_start)
+            cpu_times[name].append(get_cpu_seconds() - cpu_start)
+
+    return {
+        name: Timing(statistics.median(wall_times[name]), statistics.median(cpu_times[name]), rounds)
+        for name in contestants
+    }
 
 
 def is_comparison_library_installed(module: str) -> bool:
@@ -149,8 +153,10 @@ def format_benchmark_result_line(figure: Figure) -> str:
         peer_value = "not installed" if figure.peer_value is None else f"{figure.peer_value:,.4g}"
         ratio = "" if figure.ratio is None else f" ×{figure.ratio:.3g}"
         parts.append(f"{figure.peer} {peer_value}{ratio}")
+
     if figure.target is not None:
         parts.append(f"target {'<=' if figure.at_most else '>='} {figure.target:g} {'✓' if figure.reached else '✗'}")
+
     return "  ".join([*parts, figure.note] if figure.note else parts)
 
 

@@ -17,7 +17,7 @@ from mulin.bench.cluster import provide_database_url
 from mulin.bench.pages import town
 from mulin.bench.pages.town import FULL, QUICK, TownSize
 
-A_MINUTE = 60.0
+A_MINUTE = 60.0  # seconds that a drill may take for FOR_MB megabytes
 FOR_MB = 150
 TITLE = "Backup: a set of a whole sub-district, its restore with every check, and the nightly drill"
 
@@ -36,35 +36,42 @@ def run(options: Options) -> Iterator[Figure]:
 
 def _bench_backup_commands(size: TownSize, url: str, folder: Path, rounds: int) -> Iterator[Figure]:
     env = {**os.environ, "MULIN_HOME": str(size.folder), "DATABASE_URL": url, "MULIN_BACKUP_DIR": str(folder)}
-    took: dict[str, list[float]] = {"backup": [], "restore": [], "drill": []}
-    for turn in range(rounds):
-        took["backup"].append(_time_mulin_command(["backup"], env))
+    durations: dict[str, list[float]] = {"backup": [], "restore": [], "drill": []}
+    for round_number in range(rounds):
+        durations["backup"].append(_time_mulin_command(["backup"], env))
         if not url:  # PostgreSQL is restored into another database, which the drill makes and drops
-            home = str(folder / f"home{turn}")
-            took["restore"].append(
+            home = str(folder / f"home{round_number}")
+            durations["restore"].append(
                 _time_mulin_command(["restore", str(folder), "--to-home", home], {**env, "DATABASE_URL": ""})
             )
-        took["drill"].append(_time_mulin_command(["drill"], env))
-    drilled = A_MINUTE
+        durations["drill"].append(_time_mulin_command(["drill"], env))
+
+    drill_target_s = A_MINUTE
     if not url:
         files = [size.folder / "mulin.sqlite3", *(size.folder / "files").rglob("*")]
-        mb = sum(path.stat().st_size for path in files if path.is_file()) / 1e6
-        yield Figure("mb", round(mb, 1), "MB", note="database and files")
-        drilled = round(A_MINUTE * mb / FOR_MB, 1)
-    kept = sum(path.stat().st_size for path in (folder / "sets").rglob("*") if path.is_file()) / rounds
-    yield Figure("set.mb", round(kept / 1e6, 1), "MB", note="one set, before the files are shared between sets")
-    for name, target in (("backup", None), ("restore", None), ("drill", drilled)):
-        if took[name]:
+        size_mb = sum(path.stat().st_size for path in files if path.is_file()) / 1e6
+        yield Figure("mb", round(size_mb, 1), "MB", note="database and files")
+        drill_target_s = round(A_MINUTE * size_mb / FOR_MB, 1)
+
+    bytes_per_set = sum(path.stat().st_size for path in (folder / "sets").rglob("*") if path.is_file()) / rounds
+    yield Figure(
+        "set.mb", round(bytes_per_set / 1e6, 1), "MB", note="one set, before the files are shared between sets"
+    )
+    for name, target in (("backup", None), ("restore", None), ("drill", drill_target_s)):
+        if durations[name]:
             note = "restore, verify, one sign-in, one page of every app; 60 s for 150 MB" if name == "drill" else ""
-            yield Figure(f"{name}.s", round(statistics.median(took[name]), 2), "s", rounds, target=target, note=note)
+            yield Figure(
+                f"{name}.s", round(statistics.median(durations[name]), 2), "s", rounds, target=target, note=note
+            )
+
     yield Figure("load", round(os.getloadavg()[0], 1), note="of the machine, when this ended")
 
 
-def _time_mulin_command(words: list[str], env: dict[str, str]) -> float:
-    began = time.perf_counter()
-    done = subprocess.run(  # noqa: S603 - ourselves
-        [sys.executable, "-m", "mulin", *words], env=env, capture_output=True, text=True, check=False
+def _time_mulin_command(arguments: list[str], env: dict[str, str]) -> float:
+    started = time.perf_counter()
+    process = subprocess.run(  # noqa: S603 - ourselves
+        [sys.executable, "-m", "mulin", *arguments], env=env, capture_output=True, text=True, check=False
     )
-    if done.returncode:
-        raise Missing(f"mulin {words[0]}: {(done.stdout + done.stderr)[-600:]}")
-    return time.perf_counter() - began
+    if process.returncode:
+        raise Missing(f"mulin {arguments[0]}: {(process.stdout + process.stderr)[-600:]}")
+    return time.perf_counter() - started

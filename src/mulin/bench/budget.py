@@ -21,63 +21,85 @@ RULES: dict[str, Callable[..., budget.Outcome]] = {
 
 def run(options: Options) -> Iterator[Figure]:
     """Measure the speed of the participatory budget rules and check their winners."""
-    found = load_budget_polls(options)
-    for poll in found:
+    polls = load_budget_polls(options)
+    for poll in polls:
         if poll.rule == "equalshares/add1":
-            chosen = set(RULES["shares"](poll.costs, poll.ballots, poll.money).chosen)
-            right = len(chosen & poll.selected) - len(chosen - poll.selected)
-            yield Figure(f"official.{poll.name}", right, target=len(poll.selected), at_most=False, note="winners")
+            winners = set(RULES["shares"](poll.costs, poll.ballots, poll.money).chosen)
+            score = len(winners & poll.selected) - len(winners - poll.selected)
+            yield Figure(f"official.{poll.name}", score, target=len(poll.selected), at_most=False, note="winners")
+
     for name in RULES:
-        yield from _compare_with_pabutools(name, found)
-    large = generate_budget_poll(3000, 20)
-    took = time_callables_in_alternation(3, ours=lambda: budget.equal_shares(large.costs, large.ballots, large.money))[
-        "ours"
-    ]
+        yield from _compare_with_pabutools(name, polls)
+
+    large_poll = generate_budget_poll(3000, 20)
+    timing = time_callables_in_alternation(
+        3, ours=lambda: budget.equal_shares(large_poll.costs, large_poll.ballots, large_poll.money)
+    )["ours"]
     yield Figure(
-        "survey3000.cpu_s", took.cpu_s, "s", 3, note="made up: 20 options, steps of one percent, as in surveys"
+        "survey3000.cpu_s", timing.cpu_s, "s", 3, note="made up: 20 options, steps of one percent, as in surveys"
     )
 
 
 def _compute_pabutools_winners(rule: str, poll: Poll) -> set[str]:
     """Return pabutools' winners for the same poll, with equal ballots grouped and ties in listed order."""
-    election, rules, ties = (importlib.import_module(f"{PEER}.{part}") for part in ("election", "rules", "tiebreaking"))
-    projects = {key: election.Project(key, cost) for key, cost in poll.costs.items() if cost <= poll.money}
+    election, rules, tiebreaking = (
+        importlib.import_module(f"{PEER}.{part}") for part in ("election", "rules", "tiebreaking")
+    )
+    projects = {
+        project_id: election.Project(project_id, cost) for project_id, cost in poll.costs.items() if cost <= poll.money
+    }
     instance = election.Instance(projects.values(), budget_limit=poll.money)
-    ticked = [[projects[key] for key in sorted(ticks) if key in projects] for ticks in poll.ballots]
-    profile = election.ApprovalMultiProfile([election.FrozenApprovalBallot(one) for one in ticked])
-    order = list(projects)
-    how = {
+    ballots = [
+        [projects[project_id] for project_id in sorted(ticks) if project_id in projects] for ticks in poll.ballots
+    ]
+    profile = election.ApprovalMultiProfile([election.FrozenApprovalBallot(ballot) for ballot in ballots])
+
+    listed_order = list(projects)
+    rule_options = {
         "sat_class": election.Cost_Sat,
-        "tie_breaking": ties.TieBreakingRule(lambda _i, _p, one: order.index(one.name)),
+        "tie_breaking": tiebreaking.TieBreakingRule(
+            lambda _instance, _profile, project: listed_order.index(project.name)
+        ),
     }
     if rule == "ticks":
-        return {one.name for one in rules.greedy_utilitarian_welfare(instance, profile, **how)}
-    return {one.name for one in rules.method_of_equal_shares(instance, profile, voter_budget_increment=1, **how)}
+        return {project.name for project in rules.greedy_utilitarian_welfare(instance, profile, **rule_options)}
+
+    return {
+        project.name
+        for project in rules.method_of_equal_shares(instance, profile, voter_budget_increment=1, **rule_options)
+    }
 
 
-def _compare_with_pabutools(rule: str, found: list[Poll]) -> Iterator[Figure]:
-    there = is_comparison_library_installed(PEER)
-    ours = []
-    theirs = []
-    differing = []
-    tied = []
-    for poll in found:
+def _compare_with_pabutools(rule: str, polls: list[Poll]) -> Iterator[Figure]:
+    has_peer = is_comparison_library_installed(PEER)
+    our_times = []
+    peer_times = []
+    differing_polls = []
+    tie_notes = []
+
+    for poll in polls:
         runs: dict[str, Callable[[], object]] = {"ours": partial(RULES[rule], poll.costs, poll.ballots, poll.money)}
         outcome = RULES[rule](poll.costs, poll.ballots, poll.money)
-        tied += [f"{poll.name} ({' = '.join(tie)})" for tie in outcome.ties]
-        if there:
+        tie_notes += [f"{poll.name} ({' = '.join(tie)})" for tie in outcome.ties]
+        if has_peer:
             runs["peer"] = partial(_compute_pabutools_winners, rule, poll)
-            differing += [poll.name] if _compute_pabutools_winners(rule, poll) != set(outcome.chosen) else []
-        took = time_callables_in_alternation(ROUNDS, **runs)
-        ours.append(took["ours"].cpu_s)
-        theirs += [took["peer"].cpu_s] if there else []
-    yield Figure(f"{rule}.ties", len(tied), note="; ".join(tied))
-    peer = sum(theirs) if there else None
-    yield Figure(f"{rule}.cpu_s", sum(ours), "s", ROUNDS, PEER, peer, peer, note=f"{len(found)} polls")
-    if there:
-        same = len(found) - len(differing)
-        yield Figure(f"{rule}.same_winners", same, target=len(found), at_most=False, note="; ".join(differing))
-        worst = max(one / max(other, 1e-6) for one, other in zip(ours, theirs, strict=True))
+            differing_polls += [poll.name] if _compute_pabutools_winners(rule, poll) != set(outcome.chosen) else []
+
+        timings = time_callables_in_alternation(ROUNDS, **runs)
+        our_times.append(timings["ours"].cpu_s)
+        peer_times += [timings["peer"].cpu_s] if has_peer else []
+
+    yield Figure(f"{rule}.ties", len(tie_notes), note="; ".join(tie_notes))
+    peer_total = sum(peer_times) if has_peer else None
+    yield Figure(f"{rule}.cpu_s", sum(our_times), "s", ROUNDS, PEER, peer_total, peer_total, note=f"{len(polls)} polls")
+    if has_peer:
+        same_count = len(polls) - len(differing_polls)
         yield Figure(
-            f"{rule}.worst_ratio", worst, "x", target=1, note="ours over the peer's, in the least favourable poll"
+            f"{rule}.same_winners", same_count, target=len(polls), at_most=False, note="; ".join(differing_polls)
+        )
+        worst_ratio = max(
+            our_time / max(peer_time, 1e-6) for our_time, peer_time in zip(our_times, peer_times, strict=True)
+        )
+        yield Figure(
+            f"{rule}.worst_ratio", worst_ratio, "x", target=1, note="ours over the peer's, in the least favourable poll"
         )

@@ -31,15 +31,17 @@ class TemporaryPostgres:
     @contextmanager
     def run_temporarily(cls) -> Iterator[TemporaryPostgres]:
         """Start a new PostgreSQL cluster, and stop and delete it when the context ends."""
-        found = sorted(Path("/usr/lib/postgresql").glob("*/bin/initdb"), reverse=True)
-        initdb = str(found[0]) if found else shutil.which("initdb")
+        debian_initdbs = sorted(Path("/usr/lib/postgresql").glob("*/bin/initdb"), reverse=True)
+        initdb = str(debian_initdbs[0]) if debian_initdbs else shutil.which("initdb")
         if initdb is None:
             raise Missing("PostgreSQL is not installed. On Debian, as root: apt-get install postgresql")
+
         user = None
         folder = Path(tempfile.mkdtemp(prefix="mulin-pg-"))
         if os.geteuid() == 0:  # initdb refuses to be root
             user = "postgres"
             shutil.chown(folder, user)
+
         server = cls(folder, Path(initdb).parent, user)
         try:
             server.run_program(
@@ -53,7 +55,7 @@ class TemporaryPostgres:
 
     def run_program(self, program: str, *arguments: str, check: bool = True) -> str:
         """Run a PostgreSQL program as the cluster's user and return its output."""
-        done = subprocess.run(  # noqa: S603 - its own programs
+        process = subprocess.run(  # noqa: S603 - its own programs
             [str(self.binaries / program), *arguments],
             check=check,
             capture_output=True,
@@ -62,13 +64,13 @@ class TemporaryPostgres:
             user=self.user,
             extra_groups=[] if self.user else None,
         )
-        return done.stdout
+        return process.stdout
 
     def start(self) -> None:
         """Start the PostgreSQL server and wait until it accepts connections."""
         settings = f"-k {self.folder} -c listen_addresses='' -c fsync=on -c synchronous_commit=on"
-        data = str(self.folder / "data")
-        self.run_program("pg_ctl", "-D", data, "-w", "-o", settings, "-l", str(self.folder / "log"), "start")
+        data_folder = str(self.folder / "data")
+        self.run_program("pg_ctl", "-D", data_folder, "-w", "-o", settings, "-l", str(self.folder / "log"), "start")
 
     def crash(self) -> None:
         """Stop the PostgreSQL server without a checkpoint and start it again."""
@@ -80,11 +82,20 @@ class TemporaryPostgres:
         script = self.folder / "transfer.sql"
         script.write_text(text)
         script.chmod(0o644)
-        where = ("-h", str(self.folder), "-U", "mulin")
-        told = self.run_program(
-            "pgbench", *where, "-n", "-c8", "-j2", f"-T{max(1, round(seconds))}", "-f", str(script), "postgres"
+
+        connection_options = ("-h", str(self.folder), "-U", "mulin")
+        output = self.run_program(
+            "pgbench",
+            *connection_options,
+            "-n",
+            "-c8",
+            "-j2",
+            f"-T{max(1, round(seconds))}",
+            "-f",
+            str(script),
+            "postgres",
         )
-        return float(told.split("tps = ")[1].split()[0])
+        return float(output.split("tps = ")[1].split()[0])
 
 
 @contextmanager

@@ -22,7 +22,7 @@ TITLE = "Collective assets: a sum shared among 5,000; 2,000 assets and 2,000 con
 MEMBERS = 5000
 ROWS = 2000
 SUMS = 200
-# of the village whose board is measured
+# The size of the village whose board is measured.
 ASSETS = 40
 LEASES = 30
 
@@ -43,13 +43,14 @@ def run(options: Options) -> Iterator[Figure]:
 
 def bench_money_apportionment(sums: int) -> Iterator[Figure]:
     """Time dividing a sum among 5,000 random stakes, and check on random sums that no cent (fen) is lost."""
-    chance = random.Random(0)  # noqa: S311
-    stakes = [chance.randint(1, 3000) for _ in range(MEMBERS)]
-    took = time_callables_in_alternation(9, ours=lambda: apportion_by_stakes(123_456_789_01, stakes))["ours"]
-    yield Figure("share5000.cpu_s", took.cpu_s, "s", 9, target=0.1)
-    tried = [chance.randint(1, 10 ** chance.randint(0, 11)) for _ in range(sums)]
-    off = sum(abs(sum(apportion_by_stakes(fen, stakes)) - fen) for fen in tried)
-    yield Figure("share5000.fen_off", off, target=0, note=f"over {sums} sums")
+    rng = random.Random(0)  # noqa: S311
+    stakes = [rng.randint(1, 3000) for _ in range(MEMBERS)]
+    timing = time_callables_in_alternation(9, ours=lambda: apportion_by_stakes(123_456_789_01, stakes))["ours"]
+    yield Figure("share5000.cpu_s", timing.cpu_s, "s", 9, target=0.1)
+
+    amounts = [rng.randint(1, 10 ** rng.randint(0, 11)) for _ in range(sums)]
+    fen_off = sum(abs(sum(apportion_by_stakes(fen, stakes)) - fen) for fen in amounts)
+    yield Figure("share5000.fen_off", fen_off, target=0, note=f"over {sums} sums")
 
 
 def _import_spreadsheets(place: Any, files: list[tuple[str, bytes]], now: datetime) -> None:
@@ -58,12 +59,12 @@ def _import_spreadsheets(place: Any, files: list[tuple[str, bytes]], now: dateti
     from mulin.core.imports import history, lists, registry  # noqa: PLC0415
     from mulin.core.spreadsheet import fields, read_spreadsheet  # noqa: PLC0415
 
-    for code, data in files:
-        kind = registry.IMPORT_TYPES[code]
-        sheet = read_spreadsheet(data)
-        source = history.create_import_record(kind=code, name=code, data=data, by=SYSTEM, now=now)
-        mapped = fields.guess_column_mapping(kind.fields, sheet.head)
-        plan = lists.import_list(kind, sheet, mapped, by=SYSTEM, now=now, community=place, source=source)
+    for code, content in files:
+        import_type = registry.IMPORT_TYPES[code]
+        sheet = read_spreadsheet(content)
+        source = history.create_import_record(kind=code, name=code, data=content, by=SYSTEM, now=now)
+        mapping = fields.guess_column_mapping(import_type.fields, sheet.head)
+        plan = lists.import_list(import_type, sheet, mapping, by=SYSTEM, now=now, community=place, source=source)
         assert not plan.problems, plan.problems[:3]  # noqa: S101
 
 
@@ -71,8 +72,8 @@ def _build_spreadsheets(assets: int, leases: int, year: int) -> list[tuple[str, 
     from mulin.core.exports.spreadsheets import build_xlsx  # noqa: PLC0415
 
     kinds = ("店面", "厂房", "鱼塘", "土地")
-    owned = [(f"Z{n}", f"{n} 号资产", kinds[n % 4], 40 + n % 90, 1000 * n) for n in range(assets)]
-    let = [
+    asset_rows = [(f"Z{n}", f"{n} 号资产", kinds[n % 4], 40 + n % 90, 1000 * n) for n in range(assets)]
+    lease_rows = [
         (
             f"Z{n}",
             f"{n} 号商户",
@@ -85,10 +86,10 @@ def _build_spreadsheets(assets: int, leases: int, year: int) -> list[tuple[str, 
         )
         for n in range(leases)
     ]
-    heads = ("资产编号", "承租方", "起始日期", "终止日期", "年租金", "付款方式", "递增", "已交至")
+    lease_headings = ("资产编号", "承租方", "起始日期", "终止日期", "年租金", "付款方式", "递增", "已交至")
     return [
-        ("assets", build_xlsx([("资产编号", "资产名称", "类别", "面积（㎡）", "原值"), *owned])),
-        ("contracts", build_xlsx([heads, *let])),
+        ("assets", build_xlsx([("资产编号", "资产名称", "类别", "面积（㎡）", "原值"), *asset_rows])),
+        ("contracts", build_xlsx([lease_headings, *lease_rows])),
     ]
 
 
@@ -106,45 +107,48 @@ def bench_asset_import_and_public_page(rows: int) -> Iterator[Figure]:
 
     now = timezone.now()
     today = timezone.localdate()
-    acting: dict[str, Any] = {"by": SYSTEM, "now": now}
-    street = add_place(kind="street", code="BG", name="百果街道", parent=None, **acting)
-    large, usual = (
-        add_place(kind="village", code=code, name=f"{code} 村", parent=street, **acting) for code in ("DA", "XI")
+    action_kwargs: dict[str, Any] = {"by": SYSTEM, "now": now}
+    street = add_place(kind="street", code="BG", name="百果街道", parent=None, **action_kwargs)
+    large_village, usual_village = (
+        add_place(kind="village", code=code, name=f"{code} 村", parent=street, **action_kwargs) for code in ("DA", "XI")
     )
-    _large, kept = (
-        books.open_account_books(place=one, kind="collective", name=f"{one.name}合作社", **acting)
-        for one in (large, usual)
+    _large_books, usual_books = (
+        books.open_account_books(place=village, kind="collective", name=f"{village.name}合作社", **action_kwargs)
+        for village in (large_village, usual_village)
     )
-    files = _build_spreadsheets(rows, rows, today.year)
-    cpu = time.process_time()
-    wall = time.perf_counter()
-    _import_spreadsheets(large, files, now)
-    note = f"{rows:,} assets and {rows:,} contracts, XLSX; wall {time.perf_counter() - wall:.1f} s"
-    yield Figure("read_in.cpu_s", time.process_time() - cpu, "s", target=5, note=note)
 
-    _import_spreadsheets(usual, _build_spreadsheets(ASSETS, LEASES, today.year), now)
-    came = [
-        (row, due.day, due.fen, due.day, "", None)
-        for row in kept.contracts.all()
-        for due in queries.list_contract_instalments(row)
-        if due.day < add_months(today, -2)
+    files = _build_spreadsheets(rows, rows, today.year)
+    cpu_start = time.process_time()
+    wall_start = time.perf_counter()
+    _import_spreadsheets(large_village, files, now)
+    note = f"{rows:,} assets and {rows:,} contracts, XLSX; wall {time.perf_counter() - wall_start:.1f} s"
+    yield Figure("read_in.cpu_s", time.process_time() - cpu_start, "s", target=5, note=note)
+
+    _import_spreadsheets(usual_village, _build_spreadsheets(ASSETS, LEASES, today.year), now)
+    payments = [
+        (contract, instalment.day, instalment.fen, instalment.day, "", None)
+        for contract in usual_books.contracts.all()
+        for instalment in queries.list_contract_instalments(contract)
+        if instalment.day < add_months(today, -2)
     ]
-    rent_payments.record_rent_payments(books=kept, payments=came, **acting)
+    rent_payments.record_rent_payments(books=usual_books, payments=payments, **action_kwargs)
+
     client = Client(HTTP_HOST="localhost")
-    url = reverse("collective:board", args=[kept.thread.number])
+    url = reverse("collective:board", args=[usual_books.thread.number])
 
     def fetch_public_finances_page() -> bytes:
-        answer = client.get(url)
-        assert answer.status_code == 200  # noqa: S101
-        return answer.content
+        response = client.get(url)
+        assert response.status_code == 200  # noqa: S101
+        return response.content
 
-    note = f"{ASSETS} assets, {LEASES} leases, {len(came)} rents"
+    note = f"{ASSETS} assets, {LEASES} leases, {len(payments)} rents"
     with measuring.disable_page_caches():
         fetch_public_finances_page()
-        queries_asked = len(measuring.capture_sql_queries(fetch_public_finances_page))
-        anew = time_callables_in_alternation(15, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3
-    yield Figure("board.queries", queries_asked, note=note)
-    yield Figure("board.anew_ms", anew, "ms", 15, note="for the first who asks after a change")
+        query_count = len(measuring.capture_sql_queries(fetch_public_finances_page))
+        uncached_ms = time_callables_in_alternation(15, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3
+
+    yield Figure("board.queries", query_count, note=note)
+    yield Figure("board.anew_ms", uncached_ms, "ms", 15, note="for the first who asks after a change")
     yield Figure(
         "board.cpu_ms", time_callables_in_alternation(15, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3, "ms", 15
     )

@@ -29,16 +29,18 @@ def run_bench_command(args: argparse.Namespace) -> int:
         for name in bench.list_benchmark_names():
             print(f"{name:10} {bench.load_benchmark(name).TITLE}")
         return 0
+
     results = (
         [_run_benchmark_in_subprocess(name, args) for name in bench.list_benchmark_names()]
         if args.all
         else [_run_benchmark_in_process(args.name, args)]
     )
     if args.json:
-        kept: Any = results if args.all else results[0]
-        args.json.write_text(json.dumps(kept, ensure_ascii=False, indent=1), encoding="utf-8")
+        json_content: Any = results if args.all else results[0]
+        args.json.write_text(json.dumps(json_content, ensure_ascii=False, indent=1), encoding="utf-8")
     if args.markdown:
         report.save_benchmark_results_and_report(results, args.markdown)
+
     return 2 if any(result["problem"] for result in results) else 0
 
 
@@ -61,29 +63,32 @@ def _run_benchmark_in_process(name: str, args: argparse.Namespace) -> dict[str, 
 
     # Loaded before the timers start, so that import time is not counted.
     preload_slow_libraries()
-    measured = report.describe_run_environment(datetime.now(UTC), os.getloadavg())
-    wall = time.perf_counter()
-    cpu = bench.get_cpu_seconds()
+    environment = report.describe_run_environment(datetime.now(UTC), os.getloadavg())
+    wall_start = time.perf_counter()
+    cpu_start = bench.get_cpu_seconds()
     try:
         for figure in bench.load_benchmark(name).run(options):
             record_and_print_measurement(figure)
-    except bench.Missing as missing:
-        problem = str(missing)
+    except bench.Missing as error:
+        problem = str(error)
         print(f"不能测量：{problem}")
+
     if figures:
-        wall = time.perf_counter() - wall
-        cpu = bench.get_cpu_seconds() - cpu
+        wall_start = time.perf_counter() - wall_start
+        cpu_start = bench.get_cpu_seconds() - cpu_start
         record_and_print_measurement(
-            bench.Figure("run.cpu_s", round(cpu, 1), "s", note=f"the whole bench; wall {wall:.1f} s")
+            bench.Figure("run.cpu_s", round(cpu_start, 1), "s", note=f"the whole bench; wall {wall_start:.1f} s")
         )
         record_and_print_measurement(bench.Figure("run.peak_mb", round(bench.get_peak_memory_mb()), "MB"))
-    missing_here = contract.list_missing_benchmark_measurements(
+
+    missing_names = contract.list_missing_benchmark_measurements(
         name, (figure.name for figure in figures if figure.value is not None)
     )
-    for gap in missing_here:
-        print(f"{gap:34} {'—':>12}        missing")
-    found = bench.build_benchmark_result_json(name, figures, options)
-    return found | {"measured": measured, "problem": problem, "missing": missing_here}
+    for missing_name in missing_names:
+        print(f"{missing_name:34} {'—':>12}        missing")
+
+    result_json = bench.build_benchmark_result_json(name, figures, options)
+    return result_json | {"measured": environment, "problem": problem, "missing": missing_names}
 
 
 def _run_benchmark_in_subprocess(name: str, args: argparse.Namespace) -> dict[str, Any]:
@@ -93,15 +98,17 @@ def _run_benchmark_in_subprocess(name: str, args: argparse.Namespace) -> dict[st
         command = [sys.executable, "-m", "mulin", "bench", name, "--json", str(file), "--database", args.database]
         command += ["--quick"] if args.quick else []
         command += ["--million"] if args.million else []
-        for key in ("data", *FILES):
-            command += [f"--{key}", str(getattr(args, key))] if getattr(args, key) else []
+        for option in ("data", *FILES):
+            command += [f"--{option}", str(getattr(args, option))] if getattr(args, option) else []
+
         status = subprocess.run(command, check=False).returncode  # noqa: S603 - our own command
         if file.is_file():
             result: dict[str, Any] = json.loads(file.read_text(encoding="utf-8"))
             return result
-    empty = bench.build_benchmark_result_json(name, [], _build_benchmark_options(args))
-    empty["measured"] = report.describe_run_environment(datetime.now(UTC), os.getloadavg())
-    return empty | {
+
+    empty_result = bench.build_benchmark_result_json(name, [], _build_benchmark_options(args))
+    empty_result["measured"] = report.describe_run_environment(datetime.now(UTC), os.getloadavg())
+    return empty_result | {
         "problem": f"it broke off with status {status}",
         "missing": contract.list_missing_benchmark_measurements(name, ()),
     }

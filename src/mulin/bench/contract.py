@@ -13,7 +13,7 @@ REQUIRED_FIGURES: dict[str, tuple[str, ...]] = {
     "sharing": ("import.s", "import.broken_named", "find.cpu_ms", "loan.cpu_ms", "loan.queries"),
     "tally": ("polls.equal", "count5000.cpu_s"),
     "collective": ("share5000.cpu_s", "share5000.fen_off", "read_in.cpu_s", "board.queries", "board.cpu_ms"),
-    "pages": tuple(f"{page}.{what}" for page in PAGES for what in ("cpu_ms", "queries", "ratio_to_bare")),
+    "pages": tuple(f"{page}.{metric}" for page in PAGES for metric in ("cpu_ms", "queries", "ratio_to_bare")),
     "voice": (
         *(f"{name}@{size}" for name in VOICE for size in ("1e4", "1e5")),
         *(f"growth_exponent.{name}" for name in ("intake", "list", "search", "topics_refresh")),
@@ -33,7 +33,7 @@ REQUIRED_FIGURES: dict[str, tuple[str, ...]] = {
         "batch_100k.cpu_s",
     ),
     "repeats": tuple(
-        f"{trial}.{what}_offered" for trial in ("few", "many", "short") for what in ("repeats", "unrelated")
+        f"{trial}.{case}_offered" for trial in ("few", "many", "short") for case in ("repeats", "unrelated")
     ),
     "reach": (
         "nearest.ms",
@@ -89,5 +89,5 @@ REQUIRED_FIGURES: dict[str, tuple[str, ...]] = {
 
 def list_missing_benchmark_measurements(bench: str, measured: Iterable[str]) -> list[str]:
     """Return the names of a benchmark's required figures that were not measured."""
-    there = set(measured)
-    return [name for name in REQUIRED_FIGURES.get(bench, ()) if name not in there]
+    measured_names = set(measured)
+    return [name for name in REQUIRED_FIGURES.get(bench, ()) if name not in measured_names]

@@ -48,23 +48,35 @@ def run(options: Options) -> Iterator[Figure]:
 
 def bench_lottery_script(rounds: int) -> Iterator[Figure]:
     """Time the published lottery script in its own process, start-up included, and compare its result."""
-    chance = random.Random(0)  # noqa: S311
+    rng = random.Random(0)  # noqa: S311
     tickets = [
-        sample.Ticket(str(code), chance.choice((1, 1, 1, 2, 4)), chance.choice((1, 1, 2, 3)))
-        for code in chance.sample(range(100_000, 1_000_000), CODES)
+        sample.Ticket(str(code), rng.choice((1, 1, 1, 2, 4)), rng.choice((1, 1, 2, 3)))
+        for code in rng.sample(range(100_000, 1_000_000), CODES)
     ]
     lots = sample.draw_lots(tickets, PLACES, f"{WORDS}\n{DAY}")
-    ours = [f"list {sample.list_hash(tickets)}", *(f"{one.code} {'in' if won else 'waits'}" for one, won in lots)]
-    spent = []
-    said = ""
+    expected_lines = [
+        f"list {sample.list_hash(tickets)}",
+        *(f"{ticket.code} {'in' if won else 'waits'}" for ticket, won in lots),
+    ]
+
+    cpu_times = []
+    script_output = ""
     with tempfile.TemporaryDirectory(prefix="mulin-bench-") as folder:
         Path(folder, "draw.py").write_text(SCRIPT, "utf-8")
         Path(folder, "draw.txt").write_text(f"{WORDS}\n{DAY}\n{PLACES}\n{sample.list_text(tickets)}\n", "utf-8")
         for _ in range(rounds):
-            before = measure_child_cpu_seconds()
-            said = subprocess.check_output([sys.executable, "-I", "draw.py", "draw.txt"], cwd=folder, text=True)
-            spent.append(measure_child_cpu_seconds() - before)
-    note = f"{sum(one.slips for one in tickets):,} slips"
-    yield Figure("draw10000.script_cpu_s", round(statistics.median(spent), 3), "s", rounds, target=0.2, note=note)
-    same = sum(one == other for one, other in zip(ours[1:], said.splitlines()[1:], strict=True))
-    yield Figure("draw10000.equal", same if said.startswith(ours[0]) else 0, target=CODES, at_most=False)
+            cpu_start = measure_child_cpu_seconds()
+            script_output = subprocess.check_output(
+                [sys.executable, "-I", "draw.py", "draw.txt"], cwd=folder, text=True
+            )
+            cpu_times.append(measure_child_cpu_seconds() - cpu_start)
+
+    note = f"{sum(ticket.slips for ticket in tickets):,} slips"
+    yield Figure("draw10000.script_cpu_s", round(statistics.median(cpu_times), 3), "s", rounds, target=0.2, note=note)
+    same_count = sum(
+        expected == printed
+        for expected, printed in zip(expected_lines[1:], script_output.splitlines()[1:], strict=True)
+    )
+    yield Figure(
+        "draw10000.equal", same_count if script_output.startswith(expected_lines[0]) else 0, target=CODES, at_most=False
+    )

@@ -43,12 +43,14 @@ def build_blank_form() -> bytes:
     sheet = book.active
     for row in (["高龄津贴花名册"], ["填报单位（盖章）："], HEADS):
         sheet.append(row)
+
     for column, width in zip("ABCDEFGHIJK", WIDTHS, strict=True):
         sheet.column_dimensions[column].width = width
-        for number in range(3, LAST + 2):
-            sheet[f"{column}{number}"].border = Border(*[Side("thin")] * 4)
-    for number in range(FIRST, LAST + 1):
-        sheet[f"I{number}"] = ALLOWANCE.format(number)
+        for row_number in range(3, LAST + 2):
+            sheet[f"{column}{row_number}"].border = Border(*[Side("thin")] * 4)
+    for row_number in range(FIRST, LAST + 1):
+        sheet[f"I{row_number}"] = ALLOWANCE.format(row_number)
+
     sheet["A8"] = "合计"
     sheet["I8"] = "=SUM(I4:I7)"
     sheet["A9"] = "说明：出生年月写成1940.03的样子。"
@@ -62,18 +64,18 @@ def build_blank_form() -> bytes:
 
 def generate_resident_rows(count: int) -> Rows:
     """Return the cell values of `count` invented residents, keyed by column."""
-    days = (date(1928, 1, 1) + timedelta(days=number * 37 % 6500) for number in range(count))
+    birth_dates = (date(1928, 1, 1) + timedelta(days=number * 37 % 6500) for number in range(count))
     return [
         {
             2: "沈陆顾周吴蒋杨"[number % 7] + chr(0x4E00 + number % 997) + chr(0x5E00 + number % 991),
             3: SEXES[number % 2],
-            4: f"990101{born:%Y%m%d}{number % 10_000:04}",
-            5: born,
-            6: 2026 - born.year,
+            4: f"990101{birth_date:%Y%m%d}{number % 10_000:04}",
+            5: birth_date,
+            6: 2026 - birth_date.year,
             7: f"桂花新村{number // 24 + 1}幢{number % 6 + 1}0{number % 4 + 1}",
             8: f"138{number:08}",
         }
-        for number, born in enumerate(days)
+        for number, birth_date in enumerate(birth_dates)
     ]
 
 
@@ -94,11 +96,12 @@ def fill_xlsx_form_with_openpyxl(form: bytes, rows: Rows) -> bytes:
     for area in ("A8:H8", "A9:K9"):  # they would not move, and swallow two residents
         sheet.unmerge_cells(area)
     sheet.insert_rows(LAST + 1, len(rows) - (LAST - FIRST + 1))
-    for number, values in enumerate(rows, FIRST):
-        sheet.cell(number, 1, number - FIRST + 1)
-        sheet.cell(number, 9, ALLOWANCE.format(number))
+
+    for row_number, values in enumerate(rows, FIRST):
+        sheet.cell(row_number, 1, row_number - FIRST + 1)
+        sheet.cell(row_number, 9, ALLOWANCE.format(row_number))
         for column, value in values.items():
-            sheet.cell(number, column, f"{value.year}.{value.month:02}" if isinstance(value, date) else value)
+            sheet.cell(row_number, column, f"{value.year}.{value.month:02}" if isinstance(value, date) else value)
     book.save(out := io.BytesIO())
     return out.getvalue()
 
@@ -108,19 +111,21 @@ def run(options: Options) -> Iterator[Figure]:
     form = build_blank_form()
     rows = generate_resident_rows(10 * ROWS)
     rounds = 3 if options.quick else 7
-    ours = partial(fill_xlsx_form_with_mulin, form, rows[:ROWS])
-    timed = time_callables_in_alternation(
-        rounds, ours=ours, peer=partial(fill_xlsx_form_with_openpyxl, form, rows[:ROWS])
+    fill_with_mulin = partial(fill_xlsx_form_with_mulin, form, rows[:ROWS])
+
+    timings = time_callables_in_alternation(
+        rounds, ours=fill_with_mulin, peer=partial(fill_xlsx_form_with_openpyxl, form, rows[:ROWS])
     )
-    own = timed["ours"].cpu_s
-    peer = timed["peer"].cpu_s
+    our_cpu_s = timings["ours"].cpu_s
+    peer_cpu_s = timings["peer"].cpu_s
     note = (
         "CPU: layout, 5,000 ruled rows, formulas computed, the file read again; openpyxl only loads, writes and saves"
     )
-    yield Figure("fill5000.cpu_s", own, "s", rounds, "openpyxl", peer, note=note)
-    yield Figure("fill5000.ratio_openpyxl", own / peer, "", rounds, target=1.0)
-    timed = time_callables_in_alternation(
-        rounds // 2, ours=ours, tenfold=partial(fill_xlsx_form_with_mulin, form, rows)
+    yield Figure("fill5000.cpu_s", our_cpu_s, "s", rounds, "openpyxl", peer_cpu_s, note=note)
+    yield Figure("fill5000.ratio_openpyxl", our_cpu_s / peer_cpu_s, "", rounds, target=1.0)
+
+    timings = time_callables_in_alternation(
+        rounds // 2, ours=fill_with_mulin, tenfold=partial(fill_xlsx_form_with_mulin, form, rows)
     )
-    growth = timed["tenfold"].cpu_s / timed["ours"].cpu_s
+    growth = timings["tenfold"].cpu_s / timings["ours"].cpu_s
     yield Figure("tenfold.ratio", growth, "", rounds // 2, target=12.0, note="CPU: 50,000 rows over 5,000")

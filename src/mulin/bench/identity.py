@@ -39,8 +39,10 @@ def run(options: Options) -> Iterator[Figure]:
 
     def build_next_branding_kit() -> None:
         face = next(faces)
-        drawn = identity.kit(face, load_logo_fonts(), CONTACT, board=BOARD, rooms=ROOMS, houses=HOUSES, floors=FLOORS)
-        sizes.append(len(pack_drawings_as_zip(face, drawn)))
+        drawings = identity.kit(
+            face, load_logo_fonts(), CONTACT, board=BOARD, rooms=ROOMS, houses=HOUSES, floors=FLOORS
+        )
+        sizes.append(len(pack_drawings_as_zip(face, drawings)))
 
     timing = time_callables_in_alternation(len(plans), ours=build_next_branding_kit)["ours"]
     note = "CPU: marks, paper, 5 doors, 44 houses, 6 storeys as SVG and PDF, style sheet, favicon, ZIP"

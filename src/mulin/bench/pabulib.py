@@ -28,18 +28,21 @@ class Poll:
 
 def read_pabulib_file(path: Path) -> Poll | None:
     """Read a Pabulib `.pb` file with amounts rounded to whole units; return None unless voters tick options."""
-    parts: dict[str, list[list[str]]] = {}
-    rows: list[list[str]] = []
+    sections: dict[str, list[list[str]]] = {}
+    section_rows: list[list[str]] = []
     for row in csv.reader(path.read_text(encoding="utf-8-sig").splitlines(), delimiter=";"):
         if len(row) == 1 and row[0].strip() in {"META", "PROJECTS", "VOTES"}:
-            rows = parts[row[0].strip()] = []
+            section_rows = sections[row[0].strip()] = []
         elif row:
-            rows.append(row)
-    meta = {row[0]: row[1] for row in parts["META"]}
+            section_rows.append(row)
+
+    meta = {row[0]: row[1] for row in sections["META"]}
     if meta["vote_type"] not in KINDS:
         return None
+
     projects, voters = (
-        [dict(zip(parts[name][0], row, strict=False)) for row in parts[name][1:]] for name in ("PROJECTS", "VOTES")
+        [dict(zip(sections[name][0], row, strict=False)) for row in sections[name][1:]]
+        for name in ("PROJECTS", "VOTES")
     )
     return Poll(
         path.stem,
@@ -55,9 +58,9 @@ def read_pabulib_file(path: Path) -> Poll | None:
 def generate_budget_poll(voters: int, options: int) -> Poll:
     """Generate a poll with options of varying cost and appeal, and money for about a third of them."""
     rng = np.random.default_rng(voters)
-    costs = {str(key): int(rng.integers(5, 100)) * 100 for key in range(options)}
-    ticked = rng.random((voters, options)) < rng.uniform(0.05, 0.4, options)
-    ballots = [[str(key) for key in np.flatnonzero(row)] for row in ticked]
+    costs = {str(option): int(rng.integers(5, 100)) * 100 for option in range(options)}
+    ticks = rng.random((voters, options)) < rng.uniform(0.05, 0.4, options)
+    ballots = [[str(option) for option in np.flatnonzero(voter_ticks)] for voter_ticks in ticks]
     return Poll(f"made-up {voters}", sum(costs.values()) // 3, costs, ballots)
 
 
@@ -65,7 +68,8 @@ def load_budget_polls(options: Options) -> list[Poll]:
     """Load the polls in the `budgets` folder under `--data`, or generate three if no data is given."""
     if options.data is None:
         return [generate_budget_poll(voters, 8) for voters in (40, 200, 600)]
-    found = [poll for path in sorted((options.data / "budgets").glob("*.pb")) if (poll := read_pabulib_file(path))]
-    if not found:
+
+    polls = [poll for path in sorted((options.data / "budgets").glob("*.pb")) if (poll := read_pabulib_file(path))]
+    if not polls:
         raise Missing(f"{options.data / 'budgets'} 里没有 Pabulib 的 .pb 文件")
-    return found[::8] if options.quick else found
+    return polls[::8] if options.quick else polls

@@ -35,50 +35,59 @@ def run(options: Options) -> Iterator[Figure]:
     """Measure pairing on a generated town with enough and with too few helpers, and repairs after departures."""
     helpers, households = QUICK if options.quick else FULL
     rounds = 1 if options.quick else 3
-    problem, walk = _generate_pairing_problem(7, helpers, households)
-    yield from _bench_helper_household_matching(problem, walk, rounds, f"{len(problem.rows):,} edges")
+    problem, walk_metres = _generate_pairing_problem(7, helpers, households)
+    yield from _bench_helper_household_matching(problem, walk_metres, rounds, f"{len(problem.rows):,} edges")
     yield from _bench_pairing_plan_repairs(problem, 8 if options.quick else 20)
-    scarce = _make_helpers_scarce(problem)
+    scarce_problem = _make_helpers_scarce(problem)
     yield from _bench_helper_household_matching(
-        scarce, walk, 1 if options.quick else 2, "12 helpers for 20 households, one each", prefix="scarce."
+        scarce_problem,
+        walk_metres,
+        1 if options.quick else 2,
+        "12 helpers for 20 households, one each",
+        prefix="scarce.",
     )
     yield Figure("peak_mb", get_peak_memory_mb(), "MB")
 
 
 def _generate_pairing_problem(seed: int, helpers: int, households: int) -> tuple[pairing.Problem, Ints]:
     """Generate clustered homes, linking each household to its 50 nearest helpers within half an hour's walk."""
-    draw = np.random.default_rng(seed)
-    centres = draw.uniform(0, 6_000, (60, 2))
-    where = centres[draw.integers(0, 60, helpers)] + draw.normal(0, 350, (helpers, 2))
-    asking = centres[draw.integers(0, 60, households)] + draw.normal(0, 350, (households, 2))
-    distance, col = KDTree(where).query(asking, k=NEAREST_HELPERS, distance_upper_bound=1_800)
-    row = np.repeat(np.arange(households), NEAREST_HELPERS)
-    far = ~np.isfinite(distance.ravel())
-    rows = row[~far]
-    cols = col.ravel()[~far]
-    walk = distance.ravel()[~far]
-    allowed = draw.random(len(rows)) < 0.84  # bans, sex, times that do not suit
+    rng = np.random.default_rng(seed)
+    centres = rng.uniform(0, 6_000, (60, 2))
+    helper_homes = centres[rng.integers(0, 60, helpers)] + rng.normal(0, 350, (helpers, 2))
+    household_homes = centres[rng.integers(0, 60, households)] + rng.normal(0, 350, (households, 2))
+
+    distance, nearest_helpers = KDTree(helper_homes).query(
+        household_homes, k=NEAREST_HELPERS, distance_upper_bound=1_800
+    )
+    edge_households = np.repeat(np.arange(households), NEAREST_HELPERS)
+    is_too_far = ~np.isfinite(distance.ravel())
+    rows = edge_households[~is_too_far]
+    cols = nearest_helpers.ravel()[~is_too_far]
+    walk_metres = distance.ravel()[~is_too_far]
+
+    allowed = rng.random(len(rows)) < 0.84  # bans, sex, times that do not suit
     rows = rows[allowed]
     cols = cols[allowed]
-    walk = walk[allowed]
-    extra = 300 * (draw.random(len(rows)) < 0.25) + 120 * (draw.random(len(rows)) < 0.2)  # a skill, a dialect
+    walk_metres = walk_metres[allowed]
+
+    mismatch_cost = 300 * (rng.random(len(rows)) < 0.25) + 120 * (rng.random(len(rows)) < 0.2)  # a skill, a dialect
     problem = pairing.Problem(
-        [f"h{n}" for n in range(helpers)],
-        [f"k{n}" for n in range(households)],
+        [f"h{index}" for index in range(helpers)],
+        [f"k{index}" for index in range(households)],
         rows.astype(np.int64),
         cols.astype(np.int64),
-        (walk.astype(np.int64) + extra).astype(np.int64),
-        draw.integers(1, 4, helpers).astype(np.int64),
-        draw.choice([1, 2, 3, 4], households, p=[0.5, 0.3, 0.15, 0.05]).astype(np.int64),
+        (walk_metres.astype(np.int64) + mismatch_cost).astype(np.int64),
+        rng.integers(1, 4, helpers).astype(np.int64),
+        rng.choice([1, 2, 3, 4], households, p=[0.5, 0.3, 0.15, 0.05]).astype(np.int64),
     )
-    return problem, walk.astype(np.int64)
+    return problem, walk_metres.astype(np.int64)
 
 
 def _make_helpers_scarce(problem: pairing.Problem) -> pairing.Problem:
     """Return the problem with too few helpers, of capacity one each, so that some households stay unpaired."""
-    draw = np.random.default_rng(8)
-    keep = draw.random(len(problem.helpers)) < 0.6 * len(problem.households) / len(problem.helpers)
-    return replace(problem, capacity=keep.astype(np.int64))
+    rng = np.random.default_rng(8)
+    is_available = rng.random(len(problem.helpers)) < 0.6 * len(problem.households) / len(problem.helpers)
+    return replace(problem, capacity=is_available.astype(np.int64))
 
 
 class _ScipyBaseline:
@@ -86,16 +95,19 @@ class _ScipyBaseline:
 
     def __init__(self, problem: pairing.Problem) -> None:
         households = len(problem.households)
-        first = np.concatenate(([0], np.cumsum(problem.capacity)))
+        # A helper gets one column for each household that they can take; every household gets one more for staying
+        # unpaired.
+        first_slot = np.concatenate(([0], np.cumsum(problem.capacity)))
         copies = problem.capacity[problem.cols]
-        edge = np.repeat(np.arange(len(problem.rows)), copies)
-        slot = np.arange(len(edge)) - np.repeat(np.cumsum(copies) - copies, copies)
+        slot_edges = np.repeat(np.arange(len(problem.rows)), copies)
+        slot = np.arange(len(slot_edges)) - np.repeat(np.cumsum(copies) - copies, copies)
         loads = np.array(problem.load_cost, np.int64)
-        nobody = np.arange(households)
-        row = np.concatenate((problem.rows[edge], nobody))
-        column = np.concatenate((first[problem.cols[edge]] + slot, first[-1] + nobody))
-        weight = np.concatenate((problem.cost[edge] + loads[slot] + 1, problem.risk * problem.unmet + 1))
-        shape = (households, int(first[-1]) + households)
+
+        household_indices = np.arange(households)
+        row = np.concatenate((problem.rows[slot_edges], household_indices))
+        column = np.concatenate((first_slot[problem.cols[slot_edges]] + slot, first_slot[-1] + household_indices))
+        weight = np.concatenate((problem.cost[slot_edges] + loads[slot] + 1, problem.risk * problem.unmet + 1))
+        shape = (households, int(first_slot[-1]) + households)
         self.matrix = csr_array((weight.astype(np.float64), (row, column)), shape=shape)
         self.households = households
 
@@ -112,57 +124,60 @@ def _solve_with_ortools(problem: pairing.Problem) -> int:
     households = len(problem.households)
     helpers = len(problem.helpers)
     sink = households + helpers
-    nobody = np.arange(households)
-    everybody = np.arange(helpers)
-    tails = [problem.rows, nobody]
+    household_nodes = np.arange(households)
+    helper_indices = np.arange(helpers)
+
+    tails = [problem.rows, household_nodes]
     heads = [households + problem.cols, np.full(households, sink)]
     costs: list[NDArray[np.int64]] = [problem.cost, problem.risk * problem.unmet]
     for slot, load in enumerate(problem.load_cost):
-        able = everybody[problem.capacity > slot]
-        tails.append(households + able)
-        heads.append(np.full(len(able), sink))
-        costs.append(np.full(len(able), load))
-    net = min_cost_flow.SimpleMinCostFlow()
+        helpers_with_slot = helper_indices[problem.capacity > slot]
+        tails.append(households + helpers_with_slot)
+        heads.append(np.full(len(helpers_with_slot), sink))
+        costs.append(np.full(len(helpers_with_slot), load))
+
+    solver = min_cost_flow.SimpleMinCostFlow()
     tail = np.concatenate(tails)
     head = np.concatenate(heads)
     cost = np.concatenate(costs)
-    net.add_arcs_with_capacity_and_unit_cost(tail, head, np.ones(len(tail), np.int64), cost)
-    net.set_nodes_supplies(np.append(nobody, sink), np.append(np.ones(households, np.int64), -households))
-    if net.solve() != net.OPTIMAL:
+    solver.add_arcs_with_capacity_and_unit_cost(tail, head, np.ones(len(tail), np.int64), cost)
+    solver.set_nodes_supplies(np.append(household_nodes, sink), np.append(np.ones(households, np.int64), -households))
+    if solver.solve() != solver.OPTIMAL:
         raise ArithmeticError("the peer found no flow")
-    return int(net.optimal_cost())
+    return int(solver.optimal_cost())
 
 
 def _pair_households_greedily(problem: pairing.Problem, by: Ints) -> Ints:
     """Pair households in order of risk, each with the available helper for whom `by` is lowest."""
-    load = problem.capacity.tolist()
-    taken = []
+    free_capacity = problem.capacity.tolist()
+    chosen_edges = []
     order = np.lexsort((by, problem.rows))
     edges = order.tolist()
     cols = problem.cols[order].tolist()
     start = problem.start.tolist()
-    for row in np.argsort(-problem.risk, kind="stable").tolist():
-        for place in range(start[row], start[row + 1]):
-            if load[cols[place]]:
-                load[cols[place]] -= 1
-                taken.append(edges[place])
+    for household in np.argsort(-problem.risk, kind="stable").tolist():
+        for position in range(start[household], start[household + 1]):
+            if free_capacity[cols[position]]:
+                free_capacity[cols[position]] -= 1
+                chosen_edges.append(edges[position])
                 break
-    return np.array(sorted(taken), np.int64)
+
+    return np.array(sorted(chosen_edges), np.int64)
 
 
 def _bench_helper_household_matching(
-    problem: pairing.Problem, walk: Ints, rounds: int, note: str, prefix: str = "match."
+    problem: pairing.Problem, walk_metres: Ints, rounds: int, note: str, prefix: str = "match."
 ) -> Iterator[Figure]:
-    bare = _ScipyBaseline(problem)
-    kept: list[tuple[pairing.Plan, pairing.Certificate]] = []
+    scipy_baseline = _ScipyBaseline(problem)
+    latest_result: list[tuple[pairing.Plan, pairing.Certificate]] = []
     objectives: dict[str, int] = {}
 
     def run_mulin_solver() -> None:
         plan = pairing.solve(replace(problem))
-        kept[:] = [(plan, pairing.verify(problem, plan))]
+        latest_result[:] = [(plan, pairing.verify(problem, plan))]
 
     def run_scipy_solver() -> None:
-        objectives["scipy"] = bare()
+        objectives["scipy"] = scipy_baseline()
 
     def run_ortools_solver() -> None:
         objectives["ortools"] = _solve_with_ortools(problem)
@@ -170,71 +185,100 @@ def _bench_helper_household_matching(
     contestants = {"ours": run_mulin_solver, "scipy": run_scipy_solver} | (
         {"ortools": run_ortools_solver} if is_comparison_library_installed("ortools") else {}
     )
-    timing = time_callables_in_alternation(rounds, **contestants)
-    plan, proof = kept[0]
-    mine = timing["ours"].cpu_s
-    base = timing["scipy"].cpu_s
-    flow = timing["ortools"].cpu_s if "ortools" in timing else None
-    main = prefix == "match."
+    timings = time_callables_in_alternation(rounds, **contestants)
+
+    plan, proof = latest_result[0]
+    our_cpu_s = timings["ours"].cpu_s
+    scipy_cpu_s = timings["scipy"].cpu_s
+    ortools_cpu_s = timings["ortools"].cpu_s if "ortools" in timings else None
+    is_main_case = prefix == "match."
     yield Figure(
-        f"{prefix}cpu_s", mine, "s", rounds, "OR-Tools min-cost flow", flow, note=f"model and proof included; {note}"
+        f"{prefix}cpu_s",
+        our_cpu_s,
+        "s",
+        rounds,
+        "OR-Tools min-cost flow",
+        ortools_cpu_s,
+        note=f"model and proof included; {note}",
     )
     yield Figure(
         f"{prefix}ratio_scipy",
-        mine / base,
+        our_cpu_s / scipy_cpu_s,
         "x",
         rounds,
-        target=1.5 if main else None,
+        target=1.5 if is_main_case else None,
         note="bare SciPy call on a finished matrix",
     )
-    same = all(value == proof.objective for value in objectives.values()) and proof.optimal
-    told = ", ".join(objectives) + ("" if "ortools" in objectives else "; OR-Tools not installed")
+
+    is_same_objective = all(value == proof.objective for value in objectives.values()) and proof.optimal
+    peer_names = ", ".join(objectives) + ("" if "ortools" in objectives else "; OR-Tools not installed")
     yield Figure(
-        f"{prefix}same_objective", float(same), "", target=1, at_most=False, note=f"proven, and equal to {told}"
+        f"{prefix}same_objective",
+        float(is_same_objective),
+        "",
+        target=1,
+        at_most=False,
+        note=f"proven, and equal to {peer_names}",
     )
-    where = "greedy." if main else "scarce.greedy_"
-    for name, by in (("", walk), ("by_cost_", problem.cost)):
-        hand = pairing.verify(problem, replace(plan, edges=_pair_households_greedily(problem, by)))
-        ours_cover, their_cover = ([one.cover[risk][0] for risk in (4, 3, 2, 1)] for one in (proof, hand))
-        target = 1.3 if main and not name else None
+
+    greedy_prefix = "greedy." if is_main_case else "scarce.greedy_"
+    for name, edge_order in (("", walk_metres), ("by_cost_", problem.cost)):
+        greedy_proof = pairing.verify(problem, replace(plan, edges=_pair_households_greedily(problem, edge_order)))
+        our_cover, greedy_cover = ([one.cover[risk][0] for risk in (4, 3, 2, 1)] for one in (proof, greedy_proof))
+        target = 1.3 if is_main_case and not name else None
         note = "nearest first, as done by hand" if not name else "least cost first, which nobody does by hand"
         yield Figure(
-            f"{where}{name}cost_ratio", hand.cost / max(1, proof.cost), "x", target=target, at_most=False, note=note
+            f"{greedy_prefix}{name}cost_ratio",
+            greedy_proof.cost / max(1, proof.cost),
+            "x",
+            target=target,
+            at_most=False,
+            note=note,
         )
-        note = f"by risk: ours {ours_cover}, greedy {their_cover}"
+
+        note = f"by risk: ours {our_cover}, greedy {greedy_cover}"
         yield Figure(
-            f"{where}{name}not_below", float(ours_cover >= their_cover), "", target=1, at_most=False, note=note
+            f"{greedy_prefix}{name}not_below", float(our_cover >= greedy_cover), "", target=1, at_most=False, note=note
         )
 
 
 def _bench_pairing_plan_repairs(problem: pairing.Problem, departures: int) -> Iterator[Figure]:
     """Time repairing a plan after one helper leaves against a full re-solve, and count other changed pairs."""
-    draw = np.random.default_rng(9)
+    rng = np.random.default_rng(9)
     plan = pairing.solve(problem)
-    before = set(plan.edges.tolist())
-    busy = np.unique(problem.cols[plan.edges])
-    shares: list[float] = []
-    changed: list[int] = []
+    original_edges = set(plan.edges.tolist())
+    paired_helpers = np.unique(problem.cols[plan.edges])
+
+    time_ratios: list[float] = []
+    changed_counts: list[int] = []
     gaps: list[float] = []
-    exact = 0
-    for helper in draw.choice(busy, departures, replace=False).tolist():
-        gone = problem.helpers[helper]
+    exact_count = 0
+    for helper in rng.choice(paired_helpers, departures, replace=False).tolist():
+        leaver = problem.helpers[helper]
         # Collect now, so that a garbage collection is less likely to fall inside the timing.
         gc.collect()
-        start = time.process_time()
-        repaired = pairing.repair(problem, plan, leave=[gone], price=300)
-        middle = time.process_time()
-        anew = pairing.solve(problem.without([gone]))
-        shares.append((middle - start) / (time.process_time() - middle))
-        orphans = {edge for edge in before if problem.cols[edge] == helper}
-        others = {int(problem.rows[edge]) for edge in before - set(repaired.edges.tolist()) - orphans}
-        changed.append(len(others))
-        best = pairing.verify(problem.without([gone]), anew)
-        ours = pairing.verify(problem, repaired)
-        gaps.append((ours.objective - best.objective) / max(1, best.cost))
-        zero = pairing.verify(problem, pairing.repair(problem, plan, leave=[gone], price=0))
-        exact += zero.optimal and zero.objective == best.objective
-    yield Figure("repair.ratio_full", statistics.median(shares), "x", departures, target=0.15, note="CPU, price 300")
-    yield Figure("repair.other_pairs_changed_max", float(max(changed)), "", departures, target=2)
+        repair_start = time.process_time()
+        repaired = pairing.repair(problem, plan, leave=[leaver], price=300)
+        repair_end = time.process_time()
+        fresh_plan = pairing.solve(problem.without([leaver]))
+        time_ratios.append((repair_end - repair_start) / (time.process_time() - repair_end))
+
+        leaver_edges = {edge for edge in original_edges if problem.cols[edge] == helper}
+        other_households = {
+            int(problem.rows[edge]) for edge in original_edges - set(repaired.edges.tolist()) - leaver_edges
+        }
+        changed_counts.append(len(other_households))
+
+        fresh_proof = pairing.verify(problem.without([leaver]), fresh_plan)
+        repaired_proof = pairing.verify(problem, repaired)
+        gaps.append((repaired_proof.objective - fresh_proof.objective) / max(1, fresh_proof.cost))
+
+        free_repair_proof = pairing.verify(problem, pairing.repair(problem, plan, leave=[leaver], price=0))
+        exact_count += free_repair_proof.optimal and free_repair_proof.objective == fresh_proof.objective
+
+    yield Figure(
+        "repair.ratio_full", statistics.median(time_ratios), "x", departures, target=0.15, note="CPU, price 300"
+    )
+    yield Figure("repair.other_pairs_changed_max", float(max(changed_counts)), "", departures, target=2)
     yield Figure("repair.cost_above_best", 100 * max(gaps), "%", departures, note="worst, price 300")
-    yield Figure("repair.exact_at_price_0", exact / departures, "", departures, target=1, at_most=False)
+    yield Figure("repair.exact_at_price_0", exact_count / departures, "", departures, target=1, at_most=False)

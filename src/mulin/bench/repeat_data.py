@@ -155,11 +155,15 @@ def find_repeated_complaints(messages: Sequence[Message], patterns: Sequence[tup
     distinct = list({message.text: message for message in reversed(messages)}.values())[::-1]
     complaints = []
     for pattern in patterns:
-        about = [each for each in distinct if all(re.search(part, each.title + each.text) for part in pattern)]
-        if len(about) > 1:
-            complaints.append(Complaint(about[0].title, about[0].text, tuple(each.text for each in about[1:9])))
+        matching = [
+            message for message in distinct if all(re.search(part, message.title + message.text) for part in pattern)
+        ]
+        if len(matching) > 1:
+            complaints.append(
+                Complaint(matching[0].title, matching[0].text, tuple(message.text for message in matching[1:9]))
+            )
 
     names = re.compile("|".join(name for name, *_subject in (*patterns, *TUNING_COMPLAINTS, *FRESH_COMPLAINTS)))
-    rest = [message for message in distinct if not names.search(message.title + message.text)]
-    other_matters = [Complaint(message.title, message.text) for message in rest[::2]]
-    return RepeatSet(complaints, other_matters, [message.text for message in rest[1::2]])
+    remaining = [message for message in distinct if not names.search(message.title + message.text)]
+    other_matters = [Complaint(message.title, message.text) for message in remaining[::2]]
+    return RepeatSet(complaints, other_matters, [message.text for message in remaining[1::2]])

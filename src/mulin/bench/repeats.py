@@ -29,7 +29,10 @@ def _build_trials(options: Options) -> dict[str, RepeatSet]:
         file = text_data.get_benchmark_messages_folder(options) / "messages_hot_topics.xlsx"
         messages = text_data.read_topic_test_messages_xlsx(file)
         patterns = {"": repeat_data.FRESH_COMPLAINTS, "tuning_": repeat_data.TUNING_COMPLAINTS}
-        sets = {prefix: repeat_data.find_repeated_complaints(messages, each) for prefix, each in patterns.items()}
+        sets = {
+            prefix: repeat_data.find_repeated_complaints(messages, complaint_patterns)
+            for prefix, complaint_patterns in patterns.items()
+        }
     else:
         generated = text_data.generate_topic_messages()
         planted = repeat_data.find_repeated_complaints(generated, text_data.SYNTHETIC_PATTERNS)
@@ -38,11 +41,13 @@ def _build_trials(options: Options) -> dict[str, RepeatSet]:
 
     other_count = MANY_OTHER_MATTERS // 10 if options.quick else MANY_OTHER_MATTERS
     trials = {}
-    for prefix, letters in sets.items():
-        unrelated = _take_evenly(letters.unrelated, UNRELATED_MESSAGES)
-        trials[f"{prefix}few"] = RepeatSet(letters.complaints, [], unrelated)
-        others = _take_evenly(letters.other_matters, other_count)
-        trials[f"{prefix}many"] = RepeatSet(letters.complaints, others, repeat_data.drop_repeats_of(others, unrelated))
+    for prefix, repeat_set in sets.items():
+        unrelated = _take_evenly(repeat_set.unrelated, UNRELATED_MESSAGES)
+        trials[f"{prefix}few"] = RepeatSet(repeat_set.complaints, [], unrelated)
+        other_matters = _take_evenly(repeat_set.other_matters, other_count)
+        trials[f"{prefix}many"] = RepeatSet(
+            repeat_set.complaints, other_matters, repeat_data.drop_repeats_of(other_matters, unrelated)
+        )
 
     about_other_things = [text for complaint in everyday.complaints[::2] for text in complaint.repeats]
     trials["short"] = RepeatSet(everyday.complaints[1::2], [], [*everyday.unrelated, *about_other_things])

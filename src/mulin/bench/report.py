@@ -45,8 +45,9 @@ def save_benchmark_results_and_report(results: Iterable[Result], page: Path) -> 
     for result in results:
         name = f"{result['bench']}-{result['database']}.json"
         (folder / name).write_text(json.dumps(result, ensure_ascii=False, indent=1) + "\n", encoding="utf-8")
-    kept = [json.loads(file.read_text(encoding="utf-8")) for file in sorted(folder.glob("*.json"))]
-    page.write_text(format_benchmark_results_page(kept), encoding="utf-8")
+
+    stored_results = [json.loads(file.read_text(encoding="utf-8")) for file in sorted(folder.glob("*.json"))]
+    page.write_text(format_benchmark_results_page(stored_results), encoding="utf-8")
 
 
 def _format_number(value: float | None) -> str:
@@ -57,12 +58,14 @@ def _format_measurement_table_row(figure: Result) -> str:
     value = "missing" if figure["value"] is None else f"{_format_number(figure['value'])} {figure['unit']}".strip()
     peer = ""
     if figure["peer"]:
-        theirs = figure["peer_value"]
-        peer = f"{figure['peer']}: " + ("not installed" if theirs is None else _format_number(theirs))
+        peer_value = figure["peer_value"]
+        peer = f"{figure['peer']}: " + ("not installed" if peer_value is None else _format_number(peer_value))
+
     target = ""
     if figure["target"] is not None:
         target = f"{'≤' if figure['at_most'] else '≥'} {_format_number(figure['target'])}"
         target += {True: " ✓", False: " ✗", None: ""}[figure["reached"]]
+
     ratio = "" if figure["ratio"] is None else f"{figure['ratio']:.3g}"
     cells = (f"`{figure['name']}`", value, peer, ratio, target, str(figure["note"]).replace("|", "/"))
     return "| " + " | ".join(cells) + " |"
@@ -79,12 +82,15 @@ def _format_benchmark_report_section(result: Result) -> list[str]:
     ]
     if result["problem"]:
         lines += [f"**Could not be measured to the end:** {result['problem']}", ""]
+
     if result["figures"]:
         lines += ["| figure | value | peer | ratio | target | |", "|---|---|---|---|---|---|"]
         lines += [_format_measurement_table_row(figure) for figure in result["figures"]]
         lines.append("")
+
     if result["missing"]:
         lines += ["Missing here: " + ", ".join(f"`{name}`" for name in result["missing"]) + ".", ""]
+
     return lines
 
 
@@ -108,4 +114,5 @@ def format_benchmark_results_page(results: Iterable[Result]) -> str:
     ]
     for result in results:
         lines += _format_benchmark_report_section(result)
+
     return "\n".join(lines).rstrip() + "\n"

@@ -32,6 +32,7 @@ def run(options: Options) -> Iterator[Figure]:
     instances = _load_pmedian_instances(folder) if folder else _generate_pmedian_instances()
     if options.quick:
         instances = instances[:: max(1, len(instances) // 8)]
+
     yield from _bench_pmedian(instances)
     yield from _compare_with_highs({name: (cost, p) for name, cost, p, _ in instances}, 1 if options.quick else 3)
     yield from _bench_equitable_siting(3)
@@ -43,10 +44,11 @@ def read_pmedian_file(path: Path) -> tuple[Ints, int]:
     Where an edge is listed twice, the later length wins.
     """
     lines = [[round(float(word)) for word in line.split()] for line in path.read_text().splitlines() if line.strip()]
-    n, _, p = lines[0]
-    graph = np.full((n, n), np.inf)
-    for a, b, length in lines[1:]:
-        graph[a - 1, b - 1] = graph[b - 1, a - 1] = length
+    node_count, _, p = lines[0]
+    graph = np.full((node_count, node_count), np.inf)
+    for start, end, length in lines[1:]:
+        graph[start - 1, end - 1] = graph[end - 1, start - 1] = length
+
     np.fill_diagonal(graph, np.inf)
     # SciPy reads a zero in a dense matrix as "no edge".
     graph[np.isinf(graph)] = 0
@@ -54,13 +56,13 @@ def read_pmedian_file(path: Path) -> tuple[Ints, int]:
 
 
 def _load_pmedian_instances(folder: Path) -> list[tuple[str, Ints, int, int | None]]:
-    found: list[tuple[str, Ints, int, int | None]] = []
+    instances: list[tuple[str, Ints, int, int | None]] = []
     tables = sorted(folder.glob("*.csv"))
     rows = [row for table in tables for row in csv.DictReader(table.open(encoding="utf-8")) if "optimum" in row]
     for row in sorted(rows, key=lambda row: (len(row["instance"]), row["instance"])):
         cost, p = read_pmedian_file(folder / f"{row['instance']}.txt")
-        found.append((row["instance"], cost, p, int(row["optimum"])))
-    return found
+        instances.append((row["instance"], cost, p, int(row["optimum"])))
+    return instances
 
 
 def _generate_pmedian_instances() -> list[tuple[str, Ints, int, int | None]]:
@@ -70,41 +72,52 @@ def _generate_pmedian_instances() -> list[tuple[str, Ints, int, int | None]]:
     ]
 
 
-def _generate_distance_matrix(n: int, seed: int) -> Ints:
+def _generate_distance_matrix(node_count: int, seed: int) -> Ints:
     rng = np.random.default_rng(seed)
-    graph = np.zeros((n, n))
-    pairs = [(a, a + 1) for a in range(n - 1)] + [tuple(rng.choice(n, 2, replace=False)) for _ in range(n * n // 50)]
-    for a, b in pairs:
-        graph[a, b] = graph[b, a] = rng.integers(1, 101)
+    graph = np.zeros((node_count, node_count))
+    pairs = [(node, node + 1) for node in range(node_count - 1)] + [
+        tuple(rng.choice(node_count, 2, replace=False)) for _ in range(node_count * node_count // 50)
+    ]
+    for start, end in pairs:
+        graph[start, end] = graph[end, start] = rng.integers(1, 101)
     lengths: Ints = shortest_path(graph, directed=False).astype(np.int64)
     return lengths
 
 
 def _bench_pmedian(instances: list[tuple[str, Ints, int, int | None]]) -> Iterator[Figure]:
-    optimal = proven = certified = cases = 0
-    total = checking = 0.0
+    optimal_count = proven_count = certified_count = most_cases = 0
+    solving_s = checking_s = 0.0
     slowest = ("", 0.0)
-    for name, cost, p, best in instances:
-        begin = time.process_time()
+    for name, cost, p, published_optimum in instances:
+        started = time.process_time()
         plan = siting.p_median(cost, p)
-        spent = time.process_time() - begin
-        begin = time.process_time()
-        certified += siting.verify(cost, p, plan)
-        checking += time.process_time() - begin
-        total += spent
-        optimal += plan.value == best if best is not None else plan.proven
-        proven += plan.proven
-        cases = max(cases, plan.nodes)
-        slowest = max(slowest, (name, spent), key=lambda pair: pair[1])
+        instance_s = time.process_time() - started
+
+        started = time.process_time()
+        certified_count += siting.verify(cost, p, plan)
+        checking_s += time.process_time() - started
+
+        solving_s += instance_s
+        optimal_count += plan.value == published_optimum if published_optimum is not None else plan.proven
+        proven_count += plan.proven
+        most_cases = max(most_cases, plan.nodes)
+        slowest = max(slowest, (name, instance_s), key=lambda pair: pair[1])
+
     count = len(instances)
     yield Figure("pmed.instances", count)
-    yield Figure("pmed.optimal", optimal, target=count, at_most=False, note="value equal to the published optimum")
-    yield Figure("pmed.proven", proven, target=count - 1, at_most=False)
-    yield Figure("certificates.verified", certified, target=count, at_most=False, note="without a solver")
     yield Figure(
-        "pmed.cpu_s", total, "s", target=60, note=f"slowest {slowest[0]} {slowest[1]:.2f} s, most cases {cases}"
+        "pmed.optimal", optimal_count, target=count, at_most=False, note="value equal to the published optimum"
     )
-    yield Figure("certificates.cpu_s", checking, "s")
+    yield Figure("pmed.proven", proven_count, target=count - 1, at_most=False)
+    yield Figure("certificates.verified", certified_count, target=count, at_most=False, note="without a solver")
+    yield Figure(
+        "pmed.cpu_s",
+        solving_s,
+        "s",
+        target=60,
+        note=f"slowest {slowest[0]} {slowest[1]:.2f} s, most cases {most_cases}",
+    )
+    yield Figure("certificates.cpu_s", checking_s, "s")
 
 
 def _compare_with_highs(instances: dict[str, tuple[Ints, int]], rounds: int) -> Iterator[Figure]:
@@ -112,55 +125,61 @@ def _compare_with_highs(instances: dict[str, tuple[Ints, int]], rounds: int) -> 
     if not is_comparison_library_installed("highspy"):
         yield Figure("highs.ratio_min", None, "x", peer="highspy", target=10, at_most=False)
         return
+
     ratios = []
     for name in names:
         cost, p = instances[name]
-        times = time_callables_in_alternation(
+        timings = time_callables_in_alternation(
             rounds, ours=partial(siting.p_median, cost, p), peer=partial(_solve_with_highs, cost, p)
         )
-        ratio = times["peer"].cpu_s / max(times["ours"].cpu_s, 1e-4)
+        ratio = timings["peer"].cpu_s / max(timings["ours"].cpu_s, 1e-4)
         ratios.append(ratio)
-        note = f"CPU: HiGHS on the classic model {times['peer'].cpu_s:.3f} s, ours {times['ours'].cpu_s:.4f} s"
+        note = f"CPU: HiGHS on the classic model {timings['peer'].cpu_s:.3f} s, ours {timings['ours'].cpu_s:.4f} s"
         yield Figure(f"highs.ratio.{name}", ratio, "x", rounds, target=10, at_most=False, note=note)
+
     yield Figure("highs.ratio_min", min(ratios), "x", rounds, target=10, at_most=False)
 
 
 def _solve_with_highs(cost: Ints, p: int) -> int:
     """Build and solve the textbook p-median model (x_ij <= y_j for every pair, gap 0) with HiGHS."""
     highspy: Any = importlib.import_module("highspy")
-    n, m = cost.shape
-    served = hstack([kron(eye_array(n), np.ones((1, m))), csr_array((n, m))])
-    linked = hstack([eye_array(n * m), -kron(np.ones((n, 1)), eye_array(m))])
-    chosen = hstack([csr_array((1, n * m)), csr_array(np.ones((1, m)))])
-    rows = csr_array(vstack([served, linked, chosen]))
+    clients, sites = cost.shape
+    served_once = hstack([kron(eye_array(clients), np.ones((1, sites))), csr_array((clients, sites))])
+    only_open_sites = hstack([eye_array(clients * sites), -kron(np.ones((clients, 1)), eye_array(sites))])
+    site_count = hstack([csr_array((1, clients * sites)), csr_array(np.ones((1, sites)))])
+    constraints = csr_array(vstack([served_once, only_open_sites, site_count]))
+
     model = highspy.HighsLp()
-    model.num_col_ = n * m + m
-    model.num_row_ = rows.shape[0]
-    model.col_cost_ = np.concatenate([cost.ravel(), np.zeros(m)]).astype(float)
-    model.col_lower_ = np.zeros(n * m + m)
-    model.col_upper_ = np.ones(n * m + m)
-    model.row_lower_ = np.concatenate([np.ones(n), np.full(n * m, -highspy.kHighsInf), [p]])
-    model.row_upper_ = np.concatenate([np.ones(n), np.zeros(n * m), [p]])
-    model.integrality_ = [highspy.HighsVarType.kContinuous] * (n * m) + [highspy.HighsVarType.kInteger] * m
+    model.num_col_ = clients * sites + sites
+    model.num_row_ = constraints.shape[0]
+    model.col_cost_ = np.concatenate([cost.ravel(), np.zeros(sites)]).astype(float)
+    model.col_lower_ = np.zeros(clients * sites + sites)
+    model.col_upper_ = np.ones(clients * sites + sites)
+    model.row_lower_ = np.concatenate([np.ones(clients), np.full(clients * sites, -highspy.kHighsInf), [p]])
+    model.row_upper_ = np.concatenate([np.ones(clients), np.zeros(clients * sites), [p]])
+    model.integrality_ = [highspy.HighsVarType.kContinuous] * (clients * sites) + [
+        highspy.HighsVarType.kInteger
+    ] * sites
     model.a_matrix_.format_ = highspy.MatrixFormat.kRowwise
-    model.a_matrix_.start_ = rows.indptr
-    model.a_matrix_.index_ = rows.indices
-    model.a_matrix_.value_ = rows.data
+    model.a_matrix_.start_ = constraints.indptr
+    model.a_matrix_.index_ = constraints.indices
+    model.a_matrix_.value_ = constraints.data
+
     solver = highspy.Highs()
     solver.setOptionValue("output_flag", False)
     solver.setOptionValue("mip_rel_gap", 0.0)
     solver.passModel(model)
     solver.run()
-    value: int = round(solver.getInfo().objective_function_value)
-    return value
+    objective: int = round(solver.getInfo().objective_function_value)
+    return objective
 
 
 def _bench_equitable_siting(rounds: int) -> Iterator[Figure]:
     cost = _generate_distance_matrix(300, 5)
     people = np.random.default_rng(6).integers(1, 60, 300)
-    times = time_callables_in_alternation(rounds, ours=lambda: siting.equity(cost, 5, weight=people))
+    timings = time_callables_in_alternation(rounds, ours=lambda: siting.equity(cost, 5, weight=people))
     plan = siting.equity(cost, 5, weight=people)
     note = (
         f"300 x 300, p = 5, proven: {plan.siting.proven}, checked: {siting.verify_equity(cost, 5, plan, weight=people)}"
     )
-    yield Figure("equity300.cpu_s", times["ours"].cpu_s, "s", rounds, target=1.0, note=note)
+    yield Figure("equity300.cpu_s", timings["ours"].cpu_s, "s", rounds, target=1.0, note=note)

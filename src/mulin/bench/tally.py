@@ -24,22 +24,32 @@ RULES = tally.Rules(twice=tally.Twice.HIGHER, carry_down=True, women=1)
 
 def run(options: Options) -> Iterator[Figure]:
     """Compare counted totals with official ones, and time a count of 5,000 ballots."""
-    if official := [poll for poll in load_budget_polls(options) if poll.votes]:
-        differing = [poll.name for poll in official if _count_poll_votes(poll) != poll.votes]
-        note = "; ".join([f"{sum(len(poll.ballots) for poll in official):,} ballots", *differing])
-        yield Figure("polls.equal", len(official) - len(differing), target=len(official), at_most=False, note=note)
-    first, second, decided = _generate_two_typists_ballot_readings()
+    if official_polls := [poll for poll in load_budget_polls(options) if poll.votes]:
+        differing_names = [poll.name for poll in official_polls if _count_poll_votes(poll) != poll.votes]
+        note = "; ".join([f"{sum(len(poll.ballots) for poll in official_polls):,} ballots", *differing_names])
+        yield Figure(
+            "polls.equal",
+            len(official_polls) - len(differing_names),
+            target=len(official_polls),
+            at_most=False,
+            note=note,
+        )
+
+    first_readings, second_readings, rulings = _generate_two_typists_ballot_readings()
     rounds = 3 if options.quick else 9
-    took = time_callables_in_alternation(
-        rounds, ours=lambda: _count_ballots_and_allocate_seats(first, second, decided)
+    timing = time_callables_in_alternation(
+        rounds, ours=lambda: _count_ballots_and_allocate_seats(first_readings, second_readings, rulings)
     )["ours"]
-    note = f"{len(set(first.values())):,} different sheets, {len(decided)} decided by the scrutineer"
-    yield Figure("count5000.cpu_s", took.cpu_s, "s", rounds, target=0.1, note=note)
+    note = f"{len(set(first_readings.values())):,} different sheets, {len(rulings)} decided by the scrutineer"
+    yield Figure("count5000.cpu_s", timing.cpu_s, "s", rounds, target=0.1, note=note)
 
 
 def _count_poll_votes(poll: Poll) -> dict[str, int]:
     ballot = tally.Ballot((tally.Post("project", len(poll.costs), tuple(poll.costs)),))
-    papers = ("".join(tally.FOR if key in ticks else tally.BLANK for key in poll.costs) for ticks in poll.ballots)
+    papers = (
+        "".join(tally.FOR if project_id in ticks else tally.BLANK for project_id in poll.costs)
+        for ticks in poll.ballots
+    )
     return {line.name: line.yes for line in tally.count(ballot, tally.Rules(), map(tally.Reading, papers)).lines}
 
 
@@ -54,6 +64,6 @@ def _generate_two_typists_ballot_readings() -> tuple[dict[int, tally.Reading], .
     return first, second | {n: tally.Reading(first[n].marks[::-1]) for n in decided}, decided
 
 
-def _count_ballots_and_allocate_seats(*typed: dict[int, tally.Reading]) -> tally.Result:
-    sums = tally.count(BALLOT, RULES, tally.reconcile(BALLOT, *typed).agreed.values())
+def _count_ballots_and_allocate_seats(*readings: dict[int, tally.Reading]) -> tally.Result:
+    sums = tally.count(BALLOT, RULES, tally.reconcile(BALLOT, *readings).agreed.values())
     return tally.decide(BALLOT, RULES, sums, tally.Turnout(*[SHEETS] * 4), women="DH", relatives=[("E", "F")])

@@ -31,53 +31,68 @@ def get_benchmark_messages_folder(options: Options) -> Path:
 
 def load_training_data(options: Options) -> tuple[list[Example], dict[str, list[str]]]:
     """Return the deduplicated labelled examples and the taxonomy words of each label."""
-    rows: list[Example] = []
+    examples: list[Example] = []
     words: dict[str, list[str]] = {}
     if options.data:
         folder = get_benchmark_messages_folder(options)
         for name in ("full_messages_labelled.csv", "details_labelled.csv", "titles_labelled.csv"):
-            rows += read_labelled_csv(folder / name) if (folder / name).exists() else []
+            examples += read_labelled_csv(folder / name) if (folder / name).exists() else []
         if (folder / "taxonomy_3_levels.xlsx").exists():
-            for label, second, third in list(_read_xlsx_rows(folder / "taxonomy_3_levels.xlsx"))[1:]:
-                words.setdefault(str(label), []).append(f"{second}{third}")
+            for label, second_level, third_level in list(_read_xlsx_rows(folder / "taxonomy_3_levels.xlsx"))[1:]:
+                words.setdefault(str(label), []).append(f"{second_level}{third_level}")
+
     if "train" in options.files:
-        rows += read_labelled_csv(options.files["train"])
-    if not rows and not {"train", "test"} & options.files.keys():
-        rows = _generate_labelled_examples(3000)
-    known = _drop_duplicate_texts(rows)
-    if not known:
+        examples += read_labelled_csv(options.files["train"])
+    if not examples and not {"train", "test"} & options.files.keys():
+        examples = _generate_labelled_examples(3000)
+
+    distinct_examples = _drop_duplicate_texts(examples)
+    if not distinct_examples:
         raise Missing("没有带类别的留言：要 --train 文件或 --data 文件夹")
-    labels = {e.label for e in known}
-    return known, {label: of_label for label, of_label in words.items() if label in labels}
+
+    labels = {example.label for example in distinct_examples}
+    return distinct_examples, {label: label_words for label, label_words in words.items() if label in labels}
 
 
-def _drop_duplicate_texts(rows: Sequence[Example]) -> list[Example]:
+def _drop_duplicate_texts(examples: Sequence[Example]) -> list[Example]:
     """Keep only the first occurrence of each title and each detail text."""
-    seen: set[str] = set()
-    known = []
-    for e in rows:
-        title = normalize_without_spaces(e.title)
-        detail = normalize_without_spaces(e.detail)
-        fresh = replace(e, title="" if title in seen else e.title, detail="" if detail in seen else e.detail)
-        seen |= {title, detail}
-        if fresh.title or fresh.detail:
-            known.append(fresh)
-    return known
+    seen_texts: set[str] = set()
+    distinct_examples = []
+    for example in examples:
+        title = normalize_without_spaces(example.title)
+        detail = normalize_without_spaces(example.detail)
+        stripped = replace(
+            example,
+            title="" if title in seen_texts else example.title,
+            detail="" if detail in seen_texts else example.detail,
+        )
+        seen_texts |= {title, detail}
+        if stripped.title or stripped.detail:
+            distinct_examples.append(stripped)
+
+    return distinct_examples
 
 
 def read_labelled_csv(path: Path) -> list[Example]:
     with path.open(encoding="utf-8-sig", newline="") as file:
         rows = list(csv.DictReader(file))
+
     if not rows or "label" not in rows[0] or not {"title", "detail", "text"} & rows[0].keys():
         raise Missing(f"{path} 要有表头 label 和 title、detail、text 之一")
-    short = statistics.median(len(row.get("text") or "") for row in rows) <= 40
-    found = []
+
+    texts_are_titles = statistics.median(len(row.get("text") or "") for row in rows) <= 40
+    examples = []
     for row in rows:
         title = row.get("title") or ""
         detail = row.get("detail") or ""
         text = row.get("text") or ""
-        found.append(Example(row["label"], title or (text if short else ""), detail or ("" if short else text)))
-    return found
+        examples.append(
+            Example(
+                row["label"], title or (text if texts_are_titles else ""), detail or ("" if texts_are_titles else text)
+            )
+        )
+
+    return examples
 
 
 def _read_xlsx_rows(path: Path) -> Iterator[tuple[Any, ...]]:
@@ -88,30 +103,32 @@ def _read_xlsx_rows(path: Path) -> Iterator[tuple[Any, ...]]:
 
 def read_topic_test_messages_xlsx(path: Path) -> list[Message]:
     """Read messages from an XLSX file with the columns number, user, title, time and details."""
-    found = []
-    for _, user, title, when, detail, *_ in list(_read_xlsx_rows(path))[1:]:
-        written = "%Y/%m/%d %H:%M:%S"
-        moment = when if isinstance(when, datetime) else datetime.strptime(str(when), written)  # noqa: DTZ007
-        found.append(Message(" ".join(str(detail).split()), str(user), moment, str(title).strip()))
-    return found
+    messages = []
+    for _, user, title, time_cell, detail, *_ in list(_read_xlsx_rows(path))[1:]:
+        time_format = "%Y/%m/%d %H:%M:%S"
+        moment = time_cell if isinstance(time_cell, datetime) else datetime.strptime(str(time_cell), time_format)  # noqa: DTZ007
+        messages.append(Message(" ".join(str(detail).split()), str(user), moment, str(title).strip()))
+    return messages
 
 
 def generate_shuffled_messages(said: Sequence[Message], count: int) -> list[Message]:
     """Generate `count` messages, each from an invented place name and five random sentences of the given ones."""
     rng = random.Random(3)  # noqa: S311
-    sentences = [part for m in said for part in re.split("[。!！?？;；]", m.text) if 8 < len(part) < 120]
+    sentences = [part for message in said for part in re.split("[。!！?？;；]", message.text) if 8 < len(part) < 120]
     kinds = ("小区", "新村", "花园", "苑", "路")
     places = [
         f"{chr(rng.randrange(0x4E00, 0x5A00))}{chr(rng.randrange(0x4E00, 0x5A00))}{rng.choice(kinds)}"
         for _ in range(4000)
     ]
-    found = []
+
+    messages = []
     for _ in range(count):
         place = rng.choice(places)
-        like = rng.choice(said)
+        original = rng.choice(said)
         text = "。".join(rng.choice(sentences) for _ in range(5))
-        found.append(Message(place + text, f"u{rng.randrange(60_000)}", like.time, place + like.title[3:]))
-    return found
+        messages.append(Message(place + text, f"u{rng.randrange(60_000)}", original.time, place + original.title[3:]))
+
+    return messages
 
 
 _SUBJECTS = {
@@ -139,41 +156,52 @@ def _generate_labelled_examples(count: int, seed: int = 1) -> list[Example]:
     rng = random.Random(seed)  # noqa: S311
     labels = sorted(_SUBJECTS)
     sayings = _STOCK_PHRASES.split()
-    every = [subject for subjects in _SUBJECTS.values() for subject in subjects.split()]
-    found = []
-    for at in range(count):
-        label = labels[at % len(labels)]
-        subject, other = rng.sample(_SUBJECTS[label].split(), 2)
+    all_subjects = [subject for subjects in _SUBJECTS.values() for subject in subjects.split()]
+
+    examples = []
+    for index in range(count):
+        label = labels[index % len(labels)]
+        subject, other_subject = rng.sample(_SUBJECTS[label].split(), 2)
         kind = rng.choice(("村", "社区", "小区", "路"))
         place = f"{rng.choice('东西南北上下新老')}{rng.choice('塘桥坪冲岭湾洲坝')}{kind}"
-        heard = rng.choice(every) if rng.random() < 1 / 12 else other
-        detail = f"我是{place}的居民，这里的{subject}{rng.choice(sayings)},{heard}也一样，{rng.choice(sayings)}。"
-        found.append(
-            Example(label, f"{place}{heard if rng.random() < 1 / 12 else subject}问题{rng.choice(sayings)}", detail)
+        second_subject = rng.choice(all_subjects) if rng.random() < 1 / 12 else other_subject
+        detail = (
+            f"我是{place}的居民，这里的{subject}{rng.choice(sayings)},{second_subject}也一样，{rng.choice(sayings)}。"
         )
-    return found
+        examples.append(
+            Example(
+                label, f"{place}{second_subject if rng.random() < 1 / 12 else subject}问题{rng.choice(sayings)}", detail
+            )
+        )
+
+    return examples
 
 
 def generate_topic_messages() -> list[Message]:
     """Generate three topics raised by 50, 40 and 30 people among 800 other messages."""
     rng = random.Random(2)  # noqa: S311
     start = datetime(2031, 1, 1)  # noqa: DTZ001
-    said = [
-        Message(e.detail, f"u{at}", start + timedelta(hours=at), e.title)
-        for at, e in enumerate(_generate_labelled_examples(800, seed=5))
+    messages = [
+        Message(example.detail, f"u{index}", start + timedelta(hours=index), example.title)
+        for index, example in enumerate(_generate_labelled_examples(800, seed=5))
     ]
-    planted = (
+
+    planted_topics = (
         ("海棠湾小区", "搅拌站噪音 搅拌站粉尘 搅拌站彻夜开工"),
         ("银杏苑", "电梯困人 电梯停运 电梯没人修"),
         ("鹭洲", "渡口停渡 渡口没有雨棚 渡船太挤"),
     )
-    for (place, what), people in zip(planted, (50, 40, 30), strict=True):
-        for at in range(people):
-            one, two = rng.sample(what.split(), 2)
-            when = start + timedelta(hours=rng.randrange(800))
-            said.append(
+    for (place, subjects), people in zip(planted_topics, (50, 40, 30), strict=True):
+        for index in range(people):
+            subject, other_subject = rng.sample(subjects.split(), 2)
+            sent_at = start + timedelta(hours=rng.randrange(800))
+            messages.append(
                 Message(
-                    f"{place}{one},{two},{rng.choice(_STOCK_PHRASES.split())}。", f"{place}{at}", when, f"{place}{one}"
+                    f"{place}{subject},{other_subject},{rng.choice(_STOCK_PHRASES.split())}。",
+                    f"{place}{index}",
+                    sent_at,
+                    f"{place}{subject}",
                 )
             )
-    return said
+
+    return messages

@@ -50,11 +50,11 @@ def _get_operated_street_or_404(viewer: Viewer) -> Place:
 
 
 def _queue_backup(by: Viewer, form: IdempotentForm) -> str:
-    """Queue a backup unless one of hers is under way; return the address of its progress."""
+    """Queue a backup unless the viewer already has one under way; return the URL of its progress page."""
     key = f"{BACKUP}:{form.cleaned_data['key']}"
     with transaction.atomic():
-        unfinished = Job.objects.filter(kind=BACKUP, asked_by=by.ref).exclude(state__in=[State.DONE, State.FAILED])
-        job = unfinished.first() or jobs.enqueue_job(BACKUP, by=by, now=timezone.now(), key=key)
+        unfinished_jobs = Job.objects.filter(kind=BACKUP, asked_by=by.ref).exclude(state__in=[State.DONE, State.FAILED])
+        job = unfinished_jobs.first() or jobs.enqueue_job(BACKUP, by=by, now=timezone.now(), key=key)
     return reverse("jobs:progress", args=[job.uuid])
 
 
@@ -65,8 +65,8 @@ def start_manual_backup(request: Request) -> HttpResponse:
     context: dict[str, object] = {"last": find_last_backup_time()}
     try:
         context["plan"] = status.read_backup_settings()
-    except Unusable as why:
-        context["unreadable"] = str(why)
+    except Unusable as error:
+        context["unreadable"] = str(error)
 
     action = Action(
         _("立即备份"),
@@ -107,11 +107,11 @@ def choose_second_place(request: Request) -> HttpResponse:
         return render(request, "checklist/on_server.html", {"title": _("第二备份位置"), "topic": "place"})
 
     def save_second_place(form: SecondPlaceForm) -> str:
-        typed = form.cleaned_data["folder"] or form.cleaned_data.get("disk")
-        if not typed:
+        typed_folder = form.cleaned_data["folder"] or form.cleaned_data.get("disk")
+        if not typed_folder:
             raise Refusal(_("请选择磁盘或输入文件夹路径。"))
 
-        folder = second_place.create_second_place(typed, street.code)
+        folder = second_place.create_second_place(typed_folder, street.code)
         if folder.stat().st_dev == settings.HOME.stat().st_dev:
             messages.warning(request, _("该文件夹与数据在同一块硬盘上，硬盘损坏时会同时丢失，建议改用 U 盘。"))
         return _queue_backup(request.viewer, form)
@@ -128,7 +128,7 @@ def choose_second_place(request: Request) -> HttpResponse:
 
 
 class KeptKeyForm(forms.Form):
-    """A form for the end of the recovery key, which shows that she has it."""
+    """A form for the end of the recovery key, which shows that the administrator has written it down."""
 
     ending = forms.CharField(
         label=gettext_lazy("请输入纸上所记密钥的最后 4 位"),

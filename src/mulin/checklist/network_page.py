@@ -29,6 +29,7 @@ def share_with_other_computers(request: Request) -> HttpResponse:
     """Start or stop sharing; the server then starts again."""
     if not request.viewer.can("system.run", get_managed_street_or_404(request.viewer).path):
         raise Http404
+
     title = _("局域网共享")
     if not (settings.MULIN_DESKTOP and is_at_office_computer(request)):
         return render(request, "checklist/on_server.html", {"title": title, "topic": "network"})
@@ -36,7 +37,7 @@ def share_with_other_computers(request: Request) -> HttpResponse:
     is_shared = sharing.is_shared()
 
     def switch_sharing(_form: forms.Form) -> str:
-        # What the sent page offered decides, so that a second press does not switch back.
+        # The submitted form decides, not the current state, so that a second click does not switch back.
         sharing.set_sharing(shared="understood" in request.POST)
         return reverse("checklist:network")
 

@@ -51,10 +51,11 @@ def show_form_preview_if_unseen(
     """Render the form with a preview of its result; return None if the user has already seen this preview."""
     if form.cleaned_data["shown"] == preview.digest:
         return None
+
     update_form_version(form, preview.digest, "shown")
     context = {**subject.context(), "preview": preview}
-    saving = replace(action, button=_("保存"), intro="checklist/preview.html")
-    return render_action(request, replace(subject, context=lambda: context), saving, "", form)
+    save_action = replace(action, button=_("保存"), intro="checklist/preview.html")
+    return render_action(request, replace(subject, context=lambda: context), save_action, "", form)
 
 
 def redirect_to_communities_step(request: Request) -> HttpResponse:

@@ -64,13 +64,15 @@ def _save_duty_phone_numbers(places: Sequence[Place], by: Viewer, form: PhonesFo
         for place in places:
             if _format_phone_field_name(place) not in form.changed_data:
                 continue
+
             phone = form.cleaned_data[_format_phone_field_name(place)]
             # An office or committee follows its place's number unless it has a different one of its own.
-            bodies = list_responsible_units().filter(
+            units = list_responsible_units().filter(
                 place=place, kind__in=[GroupKind.OFFICE, GroupKind.COMMITTEE], phone__in=["", place.phone]
             )
-            for body in bodies:
+            for unit in units:
                 update_group(
-                    group=body, name=body.name, name_en=body.name_en, phone=phone, hours=body.hours, by=by, now=now
+                    group=unit, name=unit.name, name_en=unit.name_en, phone=phone, hours=unit.hours, by=by, now=now
                 )
+
             rename_place(place=place, name=place.name, phone=phone, by=by, now=now)

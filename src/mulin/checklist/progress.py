@@ -52,23 +52,26 @@ def may_manage_street(viewer: Viewer) -> bool:
 
 def get_managed_street_or_404(viewer: Viewer) -> Place:
     """Return the sub-district if the viewer administers it; otherwise raise Http404."""
-    found = find_subdistrict()
-    if found is None or not viewer.can(SETUP_PERMISSION, found.path):
+    street = find_subdistrict()
+    if street is None or not viewer.can(SETUP_PERMISSION, street.path):
         raise Http404
-    return found
+    return street
 
 
 def choose_landing_page(login: Login) -> str:
     """Return the checklist's URL for an administrator with steps left; end the setup once all are done."""
     if login.kind != Login.Kind.STAFF or not is_setup_in_progress():
         return ""
+
     now = timezone.now()
     viewer = build_login_viewer(login, today=to_local_date(now))
     if not may_manage_street(viewer):
         return ""
+
     if all(step.done for step in list_setup_steps(get_managed_street_or_404(viewer), viewer, now)):
         end_installation_setup(now)
         return ""
+
     return reverse("checklist:steps")
 
 

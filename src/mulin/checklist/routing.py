@@ -22,7 +22,7 @@ SOURCE = gettext_noop("开通时选定的常用分工")  # also tells these rout
 FIRM = "firm"
 COMMITTEE = "committee"
 OFFICE = "office"
-# Every other category is the committee's, among them 物业服务: no firm should judge complaints about itself.
+# Every other category goes to the committee, including 物业服务: no firm should judge complaints about itself.
 DEFAULT_HANDLERS = dict.fromkeys(("shared", "utilities", "clean", "parking", "green"), FIRM) | dict.fromkeys(
     ("health", "school", "resettlement"), OFFICE
 )
@@ -41,14 +41,16 @@ class RoutingTable:
         self._estates = list(Place.objects.filter(kind__in=[Kind.COMPOUND, Kind.HAMLET]).order_by("path"))
         self._units = list(list_responsible_units().order_by("place_path", "name_key", "pk"))
         self._committees = {unit.place_path: unit for unit in self._units if unit.kind == GroupKind.COMMITTEE}
+
         self.street_units = {
             str(unit.uuid): unit
             for unit in sorted(self._units, key=lambda unit: unit.kind != GroupKind.OFFICE)
             if unit.kind == GroupKind.OFFICE or (unit.place_path.count("/") == 1 and unit.kind != GroupKind.PROPERTY)
         }
-        running = Route.objects.exclude(ends_on__lt=today).select_related("place", "unit").order_by("pk")
-        self._usual = {(row.place, row.category): row for row in running if row.source == SOURCE}
-        self.own = [row for row in running if row.source != SOURCE]
+
+        current_routes = Route.objects.exclude(ends_on__lt=today).select_related("place", "unit").order_by("pk")
+        self._usual = {(route.place, route.category): route for route in current_routes if route.source == SOURCE}
+        self.own = [route for route in current_routes if route.source != SOURCE]
 
     def list_estates(self, home: Place) -> list[Place]:
         """Return the estates and hamlets of a community."""
@@ -61,64 +63,71 @@ class RoutingTable:
 
     def list_firms(self, place: Place) -> list[Group]:
         """List the property firms whose service area includes a place."""
-        return [one for one in self._units if one.kind == GroupKind.PROPERTY and place.path.startswith(one.place_path)]
+        return [
+            unit for unit in self._units if unit.kind == GroupKind.PROPERTY and place.path.startswith(unit.place_path)
+        ]
 
     def find_firm(self, place: Place) -> Group | None:
         """Return a place's property firm by the routing rules or, before the first save, its only firm."""
         firms = self.list_firms(place)
         routes = [*self._usual.values(), *self.own]
-        chosen = (
-            choose_assignment_route(routes, place.path, category) for category in {row.category for row in routes}
+        winning_routes = (
+            choose_assignment_route(routes, place.path, category) for category in {route.category for route in routes}
         )
-        named = [row for row in chosen if row and row.unit in firms]
-        if named:
-            return max(named, key=lambda row: (len(row.place_path), row.pk)).unit
-        here = [firm for firm in firms if firm.place_path == place.path]
-        here = here or [
+        firm_routes = [route for route in winning_routes if route and route.unit in firms]
+        if firm_routes:
+            return max(firm_routes, key=lambda route: (len(route.place_path), route.pk)).unit
+
+        local_firms = [firm for firm in firms if firm.place_path == place.path]
+        local_firms = local_firms or [
             firm for firm in firms if firm.place_path == get_community_path(place.path) and place.kind != Kind.HAMLET
         ]
-        return here[0] if len(here) == 1 and not self._usual else None
+        return local_firms[0] if len(local_firms) == 1 and not self._usual else None
 
     def find_handler(self, category: str) -> str:
         """Return who handles a category of reports by the routing rules, or the default if no rule says."""
-        routes = [row for row in (*self._usual.values(), *self.own) if row.category == category]
-        routes = [row for row in routes if row.source == SOURCE or row.place_path.count("/") == 1]
-        if named := [row.unit for row in routes if str(row.unit.uuid) in self.street_units]:
-            return str(named[0].uuid)
-        if any(row.unit.kind == GroupKind.PROPERTY for row in routes):
+        routes = [route for route in (*self._usual.values(), *self.own) if route.category == category]
+        routes = [route for route in routes if route.source == SOURCE or route.place_path.count("/") == 1]
+        if routed_units := [route.unit for route in routes if str(route.unit.uuid) in self.street_units]:
+            return str(routed_units[0].uuid)
+        if any(route.unit.kind == GroupKind.PROPERTY for route in routes):
             return FIRM
-        usual = DEFAULT_HANDLERS.get(category, COMMITTEE)
-        if usual == OFFICE:
+
+        default_handler = DEFAULT_HANDLERS.get(category, COMMITTEE)
+        if default_handler == OFFICE:
             return COMMITTEE if self._usual or is_community_alone() else next(iter(self.street_units))
+
         # Saved routes that name no firm at all cannot say which categories would be a firm's.
-        names_firms = any(row.unit.kind == GroupKind.PROPERTY for row in self._usual.values())
-        return COMMITTEE if names_firms else usual
+        names_firms = any(route.unit.kind == GroupKind.PROPERTY for route in self._usual.values())
+        return COMMITTEE if names_firms else default_handler
 
     def plan_routes(self, firms: Mapping[Place, Group | None], handlers: Mapping[str, str]) -> Routes:
         """Return the fewest routing rules that express the chosen firms and handlers, leaving custom rules alone."""
-        planned: Routes = {}
+        plan: Routes = {}
         for home in self.homes:
             committee = self._committees[home.path]
-            planned[home, ""] = committee
+            plan[home, ""] = committee
             for category, handler in handlers.items():
                 unit = firms.get(home) if handler == FIRM else self.street_units.get(handler)
                 if unit:
-                    planned[home, category] = unit
+                    plan[home, category] = unit
                 for estate in self.list_estates(home) if handler == FIRM else ():
                     if firms.get(estate) != unit:
-                        planned[estate, category] = firms.get(estate) or committee
-        own = {(row.place, row.category) for row in self.own}
-        return {key: unit for key, unit in planned.items() if key not in own and (key[0], "") not in own}
+                        plan[estate, category] = firms.get(estate) or committee
+
+        custom_keys = {(route.place, route.category) for route in self.own}
+        return {key: unit for key, unit in plan.items() if key not in custom_keys and (key[0], "") not in custom_keys}
 
     def save_routes(self, planned: Routes, *, by: Viewer, now: datetime) -> None:
         """End the default report-routing rules that differ from the plan and add the new ones, from today."""
-        kept = {key for key, row in self._usual.items() if planned.get(key) == row.unit}
+        unchanged_keys = {key for key, route in self._usual.items() if planned.get(key) == route.unit}
         with transaction.atomic():
-            for key, row in self._usual.items():
-                if key not in kept:
-                    end_assignment_route(route=row, by=by, now=now)
+            for key, route in self._usual.items():
+                if key not in unchanged_keys:
+                    end_assignment_route(route=route, by=by, now=now)
+
             for (place, category), unit in planned.items():
-                if (place, category) not in kept:
+                if (place, category) not in unchanged_keys:
                     day = to_local_date(now)
                     add_assignment_route(
                         place=place, category=category, unit=unit, starts_on=day, source=SOURCE, by=by, now=now

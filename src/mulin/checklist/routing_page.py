@@ -46,11 +46,15 @@ class RoutingForm(PreviewedForm):
                     self._places[name] = place, firms
                     self.fields[name] = forms.ChoiceField(
                         label=_format_place_label(place, home, table),
-                        choices=[(COMMITTEE, _("无物业")), *((key, one.title) for key, one in firms.items())],
+                        choices=[
+                            (COMMITTEE, _("无物业")),
+                            *((firm_uuid, option.title) for firm_uuid, option in firms.items()),
+                        ],
                         initial=str(firm.uuid) if firm else COMMITTEE,
                     )
+
         handlers = [(FIRM, _("小区物业")), (COMMITTEE, _("居（村）委会"))]
-        handlers += [(key, unit.title) for key, unit in table.street_units.items()]
+        handlers += [(unit_uuid, unit.title) for unit_uuid, unit in table.street_units.items()]
         self._categories = {f"category_{code}": code for code in categories.get_current_category_names()}
         for name, code in self._categories.items():
             label = categories.get_category_name(code)
@@ -92,19 +96,21 @@ def edit_default_report_routing(request: Request) -> HttpResponse:
     if list_places_missing_unit(street, table.homes):
         messages.warning(request, _("请先登记办事处和各社区的居（村）委会，再设置分工。"))
         return redirect("checklist:units")
+
     subject = build_checklist_page_context("checklist/routing_facts.html")
 
     def preview_or_save_routing_rules(form: RoutingForm) -> HttpResponse | None:
         firms = form.get_firms()
         handlers = form.get_handlers()
-        planned = table.plan_routes(firms, handlers)
-        shown = show_form_preview_if_unseen(
-            request, subject, action, form, _build_report_routing_preview(table, planned, firms)
+        plan = table.plan_routes(firms, handlers)
+        preview_response = show_form_preview_if_unseen(
+            request, subject, action, form, _build_report_routing_preview(table, plan, firms)
         )
-        if shown is None:
-            table.save_routes(planned, by=by, now=now)
+        if preview_response is None:
+            table.save_routes(plan, by=by, now=now)
             messages.success(request, _("已保存。"))
-        return shown
+
+        return preview_response
 
     action = Action(
         _("派单分工"),
@@ -124,27 +130,32 @@ def _build_report_routing_preview(
 ) -> PreviewTable:
     """Build a table of which unit handles which categories in each community, and of each estate's exceptions."""
     rows = []
-    without = []
+    estates_without_firm = []
     for home in table.homes:
         for place in (home, *table.list_estates(home)):
-            taken: dict[Group, list[str]] = defaultdict(list)
-            for (where, category), unit in sorted(planned.items(), key=lambda route: not route[0][1]):
-                if where == place:
-                    taken[unit].append(categories.get_category_name(category) if category else _("其他事项"))
+            names_by_unit: dict[Group, list[str]] = defaultdict(list)
+            for (route_place, category), unit in sorted(planned.items(), key=lambda route: not route[0][1]):
+                if route_place == place:
+                    names_by_unit[unit].append(categories.get_category_name(category) if category else _("其他事项"))
+
             label = home.title if place == home else f"{home.title} · {place.title}"
-            rows += [[label, unit.title, _("、").join(names)] for unit, names in taken.items()]
+            rows += [[label, unit.title, _("、").join(names)] for unit, names in names_by_unit.items()]
             if (
                 place.kind == Kind.COMPOUND
                 and not firms.get(place)
                 and not choose_assignment_route(table.own, place.path, "")
             ):
-                without.append(place)
+                estates_without_firm.append(place)
+
     notes = []
-    if without:
+    if estates_without_firm:
         notes.append(
-            _("以下小区无物业，物业类事项由居（村）委会承办：%(names)s。") % {"names": format_place_names(without)}
+            _("以下小区无物业，物业类事项由居（村）委会承办：%(names)s。")
+            % {"names": format_place_names(estates_without_firm)}
         )
+
     if table.own:
-        said = _("另有 %(n)s 条单独设置的分工，均予保留。多条同时适用时，以范围最小的为准。")
-        notes.append(said % {"n": len(table.own)})
+        note = _("另有 %(n)s 条单独设置的分工，均予保留。多条同时适用时，以范围最小的为准。")
+        notes.append(note % {"n": len(table.own)})
+
     return PreviewTable(_("分工预览"), [_("适用范围"), _("承办单位"), _("类别")], rows, notes)

@@ -68,15 +68,15 @@ def format_place_names(places: Sequence[Place]) -> str:
 
 
 def _describe_places_lacking_setup(sentence: str, places: Iterable[Place]) -> str:
-    some = list(places)
-    return sentence % {"names": format_place_names(some)} if some else ""
+    lacking_places = list(places)
+    return sentence % {"names": format_place_names(lacking_places)} if lacking_places else ""
 
 
-def _build_link_or_role_offer(label: str, name: str, verb: str, viewer: Viewer) -> Link:
+def _build_link_or_role_offer(label: str, url_name: str, verb: str, viewer: Viewer) -> Link:
     """Link to a page, or first to one offering the office role if the administrator lacks the permission."""
     if viewer.can_somewhere(verb):
-        return Link(label, reverse(name))
-    return Link(label, reverse("checklist:office", query={"then": name}))
+        return Link(label, reverse(url_name))
+    return Link(label, reverse("checklist:office", query={"then": url_name}))
 
 
 def _build_communities_setup_step(homes: list[Place]) -> SetupStep:
@@ -93,98 +93,113 @@ def _build_communities_setup_step(homes: list[Place]) -> SetupStep:
 def _build_staff_setup_step(homes: list[Place], viewer: Viewer, today: date) -> SetupStep:
     roles = [code for code, role in ROLES.items() if "voice.record" in role.verbs]
     grants = RoleGrant.objects.current(today).filter(role__in=roles, login__is_active=True).select_related("login")
-    staffed = {grant.place_id for grant in grants}
-    administrators = set(RoleGrant.objects.current(today).filter(role="steward").values_list("login", flat=True))
+    staffed_place_ids = {grant.place_id for grant in grants}
+    administrator_ids = set(RoleGrant.objects.current(today).filter(role="steward").values_list("login", flat=True))
+
     logins = {grant.login for grant in grants}
     # A first password counts as a usable one.
-    waiting = sum(not login.has_usable_password() for login in logins)
-    has_colleague = any(login.has_usable_password() and login.pk not in administrators for login in logins)
+    passwordless_count = sum(not login.has_usable_password() for login in logins)
+    has_colleague = any(login.has_usable_password() and login.pk not in administrator_ids for login in logins)
+
     link = Link(_("填写工作人员"), reverse("checklist:staff"))
     lacking = _describe_places_lacking_setup(
-        _("尚无工作人员：%(names)s"), (one for one in homes if one.pk not in staffed)
+        _("尚无工作人员：%(names)s"), (home for home in homes if home.pk not in staffed_place_ids)
     )
-    if waiting and viewer.can_somewhere("access.manage"):
+    if passwordless_count and viewer.can_somewhere("access.manage"):
         link = Link(_("打印初始密码"), reverse("access:slips"))
-        lacking = _("尚未发放初始密码：%(n)s 人") % {"n": waiting}
+        lacking = _("尚未发放初始密码：%(n)s 人") % {"n": passwordless_count}
+
     return SetupStep(
         "staff",
         _("工作人员"),
         _("每人一个账号。诉求的登记人不能回访该诉求，因此除您之外至少还需一人。"),
         link,
         # A second account is required: whoever records a report may not make its follow-up call.
-        done=has_colleague or len(logins) - waiting > 1,
+        done=has_colleague or len(logins) - passwordless_count > 1,
         found=_("可登记诉求：%(n)s 人") % {"n": len(logins)} if logins else "",
         lacking=lacking if logins else "",
     )
 
 
 def _build_residents_setup_step(homes: list[Place], viewer: Viewer) -> SetupStep:
-    present = Person.objects.filter(left_on=None, merged_into=None)
-    people = present.count()
-    kinds = dict(Place.objects.values_list("kind").annotate(count=Count("pk")).order_by())
-    figures = {"people": people, "buildings": kinds.get(Kind.BUILDING, 0), "doors": kinds.get(Kind.DOOR, 0)}
-    empty = list_communities().exclude(Exists(present.filter(place_path__startswith=OuterRef("path")))) if homes else []
+    residents = Person.objects.filter(left_on=None, merged_into=None)
+    resident_count = residents.count()
+    place_counts = dict(Place.objects.values_list("kind").annotate(count=Count("pk")).order_by())
+    figures = {
+        "people": resident_count,
+        "buildings": place_counts.get(Kind.BUILDING, 0),
+        "doors": place_counts.get(Kind.DOOR, 0),
+    }
+    empty_communities = (
+        list_communities().exclude(Exists(residents.filter(place_path__startswith=OuterRef("path")))) if homes else []
+    )
+
     return SetupStep(
         "residents",
         _("居民名单"),
         _("上传现有名单，系统按住址自动生成小区、楼栋和门牌，导入前可预览。"),
         _build_link_or_role_offer(_("导入居民名单"), "imports:people", "people.edit", viewer),
-        done=bool(people),
-        found=_("居民 %(people)s，楼栋（组）%(buildings)s，门牌 %(doors)s") % figures if people else "",
-        lacking=_describe_places_lacking_setup(_("尚无居民：%(names)s"), empty) if people else "",
+        done=bool(resident_count),
+        found=_("居民 %(people)s，楼栋（组）%(buildings)s，门牌 %(doors)s") % figures if resident_count else "",
+        lacking=_describe_places_lacking_setup(_("尚无居民：%(names)s"), empty_communities) if resident_count else "",
     )
 
 
 def list_places_missing_unit(street: Place, homes: Sequence[Place]) -> list[Place]:
     """List the sub-district if it lacks its office, and the communities that have no committee."""
-    bodies = set(
+    kinds_and_places = set(
         list_responsible_units().filter(kind__in=[GroupKind.OFFICE, GroupKind.COMMITTEE]).values_list("kind", "place")
     )
-    has_office = is_community_alone() or any(kind == GroupKind.OFFICE for kind, _place in bodies)
-    return [*([] if has_office else [street]), *(one for one in homes if (GroupKind.COMMITTEE, one.pk) not in bodies)]
+    has_office = is_community_alone() or any(kind == GroupKind.OFFICE for kind, _place in kinds_and_places)
+    return [
+        *([] if has_office else [street]),
+        *(one for one in homes if (GroupKind.COMMITTEE, one.pk) not in kinds_and_places),
+    ]
 
 
 def _build_units_setup_step(street: Place, homes: list[Place]) -> SetupStep:
     count = list_responsible_units().count()
-    without = list_places_missing_unit(street, homes)
+    uncovered_places = list_places_missing_unit(street, homes)
     return SetupStep(
         "units",
         _("承办单位"),
         _("事项只能派给已登记的单位。居（村）委会自动登记，请补充物业及其他单位。"),
         Link(_("填写承办单位"), reverse("checklist:units")),
-        done=bool(homes) and not without,
+        done=bool(homes) and not uncovered_places,
         found=_("可派单单位：%(n)s 家") % {"n": count} if count else "",
-        lacking=_describe_places_lacking_setup(_("尚无办事处或居（村）委会：%(names)s"), without) if count else "",
+        lacking=_describe_places_lacking_setup(_("尚无办事处或居（村）委会：%(names)s"), uncovered_places)
+        if count
+        else "",
     )
 
 
 def _build_report_routing_setup_step(homes: list[Place], today: date) -> SetupStep:
     routes = Route.objects.filter(starts_on__lte=today, unit__in=list_responsible_units()).exclude(ends_on__lt=today)
     paths = list(routes.values_list("place_path", flat=True))
-    without = [one for one in homes if not any(one.path.startswith(path) for path in paths)]
+    uncovered_homes = [home for home in homes if not any(home.path.startswith(path) for path in paths)]
     return SetupStep(
         "routes",
         _("派单分工"),
         _("设置各类事项的承办单位，受理时自动推荐，如路灯由小区物业承办。"),
         Link(_("查看默认分工"), reverse("checklist:routes")),
-        done=bool(homes) and not without,
+        done=bool(homes) and not uncovered_homes,
         found=_("已生效分工：%(n)s 条") % {"n": len(paths)} if paths else "",
-        lacking=_describe_places_lacking_setup(_("尚无分工：%(names)s"), without) if paths else "",
+        lacking=_describe_places_lacking_setup(_("尚无分工：%(names)s"), uncovered_homes) if paths else "",
     )
 
 
 def _build_duty_phones_setup_step(street: Place, homes: list[Place]) -> SetupStep:
     places = homes if is_community_alone() else [street, *homes]
-    without = [place for place in places if not place.phone]
-    count = len(places) - len(without)
+    phoneless_places = [place for place in places if not place.phone]
+    count = len(places) - len(phoneless_places)
     return SetupStep(
         "phones",
         _("值班电话"),
         _("电话显示在居民页面和回执上，方便不上网的居民联系。"),
         Link(_("填写值班电话"), reverse("checklist:phones")),
-        done=bool(homes) and not without,
+        done=bool(homes) and not phoneless_places,
         found=_("已填写电话：%(n)s 处") % {"n": count} if count else "",
-        lacking=_describe_places_lacking_setup(_("尚无电话：%(names)s"), without) if count else "",
+        lacking=_describe_places_lacking_setup(_("尚无电话：%(names)s"), phoneless_places) if count else "",
     )
 
 
@@ -221,20 +236,24 @@ def _build_recovery_key_setup_step() -> SetupStep:
 
 
 def _build_backup_setup_step() -> SetupStep:
-    made = find_last_backup_time()
-    # The service makes one as soon as it starts, before any resident has been entered.
-    first = Person.objects.aggregate(at=Min("added_at"))["at"]
-    is_filled = made is not None and first is not None and made >= first.replace(microsecond=0)
-    last = Job.objects.filter(kind=BACKUP).order_by("-pk").values_list("state", flat=True).first()
-    lacking = _("现有备份不含居民档案，导入名单后请重新备份。") if made and not is_filled else ""
+    backed_up_at = find_last_backup_time()
+    # The service makes a backup as soon as it starts, before any resident has been entered.
+    first_resident_at = Person.objects.aggregate(at=Min("added_at"))["at"]
+    has_residents = (
+        backed_up_at is not None
+        and first_resident_at is not None
+        and backed_up_at >= first_resident_at.replace(microsecond=0)
+    )
+    last_job_state = Job.objects.filter(kind=BACKUP).order_by("-pk").values_list("state", flat=True).first()
+    lacking = _("现有备份不含居民档案，导入名单后请重新备份。") if backed_up_at and not has_residents else ""
     return SetupStep(
         "backup",
         _("首次备份"),
         _("立即备份一次，确认备份功能正常。"),
         Link(_("备份"), reverse("checklist:backup")),
-        done=is_filled,
-        found=_("最近一次：%(day)s") % {"day": format_short_date(to_local_date(made))} if made else "",
-        lacking=_("上次备份失败，原因见“运行状态”。") if last == State.FAILED else lacking,
+        done=has_residents,
+        found=_("最近一次：%(day)s") % {"day": format_short_date(to_local_date(backed_up_at))} if backed_up_at else "",
+        lacking=_("上次备份失败，原因见“运行状态”。") if last_job_state == State.FAILED else lacking,
     )
 
 

@@ -66,19 +66,22 @@ class SetupLineParser:
         words, phone = split_words_and_phone(line)
         codes = [word.upper() for word in words if _CODE.fullmatch(word)]
         names = [word for word in words if not _CODE.fullmatch(word)]
+
         kind = None
         if len(names) == 2 and names[1] in KINDS_BY_ENDING:
             kind = KINDS_BY_ENDING[names[1]]
             names = [names[0].removesuffix(names[1]) + names[1]]
         if not names or len(codes) > 1 or (len(names) > 1 and (phone or codes)):
             raise Refusal(_("每行填写一个社区或村的名称，名称后可加代号和电话。"))
-        for written in names:
-            name, named_kind = parse_community_name(written)
+
+        for written_name in names:
+            name, named_kind = parse_community_name(written_name)
             place_kind = kind or named_kind
             if place_kind is None:
                 raise Refusal(
                     _("无法判断“%(name)s”是社区还是村。请在名称后加空格，注明“社区”或“村”。") % {"name": name[:20]}
                 )
+
             yield {
                 "name": name,
                 "kind": str(place_kind.label),
@@ -86,33 +89,39 @@ class SetupLineParser:
                 "phone": phone,
             }
 
-    def _choose_community_code(self, name: str, typed: str) -> str:
-        key = build_name_key(name)
-        known = self._codes.get(key)
-        if known and typed and typed != known:
-            raise Refusal(_("%(name)s已存在，代号为 %(code)s，不可修改。") % {"name": name, "code": known})
-        if not known and typed in self._codes.values():
-            raise Refusal(_("代号 %(code)s 已被其他社区使用。") % {"code": typed})
-        self._codes[key] = known or typed or suggest_place_code(name, {self._street.code, *self._codes.values()})
-        return self._codes[key]
+    def _choose_community_code(self, name: str, typed_code: str) -> str:
+        name_key = build_name_key(name)
+        known_code = self._codes.get(name_key)
+        if known_code and typed_code and typed_code != known_code:
+            raise Refusal(_("%(name)s已存在，代号为 %(code)s，不可修改。") % {"name": name, "code": known_code})
+        if not known_code and typed_code in self._codes.values():
+            raise Refusal(_("代号 %(code)s 已被其他社区使用。") % {"code": typed_code})
+
+        self._codes[name_key] = (
+            known_code or typed_code or suggest_place_code(name, {self._street.code, *self._codes.values()})
+        )
+        return self._codes[name_key]
 
     def parse_staff_line(self, line: str) -> Iterator[Cells]:
         """Parse a name followed by roles, community or unit, and username in any order; drop any phone number."""
         name, *words = split_words_and_phone(line)[0] or [""]
-        if len(name) == 1 and words and len(words[0]) == 1:  # a name of two characters, widened
+        if len(name) == 1 and words and len(words[0]) == 1:  # a two-character name, typed with a space in it
             name += words.pop(0)
+
         cells = {"name": name}
         roles = []
         for word in words:
-            code = "role" if is_role_name(word) else self._classify_staff_word(word)
-            if code == "role":
+            field_code = "role" if is_role_name(word) else self._classify_staff_word(word)
+            if field_code == "role":
                 roles.append(word)
-            elif cells.setdefault(code, word) != word:
+            elif cells.setdefault(field_code, word) != word:
                 raise Refusal(_("每行填写一人。兼管两个社区的请分两行填写，并使用相同的登录名。"))
+
         if not roles and "group" not in cells:
             raise Refusal(_("请在姓名后填写角色，如社工、书记、街道办。"))
         if len(self._homes) == 1 and roles and not {"街道办", "管理员"} & set(roles) and "group" not in cells:
             cells.setdefault("community", self._homes[0].name)
+
         yield cells | {"role": "、".join(roles) or get_role_labels()[UNIT]}
 
     def _classify_staff_word(self, word: str) -> str:
@@ -129,21 +138,25 @@ class SetupLineParser:
         words, phone = split_words_and_phone(line)
         if not words:
             raise Refusal(_("请填写名称。"))
-        labels = {str(kind.label) for kind in GroupKind}
+
+        kind_labels = {str(kind.label) for kind in GroupKind}
         kind = next((kind for pattern, kind in _UNIT_KINDS if pattern.search(words[0])), GroupKind.UNIT)
-        own = self._atlas.find_place_by_name(words[0], COMMUNITIES) if kind == GroupKind.COMMITTEE else None
+        named_community = self._atlas.find_place_by_name(words[0], COMMUNITIES) if kind == GroupKind.COMMITTEE else None
         cells = {"name": words[0], "kind": str(kind.label), "phone": phone}
-        places = [own] if own else []
+
+        places = [named_community] if named_community else []
         for word in words[1:]:
-            if word in labels:
+            if word in kind_labels:
                 cells["kind"] = word
             elif place := self._atlas.find_place_by_name(word):
                 places.append(place)
             else:
-                said = _("无法识别“%(word)s”：不是已登记的社区或小区。每行填写一家单位，名称中请勿加空格。")
-                raise Refusal(said % {"word": word[:20]})
+                message = _("无法识别“%(word)s”：不是已登记的社区或小区。每行填写一家单位，名称中请勿加空格。")
+                raise Refusal(message % {"word": word[:20]})
+
         if kind == GroupKind.COMMITTEE and not places:
             raise Refusal(_("请填写所属社区。"))
+
         yield cells | {"community": self._find_common_place(places).path}
 
     def _find_common_place(self, places: list[Place]) -> Place:
@@ -153,7 +166,7 @@ class SetupLineParser:
 
     def list_missing_units(self, typed: list[Cells]) -> Iterator[Cells]:
         """Yield rows for the sub-district office and the committees that are neither registered nor typed."""
-        there = {(cells["kind"], cells["community"]) for cells in typed}
+        typed_units = {(cells["kind"], cells["community"]) for cells in typed}
         for place in list_places_missing_unit(self._street, self._homes):
             if place.kind == Kind.STREET:
                 kind = GroupKind.OFFICE
@@ -161,7 +174,7 @@ class SetupLineParser:
             else:
                 kind = GroupKind.COMMITTEE
                 name = build_committee_name(place)
-            if (str(kind.label), place.path) not in there:
+            if (str(kind.label), place.path) not in typed_units:
                 yield {"name": name, "kind": str(kind.label), "community": place.path, "phone": place.phone}
 
     def format_preview_cell(self, code: str, text: str) -> str:

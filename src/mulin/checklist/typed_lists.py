@@ -76,24 +76,24 @@ class LinesForm(PreviewedForm):
 @declare_page_access(verb=SETUP_PERMISSION, post=True)
 def add_communities(request: Request) -> HttpResponse:
     """Add communities and villages."""
-    reader = SetupLineParser(get_managed_street_or_404(request.viewer))
-    typed = TypedListPage(
+    parser = SetupLineParser(get_managed_street_or_404(request.viewer))
+    page = TypedListPage(
         IMPORT_TYPES["places"],
         _("社区和村"),
         _("每行一个，可直接粘贴。名称后可加值班电话。"),
         ("桂花社区 0571-88001234", "柳园社区 LYS", "荷塘村"),
         _("代号用作编号前缀，保存后不可修改。如需自定义，请写在名称后。"),
         ("name", "kind", "code", "phone"),
-        reader.parse_community_line,
+        parser.parse_community_line,
         Link(_("楼栋房屋"), reverse("places:list")),
     )
-    return _serve_typed_list_setup_page(request, typed, reader)
+    return _serve_typed_list_setup_page(request, page, parser)
 
 
 @declare_page_access(verb=SETUP_PERMISSION, post=True)
 def add_staff(request: Request) -> HttpResponse:
     """Create staff accounts from typed lines, then redirect to printing their initial passwords."""
-    reader = SetupLineParser(get_managed_street_or_404(request.viewer))
+    parser = SetupLineParser(get_managed_street_or_404(request.viewer))
     if not list_communities().exists():
         return redirect_to_communities_step(request)
 
@@ -103,90 +103,99 @@ def add_staff(request: Request) -> HttpResponse:
         hint = _("每行一人：姓名、角色。角色可填社工、书记或回访员。登录名默认为姓名。")
         example = ("王芳 书记", "李明 社工 liming")
 
-    typed = TypedListPage(
+    page = TypedListPage(
         IMPORT_TYPES["logins"],
         _("工作人员"),
         hint,
         example,
         _("保存后请打印初始密码，当面交给本人。已登记单位的人员也可在此添加，格式为：姓名、单位。"),
         ("name", "role", "community", "group", "username"),
-        reader.parse_staff_line,
+        parser.parse_staff_line,
         Link(_("账号与权限"), reverse("access:logins")),
         onward="access:slips",
     )
-    return _serve_typed_list_setup_page(request, typed, reader)
+    return _serve_typed_list_setup_page(request, page, parser)
 
 
 @declare_page_access(verb=SETUP_PERMISSION, post=True)
 def add_units(request: Request) -> HttpResponse:
     """Add units from typed lines, along with any missing sub-district office and committees."""
-    reader = SetupLineParser(get_managed_street_or_404(request.viewer))
+    parser = SetupLineParser(get_managed_street_or_404(request.viewer))
     if not list_communities().exists():
         return redirect_to_communities_step(request)
-    typed = TypedListPage(
+
+    page = TypedListPage(
         IMPORT_TYPES["units"],
         _("承办单位"),
         _("每行一家：名称、电话。仅服务一个社区或小区的，请注明其名称。居（村）委会自动登记，无需填写。"),
         ("安和物业 0571-88005678 桂花园", "城市管理科 0571-88002000", "自来水公司"),
         _("名称和电话将对外公开。物业与小区的对应关系可在下一步调整。"),
         ("name", "kind", "community", "phone"),
-        reader.parse_unit_line,
+        parser.parse_unit_line,
         Link(_("单位与组织"), reverse("groups")),
-        complete=reader.list_missing_units,
+        complete=parser.list_missing_units,
     )
-    return _serve_typed_list_setup_page(request, typed, reader)
+    return _serve_typed_list_setup_page(request, page, parser)
 
 
-def _serve_typed_list_setup_page(request: Request, typed: TypedListPage, reader: SetupLineParser) -> HttpResponse:
+def _serve_typed_list_setup_page(request: Request, page: TypedListPage, parser: SetupLineParser) -> HttpResponse:
     subject = build_checklist_page_context(
-        "checklist/typed_facts.html", typed=typed, upload=reverse(f"imports:{typed.kind.code}")
+        "checklist/typed_facts.html", typed=page, upload=reverse(f"imports:{page.kind.code}")
     )
 
     def preview_or_save_lines(form: LinesForm) -> HttpResponse | str:
         lines = form.cleaned_data["lines"].splitlines()
-        rows, wrong = _parse_typed_lines(typed, lines)
-        sheet, mapped = _build_table_from_typed_rows(typed, rows)
-        plan = typed.kind.make(by=request.viewer, now=timezone.now()).check(sheet, mapped)
-        wrong += [(one.line, one.what) for one in plan.problems]
-        if wrong:
-            *first, last = (_describe_line_error(lines, number, why) for number, why in sorted(wrong))
-            for sentence in first:
+        rows, errors = _parse_typed_lines(page, lines)
+        sheet, mapping = _build_table_from_typed_rows(page, rows)
+
+        plan = page.kind.make(by=request.viewer, now=timezone.now()).check(sheet, mapping)
+        errors += [(problem.line, problem.what) for problem in plan.problems]
+        if errors:
+            *earlier_errors, last_error = (
+                _describe_line_error(lines, number, reason) for number, reason in sorted(errors)
+            )
+            for sentence in earlier_errors:
                 form.add_error(None, sentence)
-            raise Refusal(last)
+            raise Refusal(last_error)
+
         if not plan.new + plan.changed:
             raise Refusal(_("所填内容均已登记，没有新增。"))
-        shown = show_form_preview_if_unseen(
-            request, subject, action, form, _build_typed_rows_preview(typed, reader, rows, plan)
+
+        preview_response = show_form_preview_if_unseen(
+            request, subject, action, form, _build_typed_rows_preview(page, parser, rows, plan)
         )
-        if shown is None:
-            _import_typed_rows(request, typed, sheet, mapped)
-        return shown or reverse(typed.onward)
+        if preview_response is None:
+            _import_typed_rows(request, page, sheet, mapping)
+
+        return preview_response or reverse(page.onward)
 
     action = Action(
-        typed.title,
+        page.title,
         preview_or_save_lines,
-        partial(LinesForm, typed=typed),
-        note=typed.note,
+        partial(LinesForm, typed=page),
+        note=page.note,
         button=_("检查"),
         success="",
     )
     return serve_action(request, subject, action)
 
 
-def _parse_typed_lines(typed: TypedListPage, lines: list[str]) -> tuple[list[tuple[int, Cells]], list[tuple[int, str]]]:
+def _parse_typed_lines(page: TypedListPage, lines: list[str]) -> tuple[list[tuple[int, Cells]], list[tuple[int, str]]]:
     """Parse typed lines into rows and errors, each with its line number; generated rows have number 0."""
     rows = list[tuple[int, Cells]]()
-    wrong = []
+    errors = []
     for number, line in enumerate(lines, 1):
         try:
-            rows += [(number, cells) for cells in typed.read(line)] if line.strip() else []
+            rows += [(number, cells) for cells in page.read(line)] if line.strip() else []
         except Refusal as refusal:
-            wrong.append((number, str(refusal)))
-        if len(rows) + len(wrong) > MAX_LINES:
+            errors.append((number, str(refusal)))
+        if len(rows) + len(errors) > MAX_LINES:
             raise Refusal(_("每次最多 %(most)s 行，请分批保存。") % {"most": MAX_LINES})
-    if typed.complete:
-        rows += [(0, cells) for cells in typed.complete([cells for _number, cells in rows])]
-    return rows, wrong
+
+    if page.complete:
+        rows += [(0, cells) for cells in page.complete([cells for _number, cells in rows])]
+
+    return rows, errors
 
 
 def _describe_line_error(lines: list[str], number: int, why: str) -> str:
@@ -195,38 +204,37 @@ def _describe_line_error(lines: list[str], number: int, why: str) -> str:
     return _("第 %(n)s 行“%(text)s”：%(why)s") % {"n": number, "text": lines[number - 1].strip()[:20], "why": why}
 
 
-def _build_table_from_typed_rows(typed: TypedListPage, rows: list[tuple[int, Cells]]) -> tuple[Sheet, dict[str, int]]:
-    lines = (
-        SheetRow(number, tuple(SheetCell(cells.get(code, "")) for code in typed.columns)) for number, cells in rows
-    )
-    return Sheet(typed.columns, tuple(lines), answers={}), {code: n for n, code in enumerate(typed.columns)}
+def _build_table_from_typed_rows(page: TypedListPage, rows: list[tuple[int, Cells]]) -> tuple[Sheet, dict[str, int]]:
+    lines = (SheetRow(number, tuple(SheetCell(cells.get(code, "")) for code in page.columns)) for number, cells in rows)
+    return Sheet(page.columns, tuple(lines), answers={}), {code: n for n, code in enumerate(page.columns)}
 
 
 def _build_typed_rows_preview(
-    typed: TypedListPage, reader: SetupLineParser, rows: list[tuple[int, Cells]], plan: ImportPlan
+    page: TypedListPage, parser: SetupLineParser, rows: list[tuple[int, Cells]], plan: ImportPlan
 ) -> PreviewTable:
-    labels = {field.code: str(field.label) for field in typed.kind.fields}
-    filled = [code for code in typed.columns if any(cells.get(code) for _number, cells in rows)]
+    labels = {field.code: str(field.label) for field in page.kind.fields}
+    filled_columns = [code for code in page.columns if any(cells.get(code) for _number, cells in rows)]
     counts = {"new": plan.new, "changed": plan.changed, "same": plan.same}
     return PreviewTable(
         _("识别结果：新增 %(new)s，更新 %(changed)s，无变化 %(same)s") % counts,
-        [labels[code] for code in filled],
-        [[reader.format_preview_cell(code, cells.get(code, "")) for code in filled] for _number, cells in rows],
+        [labels[code] for code in filled_columns],
+        [[parser.format_preview_cell(code, cells.get(code, "")) for code in filled_columns] for _number, cells in rows],
         plan.notes,
     )
 
 
-def _import_typed_rows(request: Request, typed: TypedListPage, sheet: Sheet, mapped: dict[str, int]) -> None:
+def _import_typed_rows(request: Request, page: TypedListPage, sheet: Sheet, mapping: dict[str, int]) -> None:
     by = request.viewer
     now = timezone.now()
     with transaction.atomic():
-        name = _("开通清单：%(title)s") % {"title": typed.title}
+        name = _("开通清单：%(title)s") % {"title": page.title}
         source = history.create_import_record(
-            kind=typed.kind.code, name=name, data=repr(sheet.lines).encode(), by=by, now=now
+            kind=page.kind.code, name=name, data=repr(sheet.lines).encode(), by=by, now=now
         )
-        plan = import_list(typed.kind, sheet, mapped, by=by, now=now, source=source)
-        if plan.problems:  # somebody registered one of them in this very moment
+        plan = import_list(page.kind, sheet, mapping, by=by, now=now, source=source)
+        if plan.problems:  # somebody else registered one of the rows since the check
             raise Refusal(plan.problems[0].what)
         history.mark_import_done(source)
+
     counts = {"new": plan.new, "changed": plan.changed, "same": plan.same}
     messages.success(request, _("已导入：新增 %(new)s，更新 %(changed)s，无变化 %(same)s。") % counts)

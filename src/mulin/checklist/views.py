@@ -46,16 +46,16 @@ def show_setup_checklist(request: Request) -> HttpResponse:
 def grant_own_office_role(request: Request) -> HttpResponse:
     """Let the administrator take the office role, then redirect to the step that needs it."""
     by = request.viewer
-    then = request.GET.get("then", "")
+    next_page = request.GET.get("then", "")
     street = get_managed_street_or_404(by)
-    onward = reverse(then if then in OFFICE_ROLE_PAGES else "checklist:steps")
+    next_url = reverse(next_page if next_page in OFFICE_ROLE_PAGES else "checklist:steps")
     if by.can("office.see", street.path):
-        return redirect(onward)
+        return redirect(next_url)
 
     def grant_office_role(form: IdempotentForm) -> str:
         login = cast("Login", request.user)
         grant_role(login, role="office", place=street, by=by, now=timezone.now(), key=form.cleaned_data["key"])
-        return onward
+        return next_url
 
     action = Action(
         _("兼任街道办"),

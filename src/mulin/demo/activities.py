@@ -30,7 +30,7 @@ HOME = "GH"
 READING_ROOM = "桂花图书室"
 PARK = "桂花小游园"
 GUEST = GuestDetails("欧阳惠芬", "000-9000-0001")
-MIN_OLDER_RESIDENTS = 12  # old neighbours; a demo with fewer has no classes
+MIN_OLDER_RESIDENTS = 12  # a demo with fewer has no classes
 SMARTPHONE_COURSE_TEXT = "从接电话、发语音学到挂号、打车。带上自己的手机和老花镜，学不会可以一遍一遍问。"
 # Community, days from today to its second lesson, hour, title and description.
 OTHER_COMMUNITY_COURSES = (
@@ -53,13 +53,22 @@ class ActivitySeeder:
         self.place = stage.ground.communities[code]
         self.worker = stage.cast.get_worker(code, 0)
         self.chance = random.Random("activities")  # noqa: S311
-        here = [one for one in stage.people.values() if one.place_path.startswith(self.place.path) and one.birth_year]
-        aged = [(stage.today.year - (one.birth_year or 0), one) for one in here]
-        self.old = [one for age, one in aged if 58 <= age <= 84]
-        self.young = [one for age, one in aged if 18 <= age <= 30]
-        cards = {viewer.person for (community, _name), viewer in stage.cards.items() if community == code}
-        self.holder = next((one for one in here if str(one.uuid) in cards), None)
-        self.rooms = {one.name: one for one in Facility.objects.filter(name__in=(READING_ROOM, PARK)).order_by("-pk")}
+
+        residents = [
+            person
+            for person in stage.people.values()
+            if person.place_path.startswith(self.place.path) and person.birth_year
+        ]
+        residents_with_ages = [(stage.today.year - (person.birth_year or 0), person) for person in residents]
+        self.old = [person for age, person in residents_with_ages if 58 <= age <= 84]
+        self.young = [person for age, person in residents_with_ages if 18 <= age <= 30]
+
+        card_holder_uuids = {viewer.person for (community, _name), viewer in stage.cards.items() if community == code}
+        self.holder = next((person for person in residents if str(person.uuid) in card_holder_uuids), None)
+        self.rooms = {
+            facility.name: facility
+            for facility in Facility.objects.filter(name__in=(READING_ROOM, PARK)).order_by("-pk")
+        }
         self.turn = 0
         self.free = dict[datetime, list[Person]]()
 
@@ -76,41 +85,45 @@ class ActivitySeeder:
         self, day: int, starts: float, ends: float, room: str, helpers: int = 0, *, spot: str = ""
     ) -> OccasionPlan:
         """Build an activity's session in a facility on the map, or at a named spot if there is no such facility."""
-        found = self.rooms.get(room)
+        facility = self.rooms.get(room)
         return OccasionPlan(
             self.get_demo_datetime(day, starts),
             self.get_demo_datetime(day, ends),
-            found,
-            spot if found else f"{room}{spot}",
+            facility,
+            spot if facility else f"{room}{spot}",
             helpers,
         )
 
     def announce_activity(
-        self, kind: str, words: ActivityDescription, when: Sequence[OccasionPlan], now: datetime, **more: Any
+        self, kind: str, words: ActivityDescription, when: Sequence[OccasionPlan], now: datetime, **extra: Any
     ) -> Activity:
         """Announce an activity as the community's worker."""
         self.stage.done += 1
         return planning.announce_activity(
-            kind=kind, words=words, place=self.place, when=when, by=self.worker, now=now, **more
+            kind=kind, words=words, place=self.place, when=when, by=self.worker, now=now, **extra
         )
 
     def filter_current_residents(self, people: Sequence[Person]) -> list[Person]:
         """Return the given people who have not moved away, ordered by primary key."""
-        left = set(Person.objects.filter(left_on__isnull=False).values_list("pk", flat=True))
-        return sorted((one for one in people if one.pk not in left), key=lambda one: one.pk)
+        departed_ids = set(Person.objects.filter(left_on__isnull=False).values_list("pk", flat=True))
+        return sorted((person for person in people if person.pk not in departed_ids), key=lambda person: person.pk)
 
     def assign_helpers(self, row: Activity, order: int, many: int, now: datetime) -> list[Person]:
         """Sign up the next young residents as helpers; return an empty list if the action refuses."""
         if now not in self.free:
-            paired = set(Helper.objects.values_list("person", flat=True))
-            self.free[now] = self.filter_current_residents([one for one in self.young if one.pk not in paired])
-        free = self.free[now]
-        some = [free[(self.turn + n) % len(free)] for n in range(min(many, len(free)))]
+            care_helper_ids = set(Helper.objects.values_list("person", flat=True))
+            self.free[now] = self.filter_current_residents(
+                [person for person in self.young if person.pk not in care_helper_ids]
+            )
+
+        available = self.free[now]
+        helpers = [available[(self.turn + offset) % len(available)] for offset in range(min(many, len(available)))]
         self.turn += many
         with suppress(Refusal):
-            if some:
-                sign_ups.sign_up_helpers(order=order, people=some, **self.build_action_kwargs(row, now))
-            return some
+            if helpers:
+                sign_ups.sign_up_helpers(order=order, people=helpers, **self.build_action_kwargs(row, now))
+            return helpers
+
         return []
 
     def seed_course(
@@ -125,73 +138,85 @@ class ActivitySeeder:
     ) -> Timeline:
         """Seed a weekly course: announced on `day`, sign-ups closed on day 7, first lesson on day 10."""
         teacher = self.old[-1]
-        days = [day + 10 + 7 * week for week in range(weeks)]
+        lesson_days = [day + 10 + 7 * week for week in range(weeks)]
+
         yield (now := self.get_demo_datetime(day, 9))
-        when = [self.build_session(one, hour, hour + 2, READING_ROOM, helpers=int(one == days[0])) for one in days]
-        window = PlaceSettings(seats + 2, 2, self.get_demo_datetime(day + 7, 17), "活到老学到老")
-        row = self.announce_activity("course", words, when, now, leader=teacher, seats=window)
+        sessions = [
+            self.build_session(lesson_day, hour, hour + 2, READING_ROOM, helpers=int(lesson_day == lesson_days[0]))
+            for lesson_day in lesson_days
+        ]
+        place_settings = PlaceSettings(seats + 2, 2, self.get_demo_datetime(day + 7, 17), "活到老学到老")
+        course = self.announce_activity("course", words, sessions, now, leader=teacher, seats=place_settings)
+
         yield (now := self.get_demo_datetime(day + 2, 10))
         sign_ups.sign_up_parties(
-            parties=[[one] for one in self.filter_current_residents(wanting) if one != teacher],
-            **self.build_action_kwargs(row, now),
+            parties=[[person] for person in self.filter_current_residents(wanting) if person != teacher],
+            **self.build_action_kwargs(course, now),
         )
-        tea = {1: self.assign_helpers(row, 1, 1, now)} if day + 10 < YEAR else {}
+        helpers_by_lesson = {1: self.assign_helpers(course, 1, 1, now)} if day + 10 < YEAR else {}
+
         yield (now := self.get_demo_datetime(day + 7, 17))
         lottery.advance_due_lotteries(now=now)
         yield (now := self.get_demo_datetime(day + 8, 8))
         lottery.advance_due_lotteries(now=now)  # most nights of the demo only seal the day
-        if row.sign_ups.filter(rank__isnull=False).exists():
-            lottery.record_lottery_result_posted(**self.build_action_kwargs(row, now))
-        for order, one in enumerate(days, 1):
-            yield (now := self.get_demo_datetime(one + 1, 9))  # so yesterday's roll is still to be typed
-            listed = list(row.sign_ups.filter(state=SignUp.State.IN, occasion=None).order_by("pk"))
-            away = [who for who in listed if self.chance.random() < 0.12]
-            came = [*(who for who in listed if who not in away), *tea.get(order, ())]
+        if course.sign_ups.filter(rank__isnull=False).exists():
+            lottery.record_lottery_result_posted(**self.build_action_kwargs(course, now))
+
+        for order, lesson_day in enumerate(lesson_days, 1):
+            yield (now := self.get_demo_datetime(lesson_day + 1, 9))  # so yesterday's roll is still to be typed
+            enrolled = list(course.sign_ups.filter(state=SignUp.State.IN, occasion=None).order_by("pk"))
+            absent = [sign_up for sign_up in enrolled if self.chance.random() < 0.12]
+            attendees = [*(sign_up for sign_up in enrolled if sign_up not in absent), *helpers_by_lesson.get(order, ())]
             attendance.record_attendance(
-                order=order, came=came, excused=away[:1], signed=True, **self.build_action_kwargs(row, now)
+                order=order, came=attendees, excused=absent[:1], signed=True, **self.build_action_kwargs(course, now)
             )
 
     def seed_running_course(self, words: ActivityDescription, ahead: int, hour: int) -> Timeline:
         """Seed a four-lesson course whose first lesson is over and whose second is in `ahead` days."""
-        first = YEAR + ahead - 7
+        first_day = YEAR + ahead - 7
         room = Facility.objects.filter(need="activity", place_path__startswith=self.place.path).order_by("pk").first()
-        yield (now := self.get_demo_datetime(first - 8, 10))
+
+        yield (now := self.get_demo_datetime(first_day - 8, 10))
         spot = room.name if room else self.place.name
-        when = [self.build_session(first + 7 * week, hour, hour + 1.5, spot) for week in range(4)]
-        row = self.announce_activity("course", words, when, now, seats=PlaceSettings(16))
+        sessions = [self.build_session(first_day + 7 * week, hour, hour + 1.5, spot) for week in range(4)]
+        course = self.announce_activity("course", words, sessions, now, seats=PlaceSettings(16))
         sign_ups.sign_up_parties(
-            parties=[[one] for one in self.filter_current_residents(self.old[: 6 + ahead])],
-            **self.build_action_kwargs(row, now),
+            parties=[[person] for person in self.filter_current_residents(self.old[: 6 + ahead])],
+            **self.build_action_kwargs(course, now),
         )
         if not Person.with_guests.filter(guest=True).exists():  # somebody's sister from the next town
-            sign_ups.sign_up_party(party=[GUEST], **self.build_action_kwargs(row, now))
-        yield (now := self.get_demo_datetime(first, hour + 2))
+            sign_ups.sign_up_party(party=[GUEST], **self.build_action_kwargs(course, now))
+
+        yield (now := self.get_demo_datetime(first_day, hour + 2))
         lottery.advance_due_lotteries(now=now)  # most nights of the demo only seal the day
-        came = list(row.sign_ups.filter(state=SignUp.State.IN).order_by("pk"))[1:]
-        attendance.record_attendance(order=1, came=came, signed=True, **self.build_action_kwargs(row, now))
+        attendees = list(course.sign_ups.filter(state=SignUp.State.IN).order_by("pk"))[1:]
+        attendance.record_attendance(order=1, came=attendees, signed=True, **self.build_action_kwargs(course, now))
 
     def seed_smartphone_course(self) -> Timeline:
         """Seed three terms of an oversubscribed smartphone course.
 
         Residents who lose a draw apply again next term. The last draw took place last night.
         """
-        waiting = list[Person]()
-        fresh = self.old[:-1]
-        for title, day, seats, many in (("一", 60, 20, 27), ("二", 170, 12, 30), ("三", YEAR - 8, 20, 27)):
-            name = f"学用智能手机（第{title}期）"
-            new = many - len(waiting)
-            wanting = [*waiting, *fresh[:new]]
-            fresh = [*fresh[new:], *fresh[:new]]
-            wanting = list(dict.fromkeys(wanting))
+        unlucky_applicants = list[Person]()
+        rotation = self.old[:-1]
+        for term, day, seats, applicant_count in (("一", 60, 20, 27), ("二", 170, 12, 30), ("三", YEAR - 8, 20, 27)):
+            name = f"学用智能手机（第{term}期）"
+            newcomer_count = applicant_count - len(unlucky_applicants)
+            applicants = [*unlucky_applicants, *rotation[:newcomer_count]]
+            rotation = [*rotation[newcomer_count:], *rotation[:newcomer_count]]
+            applicants = list(dict.fromkeys(applicants))
+
             yield from self.seed_course(
                 ActivityDescription(name, SMARTPHONE_COURSE_TEXT),
                 day,
                 2 if day < 200 else 4,
-                min(seats, len(wanting) * 3 // 4),
-                wanting,
+                min(seats, len(applicants) * 3 // 4),
+                applicants,
             )
-            lost = SignUp.objects.filter(activity__title=name, lost=True).select_related("person").order_by("pk")
-            waiting = [one.person for one in lost if one.person]
+            lost_sign_ups = (
+                SignUp.objects.filter(activity__title=name, lost=True).select_related("person").order_by("pk")
+            )
+            unlucky_applicants = [sign_up.person for sign_up in lost_sign_ups if sign_up.person]
 
     def record_activity_money(
         self, row: Activity, lines: Sequence[Sequence[Any]], now: datetime, *, planned: bool
@@ -200,13 +225,13 @@ class ActivitySeeder:
         sums = [
             money.MoneyLineInput(
                 kind,
-                100 * (plan if planned else real),
+                100 * (planned_yuan if planned else actual_yuan),
                 now.astimezone(ZONE).date(),
                 KINDS[kind].incoming,
-                what,
+                description,
                 planned,
             )
-            for kind, what, plan, real in lines
+            for kind, description, planned_yuan, actual_yuan in lines
         ]
         planning.record_activity_money(sums=sums, **self.build_action_kwargs(row, now))
 
@@ -214,32 +239,35 @@ class ActivitySeeder:
         """Seed a campaign of flowers for housebound residents, with a report that admits low turnout."""
         lines = [("gift", "花店捐的钱", 500, 500), ("things", "花苗八十盆", 480, 452)]
         yield (now := self.get_demo_datetime(110, 10))
+
         words = ActivityDescription(
             "阳光+鲜花", "一起把花苗装盆，送到不大出门的邻居家里。", hope="每位独居老人窗台上有一盆花", hoped=60
         )
-        row = self.announce_activity("campaign", words, [self.build_session(120, 9, 11, PARK, 4)], now)
-        self.record_activity_money(row, lines, now, planned=True)
-        helping = self.assign_helpers(row, 1, 4, now)
+        campaign = self.announce_activity("campaign", words, [self.build_session(120, 9, 11, PARK, 4)], now)
+        self.record_activity_money(campaign, lines, now, planned=True)
+        helpers = self.assign_helpers(campaign, 1, 4, now)
+
         yield (now := self.get_demo_datetime(120, 14))
         attendance.record_attendance(
             order=1,
-            came=[*helping, *self.filter_current_residents(self.old[:9])],
+            came=[*helpers, *self.filter_current_residents(self.old[:9])],
             guests=31,
-            **self.build_action_kwargs(row, now),
+            **self.build_action_kwargs(campaign, now),
         )
         attendance.confirm_helper_shifts(
-            order=1, **self.build_action_kwargs(row, now) | {"by": self.stage.cast.get_worker(HOME, 1)}
+            order=1, **self.build_action_kwargs(campaign, now) | {"by": self.stage.cast.get_worker(HOME, 1)}
         )
-        self.record_activity_money(row, lines, now, planned=False)
+        self.record_activity_money(campaign, lines, now, planned=False)
         planning.report_activity_outcome(
             outcome="花都送到了。来的人比想的少，下回避开接孩子的钟点，早一个星期贴通知。",
-            **self.build_action_kwargs(row, now),
+            **self.build_action_kwargs(campaign, now),
         )
 
     def seed_festival(self) -> Timeline:
         """Seed a three-day festival led by the resident who holds the community's neighbour card."""
         plan = stories.read_toml_file(Path(__file__).with_name("festival.toml"))
-        first = YEAR - 2
+        first_day = YEAR - 2
+
         yield (now := self.get_demo_datetime(YEAR - 20, 10))
         words = ActivityDescription(
             "桂花新村睦邻节",
@@ -248,58 +276,72 @@ class ActivitySeeder:
             hope="让新搬来的和老住户搭上话",
             hoped=900,
         )
-        days = [self.build_session(first + n, 9, 17, PARK) for n in range(3)]
-        whole = self.announce_activity("festival", words, days, now, leader=self.holder)
+        sessions = [self.build_session(first_day + offset, 9, 17, PARK) for offset in range(3)]
+        festival = self.announce_activity("festival", words, sessions, now, leader=self.holder)
+
         items = []
         with write_to_register(by=self.worker, now=now):
-            for day, kind, title, starts, ends, spot, wanted, needs in plan["items"]:
+            for day, kind, title, starts, ends, spot, helper_count, needs in plan["items"]:
                 hours = [(clock := time.fromisoformat(one)).hour + clock.minute / 60 for one in (starts, ends)]
-                when = self.build_session(first + day, hours[0], hours[1], PARK, wanted, spot=spot)
+                when = self.build_session(first_day + day, hours[0], hours[1], PARK, helper_count, spot=spot)
                 items.append(
                     (
                         day,
-                        wanted,
+                        helper_count,
                         self.announce_activity(
-                            kind, ActivityDescription(title, needs=needs), [when], now, parent=whole
+                            kind, ActivityDescription(title, needs=needs), [when], now, parent=festival
                         ),
                     )
                 )
-            self.record_activity_money(whole, plan["money"], now, planned=True)
+
+            self.record_activity_money(festival, plan["money"], now, planned=True)
+
         yield (now := self.get_demo_datetime(YEAR - 5, 15))
-        helping = {
-            row.pk: self.assign_helpers(row, 1, wanted - (wanted > 2), now) for _day, wanted, row in items if wanted
+        helpers_by_activity = {
+            activity.pk: self.assign_helpers(activity, 1, helper_count - (helper_count > 2), now)
+            for _day, helper_count, activity in items
+            if helper_count
         }
-        yield (now := self.get_demo_datetime(first, 18))
+        yield (now := self.get_demo_datetime(first_day, 18))
         with write_to_register(by=self.worker, now=now):
-            for row in (row for day, _wanted, row in items if day == 0):
+            for activity in (activity for day, _helper_count, activity in items if day == 0):
                 guests = self.chance.randint(18, 70)
                 attendance.record_attendance(
-                    order=1, came=helping.get(row.pk, ()), guests=guests, **self.build_action_kwargs(row, now)
+                    order=1,
+                    came=helpers_by_activity.get(activity.pk, ()),
+                    guests=guests,
+                    **self.build_action_kwargs(activity, now),
                 )
-                if helping.get(row.pk):
+                if helpers_by_activity.get(activity.pk):
                     attendance.confirm_helper_shifts(
-                        order=1, **self.build_action_kwargs(row, now) | {"by": self.stage.cast.get_worker(HOME, 1)}
+                        order=1, **self.build_action_kwargs(activity, now) | {"by": self.stage.cast.get_worker(HOME, 1)}
                     )
-            self.record_activity_money(whole, plan["money"], now, planned=False)
-        yield (now := self.get_demo_datetime(first, 19))
+
+            self.record_activity_money(festival, plan["money"], now, planned=False)
+
+        yield (now := self.get_demo_datetime(first_day, 19))
         dates.move_or_cancel_activity_day(
-            day=get_demo_date(self.stage.today, first + 1), why="预报全天大雨", **self.build_action_kwargs(whole, now)
+            day=get_demo_date(self.stage.today, first_day + 1),
+            why="预报全天大雨",
+            **self.build_action_kwargs(festival, now),
         )
 
 
 def seed_activities(stage: DemoContext, communities: set[str]) -> Iterator[Timeline]:
     """Yield one timeline for each demo course, campaign and festival in the given communities."""
-    for code, ahead, hour, title, text in OTHER_COMMUNITY_COURSES:
+    for code, days_ahead, hour, title, text in OTHER_COMMUNITY_COURSES:
         if code in communities and len((there := ActivitySeeder(stage, code)).old) >= MIN_OLDER_RESIDENTS:
-            yield there.seed_running_course(ActivityDescription(title, text), ahead, hour)
-    if HOME not in communities or len((here := ActivitySeeder(stage)).old) < MIN_OLDER_RESIDENTS:
+            yield there.seed_running_course(ActivityDescription(title, text), days_ahead, hour)
+
+    if HOME not in communities or len((home_seeder := ActivitySeeder(stage)).old) < MIN_OLDER_RESIDENTS:
         return
-    yield here.seed_smartphone_course()
+
+    yield home_seeder.seed_smartphone_course()
     fraud = ActivityDescription("骗子是怎么说话的", "片警讲本街道遇到过的骗法，大家一起练怎么挂电话。")
-    yield here.seed_course(fraud, 280, 2, 20, here.old[5:21], hour=14)
+    yield home_seeder.seed_course(fraud, 280, 2, 20, home_seeder.old[5:21], hour=14)
     pills = ActivityDescription("血压和吃药", "社区医院的医生来讲。把家里正在吃的药带来，一盒一盒看。")
-    yield here.seed_course(pills, YEAR - 18, 6, 20, here.old[10:28], hour=14)
+    yield home_seeder.seed_course(pills, YEAR - 18, 6, 20, home_seeder.old[10:28], hour=14)
     brush = ActivityDescription("从头学写毛笔字", "没拿过毛笔也能来，纸和墨这里有。")
-    yield here.seed_course(brush, YEAR - 4, 6, 12, here.old[-15:-1])
-    yield here.seed_flower_campaign()
-    yield here.seed_festival()
+    yield home_seeder.seed_course(brush, YEAR - 4, 6, 12, home_seeder.old[-15:-1])
+    yield home_seeder.seed_flower_campaign()
+    yield home_seeder.seed_festival()

@@ -42,22 +42,22 @@ def load_articles() -> list[dict[str, Any]]:
 
 def compute_next_weekday(weekday: str, after: date) -> date:
     """Return the first date with the given weekday (such as 周四) at least two days after `after`."""
-    wanted = WEEKDAYS.index(weekday[-1])
-    return after + timedelta(days=2 + (wanted - after.weekday() - 2) % 7)
+    weekday_number = WEEKDAYS.index(weekday[-1])
+    return after + timedelta(days=2 + (weekday_number - after.weekday() - 2) % 7)
 
 
 def fill_article_placeholders(text: str, published: date) -> str:
     """Fill dates and reference numbers into an article, dropping lines about stories that were not seeded."""
 
     def resolve_placeholder(found: re.Match[str]) -> str:
-        said = found[1]
-        if said.startswith("#"):
-            return get_story_reference_number(said[1:])
-        if said.startswith("周"):
-            day = compute_next_weekday(said, published)
-            return f"{day.month}月{day.day}日星期{said[-1]}"
-        last = published - timedelta(days=1)
-        return f"{last - timedelta(days=int(said) - 1)} 到 {last}"
+        placeholder = found[1]
+        if placeholder.startswith("#"):
+            return get_story_reference_number(placeholder[1:])
+        if placeholder.startswith("周"):
+            day = compute_next_weekday(placeholder, published)
+            return f"{day.month}月{day.day}日星期{placeholder[-1]}"
+        last_day = published - timedelta(days=1)
+        return f"{last_day - timedelta(days=int(placeholder) - 1)} 到 {last_day}"
 
     lines = (PLACEHOLDER.sub(resolve_placeholder, line) for line in text.strip().splitlines())
     return "\n".join(line for line in lines if not line.endswith("】"))
@@ -86,64 +86,73 @@ class ArticleSeeder:
             self.writer = stage.cast.get_office_member(1)
             self.reader = stage.cast.get_office_member(0)
 
-    def build_content(self, **changed: str) -> ArticleContent:
+    def build_content(self, **overrides: str) -> ArticleContent:
         """Build the article's `ArticleContent` from its TOML row, with optional overrides."""
-        raw = {**self.raw, **changed}
+        raw = {**self.raw, **overrides}
         until = raw.get("until")
-        last = (
+        last_day = (
             compute_next_weekday(until, self.day)
             if isinstance(until, str)
             else get_demo_date(self.stage.today, until)
             if until
             else None
         )
-        known = article_display.build_markup_vocabulary(self.place.path)
-        text = fill_figure_titles(fill_article_placeholders(raw["text"], self.day), known)
-        names = {name: raw.get(name, "") for name in ("title", "title_en", "deck", "section")}
+        vocabulary = article_display.build_markup_vocabulary(self.place.path)
+        text = fill_figure_titles(fill_article_placeholders(raw["text"], self.day), vocabulary)
+        headings = {name: raw.get(name, "") for name in ("title", "title_en", "deck", "section")}
         return ArticleContent(
-            blocks=article_markup.parse_article_markup(text, known),
+            blocks=article_markup.parse_article_markup(text, vocabulary),
             kind=raw.get("kind", "story"),
             byline=raw.get("byline", self.writer.name if raw.get("kind") != "notice" else ""),
-            until=last,
-            **names,
+            until=last_day,
+            **headings,
         )
 
     @property
     def person(self) -> Person | None:
         """The resident who is recognisable in the article's last photo and consented to it, if any."""
-        story = next((one for one in stories.load_all_demo_stories() if one.key == self.raw.get("shown")), None)
+        story = next(
+            (candidate for candidate in stories.load_all_demo_stories() if candidate.key == self.raw.get("shown")), None
+        )
         return self.stage.get_speaker(story.first) if story else None
 
     def _add_photos(self, article: Article, now: datetime) -> None:
         captions = self.raw.get("photos", [])
         person = self.person
         for caption in captions:
-            taken = PhotoDetails(caption, self.writer.name)
+            details = PhotoDetails(caption, self.writer.name)
             if person and caption == captions[-1]:
-                taken = replace(taken, people=Photo.People.AGREED, shown=[person])
+                details = replace(details, people=Photo.People.AGREED, shown=[person])
             photos.add_article_photo(
-                uuid=article.uuid, data=get_demo_photo(caption), taken=taken, by=self.writer, now=now
+                uuid=article.uuid, data=get_demo_photo(caption), taken=details, by=self.writer, now=now
             )
 
     def seed_article(self) -> Iterator[datetime]:
         """Write the article in the afternoon, review it the next morning, then apply any later changes."""
         now = start_of_day(self.day) - timedelta(days=1) + WRITTEN
         step = self.raw.get("step", "")
+
         yield now
-        right, wrong = self.raw.get("before", ("", ""))
-        first = self.build_content(text=self.raw["text"].replace(right, wrong)) if right else self.build_content()
-        article = articles.create_article(said=first, place=self.place, by=self.writer, now=now)
+        correct_text, wrong_text = self.raw.get("before", ("", ""))
+        first_draft = (
+            self.build_content(text=self.raw["text"].replace(correct_text, wrong_text))
+            if correct_text
+            else self.build_content()
+        )
+        article = articles.create_article(said=first_draft, place=self.place, by=self.writer, now=now)
         self._add_photos(article, now)
         article_review.submit_article_for_review(uuid=article.uuid, by=self.writer, now=now)
         self.stage.done += 2
         if step == "review":
             return
+
         now = start_of_day(self.day) + REVIEWED_AT
         yield now
         self.stage.done += 1
         if step == "draft":
             article_review.return_article_to_writer(uuid=article.uuid, note=self.raw["note"], by=self.reader, now=now)
             return
+
         article_review.approve_article(uuid=article.uuid, by=self.reader, now=now, on=now + NEXT_WEEK if step else None)
         yield from self._seed_changes_after_publication(article, self.reader, now + LATER)
 
@@ -158,9 +167,11 @@ class ArticleSeeder:
             article_review.confirm_published_article(
                 uuid=article.uuid, by=self.stage.cast.get_office_member(2), now=now
             )
+
         if "withdraw" in raw:
             yield now
             article_review.withdraw_article(uuid=article.uuid, why=raw["withdraw"], by=by, now=now)
+
         if "regret" in raw and self.person:
             now += timedelta(days=raw["regret"])
             yield now

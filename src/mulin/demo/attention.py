@@ -1,4 +1,4 @@
-"""Leaves only the last days' urgent reports and additions open in the demo, whose workers press no such buttons."""
+"""Settling old attention marks, which the demo's workers never clear, so that only the last days' stay open."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ STILL_OPEN = timedelta(days=2)
 
 def settle_old_attention_marks(now: datetime) -> None:
     """Remove the marks that a real community would have dealt with long ago."""
-    before = now - STILL_OPEN
-    Voice.objects.filter(danger_since__lt=before).update(**NO_OPEN_DANGER)
-    Voice.objects.filter(unheard_since__lt=before).update(unheard_since=None)
-    Voice.objects.filter(added_since__lt=before).update(added_since=None)
+    cutoff = now - STILL_OPEN
+    Voice.objects.filter(danger_since__lt=cutoff).update(**NO_OPEN_DANGER)
+    Voice.objects.filter(unheard_since__lt=cutoff).update(unheard_since=None)
+    Voice.objects.filter(added_since__lt=cutoff).update(added_since=None)

@@ -33,10 +33,10 @@ from mulin.demo.schedule import get_demo_date
 DATA = Path(__file__).with_suffix(".toml")
 KEEPERS = "ZW:readers"
 KEEPER_PIN = "583920"
-OPENED = 6
-NEW = 24
-PAST = 490
-OUT = 30
+OPENED = 6  # the day of the demo year on which the stations open
+NEW = 24  # copies that arrive in the last days
+PAST = 490  # closed loans
+OUT = 30  # open loans
 DAY = timedelta(days=1)
 
 
@@ -77,17 +77,18 @@ class LendingSeeder:
             by = self.stage.cast.get_worker(code, 0)
             place = self.stage.ground.communities[code]
             if hours:
-                beside = Facility.objects.filter(need="service", place_path=place.path).earliest("pk")
-                said = facilities.FacilityDetails(
+                service_point = Facility.objects.filter(need="service", place_path=place.path).earliest("pk")
+                details = facilities.FacilityDetails(
                     "library",
                     name,
                     place.path,
-                    beside.lat_e7 and beside.lat_e7 + 900,
-                    beside.lon_e7,
+                    service_point.lat_e7 and service_point.lat_e7 + 900,
+                    service_point.lon_e7,
                     "去看过",
                     hours=hours,
                 )
-                facilities.add_facility(said=said, by=by, now=now)
+                facilities.add_facility(said=details, by=by, now=now)
+
             group = self._create_keeper_team(now) if code == "ZW" else self.stage.cast.groups[f"{code}:committee"]
             facility = Facility.objects.get(name=name)
             self.stations[code] = stations.open_lending_station(facility=facility, group=group, by=by, now=now)
@@ -95,12 +96,15 @@ class LendingSeeder:
     def _create_keeper_team(self, now: datetime) -> Group:
         """Create the team that runs the 竹湾 reading room, led by a retired resident with a login."""
         place = self.stage.ground.communities["ZW"]
-        men = MEN[1950].split()
+        male_given_names = MEN[1950].split()
         group = create_group(key=KEEPERS, kind="team", name="竹湾书屋管理小组", place=place, by=SYSTEM, now=now)
-        retired = [
-            one for one in self.adults.get("ZW", []) if one.name[1:] in men and (one.birth_year or 0) < now.year - 62
+
+        retirees = [
+            adult
+            for adult in self.adults.get("ZW", [])
+            if adult.name[1:] in male_given_names and (adult.birth_year or 0) < now.year - 62
         ]
-        person = retired[0] if retired else self.pick_adult("ZW")
+        person = retirees[0] if retirees else self.pick_adult("ZW")
         appoint_to_office(group=group, title="组长", person=person, starts_on=to_local_date(now), by=SYSTEM, now=now)
         issue_neighbour_card(person, by=SYSTEM, now=now, pin=KEEPER_PIN)
         get_or_create_resident_login(person, now=now)
@@ -110,16 +114,21 @@ class LendingSeeder:
         """Build shuffled catalogue lines for six hundred titles, with two copies of every tenth."""
         names = NameGenerator(self.chance)
         lines = []
-        homes = [self.stations[code] for code, _name, _hours, share in self.data["stations"] for _ in range(share)]
-        for number, subjects, titles in self.data["shelves"]:
-            made = [title.format(subject) for subject in subjects.split() for title in titles.split()]
-            for order, title in enumerate(made, 1):
+        weighted_stations = [
+            self.stations[code] for code, _name, _hours, share in self.data["stations"] for _ in range(share)
+        ]
+        for shelf_number, subjects, titles in self.data["shelves"]:
+            shelf_titles = [title.format(subject) for subject in subjects.split() for title in titles.split()]
+            for order, title in enumerate(shelf_titles, 1):
                 author = names.pick_full_name(1960, woman=order % 2 == 0)
                 year = self.stage.today.year - self.chance.randint(1, 25)
-                facts = ItemDetails(
-                    title, author=author, publisher="百果书社", year=year, call_number=f"{number}/{order}"
+                details = ItemDetails(
+                    title, author=author, publisher="百果书社", year=year, call_number=f"{shelf_number}/{order}"
                 )
-                lines += [NewCopy(facts, self.chance.choice(homes)) for _ in range(2 if order % 10 == 0 else 1)]
+                lines += [
+                    NewCopy(details, self.chance.choice(weighted_stations)) for _ in range(2 if order % 10 == 0 else 1)
+                ]
+
         self.chance.shuffle(lines)
         return lines
 
@@ -134,50 +143,59 @@ class LendingSeeder:
 
     def seed_closed_loans(self, copies: list[Copy], now: datetime) -> None:
         """Bulk-create the year's closed loans, without the borrower where retention would have erased it."""
-        shares = [*[ItemKind.BOOK] * 6, ItemKind.TOOL, ItemKind.TOOL, ItemKind.VEHICLE, ItemKind.ROOM]
-        kinds = {kind: [one for one in copies if one.item.kind == kind] for kind in ItemKind}
-        rows = []
+        weighted_kinds = [*[ItemKind.BOOK] * 6, ItemKind.TOOL, ItemKind.TOOL, ItemKind.VEHICLE, ItemKind.ROOM]
+        copies_by_kind = {kind: [candidate for candidate in copies if candidate.item.kind == kind] for kind in ItemKind}
+        loans = []
         villages = ("ZW", "HT", "LJ", "CP")
-        for turn in range(PAST):
-            copy = self.chance.choice(kinds[shares[turn % len(shares)]])
+
+        for index in range(PAST):
+            copy = self.chance.choice(copies_by_kind[weighted_kinds[index % len(weighted_kinds)]])
             code = copy.place_path.split("/")[1]
-            across = ("GH", "ZT", "XZ", "SL", "YX") if code in villages else villages
-            person = self.pick_adult(code if self.chance.random() < 0.5 else self.chance.choice(across))
-            out = now - self.chance.randint(25, 340) * DAY + timedelta(hours=7)
-            back = out + self.chance.randint(5, 22) * DAY if copy.item.is_book else out + timedelta(hours=5)
-            loan = _build_open_loan(copy, person, out, to_local_date(back))
+            far_side = ("GH", "ZT", "XZ", "SL", "YX") if code in villages else villages
+            person = self.pick_adult(code if self.chance.random() < 0.5 else self.chance.choice(far_side))
+
+            out_at = now - self.chance.randint(25, 340) * DAY + timedelta(hours=7)
+            back_at = out_at + self.chance.randint(5, 22) * DAY if copy.item.is_book else out_at + timedelta(hours=5)
+            loan = _build_open_loan(copy, person, out_at, to_local_date(back_at))
             loan.state = Loan.State.BACK
-            loan.closed_at = back
-            loan.person = person if now - back < RETENTION_DAYS * DAY else None
+            loan.closed_at = back_at
+            loan.person = person if now - back_at < RETENTION_DAYS * DAY else None
             if not copy.item.is_book:
-                loan.starts_at = out
+                loan.starts_at = out_at
                 loan.ends_at = end_of_day(loan.due_on)
-                if turn % 9 == 4:
+                if index % 9 == 4:
                     loan.state = Loan.State.MISSED
                     loan.why = Loan.Why.TAKEN
                     loan.copy = None
                     loan.out_at = None
                     loan.to_path = get_community_path(self.pick_adult("LJ").place_path)
-            rows.append(loan)
-        Loan.objects.bulk_create(rows)
+
+            loans.append(loan)
+
+        Loan.objects.bulk_create(loans)
 
     def seed_open_loans(self, books: list[Copy], now: datetime) -> None:
         """Seed the current book loans, some overdue, plus one hold and one home delivery request."""
-        holder = next((one for (code, _name), one in self.stage.cards.items() if code == "GH"), None)
-        hers = Person.objects.get(uuid=holder.person) if holder else self.pick_adult("GH")
-        rows = []
-        usual = select_lending_terms([], ItemKind.BOOK)
+        card_viewer = next((viewer for (code, _name), viewer in self.stage.cards.items() if code == "GH"), None)
+        card_holder = Person.objects.get(uuid=card_viewer.person) if card_viewer else self.pick_adult("GH")
+
+        loans = []
+        terms = select_lending_terms([], ItemKind.BOOK)
         open_days = OpenDays()
-        for turn, copy in enumerate(books[:OUT]):
-            person = hers if turn in (3, 5) else self.pick_adult(copy.place_path.split("/")[1])
-            at = now - (41 - turn if turn % 3 == 1 else 2 + turn // 2) * DAY + timedelta(hours=7)
-            last = usual.compute_last_day(to_local_date(at))
-            rows.append(
-                _build_open_loan(copy, person, at, open_days.find_next_open_day(copy.station.facility, last) or last)
+        for index, copy in enumerate(books[:OUT]):
+            person = card_holder if index in (3, 5) else self.pick_adult(copy.place_path.split("/")[1])
+            out_at = now - (41 - index if index % 3 == 1 else 2 + index // 2) * DAY + timedelta(hours=7)
+            last_day = terms.compute_last_day(to_local_date(out_at))
+            loans.append(
+                _build_open_loan(
+                    copy, person, out_at, open_days.find_next_open_day(copy.station.facility, last_day) or last_day
+                )
             )
-        Loan.objects.bulk_create(rows)
-        village = next(one for one in books[OUT:] if one.station == self.stations["ZW"])
-        for copy, person, to_door in ((books[0], hers, False), (village, self.pick_adult("ZW"), True)):
+
+        Loan.objects.bulk_create(loans)
+
+        village_copy = next(book for book in books[OUT:] if book.station == self.stations["ZW"])
+        for copy, person, to_door in ((books[0], card_holder, False), (village_copy, self.pick_adult("ZW"), True)):
             by = self.get_station_worker(copy.station)
             waiting_list.request_book(
                 item=copy.item, person=person, station=copy.station, to_door=to_door, by=by, now=now
@@ -187,7 +205,7 @@ class LendingSeeder:
         """Seed two approved reservations between town and village, and two competing for a tricycle."""
         saturday = self.stage.today + (2 + (3 - self.stage.today.weekday()) % 7) * DAY
         choir = Group.objects.filter(kind="association", name__contains="合唱").order_by("pk").first()
-        for title, code, wish, group, words, agreed in (
+        for title, code, wish, group, words, is_approved in (
             (
                 "荷塘祠堂活动室",
                 "GH",
@@ -208,31 +226,39 @@ class LendingSeeder:
             ("电动三轮车", "XZ", RequestedPeriod(saturday, saturday), None, "给老人搬一张床", False),
         ):
             item = Item.objects.get(title=title)
-            how: dict[str, Any] = {"by": self.get_station_worker(item.station), "now": now}
-            rows = reservations.reserve_item(
-                item=item, person=self.pick_adult(code), wish=wish, group=group, words=words, **how
+            action_kwargs: dict[str, Any] = {"by": self.get_station_worker(item.station), "now": now}
+            loans = reservations.reserve_item(
+                item=item, person=self.pick_adult(code), wish=wish, group=group, words=words, **action_kwargs
             )
-            if agreed:
-                reservations.approve_reservation(loan=rows[0], **how)
+            if is_approved:
+                reservations.approve_reservation(loan=loans[0], **action_kwargs)
 
     def seed_current_state(self, copies: list[Copy], new: list[NewCopy], now: datetime) -> None:
         """Seed new books, loans, reservations, a book box and skill offers as of the demo's last morning."""
-        gone = set(Person.objects.exclude(left_on=None).values_list("pk", flat=True))
-        self.adults = {code: [one for one in some if one.pk not in gone] for code, some in self.adults.items()}
+        departed_ids = set(Person.objects.exclude(left_on=None).values_list("pk", flat=True))
+        self.adults = {
+            code: [adult for adult in adults if adult.pk not in departed_ids] for code, adults in self.adults.items()
+        }
+
         cataloguing.add_copies_to_catalogue(lines=new, by=SYSTEM, now=now - 3 * DAY)
         self.seed_closed_loans(copies, now)
-        self.seed_open_loans([one for one in copies if one.item.is_book], now)
+        self.seed_open_loans([copy for copy in copies if copy.item.is_book], now)
         self.seed_reservations(now)
-        city = self.stations["ZT"]
-        how = {"by": self.get_station_worker(self.stations["ZT"]), "now": now}
-        box = boxes.create_book_box(station=city, target=self.stations["ZW"], fill=boxes.DEFAULT_BOX_SIZE, **how)  # type: ignore[arg-type]
-        boxes.send_or_receive_book_box(box=box, station=city, **how)  # type: ignore[arg-type]
+
+        city_station = self.stations["ZT"]
+        action_kwargs = {"by": self.get_station_worker(self.stations["ZT"]), "now": now}
+        box = boxes.create_book_box(
+            station=city_station, target=self.stations["ZW"], fill=boxes.DEFAULT_BOX_SIZE, **action_kwargs
+        )  # type: ignore[arg-type]
+        boxes.send_or_receive_book_box(box=box, station=city_station, **action_kwargs)  # type: ignore[arg-type]
+
         for code, service, words in self.data["skills"]:
             person = self.pick_adult(code)
             called = f"老{person.name[0]}"
             skills.publish_skill(
                 person=person, called=called, service=service, words=words, agreed=True, by=SYSTEM, now=now
             )
+
         self.stage.done += OUT + len(self.data["skills"]) + 10
 
 
@@ -240,12 +266,14 @@ def seed_lending(stage: DemoContext, communities: set[str]) -> Iterator[datetime
     """Seed lending from the first week of the demo year, unless community GH or ZW is left out."""
     if not {"GH", "ZW"} <= communities:
         return
-    town = LendingSeeder(stage)
+
+    seeder = LendingSeeder(stage)
     yield (now := start_of_day(get_demo_date(stage.today, OPENED)) + timedelta(hours=9))
-    town.open_stations(now)
-    books = town.build_book_lines()
+    seeder.open_stations(now)
+    books = seeder.build_book_lines()
     _items, copies = cataloguing.add_copies_to_catalogue(
-        lines=[*books[NEW:], *town.build_equipment_lines()], by=SYSTEM, now=now
+        lines=[*books[NEW:], *seeder.build_equipment_lines()], by=SYSTEM, now=now
     )
+
     yield (now := start_of_day(stage.today) + timedelta(hours=7))
-    town.seed_current_state(copies, books[:NEW], now)
+    seeder.seed_current_state(copies, books[:NEW], now)

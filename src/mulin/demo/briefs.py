@@ -27,7 +27,7 @@ STREETS = BriefText(
     "车没处停，老人孩子过不了街，几个社区都有人说，社区和物业自己排不下来。"
     "请定一家牵头，说明哪个路口、哪年、办到哪一步。",
 )
-ABOUT = {LIGHTS: "shared", STREETS: "parking"}  # what each rests on: the matters of this category
+ABOUT = {LIGHTS: "shared", STREETS: "parking"}  # the category of the matters that each brief cites
 ANSWER = "来件收到。其中三个小区已经列入明年的改造计划，四月前公布方案，请街道组织居民看图纸；其余的排在后年。"
 
 
@@ -35,13 +35,14 @@ def _get_demo_datetime(stage: DemoContext, day: int, minutes: int) -> datetime:
     return start_of_day(get_demo_date(stage.today, day)) + timedelta(minutes=minutes)
 
 
-def _publish_demo_briefing(stage: DemoContext, asking: BriefText, by: Viewer, now: datetime) -> str:
+def _publish_demo_briefing(stage: DemoContext, brief_text: BriefText, by: Viewer, now: datetime) -> str:
     """Publish a briefing on a category's most reported matters; return its number, or "" if there are none."""
-    chosen = Matter.objects.filter(category=ABOUT[asking]).order_by("-voice_count", "thread__number")
-    matters = list(chosen.values_list("thread__number", flat=True)[:MAX_MATTERS])
+    most_reported = Matter.objects.filter(category=ABOUT[brief_text]).order_by("-voice_count", "thread__number")
+    matters = list(most_reported.values_list("thread__number", flat=True)[:MAX_MATTERS])
     if not matters:
         return ""
-    number = brief.create_brief(asking=asking, place=stage.ground.street, by=by, now=now).thread.number
+
+    number = brief.create_brief(asking=brief_text, place=stage.ground.street, by=by, now=now).thread.number
     brief.add_matters_to_brief(number=number, matters=matters, by=by)
     brief.publish_brief(number=number, by=by, now=now)
     stage.done += 3
@@ -59,6 +60,7 @@ def seed_briefings_on_matters(stage: DemoContext) -> Iterator[datetime]:
         yield now
         brief.record_brief_answer(number=number, text=ANSWER, on=to_local_date(now), by=deputy, now=now)
         stage.done += 1
+
     now = _get_demo_datetime(stage, 355, 630)
     yield now
     _publish_demo_briefing(stage, STREETS, stage.cast.get_office_member(0), now)

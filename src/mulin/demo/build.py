@@ -112,14 +112,15 @@ def _ignore_progress(_what: str, _hundredths: int) -> None:
 
 def list_selected_demo_stories(options: DemoOptions) -> list[stories.Story]:
     """Return the demo's scripted cases (stories) to seed, limited to the communities chosen in the options."""
-    both = (
+    all_stories = (
         *stories.load_all_demo_stories(),
         *year.load_open_matter_stories(),
         *routine_repairs.load_routine_repair_stories(),
         *(routine_repairs.load_showcase_repair_stories() if options.showcase else ()),
     )
-    chosen = options.communities
-    return [story for story in both if chosen is None or story.first.community in chosen]
+
+    communities = options.communities
+    return [story for story in all_stories if communities is None or story.first.community in communities]
 
 
 def list_needed_demo_photos(options: DemoOptions) -> Iterator[tuple[str, str]]:
@@ -131,13 +132,13 @@ def list_needed_demo_photos(options: DemoOptions) -> Iterator[tuple[str, str]]:
 
 
 def _create_residents(
-    ground: DemoPlaces, told: Sequence[stories.Story], options: DemoOptions, now: datetime
+    ground: DemoPlaces, story_list: Sequence[stories.Story], options: DemoOptions, now: datetime
 ) -> dict[tuple[str, str], Person]:
     """Create all residents, and return those who take part in the year: everybody but the showcase's neighbours."""
     this_year = options.today.year
     households = people.generate_households(
         ground.town,
-        list(stories.list_non_anonymous_story_voices(told)),
+        list(stories.list_non_anonymous_story_voices(story_list)),
         residents=options.residents,
         seed=options.seed,
         year=this_year,
@@ -151,8 +152,8 @@ def _create_residents(
     people.create_empty_flats(ground)
 
     # Pairs and helpers are shared out by population, so the neighbours would draw them away from other communities.
-    quiet_homes = {f"{home[0].community} {home[0].door}" for home in neighbours}
-    return {(home, name): person for (home, name), person in everybody.items() if home not in quiet_homes}
+    neighbour_homes = {f"{household[0].community} {household[0].door}" for household in neighbours}
+    return {(home, name): person for (home, name), person in everybody.items() if home not in neighbour_homes}
 
 
 def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress) -> DemoInfo:
@@ -165,28 +166,29 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
 
     """
     start = year.compute_setup_time(options.today)
-    chosen = list_selected_demo_stories(options)
+    selected_stories = list_selected_demo_stories(options)
     preload_slow_libraries()  # loading them draws random bytes, which must not come out of the repeatable ones
     with use_seeded_urandom(f"{options.seed} {options.today} {options.residents}"):
         progress("楼栋和居民 · buildings and residents", 3)
         town = layout.generate_town_layout(options.seed)
         ground = neighbourhood.create_demo_places(town)
         walking_network.seed_network_and_facilities(ground, now=start)
-        known = _create_residents(ground, chosen, options, start)
+        residents = _create_residents(ground, selected_stories, options, start)
         progress("单位和账号 · units and accounts", 8)
         groups = units.create_demo_units(ground, start)
-        stage = DemoContext(ground, known, staff.create_demo_staff(ground, groups, now=start), options.today)
+        stage = DemoContext(ground, residents, staff.create_demo_staff(ground, groups, now=start), options.today)
         stage.done += 2 * len(stage.cast.viewers)
         stage.done += units.seed_report_routing_rules(ground, groups, by=stage.cast.get_office_member(0), now=start)
-        length = timedelta(days=366)
+        year_length = timedelta(days=366)
 
         def report_month_progress(night: datetime) -> None:
-            share = (night - start) / length
+            share = (night - start) / year_length
             # The end weighs more: most pairs, courses and elections fall into the last weeks.
             progress(f"一年的工作 · work of {night:%Y-%m}", 12 + int(50 * share + 26 * share**8))
 
-        year.seed_demo_year(stage, chosen, showcase=options.showcase, progress=report_month_progress)
-        built = DemoInfo(options.today, options.seed, Person.objects.count(), stage.done)
+        year.seed_demo_year(stage, selected_stories, showcase=options.showcase, progress=report_month_progress)
+
+        info = DemoInfo(options.today, options.seed, Person.objects.count(), stage.done)
         now = start_of_day(options.today) + year.MORNING
         progress("档案和台账 · records and work log", 90)
         personal_details.seed_resident_details(stage, seed=options.seed, now=now)
@@ -195,13 +197,15 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         sheets.seed_form_templates(stage, now)
         worklog.seed_work_log(stage, now)
         idempotency.claim_form_token(BUILT_KEY, now=now)
-        idempotency.store_form_token_result(BUILT_KEY, built.text)
+        idempotency.store_form_token_result(BUILT_KEY, info.text)
+
     if options.verify:
         progress("核对数据 · verifying", 96)
-        if wrong := list(checks.run_integrity_checks()):
-            raise DemoIsWrong("\n".join(f"{finding.where}: {finding.what}" for finding in wrong[:20]))
+        if findings := list(checks.run_integrity_checks()):
+            raise DemoIsWrong("\n".join(f"{finding.where}: {finding.what}" for finding in findings[:20]))
+
     progress("完成 · done", 100)
-    return built
+    return info
 
 
 @contextmanager
@@ -210,39 +214,41 @@ def use_scratch_database(target: Path, files: Path) -> Iterator[None]:
 
     Writes are not synced to disk meanwhile: after a crash the scratch file is simply discarded.
     """
-    entry: dict[str, Any] = connections["default"].settings_dict
-    plain = dict(entry)
-    media = settings.MEDIA_ROOT
-    part = target.with_suffix(".building")
-    part_files = files.with_name(files.name + ".building")
-    _delete_database_and_media(part, part_files)
+    database_settings: dict[str, Any] = connections["default"].settings_dict
+    original_settings = dict(database_settings)
+    original_media_root = settings.MEDIA_ROOT
+    scratch_database = target.with_suffix(".building")
+    scratch_files = files.with_name(files.name + ".building")
+    _delete_database_and_media(scratch_database, scratch_files)
     connections.close_all()
-    entry["NAME"] = part
-    entry["OPTIONS"] = {
-        **plain.get("OPTIONS", {}),
-        "cached_statements": 4000,  # the year asks more different things than the 128 that Python keeps prepared
+
+    database_settings["NAME"] = scratch_database
+    database_settings["OPTIONS"] = {
+        **original_settings.get("OPTIONS", {}),
+        "cached_statements": 4000,  # the year runs more distinct statements than the 128 that Python caches
         "init_command": "PRAGMA journal_mode=MEMORY; PRAGMA synchronous=OFF; PRAGMA recursive_triggers=ON;"
         "PRAGMA cache_size=-64000; PRAGMA locking_mode=EXCLUSIVE; PRAGMA temp_store=MEMORY;",
     }
-    settings.MEDIA_ROOT = part_files
+    settings.MEDIA_ROOT = scratch_files
+
     try:
         yield
         connections.close_all()
         _delete_database_and_media(target, files)
-        replace_path(part, target)
-        part_files.mkdir(exist_ok=True)
-        replace_path(part_files, files)
+        replace_path(scratch_database, target)
+        scratch_files.mkdir(exist_ok=True)
+        replace_path(scratch_files, files)
     finally:
         connections.close_all()
-        entry.clear()
-        entry.update(plain)
-        settings.MEDIA_ROOT = media
-        _delete_database_and_media(part, part_files)
+        database_settings.clear()
+        database_settings.update(original_settings)
+        settings.MEDIA_ROOT = original_media_root
+        _delete_database_and_media(scratch_database, scratch_files)
 
 
 def _delete_database_and_media(database: Path, files: Path) -> None:
-    for ending in ("", "-wal", "-shm", "-journal"):
-        database.with_name(database.name + ending).unlink(missing_ok=True)
+    for suffix in ("", "-wal", "-shm", "-journal"):
+        database.with_name(database.name + suffix).unlink(missing_ok=True)
     for file in sorted(files.rglob("*"), reverse=True) if files.is_dir() else ():
         file.rmdir() if file.is_dir() else file.unlink()
     if files.is_dir():
@@ -271,7 +277,9 @@ def build_demo(options: DemoOptions, *, progress: Progress = _ignore_progress) -
         with use_scratch_database(target, files):
             migrate_database()
             return seed_database(options, progress=progress)
+
     migrate_database()
     if not is_database_empty():
         raise DemoIsWrong("数据库不是空的，无法写入演示数据。 The database is not empty.")
+
     return seed_database(options, progress=progress)

@@ -32,41 +32,43 @@ from mulin.demo.staff import WORKERS
 
 PARTY_HELPER_COUNT = 100
 VOLUNTEER_COUNT = 1000
-PILOT_COMMUNITIES = ("GH", "YX", "XZ")  # who began
-NAMED = 12
-BEGUN = FIRST_ROUND - 7
-JOINED = YEAR - 30
-EVERYWHERE = YEAR - 18
+PILOT_COMMUNITIES = ("GH", "YX", "XZ")  # the communities that began first
+NAMED = 12  # the demo day on which the contacts are appointed
+BEGUN = FIRST_ROUND - 7  # the day on which the pilots enrol party members
+JOINED = YEAR - 30  # the day on which the pilots enrol volunteers
+EVERYWHERE = YEAR - 18  # the day on which the other communities begin
 ANSWERED = 3  # days until the letters are back
 AGREED = 4  # days from then until the first visits are agreed on
 EARLIEST_LEAVING_DAY = 45
 CONTACT_REQUEST_DAY = YEAR - 60  # residents ask a contact to get in touch
-SLOW_COMMUNITIES = {"HT", "PP"}  # where it once took three days
+SLOW_COMMUNITIES = {"HT", "PP"}  # where a contact request took three days to answer
 OLD = 75
 RETIRED = 66
 ABLE = range(20, 72)
-MOST = 3  # of three residents one helps and one is helped, where there are few
-URGENT = 5  # of so many new pairs one began at once and has had a visit; the others began yesterday
-FACES = 1  # helpers of a branch who show their faces, beside those who visit somebody with a card
+MOST = 3  # at most one resident in so many helps, and one is helped
+URGENT = 5  # one new pair in so many began at once and has had a visit; the others began yesterday
+FACES = 1  # helpers per branch with a portrait, besides those paired with a card holder
 PARTY_PAIRS = Q(helper__kind="party")
 CONSENT_WORDING = "为了结对帮扶，社区登记我需要什么帮助，告诉来帮我的人；我随时可以收回。"
 
 
 def seed_care_pairs(stage: DemoContext, communities: set[str]) -> Iterator[Iterator[datetime]]:
     """Yield a care pairing timeline for each community, sized by its population, and one for the office."""
-    known: dict[str, list[Person]] = {}
+    people_by_community: dict[str, list[Person]] = {}
     for (home, _name), person in stage.people.items():
         if person.birth_year:
-            known.setdefault(home.partition(" ")[0], []).append(person)
-    codes = sorted(known)
-    sizes = [len(known[code]) for code in codes]
-    party = apportion_total(PARTY_HELPER_COUNT, sizes)
-    volunteers = apportion_total(VOLUNTEER_COUNT, sizes)
-    for turn, code in enumerate(codes):
+            people_by_community.setdefault(home.partition(" ")[0], []).append(person)
+
+    codes = sorted(people_by_community)
+    sizes = [len(people_by_community[code]) for code in codes]
+    party_counts = apportion_total(PARTY_HELPER_COUNT, sizes)
+    volunteer_counts = apportion_total(VOLUNTEER_COUNT, sizes)
+    for index, code in enumerate(codes):
         if code in communities:
-            most = len(known[code]) // MOST
-            wanted = {"party": min(party[turn], most), "volunteer": min(volunteers[turn], most)}
-            yield PairingSeeder(stage, code, turn, known[code], wanted).run_scheduled_actions()
+            limit = len(people_by_community[code]) // MOST
+            helper_counts = {"party": min(party_counts[index], limit), "volunteer": min(volunteer_counts[index], limit)}
+            yield PairingSeeder(stage, code, index, people_by_community[code], helper_counts).run_scheduled_actions()
+
     yield seed_office_care_tasks(stage)
 
 
@@ -76,28 +78,30 @@ def apportion_total(total: int, sizes: Sequence[int]) -> list[int]:
     >>> apportion_total(10, [1, 1, 1])
     [3, 4, 3]
     """
-    found = []
-    given = 0
-    seen = 0
+    parts = []
+    apportioned = 0
+    cumulative_size = 0
+
     for size in sizes:
-        seen += size
-        until = (2 * total * seen + sum(sizes)) // (2 * sum(sizes))
-        found.append(until - given)
-        given = until
-    return found
+        cumulative_size += size
+        cumulative_share = (2 * total * cumulative_size + sum(sizes)) // (2 * sum(sizes))
+        parts.append(cumulative_share - apportioned)
+        apportioned = cumulative_share
+
+    return parts
 
 
 def compute_helper_leaving_day(today: date) -> int:
     """Return the demo day on which one helper leaves: the latest 15 May, but not before `EARLIEST_LEAVING_DAY`."""
-    may = date(today.year, 5, 15)
-    may = may if may <= today else may.replace(year=today.year - 1)
-    return max(EARLIEST_LEAVING_DAY, YEAR - (today - may).days)
+    may_15 = date(today.year, 5, 15)
+    may_15 = may_15 if may_15 <= today else may_15.replace(year=today.year - 1)
+    return max(EARLIEST_LEAVING_DAY, YEAR - (today - may_15).days)
 
 
 def accept_proposed_pairs(desk: VisitScheduler, pairs: Sequence[Pair], now: datetime) -> None:
     """Record that helper and recipient agree to each proposed care pair, and were told who the other is."""
-    willing = {str(pair.uuid): [pairing.HELPER, pairing.HOME] for pair in pairs}
-    pairing.record_pair_agreements(willing=willing, by=desk.worker, now=now)
+    agreeing_sides = {str(pair.uuid): [pairing.HELPER, pairing.HOME] for pair in pairs}
+    pairing.record_pair_agreements(willing=agreeing_sides, by=desk.worker, now=now)
     private_notices.mark_notifications_told_in_person(
         [notices.build_notice_reference(pair) for pair in pairs], by=desk.worker, now=now
     )
@@ -115,9 +119,9 @@ def seed_office_care_tasks(stage: DemoContext) -> Iterator[datetime]:
 
 def _start_remaining_pairs(office: VisitScheduler, now: datetime) -> None:
     """Record the agreement of all pairs that are still proposed, and plan their first visits."""
-    asked = list(Pair.objects.filter(state=Pair.State.PROPOSED).only("uuid"))
-    accept_proposed_pairs(office, asked, now)
-    office.arrange_visit_round(Q(pk__in=[pair.pk for pair in asked]), now)
+    proposed_pairs = list(Pair.objects.filter(state=Pair.State.PROPOSED).only("uuid"))
+    accept_proposed_pairs(office, proposed_pairs, now)
+    office.arrange_visit_round(Q(pk__in=[pair.pk for pair in proposed_pairs]), now)
 
 
 class PairingSeeder(VisitScheduler):
@@ -141,6 +145,7 @@ class PairingSeeder(VisitScheduler):
             self.schedule_on_day(
                 EVERYWHERE + turn % 2, time(14, turn), partial(self._enrol_participants, ["party", "volunteer"])
             )
+
         if community == PILOT_COMMUNITIES[0]:
             self.schedule_on_day(compute_helper_leaving_day(stage.today), time(8), self._seed_helper_leaving)
         else:  # the visitor's community alone keeps yesterday's findings for this morning
@@ -169,61 +174,78 @@ class PairingSeeder(VisitScheduler):
 
     def _seed_contact_request(self, now: datetime) -> None:
         """Seed a resident's request for a call, answered after five hours or, in slow communities, three days."""
-        person = next((row for row in self.free if self._compute_age(row) > RETIRED), None)
+        person = next((candidate for candidate in self.free if self._compute_age(candidate) > RETIRED), None)
         if person is None:  # a small town, where everybody old has a helper
             return
+
         contact = contacts_queries.list_nearest_contacts(person.place_path)[person.pk % 2]
-        asked = contacts.create_contact_request(contact=contact, person=person, by=self.worker, now=now)
+        contact_request = contacts.create_contact_request(contact=contact, person=person, by=self.worker, now=now)
         wait = timedelta(days=3) if self.community in SLOW_COMMUNITIES else timedelta(hours=5)
         self.stage.done += 2
         self.schedule_at(
-            now + wait, lambda then: contacts.mark_contact_request_answered(asked=asked, by=self.worker, now=then)
+            now + wait,
+            lambda answered_at: contacts.mark_contact_request_answered(
+                asked=contact_request, by=self.worker, now=answered_at
+            ),
         )
 
     def _compute_age(self, person: Person) -> int:
         return self.stage.today.year - (person.birth_year or self.stage.today.year)
 
-    def _take_people_by_age(self, wanted: int, *wishes: Callable[[int], bool]) -> list[Person]:
+    def _take_people_by_age(self, count: int, *wishes: Callable[[int], bool]) -> list[Person]:
         """Take up to `wanted` unassigned people, trying the age conditions in order."""
-        found: dict[int, Person] = {}
-        for wish in wishes:
-            willing = [row for row in self.free if row.pk not in found and wish(self._compute_age(row))]
-            found |= {row.pk: row for row in willing[: wanted - len(found)]}
-        self.free = [row for row in self.free if row.pk not in found]
-        return list(found.values())
+        taken: dict[int, Person] = {}
+        for age_condition in wishes:
+            candidates = [
+                person for person in self.free if person.pk not in taken and age_condition(self._compute_age(person))
+            ]
+            taken |= {person.pk: person for person in candidates[: count - len(taken)]}
+
+        self.free = [person for person in self.free if person.pk not in taken]
+        return list(taken.values())
 
     def _choose_helpers_and_recipients(self, kind: str) -> tuple[list[Person], list[Person]]:
         """Return the people who will help and the people who will be helped."""
-        spare = (
+        has_spare_helper = (
             kind == "party" and self.community == PILOT_COMMUNITIES[0]
         )  # one more than there are old people: one helper leaves in May
-        cards = {viewer.person for (home, _name), viewer in self.stage.cards.items() if home == self.community}
-        self.free.sort(key=lambda row: str(row.uuid) not in cards)  # card holders first: they can see their pair online
-        helpers = self._take_people_by_age(self.wanted[kind] + spare, lambda age: age in ABLE)
-        wanted = len(helpers) - spare
+        card_holder_uuids = {
+            viewer.person for (home, _name), viewer in self.stage.cards.items() if home == self.community
+        }
+        self.free.sort(
+            key=lambda person: str(person.uuid) not in card_holder_uuids
+        )  # card holders first: they can see their pair online
+
+        helpers = self._take_people_by_age(self.wanted[kind] + has_spare_helper, lambda age: age in ABLE)
+        recipient_count = len(helpers) - has_spare_helper
         if kind == "party":
-            homes = self._take_people_by_age(wanted, lambda age: age >= OLD, lambda age: age >= RETIRED)
-            both = [row for row in helpers if str(row.uuid) in cards]  # a card holder both helps and is helped
-            homes[: len(both)] = both
+            recipients = self._take_people_by_age(recipient_count, lambda age: age >= OLD, lambda age: age >= RETIRED)
+            card_holders = [
+                person for person in helpers if str(person.uuid) in card_holder_uuids
+            ]  # a card holder both helps and is helped
+            recipients[: len(card_holders)] = card_holders
         else:
-            homes = self._take_people_by_age(
-                wanted, lambda age: age >= RETIRED, lambda age: age >= ABLE.stop, lambda age: age > 16
+            recipients = self._take_people_by_age(
+                recipient_count, lambda age: age >= RETIRED, lambda age: age >= ABLE.stop, lambda age: age > 16
             )
-        return helpers, homes
+
+        return helpers, recipients
 
     def _enrol_participants(self, kinds: Sequence[str], now: datetime) -> None:
         """Enrol the helpers, assess the people in need, and schedule a pairing run."""
         today = to_local_date(now)
         offers: list[tuple[Person, HelperOffer]] = []
-        needed: list[tuple[Person, AssessmentInput]] = []
+        needs: list[tuple[Person, AssessmentInput]] = []
         for kind in kinds:
-            helpers, homes = self._choose_helpers_and_recipients(kind)
+            helpers, recipients = self._choose_helpers_and_recipients(kind)
             offers += [(person, self._build_helper_offer(kind, today)) for person in helpers]
-            needed += [(person, self._build_needs_assessment(person, today)) for person in homes]
-        rows = assessments.enlist_helpers(listed=offers, by=self.worker, now=now)
+            needs += [(person, self._build_needs_assessment(person, today)) for person in recipients]
+
+        enlisted_helpers = assessments.enlist_helpers(listed=offers, by=self.worker, now=now)
         if "volunteer" not in kinds:
-            self._create_party_branch(rows, now)
-        assessments.record_assessments(listed=needed, wording=CONSENT_WORDING, by=self.worker, now=now)
+            self._create_party_branch(enlisted_helpers, now)
+
+        assessments.record_assessments(listed=needs, wording=CONSENT_WORDING, by=self.worker, now=now)
         self.stage.done += 2
         self.schedule_at(now + timedelta(hours=1), self._propose_care_pairs)
 
@@ -236,23 +258,24 @@ class PairingSeeder(VisitScheduler):
             slots=self.chance.choice([(), (), ("week-pm", "weekend"), ("evening", "weekend", "week-am")]),
         )
 
-    def _create_party_branch(self, rows: Sequence[Helper], now: datetime) -> None:
+    def _create_party_branch(self, helpers: Sequence[Helper], now: datetime) -> None:
         """Create the community's party branch with the given helpers as members."""
         place = self.stage.ground.communities[self.community]
         name = f"{place.name}党支部"
-        english = f"{place.name_en} Party Branch"
+        name_en = f"{place.name_en} Party Branch"
         branch = create_group(
             key=f"{self.community}:branch",
             kind=GroupKind.BRANCH,
             name=name,
-            name_en=english,
+            name_en=name_en,
             place=place,
             by=SYSTEM,
             now=now,
         )
-        for row in rows:
-            add_group_member(group=branch, person=row.person, by=SYSTEM, now=now)
-        self.stage.done += 1 + len(rows)
+        for helper in helpers:
+            add_group_member(group=branch, person=helper.person, by=SYSTEM, now=now)
+
+        self.stage.done += 1 + len(helpers)
 
     def _propose_care_pairs(self, now: datetime) -> None:
         """Propose the best pairs among everybody enrolled, and schedule the review."""
@@ -260,16 +283,18 @@ class PairingSeeder(VisitScheduler):
 
     def _build_needs_assessment(self, person: Person, today: date) -> AssessmentInput:
         """Build random needs: company and daily help for older people, lessons and paperwork for others."""
-        chance = self.chance
-        old = self._compute_age(person) >= RETIRED
-        usual = ["company", "errands", "clinic", "phone", "cleaning", "washing"] if old else ["lessons", "papers"]
+        rng = self.chance
+        is_retired = self._compute_age(person) >= RETIRED
+        usual_needs = (
+            ["company", "errands", "clinic", "phone", "cleaning", "washing"] if is_retired else ["lessons", "papers"]
+        )
         return AssessmentInput(
-            needs=chance.sample(usual, 2),
-            risk=chance.choice([2, 2, 3, 3, 4] if self._compute_age(person) >= OLD else [1, 1, 2]),
+            needs=rng.sample(usual_needs, 2),
+            risk=rng.choice([2, 2, 3, 3, 4] if self._compute_age(person) >= OLD else [1, 1, 2]),
             every=30,
-            expires_on=today + timedelta(days=chance.randint(350, 366)),
-            tips=chance.sample(list(TIPS), chance.randint(0, 2)) if old else (),
-            slots=chance.choice([(), (), (), tuple(SLOTS)[:2]]),
+            expires_on=today + timedelta(days=rng.randint(350, 366)),
+            tips=rng.sample(list(TIPS), rng.randint(0, 2)) if is_retired else (),
+            slots=rng.choice([(), (), (), tuple(SLOTS)[:2]]),
         )
 
     def _schedule_pairing_review(self, run: Run, now: datetime) -> None:
@@ -278,13 +303,13 @@ class PairingSeeder(VisitScheduler):
 
     def _adopt_proposed_care_pairs(self, run: Run, now: datetime) -> None:
         """Adopt a run's proposed care pairs; schedule the answers of all, or a first batch, three days later."""
-        made = pairing.adopt_pairing_run(run=run, by=self.colleague, now=now)
+        pairs = pairing.adopt_pairing_run(run=run, by=self.colleague, now=now)
         self.stage.done += 2
         all_at_once = self.community == PILOT_COMMUNITIES[0] or to_local_date(now) < get_demo_date(
             self.stage.today, JOINED
         )
-        stack = len(made) if all_at_once else -(-len(made) // URGENT)
-        self.schedule_at(now + timedelta(days=ANSWERED), partial(self._start_agreed_care_pairs, run, made[:stack]))
+        stack = len(pairs) if all_at_once else -(-len(pairs) // URGENT)
+        self.schedule_at(now + timedelta(days=ANSWERED), partial(self._start_agreed_care_pairs, run, pairs[:stack]))
 
     def _start_agreed_care_pairs(self, run: Run, made: Sequence[Pair], now: datetime) -> None:
         """Record the pairs' agreement and schedule their first visits."""
@@ -296,10 +321,10 @@ class PairingSeeder(VisitScheduler):
 
     def _add_helper_photos(self, run: Run, now: datetime) -> None:
         """Add photos of some party helpers, who agree to show them to the people they visit."""
-        cards = {viewer.person for viewer in self.stage.cards.values()}
+        card_holder_uuids = {viewer.person for viewer in self.stage.cards.values()}
         pairs = run.pairs.filter(PARTY_PAIRS, helper__photo=None).select_related("person", "helper__person")
-        for number, pair in enumerate(pairs.order_by("pk")):
-            if number < FACES or cards & {str(pair.person.uuid), str(pair.helper.person.uuid)}:
+        for index, pair in enumerate(pairs.order_by("pk")):
+            if index < FACES or card_holder_uuids & {str(pair.person.uuid), str(pair.helper.person.uuid)}:
                 portraits.set_portrait(
                     row=pair.helper,
                     photo=render_portrait(pair.helper.person.name),
@@ -311,9 +336,13 @@ class PairingSeeder(VisitScheduler):
 
     def _seed_helper_leaving(self, now: datetime) -> None:
         """Make one active helper leave, and schedule the review of the proposed replacement."""
-        own = {viewer.person for viewer in self.stage.cards.values()}
-        busy = Helper.objects.filter(pairs__state=Pair.State.ACTIVE, person__place_path__startswith=self.path)
-        helper = next(row for row in busy.select_related("person").order_by("pk") if str(row.person.uuid) not in own)
+        card_holder_uuids = {viewer.person for viewer in self.stage.cards.values()}
+        active_helpers = Helper.objects.filter(pairs__state=Pair.State.ACTIVE, person__place_path__startswith=self.path)
+        helper = next(
+            candidate
+            for candidate in active_helpers.select_related("person").order_by("pk")
+            if str(candidate.person.uuid) not in card_holder_uuids
+        )
         run = pair_ending.retire_helper(helper=helper, by=self.worker, now=now)
         self.stage.done += 1
         self.schedule_at(now + timedelta(hours=1), self.finish_follow_ups)

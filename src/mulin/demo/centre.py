@@ -29,14 +29,14 @@ from mulin.demo.units import OFFICE
 
 STORY = "stamp-journey"
 XZ = "XZ"
-# days of the year
+# Days of the demo year.
 TALK_DAY = 41
 COUNCIL_DAY = 150
 POSTING_DAY = 151
 IN_FORCE_DAY = 158
 APPROVAL_DAY = 221
 MEMBERS = 24
-CAME = 21
+CAME = 21  # the members who attend
 OPENING_REMARK = (
     "我是社区的老党员，替楼下的人说一句：安置小区的人办一张证明，要先回老村盖章，再回来盖章，两头跑，鞋都跑破了。"
 )
@@ -51,7 +51,7 @@ DEBATE = (
     ("for", "办事处主任当场答：立项材料七十天内报上去，报没报，贴在门口。"),
 )
 DUTY_TEXT = "报齐服务中心的立项材料，批没批、缺什么，都贴在社区门口"
-DAYS = 70
+DAYS = 70  # the days allowed for the duty
 
 
 def seed_community_centre(stage: DemoContext) -> Iterator[datetime]:
@@ -69,6 +69,7 @@ def _seed_party_members_forum(stage: DemoContext) -> Iterator[datetime]:
     with talk.batch_writes(now):
         talk.add_agenda_items([get_story_reference_number(STORY)], "hear", now)
         talk.announce_meeting("香樟家园党员活动室", "这一个月您在楼里听见了什么，请原样带来。讲不完的，写在纸上。", now)
+
     yield (now := talk.begins - timedelta(minutes=6))
     seats = talk.enter_sign_in_sheet([SignInLine(person=person, capacity="party") for person in members], now)
     yield (now := talk.begins)
@@ -80,10 +81,12 @@ def _seed_party_members_forum(stage: DemoContext) -> Iterator[datetime]:
     for seat, (side, gist) in zip(seats[1:], TALK_SPEECHES, strict=False):
         yield (now := now + timedelta(minutes=5))
         talk.record_speech(seat, side, gist, now)
+
     yield (now := now + timedelta(minutes=15))
     with talk.batch_writes(now):
         talk.record_item_outcome(1, "这里定不了。连原话一起，明天送到街道。", now)
         talk.close_meeting(now + timedelta(minutes=1))
+
     yield (now := talk.begins + NEXT_MORNING)
     talk.post_drafted_minutes(now, signed=talk.seats)
     stage.done += 1
@@ -100,14 +103,16 @@ def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterat
         council.add_agenda_items([get_story_reference_number(STORY)], "decide", now)
         council.add_to_roll(members, "party", now)
         leaders = list(list_office_holders(stage.cast.groups[OFFICE], to_local_date(now)))
-        asked = [meetings.invite_to_meeting(number=number, office=office, by=by, now=now) for office in leaders]
+        invitations = [meetings.invite_to_meeting(number=number, office=office, by=by, now=now) for office in leaders]
         council.announce_meeting(
             "香樟家园党员活动室", "能定这件事的人都请到了，一个一个写着名字。今晚要有一个结果。", now
         )
+
     yield (now := council.begins - timedelta(days=1))
     with council.batch_writes(now):
-        for row in asked:
-            meetings.answer_invitation(number=number, invited=row.uuid, answer="comes", by=by, now=now)
+        for invitation in invitations:
+            meetings.answer_invitation(number=number, invited=invitation.uuid, answer="comes", by=by, now=now)
+
     yield (now := council.begins - timedelta(minutes=8))
     lines = [
         *(SignInLine(person=person) for person in members[:CAME]),
@@ -115,15 +120,18 @@ def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterat
     ]
     seats = council.enter_sign_in_sheet(lines, now)
     meetings.record_meeting_chair(number=number, seat=seats[-1], by=by, now=now)
+
     yield (now := council.begins)
     council.open_meeting_session(now)
     yield (now := now + timedelta(minutes=10))
     with council.batch_writes(now):
         motion = deliberation.propose_motion(number=number, item=1, text=MOTION, mover=seats[0], by=by, now=now).uuid
         deliberation.second_motion(number=number, motion=motion, seat=seats[1], by=by, now=now)
+
     for seat, (side, gist) in zip(seats[2:], DEBATE, strict=False):
         yield (now := now + timedelta(minutes=6))
         council.record_speech(seat, side, gist, now)
+
     yield (now := now + timedelta(minutes=8))
     with council.batch_writes(now):
         deliberation.close_debate(number=number, motion=motion, by=by, now=now)
@@ -132,20 +140,22 @@ def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterat
         )
         council.record_item_outcome(1, "定了：建一处服务中心，列入明年的计划。材料哪天报、谁来报，写在决议里。", now)
         council.close_meeting(now + timedelta(minutes=2))
+
     stage.done += 2 * len(leaders) + 5
     yield (now := start_of_day(get_demo_date(stage.today, POSTING_DAY)) + timedelta(hours=10))
-    resolved = deliberation.create_resolution(number=number, motion=motion, by=by, now=now)
-    resolution = resolved.thread.number
+    resolution = deliberation.create_resolution(number=number, motion=motion, by=by, now=now)
+    resolution_number = resolution.thread.number
     due = get_demo_date(stage.today, IN_FORCE_DAY + DAYS)
     deliberation.add_resolution_duty(
-        number=resolution, owner=stage.cast.groups[OFFICE], what=DUTY_TEXT, due=due, by=by, now=now
+        number=resolution_number, owner=stage.cast.groups[OFFICE], what=DUTY_TEXT, due=due, by=by, now=now
     )
-    deliberation.post_resolution(number=resolution, where=NOTICE_LOCATION, by=by, now=now)
+    deliberation.post_resolution(number=resolution_number, where=NOTICE_LOCATION, by=by, now=now)
     council.post_drafted_minutes(now, signed=council.seats)
+
     yield (now := start_of_day(get_demo_date(stage.today, IN_FORCE_DAY)) + timedelta(hours=10))
-    deliberation.put_resolution_in_force(number=resolution, by=by, now=now)
+    deliberation.put_resolution_in_force(number=resolution_number, by=by, now=now)
     yield (now := start_of_day(get_demo_date(stage.today, APPROVAL_DAY)) + timedelta(hours=15))
-    duty = resolved.duties.get().uuid
+    duty = resolution.duties.get().uuid
     text = "立项批了，批文和图纸贴在社区门口；招标的日子定了另贴。"
-    deliberation.record_duty_done(number=resolution, duty=duty, text=text, by=by, now=now)
+    deliberation.record_duty_done(number=resolution_number, duty=duty, text=text, by=by, now=now)
     stage.done += 5

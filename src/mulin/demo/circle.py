@@ -23,9 +23,9 @@ from mulin.demo.street_layout import list_compound_gates_closed_at_night
 
 DATA = Path(__file__).with_suffix(".toml")
 FIRST_WEEK = 5
-ASKED = 352
+ASKED = 352  # the demo day of the canteen analysis
 NIGHT = "每天 5:30-22:00"
-# where the centre of five thousand square metres comes, once it is approved
+# The community that gets the centre of five thousand square metres, once it is approved.
 ESTATE = "XZ"
 ROOMS_ASKED = 232
 MOST_WANTED_ROOMS = ("canteen", "insurance", "clinic")  # what residents of the estate want most
@@ -44,27 +44,32 @@ class FacilitySchedule:
 
     def list_scheduled_actions(self) -> list[tuple[int, Act]]:
         """Return all facility events as (day, action) pairs in date order."""
-        data = tomllib.loads(DATA.read_text(encoding="utf-8"))
+        events = tomllib.loads(DATA.read_text(encoding="utf-8"))
         for code in sorted(self.communities):
             self._schedule_night_gate_map_edits(code)
-            self._schedule_adding_station_services(code, data["errand"])
-        for raw in data["opened"]:
+            self._schedule_adding_station_services(code, events["errand"])
+
+        for raw in events["opened"]:
             self._schedule_action(raw["day"], raw["community"], partial(self._open_facility, raw))
-        for raw in data["reported"]:
+
+        for raw in events["reported"]:
             self._schedule_action(raw["day"], raw["community"], partial(self._report_facility_problem, raw))
             if "looked" in raw:
                 self._schedule_action(
                     raw["looked"], raw["community"], partial(self._record_facility_problem_check, raw)
                 )
-        for raw in data["closed"]:
+
+        for raw in events["closed"]:
             self._schedule_action(raw["day"], raw["community"], partial(self._close_facility, raw))
-        for raw in data["coming"]:
+
+        for raw in events["coming"]:
             office = self.stage.cast.get_office_member(0)
             street = self.stage.ground.street
             self.days.append((FIRST_WEEK, partial(_add_home_service, raw, by=office, place=street)))
+
         self.days.append((ASKED, self._seed_canteen_location_analysis))
         self._schedule_action(ROOMS_ASKED, ESTATE, self._seed_community_centre_room_plan)
-        return sorted(self.days, key=lambda planned: planned[0])
+        return sorted(self.days, key=lambda scheduled_action: scheduled_action[0])
 
     def _schedule_action(self, day: int, community: str, act: Act) -> None:
         if community in self.communities:
@@ -92,18 +97,18 @@ class FacilitySchedule:
             )
             self.days.append((FIRST_WEEK, gate))
 
-    def _schedule_adding_station_services(self, code: str, wanted: list[dict[str, Any]]) -> None:
+    def _schedule_adding_station_services(self, code: str, raw_errands: list[dict[str, Any]]) -> None:
         by = self.stage.cast.get_worker(code, 0)
         path = self.stage.ground.communities[code].path
 
         def add_services_to_stations(now: datetime) -> None:
             for station in Facility.objects.filter(need="service", place_path=path):
-                for raw in wanted:
+                for raw in raw_errands:
                     if code not in raw.get("communities", [code]):
                         continue
-                    texts = {name: "\n".join(raw[name]) for name in ("papers", "papers_en")}
+                    papers = {name: "\n".join(raw[name]) for name in ("papers", "papers_en")}
                     names = {name: raw[name] for name in ("name", "name_en")}
-                    errands.add_facility_errand(facility=station, by=by, now=now, **names, **texts)
+                    errands.add_facility_errand(facility=station, by=by, now=now, **names, **papers)
 
         self.days.append((FIRST_WEEK, add_services_to_stations))
 
@@ -126,20 +131,23 @@ class FacilitySchedule:
             for number, code in enumerate(ROOMS)
         )
         spot = interpolate_point(self.town.get_community_layout(ESTATE).outline, 50, 50)
-        asked = RoomPlanQuestion(
+        question = RoomPlanQuestion(
             5000,
             (compute_longitude_e7(spot), compute_latitude_e7(spot)),
             wishes,
             people=9600,
             source="香樟家园恳谈会上举手数的",
         )
-        number = siting.request_community_centre_room_plan(asked=asked, place=estate, by=office, now=now).thread.number
+
+        number = siting.request_community_centre_room_plan(
+            asked=question, place=estate, by=office, now=now
+        ).thread.number
         siting.compute_siting_study(number=number, now=now)
         siting.publish_siting_study(number=number, by=office, now=now)
 
     def _open_facility(self, raw: dict[str, Any], now: datetime) -> None:
         spot = interpolate_point(self.town.get_community_layout(raw["community"]).outline, *raw["at"])
-        facts = FacilityDetails(
+        details = FacilityDetails(
             need=raw["need"],
             name=raw["name"],
             place_path=self.stage.ground.communities[raw["community"]].path,
@@ -153,7 +161,7 @@ class FacilitySchedule:
             step_free=raw["step_free"],
             checked_on=to_local_date(now),
         )
-        facilities.add_facility(said=facts, by=self._get_worker(raw), now=now)
+        facilities.add_facility(said=details, by=self._get_worker(raw), now=now)
 
     def _close_facility(self, raw: dict[str, Any], now: datetime) -> None:
         facilities.close_facility(facility=self._get_facility(raw), by=self._get_worker(raw), now=now)
@@ -170,15 +178,15 @@ class FacilitySchedule:
         )
 
 
-def _add_home_service(raw: dict[str, Any], now: datetime, **where: Any) -> None:
-    home_services.add_home_service(source="打电话问过", now=now, **where, **raw)
+def _add_home_service(raw: dict[str, Any], now: datetime, **action_kwargs: Any) -> None:
+    home_services.add_home_service(source="打电话问过", now=now, **action_kwargs, **raw)
 
 
 def seed_facility_events(stage: DemoContext, communities: set[str]) -> Iterator[datetime]:
     """Run the scheduled facility events in order, one after another from 10:00 on their days."""
-    for minute, (day, act) in enumerate(FacilitySchedule(stage, communities).list_scheduled_actions()):
+    for minute, (day, action) in enumerate(FacilitySchedule(stage, communities).list_scheduled_actions()):
         # The running index is added as minutes, so events of the same day keep their order.
         now = start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=10, minutes=minute)
         yield now
-        act(now=now)
+        action(now=now)
         stage.done += 1

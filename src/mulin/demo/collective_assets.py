@@ -34,7 +34,7 @@ Timeline = Iterator[datetime]
 OPENED = 130
 DELEGATES = 21
 WALL = "村务公开栏"
-# name, kind, square metres, yuan for one and a year, tenant; in the estate, where nothing is measured, yuan a year
+# Name, kind, square metres, yuan per square metre and year, tenant. The estate has no areas, so its price is per year.
 VILLAGE_ASSETS = (
     ("老厂房", "building", 1200, 110, "{}家具厂"),
     ("村口 1 号店面", "shop", 48, 420, "{}便利店"),
@@ -50,8 +50,8 @@ VILLAGE_ASSETS = (
     ("街道强村公司股份", "investment", 0, 0, None),
 )
 ESTATE_ASSETS = (
-    *((f"{n} 号地面车位", "parking", 0, 2400, f"{n} 号车位的租户") for n in range(1, 8)),
-    *((f"{n} 幢电梯广告位", "advert", 0, 3600, "百果传媒") for n in range(1, 4)),
+    *((f"{number} 号地面车位", "parking", 0, 2400, f"{number} 号车位的租户") for number in range(1, 8)),
+    *((f"{number} 幢电梯广告位", "advert", 0, 3600, "百果传媒") for number in range(1, 4)),
     ("门卫室", "building", 0, 0, None),
     ("快递柜场地", "other", 0, 0, None),
 )
@@ -67,13 +67,13 @@ SPENT = (
 
 @cache
 def _get_notice_photo() -> bytes:
-    out = io.BytesIO()
-    Image.open(io.BytesIO(get_demo_photo("公告栏上贴着通知"))).reduce(2).save(out, "JPEG")
-    return out.getvalue()
+    output = io.BytesIO()
+    Image.open(io.BytesIO(get_demo_photo("公告栏上贴着通知"))).reduce(2).save(output, "JPEG")
+    return output.getvalue()
 
 
-def _get_datetime_days_ago(stage: DemoContext, ago: int, hour: int = 10) -> datetime:
-    return start_of_day(stage.today - timedelta(days=ago)) + timedelta(hours=hour)
+def _get_datetime_days_ago(stage: DemoContext, days_ago: int, hour: int = 10) -> datetime:
+    return start_of_day(stage.today - timedelta(days=days_ago)) + timedelta(hours=hour)
 
 
 def _build_secretary_kwargs(stage: DemoContext, code: str, now: datetime) -> dict[str, Any]:
@@ -82,93 +82,108 @@ def _build_secretary_kwargs(stage: DemoContext, code: str, now: datetime) -> dic
     return {"by": stage.cast.viewers[f"{code.lower()}-secretary"], "now": now}
 
 
-def _build_lease(stage: DemoContext, code: str, order: int, line: tuple[Any, ...], short: str) -> Contract:
-    _name, _kind, metres, price, tenant = line
-    due = stage.today - timedelta(days=OVERDUE_RENT_DAYS.get((code, order), 20 + (order * 37 + ord(code[0])) % 100))
-    starts_on = add_months(due, -24)
-    yearly = (metres or 1) * price * (96 + ord(code[1]) % 9) // 10_000 * 10_000
+def _build_lease(stage: DemoContext, code: str, order: int, asset_line: tuple[Any, ...], village_name: str) -> Contract:
+    _name, _kind, metres, price, tenant = asset_line
+    due_on = stage.today - timedelta(days=OVERDUE_RENT_DAYS.get((code, order), 20 + (order * 37 + ord(code[0])) % 100))
+    starts_on = add_months(due_on, -24)
+    yearly_fen = (metres or 1) * price * (96 + ord(code[1]) % 9) // 10_000 * 10_000
     ends_on = rent.compute_term_end(starts_on, 5)
+
     if (code, order) == ("HT", 0):  # let for twenty years for next to nothing
         starts_on = add_months(stage.today - timedelta(days=29), -240)
         ends_on = rent.compute_term_end(starts_on, 20)
-        yearly = 30_000_00
+        yearly_fen = 30_000_00
     elif (code, order) == ("HT", 3):
-        starts_on = add_months(due, -96)
+        starts_on = add_months(due_on, -96)
         ends_on = rent.compute_term_end(starts_on, 18)
-        yearly = yearly // 200_00 * 90_00
+        yearly_fen = yearly_fen // 200_00 * 90_00
     elif (code, order) == ("ZW", 1):
         starts_on = add_months(stage.today + timedelta(days=60), -36)
         ends_on = rent.compute_term_end(starts_on, 3)
+
     return Contract(
         ground=Contract.Ground.BEFORE if price else Contract.Ground.HOUSEHOLDS,
-        tenant=tenant.format(short),
+        tenant=tenant.format(village_name),
         found=Contract.Found.AGREED if price else "",
         starts_on=starts_on,
         ends_on=ends_on,
-        yearly=yearly,
+        yearly=yearly_fen,
         counts_from=stage.today - timedelta(days=OPENED),
     )
 
 
 def _open_collective_account_books(stage: DemoContext, code: str, now: datetime) -> Books:
     home = stage.ground.communities[code]
-    how = _build_secretary_kwargs(stage, code, now)
-    village = home.kind == "village"
-    place = home if village else Place.objects.filter(parent=home, kind="compound").earliest("path")
-    name, kind = ("股份经济合作社", "collective") if village else ("业主委员会", "owners")
-    books = bookkeeping.open_account_books(place=place, kind=kind, name=place.name + name, **how)
-    lines = VILLAGE_ASSETS if village else ESTATE_ASSETS
-    rows = [
+    action_kwargs = _build_secretary_kwargs(stage, code, now)
+    is_village = home.kind == "village"
+    place = home if is_village else Place.objects.filter(parent=home, kind="compound").earliest("path")
+    name, kind = ("股份经济合作社", "collective") if is_village else ("业主委员会", "owners")
+    books = bookkeeping.open_account_books(place=place, kind=kind, name=place.name + name, **action_kwargs)
+    asset_lines = VILLAGE_ASSETS if is_village else ESTATE_ASSETS
+    new_assets = [
         Asset(
             code=f"{code}{order + 1:03}",
             name=name,
             kind=kind,
             area=metres * 100,
-            fen=VALUES.get(kind, 0) * 100 * village,
+            fen=VALUES.get(kind, 0) * 100 * is_village,
             where=place.name,
             state=Asset.State.LET if tenant else Asset.State.IDLE if metres else Asset.State.USED,
-            keeper=how["by"].name,
+            keeper=action_kwargs["by"].name,
         )
-        for order, (name, kind, metres, _price, tenant) in enumerate(lines)
+        for order, (name, kind, metres, _price, tenant) in enumerate(asset_lines)
     ]
-    assets.save_assets(books=books, rows=rows, **how)
-    let = [(_build_lease(stage, code, n, line, home.name[:2]), [rows[n]]) for n, line in enumerate(lines) if line[4]]
-    contracts.create_contracts(books=books, contracts=let, **how)
-    opening = money.MoneyLineInput(OPENING, 286_400_00 if village else 41_250_00, to_local_date(now), incoming=True)
-    bookkeeping.record_income_and_spending(books=books, sums=[opening], **how)
-    if village:
+    assets.save_assets(books=books, rows=new_assets, **action_kwargs)
+    let = [
+        (_build_lease(stage, code, n, line, home.name[:2]), [new_assets[n]])
+        for n, line in enumerate(asset_lines)
+        if line[4]
+    ]
+    contracts.create_contracts(books=books, contracts=let, **action_kwargs)
+
+    opening = money.MoneyLineInput(OPENING, 286_400_00 if is_village else 41_250_00, to_local_date(now), incoming=True)
+    bookkeeping.record_income_and_spending(books=books, sums=[opening], **action_kwargs)
+    if is_village:
         appoint_to_office(
-            group=books.group, title="理事长", holder_name=how["by"].name, starts_on=to_local_date(now), **how
+            group=books.group,
+            title="理事长",
+            holder_name=action_kwargs["by"].name,
+            starts_on=to_local_date(now),
+            **action_kwargs,
         )
-        since = date(stage.today.year - 6, 1, 1)
-        living = Person.objects.filter(place_path__startswith=home.path, left_on=None)
-        doors = dict.fromkeys(living.exclude(place=home).order_by("pk").values_list("place_path", flat=True))
+
+        reform_day = date(stage.today.year - 6, 1, 1)
+        residents = Person.objects.filter(place_path__startswith=home.path, left_on=None)
+        doors = dict.fromkeys(residents.exclude(place=home).order_by("pk").values_list("place_path", flat=True))
         households = {path: f"{number:04}" for number, path in enumerate(doors, start=1)}
         stakes = [
             Stake(
-                person=one,
-                name=one.name,
-                shares=1000 if born < since.year - 18 else 500,
-                starts_on=since,
+                person=person,
+                name=person.name,
+                shares=1000 if birth_year < reform_day.year - 18 else 500,
+                starts_on=reform_day,
                 why="股份制改革",
-                household=households.get(one.place_path, ""),
+                household=households.get(person.place_path, ""),
             )
-            for one in living.only("uuid", "name", "birth_year", "place_path").order_by("pk")
-            if (born := one.birth_year or 0) < since.year
+            for person in residents.only("uuid", "name", "birth_year", "place_path").order_by("pk")
+            if (birth_year := person.birth_year or 0) < reform_day.year
         ]
-        stakes.sort(key=lambda one: -one.shares)  # so that an adult is each household's payee
-        stakes.append(Stake(name="集体股", kind=Stake.Kind.COLLECTIVE, shares=20_000, starts_on=since, why="章程"))
-        members.admit_members(books=books, rows=stakes, **how)
+        stakes.sort(key=lambda stake: -stake.shares)  # so that an adult is each household's payee
+        stakes.append(Stake(name="集体股", kind=Stake.Kind.COLLECTIVE, shares=20_000, starts_on=reform_day, why="章程"))
+        members.admit_members(books=books, rows=stakes, **action_kwargs)
+
     return books
 
 
 def _collect_due_rent(stage: DemoContext, code: str, books: Books, now: datetime) -> None:
     """Record the payment of rent that has fallen due, except on the overdue leases."""
-    late = [VILLAGE_ASSETS[order][0] for home, order in OVERDUE_RENT_DAYS if home == code]
-    rows = books.contracts.filter(next_due__lte=to_local_date(now)).exclude(what__in=late).order_by("pk")
+    overdue_assets = [VILLAGE_ASSETS[order][0] for home, order in OVERDUE_RENT_DAYS if home == code]
+    due_contracts = (
+        books.contracts.filter(next_due__lte=to_local_date(now)).exclude(what__in=overdue_assets).order_by("pk")
+    )
     came = [
         (row, due.day, due.fen, due.day, "", None)
-        for row in rows
+        for row in due_contracts
         for due in [next(rent.list_instalments(row.terms, row.next_due))]
     ]
     if came:
@@ -180,33 +195,47 @@ def seed_collective_account_books(stage: DemoContext, code: str) -> Timeline:
     yield (now := _get_datetime_days_ago(stage, OPENED))
     with write_to_register(by=SYSTEM, now=now):
         books = _open_collective_account_books(stage, code, now)
+
     yield (now := _get_datetime_days_ago(stage, OPENED - 12))
-    spent = [
+    money_lines = [
         money.MoneyLineInput(
-            kind, fen, to_local_date(now), KINDS[kind].incoming, what, receipt=None if n else _get_notice_photo()
+            kind,
+            fen,
+            to_local_date(now),
+            KINDS[kind].incoming,
+            description,
+            receipt=None if index else _get_notice_photo(),
         )
-        for n, (kind, fen, what) in enumerate(SPENT)
+        for index, (kind, fen, description) in enumerate(SPENT)
     ]
-    bookkeeping.record_income_and_spending(books=books, sums=spent, **_build_secretary_kwargs(stage, code, now))
+    bookkeeping.record_income_and_spending(books=books, sums=money_lines, **_build_secretary_kwargs(stage, code, now))
+
     yesterday = stage.today - rent.DAY
-    (first, last) = rent.get_accounting_period(to_local_date(_get_datetime_days_ago(stage, OPENED)), 3)
-    while first <= yesterday:
-        ago = min(max((stage.today - last).days - 3, 1), OPENED - 13)
-        yield (now := _get_datetime_days_ago(stage, ago, 15))
-        how = _build_secretary_kwargs(stage, code, now)
-        where = WALL if books.has_members else "小区大门口"
-        with write_to_register(**how):
+    (first_day, last_day) = rent.get_accounting_period(to_local_date(_get_datetime_days_ago(stage, OPENED)), 3)
+    while first_day <= yesterday:
+        days_ago = min(max((stage.today - last_day).days - 3, 1), OPENED - 13)
+        yield (now := _get_datetime_days_ago(stage, days_ago, 15))
+        action_kwargs = _build_secretary_kwargs(stage, code, now)
+        posting_place = WALL if books.has_members else "小区大门口"
+        with write_to_register(**action_kwargs):
             _collect_due_rent(stage, code, books, now)
-            row = statements.create_account_statement(books=books, first=first, last=min(last, yesterday), **how)
-            statements.record_statement_posting(
-                statement=row, on=to_local_date(now), where=where, photo=_get_notice_photo(), **how
+            statement = statements.create_account_statement(
+                books=books, first=first_day, last=min(last_day, yesterday), **action_kwargs
             )
-        first, last = rent.get_accounting_period(last + rent.DAY, 3)
+            statements.record_statement_posting(
+                statement=statement,
+                on=to_local_date(now),
+                where=posting_place,
+                photo=_get_notice_photo(),
+                **action_kwargs,
+            )
+
+        first_day, last_day = rent.get_accounting_period(last_day + rent.DAY, 3)
 
 
 def _draft_contract(books: Books, asset: str, how: dict[str, Any], years: int, **terms: Any) -> Contract:
-    row = Contract(ends_on=rent.compute_term_end(terms["starts_on"], years), **terms)
-    return contracts.create_contracts(books=books, contracts=[(row, [books.assets.get(name=asset)])], **how)[0]
+    contract = Contract(ends_on=rent.compute_term_end(terms["starts_on"], years), **terms)
+    return contracts.create_contracts(books=books, contracts=[(contract, [books.assets.get(name=asset)])], **how)[0]
 
 
 def _get_collective_account_books(stage: DemoContext, code: str) -> Books:
@@ -217,35 +246,41 @@ def seed_unapproved_lease(stage: DemoContext) -> Timeline:
     """Seed a cheap 15-year pond lease that is refused without a resolution, and a small hire that passes."""
     yield (now := _get_datetime_days_ago(stage, 6))
     books = _get_collective_account_books(stage, "LJ")
-    how = _build_secretary_kwargs(stage, "LJ", now)
+    action_kwargs = _build_secretary_kwargs(stage, "LJ", now)
     today = to_local_date(now)
-    rule: dict[str, Any] = {"small_fen": 5000_00, "source": "演示用的数字，不是哪个省的规定"}
-    bookkeeping.create_local_finance_thresholds(starts_on=today, by=stage.cast.get_office_member(0), now=now, **rule)
-    signed: dict[str, Any] = {
+
+    thresholds: dict[str, Any] = {"small_fen": 5000_00, "source": "演示用的数字，不是哪个省的规定"}
+    bookkeeping.create_local_finance_thresholds(
+        starts_on=today, by=stage.cast.get_office_member(0), now=now, **thresholds
+    )
+
+    signing_kwargs: dict[str, Any] = {
         "signed_on": today,
         "starts_on": stage.today + timedelta(days=40),
         "paper": _get_notice_photo(),
-        **how,
+        **action_kwargs,
     }
-    terms = {"starts_on": signed["starts_on"], "found": Contract.Found.AGREED}
-    pond = _draft_contract(books, "西鱼塘", how, 15, tenant="菱角垂钓园", yearly=8000_00, **terms)
+    terms = {"starts_on": signing_kwargs["starts_on"], "found": Contract.Found.AGREED}
+    pond = _draft_contract(books, "西鱼塘", action_kwargs, 15, tenant="菱角垂钓园", yearly=8000_00, **terms)
     try:
         # Meant to be refused: the lease needs a resolution, so it is put to the members instead.
-        contracts.sign_contract(contract=pond, **signed)
+        contracts.sign_contract(contract=pond, **signing_kwargs)
     except Refusal:
-        resolutions.propose_draft_to_meeting(row=pond, procedure="member_assembly", **how)
-    machine = _draft_contract(books, "插秧机", how, 1, tenant="菱角农机服务队", yearly=3000_00, **terms)
-    contracts.sign_contract(contract=machine, minutes="理事会记录本第 7 页", minutes_on=today, **signed)
+        resolutions.propose_draft_to_meeting(row=pond, procedure="member_assembly", **action_kwargs)
+
+    machine = _draft_contract(books, "插秧机", action_kwargs, 1, tenant="菱角农机服务队", yearly=3000_00, **terms)
+    contracts.sign_contract(contract=machine, minutes="理事会记录本第 7 页", minutes_on=today, **signing_kwargs)
 
 
-def _seed_factory_rent_meeting(stage: DemoContext, old: Contract) -> Iterator[datetime]:
+def _seed_factory_rent_meeting(stage: DemoContext, old_lease: Contract) -> Iterator[datetime]:
     talk = MeetingSeeder(stage, "HT", _get_datetime_days_ago(stage, 104, 19))
     people = sample_adult_residents(stage, "HT", 5, "factory")
     yield (now := _get_datetime_days_ago(stage, 110))
     talk.create_meeting("talk", "老厂房该租多少钱", now)
     with talk.batch_writes(now):
-        talk.add_agenda_items([old.thread.number], "hear", now)
+        talk.add_agenda_items([old_lease.thread.number], "hear", now)
         talk.announce_meeting("村文化礼堂", "老厂房的合同快到期了。租金是附近的四分之一，请大家来说说。", now)
+
     yield (now := talk.begins)
     with talk.batch_writes(now):
         seats = talk.sign_in_attendees(people, now)
@@ -254,19 +289,20 @@ def _seed_factory_rent_meeting(stage: DemoContext, old: Contract) -> Iterator[da
             seats[0], "against", "隔壁村一样的厂房一平方米一百多，我们才二十五。不能再照老价钱签二十年。", now
         )
         talk.record_item_outcome(1, "照附近的价钱重新谈，最多签五年，交成员代表大会表决。", now)
+
     talk.close_meeting(now + timedelta(hours=1))
     yield (now := now + timedelta(hours=15))
     talk.post_drafted_minutes(now, signed=talk.seats)
 
 
 def _pass_resolution(sitting: MeetingSeeder, item: int, text: str, seats: list[Any], now: datetime) -> str:
-    how: dict[str, Any] = {"number": sitting.number, "by": sitting.by, "now": now}
-    motion = deliberation.propose_motion(item=item, text=text, mover=seats[0], **how).uuid
-    deliberation.second_motion(motion=motion, seat=seats[1], **how)
-    deliberation.close_debate(motion=motion, **how)
-    deliberation.record_vote_count(motion=motion, counts=[ChannelCount("hand", len(seats) - 1, 1, 0)], **how)
+    motion_kwargs: dict[str, Any] = {"number": sitting.number, "by": sitting.by, "now": now}
+    motion = deliberation.propose_motion(item=item, text=text, mover=seats[0], **motion_kwargs).uuid
+    deliberation.second_motion(motion=motion, seat=seats[1], **motion_kwargs)
+    deliberation.close_debate(motion=motion, **motion_kwargs)
+    deliberation.record_vote_count(motion=motion, counts=[ChannelCount("hand", len(seats) - 1, 1, 0)], **motion_kwargs)
     sitting.record_item_outcome(item, f"通过：{text}", now)
-    return deliberation.create_resolution(motion=motion, **how).thread.number
+    return deliberation.create_resolution(motion=motion, **motion_kwargs).thread.number
 
 
 def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
@@ -276,58 +312,92 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
     delegates = sample_adult_residents(stage, "HT", DELEGATES, "delegates")
     if len(delegates) < DELEGATES:  # a demo with few residents
         return
-    old = books.contracts.get(what="老厂房")
-    yield from _seed_factory_rent_meeting(stage, old)
+
+    old_lease = books.contracts.get(what="老厂房")
+    yield from _seed_factory_rent_meeting(stage, old_lease)
+
     yield (now := _get_datetime_days_ago(stage, 90))
-    how = _build_secretary_kwargs(stage, "HT", now)
-    starts_on = old.ends_on + rent.DAY
+    action_kwargs = _build_secretary_kwargs(stage, "HT", now)
+    starts_on = old_lease.ends_on + rent.DAY
     resolutions.put_expiring_contracts_on_agenda(now=now)
-    talk = books.group.place.meetings.filter(agenda__about=old.thread.number, kind="talk").get().thread.number
-    terms = {"tenant": old.tenant, "yearly": 126_000_00, "months": 6, "rise": 300, "found": Contract.Found.RENEWED}
-    new = _draft_contract(books, "老厂房", how, 5, starts_on=starts_on, because=talk, **terms)
+    talk_number = (
+        books.group.place.meetings.filter(agenda__about=old_lease.thread.number, kind="talk").get().thread.number
+    )
+    terms = {
+        "tenant": old_lease.tenant,
+        "yearly": 126_000_00,
+        "months": 6,
+        "rise": 300,
+        "found": Contract.Found.RENEWED,
+    }
+    new_lease = _draft_contract(books, "老厂房", action_kwargs, 5, starts_on=starts_on, because=talk_number, **terms)
+
     pay_on = stage.today - timedelta(days=45)
     plan = payouts.create_payout_plan(
-        books=books, title="上年度收益分配", fen=168_000_00, reserve=33_600_00, welfare=16_800_00, pay_on=pay_on, **how
+        books=books,
+        title="上年度收益分配",
+        fen=168_000_00,
+        reserve=33_600_00,
+        welfare=16_800_00,
+        pay_on=pay_on,
+        **action_kwargs,
     )
-    listed = statements.create_member_statement(books=books, **how)
+    member_statement = statements.create_member_statement(books=books, **action_kwargs)
     statements.record_statement_posting(
-        statement=listed, on=to_local_date(now), where=WALL, photo=_get_notice_photo(), **how
+        statement=member_statement, on=to_local_date(now), where=WALL, photo=_get_notice_photo(), **action_kwargs
     )
-    resolutions.propose_draft_to_meeting(row=new, procedure="member_assembly", **how)
-    number = resolutions.propose_draft_to_meeting(row=plan, procedure="member_assembly", **how).thread.number
+
+    resolutions.propose_draft_to_meeting(row=new_lease, procedure="member_assembly", **action_kwargs)
+    number = resolutions.propose_draft_to_meeting(row=plan, procedure="member_assembly", **action_kwargs).thread.number
     sitting = MeetingSeeder(stage, "HT", _get_datetime_days_ago(stage, 70, 19), number)
     with sitting.batch_writes(now):
         meetings.call_meeting(
-            number=number, starts_at=sitting.begins, room="村文化礼堂", procedure="member_delegates", **how
+            number=number, starts_at=sitting.begins, room="村文化礼堂", procedure="member_delegates", **action_kwargs
         )
         sitting.add_to_roll(delegates, "representative", now)
-        meetings.record_notice_posted(number=number, posted_at=now, where=WALL, **how)
+        meetings.record_notice_posted(number=number, posted_at=now, where=WALL, **action_kwargs)
+
     yield (now := sitting.begins)
     with sitting.batch_writes(now):
         seats = sitting.sign_in_attendees(delegates[:17], now)
         sitting.open_meeting_session(now)
         sitting.record_item_outcome(1, "不照老合同续签，见下一个议题。", now)
-        resolved = {
-            _pass_resolution(sitting, 2, motions.format_draft_motion(new), seats, now): "签老厂房的新合同",
+        duties_by_resolution = {
+            _pass_resolution(sitting, 2, motions.format_draft_motion(new_lease), seats, now): "签老厂房的新合同",
             _pass_resolution(sitting, 3, motions.format_draft_motion(plan), seats, now): "把收益发给成员",
         }
+
     yield (now := now + timedelta(hours=1))
     sitting.close_meeting(now)
+
     yield (now := _get_datetime_days_ago(stage, 69))
     sitting.post_drafted_minutes(now, signed=sitting.seats)
-    how = _build_secretary_kwargs(stage, "HT", now)
-    for one, what in resolved.items():
+    action_kwargs = _build_secretary_kwargs(stage, "HT", now)
+    for resolution_number, duty_text in duties_by_resolution.items():
         deliberation.add_resolution_duty(
-            number=one, owner=stage.cast.groups["HT:committee"], what=what, due=starts_on, **how
+            number=resolution_number,
+            owner=stage.cast.groups["HT:committee"],
+            what=duty_text,
+            due=starts_on,
+            **action_kwargs,
         )
-        deliberation.post_resolution(number=one, where=WALL, **how)
+        deliberation.post_resolution(number=resolution_number, where=WALL, **action_kwargs)
+
     yield (now := _get_datetime_days_ago(stage, 45))
-    how = _build_secretary_kwargs(stage, "HT", now)
-    duties = [(one, deliberation.put_resolution_in_force(number=one, **how).duties.get().uuid) for one in resolved]
-    contracts.sign_contract(contract=new, signed_on=pay_on, starts_on=starts_on, paper=_get_notice_photo(), **how)
-    payouts.record_payout_payment(payout=plan, on=pay_on, **how)
-    for one, duty in duties:
-        deliberation.record_duty_done(number=one, duty=duty, text="办好了。", **how)
+    action_kwargs = _build_secretary_kwargs(stage, "HT", now)
+    duties = [
+        (
+            resolution_number,
+            deliberation.put_resolution_in_force(number=resolution_number, **action_kwargs).duties.get().uuid,
+        )
+        for resolution_number in duties_by_resolution
+    ]
+    contracts.sign_contract(
+        contract=new_lease, signed_on=pay_on, starts_on=starts_on, paper=_get_notice_photo(), **action_kwargs
+    )
+    payouts.record_payout_payment(payout=plan, on=pay_on, **action_kwargs)
+    for resolution_number, duty in duties:
+        deliberation.record_duty_done(number=resolution_number, duty=duty, text="办好了。", **action_kwargs)
 
 
 def seed_collective_assets(stage: DemoContext, communities: set[str]) -> Iterator[Timeline]:

@@ -33,26 +33,30 @@ def run_demo_command(args: argparse.Namespace) -> int:
     """Build the demo if needed, then serve it; return the exit status."""
     if os.environ.setdefault("MULIN_MODE", "demo") != "demo":
         return _print_error("mulin demo 只在演示模式运行。 MULIN_MODE is not demo.")
+
     prepare()
     # Imported here because Django can only be set up after MULIN_MODE is set.
     from django.db import connection, connections  # noqa: PLC0415
 
     from mulin.demo import build, newspaper_issues  # noqa: PLC0415
 
-    built = build.find_installed_demo()
-    why = _describe_database_problem(built, fresh=args.fresh, sqlite=connection.vendor == "sqlite")
-    if why:
-        return _print_error(why)
-    if built is not None and not args.fresh:
+    demo_info = build.find_installed_demo()
+    problem = _describe_database_problem(demo_info, fresh=args.fresh, sqlite=connection.vendor == "sqlite")
+    if problem:
+        return _print_error(problem)
+
+    if demo_info is not None and not args.fresh:
         _migrate_old_demo()
-        _print_line(_describe_existing_demo(built, args))
+        _print_line(_describe_existing_demo(demo_info, args))
     else:
         try:
             _build_demo_and_print_summary(args)
-        except build.DemoIsWrong as wrong:
-            return _print_error(f"演示数据未通过核对。 The demo does not verify.\n{wrong}")
+        except build.DemoIsWrong as error:
+            return _print_error(f"演示数据未通过核对。 The demo does not verify.\n{error}")
+
     if args.newspapers:
         _print_line(newspaper_issues.print_year_of_issues(f"http://127.0.0.1:{args.port}"))
+
     if not args.no_serve:
         from mulin.operations.serving import one_process, ports  # noqa: PLC0415
 
@@ -60,16 +64,17 @@ def run_demo_command(args: argparse.Namespace) -> int:
         newspaper_issues.enqueue_latest_issue(port)
         connections.close_all()
         one_process.serve_in_one_process(f"{ports.LOOPBACK}:{port}", lambda: _print_line(format_welcome_message(port)))
+
     connections.close_all()
     return 0
 
 
-def _describe_database_problem(built: DemoInfo | None, *, fresh: bool, sqlite: bool) -> str:
+def _describe_database_problem(demo_info: DemoInfo | None, *, fresh: bool, sqlite: bool) -> str:
     """Return why the demo cannot use this database, or an empty string if it can."""
     from mulin.demo import build  # noqa: PLC0415
     from mulin.operations.serving.preflight import check_unknown_migrations  # noqa: PLC0415
 
-    if built is None:
+    if demo_info is None:
         if build.is_database_empty():
             return ""
         return "数据库中已有其他数据，未作改动。 The database holds something else; the demo leaves it alone."
@@ -83,8 +88,8 @@ def _print_line(text: str) -> None:
     sys.stdout.flush()
 
 
-def _print_error(why: str) -> int:
-    sys.stderr.write(f"{why}\n")
+def _print_error(message: str) -> int:
+    sys.stderr.write(f"{message}\n")
     return 2
 
 
@@ -104,46 +109,48 @@ def _build_demo_and_print_summary(args: argparse.Namespace) -> None:
     from mulin.core.dates import to_local_date  # noqa: PLC0415
     from mulin.demo import build, pictures, year  # noqa: PLC0415
 
-    began = time.monotonic()
-    today = year.compute_demo_end_time(timezone.now())
+    started = time.monotonic()
+    end_time = year.compute_demo_end_time(timezone.now())
     # A demo that is served is verified by its worker at once, as last night's job.
     options = build.DemoOptions(
-        to_local_date(today),
+        to_local_date(end_time),
         seed=args.seed,
         residents=args.residents,
         verify=args.no_serve,
         showcase=args.residents >= build.RESIDENTS,  # whoever asks for fewer wants a quick build
     )
+
     _print_line("正在生成演示数据，约需两三分钟。 Building the demo, which takes two or three minutes.")
     pictures.prerender_photos(build.list_needed_demo_photos(options))
-    built = build.build_demo(options, progress=_draw_progress_bar if sys.stderr.isatty() else ProgressLines())
+    info = build.build_demo(options, progress=_draw_progress_bar if sys.stderr.isatty() else ProgressLines())
     if sys.stderr.isatty():
         sys.stderr.write("\r" + " " * 86 + "\r")
-    seconds = time.monotonic() - began
-    checked, done = ("核对无误，", "Built and verified") if options.verify else ("", "Built")
+
+    seconds = time.monotonic() - started
+    chinese_verdict, english_verb = ("核对无误，", "Built and verified") if options.verify else ("", "Built")
     _print_line(
-        f"演示数据已生成：{built.residents} 位居民，{built.actions} 次操作，{checked}用时 {seconds:.0f} 秒。\n"
-        f"{done}: {built.residents} residents, {built.actions} actions, {seconds:.0f} s."
+        f"演示数据已生成：{info.residents} 位居民，{info.actions} 次操作，{chinese_verdict}用时 {seconds:.0f} 秒。\n"
+        f"{english_verb}: {info.residents} residents, {info.actions} actions, {seconds:.0f} s."
     )
 
 
 def _draw_progress_bar(what: str, hundredths: int) -> None:
-    part = WIDTH * hundredths // 100
-    sys.stderr.write(f"\r[{'█' * part}{' ' * (WIDTH - part)}] {hundredths:3}%  {what:<38}")
+    filled_width = WIDTH * hundredths // 100
+    sys.stderr.write(f"\r[{'█' * filled_width}{' ' * (WIDTH - filled_width)}] {hundredths:3}%  {what:<38}")
     sys.stderr.flush()
 
 
-def _describe_existing_demo(built: DemoInfo, args: argparse.Namespace) -> str:
+def _describe_existing_demo(demo_info: DemoInfo, args: argparse.Namespace) -> str:
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.core.dates import to_local_date  # noqa: PLC0415
     from mulin.demo.build import RESIDENTS, SEED  # noqa: PLC0415
     from mulin.demo.year import compute_demo_end_time  # noqa: PLC0415
 
-    line = f"演示数据生成于 {built.today}。 Built on {built.today}."
-    if built.today < to_local_date(compute_demo_end_time(timezone.now())):
+    line = f"演示数据生成于 {demo_info.today}。 Built on {demo_info.today}."
+    if demo_info.today < to_local_date(compute_demo_end_time(timezone.now())):
         line += "\n更新到今天：mulin demo --fresh builds the year up to today."
-    if (args.seed, args.residents) not in {(SEED, RESIDENTS), (built.seed, built.residents)}:
+    if (args.seed, args.residents) not in {(SEED, RESIDENTS), (demo_info.seed, demo_info.residents)}:
         line += "\n--seed 和 --residents 仅在重新生成时有效。 --seed and --residents need --fresh."
     return line
 

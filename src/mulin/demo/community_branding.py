@@ -15,8 +15,8 @@ from mulin.demo.context import DemoContext
 from mulin.demo.layout import compute_latitude_e7, compute_longitude_e7, interpolate_point
 from mulin.demo.schedule import get_demo_date
 
-CHOSEN = 12
-SIGNS = 26
+CHOSEN = 12  # the demo day on which the logos are chosen
+SIGNS = 26  # the demo day on which the signs go up
 HUES_AND_MOTIFS = {
     "LJ": (290, "caltrop"),
     "HT": (335, "lotus"),
@@ -34,7 +34,7 @@ HUES_AND_MOTIFS = {
     "SL": (22, "pomegranate"),
     "XS": (270, "mulberry"),
 }
-# thousandths of the block
+# Where signs stand: a name, and a position in thousandths of the block.
 CROSSING = ("小区中间的路口", (500, 500))
 VILLAGE = ("村里的岔路口", (330, 500))
 ELSEWHERE = {"XZ": ("西边路口", (9, 500))}
@@ -44,8 +44,8 @@ SIGNPOSTED_NEEDS = ("service", "clinic", "market", "pharmacy", "canteen", "bus")
 def seed_branding_and_signs(stage: DemoContext, communities: set[str]) -> Iterator[datetime]:
     """Seed each community's colour and motif, then its signpost, plus a map board in 桂花新村."""
     town = stage.ground.town
-    known = [code for code in HUES_AND_MOTIFS if code in communities]
-    for minute, code in enumerate(known):
+    codes = [code for code in HUES_AND_MOTIFS if code in communities]
+    for minute, code in enumerate(codes):
         now = start_of_day(get_demo_date(stage.today, CHOSEN)) + timedelta(hours=9, minutes=minute)
         yield now
         plan = town.get_community_layout(code).plan
@@ -56,18 +56,19 @@ def seed_branding_and_signs(stage: DemoContext, communities: set[str]) -> Iterat
             place=place, name=plan.name, name_en=plan.name_en, hue=hue, motif=motif, by=secretary, now=now
         )  # fmt: skip
         stage.done += 1
-    for minute, code in enumerate(known):
+
+    for minute, code in enumerate(codes):
         now = start_of_day(get_demo_date(stage.today, SIGNS)) + timedelta(hours=9, minutes=minute)
         yield now
         place = stage.ground.communities[code]
         by = stage.cast.get_worker(code, 0)
         area = town.get_community_layout(code)
-        name, where = ELSEWHERE.get(code, VILLAGE if area.plan.village else CROSSING)
-        corner = interpolate_point(area.outline, *where)
+        name, position = ELSEWHERE.get(code, VILLAGE if area.plan.village else CROSSING)
+        corner = interpolate_point(area.outline, *position)
         for kind in ("post", "map") if code == "GH" else ("post",):
             spot = SignPosition(compute_longitude_e7(corner), compute_latitude_e7(corner), 90)
-            planned = street_signs.plan_street_sign(
+            sign = street_signs.plan_street_sign(
                 place=place, kind=kind, name=name, spot=spot, needs=SIGNPOSTED_NEEDS, by=by, now=now
             )
-            street_signs.record_sign_installed(sign=planned, by=by, now=now)
+            street_signs.record_sign_installed(sign=sign, by=by, now=now)
             stage.done += 2

@@ -60,9 +60,9 @@ class DiarySeeder:
         for index, raw in enumerate(load_diary_entries(self.community)):
             self._schedule_action(self._get_diary_entry_datetime(raw, 0), partial(self._write_diary_entry, raw, index))
         while self.agenda:
-            at, _order, act = heapq.heappop(self.agenda)
-            yield at
-            act(at)
+            due_at, _order, action = heapq.heappop(self.agenda)
+            yield due_at
+            action(due_at)
             self.stage.done += 1
 
     def _schedule_action(self, at: datetime, act: Act) -> None:
@@ -92,18 +92,21 @@ class DiarySeeder:
         person = self._tag_oldest_resident_in_diary(entry, now) if raw.get("tag") else None
         if person:
             diary.set_visit_result(uuid=entry.uuid, result=VisitResult.SEEN, by=self.worker, now=now)
+
         if "done" in raw:
-            thing = entry.things.get(way=Way.WATCHED).uuid
-            self._schedule_follow_up(raw, raw["done"], lambda then: self._mark_follow_up_done(entry, thing, then))
+            item_uuid = entry.things.get(way=Way.WATCHED).uuid
+            self._schedule_follow_up(raw, raw["done"], lambda later: self._mark_follow_up_done(entry, item_uuid, later))
         if "looked" in raw:
-            self._schedule_follow_up(raw, raw["looked"], lambda then: self._mark_follow_up_done(entry, None, then))
+            self._schedule_follow_up(raw, raw["looked"], lambda later: self._mark_follow_up_done(entry, None, later))
+
         for days, text in raw.get("add", ()):
             self._schedule_follow_up(raw, days, lambda then, text=text: self._append_to_diary_entry(entry, text, then))  # type: ignore[misc]
+
         if "voice" in raw:
             self._create_voice_from_diary_entry(raw, index, entry, person, now)
 
-    def _schedule_follow_up(self, raw: dict[str, Any], days: int, act: Act) -> None:
-        self._schedule_action(self._get_diary_entry_datetime(raw, days), act)
+    def _schedule_follow_up(self, raw: dict[str, Any], days: int, action: Act) -> None:
+        self._schedule_action(self._get_diary_entry_datetime(raw, days), action)
 
     def _mark_follow_up_done(self, entry: DiaryEntry, thing: uuid.UUID | None, now: datetime) -> None:
         diary.mark_diary_item_done(uuid=entry.uuid, thing=thing, by=self.worker, now=now)
@@ -123,7 +126,7 @@ class DiarySeeder:
         self, raw: dict[str, Any], index: int, entry: DiaryEntry, person: Person | None, now: datetime
     ) -> None:
         """Create a resident's report (voice) from a diary entry; schedule its answer or matter for the next day."""
-        slip = diary.create_voice_from_diary_entry(
+        receipt = diary.create_voice_from_diary_entry(
             uuid=entry.uuid,
             words=raw["voice"],
             place=entry.place,
@@ -132,16 +135,18 @@ class DiarySeeder:
             now=now,
             key=build_story_form_token(f"diary-{self.community}-{index}"),
         )
-        number = slip.voice.thread.number
+        number = receipt.voice.thread.number
         self.stage.done += 1
         if "answer" in raw:
             self._schedule_follow_up(
                 raw,
                 1,
-                lambda then: intake.answer_voice_directly(number=number, text=raw["answer"], by=self.worker, now=then),
+                lambda later: intake.answer_voice_directly(
+                    number=number, text=raw["answer"], by=self.worker, now=later
+                ),
             )
         elif "title" in raw:
-            self._schedule_follow_up(raw, 1, lambda then: self._open_matter_for_property_company(raw, number, then))
+            self._schedule_follow_up(raw, 1, lambda later: self._open_matter_for_property_company(raw, number, later))
 
     def _open_matter_for_property_company(self, raw: dict[str, Any], number: str, now: datetime) -> None:
         company = self.stage.cast.groups[f"{self.community}:property"]

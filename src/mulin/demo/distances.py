@@ -29,54 +29,59 @@ BETTER = "GH"
 SAME = "YX"
 RESETTLED = ("XS", "LP")
 OLD_ESTATE_SUFFIXES = ("宿舍", "新村", "弄", "巷", "老街")
-DAYS = (2, 300)  # on which a survey is begun; the second is over before the last month that is kept
-MIN_HOUSEHOLDS = 600  # households that make a survey worth asking
-ANSWERED = 72  # of a hundred
-BURST = 40  # forms
-YES = (66, 52, 64, 60)  # of a hundred, question by question
+DAYS = (2, 300)  # the surveys' first days; the second ends before the last stored month
+MIN_HOUSEHOLDS = 600  # fewer households are not surveyed
+ANSWERED = 72  # the response rate in percent
+BURST = 40  # forms that one worker types in an hour
+YES = (66, 52, 64, 60)  # the percentage of yes for each question
 
 
 def _bulk_create_answers(stage: DemoContext, survey: Survey, turn: int, now: datetime) -> None:
     """Bulk-create a yearly survey's answers; a thousand single actions would be too slow for the demo."""
-    chance = random.Random(f"yearly {turn}")  # noqa: S311
-    rows = []
-    answered = []
+    rng = random.Random(f"yearly {turn}")  # noqa: S311
+    answers = []
+    answered_ids = []
     # Zero in the first survey: only the second one contains the burst of hastily typed forms.
-    rushed = BURST * turn
-    for pk, path, stratum in survey.invitations.order_by("pk").values_list("pk", "place_path", "stratum"):
-        if chance.randrange(100) >= ANSWERED:
+    rushed_count = BURST * turn
+    for invitation_id, path, stratum in survey.invitations.order_by("pk").values_list("pk", "place_path", "stratum"):
+        if rng.randrange(100) >= ANSWERED:
             continue
+
         code = path.split("/")[1]
-        new = chance.randrange(100) < 22
-        landless = chance.randrange(100) < (70 if code in RESETTLED else 8)
-        mood = {BETTER: 36 * turn - 24, SAME: -6}.get(code, 2 * turn) - 16 * new + 3
+        is_newcomer = rng.randrange(100) < 22
+        is_landless = rng.randrange(100) < (70 if code in RESETTLED else 8)
+        mood = {BETTER: 36 * turn - 24, SAME: -6}.get(code, 2 * turn) - 16 * is_newcomer + 3
         values = {
-            one.key: [1 if chance.randrange(100) < yes + mood else chance.choice((2, 2, 3))]
-            for one, yes in zip(OUTCOMES.values(), YES, strict=True)
+            question.key: [1 if rng.randrange(100) < yes_percent + mood else rng.choice((2, 2, 3))]
+            for question, yes_percent in zip(OUTCOMES.values(), YES, strict=True)
         }
-        door = chance.choices((Door.WEB, Door.PAPER, Door.PHONE), (40, 46, 14))[0]
-        at = now + timedelta(days=chance.randrange(12), minutes=chance.randrange(480))
-        if code == SAME and rushed:
+        door = rng.choices((Door.WEB, Door.PAPER, Door.PHONE), (40, 46, 14))[0]
+        answered_at = now + timedelta(days=rng.randrange(12), minutes=rng.randrange(480))
+        if code == SAME and rushed_count:
             door = Door.PHONE
-            at = now + timedelta(minutes=rushed)
-            rushed = rushed - 1
-        answered.append(pk)
-        rows.append(
+            answered_at = now + timedelta(minutes=rushed_count)
+            rushed_count = rushed_count - 1
+
+        answered_ids.append(invitation_id)
+        answers.append(
             SurveyAnswer(
                 survey=survey,
                 door=door,
                 place_path=get_community_path(path),
                 stratum=stratum,
-                age=chance.choices(list_age_groups(18, 120), (22, 38, 26, 14))[0],
-                adults=chance.choice((1, 2, 2, 2, 3)),
-                values=canon.to_canonical_json(values | {"q5": [1 if new else 2], "q6": [1 if landless else 3]}),
+                age=rng.choices(list_age_groups(18, 120), (22, 38, 26, 14))[0],
+                adults=rng.choice((1, 2, 2, 2, 3)),
+                values=canon.to_canonical_json(
+                    values | {"q5": [1 if is_newcomer else 2], "q6": [1 if is_landless else 3]}
+                ),
                 proxy=door == Door.PHONE,
                 by="" if door == Door.WEB else stage.cast.get_worker(code, 0).ref,
-                at=at,
+                at=answered_at,
             )
         )
-    SurveyAnswer.objects.bulk_create(rows)
-    Invitation.objects.filter(pk__in=answered).update(outcome=Invitation.Outcome.ANSWERED)
+
+    SurveyAnswer.objects.bulk_create(answers)
+    Invitation.objects.filter(pk__in=answered_ids).update(outcome=Invitation.Outcome.ANSWERED)
 
 
 def seed_yearly_surveys(stage: DemoContext) -> Iterator[datetime]:
@@ -86,6 +91,7 @@ def seed_yearly_surveys(stage: DemoContext) -> Iterator[datetime]:
         yield (now := start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=9))
         if (households := Household.objects.count()) < MIN_HOUSEHOLDS:
             return
+
         survey = yearly.prepare_yearly_survey(by=by, now=now)
         number = survey.thread.number
         sampling.announce_sampling_method(
@@ -103,13 +109,22 @@ def seed_yearly_surveys(stage: DemoContext) -> Iterator[datetime]:
 
 def seed_monthly_indicators(stage: DemoContext) -> Iterator[datetime]:
     """Classify the housing estates, then store each month's indicators as the nightly job would."""
-    first = get_demo_date(stage.today, 0)
-    yield (now := start_of_day(first) + timedelta(hours=9))
-    for one in Place.objects.filter(kind=Kind.COMPOUND).order_by("path"):
-        resettled = one.path.split("/")[1] in RESETTLED
-        if estate := Estate.RESETTLED if resettled else Estate.OLD if one.name.endswith(OLD_ESTATE_SUFFIXES) else "":
-            places.rename_place(place=one, name=one.name, estate=estate, by=stage.cast.get_office_member(0), now=now)
-    month = shift_month(first, 1)
+    first_day = get_demo_date(stage.today, 0)
+    yield (now := start_of_day(first_day) + timedelta(hours=9))
+    for compound in Place.objects.filter(kind=Kind.COMPOUND).order_by("path"):
+        resettled = compound.path.split("/")[1] in RESETTLED
+        if (
+            estate := Estate.RESETTLED
+            if resettled
+            else Estate.OLD
+            if compound.name.endswith(OLD_ESTATE_SUFFIXES)
+            else ""
+        ):
+            places.rename_place(
+                place=compound, name=compound.name, estate=estate, by=stage.cast.get_office_member(0), now=now
+            )
+
+    month = shift_month(first_day, 1)
     while month <= stage.today:
         yield (now := start_of_day(month) + timedelta(minutes=30))
         # Called directly, because no job worker runs while the demo is built.

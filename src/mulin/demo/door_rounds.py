@@ -60,9 +60,9 @@ def seed_door_rounds(stage: DemoContext, code: str, now: datetime) -> None:
     doors = group_stops_by_door(Stop.objects.filter(round__in=rounds).select_related(*RELATED))
     del doors[::OPEN_DOOR_INTERVAL]
     for turn, stops in enumerate(doors):
-        at = yesterday + timedelta(minutes=MINUTES_PER_DOOR * (turn + 1))
-        visit = DoorVisit(time=VisitTime(at, at), stops=[_answer_stop(stop, turn) for stop in stops])
-        record_door_visit(visit=visit, by=worker, now=at)
+        visited_at = yesterday + timedelta(minutes=MINUTES_PER_DOOR * (turn + 1))
+        visit = DoorVisit(time=VisitTime(visited_at, visited_at), stops=[_answer_stop(stop, turn) for stop in stops])
+        record_door_visit(visit=visit, by=worker, now=visited_at)
 
 
 def seed_household_round(stage: DemoContext, code: str) -> Iterator[datetime]:
@@ -74,6 +74,7 @@ def seed_household_round(stage: DemoContext, code: str) -> Iterator[datetime]:
     targets = find_targets(Round.Target.HOUSEHOLDS, "", [stage.ground.communities[code].path], worker, now)
     if not targets.targets:
         return
+
     terms = RoundTerms(title="入户大走访", purpose="认门认人，听取意见", due_on=evenings[-1].date())
     (round_,) = create_rounds(kind=Round.Kind.VISIT, terms=terms, targets=targets, by=worker, now=now)
     stops = list(Stop.objects.filter(round=round_).order_by("pk"))
@@ -83,5 +84,6 @@ def seed_household_round(stage: DemoContext, code: str) -> Iterator[datetime]:
         if batch := stops[turn :: len(evenings)]:
             visitor = stage.cast.get_worker(code, turn)
             record_stop_outcomes(stops=batch, outcome=Attempt.Outcome.REACHED, by=visitor, now=now)
+
     set_round_closed(round_=round_, closed=True, by=worker, now=now)
     stage.done += 2 + len(evenings)

@@ -42,7 +42,7 @@ class Brush:
         self, left: float, top: float, right: float, bottom: float, colour: str, radius: float = 0
     ) -> None:
         """Draw a filled rectangle, with rounded corners if a radius is given."""
-        if radius > 4:  # less does not show in the picture that is kept, and takes ten times as long
+        if radius > 4:  # a smaller radius does not show in the stored picture, and rounding takes ten times as long
             self.draw.rounded_rectangle((left, top, right, bottom), radius, fill=colour)
         else:
             self.draw.rectangle((left, top, right, bottom), fill=colour)

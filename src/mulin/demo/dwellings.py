@@ -28,8 +28,8 @@ def seed_dwellings(
 ) -> None:
     """Give every flat its use, and the showcase community a few owners, contacts and remarks."""
     uses = {
-        home[0].place_id: DoorUse.LET if home[0].hukou_kind == HukouKind.NEWCOMER else DoorUse.OWNER_OCCUPIED
-        for home in homes
+        household[0].place_id: DoorUse.LET if household[0].hukou_kind == HukouKind.NEWCOMER else DoorUse.OWNER_OCCUPIED
+        for household in homes
     }
     Dwelling.objects.bulk_create(
         Dwelling(door=door, use=uses.get(door.pk, DoorUse.EMPTY)) for door in stage.ground.doors.values()
@@ -38,25 +38,25 @@ def seed_dwellings(
     path = stage.ground.communities[showcase].path
     worker = stage.cast.get_worker(showcase, 0)
     let_doors = Place.objects.filter(path__startswith=path, dwelling__use=DoorUse.LET).order_by("pk")
-    for number, (door, name) in enumerate(zip(let_doors, OWNERS, strict=False)):
-        update_dwelling(door=door, owner=GuestDetails(name, f"0000000810{number}"), by=worker, now=now)
+    for index, (door, name) in enumerate(zip(let_doors, OWNERS, strict=False)):
+        update_dwelling(door=door, owner=GuestDetails(name, f"0000000810{index}"), by=worker, now=now)
 
-    chance = random.Random(f"{seed} contacts")  # noqa: S311 - a made-up town
+    rng = random.Random(f"{seed} contacts")  # noqa: S311 - a made-up town
     marks = []
-    for person in (person for home in homes for person in home if person.place_path.startswith(path)):
+    for person in (person for household in homes for person in household if person.place_path.startswith(path)):
         if (compute_age(person, stage.today) or 0) >= OLD_AGE:
-            marks += _build_contact_marks(person, chance)
+            marks += _build_contact_marks(person, rng)
     for mark in marks:
         set_resident_mark_reviewed(mark, mark_kinds.BUILTIN_COLUMNS[mark.kind], worker, stage.today)
     Mark.objects.bulk_create(marks)
 
 
-def _build_contact_marks(person: Person, chance: random.Random) -> list[Mark]:
-    given_name, relation = chance.choice(CONTACTS)
+def _build_contact_marks(person: Person, rng: random.Random) -> list[Mark]:
+    given_name, relation = rng.choice(CONTACTS)
     values = {
         mark_kinds.CONTACT: f"{person.name[0]}{given_name}（{relation}）",
-        mark_kinds.CONTACT_PHONE: f"00000009{chance.randrange(1000):03}",
+        mark_kinds.CONTACT_PHONE: f"00000009{rng.randrange(1000):03}",
     }
-    if chance.random() < 0.4:
-        values[mark_kinds.REMARK] = chance.choice(REMARKS)
+    if rng.random() < 0.4:
+        values[mark_kinds.REMARK] = rng.choice(REMARKS)
     return [Mark(person=person, kind=kind, value=value) for kind, value in values.items()]

@@ -60,87 +60,107 @@ def _list_one_adult_per_door(stage: DemoContext, code: str) -> list[Person]:
 
 
 def _nominate_candidates(
-    stage: DemoContext, row: Election, people: list[Person], runners: Sequence[CandidateSpec], how: dict[str, Any]
+    stage: DemoContext,
+    election: Election,
+    people: list[Person],
+    specs: Sequence[CandidateSpec],
+    action_kwargs: dict[str, Any],
 ) -> None:
     """Nominate the candidates, taking from `people` the first person whose given name fits the sex."""
-    for order, (post, woman, speech, pledge, days, _liked) in enumerate(runners, 1):
-        given = " ".join((names.WOMEN if woman else names.MEN).values()).split()
-        person = next((one for one in people if one.name[1:] in given), people[0])
+    for order, (post, woman, speech, pledge, days, _support) in enumerate(specs, 1):
+        given_names = " ".join((names.WOMEN if woman else names.MEN).values()).split()
+        person = next((adult for adult in people if adult.name[1:] in given_names), people[0])
         people.remove(person)
-        proposed: dict[str, Any] = (
+        proposal: dict[str, Any] = (
             {"proposer": "voters", "proposers": 10 + order} if order > 1 else {"proposer": "party"}
         )
-        candidates.nominate_candidate(who=person, posts=[post], woman=woman, checker="选举委员会", **proposed, **how)
-        pledges = [(pledge, to_local_date(row.starts_at) + timedelta(days=days) if days else None)] if pledge else []
-        candidates.update_candidate_profile(order=order, woman=woman, speech=speech, pledges=pledges, **how)
-    stage.done += 2 * len(runners)
+        candidates.nominate_candidate(
+            who=person, posts=[post], woman=woman, checker="选举委员会", **proposal, **action_kwargs
+        )
+        pledges = (
+            [(pledge, to_local_date(election.starts_at) + timedelta(days=days) if days else None)] if pledge else []
+        )
+        candidates.update_candidate_profile(order=order, woman=woman, speech=speech, pledges=pledges, **action_kwargs)
+
+    stage.done += 2 * len(specs)
 
 
-def _generate_ballots(row: Election, many: int) -> list[tally.Reading]:
+def _generate_ballots(election: Election, count: int) -> list[tally.Reading]:
     """Generate ballots on which each voter marks their favourite candidates, plus two spoiled ones."""
-    chance = random.Random("ballots")  # noqa: S311
-    ballot = load_election_with_state(row).state.votes[-1].ballot
-    made = []
-    for _ in range(many - 2):
+    rng = random.Random("ballots")  # noqa: S311
+    ballot = load_election_with_state(election).state.votes[-1].ballot
+    readings = []
+    for _ in range(count - 2):
         marks = ""
         for post in ballot.posts:
-            liking = {key: VILLAGE_CANDIDATES[int(key) - 1][-1] - chance.randrange(80) for key in post.names}
-            best = sorted(post.names, key=liking.__getitem__, reverse=True)[: post.seats]
-            marks += "".join("o" if key in best and liking[key] > -25 else chance.choice("x--") for key in post.names)
-        made.append(tally.Reading(marks))
-    return [*made, tally.Reading(void=True), tally.Reading("o" * len(ballot.lines))]
+            liking = {order: VILLAGE_CANDIDATES[int(order) - 1][-1] - rng.randrange(80) for order in post.names}
+            favourites = sorted(post.names, key=liking.__getitem__, reverse=True)[: post.seats]
+            marks += "".join(
+                "o" if order in favourites and liking[order] > -25 else rng.choice("x--") for order in post.names
+            )
+        readings.append(tally.Reading(marks))
+
+    return [*readings, tally.Reading(void=True), tally.Reading("o" * len(ballot.lines))]
 
 
 def _count_one_tables_ballots(seats: dict[str, Seat], papers: Sequence[tally.Reading], now: datetime) -> None:
     """Count one table's ballots by double entry, with one typing error that the scrutineer resolves."""
-    heard = dict(enumerate(papers, 1))
-    counting.record_typed_ballots(seat=seats["first"], readings=heard, now=now)
+    readings = dict(enumerate(papers, 1))
+    counting.record_typed_ballots(seat=seats["first"], readings=readings, now=now)
     counting.record_typed_ballots(
-        seat=seats["second"], readings=heard | {3: tally.Reading("?" + papers[2].marks[1:])}, now=now
+        seat=seats["second"], readings=readings | {3: tally.Reading("?" + papers[2].marks[1:])}, now=now
     )
     counting.rule_on_ballot(seat=seats["scrutineer"], number=3, reading=papers[2], now=now)
     counting.close_counting_table(seat=seats["scrutineer"], now=now)
 
 
 def _seed_election_day(
-    stage: DemoContext, row: Election, crew: Sequence[Person], how: dict[str, Any]
+    stage: DemoContext, election: Election, crew: Sequence[Person], action_kwargs: dict[str, Any]
 ) -> Iterator[datetime]:
     """Seed election day: three polling stations and a mobile box, mixed and counted at two tables."""
-    keepers = [one.name for one in crew]
-    yield (now := row.starts_at - timedelta(minutes=30))
+    keepers = [person.name for person in crew]
+    yield (now := election.starts_at - timedelta(minutes=30))
     for box in (1, 2, 3, 4):
         ballot_boxes.record_ballot_box_custody(
-            box=box, seal=f"ZW-0{box}", keepers="、".join(keepers[box * 3 - 3 : box * 3]), now=now, **how
+            box=box, seal=f"ZW-0{box}", keepers="、".join(keepers[box * 3 - 3 : box * 3]), now=now, **action_kwargs
         )
-    yield (now := row.starts_at + timedelta(hours=7))
-    ballot_boxes.record_ballot_box_custody(box=4, seal="ZW-04", keepers="、".join(keepers[:3]), now=now, **how)
-    file = load_election_with_state(row)
+
+    yield (now := election.starts_at + timedelta(hours=7))
+    ballot_boxes.record_ballot_box_custody(
+        box=4, seal="ZW-04", keepers="、".join(keepers[:3]), now=now, **action_kwargs
+    )
+
+    file = load_election_with_state(election)
     stations = voter_register.StationAssigner(file)
-    served = [stations.find_voter_box(one.holder or one) for one in voter_register.list_voters_by_door(file)]
+    voter_boxes = [stations.find_voter_box(voter.holder or voter) for voter in voter_register.list_voters_by_door(file)]
     returned = 0
     for order, station in file.boxes.items():
-        voting = served.count(station)
-        issued = voting - voting // 7
-        first = order == 1
+        voter_count = voter_boxes.count(station)
+        issued = voter_count - voter_count // 7
+        is_first = order == 1
         figures: dict[str, Any] = {
             "issued": issued,
-            "spoiled": int(first),
-            "left": voting - issued + (SPARE_BALLOTS - 1) * first,
-            "returned": issued - first,
+            "spoiled": int(is_first),
+            "left": voter_count - issued + (SPARE_BALLOTS - 1) * is_first,
+            "returned": issued - is_first,
         }
-        ballot_boxes.record_ballot_box_opened(box=order, seal=f"ZW-0{order}", now=now, **figures, **how)
+        ballot_boxes.record_ballot_box_opened(box=order, seal=f"ZW-0{order}", now=now, **figures, **action_kwargs)
         returned += figures["returned"]
-    ballot_boxes.begin_ballot_count(mixed=True, now=now, **how)
-    for four in (crew[:4], crew[4:8]):
-        seats: dict[str, Any] = dict(zip(Seat.Role.values, four, strict=True))
-        counting.create_counting_table(declared=True, now=now, **seats, **how)
+
+    ballot_boxes.begin_ballot_count(mixed=True, now=now, **action_kwargs)
+    for table_crew in (crew[:4], crew[4:8]):
+        seats: dict[str, Any] = dict(zip(Seat.Role.values, table_crew, strict=True))
+        counting.create_counting_table(declared=True, now=now, **seats, **action_kwargs)
+
     yield (now := now + timedelta(hours=1))
-    papers = _generate_ballots(row, returned)
-    for table in row.tables.all():
-        _count_one_tables_ballots({one.role: one for one in table.seats.all()}, papers[table.order - 1 :: 2], now)
-    results.announce_vote_result(now=now, **how)
-    if not load_election_with_state(row).state.open_seats:
-        results.install_elected_officers(where="村务公开栏", now=now, **how)
+    papers = _generate_ballots(election, returned)
+    for table in election.tables.all():
+        _count_one_tables_ballots({seat.role: seat for seat in table.seats.all()}, papers[table.order - 1 :: 2], now)
+
+    results.announce_vote_result(now=now, **action_kwargs)
+    if not load_election_with_state(election).state.open_seats:
+        results.install_elected_officers(where="村务公开栏", now=now, **action_kwargs)
+
     stage.done += 22
 
 
@@ -150,10 +170,11 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
     starts_at = start_of_day(stage.today - timedelta(days=2)) + timedelta(hours=8)
     if len(people) < FEWEST_DOORS:
         return
+
     by = stage.cast.viewers[f"{VILLAGE.lower()}-secretary"]
     place = stage.ground.communities[VILLAGE]
     yield (now := starts_at - timedelta(days=31, hours=-2))
-    row = scheduling.open_election(
+    election = scheduling.open_election(
         group=stage.cast.groups[f"{VILLAGE}:committee"],
         code="villagers",
         starts_at=starts_at,
@@ -163,43 +184,65 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
         by=by,
         now=now,
     )
-    how: dict[str, Any] = {"number": row.thread.number, "by": by}
+    action_kwargs: dict[str, Any] = {"number": election.thread.number, "by": by}
 
     def post_notices(*kinds: str) -> None:
         for kind in kinds:
-            scheduling.post_election_notices(kind=kind, on=to_local_date(now), where="村务公开栏", now=now, **how)
+            scheduling.post_election_notices(
+                kind=kind, on=to_local_date(now), where="村务公开栏", now=now, **action_kwargs
+            )
 
     post_notices("day")
+
     yield (now := now + timedelta(days=10))
-    forgotten = people[-1]
-    everybody = list(list_adult_residents(place.path, stage.today).order_by("pk"))
-    voters.register_voters(people=[one for one in everybody if one != forgotten], ground="hukou", now=now, **how)
-    post_notices("list")
-    yield (now := now + timedelta(days=2))
-    voters.object_to_voter_list(person=forgotten, text="我在城里做工，户口还在村里，名单上没有我。", now=now, **how)
-    voters.rule_on_voter_list_objection(
-        order=1, upheld=True, text="户籍在本村，本人表示参加，补进名单。", now=now, **how
+    omitted_voter = people[-1]
+    adults = list(list_adult_residents(place.path, stage.today).order_by("pk"))
+    voters.register_voters(
+        people=[adult for adult in adults if adult != omitted_voter], ground="hukou", now=now, **action_kwargs
     )
-    voters.register_voters(people=[forgotten], ground="away", now=now, **how)
+    post_notices("list")
+
+    yield (now := now + timedelta(days=2))
+    voters.object_to_voter_list(
+        person=omitted_voter, text="我在城里做工，户口还在村里，名单上没有我。", now=now, **action_kwargs
+    )
+    voters.rule_on_voter_list_objection(
+        order=1, upheld=True, text="户籍在本村，本人表示参加，补进名单。", now=now, **action_kwargs
+    )
+    voters.register_voters(people=[omitted_voter], ground="away", now=now, **action_kwargs)
     post_notices("rulings", "list")
+
     yield (now := starts_at - timedelta(days=6))
     with write_to_register(by=by, now=now):
-        _nominate_candidates(stage, row, people, VILLAGE_CANDIDATES, {**how, "now": now})
-    parts = [one for one, _title in voter_register.list_community_subplaces(load_election_with_state(row))]
-    for name, served in (("文化礼堂投票站", []), ("晒场投票站", parts[-4:-2]), ("桥头投票站", parts[-2:])):
-        ballot_boxes.add_ballot_box(name=name, mobile=False, places=served, now=now, **how)
-    ballot_boxes.add_ballot_box(name="流动票箱", mobile=True, now=now, **how)
-    line = dict(row.voters.values_list("person", "uuid"))
+        _nominate_candidates(stage, election, people, VILLAGE_CANDIDATES, {**action_kwargs, "now": now})
+
+    subplaces = [
+        subplace for subplace, _title in voter_register.list_community_subplaces(load_election_with_state(election))
+    ]
+    for name, served_places in (
+        ("文化礼堂投票站", []),
+        ("晒场投票站", subplaces[-4:-2]),
+        ("桥头投票站", subplaces[-2:]),
+    ):
+        ballot_boxes.add_ballot_box(name=name, mobile=False, places=served_places, now=now, **action_kwargs)
+    ballot_boxes.add_ballot_box(name="流动票箱", mobile=True, now=now, **action_kwargs)
+
+    voter_uuids = dict(election.voters.values_list("person", "uuid"))
     for giver, holder in ((-1, 0), (-2, 0), (-3, 1)):
         voters.record_proxy(
-            voter=line[people[giver].pk], holder=line[people[holder].pk], on=to_local_date(now), now=now, **how
+            voter=voter_uuids[people[giver].pk],
+            holder=voter_uuids[people[holder].pk],
+            on=to_local_date(now),
+            now=now,
+            **action_kwargs,
         )
-    for oldest in row.voters.order_by("person__birth_year", "pk")[:4]:
-        voters.assign_mobile_ballot_box(voter=oldest.uuid, box=4, now=now, **how)
+    for oldest in election.voters.order_by("person__birth_year", "pk")[:4]:
+        voters.assign_mobile_ballot_box(voter=oldest.uuid, box=4, now=now, **action_kwargs)
+
     post_notices("candidates", "proxies", "voting")
-    ballot_boxes.record_ballots_printed(printed=len(line) + SPARE_BALLOTS, now=now, **how)
+    ballot_boxes.record_ballots_printed(printed=len(voter_uuids) + SPARE_BALLOTS, now=now, **action_kwargs)
     stage.done += 24
-    yield from _seed_election_day(stage, row, people[:12], how)
+    yield from _seed_election_day(stage, election, people[:12], action_kwargs)
 
 
 def seed_election_today(stage: DemoContext, now: datetime) -> None:
@@ -211,8 +254,9 @@ def seed_election_today(stage: DemoContext, now: datetime) -> None:
     people = _list_one_adult_per_door(stage, COMMUNITY)
     if len(people) < FEWEST_DOORS:
         return
+
     by = stage.cast.viewers[f"{COMMUNITY.lower()}-secretary"]
-    row = scheduling.open_election(
+    election = scheduling.open_election(
         group=stage.cast.groups[f"{COMMUNITY}:committee"],
         code="representatives",
         starts_at=start_of_day(stage.today) + timedelta(hours=8),
@@ -222,18 +266,20 @@ def seed_election_today(stage: DemoContext, now: datetime) -> None:
         by=by,
         now=now,
     )
-    how: dict[str, Any] = {"number": row.thread.number, "by": by, "now": now}
+    action_kwargs: dict[str, Any] = {"number": election.thread.number, "by": by, "now": now}
     with write_to_register(by=by, now=now):
-        _nominate_candidates(stage, row, people, COMMUNITY_CANDIDATES, how)
+        _nominate_candidates(stage, election, people, COMMUNITY_CANDIDATES, action_kwargs)
         for kind, days in (("day", 30), ("list", 21), ("candidates", 5), ("voting", 3)):
             scheduling.post_election_notices(
-                kind=kind, on=stage.today - timedelta(days=days), where=NOTICE_LOCATION, **how
+                kind=kind, on=stage.today - timedelta(days=days), where=NOTICE_LOCATION, **action_kwargs
             )
-    if row.meeting:
-        how["number"] = row.meeting.thread.number
-        meetings.record_notice_posted(posted_at=now - timedelta(days=5), where=NOTICE_LOCATION, **how)
-        lines = [meetings.SignInLine(listed=one.uuid) for one in row.meeting.roll.order_by("capacity", "pk")][
+
+    if election.meeting:
+        action_kwargs["number"] = election.meeting.thread.number
+        meetings.record_notice_posted(posted_at=now - timedelta(days=5), where=NOTICE_LOCATION, **action_kwargs)
+        lines = [meetings.SignInLine(listed=one.uuid) for one in election.meeting.roll.order_by("capacity", "pk")][
             :-LATE_REPRESENTATIVES
         ]
-        MeetingSeeder(stage, COMMUNITY, row.starts_at, how["number"]).enter_sign_in_sheet(lines, now)
+        MeetingSeeder(stage, COMMUNITY, election.starts_at, action_kwargs["number"]).enter_sign_in_sheet(lines, now)
+
     stage.done += 6

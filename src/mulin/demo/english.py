@@ -25,7 +25,7 @@ from mulin.core.i18n.language import is_english_active
 HERE = Path(__file__).parent
 UNTRANSLATED = "/tour/tamper/"  # shows a Chinese word being changed
 HAN = "\u3400-\u9fff"
-# What is passed over: a field's content, which would be posted back, and every tag with its attributes.
+# Never translated: a field's content, which would be posted back, and every tag with its attributes.
 MARKUP = re.compile(r"(<textarea\b.*?</textarea>|<script\b.*?</script>|<[^>]*>)", re.DOTALL)
 PHRASES = re.compile(r'(?:<span class="phrase">[^<]*</span>)+')
 HIGHLIGHTED = re.compile(r"(?<=>)[^<>]*(?:<mark>[^<]*</mark>[^<]*)+")  # a text with words that a search has found
@@ -52,32 +52,32 @@ def _read_toml(file: Path) -> dict[str, Any]:
 @cache
 def load_demo_translations() -> dict[str, str]:
     """Return the English translations of the demo's texts, keyed by the Chinese text."""
-    found: dict[str, str] = {}
+    translations: dict[str, str] = {}
     for name in ("english_records.toml", "english.toml"):
         for section in _read_toml(HERE / name).values():
-            found |= section
+            translations |= section
 
     for repairs in _read_toml(HERE / "everyday" / "routine.toml").values():
         for title, english in (row[4:6] for row in repairs):
-            found |= {title: english, f"居民反映：{title}。": f"{english}, a resident reports."}
+            translations |= {title: english, f"居民反映：{title}。": f"{english}, a resident reports."}
 
     for question, question_en, answer, answer_en in _read_toml(HERE / "everyday" / "questions.toml")["questions"]:
-        found |= {question: question_en, answer: answer_en}
+        translations |= {question: question_en, answer: answer_en}
 
     for file in sorted((HERE / "stories").glob("*.toml")):
-        found |= dict(pair for raw in _read_toml(file)["story"] for pair in _list_translation_pairs(raw))
-    return found
+        translations |= dict(pair for raw in _read_toml(file)["story"] for pair in _list_translation_pairs(raw))
+    return translations
 
 
 @cache
 def _compile_translation_pattern() -> tuple[re.Pattern[str], dict[str, str]]:
     """Compile a pattern matching only whole demo texts, so that a visitor's text is never half translated."""
-    escaped = {escape(zh): escape(en) for zh, en in load_demo_translations().items()}
+    escaped_translations = {escape(chinese): escape(english) for chinese, english in load_demo_translations().items()}
     # Longest first, because a regular expression takes the first alternative that matches.
-    texts = "|".join(map(re.escape, sorted(escaped, key=len, reverse=True)))
+    texts = "|".join(map(re.escape, sorted(escaped_translations, key=len, reverse=True)))
     # Looking at the first character spares most positions the trial of two thousand alternatives.
-    initials = re.escape("".join(sorted({text[0] for text in escaped})))
-    return re.compile(f"(?<![{HAN}，。、])(?=[{initials}])(?:{texts})(?![{HAN}，。、])"), escaped
+    initials = re.escape("".join(sorted({text[0] for text in escaped_translations})))
+    return re.compile(f"(?<![{HAN}，。、])(?=[{initials}])(?:{texts})(?![{HAN}，。、])"), escaped_translations
 
 
 def translate_demo_texts_in_html(page: str) -> str:
@@ -94,13 +94,14 @@ def translate_demo_texts_in_html(page: str) -> str:
     def translate_text_node(text: str) -> str:
         text = SHORTENED.sub(translate_truncated_text, text) if "…" in text else text
         text = PLEDGE.sub(r"Commitment made by \g<name> in election \g<election>: ", text)
-        return pattern.sub(lambda found: english[found[0]], text)
+        return pattern.sub(lambda match: english[match[0]], text)
 
     page = PHRASES.sub(translate_phrase_across_tags, page)
     if "<mark>" in page:
         page = HIGHLIGHTED.sub(translate_phrase_across_tags, page)
 
     parts = MARKUP.split(page)
+    # Splitting on a capturing pattern leaves the text nodes at the even positions.
     parts[::2] = [translate_text_node(text) if CHINESE.search(text) else text for text in parts[::2]]
     return "".join(parts)
 
@@ -123,4 +124,5 @@ class SubtitleMiddleware:
             and find_disclosure(response) is None  # no file, and no page to print
         ):
             response.content = translate_demo_texts_in_html(response.content.decode(response.charset))
+
         return response

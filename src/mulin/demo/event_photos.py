@@ -47,21 +47,22 @@ def _render_event_photo(caption: str, variant: int) -> bytes:
 @cache
 def _render_signed_sheet(signatures: int) -> bytes:
     """Draw a ruled sheet on which so many people have scribbled."""
-    chance = random.Random(f"sheet {signatures}")  # noqa: S311
+    rng = random.Random(f"sheet {signatures}")  # noqa: S311
     image = Image.new("RGB", (420, 594), SURFACE)
     draw = ImageDraw.Draw(image)
     draw.rectangle((140, 36, 280, 50), INK)
+
     for x in (40, 90, 250, 380):
         draw.line((x, 80, x, 80 + 30 * SHEET_ROWS), STEEL)
     for row in range(SHEET_ROWS + 1):
         top = 80 + 30 * row
         draw.line((40, top, 380, top), STEEL)
         if row < min(signatures, SHEET_ROWS):
-            draw.line([(x, top + chance.randint(7, 23)) for x in range(105, chance.randint(170, 230), 6)], BLUE, 2)
+            draw.line([(x, top + rng.randint(7, 23)) for x in range(105, rng.randint(170, 230), 6)], BLUE, 2)
 
-    out = io.BytesIO()
-    image.save(out, "JPEG")
-    return out.getvalue()
+    output = io.BytesIO()
+    image.save(output, "JPEG")
+    return output.getvalue()
 
 
 def _choose_caption(title: str) -> str:
@@ -94,6 +95,6 @@ def seed_event_photos(stage: DemoContext) -> Iterator[datetime]:
             secretary = stage.cast.viewers[f"{community.lower()}-secretary"]
             token = f"demo-photo-{event.key}"
             hold_event_files("" if event.category == Category.TALK else event.title, event.day, token, secretary, now)
-            # Its attendance is on record already, so nobody misses the paper.
+            # Its attendance is already recorded, so no signed sheet is needed.
             update_event_files(event_key=event.key, needs_sheet=False, key=token, by=secretary, now=now)
             stage.done += 1

@@ -22,52 +22,59 @@ TOPICS = {"GH": "修改居民公约里养狗的规定", "HT": "荷塘的租金�
 
 def seed_self_government(stage: DemoContext, now: datetime) -> None:
     """Seed residents' governing bodies and a mandate, with a demand and a mediation left for the demo's user."""
-    since = stage.today - timedelta(days=300)
+    starts_on = stage.today - timedelta(days=300)
     for code, count in REPRESENTATIVES.items():
         place = stage.ground.communities[code]
-        how: dict[str, Any] = {"by": stage.cast.viewers[f"{code.lower()}-secretary"], "now": now}
+        action_kwargs: dict[str, Any] = {"by": stage.cast.viewers[f"{code.lower()}-secretary"], "now": now}
+
         supervisors, delegates = (
             create_group(
                 key=f"{code}:{kind}",
                 kind=kind,
                 name=place.name + name,
-                name_en=f"{place.name_en} {english}",
+                name_en=f"{place.name_en} {name_en}",
                 place=place,
-                **how,
+                **action_kwargs,
             )
-            for kind, name, english in (
+            for kind, name, name_en in (
                 (GroupKind.SUPERVISORS, "监督委员会", "Supervising Committee"),
                 (GroupKind.DELEGATES, "代表", "Representatives"),
             )
         )
+
         for group, names in ((stage.cast.groups[f"{code}:committee"], COMMITTEE), (supervisors, SUPERVISORS)):
             for name in names[code]:
-                appoint_to_office(group=group, title=gettext_noop("委员"), holder_name=name, starts_on=since, **how)
-        grown = (
+                appoint_to_office(
+                    group=group, title=gettext_noop("委员"), holder_name=name, starts_on=starts_on, **action_kwargs
+                )
+
+        adults = (
             list_adult_residents(place.path, stage.today).filter(birth_year__lt=stage.today.year - 30).order_by("-pk")
         )
-        people = list({one.place_id: one for one in grown}.values())[:count]
+        people = list({adult.place_id: adult for adult in adults}.values())[:count]
         for person in people:
-            add_group_member(group=delegates, person=person, on=since, **how)
+            add_group_member(group=delegates, person=person, on=starts_on, **action_kwargs)
+
         mandates.record_mandate(
             place=place,
             subjects=["report"],
             record="会议记录本第 12 页",
-            starts_on=since,
-            ends_on=since + timedelta(days=1460),
-            **how,
+            starts_on=starts_on,
+            ends_on=starts_on + timedelta(days=1460),
+            **action_kwargs,
         )
         if len(people) == count:  # a demo with few residents has too few for the rest
             demand = demands.start_meeting_demand(
-                place=place, body="assembly", topic=TOPICS[code], person=people[0], **how
+                place=place, body="assembly", topic=TOPICS[code], person=people[0], **action_kwargs
             )
-            demands.sign_meeting_demand(number=demand.thread.number, people=people[: count // 4], **how)
+            demands.sign_meeting_demand(number=demand.thread.number, people=people[: count // 4], **action_kwargs)
+
             case = mediation.open_mediation_case(
                 place=place,
                 first=people[-1],
                 second=people[-2],
                 text="倒车碰坏了对方的三轮车，两家对修车的钱该出多少说不拢。",
-                mediator=how["by"].name,
-                **how,
+                mediator=action_kwargs["by"].name,
+                **action_kwargs,
             )
-            mediation.record_party_consent(number=case.thread.number, party=1, answer="private", **how)
+            mediation.record_party_consent(number=case.thread.number, party=1, answer="private", **action_kwargs)

@@ -22,19 +22,19 @@ VERY_OLD = Condition("age", ("80",))
 def _create_management_grids(stage: DemoContext, code: str, now: datetime) -> list[Grid]:
     """Divide a community's buildings into grids of neighbouring ones, assigned to its workers in turn."""
     community = stage.ground.communities[code]
-    rows = Place.objects.filter(kind=Kind.BUILDING, path__below=community.path).defer("shape")
-    buildings = sorted(rows, key=lambda place: build_natural_sort_key(place.path))
+    community_buildings = Place.objects.filter(kind=Kind.BUILDING, path__below=community.path).defer("shape")
+    buildings = sorted(community_buildings, key=lambda place: build_natural_sort_key(place.path))
     count = min(GRIDS, len(buildings))
     return [
         create_grid(
             community=community,
-            name=f"第{turn + 1}网格",
-            places=buildings[turn * len(buildings) // count : (turn + 1) * len(buildings) // count],
-            worker=stage.cast.get_worker(code, turn).ref,
+            name=f"第{index + 1}网格",
+            places=buildings[index * len(buildings) // count : (index + 1) * len(buildings) // count],
+            worker=stage.cast.get_worker(code, index).ref,
             by=stage.cast.get_office_member(0),
             now=now,
         )
-        for turn in range(count)
+        for index in range(count)
     ]
 
 
@@ -46,14 +46,15 @@ def seed_grids_and_saved_lists(stage: DemoContext, now: datetime) -> None:
     """Divide each community into management grids; seed saved lists and rounds in the first."""
     grids = {code: _create_management_grids(stage, code, now) for code in stage.ground.communities}[HOME]
     worker = stage.cast.get_worker(HOME, 0)
-    lists = {
+    saved_lists = {
         f"{grids[-1].name}独居": (_build_management_grid_filter(grids[-1]), Condition("mark", ("alone",))),
         "久未走访的高龄老人": (VERY_OLD, Condition("last_visit", ("over-90",))),
         "今年满 60 岁": (Condition("birthday", ("60-year",)),),
     }
     for viewer in (worker, stage.cast.viewers[f"{HOME.lower()}-secretary"]):
-        for name, conditions in lists.items():
+        for name, conditions in saved_lists.items():
             create_saved_view(
                 name=name, path=reverse("people:list"), query=Selection(conditions).to_query().urlencode(), by=viewer
             )
+
     seed_door_rounds(stage, HOME, now)

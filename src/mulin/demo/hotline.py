@@ -76,6 +76,7 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
     day = stage.today - timedelta(days=call.ago)
     now = start_of_day(day) + timedelta(hours=10, minutes=12 + 7 * index)
     yield now
+
     worker = stage.cast.get_worker(COMMUNITY, 0)
     unit = stage.cast.groups[UNIT]
     due = end_of_day(day + timedelta(days=call.days))
@@ -93,25 +94,30 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
     stage.done += 1
     if not call.title:
         return
+
     wording = {"title": call.title, "description": f"{call.title}，由热线交办。", "where": call.where}
     matters.open_matter(number=number, category="shared", klass="ordinary", ask=unit, by=worker, now=now, **wording)  # type: ignore[arg-type]
+
     yield (now := now + 4 * HOUR)
     by = stage.cast.get_unit_responder(unit, 0)
-    promised = day + timedelta(days=2 if call.result else call.days + 4)
+    promised_on = day + timedelta(days=2 if call.result else call.days + 4)
     unit_actions.accept_matter(number=number, by=by, now=now)
-    matter = unit_actions.make_commitment(number=number, what=call.promise, due=promised, by=by, now=now)
+    matter = unit_actions.make_commitment(number=number, what=call.promise, due=promised_on, by=by, now=now)
     stage.done += 3
     if call.result:
         yield (now := now + DAY)
-        proof = [Photo(get_demo_photo(call.title, "hotline"), call.title)]
-        owed = matter.commitments.get().uuid
-        unit_actions.deliver_commitment(number=number, commitment=owed, text=call.result, photos=proof, by=by, now=now)
+        photos = [Photo(get_demo_photo(call.title, "hotline"), call.title)]
+        commitment_uuid = matter.commitments.get().uuid
+        unit_actions.deliver_commitment(
+            number=number, commitment=commitment_uuid, text=call.result, photos=photos, by=by, now=now
+        )
         stage.done += 1
+
     if call.assessed:
         yield (now := now + DAY)
-        ringer = stage.cast.viewers[CALLBACK]
+        caller = stage.cast.viewers[CALLBACK]
         evaluations.record_evaluation(
-            voice=number, heard=True, solved=True, satisfied=5, how="phone", by=ringer, now=now
+            voice=number, heard=True, solved=True, satisfied=5, how="phone", by=caller, now=now
         )
         tickets.mark_ticket_replied(number=number, by=worker, now=now)
         stage.done += 2

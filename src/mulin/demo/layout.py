@@ -184,40 +184,53 @@ def compute_longitude_e7(spot: Spot) -> int:
 
 def generate_town_layout(seed: int) -> Town:
     """Generate the demo town's layout; the same seed always gives the same town."""
-    chance = random.Random(f"{seed} town")  # noqa: S311
-    corner = {(c, r): _randomly_shift_block_corner(c, r, chance) for r in range(len(ROWS)) for c in range(len(COLUMNS))}
+    rng = random.Random(f"{seed} town")  # noqa: S311
+    corners = {
+        (column_index, row_index): _randomly_shift_block_corner(column_index, row_index, rng)
+        for row_index in range(len(ROWS))
+        for column_index in range(len(COLUMNS))
+    }
     areas = []
-    for r, row in enumerate(GRID):
-        for c, plan in enumerate(row):
+    for row_index, row in enumerate(GRID):
+        for column_index, plan in enumerate(row):
             quad = tuple(
-                _move_corner_to_canal_bank(corner[(c + right, r + up)], r + up, above=r > 0)
+                _move_corner_to_canal_bank(
+                    corners[(column_index + right, row_index + up)], row_index + up, above=row_index > 0
+                )
                 for right, up in ((0, 0), (1, 0), (1, 1), (0, 1))
             )
-            areas.append(CommunityLayout(plan, quad, tuple(_generate_compounds(plan, quad, chance))))
-    south = [(x, y - CANAL_HALF) for x, y in (corner[(c, 1)] for c in range(len(COLUMNS)))]
-    north = [(x, y + CANAL_HALF) for x, y in (corner[(c, 1)] for c in range(len(COLUMNS)))]
-    roads = [(name, tuple(corner[(c, r)] for r in range(len(ROWS)) if r != 0)) for c, name in enumerate(ROADS_UP)]
-    roads += [
-        (name, tuple(corner[(c, r)] for c in range(len(COLUMNS)))) for r, name in enumerate(ROADS_ACROSS) if r != 1
+            areas.append(CommunityLayout(plan, quad, tuple(_generate_compounds(plan, quad, rng))))
+
+    south = [(x, y - CANAL_HALF) for x, y in (corners[(column_index, 1)] for column_index in range(len(COLUMNS)))]
+    north = [(x, y + CANAL_HALF) for x, y in (corners[(column_index, 1)] for column_index in range(len(COLUMNS)))]
+    roads = [
+        (name, tuple(corners[(column_index, row_index)] for row_index in range(len(ROWS)) if row_index != 0))
+        for column_index, name in enumerate(ROADS_UP)
     ]
+    roads += [
+        (name, tuple(corners[(column_index, row_index)] for column_index in range(len(COLUMNS))))
+        for row_index, name in enumerate(ROADS_ACROSS)
+        if row_index != 1
+    ]
+
     bridges = [
         (name, ((x, y - 60), (x, y + 60)))
         for name, (x, y) in (
-            ("荷塘桥", corner[(1, 1)]),
-            ("老石桥", _compute_midpoint(corner[(2, 1)], corner[(3, 1)])),
-            ("榆钱桥", _compute_midpoint(corner[(3, 1)], corner[(4, 1)])),
-            ("柳浦大桥", corner[(4, 1)]),
+            ("荷塘桥", corners[(1, 1)]),
+            ("老石桥", _compute_midpoint(corners[(2, 1)], corners[(3, 1)])),
+            ("榆钱桥", _compute_midpoint(corners[(3, 1)], corners[(4, 1)])),
+            ("柳浦大桥", corners[(4, 1)]),
         )
     ]
     areas.sort(key=lambda area: COMMUNITIES.index(area.plan))
     return Town(tuple(areas), (*south, *reversed(north)), tuple(roads), tuple(bridges))
 
 
-def _randomly_shift_block_corner(column: int, row: int, chance: random.Random) -> Spot:
+def _randomly_shift_block_corner(column: int, row: int, rng: random.Random) -> Spot:
     x = COLUMNS[column]
     y = ROWS[row]
-    across = chance.randint(-70, 70)
-    up = chance.randint(-70, 70)
+    across = rng.randint(-70, 70)
+    up = rng.randint(-70, 70)
     inside = 0 < column < len(COLUMNS) - 1, 0 < row < len(ROWS) - 1
     # Corners on the town's border move only along it, so the outline stays a rectangle.
     return x + across * inside[0], y + up * inside[1]
@@ -230,8 +243,8 @@ def _move_corner_to_canal_bank(spot: Spot, row: int, *, above: bool) -> Spot:
     return spot[0], spot[1] + (CANAL_HALF if above else -CANAL_HALF)
 
 
-def _compute_midpoint(one: Spot, other: Spot) -> Spot:
-    return (one[0] + other[0]) // 2, (one[1] + other[1]) // 2
+def _compute_midpoint(start: Spot, end: Spot) -> Spot:
+    return (start[0] + end[0]) // 2, (start[1] + end[1]) // 2
 
 
 def _compute_centre(ring: Ring) -> Spot:
@@ -249,7 +262,7 @@ def interpolate_point(quad: Ring, across: int, up: int) -> Spot:
     )
 
 
-def _generate_compounds(plan: CommunityPlan, quad: Ring, chance: random.Random) -> Iterator[CompoundLayout]:
+def _generate_compounds(plan: CommunityPlan, quad: Ring, rng: random.Random) -> Iterator[CompoundLayout]:
     number = 0
     width = 940 // len(plan.parts)
     for index, (name, count) in enumerate(plan.parts):
@@ -260,16 +273,18 @@ def _generate_compounds(plan: CommunityPlan, quad: Ring, chance: random.Random) 
             interpolate_point(quad, across, up)
             for across, up in ((left, low), (right, low), (right, high), (left, high))
         )
-        across = 2 if plan.village else 4
-        down = -(-count // across)
+
+        column_count = 2 if plan.village else 4
+        row_count = -(-count // column_count)
         buildings = []
-        for place in range(count):
+        for position in range(count):
             number += 1
-            x = left + (right - left) * (2 * (place % across) + 1) // (2 * across)
-            y = high - (high - low) * (2 * (place // across) + 1) // (2 * down)
+            x = left + (right - left) * (2 * (position % column_count) + 1) // (2 * column_count)
+            y = high - (high - low) * (2 * (position // column_count) + 1) // (2 * row_count)
             spot = interpolate_point(quad, x, y)
-            shake = 25 if plan.village else 5
+            jitter = 25 if plan.village else 5
             buildings.append(
-                Building(number, (spot[0] + chance.randint(-shake, shake), spot[1] + chance.randint(-shake, shake)))
+                Building(number, (spot[0] + rng.randint(-jitter, jitter), spot[1] + rng.randint(-jitter, jitter)))
             )
+
         yield CompoundLayout(name, outline, tuple(buildings))

@@ -62,6 +62,7 @@ def render_town_svg(seed: int, label: str, *, english: bool = False) -> SafeStri
             for area in town.areas
         ),
     )
+
     width, height = (value // SCALE for value in town.size)
     return format_html(
         '<svg class="town" role="img" aria-label="{}" viewBox="-10 -10 {} {}">{}{}'

@@ -38,14 +38,16 @@ def get_demo_evening(stage: DemoContext, day: int) -> datetime:
 
 def sample_adult_residents(stage: DemoContext, community: str, many: int, key: str) -> list[Person]:
     """Return up to `many` adults of a community; the same `key` always gives the same people."""
-    this = stage.today.year
-    within = f"{community} "
-    known = [
+    this_year = stage.today.year
+    door_prefix = f"{community} "
+    adults = [
         person
         for (home, _name), person in stage.people.items()
-        if (home == community or home.startswith(within)) and person.birth_year and person.birth_year < this - 20
+        if (home == community or home.startswith(door_prefix))
+        and person.birth_year
+        and person.birth_year < this_year - 20
     ]
-    return random.Random(key).sample(known, min(many, len(known)))  # noqa: S311
+    return random.Random(key).sample(adults, min(many, len(adults)))  # noqa: S311
 
 
 @dataclass
@@ -64,8 +66,8 @@ class MeetingSeeder:
         """The community's secretary, who calls its meetings and keeps their record."""
         return self.stage.cast.viewers[f"{self.community.lower()}-secretary"]
 
-    def _count_actions(self, acts: int = 1) -> None:
-        self.stage.done += acts
+    def _count_actions(self, count: int = 1) -> None:
+        self.stage.done += count
 
     def batch_writes(self, now: datetime) -> AbstractContextManager[MeetingTransaction]:
         """Return a context manager that records the enclosed meeting steps in one transaction."""
@@ -101,9 +103,14 @@ class MeetingSeeder:
 
     def invite_units(self, come: Iterable[str], away: Iterable[str], now: datetime) -> None:
         """Invite units to the meeting, remembering which will attend and which will decline."""
-        for key, comes in (*((key, True) for key in come), *((key, False) for key in away)):
-            row = meetings.invite_to_meeting(number=self.number, unit=self.stage.cast.groups[key], by=self.by, now=now)
-            self.asked.append((row, comes))
+        for group_key, comes in (
+            *((group_key, True) for group_key in come),
+            *((group_key, False) for group_key in away),
+        ):
+            invitation = meetings.invite_to_meeting(
+                number=self.number, unit=self.stage.cast.groups[group_key], by=self.by, now=now
+            )
+            self.asked.append((invitation, comes))
             self._count_actions()
 
     def announce_meeting(
@@ -111,34 +118,36 @@ class MeetingSeeder:
     ) -> None:
         """Set the time and room and post the notice, with a photo of it if `shown` gives a caption."""
         meetings.call_meeting(number=self.number, starts_at=self.begins, room=where, notice=words, by=self.by, now=now)
-        seen = get_demo_photo(shown, self.number) if shown else None
+        photo = get_demo_photo(shown, self.number) if shown else None
         meetings.record_notice_posted(
-            number=self.number, posted_at=since or now, where=NOTICE_LOCATION, photo=seen, by=self.by, now=now
+            number=self.number, posted_at=since or now, where=NOTICE_LOCATION, photo=photo, by=self.by, now=now
         )
         self._count_actions(2)
 
     def answer_invitations(self, now: datetime) -> None:
         """Record whether each invited unit sends a representative or declines."""
         with self.batch_writes(now):
-            for row, comes in self.asked:
+            for invitation, comes in self.asked:
                 answer = "sends" if comes else "declines"
-                meetings.answer_invitation(number=self.number, invited=row.uuid, answer=answer, by=self.by, now=now)
+                meetings.answer_invitation(
+                    number=self.number, invited=invitation.uuid, answer=answer, by=self.by, now=now
+                )
         self._count_actions(len(self.asked))
 
     def enter_sign_in_sheet(self, lines: Sequence[SignInLine], now: datetime) -> list[UUID]:
         """Record a meeting's paper sign-in list, and return the attendance (seat) UUID of each line."""
         seats = []
-        for found in meetings.record_sign_in_sheet(number=self.number, lines=lines, by=self.by, now=now):
-            if not isinstance(found, Attendance):
-                raise found
-            seats.append(found.uuid)
+        for attendance in meetings.record_sign_in_sheet(number=self.number, lines=lines, by=self.by, now=now):
+            if not isinstance(attendance, Attendance):
+                raise attendance
+            seats.append(attendance.uuid)
         self._count_actions(len(seats))
         self.seats = seats
         return seats
 
     def sign_in_attendees(self, people: Sequence[Person], now: datetime, at: datetime | None = None) -> list[UUID]:
         """Sign in the people, unit representatives and committee officers; return the people's seats."""
-        units = [row.unit for row, comes in self.asked if comes and row.unit]
+        units = [invitation.unit for invitation, comes in self.asked if comes and invitation.unit]
         offices = list(list_office_holders(self.stage.cast.groups[f"{self.community}:committee"], to_local_date(now)))
         lines = [
             *(SignInLine(person=person, at=at) for person in people),
@@ -151,6 +160,7 @@ class MeetingSeeder:
                 # The officers are the last lines of the sheet, so the last seat is an officer's.
                 meetings.record_meeting_chair(number=self.number, seat=seats[-1], by=self.by, now=now, at=at)
                 self._count_actions()
+
         return seats[: len(people)]
 
     def open_meeting_session(self, now: datetime, at: datetime | None = None) -> None:
@@ -179,8 +189,8 @@ class MeetingSeeder:
 
     def post_drafted_minutes(self, now: datetime, signed: Sequence[UUID] = ()) -> None:
         """Post minutes drafted from the meeting's record, and confirm them at once if signatories are given."""
-        with self.batch_writes(now) as held:
-            text = minutes.draft_minutes(load_meeting_record(held.meeting, held.lines), now=now)
+        with self.batch_writes(now) as locked:
+            text = minutes.draft_minutes(load_meeting_record(locked.meeting, locked.lines), now=now)
             meetings.post_minutes(number=self.number, text=text, by=self.by, now=now)
             if signed:
                 self.sign_minutes(signed, now)

@@ -20,20 +20,21 @@ AT = timedelta(minutes=640)
 def seed_demo_working_methods(stage: DemoContext) -> Iterator[datetime]:
     """Write or adapt, then publish, each demo guide to a way of working on its day, as the secretary."""
     numbers: dict[str, str] = {}
-    for said in sorted(tomllib.loads(FILE.read_text("utf-8"))["method"], key=lambda said: said["day"]):
-        code = said["community"]
-        card = parse_working_method_card(said)
-        now = start_of_day(get_demo_date(stage.today, said["day"])) + AT
+    for raw in sorted(tomllib.loads(FILE.read_text("utf-8"))["method"], key=lambda raw: raw["day"]):
+        code = raw["community"]
+        card = parse_working_method_card(raw)
+        now = start_of_day(get_demo_date(stage.today, raw["day"])) + AT
         yield now
         by = stage.cast.viewers[f"{code.lower()}-secretary"]
         place = stage.ground.communities[code]
-        if "from" in said:
+        if "from" in raw:
             number = working_methods.copy_working_method(
-                number=numbers[said["from"]], place=place, by=by, now=now
+                number=numbers[raw["from"]], place=place, by=by, now=now
             ).thread.number
             working_methods.update_working_method(number=number, card=card, based_on=1, by=by, now=now)
         else:
             number = working_methods.create_working_method(card=card, place=place, by=by, now=now).thread.number
+
         working_methods.publish_working_method(number=number, by=by, now=now)
-        numbers[said["key"]] = number
-        stage.done += 2 + ("from" in said)
+        numbers[raw["key"]] = number
+        stage.done += 2 + ("from" in raw)

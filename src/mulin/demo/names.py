@@ -43,8 +43,8 @@ class NameGenerator:
 
     def __init__(self, chance: random.Random) -> None:
         self.chance = chance
-        self.signs = [sign for signs, _ in SURNAMES for sign in signs]
-        self.weights = [weight for signs, weight in SURNAMES for _ in signs]
+        self.signs = [character for characters, _ in SURNAMES for character in characters]
+        self.weights = [weight for characters, weight in SURNAMES for _ in characters]
 
     def pick_surname(self) -> str:
         """Pick a random surname; one in 120 has two characters."""
@@ -56,13 +56,15 @@ class NameGenerator:
         """Pick a random given name that was fashionable in the birth year."""
         if self.chance.random() < 1 / 700:
             return self.chance.choice(RARE_GIVEN)
-        fashion = WOMEN if woman else MEN
-        since = max(year for year in fashion if year <= max(born, 1920))
-        words = fashion[since].split()
-        name = self.chance.choice(words)
+
+        names_by_period = WOMEN if woman else MEN
+        period_start = max(year for year in names_by_period if year <= max(born, 1920))
+        given_names = names_by_period[period_start].split()
+        name = self.chance.choice(given_names)
         if len(name) == 2 and self.chance.random() < 0.35:
-            other = self.chance.choice(words)
-            return name[0] + other[-1] if name[0] != other[-1] else name
+            other_name = self.chance.choice(given_names)
+            return name[0] + other_name[-1] if name[0] != other_name[-1] else name
+
         return name
 
     def pick_full_name(self, born: int, *, woman: bool, surname: str = "") -> str:

@@ -93,17 +93,20 @@ def create_demo_places(town: Town) -> DemoPlaces:
     )
     street.phone = DUTY_PHONE
     street.save()
+
     communities = {area.plan.code: _build_community_place(street, area, index) for index, area in enumerate(town.areas)}
     Place.objects.bulk_create(communities.values())
+
     parts = [
         (area, part, _build_compound_place(communities[area.plan.code], area, index))
         for area in town.areas
         for index, part in enumerate(area.parts)
     ]
-    Place.objects.bulk_create(row for _area, _part_, row in parts)
+    Place.objects.bulk_create(compound for _area, _part, compound in parts)
+
     buildings = {
-        (area.plan.code, building.number): _build_building_place(row, area, building)
-        for area, part, row in parts
+        (area.plan.code, building.number): _build_building_place(compound, area, building)
+        for area, part, compound in parts
         for building in part.buildings
     }
     Place.objects.bulk_create(buildings.values())
@@ -113,7 +116,7 @@ def create_demo_places(town: Town) -> DemoPlaces:
 def _build_community_place(street: Place, area: CommunityLayout, index: int) -> Place:
     plan = area.plan
     kind = Kind.VILLAGE if plan.village else Kind.COMMUNITY
-    row = _build_place(
+    community = _build_place(
         street,
         kind,
         plan.code,
@@ -122,8 +125,8 @@ def _build_community_place(street: Place, area: CommunityLayout, index: int) -> 
         name_en=plan.name_en,
         shape=format_geojson_polygon(area.outline),
     )
-    row.phone = f"000-0000-{index + 101:04d}"
-    return row
+    community.phone = f"000-0000-{index + 101:04d}"
+    return community
 
 
 def _build_compound_place(community: Place, area: CommunityLayout, index: int) -> Place:
@@ -148,12 +151,13 @@ def _build_building_place(part: Place, area: CommunityLayout, building: Building
 
 def create_door_places(ground: DemoPlaces, wanted: Iterable[tuple[str, str]]) -> None:
     """Bulk-create doors from (community code, `building-door`) pairs."""
-    new = {}
+    new_doors = {}
     for community, text in dict.fromkeys(wanted):
         number, _, code = text.partition("-")
         building = ground.buildings[(community, int(number))]
-        new[(community, text)] = _build_place(
+        new_doors[(community, text)] = _build_place(
             building, Kind.DOOR, code, format_door_name(building.name, "", code), None
         )
-    Place.objects.bulk_create(new.values(), batch_size=2000)
-    ground.doors |= new
+
+    Place.objects.bulk_create(new_doors.values(), batch_size=2000)
+    ground.doors |= new_doors

@@ -26,18 +26,21 @@ JOB = "demo.newspaper"
 def print_quarterly_issues(site: str, quarters: int) -> bool:
     """Print an issue for each recent quarter that has none; return False if the demo has no history."""
     place = find_subdistrict()
-    last = Entry.objects.order_by("-seq").values_list("at", flat=True).first()
-    if place is None or last is None:
+    latest_entry_at = Entry.objects.order_by("-seq").values_list("at", flat=True).first()
+    if place is None or latest_entry_at is None:
         return False
-    own = Issue.objects.filter(place=place, begun_by=SYSTEM.ref)
-    own.filter(printed_at=None).delete()  # left by a run that was stopped
+
+    demo_issues = Issue.objects.filter(place=place, begun_by=SYSTEM.ref)
+    demo_issues.filter(printed_at=None).delete()  # left by a run that was stopped
     if Issue.objects.filter(place=place, printed_at=None).exists():  # a visitor is making one
         return True
-    days = list(own.values_list("day", flat=True))
-    for back in reversed(range(quarters)):
-        until = last - back * QUARTER
-        if all(abs(to_local_date(until) - day) > QUARTER / 2 for day in days):
+
+    issue_days = list(demo_issues.values_list("day", flat=True))
+    for quarters_back in reversed(range(quarters)):
+        until = latest_entry_at - quarters_back * QUARTER
+        if all(abs(to_local_date(until) - day) > QUARTER / 2 for day in issue_days):
             _print_backdated_issue(place, site, until)
+
     return True
 
 

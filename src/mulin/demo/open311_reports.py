@@ -55,22 +55,27 @@ def _get_place_point(place: Place) -> Point | None:
 
 def seed_open311_reports(stage: DemoContext, start: datetime, communities: set[str]) -> Iterator[datetime]:
     """Issue two API keys, revoke one, and submit the hotline app's reports with the other."""
-    whole = find_subdistrict()
+    subdistrict = find_subdistrict()
     steward = stage.cast.viewers[STEWARD]
-    if whole is None:
+    if subdistrict is None:
         return
-    hotline = create_api_key(whole, name=HOTLINE, scope=ApiKey.Scope.POST, by=steward, now=start)
-    trial = create_api_key(whole, name=REVOKED_KEY_NAME, scope=ApiKey.Scope.TEST, by=steward, now=start)
-    revoke_api_key(trial.row, whole, by=steward, now=start)
+
+    hotline = create_api_key(subdistrict, name=HOTLINE, scope=ApiKey.Scope.POST, by=steward, now=start)
+    trial = create_api_key(subdistrict, name=REVOKED_KEY_NAME, scope=ApiKey.Scope.TEST, by=steward, now=start)
+    revoke_api_key(trial.row, subdistrict, by=steward, now=start)
     stage.done += 3
     for report in REPORTS:
         if report.community not in communities:
             continue
+
         home = stage.ground.communities[report.community]
-        at = start_of_day(stage.today) - timedelta(days=report.days, hours=7, minutes=14)
-        yield at
-        place, _sure = resolve_location(whole, point=_get_place_point(home), address=home.name, address_id="")
-        sent = Open311Request(
+        sent_at = start_of_day(stage.today) - timedelta(days=report.days, hours=7, minutes=14)
+        yield sent_at
+
+        place, _is_certain = resolve_location(
+            subdistrict, point=_get_place_point(home), address=home.name, address_id=""
+        )
+        open311_request = Open311Request(
             service_code=report.service_code,
             words=report.words,
             place=place,
@@ -79,11 +84,13 @@ def seed_open311_reports(stage: DemoContext, start: datetime, communities: set[s
             answers=report.answers,
             print=compute_request_fingerprint({"description": [report.words]}),
         )
-        slip, _new = open311_intake.record_open311_request(sent=sent, key=hotline.row, now=at)
+        receipt, _is_new = open311_intake.record_open311_request(sent=open311_request, key=hotline.row, now=sent_at)
         stage.done += 1
         if report.answer:
-            yield at + timedelta(minutes=50)
+            yield sent_at + timedelta(minutes=50)
             worker = stage.cast.get_worker(report.community, 0)
-            number = slip.voice.thread.number
-            intake.answer_voice_directly(number=number, text=report.answer, by=worker, now=at + timedelta(minutes=50))
+            number = receipt.voice.thread.number
+            intake.answer_voice_directly(
+                number=number, text=report.answer, by=worker, now=sent_at + timedelta(minutes=50)
+            )
             stage.done += 1

@@ -36,7 +36,7 @@ from mulin.demo.stories import BadStory, Story
 
 STORY = "estate-parking"
 XZ = "XZ"
-# days of the year
+# Days of the demo year.
 TALK_DAY = 109
 HEARING_DAY = 122
 FIRST_COUNCIL_DAY = 130
@@ -44,11 +44,11 @@ SECOND_COUNCIL_DAY = 137
 POSTING_DAY = 138
 IN_FORCE_DAY = 154
 APPRAISAL_DAY = 177
-# two thirds of twenty-one are fourteen
+# The quorum is two thirds, so fourteen of twenty-one: fifteen come and two leave.
 MEMBERS = 21
 FIRST_CAME = 15
 LEFT = 2
-CALLS_PER_BATCH = 10  # that are typed in together
+CALLS_PER_BATCH = 10  # follow-up calls that are entered in one transaction
 
 TALK_SPEECHES = (
     ("for", "三百二十个位子，九百辆车，谁都没有错，错在加起来。"),
@@ -146,6 +146,7 @@ def _seed_parking_discussion_meeting(stage: DemoContext, matter: str) -> Iterato
         talk.announce_meeting(
             "香樟家园篮球场", "有车的、没车的、开三轮的都来。今晚不定办法，只把每个人的难处说完。", now
         )
+
     yield (now := talk.begins - timedelta(days=1))
     talk.answer_invitations(now)
     yield (now := talk.begins - timedelta(minutes=10))
@@ -155,12 +156,14 @@ def _seed_parking_discussion_meeting(stage: DemoContext, matter: str) -> Iterato
     for seat, (side, gist) in zip(seats, TALK_SPEECHES, strict=False):
         yield (now := now + timedelta(minutes=4))
         talk.record_speech(seat, side, gist, now)
+
     yield (now := now + timedelta(minutes=20))
     with talk.batch_writes(now):
         talk.record_item_outcome(
             1, "四十个人说的并成三句：让出救命的路，公平地分，给三轮和电瓶车一个位置。办法写成草案，开听证会。", now
         )
         talk.close_meeting(now)
+
     yield (now := talk.begins + NEXT_MORNING)
     talk.post_drafted_minutes(now, signed=talk.seats)
 
@@ -178,31 +181,35 @@ def _seed_parking_hearing(stage: DemoContext, hearing: MeetingSeeder, matter: st
         hearing.announce_meeting(
             "香樟家园活动室", "草案贴在门口，听证以前谁都可以在边上写字。代表每幢楼推选，有车没车各半。", now
         )
+
     yield (now := hearing.begins - timedelta(days=1))
     hearing.answer_invitations(now)
     yield (now := hearing.begins - timedelta(minutes=8))
     seats = hearing.sign_in_attendees(people, now)
     yield (now := hearing.begins)
     hearing.open_meeting_session(now)
-    given: list[tuple[Opinion, str, str]] = []
+    opinions: list[tuple[Opinion, str, str]] = []
     for seat, (side, text, answer, reason) in zip(seats, OPINIONS, strict=False):
         yield (now := now + timedelta(minutes=5))
         opinion = deliberation.record_opinion(
             number=hearing.number, item=1, seat=seat, side=side, text=text, by=hearing.by, now=now
         )
-        given.append((opinion, answer, reason))
+        opinions.append((opinion, answer, reason))
+
     yield (now := now + timedelta(minutes=9))
     with hearing.batch_writes(now):
         hearing.record_item_outcome(1, "六条意见记下，三天内逐条答复，再交议事会表决。", now)
         hearing.close_meeting(now)
+
     yield (now := _get_demo_datetime(stage, HEARING_DAY + 2, 600))
     with hearing.batch_writes(now):
-        for opinion, answer, reason in given:
+        for opinion, answer, reason in opinions:
             deliberation.answer_opinion(
                 number=hearing.number, opinion=opinion.uuid, answer=answer, reason=reason, by=hearing.by, now=now
             )
         hearing.post_drafted_minutes(now, signed=hearing.seats)
-    stage.done += 2 * len(given) + 1
+
+    stage.done += 2 * len(opinions) + 1
 
 
 def _seed_parking_council_meeting(stage: DemoContext, council: MeetingSeeder, matter: str) -> Iterator[datetime]:
@@ -218,6 +225,7 @@ def _seed_parking_council_meeting(stage: DemoContext, council: MeetingSeeder, ma
         council.announce_meeting(
             "香樟家园议事厅", "听证会的六条意见都有了答复，附在后面。今晚表决。", now, "公告栏上的议事会通知"
         )
+
     yield (now := council.begins - timedelta(days=1))
     council.answer_invitations(now)
     yield (now := council.begins - timedelta(minutes=5))
@@ -225,18 +233,22 @@ def _seed_parking_council_meeting(stage: DemoContext, council: MeetingSeeder, ma
     yield council.begins
     council.open_meeting_session(council.begins)
     motion = yield from _seed_motion_debate(stage, council, seats)
-    lost = council.begins + timedelta(minutes=42)
-    yield lost
+
+    quorum_lost_at = council.begins + timedelta(minutes=42)
+    yield quorum_lost_at
     for seat in seats[-LEFT:]:
-        meetings.sign_out_attendee(number=council.number, seat=seat, by=council.by, now=lost)
-    yield (now := lost + timedelta(minutes=2))
+        meetings.sign_out_attendee(number=council.number, seat=seat, by=council.by, now=quorum_lost_at)
+
+    yield (now := quorum_lost_at + timedelta(minutes=2))
     _expect_quorum_refusal(council, motion, now)
     meetings.adjourn_without_quorum(number=council.number, by=council.by, now=now)
+
     yield (now := _get_demo_datetime(stage, FIRST_COUNCIL_DAY + 1, 560))
     council.begins = get_demo_evening(stage, SECOND_COUNCIL_DAY)
     council.announce_meeting(
         "香樟家园议事厅", "上一回走了两位，人数不够，没有表决。这一回请说好能坐到最后。", now, "单元门上重新贴的通知"
     )
+
     yield (now := council.begins - timedelta(minutes=5))
     council.sign_in_attendees(members[: MEMBERS - 4], now)
     yield council.begins
@@ -249,6 +261,7 @@ def _seed_parking_council_meeting(stage: DemoContext, council: MeetingSeeder, ma
         )
         council.record_item_outcome(1, "表决通过。谁来办、哪天办完，写在决议里，张贴十五天。", now)
         council.close_meeting(now + timedelta(minutes=2))
+
     yield from _seed_parking_resolution(stage, council, motion, matter)
 
 
@@ -265,6 +278,7 @@ def _seed_motion_debate(
     for seat, (side, gist) in zip(seats[2:], DEBATE, strict=False):
         yield (now := now + timedelta(minutes=5))
         council.record_speech(seat, side, gist, now)
+
     yield (now := now + timedelta(minutes=4))
     deliberation.close_debate(number=number, motion=motion, by=by, now=now)
     stage.done += 3
@@ -291,13 +305,14 @@ def _seed_parking_resolution(
     by = council.by
     groups = stage.cast.groups
     yield (now := _get_demo_datetime(stage, POSTING_DAY, 590))
-    row = deliberation.create_resolution(number=council.number, motion=motion, by=by, now=now)
-    number = row.thread.number
-    for owed in DUTIES:
-        due = get_demo_date(stage.today, IN_FORCE_DAY + owed.days)
+    resolution = deliberation.create_resolution(number=council.number, motion=motion, by=by, now=now)
+    number = resolution.thread.number
+    for duty in DUTIES:
+        due = get_demo_date(stage.today, IN_FORCE_DAY + duty.days)
         deliberation.add_resolution_duty(
-            number=number, owner=groups[owed.unit], what=owed.what, due=due, matter=matter, by=by, now=now
+            number=number, owner=groups[duty.unit], what=duty.what, due=due, matter=matter, by=by, now=now
         )
+
     deliberation.post_resolution(number=number, where=NOTICE_LOCATION, by=by, now=now)
     council.post_drafted_minutes(now, signed=council.seats)
     yield (now := _get_demo_datetime(stage, IN_FORCE_DAY, 570))
@@ -307,18 +322,18 @@ def _seed_parking_resolution(
 
 def _seed_fulfilled_parking_duties(stage: DemoContext, matter: str) -> Iterator[datetime]:
     """Record the parking resolution's three duties as fulfilled, two on time and one late."""
-    for owed in DUTIES:
-        yield (now := _get_demo_datetime(stage, IN_FORCE_DAY + owed.took, 900))
-        _record_commitment_fulfilled(stage, matter, owed, now)
+    for duty in DUTIES:
+        yield (now := _get_demo_datetime(stage, IN_FORCE_DAY + duty.took, 900))
+        _record_commitment_fulfilled(stage, matter, duty, now)
 
 
-def _record_commitment_fulfilled(stage: DemoContext, matter: str, owed: DutySpec, now: datetime) -> None:
+def _record_commitment_fulfilled(stage: DemoContext, matter: str, duty: DutySpec, now: datetime) -> None:
     unit_actions.deliver_commitment(
         number=matter,
-        commitment=Commitment.objects.get(matter__thread__number=matter, what=owed.what).uuid,
-        text=owed.text,
-        photos=[Photo(get_demo_photo(owed.shown, STORY), owed.shown)],
-        by=stage.cast.get_unit_responder(stage.cast.groups[owed.unit], 0),
+        commitment=Commitment.objects.get(matter__thread__number=matter, what=duty.what).uuid,
+        text=duty.text,
+        photos=[Photo(get_demo_photo(duty.shown, STORY), duty.shown)],
+        by=stage.cast.get_unit_responder(stage.cast.groups[duty.unit], 0),
         now=now,
     )
     stage.done += 1
@@ -326,7 +341,7 @@ def _record_commitment_fulfilled(stage: DemoContext, matter: str, owed: DutySpec
 
 def _seed_appraisal_meeting(stage: DemoContext, story: Story, matter: str) -> Iterator[datetime]:
     """Seed the review meeting at which residents rate one duty unsolved, reopening the matter a level higher."""
-    people = [stage.get_speaker(said) for said in (story.first, *story.also)]
+    people = [stage.get_speaker(story_voice) for story_voice in (story.first, *story.also)]
     meeting = MeetingSeeder(stage, XZ, get_demo_evening(stage, APPRAISAL_DAY))
     yield (now := meeting.begins - timedelta(days=3, hours=1))
     meeting.create_meeting("appraisal", "停车办法，说的人来评", now)
@@ -336,21 +351,23 @@ def _seed_appraisal_meeting(stage: DemoContext, story: Story, matter: str) -> It
         meeting.announce_meeting(
             "香樟家园篮球场", "当初说过话的四十位都请到。三件事一件一件评，办的人坐在边上听。", now
         )
+
     yield (now := meeting.begins - timedelta(days=1))
     meeting.answer_invitations(now)
     yield (now := meeting.begins - timedelta(minutes=10))
     seats = meeting.sign_in_attendees(people[:12], now)
     yield (now := meeting.begins)
     meeting.open_meeting_session(now)
-    duties = [Duty.objects.get(number=matter, what=owed.what) for owed in DUTIES]
+    duties = [Duty.objects.get(number=matter, what=spec.what) for spec in DUTIES]
     yield (now := now + timedelta(minutes=len(seats)))
     with meeting.batch_writes(now):
         for index, seat in enumerate(seats):
-            lit = index % 3 == 0  # a third of them have light enough
-            _record_attendee_rating_of_duty(meeting, seat, duties[2], now, solved=lit)
+            is_solved = index % 3 == 0  # a third of them find it bright enough
+            _record_attendee_rating_of_duty(meeting, seat, duties[2], now, solved=is_solved)
         for duty in duties[:2]:
             for seat in seats[:3]:
                 _record_attendee_rating_of_duty(meeting, seat, duty, now, solved=True)
+
     yield (now := now + timedelta(minutes=6))
     meeting.record_item_outcome(1, "红线和抽签，说好；外场太黑太远，说没有解决。重新打开，高一级来办。", now)
     meeting.close_meeting(now)
@@ -376,7 +393,7 @@ def _record_attendee_rating_of_duty(
     meeting.stage.done += 1
 
 
-def _seed_final_parking_solution(stage: DemoContext, matter: str, voices: int) -> Iterator[datetime]:
+def _seed_final_parking_solution(stage: DemoContext, matter: str, voice_count: int) -> Iterator[datetime]:
     """Seed the parking story's solution, a new gate in a wall, and calls in which most residents say solved."""
     yield (now := _get_demo_datetime(stage, APPRAISAL_DAY + 11, 620))
     due = get_demo_date(stage.today, APPRAISAL_DAY + 11 + DUTY_AFTER_REOPENING.days)
@@ -385,12 +402,13 @@ def _seed_final_parking_solution(stage: DemoContext, matter: str, voices: int) -
     )
     yield (now := _get_demo_datetime(stage, APPRAISAL_DAY + 11 + DUTY_AFTER_REOPENING.took, 950))
     _record_commitment_fulfilled(stage, matter, DUTY_AFTER_REOPENING, now)
+
     now = _get_demo_datetime(stage, APPRAISAL_DAY + 12 + DUTY_AFTER_REOPENING.took, 540)
     by = stage.cast.viewers[CALLBACK]
-    for first in range(0, voices, CALLS_PER_BATCH):
+    for batch_start in range(0, voice_count, CALLS_PER_BATCH):
         yield (now := now + CALLS_PER_BATCH * timedelta(minutes=11))
         with write_to_register(by=by, now=now):
-            for index in range(first, min(first + CALLS_PER_BATCH, voices)):
+            for index in range(batch_start, min(batch_start + CALLS_PER_BATCH, voice_count)):
                 solved = index % 9 != 4
                 evaluations.record_evaluation(
                     voice=get_story_reference_number(STORY, index),
@@ -401,4 +419,5 @@ def _seed_final_parking_solution(stage: DemoContext, matter: str, voices: int) -
                     by=by,
                     now=now,
                 )
-    stage.done += voices
+
+    stage.done += voice_count

@@ -22,7 +22,7 @@ from mulin.demo.stories import StoryVoice
 
 POPULATION_WEIGHTS = {"XZ": 12, "XS": 8, "LP": 8, "YQ": 6, "HB": 6, "HT": 5, "ZW": 4, "LJ": 4, "CP": 3}  # others 7 each
 NAMESAKES = ("王秀英", "陈建国", "李桂兰", "张志强", "周素珍", "沈阿毛")
-# (weight, years of birth of those in the household counted back from now; a range each)
+# Household types, as the range of ages of each member.
 OLD_PAIR = ((66, 92), (64, 90))
 OLD_ALONE = ((68, 95),)
 COUPLE = ((28, 60), (27, 58))
@@ -79,60 +79,69 @@ def generate_households(
 
     The doors listed in `visited` always get an older couple.
     """
-    told: dict[tuple[str, str], list[PlannedResident]] = {}
-    for said in speakers:
-        home = told.setdefault((said.community, said.door), [])
-        if said.speaker not in {person.name for person in home}:
-            home.append(PlannedResident(said.community, said.door, said.speaker, said.born))
-    households = list(told.values())
-    left = residents - sum(len(home) for home in households)
+    story_homes: dict[tuple[str, str], list[PlannedResident]] = {}
+    for voice in speakers:
+        home = story_homes.setdefault((voice.community, voice.door), [])
+        if voice.speaker not in {person.name for person in home}:
+            home.append(PlannedResident(voice.community, voice.door, voice.speaker, voice.born))
+
+    households = list(story_homes.values())
+    remaining_count = residents - sum(len(home) for home in households)
     weights = {plan.code: POPULATION_WEIGHTS.get(plan.code, 7) for plan in COMMUNITIES}
     for area in town.areas:
         code = area.plan.code
-        wanted = left * weights[code] // sum(weights.values())
-        taken = {door for community, door in told if community == code}
-        old = [door for door in dict.fromkeys(visited.get(code, ())) if door not in taken]
-        chance = random.Random(f"{seed} people {code}")  # noqa: S311 - a made-up town
-        households += _generate_community_households(area, wanted, taken=taken, old=old, chance=chance, year=year)
+        target_count = remaining_count * weights[code] // sum(weights.values())
+        taken_doors = {door for community, door in story_homes if community == code}
+        visited_doors = [door for door in dict.fromkeys(visited.get(code, ())) if door not in taken_doors]
+        rng = random.Random(f"{seed} people {code}")  # noqa: S311 - a made-up town
+        households += _generate_community_households(
+            area, target_count, taken=taken_doors, old=visited_doors, chance=rng, year=year
+        )
+
     return households
 
 
-def _generate_free_doors(area: CommunityLayout, people: int, taken: set[str], chance: random.Random) -> Iterator[str]:
+def _generate_free_doors(
+    area: CommunityLayout, resident_count: int, taken_doors: set[str], rng: random.Random
+) -> Iterator[str]:
     """Yield unused door numbers in random order, adding floors or houses until there are enough."""
-    numbers = [building.number for part in area.parts for building in part.buildings]
-    households = people // 2 + 10
+    building_numbers = [building.number for part in area.parts for building in part.buildings]
+    household_count = resident_count // 2 + 10
     if area.plan.village:
-        most = max(9, -(-households // len(numbers)) + 2)
-        doors = [f"{number}-{door}" for number in numbers for door in range(1, most + 1)]
+        doors_per_group = max(9, -(-household_count // len(building_numbers)) + 2)
+        doors = [f"{number}-{door}" for number in building_numbers for door in range(1, doors_per_group + 1)]
     else:
-        floors = max(6, -(-households // (4 * len(numbers))) + 1)
+        floors = max(6, -(-household_count // (4 * len(building_numbers))) + 1)
         doors = [
             f"{number}-{floor * 100 + door}"
-            for number in numbers
+            for number in building_numbers
             for floor in range(1, floors + 1)
             for door in range(1, 5)
         ]
-    free = [door for door in doors if door not in taken]
-    chance.shuffle(free)
+
+    free_doors = [door for door in doors if door not in taken_doors]
+    rng.shuffle(free_doors)
     if area.plan.code == SHOWCASE_COMMUNITY:  # its planned flats come first, so that no building grows a lone floor
-        planned = set(list_showcase_flats(area))
-        free.sort(key=lambda door: door not in planned)
-    yield from free
+        planned_flats = set(list_showcase_flats(area))
+        free_doors.sort(key=lambda door: door not in planned_flats)
+
+    yield from free_doors
 
 
 def _generate_community_households(
-    area: CommunityLayout, wanted: int, *, taken: set[str], old: list[str], chance: random.Random, year: int
+    area: CommunityLayout, target_count: int, *, taken: set[str], old: list[str], chance: random.Random, year: int
 ) -> Iterator[list[PlannedResident]]:
     names = NameGenerator(chance)
     count = 0
     types, weights = zip(*HOUSEHOLD_TYPES[area.plan.kind], strict=True)
-    doors = _generate_free_doors(area, wanted, taken.union(old), chance)
-    for name in NAMESAKES[: 2 if area.plan.village else 4] if wanted > 40 else ():
+    doors = _generate_free_doors(area, target_count, taken.union(old), chance)
+    for name in NAMESAKES[: 2 if area.plan.village else 4] if target_count > 40 else ():
         for _ in range(2):  # two neighbours of one name: told apart by the door
             count += 1
             yield [PlannedResident(area.plan.code, next(doors), name, year - chance.randint(60, 88))]
-    while count < wanted:
-        ages = OLD_PAIR if old else chance.choices(types, weights)[0][: max(1, wanted - count)]
+
+    while count < target_count:
+        ages = OLD_PAIR if old else chance.choices(types, weights)[0][: max(1, target_count - count)]
         door = old.pop() if old else next(doors)
         home = _generate_household(area.plan.code, door, ages, names, year)
         count += len(home)
@@ -142,14 +151,17 @@ def _generate_community_households(
 def _generate_household(
     community: str, door: str, ages: HouseholdType, names: NameGenerator, year: int
 ) -> list[PlannedResident]:
-    chance = names.chance
+    rng = names.chance
     surname = names.pick_surname()
     home = []
-    for place, (youngest, oldest) in enumerate(ages):
-        born = year - chance.randint(youngest, oldest)
-        woman = (place + (chance.random() < 0.5)) % 2 == 0
-        own = surname if place == 0 or place >= len(ages) - (len(ages) > 2) else ""
-        home.append(PlannedResident(community, door, names.pick_full_name(born, woman=woman, surname=own), born))
+    for position, (youngest, oldest) in enumerate(ages):
+        born = year - rng.randint(youngest, oldest)
+        is_woman = (position + (rng.random() < 0.5)) % 2 == 0
+        family_name = surname if position == 0 or position >= len(ages) - (len(ages) > 2) else ""
+        home.append(
+            PlannedResident(community, door, names.pick_full_name(born, woman=is_woman, surname=family_name), born)
+        )
+
     return home
 
 
@@ -168,17 +180,19 @@ def generate_neighbours(
     town: Town, households: Sequence[Sequence[PlannedResident]], *, seed: int, year: int
 ) -> list[list[PlannedResident]]:
     """Generate a household for nearly every flat of the showcase community that `households` leave free."""
-    chance = random.Random(f"{seed} neighbours")  # noqa: S311 - a made-up town
-    names = NameGenerator(chance)
-    taken = {home[0].door for home in households if home[0].community == SHOWCASE_COMMUNITY}
-    free = [door for door in list_showcase_flats(town.get_community_layout(SHOWCASE_COMMUNITY)) if door not in taken]
-    del free[EMPTY_FLAT_INTERVAL - 1 :: EMPTY_FLAT_INTERVAL]
+    rng = random.Random(f"{seed} neighbours")  # noqa: S311 - a made-up town
+    names = NameGenerator(rng)
+    taken_doors = {home[0].door for home in households if home[0].community == SHOWCASE_COMMUNITY}
+    free_doors = [
+        door for door in list_showcase_flats(town.get_community_layout(SHOWCASE_COMMUNITY)) if door not in taken_doors
+    ]
+    del free_doors[EMPTY_FLAT_INTERVAL - 1 :: EMPTY_FLAT_INTERVAL]
 
     neighbours = []
-    for door in free:
+    for door in free_doors:
         is_shown = door.startswith(f"{SHOWCASE_BUILDING}-")  # older people, so that its chart shows every tag
         types, weights = zip(*(HOUSEHOLD_TYPES["city"] if is_shown else NEIGHBOUR_TYPES), strict=True)
-        (ages,) = chance.choices(types, weights)
+        (ages,) = rng.choices(types, weights)
         neighbours.append(_generate_household(SHOWCASE_COMMUNITY, door, ages, names, year))
     return neighbours
 
@@ -190,11 +204,11 @@ def create_empty_flats(ground: DemoPlaces) -> None:
     create_door_places(ground, [door for door in doors if door not in ground.doors])
 
 
-def _pick_birth_date(born: int | None, year: int, chance: random.Random) -> date | None:
+def _pick_birth_date(born: int | None, year: int, rng: random.Random) -> date | None:
     """Pick a day in the year of birth; a few stay unknown, as on a real roll."""
-    if born is None or year - born in AGES_WITHOUT_BIRTH_DATE or chance.random() < 0.03:
+    if born is None or year - born in AGES_WITHOUT_BIRTH_DATE or rng.random() < 0.03:
         return None
-    return date(born, 1, 1) + timedelta(days=chance.randrange(365))
+    return date(born, 1, 1) + timedelta(days=rng.randrange(365))
 
 
 def create_demo_residents(
@@ -204,12 +218,13 @@ def create_demo_residents(
 
     Birth dates are set at once, because each month's stored indicators count residents by their age.
     """
-    chance = random.Random("birthdays")  # noqa: S311 - a made-up town
+    rng = random.Random("birthdays")  # noqa: S311 - a made-up town
     create_door_places(ground, ((home[0].community, home[0].door) for home in households))
-    rows = [Household(door=ground.doors[(home[0].community, home[0].door)]) for home in households]
-    Household.objects.bulk_create(rows, batch_size=2000)
+    household_rows = [Household(door=ground.doors[(home[0].community, home[0].door)]) for home in households]
+    Household.objects.bulk_create(household_rows, batch_size=2000)
+
     people: list[Person] = []
-    for row, home in zip(rows, households, strict=True):
+    for household, home in zip(household_rows, households, strict=True):
         for resident in home:
             place = ground.doors[(resident.community, resident.door)]
             number = len(people)
@@ -217,18 +232,21 @@ def create_demo_residents(
                 Person(
                     name=resident.name,
                     name_key=build_name_key(resident.name),
-                    household=row,
+                    household=household,
                     place=place,
                     place_path=place.path,
                     phone=f"000-{number // 10_000 + 1:04d}-{number % 10_000:04d}",
                     birth_year=resident.born,
-                    birth_date=_pick_birth_date(resident.born, year, chance),
+                    birth_date=_pick_birth_date(resident.born, year, rng),
                     added_at=now,
                 )
             )
+
     Person.objects.bulk_create(people, batch_size=2000)
     search.index_people(people)
-    found: dict[tuple[str, str], Person] = {}
+
+    people_by_key: dict[tuple[str, str], Person] = {}
     for person, resident in zip(people, (resident for home in households for resident in home), strict=True):
-        found.setdefault((f"{resident.community} {resident.door}", resident.name), person)
-    return found
+        people_by_key.setdefault((f"{resident.community} {resident.door}", resident.name), person)
+
+    return people_by_key

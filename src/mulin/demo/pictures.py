@@ -83,8 +83,8 @@ WET = "河 塘 池 船 水面 埠 浮萍 沟 堤 鸭"
 
 def _find_first_keyword(words: str, caption: str) -> int:
     """Return the position of the first keyword in a caption, or the caption's length if none occurs."""
-    found = [caption.find(word) for word in words.split() if word in caption]
-    return min(found) if found else len(caption)
+    positions = [caption.find(word) for word in words.split() if word in caption]
+    return min(positions) if positions else len(caption)
 
 
 def choose_drawing_functions_for_caption(caption: str) -> list[ObjectPainter]:
@@ -97,46 +97,57 @@ def choose_drawing_functions_for_caption(caption: str) -> list[ObjectPainter]:
     return list(dict.fromkeys(chosen))[:3] or [indoors.draw_door, outdoors.draw_people]
 
 
-def _draw_background(b: Brush, caption: str) -> float:
+def _draw_background(brush: Brush, caption: str) -> float:
     """Draw the background that suits a caption, and return the y coordinate on which objects stand."""
     width, height = SIZE
-    dark = _find_first_keyword(DARK, caption) < len(caption)
+    is_dark = _find_first_keyword(DARK, caption) < len(caption)
     if _find_first_keyword(INDOORS, caption) < len(caption):
-        wall, floor = ("#d9c9a8", "#a98d6c") if dark else ("#f1e7d3", "#d2bd9b")
-        b.draw_box(0, 0, width, 880, wall)
-        b.draw_box(0, 880, width, height, floor)
-        b.draw_box(0, 610, width, 622, "#cdbb98")
-        b.draw_box(0, 868, width, 884, "#9b7f5e")
+        wall, floor = ("#d9c9a8", "#a98d6c") if is_dark else ("#f1e7d3", "#d2bd9b")
+        brush.draw_box(0, 0, width, 880, wall)
+        brush.draw_box(0, 880, width, height, floor)
+        brush.draw_box(0, 610, width, 622, "#cdbb98")
+        brush.draw_box(0, 868, width, 884, "#9b7f5e")
         return 960
+
     sky = (
         ("#33454f", "#46606a")
-        if dark
-        else b.chance.choice((("#d5e5e2", "#e9efe6"), ("#e6e4d4", "#f2ecdc"), ("#dfe6df", "#f1efe3")))
+        if is_dark
+        else brush.chance.choice((("#d5e5e2", "#e9efe6"), ("#e6e4d4", "#f2ecdc"), ("#dfe6df", "#f1efe3")))
     )
-    b.draw_box(0, 0, width, 375, sky[0])
-    b.draw_box(0, 375, width, 860, sky[1])
-    b.draw_disc(b.chance.choice((260, 1320)), 210, 74, "#f3e3b0" if dark else "#f6d9a8")
+    brush.draw_box(0, 0, width, 375, sky[0])
+    brush.draw_box(0, 375, width, 860, sky[1])
+    brush.draw_disc(brush.chance.choice((260, 1320)), 210, 74, "#f3e3b0" if is_dark else "#f6d9a8")
+
     for step in range(7):
-        left = step * 240 - b.chance.randint(0, 120)
-        top = b.chance.randint(430, 620)
-        b.draw_box(
+        left = step * 240 - brush.chance.randint(0, 120)
+        top = brush.chance.randint(430, 620)
+        brush.draw_box(
             left,
             top,
-            left + b.chance.randint(170, 250),
+            left + brush.chance.randint(170, 250),
             900,
-            "#5a6f74" if dark else b.chance.choice(("#d8c8ae", "#cfc3b2", "#e0cdb0")),
+            "#5a6f74" if is_dark else brush.chance.choice(("#d8c8ae", "#cfc3b2", "#e0cdb0")),
         )
         for row in range(3):
             for column in range(3):
-                lit = dark and b.chance.random() < 0.4
-                pane = GLOW if lit else "#42555c" if dark else "#b9aa94"
-                b.draw_box(
-                    left + 28 + column * 54, top + 40 + row * 78, left + 58 + column * 54, top + 84 + row * 78, pane, 4
+                is_lit = is_dark and brush.chance.random() < 0.4
+                pane_colour = GLOW if is_lit else "#42555c" if is_dark else "#b9aa94"
+                brush.draw_box(
+                    left + 28 + column * 54,
+                    top + 40 + row * 78,
+                    left + 58 + column * 54,
+                    top + 84 + row * 78,
+                    pane_colour,
+                    4,
                 )
-    b.draw_box(0, 860, width, height, "#5d6a60" if dark else b.chance.choice(("#c9c0ab", "#bfc4a9", "#d3c3a4")))
+
+    brush.draw_box(
+        0, 860, width, height, "#5d6a60" if is_dark else brush.chance.choice(("#c9c0ab", "#bfc4a9", "#d3c3a4"))
+    )
     if _find_first_keyword(WET, caption) < len(caption):
-        outdoors.draw_water(b, width / 2, 1010, 420)
+        outdoors.draw_water(brush, width / 2, 1010, 420)
         return 1040
+
     return 1010
 
 
@@ -150,29 +161,33 @@ def prerender_photos(wanted: Iterable[tuple[str, str]]) -> None:
 
 def get_demo_photo(caption: str, salt: str = "") -> bytes:
     """Return the JPEG for a caption; the same caption and salt always give the same bytes."""
-    drawn = _pending_photos.pop((caption, salt), None)
-    return drawn.result() if drawn else _render_photo(caption, salt)
+    pending_photo = _pending_photos.pop((caption, salt), None)
+    return pending_photo.result() if pending_photo else _render_photo(caption, salt)
 
 
 def _render_photo(caption: str, salt: str) -> bytes:
-    chance = random.Random(f"{salt} {caption}")  # noqa: S311
+    rng = random.Random(f"{salt} {caption}")  # noqa: S311
     image = Image.new("RGB", SIZE)
-    b = Brush(image, ImageDraw.Draw(image), chance)
-    floor = _draw_background(b, caption)
-    chosen = [thing for thing in choose_drawing_functions_for_caption(caption) if thing is not outdoors.draw_water] or [
-        outdoors.draw_bamboo
-    ]
+    brush = Brush(image, ImageDraw.Draw(image), rng)
+    floor = _draw_background(brush, caption)
+    painters = [
+        painter for painter in choose_drawing_functions_for_caption(caption) if painter is not outdoors.draw_water
+    ] or [outdoors.draw_bamboo]
     middle = SIZE[0] / 2
     spots = {
         1: ((middle, floor, 430.0),),
         2: ((middle - 330, floor - 10, 350.0), (middle + 400, floor + 30, 290.0)),
         3: ((middle, floor - 30, 360.0), (middle - 560, floor + 40, 230.0), (middle + 570, floor + 50, 230.0)),
-    }[len(chosen)]
-    flat = {outdoors.draw_lane, outdoors.draw_manhole_cover, indoors.draw_stairs, indoors.draw_lit_stairwell}
+    }[len(painters)]
+
+    flat_painters = {outdoors.draw_lane, outdoors.draw_manhole_cover, indoors.draw_stairs, indoors.draw_lit_stairwell}
     # Roads, covers and stairs are drawn first, so that the other objects stand in front of them.
-    for thing, (x, y, s) in sorted(zip(chosen, spots, strict=True), key=lambda pair: pair[0] not in flat):
-        thing(b, x + chance.randint(-30, 30), y, s)
-    kept = image.reduce(2)
-    out = io.BytesIO()
-    kept.save(out, "JPEG", quality=88)
-    return out.getvalue()
+    for painter, (x, y, size) in sorted(
+        zip(painters, spots, strict=True), key=lambda pair: pair[0] not in flat_painters
+    ):
+        painter(brush, x + rng.randint(-30, 30), y, size)
+
+    reduced = image.reduce(2)
+    output = io.BytesIO()
+    reduced.save(output, "JPEG", quality=88)
+    return output.getvalue()

@@ -16,32 +16,35 @@ HAIR = ("#2b2724", "#3b322c", "#4a3f37", "#6f6a66")
 
 def render_portrait(name: str) -> bytes:
     """Draw a JPEG portrait for a name; the same name always gives the same bytes."""
-    chance = random.Random(f"face {name}")  # noqa: S311
-    image = Image.new("RGB", (SIDE, SIDE), chance.choice(BACKGROUND_COLOURS))
-    b = Brush(image, ImageDraw.Draw(image), chance)
-    hair = chance.choice(HAIR)
+    rng = random.Random(f"face {name}")  # noqa: S311
+    image = Image.new("RGB", (SIDE, SIDE), rng.choice(BACKGROUND_COLOURS))
+    brush = Brush(image, ImageDraw.Draw(image), rng)
+    hair = rng.choice(HAIR)
     middle = SIDE / 2
-    long = chance.random() < 0.5
-    if long:
-        b.draw_box(middle - 235, 250, middle + 235, 690, hair, 190)
-    b.draw_disc(middle, 1060, 400, chance.choice((GREEN, MOSS, BLUE, WARM)), 0.85)
-    b.draw_box(middle - 70, 600, middle + 70, 790, "#c99a76", 60)
-    b.draw_polygon([(middle - 110, 735), (middle, 860), (middle + 110, 735)], PAPER)
-    b.draw_disc(middle, 460, 195, hair, 1.12)
-    b.draw_disc(middle, 490, 180, SKIN, 1.12)
-    parting = chance.choice((-70, 0, 70))
-    b.draw.pieslice((middle - 192, 250, middle + 192, 590), 180, 360, fill=hair)
-    b.draw_disc(middle + parting, 440, 105, SKIN, 0.5)
+    has_long_hair = rng.random() < 0.5
+    if has_long_hair:
+        brush.draw_box(middle - 235, 250, middle + 235, 690, hair, 190)
+
+    brush.draw_disc(middle, 1060, 400, rng.choice((GREEN, MOSS, BLUE, WARM)), 0.85)
+    brush.draw_box(middle - 70, 600, middle + 70, 790, "#c99a76", 60)
+    brush.draw_polygon([(middle - 110, 735), (middle, 860), (middle + 110, 735)], PAPER)
+    brush.draw_disc(middle, 460, 195, hair, 1.12)
+    brush.draw_disc(middle, 490, 180, SKIN, 1.12)
+    parting = rng.choice((-70, 0, 70))
+    brush.draw.pieslice((middle - 192, 250, middle + 192, 590), 180, 360, fill=hair)
+    brush.draw_disc(middle + parting, 440, 105, SKIN, 0.5)
     for side in (-1, 1):
-        b.draw_disc(middle + side * 72, 500, 15, INK)
-        b.draw_line([(middle + side * 45, 462), (middle + side * 100, 456)], hair, 11)
-        b.draw_disc(middle + side * 108, 562, 27, "#e0a184", 0.8)
-    if chance.random() < 0.4:
+        brush.draw_disc(middle + side * 72, 500, 15, INK)
+        brush.draw_line([(middle + side * 45, 462), (middle + side * 100, 456)], hair, 11)
+        brush.draw_disc(middle + side * 108, 562, 27, "#e0a184", 0.8)
+
+    if rng.random() < 0.4:
         for side in (-1, 1):
-            eye = (middle + side * 72 - 52, 450, middle + side * 72 + 52, 550)
-            b.draw.rounded_rectangle(eye, 40, outline=INK, width=9)
-        b.draw_line([(middle - 20, 495), (middle + 20, 495)], INK, 9)
-    b.draw.arc((middle - 70, 520, middle + 70, 625), 25, 155, fill="#9a4a36", width=13)
-    out = io.BytesIO()
-    image.reduce(3).save(out, "JPEG", quality=88)
-    return out.getvalue()
+            lens = (middle + side * 72 - 52, 450, middle + side * 72 + 52, 550)
+            brush.draw.rounded_rectangle(lens, 40, outline=INK, width=9)
+        brush.draw_line([(middle - 20, 495), (middle + 20, 495)], INK, 9)
+
+    brush.draw.arc((middle - 70, 520, middle + 70, 625), 25, 155, fill="#9a4a36", width=13)
+    output = io.BytesIO()
+    image.reduce(3).save(output, "JPEG", quality=88)
+    return output.getvalue()

@@ -30,25 +30,28 @@ TICKED_BALLOTS = ("1 2", "1 5", "1 2 5", "1 3", "2 4", "1 2 3", "1 5", "1 2 5", 
 
 def seed_repair_budget_council(stage: DemoContext) -> Iterator[datetime]:
     """Seed the repair budget council, from its notice to the finished work."""
-    held = MeetingSeeder(stage, "YX", get_demo_evening(stage, DAY))
+    council = MeetingSeeder(stage, "YX", get_demo_evening(stage, DAY))
     members = sample_adult_residents(stage, "YX", len(TICKED_BALLOTS), "repairs")
-    by = held.by
+    by = council.by
     if len(members) < len(TICKED_BALLOTS):
         return
-    yield (now := held.begins - timedelta(days=5, hours=4))
-    held.create_meeting("council", "今年的零修费怎么用", now)
-    number = held.number
-    with held.batch_writes(now):
+
+    yield (now := council.begins - timedelta(days=5, hours=4))
+    council.create_meeting("council", "今年的零修费怎么用", now)
+    number = council.number
+    with council.batch_writes(now):
         meetings.add_agenda_item(number=number, title=TITLE, purpose="decide", by=by, now=now)
         meetings.publish_agenda_item_material(number=number, order=1, text=OPTIONS, by=by, now=now)
-        held.add_to_roll(members, "member", now)
-        held.announce_meeting("银杏里社区议事厅", "五样都问过价，钱不够都办。先勾一勾，再表决。", now)
-    yield (now := held.begins)
-    with held.batch_writes(now):
-        seats = held.sign_in_attendees(members, now)
-        held.open_meeting_session(now)
+        council.add_to_roll(members, "member", now)
+        council.announce_meeting("银杏里社区议事厅", "五样都问过价，钱不够都办。先勾一勾，再表决。", now)
+
+    yield (now := council.begins)
+    with council.batch_writes(now):
+        seats = council.sign_in_attendees(members, now)
+        council.open_meeting_session(now)
+
     yield (now := now + timedelta(minutes=25))
-    with held.batch_writes(now):
+    with council.batch_writes(now):
         deliberation.set_spending_options(
             number=number,
             item=1,
@@ -68,24 +71,26 @@ def seed_repair_budget_council(stage: DemoContext) -> Iterator[datetime]:
         deliberation.record_vote_count(
             number=number, motion=motion, counts=[ChannelCount("hand", 8, 0, 1)], by=by, now=now
         )
-        held.record_item_outcome(1, text, now)
-        held.close_meeting(now)
-    yield (now := held.begins + NEXT_MORNING)
-    resolved = deliberation.create_resolution(number=number, motion=motion, by=by, now=now)
-    decision = resolved.thread.number
+        council.record_item_outcome(1, text, now)
+        council.close_meeting(now)
+
+    yield (now := council.begins + NEXT_MORNING)
+    resolution = deliberation.create_resolution(number=number, motion=motion, by=by, now=now)
+    resolution_number = resolution.thread.number
     owner = stage.cast.groups["YX:committee"]
     due = to_local_date(now) + timedelta(days=30)
     deliberation.add_resolution_duty(
-        number=decision, owner=owner, what="请师傅做完这几样，贴出发票", due=due, by=by, now=now
+        number=resolution_number, owner=owner, what="请师傅做完这几样，贴出发票", due=due, by=by, now=now
     )
-    deliberation.post_resolution(number=decision, where=NOTICE_LOCATION, by=by, now=now)
-    held.post_drafted_minutes(now)
+    deliberation.post_resolution(number=resolution_number, where=NOTICE_LOCATION, by=by, now=now)
+    council.post_drafted_minutes(now)
+
     yield (now := now + timedelta(days=4))
-    held.sign_minutes(seats, now)
+    council.sign_minutes(seats, now)
     yield (now := now + timedelta(days=POSTING_DAYS - 3))
-    deliberation.put_resolution_in_force(number=decision, by=by, now=now)
+    deliberation.put_resolution_in_force(number=resolution_number, by=by, now=now)
     yield (now := now + timedelta(days=10))
     deliberation.record_duty_done(
-        number=decision, duty=resolved.duties.get().uuid, text="都做好了，发票贴在公告栏。", by=by, now=now
+        number=resolution_number, duty=resolution.duties.get().uuid, text="都做好了，发票贴在公告栏。", by=by, now=now
     )
     stage.done += 13

@@ -23,7 +23,7 @@ from mulin.demo.context import DemoContext
 from mulin.demo.schedule import YEAR, get_demo_date
 from mulin.demo.staff import CALLBACK
 
-# so no two visits of a pair are more than thirty days apart
+# Short enough that no two visits of a pair are more than thirty days apart.
 ROUND_INTERVAL_DAYS = 28
 DAYS = 3
 LAST_ROUND = YEAR - DAYS - 2  # its slips were typed in yesterday
@@ -61,9 +61,9 @@ class VisitScheduler:
     def run_scheduled_actions(self) -> Iterator[datetime]:
         """Run the queued actions in time order, yielding each one's time first."""
         while self.agenda:
-            at, _order, act = heapq.heappop(self.agenda)
-            yield at
-            act(at)
+            due_at, _order, action = heapq.heappop(self.agenda)
+            yield due_at
+            action(due_at)
 
     def schedule_on_day(self, day: int, hour: time, act: Act) -> None:
         """Queue an action for a time on a numbered day of the demo year."""
@@ -77,10 +77,11 @@ class VisitScheduler:
 
     def arrange_visit_round(self, which: Q, now: datetime, *, last: bool = False) -> None:
         """Plan visits for the matching active care pairs; the demo's final round leaves some overdue today."""
-        rows = Pair.objects.filter(which, state=Pair.State.ACTIVE, person__place_path__below=self.path)
-        pairs = list(rows.select_related("person", "helper__person").order_by("next_due", "pk"))
+        active_pairs = Pair.objects.filter(which, state=Pair.State.ACTIVE, person__place_path__below=self.path)
+        pairs = list(active_pairs.select_related("person", "helper__person").order_by("next_due", "pk"))
         if last and len(pairs) > 2 * OVERDUE_PAIRS:
             del pairs[:OVERDUE_PAIRS]
+
         if made := self._plan_visits(pairs, list_visit_times(to_local_date(now)), now):
             typed = datetime.combine(to_local_date(now) + timedelta(days=DAYS + 1), time(11), ZONE)
             # A month's figures are stored as it ends, so its receipts are typed in on its last evening.
@@ -94,35 +95,42 @@ class VisitScheduler:
         """Plan each pair's visit at a time that suits both, retrying if a helper is already booked."""
         if not pairs:
             return []
-        standing = Assessment.objects.filter(person__in=[pair.person_id for pair in pairs], ended_at=None)
-        homes = {person: (needs, slots) for person, needs, slots in standing.values_list("person", "needs", "slots")}
+
+        assessments = Assessment.objects.filter(person__in=[pair.person_id for pair in pairs], ended_at=None)
+        needs_and_slots = {
+            person_id: (needs, slots) for person_id, needs, slots in assessments.values_list("person", "needs", "slots")
+        }
         choices = []
         for pair in pairs:
-            needs, slots = homes[pair.person_id]
-            both = set(split_codes(slots) or SLOTS) & set(split_codes(pair.helper.slots) or SLOTS)
-            choices.append((pair, [at for code, at in times if code in both], split_codes(needs)))
+            needs, slots = needs_and_slots[pair.person_id]
+            common_slots = set(split_codes(slots) or SLOTS) & set(split_codes(pair.helper.slots) or SLOTS)
+            choices.append((pair, [starts_at for code, starts_at in times if code in common_slots], split_codes(needs)))
+
         self.stage.done += 1
-        for _try in range(MAX_PLANNING_ATTEMPTS):
-            agreed = [
-                AgreedVisit(pair, self.chance.choice(at), self.chance.choice(needs)) for pair, at, needs in choices
+        for _attempt in range(MAX_PLANNING_ATTEMPTS):
+            agreed_visits = [
+                AgreedVisit(pair, self.chance.choice(start_times), self.chance.choice(needs))
+                for pair, start_times, needs in choices
             ]
             with suppress(Refusal):
-                return weekly_visits.plan_weekly_visits(agreed=agreed, by=self.worker, now=now)
+                return weekly_visits.plan_weekly_visits(agreed=agreed_visits, by=self.worker, now=now)
+
         raise RuntimeError(f"no visits could be agreed on in {self.path} on {now:%d %B}")
 
     def _enter_visit_receipts(self, made: Sequence[Visit], now: datetime, *, last: bool) -> None:
         """Enter a round's signed visit receipts, and schedule another visit where nobody was at home."""
-        chance = self.chance
+        rng = self.chance
         outcomes = dict[int, str]()
-        for outcome, often in (("thing", FINDING_PROBABILITY), (NOT_MET, ABSENCE_PROBABILITY)):
-            others = [visit for visit in made if visit.pk not in outcomes]
-            if others and (last or chance.random() < often):
-                outcomes[chance.choice(others).pk] = outcome
+        for outcome, probability in (("thing", FINDING_PROBABILITY), (NOT_MET, ABSENCE_PROBABILITY)):
+            candidates = [visit for visit in made if visit.pk not in outcomes]
+            if candidates and (last or rng.random() < probability):
+                outcomes[rng.choice(candidates).pk] = outcome
+
         slips = [
             VisitSlip(
                 visit,
-                visit.starts_at + timedelta(minutes=chance.randint(0, 9)),
-                visit.ends_at - timedelta(minutes=chance.randint(0, 20)),
+                visit.starts_at + timedelta(minutes=rng.randint(0, 9)),
+                visit.ends_at - timedelta(minutes=rng.randint(0, 20)),
                 outcomes.get(visit.pk, "well"),
                 signed=True,
             )
@@ -138,13 +146,15 @@ class VisitScheduler:
 
     def finish_follow_ups(self, now: datetime) -> None:
         """Complete all open follow-ups of visits and ended pairs, as the worker."""
-        for row in FollowUp.objects.filter(done_at=None, pair__person__place_path__below=self.path).order_by("pk"):
-            follow_ups.record_follow_up_result(row=row, result=FollowUp.Result.SPOKE, by=self.worker, now=now)
+        for follow_up in FollowUp.objects.filter(done_at=None, pair__person__place_path__below=self.path).order_by(
+            "pk"
+        ):
+            follow_ups.record_follow_up_result(row=follow_up, result=FollowUp.Result.SPOKE, by=self.worker, now=now)
             self.stage.done += 1
 
     def _reschedule_missed_visit(self, pair: int, now: datetime) -> None:
-        rows = Pair.objects.filter(pk=pair, state=Pair.State.ACTIVE).select_related("person", "helper__person")
-        for visit in self._plan_visits(list(rows), list_visit_times(to_local_date(now)), now):
+        active_pairs = Pair.objects.filter(pk=pair, state=Pair.State.ACTIVE).select_related("person", "helper__person")
+        for visit in self._plan_visits(list(active_pairs), list_visit_times(to_local_date(now)), now):
             self.schedule_at(visit.starts_at + timedelta(minutes=3), partial(self._record_visit_by_phone, visit))
 
     def _record_visit_by_phone(self, visit: Visit, now: datetime) -> None:
@@ -152,10 +162,10 @@ class VisitScheduler:
         if not Visit.objects.filter(pk=visit.pk, state=Visit.State.PLANNED).exists():
             return
         visits.begin_visit(visit=visit, how="phone", by=self.worker, now=now)
-        left = now + timedelta(minutes=self.chance.randint(30, 55))
-        visits.end_visit(visit=visit, outcome="well", by=self.worker, now=left)
+        ended_at = now + timedelta(minutes=self.chance.randint(30, 55))
+        visits.end_visit(visit=visit, outcome="well", by=self.worker, now=ended_at)
         self.stage.done += 2
-        self.schedule_at(left + timedelta(days=1), partial(self._confirm_visit, visit))
+        self.schedule_at(ended_at + timedelta(days=1), partial(self._confirm_visit, visit))
 
     def _confirm_visit(self, visit: Visit, now: datetime) -> None:
         visits.confirm_or_deny_visit(visit=visit, happened=True, by=self.stage.cast.viewers[CALLBACK], now=now)

@@ -24,28 +24,34 @@ DELIVERED_AFTER = {"solved": 3, "unjudged": 4, "late": DUE + 3}  # "running" and
 
 def _list_named_story_residents(community: str) -> list[StoryVoice]:
     """Return the named residents who report in a community's demo stories, except in the tour's story."""
-    told = (story.first for story in stories.load_all_demo_stories() if story is not stories.get_tour_story())
-    return [said for said in told if said.community == community and said.speaker and said.door and not said.unit]
+    first_voices = (story.first for story in stories.load_all_demo_stories() if story is not stories.get_tour_story())
+    return [
+        voice
+        for voice in first_voices
+        if voice.community == community and voice.speaker and voice.door and not voice.unit
+    ]
 
 
 def _build_repair_steps(course: str, promised: str, done: str, day: int) -> tuple[StoryStep, ...]:
     steps = [StoryStep("promise", 1, {"what": promised, "due": DUE})]
     if course in DELIVERED_AFTER:
         steps.append(StoryStep("deliver", DELIVERED_AFTER[course], {"text": done, "photo": done}))
+
     if course in {"solved", "late"}:
         satisfied = 3 if course == "late" else 4 + day % 2
         steps.append(
             StoryStep("judge", 1, {"who": 0, "heard": True, "solved": True, "satisfied": satisfied, "how": "phone"})
         )
+
     return tuple(steps)
 
 
 def _invent_speaker(day: int) -> StoryVoice:
     """Invent a resident of the showcase community, whose few story residents would otherwise report everything."""
-    chance = random.Random(f"speaker {day}")  # noqa: S311 - a made-up town
-    born = chance.randint(1952, 1992)
-    name = NameGenerator(chance).pick_full_name(born, woman=chance.random() < 0.5)
-    door = f"{chance.randint(1, 16)}-{chance.randint(1, 6)}0{chance.randint(5, 6)}"
+    rng = random.Random(f"speaker {day}")  # noqa: S311 - a made-up town
+    born = rng.randint(1952, 1992)
+    name = NameGenerator(rng).pick_full_name(born, woman=rng.random() < 0.5)
+    door = f"{rng.randint(1, 16)}-{rng.randint(1, 6)}0{rng.randint(5, 6)}"
     return StoryVoice(SHOWCASE_COMMUNITY, channel="", day=day, words="", door=door, speaker=name, born=born)
 
 
@@ -62,18 +68,18 @@ def load_showcase_repair_stories() -> tuple[Story, ...]:
 
 
 def _build_repair_stories(rows: Sequence[Sequence[Any]], *, invent_speakers: bool) -> tuple[Story, ...]:
-    categories = {usual.code: usual.name for usual in DEFAULT_CATEGORIES}
+    categories = {default.code: default.name for default in DEFAULT_CATEGORIES}
     speakers = {community: cycle(_list_named_story_residents(community)) for community in {row[0] for row in rows}}
-    found = []
+    repair_stories = []
     for community, day, category, course, title, _english, words, promised, done in rows:
         channel = ("counter", "phone", "visit")[day % 3]
         is_invented = invent_speakers and community == SHOWCASE_COMMUNITY
         speaker = _invent_speaker(day) if is_invented else next(speakers[community])
-        said = replace(speaker, channel=channel, day=day, words=words, where="", consent=False)
-        found.append(
+        voice = replace(speaker, channel=channel, day=day, words=words, where="", consent=False)
+        repair_stories.append(
             Story(
                 key=f"routine-{community}-{day}",
-                first=replace(said, kind="complaint", anonymous=False),
+                first=replace(voice, kind="complaint", anonymous=False),
                 title=title,
                 public=f"居民反映：{title}。",
                 klass="ordinary",
@@ -82,4 +88,5 @@ def _build_repair_stories(rows: Sequence[Sequence[Any]], *, invent_speakers: boo
                 steps=_build_repair_steps(course, promised, done, day),
             )
         )
-    return tuple(found)
+
+    return tuple(repair_stories)

@@ -35,63 +35,70 @@ def get_demo_date(today: date, day: int) -> date:
 
 def schedule_story_events(story: Story, today: date) -> list[StoryEvent]:
     """Return all events of a demo story with their times, in order."""
-    chance = random.Random(f"when {story.key}")  # noqa: S311
-    by_day: dict[int, list[StoryEvent]] = defaultdict(list)
-    for day, beat in _order_story_events(story):
-        by_day[day].append(beat)
-    timed = []
-    for day in sorted(by_day):
-        minute = chance.randint(495, 615)  # a quarter past eight to a quarter past ten
-        for beat in by_day[day]:
-            at = start_of_day(get_demo_date(today, day)) + timedelta(minutes=minute, seconds=chance.randint(0, 59))
-            timed.append(StoryEvent(at, beat.what, beat.voice, beat.step))
-            minute += _pick_minutes_between_story_events(story, beat, chance)
-    decided = iter([_compute_meeting_time(beat.at) for beat in timed if beat.step and beat.step.do == "meeting_done"])
+    rng = random.Random(f"when {story.key}")  # noqa: S311
+    events_by_day: dict[int, list[StoryEvent]] = defaultdict(list)
+    for day, event in _order_story_events(story):
+        events_by_day[day].append(event)
+
+    timed_events = []
+    for day in sorted(events_by_day):
+        minute = rng.randint(495, 615)  # a quarter past eight to a quarter past ten
+        for event in events_by_day[day]:
+            at = start_of_day(get_demo_date(today, day)) + timedelta(minutes=minute, seconds=rng.randint(0, 59))
+            timed_events.append(StoryEvent(at, event.what, event.voice, event.step))
+            minute += _pick_minutes_between_story_events(story, event, rng)
+
+    decided = iter(
+        [_compute_meeting_time(event.at) for event in timed_events if event.step and event.step.do == "meeting_done"]
+    )
     return [
-        StoryEvent(beat.at, beat.what, beat.voice, beat.step, next(decided))
-        if beat.step and beat.step.do == "meeting"
-        else beat
-        for beat in timed
+        StoryEvent(event.at, event.what, event.voice, event.step, next(decided))
+        if event.step and event.step.do == "meeting"
+        else event
+        for event in timed_events
     ]
 
 
-def _compute_meeting_time(minuted: datetime) -> datetime:
+def _compute_meeting_time(minuted_at: datetime) -> datetime:
     """Return 19:00 on the evening before a meeting's minutes are written."""
-    return start_of_day(minuted.date()) - timedelta(hours=5)
+    return start_of_day(minuted_at.date()) - timedelta(hours=5)
 
 
-def _pick_minutes_between_story_events(story: Story, beat: StoryEvent, chance: random.Random) -> int:
+def _pick_minutes_between_story_events(story: Story, event: StoryEvent, rng: random.Random) -> int:
     if story.klass in URGENT_CLASSES:
-        return chance.randint(3, 11)
-    if beat.what != "step" or (beat.step and beat.step.do == "judge"):
-        return chance.randint(4, 14)
-    return chance.randint(25, 65)
+        return rng.randint(3, 11)
+    if event.what != "step" or (event.step and event.step.do == "judge"):
+        return rng.randint(4, 14)
+    return rng.randint(25, 65)
 
 
 def _order_story_events(story: Story) -> Iterator[tuple[int, StoryEvent]]:
     """Yield a demo story's (day, event) pairs in order; earlier reports join the matter as soon as it opens."""
     no_time = UNSCHEDULED
     start = story.first.day
-    early = [index for index, said in enumerate(story.also, 1) if said.day < start]
-    for index in early:
+    early_indices = [index for index, voice in enumerate(story.also, 1) if voice.day < start]
+    for index in early_indices:
         yield story.also[index - 1].day, StoryEvent(no_time, "voice", index)
+
     yield start, StoryEvent(no_time, "voice", 0)
     yield start, StoryEvent(no_time, "open")
-    for index in early:
+    for index in early_indices:
         yield start, StoryEvent(no_time, "join", index)
-    later = [(said.day, index) for index, said in enumerate(story.also, 1) if index not in early]
-    later.sort()
+
+    later_voices = [(voice.day, index) for index, voice in enumerate(story.also, 1) if index not in early_indices]
+    later_voices.sort()
     day = start
     for step in story.steps:
         day += step.after
-        while later and later[0][0] <= day:
-            spoken, index = later.pop(0)
-            yield spoken, StoryEvent(no_time, "voice", index)
-            yield spoken, StoryEvent(no_time, "join", index)
+        while later_voices and later_voices[0][0] <= day:
+            spoken_day, index = later_voices.pop(0)
+            yield spoken_day, StoryEvent(no_time, "voice", index)
+            yield spoken_day, StoryEvent(no_time, "join", index)
         yield day, StoryEvent(no_time, "step", step=step)
-    for spoken, index in later:
-        yield spoken, StoryEvent(no_time, "voice", index)
-        yield spoken, StoryEvent(no_time, "join", index)
+
+    for spoken_day, index in later_voices:
+        yield spoken_day, StoryEvent(no_time, "voice", index)
+        yield spoken_day, StoryEvent(no_time, "join", index)
 
 
 def pick_time_report_was_made(said: StoryVoice, recorded: datetime, chance: random.Random) -> datetime:

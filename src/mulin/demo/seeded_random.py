@@ -19,14 +19,14 @@ ByteSource = Callable[[int], bytes]
 @contextmanager
 def use_seeded_urandom(seed: int | str) -> Iterator[None]:
     """Replace `os.urandom` with a seeded generator; use only for invented data and in a single thread."""
-    drawn = random.Random(f"mulin demo {seed}")  # noqa: S311 - repeatable on purpose
-    system = cast("dict[str, ByteSource]", vars(random))
-    plain_os = os.urandom
-    plain_random = system["_urandom"]
+    rng = random.Random(f"mulin demo {seed}")  # noqa: S311 - repeatable on purpose
+    random_globals = cast("dict[str, ByteSource]", vars(random))
+    original_os_urandom = os.urandom
+    original_random_urandom = random_globals["_urandom"]
     # The `random` module holds its own reference to os.urandom, which `secrets` uses, so both are replaced.
-    os.urandom = system["_urandom"] = drawn.randbytes
+    os.urandom = random_globals["_urandom"] = rng.randbytes
     try:
         yield
     finally:
-        os.urandom = plain_os
-        system["_urandom"] = plain_random
+        os.urandom = original_os_urandom
+        random_globals["_urandom"] = original_random_urandom

@@ -31,14 +31,14 @@ APPLICATION = (
 
 def _save_document_with_fixed_timestamps(document: Any) -> bytes:
     """Return an Office document's bytes with fixed timestamps, so that every build gives the same file."""
-    made = io.BytesIO()
-    out = io.BytesIO()
-    document.save(made)
-    with zipfile.ZipFile(made) as source, zipfile.ZipFile(out, "w") as target:
+    original = io.BytesIO()
+    output = io.BytesIO()
+    document.save(original)
+    with zipfile.ZipFile(original) as source, zipfile.ZipFile(output, "w") as target:
         for name in source.namelist():
-            data = re.sub(rb"\d{4}-\d\d-\d\dT[\d:]{8}Z", b"2026-01-01T00:00:00Z", source.read(name))
-            target.writestr(zipfile.ZipInfo(name), data, zipfile.ZIP_DEFLATED)
-    return out.getvalue()
+            content = re.sub(rb"\d{4}-\d\d-\d\dT[\d:]{8}Z", b"2026-01-01T00:00:00Z", source.read(name))
+            target.writestr(zipfile.ZipInfo(name), content, zipfile.ZIP_DEFLATED)
+    return output.getvalue()
 
 
 def _build_workbook(title: str, rows: Sequence[Sequence[object]], note: str, widths: Sequence[int]) -> Any:
@@ -46,22 +46,25 @@ def _build_workbook(title: str, rows: Sequence[Sequence[object]], note: str, wid
     from openpyxl.styles import Alignment, Border, Font, Side  # noqa: PLC0415
 
     book = openpyxl.Workbook()
-    ruled = Border(*[Side(style="thin")] * 4)
+    border = Border(*[Side(style="thin")] * 4)
     centred = Alignment("center", "center")
     sheet = book.active
-    last = len(rows) + 4
-    for number, text in ((1, title), (2, "填报单位（盖章）："), (last - 1, note), (last, SIGNATURES)):
-        sheet.cell(number, 1, text)
-        sheet.merge_cells(start_row=number, end_row=number, start_column=1, end_column=len(widths))
+
+    last_row = len(rows) + 4
+    for row_number, text in ((1, title), (2, "填报单位（盖章）："), (last_row - 1, note), (last_row, SIGNATURES)):
+        sheet.cell(row_number, 1, text)
+        sheet.merge_cells(start_row=row_number, end_row=row_number, start_column=1, end_column=len(widths))
     sheet["A1"].font = Font(size=16, bold=True)
     sheet["A1"].alignment = centred
+
     for column, width in enumerate(widths, 1):
-        for number, row in enumerate(rows, 3):
-            cell = sheet.cell(number, column, row[column - 1] if column <= len(row) else None)
-            cell.border = ruled
+        for row_number, row in enumerate(rows, 3):
+            cell = sheet.cell(row_number, column, row[column - 1] if column <= len(row) else None)
+            cell.border = border
             cell.alignment = centred
         sheet.column_dimensions[sheet.cell(3, column).column_letter].width = width
-    sheet.print_area = f"A1:{sheet.cell(3, len(widths)).column_letter}{last}"
+
+    sheet.print_area = f"A1:{sheet.cell(3, len(widths)).column_letter}{last_row}"
     sheet.page_setup.orientation = "landscape"
     return book
 
@@ -70,8 +73,8 @@ def build_old_age_allowance_spreadsheet() -> bytes:
     """Build the old-age allowance spreadsheet, with a drop-down, a formula in each row and a total."""
     from openpyxl.worksheet.datavalidation import DataValidation  # noqa: PLC0415
 
-    free = [(*[None] * 7, f'=IF(F{row}="","",IF(F{row}>=90,200,100))') for row in range(4, 9)]
-    rows = [ALLOWANCE_HEADS, *free, ("合计", *[None] * 6, "=SUM(H4:H8)")]
+    blank_rows = [(*[None] * 7, f'=IF(F{row}="","",IF(F{row}>=90,200,100))') for row in range(4, 9)]
+    rows = [ALLOWANCE_HEADS, *blank_rows, ("合计", *[None] * 6, "=SUM(H4:H8)")]
     book = _build_workbook(ALLOWANCE, rows, "说明：出生年月写成1940.03的样子。", (6, 10, 6, 22, 11, 6, 24, 14, 20))
     sexes = ",".join("男女")
     book.active.add_data_validation(DataValidation(type="list", formula1=f'"{sexes}"', sqref="C4:C8"))
@@ -111,21 +114,26 @@ def seed_form_templates(stage: DemoContext, now: datetime) -> None:
         ("人口情况统计表.xlsx", build_blank_population_spreadsheet(names), 100),
         ("高龄津贴花名册.xlsx", build_old_age_allowance_spreadsheet(), 91),
     ]
-    for name, data, days in plans:
-        then = now - timedelta(days=days)
-        fill = uploads.start_form_fill(upload=uploads.Upload(name, data), place=home, by=worker, now=then)
-        opened = open_stored_form_file(fill, worker, then)
-        assert opened is not None  # noqa: S101 - it was made this moment
-        going = {"recipient": "街道民政办", "purpose": "发放高龄津贴"}
-        opened = replace(opened, setup=replace(opened.setup, **going) if "津贴" in name else opened.setup)  # type: ignore[arg-type]
+    for name, content, days in plans:
+        filled_at = now - timedelta(days=days)
+        fill = uploads.start_form_fill(upload=uploads.Upload(name, content), place=home, by=worker, now=filled_at)
+        form_file = open_stored_form_file(fill, worker, filled_at)
+        # Noqa.
+        assert form_file is not None  # noqa: S101 - it was made this moment
+
+        destination = {"recipient": "街道民政办", "purpose": "发放高龄津贴"}
+        form_file = replace(
+            form_file, setup=replace(form_file.setup, **destination) if "津贴" in name else form_file.setup
+        )  # type: ignore[arg-type]
         if fill.title == ALLOWANCE:
-            plan = compute_form_fill_values(opened)
-            fills.log_form_handover(opened, plan, **going)
-            fills.mark_form_fill_done(fill, opened, plan)
-        fills.remember_form_setup(fill=fill, opened=opened, by=worker, now=then)
+            plan = compute_form_fill_values(form_file)
+            fills.log_form_handover(form_file, plan, **destination)
+            fills.mark_form_fill_done(fill, form_file, plan)
+
+        fills.remember_form_setup(fill=fill, opened=form_file, by=worker, now=filled_at)
         if fill.done_at is None:
             fill.delete()
-        else:  # as the night after has left it
+        else:  # as the nightly clean-up would have left it
             fill.file = b""
             fill.file_name = ""
             fill.save(update_fields=["file", "file_name"])

@@ -41,16 +41,16 @@ UNIT_NAMES = {
 
 def format_unit_username(key: str) -> str:
     """Return a unit's username: `gh-property` for `GH:property`, `police` for `street:police`."""
-    place, _, what = key.partition(":")
-    return what if place == "street" else f"{place.lower()}-{what}"
+    place, _, unit_code = key.partition(":")
+    return unit_code if place == "street" else f"{place.lower()}-{unit_code}"
 
 
 def get_representative_name(key: str) -> str:
     """Return the name of the person who represents a unit or committee, given a key such as `GH:property`."""
-    place, _, what = key.partition(":")
-    if what == "committee":
+    place, _, unit_code = key.partition(":")
+    if unit_code == "committee":
         return WORKERS[place][0]
-    return OFFICE_NAMES[0] if key == OFFICE else UNIT_NAMES[what if place == "street" else place]
+    return OFFICE_NAMES[0] if key == OFFICE else UNIT_NAMES[unit_code if place == "street" else place]
 
 
 @dataclass
@@ -105,12 +105,14 @@ def create_demo_staff(ground: DemoPlaces, groups: dict[str, Group], *, now: date
         create_login_with_role(username, name, "office", street)
     create_login_with_role(CALLBACK, "回访员知音", "callback", street)
     create_login_with_role(DEPUTY, "代表安民", "deputy", street)
+
     for code, names in WORKERS.items():
         place = ground.communities[code]
-        low = code.lower()
-        create_login_with_role(f"{low}-secretary", names[0], "secretary", place)
-        for username, name in zip((f"{low}-worker", f"{low}-worker2"), names[1:], strict=False):
+        prefix = code.lower()
+        create_login_with_role(f"{prefix}-secretary", names[0], "secretary", place)
+        for username, name in zip((f"{prefix}-worker", f"{prefix}-worker2"), names[1:], strict=False):
             create_login_with_role(username, name, "worker", place)
+
     for key, group in groups.items():
         if key == OFFICE or group.kind == GroupKind.COMMITTEE:
             continue
@@ -118,6 +120,7 @@ def create_demo_staff(ground: DemoPlaces, groups: dict[str, Group], *, now: date
         username = format_unit_username(key)
         login = create_unit_login(username=username, display_name=name, group=group, by=cast.viewers[STEWARD], now=now)
         cast.viewers[username] = build_login_viewer(login, today=to_local_date(now))
+
     # The password is hashed once and shared by every staff and unit login.
     Login.objects.exclude(kind=Login.Kind.RESIDENT).update(password=make_password(PASSWORD))
     return cast

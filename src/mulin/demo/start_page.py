@@ -123,10 +123,10 @@ def require_demo_mode(view: View) -> View:
 
 def get_built_demo_or_404() -> build.DemoInfo:
     """Return the description of the built demo, or raise Http404 if none was built."""
-    built = build.find_demo_info()
-    if built is None:
+    demo_info = build.find_demo_info()
+    if demo_info is None:
         raise Http404
-    return built
+    return demo_info
 
 
 def choose_story_for_demo_receipt() -> str:
@@ -158,20 +158,20 @@ def find_demo_card_and_pin() -> tuple[Card, str] | None:
 @require_demo_mode
 def show_demo_start(request: Request) -> HttpResponse:
     """Show the demo's roles, with the credentials that each needs."""
-    built = get_built_demo_or_404()
+    demo_info = get_built_demo_or_404()
     number, secret = get_story_receipt(choose_story_for_demo_receipt())
     english = is_english_active()
     today = timezone.localdate()
     context = {
-        "built": built,
+        "built": demo_info,
         "english": english,
         "roles": ROLES,
         "number": number,
         "secret": secret,
         "card": find_demo_card_and_pin(),
         "password": PASSWORD,
-        "days": {name: today - timedelta(days=ago) for name, ago in ELECTION_DAYS_AGO.items()},
-        "town": render_town_svg(built.seed, _("百果街道地图（虚构）"), english=english),
+        "days": {name: today - timedelta(days=days_ago) for name, days_ago in ELECTION_DAYS_AGO.items()},
+        "town": render_town_svg(demo_info.seed, _("百果街道地图（虚构）"), english=english),
     }
     return render(request, "demo/start.html", context)
 
@@ -183,21 +183,25 @@ def sign_in_as_demo_role(request: Request, role: str) -> HttpResponse:
     get_built_demo_or_404()
     if request.method != "POST":
         return redirect("demo")
-    chosen = next((one for one in ROLES if one.key == role), None)
-    if chosen is None:
+
+    demo_role = next((candidate for candidate in ROLES if candidate.key == role), None)
+    if demo_role is None:
         raise Http404
-    special: dict[str, Callable[[Request], HttpResponse]] = {
+
+    resident_sign_ins: dict[str, Callable[[Request], HttpResponse]] = {
         SLIP: _sign_in_with_demo_receipt,
         CARD: _sign_in_with_demo_neighbour_card,
         KEEPER: _sign_in_as_demo_librarian,
     }
-    if role in special:
-        return special[role](request)
-    login = Login.objects.filter(username=chosen.username, is_active=True).first()
+    if role in resident_sign_ins:
+        return resident_sign_ins[role](request)
+
+    login = Login.objects.filter(username=demo_role.username, is_active=True).first()
     if login is None:
         raise Http404
+
     sign_in_as_demo_user(request, login)
-    return redirect(chosen.to)
+    return redirect(demo_role.to)
 
 
 def _sign_in_with_demo_receipt(request: Request) -> HttpResponse:

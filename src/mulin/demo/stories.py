@@ -75,11 +75,12 @@ def _parse_demo_story_voice(raw: dict[str, Any], community: str) -> StoryVoice:
 
 
 def _parse_demo_story(raw: dict[str, Any]) -> Story:
-    known = _VOICE_FIELDS | {"key", "title", "public", "class", "category", "ask", "step", "also"}
+    known_keys = _VOICE_FIELDS | {"key", "title", "public", "class", "category", "ask", "step", "also"}
     english = {name: value for name, value in raw.items() if name.endswith("_en")}
-    strange = set(raw) - known - set(english)
-    if strange:
-        raise BadStory(f"{raw.get('key')}: {', '.join(sorted(strange))}")
+    unknown_keys = set(raw) - known_keys - set(english)
+    if unknown_keys:
+        raise BadStory(f"{raw.get('key')}: {', '.join(sorted(unknown_keys))}")
+
     steps = tuple(
         StoryStep(
             step["do"], step["after"], {name: value for name, value in step.items() if name not in {"do", "after"}}
@@ -95,7 +96,7 @@ def _parse_demo_story(raw: dict[str, Any]) -> Story:
         category=raw["category"],
         ask=raw["ask"],
         steps=steps,
-        also=tuple(_parse_demo_story_voice(other, raw["community"]) for other in raw.get("also", ())),
+        also=tuple(_parse_demo_story_voice(raw_voice, raw["community"]) for raw_voice in raw.get("also", ())),
         english=english,
     )
 
@@ -104,8 +105,8 @@ def _parse_demo_story(raw: dict[str, Any]) -> Story:
 def load_all_demo_stories(folder: Path = FOLDER) -> tuple[Story, ...]:
     """Load all demo stories, ordered by community and then as written."""
     order = {plan.code: index for index, plan in enumerate(COMMUNITIES)}
-    found = [story for file in sorted(folder.glob("*.toml")) for story in parse_demo_story_file(file)]
-    return tuple(sorted(found, key=lambda story: order[story.first.community]))
+    all_stories = [story for file in sorted(folder.glob("*.toml")) for story in parse_demo_story_file(file)]
+    return tuple(sorted(all_stories, key=lambda story: order[story.first.community]))
 
 
 def read_toml_file(file: Path) -> dict[str, Any]:
@@ -125,6 +126,6 @@ def get_tour_story() -> Story:
 def list_non_anonymous_story_voices(stories: Iterable[Story]) -> Iterator[StoryVoice]:
     """Yield every resident's report (voice) in the demo stories whose speaker gives a name."""
     for story in stories:
-        for said in (story.first, *story.also):
-            if said.speaker:
-                yield said
+        for voice in (story.first, *story.also):
+            if voice.speaker:
+                yield voice

@@ -23,74 +23,77 @@ class StoryPlayer(StorySteps):
 
     def run_story(self) -> Iterator[datetime]:
         """Yield the time of each story event, and perform the event when resumed."""
-        for beat in schedule_story_events(self.story, self.stage.today):
-            at = self._delay_past_rating_period(beat.at) if beat.step and beat.step.do == "silence" else beat.at
+        for event in schedule_story_events(self.story, self.stage.today):
+            at = self._delay_past_rating_period(event.at) if event.step and event.step.do == "silence" else event.at
             yield at
             self.now = at
-            self._perform_story_event(beat)
+            self._perform_story_event(event)
 
     def _delay_past_rating_period(self, planned: datetime) -> datetime:
         """Delay a demo event until a day after residents' time to rate a matter ends; holidays can extend it."""
         return max(planned, self.held.window_ends + timedelta(days=1)) if self.held.window_ends else planned
 
-    def _perform_story_event(self, beat: StoryEvent) -> None:
-        if beat.what == "voice":
-            self._record_voice(beat.voice)
-        elif beat.what == "open":
+    def _perform_story_event(self, event: StoryEvent) -> None:
+        if event.what == "voice":
+            self._record_voice(event.voice)
+        elif event.what == "open":
             self._open_matter()
-        elif beat.what == "join":
+        elif event.what == "join":
             matter = linking.link_voice_to_matter(
-                voice=self.numbers[beat.voice],
+                voice=self.numbers[event.voice],
                 matter=self.number,
                 by=self._get_worker(),
                 now=self.now,
                 reason="同一件事",
             )
             self._update_matter(matter)
-        elif beat.step is not None:
-            step = beat.step
+        elif event.step is not None:
+            step = event.step
             # A step's `do` value in the TOML file names its handler: "accept" runs _step_accept.
-            doing: Callable[[StoryStep, StoryEvent], None] | None = getattr(self, f"_step_{step.do}", None)
-            if doing is None:
+            handler: Callable[[StoryStep, StoryEvent], None] | None = getattr(self, f"_step_{step.do}", None)
+            if handler is None:
                 raise BadStory(f"{self.story.key}: {step.do}")
-            doing(step, beat)
+            handler(step, event)
 
     def _record_voice(self, index: int) -> None:
-        said = self.story.also[index - 1] if index else self.story.first
-        place = self.stage.ground.get_place(said.community, said.door)
-        by, speaker = self._choose_recorder_and_speaker(said, index)
-        slip = intake.record_voice(
+        voice = self.story.also[index - 1] if index else self.story.first
+        place = self.stage.ground.get_place(voice.community, voice.door)
+        by, speaker = self._choose_recorder_and_speaker(voice, index)
+        receipt = intake.record_voice(
             by=by,
             now=self.now,
-            words=said.words.strip(),
-            channel=said.channel,
-            kind=said.kind,
+            words=voice.words.strip(),
+            channel=voice.channel,
+            kind=voice.kind,
             place=place,
             speaker=speaker,
-            where=parse_problem_location(said.where, home=place),
-            heard_at=pick_time_report_was_made(said, self.now, self.chance),
-            words_public=said.consent,
+            where=parse_problem_location(voice.where, home=place),
+            heard_at=pick_time_report_was_made(voice, self.now, self.chance),
+            words_public=voice.consent,
             with_slip=speaker is not ANONYMOUS,
             key=build_story_form_token(self.story.key, index),
         )
-        self.numbers[index] = slip.voice.thread.number
+        self.numbers[index] = receipt.voice.thread.number
         self.recorders[index] = by.ref
         self.stage.done += 1
 
-    def _choose_recorder_and_speaker(self, said: StoryVoice, index: int) -> tuple[Viewer, Speaker]:
+    def _choose_recorder_and_speaker(self, voice: StoryVoice, index: int) -> tuple[Viewer, Speaker]:
         """Return who records a voice and who speaks it; on the web, residents record their own."""
-        worker = self.cast.get_worker(said.community, self.turn + index)
-        if said.unit:
-            return worker, Speaker(group=self.cast.groups[said.unit])
-        if said.anonymous or not said.speaker:
+        worker = self.cast.get_worker(voice.community, self.turn + index)
+        if voice.unit:
+            return worker, Speaker(group=self.cast.groups[voice.unit])
+        if voice.anonymous or not voice.speaker:
             return worker, ANONYMOUS
-        person = self.stage.get_speaker(said)
-        if said.channel != "web":
+
+        person = self.stage.get_speaker(voice)
+        if voice.channel != "web":
             return worker, Speaker(person=person)
-        card = self.stage.cards.get((said.community, said.speaker))
+
+        card = self.stage.cards.get((voice.community, voice.speaker))
         if card is not None:
             return card, Speaker(person=person)
-        return PASSER_BY, Speaker(name=said.speaker, phone=person.phone)
+
+        return PASSER_BY, Speaker(name=voice.speaker, phone=person.phone)
 
     def _open_matter(self) -> None:
         story = self.story

@@ -58,6 +58,7 @@ class TimebankConfig(AppConfig):
         checks.register_checks()
         news.register_news()
         tasks.register_tasks()
+
         post_migrate.connect(rule_sets.create_initial_rules, sender=self)
         events.subscribe(events.HelpConfirmed, claims.on_help_confirmed)
         events.subscribe(events.ServiceRecorded, past_help.on_service_recorded)
@@ -68,6 +69,7 @@ class TimebankConfig(AppConfig):
         events.subscribe(events.BringingCalledOff, on_book_delivery_cancelled)
         events.subscribe(events.VisitDenied, objections.on_visit_denied)
         events.subscribe(events.VisitMoved, corrections.on_visit_moved)
+
         search.register_card_number_lookup(self.label, person_lookup.find_person_id_by_card)
         handlers.register_in_use_reason("timebank.Holder", _("已有爱心储蓄卡"))
         availability.register("timebank", helps.list_helper_busy_periods)

@@ -30,33 +30,35 @@ def _verify_ledger() -> Iterator[int | Finding]:
     """Audit the time-bank ledger from its first row, and compare it with the hash anchored in the register."""
     store = ledger_store.open_ledger_store()
     rows = list(store.rows())
-    for found in audit(rows, store.accounts(), store.head()):
+    for fault in audit(rows, store.accounts(), store.head()):
         yield Finding(
-            f"时间账本 #{found.number}", f"{FINDING_TEXTS.get(found.code, found.code)} {found.detail}".strip()
+            f"时间账本 #{fault.number}", f"{FINDING_TEXTS.get(fault.code, fault.code)} {fault.detail}".strip()
         )
-    anchored = Chain.objects.filter(name=CHAIN).first()
-    if anchored and anchored.seq and (len(rows) < anchored.seq or rows[anchored.seq - 1].hash != anchored.head):
-        yield Finding(f"时间账本 #{anchored.seq}", "与当日校验码封存的记录不一致")
+
+    anchor = Chain.objects.filter(name=CHAIN).first()
+    if anchor and anchor.seq and (len(rows) < anchor.seq or rows[anchor.seq - 1].hash != anchor.head):
+        yield Finding(f"时间账本 #{anchor.seq}", "与当日校验码封存的记录不一致")
+
     yield len(rows)
 
 
 def _verify_each_day_has_rules() -> Iterator[int | Finding]:
     """Report the days that have no time-bank rules, or two sets."""
-    for first, last in list_rule_set_gaps_and_overlaps(ledger_store.list_ledger_policies()):
-        yield Finding(f"{first}", f"{first} 至 {last} 的时长规则缺失或重叠")
+    for first_day, last_day in list_rule_set_gaps_and_overlaps(ledger_store.list_ledger_policies()):
+        yield Finding(f"{first_day}", f"{first_day} 至 {last_day} 的时长规则缺失或重叠")
     yield RuleSet.objects.count()
 
 
 def _verify_credited_help() -> Iterator[int | Finding]:
     """Report help that is marked as credited but is missing from the ledger."""
-    known = set(
+    posted_keys = set(
         Posting.objects.filter(kind__in=["earn", "exchange"], phase__in=["posted", "held"]).values_list(
             "key", flat=True
         )
     )
-    for row in _select_credited_or_held_help().iterator():
-        if row.key not in known:
-            yield Finding(str(row.uuid), "状态为已入账，但账本中没有记录")
+    for help_session in _select_credited_or_held_help().iterator():
+        if help_session.key not in posted_keys:
+            yield Finding(str(help_session.uuid), "状态为已入账，但账本中没有记录")
         yield 1
 
 

@@ -17,16 +17,16 @@ from mulin.core.records.figures import QuotableFigure
 def _sum_volunteer_hours(place: str, since: date, until: date) -> int | None:
     """Return the whole hours that a place's residents earned in a period, or None if too few people earned them."""
     accounts = Holder.objects.filter(place_path__below=place).values("account")
-    found = (
+    sums = (
         select_credited_postings(since, until)
         .filter(dst__in=accounts)
         .aggregate(all=Sum("minutes"), by=Count("dst", distinct=True))
     )
-    return found["all"] // 60 if found["by"] >= MIN_PUBLIC_HELPERS else None
+    return sums["all"] // 60 if sums["by"] >= MIN_PUBLIC_HELPERS else None
 
 
 def register_figures() -> None:
     """Register the statistic of volunteer hours, and count credited helpers as participating residents."""
-    helped = Help.objects.filter(state=Help.State.CREDITED).values_list("helper", flat=True)
-    participation.register("timebank", lambda span: helped.filter(**span.build_range_lookups("ended")))
+    helper_ids = Help.objects.filter(state=Help.State.CREDITED).values_list("helper", flat=True)
+    participation.register("timebank", lambda span: helper_ids.filter(**span.build_range_lookups("ended")))
     figures.register(QuotableFigure("hours", _("邻里互助时长（小时）"), _sum_volunteer_hours))

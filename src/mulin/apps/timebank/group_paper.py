@@ -23,8 +23,8 @@ from mulin.core.people.models import Person
 from mulin.core.places.queries import find_subdistrict, list_communities
 from mulin.engines import typeset
 
-WRITE_MM = 12  # a row one can write in
-LINES = 16  # how many fit on the page
+WRITE_MM = 12  # the height of a row that is filled in by hand
+LINES = 16  # the rows that fit on a page
 
 
 def _get_subdistrict_path() -> str:
@@ -34,53 +34,75 @@ def _get_subdistrict_path() -> str:
 
 def render_yearly_hours_poster(request: HttpRequest, number: int, *, today: date) -> HttpResponse:
     """Render the notice-board poster of a year's hours, with the same figures as the public page."""
-    whole, places = totals.compute_yearly_help_totals(number)
+    overall_total, community_totals = totals.compute_yearly_help_totals(number)
     pool = totals.compute_public_pool_yearly_totals(number)
     blocks: list[typeset.Block] = []
-    if whole:
+    if overall_total:
         facts = [
-            (_("参与服务"), _("%(n)s 位邻居，%(times)s 次") % {"n": whole.helpers, "times": whole.times}),
-            (_("合计"), format_minutes(whole.minutes)),
+            (
+                _("参与服务"),
+                _("%(n)s 位邻居，%(times)s 次") % {"n": overall_total.helpers, "times": overall_total.times},
+            ),
+            (_("合计"), format_minutes(overall_total.minutes)),
         ]
         blocks.append(typeset.Facts(facts, large=True))
     else:
-        few = _("参与服务的邻居不足 %(least)s 位，为保护隐私，暂不公布数据。") % {"least": totals.MIN_PUBLIC_HELPERS}
-        blocks.append(typeset.Paragraph(few))
-    if places:
+        too_few_text = _("参与服务的邻居不足 %(least)s 位，为保护隐私，暂不公布数据。") % {
+            "least": totals.MIN_PUBLIC_HELPERS
+        }
+        blocks.append(typeset.Paragraph(too_few_text))
+
+    if community_totals:
         columns = [typeset.Column(_("社区"), 5)]
         columns += [typeset.Column(title, 2, "right") for title in (pgettext("column", "邻居"), _("次数"))]
         columns.append(typeset.Column(_("时间"), 4, "right"))
-        rows = [(title, str(some.helpers), str(some.times), format_minutes(some.minutes)) for title, some in places]
+        rows = [
+            (title, str(total.helpers), str(total.times), format_minutes(total.minutes))
+            for title, total in community_totals
+        ]
         blocks.append(typeset.Table(columns, rows))
-    flowed = {
+
+    pool_params = {
         "donated": format_minutes(pool.donated),
         "surplus": format_minutes(pool.surplus),
         "granted": format_minutes(pool.granted),
     }
-    kept = _("公益时间池：居民捐赠 %(donated)s，超限转入 %(surplus)s，资助有需要的邻居 %(granted)s。") % flowed
+    pool_text = (
+        _("公益时间池：居民捐赠 %(donated)s，超限转入 %(surplus)s，资助有需要的邻居 %(granted)s。") % pool_params
+    )
     if number == today.year:
-        kept += _("当前余额 %(left)s。") % {"left": format_minutes(totals.get_public_pool_balance())}
-    blocks.append(typeset.Paragraph(kept))
-    end = find_last_sealed_ledger_hash()
-    if end:
-        said = _("截至%(day)s，账本共 %(rows)s 行，账本校验码为 %(head)s。任何改动都会使其变化，可在网上核对。")
-        blocks.append(typeset.Paragraph(said % {"day": format_print_date(end.day), "rows": end.rows, "head": end.head}))
-    piece = typeset.Poster(
+        pool_text += _("当前余额 %(left)s。") % {"left": format_minutes(totals.get_public_pool_balance())}
+
+    blocks.append(typeset.Paragraph(pool_text))
+
+    anchored_head = find_last_sealed_ledger_hash()
+    if anchored_head:
+        checksum_text = _(
+            "截至%(day)s，账本共 %(rows)s 行，账本校验码为 %(head)s。任何改动都会使其变化，可在网上核对。"
+        )
+        blocks.append(
+            typeset.Paragraph(
+                checksum_text
+                % {"day": format_print_date(anchored_head.day), "rows": anchored_head.rows, "head": anchored_head.head}
+            )
+        )
+
+    poster = typeset.Poster(
         kind=_("爱心储蓄卡"),
         title=_("%(year)s 年度账目") % {"year": number},
         blocks=blocks,
         day=today,
         link=request.build_absolute_uri(f"{reverse('timebank:bank')}?year={number}"),
         scan=_("扫码查看账目"),
-        day_code=end.code if end else "",
+        day_code=anchored_head.code if anchored_head else "",
         **build_letterhead(_get_subdistrict_path()),
     )
-    return render_pdf_response("poster", piece, file=f"hours-{number}", discloses=NOBODY)
+    return render_pdf_response("poster", poster, file=f"hours-{number}", discloses=NOBODY)
 
 
 def render_team_roster(row: Group, people: Sequence[Person], *, today: date) -> HttpResponse:
     """Render a volunteer team's sheet, with blanks for times, recipients and their signatures."""
-    piece = typeset.ListSheet(
+    sheet = typeset.ListSheet(
         title=_("%(team)s服务登记表") % {"team": row.title},
         day=today,
         columns=[
@@ -96,29 +118,33 @@ def render_team_roster(row: Group, people: Sequence[Person], *, today: date) -> 
         **build_letterhead(row.place.path),
     )
     discloses = Disclosure([person.uuid for person in people], "name", gettext_noop("打印义工队的登记表"))
-    return render_pdf_response("list", piece, file="team", place_path=row.place.path, discloses=discloses)
+    return render_pdf_response("list", sheet, file="team", place_path=row.place.path, discloses=discloses)
 
 
 def render_settlement_pdf(row: Clearing) -> HttpResponse:
     """Render a settlement of who owes whom, for the communities to sign before it is posted."""
     titles = {place.path: place.title for place in list_communities()}
-    lines = community_balances.list_settlement_debts(row, titles)
+    debts = community_balances.list_settlement_debts(row, titles)
     columns = [typeset.Column(_("哪个社区"), 4), typeset.Column(_("应还社区"), 4), typeset.Column(_("时间"), 3)]
-    agreed = _("已结清并入账。") if row.agreed_at else _("尚未结清：双方核对签字后，由其他同事记账。")
-    signed = [
+    status_text = _("已结清并入账。") if row.agreed_at else _("尚未结清：双方核对签字后，由其他同事记账。")
+    signature_facts = [
         (
-            line.place.title,
-            f"{line.signer or ''} {format_local_date(line.signed_at)}" if line.signed_at else _("未签字"),
+            signature.place.title,
+            f"{signature.signer or ''} {format_local_date(signature.signed_at)}"
+            if signature.signed_at
+            else _("未签字"),
         )
-        for line in row.signatures.select_related("place", "signer").order_by("place__path")
+        for signature in row.signatures.select_related("place", "signer").order_by("place__path")
     ]
-    piece = typeset.Record(
+    record = typeset.Record(
         title=_("社区间结算单"),
-        standing=agreed,
+        standing=status_text,
         blocks=[
             typeset.Paragraph(_("跨社区服务中，接受时长多于提供时长的社区应归还差额。")),
-            typeset.Table(columns, [(who, to, format_minutes(minutes)) for who, to, minutes in lines]),
-            *([typeset.Facts(signed)] if signed else []),
+            typeset.Table(
+                columns, [(debtor, creditor, format_minutes(minutes)) for debtor, creditor, minutes in debts]
+            ),
+            *([typeset.Facts(signature_facts)] if signature_facts else []),
             typeset.Signing(
                 [titles.get(path, path) for path in sorted(community_balances.parse_settlement_lines(row))]
             ),
@@ -127,4 +153,4 @@ def render_settlement_pdf(row: Clearing) -> HttpResponse:
         proof=_("依据账本中已审核的服务记录计算，截至%(day)s。") % {"day": format_local_date(row.drawn_at)},
         **build_letterhead(_get_subdistrict_path()),
     )
-    return render_pdf_response("record", piece, file="between", discloses=NOBODY)
+    return render_pdf_response("record", record, file="between", discloses=NOBODY)

@@ -19,25 +19,26 @@ from mulin.core.people.models import Person
 
 
 def _list_help_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
-    hers = Help.objects.filter(Q(helper=person) | Q(served=person))
-    rows = gate.filter_visible(hers, viewer, "desk").select_related("helper", "served")
-    for row in rows.order_by(Coalesce("began", "planned_from", "asked_at").desc(), "-pk")[:most]:
-        gave = row.helper_id == person.pk
-        other = row.served if gave else row.helper
+    own_sessions = Help.objects.filter(Q(helper=person) | Q(served=person))
+    visible_sessions = gate.filter_visible(own_sessions, viewer, "desk").select_related("helper", "served")
+
+    for help_session in visible_sessions.order_by(Coalesce("began", "planned_from", "asked_at").desc(), "-pk")[:most]:
+        is_helper = help_session.helper_id == person.pk
+        other_party = help_session.served if is_helper else help_session.helper
         yield HistoryItem(
-            at=row.began or row.planned_from or row.asked_at,
-            what=gettext_lazy("帮助他人") if gave else gettext_lazy("请人帮忙"),
+            at=help_session.began or help_session.planned_from or help_session.asked_at,
+            what=gettext_lazy("帮助他人") if is_helper else gettext_lazy("请人帮忙"),
             text=" · ".join(
                 part
                 for part in (
-                    str(row.get_service_display()),
-                    other.name if other else "",
-                    format_minutes(row.minutes) if row.minutes else "",
+                    str(help_session.get_service_display()),
+                    other_party.name if other_party else "",
+                    format_minutes(help_session.minutes) if help_session.minutes else "",
                 )
                 if part
             ),
-            stands=row.status_label,
-            url=reverse("timebank:help", args=[row.uuid]),
+            stands=help_session.status_label,
+            url=reverse("timebank:help", args=[help_session.uuid]),
         )
 
 

@@ -35,39 +35,43 @@ def _select_upcoming_help(now: datetime) -> QuerySet[Help]:
 
 def _save_appointments_for_undo(work: DepartureContext) -> None:
     """Save the times of a departing helper's appointments, which are cleared when the requests are reopened."""
-    hers = _select_upcoming_help(work.now).filter(
+    appointments = _select_upcoming_help(work.now).filter(
         helper=work.person, state=State.PLANNED, requested=True, served__isnull=False
     )
-    for row in hers.order_by("pk"):
-        times = [getattr(row, name).isoformat() for name in TIMES]
-        work.add_undo_note([row.pk, work.person.pk, row.insurance, times])
+    for help_session in appointments.order_by("pk"):
+        times = [getattr(help_session, name).isoformat() for name in TIMES]
+        work.add_undo_note([help_session.pk, work.person.pk, help_session.insurance, times])
 
 
 def _restore_help_appointments(work: DepartureUndoContext) -> None:
-    for key, helper, insurance, times in work.notes:
-        row = Help.objects.select_for_update(of=("self",)).filter(pk=key, served__left_on=None).first()
-        if row is None or row.helper_id == helper:
+    for help_id, helper_id, insurance, times in work.notes:
+        help_session = Help.objects.select_for_update(of=("self",)).filter(pk=help_id, served__left_on=None).first()
+        if help_session is None or help_session.helper_id == helper_id:
             continue
-        planned_at, begins, until = (datetime.fromisoformat(one) for one in times)
-        if row.state == State.ASKED and begins > work.now:
+
+        planned_at, planned_from, planned_until = (datetime.fromisoformat(timestamp) for timestamp in times)
+        if help_session.state == State.ASKED and planned_from > work.now:
             with suppress(Refusal):
-                availability.require_helpers_available([availability.BusyPeriod(helper, begins, until)])
-                row.state = State.PLANNED
-                row.helper_id = helper
-                row.insurance = insurance
-                row.planned_at = planned_at
-                row.planned_from = begins
-                row.planned_until = until
-                row.save()
-                notices.notify_help_planned(row, work.now)
+                availability.require_helpers_available(
+                    [availability.BusyPeriod(helper_id, planned_from, planned_until)]
+                )
+                help_session.state = State.PLANNED
+                help_session.helper_id = helper_id
+                help_session.insurance = insurance
+                help_session.planned_at = planned_at
+                help_session.planned_from = planned_from
+                help_session.planned_until = planned_until
+                help_session.save()
+                notices.notify_help_planned(help_session, work.now)
                 continue
-        said = _("本人原定提供的“%(what)s”服务未恢复：已另作安排或时间已过。")
-        work.add_warning(said % {"what": row.get_service_display()})
+
+        warning = _("本人原定提供的“%(what)s”服务未恢复：已另作安排或时间已过。")
+        work.add_warning(warning % {"what": help_session.get_service_display()})
 
 
 def _preview_help_lost_on_departure(person: Person, now: datetime) -> Iterator[str]:
-    if n := _select_upcoming_help(now).filter(Q(helper=person) | Q(served=person)).count():
-        yield _("已安排或待安排的服务：%(n)s 次") % {"n": n}
+    if upcoming_count := _select_upcoming_help(now).filter(Q(helper=person) | Q(served=person)).count():
+        yield _("已安排或待安排的服务：%(n)s 次") % {"n": upcoming_count}
 
 
 life_events.register(

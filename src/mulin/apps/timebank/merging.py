@@ -26,41 +26,48 @@ JOIN = "join"
 
 
 def _merge_timebank_cards(work: MergeContext) -> None:
-    both = (work.kept, work.other)
-    helped = Help.objects.filter(helper__in=both, served__in=both).exclude(state=Help.State.DROPPED)
-    require(not helped.exists(), _("两份档案之间有服务记录，无法合并。请核对是否为两个人，或服务登记有误。"))
-    given = Application.objects.filter(person__in=both, to__in=both, state=Application.State.ASKED)
-    require(not given.exists(), _("两份档案之间有待审核的时长转赠申请，请先审核再合并。"))
+    both_people = (work.kept, work.other)
+    mutual_help = Help.objects.filter(helper__in=both_people, served__in=both_people).exclude(state=Help.State.DROPPED)
+    require(not mutual_help.exists(), _("两份档案之间有服务记录，无法合并。请核对是否为两个人，或服务登记有误。"))
+
+    mutual_gifts = Application.objects.filter(person__in=both_people, to__in=both_people, state=Application.State.ASKED)
+    require(not mutual_gifts.exists(), _("两份档案之间有待审核的时长转赠申请，请先审核再合并。"))
+
     cards = _find_accounts_of_merged_people(work)
     if cards is None:
         return
-    own, second = cards
-    require(not second.held_in and not second.held_out, _("其中一张爱心储蓄卡有待复核的记录，请先复核再合并。"))
-    require(not second.owed, _("其中一张爱心储蓄卡尚有欠时，请先归还或核销再合并。"))
-    if second.posted:
-        _transfer_minutes_between_merged_cards(work, second, own, second.posted)
+
+    kept_account, other_account = cards
+    require(
+        not other_account.held_in and not other_account.held_out,
+        _("其中一张爱心储蓄卡有待复核的记录，请先复核再合并。"),
+    )
+    require(not other_account.owed, _("其中一张爱心储蓄卡尚有欠时，请先归还或核销再合并。"))
+    if other_account.posted:
+        _transfer_minutes_between_merged_cards(work, other_account, kept_account, other_account.posted)
 
 
 def _find_accounts_of_merged_people(work: MergeContext) -> tuple[Account, Account] | None:
     """Return the time-bank accounts of two merged person records, or None unless both have one."""
-    numbers = dict(Holder.objects.filter(person__in=(work.kept, work.other)).values_list("person", "account"))
-    if len(numbers) != 2:
+    account_numbers = dict(Holder.objects.filter(person__in=(work.kept, work.other)).values_list("person", "account"))
+    if len(account_numbers) != 2:
         return None
-    rows = Account.objects.in_bulk(numbers.values())
-    return rows[numbers[work.kept.pk]], rows[numbers[work.other.pk]]
+    accounts = Account.objects.in_bulk(account_numbers.values())
+    return accounts[account_numbers[work.kept.pk]], accounts[account_numbers[work.other.pk]]
 
 
 def _transfer_minutes_between_merged_cards(work: MergeContext, source: Account, target: Account, minutes: int) -> None:
-    at = ledger_store.to_ledger_timestamp(work.now)
-    who = get_actor_ledger_id(work.by) or ledger_store.SYSTEM
+    timestamp = ledger_store.to_ledger_timestamp(work.now)
+    actor_id = get_actor_ledger_id(work.by) or ledger_store.SYSTEM
+
     # A closed card must be reopened before minutes can move to or from it.
-    commands = [
-        Command(str(uuid.uuid4()), "thaw", card.id, at=at, made_by=who)
+    thaw_commands = [
+        Command(str(uuid.uuid4()), "thaw", card.id, at=timestamp, made_by=actor_id)
         for card in (source, target)
         if card.status == "closed"
     ]
-    move = Command(str(uuid.uuid4()), JOIN, source.id, target.id, minutes, at=at, made_by=who)
-    post_ledger_commands([*commands, move], now=work.now)
+    transfer = Command(str(uuid.uuid4()), JOIN, source.id, target.id, minutes, at=timestamp, made_by=actor_id)
+    post_ledger_commands([*thaw_commands, transfer], now=work.now)
 
 
 def _undo_timebank_card_merge(work: MergeContext) -> None:
@@ -68,13 +75,18 @@ def _undo_timebank_card_merge(work: MergeContext) -> None:
     cards = _find_accounts_of_merged_people(work)
     if cards is None:
         return
-    own, second = cards
-    joined = Posting.objects.filter(kind=JOIN)
-    came = joined.filter(src=second.id, dst=own.id).aggregate(n=Sum("minutes"))["n"] or 0
-    went = joined.filter(src=own.id, dst=second.id).aggregate(n=Sum("minutes"))["n"] or 0
-    minutes = min(came - went, own.posted - own.held_out)
+
+    kept_account, other_account = cards
+    merge_postings = Posting.objects.filter(kind=JOIN)
+    minutes_moved = (
+        merge_postings.filter(src=other_account.id, dst=kept_account.id).aggregate(n=Sum("minutes"))["n"] or 0
+    )
+    minutes_returned = (
+        merge_postings.filter(src=kept_account.id, dst=other_account.id).aggregate(n=Sum("minutes"))["n"] or 0
+    )
+    minutes = min(minutes_moved - minutes_returned, kept_account.posted - kept_account.held_out)
     if minutes > 0:
-        _transfer_minutes_between_merged_cards(work, own, second, minutes)
+        _transfer_minutes_between_merged_cards(work, kept_account, other_account, minutes)
 
 
 def _list_merge_preview_counts(person: Person) -> Iterator[RecordFigure]:
@@ -86,7 +98,7 @@ def _list_merge_preview_counts(person: Person) -> Iterator[RecordFigure]:
 
 
 def register_merging() -> None:
-    moves = (
+    moved_fields = (
         "timebank.Application.person",
         "timebank.Application.to",
         "timebank.Holder.person",
@@ -94,12 +106,17 @@ def register_merging() -> None:
         "timebank.Help.helper",
         "timebank.Help.served",
     )
-    names = ("timebank.Help.arranger", "timebank.Help.recorder", "timebank.Help.confirmer", "timebank.Help.approver")
+    reference_fields = (
+        "timebank.Help.arranger",
+        "timebank.Help.recorder",
+        "timebank.Help.confirmer",
+        "timebank.Help.approver",
+    )
     merging.register(
         "timebank",
         MergeRules(
-            moves=moves,
-            names=names,
+            moves=moved_fields,
+            names=reference_fields,
             settle=_merge_timebank_cards,
             apart=_undo_timebank_card_merge,
             figures=_list_merge_preview_counts,

@@ -40,30 +40,33 @@ def format_minutes_in_chinese(minutes: int) -> str:
     >>> format_minutes_in_chinese(125)
     '2小时5分钟'
     """
-    hours, rest = divmod(minutes, 60)
+    hours, remainder = divmod(minutes, 60)
     if not hours:
-        return f"{rest}分钟"
-    return f"{hours}个半小时" if rest == 30 else f"{hours}小时" + (f"{rest}分钟" if rest else "")
+        return f"{remainder}分钟"
+    return f"{hours}个半小时" if remainder == 30 else f"{hours}小时" + (f"{remainder}分钟" if remainder else "")
 
 
 def build_timebank_stories(span: NewsPeriod) -> Iterator[Story]:
     """Yield a newspaper story on the hours credited in a period and place."""
-    rows = Help.objects.filter(state=Help.State.CREDITED, place_path__below=span.path)
-    rows = rows.filter(decided_at__gt=span.since, decided_at__lte=span.until).order_by()
-    sums = rows.aggregate(times=Count("pk"), minutes=Sum("minutes"), helpers=Count("helper", distinct=True))
+    credited_help = Help.objects.filter(state=Help.State.CREDITED, place_path__below=span.path)
+    credited_help = credited_help.filter(decided_at__gt=span.since, decided_at__lte=span.until).order_by()
+    sums = credited_help.aggregate(times=Count("pk"), minutes=Sum("minutes"), helpers=Count("helper", distinct=True))
     if not sums["times"]:
         return
+
     today = format_chinese_date(to_local_date(span.until))
     total = format_minutes_in_chinese(sums["minutes"])
-    kinds = rows.values_list("service").annotate(n=Count("pk")).order_by("-n", "service")[:MAX_SERVICES_LISTED]
-    most = "，".join(f"{Service(code).label}{n}次" for code, n in kinds)
-    text = [
+    top_services = (
+        credited_help.values_list("service").annotate(n=Count("pk")).order_by("-n", "service")[:MAX_SERVICES_LISTED]
+    )
+    top_services_text = "，".join(f"{Service(code).label}{count}次" for code, count in top_services)
+    paragraphs = [
         choose_wording(
             f"{span.path}{today}",
             f"自上期至{today}，{format_chinese_count(sums['helpers'])}位邻居提供志愿服务{sums['times']}次，共{total}，均已记入爱心储蓄卡。",
             f"截至{today}，爱心储蓄卡本期新增{total}，来自{format_chinese_count(sums['helpers'])}位邻居的{sums['times']}次志愿服务。",
         ),
-        f"最多的几项服务是：{most}。存下的时长，今后自己需要帮助时可以使用。",
+        f"最多的几项服务是：{top_services_text}。存下的时长，今后自己需要帮助时可以使用。",
         *_describe_rejected_and_unmet_help(span),
         *_write_thanks_to_helpers(span),
         *_describe_latest_ledger_hash(),
@@ -72,43 +75,47 @@ def build_timebank_stories(span: NewsPeriod) -> Iterator[Story]:
         key=news.THANKS,
         section=HELP,
         title=f"邻里互助{sums['times']}次",
-        text=tuple(text),
+        text=tuple(paragraphs),
         weight=6,
     )
 
 
 def _describe_rejected_and_unmet_help(span: NewsPeriod) -> Iterator[str]:
     """Yield sentences on rejected help and on requests that nobody has taken up."""
-    rows = Help.objects.filter(place_path__below=span.path)
-    if refused := rows.filter(state=Help.State.REFUSED, decided_at__gt=span.since, decided_at__lte=span.until).count():
-        yield f"另有{refused}次未通过审核，未计入。"
-    if not span.past and (waiting := rows.filter(state=Help.State.ASKED).count()):
-        yield f"还有{waiting}件求助尚待认领。"
+    local_help = Help.objects.filter(place_path__below=span.path)
+    if refused_count := local_help.filter(
+        state=Help.State.REFUSED, decided_at__gt=span.since, decided_at__lte=span.until
+    ).count():
+        yield f"另有{refused_count}次未通过审核，未计入。"
+    if not span.past and (waiting_count := local_help.filter(state=Help.State.ASKED).count()):
+        yield f"还有{waiting_count}件求助尚待认领。"
 
 
 def _write_thanks_to_helpers(span: NewsPeriod) -> Iterator[str]:
     """Yield a sentence thanking the helpers who agreed to be named, without amounts or ranking."""
     helps = Help.objects.filter(state=Help.State.CREDITED, place_path__below=span.path)
     helps = helps.filter(decided_at__gt=span.since, decided_at__lte=span.until)
-    agreed = Person.objects.filter(
+
+    candidates = Person.objects.filter(
         consents__purpose=Purpose.NEWS, consents__withdrawn_at=None, pk__in=helps.values("helper")
     )
-    named = [
+    named_helpers = [
         person
-        for person in agreed.distinct().order_by("name_key", "pk")
+        for person in candidates.distinct().order_by("name_key", "pk")
         if has_consented(person, Purpose.NEWS, now=span.until)
     ]
-    if named:
-        names = "、".join(person.name for person in named[:MAX_HELPERS_NAMED])
+
+    if named_helpers:
+        names = "、".join(person.name for person in named_helpers[:MAX_HELPERS_NAMED])
         yield f"感谢{names}，也感谢各位没有留名的邻居。"
 
 
 def _describe_latest_ledger_hash() -> Iterator[str]:
     """Yield a sentence with the ledger's latest hash, by which a newspaper reader can later detect a rewrite."""
-    end = find_last_sealed_ledger_hash()
-    if end:
-        day = format_chinese_date(end.day)
-        yield f"截至{day}，时长账本共{end.rows}行，账本校验码：{end.head}。任何改动都会使其变化。"
+    anchored_head = find_last_sealed_ledger_hash()
+    if anchored_head:
+        day = format_chinese_date(anchored_head.day)
+        yield f"截至{day}，时长账本共{anchored_head.rows}行，账本校验码：{anchored_head.head}。任何改动都会使其变化。"
 
 
 def register_news() -> None:

@@ -21,17 +21,17 @@ from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
 from mulin.engines import typeset
 
-STATEMENT_LINES = 12  # lines on her sheet; the whole copy has all
+STATEMENT_LINES = 12  # lines on the holder's large-print sheet; the export of personal data has all
 
 
 def build_letterhead(path: str) -> dict[str, Any]:
     """Return a printout's community name, duty phone and language for a place path."""
-    home = find_community_of_path(path)
-    whole = find_subdistrict()
-    place = home or whole
+    community = find_community_of_path(path)
+    subdistrict = find_subdistrict()
+    place = community or subdistrict
     return {
         "community": place.title if place else _("睦邻"),
-        "phone": choose_duty_phone(home, whole),
+        "phone": choose_duty_phone(community, subdistrict),
         "english": is_english_active(),
     }
 
@@ -48,68 +48,72 @@ def format_print_date(day: date) -> str:
 
 def render_timebank_card(request: HttpRequest, holder: Holder) -> HttpResponse:
     """Render a time-bank card with its number and QR code; it needs no phone and tells a finder only the name."""
-    home = find_community_of_path(holder.place_path)
-    whole = find_subdistrict()
-    place = home or whole
-    piece = typeset.Card(
+    community = find_community_of_path(holder.place_path)
+    subdistrict = find_subdistrict()
+    place = community or subdistrict
+
+    card = typeset.Card(
         name=holder.person.name,
         community=place.title if place else _("睦邻"),
         token=request.build_absolute_uri(reverse("timebank:card_door", args=[holder.number])),
         number=str(holder.number),
-        phone=choose_duty_phone(home, whole),
+        phone=choose_duty_phone(community, subdistrict),
         title=_("爱心储蓄卡"),
         english=is_english_active(),
     )
+
     discloses = Disclosure([holder.person.uuid], "name", gettext_noop("打印爱心储蓄卡"))
     return render_pdf_response(
-        "card", piece, file=f"card-{holder.number}", place_path=holder.place_path, discloses=discloses
+        "card", card, file=f"card-{holder.number}", place_path=holder.place_path, discloses=discloses
     )
 
 
 def render_card_statement(holder: Holder, *, now: datetime) -> HttpResponse:
     """Render a card's statement in large print: the balance and the latest lines."""
-    card = build_card_statement(holder.account)
-    lines = [
+    statement = build_card_statement(holder.account)
+    steps = [
         typeset.Step(
             f"{line.what} {'+' if line.minutes > 0 else ''}{format_minutes(line.minutes)}",
             format_local_date(line.at),
             "line",
         )
-        for line in card.lines[:STATEMENT_LINES]
+        for line in statement.lines[:STATEMENT_LINES]
     ]
-    parts: list[Any] = [
+    blocks: list[Any] = [
         typeset.Paragraph(_("%(name)s，卡号 %(number)s") % {"name": holder.person.name, "number": holder.number}),
-        typeset.Heading(_("卡内余额 %(time)s") % {"time": format_minutes(card.balance)}),
+        typeset.Heading(_("卡内余额 %(time)s") % {"time": format_minutes(statement.balance)}),
     ]
-    if lines:
-        parts += [typeset.Heading(_("近期明细")), typeset.Steps(lines)]
-    parts.append(typeset.Paragraph(_("如对明细有疑问，请致电社区，我们当天为您查询。")))
-    piece = typeset.LargePrint(
-        title=_("爱心储蓄卡"), blocks=parts, printed=to_local_date(now), **build_letterhead(holder.place_path)
+    if steps:
+        blocks += [typeset.Heading(_("近期明细")), typeset.Steps(steps)]
+
+    blocks.append(typeset.Paragraph(_("如对明细有疑问，请致电社区，我们当天为您查询。")))
+
+    sheet = typeset.LargePrint(
+        title=_("爱心储蓄卡"), blocks=blocks, printed=to_local_date(now), **build_letterhead(holder.place_path)
     )
     discloses = Disclosure([holder.person.uuid], "hours", gettext_noop("打印给本人"))
     return render_pdf_response(
-        "large_print", piece, file=f"hours-{holder.number}", place_path=holder.place_path, discloses=discloses
+        "large_print", sheet, file=f"hours-{holder.number}", place_path=holder.place_path, discloses=discloses
     )
 
 
 def render_help_time_slip(request: HttpRequest, row: Help) -> HttpResponse:
     """Render the slip that a helper takes along, with blanks for the actual times and the recipient's signature."""
-    first, last = (
+    starts, ends = (
         timezone.localtime(at) for at in (row.planned_from or row.asked_at, row.planned_until or row.asked_at)
     )
-    served = row.served.name if row.served else _("社区")
-    pays = [_("本次时长从%(served)s的卡内扣除，签名即表示同意。") % {"served": served}] if row.from_card else []
-    facts = {
+    recipient_name = row.served.name if row.served else _("社区")
+    pays = [_("本次时长从%(served)s的卡内扣除，签名即表示同意。") % {"served": recipient_name}] if row.from_card else []
+    params = {
         "who": row.helper.name if row.helper else "",
-        "served": served,
+        "served": recipient_name,
         "what": row.get_service_display(),
-        "when": f"{format_local_date(first)} {first:%H:%M}-{last:%H:%M}",
+        "when": f"{format_local_date(starts)} {starts:%H:%M}-{ends:%H:%M}",
     }
-    piece = typeset.Form(
+    slip = typeset.Form(
         title=_("志愿服务单"),
         intro=[
-            _("%(who)s为%(served)s提供服务：%(what)s，约定时间 %(when)s。") % facts,
+            _("%(who)s为%(served)s提供服务：%(what)s，约定时间 %(when)s。") % params,
             *pays,
             *([_("保险：%(policy)s") % {"policy": row.insurance}] if row.insurance else []),
             _("服务结束后，请填写起止时间，由服务对象签名后交回窗口。本单重复提交只计一次。"),
@@ -124,8 +128,11 @@ def render_help_time_slip(request: HttpRequest, row: Help) -> HttpResponse:
         code=str(row.uuid)[:8].upper(),
         **build_letterhead(row.place_path),
     )
-    discloses = Disclosure([one.uuid for one in (row.helper, row.served) if one], "name", gettext_noop("打印帮忙条"))
-    return render_pdf_response("form", piece, file=f"slip-{row.uuid}", place_path=row.place_path, discloses=discloses)
+
+    discloses = Disclosure(
+        [person.uuid for person in (row.helper, row.served) if person], "name", gettext_noop("打印帮忙条")
+    )
+    return render_pdf_response("form", slip, file=f"slip-{row.uuid}", place_path=row.place_path, discloses=discloses)
 
 
 def render_hours_certificate(request: HttpRequest, row: Proof) -> HttpResponse:
@@ -139,7 +146,8 @@ def render_hours_certificate(request: HttpRequest, row: Proof) -> HttpResponse:
         (_("编号"), row.number),
         (_("记录单位"), build_letterhead(row.place_path)["community"]),
     ]
-    piece = typeset.Record(
+
+    certificate = typeset.Record(
         title=_("志愿服务时长证明"),
         standing=_("依据爱心储蓄卡账本计算，每次服务均经事先约定、服务对象确认和第三人审核。"),
         blocks=[typeset.Facts(facts, large=True), typeset.Signing([_("出具单位（盖章）"), _("日期")])],
@@ -149,7 +157,8 @@ def render_hours_certificate(request: HttpRequest, row: Proof) -> HttpResponse:
         scan=_("扫码查验"),
         **build_letterhead(row.place_path),
     )
+
     discloses = Disclosure([row.person.uuid], "hours", gettext_noop("打印证明"))
     return render_pdf_response(
-        "record", piece, file=f"hours-{row.number}", place_path=row.place_path, discloses=discloses
+        "record", certificate, file=f"hours-{row.number}", place_path=row.place_path, discloses=discloses
     )

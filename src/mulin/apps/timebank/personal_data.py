@@ -32,8 +32,9 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     holder = Holder.objects.filter(person=person).first()
     if holder is not None:
         yield PersonalDataRow(holder.opened_at, _("爱心储蓄卡"), str(holder.number), holder.place_path)
-        for lost in holder.lost.order_by("pk"):
-            yield PersonalDataRow(lost.reported_at, _("已挂失的卡"), str(lost.number), holder.place_path)
+        for lost_card in holder.lost.order_by("pk"):
+            yield PersonalDataRow(lost_card.reported_at, _("已挂失的卡"), str(lost_card.number), holder.place_path)
+
         for line in build_card_statement(holder.account).lines:
             yield PersonalDataRow(
                 line.at,
@@ -42,25 +43,43 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
                 str(holder.account),
                 str(LEDGER_KEPT_REASON),
             )
+
     for proof in Proof.objects.filter(person=person, thread=None).order_by("pk"):
         yield PersonalDataRow(
             proof.issued_at, _("时长证明"), f"{proof.number} {format_minutes(proof.minutes)}", proof.place_path
         )
-    for signed in Signature.objects.filter(signer__person=person).select_related("clearing", "place").order_by("pk"):
+
+    for signature in Signature.objects.filter(signer__person=person).select_related("clearing", "place").order_by("pk"):
         yield PersonalDataRow(
-            signed.clearing.drawn_at, _("社区间结算单"), signed.objection or _("已签字"), signed.place.path
+            signature.clearing.drawn_at, _("社区间结算单"), signature.objection or _("已签字"), signature.place.path
         )
-    for asked in Application.objects.filter(person=person).order_by("pk"):
-        duration = format_minutes(asked.minutes)
-        text = f"{asked.get_kind_display()} {duration} {asked.get_state_display()} {asked.words}".strip()
-        yield PersonalDataRow(asked.asked_at, _("储蓄卡申请"), text, asked.place_path)
+
+    for application in Application.objects.filter(person=person).order_by("pk"):
+        duration = format_minutes(application.minutes)
+        text = (
+            f"{application.get_kind_display()} {duration} {application.get_state_display()} {application.words}".strip()
+        )
+        yield PersonalDataRow(application.asked_at, _("储蓄卡申请"), text, application.place_path)
+
     for skill in Skill.objects.filter(person=person).order_by("pk"):
         yield PersonalDataRow(skill.agreed_at, _("邻里技能"), f"{skill.called} {skill.words}", person.place_path)
-    for row in _select_help_involving_person(person).order_by("pk"):
-        side = _("帮助他人") if row.helper_id == person.pk else _("请人帮忙")
-        hers = row.insurance if row.helper_id == person.pk else row.objection_words
-        text = " ".join(filter(None, (row.get_service_display(), row.status_label, row.words, hers, row.answer)))
-        yield PersonalDataRow(row.asked_at, side, text, row.place_path)
+
+    for help_session in _select_help_involving_person(person).order_by("pk"):
+        side = _("帮助他人") if help_session.helper_id == person.pk else _("请人帮忙")
+        own_note = help_session.insurance if help_session.helper_id == person.pk else help_session.objection_words
+        text = " ".join(
+            filter(
+                None,
+                (
+                    help_session.get_service_display(),
+                    help_session.status_label,
+                    help_session.words,
+                    own_note,
+                    help_session.answer,
+                ),
+            )
+        )
+        yield PersonalDataRow(help_session.asked_at, side, text, help_session.place_path)
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
@@ -76,30 +95,32 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 def _erase_timebank_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     """Unlink a person from the ledger account, cancel help in progress, and remove the person from past help."""
     holder = Holder.objects.filter(person=person).first()
-    kept = len(build_card_statement(holder.account).lines) if holder else 0
+    kept_count = len(build_card_statement(holder.account).lines) if holder else 0
     helps = _select_help_involving_person(person)
-    gone = helps.count() + (1 if holder else 0) + Proof.objects.filter(person=person, thread=None).delete()[0]
-    gone += Application.objects.filter(person=person).delete()[0]
-    gone += Skill.objects.filter(person=person).delete()[0]
+    erased_count = helps.count() + (1 if holder else 0) + Proof.objects.filter(person=person, thread=None).delete()[0]
+    erased_count += Application.objects.filter(person=person).delete()[0]
+    erased_count += Skill.objects.filter(person=person).delete()[0]
     Signature.objects.filter(signer__person=person).update(signer=None)
     private_notices.delete_notifications_about(
-        [notices.build_notice_reference(row) for row in helps]
+        [notices.build_notice_reference(help_session) for help_session in helps]
     )  # the other side was told her name
-    for row in helps.filter(state=State.PLANNED):
-        hers = "helper" if row.helper_id == person.pk else "served"
+    for help_session in helps.filter(state=State.PLANNED):
+        erased_side = "helper" if help_session.helper_id == person.pk else "served"
         # Remove the erased side first, so that the notices of the cancellation neither reach nor name that
         # person.
-        setattr(row, hers, None)
-        row.words = row.words if hers == "helper" and row.requested else ""
-        row.insurance = ""
-        helping.call_off_help(row, still_wanted=row.requested, by=by, now=now)
+        setattr(help_session, erased_side, None)
+        help_session.words = help_session.words if erased_side == "helper" and help_session.requested else ""
+        help_session.insurance = ""
+        helping.call_off_help(help_session, still_wanted=help_session.requested, by=by, now=now)
+
     helps.filter(state__in=WAITING).update(state=State.DROPPED, decided_at=now)
     helps.update(words="", objection_words="", objected_at=None, answer="", late_why="")
     helps.filter(helper=person).update(helper=None, insurance="")
     helps.filter(served=person).update(served=None)
     if holder is not None:
         holder.delete()
-    return ErasureResult(gone, ((kept, str(LEDGER_KEPT_REASON)),) if kept else ())
+
+    return ErasureResult(erased_count, ((kept_count, str(LEDGER_KEPT_REASON)),) if kept_count else ())
 
 
 def register_personal_data() -> None:

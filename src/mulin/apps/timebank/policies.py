@@ -17,17 +17,17 @@ class HelpPolicy:
 
     def visible(self, rows: QuerySet[Help], viewer: Viewer, purpose: str) -> QuerySet[Help]:
         """Filter help records for a viewer: workers only on staff pages (`desk`), else also helper and recipient."""
-        keeping = viewer.build_scope_filter(MANAGE_HOURS_PERMISSION)
+        in_managed_places = viewer.build_scope_filter(MANAGE_HOURS_PERMISSION)
         if purpose == "desk" or not viewer.person:
-            return rows.filter(keeping)
-        return rows.filter(keeping | Q(helper__uuid=viewer.person) | Q(served__uuid=viewer.person))
+            return rows.filter(in_managed_places)
+        return rows.filter(in_managed_places | Q(helper__uuid=viewer.person) | Q(served__uuid=viewer.person))
 
     def may(self, viewer: Viewer, verb: str, row: Help) -> bool:
         """Allow helper and recipient to read a help record; anything else needs the local time-bank permission."""
         if viewer.can(MANAGE_HOURS_PERMISSION, row.place_path):
             return True
-        own = {str(person.uuid) for person in (row.helper, row.served) if person is not None}
-        return verb == "read" and viewer.person in own
+        party_uuids = {str(person.uuid) for person in (row.helper, row.served) if person is not None}
+        return verb == "read" and viewer.person in party_uuids
 
 
 class CardOwnerPolicy:
@@ -35,10 +35,10 @@ class CardOwnerPolicy:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Filter accounts or applications for a viewer: workers only on staff pages (`desk`), else also the owner."""
-        keeping = viewer.build_scope_filter(MANAGE_HOURS_PERMISSION)
+        in_managed_places = viewer.build_scope_filter(MANAGE_HOURS_PERMISSION)
         if purpose == "desk" or not viewer.person:
-            return rows.filter(keeping)
-        return rows.filter(keeping | Q(person__uuid=viewer.person))
+            return rows.filter(in_managed_places)
+        return rows.filter(in_managed_places | Q(person__uuid=viewer.person))
 
     def may(self, viewer: Viewer, verb: str, row: Application | Holder) -> bool:
         """Allow the owner to read a row; anything else needs the time-bank permission at its place."""

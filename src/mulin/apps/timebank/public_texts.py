@@ -1,4 +1,4 @@
-"""What take-downs must know of offered skills."""
+"""The public texts of offered skills, registered so that they can be taken down."""
 
 from __future__ import annotations
 

@@ -12,7 +12,7 @@ from mulin.apps.timebank.models import Application, Help
 from mulin.core.records import retention
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
-HALF_A_YEAR = 184
+HALF_A_YEAR = 184  # days
 
 
 def _select_help_with_expired_text(now: datetime, days: int) -> QuerySet[Help]:
@@ -24,7 +24,7 @@ def _select_help_with_expired_text(now: datetime, days: int) -> QuerySet[Help]:
 
 
 def _erase_help_record_texts(rows: Sequence[Help], now: datetime) -> int:  # noqa: ARG001 - as every class is called
-    return Help.objects.filter(pk__in=[row.pk for row in rows]).update(words="", objection_words="")
+    return Help.objects.filter(pk__in=[help_session.pk for help_session in rows]).update(words="", objection_words="")
 
 
 def _select_expired_applications(now: datetime, days: int) -> QuerySet[Application]:
@@ -32,7 +32,7 @@ def _select_expired_applications(now: datetime, days: int) -> QuerySet[Applicati
 
 
 def _delete_card_applications(rows: Sequence[Application], now: datetime) -> int:  # noqa: ARG001
-    return Application.objects.filter(pk__in=[row.pk for row in rows]).delete()[0]
+    return Application.objects.filter(pk__in=[application.pk for application in rows]).delete()[0]
 
 
 def register_retention() -> None:
@@ -47,6 +47,7 @@ def register_retention() -> None:
             _erase_help_record_texts,
         )
     )
+
     title = _("储蓄卡申请（申请公益时长、转赠亲属等）")
     retention.register(
         RetentionCategory(

@@ -18,13 +18,13 @@ def _list_summary_parts(scope: SummaryScope) -> Iterator[SummaryPart]:
     recorded_by_viewer = Q(recorder=get_actor_ledger_id(scope.viewer))
     helps = Help.objects.filter(scope.build_filter(at="began", path="place_path", actor=recorded_by_viewer))
 
-    credited = helps.filter(state=Help.State.CREDITED)
-    totals = credited.aggregate(total=Sum("minutes", default=0), helpers=Count("helper", distinct=True))
+    credited_help = helps.filter(state=Help.State.CREDITED)
+    totals = credited_help.aggregate(total=Sum("minutes", default=0), helpers=Count("helper", distinct=True))
     hours = f"{round(totals['total'] / 60, 1):.1f}".removesuffix(".0")
     sentences = join_counted_clauses((totals["helpers"], f"{{}}名志愿者经审核计入服务时长{hours}小时"))
 
-    pending = helps.filter(state__in=PENDING_STATES).count()
-    problems = join_counted_clauses((pending, "志愿服务时长有{}人次尚待确认或审核"))
+    pending_count = helps.filter(state__in=PENDING_STATES).count()
+    problems = join_counted_clauses((pending_count, "志愿服务时长有{}人次尚待确认或审核"))
     yield SummaryPart(SummaryTopic.ACTIVITIES, sentences, problems)
 
 

@@ -30,39 +30,53 @@ def export_card_rows(rows: QuerySet[Holder]) -> Iterator[tuple[object, ...]]:
 def export_help_rows(rows: QuerySet[Help]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per session of help: helper, recipient, service and minutes."""
     yield "谁去帮", "帮谁", "帮什么忙", "社区", "约在", "开始", "结束", "几分钟", "到哪一步"
-    for row in rows.iterator(chunk_size=500):
-        times = row.planned_from, row.began, row.ended
-        who = row.helper.name if row.helper else "", row.served.name if row.served else ""
-        what = row.get_service_display(), get_community_title(row.place_path)
-        yield *who, *what, *times, row.minutes or "", row.status_label
+    for help_session in rows.iterator(chunk_size=500):
+        times = help_session.planned_from, help_session.began, help_session.ended
+        who = (
+            help_session.helper.name if help_session.helper else "",
+            help_session.served.name if help_session.served else "",
+        )
+        what = help_session.get_service_display(), get_community_title(help_session.place_path)
+        yield *who, *what, *times, help_session.minutes or "", help_session.status_label
 
 
 def export_national_report_rows(rows: QuerySet[Help]) -> Iterator[tuple[object, ...]]:
     """Yield the rows to enter in the national volunteer system; they omit who was helped."""
     yield "志愿者", "服务内容", "开始", "结束", "几分钟", "以前录过几分钟", "记录单位", "保险"
-    for row in rows.iterator(chunk_size=500):
-        what = row.helper.name if row.helper else "", row.get_service_display(), row.began, row.ended
-        minutes = row.minutes if row.state == Help.State.CREDITED else 0
-        yield *what, minutes, row.reported or "", get_community_title(row.place_path), row.insurance
+    for help_session in rows.iterator(chunk_size=500):
+        what = (
+            help_session.helper.name if help_session.helper else "",
+            help_session.get_service_display(),
+            help_session.began,
+            help_session.ended,
+        )
+        minutes = help_session.minutes if help_session.state == Help.State.CREDITED else 0
+        yield (
+            *what,
+            minutes,
+            help_session.reported or "",
+            get_community_title(help_session.place_path),
+            help_session.insurance,
+        )
 
 
 def export_team_rows(rows: QuerySet[Group], year: int) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per volunteer team, with its totals for a year."""
     yield "义工队", "哪里的", "几位队员", f"{year} 年帮了几次", f"{year} 年帮了几分钟"
-    for team, members, whole in totals.compute_team_totals(year, rows):
-        yield team.title, team.place.title, members, whole.times, whole.minutes
+    for team, member_count, total in totals.compute_team_totals(year, rows):
+        yield team.title, team.place.title, member_count, total.times, total.minutes
 
 
 def export_application_rows(rows: QuerySet[Application]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per card application, with its decision."""
     yield "姓名", "社区", "申请什么", "几分钟", "怎么说的", "哪天申请的", "到哪一步", "哪天定的", "为什么不同意"
-    for row in rows.iterator(chunk_size=500):
+    for application in rows.iterator(chunk_size=500):
         asked = (
-            row.person.name,
-            get_community_title(row.place_path),
-            row.get_kind_display(),
-            row.minutes or "",
-            row.words,
+            application.person.name,
+            get_community_title(application.place_path),
+            application.get_kind_display(),
+            application.minutes or "",
+            application.words,
         )
-        decided = to_local_date(row.decided_at) if row.decided_at else ""
-        yield *asked, to_local_date(row.asked_at), row.get_state_display(), decided, row.why
+        decided = to_local_date(application.decided_at) if application.decided_at else ""
+        yield *asked, to_local_date(application.asked_at), application.get_state_display(), decided, application.why

@@ -59,19 +59,21 @@ def _match_own_help(viewer: Viewer) -> Q:
 
 def _select_objections_to_answer(viewer: Viewer, _now: datetime) -> QuerySet[Help]:
     refs = _list_viewer_actor_ids(viewer)
-    vouched = Q(recorder__in=refs) | Q(confirmer__in=refs) | Q(approver__in=refs)
-    return helps.select_help_records_in_state(viewer, helps.DISPUTED).exclude(vouched | _match_own_help(viewer))
+    vouched_by_viewer = Q(recorder__in=refs) | Q(confirmer__in=refs) | Q(approver__in=refs)
+    return helps.select_help_records_in_state(viewer, helps.DISPUTED).exclude(
+        vouched_by_viewer | _match_own_help(viewer)
+    )
 
 
 def _select_help_awaiting_staff_entry(viewer: Viewer, now: datetime) -> QuerySet[Help]:
-    rows = gate.filter_visible(Help.objects.filter(objected_at=None), viewer, "desk")
-    return rows.filter(Q(state=State.PLANNED, planned_until__lt=now) | Q(state=State.GIVEN)).exclude(
+    visible_sessions = gate.filter_visible(Help.objects.filter(objected_at=None), viewer, "desk")
+    return visible_sessions.filter(Q(state=State.PLANNED, planned_until__lt=now) | Q(state=State.GIVEN)).exclude(
         recorder__in=_list_viewer_actor_ids(viewer)
     )
 
 
 def _select_help_to_approve(viewer: Viewer, _now: datetime) -> QuerySet[Help]:
-    rows = gate.filter_visible(
+    unapproved_sessions = gate.filter_visible(
         Help.objects.filter(state__in=[State.CONFIRMED, State.HELD], objected_at=None), viewer, "desk"
     )
     refs = _list_viewer_actor_ids(viewer)
@@ -79,39 +81,43 @@ def _select_help_to_approve(viewer: Viewer, _now: datetime) -> QuerySet[Help]:
     took_part = Q(arranger__in=refs) | Q(recorder__in=refs) | Q(confirmer__in=refs) | Q(approver__in=refs)
     for ref in sorted(refs - {""}):
         took_part |= Q(earlier__contains=ref)
-    return rows.exclude(took_part | _match_own_help(viewer))
+
+    return unapproved_sessions.exclude(took_part | _match_own_help(viewer))
 
 
 def _select_applications_to_decide(viewer: Viewer, _now: datetime) -> QuerySet[Application]:
-    rows = Application.objects.filter(state=Application.State.ASKED).exclude(
+    applications = Application.objects.filter(state=Application.State.ASKED).exclude(
         entered_by__in=_list_viewer_actor_ids(viewer)
     )
     if viewer.person:
-        rows = rows.exclude(Q(person__uuid=viewer.person) | Q(to__uuid=viewer.person))
-    return gate.filter_visible(rows, viewer, "desk")
+        applications = applications.exclude(Q(person__uuid=viewer.person) | Q(to__uuid=viewer.person))
+    return gate.filter_visible(applications, viewer, "desk")
 
 
 def _select_cards_awaiting_closure(viewer: Viewer, _now: datetime) -> QuerySet[Holder]:
     """Return the cards to close, except those whose closure is applied for and so waits for a second person."""
-    applied_for = Application.objects.filter(
+    closure_applications = Application.objects.filter(
         person=OuterRef("person"), kind=Application.Kind.CLOSE, state=Application.State.ASKED
     )
-    return select_cards_to_close(viewer).exclude(Exists(applied_for))
+    return select_cards_to_close(viewer).exclude(Exists(closure_applications))
 
 
 def _select_open_settlements(viewer: Viewer, _now: datetime) -> QuerySet[Clearing]:
     """Return the settlements that await a community's answer or, for the sub-district, are not yet posted."""
-    unsigned = Signature.objects.filter(
+    unsigned_lines = Signature.objects.filter(
         clearing=OuterRef("pk"), place__path__in=list_places_viewer_signs_for(viewer), signed_by=""
     )
-    street = Place.objects.filter(
+    managed_street = Place.objects.filter(
         viewer.build_scope_filter(MANAGE_HOURS_PERMISSION, "path"), kind=PlaceKind.STREET, parent=None
     )
+
     refs = _list_viewer_actor_ids(viewer)
-    signed = Signature.objects.filter(clearing=OuterRef("pk"), signed_by__in=refs)
+    viewer_signatures = Signature.objects.filter(clearing=OuterRef("pk"), signed_by__in=refs)
     # Whoever drew a settlement up or signed one side of it may neither sign another side nor post it.
-    rows = Clearing.objects.filter(Exists(unsigned) | Exists(street), ~Exists(signed), agreed_at=None)
-    return rows.exclude(drawn_by__in=refs)
+    settlements = Clearing.objects.filter(
+        Exists(unsigned_lines) | Exists(managed_street), ~Exists(viewer_signatures), agreed_at=None
+    )
+    return settlements.exclude(drawn_by__in=refs)
 
 
 def _select_oldest_unreported_help(viewer: Viewer, now: datetime) -> QuerySet[Help]:
@@ -122,8 +128,8 @@ def _select_oldest_unreported_help(viewer: Viewer, now: datetime) -> QuerySet[He
 
 
 def _select_expiring_rule_sets(_viewer: Viewer, now: datetime) -> QuerySet[RuleSet]:
-    later = RuleSet.objects.filter(starts_on__gt=OuterRef("starts_on"))
-    return RuleSet.objects.filter(~Exists(later), ends_on__lte=to_local_date(now) + ADVANCE_NOTICE)
+    later_rule_sets = RuleSet.objects.filter(starts_on__gt=OuterRef("starts_on"))
+    return RuleSet.objects.filter(~Exists(later_rule_sets), ends_on__lte=to_local_date(now) + ADVANCE_NOTICE)
 
 
 def register_tasks() -> None:

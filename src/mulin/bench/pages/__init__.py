@@ -32,11 +32,11 @@ def bench_community_page(options: Options) -> Iterator[Figure]:
     with _use_benchmark_town(QUICK, options):
         from mulin.bench.pages import measuring, routes  # noqa: PLC0415
 
-        named = {route.name: route for route in routes.list_benchmarked_pages(routes.format_today())}
-        measured = measuring.bench_page(named["community"], yardstick=named["matter_list"], rounds=5, times=10)
-        found = {figure.name: figure for figure in measured}
-        yield replace(found["community.cpu_ms"], name="public_page.cpu_ms", target=15)
-        yield replace(found["community.anew_ms"], name="public_page.anew_ms")
+        pages = {route.name: route for route in routes.list_benchmarked_pages(routes.format_today())}
+        measurements = measuring.bench_page(pages["community"], yardstick=pages["matter_list"], rounds=5, times=10)
+        figures = {figure.name: figure for figure in measurements}
+        yield replace(figures["community.cpu_ms"], name="public_page.cpu_ms", target=15)
+        yield replace(figures["community.anew_ms"], name="public_page.anew_ms")
 
 
 @contextmanager
@@ -60,9 +60,10 @@ def bench_all_pages(size: TownSize, *, rounds: int, times: int) -> Iterator[Figu
 
     yield Figure("town.residents", Person.objects.count(), note="" if size == FULL else "a small town, for a look")
     yield Figure("town.matters", Matter.objects.count())
-    named = {route.name: route for route in routes.list_benchmarked_pages(routes.format_today())}
-    for route in named.values():
-        yield from measuring.bench_page(route, yardstick=named[route.yardstick], rounds=rounds, times=times)
+    pages = {route.name: route for route in routes.list_benchmarked_pages(routes.format_today())}
+    for route in pages.values():
+        yield from measuring.bench_page(route, yardstick=pages[route.yardstick], rounds=rounds, times=times)
+
     yield from elections.bench_ballot_saving()
     yield _bench_monthly_indicators()
     baseline_views.delete_baseline_benchmark_voices()
@@ -76,8 +77,12 @@ def _bench_monthly_indicators() -> Figure:
     from mulin.core.dates import shift_month  # noqa: PLC0415
     from mulin.core.indicators import compute  # noqa: PLC0415
 
-    began = time.process_time()
-    rows = compute.compute_monthly_indicators(shift_month(timezone.localdate(), -1), "BG/")
+    cpu_start = time.process_time()
+    indicators = compute.compute_monthly_indicators(shift_month(timezone.localdate(), -1), "BG/")
     return Figure(
-        "distances.month_cpu_s", round(time.process_time() - began, 2), "s", target=30, note=f"{len(rows)} sums"
+        "distances.month_cpu_s",
+        round(time.process_time() - cpu_start, 2),
+        "s",
+        target=30,
+        note=f"{len(indicators)} sums",
     )

@@ -31,11 +31,11 @@ TWO_HOURS = timedelta(hours=2)
 
 
 def _announce_activity(
-    kind: str, title: str, place: Place, starts: list[datetime], helpers: int = 0, **more: Any
+    kind: str, title: str, place: Place, starts: list[datetime], helpers: int = 0, **extra: Any
 ) -> Activity:
-    when = [OccasionPlan(one, one + TWO_HOURS, spot="活动室", helpers=helpers) for one in starts]
+    occasions = [OccasionPlan(start, start + TWO_HOURS, spot="活动室", helpers=helpers) for start in starts]
     return planning.announce_activity(
-        kind=kind, words=ActivityDescription(title), place=place, when=when, by=SYSTEM, now=timezone.now(), **more
+        kind=kind, words=ActivityDescription(title), place=place, when=occasions, by=SYSTEM, now=timezone.now(), **extra
     )
 
 
@@ -45,21 +45,26 @@ def _get_9am_days_from_today(days: int) -> datetime:
 
 def create_year_of_sample_activities() -> Activity:
     """Create a year of weekly practices and courses plus a festival, once, and return the festival."""
-    if there := Activity.objects.filter(title=FESTIVAL).first():
-        return there
-    homes = list(list_communities())
-    made = 0
+    if existing_festival := Activity.objects.filter(title=FESTIVAL).first():
+        return existing_festival
+
+    communities = list(list_communities())
+    club_count = 0
     while Occasion.objects.count() < OCCASIONS:
-        made += 1
-        weeks = [_get_9am_days_from_today(1 + made % 7 + 7 * week) for week in range(48)]
-        home = homes[made % len(homes)]
-        _announce_activity("practice", f"第 {made} 个社团", home, weeks)
-        if made % 4 == 0:
-            _announce_activity("course", f"第 {made // 4} 门课", home, weeks[made % 40 :][:8])
-    whole = _announce_activity("festival", FESTIVAL, homes[0], [_get_9am_days_from_today(9)])
-    for item in range(30):
-        _announce_activity("stall", f"第 {item + 1} 个摊位", homes[0], [_get_9am_days_from_today(9)], 2, parent=whole)
-    return whole
+        club_count += 1
+        weekly_starts = [_get_9am_days_from_today(1 + club_count % 7 + 7 * week) for week in range(48)]
+        community = communities[club_count % len(communities)]
+        _announce_activity("practice", f"第 {club_count} 个社团", community, weekly_starts)
+        if club_count % 4 == 0:
+            _announce_activity("course", f"第 {club_count // 4} 门课", community, weekly_starts[club_count % 40 :][:8])
+
+    festival = _announce_activity("festival", FESTIVAL, communities[0], [_get_9am_days_from_today(9)])
+    for stall_index in range(30):
+        _announce_activity(
+            "stall", f"第 {stall_index + 1} 个摊位", communities[0], [_get_9am_days_from_today(9)], 2, parent=festival
+        )
+
+    return festival
 
 
 def format_next_month() -> str:
@@ -69,8 +74,10 @@ def format_next_month() -> str:
 
 def show_baseline_activity_page(row: Activity, _request: HttpRequest) -> HttpResponse:
     """Return an activity's programme as plain text, as a baseline for the real page."""
-    rows = Occasion.objects.filter(build_occasions_filter(row)).select_related("activity")
-    return HttpResponse("".join(f"{one.activity.title}{one.starts_at}" for one in rows), content_type="text/plain")
+    occasions = Occasion.objects.filter(build_occasions_filter(row)).select_related("activity")
+    return HttpResponse(
+        "".join(f"{occasion.activity.title}{occasion.starts_at}" for occasion in occasions), content_type="text/plain"
+    )
 
 
 def show_baseline_calendar_page(_request: HttpRequest) -> HttpResponse:
@@ -83,24 +90,27 @@ def show_baseline_calendar_page(_request: HttpRequest) -> HttpResponse:
 
 def bench_saving_attendance_list(rounds: int) -> Iterator[Figure]:
     """Time saving a new attendance roll of forty people, two of them helpers who earn time bank hours."""
-    acting: dict[str, Any] = {"by": SYSTEM, "now": timezone.now()}
-    street = add_place(parent=None, kind="street", code="BG", name="百果街道", **acting)
-    home = add_place(parent=street, kind="community", code="GH", name="桂花新村社区", **acting)
-    *people, teacher = (add_person(name=f"学员{n}", place=home, **acting) for n in range(ROLL + 1))
+    action_kwargs: dict[str, Any] = {"by": SYSTEM, "now": timezone.now()}
+    street = add_place(parent=None, kind="street", code="BG", name="百果街道", **action_kwargs)
+    community = add_place(parent=street, kind="community", code="GH", name="桂花新村社区", **action_kwargs)
+    *people, teacher = (add_person(name=f"学员{index}", place=community, **action_kwargs) for index in range(ROLL + 1))
     days = [_get_9am_days_from_today(100 + day) for day in range(rounds)]
-    spent = []
-    waited = []
+
+    cpu_times = []
+    wall_times = []
     with transaction.atomic():
-        row = _announce_activity("course", "四十个人的课", home, days, 2, leader=teacher)
-        how: dict[str, Any] = {"number": row.number, **acting}
-        sign_ups.sign_up_parties(parties=[[one] for one in people[2:]], **how)
+        course = _announce_activity("course", "四十个人的课", community, days, 2, leader=teacher)
+        course_kwargs: dict[str, Any] = {"number": course.number, **action_kwargs}
+        sign_ups.sign_up_parties(parties=[[person] for person in people[2:]], **course_kwargs)
         for order in range(1, rounds + 1):
-            sign_ups.sign_up_helpers(order=order, people=people[:2], **how)
+            sign_ups.sign_up_helpers(order=order, people=people[:2], **course_kwargs)
+
     for order, day in enumerate(days, 1):
-        cpu = time.process_time()
-        wall = time.perf_counter()
-        attendance.record_attendance(order=order, came=people, signed=True, **how | {"now": day + TWO_HOURS})
-        spent.append(time.process_time() - cpu)
-        waited.append(time.perf_counter() - wall)
-    note = f"wall {statistics.median(waited) * 1e3:.0f} ms"
-    yield Figure("roll40.cpu_ms", round(statistics.median(spent) * 1e3, 1), "ms", rounds, target=50, note=note)
+        cpu_start = time.process_time()
+        wall_start = time.perf_counter()
+        attendance.record_attendance(order=order, came=people, signed=True, **course_kwargs | {"now": day + TWO_HOURS})
+        cpu_times.append(time.process_time() - cpu_start)
+        wall_times.append(time.perf_counter() - wall_start)
+
+    note = f"wall {statistics.median(wall_times) * 1e3:.0f} ms"
+    yield Figure("roll40.cpu_ms", round(statistics.median(cpu_times) * 1e3, 1), "ms", rounds, target=50, note=note)

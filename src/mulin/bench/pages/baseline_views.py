@@ -49,31 +49,31 @@ _templates: dict[str, Template] = {}
 
 
 def _render_baseline_page(template: str, **context: Any) -> HttpResponse:
-    made = _templates.get(template)
-    if made is None:
-        made = _templates[template] = Template(template)
-    return HttpResponse(made.render(Context(context)))
+    compiled = _templates.get(template)
+    if compiled is None:
+        compiled = _templates[template] = Template(template)
+    return HttpResponse(compiled.render(Context(context)))
 
 
-def _render_paginated_matter_list(rows: Any, request: HttpRequest) -> HttpResponse:
-    shown = Paginator(rows.select_related("thread", "holder", "place"), ROWS).get_page(request.GET.get("page"))
-    return _render_baseline_page(MATTERS, rows=shown, count=shown.paginator.count)
+def _render_paginated_matter_list(matters: Any, request: HttpRequest) -> HttpResponse:
+    page = Paginator(matters.select_related("thread", "holder", "place"), ROWS).get_page(request.GET.get("page"))
+    return _render_baseline_page(MATTERS, rows=page, count=page.paginator.count)
 
 
 def show_baseline_matter_list(request: HttpRequest) -> HttpResponse:
     """List all matters, newest first and optionally filtered by phase and place, as a baseline view."""
-    rows = Matter.objects.exclude(phase=Phase.MERGED)
+    matters = Matter.objects.exclude(phase=Phase.MERGED)
     if request.GET.get("state") == "running":
-        rows = rows.filter(phase__in=[*LIVE])
+        matters = matters.filter(phase__in=[*LIVE])
     if request.GET.get("place"):
-        rows = rows.filter(place_path__startswith=request.GET["place"])
-    return _render_paginated_matter_list(rows.order_by("-opened_at", "-pk"), request)
+        matters = matters.filter(place_path__startswith=request.GET["place"])
+    return _render_paginated_matter_list(matters.order_by("-opened_at", "-pk"), request)
 
 
 def list_five_matters_due_soonest(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
     """List the five open matters with the earliest deadlines, as a baseline view."""
-    rows = Matter.objects.filter(phase__in=[*LIVE]).select_related("thread", "holder", "place")
-    return _render_baseline_page(MATTERS, rows=rows.order_by(F("due_at").asc(nulls_last=True), "-pk")[:5])
+    matters = Matter.objects.filter(phase__in=[*LIVE]).select_related("thread", "holder", "place")
+    return _render_baseline_page(MATTERS, rows=matters.order_by(F("due_at").asc(nulls_last=True), "-pk")[:5])
 
 
 def list_matters_returned_to_office(request: HttpRequest) -> HttpResponse:
@@ -85,14 +85,14 @@ def build_baseline_matter_view(number: str) -> View:
     """Return a baseline view of one matter with its entries, commitments, photos and voices."""
 
     def show_baseline_matter_page(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
-        row = Matter.objects.select_related("thread", "holder").get(thread__number=number)
+        matter = Matter.objects.select_related("thread", "holder").get(thread__number=number)
         return _render_baseline_page(
             MATTER,
-            row=row,
-            lines=Entry.objects.filter(thread=row.thread_id).order_by("seq"),
-            promises=Commitment.objects.filter(matter=row),
-            files=Attachment.objects.filter(thread=row.thread_id),
-            voices=Voice.objects.filter(links__matter=row).select_related("words"),
+            row=matter,
+            lines=Entry.objects.filter(thread=matter.thread_id).order_by("seq"),
+            promises=Commitment.objects.filter(matter=matter),
+            files=Attachment.objects.filter(thread=matter.thread_id),
+            voices=Voice.objects.filter(links__matter=matter).select_related("words"),
         )
 
     return show_baseline_matter_page
@@ -103,11 +103,11 @@ def build_baseline_desk_view(path: str) -> View:
 
     def show_baseline_desk_page(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
         voices = Voice.objects.filter(state=Voice.State.WAITING, place_path__startswith=path)
-        rows = Matter.objects.filter(phase__in=[*LIVE], place_path__startswith=path)
+        matters = Matter.objects.filter(phase__in=[*LIVE], place_path__startswith=path)
         return HttpResponse(
             _render_baseline_page(VOICES, rows=voices.select_related("thread", "words").order_by("due_at")[:8]).content
             + _render_baseline_page(
-                MATTERS, rows=rows.select_related("thread", "holder", "place").order_by("due_at")[:8]
+                MATTERS, rows=matters.select_related("thread", "holder", "place").order_by("due_at")[:8]
             ).content
         )
 
@@ -127,17 +127,17 @@ def build_baseline_unit_view(group: str) -> View:
 
 def show_baseline_register_entry_list(request: HttpRequest) -> HttpResponse:
     """List the register's entries, newest first, as a baseline view."""
-    shown = Paginator(Entry.objects.select_related("thread").order_by("-seq"), 50).get_page(request.GET.get("page"))
-    return _render_baseline_page(LINES, rows=shown, count=shown.paginator.count)
+    page = Paginator(Entry.objects.select_related("thread").order_by("-seq"), 50).get_page(request.GET.get("page"))
+    return _render_baseline_page(LINES, rows=page, count=page.paginator.count)
 
 
 def build_baseline_meeting_view(number: str) -> View:
     """Return a baseline view of one meeting with its agenda and attendance."""
 
     def show_baseline_meeting_page(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
-        row = Meeting.objects.select_related("thread", "place").get(thread__number=number)
-        came = Attendance.objects.filter(meeting=row)
-        return _render_baseline_page(MEETING, row=row, items=row.agenda.order_by("order"), came=came)
+        meeting = Meeting.objects.select_related("thread", "place").get(thread__number=number)
+        attendance = Attendance.objects.filter(meeting=meeting)
+        return _render_baseline_page(MEETING, row=meeting, items=meeting.agenda.order_by("order"), came=attendance)
 
     return show_baseline_meeting_page
 
@@ -156,11 +156,11 @@ def build_baseline_search_view(path: str, words: str) -> View:
     """Return a baseline view of the matters and people whose title or name contains the words."""
 
     def show_baseline_search_results(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
-        rows = Matter.objects.filter(place_path__startswith=path, title__contains=words)
+        matters = Matter.objects.filter(place_path__startswith=path, title__contains=words)
         people = Person.objects.filter(place_path__startswith=path, name__contains=words)
         return HttpResponse(
             _render_baseline_page(
-                MATTERS, rows=rows.select_related("thread", "holder", "place").order_by("-opened_at")[:ROWS]
+                MATTERS, rows=matters.select_related("thread", "holder", "place").order_by("-opened_at")[:ROWS]
             ).content
             + _render_baseline_page(PEOPLE, rows=people[:ROWS]).content
         )
@@ -174,7 +174,7 @@ def build_baseline_voice_intake_view(place: Place) -> View:
     def insert_voice_without_validation(request: HttpRequest) -> HttpResponse:
         now = timezone.now()
         words = Sealed.objects.create(text=request.POST["words"])
-        face = Thread.objects.create(
+        thread = Thread.objects.create(
             number=uuid.uuid4().hex[:24],
             kind="bare",
             place_path=place.path,
@@ -183,7 +183,7 @@ def build_baseline_voice_intake_view(place: Place) -> View:
             changed_at=now,
         )
         Voice.objects.create(
-            thread=face,
+            thread=thread,
             words=words,
             channel="counter",
             place=place,
@@ -200,11 +200,11 @@ def build_baseline_voice_intake_view(place: Place) -> View:
 
 def delete_baseline_benchmark_voices() -> None:
     """Delete the voices that the baseline intake view inserted, as they have no register entries."""
-    rows = Voice.objects.filter(recorded_by="bare")
-    words = list(rows.values_list("words_id", flat=True))
-    rows.delete()
+    voices = Voice.objects.filter(recorded_by="bare")
+    sealed_ids = list(voices.values_list("words_id", flat=True))
+    voices.delete()
     Thread.objects.filter(kind="bare").delete()
-    Sealed.objects.filter(pk__in=words).delete()
+    Sealed.objects.filter(pk__in=sealed_ids).delete()
 
 
 def call_baseline_view(view: View, path: str, form: dict[str, str] | None = None) -> bytes:
@@ -214,5 +214,8 @@ def call_baseline_view(view: View, path: str, form: dict[str, str] | None = None
 
 def show_baseline_indicator_page(_request: HttpRequest) -> HttpResponse:
     """Return the sub-district's latest stored indicator figures as plain text, as a baseline view."""
-    rows = Measured.objects.filter(place="BG/").order_by("-month")[:20]
-    return HttpResponse("".join(f"{row.key}{row.good}{row.n}" for row in rows), content_type="text/plain")
+    measurements = Measured.objects.filter(place="BG/").order_by("-month")[:20]
+    return HttpResponse(
+        "".join(f"{measurement.key}{measurement.good}{measurement.n}" for measurement in measurements),
+        content_type="text/plain",
+    )

@@ -26,77 +26,94 @@ from mulin.engines.tally import Reading
 VOTERS = 3000
 MANY = 5000
 SAVES = 40
-POSTS = (("head", 2, 1), ("deputy", 2, 1), ("member", 8, 5))  # names and seats
+POSTS = (("head", 2, 1), ("deputy", 2, 1), ("member", 8, 5))  # each post with its numbers of candidates and seats
 
 
-def _generate_random_ballot_votes(chance: random.Random) -> str:
+def _generate_random_ballot_votes(rng: random.Random) -> str:
     """Generate one ballot's marks at random, so that as few ballots as possible are alike."""
-    lines = (["o"] * seats + chance.choices("x-", k=names - seats) for _post, names, seats in POSTS)
-    return "".join("".join(chance.sample(line, len(line))) for line in lines)
+    marks_by_post = (
+        ["o"] * seats + rng.choices("x-", k=candidate_count - seats) for _post, candidate_count, seats in POSTS
+    )
+    return "".join("".join(rng.sample(marks, len(marks))) for marks in marks_by_post)
 
 
 def create_election_at_counting_stage(community: str, voters: int) -> Election:
     """Create an election with twelve candidates and one empty counting table, or return the existing one."""
     group = Group.objects.get(key=f"{community}:committee")
     now = timezone.now()
-    if there := Election.objects.filter(group=group).first():
-        return there
-    row = scheduling.open_election(
+    if existing_election := Election.objects.filter(group=group).first():
+        return existing_election
+
+    election = scheduling.open_election(
         group=group, code="residents", starts_at=now, room="礼堂", deputies=1, members=5, by=SYSTEM, now=now
     )
-    how: dict[str, Any] = {"number": row.thread.number, "by": SYSTEM, "now": now}
+    election_kwargs: dict[str, Any] = {"number": election.thread.number, "by": SYSTEM, "now": now}
+
     people = list(Person.objects.order_by("pk")[:voters])
-    lines = [Voter(election=row, person=one, name=one.name, ground="hukou") for one in people]
+    known_voters = [Voter(election=election, person=person, name=person.name, ground="hukou") for person in people]
     Voter.objects.bulk_create(
-        lines + [Voter(election=row, name=f"选民{n}", ground="hukou") for n in range(voters - len(lines))]
+        known_voters
+        + [Voter(election=election, name=f"选民{index}", ground="hukou") for index in range(voters - len(known_voters))]
     )
-    scheduling.post_election_notices(kind="list", on=timezone.localdate() - timedelta(days=20), where="公告栏", **how)
-    for post, names, _seats in POSTS:
-        for n in range(names):
+    scheduling.post_election_notices(
+        kind="list", on=timezone.localdate() - timedelta(days=20), where="公告栏", **election_kwargs
+    )
+    for post, candidate_count, _seats in POSTS:
+        for index in range(candidate_count):
             candidates.nominate_candidate(
-                who=f"{post}{n}", posts=[post], woman=bool(n % 2), proposer="party", checker="选举委员会", **how
+                who=f"{post}{index}",
+                posts=[post],
+                woman=bool(index % 2),
+                proposer="party",
+                checker="选举委员会",
+                **election_kwargs,
             )
-    ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **how)
-    ballot_boxes.record_ballots_printed(printed=voters, **how)
-    ballot_boxes.record_ballot_box_custody(box=1, seal="1", keepers="看守甲、看守乙", **how)
-    ballot_boxes.record_ballot_box_opened(seal="1", issued=voters, spoiled=0, left=0, returned=voters, **how)
-    ballot_boxes.begin_ballot_count(mixed=True, **how)
-    counting.create_counting_table(
-        caller="唱票", first="计票甲", second="计票乙", scrutineer="监票", declared=True, **how
+
+    ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **election_kwargs)
+    ballot_boxes.record_ballots_printed(printed=voters, **election_kwargs)
+    ballot_boxes.record_ballot_box_custody(box=1, seal="1", keepers="看守甲、看守乙", **election_kwargs)
+    ballot_boxes.record_ballot_box_opened(
+        seal="1", issued=voters, spoiled=0, left=0, returned=voters, **election_kwargs
     )
-    return row
+    ballot_boxes.begin_ballot_count(mixed=True, **election_kwargs)
+    counting.create_counting_table(
+        caller="唱票", first="计票甲", second="计票乙", scrutineer="监票", declared=True, **election_kwargs
+    )
+    return election
 
 
 def add_random_transcribed_ballots(row: Election, many: int) -> None:
-    """Add random typed ballots to the election's counting table until it has `many`."""
+    """Add random typed ballots to the election's counting table until it has `ballot_count`."""
     table = row.tables.get()
-    chance = random.Random(many)  # noqa: S311
-    made = ((n, _generate_random_ballot_votes(chance)) for n in range(table.sheets.count() + 1, many + 1))
-    Sheet.objects.bulk_create(Sheet(table=table, number=n, first=text, second=text, agreed=text) for n, text in made)
+    rng = random.Random(many)  # noqa: S311
+    ballots = ((number, _generate_random_ballot_votes(rng)) for number in range(table.sheets.count() + 1, many + 1))
+    Sheet.objects.bulk_create(
+        Sheet(table=table, number=number, first=marks, second=marks, agreed=marks) for number, marks in ballots
+    )
 
 
 def show_baseline_voter_list(row: Election, request: HttpRequest) -> HttpResponse:
     """Return one page of voters as plain text, as a baseline for the real page."""
     page = Paginator(row.voters.select_related("person__place").order_by("-pk"), 25).get_page(request.GET.get("page"))
     return HttpResponse(
-        "".join(f"{one.name}{one.person and one.person.place.name}" for one in page), content_type="text/plain"
+        "".join(f"{voter.name}{voter.person and voter.person.place.name}" for voter in page), content_type="text/plain"
     )
 
 
 def show_baseline_vote_counting_page(row: Election, _request: HttpRequest) -> HttpResponse:
     """Return the candidates and the number of typed ballots as plain text, as a baseline view."""
     sheets = Sheet.objects.filter(table__election=row).aggregate(Count("pk"))
-    return HttpResponse(f"{[one.name for one in row.candidates.all()]}{sheets}", content_type="text/plain")
+    return HttpResponse(f"{[candidate.name for candidate in row.candidates.all()]}{sheets}", content_type="text/plain")
 
 
 def _time_ballot_save(seat: Seat, number: int) -> float:
     """Return the CPU milliseconds taken to save one ballot, and roll the save back."""
     with transaction.atomic():
-        began = time.process_time()
+        cpu_start = time.process_time()
         counting.record_typed_ballots(seat=seat, readings={number: Reading("o-o-ooooo---")}, now=timezone.now())
-        spent = time.process_time() - began
+        cpu_seconds = time.process_time() - cpu_start
         transaction.set_rollback(True)
-    return spent * 1e3
+    return cpu_seconds * 1e3
 
 
 def bench_ballot_saving() -> Iterator[Figure]:
@@ -107,10 +124,11 @@ def bench_ballot_saving() -> Iterator[Figure]:
         typists = Seat.objects.select_related("table__election__thread").filter(role="first")
         empty, full = (typists.get(table__election=row) for row in rows)
         turns = [(_time_ballot_save(empty, 1), _time_ballot_save(full, MANY)) for _ in range(SAVES)]
-        first, last = map(statistics.median, zip(*turns, strict=True))
+        first_ms, last_ms = map(statistics.median, zip(*turns, strict=True))
         # The two large elections exist only for this measurement.
         transaction.set_rollback(True)
+
     yield Figure(
-        "ballot_save.cpu_ms", round(last, 2), "ms", SAVES, "the first ballot", round(first, 2), note="the 5,000th"
+        "ballot_save.cpu_ms", round(last_ms, 2), "ms", SAVES, "the first ballot", round(first_ms, 2), note="the 5,000th"
     )
-    yield Figure("ballot_save.ratio_to_first", round(last / first, 2), "×", SAVES, target=1.2)
+    yield Figure("ballot_save.ratio_to_first", round(last_ms / first_ms, 2), "×", SAVES, target=1.2)

@@ -36,18 +36,21 @@ BROKEN_LINES = (7, 500, 900)
 def _create_library_station(residents: int) -> Station:
     now = timezone.now()
     street = Place.objects.create(kind="street", code="BG", path="BG/", name="百果街道")
-    home = Place.objects.create(kind="community", code="GH", path="BG/GH/", name="桂花新村社区", parent=street)
+    community = Place.objects.create(kind="community", code="GH", path="BG/GH/", name="桂花新村社区", parent=street)
     Person.objects.bulk_create(
         (
-            Person(name=f"居民{n}", name_key=f"居民{n}", place=home, place_path=home.path, added_at=now)
-            for n in range(residents)
+            Person(
+                name=f"居民{index}", name_key=f"居民{index}", place=community, place_path=community.path, added_at=now
+            )
+            for index in range(residents)
         ),
         2000,
     )
+
     room = Facility.objects.create(
-        need="library", name="图书室", place_path=home.path, lat_e7=0, lon_e7=0, starts_on=date.min
+        need="library", name="图书室", place_path=community.path, lat_e7=0, lon_e7=0, starts_on=date.min
     )
-    group = create_group(key="GH:readers", kind="team", name="图书室小组", place=home, by=SYSTEM, now=now)
+    group = create_group(key="GH:readers", kind="team", name="图书室小组", place=community, by=SYSTEM, now=now)
     appoint_to_office(
         group=group,
         title="组长",
@@ -60,34 +63,45 @@ def _create_library_station(residents: int) -> Station:
 
 
 def _bench_book_import(books: int) -> Iterator[Figure]:
-    chance = random.Random(1)  # noqa: S311
+    rng = random.Random(1)  # noqa: S311
     rows = [
         [
-            "".join(chance.choices(TITLE_CHARACTERS, k=6)),
-            f"作者{n % 900}",
+            "".join(rng.choices(TITLE_CHARACTERS, k=6)),
+            f"作者{index % 900}",
             "百果书社",
             "2019",
             "",
-            f"I247.5/{n}",
-            f"TS{n:06}",
+            f"I247.5/{index}",
+            f"TS{index:06}",
         ]
-        for n in range(books)
+        for index in range(books)
     ]
-    for at, (column, text) in zip(BROKEN_LINES, ((0, ""), (4, "9787020002208"), (5, "不知道放哪里")), strict=True):
+    for line_number, (column, text) in zip(
+        BROKEN_LINES, ((0, ""), (4, "9787020002208"), (5, "不知道放哪里")), strict=True
+    ):
         # Spreadsheet lines count from 1, and the first is the header.
-        rows[at - 2][column] = text
-    data = build_xlsx([["书名", "作者", "出版社", "出版年", "ISBN", "索书号", "条码"], *rows])
-    began = time.perf_counter()
-    cpu = time.process_time()
+        rows[line_number - 2][column] = text
+
+    content = build_xlsx([["书名", "作者", "出版社", "出版年", "ISBN", "索书号", "条码"], *rows])
+
+    wall_start = time.perf_counter()
+    cpu_start = time.process_time()
     now = timezone.now()
-    sheet = read_spreadsheet(data)
-    kind = IMPORT_TYPES["books"]
-    source = history.create_import_record(kind="books", name="books.xlsx", data=data, by=SYSTEM, now=now)
+    sheet = read_spreadsheet(content)
+    import_type = IMPORT_TYPES["books"]
+    source = history.create_import_record(kind="books", name="books.xlsx", data=content, by=SYSTEM, now=now)
     plan = import_list(
-        kind, sheet, guess_column_mapping(kind.fields, sheet.head), by=SYSTEM, now=now, leave_out=True, source=source
+        import_type,
+        sheet,
+        guess_column_mapping(import_type.fields, sheet.head),
+        by=SYSTEM,
+        now=now,
+        leave_out=True,
+        source=source,
     )
-    note = f"{plan.new:,} came in from XLSX; {time.process_time() - cpu:.1f} s of CPU"
-    yield Figure("import.s", round(time.perf_counter() - began, 1), "s", target=30, note=note)
+
+    note = f"{plan.new:,} came in from XLSX; {time.process_time() - cpu_start:.1f} s of CPU"
+    yield Figure("import.s", round(time.perf_counter() - wall_start, 1), "s", target=30, note=note)
     named = (
         len({one.line for one in plan.problems} & set(BROKEN_LINES)) if len(plan.problems) == len(BROKEN_LINES) else 0
     )
@@ -96,29 +110,32 @@ def _bench_book_import(books: int) -> Iterator[Figure]:
 
 def _create_loan_history(station: Station) -> None:
     """Create one loan for every copy, leaving every twentieth still out."""
-    then = timezone.now() - timedelta(days=9)
+    lent_at = timezone.now() - timedelta(days=9)
     people = list(Person.objects.order_by("-pk")[:1000])
-    rows = []
-    for turn, copy in enumerate(Copy.objects.select_related("item").order_by("-pk")):
-        loan = waiting_list.build_loan_request(copy.item, people[turn % len(people)], station, then)
+    loans = []
+    for index, copy in enumerate(Copy.objects.select_related("item").order_by("-pk")):
+        loan = waiting_list.build_loan_request(copy.item, people[index % len(people)], station, lent_at)
         loan.copy = copy
-        loan.out_at = then
-        loan.state, loan.closed_at = (Loan.State.BACK, then) if turn % 20 else (Loan.State.OUT, None)
-        rows.append(loan)
-    Loan.objects.bulk_create(rows, 500)
+        loan.out_at = lent_at
+        loan.state, loan.closed_at = (Loan.State.BACK, lent_at) if index % 20 else (Loan.State.OUT, None)
+        loans.append(loan)
+
+    Loan.objects.bulk_create(loans, 500)
 
 
-def _bench_library_requests(name: str, acts: list[Callable[[], bytes]]) -> Iterator[Figure]:
+def _bench_library_requests(name: str, requests: list[Callable[[], bytes]]) -> Iterator[Figure]:
     """Measure a list of requests: the first warms up, the second has its queries counted, the rest are timed."""
-    acts[0]()
-    queries = len(measuring.capture_sql_queries(acts[1]))
-    spent = []
-    for act in acts[2:]:
-        began = time.process_time() + measuring.get_database_cpu_seconds()
-        act()
-        spent.append(time.process_time() + measuring.get_database_cpu_seconds() - began)
-    yield Figure(f"{name}.cpu_ms", round(statistics.median(spent) * 1e3, 1), "ms", len(spent))
-    yield Figure(f"{name}.queries", queries)
+    requests[0]()
+    query_count = len(measuring.capture_sql_queries(requests[1]))
+
+    cpu_times = []
+    for send_request in requests[2:]:
+        cpu_start = time.process_time() + measuring.get_database_cpu_seconds()
+        send_request()
+        cpu_times.append(time.process_time() + measuring.get_database_cpu_seconds() - cpu_start)
+
+    yield Figure(f"{name}.cpu_ms", round(statistics.median(cpu_times) * 1e3, 1), "ms", len(cpu_times))
+    yield Figure(f"{name}.queries", query_count)
 
 
 def bench_library(books: int, residents: int) -> Iterator[Figure]:
@@ -128,14 +145,18 @@ def bench_library(books: int, residents: int) -> Iterator[Figure]:
     yield from _bench_book_import(books)
     _create_loan_history(station)
     town.update_planner_statistics()
-    first, *readers = (issue_neighbour_card(one, by=SYSTEM, now=now) for one in Person.objects.order_by("pk")[:9])
-    desk = build_signed_in_browser(sign_in_by_card(first.card, pin=first.pin, now=now), how="card")
-    free = Copy.objects.exclude(loans__state=Loan.State.OUT).select_related("item").order_by("pk")
-    copies = list(free[:TIMES])
-    lines = []
+
+    librarian, *readers = (
+        issue_neighbour_card(person, by=SYSTEM, now=now) for person in Person.objects.order_by("pk")[:9]
+    )
+    desk = build_signed_in_browser(sign_in_by_card(librarian.card, pin=librarian.pin, now=now), how="card")
+    free_copies = Copy.objects.exclude(loans__state=Loan.State.OUT).select_related("item").order_by("pk")
+    copies = list(free_copies[:TIMES])
+
+    lending_paths = []
     for reader in readers:
         desk.send_request("/desk/lend/", {"code": reader.card.number})
-        lines.append(desk.location)
+        lending_paths.append(desk.location)
 
     def build_page_request(browser: Browser, path: str) -> Callable[[], bytes]:
         return lambda: browser.send_request(path)
@@ -151,14 +172,22 @@ def bench_library(books: int, residents: int) -> Iterator[Figure]:
         "find", [build_page_request(Browser(), f"/borrow/?q={quote(copy.item.title[:4])}") for copy in copies]
     )
     yield from _bench_library_requests(
-        "find_common", [build_page_request(Browser(), f"/borrow/?q={quote(sign)}") for sign in TITLE_CHARACTERS]
+        "find_common",
+        [build_page_request(Browser(), f"/borrow/?q={quote(character)}") for character in TITLE_CHARACTERS],
     )
     yield from _bench_library_requests(
-        "loan", [build_barcode_scan_request(lines[turn % len(lines)], copy.barcode) for turn, copy in enumerate(copies)]
+        "loan",
+        [
+            build_barcode_scan_request(lending_paths[index % len(lending_paths)], copy.barcode)
+            for index, copy in enumerate(copies)
+        ],
     )
     if Loan.objects.filter(copy__in=copies, state=Loan.State.OUT).count() != len(copies):
         raise Missing("有的书没有借出去")
-    yield from _bench_library_requests("line_page", [build_page_request(desk, line) for line in lines])
+
+    yield from _bench_library_requests(
+        "line_page", [build_page_request(desk, lending_path) for lending_path in lending_paths]
+    )
     yield from _bench_library_requests(
         "return", [build_barcode_scan_request("/desk/lend/", copy.barcode) for copy in copies]
     )

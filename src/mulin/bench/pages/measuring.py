@@ -47,22 +47,22 @@ def _time_requests(act: Callable[[], bytes], times: int) -> tuple[float, float, 
 
 def capture_sql_queries(act: Callable[[], bytes]) -> list[str]:
     """Run a request and return the SELECT, INSERT, UPDATE and DELETE statements it executes."""
-    with CaptureQueriesContext(connection) as asked:
+    with CaptureQueriesContext(connection) as capture:
         act()
-    kept = ("SELECT", "INSERT", "UPDATE", "DELETE")
-    return [row["sql"] for row in asked.captured_queries if row["sql"].lstrip().upper().startswith(kept)]
+    verbs = ("SELECT", "INSERT", "UPDATE", "DELETE")
+    return [query["sql"] for query in capture.captured_queries if query["sql"].lstrip().upper().startswith(verbs)]
 
 
 @contextmanager
 def disable_page_caches() -> Iterator[None]:
     """Turn off fragment and count caching, so that pages cost what they do right after a write."""
     cache.clear()
-    before = fragment_cache.SECONDS, cached_counts.CACHE_SECONDS, cached_counts.SETTLED_SECONDS
+    original_seconds = fragment_cache.SECONDS, cached_counts.CACHE_SECONDS, cached_counts.SETTLED_SECONDS
     fragment_cache.SECONDS = cached_counts.CACHE_SECONDS = cached_counts.SETTLED_SECONDS = 0
     try:
         yield
     finally:
-        fragment_cache.SECONDS, cached_counts.CACHE_SECONDS, cached_counts.SETTLED_SECONDS = before
+        fragment_cache.SECONDS, cached_counts.CACHE_SECONDS, cached_counts.SETTLED_SECONDS = original_seconds
 
 
 def bench_page(route: BenchmarkedPage, *, yardstick: BenchmarkedPage, rounds: int, times: int) -> Iterator[Figure]:
@@ -76,16 +76,19 @@ def bench_page(route: BenchmarkedPage, *, yardstick: BenchmarkedPage, rounds: in
         plain = len(capture_sql_queries(route.bare))
         turns = [[sum(_time_requests(one.ours, times)[:2]) for one in (route, yardstick)] for _ in range(rounds)]
         anew, listed = (statistics.median(part) for part in zip(*turns, strict=True))
+
     ours = []
     bare = []
     for _ in range(rounds):
         ours.append(_time_requests(route.ours, times))
         bare.append(_time_requests(route.bare, times))
+
     cpu, served, wall = (statistics.median(part) for part in zip(*ours, strict=True))
     bare_cpu, bare_served, _wall = (statistics.median(part) for part in zip(*bare, strict=True))
     note = f"wall {wall:.1f} ms"
     if connection.vendor == "postgresql":
         note += f", of it {served:.1f} ms CPU in the server" if served else ", the server's share cannot be seen"
+
     yield Figure(
         f"{route.name}.cpu_ms",
         round(cpu + served, 2),
@@ -100,10 +103,11 @@ def bench_page(route: BenchmarkedPage, *, yardstick: BenchmarkedPage, rounds: in
         note = f"uncached; the list took {listed:.1f} ms beside it"
         ratio = round(anew / listed, 2)
         yield Figure(f"{route.name}.ratio_to_list", ratio, "×", rounds, target=route.most_ratio, note=note)
+
     yield Figure(f"{route.name}.queries", queries, "", 1, "bare Django view", plain)
     yield Figure(f"{route.name}.ratio_to_bare", round((cpu + served) / (bare_cpu + bare_served), 2), "×", rounds)
 
 
 def format_load_average() -> str:
     """Return the machine's three load averages as text."""
-    return " ".join(f"{part:.1f}" for part in os.getloadavg())
+    return " ".join(f"{load:.1f}" for load in os.getloadavg())

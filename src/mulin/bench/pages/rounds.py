@@ -48,8 +48,8 @@ def _add_building(community: Place, number: int) -> None:
 
 def create_large_round() -> Round:
     """Create the round with its community, once, and return it."""
-    if existing := Round.objects.filter(title=TITLE).first():
-        return existing
+    if existing_round := Round.objects.filter(title=TITLE).first():
+        return existing_round
 
     now = timezone.now()
     check = TEMPLATES[Round.Kind.CHECK]
@@ -59,8 +59,8 @@ def create_large_round() -> Round:
         residents = Person.objects.filter(place_path__startswith=_add_community().path)
         targets = TargetList(Round.Target.PEOPLE, list_person_targets(residents))
         (round_,) = create_rounds(kind=Round.Kind.CHECK, terms=terms, targets=targets, by=SYSTEM, now=now)
-        done = list(round_.stops.order_by("pk"))[::3]
-        record_stop_outcomes(stops=done, outcome=Attempt.Outcome.REACHED, by=SYSTEM, now=now)
+        finished_stops = list(round_.stops.order_by("pk"))[::3]
+        record_stop_outcomes(stops=finished_stops, outcome=Attempt.Outcome.REACHED, by=SYSTEM, now=now)
     return round_
 
 

@@ -47,41 +47,47 @@ def _build_simulated_resident_browser() -> Browser:
     return build_signed_in_browser(login, how="card") if login else Browser()
 
 
-def _cycle_url_paths(rows: list[str]) -> Iterator[str]:
-    return cycle(rows)
+def _cycle_url_paths(paths: list[str]) -> Iterator[str]:
+    return cycle(paths)
 
 
-def _take_evenly_spaced_sample(rows: list[str]) -> list[str]:
-    step = max(1, len(rows) // SAMPLED_MATTER_COUNT)
-    return rows[::step][:SAMPLED_MATTER_COUNT]
+def _take_evenly_spaced_sample(numbers: list[str]) -> list[str]:
+    step = max(1, len(numbers) // SAMPLED_MATTER_COUNT)
+    return numbers[::step][:SAMPLED_MATTER_COUNT]
 
 
 def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
     """Return every page to measure; the first seven are required in each release's figures."""
-    gh = Place.objects.get(code="GH", kind__in=["community", "village"])
+    community = Place.objects.get(code="GH", kind__in=["community", "village"])
     worker = build_signed_in_browser(Login.objects.get(username=WORKER), how="password")
     unit = build_signed_in_browser(Login.objects.get(username=UNIT), how="password")
     office = build_signed_in_browser(Login.objects.get(username=OFFICE), how="password")
     resident = _build_simulated_resident_browser()
-    here = Matter.objects.filter(place_path__startswith=gh.path).order_by("pk")
-    numbers = _take_evenly_spaced_sample(list(here.values_list("thread__number", flat=True)))
-    holder = str(Login.objects.select_related("group").get(username=UNIT).group.uuid)  # type: ignore[union-attr]
+
+    community_matters = Matter.objects.filter(place_path__startswith=community.path).order_by("pk")
+    matter_numbers = _take_evenly_spaced_sample(list(community_matters.values_list("thread__number", flat=True)))
+    unit_uuid = str(Login.objects.select_related("group").get(username=UNIT).group.uuid)  # type: ignore[union-attr]
     meeting = Meeting.objects.filter(thread__public=True).select_related("thread").order_by("-pk").first()
-    slip = _take_evenly_spaced_sample(
+    voice_number = _take_evenly_spaced_sample(
         list(Voice.objects.filter(links__matter__phase__in=[*LIVE]).values_list("thread__number", flat=True))
     )[0]
-    last = min(500, max(2, Matter.objects.count() // 20))
-    found = [
+    deep_page = min(500, max(2, Matter.objects.count() // 20))
+
+    pages = [
         _build_page_benchmark("home", resident, reverse("home"), baseline_views.list_five_matters_due_soonest),
         _build_page_benchmark(
             "matter_list", resident, reverse("voice:matters"), baseline_views.show_baseline_matter_list
         ),
-        _build_matter_pages_benchmark("matter_detail", worker, "voice:matter_desk", numbers),
-        _build_matter_pages_benchmark("thread_public", resident, "voice:thread", numbers),
+        _build_matter_pages_benchmark("matter_detail", worker, "voice:matter_desk", matter_numbers),
+        _build_matter_pages_benchmark("thread_public", resident, "voice:thread", matter_numbers),
         _build_page_benchmark(
-            "desk", worker, reverse("desk"), baseline_views.build_baseline_desk_view(gh.path), COMBINED_PAGE_RATIO
+            "desk",
+            worker,
+            reverse("desk"),
+            baseline_views.build_baseline_desk_view(community.path),
+            COMBINED_PAGE_RATIO,
         ),
-        _build_voice_intake_benchmark(worker, gh, now_day),
+        _build_voice_intake_benchmark(worker, community, now_day),
         _build_page_benchmark(
             "register", resident, reverse("register"), baseline_views.show_baseline_register_entry_list
         ),
@@ -96,30 +102,33 @@ def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
             "search",
             worker,
             f"{reverse('search')}?q={quote('楼道')}",
-            baseline_views.build_baseline_search_view(gh.path, "楼道"),
+            baseline_views.build_baseline_search_view(community.path, "楼道"),
             COMBINED_PAGE_RATIO,
         ),
-        _build_page_benchmark("unit", unit, reverse("voice:unit"), baseline_views.build_baseline_unit_view(holder)),
+        _build_page_benchmark("unit", unit, reverse("voice:unit"), baseline_views.build_baseline_unit_view(unit_uuid)),
         _build_page_benchmark(
             "slip",
-            build_browser_with_receipt_access(slip),
-            reverse("voice:slip", args=[slip]),
-            baseline_views.build_baseline_matter_view(_get_matter_number_of_voice(slip)),
+            build_browser_with_receipt_access(voice_number),
+            reverse("voice:slip", args=[voice_number]),
+            baseline_views.build_baseline_matter_view(_get_matter_number_of_voice(voice_number)),
         ),
         _build_page_benchmark(
             "matter_list_deep",
             resident,
-            f"{reverse('voice:matters')}?page={last}",
+            f"{reverse('voice:matters')}?page={deep_page}",
             baseline_views.show_baseline_matter_list,
         ),
         _build_page_benchmark(
             "matter_list_filter",
             resident,
-            f"{reverse('voice:matters')}?state=running&place={gh.path}",
+            f"{reverse('voice:matters')}?state=running&place={community.path}",
             baseline_views.show_baseline_matter_list,
         ),
         _build_page_benchmark(
-            "community", Browser(), reverse("community", args=[gh.code]), baseline_views.list_five_matters_due_soonest
+            "community",
+            Browser(),
+            reverse("community", args=[community.code]),
+            baseline_views.list_five_matters_due_soonest,
         ),
         _build_page_benchmark("calendar", Browser(), reverse("calendar"), baseline_views.list_five_matters_due_soonest),
         _build_page_benchmark(
@@ -135,23 +144,24 @@ def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
     if meeting is not None:
         number = meeting.thread.number
         path = reverse("deliberation:meeting", args=[number])
-        found.append(
+        pages.append(
             _build_page_benchmark("meeting_detail", resident, path, baseline_views.build_baseline_meeting_view(number))
         )
-    found += _list_roll_pages_to_benchmark(gh, worker, office)
-    found += _list_round_pages_to_benchmark(office)
-    return found + _list_election_pages_to_benchmark(office, resident) + _list_activity_pages_to_benchmark(resident)
+
+    pages += _list_roll_pages_to_benchmark(community, worker, office)
+    pages += _list_round_pages_to_benchmark(office)
+    return pages + _list_election_pages_to_benchmark(office, resident) + _list_activity_pages_to_benchmark(resident)
 
 
-def _list_roll_pages_to_benchmark(gh: Place, worker: Browser, office: Browser) -> list[BenchmarkedPage]:
+def _list_roll_pages_to_benchmark(community: Place, worker: Browser, office: Browser) -> list[BenchmarkedPage]:
     """Return the residents' list, plain and filtered by grid, and the office's page of grids."""
-    residents = reverse("people:list")
-    grid = Grid.objects.filter(community=gh).earliest("pk")
-    view = baseline_views.build_baseline_resident_list_view(gh.path)
+    residents_url = reverse("people:list")
+    grid = Grid.objects.filter(community=community).earliest("pk")
+    view = baseline_views.build_baseline_resident_list_view(community.path)
     pages = (
-        ("residents", worker, residents, ""),
-        ("residents_grid", worker, f"{residents}?grid={grid.uuid}", "residents"),
-        ("residents_grid_alone", worker, f"{residents}?grid={grid.uuid}&mark=alone", "residents"),
+        ("residents", worker, residents_url, ""),
+        ("residents_grid", worker, f"{residents_url}?grid={grid.uuid}", "residents"),
+        ("residents_grid_alone", worker, f"{residents_url}?grid={grid.uuid}&mark=alone", "residents"),
         ("grids", office, reverse("grids"), ""),
     )
 
@@ -175,13 +185,13 @@ def _list_round_pages_to_benchmark(office: Browser) -> list[BenchmarkedPage]:
 
 def _list_activity_pages_to_benchmark(resident: Browser) -> list[BenchmarkedPage]:
     """Return the pages of a thirty-item festival and of a month in a year of 3,000 sessions."""
-    row = activities.create_year_of_sample_activities()
+    festival = activities.create_year_of_sample_activities()
     pages = (
         (
             "activity",
             resident,
-            reverse("culture:activity", args=[row.number]),
-            partial(activities.show_baseline_activity_page, row),
+            reverse("culture:activity", args=[festival.number]),
+            partial(activities.show_baseline_activity_page, festival),
         ),
         (
             "calendar_3000",
@@ -190,35 +200,36 @@ def _list_activity_pages_to_benchmark(resident: Browser) -> list[BenchmarkedPage
             activities.show_baseline_calendar_page,
         ),
     )
-    return [_build_page_benchmark(*one) for one in pages]
+    return [_build_page_benchmark(*page) for page in pages]
 
 
 def _list_election_pages_to_benchmark(office: Browser, resident: Browser) -> list[BenchmarkedPage]:
     """Return the pages of an election with nine tenths of its ballots counted at one table."""
-    row = elections.create_election_at_counting_stage("YX", elections.VOTERS)
-    elections.add_random_transcribed_ballots(row, elections.VOTERS * 9 // 10)
-    seat = Seat.objects.get(table__election=row, role="first")
+    election = elections.create_election_at_counting_stage("YX", elections.VOTERS)
+    elections.add_random_transcribed_ballots(election, elections.VOTERS * 9 // 10)
+    seat = Seat.objects.get(table__election=election, role="first")
     typist = Browser()
-    number = row.thread.number
+    number = election.thread.number
     unbind_counting_seat_from_device(seat=seat)
     typist.send_request(reverse("election:door"), {"code": compute_counting_seat_access_code(seat)})
-    table = partial(elections.show_baseline_vote_counting_page, row)
+
+    counting_view = partial(elections.show_baseline_vote_counting_page, election)
     pages = (
-        ("election", resident, reverse("election:election", args=[number]), table),
+        ("election", resident, reverse("election:election", args=[number]), counting_view),
         (
             "election_register",
             office,
             reverse("election:register", args=[number]),
-            partial(elections.show_baseline_voter_list, row),
+            partial(elections.show_baseline_voter_list, election),
         ),
-        ("election_table", typist, reverse("election:seat", args=[seat.uuid]), table),
+        ("election_table", typist, reverse("election:seat", args=[seat.uuid]), counting_view),
     )
-    return [_build_page_benchmark(*one) for one in pages]
+    return [_build_page_benchmark(*page) for page in pages]
 
 
-def _get_matter_number_of_voice(voice: str) -> str:
-    rows = Matter.objects.filter(links__voice__thread__number=voice)
-    return rows.values_list("thread__number", flat=True)[0]
+def _get_matter_number_of_voice(voice_number: str) -> str:
+    matters = Matter.objects.filter(links__voice__thread__number=voice_number)
+    return matters.values_list("thread__number", flat=True)[0]
 
 
 def _build_page_benchmark(
@@ -229,22 +240,22 @@ def _build_page_benchmark(
     )
 
 
-def _build_matter_pages_benchmark(name: str, browser: Browser, url: str, numbers: list[str]) -> BenchmarkedPage:
-    ours = _cycle_url_paths([reverse(url, args=[number]) for number in numbers])
+def _build_matter_pages_benchmark(name: str, browser: Browser, url_name: str, numbers: list[str]) -> BenchmarkedPage:
+    paths = _cycle_url_paths([reverse(url_name, args=[number]) for number in numbers])
     views = cycle([baseline_views.build_baseline_matter_view(number) for number in numbers])
     return BenchmarkedPage(
-        name, lambda: browser.send_request(next(ours)), lambda: baseline_views.call_baseline_view(next(views), "/")
+        name, lambda: browser.send_request(next(paths)), lambda: baseline_views.call_baseline_view(next(views), "/")
     )
 
 
-def _build_voice_intake_benchmark(browser: Browser, gh: Place, day: str) -> BenchmarkedPage:
-    doors = cycle(list(Place.objects.filter(path__startswith=gh.path, kind="door").order_by("pk")[:50]))
+def _build_voice_intake_benchmark(browser: Browser, community: Place, day: str) -> BenchmarkedPage:
+    doors = cycle(list(Place.objects.filter(path__startswith=community.path, kind="door").order_by("pk")[:50]))
 
     def build_intake_form_data() -> dict[str, str]:
         door = next(doors)
         building, code = door.path.strip("/").split("/")[-2:]
         return {
-            "community": gh.path,
+            "community": community.path,
             "heard_on": day,
             "channel": "counter",
             "door": f"{building}-{code}",
@@ -258,7 +269,7 @@ def _build_voice_intake_benchmark(browser: Browser, gh: Place, day: str) -> Benc
         "intake_post",
         lambda: browser.send_request(path, build_intake_form_data()),
         lambda: baseline_views.call_baseline_view(
-            baseline_views.build_baseline_voice_intake_view(gh), path, build_intake_form_data()
+            baseline_views.build_baseline_voice_intake_view(community), path, build_intake_form_data()
         ),
         most_ratio=None,
     )

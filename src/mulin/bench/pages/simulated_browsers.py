@@ -68,13 +68,7 @@ class Browser:
     location: str = ""  # where the last form led
 
     def send_request(self, path: str, form: Mapping[str, str] | None = None) -> bytes:
-        """Fetch a page or submit a form, and return the response body.
-
-        Raises
-        ------
-        BadAnswer
-            It was neither the page nor the way on after a form.
-        """
+        """Fetch a page or submit a form, and return the body; raise `BadAnswer` on an unexpected status."""
         said: list[tuple[str, list[tuple[str, str]]]] = []
         sent = "; ".join(f"{name}={value}" for name, value in self.cookies.items())
         answer = self.handler(
@@ -87,8 +81,10 @@ class Browser:
         for name, value in headers:
             if name.lower() == "set-cookie":
                 self.cookies |= {key: morsel.value for key, morsel in SimpleCookie(value).items()}
+
         if not status.startswith("200" if form is None else "302"):
             raise BadAnswer(f"{path}: {status}")
+
         return body
 
 
@@ -101,8 +97,9 @@ def build_signed_in_browser(login: Login, *, how: str) -> Browser:
     session[sessions.SIGN_IN_METHOD_KEY] = how
     session[sessions.SINCE] = int(timezone.now().timestamp())
     if login.kind == Login.Kind.STAFF:
-        device, _new = TOTPDevice.objects.get_or_create(user=login, name="bench", confirmed=True)
+        device, _created = TOTPDevice.objects.get_or_create(user=login, name="bench", confirmed=True)
         session[DEVICE_ID_SESSION_KEY] = device.persistent_id
+
     session.save()
     browser = Browser()
     browser.cookies[settings.SESSION_COOKIE_NAME] = session.session_key or ""

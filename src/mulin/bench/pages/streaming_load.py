@@ -51,15 +51,16 @@ SERVE = (
 def build_local_caddyfile(films: Path, outer: int, inner: int) -> str:
     """Return the deployment Caddyfile with this run's ports and folder, no admin endpoint and a local certificate."""
     text = CADDYFILE.read_text(encoding="utf-8")
-    for ours, here in (
+    for original, replacement in (
         ("log default {", "admin off\nskip_install_trust\nauto_https disable_redirects\nlog default {"),
         ("mulin.example.cn {", f"{LOOPBACK}:{outer} {{\nbind {LOOPBACK}\ntls internal"),
         ("/srv/mulin-films", str(films)),
         (f"{LOOPBACK}:8000", f"{LOOPBACK}:{inner}"),
     ):
-        if ours not in text:  # else Caddy would listen on public ports and ask for a real certificate
-            raise Missing(f"deploy/Caddyfile no longer has “{ours}”, which this bench replaces.")
-        text = text.replace(ours, here)
+        if original not in text:  # else Caddy would listen on public ports and ask for a real certificate
+            raise Missing(f"deploy/Caddyfile no longer has “{original}”, which this bench replaces.")
+        text = text.replace(original, replacement)
+
     return text
 
 
@@ -87,28 +88,31 @@ class ProxyClient:
     def time_desk_page(self) -> float:
         """Return the milliseconds taken to fetch the desk page on a new connection."""
         time.sleep(0.1)
-        began = time.perf_counter()
-        with self._connect() as line:
-            line.request("GET", reverse("desk"), headers={"Cookie": self.cookies})
-            answer = line.getresponse()
-            answer.read()
-        if answer.status != 200:
-            raise BadAnswer(f"the desk: {answer.status}")
-        return 1000 * (time.perf_counter() - began)
+        started = time.perf_counter()
+        with self._connect() as connection:
+            connection.request("GET", reverse("desk"), headers={"Cookie": self.cookies})
+            response = connection.getresponse()
+            response.read()
+
+        if response.status != 200:
+            raise BadAnswer(f"the desk: {response.status}")
+
+        return 1000 * (time.perf_counter() - started)
 
     def stream_film(self, stop: threading.Event) -> float:
         """Download the film at a phone's pace until stopped, and return the Mbit/s achieved."""
-        with self._connect() as line:
-            line.request("GET", f"/films/{FILM}", headers={"Range": "bytes=0-"})
-            line.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 2**17)
-            answer = line.getresponse()
-            got = 0
-            began = time.monotonic()
-            while not stop.wait(began + got / BYTES_A_SECOND - time.monotonic()):
-                if not (piece := answer.read(2**14)):
-                    raise BadAnswer(f"the film ended after {got} bytes: {answer.status}")
-                got += len(piece)
-        return got * 8 / 1e6 / (time.monotonic() - began)
+        with self._connect() as connection:
+            connection.request("GET", f"/films/{FILM}", headers={"Range": "bytes=0-"})
+            connection.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 2**17)
+            response = connection.getresponse()
+            bytes_read = 0
+            started = time.monotonic()
+            while not stop.wait(started + bytes_read / BYTES_A_SECOND - time.monotonic()):
+                if not (chunk := response.read(2**14)):
+                    raise BadAnswer(f"the film ended after {bytes_read} bytes: {response.status}")
+                bytes_read += len(chunk)
+
+        return bytes_read * 8 / 1e6 / (time.monotonic() - started)
 
 
 def _create_staff_session_cookies() -> str:
@@ -125,9 +129,9 @@ def _wait_for_servers(folder: Path, port: int, cookies: str) -> ProxyClient:
     for _second in range(STARTUP_TIMEOUT_SECONDS):
         time.sleep(1)
         with suppress(OSError, BadAnswer):
-            site = ProxyClient(folder, port, cookies)
-            site.time_desk_page()
-            return site
+            client = ProxyClient(folder, port, cookies)
+            client.time_desk_page()
+            return client
     raise Missing(f"Caddy and Mulin did not answer within {STARTUP_TIMEOUT_SECONDS} s.")
 
 
@@ -143,34 +147,40 @@ def bench_film_streaming(rounds: int) -> Iterator[Figure]:
         raise Missing("Caddy is not installed. On Debian, as root: apt-get install caddy")
     if not CADDYFILE.is_file():
         raise Missing("deploy/Caddyfile is not here. Run this bench in a checkout of the source.")
-    alone = list[float]()
-    beside = list[float]()
+
+    idle_times = list[float]()
+    loaded_times = list[float]()
     rates = list[float]()
     with ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-")))
         films = folder / "films"
-        inner = find_free_port(FIRST_PORT)
+        mulin_port = find_free_port(FIRST_PORT)
         cookies = _create_staff_session_cookies()
-        outer = find_free_port(inner + 1)
+        proxy_port = find_free_port(mulin_port + 1)
+
         films.mkdir()
         (films / FILM).write_bytes(os.urandom(FILM_BYTES))
-        (folder / "Caddyfile").write_text(build_local_caddyfile(films, outer, inner), encoding="utf-8")
-        stack.enter_context(_run_background_process(sys.executable, "-c", SERVE, f"{LOOPBACK}:{inner}"))
-        homes = {"XDG_DATA_HOME": str(folder), "XDG_CONFIG_HOME": str(folder)}
-        stack.enter_context(_run_background_process(caddy, "run", "--config", str(folder / "Caddyfile"), **homes))
-        site = _wait_for_servers(folder, outer, cookies)
+        (folder / "Caddyfile").write_text(build_local_caddyfile(films, proxy_port, mulin_port), encoding="utf-8")
+
+        stack.enter_context(_run_background_process(sys.executable, "-c", SERVE, f"{LOOPBACK}:{mulin_port}"))
+        caddy_env = {"XDG_DATA_HOME": str(folder), "XDG_CONFIG_HOME": str(folder)}
+        stack.enter_context(_run_background_process(caddy, "run", "--config", str(folder / "Caddyfile"), **caddy_env))
+        client = _wait_for_servers(folder, proxy_port, cookies)
+
         for _round in range(rounds):
-            alone += [site.time_desk_page() for _page in range(PAGES)]
+            idle_times += [client.time_desk_page() for _page in range(PAGES)]
             stop = threading.Event()
             with ThreadPoolExecutor(PHONES) as pool:
-                phones = [pool.submit(site.stream_film, stop) for _phone in range(PHONES)]
+                phones = [pool.submit(client.stream_film, stop) for _phone in range(PHONES)]
                 try:
-                    beside += [site.time_desk_page() for _page in range(PAGES)]
+                    loaded_times += [client.time_desk_page() for _page in range(PAGES)]
                 finally:
                     stop.set()
+
             rates += [phone.result() for phone in phones]
-    usual = statistics.median(alone)
-    slower = statistics.median(beside)
-    note = f"the desk page: {usual:.0f} ms alone, {slower:.0f} ms beside {PHONES} phones"
-    yield Figure("phones30.longer_ms", round(slower - usual, 1), "ms", len(beside), target=100, note=note)
+
+    idle_ms = statistics.median(idle_times)
+    loaded_ms = statistics.median(loaded_times)
+    note = f"the desk page: {idle_ms:.0f} ms alone, {loaded_ms:.0f} ms beside {PHONES} phones"
+    yield Figure("phones30.longer_ms", round(loaded_ms - idle_ms, 1), "ms", len(loaded_times), target=100, note=note)
     yield Figure("phones30.slowest_mbit_s", round(min(rates), 2), "Mbit/s", rounds, target=0.95, at_most=False)

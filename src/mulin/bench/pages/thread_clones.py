@@ -56,6 +56,7 @@ def clone_row(row: Row, by: timedelta, **changes: Any) -> Row:
         elif isinstance(value, date):  # a datetime is one too
             value += by
         values[column.attname] = value
+
     return type(row)(**{**values, **changes})
 
 
@@ -82,33 +83,48 @@ class CloneSource:
 
 def list_cloneable_matters_and_voices() -> tuple[list[CloneSource], list[CloneSource]]:
     """Return the matters and the unlinked voices that can be cloned, leaving out any that refer to other threads."""
-    texts = {str(row.uuid): row.text for row in Sealed.objects.all()}
-    told: dict[int, list[Entry]] = {}
+    texts = {str(sealed.uuid): sealed.text for sealed in Sealed.objects.all()}
+    entries_by_thread: dict[int, list[Entry]] = {}
     for entry in Entry.objects.order_by("seq"):
-        told.setdefault(entry.thread_id, []).append(entry)
-    voices = {row.pk: row for row in Voice.objects.select_related("thread", "speaker")}
-    links: dict[int, list[Voice]] = {}
+        entries_by_thread.setdefault(entry.thread_id, []).append(entry)
+
+    voices = {voice.pk: voice for voice in Voice.objects.select_related("thread", "speaker")}
+    voices_by_matter: dict[int, list[Voice]] = {}
     for link in VoiceLink.objects.filter(undone_at=None).order_by("pk"):
-        links.setdefault(link.matter_id, []).append(voices[link.voice_id])
-    matters = []
-    others = []
+        voices_by_matter.setdefault(link.matter_id, []).append(voices[link.voice_id])
+
+    matter_sources = []
+    voice_sources = []
     for matter in Matter.objects.select_related("thread").order_by("pk"):
-        mine = sorted(links[matter.pk], key=lambda voice: voice.thread_id != matter.thread_id)
-        matters.append(_collect_thread_data_for_cloning(mine, matter, told, texts))
-    loose = [voice for voice in voices.values() if voice.state != Voice.State.LINKED]
-    others = [_collect_thread_data_for_cloning([voice], None, told, texts) for voice in loose]
-    return [one for one in matters if one], [one for one in others if one]
+        # The voice that opened the matter comes first.
+        linked_voices = sorted(voices_by_matter[matter.pk], key=lambda voice: voice.thread_id != matter.thread_id)
+        matter_sources.append(_collect_thread_data_for_cloning(linked_voices, matter, entries_by_thread, texts))
+
+    unlinked_voices = [voice for voice in voices.values() if voice.state != Voice.State.LINKED]
+    voice_sources = [
+        _collect_thread_data_for_cloning([voice], None, entries_by_thread, texts) for voice in unlinked_voices
+    ]
+    return [source for source in matter_sources if source], [source for source in voice_sources if source]
 
 
 def _collect_thread_data_for_cloning(
-    voices: list[Voice], matter: Matter | None, told: Mapping[int, list[Entry]], texts: Mapping[str, str]
+    voices: list[Voice], matter: Matter | None, entries_by_thread: Mapping[int, list[Entry]], texts: Mapping[str, str]
 ) -> CloneSource | None:
-    entries = sorted((row for voice in voices for row in told[voice.thread_id]), key=lambda row: row.seq)
-    if any(row.verb in UNCLONEABLE_EVENT_TYPES for row in entries):
+    entries = sorted(
+        (entry for voice in voices for entry in entries_by_thread[voice.thread_id]), key=lambda entry: entry.seq
+    )
+    if any(entry.verb in UNCLONEABLE_EVENT_TYPES for entry in entries):
         return None
-    named = {name for row in entries for name in re.findall(r'"sealed":"([0-9a-f-]{36})"', row.payload)}
+
+    sealed_uuids = {
+        sealed_uuid for entry in entries for sealed_uuid in re.findall(r'"sealed":"([0-9a-f-]{36})"', entry.payload)
+    }
     return CloneSource(
-        [voice.thread for voice in voices], voices, matter, entries, {name: texts[name] for name in named}
+        [voice.thread for voice in voices],
+        voices,
+        matter,
+        entries,
+        {sealed_uuid: texts[sealed_uuid] for sealed_uuid in sealed_uuids},
     )
 
 
@@ -128,16 +144,16 @@ class PayloadRewriter:
     @rewrite_value.register
     def _rewrite_dict(self, value: dict) -> dict[str, Any]:  # type: ignore[type-arg]
         if "sealed" in value:
-            name = self.names[value["sealed"]]
-            return {**value, "sealed": name, "mac": self.macs[name]}
+            sealed_uuid = self.names[value["sealed"]]
+            return {**value, "sealed": sealed_uuid, "mac": self.macs[sealed_uuid]}
         return {
-            self.rewrite_value(key): part if key == "class_from" else self.rewrite_value(part)
-            for key, part in value.items()
+            self.rewrite_value(key): member if key == "class_from" else self.rewrite_value(member)
+            for key, member in value.items()
         }
 
     @rewrite_value.register
     def _rewrite_list(self, value: list) -> list[Any]:  # type: ignore[type-arg]
-        return [self.rewrite_value(part) for part in value]
+        return [self.rewrite_value(member) for member in value]
 
     @rewrite_value.register
     def _rewrite_str(self, value: str) -> str:
@@ -155,7 +171,7 @@ class CloneContext:
 
     def __init__(self, seed: int) -> None:
         self.chance = random.Random(f"twins {seed}")  # noqa: S311 - a made-up town
-        self.series = {(row.place_code, row.year): row.last for row in Series.objects.all()}
+        self.series = {(series.place_code, series.year): series.last for series in Series.objects.all()}
         self.neighbours: dict[str, list[tuple[int, str, int, str]]] = {}
         for person in Person.objects.order_by("pk").values_list("pk", "uuid", "place_id", "place_path"):
             pk, name, place, path = person
@@ -169,8 +185,8 @@ class CloneContext:
 
     def save_number_series(self) -> None:
         """Store the last issued reference numbers, so that later threads continue from them."""
-        for (code, year), last in self.series.items():
-            Series.objects.update_or_create(place_code=code, year=year, defaults={"last": last})
+        for (code, year), last_serial in self.series.items():
+            Series.objects.update_or_create(place_code=code, year=year, defaults={"last": last_serial})
 
 
 @dataclass
@@ -192,13 +208,14 @@ class CloneBatch:
     def insert(self) -> None:
         """Insert the batch's rows, index them for search, and append its entries in time order."""
         with write_to_register(by=SYSTEM, now=max(line.at for _thread, line in self.lines)) as writer:
-            first: list[list[Any]] = [self.threads, self.sealed, self.keys, self.voices, self.matters]
-            for rows in (*first, *self.rest.values()):
+            referenced_rows: list[list[Any]] = [self.threads, self.sealed, self.keys, self.voices, self.matters]
+            for rows in (*referenced_rows, *self.rest.values()):
                 if rows:
                     type(rows[0])._default_manager.bulk_create(rows)  # noqa: SLF001
-            search_index.refresh_search_index(search.VOICE, [row.pk for row in self.voices])
-            search_index.refresh_search_index(search.MATTER, [row.pk for row in self.matters])
-            writer.pending += sorted(self.lines, key=lambda pair: pair[1].at)
+
+            search_index.refresh_search_index(search.VOICE, [voice.pk for voice in self.voices])
+            search_index.refresh_search_index(search.MATTER, [matter.pk for matter in self.matters])
+            writer.pending += sorted(self.lines, key=lambda thread_and_entry: thread_and_entry[1].at)
 
 
 class RelatedRows:
@@ -206,14 +223,15 @@ class RelatedRows:
 
     def __init__(self) -> None:
         self.rows: dict[type[Model], dict[int, list[Any]]] = {}
-        found: list[VoiceLink | Commitment | Evaluation | CallRequest] = [
+        matter_rows: list[VoiceLink | Commitment | Evaluation | CallRequest] = [
             *VoiceLink.objects.order_by("pk"),
             *Commitment.with_unpromised.order_by("pk"),
             *Evaluation.objects.select_related("comment").order_by("pk"),
             *CallRequest.objects.order_by("pk"),
         ]
-        for row in found:
+        for row in matter_rows:
             self.rows.setdefault(type(row), {}).setdefault(row.matter_id, []).append(row)
+
         for file in Attachment.objects.order_by("pk"):
             self.rows.setdefault(Attachment, {}).setdefault(file.thread_id, []).append(file)
 
@@ -226,72 +244,89 @@ def clone_thread(
     one: CloneSource, shift: timedelta, town: CloneContext, beside: RelatedRows, batch: CloneBatch
 ) -> None:
     """Add a clone of a matter or voice, with all its rows and entries, to the batch."""
-    words = PayloadRewriter(shift)
+    rewriter = PayloadRewriter(shift)
     sealed = {}
-    for name, text in one.sealed.items():
-        row = Sealed(text=text)
+    for sealed_uuid, text in one.sealed.items():
+        sealed_copy = Sealed(text=text)
         key = secrets.token_bytes(32)
-        batch.sealed.append(row)
-        batch.keys.append(SealKey(sealed=row, secret=key))
-        sealed[name] = row
-        words.names[name] = str(row.uuid)
-        words.macs[str(row.uuid)] = compute_text_mac(key, text)
+        batch.sealed.append(sealed_copy)
+        batch.keys.append(SealKey(sealed=sealed_copy, secret=key))
+        sealed[sealed_uuid] = sealed_copy
+        rewriter.names[sealed_uuid] = str(sealed_copy.uuid)
+        rewriter.macs[str(sealed_copy.uuid)] = compute_text_mac(key, text)
+
     day = to_local_date(one.first + shift)
     for thread in one.threads:
-        words.names[thread.number] = town.issue_next_number(thread.number, day)
-    for promise in beside.list_related(Commitment, one.matter.pk) if one.matter else ():
-        words.names[str(promise.uuid)] = str(uuid.uuid4())
+        rewriter.names[thread.number] = town.issue_next_number(thread.number, day)
+
+    for commitment in beside.list_related(Commitment, one.matter.pk) if one.matter else ():
+        rewriter.names[str(commitment.uuid)] = str(uuid.uuid4())
+
     threads = {}
     voices: dict[int, Voice] = {}
     for thread, voice in zip(one.threads, one.voices, strict=True):
-        person, path = _pick_random_reporter_for_clone(voice, town, words)
-        twin = clone_row(
+        reporter_fields, path = _pick_random_reporter_for_clone(voice, town, rewriter)
+        cloned_thread = clone_row(
             thread,
             shift,
-            number=words.names[thread.number],
+            number=rewriter.names[thread.number],
             place_path=path,
-            continues_in=words.names.get(thread.continues_in, ""),
+            continues_in=rewriter.names.get(thread.continues_in, ""),
         )
-        threads[thread.pk] = twin
-        spoken = next(name for name in one.sealed if _is_original_text_of_voice(one, thread, name))
+        threads[thread.pk] = cloned_thread
+        words_uuid = next(
+            sealed_uuid for sealed_uuid in one.sealed if _is_original_text_of_voice(one, thread, sealed_uuid)
+        )
         voices[voice.pk] = clone_row(
-            voice, shift, thread=twin, words=sealed[spoken], place_path=path, slip_mac="", stack=None, **person
+            voice,
+            shift,
+            thread=cloned_thread,
+            words=sealed[words_uuid],
+            place_path=path,
+            slip_mac="",
+            stack=None,
+            **reporter_fields,
         )
+
     batch.threads += threads.values()
     batch.voices += voices.values()
     if one.matter:
-        _clone_matter(one.matter, shift, beside, batch, threads=threads, voices=voices, words=words, sealed=sealed)
+        _clone_matter(one.matter, shift, beside, batch, threads=threads, voices=voices, words=rewriter, sealed=sealed)
+
     for entry in one.entries:
-        line = EntryData(
+        entry_data = EntryData(
             entry.verb,
             entry.actor,
-            words.names.get(entry.on_behalf_of, entry.on_behalf_of),
+            rewriter.names.get(entry.on_behalf_of, entry.on_behalf_of),
             entry.at + shift,
-            words.rewrite_value(json.loads(entry.payload)),
+            rewriter.rewrite_value(json.loads(entry.payload)),
         )
-        batch.lines.append((threads[entry.thread_id], line))
+        batch.lines.append((threads[entry.thread_id], entry_data))
 
 
-def _is_original_text_of_voice(one: CloneSource, thread: Thread, name: str) -> bool:
-    return any(row.thread_id == thread.pk and row.verb == "heard" and name in row.payload for row in one.entries)
+def _is_original_text_of_voice(source: CloneSource, thread: Thread, sealed_uuid: str) -> bool:
+    return any(
+        entry.thread_id == thread.pk and entry.verb == "heard" and sealed_uuid in entry.payload
+        for entry in source.entries
+    )
 
 
 def _pick_random_reporter_for_clone(
-    voice: Voice, town: CloneContext, words: PayloadRewriter
+    voice: Voice, town: CloneContext, rewriter: PayloadRewriter
 ) -> tuple[dict[str, int | None], str]:
     """Return field values and the place path of a random resident, to be the reporter of a cloned report."""
     if voice.speaker is None:
         return {"place_id": voice.place_id}, voice.place_path
     pk, name, place, path = town.chance.choice(town.neighbours[voice.place_path.split("/")[1]])
-    words.names[str(voice.speaker.uuid)] = name
-    words.names[voice.place_path] = path
+    rewriter.names[str(voice.speaker.uuid)] = name
+    rewriter.names[voice.place_path] = path
     return {"speaker_id": pk, "place_id": place}, path
 
 
 def _clone_matter(
     matter: Matter,
     shift: timedelta,
-    beside: RelatedRows,
+    related: RelatedRows,
     batch: CloneBatch,
     *,
     threads: Mapping[int, Thread],
@@ -300,47 +335,60 @@ def _clone_matter(
     sealed: Mapping[str, Sealed],
 ) -> None:
     thread = threads[matter.thread_id]
-    opener = next(voice for voice in voices.values() if voice.thread is thread)
-    where = {"place_id": opener.place_id, "place_path": opener.place_path}
-    twin = clone_row(matter, shift, thread=thread, klass_from=matter.klass_from, **where)
-    batch.matters.append(twin)
-    for link in beside.list_related(VoiceLink, matter.pk):
+    opening_voice = next(voice for voice in voices.values() if voice.thread is thread)
+    place_fields = {"place_id": opening_voice.place_id, "place_path": opening_voice.place_path}
+    cloned_matter = clone_row(matter, shift, thread=thread, klass_from=matter.klass_from, **place_fields)
+    batch.matters.append(cloned_matter)
+
+    for link in related.list_related(VoiceLink, matter.pk):
         if link.voice_id in voices:
-            first = voices.get(link.same_as_id) if link.same_as_id else None
-            batch.add(clone_row(link, shift, voice=voices[link.voice_id], matter=twin, same_as=first))
-    for promise in beside.list_related(Commitment, matter.pk):
-        batch.add(clone_row(promise, shift, matter=twin, uuid=uuid.UUID(words.names[str(promise.uuid)])))
-    for judged in beside.list_related(Evaluation, matter.pk):
-        said = sealed.get(str(judged.comment.uuid)) if judged.comment else None
-        batch.add(clone_row(judged, shift, matter=twin, voice=voices[judged.voice_id], comment=said))
-    for call in beside.list_related(CallRequest, matter.pk):
-        batch.add(clone_row(call, shift, matter=twin))
-    for file in beside.list_related(Attachment, matter.thread_id):
+            same_as = voices.get(link.same_as_id) if link.same_as_id else None
+            batch.add(clone_row(link, shift, voice=voices[link.voice_id], matter=cloned_matter, same_as=same_as))
+
+    for commitment in related.list_related(Commitment, matter.pk):
+        batch.add(clone_row(commitment, shift, matter=cloned_matter, uuid=uuid.UUID(words.names[str(commitment.uuid)])))
+
+    for evaluation in related.list_related(Evaluation, matter.pk):
+        comment = sealed.get(str(evaluation.comment.uuid)) if evaluation.comment else None
+        batch.add(
+            clone_row(evaluation, shift, matter=cloned_matter, voice=voices[evaluation.voice_id], comment=comment)
+        )
+
+    for call in related.list_related(CallRequest, matter.pk):
+        batch.add(clone_row(call, shift, matter=cloned_matter))
+
+    for file in related.list_related(Attachment, matter.thread_id):
         batch.add(clone_row(file, shift, thread=thread))
 
 
 def clone_matters_to_target_count(matters: int, *, others: int, seed: int) -> Iterator[int]:
     """Clone until the town has `matters` matters, one in twenty open, plus `others` voices; yield progress."""
     town = CloneContext(seed)
-    beside = RelatedRows()
-    told, loose = list_cloneable_matters_and_voices()
-    wanted = max(0, matters - Matter.objects.count())
-    live = [one for one in told if one.lasts]
-    done = [one for one in told if not one.lasts]
-    plan = [(town.chance.choice(live), town.chance.randint(0, OPEN_SPREAD_DAYS)) for _ in range(wanted // 20)]
+    related = RelatedRows()
+    matter_sources, voice_sources = list_cloneable_matters_and_voices()
+
+    missing_count = max(0, matters - Matter.objects.count())
+    open_sources = [source for source in matter_sources if source.lasts]
+    closed_sources = [source for source in matter_sources if not source.lasts]
+    plan = [
+        (town.chance.choice(open_sources), town.chance.randint(0, OPEN_SPREAD_DAYS)) for _ in range(missing_count // 20)
+    ]
     plan += [
-        (town.chance.choice(done), town.chance.randint(0, CLOSED_SPREAD_DAYS)) for _ in range(wanted - wanted // 20)
+        (town.chance.choice(closed_sources), town.chance.randint(0, CLOSED_SPREAD_DAYS))
+        for _ in range(missing_count - missing_count // 20)
     ]
     for _ in range(others):
-        one = town.chance.choice(loose)
-        plan.append((one, 0 if one.lasts else town.chance.randint(0, CLOSED_SPREAD_DAYS)))
-    # Oldest first, so that reference numbers and register entries follow the clones' dates.
+        source = town.chance.choice(voice_sources)
+        plan.append((source, 0 if source.lasts else town.chance.randint(0, CLOSED_SPREAD_DAYS)))
+
+    # -
     plan.sort(key=lambda pair: pair[0].first - timedelta(days=pair[1]))
     for start in range(0, len(plan), CHUNK):
         batch = CloneBatch()
-        for one, days in plan[start : start + CHUNK]:
-            clone_thread(one, -timedelta(days=days), town, beside, batch)
+        for source, days_back in plan[start : start + CHUNK]:
+            clone_thread(source, -timedelta(days=days_back), town, related, batch)
         batch.insert()
         yield min(start + CHUNK, len(plan))
+
     town.save_number_series()
     backfill_matter_rounds(using="default")

@@ -45,7 +45,7 @@ def set_up_django_in_folder(folder: Path, url: str = "") -> None:
     folder.mkdir(parents=True, exist_ok=True)
     os.environ.update(
         DJANGO_SETTINGS_MODULE="mulin.project.settings",
-        MULIN_MODE="test",  # as in production a worker needs a second factor; as in the demo no certificate
+        MULIN_MODE="test",  # requires a worker's second factor, like production, but no certificate
         MULIN_HOME=str(folder),
         DATABASE_URL=url,
     )
@@ -78,10 +78,10 @@ def seed_benchmark_town(size: TownSize, today: date) -> list[str]:
     from mulin.demo import build  # noqa: PLC0415
 
     build.seed_database(
-        build.DemoOptions(today, seed=SEED, residents=size.residents), progress=lambda what, _part: print_progress(what)
+        build.DemoOptions(today, seed=SEED, residents=size.residents), progress=lambda step, _part: print_progress(step)
     )
-    for done in thread_clones.clone_matters_to_target_count(size.matters, others=size.matters // 6, seed=SEED):
-        print_progress(f"{done} 件")
+    for cloned_count in thread_clones.clone_matters_to_target_count(size.matters, others=size.matters // 6, seed=SEED):
+        print_progress(f"{cloned_count} 件")
     update_planner_statistics()
     return [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
 
@@ -123,18 +123,20 @@ def build_benchmark_town(size: TownSize) -> None:
     if is_benchmark_town_built(size):
         migrate_database()
         return
+
     today = to_local_date(year.compute_demo_end_time(timezone.now()))
     if connection.vendor == "sqlite":
-        entry: dict[str, Any] = connection.settings_dict
-        target = Path(str(entry["NAME"]))
+        database_settings: dict[str, Any] = connection.settings_dict
+        target = Path(str(database_settings["NAME"]))
         with build.use_scratch_database(target, size.folder / "files"):
             migrate_database()
-            wrong = seed_benchmark_town(size, today)
+            findings = seed_benchmark_town(size, today)
     else:
         migrate_database()
-        wrong = seed_benchmark_town(size, today)
-    if wrong:
-        raise Missing("；".join(wrong[:5]))
+        findings = seed_benchmark_town(size, today)
+
+    if findings:
+        raise Missing("；".join(findings[:5]))
 
 
 def switch_to_database_copy(size: TownSize) -> None:
@@ -143,12 +145,13 @@ def switch_to_database_copy(size: TownSize) -> None:
 
     if connection.vendor != "sqlite":
         return
-    kept = Path(str(connection.settings_dict["NAME"]))
+
+    original = Path(str(connection.settings_dict["NAME"]))
     connection.close()
     copy = size.folder / "measured.sqlite3"
-    for ending in ("-wal", "-shm"):
-        copy.with_name(copy.name + ending).unlink(missing_ok=True)
-    shutil.copyfile(kept, copy)
+    for suffix in ("-wal", "-shm"):
+        copy.with_name(copy.name + suffix).unlink(missing_ok=True)
+    shutil.copyfile(original, copy)
     connection.settings_dict["NAME"] = copy
 
 

@@ -1,8 +1,4 @@
-"""Benchmark of recording, listing, searching and grouping voices, and of how each grows with their number.
-
-The base is a small demo, seeded by the real actions. `crowd` adds voices to it in bulk, and
-`mulin verify` is run over everything before anything is measured.
-"""
+"""Benchmark of recording, listing, searching and grouping voices, and of how each grows with their number."""
 
 from __future__ import annotations
 
@@ -66,36 +62,40 @@ def bench_voices_at_growing_sizes(sizes: tuple[int, ...], options: Options) -> I
     build.seed_database(
         build.DemoOptions(to_local_date(year.compute_demo_end_time(now)), seed=SEED, residents=400, communities=("GH",))
     )
-    crowd = VoiceGenerator(seed=SEED, now=now)
-    grown: dict[str, list[tuple[int, float]]] = {}
+
+    generator = VoiceGenerator(seed=SEED, now=now)
+    points_by_name: dict[str, list[tuple[int, float]]] = {}
     for size in sizes:
-        began = get_cpu_seconds()
-        for done in crowd.add_voices(size - Voice.objects.count()):
-            town.print_progress(f"{done} 条")
+        cpu_start = get_cpu_seconds()
+        for added_count in generator.add_voices(size - Voice.objects.count()):
+            town.print_progress(f"{added_count} 条")
         town.update_planner_statistics()
         yield Figure(
             f"build.cpu_s@{format_voice_count_label(size)}",
-            round(get_cpu_seconds() - began, 1),
+            round(get_cpu_seconds() - cpu_start, 1),
             "s",
             note=f"{Voice.objects.count()} voices",
         )
-        wrong = [f"{one.where}: {one.what}" for one in checks.run_integrity_checks()]
-        if wrong:
-            raise Missing("；".join(wrong[:5]))
+
+        findings = [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
+        if findings:
+            raise Missing("；".join(findings[:5]))
+
         for figure in bench_voices_at_current_size(size, options):
             yield figure
-            base = figure.name.partition("@")[0]
-            if figure.value and base.endswith(("p95_ms", "cpu_s")):
-                grown.setdefault(base.rpartition(".")[0], []).append((size, figure.value))
-    for name, points in grown.items():
-        (few, first) = points[0]
-        (many, last) = points[-1]
+            base_name = figure.name.partition("@")[0]
+            if figure.value and base_name.endswith(("p95_ms", "cpu_s")):
+                points_by_name.setdefault(base_name.rpartition(".")[0], []).append((size, figure.value))
+
+    for name, points in points_by_name.items():
+        (smallest_size, first_value) = points[0]
+        (largest_size, last_value) = points[-1]
         # The slope on a log-log scale: 0 is constant cost, 1 is linear growth.
-        slope = math.log(last / first) / math.log(many / few)
+        slope = math.log(last_value / first_value) / math.log(largest_size / smallest_size)
         yield Figure(
             f"growth_exponent.{name}",
             round(slope, 2),
-            note=f"{format_voice_count_label(few)} to {format_voice_count_label(many)}; 1 is linear",
+            note=f"{format_voice_count_label(smallest_size)} to {format_voice_count_label(largest_size)}; 1 is linear",
         )
 
 
@@ -104,16 +104,18 @@ def bench_voices_at_current_size(size: int, options: Options) -> Iterator[Figure
     from mulin.apps.voice.models import Voice  # noqa: PLC0415
     from mulin.bench.voice import counter_work, search_queries  # noqa: PLC0415
 
-    at = format_voice_count_label(size)
-    each = 10 if options.quick else 40
+    size_label = format_voice_count_label(size)
+    query_count = 10 if options.quick else 40
     texts = dict(Voice.objects.values_list("pk", "words__text"))
-    asked = search_queries.generate_search_queries(list(texts.values()), each)
-    yield from search_queries.bench_search_speed(asked, at, SEARCH_MS[options.database])
-    yield from search_queries.bench_search_accuracy(asked[:: 2 if size <= MILLION // 10 else 20], texts, at)
-    yield counter_work.bench_voice_intake(at, 60 if options.quick else 300)
-    yield counter_work.bench_list_pages(at, 3 if options.quick else 10)
-    yield from counter_work.bench_similar_voice_search(at, each)
-    began = time.process_time()
-    groups = counter_work.count_voice_topics()
-    spent = time.process_time() - began
-    yield Figure(f"topics_refresh.cpu_s@{at}", round(spent, 2), "s", note=f"{groups} topics")
+    queries = search_queries.generate_search_queries(list(texts.values()), query_count)
+
+    yield from search_queries.bench_search_speed(queries, size_label, SEARCH_MS[options.database])
+    yield from search_queries.bench_search_accuracy(queries[:: 2 if size <= MILLION // 10 else 20], texts, size_label)
+    yield counter_work.bench_voice_intake(size_label, 60 if options.quick else 300)
+    yield counter_work.bench_list_pages(size_label, 3 if options.quick else 10)
+    yield from counter_work.bench_similar_voice_search(size_label, query_count)
+
+    cpu_start = time.process_time()
+    topic_count = counter_work.count_voice_topics()
+    cpu_s = time.process_time() - cpu_start
+    yield Figure(f"topics_refresh.cpu_s@{size_label}", round(cpu_s, 2), "s", note=f"{topic_count} topics")

@@ -49,12 +49,12 @@ class VoiceSource:
 
 def list_doors_for_generated_voices() -> list[VoiceSource]:
     """Return up to 400 flats (doors) and the committee of every community that has flats."""
-    found = []
+    sources = []
     for place in list_communities():
         doors = list(Place.objects.filter(path__startswith=place.path, kind="door").order_by("pk")[:400])
         if doors:
-            found.append(VoiceSource(place.code, doors, get_community_committee(place.path)))
-    return found
+            sources.append(VoiceSource(place.code, doors, get_community_committee(place.path)))
+    return sources
 
 
 class VoiceGenerator:
@@ -77,36 +77,38 @@ class VoiceGenerator:
         backfill_matter_rounds(using="default")
 
     def _issue_next_register_number(self, code: str, year: int) -> str:
-        row = self.series.get((code, year))
-        if row is None:
-            row, _new = Series.objects.get_or_create(place_code=code, year=year)
-            self.series[(code, year)] = row
-        row.last += 1
-        return format_register_number(code, year, row.last)
+        series = self.series.get((code, year))
+        if series is None:
+            series, _created = Series.objects.get_or_create(place_code=code, year=year)
+            self.series[(code, year)] = series
+        series.last += 1
+        return format_register_number(code, year, series.last)
 
     def _insert_batch_of_voices(self, texts: list[str]) -> None:
-        rows: dict[type[Any], list[Any]] = {one: [] for one in (Thread, Sealed, SealKey, Voice, Matter, VoiceLink)}
+        rows: dict[type[Any], list[Any]] = {model: [] for model in (Thread, Sealed, SealKey, Voice, Matter, VoiceLink)}
         self.series.clear()  # others may have taken numbers meanwhile
         with write_to_register(by=SYSTEM, now=self.now) as writer:
-            for place, text in enumerate(texts):
-                at = self.now - timedelta(seconds=len(texts) - place)
-                writer.pending += self._build_voice_rows(text, at, rows, opens=place % VOICES_PER_MATTER == 0)
-            for model, some in rows.items():
-                model._default_manager.bulk_create(some, batch_size=1000)  # noqa: SLF001 - public by name
-            search_index.refresh_search_index(search.VOICE, [row.pk for row in rows[Voice]])
-            search_index.refresh_search_index(search.MATTER, [row.pk for row in rows[Matter]])
+            for index, text in enumerate(texts):
+                recorded_at = self.now - timedelta(seconds=len(texts) - index)
+                writer.pending += self._build_voice_rows(text, recorded_at, rows, opens=index % VOICES_PER_MATTER == 0)
+
+            for model, model_rows in rows.items():
+                model._default_manager.bulk_create(model_rows, batch_size=1000)  # noqa: SLF001 - public by name
+            search_index.refresh_search_index(search.VOICE, [voice.pk for voice in rows[Voice]])
+            search_index.refresh_search_index(search.MATTER, [matter.pk for matter in rows[Matter]])
             Series.objects.bulk_update(self.series.values(), ["last"])
 
     def _build_voice_rows(
         self, text: str, at: datetime, rows: dict[type[Any], list[Any]], *, opens: bool
     ) -> list[tuple[Thread, EntryData]]:
-        quarter = self.chance.choice(self.quarters)
-        door = self.chance.choice(quarter.doors)
+        source = self.chance.choice(self.quarters)
+        door = self.chance.choice(source.doors)
         kind = self.chance.choice(VoiceKind.values)
-        number = self._issue_next_register_number(quarter.code, to_local_date(at).year)
+        number = self._issue_next_register_number(source.code, to_local_date(at).year)
         sealed = Sealed(text=text)
         key = secrets.token_bytes(32)
         state = Voice.State.LINKED if opens else Voice.State.WAITING
+
         thread = Thread(
             number=number,
             kind="voice",
@@ -129,7 +131,8 @@ class VoiceGenerator:
             due_at=None if opens else at + FIRST_RESPONSE_TIME,
             state=state,
         )
-        heard = {
+
+        heard_payload = {
             "words": {"sealed": str(sealed.uuid), "mac": compute_text_mac(key, text)},
             "channel": str(Channel.COUNTER),
             "kind": kind,
@@ -138,57 +141,60 @@ class VoiceGenerator:
             "unit": "",
             "words_public": False,
         }
-        lines = [EntryData("heard", SYSTEM.ref, "", at, heard)]
+        entries = [EntryData("heard", SYSTEM.ref, "", at, heard_payload)]
+
         rows[Thread].append(thread)
         rows[Sealed].append(sealed)
         rows[SealKey].append(SealKey(sealed=sealed, secret=key))
         rows[Voice].append(voice)
         if opens:
-            lines.append(self._build_matter_opened_entry(voice, text, quarter))
-            matter = self._build_matter(voice, lines, quarter)
+            entries.append(self._build_matter_opened_entry(voice, text, source))
+            matter = self._build_matter(voice, entries, source)
             rows[Matter].append(matter)
             rows[VoiceLink].append(VoiceLink(voice=voice, matter=matter, at=at, by=SYSTEM.ref))
-        return [(thread, line) for line in lines]
 
-    def _build_matter_opened_entry(self, voice: Voice, text: str, quarter: VoiceSource) -> EntryData:
-        at = voice.recorded_at
+        return [(thread, entry) for entry in entries]
+
+    def _build_matter_opened_entry(self, voice: Voice, text: str, source: VoiceSource) -> EntryData:
+        opened_at = voice.recorded_at
         version = self.version
         payload = {
             "title": text.partition("，")[0][:60],
             "description": text[:400],
-            "category": self.chance.choice([usual.code for usual in DEFAULT_CATEGORIES]),
+            "category": self.chance.choice([category.code for category in DEFAULT_CATEGORIES]),
             "class": version.code,
             "class_from": version.starts_on.isoformat(),
             "pause_days": version.pause_days,
-            "due": compute_response_deadline(version, at).isoformat(),
-            "clock_start": at.isoformat(),
-            "holder": str(quarter.committee.uuid),
+            "due": compute_response_deadline(version, opened_at).isoformat(),
+            "clock_start": opened_at.isoformat(),
+            "holder": str(source.committee.uuid),
             "level": 0,
             "voices": [voice.thread.number],
         }
-        return EntryData("opened", SYSTEM.ref, "", at, payload)
+        return EntryData("opened", SYSTEM.ref, "", opened_at, payload)
 
     @staticmethod
-    def _build_matter(voice: Voice, lines: list[EntryData], quarter: VoiceSource) -> Matter:
-        state = rules.compute_matter_state_from_entries(lines)
+    def _build_matter(voice: Voice, entries: list[EntryData], source: VoiceSource) -> Matter:
+        state = rules.compute_matter_state_from_entries(entries)
         if state is None:
-            raise RuntimeError(lines)
-        fact = lines[-1].payload
+            raise RuntimeError(entries)
+
+        opened_payload = entries[-1].payload
         thread = voice.thread
         thread.kind = "matter"
         thread.title = state.title
         thread.state = str(state.phase)
         thread.public = True
-        thread.holder = quarter.committee.name
-        thread.holder_ref = str(quarter.committee.uuid)
+        thread.holder = source.committee.name
+        thread.holder_ref = str(source.committee.uuid)
         thread.due = state.due
         return Matter(
             thread=thread,
-            description=fact["description"],
+            description=opened_payload["description"],
             place=voice.place,
             place_path=voice.place_path,
             opened_at=voice.recorded_at,
-            holder=quarter.committee,
+            holder=source.committee,
             version=1,
             **build_matter_db_values(state),
         )

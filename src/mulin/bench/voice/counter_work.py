@@ -30,55 +30,57 @@ COUNTER = Viewer(ref="login:bench", name="窗口", grants=(Grant("voice.record")
 
 def bench_voice_intake(at: str, count: int) -> Figure:
     """Time recording voices with receipts one after another, each committed before the next."""
-    words = generate_report_texts(2)
+    texts = generate_report_texts(2)
     doors = list(Place.objects.filter(kind="door").order_by("pk")[:count])
-    spent = []
-    cpu = time.process_time()
-    for turn in range(count):
-        text = next(words)
-        door = doors[turn % len(doors)]
-        began = time.perf_counter()
+    times_ms = []
+    cpu_start = time.process_time()
+    for index in range(count):
+        text = next(texts)
+        door = doors[index % len(doors)]
+        started = time.perf_counter()
         intake.record_voice(by=COUNTER, now=timezone.now(), words=text, channel=Channel.COUNTER, place=door)
-        spent.append((time.perf_counter() - began) * 1e3)
-    cpu = (time.process_time() - cpu) / count * 1e3
-    note = f"{count} in a row; median {statistics.median(spent):.2f} ms, CPU {cpu:.2f} ms"
-    return Figure(f"intake.p95_ms@{at}", round(compute_p95(spent), 2), "ms", count, note=note)
+        times_ms.append((time.perf_counter() - started) * 1e3)
+
+    cpu_start = (time.process_time() - cpu_start) / count * 1e3
+    note = f"{count} in a row; median {statistics.median(times_ms):.2f} ms, CPU {cpu_start:.2f} ms"
+    return Figure(f"intake.p95_ms@{at}", round(compute_p95(times_ms), 2), "ms", count, note=note)
 
 
 def bench_list_pages(at: str, pages: int) -> Figure:
     """Time whole requests for the public matter list and the worker's list, at several pages and filters."""
-    passer = Browser()
+    visitor = Browser()
     worker = build_signed_in_browser(Login.objects.get(username=WORKER), how="password")
-    public = reverse("voice:matters")
-    desk = reverse("voice:desk")
-    asked = [(passer, f"{public}?page={page}") for page in range(1, pages + 1)]
-    asked += [(passer, f"{public}?state={state}") for state in ("running", "late", "solved")]
-    asked += [(passer, f"{public}?place={place.path}") for place in list_communities()[:pages]]
-    asked += [(worker, f"{desk}?page={page}") for page in range(1, pages + 1)]
-    spent = [time_fastest_run(lambda one=one: one[0].send_request(one[1])) for one in asked]  # type: ignore[misc]
-    middle = statistics.median(spent)
-    note = f"{len(spent)} pages of 20, the whole request, each the best of {ROUNDS}; median {middle:.1f} ms"
-    return Figure(f"list.p95_ms@{at}", round(compute_p95(spent), 2), "ms", note=note)
+    public_url = reverse("voice:matters")
+    desk_url = reverse("voice:desk")
+
+    requests = [(visitor, f"{public_url}?page={page}") for page in range(1, pages + 1)]
+    requests += [(visitor, f"{public_url}?state={state}") for state in ("running", "late", "solved")]
+    requests += [(visitor, f"{public_url}?place={place.path}") for place in list_communities()[:pages]]
+    requests += [(worker, f"{desk_url}?page={page}") for page in range(1, pages + 1)]
+    times_ms = [time_fastest_run(lambda one=one: one[0].send_request(one[1])) for one in requests]  # type: ignore[misc]
+    median_ms = statistics.median(times_ms)
+    note = f"{len(times_ms)} pages of 20, the whole request, each the best of {ROUNDS}; median {median_ms:.1f} ms"
+    return Figure(f"list.p95_ms@{at}", round(compute_p95(times_ms), 2), "ms", note=note)
 
 
 def bench_similar_voice_search(at: str, count: int) -> Iterator[Figure]:
     """Time the daily rebuild of the similarity index, and the search for similar open items while typing."""
-    said = Voice.objects.filter(state=Voice.State.WAITING).order_by("-pk").select_related("words")[:count]
-    texts = [(row.words.text[:MAX_TYPED_CHARACTERS], row.place_path) for row in said]
+    waiting_voices = Voice.objects.filter(state=Voice.State.WAITING).order_by("-pk").select_related("words")[:count]
+    texts = [(voice.words.text[:MAX_TYPED_CHARACTERS], voice.place_path) for voice in waiting_voices]
     now = timezone.now()
-    began = time.process_time()
+    cpu_start = time.process_time()
     keeper.replace_snapshot(build_full_similarity_index(to_local_date(now)))
-    yield Figure(f"alike_index.cpu_s@{at}", round(time.process_time() - began, 2), "s", note="nobody waits for it")
-    spent = [
+    yield Figure(f"alike_index.cpu_s@{at}", round(time.process_time() - cpu_start, 2), "s", note="nobody waits for it")
+    times_ms = [
         time_fastest_run(lambda text=text, path=path: find_similar_items(text, viewer=COUNTER, path=path, now=now))  # type: ignore[misc]
         for text, path in texts
     ]
-    note = f"{len(spent)} questions, each the best of {ROUNDS}; median {statistics.median(spent):.1f} ms"
-    yield Figure(f"alike.p95_ms@{at}", round(compute_p95(spent), 2), "ms", note=note)
+    note = f"{len(times_ms)} questions, each the best of {ROUNDS}; median {statistics.median(times_ms):.1f} ms"
+    yield Figure(f"alike.p95_ms@{at}", round(compute_p95(times_ms), 2), "ms", note=note)
 
 
 def count_voice_topics() -> int:
     """Group all voices into topics and return the number of topics."""
     rows = Voice.objects.order_by("pk").values_list("words__text", "speaker", "pk", "heard_at")
-    said = [Message(text, str(speaker or f"voice {pk}"), heard) for text, speaker, pk, heard in rows if text]
-    return len(topics(said))
+    messages = [Message(text, str(speaker or f"voice {pk}"), heard_at) for text, speaker, pk, heard_at in rows if text]
+    return len(topics(messages))

@@ -57,29 +57,29 @@ def bench_repeat_offers(name: str, trial: RepeatSet) -> list[Figure]:
         def list_offered_numbers(text: str) -> list[str]:
             return [item.number for item in find_similar_items(text, viewer=WORKER, path=community.path, now=now)]
 
-        recognised = [
+        repeats_offered = [
             number in list_offered_numbers(text)
             for number, complaint in zip(numbers, trial.complaints, strict=True)
             for text in complaint.repeats
         ]
-        mistaken = [bool(list_offered_numbers(text)) for text in trial.unrelated]
+        unrelated_offered = [bool(list_offered_numbers(text)) for text in trial.unrelated]
         transaction.set_rollback(True)  # the next trial begins with no matters
 
-    open_matters = len(numbers) + len(trial.other_matters)
+    open_count = len(numbers) + len(trial.other_matters)
     return [
         Figure(
             f"{name}.repeats_offered",
-            round(100 * sum(recognised) / len(recognised), 1),
+            round(100 * sum(repeats_offered) / len(repeats_offered), 1),
             "%",
             target=80,
             at_most=False,
-            note=f"{sum(recognised)} of {len(recognised)} later reports of {len(numbers)} complaints",
+            note=f"{sum(repeats_offered)} of {len(repeats_offered)} later reports of {len(numbers)} complaints",
         ),
         Figure(
             f"{name}.unrelated_offered",
-            round(100 * sum(mistaken) / len(mistaken), 1),
+            round(100 * sum(unrelated_offered) / len(unrelated_offered), 1),
             "%",
             target=10,
-            note=f"{sum(mistaken)} of {len(mistaken)} were offered any of {open_matters} open matters",
+            note=f"{sum(unrelated_offered)} of {len(unrelated_offered)} were offered any of {open_count} open matters",
         ),
     ]

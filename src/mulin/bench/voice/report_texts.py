@@ -30,21 +30,22 @@ COMMON = (
     "十三之进着等部度家电力里如水化高自二理起小物现实加量都两体制机当使点从业本去把性好应开它合还因由其些然前外天政四日那社义事平形相"
 )
 RARE = "𠮷𪚥𫝀𨭎𣑊㙟䶮👵😀①㎡"
-RANDOM_TAIL_SHARE = 0.4  # how many words are of the common run, said in no pattern
+RANDOM_TAIL_SHARE = 0.4  # the share of reports that end in random common characters
 
 
 def generate_report_texts(seed: int) -> Iterator[str]:
     """Yield invented report texts without end; the same seed gives the same texts."""
-    dice = random.Random(f"sentences {seed}")  # noqa: S311 - made-up words
+    rng = random.Random(f"sentences {seed}")  # noqa: S311 - made-up words
     while True:
-        estate = dice.choice(ESTATES)
-        house = dice.randint(1, 60)
-        unit = dice.randint(1, 4)
-        said = f"{estate}{house}幢{unit}单元的{dice.choice(THINGS)}{dice.choice(TROUBLES)}，{dice.choice(WISHES)}。"
-        if dice.random() < RANDOM_TAIL_SHARE:
-            said += "".join(dice.choices(COMMON, k=dice.randint(4, 90)))
-        if dice.random() < 0.1:
-            said += f"\n第二件：{dice.choice(THINGS)}{dice.choice(TROUBLES)}"
-        if dice.random() < 0.05:
-            said += f" {dice.choice(RARE)}{dice.choice(COMMON)}{dice.choice(RARE)}"
-        yield said
+        estate = rng.choice(ESTATES)
+        house = rng.randint(1, 60)
+        unit = rng.randint(1, 4)
+        text = f"{estate}{house}幢{unit}单元的{rng.choice(THINGS)}{rng.choice(TROUBLES)}，{rng.choice(WISHES)}。"
+        if rng.random() < RANDOM_TAIL_SHARE:
+            text += "".join(rng.choices(COMMON, k=rng.randint(4, 90)))
+        if rng.random() < 0.1:
+            text += f"\n第二件：{rng.choice(THINGS)}{rng.choice(TROUBLES)}"
+        if rng.random() < 0.05:
+            text += f" {rng.choice(RARE)}{rng.choice(COMMON)}{rng.choice(RARE)}"
+
+        yield text

@@ -33,43 +33,43 @@ class SearchQuery:
 
 def generate_search_queries(texts: Sequence[str], each: int, seed: int = 1) -> list[SearchQuery]:
     """Generate `each` queries per class from random pieces of the texts, including some unlikely to match."""
-    dice = random.Random(f"questions {seed}")  # noqa: S311 - a made-up question
-    found = [SearchQuery("one", sign) for sign in FREQUENT]
+    rng = random.Random(f"questions {seed}")  # noqa: S311 - a made-up question
+    queries = [SearchQuery("one", character) for character in FREQUENT]
 
     def pick_random_substring(least: int, most: int) -> str:
         while True:
-            text = normal(dice.choice(texts))
-            length = dice.randint(least, most)
-            start = dice.randrange(max(1, len(text) - length))
+            text = normal(rng.choice(texts))
+            length = rng.randint(least, most)
+            start = rng.randrange(max(1, len(text) - length))
             part = text[start : start + length]
             if part and not set(part) & {" "}:
                 return part
 
     for sort, (least, most) in LENGTHS.items():
-        found += [SearchQuery(sort, pick_random_substring(least, most)) for _ in range(each)]
-    found += [
+        queries += [SearchQuery(sort, pick_random_substring(least, most)) for _ in range(each)]
+    queries += [
         SearchQuery("several", f"{pick_random_substring(1, 3)} {pick_random_substring(1, 3)}") for _ in range(each)
     ]
-    found += [SearchQuery("absent", pick_random_substring(2, 3) + pick_random_substring(1, 2)) for _ in range(each)]
-    return found
+    queries += [SearchQuery("absent", pick_random_substring(2, 3) + pick_random_substring(1, 2)) for _ in range(each)]
+    return queries
 
 
 def fetch_first_result_page(words: str) -> list[int]:
     """Run the search page's query and return the newest visible voice ids, plus one to show that more exist."""
-    rows = gate.filter_visible(
+    visible_voices = gate.filter_visible(
         search_index.filter_by_search(Voice.objects.all(), search.VOICE, words, exact=True), READER, "search"
     )
-    return list(rows.values_list("pk", flat=True)[: SHOWN + 1])
+    return list(visible_voices.values_list("pk", flat=True)[: SHOWN + 1])
 
 
 def time_fastest_run(act: Callable[[], object]) -> float:
     """Return the milliseconds of the fastest of several runs, which leaves out other load on the machine."""
-    walls = []
+    wall_times = []
     for _ in range(ROUNDS):
-        began = time.perf_counter()
+        started = time.perf_counter()
         act()
-        walls.append(time.perf_counter() - began)
-    return min(walls) * 1e3
+        wall_times.append(time.perf_counter() - started)
+    return min(wall_times) * 1e3
 
 
 def compute_p95(values: Sequence[float]) -> float:
@@ -79,28 +79,42 @@ def compute_p95(values: Sequence[float]) -> float:
 
 def bench_search_speed(asked: Sequence[SearchQuery], at: str, target: float) -> Iterator[Figure]:
     """Time the first page of search results, overall and for each class of query."""
-    spent: dict[str, list[float]] = {}
-    for one in asked:
-        spent.setdefault(one.sort, []).append(time_fastest_run(lambda one=one: fetch_first_result_page(one.words)))  # type: ignore[misc]
-    every = [value for values in spent.values() for value in values]
-    note = f"{len(every)} questions, each the best of {ROUNDS}; median {statistics.median(every):.2f} ms"
-    yield Figure(f"search.p95_ms@{at}", round(compute_p95(every), 3), "ms", ROUNDS, target=target, note=note)
-    for sort, values in spent.items():
+    times_by_sort: dict[str, list[float]] = {}
+    for search_query in asked:
+        times_by_sort.setdefault(search_query.sort, []).append(
+            time_fastest_run(lambda search_query=search_query: fetch_first_result_page(search_query.words))
+        )  # type: ignore[misc]
+
+    all_times = [value for values in times_by_sort.values() for value in values]
+    note = f"{len(all_times)} questions, each the best of {ROUNDS}; median {statistics.median(all_times):.2f} ms"
+    yield Figure(f"search.p95_ms@{at}", round(compute_p95(all_times), 3), "ms", ROUNDS, target=target, note=note)
+    for sort, values in times_by_sort.items():
         yield Figure(f"search.{sort}.p95_ms@{at}", round(compute_p95(values), 3), "ms", ROUNDS, target=target)
 
 
 def bench_search_accuracy(asked: Sequence[SearchQuery], texts: dict[int, str], at: str) -> Iterator[Figure]:
     """Measure search recall and precision against a plain substring scan of every text."""
-    plain = {pk: normal(text) for pk, text in texts.items()}
-    found = wanted = both = 0
-    for one in asked:
-        words = query(one.words).words
-        truth = {pk for pk, text in plain.items() if all(word in text for word in words)}
-        rows = search_index.filter_by_search(Voice.objects.all(), search.VOICE, one.words, exact=True)
-        got = set(rows.values_list("pk", flat=True))
-        found = found + len(got)
-        wanted = wanted + len(truth)
-        both = both + len(got & truth)
-    note = f"{len(asked)} questions, {wanted} answers by substring"
-    yield Figure(f"search.recall@{at}", both / wanted if wanted else None, target=1, at_most=False, note=note)
-    yield Figure(f"search.precision@{at}", both / found if found else None, target=1, at_most=False)
+    normal_texts = {pk: normal(text) for pk, text in texts.items()}
+    found_count = expected_count = correct_count = 0
+    for search_query in asked:
+        words = query(search_query.words).words
+        expected_ids = {pk for pk, text in normal_texts.items() if all(word in text for word in words)}
+        matching_voices = search_index.filter_by_search(
+            Voice.objects.all(), search.VOICE, search_query.words, exact=True
+        )
+        found_ids = set(matching_voices.values_list("pk", flat=True))
+        found_count = found_count + len(found_ids)
+        expected_count = expected_count + len(expected_ids)
+        correct_count = correct_count + len(found_ids & expected_ids)
+
+    note = f"{len(asked)} questions, {expected_count} answers by substring"
+    yield Figure(
+        f"search.recall@{at}",
+        correct_count / expected_count if expected_count else None,
+        target=1,
+        at_most=False,
+        note=note,
+    )
+    yield Figure(
+        f"search.precision@{at}", correct_count / found_count if found_count else None, target=1, at_most=False
+    )

@@ -42,43 +42,58 @@ def close_time_bank_card(
         card = Account.objects.get(pk=row.account)
         require(card.status != "closed", _("该卡已注销。"))
         require(not card.held_in and not card.held_out, _("该卡还有一笔记录待复核，复核后才能注销。"))
-        open_ones = Help.objects.filter(state__in=[Help.State.GIVEN, Help.State.CONFIRMED])
-        n = open_ones.filter(Q(helper=row.person) | Q(served=row.person, from_card=True)).count()
-        if n:
+
+        unapproved_helps = Help.objects.filter(state__in=[Help.State.GIVEN, Help.State.CONFIRMED])
+        unapproved_count = unapproved_helps.filter(Q(helper=row.person) | Q(served=row.person, from_card=True)).count()
+        if unapproved_count:
             text = ngettext(
                 "还有 %(n)s 次服务待确认或审核。请先处理再注销，以免时长丢失。",
                 "还有 %(n)s 次服务待确认或审核。请先处理再注销，以免时长丢失。",
-                n,
+                unapproved_count,
             )
-            raise Refusal(text % {"n": n})
+            raise Refusal(text % {"n": unapproved_count})
+
         if card.owed > card.posted:
-            short = format_minutes(card.owed - card.posted)
-            raise Refusal(_("该卡尚欠 %(short)s。请先申请核销，经同事审核通过后再注销。") % {"short": short})
+            shortfall = format_minutes(card.owed - card.posted)
+            raise Refusal(_("该卡尚欠 %(short)s。请先申请核销，经同事审核通过后再注销。") % {"short": shortfall})
+
         commands = list[Command]()
-        at = ledger_store.to_ledger_timestamp(now)
-        who = get_actor_ledger_id(by)
+        timestamp = ledger_store.to_ledger_timestamp(now)
+        actor_id = get_actor_ledger_id(by)
 
         def add_ledger_command(kind: str, dst: int = 0, minutes: int = 0) -> None:
-            wanted = relation if kind == "gift" else None
+            gift_relation = relation if kind == "gift" else None
             commands.append(
-                Command(str(uuid.uuid4()), kind, row.account, dst, minutes, at=at, made_by=who, relation=wanted)
+                Command(
+                    str(uuid.uuid4()),
+                    kind,
+                    row.account,
+                    dst,
+                    minutes,
+                    at=timestamp,
+                    made_by=actor_id,
+                    relation=gift_relation,
+                )
             )
 
         if card.status == "frozen":
             add_ledger_command("thaw")
         if card.owed:
             add_ledger_command("repay", ledger_store.DEBT, card.owed)
-        left = card.posted - card.owed
-        given = 0
-        if heir is not None and left:
+
+        remaining_minutes = card.posted - card.owed
+        heir_minutes = 0
+        if heir is not None and remaining_minutes:
             require(relation, _("请选择与持卡人的关系。"))
-            other = get_or_open_account(heir, by=by, now=now)
-            space = _compute_heir_remaining_minute_limit(other, now)
-            given = left if space is None else min(left, space)
-            if given:
-                add_ledger_command("gift", other.account, given)
-        if left - given:
-            add_ledger_command("donate", ledger_store.POOL, left - given)
+            heir_holder = get_or_open_account(heir, by=by, now=now)
+            heir_limit = _compute_heir_remaining_minute_limit(heir_holder, now)
+            heir_minutes = remaining_minutes if heir_limit is None else min(remaining_minutes, heir_limit)
+            if heir_minutes:
+                add_ledger_command("gift", heir_holder.account, heir_minutes)
+
+        if remaining_minutes - heir_minutes:
+            add_ledger_command("donate", ledger_store.POOL, remaining_minutes - heir_minutes)
+
         add_ledger_command("close")
         post_ledger_commands(commands, now=now)
-    return given, left - given
+    return heir_minutes, remaining_minutes - heir_minutes

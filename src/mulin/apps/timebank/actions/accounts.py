@@ -40,6 +40,7 @@ def require_still_resident(person: Person, other: Person | None = None) -> None:
             )
             % {"name": person.name}
         )
+
     require(other is None or other.left_on is None, _("对方已不在此居住，无法转赠时长。"))
 
 
@@ -83,18 +84,21 @@ def get_or_open_accounts(people: Iterable[Person], *, by: Viewer, now: datetime)
     people_to_lock = Person.objects.select_for_update(no_key=True).filter(pk__in=people_by_id)
     # Lock the people first, so that two simultaneous requests cannot each open an account.
     list(people_to_lock.order_by("pk").values_list("pk"))
-    existing = {holder.person_id: holder for holder in Holder.objects.filter(person__in=people_by_id)}
+
+    existing_holders = {holder.person_id: holder for holder in Holder.objects.filter(person__in=people_by_id)}
     # The account number derives from the row's primary key, so the row starts with a placeholder.
-    created = Holder.objects.bulk_create(
+    new_holders = Holder.objects.bulk_create(
         Holder(account=-person_id, person=person, place_path=person.place_path, opened_at=now)
         for person_id, person in people_by_id.items()
-        if person_id not in existing
+        if person_id not in existing_holders
     )
-    if not created:
-        return existing
-    for holder in created:
+    if not new_holders:
+        return existing_holders
+
+    for holder in new_holders:
         holder.account = compute_account_number(holder.pk)
-    bulk_save_locked_rows(created, ["account"])
+
+    bulk_save_locked_rows(new_holders, ["account"])
     openings = [
         Command(
             f"open-{holder.account}",
@@ -104,10 +108,10 @@ def get_or_open_accounts(people: Iterable[Person], *, by: Viewer, now: datetime)
             made_by=get_actor_ledger_id(by) or SYSTEM.ref,
             settings=Settings("person", str(holder.person.uuid), 0, None, ledger_store.POOL),
         )
-        for holder in created
+        for holder in new_holders
     ]
     post_ledger_commands(openings, now=now)
-    return existing | {holder.person_id: holder for holder in created}
+    return existing_holders | {holder.person_id: holder for holder in new_holders}
 
 
 def get_or_open_account_atomically(person: Person, *, by: Viewer, now: datetime) -> Holder:
@@ -122,6 +126,7 @@ def freeze_or_thaw_account(*, row: Holder, kind: str, by: Viewer, now: datetime)
     if kind == "thaw":
         require_still_resident(row.person)
         require_uninvolved_worker(by, row.person)
+
     with transaction.atomic():
         row = Holder.objects.select_for_update().get(pk=row.pk)
         command = Command(
@@ -149,6 +154,7 @@ def replace_lost_card(*, row: Holder, lost: int, by: Viewer, now: datetime) -> H
             row.card = compute_account_number(REPLACEMENT_CARD_BASE + report.pk)
             row.save(update_fields=["card"])
             notices.notify_card_replaced(row, now)
+
     return row
 
 
@@ -159,5 +165,5 @@ def get_account_balance(account: int) -> int:
 
 def get_ledger_hold_reason(results: Sequence[Result]) -> str:
     """Return why the last ledger command is held for review, or an empty string."""
-    last = results[-1]
-    return last.review or "" if isinstance(last, Posted) else ""
+    last_result = results[-1]
+    return last_result.review or "" if isinstance(last_result, Posted) else ""

@@ -31,8 +31,9 @@ from mulin.engines.ledger import Command
 
 Kind = Application.Kind
 State = Application.State
-SETTLEMENT_KINDS = frozenset({Kind.WRITEOFF, Kind.LAPSE, Kind.CLOSE})  # what is done with a card, not by whose it is
-MOST_OPEN = 5  # of one person at the same time
+# Entered by a worker, never by the cardholder alone.
+SETTLEMENT_KINDS = frozenset({Kind.WRITEOFF, Kind.LAPSE, Kind.CLOSE})
+MOST_OPEN = 5  # undecided applications per person
 
 
 def create_card_application(
@@ -51,21 +52,24 @@ def create_card_application(
     """Record an application to change a time-bank card, to be decided by somebody who did not enter it."""
     if str(person.uuid) != by.person or kind in SETTLEMENT_KINDS:
         require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
+
     require(kind in Kind.values, _("请选择操作。"))
     _require_resident_unless_card_settlement(kind, person, to)
     require(minutes > 0 or kind == Kind.CLOSE, _("时长须大于 0 分钟。"))
     if kind == Kind.GIFT or to is not None:
         require(to is not None and relation in Relation.values, _("请填写接收人及其与持卡人的关系。"))
         require(to != person, _("不能转给自己。"))
+
     with transaction.atomic():
-        earlier = idempotency.claim_form_token(key, now=now)
-        if earlier is not None:
-            return Application.objects.get(uuid=earlier)
+        saved_uuid = idempotency.claim_form_token(key, now=now)
+        if saved_uuid is not None:
+            return Application.objects.get(uuid=saved_uuid)
         if Application.objects.filter(person=person, state=State.ASKED).count() >= MOST_OPEN:
             raise Refusal(_("已有多项申请正在审核，请等候结果后再提交。"))
         if kind == Kind.REDEEM:
             redemptions.require_spendable_minutes(person, minutes, now)
-        row = Application.objects.create(
+
+        application = Application.objects.create(
             kind=kind,
             person=person,
             place_path=person.place_path,
@@ -77,62 +81,67 @@ def create_card_application(
             asked_at=now,
             entered_by=get_actor_ledger_id(by),
         )
-        idempotency.store_form_token_result(key, str(row.uuid))
-    return row
+        idempotency.store_form_token_result(key, str(application.uuid))
+
+    return application
 
 
-def _require_resident_unless_card_settlement(kind: str, person: Person, to: Person | None) -> None:
+def _require_resident_unless_card_settlement(kind: str, person: Person, receiver: Person | None) -> None:
     """Refuse to use a departed person's card, while still allowing it to be settled and closed."""
     if kind in SETTLEMENT_KINDS:
-        require(to is None or to.left_on is None, _("对方已不在此居住，无法转赠时长。"))
+        require(receiver is None or receiver.left_on is None, _("对方已不在此居住，无法转赠时长。"))
     else:
-        require_still_resident(person, to)
+        require_still_resident(person, receiver)
 
 
 def is_involved_in_application(row: Application, by: Viewer) -> bool:
     """Return whether the viewer entered an application, made it or would receive its hours."""
-    to = str(row.to.uuid) if row.to else ""
-    return is_viewer_among_participants(by, {row.entered_by, str(row.person.uuid), to})
+    receiver_uuid = str(row.to.uuid) if row.to else ""
+    return is_viewer_among_participants(by, {row.entered_by, str(row.person.uuid), receiver_uuid})
 
 
-def _lock_application_for_decision(row: Application, by: Viewer) -> Application:
-    rows = Application.objects.select_for_update(of=("self",)).select_related("person", "to")
-    row = rows.get(pk=row.pk)
-    gate.require_permission(by, MANAGE_HOURS_PERMISSION, row)
-    if row.state == State.ASKED and is_involved_in_application(row, by):
+def _lock_application_for_decision(application: Application, by: Viewer) -> Application:
+    applications = Application.objects.select_for_update(of=("self",)).select_related("person", "to")
+    application = applications.get(pk=application.pk)
+    gate.require_permission(by, MANAGE_HOURS_PERMISSION, application)
+    if application.state == State.ASKED and is_involved_in_application(application, by):
         raise Refusal(_("该记录由您登记或与您有关，请交由其他同事处理。"))
-    return row
+    return application
 
 
-def _build_transfer_command(row: Application, by: Viewer, now: datetime) -> Command:
-    hers = get_or_open_account(row.person, by=by, now=now).account
-    src = hers
-    dst = ledger_store.ISSUE
-    if row.kind == Kind.GRANT:
-        src = ledger_store.POOL
-        dst = hers
-        left = get_account_balance(ledger_store.POOL)
-        if left < row.minutes:
-            raise Refusal(_("公益时间池余额不足，仅剩 %(left)s。") % {"left": format_minutes(left)})
-    elif row.kind == Kind.WRITEOFF:
-        src = ledger_store.ISSUE
-        dst = hers
-    elif row.kind == Kind.GIFT:
-        if row.to is None:
+def _build_transfer_command(application: Application, by: Viewer, now: datetime) -> Command:
+    own_account = get_or_open_account(application.person, by=by, now=now).account
+    source = own_account
+    destination = ledger_store.ISSUE
+    if application.kind == Kind.GRANT:
+        source = ledger_store.POOL
+        destination = own_account
+        pool_minutes = get_account_balance(ledger_store.POOL)
+        if pool_minutes < application.minutes:
+            raise Refusal(_("公益时间池余额不足，仅剩 %(left)s。") % {"left": format_minutes(pool_minutes)})
+    elif application.kind == Kind.WRITEOFF:
+        source = ledger_store.ISSUE
+        destination = own_account
+    elif application.kind == Kind.GIFT:
+        if application.to is None:
             raise Refusal(_("对方的资料已删除，无法转赠。"))
-        dst = get_or_open_account(row.to, by=by, now=now).account
-    elif row.kind == Kind.LAPSE:
-        require(row.minutes <= compute_expired_minutes(hers, now), _("实际过期时长少于申请时长，请重新核对。"))
+        destination = get_or_open_account(application.to, by=by, now=now).account
+    elif application.kind == Kind.LAPSE:
+        require(
+            application.minutes <= compute_expired_minutes(own_account, now),
+            _("实际过期时长少于申请时长，请重新核对。"),
+        )
+
     return Command(
-        str(row.uuid),
-        row.kind,
-        src,
-        dst,
-        row.minutes,
+        str(application.uuid),
+        application.kind,
+        source,
+        destination,
+        application.minutes,
         at=ledger_store.to_ledger_timestamp(now),
-        made_by=row.entered_by,
+        made_by=application.entered_by,
         approved_by=get_actor_ledger_id(by),
-        relation=row.relation or None,
+        relation=application.relation or None,
     )
 
 
@@ -142,6 +151,7 @@ def approve_card_application(*, row: Application, by: Viewer, now: datetime) -> 
         row = _lock_application_for_decision(row, by)
         if row.state == State.DONE:
             return row
+
         require(row.state == State.ASKED, _("该申请已审核，结果为不通过。"))
         _require_resident_unless_card_settlement(row.kind, row.person, row.to)
         if row.kind == Kind.CLOSE:
@@ -157,11 +167,13 @@ def approve_card_application(*, row: Application, by: Viewer, now: datetime) -> 
             post_ledger_commands([_build_transfer_command(row, by, now)], now=now)
             if row.kind == Kind.GIFT:
                 redemptions.require_redemptions_covered(get_or_open_account(row.person, by=by, now=now))
+
         row.state = State.DONE
         row.decided_at = now
         row.decided_by = get_actor_ledger_id(by)
         row.save(update_fields=["state", "decided_at", "decided_by"])
         notices.notify_application_decided(row, now)
+
     return row
 
 
@@ -171,6 +183,7 @@ def decline_card_application(*, row: Application, why: str, by: Viewer, now: dat
         row = _lock_application_for_decision(row, by)
         if row.state == State.REFUSED:
             return row
+
         require(row.state == State.ASKED, _("该申请已审核通过。如有错误，请在储蓄卡明细中冲正。"))
         require(why.strip(), _("请填写原因，申请人可以看到。"))
         row.state = State.REFUSED
@@ -179,4 +192,5 @@ def decline_card_application(*, row: Application, why: str, by: Viewer, now: dat
         row.decided_by = get_actor_ledger_id(by)
         row.save(update_fields=["state", "why", "decided_at", "decided_by"])
         notices.notify_application_decided(row, now)
+
     return row

@@ -12,18 +12,18 @@ State = Help.State
 ERRAND_TEXTS = {False: "送书上门：到{}拿书", True: "上门取书：还到{}"}  # stored, as the workers read them
 
 
-def _select_delivery_errands(person: str, *words: str) -> QuerySet[Help]:
-    return Help.objects.filter(served__uuid=person, service=Service.ERRANDS, words__in=words)
+def _select_delivery_errands(person_uuid: str, *words: str) -> QuerySet[Help]:
+    return Help.objects.filter(served__uuid=person_uuid, service=Service.ERRANDS, words__in=words)
 
 
 def on_book_delivery_wanted(event: BringingWanted) -> None:
     """Create a book delivery errand unless one is already open; one trip carries all of a reader's books."""
     words = ERRAND_TEXTS[event.back].format(event.station)
-    ahead = _select_delivery_errands(event.person, words).filter(state__in=(State.ASKED, State.PLANNED))
-    if not ahead.exclude(planned_until__lt=event.at).exists():
+    open_errands = _select_delivery_errands(event.person, words).filter(state__in=(State.ASKED, State.PLANNED))
+    if not open_errands.exclude(planned_until__lt=event.at).exists():
         person = Person.objects.get(uuid=event.person)
-        said = {"service": Service.ERRANDS, "words": words, "requested": True, "asked_at": event.at}
-        Help.objects.create(state=State.ASKED, served=person, place_path=person.place_path, **said)
+        errand_fields = {"service": Service.ERRANDS, "words": words, "requested": True, "asked_at": event.at}
+        Help.objects.create(state=State.ASKED, served=person, place_path=person.place_path, **errand_fields)
 
 
 def on_book_delivery_cancelled(event: BringingCalledOff) -> None:

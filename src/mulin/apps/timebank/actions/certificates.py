@@ -23,20 +23,26 @@ def issue_hours_certificate(*, person: Person, year: int, by: Viewer, now: datet
     """Issue a publicly checkable certificate of a year's credited hours; identical figures reuse the number."""
     if str(person.uuid) != by.person and not by.can(MANAGE_HOURS_PERMISSION, person.place_path):
         raise Http404
-    first = date(year, 1, 1)
-    last = min(date(year, 12, 31), to_local_date(now))
-    rows = list(select_credited_postings(first, last, str(person.uuid)))
-    minutes = [row.minutes for row in rows]
-    kinds = {json.loads(row.basis)["visit"]["service"] for row in rows}
+
+    first_day = date(year, 1, 1)
+    last_day = min(date(year, 12, 31), to_local_date(now))
+    postings = list(select_credited_postings(first_day, last_day, str(person.uuid)))
+    minutes = [posting.minutes for posting in postings]
+    services = {json.loads(posting.basis)["visit"]["service"] for posting in postings}
     if not minutes:
         raise Refusal(_("%(year)s 年暂无已入账的时长，无法开具证明。") % {"year": year})
-    said = {"first_on": first, "last_on": last, "times": len(minutes), "minutes": sum(minutes)}
-    said["services"] = ",".join(code for code in Service.values if code in kinds)
+
+    figures = {"first_on": first_day, "last_on": last_day, "times": len(minutes), "minutes": sum(minutes)}
+    figures["services"] = ",".join(code for code in Service.values if code in services)
+
     with transaction.atomic():
         # Lock the person, so that two simultaneous requests share one certificate.
         Person.objects.select_for_update(no_key=True).get(pk=person.pk)
-        known = Proof.objects.filter(person=person, thread=None, **said).first()
-        if known is not None:
-            return known
+        existing_proof = Proof.objects.filter(person=person, thread=None, **figures).first()
+        if existing_proof is not None:
+            return existing_proof
+
         number = certificates.generate_certificate_number()
-        return Proof.objects.create(number=number, person=person, place_path=person.place_path, issued_at=now, **said)
+        return Proof.objects.create(
+            number=number, person=person, place_path=person.place_path, issued_at=now, **figures
+        )

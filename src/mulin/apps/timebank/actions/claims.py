@@ -57,8 +57,11 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
         uuid__in={party for visit in event.given for party in (visit.helper, visit.served) if party}
     )
     person_ids = {str(person_uuid): pk for person_uuid, pk in people.values_list("uuid", "pk")}
-    stored = Help.objects.filter(uuid__in=[visit.help for visit in event.given]).values_list("uuid", flat=True)
-    stored_uuids = set(map(str, stored))
+    stored_help_uuids = Help.objects.filter(uuid__in=[visit.help for visit in event.given]).values_list(
+        "uuid", flat=True
+    )
+    stored_uuids = set(map(str, stored_help_uuids))
+
     Help.objects.bulk_create(
         Help(
             uuid=visit.help,
@@ -84,30 +87,32 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
     )
     if not stored_uuids:
         return
+
     visits_by_uuid = {visit.help: visit for visit in event.given if visit.helper in person_ids}
     # A help that is already stored is confirmed anew after its people were corrected or an objection was raised.
-    for row in Help.objects.filter(
+    for help_session in Help.objects.filter(
         Q(state__in=[State.DROPPED, State.GIVEN]) | ~Q(objection=""), uuid__in=stored_uuids & set(visits_by_uuid)
     ):
-        visit = visits_by_uuid[str(row.uuid)]
-        if row.state in {State.DROPPED, State.GIVEN, State.REFUSED}:
-            row.remember_participants(row.recorder, row.confirmer)
-            row.helper_id = person_ids[visit.helper]
-            row.served_id = person_ids.get(visit.served)
-            row.place_path = visit.place_path
-            row.began = visit.began
-            row.ended = visit.ended
-            row.recorder = strip_ref_prefix(visit.recorder)
-            row.confirmer = strip_ref_prefix(visit.confirmer)
-            row.state = State.CONFIRMED
-            row.approver = ""
-            row.why = ""
-            row.decided_at = None
-        row.objection = ""
-        row.objection_words = ""
-        row.objected_at = None
-        row.answer = ""
-        row.save()
+        visit = visits_by_uuid[str(help_session.uuid)]
+        if help_session.state in {State.DROPPED, State.GIVEN, State.REFUSED}:
+            help_session.remember_participants(help_session.recorder, help_session.confirmer)
+            help_session.helper_id = person_ids[visit.helper]
+            help_session.served_id = person_ids.get(visit.served)
+            help_session.place_path = visit.place_path
+            help_session.began = visit.began
+            help_session.ended = visit.ended
+            help_session.recorder = strip_ref_prefix(visit.recorder)
+            help_session.confirmer = strip_ref_prefix(visit.confirmer)
+            help_session.state = State.CONFIRMED
+            help_session.approver = ""
+            help_session.why = ""
+            help_session.decided_at = None
+
+        help_session.objection = ""
+        help_session.objection_words = ""
+        help_session.objected_at = None
+        help_session.answer = ""
+        help_session.save()
 
 
 def build_help_evidence_for_ledger(row: Help) -> Visit:
@@ -143,53 +148,56 @@ def list_help_participants(row: Help) -> set[str]:
     return people | {row.arranger, row.recorder, row.confirmer, *row.earlier.split()}
 
 
-def _require_uninvolved_approver(row: Help, by: Viewer, *also_involved: str) -> None:
-    require_no_objection(row)
-    if is_viewer_among_participants(by, list_help_participants(row) | set(also_involved)):
+def _require_uninvolved_approver(help_session: Help, by: Viewer, *also_involved: str) -> None:
+    require_no_objection(help_session)
+    if is_viewer_among_participants(by, list_help_participants(help_session) | set(also_involved)):
         raise Refusal(_("您参与过该服务的安排、提供、登记或确认，请交由其他同事审核。"))
 
 
-def _get_or_open_participant_accounts(rows: Sequence[Help], by: Viewer, now: datetime) -> dict[int, int]:
+def _get_or_open_participant_accounts(help_sessions: Sequence[Help], by: Viewer, now: datetime) -> dict[int, int]:
     """Return the account numbers of the helpers and of the recipients who pay from their cards, by person id."""
-    people = [row.helper for row in rows] + [row.served for row in rows if row.from_card]
+    people = [help_session.helper for help_session in help_sessions] + [
+        help_session.served for help_session in help_sessions if help_session.from_card
+    ]
     holders = get_or_open_accounts([person for person in people if person is not None], by=by, now=now)
     return {person_id: holder.account for person_id, holder in holders.items()}
 
 
-def _build_credit_command(row: Help, by: Viewer, now: datetime, accounts: dict[int, int]) -> Command:
+def _build_credit_command(help_session: Help, by: Viewer, now: datetime, accounts: dict[int, int]) -> Command:
     """Build the ledger command that credits a helper, with new hours or with hours from the recipient's card."""
-    if row.helper is None:
+    if help_session.helper is None:
         raise Refusal(_("该志愿者已申请删除资料，无法入账。"))
-    _require_uninvolved_approver(row, by)
-    recipient_pays = row.from_card and row.served is not None
+
+    _require_uninvolved_approver(help_session, by)
+    recipient_pays = help_session.from_card and help_session.served is not None
     # "exchange" moves saved hours from the recipient to the helper; "earn" issues new ones.
     return Command(
-        row.key,
+        help_session.key,
         "exchange" if recipient_pays else "earn",
-        accounts[row.served.pk] if recipient_pays and row.served else ledger_store.ISSUE,
-        accounts[row.helper.pk],
-        max(1, row.minutes),  # at least 1, so that the ledger names the real cause instead of "no_minutes"
+        accounts[help_session.served.pk] if recipient_pays and help_session.served else ledger_store.ISSUE,
+        accounts[help_session.helper.pk],
+        max(1, help_session.minutes),  # at least 1, so that the ledger names the real cause instead of "no_minutes"
         at=ledger_store.to_ledger_timestamp(now),
-        made_by=row.recorder,
+        made_by=help_session.recorder,
         approved_by=get_actor_ledger_id(by),
-        visit=build_help_evidence_for_ledger(row),
+        visit=build_help_evidence_for_ledger(help_session),
     )
 
 
-def _may_approve_help_after_deadline(row: Help) -> bool:
+def _may_approve_help_after_deadline(help_session: Help) -> bool:
     """Return whether a correction, objection or stated reason justifies approving a session of help late."""
-    return bool(row.turn > 1 or row.answer or row.late_why)
+    return bool(help_session.turn > 1 or help_session.answer or help_session.late_why)
 
 
-def _apply_ledger_result(row: Help, result: Result, by: Viewer, now: datetime) -> None:
+def _apply_ledger_result(help_session: Help, result: Result, by: Viewer, now: datetime) -> None:
     """Copy the ledger's result onto a session of help, and notify a recipient who paid from a card."""
-    row.why = get_ledger_hold_reason([result])
-    row.home_path = get_community_path(row.helper.place_path) if row.helper else ""
-    row.state = State.HELD if row.why else State.CREDITED
-    row.approver = get_actor_ledger_id(by)
-    row.decided_at = now
-    if row.from_card:
-        notices.notify_help_parties(row, notices.PAID, now)
+    help_session.why = get_ledger_hold_reason([result])
+    help_session.home_path = get_community_path(help_session.helper.place_path) if help_session.helper else ""
+    help_session.state = State.HELD if help_session.why else State.CREDITED
+    help_session.approver = get_actor_ledger_id(by)
+    help_session.decided_at = now
+    if help_session.from_card:
+        notices.notify_help_parties(help_session, notices.PAID, now)
 
 
 def approve_help(*, row: Help, by: Viewer, now: datetime, issue_new_hours: bool = False) -> Help:
@@ -202,6 +210,7 @@ def approve_help(*, row: Help, by: Viewer, now: datetime, issue_new_hours: bool 
         row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
         if row.state in {State.CREDITED, State.HELD}:
             return row
+
         require(row.state == State.CONFIRMED, _("该服务尚未确认，不能审核。"))
         row.from_card = row.from_card and not issue_new_hours
         row.minutes = compute_earned_minutes(row)
@@ -210,6 +219,7 @@ def approve_help(*, row: Help, by: Viewer, now: datetime, issue_new_hours: bool 
         (result,) = post_ledger_commands([command], now=now, allow_late=_may_approve_help_after_deadline(row))
         _apply_ledger_result(row, result, by, now)
         row.save()
+
     return row
 
 
@@ -218,35 +228,45 @@ def approve_help_batch(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> l
 
     Help that is unconfirmed or already decided is skipped.
     """
-    refused: list[tuple[Help, str]] = []
-    to_post: list[tuple[Help, Command]] = []
+    refusals: list[tuple[Help, str]] = []
+    pending_credits: list[tuple[Help, Command]] = []
     with transaction.atomic():
-        rows = Help.objects.select_for_update(of=("self",)).select_related("helper", "served").order_by("ended", "pk")
-        confirmed = list(rows.filter(uuid__in=uuids, state=State.CONFIRMED))
-        for row in confirmed:
-            gate.require_permission(by, MANAGE_HOURS_PERMISSION, row)
-        accounts = _get_or_open_participant_accounts(confirmed, by, now)
+        locked_sessions = (
+            Help.objects.select_for_update(of=("self",)).select_related("helper", "served").order_by("ended", "pk")
+        )
+        confirmed_sessions = list(locked_sessions.filter(uuid__in=uuids, state=State.CONFIRMED))
+        for help_session in confirmed_sessions:
+            gate.require_permission(by, MANAGE_HOURS_PERMISSION, help_session)
+
+        accounts = _get_or_open_participant_accounts(confirmed_sessions, by, now)
         policies = ledger_store.list_ledger_policies()
-        for row in confirmed:
-            row.minutes = compute_earned_minutes(row, policies)
+        for help_session in confirmed_sessions:
+            help_session.minutes = compute_earned_minutes(help_session, policies)
             try:
                 # The limit on late approval is lifted for a whole posting, so these are posted one by one.
-                if _may_approve_help_after_deadline(row):
-                    approve_help(row=row, by=by, now=now)
+                if _may_approve_help_after_deadline(help_session):
+                    approve_help(row=help_session, by=by, now=now)
                 else:
-                    to_post.append((row, _build_credit_command(row, by, now, accounts)))
+                    pending_credits.append((help_session, _build_credit_command(help_session, by, now, accounts)))
             except Refusal as refusal:
-                refused.append((row, str(refusal)))
-        approved = []
-        results = ledger_store.post_to_ledger([command for _row, command in to_post], now=now) if to_post else []
-        for (row, _command), result in zip(to_post, results, strict=True):
+                refusals.append((help_session, str(refusal)))
+
+        approved_sessions = []
+        results = (
+            ledger_store.post_to_ledger([command for _session, command in pending_credits], now=now)
+            if pending_credits
+            else []
+        )
+        for (help_session, _command), result in zip(pending_credits, results, strict=True):
             if isinstance(result, Refused):
-                refused.append((row, describe_ledger_refusal(result.code, result.detail)))
+                refusals.append((help_session, describe_ledger_refusal(result.code, result.detail)))
             else:
-                _apply_ledger_result(row, result, by, now)
-                approved.append(row)
-        bulk_save_locked_rows(approved, ["minutes", "why", "home_path", "state", "approver", "decided_at"])
-    return refused
+                _apply_ledger_result(help_session, result, by, now)
+                approved_sessions.append(help_session)
+
+        bulk_save_locked_rows(approved_sessions, ["minutes", "why", "home_path", "state", "approver", "decided_at"])
+
+    return refusals
 
 
 def review_help_on_hold(*, row: Help, accept: bool, by: Viewer, now: datetime) -> Help:
@@ -255,6 +275,7 @@ def review_help_on_hold(*, row: Help, accept: bool, by: Viewer, now: datetime) -
         row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
         if row.state != State.HELD:
             return row
+
         _require_uninvolved_approver(row, by, row.approver)
         command = Command(
             f"{row.key}:{'yes' if accept else 'no'}",
@@ -270,6 +291,7 @@ def review_help_on_hold(*, row: Help, accept: bool, by: Viewer, now: datetime) -
         row.save(update_fields=["state", "decided_at"])
         if not accept:
             notices.notify_help_parties(row, notices.REFUSED, now, why=_("复核未通过。"))
+
     return row
 
 
@@ -279,18 +301,21 @@ def reject_help(*, row: Help, reason: str, by: Viewer, now: datetime) -> Help:
         row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
         if row.state == State.REFUSED:
             return row
+
         require_uninvolved_worker(by, row.helper, row.served)
         require_no_objection(row)
         require(reason.strip(), _("请填写原因，志愿者可见。"))
         require(
             row.state in {State.GIVEN, State.CONFIRMED}, _("该记录已审核通过。如有错误，请使用“更正时间”或“更正人员”。")
         )
+
         row.state = State.REFUSED
         row.why = reason.strip()[:200]
         row.approver = get_actor_ledger_id(by)
         row.decided_at = now
         row.save(update_fields=["state", "why", "approver", "decided_at"])
         notices.notify_help_parties(row, notices.REFUSED, now, why=row.why)
+
     return row
 
 
@@ -305,18 +330,21 @@ def reject_expired_help_on_hold(*, now: datetime) -> int:
         if _select_help_on_hold_before(now).exists()
         else 0
     )
-    rows = list(_select_help_on_hold_before(now - timedelta(days=review_days))) if review_days else []
-    for row in rows:
+    expired_sessions = list(_select_help_on_hold_before(now - timedelta(days=review_days))) if review_days else []
+    for help_session in expired_sessions:
         command = Command(
-            f"{row.key}:late",
+            f"{help_session.key}:late",
             "expire",
-            settles=row.key,
+            settles=help_session.key,
             at=ledger_store.to_ledger_timestamp(now),
             made_by="system",
             approved_by="system",
         )
         with transaction.atomic():
             post_ledger_commands([command], now=now)
-            Help.objects.filter(pk=row.pk).update(state=State.REFUSED, why=_("超过复核期限，已失效"), decided_at=now)
-            notices.notify_help_parties(row, notices.REFUSED, now, why=_("超过复核期限，已失效"))
-    return len(rows)
+            Help.objects.filter(pk=help_session.pk).update(
+                state=State.REFUSED, why=_("超过复核期限，已失效"), decided_at=now
+            )
+            notices.notify_help_parties(help_session, notices.REFUSED, now, why=_("超过复核期限，已失效"))
+
+    return len(expired_sessions)

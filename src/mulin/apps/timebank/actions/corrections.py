@@ -37,6 +37,7 @@ def correct_help_times(*, row: Help, began: datetime, ended: datetime, by: Viewe
         validate_help_times(row, began, ended, now)
         if (row.began, row.ended) == (began, ended):
             return row
+
         _reopen_help_for_correction(row, by, now)
         record_date_correction(row, gettext_noop("开始时间"), row.began, began, ref=by.ref, now=now)
         record_date_correction(row, gettext_noop("结束时间"), row.ended, ended, ref=by.ref, now=now)
@@ -44,6 +45,7 @@ def correct_help_times(*, row: Help, began: datetime, ended: datetime, by: Viewe
         row.ended = ended
         row.save()
         publish_event(HelpMoved(str(row.uuid), "", "", row.recorder, now, (began, ended), by.ref))
+
     return row
 
 
@@ -60,6 +62,7 @@ def correct_help_people(*, row: Help, helper: Person, recipient: Person | None, 
                 record_wrong_person_correction(
                     what="help", was=old_person, right=new_person, path=row.place_path, by=by, now=now
                 )
+
         row.from_card = row.from_card and recipient is not None
         row.helper = helper
         row.served = recipient
@@ -67,26 +70,28 @@ def correct_help_people(*, row: Help, helper: Person, recipient: Person | None, 
         publish_event(
             HelpMoved(str(row.uuid), str(helper.uuid), str(recipient.uuid) if recipient else "", row.recorder, now)
         )
+
     return row
 
 
-def _reopen_help_for_correction(row: Help, by: Viewer, now: datetime) -> None:
-    require(row.state in RECORDED, _("该记录目前不能更正。"))
-    require_uninvolved_worker(by, row.helper, row.served)
-    if row.objected_at is not None:
-        require_impartial_worker(row, by)
-    reverse_help_credit(row, by, now)
-    notices.notify_help_parties(row, notices.CORRECTED, now)
-    row.remember_participants(row.recorder)
-    row.state = State.GIVEN
-    row.recorder = get_actor_ledger_id(by)
-    row.confirmer = ""
-    row.approver = ""
-    row.why = ""
-    row.objection = ""
-    row.objection_words = ""
-    row.objected_at = None
-    row.answer = ""
+def _reopen_help_for_correction(help_session: Help, by: Viewer, now: datetime) -> None:
+    require(help_session.state in RECORDED, _("该记录目前不能更正。"))
+    require_uninvolved_worker(by, help_session.helper, help_session.served)
+    if help_session.objected_at is not None:
+        require_impartial_worker(help_session, by)
+
+    reverse_help_credit(help_session, by, now)
+    notices.notify_help_parties(help_session, notices.CORRECTED, now)
+    help_session.remember_participants(help_session.recorder)
+    help_session.state = State.GIVEN
+    help_session.recorder = get_actor_ledger_id(by)
+    help_session.confirmer = ""
+    help_session.approver = ""
+    help_session.why = ""
+    help_session.objection = ""
+    help_session.objection_words = ""
+    help_session.objected_at = None
+    help_session.answer = ""
 
 
 def may_answer_objection(row: Help, by: Viewer) -> bool:
@@ -104,22 +109,28 @@ def reverse_help_credit(row: Help, by: Viewer, now: datetime) -> None:
     """Reverse or void whatever the ledger holds for a session of help. The caller saves the row."""
     if row.state in {State.CREDITED, State.HELD}:
         require(not is_viewer_among_participants(by, {row.approver}), _("该记录由您审核，请交由其他同事更正。"))
-        at = ledger_store.to_ledger_timestamp(now)
-        actor = get_actor_ledger_id(by)
+        timestamp = ledger_store.to_ledger_timestamp(now)
+        actor_id = get_actor_ledger_id(by)
         if row.state == State.HELD:
-            command = Command(f"{row.key}:no", "void", settles=row.key, at=at, made_by=row.approver, approved_by=actor)
+            command = Command(
+                f"{row.key}:no", "void", settles=row.key, at=timestamp, made_by=row.approver, approved_by=actor_id
+            )
         else:
-            key = f"{row.key}:yes" if row.why else row.key  # a held credit was posted by its review, under that key
+            credit_key = (
+                f"{row.key}:yes" if row.why else row.key
+            )  # a held credit was posted by its review, under that key
             command = Command(
                 f"{row.key}:back",
                 "reversal",
-                reverses=key,
-                at=at,
+                reverses=credit_key,
+                at=timestamp,
                 made_by=row.approver,
-                approved_by=actor,
+                approved_by=actor_id,
                 reason="correction",
             )
+
         post_ledger_commands([command], now=now)
+
     if row.minutes:  # the old key is used up, even if the review voided the credit, so start a new one
         row.turn = row.turn + 1
         row.minutes = 0
@@ -127,14 +138,14 @@ def reverse_help_credit(row: Help, by: Viewer, now: datetime) -> None:
 
 def on_visit_moved(event: VisitMoved) -> None:
     """Reverse the hours of a visit whose people or times were corrected, until the right resident confirms it."""
-    row = Help.objects.select_for_update().filter(uuid=event.help).first()
-    if row is not None:
-        reverse_help_credit(row, Viewer(ref=event.by, person=event.person), event.at)
-        row.state = State.DROPPED
-        row.decided_at = event.at
-        row.served = None
-        row.objected_at = None
-        row.objection = ""
-        row.objection_words = ""
-        row.answer = ""
-        row.save()
+    help_session = Help.objects.select_for_update().filter(uuid=event.help).first()
+    if help_session is not None:
+        reverse_help_credit(help_session, Viewer(ref=event.by, person=event.person), event.at)
+        help_session.state = State.DROPPED
+        help_session.decided_at = event.at
+        help_session.served = None
+        help_session.objected_at = None
+        help_session.objection = ""
+        help_session.objection_words = ""
+        help_session.answer = ""
+        help_session.save()

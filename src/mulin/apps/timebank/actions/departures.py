@@ -27,62 +27,79 @@ def cancel_help_of_departed(*, now: datetime) -> int:
 
     Called when the departure is recorded, and by the scheduler for departures that came from an import.
     """
-    gone = Q(helper__left_on__isnull=False) | Q(served__left_on__isnull=False)
-    ahead = Q(state__in=UNMATCHED_STATES) | Q(state=State.PLANNED, planned_from__gt=now)
-    rows = list(Help.objects.filter(gone, ahead))
-    for row in rows:
-        wanted = row.requested and row.served is not None and row.served.left_on is None
+    has_departed_party = Q(helper__left_on__isnull=False) | Q(served__left_on__isnull=False)
+    is_upcoming = Q(state__in=UNMATCHED_STATES) | Q(state=State.PLANNED, planned_from__gt=now)
+    help_sessions = list(Help.objects.filter(has_departed_party, is_upcoming))
+    for help_session in help_sessions:
+        still_wanted = (
+            help_session.requested and help_session.served is not None and help_session.served.left_on is None
+        )
         with transaction.atomic():
-            call_off_help(row, still_wanted=wanted, by=SYSTEM, now=now)
-    return len(rows)
+            call_off_help(help_session, still_wanted=still_wanted, by=SYSTEM, now=now)
+    return len(help_sessions)
 
 
 def on_person_stayed(event: PersonStayed) -> None:
     """Restore help cancelled when a resident was wrongly recorded as gone, unless its time is past or taken."""
     _withdraw_card_closure(event)
-    hers = Q(helper__uuid=event.person) | Q(served__uuid=event.person)
-    dropped = Help.objects.filter(hers, state=State.DROPPED, decided_at=event.left_at)
-    gone = Q(helper__left_on__isnull=False) | Q(served__left_on__isnull=False)
-    for row in dropped.exclude(gone).select_for_update(of=("self",)):
-        if row.planned_at is None:
-            row.state = State.OFFERED if row.helper_id else State.ASKED
-        elif row.helper_id and row.planned_from and row.planned_until and row.planned_from > event.at:
+
+    involves_person = Q(helper__uuid=event.person) | Q(served__uuid=event.person)
+    dropped_sessions = Help.objects.filter(involves_person, state=State.DROPPED, decided_at=event.left_at)
+    has_departed_party = Q(helper__left_on__isnull=False) | Q(served__left_on__isnull=False)
+
+    for help_session in dropped_sessions.exclude(has_departed_party).select_for_update(of=("self",)):
+        if help_session.planned_at is None:
+            help_session.state = State.OFFERED if help_session.helper_id else State.ASKED
+        elif (
+            help_session.helper_id
+            and help_session.planned_from
+            and help_session.planned_until
+            and help_session.planned_from > event.at
+        ):
             with suppress(Refusal):
                 availability.require_helpers_available(
-                    [availability.BusyPeriod(row.helper_id, row.planned_from, row.planned_until)]
+                    [
+                        availability.BusyPeriod(
+                            help_session.helper_id, help_session.planned_from, help_session.planned_until
+                        )
+                    ]
                 )
-                row.state = State.PLANNED
-                notices.withdraw_pending_notices(row, event.at)
-                notices.notify_help_planned(row, event.at)
-        if row.state == State.DROPPED and row.requested:
-            row.state = State.PLANNED
-            row.decided_at = None
-            call_off_help(row, still_wanted=True, by=SYSTEM, now=event.at)
-        elif row.state != State.DROPPED:
-            row.decided_at = None
-            row.save(update_fields=["state", "decided_at"])
+                help_session.state = State.PLANNED
+                notices.withdraw_pending_notices(help_session, event.at)
+                notices.notify_help_planned(help_session, event.at)
+
+        if help_session.state == State.DROPPED and help_session.requested:
+            # Its time is past or taken. Calling it off as planned help reopens the request for another helper.
+            help_session.state = State.PLANNED
+            help_session.decided_at = None
+            call_off_help(help_session, still_wanted=True, by=SYSTEM, now=event.at)
+        elif help_session.state != State.DROPPED:
+            help_session.decided_at = None
+            help_session.save(update_fields=["state", "decided_at"])
 
 
 def _withdraw_card_closure(event: PersonStayed) -> None:
     """Withdraw the application to close the card of a resident who was wrongly recorded as gone."""
-    asked = Application.objects.filter(person__uuid=event.person, state=Application.State.ASKED)
+    open_applications = Application.objects.filter(person__uuid=event.person, state=Application.State.ASKED)
     with override("zh-hans"):
-        asked.filter(kind=Application.Kind.CLOSE, asked_at__gte=event.left_at).update(
+        open_applications.filter(kind=Application.Kind.CLOSE, asked_at__gte=event.left_at).update(
             state=Application.State.REFUSED, why=_("记录已更正，无需办理"), decided_at=event.at, decided_by=SYSTEM.ref
         )
 
 
 def on_people_moved(event: PeopleMoved) -> None:
     """Move people's cards, open applications, requests and offers to the place where they now live."""
-    for model, name, rows in (
+    for model, person_field, movable_records in (
         (Holder, "person", Holder.objects.all()),
         (Application, "person", Application.objects.filter(state=Application.State.ASKED)),
         (Help, "served", Help.objects.filter(state=State.ASKED)),
         (Help, "helper", Help.objects.filter(state=State.OFFERED)),
     ):
-        keys = list(rows.filter(**{f"{name}__uuid__in": event.people}).values_list("pk", flat=True))
-        home = Person.objects.filter(pk=OuterRef(name)).values("place_path")
-        model.objects.filter(pk__in=keys).update(place_path=Subquery(home))
+        record_ids = list(
+            movable_records.filter(**{f"{person_field}__uuid__in": event.people}).values_list("pk", flat=True)
+        )
+        home_path = Person.objects.filter(pk=OuterRef(person_field)).values("place_path")
+        model.objects.filter(pk__in=record_ids).update(place_path=Subquery(home_path))
 
 
 def on_person_left(event: PersonLeft) -> None:

@@ -54,9 +54,9 @@ class HelpPlan:
 
 def lock_help_session(row: Help, by: Viewer, permission: str = "read") -> Help:
     """Lock and reload a session of help; raise 404 unless the actor has the permission."""
-    locked = lock_row_or_404(Help, "helper", "served", pk=row.pk)
-    gate.require_permission(by, permission, locked)
-    return locked
+    locked_session = lock_row_or_404(Help, "helper", "served", pk=row.pk)
+    gate.require_permission(by, permission, locked_session)
+    return locked_session
 
 
 def require_no_objection(row: Help) -> None:
@@ -84,10 +84,12 @@ def request_or_offer_help(
     """Record that somebody wants or offers help; a worker then finds a match."""
     if str(person.uuid) != by.person:
         require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
+
     require(service in Service.values, _("请选择服务内容。"))
     _require_current_residents(person)
     if from_card and not is_offer:
         require_redemption_age(person, now)
+
     role_field = "helper" if is_offer else "served"
     with transaction.atomic():
         saved_uuid = idempotency.claim_form_token(key, now=now)
@@ -95,7 +97,8 @@ def request_or_offer_help(
             return Help.objects.get(uuid=saved_uuid)
         if Help.objects.filter(state__in=UNMATCHED_STATES, **{role_field: person}).count() >= MAX_OPEN_PER_PERSON:
             raise Refusal(_("您已有多项需求等待安排，社区正在寻找志愿者，请耐心等候。"))
-        row = Help.objects.create(
+
+        help_session = Help.objects.create(
             state=State.OFFERED if is_offer else State.ASKED,
             service=service,
             place_path=person.place_path,
@@ -105,16 +108,17 @@ def request_or_offer_help(
             requested=not is_offer,
             **{role_field: person},
         )
-        idempotency.store_form_token_result(key, str(row.uuid))
-    return row
+        idempotency.store_form_token_result(key, str(help_session.uuid))
+
+    return help_session
 
 
 def describe_missing_time_bank_rules(at: datetime) -> str:
     """Return a warning that no hours can be earned on a day without rules; otherwise an empty string."""
     if in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(at)) is not None:
         return ""
-    day = {"day": format_short_date(to_local_date(at))}
-    return _("%(day)s尚无适用的时长规则，服务完成后无法入账。请先续订规则，或改约更早的日期。") % day
+    params = {"day": format_short_date(to_local_date(at))}
+    return _("%(day)s尚无适用的时长规则，服务完成后无法入账。请先续订规则，或改约更早的日期。") % params
 
 
 def schedule_help_session(
@@ -136,6 +140,7 @@ def schedule_help_session(
     )
     if plan.from_card and plan.recipient:
         require_redemption_age(plan.recipient, plan.starts)
+
     missing_rules_warning = describe_missing_time_bank_rules(plan.starts)
     require(not missing_rules_warning, missing_rules_warning)
     with transaction.atomic():
@@ -146,12 +151,14 @@ def schedule_help_session(
         if plan.recipient and (row is None or row.state == State.OFFERED):
             open_requests = Help.objects.filter(state=State.ASKED, served=plan.recipient, service=plan.service)
             row = open_requests.order_by("pk").first() or row
+
         if row is not None:
             row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
             require(row.state in (*UNMATCHED_STATES, State.PLANNED), _("该记录已进入下一环节，不能修改。"))
             require_no_objection(row)
         else:
             row = Help(asked_at=now)
+
         # When a help is rescheduled, its old time must not count as a clash with the new one.
         rescheduled_uuid = str(row.uuid) if row.state == State.PLANNED else ""
         availability.require_helpers_available(
@@ -162,10 +169,12 @@ def schedule_help_session(
                 "time": format_minutes(row.redeemed)
             }
             require(plan.ends - plan.starts <= timedelta(minutes=row.redeemed), too_long_message)
+
         if row.pk:  # unsent notices about the request or the old plan are now out of date
             notices.withdraw_pending_notices(row, now)
         if rescheduled_uuid:
             notices.notify_help_called_off(row, now, by=by)
+
         row.remember_participants(row.arranger)
         row.arranger = get_actor_ledger_id(by)
         row.risky = plan.risky
@@ -182,6 +191,7 @@ def schedule_help_session(
         row.save()
         notices.notify_help_planned(row, now, by=by)
         idempotency.store_form_token_result(key, str(row.uuid))
+
     return row
 
 
@@ -197,6 +207,7 @@ def validate_help_times(row: Help, began: datetime, ended: datetime, now: dateti
         row.planned_until is None or began < row.planned_until
     )
     require(overlaps_plan or row.unbooked, _("与约定时间不符，请核对日期和时间。"))
+
     for person in (row.helper, row.served):
         if person is not None and person.left_on is not None and to_local_date(began) > person.left_on:
             params = {"name": person.name, "day": format_short_date(person.left_on)}
@@ -226,6 +237,7 @@ def record_help_given(
             same_times = (row.began, row.ended) == (began, ended)
             require(same_times, _("这次服务已登记过，但时间不一致。如有错误，须由社工更正。"))
             return row
+
         require(row.state == State.PLANNED, _("这次服务尚未安排或已取消。"))
         validate_help_times(row, began, ended, now)
         actor_is_party = is_viewer_among_participants(
@@ -235,6 +247,7 @@ def record_help_given(
             late_message = _("服务结束已超过 %(n)s 个工作日，须由社工填写原因后补记。") % {"n": RECORD_DAYS}
             require(collapse_whitespace(late_reason) and not actor_is_party, late_message)
             row.late_why = collapse_whitespace(late_reason)[:200]
+
         notices.withdraw_pending_notices(row, now)
         row.began = began
         row.ended = ended
@@ -244,7 +257,9 @@ def record_help_given(
         if signed and not actor_is_party and row.served is not None:
             row.state = State.CONFIRMED
             row.confirmer = str(row.served.uuid)
+
         row.save()
+
     return row
 
 
@@ -255,14 +270,17 @@ def confirm_help(*, row: Help, by: Viewer, now: datetime) -> Help:  # noqa: ARG0
         row = lock_help_session(row, by, "read" if actor_is_recipient else MANAGE_HOURS_PERMISSION)
         if row.state in {State.CONFIRMED, State.HELD, State.CREDITED}:
             return row
+
         require(row.state == State.GIVEN, _("这次服务尚未登记完成。"))
         helper_uuid = str(row.helper.uuid) if row.helper else ""
         require_no_objection(row)
         if is_viewer_among_participants(by, {helper_uuid, row.recorder}):
             raise Refusal(_("须由志愿者和记录人以外的人确认。"))
+
         row.state = State.CONFIRMED
         row.confirmer = get_actor_ledger_id(by)
         row.save(update_fields=["state", "confirmer"])
+
     return row
 
 
@@ -275,6 +293,7 @@ def cancel_help(*, row: Help, by: Viewer, now: datetime, helper_only: bool = Fal
         row = lock_help_session(row, by)
         if row.state == State.DROPPED:
             return row
+
         require(row.state in (*UNMATCHED_STATES, State.PLANNED), _("服务已完成，不能取消。"))
         require_no_objection(row)
         actor_is_helper = row.helper is not None and str(row.helper.uuid) == by.person
@@ -282,6 +301,7 @@ def cancel_help(*, row: Help, by: Viewer, now: datetime, helper_only: bool = Fal
         if row.state == State.DROPPED:
             row.words = ""
             row.save(update_fields=["words"])
+
     return row
 
 
@@ -302,4 +322,5 @@ def call_off_help(row: Help, *, still_wanted: bool, by: Viewer, now: datetime) -
             notices.notify_help_parties(row, notices.NOBODY, now, by=by)
         row.state = State.DROPPED
         row.decided_at = now
+
     row.save()

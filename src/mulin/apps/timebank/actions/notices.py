@@ -56,15 +56,16 @@ def withdraw_pending_notices(row: Help, now: datetime) -> None:
 
 def notify_help_parties(row: Help, texts: TextsBySide, now: datetime, *, by: Viewer = SYSTEM, why: str = "") -> None:
     """Notify the recipient and the helper of a session of help, except whichever of them is the actor."""
-    at = row.planned_from or row.asked_at
+    starts_at = row.planned_from or row.asked_at
     with override("zh-hans"):
         params = {
             "helper": row.helper.name if row.helper else "",
             "name": row.served.name if row.served else _("社区"),
-            "when": f"{format_short_date(to_local_date(at))} {at.astimezone(ZONE):%H:%M}",
+            "when": f"{format_short_date(to_local_date(starts_at))} {starts_at.astimezone(ZONE):%H:%M}",
             "why": why,
             "n": row.minutes,
         }
+
         texts_by_person = zip((row.served, row.helper), map(str, texts), strict=True)
         private_notices.queue_personal_notes(
             [
@@ -77,16 +78,25 @@ def notify_help_parties(row: Help, texts: TextsBySide, now: datetime, *, by: Vie
         )
 
 
-def _notify_help_scheduled_or_cancelled(row: Help, now: datetime, by: Viewer, *, arranged: bool, why: str = "") -> None:
+def _notify_help_scheduled_or_cancelled(
+    help_session: Help, now: datetime, by: Viewer, *, arranged: bool, why: str = ""
+) -> None:
     """Tell helper and recipient that a session of help is arranged or, if `arranged` is false, cancelled."""
-    if row.planned_from is None or row.helper is None:
+    if help_session.planned_from is None or help_session.helper is None:
         return
+
     with override("zh-hans"):
-        service = row.get_service_display()
+        service = help_session.get_service_display()
+
     notices = []
-    for person, style, other in ((row.served, TO_RECIPIENT, row.helper), (row.helper, TO_HELPER, row.served)):
+    for person, style, other_party in (
+        (help_session.served, TO_RECIPIENT, help_session.helper),
+        (help_session.helper, TO_HELPER, help_session.served),
+    ):
         if person:
-            slot = Slot(row.planned_from, row.planned_until, other.name if other else "社区")
+            slot = Slot(
+                help_session.planned_from, help_session.planned_until, other_party.name if other_party else "社区"
+            )
             change = (
                 DateChange("help", None, slot)
                 if arranged
@@ -95,10 +105,11 @@ def _notify_help_scheduled_or_cancelled(row: Help, now: datetime, by: Viewer, *,
             notices.append(
                 DateChangeNotice(
                     direct_recipients.build_person_addressee(person),
-                    AppointmentSubject(build_notice_reference(row), style, service),
+                    AppointmentSubject(build_notice_reference(help_session), style, service),
                     change,
                 )
             )
+
     appointments.announce_date_changes(notices, now=now, by=by)
 
 
@@ -117,14 +128,16 @@ def notify_help_called_off(row: Help, now: datetime, *, by: Viewer = SYSTEM, sti
 def notify_application_decided(row: Application, now: datetime) -> None:
     """Tell an applicant the decision, and a receiving relative that the hours have arrived."""
     with override("zh-hans"):
-        facts = {"what": row.get_kind_display(), "state": row.get_state_display(), "why": row.why}
-        text = _("您申请的“%(what)s”：%(state)s。%(why)s") % facts
-        done = row.state == Application.State.DONE
-        if done and row.kind == Application.Kind.REDEEM:
+        params = {"what": row.get_kind_display(), "state": row.get_state_display(), "why": row.why}
+        text = _("您申请的“%(what)s”：%(state)s。%(why)s") % params
+        is_approved = row.state == Application.State.DONE
+        if is_approved and row.kind == Application.Kind.REDEEM:
             text = _("您兑换的服务，社区正在安排志愿者。服务完成后才扣时长。")
+
         notes = [PersonalNote(row.person, build_notice_reference(row), text)]
-        if done and row.to:
+        if is_approved and row.to:
             notes.append(PersonalNote(row.to, build_notice_reference(row), _("亲属转赠的时长已存入您的爱心储蓄卡。")))
+
     private_notices.queue_personal_notes(notes, now=now)
 
 

@@ -24,26 +24,30 @@ Objection = Help.Objection
 
 def can_object_to_help(row: Help, now: datetime) -> bool:
     """Return whether a session of help can be disputed: it is recorded, or its planned time has passed."""
-    missed = row.state == State.PLANNED and row.planned_until is not None and row.planned_until < now
-    return row.served_id is not None and row.objected_at is None and (row.state in RECORDED or missed)
+    was_missed = row.state == State.PLANNED and row.planned_until is not None and row.planned_until < now
+    return row.served_id is not None and row.objected_at is None and (row.state in RECORDED or was_missed)
 
 
 def object_to_help(*, row: Help, objection: str, by: Viewer, now: datetime, words: str = "") -> Help:
     """Record a recipient's objection, even after signing or crediting; the help is blocked until answered."""
-    served = row.served is not None and str(row.served.uuid) == by.person
+    actor_is_recipient = row.served is not None and str(row.served.uuid) == by.person
     with transaction.atomic():
-        row = lock_help_session(row, by, "read" if served else MANAGE_HOURS_PERMISSION)
+        row = lock_help_session(row, by, "read" if actor_is_recipient else MANAGE_HOURS_PERMISSION)
         if row.objected_at is not None:
             return row
+
         require(can_object_to_help(row, now), _("这次服务尚未登记完成。"))
         require(objection in Objection.values, _("请选择问题类型。"))
+
         row.objection = objection
         row.objection_words = collapse_whitespace(words)[:200]
         row.objected_at = now
         row.answer = row.answered_by = ""
         row.save()
+
         notices.withdraw_pending_notices(row, now)
         notices.notify_help_parties(row, notices.OBJECTED, now)
+
     return row
 
 
@@ -59,9 +63,11 @@ def answer_help_objection(*, row: Help, counts: bool, why: str, by: Viewer, now:
         require(row.objected_at, _("该记录已被处理，请刷新页面。"))
         require_impartial_worker(row, by)
         require(collapse_whitespace(why), _("请填写核查情况，双方均可见。"))
+
         row.answer = collapse_whitespace(why)[:200]
         row.answered_by = get_actor_ledger_id(by)
         row.objected_at = None
+
         if not counts:
             reverse_help_credit(row, by, now)
             row.state = State.REFUSED
@@ -79,21 +85,28 @@ def answer_help_objection(*, row: Help, counts: bool, why: str, by: Viewer, now:
                 row.approver = ""
                 row.why = ""
             row.from_card = False
+
         row.save()
         notices.withdraw_pending_notices(row, now)
         notices.notify_help_parties(row, notices.ANSWERED, now, why=row.answer)
         if row.objection == Objection.NO:
             publish_event(HelpReviewed(str(row.uuid), counts, now))
+
     return row
 
 
-def _renew_help_request(row: Help, now: datetime) -> None:
-    if row.requested and row.served is not None and row.served.left_on is None:
-        kept = {name: getattr(row, name) for name in ("service", "served", "words", "from_card", "redeemed", "risky")}
-        Help.objects.create(state=State.ASKED, place_path=row.served.place_path, asked_at=now, requested=True, **kept)
+def _renew_help_request(help_session: Help, now: datetime) -> None:
+    if help_session.requested and help_session.served is not None and help_session.served.left_on is None:
+        copied_fields = {
+            name: getattr(help_session, name)
+            for name in ("service", "served", "words", "from_card", "redeemed", "risky")
+        }
+        Help.objects.create(
+            state=State.ASKED, place_path=help_session.served.place_path, asked_at=now, requested=True, **copied_fields
+        )
 
 
 def on_visit_denied(event: VisitDenied) -> None:
     """Record the denial of a care visit as an objection to its hours."""
-    rows = Help.objects.filter(uuid=event.help, state__in=RECORDED)
-    rows.update(objection=Objection.NO, objected_at=event.at, answer="", answered_by="")
+    help_sessions = Help.objects.filter(uuid=event.help, state__in=RECORDED)
+    help_sessions.update(objection=Objection.NO, objected_at=event.at, answer="", answered_by="")

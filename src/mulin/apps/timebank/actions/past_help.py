@@ -52,8 +52,8 @@ def _create_unbooked_helps(past: PastHelp, by: Viewer, now: datetime, occasion: 
     has_rules = in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(past.began)) is not None
     require(has_rules, _("当天没有适用的时长规则，无法入账。请先设置规则，或不登记时长。"))
 
-    if busy := sorted(set(_list_helps_at_the_time(past).values_list("helper__name", flat=True))):
-        raise Refusal(_("%(names)s在该时段已有服务记录，请核对。") % {"names": _("、").join(busy)})
+    if busy_names := sorted(set(_list_helps_at_the_time(past).values_list("helper__name", flat=True))):
+        raise Refusal(_("%(names)s在该时段已有服务记录，请核对。") % {"names": _("、").join(busy_names)})
 
     helps = [
         Help(
@@ -75,8 +75,8 @@ def _create_unbooked_helps(past: PastHelp, by: Viewer, now: datetime, occasion: 
         )
         for helper in dict.fromkeys(past.helpers)
     ]
-    for row in helps:
-        validate_help_times(row, past.began, past.ended, now)
+    for help_session in helps:
+        validate_help_times(help_session, past.began, past.ended, now)
     return Help.objects.bulk_create(helps)
 
 
@@ -96,15 +96,18 @@ def on_service_recorded(event: events.ServiceRecorded) -> None:
     helpers = set(Person.objects.filter(uuid__in=event.helpers))
     helps = Help.objects.filter(occasion=event.occasion, helper__isnull=False).exclude(state=State.DROPPED)
 
-    for row in helps.select_for_update(of=("self",)).select_related("helper").order_by("pk"):
-        is_unchanged = row.helper in helpers and (row.planned_from, row.planned_until) == (event.began, event.ended)
-        if is_unchanged or row.state == State.REFUSED:
-            helpers.discard(cast("Person", row.helper))
+    for help_session in helps.select_for_update(of=("self",)).select_related("helper").order_by("pk"):
+        is_unchanged = help_session.helper in helpers and (help_session.planned_from, help_session.planned_until) == (
+            event.began,
+            event.ended,
+        )
+        if is_unchanged or help_session.state == State.REFUSED:
+            helpers.discard(cast("Person", help_session.helper))
             continue
 
         message = _("%(name)s的时长已审核入账。请先在爱心储蓄卡中更正，再修改本记录。")
-        require(row.state in {State.GIVEN, State.CONFIRMED}, message % {"name": row.helper})
-        Help.objects.filter(pk=row.pk).update(state=State.DROPPED, decided_at=event.at)
+        require(help_session.state in {State.GIVEN, State.CONFIRMED}, message % {"name": help_session.helper})
+        Help.objects.filter(pk=help_session.pk).update(state=State.DROPPED, decided_at=event.at)
 
     if helpers:
         past = PastHelp(

@@ -23,8 +23,8 @@ UNPAID = (State.ASKED, State.PLANNED, State.GIVEN, State.CONFIRMED)
 
 
 def _sum_reserved_minutes(person: Person) -> int:
-    rows = Help.objects.filter(served=person, from_card=True, state__in=UNPAID)
-    return rows.aggregate(n=Sum("redeemed"))["n"] or 0
+    unpaid_sessions = Help.objects.filter(served=person, from_card=True, state__in=UNPAID)
+    return unpaid_sessions.aggregate(n=Sum("redeemed"))["n"] or 0
 
 
 def require_redemptions_covered(holder: Holder) -> None:
@@ -42,12 +42,14 @@ def require_spendable_minutes(person: Person, minutes: int, now: datetime) -> No
     require_still_resident(person)
     require_redemption_age(person, now)
     require(minutes > 0, _("时长须大于 0 分钟。"))
+
     card = Account.objects.filter(pk__in=Holder.objects.filter(person=person).values("account")).first()
-    room = 0
+    spendable_minutes = 0
     if card is not None:
         require(card.status == "open", describe_ledger_refusal(f"account_{card.status}"))
-        room = max(0, card.posted - card.held_out - _sum_reserved_minutes(person))
-    require(minutes <= room, describe_ledger_refusal("floor", f"room={room}"))
+        spendable_minutes = max(0, card.posted - card.held_out - _sum_reserved_minutes(person))
+
+    require(minutes <= spendable_minutes, describe_ledger_refusal("floor", f"room={spendable_minutes}"))
     require(timedelta(minutes=minutes) <= helping.MAX_HELP_DURATION, _("单次预约最长 12 小时，请分次预约。"))
 
 
@@ -57,15 +59,17 @@ def redeem_hours(
     """Request help to be paid with at most this many minutes; if nobody helps, they stay on the card."""
     gate.require_permission(by, MANAGE_HOURS_PERMISSION, holder)
     with transaction.atomic():
-        earlier = idempotency.claim_form_token(key, now=now)
-        if earlier is not None:
-            return Help.objects.get(uuid=earlier)
+        saved_uuid = idempotency.claim_form_token(key, now=now)
+        if saved_uuid is not None:
+            return Help.objects.get(uuid=saved_uuid)
+
         person = Holder.objects.select_for_update().get(pk=holder.pk).person
         require_spendable_minutes(person, minutes, now)
-        row = helping.request_or_offer_help(
+        help_session = helping.request_or_offer_help(
             person=person, service=service or Service.VISIT, words=words, is_offer=False, from_card=True, by=by, now=now
         )
-        row.redeemed = minutes
-        row.save(update_fields=["redeemed"])
-        idempotency.store_form_token_result(key, str(row.uuid))
-    return row
+        help_session.redeemed = minutes
+        help_session.save(update_fields=["redeemed"])
+        idempotency.store_form_token_result(key, str(help_session.uuid))
+
+    return help_session

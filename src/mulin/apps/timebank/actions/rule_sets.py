@@ -72,24 +72,31 @@ def adopt_time_bank_rule_pack(
         raise Refusal(_("新规则最早从明天起生效。"))
     if ends_on is not None and ends_on < starts_on:
         raise Refusal(_("结束日期不能早于开始日期。"))
+
     require(not own or decided.strip(), _("修改数值后须填写依据的会议或文件。"))
-    chosen = load_city_rule_packs()[pack]
-    say = format_english_date if is_english_active() else format_chinese_date
+    rule_pack = load_city_rule_packs()[pack]
+    format_day = format_english_date if is_english_active() else format_chinese_date
     if own:
-        chosen = RulePack(LOCAL_PACK, {"source": collapse_whitespace(decided)[:300]}, {**chosen.figures, **own})
+        rule_pack = RulePack(LOCAL_PACK, {"source": collapse_whitespace(decided)[:300]}, {**rule_pack.figures, **own})
+
     with transaction.atomic():
-        last = RuleSet.objects.select_for_update().order_by("-starts_on").first()
-        if last is not None and last.starts_on >= starts_on:
-            raise Refusal(_("已有自 %(day)s 起生效的规则，新规则的生效日期须晚于该日。") % {"day": say(last.starts_on)})
-        if last is not None and (last.ends_on is None or last.ends_on >= starts_on):
-            last.ends_on = starts_on - timedelta(days=1)
-            last.save(update_fields=["ends_on"])
-        row = _build_time_bank_rule_set(chosen, starts_on, ends_on, by.ref, now)
-        row.save()
+        latest_rule_set = RuleSet.objects.select_for_update().order_by("-starts_on").first()
+        if latest_rule_set is not None and latest_rule_set.starts_on >= starts_on:
+            raise Refusal(
+                _("已有自 %(day)s 起生效的规则，新规则的生效日期须晚于该日。")
+                % {"day": format_day(latest_rule_set.starts_on)}
+            )
+        if latest_rule_set is not None and (latest_rule_set.ends_on is None or latest_rule_set.ends_on >= starts_on):
+            latest_rule_set.ends_on = starts_on - timedelta(days=1)
+            latest_rule_set.save(update_fields=["ends_on"])
+
+        rule_set = _build_time_bank_rule_set(rule_pack, starts_on, ends_on, by.ref, now)
+        rule_set.save()
         # Checked after saving: the refusal rolls the transaction back.
-        for first, until in list_rule_set_gaps_and_overlaps(ledger_store.list_ledger_policies()):
+        for gap_start, gap_end in list_rule_set_gaps_and_overlaps(ledger_store.list_ledger_policies()):
             raise Refusal(
                 _("%(first)s 至 %(until)s 没有适用的规则，期间的时长将无法入账。请调整日期，使前后衔接。")
-                % {"first": say(first), "until": say(until) if until else ""}
+                % {"first": format_day(gap_start), "until": format_day(gap_end) if gap_end else ""}
             )
-    return row
+
+    return rule_set

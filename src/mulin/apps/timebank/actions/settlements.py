@@ -45,37 +45,48 @@ def create_settlement(*, by: Viewer, now: datetime) -> Clearing:
     """Draw up a settlement of the current balances between communities; nothing is posted yet."""
     _require_time_bank_manager(by)
     with transaction.atomic():
-        waiting = Clearing.objects.select_for_update().filter(agreed_at=None).first()
-        if waiting is not None:
+        open_settlement = Clearing.objects.select_for_update().filter(agreed_at=None).first()
+        if open_settlement is not None:
             raise Refusal(_("还有一张结算单待核对，请先处理。"))
-        lines = {one.path: one.open for one in community_balances.compute_community_balances() if one.open}
-        require(lines, _("各社区之间暂无待结算的时长。"))
-        row = Clearing.objects.create(
-            lines=canon.to_canonical_json(lines), drawn_by=get_actor_ledger_id(by), drawn_at=now
+
+        minutes_by_path = {
+            balance.path: balance.open for balance in community_balances.compute_community_balances() if balance.open
+        }
+        require(minutes_by_path, _("各社区之间暂无待结算的时长。"))
+        settlement = Clearing.objects.create(
+            lines=canon.to_canonical_json(minutes_by_path), drawn_by=get_actor_ledger_id(by), drawn_at=now
         )
         Signature.objects.bulk_create(
-            Signature(clearing=row, place=one) for one in Place.objects.filter(path__in=lines)
+            Signature(clearing=settlement, place=place) for place in Place.objects.filter(path__in=minutes_by_path)
         )
-    return row
+
+    return settlement
 
 
 def sign_settlement(*, row: Clearing, path: str, by: Viewer, now: datetime, objection: str = "") -> Signature:
     """Sign a community's own line of a settlement, or record its `objection` instead."""
     with transaction.atomic():
         row = Clearing.objects.select_for_update().get(pk=row.pk)
-        line = row.signatures.filter(place__path=path).first() if path in list_places_viewer_signs_for(by) else None
-        if line is None:
+        signature = (
+            row.signatures.filter(place__path=path).first() if path in list_places_viewer_signs_for(by) else None
+        )
+        if signature is None:
             raise Http404
+
         require(row.agreed_at is None, _("已结清并入账。"))
         require(not is_viewer_among_participants(by, {row.drawn_by}), _("该结算单由您生成，请交由其他同事核对。"))
-        others = set(row.signatures.exclude(pk=line.pk).values_list("signed_by", flat=True))
-        require(not is_viewer_among_participants(by, others), _("您已代表另一社区签字，本社区须由其他同事签字。"))
-        line.objection = collapse_whitespace(objection)[:200]
-        line.signed_by = get_actor_ledger_id(by)
-        line.signer = Login.objects.filter(uuid=strip_ref_prefix(by.ref)).first()
-        line.signed_at = None if line.objection else now
-        line.save()
-    return line
+        other_signers = set(row.signatures.exclude(pk=signature.pk).values_list("signed_by", flat=True))
+        require(
+            not is_viewer_among_participants(by, other_signers), _("您已代表另一社区签字，本社区须由其他同事签字。")
+        )
+
+        signature.objection = collapse_whitespace(objection)[:200]
+        signature.signed_by = get_actor_ledger_id(by)
+        signature.signer = Login.objects.filter(uuid=strip_ref_prefix(by.ref)).first()
+        signature.signed_at = None if signature.objection else now
+        signature.save()
+
+    return signature
 
 
 def post_settlement_to_ledger(*, row: Clearing, by: Viewer, now: datetime) -> Clearing:
@@ -87,43 +98,54 @@ def post_settlement_to_ledger(*, row: Clearing, by: Viewer, now: datetime) -> Cl
             return row
         if is_viewer_among_participants(by, {row.drawn_by}):
             raise Refusal(_("该结算单由您生成，请交由其他同事核对。"))
-        lines = list(row.signatures.select_related("place").order_by("place__path"))
-        missing = _("、").join(line.place.title for line in lines if line.signed_at is None)
-        require(not missing, _("%(names)s尚未签字，不能结清。") % {"names": missing})
+
+        signatures = list(row.signatures.select_related("place").order_by("place__path"))
+        unsigned_places = _("、").join(signature.place.title for signature in signatures if signature.signed_at is None)
+        require(not unsigned_places, _("%(names)s尚未签字，不能结清。") % {"names": unsigned_places})
         require(
-            not is_viewer_among_participants(by, {line.signed_by for line in lines}),
+            not is_viewer_among_participants(by, {signature.signed_by for signature in signatures}),
             _("您已代表社区签字，请交由其他同事结清。"),
         )
+
         commands = list[Command]()
         accounts = dict(Account.objects.filter(kind="partner").values_list("owner", "id"))
-        for place, (path, minutes) in enumerate(sorted(community_balances.parse_settlement_lines(row).items())):
+        for index, (path, minutes) in enumerate(sorted(community_balances.parse_settlement_lines(row).items())):
             owner = f"place:{path}"
-            key = f"{row.uuid}:{place}"
-            at = ledger_store.to_ledger_timestamp(now)
+            key = f"{row.uuid}:{index}"
+            timestamp = ledger_store.to_ledger_timestamp(now)
             if owner not in accounts:
                 accounts[owner] = max([PARTNER_ACCOUNTS_ABOVE, *accounts.values()]) + 1
-                opened = Settings("partner", owner, None)
+                account_settings = Settings("partner", owner, None)
                 commands.append(
                     Command(
                         f"open-{accounts[owner]}",
                         "open",
                         accounts[owner],
-                        at=at,
+                        at=timestamp,
                         made_by=row.drawn_by,
                         approved_by=get_actor_ledger_id(by),
-                        settings=opened,
+                        settings=account_settings,
                     )
                 )
+
             sides = (ledger_store.ISSUE, accounts[owner]) if minutes > 0 else (accounts[owner], ledger_store.ISSUE)
             commands.append(
                 Command(
-                    key, "clear", *sides, abs(minutes), at=at, made_by=row.drawn_by, approved_by=get_actor_ledger_id(by)
+                    key,
+                    "clear",
+                    *sides,
+                    abs(minutes),
+                    at=timestamp,
+                    made_by=row.drawn_by,
+                    approved_by=get_actor_ledger_id(by),
                 )
             )
+
         post_ledger_commands(commands, now=now)
         row.agreed_by = get_actor_ledger_id(by)
         row.agreed_at = now
         row.save(update_fields=["agreed_by", "agreed_at"])
+
     return row
 
 

@@ -33,6 +33,7 @@ def publish_skill(
     """Publish a resident's skill; `agreed` is the consent, given directly or to the worker who read it out."""
     if str(person.uuid) != by.person:
         require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
+
     require_still_resident(person)
     require(agreed, _("须经本人同意才能发布。"))
     require(not needs_guardian_consent(person, now=now), _("未满十四周岁的居民不能公开发布。"))
@@ -40,6 +41,7 @@ def publish_skill(
         not _TELEPHONE.search(normalize_input(f"{called}，{words}")),
         _("此内容公开可见，请不要填写电话。有人需要时，社区会联系安排。"),
     )
+
     with transaction.atomic():
         if idempotency.claim_form_token(key, now=now) is None:
             require(Skill.objects.filter(person=person).count() < MAX_SKILLS, _("每人最多发布五项技能。"))
@@ -57,36 +59,47 @@ def request_skill(*, skill: Skill, person: Person, words: str, by: Viewer, now: 
     """Request help from the neighbour who offers a skill; the requester's workers arrange it."""
     require(skill.person_id != person.pk, _("志愿者和服务对象是同一个人，不能计入时长。"))
     with transaction.atomic():
-        asked = Help.objects.filter(state=Help.State.ASKED, served=person, helper=skill.person, service=skill.service)
+        open_requests = Help.objects.filter(
+            state=Help.State.ASKED, served=person, helper=skill.person, service=skill.service
+        )
         if str(person.uuid) != by.person:
             require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
-        if earlier := asked.first():
-            return earlier
-        said = words or skill.words
-        row = helping.request_or_offer_help(
-            person=person, service=skill.service, words=said, is_offer=False, by=by, now=now, key=key
+        if earlier_request := open_requests.first():
+            return earlier_request
+
+        request_words = words or skill.words
+        help_request = helping.request_or_offer_help(
+            person=person, service=skill.service, words=request_words, is_offer=False, by=by, now=now, key=key
         )
-        if row.helper_id is None and row.state == Help.State.ASKED:
-            row.helper = skill.person
-            row.save(update_fields=["helper"])
+        if help_request.helper_id is None and help_request.state == Help.State.ASKED:
+            help_request.helper = skill.person
+            help_request.save(update_fields=["helper"])
             with override("zh-hans"):
-                text = _("有邻居想请您帮忙（%(what)s），社区会和您约时间。") % {"what": row.get_service_display()}
+                text = _("有邻居想请您帮忙（%(what)s），社区会和您约时间。") % {
+                    "what": help_request.get_service_display()
+                }
             private_notices.queue_personal_notes(
-                [private_notices.PersonalNote(skill.person, notices.build_notice_reference(row), text)], by=by, now=now
+                [private_notices.PersonalNote(skill.person, notices.build_notice_reference(help_request), text)],
+                by=by,
+                now=now,
             )
-    return row
+
+    return help_request
 
 
 def volunteer_for_service(*, person: Person, service: str, path: str, by: Viewer, now: datetime) -> Help:
     """Answer a call for help with an offer, which goes to the workers of the community at `path`."""
     if str(person.uuid) != by.person:
         require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
+
     with transaction.atomic():
         offers = Help.objects.filter(state=Help.State.OFFERED, helper=person, service=service)
-        if earlier := offers.filter(place_path__startswith=path).first():
-            return earlier
-        row = helping.request_or_offer_help(person=person, service=service, words="", is_offer=True, by=by, now=now)
-        if not row.place_path.startswith(path):
-            row.place_path = path
-            row.save(update_fields=["place_path"])
-    return row
+        if earlier_offer := offers.filter(place_path__startswith=path).first():
+            return earlier_offer
+
+        offer = helping.request_or_offer_help(person=person, service=service, words="", is_offer=True, by=by, now=now)
+        if not offer.place_path.startswith(path):
+            offer.place_path = path
+            offer.save(update_fields=["place_path"])
+
+    return offer

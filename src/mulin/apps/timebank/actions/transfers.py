@@ -39,7 +39,8 @@ def donate_minutes_to_public_pool(*, holder: Holder, minutes: int, by: Viewer, n
     _require_owner_or_worker(holder, by)
     require_still_resident(holder.person)
     require(key, _("页面已失效，请刷新后重试。"))
-    move = Command(
+
+    donation = Command(
         key,
         "donate",
         holder.account,
@@ -49,30 +50,34 @@ def donate_minutes_to_public_pool(*, holder: Holder, minutes: int, by: Viewer, n
         made_by=get_actor_ledger_id(by),
     )
     with transaction.atomic():
-        post_ledger_commands([move], now=now)
+        post_ledger_commands([donation], now=now)
         require_redemptions_covered(holder)
 
 
 def reverse_ledger_posting(*, holder: Holder, number: int, by: Viewer, now: datetime) -> None:
     """Reverse a mistaken gift, donation, use or grant with a new ledger row; the old row stays."""
-    row = Posting.objects.filter(
+    posting = Posting.objects.filter(
         Q(src=holder.account) | Q(dst=holder.account), pk=number, kind__in=REVERSIBLE_KINDS
     ).first()
-    if row is None or not by.can(MANAGE_HOURS_PERMISSION, holder.place_path):
+    if posting is None or not by.can(MANAGE_HOURS_PERMISSION, holder.place_path):
         raise Http404
-    require_uninvolved_worker(by, *(one.person for one in Holder.objects.filter(account__in=[row.src, row.dst])))
-    if is_viewer_among_participants(by, {row.approved_by or row.made_by}):
+
+    require_uninvolved_worker(
+        by, *(party.person for party in Holder.objects.filter(account__in=[posting.src, posting.dst]))
+    )
+    if is_viewer_among_participants(by, {posting.approved_by or posting.made_by}):
         raise Refusal(_("该记录由您登记，请交由其他同事更正。"))
-    back = Command(
-        f"{row.key}:back"[-64:],
+
+    reversal = Command(
+        f"{posting.key}:back"[-64:],
         "reversal",
-        reverses=row.key,
+        reverses=posting.key,
         at=ledger_store.to_ledger_timestamp(now),
-        made_by=row.approved_by or row.made_by,
+        made_by=posting.approved_by or posting.made_by,
         approved_by=get_actor_ledger_id(by),
         reason="correction",
     )
-    post_ledger_commands([back], now=now)
+    post_ledger_commands([reversal], now=now)
 
 
 def repay_time_bank_debt(*, holder: Holder, by: Viewer, now: datetime) -> int:
@@ -89,4 +94,5 @@ def repay_time_bank_debt(*, holder: Holder, by: Viewer, now: datetime) -> int:
             [Command(str(uuid.uuid4()), "repay", holder.account, ledger_store.DEBT, minutes, at=at, made_by=who)],
             now=now,
         )
+
     return minutes

@@ -67,9 +67,9 @@ ICONS = {
 }
 
 
-def _build_card_listing(viewer: Viewer, view: str, found: list[Person]) -> Listing:
+def _build_card_listing(viewer: Viewer, view: str, matching_people: list[Person]) -> Listing:
     status = Account.objects.filter(pk=OuterRef("account")).values("status")
-    closing = select_cards_to_close(viewer)
+    cards_to_close = select_cards_to_close(viewer)
     cards = gate.filter_visible(
         Holder.objects.select_related("person").order_by("place_path", "account"), viewer, "desk"
     )
@@ -78,22 +78,24 @@ def _build_card_listing(viewer: Viewer, view: str, found: list[Person]) -> Listi
         tags = ((_("已迁出或去世"), "gold"),) if row.person.left_on else ()
         return Cell(row.person.name, reverse("timebank:account", args=[row.person.uuid]), tags=tags)
 
-    # No balance stands in the list: a look at one is logged for its holder.
+    # The list shows no balances, because every look at a balance is logged for its holder.
     return Listing(
         title=gettext_lazy("储蓄卡查询"),
-        rows=(closing if view == "to_close" else cards).annotate(status=Subquery(status)),
-        views=[ListTab(_("全部")), ListTab(_("待注销"), "?view=to_close", closing.count())],
+        rows=(cards_to_close if view == "to_close" else cards).annotate(status=Subquery(status)),
+        views=[ListTab(_("全部")), ListTab(_("待注销"), "?view=to_close", cards_to_close.count())],
         filters=[
-            SearchFilter(_("姓名、首字母、门牌、电话或卡号"), apply=lambda rows, _text: rows.filter(person__in=found)),
+            SearchFilter(
+                _("姓名、首字母、门牌、电话或卡号"), apply=lambda rows, _text: rows.filter(person__in=matching_people)
+            ),
             ChoiceFilter("status", _("状态"), [(code, label) for code, (label, _style) in CARD_STATES.items()]),
             build_community_filter(viewer, MANAGE_HOURS_PERMISSION),
         ],
         columns=[
             Column(_("持卡人"), build_name_cell, sort="person__name"),
-            Column(_("卡号"), lambda row: str(row.number), sort="account"),
-            Column(_("社区"), lambda row: get_community_title(row.place_path), sort="place_path"),
-            Column(_("状态"), lambda row: build_state_label_cell(CARD_STATES, row.status)),
-            Column(_("开卡日期"), lambda row: to_local_date(row.opened_at), sort="opened_at"),
+            Column(_("卡号"), lambda holder: str(holder.number), sort="account"),
+            Column(_("社区"), lambda holder: get_community_title(holder.place_path), sort="place_path"),
+            Column(_("状态"), lambda holder: build_state_label_cell(CARD_STATES, holder.status)),
+            Column(_("开卡日期"), lambda holder: to_local_date(holder.opened_at), sort="opened_at"),
         ],
         export=Export(
             lambda rows: Disclosure(
@@ -109,23 +111,31 @@ def list_time_bank_cards(request: Request) -> HttpResponse:
     """List the time-bank cards; a search matching one resident redirects there, even if there is no card yet."""
     viewer = request.viewer
     text = request.GET.get("q", "")[:120]
-    found: list[Person] = []
-    with catch_refusal() as tried:
+    matching_people: list[Person] = []
+    with catch_refusal() as attempt:
         if text.strip():
             require_card_not_lost(text, viewer)
-            found, sure = find_people_by_typed_text(text, viewer)
-            if not found or (sure and len(found) == 1):
-                return redirect("timebank:account", (found[0] if found else resolve_card_holder(text, viewer)).uuid)
+            matching_people, is_certain = find_people_by_typed_text(text, viewer)
+            if not matching_people or (is_certain and len(matching_people) == 1):
+                return redirect(
+                    "timebank:account",
+                    (matching_people[0] if matching_people else resolve_card_holder(text, viewer)).uuid,
+                )
+
     context = {
         "section": "find",
-        "wrong": tried.why,
-        "several": [build_namesake_details(one) for one in found[: MOST + 1]],
+        "wrong": attempt.why,
+        "several": [build_namesake_details(person) for person in matching_people[: MOST + 1]],
     }
     response = serve_list(
-        request, _build_card_listing(viewer, request.GET.get("view", ""), found), "timebank/find.html", context
+        request,
+        _build_card_listing(viewer, request.GET.get("view", ""), matching_people),
+        "timebank/find.html",
+        context,
     )
-    if tried.refusal:
+    if attempt.refusal:
         response.status_code = INVALID_FORM_STATUS
+
     return response
 
 
@@ -141,14 +151,15 @@ def _build_card_staff_page(request: Request, person: Person, holder: Holder | No
         now = timezone.now()
         with log_access(subjects=[person.uuid], field="hours", purpose="爱心储蓄卡", by=request.viewer, now=now):
             card = build_card_statement(holder.account) if holder else None
-        waiting = Application.objects.filter(person=person, state=Application.State.ASKED)
+
+        open_applications = Application.objects.filter(person=person, state=Application.State.ASKED)
         return {
             "person": person,
             "holder": holder,
             "card": card,
             "state": build_state_label_cell(CARD_STATES, card.status) if card else None,
             "page": Paginator(card.lines if card else (), ROWS).get_page(request.GET.get("page")),
-            "waiting": [(row, CARD_USE_LABELS[row.kind]) for row in waiting],
+            "waiting": [(application, CARD_USE_LABELS[application.kind]) for application in open_applications],
             "expired": compute_expired_minutes(holder.account, now) if holder else 0,
             "proofs": Proof.objects.filter(person=person, thread=None).order_by("-pk")[:5],
         }
@@ -164,21 +175,22 @@ def _build_card_staff_page(request: Request, person: Person, holder: Holder | No
     )
 
 
-def _build_card_actions(request: Request, holder: Holder, state: Account) -> dict[str, Action]:
-    how: dict[str, Any] = {"by": request.viewer, "now": timezone.now()}
-    here = holder.person.left_on is None
+def _build_card_actions(request: Request, holder: Holder, account: Account) -> dict[str, Action]:
+    action_kwargs: dict[str, Any] = {"by": request.viewer, "now": timezone.now()}
+    is_resident = holder.person.left_on is None
     group = _("卡片管理")
 
     def issue_certificate(_form: object) -> None:
         number = certificates.issue_hours_certificate(
-            person=holder.person, year=to_local_date(how["now"]).year, **how
+            person=holder.person, year=to_local_date(action_kwargs["now"]).year, **action_kwargs
         ).number
         messages.success(request, _("证明已开具，编号 %(number)s。") % {"number": number})
 
     def replace_card(form: LostCardForm) -> None:
-        new = accounts.replace_lost_card(row=holder, lost=form.cleaned_data["lost"], **how)
+        updated_holder = accounts.replace_lost_card(row=holder, lost=form.cleaned_data["lost"], **action_kwargs)
         messages.success(
-            request, _("旧卡已作废，新卡号 %(number)s，卡内时长不变。请打印新卡交给本人。") % {"number": new.number}
+            request,
+            _("旧卡已作废，新卡号 %(number)s，卡内时长不变。请打印新卡交给本人。") % {"number": updated_holder.number},
         )
 
     return {
@@ -192,16 +204,16 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
         ),
         "freeze": Action(
             _("冻结"),
-            lambda _form: accounts.freeze_or_thaw_account(row=holder, kind="freeze", **how),
-            offered=state.status == "open",
+            lambda _form: accounts.freeze_or_thaw_account(row=holder, kind="freeze", **action_kwargs),
+            offered=account.status == "open",
             icon="pause",
             group=group,
             note=_("冻结期间可存入时长，但不能使用。"),
         ),
         "thaw": Action(
             _("恢复使用"),
-            lambda _form: accounts.freeze_or_thaw_account(row=holder, kind="thaw", **how),
-            offered=state.status != "open" and here,
+            lambda _form: accounts.freeze_or_thaw_account(row=holder, kind="thaw", **action_kwargs),
+            offered=account.status != "open" and is_resident,
             icon="rotate-ccw",
             group=group,
             note=_("持卡人可继续使用卡内时长。"),
@@ -210,7 +222,7 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
             _("挂失补卡"),
             replace_card,
             partial(LostCardForm, initial={"lost": holder.number}),
-            offered=state.status != "closed" and here,
+            offered=account.status != "closed" and is_resident,
             note=_("旧卡号立即作废，卡内时长不变。"),
             success="",
             icon="ticket",
@@ -218,15 +230,17 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
         ),
         "repay": Action(
             _("用余额抵还欠时"),
-            lambda _form: transfers.repay_time_bank_debt(holder=holder, **how),
-            offered=bool(state.owed and state.posted),
+            lambda _form: transfers.repay_time_bank_debt(holder=holder, **action_kwargs),
+            offered=bool(account.owed and account.posted),
             icon="undo-2",
             group=group,
             note=_("从卡内余额中扣还更正时垫付的时长。"),
         ),
         "undo": Action(
             _("冲正"),
-            lambda form: transfers.reverse_ledger_posting(holder=holder, number=form.cleaned_data["undo"], **how),
+            lambda form: transfers.reverse_ledger_posting(
+                holder=holder, number=form.cleaned_data["undo"], **action_kwargs
+            ),
             partial(ReversalForm, initial={"undo": request.GET.get("line")}),
             in_menu=False,
             intro="timebank/reversal.html",
@@ -235,28 +249,33 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
     }
 
 
-def _build_card_transaction_link(person: Person, what: str, group: str) -> Link:
-    return Link(CARD_USE_LABELS[what], reverse("timebank:use_desk", args=[person.uuid, what]), ICONS[what], group)
+def _build_card_transaction_link(person: Person, use: str, group: str) -> Link:
+    return Link(CARD_USE_LABELS[use], reverse("timebank:use_desk", args=[person.uuid, use]), ICONS[use], group)
 
 
-def _list_card_links(person: Person, state: Account) -> list[Link]:
-    uses = SELF_SERVICE_USES if state.status == "open" and person.left_on is None else ()
-    settling = {
-        "writeoff": state.owed,
-        "lapse": compute_expired_minutes(state.pk, timezone.now()),
-        "close": state.status != "closed",
+def _list_card_links(person: Person, account: Account) -> list[Link]:
+    uses = SELF_SERVICE_USES if account.status == "open" and person.left_on is None else ()
+    settlement_uses = {
+        "writeoff": account.owed,
+        "lapse": compute_expired_minutes(account.pk, timezone.now()),
+        "close": account.status != "closed",
     }
     sheets = (
         (_("打印储蓄卡"), "timebank:card_pdf"),
         (_("打印大字账单"), "timebank:account_pdf"),
         (_("打印年度回顾"), "year-for-her"),
     )
-    last_year = reverse("year-for-her", args=[person.uuid], query={"year": timezone.localdate().year - 1})
+    last_year_url = reverse("year-for-her", args=[person.uuid], query={"year": timezone.localdate().year - 1})
+
     return [
-        *(_build_card_transaction_link(person, what, _("代持卡人办理")) for what in uses),
-        *(_build_card_transaction_link(person, what, _("卡片管理")) for what, due in settling.items() if due),
-        *(Link(label, reverse(name, args=[person.uuid]), "printer", _("打印与证明")) for label, name in sheets),
-        Link(_("打印去年的年度回顾"), last_year, "printer", _("打印与证明")),
+        *(_build_card_transaction_link(person, use, _("代持卡人办理")) for use in uses),
+        *(
+            _build_card_transaction_link(person, use, _("卡片管理"))
+            for use, is_due in settlement_uses.items()
+            if is_due
+        ),
+        *(Link(label, reverse(url_name, args=[person.uuid]), "printer", _("打印与证明")) for label, url_name in sheets),
+        Link(_("打印去年的年度回顾"), last_year_url, "printer", _("打印与证明")),
     ]
 
 
@@ -265,17 +284,20 @@ def show_card_account(request: Request, uuid: UUID) -> HttpResponse:
     """Show a resident's time-bank card with its balance, lines and actions; the access is logged."""
     person = _get_resident_or_404(request.viewer, uuid)
     holder = Holder.objects.filter(person=person).select_related("person").first()
-    here = person.left_on is None
+    is_resident = person.left_on is None
 
     def open_card(_form: object) -> None:
-        require(here, _("该居民已不在此居住。"))
+        require(is_resident, _("该居民已不在此居住。"))
         accounts.get_or_open_account_atomically(person, by=request.viewer, now=timezone.now())
 
     note = _("首次服务审核通过时也会自动开卡。")
-    done = _("已开卡，可打印后交给本人。")
+    success = _("已开卡，可打印后交给本人。")
     actions = {
-        "open": Action(_("开卡"), open_card, offered=here and holder is None, note=note, success=done, icon="plus")
+        "open": Action(
+            _("开卡"), open_card, offered=is_resident and holder is None, note=note, success=success, icon="plus"
+        )
     }
+
     record = _build_card_staff_page(request, person, holder)
     if holder is None:
         return serve_record(
@@ -283,51 +305,56 @@ def show_card_account(request: Request, uuid: UUID) -> HttpResponse:
             record,
             actions,
             next_step="open",
-            links=[_build_card_transaction_link(person, "grant", "")] if here else [],
+            links=[_build_card_transaction_link(person, "grant", "")] if is_resident else [],
         )
-    state = Account.objects.get(pk=holder.account)
-    actions |= _build_card_actions(request, holder, state)
-    next_step: str | Link = _build_card_transaction_link(person, "redeem", "") if state.status == "open" else "thaw"
-    if not here and state.status != "closed":
+
+    account = Account.objects.get(pk=holder.account)
+    actions |= _build_card_actions(request, holder, account)
+
+    next_step: str | Link = _build_card_transaction_link(person, "redeem", "") if account.status == "open" else "thaw"
+    if not is_resident and account.status != "closed":
         next_step = _build_card_transaction_link(person, "close", "")
-    return serve_record(request, record, actions, next_step=next_step, links=_list_card_links(person, state))
+    return serve_record(request, record, actions, next_step=next_step, links=_list_card_links(person, account))
 
 
 def _submit_redemption(request: Request, person: Person, form: CardUseForm) -> str:
     """Redeem hours for a help request and return the URL where a helper is chosen."""
     by = request.viewer
     now = timezone.now()
-    said = {name: form.cleaned_data[name] for name in ("service", "words", "key")}
+    request_fields = {name: form.cleaned_data[name] for name in ("service", "words", "key")}
     holder = accounts.get_or_open_account_atomically(person, by=by, now=now)
-    row = redemptions.redeem_hours(holder=holder, minutes=form.get_total_minutes(), by=by, now=now, **said)
-    return reverse("timebank:help", args=[row.uuid])
+    help_request = redemptions.redeem_hours(
+        holder=holder, minutes=form.get_total_minutes(), by=by, now=now, **request_fields
+    )
+    return reverse("timebank:help", args=[help_request.uuid])
 
 
-def _submit_card_transaction(what: str, person: Person, by: Viewer, form: CardUseForm) -> str:
+def _submit_card_transaction(use: str, person: Person, by: Viewer, form: CardUseForm) -> str:
     """Make a donation at once, or enter an application for a colleague to decide; return the card's URL."""
     now = timezone.now()
-    data = form.cleaned_data
-    card = reverse("timebank:account", args=[person.uuid])
-    if what == "donate":
+    cleaned = form.cleaned_data
+    card_url = reverse("timebank:account", args=[person.uuid])
+    if use == "donate":
         holder = accounts.get_or_open_account_atomically(person, by=by, now=now)
         transfers.donate_minutes_to_public_pool(
-            holder=holder, minutes=form.get_total_minutes(), by=by, now=now, key=data["key"]
+            holder=holder, minutes=form.get_total_minutes(), by=by, now=now, key=cleaned["key"]
         )
-        return card
+        return card_url
+
     applications.create_card_application(
         person=person,
-        kind=what,
+        kind=use,
         minutes=compute_expired_minutes(accounts.get_or_open_account_atomically(person, by=by, now=now).account, now)
-        if what == "lapse"
+        if use == "lapse"
         else form.get_total_minutes(),
-        to=resolve_person_field(form, "to", by) if data.get("to") else None,
-        relation=data.get("relation", ""),
-        words=data.get("words", ""),
+        to=resolve_person_field(form, "to", by) if cleaned.get("to") else None,
+        relation=cleaned.get("relation", ""),
+        words=cleaned.get("words", ""),
         by=by,
         now=now,
-        key=data["key"],
+        key=cleaned["key"],
     )
-    return card
+    return card_url
 
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
@@ -336,7 +363,8 @@ def enter_card_transaction_for_resident(request: Request, uuid: UUID, what: str)
     person = _get_resident_or_404(request.viewer, uuid)
     if what not in CARD_USES:
         raise Http404
-    at_once = {"donate": _("已保存。"), "redeem": _("已登记。请安排志愿者，服务完成后才扣时长。")}
+
+    immediate_successes = {"donate": _("已保存。"), "redeem": _("已登记。请安排志愿者，服务完成后才扣时长。")}
     action = Action(
         CARD_USE_LABELS[what],
         lambda form: (
@@ -346,8 +374,8 @@ def enter_card_transaction_for_resident(request: Request, uuid: UUID, what: str)
         ),
         with_staff_labels(partial(CardUseForm, what)),
         note=CARD_USES[what][1],
-        success=at_once.get(what, _("已提交，等待其他同事审核。")),
-        button="" if what in at_once else _("提交审核"),
+        success=immediate_successes.get(what, _("已提交，等待其他同事审核。")),
+        button="" if what in immediate_successes else _("提交审核"),
     )
     holder = Holder.objects.filter(person=person).first()
     return serve_action(request, _build_card_staff_page(request, person, holder), action)

@@ -56,18 +56,21 @@ State = Application.State
 def list_card_applications(request: Request) -> HttpResponse:
     """List the pending card applications, oldest first, or the decided ones, latest first."""
     viewer = request.viewer
-    every = gate.filter_visible(Application.objects.select_related("person"), request.viewer, "desk")
-    waiting = every.filter(state=State.ASKED)
-    past = "past" in request.GET
-    if past and not request.GET["past"]:  # links and filters drop a parameter without a value
+    visible_applications = gate.filter_visible(Application.objects.select_related("person"), request.viewer, "desk")
+    open_applications = visible_applications.filter(state=State.ASKED)
+    shows_decided = "past" in request.GET
+    if shows_decided and not request.GET["past"]:  # links and filters drop a parameter without a value
         query = request.GET.copy()
         query["past"] = "1"
         request.GET = query  # type: ignore[assignment]
+
     listing = Listing(
         title=gettext_lazy("申请审核"),
         subtitle=_("公益时间池余额：%(time)s") % {"time": format_minutes(totals.get_public_pool_balance())},
-        rows=every.exclude(state=State.ASKED).order_by("-decided_at", "-pk") if past else waiting.order_by("pk"),
-        views=[ListTab(_("待审核"), "?", waiting.count()), ListTab(_("已审核"), "?past=1")],
+        rows=visible_applications.exclude(state=State.ASKED).order_by("-decided_at", "-pk")
+        if shows_decided
+        else open_applications.order_by("pk"),
+        views=[ListTab(_("待审核"), "?", open_applications.count()), ListTab(_("已审核"), "?past=1")],
         filters=[
             SearchFilter(_("持卡人"), ["person__name"]),
             ChoiceFilter("kind", _("类别"), [(kind, CARD_USE_LABELS[kind]) for kind in Application.Kind.values]),
@@ -77,14 +80,20 @@ def list_card_applications(request: Request) -> HttpResponse:
         columns=[
             Column(
                 _("持卡人"),
-                lambda row: Cell(row.person.name, reverse("timebank:application", args=[row.uuid]), row.words),
+                lambda application: Cell(
+                    application.person.name, reverse("timebank:application", args=[application.uuid]), application.words
+                ),
                 sort="person__name",
             ),
-            Column(_("类别"), lambda row: CARD_USE_LABELS[row.kind], sort="kind"),
-            Column(_("时长"), lambda row: format_minutes(row.minutes) if row.minutes else "", sort="minutes"),
-            Column(_("社区"), lambda row: get_community_title(row.place_path)),
-            Column(_("申请日期"), lambda row: to_local_date(row.asked_at), sort="asked_at"),
-            Column(_("状态"), lambda row: build_state_label_cell(APPLICATION_STATES, row.state)),
+            Column(_("类别"), lambda application: CARD_USE_LABELS[application.kind], sort="kind"),
+            Column(
+                _("时长"),
+                lambda application: format_minutes(application.minutes) if application.minutes else "",
+                sort="minutes",
+            ),
+            Column(_("社区"), lambda application: get_community_title(application.place_path)),
+            Column(_("申请日期"), lambda application: to_local_date(application.asked_at), sort="asked_at"),
+            Column(_("状态"), lambda application: build_state_label_cell(APPLICATION_STATES, application.state)),
         ],
         export=Export(
             lambda rows: Disclosure(iter_column_uuids(rows, "person__uuid"), "hours", gettext_noop("导出卡上的申请")),
@@ -95,18 +104,21 @@ def list_card_applications(request: Request) -> HttpResponse:
 
 
 def _list_application_history(row: Application) -> list[TimelineItem]:
-    who = actor_names.get_public_actor_names(f"login:{ref}" for ref in (row.entered_by, row.decided_by))
-    who[f"login:{row.person.uuid}"] = row.person.name
+    names = actor_names.get_public_actor_names(f"login:{ref}" for ref in (row.entered_by, row.decided_by))
+    names[f"login:{row.person.uuid}"] = row.person.name
     items = [
-        TimelineItem(row.asked_at, _("提交申请"), who.get(f"login:{row.entered_by}", ""), quote=row.words, icon="inbox")
+        TimelineItem(
+            row.asked_at, _("提交申请"), names.get(f"login:{row.entered_by}", ""), quote=row.words, icon="inbox"
+        )
     ]
     if row.decided_at:
         items.insert(
             0,
             TimelineItem(
-                row.decided_at, APPLICATION_STATES[row.state][0], who.get(f"login:{row.decided_by}", ""), row.why
+                row.decided_at, APPLICATION_STATES[row.state][0], names.get(f"login:{row.decided_by}", ""), row.why
             ),
         )
+
     return items
 
 
@@ -115,41 +127,42 @@ def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
     """Show a card application with the card's balance; whoever entered it cannot decide it."""
     viewer = request.viewer
     now = timezone.now()
-    listed = reverse("timebank:applications")
-    row = gate.get_visible_or_404(Application.objects.select_related("person", "to"), viewer, "desk", uuid=uuid)
-    had_part = applications.is_involved_in_application(row, viewer)
-    redeems = row.kind == Application.Kind.REDEEM
+    list_url = reverse("timebank:applications")
+    application = gate.get_visible_or_404(Application.objects.select_related("person", "to"), viewer, "desk", uuid=uuid)
+    is_involved = applications.is_involved_in_application(application, viewer)
+    is_redemption = application.kind == Application.Kind.REDEEM
 
     def approve_application(_form: object) -> str:
-        applications.approve_card_application(row=row, by=viewer, now=now)
-        return f"{reverse('timebank:desk')}?state=asked" if redeems else listed
+        applications.approve_card_application(row=application, by=viewer, now=now)
+        return f"{reverse('timebank:desk')}?state=asked" if is_redemption else list_url
 
     def decline_application(form: DeclineApplicationForm) -> str:
-        applications.decline_card_application(row=row, why=form.cleaned_data["why"], by=viewer, now=now)
-        return listed
+        applications.decline_card_application(row=application, why=form.cleaned_data["why"], by=viewer, now=now)
+        return list_url
 
     def build_context() -> dict[str, Any]:
-        holder = Holder.objects.filter(person=row.person).first()
+        holder = Holder.objects.filter(person=application.person).first()
         return {
-            "row": row,
-            "state": build_state_label_cell(APPLICATION_STATES, row.state),
-            "had_part": had_part,
+            "row": application,
+            "state": build_state_label_cell(APPLICATION_STATES, application.state),
+            "had_part": is_involved,
             "left": get_account_balance(holder.account) if holder else 0,
             "pool": totals.get_public_pool_balance(),
-            "history": partial(_list_application_history, row),
+            "history": partial(_list_application_history, application),
         }
 
     record = Record(
-        title=CARD_USE_LABELS[row.kind],
+        title=CARD_USE_LABELS[application.kind],
         url=request.path,
-        parent=Link(_("申请审核"), listed),
+        parent=Link(_("申请审核"), list_url),
         template="timebank/application.html",
         facts="timebank/application_facts.html",
         default_post="decline" if "why" in request.POST else "agree",
         context=build_context,
     )
-    offered = row.state == State.ASKED and not had_part
-    note = _("通过后转为待安排的服务，服务完成后才扣时长。") if redeems else _("通过后立即记账，并通知持卡人。")
+
+    offered = application.state == State.ASKED and not is_involved
+    note = _("通过后转为待安排的服务，服务完成后才扣时长。") if is_redemption else _("通过后立即记账，并通知持卡人。")
     actions = {
         "agree": Action(_("审核通过"), approve_application, offered=offered, note=note, icon="check"),
         "decline": Action(

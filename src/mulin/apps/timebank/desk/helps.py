@@ -62,83 +62,128 @@ STEPS_DONE: dict[str, int] = {
 }
 
 
-def _list_help_timeline(row: Help) -> list[TimelineItem]:
-    refs = (row.arranger, row.recorder, row.confirmer, row.approver, row.answered_by)
+def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
+    refs = (
+        help_session.arranger,
+        help_session.recorder,
+        help_session.confirmer,
+        help_session.approver,
+        help_session.answered_by,
+    )
     names = {
         ref.removeprefix("login:"): name
         for ref, name in actor_names.get_public_actor_names(f"login:{ref}" for ref in refs).items()
     }
-    names |= {str(person.uuid): person.name for person in (row.helper, row.served) if person}
+    names |= {str(person.uuid): person.name for person in (help_session.helper, help_session.served) if person}
+
     items = []
-    if row.asked_at != row.planned_at:
-        items.append(TimelineItem(row.asked_at, _("登记需求") if row.requested else _("志愿报名"), icon="inbox"))
-    if row.planned_at:
+    if help_session.asked_at != help_session.planned_at:
         items.append(
             TimelineItem(
-                row.planned_at, pgettext("history", "安排服务"), names.get(row.arranger, ""), icon="calendar-days"
+                help_session.asked_at, _("登记需求") if help_session.requested else _("志愿报名"), icon="inbox"
             )
         )
-    if row.ended:
-        items.append(
-            TimelineItem(row.ended, _("服务结束"), names.get(row.recorder, ""), row.late_why, icon="hand-heart")
-        )
-    if row.confirmer:  # the moments of confirmation and answer are not kept
-        items.append(TimelineItem(None, _("对方确认"), names.get(row.confirmer, "")))
-    if row.decided_at:
-        title = HELP_STATES[row.state][0]
-        reason = "" if row.why.isascii() else row.why  # ASCII is the ledger's review code, not a text for readers
-        items.append(TimelineItem(row.decided_at, title, names.get(row.approver, ""), reason, icon="list-checks"))
-    if row.objection:
+
+    if help_session.planned_at:
         items.append(
             TimelineItem(
-                row.objected_at,
+                help_session.planned_at,
+                pgettext("history", "安排服务"),
+                names.get(help_session.arranger, ""),
+                icon="calendar-days",
+            )
+        )
+
+    if help_session.ended:
+        items.append(
+            TimelineItem(
+                help_session.ended,
+                _("服务结束"),
+                names.get(help_session.recorder, ""),
+                help_session.late_why,
+                icon="hand-heart",
+            )
+        )
+
+    if help_session.confirmer:  # the moments of confirmation and answer are not kept
+        items.append(TimelineItem(None, _("对方确认"), names.get(help_session.confirmer, "")))
+
+    if help_session.decided_at:
+        title = HELP_STATES[help_session.state][0]
+        reason = (
+            "" if help_session.why.isascii() else help_session.why
+        )  # ASCII is the ledger's review code, not a text for readers
+        items.append(
+            TimelineItem(
+                help_session.decided_at, title, names.get(help_session.approver, ""), reason, icon="list-checks"
+            )
+        )
+
+    if help_session.objection:
+        items.append(
+            TimelineItem(
+                help_session.objected_at,
                 _("服务对象提出异议"),
-                text=row.get_objection_display(),
-                quote=row.objection_words,
+                text=help_session.get_objection_display(),
+                quote=help_session.objection_words,
                 icon="triangle-alert",
                 tone="warm",
             )
         )
-    if row.answer:
+
+    if help_session.answer:
         items.append(
             TimelineItem(
-                None, pgettext("history", "处理异议"), names.get(row.answered_by, ""), row.answer, icon="scale"
+                None,
+                pgettext("history", "处理异议"),
+                names.get(help_session.answered_by, ""),
+                help_session.answer,
+                icon="scale",
             )
         )
+
     return items[::-1]
 
 
-def _is_barred_from_next_step(row: Help, viewer: Viewer) -> bool:
+def _is_barred_from_next_step(help_session: Help, viewer: Viewer) -> bool:
     """Return whether a colleague must take a help record's next step, as the viewer had part in an earlier one."""
-    if row.objected_at:
-        return not corrections.may_answer_objection(row, viewer)
-    if row.state == State.GIVEN:
+    if help_session.objected_at:
+        return not corrections.may_answer_objection(help_session, viewer)
+
+    if help_session.state == State.GIVEN:
         return is_viewer_among_participants(
-            viewer, {str(person.uuid) for person in (row.helper, row.served) if person} | {row.recorder}
+            viewer,
+            {str(person.uuid) for person in (help_session.helper, help_session.served) if person}
+            | {help_session.recorder},
         )
-    return row.state in {State.CONFIRMED, State.HELD} and is_viewer_among_participants(
-        viewer, claims.list_help_participants(row) | {row.approver}
+
+    return help_session.state in {State.CONFIRMED, State.HELD} and is_viewer_among_participants(
+        viewer, claims.list_help_participants(help_session) | {help_session.approver}
     )
 
 
-def _build_help_workflow_actions(request: Request, row: Help, now: datetime) -> dict[str, Action]:
-    action_kwargs: dict[str, Any] = {"row": row, "by": request.viewer, "now": now}
+def _build_help_workflow_actions(request: Request, help_session: Help, now: datetime) -> dict[str, Action]:
+    action_kwargs: dict[str, Any] = {"row": help_session, "by": request.viewer, "now": now}
     # An empty state offers no step: an objection blocks everybody, an earlier part in the help blocks this viewer.
-    state = "" if row.objected_at else row.state
-    state_for_viewer = "" if _is_barred_from_next_step(row, request.viewer) else state
-    is_late = row.planned_from and to_local_date(now) > compute_deadline_to_record_help(to_local_date(row.planned_from))
+    state = "" if help_session.objected_at else help_session.state
+    state_for_viewer = "" if _is_barred_from_next_step(help_session, request.viewer) else state
+    is_late = help_session.planned_from and to_local_date(now) > compute_deadline_to_record_help(
+        to_local_date(help_session.planned_from)
+    )
     credit_note = _("时长将记入志愿者的储蓄卡，入账后只能更正。")
 
     def record_help_times(form: HelpSlipForm) -> None:
         (began, ended) = form.get_start_and_end()
-        data = form.cleaned_data
+        cleaned = form.cleaned_data
         helping.record_help_given(
-            began=began, ended=ended, signed=data["signed"], late_reason=data.get("late_why", ""), **action_kwargs
+            began=began, ended=ended, signed=cleaned["signed"], late_reason=cleaned.get("late_why", ""), **action_kwargs
         )
-        messages.success(request, _("已保存。") if row.state == State.PLANNED else _("该服务单已登记过，未重复记录。"))
+        messages.success(
+            request, _("已保存。") if help_session.state == State.PLANNED else _("该服务单已登记过，未重复记录。")
+        )
 
     def approve_and_flash_result(*, issue_new_hours: bool) -> None:
-        if row.state in {State.CREDITED, State.HELD}:
+        if help_session.state in {State.CREDITED, State.HELD}:
             messages.success(request, _("该记录已审核过，未重复入账。"))
         elif claims.approve_help(issue_new_hours=issue_new_hours, **action_kwargs).state == State.HELD:
             messages.success(request, _("已审核，须由其他同事复核。"))
@@ -149,7 +194,7 @@ def _build_help_workflow_actions(request: Request, row: Help, now: datetime) -> 
         "given": Action(
             _("登记时长"),
             record_help_times,
-            with_staff_labels(partial((LateHelpSlipForm if is_late else HelpSlipForm).for_help, row)),
+            with_staff_labels(partial((LateHelpSlipForm if is_late else HelpSlipForm).for_help, help_session)),
             offered=state == State.PLANNED,
             success="",
             icon="clock",
@@ -173,7 +218,7 @@ def _build_help_workflow_actions(request: Request, row: Help, now: datetime) -> 
         "new": Action(
             _("审核通过，不扣服务对象时长"),
             lambda _form: approve_and_flash_result(issue_new_hours=True),
-            offered=state_for_viewer == State.CONFIRMED and row.from_card and row.served is not None,
+            offered=state_for_viewer == State.CONFIRMED and help_session.from_card and help_session.served is not None,
             note=credit_note,
             success="",
             icon="check",
@@ -203,7 +248,7 @@ def _build_help_workflow_actions(request: Request, row: Help, now: datetime) -> 
         "another": Action(
             _("更换志愿者"),
             lambda _form: helping.cancel_help(helper_only=True, **action_kwargs),
-            offered=state == State.PLANNED and row.served is not None,
+            offered=state == State.PLANNED and help_session.served is not None,
             icon="users-round",
             note=_("将通知双方，该需求恢复为待安排。"),
         ),
@@ -217,11 +262,11 @@ def _build_help_workflow_actions(request: Request, row: Help, now: datetime) -> 
     }
 
 
-def _build_help_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[str, Action]:
-    action_kwargs: dict[str, Any] = {"row": row, "by": viewer, "now": now}
-    is_recorded = row.state in corrections.RECORDED
+def _build_help_correction_actions(viewer: Viewer, help_session: Help, now: datetime) -> dict[str, Action]:
+    action_kwargs: dict[str, Any] = {"row": help_session, "by": viewer, "now": now}
+    is_recorded = help_session.state in corrections.RECORDED
     group = _("异议与更正")
-    names = {side: getattr(getattr(row, side), "name", "") for side in ("helper", "served")}
+    names = {side: getattr(getattr(help_session, side), "name", "") for side in ("helper", "served")}
 
     def save_corrected_help_times(form: HelpTimesForm) -> None:
         began, ended = form.get_start_and_end()
@@ -240,7 +285,7 @@ def _build_help_correction_actions(viewer: Viewer, row: Help, now: datetime) -> 
                 counts=form.cleaned_data["counts"] == "yes", why=form.cleaned_data["answer"], **action_kwargs
             ),
             with_staff_labels(ObjectionAnswerForm),
-            offered=row.objected_at is not None and corrections.may_answer_objection(row, viewer),
+            offered=help_session.objected_at is not None and corrections.may_answer_objection(help_session, viewer),
             icon="scale",
             group=group,
             note=_("请先向双方核实。处理结论和核查情况将通知双方。"),
@@ -249,7 +294,7 @@ def _build_help_correction_actions(viewer: Viewer, row: Help, now: datetime) -> 
             _("登记异议"),
             lambda form: objections.object_to_help(**form.cleaned_data, **action_kwargs),
             with_staff_labels(ObjectionForm),
-            offered=row.objected_at is None and objections.can_object_to_help(row, now),
+            offered=help_session.objected_at is None and objections.can_object_to_help(help_session, now),
             icon="triangle-alert",
             group=group,
             note=_("请按服务对象的原话登记。异议处理完毕前，该记录暂停办理。"),
@@ -257,7 +302,7 @@ def _build_help_correction_actions(viewer: Viewer, row: Help, now: datetime) -> 
         "correct": Action(
             _("更正时间"),
             save_corrected_help_times,
-            with_staff_labels(partial(HelpTimesForm.for_help, row)),
+            with_staff_labels(partial(HelpTimesForm.for_help, help_session)),
             offered=is_recorded,
             icon="pencil-line",
             group=group,
@@ -277,8 +322,8 @@ def _build_help_correction_actions(viewer: Viewer, row: Help, now: datetime) -> 
     }
 
 
-def _build_help_record_page_context(row: Help, viewer: Viewer) -> dict[str, Any]:
-    steps_done = STEPS_DONE.get(row.state)
+def _build_help_record_page_context(help_session: Help, viewer: Viewer) -> dict[str, Any]:
+    steps_done = STEPS_DONE.get(help_session.state)
     steps = (
         []
         if steps_done is None
@@ -288,15 +333,17 @@ def _build_help_record_page_context(row: Help, viewer: Viewer) -> dict[str, Any]
         ]
     )
     return {
-        "row": row,
-        "sides": format_helper_and_recipient(row),
-        "state": build_help_state_cell(row),
+        "row": help_session,
+        "sides": format_helper_and_recipient(help_session),
+        "state": build_help_state_cell(help_session),
         "steps": steps,
-        "where": get_community_title(row.place_path),
-        "worth": claims.compute_earned_minutes(row) if row.state == State.CONFIRMED else None,
-        "had_part": _is_barred_from_next_step(row, viewer),
-        "before": helps.select_help_between_same_people(row)[:5] if row.state in {State.CONFIRMED, State.HELD} else (),
-        "history": partial(_list_help_timeline, row),
+        "where": get_community_title(help_session.place_path),
+        "worth": claims.compute_earned_minutes(help_session) if help_session.state == State.CONFIRMED else None,
+        "had_part": _is_barred_from_next_step(help_session, viewer),
+        "before": helps.select_help_between_same_people(help_session)[:5]
+        if help_session.state in {State.CONFIRMED, State.HELD}
+        else (),
+        "history": partial(_list_help_timeline, help_session),
     }
 
 
@@ -305,32 +352,39 @@ def show_help_record(request: Request, uuid: UUID) -> HttpResponse:
     """Show staff one session of help; its paper slip's QR code leads here, and `?do=next` opens the next step."""
     viewer = request.viewer
     now = timezone.now()
-    row = gate.get_visible_or_404(Help.objects.select_related("helper", "served"), viewer, "desk", uuid=uuid)
+    help_session = gate.get_visible_or_404(Help.objects.select_related("helper", "served"), viewer, "desk", uuid=uuid)
     record = Record(
-        title=row.get_service_display(),
+        title=help_session.get_service_display(),
         url=request.path,
         parent=build_timebank_link(),
         template="timebank/help.html",
         facts="timebank/help_facts.html",
-        dated=row,
-        context=partial(_build_help_record_page_context, row, viewer),
+        dated=help_session,
+        context=partial(_build_help_record_page_context, help_session, viewer),
     )
-    actions = _build_help_workflow_actions(request, row, now) | _build_help_correction_actions(viewer, row, now)
-    action_key = "answer" if row.objected_at else NEXT_STEPS.get(row.state, "")
+
+    actions = _build_help_workflow_actions(request, help_session, now) | _build_help_correction_actions(
+        viewer, help_session, now
+    )
+    action_key = "answer" if help_session.objected_at else NEXT_STEPS.get(help_session.state, "")
     if request.method != "POST" and request.GET.get("do") == "next":
         return (
             serve_action(request, record, actions[action_key], action_key)
             if action_key and actions[action_key].offered
             else redirect(record.url)
         )
+
     plan_url = f"{reverse('timebank:plan')}?for={uuid}"
     links = []
-    if row.state == State.PLANNED and not row.objected_at:
+    if help_session.state == State.PLANNED and not help_session.objected_at:
         links += [
             Link(_("打印服务单"), reverse("timebank:slip_pdf", args=[uuid]), "printer"),
             Link(_("改期"), plan_url, "calendar-days"),
         ]
-    next_step = Link(_("安排服务"), plan_url, "calendar-days") if row.state in helping.UNMATCHED_STATES else action_key
+
+    next_step = (
+        Link(_("安排服务"), plan_url, "calendar-days") if help_session.state in helping.UNMATCHED_STATES else action_key
+    )
     return serve_record(request, record, actions, next_step=next_step, links=links)
 
 
@@ -338,5 +392,5 @@ def show_help_record(request: Request, uuid: UUID) -> HttpResponse:
 def download_help_time_slip(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF time slip that a helper takes along; its QR code names the session, so it counts once."""
     viewer = request.viewer
-    row = gate.get_visible_or_404(Help.objects.select_related("helper", "served"), viewer, "desk", uuid=uuid)
-    return paper.render_help_time_slip(request, row)
+    help_session = gate.get_visible_or_404(Help.objects.select_related("helper", "served"), viewer, "desk", uuid=uuid)
+    return paper.render_help_time_slip(request, help_session)

@@ -79,8 +79,8 @@ def build_help_state_cell(row: Help) -> Cell:
 def with_staff_labels(build: Callable[..., forms.Form]) -> Callable[..., forms.Form]:
     """Wrap a form factory so that the form's fields get the labels of staff pages."""
 
-    def build_form(*sent: Any) -> forms.Form:
-        form = build(*sent)
+    def build_form(*form_args: Any) -> forms.Form:
+        form = build(*form_args)
         for name in form.fields.keys() & LABELS.keys():
             form.fields[name].label = str(LABELS[name])
         return form

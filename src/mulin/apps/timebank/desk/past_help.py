@@ -71,20 +71,20 @@ def build_past_help_action(request: Request) -> Action:
     viewer = request.viewer
 
     def save_past_help(form: PastHelpForm) -> None:
-        data = form.cleaned_data
+        cleaned = form.cleaned_data
         helpers = [person for _entry, person in form.questions.list_people() if person]
         require(helpers, _("请填写志愿者姓名。"))
-        recipient = resolve_person_field(form, "recipient", viewer) if data["recipient"] else None
+        recipient = resolve_person_field(form, "recipient", viewer) if cleaned["recipient"] else None
 
         past = PastHelp(
-            service=data["service"],
+            service=cleaned["service"],
             helpers=helpers,
-            began=datetime.combine(data["day"], data["began"], ZONE),
-            ended=datetime.combine(data["day"], data["ended"], ZONE),
+            began=datetime.combine(cleaned["day"], cleaned["began"], ZONE),
+            ended=datetime.combine(cleaned["day"], cleaned["ended"], ZONE),
             place_path=recipient.place_path if recipient else get_community_path(helpers[0].place_path),
             recipient=recipient,
         )
-        record_past_help(past=past, by=viewer, now=timezone.now(), key=data["key"])
+        record_past_help(past=past, by=viewer, now=timezone.now(), key=cleaned["key"])
 
     return Action(
         _("补记时长"),

@@ -23,7 +23,7 @@ ROWS = 20
 @declare_page_access(verb=VERB, post=True)
 def manage_timebank_rule_sets(request: Request) -> HttpResponse:
     """Show the time bank's rule sets with their dates and sources, and a form to adopt new rules."""
-    choose = Action(
+    choose_action = Action(
         _("更换规则"),
         lambda form: rule_sets.adopt_time_bank_rule_pack(
             by=request.viewer, now=timezone.now(), **form.get_rule_set_kwargs()
@@ -40,10 +40,10 @@ def manage_timebank_rule_sets(request: Request) -> HttpResponse:
         facts="timebank/packs.html",
         default_post="choose",
         context=lambda: {
-            "rows": [summarise_rule_set(row) for row in RuleSet.objects.order_by("-starts_on")[:ROWS]],
+            "rows": [summarise_rule_set(rule_set) for rule_set in RuleSet.objects.order_by("-starts_on")[:ROWS]],
             "packs": load_city_rule_packs().values(),
             "rules_end": find_rules_end_date(),
             "laws": list_legal_requirements(),
         },
     )
-    return serve_record(request, record, {"choose": choose}, next_step="choose")
+    return serve_record(request, record, {"choose": choose_action}, next_step="choose")

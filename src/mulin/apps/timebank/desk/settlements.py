@@ -68,10 +68,10 @@ class SignatureForm(forms.Form):
             del self.fields["objection"]
 
 
-def _build_settlement_state_cell(row: Clearing) -> Cell:
+def _build_settlement_state_cell(settlement: Clearing) -> Cell:
     return (
         Cell(_("已结清"), style="state state--done")
-        if row.agreed_at
+        if settlement.agreed_at
         else Cell(_("待核对"), style="state state--waiting")
     )
 
@@ -80,24 +80,27 @@ def _build_settlement_state_cell(row: Clearing) -> Cell:
 def list_settlements(request: Request) -> HttpResponse:
     """List the settlements, with the hours that each community gave and received."""
     viewer = request.viewer
-    every = community_balances.compute_community_balances()
-    if "row" in request.POST:  # a form of the page on which all settlements stood
+    balances = community_balances.compute_community_balances()
+    if "row" in request.POST:  # posted by the former page that showed all settlements
         if (uuid := parse_uuid(request.POST["row"])) and _select_visible_settlements(viewer).filter(uuid=uuid).exists():
             return _serve_settlement(request, uuid)
         messages.error(request, _("该结算单已作废，请查看最新的结算单。"))
         return redirect("timebank:clearings")
-    titles = {one.path: one.title for one in every}
-    owing = [
-        (titles[who], titles[to], minutes)
-        for who, to, minutes in community_balances.compute_debts_from_balances({one.path: one.open for one in every})
-        if viewer.can(MANAGE_HOURS_PERMISSION, who) or viewer.can(MANAGE_HOURS_PERMISSION, to)
+
+    titles = {balance.path: balance.title for balance in balances}
+    debts = [
+        (titles[debtor], titles[creditor], minutes)
+        for debtor, creditor, minutes in community_balances.compute_debts_from_balances(
+            {balance.path: balance.open for balance in balances}
+        )
+        if viewer.can(MANAGE_HOURS_PERMISSION, debtor) or viewer.can(MANAGE_HOURS_PERMISSION, creditor)
     ]
-    draw = Action(
+    draw_action = Action(
         _("生成结算单"),
         lambda _form: reverse(
             "timebank:clearing", args=[settlements.create_settlement(by=viewer, now=timezone.now()).uuid]
         ),
-        offered=bool(owing) and not Clearing.objects.filter(agreed_at=None).exists(),
+        offered=bool(debts) and not Clearing.objects.filter(agreed_at=None).exists(),
         note=_("按当前往来生成，暂不记账。各社区签字后，由其他同事结清。"),
         icon="plus",
     )
@@ -108,15 +111,17 @@ def list_settlements(request: Request) -> HttpResponse:
         columns=[
             Column(
                 gettext_lazy("制单日期"),
-                lambda row: Cell(to_local_date(row.drawn_at), reverse("timebank:clearing", args=[row.uuid])),
+                lambda settlement: Cell(
+                    to_local_date(settlement.drawn_at), reverse("timebank:clearing", args=[settlement.uuid])
+                ),
                 sort="drawn_at",
             ),
             Column(
                 gettext_lazy("往来"),
-                lambda row: Cell(
+                lambda settlement: Cell(
                     _("；").join(
-                        f"{who} → {to} {format_minutes(time)}"
-                        for who, to, time in community_balances.list_settlement_debts(row, titles)
+                        f"{debtor} → {creditor} {format_minutes(minutes)}"
+                        for debtor, creditor, minutes in community_balances.list_settlement_debts(settlement, titles)
                     ),
                     style="wraps",
                 ),
@@ -125,107 +130,124 @@ def list_settlements(request: Request) -> HttpResponse:
             Column(gettext_lazy("结清时间"), "agreed_at", sort="agreed_at"),
         ],
         export=Export(NOBODY),
-        actions={"draw": draw} if settlements.may_manage_whole_time_bank(viewer) else {},
+        actions={"draw": draw_action} if settlements.may_manage_whole_time_bank(viewer) else {},
         primary="draw",
         empty=_("暂无结算单"),
     )
+
     context = {
         "section": "clearings",
         "columns": [_("社区"), _("提供时长"), _("接受时长"), _("已结清")],
         "table": [
-            (one.title, format_minutes(one.gave), format_minutes(one.got), format_minutes(one.settled))
-            for one in every
-            if (one.gave or one.got or one.settled) and viewer.can(MANAGE_HOURS_PERMISSION, one.path)
+            (balance.title, format_minutes(balance.gave), format_minutes(balance.got), format_minutes(balance.settled))
+            for balance in balances
+            if (balance.gave or balance.got or balance.settled) and viewer.can(MANAGE_HOURS_PERMISSION, balance.path)
         ],
-        "owing": owing,
+        "owing": debts,
     }
     return serve_list(request, listing, "timebank/clearings.html", context)
 
 
-def _list_settlement_history(row: Clearing, lines: list[Signature]) -> list[TimelineItem]:
-    who = actor_names.get_public_actor_names(f"login:{ref}" for ref in (row.drawn_by, row.agreed_by))
-    signed = [
-        TimelineItem(line.signed_at, _("%(place)s签字") % {"place": line.place.title}, str(line.signer or ""))
-        for line in lines
-        if line.signed_at
+def _list_settlement_history(settlement: Clearing, lines: list[Signature]) -> list[TimelineItem]:
+    names = actor_names.get_public_actor_names(f"login:{ref}" for ref in (settlement.drawn_by, settlement.agreed_by))
+    signature_items = [
+        TimelineItem(
+            signature.signed_at, _("%(place)s签字") % {"place": signature.place.title}, str(signature.signer or "")
+        )
+        for signature in lines
+        if signature.signed_at
     ]
     items = [
         TimelineItem(
-            row.drawn_at, pgettext("history", "生成结算单"), who.get(f"login:{row.drawn_by}", ""), icon="file-text"
+            settlement.drawn_at,
+            pgettext("history", "生成结算单"),
+            names.get(f"login:{settlement.drawn_by}", ""),
+            icon="file-text",
         ),
-        *sorted(signed, key=attrgetter("at")),
+        *sorted(signature_items, key=attrgetter("at")),
     ]
-    if row.agreed_at:
-        items.append(TimelineItem(row.agreed_at, _("已结清"), who.get(f"login:{row.agreed_by}", "")))
+    if settlement.agreed_at:
+        items.append(TimelineItem(settlement.agreed_at, _("已结清"), names.get(f"login:{settlement.agreed_by}", "")))
+
     return items[::-1]
 
 
 def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
-    listed = reverse("timebank:clearings")
-    row = get_object_or_404(_select_visible_settlements(viewer), uuid=uuid)
-    how: dict[str, Any] = {"row": row, "by": viewer, "now": timezone.now()}
-    lines = list(row.signatures.select_related("place", "signer").order_by("place__path"))
-    own = [line for line in lines if line.place.path in settlements.list_places_viewer_signs_for(viewer)]
-    waits = row.agreed_at is None
-    drew = is_viewer_among_participants(viewer, {row.drawn_by})
+    list_url = reverse("timebank:clearings")
+    settlement = get_object_or_404(_select_visible_settlements(viewer), uuid=uuid)
+    action_kwargs: dict[str, Any] = {"row": settlement, "by": viewer, "now": timezone.now()}
+
+    signatures = list(settlement.signatures.select_related("place", "signer").order_by("place__path"))
+    own_signatures = [
+        signature
+        for signature in signatures
+        if signature.place.path in settlements.list_places_viewer_signs_for(viewer)
+    ]
+    is_open = settlement.agreed_at is None
+    is_drafter = is_viewer_among_participants(viewer, {settlement.drawn_by})
     actions = {}
 
     def discard_and_redirect(_form: object) -> str:
-        settlements.discard_settlement(**how)
-        return listed
+        settlements.discard_settlement(**action_kwargs)
+        return list_url
 
-    if own:
+    if own_signatures:
         actions["sign"] = Action(
             _("核对签字"),
-            lambda form: settlements.sign_settlement(**form.cleaned_data, **how),
-            partial(SignatureForm, lines=own, objecting=False),
-            offered=waits and not drew and not all(line.signed_at for line in own),
+            lambda form: settlements.sign_settlement(**form.cleaned_data, **action_kwargs),
+            partial(SignatureForm, lines=own_signatures, objecting=False),
+            offered=is_open and not is_drafter and not all(signature.signed_at for signature in own_signatures),
             icon="pencil-line",
             note=_("代表本社区确认结算单上的时长。"),
         )
         actions["object"] = Action(
             _("提出异议"),
-            lambda form: settlements.sign_settlement(**form.cleaned_data, **how),
-            partial(SignatureForm, lines=own, objecting=True),
-            offered=waits and not drew,
+            lambda form: settlements.sign_settlement(**form.cleaned_data, **action_kwargs),
+            partial(SignatureForm, lines=own_signatures, objecting=True),
+            offered=is_open and not is_drafter,
             icon="triangle-alert",
             note=_("街道和有关社区均可见。本社区签字前不能结清。"),
         )
+
     if settlements.may_manage_whole_time_bank(viewer):
         actions["agree"] = Action(
             _("结清"),
-            lambda _form: settlements.post_settlement_to_ledger(**how),
+            lambda _form: settlements.post_settlement_to_ledger(**action_kwargs),
             icon="check",
             note=_("结算单上的时长将立即在各社区账户之间划转。"),
-            offered=waits
-            and all(line.signed_at for line in lines)
-            and not is_viewer_among_participants(viewer, {row.drawn_by, *(line.signed_by for line in lines)}),
+            offered=is_open
+            and all(signature.signed_at for signature in signatures)
+            and not is_viewer_among_participants(
+                viewer, {settlement.drawn_by, *(signature.signed_by for signature in signatures)}
+            ),
         )
         actions["discard"] = Action(
             _("作废"),
             discard_and_redirect,
-            offered=waits,
+            offered=is_open,
             icon="trash-2",
             note=_("结算单及已有签字将一并删除，之后可重新生成。"),
         )
+
     record = Record(
-        title=_("%(day)s的结算单") % {"day": format_short_date(to_local_date(row.drawn_at))},
+        title=_("%(day)s的结算单") % {"day": format_short_date(to_local_date(settlement.drawn_at))},
         url=reverse("timebank:clearing", args=[uuid]),
-        parent=Link(_("社区结算"), listed),
+        parent=Link(_("社区结算"), list_url),
         template="timebank/clearing.html",
         facts="timebank/clearing_facts.html",
         context=lambda: {
-            "row": row,
-            "state": _build_settlement_state_cell(row),
-            "lines": lines,
-            "unsigned": [line.place.title for line in lines if not line.signed_at],
+            "row": settlement,
+            "state": _build_settlement_state_cell(settlement),
+            "lines": signatures,
+            "unsigned": [signature.place.title for signature in signatures if not signature.signed_at],
             "owing": community_balances.list_settlement_debts(
-                row, {line.place.path: line.place.title for line in lines}
+                settlement, {signature.place.path: signature.place.title for signature in signatures}
             ),
-            "history": partial(_list_settlement_history, row, lines),
+            "history": partial(_list_settlement_history, settlement, signatures),
         },
     )
+
     next_step = next((name for name in ("sign", "agree") if name in actions and actions[name].offered), "")
     return serve_record(
         request,

@@ -35,8 +35,8 @@ from mulin.core.workbench import Action, BulkAction, Cell, Column, Export, Link,
 
 
 def _select_volunteer_teams(viewer: Viewer) -> QuerySet[Group]:
-    rows = Group.objects.filter(viewer.build_scope_filter(MANAGE_HOURS_PERMISSION), kind=GroupKind.TEAM, ended_on=None)
-    return rows.select_related("place").order_by("place_path", "name", "pk")
+    teams = Group.objects.filter(viewer.build_scope_filter(MANAGE_HOURS_PERMISSION), kind=GroupKind.TEAM, ended_on=None)
+    return teams.select_related("place").order_by("place_path", "name", "pk")
 
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION)
@@ -74,14 +74,14 @@ def list_team_members(request: Request, uuid: UUID) -> HttpResponse:
     """List a volunteer team's members; individual hours appear only on their own cards."""
     viewer = request.viewer
     now = timezone.now()
-    row = gate.get_visible_or_404(_select_volunteer_teams(viewer), viewer, "read", uuid=uuid)
+    team = gate.get_visible_or_404(_select_volunteer_teams(viewer), viewer, "read", uuid=uuid)
     today = to_local_date(now)
-    whole = totals.compute_team_totals(today.year, [row])[0][2]
-    may_edit = gate.has_permission(viewer, "edit", row)
-    join = Action(
+    team_total = totals.compute_team_totals(today.year, [team])[0][2]
+    may_edit = gate.has_permission(viewer, "edit", team)
+    join_action = Action(
         _("新增队员"),
         lambda form: groups.add_group_member(
-            group=row, person=resolve_person_field(form, "name", viewer), by=viewer, now=now
+            group=team, person=resolve_person_field(form, "name", viewer), by=viewer, now=now
         ),
         TeamMemberForm,
         note=_("队员今年的服务时长计入本队的合计。"),
@@ -91,31 +91,31 @@ def list_team_members(request: Request, uuid: UUID) -> HttpResponse:
     def build_removal_action(ticked: list[Membership]) -> Action:
         def remove_selected_members(_form: object) -> None:
             for member in ticked:
-                groups.end_group_membership(group=row, person=member.person, by=viewer, now=now)
+                groups.end_group_membership(group=team, person=member.person, by=viewer, now=now)
 
         return Action(_("登记退队"), remove_selected_members, note=_("个人储蓄卡里的时长不受影响。"))
 
     listing = Listing(
-        title=row.title,
+        title=team.title,
         subtitle=_("%(year)s 年服务次数：%(times)s，时长：%(time)s")
-        % {"year": today.year, "times": whole.times, "time": format_minutes(whole.minutes)},
+        % {"year": today.year, "times": team_total.times, "time": format_minutes(team_total.minutes)},
         parent=Link(_("义工联合会"), reverse("timebank:teams")),
-        rows=list_group_memberships(row, today, viewer=viewer),
+        rows=list_group_memberships(team, today, viewer=viewer),
         filters=[SearchFilter(_("姓名"), ["person__name"])],
         columns=[
             Column(
                 _("姓名"),
-                lambda one: Cell(one.person.name, reverse("timebank:account", args=[one.person.uuid])),
+                lambda member: Cell(member.person.name, reverse("timebank:account", args=[member.person.uuid])),
                 sort="person__name",
             ),
-            Column(_("社区"), lambda one: get_community_title(one.person.place_path)),
+            Column(_("社区"), lambda member: get_community_title(member.person.place_path)),
             Column(_("入队日期"), "starts_on", sort="starts_on"),
-            Column(_("电话"), lambda one: build_call_cell(one.person, viewer)),
+            Column(_("电话"), lambda member: build_call_cell(member.person, viewer)),
         ],
         key="person__uuid" if may_edit else "",
         tick_name="leave",
         bulk={"leave": BulkAction(_("登记退队"), build_removal_action, icon="log-out")} if may_edit else {},
-        actions={"join": join} if may_edit else {},
+        actions={"join": join_action} if may_edit else {},
         primary="join",
         default_post="leave" if "leave" in request.POST else "join",
         links=[Link(_("打印登记表"), reverse("timebank:team_pdf", args=[uuid]), "printer")],
@@ -133,6 +133,6 @@ def download_team_roster(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a volunteer team's roster, to take along and write on."""
     viewer = request.viewer
     today = to_local_date(timezone.now())
-    row = gate.get_visible_or_404(_select_volunteer_teams(viewer), viewer, "read", uuid=uuid)
-    people = [member.person for member in list_group_memberships(row, today, viewer=viewer)]
-    return group_paper.render_team_roster(row, people, today=today)
+    team = gate.get_visible_or_404(_select_volunteer_teams(viewer), viewer, "read", uuid=uuid)
+    people = [member.person for member in list_group_memberships(team, today, viewer=viewer)]
+    return group_paper.render_team_roster(team, people, today=today)

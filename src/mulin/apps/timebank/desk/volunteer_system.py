@@ -28,38 +28,46 @@ from mulin.core.workbench import Action, Cell, Column, Export, Listing, serve_li
 def list_unreported_hours(request: Request) -> HttpResponse:
     """List the hours not yet in the national volunteer system; unfiltered, as all are marked reported at once."""
     now = timezone.now()
-    rows = select_unreported_help(request.viewer, start_of_day(to_local_date(now)))
-    mark = Action(
+    unreported_sessions = select_unreported_help(request.viewer, start_of_day(to_local_date(now)))
+    mark_action = Action(
         _("标记为已上报"),
         lambda form: mark_hours_reported(**form.cleaned_data, by=request.viewer, now=now),
         partial(MarkReportedForm, initial={"before": to_local_date(now)}),
-        offered=rows.exists(),
+        offered=unreported_sessions.exists(),
         note=_("请先将导出的记录录入全国志愿服务信息系统。此后更正的记录会重新列出。"),
         icon="check",
     )
     listing = Listing(
         title=gettext_lazy("时长上报"),
         subtitle=_("截至昨天未录入全国志愿服务信息系统的记录，不会自动上传"),
-        rows=rows,
+        rows=unreported_sessions,
         columns=[
             Column(
                 _("志愿者"),
-                lambda row: Cell(row.helper.name, reverse("timebank:help", args=[row.uuid])),
+                lambda help_session: Cell(help_session.helper.name, reverse("timebank:help", args=[help_session.uuid])),
                 sort="helper__name",
             ),
-            Column(_("服务内容"), lambda row: row.get_service_display()),
+            Column(_("服务内容"), lambda help_session: help_session.get_service_display()),
             Column(_("服务时间"), "began", sort="began"),
-            Column(_("记入时长"), lambda row: format_minutes(row.minutes if row.state == Help.State.CREDITED else 0)),
-            Column(_("已上报时长"), lambda row: format_minutes(row.reported) if row.reported else ""),
-            Column(_("记录单位"), lambda row: get_community_title(row.place_path), sort="place_path"),
+            Column(
+                _("记入时长"),
+                lambda help_session: format_minutes(
+                    help_session.minutes if help_session.state == Help.State.CREDITED else 0
+                ),
+            ),
+            Column(
+                _("已上报时长"),
+                lambda help_session: format_minutes(help_session.reported) if help_session.reported else "",
+            ),
+            Column(_("记录单位"), lambda help_session: get_community_title(help_session.place_path), sort="place_path"),
         ],
         export=Export(
-            lambda found: Disclosure(
-                iter_column_uuids(found, "helper__uuid"), "hours", gettext_noop("上报志愿服务时间")
+            lambda help_sessions: Disclosure(
+                iter_column_uuids(help_sessions, "helper__uuid"), "hours", gettext_noop("上报志愿服务时间")
             ),
             export_national_report_rows,
         ),
-        actions={"mark": mark},
+        actions={"mark": mark_action},
         primary="mark",
         default_post="mark",
     )

@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.timebank.rules.packs import load_city_rule_packs
 from mulin.core.forms.fields import DayField, WholeNumberField
 
-# what is typed, the figure of the rules it is, and how much one of it counts there
+# Form field -> (the figure of the rules that it sets, the figure's units in one typed unit).
 FIGURES = {
     "day_hours": ("day_cap", 60),
     "store_hours": ("store_cap", 60),
@@ -69,6 +69,6 @@ class RuleSetForm(forms.Form):
 
     def get_rule_set_kwargs(self) -> dict[str, Any]:
         """Return the cleaned data, with the sub-district's own figures converted to the ledger's units."""
-        data = self.cleaned_data
-        own = {figure: data[name] * unit for name, (figure, unit) in FIGURES.items() if data[name]}
-        return {name: data[name] for name in ("pack", "starts_on", "ends_on", "decided")} | {"own": own}
+        cleaned = self.cleaned_data
+        own_figures = {figure: cleaned[name] * unit for name, (figure, unit) in FIGURES.items() if cleaned[name]}
+        return {name: cleaned[name] for name in ("pack", "starts_on", "ends_on", "decided")} | {"own": own_figures}

@@ -13,7 +13,7 @@ from mulin.apps.timebank.models import Relation, Service
 from mulin.core.forms.fields import TokenField, WholeNumberField
 
 DURATION_FIELDS = ("hours", "minutes")
-# what can be done with a card: its title (a wish, where the statement says what was done), what is said, the fields
+# Each use of a card -> (its title as a request, the note on its form, its form fields).
 CARD_USES: dict[str, tuple[str | Promise, str | Promise, tuple[str, ...]]] = {
     "redeem": (
         _("兑换服务"),
@@ -47,7 +47,7 @@ CARD_USES: dict[str, tuple[str | Promise, str | Promise, tuple[str, ...]]] = {
         ("to", "relation"),
     ),
 }
-SELF_SERVICE_USES = ("redeem", "donate", "gift", "grant")  # what she can do herself, on a phone
+SELF_SERVICE_USES = ("redeem", "donate", "gift", "grant")  # what holders can do themselves, on a phone
 
 
 class CardUseForm(forms.Form):
@@ -65,10 +65,12 @@ class CardUseForm(forms.Form):
         super().__init__(*args, **kwargs)
         for name in set(self.fields) - {"key", *CARD_USES[what][2]}:
             del self.fields[name]
+
         if what == "redeem" and self.is_bound and "service" not in self.data:  # a page opened before an upgrade
             self.fields["service"].required = False
         if what == "close":
             self.fields["to"].required = self.fields["relation"].required = False
+
         if own and "to" in self.fields:
             self.fields["to"].label = _("亲属卡号")
             self.fields["to"].help_text = _("见亲属的爱心储蓄卡")

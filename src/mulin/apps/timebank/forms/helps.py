@@ -45,14 +45,15 @@ class HelpTimesForm(forms.Form):
         ends = row.ended or row.planned_until
         if starts is None or ends is None:
             return cls(data)
+
         local_start = starts.astimezone(ZONE)
         local_end = ends.astimezone(ZONE)
         return cls(data, initial={"day": local_start.date(), "starts": local_start.time(), "ends": local_end.time()})
 
     def get_start_and_end(self) -> tuple[datetime, datetime]:
         """Return the start and end datetimes; 20:00 to 06:00 ends next morning, but 10:00 to 09:00 is a typo."""
-        data = self.cleaned_data
-        starts, ends = (datetime.combine(data["day"], data[name], tzinfo=ZONE) for name in ("starts", "ends"))
+        cleaned = self.cleaned_data
+        starts, ends = (datetime.combine(cleaned["day"], cleaned[name], tzinfo=ZONE) for name in ("starts", "ends"))
         ends_next_day = ends + timedelta(days=1)
         return starts, ends_next_day if ends < starts and ends_next_day - starts <= MAX_HELP_DURATION else ends
 

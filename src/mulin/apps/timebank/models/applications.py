@@ -50,12 +50,13 @@ class Application(models.Model):
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="+")
     place_path = models.CharField(max_length=120, db_index=True)
     minutes = models.PositiveIntegerField()
+    # The relative who receives a gift, or the heir.
     to = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, related_name="+")
     relation = models.CharField(max_length=12, blank=True, choices=Relation.choices)
     service = models.CharField(max_length=12, blank=True, choices=Service.choices)
-    words = models.CharField(max_length=200, blank=True)
+    words = models.CharField(max_length=200, blank=True)  # the applicant's need or reason
     asked_at = models.DateTimeField()
     entered_by = models.CharField(max_length=60)
     decided_at = models.DateTimeField(null=True)
     decided_by = models.CharField(max_length=60, blank=True)
-    why = models.CharField(max_length=200, blank=True)
+    why = models.CharField(max_length=200, blank=True)  # why it was declined

@@ -108,12 +108,12 @@ class Help(models.Model):
     turn = models.PositiveSmallIntegerField(default=1)  # raised when a credit is corrected; see `key`
     from_card = models.BooleanField(default=False)
     home_path = models.CharField(max_length=120, blank=True)
-    arranger = models.CharField(max_length=60, blank=True)
-    earlier = models.TextField(blank=True)
+    arranger = models.CharField(max_length=60, blank=True)  # who planned it
+    earlier = models.TextField(blank=True)  # references of earlier participants, separated by spaces
     requested = models.BooleanField(default=False)  # the recipient asked, so it reopens if the helper drops out
     redeemed = models.PositiveIntegerField(default=0)  # the most saved minutes the recipient agreed to pay
     insurance = models.CharField(max_length=120, blank=True)
-    risky = models.BooleanField(default=False)
+    risky = models.BooleanField(default=False)  # work that needs `insurance`
     unbooked = models.BooleanField(default=False, db_default=False)  # entered afterwards; its plan repeats its times
     occasion = models.CharField(max_length=32, blank=True, default="", db_default="")  # its day in the work log
     late_why = models.CharField(max_length=200, blank=True)  # why it was recorded after the legal deadline

@@ -11,15 +11,15 @@ class Account(models.Model):
     id = models.BigIntegerField(primary_key=True)
     kind = models.TextField()
     owner = models.TextField()
-    floor = models.BigIntegerField(null=True)
-    ceiling = models.BigIntegerField(null=True)
+    floor = models.BigIntegerField(null=True)  # the lowest balance allowed
+    ceiling = models.BigIntegerField(null=True)  # the highest balance allowed
     pool = models.BigIntegerField(null=True)
     status = models.TextField()
     seq = models.BigIntegerField()
-    posted = models.BigIntegerField()
-    held_out = models.BigIntegerField()
-    held_in = models.BigIntegerField()
-    owed = models.BigIntegerField()
+    posted = models.BigIntegerField()  # the balance
+    held_out = models.BigIntegerField()  # minutes on hold that would leave
+    held_in = models.BigIntegerField()  # minutes on hold that would arrive
+    owed = models.BigIntegerField()  # the debt left by a correction
 
 
 class Posting(models.Model):
@@ -34,21 +34,22 @@ class Posting(models.Model):
     minutes = models.BigIntegerField()
     src_seq = models.BigIntegerField()
     dst_seq = models.BigIntegerField(null=True)
-    src_after = models.BigIntegerField()
-    dst_after = models.BigIntegerField(null=True)
+    src_after = models.BigIntegerField()  # the source's balance after this row
+    dst_after = models.BigIntegerField(null=True)  # the destination's balance after this row
+    # -.
     visit = models.TextField(null=True)  # noqa: DJ001 - the engine tells nothing from empty
     turn = models.BigIntegerField(null=True)
     helper = models.TextField(null=True)  # noqa: DJ001
     served = models.TextField(null=True)  # noqa: DJ001
     began = models.BigIntegerField(null=True)
     ended = models.BigIntegerField(null=True)
-    reverses = models.BigIntegerField(null=True, unique=True)
-    settles = models.BigIntegerField(null=True, unique=True)
+    reverses = models.BigIntegerField(null=True, unique=True)  # the number of the row that this one reverses
+    settles = models.BigIntegerField(null=True, unique=True)  # the number of the held row that this one decides
     first = models.BigIntegerField()
     policy = models.TextField(null=True)  # noqa: DJ001
     made_by = models.TextField()
     approved_by = models.TextField()
-    at = models.BigIntegerField()
+    at = models.BigIntegerField()  # Unix seconds, like `began` and `ended`
     until = models.BigIntegerField(null=True)
     basis = models.TextField()
     hash = models.TextField()

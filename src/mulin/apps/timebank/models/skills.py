@@ -14,8 +14,8 @@ class Skill(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="+")
-    called = models.CharField(max_length=20)
+    called = models.CharField(max_length=20)  # the name shown in public, such as 老周
     service = models.CharField(max_length=12, choices=Service.choices)
-    words = models.CharField(max_length=120)
-    agreed_at = models.DateTimeField()
+    words = models.CharField(max_length=120)  # the resident's own description of the skill
+    agreed_at = models.DateTimeField()  # when the resident consented to publishing
     recorded_by = models.CharField(max_length=60)

@@ -31,20 +31,33 @@ class CommunityBalance:
 
 def compute_community_balances() -> list[CommunityBalance]:
     """Return every community's balance of hours with the others; the open minutes sum to 0."""
-    every = list(list_communities())
-    known = {one.path for one in every}
-    gave = defaultdict[str, int](int)
-    got = defaultdict[str, int](int)
-    rows = Help.objects.filter(state=Help.State.CREDITED).exclude(home_path="").order_by()
-    for home, place, minutes in rows.values_list("home_path", "place_path").annotate(all=Sum("minutes")):
-        there = get_community_path(place)
-        if there != home and {there, home} <= known:  # help for the street itself is owed by nobody
-            gave[home] += minutes
-            got[there] += minutes
+    communities = list(list_communities())
+    community_paths = {community.path for community in communities}
+
+    minutes_given = defaultdict[str, int](int)
+    minutes_received = defaultdict[str, int](int)
+    credited_help = Help.objects.filter(state=Help.State.CREDITED).exclude(home_path="").order_by()
+    for helper_community, place_path, minutes in credited_help.values_list("home_path", "place_path").annotate(
+        all=Sum("minutes")
+    ):
+        served_community = get_community_path(place_path)
+        if (
+            served_community != helper_community and {served_community, helper_community} <= community_paths
+        ):  # help for the street itself is owed by nobody
+            minutes_given[helper_community] += minutes
+            minutes_received[served_community] += minutes
+
     accounts = Account.objects.filter(kind="partner").values_list("owner", "posted")
-    settled = {owner.removeprefix("place:"): posted for owner, posted in accounts}
+    minutes_settled = {owner.removeprefix("place:"): posted for owner, posted in accounts}
     return [
-        CommunityBalance(one.path, one.title, gave[one.path], got[one.path], settled.get(one.path, 0)) for one in every
+        CommunityBalance(
+            community.path,
+            community.title,
+            minutes_given[community.path],
+            minutes_received[community.path],
+            minutes_settled.get(community.path, 0),
+        )
+        for community in communities
     ]
 
 
@@ -57,8 +70,8 @@ def parse_settlement_lines(row: Clearing) -> dict[str, int]:
 def list_settlement_debts(row: Clearing, titles: Mapping[str, str]) -> list[tuple[str, str, int]]:
     """Return who owes whom how many minutes in a settlement, using the communities' current names."""
     return [
-        (titles.get(who, who), titles.get(to, to), minutes)
-        for who, to, minutes in compute_debts_from_balances(parse_settlement_lines(row))
+        (titles.get(debtor, debtor), titles.get(creditor, creditor), minutes)
+        for debtor, creditor, minutes in compute_debts_from_balances(parse_settlement_lines(row))
     ]
 
 
@@ -68,15 +81,16 @@ def compute_debts_from_balances(lines: Mapping[str, int]) -> list[tuple[str, str
     >>> compute_debts_from_balances({"a": 90, "b": -60, "c": -30})
     [('b', 'a', 60), ('c', 'a', 30)]
     """
-    left = dict(lines)
-    found = []
-    while left:
-        to = max(left, key=lambda path: (left[path], path))
-        who = min(left, key=lambda path: (left[path], path))
-        minutes = min(left[to], -left[who])
+    open_minutes = dict(lines)
+    debts = []
+    while open_minutes:
+        creditor = max(open_minutes, key=lambda path: (open_minutes[path], path))
+        debtor = min(open_minutes, key=lambda path: (open_minutes[path], path))
+        minutes = min(open_minutes[creditor], -open_minutes[debtor])
         if minutes <= 0:
             break
-        found.append((who, to, minutes))
-        left[to] -= minutes
-        left[who] += minutes
-    return found
+        debts.append((debtor, creditor, minutes))
+        open_minutes[creditor] -= minutes
+        open_minutes[debtor] += minutes
+
+    return debts

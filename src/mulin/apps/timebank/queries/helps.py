@@ -21,43 +21,53 @@ CREDITED_MINUTES = Case(When(state=State.CREDITED, then=F("minutes")), default=0
 
 def select_help_records_in_state(viewer: Viewer, state: str) -> QuerySet[Help]:
     """Return a worker's help records in one state: open ones oldest first, decided ones latest first."""
-    rows = gate.filter_visible(Help.objects.select_related("helper", "served"), viewer, "desk")
-    rows = rows.filter(objected_at__isnull=False) if state == DISPUTED else rows.filter(state=state, objected_at=None)
+    help_sessions = gate.filter_visible(Help.objects.select_related("helper", "served"), viewer, "desk")
+    help_sessions = (
+        help_sessions.filter(objected_at__isnull=False)
+        if state == DISPUTED
+        else help_sessions.filter(state=state, objected_at=None)
+    )
     return (
-        rows.order_by("planned_from", "asked_at", "pk") if state in WORK_QUEUES else rows.order_by("-decided_at", "-pk")
+        help_sessions.order_by("planned_from", "asked_at", "pk")
+        if state in WORK_QUEUES
+        else help_sessions.order_by("-decided_at", "-pk")
     )
 
 
 def count_help_records_by_queue(viewer: Viewer) -> dict[str, int]:
     """Count the help records in each of a worker's queues."""
-    rows = gate.filter_visible(Help.objects.all(), viewer, "desk").filter(
+    queued_sessions = gate.filter_visible(Help.objects.all(), viewer, "desk").filter(
         Q(state__in=WORK_QUEUES) | Q(objected_at__isnull=False)
     )
     queue = Case(When(objected_at=None, then=F("state")), default=Value(DISPUTED))
-    counts = dict(rows.annotate(queue=queue).order_by().values_list("queue").annotate(n=Count("pk")))
+    counts = dict(queued_sessions.annotate(queue=queue).order_by().values_list("queue").annotate(n=Count("pk")))
     return {state: counts.get(state, 0) for state in WORK_QUEUES}
 
 
 def select_unreported_help(viewer: Viewer, before: datetime) -> QuerySet[Help]:
     """Return help decided before a moment whose minutes differ from those in the national volunteer system."""
-    rows = gate.filter_visible(Help.objects.select_related("helper"), viewer, "desk")
-    rows = rows.filter(state__in=[State.CREDITED, State.REFUSED, State.DROPPED], decided_at__lt=before)
-    return rows.exclude(helper=None).exclude(reported=CREDITED_MINUTES).order_by("ended", "pk")
+    help_sessions = gate.filter_visible(Help.objects.select_related("helper"), viewer, "desk")
+    help_sessions = help_sessions.filter(
+        state__in=[State.CREDITED, State.REFUSED, State.DROPPED], decided_at__lt=before
+    )
+    return help_sessions.exclude(helper=None).exclude(reported=CREDITED_MINUTES).order_by("ended", "pk")
 
 
 def select_help_given_or_received(person: str) -> QuerySet[Help]:
     """Return all help that a person gave or received, latest first."""
-    rows = Help.objects.filter(Q(helper__uuid=person) | Q(served__uuid=person))
-    return rows.select_related("helper", "served").order_by("-asked_at", "-pk")
+    help_sessions = Help.objects.filter(Q(helper__uuid=person) | Q(served__uuid=person))
+    return help_sessions.select_related("helper", "served").order_by("-asked_at", "-pk")
 
 
 def list_helper_busy_periods(people: Collection[int], first: datetime, last: datetime) -> list[BusyPeriod]:
     """Return when these people are planned to help between two moments, for checking availability."""
-    rows = Help.objects.filter(
+    appointments = Help.objects.filter(
         helper__in=people, state=State.PLANNED, planned_from__lt=last, planned_until__gt=first
     ).values_list("helper", "planned_from", "planned_until", "uuid")
     return [
-        BusyPeriod(person, starts, ends, str(uuid)) for person, starts, ends, uuid in rows if person and starts and ends
+        BusyPeriod(helper_id, starts, ends, str(uuid))
+        for helper_id, starts, ends, uuid in appointments
+        if helper_id and starts and ends
     ]
 
 
@@ -65,9 +75,11 @@ def select_help_between_same_people(row: Help) -> QuerySet[Help]:
     """Return the other credited or held sessions between the same helper and recipient, for the approver."""
     if row.helper_id is None or row.served_id is None:
         return Help.objects.none()
-    both = [row.helper_id, row.served_id]
-    rows = Help.objects.filter(helper__in=both, served__in=both, state__in=[State.CREDITED, State.HELD])
-    return rows.exclude(pk=row.pk).select_related("helper").order_by("-began")
+    party_ids = [row.helper_id, row.served_id]
+    mutual_help = Help.objects.filter(
+        helper__in=party_ids, served__in=party_ids, state__in=[State.CREDITED, State.HELD]
+    )
+    return mutual_help.exclude(pk=row.pk).select_related("helper").order_by("-began")
 
 
 def parse_year(text: str, today: date) -> int:

@@ -32,8 +32,8 @@ def find_holder_by_card_number(text: str, viewer: Viewer) -> Holder | None:
     """Return the holder of a card number, or None if it is no valid number or the viewer may not see it."""
     if not is_account_number(text):
         return None
-    rows = gate.filter_visible(Holder.objects.select_related("person"), viewer, "desk")
-    return rows.filter(match_card_number(int(text))).first()
+    visible_holders = gate.filter_visible(Holder.objects.select_related("person"), viewer, "desk")
+    return visible_holders.filter(match_card_number(int(text))).first()
 
 
 def find_person_id_by_card(text: str) -> int | None:
@@ -55,9 +55,11 @@ def get_own_card(person: Person) -> Holder:
 
 def select_cards_to_close(viewer: Viewer) -> QuerySet[Holder]:
     """Return the unclosed cards of people who moved away or died, earliest departure first."""
-    used = Account.objects.exclude(status="closed").values("pk")
-    rows = gate.filter_visible(Holder.objects.filter(person__left_on__isnull=False, account__in=used), viewer, "desk")
-    return rows.select_related("person").order_by("person__left_on", "pk")
+    unclosed_accounts = Account.objects.exclude(status="closed").values("pk")
+    holders = gate.filter_visible(
+        Holder.objects.filter(person__left_on__isnull=False, account__in=unclosed_accounts), viewer, "desk"
+    )
+    return holders.select_related("person").order_by("person__left_on", "pk")
 
 
 def get_relative_by_card(text: str) -> Person:
@@ -77,10 +79,10 @@ def resolve_card_holder(text: str, viewer: Viewer) -> Person:
     try:
         return resolve_person_or_card(text, viewer)
     except Refusal:
-        gone = people.list_former_residents_by_name(text, viewer)
-        if len(gone) != 1:
+        former_residents = people.list_former_residents_by_name(text, viewer)
+        if len(former_residents) != 1:
             raise
-        return gone[0]
+        return former_residents[0]
 
 
 def resolve_person_or_card(text: str, viewer: Viewer) -> Person:

@@ -48,6 +48,7 @@ def summarise_rule_set(row: RuleSet) -> RuleSetSummary:
             pack.note if same else _describe_timebank_rule_limits(build_ledger_policy(row)),
             pack.source,
         )
+
     return RuleSetSummary(
         row.starts_on,
         row.ends_on,
@@ -59,16 +60,18 @@ def summarise_rule_set(row: RuleSet) -> RuleSetSummary:
 
 def _describe_timebank_rule_limits(rules: Policy) -> str:
     space, comma = (" ", ", ") if is_english_active() else ("", "、")
-    said = []
+    sentences = []
     if rules.day_cap:
-        said.append(_("每天最多计 %(time)s。") % {"time": format_minutes(rules.day_cap)})
+        sentences.append(_("每天最多计 %(time)s。") % {"time": format_minutes(rules.day_cap)})
     if rules.store_cap:
-        said.append(_("每人最多存 %(time)s，超出部分转入公益时间池。") % {"time": format_minutes(rules.store_cap)})
+        sentences.append(_("每人最多存 %(time)s，超出部分转入公益时间池。") % {"time": format_minutes(rules.store_cap)})
     if rules.expiry_days:
-        said.append(_("存满 %(n)s 年未使用的时长将过期。") % {"n": rules.expiry_days // YEAR})
+        sentences.append(_("存满 %(n)s 年未使用的时长将过期。") % {"n": rules.expiry_days // YEAR})
     if rules.redeem_age:
-        said.append(_("年满 %(n)s 岁方可兑换服务。") % {"n": rules.redeem_age})
+        sentences.append(_("年满 %(n)s 岁方可兑换服务。") % {"n": rules.redeem_age})
+
     names = comma.join(str(relation.label) for relation in Relation if relation in rules.relatives)
     if names:
-        said.append(_("可转赠给%(names)s。") % {"names": names})
-    return space.join(said)
+        sentences.append(_("可转赠给%(names)s。") % {"names": names})
+
+    return space.join(sentences)

@@ -74,21 +74,22 @@ class CardStatement:
 def compute_expired_minutes(account: int, now: datetime) -> int:
     """Return an account's minutes that have expired under today's rules; 0 if these rules have no expiry."""
     rules = in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(now))
-    at = ledger_store.to_ledger_timestamp(now)
+    timestamp = ledger_store.to_ledger_timestamp(now)
     if rules is None or rules.expiry_days is None:
         return 0
-    rows: list[Any] = list(Posting.objects.filter(Q(src=account) | Q(dst=account)).order_by("number"))
-    return lapsing(rows, account, at, rules)
+
+    postings: list[Any] = list(Posting.objects.filter(Q(src=account) | Q(dst=account)).order_by("number"))
+    return lapsing(postings, account, timestamp, rules)
 
 
-def _describe_ledger_posting(row: Posting, held: dict[int, str], *, comes: bool) -> str:
-    words = str((INCOMING_LABELS if comes else OUTGOING_LABELS).get(row.kind, row.kind))
-    basis = held.get(row.settles or 0, row.basis)
-    if row.kind in {"earn", "exchange"} and basis:
+def _describe_ledger_posting(posting: Posting, basis_by_number: dict[int, str], *, comes: bool) -> str:
+    label = str((INCOMING_LABELS if comes else OUTGOING_LABELS).get(posting.kind, posting.kind))
+    basis = basis_by_number.get(posting.settles or 0, posting.basis)
+    if posting.kind in {"earn", "exchange"} and basis:
         service = json.loads(basis).get("visit", {}).get("service", "")
         if service in Service.values:
-            return f"{words} · {Service(service).label}"
-    return words
+            return f"{label} · {Service(service).label}"
+    return label
 
 
 def build_card_statement(account: int) -> CardStatement:
@@ -110,4 +111,5 @@ def build_card_statement(account: int) -> CardStatement:
     )
     if row is None:
         return CardStatement(account, 0, "open", 0, 0, lines)
+
     return CardStatement(account, row.posted, row.status, row.held_in, row.owed, lines)

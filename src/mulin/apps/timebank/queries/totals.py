@@ -25,18 +25,20 @@ def select_credited_postings(first: date, last: date, person: str = "") -> Query
 
     Reversed postings do not count, and held ones count only once they were settled.
     """
-    reversed_ = Exists(Posting.objects.filter(reverses=OuterRef("number")))
-    right = Posting.objects.filter(settles=OuterRef("number"), phase="settled").exclude(reversed_)
-    rows = Posting.objects.filter(kind__in=["earn", "exchange"], visit__isnull=False).exclude(reversed_)
-    rows = rows.filter(Q(phase="posted") | Exists(right))
-    rows = rows.filter(
+    is_reversed = Exists(Posting.objects.filter(reverses=OuterRef("number")))
+    settling_postings = Posting.objects.filter(settles=OuterRef("number"), phase="settled").exclude(is_reversed)
+    postings = Posting.objects.filter(kind__in=["earn", "exchange"], visit__isnull=False).exclude(is_reversed)
+    postings = postings.filter(Q(phase="posted") | Exists(settling_postings))
+    postings = postings.filter(
         began__gte=ledger_store.to_ledger_timestamp(start_of_day(first)),
         began__lt=ledger_store.to_ledger_timestamp(end_of_day(last)),
     )
     if not person:
-        return rows
-    merged = Person.records.filter(merged_into__uuid=person).values_list("uuid", flat=True)  # the ledger keeps both
-    return rows.filter(helper__in=[person, *map(str, merged)])
+        return postings
+
+    # The ledger still holds the uuids of records that were merged into this person.
+    merged_uuids = Person.records.filter(merged_into__uuid=person).values_list("uuid", flat=True)
+    return postings.filter(helper__in=[person, *map(str, merged_uuids)])
 
 
 @dataclass(frozen=True)
@@ -63,14 +65,19 @@ class HoursTotal:
 
 def compute_yearly_help_totals(number: int) -> tuple[HoursTotal | None, list[tuple[str, HoursTotal]]]:
     """Return a year's publishable totals of help: overall, and by the helper's community."""
-    rows = select_credited_postings(date(number, 1, 1), date(number, 12, 31)).order_by().values_list("dst")
-    homes = dict(Holder.objects.values_list("account", "place_path"))
-    found: dict[str, HoursTotal] = defaultdict(HoursTotal)
-    for account, times, minutes in rows.annotate(times=Count("number"), all=Sum("minutes")):
-        found[get_community_path(homes[account]) if account in homes else ""] += HoursTotal(times, minutes, 1)
-    safe = filter_publishable_totals(found)
-    return reduce(add, found.values(), HoursTotal()).shown, [
-        (place.title, safe[place.path]) for place in list_communities() if place.path in safe
+    postings = select_credited_postings(date(number, 1, 1), date(number, 12, 31)).order_by().values_list("dst")
+    home_paths = dict(Holder.objects.values_list("account", "place_path"))
+    totals_by_community: dict[str, HoursTotal] = defaultdict(HoursTotal)
+    for account, times, minutes in postings.annotate(times=Count("number"), all=Sum("minutes")):
+        totals_by_community[get_community_path(home_paths[account]) if account in home_paths else ""] += HoursTotal(
+            times, minutes, 1
+        )
+
+    publishable_totals = filter_publishable_totals(totals_by_community)
+    return reduce(add, totals_by_community.values(), HoursTotal()).shown, [
+        (place.title, publishable_totals[place.path])
+        for place in list_communities()
+        if place.path in publishable_totals
     ]
 
 
@@ -81,13 +88,13 @@ def filter_publishable_totals(found: dict[str, HoursTotal]) -> dict[str, HoursTo
     >>> sorted(filter_publishable_totals(totals))
     ['b']
     """
-    safe = {path: some for path, some in found.items() if some.shown}
-    left = sum(some.helpers for path, some in found.items() if path not in safe)
-    for path in sorted(safe, key=lambda path: (safe[path].helpers, path)):
-        if left == 0 or left >= MIN_PUBLIC_HELPERS:
+    publishable = {path: total for path, total in found.items() if total.shown}
+    hidden_helpers = sum(total.helpers for path, total in found.items() if path not in publishable)
+    for path in sorted(publishable, key=lambda path: (publishable[path].helpers, path)):
+        if hidden_helpers == 0 or hidden_helpers >= MIN_PUBLIC_HELPERS:
             break
-        left += safe.pop(path).helpers
-    return safe
+        hidden_helpers += publishable.pop(path).helpers
+    return publishable
 
 
 def get_public_pool_balance() -> int:
@@ -107,13 +114,15 @@ class PoolYear:
 
 def compute_public_pool_yearly_totals(number: int) -> PoolYear:
     """Return the public pool's donations, surpluses and grants in a year, without reversed postings."""
-    reversed_ = Exists(Posting.objects.filter(reverses=OuterRef("number")))
-    first = ledger_store.to_ledger_timestamp(start_of_day(date(number, 1, 1)))
-    last = ledger_store.to_ledger_timestamp(end_of_day(date(number, 12, 31)))
-    rows = Posting.objects.filter(kind__in=["donate", "surplus", "grant"], phase="posted", at__gte=first, at__lt=last)
+    is_reversed = Exists(Posting.objects.filter(reverses=OuterRef("number")))
+    year_start = ledger_store.to_ledger_timestamp(start_of_day(date(number, 1, 1)))
+    year_end = ledger_store.to_ledger_timestamp(end_of_day(date(number, 12, 31)))
+    postings = Posting.objects.filter(
+        kind__in=["donate", "surplus", "grant"], phase="posted", at__gte=year_start, at__lt=year_end
+    )
     found = {
         kind: (minutes, people)
-        for kind, minutes, people in rows.exclude(reversed_)
+        for kind, minutes, people in postings.exclude(is_reversed)
         .order_by()
         .values_list("kind")
         .annotate(all=Sum("minutes"), people=Count("dst", distinct=True))
@@ -140,11 +149,13 @@ def compute_team_totals(number: int, groups: QuerySet[Group] | list[Group]) -> l
         whose = kept.get(helper or "", helper or "")
         so_far = hers.get(whose, HoursTotal(helpers=1))
         hers[whose] = so_far + HoursTotal(times, minutes)
+
     belong = Membership.objects.filter(group__in=groups, starts_on__lte=last)
     belong = belong.filter(Q(ends_on=None) | Q(ends_on__gte=first))
     members: dict[int, set[str]] = defaultdict(set)
     for group, person in belong.values_list("group", "person__uuid"):
         members[group].add(str(person))
+
     return [
         (
             group,

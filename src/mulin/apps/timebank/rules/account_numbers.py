@@ -9,9 +9,9 @@ REPLACEMENT_CARD_BASE = 8_000_000  # replacement cards are numbered from here, f
 def _compute_luhn_digit(digits: str) -> int:
     """Return the Luhn digit (ISO/IEC 7812-1), which detects every wrong digit and nearly every swapped pair."""
     total = 0
-    for place, sign in enumerate(reversed(digits)):
-        value = int(sign) * (2 - place % 2)
-        total += value - 9 if value > 9 else value
+    for position, digit in enumerate(reversed(digits)):
+        weighted = int(digit) * (2 - position % 2)
+        total += weighted - 9 if weighted > 9 else weighted
     return -total % 10
 
 
@@ -31,10 +31,10 @@ def is_account_number(text: str) -> bool:
     >>> is_account_number("100016"), is_account_number("100061"), is_account_number("王")
     (True, False, False)
     """
-    plain = text.strip()
+    digits = text.strip()
     return (
-        plain.isascii()
-        and plain.isdecimal()
-        and 6 <= len(plain) <= 9
-        and _compute_luhn_digit(plain[:-1]) == int(plain[-1])
+        digits.isascii()
+        and digits.isdecimal()
+        and 6 <= len(digits) <= 9
+        and _compute_luhn_digit(digits[:-1]) == int(digits[-1])
     )

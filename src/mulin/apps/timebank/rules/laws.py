@@ -28,17 +28,19 @@ class LegalRequirement:
 
 def list_legal_requirements() -> list[LegalRequirement]:
     """Return the legal requirements that the time bank's pages display."""
-    regulations = date(2017, 12, 1)
-    measures = date(2021, 2, 1)
+    regulations_since = date(2017, 12, 1)
+    measures_since = date(2021, 2, 1)
     return [
         LegalRequirement(
             _("服务结束后 %(n)s 个工作日内须完成记录。") % {"n": RECORD_DAYS},
             _("志愿服务记录与证明出具办法第十一条"),
-            measures,
+            measures_since,
         ),
         LegalRequirement(
-            _("证明须载明服务时间、服务内容和记录单位。"), _("志愿服务记录与证明出具办法第十五条"), measures
+            _("证明须载明服务时间、服务内容和记录单位。"), _("志愿服务记录与证明出具办法第十五条"), measures_since
         ),
-        LegalRequirement(_("可能发生人身危险的，须事先购买人身意外伤害保险。"), _("志愿服务条例第十七条"), regulations),
-        LegalRequirement(_("服务时间须录入全国志愿服务信息系统。"), _("志愿服务条例第十九条"), regulations),
+        LegalRequirement(
+            _("可能发生人身危险的，须事先购买人身意外伤害保险。"), _("志愿服务条例第十七条"), regulations_since
+        ),
+        LegalRequirement(_("服务时间须录入全国志愿服务信息系统。"), _("志愿服务条例第十九条"), regulations_since),
     ]

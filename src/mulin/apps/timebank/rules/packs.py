@@ -16,7 +16,7 @@ from mulin.engines.ledger import Policy, flaws
 
 FOLDER = Path(__file__).parent.parent / "packs"
 DEFAULT_PACK = "mulin"
-LOCAL_PACK = "own"  # no pack: figures the street laid down itself
+LOCAL_PACK = "own"  # not a pack: figures that the sub-district set itself
 ONE_TO_ONE_RATE = (1, 1)
 GRACE = 15  # minutes before and after the plan that still count
 
@@ -48,13 +48,13 @@ class RulePack:
 @cache
 def load_city_rule_packs() -> dict[str, RulePack]:
     """Return every city's preset time-bank rules by code, the default preset first."""
-    found = []
+    packs = []
     for path in sorted(FOLDER.glob("*.toml"), key=lambda path: (path.stem != DEFAULT_PACK, path.stem)):
-        data = tomllib.loads(path.read_text(encoding="utf-8"))
-        rates = dict.fromkeys(Service.values, ONE_TO_ONE_RATE) | data["figures"].pop("rates", {})
-        figures = {"rates": rates, "grace": GRACE, **data.pop("figures")}
-        found.append(RulePack(path.stem, data, figures))
-    return {pack.code: pack for pack in found}
+        settings = tomllib.loads(path.read_text(encoding="utf-8"))
+        rates = dict.fromkeys(Service.values, ONE_TO_ONE_RATE) | settings["figures"].pop("rates", {})
+        figures = {"rates": rates, "grace": GRACE, **settings.pop("figures")}
+        packs.append(RulePack(path.stem, settings, figures))
+    return {pack.code: pack for pack in packs}
 
 
 def list_rule_set_gaps_and_overlaps(rules: Iterable[Policy]) -> list[tuple[date, date | None]]:

@@ -16,12 +16,13 @@ def format_minutes(minutes: int) -> str:
     >>> format_minutes(200), format_minutes(-60), format_minutes(45)
     ('3 小时 20 分钟', '−1 小时', '45 分钟')
     """
-    hours, rest = divmod(abs(minutes), HOUR)
+    hours, remainder = divmod(abs(minutes), HOUR)
     parts = []
     if hours:
         parts.append(ngettext("%(n)d 小时", "%(n)d 小时", hours) % {"n": hours})
-    if rest or not hours:
-        parts.append(ngettext("%(n)d 分钟", "%(n)d 分钟", rest) % {"n": rest})
+    if remainder or not hours:
+        parts.append(ngettext("%(n)d 分钟", "%(n)d 分钟", remainder) % {"n": remainder})
+
     return ("−" if minutes < 0 else "") + " ".join(parts)
 
 
@@ -71,6 +72,7 @@ def describe_ledger_refusal(code: str, detail: str = "") -> str:
     for part in detail.split():
         name, _sign, value = part.partition("=")
         figures[name] = format_minutes(int(value)) if name in DURATION_FIGURES else value
+
     try:
         return str(REFUSAL_MESSAGES[code]) % figures
     except KeyError:

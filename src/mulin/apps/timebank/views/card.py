@@ -32,7 +32,7 @@ from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, r
 
 ROWS = 10
 APPLICATIONS_SHOWN = 3
-OBJECTION_DISPLAY_PERIOD = timedelta(days=30)  # so long help she was given stays on her page, for her to object to
+OBJECTION_DISPLAY_PERIOD = timedelta(days=30)  # how long received help stays on the page, so that it can be disputed
 State = Help.State
 
 
@@ -45,25 +45,30 @@ def show_own_card(request: Request) -> HttpResponse:
     person = get_signed_in_resident(viewer)
     form = HelpRequestForm(request.POST or None)
     if form.is_valid():
-        data = form.cleaned_data
-        is_offer = data.pop("side") == "offer"
+        help_fields = form.cleaned_data
+        is_offer = help_fields.pop("side") == "offer"
         with refusal_as_form_error(form):
-            helping.request_or_offer_help(person=person, is_offer=is_offer, by=viewer, now=now, **data)
+            helping.request_or_offer_help(person=person, is_offer=is_offer, by=viewer, now=now, **help_fields)
             messages.success(request, _("已收到。社工找到合适的邻居后，会和您约时间。"))
             return redirect("timebank:mine")
+
     holder = Holder.objects.filter(person=person).first()
     card = build_card_statement(holder.account) if holder else None
-    over = Q(state__in=[State.CREDITED, State.DROPPED], objected_at=None)
-    under_way = helps.select_help_given_or_received(viewer.person).filter(
-        ~over | Q(served=person, decided_at__gt=now - OBJECTION_DISPLAY_PERIOD)
+
+    is_finished = Q(state__in=[State.CREDITED, State.DROPPED], objected_at=None)
+    shown_sessions = helps.select_help_given_or_received(viewer.person).filter(
+        ~is_finished | Q(served=person, decided_at__gt=now - OBJECTION_DISPLAY_PERIOD)
     )
-    under_way = under_way.order_by(F("decided_at").desc(nulls_first=True), "-asked_at", "-pk")
+    shown_sessions = shown_sessions.order_by(F("decided_at").desc(nulls_first=True), "-asked_at", "-pk")
     context = {
         "person": person,
         "holder": holder,
         "card": card,
         "page": Paginator(card.lines if card else (), ROWS).get_page(request.GET.get("page")),
-        "helps": [(row, _get_helper_or_recipient_role(row, person)) for row in under_way[:ROWS]],
+        "helps": [
+            (help_session, _get_helper_or_recipient_role(help_session, person))
+            for help_session in shown_sessions[:ROWS]
+        ],
         "form": form,
         "asked": Application.objects.filter(person=person).order_by("-pk")[:APPLICATIONS_SHOWN],
         "moves": [
@@ -75,9 +80,9 @@ def show_own_card(request: Request) -> HttpResponse:
     return render(request, "timebank/mine.html", context, status=get_form_status_code(request))
 
 
-def _get_helper_or_recipient_role(row: Help, person: Person) -> str:
+def _get_helper_or_recipient_role(help_session: Help, person: Person) -> str:
     """Return whether a person is the helper (`helper`) or the recipient (`served`) in a session of help."""
-    return "helper" if row.helper_id == person.pk else "served"
+    return "helper" if help_session.helper_id == person.pk else "served"
 
 
 @declare_page_access(signed_in=True, get=False, post=True)
@@ -85,11 +90,17 @@ def request_hours_certificate(request: Request) -> HttpResponse:
     """Issue the viewer a certificate of volunteer hours for this year, last year, or a named year."""
     viewer = request.viewer
     now = timezone.now()
-    asked = request.POST.get("year", "")
-    year = to_local_date(now).year - 1 if asked == "before" else helps.parse_year(asked, to_local_date(now))
+    requested_year = request.POST.get("year", "")
+    year = (
+        to_local_date(now).year - 1
+        if requested_year == "before"
+        else helps.parse_year(requested_year, to_local_date(now))
+    )
     with refusal_as_message(request):
-        row = certificates.issue_hours_certificate(person=get_signed_in_resident(viewer), year=year, by=viewer, now=now)
-        return redirect("timebank:proof_pdf", row.uuid)
+        proof = certificates.issue_hours_certificate(
+            person=get_signed_in_resident(viewer), year=year, by=viewer, now=now
+        )
+        return redirect("timebank:proof_pdf", proof.uuid)
     return redirect("timebank:mine")
 
 
@@ -104,16 +115,16 @@ def download_own_statement(request: Request) -> HttpResponse:
     return paper.render_card_statement(holder, now=timezone.now())
 
 
-def _confirm_cancel_or_record_help(what: str, row: Help, form: HelpTimesForm, by: Viewer) -> None:
+def _confirm_cancel_or_record_help(button: str, help_session: Help, form: HelpTimesForm, by: Viewer) -> None:
     """Confirm or cancel a session of help, or record its times, according to the pressed button."""
     now = timezone.now()
-    if what == "confirm":
-        helping.confirm_help(row=row, by=by, now=now)
-    elif what == "drop":
-        helping.cancel_help(row=row, by=by, now=now)
+    if button == "confirm":
+        helping.confirm_help(row=help_session, by=by, now=now)
+    elif button == "drop":
+        helping.cancel_help(row=help_session, by=by, now=now)
     elif form.is_valid():
         began, ended = form.get_start_and_end()
-        helping.record_help_given(row=row, began=began, ended=ended, by=by, now=now)
+        helping.record_help_given(row=help_session, began=began, ended=ended, by=by, now=now)
     else:
         raise Refusal(_("请填写日期和起止时间。"))
 
@@ -124,23 +135,30 @@ def show_own_help_record(request: Request, uuid: UUID) -> HttpResponse:
     """Show the viewer's session of help, where the helper records times and the recipient confirms or objects."""
     viewer = request.viewer
     person = get_signed_in_resident(viewer)
-    row = gate.get_visible_or_404(helps.select_help_given_or_received(viewer.person), viewer, "read", uuid=uuid)
-    form = HelpTimesForm.for_help(row, request.POST if "day" in request.POST else None)
-    objection = ObjectionForm(request.POST if request.POST.get("do") == "object" else None)
-    with catch_refusal() as tried:
-        if request.method == "POST" and not objection.errors:
-            if objection.is_bound:
-                objections.object_to_help(row=row, by=viewer, now=timezone.now(), **objection.cleaned_data)
+    help_session = gate.get_visible_or_404(
+        helps.select_help_given_or_received(viewer.person), viewer, "read", uuid=uuid
+    )
+    form = HelpTimesForm.for_help(help_session, request.POST if "day" in request.POST else None)
+    objection_form = ObjectionForm(request.POST if request.POST.get("do") == "object" else None)
+
+    with catch_refusal() as attempt:
+        if request.method == "POST" and not objection_form.errors:
+            if objection_form.is_bound:
+                objections.object_to_help(
+                    row=help_session, by=viewer, now=timezone.now(), **objection_form.cleaned_data
+                )
                 messages.success(request, _("已收到，社工今天会了解情况。"))
                 return redirect("timebank:own_help", uuid)
-            _confirm_cancel_or_record_help(request.POST.get("do", ""), row, form, viewer)
+
+            _confirm_cancel_or_record_help(request.POST.get("do", ""), help_session, form, viewer)
             messages.success(request, _("已收到，谢谢您。"))
             return redirect("timebank:mine")
+
     context = {
-        "row": row,
-        "side": _get_helper_or_recipient_role(row, person),
+        "row": help_session,
+        "side": _get_helper_or_recipient_role(help_session, person),
         "form": form,
-        "wrong": "" if form.errors else tried.why,
-        "objection": objection if objections.can_object_to_help(row, timezone.now()) else None,
+        "wrong": "" if form.errors else attempt.why,
+        "objection": objection_form if objections.can_object_to_help(help_session, timezone.now()) else None,
     }
     return render(request, "timebank/own_help.html", context, status=get_form_status_code(request))

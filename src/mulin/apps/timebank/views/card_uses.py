@@ -21,28 +21,29 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
 
-def _submit_donation_or_application(what: str, person: Person, form: CardUseForm, request: Request) -> str:
+def _submit_donation_or_application(use: str, person: Person, form: CardUseForm, request: Request) -> str:
     """Donate the viewer's time-bank hours or enter a card application, and return the message to show."""
     by = request.viewer
     now = timezone.now()
-    data = form.cleaned_data
-    if what == "donate":
+    cleaned = form.cleaned_data
+    if use == "donate":
         holder = get_own_card(person)
         transfers.donate_minutes_to_public_pool(
-            holder=holder, minutes=form.get_total_minutes(), by=by, now=now, key=data["key"]
+            holder=holder, minutes=form.get_total_minutes(), by=by, now=now, key=cleaned["key"]
         )
         return _("已捐入公益时间池，谢谢您。")
+
     applications.create_card_application(
         person=person,
-        kind=what,
+        kind=use,
         minutes=form.get_total_minutes(),
-        to=get_relative_by_card(data["to"]) if "to" in data else None,
-        relation=data.get("relation", ""),
-        service=data.get("service", ""),
-        words=data.get("words", ""),
+        to=get_relative_by_card(cleaned["to"]) if "to" in cleaned else None,
+        relation=cleaned.get("relation", ""),
+        service=cleaned.get("service", ""),
+        words=cleaned.get("words", ""),
         by=by,
         now=now,
-        key=data["key"],
+        key=cleaned["key"],
     )
     return _("已提交。社工审核后，您可以在本页查看结果。")
 
@@ -55,11 +56,13 @@ def use_own_timebank_hours(request: Request, what: str) -> HttpResponse:
     person = get_signed_in_resident(viewer)
     if what not in SELF_SERVICE_USES:
         raise Http404
+
     form = CardUseForm(what, request.POST or None, own=True)
     if request.method == "POST" and form.is_valid():
         with refusal_as_form_error(form):
             messages.success(request, _submit_donation_or_application(what, person, form, request))
             return redirect("timebank:mine")
+
     title, about, _fields = CARD_USES[what]
     return render(
         request,
@@ -79,9 +82,11 @@ def redirect_scanned_timebank_card(request: Request, number: int) -> HttpRespons
         )
         if (holder := rows.first()) is not None:
             return redirect("timebank:account", holder.person.uuid)
+
         if LostCard.objects.filter(
             viewer.build_scope_filter("hours.keep", "holder__place_path"), number=number
         ).exists():
             return redirect(f"{reverse('timebank:find')}?q={number}")
+
     # The same answer for every number, so that a found card reveals nothing.
     return redirect("timebank:mine" if viewer.person else "timebank:bank")

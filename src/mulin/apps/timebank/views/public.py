@@ -28,18 +28,19 @@ from mulin.core.web.submit import INVALID_FORM_STATUS
 def show_timebank_overview(request: Request) -> HttpResponse:
     """Show the time bank's yearly totals, its current rules, and how to check the ledger."""
     today = to_local_date(timezone.now())
-    number = parse_year(request.GET.get("year", ""), today)
-    rules = RuleSet.objects.filter(starts_on__lte=today).order_by("-starts_on").first()
-    whole, places = totals.compute_yearly_help_totals(number)
+    year = parse_year(request.GET.get("year", ""), today)
+    rule_set = RuleSet.objects.filter(starts_on__lte=today).order_by("-starts_on").first()
+    overall_total, community_totals = totals.compute_yearly_help_totals(year)
+
     context = {
-        "year": number,
-        "before": number - 1,
-        "whole": whole,
-        "places": places,
+        "year": year,
+        "before": year - 1,
+        "whole": overall_total,
+        "places": community_totals,
         "pool": totals.get_public_pool_balance(),
-        "pool_year": totals.compute_public_pool_yearly_totals(number),
+        "pool_year": totals.compute_public_pool_yearly_totals(year),
         "least": totals.MIN_PUBLIC_HELPERS,
-        "rules": summarise_rule_set(rules) if rules else None,
+        "rules": summarise_rule_set(rule_set) if rule_set else None,
         "laws": list_legal_requirements(),
         "head": Head.objects.first(),
         "asked_row": find_ledger_row_hash(request.GET.get("row", "")),
@@ -56,40 +57,41 @@ def download_yearly_hours_poster(request: Request) -> HttpResponse:
 
 
 def _normalise_certificate_number(typed: str) -> str:
-    plain = canon.normalize_typed_code(typed)
-    return "-".join(plain[start : start + 4] for start in range(0, len(plain), 4))
+    code = canon.normalize_typed_code(typed)
+    return "-".join(code[start : start + 4] for start in range(0, len(code), 4))
 
 
 @declare_page_access(everybody=True)
 def check_printed_certificate(request: Request) -> HttpResponse:
     """Compare a printed certificate of hours or of learning with today's records."""
     form = CertificateNumberForm(request.GET or None)
-    row = None
-    holds = False
-    now_stands: int | None = 0
+    proof = None
+    is_still_valid = False
+    current_minutes: int | None = 0
     if request.GET and form.is_valid():
-        row = (
+        proof = (
             Proof.objects.filter(number=_normalise_certificate_number(form.cleaned_data["number"]))
             .select_related("person", "thread")
             .first()
         )
-        if row is None:
+        if proof is None:
             form.add_error("number", CertificateNumberForm.UNKNOWN)
-        elif row.thread:
-            now_stands = certificates.recount_certificate_minutes(row)
+        elif proof.thread:
+            current_minutes = certificates.recount_certificate_minutes(proof)
         else:
-            rows = totals.select_credited_postings(row.first_on, row.last_on, str(row.person.uuid))
-            now_stands = sum(one.minutes for one in rows)
-            issued = ledger_store.to_ledger_timestamp(row.issued_at)
+            postings = totals.select_credited_postings(proof.first_on, proof.last_on, str(proof.person.uuid))
+            current_minutes = sum(posting.minutes for posting in postings)
+            issued_at = ledger_store.to_ledger_timestamp(proof.issued_at)
             # Hours credited after the issue must not hide that some of the certified ones were reversed.
-            holds = sum(one.minutes for one in rows if one.at <= issued) >= row.minutes
+            is_still_valid = sum(posting.minutes for posting in postings if posting.at <= issued_at) >= proof.minutes
+
     context = {
         "form": form,
-        "row": row,
-        "name": f"{row.person.name[:1]}{'*' * (len(row.person.name) - 1)}" if row else "",
-        "recorder": paper.build_letterhead(row.place_path)["community"] if row else "",
-        "holds": holds,
-        "stands": now_stands,
+        "row": proof,
+        "name": f"{proof.person.name[:1]}{'*' * (len(proof.person.name) - 1)}" if proof else "",
+        "recorder": paper.build_letterhead(proof.place_path)["community"] if proof else "",
+        "holds": is_still_valid,
+        "stands": current_minutes,
     }
     return render(
         request, "timebank/proof.html", context, status=INVALID_FORM_STATUS if form.is_bound and form.errors else 200
@@ -100,5 +102,5 @@ def check_printed_certificate(request: Request) -> HttpResponse:
 def download_hours_certificate(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a certificate of hours, with the full name, to its holder or a worker."""
     viewer = request.viewer
-    row = gate.get_visible_or_404(Proof.objects.select_related("person"), viewer, "read", uuid=uuid, thread=None)
-    return paper.render_hours_certificate(request, row)
+    proof = gate.get_visible_or_404(Proof.objects.select_related("person"), viewer, "read", uuid=uuid, thread=None)
+    return paper.render_hours_certificate(request, proof)

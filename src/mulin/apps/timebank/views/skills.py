@@ -29,11 +29,11 @@ from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, r
 ROWS = 20
 
 
-def _build_skill_form(request: Request, kind: type[SkillOfferForm | SkillRequestForm]) -> Form | None:
+def _build_skill_form(request: Request, form_class: type[SkillOfferForm | SkillRequestForm]) -> Form | None:
     """Build a skill form for a resident or a worker; return None for anybody else."""
-    worker = request.viewer.can_somewhere(MANAGE_HOURS_PERMISSION)
-    if worker or request.viewer.person:
-        return kind(request.POST or None, worker=worker)
+    is_worker = request.viewer.can_somewhere(MANAGE_HOURS_PERMISSION)
+    if is_worker or request.viewer.person:
+        return form_class(request.POST or None, worker=is_worker)
     if request.method == "POST":
         raise Http404
     return None
@@ -48,16 +48,19 @@ def _handle_volunteer_button(request: Request) -> HttpResponse:
     viewer = request.viewer
     if not viewer.person:
         raise Http404
+
     with refusal_as_message(request):
-        one = next((one for one in list_unmet_requests() if one.key == request.POST["wanted"]), None)
-        if one is None:
+        demand = next((demand for demand in list_unmet_requests() if demand.key == request.POST["wanted"]), None)
+        if demand is None:
             raise Refusal(_("已经有人帮忙了，谢谢您。"))
-        me = Person.objects.get(uuid=viewer.person)
-        made = skills.volunteer_for_service(
-            person=me, service=one.service, path=one.path, by=viewer, now=timezone.now()
+
+        volunteer = Person.objects.get(uuid=viewer.person)
+        offer = skills.volunteer_for_service(
+            person=volunteer, service=demand.service, path=demand.path, by=viewer, now=timezone.now()
         )
-        messages.success(request, _("谢谢您。%(place)s的社工会和您约时间。") % {"place": one.community})
-        return redirect("timebank:own_help", made.uuid)
+        messages.success(request, _("谢谢您。%(place)s的社工会和您约时间。") % {"place": demand.community})
+        return redirect("timebank:own_help", offer.uuid)
+
     return redirect("timebank:skills")
 
 
@@ -66,15 +69,19 @@ def list_skills(request: Request) -> HttpResponse:
     """List the open help requests and the offered skills, with a form to offer one."""
     if "wanted" in request.POST:
         return _handle_volunteer_button(request)
+
     viewer = request.viewer
     form = _build_skill_form(request, SkillOfferForm)
     service = request.GET.get("service", "")
     if form and form.is_valid():
         with refusal_as_form_error(form):
-            said = {name: form.cleaned_data[name] for name in ("called", "service", "words", "agreed", "key")}
-            skills.publish_skill(person=_get_person_acted_for(form, viewer), by=viewer, now=timezone.now(), **said)
+            skill_fields = {name: form.cleaned_data[name] for name in ("called", "service", "words", "agreed", "key")}
+            skills.publish_skill(
+                person=_get_person_acted_for(form, viewer), by=viewer, now=timezone.now(), **skill_fields
+            )
             messages.success(request, _("已发布。有邻居需要时，社区会联系约时间。"))
             return redirect("timebank:skills")
+
     rows = gate.filter_visible(Skill.objects.select_related("person"), viewer, "list").order_by("-pk")
     shown = Paginator(rows.filter(service=service) if service in Service.values else rows, ROWS)
     listed = shown.get_page(request.GET.get("page"))
@@ -88,21 +95,23 @@ def list_skills(request: Request) -> HttpResponse:
 def show_skill(request: Request, uuid: UUID) -> HttpResponse:
     """Show an offered skill, which can be requested or withdrawn here."""
     viewer = request.viewer
-    row = gate.get_visible_or_404(Skill.objects.select_related("person"), viewer, "read", uuid=uuid)
+    skill = gate.get_visible_or_404(Skill.objects.select_related("person"), viewer, "read", uuid=uuid)
     if "withdraw" in request.POST:
-        skills.withdraw_skill(skill=row, by=viewer)
+        skills.withdraw_skill(skill=skill, by=viewer)
         messages.success(request, _("已撤下。"))
         return redirect("timebank:skills")
-    form = None if str(row.person.uuid) == viewer.person else _build_skill_form(request, SkillRequestForm)
+
+    form = None if str(skill.person.uuid) == viewer.person else _build_skill_form(request, SkillRequestForm)
     if form and form.is_valid():
         with refusal_as_form_error(form):
-            said = {name: form.cleaned_data[name] for name in ("words", "key")}
-            made = skills.request_skill(
-                skill=row, person=_get_person_acted_for(form, viewer), by=viewer, now=timezone.now(), **said
+            request_fields = {name: form.cleaned_data[name] for name in ("words", "key")}
+            help_request = skills.request_skill(
+                skill=skill, person=_get_person_acted_for(form, viewer), by=viewer, now=timezone.now(), **request_fields
             )
             messages.success(request, _("已收到。社区会和您约时间，服务完成后时长记入对方的爱心储蓄卡。"))
-            return redirect("timebank:help" if "who" in form.fields else "timebank:own_help", made.uuid)
-    home = get_community_title(row.person.place_path)
-    hers = gate.has_permission(viewer, "withdraw", row)
-    context = {"row": row, "form": form, "home": home, "may_withdraw": hers}
+            return redirect("timebank:help" if "who" in form.fields else "timebank:own_help", help_request.uuid)
+
+    community_title = get_community_title(skill.person.place_path)
+    may_withdraw = gate.has_permission(viewer, "withdraw", skill)
+    context = {"row": skill, "form": form, "home": community_title, "may_withdraw": may_withdraw}
     return render(request, "timebank/skill.html", context, status=get_form_status_code(request))
