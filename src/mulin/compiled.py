@@ -62,7 +62,10 @@ def load_c_library(source: Path) -> Any | None:
     shipped_library = source.with_name(compute_library_name(source))
     try:
         target = shipped_library if shipped_library.exists() else _get_private_cache_folder() / shipped_library.name
-        there = target.exists() or (os.environ.get("MULIN_MODE") != "production" and compile_c_library(source, target))
-        return ctypes.CDLL(str(target)) if there else None
+        if not target.exists():
+            may_compile = os.environ.get("MULIN_MODE") != "production"
+            if not (may_compile and compile_c_library(source, target)):
+                return None
+        return ctypes.CDLL(str(target))
     except (OSError, RuntimeError):
         return None

@@ -155,9 +155,13 @@ def format_benchmark_result_line(figure: Figure) -> str:
         parts.append(f"{figure.peer} {peer_value}{ratio}")
 
     if figure.target is not None:
-        parts.append(f"target {'<=' if figure.at_most else '>='} {figure.target:g} {'✓' if figure.reached else '✗'}")
+        comparison = "<=" if figure.at_most else ">="
+        verdict = "✓" if figure.reached else "✗"
+        parts.append(f"target {comparison} {figure.target:g} {verdict}")
 
-    return "  ".join([*parts, figure.note] if figure.note else parts)
+    if figure.note:
+        parts.append(figure.note)
+    return "  ".join(parts)
 
 
 def build_benchmark_result_json(name: str, figures: list[Figure], options: Options) -> dict[str, object]:

@@ -41,9 +41,8 @@ def _bench_backup_commands(size: TownSize, url: str, folder: Path, rounds: int) 
         durations["backup"].append(_time_mulin_command(["backup"], env))
         if not url:  # PostgreSQL is restored into another database, which the drill makes and drops
             home = str(folder / f"home{round_number}")
-            durations["restore"].append(
-                _time_mulin_command(["restore", str(folder), "--to-home", home], {**env, "DATABASE_URL": ""})
-            )
+            restore_arguments = ["restore", str(folder), "--to-home", home]
+            durations["restore"].append(_time_mulin_command(restore_arguments, {**env, "DATABASE_URL": ""}))
         durations["drill"].append(_time_mulin_command(["drill"], env))
 
     drill_target_s = A_MINUTE

@@ -32,9 +32,8 @@ def run(options: Options) -> Iterator[Figure]:
         yield from _compare_with_pabutools(name, polls)
 
     large_poll = generate_budget_poll(3000, 20)
-    timing = time_callables_in_alternation(
-        3, ours=lambda: budget.equal_shares(large_poll.costs, large_poll.ballots, large_poll.money)
-    )["ours"]
+    count_large_poll = partial(budget.equal_shares, large_poll.costs, large_poll.ballots, large_poll.money)
+    timing = time_callables_in_alternation(3, ours=count_large_poll)["ours"]
     yield Figure(
         "survey3000.cpu_s", timing.cpu_s, "s", 3, note="made up: 20 options, steps of one percent, as in surveys"
     )
@@ -83,11 +82,13 @@ def _compare_with_pabutools(rule: str, polls: list[Poll]) -> Iterator[Figure]:
         tie_notes += [f"{poll.name} ({' = '.join(tie)})" for tie in outcome.ties]
         if has_peer:
             runs["peer"] = partial(_compute_pabutools_winners, rule, poll)
-            differing_polls += [poll.name] if _compute_pabutools_winners(rule, poll) != set(outcome.chosen) else []
+            if _compute_pabutools_winners(rule, poll) != set(outcome.chosen):
+                differing_polls.append(poll.name)
 
         timings = time_callables_in_alternation(ROUNDS, **runs)
         our_times.append(timings["ours"].cpu_s)
-        peer_times += [timings["peer"].cpu_s] if has_peer else []
+        if has_peer:
+            peer_times.append(timings["peer"].cpu_s)
 
     yield Figure(f"{rule}.ties", len(tie_notes), note="; ".join(tie_notes))
     peer_total = sum(peer_times) if has_peer else None

@@ -95,7 +95,8 @@ class TemporaryPostgres:
             str(script),
             "postgres",
         )
-        return float(output.split("tps = ")[1].split()[0])
+        after_label = output.split("tps = ")[1]
+        return float(after_label.split()[0])
 
 
 @contextmanager

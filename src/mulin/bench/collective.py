@@ -72,20 +72,19 @@ def _build_spreadsheets(assets: int, leases: int, year: int) -> list[tuple[str, 
     from mulin.core.exports.spreadsheets import build_xlsx  # noqa: PLC0415
 
     kinds = ("店面", "厂房", "鱼塘", "土地")
-    asset_rows = [(f"Z{n}", f"{n} 号资产", kinds[n % 4], 40 + n % 90, 1000 * n) for n in range(assets)]
-    lease_rows = [
-        (
-            f"Z{n}",
-            f"{n} 号商户",
-            date(year - 3, n % 12 + 1, 1),
-            date(year + 5, 12, 31),
-            9000 + n,
-            "季付",
-            "每年3%",
-            date(year - 3, n % 12 + 1, 1),
-        )
-        for n in range(leases)
+    asset_rows = [
+        (f"Z{number}", f"{number} 号资产", kinds[number % 4], 40 + number % 90, 1000 * number)
+        for number in range(assets)
     ]
+
+    lease_rows = []
+    for number in range(leases):
+        starts_on = date(year - 3, number % 12 + 1, 1)
+        ends_on = date(year + 5, 12, 31)
+        lease_rows.append(
+            (f"Z{number}", f"{number} 号商户", starts_on, ends_on, 9000 + number, "季付", "每年3%", starts_on)
+        )
+
     lease_headings = ("资产编号", "承租方", "起始日期", "终止日期", "年租金", "付款方式", "递增", "已交至")
     return [
         ("assets", build_xlsx([("资产编号", "资产名称", "类别", "面积（㎡）", "原值"), *asset_rows])),
@@ -149,6 +148,5 @@ def bench_asset_import_and_public_page(rows: int) -> Iterator[Figure]:
 
     yield Figure("board.queries", query_count, note=note)
     yield Figure("board.anew_ms", uncached_ms, "ms", 15, note="for the first who asks after a change")
-    yield Figure(
-        "board.cpu_ms", time_callables_in_alternation(15, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3, "ms", 15
-    )
+    cached_ms = time_callables_in_alternation(15, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3
+    yield Figure("board.cpu_ms", cached_ms, "ms", 15)

@@ -30,11 +30,11 @@ def run_bench_command(args: argparse.Namespace) -> int:
             print(f"{name:10} {bench.load_benchmark(name).TITLE}")
         return 0
 
-    results = (
-        [_run_benchmark_in_subprocess(name, args) for name in bench.list_benchmark_names()]
-        if args.all
-        else [_run_benchmark_in_process(args.name, args)]
-    )
+    if args.all:
+        results = [_run_benchmark_in_subprocess(name, args) for name in bench.list_benchmark_names()]
+    else:
+        results = [_run_benchmark_in_process(args.name, args)]
+
     if args.json:
         json_content: Any = results if args.all else results[0]
         args.json.write_text(json.dumps(json_content, ensure_ascii=False, indent=1), encoding="utf-8")
@@ -45,9 +45,12 @@ def run_bench_command(args: argparse.Namespace) -> int:
 
 
 def _build_benchmark_options(args: argparse.Namespace) -> bench.Options:
-    data = args.data or (Path(os.environ["MULIN_DATA"]) if os.environ.get("MULIN_DATA") else None)
+    data_folder = args.data
+    if not data_folder and os.environ.get("MULIN_DATA"):
+        data_folder = Path(os.environ["MULIN_DATA"])
+
     files = {key: getattr(args, key) for key in FILES if getattr(args, key)}
-    return bench.Options(data=data, database=args.database, quick=args.quick, million=args.million, files=files)
+    return bench.Options(data=data_folder, database=args.database, quick=args.quick, million=args.million, files=files)
 
 
 def _run_benchmark_in_process(name: str, args: argparse.Namespace) -> dict[str, Any]:
@@ -74,10 +77,10 @@ def _run_benchmark_in_process(name: str, args: argparse.Namespace) -> dict[str, 
         print(f"不能测量：{problem}")
 
     if figures:
-        wall_start = time.perf_counter() - wall_start
-        cpu_start = bench.get_cpu_seconds() - cpu_start
+        wall_s = time.perf_counter() - wall_start
+        cpu_s = bench.get_cpu_seconds() - cpu_start
         record_and_print_measurement(
-            bench.Figure("run.cpu_s", round(cpu_start, 1), "s", note=f"the whole bench; wall {wall_start:.1f} s")
+            bench.Figure("run.cpu_s", round(cpu_s, 1), "s", note=f"the whole bench; wall {wall_s:.1f} s")
         )
         record_and_print_measurement(bench.Figure("run.peak_mb", round(bench.get_peak_memory_mb()), "MB"))
 
@@ -96,10 +99,13 @@ def _run_benchmark_in_subprocess(name: str, args: argparse.Namespace) -> dict[st
     with tempfile.TemporaryDirectory(prefix="mulin-bench-") as folder:
         file = Path(folder) / "figures.json"
         command = [sys.executable, "-m", "mulin", "bench", name, "--json", str(file), "--database", args.database]
-        command += ["--quick"] if args.quick else []
-        command += ["--million"] if args.million else []
+        if args.quick:
+            command.append("--quick")
+        if args.million:
+            command.append("--million")
         for option in ("data", *FILES):
-            command += [f"--{option}", str(getattr(args, option))] if getattr(args, option) else []
+            if value := getattr(args, option):
+                command += [f"--{option}", str(value)]
 
         status = subprocess.run(command, check=False).returncode  # noqa: S603 - our own command
         if file.is_file():

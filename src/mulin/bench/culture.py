@@ -73,10 +73,9 @@ def bench_lottery_script(rounds: int) -> Iterator[Figure]:
 
     note = f"{sum(ticket.slips for ticket in tickets):,} slips"
     yield Figure("draw10000.script_cpu_s", round(statistics.median(cpu_times), 3), "s", rounds, target=0.2, note=note)
-    same_count = sum(
-        expected == printed
-        for expected, printed in zip(expected_lines[1:], script_output.splitlines()[1:], strict=True)
-    )
-    yield Figure(
-        "draw10000.equal", same_count if script_output.startswith(expected_lines[0]) else 0, target=CODES, at_most=False
-    )
+
+    expected_hash_line, *expected_results = expected_lines
+    printed_results = script_output.splitlines()[1:]
+    same_count = sum(expected == printed for expected, printed in zip(expected_results, printed_results, strict=True))
+    is_same_list = script_output.startswith(expected_hash_line)
+    yield Figure("draw10000.equal", same_count if is_same_list else 0, target=CODES, at_most=False)

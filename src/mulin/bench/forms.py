@@ -58,8 +58,10 @@ def build_blank_form() -> bytes:
         sheet.merge_cells(area)
     sheet.add_data_validation(DataValidation("list", formula1=f'"{",".join(SEXES)}"', sqref="C4:C7"))
     sheet.print_area = "A1:K9"
-    book.save(out := io.BytesIO())
-    return out.getvalue()
+
+    output = io.BytesIO()
+    book.save(output)
+    return output.getvalue()
 
 
 def generate_resident_rows(count: int) -> Rows:
@@ -102,8 +104,10 @@ def fill_xlsx_form_with_openpyxl(form: bytes, rows: Rows) -> bytes:
         sheet.cell(row_number, 9, ALLOWANCE.format(row_number))
         for column, value in values.items():
             sheet.cell(row_number, column, f"{value.year}.{value.month:02}" if isinstance(value, date) else value)
-    book.save(out := io.BytesIO())
-    return out.getvalue()
+
+    output = io.BytesIO()
+    book.save(output)
+    return output.getvalue()
 
 
 def run(options: Options) -> Iterator[Figure]:

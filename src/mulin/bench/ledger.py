@@ -83,27 +83,45 @@ def _bench_ledger_transfer_throughput(server: TemporaryPostgres, rounds: int, se
     """Measure the transfers per second of each implementation in alternation, then audit the ledger."""
     contestants = {"post": 4, "orm": 4, "function": 4, "batch": 1, "hot_orm": 4, "hot": 1}  # processes
     rates = {name: list[float]() for name in (*contestants, "pgbench")}
-    work = {name: list[float]() for name in contestants}
-    for turn in range(rounds):
+    cpu_costs = {name: list[float]() for name in contestants}
+    for round_number in range(rounds):
         for name, workers in contestants.items():
-            told = _run_ledger_writer_processes(name, server.url, workers, seconds, f"{name}{turn}")
-            rates[name].append(told.rate)
-            work[name].append(told.cpu_us)
+            totals = _run_ledger_writer_processes(name, server.url, workers, seconds, f"{name}{round_number}")
+            rates[name].append(totals.rate)
+            cpu_costs[name].append(totals.cpu_us)
         rates["pgbench"].append(server.run_pgbench(PGBENCH, seconds))
-    per = {name: statistics.median(values) for name, values in rates.items()}
-    orm = "Django ORM, 4 processes"
+
+    median_rates = {name: statistics.median(values) for name, values in rates.items()}
+    orm_label = "Django ORM, 4 processes"
     notes = {"function": "one bare function through Django, no chain, no rules: what a single post could reach"}
     for name, peer in (("post", "orm"), ("function", "orm"), ("batch", "orm"), ("hot", "hot_orm")):
-        yield Figure(f"{name}.per_s", per[name], "1/s", rounds, orm, per[peer])
-        yield Figure(f"{name}.ratio_orm", per[name] / per[peer], "x", rounds, note=notes.get(name, ""))
-        mine = statistics.median(work[name])
-        theirs = statistics.median(work[peer])
-        yield Figure(f"{name}.cpu_us", mine, "us", rounds, orm, theirs, note="a transfer, writer and server together")
-    yield Figure("pgbench.per_s", per["pgbench"], "1/s", rounds, note="8 clients, one function, no chain, no rules")
-    yield Figure("batch.ratio_pgbench", per["batch"] / per["pgbench"], "x", rounds, target=0.4, at_most=False)
+        yield Figure(f"{name}.per_s", median_rates[name], "1/s", rounds, orm_label, median_rates[peer])
+        yield Figure(
+            f"{name}.ratio_orm", median_rates[name] / median_rates[peer], "x", rounds, note=notes.get(name, "")
+        )
+        our_cpu_us = statistics.median(cpu_costs[name])
+        peer_cpu_us = statistics.median(cpu_costs[peer])
+        yield Figure(
+            f"{name}.cpu_us",
+            our_cpu_us,
+            "us",
+            rounds,
+            orm_label,
+            peer_cpu_us,
+            note="a transfer, writer and server together",
+        )
+
+    yield Figure(
+        "pgbench.per_s", median_rates["pgbench"], "1/s", rounds, note="8 clients, one function, no chain, no rules"
+    )
+    yield Figure(
+        "batch.ratio_pgbench", median_rates["batch"] / median_rates["pgbench"], "x", rounds, target=0.4, at_most=False
+    )
+
     store = ledger.PostgresStore(_connect_postgres(server.url), POLICIES)
-    found = ledger.audit(store.rows(), store.accounts(), store.head())
-    yield Figure("audit.findings", float(len(found)), "", target=0, note=f"{store.head()[0]:,} rows replayed")
+    findings = ledger.audit(store.rows(), store.accounts(), store.head())
+    row_count, _hash = store.head()
+    yield Figure("audit.findings", float(len(findings)), "", target=0, note=f"{row_count:,} rows replayed")
 
 
 def _bench_sqlite_writers(folder: Path, seconds: float) -> Iterator[Figure]:
@@ -111,42 +129,60 @@ def _bench_sqlite_writers(folder: Path, seconds: float) -> Iterator[Figure]:
     store = ledger.SqliteStore(_connect_sqlite(path), POLICIES)
     store.create()
     _open_ledger_accounts(store)
-    single = _run_ledger_writer_processes("sqlite", str(path), 1, seconds, "s1")
-    eight = _run_ledger_writer_processes("sqlite", str(path), 8, seconds, "s8")
-    batch = _run_ledger_writer_processes("sqlite_batch", str(path), 1, seconds, "sb")
-    found = ledger.audit(store.rows(), store.accounts(), store.head())
-    yield Figure("sqlite8.errors", float(eight.errors + len(found)), "", target=0)
-    yield Figure("sqlite8.worst_wait_s", eight.worst, "s", target=1)
-    yield Figure("sqlite8.per_s", eight.rate, "1/s", peer="one writer", peer_value=single.rate, note="synchronous=FULL")
-    yield Figure("sqlite_batch.per_s", batch.rate, "1/s", peer="single posts", peer_value=single.rate)
+
+    one_writer = _run_ledger_writer_processes("sqlite", str(path), 1, seconds, "s1")
+    eight_writers = _run_ledger_writer_processes("sqlite", str(path), 8, seconds, "s8")
+    batch_writer = _run_ledger_writer_processes("sqlite_batch", str(path), 1, seconds, "sb")
+    findings = ledger.audit(store.rows(), store.accounts(), store.head())
+
+    yield Figure("sqlite8.errors", float(eight_writers.errors + len(findings)), "", target=0)
+    yield Figure("sqlite8.worst_wait_s", eight_writers.worst, "s", target=1)
+    yield Figure(
+        "sqlite8.per_s",
+        eight_writers.rate,
+        "1/s",
+        peer="one writer",
+        peer_value=one_writer.rate,
+        note="synchronous=FULL",
+    )
+    yield Figure("sqlite_batch.per_s", batch_writer.rate, "1/s", peer="single posts", peer_value=one_writer.rate)
 
 
 def _bench_crash_recovery(server: TemporaryPostgres, folder: Path, crashes: int) -> Iterator[Figure]:
     """Crash PostgreSQL under eight writers, retry unanswered transfers, and count lost or doubled ones."""
     lost = doubled = drift = unanswered = acknowledged = 0
-    draw = random.Random(7)  # noqa: S311 - seeded, so that a run can be repeated
+    rng = random.Random(7)  # noqa: S311 - seeded, so that a run can be repeated
     for crash in range(crashes):
-        notes = [folder / f"ack-{crash}-{n}" for n in range(8)]
-        writers = [_spawn_ledger_writer_process("crash", server.url, f"c{crash}-{n}", 60, notes[n]) for n in range(8)]
+        log_files = [folder / f"ack-{crash}-{writer_number}" for writer_number in range(8)]
+        writers = [
+            _spawn_ledger_writer_process("crash", server.url, f"c{crash}-{writer_number}", 60, log_files[writer_number])
+            for writer_number in range(8)
+        ]
         _start_writer_processes_together(writers)
-        time.sleep(0.2 + draw.random() * 0.6)
+        time.sleep(0.2 + rng.random() * 0.6)
         server.crash()
         for writer in writers:
             writer.communicate()
+
         store = ledger.PostgresStore(_connect_postgres(server.url), POLICIES)
-        asked = [line.split() for note in notes for line in note.read_text().splitlines()]
-        answered = {key for word, key in asked if word == "done"}
-        open_keys = [key for word, key in asked if word == "ask" and key not in answered]
-        lost += len(answered - store.find(sorted(answered)).keys())
-        acknowledged = acknowledged + len(answered)
-        unanswered = unanswered + len(open_keys)
+        log_lines = [line.split() for log_file in log_files for line in log_file.read_text().splitlines()]
+        answered_keys = {key for word, key in log_lines if word == "done"}
+        unanswered_keys = [key for word, key in log_lines if word == "ask" and key not in answered_keys]
+        lost += len(answered_keys - store.find(sorted(answered_keys)).keys())
+        acknowledged += len(answered_keys)
+        unanswered += len(unanswered_keys)
+
         # Retried twice on purpose: the second retry must not post anything again.
         for _ in range(2):
-            ledger.post(store, [_build_ledger_transfer_command(key) for key in open_keys])
+            ledger.post(store, [_build_ledger_transfer_command(key) for key in unanswered_keys])
+
         rows = list(store.rows())
-        doubled += len(rows) - len({row.key for row in rows}) + len(open_keys) - len(store.find(open_keys))
+        duplicate_count = len(rows) - len({row.key for row in rows})
+        unposted_count = len(unanswered_keys) - len(store.find(unanswered_keys))
+        doubled += duplicate_count + unposted_count
         drift += len(ledger.audit(rows, store.accounts(), store.head()))
         store.connection.close()
+
     note = f"{acknowledged:,} acknowledged, {unanswered} unanswered and asked again twice"
     yield Figure("crash.lost", float(lost), "", crashes, target=0, note=note)
     yield Figure("crash.doubled", float(doubled), "", crashes, target=0)
@@ -155,23 +191,24 @@ def _bench_crash_recovery(server: TemporaryPostgres, folder: Path, crashes: int)
 
 def _build_ledger_transfer_command(key: str, src: int | None = None) -> ledger.Command:
     """Build a transfer whose accounts follow from its key, so that a retry is the same command."""
-    first, step = divmod(zlib.crc32(key.encode()), ACCOUNTS - 1)
-    one = first % ACCOUNTS
-    two = FIRST + (one + step + 1) % ACCOUNTS
-    one = FIRST + one
+    quotient, step = divmod(zlib.crc32(key.encode()), ACCOUNTS - 1)
+    giver_index = quotient % ACCOUNTS
+    receiver_index = (giver_index + step + 1) % ACCOUNTS
+
     kind = "gift" if src is None else "grant"
+    source = FIRST + giver_index if src is None else src
     return ledger.Command(
-        key, kind, one if src is None else src, two, 5, at=AT, made_by="w1", approved_by="w2", relation="parent"
+        key, kind, source, FIRST + receiver_index, 5, at=AT, made_by="w1", approved_by="w2", relation="parent"
     )
 
 
 def _open_ledger_accounts(store: ledger.Store) -> None:
-    opened = [(1, "issue", None), (2, "debt", None), (POOL, "pool", -1_000_000_000)]
-    opened += [(FIRST + n, "person", -1_000_000_000) for n in range(ACCOUNTS)]
-    blank = ledger.Command("", "open", at=AT, made_by="w1", approved_by="w2")
+    accounts = [(1, "issue", None), (2, "debt", None), (POOL, "pool", -1_000_000_000)]
+    accounts += [(FIRST + index, "person", -1_000_000_000) for index in range(ACCOUNTS)]
+    template = ledger.Command("", "open", at=AT, made_by="w1", approved_by="w2")
     commands = [
-        blank._replace(key=f"open{account}", src=account, settings=ledger.Settings(kind, f"o{account}", floor))
-        for account, kind, floor in opened
+        template._replace(key=f"open{account}", src=account, settings=ledger.Settings(kind, f"o{account}", floor))
+        for account, kind, floor in accounts
     ]
     ledger.post(store, commands)
 
@@ -202,10 +239,26 @@ class WriterTotals(NamedTuple):
     cpu_us: float
 
 
+class _WriterReport(NamedTuple):
+    """The line that one writer process prints when it ends."""
+
+    posted: int
+    seconds: float
+    errors: int
+    worst_wait: float
+    cpu_seconds: float
+
+
+def _read_writer_report(writer: subprocess.Popen[str]) -> _WriterReport:
+    output, _errors = writer.communicate()
+    posted, seconds, errors, worst_wait, cpu_seconds = output.split()
+    return _WriterReport(int(posted), float(seconds), int(errors), float(worst_wait), float(cpu_seconds))
+
+
 def _spawn_ledger_writer_process(
-    mode: str, where: str, name: str, seconds: float, notes: Path | None = None
+    mode: str, database: str, name: str, seconds: float, log_file: Path | None = None
 ) -> subprocess.Popen[str]:
-    arguments = [mode, where, name, str(seconds), str(notes or "")]
+    arguments = [mode, database, name, str(seconds), str(log_file or "")]
     return subprocess.Popen(  # noqa: S603 - this very module
         [sys.executable, "-m", __name__, *arguments],
         stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True,
@@ -221,15 +274,21 @@ def _start_writer_processes_together(writers: list[subprocess.Popen[str]]) -> No
         print("go", file=writer.stdin, flush=True)
 
 
-def _run_ledger_writer_processes(mode: str, where: str, workers: int, seconds: float, name: str) -> WriterTotals:
-    writers = [_spawn_ledger_writer_process(mode, where, f"{name}-{n}", seconds) for n in range(workers)]
+def _run_ledger_writer_processes(mode: str, database: str, workers: int, seconds: float, name: str) -> WriterTotals:
+    writers = [
+        _spawn_ledger_writer_process(mode, database, f"{name}-{writer_number}", seconds)
+        for writer_number in range(workers)
+    ]
     _start_writer_processes_together(writers)
-    told = [writer.communicate()[0].split() for writer in writers]
+    reports = [_read_writer_report(writer) for writer in writers]
+
+    total_posted = sum(report.posted for report in reports)
+    total_cpu_seconds = sum(report.cpu_seconds for report in reports)
     return WriterTotals(
-        sum(int(done) / float(took) for done, took, *_ in told),
-        sum(int(errors) for _, _, errors, *_ in told),
-        max(float(worst) for *_, worst, _ in told),
-        sum(float(cpu) for *_, cpu in told) / max(1, sum(int(done) for done, *_ in told)) * 1e6,
+        rate=sum(report.posted / report.seconds for report in reports),
+        errors=sum(report.errors for report in reports),
+        worst=max(report.worst_wait for report in reports),
+        cpu_us=total_cpu_seconds / max(1, total_posted) * 1e6,
     )
 
 
@@ -264,30 +323,42 @@ def _make_orm_transfer_function(url: str, *, hot: bool) -> Any:
         return type(name.title(), (models.Model,), {"__module__": __name__, "Meta": meta, **columns})
 
     integer = models.BigIntegerField
-    account = define_unmanaged_model("account", id=models.BigAutoField(primary_key=True), posted=integer())
-    transfer = define_unmanaged_model(
+    account_model = define_unmanaged_model("account", id=models.BigAutoField(primary_key=True), posted=integer())
+    transfer_model = define_unmanaged_model(
         "transfer", id=models.BigAutoField(primary_key=True), key=models.TextField(unique=True), minutes=integer()
     )
-    leg = define_unmanaged_model(
-        "leg", id=models.BigAutoField(primary_key=True), minutes=integer(), after=integer(),
-        transfer=models.ForeignKey(transfer, models.PROTECT), account=models.ForeignKey(account, models.PROTECT),
-    )  # fmt: skip
+    leg_model = define_unmanaged_model(
+        "leg",
+        id=models.BigAutoField(primary_key=True),
+        minutes=integer(),
+        after=integer(),
+        transfer=models.ForeignKey(transfer_model, models.PROTECT),
+        account=models.ForeignKey(account_model, models.PROTECT),
+    )
 
     def post_transfer_with_orm(key: str) -> int:
-        wanted = _build_ledger_transfer_command(key, POOL if hot else None)
+        command = _build_ledger_transfer_command(key, POOL if hot else None)
         with transaction.atomic():
-            if transfer.objects.filter(key=key).exists():
+            if transfer_model.objects.filter(key=key).exists():
                 return 0
-            rows = account.objects.select_for_update().filter(id__in=[wanted.src, wanted.dst]).order_by("id")
-            held = {row.id: row for row in rows}
-            held[wanted.src].posted -= wanted.minutes
-            held[wanted.dst].posted += wanted.minutes
-            made = transfer.objects.create(key=key, minutes=wanted.minutes)
-            account.objects.bulk_update(held.values(), ["posted"])
-            signed = ((held[wanted.src], -wanted.minutes), (held[wanted.dst], wanted.minutes))
-            leg.objects.bulk_create(
-                [leg(transfer=made, account=row, minutes=minutes, after=row.posted) for row, minutes in signed]
+
+            locked_accounts = (
+                account_model.objects.select_for_update().filter(id__in=[command.src, command.dst]).order_by("id")
             )
+            accounts_by_id = {side.id: side for side in locked_accounts}
+            accounts_by_id[command.src].posted -= command.minutes
+            accounts_by_id[command.dst].posted += command.minutes
+
+            new_transfer = transfer_model.objects.create(key=key, minutes=command.minutes)
+            account_model.objects.bulk_update(accounts_by_id.values(), ["posted"])
+            legs = ((accounts_by_id[command.src], -command.minutes), (accounts_by_id[command.dst], command.minutes))
+            leg_model.objects.bulk_create(
+                [
+                    leg_model(transfer=new_transfer, account=side, minutes=minutes, after=side.posted)
+                    for side, minutes in legs
+                ]
+            )
+
         return 1
 
     return post_transfer_with_orm
@@ -298,33 +369,37 @@ def _make_sql_transfer_function(url: str) -> Any:
     connection = _connect_django_to_bench_postgres(url)
 
     def post_transfer_with_sql(key: str) -> int:
-        wanted = _build_ledger_transfer_command(key)
+        command = _build_ledger_transfer_command(key)
         with connection.cursor() as cursor:
-            cursor.execute("SELECT func_post(%s, %s, %s, %s)", [key, wanted.src, wanted.dst, wanted.minutes])
+            cursor.execute("SELECT func_post(%s, %s, %s, %s)", [key, command.src, command.dst, command.minutes])
         return 1
 
     return post_transfer_with_sql
 
 
-def _make_transfer_function_for_mode(mode: str, where: str) -> Any:
+def _make_transfer_function_for_mode(mode: str, database: str) -> Any:
     """Return the function with which a writer process posts ledger transfers in the given benchmark mode."""
     if mode in {"orm", "hot_orm"}:
-        return _make_orm_transfer_function(where, hot=mode == "hot_orm")
+        return _make_orm_transfer_function(database, hot=mode == "hot_orm")
     if mode == "function":
-        return _make_sql_transfer_function(where)
+        return _make_sql_transfer_function(database)
+
     src = POOL if mode == "hot" else None
-    size = BATCH if mode in {"batch", "hot", "sqlite_batch"} else 1
+    batch_size = BATCH if mode in {"batch", "hot", "sqlite_batch"} else 1
     store: ledger.Store
     if mode.startswith("sqlite"):
-        store = ledger.SqliteStore(_connect_sqlite(Path(where)), POLICIES)
-        queue = ledger.Turnstile(Path(where))
+        store = ledger.SqliteStore(_connect_sqlite(Path(database)), POLICIES)
+        turnstile = ledger.Turnstile(Path(database))
     else:
-        store = ledger.PostgresStore(_connect_django_to_bench_postgres(where).connection, POLICIES)
-        queue = None
+        store = ledger.PostgresStore(_connect_django_to_bench_postgres(database).connection, POLICIES)
+        turnstile = None
 
     def post_transfer_batch(key: str) -> int:
-        commands = [_build_ledger_transfer_command(f"{key}-{n}" if size > 1 else key, src) for n in range(size)]
-        with queue.turn() if queue else nullcontext():
+        commands = [
+            _build_ledger_transfer_command(f"{key}-{index}" if batch_size > 1 else key, src)
+            for index in range(batch_size)
+        ]
+        with turnstile.turn() if turnstile else nullcontext():
             results = ledger.post(store, commands)
         return sum(isinstance(result, ledger.Posted | ledger.Exists) for result in results)
 
@@ -347,28 +422,32 @@ def main(mode: str, where: str, name: str, seconds: float, notes: str) -> None:
     """Run one writer process: post until time is up, then print count, duration, errors, longest wait and CPU."""
     post = _make_transfer_function_for_mode(mode, where)
     post(f"{name}-first")
-    out = Path(notes or os.devnull).open("w", buffering=1)  # noqa: SIM115 - open until the end of the process
+    log = Path(notes or os.devnull).open("w", buffering=1)  # noqa: SIM115 - open until the end of the process
     print("ready", flush=True)
     sys.stdin.readline()
-    done = errors = count = 0
-    worst = 0.0
+
+    total_posted = errors = attempts = 0
+    worst_wait = 0.0
     start = time.perf_counter()
-    cpu = _get_writer_cpu_seconds(mode)
-    while (now := time.perf_counter()) - start < seconds:
-        key = f"{name}-{count}"
-        count = count + 1
+    cpu_start = _get_writer_cpu_seconds(mode)
+    while (post_start := time.perf_counter()) - start < seconds:
+        key = f"{name}-{attempts}"
+        attempts += 1
         # The key is logged before and after each post, so the crash test can tell which were acknowledged.
-        out.write(f"ask {key}\n")
+        log.write(f"ask {key}\n")
         try:
             posted = post(key)
         except sqlite3.Error:
             posted = 0
-            errors = errors + 1
-        done += posted
-        worst = max(worst, time.perf_counter() - now)
+            errors += 1
+
+        total_posted += posted
+        worst_wait = max(worst_wait, time.perf_counter() - post_start)
         if posted:
-            out.write(f"done {key}\n")
-    print(done, time.perf_counter() - start, errors, worst, _get_writer_cpu_seconds(mode) - cpu, flush=True)
+            log.write(f"done {key}\n")
+
+    elapsed = time.perf_counter() - start
+    print(total_posted, elapsed, errors, worst_wait, _get_writer_cpu_seconds(mode) - cpu_start, flush=True)
 
 
 if __name__ == "__main__":

@@ -40,18 +40,20 @@ def read_pabulib_file(path: Path) -> Poll | None:
     if meta["vote_type"] not in KINDS:
         return None
 
-    projects, voters = (
-        [dict(zip(sections[name][0], row, strict=False)) for row in sections[name][1:]]
-        for name in ("PROJECTS", "VOTES")
-    )
+    def read_section(name: str) -> list[dict[str, str]]:
+        rows = sections[name]
+        return [dict(zip(rows[0], row, strict=False)) for row in rows[1:]]
+
+    projects = read_section("PROJECTS")
+    voters = read_section("VOTES")
     return Poll(
-        path.stem,
-        round(float(meta["budget"].replace(",", "."))),
-        {one["project_id"]: round(float(one["cost"])) for one in projects},
-        [[key for key in one["vote"].split(",") if key] for one in voters],
-        meta.get("rule", ""),
-        {one["project_id"]: int(one["votes"]) for one in projects if one.get("votes")},
-        frozenset(one["project_id"] for one in projects if one.get("selected") == "1"),
+        name=path.stem,
+        money=round(float(meta["budget"].replace(",", "."))),
+        costs={project["project_id"]: round(float(project["cost"])) for project in projects},
+        ballots=[[project_id for project_id in voter["vote"].split(",") if project_id] for voter in voters],
+        rule=meta.get("rule", ""),
+        votes={project["project_id"]: int(project["votes"]) for project in projects if project.get("votes")},
+        selected=frozenset(project["project_id"] for project in projects if project.get("selected") == "1"),
     )
 
 

@@ -182,9 +182,9 @@ def _bench_helper_household_matching(
     def run_ortools_solver() -> None:
         objectives["ortools"] = _solve_with_ortools(problem)
 
-    contestants = {"ours": run_mulin_solver, "scipy": run_scipy_solver} | (
-        {"ortools": run_ortools_solver} if is_comparison_library_installed("ortools") else {}
-    )
+    contestants = {"ours": run_mulin_solver, "scipy": run_scipy_solver}
+    if is_comparison_library_installed("ortools"):
+        contestants["ortools"] = run_ortools_solver
     timings = time_callables_in_alternation(rounds, **contestants)
 
     plan, proof = latest_result[0]
@@ -211,7 +211,9 @@ def _bench_helper_household_matching(
     )
 
     is_same_objective = all(value == proof.objective for value in objectives.values()) and proof.optimal
-    peer_names = ", ".join(objectives) + ("" if "ortools" in objectives else "; OR-Tools not installed")
+    peer_names = ", ".join(objectives)
+    if "ortools" not in objectives:
+        peer_names += "; OR-Tools not installed"
     yield Figure(
         f"{prefix}same_objective",
         float(is_same_objective),
@@ -224,7 +226,8 @@ def _bench_helper_household_matching(
     greedy_prefix = "greedy." if is_main_case else "scarce.greedy_"
     for name, edge_order in (("", walk_metres), ("by_cost_", problem.cost)):
         greedy_proof = pairing.verify(problem, replace(plan, edges=_pair_households_greedily(problem, edge_order)))
-        our_cover, greedy_cover = ([one.cover[risk][0] for risk in (4, 3, 2, 1)] for one in (proof, greedy_proof))
+        our_cover = [proof.cover[risk][0] for risk in (4, 3, 2, 1)]
+        greedy_cover = [greedy_proof.cover[risk][0] for risk in (4, 3, 2, 1)]
         target = 1.3 if is_main_case and not name else None
         note = "nearest first, as done by hand" if not name else "least cost first, which nobody does by hand"
         yield Figure(

@@ -98,27 +98,30 @@ PAPER = Newspaper(
 
 def draw_street_photo(seed: int, width: int = 1200, height: int = 800) -> bytes:
     """Draw a colourful JPEG of a street with houses and faceless people."""
-    chance = random.Random(seed)  # noqa: S311 - a drawing
-    image = Image.new("RGB", (width, height), (196 + chance.randrange(30), 214, 226))
+    rng = random.Random(seed)  # noqa: S311 - a drawing
+    image = Image.new("RGB", (width, height), (196 + rng.randrange(30), 214, 226))
     draw = ImageDraw.Draw(image)
     ground = height * 7 // 10
+
     left = 0
     while left < width:
-        wide = chance.randrange(140, 260)
-        high = chance.randrange(height // 4, height * 6 // 10)
-        wall = tuple(chance.randrange(150, 225) for _ in range(3))
-        draw.rectangle((left, ground - high, left + wide, ground), fill=wall)
-        for x in range(left + 20, left + wide - 30, 48):
-            for y in range(ground - high + 20, ground - 50, 62):
+        house_width = rng.randrange(140, 260)
+        house_height = rng.randrange(height // 4, height * 6 // 10)
+        wall_colour = tuple(rng.randrange(150, 225) for _ in range(3))
+        draw.rectangle((left, ground - house_height, left + house_width, ground), fill=wall_colour)
+        for x in range(left + 20, left + house_width - 30, 48):
+            for y in range(ground - house_height + 20, ground - 50, 62):
                 draw.rectangle((x, y, x + 24, y + 34), fill=(84, 100, 112))
-        left += wide + chance.randrange(10, 50)
+        left += house_width + rng.randrange(10, 50)
+
     draw.rectangle((0, ground, width, height), fill=(158, 152, 140))
     for _ in range(7):
-        x = chance.randrange(40, width - 40)
-        y = ground + chance.randrange(30, height // 5)
-        coat = tuple(chance.randrange(40, 200) for _ in range(3))
+        x = rng.randrange(40, width - 40)
+        y = ground + rng.randrange(30, height // 5)
+        coat_colour = tuple(rng.randrange(40, 200) for _ in range(3))
         draw.ellipse((x - 15, y - 105, x + 15, y - 75), fill=(222, 188, 160))
-        draw.rounded_rectangle((x - 24, y - 74, x + 24, y), 14, fill=coat)
+        draw.rounded_rectangle((x - 24, y - 74, x + 24, y), 14, fill=coat_colour)
+
     file = io.BytesIO()
     image.save(file, "JPEG", quality=88)
     return file.getvalue()
@@ -126,19 +129,20 @@ def draw_street_photo(seed: int, width: int = 1200, height: int = 800) -> bytes:
 
 def generate_articles(count: int, seed: int = 1) -> list[Story]:
     """Generate articles of varying length, a third or more with photos and a quarter marked as required."""
-    chance = random.Random(seed)  # noqa: S311 - made-up texts
-    made = []
+    rng = random.Random(seed)  # noqa: S311 - made-up texts
+    stories = []
     for number, title in enumerate(islice(cycle(TITLES), count)):
         priority = 10 if number == 0 else (8, 5, 6, 3, 5, 2)[number % 6]
-        length = chance.randrange(100, 300) + 45 * priority
+        target_length = rng.randrange(100, 300) + 45 * priority
         text: list[Heading | Paragraph] = []
-        size = 0
-        while size < length:
-            paragraph = "".join(chance.sample(SENTENCES, chance.randrange(2, 5)))
-            size += len(paragraph)
+        length_so_far = 0
+        while length_so_far < target_length:
+            paragraph = "".join(rng.sample(SENTENCES, rng.randrange(2, 5)))
+            length_so_far += len(paragraph)
             text.append(Paragraph(paragraph))
-            if priority >= 8 and len(text) in {3, 7} and size < length - 100:
-                text.append(Heading(("大家怎么说", "接下来怎么办")[len(text) > 4]))
+            if priority >= 8 and len(text) in {3, 7} and length_so_far < target_length - 100:
+                text.append(Heading("接下来怎么办" if len(text) > 4 else "大家怎么说"))
+
         shape = ((1200, 800), (1000, 1000), (1400, 800))[number % 3]
         photo = Photo(
             data=draw_street_photo(number, *shape),
@@ -146,7 +150,7 @@ def generate_articles(count: int, seed: int = 1) -> list[Story]:
             caption="居民在楼前商量怎么办。",
             credit="小张",
         )
-        made.append(
+        stories.append(
             Story(
                 key=f"p{number}",
                 title=title,
@@ -159,42 +163,48 @@ def generate_articles(count: int, seed: int = 1) -> list[Story]:
                 photo=photo if number % 3 == 0 or priority >= 8 else None,
             )
         )
-    return made
+
+    return stories
 
 
-def _render_page_element_html(mark: PageElement, pitch: float) -> str:
+def _render_page_element_html(element: PageElement, pitch: float) -> str:
     """Render one newspaper page element as HTML, at the same position and with the same line breaks."""
-    place = f"left:{mark['x']}pt;top:{mark['y']}pt;width:{mark['w']}pt;"
-    if mark["kind"] in {"rule", "panel"}:
-        pale = ";opacity:.08" if mark["kind"] == "panel" else ""
-        return f'<div style="{place}height:{mark["h"]}pt;background:{mark["colour"]}{pale}"></div>'
-    if mark["kind"] == "photo":
-        source = "data:image/svg+xml," + quote(mark["svg"])
-        return f'<img style="{place}height:{mark["h"]}pt" src="{source}" alt="{html.escape(mark["alt"])}">'
-    lines = "<br>".join(map(html.escape, mark["lines"]))
-    if "size" in mark:
-        face = "Noto Serif CJK SC" if mark["face"] == "serif" else "Noto Sans CJK SC"
-        name = f"h{mark['level']}" if mark["level"] else "p"
-        look = f"font:{700 if mark['bold'] else 400} {mark['size']}pt/{1 + mark['leading']} '{face}'"
-        return f'<{name} style="{place}{look};text-align:{mark["align"]};color:{mark["colour"]}">{lines}</{name}>'
-    last = "auto" if mark["closes"] else "justify"
-    look = f"font:10pt/{pitch}pt 'Noto Serif CJK SC';text-indent:{mark['indent']}em;text-align-last:{last}"
-    return f'<p style="{place}{look}">{lines}</p>'
+    position = f"left:{element['x']}pt;top:{element['y']}pt;width:{element['w']}pt;"
+    if element["kind"] in {"rule", "panel"}:
+        opacity = ";opacity:.08" if element["kind"] == "panel" else ""
+        return f'<div style="{position}height:{element["h"]}pt;background:{element["colour"]}{opacity}"></div>'
+    if element["kind"] == "photo":
+        source = "data:image/svg+xml," + quote(element["svg"])
+        return f'<img style="{position}height:{element["h"]}pt" src="{source}" alt="{html.escape(element["alt"])}">'
+
+    lines = "<br>".join(map(html.escape, element["lines"]))
+    if "size" in element:
+        face = "Noto Serif CJK SC" if element["face"] == "serif" else "Noto Sans CJK SC"
+        tag = f"h{element['level']}" if element["level"] else "p"
+        font_style = f"font:{700 if element['bold'] else 400} {element['size']}pt/{1 + element['leading']} '{face}'"
+        style = f"{position}{font_style};text-align:{element['align']};color:{element['colour']}"
+        return f'<{tag} style="{style}">{lines}</{tag}>'
+
+    last_line_align = "auto" if element["closes"] else "justify"
+    font_style = (
+        f"font:10pt/{pitch}pt 'Noto Serif CJK SC';text-indent:{element['indent']}em;text-align-last:{last_line_align}"
+    )
+    return f'<p style="{position}{font_style}">{lines}</p>'
 
 
 def render_layout_html(layout: Layout) -> str:
     """Render a newspaper layout as HTML, for typesetting with WeasyPrint."""
     pages = build_page_elements(PAPER, layout, TextSanitizer(FontBook.of_machine(), 10**6))
     body = "".join(
-        f"<section>{''.join(_render_page_element_html(mark, layout.grid.pitch) for mark in marks)}</section>"
-        for marks in pages
+        f"<section>{''.join(_render_page_element_html(element, layout.grid.pitch) for element in elements)}</section>"
+        for elements in pages
     )
     size = f"{layout.grid.width}pt {layout.grid.height}pt"
-    sheet = (
+    css = (
         f"@page{{size:{size};margin:0}}section{{position:relative;height:{layout.grid.height - 1}pt;break-after:page}}"
     )
-    sheet += "section *{position:absolute;margin:0;white-space:nowrap;text-align:justify}br{position:static}"
-    return f'<!doctype html><html lang="zh-CN"><title>{PAPER.name}</title><style>{sheet}</style>{body}</html>'
+    css += "section *{position:absolute;margin:0;white-space:nowrap;text-align:justify}br{position:static}"
+    return f'<!doctype html><html lang="zh-CN"><title>{PAPER.name}</title><style>{css}</style>{body}</html>'
 
 
 def _compare_with_weasyprint(layouts: list[Layout]) -> Figure:
@@ -204,16 +214,17 @@ def _compare_with_weasyprint(layouts: list[Layout]) -> Figure:
     """
     if not is_comparison_library_installed("weasyprint"):
         return Figure("typst.ratio_weasyprint", None, "x", peer="weasyprint", target=3, at_most=False)
-    peer: Any = importlib.import_module("weasyprint")
-    ours = iter(layouts)
-    theirs = iter(layouts)
-    times = time_callables_in_alternation(
+
+    weasyprint: Any = importlib.import_module("weasyprint")
+    our_layouts = iter(layouts)
+    peer_layouts = iter(layouts)
+    timings = time_callables_in_alternation(
         len(layouts),
-        ours=lambda: render_issue_pdf(PAPER, next(ours)),
-        peer=lambda: peer.HTML(string=render_layout_html(next(theirs))).write_pdf(pdf_variant="pdf/ua-1"),
+        ours=lambda: render_issue_pdf(PAPER, next(our_layouts)),
+        peer=lambda: weasyprint.HTML(string=render_layout_html(next(peer_layouts))).write_pdf(pdf_variant="pdf/ua-1"),
     )
-    ratio = times["peer"].cpu_s / times["ours"].cpu_s
-    note = f"CPU: WeasyPrint {times['peer'].cpu_s:.2f} s, typst {times['ours'].cpu_s:.2f} s"
+    ratio = timings["peer"].cpu_s / timings["ours"].cpu_s
+    note = f"CPU: WeasyPrint {timings['peer'].cpu_s:.2f} s, typst {timings['ours'].cpu_s:.2f} s"
     return Figure("typst.ratio_weasyprint", ratio, "x", len(layouts), target=3, at_most=False, note=note)
 
 
@@ -234,21 +245,32 @@ def run(options: Options) -> Iterator[Figure]:
             render_issue_pdf(PAPER, layouts[-1])
 
         timing = time_callables_in_alternation(rounds, ours=lay_out_next_newspaper_issue)["ours"]
-        out = [{dropped.key for dropped in layout.dropped} for layout in layouts]
-        musts = {story.key for story in issues[0] if story.must}
+        dropped_keys = [{dropped.key for dropped in layout.dropped} for layout in layouts]
+        required_keys = {story.key for story in issues[0] if story.must}
+
         name = f"paper{pages}"
         note = f"CPU of all threads, so no less than wall time on a quiet machine; here {timing.wall_s:.1f} s"
         yield Figure(f"{name}.s", timing.cpu_s, "s", rounds, target=target, note=note)
-        white = max(layout.white_percent for layout in layouts)
-        yield Figure(f"{name}.white_percent", white, "%", rounds, target=1.5, note="the worst round")
-        held = min(len(musts - gone) for gone in out)
-        yield Figure(f"{name}.must_in", held, "", rounds, target=len(musts), at_most=False, note="the worst round")
-        yield Figure(f"{name}.pieces_in", count - max(map(len, out)), "", rounds, note=f"of {count}, the worst round")
-    yield _compare_with_weasyprint(
-        [
-            fit_stories_to_pages(generate_articles(24, 10 + seed), 4, fillers=FILLERS, node_budget=1)
-            for seed in range(rounds)
-        ]
-    )
+        white_percent = max(layout.white_percent for layout in layouts)
+        yield Figure(f"{name}.white_percent", white_percent, "%", rounds, target=1.5, note="the worst round")
+        required_count = min(len(required_keys - round_dropped_keys) for round_dropped_keys in dropped_keys)
+        yield Figure(
+            f"{name}.must_in",
+            required_count,
+            "",
+            rounds,
+            target=len(required_keys),
+            at_most=False,
+            note="the worst round",
+        )
+        yield Figure(
+            f"{name}.pieces_in", count - max(map(len, dropped_keys)), "", rounds, note=f"of {count}, the worst round"
+        )
+
+    quick_layouts = [
+        fit_stories_to_pages(generate_articles(24, 10 + seed), 4, fillers=FILLERS, node_budget=1)
+        for seed in range(rounds)
+    ]
+    yield _compare_with_weasyprint(quick_layouts)
     yield from identity.run(options)
     yield from bench_community_page(options)

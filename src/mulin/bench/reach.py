@@ -61,8 +61,11 @@ def _find_osm_extract(options: Options) -> Path | None:
         return None
 
     extracts = sorted((options.data / "streets").glob("*.pbf"), key=lambda path: path.stat().st_size)
-    preferred = [path for path in extracts if "porto" in path.name]
-    return preferred[0] if preferred else extracts[-1] if extracts else None
+    if not extracts:
+        return None
+
+    porto_extracts = [path for path in extracts if "porto" in path.name]
+    return porto_extracts[0] if porto_extracts else extracts[-1]
 
 
 def _generate_grid_street_network(size: int) -> reach.Network:
@@ -367,7 +370,11 @@ def _enlarge_network_by_tiling(cost: reach.Costs, target: int) -> reach.Costs:
 def _bench_scaling_with_network_size(cost: reach.Costs, *, quick: bool) -> Iterator[Figure]:
     sizes = []
     seconds = []
-    for target in (cost.net.size, 250_000) if quick else (cost.net.size, 250_000, 1_000_000):
+    targets = [cost.net.size, 250_000]
+    if not quick:
+        targets.append(1_000_000)
+
+    for target in targets:
         large_cost = _enlarge_network_by_tiling(cost, target)
         rng = np.random.default_rng(3)
         facility_count = round(27_000 * large_cost.net.size / 1_000_000)

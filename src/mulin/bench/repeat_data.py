@@ -152,7 +152,10 @@ def find_repeated_complaints(messages: Sequence[Message], patterns: Sequence[tup
     A text that was sent twice counts once, and a complaint has at most eight repeats, so that the largest do not
     decide the figure. A message that names a complaint's place but not its subject is left out.
     """
-    distinct = list({message.text: message for message in reversed(messages)}.values())[::-1]
+    # Going backwards lets the first copy of a text overwrite the later ones.
+    messages_by_text = {message.text: message for message in reversed(messages)}
+    distinct = list(messages_by_text.values())[::-1]
+
     complaints = []
     for pattern in patterns:
         matching = [

@@ -22,7 +22,8 @@ def _get_cpu_name() -> str:
         lines = Path("/proc/cpuinfo").read_text(encoding="utf-8").splitlines()
     except OSError:
         return platform.processor()
-    return next((line.partition(":")[2].strip() for line in lines if line.startswith("model name")), "")
+    model_lines = (line for line in lines if line.startswith("model name"))
+    return next(model_lines, "").partition(":")[2].strip()
 
 
 def _get_memory_gb() -> float:
@@ -31,10 +32,11 @@ def _get_memory_gb() -> float:
 
 def describe_run_environment(now: datetime, load: tuple[float, float, float]) -> str:
     """Describe when a benchmark ran, on which machine and under what load."""
+    load_1_min, _load_5_min, load_15_min = load
     return (
         f"{now:%Y-%m-%d %H:%M} UTC, Python {platform.python_version()}, {platform.system()} on {platform.machine()}: "
         f"{_get_cpu_name() or 'unknown processor'}, {os.cpu_count()} cores, {_get_memory_gb():.0f} GB. "
-        f"Load at the start: {load[0]:.1f} (1 min), {load[2]:.1f} (15 min)"
+        f"Load at the start: {load_1_min:.1f} (1 min), {load_15_min:.1f} (15 min)"
     )
 
 

@@ -28,4 +28,5 @@ def run(options: Options) -> Iterator[Figure]:
         from mulin.bench.pages import library  # noqa: PLC0415
 
         migrate_database()
-        yield from library.bench_library(*((1000, 2000) if options.quick else (20_000, 50_000)))
+        books, residents = (1000, 2000) if options.quick else (20_000, 50_000)
+        yield from library.bench_library(books, residents)

@@ -87,7 +87,8 @@ def _generate_distance_matrix(node_count: int, seed: int) -> Ints:
 def _bench_pmedian(instances: list[tuple[str, Ints, int, int | None]]) -> Iterator[Figure]:
     optimal_count = proven_count = certified_count = most_cases = 0
     solving_s = checking_s = 0.0
-    slowest = ("", 0.0)
+    slowest_name = ""
+    slowest_s = 0.0
     for name, cost, p, published_optimum in instances:
         started = time.process_time()
         plan = siting.p_median(cost, p)
@@ -101,7 +102,9 @@ def _bench_pmedian(instances: list[tuple[str, Ints, int, int | None]]) -> Iterat
         optimal_count += plan.value == published_optimum if published_optimum is not None else plan.proven
         proven_count += plan.proven
         most_cases = max(most_cases, plan.nodes)
-        slowest = max(slowest, (name, instance_s), key=lambda pair: pair[1])
+        if instance_s > slowest_s:
+            slowest_name = name
+            slowest_s = instance_s
 
     count = len(instances)
     yield Figure("pmed.instances", count)
@@ -110,13 +113,8 @@ def _bench_pmedian(instances: list[tuple[str, Ints, int, int | None]]) -> Iterat
     )
     yield Figure("pmed.proven", proven_count, target=count - 1, at_most=False)
     yield Figure("certificates.verified", certified_count, target=count, at_most=False, note="without a solver")
-    yield Figure(
-        "pmed.cpu_s",
-        solving_s,
-        "s",
-        target=60,
-        note=f"slowest {slowest[0]} {slowest[1]:.2f} s, most cases {most_cases}",
-    )
+    note = f"slowest {slowest_name} {slowest_s:.2f} s, most cases {most_cases}"
+    yield Figure("pmed.cpu_s", solving_s, "s", target=60, note=note)
     yield Figure("certificates.cpu_s", checking_s, "s")
 
 
@@ -179,7 +177,7 @@ def _bench_equitable_siting(rounds: int) -> Iterator[Figure]:
     people = np.random.default_rng(6).integers(1, 60, 300)
     timings = time_callables_in_alternation(rounds, ours=lambda: siting.equity(cost, 5, weight=people))
     plan = siting.equity(cost, 5, weight=people)
-    note = (
-        f"300 x 300, p = 5, proven: {plan.siting.proven}, checked: {siting.verify_equity(cost, 5, plan, weight=people)}"
-    )
+
+    is_verified = siting.verify_equity(cost, 5, plan, weight=people)
+    note = f"300 x 300, p = 5, proven: {plan.siting.proven}, checked: {is_verified}"
     yield Figure("equity300.cpu_s", timings["ours"].cpu_s, "s", rounds, target=1.0, note=note)

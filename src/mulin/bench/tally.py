@@ -57,11 +57,18 @@ def _generate_two_typists_ballot_readings() -> tuple[dict[int, tally.Reading], .
     """Generate two typists' readings of random ballots, with every fiftieth wrong, and the rulings on those."""
     rng = np.random.default_rng(0)
     marks = ["".join(row) for row in rng.choice(list("ox-?"), (SHEETS, 12), p=[0.42, 0.2, 0.37, 0.01])]
-    first, second = (
-        {n: tally.Reading(one, (("member", "Z"),) * (n % 40 == 0)) for n, one in enumerate(marks, 1)} for _ in range(2)
-    )
-    decided = {n: first[n] for n in range(50, SHEETS + 1, 50)}
-    return first, second | {n: tally.Reading(first[n].marks[::-1]) for n in decided}, decided
+
+    first_readings = {}
+    second_readings = {}
+    for number, sheet_marks in enumerate(marks, 1):
+        write_ins = (("member", "Z"),) if number % 40 == 0 else ()
+        first_readings[number] = tally.Reading(sheet_marks, write_ins)
+        second_readings[number] = tally.Reading(sheet_marks, write_ins)
+
+    rulings = {number: first_readings[number] for number in range(50, SHEETS + 1, 50)}
+    for number in rulings:
+        second_readings[number] = tally.Reading(first_readings[number].marks[::-1])
+    return first_readings, second_readings, rulings
 
 
 def _count_ballots_and_allocate_seats(*readings: dict[int, tally.Reading]) -> tally.Result:

@@ -33,7 +33,8 @@ from mulin.engines.text.quality import compute_macro_f1
 
 TITLE = "Categories, the same issue and hot topics in Chinese messages, beside TF-IDF + linear SVM"
 PEER = "tfidf+LinearSVC"
-FOLDS = 10  # the model in use learns from every message: nine tenths come nearer to that than four fifths
+# The model in use learns from every message; training on nine tenths comes nearer to that than on four fifths.
+FOLDS = 10
 KINDS = ("titles", "details", "messages")
 TARGETS = {"titles": 0.90, "details": 0.90, "messages": 0.92}
 JACCARD = (0.65, 0.60, 0.45)
@@ -72,19 +73,16 @@ class TfidfBaseline:
 
         self.views: list[tuple[Any, Any] | None] = []
         for part in ("title", "detail"):
-            rows = [
-                (normalize_without_spaces(getattr(e, part)), labels.index(e.label))
-                for e in examples
-                if getattr(e, part)
-            ]
-            if len({at for _, at in rows}) < len(labels) or len(labels) < 3:
+            labelled = [example for example in examples if getattr(example, part)]
+            texts = [normalize_without_spaces(getattr(example, part)) for example in labelled]
+            label_indices = [labels.index(example.label) for example in labelled]
+            if len(set(label_indices)) < len(labels) or len(labels) < 3:
                 self.views.append(None)
                 continue
-            vectors = TfidfVectorizer(analyzer="char", ngram_range=(1, 3), sublinear_tf=True, min_df=2)
-            svm = LinearSVC(C=0.5, random_state=0).fit(
-                vectors.fit_transform([t for t, _ in rows]), [at for _, at in rows]
-            )
-            self.views.append((vectors, svm))
+
+            vectorizer = TfidfVectorizer(analyzer="char", ngram_range=(1, 3), sublinear_tf=True, min_df=2)
+            svm = LinearSVC(C=0.5, random_state=0).fit(vectorizer.fit_transform(texts), label_indices)
+            self.views.append((vectorizer, svm))
 
     def compute_decision_values(
         self, titles: Sequence[str], details: Sequence[str], count: int
@@ -92,82 +90,122 @@ class TfidfBaseline:
         """Return the summed decision values of compacted titles and details."""
         total = np.zeros((len(titles), count))
         for view, texts in zip(self.views, (titles, details), strict=True):
-            there = [at for at, text in enumerate(texts) if text]
-            if view and there:
-                total[there] += view[1].decision_function(view[0].transform([texts[at] for at in there]))
+            positions = [position for position, text in enumerate(texts) if text]
+            if view and positions:
+                vectorizer, svm = view
+                vectors = vectorizer.transform([texts[position] for position in positions])
+                total[positions] += svm.decision_function(vectors)
         return total
 
 
 def run(options: Options) -> Iterator[Figure]:
     """Measure categorisation accuracy and speed, then topic detection and similar-message search."""
-    known, words = load_training_data(options)
-    test = read_labelled_csv(options.files["test"]) if "test" in options.files else []
+    examples, words = load_training_data(options)
+    test_examples = read_labelled_csv(options.files["test"]) if "test" in options.files else []
     peer = PEER if is_comparison_library_installed("sklearn") else ""
+
     folds = []
-    if test:
-        taken = {normalize_without_spaces(text) for e in test for text in (e.title, e.detail) if text}
+    if test_examples:
+        test_texts = {
+            normalize_without_spaces(text)
+            for example in test_examples
+            for text in (example.title, example.detail)
+            if text
+        }
         # No text of the test set may be trained on.
-        known = [
-            e for e in known if not {normalize_without_spaces(e.title), normalize_without_spaces(e.detail)} & taken
+        examples = [
+            example
+            for example in examples
+            if not {normalize_without_spaces(example.title), normalize_without_spaces(example.detail)} & test_texts
         ]
-        folds = [(known, test)]
+        folds = [(examples, test_examples)]
     else:
-        fold = _assign_cross_validation_folds(known)
-        for held in range(1 if options.quick else FOLDS):
-            learn = [e for e, at in zip(known, fold, strict=True) if at != held]
-            folds.append((learn, [e for e, at in zip(known, fold, strict=True) if at == held]))
+        fold_numbers = _assign_cross_validation_folds(examples)
+        for held_fold in range(1 if options.quick else FOLDS):
+            training = [example for example, number in zip(examples, fold_numbers, strict=True) if number != held_fold]
+            folds.append(
+                (
+                    training,
+                    [example for example, number in zip(examples, fold_numbers, strict=True) if number == held_fold],
+                )
+            )
+
     if options.quick:
-        folds = [(learn[::2], held) for learn, held in folds]
-    if not folds[0][0]:
+        folds = [(training[::2], held_out) for training, held_out in folds]
+    first_training, _held_out = folds[0]
+    if not first_training:
         raise Missing("没有可学的留言：--train 文件除去与 --test 相同的以后是空的")
-    labels = sorted({e.label for e in known} | {e.label for e in test})
-    ours, plain, last = _score_cross_validation_folds(folds, labels, words, with_peer=bool(peer))
-    note = f"{len(folds[0][0])} learnt, " + (f"{len(test)} held back" if test else f"{len(folds)} of {FOLDS} folds")
+
+    labels = sorted({example.label for example in examples} | {example.label for example in test_examples})
+    our_scores, baseline_scores, last_model = _score_cross_validation_folds(folds, labels, words, with_peer=bool(peer))
+    split_note = f"{len(test_examples)} held back" if test_examples else f"{len(folds)} of {FOLDS} folds"
+    note = f"{len(first_training)} learnt, {split_note}"
     for kind in KINDS:
-        theirs = plain.compute_macro_f1(kind) if plain else None
+        baseline_f1 = baseline_scores.compute_macro_f1(kind) if baseline_scores else None
         yield Figure(
             f"{kind}.macro_f1",
-            ours.compute_macro_f1(kind),
+            our_scores.compute_macro_f1(kind),
             "",
             len(folds),
             PEER,
-            theirs,
+            baseline_f1,
             TARGETS[kind],
             at_most=False,
             note=note,
         )
-        yield Figure(f"baseline.{kind}.macro_f1", theirs, "", note="" if plain else "scikit-learn is not installed")
-    kind = "messages" if len(ours.truth["messages"]) else "details" if len(ours.truth["details"]) else "titles"
-    yield Figure("messages.top3", ours.compute_top3_accuracy(kind), target=0.99, at_most=False, note=f"of {kind}")
-    yield from _bench_classifier_speed(folds, labels, words, last, options, with_peer=bool(peer))
+        yield Figure(
+            f"baseline.{kind}.macro_f1",
+            baseline_f1,
+            "",
+            note="" if baseline_scores else "scikit-learn is not installed",
+        )
+
+    if len(our_scores.truth["messages"]):
+        kind = "messages"
+    elif len(our_scores.truth["details"]):
+        kind = "details"
+    else:
+        kind = "titles"
+    yield Figure("messages.top3", our_scores.compute_top3_accuracy(kind), target=0.99, at_most=False, note=f"of {kind}")
+
+    yield from _bench_classifier_speed(folds, labels, words, last_model, options, with_peer=bool(peer))
     yield from _bench_topic_detection(options)
 
 
 def _score_cross_validation_folds(
     folds: list[tuple[list[Example], list[Example]]], labels: list[str], words: dict[str, list[str]], *, with_peer: bool
 ) -> tuple[Scores, Scores | None, Model]:
-    ours: dict[str, list[np.ndarray[Any, Any]]] = {kind: [] for kind in KINDS}
-    theirs: dict[str, list[np.ndarray[Any, Any]]] = {kind: [] for kind in KINDS}
+    our_values: dict[str, list[np.ndarray[Any, Any]]] = {kind: [] for kind in KINDS}
+    baseline_values: dict[str, list[np.ndarray[Any, Any]]] = {kind: [] for kind in KINDS}
     truth: dict[str, list[int]] = {kind: [] for kind in KINDS}
     model: Model | None = None
-    for learn, held in folds:
-        model = train(learn, words, measure=False)
+
+    for training, held_out in folds:
+        model = train(training, words, measure=False)
         columns = [labels.index(label) for label in model.labels]
-        plain = TfidfBaseline(learn, labels) if with_peer else None
+        baseline = TfidfBaseline(training, labels) if with_peer else None
         for kind in KINDS:
-            cases = [e for e in held if (e.title or kind == "details") and (e.detail or kind == "titles")]
-            titles = ["" if kind == "details" else normalize_without_spaces(e.title) for e in cases]
-            details = ["" if kind == "titles" else normalize_without_spaces(e.detail) for e in cases]
+            cases = [
+                example
+                for example in held_out
+                if (example.title or kind == "details") and (example.detail or kind == "titles")
+            ]
+            titles = ["" if kind == "details" else normalize_without_spaces(example.title) for example in cases]
+            details = ["" if kind == "titles" else normalize_without_spaces(example.detail) for example in cases]
+
             values = np.full((len(cases), len(labels)), -np.inf)
             values[:, columns] = model.values(titles, details)
-            ours[kind].append(values)
-            truth[kind] += [labels.index(e.label) for e in cases]
-            if plain:
-                theirs[kind].append(plain.compute_decision_values(titles, details, len(labels)))
+            our_values[kind].append(values)
+            truth[kind] += [labels.index(example.label) for example in cases]
+            if baseline:
+                baseline_values[kind].append(baseline.compute_decision_values(titles, details, len(labels)))
+
     assert model is not None  # noqa: S101
-    right = {kind: np.array(truth[kind], np.int64) for kind in KINDS}
-    peer = Scores({kind: np.concatenate(theirs[kind]) for kind in KINDS}, right) if with_peer else None
-    return Scores({kind: np.concatenate(ours[kind]) for kind in KINDS}, right), peer, model
+    true_labels = {kind: np.array(truth[kind], np.int64) for kind in KINDS}
+    baseline_scores = (
+        Scores({kind: np.concatenate(baseline_values[kind]) for kind in KINDS}, true_labels) if with_peer else None
+    )
+    return Scores({kind: np.concatenate(our_values[kind]) for kind in KINDS}, true_labels), baseline_scores, model
 
 
 def _bench_classifier_speed(
@@ -179,99 +217,141 @@ def _bench_classifier_speed(
     *,
     with_peer: bool,
 ) -> Iterator[Figure]:
-    learn, held = folds[-1]
-    trained: list[Model] = []
-    contestants: dict[str, Any] = {"ours": lambda: trained.append(train(learn, words))}
+    training, held_out = folds[-1]
+    trained_models: list[Model] = []
+    contestants: dict[str, Any] = {"ours": lambda: trained_models.append(train(training, words))}
     if with_peer:
-        contestants["peer"] = lambda: TfidfBaseline(learn, labels)
-    times = time_callables_in_alternation(1 if options.quick else 3, **contestants)
-    peer_s = times["peer"].cpu_s if with_peer else None
+        contestants["peer"] = lambda: TfidfBaseline(training, labels)
+
+    timings = time_callables_in_alternation(1 if options.quick else 3, **contestants)
+    peer_s = timings["peer"].cpu_s if with_peer else None
     note = "margins measured on three folds included"
-    yield Figure("train.cpu_s", times["ours"].cpu_s, "s", times["ours"].rounds, PEER, peer_s, 60, note=note)
-    measured = trained[-1]
-    for kind, quality in measured.qualities.items():
-        cases = [e for e in held if bool(e.title) == (kind != "detail") and bool(e.detail) == (kind != "title")]
-        rankings = [(categorise(measured, e.detail, title=e.title, reasons=0), e.label) for e in cases]
-        filed = [
+    yield Figure("train.cpu_s", timings["ours"].cpu_s, "s", timings["ours"].rounds, PEER, peer_s, 60, note=note)
+
+    measured_model = trained_models[-1]
+    for kind, quality in measured_model.qualities.items():
+        cases = [
+            example
+            for example in held_out
+            if bool(example.title) == (kind != "detail") and bool(example.detail) == (kind != "title")
+        ]
+        rankings = [
+            (categorise(measured_model, example.detail, title=example.title, reasons=0), example.label)
+            for example in cases
+        ]
+        filed_correctly = [
             ranking.suggestions[0].label == label for ranking, label in rankings if ranking.margin >= quality.margin
         ]
-        if filed:
+        if filed_correctly:
             yield Figure(
-                f"{kind}.filed", len(filed) / len(cases), note=f"above the published margin {quality.margin:.3f}"
+                f"{kind}.filed",
+                len(filed_correctly) / len(cases),
+                note=f"above the published margin {quality.margin:.3f}",
             )
-            yield Figure(f"{kind}.filed_right", sum(filed) / len(filed), target=0.98, at_most=False)
-    yield Figure("model.mb", len(measured.to_bytes()) / 1e6, "MB")
-    took = []
-    for e in held[:300]:
+            yield Figure(f"{kind}.filed_right", sum(filed_correctly) / len(filed_correctly), target=0.98, at_most=False)
+
+    yield Figure("model.mb", len(measured_model.to_bytes()) / 1e6, "MB")
+    times_ms = []
+    for example in held_out[:300]:
         start = time.thread_time()
-        categorise(model, e.detail, title=e.title)
-        took.append((time.thread_time() - start) * 1000)
-    yield Figure("suggest.ms", statistics.median(took), "ms", len(took), target=10, note="CPU, with reasons, median")
-    yield Figure("suggest.p95_ms", float(np.percentile(took, 95)), "ms", len(took))
+        categorise(model, example.detail, title=example.title)
+        times_ms.append((time.thread_time() - start) * 1000)
+
+    yield Figure(
+        "suggest.ms", statistics.median(times_ms), "ms", len(times_ms), target=10, note="CPU, with reasons, median"
+    )
+    yield Figure("suggest.p95_ms", float(np.percentile(times_ms, 95)), "ms", len(times_ms))
 
 
 def _bench_topic_detection(options: Options) -> Iterator[Figure]:
     if "topics" in options.files or options.data:
-        said = read_topic_test_messages_xlsx(
+        messages = read_topic_test_messages_xlsx(
             options.files.get("topics") or get_benchmark_messages_folder(options) / "messages_hot_topics.xlsx"
         )
         patterns: tuple[tuple[str, ...], ...] = PATTERNS
     else:
-        said = generate_topic_messages()
+        messages = generate_topic_messages()
         patterns = SYNTHETIC_PATTERNS
+
     start = time.process_time()
-    found = topics(said)
-    took = time.process_time() - start
+    found_topics = topics(messages)
+    cpu_s = time.process_time() - start
     ranks = []
     for number, (pattern, target) in enumerate(zip(patterns, JACCARD, strict=True), 1):
-        human = {at for at, m in enumerate(said) if all(re.search(part, m.title + m.text) for part in pattern)}
-        best = max(found, key=lambda topic: _compute_jaccard(topic, human), default=None)
-        if not human or best is None:
+        expected_members = {
+            position
+            for position, message in enumerate(messages)
+            if all(re.search(part, message.title + message.text) for part in pattern)
+        }
+        best_topic = max(found_topics, key=lambda topic: _compute_jaccard(topic, expected_members), default=None)
+        if not expected_members or best_topic is None:
             yield Figure(f"topics.jaccard.{number}", None, note="the pattern finds no message here")
             continue
-        ranks.append(found.index(best) + 1)
-        note = f"rank {ranks[-1]}, {len(human)} by pattern, {len(best.members)} found, {best.people} people"
-        yield Figure(f"topics.jaccard.{number}", _compute_jaccard(best, human), target=target, at_most=False, note=note)
+
+        ranks.append(found_topics.index(best_topic) + 1)
+        note = (
+            f"rank {ranks[-1]}, {len(expected_members)} by pattern, "
+            f"{len(best_topic.members)} found, {best_topic.people} people"
+        )
+        yield Figure(
+            f"topics.jaccard.{number}",
+            _compute_jaccard(best_topic, expected_members),
+            target=target,
+            at_most=False,
+            note=note,
+        )
+
     yield Figure("topics.in_top5", sum(rank <= 5 for rank in ranks), target=3, at_most=False)
-    yield Figure("topics.cpu_s", took, "s", note=f"{len(said)} messages")
+    yield Figure("topics.cpu_s", cpu_s, "s", note=f"{len(messages)} messages")
+
     count = 10_000 if options.quick else 100_000
-    many = generate_shuffled_messages(said, count)
+    shuffled_messages = generate_shuffled_messages(messages, count)
     start = time.process_time()
-    topics(many)
+    topics(shuffled_messages)
     name = "batch_10k.cpu_s" if options.quick else "batch_100k.cpu_s"
     yield Figure(name, time.process_time() - start, "s", target=60, note="sentences of the messages shuffled")
+
     index = Index()
-    adds = []
-    asks = []
-    for at, message in enumerate(many):
+    add_times = []
+    search_times = []
+    for position, message in enumerate(shuffled_messages):
         start = time.thread_time()
-        index.add(str(at), message.text, title=message.title)
-        adds.append((time.thread_time() - start) * 1000)
-    for message in many[:: max(count // 300, 1)]:
+        index.add(str(position), message.text, title=message.title)
+        add_times.append((time.thread_time() - start) * 1000)
+
+    for message in shuffled_messages[:: max(count // 300, 1)]:
         start = time.thread_time()
         index.similar(message.text, title=message.title)
-        asks.append((time.thread_time() - start) * 1000)
-    yield Figure("index.add_p99_ms", float(np.percentile(adds, 99)), "ms", len(adds), target=5, note=f"up to {count}")
-    yield Figure("similar.p95_ms", float(np.percentile(asks, 95)), "ms", len(asks), note=f"among {count}")
+        search_times.append((time.thread_time() - start) * 1000)
+
+    yield Figure(
+        "index.add_p99_ms", float(np.percentile(add_times, 99)), "ms", len(add_times), target=5, note=f"up to {count}"
+    )
+    yield Figure(
+        "similar.p95_ms", float(np.percentile(search_times, 95)), "ms", len(search_times), note=f"among {count}"
+    )
 
 
-def _compute_jaccard(topic: Topic, human: set[int]) -> float:
+def _compute_jaccard(topic: Topic, expected_members: set[int]) -> float:
     members = set(topic.members)
-    return len(members & human) / len(members | human)
+    return len(members & expected_members) / len(members | expected_members)
 
 
-def _assign_cross_validation_folds(known: Sequence[Example]) -> list[int]:
+def _assign_cross_validation_folds(examples: Sequence[Example]) -> list[int]:
     """Assign cross-validation folds, putting details without a title in the fold of the most similar title."""
-    fold = [
-        zlib.crc32((normalize_without_spaces(e.title) or normalize_without_spaces(e.detail)).encode()) % FOLDS
-        for e in known
-    ]
+    fold_numbers = []
+    for example in examples:
+        text = normalize_without_spaces(example.title) or normalize_without_spaces(example.detail)
+        fold_numbers.append(zlib.crc32(text.encode()) % FOLDS)
+
     index = Index()
-    for at, e in enumerate(known):
-        if e.title:
-            index.add(str(at), e.title)
-    for at, e in enumerate(known):
-        near = [] if e.title else index.similar(e.detail, 1)
-        if near:
-            fold[at] = fold[int(near[0].key)]
-    return fold
+    for position, example in enumerate(examples):
+        if example.title:
+            index.add(str(position), example.title)
+
+    for position, example in enumerate(examples):
+        similar_titles = [] if example.title else index.similar(example.detail, 1)
+        if similar_titles:
+            fold_numbers[position] = fold_numbers[int(similar_titles[0].key)]
+
+    return fold_numbers

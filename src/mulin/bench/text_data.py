@@ -36,7 +36,8 @@ def load_training_data(options: Options) -> tuple[list[Example], dict[str, list[
     if options.data:
         folder = get_benchmark_messages_folder(options)
         for name in ("full_messages_labelled.csv", "details_labelled.csv", "titles_labelled.csv"):
-            examples += read_labelled_csv(folder / name) if (folder / name).exists() else []
+            if (folder / name).exists():
+                examples += read_labelled_csv(folder / name)
         if (folder / "taxonomy_3_levels.xlsx").exists():
             for label, second_level, third_level in list(_read_xlsx_rows(folder / "taxonomy_3_levels.xlsx"))[1:]:
                 words.setdefault(str(label), []).append(f"{second_level}{third_level}")
@@ -85,12 +86,11 @@ def read_labelled_csv(path: Path) -> list[Example]:
     for row in rows:
         title = row.get("title") or ""
         detail = row.get("detail") or ""
-        text = row.get("text") or ""
-        examples.append(
-            Example(
-                row["label"], title or (text if texts_are_titles else ""), detail or ("" if texts_are_titles else text)
-            )
-        )
+        if texts_are_titles:
+            title = title or row.get("text") or ""
+        else:
+            detail = detail or row.get("text") or ""
+        examples.append(Example(row["label"], title, detail))
 
     return examples
 
@@ -111,10 +111,12 @@ def read_topic_test_messages_xlsx(path: Path) -> list[Message]:
     return messages
 
 
-def generate_shuffled_messages(said: Sequence[Message], count: int) -> list[Message]:
+def generate_shuffled_messages(originals: Sequence[Message], count: int) -> list[Message]:
     """Generate `count` messages, each from an invented place name and five random sentences of the given ones."""
     rng = random.Random(3)  # noqa: S311
-    sentences = [part for message in said for part in re.split("[。!！?？;；]", message.text) if 8 < len(part) < 120]
+    sentences = [
+        part for message in originals for part in re.split("[。!！?？;；]", message.text) if 8 < len(part) < 120
+    ]
     kinds = ("小区", "新村", "花园", "苑", "路")
     places = [
         f"{chr(rng.randrange(0x4E00, 0x5A00))}{chr(rng.randrange(0x4E00, 0x5A00))}{rng.choice(kinds)}"
@@ -124,7 +126,7 @@ def generate_shuffled_messages(said: Sequence[Message], count: int) -> list[Mess
     messages = []
     for _ in range(count):
         place = rng.choice(places)
-        original = rng.choice(said)
+        original = rng.choice(originals)
         text = "。".join(rng.choice(sentences) for _ in range(5))
         messages.append(Message(place + text, f"u{rng.randrange(60_000)}", original.time, place + original.title[3:]))
 
@@ -168,11 +170,9 @@ def _generate_labelled_examples(count: int, seed: int = 1) -> list[Example]:
         detail = (
             f"我是{place}的居民，这里的{subject}{rng.choice(sayings)},{second_subject}也一样，{rng.choice(sayings)}。"
         )
-        examples.append(
-            Example(
-                label, f"{place}{second_subject if rng.random() < 1 / 12 else subject}问题{rng.choice(sayings)}", detail
-            )
-        )
+        title_subject = second_subject if rng.random() < 1 / 12 else subject
+        title = f"{place}{title_subject}问题{rng.choice(sayings)}"
+        examples.append(Example(label, title, detail))
 
     return examples
 
@@ -195,13 +195,7 @@ def generate_topic_messages() -> list[Message]:
         for index in range(people):
             subject, other_subject = rng.sample(subjects.split(), 2)
             sent_at = start + timedelta(hours=rng.randrange(800))
-            messages.append(
-                Message(
-                    f"{place}{subject},{other_subject},{rng.choice(_STOCK_PHRASES.split())}。",
-                    f"{place}{index}",
-                    sent_at,
-                    f"{place}{subject}",
-                )
-            )
+            text = f"{place}{subject},{other_subject},{rng.choice(_STOCK_PHRASES.split())}。"
+            messages.append(Message(text, f"{place}{index}", sent_at, f"{place}{subject}"))
 
     return messages

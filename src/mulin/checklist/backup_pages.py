@@ -139,7 +139,8 @@ class KeptKeyForm(forms.Form):
     def clean_ending(self) -> str:
         """Require the key's last group."""
         typed = canon.normalize_typed_code(self.cleaned_data["ending"])
-        if typed[-recovery_key.GROUP :] != recovery_key.derive_recovery_key(settings.SECRET_KEY)[-recovery_key.GROUP :]:
+        key = recovery_key.derive_recovery_key(settings.SECRET_KEY)
+        if typed[-recovery_key.GROUP :] != key[-recovery_key.GROUP :]:
             raise forms.ValidationError(_("与恢复密钥的最后 4 位不一致，请核对。"))
         return typed
 

@@ -68,7 +68,8 @@ def choose_landing_page(login: Login) -> str:
     if not may_manage_street(viewer):
         return ""
 
-    if all(step.done for step in list_setup_steps(get_managed_street_or_404(viewer), viewer, now)):
+    steps = list_setup_steps(get_managed_street_or_404(viewer), viewer, now)
+    if all(step.done for step in steps):
         end_installation_setup(now)
         return ""
 

@@ -79,9 +79,8 @@ class RoutingTable:
             return max(firm_routes, key=lambda route: (len(route.place_path), route.pk)).unit
 
         local_firms = [firm for firm in firms if firm.place_path == place.path]
-        local_firms = local_firms or [
-            firm for firm in firms if firm.place_path == get_community_path(place.path) and place.kind != Kind.HAMLET
-        ]
+        if not local_firms and place.kind != Kind.HAMLET:
+            local_firms = [firm for firm in firms if firm.place_path == get_community_path(place.path)]
         return local_firms[0] if len(local_firms) == 1 and not self._usual else None
 
     def find_handler(self, category: str) -> str:
@@ -111,12 +110,19 @@ class RoutingTable:
                 unit = firms.get(home) if handler == FIRM else self.street_units.get(handler)
                 if unit:
                     plan[home, category] = unit
-                for estate in self.list_estates(home) if handler == FIRM else ():
+                if handler != FIRM:
+                    continue
+
+                for estate in self.list_estates(home):
                     if firms.get(estate) != unit:
                         plan[estate, category] = firms.get(estate) or committee
 
         custom_keys = {(route.place, route.category) for route in self.own}
-        return {key: unit for key, unit in plan.items() if key not in custom_keys and (key[0], "") not in custom_keys}
+        return {
+            (place, category): unit
+            for (place, category), unit in plan.items()
+            if (place, category) not in custom_keys and (place, "") not in custom_keys
+        }
 
     def save_routes(self, planned: Routes, *, by: Viewer, now: datetime) -> None:
         """End the default report-routing rules that differ from the plan and add the new ones, from today."""

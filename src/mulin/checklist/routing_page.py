@@ -81,7 +81,9 @@ class RoutingForm(PreviewedForm):
 def _format_place_label(place: Place, home: Place, table: RoutingTable) -> str:
     if place != home:
         return f"{home.title} · {place.title}"
-    return _("%(name)s · 小区以外") % {"name": home.title} if table.list_estates(home) else home.title
+    if table.list_estates(home):
+        return _("%(name)s · 小区以外") % {"name": home.title}
+    return home.title
 
 
 @declare_page_access(verb=SETUP_PERMISSION, post=True)
@@ -103,9 +105,9 @@ def edit_default_report_routing(request: Request) -> HttpResponse:
         firms = form.get_firms()
         handlers = form.get_handlers()
         plan = table.plan_routes(firms, handlers)
-        preview_response = show_form_preview_if_unseen(
-            request, subject, action, form, _build_report_routing_preview(table, plan, firms)
-        )
+
+        preview = _build_report_routing_preview(table, plan, firms)
+        preview_response = show_form_preview_if_unseen(request, subject, action, form, preview)
         if preview_response is None:
             table.save_routes(plan, by=by, now=now)
             messages.success(request, _("已保存。"))
@@ -129,12 +131,16 @@ def _build_report_routing_preview(
     table: RoutingTable, planned: Routes, firms: dict[Place, Group | None]
 ) -> PreviewTable:
     """Build a table of which unit handles which categories in each community, and of each estate's exceptions."""
+    # The catch-all routes, whose category is empty, are listed last.
+    routes = [(route_place, category, unit) for (route_place, category), unit in planned.items() if category]
+    routes += [(route_place, category, unit) for (route_place, category), unit in planned.items() if not category]
+
     rows = []
     estates_without_firm = []
     for home in table.homes:
         for place in (home, *table.list_estates(home)):
             names_by_unit: dict[Group, list[str]] = defaultdict(list)
-            for (route_place, category), unit in sorted(planned.items(), key=lambda route: not route[0][1]):
+            for route_place, category, unit in routes:
                 if route_place == place:
                     names_by_unit[unit].append(categories.get_category_name(category) if category else _("其他事项"))
 

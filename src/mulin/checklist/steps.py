@@ -47,8 +47,9 @@ def list_setup_steps(street: Place, viewer: Viewer, now: datetime) -> list[Setup
     """List the setup steps in dependency order, each with its progress."""
     homes = list(list_communities())
     today = to_local_date(now)
+    steps = [] if is_community_alone() else [_build_communities_setup_step(homes)]
     return [
-        *([] if is_community_alone() else [_build_communities_setup_step(homes)]),
+        *steps,
         _build_staff_setup_step(homes, viewer, today),
         _build_residents_setup_step(homes, viewer),
         _build_units_setup_step(street, homes),
@@ -64,7 +65,9 @@ def list_setup_steps(street: Place, viewer: Viewer, now: datetime) -> list[Setup
 def format_place_names(places: Sequence[Place]) -> str:
     """Join the first few place names, adding the total if there are more."""
     names = _("、").join(place.title for place in places[:MAX_PLACES_NAMED])
-    return _("%(names)s等 %(n)s 处") % {"names": names, "n": len(places)} if places[MAX_PLACES_NAMED:] else names
+    if len(places) > MAX_PLACES_NAMED:
+        return _("%(names)s等 %(n)s 处") % {"names": names, "n": len(places)}
+    return names
 
 
 def _describe_places_lacking_setup(sentence: str, places: Iterable[Place]) -> str:
@@ -151,10 +154,9 @@ def list_places_missing_unit(street: Place, homes: Sequence[Place]) -> list[Plac
         list_responsible_units().filter(kind__in=[GroupKind.OFFICE, GroupKind.COMMITTEE]).values_list("kind", "place")
     )
     has_office = is_community_alone() or any(kind == GroupKind.OFFICE for kind, _place in kinds_and_places)
-    return [
-        *([] if has_office else [street]),
-        *(one for one in homes if (GroupKind.COMMITTEE, one.pk) not in kinds_and_places),
-    ]
+
+    missing = [] if has_office else [street]
+    return missing + [home for home in homes if (GroupKind.COMMITTEE, home.pk) not in kinds_and_places]
 
 
 def _build_units_setup_step(street: Place, homes: list[Place]) -> SetupStep:
@@ -209,8 +211,11 @@ def find_last_backup_time() -> datetime | None:
         backup = status.find_latest_backup()
     except Unusable:
         backup = None
-    done = Job.objects.filter(kind=BACKUP, state=State.DONE).order_by("-pk")
-    return backup.at if backup else done.values_list("ended_at", flat=True).first()
+    if backup:
+        return backup.at
+
+    finished_jobs = Job.objects.filter(kind=BACKUP, state=State.DONE).order_by("-pk")
+    return finished_jobs.values_list("ended_at", flat=True).first()
 
 
 def _build_second_place_setup_step() -> SetupStep:
@@ -245,7 +250,13 @@ def _build_backup_setup_step() -> SetupStep:
         and backed_up_at >= first_resident_at.replace(microsecond=0)
     )
     last_job_state = Job.objects.filter(kind=BACKUP).order_by("-pk").values_list("state", flat=True).first()
-    lacking = _("现有备份不含居民档案，导入名单后请重新备份。") if backed_up_at and not has_residents else ""
+
+    lacking = ""
+    if last_job_state == State.FAILED:
+        lacking = _("上次备份失败，原因见“运行状态”。")
+    elif backed_up_at and not has_residents:
+        lacking = _("现有备份不含居民档案，导入名单后请重新备份。")
+
     return SetupStep(
         "backup",
         _("首次备份"),
@@ -253,7 +264,7 @@ def _build_backup_setup_step() -> SetupStep:
         Link(_("备份"), reverse("checklist:backup")),
         done=has_residents,
         found=_("最近一次：%(day)s") % {"day": format_short_date(to_local_date(backed_up_at))} if backed_up_at else "",
-        lacking=_("上次备份失败，原因见“运行状态”。") if last_job_state == State.FAILED else lacking,
+        lacking=lacking,
     )
 
 

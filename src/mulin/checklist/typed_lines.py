@@ -42,13 +42,23 @@ def split_words_and_phone(line: str) -> tuple[list[str], str]:
     (['桂花社区'], '0571-8800 1234')
     """
     text = _NUMBERING.sub("", normalize_input(line))
-    phones = [found for found in _PHONE.finditer(text) if not text[: found.start()][-1:].encode().isalpha()]
-    if len(phones) > 1:
+    phone_matches = []
+    for match in _PHONE.finditer(text):
+        previous_character = text[: match.start()][-1:]
+        # Digits that follow a Latin letter belong to a word, such as a username. Only ASCII bytes are alphabetic.
+        if not previous_character.encode().isalpha():
+            phone_matches.append(match)
+    if len(phone_matches) > 1:
         raise Refusal(_("每行只能填写一个电话。"))
-    if phones:
-        text = f"{text[: phones[0].start()]} {text[phones[0].end() :]}"
+
+    phone = ""
+    if phone_matches:
+        (match,) = phone_matches
+        phone = match[1]
+        text = f"{text[: match.start()]} {text[match.end() :]}"
+
     words = [word for word in _BETWEEN.split(text) if word.strip("()")]
-    return words, phones[0][1] if phones else ""
+    return words, phone
 
 
 class SetupLineParser:
@@ -69,8 +79,9 @@ class SetupLineParser:
 
         kind = None
         if len(names) == 2 and names[1] in KINDS_BY_ENDING:
-            kind = KINDS_BY_ENDING[names[1]]
-            names = [names[0].removesuffix(names[1]) + names[1]]
+            stem, ending = names
+            kind = KINDS_BY_ENDING[ending]
+            names = [stem.removesuffix(ending) + ending]
         if not names or len(codes) > 1 or (len(names) > 1 and (phone or codes)):
             raise Refusal(_("每行填写一个社区或村的名称，名称后可加代号和电话。"))
 
@@ -104,7 +115,8 @@ class SetupLineParser:
 
     def parse_staff_line(self, line: str) -> Iterator[Cells]:
         """Parse a name followed by roles, community or unit, and username in any order; drop any phone number."""
-        name, *words = split_words_and_phone(line)[0] or [""]
+        all_words, _phone = split_words_and_phone(line)
+        name, *words = all_words or [""]
         if len(name) == 1 and words and len(words[0]) == 1:  # a two-character name, typed with a space in it
             name += words.pop(0)
 
@@ -161,8 +173,15 @@ class SetupLineParser:
 
     def _find_common_place(self, places: list[Place]) -> Place:
         """Return the lowest place containing all the given places; a unit serves only its place and those below."""
-        above = (one for one in self._atlas.by_path.values() if all(row.path.startswith(one.path) for row in places))
-        return max(above, key=lambda one: len(one.path)) if places else self._street
+        if not places:
+            return self._street
+
+        ancestors = (
+            candidate
+            for candidate in self._atlas.by_path.values()
+            if all(place.path.startswith(candidate.path) for place in places)
+        )
+        return max(ancestors, key=lambda ancestor: len(ancestor.path))
 
     def list_missing_units(self, typed: list[Cells]) -> Iterator[Cells]:
         """Yield rows for the sub-district office and the committees that are neither registered nor typed."""

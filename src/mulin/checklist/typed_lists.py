@@ -161,9 +161,8 @@ def _serve_typed_list_setup_page(request: Request, page: TypedListPage, parser: 
         if not plan.new + plan.changed:
             raise Refusal(_("所填内容均已登记，没有新增。"))
 
-        preview_response = show_form_preview_if_unseen(
-            request, subject, action, form, _build_typed_rows_preview(page, parser, rows, plan)
-        )
+        preview = _build_typed_rows_preview(page, parser, rows, plan)
+        preview_response = show_form_preview_if_unseen(request, subject, action, form, preview)
         if preview_response is None:
             _import_typed_rows(request, page, sheet, mapping)
 
@@ -186,7 +185,8 @@ def _parse_typed_lines(page: TypedListPage, lines: list[str]) -> tuple[list[tupl
     errors = []
     for number, line in enumerate(lines, 1):
         try:
-            rows += [(number, cells) for cells in page.read(line)] if line.strip() else []
+            if line.strip():
+                rows += [(number, cells) for cells in page.read(line)]
         except Refusal as refusal:
             errors.append((number, str(refusal)))
         if len(rows) + len(errors) > MAX_LINES:
@@ -206,7 +206,8 @@ def _describe_line_error(lines: list[str], number: int, why: str) -> str:
 
 def _build_table_from_typed_rows(page: TypedListPage, rows: list[tuple[int, Cells]]) -> tuple[Sheet, dict[str, int]]:
     lines = (SheetRow(number, tuple(SheetCell(cells.get(code, "")) for code in page.columns)) for number, cells in rows)
-    return Sheet(page.columns, tuple(lines), answers={}), {code: n for n, code in enumerate(page.columns)}
+    mapping = {code: index for index, code in enumerate(page.columns)}
+    return Sheet(page.columns, tuple(lines), answers={}), mapping
 
 
 def _build_typed_rows_preview(

@@ -76,10 +76,10 @@ class ActivitySeeder:
         """Return the datetime of an hour on a numbered day of the demo year."""
         return start_of_day(get_demo_date(self.stage.today, day)) + timedelta(hours=hour)
 
-    def build_action_kwargs(self, row: Activity, now: datetime) -> dict[str, Any]:
+    def build_action_kwargs(self, activity: Activity, now: datetime) -> dict[str, Any]:
         """Return the keyword arguments common to all activity actions, and add one to the demo's action count."""
         self.stage.done += 1
-        return {"number": row.number, "by": self.worker, "now": now}
+        return {"number": activity.number, "by": self.worker, "now": now}
 
     def build_session(
         self, day: int, starts: float, ends: float, room: str, helpers: int = 0, *, spot: str = ""
@@ -108,7 +108,7 @@ class ActivitySeeder:
         departed_ids = set(Person.objects.filter(left_on__isnull=False).values_list("pk", flat=True))
         return sorted((person for person in people if person.pk not in departed_ids), key=lambda person: person.pk)
 
-    def assign_helpers(self, row: Activity, order: int, many: int, now: datetime) -> list[Person]:
+    def assign_helpers(self, activity: Activity, order: int, count: int, now: datetime) -> list[Person]:
         """Sign up the next young residents as helpers; return an empty list if the action refuses."""
         if now not in self.free:
             care_helper_ids = set(Helper.objects.values_list("person", flat=True))
@@ -117,11 +117,11 @@ class ActivitySeeder:
             )
 
         available = self.free[now]
-        helpers = [available[(self.turn + offset) % len(available)] for offset in range(min(many, len(available)))]
-        self.turn += many
+        helpers = [available[(self.turn + offset) % len(available)] for offset in range(min(count, len(available)))]
+        self.turn += count
         with suppress(Refusal):
             if helpers:
-                sign_ups.sign_up_helpers(order=order, people=helpers, **self.build_action_kwargs(row, now))
+                sign_ups.sign_up_helpers(order=order, people=helpers, **self.build_action_kwargs(activity, now))
             return helpers
 
         return []
@@ -132,7 +132,7 @@ class ActivitySeeder:
         day: int,
         weeks: int,
         seats: int,
-        wanting: Sequence[Person],
+        applicants: Sequence[Person],
         *,
         hour: float = 9,
     ) -> Timeline:
@@ -150,7 +150,7 @@ class ActivitySeeder:
 
         yield (now := self.get_demo_datetime(day + 2, 10))
         sign_ups.sign_up_parties(
-            parties=[[person] for person in self.filter_current_residents(wanting) if person != teacher],
+            parties=[[person] for person in self.filter_current_residents(applicants) if person != teacher],
             **self.build_action_kwargs(course, now),
         )
         helpers_by_lesson = {1: self.assign_helpers(course, 1, 1, now)} if day + 10 < YEAR else {}
@@ -254,9 +254,8 @@ class ActivitySeeder:
             guests=31,
             **self.build_action_kwargs(campaign, now),
         )
-        attendance.confirm_helper_shifts(
-            order=1, **self.build_action_kwargs(campaign, now) | {"by": self.stage.cast.get_worker(HOME, 1)}
-        )
+        second_worker_kwargs = self.build_action_kwargs(campaign, now) | {"by": self.stage.cast.get_worker(HOME, 1)}
+        attendance.confirm_helper_shifts(order=1, **second_worker_kwargs)
         self.record_activity_money(campaign, lines, now, planned=False)
         planning.report_activity_outcome(
             outcome="花都送到了。来的人比想的少，下回避开接孩子的钟点，早一个星期贴通知。",
@@ -282,26 +281,23 @@ class ActivitySeeder:
         items = []
         with write_to_register(by=self.worker, now=now):
             for day, kind, title, starts, ends, spot, helper_count, needs in plan["items"]:
-                hours = [(clock := time.fromisoformat(one)).hour + clock.minute / 60 for one in (starts, ends)]
-                when = self.build_session(first_day + day, hours[0], hours[1], PARK, helper_count, spot=spot)
-                items.append(
-                    (
-                        day,
-                        helper_count,
-                        self.announce_activity(
-                            kind, ActivityDescription(title, needs=needs), [when], now, parent=festival
-                        ),
-                    )
+                start_hour, end_hour = (
+                    clock.hour + clock.minute / 60 for clock in map(time.fromisoformat, (starts, ends))
                 )
+                session = self.build_session(first_day + day, start_hour, end_hour, PARK, helper_count, spot=spot)
+                description = ActivityDescription(title, needs=needs)
+                activity = self.announce_activity(kind, description, [session], now, parent=festival)
+                items.append((day, helper_count, activity))
 
             self.record_activity_money(festival, plan["money"], now, planned=True)
 
         yield (now := self.get_demo_datetime(YEAR - 5, 15))
-        helpers_by_activity = {
-            activity.pk: self.assign_helpers(activity, 1, helper_count - (helper_count > 2), now)
-            for _day, helper_count, activity in items
-            if helper_count
-        }
+        helpers_by_activity = {}
+        for _day, helper_count, activity in items:
+            if helper_count:
+                recruited_count = helper_count - 1 if helper_count > 2 else helper_count  # larger items stay one short
+                helpers_by_activity[activity.pk] = self.assign_helpers(activity, 1, recruited_count, now)
+
         yield (now := self.get_demo_datetime(first_day, 18))
         with write_to_register(by=self.worker, now=now):
             for activity in (activity for day, _helper_count, activity in items if day == 0):
@@ -330,10 +326,16 @@ class ActivitySeeder:
 def seed_activities(stage: DemoContext, communities: set[str]) -> Iterator[Timeline]:
     """Yield one timeline for each demo course, campaign and festival in the given communities."""
     for code, days_ahead, hour, title, text in OTHER_COMMUNITY_COURSES:
-        if code in communities and len((there := ActivitySeeder(stage, code)).old) >= MIN_OLDER_RESIDENTS:
-            yield there.seed_running_course(ActivityDescription(title, text), days_ahead, hour)
+        if code not in communities:
+            continue
+        seeder = ActivitySeeder(stage, code)
+        if len(seeder.old) >= MIN_OLDER_RESIDENTS:
+            yield seeder.seed_running_course(ActivityDescription(title, text), days_ahead, hour)
 
-    if HOME not in communities or len((home_seeder := ActivitySeeder(stage)).old) < MIN_OLDER_RESIDENTS:
+    if HOME not in communities:
+        return
+    home_seeder = ActivitySeeder(stage)
+    if len(home_seeder.old) < MIN_OLDER_RESIDENTS:
         return
 
     yield home_seeder.seed_smartphone_course()

@@ -49,8 +49,8 @@ def compute_next_weekday(weekday: str, after: date) -> date:
 def fill_article_placeholders(text: str, published: date) -> str:
     """Fill dates and reference numbers into an article, dropping lines about stories that were not seeded."""
 
-    def resolve_placeholder(found: re.Match[str]) -> str:
-        placeholder = found[1]
+    def resolve_placeholder(match: re.Match[str]) -> str:
+        placeholder = match[1]
         if placeholder.startswith("#"):
             return get_story_reference_number(placeholder[1:])
         if placeholder.startswith("周"):
@@ -63,9 +63,9 @@ def fill_article_placeholders(text: str, published: date) -> str:
     return "\n".join(line for line in lines if not line.endswith("】"))
 
 
-def fill_figure_titles(text: str, known: article_markup.MarkupVocabulary) -> str:
+def fill_figure_titles(text: str, vocabulary: article_markup.MarkupVocabulary) -> str:
     """Replace the keys of an article's figures with the titles by which an author names them."""
-    titles = {key: title for title, key in known.figures.items()}
+    titles = {key: title for title, key in vocabulary.figures.items()}
     return FIGURE_KEY.sub(lambda key: titles[key[0]], text)
 
 
@@ -90,13 +90,12 @@ class ArticleSeeder:
         """Build the article's `ArticleContent` from its TOML row, with optional overrides."""
         raw = {**self.raw, **overrides}
         until = raw.get("until")
-        last_day = (
-            compute_next_weekday(until, self.day)
-            if isinstance(until, str)
-            else get_demo_date(self.stage.today, until)
-            if until
-            else None
-        )
+        last_day: date | None = None
+        if isinstance(until, str):
+            last_day = compute_next_weekday(until, self.day)
+        elif until:
+            last_day = get_demo_date(self.stage.today, until)
+
         vocabulary = article_display.build_markup_vocabulary(self.place.path)
         text = fill_figure_titles(fill_article_placeholders(raw["text"], self.day), vocabulary)
         headings = {name: raw.get(name, "") for name in ("title", "title_en", "deck", "section")}

@@ -31,10 +31,10 @@ Timeline = Iterator[datetime]
 REGISTERED = "百果助老协会"
 DORMANT = "采茶戏班"
 CHOIR = "桂花合唱团"
-CREDIT_CODE = "51000000MJ0000001" + associations_rules.compute_credit_check_character(
-    "51000000MJ0000001"
-)  # of a region that does not exist
-UNFILED_MEMBER_COUNTS = {"流浪猫绝育小组": 6, "河畔儿童议事会": 11}  # and how many have joined
+# Its region code belongs to no real region.
+CREDIT_CODE = "51000000MJ0000001" + associations_rules.compute_credit_check_character("51000000MJ0000001")
+# Associations that are not filed, with their numbers of members.
+UNFILED_MEMBER_COUNTS = {"流浪猫绝育小组": 6, "河畔儿童议事会": 11}
 SPENT = {
     CHOIR: ("歌本三十册", 360_00),
     "桂花书画社": ("红纸和墨汁", 285_50),
@@ -53,12 +53,12 @@ def _load_association_data() -> dict[str, Any]:
 
 def _group_adults_by_community(stage: DemoContext) -> dict[str, list[Person]]:
     """Return residents aged 31 to 79 by community code, and all of them under the empty code."""
-    found: dict[str, list[Person]] = {"": []}
+    adults: dict[str, list[Person]] = {"": []}
     for (home, _name), person in stage.people.items():
         if person.birth_year and 30 < stage.today.year - person.birth_year < 80:
-            found.setdefault(home.partition(" ")[0], []).append(person)
-            found[""].append(person)
-    return found
+            adults.setdefault(home.partition(" ")[0], []).append(person)
+            adults[""].append(person)
+    return adults
 
 
 def seed_associations(stage: DemoContext, communities: set[str], now: datetime) -> None:
@@ -68,22 +68,32 @@ def seed_associations(stage: DemoContext, communities: set[str], now: datetime) 
 
 
 def _create_associations(stage: DemoContext, communities: set[str], now: datetime) -> None:
-    grown = _group_adults_by_community(stage)
+    adults = _group_adults_by_community(stage)
     office = stage.cast.get_office_member(2)
     for kind in Association.Kind.values:
         for code, name, purpose, meets, *field in _load_association_data()[kind]:
             if code and code not in communities:
                 continue
-            chance = random.Random(name)  # noqa: S311
-            size = UNFILED_MEMBER_COUNTS.get(name) or (56 if name == REGISTERED else chance.randint(10, 18))
-            members = chance.sample(grown[code], min(size, len(grown[code])))
+
+            rng = random.Random(name)  # noqa: S311
+            if name in UNFILED_MEMBER_COUNTS:
+                size = UNFILED_MEMBER_COUNTS[name]
+            elif name == REGISTERED:
+                size = 56
+            else:
+                size = rng.randint(10, 18)
+            members = rng.sample(adults[code], min(size, len(adults[code])))
             if name == CHOIR:  # led by the resident whose card the demo offers
-                cards = {viewer.person for (home, _name), viewer in stage.cards.items() if home == code}
-                members = [*(one for one in stage.people.values() if str(one.uuid) in cards), *members]
-            usual = "leisure" if kind == "culture" else "service"
-            row = associations.found_association(
+                card_holder_uuids = {viewer.person for (home, _name), viewer in stage.cards.items() if home == code}
+                members = [
+                    *(person for person in stage.people.values() if str(person.uuid) in card_holder_uuids),
+                    *members,
+                ]
+
+            default_field = "leisure" if kind == "culture" else "service"
+            association = associations.found_association(
                 about=AssociationProfile(
-                    name, kind, next(iter(field), usual), purpose, meets, "住在附近的都可以，不收钱"
+                    name, kind, next(iter(field), default_field), purpose, meets, "住在附近的都可以，不收钱"
                 ),
                 place=stage.ground.communities[code] if code else stage.ground.street,
                 leader=members[0],
@@ -91,77 +101,108 @@ def _create_associations(stage: DemoContext, communities: set[str], now: datetim
                 by=stage.cast.get_worker(code, 0) if code else office,
                 now=now,
             )
+
             step = associations_rules.REGISTERED if name == REGISTERED else associations_rules.FILED
-            terms = associations_rules.DEFAULT_REQUIREMENTS[step]
-            if name not in UNFILED_MEMBER_COUNTS and len(members) >= terms.members:
+            requirements = associations_rules.DEFAULT_REQUIREMENTS[step]
+            if name not in UNFILED_MEMBER_COUNTS and len(members) >= requirements.members:
+                filed_on = to_local_date(now) - timedelta(days=rng.randint(60, 2500))
                 associations.record_association_filing(
-                    number=row.number, step=step, papers=terms.papers, fen=terms.fen, code=CREDIT_CODE,
-                    on=to_local_date(now) - timedelta(days=chance.randint(60, 2500)), by=office, now=now,
-                )  # fmt: skip
+                    number=association.number,
+                    step=step,
+                    papers=requirements.papers,
+                    fen=requirements.fen,
+                    code=CREDIT_CODE,
+                    on=filed_on,
+                    by=office,
+                    now=now,
+                )
+
             stage.done += 2
 
 
 def _seed_association_events(stage: DemoContext) -> Timeline:
     """Seed grants and purchases, one suspended association, one filing request and this year's accounts."""
     office = stage.cast.get_office_member(2)
-    rows = {
-        row.group.name: row
-        for row in queries.get_association_queryset().filter(group__name__in=[*SPENT, DORMANT, *UNFILED_MEMBER_COUNTS])
+    associations_by_name = {
+        association.group.name: association
+        for association in queries.get_association_queryset().filter(
+            group__name__in=[*SPENT, DORMANT, *UNFILED_MEMBER_COUNTS]
+        )
     }
-    spending = [(rows[name], *bought) for name, bought in SPENT.items() if name in rows]
+    purchases = [
+        (associations_by_name[name], *purchase) for name, purchase in SPENT.items() if name in associations_by_name
+    ]
+
     yield (now := start_of_day(get_demo_date(stage.today, 120)) + TEN_AM)
     day = to_local_date(now)
     sums = [
-        (row.thread, money.MoneyLineInput("grant", 1000_00, day, True, "街道的社团扶持金"))
-        for row, _what, _fen in spending
+        (association.thread, money.MoneyLineInput("grant", 1000_00, day, True, "街道的社团扶持金"))
+        for association, _description, _fen in purchases
     ]
-    sums += [(row.thread, money.MoneyLineInput("goods", fen, day, False, what)) for row, what, fen in spending]
+    sums += [
+        (association.thread, money.MoneyLineInput("goods", fen, day, False, description))
+        for association, description, fen in purchases
+    ]
     money.record_money_for_threads(sums, by=office, now=now)
+
     yield (now := start_of_day(get_demo_date(stage.today, 280)) + TEN_AM)
-    if DORMANT in rows and rows[DORMANT].state == associations_rules.FILED:
-        why = "拉琴的师傅去外地带孙子了，开春再排。"
+    if DORMANT in associations_by_name and associations_by_name[DORMANT].state == associations_rules.FILED:
+        reason = "拉琴的师傅去外地带孙子了，开春再排。"
         associations.suspend_or_close_association(
-            number=rows[DORMANT].number, why=why, for_good=False, by=office, now=now
+            number=associations_by_name[DORMANT].number, why=reason, for_good=False, by=office, now=now
         )
+
     yield (now := start_of_day(get_demo_date(stage.today, YEAR - 1)) + timedelta(hours=16))
     with write_to_register(by=office, now=now):
-        for row, _what, _fen in spending:
-            associations.post_annual_account(number=row.number, year=to_local_date(now).year, by=office, now=now)
-    for name in UNFILED_MEMBER_COUNTS.keys() & rows.keys():
-        if (
-            queries.list_current_memberships(rows[name]).count()
-            >= associations_rules.DEFAULT_REQUIREMENTS[associations_rules.FILED].members
-        ):
-            associations.request_association_filing(
-                number=rows[name].number, by=stage.cast.get_worker("HB", 0), now=now
+        for association, _description, _fen in purchases:
+            associations.post_annual_account(
+                number=association.number, year=to_local_date(now).year, by=office, now=now
             )
-    stage.done += len(spending) + 3
+
+    for name in UNFILED_MEMBER_COUNTS.keys() & associations_by_name.keys():
+        member_count = queries.list_current_memberships(associations_by_name[name]).count()
+        if member_count >= associations_rules.DEFAULT_REQUIREMENTS[associations_rules.FILED].members:
+            associations.request_association_filing(
+                number=associations_by_name[name].number, by=stage.cast.get_worker("HB", 0), now=now
+            )
+
+    stage.done += len(purchases) + 3
 
 
 def _seed_choir_rehearsals(stage: DemoContext) -> Timeline:
     """Seed eight past and four future Tuesday choir rehearsals, so that the choir's report has data."""
-    if (row := queries.get_association_queryset().filter(group__name=CHOIR).first()) is None:
+    choir = queries.get_association_queryset().filter(group__name=CHOIR).first()
+    if choir is None:
         return
-    first = stage.today - timedelta(days=(stage.today.weekday() - 2) % 7 + 1 + 49)
-    mornings = [start_of_day(first + timedelta(weeks=week)) + timedelta(hours=9) for week in range(12)]
+
+    first_tuesday = stage.today - timedelta(days=(stage.today.weekday() - 2) % 7 + 1 + 49)
+    mornings = [start_of_day(first_tuesday + timedelta(weeks=week)) + timedelta(hours=9) for week in range(12)]
     worker = stage.cast.get_worker("GH", 1)
-    chance = random.Random(CHOIR)  # noqa: S311
+    rng = random.Random(CHOIR)  # noqa: S311
+
     yield (now := mornings[0] - timedelta(days=5))
-    when = [planning.OccasionPlan(one, one + timedelta(minutes=90), None, "社区活动室", 0) for one in mornings]
-    made = planning.announce_activity(
+    sessions = [
+        planning.OccasionPlan(morning, morning + timedelta(minutes=90), None, "社区活动室", 0) for morning in mornings
+    ]
+    rehearsals = planning.announce_activity(
         kind="practice",
         words=planning.ActivityDescription("合唱团排练"),
-        place=row.group.place,
-        group=row.group,
-        when=when,
+        place=choir.group.place,
+        group=choir.group,
+        when=sessions,
         by=worker,
         now=now,
     )
-    singers = [one.person for one in queries.list_current_memberships(row).select_related("person").order_by("pk")]
+
+    singers = [
+        membership.person
+        for membership in queries.list_current_memberships(choir).select_related("person").order_by("pk")
+    ]
     for order, morning in enumerate(mornings[:8], 1):
         yield (now := morning + timedelta(hours=2))
-        came = [one for one in singers if chance.random() < 0.8]
-        attendance.record_attendance(number=made.number, order=order, came=came, by=worker, now=now)
+        attendees = [singer for singer in singers if rng.random() < 0.8]
+        attendance.record_attendance(number=rehearsals.number, order=order, came=attendees, by=worker, now=now)
+
     stage.done += 9
 
 
@@ -169,24 +210,25 @@ def _seed_annual_financial_reports(stage: DemoContext) -> Timeline:
     """Publish last year's accounts on 1 January for every association that must publish them."""
     year = stage.today.year
     yield (now := start_of_day(date(year, 1, 1)) + timedelta(hours=7))
-    owing = Association.objects.filter(queries.build_annual_account_due_filter(year - 1)).order_by("pk")
-    for number in owing.values_list("thread__number", flat=True):
+    due_associations = Association.objects.filter(queries.build_annual_account_due_filter(year - 1)).order_by("pk")
+    for number in due_associations.values_list("thread__number", flat=True):
         associations.post_annual_account(number=number, year=year - 1, by=stage.cast.get_office_member(2), now=now)
         stage.done += 1
 
 
 def _seed_published_lessons(stage: DemoContext) -> Timeline:
     writer = stage.cast.get_office_member(1)
-    for raw in sorted(_load_association_data()["lesson"], key=lambda one: one["day"]):
+    for raw in sorted(_load_association_data()["lesson"], key=lambda lesson: lesson["day"]):
         yield (now := start_of_day(get_demo_date(stage.today, raw["day"])) + TEN_AM)
-        course = (
-            Activity.objects.filter(title__startswith=raw["course"]).order_by("pk").last() if "course" in raw else None
-        )
+        course: Activity | None = None
+        if "course" in raw:
+            course = Activity.objects.filter(title__startswith=raw["course"]).order_by("pk").last()
         words = lessons.LessonContent(raw["title"], raw["text"], raw["teacher"], course)
         with write_to_register(by=writer, now=now):
             number = lessons.create_lesson(words=words, place=stage.ground.street, by=writer, now=now).number
             lessons.submit_lesson_for_review(number=number, by=writer, now=now)
             lessons.publish_lesson(number=number, by=stage.cast.get_office_member(0), now=now)
+
         stage.done += 3
 
 
@@ -194,14 +236,16 @@ def _seed_praise_article(stage: DemoContext, raw: dict[str, Any]) -> Timeline:
     code = raw["community"]
     worker = stage.cast.get_worker(code, 0)
     (speaker, *_others, person) = _group_adults_by_community(stage)[code]
+
     yield (now := start_of_day(get_demo_date(stage.today, raw["day"])) + TEN_AM)
-    slip = intake.record_voice(
+    receipt = intake.record_voice(
         words=raw["words"], kind="praise", channel="counter", place=speaker.place,
         speaker=intake.Speaker(person=speaker), by=worker, now=now,
     )  # fmt: skip
-    number = slip.voice.thread.number
-    said = ArticleContent(raw["title"], (Paragraph(raw["text"].format(name=person.name)),), section=raw["section"])
-    article = praise.create_praise_article(voice=number, person=person, said=said, by=worker, now=now)
+    number = receipt.voice.thread.number
+
+    content = ArticleContent(raw["title"], (Paragraph(raw["text"].format(name=person.name)),), section=raw["section"])
+    article = praise.create_praise_article(voice=number, person=person, said=content, by=worker, now=now)
     praise.record_praise_consent(uuid=article.uuid, by=worker, now=now)
     article_review.submit_article_for_review(uuid=article.uuid, by=worker, now=now)
     article_review.approve_article(uuid=article.uuid, by=stage.cast.viewers[f"{code.lower()}-secretary"], now=now)

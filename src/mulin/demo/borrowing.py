@@ -152,7 +152,8 @@ class LendingSeeder:
             copy = self.chance.choice(copies_by_kind[weighted_kinds[index % len(weighted_kinds)]])
             code = copy.place_path.split("/")[1]
             far_side = ("GH", "ZT", "XZ", "SL", "YX") if code in villages else villages
-            person = self.pick_adult(code if self.chance.random() < 0.5 else self.chance.choice(far_side))
+            borrower_code = code if self.chance.random() < 0.5 else self.chance.choice(far_side)
+            person = self.pick_adult(borrower_code)
 
             out_at = now - self.chance.randint(25, 340) * DAY + timedelta(hours=7)
             back_at = out_at + self.chance.randint(5, 22) * DAY if copy.item.is_book else out_at + timedelta(hours=5)
@@ -184,13 +185,11 @@ class LendingSeeder:
         open_days = OpenDays()
         for index, copy in enumerate(books[:OUT]):
             person = card_holder if index in (3, 5) else self.pick_adult(copy.place_path.split("/")[1])
-            out_at = now - (41 - index if index % 3 == 1 else 2 + index // 2) * DAY + timedelta(hours=7)
+            days_ago = 41 - index if index % 3 == 1 else 2 + index // 2
+            out_at = now - days_ago * DAY + timedelta(hours=7)
             last_day = terms.compute_last_day(to_local_date(out_at))
-            loans.append(
-                _build_open_loan(
-                    copy, person, out_at, open_days.find_next_open_day(copy.station.facility, last_day) or last_day
-                )
-            )
+            due_on = open_days.find_next_open_day(copy.station.facility, last_day) or last_day
+            loans.append(_build_open_loan(copy, person, out_at, due_on))
 
         Loan.objects.bulk_create(loans)
 
@@ -246,11 +245,11 @@ class LendingSeeder:
         self.seed_reservations(now)
 
         city_station = self.stations["ZT"]
-        action_kwargs = {"by": self.get_station_worker(self.stations["ZT"]), "now": now}
+        worker = self.get_station_worker(city_station)
         box = boxes.create_book_box(
-            station=city_station, target=self.stations["ZW"], fill=boxes.DEFAULT_BOX_SIZE, **action_kwargs
-        )  # type: ignore[arg-type]
-        boxes.send_or_receive_book_box(box=box, station=city_station, **action_kwargs)  # type: ignore[arg-type]
+            station=city_station, target=self.stations["ZW"], fill=boxes.DEFAULT_BOX_SIZE, by=worker, now=now
+        )
+        boxes.send_or_receive_book_box(box=box, station=city_station, by=worker, now=now)
 
         for code, service, words in self.data["skills"]:
             person = self.pick_adult(code)

@@ -249,10 +249,15 @@ def use_scratch_database(target: Path, files: Path) -> Iterator[None]:
 def _delete_database_and_media(database: Path, files: Path) -> None:
     for suffix in ("", "-wal", "-shm", "-journal"):
         database.with_name(database.name + suffix).unlink(missing_ok=True)
-    for file in sorted(files.rglob("*"), reverse=True) if files.is_dir() else ():
-        file.rmdir() if file.is_dir() else file.unlink()
-    if files.is_dir():
-        files.rmdir()
+    if not files.is_dir():
+        return
+
+    for file in sorted(files.rglob("*"), reverse=True):  # contents come before their folder
+        if file.is_dir():
+            file.rmdir()
+        else:
+            file.unlink()
+    files.rmdir()
 
 
 @contextmanager

@@ -7,6 +7,7 @@ lists come in, signed forms are typed in, and the visits of `rounds` follow.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Iterator, Sequence
 from datetime import date, datetime, time, timedelta
 from functools import partial
@@ -94,18 +95,19 @@ def apportion_total(total: int, sizes: Sequence[int]) -> list[int]:
 def compute_helper_leaving_day(today: date) -> int:
     """Return the demo day on which one helper leaves: the latest 15 May, but not before `EARLIEST_LEAVING_DAY`."""
     may_15 = date(today.year, 5, 15)
-    may_15 = may_15 if may_15 <= today else may_15.replace(year=today.year - 1)
+    if may_15 > today:
+        may_15 = may_15.replace(year=today.year - 1)
     return max(EARLIEST_LEAVING_DAY, YEAR - (today - may_15).days)
 
 
-def accept_proposed_pairs(desk: VisitScheduler, pairs: Sequence[Pair], now: datetime) -> None:
+def accept_proposed_pairs(scheduler: VisitScheduler, pairs: Sequence[Pair], now: datetime) -> None:
     """Record that helper and recipient agree to each proposed care pair, and were told who the other is."""
     agreeing_sides = {str(pair.uuid): [pairing.HELPER, pairing.HOME] for pair in pairs}
-    pairing.record_pair_agreements(willing=agreeing_sides, by=desk.worker, now=now)
+    pairing.record_pair_agreements(willing=agreeing_sides, by=scheduler.worker, now=now)
     private_notices.mark_notifications_told_in_person(
-        [notices.build_notice_reference(pair) for pair in pairs], by=desk.worker, now=now
+        [notices.build_notice_reference(pair) for pair in pairs], by=scheduler.worker, now=now
     )
-    desk.stage.done += 2
+    scheduler.stage.done += 2
 
 
 def seed_office_care_tasks(stage: DemoContext) -> Iterator[datetime]:
@@ -157,15 +159,14 @@ class PairingSeeder(VisitScheduler):
         names = WORKERS[self.community]
         for role, name in ((Contact.Role.WORKER, names[0]), (Contact.Role.GRID, names[-1])):
             hours = "周一到周五 8:30-17:00"
+            has_photo = self.community in PILOT_COMMUNITIES or role == Contact.Role.WORKER
             contacts.appoint_contact(
                 place=place,
                 role=role,
                 name=name,
                 phone=place.phone,
                 hours=hours,
-                photo=render_portrait(name)
-                if self.community in PILOT_COMMUNITIES or role == Contact.Role.WORKER
-                else b"",
+                photo=render_portrait(name) if has_photo else b"",
                 agreed=True,
                 by=self.worker,
                 now=now,
@@ -206,9 +207,8 @@ class PairingSeeder(VisitScheduler):
 
     def _choose_helpers_and_recipients(self, kind: str) -> tuple[list[Person], list[Person]]:
         """Return the people who will help and the people who will be helped."""
-        has_spare_helper = (
-            kind == "party" and self.community == PILOT_COMMUNITIES[0]
-        )  # one more than there are old people: one helper leaves in May
+        # The first pilot gets one party helper more than it has recipients, because one leaves in May.
+        has_spare_helper = kind == "party" and self.community == PILOT_COMMUNITIES[0]
         card_holder_uuids = {
             viewer.person for (home, _name), viewer in self.stage.cards.items() if home == self.community
         }
@@ -305,15 +305,15 @@ class PairingSeeder(VisitScheduler):
         """Adopt a run's proposed care pairs; schedule the answers of all, or a first batch, three days later."""
         pairs = pairing.adopt_pairing_run(run=run, by=self.colleague, now=now)
         self.stage.done += 2
-        all_at_once = self.community == PILOT_COMMUNITIES[0] or to_local_date(now) < get_demo_date(
-            self.stage.today, JOINED
-        )
-        stack = len(pairs) if all_at_once else -(-len(pairs) // URGENT)
-        self.schedule_at(now + timedelta(days=ANSWERED), partial(self._start_agreed_care_pairs, run, pairs[:stack]))
 
-    def _start_agreed_care_pairs(self, run: Run, made: Sequence[Pair], now: datetime) -> None:
+        is_before_volunteers = to_local_date(now) < get_demo_date(self.stage.today, JOINED)
+        if self.community != PILOT_COMMUNITIES[0] and not is_before_volunteers:
+            pairs = pairs[: math.ceil(len(pairs) / URGENT)]
+        self.schedule_at(now + timedelta(days=ANSWERED), partial(self._start_agreed_care_pairs, run, pairs))
+
+    def _start_agreed_care_pairs(self, run: Run, pairs: Sequence[Pair], now: datetime) -> None:
         """Record the pairs' agreement and schedule their first visits."""
-        accept_proposed_pairs(self, made, now)
+        accept_proposed_pairs(self, pairs, now)
         if self.community in PILOT_COMMUNITIES:
             self._add_helper_photos(run, now)
             self.schedule_at(now + timedelta(hours=1), self.finish_follow_ups)  # some took the place of others

@@ -116,9 +116,8 @@ class FacilitySchedule:
         """Request, compute and publish an analysis of where to put one more canteen for residents over sixty."""
         office = self.stage.cast.get_office_member(0)
         street = self.stage.ground.street
-        number = siting.request_siting_study(
-            asked=SitingQuestion("canteen", who="old"), place=street, by=office, now=now
-        ).thread.number
+        question = SitingQuestion("canteen", who="old")
+        number = siting.request_siting_study(asked=question, place=street, by=office, now=now).thread.number
         siting.compute_siting_study(number=number, now=now)
         siting.publish_siting_study(number=number, by=office, now=now)
 
@@ -126,15 +125,18 @@ class FacilitySchedule:
         """Request, compute and publish the new centre's room plan from residents' wishes."""
         office = self.stage.cast.get_office_member(0)
         estate = self.stage.ground.communities[ESTATE]
-        wishes = tuple(
-            (code, FIRST if code in MOST_WANTED_ROOMS else WANTED if number % 2 else MAY)
-            for number, code in enumerate(ROOMS)
-        )
+        wishes = []
+        for index, code in enumerate(ROOMS):
+            if code in MOST_WANTED_ROOMS:
+                wishes.append((code, FIRST))
+            else:
+                wishes.append((code, WANTED if index % 2 else MAY))
+
         spot = interpolate_point(self.town.get_community_layout(ESTATE).outline, 50, 50)
         question = RoomPlanQuestion(
             5000,
             (compute_longitude_e7(spot), compute_latitude_e7(spot)),
-            wishes,
+            tuple(wishes),
             people=9600,
             source="香樟家园恳谈会上举手数的",
         )

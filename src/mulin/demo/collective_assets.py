@@ -84,7 +84,8 @@ def _build_secretary_kwargs(stage: DemoContext, code: str, now: datetime) -> dic
 
 def _build_lease(stage: DemoContext, code: str, order: int, asset_line: tuple[Any, ...], village_name: str) -> Contract:
     _name, _kind, metres, price, tenant = asset_line
-    due_on = stage.today - timedelta(days=OVERDUE_RENT_DAYS.get((code, order), 20 + (order * 37 + ord(code[0])) % 100))
+    days_since_due = OVERDUE_RENT_DAYS.get((code, order), 20 + (order * 37 + ord(code[0])) % 100)
+    due_on = stage.today - timedelta(days=days_since_due)
     starts_on = add_months(due_on, -24)
     yearly_fen = (metres or 1) * price * (96 + ord(code[1]) % 9) // 10_000 * 10_000
     ends_on = rent.compute_term_end(starts_on, 5)
@@ -120,26 +121,37 @@ def _open_collective_account_books(stage: DemoContext, code: str, now: datetime)
     name, kind = ("股份经济合作社", "collective") if is_village else ("业主委员会", "owners")
     books = bookkeeping.open_account_books(place=place, kind=kind, name=place.name + name, **action_kwargs)
     asset_lines = VILLAGE_ASSETS if is_village else ESTATE_ASSETS
-    new_assets = [
-        Asset(
-            code=f"{code}{order + 1:03}",
-            name=name,
-            kind=kind,
-            area=metres * 100,
-            fen=VALUES.get(kind, 0) * 100 * is_village,
-            where=place.name,
-            state=Asset.State.LET if tenant else Asset.State.IDLE if metres else Asset.State.USED,
-            keeper=action_kwargs["by"].name,
+
+    new_assets = []
+    let_orders = []
+    for order, (asset_name, asset_kind, metres, _price, tenant) in enumerate(asset_lines):
+        if tenant:
+            state = Asset.State.LET
+            let_orders.append(order)
+        elif metres:
+            state = Asset.State.IDLE
+        else:
+            state = Asset.State.USED
+
+        new_assets.append(
+            Asset(
+                code=f"{code}{order + 1:03}",
+                name=asset_name,
+                kind=asset_kind,
+                area=metres * 100,
+                fen=VALUES.get(asset_kind, 0) * 100 if is_village else 0,
+                where=place.name,
+                state=state,
+                keeper=action_kwargs["by"].name,
+            )
         )
-        for order, (name, kind, metres, _price, tenant) in enumerate(asset_lines)
-    ]
     assets.save_assets(books=books, rows=new_assets, **action_kwargs)
-    let = [
-        (_build_lease(stage, code, n, line, home.name[:2]), [new_assets[n]])
-        for n, line in enumerate(asset_lines)
-        if line[4]
+
+    leases = [
+        (_build_lease(stage, code, order, asset_lines[order], home.name[:2]), [new_assets[order]])
+        for order in let_orders
     ]
-    contracts.create_contracts(books=books, contracts=let, **action_kwargs)
+    contracts.create_contracts(books=books, contracts=leases, **action_kwargs)
 
     opening = money.MoneyLineInput(OPENING, 286_400_00 if is_village else 41_250_00, to_local_date(now), incoming=True)
     bookkeeping.record_income_and_spending(books=books, sums=[opening], **action_kwargs)
@@ -181,13 +193,14 @@ def _collect_due_rent(stage: DemoContext, code: str, books: Books, now: datetime
     due_contracts = (
         books.contracts.filter(next_due__lte=to_local_date(now)).exclude(what__in=overdue_assets).order_by("pk")
     )
-    came = [
-        (row, due.day, due.fen, due.day, "", None)
-        for row in due_contracts
-        for due in [next(rent.list_instalments(row.terms, row.next_due))]
-    ]
-    if came:
-        rent_payments.record_rent_payments(books=books, payments=came, **_build_secretary_kwargs(stage, code, now))
+
+    payments = []
+    for contract in due_contracts:
+        instalment = next(rent.list_instalments(contract.terms, contract.next_due))
+        payments.append((contract, instalment.day, instalment.fen, instalment.day, "", None))
+
+    if payments:
+        rent_payments.record_rent_payments(books=books, payments=payments, **_build_secretary_kwargs(stage, code, now))
 
 
 def seed_collective_account_books(stage: DemoContext, code: str) -> Timeline:
@@ -211,7 +224,7 @@ def seed_collective_account_books(stage: DemoContext, code: str) -> Timeline:
     bookkeeping.record_income_and_spending(books=books, sums=money_lines, **_build_secretary_kwargs(stage, code, now))
 
     yesterday = stage.today - rent.DAY
-    (first_day, last_day) = rent.get_accounting_period(to_local_date(_get_datetime_days_ago(stage, OPENED)), 3)
+    first_day, last_day = rent.get_accounting_period(to_local_date(_get_datetime_days_ago(stage, OPENED)), 3)
     while first_day <= yesterday:
         days_ago = min(max((stage.today - last_day).days - 3, 1), OPENED - 13)
         yield (now := _get_datetime_days_ago(stage, days_ago, 15))
@@ -385,13 +398,11 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
 
     yield (now := _get_datetime_days_ago(stage, 45))
     action_kwargs = _build_secretary_kwargs(stage, "HT", now)
-    duties = [
-        (
-            resolution_number,
-            deliberation.put_resolution_in_force(number=resolution_number, **action_kwargs).duties.get().uuid,
-        )
-        for resolution_number in duties_by_resolution
-    ]
+    duties = []
+    for resolution_number in duties_by_resolution:
+        resolution = deliberation.put_resolution_in_force(number=resolution_number, **action_kwargs)
+        duties.append((resolution_number, resolution.duties.get().uuid))
+
     contracts.sign_contract(
         contract=new_lease, signed_on=pay_on, starts_on=starts_on, paper=_get_notice_photo(), **action_kwargs
     )

@@ -49,12 +49,12 @@ def seed_branding_and_signs(stage: DemoContext, communities: set[str]) -> Iterat
         now = start_of_day(get_demo_date(stage.today, CHOSEN)) + timedelta(hours=9, minutes=minute)
         yield now
         plan = town.get_community_layout(code).plan
-        (hue, motif) = HUES_AND_MOTIFS[code]
+        hue, motif = HUES_AND_MOTIFS[code]
         secretary = stage.cast.viewers[f"{code.lower()}-secretary"]
         place = stage.ground.communities[code]
         branding.choose_logo(
             place=place, name=plan.name, name_en=plan.name_en, hue=hue, motif=motif, by=secretary, now=now
-        )  # fmt: skip
+        )
         stage.done += 1
 
     for minute, code in enumerate(codes):

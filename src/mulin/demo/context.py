@@ -26,9 +26,9 @@ class DemoContext:
     cards: dict[tuple[str, str], Viewer] = field(default_factory=dict)
     done: int = 0
 
-    def get_speaker(self, said: StoryVoice) -> Person:
+    def get_speaker(self, story_voice: StoryVoice) -> Person:
         """Return the resident who makes a given report (voice) in a demo story."""
-        return self.people[(f"{said.community} {said.door}", said.speaker)]
+        return self.people[(f"{story_voice.community} {story_voice.door}", story_voice.speaker)]
 
 
 def build_story_form_token(story: str, voice: int = 0) -> str:

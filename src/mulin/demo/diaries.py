@@ -100,7 +100,7 @@ class DiarySeeder:
             self._schedule_follow_up(raw, raw["looked"], lambda later: self._mark_follow_up_done(entry, None, later))
 
         for days, text in raw.get("add", ()):
-            self._schedule_follow_up(raw, days, lambda then, text=text: self._append_to_diary_entry(entry, text, then))  # type: ignore[misc]
+            self._schedule_follow_up(raw, days, partial(self._append_to_diary_entry, entry, text))
 
         if "voice" in raw:
             self._create_voice_from_diary_entry(raw, index, entry, person, now)
@@ -116,11 +116,14 @@ class DiarySeeder:
 
     def _tag_oldest_resident_in_diary(self, entry: DiaryEntry, now: datetime) -> Person | None:
         """Tag in a diary entry the oldest resident of the flat visited, and return that person, if any."""
-        people = list_residents_at_diary_address(entry, self.worker)[1][:1]
-        if people:
-            diary.tag_diary_entry(uuid=entry.uuid, people=[str(people[0].uuid)], household="", by=self.worker, now=now)
-            self.stage.done += 1
-        return people[0] if people else None
+        _households, residents = list_residents_at_diary_address(entry, self.worker)
+        if not residents:
+            return None
+
+        oldest = residents[0]
+        diary.tag_diary_entry(uuid=entry.uuid, people=[str(oldest.uuid)], household="", by=self.worker, now=now)
+        self.stage.done += 1
+        return oldest
 
     def _create_voice_from_diary_entry(
         self, raw: dict[str, Any], index: int, entry: DiaryEntry, person: Person | None, now: datetime

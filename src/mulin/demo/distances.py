@@ -60,7 +60,7 @@ def _bulk_create_answers(stage: DemoContext, survey: Survey, turn: int, now: dat
         if code == SAME and rushed_count:
             door = Door.PHONE
             answered_at = now + timedelta(minutes=rushed_count)
-            rushed_count = rushed_count - 1
+            rushed_count -= 1
 
         answered_ids.append(invitation_id)
         answers.append(
@@ -112,17 +112,15 @@ def seed_monthly_indicators(stage: DemoContext) -> Iterator[datetime]:
     first_day = get_demo_date(stage.today, 0)
     yield (now := start_of_day(first_day) + timedelta(hours=9))
     for compound in Place.objects.filter(kind=Kind.COMPOUND).order_by("path"):
-        resettled = compound.path.split("/")[1] in RESETTLED
-        if (
-            estate := Estate.RESETTLED
-            if resettled
-            else Estate.OLD
-            if compound.name.endswith(OLD_ESTATE_SUFFIXES)
-            else ""
-        ):
-            places.rename_place(
-                place=compound, name=compound.name, estate=estate, by=stage.cast.get_office_member(0), now=now
-            )
+        if compound.path.split("/")[1] in RESETTLED:
+            estate = Estate.RESETTLED
+        elif compound.name.endswith(OLD_ESTATE_SUFFIXES):
+            estate = Estate.OLD
+        else:
+            continue
+        places.rename_place(
+            place=compound, name=compound.name, estate=estate, by=stage.cast.get_office_member(0), now=now
+        )
 
     month = shift_month(first_day, 1)
     while month <= stage.today:

@@ -47,9 +47,9 @@ class Brush:
         else:
             self.draw.rectangle((left, top, right, bottom), fill=colour)
 
-    def draw_disc(self, x: float, y: float, r: float, colour: str, flat: float = 1.0) -> None:
+    def draw_disc(self, x: float, y: float, radius: float, colour: str, flat: float = 1.0) -> None:
         """Draw a filled circle, or an ellipse if `flat` is not 1."""
-        self.draw.ellipse((x - r, y - r * flat, x + r, y + r * flat), fill=colour)
+        self.draw.ellipse((x - radius, y - radius * flat, x + radius, y + radius * flat), fill=colour)
 
     def draw_line(self, points: list[tuple[float, float]], colour: str, width: float) -> None:
         """Draw a line with round joints and ends."""
@@ -61,14 +61,14 @@ class Brush:
         """Draw a filled polygon."""
         self.draw.polygon(points, fill=colour)
 
-    def draw_glow(self, x: float, y: float, r: float) -> None:
+    def draw_glow(self, x: float, y: float, radius: float) -> None:
         """Draw a patch of light that fades towards its edge."""
         layer = Image.new("L", (32, 32))
         pixels = ImageDraw.Draw(layer)
         for ring in range(16, 0, -1):
             pixels.ellipse((16 - ring, 16 - ring, 15 + ring, 15 + ring), fill=round(190 * (1 - ring / 17) ** 1.6))
-        layer = layer.resize((int(2 * r), int(2 * r)), Image.Resampling.BILINEAR)
-        self.image.paste(Image.new("RGB", layer.size, GLOW), (int(x - r), int(y - r)), layer)
+        layer = layer.resize((int(2 * radius), int(2 * radius)), Image.Resampling.BILINEAR)
+        self.image.paste(Image.new("RGB", layer.size, GLOW), (int(x - radius), int(y - radius)), layer)
 
 
 ObjectPainter = Callable[[Brush, float, float, float], None]

@@ -43,9 +43,11 @@ def seed_dwellings(
 
     rng = random.Random(f"{seed} contacts")  # noqa: S311 - a made-up town
     marks = []
-    for person in (person for household in homes for person in household if person.place_path.startswith(path)):
+    showcase_residents = (person for household in homes for person in household if person.place_path.startswith(path))
+    for person in showcase_residents:
         if (compute_age(person, stage.today) or 0) >= OLD_AGE:
             marks += _build_contact_marks(person, rng)
+
     for mark in marks:
         set_resident_mark_reviewed(mark, mark_kinds.BUILTIN_COLUMNS[mark.kind], worker, stage.today)
     Mark.objects.bulk_create(marks)

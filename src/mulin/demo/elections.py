@@ -52,11 +52,12 @@ COMMUNITY_CANDIDATES: Sequence[CandidateSpec] = (
 def _list_one_adult_per_door(stage: DemoContext, code: str) -> list[Person]:
     """Return one adult per door, so that no election worker lives with a candidate."""
     year = stage.today.year
-    rows = list_adult_residents(stage.ground.communities[code].path, stage.today).filter(
-        birth_year__range=(year - 68, year - 28)
-    )
-    found = {one.place_id: one for one in rows.select_related("place").order_by("pk")}.values()
-    return list({one.name: one for one in found}.values())
+    adults = list_adult_residents(stage.ground.communities[code].path, stage.today)
+    adults = adults.filter(birth_year__range=(year - 68, year - 28))
+
+    adults_by_door = {person.place_id: person for person in adults.select_related("place").order_by("pk")}
+    adults_by_name = {person.name: person for person in adults_by_door.values()}
+    return list(adults_by_name.values())
 
 
 def _nominate_candidates(
@@ -71,15 +72,18 @@ def _nominate_candidates(
         given_names = " ".join((names.WOMEN if woman else names.MEN).values()).split()
         person = next((adult for adult in people if adult.name[1:] in given_names), people[0])
         people.remove(person)
-        proposal: dict[str, Any] = (
-            {"proposer": "voters", "proposers": 10 + order} if order > 1 else {"proposer": "party"}
-        )
+
+        proposal: dict[str, Any] = {"proposer": "party"}
+        if order > 1:
+            proposal = {"proposer": "voters", "proposers": 10 + order}
         candidates.nominate_candidate(
             who=person, posts=[post], woman=woman, checker="选举委员会", **proposal, **action_kwargs
         )
-        pledges = (
-            [(pledge, to_local_date(election.starts_at) + timedelta(days=days) if days else None)] if pledge else []
-        )
+
+        pledges = []
+        if pledge:
+            due_on = to_local_date(election.starts_at) + timedelta(days=days) if days else None
+            pledges.append((pledge, due_on))
         candidates.update_candidate_profile(order=order, woman=woman, speech=speech, pledges=pledges, **action_kwargs)
 
     stage.done += 2 * len(specs)
@@ -107,9 +111,8 @@ def _count_one_tables_ballots(seats: dict[str, Seat], papers: Sequence[tally.Rea
     """Count one table's ballots by double entry, with one typing error that the scrutineer resolves."""
     readings = dict(enumerate(papers, 1))
     counting.record_typed_ballots(seat=seats["first"], readings=readings, now=now)
-    counting.record_typed_ballots(
-        seat=seats["second"], readings=readings | {3: tally.Reading("?" + papers[2].marks[1:])}, now=now
-    )
+    mistyped = tally.Reading("?" + papers[2].marks[1:])
+    counting.record_typed_ballots(seat=seats["second"], readings=readings | {3: mistyped}, now=now)
     counting.rule_on_ballot(seat=seats["scrutineer"], number=3, reading=papers[2], now=now)
     counting.close_counting_table(seat=seats["scrutineer"], now=now)
 
@@ -277,9 +280,8 @@ def seed_election_today(stage: DemoContext, now: datetime) -> None:
     if election.meeting:
         action_kwargs["number"] = election.meeting.thread.number
         meetings.record_notice_posted(posted_at=now - timedelta(days=5), where=NOTICE_LOCATION, **action_kwargs)
-        lines = [meetings.SignInLine(listed=one.uuid) for one in election.meeting.roll.order_by("capacity", "pk")][
-            :-LATE_REPRESENTATIVES
-        ]
+        roll = list(election.meeting.roll.order_by("capacity", "pk"))
+        lines = [meetings.SignInLine(listed=roll_line.uuid) for roll_line in roll[:-LATE_REPRESENTATIVES]]
         MeetingSeeder(stage, COMMUNITY, election.starts_at, action_kwargs["number"]).enter_sign_in_sheet(lines, now)
 
     stage.done += 6

@@ -84,12 +84,15 @@ def translate_demo_texts_in_html(page: str) -> str:
     """Replace the demo's Chinese texts with English in the text nodes of an HTML page."""
     pattern, english = _compile_translation_pattern()
 
-    def translate_phrase_across_tags(found: re.Match[str]) -> str:
-        return english.get(MARKUP.sub("", found[0]).strip(), found[0])
+    def translate_phrase_across_tags(match: re.Match[str]) -> str:
+        chinese = MARKUP.sub("", match[0]).strip()
+        return english.get(chinese, match[0])
 
-    def translate_truncated_text(found: re.Match[str]) -> str:
-        whole = next((en for zh, en in load_demo_translations().items() if zh.startswith(unescape(found[1]))), "")
-        return escape(Truncator(whole).words(len(found[1]) // 2, truncate="…")) or found[0]
+    def translate_truncated_text(match: re.Match[str]) -> str:
+        beginning = unescape(match[1])
+        full_text = next((en for zh, en in load_demo_translations().items() if zh.startswith(beginning)), "")
+        shortened = Truncator(full_text).words(len(match[1]) // 2, truncate="…")
+        return escape(shortened) or match[0]
 
     def translate_text_node(text: str) -> str:
         text = SHORTENED.sub(translate_truncated_text, text) if "…" in text else text

@@ -66,7 +66,10 @@ def _render_signed_sheet(signatures: int) -> bytes:
 
 
 def _choose_caption(title: str) -> str:
-    return next((caption for caption, words in CAPTIONS_BY_KEYWORD if any(map(title.count, words.split()))), MEETING)
+    for caption, keywords in CAPTIONS_BY_KEYWORD:
+        if any(keyword in title for keyword in keywords.split()):
+            return caption
+    return MEETING
 
 
 def hold_event_files(title: str, day: date, token: str, by: Viewer, now: datetime, *, signatures: int = 0) -> None:

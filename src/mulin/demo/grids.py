@@ -44,7 +44,9 @@ def _build_management_grid_filter(grid: Grid) -> Condition:
 
 def seed_grids_and_saved_lists(stage: DemoContext, now: datetime) -> None:
     """Divide each community into management grids; seed saved lists and rounds in the first."""
-    grids = {code: _create_management_grids(stage, code, now) for code in stage.ground.communities}[HOME]
+    grids_by_community = {code: _create_management_grids(stage, code, now) for code in stage.ground.communities}
+    grids = grids_by_community[HOME]
+
     worker = stage.cast.get_worker(HOME, 0)
     saved_lists = {
         f"{grids[-1].name}独居": (_build_management_grid_filter(grids[-1]), Condition("mark", ("alone",))),

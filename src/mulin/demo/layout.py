@@ -174,12 +174,14 @@ class Town:
 
 def compute_latitude_e7(spot: Spot) -> int:
     """Return the latitude of a point of the demo town in units of 1e-7 degree."""
-    return CORNER_LAT_E7 + spot[1] * LAT_PER_KM // 1000
+    _east, north = spot
+    return CORNER_LAT_E7 + north * LAT_PER_KM // 1000
 
 
 def compute_longitude_e7(spot: Spot) -> int:
     """Return the longitude of a point of the demo town in units of 1e-7 degree."""
-    return CORNER_LON_E7 + spot[0] * LON_PER_KM // 1000
+    east, _north = spot
+    return CORNER_LON_E7 + east * LON_PER_KM // 1000
 
 
 def generate_town_layout(seed: int) -> Town:
@@ -231,20 +233,26 @@ def _randomly_shift_block_corner(column: int, row: int, rng: random.Random) -> S
     y = ROWS[row]
     across = rng.randint(-70, 70)
     up = rng.randint(-70, 70)
-    inside = 0 < column < len(COLUMNS) - 1, 0 < row < len(ROWS) - 1
+
     # Corners on the town's border move only along it, so the outline stays a rectangle.
-    return x + across * inside[0], y + up * inside[1]
+    if 0 < column < len(COLUMNS) - 1:
+        x += across
+    if 0 < row < len(ROWS) - 1:
+        y += up
+    return x, y
 
 
 def _move_corner_to_canal_bank(spot: Spot, row: int, *, above: bool) -> Spot:
     """Move a corner of a demo town block that lies on the canal back to the bank."""
     if row != 1:
         return spot
-    return spot[0], spot[1] + (CANAL_HALF if above else -CANAL_HALF)
+    x, y = spot
+    return x, y + (CANAL_HALF if above else -CANAL_HALF)
 
 
 def _compute_midpoint(start: Spot, end: Spot) -> Spot:
-    return (start[0] + end[0]) // 2, (start[1] + end[1]) // 2
+    (start_x, start_y), (end_x, end_y) = start, end
+    return (start_x + end_x) // 2, (start_y + end_y) // 2
 
 
 def _compute_centre(ring: Ring) -> Spot:
@@ -254,11 +262,13 @@ def _compute_centre(ring: Ring) -> Spot:
 def interpolate_point(quad: Ring, across: int, up: int) -> Spot:
     """Return the point at `across` and `up` thousandths of a quadrilateral, by bilinear interpolation."""
     (ax, ay), (bx, by), (cx, cy), (dx, dy) = quad
-    low = (ax * (1000 - across) + bx * across, ay * (1000 - across) + by * across)
-    high = (dx * (1000 - across) + cx * across, dy * (1000 - across) + cy * across)
+    low_x = ax * (1000 - across) + bx * across
+    low_y = ay * (1000 - across) + by * across
+    high_x = dx * (1000 - across) + cx * across
+    high_y = dy * (1000 - across) + cy * across
     return (
-        (low[0] * (1000 - up) + high[0] * up) // 1_000_000,
-        (low[1] * (1000 - up) + high[1] * up) // 1_000_000,
+        (low_x * (1000 - up) + high_x * up) // 1_000_000,
+        (low_y * (1000 - up) + high_y * up) // 1_000_000,
     )
 
 
@@ -281,10 +291,9 @@ def _generate_compounds(plan: CommunityPlan, quad: Ring, rng: random.Random) -> 
             number += 1
             x = left + (right - left) * (2 * (position % column_count) + 1) // (2 * column_count)
             y = high - (high - low) * (2 * (position // column_count) + 1) // (2 * row_count)
-            spot = interpolate_point(quad, x, y)
+            east, north = interpolate_point(quad, x, y)
             jitter = 25 if plan.village else 5
-            buildings.append(
-                Building(number, (spot[0] + rng.randint(-jitter, jitter), spot[1] + rng.randint(-jitter, jitter)))
-            )
+            spot = (east + rng.randint(-jitter, jitter), north + rng.randint(-jitter, jitter))
+            buildings.append(Building(number, spot))
 
         yield CompoundLayout(name, outline, tuple(buildings))

@@ -14,7 +14,9 @@ COLOURS = {"city": "#f3e2c4", "mixed": "#f0d3bd", "estate": "#dfe6d2", "village"
 
 
 def _format_svg_point(town: Town, spot: Spot) -> str:
-    return f"{spot[0] / SCALE:.0f},{(town.size[1] - spot[1]) / SCALE:.0f}"
+    x, y = spot
+    _width, height = town.size
+    return f"{x / SCALE:.0f},{(height - y) / SCALE:.0f}"
 
 
 def _format_svg_points(town: Town, ring: Ring) -> str:
@@ -49,18 +51,19 @@ def render_town_svg(seed: int, label: str, *, english: bool = False) -> SafeStri
         '<polyline points="{}" stroke="#7b5535" stroke-width="7"/>',
         ((_format_svg_points(town, line),) for _name, line in town.bridges),
     )
+
+    name_arguments = []
+    for area in town.areas:
+        x, y = _format_svg_point(town, area.middle).split(",")
+        if english:
+            name_arguments.append((x, y, 17, area.plan.name_en.replace(" Community", "")))
+        else:
+            name_arguments.append((x, y, 24, area.plan.name.replace("社区", "")))
     names = format_html_join(
         "",
         '<text x="{}" y="{}" text-anchor="middle" font-size="{}" fill="#21302d" stroke="#faf6ef" stroke-width="5" '
         'paint-order="stroke">{}</text>',
-        (
-            (
-                *_format_svg_point(town, area.middle).split(","),
-                17 if english else 24,
-                area.plan.name_en.replace(" Community", "") if english else area.plan.name.replace("社区", ""),
-            )
-            for area in town.areas
-        ),
+        name_arguments,
     )
 
     width, height = (value // SCALE for value in town.size)

@@ -36,7 +36,7 @@ def get_demo_evening(stage: DemoContext, day: int) -> datetime:
     return start_of_day(get_demo_date(stage.today, day)) + EVENING
 
 
-def sample_adult_residents(stage: DemoContext, community: str, many: int, key: str) -> list[Person]:
+def sample_adult_residents(stage: DemoContext, community: str, count: int, key: str) -> list[Person]:
     """Return up to `many` adults of a community; the same `key` always gives the same people."""
     this_year = stage.today.year
     door_prefix = f"{community} "
@@ -47,7 +47,7 @@ def sample_adult_residents(stage: DemoContext, community: str, many: int, key: s
         and person.birth_year
         and person.birth_year < this_year - 20
     ]
-    return random.Random(key).sample(adults, min(many, len(adults)))  # noqa: S311
+    return random.Random(key).sample(adults, min(count, len(adults)))  # noqa: S311
 
 
 @dataclass

@@ -63,7 +63,8 @@ class NameGenerator:
         name = self.chance.choice(given_names)
         if len(name) == 2 and self.chance.random() < 0.35:
             other_name = self.chance.choice(given_names)
-            return name[0] + other_name[-1] if name[0] != other_name[-1] else name
+            if name[0] != other_name[-1]:
+                return name[0] + other_name[-1]
 
         return name
 

@@ -149,10 +149,10 @@ def _build_building_place(part: Place, area: CommunityLayout, building: Building
     return _build_place(part, Kind.BUILDING, str(building.number), name, building.at)
 
 
-def create_door_places(ground: DemoPlaces, wanted: Iterable[tuple[str, str]]) -> None:
+def create_door_places(ground: DemoPlaces, doors: Iterable[tuple[str, str]]) -> None:
     """Bulk-create doors from (community code, `building-door`) pairs."""
     new_doors = {}
-    for community, text in dict.fromkeys(wanted):
+    for community, text in dict.fromkeys(doors):
         number, _, code = text.partition("-")
         building = ground.buildings[(community, int(number))]
         new_doors[(community, text)] = _build_place(

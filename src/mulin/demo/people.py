@@ -95,7 +95,7 @@ def generate_households(
         visited_doors = [door for door in dict.fromkeys(visited.get(code, ())) if door not in taken_doors]
         rng = random.Random(f"{seed} people {code}")  # noqa: S311 - a made-up town
         households += _generate_community_households(
-            area, target_count, taken=taken_doors, old=visited_doors, chance=rng, year=year
+            area, target_count, taken_doors=taken_doors, visited_doors=visited_doors, rng=rng, year=year
         )
 
     return households
@@ -129,20 +129,35 @@ def _generate_free_doors(
 
 
 def _generate_community_households(
-    area: CommunityLayout, target_count: int, *, taken: set[str], old: list[str], chance: random.Random, year: int
+    area: CommunityLayout,
+    target_count: int,
+    *,
+    taken_doors: set[str],
+    visited_doors: list[str],
+    rng: random.Random,
+    year: int,
 ) -> Iterator[list[PlannedResident]]:
-    names = NameGenerator(chance)
+    names = NameGenerator(rng)
     count = 0
     types, weights = zip(*HOUSEHOLD_TYPES[area.plan.kind], strict=True)
-    doors = _generate_free_doors(area, target_count, taken.union(old), chance)
-    for name in NAMESAKES[: 2 if area.plan.village else 4] if target_count > 40 else ():
-        for _ in range(2):  # two neighbours of one name: told apart by the door
-            count += 1
-            yield [PlannedResident(area.plan.code, next(doors), name, year - chance.randint(60, 88))]
+    doors = _generate_free_doors(area, target_count, taken_doors.union(visited_doors), rng)
+
+    if target_count > 40:
+        for name in NAMESAKES[: 2 if area.plan.village else 4]:
+            for _ in range(2):  # two neighbours of one name, told apart by the door
+                count += 1
+                yield [PlannedResident(area.plan.code, next(doors), name, year - rng.randint(60, 88))]
 
     while count < target_count:
-        ages = OLD_PAIR if old else chance.choices(types, weights)[0][: max(1, target_count - count)]
-        door = old.pop() if old else next(doors)
+        ages: HouseholdType
+        if visited_doors:
+            ages = OLD_PAIR
+            door = visited_doors.pop()
+        else:
+            (household_type,) = rng.choices(types, weights)
+            ages = household_type[: max(1, target_count - count)]
+            door = next(doors)
+
         home = _generate_household(area.plan.code, door, ages, names, year)
         count += len(home)
         yield home
@@ -157,7 +172,8 @@ def _generate_household(
     for position, (youngest, oldest) in enumerate(ages):
         born = year - rng.randint(youngest, oldest)
         is_woman = (position + (rng.random() < 0.5)) % 2 == 0
-        family_name = surname if position == 0 or position >= len(ages) - (len(ages) > 2) else ""
+        is_child = len(ages) > 2 and position == len(ages) - 1
+        family_name = surname if position == 0 or is_child else ""
         home.append(
             PlannedResident(community, door, names.pick_full_name(born, woman=is_woman, surname=family_name), born)
         )

@@ -37,8 +37,10 @@ _UPDATE = (
 
 def _guess_sex(name: str) -> str:
     """Guess a sex from the characters of a given name; some stay unknown, as on a real roll."""
-    leaning = sum(_FEMALE_NAME_CHARACTERS[sign] - _MALE_NAME_CHARACTERS[sign] for sign in name[1:])
-    return "" if not leaning or name in MINORITY else Sex.FEMALE if leaning > 0 else Sex.MALE
+    leaning = sum(_FEMALE_NAME_CHARACTERS[character] - _MALE_NAME_CHARACTERS[character] for character in name[1:])
+    if not leaning or name in MINORITY:
+        return ""
+    return Sex.FEMALE if leaning > 0 else Sex.MALE
 
 
 def _choose_relation_to_household_head(person: Person, home: Sequence[Person], year: int) -> str:
@@ -47,64 +49,69 @@ def _choose_relation_to_household_head(person: Person, home: Sequence[Person], y
         return Relation.HEAD
     if not (head.birth_year and person.birth_year and person.sex):
         return ""
-    gap = person.birth_year - head.birth_year
-    woman = person.sex == Sex.FEMALE
-    if gap < 18:
-        is_pair = person is home[1] and head.sex not in {"", person.sex} and year - person.birth_year > 22
-        return Relation.SPOUSE if is_pair and gap > -18 else Relation.OTHER_KIN
-    if gap > 46:
-        return Relation.SONS_DAUGHTER if woman else Relation.SONS_SON
-    before = home[home.index(person) - 1]
-    if before.relation not in {Relation.SON, Relation.DAUGHTER} or year - person.birth_year < 23:
-        return Relation.DAUGHTER if woman else Relation.SON
-    in_law = Relation.SONS_WIFE if woman else Relation.DAUGHTERS_HUSBAND
-    return Relation.OTHER_KIN if before.sex == person.sex else in_law
+
+    years_younger = person.birth_year - head.birth_year
+    is_woman = person.sex == Sex.FEMALE
+    if years_younger < 18:
+        is_couple = person is home[1] and head.sex not in {"", person.sex} and year - person.birth_year > 22
+        return Relation.SPOUSE if is_couple and years_younger > -18 else Relation.OTHER_KIN
+    if years_younger > 46:
+        return Relation.SONS_DAUGHTER if is_woman else Relation.SONS_SON
+
+    previous_member = home[home.index(person) - 1]
+    if previous_member.relation not in {Relation.SON, Relation.DAUGHTER} or year - person.birth_year < 23:
+        return Relation.DAUGHTER if is_woman else Relation.SON
+
+    in_law = Relation.SONS_WIFE if is_woman else Relation.DAUGHTERS_HUSBAND
+    return Relation.OTHER_KIN if previous_member.sex == person.sex else in_law
 
 
-def _set_household_details(home: Sequence[Person], kind: str, today: date, chance: random.Random) -> None:
-    ages = [today.year - (one.birth_year or 0) for one in home]
-    rents = all(18 <= age <= 50 for age in ages) and chance.random() < (0.35 if kind == "city" else 0.6)
-    hometown = chance.choice(_HOMETOWNS) if rents else ""
+def _set_household_details(home: Sequence[Person], kind: str, today: date, rng: random.Random) -> None:
+    ages = [today.year - (member.birth_year or 0) for member in home]
+    is_renting = all(18 <= age <= 50 for age in ages) and rng.random() < (0.35 if kind == "city" else 0.6)
+    hometown = rng.choice(_HOMETOWNS) if is_renting else ""
     for person in home:
         person.sex = _guess_sex(person.name)
+
     for person, age in zip(home, ages, strict=True):
         person.relation = _choose_relation_to_household_head(person, home, today.year)
-        person.ethnicity = _ETHNICITIES.get(person.name, "汉族" if age >= 60 or rents else "")
-        person.hukou_kind = HukouKind.NEWCOMER if rents else HukouKind.LOCAL
-        person.hukou_area = HukouArea.RURAL if rents or kind == "village" else HukouArea.URBAN
+        person.ethnicity = _ETHNICITIES.get(person.name, "汉族" if age >= 60 or is_renting else "")
+        person.hukou_kind = HukouKind.NEWCOMER if is_renting else HukouKind.LOCAL
+        person.hukou_area = HukouArea.RURAL if is_renting or kind == "village" else HukouArea.URBAN
         person.hukou_address = hometown
 
 
-def _generate_resident_marks(home: Sequence[Person], kind: str, year: int, chance: random.Random) -> Iterator[Mark]:
-    is_poor = home[0].hukou_kind != HukouKind.NEWCOMER and chance.random() < 0.03
-    lost_land = kind in {"estate", "village"} and home[0].hukou_kind != HukouKind.NEWCOMER and chance.random() < 0.2
+def _generate_resident_marks(home: Sequence[Person], kind: str, year: int, rng: random.Random) -> Iterator[Mark]:
+    is_poor = home[0].hukou_kind != HukouKind.NEWCOMER and rng.random() < 0.03
+    lost_land = kind in {"estate", "village"} and home[0].hukou_kind != HukouKind.NEWCOMER and rng.random() < 0.2
     for person in home:
         age = year - (person.birth_year or year)
-        holding = {
-            mark_kinds.ALONE: len(home) == 1 and age >= 70 and chance.random() < 0.8,
+        applies_by_kind = {
+            mark_kinds.ALONE: len(home) == 1 and age >= 70 and rng.random() < 0.8,
             mark_kinds.DIBAO: is_poor,
-            mark_kinds.DISABLED: age >= 18 and chance.random() < 0.025,
-            mark_kinds.VETERAN: person.sex == Sex.MALE and age >= 30 and chance.random() < 0.05,
+            mark_kinds.DISABLED: age >= 18 and rng.random() < 0.025,
+            mark_kinds.VETERAN: person.sex == Sex.MALE and age >= 30 and rng.random() < 0.05,
             mark_kinds.LANDLESS: lost_land and age >= 40,
         }
-        for code in (code for code, holds in holding.items() if holds):
-            value = chance.choice(("一级", "二级", "三级", "四级")) if code == mark_kinds.DISABLED else ""
+        for code in (code for code, applies in applies_by_kind.items() if applies):
+            value = rng.choice(("一级", "二级", "三级", "四级")) if code == mark_kinds.DISABLED else ""
             yield Mark(person=person, kind=code, value=value)
 
 
 def _generate_identity_numbers(people: Sequence[Person], now: datetime, by: str) -> Iterator[IdentityNumber]:
-    born = Counter[date]()
+    counts_by_birth_date = Counter[date]()
     for person in people:
         if person.birth_date and person.sex:
-            born[person.birth_date] += 1
+            counts_by_birth_date[person.birth_date] += 1
             # The three-digit sequence number is odd for men and even for women, as in real identity numbers.
-            first = f"{DISTRICT}{person.birth_date:%Y%m%d}{2 * born[person.birth_date] + (person.sex == Sex.MALE):03}"
-            row = IdentityNumber(person=person, recorded_at=now, recorded_by=by)
-            yield encryption.encrypt_identity_number(row, first + compute_identity_check_digit(first))
+            sequence = 2 * counts_by_birth_date[person.birth_date] + (person.sex == Sex.MALE)
+            digits = f"{DISTRICT}{person.birth_date:%Y%m%d}{sequence:03}"
+            identity_number = IdentityNumber(person=person, recorded_at=now, recorded_by=by)
+            yield encryption.encrypt_identity_number(identity_number, digits + compute_identity_check_digit(digits))
 
 
 def _create_empty_nester_mark_kind(stage: DemoContext, now: datetime) -> MarkKind:
-    then = now - timedelta(days=340)
+    proposed_at = now - timedelta(days=340)
     kind = propose_resident_mark_kind(
         place=stage.ground.communities[SHOWCASE_COMMUNITY],
         name="空巢",
@@ -112,45 +119,57 @@ def _create_empty_nester_mark_kind(stage: DemoContext, now: datetime) -> MarkKin
         ground="居民委员会组织法第十条",
         months=12,
         by=stage.cast.get_worker(SHOWCASE_COMMUNITY, 0),
-        now=then,
+        now=proposed_at,
     )
-    approve_resident_mark_kind(kind=kind, by=stage.cast.get_office_member(0), now=then + timedelta(days=1))
+    approve_resident_mark_kind(kind=kind, by=stage.cast.get_office_member(0), now=proposed_at + timedelta(days=1))
     return kind
 
 
 def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> None:
     """Give demo residents personal details, status tags (marks), and identity numbers where forms need them."""
     today = stage.today
-    chance = random.Random(f"{seed} particulars")  # noqa: S311 - a made-up town
+    rng = random.Random(f"{seed} particulars")  # noqa: S311 - a made-up town
     plans = {plan.code: plan for plan in COMMUNITIES}
-    own = _create_empty_nester_mark_kind(stage, now)
+    empty_nester_kind = _create_empty_nester_mark_kind(stage, now)
     homes: dict[int, list[Person]] = defaultdict(list)
     for person in Person.objects.filter(left_on=None).exclude(household=None).order_by("pk"):
         homes[person.household_id or 0].append(person)
+
     marks: list[Mark] = []
     for home in homes.values():
         code = home[0].place_path.split("/")[1]
-        _set_household_details(home, plans[code].kind, today, chance)
-        drawn = list(_generate_resident_marks(home, plans[code].kind, today.year, chance))
-        is_couple = [one.relation for one in home] == [Relation.HEAD, Relation.SPOUSE]
+        _set_household_details(home, plans[code].kind, today, rng)
+        home_marks = list(_generate_resident_marks(home, plans[code].kind, today.year, rng))
+        is_couple = [member.relation for member in home] == [Relation.HEAD, Relation.SPOUSE]
         if (
             code == SHOWCASE_COMMUNITY
             and is_couple
-            and all((one.birth_year or today.year) < today.year - 70 for one in home)
+            and all((member.birth_year or today.year) < today.year - 70 for member in home)
         ):
-            drawn += [Mark(person=one, kind=own.code) for one in home]
-        for mark in drawn:
-            checked_on = today - timedelta(days=chance.randint(5, 300))
+            home_marks += [Mark(person=member, kind=empty_nester_kind.code) for member in home]
+
+        for mark in home_marks:
+            checked_on = today - timedelta(days=rng.randint(5, 300))
             set_resident_mark_reviewed(
-                mark, mark_kinds.BUILTIN_KINDS.get(mark.kind, own), stage.cast.get_worker(code, 0), checked_on
+                mark,
+                mark_kinds.BUILTIN_KINDS.get(mark.kind, empty_nester_kind),
+                stage.cast.get_worker(code, 0),
+                checked_on,
             )
-        marks += drawn
-    shown = stage.ground.communities[SHOWCASE_COMMUNITY].path
-    alone = mark_kinds.BUILTIN_KINDS[mark_kinds.ALONE]
-    for mark in [one for one in marks if one.kind == alone.code and one.person.place_path.startswith(shown)][:3]:
+
+        marks += home_marks
+
+    showcase_path = stage.ground.communities[SHOWCASE_COMMUNITY].path
+    alone_kind = mark_kinds.BUILTIN_KINDS[mark_kinds.ALONE]
+    showcase_alone_marks = [
+        mark for mark in marks if mark.kind == alone_kind.code and mark.person.place_path.startswith(showcase_path)
+    ]
+    # Three were last reviewed almost a year ago, so they fall due within the week.
+    for mark in showcase_alone_marks[:3]:
         set_resident_mark_reviewed(
-            mark, alone, stage.cast.get_worker(SHOWCASE_COMMUNITY, 0), today - timedelta(days=359)
-        )  # due within the week
+            mark, alone_kind, stage.cast.get_worker(SHOWCASE_COMMUNITY, 0), today - timedelta(days=359)
+        )
+
     people = [person for home in homes.values() for person in home]
     rows: list[list[str | int]] = [
         [
@@ -162,13 +181,17 @@ def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> No
     ]
     with connection.cursor() as cursor:
         cursor.executemany(_UPDATE, rows)  # `bulk_update` takes several seconds for a whole street
+
     Mark.objects.bulk_create(marks)
     seed_dwellings(stage, list(homes.values()), showcase=SHOWCASE_COMMUNITY, seed=seed, now=now)
-    marked = {mark.person_id for mark in marks}
-    asked = [
-        one
-        for one in people
-        if (one.pk in marked or one.hukou_address or (one.birth_year or today.year) <= today.year - 60)
-        and chance.random() < 0.95
-    ]
-    IdentityNumber.objects.bulk_create(_generate_identity_numbers(asked, now, stage.cast.get_office_member(0).ref))
+
+    marked_ids = {mark.person_id for mark in marks}
+    people_with_numbers = []
+    for person in people:
+        is_old = (person.birth_year or today.year) <= today.year - 60
+        is_needed_on_forms = person.pk in marked_ids or person.hukou_address or is_old
+        if is_needed_on_forms and rng.random() < 0.95:
+            people_with_numbers.append(person)
+    IdentityNumber.objects.bulk_create(
+        _generate_identity_numbers(people_with_numbers, now, stage.cast.get_office_member(0).ref)
+    )

@@ -7,6 +7,7 @@ import random
 import signal
 from collections.abc import Iterable
 from concurrent.futures import Future, ProcessPoolExecutor
+from operator import itemgetter
 
 from PIL import Image, ImageDraw
 
@@ -89,12 +90,18 @@ def _find_first_keyword(words: str, caption: str) -> int:
 
 def choose_drawing_functions_for_caption(caption: str) -> list[ObjectPainter]:
     """Return the drawing functions for at most three objects named in a caption, in order of mention."""
-    named = [(_find_first_keyword(words, caption), index) for index, (words, _) in enumerate(PAINTERS_BY_KEYWORD)]
-    chosen = [PAINTERS_BY_KEYWORD[index][1] for at, index in sorted(named) if at < len(caption)]
-    for whole, parts in INCLUDED_PAINTERS.items():
-        if whole in chosen:
-            chosen = [whole, *(thing for thing in chosen if thing not in parts and thing is not whole)]
-    return list(dict.fromkeys(chosen))[:3] or [indoors.draw_door, outdoors.draw_people]
+    mentions = []
+    for words, painter in PAINTERS_BY_KEYWORD:
+        position = _find_first_keyword(words, caption)
+        if position < len(caption):
+            mentions.append((position, painter))
+    painters = [painter for _position, painter in sorted(mentions, key=itemgetter(0))]
+
+    for composite, parts in INCLUDED_PAINTERS.items():
+        if composite in painters:
+            others = [painter for painter in painters if painter not in parts and painter is not composite]
+            painters = [composite, *others]
+    return list(dict.fromkeys(painters))[:3] or [indoors.draw_door, outdoors.draw_people]
 
 
 def _draw_background(brush: Brush, caption: str) -> float:
@@ -109,29 +116,27 @@ def _draw_background(brush: Brush, caption: str) -> float:
         brush.draw_box(0, 868, width, 884, "#9b7f5e")
         return 960
 
-    sky = (
-        ("#33454f", "#46606a")
-        if is_dark
-        else brush.chance.choice((("#d5e5e2", "#e9efe6"), ("#e6e4d4", "#f2ecdc"), ("#dfe6df", "#f1efe3")))
-    )
-    brush.draw_box(0, 0, width, 375, sky[0])
-    brush.draw_box(0, 375, width, 860, sky[1])
+    if is_dark:
+        upper_sky, lower_sky = ("#33454f", "#46606a")
+    else:
+        upper_sky, lower_sky = brush.chance.choice(
+            (("#d5e5e2", "#e9efe6"), ("#e6e4d4", "#f2ecdc"), ("#dfe6df", "#f1efe3"))
+        )
+    brush.draw_box(0, 0, width, 375, upper_sky)
+    brush.draw_box(0, 375, width, 860, lower_sky)
     brush.draw_disc(brush.chance.choice((260, 1320)), 210, 74, "#f3e3b0" if is_dark else "#f6d9a8")
 
     for step in range(7):
         left = step * 240 - brush.chance.randint(0, 120)
         top = brush.chance.randint(430, 620)
-        brush.draw_box(
-            left,
-            top,
-            left + brush.chance.randint(170, 250),
-            900,
-            "#5a6f74" if is_dark else brush.chance.choice(("#d8c8ae", "#cfc3b2", "#e0cdb0")),
-        )
+        right = left + brush.chance.randint(170, 250)
+        house_colour = "#5a6f74" if is_dark else brush.chance.choice(("#d8c8ae", "#cfc3b2", "#e0cdb0"))
+        brush.draw_box(left, top, right, 900, house_colour)
         for row in range(3):
             for column in range(3):
-                is_lit = is_dark and brush.chance.random() < 0.4
-                pane_colour = GLOW if is_lit else "#42555c" if is_dark else "#b9aa94"
+                pane_colour = "#b9aa94"
+                if is_dark:
+                    pane_colour = GLOW if brush.chance.random() < 0.4 else "#42555c"
                 brush.draw_box(
                     left + 28 + column * 54,
                     top + 40 + row * 78,
@@ -151,11 +156,13 @@ def _draw_background(brush: Brush, caption: str) -> float:
     return 1010
 
 
-def prerender_photos(wanted: Iterable[tuple[str, str]]) -> None:
+def prerender_photos(captions_and_salts: Iterable[tuple[str, str]]) -> None:
     """Start drawing the photos for (caption, salt) pairs in a second process, which exits when done."""
     # The child ignores Ctrl-C, so only the main process handles the interrupt.
     pool = ProcessPoolExecutor(1, initializer=signal.signal, initargs=(signal.SIGINT, signal.SIG_IGN))
-    _pending_photos.update({one: pool.submit(_render_photo, *one) for one in wanted})
+    _pending_photos.update(
+        {(caption, salt): pool.submit(_render_photo, caption, salt) for caption, salt in captions_and_salts}
+    )
     pool.shutdown(wait=False)
 
 
@@ -170,9 +177,11 @@ def _render_photo(caption: str, salt: str) -> bytes:
     image = Image.new("RGB", SIZE)
     brush = Brush(image, ImageDraw.Draw(image), rng)
     floor = _draw_background(brush, caption)
+
     painters = [
         painter for painter in choose_drawing_functions_for_caption(caption) if painter is not outdoors.draw_water
-    ] or [outdoors.draw_bamboo]
+    ]
+    painters = painters or [outdoors.draw_bamboo]
     middle = SIZE[0] / 2
     spots = {
         1: ((middle, floor, 430.0),),

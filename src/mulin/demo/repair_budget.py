@@ -61,10 +61,10 @@ def seed_repair_budget_council(stage: DemoContext) -> Iterator[datetime]:
             by=by,
             now=now,
         )
-        text = OptionBallotSummary(
-            TITLE,
-            deliberation.record_option_ballots(number=number, item=1, text="\n".join(TICKED_BALLOTS), by=by, now=now),
-        ).motion
+        ballot_result = deliberation.record_option_ballots(
+            number=number, item=1, text="\n".join(TICKED_BALLOTS), by=by, now=now
+        )
+        text = OptionBallotSummary(TITLE, ballot_result).motion
         motion = deliberation.propose_motion(number=number, item=1, text=text, mover=seats[0], by=by, now=now).uuid
         deliberation.second_motion(number=number, motion=motion, seat=seats[1], by=by, now=now)
         deliberation.close_debate(number=number, motion=motion, by=by, now=now)

@@ -38,13 +38,14 @@ Act = Callable[[datetime], object]
 
 def list_visit_times(today: date) -> list[tuple[str, datetime]]:
     """Return the possible visiting times of the next days, each with the code of its weekly time slot."""
-    return [
-        (code, datetime.combine(day, time(hour), ZONE))
-        for day in (today + timedelta(days=ahead) for ahead in range(1, DAYS + 1))
-        for code in SLOTS
-        if code == "evening" or (code == "weekend") == (day.weekday() >= SATURDAY)
-        for hour in HOURS[code]
-    ]
+    visit_times: list[tuple[str, datetime]] = []
+    for days_ahead in range(1, DAYS + 1):
+        day = today + timedelta(days=days_ahead)
+        is_weekend = day.weekday() >= SATURDAY
+        for code in SLOTS:
+            if code == "evening" or (code == "weekend") == is_weekend:
+                visit_times += [(code, datetime.combine(day, time(hour), ZONE)) for hour in HOURS[code]]
+    return visit_times
 
 
 class VisitScheduler:
@@ -82,14 +83,18 @@ class VisitScheduler:
         if last and len(pairs) > 2 * OVERDUE_PAIRS:
             del pairs[:OVERDUE_PAIRS]
 
-        if made := self._plan_visits(pairs, list_visit_times(to_local_date(now)), now):
-            typed = datetime.combine(to_local_date(now) + timedelta(days=DAYS + 1), time(11), ZONE)
-            # A month's figures are stored as it ends, so its receipts are typed in on its last evening.
-            month_end = start_of_day(typed.date().replace(day=1))
-            early = [] if last else [visit for visit in made if visit.starts_at < month_end]
-            for at, batch in ((month_end - HOUR, early), (typed, [visit for visit in made if visit not in early])):
-                if batch:
-                    self.schedule_at(at, partial(self._enter_visit_receipts, batch, last=last))
+        planned_visits = self._plan_visits(pairs, list_visit_times(to_local_date(now)), now)
+        if not planned_visits:
+            return
+
+        typed_at = datetime.combine(to_local_date(now) + timedelta(days=DAYS + 1), time(11), ZONE)
+        # A month's figures are stored as it ends, so its receipts are typed in on its last evening.
+        month_end = start_of_day(typed_at.date().replace(day=1))
+        early_visits = [] if last else [visit for visit in planned_visits if visit.starts_at < month_end]
+        later_visits = [visit for visit in planned_visits if visit not in early_visits]
+        for entered_at, batch in ((month_end - HOUR, early_visits), (typed_at, later_visits)):
+            if batch:
+                self.schedule_at(entered_at, partial(self._enter_visit_receipts, batch, last=last))
 
     def _plan_visits(self, pairs: Sequence[Pair], times: Sequence[tuple[str, datetime]], now: datetime) -> list[Visit]:
         """Plan each pair's visit at a time that suits both, retrying if a helper is already booked."""
@@ -117,12 +122,12 @@ class VisitScheduler:
 
         raise RuntimeError(f"no visits could be agreed on in {self.path} on {now:%d %B}")
 
-    def _enter_visit_receipts(self, made: Sequence[Visit], now: datetime, *, last: bool) -> None:
+    def _enter_visit_receipts(self, planned_visits: Sequence[Visit], now: datetime, *, last: bool) -> None:
         """Enter a round's signed visit receipts, and schedule another visit where nobody was at home."""
         rng = self.chance
         outcomes = dict[int, str]()
         for outcome, probability in (("thing", FINDING_PROBABILITY), (NOT_MET, ABSENCE_PROBABILITY)):
-            candidates = [visit for visit in made if visit.pk not in outcomes]
+            candidates = [visit for visit in planned_visits if visit.pk not in outcomes]
             if candidates and (last or rng.random() < probability):
                 outcomes[rng.choice(candidates).pk] = outcome
 
@@ -134,7 +139,7 @@ class VisitScheduler:
                 outcomes.get(visit.pk, "well"),
                 signed=True,
             )
-            for visit in made
+            for visit in planned_visits
         ]
         weekly_visits.record_paper_visit_reports(slips=slips, by=self.worker, now=now)
         self.stage.done += 1

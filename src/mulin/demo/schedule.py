@@ -48,15 +48,14 @@ def schedule_story_events(story: Story, today: date) -> list[StoryEvent]:
             timed_events.append(StoryEvent(at, event.what, event.voice, event.step))
             minute += _pick_minutes_between_story_events(story, event, rng)
 
-    decided = iter(
+    # Each "meeting" step learns its time from the "meeting_done" step that follows it.
+    meeting_times = iter(
         [_compute_meeting_time(event.at) for event in timed_events if event.step and event.step.do == "meeting_done"]
     )
-    return [
-        StoryEvent(event.at, event.what, event.voice, event.step, next(decided))
-        if event.step and event.step.do == "meeting"
-        else event
-        for event in timed_events
-    ]
+    for index, event in enumerate(timed_events):
+        if event.step and event.step.do == "meeting":
+            timed_events[index] = StoryEvent(event.at, event.what, event.voice, event.step, next(meeting_times))
+    return timed_events
 
 
 def _compute_meeting_time(minuted_at: datetime) -> datetime:
@@ -101,13 +100,13 @@ def _order_story_events(story: Story) -> Iterator[tuple[int, StoryEvent]]:
         yield spoken_day, StoryEvent(no_time, "join", index)
 
 
-def pick_time_report_was_made(said: StoryVoice, recorded: datetime, chance: random.Random) -> datetime:
+def pick_time_report_was_made(voice: StoryVoice, recorded_at: datetime, rng: random.Random) -> datetime:
     """Return when a resident made a demo report: at or before its recording, depending on the channel."""
-    morning = start_of_day(recorded.date())
-    if said.channel in {"talk", "diary"}:
-        return morning - timedelta(hours=24 - chance.randint(15, 20))
-    if said.channel in {"box", "paper"}:
-        return morning - timedelta(hours=24 * chance.randint(1, 2) - chance.randint(9, 16))
-    if said.channel == "visit":
-        return recorded - timedelta(minutes=chance.randint(25, 90))
-    return recorded
+    morning = start_of_day(recorded_at.date())
+    if voice.channel in {"talk", "diary"}:
+        return morning - timedelta(hours=24 - rng.randint(15, 20))
+    if voice.channel in {"box", "paper"}:
+        return morning - timedelta(hours=24 * rng.randint(1, 2) - rng.randint(9, 16))
+    if voice.channel == "visit":
+        return recorded_at - timedelta(minutes=rng.randint(25, 90))
+    return recorded_at

@@ -118,13 +118,13 @@ def seed_form_templates(stage: DemoContext, now: datetime) -> None:
         filled_at = now - timedelta(days=days)
         fill = uploads.start_form_fill(upload=uploads.Upload(name, content), place=home, by=worker, now=filled_at)
         form_file = open_stored_form_file(fill, worker, filled_at)
-        # Noqa.
         assert form_file is not None  # noqa: S101 - it was made this moment
 
         destination = {"recipient": "街道民政办", "purpose": "发放高龄津贴"}
-        form_file = replace(
-            form_file, setup=replace(form_file.setup, **destination) if "津贴" in name else form_file.setup
-        )  # type: ignore[arg-type]
+        setup = form_file.setup
+        if "津贴" in name:
+            setup = replace(setup, **destination)  # type: ignore[arg-type]
+        form_file = replace(form_file, setup=setup)
         if fill.title == ALLOWANCE:
             plan = compute_form_fill_values(form_file)
             fills.log_form_handover(form_file, plan, **destination)

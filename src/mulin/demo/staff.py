@@ -50,7 +50,9 @@ def get_representative_name(key: str) -> str:
     place, _, unit_code = key.partition(":")
     if unit_code == "committee":
         return WORKERS[place][0]
-    return OFFICE_NAMES[0] if key == OFFICE else UNIT_NAMES[unit_code if place == "street" else place]
+    if key == OFFICE:
+        return OFFICE_NAMES[0]
+    return UNIT_NAMES[unit_code if place == "street" else place]
 
 
 @dataclass

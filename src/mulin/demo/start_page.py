@@ -34,11 +34,8 @@ from mulin.demo.staff import PASSWORD
 SLIP = "slip"
 CARD = "card"
 KEEPER = "keeper"
-ELECTION_DAYS_AGO = {
-    "listed": RESIDENTS.list_days,
-    "objected": RESIDENTS.list_days - 2,
-    "proxy": 2,
-}  # for an election held today
+# How many days before an election held today each step was taken.
+ELECTION_DAYS_AGO = {"listed": RESIDENTS.list_days, "objected": RESIDENTS.list_days - 2, "proxy": 2}
 SLIP_STORIES = ("now-bench-slats", "flagship")  # the first that waits to be judged, else the last
 
 
@@ -212,10 +209,15 @@ def _sign_in_with_demo_receipt(request: Request) -> HttpResponse:
 
 
 def _sign_in_with_demo_neighbour_card(request: Request) -> HttpResponse:
-    found = find_demo_card_and_pin()
-    login = Login.objects.filter(person=found[0].person).first() if found else None
+    card_and_pin = find_demo_card_and_pin()
+    if card_and_pin is None:
+        raise Http404
+
+    card, _pin = card_and_pin
+    login = Login.objects.filter(person=card.person).first()
     if login is None:
         raise Http404
+
     sign_in_as_demo_user(request, login)
     return redirect("home")
 

@@ -97,13 +97,18 @@ class StoryPlayer(StorySteps):
 
     def _open_matter(self) -> None:
         story = self.story
+        names_by_code = {category.code: category.name for category in DEFAULT_CATEGORIES}
+        category_code = get_code_for_label(names_by_code, story.category)
+        suggestions = categories.suggest_categories(story.first.words)
+        suggested_code = next((suggestion.code for suggestion in suggestions), "")
+
         matter = matters.open_matter(
             number=self.number,
             title=story.title,
             description=story.public,
             where=story.first.where,
-            category=get_code_for_label({row.code: row.name for row in DEFAULT_CATEGORIES}, story.category),
-            suggested=next((one.code for one in categories.suggest_categories(story.first.words)), ""),
+            category=category_code,
+            suggested=suggested_code,
             klass=story.klass,
             by=self._get_worker(),
             now=self.now,

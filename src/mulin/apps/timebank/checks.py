@@ -31,9 +31,8 @@ def _verify_ledger() -> Iterator[int | Finding]:
     store = ledger_store.open_ledger_store()
     rows = list(store.rows())
     for fault in audit(rows, store.accounts(), store.head()):
-        yield Finding(
-            f"时间账本 #{fault.number}", f"{FINDING_TEXTS.get(fault.code, fault.code)} {fault.detail}".strip()
-        )
+        description = FINDING_TEXTS.get(fault.code, fault.code)
+        yield Finding(f"时间账本 #{fault.number}", f"{description} {fault.detail}".strip())
 
     anchor = Chain.objects.filter(name=CHAIN).first()
     if anchor and anchor.seq and (len(rows) < anchor.seq or rows[anchor.seq - 1].hash != anchor.head):
@@ -51,11 +50,8 @@ def _verify_each_day_has_rules() -> Iterator[int | Finding]:
 
 def _verify_credited_help() -> Iterator[int | Finding]:
     """Report help that is marked as credited but is missing from the ledger."""
-    posted_keys = set(
-        Posting.objects.filter(kind__in=["earn", "exchange"], phase__in=["posted", "held"]).values_list(
-            "key", flat=True
-        )
-    )
+    credits_in_ledger = Posting.objects.filter(kind__in=["earn", "exchange"], phase__in=["posted", "held"])
+    posted_keys = set(credits_in_ledger.values_list("key", flat=True))
     for help_session in _select_credited_or_held_help().iterator():
         if help_session.key not in posted_keys:
             yield Finding(str(help_session.uuid), "状态为已入账，但账本中没有记录")

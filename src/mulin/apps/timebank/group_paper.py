@@ -32,10 +32,10 @@ def _get_subdistrict_path() -> str:
     return place.path if place else ""
 
 
-def render_yearly_hours_poster(request: HttpRequest, number: int, *, today: date) -> HttpResponse:
+def render_yearly_hours_poster(request: HttpRequest, year: int, *, today: date) -> HttpResponse:
     """Render the notice-board poster of a year's hours, with the same figures as the public page."""
-    overall_total, community_totals = totals.compute_yearly_help_totals(number)
-    pool = totals.compute_public_pool_yearly_totals(number)
+    overall_total, community_totals = totals.compute_yearly_help_totals(year)
+    pool = totals.compute_public_pool_yearly_totals(year)
     blocks: list[typeset.Block] = []
     if overall_total:
         facts = [
@@ -70,7 +70,7 @@ def render_yearly_hours_poster(request: HttpRequest, number: int, *, today: date
     pool_text = (
         _("公益时间池：居民捐赠 %(donated)s，超限转入 %(surplus)s，资助有需要的邻居 %(granted)s。") % pool_params
     )
-    if number == today.year:
+    if year == today.year:
         pool_text += _("当前余额 %(left)s。") % {"left": format_minutes(totals.get_public_pool_balance())}
 
     blocks.append(typeset.Paragraph(pool_text))
@@ -80,30 +80,30 @@ def render_yearly_hours_poster(request: HttpRequest, number: int, *, today: date
         checksum_text = _(
             "截至%(day)s，账本共 %(rows)s 行，账本校验码为 %(head)s。任何改动都会使其变化，可在网上核对。"
         )
-        blocks.append(
-            typeset.Paragraph(
-                checksum_text
-                % {"day": format_print_date(anchored_head.day), "rows": anchored_head.rows, "head": anchored_head.head}
-            )
-        )
+        checksum_params = {
+            "day": format_print_date(anchored_head.day),
+            "rows": anchored_head.rows,
+            "head": anchored_head.head,
+        }
+        blocks.append(typeset.Paragraph(checksum_text % checksum_params))
 
     poster = typeset.Poster(
         kind=_("爱心储蓄卡"),
-        title=_("%(year)s 年度账目") % {"year": number},
+        title=_("%(year)s 年度账目") % {"year": year},
         blocks=blocks,
         day=today,
-        link=request.build_absolute_uri(f"{reverse('timebank:bank')}?year={number}"),
+        link=request.build_absolute_uri(f"{reverse('timebank:bank')}?year={year}"),
         scan=_("扫码查看账目"),
         day_code=anchored_head.code if anchored_head else "",
         **build_letterhead(_get_subdistrict_path()),
     )
-    return render_pdf_response("poster", poster, file=f"hours-{number}", discloses=NOBODY)
+    return render_pdf_response("poster", poster, file=f"hours-{year}", discloses=NOBODY)
 
 
-def render_team_roster(row: Group, people: Sequence[Person], *, today: date) -> HttpResponse:
+def render_team_roster(team: Group, people: Sequence[Person], *, today: date) -> HttpResponse:
     """Render a volunteer team's sheet, with blanks for times, recipients and their signatures."""
     sheet = typeset.ListSheet(
-        title=_("%(team)s服务登记表") % {"team": row.title},
+        title=_("%(team)s服务登记表") % {"team": team.title},
         day=today,
         columns=[
             typeset.Column(_("队员"), 3),
@@ -115,18 +115,18 @@ def render_team_roster(row: Group, people: Sequence[Person], *, today: date) -> 
         intro=[_("事先约定的服务才能计入时长。填好后请交至社区窗口，由未参与服务的工作人员审核。")],
         blank_rows=max(2, LINES - len(people)),
         row_mm=WRITE_MM,
-        **build_letterhead(row.place.path),
+        **build_letterhead(team.place.path),
     )
     discloses = Disclosure([person.uuid for person in people], "name", gettext_noop("打印义工队的登记表"))
-    return render_pdf_response("list", sheet, file="team", place_path=row.place.path, discloses=discloses)
+    return render_pdf_response("list", sheet, file="team", place_path=team.place.path, discloses=discloses)
 
 
-def render_settlement_pdf(row: Clearing) -> HttpResponse:
+def render_settlement_pdf(settlement: Clearing) -> HttpResponse:
     """Render a settlement of who owes whom, for the communities to sign before it is posted."""
     titles = {place.path: place.title for place in list_communities()}
-    debts = community_balances.list_settlement_debts(row, titles)
+    debts = community_balances.list_settlement_debts(settlement, titles)
     columns = [typeset.Column(_("哪个社区"), 4), typeset.Column(_("应还社区"), 4), typeset.Column(_("时间"), 3)]
-    status_text = _("已结清并入账。") if row.agreed_at else _("尚未结清：双方核对签字后，由其他同事记账。")
+    status_text = _("已结清并入账。") if settlement.agreed_at else _("尚未结清：双方核对签字后，由其他同事记账。")
     signature_facts = [
         (
             signature.place.title,
@@ -134,23 +134,24 @@ def render_settlement_pdf(row: Clearing) -> HttpResponse:
             if signature.signed_at
             else _("未签字"),
         )
-        for signature in row.signatures.select_related("place", "signer").order_by("place__path")
+        for signature in settlement.signatures.select_related("place", "signer").order_by("place__path")
     ]
+
+    blocks: list[typeset.Block] = [
+        typeset.Paragraph(_("跨社区服务中，接受时长多于提供时长的社区应归还差额。")),
+        typeset.Table(columns, [(debtor, creditor, format_minutes(minutes)) for debtor, creditor, minutes in debts]),
+    ]
+    if signature_facts:
+        blocks.append(typeset.Facts(signature_facts))
+    signing_paths = sorted(community_balances.parse_settlement_lines(settlement))
+    blocks.append(typeset.Signing([titles.get(path, path) for path in signing_paths]))
+
     record = typeset.Record(
         title=_("社区间结算单"),
         standing=status_text,
-        blocks=[
-            typeset.Paragraph(_("跨社区服务中，接受时长多于提供时长的社区应归还差额。")),
-            typeset.Table(
-                columns, [(debtor, creditor, format_minutes(minutes)) for debtor, creditor, minutes in debts]
-            ),
-            *([typeset.Facts(signature_facts)] if signature_facts else []),
-            typeset.Signing(
-                [titles.get(path, path) for path in sorted(community_balances.parse_settlement_lines(row))]
-            ),
-        ],
-        day=to_local_date(row.drawn_at),
-        proof=_("依据账本中已审核的服务记录计算，截至%(day)s。") % {"day": format_local_date(row.drawn_at)},
+        blocks=blocks,
+        day=to_local_date(settlement.drawn_at),
+        proof=_("依据账本中已审核的服务记录计算，截至%(day)s。") % {"day": format_local_date(settlement.drawn_at)},
         **build_letterhead(_get_subdistrict_path()),
     )
     return render_pdf_response("record", record, file="between", discloses=NOBODY)

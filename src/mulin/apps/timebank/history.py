@@ -25,18 +25,15 @@ def _list_help_history(person: Person, viewer: Viewer, most: int) -> Iterator[Hi
     for help_session in visible_sessions.order_by(Coalesce("began", "planned_from", "asked_at").desc(), "-pk")[:most]:
         is_helper = help_session.helper_id == person.pk
         other_party = help_session.served if is_helper else help_session.helper
+        details = (
+            str(help_session.get_service_display()),
+            other_party.name if other_party else "",
+            format_minutes(help_session.minutes) if help_session.minutes else "",
+        )
         yield HistoryItem(
             at=help_session.began or help_session.planned_from or help_session.asked_at,
             what=gettext_lazy("帮助他人") if is_helper else gettext_lazy("请人帮忙"),
-            text=" · ".join(
-                part
-                for part in (
-                    str(help_session.get_service_display()),
-                    other_party.name if other_party else "",
-                    format_minutes(help_session.minutes) if help_session.minutes else "",
-                )
-                if part
-            ),
+            text=" · ".join(detail for detail in details if detail),
             stands=help_session.status_label,
             url=reverse("timebank:help", args=[help_session.uuid]),
         )

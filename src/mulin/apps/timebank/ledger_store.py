@@ -29,7 +29,10 @@ _SYSTEM_ACCOUNTS = (("issue", ISSUE), ("debt", DEBT), ("pool", POOL), ("fund", F
 
 
 def _build_append_only_trigger_sql(vendor: str) -> list[str]:
-    return build_create_triggers_sql(vendor, PREFIX) + (build_pg_function_sql(PREFIX) if vendor == "postgresql" else [])
+    statements = build_create_triggers_sql(vendor, PREFIX)
+    if vendor == "postgresql":
+        return statements + build_pg_function_sql(PREFIX)
+    return statements
 
 
 def register_ledger_append_only_triggers() -> None:
@@ -96,9 +99,10 @@ def post_to_ledger(
     `allow_late` lifts the limit on late approval, so that a correction or an objection does not cost the helper
     the hours. `linked` lists ranges of commands that succeed or fail together.
     """
-    policies = tuple(
-        replace(policy, late_days=EXTENDED_LATE_DAYS) if allow_late else policy for policy in list_ledger_policies()
-    )
+    policies = list_ledger_policies()
+    if allow_late:
+        policies = tuple(replace(policy, late_days=EXTENDED_LATE_DAYS) for policy in policies)
+
     with transaction.atomic():
         store = open_ledger_store(policies)
         # An empty ledger gets its system accounts with the first posting.

@@ -43,7 +43,11 @@ def format_minutes_in_chinese(minutes: int) -> str:
     hours, remainder = divmod(minutes, 60)
     if not hours:
         return f"{remainder}分钟"
-    return f"{hours}个半小时" if remainder == 30 else f"{hours}小时" + (f"{remainder}分钟" if remainder else "")
+    if remainder == 30:
+        return f"{hours}个半小时"
+    if remainder:
+        return f"{hours}小时{remainder}分钟"
+    return f"{hours}小时"
 
 
 def build_timebank_stories(span: NewsPeriod) -> Iterator[Story]:
@@ -83,11 +87,13 @@ def build_timebank_stories(span: NewsPeriod) -> Iterator[Story]:
 def _describe_rejected_and_unmet_help(span: NewsPeriod) -> Iterator[str]:
     """Yield sentences on rejected help and on requests that nobody has taken up."""
     local_help = Help.objects.filter(place_path__below=span.path)
-    if refused_count := local_help.filter(
-        state=Help.State.REFUSED, decided_at__gt=span.since, decided_at__lte=span.until
-    ).count():
+    refused_help = local_help.filter(state=Help.State.REFUSED, decided_at__gt=span.since, decided_at__lte=span.until)
+    if refused_count := refused_help.count():
         yield f"另有{refused_count}次未通过审核，未计入。"
-    if not span.past and (waiting_count := local_help.filter(state=Help.State.ASKED).count()):
+
+    if span.past:
+        return
+    if waiting_count := local_help.filter(state=Help.State.ASKED).count():
         yield f"还有{waiting_count}件求助尚待认领。"
 
 

@@ -71,14 +71,13 @@ def render_timebank_card(request: HttpRequest, holder: Holder) -> HttpResponse:
 def render_card_statement(holder: Holder, *, now: datetime) -> HttpResponse:
     """Render a card's statement in large print: the balance and the latest lines."""
     statement = build_card_statement(holder.account)
-    steps = [
-        typeset.Step(
-            f"{line.what} {'+' if line.minutes > 0 else ''}{format_minutes(line.minutes)}",
-            format_local_date(line.at),
-            "line",
+    steps = []
+    for line in statement.lines[:STATEMENT_LINES]:
+        sign = "+" if line.minutes > 0 else ""
+        steps.append(
+            typeset.Step(f"{line.what} {sign}{format_minutes(line.minutes)}", format_local_date(line.at), "line")
         )
-        for line in statement.lines[:STATEMENT_LINES]
-    ]
+
     blocks: list[Any] = [
         typeset.Paragraph(_("%(name)s，卡号 %(number)s") % {"name": holder.person.name, "number": holder.number}),
         typeset.Heading(_("卡内余额 %(time)s") % {"time": format_minutes(statement.balance)}),
@@ -97,68 +96,73 @@ def render_card_statement(holder: Holder, *, now: datetime) -> HttpResponse:
     )
 
 
-def render_help_time_slip(request: HttpRequest, row: Help) -> HttpResponse:
+def render_help_time_slip(request: HttpRequest, help_session: Help) -> HttpResponse:
     """Render the slip that a helper takes along, with blanks for the actual times and the recipient's signature."""
-    starts, ends = (
-        timezone.localtime(at) for at in (row.planned_from or row.asked_at, row.planned_until or row.asked_at)
-    )
-    recipient_name = row.served.name if row.served else _("社区")
-    pays = [_("本次时长从%(served)s的卡内扣除，签名即表示同意。") % {"served": recipient_name}] if row.from_card else []
+    starts = timezone.localtime(help_session.planned_from or help_session.asked_at)
+    ends = timezone.localtime(help_session.planned_until or help_session.asked_at)
+    recipient_name = help_session.served.name if help_session.served else _("社区")
     params = {
-        "who": row.helper.name if row.helper else "",
+        "who": help_session.helper.name if help_session.helper else "",
         "served": recipient_name,
-        "what": row.get_service_display(),
+        "what": help_session.get_service_display(),
         "when": f"{format_local_date(starts)} {starts:%H:%M}-{ends:%H:%M}",
     }
+
+    intro = [_("%(who)s为%(served)s提供服务：%(what)s，约定时间 %(when)s。") % params]
+    if help_session.from_card:
+        intro.append(_("本次时长从%(served)s的卡内扣除，签名即表示同意。") % {"served": recipient_name})
+    if help_session.insurance:
+        intro.append(_("保险：%(policy)s") % {"policy": help_session.insurance})
+    intro.append(_("服务结束后，请填写起止时间，由服务对象签名后交回窗口。本单重复提交只计一次。"))
+
     slip = typeset.Form(
         title=_("志愿服务单"),
-        intro=[
-            _("%(who)s为%(served)s提供服务：%(what)s，约定时间 %(when)s。") % params,
-            *pays,
-            *([_("保险：%(policy)s") % {"policy": row.insurance}] if row.insurance else []),
-            _("服务结束后，请填写起止时间，由服务对象签名后交回窗口。本单重复提交只计一次。"),
-        ],
+        intro=intro,
         fields=[
             typeset.Blank(_("起止时间"), 1),
             typeset.Choice(_("服务对象意见"), [_("服务属实"), *map(str, Help.Objection.labels)]),
             typeset.Blank(_("服务对象签名"), 1, _("无签名无效")),
         ],
         hand_in=_("社区服务窗口"),
-        link=request.build_absolute_uri(reverse("timebank:help", args=[row.uuid])),
-        code=str(row.uuid)[:8].upper(),
-        **build_letterhead(row.place_path),
+        link=request.build_absolute_uri(reverse("timebank:help", args=[help_session.uuid])),
+        code=str(help_session.uuid)[:8].upper(),
+        **build_letterhead(help_session.place_path),
     )
 
     discloses = Disclosure(
-        [person.uuid for person in (row.helper, row.served) if person], "name", gettext_noop("打印帮忙条")
+        [person.uuid for person in (help_session.helper, help_session.served) if person],
+        "name",
+        gettext_noop("打印帮忙条"),
     )
-    return render_pdf_response("form", slip, file=f"slip-{row.uuid}", place_path=row.place_path, discloses=discloses)
+    return render_pdf_response(
+        "form", slip, file=f"slip-{help_session.uuid}", place_path=help_session.place_path, discloses=discloses
+    )
 
 
-def render_hours_certificate(request: HttpRequest, row: Proof) -> HttpResponse:
+def render_hours_certificate(request: HttpRequest, proof: Proof) -> HttpResponse:
     """Render a certificate of hours, whose number lets anybody compare it with the ledger online."""
     facts = [
-        (_("姓名"), row.person.name),
-        (_("起止日期"), f"{format_print_date(row.first_on)} — {format_print_date(row.last_on)}"),
-        *([(_("服务内容"), _("、").join(row.kinds))] if row.kinds else []),
-        (_("服务次数"), str(row.times)),
-        (_("合计"), format_minutes(row.minutes)),
-        (_("编号"), row.number),
-        (_("记录单位"), build_letterhead(row.place_path)["community"]),
+        (_("姓名"), proof.person.name),
+        (_("起止日期"), f"{format_print_date(proof.first_on)} — {format_print_date(proof.last_on)}"),
+        *([(_("服务内容"), _("、").join(proof.kinds))] if proof.kinds else []),
+        (_("服务次数"), str(proof.times)),
+        (_("合计"), format_minutes(proof.minutes)),
+        (_("编号"), proof.number),
+        (_("记录单位"), build_letterhead(proof.place_path)["community"]),
     ]
 
     certificate = typeset.Record(
         title=_("志愿服务时长证明"),
         standing=_("依据爱心储蓄卡账本计算，每次服务均经事先约定、服务对象确认和第三人审核。"),
         blocks=[typeset.Facts(facts, large=True), typeset.Signing([_("出具单位（盖章）"), _("日期")])],
-        day=to_local_date(row.issued_at),
+        day=to_local_date(proof.issued_at),
         proof=_("可扫码或在网上输入编号查验真伪。"),
-        link=request.build_absolute_uri(f"{reverse('timebank:proof')}?number={row.number}"),
+        link=request.build_absolute_uri(f"{reverse('timebank:proof')}?number={proof.number}"),
         scan=_("扫码查验"),
-        **build_letterhead(row.place_path),
+        **build_letterhead(proof.place_path),
     )
 
-    discloses = Disclosure([row.person.uuid], "hours", gettext_noop("打印证明"))
+    discloses = Disclosure([proof.person.uuid], "hours", gettext_noop("打印证明"))
     return render_pdf_response(
-        "record", certificate, file=f"hours-{row.number}", place_path=row.place_path, discloses=discloses
+        "record", certificate, file=f"hours-{proof.number}", place_path=proof.place_path, discloses=discloses
     )

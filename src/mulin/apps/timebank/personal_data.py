@@ -67,18 +67,14 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for help_session in _select_help_involving_person(person).order_by("pk"):
         side = _("帮助他人") if help_session.helper_id == person.pk else _("请人帮忙")
         own_note = help_session.insurance if help_session.helper_id == person.pk else help_session.objection_words
-        text = " ".join(
-            filter(
-                None,
-                (
-                    help_session.get_service_display(),
-                    help_session.status_label,
-                    help_session.words,
-                    own_note,
-                    help_session.answer,
-                ),
-            )
+        parts = (
+            help_session.get_service_display(),
+            help_session.status_label,
+            help_session.words,
+            own_note,
+            help_session.answer,
         )
+        text = " ".join(part for part in parts if part)
         yield PersonalDataRow(help_session.asked_at, side, text, help_session.place_path)
 
 
@@ -97,13 +93,19 @@ def _erase_timebank_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
     holder = Holder.objects.filter(person=person).first()
     kept_count = len(build_card_statement(holder.account).lines) if holder else 0
     helps = _select_help_involving_person(person)
-    erased_count = helps.count() + (1 if holder else 0) + Proof.objects.filter(person=person, thread=None).delete()[0]
-    erased_count += Application.objects.filter(person=person).delete()[0]
-    erased_count += Skill.objects.filter(person=person).delete()[0]
+
+    erased_count = helps.count() + (1 if holder else 0)
+    for owned_records in (
+        Proof.objects.filter(person=person, thread=None),
+        Application.objects.filter(person=person),
+        Skill.objects.filter(person=person),
+    ):
+        deleted_count, _counts_by_model = owned_records.delete()
+        erased_count += deleted_count
     Signature.objects.filter(signer__person=person).update(signer=None)
-    private_notices.delete_notifications_about(
-        [notices.build_notice_reference(help_session) for help_session in helps]
-    )  # the other side was told her name
+
+    # The notices to the other side contain the erased person's name.
+    private_notices.delete_notifications_about([notices.build_notice_reference(help_session) for help_session in helps])
     for help_session in helps.filter(state=State.PLANNED):
         erased_side = "helper" if help_session.helper_id == person.pk else "served"
         # Remove the erased side first, so that the notices of the cancellation neither reach nor name that

@@ -42,9 +42,9 @@ class CardOwnerPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Application | Holder) -> bool:
         """Allow the owner to read a row; anything else needs the time-bank permission at its place."""
-        return viewer.can(MANAGE_HOURS_PERMISSION, row.place_path) or (
-            verb == "read" and str(row.person.uuid) == viewer.person
-        )
+        if viewer.can(MANAGE_HOURS_PERMISSION, row.place_path):
+            return True
+        return verb == "read" and str(row.person.uuid) == viewer.person
 
 
 class SkillPolicy:

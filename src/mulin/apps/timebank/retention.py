@@ -32,7 +32,9 @@ def _select_expired_applications(now: datetime, days: int) -> QuerySet[Applicati
 
 
 def _delete_card_applications(rows: Sequence[Application], now: datetime) -> int:  # noqa: ARG001
-    return Application.objects.filter(pk__in=[application.pk for application in rows]).delete()[0]
+    applications = Application.objects.filter(pk__in=[application.pk for application in rows])
+    deleted_count, _counts_by_model = applications.delete()
+    return deleted_count
 
 
 def register_retention() -> None:

@@ -18,42 +18,48 @@ STATUS = {"open": "在用", "frozen": "暂停了", "closed": "注销了"}
 def export_card_rows(rows: QuerySet[Holder]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per time-bank card, with its balance."""
     yield "卡号", "姓名", "社区", "存着几分钟", "在不在用", "哪天开的"
-    found = list(rows.select_related("person"))
-    saved = {row.pk: row for row in Account.objects.filter(pk__in=rows.values("account"))}
-    for row in found:
-        account = saved[row.account]
-        opened = to_local_date(row.opened_at)
-        state = STATUS.get(account.status, account.status)
-        yield str(row.number), row.person.name, get_community_title(row.place_path), account.posted, state, opened
+
+    holders = list(rows.select_related("person"))
+    accounts = {account.pk: account for account in Account.objects.filter(pk__in=rows.values("account"))}
+    for holder in holders:
+        account = accounts[holder.account]
+        yield (
+            str(holder.number),
+            holder.person.name,
+            get_community_title(holder.place_path),
+            account.posted,
+            STATUS.get(account.status, account.status),
+            to_local_date(holder.opened_at),
+        )
 
 
 def export_help_rows(rows: QuerySet[Help]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per session of help: helper, recipient, service and minutes."""
     yield "谁去帮", "帮谁", "帮什么忙", "社区", "约在", "开始", "结束", "几分钟", "到哪一步"
     for help_session in rows.iterator(chunk_size=500):
-        times = help_session.planned_from, help_session.began, help_session.ended
-        who = (
+        yield (
             help_session.helper.name if help_session.helper else "",
             help_session.served.name if help_session.served else "",
+            help_session.get_service_display(),
+            get_community_title(help_session.place_path),
+            help_session.planned_from,
+            help_session.began,
+            help_session.ended,
+            help_session.minutes or "",
+            help_session.status_label,
         )
-        what = help_session.get_service_display(), get_community_title(help_session.place_path)
-        yield *who, *what, *times, help_session.minutes or "", help_session.status_label
 
 
 def export_national_report_rows(rows: QuerySet[Help]) -> Iterator[tuple[object, ...]]:
     """Yield the rows to enter in the national volunteer system; they omit who was helped."""
     yield "志愿者", "服务内容", "开始", "结束", "几分钟", "以前录过几分钟", "记录单位", "保险"
     for help_session in rows.iterator(chunk_size=500):
-        what = (
+        yield (
             help_session.helper.name if help_session.helper else "",
             help_session.get_service_display(),
             help_session.began,
             help_session.ended,
-        )
-        minutes = help_session.minutes if help_session.state == Help.State.CREDITED else 0
-        yield (
-            *what,
-            minutes,
+            help_session.minutes if help_session.state == Help.State.CREDITED else 0,
             help_session.reported or "",
             get_community_title(help_session.place_path),
             help_session.insurance,
@@ -71,12 +77,14 @@ def export_application_rows(rows: QuerySet[Application]) -> Iterator[tuple[objec
     """Yield a header and one row per card application, with its decision."""
     yield "姓名", "社区", "申请什么", "几分钟", "怎么说的", "哪天申请的", "到哪一步", "哪天定的", "为什么不同意"
     for application in rows.iterator(chunk_size=500):
-        asked = (
+        yield (
             application.person.name,
             get_community_title(application.place_path),
             application.get_kind_display(),
             application.minutes or "",
             application.words,
+            to_local_date(application.asked_at),
+            application.get_state_display(),
+            to_local_date(application.decided_at) if application.decided_at else "",
+            application.why,
         )
-        decided = to_local_date(application.decided_at) if application.decided_at else ""
-        yield *asked, to_local_date(application.asked_at), application.get_state_display(), decided, application.why

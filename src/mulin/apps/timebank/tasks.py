@@ -67,9 +67,8 @@ def _select_objections_to_answer(viewer: Viewer, _now: datetime) -> QuerySet[Hel
 
 def _select_help_awaiting_staff_entry(viewer: Viewer, now: datetime) -> QuerySet[Help]:
     visible_sessions = gate.filter_visible(Help.objects.filter(objected_at=None), viewer, "desk")
-    return visible_sessions.filter(Q(state=State.PLANNED, planned_until__lt=now) | Q(state=State.GIVEN)).exclude(
-        recorder__in=_list_viewer_actor_ids(viewer)
-    )
+    awaits_entry = Q(state=State.PLANNED, planned_until__lt=now) | Q(state=State.GIVEN)
+    return visible_sessions.filter(awaits_entry).exclude(recorder__in=_list_viewer_actor_ids(viewer))
 
 
 def _select_help_to_approve(viewer: Viewer, _now: datetime) -> QuerySet[Help]:
@@ -122,9 +121,8 @@ def _select_open_settlements(viewer: Viewer, _now: datetime) -> QuerySet[Clearin
 
 def _select_oldest_unreported_help(viewer: Viewer, now: datetime) -> QuerySet[Help]:
     """Return only the oldest help not yet in the national volunteer system, as one task covers them all."""
-    return Help.objects.filter(
-        pk__in=helps.select_unreported_help(viewer, start_of_day(to_local_date(now))).values("pk")[:1]
-    )
+    unreported = helps.select_unreported_help(viewer, start_of_day(to_local_date(now)))
+    return Help.objects.filter(pk__in=unreported.values("pk")[:1])
 
 
 def _select_expiring_rule_sets(_viewer: Viewer, now: datetime) -> QuerySet[RuleSet]:

@@ -56,7 +56,8 @@ def create_year_of_sample_activities() -> Activity:
         community = communities[club_count % len(communities)]
         _announce_activity("practice", f"第 {club_count} 个社团", community, weekly_starts)
         if club_count % 4 == 0:
-            _announce_activity("course", f"第 {club_count // 4} 门课", community, weekly_starts[club_count % 40 :][:8])
+            course_starts = weekly_starts[club_count % 40 :][:8]
+            _announce_activity("course", f"第 {club_count // 4} 门课", community, course_starts)
 
     festival = _announce_activity("festival", FESTIVAL, communities[0], [_get_9am_days_from_today(9)])
     for stall_index in range(30):
@@ -82,10 +83,9 @@ def show_baseline_activity_page(row: Activity, _request: HttpRequest) -> HttpRes
 
 def show_baseline_calendar_page(_request: HttpRequest) -> HttpResponse:
     """Return a month's sessions as plain text, as a baseline for the calendar page."""
-    rows = Occasion.objects.filter(
-        starts_at__range=(_get_9am_days_from_today(30), _get_9am_days_from_today(60))
-    ).values_list("activity__title", "starts_at")
-    return HttpResponse("".join(f"{title}{at}" for title, at in rows), content_type="text/plain")
+    month = (_get_9am_days_from_today(30), _get_9am_days_from_today(60))
+    occasions = Occasion.objects.filter(starts_at__range=month).values_list("activity__title", "starts_at")
+    return HttpResponse("".join(f"{title}{starts_at}" for title, starts_at in occasions), content_type="text/plain")
 
 
 def bench_saving_attendance_list(rounds: int) -> Iterator[Figure]:

@@ -104,12 +104,12 @@ def build_baseline_desk_view(path: str) -> View:
     def show_baseline_desk_page(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
         voices = Voice.objects.filter(state=Voice.State.WAITING, place_path__startswith=path)
         matters = Matter.objects.filter(phase__in=[*LIVE], place_path__startswith=path)
-        return HttpResponse(
-            _render_baseline_page(VOICES, rows=voices.select_related("thread", "words").order_by("due_at")[:8]).content
-            + _render_baseline_page(
-                MATTERS, rows=matters.select_related("thread", "holder", "place").order_by("due_at")[:8]
-            ).content
-        )
+        urgent_voices = voices.select_related("thread", "words").order_by("due_at")[:8]
+        urgent_matters = matters.select_related("thread", "holder", "place").order_by("due_at")[:8]
+
+        voices_html = _render_baseline_page(VOICES, rows=urgent_voices).content
+        matters_html = _render_baseline_page(MATTERS, rows=urgent_matters).content
+        return HttpResponse(voices_html + matters_html)
 
     return show_baseline_desk_page
 
@@ -158,12 +158,11 @@ def build_baseline_search_view(path: str, words: str) -> View:
     def show_baseline_search_results(request: HttpRequest) -> HttpResponse:  # noqa: ARG001
         matters = Matter.objects.filter(place_path__startswith=path, title__contains=words)
         people = Person.objects.filter(place_path__startswith=path, name__contains=words)
-        return HttpResponse(
-            _render_baseline_page(
-                MATTERS, rows=matters.select_related("thread", "holder", "place").order_by("-opened_at")[:ROWS]
-            ).content
-            + _render_baseline_page(PEOPLE, rows=people[:ROWS]).content
-        )
+        latest_matters = matters.select_related("thread", "holder", "place").order_by("-opened_at")[:ROWS]
+
+        matters_html = _render_baseline_page(MATTERS, rows=latest_matters).content
+        people_html = _render_baseline_page(PEOPLE, rows=people[:ROWS]).content
+        return HttpResponse(matters_html + people_html)
 
     return show_baseline_search_results
 

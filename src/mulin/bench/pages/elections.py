@@ -51,10 +51,11 @@ def create_election_at_counting_stage(community: str, voters: int) -> Election:
 
     people = list(Person.objects.order_by("pk")[:voters])
     known_voters = [Voter(election=election, person=person, name=person.name, ground="hukou") for person in people]
-    Voter.objects.bulk_create(
-        known_voters
-        + [Voter(election=election, name=f"选民{index}", ground="hukou") for index in range(voters - len(known_voters))]
-    )
+    invented_voters = [
+        Voter(election=election, name=f"选民{index}", ground="hukou") for index in range(voters - len(known_voters))
+    ]
+    Voter.objects.bulk_create(known_voters + invented_voters)
+
     scheduling.post_election_notices(
         kind="list", on=timezone.localdate() - timedelta(days=20), where="公告栏", **election_kwargs
     )
@@ -82,11 +83,13 @@ def create_election_at_counting_stage(community: str, voters: int) -> Election:
     return election
 
 
-def add_random_transcribed_ballots(row: Election, many: int) -> None:
+def add_random_transcribed_ballots(election: Election, ballot_count: int) -> None:
     """Add random typed ballots to the election's counting table until it has `ballot_count`."""
-    table = row.tables.get()
-    rng = random.Random(many)  # noqa: S311
-    ballots = ((number, _generate_random_ballot_votes(rng)) for number in range(table.sheets.count() + 1, many + 1))
+    table = election.tables.get()
+    rng = random.Random(ballot_count)  # noqa: S311
+    ballots = (
+        (number, _generate_random_ballot_votes(rng)) for number in range(table.sheets.count() + 1, ballot_count + 1)
+    )
     Sheet.objects.bulk_create(
         Sheet(table=table, number=number, first=marks, second=marks, agreed=marks) for number, marks in ballots
     )
@@ -119,11 +122,14 @@ def _time_ballot_save(seat: Seat, number: int) -> float:
 def bench_ballot_saving() -> Iterator[Figure]:
     """Time saving a table's first ballot against another's 5,000th, alternating to cancel out machine load."""
     with transaction.atomic():
-        rows = create_election_at_counting_stage("SL", MANY), create_election_at_counting_stage("XS", MANY)
-        add_random_transcribed_ballots(rows[1], MANY - 1)
+        empty_election = create_election_at_counting_stage("SL", MANY)
+        full_election = create_election_at_counting_stage("XS", MANY)
+        add_random_transcribed_ballots(full_election, MANY - 1)
         typists = Seat.objects.select_related("table__election__thread").filter(role="first")
-        empty, full = (typists.get(table__election=row) for row in rows)
-        turns = [(_time_ballot_save(empty, 1), _time_ballot_save(full, MANY)) for _ in range(SAVES)]
+        empty_seat = typists.get(table__election=empty_election)
+        full_seat = typists.get(table__election=full_election)
+
+        turns = [(_time_ballot_save(empty_seat, 1), _time_ballot_save(full_seat, MANY)) for _ in range(SAVES)]
         first_ms, last_ms = map(statistics.median, zip(*turns, strict=True))
         # The two large elections exist only for this measurement.
         transaction.set_rollback(True)

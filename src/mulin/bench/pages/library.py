@@ -76,9 +76,9 @@ def _bench_book_import(books: int) -> Iterator[Figure]:
         ]
         for index in range(books)
     ]
-    for line_number, (column, text) in zip(
-        BROKEN_LINES, ((0, ""), (4, "9787020002208"), (5, "不知道放哪里")), strict=True
-    ):
+
+    faults = ((0, ""), (4, "9787020002208"), (5, "不知道放哪里"))  # a column and the wrong text put there
+    for line_number, (column, text) in zip(BROKEN_LINES, faults, strict=True):
         # Spreadsheet lines count from 1, and the first is the header.
         rows[line_number - 2][column] = text
 
@@ -102,10 +102,11 @@ def _bench_book_import(books: int) -> Iterator[Figure]:
 
     note = f"{plan.new:,} came in from XLSX; {time.process_time() - cpu_start:.1f} s of CPU"
     yield Figure("import.s", round(time.perf_counter() - wall_start, 1), "s", target=30, note=note)
-    named = (
-        len({one.line for one in plan.problems} & set(BROKEN_LINES)) if len(plan.problems) == len(BROKEN_LINES) else 0
-    )
-    yield Figure("import.broken_named", named, target=len(BROKEN_LINES), at_most=False)
+
+    reported_count = 0
+    if len(plan.problems) == len(BROKEN_LINES):
+        reported_count = len({problem.line for problem in plan.problems} & set(BROKEN_LINES))
+    yield Figure("import.broken_named", reported_count, target=len(BROKEN_LINES), at_most=False)
 
 
 def _create_loan_history(station: Station) -> None:
@@ -117,7 +118,12 @@ def _create_loan_history(station: Station) -> None:
         loan = waiting_list.build_loan_request(copy.item, people[index % len(people)], station, lent_at)
         loan.copy = copy
         loan.out_at = lent_at
-        loan.state, loan.closed_at = (Loan.State.BACK, lent_at) if index % 20 else (Loan.State.OUT, None)
+        if index % 20:
+            loan.state = Loan.State.BACK
+            loan.closed_at = lent_at
+        else:
+            loan.state = Loan.State.OUT
+            loan.closed_at = None
         loans.append(loan)
 
     Loan.objects.bulk_create(loans, 500)

@@ -8,6 +8,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
+from typing import NamedTuple
 
 from django.core.cache import cache
 from django.db import connection
@@ -33,22 +34,45 @@ def get_database_cpu_seconds() -> float:
     return 0.0
 
 
-def _time_requests(act: Callable[[], bytes], times: int) -> tuple[float, float, float]:
-    """Return this process's CPU, the database server's CPU and wall time, in milliseconds per request."""
-    served = get_database_cpu_seconds()
-    wall = time.perf_counter()
-    cpu = time.process_time()
+class _RequestCost(NamedTuple):
+    """The milliseconds that one request takes."""
+
+    cpu_ms: float
+    database_cpu_ms: float
+    wall_ms: float
+
+    @property
+    def total_cpu_ms(self) -> float:
+        """Return the CPU time of this process and of the database server together."""
+        return self.cpu_ms + self.database_cpu_ms
+
+
+def _compute_median_cost(costs: list[_RequestCost]) -> _RequestCost:
+    return _RequestCost(
+        statistics.median(cost.cpu_ms for cost in costs),
+        statistics.median(cost.database_cpu_ms for cost in costs),
+        statistics.median(cost.wall_ms for cost in costs),
+    )
+
+
+def _time_requests(send_request: Callable[[], bytes], times: int) -> _RequestCost:
+    """Repeat a request and return its average cost."""
+    database_start = get_database_cpu_seconds()
+    wall_start = time.perf_counter()
+    cpu_start = time.process_time()
     for _ in range(times):
-        act()
-    cpu = time.process_time() - cpu
-    wall = time.perf_counter() - wall
-    return cpu / times * 1e3, (get_database_cpu_seconds() - served) / times * 1e3, wall / times * 1e3
+        send_request()
+
+    cpu_seconds = time.process_time() - cpu_start
+    wall_seconds = time.perf_counter() - wall_start
+    database_seconds = get_database_cpu_seconds() - database_start
+    return _RequestCost(cpu_seconds / times * 1e3, database_seconds / times * 1e3, wall_seconds / times * 1e3)
 
 
-def capture_sql_queries(act: Callable[[], bytes]) -> list[str]:
+def capture_sql_queries(send_request: Callable[[], bytes]) -> list[str]:
     """Run a request and return the SELECT, INSERT, UPDATE and DELETE statements it executes."""
     with CaptureQueriesContext(connection) as capture:
-        act()
+        send_request()
     verbs = ("SELECT", "INSERT", "UPDATE", "DELETE")
     return [query["sql"] for query in capture.captured_queries if query["sql"].lstrip().upper().startswith(verbs)]
 
@@ -72,40 +96,51 @@ def bench_page(route: BenchmarkedPage, *, yardstick: BenchmarkedPage, rounds: in
             route.ours()
             route.bare()
             yardstick.ours()
-        queries = len(capture_sql_queries(route.ours))
-        plain = len(capture_sql_queries(route.bare))
-        turns = [[sum(_time_requests(one.ours, times)[:2]) for one in (route, yardstick)] for _ in range(rounds)]
-        anew, listed = (statistics.median(part) for part in zip(*turns, strict=True))
+        query_count = len(capture_sql_queries(route.ours))
+        bare_query_count = len(capture_sql_queries(route.bare))
 
-    ours = []
-    bare = []
+        uncached_times = []
+        yardstick_times = []
+        for _ in range(rounds):
+            uncached_times.append(_time_requests(route.ours, times).total_cpu_ms)
+            yardstick_times.append(_time_requests(yardstick.ours, times).total_cpu_ms)
+        uncached_ms = statistics.median(uncached_times)
+        yardstick_ms = statistics.median(yardstick_times)
+
+    costs = []
+    bare_costs = []
     for _ in range(rounds):
-        ours.append(_time_requests(route.ours, times))
-        bare.append(_time_requests(route.bare, times))
+        costs.append(_time_requests(route.ours, times))
+        bare_costs.append(_time_requests(route.bare, times))
+    cost = _compute_median_cost(costs)
+    bare_cost = _compute_median_cost(bare_costs)
 
-    cpu, served, wall = (statistics.median(part) for part in zip(*ours, strict=True))
-    bare_cpu, bare_served, _wall = (statistics.median(part) for part in zip(*bare, strict=True))
-    note = f"wall {wall:.1f} ms"
+    note = f"wall {cost.wall_ms:.1f} ms"
     if connection.vendor == "postgresql":
-        note += f", of it {served:.1f} ms CPU in the server" if served else ", the server's share cannot be seen"
+        if cost.database_cpu_ms:
+            note += f", of it {cost.database_cpu_ms:.1f} ms CPU in the server"
+        else:
+            note += ", the server's share cannot be seen"
 
     yield Figure(
         f"{route.name}.cpu_ms",
-        round(cpu + served, 2),
+        round(cost.total_cpu_ms, 2),
         "ms",
         rounds,
         "bare Django view",
-        round(bare_cpu + bare_served, 2),
+        round(bare_cost.total_cpu_ms, 2),
         note=note,
     )
-    yield Figure(f"{route.name}.anew_ms", round(anew, 2), "ms", rounds, note="for the first who asks after a change")
+    yield Figure(
+        f"{route.name}.anew_ms", round(uncached_ms, 2), "ms", rounds, note="for the first who asks after a change"
+    )
     if route is not yardstick:
-        note = f"uncached; the list took {listed:.1f} ms beside it"
-        ratio = round(anew / listed, 2)
+        note = f"uncached; the list took {yardstick_ms:.1f} ms beside it"
+        ratio = round(uncached_ms / yardstick_ms, 2)
         yield Figure(f"{route.name}.ratio_to_list", ratio, "×", rounds, target=route.most_ratio, note=note)
 
-    yield Figure(f"{route.name}.queries", queries, "", 1, "bare Django view", plain)
-    yield Figure(f"{route.name}.ratio_to_bare", round((cpu + served) / (bare_cpu + bare_served), 2), "×", rounds)
+    yield Figure(f"{route.name}.queries", query_count, "", 1, "bare Django view", bare_query_count)
+    yield Figure(f"{route.name}.ratio_to_bare", round(cost.total_cpu_ms / bare_cost.total_cpu_ms, 2), "×", rounds)
 
 
 def format_load_average() -> str:

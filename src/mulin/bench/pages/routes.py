@@ -68,9 +68,8 @@ def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
     matter_numbers = _take_evenly_spaced_sample(list(community_matters.values_list("thread__number", flat=True)))
     unit_uuid = str(Login.objects.select_related("group").get(username=UNIT).group.uuid)  # type: ignore[union-attr]
     meeting = Meeting.objects.filter(thread__public=True).select_related("thread").order_by("-pk").first()
-    voice_number = _take_evenly_spaced_sample(
-        list(Voice.objects.filter(links__matter__phase__in=[*LIVE]).values_list("thread__number", flat=True))
-    )[0]
+    live_voices = Voice.objects.filter(links__matter__phase__in=[*LIVE])
+    voice_number = _take_evenly_spaced_sample(list(live_voices.values_list("thread__number", flat=True)))[0]
     deep_page = min(500, max(2, Matter.objects.count() // 20))
 
     pages = [

@@ -69,14 +69,18 @@ class Browser:
 
     def send_request(self, path: str, form: Mapping[str, str] | None = None) -> bytes:
         """Fetch a page or submit a form, and return the body; raise `BadAnswer` on an unexpected status."""
-        said: list[tuple[str, list[tuple[str, str]]]] = []
-        sent = "; ".join(f"{name}={value}" for name, value in self.cookies.items())
-        answer = self.handler(
-            build_wsgi_environ(path, sent, form), lambda status, headers, _why=None: said.append((status, headers))
-        )
-        body = b"".join(answer)
-        getattr(answer, "close", lambda: None)()
-        status, headers = said[0]
+        started_responses: list[tuple[str, list[tuple[str, str]]]] = []
+
+        def start_response(status: str, headers: list[tuple[str, str]], _exc_info: object = None) -> None:
+            started_responses.append((status, headers))
+
+        cookie_header = "; ".join(f"{name}={value}" for name, value in self.cookies.items())
+        response = self.handler(build_wsgi_environ(path, cookie_header, form), start_response)
+        body = b"".join(response)
+        if hasattr(response, "close"):
+            response.close()
+
+        status, headers = started_responses[0]
         self.location = dict(headers).get("Location", "")
         for name, value in headers:
             if name.lower() == "set-cookie":

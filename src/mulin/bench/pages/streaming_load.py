@@ -48,14 +48,14 @@ SERVE = (
 )
 
 
-def build_local_caddyfile(films: Path, outer: int, inner: int) -> str:
+def build_local_caddyfile(films: Path, proxy_port: int, mulin_port: int) -> str:
     """Return the deployment Caddyfile with this run's ports and folder, no admin endpoint and a local certificate."""
     text = CADDYFILE.read_text(encoding="utf-8")
     for original, replacement in (
         ("log default {", "admin off\nskip_install_trust\nauto_https disable_redirects\nlog default {"),
-        ("mulin.example.cn {", f"{LOOPBACK}:{outer} {{\nbind {LOOPBACK}\ntls internal"),
+        ("mulin.example.cn {", f"{LOOPBACK}:{proxy_port} {{\nbind {LOOPBACK}\ntls internal"),
         ("/srv/mulin-films", str(films)),
-        (f"{LOOPBACK}:8000", f"{LOOPBACK}:{inner}"),
+        (f"{LOOPBACK}:8000", f"{LOOPBACK}:{mulin_port}"),
     ):
         if original not in text:  # else Caddy would listen on public ports and ask for a real certificate
             raise Missing(f"deploy/Caddyfile no longer has “{original}”, which this bench replaces.")
@@ -120,9 +120,8 @@ def _create_staff_session_cookies() -> str:
     now = timezone.now()
     login = Login.objects.create(username="bench-worker", kind=Login.Kind.STAFF, display_name="社工", created_at=now)
     grant_role(login, role="worker", place=list_communities()[0], by=SYSTEM, now=now)
-    return "; ".join(
-        f"{name}={value}" for name, value in build_signed_in_browser(login, how="password").cookies.items()
-    )
+    browser = build_signed_in_browser(login, how="password")
+    return "; ".join(f"{name}={value}" for name, value in browser.cookies.items())
 
 
 def _wait_for_servers(folder: Path, port: int, cookies: str) -> ProxyClient:

@@ -15,7 +15,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 from functools import singledispatchmethod
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 
 from django.db.models import Model
 
@@ -94,7 +94,6 @@ def list_cloneable_matters_and_voices() -> tuple[list[CloneSource], list[CloneSo
         voices_by_matter.setdefault(link.matter_id, []).append(voices[link.voice_id])
 
     matter_sources = []
-    voice_sources = []
     for matter in Matter.objects.select_related("thread").order_by("pk"):
         # The voice that opened the matter comes first.
         linked_voices = sorted(voices_by_matter[matter.pk], key=lambda voice: voice.thread_id != matter.thread_id)
@@ -166,22 +165,35 @@ class PayloadRewriter:
         return value
 
 
+class _Neighbour(NamedTuple):
+    """A resident who can be the reporter of a cloned report."""
+
+    person_id: int
+    person_uuid: str
+    place_id: int
+    place_path: str
+
+
 class CloneContext:
     """The residents who can be reporters of cloned reports, and the reference numbers issued so far."""
 
     def __init__(self, seed: int) -> None:
         self.chance = random.Random(f"twins {seed}")  # noqa: S311 - a made-up town
         self.series = {(series.place_code, series.year): series.last for series in Series.objects.all()}
-        self.neighbours: dict[str, list[tuple[int, str, int, str]]] = {}
-        for person in Person.objects.order_by("pk").values_list("pk", "uuid", "place_id", "place_path"):
-            pk, name, place, path = person
-            self.neighbours.setdefault(path.split("/")[1], []).append((pk, str(name), place, path))
+
+        self.neighbours: dict[str, list[_Neighbour]] = {}
+        residents = Person.objects.order_by("pk").values_list("pk", "uuid", "place_id", "place_path")
+        for person_id, person_uuid, place_id, place_path in residents:
+            community_code = place_path.split("/")[1]
+            neighbour = _Neighbour(person_id, str(person_uuid), place_id, place_path)
+            self.neighbours.setdefault(community_code, []).append(neighbour)
 
     def issue_next_number(self, like: str, day: date) -> str:
         """Return the next reference number for the same place as `like`, in the year of `day`."""
         code = like.partition("-")[0]
-        self.series[(code, day.year)] = last = self.series.get((code, day.year), 0) + 1
-        return format_register_number(code, day.year, last)
+        serial = self.series.get((code, day.year), 0) + 1
+        self.series[(code, day.year)] = serial
+        return format_register_number(code, day.year, serial)
 
     def save_number_series(self) -> None:
         """Store the last issued reference numbers, so that later threads continue from them."""
@@ -241,12 +253,12 @@ class RelatedRows:
 
 
 def clone_thread(
-    one: CloneSource, shift: timedelta, town: CloneContext, beside: RelatedRows, batch: CloneBatch
+    source: CloneSource, shift: timedelta, town: CloneContext, related: RelatedRows, batch: CloneBatch
 ) -> None:
     """Add a clone of a matter or voice, with all its rows and entries, to the batch."""
     rewriter = PayloadRewriter(shift)
     sealed = {}
-    for sealed_uuid, text in one.sealed.items():
+    for sealed_uuid, text in source.sealed.items():
         sealed_copy = Sealed(text=text)
         key = secrets.token_bytes(32)
         batch.sealed.append(sealed_copy)
@@ -255,16 +267,17 @@ def clone_thread(
         rewriter.names[sealed_uuid] = str(sealed_copy.uuid)
         rewriter.macs[str(sealed_copy.uuid)] = compute_text_mac(key, text)
 
-    day = to_local_date(one.first + shift)
-    for thread in one.threads:
+    day = to_local_date(source.first + shift)
+    for thread in source.threads:
         rewriter.names[thread.number] = town.issue_next_number(thread.number, day)
 
-    for commitment in beside.list_related(Commitment, one.matter.pk) if one.matter else ():
-        rewriter.names[str(commitment.uuid)] = str(uuid.uuid4())
+    if source.matter:
+        for commitment in related.list_related(Commitment, source.matter.pk):
+            rewriter.names[str(commitment.uuid)] = str(uuid.uuid4())
 
     threads = {}
     voices: dict[int, Voice] = {}
-    for thread, voice in zip(one.threads, one.voices, strict=True):
+    for thread, voice in zip(source.threads, source.voices, strict=True):
         reporter_fields, path = _pick_random_reporter_for_clone(voice, town, rewriter)
         cloned_thread = clone_row(
             thread,
@@ -275,7 +288,7 @@ def clone_thread(
         )
         threads[thread.pk] = cloned_thread
         words_uuid = next(
-            sealed_uuid for sealed_uuid in one.sealed if _is_original_text_of_voice(one, thread, sealed_uuid)
+            sealed_uuid for sealed_uuid in source.sealed if _is_original_text_of_voice(source, thread, sealed_uuid)
         )
         voices[voice.pk] = clone_row(
             voice,
@@ -290,10 +303,12 @@ def clone_thread(
 
     batch.threads += threads.values()
     batch.voices += voices.values()
-    if one.matter:
-        _clone_matter(one.matter, shift, beside, batch, threads=threads, voices=voices, words=rewriter, sealed=sealed)
+    if source.matter:
+        _clone_matter(
+            source.matter, shift, related, batch, threads=threads, voices=voices, rewriter=rewriter, sealed=sealed
+        )
 
-    for entry in one.entries:
+    for entry in source.entries:
         entry_data = EntryData(
             entry.verb,
             entry.actor,
@@ -317,10 +332,12 @@ def _pick_random_reporter_for_clone(
     """Return field values and the place path of a random resident, to be the reporter of a cloned report."""
     if voice.speaker is None:
         return {"place_id": voice.place_id}, voice.place_path
-    pk, name, place, path = town.chance.choice(town.neighbours[voice.place_path.split("/")[1]])
-    rewriter.names[str(voice.speaker.uuid)] = name
-    rewriter.names[voice.place_path] = path
-    return {"speaker_id": pk, "place_id": place}, path
+
+    community_code = voice.place_path.split("/")[1]
+    reporter = town.chance.choice(town.neighbours[community_code])
+    rewriter.names[str(voice.speaker.uuid)] = reporter.person_uuid
+    rewriter.names[voice.place_path] = reporter.place_path
+    return {"speaker_id": reporter.person_id, "place_id": reporter.place_id}, reporter.place_path
 
 
 def _clone_matter(
@@ -331,7 +348,7 @@ def _clone_matter(
     *,
     threads: Mapping[int, Thread],
     voices: Mapping[int, Voice],
-    words: PayloadRewriter,
+    rewriter: PayloadRewriter,
     sealed: Mapping[str, Sealed],
 ) -> None:
     thread = threads[matter.thread_id]
@@ -346,7 +363,9 @@ def _clone_matter(
             batch.add(clone_row(link, shift, voice=voices[link.voice_id], matter=cloned_matter, same_as=same_as))
 
     for commitment in related.list_related(Commitment, matter.pk):
-        batch.add(clone_row(commitment, shift, matter=cloned_matter, uuid=uuid.UUID(words.names[str(commitment.uuid)])))
+        batch.add(
+            clone_row(commitment, shift, matter=cloned_matter, uuid=uuid.UUID(rewriter.names[str(commitment.uuid)]))
+        )
 
     for evaluation in related.list_related(Evaluation, matter.pk):
         comment = sealed.get(str(evaluation.comment.uuid)) if evaluation.comment else None
@@ -382,7 +401,12 @@ def clone_matters_to_target_count(matters: int, *, others: int, seed: int) -> It
         plan.append((source, 0 if source.lasts else town.chance.randint(0, CLOSED_SPREAD_DAYS)))
 
     # -
-    plan.sort(key=lambda pair: pair[0].first - timedelta(days=pair[1]))
+    def get_clone_opening_time(planned_clone: tuple[CloneSource, int]) -> datetime:
+        original, age_days = planned_clone
+        return original.first - timedelta(days=age_days)
+
+    # Oldest first, so that reference numbers and register entries follow the clones' dates.
+    plan.sort(key=get_clone_opening_time)
     for start in range(0, len(plan), CHUNK):
         batch = CloneBatch()
         for source, days_back in plan[start : start + CHUNK]:

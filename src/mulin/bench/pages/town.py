@@ -112,7 +112,7 @@ def build_benchmark_town(size: TownSize) -> None:
     Raises
     ------
     Missing
-        What was built does not verify.
+        The town that was built fails the integrity checks.
     """
     from django.db import connection  # noqa: PLC0415
     from django.utils import timezone  # noqa: PLC0415

@@ -1,4 +1,8 @@
-"""Benchmark of recording, listing, searching and grouping voices, and of how each grows with their number."""
+"""Benchmark of recording, listing, searching and grouping voices, and of how each grows with their number.
+
+The base is a small demo, seeded by the real actions. `bulk_voices` adds voices to it in bulk, and
+`mulin verify` is run over everything before anything is measured.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +40,12 @@ def format_voice_count_label(size: int) -> str:
 
 def run(options: Options) -> Iterator[Figure]:
     """Grow a town in an empty database and measure voice handling at each size."""
-    sizes = QUICK if options.quick else (*SIZES, MILLION) if options.million else SIZES
+    sizes: tuple[int, ...] = SIZES
+    if options.quick:
+        sizes = QUICK
+    elif options.million:
+        sizes = (*SIZES, MILLION)
+
     with ExitStack() as stack:
         url = stack.enter_context(provide_database_url(options, os.environ.get("DATABASE_URL", "")))
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-")))
@@ -88,8 +97,8 @@ def bench_voices_at_growing_sizes(sizes: tuple[int, ...], options: Options) -> I
                 points_by_name.setdefault(base_name.rpartition(".")[0], []).append((size, figure.value))
 
     for name, points in points_by_name.items():
-        (smallest_size, first_value) = points[0]
-        (largest_size, last_value) = points[-1]
+        smallest_size, first_value = points[0]
+        largest_size, last_value = points[-1]
         # The slope on a log-log scale: 0 is constant cost, 1 is linear growth.
         slope = math.log(last_value / first_value) / math.log(largest_size / smallest_size)
         yield Figure(
@@ -110,7 +119,8 @@ def bench_voices_at_current_size(size: int, options: Options) -> Iterator[Figure
     queries = search_queries.generate_search_queries(list(texts.values()), query_count)
 
     yield from search_queries.bench_search_speed(queries, size_label, SEARCH_MS[options.database])
-    yield from search_queries.bench_search_accuracy(queries[:: 2 if size <= MILLION // 10 else 20], texts, size_label)
+    step = 2 if size <= MILLION // 10 else 20
+    yield from search_queries.bench_search_accuracy(queries[::step], texts, size_label)
     yield counter_work.bench_voice_intake(size_label, 60 if options.quick else 300)
     yield counter_work.bench_list_pages(size_label, 3 if options.quick else 10)
     yield from counter_work.bench_similar_voice_search(size_label, query_count)

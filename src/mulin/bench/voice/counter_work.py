@@ -5,6 +5,7 @@ from __future__ import annotations
 import statistics
 import time
 from collections.abc import Iterator
+from functools import partial
 
 from django.urls import reverse
 from django.utils import timezone
@@ -28,7 +29,7 @@ WORKER = "gh-worker"
 COUNTER = Viewer(ref="login:bench", name="窗口", grants=(Grant("voice.record"), Grant("voice.read")))
 
 
-def bench_voice_intake(at: str, count: int) -> Figure:
+def bench_voice_intake(size_label: str, count: int) -> Figure:
     """Time recording voices with receipts one after another, each committed before the next."""
     texts = generate_report_texts(2)
     doors = list(Place.objects.filter(kind="door").order_by("pk")[:count])
@@ -41,12 +42,12 @@ def bench_voice_intake(at: str, count: int) -> Figure:
         intake.record_voice(by=COUNTER, now=timezone.now(), words=text, channel=Channel.COUNTER, place=door)
         times_ms.append((time.perf_counter() - started) * 1e3)
 
-    cpu_start = (time.process_time() - cpu_start) / count * 1e3
-    note = f"{count} in a row; median {statistics.median(times_ms):.2f} ms, CPU {cpu_start:.2f} ms"
-    return Figure(f"intake.p95_ms@{at}", round(compute_p95(times_ms), 2), "ms", count, note=note)
+    cpu_ms = (time.process_time() - cpu_start) / count * 1e3
+    note = f"{count} in a row; median {statistics.median(times_ms):.2f} ms, CPU {cpu_ms:.2f} ms"
+    return Figure(f"intake.p95_ms@{size_label}", round(compute_p95(times_ms), 2), "ms", count, note=note)
 
 
-def bench_list_pages(at: str, pages: int) -> Figure:
+def bench_list_pages(size_label: str, pages: int) -> Figure:
     """Time whole requests for the public matter list and the worker's list, at several pages and filters."""
     visitor = Browser()
     worker = build_signed_in_browser(Login.objects.get(username=WORKER), how="password")
@@ -57,26 +58,29 @@ def bench_list_pages(at: str, pages: int) -> Figure:
     requests += [(visitor, f"{public_url}?state={state}") for state in ("running", "late", "solved")]
     requests += [(visitor, f"{public_url}?place={place.path}") for place in list_communities()[:pages]]
     requests += [(worker, f"{desk_url}?page={page}") for page in range(1, pages + 1)]
-    times_ms = [time_fastest_run(lambda one=one: one[0].send_request(one[1])) for one in requests]  # type: ignore[misc]
+
+    times_ms = [time_fastest_run(partial(browser.send_request, path)) for browser, path in requests]
     median_ms = statistics.median(times_ms)
     note = f"{len(times_ms)} pages of 20, the whole request, each the best of {ROUNDS}; median {median_ms:.1f} ms"
-    return Figure(f"list.p95_ms@{at}", round(compute_p95(times_ms), 2), "ms", note=note)
+    return Figure(f"list.p95_ms@{size_label}", round(compute_p95(times_ms), 2), "ms", note=note)
 
 
-def bench_similar_voice_search(at: str, count: int) -> Iterator[Figure]:
+def bench_similar_voice_search(size_label: str, count: int) -> Iterator[Figure]:
     """Time the daily rebuild of the similarity index, and the search for similar open items while typing."""
     waiting_voices = Voice.objects.filter(state=Voice.State.WAITING).order_by("-pk").select_related("words")[:count]
     texts = [(voice.words.text[:MAX_TYPED_CHARACTERS], voice.place_path) for voice in waiting_voices]
     now = timezone.now()
     cpu_start = time.process_time()
     keeper.replace_snapshot(build_full_similarity_index(to_local_date(now)))
-    yield Figure(f"alike_index.cpu_s@{at}", round(time.process_time() - cpu_start, 2), "s", note="nobody waits for it")
+    yield Figure(
+        f"alike_index.cpu_s@{size_label}", round(time.process_time() - cpu_start, 2), "s", note="nobody waits for it"
+    )
+
     times_ms = [
-        time_fastest_run(lambda text=text, path=path: find_similar_items(text, viewer=COUNTER, path=path, now=now))  # type: ignore[misc]
-        for text, path in texts
+        time_fastest_run(partial(find_similar_items, text, viewer=COUNTER, path=path, now=now)) for text, path in texts
     ]
     note = f"{len(times_ms)} questions, each the best of {ROUNDS}; median {statistics.median(times_ms):.1f} ms"
-    yield Figure(f"alike.p95_ms@{at}", round(compute_p95(times_ms), 2), "ms", note=note)
+    yield Figure(f"alike.p95_ms@{size_label}", round(compute_p95(times_ms), 2), "ms", note=note)
 
 
 def count_voice_topics() -> int:

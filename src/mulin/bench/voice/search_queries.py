@@ -7,6 +7,7 @@ import statistics
 import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
+from functools import partial
 
 from mulin.apps.voice import search
 from mulin.apps.voice.models import Voice
@@ -42,7 +43,7 @@ def generate_search_queries(texts: Sequence[str], each: int, seed: int = 1) -> l
             length = rng.randint(least, most)
             start = rng.randrange(max(1, len(text) - length))
             part = text[start : start + length]
-            if part and not set(part) & {" "}:
+            if part and " " not in part:
                 return part
 
     for sort, (least, most) in LENGTHS.items():
@@ -56,65 +57,66 @@ def generate_search_queries(texts: Sequence[str], each: int, seed: int = 1) -> l
 
 def fetch_first_result_page(words: str) -> list[int]:
     """Run the search page's query and return the newest visible voice ids, plus one to show that more exist."""
-    visible_voices = gate.filter_visible(
-        search_index.filter_by_search(Voice.objects.all(), search.VOICE, words, exact=True), READER, "search"
-    )
+    matching_voices = search_index.filter_by_search(Voice.objects.all(), search.VOICE, words, exact=True)
+    visible_voices = gate.filter_visible(matching_voices, READER, "search")
     return list(visible_voices.values_list("pk", flat=True)[: SHOWN + 1])
 
 
-def time_fastest_run(act: Callable[[], object]) -> float:
+def time_fastest_run(action: Callable[[], object]) -> float:
     """Return the milliseconds of the fastest of several runs, which leaves out other load on the machine."""
     wall_times = []
     for _ in range(ROUNDS):
         started = time.perf_counter()
-        act()
+        action()
         wall_times.append(time.perf_counter() - started)
     return min(wall_times) * 1e3
 
 
 def compute_p95(values: Sequence[float]) -> float:
     """Return the 95th percentile of the values."""
-    return sorted(values)[max(0, -(-len(values) * 95 // 100) - 1)]
+    rank = (len(values) * 95 + 99) // 100  # rounded up
+    return sorted(values)[max(0, rank - 1)]
 
 
-def bench_search_speed(asked: Sequence[SearchQuery], at: str, target: float) -> Iterator[Figure]:
+def bench_search_speed(queries: Sequence[SearchQuery], size_label: str, target: float) -> Iterator[Figure]:
     """Time the first page of search results, overall and for each class of query."""
     times_by_sort: dict[str, list[float]] = {}
-    for search_query in asked:
-        times_by_sort.setdefault(search_query.sort, []).append(
-            time_fastest_run(lambda search_query=search_query: fetch_first_result_page(search_query.words))
-        )  # type: ignore[misc]
+    for search_query in queries:
+        time_ms = time_fastest_run(partial(fetch_first_result_page, search_query.words))
+        times_by_sort.setdefault(search_query.sort, []).append(time_ms)
 
     all_times = [value for values in times_by_sort.values() for value in values]
     note = f"{len(all_times)} questions, each the best of {ROUNDS}; median {statistics.median(all_times):.2f} ms"
-    yield Figure(f"search.p95_ms@{at}", round(compute_p95(all_times), 3), "ms", ROUNDS, target=target, note=note)
+    yield Figure(
+        f"search.p95_ms@{size_label}", round(compute_p95(all_times), 3), "ms", ROUNDS, target=target, note=note
+    )
     for sort, values in times_by_sort.items():
-        yield Figure(f"search.{sort}.p95_ms@{at}", round(compute_p95(values), 3), "ms", ROUNDS, target=target)
+        yield Figure(f"search.{sort}.p95_ms@{size_label}", round(compute_p95(values), 3), "ms", ROUNDS, target=target)
 
 
-def bench_search_accuracy(asked: Sequence[SearchQuery], texts: dict[int, str], at: str) -> Iterator[Figure]:
+def bench_search_accuracy(queries: Sequence[SearchQuery], texts: dict[int, str], size_label: str) -> Iterator[Figure]:
     """Measure search recall and precision against a plain substring scan of every text."""
     normal_texts = {pk: normal(text) for pk, text in texts.items()}
     found_count = expected_count = correct_count = 0
-    for search_query in asked:
+    for search_query in queries:
         words = query(search_query.words).words
         expected_ids = {pk for pk, text in normal_texts.items() if all(word in text for word in words)}
         matching_voices = search_index.filter_by_search(
             Voice.objects.all(), search.VOICE, search_query.words, exact=True
         )
         found_ids = set(matching_voices.values_list("pk", flat=True))
-        found_count = found_count + len(found_ids)
-        expected_count = expected_count + len(expected_ids)
-        correct_count = correct_count + len(found_ids & expected_ids)
+        found_count += len(found_ids)
+        expected_count += len(expected_ids)
+        correct_count += len(found_ids & expected_ids)
 
-    note = f"{len(asked)} questions, {expected_count} answers by substring"
+    note = f"{len(queries)} questions, {expected_count} answers by substring"
     yield Figure(
-        f"search.recall@{at}",
+        f"search.recall@{size_label}",
         correct_count / expected_count if expected_count else None,
         target=1,
         at_most=False,
         note=note,
     )
     yield Figure(
-        f"search.precision@{at}", correct_count / found_count if found_count else None, target=1, at_most=False
+        f"search.precision@{size_label}", correct_count / found_count if found_count else None, target=1, at_most=False
     )

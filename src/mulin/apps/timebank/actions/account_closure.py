@@ -25,8 +25,10 @@ from mulin.engines.ledger import Command, in_force
 def _compute_heir_remaining_minute_limit(heir: Holder, now: datetime) -> int | None:
     """Return how many more minutes an heir's time-bank card may hold under today's rules; None if unlimited."""
     rules = in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(now))
-    hers = Account.objects.get(pk=heir.account)
-    return None if rules is None or rules.store_cap is None else max(0, rules.store_cap - hers.posted - hers.held_in)
+    heir_card = Account.objects.get(pk=heir.account)
+    if rules is None or rules.store_cap is None:
+        return None
+    return max(0, rules.store_cap - heir_card.posted - heir_card.held_in)
 
 
 def close_time_bank_card(

@@ -166,4 +166,6 @@ def get_account_balance(account: int) -> int:
 def get_ledger_hold_reason(results: Sequence[Result]) -> str:
     """Return why the last ledger command is held for review, or an empty string."""
     last_result = results[-1]
-    return last_result.review or "" if isinstance(last_result, Posted) else ""
+    if not isinstance(last_result, Posted):
+        return ""
+    return last_result.review or ""

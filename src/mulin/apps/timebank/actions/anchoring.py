@@ -10,6 +10,9 @@ from mulin.core.records.models import Chain
 def anchor_latest_ledger_hash() -> None:
     """Add the time-bank ledger's latest hash to the hashes that the next daily check code covers."""
     head = Head.objects.exclude(number=0).values_list("number", "hash").first()
-    if head and not Chain.objects.filter(name=CHAIN, seq=head[0]).exists():
-        number, code = head
-        Chain.objects.update_or_create(name=CHAIN, defaults={"seq": number, "head": code})
+    if not head:
+        return
+
+    number, head_hash = head
+    if not Chain.objects.filter(name=CHAIN, seq=number).exists():
+        Chain.objects.update_or_create(name=CHAIN, defaults={"seq": number, "head": head_hash})

@@ -94,10 +94,10 @@ def _require_resident_unless_card_settlement(kind: str, person: Person, receiver
         require_still_resident(person, receiver)
 
 
-def is_involved_in_application(row: Application, by: Viewer) -> bool:
+def is_involved_in_application(application: Application, by: Viewer) -> bool:
     """Return whether the viewer entered an application, made it or would receive its hours."""
-    receiver_uuid = str(row.to.uuid) if row.to else ""
-    return is_viewer_among_participants(by, {row.entered_by, str(row.person.uuid), receiver_uuid})
+    receiver_uuid = str(application.to.uuid) if application.to else ""
+    return is_viewer_among_participants(by, {application.entered_by, str(application.person.uuid), receiver_uuid})
 
 
 def _lock_application_for_decision(application: Application, by: Viewer) -> Application:

@@ -22,13 +22,19 @@ def on_book_delivery_wanted(event: BringingWanted) -> None:
     open_errands = _select_delivery_errands(event.person, words).filter(state__in=(State.ASKED, State.PLANNED))
     if not open_errands.exclude(planned_until__lt=event.at).exists():
         person = Person.objects.get(uuid=event.person)
-        errand_fields = {"service": Service.ERRANDS, "words": words, "requested": True, "asked_at": event.at}
-        Help.objects.create(state=State.ASKED, served=person, place_path=person.place_path, **errand_fields)
+        Help.objects.create(
+            state=State.ASKED,
+            served=person,
+            place_path=person.place_path,
+            service=Service.ERRANDS,
+            words=words,
+            requested=True,
+            asked_at=event.at,
+        )
 
 
 def on_book_delivery_cancelled(event: BringingCalledOff) -> None:
     """Drop the delivery errands without a helper; a helper already found may have just made the delivery."""
-    asked = _select_delivery_errands(
-        event.person, *(words.format(event.station) for words in ERRAND_TEXTS.values())
-    ).filter(state=State.ASKED)
-    asked.update(state=State.DROPPED, words="", decided_at=event.at)
+    errand_texts = [text.format(event.station) for text in ERRAND_TEXTS.values()]
+    unmatched_errands = _select_delivery_errands(event.person, *errand_texts).filter(state=State.ASKED)
+    unmatched_errands.update(state=State.DROPPED, words="", decided_at=event.at)

@@ -90,9 +90,8 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
 
     visits_by_uuid = {visit.help: visit for visit in event.given if visit.helper in person_ids}
     # A help that is already stored is confirmed anew after its people were corrected or an objection was raised.
-    for help_session in Help.objects.filter(
-        Q(state__in=[State.DROPPED, State.GIVEN]) | ~Q(objection=""), uuid__in=stored_uuids & set(visits_by_uuid)
-    ):
+    is_reconfirmable = Q(state__in=[State.DROPPED, State.GIVEN]) | ~Q(objection="")
+    for help_session in Help.objects.filter(is_reconfirmable, uuid__in=stored_uuids & set(visits_by_uuid)):
         visit = visits_by_uuid[str(help_session.uuid)]
         if help_session.state in {State.DROPPED, State.GIVEN, State.REFUSED}:
             help_session.remember_participants(help_session.recorder, help_session.confirmer)
@@ -115,37 +114,51 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
         help_session.save()
 
 
-def build_help_evidence_for_ledger(row: Help) -> Visit:
+def build_help_evidence_for_ledger(help_session: Help) -> Visit:
     """Build the record of a session of help that the ledger checks before it credits any hours."""
-    plan = (row.began, row.began, row.ended) if row.unbooked else (row.planned_at, row.planned_from, row.planned_until)
-    times = (*plan, row.began, row.ended)
+    if help_session.unbooked:
+        planned_times = (help_session.began, help_session.began, help_session.ended)
+    else:
+        planned_times = (help_session.planned_at, help_session.planned_from, help_session.planned_until)
+
+    times = (*planned_times, help_session.began, help_session.ended)
     return Visit(
-        str(row.uuid),
-        row.service,
-        str(row.helper.uuid) if row.helper else "",
-        str(row.served.uuid) if row.served else f"place:{row.place_path}",
-        row.recorder,
-        row.confirmer,
+        str(help_session.uuid),
+        help_session.service,
+        str(help_session.helper.uuid) if help_session.helper else "",
+        str(help_session.served.uuid) if help_session.served else f"place:{help_session.place_path}",
+        help_session.recorder,
+        help_session.confirmer,
         *(ledger_store.to_ledger_timestamp(at) for at in times if at is not None),
     )
 
 
-def compute_earned_minutes(row: Help, policies: tuple[Policy, ...] | None = None) -> int:
+def compute_earned_minutes(help_session: Help, policies: tuple[Policy, ...] | None = None) -> int:
     """Return the minutes a session of help may earn, from its plan, real times and that day's rate; 0 if none."""
-    if row.began is None or row.helper is None:
+    if help_session.began is None or help_session.helper is None:
         return 0
-    policy = in_force(
-        ledger_store.list_ledger_policies() if policies is None else policies,
-        ledger_store.to_ledger_timestamp(row.began),
-    )
-    minutes = (creditable(build_help_evidence_for_ledger(row), policy) or 0) if policy else 0
-    return min(minutes, row.redeemed) if row.from_card and row.redeemed else minutes
+
+    if policies is None:
+        policies = ledger_store.list_ledger_policies()
+    policy = in_force(policies, ledger_store.to_ledger_timestamp(help_session.began))
+
+    minutes = 0
+    if policy:
+        minutes = creditable(build_help_evidence_for_ledger(help_session), policy) or 0
+    if help_session.from_card and help_session.redeemed:
+        return min(minutes, help_session.redeemed)
+    return minutes
 
 
-def list_help_participants(row: Help) -> set[str]:
+def list_help_participants(help_session: Help) -> set[str]:
     """Return the uuids of everybody who took part in a session of help and therefore must not approve it."""
-    people = {str(person.uuid) for person in (row.helper, row.served) if person is not None}
-    return people | {row.arranger, row.recorder, row.confirmer, *row.earlier.split()}
+    people = {str(person.uuid) for person in (help_session.helper, help_session.served) if person is not None}
+    return people | {
+        help_session.arranger,
+        help_session.recorder,
+        help_session.confirmer,
+        *help_session.earlier.split(),
+    }
 
 
 def _require_uninvolved_approver(help_session: Help, by: Viewer, *also_involved: str) -> None:
@@ -156,9 +169,8 @@ def _require_uninvolved_approver(help_session: Help, by: Viewer, *also_involved:
 
 def _get_or_open_participant_accounts(help_sessions: Sequence[Help], by: Viewer, now: datetime) -> dict[int, int]:
     """Return the account numbers of the helpers and of the recipients who pay from their cards, by person id."""
-    people = [help_session.helper for help_session in help_sessions] + [
-        help_session.served for help_session in help_sessions if help_session.from_card
-    ]
+    people = [help_session.helper for help_session in help_sessions]
+    people += [help_session.served for help_session in help_sessions if help_session.from_card]
     holders = get_or_open_accounts([person for person in people if person is not None], by=by, now=now)
     return {person_id: holder.account for person_id, holder in holders.items()}
 
@@ -325,12 +337,13 @@ def _select_help_on_hold_before(before: datetime) -> QuerySet[Help]:
 
 def reject_expired_help_on_hold(*, now: datetime) -> int:
     """Reject the time-bank credits on hold that nobody reviewed in time, and return how many."""
-    review_days = (
-        max((policy.review_days for policy in ledger_store.list_ledger_policies()), default=0)
-        if _select_help_on_hold_before(now).exists()
-        else 0
-    )
-    expired_sessions = list(_select_help_on_hold_before(now - timedelta(days=review_days))) if review_days else []
+    review_days = 0
+    if _select_help_on_hold_before(now).exists():
+        review_days = max((policy.review_days for policy in ledger_store.list_ledger_policies()), default=0)
+    if not review_days:
+        return 0
+
+    expired_sessions = list(_select_help_on_hold_before(now - timedelta(days=review_days)))
     for help_session in expired_sessions:
         command = Command(
             f"{help_session.key}:late",

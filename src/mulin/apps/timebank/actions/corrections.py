@@ -94,46 +94,55 @@ def _reopen_help_for_correction(help_session: Help, by: Viewer, now: datetime) -
     help_session.answer = ""
 
 
-def may_answer_objection(row: Help, by: Viewer) -> bool:
+def may_answer_objection(help_session: Help, by: Viewer) -> bool:
     """Return whether the actor may settle an objection: neither a party nor one who vouched for the record."""
-    parties = {str(person.uuid) for person in (row.helper, row.served) if person}
-    return not is_viewer_among_participants(by, parties | {row.recorder, row.confirmer, row.approver})
+    parties = {str(person.uuid) for person in (help_session.helper, help_session.served) if person}
+    return not is_viewer_among_participants(
+        by, parties | {help_session.recorder, help_session.confirmer, help_session.approver}
+    )
 
 
-def require_impartial_worker(row: Help, by: Viewer) -> None:
+def require_impartial_worker(help_session: Help, by: Viewer) -> None:
     """Refuse an actor who may not settle an objection to a session of help."""
-    require(may_answer_objection(row, by), _("您参与过该服务，请交由其他同事复核。"))
+    require(may_answer_objection(help_session, by), _("您参与过该服务，请交由其他同事复核。"))
 
 
-def reverse_help_credit(row: Help, by: Viewer, now: datetime) -> None:
+def reverse_help_credit(help_session: Help, by: Viewer, now: datetime) -> None:
     """Reverse or void whatever the ledger holds for a session of help. The caller saves the row."""
-    if row.state in {State.CREDITED, State.HELD}:
-        require(not is_viewer_among_participants(by, {row.approver}), _("该记录由您审核，请交由其他同事更正。"))
+    if help_session.state in {State.CREDITED, State.HELD}:
+        require(
+            not is_viewer_among_participants(by, {help_session.approver}), _("该记录由您审核，请交由其他同事更正。")
+        )
         timestamp = ledger_store.to_ledger_timestamp(now)
         actor_id = get_actor_ledger_id(by)
-        if row.state == State.HELD:
+        if help_session.state == State.HELD:
             command = Command(
-                f"{row.key}:no", "void", settles=row.key, at=timestamp, made_by=row.approver, approved_by=actor_id
+                f"{help_session.key}:no",
+                "void",
+                settles=help_session.key,
+                at=timestamp,
+                made_by=help_session.approver,
+                approved_by=actor_id,
             )
         else:
             credit_key = (
-                f"{row.key}:yes" if row.why else row.key
+                f"{help_session.key}:yes" if help_session.why else help_session.key
             )  # a held credit was posted by its review, under that key
             command = Command(
-                f"{row.key}:back",
+                f"{help_session.key}:back",
                 "reversal",
                 reverses=credit_key,
                 at=timestamp,
-                made_by=row.approver,
+                made_by=help_session.approver,
                 approved_by=actor_id,
                 reason="correction",
             )
 
         post_ledger_commands([command], now=now)
 
-    if row.minutes:  # the old key is used up, even if the review voided the credit, so start a new one
-        row.turn = row.turn + 1
-        row.minutes = 0
+    if help_session.minutes:  # the old key is used up, even if the review voided the credit, so start a new one
+        help_session.turn = help_session.turn + 1
+        help_session.minutes = 0
 
 
 def on_visit_moved(event: VisitMoved) -> None:

@@ -52,16 +52,16 @@ class HelpPlan:
     insurance: str = ""
 
 
-def lock_help_session(row: Help, by: Viewer, permission: str = "read") -> Help:
+def lock_help_session(help_session: Help, by: Viewer, permission: str = "read") -> Help:
     """Lock and reload a session of help; raise 404 unless the actor has the permission."""
-    locked_session = lock_row_or_404(Help, "helper", "served", pk=row.pk)
+    locked_session = lock_row_or_404(Help, "helper", "served", pk=help_session.pk)
     gate.require_permission(by, permission, locked_session)
     return locked_session
 
 
-def require_no_objection(row: Help) -> None:
+def require_no_objection(help_session: Help) -> None:
     """Refuse to proceed with a session of help while its recipient's objection is unanswered."""
-    require(row.objected_at is None, _("服务对象已提出异议，请先核查并答复。"))
+    require(help_session.objected_at is None, _("服务对象已提出异议，请先核查并答复。"))
 
 
 def _require_current_residents(*people: Person | None) -> None:
@@ -195,7 +195,7 @@ def schedule_help_session(
     return row
 
 
-def validate_help_times(row: Help, began: datetime, ended: datetime, now: datetime) -> None:
+def validate_help_times(help_session: Help, began: datetime, ended: datetime, now: datetime) -> None:
     """Refuse times at which a session of help cannot have taken place.
 
     They must be past, overlap the agreed time, and not follow either side's departure or death.
@@ -203,12 +203,13 @@ def validate_help_times(row: Help, began: datetime, ended: datetime, now: dateti
     require(began < ended, _("结束时间不能早于开始时间。"))
     require(ended <= now, _("服务尚未结束，请在结束后登记。"))
     require(ended - began <= MAX_HELP_DURATION, _("单次服务最多计 12 小时，请核对时间。"))
-    overlaps_plan = (row.planned_from is None or row.planned_from < ended) and (
-        row.planned_until is None or began < row.planned_until
-    )
-    require(overlaps_plan or row.unbooked, _("与约定时间不符，请核对日期和时间。"))
 
-    for person in (row.helper, row.served):
+    ends_after_planned_start = help_session.planned_from is None or help_session.planned_from < ended
+    begins_before_planned_end = help_session.planned_until is None or began < help_session.planned_until
+    overlaps_plan = ends_after_planned_start and begins_before_planned_end
+    require(overlaps_plan or help_session.unbooked, _("与约定时间不符，请核对日期和时间。"))
+
+    for person in (help_session.helper, help_session.served):
         if person is not None and person.left_on is not None and to_local_date(began) > person.left_on:
             params = {"name": person.name, "day": format_short_date(person.left_on)}
             raise Refusal(_("%(name)s自%(day)s起已不在此居住，此后的服务不能登记。请核对日期。") % params)
@@ -305,22 +306,22 @@ def cancel_help(*, row: Help, by: Viewer, now: datetime, helper_only: bool = Fal
     return row
 
 
-def call_off_help(row: Help, *, still_wanted: bool, by: Viewer, now: datetime) -> None:
+def call_off_help(help_session: Help, *, still_wanted: bool, by: Viewer, now: datetime) -> None:
     """Notify both sides, then drop a session of help or reopen it for another helper; no permission check."""
-    notices.withdraw_pending_notices(row, now)
-    if still_wanted and row.state == State.PLANNED and row.served is not None:
-        notices.notify_help_called_off(row, now, by=by, still_wanted=True)
-        row.state = State.ASKED
-        row.helper = None
-        row.insurance = ""
-        row.requested = True
-        row.planned_at = row.planned_from = row.planned_until = None
+    notices.withdraw_pending_notices(help_session, now)
+    if still_wanted and help_session.state == State.PLANNED and help_session.served is not None:
+        notices.notify_help_called_off(help_session, now, by=by, still_wanted=True)
+        help_session.state = State.ASKED
+        help_session.helper = None
+        help_session.insurance = ""
+        help_session.requested = True
+        help_session.planned_at = help_session.planned_from = help_session.planned_until = None
     else:
-        if row.state == State.PLANNED:
-            notices.notify_help_called_off(row, now, by=by)
+        if help_session.state == State.PLANNED:
+            notices.notify_help_called_off(help_session, now, by=by)
         else:
-            notices.notify_help_parties(row, notices.NOBODY, now, by=by)
-        row.state = State.DROPPED
-        row.decided_at = now
+            notices.notify_help_parties(help_session, notices.NOBODY, now, by=by)
+        help_session.state = State.DROPPED
+        help_session.decided_at = now
 
-    row.save()
+    help_session.save()

@@ -44,38 +44,37 @@ TO_HELPER = DateWordingStyle(
 )
 
 
-def build_notice_reference(row: Help | Application) -> str:
+def build_notice_reference(record: Help | Application) -> str:
     """Return the reference under which notifications about a session of help or an application are filed."""
-    return private_notices.format_arrangement_reference("AX", row.uuid)
+    return private_notices.format_arrangement_reference("AX", record.uuid)
 
 
-def withdraw_pending_notices(row: Help, now: datetime) -> None:
+def withdraw_pending_notices(help_session: Help, now: datetime) -> None:
     """Withdraw the unsent notifications about a session of help."""
-    private_notices.cancel_pending_private_notices([build_notice_reference(row)], now=now)
+    private_notices.cancel_pending_private_notices([build_notice_reference(help_session)], now=now)
 
 
-def notify_help_parties(row: Help, texts: TextsBySide, now: datetime, *, by: Viewer = SYSTEM, why: str = "") -> None:
+def notify_help_parties(
+    help_session: Help, texts: TextsBySide, now: datetime, *, by: Viewer = SYSTEM, why: str = ""
+) -> None:
     """Notify the recipient and the helper of a session of help, except whichever of them is the actor."""
-    starts_at = row.planned_from or row.asked_at
+    starts_at = help_session.planned_from or help_session.asked_at
     with override("zh-hans"):
         params = {
-            "helper": row.helper.name if row.helper else "",
-            "name": row.served.name if row.served else _("社区"),
+            "helper": help_session.helper.name if help_session.helper else "",
+            "name": help_session.served.name if help_session.served else _("社区"),
             "when": f"{format_short_date(to_local_date(starts_at))} {starts_at.astimezone(ZONE):%H:%M}",
             "why": why,
-            "n": row.minutes,
+            "n": help_session.minutes,
         }
 
-        texts_by_person = zip((row.served, row.helper), map(str, texts), strict=True)
-        private_notices.queue_personal_notes(
-            [
-                PersonalNote(person, build_notice_reference(row), text % params)
-                for person, text in texts_by_person
-                if person and text
-            ],
-            by=by,
-            now=now,
-        )
+        texts_by_person = zip((help_session.served, help_session.helper), map(str, texts), strict=True)
+        notes = [
+            PersonalNote(person, build_notice_reference(help_session), text % params)
+            for person, text in texts_by_person
+            if person and text
+        ]
+        private_notices.queue_personal_notes(notes, by=by, now=now)
 
 
 def _notify_help_scheduled_or_cancelled(
@@ -93,50 +92,56 @@ def _notify_help_scheduled_or_cancelled(
         (help_session.served, TO_RECIPIENT, help_session.helper),
         (help_session.helper, TO_HELPER, help_session.served),
     ):
-        if person:
-            slot = Slot(
-                help_session.planned_from, help_session.planned_until, other_party.name if other_party else "社区"
-            )
-            change = (
-                DateChange("help", None, slot)
-                if arranged
-                else DateChange("help", slot, None, why if style is TO_RECIPIENT else "")
-            )
-            notices.append(
-                DateChangeNotice(
-                    direct_recipients.build_person_addressee(person),
-                    AppointmentSubject(build_notice_reference(help_session), style, service),
-                    change,
-                )
-            )
+        if not person:
+            continue
+
+        slot = Slot(help_session.planned_from, help_session.planned_until, other_party.name if other_party else "社区")
+        if arranged:
+            change = DateChange("help", None, slot)
+        else:
+            change = DateChange("help", slot, None, why if style is TO_RECIPIENT else "")
+
+        addressee = direct_recipients.build_person_addressee(person)
+        subject = AppointmentSubject(build_notice_reference(help_session), style, service)
+        notices.append(DateChangeNotice(addressee, subject, change))
 
     appointments.announce_date_changes(notices, now=now, by=by)
 
 
-def notify_help_planned(row: Help, now: datetime, *, by: Viewer = SYSTEM) -> None:
+def notify_help_planned(help_session: Help, now: datetime, *, by: Viewer = SYSTEM) -> None:
     """Tell the helper and the recipient of a session of help who comes and when."""
-    _notify_help_scheduled_or_cancelled(row, now, by, arranged=True)
+    _notify_help_scheduled_or_cancelled(help_session, now, by, arranged=True)
 
 
-def notify_help_called_off(row: Help, now: datetime, *, by: Viewer = SYSTEM, still_wanted: bool = False) -> None:
+def notify_help_called_off(
+    help_session: Help, now: datetime, *, by: Viewer = SYSTEM, still_wanted: bool = False
+) -> None:
     """Tell both sides a session of help is cancelled; if it is rebooked before they hear, send only the change."""
     _notify_help_scheduled_or_cancelled(
-        row, now, by, arranged=False, why="原定的志愿者来不了，社区会另行安排" if still_wanted else ""
+        help_session, now, by, arranged=False, why="原定的志愿者来不了，社区会另行安排" if still_wanted else ""
     )
 
 
-def notify_application_decided(row: Application, now: datetime) -> None:
+def notify_application_decided(application: Application, now: datetime) -> None:
     """Tell an applicant the decision, and a receiving relative that the hours have arrived."""
     with override("zh-hans"):
-        params = {"what": row.get_kind_display(), "state": row.get_state_display(), "why": row.why}
+        params = {
+            "what": application.get_kind_display(),
+            "state": application.get_state_display(),
+            "why": application.why,
+        }
         text = _("您申请的“%(what)s”：%(state)s。%(why)s") % params
-        is_approved = row.state == Application.State.DONE
-        if is_approved and row.kind == Application.Kind.REDEEM:
+        is_approved = application.state == Application.State.DONE
+        if is_approved and application.kind == Application.Kind.REDEEM:
             text = _("您兑换的服务，社区正在安排志愿者。服务完成后才扣时长。")
 
-        notes = [PersonalNote(row.person, build_notice_reference(row), text)]
-        if is_approved and row.to:
-            notes.append(PersonalNote(row.to, build_notice_reference(row), _("亲属转赠的时长已存入您的爱心储蓄卡。")))
+        notes = [PersonalNote(application.person, build_notice_reference(application), text)]
+        if is_approved and application.to:
+            notes.append(
+                PersonalNote(
+                    application.to, build_notice_reference(application), _("亲属转赠的时长已存入您的爱心储蓄卡。")
+                )
+            )
 
     private_notices.queue_personal_notes(notes, now=now)
 
@@ -145,7 +150,6 @@ def notify_card_replaced(holder: Holder, now: datetime) -> None:
     """Tell a time-bank card's owner that it was replaced, in case somebody else reported it lost."""
     with override("zh-hans"):
         text = _("您的爱心储蓄卡已挂失，卡内时长不变。请到社区窗口领取新卡。")
-    private_notices.queue_personal_notes(
-        [PersonalNote(holder.person, private_notices.format_arrangement_reference("AX", holder.person.uuid), text)],
-        now=now,
-    )
+
+    reference = private_notices.format_arrangement_reference("AX", holder.person.uuid)
+    private_notices.queue_personal_notes([PersonalNote(holder.person, reference, text)], now=now)

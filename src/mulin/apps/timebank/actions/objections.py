@@ -22,10 +22,17 @@ State = Help.State
 Objection = Help.Objection
 
 
-def can_object_to_help(row: Help, now: datetime) -> bool:
+def can_object_to_help(help_session: Help, now: datetime) -> bool:
     """Return whether a session of help can be disputed: it is recorded, or its planned time has passed."""
-    was_missed = row.state == State.PLANNED and row.planned_until is not None and row.planned_until < now
-    return row.served_id is not None and row.objected_at is None and (row.state in RECORDED or was_missed)
+    if help_session.served_id is None or help_session.objected_at is not None:
+        return False
+    if help_session.state in RECORDED:
+        return True
+    return (
+        help_session.state == State.PLANNED
+        and help_session.planned_until is not None
+        and help_session.planned_until < now
+    )
 
 
 def object_to_help(*, row: Help, objection: str, by: Viewer, now: datetime, words: str = "") -> Help:

@@ -52,7 +52,8 @@ def _create_unbooked_helps(past: PastHelp, by: Viewer, now: datetime, occasion: 
     has_rules = in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(past.began)) is not None
     require(has_rules, _("当天没有适用的时长规则，无法入账。请先设置规则，或不登记时长。"))
 
-    if busy_names := sorted(set(_list_helps_at_the_time(past).values_list("helper__name", flat=True))):
+    busy_names = sorted(set(_list_helps_at_the_time(past).values_list("helper__name", flat=True)))
+    if busy_names:
         raise Refusal(_("%(names)s在该时段已有服务记录，请核对。") % {"names": _("、").join(busy_names)})
 
     helps = [

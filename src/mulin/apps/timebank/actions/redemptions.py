@@ -29,12 +29,15 @@ def _sum_reserved_minutes(person: Person) -> int:
 
 def require_redemptions_covered(holder: Holder) -> None:
     """Refuse if a transfer in this transaction left too few minutes to pay for the holder's open redemptions."""
-    if offered := _sum_reserved_minutes(holder.person):
-        card = Account.objects.get(pk=holder.account)
-        said = _("卡内须保留 %(time)s，用于已兑换但未完成的服务。如不再需要，请先取消该服务。") % {
-            "time": format_minutes(offered)
-        }
-        require(card.posted - card.held_out >= offered, said)
+    reserved_minutes = _sum_reserved_minutes(holder.person)
+    if not reserved_minutes:
+        return
+
+    card = Account.objects.get(pk=holder.account)
+    message = _("卡内须保留 %(time)s，用于已兑换但未完成的服务。如不再需要，请先取消该服务。") % {
+        "time": format_minutes(reserved_minutes)
+    }
+    require(card.posted - card.held_out >= reserved_minutes, message)
 
 
 def require_spendable_minutes(person: Person, minutes: int, now: datetime) -> None:

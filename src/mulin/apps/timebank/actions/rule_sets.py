@@ -47,9 +47,11 @@ def _build_time_bank_rule_set(pack: RulePack, starts_on: date, ends_on: date | N
 def create_initial_rules(*, using: str, **_: Any) -> None:
     """Create the initial time-bank rules after a migration, if there are none."""
     if not RuleSet.objects.using(using).exists():
-        _build_time_bank_rule_set(
-            load_city_rule_packs()[DEFAULT_PACK], INITIAL_RULES_START, None, "system", datetime(2000, 1, 1, tzinfo=UTC)
-        ).save(using=using)
+        pack = load_city_rule_packs()[DEFAULT_PACK]
+        rule_set = _build_time_bank_rule_set(
+            pack, INITIAL_RULES_START, None, "system", datetime(2000, 1, 1, tzinfo=UTC)
+        )
+        rule_set.save(using=using)
 
 
 def adopt_time_bank_rule_pack(

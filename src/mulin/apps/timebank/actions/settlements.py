@@ -67,9 +67,9 @@ def sign_settlement(*, row: Clearing, path: str, by: Viewer, now: datetime, obje
     """Sign a community's own line of a settlement, or record its `objection` instead."""
     with transaction.atomic():
         row = Clearing.objects.select_for_update().get(pk=row.pk)
-        signature = (
-            row.signatures.filter(place__path=path).first() if path in list_places_viewer_signs_for(by) else None
-        )
+        signature: Signature | None = None
+        if path in list_places_viewer_signs_for(by):
+            signature = row.signatures.filter(place__path=path).first()
         if signature is None:
             raise Http404
 
@@ -109,7 +109,8 @@ def post_settlement_to_ledger(*, row: Clearing, by: Viewer, now: datetime) -> Cl
 
         commands = list[Command]()
         accounts = dict(Account.objects.filter(kind="partner").values_list("owner", "id"))
-        for index, (path, minutes) in enumerate(sorted(community_balances.parse_settlement_lines(row).items())):
+        minutes_by_path = community_balances.parse_settlement_lines(row)
+        for index, (path, minutes) in enumerate(sorted(minutes_by_path.items())):
             owner = f"place:{path}"
             key = f"{row.uuid}:{index}"
             timestamp = ledger_store.to_ledger_timestamp(now)

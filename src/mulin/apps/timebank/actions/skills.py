@@ -43,10 +43,18 @@ def publish_skill(
     )
 
     with transaction.atomic():
-        if idempotency.claim_form_token(key, now=now) is None:
-            require(Skill.objects.filter(person=person).count() < MAX_SKILLS, _("每人最多发布五项技能。"))
-            said = {"called": collapse_whitespace(called), "service": service, "words": collapse_whitespace(words)}
-            Skill.objects.create(person=person, agreed_at=now, recorded_by=by.ref, **said)
+        if idempotency.claim_form_token(key, now=now) is not None:
+            return
+
+        require(Skill.objects.filter(person=person).count() < MAX_SKILLS, _("每人最多发布五项技能。"))
+        Skill.objects.create(
+            person=person,
+            agreed_at=now,
+            recorded_by=by.ref,
+            called=collapse_whitespace(called),
+            service=service,
+            words=collapse_whitespace(words),
+        )
 
 
 def withdraw_skill(*, skill: Skill, by: Viewer) -> None:
@@ -78,11 +86,8 @@ def request_skill(*, skill: Skill, person: Person, words: str, by: Viewer, now: 
                 text = _("有邻居想请您帮忙（%(what)s），社区会和您约时间。") % {
                     "what": help_request.get_service_display()
                 }
-            private_notices.queue_personal_notes(
-                [private_notices.PersonalNote(skill.person, notices.build_notice_reference(help_request), text)],
-                by=by,
-                now=now,
-            )
+            note = private_notices.PersonalNote(skill.person, notices.build_notice_reference(help_request), text)
+            private_notices.queue_personal_notes([note], by=by, now=now)
 
     return help_request
 

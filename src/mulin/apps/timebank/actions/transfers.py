@@ -62,9 +62,8 @@ def reverse_ledger_posting(*, holder: Holder, number: int, by: Viewer, now: date
     if posting is None or not by.can(MANAGE_HOURS_PERMISSION, holder.place_path):
         raise Http404
 
-    require_uninvolved_worker(
-        by, *(party.person for party in Holder.objects.filter(account__in=[posting.src, posting.dst]))
-    )
+    parties = Holder.objects.filter(account__in=[posting.src, posting.dst])
+    require_uninvolved_worker(by, *(party.person for party in parties))
     if is_viewer_among_participants(by, {posting.approved_by or posting.made_by}):
         raise Refusal(_("该记录由您登记，请交由其他同事更正。"))
 
@@ -88,11 +87,16 @@ def repay_time_bank_debt(*, holder: Holder, by: Viewer, now: datetime) -> int:
         card = Account.objects.get(pk=holder.account)
         minutes = min(card.owed, card.posted - card.held_out)
         require(minutes > 0, _("没有欠时，或卡内没有可用余额。"))
-        at = ledger_store.to_ledger_timestamp(now)
-        who = get_actor_ledger_id(by)
-        post_ledger_commands(
-            [Command(str(uuid.uuid4()), "repay", holder.account, ledger_store.DEBT, minutes, at=at, made_by=who)],
-            now=now,
+
+        repayment = Command(
+            str(uuid.uuid4()),
+            "repay",
+            holder.account,
+            ledger_store.DEBT,
+            minutes,
+            at=ledger_store.to_ledger_timestamp(now),
+            made_by=get_actor_ledger_id(by),
         )
+        post_ledger_commands([repayment], now=now)
 
     return minutes

@@ -14,4 +14,5 @@ def mark_hours_reported(*, before: date, by: Viewer, now: datetime) -> int:
 
     Today's are left out, because they may have been approved after the actor saved the spreadsheet.
     """
-    return select_unreported_help(by, start_of_day(min(before, to_local_date(now)))).update(reported=CREDITED_MINUTES)
+    cutoff = start_of_day(min(before, to_local_date(now)))
+    return select_unreported_help(by, cutoff).update(reported=CREDITED_MINUTES)

@@ -117,22 +117,16 @@ def list_time_bank_cards(request: Request) -> HttpResponse:
             require_card_not_lost(text, viewer)
             matching_people, is_certain = find_people_by_typed_text(text, viewer)
             if not matching_people or (is_certain and len(matching_people) == 1):
-                return redirect(
-                    "timebank:account",
-                    (matching_people[0] if matching_people else resolve_card_holder(text, viewer)).uuid,
-                )
+                person = matching_people[0] if matching_people else resolve_card_holder(text, viewer)
+                return redirect("timebank:account", person.uuid)
 
     context = {
         "section": "find",
         "wrong": attempt.why,
         "several": [build_namesake_details(person) for person in matching_people[: MOST + 1]],
     }
-    response = serve_list(
-        request,
-        _build_card_listing(viewer, request.GET.get("view", ""), matching_people),
-        "timebank/find.html",
-        context,
-    )
+    listing = _build_card_listing(viewer, request.GET.get("view", ""), matching_people)
+    response = serve_list(request, listing, "timebank/find.html", context)
     if attempt.refusal:
         response.status_code = INVALID_FORM_STATUS
 
@@ -181,10 +175,9 @@ def _build_card_actions(request: Request, holder: Holder, account: Account) -> d
     group = _("卡片管理")
 
     def issue_certificate(_form: object) -> None:
-        number = certificates.issue_hours_certificate(
-            person=holder.person, year=to_local_date(action_kwargs["now"]).year, **action_kwargs
-        ).number
-        messages.success(request, _("证明已开具，编号 %(number)s。") % {"number": number})
+        year = to_local_date(action_kwargs["now"]).year
+        proof = certificates.issue_hours_certificate(person=holder.person, year=year, **action_kwargs)
+        messages.success(request, _("证明已开具，编号 %(number)s。") % {"number": proof.number})
 
     def replace_card(form: LostCardForm) -> None:
         updated_holder = accounts.replace_lost_card(row=holder, lost=form.cleaned_data["lost"], **action_kwargs)
@@ -341,12 +334,16 @@ def _submit_card_transaction(use: str, person: Person, by: Viewer, form: CardUse
         )
         return card_url
 
+    if use == "lapse":
+        holder = accounts.get_or_open_account_atomically(person, by=by, now=now)
+        minutes = compute_expired_minutes(holder.account, now)
+    else:
+        minutes = form.get_total_minutes()
+
     applications.create_card_application(
         person=person,
         kind=use,
-        minutes=compute_expired_minutes(accounts.get_or_open_account_atomically(person, by=by, now=now).account, now)
-        if use == "lapse"
-        else form.get_total_minutes(),
+        minutes=minutes,
         to=resolve_person_field(form, "to", by) if cleaned.get("to") else None,
         relation=cleaned.get("relation", ""),
         words=cleaned.get("words", ""),
@@ -364,16 +361,18 @@ def enter_card_transaction_for_resident(request: Request, uuid: UUID, what: str)
     if what not in CARD_USES:
         raise Http404
 
+    def submit_transaction(form: CardUseForm) -> str:
+        if what == "redeem":
+            return _submit_redemption(request, person, form)
+        return _submit_card_transaction(what, person, request.viewer, form)
+
+    _title, note, _fields = CARD_USES[what]
     immediate_successes = {"donate": _("已保存。"), "redeem": _("已登记。请安排志愿者，服务完成后才扣时长。")}
     action = Action(
         CARD_USE_LABELS[what],
-        lambda form: (
-            _submit_redemption(request, person, form)
-            if what == "redeem"
-            else _submit_card_transaction(what, person, request.viewer, form)
-        ),
+        submit_transaction,
         with_staff_labels(partial(CardUseForm, what)),
-        note=CARD_USES[what][1],
+        note=note,
         success=immediate_successes.get(what, _("已提交，等待其他同事审核。")),
         button="" if what in immediate_successes else _("提交审核"),
     )
@@ -382,9 +381,8 @@ def enter_card_transaction_for_resident(request: Request, uuid: UUID, what: str)
 
 
 def _get_card_holder_or_404(viewer: Viewer, uuid: UUID) -> Holder:
-    return gate.get_visible_or_404(
-        Holder.objects.select_related("person"), viewer, "desk", person=_get_resident_or_404(viewer, uuid)
-    )
+    person = _get_resident_or_404(viewer, uuid)
+    return gate.get_visible_or_404(Holder.objects.select_related("person"), viewer, "desk", person=person)
 
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION)

@@ -64,12 +64,15 @@ def list_card_applications(request: Request) -> HttpResponse:
         query["past"] = "1"
         request.GET = query  # type: ignore[assignment]
 
+    if shows_decided:
+        listed_applications = visible_applications.exclude(state=State.ASKED).order_by("-decided_at", "-pk")
+    else:
+        listed_applications = open_applications.order_by("pk")
+
     listing = Listing(
         title=gettext_lazy("申请审核"),
         subtitle=_("公益时间池余额：%(time)s") % {"time": format_minutes(totals.get_public_pool_balance())},
-        rows=visible_applications.exclude(state=State.ASKED).order_by("-decided_at", "-pk")
-        if shows_decided
-        else open_applications.order_by("pk"),
+        rows=listed_applications,
         views=[ListTab(_("待审核"), "?", open_applications.count()), ListTab(_("已审核"), "?past=1")],
         filters=[
             SearchFilter(_("持卡人"), ["person__name"]),
@@ -103,23 +106,19 @@ def list_card_applications(request: Request) -> HttpResponse:
     return serve_list(request, listing, "timebank/list.html", {"section": "applications"})
 
 
-def _list_application_history(row: Application) -> list[TimelineItem]:
-    names = actor_names.get_public_actor_names(f"login:{ref}" for ref in (row.entered_by, row.decided_by))
-    names[f"login:{row.person.uuid}"] = row.person.name
-    items = [
-        TimelineItem(
-            row.asked_at, _("提交申请"), names.get(f"login:{row.entered_by}", ""), quote=row.words, icon="inbox"
-        )
-    ]
-    if row.decided_at:
-        items.insert(
-            0,
-            TimelineItem(
-                row.decided_at, APPLICATION_STATES[row.state][0], names.get(f"login:{row.decided_by}", ""), row.why
-            ),
-        )
+def _list_application_history(application: Application) -> list[TimelineItem]:
+    refs = (application.entered_by, application.decided_by)
+    names = actor_names.get_public_actor_names(f"login:{ref}" for ref in refs)
+    names[f"login:{application.person.uuid}"] = application.person.name
 
-    return items
+    applicant = names.get(f"login:{application.entered_by}", "")
+    submission = TimelineItem(application.asked_at, _("提交申请"), applicant, quote=application.words, icon="inbox")
+    if not application.decided_at:
+        return [submission]
+
+    state_label, _style = APPLICATION_STATES[application.state]
+    decider = names.get(f"login:{application.decided_by}", "")
+    return [TimelineItem(application.decided_at, state_label, decider, application.why), submission]
 
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)

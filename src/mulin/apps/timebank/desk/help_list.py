@@ -28,6 +28,7 @@ from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.parsing import parse_uuid
+from mulin.core.people.models import Person
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import get_community_title
 from mulin.core.web.pages import Request, declare_page_access
@@ -52,33 +53,47 @@ State = Help.State
 EVERYTHING = "all"
 
 
-def format_helper_and_recipient(row: Help) -> str:
+def format_helper_and_recipient(help_session: Help) -> str:
     """Return "helper → recipient" for a session of help, with a placeholder for a missing side."""
-    missing = _("待安排")
-    served = row.served.name if row.served else missing if row.state == State.OFFERED else _("社区")
-    return f"{row.helper.name if row.helper else missing} → {served}"
+    placeholder = _("待安排")
+    if help_session.served:
+        recipient_name = help_session.served.name
+    elif help_session.state == State.OFFERED:
+        recipient_name = placeholder
+    else:
+        recipient_name = _("社区")
+
+    helper_name = help_session.helper.name if help_session.helper else placeholder
+    return f"{helper_name} → {recipient_name}"
 
 
-def _build_help_start_time_cell(row: Help) -> Cell:
-    if row.began and row.ended:
-        return Cell(row.began, note=format_minutes(int((row.ended - row.began).total_seconds()) // 60))
-    return Cell(row.planned_from or "")
+def _build_help_start_time_cell(help_session: Help) -> Cell:
+    if help_session.began and help_session.ended:
+        minutes = int((help_session.ended - help_session.began).total_seconds()) // 60
+        return Cell(help_session.began, note=format_minutes(minutes))
+    return Cell(help_session.planned_from or "")
 
 
 def _build_bulk_approval_action(request: Request, ticked: list[Help]) -> Action:
     def approve_selected_help(_form: object) -> None:
-        pile = [row.uuid for row in ticked]
-        for row, why in claims.approve_help_batch(uuids=pile, by=request.viewer, now=timezone.now()):
-            messages.warning(request, _("%(name)s：%(why)s") % {"name": format_helper_and_recipient(row), "why": why})
-        stand = Counter(Help.objects.filter(uuid__in=pile).values_list("state", flat=True))
-        if done := stand[State.CREDITED]:
-            messages.success(
-                request, ngettext("已审核通过并入账 %(n)s 条。", "已审核通过并入账 %(n)s 条。", done) % {"n": done}
+        uuids = [help_session.uuid for help_session in ticked]
+        for help_session, reason in claims.approve_help_batch(uuids=uuids, by=request.viewer, now=timezone.now()):
+            messages.warning(
+                request, _("%(name)s：%(why)s") % {"name": format_helper_and_recipient(help_session), "why": reason}
             )
-        if held := stand[State.HELD]:
+
+        state_counts = Counter(Help.objects.filter(uuid__in=uuids).values_list("state", flat=True))
+        if credited_count := state_counts[State.CREDITED]:
+            messages.success(
+                request,
+                ngettext("已审核通过并入账 %(n)s 条。", "已审核通过并入账 %(n)s 条。", credited_count)
+                % {"n": credited_count},
+            )
+
+        if held_count := state_counts[State.HELD]:
             messages.warning(
                 request,
-                ngettext("%(n)s 条须由其他同事复核。", "%(n)s 条须由其他同事复核。", held) % {"n": held},
+                ngettext("%(n)s 条须由其他同事复核。", "%(n)s 条须由其他同事复核。", held_count) % {"n": held_count},
             )
 
     note = _("时长将记入志愿者的储蓄卡。您参与过的记录将跳过，异常记录转为待复核。")
@@ -89,20 +104,26 @@ def _build_bulk_approval_action(request: Request, ticked: list[Help]) -> Action:
 def list_help_records(request: Request) -> HttpResponse:
     """List the time bank's help records in one state, by default those awaiting approval."""
     viewer = request.viewer
-    asked = request.GET.get("state", "")
-    state = asked if asked in {*HELP_STATES, EVERYTHING} else str(State.CONFIRMED)
-    every = gate.filter_visible(Help.objects.select_related("helper", "served"), viewer, "desk").order_by(
+    requested_state = request.GET.get("state", "")
+    state = requested_state if requested_state in {*HELP_STATES, EVERYTHING} else str(State.CONFIRMED)
+    all_sessions = gate.filter_visible(Help.objects.select_related("helper", "served"), viewer, "desk").order_by(
         "-asked_at", "-pk"
     )
+
     views = [
-        ListTab(HELP_STATES[code][0], "?" if code == State.CONFIRMED and asked != code else f"?state={code}", count)
+        ListTab(
+            HELP_STATES[code][0],
+            "?" if code == State.CONFIRMED and requested_state != code else f"?state={code}",
+            count,
+        )
         for code, count in helps.count_help_records_by_queue(viewer).items()
         if count or code != helps.DISPUTED
     ]
     views += [ListTab(HELP_STATES[code][0], f"?state={code}") for code in (State.CREDITED, State.REFUSED)]
+
     listing = Listing(
         title=gettext_lazy("爱心储蓄卡"),
-        rows=every if state == EVERYTHING else helps.select_help_records_in_state(viewer, state),
+        rows=all_sessions if state == EVERYTHING else helps.select_help_records_in_state(viewer, state),
         views=[*views, ListTab(_("全部"), f"?state={EVERYTHING}")],
         filters=[
             SearchFilter(_("志愿者或服务对象"), ["helper__name", "served__name"]),
@@ -113,16 +134,18 @@ def list_help_records(request: Request) -> HttpResponse:
         columns=[
             Column(
                 _("志愿者 → 服务对象"),
-                lambda row: Cell(
-                    format_helper_and_recipient(row), reverse("timebank:help", args=[row.uuid]), row.words
+                lambda help_session: Cell(
+                    format_helper_and_recipient(help_session),
+                    reverse("timebank:help", args=[help_session.uuid]),
+                    help_session.words,
                 ),
             ),
-            Column(_("服务内容"), lambda row: row.get_service_display(), sort="service"),
-            Column(_("社区"), lambda row: get_community_title(row.place_path), sort="place_path"),
+            Column(_("服务内容"), lambda help_session: help_session.get_service_display(), sort="service"),
+            Column(_("社区"), lambda help_session: get_community_title(help_session.place_path), sort="place_path"),
             Column(_("服务时间"), _build_help_start_time_cell, sort="planned_from"),
             Column(
                 _("记入时长"),
-                lambda row: format_minutes(row.minutes) if row.minutes else "",
+                lambda help_session: format_minutes(help_session.minutes) if help_session.minutes else "",
                 sort="minutes",
                 shown=state in {State.CREDITED, State.HELD, EVERYTHING},
             ),
@@ -132,7 +155,7 @@ def list_help_records(request: Request) -> HttpResponse:
         tick_name="row",
         bulk={"approve": BulkAction(_("批量审核通过"), partial(_build_bulk_approval_action, request), icon="check")},
         default_post="approve",
-        urgent=lambda row: row.objected_at is not None,
+        urgent=lambda help_session: help_session.objected_at is not None,
         export=Export(
             lambda rows: Disclosure(
                 iter_column_uuids(rows, "helper__uuid", "served__uuid"), "hours", gettext_noop("导出帮忙的记录")
@@ -142,26 +165,29 @@ def list_help_records(request: Request) -> HttpResponse:
         actions={"past": build_past_help_action(request)},
         primary=Link(_("安排服务"), reverse("timebank:plan"), "plus"),
     )
+
     context = {"section": "desk", "rules_end": find_rules_end_date(), "to_close": select_cards_to_close(viewer).count()}
     return serve_list(request, listing, "timebank/list.html", context)
 
 
 def _find_help_request_or_offer(request: Request) -> Help | None:
     uuid = parse_uuid(request.GET.get("for", ""))
-    rows = gate.filter_visible(Help.objects.select_related("helper", "served"), request.viewer, "desk")
-    return rows.filter(uuid=uuid, state__in=[State.ASKED, State.OFFERED, State.PLANNED]).first() if uuid else None
+    visible_sessions = gate.filter_visible(Help.objects.select_related("helper", "served"), request.viewer, "desk")
+    if not uuid:
+        return None
+    return visible_sessions.filter(uuid=uuid, state__in=[State.ASKED, State.OFFERED, State.PLANNED]).first()
 
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def schedule_help_session(request: Request) -> HttpResponse:
     """Let staff schedule a session of help; the `for` parameter names the request or offer that it fulfils."""
     viewer = request.viewer
-    row = _find_help_request_or_offer(request)
+    source_help = _find_help_request_or_offer(request)
     initial: dict[str, Any] = {"day": timezone.localdate()}
-    if row is not None:
-        initial |= {name: getattr(row, name) for name in ("service", "from_card", "risky", "insurance")}
-        initial |= {side: person.name for side in ("helper", "served") if (person := getattr(row, side))}
-        initial |= HelpTimesForm.for_help(row, None).initial
+    if source_help is not None:
+        initial |= {name: getattr(source_help, name) for name in ("service", "from_card", "risky", "insurance")}
+        initial |= {side: person.name for side in ("helper", "served") if (person := getattr(source_help, side))}
+        initial |= HelpTimesForm.for_help(source_help, None).initial
 
     def build_form(data: Any = None, files: Any = None) -> PlanHelpForm:
         form = PlanHelpForm(data, files, initial=initial)
@@ -171,34 +197,37 @@ def schedule_help_session(request: Request) -> HttpResponse:
         return form
 
     def save_help_plan(form: PlanHelpForm) -> str:
-        data = form.cleaned_data
-        helper = row.helper if row and row.helper else resolve_person_field(form, "helper", viewer)
-        recipient = (
-            row.served
-            if row and row.served
-            else resolve_person_field(form, "served", viewer)
-            if data["served"]
-            else None
+        cleaned = form.cleaned_data
+        helper = (
+            source_help.helper if source_help and source_help.helper else resolve_person_field(form, "helper", viewer)
         )
+
+        recipient: Person | None = None
+        if source_help and source_help.served:
+            recipient = source_help.served
+        elif cleaned["served"]:
+            recipient = resolve_person_field(form, "served", viewer)
+
         plan = helping.HelpPlan(
-            data["service"],
+            cleaned["service"],
             helper,
             recipient,
             *form.get_start_and_end(),
-            data["from_card"],
-            data["risky"],
-            data["insurance"],
+            cleaned["from_card"],
+            cleaned["risky"],
+            cleaned["insurance"],
         )
-        # Help for the community itself has no recipient, so it belongs to the worker's own place.
-        path = (
-            recipient.place_path
-            if recipient
-            else next(grant.path for grant in viewer.grants if grant.verb == MANAGE_HOURS_PERMISSION)
+
+        if recipient:
+            path = recipient.place_path
+        else:
+            # Help for the community itself has no recipient, so it belongs to the worker's own place.
+            path = next(grant.path for grant in viewer.grants if grant.verb == MANAGE_HOURS_PERMISSION)
+
+        help_session = helping.schedule_help_session(
+            plan=plan, place_path=path, row=source_help, by=viewer, now=timezone.now(), key=cleaned["key"]
         )
-        planned = helping.schedule_help_session(
-            plan=plan, place_path=path, row=row, by=viewer, now=timezone.now(), key=data["key"]
-        )
-        return reverse("timebank:help", args=[planned.uuid])
+        return reverse("timebank:help", args=[help_session.uuid])
 
     action = Action(
         _("安排服务"),
@@ -207,13 +236,14 @@ def schedule_help_session(request: Request) -> HttpResponse:
         note=_("双方都会收到通知。已完成的服务请使用“补记时长”。"),
         success=_("已安排。可打印服务单，服务结束后请服务对象签名。"),
     )
+
     subject = ActionSubject(title=_("爱心储蓄卡"), url=reverse("timebank:desk"))
-    if row is not None:
+    if source_help is not None:
         subject = ActionSubject(
-            title=row.get_service_display(),
-            url=reverse("timebank:help", args=[row.uuid]),
+            title=source_help.get_service_display(),
+            url=reverse("timebank:help", args=[source_help.uuid]),
             parent=build_timebank_link(),
             facts="timebank/help_facts.html",
-            context=lambda: {"row": row, "where": get_community_title(row.place_path)},
+            context=lambda: {"row": source_help, "where": get_community_title(source_help.place_path)},
         )
     return serve_action(request, subject, action)

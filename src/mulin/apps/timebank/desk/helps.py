@@ -70,19 +70,14 @@ def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
         help_session.approver,
         help_session.answered_by,
     )
-    names = {
-        ref.removeprefix("login:"): name
-        for ref, name in actor_names.get_public_actor_names(f"login:{ref}" for ref in refs).items()
-    }
+    names_by_login = actor_names.get_public_actor_names(f"login:{ref}" for ref in refs)
+    names = {ref.removeprefix("login:"): name for ref, name in names_by_login.items()}
     names |= {str(person.uuid): person.name for person in (help_session.helper, help_session.served) if person}
 
     items = []
     if help_session.asked_at != help_session.planned_at:
-        items.append(
-            TimelineItem(
-                help_session.asked_at, _("登记需求") if help_session.requested else _("志愿报名"), icon="inbox"
-            )
-        )
+        title = _("登记需求") if help_session.requested else _("志愿报名")
+        items.append(TimelineItem(help_session.asked_at, title, icon="inbox"))
 
     if help_session.planned_at:
         items.append(
@@ -109,15 +104,11 @@ def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
         items.append(TimelineItem(None, _("对方确认"), names.get(help_session.confirmer, "")))
 
     if help_session.decided_at:
-        title = HELP_STATES[help_session.state][0]
-        reason = (
-            "" if help_session.why.isascii() else help_session.why
-        )  # ASCII is the ledger's review code, not a text for readers
-        items.append(
-            TimelineItem(
-                help_session.decided_at, title, names.get(help_session.approver, ""), reason, icon="list-checks"
-            )
-        )
+        state_label, _style = HELP_STATES[help_session.state]
+        approver = names.get(help_session.approver, "")
+        # An ASCII reason is the ledger's review code, not a text for readers.
+        reason = "" if help_session.why.isascii() else help_session.why
+        items.append(TimelineItem(help_session.decided_at, state_label, approver, reason, icon="list-checks"))
 
     if help_session.objection:
         items.append(
@@ -151,15 +142,14 @@ def _is_barred_from_next_step(help_session: Help, viewer: Viewer) -> bool:
         return not corrections.may_answer_objection(help_session, viewer)
 
     if help_session.state == State.GIVEN:
-        return is_viewer_among_participants(
-            viewer,
-            {str(person.uuid) for person in (help_session.helper, help_session.served) if person}
-            | {help_session.recorder},
-        )
+        parties = {str(person.uuid) for person in (help_session.helper, help_session.served) if person}
+        return is_viewer_among_participants(viewer, parties | {help_session.recorder})
 
-    return help_session.state in {State.CONFIRMED, State.HELD} and is_viewer_among_participants(
-        viewer, claims.list_help_participants(help_session) | {help_session.approver}
-    )
+    if help_session.state in {State.CONFIRMED, State.HELD}:
+        participants = claims.list_help_participants(help_session) | {help_session.approver}
+        return is_viewer_among_participants(viewer, participants)
+
+    return False
 
 
 def _build_help_workflow_actions(request: Request, help_session: Help, now: datetime) -> dict[str, Action]:
@@ -173,7 +163,7 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
     credit_note = _("时长将记入志愿者的储蓄卡，入账后只能更正。")
 
     def record_help_times(form: HelpSlipForm) -> None:
-        (began, ended) = form.get_start_and_end()
+        began, ended = form.get_start_and_end()
         cleaned = form.cleaned_data
         helping.record_help_given(
             began=began, ended=ended, signed=cleaned["signed"], late_reason=cleaned.get("late_why", ""), **action_kwargs
@@ -324,14 +314,17 @@ def _build_help_correction_actions(viewer: Viewer, help_session: Help, now: date
 
 def _build_help_record_page_context(help_session: Help, viewer: Viewer) -> dict[str, Any]:
     steps_done = STEPS_DONE.get(help_session.state)
-    steps = (
-        []
-        if steps_done is None
-        else [
-            (name, "", "done" if index < steps_done else "now" if index == steps_done else "next")
-            for index, name in enumerate(STEPS)
-        ]
-    )
+    steps = []
+    if steps_done is not None:
+        for index, name in enumerate(STEPS):
+            if index < steps_done:
+                progress = "done"
+            elif index == steps_done:
+                progress = "now"
+            else:
+                progress = "next"
+            steps.append((name, "", progress))
+
     return {
         "row": help_session,
         "sides": format_helper_and_recipient(help_session),
@@ -368,11 +361,9 @@ def show_help_record(request: Request, uuid: UUID) -> HttpResponse:
     )
     action_key = "answer" if help_session.objected_at else NEXT_STEPS.get(help_session.state, "")
     if request.method != "POST" and request.GET.get("do") == "next":
-        return (
-            serve_action(request, record, actions[action_key], action_key)
-            if action_key and actions[action_key].offered
-            else redirect(record.url)
-        )
+        if action_key and actions[action_key].offered:
+            return serve_action(request, record, actions[action_key], action_key)
+        return redirect(record.url)
 
     plan_url = f"{reverse('timebank:plan')}?for={uuid}"
     links = []
@@ -382,9 +373,9 @@ def show_help_record(request: Request, uuid: UUID) -> HttpResponse:
             Link(_("改期"), plan_url, "calendar-days"),
         ]
 
-    next_step = (
-        Link(_("安排服务"), plan_url, "calendar-days") if help_session.state in helping.UNMATCHED_STATES else action_key
-    )
+    next_step: str | Link = action_key
+    if help_session.state in helping.UNMATCHED_STATES:
+        next_step = Link(_("安排服务"), plan_url, "calendar-days")
     return serve_record(request, record, actions, next_step=next_step, links=links)
 
 

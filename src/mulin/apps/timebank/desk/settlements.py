@@ -69,11 +69,9 @@ class SignatureForm(forms.Form):
 
 
 def _build_settlement_state_cell(settlement: Clearing) -> Cell:
-    return (
-        Cell(_("已结清"), style="state state--done")
-        if settlement.agreed_at
-        else Cell(_("待核对"), style="state state--waiting")
-    )
+    if settlement.agreed_at:
+        return Cell(_("已结清"), style="state state--done")
+    return Cell(_("待核对"), style="state state--waiting")
 
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
@@ -82,24 +80,34 @@ def list_settlements(request: Request) -> HttpResponse:
     viewer = request.viewer
     balances = community_balances.compute_community_balances()
     if "row" in request.POST:  # posted by the former page that showed all settlements
-        if (uuid := parse_uuid(request.POST["row"])) and _select_visible_settlements(viewer).filter(uuid=uuid).exists():
+        uuid = parse_uuid(request.POST["row"])
+        if uuid and _select_visible_settlements(viewer).filter(uuid=uuid).exists():
             return _serve_settlement(request, uuid)
         messages.error(request, _("该结算单已作废，请查看最新的结算单。"))
         return redirect("timebank:clearings")
 
     titles = {balance.path: balance.title for balance in balances}
+    open_minutes = {balance.path: balance.open for balance in balances}
     debts = [
         (titles[debtor], titles[creditor], minutes)
-        for debtor, creditor, minutes in community_balances.compute_debts_from_balances(
-            {balance.path: balance.open for balance in balances}
-        )
+        for debtor, creditor, minutes in community_balances.compute_debts_from_balances(open_minutes)
         if viewer.can(MANAGE_HOURS_PERMISSION, debtor) or viewer.can(MANAGE_HOURS_PERMISSION, creditor)
     ]
+
+    def draw_up_settlement(_form: object) -> str:
+        settlement = settlements.create_settlement(by=viewer, now=timezone.now())
+        return reverse("timebank:clearing", args=[settlement.uuid])
+
+    def build_debts_cell(settlement: Clearing) -> Cell:
+        debt_texts = (
+            f"{debtor} → {creditor} {format_minutes(minutes)}"
+            for debtor, creditor, minutes in community_balances.list_settlement_debts(settlement, titles)
+        )
+        return Cell(_("；").join(debt_texts), style="wraps")
+
     draw_action = Action(
         _("生成结算单"),
-        lambda _form: reverse(
-            "timebank:clearing", args=[settlements.create_settlement(by=viewer, now=timezone.now()).uuid]
-        ),
+        draw_up_settlement,
         offered=bool(debts) and not Clearing.objects.filter(agreed_at=None).exists(),
         note=_("按当前往来生成，暂不记账。各社区签字后，由其他同事结清。"),
         icon="plus",
@@ -116,16 +124,7 @@ def list_settlements(request: Request) -> HttpResponse:
                 ),
                 sort="drawn_at",
             ),
-            Column(
-                gettext_lazy("往来"),
-                lambda settlement: Cell(
-                    _("；").join(
-                        f"{debtor} → {creditor} {format_minutes(minutes)}"
-                        for debtor, creditor, minutes in community_balances.list_settlement_debts(settlement, titles)
-                    ),
-                    style="wraps",
-                ),
-            ),
+            Column(gettext_lazy("往来"), build_debts_cell),
             Column(gettext_lazy("状态"), _build_settlement_state_cell),
             Column(gettext_lazy("结清时间"), "agreed_at", sort="agreed_at"),
         ],

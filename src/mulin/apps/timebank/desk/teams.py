@@ -55,12 +55,12 @@ def list_volunteer_teams(request: Request) -> HttpResponse:
         ],
         columns=[
             Column(
-                _("名称"), lambda row: Cell(row[0].title, reverse("timebank:team", args=[row[0].uuid])), sort="name"
+                _("名称"), lambda row: Cell(row.team.title, reverse("timebank:team", args=[row.team.uuid])), sort="name"
             ),
-            Column(_("社区"), lambda row: row[0].place.title, sort="place_path"),
-            Column(_("队员人数"), lambda row: row[1], numeric=True),
-            Column(_("服务次数"), lambda row: row[2].times, numeric=True),
-            Column(_("服务时长"), lambda row: format_minutes(row[2].minutes), numeric=True),
+            Column(_("社区"), lambda row: row.team.place.title, sort="place_path"),
+            Column(_("队员人数"), lambda row: row.member_count, numeric=True),
+            Column(_("服务次数"), lambda row: row.total.times, numeric=True),
+            Column(_("服务时长"), lambda row: format_minutes(row.total.minutes), numeric=True),
         ],
         export=Export(NOBODY, partial(export_team_rows, year=year)),
         primary=Link(_("登记义工队"), reverse("group-new"), "plus") if viewer.can_somewhere("places.edit") else "",
@@ -76,7 +76,7 @@ def list_team_members(request: Request, uuid: UUID) -> HttpResponse:
     now = timezone.now()
     team = gate.get_visible_or_404(_select_volunteer_teams(viewer), viewer, "read", uuid=uuid)
     today = to_local_date(now)
-    team_total = totals.compute_team_totals(today.year, [team])[0][2]
+    team_total = totals.compute_team_totals(today.year, [team])[0].total
     may_edit = gate.has_permission(viewer, "edit", team)
     join_action = Action(
         _("新增队员"),

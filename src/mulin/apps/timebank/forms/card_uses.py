@@ -63,7 +63,8 @@ class CardUseForm(forms.Form):
 
     def __init__(self, what: str, *args: Any, own: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        for name in set(self.fields) - {"key", *CARD_USES[what][2]}:
+        _title, _note, field_names = CARD_USES[what]
+        for name in set(self.fields) - {"key", *field_names}:
             del self.fields[name]
 
         if what == "redeem" and self.is_bound and "service" not in self.data:  # a page opened before an upgrade

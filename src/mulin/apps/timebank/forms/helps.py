@@ -53,9 +53,13 @@ class HelpTimesForm(forms.Form):
     def get_start_and_end(self) -> tuple[datetime, datetime]:
         """Return the start and end datetimes; 20:00 to 06:00 ends next morning, but 10:00 to 09:00 is a typo."""
         cleaned = self.cleaned_data
-        starts, ends = (datetime.combine(cleaned["day"], cleaned[name], tzinfo=ZONE) for name in ("starts", "ends"))
+        starts = datetime.combine(cleaned["day"], cleaned["starts"], tzinfo=ZONE)
+        ends = datetime.combine(cleaned["day"], cleaned["ends"], tzinfo=ZONE)
+
         ends_next_day = ends + timedelta(days=1)
-        return starts, ends_next_day if ends < starts and ends_next_day - starts <= MAX_HELP_DURATION else ends
+        if ends < starts and ends_next_day - starts <= MAX_HELP_DURATION:
+            return starts, ends_next_day
+        return starts, ends
 
 
 class LateHelpTimesForm(HelpTimesForm):

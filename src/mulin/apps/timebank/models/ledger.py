@@ -36,7 +36,6 @@ class Posting(models.Model):
     dst_seq = models.BigIntegerField(null=True)
     src_after = models.BigIntegerField()  # the source's balance after this row
     dst_after = models.BigIntegerField(null=True)  # the destination's balance after this row
-    # -.
     visit = models.TextField(null=True)  # noqa: DJ001 - the engine tells nothing from empty
     turn = models.BigIntegerField(null=True)
     helper = models.TextField(null=True)  # noqa: DJ001

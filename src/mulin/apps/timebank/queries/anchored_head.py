@@ -26,17 +26,22 @@ class AnchoredHead:
 def find_last_sealed_ledger_hash() -> AnchoredHead | None:
     """Return the ledger's row count and last hash as sealed in the latest daily check code, or None."""
     day = find_latest_day_with_checksum()
-    end = json.loads(day.heads).get(CHAIN) if day else None
-    return (
-        AnchoredHead(day.date, end["seq"], end["head"][:HASH_PREFIX_LENGTH], day.code)
-        if day and end and end["seq"]
-        else None
-    )
+    if not day:
+        return None
+
+    head = json.loads(day.heads).get(CHAIN)
+    if not head or not head["seq"]:
+        return None
+    return AnchoredHead(day.date, head["seq"], head["head"][:HASH_PREFIX_LENGTH], day.code)
 
 
 def find_ledger_row_hash(typed: str) -> tuple[int, str] | None:
     """Return the number and current hash prefix of the ledger row whose number was typed, or None."""
     if not (typed.isascii() and typed.isdecimal() and len(typed) < HASH_PREFIX_LENGTH):
         return None
-    found = Posting.objects.filter(number=int(typed)).values_list("number", "hash").first()
-    return (found[0], found[1][:HASH_PREFIX_LENGTH]) if found else None
+
+    number_and_hash = Posting.objects.filter(number=int(typed)).values_list("number", "hash").first()
+    if number_and_hash is None:
+        return None
+    number, row_hash = number_and_hash
+    return number, row_hash[:HASH_PREFIX_LENGTH]

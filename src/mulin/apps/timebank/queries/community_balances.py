@@ -61,17 +61,17 @@ def compute_community_balances() -> list[CommunityBalance]:
     ]
 
 
-def parse_settlement_lines(row: Clearing) -> dict[str, int]:
+def parse_settlement_lines(settlement: Clearing) -> dict[str, int]:
     """Return each community's minutes in a time-bank settlement, keyed by the community's place path."""
-    lines: dict[str, int] = json.loads(row.lines)
+    lines: dict[str, int] = json.loads(settlement.lines)
     return lines
 
 
-def list_settlement_debts(row: Clearing, titles: Mapping[str, str]) -> list[tuple[str, str, int]]:
+def list_settlement_debts(settlement: Clearing, titles: Mapping[str, str]) -> list[tuple[str, str, int]]:
     """Return who owes whom how many minutes in a settlement, using the communities' current names."""
     return [
         (titles.get(debtor, debtor), titles.get(creditor, creditor), minutes)
-        for debtor, creditor, minutes in compute_debts_from_balances(parse_settlement_lines(row))
+        for debtor, creditor, minutes in compute_debts_from_balances(parse_settlement_lines(settlement))
     ]
 
 

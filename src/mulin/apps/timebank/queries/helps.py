@@ -22,16 +22,14 @@ CREDITED_MINUTES = Case(When(state=State.CREDITED, then=F("minutes")), default=0
 def select_help_records_in_state(viewer: Viewer, state: str) -> QuerySet[Help]:
     """Return a worker's help records in one state: open ones oldest first, decided ones latest first."""
     help_sessions = gate.filter_visible(Help.objects.select_related("helper", "served"), viewer, "desk")
-    help_sessions = (
-        help_sessions.filter(objected_at__isnull=False)
-        if state == DISPUTED
-        else help_sessions.filter(state=state, objected_at=None)
-    )
-    return (
-        help_sessions.order_by("planned_from", "asked_at", "pk")
-        if state in WORK_QUEUES
-        else help_sessions.order_by("-decided_at", "-pk")
-    )
+    if state == DISPUTED:
+        help_sessions = help_sessions.filter(objected_at__isnull=False)
+    else:
+        help_sessions = help_sessions.filter(state=state, objected_at=None)
+
+    if state in WORK_QUEUES:
+        return help_sessions.order_by("planned_from", "asked_at", "pk")
+    return help_sessions.order_by("-decided_at", "-pk")
 
 
 def count_help_records_by_queue(viewer: Viewer) -> dict[str, int]:
@@ -53,9 +51,9 @@ def select_unreported_help(viewer: Viewer, before: datetime) -> QuerySet[Help]:
     return help_sessions.exclude(helper=None).exclude(reported=CREDITED_MINUTES).order_by("ended", "pk")
 
 
-def select_help_given_or_received(person: str) -> QuerySet[Help]:
+def select_help_given_or_received(person_uuid: str) -> QuerySet[Help]:
     """Return all help that a person gave or received, latest first."""
-    help_sessions = Help.objects.filter(Q(helper__uuid=person) | Q(served__uuid=person))
+    help_sessions = Help.objects.filter(Q(helper__uuid=person_uuid) | Q(served__uuid=person_uuid))
     return help_sessions.select_related("helper", "served").order_by("-asked_at", "-pk")
 
 
@@ -71,15 +69,15 @@ def list_helper_busy_periods(people: Collection[int], first: datetime, last: dat
     ]
 
 
-def select_help_between_same_people(row: Help) -> QuerySet[Help]:
+def select_help_between_same_people(help_session: Help) -> QuerySet[Help]:
     """Return the other credited or held sessions between the same helper and recipient, for the approver."""
-    if row.helper_id is None or row.served_id is None:
+    if help_session.helper_id is None or help_session.served_id is None:
         return Help.objects.none()
-    party_ids = [row.helper_id, row.served_id]
+    party_ids = [help_session.helper_id, help_session.served_id]
     mutual_help = Help.objects.filter(
         helper__in=party_ids, served__in=party_ids, state__in=[State.CREDITED, State.HELD]
     )
-    return mutual_help.exclude(pk=row.pk).select_related("helper").order_by("-began")
+    return mutual_help.exclude(pk=help_session.pk).select_related("helper").order_by("-began")
 
 
 def parse_year(text: str, today: date) -> int:

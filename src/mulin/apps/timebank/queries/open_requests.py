@@ -34,10 +34,9 @@ class ServiceDemand(NamedTuple):
 
 def list_unmet_requests(home: str = "") -> list[ServiceDemand]:
     """Return the open requests by community and service: the `home` community first, then the longest waiting."""
-    rows = Help.objects.filter(state=Help.State.ASKED, helper=None, service__in=Service.values).order_by(
-        "asked_at", "pk"
-    )
-    counted = Counter(
-        (get_community_path(path), service) for path, service in rows.values_list("place_path", "service")
-    )
-    return sorted((ServiceDemand(*key, n) for key, n in counted.items()), key=lambda one: one.path != home)
+    unmet = Help.objects.filter(state=Help.State.ASKED, helper=None, service__in=Service.values)
+    places_and_services = unmet.order_by("asked_at", "pk").values_list("place_path", "service")
+    request_counts = Counter((get_community_path(path), service) for path, service in places_and_services)
+
+    demands = [ServiceDemand(path, service, count) for (path, service), count in request_counts.items()]
+    return sorted(demands, key=lambda demand: demand.path != home)

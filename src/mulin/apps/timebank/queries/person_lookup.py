@@ -22,10 +22,9 @@ def match_card_number(number: int) -> Q:
 def require_card_not_lost(text: str, viewer: Viewer) -> None:
     """Refuse a card number that was reported lost, telling the worker to take the card back."""
     if is_account_number(text):
-        lost = LostCard.objects.filter(
-            number=int(text), holder__in=gate.filter_visible(Holder.objects.all(), viewer, "desk")
-        )
-        require(not lost.exists(), _("该卡已挂失，不能使用，请收回。可按姓名查询持卡人的新卡。"))
+        visible_holders = gate.filter_visible(Holder.objects.all(), viewer, "desk")
+        lost_cards = LostCard.objects.filter(number=int(text), holder__in=visible_holders)
+        require(not lost_cards.exists(), _("该卡已挂失，不能使用，请收回。可按姓名查询持卡人的新卡。"))
 
 
 def find_holder_by_card_number(text: str, viewer: Viewer) -> Holder | None:
@@ -38,11 +37,9 @@ def find_holder_by_card_number(text: str, viewer: Viewer) -> Holder | None:
 
 def find_person_id_by_card(text: str) -> int | None:
     """Return the id of the person whose card has this number, or None; every people search uses it."""
-    return (
-        Holder.objects.filter(match_card_number(int(text))).values_list("person", flat=True).first()
-        if is_account_number(text)
-        else None
-    )
+    if not is_account_number(text):
+        return None
+    return Holder.objects.filter(match_card_number(int(text))).values_list("person", flat=True).first()
 
 
 def get_own_card(person: Person) -> Holder:
@@ -64,11 +61,9 @@ def select_cards_to_close(viewer: Viewer) -> QuerySet[Holder]:
 
 def get_relative_by_card(text: str) -> Person:
     """Return the owner of a card number typed by a resident, who may not look people up by name."""
-    holder = (
-        Holder.objects.filter(match_card_number(int(text))).select_related("person").first()
-        if is_account_number(text)
-        else None
-    )
+    holder: Holder | None = None
+    if is_account_number(text):
+        holder = Holder.objects.filter(match_card_number(int(text))).select_related("person").first()
     if holder is None:
         raise Refusal(_("未找到该卡号，请核对。如亲属还没有卡，请到社区窗口办理。"))
     return holder.person

@@ -34,27 +34,23 @@ def find_rules_end_date() -> date | None:
     return RuleSet.objects.order_by("-starts_on").values_list("ends_on", flat=True).first()
 
 
-def summarise_rule_set(row: RuleSet) -> RuleSetSummary:
+def summarise_rule_set(rule_set: RuleSet) -> RuleSetSummary:
     """Describe time-bank rules: a city's preset by its own summary, local rules from their numeric limits."""
-    pack = load_city_rule_packs().get(row.pack)
+    pack = load_city_rule_packs().get(rule_set.pack)
     if pack is not None:
-        same = row.figures == canon.to_canonical_json(
-            pack.figures
-        )  # the pack may have been corrected since it was chosen
-        return RuleSetSummary(
-            row.starts_on,
-            row.ends_on,
-            pack.title,
-            pack.note if same else _describe_timebank_rule_limits(build_ledger_policy(row)),
-            pack.source,
-        )
+        # The pack may have been corrected since it was chosen; its summary then no longer fits.
+        if rule_set.figures == canon.to_canonical_json(pack.figures):
+            note = pack.note
+        else:
+            note = _describe_timebank_rule_limits(build_ledger_policy(rule_set))
+        return RuleSetSummary(rule_set.starts_on, rule_set.ends_on, pack.title, note, pack.source)
 
     return RuleSetSummary(
-        row.starts_on,
-        row.ends_on,
+        rule_set.starts_on,
+        rule_set.ends_on,
         _("本地自定规则"),
-        _describe_timebank_rule_limits(build_ledger_policy(row)),
-        row.source,
+        _describe_timebank_rule_limits(build_ledger_policy(rule_set)),
+        rule_set.source,
     )
 
 

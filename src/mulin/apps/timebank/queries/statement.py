@@ -16,9 +16,8 @@ from mulin.apps.timebank.models import Account, Posting, Service
 from mulin.engines.ledger import in_force, lapsing
 
 EFFECTIVE_PHASES = ("posted", "settled")
-REVERSIBLE_KINDS = frozenset(
-    {"gift", "donate", "redeem", "grant"}
-)  # what a worker may take back; help has its own correction
+# What a worker may take back; help has its own correction.
+REVERSIBLE_KINDS = frozenset({"gift", "donate", "redeem", "grant"})
 INCOMING_LABELS: dict[str, str | Promise] = {
     "earn": _("帮助邻居"),
     "exchange": _("帮助邻居"),
@@ -82,8 +81,10 @@ def compute_expired_minutes(account: int, now: datetime) -> int:
     return lapsing(postings, account, timestamp, rules)
 
 
-def _describe_ledger_posting(posting: Posting, basis_by_number: dict[int, str], *, comes: bool) -> str:
-    label = str((INCOMING_LABELS if comes else OUTGOING_LABELS).get(posting.kind, posting.kind))
+def _describe_ledger_posting(posting: Posting, basis_by_number: dict[int, str], *, is_incoming: bool) -> str:
+    labels = INCOMING_LABELS if is_incoming else OUTGOING_LABELS
+    label = str(labels.get(posting.kind, posting.kind))
+
     basis = basis_by_number.get(posting.settles or 0, posting.basis)
     if posting.kind in {"earn", "exchange"} and basis:
         service = json.loads(basis).get("visit", {}).get("service", "")
@@ -94,22 +95,36 @@ def _describe_ledger_posting(posting: Posting, basis_by_number: dict[int, str], 
 
 def build_card_statement(account: int) -> CardStatement:
     """Build an account's statement with every posting that changed its balance."""
-    row = Account.objects.filter(pk=account).first()
-    rows = list(Posting.objects.filter(Q(src=account) | Q(dst=account), phase__in=EFFECTIVE_PHASES).order_by("-number"))
-    back = {one.reverses for one in rows if one.reverses}
-    settled = [one.settles for one in rows if one.settles]
-    held = dict(Posting.objects.filter(number__in=settled).values_list("number", "basis")) if settled else {}
-    lines = tuple(
-        StatementLine(
-            datetime.fromtimestamp(one.at, UTC),
-            _describe_ledger_posting(one, held, comes=one.dst == account),
-            one.minutes if one.dst == account else -one.minutes,
-            (one.dst_after if one.dst == account else one.src_after) or 0,
-            one.number if one.kind in REVERSIBLE_KINDS and one.number not in back and "#" not in one.key else 0,
-        )
-        for one in rows
-    )
-    if row is None:
-        return CardStatement(account, 0, "open", 0, 0, lines)
+    ledger_account = Account.objects.filter(pk=account).first()
+    touches_account = Q(src=account) | Q(dst=account)
+    postings = list(Posting.objects.filter(touches_account, phase__in=EFFECTIVE_PHASES).order_by("-number"))
+    reversed_numbers = {posting.reverses for posting in postings if posting.reverses}
 
-    return CardStatement(account, row.posted, row.status, row.held_in, row.owed, lines)
+    # A posting that settles a held one is described by the held one's basis.
+    held_numbers = [posting.settles for posting in postings if posting.settles]
+    basis_by_number: dict[int, str] = {}
+    if held_numbers:
+        basis_by_number = dict(Posting.objects.filter(number__in=held_numbers).values_list("number", "basis"))
+
+    lines = []
+    for posting in postings:
+        is_incoming = posting.dst == account
+        balance = posting.dst_after if is_incoming else posting.src_after
+        is_reversible = (
+            posting.kind in REVERSIBLE_KINDS and posting.number not in reversed_numbers and "#" not in posting.key
+        )
+        lines.append(
+            StatementLine(
+                at=datetime.fromtimestamp(posting.at, UTC),
+                what=_describe_ledger_posting(posting, basis_by_number, is_incoming=is_incoming),
+                minutes=posting.minutes if is_incoming else -posting.minutes,
+                balance=balance or 0,
+                undo=posting.number if is_reversible else 0,
+            )
+        )
+
+    if ledger_account is None:
+        return CardStatement(account, 0, "open", 0, 0, tuple(lines))
+    return CardStatement(
+        account, ledger_account.posted, ledger_account.status, ledger_account.held_in, ledger_account.owed, tuple(lines)
+    )

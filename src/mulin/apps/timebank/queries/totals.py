@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from datetime import date
 from functools import reduce
 from operator import add
+from typing import NamedTuple
 
 from django.db.models import Count, Exists, OuterRef, Q, QuerySet, Sum
 
@@ -63,33 +64,33 @@ class HoursTotal:
         return self if self.helpers >= MIN_PUBLIC_HELPERS else None
 
 
-def compute_yearly_help_totals(number: int) -> tuple[HoursTotal | None, list[tuple[str, HoursTotal]]]:
+def compute_yearly_help_totals(year: int) -> tuple[HoursTotal | None, list[tuple[str, HoursTotal]]]:
     """Return a year's publishable totals of help: overall, and by the helper's community."""
-    postings = select_credited_postings(date(number, 1, 1), date(number, 12, 31)).order_by().values_list("dst")
+    postings = select_credited_postings(date(year, 1, 1), date(year, 12, 31)).order_by().values_list("dst")
     home_paths = dict(Holder.objects.values_list("account", "place_path"))
     totals_by_community: dict[str, HoursTotal] = defaultdict(HoursTotal)
     for account, times, minutes in postings.annotate(times=Count("number"), all=Sum("minutes")):
-        totals_by_community[get_community_path(home_paths[account]) if account in home_paths else ""] += HoursTotal(
-            times, minutes, 1
-        )
+        community_path = get_community_path(home_paths[account]) if account in home_paths else ""
+        totals_by_community[community_path] += HoursTotal(times, minutes, 1)
 
     publishable_totals = filter_publishable_totals(totals_by_community)
-    return reduce(add, totals_by_community.values(), HoursTotal()).shown, [
+    overall_total = reduce(add, totals_by_community.values(), HoursTotal())
+    return overall_total.shown, [
         (place.title, publishable_totals[place.path])
         for place in list_communities()
         if place.path in publishable_totals
     ]
 
 
-def filter_publishable_totals(found: dict[str, HoursTotal]) -> dict[str, HoursTotal]:
+def filter_publishable_totals(totals: dict[str, HoursTotal]) -> dict[str, HoursTotal]:
     """Return the totals that identify nobody: subtracted from the overall total they leave 0 or 10+ helpers.
 
     >>> totals = {"a": HoursTotal(9, 9, 12), "b": HoursTotal(9, 9, 30), "c": HoursTotal(1, 1, 3)}
     >>> sorted(filter_publishable_totals(totals))
     ['b']
     """
-    publishable = {path: total for path, total in found.items() if total.shown}
-    hidden_helpers = sum(total.helpers for path, total in found.items() if path not in publishable)
+    publishable = {path: total for path, total in totals.items() if total.shown}
+    hidden_helpers = sum(total.helpers for path, total in totals.items() if path not in publishable)
     for path in sorted(publishable, key=lambda path: (publishable[path].helpers, path)):
         if hidden_helpers == 0 or hidden_helpers >= MIN_PUBLIC_HELPERS:
             break
@@ -112,55 +113,63 @@ class PoolYear:
     helped: int | None
 
 
-def compute_public_pool_yearly_totals(number: int) -> PoolYear:
+def compute_public_pool_yearly_totals(year: int) -> PoolYear:
     """Return the public pool's donations, surpluses and grants in a year, without reversed postings."""
     is_reversed = Exists(Posting.objects.filter(reverses=OuterRef("number")))
-    year_start = ledger_store.to_ledger_timestamp(start_of_day(date(number, 1, 1)))
-    year_end = ledger_store.to_ledger_timestamp(end_of_day(date(number, 12, 31)))
+    year_start = ledger_store.to_ledger_timestamp(start_of_day(date(year, 1, 1)))
+    year_end = ledger_store.to_ledger_timestamp(end_of_day(date(year, 12, 31)))
     postings = Posting.objects.filter(
         kind__in=["donate", "surplus", "grant"], phase="posted", at__gte=year_start, at__lt=year_end
     )
-    found = {
-        kind: (minutes, people)
-        for kind, minutes, people in postings.exclude(is_reversed)
-        .order_by()
-        .values_list("kind")
-        .annotate(all=Sum("minutes"), people=Count("dst", distinct=True))
-    }
-    none = (0, 0)
-    granted, helped = found.get("grant", none)
+    postings_by_kind = postings.exclude(is_reversed).order_by().values_list("kind")
+
+    minutes_by_kind = defaultdict[str, int](int)
+    recipients_by_kind = defaultdict[str, int](int)
+    for kind, minutes, recipients in postings_by_kind.annotate(all=Sum("minutes"), people=Count("dst", distinct=True)):
+        minutes_by_kind[kind] = minutes
+        recipients_by_kind[kind] = recipients
+
+    helped_count = recipients_by_kind["grant"]
     return PoolYear(
-        found.get("donate", none)[0],
-        found.get("surplus", none)[0],
-        granted,
-        helped if helped >= MIN_PUBLIC_HELPERS else None,
+        donated=minutes_by_kind["donate"],
+        surplus=minutes_by_kind["surplus"],
+        granted=minutes_by_kind["grant"],
+        helped=helped_count if helped_count >= MIN_PUBLIC_HELPERS else None,
     )
 
 
-def compute_team_totals(number: int, groups: QuerySet[Group] | list[Group]) -> list[tuple[Group, int, HoursTotal]]:
+class TeamTotal(NamedTuple):
+    """A volunteer team with its number of members and their total of help."""
+
+    team: Group
+    member_count: int
+    total: HoursTotal
+
+
+def compute_team_totals(year: int, groups: QuerySet[Group] | list[Group]) -> list[TeamTotal]:
     """Return each volunteer team with its member count and a year's total; never individual hours."""
-    first = date(number, 1, 1)
-    last = date(number, 12, 31)
-    hers: dict[str, HoursTotal] = {}
-    rows = select_credited_postings(first, last).order_by().values_list("helper")
-    merged = Person.records.exclude(merged_into=None).values_list("uuid", "merged_into__uuid")
-    kept = {str(other): str(one) for other, one in merged}  # the ledger keeps both
-    for helper, times, minutes in rows.annotate(times=Count("number"), all=Sum("minutes")):
-        whose = kept.get(helper or "", helper or "")
-        so_far = hers.get(whose, HoursTotal(helpers=1))
-        hers[whose] = so_far + HoursTotal(times, minutes)
+    first_day = date(year, 1, 1)
+    last_day = date(year, 12, 31)
+    postings = select_credited_postings(first_day, last_day).order_by().values_list("helper")
+    # The ledger still holds the uuids of records that were merged into others.
+    merges = Person.records.exclude(merged_into=None).values_list("uuid", "merged_into__uuid")
+    kept_uuids = {str(merged_uuid): str(kept_uuid) for merged_uuid, kept_uuid in merges}
 
-    belong = Membership.objects.filter(group__in=groups, starts_on__lte=last)
-    belong = belong.filter(Q(ends_on=None) | Q(ends_on__gte=first))
-    members: dict[int, set[str]] = defaultdict(set)
-    for group, person in belong.values_list("group", "person__uuid"):
-        members[group].add(str(person))
+    totals_by_helper: dict[str, HoursTotal] = {}
+    for helper, times, minutes in postings.annotate(times=Count("number"), all=Sum("minutes")):
+        helper_uuid = kept_uuids.get(helper or "", helper or "")
+        running_total = totals_by_helper.get(helper_uuid, HoursTotal(helpers=1))
+        totals_by_helper[helper_uuid] = running_total + HoursTotal(times, minutes)
 
-    return [
-        (
-            group,
-            len(members[group.pk]),
-            reduce(add, (hers.get(one, HoursTotal()) for one in members[group.pk]), HoursTotal()),
-        )
-        for group in groups
-    ]
+    memberships = Membership.objects.filter(group__in=groups, starts_on__lte=last_day)
+    memberships = memberships.filter(Q(ends_on=None) | Q(ends_on__gte=first_day))
+    members_by_team: dict[int, set[str]] = defaultdict(set)
+    for team_id, person_uuid in memberships.values_list("group", "person__uuid"):
+        members_by_team[team_id].add(str(person_uuid))
+
+    team_totals = []
+    for team in groups:
+        members = members_by_team[team.pk]
+        member_totals = (totals_by_helper.get(member, HoursTotal()) for member in members)
+        team_totals.append(TeamTotal(team, len(members), reduce(add, member_totals, HoursTotal())))
+    return team_totals

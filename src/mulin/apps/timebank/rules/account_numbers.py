@@ -15,13 +15,13 @@ def _compute_luhn_digit(digits: str) -> int:
     return -total % 10
 
 
-def compute_account_number(row: int) -> int:
+def compute_account_number(row_id: int) -> int:
     """Return the account number for a row id, with its check digit.
 
     >>> compute_account_number(1), compute_account_number(2)
     (100016, 100024)
     """
-    digits = str(ACCOUNT_NUMBER_BASE + row)
+    digits = str(ACCOUNT_NUMBER_BASE + row_id)
     return int(f"{digits}{_compute_luhn_digit(digits)}")
 
 

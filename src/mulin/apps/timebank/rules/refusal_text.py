@@ -23,7 +23,8 @@ def format_minutes(minutes: int) -> str:
     if remainder or not hours:
         parts.append(ngettext("%(n)d 分钟", "%(n)d 分钟", remainder) % {"n": remainder})
 
-    return ("−" if minutes < 0 else "") + " ".join(parts)
+    sign = "−" if minutes < 0 else ""
+    return sign + " ".join(parts)
 
 
 REFUSAL_MESSAGES: dict[str, str | Promise] = {

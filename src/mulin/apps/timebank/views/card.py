@@ -56,10 +56,16 @@ def show_own_card(request: Request) -> HttpResponse:
     card = build_card_statement(holder.account) if holder else None
 
     is_finished = Q(state__in=[State.CREDITED, State.DROPPED], objected_at=None)
-    shown_sessions = helps.select_help_given_or_received(viewer.person).filter(
-        ~is_finished | Q(served=person, decided_at__gt=now - OBJECTION_DISPLAY_PERIOD)
-    )
+    was_received_recently = Q(served=person, decided_at__gt=now - OBJECTION_DISPLAY_PERIOD)
+    shown_sessions = helps.select_help_given_or_received(viewer.person).filter(~is_finished | was_received_recently)
     shown_sessions = shown_sessions.order_by(F("decided_at").desc(nulls_first=True), "-asked_at", "-pk")
+
+    offered_uses = []
+    for use in SELF_SERVICE_USES:
+        if (holder or use == "grant") and not person.left_on:  # only a grant needs no card
+            title, _note, _fields = CARD_USES[use]
+            offered_uses.append((use, title))
+
     context = {
         "person": person,
         "holder": holder,
@@ -71,11 +77,7 @@ def show_own_card(request: Request) -> HttpResponse:
         ],
         "form": form,
         "asked": Application.objects.filter(person=person).order_by("-pk")[:APPLICATIONS_SHOWN],
-        "moves": [
-            (what, CARD_USES[what][0])
-            for what in SELF_SERVICE_USES
-            if (holder or what == "grant") and not person.left_on
-        ],
+        "moves": offered_uses,
     }
     return render(request, "timebank/mine.html", context, status=get_form_status_code(request))
 
@@ -91,11 +93,9 @@ def request_hours_certificate(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     requested_year = request.POST.get("year", "")
-    year = (
-        to_local_date(now).year - 1
-        if requested_year == "before"
-        else helps.parse_year(requested_year, to_local_date(now))
-    )
+    today = to_local_date(now)
+    year = today.year - 1 if requested_year == "before" else helps.parse_year(requested_year, today)
+
     with refusal_as_message(request):
         proof = certificates.issue_hours_certificate(
             person=get_signed_in_resident(viewer), year=year, by=viewer, now=now

@@ -64,12 +64,8 @@ def use_own_timebank_hours(request: Request, what: str) -> HttpResponse:
             return redirect("timebank:mine")
 
     title, about, _fields = CARD_USES[what]
-    return render(
-        request,
-        "timebank/use.html",
-        {"form": form, "title": title, "about": about},
-        status=get_form_status_code(request),
-    )
+    context = {"form": form, "title": title, "about": about}
+    return render(request, "timebank/use.html", context, status=get_form_status_code(request))
 
 
 @declare_page_access(everybody=True)
@@ -77,15 +73,15 @@ def redirect_scanned_timebank_card(request: Request, number: int) -> HttpRespons
     """Redirect a scanned card: a worker to that card, anybody else to their own or the public page."""
     viewer = request.viewer
     if viewer is not ANONYMOUS:
-        rows = Holder.objects.filter(viewer.build_scope_filter("hours.keep"), match_card_number(number)).select_related(
-            "person"
-        )
-        if (holder := rows.first()) is not None:
+        managed_holders = Holder.objects.filter(viewer.build_scope_filter("hours.keep"), match_card_number(number))
+        holder = managed_holders.select_related("person").first()
+        if holder is not None:
             return redirect("timebank:account", holder.person.uuid)
 
-        if LostCard.objects.filter(
+        lost_cards = LostCard.objects.filter(
             viewer.build_scope_filter("hours.keep", "holder__place_path"), number=number
-        ).exists():
+        )
+        if lost_cards.exists():
             return redirect(f"{reverse('timebank:find')}?q={number}")
 
     # The same answer for every number, so that a found card reveals nothing.

@@ -69,11 +69,8 @@ def check_printed_certificate(request: Request) -> HttpResponse:
     is_still_valid = False
     current_minutes: int | None = 0
     if request.GET and form.is_valid():
-        proof = (
-            Proof.objects.filter(number=_normalise_certificate_number(form.cleaned_data["number"]))
-            .select_related("person", "thread")
-            .first()
-        )
+        number = _normalise_certificate_number(form.cleaned_data["number"])
+        proof = Proof.objects.filter(number=number).select_related("person", "thread").first()
         if proof is None:
             form.add_error("number", CertificateNumberForm.UNKNOWN)
         elif proof.thread:
@@ -83,7 +80,8 @@ def check_printed_certificate(request: Request) -> HttpResponse:
             current_minutes = sum(posting.minutes for posting in postings)
             issued_at = ledger_store.to_ledger_timestamp(proof.issued_at)
             # Hours credited after the issue must not hide that some of the certified ones were reversed.
-            is_still_valid = sum(posting.minutes for posting in postings if posting.at <= issued_at) >= proof.minutes
+            minutes_at_issue = sum(posting.minutes for posting in postings if posting.at <= issued_at)
+            is_still_valid = minutes_at_issue >= proof.minutes
 
     context = {
         "form": form,
@@ -93,9 +91,8 @@ def check_printed_certificate(request: Request) -> HttpResponse:
         "holds": is_still_valid,
         "stands": current_minutes,
     }
-    return render(
-        request, "timebank/proof.html", context, status=INVALID_FORM_STATUS if form.is_bound and form.errors else 200
-    )
+    status = INVALID_FORM_STATUS if form.is_bound and form.errors else 200
+    return render(request, "timebank/proof.html", context, status=status)
 
 
 @declare_page_access(signed_in=True)

@@ -40,7 +40,9 @@ def _build_skill_form(request: Request, form_class: type[SkillOfferForm | SkillR
 
 
 def _get_person_acted_for(form: Form, viewer: Viewer) -> Person:
-    return resolve_person_field(form, "who", viewer) if "who" in form.fields else Person.objects.get(uuid=viewer.person)
+    if "who" in form.fields:
+        return resolve_person_field(form, "who", viewer)
+    return Person.objects.get(uuid=viewer.person)
 
 
 def _handle_volunteer_button(request: Request) -> HttpResponse:
@@ -82,13 +84,25 @@ def list_skills(request: Request) -> HttpResponse:
             messages.success(request, _("已发布。有邻居需要时，社区会联系约时间。"))
             return redirect("timebank:skills")
 
-    rows = gate.filter_visible(Skill.objects.select_related("person"), viewer, "list").order_by("-pk")
-    shown = Paginator(rows.filter(service=service) if service in Service.values else rows, ROWS)
-    listed = shown.get_page(request.GET.get("page"))
-    homes = [(row, get_community_title(row.person.place_path)) for row in listed]
-    context = {"form": form, "page": listed, "rows": homes, "services": Service.choices, "service": service}
-    asked = [one for one in list_unmet_requests(viewer.home) if service not in Service.values or one.service == service]
-    return render(request, "timebank/skills.html", {**context, "wanted": asked}, status=get_form_status_code(request))
+    visible_skills = gate.filter_visible(Skill.objects.select_related("person"), viewer, "list").order_by("-pk")
+    if service in Service.values:
+        visible_skills = visible_skills.filter(service=service)
+    page = Paginator(visible_skills, ROWS).get_page(request.GET.get("page"))
+    skills_with_communities = [(skill, get_community_title(skill.person.place_path)) for skill in page]
+
+    demands = list_unmet_requests(viewer.home)
+    if service in Service.values:
+        demands = [demand for demand in demands if demand.service == service]
+
+    context = {
+        "form": form,
+        "page": page,
+        "rows": skills_with_communities,
+        "services": Service.choices,
+        "service": service,
+        "wanted": demands,
+    }
+    return render(request, "timebank/skills.html", context, status=get_form_status_code(request))
 
 
 @declare_page_access(everybody=True, post=True)
