@@ -75,38 +75,42 @@ def _measure_urgent_households_paired(span: MonthRange) -> Iterator[Observation]
     yield from (Observation(path, None, silent=True) for person, path in before.items() if person not in after)
 
 
-def _were_visits_on_time(began: date, every: int, visited: Iterable[date], span: MonthRange) -> bool:
-    due = compute_first_visit_due(began, every)
-    for day in visited:
-        if day > due and day >= span.first:
+def _were_visits_on_time(began_on: date, interval: int, visit_days: Iterable[date], span: MonthRange) -> bool:
+    due_on = compute_first_visit_due(began_on, interval)
+    for day in visit_days:
+        if day > due_on and day >= span.first:
             return False
-        due = day + timedelta(days=every)
-    return due > span.last
+        due_on = day + timedelta(days=interval)
+    return due_on > span.last
 
 
 def _measure_visits_on_time(span: MonthRange) -> Iterator[Observation]:
-    rhythm = dict(_select_assessments_current_at_time(span.end).values_list("person", "every"))
-    began = dict(Pair.objects.filter(began_at__lt=span.end).values_list("person").annotate(first=Min("began_at")))
-    rows = Visit.objects.filter(
+    interval_by_person = dict(_select_assessments_current_at_time(span.end).values_list("person", "every"))
+    first_began_at = dict(
+        Pair.objects.filter(began_at__lt=span.end).values_list("person").annotate(first=Min("began_at"))
+    )
+    visits = Visit.objects.filter(
         state__in=[Visit.State.ENDED, Visit.State.CONFIRMED],
         ended_at__gte=span.start - timedelta(days=max(VISIT_INTERVALS)),
         ended_at__lt=span.end,
     )
-    said = defaultdict[int, list[date]](list)
-    confirmed = defaultdict[int, list[date]](list)
-    for person, at, state in rows.order_by("ended_at").values_list("pair__person", "ended_at", "state"):
+
+    reported_days = defaultdict[int, list[date]](list)
+    confirmed_days = defaultdict[int, list[date]](list)
+    for person_id, at, state in visits.order_by("ended_at").values_list("pair__person", "ended_at", "state"):
         day = to_local_date(at or span.end)
-        said[person].append(day)
-        confirmed[person] += [day] if state == Visit.State.CONFIRMED else []
-    for person, path in {person: path for person, path, *_walk in _list_pair_walking_times(span)}.items():
-        since = to_local_date(began[person])
-        every = rhythm.get(person, FIRST_DAYS)
-        if compute_first_visit_due(since, every) <= span.last or said[person]:
-            good = _were_visits_on_time(since, every, confirmed[person], span) and (
-                bool(confirmed[person]) or not said[person]
+        reported_days[person_id].append(day)
+        confirmed_days[person_id] += [day] if state == Visit.State.CONFIRMED else []
+
+    for person_id, path in {person_id: path for person_id, path, *_walk in _list_pair_walking_times(span)}.items():
+        since = to_local_date(first_began_at[person_id])
+        every = interval_by_person.get(person_id, FIRST_DAYS)
+        if compute_first_visit_due(since, every) <= span.last or reported_days[person_id]:
+            good = _were_visits_on_time(since, every, confirmed_days[person_id], span) and (
+                bool(confirmed_days[person_id]) or not reported_days[person_id]
             )
             yield Observation(
-                path, int(good), silent=not good and _were_visits_on_time(since, every, said[person], span)
+                path, int(good), silent=not good and _were_visits_on_time(since, every, reported_days[person_id], span)
             )
 
 
@@ -119,58 +123,68 @@ def _measure_walking_times(span: MonthRange) -> Iterator[Observation]:
 
 def _remeasure_estimated_walking_times(span: MonthRange) -> Iterator[Observation]:
     """Yield mapped walking times for pairs whose walk was only estimated, once both buildings are on the map."""
-    rows = (
+    guessed_pairs = (
         _select_pairs_at_period_end(span)
         .filter(walk_guessed=True)
         .select_related("person__place", "helper__person__place")
     )
-    ends = [
-        (row.person.place_path, get_building_path(row.person.place), get_building_path(row.helper.person.place))
-        for row in rows
+    routes = [
+        (pair.person.place_path, get_building_path(pair.person.place), get_building_path(pair.helper.person.place))
+        for pair in guessed_pairs
     ]
-    buildings = {path for _door, *two in ends for path in two}
-    last = span.end - timedelta(seconds=1)
-    mapped = sorted(buildings - list_unmapped_buildings(buildings, last))
-    at = {path: number for number, path in enumerate(mapped)}
-    table = compute_walk_seconds(mapped, mapped, last)
-    for door, home, start in ends:
-        if home in at and start in at:
-            walk = int(table[at[home], at[start]])
-            yield Observation(door, round_up_to_minutes(walk if walk >= 0 else TOO_FAR_S))
+    buildings = {path for _door, *route_ends in routes for path in route_ends}
+
+    last_moment = span.end - timedelta(seconds=1)
+    mapped_buildings = sorted(buildings - list_unmapped_buildings(buildings, last_moment))
+    index_by_building = {path: index for index, path in enumerate(mapped_buildings)}
+    seconds_table = compute_walk_seconds(mapped_buildings, mapped_buildings, last_moment)
+
+    for door, resident_building, helper_building in routes:
+        if resident_building in index_by_building and helper_building in index_by_building:
+            walk_seconds = int(seconds_table[index_by_building[resident_building], index_by_building[helper_building]])
+            yield Observation(door, round_up_to_minutes(walk_seconds if walk_seconds >= 0 else TOO_FAR_S))
         else:
             yield Observation(door, None, silent=True)
 
 
 def _map_households_to_timely_answer(span: MonthRange) -> dict[str, bool]:
     """Return, for each household that asked for contact, whether it was always answered within a day."""
-    rows = Ask.objects.filter(asked_at__range=(span.end - contacts.MEASURED_PERIOD, span.end))
-    kept: dict[str, bool] = {}
-    for path, at, answered in rows.values_list("person__place_path", "asked_at", "answered_at"):
+    asks = Ask.objects.filter(asked_at__range=(span.end - contacts.MEASURED_PERIOD, span.end))
+    is_timely_by_path: dict[str, bool] = {}
+    for path, asked_at, answered_at in asks.values_list("person__place_path", "asked_at", "answered_at"):
         # An open request that is less than a day old is not late yet, so it does not count.
-        if answered is not None or span.end - at > contacts.ANSWER_DEADLINE:
-            kept[path] = kept.get(path, True) and answered is not None and answered - at <= contacts.ANSWER_DEADLINE
-    return kept
+        if answered_at is not None or span.end - asked_at > contacts.ANSWER_DEADLINE:
+            is_timely_by_path[path] = (
+                is_timely_by_path.get(path, True)
+                and answered_at is not None
+                and answered_at - asked_at <= contacts.ANSWER_DEADLINE
+            )
+    return is_timely_by_path
 
 
-def _count_households_by_answer_speed(span: MonthRange, named: tuple[str, ...]) -> Counter[Observation]:
+def _count_households_by_answer_speed(span: MonthRange, covered_paths: tuple[str, ...]) -> Counter[Observation]:
     """Count households by whether their contact requests were answered in time.
 
     A household under one of the `named` place paths that never asked is counted without a result.
     """
-    kept = span.memoize("asking", lambda: _map_households_to_timely_answer(span))
-    found = Counter(Observation(path, int(good)) for path, good in kept.items())
-    for house, some in group_doors_by_building(span).items():
-        others = [door for door in some if door not in kept]
-        silent = len(others) if house.startswith(named) else sum(door.startswith(named) for door in others)
-        found[Observation(house, None, silent=True)] += silent
-        found[Observation(house, 0)] += len(others) - silent
-    return +found
+    is_timely_by_path = span.memoize("asking", lambda: _map_households_to_timely_answer(span))
+    counts = Counter(Observation(path, int(is_timely)) for path, is_timely in is_timely_by_path.items())
+    for building, doors in group_doors_by_building(span).items():
+        other_doors = [door for door in doors if door not in is_timely_by_path]
+        silent_count = (
+            len(other_doors)
+            if building.startswith(covered_paths)
+            else sum(door.startswith(covered_paths) for door in other_doors)
+        )
+        counts[Observation(building, None, silent=True)] += silent_count
+        counts[Observation(building, 0)] += len(other_doors) - silent_count
+    return +counts  # unary plus drops the zero counts
 
 
 def _measure_contact_coverage(span: MonthRange) -> Counter[Observation]:
     """Count households for the indicator of timely answers from contacts; having no contact is a failure."""
-    rows = Contact.objects.filter(Q(ends_on=None) | Q(ends_on__gt=span.last), starts_on__lte=span.last)
-    return _count_households_by_answer_speed(span, tuple(set(rows.values_list("place_path", flat=True))))
+    current_contacts = Contact.objects.filter(Q(ends_on=None) | Q(ends_on__gt=span.last), starts_on__lte=span.last)
+    return _count_households_by_answer_speed(span, tuple(set(current_contacts.values_list("place_path", flat=True))))
 
 
 def _measure_contact_requests_answered(span: MonthRange) -> Counter[Observation]:
@@ -178,8 +192,8 @@ def _measure_contact_requests_answered(span: MonthRange) -> Counter[Observation]
 
 
 def _list_active_helper_ids(span: MonthRange) -> Iterable[int]:
-    rows = Visit.objects.filter(**span.build_range_lookups("ended_at"), state=Visit.State.CONFIRMED)
-    return rows.values_list("pair__helper__person", flat=True).distinct()
+    visits = Visit.objects.filter(**span.build_range_lookups("ended_at"), state=Visit.State.CONFIRMED)
+    return visits.values_list("pair__helper__person", flat=True).distinct()
 
 
 def register_distances() -> None:
@@ -222,7 +236,7 @@ def register_distances() -> None:
             nobody=_("暂无结对，或楼栋尚未在地图上标注。"),
             how=_("按成年人步速沿地图道路计算两幢楼之间的步行时间，取中位数。未在地图上标注的楼栋不计入。"),
             count=_measure_walking_times,
-            version=2,  # the first guessed from addresses where a building was not on the map
+            version=2,  # version 1 guessed from addresses where a building was not on the map
             shape=Aggregation.MEDIAN,
             doors=UNPAIRED_LINKS,
         ),
@@ -241,7 +255,7 @@ def register_distances() -> None:
             ),
             count=_measure_contact_coverage,
             months=3,
-            version=2,  # the first let one answer count for all of a contact's doors
+            version=2,  # version 1 let one answer count for all of a contact's doors
             doors=(IndicatorLink(_("查看缺少联系人的区域"), "care:contacts", CARE_PERMISSION), CONTACTS_LINK),
         ),
         IndicatorDefinition(

@@ -17,12 +17,12 @@ MIN_HOUSEHOLDS = 10
 
 def _count_confirmed_visits(place: str, since: date, until: date) -> int | None:
     """Count a period's confirmed visits in a place; return None if they cover too few households to publish."""
-    rows = Visit.objects.filter(
+    visits = Visit.objects.filter(
         state=Visit.State.CONFIRMED, ended_at__gte=start_of_day(since), ended_at__lt=end_of_day(until)
     )
-    rows = rows.filter(pair__person__place_path__below=place)
-    found = rows.aggregate(visits=Count("pk"), households=Count("pair", distinct=True))
-    return int(found["visits"]) if found["households"] >= MIN_HOUSEHOLDS else None
+    visits = visits.filter(pair__person__place_path__below=place)
+    totals = visits.aggregate(visits=Count("pk"), households=Count("pair", distinct=True))
+    return int(totals["visits"]) if totals["households"] >= MIN_HOUSEHOLDS else None
 
 
 def register_figures() -> None:

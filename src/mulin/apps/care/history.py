@@ -18,9 +18,9 @@ from mulin.core.people.models import Person
 
 
 def _list_visit_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
-    hers = Visit.objects.filter(Q(pair__person=person) | Q(pair__helper__person=person))
-    rows = gate.filter_visible(hers, viewer, "list").select_related("pair__person", "pair__helper__person")
-    for visit in rows.order_by("-starts_at", "-pk")[:most]:
+    person_visits = Visit.objects.filter(Q(pair__person=person) | Q(pair__helper__person=person))
+    visits = gate.filter_visible(person_visits, viewer, "list").select_related("pair__person", "pair__helper__person")
+    for visit in visits.order_by("-starts_at", "-pk")[:most]:
         helped = visit.pair.person
         helper = visit.pair.helper.person
         said = _("%(name)s上门看望") if helped == person else _("看望%(name)s")

@@ -26,8 +26,8 @@ def _select_open_pairs(_now: datetime) -> QuerySet[Pair]:
 
 def _describe_roles_ended_by_departure(person: Person, now: datetime) -> Iterator[str]:
     """Yield how many households a person helps; being helped is shown only on pages that log the access."""
-    if n := _select_open_pairs(now).filter(helper__person=person).count():
-        yield _("担任帮扶人：%(n)s 户") % {"n": n}
+    if pair_count := _select_open_pairs(now).filter(helper__person=person).count():
+        yield _("担任帮扶人：%(n)s 户") % {"n": pair_count}
 
 
 life_events.register(

@@ -22,57 +22,67 @@ HELPER_FIELDS = ("kind", "capacity", "skills", "dialects", "slots", "sex", "trai
 def _merge_care_records(work: MergeContext) -> None:
     _refuse_merging_different_people(work)
     _keep_latest_assessment(work)
-    theirs = Helper.objects.filter(person=work.other).first()
-    own = Helper.objects.filter(person=work.kept).first()
-    if own is not None and theirs is not None:
-        _merge_helpers(work, own, theirs)
+    other_helper = Helper.objects.filter(person=work.other).first()
+    kept_helper = Helper.objects.filter(person=work.kept).first()
+    if kept_helper is not None and other_helper is not None:
+        _merge_helpers(work, kept_helper, other_helper)
     _merge_recipient_pairs(work)
 
 
 def _refuse_merging_different_people(work: MergeContext) -> None:
     """Refuse to merge two people if one helped, was banned from or confirmed the other, or visits overlap."""
-    both = (work.kept, work.other)
-    crossed = {"helper__person__in": both, "person__in": both}
-    paired = Pair.objects.filter(Q(state__in=OPEN) | Q(began_at__isnull=False), **crossed)
-    require(not paired.exists(), _("两份档案互为帮扶人和帮扶对象，无法合并。请核对是否为两个人，或结对登记有误。"))
-    require(not Ban.objects.filter(**crossed).exists(), _("两份档案之间设置了帮扶回避，无法合并。"))
-    names = [str(person.uuid) for person in both]
-    visits = Visit.objects.filter(pair__helper__person__in=both)
-    own = visits.filter(state=Visit.State.CONFIRMED, confirmer__in=names)
-    require(not own.exists(), _("其中一份档案核实过另一份的走访，无法合并。请核对是否为两个人，或走访登记有误。"))
-    times = visits.filter(began_at__isnull=False, ended_at__isnull=False).order_by("began_at", "pk")
-    spans = times.values_list("pair__helper", "began_at", "ended_at")
-    twice = any(
+    people = (work.kept, work.other)
+    between_them = {"helper__person__in": people, "person__in": people}
+    mutual_pairs = Pair.objects.filter(Q(state__in=OPEN) | Q(began_at__isnull=False), **between_them)
+    require(
+        not mutual_pairs.exists(), _("两份档案互为帮扶人和帮扶对象，无法合并。请核对是否为两个人，或结对登记有误。")
+    )
+    require(not Ban.objects.filter(**between_them).exists(), _("两份档案之间设置了帮扶回避，无法合并。"))
+
+    person_uuids = [str(person.uuid) for person in people]
+    visits = Visit.objects.filter(pair__helper__person__in=people)
+    self_confirmed_visits = visits.filter(state=Visit.State.CONFIRMED, confirmer__in=person_uuids)
+    require(
+        not self_confirmed_visits.exists(),
+        _("其中一份档案核实过另一份的走访，无法合并。请核对是否为两个人，或走访登记有误。"),
+    )
+
+    timed_visits = visits.filter(began_at__isnull=False, ended_at__isnull=False).order_by("began_at", "pk")
+    spans = timed_visits.values_list("pair__helper", "began_at", "ended_at")
+    has_overlap = any(
         one != other and ended and begins and begins < ended
         for (one, _began, ended), (other, begins, _ended) in pairwise(spans)
     )
-    require(not twice, _("两份档案在同一时间走访了不同住户，无法合并。请核对是否为两个人，或走访登记有误。"))
+    require(not has_overlap, _("两份档案在同一时间走访了不同住户，无法合并。请核对是否为两个人，或走访登记有误。"))
 
 
 def _keep_latest_assessment(work: MergeContext) -> None:
     """End all but the latest current needs assessment of two merged records."""
-    stands = Assessment.objects.filter(person__in=(work.kept, work.other), ended_at=None)
-    latest = stands.order_by("-assessed_on", "-pk").first()
-    if latest is not None:
-        work.update_rows(stands.exclude(pk=latest.pk), ended_at=work.now)
+    assessments = Assessment.objects.filter(person__in=(work.kept, work.other), ended_at=None)
+    latest_assessment = assessments.order_by("-assessed_on", "-pk").first()
+    if latest_assessment is not None:
+        work.update_rows(assessments.exclude(pk=latest_assessment.pk), ended_at=work.now)
 
 
-def _merge_helpers(work: MergeContext, own: Helper, theirs: Helper) -> None:
+def _merge_helpers(work: MergeContext, kept_helper: Helper, other_helper: Helper) -> None:
     """When merging two people, give the kept helper the households of both; refuse if above the maximum."""
-    active = Pair.objects.filter(state=Pair.State.ACTIVE, helper__in=(own, theirs))
-    load = active.values("person").distinct().count()
+    active_pairs = Pair.objects.filter(state=Pair.State.ACTIVE, helper__in=(kept_helper, other_helper))
+    household_count = active_pairs.values("person").distinct().count()
     require(
-        load <= MAX_CAPACITY, _("两份档案合计结对 %(n)s 户，超过每人三户的上限。请先结束部分结对再合并。") % {"n": load}
+        household_count <= MAX_CAPACITY,
+        _("两份档案合计结对 %(n)s 户，超过每人三户的上限。请先结束部分结对再合并。") % {"n": household_count},
     )
-    hers = Helper.objects.filter(pk=own.pk)
-    if own.left_at is not None and theirs.left_at is None:
-        work.update_rows(hers, left_at=None, **{name: getattr(theirs, name) for name in HELPER_FIELDS})
-    if load > Helper.objects.get(pk=own.pk).capacity:
-        work.update_rows(hers, capacity=load)
-    _end_duplicate_pairs(work, Pair.objects.filter(helper__in=(own, theirs)), "person")
-    work.update_rows(Pair.objects.filter(helper=theirs), helper=own)
-    work.update_rows(Ban.objects.filter(helper=theirs), helper=own)
-    work.update_rows(Helper.objects.filter(pk=theirs.pk, left_at=None), left_at=work.now)
+
+    kept_helper_row = Helper.objects.filter(pk=kept_helper.pk)
+    if kept_helper.left_at is not None and other_helper.left_at is None:
+        work.update_rows(kept_helper_row, left_at=None, **{name: getattr(other_helper, name) for name in HELPER_FIELDS})
+    if household_count > Helper.objects.get(pk=kept_helper.pk).capacity:
+        work.update_rows(kept_helper_row, capacity=household_count)
+
+    _end_duplicate_pairs(work, Pair.objects.filter(helper__in=(kept_helper, other_helper)), "person")
+    work.update_rows(Pair.objects.filter(helper=other_helper), helper=kept_helper)
+    work.update_rows(Ban.objects.filter(helper=other_helper), helper=kept_helper)
+    work.update_rows(Helper.objects.filter(pk=other_helper.pk, left_at=None), left_at=work.now)
 
 
 def _merge_recipient_pairs(work: MergeContext) -> None:
@@ -81,13 +91,13 @@ def _merge_recipient_pairs(work: MergeContext) -> None:
 
 def _end_duplicate_pairs(work: MergeContext, pairs: QuerySet[Pair], side: str) -> None:
     """End duplicate pairs of the same two people; the earliest continues and takes over the open visits."""
-    goes_on: dict[int, Pair] = {}
+    kept_pairs: dict[int, Pair] = {}
     for pair in pairs.filter(state__in=OPEN).order_by("state", "made_at", "pk"):  # active before proposed
-        first = goes_on.setdefault(getattr(pair, f"{side}_id"), pair)
-        if first is not pair:
-            work.update_rows(pair.visits.filter(state__in=["planned", "begun"]), pair=first)
-            double = Pair.objects.filter(pk=pair.pk)
-            work.update_rows(double, state=Pair.State.ENDED, end=Pair.End.REPLACED, ended_at=work.now)
+        kept_pair = kept_pairs.setdefault(getattr(pair, f"{side}_id"), pair)
+        if kept_pair is not pair:
+            work.update_rows(pair.visits.filter(state__in=["planned", "begun"]), pair=kept_pair)
+            duplicate_pair = Pair.objects.filter(pk=pair.pk)
+            work.update_rows(duplicate_pair, state=Pair.State.ENDED, end=Pair.End.REPLACED, ended_at=work.now)
 
 
 def _update_contacts_after_unmerge(work: MergeContext) -> None:

@@ -11,45 +11,46 @@ from mulin.core.places.queries import get_duty_phone
 from mulin.core.publications import news
 from mulin.core.publications.news import HELP, NewsPeriod, Story, format_chinese_date
 
-MIN_PUBLIC_PAIRS = 10  # pairs; of fewer one would know who they are
+MIN_PUBLIC_PAIRS = 10  # fewer pairs could be identified
 
 
 def _describe_care_shortfalls(span: NewsPeriod) -> Iterator[str]:
     """Yield a sentence on the shortfalls: unvisited pairs, unpaired households and denied visits."""
-    active = Pair.objects.filter(person__place_path__below=span.path, state=Pair.State.ACTIVE)
+    active_pairs = Pair.objects.filter(person__place_path__below=span.path, state=Pair.State.ACTIVE)
     visits = Visit.objects.filter(
         pair__person__place_path__below=span.path, confirmed_at__gt=span.since, confirmed_at__lte=span.until
     )
-    needing = Assessment.objects.filter(
+    assessments = Assessment.objects.filter(
         person__place_path__below=span.path, ended_at=None, expires_on__gte=to_local_date(span.until)
     )
     counts = {
-        "户已结对，但本期没有经核实的走访": active.exclude(
+        "户已结对，但本期没有经核实的走访": active_pairs.exclude(
             pk__in=visits.filter(state=Visit.State.CONFIRMED).values("pair")
         ).count(),
-        "户需要帮扶，尚未结对": needing.exclude(person__in=active.values("person")).count(),
+        "户需要帮扶，尚未结对": assessments.exclude(person__in=active_pairs.values("person")).count(),
         "次走访经核实未上门": visits.filter(state=Visit.State.DENIED).count(),
     }
     if any(counts.values()):
-        yield "不足之处：" + "；".join(f"{count}{what}" for what, count in counts.items() if count) + "。"
+        yield "不足之处：" + "；".join(f"{count}{phrase}" for phrase, count in counts.items() if count) + "。"
 
 
 def build_care_stories(span: NewsPeriod) -> Iterator[Story]:
     """Yield a newspaper story with the number of pairs and of confirmed visits."""
-    pairs = Pair.objects.filter(person__place_path__below=span.path, state=Pair.State.ACTIVE).count()
+    pair_count = Pair.objects.filter(person__place_path__below=span.path, state=Pair.State.ACTIVE).count()
     # The pairs are counted as they are today, so there is no story for a past period.
-    if pairs < MIN_PUBLIC_PAIRS or span.past:
+    if pair_count < MIN_PUBLIC_PAIRS or span.past:
         return
+
     visits = Visit.objects.filter(pair__person__place_path__below=span.path, state=Visit.State.CONFIRMED)
-    came = visits.filter(confirmed_at__gt=span.since, confirmed_at__lte=span.until).count()
+    visit_count = visits.filter(confirmed_at__gt=span.since, confirmed_at__lte=span.until).count()
     phone = get_duty_phone(Place.objects.filter(path=span.path).first())
-    visited = f"本期上门走访{came}次，每次都经第三人核实。" if came else ""
+    visits_sentence = f"本期上门走访{visit_count}次，每次都经第三人核实。" if visit_count else ""
     yield Story(
         key="pairs",
         section=HELP,
-        title=f"{pairs}户居民有了结对帮扶人",
+        title=f"{pair_count}户居民有了结对帮扶人",
         text=(
-            f"截至{format_chinese_date(to_local_date(span.until))}，已有{pairs}户居民结对，由固定的帮扶人上门看望。{visited}",
+            f"截至{format_chinese_date(to_local_date(span.until))}，已有{pair_count}户居民结对，由固定的帮扶人上门看望。{visits_sentence}",
             *_describe_care_shortfalls(span),
             f"家有独居老人，希望有人常来看望？请拨打{phone}，或到社区窗口登记。愿意担任帮扶人的，也欢迎来电。",
         ),

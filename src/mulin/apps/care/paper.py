@@ -31,8 +31,8 @@ PORTRAIT_PIXELS = 300  # pixels of a face on paper
 
 def _get_sender_and_phone(person: Person) -> tuple[str, str]:
     """Return the name and the duty phone of a person's community."""
-    home: Place | None = find_community_of_path(person.place_path)
-    return home.title if home else _("社区"), choose_duty_phone(home, find_subdistrict())
+    community: Place | None = find_community_of_path(person.place_path)
+    return community.title if community else _("社区"), choose_duty_phone(community, find_subdistrict())
 
 
 def has_poor_eyesight(person: int) -> bool:
@@ -41,15 +41,15 @@ def has_poor_eyesight(person: int) -> bool:
 
 
 def _build_letter(
-    to: Person, subject: str, paragraphs: Sequence[str], today: date, *, large: bool = False
+    recipient: Person, subject: str, paragraphs: Sequence[str], today: date, *, large: bool = False
 ) -> typeset.Letter:
-    sender, phone = _get_sender_and_phone(to)
+    sender, phone = _get_sender_and_phone(recipient)
     return typeset.Letter(
         sender=sender,
         phone=phone,
-        recipient=[to.name, format_full_address(to.place)],
+        recipient=[recipient.name, format_full_address(recipient.place)],
         day=today,
-        greeting=_("%(name)s，您好：") % {"name": to.name},
+        greeting=_("%(name)s，您好：") % {"name": recipient.name},
         subject=subject,
         paragraphs=[*paragraphs, _("如有不合适，可随时致电 %(phone)s 要求换人，无需说明理由。") % {"phone": phone}],
         signature=[sender],
@@ -69,51 +69,57 @@ def _build_pair_disclosure(pairs: Sequence[Pair], purpose: str) -> Disclosure:
 
 def render_pair_letters(pairs: Sequence[Pair], known: Mapping[int, Assessment], *, today: date) -> HttpResponse:
     """Render a letter to each side of every pair; the helper's shows the address only once both have agreed."""
-    found = [letter for pair in pairs for letter in _build_letters_for_pair(pair, known.get(pair.person_id), today)]
+    letters = [letter for pair in pairs for letter in _build_letters_for_pair(pair, known.get(pair.person_id), today)]
     discloses = _build_pair_disclosure(pairs, gettext_noop("打印结对的信"))
     return render_pdf_response(
-        "letter", found, file="letters", place_path=_compute_common_place_path(pairs), discloses=discloses
+        "letter", letters, file="letters", place_path=_compute_common_place_path(pairs), discloses=discloses
     )
 
 
-def _build_letters_for_pair(pair: Pair, stands: Assessment | None, today: date) -> list[typeset.Letter]:
+def _build_letters_for_pair(pair: Pair, assessment: Assessment | None, today: date) -> list[typeset.Letter]:
     helper = pair.helper.person
-    home = pair.person
-    what = _("、").join(str(word) for word in list_code_labels(stands.needs if stands else "", NEEDS))
+    resident = pair.person
+    needs_text = _("、").join(str(label) for label in list_code_labels(assessment.needs if assessment else "", NEEDS))
+
     if pair.state == Pair.State.ACTIVE:
-        hers = [
-            _("%(name)s将为您提供以下帮助：%(what)s。联系电话：%(phone)s。") % _get_letter_placeholders(helper, what)
+        resident_paragraphs = [
+            _("%(name)s将为您提供以下帮助：%(what)s。联系电话：%(phone)s。")
+            % _get_letter_placeholders(helper, needs_text)
         ]
-        his = [
-            _("感谢您为%(name)s提供以下帮助：%(what)s。联系电话：%(phone)s。") % _get_letter_placeholders(home, what),
-            _("住址：%(door)s。") % {"door": format_full_address(home.place)},
-            *(str(tip) for tip in list_code_labels(stands.tips if stands else "", TIPS)),
+        helper_paragraphs = [
+            _("感谢您为%(name)s提供以下帮助：%(what)s。联系电话：%(phone)s。")
+            % _get_letter_placeholders(resident, needs_text),
+            _("住址：%(door)s。") % {"door": format_full_address(resident.place)},
+            *(str(tip) for tip in list_code_labels(assessment.tips if assessment else "", TIPS)),
         ]
     else:
-        hers = [
-            _("%(name)s愿意为您提供以下帮助：%(what)s。请告知社区您是否同意。") % _get_letter_placeholders(helper, what)
+        resident_paragraphs = [
+            _("%(name)s愿意为您提供以下帮助：%(what)s。请告知社区您是否同意。")
+            % _get_letter_placeholders(helper, needs_text)
         ]
-        his = [
+        helper_paragraphs = [
             _("有位邻居需要以下帮助：%(what)s。请问您是否愿意？双方同意后，我们再告知您具体住户。")
-            % _get_letter_placeholders(home, what)
+            % _get_letter_placeholders(resident, needs_text)
         ]
+
     if pair.first_on and pair.last_on:
-        days = _("替班：%(first)s至%(last)s") % {
+        stand_in_text = _("替班：%(first)s至%(last)s") % {
             "first": format_short_date(pair.first_on),
             "last": format_short_date(pair.last_on),
         }
-        hers.append(days)
-        his.append(days)
+        resident_paragraphs.append(stand_in_text)
+        helper_paragraphs.append(stand_in_text)
+
     subject = _("结对帮扶")
-    large = stands is not None and POOR_EYESIGHT in split_codes(stands.tips)
+    needs_large_print = assessment is not None and POOR_EYESIGHT in split_codes(assessment.tips)
     return [
-        _build_letter(home, subject, hers, today, large=large),
-        _build_letter(helper, subject, his, today, large=has_poor_eyesight(helper.pk)),
+        _build_letter(resident, subject, resident_paragraphs, today, large=needs_large_print),
+        _build_letter(helper, subject, helper_paragraphs, today, large=has_poor_eyesight(helper.pk)),
     ]
 
 
-def _get_letter_placeholders(person: Person, what: str) -> dict[str, str]:
-    return {"name": person.name, "what": what, "phone": person.phone or "—"}
+def _get_letter_placeholders(person: Person, needs_text: str) -> dict[str, str]:
+    return {"name": person.name, "what": needs_text, "phone": person.phone or "—"}
 
 
 def render_visit_report_forms(request: HttpRequest, pairs: Sequence[Pair]) -> HttpResponse:
@@ -135,8 +141,8 @@ def _build_visit_report_form(request: HttpRequest, pair: Pair) -> typeset.Form:
         intro=[_("%(helper)s走访%(name)s") % {"helper": pair.helper.person.name, "name": pair.person.name}],
         fields=[
             typeset.Blank(_("日期及到达、离开时间")),
-            typeset.Choice(_("服务项目"), [str(word) for word in NEEDS.values()]),
-            typeset.Choice(_("走访情况"), [str(word) for word in OUTCOMES.values()]),
+            typeset.Choice(_("服务项目"), [str(label) for label in NEEDS.values()]),
+            typeset.Choice(_("走访情况"), [str(label) for label in OUTCOMES.values()]),
             typeset.Blank(_("走访对象签名"), hint=_("不便签名的，可按手印或由家属代签")),
         ],
         community=community,
@@ -154,12 +160,15 @@ def render_door_card(
     """Render a resident's door card: contacts, helpers, and the code that a helper scans to check in and out."""
     community, phone = _get_sender_and_phone(person)
     faces = [
-        typeset.Face(one.name, str(one.get_role_display()), [one.phone, one.hours], _crop_portrait(one))
-        for one in named
+        typeset.Face(
+            contact.name, str(contact.get_role_display()), [contact.phone, contact.hours], _crop_portrait(contact)
+        )
+        for contact in named
     ]
     for helper in helpers:
         lines = [helper.person.phone or "—", _("、").join(map(str, helper.when))]
         faces.append(typeset.Face(helper.person.name, _("您的帮扶人"), lines, _crop_portrait(helper)))
+
     card = typeset.Poster(
         community=community,
         kind=_("门卡"),
@@ -179,20 +188,23 @@ def render_door_card(
     return render_pdf_response("poster", card, file="door", place_path=person.place_path, discloses=discloses)
 
 
-def _crop_portrait(one: Contact | Helper) -> bytes:
+def _crop_portrait(subject: Contact | Helper) -> bytes:
     """Return a portrait cropped square for the door card, or empty bytes if there is no readable photo."""
-    if isinstance(one, Contact) and one.photo and one.photo.audience != Attachment.PUBLIC:  # it was taken down
+    if (
+        isinstance(subject, Contact) and subject.photo and subject.photo.audience != Attachment.PUBLIC
+    ):  # it was taken down
         return b""
 
-    data = storage.read_file(one.photo.path) if one.photo else None
-    if data is None:
+    content = storage.read_file(subject.photo.path) if subject.photo else None
+    if content is None:
         return b""
+
     try:
-        with Image.open(BytesIO(data)) as photo:
-            out = BytesIO()
+        with Image.open(BytesIO(content)) as photo:
+            jpeg = BytesIO()
             ImageOps.fit(photo.convert("RGB"), (PORTRAIT_PIXELS, PORTRAIT_PIXELS), centering=(0.5, 0.35)).save(
-                out, "JPEG", quality=85
+                jpeg, "JPEG", quality=85
             )
     except OSError:
         return b""
-    return out.getvalue()
+    return jpeg.getvalue()

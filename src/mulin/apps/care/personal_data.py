@@ -39,14 +39,16 @@ def _select_contacts_of_person(person: Person) -> QuerySet[Contact]:
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    where = _("帮扶")
-    for one in Assessment.objects.filter(person=person).order_by("pk"):
+    section = _("帮扶")
+    for assessment in Assessment.objects.filter(person=person).order_by("pk"):
         words = _("、").join(
-            str(word) for word in (*list_code_labels(one.needs, NEEDS), *list_code_labels(one.tips, TIPS))
+            str(word) for word in (*list_code_labels(assessment.needs, NEEDS), *list_code_labels(assessment.tips, TIPS))
         )
-        yield PersonalDataRow(one.assessed_on, _("帮扶需求"), f"{one.risk_label}：{words}", where)
+        yield PersonalDataRow(assessment.assessed_on, _("帮扶需求"), f"{assessment.risk_label}：{words}", section)
+
     for helper in Helper.objects.filter(person=person):
-        yield PersonalDataRow(helper.added_at, _("担任帮扶人"), helper.get_kind_display(), where)
+        yield PersonalDataRow(helper.added_at, _("担任帮扶人"), helper.get_kind_display(), section)
+
     for pair in _select_pairs_of_person(person).select_related("person", "helper__person").order_by("pk"):
         helps = pair.helper.person_id == person.pk
         # A helper is shown the resident's name only while the pair is active.
@@ -56,19 +58,27 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
             else f"{(pair.person if helps else pair.helper.person).name} "
         )
         yield PersonalDataRow(
-            pair.made_at, _("我帮扶的人") if helps else _("我的帮扶人"), f"{other}{pair.get_state_display()}", where
+            pair.made_at, _("我帮扶的人") if helps else _("我的帮扶人"), f"{other}{pair.get_state_display()}", section
         )
+
     for visit in Visit.objects.filter(pair__in=_select_pairs_of_person(person)).order_by("pk"):
         text = f"{visit.get_service_display()} · {visit.get_state_display()}"
-        yield PersonalDataRow(visit.starts_at, _("走访"), text, where)
-    for found in FollowUp.objects.filter(Q(pair__person=person) | Q(contact__person=person)).order_by("pk"):
-        yield PersonalDataRow(found.raised_at, found.get_kind_display(), found.get_result_display(), where)
+        yield PersonalDataRow(visit.starts_at, _("走访"), text, section)
+
+    for follow_up in FollowUp.objects.filter(Q(pair__person=person) | Q(contact__person=person)).order_by("pk"):
+        yield PersonalDataRow(
+            follow_up.raised_at, follow_up.get_kind_display(), follow_up.get_result_display(), section
+        )
+
     for ban in _select_bans_of_person(person).select_related("reason").order_by("pk"):
-        yield PersonalDataRow(ban.set_at, _("结对回避"), _("理由保密"), where)
-    for asked in Ask.objects.filter(person=person).select_related("contact").order_by("pk"):
-        yield PersonalDataRow(asked.asked_at, _("回电申请"), asked.contact.name, where)
-    for opened in Emergency.objects.filter(person=person).order_by("pk"):
-        yield PersonalDataRow(opened.opened_at, _("紧急查看"), opened.get_reason_display(), where)
+        yield PersonalDataRow(ban.set_at, _("结对回避"), _("理由保密"), section)
+
+    for contact_request in Ask.objects.filter(person=person).select_related("contact").order_by("pk"):
+        yield PersonalDataRow(contact_request.asked_at, _("回电申请"), contact_request.contact.name, section)
+
+    for emergency in Emergency.objects.filter(person=person).order_by("pk"):
+        yield PersonalDataRow(emergency.opened_at, _("紧急查看"), emergency.get_reason_display(), section)
+
     for contact in _select_contacts_of_person(person).order_by("pk"):
         yield PersonalDataRow(
             contact.starts_on, _("有事找谁"), f"{contact.name} {contact.get_role_display()}", contact.place_path
@@ -92,10 +102,13 @@ def _erase_care_data(person: Person, by: Viewer, now: datetime) -> ErasureResult
     threads = {thread.place_path: thread for thread in Thread.objects.filter(kind=KIND)}
     reasons = [(threads[get_community_path(ban.person.place_path)], ban.reason) for ban in bans]
     redact_sealed_texts(reasons, by=by, now=now)
+
     for contact in _select_contacts_of_person(person).select_related("photo"):
         delete_contact_photo(contact=contact, by=SYSTEM, now=now)
+
     for helper in Helper.objects.filter(person=person).select_related("photo", "person"):
         portraits.delete_portrait(row=helper, by=SYSTEM, now=now)
+
     pairs = list(_select_pairs_of_person(person))
     visits = Visit.objects.filter(pair__in=pairs)
     private_notices.delete_notifications_about(
@@ -104,25 +117,27 @@ def _erase_care_data(person: Person, by: Viewer, now: datetime) -> ErasureResult
     for pair in pairs:
         if pair.state == Pair.State.ACTIVE:
             notices.notify_partner_erased(pair, person.pk, now)
-    gone = 0
-    own = [model._default_manager.filter(person=person) for model in (Ask, Emergency, Helper, Assessment)]  # noqa: SLF001
+
+    deleted_count = 0
+    own_rows = [model._default_manager.filter(person=person) for model in (Ask, Emergency, Helper, Assessment)]  # noqa: SLF001
     for rows in (
         _select_bans_of_person(person),
         _select_pairs_of_person(person),
         _select_contacts_of_person(person),
         FollowUp.objects.filter(contact__person=person),
-        *own,
+        *own_rows,
     ):
-        gone += rows.delete()[0]
-    return ErasureResult(gone)
+        deleted_count += rows.delete()[0]
+
+    return ErasureResult(deleted_count)
 
 
 def _select_people_with_care_records() -> QuerySet[Any, Any]:
     """Return the ids of residents and helpers with a pair or an assessment, current or archived."""
-    helped = Pair.objects.values("person")
-    helping = Pair.objects.values("helper__person")
-    assessed = Assessment.objects.values("person")
-    return Person.objects.filter(Q(pk__in=helped) | Q(pk__in=helping) | Q(pk__in=assessed)).values("pk")
+    resident_ids = Pair.objects.values("person")
+    helper_ids = Pair.objects.values("helper__person")
+    assessed_ids = Assessment.objects.values("person")
+    return Person.objects.filter(Q(pk__in=resident_ids) | Q(pk__in=helper_ids) | Q(pk__in=assessed_ids)).values("pk")
 
 
 def register_personal_data() -> None:

@@ -32,8 +32,8 @@ class _CarePolicy:
         return Q(person__uuid=viewer.person)
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        own = self.build_own_rows_filter(viewer) if viewer.person else _build_no_rows_filter()
-        return rows.filter(own | viewer.build_scope_filter(CARE_PERMISSION, self.path))
+        own_filter = self.build_own_rows_filter(viewer) if viewer.person else _build_no_rows_filter()
+        return rows.filter(own_filter | viewer.build_scope_filter(CARE_PERMISSION, self.path))
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
         """Allow reading whatever `visible` returns; anything else needs the permission at the row's place."""
@@ -141,8 +141,8 @@ class EmergencyPolicy:
     """Access to emergency accesses: the worker who opened one, for a day, and the reviewers of the place."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        opened = Q(opened_by=viewer.ref, until__gt=timezone.now()) if viewer.ref else _build_no_rows_filter()
-        return rows.filter(opened | viewer.build_scope_filter(TRUST, "person__place_path"))
+        own_filter = Q(opened_by=viewer.ref, until__gt=timezone.now()) if viewer.ref else _build_no_rows_filter()
+        return rows.filter(own_filter | viewer.build_scope_filter(TRUST, "person__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Emergency) -> bool:  # noqa: ARG002
         """Allow acting on an emergency access only to the trusted reviewers of the resident's place."""

@@ -26,26 +26,30 @@ PURPOSE = gettext_noop("了解走访情况")
 
 def _build_next_visit_cell(pairs: list[Pair], viewer: Viewer, now: datetime) -> Cell | None:
     today = to_local_date(now)
-    planned = Visit.objects.filter(pair__in=pairs, state=Visit.State.PLANNED, ends_at__gte=now)
-    if visit := gate.filter_visible(planned, viewer, "list").order_by("starts_at").first():
+    planned_visits = Visit.objects.filter(pair__in=pairs, state=Visit.State.PLANNED, ends_at__gte=now)
+    if visit := gate.filter_visible(planned_visits, viewer, "list").order_by("starts_at").first():
         return Cell(format_short_date(to_local_date(visit.starts_at), today), note=_("已预约"))
-    due = min((pair.next_due for pair in pairs if pair.next_due), default=None)
-    return build_due_cell(due, today) if due else None
+
+    due_on = min((pair.next_due for pair in pairs if pair.next_due), default=None)
+    return build_due_cell(due_on, today) if due_on else None
 
 
 def _build_care_profile_section(person: Person, viewer: Viewer, now: datetime) -> profile.ProfileSection:
     if not viewer.can(CARE_PERMISSION, person.place_path):
         return profile.ProfileSection()
-    rows = gate.filter_visible(Pair.objects.filter(person=person, state=Pair.State.ACTIVE), viewer, "list")
-    pairs = list(rows.select_related("helper__person").order_by("pk"))
+
+    active_pairs = gate.filter_visible(Pair.objects.filter(person=person, state=Pair.State.ACTIVE), viewer, "list")
+    pairs = list(active_pairs.select_related("helper__person").order_by("pk"))
     assessment = gate.filter_visible(Assessment.objects.filter(person=person, ended_at=None), viewer, "read").first()
     if pairs or assessment:
         log_person_access([person.uuid], field="care", purpose=PURPOSE, viewer=viewer, now=now)
-    coming = _build_next_visit_cell(pairs, viewer, now) if pairs else None
+
+    next_visit_cell = _build_next_visit_cell(pairs, viewer, now) if pairs else None
     if assessment and assessment.paused_until:
-        coming = Cell(_("暂停走访"), note=format_short_date(assessment.paused_until, to_local_date(now)))
+        next_visit_cell = Cell(_("暂停走访"), note=format_short_date(assessment.paused_until, to_local_date(now)))
+
     return profile.ProfileSection(
-        glances=[(_("下次走访"), coming)] if coming else [],
+        glances=[(_("下次走访"), next_visit_cell)] if next_visit_cell else [],
         links=[Link(_("结对帮扶"), reverse("care:person", args=[person.uuid]), "hand-heart", _("服务"))],
         carers=[(pair.helper.person, _("替班帮扶人") if pair.covers_id else _("帮扶人")) for pair in pairs],
         tips=[codes.TIPS[code] for code in codes.split_codes(assessment.tips) if code in codes.TIPS]
@@ -55,8 +59,8 @@ def _build_care_profile_section(person: Person, viewer: Viewer, now: datetime) -
 
 
 def _build_assessed_filter(person_column: str, since_column: str) -> Q:
-    has_stood = Q(ended_at=None) | Q(ended_at__gte=OuterRef(since_column))
-    return Q(Exists(Assessment.objects.filter(has_stood, person=OuterRef(person_column))))
+    was_current = Q(ended_at=None) | Q(ended_at__gte=OuterRef(since_column))
+    return Q(Exists(Assessment.objects.filter(was_current, person=OuterRef(person_column))))
 
 
 def register_profile() -> None:

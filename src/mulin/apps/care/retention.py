@@ -20,8 +20,8 @@ THIRTY_YEARS = 10_958
 _LEGAL_BASIS = _("处理目的实现后不再保存（个人信息保护法第十九条），具体天数由本地设定")
 
 
-def _build_ended_before_filter(then: datetime) -> Q:
-    return Q(ended_at__lt=then) | Q(person__left_on__lt=to_local_date(then))
+def _build_ended_before_filter(cutoff: datetime) -> Q:
+    return Q(ended_at__lt=cutoff) | Q(person__left_on__lt=to_local_date(cutoff))
 
 
 def _select_expired_assessments(now: datetime, days: int) -> QuerySet[Assessment]:
@@ -35,8 +35,8 @@ def _select_expired_assessments(now: datetime, days: int) -> QuerySet[Assessment
 
 
 def _select_expired_pairs(now: datetime, days: int) -> QuerySet[Pair]:
-    rows = Pair.objects.filter(state=Pair.State.ENDED, ended_at__lt=compute_retention_cutoff(now, days))
-    return rows.exclude(
+    ended_pairs = Pair.objects.filter(state=Pair.State.ENDED, ended_at__lt=compute_retention_cutoff(now, days))
+    return ended_pairs.exclude(
         build_village_filter("person__place_path"), ended_at__gte=compute_retention_cutoff(now, THIRTY_YEARS)
     ).order_by("pk")
 
@@ -54,17 +54,17 @@ def _select_expired_emergency_accesses(now: datetime, days: int) -> QuerySet[Eme
 
 
 def register_retention() -> None:
-    plain = retention.delete_rows
-    welfare = _("帮困救助材料保存三十年（村级档案管理办法附表）")
+    delete_rows = retention.delete_rows
+    welfare_basis = _("帮困救助材料保存三十年（村级档案管理办法附表）")
     title = _("历史帮扶评估")
     retention.register(
         RetentionCategory(
             "care.assessments",
             title,
             THIRTY_YEARS,
-            welfare,
+            welfare_basis,
             _select_expired_assessments,
-            plain,
+            delete_rows,
             archive=True,
             exempt=VILLAGES_EXEMPT,
         )
@@ -75,21 +75,25 @@ def register_retention() -> None:
             "care.pairs",
             title,
             THIRTY_YEARS,
-            welfare,
+            welfare_basis,
             _select_expired_pairs,
-            plain,
+            delete_rows,
             archive=True,
             exempt=VILLAGES_EXEMPT,
         )
     )
     retention.register(
-        RetentionCategory("care.runs", _("结对方案"), TWO_YEARS, _LEGAL_BASIS, _select_expired_pairing_runs, plain)
-    )
-    retention.register(
-        RetentionCategory("care.asks", _("回电申请记录"), YEAR, _LEGAL_BASIS, _select_expired_contact_requests, plain)
+        RetentionCategory(
+            "care.runs", _("结对方案"), TWO_YEARS, _LEGAL_BASIS, _select_expired_pairing_runs, delete_rows
+        )
     )
     retention.register(
         RetentionCategory(
-            "care.emergencies", _("紧急调阅记录"), YEAR, _LEGAL_BASIS, _select_expired_emergency_accesses, plain
+            "care.asks", _("回电申请记录"), YEAR, _LEGAL_BASIS, _select_expired_contact_requests, delete_rows
+        )
+    )
+    retention.register(
+        RetentionCategory(
+            "care.emergencies", _("紧急调阅记录"), YEAR, _LEGAL_BASIS, _select_expired_emergency_accesses, delete_rows
         )
     )

@@ -15,24 +15,28 @@ from mulin.core.publications.work_summary import SummaryPart, SummaryScope, Summ
 
 def _describe_helper_visits(scope: SummaryScope) -> SummaryPart:
     recorded_by_viewer = Q(recorder=get_actor_uuid(scope.viewer))
-    chosen = scope.build_filter(at="began_at", path="pair__person__place_path", actor=recorded_by_viewer)
-    visits = Visit.objects.filter(chosen, state__in=(Visit.State.ENDED, Visit.State.CONFIRMED))
+    scope_filter = scope.build_filter(at="began_at", path="pair__person__place_path", actor=recorded_by_viewer)
+    visits = Visit.objects.filter(scope_filter, state__in=(Visit.State.ENDED, Visit.State.CONFIRMED))
 
-    count = visits.count()
-    residents = visits.values("pair__person").distinct().count()
-    helpers = visits.values("pair__helper").distinct().count()
-    sentence = f"{'登记' if scope.own_work else ''}{helpers}名帮扶人上门走访{count}次，看望居民{residents}人。"
+    visit_count = visits.count()
+    resident_count = visits.values("pair__person").distinct().count()
+    helper_count = visits.values("pair__helper").distinct().count()
+    sentence = (
+        f"{'登记' if scope.own_work else ''}{helper_count}名帮扶人上门走访{visit_count}次，看望居民{resident_count}人。"
+    )
 
-    unconfirmed = visits.filter(state=Visit.State.ENDED).count()
-    problems = join_counted_clauses((unconfirmed, "帮扶走访有{}次尚待核实"))
-    return SummaryPart(SummaryTopic.VISITS, [sentence] if count else [], problems)
+    unconfirmed_count = visits.filter(state=Visit.State.ENDED).count()
+    problems = join_counted_clauses((unconfirmed_count, "帮扶走访有{}次尚待核实"))
+    return SummaryPart(SummaryTopic.VISITS, [sentence] if visit_count else [], problems)
 
 
 def _describe_unpaired_residents(scope: SummaryScope) -> SummaryPart:
-    needing = Assessment.objects.filter(ended_at=None, person__left_on=None, person__place_path__startswith=scope.path)
-    unpaired = needing.exclude(person__in=Pair.objects.filter(state__in=OPEN).values("person")).count()
+    assessments = Assessment.objects.filter(
+        ended_at=None, person__left_on=None, person__place_path__startswith=scope.path
+    )
+    unpaired_count = assessments.exclude(person__in=Pair.objects.filter(state__in=OPEN).values("person")).count()
     return SummaryPart(
-        SummaryTopic.VISITS, problems=join_counted_clauses((unpaired, "目前还有{}名需要帮扶的居民没有结对"))
+        SummaryTopic.VISITS, problems=join_counted_clauses((unpaired_count, "目前还有{}名需要帮扶的居民没有结对"))
     )
 
 

@@ -16,8 +16,8 @@ from mulin.core.people.table import PERSON_HEADINGS, PersonColumns
 LABEL_SEPARATOR = "；"  # some of the words have a comma in them
 
 
-def _join_code_labels(codes: str, known: dict[str, Text]) -> str:
-    return LABEL_SEPARATOR.join(str(word) for word in list_code_labels(codes, known))
+def _join_code_labels(codes: str, labels: dict[str, Text]) -> str:
+    return LABEL_SEPARATOR.join(str(label) for label in list_code_labels(codes, labels))
 
 
 def _get_helpers_and_visit_deadline(rows: list[Pair | Assessment]) -> tuple[str, object]:
@@ -41,44 +41,47 @@ def export_household_rows(rows: Iterable[Pair | Assessment]) -> Iterator[tuple[o
         "帮扶人",
         "下一次",
     )
-    homes = defaultdict[Person, list[Pair | Assessment]](list)
-    where = PersonColumns()
+
+    rows_by_person = defaultdict[Person, list[Pair | Assessment]](list)
+    person_columns = PersonColumns()
     for row in rows:
-        homes[row.person].append(row)
-    known = load_current_assessments(person.pk for person in homes)
-    for person, about in homes.items():
-        stands = known.get(person.pk)
-        needs: tuple[object, ...] = ("",) * 7
-        if stands:
-            needs = (
-                _join_code_labels(stands.needs, NEEDS),
-                stands.get_risk_display(),
-                VISIT_INTERVALS.get(stands.every, stands.every),
-                _join_code_labels(stands.tips, TIPS),
-                _join_code_labels(stands.slots, SLOTS),
-                stands.expires_on,
+        rows_by_person[row.person].append(row)
+
+    assessments = load_current_assessments(person.pk for person in rows_by_person)
+    for person, person_rows in rows_by_person.items():
+        assessment = assessments.get(person.pk)
+        assessment_cells: tuple[object, ...] = ("",) * 7
+        if assessment:
+            assessment_cells = (
+                _join_code_labels(assessment.needs, NEEDS),
+                assessment.get_risk_display(),
+                VISIT_INTERVALS.get(assessment.every, assessment.every),
+                _join_code_labels(assessment.tips, TIPS),
+                _join_code_labels(assessment.slots, SLOTS),
+                assessment.expires_on,
                 "是",
             )
-        yield *where.get_cells(person), *needs, *_get_helpers_and_visit_deadline(about)
+
+        yield *person_columns.get_cells(person), *assessment_cells, *_get_helpers_and_visit_deadline(person_rows)
 
 
 def export_helper_rows(rows: QuerySet[Helper]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per helper, with skills and available times."""
     yield *PERSON_HEADINGS, "身份", "最多结对几户", "会帮什么", "会说", "什么时候有空", "男女", "培训管到哪天"
-    where = PersonColumns()
-    for row in rows.select_related("person__place"):
-        codes = (
-            _join_code_labels(row.skills, NEEDS),
-            _join_code_labels(row.dialects, DIALECTS),
-            _join_code_labels(row.slots, SLOTS),
+    person_columns = PersonColumns()
+    for helper in rows.select_related("person__place"):
+        label_cells = (
+            _join_code_labels(helper.skills, NEEDS),
+            _join_code_labels(helper.dialects, DIALECTS),
+            _join_code_labels(helper.slots, SLOTS),
         )
         yield (
-            *where.get_cells(row.person),
-            row.get_kind_display(),
-            row.capacity,
-            *codes,
-            row.get_sex_display(),
-            row.trained_until,
+            *person_columns.get_cells(helper.person),
+            helper.get_kind_display(),
+            helper.capacity,
+            *label_cells,
+            helper.get_sex_display(),
+            helper.trained_until,
         )
 
 
@@ -86,22 +89,40 @@ def export_visit_rows(rows: QuerySet[Visit]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per visit, latest first."""
     yield "去谁家", "社区", "门牌", "谁去", "去做什么", "约在", "几点到", "几点走", "到哪一步", "怎么样"
     rows = rows.select_related("pair__person__place", "pair__helper__person").order_by("-starts_at", "pk")
-    where = PersonColumns()
-    for row in rows.iterator(chunk_size=500):
-        what = row.pair.helper.person.name, row.get_service_display(), row.starts_at, row.began_at, row.ended_at
-        yield *where.get_cells(row.pair.person), *what, row.get_state_display(), row.get_outcome_display()
+    person_columns = PersonColumns()
+    for visit in rows.iterator(chunk_size=500):
+        visit_cells = (
+            visit.pair.helper.person.name,
+            visit.get_service_display(),
+            visit.starts_at,
+            visit.began_at,
+            visit.ended_at,
+        )
+        yield (
+            *person_columns.get_cells(visit.pair.person),
+            *visit_cells,
+            visit.get_state_display(),
+            visit.get_outcome_display(),
+        )
 
 
 def export_contact_rows(rows: QuerySet[Contact]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per household contact, as residents see it."""
     yield "哪里", "身份", "姓名", "电话", "什么时候", "从哪天起"
-    for row in rows:
-        yield row.place.title, row.get_role_display(), row.name, row.phone, row.hours, row.starts_on
+    for contact in rows:
+        yield (
+            contact.place.title,
+            contact.get_role_display(),
+            contact.name,
+            contact.phone,
+            contact.hours,
+            contact.starts_on,
+        )
 
 
 def export_contact_request_rows(rows: QuerySet[Ask]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one row per resident who is waiting to be contacted."""
     yield *PERSON_HEADINGS, "请谁联系", "什么时候请的"
-    where = PersonColumns()
-    for row in rows:
-        yield *where.get_cells(row.person), row.contact.name, row.asked_at
+    person_columns = PersonColumns()
+    for ask in rows:
+        yield *person_columns.get_cells(ask.person), ask.contact.name, ask.asked_at

@@ -51,17 +51,17 @@ def _make_list_url_builder(name: str) -> Callable[[str], str]:
 
 
 def _select_follow_ups(which: Q, viewer: Viewer, _now: datetime) -> QuerySet[FollowUp]:
-    """Return the open follow-ups that the viewer may decide: none of her own pair, no denied visit of hers."""
-    actors = {get_actor_uuid(viewer), viewer.ref.partition(":")[2]} - {""}
-    involved = Q(kind=FollowUp.Kind.DENIED) & (Q(visit__began_by__in=actors) | Q(visit__recorder__in=actors))
+    """Return the open follow-ups that the viewer may decide, which excludes those that involve the viewer."""
+    actor_uuids = {get_actor_uuid(viewer), viewer.ref.partition(":")[2]} - {""}
+    involved = Q(kind=FollowUp.Kind.DENIED) & (Q(visit__began_by__in=actor_uuids) | Q(visit__recorder__in=actor_uuids))
     if viewer.person:
         involved |= Q(pair__person__uuid=viewer.person) | Q(pair__helper__person__uuid=viewer.person)
         involved |= Q(contact__person__uuid=viewer.person)
 
-    # A worker's finding needs nothing more once she is known to have left; a pair's helper still has to be told.
-    waiting = FollowUp.objects.filter(which, done_at=None, contact__person__left_on=None).exclude(involved)
-    resident = Coalesce("pair__person__uuid", "contact__person__uuid")
-    return gate.filter_visible(waiting, viewer, "list").annotate(resident_uuid=resident)
+    # A worker's finding needs nothing more once the resident has left; a pair's helper still has to be told.
+    open_follow_ups = FollowUp.objects.filter(which, done_at=None, contact__person__left_on=None).exclude(involved)
+    resident_uuid = Coalesce("pair__person__uuid", "contact__person__uuid")
+    return gate.filter_visible(open_follow_ups, viewer, "list").annotate(resident_uuid=resident_uuid)
 
 
 def _select_visits_to_confirm(viewer: Viewer, _now: datetime) -> QuerySet[Visit]:
@@ -69,13 +69,13 @@ def _select_visits_to_confirm(viewer: Viewer, _now: datetime) -> QuerySet[Visit]
     return visits.exclude(pair__helper__person__uuid=viewer.person) if viewer.person else visits
 
 
-def _build_follow_up_task_type(name: str, title: str | Promise, which: Q, *, urgent: bool = False) -> TaskType:
+def _build_follow_up_task_type(name: str, title: str | Promise, kind_filter: Q, *, urgent: bool = False) -> TaskType:
     """Build a task type for follow-ups; colleagues see them too, so that none waits for an absent assignee."""
     return TaskType(
         name,
         title,
         CARE_PERMISSION,
-        partial(_select_follow_ups, which),
+        partial(_select_follow_ups, kind_filter),
         day="raised_at",
         text="kind",
         key="uuid",
@@ -93,31 +93,35 @@ def _build_follow_up_task_type(name: str, title: str | Promise, which: Q, *, urg
 
 def _build_unpaired_since_expression() -> Greatest:
     """Return an SQL expression for the later of a resident's assessment date and the last pair's end."""
-    ended = Pair.objects.filter(person=OuterRef("person"), began_at__isnull=False, ended_at__isnull=False)
+    ended_pairs = Pair.objects.filter(person=OuterRef("person"), began_at__isnull=False, ended_at__isnull=False)
     # Cast to text, so that a date and a datetime can be compared.
-    last = Cast(Subquery(ended.order_by("-ended_at").values("ended_at")[:1]), TextField())
-    assessed = Cast("assessed_on", TextField())
-    return Greatest(assessed, Coalesce(last, assessed))
+    last_ended_on = Cast(Subquery(ended_pairs.order_by("-ended_at").values("ended_at")[:1]), TextField())
+    assessed_on = Cast("assessed_on", TextField())
+    return Greatest(assessed_on, Coalesce(last_ended_on, assessed_on))
 
 
 def _select_expiring_assessments(viewer: Viewer, now: datetime) -> QuerySet[Assessment]:
-    rows = Assessment.objects.filter(
+    assessments = Assessment.objects.filter(
         viewer.build_scope_filter(CARE_PERMISSION, RESIDENT_COLUMNS["place"]), ended_at=None, person__left_on=None
     )
-    if viewer.person:  # nobody assesses her own needs
-        rows = rows.exclude(person__uuid=viewer.person)
-    return rows.filter(expires_on__lte=to_local_date(now) + ADVANCE_NOTICE)
+    if viewer.person:  # nobody may assess their own needs
+        assessments = assessments.exclude(person__uuid=viewer.person)
+    return assessments.filter(expires_on__lte=to_local_date(now) + ADVANCE_NOTICE)
 
 
 def _select_visit_pauses_to_review(viewer: Viewer, now: datetime) -> QuerySet[Assessment]:
-    here = viewer.build_scope_filter(CARE_PERMISSION, RESIDENT_COLUMNS["place"])
-    return due.select_paused_assessments().filter(here, person__left_on=None, paused_until__lte=to_local_date(now))
+    scope_filter = viewer.build_scope_filter(CARE_PERMISSION, RESIDENT_COLUMNS["place"])
+    return due.select_paused_assessments().filter(
+        scope_filter, person__left_on=None, paused_until__lte=to_local_date(now)
+    )
 
 
 def _select_helpers_due_training(viewer: Viewer, now: datetime) -> QuerySet[Helper]:
-    helping = Exists(Pair.objects.filter(helper=OuterRef("pk"), state=Pair.State.ACTIVE))
-    rows = Helper.objects.filter(viewer.build_scope_filter(CARE_PERMISSION, RESIDENT_COLUMNS["place"]), helping)
-    return rows.filter(trained_until__lte=to_local_date(now) + ADVANCE_NOTICE)
+    has_active_pair = Exists(Pair.objects.filter(helper=OuterRef("pk"), state=Pair.State.ACTIVE))
+    helpers = Helper.objects.filter(
+        viewer.build_scope_filter(CARE_PERMISSION, RESIDENT_COLUMNS["place"]), has_active_pair
+    )
+    return helpers.filter(trained_until__lte=to_local_date(now) + ADVANCE_NOTICE)
 
 
 def register_tasks() -> None:

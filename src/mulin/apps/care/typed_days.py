@@ -29,35 +29,40 @@ from mulin.core.refusals import require
 LABELS = {"began_at": _("到达时间"), "ended_at": _("离开时间")}
 
 
-def _validate_and_save_times(row: Visit, now: datetime) -> None:
-    began = row.began_at or now
-    ended = row.ended_at or now
-    pair = row.pair
+def _validate_and_save_times(visit: Visit, now: datetime) -> None:
+    began = visit.began_at or now
+    ended = visit.ended_at or now
+    pair = visit.pair
     require(began <= ended, _("离开时间不能早于到达时间。"))
     require(ended - began <= CHECK_OUT_LIMIT, _("%(name)s：走访时间过长，请核对回条。") % {"name": pair.person.name})
-    for one in (pair.person, pair.helper.person):
-        require(to_local_date(began) <= (one.left_on or date.max), _("%(name)s当时已不在此居住。") % {"name": one.name})
-    require_no_overlapping_visit(row, pair.helper_id, began, ended)
-    row.save()
-    update_visit_contacts([row], now)
+    for person in (pair.person, pair.helper.person):
+        require(
+            to_local_date(began) <= (person.left_on or date.max),
+            _("%(name)s当时已不在此居住。") % {"name": person.name},
+        )
+
+    require_no_overlapping_visit(visit, pair.helper_id, began, ended)
+    visit.save()
+    update_visit_contacts([visit], now)
     update_next_visit_due(pair, now)
 
 
-def _apply_visit_time_correction(row: Visit, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _apply_visit_time_correction(visit: Visit, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     """Reverse a corrected visit's hours and have it confirmed again, as the confirmation was of the old times."""
     by = writer.by
     now = writer.now
     require(
-        not is_actor_among_people(by, row.pair.person.uuid, row.pair.helper.person.uuid),
+        not is_actor_among_people(by, visit.pair.person.uuid, visit.pair.helper.person.uuid),
         _("此事与您本人有关，请交由同事办理。"),
     )
-    if row.state in {Visit.State.ENDED, Visit.State.CONFIRMED}:
-        publish_event(VisitMoved(str(row.uuid), by.ref, get_actor_uuid(by), now))
-        row.state = Visit.State.ENDED
-        row.recorder = get_actor_uuid(by)
-        row.confirmer = ""
-        row.confirmed_at = None
-    _validate_and_save_times(row, now)
+    if visit.state in {Visit.State.ENDED, Visit.State.CONFIRMED}:
+        publish_event(VisitMoved(str(visit.uuid), by.ref, get_actor_uuid(by), now))
+        visit.state = Visit.State.ENDED
+        visit.recorder = get_actor_uuid(by)
+        visit.confirmer = ""
+        visit.confirmed_at = None
+
+    _validate_and_save_times(visit, now)
 
 
 def update_visit_times(row: Visit, times: tuple[datetime, datetime], ref: str, now: datetime) -> None:
@@ -71,8 +76,8 @@ def update_visit_times(row: Visit, times: tuple[datetime, datetime], ref: str, n
 register(
     Visit,
     CorrectableDateSource(
-        may_correct=lambda row, by: gate.has_permission(by, CARE_PERMISSION, row),
-        list_days=lambda row: list_column_dates(row, **LABELS) if row.ended_at else [],
+        may_correct=lambda visit, by: gate.has_permission(by, CARE_PERMISSION, visit),
+        list_days=lambda visit: list_column_dates(visit, **LABELS) if visit.ended_at else [],
         follow=_apply_visit_time_correction,
         note=_("下次走访日期将重新计算。已计入的时长将全部冲销，更正后重新核实、审核。"),
         shown_on=attrgetter("pair"),

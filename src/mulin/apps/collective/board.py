@@ -37,42 +37,56 @@ LOADED_FIELDS = (
     *("thread__number", "thread__opened_at", "thread__changed_at"),
 )
 ASSET_FIELDS = ("name", "kind", "area", "fen", "where", "state", "keeper", "note")
-Price = tuple[int, str, int]  # a contract's key, its community, its price
+Price = tuple[int, str, int]  # a contract's id, its community, its price
 
 
 def compute_account_summary(books: Books, first: date, last: date) -> BoardData:
     """Return a period's opening balance, income and spending by kind, and closing balance."""
     # The balance with which the books began is not income, so it always counts towards the opening balance.
-    early = Case(When(Q(day__lt=first) | Q(kind=OPENING), then=Value(1)), default=Value(0))
-    rows = queries.list_money_lines(books).filter(day__lte=last).annotate(early=early).values_list("kind", "early")
+    is_early = Case(When(Q(day__lt=first) | Q(kind=OPENING), then=Value(1)), default=Value(0))
+    rows = queries.list_money_lines(books).filter(day__lte=last).annotate(early=is_early).values_list("kind", "early")
     opening = 0
-    sums = Counter[str]()
-    for kind, before, fen in rows.annotate(Sum("fen")).order_by():
-        if before:
+    fen_by_kind = Counter[str]()
+    for kind, is_opening, fen in rows.annotate(Sum("fen")).order_by():
+        if is_opening:
             opening += int(fen) if KINDS[kind].incoming else -int(fen)
         else:
-            sums[kind] += int(fen)
-    came, went = ([[k, sums[k]] for k in KINDS if sums[k] and KINDS[k].incoming == way] for way in (True, False))
-    closing = opening + sum(fen if KINDS[kind].incoming else -fen for kind, fen in sums.items())
+            fen_by_kind[kind] += int(fen)
+
+    came, went = (
+        [[k, fen_by_kind[k]] for k in KINDS if fen_by_kind[k] and KINDS[k].incoming == way] for way in (True, False)
+    )
+    closing = opening + sum(fen if KINDS[kind].incoming else -fen for kind, fen in fen_by_kind.items())
     return {"opening": opening, "came": came, "went": went, "closing": closing}
 
 
 def load_comparison_prices(rows: Sequence[Contract], today: date) -> dict[str, list[Price]]:
     """Return, by asset kind, the prices of running leases to compare these contracts with, in one query."""
-    sized = [row for row in rows if row.kind and row.area]
-    if not sized:
+    sized_contracts = [contract for contract in rows if contract.kind and contract.area]
+    if not sized_contracts:
         return {}
-    running = Counter(row.kind for row in sized if row.earns and row.starts_on <= today <= row.ends_on)
-    rare = {row.kind for row in sized if running[row.kind] <= MIN_COMPARABLE_LEASES}
-    near = Q(kind__in=rare) | Q(place_path__startswith=get_community_path(sized[0].place_path))
-    others = Contract.objects.filter(near, state=Contract.State.SIGNED, starts_on__lte=today, ends_on__gte=today)
-    others = others.exclude(ground=Contract.Ground.HOUSEHOLDS).filter(area__gt=0)
-    found: dict[str, list[Price]] = defaultdict(list)
-    for key, kind, path, area, *terms in others.values_list("pk", "kind", "place_path", "area", *TERMS):
-        found[kind].append(
-            (key, get_community_path(path), rent.compute_unit_price(build_rent_terms(*terms), area, today))
+
+    running_counts = Counter(
+        contract.kind
+        for contract in sized_contracts
+        if contract.earns and contract.starts_on <= today <= contract.ends_on
+    )
+    rare_kinds = {
+        contract.kind for contract in sized_contracts if running_counts[contract.kind] <= MIN_COMPARABLE_LEASES
+    }
+    is_comparable = Q(kind__in=rare_kinds) | Q(place_path__startswith=get_community_path(sized_contracts[0].place_path))
+    other_leases = Contract.objects.filter(
+        is_comparable, state=Contract.State.SIGNED, starts_on__lte=today, ends_on__gte=today
+    )
+    other_leases = other_leases.exclude(ground=Contract.Ground.HOUSEHOLDS).filter(area__gt=0)
+
+    prices_by_kind: dict[str, list[Price]] = defaultdict(list)
+    for contract_id, kind, path, area, *terms in other_leases.values_list("pk", "kind", "place_path", "area", *TERMS):
+        prices_by_kind[kind].append(
+            (contract_id, get_community_path(path), rent.compute_unit_price(build_rent_terms(*terms), area, today))
         )
-    return found
+
+    return prices_by_kind
 
 
 def list_comparable_prices(row: Contract, known: Mapping[str, list[Price]]) -> list[Price]:
@@ -87,16 +101,16 @@ def serialize_lease(
     row: Contract, paid: Mapping[date, int], known: Mapping[str, list[Price]], today: date
 ) -> BoardData:
     """Return a contract as the public board shows it, given its payments and the comparison prices."""
-    others = [one[2] for one in list_comparable_prices(row, known)]
+    other_prices = [one[2] for one in list_comparable_prices(row, known)]
     terms = row.terms
-    optional = {
+    optional_values = {
         "rise_fen": row.rise_fen,
         "arrears": row.arrears,
-        "remitted": sum(one.fen for one in terms.adjustments if one.kind == rent.REMISSION),
+        "remitted": sum(adjustment.fen for adjustment in terms.adjustments if adjustment.kind == rent.REMISSION),
         "called_off_on": str(row.called_off_on or ""),
     }
     return {
-        **{name: value for name, value in optional.items() if value},
+        **{name: value for name, value in optional_values.items() if value},
         **{name: getattr(row, name) for name in (*SHOWN_FIELDS, "months", "rise", "rise_years", "why")},
         "number": row.thread.number,
         "starts_on": row.starts_on.isoformat(),
@@ -104,8 +118,8 @@ def serialize_lease(
         "counts_from": row.counts_from.isoformat() if row.counts_from else "",
         "yearly": rent.compute_yearly_rent(terms, today),
         "price": rent.compute_unit_price(terms, row.area, today) if row.area else None,
-        "usual": rent.compute_median_price(others),
-        "others": len(others),
+        "usual": rent.compute_median_price(other_prices),
+        "others": len(other_prices),
         "long": rent.is_long_lease(terms),
         "too_long": rent.exceeds_legal_term(terms),
         # Unpaid rent becomes public only a month after its due date.
@@ -120,33 +134,44 @@ def load_lease_summary(row: Contract, today: date) -> BoardData:
     return serialize_lease(row, queries.get_rent_paid(row), load_comparison_prices([row], today), today)
 
 
-def _is_contract_on_public_board(row: Contract, today: date) -> bool:
+def _is_contract_on_public_board(contract: Contract, today: date) -> bool:
     """Return whether a contract belongs on the public board.
 
     Voiding a contract takes its arrears off the board, so it stays for at least one quarterly statement.
     """
-    if row.state != Contract.State.DROPPED:
+    if contract.state != Contract.State.DROPPED:
         return True
-    listed = to_local_date(row.thread.opened_at)
-    dropped = to_local_date(row.thread.changed_at)
-    known = row.ground == Contract.Ground.BEFORE and (dropped - listed).days > law.MISTAKE_DAYS
-    return (known or row.called_off_on is not None) and (today - dropped).days <= law.DROPPED_DAYS
+
+    listed_on = to_local_date(contract.thread.opened_at)
+    dropped_on = to_local_date(contract.thread.changed_at)
+    was_long_public = contract.ground == Contract.Ground.BEFORE and (dropped_on - listed_on).days > law.MISTAKE_DAYS
+    return (was_long_public or contract.called_off_on is not None) and (today - dropped_on).days <= law.DROPPED_DAYS
 
 
 def list_public_board_leases(books: Books, today: date) -> list[BoardData]:
     """Return the publicly shown contracts: drafts, running, ended with rent owed, and recently voided."""
-    shown = Q(ends_on__gte=today) | Q(next_due__isnull=False) | Q(state=Contract.State.DROPPED)
-    found = Contract.objects.filter(shown, books=books.pk).select_related("thread").only(*LOADED_FIELDS).order_by("pk")
-    rows = [row for row in found if _is_contract_on_public_board(row, today)]
-    paid = queries.get_rent_paid_by_thread(books)
-    known = load_comparison_prices(rows, today)
-    return [serialize_lease(row, paid[row.thread_id], known, today) for row in rows]
+    may_be_shown = Q(ends_on__gte=today) | Q(next_due__isnull=False) | Q(state=Contract.State.DROPPED)
+    candidates = (
+        Contract.objects.filter(may_be_shown, books=books.pk)
+        .select_related("thread")
+        .only(*LOADED_FIELDS)
+        .order_by("pk")
+    )
+    contracts = [contract for contract in candidates if _is_contract_on_public_board(contract, today)]
+
+    paid_by_thread = queries.get_rent_paid_by_thread(books)
+    prices_by_kind = load_comparison_prices(contracts, today)
+    return [
+        serialize_lease(contract, paid_by_thread[contract.thread_id], prices_by_kind, today) for contract in contracts
+    ]
 
 
 def build_public_accounts_content(books: Books, first: date, last: date, today: date) -> BoardData:
     """Return a period's accounts together with today's assets, contracts and latest payouts."""
-    let = Contract.objects.filter(assets=OuterRef("pk"), state="signed", starts_on__lte=today, ends_on__gte=today)
-    assets = books.assets.annotate(let=Exists(let)).order_by("pk").values(*ASSET_FIELDS, "let", "missing_on")
+    running_leases = Contract.objects.filter(
+        assets=OuterRef("pk"), state="signed", starts_on__lte=today, ends_on__gte=today
+    )
+    assets = books.assets.annotate(let=Exists(running_leases)).order_by("pk").values(*ASSET_FIELDS, "let", "missing_on")
     payouts = books.payouts.exclude(state=Payout.State.DROPPED).select_related("thread").order_by("-pk")[:3]
     return {
         "day": today.isoformat(),
@@ -154,19 +179,19 @@ def build_public_accounts_content(books: Books, first: date, last: date, today: 
         "last": last.isoformat(),
         **compute_account_summary(books, first, last),
         "assets": [
-            {**{name: one[name] for name in (*ASSET_FIELDS, "let")}, "missing": one["missing_on"] is not None}
-            for one in sorted(assets, key=lambda one: one["state"] == Asset.State.GONE)
+            {**{name: asset[name] for name in (*ASSET_FIELDS, "let")}, "missing": asset["missing_on"] is not None}
+            for asset in sorted(assets, key=lambda asset: asset["state"] == Asset.State.GONE)
         ],
         "leases": list_public_board_leases(books, today),
         "payouts": [
             {
-                "number": one.thread.number,
-                "title": one.title,
-                "state": one.state,
-                "fen": one.payable,
-                **({"unpaid": one.unpaid} if one.unpaid else {}),
-                "day": one.pay_on.isoformat(),
+                "number": payout.thread.number,
+                "title": payout.title,
+                "state": payout.state,
+                "fen": payout.payable,
+                **({"unpaid": payout.unpaid} if payout.unpaid else {}),
+                "day": payout.pay_on.isoformat(),
             }
-            for one in payouts
+            for payout in payouts
         ],
     }

@@ -19,7 +19,7 @@ BoardData = dict[str, Any]
 Pairs = list[tuple[str, str]]
 Ground = Contract.Ground
 MONTHS = dict(Contract.MONTHS)
-FOUND = {one.value: one.label for one in Contract.Found}
+FOUND = {choice.value: choice.label for choice in Contract.Found}
 _ENGLISH = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 _PAYOUTS = {
     "draft": gettext_lazy("%(title)s：拟于%(day)s向成员分配 %(sum)s，待会议表决。"),
@@ -31,8 +31,12 @@ _PAYOUTS = {
 
 @lru_cache(maxsize=1024)
 def _format_date_in_language(value: date | str, language: str) -> str:
-    on = date.fromisoformat(value) if isinstance(value, str) else value
-    return f"{on.day} {_ENGLISH[on.month - 1]} {on.year}" if language == "en" else f"{on.year}年{on.month}月{on.day}日"
+    day = date.fromisoformat(value) if isinstance(value, str) else value
+    return (
+        f"{day.day} {_ENGLISH[day.month - 1]} {day.year}"
+        if language == "en"
+        else f"{day.year}年{day.month}月{day.day}日"
+    )
 
 
 def format_full_date(value: date | str) -> str:
@@ -71,173 +75,186 @@ class LeaseDescription:
     @property
     def facts(self) -> Pairs:
         """Return (label, text) pairs for the lease's non-empty fields."""
-        names = (_("承租方"), _("租期"), _("租金"), _("单价"), _("交租情况"), _("决策依据"))
-        said = (self.tenant, self.term, self.rent, self.price, self.paid, self.ground)
-        return [(name, text) for name, text in zip(names, said, strict=True) if text]
+        labels = (_("承租方"), _("租期"), _("租金"), _("单价"), _("交租情况"), _("决策依据"))
+        texts = (self.tenant, self.term, self.rent, self.price, self.paid, self.ground)
+        return [(label, text) for label, text in zip(labels, texts, strict=True) if text]
 
 
-def _describe_rent(one: BoardData) -> str:
-    said = _("每年 %(sum)s，%(how)s") % {"sum": format_yuan(one["yearly"]), "how": MONTHS[one["months"]]}
-    if one["rise"]:
-        every = ngettext("，每 %(n)s 年递增 %(rise)s%%", "，每 %(n)s 年递增 %(rise)s%%", one["rise_years"])
-        rises = _("，每年递增 %(rise)s%%") if one["rise_years"] == 1 else every
-        said += rises % {"n": one["rise_years"], "rise": amounts.format_hundredths(one["rise"])}
-    if one.get("rise_fen"):
-        rises = _("，每年递增 %(sum)s") if one["rise_years"] == 1 else _("，每 %(n)s 年递增 %(sum)s")
-        said += rises % {"n": one["rise_years"], "sum": format_yuan(one["rise_fen"])}
-    if one.get("remitted"):
-        said += _("；经会议决定减免 %(sum)s") % {"sum": format_yuan(one["remitted"])}
-    return said
+def _describe_rent(lease: BoardData) -> str:
+    text = _("每年 %(sum)s，%(how)s") % {"sum": format_yuan(lease["yearly"]), "how": MONTHS[lease["months"]]}
+    if lease["rise"]:
+        every_n_years = ngettext("，每 %(n)s 年递增 %(rise)s%%", "，每 %(n)s 年递增 %(rise)s%%", lease["rise_years"])
+        rise_template = _("，每年递增 %(rise)s%%") if lease["rise_years"] == 1 else every_n_years
+        text += rise_template % {"n": lease["rise_years"], "rise": amounts.format_hundredths(lease["rise"])}
+
+    if lease.get("rise_fen"):
+        rise_template = _("，每年递增 %(sum)s") if lease["rise_years"] == 1 else _("，每 %(n)s 年递增 %(sum)s")
+        text += rise_template % {"n": lease["rise_years"], "sum": format_yuan(lease["rise_fen"])}
+    if lease.get("remitted"):
+        text += _("；经会议决定减免 %(sum)s") % {"sum": format_yuan(lease["remitted"])}
+
+    return text
 
 
-def _describe_price_comparison(one: BoardData) -> str:
-    if one["price"] is None:
+def _describe_price_comparison(lease: BoardData) -> str:
+    if lease["price"] is None:
         return ""
-    facts = {"price": format_yuan(one["price"]), "n": one["others"], "usual": format_yuan(one["usual"])}
-    if not one["others"]:
-        return _("每平方米每年 %(price)s；附近暂无同类合同可比") % facts
-    return _("每平方米每年 %(price)s；附近同类合同 %(n)s 份，中位价 %(usual)s") % facts
+    message_values = {"price": format_yuan(lease["price"]), "n": lease["others"], "usual": format_yuan(lease["usual"])}
+    if not lease["others"]:
+        return _("每平方米每年 %(price)s；附近暂无同类合同可比") % message_values
+    return _("每平方米每年 %(price)s；附近同类合同 %(n)s 份，中位价 %(usual)s") % message_values
 
 
 def describe_untracked_rent(one: BoardData) -> str:
     """Describe a lease's rent before tracking began; return "" if it was tracked from the start."""
-    facts = {
+    message_values = {
         "since": format_full_date(one["counts_from"] or one["starts_on"]),
         "sum": format_yuan(one.get("arrears", 0)),
     }
     if one.get("arrears"):
-        return _("%(since)s以前的租金未在此登记，旧账结转欠租 %(sum)s") % facts
+        return _("%(since)s以前的租金未在此登记，旧账结转欠租 %(sum)s") % message_values
     if one["counts_from"] > one["starts_on"]:
-        return _("%(since)s以前的租金未在此登记，交纳情况以旧账为准") % facts
+        return _("%(since)s以前的租金未在此登记，交纳情况以旧账为准") % message_values
+
     return ""
 
 
-def _describe_payment_status(one: BoardData) -> str:
-    by = rent.get_public_arrears_cutoff(date.fromisoformat(one["day"]))
-    earlier = describe_untracked_rent(one)
-    facts = {"day": format_full_date(by), "owed": format_yuan(one["owed"]), "paid": format_yuan(one["paid"])}
-    if one["owed"]:
-        said = _("欠租 %(owed)s（截至%(day)s）") % facts
-    elif earlier:
-        said = _("此后没有逾期满一个月的租金")
-        return _("%(one)s；%(other)s") % {"one": earlier, "other": said}
-    elif one["paid"]:
-        said = _("截至%(day)s的租金已交清") % facts
+def _describe_payment_status(lease: BoardData) -> str:
+    cutoff = rent.get_public_arrears_cutoff(date.fromisoformat(lease["day"]))
+    untracked_text = describe_untracked_rent(lease)
+    message_values = {
+        "day": format_full_date(cutoff),
+        "owed": format_yuan(lease["owed"]),
+        "paid": format_yuan(lease["paid"]),
+    }
+    if lease["owed"]:
+        status = _("欠租 %(owed)s（截至%(day)s）") % message_values
+    elif untracked_text:
+        status = _("此后没有逾期满一个月的租金")
+        return _("%(one)s；%(other)s") % {"one": untracked_text, "other": status}
+    elif lease["paid"]:
+        status = _("截至%(day)s的租金已交清") % message_values
     else:
-        said = _("暂无收款，也没有逾期满一个月的租金")
-    return _("%(one)s；%(other)s") % {"one": said, "other": earlier} if earlier else said
+        status = _("暂无收款，也没有逾期满一个月的租金")
+
+    return _("%(one)s；%(other)s") % {"one": status, "other": untracked_text} if untracked_text else status
 
 
-def _describe_legal_basis(one: BoardData) -> str:
-    if one["ground"] == Ground.MINUTES:
-        return _("小额合同，依据纪要：%(minutes)s") % one
-    if one["ground"] != Ground.RESOLUTION:
-        return str(Ground(one["ground"]).label)
-    return _("会议 %(meeting)s，决议 %(resolution)s") % one if one["resolution"] else _("暂无生效决议")
+def _describe_legal_basis(lease: BoardData) -> str:
+    if lease["ground"] == Ground.MINUTES:
+        return _("小额合同，依据纪要：%(minutes)s") % lease
+    if lease["ground"] != Ground.RESOLUTION:
+        return str(Ground(lease["ground"]).label)
+    return _("会议 %(meeting)s，决议 %(resolution)s") % lease if lease["resolution"] else _("暂无生效决议")
 
 
-def _describe_contract_state(one: BoardData) -> str:
+def _describe_contract_state(lease: BoardData) -> str:
     """Describe a contract's state and reason; statements frozen by older releases have no reason."""
-    state = _("已在起租前解除") if one.get("called_off_on") else str(Contract.State(one["state"]).label)
-    return " · ".join(filter(None, (state, one.get("why"))))
+    state = _("已在起租前解除") if lease.get("called_off_on") else str(Contract.State(lease["state"]).label)
+    return " · ".join(filter(None, (state, lease.get("why"))))
 
 
-def _list_lease_warnings(one: BoardData) -> Iterator[str]:
-    if one["state"] != Contract.State.SIGNED:
-        yield _describe_contract_state(one)
-    if one["revoked"]:
+def _list_lease_warnings(lease: BoardData) -> Iterator[str]:
+    if lease["state"] != Contract.State.SIGNED:
+        yield _describe_contract_state(lease)
+    if lease["revoked"]:
         yield _("相关决议已撤销。")
-    if one["owed"]:
+    if lease["owed"]:
         yield _("欠租一个月以上。")
-    if one["price"] is not None and rent.is_underpriced(one["price"], one["usual"]):
-        said = (
+
+    if lease["price"] is not None and rent.is_underpriced(lease["price"], lease["usual"]):
+        warning = (
             _("租期较长，租金偏低：单价仅为附近同类的 %(n)s%%。")
-            if one["long"]
+            if lease["long"]
             else _("租金偏低：单价仅为附近同类的 %(n)s%%。")
         )
-        yield said % {"n": rent.divide_half_up(100 * one["price"], one["usual"])}
-    if one["too_long"]:
+        yield warning % {"n": rent.divide_half_up(100 * lease["price"], lease["usual"])}
+
+    if lease["too_long"]:
         yield _("租期超过二十年，超过的部分无效（《民法典》第 705 条）。")
-    if one["insider"]:
-        aside = one["state"] == Contract.State.SIGNED and one["ground"] != Ground.BEFORE
-        said = _("承租方为本组织任职人员%(insider)s或其家人、公司。") % one
-        yield said + (_("表决时本人已回避。") if aside else "")
+
+    if lease["insider"]:
+        has_recused = lease["state"] == Contract.State.SIGNED and lease["ground"] != Ground.BEFORE
+        warning = _("承租方为本组织任职人员%(insider)s或其家人、公司。") % lease
+        yield warning + (_("表决时本人已回避。") if has_recused else "")
 
 
 def build_lease_description(one: BoardData) -> LeaseDescription:
     """Turn a lease's data for the public notice board into display text."""
-    named = (one["number"], one["what"])
+    number_and_title = (one["number"], one["what"])
     tenant = _("%(tenant)s（%(found)s）") % {**one, "found": FOUND[one["found"]]} if one["found"] else one["tenant"]
     term = format_date_range(one["starts_on"], one["ends_on"])
     if one["ground"] == Ground.HOUSEHOLDS:
-        dropped = [_describe_contract_state(one)] if one["state"] == Contract.State.DROPPED else []
-        return LeaseDescription(*named, tenant, term, "", "", "", _describe_legal_basis(one), dropped)
-    paid = _describe_payment_status(one) if one["state"] == Contract.State.SIGNED else ""
+        warnings = [_describe_contract_state(one)] if one["state"] == Contract.State.DROPPED else []
+        return LeaseDescription(*number_and_title, tenant, term, "", "", "", _describe_legal_basis(one), warnings)
+
+    payment_status = _describe_payment_status(one) if one["state"] == Contract.State.SIGNED else ""
     return LeaseDescription(
-        *named,
+        *number_and_title,
         tenant,
         term,
         _describe_rent(one),
         _describe_price_comparison(one),
-        paid,
+        payment_status,
         _describe_legal_basis(one),
         list(_list_lease_warnings(one)),
     )
 
 
-def _describe_asset_use(one: BoardData) -> str:
-    if one["missing"]:
+def _describe_asset_use(asset: BoardData) -> str:
+    if asset["missing"]:
         return _("最新资产表中未列出，正在核实")
-    if one["let"]:
+    if asset["let"]:
         return _("已签合同")
-    if one["state"] == Asset.State.LET:
+    if asset["state"] == Asset.State.LET:
         return _("账面为出租，但没有履行中的合同")
-    return " ".join(filter(None, (str(Asset.State(one["state"]).label) if one["state"] else "", one["note"])))
+    return " ".join(filter(None, (str(Asset.State(asset["state"]).label) if asset["state"] else "", asset["note"])))
 
 
 def build_asset_table(board: BoardData) -> tuple[list[str], list[list[str]]]:
     """Return the headings and rows of the table of a group's assets."""
-    heads = [_("资产"), _("类别"), _("面积"), _("账面价值"), _("坐落"), _("使用情况"), _("保管人")]
-    kinds = {one.value: str(one.label) for one in Asset.Kind}
+    headings = [_("资产"), _("类别"), _("面积"), _("账面价值"), _("坐落"), _("使用情况"), _("保管人")]
+    kind_labels = {kind.value: str(kind.label) for kind in Asset.Kind}
     rows = [
         [
-            one["name"],
-            kinds[one["kind"]],
-            amounts.format_area(one["area"]),
-            format_yuan(one["fen"]) if one["fen"] else "",
-            one["where"],
-            _describe_asset_use(one),
-            one["keeper"],
+            asset["name"],
+            kind_labels[asset["kind"]],
+            amounts.format_area(asset["area"]),
+            format_yuan(asset["fen"]) if asset["fen"] else "",
+            asset["where"],
+            _describe_asset_use(asset),
+            asset["keeper"],
         ]
-        for one in board["assets"]
+        for asset in board["assets"]
     ]
-    return heads, rows
+    return headings, rows
 
 
 def list_account_totals(board: BoardData) -> Pairs:
     """Return labelled amounts from opening to closing balance, in an order that can be added up by hand."""
-    said = [(_("期初结余"), format_yuan(board["opening"]))]
-    said += [(_("收入：%(kind)s") % {"kind": KINDS[kind].title}, format_yuan(fen)) for kind, fen in board["came"]]
-    said += [(_("支出：%(kind)s") % {"kind": KINDS[kind].title}, format_yuan(-fen)) for kind, fen in board["went"]]
-    said.append((_("期末结余"), format_yuan(board["closing"])))
+    lines = [(_("期初结余"), format_yuan(board["opening"]))]
+    lines += [(_("收入：%(kind)s") % {"kind": KINDS[kind].title}, format_yuan(fen)) for kind, fen in board["came"]]
+    lines += [(_("支出：%(kind)s") % {"kind": KINDS[kind].title}, format_yuan(-fen)) for kind, fen in board["went"]]
+    lines.append((_("期末结余"), format_yuan(board["closing"])))
     if "leases" in board:
-        said.append((_("另有欠租（逾期一个月以上）"), format_yuan(sum(one["owed"] for one in board["leases"]))))
-    return said
+        lines.append((_("另有欠租（逾期一个月以上）"), format_yuan(sum(lease["owed"] for lease in board["leases"]))))
+    return lines
 
 
 def describe_recent_payouts(board: BoardData) -> Pairs:
     """Return a reference number and a sentence for each recent payout in a group's public accounts."""
-    found = []
-    for one in board["payouts"]:
-        unpaid = one.get("unpaid", 0)
-        facts = {
-            **one,
-            "day": format_full_date(one["day"]),
-            "sum": format_yuan(one["fen"] - unpaid),
+    lines = []
+    for payout in board["payouts"]:
+        unpaid = payout.get("unpaid", 0)
+        message_values = {
+            **payout,
+            "day": format_full_date(payout["day"]),
+            "sum": format_yuan(payout["fen"] - unpaid),
             "unpaid": format_yuan(unpaid),
         }
-        found.append((one["number"], _PAYOUTS["partly" if unpaid else one["state"]] % facts))
-    return found
+        lines.append((payout["number"], _PAYOUTS["partly" if unpaid else payout["state"]] % message_values))
+
+    return lines
 
 
 def describe_payout_plan(row: Payout) -> Pairs:
@@ -261,7 +278,7 @@ def _format_unrounded_payout_amount(fen: int, part: int, whole: int) -> str:
 
 def describe_payout_arithmetic(row: Payout) -> Pairs:
     """Return labelled lines showing how a payout's portions add up, without any individual's portion."""
-    facts = {
+    figures = {
         "sum": format_yuan(row.shared),
         "shares": format_shares(row.shares),
         "each": _format_unrounded_payout_amount(row.shared, 100, row.shares),
@@ -269,7 +286,7 @@ def describe_payout_arithmetic(row: Payout) -> Pairs:
     return [
         (_("份额基准日"), format_full_date(row.decided_on or row.pay_on)),
         (_("成员人数"), f"{row.members:,}"),
-        (_("每股分红"), "{sum} ÷ {shares} = {each}".format(**facts)),
+        (_("每股分红"), "{sum} ÷ {shares} = {each}".format(**figures)),
         (_("各人金额（舍去不足一分的部分）合计"), format_yuan(row.shared - row.odd)),
         (_("尾差（按舍去部分从多到少，每人补一分）"), format_yuan(row.odd)),
         (_("合计"), format_yuan(row.shared)),
@@ -278,11 +295,11 @@ def describe_payout_arithmetic(row: Payout) -> Pairs:
 
 def describe_member_payout_calculation(one: Portion, row: Payout) -> str:
     """Return the calculation of one member's part of a payout, so that a pocket calculator can check it."""
-    facts = {
+    figures = {
         "sum": format_yuan(row.shared),
         "own": format_shares(one.stake.shares),
         "all": format_shares(row.shares),
         "exact": _format_unrounded_payout_amount(row.shared, one.stake.shares, row.shares),
         "gets": format_yuan(one.fen),
     }
-    return _("%(sum)s × %(own)s ÷ %(all)s = %(exact)s，实得 %(gets)s") % facts
+    return _("%(sum)s × %(own)s ÷ %(all)s = %(exact)s，实得 %(gets)s") % figures

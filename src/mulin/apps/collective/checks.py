@@ -18,43 +18,58 @@ MODELS = (Books, Asset, Contract, Amendment, Stake, Payout, Statement)
 
 
 def _verify_collective_rows() -> Iterator[int | Finding]:
-    said: dict[str, tuple[str, str]] = {}
+    recorded_digests: dict[str, tuple[str, str]] = {}  # thread number and digest, by the row's uuid
     entries = Entry.objects.filter(thread__kind__in=KINDS, verb__in=ENTRY_TITLES).order_by("seq")
     for number, payload in entries.values_list("thread__number", SHOWN_PAYLOAD).iterator():
-        said |= {name: (number, digest) for name, digest in json.loads(payload).get("rows", {}).items()}
+        recorded_digests |= {
+            row_uuid: (number, digest) for row_uuid, digest in json.loads(payload).get("rows", {}).items()
+        }
+
     for model in MODELS:
         for row in model.objects.iterator():
-            number, digest = said.pop(str(row.uuid), (str(row.uuid), ""))
+            number, digest = recorded_digests.pop(str(row.uuid), (str(row.uuid), ""))
             if digest != row.compute_digest():
                 yield Finding(number, "集体资产记录与台账不一致")
             yield 1
-    yield from (Finding(number, "台账中的一条集体资产记录缺失") for number, digest in said.values() if digest)
+
+    yield from (
+        Finding(number, "台账中的一条集体资产记录缺失") for number, digest in recorded_digests.values() if digest
+    )
+
     for contract in Contract.objects.iterator():
         if contract.next_due != queries.find_next_due_date(contract, queries.get_rent_paid(contract)):
             yield Finding(contract.thread.number, "下一交租日与已收租金不符")
+
     for payout in Payout.objects.iterator():
         portions = list(payout.portions.select_related("stake").order_by("stake"))
-        again = apportion_by_stakes(payout.shared, [one.stake.shares for one in portions]) if portions else []
-        if [one.fen for one in portions] != again or (
+        again = apportion_by_stakes(payout.shared, [portion.stake.shares for portion in portions]) if portions else []
+        if [portion.fen for portion in portions] != again or (
             hash_payout_portions(portions) if portions else ""
         ) != payout.proof:
             yield Finding(payout.thread.number, "成员分红金额与重新核算的结果不一致")
+
         net = Money.objects.filter(thread=payout.thread_id).aggregate(net=queries.NET_AMOUNT)["net"] or 0
-        if (-net, sum(one.fen for one in portions if one.unpaid)) != (payout.paid, payout.unpaid):
+        if (-net, sum(portion.fen for portion in portions if portion.unpaid)) != (payout.paid, payout.unpaid):
             yield Finding(payout.thread.number, "已发、未发金额与账目不符")
 
 
 def _list_approvals_without_exact_motion() -> Iterator[Finding]:
     """Report drafts that earlier releases approved on any resolution about them, not on their exact motion."""
     entries = Entry.objects.filter(thread__kind__in=KINDS, verb="allowed").order_by("seq")
-    latest = {number: json.loads(payload) for number, payload in entries.values_list("thread__number", SHOWN_PAYLOAD)}
+    latest_payloads = {
+        number: json.loads(payload) for number, payload in entries.values_list("thread__number", SHOWN_PAYLOAD)
+    }
     for model in (Contract, Payout):
-        rows = model.objects.filter(revoked=False).exclude(resolution="").exclude(state="dropped").order_by("pk")
-        for number, resolution in rows.values_list("thread__number", "resolution"):
-            if not latest.get(number, {}).get("own_motion"):
-                text = Thread.objects.filter(number=resolution).values_list("title", flat=True).first()
-                said = f"凭决议 {resolution}（“{text}”）记为通过，表决的不是本草案的表决案。请核对该决议是否表示同意"
-                yield Finding(number, said)
+        approved_rows = (
+            model.objects.filter(revoked=False).exclude(resolution="").exclude(state="dropped").order_by("pk")
+        )
+        for number, resolution in approved_rows.values_list("thread__number", "resolution"):
+            if not latest_payloads.get(number, {}).get("own_motion"):
+                title = Thread.objects.filter(number=resolution).values_list("title", flat=True).first()
+                message = (
+                    f"凭决议 {resolution}（“{title}”）记为通过，表决的不是本草案的表决案。请核对该决议是否表示同意"
+                )
+                yield Finding(number, message)
 
 
 def register_checks() -> None:

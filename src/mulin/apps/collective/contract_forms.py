@@ -89,16 +89,18 @@ class ContractTermsForm(AssetSelectionForm):
 
     def __init__(self, *args: Any, books: Books, **kwargs: Any) -> None:
         super().__init__(*args, assets=books.assets.exclude(state=Asset.State.GONE), **kwargs)
-        names = dict.fromkeys(one.holder_name for one in list_office_holders(books.group, timezone.localdate()))
+        names = dict.fromkeys(office.holder_name for office in list_office_holders(books.group, timezone.localdate()))
         set_field_choices(self, "insider", [("", _("都不是")), *((name, name) for name in names)])
 
     def build_contract(self) -> Contract:
         """Build an unsaved contract from the cleaned data."""
-        said = self.cleaned_data
-        rise, years, rise_fen = said["rise"] or (0, 1, 0)
+        cleaned_data = self.cleaned_data
+        rise, years, rise_fen = cleaned_data["rise"] or (0, 1, 0)
         names = ("tenant", "insider", "starts_on", "ends_on", "yearly", "months", "found", "because", "ground")
-        given = {name: said[name] for name in (*names, "signed_on") if said.get(name) not in (None, "")}
-        return Contract(**{"yearly": 0, **given}, rise=rise, rise_years=years, rise_fen=rise_fen)
+        filled_values = {
+            name: cleaned_data[name] for name in (*names, "signed_on") if cleaned_data.get(name) not in (None, "")
+        }
+        return Contract(**{"yearly": 0, **filled_values}, rise=rise, rise_years=years, rise_fen=rise_fen)
 
 
 class DraftContractForm(ContractTermsForm):
@@ -121,10 +123,14 @@ class ExistingContractForm(ContractTermsForm):
 
     def clean(self) -> dict[str, Any]:
         """Require a rent, except for household land contracts."""
-        said = self.cleaned_data
-        if said.get("ground") == Contract.Ground.BEFORE and not said.get("yearly") and "yearly" not in self.errors:
+        cleaned_data = self.cleaned_data
+        if (
+            cleaned_data.get("ground") == Contract.Ground.BEFORE
+            and not cleaned_data.get("yearly")
+            and "yearly" not in self.errors
+        ):
             self.add_error("yearly", self.fields["yearly"].error_messages["required"])
-        return said
+        return cleaned_data
 
 
 class SignedCopyForm(TokenForm):
@@ -162,26 +168,33 @@ class RentForm(PaymentForm):
     def __init__(self, *args: Any, contract: Contract, paid: dict[date, int], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.left = {
-            one.day: one
-            for one in islice(
+            instalment.day: instalment
+            for instalment in islice(
                 rent.list_unpaid_instalments(queries.list_contract_instalments(contract), paid), DUES_OFFERED
             )
         }
-        offered = {day.isoformat(): format_rent_due_choice_label(contract, one) for day, one in self.left.items()}
-        set_field_choices(self, "through", [("", _("仅本期")), *islice(offered.items(), 1, None)])
-        sent = self.data.get("due")  # paid since the page was opened: the action says so
-        offered |= {
-            str(day): board_text.format_full_date(day) for day in paid if str(day) == sent and sent not in offered
+        due_labels = {
+            day.isoformat(): format_rent_due_choice_label(contract, instalment) for day, instalment in self.left.items()
         }
-        set_field_choices(self, "due", offered.items())
+        set_field_choices(self, "through", [("", _("仅本期")), *islice(due_labels.items(), 1, None)])
+        sent_due = self.data.get("due")  # paid since the page was opened: the action says so
+        due_labels |= {
+            str(day): board_text.format_full_date(day)
+            for day in paid
+            if str(day) == sent_due and sent_due not in due_labels
+        }
+        set_field_choices(self, "due", due_labels.items())
 
     def clean(self) -> dict[str, Any]:
         """Default an empty amount to the unpaid rent of the chosen periods."""
-        said = self.cleaned_data
-        if "due" in said and "fen" in said and said["fen"] is None:
-            last = said.get("through") or said["due"]
-            said["fen"] = sum(one.fen for day, one in self.left.items() if said["due"] <= day <= last) or 1
-        return said
+        cleaned_data = self.cleaned_data
+        if "due" in cleaned_data and "fen" in cleaned_data and cleaned_data["fen"] is None:
+            last_due = cleaned_data.get("through") or cleaned_data["due"]
+            cleaned_data["fen"] = (
+                sum(instalment.fen for day, instalment in self.left.items() if cleaned_data["due"] <= day <= last_due)
+                or 1
+            )
+        return cleaned_data
 
 
 class TerminateContractForm(PublicReasonForm):

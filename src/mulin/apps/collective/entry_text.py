@@ -62,37 +62,40 @@ UNDECIDED = {
 }
 
 
-def _list_phrases_describing_changes(verb: str, fact: Mapping[str, Any]) -> Iterator[str]:
-    if "order" in fact:
-        yield _("第 %(order)s 次变更") % fact
-    if "first" in fact:
-        remitted = fact["kind"] == rent.REMISSION
-        said = _("自%(day)s一期起共减免 %(sum)s") if remitted else _("自%(day)s一期起年租金调整为 %(sum)s")
-        yield said % {"day": format_full_date(fact["first"]), "sum": format_yuan(fact["fen"])}
+def _list_phrases_describing_changes(verb: str, facts: Mapping[str, Any]) -> Iterator[str]:
+    if "order" in facts:
+        yield _("第 %(order)s 次变更") % facts
+
+    if "first" in facts:
+        is_remission = facts["kind"] == rent.REMISSION
+        phrase = _("自%(day)s一期起共减免 %(sum)s") if is_remission else _("自%(day)s一期起年租金调整为 %(sum)s")
+        yield phrase % {"day": format_full_date(facts["first"]), "sum": format_yuan(facts["fen"])}
+
     if verb == "arrears_set":
         yield _("由 %(was)s 改为 %(now)s") % {
-            "was": format_yuan(fact["was"]),
-            "now": format_yuan(fact["fen"]),
+            "was": format_yuan(facts["was"]),
+            "now": format_yuan(facts["fen"]),
         }
-    elif "was" in fact:
-        yield _("原租期至%(day)s") % {"day": format_full_date(fact["was"])}
-    if "ends_on" in fact:
-        yield _("租期至%(day)s") % {"day": format_full_date(fact["ends_on"])}
-    if "on" in fact:
-        yield format_full_date(fact["on"])
-    if "unpaid" in fact:
-        yield _("尚有 %(sum)s 未发放") % {"sum": format_yuan(fact["unpaid"])}
+    elif "was" in facts:
+        yield _("原租期至%(day)s") % {"day": format_full_date(facts["was"])}
+
+    if "ends_on" in facts:
+        yield _("租期至%(day)s") % {"day": format_full_date(facts["ends_on"])}
+    if "on" in facts:
+        yield format_full_date(facts["on"])
+    if "unpaid" in facts:
+        yield _("尚有 %(sum)s 未发放") % {"sum": format_yuan(facts["unpaid"])}
     if verb == "payout_returned":
-        yield format_yuan(fact["fen"])
+        yield format_yuan(facts["fen"])
 
 
 def describe_collective_entry(line: EntryData) -> str:
     """Return a register entry's changes, with old and new values, followed by its reason and resolution."""
-    fact = line.payload
+    facts = line.payload
     if line.verb == "left_undecided":
-        return UNDECIDED[fact["obstacle"]] % fact
+        return UNDECIDED[facts["obstacle"]] % facts
     return " · ".join(
-        filter(None, (*_list_phrases_describing_changes(line.verb, fact), fact.get("why"), fact.get("resolution")))
+        filter(None, (*_list_phrases_describing_changes(line.verb, facts), facts.get("why"), facts.get("resolution")))
     )
 
 

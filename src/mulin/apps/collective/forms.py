@@ -80,7 +80,7 @@ class OpenBooksForm(PlaceChoicesMixin):
     """A form naming the group whose books are to be opened."""
 
     kind = forms.ChoiceField(
-        label=_("组织类型"), choices=[(one.value, one.label) for one in (GroupKind.COLLECTIVE, GroupKind.OWNERS)]
+        label=_("组织类型"), choices=[(kind.value, kind.label) for kind in (GroupKind.COLLECTIVE, GroupKind.OWNERS)]
     )
     place = forms.ModelChoiceField(
         label=_("所在村或小区"), queryset=Place.objects.none(), to_field_name="path", empty_label=CHOOSE[1]
@@ -127,7 +127,7 @@ class AssetSelectionForm(TokenForm):
         super().__init__(*args, **kwargs)
         field: Any = self.fields["assets"]
         field.queryset = assets.order_by("pk")
-        field.label_from_instance = lambda row: f"{row.code} {row.name}".strip()
+        field.label_from_instance = lambda asset: f"{asset.code} {asset.name}".strip()
 
 
 class AssetStateForm(AssetSelectionForm):
@@ -191,9 +191,10 @@ class PeriodForm(forms.Form):
     def __init__(self, *args: Any, books: Books, **kwargs: Any) -> None:
         today = timezone.localdate()
         self.periods = {}
-        for back in range(PERIODS_OFFERED):
-            first, last = rent.get_accounting_period(add_months(today, -back * books.months), books.months)
+        for periods_back in range(PERIODS_OFFERED):
+            first, last = rent.get_accounting_period(add_months(today, -periods_back * books.months), books.months)
             self.periods[first.isoformat()] = first, min(last, today)
+
         owed = rent.get_accounting_period(min(books.next_on, today), books.months)
         # The oldest unposted period is always offered, however far back it lies.
         self.periods.setdefault(owed[0].isoformat(), owed)

@@ -32,7 +32,7 @@ class HouseholdPayment:
     @property
     def fen(self) -> int:
         """Return the total of the household's portions, in fen."""
-        return sum(one.fen for one in self.portions)
+        return sum(portion.fen for portion in self.portions)
 
     @property
     def title(self) -> str:
@@ -49,18 +49,20 @@ def describe_member_home(stake: Stake) -> str:
 
 def get_household_payees(books: Books) -> dict[str, Stake]:
     """Return each household's payee; one who died or left is replaced by the next member with an account."""
-    rows = books.stakes.filter(ends_on=None, kind=Stake.Kind.MEMBER).exclude(household="")
-    ranked = sorted(rows.select_related("person__place"), key=lambda row: (not row.payee, not row.account, row.pk))
+    stakes = books.stakes.filter(ends_on=None, kind=Stake.Kind.MEMBER).exclude(household="")
+    ranked_stakes = sorted(
+        stakes.select_related("person__place"), key=lambda stake: (not stake.payee, not stake.account, stake.pk)
+    )
     # Reversed, so that each household's best-ranked member is written last and wins.
-    return {row.household: row for row in reversed(ranked)}
+    return {stake.household: stake for stake in reversed(ranked_stakes)}
 
 
 def group_payout_portions_by_household(row: Payout, portions: Iterable[Portion]) -> list[HouseholdPayment]:
     """Group a payout's portions into household payments, omitting the collective's own, which is not paid out."""
     groups: dict[tuple[str, bool], list[Portion]] = defaultdict(list)
-    for one in portions:
-        if one.stake.kind != Stake.Kind.COLLECTIVE and one.fen:
-            groups[one.stake.household or str(one.stake.uuid), one.unpaid].append(one)
+    for portion in portions:
+        if portion.stake.kind != Stake.Kind.COLLECTIVE and portion.fen:
+            groups[portion.stake.household or str(portion.stake.uuid), portion.unpaid].append(portion)
     payees = get_household_payees(row.books) if any(some[0].stake.household for some in groups.values()) else {}
     return [HouseholdPayment(payees.get(some[0].stake.household, some[0].stake), some) for some in groups.values()]
 
@@ -76,42 +78,49 @@ def filter_outstanding_payments(row: Payout, payments: Sequence[HouseholdPayment
     """Return the payments of a plan that are still to be made."""
     if row.state != Payout.State.DECIDED:
         return []
-    return [one for one in payments if one.portions[0].unpaid or not row.unpaid]
+    return [payment for payment in payments if payment.portions[0].unpaid or not row.unpaid]
 
 
 def list_members_excluded_from_payout(books: Books, day: date) -> list[tuple[Stake, str]]:
     """Return the current or recent members who would get no payout on a day, each with the reason."""
-    rows = list(books.stakes.exclude(kind=Stake.Kind.COLLECTIVE).select_related("person__place").order_by("pk"))
-    holding = [row for row in rows if row.starts_on <= day <= (row.ends_on or day)]
-    known = {(row.person_id, row.name, row.household) for row in holding}
-    found = [(row, _("股数为零")) for row in holding if not row.shares]
-    for row in rows:
-        if (row.person_id, row.name, row.household) in known or row.ended == law.CHANGED:
+    stakes = list(books.stakes.exclude(kind=Stake.Kind.COLLECTIVE).select_related("person__place").order_by("pk"))
+    current_stakes = [stake for stake in stakes if stake.starts_on <= day <= (stake.ends_on or day)]
+    current_members = {(stake.person_id, stake.name, stake.household) for stake in current_stakes}
+
+    exclusions = [(stake, _("股数为零")) for stake in current_stakes if not stake.shares]
+    for stake in stakes:
+        if (stake.person_id, stake.name, stake.household) in current_members or stake.ended == law.CHANGED:
             continue
-        if row.starts_on > day:
-            found.append((row, _("%(day)s起取得成员身份") % {"day": board_text.format_full_date(row.starts_on)}))
-        elif row.ends_on and row.ends_on.year >= day.year - 1:  # the gain of last year is shared in this one
-            found.append((row, _("成员身份已于%(day)s终止") % {"day": board_text.format_full_date(row.ends_on)}))
-    return found
+        if stake.starts_on > day:
+            exclusions.append(
+                (stake, _("%(day)s起取得成员身份") % {"day": board_text.format_full_date(stake.starts_on)})
+            )
+        elif stake.ends_on and stake.ends_on.year >= day.year - 1:  # the gain of last year is shared in this one
+            exclusions.append(
+                (stake, _("成员身份已于%(day)s终止") % {"day": board_text.format_full_date(stake.ends_on)})
+            )
+
+    return exclusions
 
 
 def list_non_member_residents(books: Books) -> QuerySet[Person]:
     """Return the residents of a collective's place who were never on its member list."""
-    listed = Stake.objects.filter(books=books, person=OuterRef("pk"))
-    return Person.objects.filter(~Exists(listed), place_path__startswith=books.place_path, left_on=None)
+    own_stakes = Stake.objects.filter(books=books, person=OuterRef("pk"))
+    return Person.objects.filter(~Exists(own_stakes), place_path__startswith=books.place_path, left_on=None)
 
 
 def describe_payout_exclusions(books: Books, day: date) -> str:
     """Return a public sentence that counts, without names, the people left out of a payout."""
-    facts = {
+    counts = {
         "members": len(list_members_excluded_from_payout(books, day)),
         "residents": list_non_member_residents(books).count(),
     }
-    if not any(facts.values()):
+    if not any(counts.values()):
         return _("名册上的成员均参加分配，本村居民均已列入名册。")
+
     return (
         _("不参加分配的人员：名册内 %(members)s 人，未列入名册的本村居民 %(residents)s 人。名单可到服务台查阅。")
-        % facts
+        % counts
     )
 
 
@@ -127,6 +136,8 @@ def describe_collective_shares(books: Books, day: date) -> str:
 
 def are_in_same_household(group: str, day: date, one: ServingMember, other: ServingMember) -> bool:
     """Return whether a collective's member list puts two members in one household on a day."""
-    rows = queries.filter_stakes_held_on_day(Stake.objects.filter(books__group__uuid=group), day).exclude(household="")
+    stakes = queries.filter_stakes_held_on_day(Stake.objects.filter(books__group__uuid=group), day).exclude(
+        household=""
+    )
     first, second = (Q(person=who.person) if who.person else Q(person=None, name=who.name) for who in (one, other))
-    return rows.filter(first, household__in=rows.filter(second).values("household")).exists()
+    return stakes.filter(first, household__in=stakes.filter(second).values("household")).exists()

@@ -53,20 +53,20 @@ def convert_office_file(data: bytes, source: str, target: str) -> bytes:
     if program is None:
         raise BadFile(_("服务器未安装 LibreOffice，无法转换格式。请用 Excel、Word 或 WPS 另存。"))
 
-    with tempfile.TemporaryDirectory(prefix="mulin-convert-", ignore_cleanup_errors=True) as name:
-        folder = Path(name)
+    with tempfile.TemporaryDirectory(prefix="mulin-convert-", ignore_cleanup_errors=True) as folder_name:
+        folder = Path(folder_name)
         options = _write_source(folder / f"form.{source}", data, target)
         profile = _write_profile(folder / "profile")
         command = [program, f"-env:UserInstallation={profile.as_uri()}", "--headless", "--norestore", *options]
         _run([*command, "--convert-to", f"{target}:{_FILTERS[target]}", f"form.{source}"], folder)
 
-        result = folder / f"form.{target}"
-        if not result.exists():
+        converted_file = folder / f"form.{target}"
+        if not converted_file.exists():
             message = _("文件无法转换，可能已加密或损坏。请用 WPS 或 Office 打开，另存为 .%(format)s。")
             raise BadFile(message % {"format": target})
-        if result.stat().st_size > LARGEST_RESULT:
+        if converted_file.stat().st_size > LARGEST_RESULT:
             raise BadFile(_("文件过大，请删除不需要的工作表和图片后重新上传。"))
-        return result.read_bytes()
+        return converted_file.read_bytes()
 
 
 def _write_source(path: Path, data: bytes, target: str) -> list[str]:
@@ -91,20 +91,20 @@ def _write_profile(profile: Path) -> Path:
         f'<item oor:path="/org.openoffice.Office.{path}"><prop oor:name="{name}"><value>{value}</value></prop></item>'
         for path, name, value in _SETTINGS
     )
-    settings = profile / "user" / "registrymodifications.xcu"
-    settings.parent.mkdir(parents=True)
-    settings.write_text(f'<oor:items xmlns:oor="http://openoffice.org/2001/registry">{items}</oor:items>', "utf-8")
+    settings_file = profile / "user" / "registrymodifications.xcu"
+    settings_file.parent.mkdir(parents=True)
+    settings_file.write_text(f'<oor:items xmlns:oor="http://openoffice.org/2001/registry">{items}</oor:items>', "utf-8")
     return profile
 
 
 def _run(command: list[str], folder: Path) -> None:
-    # Mulin's own variables hold its secrets.
+    # Pass on only a few variables: the others may hold Mulin's secrets.
     environment = {name: os.environ[name] for name in _INHERITED_VARIABLES if name in os.environ}
     environment |= dict.fromkeys(("HOME", "TMPDIR", "TEMP"), str(folder))
-    quiet = subprocess.DEVNULL
+    devnull = subprocess.DEVNULL
 
     with subprocess.Popen(  # noqa: S603 - no part of the command comes from the user
-        command, cwd=folder, env=environment, stdin=quiet, stdout=quiet, stderr=quiet, start_new_session=True
+        command, cwd=folder, env=environment, stdin=devnull, stdout=devnull, stderr=devnull, start_new_session=True
     ) as process:
         try:
             process.wait(TIME_LIMIT)

@@ -48,38 +48,45 @@ def open_html_tables(data: bytes) -> list[SheetSource]:
     root = html.document_fromstring(strip_xml_declaration(decode_unknown_encoding(data)))
     if root.find(".//table") is None:
         raise BadTable(_("该文件是网页，其中没有表格。请用 Excel 或 WPS 打开，另存为 .xlsx 后重新上传。"))
-    return [SheetSource("", hidden=False, grid=lambda most: _read_html_grid(root, most))]
+    return [SheetSource("", hidden=False, grid=lambda max_rows: _read_html_grid(root, max_rows))]
 
 
-def _read_html_grid(root: Any, most: int) -> RawGrid:
+def _read_html_grid(root: Any, max_rows: int) -> RawGrid:
     grid = RawGrid()
-    covered: dict[int, int] = {}  # by column, the last row that a merged cell above reaches
-    unseen = Counter[int]()  # by column, how many more of its cells are hidden than shown
-    rows = (row for row in root.iter("tr") if row.find(".//table") is None)  # else it only places the tables in it
-    for number, row in enumerate(rows, start=1):
+    covered_until_row: dict[int, int] = {}  # by column, the last row that a merged cell above reaches
+    hidden_surplus = Counter[int]()  # by column, how many more of its cells are hidden than shown
+    rows = (row for row in root.iter("tr") if row.find(".//table") is None)  # a row that holds a table is only layout
+
+    for row_number, row in enumerate(rows, start=1):
         line: dict[int, SheetCell] = {}
         column = 0
-        for one in row.iterchildren("td", "th"):
-            while covered.get(column, 0) >= number:
+        for column_element in row.iterchildren("td", "th"):
+            while covered_until_row.get(column, 0) >= row_number:
                 column += 1
-            down = _read_span_attribute(one, "rowspan")
-            right = _read_span_attribute(one, "colspan")
-            if down > 1 or right > 1:
-                grid.merged.append(MergedArea(number, column, number + down - 1, column + right - 1))
-                covered.update(dict.fromkeys(range(column, column + right), number + down - 1))
-            line[column] = cells.build_displayed_text_cell(_extract_html_cell_text(one))
-            unseen[column] += 1 if _is_html_element_hidden(one) else -1
-            column += right
-        _append_grid_row(grid, number, line, hidden=_is_html_element_hidden(row))
-        if len(grid.lines) >= most:
+
+            row_span = _read_span_attribute(column_element, "rowspan")
+            column_span = _read_span_attribute(column_element, "colspan")
+            if row_span > 1 or column_span > 1:
+                grid.merged.append(MergedArea(row_number, column, row_number + row_span - 1, column + column_span - 1))
+                covered_until_row.update(dict.fromkeys(range(column, column + column_span), row_number + row_span - 1))
+
+            line[column] = cells.build_displayed_text_cell(_extract_html_cell_text(column_element))
+            hidden_surplus[column] += 1 if _is_html_element_hidden(column_element) else -1
+            column += column_span
+
+        _append_grid_row(grid, row_number, line, hidden=_is_html_element_hidden(row))
+        if len(grid.lines) >= max_rows:
             break
-    grid.hidden_columns = set(+unseen)
+
+    grid.hidden_columns = set(+hidden_surplus)  # unary plus keeps the positive counts
+
     for table in root.iter("table"):
         column = 0
-        for one in table.xpath("col|colgroup/col"):
-            if _is_html_element_hidden(one):
-                grid.hide_columns(column, _read_span_attribute(one, "span"))
-            column += _read_span_attribute(one, "span")
+        for column_element in table.xpath("col|colgroup/col"):
+            if _is_html_element_hidden(column_element):
+                grid.hide_columns(column, _read_span_attribute(column_element, "span"))
+            column += _read_span_attribute(column_element, "span")
+
     return grid
 
 
@@ -95,26 +102,28 @@ def _read_span_attribute(cell: Any, name: str) -> int:
 def _extract_html_cell_text(cell: Any) -> str:
     """Return an HTML cell's text; only <br>, <p> and <div> start a new line."""
     parts: list[str] = []
-    for event, one in etree.iterwalk(cell, events=("start", "end")):
+    for event, element in etree.iterwalk(cell, events=("start", "end")):
         if event == "start":
-            if one.tag in {"br", "p", "div"} and one is not cell:
+            if element.tag in {"br", "p", "div"} and element is not cell:
                 parts.append("\n")
-            parts.append(re.sub(r"\s+", " ", one.text or "") if isinstance(one.tag, str) else "")
-        elif one is not cell:
-            parts.append(re.sub(r"\s+", " ", one.tail or ""))
+            parts.append(re.sub(r"\s+", " ", element.text or "") if isinstance(element.tag, str) else "")
+        elif element is not cell:
+            parts.append(re.sub(r"\s+", " ", element.tail or ""))
+
     return "".join(parts)
 
 
-def _append_grid_row(grid: RawGrid, number: int, line: dict[int, SheetCell], *, hidden: bool) -> None:
-    filled = [column for column, cell in line.items() if cell is not cells.EMPTY]
-    if not filled:
+def _append_grid_row(grid: RawGrid, row_number: int, line: dict[int, SheetCell], *, hidden: bool) -> None:
+    filled_columns = [column for column, cell in line.items() if cell is not cells.EMPTY]
+    if not filled_columns:
         return
-    if max(filled) >= MAX_COLUMNS:
-        grid.far = grid.far or number
-    width = min(max(filled) + 1, MAX_COLUMNS)
-    grid.lines.append(SheetRow(number, tuple(line.get(column, cells.EMPTY) for column in range(width))))
+    if max(filled_columns) >= MAX_COLUMNS:
+        grid.far = grid.far or row_number
+
+    width = min(max(filled_columns) + 1, MAX_COLUMNS)
+    grid.lines.append(SheetRow(row_number, tuple(line.get(column, cells.EMPTY) for column in range(width))))
     if hidden:
-        grid.hidden.add(number)
+        grid.hidden.add(row_number)
 
 
 def is_excel_2003_xml(start: str) -> bool:
@@ -134,35 +143,42 @@ def open_excel_2003_xml(data: bytes) -> list[SheetSource]:
 
 
 def _build_xml_sheet_reader(sheet: Any) -> Any:
-    return lambda most: _read_xml_grid(sheet, most)
+    return lambda max_rows: _read_xml_grid(sheet, max_rows)
 
 
-def _read_xml_grid(sheet: Any, most: int) -> RawGrid:
+def _read_xml_grid(sheet: Any, max_rows: int) -> RawGrid:
     grid = RawGrid()
-    number = 0
+    row_number = 0
     column = 0
-    for one in sheet.iter(f"{_OFFICE}Column"):
-        column = int(one.get(f"{_OFFICE}Index") or column + 1)
-        more = int(one.get(f"{_OFFICE}Span", 0))
-        if one.get(f"{_OFFICE}Hidden") == "1":
-            grid.hide_columns(column - 1, more + 1)
-        column += more
+    for cell in sheet.iter(f"{_OFFICE}Column"):
+        column = int(cell.get(f"{_OFFICE}Index") or column + 1)
+        extra_columns = int(cell.get(f"{_OFFICE}Span", 0))
+        if cell.get(f"{_OFFICE}Hidden") == "1":
+            grid.hide_columns(column - 1, extra_columns + 1)
+        column += extra_columns
+
     for row in sheet.iter(f"{_OFFICE}Row"):
-        number = int(row.get(f"{_OFFICE}Index") or number + 1)  # said only where rows or cells were passed over
+        row_number = int(row.get(f"{_OFFICE}Index") or row_number + 1)  # no Index unless rows were skipped
         line: dict[int, SheetCell] = {}
         column = 0
-        for one in row.iterchildren(f"{_OFFICE}Cell"):
-            column = int(one.get(f"{_OFFICE}Index") or column + 1)
-            right = int(one.get(f"{_OFFICE}MergeAcross", 0))
-            down = int(one.get(f"{_OFFICE}MergeDown", 0))
-            if right or down:
-                grid.merged.append(MergedArea(number, column - 1, number + down, column - 1 + right))
-            if (data := one.find(f"{_OFFICE}Data")) is not None:
-                line[column - 1] = _build_xml_cell("".join(data.itertext()), data.get(f"{_OFFICE}Type", "String"))
-            column += right
-        _append_grid_row(grid, number, line, hidden=row.get(f"{_OFFICE}Hidden") == "1")
-        if len(grid.lines) >= most:
+        for cell in row.iterchildren(f"{_OFFICE}Cell"):
+            column = int(cell.get(f"{_OFFICE}Index") or column + 1)
+            merged_across = int(cell.get(f"{_OFFICE}MergeAcross", 0))
+            merged_down = int(cell.get(f"{_OFFICE}MergeDown", 0))
+            if merged_across or merged_down:
+                grid.merged.append(
+                    MergedArea(row_number, column - 1, row_number + merged_down, column - 1 + merged_across)
+                )
+            if (value_element := cell.find(f"{_OFFICE}Data")) is not None:
+                line[column - 1] = _build_xml_cell(
+                    "".join(value_element.itertext()), value_element.get(f"{_OFFICE}Type", "String")
+                )
+            column += merged_across
+
+        _append_grid_row(grid, row_number, line, hidden=row.get(f"{_OFFICE}Hidden") == "1")
+        if len(grid.lines) >= max_rows:
             break
+
     return grid
 
 

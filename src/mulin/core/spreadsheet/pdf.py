@@ -47,24 +47,24 @@ def read_pdf_blocks(data: bytes) -> list[Block]:
             raise BadTable(_("该文件设有打开密码，请取消密码并另存后重新上传。")) from error
         raise BadTable(_("该 PDF 文件无法打开，可能已损坏，请重新获取。")) from error
 
-    kept: list[Block] = []
+    kept_blocks: list[Block] = []
     for block in blocks:
         if isinstance(block, DocumentTable):
-            kept.append(_join_row_cut_by_page(kept[-1], block) if kept else block)
-        elif block not in kept and not _PAGE_NUMBER.fullmatch(block):
-            kept.append(block)
-    return kept
+            kept_blocks.append(_join_row_cut_by_page(kept_blocks[-1], block) if kept_blocks else block)
+        elif block not in kept_blocks and not _PAGE_NUMBER.fullmatch(block):
+            kept_blocks.append(block)
+    return kept_blocks
 
 
 def _read_pages(pages: Sequence[Any]) -> Iterator[Block]:
-    too_long = _("PDF 不能超过 %(n)s 页。请向对方索取 Excel 文件，或拆分为多个文件。") % {"n": MOST_PAGES}
+    too_long_message = _("PDF 不能超过 %(n)s 页。请向对方索取 Excel 文件，或拆分为多个文件。") % {"n": MOST_PAGES}
     if len(pages) > MOST_PAGES:
-        raise BadTable(too_long)
+        raise BadTable(too_long_message)
 
     deadline = time.monotonic() + TIME_LIMIT
     for page in pages:
         if time.monotonic() > deadline or len(page.edges) > MOST_LINES:
-            raise BadTable(too_long)
+            raise BadTable(too_long_message)
         if _is_scan(page):
             message = _("该 PDF 的第 %(page)s 页是扫描件或照片，无法读取文字。请向对方索取 Excel 或 Word 文件。")
             raise BadTable(message % {"page": page.page_number})
@@ -75,28 +75,37 @@ def _read_pages(pages: Sequence[Any]) -> Iterator[Block]:
 
 def _is_scan(page: Any) -> bool:
     """Return whether a page is a picture; text that a scanner laid over it is a guess, and is not trusted."""
-    largest = max((image["width"] * image["height"] for image in page.images), default=0)
-    return bool(largest and not page.chars) or (2 * largest > page.width * page.height and not page.edges)
+    largest_image_area = max((image["width"] * image["height"] for image in page.images), default=0)
+    return bool(largest_image_area and not page.chars) or (
+        2 * largest_image_area > page.width * page.height and not page.edges
+    )
 
 
 def _read_page(page: Any) -> list[Block]:
     # A slanted text is a watermark or a seal.
-    level = page.filter(lambda item: item["object_type"] != "char" or abs(item["matrix"][1]) < 0.01)
-    tables = [table for table in level.find_tables() if len(table.cells) > 1]
-    placed: list[tuple[float, Block]] = [(table.bbox[1], _read_table(table.cells, level.chars)) for table in tables]
-
-    outside = level.filter(
-        lambda item: item["object_type"] == "char" and not any(_is_inside(item, table.bbox) for table in tables)
+    upright_page = page.filter(
+        lambda pdf_object: pdf_object["object_type"] != "char" or abs(pdf_object["matrix"][1]) < 0.01
     )
-    placed += [(line["top"], line["text"]) for line in outside.extract_text_lines()]
-    return [block for _top, block in sorted(placed, key=lambda pair: pair[0])]
+    tables = [table for table in upright_page.find_tables() if len(table.cells) > 1]
+    blocks_with_tops: list[tuple[float, Block]] = [
+        (table.bbox[1], _read_table(table.cells, upright_page.chars)) for table in tables
+    ]
+
+    text_outside_tables = upright_page.filter(
+        lambda pdf_object: (
+            pdf_object["object_type"] == "char" and not any(_is_inside(pdf_object, table.bbox) for table in tables)
+        )
+    )
+    blocks_with_tops += [(line["top"], line["text"]) for line in text_outside_tables.extract_text_lines()]
+
+    return [block for _top, block in sorted(blocks_with_tops, key=lambda pair: pair[0])]
 
 
 def _is_inside(character: dict[str, Any], box: Box) -> bool:
     left, top, right, bottom = box
-    across = (character["x0"] + character["x1"]) / 2
-    down = (character["top"] + character["bottom"]) / 2
-    return bool(left <= across < right and top <= down < bottom)
+    centre_x = (character["x0"] + character["x1"]) / 2
+    centre_y = (character["top"] + character["bottom"]) / 2
+    return bool(left <= centre_x < right and top <= centre_y < bottom)
 
 
 def _read_table(boxes: Sequence[Box], characters: Sequence[dict[str, Any]]) -> DocumentTable:
@@ -122,28 +131,31 @@ def _read_cell_text(characters: list[dict[str, Any]], box: Box) -> str:
     if "\n" not in text:
         return text
 
-    size = max(character["size"] for character in characters)
-    used = max(character["x1"] for character in characters) - min(character["x0"] for character in characters)
-    is_full = used + 2 * size >= box[2] - box[0]
+    font_size = max(character["size"] for character in characters)
+    text_width = max(character["x1"] for character in characters) - min(character["x0"] for character in characters)
+    is_full = text_width + 2 * font_size >= box[2] - box[0]
     # A number that does not fit moves to the next line whole, and leaves room behind.
     has_moved_number = re.search(r"\D\n\d", text) is not None
     return text.replace("\n", "") if is_full or has_moved_number else text
 
 
-def _join_row_cut_by_page(before: Block, table: DocumentTable) -> DocumentTable:
+def _join_row_cut_by_page(previous_block: Block, table: DocumentTable) -> DocumentTable:
     """Add to the last row of a page what has run over to the next; return the next page's table without that."""
-    if not isinstance(before, DocumentTable) or before.width != table.width:
+    if not isinstance(previous_block, DocumentTable) or previous_block.width != table.width:
         return table
 
-    first_texts = {cell.top: cell.text for cell in before.cells if cell.left == 1}
-    heads = {cell.text for cell in before.cells if cell.top == 1}
-    row = next((cell.top for cell in table.cells if cell.text not in heads or not cell.text), 1)
-    rest = {cell.left: cell.text for cell in table.cells if cell.top == row}
-    is_numbered = all(text.isdecimal() for top, text in first_texts.items() if top > before.height - 2 and top > 1)
-    if not is_numbered or rest.get(1) != "":
+    first_column_texts = {cell.top: cell.text for cell in previous_block.cells if cell.left == 1}
+    heading_texts = {cell.text for cell in previous_block.cells if cell.top == 1}
+    first_data_row = next((cell.top for cell in table.cells if cell.text not in heading_texts or not cell.text), 1)
+    carried_texts = {cell.left: cell.text for cell in table.cells if cell.top == first_data_row}
+    # In a numbered list, a row without a number is the rest of the row before it.
+    is_numbered = all(
+        text.isdecimal() for top, text in first_column_texts.items() if top > previous_block.height - 2 and top > 1
+    )
+    if not is_numbered or carried_texts.get(1) != "":
         return table
 
-    for index, cell in enumerate(before.cells):
-        if cell.bottom == before.height:
-            before.cells[index] = cell._replace(text=cell.text + rest.get(cell.left, ""))
-    return DocumentTable([cell._replace(text="") if cell.top == row else cell for cell in table.cells])
+    for index, cell in enumerate(previous_block.cells):
+        if cell.bottom == previous_block.height:
+            previous_block.cells[index] = cell._replace(text=cell.text + carried_texts.get(cell.left, ""))
+    return DocumentTable([cell._replace(text="") if cell.top == first_data_row else cell for cell in table.cells])

@@ -46,47 +46,58 @@ def read_spreadsheet(
     BadTable
         Empty, too large, no table at all, or without column heads. The message says what to do.
     """
-    found = _open_sheets(data, most_bytes)
-    part, told = _choose_sheet(found, sheet)
-    grid = _read_sheet_grid(part, most_rows + EXTRA_ROWS_ALLOWED)
+    sheet_sources = _open_sheets(data, most_bytes)
+    source, notices = _choose_sheet(sheet_sources, sheet)
+    grid = _read_sheet_grid(source, most_rows + EXTRA_ROWS_ALLOWED)
     if not grid.lines:
-        raise BadTable(_describe_empty_file(found))
-    known = get_known_headings()
-    top, below = headings.find_heading_rows(grid, known)
-    above = grid.lines[:below]
-    lines, left_out, totals, notes = data_rows.extract_data_rows(grid, slice(top, below), known)
+        raise BadTable(_describe_empty_file(sheet_sources))
+
+    known_headings = get_known_headings()
+    heading_start, heading_end = headings.find_heading_rows(grid, known_headings)
+    top_lines = grid.lines[:heading_end]
+    lines, left_out, totals, notes = data_rows.extract_data_rows(
+        grid, slice(heading_start, heading_end), known_headings
+    )
     if len(lines) > most_rows or len(grid.lines) >= most_rows + EXTRA_ROWS_ALLOWED:
         raise BadTable(
             _("每次最多导入 %(most)s 行。请拆分为多个文件，或请管理员通过命令行导入。") % {"most": most_rows}
         )
-    if top and not any(_MEANINGFUL_TITLE.search(cell.text) for line in above[:top] for cell in line.cells):
-        told.append(_("列名位于第 %(line)s 行，已跳过上方的标题。") % {"line": above[top].number})
+
+    if heading_start and not any(
+        _MEANINGFUL_TITLE.search(cell.text) for line in top_lines[:heading_start] for cell in line.cells
+    ):
+        notices.append(_("列名位于第 %(line)s 行，已跳过上方的标题。") % {"line": top_lines[heading_start].number})
+
     if grid.far:
-        told.append(
+        notices.append(
             _("第 %(line)s 行在 %(letter)s 列右侧还有内容，因距名单过远已跳过。")
             % {"line": grid.far, "letter": format_column_letters(MAX_COLUMNS - 1)}
         )
-    last, overflow = text.join_overflow_cells(grid, above[top:], lines)
-    hidden = grid.hidden_columns
-    used = _find_used_columns(lines)
+
+    last_column, overflow = text.join_overflow_cells(grid, top_lines[heading_start:], lines)
+    hidden_columns = grid.hidden_columns
+    used_columns = _find_used_columns(lines)
     del grid
-    names = headings.build_column_names(above[top:], used, hidden)
-    if unseen := [f"“{names[column]}”" for column in sorted(hidden & used)]:
-        said = _("以下隐藏列默认不导入：%(names)s。如需导入，请取消隐藏后重新上传，或手动指定对应的列。")
-        told.append(said % {"names": "、".join(unseen)})
-    while names and not names[-1]:
-        names.pop()
+
+    column_names = headings.build_column_names(top_lines[heading_start:], used_columns, hidden_columns)
+    if hidden_names := [f"“{column_names[column]}”" for column in sorted(hidden_columns & used_columns)]:
+        message = _("以下隐藏列默认不导入：%(names)s。如需导入，请取消隐藏后重新上传，或手动指定对应的列。")
+        notices.append(message % {"names": "、".join(hidden_names)})
+
+    while column_names and not column_names[-1]:
+        column_names.pop()
+
     return Sheet(
-        tuple(names),
-        _normalize_row_widths(lines, len(names), longest),
-        (*told, *left_out.values()),
-        "part" in left_out or data_rows.is_section_title(part.name),
+        tuple(column_names),
+        _normalize_row_widths(lines, len(column_names), longest),
+        (*notices, *left_out.values()),
+        "part" in left_out or data_rows.is_section_title(source.name),
         tuple(totals),
-        title=" ".join(cell.text for line in above[:-1] for cell in line.cells if cell.text),
-        name=part.name,
+        title=" ".join(cell.text for line in top_lines[:-1] for cell in line.cells if cell.text),
+        name=source.name,
         notes=tuple(notes),
         overflow=overflow,
-        overflow_head=names[last] if overflow else "",
+        overflow_head=column_names[last_column] if overflow else "",
     )
 
 
@@ -125,8 +136,8 @@ def read_all_sheets(data: bytes, *, most_bytes: int = MOST_BYTES) -> Iterator[tu
     BadTable
         The file cannot be read.
     """
-    for part in _open_sheets(data, most_bytes):
-        yield part.name, _read_sheet_grid(part, ALL_ROWS + EXTRA_ROWS_ALLOWED).lines
+    for source in _open_sheets(data, most_bytes):
+        yield source.name, _read_sheet_grid(source, ALL_ROWS + EXTRA_ROWS_ALLOWED).lines
 
 
 def convert_to_spreadsheet(data: bytes, *, most_bytes: int = MOST_BYTES) -> bytes:
@@ -155,80 +166,88 @@ def _open_sheets(data: bytes, most_bytes: int) -> list[SheetSource]:
     return file_formats.open_spreadsheet(table, MAX_UNPACK_RATIO * most_bytes)
 
 
-def _read_sheet_grid(part: SheetSource, most: int) -> RawGrid:
+def _read_sheet_grid(source: SheetSource, max_rows: int) -> RawGrid:
     from mulin.core.spreadsheet import file_formats  # noqa: PLC0415 - its libraries are slow to load
 
     try:
-        return part.grid(most)
+        return source.grid(max_rows)
     except BadTable:
         raise
     except file_formats.CORRUPT_FILE_ERRORS as error:
         raise BadTable(file_formats.get_damaged_file_message()) from error
 
 
-def _choose_sheet(parts: Sequence[SheetSource], name: str) -> tuple[SheetSource, list[str]]:
+def _choose_sheet(sources: Sequence[SheetSource], name: str) -> tuple[SheetSource, list[str]]:
     """Return the sheet to read, and notes about the sheets that are not read."""
-    visible = [part for part in parts if not part.hidden]
+    visible_sources = [source for source in sources if not source.hidden]
     if name:
-        chosen = next((part for part in visible if part.name == name), None)
-        if chosen is None:
-            there = "、".join(part.name for part in visible)
-            raise BadTable(_("未找到工作表“%(name)s”。文件中的工作表有：%(there)s") % {"name": name, "there": there})
-        return chosen, []
-    if len(parts) == 1:
-        return parts[0], []
-    begun = [(part, _read_sheet_grid(part, headings.HEADING_SEARCH_ROWS)) for part in visible]
-    begun = [(part, grid) for part, grid in begun if grid.lines]
-    if not begun:
-        raise BadTable(_describe_empty_file(parts))
-    lists = [part for part, grid in begun if _looks_like_list(grid, get_known_headings())] or [
-        part for part, _grid in begun
+        chosen_source = next((source for source in visible_sources if source.name == name), None)
+        if chosen_source is None:
+            visible_names = "、".join(source.name for source in visible_sources)
+            raise BadTable(
+                _("未找到工作表“%(name)s”。文件中的工作表有：%(there)s") % {"name": name, "there": visible_names}
+            )
+        return chosen_source, []
+
+    if len(sources) == 1:
+        return sources[0], []
+
+    previews = [(source, _read_sheet_grid(source, headings.HEADING_SEARCH_ROWS)) for source in visible_sources]
+    previews = [(source, grid) for source, grid in previews if grid.lines]
+    if not previews:
+        raise BadTable(_describe_empty_file(sources))
+
+    candidates = [source for source, grid in previews if _looks_like_list(grid, get_known_headings())] or [
+        source for source, _grid in previews
     ]
-    names = tuple(part.name for part in lists)
-    if len(lists) > 1:
+
+    names = tuple(source.name for source in candidates)
+    if len(candidates) > 1:
         raise WhichSheet(
             _("该文件有 %(count)s 个工作表含名单：%(names)s。请指定其中一个。")
             % {"count": len(names), "names": "、".join(names)},
             names,
         )
-    others = "、".join(f"“{part.name}”" for part in parts if part is not lists[0])
-    return lists[0], [_("已读取工作表“%(name)s”，未读取%(others)s。") % {"name": names[0], "others": others}]
+
+    other_names = "、".join(f"“{source.name}”" for source in sources if source is not candidates[0])
+    return candidates[0], [_("已读取工作表“%(name)s”，未读取%(others)s。") % {"name": names[0], "others": other_names}]
 
 
-def _looks_like_list(grid: RawGrid, known: Collection[str]) -> bool:
+def _looks_like_list(grid: RawGrid, known_headings: Collection[str]) -> bool:
     """Return whether a sheet has known column headings with data below them."""
-    found = [headings.count_known_headings(line, known) for line in grid.lines]
-    return max(found) > 1 and found.index(max(found)) + 1 < len(found)
+    heading_counts = [headings.count_known_headings(line, known_headings) for line in grid.lines]
+    return max(heading_counts) > 1 and heading_counts.index(max(heading_counts)) + 1 < len(heading_counts)
 
 
-def _describe_empty_file(parts: Sequence[SheetSource]) -> str:
-    for part in parts:
-        if part.hidden and _read_sheet_grid(part, 1).lines:
-            said = _("可见的工作表均为空，内容位于隐藏的工作表“%(name)s”中。请取消隐藏，保存后重新上传。")
-            return said % {"name": part.name}
+def _describe_empty_file(sources: Sequence[SheetSource]) -> str:
+    for source in sources:
+        if source.hidden and _read_sheet_grid(source, 1).lines:
+            message = _("可见的工作表均为空，内容位于隐藏的工作表“%(name)s”中。请取消隐藏，保存后重新上传。")
+            return message % {"name": source.name}
     return _("文件内容为空。")
 
 
 def _find_used_columns(lines: Sequence[SheetRow]) -> set[int]:
     """Return the columns in which any data row has a value."""
     width = max((len(line.cells) for line in lines), default=0)
-    empty = set(range(width))
+    empty_columns = set(range(width))
     for line in lines:
-        if not empty:
+        if not empty_columns:
             break
-        empty -= {column for column in empty if column < len(line.cells) and line.cells[column].text}
-    return set(range(width)) - empty
+        empty_columns -= {column for column in empty_columns if column < len(line.cells) and line.cells[column].text}
+    return set(range(width)) - empty_columns
 
 
-def _normalize_row_widths(lines: list[SheetRow], width: int, longest: int) -> tuple[SheetRow, ...]:
+def _normalize_row_widths(lines: list[SheetRow], width: int, max_length: int) -> tuple[SheetRow, ...]:
     """Pad or cut the rows to the number of columns, and flag cells that are too long."""
     for index, line in enumerate(lines):
-        row = line.cells
-        if len(row) != width:
-            row = (*row, *[EMPTY] * (width - len(row)))[:width]
-        if any(len(cell.text) > longest for cell in row):
-            said = _("不能超过 %(most)s 个字。") % {"most": longest}
-            row = tuple(cell._replace(fault=said) if len(cell.text) > longest else cell for cell in row)
-        if row is not line.cells:
-            lines[index] = SheetRow(line.number, row)
+        cells = line.cells
+        if len(cells) != width:
+            cells = (*cells, *[EMPTY] * (width - len(cells)))[:width]
+        if any(len(cell.text) > max_length for cell in cells):
+            fault = _("不能超过 %(most)s 个字。") % {"most": max_length}
+            cells = tuple(cell._replace(fault=fault) if len(cell.text) > max_length else cell for cell in cells)
+        if cells is not line.cells:
+            lines[index] = SheetRow(line.number, cells)
+
     return tuple(lines)

@@ -32,29 +32,36 @@ def parse_csv_grid(text: str, most: int) -> RawGrid:
     BadTable
         It is no text, or a quotation mark has no end.
     """
-    if "\x00" in text or sum(not sign.isprintable() and sign not in "\r\n\t" for sign in text[:4000]) > 40:
+    if (
+        "\x00" in text
+        or sum(not character.isprintable() and character not in "\r\n\t" for character in text[:4000]) > 40
+    ):
         raise BadTable(_("该文件不是表格。仅支持 Excel（XLSX、XLS）和 CSV。"))
-    said = _SEPARATOR_DIRECTIVE.match(text)
-    separator = said[1] if said else _detect_separator(text)
-    found = RawGrid(read_rest=partial(_read_trailing_csv_cells, text, separator))
-    seen = dict[str, SheetCell]()
-    number = 0
+
+    directive = _SEPARATOR_DIRECTIVE.match(text)
+    separator = directive[1] if directive else _detect_separator(text)
+    grid = RawGrid(read_rest=partial(_read_trailing_csv_cells, text, separator))
+    cell_cache = dict[str, SheetCell]()
+    line_number = 0
     reader = csv.reader(io.StringIO(text, newline=""), delimiter=separator, strict=True)
     try:
-        for number, row in enumerate(reader, start=1):
-            if not any(row) or (said and number == 1):
+        for line_number, row in enumerate(reader, start=1):
+            if not any(row) or (directive and line_number == 1):
                 continue
-            line = tuple(_get_cached_cell(one, seen) for one in row[:MAX_COLUMNS])
+
+            line = tuple(_get_cached_cell(value, cell_cache) for value in row[:MAX_COLUMNS])
             if any(row[MAX_COLUMNS:]):
-                found.far = found.far or number
+                grid.far = grid.far or line_number
             if not any(cell.text for cell in line):
                 continue
-            if len(found.lines) >= most:
+            if len(grid.lines) >= most:
                 break
-            found.lines.append(SheetRow(number, line))
+
+            grid.lines.append(SheetRow(line_number, line))
     except csv.Error as error:
-        raise BadTable(_("第 %(line)s 行无法读取：引号不成对。") % {"line": number + 1}) from error
-    return found
+        raise BadTable(_("第 %(line)s 行无法读取：引号不成对。") % {"line": line_number + 1}) from error
+
+    return grid
 
 
 def _read_trailing_csv_cells(text: str, separator: str, lines: Collection[int], column: int) -> dict[int, str]:
@@ -73,36 +80,43 @@ def join_overflow_cells(
     file again.
     """
     width = max(len(line.cells) for line in heads)
-    column, name = max((index, cell.text) for line in heads for index, cell in enumerate(line.cells) if cell.text)
+    last_column, last_heading = max(
+        (index, cell.text) for line in heads for index, cell in enumerate(line.cells) if cell.text
+    )
     if grid.read_rest is None:
-        return column, {}
-    longer = {line.number: line for line in lines if any(cell.text for cell in line.cells[column + 1 :])}
-    if not longer or (
-        normalize_heading(name) not in get_free_text_headings()
-        and all(len(one.cells) <= width for one in longer.values())
+        return last_column, {}
+
+    longer_lines = {line.number: line for line in lines if any(cell.text for cell in line.cells[last_column + 1 :])}
+    if not longer_lines or (
+        normalize_heading(last_heading) not in get_free_text_headings()
+        and all(len(one.cells) <= width for one in longer_lines.values())
     ):
-        return column, {}
-    rests = grid.read_rest(longer, column)
+        return last_column, {}
+
+    rests = grid.read_rest(longer_lines, last_column)
     for index, line in enumerate(lines):
         if line.number in rests:
-            whole = cells.build_text_cell(rests[line.number])
-            lines[index] = SheetRow(line.number, (*line.cells[:column], whole, *line.cells[column + 1 :]))
-    return column, {number: line.cells[column] for number, line in longer.items()}
+            joined_cell = cells.build_text_cell(rests[line.number])
+            lines[index] = SheetRow(
+                line.number, (*line.cells[:last_column], joined_cell, *line.cells[last_column + 1 :])
+            )
+
+    return last_column, {number: line.cells[last_column] for number, line in longer_lines.items()}
 
 
-def _get_cached_cell(text: str, seen: dict[str, SheetCell]) -> SheetCell:
-    known = seen.get(text)
-    if known is None:
-        known = cells.build_displayed_text_cell(text)
-        if len(seen) < _CELL_CACHE_SIZE:
-            seen[text] = known
-    return known
+def _get_cached_cell(text: str, cell_cache: dict[str, SheetCell]) -> SheetCell:
+    cell = cell_cache.get(text)
+    if cell is None:
+        cell = cells.build_displayed_text_cell(text)
+        if len(cell_cache) < _CELL_CACHE_SIZE:
+            cell_cache[text] = cell
+    return cell
 
 
 def _detect_separator(text: str) -> str:
     """Detect the separator: the one that yields known headings, or else the most rows of equal length."""
-    known = get_known_headings()
-    if text.partition("\n")[0].strip('\r"') in known:  # one column: a Chinese comma in it is no separator
+    known_headings = get_known_headings()
+    if text.partition("\n")[0].strip('\r"') in known_headings:  # one column: a Chinese comma in it is no separator
         return ","
 
     def score_separator(sign: str) -> tuple[bool, int, int]:
@@ -110,7 +124,10 @@ def _detect_separator(text: str) -> str:
             rows = list(islice(csv.reader(io.StringIO(text[:20_000], newline=""), delimiter=sign), 20))
         except csv.Error:
             return False, 0, 0
-        found = (sum(0 < len(one) < _LONGEST_HEAD and normalize_heading(one) in known for one in row) for row in rows)
+        found = (
+            sum(0 < len(one) < _LONGEST_HEAD and normalize_heading(one) in known_headings for one in row)
+            for row in rows
+        )
         counts = [len(row) for row in rows if len(row) > 1]
         usual = max(set(counts), key=counts.count) if counts else 0
         return any(count > 1 for count in found), counts.count(usual) if usual else 0, usual

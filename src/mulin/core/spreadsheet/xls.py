@@ -30,6 +30,7 @@ def open_xls_workbook(data: bytes) -> list[SheetSource]:
         if "encrypted" in str(error):
             raise BadTable(get_password_protected_message()) from error
         raise
+
     return [SheetSource(sheet.name, sheet.visibility != 0, partial(_read_xls_grid, book, sheet)) for sheet in sheets]
 
 
@@ -45,20 +46,24 @@ def _read_xls_grid(book: xlrd.Book, sheet: xlrd.sheet.Sheet, most: int) -> RawGr
     grid = RawGrid(
         merged=[MergedArea(top + 1, left, bottom, right - 1) for top, bottom, left, right in sheet.merged_cells]
     )
-    grid.hidden_columns = {column for column, one in sheet.colinfo_map.items() if one.hidden or not one.width}
+    grid.hidden_columns = {column for column, layout in sheet.colinfo_map.items() if layout.hidden or not layout.width}
+
     for index in range(sheet.nrows):
         row = [_read_xls_cell(book, sheet, index, column) for column in range(min(sheet.row_len(index), MAX_COLUMNS))]
         while row and row[-1] is cells.EMPTY:
             row.pop()
+
         if any(sheet.row_values(index, MAX_COLUMNS)):
             grid.far = grid.far or index + 1
         if not row:
             continue
         if len(grid.lines) >= most:
             break
+
         grid.lines.append(SheetRow(index + 1, tuple(row)))
         if index in sheet.rowinfo_map and sheet.rowinfo_map[index].hidden:
             grid.hidden.add(index + 1)
+
     return grid
 
 
@@ -73,15 +78,18 @@ def _convert_xls_value(book: xlrd.Book, sheet: xlrd.sheet.Sheet, row: int, colum
     value = sheet.cell_value(row, column)
     if kind == xlrd.XL_CELL_TEXT:
         return cells.build_text_cell(value)
+
     if kind in {xlrd.XL_CELL_NUMBER, xlrd.XL_CELL_DATE}:
-        key = book.xf_list[sheet.cell_xf_index(row, column)].format_key
-        own = book.format_map[key].format_str if key in book.format_map else ""
-        form = cells.resolve_number_format(
-            key, "" if own in {None, "General"} else own
+        format_key = book.xf_list[sheet.cell_xf_index(row, column)].format_key
+        own_format = book.format_map[format_key].format_str if format_key in book.format_map else ""
+        number_format = cells.resolve_number_format(
+            format_key, "" if own_format in {None, "General"} else own_format
         )  # xlrd has no text for Chinese formats
-        return cells.build_number_cell(value, form, MAC_EPOCH if book.datemode else WINDOWS_EPOCH)
+        return cells.build_number_cell(value, number_format, MAC_EPOCH if book.datemode else WINDOWS_EPOCH)
+
     if kind == xlrd.XL_CELL_BOOLEAN:
         return cells.build_boolean_cell(bool(value))
     if kind == xlrd.XL_CELL_ERROR:
         return cells.build_error_cell(xlrd.error_text_from_code.get(value, "#N/A"))
+
     return cells.EMPTY

@@ -34,10 +34,14 @@ class XlsxReader:
     def __init__(self, data: bytes, most_unpacked: int) -> None:
         self._zip = zipfile.ZipFile(io.BytesIO(data))
         self._names = {name.replace("\\", "/").lower(): name for name in self._zip.namelist()}
-        pictures = ("xl/media/", "xl\\media\\")
+        picture_folders = ("xl/media/", "xl\\media\\")
         # A small file may unpack to a huge size, so the declared sizes are checked before anything is read.
-        if sum(one.file_size for one in self._zip.infolist() if not one.filename.startswith(pictures)) > most_unpacked:
+        if (
+            sum(one.file_size for one in self._zip.infolist() if not one.filename.startswith(picture_folders))
+            > most_unpacked
+        ):
             raise BadTable(_("该 Excel 文件解压后过大，请另存一份只含名单的文件后重新上传。"))
+
         self._epoch: datetime = WINDOWS_EPOCH
         self._texts: list[SheetCell] | None = None
         self._formats: list[str] = []
@@ -50,8 +54,8 @@ class XlsxReader:
     def _stream_elements(self, name: str, *tags: str) -> Iterator[Any]:
         """Yield the matching elements of an XML member one at a time, freeing each before the next."""
         with self._open_zip_member(name) as file:
-            wanted = [f"{{*}}{tag}" for tag in tags]
-            for _event, element in etree.iterparse(file, tag=wanted, resolve_entities=False, huge_tree=True):
+            tag_patterns = [f"{{*}}{tag}" for tag in tags]
+            for _event, element in etree.iterparse(file, tag=tag_patterns, resolve_entities=False, huge_tree=True):
                 yield element
                 element.clear()
                 while element.getprevious() is not None:
@@ -60,72 +64,91 @@ class XlsxReader:
     def list_worksheets(self) -> list[SheetSource]:
         """Return the workbook's worksheets, in order."""
         targets = {
-            one.get("Id"): one.get("Target")
-            for one in self._stream_elements("xl/_rels/workbook.xml.rels", "Relationship")
-            if one.get("Type", "").endswith("/worksheet")
+            relationship.get("Id"): relationship.get("Target")
+            for relationship in self._stream_elements("xl/_rels/workbook.xml.rels", "Relationship")
+            if relationship.get("Type", "").endswith("/worksheet")
         }
-        found = []
-        for one in self._stream_elements("xl/workbook.xml", "workbookPr", "sheet"):
-            if one.tag.endswith("workbookPr"):
-                self._epoch = MAC_EPOCH if one.get("date1904") in {"1", "true"} else WINDOWS_EPOCH
-            elif target := targets.get(one.get(_REF) or one.get(_STRICT_REF)):
+
+        sources = []
+        for element in self._stream_elements("xl/workbook.xml", "workbookPr", "sheet"):
+            if element.tag.endswith("workbookPr"):
+                self._epoch = MAC_EPOCH if element.get("date1904") in {"1", "true"} else WINDOWS_EPOCH
+            elif target := targets.get(element.get(_REF) or element.get(_STRICT_REF)):
                 path = target[1:] if target.startswith("/") else posixpath.normpath(f"xl/{target}")
-                hidden = one.get("state", "visible") != "visible"
-                found.append(SheetSource(one.get("name", ""), hidden, partial(self._read_sheet_grid, path)))
-        return found
+                is_hidden = element.get("state", "visible") != "visible"
+                sources.append(SheetSource(element.get("name", ""), is_hidden, partial(self._read_sheet_grid, path)))
+
+        return sources
 
     def _load_shared_strings(self) -> list[SheetCell]:
         if self._texts is None:
-            there = "xl/sharedstrings.xml" in self._names
-            found = self._stream_elements("xl/sharedStrings.xml", "si") if there else ()
-            self._texts = [cells.build_text_cell(_extract_rich_text(one)) for one in found]
+            has_shared_strings = "xl/sharedstrings.xml" in self._names
+            elements = self._stream_elements("xl/sharedStrings.xml", "si") if has_shared_strings else ()
+            self._texts = [cells.build_text_cell(_extract_rich_text(element)) for element in elements]
         return self._texts
 
     def _load_number_formats(self) -> list[str]:
         if not self._formats and "xl/styles.xml" in self._names:
-            own: dict[int, str] = {}
-            struck: set[str] = set()
-            for one in self._stream_elements("xl/styles.xml", "numFmts", "fonts", "cellXfs"):
-                if one.tag.endswith("numFmts"):
-                    own = {int(form.get("numFmtId")): form.get("formatCode", "") for form in one}
-                elif one.tag.endswith("fonts"):
-                    struck = {str(number) for number, font in enumerate(one) if _is_struck_through(font)}
+            own_formats: dict[int, str] = {}
+            struck_font_ids: set[str] = set()
+            for element in self._stream_elements("xl/styles.xml", "numFmts", "fonts", "cellXfs"):
+                if element.tag.endswith("numFmts"):
+                    own_formats = {
+                        int(number_format.get("numFmtId")): number_format.get("formatCode", "")
+                        for number_format in element
+                    }
+                elif element.tag.endswith("fonts"):
+                    struck_font_ids = {str(number) for number, font in enumerate(element) if _is_struck_through(font)}
                 else:
-                    self._struck = {str(number) for number, style in enumerate(one) if style.get("fontId") in struck}
-                    numbers = [int(style.get("numFmtId", "0")) for style in one]
-                    self._formats = [cells.resolve_number_format(number, own.get(number, "")) for number in numbers]
+                    self._struck = {
+                        str(number) for number, style in enumerate(element) if style.get("fontId") in struck_font_ids
+                    }
+                    format_ids = [int(style.get("numFmtId", "0")) for style in element]
+                    self._formats = [
+                        cells.resolve_number_format(format_id, own_formats.get(format_id, ""))
+                        for format_id in format_ids
+                    ]
+
         return self._formats
 
     def _read_sheet_grid(self, path: str, most: int) -> RawGrid:
         grid = RawGrid()
-        number = 0
+        row_number = 0
         texts = self._load_shared_strings()
         formats = self._load_number_formats()
-        for one in self._stream_elements(path, "row", "mergeCell", "col"):
-            if not one.tag.endswith("row"):
-                _record_sheet_layout(grid, one)
+
+        for element in self._stream_elements(path, "row", "mergeCell", "col"):
+            if not element.tag.endswith("row"):
+                _record_sheet_layout(grid, element)
                 continue
-            number = int(one.get("r") or number + 1)
+
+            row_number = int(element.get("r") or row_number + 1)
             row: list[SheetCell] = []
             column = -1
-            for cell in one:
+            for cell in element:
                 column = _parse_column_index(cell.get("r")) if cell.get("r") else column + 1
-                if not len(cell) or (found := self._read_cell(cell, texts, formats)) is cells.EMPTY:
+                if not len(cell) or (sheet_cell := self._read_cell(cell, texts, formats)) is cells.EMPTY:
                     continue
                 if column >= MAX_COLUMNS:
-                    grid.far = grid.far or number
+                    grid.far = grid.far or row_number
                     break
+
                 while len(row) < column:
                     row.append(cells.EMPTY)
+
                 row.append(
-                    cells.flag_struck_through(found) if self._struck and cell.get("s") in self._struck else found
+                    cells.flag_struck_through(sheet_cell)
+                    if self._struck and cell.get("s") in self._struck
+                    else sheet_cell
                 )
+
             if row:
                 if len(grid.lines) >= most:
                     break
-                grid.lines.append(SheetRow(number, tuple(row)))
-                if one.get("hidden") in {"1", "true"}:
-                    grid.hidden.add(number)
+                grid.lines.append(SheetRow(row_number, tuple(row)))
+                if element.get("hidden") in {"1", "true"}:
+                    grid.hidden.add(row_number)
+
         return grid
 
     def _read_cell(self, cell: Any, texts: list[SheetCell], formats: list[str]) -> SheetCell:
@@ -134,13 +157,15 @@ class XlsxReader:
         if kind == "s":
             return texts[int(value)] if value else cells.EMPTY
         if not value:
-            computed = formula is None or kind == "str"  # a formula may well give an empty text
-            return cells.EMPTY if computed else cells.build_formula_cell(f"={formula}")
+            is_computed = formula is None or kind == "str"  # a formula may well give an empty text
+            return cells.EMPTY if is_computed else cells.build_formula_cell(f"={formula}")
+
         if kind == "n":
-            style = int(cell.get("s") or 0)
+            style_index = int(cell.get("s") or 0)
             return cells.build_number_cell(
-                float(value), formats[style] if style < len(formats) else "General", self._epoch
+                float(value), formats[style_index] if style_index < len(formats) else "General", self._epoch
             )
+
         return self._read_non_numeric_cell(kind, value)
 
     def _read_non_numeric_cell(self, kind: str, value: str) -> SheetCell:
@@ -150,12 +175,14 @@ class XlsxReader:
             return cells.build_error_cell(value)
         if kind == "d":
             return cells.build_date_cell(datetime.fromisoformat(value))
-        known = self._seen.get(value)
-        if known is None:
-            known = cells.build_text_cell(unescape(value) if "_x" in value else value)
+
+        cell = self._seen.get(value)
+        if cell is None:
+            cell = cells.build_text_cell(unescape(value) if "_x" in value else value)
             if len(self._seen) < _CELL_CACHE_SIZE:
-                self._seen[value] = known
-        return known
+                self._seen[value] = cell
+
+        return cell
 
 
 def _record_sheet_layout(grid: RawGrid, element: Any) -> None:
@@ -163,12 +190,12 @@ def _record_sheet_layout(grid: RawGrid, element: Any) -> None:
     if element.tag.endswith("mergeCell"):
         grid.merged.append(_parse_merged_range(element.get("ref")))
     elif element.get("hidden") in {"1", "true"} or element.get("width") in {"0", "0.0"}:
-        first = int(element.get("min"))
-        grid.hide_columns(first - 1, int(element.get("max", first)) - first + 1)
+        first_column = int(element.get("min"))
+        grid.hide_columns(first_column - 1, int(element.get("max", first_column)) - first_column + 1)
 
 
 def _is_struck_through(font: Any) -> bool:
-    return any(one.get("val", "1") in {"1", "true"} for one in font.iterfind("{*}strike"))
+    return any(strike.get("val", "1") in {"1", "true"} for strike in font.iterfind("{*}strike"))
 
 
 def _read_value_and_formula(cell: Any) -> tuple[str | None, str | None]:
@@ -182,6 +209,7 @@ def _read_value_and_formula(cell: Any) -> tuple[str | None, str | None]:
             value = _extract_rich_text(child)
         elif tag.endswith("}f"):
             formula = child.text or ""
+
     return value, formula
 
 
@@ -190,8 +218,8 @@ def _extract_rich_text(element: Any) -> str:
     if len(element) == 1 and element[0].tag.endswith("}t"):
         text = element[0].text or ""
     else:
-        found = element.iterfind(".//{*}t")
-        text = "".join(one.text or "" for one in found if not one.getparent().tag.endswith("}rPh"))
+        runs = element.iterfind(".//{*}t")
+        text = "".join(run.text or "" for run in runs if not run.getparent().tag.endswith("}rPh"))
     return unescape(text) if "_x" in text else text
 
 
@@ -199,15 +227,16 @@ _COLUMNS: dict[str, int] = {}
 
 
 def _parse_column_index(ref: str) -> int:
-    name = ref.rstrip("0123456789")
-    if name not in _COLUMNS:
+    letters = ref.rstrip("0123456789")
+    if letters not in _COLUMNS:
         column = 0
-        for sign in name.upper():
-            column = column * 26 + ord(sign) - 64
-        if len(name) > 3:
+        for letter in letters.upper():
+            column = column * 26 + ord(letter) - 64  # A is 1
+        if len(letters) > 3:
             raise ValueError(ref)
-        _COLUMNS[name] = column - 1
-    return _COLUMNS[name]
+        _COLUMNS[letters] = column - 1
+
+    return _COLUMNS[letters]
 
 
 def _parse_merged_range(ref: str) -> MergedArea:

@@ -54,8 +54,8 @@ def read_file_chunks(name: str, backend: Backend | None = None) -> Iterator[byte
         There is no such file.
     """
     with (backend or get_storage_backend()).open_stream(name) as stream:
-        while piece := stream.read(CHUNK):
-            yield piece
+        while chunk := stream.read(CHUNK):
+            yield chunk
 
 
 def copy_to_local_path(name: str, target: Path) -> None:

@@ -13,10 +13,10 @@ from mulin.core import storage
 
 
 def _hash_stored_file(name: str, backend: storage.Backend) -> str:
-    total = hashlib.sha256()
-    for piece in storage.read_file_chunks(name, backend):
-        total.update(piece)
-    return total.hexdigest()
+    digest = hashlib.sha256()
+    for chunk in storage.read_file_chunks(name, backend):
+        digest.update(chunk)
+    return digest.hexdigest()
 
 
 def copy_files(
@@ -29,15 +29,16 @@ def copy_files(
     StorageUnavailable
         A file came back otherwise than it was sent.
     """
-    listed = list(names)
-    there = {file.name for file in target.list_files()}
-    for done, name in enumerate(listed, 1):
+    file_names = list(names)
+    target_names = {file.name for file in target.list_files()}
+    for done_count, name in enumerate(file_names, 1):
         digest = _hash_stored_file(name, source)
-        if name not in there or _hash_stored_file(name, target) != digest:
+        if name not in target_names or _hash_stored_file(name, target) != digest:
             with TemporaryFile(dir=settings.HOME) as file:
                 file.writelines(storage.read_file_chunks(name, source))
                 file.flush()
                 target.save(name, File(file))
             if _hash_stored_file(name, target) != digest:
                 raise storage.StorageUnavailable(f"{name} arrived changed", misconfigured=True)
-        progress("files", done, len(listed))
+
+        progress("files", done_count, len(file_names))

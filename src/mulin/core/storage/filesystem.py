@@ -40,18 +40,19 @@ class DurableFileSystemStorage(Backend, FileSystemStorage):
     def _save(self, name: str, content: File[bytes]) -> str:
         target = Path(self.path(name))
         _make_folder(target.parent)
-        partial = target.with_name(f"{target.name}.{secrets.token_hex(4)}{PARTIAL}")
+        partial_file = target.with_name(f"{target.name}.{secrets.token_hex(4)}{PARTIAL}")
         try:
-            partial.touch(mode=0o600)
+            partial_file.touch(mode=0o600)
             if content.multiple_chunks():
-                with partial.open("wb") as file:
+                with partial_file.open("wb") as file:
                     file.writelines(content.chunks())
             else:
-                partial.write_bytes(b"".join(content.chunks()))
-            sync_to_disk(partial)
-            replace_path(partial, target)
+                partial_file.write_bytes(b"".join(content.chunks()))
+            sync_to_disk(partial_file)
+            replace_path(partial_file, target)
         finally:
-            partial.unlink(missing_ok=True)  # a full disk: no half photo stays and takes room
+            partial_file.unlink(missing_ok=True)  # leave no half-written file, as on a full disk
+
         sync_to_disk(target.parent)
         return name
 
@@ -69,15 +70,18 @@ class DurableFileSystemStorage(Backend, FileSystemStorage):
 
     def list_files(self, prefix: str = "") -> list[StoredFile]:
         """Return the regular files with the name prefix, leaving out symbolic links."""
-        found = []
+        files = []
         for folder, _folders, names in os.walk(self.path(prefix.rpartition("/")[0])):
             for path in (Path(folder, name) for name in names):
                 name = path.relative_to(self.location).as_posix()
                 with suppress(FileNotFoundError):  # deleted meanwhile
                     if name.startswith(prefix) and path.is_file() and not path.is_symlink():
-                        facts = path.stat()
-                        found.append(StoredFile(name, facts.st_size, datetime.fromtimestamp(facts.st_mtime, UTC)))
-        return sorted(found, key=lambda file: file.name)
+                        stat_result = path.stat()
+                        files.append(
+                            StoredFile(name, stat_result.st_size, datetime.fromtimestamp(stat_result.st_mtime, UTC))
+                        )
+
+        return sorted(files, key=lambda file: file.name)
 
     def describe(self) -> str:
         """Return the path of the storage folder."""

@@ -20,7 +20,7 @@ from urllib3.exceptions import HTTPError
 
 from mulin.core.storage.backend import Backend, StorageUnavailable, StoredFile
 
-# a page waits this long before it says that the store is away
+# How long a page waits before it reports that the store is unreachable.
 CONNECT_SECONDS = 2
 READ_SECONDS = 8
 TRIES = 2
@@ -28,7 +28,7 @@ WRONG_SETTINGS = {400, 401, 403, 404, 301}
 
 
 @contextmanager
-def _translate_boto_errors(where: str) -> Iterator[None]:
+def _translate_boto_errors(store_url: str) -> Iterator[None]:
     """Convert boto errors to `StorageUnavailable`; only a NoSuchKey answer means a missing file."""
     try:
         yield
@@ -38,9 +38,9 @@ def _translate_boto_errors(where: str) -> Iterator[None]:
         if code == "NoSuchKey":
             raise FileNotFoundError(errno.ENOENT, "No such file in the store") from error
         misconfigured = status in WRONG_SETTINGS and code not in {"RequestTimeout", "RequestTimeTooSkewed"}
-        raise StorageUnavailable(f"{where}: {code}", misconfigured=misconfigured) from error
+        raise StorageUnavailable(f"{store_url}: {code}", misconfigured=misconfigured) from error
     except (BotoCoreError, Boto3Error, HTTPError) as error:
-        raise StorageUnavailable(f"{where}: {type(error).__name__}") from error
+        raise StorageUnavailable(f"{store_url}: {type(error).__name__}") from error
 
 
 class _ResponseBodyStream(io.BufferedIOBase):
@@ -95,9 +95,9 @@ class ObjectStorage(Backend, S3Storage):  # type: ignore[misc]
     def _stat_object(self, name: str) -> StoredFile:
         """Return a file's metadata by listing, since HEAD answers alike for a missing file and a missing bucket."""
         key = safe_join(self.location, name)
-        for one in self._call_s3("list_objects", Prefix=key, MaxKeys=1).get("Contents", ()):
-            if one["Key"] == key:
-                return StoredFile(name, one["Size"], one["LastModified"])
+        for entry in self._call_s3("list_objects", Prefix=key, MaxKeys=1).get("Contents", ()):
+            if entry["Key"] == key:
+                return StoredFile(name, entry["Size"], entry["LastModified"])
         raise FileNotFoundError(errno.ENOENT, "No such file in the store")
 
     def _save(self, name: str, content: File[bytes]) -> str:
@@ -109,9 +109,9 @@ class ObjectStorage(Backend, S3Storage):  # type: ignore[misc]
 
     def open_stream(self, name: str, part: range | None = None) -> IO[bytes]:
         """Open a stream of an S3 object, or of a range of its bytes."""
-        wanted = {"Range": f"bytes={part.start}-{part[-1]}"} if part else {}
-        answer = self._call_s3("get_object", Key=safe_join(self.location, name), **wanted)
-        return cast("IO[bytes]", _ResponseBodyStream(answer["Body"], self.describe()))
+        range_option = {"Range": f"bytes={part.start}-{part[-1]}"} if part else {}
+        response = self._call_s3("get_object", Key=safe_join(self.location, name), **range_option)
+        return cast("IO[bytes]", _ResponseBodyStream(response["Body"], self.describe()))
 
     def delete(self, name: str) -> None:
         """Delete an object from the bucket, if it exists."""
@@ -141,13 +141,14 @@ class ObjectStorage(Backend, S3Storage):  # type: ignore[misc]
         root = f"{self.location}/"
         with _translate_boto_errors(self.describe()):
             paginator = self.connection.meta.client.get_paginator("list_objects")
-            found = [
-                StoredFile(one["Key"].removeprefix(root), one["Size"], one["LastModified"])
+            files = [
+                StoredFile(entry["Key"].removeprefix(root), entry["Size"], entry["LastModified"])
                 for page in paginator.paginate(Bucket=self.bucket_name, Prefix=root + prefix)
-                for one in page.get("Contents", ())
-                if not one["Key"].endswith("/")
+                for entry in page.get("Contents", ())
+                if not entry["Key"].endswith("/")
             ]
-        return sorted(found, key=lambda file: file.name)
+
+        return sorted(files, key=lambda file: file.name)
 
     def keeps_versions(self) -> bool:
         """Return whether bucket versioning is on; False too if the store or the key does not reveal it."""

@@ -55,6 +55,7 @@ def _find_acting_office(viewer: Viewer, thread: Thread) -> Place:
 
     community = find_community_of_path(thread.place_path)
     office = find_subdistrict() if community is None or viewer.can(policies.OFFICE, thread.place_path) else community
+
     if office is None:
         raise Http404
     return office
@@ -79,9 +80,9 @@ def _load_hidden_words(text: str) -> dict[str, str]:
     }
 
 
-def _require_public_words(public_texts: Sequence[PublicText], asked: Iterable[str]) -> None:
+def _require_public_words(public_texts: Sequence[PublicText], requested_words: Iterable[str]) -> None:
     """Refuse words that are too short, that are a placeholder, or that stand nowhere."""
-    for words in asked:
+    for words in requested_words:
         if len(words) < SHORTEST_WORDS:
             raise Refusal(_("请至少输入两个字，以免误隐去其他内容。"))
         if "隐去" in PLACEHOLDER.sub("", words) and not any(words == public.text for public in public_texts):
@@ -121,10 +122,10 @@ def _require_impartial_office(
         raise Refusal(_("该事项由社区承办，社区只能因涉及个人信息隐去居民原话。涉及辱骂的，请由街道办处理。"))
 
 
-def _list_column_limits(stored: ThreadTexts) -> dict[str, int]:
+def _list_column_limits(stored_texts: ThreadTexts) -> dict[str, int]:
     """Return, for each value of a column with a greatest length, the smallest such length."""
     limits: dict[str, int] = {}
-    for column in stored.columns:
+    for column in stored_texts.columns:
         if limit := column.field.max_length:
             limits[column.value] = min(limit, limits.get(column.value, limit))
     return limits
@@ -143,10 +144,10 @@ def _hide(
     """Hide words and photos in a thread and its copies; None if none was public. Needs a transaction."""
     own_threads = texts.list_own_threads(thread)
     related_threads = texts.list_related_threads(own_threads)
-    own_ids = {own.pk for own in own_threads}
-    stored = texts.load_thread_texts([*own_threads, *related_threads], lock=True)
-    stored.columns.extend(lock_directory_columns(own_threads))
-    public_texts = texts.list_public_texts(stored, own_ids)
+    own_ids = {own_thread.pk for own_thread in own_threads}
+    stored_texts = texts.load_thread_texts([*own_threads, *related_threads], lock=True)
+    stored_texts.columns.extend(lock_directory_columns(own_threads))
+    public_texts = texts.list_public_texts(stored_texts, own_ids)
 
     finder = Masker(0, words=words, whole_texts=whole_texts, limits={})
     _require_public_words(public_texts, [*words, *whole_texts])
@@ -170,7 +171,7 @@ def _hide(
         by=by.ref,
         at=now,
     )
-    masker = Masker(takedown.pk, words=words, whole_texts=whole_texts, limits=_list_column_limits(stored))
+    masker = Masker(takedown.pk, words=words, whole_texts=whole_texts, limits=_list_column_limits(stored_texts))
 
     def mask_copy(text: str) -> str:
         return masker.mask(text) if any(beginning in text for beginning in beginnings) else text
@@ -178,27 +179,30 @@ def _hide(
     def get_rewrite(thread_id: int) -> Rewrite:
         return masker.mask if thread_id in own_ids else mask_copy
 
-    result = rewrite_thread_texts([*own_threads, *related_threads], stored, get_rewrite, now=now)
+    rewrite_result = rewrite_thread_texts([*own_threads, *related_threads], stored_texts, get_rewrite, now=now)
     Attachment.objects.filter(pk__in=[photo.pk for photo in hidden_photos]).update(audience=Attachment.STAFF)
 
     # A headline takes single clauses from a text.
     remaining_texts = [finder.mask(public.text) for public in public_texts]
     change = TextChange(
-        numbers={own.number for own in own_threads},
+        numbers={own_thread.number for own_thread in own_threads},
         place_path=thread.place_path,
         rewrite=masker.extend(list_own_clauses(words, remaining_texts)).mask,
         rewrite_copy=mask_copy,
         hidden_files=[str(photo.uuid) for photo in hidden_photos],
         now=now,
     )
-    rewrite_copies(change, [related.number for related in related_threads])
+    rewrite_copies(change, [related_thread.number for related_thread in related_threads])
 
-    facts: dict[str, Any] = {"ground": str(ground), "photos": takedown.photo_count, "masks": result.masks}
+    facts: dict[str, Any] = {"ground": str(ground), "photos": takedown.photo_count, "masks": rewrite_result.masks}
     if masker.placeholders:
         takedown.words, facts["words"] = store_sealed_text(canon.to_canonical_json(masker.words_by_placeholder))
         takedown.save(update_fields=["words"])
-    takedown.affected_threads.set({thread.pk, *result.thread_ids, *(photo.thread_id for photo in hidden_photos)})
-    takedown.quotes.set(result.quotes)
+
+    takedown.affected_threads.set(
+        {thread.pk, *rewrite_result.thread_ids, *(photo.thread_id for photo in hidden_photos)}
+    )
+    takedown.quotes.set(rewrite_result.quotes)
     takedown.photos.set(hidden_photos)
     _record_entry(takedown, TAKEN_DOWN, facts, by=by, now=now)
     return takedown
@@ -248,11 +252,9 @@ def take_down_from_directories(
 
 
 def keep_words_hidden(text: str, earlier_versions: Iterable[str]) -> str:
-    """Return a corrected text with the placeholders back for words that were taken down from its earlier versions.
-
-    Words that were hidden elsewhere are left alone, or else the writer could test her guesses at them.
-    """
+    """Return a corrected text with the placeholders back for words that were taken down from its earlier versions."""
     hidden_words = _load_hidden_words("\n".join(earlier_versions))
+    # Longest first, so that words inside a longer passage do not break it up.
     for placeholder, words in sorted(hidden_words.items(), key=lambda pair: -len(pair[1])):
         text = Masker(0, words=[words], limits={}).replace_words_by(text, placeholder)
     return text
@@ -278,14 +280,14 @@ def withdraw_replaced_content(
     gone_texts = [
         text
         for text in wrong_texts
-        if len(text) >= SHORTEST_QUOTED_TEXT and not any(text in standing for standing in standing_texts)
+        if len(text) >= SHORTEST_QUOTED_TEXT and not any(text in standing_text for standing_text in standing_texts)
     ]
     if not gone_texts and not photos:
         return
 
     finder = Masker(0, words=[*gone_texts, *list_own_clauses(gone_texts, standing_texts)], limits={})
     change = TextChange(
-        numbers={own.number for own in texts.list_own_threads(thread)},
+        numbers={own_thread.number for own_thread in texts.list_own_threads(thread)},
         place_path=thread.place_path,
         rewrite=lambda text: finder.replace_words_by(text, CORRECTED_MARK),
         rewrite_copy=lambda text: text,
@@ -309,8 +311,8 @@ def _require_restorable(takedown: Takedown, threads: Collection[Thread]) -> None
 def restore_taken_down(*, takedown_id: int, by: Viewer, now: datetime) -> Takedown:
     """Make public again what a take-down hid, also in the copies made since; a second press changes nothing."""
     with write_to_register(by=by, now=now):
-        rows = Takedown.objects.select_for_update(of=["self"]).select_related("thread", "office", "words")
-        takedown = gate.get_visible_or_404(rows, by, "read", pk=takedown_id)
+        takedowns = Takedown.objects.select_for_update(of=["self"]).select_related("thread", "office", "words")
+        takedown = gate.get_visible_or_404(takedowns, by, "read", pk=takedown_id)
         gate.require_permission(by, "restore", takedown)
         if takedown.restored_at is not None:
             return takedown
@@ -318,17 +320,19 @@ def restore_taken_down(*, takedown_id: int, by: Viewer, now: datetime) -> Takedo
         own_threads = texts.list_own_threads(takedown.thread)
         affected_threads = list({*own_threads, *takedown.affected_threads.all()})
         threads = [*affected_threads, *texts.list_related_threads(affected_threads)]
-        stored = texts.load_thread_texts(threads, lock=True, private_too=True)
-        stored.columns.extend(lock_directory_columns(own_threads))
+        stored_texts = texts.load_thread_texts(threads, lock=True, private_too=True)
+        stored_texts.columns.extend(lock_directory_columns(own_threads))
         _require_restorable(takedown, threads)
 
-        # Words whose speaker has withdrawn her consent meanwhile are no longer among the public ones.
-        loaded_quotes = {column.row.pk for column in stored.columns if isinstance(column.row, Sealed)}
-        for words in takedown.quotes.exclude(pk__in=loaded_quotes):
-            stored.columns.append(texts.build_quote_column(takedown.thread_id, words, texts.find_quote_owner(words)))
+        # Add the quotes that are no longer public because their speaker has withdrawn consent since.
+        loaded_quote_ids = {column.row.pk for column in stored_texts.columns if isinstance(column.row, Sealed)}
+        for words in takedown.quotes.exclude(pk__in=loaded_quote_ids):
+            stored_texts.columns.append(
+                texts.build_quote_column(takedown.thread_id, words, texts.find_quote_owner(words))
+            )
 
         rewrite = partial(restore_words, words_by_placeholder=takedown.words_by_placeholder)
-        result = rewrite_thread_texts(threads, stored, lambda _thread_id: rewrite, now=now)
+        rewrite_result = rewrite_thread_texts(threads, stored_texts, lambda _thread_id: rewrite, now=now)
         takedown.photos.update(audience=Attachment.PUBLIC)
         numbers = {thread.number for thread in threads}
         rewrite_copies(TextChange(numbers, takedown.thread.place_path, rewrite, rewrite, (), now), ())
@@ -336,7 +340,7 @@ def restore_taken_down(*, takedown_id: int, by: Viewer, now: datetime) -> Takedo
         takedown.restored_by = by.ref
         takedown.restored_at = now
         takedown.save(update_fields=["restored_by", "restored_at"])
-        _record_entry(takedown, RESTORED, {"masks": result.masks}, by=by, now=now)
+        _record_entry(takedown, RESTORED, {"masks": rewrite_result.masks}, by=by, now=now)
         return takedown
 
 

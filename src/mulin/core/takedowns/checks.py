@@ -34,6 +34,7 @@ def _verify_takedowns() -> Iterator[int | Finding]:
         elif not differs_only_in_text(json.loads(entry.payload), json.loads(mask.payload)):
             yield Finding(entry.thread.number, f"第 {entry.seq} 条被隐去的不只是文字")
         yield 1
+
     for seq, digest in recorded_masks.items():
         if digest:
             yield Finding(f"#{seq}", f"第 {seq} 条隐去的字又露出来了，却没有恢复的记录")

@@ -21,16 +21,18 @@ def lock_directory_columns(threads: Collection[Thread]) -> list[StoredText]:
     """
     columns = []
     for directory in registry.list_directories():
-        owners = [thread for thread in threads if thread.kind in {KIND, directory.thread_kind}]
-        if not owners:
+        owning_threads = [thread for thread in threads if thread.kind in {KIND, directory.thread_kind}]
+        if not owning_threads:
             continue
 
-        at_their_places = Q()
-        for thread in owners:
-            at_their_places |= Q(**{f"{directory.place}__startswith": thread.place_path})
+        place_filter = Q()
+        for thread in owning_threads:
+            place_filter |= Q(**{f"{directory.place}__startswith": thread.place_path})
+
         model = apps.get_model(directory.model)
         fields: list[Any] = [model._meta.get_field(name) for name in directory.fields]  # noqa: SLF001 - documented
-        rows = model._default_manager.filter(at_their_places).only(*directory.fields)  # noqa: SLF001 - documented
+        rows = model._default_manager.filter(place_filter).only(*directory.fields)  # noqa: SLF001 - documented
         for row in rows.select_for_update(of=["self"], no_key=True).order_by("pk"):
-            columns += [StoredText(owners[0].pk, row, field) for field in fields]
+            columns += [StoredText(owning_threads[0].pk, row, field) for field in fields]
+
     return columns

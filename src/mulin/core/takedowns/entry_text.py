@@ -24,13 +24,13 @@ def describe_takedown_entry(line: EntryData) -> tuple[str, str]:
         return _("应本人要求，原话已删除"), ""
 
     facts = line.payload
-    parts = {"office": NAMES.translate_name(facts["office_name"]), "number": facts["number"]}
+    message_values = {"office": NAMES.translate_name(facts["office_name"]), "number": facts["number"]}
     if line.verb == RESTORED:
-        return _("%(office)s恢复了 %(number)s 中隐去的内容") % parts, ""
+        return _("%(office)s恢复了 %(number)s 中隐去的内容") % message_values, ""
 
-    parts["what"] = describe_hidden_content(has_words="words" in facts, has_photos=bool(facts["photos"]))
-    parts["ground"] = str(Ground(facts["ground"]).label)
-    return _("%(office)s隐去了 %(number)s 的%(what)s：%(ground)s") % parts, ""
+    message_values["what"] = describe_hidden_content(has_words="words" in facts, has_photos=bool(facts["photos"]))
+    message_values["ground"] = str(Ground(facts["ground"]).label)
+    return _("%(office)s隐去了 %(number)s 的%(what)s：%(ground)s") % message_values, ""
 
 
 def register_entry_text() -> None:

@@ -48,7 +48,7 @@ def find_hidden_fact(text: str, spans: Sequence[Span], *, is_decision: bool) -> 
         if fact_positions.isdisjoint(range(start, end)):
             continue
 
-        other_signs = sum(text[position].isalnum() for position in set(range(start, end)) - fact_positions)
-        if is_decision or other_signs < FEWEST_OTHER_SIGNS:
+        other_character_count = sum(text[position].isalnum() for position in set(range(start, end)) - fact_positions)
+        if is_decision or other_character_count < FEWEST_OTHER_SIGNS:
             return text[start:end]
     return ""

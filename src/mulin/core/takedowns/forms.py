@@ -26,14 +26,14 @@ from mulin.core.takedowns.texts import PublicText
 MOST_LINES = 20
 
 
-def _describe_source(public: PublicText) -> str:
+def _describe_source(public_text: PublicText) -> str:
     """Return the heading under which a text is listed: the step that published it, and its day."""
-    if public.is_quote:
+    if public_text.is_quote:
         return gettext("公开的原话")
-    if public.entry is None:
+    if public_text.entry is None:
         return gettext("页面文字")
-    (line,) = parse_entry_rows([public.entry])
-    return f"{format_short_date(to_local_date(line.at))} · {describe_entry(public.entry.thread.kind, line)[0]}"
+    (line,) = parse_entry_rows([public_text.entry])
+    return f"{format_short_date(to_local_date(line.at))} · {describe_entry(public_text.entry.thread.kind, line)[0]}"
 
 
 def _render_photo_label(photo: Attachment, position: int) -> str:
@@ -80,26 +80,28 @@ class TakedownForm(TokenForm):
         super().__init__(*args)
         # A text is named by its digest, so that a tick never lands on another text after a colleague's change.
         self._texts_by_digest: dict[str, str] = {}
-        groups: dict[str, list[tuple[str, str]]] = {}
-        for public in public_texts:
-            if not PLACEHOLDER.fullmatch(public.text):
-                digest = compute_sha256(public.text)[:16]
-                self._texts_by_digest[digest] = public.text
-                groups.setdefault(_describe_source(public), []).append((digest, public.text))
+        choices_by_source: dict[str, list[tuple[str, str]]] = {}
+        for public_text in public_texts:
+            if not PLACEHOLDER.fullmatch(public_text.text):
+                digest = compute_sha256(public_text.text)[:16]
+                self._texts_by_digest[digest] = public_text.text
+                choices_by_source.setdefault(_describe_source(public_text), []).append((digest, public_text.text))
 
         choices: dict[str, list[Any]] = {
-            "texts": list(groups.items()),
+            "texts": list(choices_by_source.items()),
             "photos": [
                 (str(photo.uuid), _render_photo_label(photo, position))
                 for position, photo in enumerate(public_photos, start=1)
             ],
             "ground": [(ground.value, ground.label) for ground in grounds],
         }
+
         for name, options in choices.items():
             if options:
                 self.fields[name].choices = options  # type: ignore[attr-defined]
             else:
                 del self.fields[name]
+
         if len(grounds) == 1:
             self.fields["ground"].help_text = _("因辱骂或误传内容需隐去的，请联系社区书记或街道办。")
 

@@ -104,12 +104,12 @@ def rewrite_value(
     """
     if isinstance(value, dict):
         rewritten = dict(value)
-        for key, item in value.items():
+        for key, child in value.items():
             if key not in fixed_keys and not _FIXED_KEY.fullmatch(key):
-                rewritten[key] = rewrite_value(item, rewrite, digests=digests)
+                rewritten[key] = rewrite_value(child, rewrite, digests=digests)
         return rewritten
     if isinstance(value, list):
-        return [rewrite_value(item, rewrite, digests=digests) for item in value]
+        return [rewrite_value(child, rewrite, digests=digests) for child in value]
     if not isinstance(value, str):
         return value
 
@@ -134,11 +134,13 @@ def differs_only_in_text(written: Any, shown: Any) -> bool:
         return written.keys() == shown.keys() and all(differs_only_in_text(written[key], shown[key]) for key in written)
     if isinstance(written, list) and isinstance(shown, list):
         return len(written) == len(shown) and all(map(differs_only_in_text, written, shown))
+
     if isinstance(written, str) and isinstance(shown, str) and written != shown:
         if DIGEST.fullmatch(written):
             return bool(DIGEST.fullmatch(shown))
         # A text that was copied while words were hidden gets them back when they are restored.
         return is_typed_text(written) and bool(PLACEHOLDER.search(written + shown))
+
     return bool(written == shown)
 
 
@@ -150,8 +152,8 @@ def restore_words(text: str, words_by_placeholder: Mapping[str, str]) -> str:
 def _build_words_pattern(words: str) -> str:
     """Return a pattern for words however they are spaced; 138 0013 8000 is also found as 138-0013-8000."""
     if _LONG_NUMBER.fullmatch(words):
-        return r"[\s-]*".join(re.escape(sign) for sign in words if sign not in " -")
-    return r"\s*".join(re.escape(sign) for sign in words if not sign.isspace())
+        return r"[\s-]*".join(re.escape(character) for character in words if character not in " -")
+    return r"\s*".join(re.escape(character) for character in words if not character.isspace())
 
 
 class Masker:
@@ -231,6 +233,7 @@ def _find_shortened_copies(text: str, words: str) -> Iterator[tuple[int, int]]:
     """Yield the spans where a text holds the beginning of long words and then ends or has an ellipsis."""
     if len(words) <= SHORTEST_EXCERPT:
         return
+
     for match in re.finditer(re.escape(words[:SHORTEST_EXCERPT]), text):
         start = match.start()
         end = match.end()
@@ -252,10 +255,10 @@ def _widen_span(text: str, span: tuple[int, int], length: int) -> tuple[int, int
 
 
 def _join_overlapping_spans(spans: list[tuple[int, int]]) -> list[tuple[int, int]]:
-    joined: list[tuple[int, int]] = []
+    joined_spans: list[tuple[int, int]] = []
     for start, end in sorted(spans):
-        if joined and start < joined[-1][1]:
-            joined[-1] = (joined[-1][0], max(end, joined[-1][1]))
+        if joined_spans and start < joined_spans[-1][1]:
+            joined_spans[-1] = (joined_spans[-1][0], max(end, joined_spans[-1][1]))
         else:
-            joined.append((start, end))
-    return joined
+            joined_spans.append((start, end))
+    return joined_spans

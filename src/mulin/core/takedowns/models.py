@@ -35,7 +35,7 @@ class Takedown(models.Model):
     quotes = models.ManyToManyField(Sealed, related_name="+")
     photos = models.ManyToManyField(Attachment, related_name="+")
     photo_count = models.PositiveSmallIntegerField(default=0)  # stays when a photo is deleted later
-    by = models.CharField(max_length=60)
+    by = models.CharField(max_length=60)  # who took it down, as `Viewer.ref`
     at = models.DateTimeField()
     restored_by = models.CharField(max_length=60, blank=True)
     restored_at = models.DateTimeField(null=True)

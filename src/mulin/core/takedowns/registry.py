@@ -15,11 +15,7 @@ from mulin.core.takedowns.masking import Rewrite
 
 @dataclass(frozen=True)
 class TextChange:
-    """A take-down, its way back or a correction, as told to an app that keeps public texts outside any thread.
-
-    `rewrite` is for a text that is about one of the threads in `numbers`. `rewrite_copy` is for any other text: it
-    changes only quotations. `hidden_files` are the uuids of the attachments that are no longer public.
-    """
+    """A take-down, restoration or correction, as told to an app that keeps public texts outside any thread."""
 
     numbers: Collection[str]
     place_path: str
@@ -91,12 +87,12 @@ def list_declarations() -> list[PublicTexts]:
 
 
 def list_directories() -> list[Directory]:
-    return [directory for texts in _declarations.values() for directory in texts.directories]
+    return [directory for declaration in _declarations.values() for directory in declaration.directories]
 
 
 def list_untouched_labels() -> set[str]:
-    return {label for texts in _declarations.values() for label in texts.untouched}
+    return {label for declaration in _declarations.values() for label in declaration.untouched}
 
 
 def list_decision_labels() -> set[str]:
-    return {label for texts in _declarations.values() for label in texts.decisions}
+    return {label for declaration in _declarations.values() for label in declaration.decisions}

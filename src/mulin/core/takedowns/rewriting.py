@@ -52,9 +52,9 @@ def _list_column_digests(column: StoredText) -> list[str]:
 
 def _list_digests(threads: Collection[Thread], columns: Collection[StoredText]) -> list[str]:
     digests = [digest for column in columns for digest in _list_column_digests(column)]
-    for texts in registry.list_declarations():
-        if texts.digests:
-            digests += [digest for thread in threads for digest in texts.digests(thread)]
+    for declaration in registry.list_declarations():
+        if declaration.digests:
+            digests += [digest for thread in threads for digest in declaration.digests(thread)]
     return digests
 
 
@@ -107,11 +107,11 @@ def rewrite_thread_texts(
     )
     for entry in stored.entries:
         payload = json.loads(entry.shown_payload)
-        rewritten = rewrite_value(
+        rewritten_payload = rewrite_value(
             payload, get_rewrite(entry.thread_id), digests=digests, fixed_keys=get_fixed_keys(entry)
         )
-        if rewritten != payload:
-            result.masks[str(entry.seq)] = _save_mask(entry, canon.to_canonical_json(rewritten))
+        if rewritten_payload != payload:
+            result.masks[str(entry.seq)] = _save_mask(entry, canon.to_canonical_json(rewritten_payload))
             result.thread_ids.add(entry.thread_id)
 
     _reindex_rows([column.owner or column.row for column in changed_columns])
@@ -124,11 +124,11 @@ def rewrite_copies(change: TextChange, related_numbers: Collection[str]) -> None
     """Rewrite the copies outside the threads: messages, whether sent or not, and whatever apps keep."""
     for message in Notification.objects.filter(about__in=[*change.numbers, *related_numbers]):
         rewrite = change.rewrite if message.about in change.numbers else change.rewrite_copy
-        stored = {"text": message.text, "short": message.short, "dates": message.dates}
-        rewritten = rewrite_value(stored, rewrite)
-        if rewritten != stored:
-            Notification.objects.filter(pk=message.pk).update(**rewritten)
+        stored_fields = {"text": message.text, "short": message.short, "dates": message.dates}
+        rewritten_fields = rewrite_value(stored_fields, rewrite)
+        if rewritten_fields != stored_fields:
+            Notification.objects.filter(pk=message.pk).update(**rewritten_fields)
 
-    for texts in registry.list_declarations():
-        if texts.rewrite_copies:
-            texts.rewrite_copies(change)
+    for declaration in registry.list_declarations():
+        if declaration.rewrite_copies:
+            declaration.rewrite_copies(change)

@@ -71,12 +71,14 @@ def _find_path_to_thread(model: type[Model], depth: int = DEEPEST_PATH) -> tuple
     """Return the shortest chain of required foreign keys from a model to `Thread`, or None."""
     if model is Thread:
         return ()
+
     paths = []
     for field in model._meta.concrete_fields if depth else ():  # noqa: SLF001 - Django's documented options
         if isinstance(field.related_model, type) and not field.null:
-            rest = _find_path_to_thread(field.related_model, depth - 1)
-            if rest is not None:
-                paths.append((field, *rest))
+            remaining_path = _find_path_to_thread(field.related_model, depth - 1)
+            if remaining_path is not None:
+                paths.append((field, *remaining_path))
+
     return min(paths, key=len, default=None)
 
 
@@ -89,6 +91,7 @@ def _list_models_of_threads() -> list[tuple[type[Model], tuple[models.Field[Any,
         if model is not Entry and not model._meta.proxy  # noqa: SLF001 - Django's documented options
         if (path := _find_path_to_thread(model)) is not None
     ]
+    # Nearest to the thread first, but `Thread` itself, whose path is empty, last.
     return sorted(paths, key=lambda pair: len(pair[1]) or DEEPEST_PATH + 1)
 
 
@@ -96,6 +99,7 @@ def _list_text_fields(model: type[Model], untouched: Collection[str]) -> list[mo
     label = model._meta.label  # noqa: SLF001 - Django's documented options
     if label in untouched:
         return []
+
     return [
         field
         for field in model._meta.concrete_fields  # noqa: SLF001
@@ -135,9 +139,9 @@ def list_own_threads(thread: Thread) -> list[Thread]:
 
     threads = [thread]
     numbers = {thread.number}
-    while continuing := list(Thread.objects.filter(continues_in__in=numbers).exclude(number__in=numbers)):
-        threads += continuing
-        numbers |= {row.number for row in continuing}
+    while continuing_threads := list(Thread.objects.filter(continues_in__in=numbers).exclude(number__in=numbers)):
+        threads += continuing_threads
+        numbers |= {continuing_thread.number for continuing_thread in continuing_threads}
     return threads
 
 
@@ -146,14 +150,14 @@ def list_related_threads(threads: Collection[Thread]) -> list[Thread]:
     payloads = Entry.objects.filter(thread__in=threads).values_list("payload", flat=True)
     named_numbers = {match[0] for payload in payloads for match in numbering.PATTERN.finditer(payload)}
 
-    naming = Q()
+    naming_filter = Q()
     for thread in threads:
         if thread.public:
-            naming |= Q(payload__contains=f'"{thread.number}"')
-    naming_threads = Entry.objects.filter(naming or Q(pk__in=[])).values("thread")
+            naming_filter |= Q(payload__contains=f'"{thread.number}"')
+    naming_threads = Entry.objects.filter(naming_filter or Q(pk__in=[])).values("thread")
 
-    related = Thread.objects.filter(Q(number__in=named_numbers) | Q(pk__in=naming_threads))
-    return list(related.exclude(pk__in=[thread.pk for thread in threads]).order_by("pk"))
+    related_threads = Thread.objects.filter(Q(number__in=named_numbers) | Q(pk__in=naming_threads))
+    return list(related_threads.exclude(pk__in=[thread.pk for thread in threads]).order_by("pk"))
 
 
 def load_thread_texts(threads: Collection[Thread], *, lock: bool = False, private_too: bool = False) -> ThreadTexts:
@@ -172,8 +176,8 @@ def load_thread_texts(threads: Collection[Thread], *, lock: bool = False, privat
 
         lookup = "__".join(field.name for field in path) or "pk"
         rows = model._default_manager.filter(**{f"{lookup}__in": thread_ids})  # noqa: SLF001 - documented
-        readable = rows.select_for_update(of=["self"], no_key=True) if lock else rows
-        loaded_rows = list(readable.annotate(owning_thread=models.F(lookup)).order_by("pk"))
+        rows_to_load = rows.select_for_update(of=["self"], no_key=True) if lock else rows
+        loaded_rows = list(rows_to_load.annotate(owning_thread=models.F(lookup)).order_by("pk"))
         public_ids = set(_filter_public_rows(rows, path).values_list("pk", flat=True)) if loaded_rows else set()
         for row in loaded_rows:
             columns = public_columns if row.pk in public_ids else private_columns
@@ -207,7 +211,7 @@ def find_quote_owner(words: Sealed) -> Model | None:
 
 
 def _list_quoted_words(threads: Collection[Thread]) -> list[StoredText]:
-    finders = [texts.quotes for texts in registry.list_declarations() if texts.quotes]
+    finders = [declaration.quotes for declaration in registry.list_declarations() if declaration.quotes]
     columns = {
         words.pk: build_quote_column(thread.pk, words, owner)
         for thread in list(threads)[::-1]  # the first thread that shows them counts

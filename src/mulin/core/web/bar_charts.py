@@ -8,7 +8,7 @@ from html import escape
 from django.utils.safestring import SafeString, mark_safe
 
 WIDTH = 1000  # of the drawing, in its own units
-LEAST = 12  # a figure that is not nought can be seen
+LEAST = 12  # the least width, so that every figure above zero is visible
 _BOX = '<svg viewBox="0 0 1000 24" preserveAspectRatio="none" aria-hidden="true" focusable="false">'
 
 
@@ -18,8 +18,8 @@ def compute_bar_widths(figures: list[int]) -> list[int]:
     >>> compute_bar_widths([4, 1, 0, 400])
     [12, 12, 0, 1000]
     """
-    most = max(figures, default=0) or 1
-    return [max(n * WIDTH // most, LEAST) if n else 0 for n in figures]
+    largest = max(figures, default=0) or 1
+    return [max(figure * WIDTH // largest, LEAST) if figure else 0 for figure in figures]
 
 
 def render_bar_list(rows: Iterable[tuple[str, int, str]], unit: Callable[[int], str] | None = None) -> SafeString:
@@ -30,12 +30,13 @@ def render_bar_list(rows: Iterable[tuple[str, int, str]], unit: Callable[[int], 
     >>> "<b>3 <small>x</small></b>" in render_bar_list([("a", 3, "/a/")], lambda n: "x")
     True
     """
-    found = list(rows)
-    drawn = zip(found, compute_bar_widths([n for _label, n, _link in found]), strict=True)
+    bar_rows = list(rows)
+    drawn = zip(bar_rows, compute_bar_widths([figure for _label, figure, _link in bar_rows]), strict=True)
     lines = []
-    for (label, n, link), width in drawn:
+    for (label, figure, link), width in drawn:
         bar = f'{_BOX}<rect class="chart__bar" x="0" y="3" width="{width}" height="18"/></svg>'
-        figure = f"<b>{n} <small>{escape(unit(n))}</small></b>" if unit else f"<b>{n}</b>"
-        inside = f'<span class="bars__label">{escape(str(label))}</span>{bar}{figure}'
-        lines.append(f'<li><a href="{escape(link)}">{inside}</a></li>' if link else f"<li><span>{inside}</span></li>")
+        figure_html = f"<b>{figure} <small>{escape(unit(figure))}</small></b>" if unit else f"<b>{figure}</b>"
+        content = f'<span class="bars__label">{escape(str(label))}</span>{bar}{figure_html}'
+        lines.append(f'<li><a href="{escape(link)}">{content}</a></li>' if link else f"<li><span>{content}</span></li>")
+
     return mark_safe(f'<ul class="bars">{"".join(lines)}</ul>')

@@ -46,22 +46,23 @@ def render_trend_chart(
     The page also shows the series as a table.
     """
     step = choose_chart_gridline_step(max([0, *bars, *dashed, *solid]))
-    xs = [LEFT + (WIDTH - LEFT) * (2 * n + 1) // (2 * len(labels)) for n in range(len(labels))]
+    bar_centres = [LEFT + (WIDTH - LEFT) * (2 * index + 1) // (2 * len(labels)) for index in range(len(labels))]
 
     def scale_to_height(value: int) -> int:
         return (BOTTOM - TOP) * value // (step * GRID_LINES)
 
     def compute_line_points(values: Sequence[int]) -> list[tuple[int, int]]:
-        return [(x, BOTTOM - scale_to_height(value)) for x, value in zip(xs, values, strict=True)]
+        return [(x, BOTTOM - scale_to_height(value)) for x, value in zip(bar_centres, values, strict=True)]
 
     grid = format_html_join(
         "",
         '<path class="chart__{}" d="M{} {}H{}"/><text x="{}" y="{}" dy="5" text-anchor="end">{}</text>',
         (
-            ("grid" if n else "axis", LEFT, y, WIDTH, LEFT - 6, y, n * step)
-            for n, y in ((n, BOTTOM - scale_to_height(n * step)) for n in range(GRID_LINES + 1))
+            ("grid" if index else "axis", LEFT, y, WIDTH, LEFT - 6, y, index * step)
+            for index, y in ((index, BOTTOM - scale_to_height(index * step)) for index in range(GRID_LINES + 1))
         ),
     )
+
     columns = format_html_join(
         "",
         '<rect class="chart__bar" x="{}" y="{}" width="20" height="{}" rx="2"/>'
@@ -72,12 +73,18 @@ def render_trend_chart(
         ),
     )
     dots = format_html_join("", '<circle class="chart__dot" cx="{}" cy="{}" r="3.5"/>', compute_line_points(solid))
-    named = sorted({bars.index(max(bars)), len(bars) - 1}) if bars else []  # the peak and the latest
+
+    labelled_indexes = sorted({bars.index(max(bars)), len(bars) - 1}) if bars else []  # the peak and the latest
     values = format_html_join(
         "",
         '<text class="chart__value" x="{}" y="{}" text-anchor="middle">{}</text>',
-        ((xs[n], BOTTOM - scale_to_height(bars[n]) - 7, bars[n]) for n in named if bars[n]),
+        (
+            (bar_centres[index], BOTTOM - scale_to_height(bars[index]) - 7, bars[index])
+            for index in labelled_indexes
+            if bars[index]
+        ),
     )
+
     return format_html(
         '<svg class="chart" viewBox="0 0 {} {}" role="img" aria-label="{}">{}{}'
         '<polyline class="chart__line chart__line--done" points="{}"/><polyline class="chart__line" points="{}"/>'
@@ -94,14 +101,15 @@ def render_trend_chart(
 
 def render_sparkline(title: Text, values: Sequence[int], *, says: Text) -> SafeString:
     """Render an SVG sparkline scaled from zero to the peak; `says` is its text alternative."""
-    floor = SPARK_HEIGHT - 4
-    high = max(values, default=0) or 1
-    last = max(len(values) - 1, 1)
+    baseline = SPARK_HEIGHT - 4
+    peak = max(values, default=0) or 1
+    last_index = max(len(values) - 1, 1)
     points = [
-        (4 + n * (SPARK_WIDTH - 8) // last, floor - value * (SPARK_HEIGHT - 8) // high)
-        for n, value in enumerate(values)
+        (4 + index * (SPARK_WIDTH - 8) // last_index, baseline - value * (SPARK_HEIGHT - 8) // peak)
+        for index, value in enumerate(values)
     ]
     area = [(points[0][0], SPARK_HEIGHT), *points, (points[-1][0], SPARK_HEIGHT)] if points else []
+
     return format_html(
         '<svg class="spark" viewBox="0 0 {} {}" role="img" focusable="false"><title>{}</title><desc>{}</desc>'
         '<polygon points="{}"/><polyline points="{}"/>{}</svg>',

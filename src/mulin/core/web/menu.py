@@ -73,9 +73,9 @@ class MenuEntry:
 _ENTRIES: Registry[tuple[MenuGroup, str], MenuEntry] = Registry()
 
 
-def register(*added: MenuEntry) -> None:
+def register(*entries: MenuEntry) -> None:
     """Register menu entries; one with the same group and URL name replaces the earlier one."""
-    for entry in added:
+    for entry in entries:
         _ENTRIES.add((entry.group, entry.url_name), entry)
 
 

@@ -11,7 +11,7 @@ LOOPBACK_HOSTS = {"127.0.0.1", "[::1]", "localhost"}
 
 
 def is_at_office_computer(request: HttpRequest) -> bool:
-    """Return whether the visitor sits at this computer; only she may see its keys and choose its folders."""
+    """Return whether the visitor sits at this computer, which is required to see its keys and choose its folders."""
     is_proxied = settings.HTTPS or "X-Forwarded-For" in request.headers
     if not settings.PRODUCTION or is_proxied:
         return False

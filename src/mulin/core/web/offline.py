@@ -61,18 +61,19 @@ def get_draft_owner(login_ref: str) -> str:
 @lru_cache(maxsize=8)
 def _compute_cache_version(shell: OfflineShell) -> str:
     """Return a hash of all cached assets, so that any change replaces the device's old cache."""
-    kept = hashlib.sha256(__version__.encode())
+    digest = hashlib.sha256(__version__.encode())
     for name in (*SHARED_ASSETS, *shell.files):
-        kept.update(Path(cast("str", finders.find(name))).read_bytes())
+        digest.update(Path(cast("str", finders.find(name))).read_bytes())
     for name in ("frame/worker.js", "frame/offline.html", *shell.templates):
-        kept.update(cast("Any", get_template(name)).template.source.encode())
-    return kept.hexdigest()[:16]
+        digest.update(cast("Any", get_template(name)).template.source.encode())
+    return digest.hexdigest()[:16]
 
 
 def serve_service_worker(request: HttpRequest, shell: OfflineShell) -> HttpResponse:
     """Return the service worker script of an offline shell; its URL limits it to the pages below."""
     if settings.DEBUG:
         _compute_cache_version.cache_clear()
+
     context = {
         "name": shell.name,
         "version": _compute_cache_version(shell),
@@ -80,6 +81,6 @@ def serve_service_worker(request: HttpRequest, shell: OfflineShell) -> HttpRespo
         "shell": json.dumps(reverse(shell.address)),
         "files": json.dumps([static(name) for name in (*SHARED_ASSETS, *shell.files)]),
     }
-    answer = render(request, "frame/worker.js", context, content_type="text/javascript; charset=utf-8")
-    answer["Cache-Control"] = "no-cache"
-    return answer
+    response = render(request, "frame/worker.js", context, content_type="text/javascript; charset=utf-8")
+    response["Cache-Control"] = "no-cache"
+    return response

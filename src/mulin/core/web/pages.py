@@ -63,7 +63,7 @@ def _nul_as_bad_request(request: HttpRequest) -> Iterator[None]:
     try:
         yield
     except DataError as error:
-        if any("%00" in sent.urlencode() for sent in (request.GET, request.POST)):
+        if any("%00" in parameters.urlencode() for parameters in (request.GET, request.POST)):
             raise BadRequest from error
         raise
 
@@ -101,21 +101,25 @@ def declare_page_access(
             if request.method not in admission.methods:
                 return HttpResponseNotAllowed(admission.methods)
             if any("\x00" in value for value in kwargs.values() if isinstance(value, str)):
-                raise Http404  # a sign no number has, and at which PostgreSQL stops
+                raise Http404  # no identifier contains NUL, and PostgreSQL rejects it
             if program:
                 request.viewer = ANONYMOUS
+
             viewer = request.viewer
             if not admission.admits(viewer):
                 if not viewer.ref and request.method in {"GET", "HEAD"}:
                     return redirect_to_login(request.get_full_path(), settings.LOGIN_URL)
                 raise Http404 if viewer.ref else SignedOut
-            known = bool(viewer.ref or viewer.slips)  # asked before the view, which may change who is signed in
+
+            is_identified = bool(viewer.ref or viewer.slips)  # read first: the view may sign in or out
             with _nul_as_bad_request(request):
                 response = view(request, *args, **kwargs)
-            if known:  # the computer may be shared: the key Back shows nothing after signing out
+
+            if is_identified:  # on a shared computer, Back must show nothing after signing out
                 response.headers.setdefault("Cache-Control", "private, no-store")
-            elif request.method != "POST":  # kept, but asked each time whether it changed
+            elif request.method != "POST":  # cached, but revalidated each time
                 response.headers.setdefault("Cache-Control", "no-cache")
+
             return response
 
         check_access_and_call_view.admission = admission  # type: ignore[attr-defined]

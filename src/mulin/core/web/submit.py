@@ -23,14 +23,15 @@ def refusal_as_form_error(form: BaseForm, field: str | None = None, *, files: st
 
     `files` names the field that gets the error of a rejected upload.
     """
-    with catch_refusal() as tried:
-        yield tried
-    if isinstance(tried.refusal, Question):
-        form.add_error(field, ValidationError(tried.why, code=readback.CODE))
-    elif isinstance(tried.refusal, FieldRefusal):
-        form.add_error(tried.refusal.field, tried.why)
-    elif tried.refusal:
-        form.add_error(files if files and isinstance(tried.refusal, BadFile) else field, tried.why)
+    with catch_refusal() as caught:
+        yield caught
+
+    if isinstance(caught.refusal, Question):
+        form.add_error(field, ValidationError(caught.why, code=readback.CODE))
+    elif isinstance(caught.refusal, FieldRefusal):
+        form.add_error(caught.refusal.field, caught.why)
+    elif caught.refusal:
+        form.add_error(files if files and isinstance(caught.refusal, BadFile) else field, caught.why)
 
 
 def update_form_version(form: BaseForm, version: object, field: str = "based_on") -> None:
@@ -42,10 +43,10 @@ def update_form_version(form: BaseForm, version: object, field: str = "based_on"
 @contextmanager
 def refusal_as_message(request: HttpRequest, level: int = messages.ERROR) -> Iterator[None]:
     """Turn a refusal into a message on the next page, for a button without form fields."""
-    with catch_refusal() as tried:
+    with catch_refusal() as caught:
         yield
-    if tried.refusal:
-        messages.add_message(request, level, tried.why)
+    if caught.refusal:
+        messages.add_message(request, level, caught.why)
 
 
 def get_form_status_code(request: HttpRequest) -> int:

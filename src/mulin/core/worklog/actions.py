@@ -51,12 +51,12 @@ def _require_possible_day(facts: EventFacts, notified_on: date | None, now: date
     require(notified_on is None or notified_on <= to_local_date(facts.starts_at), _("通知日期不能晚于举办日期。"))
 
 
-def _lock_event(key: str, by: Viewer) -> Event:
+def _lock_event(event_key: str, by: Viewer) -> Event:
     """Lock an event's write-up, if it has one, and return the event as it stands after that."""
-    number, _slash, order = key.partition("/")
+    number, _slash, order = event_key.partition("/")
     list(Writeup.objects.select_for_update(of=("self",)).filter(thread__number=number, order=order))
 
-    event = queries.get_event_or_404(key, by)
+    event = queries.get_event_or_404(event_key, by)
     require_permission_at(by, queries.PERMISSION, event.place.path)
     return event
 
@@ -79,17 +79,17 @@ def _save_notes(writeup: Writeup, typed_notes: Sequence[NoteInput], facts: Event
     """Store the typed points in their order; one that a colleague added meanwhile stays."""
     stored_notes = {str(note.uuid): note for note in writeup.notes.all()}
 
-    for position, typed in enumerate(typed_notes):
-        note = stored_notes.get(typed.uuid) or Note(writeup=writeup)
-        if not typed.text:
+    for position, typed_note in enumerate(typed_notes):
+        note = stored_notes.get(typed_note.uuid) or Note(writeup=writeup)
+        if not typed_note.text:
             if note.pk:
                 note.delete()
             continue
 
         note.position = position
-        note.text = typed.text
+        note.text = typed_note.text
         note.save()
-        if typed.becomes_report and not note.report_number:
+        if typed_note.becomes_report and not note.report_number:
             register_note_as_report(note, facts, writer.by, writer.now)
 
 
@@ -190,10 +190,10 @@ def delete_recorded_event(*, event_key: str, by: Viewer, now: datetime) -> None:
         require(not event.own_url, _("该场次为事先安排，请在其详情页更正。"))
 
         get_event_source(event).withdraw(event, by, now)
-        nobody = EventFacts(
+        facts_without_attendees = EventFacts(
             category=event.category, title="", starts_at=event.starts_at, room="", place=event.place, group=None
         )
-        _announce_service_hours(event.thread, event.order, nobody, writer)
+        _announce_service_hours(event.thread, event.order, facts_without_attendees, writer)
 
         for file in event.files:
             attachments.delete_attachment(file, by=by, now=now)

@@ -50,8 +50,8 @@ def _add_event(archive: zipfile.ZipFile, position: int, event: Event, viewer: Vi
 
     pdf_sheets = [sheet for sheet in event.sheets if sheet.content_type == "application/pdf"]
     for number, sheet in enumerate(pdf_sheets, 1):
-        if data := storage.read_file(sheet.path):
-            archive.writestr(f"{stem} 签到表{number}.pdf", data)
+        if content := storage.read_file(sheet.path):
+            archive.writestr(f"{stem} 签到表{number}.pdf", content)
 
 
 def _run_archive_job(work: JobRun) -> None:
@@ -59,8 +59,8 @@ def _run_archive_job(work: JobRun) -> None:
     viewer = get_job_viewer(work)
     events = queries.list_events_by_key(set(work.facts["events"]), viewer)[::-1]
 
-    with tempfile.TemporaryFile() as packed:
-        with zipfile.ZipFile(packed, "w") as archive:
+    with tempfile.TemporaryFile() as zip_file:
+        with zipfile.ZipFile(zip_file, "w") as archive:
             archive.writestr("000 目录.docx", render_index(events, get_archive_period(work.facts)))
             for position, event in enumerate(events, 1):
                 _add_event(archive, position, event, viewer)
@@ -70,9 +70,9 @@ def _run_archive_job(work: JobRun) -> None:
         file = TemporaryFile(
             owner=viewer.ref, token=str(work.job.uuid), role="zip", content_type="application/zip", stored_at=work.now()
         )
-        packed.seek(0)
+        zip_file.seek(0)
         with work.keep_lease_alive():
-            store_temporary_file(file, packed)
+            store_temporary_file(file, zip_file)
 
 
 def _build_download_link(job: Job) -> tuple[str, str]:

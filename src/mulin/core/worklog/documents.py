@@ -91,6 +91,7 @@ def _fill_cell(cell: _Cell, lines: Sequence[str], font: str = FONT) -> None:
 
 
 def _fill_label(cell: _Cell, label: str) -> None:
+    # Ideographic spaces spread a label of two characters to the width of four.
     _fill_cell(cell, ["　　".join(label) if len(label) == 2 else label], word.HEADS)
     cell.paragraphs[0].alignment = word.CENTER
 
@@ -121,19 +122,20 @@ def _add_double_row(table: Table, left: tuple[str, str], right: tuple[str, str])
 
 def _add_picture(paragraph: Paragraph, file: Attachment, box: tuple[int, int]) -> None:
     """Add a stored photo at the largest size that fits a box, with no more pixels than a printer needs."""
-    data = storage.read_file(file.path)
-    if data is None:
+    content = storage.read_file(file.path)
+    if content is None:
         paragraph.add_run("（文件缺失）")
         return
 
-    with Image.open(io.BytesIO(data)) as image:
+    with Image.open(io.BytesIO(content)) as image:
         scale = min(box[0] / image.width, box[1] / image.height)
         width = Mm(image.width * scale)
         height = Mm(image.height * scale)
         image.thumbnail((box[0] * PIXELS_PER_MM, box[1] * PIXELS_PER_MM))
-        reduced = io.BytesIO()
-        image.save(reduced, "JPEG", quality=85)
-    paragraph.add_run().add_picture(reduced, width=width, height=height)
+        reduced_jpeg = io.BytesIO()
+        image.save(reduced_jpeg, "JPEG", quality=85)
+
+    paragraph.add_run().add_picture(reduced_jpeg, width=width, height=height)
 
 
 def _add_photo_row(table: Table, label: str, photos: Sequence[Attachment]) -> None:
@@ -167,9 +169,9 @@ def _add_attendance_rows(table: Table, event: Event, details: EventDetails, view
 
 
 def _describe_sheets(event: Event) -> str:
-    pages = sum(sheet.content_type == "image/jpeg" for sheet in event.sheets)
-    pdfs = len(event.sheets) - pages
-    parts = (f"签到表{pages}页" if pages else "", f"签到表PDF文件{pdfs}份（另附）" if pdfs else "")
+    page_count = sum(sheet.content_type == "image/jpeg" for sheet in event.sheets)
+    pdf_count = len(event.sheets) - page_count
+    parts = (f"签到表{page_count}页" if page_count else "", f"签到表PDF文件{pdf_count}份（另附）" if pdf_count else "")
     return "；".join(filter(None, parts))
 
 
@@ -181,18 +183,20 @@ def _add_record_table(document: Document, event: Event, viewer: Viewer) -> None:
     for column, width in zip(table.columns, COLUMN_WIDTHS, strict=True):
         column.width = Mm(width)
 
-    form = "、".join(event.counts_as_labels) or str(event.category.label)
+    event_form = "、".join(event.counts_as_labels) or str(event.category.label)
     _add_wide_row(table, f"{noun}主题", [event.title])
     _add_double_row(table, ("时间", format_event_time(event)), ("地点", event.room))
-    _add_double_row(table, ("组织单位", event.group.name if event.group else event.place.name), (f"{noun}形式", form))
-    if notice := list_notice_lines(event, details):
-        _add_wide_row(table, "通知", notice)
+    _add_double_row(
+        table, ("组织单位", event.group.name if event.group else event.place.name), (f"{noun}形式", event_form)
+    )
+    if notice_lines := list_notice_lines(event, details):
+        _add_wide_row(table, "通知", notice_lines)
     _add_attendance_rows(table, event, details, viewer)
 
-    content = _add_wide_row(table, "主要内容", list_content_lines(event, details), height=30)
-    content.vertical_alignment = WD_CELL_VERTICAL_ALIGNMENT.TOP
-    if agreed := list_agreed_lines(event, details):
-        _add_wide_row(table, "议定事项", agreed, height=14)
+    content_cell = _add_wide_row(table, "主要内容", list_content_lines(event, details), height=30)
+    content_cell.vertical_alignment = WD_CELL_VERTICAL_ALIGNMENT.TOP
+    if agreed_lines := list_agreed_lines(event, details):
+        _add_wide_row(table, "议定事项", agreed_lines, height=14)
     if details.ratings:
         _add_wide_row(table, "评议情况", details.ratings)
 
@@ -236,10 +240,10 @@ def render_event_record(event: Event, viewer: Viewer) -> bytes:
 
 def render_index(events: Sequence[Event], period: Period) -> bytes:
     """Render the table of contents of a period's records, numbered like their files."""
-    places = {event.place.name for event in events}
-    place = places.pop() if len(places) == 1 else ""
-    title = word.clean_document_text(f"{place}{period.name}工作台账目录")
-    document = word.create_official_document(title, author=place, made_at=timezone.now())
+    place_names = {event.place.name for event in events}
+    place_name = place_names.pop() if len(place_names) == 1 else ""
+    title = word.clean_document_text(f"{place_name}{period.name}工作台账目录")
+    document = word.create_official_document(title, author=place_name, made_at=timezone.now())
     document.add_heading(title, level=0)
 
     with translation.override("zh-hans"):
@@ -261,6 +265,6 @@ def render_index(events: Sequence[Event], period: Period) -> bytes:
     cells = [[word.DocxCell(text) for text in row] for row in rows]
     word.add_table(document, headings, cells, (10, 25, 39, 18, 29, 11, 10, 14))
 
-    total = f"共{len(events)}场，{sum(event.headcount for event in events)}人次。"
-    document.add_paragraph(total, style=word.IN_TABLES).paragraph_format.space_before = Pt(8)
+    total_line = f"共{len(events)}场，{sum(event.headcount for event in events)}人次。"
+    document.add_paragraph(total_line, style=word.IN_TABLES).paragraph_format.space_before = Pt(8)
     return word.save_document(document)

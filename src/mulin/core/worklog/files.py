@@ -38,16 +38,16 @@ def store_temporary_file(file: TemporaryFile, content: bytes | IO[bytes]) -> Non
 
 def _hold_upload(upload: UploadedFile, role: str, token: str, owner: Viewer, now: datetime) -> None:
     require(list_temporary_files(token, owner).count() < MAX_FILES, _("每场最多上传 %(n)s 个文件。") % {"n": MAX_FILES})
-    data, content_type, width, height = attachments.sanitize_upload(upload.read(attachments.BYTES + 1))
+    content, content_type, width, height = attachments.sanitize_upload(upload.read(attachments.BYTES + 1))
     require(role == SHEET or content_type == "image/jpeg", _("只能上传照片。"))
 
     # Named by its content, so that a form that is sent twice, even at the same moment, keeps the file once.
-    name = uuid.uuid5(uuid.NAMESPACE_OID, f"{owner.ref} {token} {role} {hashlib.sha256(data).hexdigest()}")
+    file_uuid = uuid.uuid5(uuid.NAMESPACE_OID, f"{owner.ref} {token} {role} {hashlib.sha256(content).hexdigest()}")
     details = {"content_type": content_type, "width": width, "height": height, "stored_at": now}
     file, _is_new = TemporaryFile.objects.get_or_create(
-        uuid=name, owner=owner.ref, token=token, role=role, defaults=details
+        uuid=file_uuid, owner=owner.ref, token=token, role=role, defaults=details
     )
-    storage.save_file(file.path, data)
+    storage.save_file(file.path, content)
 
 
 def hold_uploads(uploads: Mapping[str, Sequence[UploadedFile]], token: str, owner: Viewer, now: datetime) -> list[str]:
@@ -74,23 +74,23 @@ def _delete_temporary_files(files: Iterable[TemporaryFile], now: datetime) -> No
 def attach_held_uploads(writeup: Writeup, token: str, owner: Viewer, now: datetime) -> list[str]:
     """Attach a form's stored uploads to an event, skipping those it has already; return their SHA-256 hashes."""
     roles = [format_file_role(kind, writeup.order) for kind in (PHOTO, SHEET)]
-    attached = set(Attachment.objects.filter(thread=writeup.thread, role__in=roles).values_list("role", "sha256"))
+    attached_files = set(Attachment.objects.filter(thread=writeup.thread, role__in=roles).values_list("role", "sha256"))
     held_files = list(list_temporary_files(token, owner))
 
     hashes = []
     for file in held_files:
-        data = storage.read_file(file.path)
+        content = storage.read_file(file.path)
         role = format_file_role(file.role, writeup.order)
-        if data is None or (role, hashlib.sha256(data).hexdigest()) in attached:
+        if content is None or (role, hashlib.sha256(content).hexdigest()) in attached_files:
             continue
 
-        require(len(attached) < MAX_FILES, _("每场最多上传 %(n)s 个文件。") % {"n": MAX_FILES})
-        upload = (data, file.content_type, file.width, file.height)
+        require(len(attached_files) < MAX_FILES, _("每场最多上传 %(n)s 个文件。") % {"n": MAX_FILES})
+        upload = (content, file.content_type, file.width, file.height)
         # Only the work log hands these out: a sheet names people, and a branch's is not for every worker.
         attachment = attachments.store_sanitized_upload(
             writeup.thread, upload, role=role, audience=Attachment.WORDS, now=now
         )
-        attached.add((role, attachment.sha256))
+        attached_files.add((role, attachment.sha256))
         hashes.append(attachment.sha256)
 
     _delete_temporary_files(held_files, now)
@@ -99,7 +99,7 @@ def attach_held_uploads(writeup: Writeup, token: str, owner: Viewer, now: dateti
 
 def delete_expired_temporary_files(*, now: datetime) -> None:
     """Delete the uploads of abandoned forms and the ZIP files that are older than a day."""
-    expired = TemporaryFile.objects.filter(stored_at__lt=now - LIFETIME)
-    if expired.exists():
+    expired_files = TemporaryFile.objects.filter(stored_at__lt=now - LIFETIME)
+    if expired_files.exists():
         with transaction.atomic():
-            _delete_temporary_files(expired, now)
+            _delete_temporary_files(expired_files, now)

@@ -70,7 +70,7 @@ class HeldUploadsField(forms.FileField):
 
 
 class AttendeeKeysField(TickedKeysField):
-    """The keys of the ticked attendees; that of somebody who is not on the roll holds her whole name."""
+    """The keys of the ticked attendees; for somebody who is not on the roll, the key holds the whole name."""
 
     widget = forms.MultipleHiddenInput
     LONGEST = 130
@@ -117,7 +117,7 @@ class AttendeeChoice:
 
 
 def list_organising_groups(viewer: Viewer) -> QuerySet[Group]:
-    """Return the groups for which a viewer may write up events; a branch only if she does its party work."""
+    """Return the groups for which a viewer may write up events; a branch only for those who do its party work."""
     groups = Group.objects.filter(viewer.build_scope_filter(queries.PERMISSION), ended_on=None)
     hidden_branches = Group.objects.filter(kind=GroupKind.BRANCH).exclude(
         pk__in=Group.objects.filter(viewer.build_scope_filter(PARTY_PERMISSION))
@@ -196,9 +196,9 @@ class WriteupForm(UploadsForm):
         self.event = event
         self.details = queries.load_event_details(event) if event else EventDetails()
         self.duplicates: list[Event] = []
-        model = event or copied
-        known = _build_event_initial(model, self.details, is_copy=event is None) if model else {}
-        super().__init__(*args, viewer=viewer, initial={**(initial or {}), **known})
+        source_event = event or copied
+        event_initial = _build_event_initial(source_event, self.details, is_copy=event is None) if source_event else {}
+        super().__init__(*args, viewer=viewer, initial={**(initial or {}), **event_initial})
 
         self._set_choices()
         self._add_note_fields()
@@ -256,10 +256,10 @@ class WriteupForm(UploadsForm):
             self.initial.update({f"note-{index}": note.text, f"stored-{index}": str(note.uuid)})
 
     def _add_result_fields(self) -> None:
-        for item in self.details.open_items:
-            self.fields[f"result-{item.order}"] = forms.CharField(
-                label=_("议题“%(title)s”的结果（公开）") % {"title": item.title},
-                required=item.needs_result,
+        for agenda_item in self.details.open_items:
+            self.fields[f"result-{agenda_item.order}"] = forms.CharField(
+                label=_("议题“%(title)s”的结果（公开）") % {"title": agenda_item.title},
+                required=agenda_item.needs_result,
                 max_length=LONGEST_TEXT,
                 widget=forms.Textarea(attrs={"rows": 2}),
             )
@@ -272,36 +272,40 @@ class WriteupForm(UploadsForm):
         for fact in self.event.fixed:
             for name in FIELDS_BY_FACT[fact]:
                 self.fields[name].disabled = True
+
         del self.fields["is_new"]
         if self.event.own_url:
             del self.fields["minutes"], self.fields["notified_on"]
-            for name in ("title", "room"):  # the planned way allows longer ones
+            for name in ("title", "room"):  # a planned event may already have a longer one
                 self.fields[name].validators = [MaxLengthValidator(len(self.initial[name]) + 60)]
 
     def _add_attendee_fields(self, today: date) -> None:
         """Offer the chosen group's members and those recorded already, and ask about doubtful pasted names."""
         self.chosen_group = self.groups.get(self["group"].value())
         day = read_sent_day(self["day"]) or today
-        ticked = set(self["ticked"].value() or ())
+        ticked_keys = set(self["ticked"].value() or ())
 
-        notes = {
+        notes_by_member = {
             Attendee(member.person.name, member.person): member.describe_status_on(day)
             for member in queries.list_event_members(self.chosen_group, day, self.viewer)
         }
-        attendees = {attendee.key: attendee for attendee in (*self.details.attendees, *self.details.expected, *notes)}
+        attendees = {
+            attendee.key: attendee for attendee in (*self.details.attendees, *self.details.expected, *notes_by_member)
+        }
         self.attendee_choices = [
-            AttendeeChoice(attendee, notes.get(attendee, ""), key in ticked) for key, attendee in attendees.items()
+            AttendeeChoice(attendee, notes_by_member.get(attendee, ""), key in ticked_keys)
+            for key, attendee in attendees.items()
         ]
-        self.has_stale_ticks = bool(ticked - attendees.keys())
+        self.has_stale_ticks = bool(ticked_keys - attendees.keys())
 
-        entries: list[ListedName] = []
+        listed_names: list[ListedName] = []
         place = self._find_place()
         with catch_refusal() as self.name_reading:
             text = self.fields["names"].to_python(self["names"].value()) or ""
-            preferred = [attendee.person for attendee in attendees.values() if attendee.person]
-            within = place.path if place else ""
-            entries = match_name_list(text, self.viewer, within=within, preferred=preferred, on=day)
-        self.name_questions = NameQuestions(self, entries)
+            preferred_people = [attendee.person for attendee in attendees.values() if attendee.person]
+            place_path = place.path if place else ""
+            listed_names = match_name_list(text, self.viewer, within=place_path, preferred=preferred_people, on=day)
+        self.name_questions = NameQuestions(self, listed_names)
 
     def _find_place(self) -> Place | None:
         """Return the community or street of the event: the only one possible, the chosen one, or the group's."""
@@ -315,21 +319,21 @@ class WriteupForm(UploadsForm):
         """Return each point's text, tick and id; a point that is a report already has no tick."""
         rows = []
         for index in range(self.note_count):
-            stored = self[f"stored-{index}"]
-            tick = None if stored.value() in self.reported_ids else self[f"report-{index}"]
-            rows.append((self[f"note-{index}"], tick, stored))
+            stored_id_field = self[f"stored-{index}"]
+            tick_field = None if stored_id_field.value() in self.reported_ids else self[f"report-{index}"]
+            rows.append((self[f"note-{index}"], tick_field, stored_id_field))
         return rows
 
     @property
     def result_fields(self) -> list[forms.BoundField]:
         """Return the fields for the results of a planned meeting's agenda."""
-        return [self[f"result-{item.order}"] for item in self.details.open_items]
+        return [self[f"result-{agenda_item.order}"] for agenda_item in self.details.open_items]
 
     def _clean_party_fields(self, place: Place) -> None:
         """Complete the branch and what the event counts as from what is known, and ask where that is not enough."""
-        data = self.cleaned_data
+        cleaned_data = self.cleaned_data
         group = self.chosen_group
-        is_party = data.get("category") in PARTY_CATEGORIES
+        is_party = cleaned_data.get("category") in PARTY_CATEGORIES
 
         if is_party and not (group and group.kind == GroupKind.BRANCH):
             branches = [g for g in self.groups.values() if g.kind == GroupKind.BRANCH and g.place_path == place.path]
@@ -338,16 +342,18 @@ class WriteupForm(UploadsForm):
             self.chosen_group = group or next(iter(branches), None)
 
         if not is_party and not (group and group.kind == GroupKind.BRANCH):
-            data["counts_as"] = []
-        if data.get("category") == Category.PARTY_MEETING and not data.get("counts_as"):
-            title = data.get("title", "")
-            data["counts_as"] = [code.value for code, words in PARTY_FORM_WORDS.items() if re.search(words, title)]
-            if not data["counts_as"]:
+            cleaned_data["counts_as"] = []
+        if cleaned_data.get("category") == Category.PARTY_MEETING and not cleaned_data.get("counts_as"):
+            title = cleaned_data.get("title", "")
+            cleaned_data["counts_as"] = [
+                code.value for code, words in PARTY_FORM_WORDS.items() if re.search(words, title)
+            ]
+            if not cleaned_data["counts_as"]:
                 self.add_error("counts_as", _("请勾选会议类型：党员大会、支委会、党小组会或党课。"))
 
     def clean(self) -> dict[str, Any]:
         """Check what depends on several fields."""
-        data = self.cleaned_data
+        cleaned_data = self.cleaned_data
         place = self._find_place()
         if place is None:
             self.add_error("place" if "place" in self.fields else None, _("请选择所属社区。"))
@@ -359,49 +365,51 @@ class WriteupForm(UploadsForm):
         if self.has_stale_ticks:
             self.add_error(None, _("组织或日期已更改，部分已勾选人员不在成员名单中。请核对参加人员后重新保存。"))
 
-        if data.get("category") != Category.SERVICE:
-            data["minutes"] = 0
-        if data.get("minutes") and not data.get("clock") and "clock" not in self.errors:
+        if cleaned_data.get("category") != Category.SERVICE:
+            cleaned_data["minutes"] = 0
+        if cleaned_data.get("minutes") and not cleaned_data.get("clock") and "clock" not in self.errors:
             self.add_error("clock", _("登记服务时长须填写开始时间。"))
 
-        if not self.errors and (data["headcount"] or MAX_HEADCOUNT) < len(self.list_attendees()):
+        if not self.errors and (cleaned_data["headcount"] or MAX_HEADCOUNT) < len(self.list_attendees()):
             message = _("名单中有 %(n)s 人，多于总人数。请核对，或将总人数留空。")
             self.add_error("headcount", message % {"n": len(self.list_attendees())})
-        return data
+        return cleaned_data
 
     def list_attendees(self) -> list[Attendee]:
         """Return the ticked and the pasted people of the valid form, once each."""
-        ticked = [choice.attendee for choice in self.attendee_choices if choice.is_ticked]
-        pasted = [
-            Attendee(person.name, person) if person else Attendee(entry.label[:120])
-            for entry, person in self.name_questions.list_people()
+        ticked_attendees = [choice.attendee for choice in self.attendee_choices if choice.is_ticked]
+        pasted_attendees = [
+            Attendee(person.name, person) if person else Attendee(listed_name.label[:120])
+            for listed_name, person in self.name_questions.list_people()
         ]
-        return list({attendee.key: attendee for attendee in (*ticked, *pasted)}.values())
+        return list({attendee.key: attendee for attendee in (*ticked_attendees, *pasted_attendees)}.values())
 
     def build_facts(self) -> EventFacts:
         """Return the facts of the valid form that the event's app stores."""
-        data = self.cleaned_data
+        cleaned_data = self.cleaned_data
         attendees = self.list_attendees()
-        results = {item.order: data[f"result-{item.order}"] for item in self.details.open_items}
+        results = {
+            agenda_item.order: cleaned_data[f"result-{agenda_item.order}"] for agenda_item in self.details.open_items
+        }
         return EventFacts(
-            category=data["category"],
-            title=collapse_whitespace(data["title"]),
-            starts_at=datetime.combine(data["day"], data["clock"] or time(), ZONE),
-            room=collapse_whitespace(data["room"]),
+            category=cleaned_data["category"],
+            title=collapse_whitespace(cleaned_data["title"]),
+            starts_at=datetime.combine(cleaned_data["day"], cleaned_data["clock"] or time(), ZONE),
+            room=collapse_whitespace(cleaned_data["room"]),
             place=cast("Place", self._find_place()),
             group=self.chosen_group,
             attendees=attendees,
-            headcount=data["headcount"] or len(attendees),
-            minutes=data.get("minutes") or 0,
+            headcount=cleaned_data["headcount"] or len(attendees),
+            minutes=cleaned_data.get("minutes") or 0,
             results={order: text for order, text in results.items() if text},
         )
 
     def _list_notes(self) -> Iterator[NoteInput]:
         """Yield the typed points; a new text of several lines is one point per line, unless it is one report."""
         for index in range(self.note_count):
-            text, is_ticked, stored = (self.cleaned_data[f"{name}-{index}"] for name in ("note", "report", "stored"))
-            if stored or is_ticked:
-                yield NoteInput(text, is_ticked, stored)
+            text, is_ticked, note_uuid = (self.cleaned_data[f"{name}-{index}"] for name in ("note", "report", "stored"))
+            if note_uuid or is_ticked:
+                yield NoteInput(text, is_ticked, note_uuid)
             else:
                 yield from (NoteInput(line.strip()) for line in text.splitlines() if line.strip())
 

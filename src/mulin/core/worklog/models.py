@@ -42,7 +42,7 @@ class Writeup(models.Model):
     order = models.PositiveSmallIntegerField(default=0)
     category = models.CharField(max_length=16, choices=Category.choices)
     counts_as = models.CharField(max_length=60, blank=True)
-    agreed = models.TextField(blank=True)
+    agreed = models.TextField(blank=True)  # what was agreed (议定事项), one point a line
     notified_on = models.DateField(null=True, blank=True)
     needs_photos = models.BooleanField(default=True)
     needs_sheet = models.BooleanField(default=True)
@@ -77,7 +77,7 @@ class TemporaryFile(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     owner = models.CharField(max_length=60)
     token = models.CharField(max_length=80, db_index=True)
-    role = models.CharField(max_length=10)
+    role = models.CharField(max_length=10)  # a photo, a signed sheet or a ZIP
     content_type = models.CharField(max_length=100)
     width = models.PositiveIntegerField(null=True)
     height = models.PositiveIntegerField(null=True)

@@ -52,9 +52,16 @@ def _count_bodies(code: str, memberships: Sequence[Membership], day: date) -> in
         if (member.start_unknown or member.starts_on <= day) and (member.ends_on or day) >= day
     ]
     if code == PartyForm.SUBGROUP:
-        return len({re.sub("[第党小组]", "", convert_chinese_numerals(m.subgroup)) for m in members if m.subgroup})
+        return len(
+            {
+                re.sub("[第党小组]", "", convert_chinese_numerals(member.subgroup))
+                for member in members
+                if member.subgroup
+            }
+        )
     if code == PartyForm.COMMITTEE:
         return 0 if 0 < len(members) < COMMITTEE_MIN_MEMBERS else 1
+
     return 1
 
 
@@ -74,8 +81,8 @@ class _BranchRecords:
 
     def count_quarter(self, code: str, quarter: Period) -> QuarterCount:
         """Count one cell. An interval is due once it has begun; a half-year or year in its last quarter."""
-        days = [event.day for event in self.events if code in event.counts_as]
-        due = 0
+        event_days = [event.day for event in self.events if code in event.counts_as]
+        due_count = 0
         empty_months = []
 
         for month in (add_months(quarter.first, offset) for offset in range(3)):
@@ -84,14 +91,18 @@ class _BranchRecords:
             if month.month % interval or interval_start > self.today:
                 continue
 
-            bodies = _count_bodies(code, self.memberships, min(last_day_of_month(month), self.today))
-            due += bodies
-            if bodies and interval == 1 and not any(interval_start <= day <= last_day_of_month(month) for day in days):
+            body_count = _count_bodies(code, self.memberships, min(last_day_of_month(month), self.today))
+            due_count += body_count
+            if (
+                body_count
+                and interval == 1
+                and not any(interval_start <= day <= last_day_of_month(month) for day in event_days)
+            ):
                 empty_months.append(month.month)
 
-        held_count = sum(quarter.first <= day <= quarter.last for day in days)
+        held_count = sum(quarter.first <= day <= quarter.last for day in event_days)
         url = reverse("worklog:list", query={**quarter.query, "group": self.branch.uuid, "counts_as": code})
-        return QuarterCount(held_count, due, tuple(empty_months), url)
+        return QuarterCount(held_count, due_count, tuple(empty_months), url)
 
 
 def build_party_year(branch: Group, year: int, viewer: Viewer, today: date) -> list[PartyYearRow]:

@@ -21,10 +21,10 @@ ERASED_NAME = "（已删除）"
 
 
 def _list_attended_writeups(person: Person) -> QuerySet[Writeup]:
-    attended = Q(pk__in=[])
+    attended_filter = Q(pk__in=[])
     for source in list_event_sources():
-        attended |= Q(thread__in=source.list_attended(person))
-    return Writeup.objects.filter(attended)
+        attended_filter |= Q(thread__in=source.list_attended(person))
+    return Writeup.objects.filter(attended_filter)
 
 
 def _list_notes_naming(person: Person) -> QuerySet[Note]:
@@ -51,10 +51,10 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _erase_name(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
-    names = Value(person.name), Value(ERASED_NAME)
-    notes = _list_notes_naming(person).update(text=Replace("text", *names))
-    agreements = _list_agreements_naming(person).update(agreed=Replace("agreed", *names))
-    return ErasureResult(notes + agreements)
+    name_and_replacement = Value(person.name), Value(ERASED_NAME)
+    note_count = _list_notes_naming(person).update(text=Replace("text", *name_and_replacement))
+    agreement_count = _list_agreements_naming(person).update(agreed=Replace("agreed", *name_and_replacement))
+    return ErasureResult(note_count + agreement_count)
 
 
 def register_personal_data() -> None:

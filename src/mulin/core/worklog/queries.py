@@ -39,11 +39,13 @@ SAME_TITLE_DAYS = timedelta(days=3)
 def list_events(query: EventQuery) -> list[Event]:
     """Return the events that a query chooses, the latest first, each with its write-up and files."""
     events = [event for source in list_event_sources() for event in source.list_events(query)]
-    threads = {event.thread.pk for event in events}
+    thread_ids = {event.thread.pk for event in events}
 
-    writeups = {(row.thread_id, row.order): row for row in Writeup.objects.filter(thread__in=threads)}
+    writeups = {
+        (writeup.thread_id, writeup.order): writeup for writeup in Writeup.objects.filter(thread__in=thread_ids)
+    }
     files_by_thread = defaultdict(list)
-    for file in Attachment.objects.filter(thread__in=threads, role__startswith="log-").order_by("pk"):
+    for file in Attachment.objects.filter(thread__in=thread_ids, role__startswith="log-").order_by("pk"):
         files_by_thread[file.thread_id].append(file)
 
     for event in events:
@@ -101,10 +103,10 @@ def list_absentees(event: Event, details: EventDetails, members: Sequence[Member
     if not is_for_whole_branch(event) or not details.attendees or event.headcount > len(details.attendees):
         return []
 
-    present = {attendee.person for attendee in details.attendees}
+    present_people = {attendee.person for attendee in details.attendees}
     absentees = []
     for member in members:
-        if member.person not in present:
+        if member.person not in present_people:
             reason = member.describe_status_on(event.day)
             absentees.append(f"{member.person.name}（{reason}）" if reason else member.person.name)
     return absentees

@@ -23,8 +23,8 @@ def _list_summary_events(scope: SummaryScope) -> list[Event]:
     # An event is the work of whoever wrote it up or, without a write-up, closed it or took its roll.
     entries = Entry.objects.filter(thread__in={event.thread for event in events}, verb__in=("closed", "roll_taken"))
     recorders = {
-        (thread, json.loads(payload).get("order", 0)): actor
-        for thread, payload, actor in entries.order_by("-seq").values_list("thread", "payload", "actor")
+        (thread_id, json.loads(payload).get("order", 0)): actor
+        for thread_id, payload, actor in entries.order_by("-seq").values_list("thread", "payload", "actor")
     }
 
     def get_recorder(event: Event) -> str:
@@ -43,12 +43,12 @@ def _describe_events(events: Sequence[Event], verb: str, noun: str) -> list[str]
     if not events:
         return []
 
-    largest = max(events, key=lambda event: event.headcount)
+    largest_event = max(events, key=lambda event: event.headcount)
     attendance = _count_attendance(events)
     if len(events) == 1:
-        clauses = [f"{verb}{noun}1场，主题为“{largest.title}”", f"{attendance}人参加"]
+        clauses = [f"{verb}{noun}1场，主题为“{largest_event.title}”", f"{attendance}人参加"]
     else:
-        clauses = [f"{verb}“{largest.title}”等{noun}{len(events)}场", f"{attendance}人次参加"]
+        clauses = [f"{verb}“{largest_event.title}”等{noun}{len(events)}场", f"{attendance}人次参加"]
     return ["，".join(clauses if attendance else clauses[:1]) + "。"]
 
 
@@ -57,12 +57,12 @@ def _describe_party_work(events: Sequence[Event]) -> SummaryPart:
     meetings = "、".join(
         f"{form.label}{counts[form]}次" for form in PartyForm if counts[form] and form != PartyForm.LECTURE
     )
-    uncounted = sum(not event.counts_as for event in events)
+    other_meeting_count = sum(not event.counts_as for event in events)
     sentences = join_counted_clauses(
         (counts[PARTY_DAY], "开展主题党日活动{}场"),
         (len(meetings), f"召开{meetings}"),
         (counts[PartyForm.LECTURE], "讲党课{}次"),
-        (uncounted, "召开其他党内会议{}次"),
+        (other_meeting_count, "召开其他党内会议{}次"),
         (_count_attendance(events), "共{}人次参加"),
     )
     return SummaryPart(SummaryTopic.PARTY, sentences)
@@ -78,10 +78,10 @@ def _list_summary_parts(scope: SummaryScope) -> list[SummaryPart]:
             events_by_category[event.category].append(event)
 
     talks = events_by_category[Category.TALK]
-    reported = queries.list_report_numbers([event.thread for event in talks]).count()
+    report_count = queries.list_report_numbers([event.thread for event in talks]).count()
     meetings = [
         *_describe_events(talks, "召开", "恳谈议事会"),
-        *join_counted_clauses((reported, "会上反映的{}个问题已登记为诉求")),
+        *join_counted_clauses((report_count, "会上反映的{}个问题已登记为诉求")),
         *_describe_events(events_by_category[Category.WORK], "召开", "工作会议"),
     ]
     activities = [

@@ -35,52 +35,59 @@ def record_helper_absence(*, helper: Helper, first_on: date, last_on: date, by: 
     """
     today = to_local_date(now)
     with transaction.atomic():
-        row = _lock_helper(helper, by)
-        require(row.left_at is None, _("该居民已退出帮扶。"))
+        locked_helper = _lock_helper(helper, by)
+        require(locked_helper.left_at is None, _("该居民已退出帮扶。"))
         require(first_on <= last_on, _("结束日期不能早于开始日期。"))
         require(
             today <= last_on <= today + MAX_ABSENCE, _("请假结束日期须在半年以内。如需更长时间，请联系社区更换帮扶人。")
         )
         require(first_on >= today - MAX_ABSENCE, _("请假开始日期过早，请核对年份。"))
-        if (row.away_from, row.away_until) == (first_on, last_on):
-            return row
-        changed = row.away_until is not None and row.away_until >= today
-        row.away_from = first_on
-        row.away_until = last_on
-        row.save(update_fields=["away_from", "away_until"])
-        ahead = Visit.objects.filter(state=Visit.State.PLANNED, starts_at__gt=now)
-        for visit in ahead.filter(
-            pair__helper=row, ends_at__gt=start_of_day(first_on), starts_at__lt=end_of_day(last_on)
+        if (locked_helper.away_from, locked_helper.away_until) == (first_on, last_on):
+            return locked_helper
+
+        is_change = locked_helper.away_until is not None and locked_helper.away_until >= today
+        locked_helper.away_from = first_on
+        locked_helper.away_until = last_on
+        locked_helper.save(update_fields=["away_from", "away_until"])
+
+        upcoming_visits = Visit.objects.filter(state=Visit.State.PLANNED, starts_at__gt=now)
+        for visit in upcoming_visits.filter(
+            pair__helper=locked_helper, ends_at__gt=start_of_day(first_on), starts_at__lt=end_of_day(last_on)
         ):
             visits.cancel_visit(visit=visit, by=SYSTEM, now=now)
-        for cover in Pair.objects.filter(covers__helper=row, state__in=OPEN):
-            _shorten_stand_in_period(cover, first_on, last_on, now)
-        for pair in row.pairs.filter(state__in=OPEN):
+
+        for stand_in_pair in Pair.objects.filter(covers__helper=locked_helper, state__in=OPEN):
+            _shorten_stand_in_period(stand_in_pair, first_on, last_on, now)
+
+        for pair in locked_helper.pairs.filter(state__in=OPEN):
             if pair.first_on and pair.last_on:
-                if pair.first_on <= last_on and first_on <= pair.last_on:  # she was to stand in herself
+                if pair.first_on <= last_on and first_on <= pair.last_on:  # the helper was to stand in here
                     close_pair(pair, Pair.End.COVERED, now)
             elif pair.state == Pair.State.ACTIVE:
-                notices.notify_helper_absence(pair, now, changed=changed)
-    return row
+                notices.notify_helper_absence(pair, now, changed=is_change)
+
+    return locked_helper
 
 
-def _shorten_stand_in_period(cover: Pair, first: date, last: date, now: datetime) -> None:
+def _shorten_stand_in_period(stand_in_pair: Pair, first_on: date, last_on: date, now: datetime) -> None:
     """Shorten a substitute helper's period to the given days, or end it if no day is left."""
-    first = max(cover.first_on or first, first)
-    last = min(cover.last_on or last, last)
-    if first > last:
-        close_pair(cover, Pair.End.COVERED, now)
-    elif (first, last) != (cover.first_on, cover.last_on):
-        cover.first_on = first
-        cover.last_on = last
-        cover.next_due = cover.next_due and max(cover.next_due, first)
-        cover.save(update_fields=["first_on", "last_on", "next_due"])
-        for visit in cover.visits.filter(state=Visit.State.PLANNED, starts_at__gt=now):
-            if not cover.covers_day(to_local_date(visit.starts_at)):
+    first_on = max(stand_in_pair.first_on or first_on, first_on)
+    last_on = min(stand_in_pair.last_on or last_on, last_on)
+    if first_on > last_on:
+        close_pair(stand_in_pair, Pair.End.COVERED, now)
+    elif (first_on, last_on) != (stand_in_pair.first_on, stand_in_pair.last_on):
+        stand_in_pair.first_on = first_on
+        stand_in_pair.last_on = last_on
+        stand_in_pair.next_due = stand_in_pair.next_due and max(stand_in_pair.next_due, first_on)
+        stand_in_pair.save(update_fields=["first_on", "last_on", "next_due"])
+
+        for visit in stand_in_pair.visits.filter(state=Visit.State.PLANNED, starts_at__gt=now):
+            if not stand_in_pair.covers_day(to_local_date(visit.starts_at)):
                 visits.cancel_visit(visit=visit, by=SYSTEM, now=now)
-        if cover.began_at:
-            notices.withdraw_pending_notices([cover], now)
-            notices.notify_pairs_begun([cover], now)
+
+        if stand_in_pair.began_at:
+            notices.withdraw_pending_notices([stand_in_pair], now)
+            notices.notify_pairs_begun([stand_in_pair], now)
 
 
 def propose_stand_in(*, pair: Pair, helper: Helper, by: Viewer, now: datetime, extra: bool = False) -> Pair:
@@ -90,29 +97,38 @@ def propose_stand_in(*, pair: Pair, helper: Helper, by: Viewer, now: datetime, e
     """
     today = to_local_date(now)
     with transaction.atomic():
-        row = lock_pair(pair)
-        gate.require_permission(by, CARE_PERMISSION, row)
-        first = max(row.helper.away_from or today, today)
-        last = row.helper.away_until
-        regular = row.state == Pair.State.ACTIVE and row.last_on is None
-        require(regular and last and first <= last, _("该帮扶人未请假，无需替班。"))
-        require(not row.stand_ins.filter(state__in=OPEN).exists(), _("已安排替班。如需换人，请先结束当前替班。"))
+        locked_pair = lock_pair(pair)
+        gate.require_permission(by, CARE_PERMISSION, locked_pair)
+
+        first_on = max(locked_pair.helper.away_from or today, today)
+        last_on = locked_pair.helper.away_until
+        is_regular_pair = locked_pair.state == Pair.State.ACTIVE and locked_pair.last_on is None
+        require(is_regular_pair and last_on and first_on <= last_on, _("该帮扶人未请假，无需替班。"))
+        require(
+            not locked_pair.stand_ins.filter(state__in=OPEN).exists(), _("已安排替班。如需换人，请先结束当前替班。")
+        )
+
         helper = Helper.objects.select_for_update(no_key=True).get(pk=helper.pk)
-        able = {one.helper.pk: one for one in list_stand_in_candidates(row, now) if extra or not one.full}
-        require(helper.pk in able, _("该帮扶人暂不能替班：户数已满、培训过期、正在请假或与该户不匹配。"))
-        if able[helper.pk].full:
+        candidates = {
+            candidate.helper.pk: candidate
+            for candidate in list_stand_in_candidates(locked_pair, now)
+            if extra or not candidate.full
+        }
+        require(helper.pk in candidates, _("该帮扶人暂不能替班：户数已满、培训过期、正在请假或与该户不匹配。"))
+        if candidates[helper.pk].full:
             # Temporary: ending a pair marked as extra lowers the capacity again.
             helper.capacity += 1
             helper.save(update_fields=["capacity"])
+
         return Pair.objects.create(
             helper=helper,
-            person=row.person,
-            covers=row,
-            first_on=first,
-            last_on=last,
-            walk=able[helper.pk].walk,
-            walk_guessed=able[helper.pk].guessed,
-            extra=able[helper.pk].full,
+            person=locked_pair.person,
+            covers=locked_pair,
+            first_on=first_on,
+            last_on=last_on,
+            walk=candidates[helper.pk].walk,
+            walk_guessed=candidates[helper.pk].guessed,
+            extra=candidates[helper.pk].full,
             made_at=now,
         )
 
@@ -123,14 +139,15 @@ def cancel_helper_absence(*, helper: Helper, by: Viewer, now: datetime) -> None:
         _end_absence(_lock_helper(helper, by), now)
 
 
-def _end_absence(row: Helper, now: datetime) -> None:
+def _end_absence(helper: Helper, now: datetime) -> None:
     """Clear a helper's absence, end the stand-ins and tell both sides that the pairs go on."""
-    if not Helper.objects.filter(pk=row.pk, away_until__isnull=False).update(away_from=None, away_until=None):
+    if not Helper.objects.filter(pk=helper.pk, away_until__isnull=False).update(away_from=None, away_until=None):
         return
-    row.away_from = row.away_until = None
-    for cover in Pair.objects.filter(covers__helper=row, covers__state=Pair.State.ACTIVE, state__in=OPEN):
-        close_pair(cover, Pair.End.COVERED, now)
-    for pair in row.pairs.filter(state=Pair.State.ACTIVE, last_on=None):
+
+    helper.away_from = helper.away_until = None
+    for stand_in_pair in Pair.objects.filter(covers__helper=helper, covers__state=Pair.State.ACTIVE, state__in=OPEN):
+        close_pair(stand_in_pair, Pair.End.COVERED, now)
+    for pair in helper.pairs.filter(state=Pair.State.ACTIVE, last_on=None):
         notices.notify_pair_resumed(pair, now)
 
 
@@ -140,6 +157,7 @@ def end_expired_absences(*, now: datetime) -> None:
     for helper in Helper.objects.filter(away_until__lt=today):
         with transaction.atomic():
             _end_absence(helper, now)
-    for cover in Pair.objects.filter(state__in=OPEN, last_on__lt=today):
+
+    for stand_in_pair in Pair.objects.filter(state__in=OPEN, last_on__lt=today):
         with transaction.atomic():
-            close_pair(cover, Pair.End.COVERED, now)
+            close_pair(stand_in_pair, Pair.End.COVERED, now)

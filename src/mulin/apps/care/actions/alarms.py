@@ -26,78 +26,82 @@ def on_contacts_changed(event: ContactsChanged) -> None:
     """Raise, end and reopen the urgent follow-ups of the people whose contacts were written or taken back."""
     people = Person.objects.filter(uuid__in=event.people, left_on=None)
     contacts = ContactRecord.objects.filter(person__in=people, private=False)
-    reached = contacts.exclude(finding=Finding.MISSED).values_list("person")
-    last_reached = dict(reached.annotate(Max("at")))
-    last_reached_by_staff = dict(reached.exclude(channel=Channel.HELPER).annotate(Max("at")))
+    successful_contacts = contacts.exclude(finding=Finding.MISSED).values_list("person")
+    last_reached = dict(successful_contacts.annotate(Max("at")))
+    last_reached_by_staff = dict(successful_contacts.exclude(channel=Channel.HELPER).annotate(Max("at")))
 
-    # A helper's finding has its follow-up already, on her pair.
+    # A helper's finding already has its follow-up, on the pair.
     findings = defaultdict[int, list[ContactRecord]](list)
-    alarming = contacts.exclude(finding=Finding.REACHED).exclude(channel=Channel.HELPER)
-    for contact in alarming.select_related("person__place").order_by("at", "pk"):
+    alarming_contacts = contacts.exclude(finding=Finding.REACHED).exclude(channel=Channel.HELPER)
+    for contact in alarming_contacts.select_related("person__place").order_by("at", "pk"):
         findings[contact.person_id].append(contact)
     list(Person.objects.filter(pk__in=findings).order_by("pk").select_for_update(no_key=True))  # two phones, one alarm
 
     follow_ups = defaultdict[int, list[FollowUp]](list)
-    theirs = FollowUp.objects.filter(Q(pair__person__in=people) | Q(contact__person__in=people))
-    for row in theirs.filter(kind__in=(*SEARCHES, Kind.HELP)).select_related(
+    people_follow_ups = FollowUp.objects.filter(Q(pair__person__in=people) | Q(contact__person__in=people))
+    for follow_up in people_follow_ups.filter(kind__in=(*SEARCHES, Kind.HELP)).select_related(
         "pair__person", "contact__person", "visit"
     ):
-        follow_ups[row.person.pk].append(row)
+        follow_ups[follow_up.person.pk].append(follow_up)
 
     for person_id in sorted({*findings, *follow_ups}):
-        searches = [row for row in follow_ups[person_id] if row.kind in SEARCHES]
-        for row in searches:
+        searches = [follow_up for follow_up in follow_ups[person_id] if follow_up.kind in SEARCHES]
+        for follow_up in searches:
             # What a helper reported is ended by a worker, not by the helper's next report.
-            _update_search(row, (last_reached_by_staff if row.pair else last_reached).get(person_id), event.at)
+            _update_search(
+                follow_up, (last_reached_by_staff if follow_up.pair else last_reached).get(person_id), event.at
+            )
         _raise_search(findings[person_id], searches, last_reached.get(person_id), event.at)
         _update_calls_for_help(findings[person_id], follow_ups[person_id], event.at)
 
 
-def _update_search(row: FollowUp, reached_at: datetime | None, now: datetime) -> None:
+def _update_search(search: FollowUp, reached_at: datetime | None, now: datetime) -> None:
     """End the search for somebody who was reached since, and reopen it if that contact was taken back."""
-    is_corrected = row.contact is not None and row.contact.finding == Finding.REACHED
-    is_found = is_corrected or (reached_at is not None and reached_at >= row.missed_at)
+    is_corrected = search.contact is not None and search.contact.finding == Finding.REACHED
+    is_found = is_corrected or (reached_at is not None and reached_at >= search.missed_at)
 
-    if is_found and row.done_at is None:
-        row.done_at = now
-        row.done_by = SYSTEM.ref
-        row.result = Result.REACHED
-        row.save(update_fields=["done_at", "done_by", "result"])
-    elif not is_found and row.result == Result.REACHED:
-        row.done_at = None
-        row.done_by = ""
-        row.result = ""
-        row.save(update_fields=["done_at", "done_by", "result"])
+    if is_found and search.done_at is None:
+        search.done_at = now
+        search.done_by = SYSTEM.ref
+        search.result = Result.REACHED
+        search.save(update_fields=["done_at", "done_by", "result"])
+    elif not is_found and search.result == Result.REACHED:
+        search.done_at = None
+        search.done_by = ""
+        search.result = ""
+        search.save(update_fields=["done_at", "done_by", "result"])
 
 
 def _raise_search(
     findings: Sequence[ContactRecord], searches: Sequence[FollowUp], reached_at: datetime | None, now: datetime
 ) -> None:
     """Raise one alarm for the attempts that failed since a resident was last reached or accounted for."""
-    if any(row.done_at is None for row in searches):
+    if any(search.done_at is None for search in searches):
         return
 
-    accounted_for = [row.done_at for row in searches if row.done_at and row.result != Result.REACHED]
-    known_at = max(filter(None, (reached_at, *accounted_for)), default=None)
+    accounted_times = [search.done_at for search in searches if search.done_at and search.result != Result.REACHED]
+    last_known_at = max(filter(None, (reached_at, *accounted_times)), default=None)
     misses = [contact for contact in findings if contact.finding == Finding.MISSED]
-    if known_at:
-        misses = [contact for contact in misses if contact.at > known_at]
+    if last_known_at:
+        misses = [contact for contact in misses if contact.at > last_known_at]
     if not misses:
         return
 
-    latest = misses[-1]
+    latest_miss = misses[-1]
     tried_both_ways = len({contact.channel for contact in misses}) > 1
     checks_safety = any(contact.checks_safety for contact in misses)
-    if checks_safety or is_at_risk(latest.person, to_local_date(now), tried_both_ways=tried_both_ways):
-        create_contact_follow_up(Kind.UNREACHED, latest, now)
+    if checks_safety or is_at_risk(latest_miss.person, to_local_date(now), tried_both_ways=tried_both_ways):
+        create_contact_follow_up(Kind.UNREACHED, latest_miss, now)
 
 
 def _update_calls_for_help(findings: Sequence[ContactRecord], follow_ups: Sequence[FollowUp], now: datetime) -> None:
     """Give each call for help its follow-up, and end those whose answer was corrected."""
     calls = {contact.pk: contact for contact in findings if contact.finding == Finding.NEEDS_HELP}
-    raised = [row for row in follow_ups if row.kind == Kind.HELP and row.result != Result.MOOT]
+    help_follow_ups = [
+        follow_up for follow_up in follow_ups if follow_up.kind == Kind.HELP and follow_up.result != Result.MOOT
+    ]
 
-    if corrected := [row.pk for row in raised if row.contact_id not in calls]:
-        close_obsolete_follow_ups(FollowUp.objects.filter(pk__in=corrected), now)
-    for contact_id in sorted(calls.keys() - {row.contact_id for row in raised}):
+    if corrected_ids := [follow_up.pk for follow_up in help_follow_ups if follow_up.contact_id not in calls]:
+        close_obsolete_follow_ups(FollowUp.objects.filter(pk__in=corrected_ids), now)
+    for contact_id in sorted(calls.keys() - {follow_up.contact_id for follow_up in help_follow_ups}):
         create_contact_follow_up(Kind.HELP, calls[contact_id], now)

@@ -74,41 +74,51 @@ def record_assessments(
     """Record the needs assessments of many signed forms, all or none; `wording` is their printed consent."""
     today = to_local_date(now)
     with transaction.atomic():
-        people = lock_people_for_care([person for person, _said in listed], by=by)
-        for person, said in listed:
-            validate_assessment(person, said, today)
+        people = lock_people_for_care([person for person, _input in listed], by=by)
+        for person, assessment_input in listed:
+            validate_assessment(person, assessment_input, today)
             require(not is_actor_among_people(by, person.uuid), _("不能评估自己的帮扶需求，请交由同事评估。"))
-        standing = Consent.objects.filter(purpose=Purpose.CARE, subject="", withdrawn_at=None, person__in=people)
-        agreed = set(standing.values_list("person", flat=True))
-        asked = [person for person in people if person.pk not in agreed]
-        if asked:
+
+        care_consents = Consent.objects.filter(purpose=Purpose.CARE, subject="", withdrawn_at=None, person__in=people)
+        consenting_ids = set(care_consents.values_list("person", flat=True))
+        people_without_consent = [person for person in people if person.pk not in consenting_ids]
+        if people_without_consent:
             require(wording.strip(), _("须经本人同意才能登记。请向本人宣读同意内容，同意后再勾选。"))
-            record_consents_in_bulk(people=asked, purpose=Purpose.CARE, wording=wording, by=by, now=now)
-        earlier = Assessment.objects.filter(person__in=people, ended_at=None)
-        paused = dict(earlier.values_list("person", "paused_until"))
-        earlier.update(ended_at=now)
-        rows = Assessment.objects.bulk_create(
+            record_consents_in_bulk(
+                people=people_without_consent, purpose=Purpose.CARE, wording=wording, by=by, now=now
+            )
+
+        earlier_assessments = Assessment.objects.filter(person__in=people, ended_at=None)
+        paused_until_by_person = dict(earlier_assessments.values_list("person", "paused_until"))
+        earlier_assessments.update(ended_at=now)
+
+        assessments = Assessment.objects.bulk_create(
             Assessment(
                 person=person,
-                needs=join_codes(said.needs, NEEDS),
-                tips=join_codes(said.tips, TIPS),
-                risk=said.risk,
-                every=said.every,
-                slots=join_codes(said.slots, SLOTS),
-                dialect=said.dialect,
-                only_sex=said.only_sex,
+                needs=join_codes(assessment_input.needs, NEEDS),
+                tips=join_codes(assessment_input.tips, TIPS),
+                risk=assessment_input.risk,
+                every=assessment_input.every,
+                slots=join_codes(assessment_input.slots, SLOTS),
+                dialect=assessment_input.dialect,
+                only_sex=assessment_input.only_sex,
                 assessed_on=today,
-                expires_on=said.expires_on,
+                expires_on=assessment_input.expires_on,
                 assessed_by=by.ref,
-                paused_until=paused.get(person.pk),
+                paused_until=paused_until_by_person.get(person.pk),
             )
-            for person, said in listed
+            for person, assessment_input in listed
         )
-        for every in {said.every for _person, said in listed}:  # who needs more now is not visited by the old rhythm
-            soon = today + timedelta(days=every)
-            hers = [person for person, said in listed if said.every == every]
-            Pair.objects.filter(person__in=hers, state=Pair.State.ACTIVE, next_due__gt=soon).update(next_due=soon)
-    return rows
+        for interval in {
+            assessment_input.every for _person, assessment_input in listed
+        }:  # who needs more now is not visited by the old rhythm
+            latest_due = today + timedelta(days=interval)
+            affected_people = [person for person, assessment_input in listed if assessment_input.every == interval]
+            Pair.objects.filter(person__in=affected_people, state=Pair.State.ACTIVE, next_due__gt=latest_due).update(
+                next_due=latest_due
+            )
+
+    return assessments
 
 
 def validate_helper_offer(person: Person, said: HelperOffer, today: date) -> None:
@@ -124,14 +134,15 @@ def enlist_helper(
 ) -> Helper:
     """Create or update a helper; with consent, `photo` is shown to the households that the helper visits."""
     with transaction.atomic():
-        row = enlist_helpers(listed=[(person, said)], by=by, now=now)[0]
+        helper = enlist_helpers(listed=[(person, said)], by=by, now=now)[0]
         require(
-            row.capacity == said.capacity,
-            _("该帮扶人现已结对 %(n)s 户。如需减少户数，请先结束相应结对。") % {"n": row.capacity},
+            helper.capacity == said.capacity,
+            _("该帮扶人现已结对 %(n)s 户。如需减少户数，请先结束相应结对。") % {"n": helper.capacity},
         )
         if photo:
-            set_portrait(row=row, photo=photo, agreed=agreed, by=by, now=now)
-    return row
+            set_portrait(row=helper, photo=photo, agreed=agreed, by=by, now=now)
+
+    return helper
 
 
 def enlist_helpers(*, listed: Sequence[tuple[Person, HelperOffer]], by: Viewer, now: datetime) -> list[Helper]:
@@ -141,37 +152,45 @@ def enlist_helpers(*, listed: Sequence[tuple[Person, HelperOffer]], by: Viewer, 
     """
     today = to_local_date(now)
     with transaction.atomic():
-        people = lock_people_for_care([person for person, _said in listed], by=by)
-        for person, said in listed:
-            validate_helper_offer(person, said, today)
-        known = {row.person_id: row for row in Helper.objects.select_for_update().filter(person__in=people)}
-        active = Pair.objects.filter(helper__in=known.values(), state=Pair.State.ACTIVE)
-        load = Counter(active.values_list("helper", flat=True))
-        new: list[Helper] = []
-        rows: list[Helper] = []
-        for person, said in listed:
-            row = known.get(person.pk) or Helper(person=person, added_at=now, added_by=by.ref)
-            row.kind = said.kind
-            row.capacity = max(said.capacity, min(load[row.pk], MAX_CAPACITY))
-            row.sex = said.sex
-            row.skills = join_codes(said.skills, NEEDS)
-            row.slots = join_codes(said.slots, SLOTS)
-            row.dialects = join_codes(said.dialects, DIALECTS)
-            row.trained_until = said.trained_until
-            row.left_at = None
-            rows.append(row)
-            if row.pk is None:
-                new.append(row)
+        people = lock_people_for_care([person for person, _offer in listed], by=by)
+        for person, offer in listed:
+            validate_helper_offer(person, offer, today)
+
+        existing_helpers = {
+            helper.person_id: helper for helper in Helper.objects.select_for_update().filter(person__in=people)
+        }
+        active_pairs = Pair.objects.filter(helper__in=existing_helpers.values(), state=Pair.State.ACTIVE)
+        pair_counts = Counter(active_pairs.values_list("helper", flat=True))
+
+        new_helpers: list[Helper] = []
+        helpers: list[Helper] = []
+        for person, offer in listed:
+            helper = existing_helpers.get(person.pk) or Helper(person=person, added_at=now, added_by=by.ref)
+            helper.kind = offer.kind
+            helper.capacity = max(offer.capacity, min(pair_counts[helper.pk], MAX_CAPACITY))
+            helper.sex = offer.sex
+            helper.skills = join_codes(offer.skills, NEEDS)
+            helper.slots = join_codes(offer.slots, SLOTS)
+            helper.dialects = join_codes(offer.dialects, DIALECTS)
+            helper.trained_until = offer.trained_until
+            helper.left_at = None
+
+            helpers.append(helper)
+            if helper.pk is None:
+                new_helpers.append(helper)
             else:
-                row.save()
-        Helper.objects.bulk_create(new)
-    return rows
+                helper.save()
+
+        Helper.objects.bulk_create(new_helpers)
+
+    return helpers
 
 
 def lock_people_for_care(people: Sequence[Person], *, by: Viewer) -> Sequence[Person]:
     """Require the care permission where these people live, and lock their rows until the transaction ends."""
     for path in {person.place_path for person in people}:
         require_permission_at(by, CARE_PERMISSION, path)
-    locking = Person.objects.select_for_update(no_key=True).filter(pk__in=[row.pk for row in people])
-    list(locking.order_by("pk").values_list("pk"))
+
+    people_to_lock = Person.objects.select_for_update(no_key=True).filter(pk__in=[person.pk for person in people])
+    list(people_to_lock.order_by("pk").values_list("pk"))
     return people

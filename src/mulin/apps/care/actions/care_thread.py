@@ -27,5 +27,5 @@ def care_transaction(path: str, *, by: Viewer, now: datetime) -> Iterator[PlaceE
     """Open a transaction for writing to the care log (thread) of the community that contains a place path."""
     with write_place_register_entries(
         get_community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True
-    ) as acts:
-        yield acts
+    ) as entries:
+        yield entries

@@ -34,13 +34,15 @@ def appoint_contact(
     """Appoint the contact for every household of a place, replacing the previous one in that role."""
     require_permission_at(by, CARE_PERMISSION, place.path)
     require(role in Contact.Role.values and name.strip() and phone.strip(), _("请填写姓名和电话，方便居民联系。"))
+
     today = to_local_date(now)
     with transaction.atomic():
         # Lock the place, so that two simultaneous appointments cannot both stay current.
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)
-        for before in Contact.objects.filter(place=place, role=role, ends_on=None).select_related("photo"):
-            end_contact_appointment(contact=before, by=by, now=now)
-        row = Contact.objects.create(
+        for previous_contact in Contact.objects.filter(place=place, role=role, ends_on=None).select_related("photo"):
+            end_contact_appointment(contact=previous_contact, by=by, now=now)
+
+        contact = Contact.objects.create(
             place=place,
             place_path=place.path,
             role=role,
@@ -51,8 +53,9 @@ def appoint_contact(
             set_by=by.ref,
         )
         if photo:
-            portraits.set_portrait(row=row, photo=photo, agreed=agreed, by=by, now=now)
-    return row
+            portraits.set_portrait(row=contact, photo=photo, agreed=agreed, by=by, now=now)
+
+    return contact
 
 
 def delete_contact_photo(*, contact: Contact, by: Viewer, now: datetime) -> None:
@@ -75,18 +78,22 @@ def _save_grid_worker_as_contact(worker: Contact) -> Contact:
     The row is stored as ended, because the grid itself says who its current worker is.
     """
     # `set_by` names the grid, which never changes its community, so a worker with two grids gets two rows.
-    known = {"set_by": worker.set_by, "name": worker.name, "phone": worker.phone, "role": worker.role}
-    at = {"place": worker.place, "place_path": worker.place_path}
-    days = {"starts_on": worker.starts_on, "ends_on": worker.starts_on}
-    return Contact.objects.filter(**known).order_by("pk").first() or Contact.objects.create(**known, **at, **days)
+    identity = {"set_by": worker.set_by, "name": worker.name, "phone": worker.phone, "role": worker.role}
+    location = {"place": worker.place, "place_path": worker.place_path}
+    dates = {"starts_on": worker.starts_on, "ends_on": worker.starts_on}
+    return Contact.objects.filter(**identity).order_by("pk").first() or Contact.objects.create(
+        **identity, **location, **dates
+    )
 
 
 def create_contact_request(*, contact: Contact, person: Person, by: Viewer, now: datetime) -> Ask:
     """Record a resident's request to be contacted; repeating an open request changes nothing."""
     if by.person != str(person.uuid):
         require_permission_at(by, CARE_PERMISSION, person.place_path)
-    theirs = contact.ends_on is None and person.place_path.startswith(contact.place_path)
-    require(theirs, _("这位联系人已不再负责您的住址，请查看现在的联系人。"))
+
+    is_responsible = contact.ends_on is None and person.place_path.startswith(contact.place_path)
+    require(is_responsible, _("这位联系人已不再负责您的住址，请查看现在的联系人。"))
+
     if contact.pk is None:
         contact = _save_grid_worker_as_contact(contact)
     return Ask.objects.get_or_create(contact=contact, person=person, answered_at=None, defaults={"asked_at": now})[0]

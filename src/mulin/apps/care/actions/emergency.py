@@ -31,7 +31,7 @@ from mulin.core.places.queries import (
 from mulin.core.records.models import Thread
 from mulin.core.refusals import require
 
-ACCESS_DURATION = timedelta(hours=24)  # and by then somebody else has looked at it
+ACCESS_DURATION = timedelta(hours=24)  # also the time allowed for the review
 TRUST = "care.trust"
 EMERGENCY = "care.confirm"
 REVIEWER_ROLES = [role.code for role in ROLES.values() if TRUST in role.verbs]
@@ -45,23 +45,30 @@ def open_emergency_access(*, person: Person, reason: str, by: Viewer, now: datet
     """
     if not by.can_somewhere(EMERGENCY):
         raise Http404
+
     require(reason in Emergency.Reason.values, _("请选择调阅事由。"))
-    with care_transaction(person.place_path, by=by, now=now) as acts:
-        row = Emergency.objects.create(
+    with care_transaction(person.place_path, by=by, now=now) as entries:
+        emergency = Emergency.objects.create(
             person=person, reason=reason, opened_by=by.ref, opened_at=now, until=now + ACCESS_DURATION
         )
-        acts.add_entry("glass_broken", why=reason)
-        number = acts.thread.number
-        home = get_community_path(person.place_path)
-        why = {"who": by.name, "why": row.get_reason_display(), "hours": ACCESS_DURATION // timedelta(hours=1)}
+        entries.add_entry("glass_broken", why=reason)
+
+        number = entries.thread.number
+        community_path = get_community_path(person.place_path)
+        message_values = {
+            "who": by.name,
+            "why": emergency.get_reason_display(),
+            "hours": ACCESS_DURATION // timedelta(hours=1),
+        }
         notifications.queue_notifications(
             app=KIND,
             about=number,
-            text=_("%(who)s紧急调阅了一户居民的资料：%(why)s。请在 %(hours)s 小时内复核。") % why,
-            drafts=[notifications.Addressee(number, None, home, phone=True)],
+            text=_("%(who)s紧急调阅了一户居民的资料：%(why)s。请在 %(hours)s 小时内复核。") % message_values,
+            drafts=[notifications.Addressee(number, None, community_path, phone=True)],
             now=now,
         )
-    return row
+
+    return emergency
 
 
 def review_emergency_access(*, emergency: Emergency, by: Viewer, now: datetime) -> None:
@@ -69,27 +76,29 @@ def review_emergency_access(*, emergency: Emergency, by: Viewer, now: datetime) 
     place_path = emergency.person.place_path
     require_permission_at(by, TRUST, place_path)
     require(by.ref != emergency.opened_by, _("不能复核自己的调阅，请交由他人复核。"))
+
     with transaction.atomic():
         Emergency.objects.filter(pk=emergency.pk, seen_at=None).update(seen_by=by.ref, seen_at=now)
-        home = get_community_path(place_path)
+        community_path = get_community_path(place_path)
         # A community's emergencies share one thread, so its calls are settled only after the last review.
-        if not Emergency.objects.filter(person__place_path__startswith=home, seen_at=None).exists():
-            for number in Thread.objects.filter(kind=KIND, place_path=home).values_list("number", flat=True):
+        if not Emergency.objects.filter(person__place_path__startswith=community_path, seen_at=None).exists():
+            for number in Thread.objects.filter(kind=KIND, place_path=community_path).values_list("number", flat=True):
                 notifications.close_pending_notifications(number=number, by=by, now=now)
 
 
 def find_emergency_reviewers(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return the worker who reviews emergency access and can be telephoned, keyed by care thread number."""
-    found = {}
+    reviewers = {}
     for thread in Thread.objects.filter(kind=KIND, number__in=list(numbers)):
-        home = find_community_of_path(thread.place_path)
+        community = find_community_of_path(thread.place_path)
         grants = RoleGrant.objects.current(to_local_date(timezone.now())).filter(
             role__in=REVIEWER_ROLES, place__path__in=list_path_prefixes(thread.place_path)
         )
-        # who is nearest; a stand-in was named after whom she stands for
-        row = grants.select_related("login").order_by("-place__path", "-pk").first()
-        if home is not None and row is not None:
-            phone = choose_duty_phone(home, find_subdistrict())
+        # The nearest place first; there the latest grant, since a stand-in is appointed after the person replaced.
+        grant = grants.select_related("login").order_by("-place__path", "-pk").first()
+        if community is not None and grant is not None:
+            phone = choose_duty_phone(community, find_subdistrict())
             page = reverse("care:glass")
-            found[thread.number] = Contact(row.login.display_name, home.title, phone, row.login.uuid, page)
-    return found
+            reviewers[thread.number] = Contact(grant.login.display_name, community.title, phone, grant.login.uuid, page)
+
+    return reviewers

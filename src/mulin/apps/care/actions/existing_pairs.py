@@ -23,10 +23,7 @@ DEFAULT_INTERVAL = 30
 
 @dataclass(frozen=True, kw_only=True)
 class ExistingPair:
-    """A helper and the resident she looks after.
-
-    `kind`, `every` and `consent_wording` are used only for whichever of the two is not registered with care yet.
-    """
+    """A helper and the resident whom the helper looks after."""
 
     helper: Person
     person: Person
@@ -49,13 +46,19 @@ def validate_existing_pair(pair: ExistingPair, today: date, *, added_load: int =
     require(pair.since is None or date(1980, 1, 1) <= pair.since <= today, _("请核对结对日期。"))
     require(not Ban.objects.filter(helper__person=pair.helper, person=pair.person).exists(), _("两人已设置回避。"))
 
-    active = Pair.objects.filter(state=Pair.State.ACTIVE).exclude(helper__person=pair.helper, person=pair.person)
-    if other := active.filter(person=pair.person, last_on=None).select_related("helper__person").first():
-        names = {"name": pair.person.name, "helper": other.helper.person.name}
+    other_active_pairs = Pair.objects.filter(state=Pair.State.ACTIVE).exclude(
+        helper__person=pair.helper, person=pair.person
+    )
+    if (
+        rival_pair := other_active_pairs.filter(person=pair.person, last_on=None)
+        .select_related("helper__person")
+        .first()
+    ):
+        names = {"name": pair.person.name, "helper": rival_pair.helper.person.name}
         raise Refusal(_("%(name)s已与%(helper)s结对。如需换人，请先结束原结对。") % names)
 
-    load = active.filter(helper__person=pair.helper).count() + added_load
-    require(load < MAX_CAPACITY, _("每位帮扶人最多结对三户。"))
+    pair_count = other_active_pairs.filter(helper__person=pair.helper).count() + added_load
+    require(pair_count < MAX_CAPACITY, _("每位帮扶人最多结对三户。"))
 
 
 def _get_or_enlist_helper(pair: ExistingPair, by: Viewer, now: datetime) -> Helper:
@@ -63,8 +66,8 @@ def _get_or_enlist_helper(pair: ExistingPair, by: Viewer, now: datetime) -> Help
     defaults = {"kind": pair.kind, "trained_until": to_local_date(now), "added_at": now, "added_by": by.ref}
     helper, _is_new = Helper.objects.select_for_update().get_or_create(person=pair.helper, defaults=defaults)
 
-    load = helper.pairs.filter(state=Pair.State.ACTIVE).count()
-    helper.capacity = min(max(helper.capacity, load + 1), MAX_CAPACITY)
+    pair_count = helper.pairs.filter(state=Pair.State.ACTIVE).count()
+    helper.capacity = min(max(helper.capacity, pair_count + 1), MAX_CAPACITY)
     helper.left_at = None
     helper.save(update_fields=["capacity", "left_at"])
     return helper
@@ -85,14 +88,14 @@ def record_existing_pair(*, pair: ExistingPair, by: Viewer, now: datetime) -> Pa
     with transaction.atomic():
         lock_people_for_care([pair.person, pair.helper], by=by)
         validate_existing_pair(pair, today)
-        if known := find_active_pair(pair.helper, pair.person):
-            known.pinned = True
-            known.save(update_fields=["pinned"])
-            return known
+        if active_pair := find_active_pair(pair.helper, pair.person):
+            active_pair.pinned = True
+            active_pair.save(update_fields=["pinned"])
+            return active_pair
 
         assessment = _get_or_create_assessment(pair, by, now)
-        for proposed in Pair.objects.filter(person=pair.person, state=Pair.State.PROPOSED, last_on=None):
-            close_pair(proposed, Pair.End.WITHDRAWN, now)
+        for proposed_pair in Pair.objects.filter(person=pair.person, state=Pair.State.PROPOSED, last_on=None):
+            close_pair(proposed_pair, Pair.End.WITHDRAWN, now)
 
         helper = _get_or_enlist_helper(pair, by, now)
         require(

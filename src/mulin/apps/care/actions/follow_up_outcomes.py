@@ -20,13 +20,13 @@ from mulin.core.refusals import require
 Kind = FollowUp.Kind
 Result = FollowUp.Result
 LONGEST_PAUSE = timedelta(days=92)
-VISIT_DUE_AFTER_PAUSE = timedelta(days=3)  # who is just home again is visited soon
+VISIT_DUE_AFTER_PAUSE = timedelta(days=3)  # somebody just home again is visited soon
 
 
-def _close_urgent_follow_up(row: FollowUp, result: str, by: Viewer, now: datetime) -> FollowUp:
-    row = follow_ups.close_follow_up(row, result, by, now)
-    require(row.kind in URGENT, _("请选择处理结果。"))
-    return row
+def _close_urgent_follow_up(follow_up: FollowUp, result: str, by: Viewer, now: datetime) -> FollowUp:
+    follow_up = follow_ups.close_follow_up(follow_up, result, by, now)
+    require(follow_up.kind in URGENT, _("请选择处理结果。"))
+    return follow_up
 
 
 def report_resident_missing(*, row: FollowUp, escalate: bool, by: Viewer, now: datetime) -> FollowUp:
@@ -36,8 +36,8 @@ def report_resident_missing(*, row: FollowUp, escalate: bool, by: Viewer, now: d
     """
     with transaction.atomic():
         cause = {"pair": row.pair, "visit": row.visit, "contact": row.contact}
-        tried = FollowUp.objects.filter(**cause, result=Result.MISSING).exists()
-        escalate = escalate or tried or row.kind == Kind.MISSING
+        was_tried_before = FollowUp.objects.filter(**cause, result=Result.MISSING).exists()
+        escalate = escalate or was_tried_before or row.kind == Kind.MISSING
         row = _close_urgent_follow_up(row, Result.ESCALATED if escalate else Result.MISSING, by, now)
 
         successor = FollowUp(**cause, kind=Kind.NOT_MET if row.pair else Kind.UNREACHED, owner=row.owner, raised_at=now)
@@ -66,27 +66,30 @@ def report_resident_death(*, row: FollowUp, on: date, by: Viewer, now: datetime)
 
 def _lock_assessment(person: Person, by: Viewer) -> Assessment:
     require_permission_at(by, CARE_PERMISSION, person.place_path)
-    rows = list(Assessment.objects.select_for_update().filter(person=person, ended_at=None))
-    require(rows and person.left_on is None, _("该居民目前不是帮扶对象。"))
-    return rows[0]
+    assessments = list(Assessment.objects.select_for_update().filter(person=person, ended_at=None))
+    require(assessments and person.left_on is None, _("该居民目前不是帮扶对象。"))
+    return assessments[0]
 
 
 def pause_visits(*, person: Person, until: date, by: Viewer, now: datetime) -> None:
     """Cancel a resident's planned visits and notify the helpers; on `until` a worker checks for a return home."""
     today = to_local_date(now)
     with transaction.atomic():
-        stands = _lock_assessment(person, by)
+        assessment = _lock_assessment(person, by)
         require(today < until <= today + LONGEST_PAUSE, _("询问日期须在明天至三个月内。"))
-        begins = stands.paused_until is None
-        stands.paused_until = until
-        stands.save(update_fields=["paused_until"])
-        if not begins:
+
+        is_new_pause = assessment.paused_until is None
+        assessment.paused_until = until
+        assessment.save(update_fields=["paused_until"])
+        if not is_new_pause:
             return
-        planned = Visit.objects.filter(pair__person=person, state=Visit.State.PLANNED, ends_at__gt=now)
+
+        planned_visits = Visit.objects.filter(pair__person=person, state=Visit.State.PLANNED, ends_at__gt=now)
         notices.notify_visits_called_off(
-            planned.select_related("pair__person", "pair__helper__person").order_by("pk"), now
+            planned_visits.select_related("pair__person", "pair__helper__person").order_by("pk"), now
         )
-        planned.update(state=Visit.State.CANCELLED)
+        planned_visits.update(state=Visit.State.CANCELLED)
+
         for pair in Pair.objects.filter(person=person, state=Pair.State.ACTIVE):
             notices.notify_visits_paused(pair, now)
 
@@ -94,11 +97,12 @@ def pause_visits(*, person: Person, until: date, by: Viewer, now: datetime) -> N
 def resume_visits(*, person: Person, by: Viewer, now: datetime) -> None:
     """Resume a resident's paused visits: the next is due within days, and both sides are notified."""
     with transaction.atomic():
-        stands = _lock_assessment(person, by)
-        require(stands.paused_until, _("走访未暂停，可能已由同事恢复。"))
-        stands.paused_until = None
-        stands.save(update_fields=["paused_until"])
+        assessment = _lock_assessment(person, by)
+        require(assessment.paused_until, _("走访未暂停，可能已由同事恢复。"))
+        assessment.paused_until = None
+        assessment.save(update_fields=["paused_until"])
+
         pairs = Pair.objects.filter(person=person, state=Pair.State.ACTIVE)
-        pairs.update(next_due=to_local_date(now) + min(VISIT_DUE_AFTER_PAUSE, timedelta(days=stands.every)))
+        pairs.update(next_due=to_local_date(now) + min(VISIT_DUE_AFTER_PAUSE, timedelta(days=assessment.every)))
         for pair in pairs:
             notices.notify_pair_resumed(pair, now)

@@ -35,38 +35,40 @@ KIND_BY_OUTCOME = dict.fromkeys(FOLLOW_UP_OUTCOMES, Kind.FOUND) | {DANGER: Kind.
 def is_involved_in_follow_up(row: FollowUp, by: Viewer) -> bool:
     """Return whether a follow-up concerns the actor's own pair, or a denied visit that the actor vouched for."""
     visit = row.visit
-    vouched = (visit.began_by, visit.recorder) if visit and row.kind == Kind.DENIED else ()
-    helpers = (row.pair.helper.person.uuid,) if row.pair else ()
-    return is_actor_among_people(by, row.person.uuid, *helpers, *vouched)
+    vouchers = (visit.began_by, visit.recorder) if visit and row.kind == Kind.DENIED else ()
+    helper_uuids = (row.pair.helper.person.uuid,) if row.pair else ()
+    return is_actor_among_people(by, row.person.uuid, *helper_uuids, *vouchers)
 
 
-def _list_uninvolved_workers(row: FollowUp, verb: str) -> list[Login]:
+def _list_uninvolved_workers(follow_up: FollowUp, verb: str) -> list[Login]:
     """Return the uninvolved workers who hold a permission at the resident's place, nearest first."""
-    today = to_local_date(row.raised_at)
+    today = to_local_date(follow_up.raised_at)
     roles = [role.code for role in ROLES.values() if verb in role.verbs]
     grants = RoleGrant.objects.current(today).filter(
-        role__in=roles, place__path__in=list_path_prefixes(row.person.place_path), login__is_active=True
+        role__in=roles, place__path__in=list_path_prefixes(follow_up.person.place_path), login__is_active=True
     )
     logins = [grant.login for grant in grants.select_related("login").order_by("-place__path", "pk")]
     return [
-        one for one in logins if not is_involved_in_follow_up(row, build_login_viewer(one, today=today, powers=False))
+        login
+        for login in logins
+        if not is_involved_in_follow_up(follow_up, build_login_viewer(login, today=today, powers=False))
     ]
 
 
-def _list_preferred_assignees(row: FollowUp) -> list[str]:
+def _list_preferred_assignees(follow_up: FollowUp) -> list[str]:
     """Return the references of whoever assessed a pair's household, or of the grid's worker and whoever knocked."""
-    if row.contact:
-        grid = GridMap().find_grid(row.person.place_path)
-        return [grid.worker if grid else "", row.contact.actor]
+    if follow_up.contact:
+        grid = GridMap().find_grid(follow_up.person.place_path)
+        return [grid.worker if grid else "", follow_up.contact.actor]
 
-    assessors = Assessment.objects.filter(person=row.person).order_by("pk").values_list("assessed_by", flat=True)
+    assessors = Assessment.objects.filter(person=follow_up.person).order_by("pk").values_list("assessed_by", flat=True)
     return [assessors.last() or ""]
 
 
-def _choose_follow_up_assignee(row: FollowUp) -> Login | None:
+def _choose_follow_up_assignee(follow_up: FollowUp) -> Login | None:
     """Return the first preferred worker who still works there, else the nearest colleague."""
-    workers = {f"login:{login.uuid}": login for login in _list_uninvolved_workers(row, CARE_PERMISSION)}
-    return next((workers[ref] for ref in (*_list_preferred_assignees(row), *workers) if ref in workers), None)
+    workers = {f"login:{login.uuid}": login for login in _list_uninvolved_workers(follow_up, CARE_PERMISSION)}
+    return next((workers[ref] for ref in (*_list_preferred_assignees(follow_up), *workers) if ref in workers), None)
 
 
 def find_escalation_recipient(row: FollowUp, by: Viewer) -> Login | None:
@@ -104,12 +106,14 @@ def close_obsolete_follow_ups(rows: QuerySet[FollowUp], now: datetime) -> int:
     return rows.filter(done_at=None).update(done_at=now, done_by=SYSTEM.ref, result=Result.MOOT)
 
 
-def _lock_open_follow_up(row: FollowUp, by: Viewer) -> FollowUp:
-    held = lock_row_or_404(FollowUp, "pair__person", "pair__helper__person", "contact__person", "visit", pk=row.pk)
-    gate.require_permission(by, CARE_PERMISSION, held)
-    require(held.done_at is None, _("该记录已被处理，请刷新页面。"))
-    require(not is_involved_in_follow_up(held, by), _("该记录由您登记或与您有关，请交由其他同事处理。"))
-    return held
+def _lock_open_follow_up(follow_up: FollowUp, by: Viewer) -> FollowUp:
+    locked_follow_up = lock_row_or_404(
+        FollowUp, "pair__person", "pair__helper__person", "contact__person", "visit", pk=follow_up.pk
+    )
+    gate.require_permission(by, CARE_PERMISSION, locked_follow_up)
+    require(locked_follow_up.done_at is None, _("该记录已被处理，请刷新页面。"))
+    require(not is_involved_in_follow_up(locked_follow_up, by), _("该记录由您登记或与您有关，请交由其他同事处理。"))
+    return locked_follow_up
 
 
 def take_over_follow_up(*, row: FollowUp, by: Viewer, now: datetime) -> None:  # noqa: ARG001 - as every action
@@ -133,6 +137,7 @@ def close_follow_up(row: FollowUp, result: str, by: Viewer, now: datetime) -> Fo
         and result not in {Result.MISSING, Result.ESCALATED}
     ):
         Visit.objects.filter(pk=row.visit.pk).update(asked_at=now)
+
     return row
 
 
@@ -146,4 +151,5 @@ def record_follow_up_result(*, row: FollowUp, result: str, by: Viewer, now: date
             notices.record_pair_notified_in_person(row.pair, by, now)
         elif row.visit is not None and row.kind in {Kind.DANGER, Kind.NOT_MET, Kind.MISSING}:
             notices.notify_follow_up_done(row.visit, now)
+
     return row

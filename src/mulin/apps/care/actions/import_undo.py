@@ -28,12 +28,13 @@ def delete_imported_rows(
     """Delete imported rows of one model that nothing uses; return the rows kept, with the model using each."""
     for path in {row.person.place_path for row in rows}:
         require_permission_at(by, CARE_PERMISSION, path)
+
     with transaction.atomic():
-        stay = find_referenced_rows(rows, but=but)
-        gone = [row.pk for row in rows if row.pk not in stay]
-        if gone:
-            type(rows[0])._default_manager.filter(pk__in=gone).delete()  # noqa: SLF001 - Django's documented name
-    return stay
+        kept_rows = find_referenced_rows(rows, but=but)
+        unused_ids = [row.pk for row in rows if row.pk not in kept_rows]
+        if unused_ids:
+            type(rows[0])._default_manager.filter(pk__in=unused_ids).delete()  # noqa: SLF001 - Django's documented name
+    return kept_rows
 
 
 def restore_imported_row(*, row: ImportedRow, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:  # noqa: ARG001

@@ -51,32 +51,36 @@ def _get_pair_names(pair: Pair) -> dict[str, str]:
 
 
 def _get_visit_placeholders(visit: Visit) -> dict[str, str]:
-    at = visit.starts_at
-    return _get_pair_names(visit.pair) | {"when": f"{format_short_date(to_local_date(at))} {at.astimezone(ZONE):%H:%M}"}
+    starts_at = visit.starts_at
+    return _get_pair_names(visit.pair) | {
+        "when": f"{format_short_date(to_local_date(starts_at))} {starts_at.astimezone(ZONE):%H:%M}"
+    }
 
 
 def _build_helper_and_resident_messages(row: Pair | Visit, to_home: str, to_helper: str) -> list[PersonalNote]:
-    pair, facts = (row, _get_pair_names(row)) if isinstance(row, Pair) else (row.pair, _get_visit_placeholders(row))
+    pair, placeholders = (
+        (row, _get_pair_names(row)) if isinstance(row, Pair) else (row.pair, _get_visit_placeholders(row))
+    )
     texts = ((pair.person, to_home), (pair.helper.person, to_helper))
-    return [PersonalNote(person, build_notice_reference(row), text % facts) for person, text in texts if text]
+    return [PersonalNote(person, build_notice_reference(row), text % placeholders) for person, text in texts if text]
 
 
 def withdraw_pending_notices(rows: Iterable[Pair | Visit], now: datetime) -> None:
     """Withdraw the unsent notifications and appointment reminders about these pairs or visits."""
     references = {build_notice_reference(row): isinstance(row, Visit) for row in rows}
     private_notices.cancel_pending_private_notices(list(references), now=now)
-    if visits := [reference for reference, is_visit in references.items() if is_visit]:
-        appointments.cancel_pending_date_messages(visits, now=now)
+    if visit_references := [reference for reference, is_visit in references.items() if is_visit]:
+        appointments.cancel_pending_date_messages(visit_references, now=now)
 
 
 def _notify_visits_planned_or_cancelled(visits: Iterable[Visit], by: Viewer, now: datetime, *, on: bool) -> None:
     """Tell helper and resident that visits are planned or, if `on` is false, cancelled."""
     notices = []
     for visit in visits:
-        home = visit.pair.person
+        resident = visit.pair.person
         helper = visit.pair.helper.person
-        for person, style, other in ((home, TO_HOME, helper), (helper, TO_HELPER, home)):
-            slot = Slot(visit.starts_at, visit.ends_at, other.name)
+        for person, style, other_person in ((resident, TO_HOME, helper), (helper, TO_HELPER, resident)):
+            slot = Slot(visit.starts_at, visit.ends_at, other_person.name)
             change = DateChange("visit", None, slot) if on else DateChange("visit", slot, None)
             notices.append(
                 DateChangeNotice(
@@ -85,6 +89,7 @@ def _notify_visits_planned_or_cancelled(visits: Iterable[Visit], by: Viewer, now
                     change,
                 )
             )
+
     appointments.announce_date_changes(notices, now=now, by=by)
 
 
@@ -117,6 +122,7 @@ def notify_pairs_begun(pairs: Sequence[Pair], now: datetime) -> None:
                     _("今后由%(helper)s上门看望您，来之前会先和您约时间。"),
                     _("您已与%(name)s结对，请约时间上门看望。"),
                 )
+
     private_notices.queue_personal_notes(notes, now=now)
 
 
@@ -126,9 +132,9 @@ def notify_pair_ended(pair: Pair, now: datetime) -> None:
     with override("zh-hans"):
         if pair.began_at is None:
             # The pair never began, so only a side that had said yes is told.
-            off = _("上次征求您意见的结对未能安排，感谢您的支持。")
+            text = _("上次征求您意见的结对未能安排，感谢您的支持。")
             notes = _build_helper_and_resident_messages(
-                pair, off if pair.home_yes_at else "", off if pair.helper_yes_at else ""
+                pair, text if pair.home_yes_at else "", text if pair.helper_yes_at else ""
             )
         else:
             notes = _build_helper_and_resident_messages(
@@ -136,6 +142,7 @@ def notify_pair_ended(pair: Pair, now: datetime) -> None:
                 _("%(helper)s今后不再上门，已约的走访已取消。如有需要请联系社区。"),
                 _("您不用再去%(name)s家了，已约的走访已取消，社工会向您说明。感谢您的付出。"),
             )
+
     private_notices.queue_personal_notes(notes, now=now)
 
 
@@ -164,6 +171,7 @@ def notify_pair_resumed(pair: Pair, now: datetime) -> None:
             ),
             now=now,
         )
+
     notify_helper_absence(pair, now)
 
 
@@ -175,6 +183,7 @@ def notify_pair_end_undone(pair: Pair, visits: Sequence[Visit], ended_at: dateti
     _notify_visits_planned_or_cancelled([visit for visit in visits if visit.began_at is None], SYSTEM, now, on=True)
     with override("zh-hans"):
         text = _("抱歉，刚才社区操作有误。%(helper)s会继续看望%(name)s，已约的走访不变。") % _get_pair_names(pair)
+
     return retracting.retract_notifications(
         retracting.list_notifications_created_at(build_notice_reference(pair), ended_at), text=text, now=now
     )
@@ -187,13 +196,15 @@ def notify_pair_not_resumed(pair: Pair, stayed: str, now: datetime) -> None:
     """
     if pair.began_at is None:
         return
+
     people = (pair.person, pair.helper.person)
-    who = next(person.name for person in people if str(person.uuid) == stayed)
+    stayed_name = next(person.name for person in people if str(person.uuid) == stayed)
     with override("zh-hans"):
         text = _("抱歉，社区登记有误，%(who)s仍住在本社区。%(helper)s与%(name)s的结对未能恢复，如有需要请联系社区。")
+
     private_notices.queue_personal_notes(
         [
-            PersonalNote(person, build_notice_reference(pair), text % (_get_pair_names(pair) | {"who": who}))
+            PersonalNote(person, build_notice_reference(pair), text % (_get_pair_names(pair) | {"who": stayed_name}))
             for person in people
         ],
         now=now,
@@ -202,18 +213,23 @@ def notify_pair_not_resumed(pair: Pair, stayed: str, now: datetime) -> None:
 
 def notify_helper_absence(pair: Pair, now: datetime, *, changed: bool = False) -> None:
     """Tell a resident the days on which the helper is away; with `changed` this replaces the earlier message."""
-    first = pair.helper.away_from
-    last = pair.helper.away_until
-    if first is None or last is None or pair.last_on is not None:
+    first_on = pair.helper.away_from
+    last_on = pair.helper.away_until
+    if first_on is None or last_on is None or pair.last_on is not None:
         return
+
     with override("zh-hans"):
-        facts = _get_pair_names(pair) | {"first": format_short_date(first), "last": format_short_date(last)}
-        text = _("%(helper)s%(first)s至%(last)s请假，期间如有需要请联系社区。") % facts
+        placeholders = _get_pair_names(pair) | {
+            "first": format_short_date(first_on),
+            "last": format_short_date(last_on),
+        }
+        text = _("%(helper)s%(first)s至%(last)s请假，期间如有需要请联系社区。") % placeholders
         if changed:
             private_notices.cancel_pending_private_notices([build_notice_reference(pair)], now=now, kind=AWAY)
             text = _("请假时间有变：%(news)s") % {"news": text}
+
     private_notices.queue_personal_notes(
-        [PersonalNote(pair.person, build_notice_reference(pair), text, kind=AWAY, until=end_of_day(last))], now=now
+        [PersonalNote(pair.person, build_notice_reference(pair), text, kind=AWAY, until=end_of_day(last_on))], now=now
     )
 
 

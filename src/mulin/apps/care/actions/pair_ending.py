@@ -40,26 +40,26 @@ MAX_REASON_LENGTH = 500
 def end_pair(*, pair: Pair, side: str, by: Viewer, now: datetime) -> None:
     """End a pair at one side's wish; the two people are not proposed to each other again."""
     with transaction.atomic():
-        row = lock_pair(pair)
-        require_may_act_for_side(by, row, side)
-        require(row.state in OPEN, _("该结对已结束。"))
-        close_pair(row, Pair.End.HELPER if side == "helper" else Pair.End.HOME, now, parted=True)
+        locked_pair = lock_pair(pair)
+        require_may_act_for_side(by, locked_pair, side)
+        require(locked_pair.state in OPEN, _("该结对已结束。"))
+        close_pair(locked_pair, Pair.End.HELPER if side == "helper" else Pair.End.HOME, now, parted=True)
 
 
 def withdraw_proposed_pair(*, pair: Pair, by: Viewer, now: datetime) -> None:
     """Withdraw a proposed pair, as when nobody answers or the helper is full; it may be proposed again."""
     with transaction.atomic():
-        row = lock_pair(pair)
-        gate.require_permission(by, CARE_PERMISSION, row)
-        require(row.state == Pair.State.PROPOSED, _("该结对已无需答复。"))
-        close_pair(row, Pair.End.WITHDRAWN, now)
+        locked_pair = lock_pair(pair)
+        gate.require_permission(by, CARE_PERMISSION, locked_pair)
+        require(locked_pair.state == Pair.State.PROPOSED, _("该结对已无需答复。"))
+        close_pair(locked_pair, Pair.End.WITHDRAWN, now)
 
 
 def allow_pairing_again(*, pair: Pair, by: Viewer, now: datetime) -> None:  # noqa: ARG001 - as every action
     """Let two people who parted be paired again, after a change of mind or a mistake. A ban stays in force."""
     gate.require_permission(by, CARE_PERMISSION, pair)
-    own = is_actor_among_people(by, pair.person.uuid, pair.helper.person.uuid)
-    require(not own, _("您是该结对的一方，另一方的意见须由同事征求。"))
+    is_own_pair = is_actor_among_people(by, pair.person.uuid, pair.helper.person.uuid)
+    require(not is_own_pair, _("您是该结对的一方，另一方的意见须由同事征求。"))
     Pair.objects.filter(helper=pair.helper_id, person=pair.person_id).update(parted=False)
 
 
@@ -74,22 +74,25 @@ def retire_helper(*, helper: Helper, by: Viewer, now: datetime) -> Run | None:
     """Retire a helper and end the helper's pairs; return the pairing run that proposes successors, or None."""
     require_permission_at(by, CARE_PERMISSION, helper.person.place_path)
     with write_to_register(by=by, now=now):  # without pairs nothing is entered, so no thread may be opened
-        row = Helper.objects.select_for_update().get(pk=helper.pk)
-        require(row.left_at is None, _("该居民已退出帮扶。"))
-        pairs = list(row.pairs.filter(state__in=OPEN).select_related("person"))
-        homes = {get_community_path(pair.person.place_path) for pair in pairs}
+        locked_helper = Helper.objects.select_for_update().get(pk=helper.pk)
+        require(locked_helper.left_at is None, _("该居民已退出帮扶。"))
+
+        pairs = list(locked_helper.pairs.filter(state__in=OPEN).select_related("person"))
+        community_paths = {get_community_path(pair.person.place_path) for pair in pairs}
         # Households in several communities need a run for the whole sub-district.
-        path = homes.pop() if len(homes) == 1 else helper.person.place_path.partition("/")[0] + "/"
+        path = community_paths.pop() if len(community_paths) == 1 else helper.person.place_path.partition("/")[0] + "/"
         run = (
-            create_pairing_run(path=path, by=by, now=now, leaves=row)
+            create_pairing_run(path=path, by=by, now=now, leaves=locked_helper)
             if pairs and by.can(CARE_PERMISSION, path)
             else None
         )
         for pair in pairs:
             close_pair(pair, Pair.End.HELPER, now)
-        delete_portrait(row=row, by=by, now=now)
-        row.left_at = now
-        row.save(update_fields=["left_at"])
+
+        delete_portrait(row=locked_helper, by=by, now=now)
+        locked_helper.left_at = now
+        locked_helper.save(update_fields=["left_at"])
+
     return run
 
 
@@ -99,14 +102,18 @@ def ban_pairing(*, helper: Helper, person: Person, side: str, reason: str, by: V
     words = reason.strip()
     require(words and len(words) <= MAX_REASON_LENGTH, _("请填写理由（最多 500 字），仅书记可见。"))
     require(side in Ban.Side.values, _("请选择提出方。"))
-    with care_transaction(person.place_path, by=by, now=now) as acts:
+
+    with care_transaction(person.place_path, by=by, now=now) as entries:
         require(not Ban.objects.filter(helper=helper, person=person).exists(), _("两人已设置回避。"))
-        sealed, told = store_sealed_text(words)
-        row = Ban.objects.create(helper=helper, person=person, side=side, reason=sealed, set_at=now, set_by=by.ref)
+        sealed_reason, entry_facts = store_sealed_text(words)
+        ban = Ban.objects.create(
+            helper=helper, person=person, side=side, reason=sealed_reason, set_at=now, set_by=by.ref
+        )
         for pair in Pair.objects.filter(helper=helper, person=person, state__in=OPEN):
             close_pair(pair, Pair.End.BANNED, now)
-        acts.add_entry("kept_apart", **told)
-    return row
+        entries.add_entry("kept_apart", **entry_facts)
+
+    return ban
 
 
 def ban_pairing_between_people(
@@ -119,9 +126,9 @@ def ban_pairing_between_people(
     with transaction.atomic():
         return [
             ban_pairing(
-                helper=row, person=other if row.person == one else one, side=side, reason=reason, by=by, now=now
+                helper=helper, person=other if helper.person == one else one, side=side, reason=reason, by=by, now=now
             )
-            for row in helpers
+            for helper in helpers
         ]
 
 
@@ -137,10 +144,11 @@ def end_pairs_of_departed_people(*, now: datetime) -> int:
 
     Called when the departure is recorded, and by the scheduler for departures that came from an import.
     """
-    gone = Q(person__left_on__isnull=False) | Q(helper__person__left_on__isnull=False)
-    pairs = list(Pair.objects.filter(gone, state__in=OPEN).select_related("person"))
+    has_departed = Q(person__left_on__isnull=False) | Q(helper__person__left_on__isnull=False)
+    pairs = list(Pair.objects.filter(has_departed, state__in=OPEN).select_related("person"))
     if not pairs:
         return 0
+
     with transaction.atomic():
         for pair in pairs:
             close_pair(pair, Pair.End.HELPER if pair.person.left_on is None else Pair.End.HOME, now)
@@ -158,20 +166,22 @@ def _on_person_left(event: PersonLeft) -> None:
 
 def _on_departure_undone(event: PersonStayed) -> None:
     """Restore care pairs ended by a wrongly recorded move or death, and their visits if the helper is free."""
-    # Her death closed an urgent follow-up, so nobody has seen her yet.
-    closed = FollowUp.objects.filter(pair__person__uuid=event.person, result=FollowUp.Result.DIED)
-    closed.update(done_at=None, done_by="", result="")
-    hers = Q(person__uuid=event.person) | Q(helper__person__uuid=event.person)
-    gone = (
+    # The wrong death closed an urgent follow-up, so nobody has seen the resident yet.
+    closed_follow_ups = FollowUp.objects.filter(pair__person__uuid=event.person, result=FollowUp.Result.DIED)
+    closed_follow_ups.update(done_at=None, done_by="", result="")
+
+    involves_person = Q(person__uuid=event.person) | Q(helper__person__uuid=event.person)
+    has_departed = (
         Q(person__left_on__isnull=False) | Q(helper__person__left_on__isnull=False) | Q(helper__left_at__isnull=False)
     )
-    ended = Pair.objects.filter(
-        hers, state=Pair.State.ENDED, ended_at=event.left_at, end__in=[Pair.End.HELPER, Pair.End.HOME]
+    ended_pairs = Pair.objects.filter(
+        involves_person, state=Pair.State.ENDED, ended_at=event.left_at, end__in=[Pair.End.HELPER, Pair.End.HOME]
     )
-    for pair in ended.exclude(gone).select_related("helper__person", "person").order_by("pk"):
+    for pair in ended_pairs.exclude(has_departed).select_related("helper__person", "person").order_by("pk"):
         if not _can_restore_pair(pair, event.left_at):
             notices.notify_pair_not_resumed(pair, event.person, event.at)
             continue
+
         pair.state = Pair.State.ACTIVE if pair.began_at else Pair.State.PROPOSED
         pair.end = ""
         pair.ended_at = None
@@ -179,20 +189,22 @@ def _on_departure_undone(event: PersonStayed) -> None:
         if pair.began_at is None:
             notices.withdraw_pending_notices([pair], event.at)
             continue
+
         notices.notify_pair_resumed(pair, event.at)
         if not follow_ups.close_obsolete_follow_ups(pair.follow_ups.filter(kind=FollowUp.Kind.ENDED), event.at):
             follow_ups.create_follow_up(FollowUp.Kind.RESUMED, pair, event.at)  # a worker has passed the wrong news on
-        back = restore_cancelled_visits(pair, event.left_at, event.at)
-        notices.notify_visits_planned([visit for visit in back if visit.began_at is None], SYSTEM, event.at)
+
+        restored_visits = restore_cancelled_visits(pair, event.left_at, event.at)
+        notices.notify_visits_planned([visit for visit in restored_visits if visit.began_at is None], SYSTEM, event.at)
 
 
 def _can_restore_pair(pair: Pair, since: datetime) -> bool:
     """Return whether the resident still wants help, nobody has taken over, and the helper has capacity."""
-    standing = Pair.objects.filter(state__in=OPEN)
+    open_pairs = Pair.objects.filter(state__in=OPEN)
     taken_over = Q(helper=pair.helper_id) | Q(began_at__gt=since)
     return (
-        standing.filter(helper=pair.helper_id).count() < pair.helper.capacity
-        and not standing.filter(taken_over, person=pair.person_id).exists()
+        open_pairs.filter(helper=pair.helper_id).count() < pair.helper.capacity
+        and not open_pairs.filter(taken_over, person=pair.person_id).exists()
         and Assessment.objects.filter(person=pair.person_id, ended_at=None).exists()
         and (str(pair.helper.uuid), pair.person_id) not in list_barred_pairings([pair.person_id])
     )
@@ -200,26 +212,29 @@ def _can_restore_pair(pair: Pair, since: datetime) -> bool:
 
 def restore_cancelled_visits(pair: Pair, ended_at: datetime, now: datetime) -> list[Visit]:
     """Restore the visits that a pair's end cancelled; a visit that somebody called off stays cancelled."""
-    back = []
+    restored_visits = []
     for visit in pair.visits.filter(pair_ended_at=ended_at, ends_at__gt=now, ended_at=None).order_by("starts_at"):
         with suppress(Refusal):
             require_helpers_available([BusyPeriod(pair.helper.person_id, visit.starts_at, visit.ends_at)])
             visit.state = Visit.State.BEGUN if visit.began_at else Visit.State.PLANNED
             visit.pair_ended_at = None
             visit.save(update_fields=["state", "pair_ended_at"])
-            back.append(visit)
-    return back
+            restored_visits.append(visit)
+
+    return restored_visits
 
 
 def _on_people_moved(event: PeopleMoved) -> None:
     """Recompute the walking time of pairs after a move, so that workers see which now live too far apart."""
-    hers = Q(person__uuid__in=event.people) | Q(helper__person__uuid__in=event.people)
-    for pair in Pair.objects.filter(hers, state__in=OPEN).select_related("person__place", "helper__person__place"):
-        home = get_building_path(pair.person.place)
-        start = get_building_path(pair.helper.person.place)
-        walk = int(compute_walk_seconds([home], [start], event.at)[0, 0])
-        pair.walk = walk if walk >= 0 else TOO_FAR_S
-        pair.walk_guessed = bool(list_unmapped_buildings([home, start], event.at))
+    involves_people = Q(person__uuid__in=event.people) | Q(helper__person__uuid__in=event.people)
+    for pair in Pair.objects.filter(involves_people, state__in=OPEN).select_related(
+        "person__place", "helper__person__place"
+    ):
+        resident_building = get_building_path(pair.person.place)
+        helper_building = get_building_path(pair.helper.person.place)
+        walk_seconds = int(compute_walk_seconds([resident_building], [helper_building], event.at)[0, 0])
+        pair.walk = walk_seconds if walk_seconds >= 0 else TOO_FAR_S
+        pair.walk_guessed = bool(list_unmapped_buildings([resident_building, helper_building], event.at))
         pair.save(update_fields=["walk", "walk_guessed"])
 
 

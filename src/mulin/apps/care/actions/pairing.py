@@ -49,7 +49,8 @@ def store_pairing_run(
     if not (found.lines or found.alone or leaves):
         has_pairs = Pair.objects.filter(state=Pair.State.ACTIVE, person__place_path__startswith=path).exists()
         raise Refusal(_("需要帮扶的居民均已结对。") if has_pairs else _("暂无已登记的帮扶对象。"))
-    with care_transaction(path, by=by, now=now) as acts:
+
+    with care_transaction(path, by=by, now=now) as entries:
         run = Run.objects.create(
             uuid=UUID(name) if name else uuid4(),
             place_path=path,
@@ -58,20 +59,22 @@ def store_pairing_run(
             made_at=now,
             made_by=by.ref,
         )
-        households = suppress_small_count(len(found.lines) + len(found.alone))
-        acts.add_entry("pairs_proposed", run=str(run.uuid), households=households, proven=found.is_best)
+        household_count = suppress_small_count(len(found.lines) + len(found.alone))
+        entries.add_entry("pairs_proposed", run=str(run.uuid), households=household_count, proven=found.is_best)
+
     return run
 
 
 def _close_pairing_run(run: Run, state: str, by: Viewer, now: datetime) -> Run:
     """Mark a pairing run as adopted or discarded; refuse if somebody has already decided it."""
-    row = Run.objects.select_for_update().get(pk=run.pk)
-    require(row.state == Run.State.PROPOSED, _("该方案已被处理，请刷新页面。"))
-    row.state = state
-    row.settled_at = now
-    row.settled_by = by.ref
-    row.save(update_fields=["state", "settled_at", "settled_by"])
-    return row
+    locked_run = Run.objects.select_for_update().get(pk=run.pk)
+    require(locked_run.state == Run.State.PROPOSED, _("该方案已被处理，请刷新页面。"))
+
+    locked_run.state = state
+    locked_run.settled_at = now
+    locked_run.settled_by = by.ref
+    locked_run.save(update_fields=["state", "settled_at", "settled_by"])
+    return locked_run
 
 
 def load_pairing_proposal(run: Run) -> PairingProposal:
@@ -82,46 +85,54 @@ def load_pairing_proposal(run: Run) -> PairingProposal:
 def adopt_pairing_run(*, run: Run, by: Viewer, now: datetime, without: Collection[str] = ()) -> list[Pair]:
     """Create the proposed pairs of a pairing run, except for excluded households; both sides are then asked."""
     gate.require_permission(by, CARE_PERMISSION, run)
-    with care_transaction(run.place_path, by=by, now=now) as acts:
-        row = _close_pairing_run(run, Run.State.ADOPTED, by, now)
-        wanted = [line for line in load_pairing_proposal(row).lines if not line.stays and line.home not in without]
-        needing = Assessment.objects.filter(
-            uuid__in=[line.home for line in wanted], ended_at=None, person__left_on=None
+    with care_transaction(run.place_path, by=by, now=now) as entries:
+        locked_run = _close_pairing_run(run, Run.State.ADOPTED, by, now)
+        chosen_lines = [
+            line for line in load_pairing_proposal(locked_run).lines if not line.stays and line.home not in without
+        ]
+        assessments = Assessment.objects.filter(
+            uuid__in=[line.home for line in chosen_lines], ended_at=None, person__left_on=None
         )
-        helping = Helper.objects.filter(uuid__in=[line.helper for line in wanted], left_at=None, person__left_on=None)
-        homes = {str(name): person for name, person in needing.values_list("uuid", "person")}
-        helpers = {str(name): key for name, key in helping.values_list("uuid", "pk")}
-        standing: dict[int, Pair] = {}
-        barred = list_barred_pairings(
-            homes.values()
+        available_helpers = Helper.objects.filter(
+            uuid__in=[line.helper for line in chosen_lines], left_at=None, person__left_on=None
+        )
+        person_ids = {str(name): person for name, person in assessments.values_list("uuid", "person")}
+        helper_ids = {str(name): key for name, key in available_helpers.values_list("uuid", "pk")}
+        pairs_to_replace: dict[int, Pair] = {}
+        barred_pairings = list_barred_pairings(
+            person_ids.values()
         )  # the proposal may be older than a parting, or than another proposal
-        there = Pair.objects.filter(state__in=OPEN, person__in=homes.values()).select_related("helper")
-        for pair in there.order_by("state", "pk"):
-            barred.add((str(pair.helper.uuid), pair.person_id))
+        open_pairs = Pair.objects.filter(state__in=OPEN, person__in=person_ids.values()).select_related("helper")
+        for pair in open_pairs.order_by("state", "pk"):
+            barred_pairings.add((str(pair.helper.uuid), pair.person_id))
             if pair.last_on is None:
-                standing[pair.person_id] = pair
-        made = Pair.objects.bulk_create(
+                pairs_to_replace[pair.person_id] = pair
+
+        new_pairs = Pair.objects.bulk_create(
             Pair(
-                helper_id=helpers[line.helper],
-                person_id=homes[line.home],
-                run=row,
-                replaces=standing.get(homes[line.home]),
+                helper_id=helper_ids[line.helper],
+                person_id=person_ids[line.home],
+                run=locked_run,
+                replaces=pairs_to_replace.get(person_ids[line.home]),
                 walk=line.walk,
                 walk_guessed=line.guessed,
                 made_at=now,
             )
-            for line in wanted
-            if line.home in homes and line.helper in helpers and (line.helper, homes[line.home]) not in barred
+            for line in chosen_lines
+            if line.home in person_ids
+            and line.helper in helper_ids
+            and (line.helper, person_ids[line.home]) not in barred_pairings
         )
-        acts.add_entry("pairs_adopted", run=str(row.uuid), asked=suppress_small_count(len(made)))
-    return made
+        entries.add_entry("pairs_adopted", run=str(locked_run.uuid), asked=suppress_small_count(len(new_pairs)))
+
+    return new_pairs
 
 
 def discard_pairing_run(*, run: Run, by: Viewer, now: datetime) -> None:
     """Discard a pairing run without creating its pairs."""
     gate.require_permission(by, CARE_PERMISSION, run)
-    with care_transaction(run.place_path, by=by, now=now) as acts:
-        acts.add_entry("pairs_dropped", run=str(_close_pairing_run(run, Run.State.DROPPED, by, now).uuid))
+    with care_transaction(run.place_path, by=by, now=now) as entries:
+        entries.add_entry("pairs_dropped", run=str(_close_pairing_run(run, Run.State.DROPPED, by, now).uuid))
 
 
 def require_may_act_for_side(by: Viewer, pair: Pair, side: str) -> None:
@@ -143,15 +154,17 @@ def lock_pair(pair: Pair) -> Pair:
 def answer_proposed_pair(*, pair: Pair, side: str, yes: bool, by: Viewer, now: datetime) -> Pair:
     """Record one side's yes or no to a pair; after both say yes it begins as soon as the helper has capacity."""
     with transaction.atomic():
-        row = lock_pair(pair)
-        require_may_act_for_side(by, row, side)
-        require(row.state == Pair.State.PROPOSED, _("该结对已无需答复。"))
-        require(not (row.last_on and row.last_on < to_local_date(now)), _("替班日期已过，无需答复。"))
-        _apply_pair_answer(row, side, by, yes=yes, now=now)
-        row.save(update_fields=ANSWER_FIELDS)
+        locked_pair = lock_pair(pair)
+        require_may_act_for_side(by, locked_pair, side)
+        require(locked_pair.state == Pair.State.PROPOSED, _("该结对已无需答复。"))
+        require(not (locked_pair.last_on and locked_pair.last_on < to_local_date(now)), _("替班日期已过，无需答复。"))
+
+        _apply_pair_answer(locked_pair, side, by, yes=yes, now=now)
+        locked_pair.save(update_fields=ANSWER_FIELDS)
         begin_agreed_pairs(now=now)
-        row.refresh_from_db()
-    return row
+        locked_pair.refresh_from_db()
+
+    return locked_pair
 
 
 def record_pair_agreements(*, willing: Mapping[str, Collection[str]], by: Viewer, now: datetime) -> int:
@@ -170,25 +183,27 @@ def record_pair_agreements(*, willing: Mapping[str, Collection[str]], by: Viewer
             for side in willing[str(name)]:
                 _forbid_answering_for_partner(by, home if side == HELPER else helper)
                 signed["helper_yes_at" if side == HELPER else "home_yes_at"].append(key)
+
         for column, pairs in signed.items():
             Pair.objects.filter(pk__in=pairs, **{column: None}).update(**{column: now})
+
         return begin_agreed_pairs(now=now)
 
 
-def _forbid_answering_for_partner(by: Viewer, other: UUID) -> None:
-    if is_actor_among_people(by, other):
+def _forbid_answering_for_partner(by: Viewer, partner_uuid: UUID) -> None:
+    if is_actor_among_people(by, partner_uuid):
         raise Refusal(_("您是该结对的一方，另一方的意见须由同事征求。"))
 
 
-def _apply_pair_answer(row: Pair, side: str, by: Viewer, *, yes: bool, now: datetime) -> None:
-    _forbid_answering_for_partner(by, (row.person if side == HELPER else row.helper.person).uuid)
+def _apply_pair_answer(pair: Pair, side: str, by: Viewer, *, yes: bool, now: datetime) -> None:
+    _forbid_answering_for_partner(by, (pair.person if side == HELPER else pair.helper.person).uuid)
     if not yes:
         # A helper who only declines to stand in may still be proposed to this household later.
-        close_pair(row, Pair.End.DECLINED, now, parted=row.last_on is None or side == HOME)
+        close_pair(pair, Pair.End.DECLINED, now, parted=pair.last_on is None or side == HOME)
     elif side == HELPER:
-        row.helper_yes_at = row.helper_yes_at or now
+        pair.helper_yes_at = pair.helper_yes_at or now
     else:
-        row.home_yes_at = row.home_yes_at or now
+        pair.home_yes_at = pair.home_yes_at or now
 
 
 def _list_unpaired_people(run: Run | None) -> frozenset[int]:
@@ -204,60 +219,83 @@ def begin_agreed_pairs(*, now: datetime) -> int:
 
     The pairs they replace end at the same moment. The scheduler begins a pair that has to wait for capacity.
     """
-    needed = Assessment.objects.filter(ended_at=None)
-    agreed = Pair.objects.filter(
+    assessments = Assessment.objects.filter(ended_at=None)
+    agreed_pairs = Pair.objects.filter(
         state=Pair.State.PROPOSED,
         helper_yes_at__isnull=False,
         home_yes_at__isnull=False,
-        person__in=needed.values("person"),
+        person__in=assessments.values("person"),
     ).exclude(last_on__lt=to_local_date(now))
-    if not agreed.exists():
+    if not agreed_pairs.exists():
         return 0
+
     with transaction.atomic():
-        helpers = Helper.objects.select_for_update(no_key=True).filter(pk__in=agreed.values("helper")).order_by("pk")
-        capacity = dict(helpers.values_list("pk", "capacity"))
-        locked_rows = agreed.filter(helper__in=capacity).select_for_update(of=("self",))
-        ready = {row.pk: row for row in locked_rows.select_related("person", "helper__person").order_by("pk")}
-        people = [row.person_id for row in ready.values()]
-        every = dict(needed.filter(person__in=people).values_list("person", "every"))
-        around = Pair.objects.filter(Q(helper__in=capacity) | Q(person__in=people), state__in=OPEN)
-        near = list(around.only("state", "helper", "person", "last_on").order_by("pk"))
-        active: dict[int, set[int]] = defaultdict(set)
-        for pair in near:
+        helpers = (
+            Helper.objects.select_for_update(no_key=True).filter(pk__in=agreed_pairs.values("helper")).order_by("pk")
+        )
+        capacity_by_helper = dict(helpers.values_list("pk", "capacity"))
+        locked_pairs = agreed_pairs.filter(helper__in=capacity_by_helper).select_for_update(of=("self",))
+        ready_pairs = {
+            ready_pair.pk: ready_pair
+            for ready_pair in locked_pairs.select_related("person", "helper__person").order_by("pk")
+        }
+        person_ids = [ready_pair.person_id for ready_pair in ready_pairs.values()]
+        interval_by_person = dict(assessments.filter(person__in=person_ids).values_list("person", "every"))
+
+        related_pairs = Pair.objects.filter(Q(helper__in=capacity_by_helper) | Q(person__in=person_ids), state__in=OPEN)
+        open_pairs = list(related_pairs.only("state", "helper", "person", "last_on").order_by("pk"))
+        active_ids_by_helper: dict[int, set[int]] = defaultdict(set)
+        for pair in open_pairs:
             if pair.state == Pair.State.ACTIVE:
-                active[pair.helper_id].add(pair.pk)
-        ends = _compute_pairs_to_be_replaced(list(ready.values()), near, active)
-        starts = [ReadyPair(key, row.helper_id, frozenset(ends[key])) for key, row in ready.items()]
-        fitting = list_pairs_within_capacity(starts, active, capacity)
-        ending = {key: why for one in fitting for key, why in ends[one.pair].items()}
-        begun = [ready[one.pair] for one in fitting if one.pair not in ending]
-        for row in begun:
-            row.state = Pair.State.ACTIVE
-            row.began_at = now
-            row.next_due = compute_first_visit_due(to_local_date(now), every[row.person_id])
-            if row.covers and row.covers.next_due and row.first_on:
-                row.next_due = max(row.covers.next_due, row.first_on)
-        for day in {row.next_due for row in begun}:
-            due = Pair.objects.filter(pk__in=[row.pk for row in begun if row.next_due == day])
-            due.update(state=Pair.State.ACTIVE, began_at=now, next_due=day)
-        notices.notify_pairs_begun(begun, now)
-        for pair in Pair.objects.filter(pk__in=ending).order_by("pk"):
-            close_pair(pair, ending[pair.pk], now)
-    return len(begun)
+                active_ids_by_helper[pair.helper_id].add(pair.pk)
+
+        ends_by_pair = _compute_pairs_to_be_replaced(list(ready_pairs.values()), open_pairs, active_ids_by_helper)
+        candidates = [
+            ReadyPair(pair_id, ready_pair.helper_id, frozenset(ends_by_pair[pair_id]))
+            for pair_id, ready_pair in ready_pairs.items()
+        ]
+        fitting_candidates = list_pairs_within_capacity(candidates, active_ids_by_helper, capacity_by_helper)
+        end_by_pair_id = {
+            pair_id: end for candidate in fitting_candidates for pair_id, end in ends_by_pair[candidate.pair].items()
+        }
+        begun_pairs = [
+            ready_pairs[candidate.pair] for candidate in fitting_candidates if candidate.pair not in end_by_pair_id
+        ]
+
+        for ready_pair in begun_pairs:
+            ready_pair.state = Pair.State.ACTIVE
+            ready_pair.began_at = now
+            ready_pair.next_due = compute_first_visit_due(to_local_date(now), interval_by_person[ready_pair.person_id])
+            if ready_pair.covers and ready_pair.covers.next_due and ready_pair.first_on:
+                ready_pair.next_due = max(ready_pair.covers.next_due, ready_pair.first_on)
+
+        for day in {ready_pair.next_due for ready_pair in begun_pairs}:
+            due_pairs = Pair.objects.filter(
+                pk__in=[ready_pair.pk for ready_pair in begun_pairs if ready_pair.next_due == day]
+            )
+            due_pairs.update(state=Pair.State.ACTIVE, began_at=now, next_due=day)
+
+        notices.notify_pairs_begun(begun_pairs, now)
+        for pair in Pair.objects.filter(pk__in=end_by_pair_id).order_by("pk"):
+            close_pair(pair, end_by_pair_id[pair.pk], now)
+
+    return len(begun_pairs)
 
 
 def _compute_pairs_to_be_replaced(
-    ready: list[Pair], near: list[Pair], active: Mapping[int, set[int]]
+    ready_pairs: list[Pair], open_pairs: list[Pair], active_ids_by_helper: Mapping[int, set[int]]
 ) -> dict[int, dict[int, str]]:
     """Return, for each pair about to begin, the pairs that end because of it, with the reason.
 
     They are the household's earlier pairs, and a full helper's pairs with households that the run left out.
     """
-    left_out = {run.pk: _list_unpaired_people(run) for run in Run.objects.filter(pk__in={row.run_id for row in ready})}
-    regular = [pair for pair in near if pair.last_on is None]
-    load = {helper: len(pairs) for helper, pairs in active.items()}
+    left_out = {
+        run.pk: _list_unpaired_people(run) for run in Run.objects.filter(pk__in={row.run_id for row in ready_pairs})
+    }
+    regular = [pair for pair in open_pairs if pair.last_on is None]
+    load = {helper: len(pairs) for helper, pairs in active_ids_by_helper.items()}
     found: dict[int, dict[int, str]] = {}
-    for row in ready:
+    for row in ready_pairs:
         found[row.pk] = {}
         load[row.helper_id] = load.get(row.helper_id, 0) + 1
         full = load[row.helper_id] > row.helper.capacity
@@ -266,6 +304,7 @@ def _compute_pairs_to_be_replaced(
                 found[row.pk][pair.pk] = Pair.End.REPLACED
             elif full and pair.helper_id == row.helper_id and pair.person_id in left_out.get(row.run_id or 0, ()):
                 found[row.pk][pair.pk] = Pair.End.URGENT
+
     return found
 
 
@@ -279,22 +318,30 @@ def close_pair(pair: Pair, end: str, now: datetime, *, parted: bool = False) -> 
     pair.ended_at = now
     pair.parted = parted
     pair.save(update_fields=["state", "end", "ended_at", "parted"])
+
     # Give back the capacity that was added for an extra stand-in, once only.
     if pair.extra and Pair.objects.filter(pk=pair.pk, extra=True).update(extra=False):
-        load = Pair.objects.filter(helper=pair.helper_id, state=Pair.State.ACTIVE).count()
-        Helper.objects.filter(pk=pair.helper_id, capacity__gt=max(load, 1)).update(capacity=F("capacity") - 1)
-    ahead = pair.visits.filter(Q(state=Visit.State.BEGUN) | Q(state=Visit.State.PLANNED, starts_at__gt=now))
-    notices.notify_visits_called_off(ahead.select_related("pair__person", "pair__helper__person").order_by("pk"), now)
+        pair_count = Pair.objects.filter(helper=pair.helper_id, state=Pair.State.ACTIVE).count()
+        Helper.objects.filter(pk=pair.helper_id, capacity__gt=max(pair_count, 1)).update(capacity=F("capacity") - 1)
+
+    upcoming_visits = pair.visits.filter(Q(state=Visit.State.BEGUN) | Q(state=Visit.State.PLANNED, starts_at__gt=now))
+    notices.notify_visits_called_off(
+        upcoming_visits.select_related("pair__person", "pair__helper__person").order_by("pk"), now
+    )
     # The time marks these visits as cancelled by the end, so that undoing the end can restore them.
-    ahead.update(state=Visit.State.CANCELLED, pair_ended_at=now)
+    upcoming_visits.update(state=Visit.State.CANCELLED, pair_ended_at=now)
+
     # A stand-in's visits count for the regular pair, whose next visit is then due later.
     if pair.covers_id and pair.first_on and pair.next_due and pair.next_due > pair.first_on:
         Pair.objects.filter(pk=pair.covers_id, next_due__lt=pair.next_due).update(next_due=pair.next_due)
+
     if pair.began_at and end == Pair.End.COVERED:
         notices.notify_stand_in_ended(pair, now)
         return pair
+
     notices.notify_pair_ended(pair, now)
     if pair.began_at:
         follow_ups.close_obsolete_follow_ups(pair.follow_ups.filter(kind=FollowUp.Kind.RESUMED), now)
         follow_ups.create_follow_up(FollowUp.Kind.ENDED, pair, now)
+
     return pair

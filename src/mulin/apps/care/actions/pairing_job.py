@@ -24,8 +24,8 @@ from mulin.core.jobs.work import JobRun
 from mulin.core.places.permission import require_permission_at
 
 KIND = "care.pair"
-MAX_INLINE_HOUSEHOLDS = 200  # households for which one waits at the page
-HEARTBEAT_INTERVAL = 100  # households between two signs of life
+MAX_INLINE_HOUSEHOLDS = 200  # more are paired in the background
+HEARTBEAT_INTERVAL = 100  # households between two progress reports
 
 
 def needs_background_pairing(path: str) -> bool:
@@ -43,10 +43,10 @@ def enqueue_pairing_job(*, path: str, by: Viewer, now: datetime) -> Job:
 def run_pairing_job(work: JobRun) -> None:
     """Compute a place's pairs and store the proposal, unless this job has stored it already."""
     path = work.facts["path"]
-    name = work.facts["run"]
+    run_uuid = work.facts["run"]
     by = get_viewer_by_ref(work.job.asked_by, today=to_local_date(work.now()))
     require_permission_at(by, CARE_PERMISSION, path)
-    if Run.objects.filter(uuid=name).exists():  # the worker was killed behind its last step
+    if Run.objects.filter(uuid=run_uuid).exists():  # the worker was killed after its last step
         return
 
     def report_progress(done: int, size: int) -> None:
@@ -56,9 +56,10 @@ def run_pairing_job(work: JobRun) -> None:
 
     with work.step(size=0):
         pass
-    found = compute_pairing_proposal(path, work.now(), alive=report_progress)
+
+    proposal = compute_pairing_proposal(path, work.now(), alive=report_progress)
     with work.step(done=work.job.size):
-        store_pairing_run(path=path, found=found, by=by, now=work.now(), name=name)
+        store_pairing_run(path=path, found=proposal, by=by, now=work.now(), name=run_uuid)
 
 
 def _build_job_result_link(job: Job) -> tuple[str, Text] | None:

@@ -32,7 +32,7 @@ State = Visit.State
 
 @dataclass(frozen=True, kw_only=True)
 class PastVisit:
-    """One visit from paper. Without a `helper` the worker went herself; midnight means that the time is unknown."""
+    """One visit from paper. Without a `helper` the visitor was the worker; midnight means that the time is unknown."""
 
     person: Person
     began_at: datetime
@@ -63,55 +63,59 @@ def _get_or_create_pair(visit: PastVisit, visitor: Person, by: Viewer, now: date
     if pair := pairs.filter(state=Pair.State.ACTIVE).first() or pairs.exclude(began_at=None).order_by("pk").last():
         return pair
 
-    # A visitor who is no registered helper gets a record that has ended, so that no plan counts on her.
-    inactive = {"trained_until": to_local_date(now), "added_at": now, "added_by": by.ref, "left_at": now}
-    helper, _is_new = Helper.objects.get_or_create(person=visitor, defaults={"kind": Helper.Kind.NEIGHBOUR, **inactive})
+    # A visitor who is no registered helper gets a record that has ended, so that no plan uses it.
+    inactive_fields = {"trained_until": to_local_date(now), "added_at": now, "added_by": by.ref, "left_at": now}
+    helper, _is_new = Helper.objects.get_or_create(
+        person=visitor, defaults={"kind": Helper.Kind.NEIGHBOUR, **inactive_fields}
+    )
     return create_single_visit_pair(helper, visit.person, visit.began_at, visit.began_at, now)
 
 
 def _get_booked_or_new_visit(visit: PastVisit, pair: Pair, by: Viewer, now: datetime) -> Visit:
     """Return the visit that was booked for that day and has no record yet, or else a new, unbooked one."""
     day = to_local_date(visit.began_at)
-    that_day = pair.visits.select_for_update().filter(starts_at__gte=start_of_day(day), starts_at__lt=end_of_day(day))
+    visits_that_day = pair.visits.select_for_update().filter(
+        starts_at__gte=start_of_day(day), starts_at__lt=end_of_day(day)
+    )
 
-    recorded = that_day.exclude(ended_at=None).exclude(state=State.DENIED).exclude(outcome=NOT_MET)
-    is_second_visit = visit.minutes and not recorded.filter(began_at=F("ended_at")).exists()
-    require(is_second_visit or not recorded.exists(), _("当天已登记过这次走访。"))
+    recorded_visits = visits_that_day.exclude(ended_at=None).exclude(state=State.DENIED).exclude(outcome=NOT_MET)
+    is_second_visit = visit.minutes and not recorded_visits.filter(began_at=F("ended_at")).exists()
+    require(is_second_visit or not recorded_visits.exists(), _("当天已登记过这次走访。"))
 
     ends_at = visit.began_at + timedelta(minutes=visit.minutes or 1)
-    row = that_day.filter(Q(state=State.PLANNED) | Q(lapsed=True)).first()
-    row = row or Visit(pair=pair, service="company", planned_at=now, planned_by=by.ref)
+    stored_visit = visits_that_day.filter(Q(state=State.PLANNED) | Q(lapsed=True)).first()
+    stored_visit = stored_visit or Visit(pair=pair, service="company", planned_at=now, planned_by=by.ref)
 
     # A booking caps the hours at its own times, so one that was not kept to gives way to what happened.
-    if row.pk is None or not (row.starts_at < ends_at and visit.began_at < row.ends_at):
-        row.unbooked = True
-        row.starts_at = visit.began_at
-        row.ends_at = ends_at
-    return row
+    if stored_visit.pk is None or not (stored_visit.starts_at < ends_at and visit.began_at < stored_visit.ends_at):
+        stored_visit.unbooked = True
+        stored_visit.starts_at = visit.began_at
+        stored_visit.ends_at = ends_at
+    return stored_visit
 
 
 def _record_helper_visit(visit: PastVisit, visitor: Person, by: Viewer, now: datetime) -> None:
     pair = _get_or_create_pair(visit, visitor, by, now)
-    row = _get_booked_or_new_visit(visit, pair, by, now)
+    stored_visit = _get_booked_or_new_visit(visit, pair, by, now)
 
-    row.state = State.CANCELLED if visit.outcome == NOT_MET else State.ENDED
-    row.how = Visit.How.SLIP
-    row.began_at = visit.began_at
-    row.ended_at = visit.began_at + timedelta(minutes=visit.minutes)
-    row.outcome = visit.outcome
-    row.began_by = row.recorder = get_actor_uuid(by)
-    row.lapsed = False
-    require_no_overlapping_visit(row, pair.helper_id, row.began_at, row.ended_at)
-    row.save()
+    stored_visit.state = State.CANCELLED if visit.outcome == NOT_MET else State.ENDED
+    stored_visit.how = Visit.How.SLIP
+    stored_visit.began_at = visit.began_at
+    stored_visit.ended_at = visit.began_at + timedelta(minutes=visit.minutes)
+    stored_visit.outcome = visit.outcome
+    stored_visit.began_by = stored_visit.recorder = get_actor_uuid(by)
+    stored_visit.lapsed = False
+    require_no_overlapping_visit(stored_visit, pair.helper_id, stored_visit.began_at, stored_visit.ended_at)
+    stored_visit.save()
 
-    notices.withdraw_pending_notices([row], now)
+    notices.withdraw_pending_notices([stored_visit], now)
     update_next_visit_due(pair, now)
-    follow_ups.create_follow_up_for_outcome(row, now)
-    update_visit_contacts([row], now)
+    follow_ups.create_follow_up_for_outcome(stored_visit, now)
+    update_visit_contacts([stored_visit], now)
 
 
 def record_past_visit(*, visit: PastVisit, by: Viewer, now: datetime) -> None:
-    """Record one visit that has taken place; a worker's own goes into her diary."""
+    """Record one visit that has taken place; a worker's own visit goes into the worker's diary."""
     _validate_past_visit(visit, by, now)
 
     with transaction.atomic():

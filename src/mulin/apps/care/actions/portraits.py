@@ -20,17 +20,19 @@ def set_portrait(*, row: Contact | Helper, photo: bytes, agreed: bool, by: Viewe
     A contact's photo is public; a helper's is shown to the households that the helper visits.
     """
     require(agreed, _("上传照片须经本人同意。"))
-    helps = isinstance(row, Helper)
+    is_helper = isinstance(row, Helper)
     path = row.person.place_path if isinstance(row, Helper) else row.place_path
-    audience = Attachment.STAFF if helps else Attachment.PUBLIC
-    with care_transaction(path, by=by, now=now) as acts:
+    audience = Attachment.STAFF if is_helper else Attachment.PUBLIC
+
+    with care_transaction(path, by=by, now=now) as entries:
         delete_portrait(row=row, by=by, now=now)
-        file = attachments.create_attachment(acts.thread, photo, role="contact", audience=audience, now=now)
-        require(file.content_type == "image/jpeg", _("只能上传照片。"))
-        row.photo = file
+        attachment = attachments.create_attachment(entries.thread, photo, role="contact", audience=audience, now=now)
+        require(attachment.content_type == "image/jpeg", _("只能上传照片。"))
+
+        row.photo = attachment
         row.photo_agreed_at = now
         row.save(update_fields=["photo", "photo_agreed_at"])
-        acts.add_entry("face_shown", files=[file.sha256])
+        entries.add_entry("face_shown", files=[attachment.sha256])
 
 
 def delete_portrait(*, row: Contact | Helper, by: Viewer, now: datetime) -> None:

@@ -15,7 +15,7 @@ FINDINGS = {NOT_MET: Finding.MISSED, DANGER: Finding.NEEDS_HELP}
 
 def update_visit_contacts(visits: Collection[Visit], now: datetime) -> None:
     """Write the contacts of these visits as they are stored now; only one that has ended and is not denied has any."""
-    made = Visit.objects.filter(pk__in=[visit.pk for visit in visits]).exclude(outcome="")
+    ended_visits = Visit.objects.filter(pk__in=[visit.pk for visit in visits]).exclude(outcome="")
     columns = ("uuid", "began_at", "outcome", "pair__person", "pair__helper__person__uuid")
     records = [
         ContactRecord(
@@ -23,11 +23,13 @@ def update_visit_contacts(visits: Collection[Visit], now: datetime) -> None:
             at=began_at,
             channel=Channel.HELPER,
             finding=FINDINGS.get(outcome, Finding.REACHED),
-            actor=str(helper),
+            actor=str(helper_uuid),
             source="care",
             source_uuid=uuid,
         )
-        for uuid, began_at, outcome, person_id, helper in made.exclude(state=Visit.State.DENIED).values_list(*columns)
+        for uuid, began_at, outcome, person_id, helper_uuid in ended_visits.exclude(
+            state=Visit.State.DENIED
+        ).values_list(*columns)
         if began_at
     ]
     replace_contacts([visit.uuid for visit in visits], records, now)

@@ -29,8 +29,8 @@ CONFIRM_PERMISSION = "care.confirm"
 MIN_VISIT_LENGTH = timedelta(minutes=10)
 MAX_VISIT_LENGTH = timedelta(hours=8)
 PLANNING_HORIZON = timedelta(days=92)
-CHECK_OUT_LIMIT = timedelta(hours=12)  # after this nobody knows any more when she left
-SLIP_WAIT = timedelta(days=7)  # so long a slip is waited for; a later one is still taken
+CHECK_OUT_LIMIT = timedelta(hours=12)  # after this the time of leaving is no longer reliable
+SLIP_WAIT = timedelta(days=7)  # how long a slip is awaited; a later one is still accepted
 OVERSTAYED = timedelta(hours=1)  # beyond the agreed length: somebody rings to ask whether all is well
 State = Visit.State
 
@@ -39,11 +39,11 @@ def plan_visit(*, pair: Pair, starts_at: datetime, minutes: int, service: str, b
     """Schedule a future visit for an active pair and notify both sides."""
     ends_at = starts_at + timedelta(minutes=minutes)
     with transaction.atomic():
-        row = lock_pair(pair)
-        require_may_act_for_side(by, row, HELPER)
-        require(row.state == Pair.State.ACTIVE, _("两人目前未结对。"))
+        locked_pair = lock_pair(pair)
+        require_may_act_for_side(by, locked_pair, HELPER)
+        require(locked_pair.state == Pair.State.ACTIVE, _("两人目前未结对。"))
         require(
-            not select_paused_assessments().filter(person=row.person_id).exists(),
+            not select_paused_assessments().filter(person=locked_pair.person_id).exists(),
             _("该户已暂停走访，请在社区恢复走访后再预约。"),
         )
         require(
@@ -51,10 +51,13 @@ def plan_visit(*, pair: Pair, starts_at: datetime, minutes: int, service: str, b
         )
         require(MIN_VISIT_LENGTH <= ends_at - starts_at <= MAX_VISIT_LENGTH, _("走访时长须在十分钟至八小时之间。"))
         require(service in NEEDS, _("请选择服务项目。"))
-        require(row.covers_day(to_local_date(starts_at)), _("所选日期不在替班期间。"))
-        availability.require_helpers_available([availability.BusyPeriod(row.helper.person_id, starts_at, ends_at)])
+        require(locked_pair.covers_day(to_local_date(starts_at)), _("所选日期不在替班期间。"))
+        availability.require_helpers_available(
+            [availability.BusyPeriod(locked_pair.helper.person_id, starts_at, ends_at)]
+        )
+
         visit = Visit.objects.create(
-            pair=row,
+            pair=locked_pair,
             service=service,
             planned_at=now,
             planned_by=by.ref,
@@ -62,97 +65,107 @@ def plan_visit(*, pair: Pair, starts_at: datetime, minutes: int, service: str, b
             ends_at=ends_at,
         )
         notices.notify_visits_planned([visit], by, now)
+
     return visit
 
 
 def _lock_visit(visit: Visit, by: Viewer) -> Visit:
-    row = lock_row_or_404(Visit, "pair__helper__person", "pair__person", pk=visit.pk)
-    require_may_act_for_side(by, row.pair, HELPER)
-    return row
+    locked_visit = lock_row_or_404(Visit, "pair__helper__person", "pair__person", pk=visit.pk)
+    require_may_act_for_side(by, locked_visit.pair, HELPER)
+    return locked_visit
 
 
 def begin_visit(*, visit: Visit, how: str, by: Viewer, now: datetime) -> Visit:
     """Record a helper's arrival, reported by scanning the resident's door card or by phoning a worker."""
     with transaction.atomic():
-        row = _lock_visit(visit, by)
-        require(row.state == State.PLANNED, _("这次走访已开始或已取消。"))
-        require(row.pair.state == Pair.State.ACTIVE, _("两人目前未结对。"))
-        require(to_local_date(now) == to_local_date(row.starts_at), _("这次走访不在今天。"))
+        locked_visit = _lock_visit(visit, by)
+        require(locked_visit.state == State.PLANNED, _("这次走访已开始或已取消。"))
+        require(locked_visit.pair.state == Pair.State.ACTIVE, _("两人目前未结对。"))
+        require(to_local_date(now) == to_local_date(locked_visit.starts_at), _("这次走访不在今天。"))
         require(
-            how == Visit.How.CODE or not is_actor_among_people(by, row.pair.helper.person.uuid),
+            how == Visit.How.CODE or not is_actor_among_people(by, locked_visit.pair.helper.person.uuid),
             _("您本人的走访须由他人登记。"),
         )
-        elsewhere = Visit.objects.filter(pair__helper=row.pair.helper, state=State.BEGUN).exists()
-        require(not elsewhere, _("帮扶人在另一户尚未签退，请先签退。"))
-        row.state = State.BEGUN
-        row.how = how
-        row.began_at = now
-        row.began_by = get_actor_uuid(by)
-        row.save(update_fields=["state", "how", "began_at", "began_by"])
-        notices.withdraw_pending_notices([row], now)
-    return row
+
+        is_visiting_elsewhere = Visit.objects.filter(pair__helper=locked_visit.pair.helper, state=State.BEGUN).exists()
+        require(not is_visiting_elsewhere, _("帮扶人在另一户尚未签退，请先签退。"))
+
+        locked_visit.state = State.BEGUN
+        locked_visit.how = how
+        locked_visit.began_at = now
+        locked_visit.began_by = get_actor_uuid(by)
+        locked_visit.save(update_fields=["state", "how", "began_at", "began_by"])
+        notices.withdraw_pending_notices([locked_visit], now)
+
+    return locked_visit
 
 
 def end_visit(*, visit: Visit, outcome: str, by: Viewer, now: datetime) -> Visit:
     """Record a helper's departure with a coded outcome; the next visit's due date counts from now."""
     with transaction.atomic():
-        row = _lock_visit(visit, by)
-        require(row.state != State.CANCELLED, _("这次走访已取消，无需登记。"))
-        require(row.state == State.BEGUN and row.began_at, _("请先登记到达，再登记离开。"))
-        require(row.began_at and now >= row.began_at, _("离开时间不能早于到达时间。"))
+        locked_visit = _lock_visit(visit, by)
+        require(locked_visit.state != State.CANCELLED, _("这次走访已取消，无需登记。"))
+        require(locked_visit.state == State.BEGUN and locked_visit.began_at, _("请先登记到达，再登记离开。"))
+        require(locked_visit.began_at and now >= locked_visit.began_at, _("离开时间不能早于到达时间。"))
         require(
-            row.began_at and now - row.began_at <= CHECK_OUT_LIMIT,
+            locked_visit.began_at and now - locked_visit.began_at <= CHECK_OUT_LIMIT,
             _("已超过签退时间。请把离开时间告诉社区，由社工补记。"),
         )
-        _record_visit_end(row, outcome, now, by, now)
-    return row
+        _record_visit_end(locked_visit, outcome, now, by, now)
+
+    return locked_visit
 
 
 def end_visit_retroactively(*, visit: Visit, left_at: datetime, outcome: str, by: Viewer, now: datetime) -> Visit:
     """Record afterwards when a helper who never checked out had left; a third person must still confirm."""
     with transaction.atomic():
-        row = _lock_visit(visit, by)
-        require(not is_actor_among_people(by, row.pair.helper.person.uuid), _("您本人的走访须由他人登记。"))
-        if row.began_at is None or row.ended_at is not None:
+        locked_visit = _lock_visit(visit, by)
+        require(not is_actor_among_people(by, locked_visit.pair.helper.person.uuid), _("您本人的走访须由他人登记。"))
+        if locked_visit.began_at is None or locked_visit.ended_at is not None:
             raise Refusal(_("这次走访已结束。"))
-        require(row.began_at < left_at, _("离开时间不能早于到达时间。"))
+
+        require(locked_visit.began_at < left_at, _("离开时间不能早于到达时间。"))
         require(left_at <= now, _("服务尚未结束，请在结束后登记。"))
-        require(left_at - row.began_at <= MAX_VISIT_LENGTH, _("走访时长须在十分钟至八小时之间。"))
-        require_no_overlapping_visit(row, row.pair.helper_id, row.began_at, left_at)
-        _record_visit_end(row, outcome, left_at, by, now)
-    return row
+        require(left_at - locked_visit.began_at <= MAX_VISIT_LENGTH, _("走访时长须在十分钟至八小时之间。"))
+        require_no_overlapping_visit(locked_visit, locked_visit.pair.helper_id, locked_visit.began_at, left_at)
+        _record_visit_end(locked_visit, outcome, left_at, by, now)
+
+    return locked_visit
 
 
 def require_no_overlapping_visit(row: Visit, helper: int, began: datetime, ended: datetime) -> None:
     """Refuse times at which the helper is recorded at another household."""
-    others = Visit.objects.filter(pair__helper=helper, state__in=[State.BEGUN, State.ENDED, State.CONFIRMED])
-    there = others.filter(began_at__lt=ended).exclude(ended_at__lte=began).exclude(pk=row.pk)
-    require(not there.exists(), _("该时段帮扶人已有另一户的走访记录，请核对。"))
+    helper_visits = Visit.objects.filter(pair__helper=helper, state__in=[State.BEGUN, State.ENDED, State.CONFIRMED])
+    overlapping_visits = helper_visits.filter(began_at__lt=ended).exclude(ended_at__lte=began).exclude(pk=row.pk)
+    require(not overlapping_visits.exists(), _("该时段帮扶人已有另一户的走访记录，请核对。"))
 
 
-def _record_visit_end(row: Visit, outcome: str, left_at: datetime, by: Viewer, now: datetime) -> None:
+def _record_visit_end(visit: Visit, outcome: str, left_at: datetime, by: Viewer, now: datetime) -> None:
     require(outcome in OUTCOMES, _("请选择走访结果。"))
-    row.state = State.CANCELLED if outcome == NOT_MET else State.ENDED
-    row.outcome = outcome
-    row.ended_at = left_at
-    row.recorder = get_actor_uuid(by)
-    row.save(update_fields=["state", "outcome", "ended_at", "recorder"])
-    update_next_visit_due(row.pair, now)
-    follow_ups.close_obsolete_follow_ups(row.follow_ups.filter(kind=FollowUp.Kind.LEFT_OPEN), now)
-    follow_ups.create_follow_up_for_outcome(row, now)
-    update_visit_contacts([row], now)
+
+    visit.state = State.CANCELLED if outcome == NOT_MET else State.ENDED
+    visit.outcome = outcome
+    visit.ended_at = left_at
+    visit.recorder = get_actor_uuid(by)
+    visit.save(update_fields=["state", "outcome", "ended_at", "recorder"])
+
+    update_next_visit_due(visit.pair, now)
+    follow_ups.close_obsolete_follow_ups(visit.follow_ups.filter(kind=FollowUp.Kind.LEFT_OPEN), now)
+    follow_ups.create_follow_up_for_outcome(visit, now)
+    update_visit_contacts([visit], now)
 
 
 def update_next_visit_due(pair: Pair, now: datetime) -> None:
     """Set the due date of a pair's next visit from the household's last visit."""
-    stands = Assessment.objects.filter(person=pair.person_id, ended_at=None).first()
-    every = stands.every if stands else FIRST_DAYS
-    had = Visit.objects.filter(pair__person=pair.person_id, ended_at__isnull=False).exclude(state=State.DENIED)
-    last = had.order_by("ended_at").last()
-    due = compute_first_visit_due(to_local_date(pair.began_at or now), every)
-    if last and last.ended_at:
-        due = compute_next_visit_due(to_local_date(last.ended_at), every, last.outcome)
-    Pair.objects.filter(pk=pair.pk, state=Pair.State.ACTIVE).update(next_due=due)
+    assessment = Assessment.objects.filter(person=pair.person_id, ended_at=None).first()
+    interval = assessment.every if assessment else FIRST_DAYS
+    ended_visits = Visit.objects.filter(pair__person=pair.person_id, ended_at__isnull=False).exclude(state=State.DENIED)
+    last_visit = ended_visits.order_by("ended_at").last()
+
+    due_on = compute_first_visit_due(to_local_date(pair.began_at or now), interval)
+    if last_visit and last_visit.ended_at:
+        due_on = compute_next_visit_due(to_local_date(last_visit.ended_at), interval, last_visit.outcome)
+    Pair.objects.filter(pk=pair.pk, state=Pair.State.ACTIVE).update(next_due=due_on)
 
 
 def record_door_code_scan(*, visit: Visit | None, outcome: str, by: Viewer, now: datetime) -> Visit:
@@ -170,29 +183,31 @@ def cancel_lapsed_visits(*, now: datetime) -> int:
     A planned visit waits a week for its slip; a later slip revives it. A helper who stays far longer than
     agreed is telephoned first, and a worker can still record the departure (`end_visit_retroactively`).
     """
-    silent = Visit.objects.filter(state=State.BEGUN).exclude(follow_ups__kind=FollowUp.Kind.LEFT_OPEN)
-    for row in silent.select_related("pair__person", "pair__helper__person"):
-        if row.began_at and now > row.began_at + (row.ends_at - row.starts_at) + OVERSTAYED:
-            follow_ups.create_follow_up(FollowUp.Kind.LEFT_OPEN, row.pair, now, row)
-    over = Visit.objects.filter(
+    open_visits = Visit.objects.filter(state=State.BEGUN).exclude(follow_ups__kind=FollowUp.Kind.LEFT_OPEN)
+    for visit in open_visits.select_related("pair__person", "pair__helper__person"):
+        if visit.began_at and now > visit.began_at + (visit.ends_at - visit.starts_at) + OVERSTAYED:
+            follow_ups.create_follow_up(FollowUp.Kind.LEFT_OPEN, visit.pair, now, visit)
+
+    overdue_visits = Visit.objects.filter(
         Q(state=State.BEGUN, began_at__lt=now - CHECK_OUT_LIMIT) | Q(state=State.PLANNED, starts_at__lt=now - SLIP_WAIT)
     )
-    rows = list(over)
-    notices.withdraw_pending_notices(rows, now)
-    if not rows:
+    visits_to_cancel = list(overdue_visits)
+    notices.withdraw_pending_notices(visits_to_cancel, now)
+    if not visits_to_cancel:
         return 0
-    unheard = over.filter(state=State.PLANNED).update(state=State.CANCELLED, lapsed=True)
-    return unheard + over.update(state=State.CANCELLED)
+
+    lapsed_count = overdue_visits.filter(state=State.PLANNED).update(state=State.CANCELLED, lapsed=True)
+    return lapsed_count + overdue_visits.update(state=State.CANCELLED)
 
 
 def cancel_visit(*, visit: Visit, by: Viewer, now: datetime) -> None:
     """Cancel a planned or begun visit; the pair's due date does not change."""
     with transaction.atomic():
-        row = _lock_visit(visit, by)
-        require(row.state in {State.PLANNED, State.BEGUN}, _("这次走访已结束。"))
-        row.state = State.CANCELLED
-        row.save(update_fields=["state"])
-        notices.notify_visit_cancelled(row, by, now)
+        locked_visit = _lock_visit(visit, by)
+        require(locked_visit.state in {State.PLANNED, State.BEGUN}, _("这次走访已结束。"))
+        locked_visit.state = State.CANCELLED
+        locked_visit.save(update_fields=["state"])
+        notices.notify_visit_cancelled(locked_visit, by, now)
 
 
 def mark_visit_followed_up(*, visit: Visit, by: Viewer, now: datetime) -> None:
@@ -200,8 +215,8 @@ def mark_visit_followed_up(*, visit: Visit, by: Viewer, now: datetime) -> None:
     if not by.can(CARE_PERMISSION, visit.pair.person.place_path) or not visit.to_ask:
         raise Http404
     with transaction.atomic():
-        for row in visit.follow_ups.filter(done_at=None, kind=follow_ups.KIND_BY_OUTCOME[visit.outcome]):
-            follow_ups.record_follow_up_result(row=row, result=FollowUp.Result.SPOKE, by=by, now=now)
+        for follow_up in visit.follow_ups.filter(done_at=None, kind=follow_ups.KIND_BY_OUTCOME[visit.outcome]):
+            follow_ups.record_follow_up_result(row=follow_up, result=FollowUp.Result.SPOKE, by=by, now=now)
         Visit.objects.filter(pk=visit.pk).update(asked_at=now)
 
 
@@ -211,77 +226,95 @@ def confirm_or_deny_visit(*, visit: Visit, happened: bool, by: Viewer, now: date
     A visit that was confirmed, by a signature for example, can still be denied.
     """
     with transaction.atomic():
-        row = lock_row(Visit, "pair__helper__person", "pair__person", pk=visit.pk)
-        own = row is not None and bool(by.person) and by.person == str(row.pair.person.uuid)
-        if row is None or not (own or by.can(CONFIRM_PERMISSION, row.pair.person.place_path)):
+        locked_visit = lock_row(Visit, "pair__helper__person", "pair__person", pk=visit.pk)
+        is_visited_person = (
+            locked_visit is not None and bool(by.person) and by.person == str(locked_visit.pair.person.uuid)
+        )
+        if locked_visit is None or not (
+            is_visited_person or by.can(CONFIRM_PERMISSION, locked_visit.pair.person.place_path)
+        ):
             raise Http404
-        denied_later = row.state == State.CONFIRMED and not happened
-        require(row.state == State.ENDED or denied_later, _("这次走访不是待核实状态。"))
-        vouched = (row.recorder, row.began_by) if happened else ()  # whoever hears a denial may write it down
+
+        is_denied_later = locked_visit.state == State.CONFIRMED and not happened
+        require(locked_visit.state == State.ENDED or is_denied_later, _("这次走访不是待核实状态。"))
+        vouchers = (
+            (locked_visit.recorder, locked_visit.began_by) if happened else ()
+        )  # whoever hears a denial may write it down
         require(
-            not is_actor_among_people(by, row.pair.helper.person.uuid, *vouched),
+            not is_actor_among_people(by, locked_visit.pair.helper.person.uuid, *vouchers),
             _("走访人和记录人不能自行核实，请交由他人核实。"),
         )
-        row.state = State.CONFIRMED if happened else State.DENIED
-        if not denied_later:
-            row.confirmer = get_actor_uuid(by)
-            row.confirmed_at = now
-        row.save(update_fields=["state", "confirmer", "confirmed_at"])
-        update_visit_contacts([row], now)
+
+        locked_visit.state = State.CONFIRMED if happened else State.DENIED
+        if not is_denied_later:
+            locked_visit.confirmer = get_actor_uuid(by)
+            locked_visit.confirmed_at = now
+
+        locked_visit.save(update_fields=["state", "confirmer", "confirmed_at"])
+        update_visit_contacts([locked_visit], now)
         if happened:
             # A visit entered without its length earns no hours.
-            given = () if row.unbooked and not row.minutes else (build_help_given_event(row),)
-            publish_event(HelpConfirmed(given, now))
+            help_events = (
+                () if locked_visit.unbooked and not locked_visit.minutes else (build_help_given_event(locked_visit),)
+            )
+            publish_event(HelpConfirmed(help_events, now))
         else:
-            _follow_up_denied_visit(row, now)
-            notices.notify_visit_denied(row, now)
-            publish_event(VisitDenied(str(row.uuid), now))
-    return row
+            _follow_up_denied_visit(locked_visit, now)
+            notices.notify_visit_denied(locked_visit, now)
+            publish_event(VisitDenied(str(locked_visit.uuid), now))
+
+    return locked_visit
 
 
-def _follow_up_denied_visit(row: Visit, now: datetime) -> None:
+def _follow_up_denied_visit(visit: Visit, now: datetime) -> None:
     """Make the pair's next visit due today at the latest, and create a follow-up on the denial."""
     today = to_local_date(now)
-    Pair.objects.filter(pk=row.pair_id, next_due__gt=today).update(next_due=today)
-    follow_ups.create_follow_up(FollowUp.Kind.DENIED, row.pair, now, row)
+    Pair.objects.filter(pk=visit.pair_id, next_due__gt=today).update(next_due=today)
+    follow_ups.create_follow_up(FollowUp.Kind.DENIED, visit.pair, now, visit)
 
 
 def undo_visit_denial(*, visit: Visit, by: Viewer, now: datetime) -> None:
     """Undo a resident's mistaken denial, so that the visit awaits confirmation again."""
     with transaction.atomic():
-        row = _lock_visit(visit, by)
-        denial = row.follow_ups.filter(kind=FollowUp.Kind.DENIED, done_at=None).first()
-        if denial is None or row.began_at is None or row.ended_at is None:
+        locked_visit = _lock_visit(visit, by)
+        denial = locked_visit.follow_ups.filter(kind=FollowUp.Kind.DENIED, done_at=None).first()
+        if denial is None or locked_visit.began_at is None or locked_visit.ended_at is None:
             raise Refusal(_("该记录已被处理，请刷新页面。"))
+
         follow_ups.record_follow_up_result(row=denial, result=FollowUp.Result.MOOT, by=by, now=now)
-        require_no_overlapping_visit(row, row.pair.helper_id, row.began_at, row.ended_at)
-        Visit.objects.filter(pk=row.pk).update(state=State.ENDED, confirmer="", confirmed_at=None)
-        update_visit_contacts([row], now)
-        update_next_visit_due(row.pair, now)
+        require_no_overlapping_visit(
+            locked_visit, locked_visit.pair.helper_id, locked_visit.began_at, locked_visit.ended_at
+        )
+        Visit.objects.filter(pk=locked_visit.pk).update(state=State.ENDED, confirmer="", confirmed_at=None)
+        update_visit_contacts([locked_visit], now)
+        update_next_visit_due(locked_visit.pair, now)
 
 
 def on_timebank_hours_reviewed(event: HelpReviewed) -> None:
     """Confirm or deny a visit to match the result of a review of its time-bank hours."""
-    was, found = (State.DENIED, State.CONFIRMED) if event.happened else (State.CONFIRMED, State.DENIED)
-    row = Visit.objects.filter(uuid=event.help, state=was).first()
-    if row is None or row.began_at is None or row.ended_at is None:
+    old_state, new_state = (State.DENIED, State.CONFIRMED) if event.happened else (State.CONFIRMED, State.DENIED)
+    visit = Visit.objects.filter(uuid=event.help, state=old_state).first()
+    if visit is None or visit.began_at is None or visit.ended_at is None:
         return
+
     if not event.happened:
-        _follow_up_denied_visit(row, event.at)
+        _follow_up_denied_visit(visit, event.at)
     else:
-        require_no_overlapping_visit(row, row.pair.helper_id, row.began_at, row.ended_at)
-        follow_ups.close_obsolete_follow_ups(row.follow_ups.filter(kind=FollowUp.Kind.DENIED), event.at)
+        require_no_overlapping_visit(visit, visit.pair.helper_id, visit.began_at, visit.ended_at)
+        follow_ups.close_obsolete_follow_ups(visit.follow_ups.filter(kind=FollowUp.Kind.DENIED), event.at)
         # Whoever recorded a visit may note its denial but not confirm it, so it awaits confirmation again.
-        if row.confirmer in {row.recorder, row.began_by}:
-            found = State.ENDED
-    Visit.objects.filter(pk=row.pk).update(state=found)
-    update_visit_contacts([row], event.at)
+        if visit.confirmer in {visit.recorder, visit.began_by}:
+            new_state = State.ENDED
+
+    Visit.objects.filter(pk=visit.pk).update(state=new_state)
+    update_visit_contacts([visit], event.at)
 
 
 def build_help_given_event(row: Visit) -> HelpGiven:
     """Build the `HelpGiven` record that other apps receive about a confirmed visit."""
     if row.began_at is None or row.ended_at is None:
         raise ValueError("a confirmed visit has begun and ended")
+
     return HelpGiven(
         help=str(row.uuid),
         service=row.service,

@@ -72,34 +72,48 @@ def _has_time_overlap(spans: Sequence[tuple[datetime, datetime]]) -> bool:
 
 def plan_weekly_visits(*, agreed: Sequence[AgreedVisit], by: Viewer, now: datetime) -> list[Visit]:
     """Plan a week's one-hour visits, skipping pairs that have since ended, paused or been planned."""
-    for one in agreed:
-        require_permission_at(by, CARE_PERMISSION, one.pair.person.place_path)
-        require(now < one.starts_at <= now + PLANNING_HORIZON, _("走访须提前预约，请选择今后三个月内的时间。"))
-        require(one.service in NEEDS, _("请选择服务项目。"))
-        require(one.pair.covers_day(to_local_date(one.starts_at)), _("所选日期不在替班期间。"))
+    for visit in agreed:
+        require_permission_at(by, CARE_PERMISSION, visit.pair.person.place_path)
+        require(now < visit.starts_at <= now + PLANNING_HORIZON, _("走访须提前预约，请选择今后三个月内的时间。"))
+        require(visit.service in NEEDS, _("请选择服务项目。"))
+        require(visit.pair.covers_day(to_local_date(visit.starts_at)), _("所选日期不在替班期间。"))
+
     with transaction.atomic():
-        held = Pair.objects.select_for_update().filter(pk__in=[one.pair.pk for one in agreed]).order_by("pk")
-        going = {key for key, state in held.values_list("pk", "state") if state == Pair.State.ACTIVE}
-        running = Visit.objects.filter(pair__in=going, state__in=[State.PLANNED, State.BEGUN])
-        going -= set(running.values_list("pair", flat=True))
-        away = set(select_paused_assessments().values_list("person", flat=True))
-        wanted = [one for one in agreed if one.pair.pk in going and one.pair.person_id not in away]
-        availability.require_helpers_available(
-            [availability.BusyPeriod(one.pair.helper.person_id, one.starts_at, one.starts_at + HOUR) for one in wanted]
+        locked_pairs = (
+            Pair.objects.select_for_update().filter(pk__in=[visit.pair.pk for visit in agreed]).order_by("pk")
         )
-        made = Visit.objects.bulk_create(
+        plannable_ids = {
+            pair_id for pair_id, state in locked_pairs.values_list("pk", "state") if state == Pair.State.ACTIVE
+        }
+        open_visits = Visit.objects.filter(pair__in=plannable_ids, state__in=[State.PLANNED, State.BEGUN])
+        plannable_ids -= set(open_visits.values_list("pair", flat=True))
+        paused_person_ids = set(select_paused_assessments().values_list("person", flat=True))
+        visits_to_plan = [
+            visit
+            for visit in agreed
+            if visit.pair.pk in plannable_ids and visit.pair.person_id not in paused_person_ids
+        ]
+
+        availability.require_helpers_available(
+            [
+                availability.BusyPeriod(visit.pair.helper.person_id, visit.starts_at, visit.starts_at + HOUR)
+                for visit in visits_to_plan
+            ]
+        )
+        new_visits = Visit.objects.bulk_create(
             Visit(
-                pair=one.pair,
-                service=one.service,
+                pair=visit.pair,
+                service=visit.service,
                 planned_at=now,
                 planned_by=by.ref,
-                starts_at=one.starts_at,
-                ends_at=one.starts_at + HOUR,
+                starts_at=visit.starts_at,
+                ends_at=visit.starts_at + HOUR,
             )
-            for one in wanted
+            for visit in visits_to_plan
         )
-        notices.notify_visits_planned(made, by, now, rung=True)
-    return made
+        notices.notify_visits_planned(new_visits, by, now, rung=True)
+
+    return new_visits
 
 
 def record_paper_visit_reports(*, slips: Sequence[VisitSlip], by: Viewer, now: datetime) -> int:
@@ -110,83 +124,105 @@ def record_paper_visit_reports(*, slips: Sequence[VisitSlip], by: Viewer, now: d
     of its slip is accepted.
     """
     with transaction.atomic():
-        rows = {row.pk: row for row in _lock_visits_awaiting_paper_reports([slip.visit.pk for slip in slips])}
-        fresh = [(rows[slip.visit.pk], slip) for slip in slips if slip.visit.pk in rows]
-        people = {row.pair.person_id for row, _slip in fresh}
-        every = dict(Assessment.objects.filter(person__in=people, ended_at=None).values_list("person", "every"))
-        for row, slip in fresh:
-            require_permission_at(by, CARE_PERMISSION, row.pair.person.place_path)
-            _validate_paper_visit_report(row, slip, by, now)
-            _copy_paper_report_to_visit(row, slip, get_actor_uuid(by), now)
-        _require_no_overlapping_visit_reports(fresh)
-        bulk_save_locked_rows([row for row, _slip in fresh], SLIP_FIELDS)
-        notices.withdraw_pending_notices([row for row, _slip in fresh], now)
-        due: dict[int, date] = {}
-        had = Visit.objects.filter(pair__person__in=people).exclude(state=State.DENIED)
-        latest = dict(had.values_list("pair__person").annotate(Max("ended_at")))
-        for row, _slip in fresh:
-            follow_ups.create_follow_up_for_outcome(row, now)
-            if row.ended_at == latest[row.pair.person_id]:  # a slip may come in after that of a later visit
-                day = to_local_date(row.ended_at or now)
-                due[row.pair_id] = compute_next_visit_due(day, every.get(row.pair.person_id, 7), row.outcome)
-        for day in set(due.values()):
-            pairs = [key for key, its_day in due.items() if its_day == day]
-            Pair.objects.filter(pk__in=pairs, state=Pair.State.ACTIVE).update(next_due=day)
-        update_visit_contacts([row for row, _slip in fresh], now)
-        counting = [build_help_given_event(row) for row, _slip in fresh if row.state == State.CONFIRMED]
-        publish_event(HelpConfirmed(tuple(counting), now))
-    return len(counting)
+        visits_by_id = {
+            visit.pk: visit for visit in _lock_visits_awaiting_paper_reports([slip.visit.pk for slip in slips])
+        }
+        reports = [(visits_by_id[slip.visit.pk], slip) for slip in slips if slip.visit.pk in visits_by_id]
+        person_ids = {visit.pair.person_id for visit, _slip in reports}
+        interval_by_person = dict(
+            Assessment.objects.filter(person__in=person_ids, ended_at=None).values_list("person", "every")
+        )
+        for visit, slip in reports:
+            require_permission_at(by, CARE_PERMISSION, visit.pair.person.place_path)
+            _validate_paper_visit_report(visit, slip, by, now)
+            _copy_paper_report_to_visit(visit, slip, get_actor_uuid(by), now)
+
+        _require_no_overlapping_visit_reports(reports)
+        bulk_save_locked_rows([visit for visit, _slip in reports], SLIP_FIELDS)
+        notices.withdraw_pending_notices([visit for visit, _slip in reports], now)
+        due_by_pair: dict[int, date] = {}
+        household_visits = Visit.objects.filter(pair__person__in=person_ids).exclude(state=State.DENIED)
+        last_ended_by_person = dict(household_visits.values_list("pair__person").annotate(Max("ended_at")))
+        for visit, _slip in reports:
+            follow_ups.create_follow_up_for_outcome(visit, now)
+            if (
+                visit.ended_at == last_ended_by_person[visit.pair.person_id]
+            ):  # a slip may come in after that of a later visit
+                day = to_local_date(visit.ended_at or now)
+                due_by_pair[visit.pair_id] = compute_next_visit_due(
+                    day, interval_by_person.get(visit.pair.person_id, 7), visit.outcome
+                )
+
+        for day in set(due_by_pair.values()):
+            pair_ids = [pair_id for pair_id, due_on in due_by_pair.items() if due_on == day]
+            Pair.objects.filter(pk__in=pair_ids, state=Pair.State.ACTIVE).update(next_due=day)
+
+        update_visit_contacts([visit for visit, _slip in reports], now)
+        help_events = [build_help_given_event(visit) for visit, _slip in reports if visit.state == State.CONFIRMED]
+        publish_event(HelpConfirmed(tuple(help_events), now))
+
+    return len(help_events)
 
 
-def _lock_visits_awaiting_paper_reports(keys: Sequence[int]) -> list[Visit]:
-    waiting = Visit.objects.select_for_update().filter(pk__in=keys).order_by("pk")
-    found = waiting.values_list("pk", "state", "lapsed")
-    planned = [key for key, state, lapsed in found if state == State.PLANNED or lapsed]
-    return list(Visit.objects.filter(pk__in=planned).select_related("pair__person", "pair__helper__person"))
+def _lock_visits_awaiting_paper_reports(visit_ids: Sequence[int]) -> list[Visit]:
+    locked_visits = Visit.objects.select_for_update().filter(pk__in=visit_ids).order_by("pk")
+    rows = locked_visits.values_list("pk", "state", "lapsed")
+    awaiting_ids = [visit_id for visit_id, state, lapsed in rows if state == State.PLANNED or lapsed]
+    return list(Visit.objects.filter(pk__in=awaiting_ids).select_related("pair__person", "pair__helper__person"))
 
 
-def _validate_paper_visit_report(row: Visit, slip: VisitSlip, by: Viewer, now: datetime) -> None:
-    name = {"name": row.pair.person.name}
+def _validate_paper_visit_report(visit: Visit, slip: VisitSlip, by: Viewer, now: datetime) -> None:
+    message_values = {"name": visit.pair.person.name}
     require(slip.outcome in OUTCOMES, _("请选择走访结果。"))
-    require(slip.began <= slip.ended, _("%(name)s：离开时间早于到达时间，请核对回条。") % name)
-    require(slip.ended <= now, _("%(name)s：离开时间不能晚于当前时间。") % name)
-    require(slip.ended - slip.began <= CHECK_OUT_LIMIT, _("%(name)s：走访时间过长，请核对回条。") % name)
+    require(slip.began <= slip.ended, _("%(name)s：离开时间早于到达时间，请核对回条。") % message_values)
+    require(slip.ended <= now, _("%(name)s：离开时间不能晚于当前时间。") % message_values)
+    require(slip.ended - slip.began <= CHECK_OUT_LIMIT, _("%(name)s：走访时间过长，请核对回条。") % message_values)
     require(
-        to_local_date(slip.began) == to_local_date(row.starts_at), _("%(name)s：回条上的日期与预约日期不符。") % name
+        to_local_date(slip.began) == to_local_date(visit.starts_at),
+        _("%(name)s：回条上的日期与预约日期不符。") % message_values,
     )
-    paired = row.pair.ended_at is None or slip.began < row.pair.ended_at
-    require(paired, _("%(name)s：当时结对已结束，请核对回条上的时间。") % name)
-    require(get_actor_uuid(by) != str(row.pair.helper.person.uuid), _("您本人的走访须由他人登记。"))
+
+    was_paired = visit.pair.ended_at is None or slip.began < visit.pair.ended_at
+    require(was_paired, _("%(name)s：当时结对已结束，请核对回条上的时间。") % message_values)
+    require(get_actor_uuid(by) != str(visit.pair.helper.person.uuid), _("您本人的走访须由他人登记。"))
 
 
-def _copy_paper_report_to_visit(row: Visit, slip: VisitSlip, recorder: str, now: datetime) -> None:
-    row.how = Visit.How.SLIP
-    row.began_at = slip.began
-    row.ended_at = slip.ended
-    row.outcome = slip.outcome
-    row.began_by = row.recorder = recorder
-    row.lapsed = False
+def _copy_paper_report_to_visit(visit: Visit, slip: VisitSlip, recorder: str, now: datetime) -> None:
+    visit.how = Visit.How.SLIP
+    visit.began_at = slip.began
+    visit.ended_at = slip.ended
+    visit.outcome = slip.outcome
+    visit.began_by = visit.recorder = recorder
+    visit.lapsed = False
+
     if slip.outcome == NOT_MET:
-        row.state = State.CANCELLED
-    elif slip.signed and recorder != str(row.pair.person.uuid):
-        row.state = State.CONFIRMED
-        row.confirmer = str(row.pair.person.uuid)
-        row.confirmed_at = now
+        visit.state = State.CANCELLED
+    elif slip.signed and recorder != str(visit.pair.person.uuid):
+        visit.state = State.CONFIRMED
+        visit.confirmer = str(visit.pair.person.uuid)
+        visit.confirmed_at = now
     else:
-        row.state = State.ENDED
+        visit.state = State.ENDED
 
 
-def _require_no_overlapping_visit_reports(fresh: Sequence[tuple[Visit, VisitSlip]]) -> None:
+def _require_no_overlapping_visit_reports(reports: Sequence[tuple[Visit, VisitSlip]]) -> None:
     """Refuse paper visit reports that put a helper at two homes at once, counting recorded visits too."""
-    spans: dict[int, list[tuple[datetime, datetime]]] = defaultdict(list)
-    for row, slip in fresh:
-        if row.state != State.CANCELLED:
-            spans[row.pair.helper_id].append((slip.began, slip.ended))
-    if not spans:
+    spans_by_helper: dict[int, list[tuple[datetime, datetime]]] = defaultdict(list)
+    for visit, slip in reports:
+        if visit.state != State.CANCELLED:
+            spans_by_helper[visit.pair.helper_id].append((slip.began, slip.ended))
+
+    if not spans_by_helper:
         return
-    over = Visit.objects.filter(pair__helper__in=list(spans), state__in=[State.ENDED, State.CONFIRMED])
-    since = min(began for times in spans.values() for began, _ended in times)
-    for helper, began, ended in over.filter(ended_at__gt=since).values_list("pair__helper", "began_at", "ended_at"):
+
+    recorded_visits = Visit.objects.filter(
+        pair__helper__in=list(spans_by_helper), state__in=[State.ENDED, State.CONFIRMED]
+    )
+    earliest_start = min(began for times in spans_by_helper.values() for began, _ended in times)
+    for helper_id, began, ended in recorded_visits.filter(ended_at__gt=earliest_start).values_list(
+        "pair__helper", "began_at", "ended_at"
+    ):
         if began and ended:
-            spans[helper].append((began, ended))
-    require(not any(map(_has_time_overlap, spans.values())), _("同一帮扶人的两次走访时间重叠，请核对回条。"))
+            spans_by_helper[helper_id].append((began, ended))
+
+    require(not any(map(_has_time_overlap, spans_by_helper.values())), _("同一帮扶人的两次走访时间重叠，请核对回条。"))

@@ -35,34 +35,48 @@ def reassign_visit(*, visit: Visit, helper: Person, person: Person, by: Viewer, 
     again at the right household.
     """
     with transaction.atomic():
-        row = Visit.objects.select_for_update().get(pk=visit.pk)
-        gate.require_permission(by, CARE_PERMISSION, row)
+        locked_visit = Visit.objects.select_for_update().get(pk=visit.pk)
+        gate.require_permission(by, CARE_PERMISSION, locked_visit)
         require_permission_at(by, CARE_PERMISSION, person.place_path)
-        was = row.pair
-        require((was.helper.person, was.person) != (helper, person), _("与原记录的人员相同，无需更正。"))
+
+        old_pair = locked_visit.pair
+        require((old_pair.helper.person, old_pair.person) != (helper, person), _("与原记录的人员相同，无需更正。"))
         require(helper != person, _("服务人和服务对象不能是同一个人。"))
-        own = is_actor_among_people(by, helper.uuid, person.uuid, was.person.uuid, was.helper.person.uuid)
-        require(not own, _("此事与您本人有关，请交由同事办理。"))
-        require(row.state == State.PLANNED or row.ended_at, _("这次走访已取消或尚未签退，暂不能更正人员。"))
-        right = _get_or_create_pair(row, helper, person, now)
-        if row.began_at and row.ended_at:
-            require_no_overlapping_visit(row, right.helper_id, row.began_at, row.ended_at)
-            publish_event(VisitMoved(str(row.uuid), by.ref, get_actor_uuid(by), now))
-            notices.withdraw_pending_notices([row], now)
-            notices.notify_visit_reassigned(row, now)
-            _reassign_past_visit(row, right, get_actor_uuid(by), now)
+        is_involved = is_actor_among_people(
+            by, helper.uuid, person.uuid, old_pair.person.uuid, old_pair.helper.person.uuid
+        )
+        require(not is_involved, _("此事与您本人有关，请交由同事办理。"))
+        require(
+            locked_visit.state == State.PLANNED or locked_visit.ended_at,
+            _("这次走访已取消或尚未签退，暂不能更正人员。"),
+        )
+
+        right_pair = _get_or_create_pair(locked_visit, helper, person, now)
+        if locked_visit.began_at and locked_visit.ended_at:
+            require_no_overlapping_visit(
+                locked_visit, right_pair.helper_id, locked_visit.began_at, locked_visit.ended_at
+            )
+            publish_event(VisitMoved(str(locked_visit.uuid), by.ref, get_actor_uuid(by), now))
+            notices.withdraw_pending_notices([locked_visit], now)
+            notices.notify_visit_reassigned(locked_visit, now)
+            _reassign_past_visit(locked_visit, right_pair, get_actor_uuid(by), now)
         else:
             availability.require_helpers_available(
-                [availability.BusyPeriod(helper.pk, row.starts_at, row.ends_at)], instead_of=str(row.uuid)
+                [availability.BusyPeriod(helper.pk, locked_visit.starts_at, locked_visit.ends_at)],
+                instead_of=str(locked_visit.uuid),
             )
-            notices.notify_visit_cancelled(row, by, now)
-            row.pair = right
-            row.save(update_fields=["pair"])
-            notices.notify_visits_planned([row] if row.starts_at > now else [], by, now)
-        for old, new in ((was.helper.person, helper), (was.person, person)):
-            if old != new:
-                record_wrong_person_correction(what="visit", was=old, right=new, path=person.place_path, by=by, now=now)
-    return row
+            notices.notify_visit_cancelled(locked_visit, by, now)
+            locked_visit.pair = right_pair
+            locked_visit.save(update_fields=["pair"])
+            notices.notify_visits_planned([locked_visit] if locked_visit.starts_at > now else [], by, now)
+
+        for old_person, new_person in ((old_pair.helper.person, helper), (old_pair.person, person)):
+            if old_person != new_person:
+                record_wrong_person_correction(
+                    what="visit", was=old_person, right=new_person, path=person.place_path, by=by, now=now
+                )
+
+    return locked_visit
 
 
 def on_timebank_hours_corrected(event: HelpMoved) -> None:
@@ -79,46 +93,51 @@ def on_timebank_hours_corrected(event: HelpMoved) -> None:
         _reassign_past_visit(row, right, event.recorder, event.at)
 
 
-def _get_or_create_pair(row: Visit, helper: Person, person: Person, now: datetime) -> Pair:
+def _get_or_create_pair(visit: Visit, helper: Person, person: Person, now: datetime) -> Pair:
     """Return the pair of a helper and a resident, creating one if they were never paired.
 
     A pair created here has already ended, so that it gives the helper no access.
     """
-    day = to_local_date(row.starts_at)
-    for one in (helper, person):
-        require(one.left_on is None or day <= one.left_on, _("%(name)s当时已不在此居住。") % {"name": one.name})
-    theirs = Pair.objects.filter(helper__person=helper, person=person, began_at__isnull=False)
-    found = theirs.order_by("state", "-pk").first()  # an active one first
-    if row.state == State.PLANNED:
-        require(found and found.state == Pair.State.ACTIVE and found.covers_day(day), _("两人目前未结对。"))
-    if found is not None:
-        return found
-    helps = Helper.objects.filter(person=helper).first()
-    if helps is None:
+    day = to_local_date(visit.starts_at)
+    for party in (helper, person):
+        require(party.left_on is None or day <= party.left_on, _("%(name)s当时已不在此居住。") % {"name": party.name})
+
+    begun_pairs = Pair.objects.filter(helper__person=helper, person=person, began_at__isnull=False)
+    pair = begun_pairs.order_by("state", "-pk").first()  # an active one first
+    if visit.state == State.PLANNED:
+        require(pair and pair.state == Pair.State.ACTIVE and pair.covers_day(day), _("两人目前未结对。"))
+    if pair is not None:
+        return pair
+
+    helper_record = Helper.objects.filter(person=helper).first()
+    if helper_record is None:
         raise Refusal(_("%(name)s还不是帮扶人，请先登记。") % {"name": helper.name})
-    agreed = Assessment.objects.filter(person=person, ended_at=None).exists()
-    require(agreed, _("%(name)s尚未登记帮扶需求，请征得本人同意后先行登记。") % {"name": person.name})
-    require(not Ban.objects.filter(helper=helps, person=person).exists(), _("两人已设置回避。"))
-    return create_single_visit_pair(helps, person, row.began_at, row.ended_at, now)
+
+    has_assessment = Assessment.objects.filter(person=person, ended_at=None).exists()
+    require(has_assessment, _("%(name)s尚未登记帮扶需求，请征得本人同意后先行登记。") % {"name": person.name})
+    require(not Ban.objects.filter(helper=helper_record, person=person).exists(), _("两人已设置回避。"))
+    return create_single_visit_pair(helper_record, person, visit.began_at, visit.ended_at, now)
 
 
-def _reassign_past_visit(row: Visit, right: Pair, recorder: str, now: datetime) -> None:
-    was = row.pair
+def _reassign_past_visit(visit: Visit, right_pair: Pair, recorder: str, now: datetime) -> None:
+    old_pair = visit.pair
     # The earlier confirmation was about other people, so the visit must be confirmed again.
-    row.pair = right
-    row.recorder = recorder
-    row.confirmer = ""
-    row.confirmed_at = None
-    if row.state != State.CANCELLED:
-        row.state = State.ENDED
-    follow_ups.close_obsolete_follow_ups(row.follow_ups.filter(kind=FollowUp.Kind.DENIED), now)
-    if was.person_id == right.person_id:
-        row.follow_ups.update(pair=right)
+    visit.pair = right_pair
+    visit.recorder = recorder
+    visit.confirmer = ""
+    visit.confirmed_at = None
+    if visit.state != State.CANCELLED:
+        visit.state = State.ENDED
+
+    follow_ups.close_obsolete_follow_ups(visit.follow_ups.filter(kind=FollowUp.Kind.DENIED), now)
+    if old_pair.person_id == right_pair.person_id:
+        visit.follow_ups.update(pair=right_pair)
     else:
-        row.asked_at = None
-        follow_ups.close_obsolete_follow_ups(row.follow_ups.all(), now)
-        follow_ups.create_follow_up_for_outcome(row, now)
-    row.save()
-    update_visit_contacts([row], now)
-    for pair in Pair.objects.filter(person__in=[was.person_id, right.person_id], state=Pair.State.ACTIVE):
+        visit.asked_at = None
+        follow_ups.close_obsolete_follow_ups(visit.follow_ups.all(), now)
+        follow_ups.create_follow_up_for_outcome(visit, now)
+
+    visit.save()
+    update_visit_contacts([visit], now)
+    for pair in Pair.objects.filter(person__in=[old_pair.person_id, right_pair.person_id], state=Pair.State.ACTIVE):
         update_next_visit_due(pair, now)

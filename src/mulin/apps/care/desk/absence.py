@@ -31,12 +31,12 @@ def build_absence_actions(request: Request, helper: Helper) -> dict[str, Action]
     """Build the staff actions that record and cancel a helper's absence."""
     by = request.viewer
     now = timezone.now()
-    days = {"first_on": helper.away_from or to_local_date(now), "last_on": helper.away_until}
+    initial_days = {"first_on": helper.away_from or to_local_date(now), "last_on": helper.away_until}
     return {
         "away": Action(
             _("修改请假") if helper.away_until else _("登记请假"),
             lambda form: absence.record_helper_absence(helper=helper, by=by, now=now, **form.cleaned_data),
-            partial(AbsenceForm, initial=days),
+            partial(AbsenceForm, initial=initial_days),
             note=_("结对关系保留。请假期间的走访将取消并通知帮扶对象，请随后安排替班。"),
             group=_("帮扶人"),
             edits=True,
@@ -63,10 +63,13 @@ def edit_helper_absence(request: Request, uuid: UUID) -> HttpResponse:
     )
 
 
-def _describe_stand_in_candidate(one: StandInCandidate) -> str:
-    walk = _("步行时间未知") if one.guessed else _("步行 %(n)s 分钟") % {"n": round_up_to_minutes(one.walk)}
+def _describe_stand_in_candidate(candidate: StandInCandidate) -> str:
+    walk = _("步行时间未知") if candidate.guessed else _("步行 %(n)s 分钟") % {"n": round_up_to_minutes(candidate.walk)}
     return " · ".join(
-        map(str, [one.helper.person.name, walk, *one.helper.when, *([_("户数已满")] if one.full else [])])
+        map(
+            str,
+            [candidate.helper.person.name, walk, *candidate.helper.when, *([_("户数已满")] if candidate.full else [])],
+        )
     )
 
 
@@ -79,23 +82,30 @@ def choose_stand_in(request: Request, uuid: UUID) -> HttpResponse:
         Pair.objects.select_related("person__place", "helper__person"), viewer, "read", uuid=uuid
     )
     gate.require_permission(viewer, CARE_PERMISSION, pair)
-    if asked := pair.stand_ins.filter(state__in=OPEN).first():
-        return redirect("care:pair", asked.uuid)
-    free = list_stand_in_candidates(pair, now) if pair.helper.away_until else []
+
+    if open_stand_in := pair.stand_ins.filter(state__in=OPEN).first():
+        return redirect("care:pair", open_stand_in.uuid)
+
+    candidates = list_stand_in_candidates(pair, now) if pair.helper.away_until else []
 
     def propose_chosen_helper(form: StandInForm) -> str:
-        helper = next((one.helper for one in free if str(one.helper.uuid) == form.cleaned_data["helper"]), None)
+        helper = next(
+            (candidate.helper for candidate in candidates if str(candidate.helper.uuid) == form.cleaned_data["helper"]),
+            None,
+        )
         if helper is None:
             raise Refusal(_("该帮扶人暂不能替班：户数已满、培训过期、正在请假或与该户不匹配。"))
-        cover = absence.propose_stand_in(pair=pair, helper=helper, extra=form.cleaned_data["extra"], by=viewer, now=now)
-        return reverse("care:pair", args=[cover.uuid])
+        stand_in_pair = absence.propose_stand_in(
+            pair=pair, helper=helper, extra=form.cleaned_data["extra"], by=viewer, now=now
+        )
+        return reverse("care:pair", args=[stand_in_pair.uuid])
 
-    note = _("双方同意后开始替班。") if free else _("暂无空闲的帮扶人，请先登记新的帮扶人。")
-    choices = [(str(one.helper.uuid), _describe_stand_in_candidate(one)) for one in free[:ROWS]]
+    note = _("双方同意后开始替班。") if candidates else _("暂无空闲的帮扶人，请先登记新的帮扶人。")
+    choices = [(str(candidate.helper.uuid), _describe_stand_in_candidate(candidate)) for candidate in candidates[:ROWS]]
     action = Action(
         _("安排替班"),
         propose_chosen_helper,
-        partial(StandInForm, choices=choices, offers_extra=any(one.full for one in free[:ROWS])),
+        partial(StandInForm, choices=choices, offers_extra=any(candidate.full for candidate in candidates[:ROWS])),
         note=note if pair.helper.away_until else _("该帮扶人未请假，无需替班。"),
         success=_("已保存。下一步：征求双方意见。"),
     )

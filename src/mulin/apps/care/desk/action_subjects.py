@@ -33,7 +33,7 @@ def format_pair_title(pair: Pair) -> str:
 def log_care_access(people: Iterable[Person], viewer: Viewer, field: str = "care", purpose: str = PURPOSE) -> None:
     """Log that the viewer is shown personal data of these people."""
     write_access_log_rows(
-        subjects={one.uuid for one in people}, field=field, purpose=purpose, by=viewer, now=timezone.now()
+        subjects={person.uuid for person in people}, field=field, purpose=purpose, by=viewer, now=timezone.now()
     )
 
 

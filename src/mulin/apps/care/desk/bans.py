@@ -54,12 +54,12 @@ def ban_existing_pair(request: Request, uuid: UUID) -> HttpResponse:
 def ban_pair_in_advance(request: Request, uuid: UUID) -> HttpResponse:
     """Let staff ban two people who were never proposed to each other from being paired."""
     viewer = request.viewer
-    row = gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=uuid)
+    person = gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=uuid)
 
     def save_ban(form: AdvanceBanForm) -> None:
-        data = form.cleaned_data
-        other = resolve_person_field(form, "name", viewer, door=data["door"])
-        why = {name: data[name] for name in ("side", "reason")}
-        pair_ending.ban_pairing_between_people(one=row, other=other, by=viewer, now=timezone.now(), **why)
+        cleaned_data = form.cleaned_data
+        other_person = resolve_person_field(form, "name", viewer, door=cleaned_data["door"])
+        why = {name: cleaned_data[name] for name in ("side", "reason")}
+        pair_ending.ban_pairing_between_people(one=person, other=other_person, by=viewer, now=timezone.now(), **why)
 
-    return serve_action(request, build_person_action_page_header(row), _build_ban_action(save_ban, AdvanceBanForm))
+    return serve_action(request, build_person_action_page_header(person), _build_ban_action(save_ban, AdvanceBanForm))

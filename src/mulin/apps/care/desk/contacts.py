@@ -67,9 +67,13 @@ def list_household_contacts(request: Request) -> HttpResponse:
     now = timezone.now()
 
     def save_new_contact(form: ContactForm) -> None:
-        data = {name: value for name, value in form.cleaned_data.items() if name not in {"community", "building"}}
-        photo = data.pop("photo")
-        actions.appoint_contact(place=form.place, photo=photo.read() if photo else b"", by=viewer, now=now, **data)
+        contact_fields = {
+            name: value for name, value in form.cleaned_data.items() if name not in {"community", "building"}
+        }
+        photo = contact_fields.pop("photo")
+        actions.appoint_contact(
+            place=form.place, photo=photo.read() if photo else b"", by=viewer, now=now, **contact_fields
+        )
 
     def build_removal_cell(row: Contact, label: str, **query: str) -> Cell:
         return Cell(label, href=reverse("care:end_contact", args=[row.uuid], query=query))
@@ -81,12 +85,12 @@ def list_household_contacts(request: Request) -> HttpResponse:
         note=_("姓名和电话将在“有事找谁”页面公开，并印在门卡上。"),
         icon="plus",
     )
-    rows = Contact.objects.filter(viewer.build_scope_filter(CARE_PERMISSION), ends_on=None).select_related("place")
+    contacts = Contact.objects.filter(viewer.build_scope_filter(CARE_PERMISSION), ends_on=None).select_related("place")
     listing = Listing(
         title=CONTACTS,
         subtitle=_("显示在“有事找谁”页面和门卡上。网格员请在“网格”中设置"),
         parent=build_care_overview_link(),
-        rows=rows.order_by("place_path", "role", "pk"),
+        rows=contacts.order_by("place_path", "role", "pk"),
         filters=[
             SearchFilter(_("姓名"), ["name"]),
             ChoiceFilter("role", _("职务"), Contact.Role.choices),
@@ -94,11 +98,14 @@ def list_household_contacts(request: Request) -> HttpResponse:
         ],
         columns=[
             Column(_("姓名"), "name", sort="name"),
-            Column(_("职务"), lambda row: row.get_role_display(), sort="role"),
+            Column(_("职务"), lambda contact: contact.get_role_display(), sort="role"),
             Column(_("范围"), "place", sort="place_path"),
-            Column(_("电话"), lambda row: Cell(row.phone, note=row.hours)),
-            Column(_("照片"), lambda row: build_removal_cell(row, _("删除照片"), only="photo") if row.photo_id else ""),
-            Column(_("操作"), lambda row: build_removal_cell(row, _("取消公示"))),
+            Column(_("电话"), lambda contact: Cell(contact.phone, note=contact.hours)),
+            Column(
+                _("照片"),
+                lambda contact: build_removal_cell(contact, _("删除照片"), only="photo") if contact.photo_id else "",
+            ),
+            Column(_("操作"), lambda contact: build_removal_cell(contact, _("取消公示"))),
         ],
         actions={"add": action},
         primary="add",
@@ -114,8 +121,9 @@ def remove_household_contact(request: Request, uuid: UUID) -> HttpResponse:
     """Let staff end a contact's appointment, or delete only the contact's photo."""
     by = request.viewer
     now = timezone.now()
-    row = gate.get_visible_or_404(Contact.objects.select_related("photo"), by, "read", uuid=uuid)
-    gate.require_permission(by, CARE_PERMISSION, row)
+    contact = gate.get_visible_or_404(Contact.objects.select_related("photo"), by, "read", uuid=uuid)
+    gate.require_permission(by, CARE_PERMISSION, contact)
+
     if "photo" in {request.POST.get("only"), request.GET.get("only")}:
         label = _("删除照片")
         run = actions.delete_contact_photo
@@ -124,9 +132,10 @@ def remove_household_contact(request: Request, uuid: UUID) -> HttpResponse:
         label = _("取消公示")
         run = actions.end_contact_appointment
         note = _("该联系人将不再公示，照片一并删除。此操作不可撤销。")
+
     url = reverse("care:contacts")
-    action = Action(label, lambda _form: run(contact=row, by=by, now=now), note=note)
-    return serve_action(request, ActionSubject(title=row.name, url=url, parent=Link(CONTACTS, url)), action)
+    action = Action(label, lambda _form: run(contact=contact, by=by, now=now), note=note)
+    return serve_action(request, ActionSubject(title=contact.name, url=url, parent=Link(CONTACTS, url)), action)
 
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
@@ -136,24 +145,25 @@ def list_contact_requests(request: Request) -> HttpResponse:
     now = timezone.now()
     if request.method == "POST":
         uuid = request.POST.get("ask") or request.GET.get("ask")
-        row = next((one for one in queries.select_open_contact_requests(viewer) if str(one.uuid) == uuid), None)
-        if row is not None:
-            actions.mark_contact_request_answered(asked=row, by=viewer, now=now)
+        ask = next((one for one in queries.select_open_contact_requests(viewer) if str(one.uuid) == uuid), None)
+        if ask is not None:
+            actions.mark_contact_request_answered(asked=ask, by=viewer, now=now)
             messages.success(request, _("已登记回电。"))
         return redirect("care:asks")
+
     listing = Listing(
         title=gettext_lazy("待回电"),
         subtitle=_("超过一天未回电的将计入公开统计"),
         parent=build_care_overview_link(),
         rows=queries.select_open_contact_requests(viewer),
-        prepare=build_row_access_logger(lambda row: row.person, viewer, "phone", gettext_noop("回电话")),
+        prepare=build_row_access_logger(lambda ask: ask.person, viewer, "phone", gettext_noop("回电话")),
         filters=[SearchFilter(_("姓名"), ["person__name", "contact__name"])],
         columns=[
-            Column(_("居民"), lambda row: Cell(row.person.name, note=row.person.place)),
-            Column(_("电话"), lambda row: build_phone_cell(row.person)),
+            Column(_("居民"), lambda ask: Cell(ask.person.name, note=ask.person.place)),
+            Column(_("电话"), lambda ask: build_phone_cell(ask.person)),
             Column(_("联系人"), "contact__name", sort="contact__name"),
             Column(_("时间"), "asked_at", sort="asked_at"),
-            Column(_("操作"), lambda row: Cell(_("已联系"), post=f"{request.path}?ask={row.uuid}")),
+            Column(_("操作"), lambda ask: Cell(_("已联系"), post=f"{request.path}?ask={ask.uuid}")),
         ],
         export=Export(
             lambda rows: Disclosure(
@@ -172,9 +182,9 @@ def request_contact_for_resident(request: Request, uuid: UUID, contact: UUID) ->
     """Record that a resident asked at the service counter to hear from the household's contact person."""
     viewer = request.viewer
     person = gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=uuid)
-    row = queries.get_contact_or_404(contact, person, viewer)
+    chosen_contact = queries.get_contact_or_404(contact, person, viewer)
     with refusal_as_message(request, messages.WARNING):
-        actions.create_contact_request(contact=row, person=person, by=viewer, now=timezone.now())
+        actions.create_contact_request(contact=chosen_contact, person=person, by=viewer, now=timezone.now())
         messages.success(request, _("已登记，请在一天内回电。"))
     return redirect("care:person", uuid)
 
@@ -184,18 +194,20 @@ def list_emergency_accesses(request: Request) -> HttpResponse:
     """List emergency accesses, with a form to open one for a resident in danger outside the viewer's place."""
     viewer = request.viewer
     now = timezone.now()
-    waiting = set(queries.select_emergency_accesses_to_review(viewer).values_list("pk", flat=True))
+    unreviewed_ids = set(queries.select_emergency_accesses_to_review(viewer).values_list("pk", flat=True))
 
     def grant_access(form: EmergencyAccessForm) -> str:
-        row = emergency.open_emergency_access(person=form.found, reason=form.cleaned_data["reason"], by=viewer, now=now)
-        return reverse("care:opened", args=[row.uuid])
+        access = emergency.open_emergency_access(
+            person=form.found, reason=form.cleaned_data["reason"], by=viewer, now=now
+        )
+        return reverse("care:opened", args=[access.uuid])
 
     def attach_worker_names(rows: list[Emergency]) -> list[tuple[Emergency, str]]:
-        known = get_public_actor_names(row.opened_by for row in rows)
-        return [(row, known.get(row.opened_by, "")) for row in rows]
+        known = get_public_actor_names(access.opened_by for access in rows)
+        return [(access, known.get(access.opened_by, "")) for access in rows]
 
     def build_name_cell(line: tuple[Emergency, str]) -> Cell:
-        tags = ((_("待复核"), "gold"),) if line[0].pk in waiting else ()
+        tags = ((_("待复核"), "gold"),) if line[0].pk in unreviewed_ids else ()
         return Cell(line[0].person.name, href=reverse("care:opened", args=[line[0].uuid]), tags=tags)
 
     action = Action(
@@ -236,41 +248,41 @@ def show_emergency_access(request: Request, uuid: UUID) -> HttpResponse:
     """Show the household details released for one day in an emergency, and let a second person review it."""
     viewer = request.viewer
     now = timezone.now()
-    row = gate.get_visible_or_404(Emergency.objects.select_related("person__place"), viewer, "read", uuid=uuid)
+    access = gate.get_visible_or_404(Emergency.objects.select_related("person__place"), viewer, "read", uuid=uuid)
     parent = Link(_("紧急调阅"), reverse("care:glass"))
 
     def mark_reviewed(_form: object) -> str:
-        emergency.review_emergency_access(emergency=row, by=viewer, now=now)
+        emergency.review_emergency_access(emergency=access, by=viewer, now=now)
         return parent.href
 
     def build_context() -> dict[str, Any]:
-        helpers = list_current_helpers(row.person)
-        why = gettext_noop("紧急查看")
-        log_care_access([row.person], viewer, "care", why)
-        log_care_access((one.person for one in helpers), viewer, "phone", why)
-        stands = load_current_assessments([row.person_id]).get(row.person_id)
-        who = get_public_actor_names([row.opened_by]).get(row.opened_by, "")
-        history = [TimelineItem(row.seen_at, _("已复核"))] if row.seen_at else []
+        helpers = list_current_helpers(access.person)
+        purpose = gettext_noop("紧急查看")
+        log_care_access([access.person], viewer, "care", purpose)
+        log_care_access((helper.person for helper in helpers), viewer, "phone", purpose)
+        assessment = load_current_assessments([access.person_id]).get(access.person_id)
+        worker_name = get_public_actor_names([access.opened_by]).get(access.opened_by, "")
+        history = [TimelineItem(access.seen_at, _("已复核"))] if access.seen_at else []
         return {
-            "row": row,
-            "needs": list_code_labels(stands.needs, NEEDS) if stands else [],
-            "tips": list_code_labels(stands.tips, TIPS) if stands else [],
+            "row": access,
+            "needs": list_code_labels(assessment.needs, NEEDS) if assessment else [],
+            "tips": list_code_labels(assessment.tips, TIPS) if assessment else [],
             "helpers": helpers,
             "history": [
                 *history,
-                TimelineItem(row.opened_at, _("紧急调阅"), who, row.get_reason_display(), icon="eye"),
+                TimelineItem(access.opened_at, _("紧急调阅"), worker_name, access.get_reason_display(), icon="eye"),
             ],
         }
 
     action = Action(
         _("复核"),
         mark_reviewed,
-        offered=queries.select_emergency_accesses_to_review(viewer).filter(pk=row.pk).exists(),
+        offered=queries.select_emergency_accesses_to_review(viewer).filter(pk=access.pk).exists(),
         note=_("请确认您已了解本次调阅的事由。"),
         icon="check",
     )
     record = Record(
-        title=row.person.name,
+        title=access.person.name,
         url=request.path,
         parent=parent,
         template="care/opened.html",

@@ -50,14 +50,14 @@ def build_existing_pair_action(request: Request, helper: Person | None = None, p
     viewer = request.viewer
 
     def save_pair(form: ExistingPairForm) -> str:
-        data = form.cleaned_data
+        cleaned_data = form.cleaned_data
         pair = ExistingPair(
             helper=helper or resolve_person_field(form, "helper", viewer),
             person=person or resolve_person_field(form, "person", viewer),
-            since=data["since"],
-            kind=data.get("kind", Helper.Kind.VOLUNTEER),
-            every=data.get("every", DEFAULT_INTERVAL),
-            consent_wording=str(CONSENT_WORDING) if data.get("agreed") else "",
+            since=cleaned_data["since"],
+            kind=cleaned_data.get("kind", Helper.Kind.VOLUNTEER),
+            every=cleaned_data.get("every", DEFAULT_INTERVAL),
+            consent_wording=str(CONSENT_WORDING) if cleaned_data.get("agreed") else "",
         )
         return reverse("care:pair", args=[record_existing_pair(pair=pair, by=viewer, now=timezone.now()).uuid])
 

@@ -41,11 +41,11 @@ Result = FollowUp.Result
 RECENT_CONTACTS = 6
 
 
-def _build_parent_link(row: FollowUp) -> Link:
+def _build_parent_link(follow_up: FollowUp) -> Link:
     """Return the link to a follow-up's pair, or without one to its resident."""
-    if row.pair:
-        return Link(format_pair_title(row.pair), reverse("care:pair", args=[row.pair.uuid]))
-    return Link(row.person.name, reverse("people:person", args=[row.person.uuid]))
+    if follow_up.pair:
+        return Link(format_pair_title(follow_up.pair), reverse("care:pair", args=[follow_up.pair.uuid]))
+    return Link(follow_up.person.name, reverse("people:person", args=[follow_up.person.uuid]))
 
 
 def _find_emergency_contact(person: Person, viewer: Viewer, now: datetime) -> dict[str, str]:
@@ -61,44 +61,48 @@ def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form:
     by = request.viewer
     if result in {Result.HOSPITAL, Result.DIED}:
         return reverse("care:follow_up", args=[row.uuid], query={"do": result})
+
     if result in {Result.MISSING, Result.ESCALATED}:
-        again = follow_up_outcomes.report_resident_missing(row=row, escalate=result == Result.ESCALATED, by=by, now=now)
-        said = _("已登记。该待办仍为紧急，再次查找未果将上报。")
-        if again.kind == FollowUp.Kind.MISSING:
-            said = _("已上报，请立即电话告知%(name)s。") % {
-                "name": again.owner.display_name if again.owner else _("街道")
+        successor = follow_up_outcomes.report_resident_missing(
+            row=row, escalate=result == Result.ESCALATED, by=by, now=now
+        )
+        message = _("已登记。该待办仍为紧急，再次查找未果将上报。")
+        if successor.kind == FollowUp.Kind.MISSING:
+            message = _("已上报，请立即电话告知%(name)s。") % {
+                "name": successor.owner.display_name if successor.owner else _("街道")
             }
-        messages.warning(request, said)
-        return reverse("care:follow_up", args=[again.uuid])
+        messages.warning(request, message)
+        return reverse("care:follow_up", args=[successor.uuid])
+
     follow_ups.record_follow_up_result(row=row, result=result, by=by, now=now)
     messages.success(request, _("已保存。"))
     return _build_parent_link(row).href
 
 
-def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> dict[str, Action]:
+def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetime) -> dict[str, Action]:
     by = request.viewer
     today = to_local_date(now)
-    visit = row.visit
-    free = not follow_ups.is_involved_in_follow_up(row, by)
-    is_open = free and row.done_at is None
-    parent_url = _build_parent_link(row).href
+    visit = follow_up.visit
+    is_uninvolved = not follow_ups.is_involved_in_follow_up(follow_up, by)
+    is_open = is_uninvolved and follow_up.done_at is None
+    parent_url = _build_parent_link(follow_up).href
 
     def report_hospital_stay(form: PauseVisitsForm) -> str:
-        follow_up_outcomes.report_resident_in_hospital(row=row, by=by, now=now, **form.cleaned_data)
+        follow_up_outcomes.report_resident_in_hospital(row=follow_up, by=by, now=now, **form.cleaned_data)
         return parent_url
 
     def report_death(form: DeathForm) -> str:
-        follow_up_outcomes.report_resident_death(row=row, by=by, now=now, **form.cleaned_data)
-        return reverse("people:person", args=[row.person.uuid])
+        follow_up_outcomes.report_resident_death(row=follow_up, by=by, now=now, **form.cleaned_data)
+        return reverse("people:person", args=[follow_up.person.uuid])
 
     actions = {
         "finish": Action(
             _("登记结果"),
-            partial(_save_follow_up_result, request, row, now),
-            partial(FollowUpResultForm, kind=row.kind),
+            partial(_save_follow_up_result, request, follow_up, now),
+            partial(FollowUpResultForm, kind=follow_up.kind),
             offered=is_open,
             note=_("未找到人的，待办保持紧急，第二次未找到即上报。住院或去世的，下一步填写日期。")
-            if row.kind in URGENT
+            if follow_up.kind in URGENT
             else "",
             success="",
             button=_("保存结果"),
@@ -107,35 +111,37 @@ def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> 
         ),
         "take": Action(
             _("认领"),
-            lambda _form: follow_ups.take_over_follow_up(row=row, by=by, now=now),
-            offered=is_open and not (row.owner and by.ref == f"login:{row.owner.uuid}"),
+            lambda _form: follow_ups.take_over_follow_up(row=follow_up, by=by, now=now),
+            offered=is_open and not (follow_up.owner and by.ref == f"login:{follow_up.owner.uuid}"),
             note=_("该待办将转到您名下。"),
         ),
     }
-    if row.kind in URGENT:
+
+    if follow_up.kind in URGENT:
         actions["hospital"] = Action(
             _("登记住院"),
             report_hospital_stay,
             partial(PauseVisitsForm, initial={"until": today + timedelta(days=7)}),
             offered=is_open,
             note=_("走访将暂停，已安排的走访取消。仅告知帮扶人本人不在家。到期将提醒您询问是否恢复。")
-            if row.pair
+            if follow_up.pair
             else _("如有帮扶人，走访将暂停，到期将提醒您询问是否恢复。"),
-            success=_("已登记住院，走访暂停。") if row.pair else _("已登记住院。"),
+            success=_("已登记住院，走访暂停。") if follow_up.pair else _("已登记住院。"),
         )
         actions["died"] = Action(
             _("登记去世"),
             report_death,
-            partial(DeathForm, initial={"on": row.person.left_on or today}),
+            partial(DeathForm, initial={"on": follow_up.person.left_on or today}),
             offered=is_open,
             note=_(
                 "请先向家属或派出所核实。居民档案将登记为迁出或去世，结对和报名随之结束。如登记有误，"
                 "可在居民档案中撤销。"
             ),
             success=_("已登记去世。请亲自告知帮扶人，并作废邻里卡、注销爱心储蓄卡。")
-            if row.pair
+            if follow_up.pair
             else _("已登记去世。"),
         )
+
     if visit is None:
         return actions
 
@@ -152,13 +158,13 @@ def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> 
             _("补记签退"),
             end_visit,
             LateCheckOutForm,
-            offered=free and visit.left_open,
+            offered=is_uninvolved and visit.left_open,
             note=_("补记后须由其他同事核实。"),
         ),
         "again": Action(
             _("重新核实"),
             undo_denial,
-            offered=is_open and row.kind == FollowUp.Kind.DENIED,
+            offered=is_open and follow_up.kind == FollowUp.Kind.DENIED,
             note=_("如系居民记错，这次走访将恢复为待核实。"),
         ),
     }
@@ -169,39 +175,41 @@ def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
     """Show a follow-up: its cause, its assignee, whom to telephone, and what was done."""
     viewer = request.viewer
     now = timezone.now()
-    rows = FollowUp.objects.select_related(
+    queryset = FollowUp.objects.select_related(
         "pair__person__place", "pair__helper__person__place", "contact__person__place", "visit", "owner"
     )
-    row = gate.get_visible_or_404(rows, viewer, "read", uuid=uuid)
-    pair = row.pair
-    person = row.person
+    follow_up = gate.get_visible_or_404(queryset, viewer, "read", uuid=uuid)
+    pair = follow_up.pair
+    person = follow_up.person
 
     def build_context() -> dict[str, Any]:
         log_care_access([person, pair.helper.person] if pair else [person], viewer, "phone")
-        related = FollowUp.objects.filter(pair=pair, visit=row.visit, contact=row.contact)
+        related_follow_ups = FollowUp.objects.filter(pair=pair, visit=follow_up.visit, contact=follow_up.contact)
         return {
-            "row": row,
+            "row": follow_up,
             "pair": pair,
             "person": person,
             "relative": _find_emergency_contact(person, viewer, now),
-            "urgent": row.kind in URGENT,
-            "involved": follow_ups.is_involved_in_follow_up(row, viewer),
-            "history": list(list_follow_up_history(related.select_related("owner").order_by("-pk"))),
+            "urgent": follow_up.kind in URGENT,
+            "involved": follow_ups.is_involved_in_follow_up(follow_up, viewer),
+            "history": list(list_follow_up_history(related_follow_ups.select_related("owner").order_by("-pk"))),
             "contacts": [] if pair else list_person_history(person, viewer, RECENT_CONTACTS, Topic.VISITS),
         }
 
     record = Record(
-        title=_("%(act)s：%(subject)s") % {"act": person.name, "subject": row.get_kind_display()},
+        title=_("%(act)s：%(subject)s") % {"act": person.name, "subject": follow_up.get_kind_display()},
         url=request.path,
-        parent=_build_parent_link(row),
+        parent=_build_parent_link(follow_up),
         template="care/follow_up.html",
         facts="care/follow_up_facts.html",
         context=build_context,
     )
     links = []
-    if row.visit and row.kind == FollowUp.Kind.DENIED and row.done_at is None:
-        links.append(Link(_("更正走访对象"), reverse("care:wrong_person", args=[row.visit.uuid])))
-    return serve_record(request, record, _build_follow_up_actions(request, row, now), next_step="finish", links=links)
+    if follow_up.visit and follow_up.kind == FollowUp.Kind.DENIED and follow_up.done_at is None:
+        links.append(Link(_("更正走访对象"), reverse("care:wrong_person", args=[follow_up.visit.uuid])))
+    return serve_record(
+        request, record, _build_follow_up_actions(request, follow_up, now), next_step="finish", links=links
+    )
 
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
@@ -209,15 +217,17 @@ def correct_visit_people(request: Request, uuid: UUID) -> HttpResponse:
     """Let staff reassign a visit to the right resident or helper."""
     viewer = request.viewer
     now = timezone.now()
-    rows = Visit.objects.select_related("pair__person__place", "pair__helper__person")
-    row = gate.get_visible_or_404(rows, viewer, "read", uuid=uuid)
-    gate.require_permission(viewer, CARE_PERMISSION, row)
+    queryset = Visit.objects.select_related("pair__person__place", "pair__helper__person")
+    visit = gate.get_visible_or_404(queryset, viewer, "read", uuid=uuid)
+    gate.require_permission(viewer, CARE_PERMISSION, visit)
 
     def save_reassignment(form: ReassignVisitForm) -> str:
-        person = resolve_person_field(form, "person", viewer) if form.cleaned_data["person"] else row.pair.person
-        helper = resolve_person_field(form, "helper", viewer) if form.cleaned_data["helper"] else row.pair.helper.person
-        moved = reassign_visit(visit=row, helper=helper, person=person, by=viewer, now=now)
-        return reverse("care:pair", args=[moved.pair.uuid])
+        person = resolve_person_field(form, "person", viewer) if form.cleaned_data["person"] else visit.pair.person
+        helper = (
+            resolve_person_field(form, "helper", viewer) if form.cleaned_data["helper"] else visit.pair.helper.person
+        )
+        reassigned_visit = reassign_visit(visit=visit, helper=helper, person=person, by=viewer, now=now)
+        return reverse("care:pair", args=[reassigned_visit.pair.uuid])
 
     action = Action(
         _("更正走访对象"),
@@ -228,4 +238,4 @@ def correct_visit_people(request: Request, uuid: UUID) -> HttpResponse:
         button=_("更正"),
         intro="care/visit.html",
     )
-    return serve_action(request, build_pair_action_page_header(row.pair, viewer, visit=row), action)
+    return serve_action(request, build_pair_action_page_header(visit.pair, viewer, visit=visit), action)

@@ -59,8 +59,10 @@ def describe_visit_state(visit: Visit) -> str:
 
 def build_place_filters(viewer: Viewer, column: str) -> list[ChoiceFilter]:
     """Build the community filter for a viewer who arranges care in more than one community."""
-    mine = [one for one in list_cached_communities() if viewer.can(pairs.CARE_PERMISSION, one.path)]
-    return [build_place_filter(mine, column)] if len(mine) > 1 else []
+    communities = [
+        community for community in list_cached_communities() if viewer.can(pairs.CARE_PERMISSION, community.path)
+    ]
+    return [build_place_filter(communities, column)] if len(communities) > 1 else []
 
 
 @declare_page_access(verb=pairs.CARE_PERMISSION)
@@ -68,21 +70,21 @@ def list_helpers(request: Request) -> HttpResponse:
     """List the current helpers for staff."""
     viewer = request.viewer
     today = to_local_date(timezone.now())
-    rows = Helper.objects.filter(left_at=None, person__left_on=None).select_related("person__place")
-    rows = rows.annotate(households=Count("pairs", filter=Q(pairs__state=Pair.State.ACTIVE)))
-    rows = rows.order_by("person__place_path", "pk")
+    helpers = Helper.objects.filter(left_at=None, person__left_on=None).select_related("person__place")
+    helpers = helpers.annotate(households=Count("pairs", filter=Q(pairs__state=Pair.State.ACTIVE)))
+    helpers = helpers.order_by("person__place_path", "pk")
 
     def build_name_cell(row: Helper) -> Cell:
-        away = ((_("请假"), "gold"),) if row.away_until else ()
-        return Cell(row.person.name, href=reverse("care:person", args=[row.person.uuid]), tags=away)
+        tags = ((_("请假"), "gold"),) if row.away_until else ()
+        return Cell(row.person.name, href=reverse("care:person", args=[row.person.uuid]), tags=tags)
 
     listing = Listing(
         title=gettext_lazy("帮扶人名单"),
         parent=build_care_overview_link(),
         rows=gate.filter_visible(
-            rows.filter(viewer.build_scope_filter(pairs.CARE_PERMISSION, "person__place_path")), viewer, "list"
+            helpers.filter(viewer.build_scope_filter(pairs.CARE_PERMISSION, "person__place_path")), viewer, "list"
         ),
-        prepare=build_row_access_logger(lambda row: row.person, viewer),
+        prepare=build_row_access_logger(lambda helper: helper.person, viewer),
         filters=[
             SearchFilter(_("姓名或门牌"), ["person__name", "person__place__name"]),
             ChoiceFilter("kind", _("身份"), Helper.Kind.choices),
@@ -93,18 +95,20 @@ def list_helpers(request: Request) -> HttpResponse:
         columns=[
             Column(_("帮扶人"), build_name_cell, sort="person__name"),
             Column(_("门牌"), "person__place", sort="person__place_path"),
-            Column(_("身份"), lambda row: row.get_kind_display()),
-            Column(_("结对户数"), lambda row: f"{row.households} / {row.capacity}", sort="households"),
+            Column(_("身份"), lambda helper: helper.get_kind_display()),
+            Column(_("结对户数"), lambda helper: f"{helper.households} / {helper.capacity}", sort="households"),
             Column(
                 _("培训有效期至"),
-                lambda row: Cell(row.trained_until, style="late" if row.trained_until < today else ""),
+                lambda helper: Cell(helper.trained_until, style="late" if helper.trained_until < today else ""),
                 sort="trained_until",
             ),
         ],
         export=Export(
-            lambda found: Disclosure(iter_column_uuids(found, "person__uuid"), "care", gettext_noop("导出帮扶人名单")),
+            lambda exported_helpers: Disclosure(
+                iter_column_uuids(exported_helpers, "person__uuid"), "care", gettext_noop("导出帮扶人名单")
+            ),
             export_helper_rows,
-            gate.filter_visible(rows, viewer, "export"),
+            gate.filter_visible(helpers, viewer, "export"),
         ),
         links=[
             Link(_("导入名单"), reverse("imports:helpers"), "upload"),
@@ -126,7 +130,9 @@ def list_visits(request: Request) -> HttpResponse:
     """List all visits for staff, latest first."""
     viewer = request.viewer
     today = to_local_date(timezone.now())
-    rows = Visit.objects.select_related("pair__person__place", "pair__helper__person").order_by("-starts_at", "pk")
+    all_visits = Visit.objects.select_related("pair__person__place", "pair__helper__person").order_by(
+        "-starts_at", "pk"
+    )
 
     def build_name_cell(row: Visit) -> Cell:
         person = row.pair.person
@@ -135,8 +141,8 @@ def list_visits(request: Request) -> HttpResponse:
     listing = Listing(
         title=gettext_lazy("走访记录"),
         parent=build_care_overview_link(),
-        rows=gate.filter_visible(rows.filter(pair__in=pairs.select_managed_pairs(viewer)), viewer, "list"),
-        prepare=build_row_access_logger(lambda row: row.pair.person, viewer),
+        rows=gate.filter_visible(all_visits.filter(pair__in=pairs.select_managed_pairs(viewer)), viewer, "list"),
+        prepare=build_row_access_logger(lambda visit: visit.pair.person, viewer),
         views=[
             ListTab(_("全部")),
             ListTab(_("今天"), f"?from={today}&to={today}"),
@@ -157,20 +163,20 @@ def list_visits(request: Request) -> HttpResponse:
             Column(_("走访对象"), build_name_cell, sort="pair__person__name"),
             Column(_("帮扶人"), "pair__helper__person__name", sort="pair__helper__person__name"),
             Column(_("时间"), "starts_at", sort="starts_at"),
-            Column(_("服务项目"), lambda row: row.get_service_display()),
-            Column(_("状态"), lambda row: Cell(describe_visit_state(row), note=row.get_outcome_display())),
+            Column(_("服务项目"), lambda visit: visit.get_service_display()),
+            Column(_("状态"), lambda visit: Cell(describe_visit_state(visit), note=visit.get_outcome_display())),
         ],
-        export=Export(_build_visits_disclosure, export_visit_rows, gate.filter_visible(rows, viewer, "export")),
+        export=Export(_build_visits_disclosure, export_visit_rows, gate.filter_visible(all_visits, viewer, "export")),
         actions={"past": build_past_visits_action(request)},
         primary=Link(_("安排下周走访"), reverse("care:week"), "calendar-days"),
     )
     return serve_list(request, listing)
 
 
-def _build_visit_times_cell(row: Visit) -> Cell:
-    began = to_local_time(row.began_at or row.starts_at)
-    ended = to_local_time(row.ended_at or row.ends_at)
-    return Cell(f"{format_short_date(began.date())} {began:%H:%M}–{ended:%H:%M}", note=row.pair.helper.person.name)
+def _build_visit_times_cell(visit: Visit) -> Cell:
+    began = to_local_time(visit.began_at or visit.starts_at)
+    ended = to_local_time(visit.ended_at or visit.ends_at)
+    return Cell(f"{format_short_date(began.date())} {began:%H:%M}–{ended:%H:%M}", note=visit.pair.helper.person.name)
 
 
 @declare_page_access(verb=visits.CONFIRM_PERMISSION, post=True)
@@ -180,31 +186,33 @@ def list_visits_to_confirm(request: Request) -> HttpResponse:
     now = timezone.now()
     if request.method == "POST":
         said = request.POST if "visit" in request.POST else request.GET
-        row = next((one for one in pairs.select_visits_to_confirm(viewer) if str(one.uuid) == said.get("visit")), None)
+        visit = next(
+            (one for one in pairs.select_visits_to_confirm(viewer) if str(one.uuid) == said.get("visit")), None
+        )
         with refusal_as_message(request, messages.WARNING):
-            if row is not None:
-                visits.confirm_or_deny_visit(visit=row, happened=said.get("so") == "yes", by=viewer, now=now)
+            if visit is not None:
+                visits.confirm_or_deny_visit(visit=visit, happened=said.get("so") == "yes", by=viewer, now=now)
                 messages.success(request, _("已登记核实结果。"))
         return redirect("care:confirming")
 
     def build_answer_column(label: str, so: str) -> Column:
-        return Column(label, lambda row: Cell(label, post=f"{request.path}?visit={row.uuid}&so={so}"))
+        return Column(label, lambda visit: Cell(label, post=f"{request.path}?visit={visit.uuid}&so={so}"))
 
     listing = Listing(
         title=_("走访核实"),
         subtitle=_("请电话询问是否有人上门。走访人和记录人不能自行核实"),
         rows=pairs.select_visits_to_confirm(viewer),
-        prepare=build_row_access_logger(lambda row: row.pair.person, viewer, "phone", gettext_noop("核实走访")),
+        prepare=build_row_access_logger(lambda visit: visit.pair.person, viewer, "phone", gettext_noop("核实走访")),
         filters=[SearchFilter(_("姓名"), ["pair__person__name", "pair__helper__person__name"])],
         columns=[
-            Column(_("走访对象"), lambda row: Cell(row.pair.person.name, note=row.pair.person.place)),
-            Column(_("电话"), lambda row: build_phone_cell(row.pair.person)),
+            Column(_("走访对象"), lambda visit: Cell(visit.pair.person.name, note=visit.pair.person.place)),
+            Column(_("电话"), lambda visit: build_phone_cell(visit.pair.person)),
             Column(_("时间 / 帮扶人"), _build_visit_times_cell, sort="ended_at"),
-            Column(_("走访结果"), lambda row: Cell(row.get_service_display(), note=row.get_outcome_display())),
+            Column(_("走访结果"), lambda visit: Cell(visit.get_service_display(), note=visit.get_outcome_display())),
             build_answer_column(_("属实"), "yes"),
             build_answer_column(_("未上门"), "no"),
         ],
-        export=None,  # whoever only rings up takes no list of households away; 走访记录 has the export
+        export=None,  # callers may not take a list of households away; 走访记录 has the export
         empty=_("暂无待核实的走访"),
         per_page=ROWS,
     )

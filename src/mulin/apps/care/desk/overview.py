@@ -55,23 +55,26 @@ class OverviewRow(NamedTuple):
     """A row of the care overview: a pair or a resident without a helper, with the current needs assessment."""
 
     row: Any
-    stands: Assessment | None
+    stands: Assessment | None  # the current assessment
 
 
-def _build_visit_due_cell(line: OverviewRow, which: str, today: date) -> Cell:
+def _build_visit_due_cell(line: OverviewRow, tab: str, today: date) -> Cell:
     pair = line.row
     if pair.state != Pair.State.ACTIVE:
         return Cell(_("待双方确认"))
     if line.stands and line.stands.paused_until:
         return Cell(_("暂停走访"), style="tag")
-    due = build_due_cell(pair.next_due, today)
-    reasons = list_soon_overdue_reasons(pair, today) if which == pairs.SOON else ()
-    return Cell(due.text, note=due.note, style=due.style, tags=tuple((reason, "gold") for reason in reasons))
+
+    due_cell = build_due_cell(pair.next_due, today)
+    reasons = list_soon_overdue_reasons(pair, today) if tab == pairs.SOON else ()
+    return Cell(
+        due_cell.text, note=due_cell.note, style=due_cell.style, tags=tuple((reason, "gold") for reason in reasons)
+    )
 
 
-def _build_overview_columns(which: str, today: date) -> list[Column]:
+def _build_overview_columns(tab: str, today: date) -> list[Column]:
     def build_name_cell(line: OverviewRow) -> Cell:
-        page, uuid = ("person", line.row.person.uuid) if which == pairs.ALONE else ("pair", line.row.uuid)
+        page, uuid = ("person", line.row.person.uuid) if tab == pairs.ALONE else ("pair", line.row.uuid)
         return Cell(line.row.person.name, href=reverse(f"care:{page}", args=[uuid]))
 
     columns = [
@@ -79,12 +82,12 @@ def _build_overview_columns(which: str, today: date) -> list[Column]:
         Column(_("门牌"), "row__person__place", sort="person__place_path"),
         Column(_("关注等级"), lambda line: line.stands.risk_label if line.stands else ""),
     ]
-    if which == pairs.ALONE:
+    if tab == pairs.ALONE:
         return [*columns, Column(_("评估日期"), "row__assessed_on", sort="assessed_on")]
     return [
         *columns,
         Column(_("帮扶人"), "row__helper__person__name", sort="helper__person__name"),
-        Column(_("走访时限"), lambda line: _build_visit_due_cell(line, which, today), sort="next_due"),
+        Column(_("走访时限"), lambda line: _build_visit_due_cell(line, tab, today), sort="next_due"),
     ]
 
 
@@ -98,11 +101,11 @@ def _build_export_disclosure(rows: QuerySet[Any]) -> Disclosure:
 
 
 def _list_work_queues(viewer: Viewer, counts: pairs.PairCounts, now: datetime) -> list[tuple[str, int, str]]:
-    to_confirm, slips = weekly_visits.count_pending_visits(viewer, now)
+    unconfirmed_count, slip_count = weekly_visits.count_pending_visits(viewer, now)
     return [
         (_("待安排走访"), counts.due, reverse("care:week")),
-        (_("待录入回条"), slips, reverse("care:slips")),
-        (_("待核实走访"), to_confirm, reverse("care:confirming")),
+        (_("待录入回条"), slip_count, reverse("care:slips")),
+        (_("待核实走访"), unconfirmed_count, reverse("care:confirming")),
         (_("待登记意见"), counts.asked, reverse("care:answers")),
         (_("待回电"), contacts.select_open_contact_requests(viewer).count(), reverse("care:asks")),
     ]
@@ -116,10 +119,10 @@ def show_care_overview(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     today = to_local_date(now)
-    which = request.GET.get("show", "")
-    which = which if which in LISTS else pairs.ALL
+    tab = request.GET.get("show", "")
+    tab = tab if tab in LISTS else pairs.ALL
     counts = pairs.count_managed_pairs(viewer, today)
-    numbers = {
+    count_by_tab = {
         pairs.ALL: counts.active,
         pairs.LATE: counts.late,
         pairs.ASKED: counts.asked,
@@ -129,25 +132,25 @@ def show_care_overview(request: Request) -> HttpResponse:
 
     def build_overview_rows(rows: list[Any]) -> list[OverviewRow]:
         log_care_access((row.person for row in rows), viewer)
-        known = pairs.load_current_assessments(row.person_id for row in rows)
-        return [OverviewRow(row, known.get(row.person_id)) for row in rows]
+        assessments = pairs.load_current_assessments(row.person_id for row in rows)
+        return [OverviewRow(row, assessments.get(row.person_id)) for row in rows]
 
-    names = ["person__name", "person__place__name", *([] if which == pairs.ALONE else ["helper__person__name"])]
+    search_fields = ["person__name", "person__place__name", *([] if tab == pairs.ALONE else ["helper__person__name"])]
     grids = GridListing(request, pairs.CARE_PERMISSION, "person__place_path")
-    columns = _build_overview_columns(which, today)
+    columns = _build_overview_columns(tab, today)
     listing = Listing(
         title=gettext_lazy("结对帮扶"),
         rows=pairs.select_unpaired_assessments(viewer)
-        if which == pairs.ALONE
-        else pairs.select_pairs_for_staff_list(viewer, which, today),
+        if tab == pairs.ALONE
+        else pairs.select_pairs_for_staff_list(viewer, tab, today),
         prepare=build_overview_rows,
         views=[
-            ListTab(label, "?" if name == pairs.ALL else f"?show={name}", numbers.get(name))
+            ListTab(label, "?" if name == pairs.ALL else f"?show={name}", count_by_tab.get(name))
             for name, label in LISTS.items()
-            if numbers.get(name) or name not in {pairs.FOUND, pairs.FAR} or name == which
+            if count_by_tab.get(name) or name not in {pairs.FOUND, pairs.FAR} or name == tab
         ],
         filters=[
-            SearchFilter(_("姓名或门牌"), names),
+            SearchFilter(_("姓名或门牌"), search_fields),
             ChoiceFilter("risk", _("关注等级"), RISK_LABELS.items(), apply=_filter_by_risk),
             *lists.build_place_filters(viewer, "person__place_path"),
             grids.build_filter(),
@@ -159,6 +162,7 @@ def show_care_overview(request: Request) -> HttpResponse:
         primary=Link(_("结对方案"), reverse("care:runs"), "hand-heart"),
         per_page=ROWS,
     )
+
     context = {
         "piles": _list_work_queues(viewer, counts, now),
         "opened": contacts.select_emergency_accesses_to_review(viewer).count(),

@@ -55,10 +55,10 @@ def list_pairing_runs(request: Request) -> HttpResponse:
     """List the pairing runs so far, with a form to compute a new one."""
     viewer = request.viewer
     now = timezone.now()
-    mine = list_permitted_places(viewer, pairs.CARE_PERMISSION)
+    places = list_permitted_places(viewer, pairs.CARE_PERMISSION)
 
     def start_pairing_run(form: PairingRunForm) -> str:
-        place = mine.filter(code=form.cleaned_data["place"]).first() or mine.first()
+        place = places.filter(code=form.cleaned_data["place"]).first() or places.first()
         path = place.path if place else ""
         if pairing_job.needs_background_pairing(path):
             return reverse("jobs:progress", args=[pairing_job.enqueue_pairing_job(path=path, by=viewer, now=now).uuid])
@@ -67,7 +67,7 @@ def list_pairing_runs(request: Request) -> HttpResponse:
     action = Action(
         _("生成结对方案"),
         start_pairing_run,
-        partial(PairingRunForm, places=mine),
+        partial(PairingRunForm, places=places),
         note=_("优先安排关注等级高的居民，其次就近配对；步行十分钟以内的现有结对保持不变。经您审核后再征求双方意见。"),
         success="",
         icon="hand-heart",
@@ -78,9 +78,9 @@ def list_pairing_runs(request: Request) -> HttpResponse:
         rows=gate.filter_visible(Run.objects.defer("found"), viewer, "list").order_by("-made_at", "-pk"),
         filters=[ChoiceFilter("state", _("状态"), Run.State.choices), DateFilter(_("日期"), "made_at__date")],
         columns=[
-            Column(_("生成时间"), lambda row: Cell(row.made_at, href=reverse("care:run", args=[row.uuid])), "made_at"),
-            Column(_("范围"), lambda row: get_community_title(row.place_path), sort="place_path"),
-            Column(_("状态"), lambda row: row.get_state_display(), sort="state"),
+            Column(_("生成时间"), lambda run: Cell(run.made_at, href=reverse("care:run", args=[run.uuid])), "made_at"),
+            Column(_("范围"), lambda run: get_community_title(run.place_path), sort="place_path"),
+            Column(_("状态"), lambda run: run.get_state_display(), sort="state"),
         ],
         actions={"propose": action},
         primary="propose",
@@ -96,48 +96,49 @@ def review_pairing_run(request: Request, uuid: UUID) -> HttpResponse:
     """Show a pairing run, where staff exclude unsuitable pairs and adopt or discard the rest."""
     viewer = request.viewer
     now = timezone.now()
-    row = gate.get_visible_or_404(Run.objects.select_related("left__person"), viewer, "read", uuid=uuid)
+    run = gate.get_visible_or_404(Run.objects.select_related("left__person"), viewer, "read", uuid=uuid)
     # Both the form's choices and the page need the description; compute it once per request.
-    describe = cache(lambda: build_pairing_run_context(row, pairing.load_pairing_proposal(row)))
+    describe_run = cache(lambda: build_pairing_run_context(run, pairing.load_pairing_proposal(run)))
 
     def build_context() -> dict[str, Any]:
         write_access_log_rows(
-            subjects=list_people_in_pairing_run(describe()), field="care", purpose=PURPOSE, by=viewer, now=now
+            subjects=list_people_in_pairing_run(describe_run()), field="care", purpose=PURPOSE, by=viewer, now=now
         )
-        return describe()
+        return describe_run()
 
     def adopt_run(form: AdoptRunForm) -> str:
-        made = pairing.adopt_pairing_run(run=row, without=form.cleaned_data["without"] or (), by=viewer, now=now)
+        new_pairs = pairing.adopt_pairing_run(run=run, without=form.cleaned_data["without"] or (), by=viewer, now=now)
         messages.success(
             request,
-            ngettext("已采用，%(n)s 对待双方确认。", "已采用，%(n)s 对待双方确认。", len(made)) % {"n": len(made)},
+            ngettext("已采用，%(n)s 对待双方确认。", "已采用，%(n)s 对待双方确认。", len(new_pairs))
+            % {"n": len(new_pairs)},
         )
         return reverse("care:desk", query={"show": pairs.ASKED})
 
     def discard_run(_form: forms.Form) -> str:
-        pairing.discard_pairing_run(run=row, by=viewer, now=now)
+        pairing.discard_pairing_run(run=run, by=viewer, now=now)
         return reverse("care:runs")
 
-    new = [
-        (one.line.home, f"{one.home.person.name} · {one.helper.person.name}")
-        for one in describe()["new"]
-        if one.home and one.helper
+    pair_choices = [
+        (new_line.line.home, f"{new_line.home.person.name} · {new_line.helper.person.name}")
+        for new_line in describe_run()["new"]
+        if new_line.home and new_line.helper
     ]
-    waits = row.state == Run.State.PROPOSED
+    is_undecided = run.state == Run.State.PROPOSED
     actions = {
         "adopt": Action(
             _("采用方案"),
             adopt_run,
-            partial(AdoptRunForm, choices=new),
-            offered=waits and bool(describe()["new"]),
+            partial(AdoptRunForm, choices=pair_choices),
+            offered=is_undecided and bool(describe_run()["new"]),
             note=_("采用后将征求双方意见，双方同意后开始结对。"),
             success="",
             icon="check",
         ),
-        "drop": Action(_("不采用"), discard_run, offered=waits, note=_("现有结对保持不变。"), icon="x"),
+        "drop": Action(_("不采用"), discard_run, offered=is_undecided, note=_("现有结对保持不变。"), icon="x"),
     }
     record = Record(
-        title=_("%(place)s结对方案") % {"place": get_community_title(row.place_path)},
+        title=_("%(place)s结对方案") % {"place": get_community_title(run.place_path)},
         url=request.path,
         parent=Link(_("结对方案"), reverse("care:runs")),
         template="care/run.html",

@@ -52,10 +52,12 @@ class VisitLine:
         return f"{column}-{self.index}"
 
     def _ask_about(self, column: str, viewer: Viewer) -> NameQuestions:
-        typed = self.form.data.get(self.get_name(column), "")[:120].replace("\x00", "")
-        entries = match_name_list(typed, viewer, within="", on=self.day) if typed.strip() else []
-        is_one_resident = len(entries) == 1 and entries[0].candidates
-        return NameQuestions(self.form, entries if is_one_resident else [], self.get_name(column), residents_only=True)
+        typed_name = self.form.data.get(self.get_name(column), "")[:120].replace("\x00", "")
+        listed_names = match_name_list(typed_name, viewer, within="", on=self.day) if typed_name.strip() else []
+        is_one_resident = len(listed_names) == 1 and listed_names[0].candidates
+        return NameQuestions(
+            self.form, listed_names if is_one_resident else [], self.get_name(column), residents_only=True
+        )
 
     @property
     def questions(self) -> list[forms.BoundField]:

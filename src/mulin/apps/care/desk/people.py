@@ -40,19 +40,19 @@ CARE_PERMISSION = assessments.CARE_PERMISSION
 
 def _get_viewer_and_resident(request: Request, uuid: UUID) -> tuple[Viewer, Person]:
     viewer = request.viewer
-    # More people may read a person than her needs, so the verb must hold where she lives.
-    rows = Person.objects.filter(viewer.build_scope_filter(CARE_PERMISSION)).select_related("place", "helper")
-    return viewer, gate.get_visible_or_404(rows, viewer, "read", uuid=uuid)
+    # More people may read a person's record than the needs, so the permission must hold at the person's place.
+    people = Person.objects.filter(viewer.build_scope_filter(CARE_PERMISSION)).select_related("place", "helper")
+    return viewer, gate.get_visible_or_404(people, viewer, "read", uuid=uuid)
 
 
 def build_visit_pause_actions(request: Request, row: Person, stands: Assessment | None) -> dict[str, Action]:
     """Build the staff actions that pause and resume a resident's visits during an absence from home."""
     by = request.viewer
     now = timezone.now()
-    paused = bool(stands and stands.paused_until) and row.left_on is None
+    is_paused = bool(stands and stands.paused_until) and row.left_on is None
     return {
         "pause": Action(
-            _("延长暂停") if paused else _("暂停走访"),
+            _("延长暂停") if is_paused else _("暂停走访"),
             lambda form: follow_up_outcomes.pause_visits(person=row, by=by, now=now, **form.cleaned_data),
             partial(PauseVisitsForm, initial={"until": to_local_date(now) + timedelta(days=7)}),
             offered=stands is not None and row.left_on is None,
@@ -61,7 +61,7 @@ def build_visit_pause_actions(request: Request, row: Person, stands: Assessment 
         "resume": Action(
             _("恢复走访"),
             lambda _form: follow_up_outcomes.resume_visits(person=row, by=by, now=now),
-            offered=paused,
+            offered=is_paused,
             note=_("双方都会收到通知，三天内须走访一次。如情况有变，请重新评估。"),
             success=_("已恢复走访。"),
         ),
@@ -72,12 +72,12 @@ def build_care_recipient_actions(request: Request, row: Person, stands: Assessme
     """Build the staff actions that assess a resident's needs, pause the visits and end the care."""
     by = request.viewer
     now = timezone.now()
-    typed = build_form_initial(stands, ("needs", "tips", "slots")) | {"expires_on": None} if stands else {}
-    typed = {name: value for name, value in typed.items() if value is not None}
+    initial = build_form_initial(stands, ("needs", "tips", "slots")) | {"expires_on": None} if stands else {}
+    initial = {name: value for name, value in initial.items() if value is not None}
 
-    def build_form(*data: Any) -> AssessmentForm:
+    def build_form(*form_args: Any) -> AssessmentForm:
         return AssessmentForm(
-            *data, initial=typed, today=to_local_date(now), agreed=has_consented(row, Purpose.CARE, now=now)
+            *form_args, initial=initial, today=to_local_date(now), agreed=has_consented(row, Purpose.CARE, now=now)
         )
 
     def save_assessment(form: AssessmentForm) -> None:
@@ -106,26 +106,26 @@ def build_care_recipient_actions(request: Request, row: Person, stands: Assessme
     }
 
 
-def _build_helper_actions(request: Request, row: Person, helper: Helper | None) -> dict[str, Action]:
+def _build_helper_actions(request: Request, person: Person, helper: Helper | None) -> dict[str, Action]:
     by = request.viewer
     now = timezone.now()
 
     def retire_and_redirect(_form: object) -> str:
         run = pair_ending.retire_helper(
-            helper=gate.get_visible_or_404(Helper.objects.all(), by, "read", person=row), by=by, now=now
+            helper=gate.get_visible_or_404(Helper.objects.all(), by, "read", person=person), by=by, now=now
         )
         messages.success(request, _("已退出帮扶，以下为接替方案。") if run else _("已保存。"))
         return reverse("care:run", args=[run.uuid]) if run else ""
 
-    typed = build_form_initial(helper, ("skills", "dialects", "slots")) if helper else {}
+    initial = build_form_initial(helper, ("skills", "dialects", "slots")) if helper else {}
     return {
         "enlist": Action(
             _("编辑帮扶人") if helper else _("登记为帮扶人"),
             lambda form: assessments.enlist_helper(
-                person=row, said=form.to_helper_offer(), by=by, now=now, **form.get_photo_kwargs()
+                person=person, said=form.to_helper_offer(), by=by, now=now, **form.get_photo_kwargs()
             ),
-            partial(HelperOfferForm, initial=typed),
-            offered=row.left_on is None,
+            partial(HelperOfferForm, initial=initial),
+            offered=person.left_on is None,
             note=_("照片仅结对居民可见。"),
             button=_("保存登记"),
             group=_("帮扶人"),
@@ -143,9 +143,10 @@ def _build_helper_actions(request: Request, row: Person, helper: Helper | None) 
     }
 
 
-def _list_care_history(row: Person, pairs: list[Pair]) -> Iterator[TimelineItem]:
-    for one in row.assessments.order_by("-pk"):
-        yield TimelineItem(one.assessed_on, _("评估"), one.risk_label, icon="clipboard-list")
+def _list_care_history(person: Person, pairs: list[Pair]) -> Iterator[TimelineItem]:
+    for assessment in person.assessments.order_by("-pk"):
+        yield TimelineItem(assessment.assessed_on, _("评估"), assessment.risk_label, icon="clipboard-list")
+
     for pair in pairs:
         href = reverse("care:pair", args=[pair.uuid])
         if pair.began_at and pair.ended_at:
@@ -160,53 +161,56 @@ def _list_care_history(row: Person, pairs: list[Pair]) -> Iterator[TimelineItem]
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResponse:
     """Show a resident's care record, as recipient and as helper; `action` serves one action at its own URL."""
-    (viewer, row) = _get_viewer_and_resident(request, uuid)
+    (viewer, person) = _get_viewer_and_resident(request, uuid)
     today = to_local_date(timezone.now())
-    stands = Assessment.objects.filter(person=row, ended_at=None).first()
-    enlisted: Helper | None = getattr(row, "helper", None)
-    helper = enlisted if enlisted and enlisted.left_at is None else None
+    assessment = Assessment.objects.filter(person=person, ended_at=None).first()
+    helper_record: Helper | None = getattr(person, "helper", None)
+    helper = helper_record if helper_record and helper_record.left_at is None else None
 
     def build_context() -> dict[str, Any]:
-        log_care_access([row], viewer)
-        hers = Q(person=row) | Q(helper__person=row)
-        pairs = gate.filter_visible(Pair.objects.filter(hers), viewer, "list").select_related(
+        log_care_access([person], viewer)
+        involves_person = Q(person=person) | Q(helper__person=person)
+        pairs = gate.filter_visible(Pair.objects.filter(involves_person), viewer, "list").select_related(
             "person", "helper__person"
         )
-        bans = gate.filter_visible(Ban.objects.filter(hers), viewer, "read")
-        history = _list_care_history(row, list(pairs.order_by("-pk")))
+        bans = gate.filter_visible(Ban.objects.filter(involves_person), viewer, "read")
+        history = _list_care_history(person, list(pairs.order_by("-pk")))
         return {
-            "person": row,
+            "person": person,
             "today": today,
-            "stands": stands,
-            "needs": list_code_labels(stands.needs, NEEDS) if stands else [],
-            "tips": list_code_labels(stands.tips, TIPS) if stands else [],
-            "slots": list_code_labels(stands.slots, SLOTS) if stands else [],
+            "stands": assessment,
+            "needs": list_code_labels(assessment.needs, NEEDS) if assessment else [],
+            "tips": list_code_labels(assessment.tips, TIPS) if assessment else [],
+            "slots": list_code_labels(assessment.slots, SLOTS) if assessment else [],
             "helper": helper,
             "skills": list_code_labels(helper.skills, NEEDS) if helper else [],
             "pairs": pairs.filter(Q(state__in=OPEN) | Q(parted=True)).order_by("pk"),
             "history": sorted(history, key=lambda item: item.at or today, reverse=True),
-            "contacts": list_nearest_contacts(row.place_path),
+            "contacts": list_nearest_contacts(person.place_path),
             "bans": bans.select_related("person", "helper__person", "reason"),
         }
 
     record = Record(
-        title=row.name,
+        title=person.name,
         url=reverse("care:person", args=[uuid]),
         parent=build_care_overview_link(),
         template="care/person.html",
         facts="care/person_facts.html",
         context=build_context,
     )
-    actions = build_care_recipient_actions(request, row, stands) | _build_helper_actions(request, row, helper)
-    if row.left_on is None and (stands or helper):
-        actions["pair"] = build_existing_pair_action(request, **{"person" if stands else "helper": row})
-    if action == "leave" and enlisted is None:
+    actions = build_care_recipient_actions(request, person, assessment) | _build_helper_actions(request, person, helper)
+    if person.left_on is None and (assessment or helper):
+        actions["pair"] = build_existing_pair_action(request, **{"person" if assessment else "helper": person})
+
+    if action == "leave" and helper_record is None:
         raise Http404
     if action:
-        back = request.GET.get("back", "")  # a round of candidates leads here, and she goes on there
-        is_local = back.startswith("/desk/") and back.isprintable()
-        return serve_action(request, replace(record, url=back) if is_local else record, actions[action])
-    next_step = "resume" if stands and stands.paused_until else "enlist" if helper and not stands else "assess"
+        back_url = request.GET.get("back", "")  # set by the round of candidates, so that the worker can go on there
+        is_local = back_url.startswith("/desk/") and back_url.isprintable()
+        return serve_action(request, replace(record, url=back_url) if is_local else record, actions[action])
+    next_step = (
+        "resume" if assessment and assessment.paused_until else "enlist" if helper and not assessment else "assess"
+    )
     links = [
         Link(_("设置回避"), reverse("care:apart_from", args=[uuid])),
         Link(_("打印门卡"), reverse("care:door", args=[uuid]), "printer", _("打印")),
@@ -217,8 +221,12 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
 @declare_page_access(verb=CARE_PERMISSION)
 def download_door_card(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a resident's door card, which names the contacts and helpers."""
-    (_viewer, row) = _get_viewer_and_resident(request, uuid)
+    (_viewer, person) = _get_viewer_and_resident(request, uuid)
     now = timezone.now()
     return paper.render_door_card(
-        request, row, list_nearest_contacts(row.place_path), list_current_helpers(row), today=to_local_date(now)
+        request,
+        person,
+        list_nearest_contacts(person.place_path),
+        list_current_helpers(person),
+        today=to_local_date(now),
     )

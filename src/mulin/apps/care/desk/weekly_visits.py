@@ -42,28 +42,33 @@ def enter_signed_pair_agreements(request: Request) -> HttpResponse:
     """List the proposed pairs, so that staff can tick each side that signed its agreement."""
     viewer = request.viewer
     now = timezone.now()
-    rows = pairs.select_pairs_for_staff_list(viewer, pairs.ASKED, to_local_date(now))
+    proposed_pairs = pairs.select_pairs_for_staff_list(viewer, pairs.ASKED, to_local_date(now))
     if request.method == "POST":
-        willing: dict[str, list[str]] = {}
+        sides_by_pair: dict[str, list[str]] = {}
         for side in (pairing.HELPER, pairing.HOME):
-            for name in request.POST.getlist(side):
-                willing.setdefault(name, []).append(side)
-        known = {str(uuid) for uuid in rows.values_list("uuid", flat=True)}
+            for pair_uuid in request.POST.getlist(side):
+                sides_by_pair.setdefault(pair_uuid, []).append(side)
+
+        proposed_uuids = {str(uuid) for uuid in proposed_pairs.values_list("uuid", flat=True)}
         with refusal_as_message(request, messages.WARNING):
-            begun = pairing.record_pair_agreements(
-                willing={name: sides for name, sides in willing.items() if name in known}, by=viewer, now=now
+            begun_count = pairing.record_pair_agreements(
+                willing={pair_uuid: sides for pair_uuid, sides in sides_by_pair.items() if pair_uuid in proposed_uuids},
+                by=viewer,
+                now=now,
             )
             messages.success(
                 request,
-                ngettext("已保存，%(n)s 对从今天起结对。", "已保存，%(n)s 对从今天起结对。", begun) % {"n": begun},
+                ngettext("已保存，%(n)s 对从今天起结对。", "已保存，%(n)s 对从今天起结对。", begun_count)
+                % {"n": begun_count},
             )
             return redirect("care:answers")
-    shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
+
+    page = Paginator(proposed_pairs, ROWS).get_page(request.GET.get("page"))
     home, helper = (request.POST.getlist(side) for side in (pairing.HOME, pairing.HELPER))
-    lines = [(row, str(row.uuid) in home, str(row.uuid) in helper) for row in shown]
-    with log_access(subjects=[row.person.uuid for row in shown], field="care", purpose=PURPOSE, by=viewer, now=now):
+    lines = [(pair, str(pair.uuid) in home, str(pair.uuid) in helper) for pair in page]
+    with log_access(subjects=[pair.person.uuid for pair in page], field="care", purpose=PURPOSE, by=viewer, now=now):
         return render(
-            request, "care/answers.html", {"page": shown, "lines": lines}, status=get_form_status_code(request)
+            request, "care/answers.html", {"page": page, "lines": lines}, status=get_form_status_code(request)
         )
 
 
@@ -72,16 +77,17 @@ def download_all_pair_letters(request: Request) -> HttpResponse:
     """Return one PDF with the letters to both sides of every proposed pair."""
     viewer = request.viewer
     now = timezone.now()
-    rows = list(
+    printed_pairs = list(
         pairs.select_pairs_for_staff_list(viewer, pairs.ASKED, to_local_date(now)).select_related(
             "person__place", "helper__person__place"
         )[:MAX_PRINTED]
     )
-    if not rows:
+    if not printed_pairs:
         messages.warning(request, _("暂无待双方确认的结对。"))
         return redirect("care:answers")
-    known = pairs.load_current_assessments(row.person_id for row in rows)
-    return paper.render_pair_letters(rows, known, today=to_local_date(now))
+
+    assessments = pairs.load_current_assessments(pair.person_id for pair in printed_pairs)
+    return paper.render_pair_letters(printed_pairs, assessments, today=to_local_date(now))
 
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
@@ -90,46 +96,55 @@ def plan_coming_week_visits(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     today = to_local_date(now)
-    shown = Paginator(weekly_visits_queries.select_pairs_needing_visit_planned(viewer, today), ROWS).get_page(
+    page = Paginator(weekly_visits_queries.select_pairs_needing_visit_planned(viewer, today), ROWS).get_page(
         request.GET.get("page")
     )
-    rows = list(shown)
+    page_pairs = list(page)
     if request.method == "POST":
         with refusal_as_message(request, messages.WARNING):
-            made = weekly_visits.plan_weekly_visits(
+            new_visits = weekly_visits.plan_weekly_visits(
                 agreed=_parse_agreed_visits(request.POST, viewer), by=viewer, now=now
             )
             messages.success(
-                request, ngettext("已安排 %(n)s 次走访。", "已安排 %(n)s 次走访。", len(made)) % {"n": len(made)}
+                request,
+                ngettext("已安排 %(n)s 次走访。", "已安排 %(n)s 次走访。", len(new_visits)) % {"n": len(new_visits)},
             )
             return redirect("care:week")
-    people = [person.uuid for row in rows for person in (row.person, row.helper.person)]
-    with log_access(subjects=people, field="phone", purpose=PURPOSE, by=viewer, now=now):
-        found = weekly_visits_queries.suggest_visit_times(rows, today)
-    there = {one.pair.pk for one in found}
+
+    person_uuids = [person.uuid for pair in page_pairs for person in (pair.person, pair.helper.person)]
+    with log_access(subjects=person_uuids, field="phone", purpose=PURPOSE, by=viewer, now=now):
+        suggestions = weekly_visits_queries.suggest_visit_times(page_pairs, today)
+
+    there = {suggestion.pair.pk for suggestion in suggestions}
     ticked = request.POST.getlist("agreed")
-    values = [f"{one.pair.uuid} {one.starts_at.isoformat()} {one.service}" for one in found]
+    values = [
+        f"{suggestion.pair.uuid} {suggestion.starts_at.isoformat()} {suggestion.service}" for suggestion in suggestions
+    ]
     context = {
-        "page": shown,
-        "found": [(one, NEEDS[one.service], value, value in ticked) for one, value in zip(found, values, strict=True)],
-        "without": [row for row in rows if row.pk not in there],
+        "page": page,
+        "found": [
+            (suggestion, NEEDS[suggestion.service], value, value in ticked)
+            for suggestion, value in zip(suggestions, values, strict=True)
+        ],
+        "without": [pair for pair in page_pairs if pair.pk not in there],
         "today": today,
     }
     return render(request, "care/week.html", context, status=get_form_status_code(request))
 
 
-def _parse_agreed_visits(data: QueryDict, viewer: Viewer) -> list[AgreedVisit]:
+def _parse_agreed_visits(post_data: QueryDict, viewer: Viewer) -> list[AgreedVisit]:
     """Parse the ticked suggestions into agreed visits: pair, start time and service."""
-    ticked: dict[str, tuple[datetime, str]] = {}
-    for text in data.getlist("agreed"):
-        name, _space, rest = text.partition(" ")
-        moment, _space, service = rest.partition(" ")
+    ticks_by_pair: dict[str, tuple[datetime, str]] = {}
+    for text in post_data.getlist("agreed"):
+        pair_uuid, _space, rest = text.partition(" ")
+        start_text, _space, service = rest.partition(" ")
         try:
-            ticked[name] = (datetime.fromisoformat(moment).astimezone(ZONE), service)
+            ticks_by_pair[pair_uuid] = (datetime.fromisoformat(start_text).astimezone(ZONE), service)
         except ValueError:
             continue
+
     rows = {str(row.uuid): row for row in pairs.select_managed_pairs(viewer).select_related("person", "helper__person")}
-    return [AgreedVisit(rows[name], *said) for name, said in ticked.items() if name in rows]
+    return [AgreedVisit(rows[pair_uuid], *said) for pair_uuid, said in ticks_by_pair.items() if pair_uuid in rows]
 
 
 @declare_page_access(verb=CARE_PERMISSION)
@@ -137,12 +152,12 @@ def download_all_visit_report_forms(request: Request) -> HttpResponse:
     """Return one PDF with the paper report forms (slips) of all planned visits."""
     viewer = request.viewer
     now = timezone.now()
-    rows = weekly_visits_queries.select_upcoming_visits(viewer, now)[:MAX_PRINTED]
-    found = [row.pair for row in rows]
-    if not found:
+    upcoming_visits = weekly_visits_queries.select_upcoming_visits(viewer, now)[:MAX_PRINTED]
+    visit_pairs = [visit.pair for visit in upcoming_visits]
+    if not visit_pairs:
         messages.warning(request, _("暂无已安排的走访。"))
         return redirect("care:week")
-    return paper.render_visit_report_forms(request, found)
+    return paper.render_visit_report_forms(request, visit_pairs)
 
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
@@ -150,47 +165,66 @@ def enter_paper_visit_reports(request: Request) -> HttpResponse:
     """Let staff type in a stack of paper visit reports; with `?late=1`, those of lapsed visits."""
     viewer = request.viewer
     now = timezone.now()
-    late = bool(request.GET.get("late"))
-    awaited = weekly_visits_queries.select_visits_awaiting_paper_reports(viewer, now)
-    lapsed = weekly_visits_queries.select_lapsed_visits(viewer)
-    shown = Paginator(lapsed if late else awaited, ROWS).get_page(request.GET.get("page"))
-    rows = list(shown)
+    shows_lapsed = bool(request.GET.get("late"))
+    awaited_visits = weekly_visits_queries.select_visits_awaiting_paper_reports(viewer, now)
+    lapsed_visits = weekly_visits_queries.select_lapsed_visits(viewer)
+    page = Paginator(lapsed_visits if shows_lapsed else awaited_visits, ROWS).get_page(request.GET.get("page"))
+    page_visits = list(page)
+
     if request.method == "POST":
         with refusal_as_message(request, messages.WARNING):
             # Both, because a visit may have lapsed while the page was open.
-            written = [slip for row in awaited | lapsed if (slip := _parse_paper_visit_report(row, request.POST))]
-            weekly_visits.record_paper_visit_reports(slips=written, by=viewer, now=now)
+            slips = [
+                slip
+                for visit in awaited_visits | lapsed_visits
+                if (slip := _parse_paper_visit_report(visit, request.POST))
+            ]
+            weekly_visits.record_paper_visit_reports(slips=slips, by=viewer, now=now)
             messages.success(
-                request, ngettext("已录入 %(n)s 张回条。", "已录入 %(n)s 张回条。", len(written)) % {"n": len(written)}
+                request, ngettext("已录入 %(n)s 张回条。", "已录入 %(n)s 张回条。", len(slips)) % {"n": len(slips)}
             )
-            return redirect(f"{request.path}?late=1" if late else "care:slips")
-    lines = [(row, _get_visit_report_form_values(row, request.POST)) for row in rows]
-    context = {"page": shown, "lines": lines, "outcomes": OUTCOMES, "late": late}
-    with log_access(subjects=[row.pair.person.uuid for row in rows], field="care", purpose=PURPOSE, by=viewer, now=now):
+            return redirect(f"{request.path}?late=1" if shows_lapsed else "care:slips")
+
+    lines = [(visit, _get_visit_report_form_values(visit, request.POST)) for visit in page_visits]
+    context = {"page": page, "lines": lines, "outcomes": OUTCOMES, "late": shows_lapsed}
+    with log_access(
+        subjects=[visit.pair.person.uuid for visit in page_visits], field="care", purpose=PURPOSE, by=viewer, now=now
+    ):
         return render(request, "care/slips.html", context, status=get_form_status_code(request))
 
 
-def _get_visit_report_form_values(row: Visit, data: QueryDict) -> dict[str, Any]:
+def _get_visit_report_form_values(visit: Visit, post_data: QueryDict) -> dict[str, Any]:
     """Return the form values for typing in a paper visit report: those just submitted, else the planned times."""
-    name = str(row.uuid)
-    agreed = {"began": row.starts_at, "ended": row.ends_at}
-    times = {what: data.get(f"{what}-{name}", f"{at.astimezone(ZONE):%H:%M}") for what, at in agreed.items()}
-    return {**times, "outcome": data.get(f"outcome-{name}", ""), "signed": f"signed-{name}" in data}
+    visit_uuid = str(visit.uuid)
+    planned_times = {"began": visit.starts_at, "ended": visit.ends_at}
+    times = {
+        field: post_data.get(f"{field}-{visit_uuid}", f"{at.astimezone(ZONE):%H:%M}")
+        for field, at in planned_times.items()
+    }
+    return {
+        **times,
+        "outcome": post_data.get(f"outcome-{visit_uuid}", ""),
+        "signed": f"signed-{visit_uuid}" in post_data,
+    }
 
 
-def _parse_paper_visit_report(row: Visit, data: QueryDict) -> VisitSlip | None:
+def _parse_paper_visit_report(visit: Visit, post_data: QueryDict) -> VisitSlip | None:
     """Parse the typed-in paper report of one visit; return None if none was entered."""
-    name = str(row.uuid)
-    outcome = data.get(f"outcome-{name}", "")
+    visit_uuid = str(visit.uuid)
+    outcome = post_data.get(f"outcome-{visit_uuid}", "")
     if not outcome:
         return None
-    day = to_local_date(row.starts_at)
-    written = [data.get(f"{what}-{name}", "") for what in ("began", "ended")]
+
+    day = to_local_date(visit.starts_at)
+    time_texts = [post_data.get(f"{field}-{visit_uuid}", "") for field in ("began", "ended")]
     require(
-        all(text.strip() for text in written), _("%(name)s：请填写到达和离开时间。") % {"name": row.pair.person.name}
+        all(text.strip() for text in time_texts),
+        _("%(name)s：请填写到达和离开时间。") % {"name": visit.pair.person.name},
     )
+
     try:
-        began, ended = (datetime.combine(day, parsing.parse_time_of_day(text), ZONE) for text in written)
+        began, ended = (datetime.combine(day, parsing.parse_time_of_day(text), ZONE) for text in time_texts)
     except Refusal as refusal:
-        raise Refusal(_("%(line)s：%(why)s") % {"line": row.pair.person.name, "why": refusal}) from refusal
-    return VisitSlip(row, began, ended, outcome, signed=f"signed-{name}" in data)
+        raise Refusal(_("%(line)s：%(why)s") % {"line": visit.pair.person.name, "why": refusal}) from refusal
+
+    return VisitSlip(visit, began, ended, outcome, signed=f"signed-{visit_uuid}" in post_data)

@@ -107,5 +107,5 @@ class AdvanceBanForm(BanForm):
 
 def build_form_initial(row: Any, codes: tuple[str, ...]) -> dict[str, Any]:
     """Return a row's fields as initial form data, with the `codes` columns split into lists."""
-    plain = {field.attname: getattr(row, field.attname) for field in row._meta.concrete_fields}  # noqa: SLF001
-    return {**plain, **{name: split_codes(plain[name]) for name in codes}}
+    values = {field.attname: getattr(row, field.attname) for field in row._meta.concrete_fields}  # noqa: SLF001
+    return {**values, **{name: split_codes(values[name]) for name in codes}}

@@ -38,9 +38,10 @@ class ContactForm(CommunityChoicesMixin):
         """Find the community or building as `place`."""
         if self.errors:
             return
-        home = self.cleaned_data["community"]
-        written = self.cleaned_data["building"].strip()
-        place = find_place_by_address(home.path, written) if written else home
+
+        community = self.cleaned_data["community"]
+        building_text = self.cleaned_data["building"].strip()
+        place = find_place_by_address(community.path, building_text) if building_text else community
         if place is None or place.kind == Kind.DOOR:
             raise forms.ValidationError({"building": _("未找到该楼栋，请核对幢号。")})
         self.place = place
@@ -61,15 +62,22 @@ class EmergencyAccessForm(CommunityChoicesMixin):
         """Find the named resident at the given address and store the person as `found`."""
         if self.errors:
             return
-        data = self.cleaned_data
-        place = find_place_by_address(data["community"].path, data["door"])
-        here = list(list_residents_by_name(data["name"], place.path)) if place and place.kind == Kind.DOOR else []
-        people = [Namesake(one, one.place.title, one.birth_year, "") for one in here]
-        person = here[0] if len(here) == 1 else disambiguation.find_chosen_person(data["person"], people)
+
+        cleaned_data = self.cleaned_data
+        place = find_place_by_address(cleaned_data["community"].path, cleaned_data["door"])
+        residents = (
+            list(list_residents_by_name(cleaned_data["name"], place.path)) if place and place.kind == Kind.DOOR else []
+        )
+        namesakes = [Namesake(resident, resident.place.title, resident.birth_year, "") for resident in residents]
+        person = (
+            residents[0]
+            if len(residents) == 1
+            else disambiguation.find_chosen_person(cleaned_data["person"], namesakes)
+        )
         if person is not None:
             self.found = person
-        elif here:
-            disambiguation.add_person_choice_field(self, "person", people)  # two of one name behind one door
+        elif residents:
+            disambiguation.add_person_choice_field(self, "person", namesakes)  # two of one name behind one door
             self.add_error("person", _("该门牌下有同名居民，请选择。"))
         else:
             self.add_error("name", _("该门牌下未登记此人。请核对信息，或拨打 110、120。"))

@@ -51,6 +51,7 @@ class FollowUpResultForm(forms.Form):
             results = [done.WENT, done.FAMILY, done.RESCUE]
         if kind in URGENT:
             results += [one for one in CONSEQUENTIAL if (one, kind) != (done.MISSING, FollowUp.Kind.MISSING)]
+
         self.fields["result"].choices = [(one.value, one.label) for one in results]  # type: ignore[attr-defined]
 
 

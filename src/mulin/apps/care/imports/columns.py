@@ -56,9 +56,9 @@ _STOPPED = "退出|退队|离队|除名|终止|停止|取消|解除|结案|不�
 
 
 def _build_care_import_status_words(label: str | Promise, harmless: str) -> StatusVocabulary:
-    gone = replace(GONE, label=label)
-    stopped = replace(gone, words=f"{_STOPPED}|{MISSING}", default="", default_elsewhere="")
-    return replace(RESIDENT_STATUSES, harmless=f"{PRESENT}|{harmless}", endings=(gone, stopped))
+    gone_status = replace(GONE, label=label)
+    stopped_status = replace(gone_status, words=f"{_STOPPED}|{MISSING}", default="", default_elsewhere="")
+    return replace(RESIDENT_STATUSES, harmless=f"{PRESENT}|{harmless}", endings=(gone_status, stopped_status))
 
 
 HELPER_STATUSES = _build_care_import_status_words(

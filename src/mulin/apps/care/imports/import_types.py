@@ -16,11 +16,11 @@ MULTIPLE_CHOICE_FIELDS = {"skills", "dialects", "slots", "needs", "tips"}
 
 
 def _build_care_import_column_hints(reader: type[HelpersImport | CareNeedsImport]) -> Hints:
-    coded = {
-        code: format_choices_hint(words.values(), several=code in MULTIPLE_CHOICE_FIELDS)
-        for code, words in reader.coded.items()
+    choice_hints = {
+        code: format_choices_hint(labels.values(), several=code in MULTIPLE_CHOICE_FIELDS)
+        for code, labels in reader.coded.items()
     }
-    return {**coded, "agreed": _("已签字请填“是”")}
+    return {**choice_hints, "agreed": _("已签字请填“是”")}
 
 
 HELPERS = ImportType(

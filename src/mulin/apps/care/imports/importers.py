@@ -74,23 +74,24 @@ class ChoiceParser:
         Wrong
             There is none of that name.
         """
-        found = self._codes.get(_normalize_choice_text(text))
-        if found is None:
-            said = {"text": text[:40], "names": _("；").join(self._names)}
-            raise Wrong(self._field, _("“%(text)s”不是有效选项，可填写：%(names)s。") % said)
-        return found
+        code = self._codes.get(_normalize_choice_text(text))
+        if code is None:
+            message_values = {"text": text[:40], "names": _("；").join(self._names)}
+            raise Wrong(self._field, _("“%(text)s”不是有效选项，可填写：%(names)s。") % message_values)
+        return code
 
     def parse_choices(self, text: str) -> list[Any]:
         """Return the codes of all choices in a text, in any order; a label may itself contain a separator."""
-        found: list[Any] = []
+        codes: list[Any] = []
         words = _SEPARATORS.sub(" ", text).split()
         while words:
             longest = next(
                 (n for n in range(len(words), 1, -1) if _normalize_choice_text(" ".join(words[:n])) in self._codes), 1
             )
-            found.append(self.parse_choice(" ".join(words[:longest])))
+            codes.append(self.parse_choice(" ".join(words[:longest])))
             del words[:longest]
-        return found
+
+        return codes
 
 
 class _CareImport(ABC):
@@ -122,8 +123,10 @@ class _CareImport(ABC):
     def _plan_care_row_import(self, row: ImportRow) -> str:
         if not row.text(ENDED):
             return self._validate_and_queue_row(row)
-        for code in row.faults.keys() - {one.code for one in PEOPLE}:  # only the person's identity matters now
+
+        for code in row.faults.keys() - {field.code for field in PEOPLE}:  # only the person's identity matters now
             del row.faults[code]
+
         person = self._find_row_resident(row)
         if person is None or not self._has_active_record(person):
             return "same"
@@ -132,31 +135,36 @@ class _CareImport(ABC):
         # Ending a helper deletes the photo, which undoing the import could not bring back.
         if Helper.objects.filter(person=person).exclude(photo=None).exists() and self.fields is HELPERS:
             raise Wrong("name", _("该帮扶人已上传照片，退出后照片无法恢复，请到“结对帮扶”中办理。"))
+
         row.note_change(person.name, _("帮扶"), "", _("已结束"))
         self._taken.add(person.pk)
         self._ending.append(person)
         return "changed"
 
     def _find_row_resident(self, row: ImportRow) -> Person | None:
-        someone = self._reader.parse_person(row)
-        if someone is None:
+        parsed_person = self._reader.parse_person(row)
+        if parsed_person is None:
             return None
-        answer = self._residents.match_row(someone.said, gone=bool(row.text(ENDED)))
-        if answer.ask:
-            asked = self._residents.format_match_question(answer, someone.name, self._reader)
-            raise Wrong("door" if answer.why == MatchDoubt.SEVERAL else "name", asked)
-        person = self._living.get(answer.person.pk) if answer.person else None
+
+        match = self._residents.match_row(parsed_person.said, gone=bool(row.text(ENDED)))
+        if match.ask:
+            question = self._residents.format_match_question(match, parsed_person.name, self._reader)
+            raise Wrong("door" if match.why == MatchDoubt.SEVERAL else "name", question)
+
+        person = self._living.get(match.person.pk) if match.person else None
         if person is None and row.text(ENDED):
             return None
         if person is None:
             raise Wrong("name", _("未找到该居民。请核对姓名和门牌，或先登记居民档案。"))
+
         self._reader.require_edit_at(person.place_path)
         if person.pk in self._taken:
             raise Wrong("name", _("与前面的行重复。"))
+
         return person
 
-    def _queue_row(self, person: Person, said: Any) -> None:
-        self._rows.append((person, said))
+    def _queue_row(self, person: Person, parsed_input: Any) -> None:
+        self._rows.append((person, parsed_input))
         self._taken.add(person.pk)
 
     def _parse_choice_cell(self, row: ImportRow, name: str) -> list[Any]:
@@ -192,7 +200,7 @@ class HelpersImport(_CareImport):
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         super().__init__(by=by, now=now, community=community)
-        self._helpers = {row.person_id: row for row in Helper.objects.filter(left_at=None)}
+        self._helpers = {helper.person_id: helper for helper in Helper.objects.filter(left_at=None)}
 
     def _has_active_record(self, person: Person) -> bool:
         return person.pk in self._helpers
@@ -203,16 +211,20 @@ class HelpersImport(_CareImport):
         capacity = row.parse_field("capacity", 1, self._words["capacity"].parse_choice, row.text("capacity") or "1")
         skills, slots, dialects = (self._parse_choice_cell(row, name) for name in ("skills", "slots", "dialects"))
         sex = row.parse_field("sex", "", self._words["sex"].parse_choice, row.text("sex")) if row.text("sex") else ""
-        until = row.parse_field("trained_until", self._today, parsing.parse_typed_date, row.text("trained_until"))
+        trained_until = row.parse_field(
+            "trained_until", self._today, parsing.parse_typed_date, row.text("trained_until")
+        )
         if row.faults or person is None:
             return ""
-        said = HelperOffer(kind, until, capacity, skills, dialects, slots, sex)
-        row.parse_field("trained_until", None, assessments.validate_helper_offer, person, said, self._today)
-        before = self._helpers.get(person.pk)
-        if before and _is_helper_unchanged(before, said):
+
+        offer = HelperOffer(kind, trained_until, capacity, skills, dialects, slots, sex)
+        row.parse_field("trained_until", None, assessments.validate_helper_offer, person, offer, self._today)
+        existing_helper = self._helpers.get(person.pk)
+        if existing_helper and _is_helper_unchanged(existing_helper, offer):
             return "same"
-        self._queue_row(person, said)
-        return "changed" if before else "new"
+
+        self._queue_row(person, offer)
+        return "changed" if existing_helper else "new"
 
     def write(self, journal: ImportJournal) -> None:
         """Enrol or update the validated helpers, and end those marked as having left."""
@@ -224,10 +236,18 @@ class HelpersImport(_CareImport):
         journal.track_created(assessments.enlist_helpers(listed=self._rows, by=self._by, now=self._now))
 
 
-def _is_helper_unchanged(row: Helper, said: HelperOffer) -> bool:
-    codes = (join_codes(said.skills, NEEDS), join_codes(said.dialects, DIALECTS), join_codes(said.slots, SLOTS))
-    now = (row.kind, row.capacity, row.sex, row.trained_until, row.skills, row.dialects, row.slots)
-    return now == (said.kind, said.capacity, said.sex, said.trained_until, *codes)
+def _is_helper_unchanged(helper: Helper, offer: HelperOffer) -> bool:
+    codes = (join_codes(offer.skills, NEEDS), join_codes(offer.dialects, DIALECTS), join_codes(offer.slots, SLOTS))
+    stored_values = (
+        helper.kind,
+        helper.capacity,
+        helper.sex,
+        helper.trained_until,
+        helper.skills,
+        helper.dialects,
+        helper.slots,
+    )
+    return stored_values == (offer.kind, offer.capacity, offer.sex, offer.trained_until, *codes)
 
 
 class CareNeedsImport(_CareImport):
@@ -239,9 +259,9 @@ class CareNeedsImport(_CareImport):
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         super().__init__(by=by, now=now, community=community)
-        standing = Assessment.objects.filter(ended_at=None)
+        current_assessments = Assessment.objects.filter(ended_at=None)
         columns = ("person", "needs", "risk", "every", "tips", "slots", "expires_on")
-        self._standing = {person: facts for person, *facts in standing.values_list(*columns)}
+        self._standing = {person_id: facts for person_id, *facts in current_assessments.values_list(*columns)}
 
     def _has_active_record(self, person: Person) -> bool:
         return person.pk in self._standing
@@ -251,25 +271,32 @@ class CareNeedsImport(_CareImport):
         risk = row.parse_field("risk", 1, self._words["risk"].parse_choice, row.text("risk"))
         every = row.parse_field("every", 7, self._words["every"].parse_choice, row.text("every"))
         needs, tips, slots = (self._parse_choice_cell(row, name) for name in ("needs", "tips", "slots"))
-        until = self._today + HALF_YEAR
+        expires_on = self._today + HALF_YEAR
         if row.text("expires_on"):
-            until = row.parse_field("expires_on", until, parsing.parse_typed_date, row.text("expires_on"))
+            expires_on = row.parse_field("expires_on", expires_on, parsing.parse_typed_date, row.text("expires_on"))
+
         row.parse_field("agreed", None, _require_signed_consent, row.text("agreed"))
         if row.faults or person is None:
             return ""
-        said = AssessmentInput(needs, risk, every, until, tips, slots)
-        before = self._standing.get(person.pk)
+
+        assessment_input = AssessmentInput(needs, risk, every, expires_on, tips, slots)
+        stored_values = self._standing.get(person.pk)
         facts = [join_codes(needs, NEEDS), risk, every, join_codes(tips, TIPS), join_codes(slots, SLOTS)]
-        if before and before[:-1] == facts and (before[-1] == until or not row.text("expires_on")):
+        if (
+            stored_values
+            and stored_values[:-1] == facts
+            and (stored_values[-1] == expires_on or not row.text("expires_on"))
+        ):
             return "same"
-        row.parse_field("expires_on", None, assessments.validate_assessment, person, said, self._today)
-        self._queue_row(person, said)
-        return "changed" if before else "new"
+
+        row.parse_field("expires_on", None, assessments.validate_assessment, person, assessment_input, self._today)
+        self._queue_row(person, assessment_input)
+        return "changed" if stored_values else "new"
 
     def write(self, journal: ImportJournal) -> None:
         """Save the validated needs assessments, and end those marked as ended."""
-        standing = Assessment.objects.filter(person__in=self._list_affected_person_ids(), ended_at=None)
-        journal.track_changes(Assessment, standing.values_list("pk", flat=True))
+        current_assessments = Assessment.objects.filter(person__in=self._list_affected_person_ids(), ended_at=None)
+        journal.track_changes(Assessment, current_assessments.values_list("pk", flat=True))
         for person in self._ending:
             pair_ending.record_help_not_needed(person=person, by=self._by, now=self._now)
         journal.track_created(

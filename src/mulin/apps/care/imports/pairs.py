@@ -131,8 +131,8 @@ class PairsImport:
         pair = existing_pairs.ExistingPair(
             helper=helper, person=person, consent_wording=str(CONSENT_WORDING), **details
         )
-        load = sum(other.helper == helper for other in self._pairs)
-        validate = partial(existing_pairs.validate_existing_pair, added_load=load)
+        added_load = sum(other_pair.helper == helper for other_pair in self._pairs)
+        validate = partial(existing_pairs.validate_existing_pair, added_load=added_load)
         row.parse_field("helper", None, validate, pair, to_local_date(self._now))
         if row.faults:
             return ""
@@ -143,12 +143,12 @@ class PairsImport:
     def write(self, journal: ImportJournal) -> None:
         """Save the validated pairs, with the helpers, assessments and consents that they need."""
         people = [person for pair in self._pairs for person in (pair.helper, pair.person)]
-        related = [model.objects.filter(person__in=people) for model in (Consent, Assessment, Helper)]
-        earlier_keys = [list(rows.values_list("pk", flat=True)) for rows in related]
-        journal.track_changes(Helper, earlier_keys[-1])
+        querysets = [model.objects.filter(person__in=people) for model in (Consent, Assessment, Helper)]
+        earlier_ids = [list(rows.values_list("pk", flat=True)) for rows in querysets]
+        journal.track_changes(Helper, earlier_ids[-1])  # the helpers' ids
 
         pairs = [existing_pairs.record_existing_pair(pair=pair, by=self._by, now=self._now) for pair in self._pairs]
 
-        for rows, keys in zip(related, earlier_keys, strict=True):
-            journal.track_created(rows.exclude(pk__in=keys))
+        for rows, ids in zip(querysets, earlier_ids, strict=True):
+            journal.track_created(rows.exclude(pk__in=ids))
         journal.track_created(pairs)

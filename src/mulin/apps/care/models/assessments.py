@@ -20,10 +20,10 @@ class Assessment(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="assessments")
     needs = models.CharField(max_length=120)
-    tips = models.CharField(max_length=60, blank=True)
+    tips = models.CharField(max_length=60, blank=True)  # what a visitor must know (`codes.TIPS`)
     risk = models.PositiveSmallIntegerField(choices=codes.RISKS)
     every = models.PositiveSmallIntegerField(choices=codes.VISIT_INTERVALS)  # days between two visits
-    slots = models.CharField(max_length=60, blank=True)
+    slots = models.CharField(max_length=60, blank=True)  # when visits suit (`codes.SLOTS`)
     dialect = models.CharField(max_length=10, choices=codes.DIALECTS, blank=True)
     only_sex = models.CharField(max_length=1, choices=[("f", _("只要女的")), ("m", _("只要男的"))], blank=True)
     assessed_on = models.DateField()
@@ -66,14 +66,14 @@ class Helper(models.Model):
     capacity = models.PositiveSmallIntegerField(default=1)
     skills = models.CharField(max_length=120, blank=True)
     dialects = models.CharField(max_length=40, blank=True)
-    slots = models.CharField(max_length=60, blank=True)
+    slots = models.CharField(max_length=60, blank=True)  # when the helper is free (`codes.SLOTS`)
     sex = models.CharField(max_length=1, choices=[("f", _("女")), ("m", _("男"))], blank=True)
     trained_until = models.DateField()
     added_at = models.DateTimeField()
     added_by = models.CharField(max_length=60)
     left_at = models.DateTimeField(null=True, blank=True)
     away_from = models.DateField(null=True, blank=True)
-    away_until = models.DateField(null=True, blank=True)  # the last day of her absence
+    away_until = models.DateField(null=True, blank=True)  # the last day of the absence
     photo = models.ForeignKey("records.Attachment", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
     photo_agreed_at = models.DateTimeField(null=True, blank=True)
 

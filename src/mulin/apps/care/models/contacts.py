@@ -28,7 +28,7 @@ class Contact(models.Model):
     role = models.CharField(max_length=10, choices=Role.choices)
     name = models.CharField(max_length=60)
     phone = models.CharField(max_length=40)
-    hours = models.CharField(max_length=80, blank=True)
+    hours = models.CharField(max_length=80, blank=True)  # when the contact is on duty, as typed
     starts_on = models.DateField()
     ends_on = models.DateField(null=True, blank=True)
     set_by = models.CharField(max_length=60)
@@ -80,8 +80,8 @@ class Emergency(models.Model):
     reason = models.CharField(max_length=10, choices=Reason.choices)
     opened_by = models.CharField(max_length=60)
     opened_at = models.DateTimeField()
-    until = models.DateTimeField()
-    seen_by = models.CharField(max_length=60, blank=True)
+    until = models.DateTimeField()  # when the access ends
+    seen_by = models.CharField(max_length=60, blank=True)  # the reviewer
     seen_at = models.DateTimeField(null=True, blank=True)
 
     class Meta:

@@ -71,7 +71,7 @@ class FollowUp(models.Model):
         return self.raised_at
 
 
-SEARCHES = (FollowUp.Kind.NOT_MET, FollowUp.Kind.UNREACHED, FollowUp.Kind.MISSING)  # nobody knows where she is
+SEARCHES = (FollowUp.Kind.NOT_MET, FollowUp.Kind.UNREACHED, FollowUp.Kind.MISSING)  # the resident has not been found
 URGENT = (*SEARCHES, FollowUp.Kind.DANGER, FollowUp.Kind.HELP, FollowUp.Kind.LEFT_OPEN)
 # Results from which something follows; `actions.follow_up_outcomes` records them.
 CONSEQUENTIAL = (FollowUp.Result.MISSING, FollowUp.Result.ESCALATED, FollowUp.Result.HOSPITAL, FollowUp.Result.DIED)

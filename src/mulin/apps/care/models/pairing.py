@@ -25,8 +25,9 @@ class Run(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     place_path = models.CharField(max_length=120, db_index=True)
     state = models.CharField(max_length=10, choices=State.choices, default=State.PROPOSED)
+    # The helper whose leaving caused this run.
     left = models.ForeignKey("care.Helper", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
-    found = models.TextField()
+    found = models.TextField()  # the proposal
     made_at = models.DateTimeField()
     made_by = models.CharField(max_length=60)
     settled_at = models.DateTimeField(null=True, blank=True)
@@ -70,13 +71,14 @@ class Pair(models.Model):
     replaces = models.ForeignKey("self", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
     state = models.CharField(max_length=10, choices=State.choices, default=State.PROPOSED)
     walk = models.PositiveIntegerField(default=0)  # seconds
-    walk_guessed = models.BooleanField(default=False, db_default=False)  # from addresses: it ranks, and is never shown
+    # Estimated from addresses; used for ranking, never shown.
+    walk_guessed = models.BooleanField(default=False, db_default=False)
     made_at = models.DateTimeField()
     helper_yes_at = models.DateTimeField(null=True, blank=True)
-    home_yes_at = models.DateTimeField(null=True, blank=True)
+    home_yes_at = models.DateTimeField(null=True, blank=True)  # when the resident agreed
     began_at = models.DateTimeField(null=True, blank=True)
     ended_at = models.DateTimeField(null=True, blank=True)
-    end = models.CharField(max_length=10, choices=End.choices, blank=True)
+    end = models.CharField(max_length=10, choices=End.choices, blank=True)  # why it ended
     next_due = models.DateField(null=True, blank=True)
     covers = models.ForeignKey("self", on_delete=models.SET_NULL, null=True, blank=True, related_name="stand_ins")
     first_on = models.DateField(null=True, blank=True)

@@ -43,7 +43,7 @@ class Visit(models.Model):
     planned_by = models.CharField(max_length=60)
     starts_at = models.DateTimeField()
     ends_at = models.DateTimeField()
-    how = models.CharField(max_length=10, choices=How.choices, blank=True)
+    how = models.CharField(max_length=10, choices=How.choices, blank=True)  # how the arrival was reported
     began_at = models.DateTimeField(null=True, blank=True)
     ended_at = models.DateTimeField(null=True, blank=True)
     outcome = models.CharField(max_length=10, choices=codes.OUTCOMES, blank=True)

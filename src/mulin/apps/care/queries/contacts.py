@@ -66,12 +66,16 @@ def find_grid_worker_as_contact(path: str) -> Contact | None:
     return next(iter(list_grid_workers_as_contacts([grid])), None) if grid else None
 
 
-def _pick_nearest_contact_per_role(rows: Iterable[Any], path: str) -> list[Any]:
-    found = {row.role: row for row in sorted(rows, key=lambda row: len(row.place_path))}
+def _pick_nearest_contact_per_role(contacts: Iterable[Any], path: str) -> list[Any]:
+    contact_by_role = {
+        contact.role: contact for contact in sorted(contacts, key=lambda contact: len(contact.place_path))
+    }
     if worker := find_grid_worker_as_contact(path):
-        named = found.get(worker.role)
-        found[worker.role] = named if named and named.name == worker.name else worker  # hers has hours and a photo
-    return sorted(found.values(), key=lambda row: ROLE_ORDER.index(row.role))
+        stored_contact = contact_by_role.get(worker.role)
+        contact_by_role[worker.role] = (
+            stored_contact if stored_contact and stored_contact.name == worker.name else worker
+        )  # hers has hours and a photo
+    return sorted(contact_by_role.values(), key=lambda contact: ROLE_ORDER.index(contact.role))
 
 
 def list_nearest_contacts(path: str) -> list[Contact]:
@@ -82,11 +86,11 @@ def list_nearest_contacts(path: str) -> list[Contact]:
 def list_contacts_with_deadlines(person: Person) -> list[tuple[Contact, datetime | None]]:
     """Return a resident's contacts, each with the deadline of an open request to that contact, if any."""
     asks = Ask.objects.filter(person=person, answered_at=None).select_related("contact")
-    asked = {ask.contact_id: ask.asked_at + ANSWER_DEADLINE for ask in asks}
-    of_grids = {ask.contact.set_by: ask.asked_at + ANSWER_DEADLINE for ask in asks}
+    deadline_by_contact = {ask.contact_id: ask.asked_at + ANSWER_DEADLINE for ask in asks}
+    deadline_by_grid = {ask.contact.set_by: ask.asked_at + ANSWER_DEADLINE for ask in asks}
     return [
-        (row, asked.get(row.pk) if row.pk else of_grids.get(row.set_by))
-        for row in list_nearest_contacts(person.place_path)
+        (contact, deadline_by_contact.get(contact.pk) if contact.pk else deadline_by_grid.get(contact.set_by))
+        for contact in list_nearest_contacts(person.place_path)
     ]
 
 
@@ -105,13 +109,15 @@ def list_grid_workers(community: Place, home: str) -> list[tuple[Contact, str, s
     grids = {grid.uuid: grid for grid in sort_grids(Grid.objects.filter(community=community))}
     if not grids:
         return []
+
     links = GridPlace.objects.filter(grid__community=community).select_related("place__parent__parent")
-    places = defaultdict[int, list[Place]](list)
-    own = GridMap().find_grid(home)
+    places_by_grid = defaultdict[int, list[Place]](list)
+    home_grid = GridMap().find_grid(home)
     for link in links:
-        places[link.grid_id].append(link.place)
+        places_by_grid[link.grid_id].append(link.place)
+
     found = [
-        (one, get_grid_title(grid), describe_grid_area(places[grid.pk]), grid == own)
+        (one, get_grid_title(grid), describe_grid_area(places_by_grid[grid.pk]), grid == home_grid)
         for one in list_grid_workers_as_contacts(grids.values())
         if (grid := grids[one.uuid])
     ]
@@ -120,23 +126,23 @@ def list_grid_workers(community: Place, home: str) -> list[tuple[Contact, str, s
 
 def select_community_contacts(within: str) -> QuerySet[Contact]:
     """Return the current household contacts of a community."""
-    rows = Contact.objects.filter(place_path__startswith=within, ends_on=None).select_related("place", "photo")
-    return rows.order_by("place_path", "role", "pk")
+    contacts = Contact.objects.filter(place_path__startswith=within, ends_on=None).select_related("place", "photo")
+    return contacts.order_by("place_path", "role", "pk")
 
 
 def map_contacts_to_punctuality(now: datetime) -> dict[int, bool]:
     """Return, for each contact asked in the last three months, whether every answer came within a day."""
-    times: dict[int, list[bool]] = defaultdict(list)
-    asked = Ask.objects.filter(asked_at__range=(now - MEASURED_PERIOD, now))
-    for contact, at, answered in asked.values_list("contact", "asked_at", "answered_at"):
-        if answered is not None or now - at > ANSWER_DEADLINE:  # what was asked an hour ago still has time
-            times[contact].append(answered is not None and answered - at <= ANSWER_DEADLINE)
-    return {contact: all(kept) for contact, kept in times.items()}
+    punctuality: dict[int, list[bool]] = defaultdict(list)
+    asks = Ask.objects.filter(asked_at__range=(now - MEASURED_PERIOD, now))
+    for contact_id, asked_at, answered_at in asks.values_list("contact", "asked_at", "answered_at"):
+        if answered_at is not None or now - asked_at > ANSWER_DEADLINE:  # a recent open request is not late yet
+            punctuality[contact_id].append(answered_at is not None and answered_at - asked_at <= ANSWER_DEADLINE)
+    return {contact_id: all(on_time_flags) for contact_id, on_time_flags in punctuality.items()}
 
 
 def list_promptly_answering_contact_ids(now: datetime) -> set[int]:
     """Return the ids of the contacts who answered every recent request within a day."""
-    return {contact for contact, kept in map_contacts_to_punctuality(now).items() if kept}
+    return {contact_id for contact_id, is_punctual in map_contacts_to_punctuality(now).items() if is_punctual}
 
 
 @dataclass(frozen=True)
@@ -155,13 +161,13 @@ class ContactCoverage:
 
 
 def _load_doors_by_community() -> dict[str, list[str]]:
-    known: dict[str, list[str]] | None = cache.get(DOORS_CACHE_KEY)
-    if known is None:
-        known = defaultdict(list)
+    doors_by_community: dict[str, list[str]] | None = cache.get(DOORS_CACHE_KEY)
+    if doors_by_community is None:
+        doors_by_community = defaultdict(list)
         for path in Place.objects.filter(kind=Kind.DOOR).values_list("path", flat=True):
-            known[get_community_path(path)].append(path)
-        cache.set(DOORS_CACHE_KEY, dict(known), DOORS_CACHE_SECONDS)
-    return known
+            doors_by_community[get_community_path(path)].append(path)
+        cache.set(DOORS_CACHE_KEY, dict(doors_by_community), DOORS_CACHE_SECONDS)
+    return doors_by_community
 
 
 def _suppress_small_count(count: int) -> int | None:
@@ -175,6 +181,7 @@ def compute_contact_coverage(places: Iterable[Place], now: datetime) -> list[Con
     named: dict[str, list[tuple[str, bool]]] = defaultdict(list)
     for pk, path in Contact.objects.filter(ends_on=None).values_list("pk", "place_path"):
         named[get_community_path(path)].append((path, pk in swift))
+
     grids = GridMap()
     staffed = get_grid_worker_names(set(grids.by_path.values()), to_local_date(now))
     found = []
@@ -188,22 +195,23 @@ def compute_contact_coverage(places: Iterable[Place], now: datetime) -> list[Con
         )
         quick = sum(any(swift and door.startswith(path) for path, swift in here) for door in all_)
         found.append(ContactCoverage(place, len(all_), _suppress_small_count(with_name), _suppress_small_count(quick)))
+
     return found
 
 
 def select_open_contact_requests(viewer: Viewer) -> QuerySet[Ask]:
     """Return the unanswered contact requests that the viewer may see, oldest first."""
-    rows = gate.filter_visible(Ask.objects.filter(answered_at=None, person__left_on=None), viewer, "list")
-    return rows.select_related("contact", "person__place").order_by("asked_at", "pk")
+    asks = gate.filter_visible(Ask.objects.filter(answered_at=None, person__left_on=None), viewer, "list")
+    return asks.select_related("contact", "person__place").order_by("asked_at", "pk")
 
 
 def select_emergency_accesses(viewer: Viewer) -> QuerySet[Emergency]:
     """Return the viewer's own unexpired emergency accesses, and those in the places the viewer reviews."""
-    rows = gate.filter_visible(Emergency.objects.all(), viewer, "list")
-    return rows.select_related("person__place").order_by("-opened_at", "-pk")
+    accesses = gate.filter_visible(Emergency.objects.all(), viewer, "list")
+    return accesses.select_related("person__place").order_by("-opened_at", "-pk")
 
 
 def select_emergency_accesses_to_review(viewer: Viewer) -> QuerySet[Emergency]:
     """Return the unreviewed emergency accesses that others opened in the places the viewer reviews."""
-    rows = Emergency.objects.filter(viewer.build_scope_filter("care.trust", "person__place_path"), seen_at=None)
-    return rows.exclude(opened_by=viewer.ref)
+    accesses = Emergency.objects.filter(viewer.build_scope_filter("care.trust", "person__place_path"), seen_at=None)
+    return accesses.exclude(opened_by=viewer.ref)

@@ -26,10 +26,12 @@ def filter_pairs_responsible_for_visit(rows: QuerySet[Pair], today: date) -> Que
 
     During a helper's absence that is the stand-in's pair; while visits are paused it is none.
     """
-    covers = Pair.objects.filter(covers__isnull=False, state=Pair.State.ACTIVE)
-    covered = covers.filter(Q(first_on__lte=today) | Q(first_on__lte=F("covers__next_due"))).values("covers")
+    stand_in_pairs = Pair.objects.filter(covers__isnull=False, state=Pair.State.ACTIVE)
+    covered_ids = stand_in_pairs.filter(Q(first_on__lte=today) | Q(first_on__lte=F("covers__next_due"))).values(
+        "covers"
+    )
     rows = rows.exclude(person__in=select_paused_assessments().values("person"))
-    return rows.filter(Q(last_on=None) | Q(next_due__lte=F("last_on")), ~Q(pk__in=covered), state=Pair.State.ACTIVE)
+    return rows.filter(Q(last_on=None) | Q(next_due__lte=F("last_on")), ~Q(pk__in=covered_ids), state=Pair.State.ACTIVE)
 
 
 def filter_overdue_pairs(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
@@ -39,28 +41,34 @@ def filter_overdue_pairs(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
 
 def filter_pairs_soon_overdue(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
     """Return the pairs that will soon be late: no visit is planned, or training or an assessment is expiring."""
-    planned = Visit.objects.filter(pair=OuterRef("pk"), state__in=[Visit.State.PLANNED, Visit.State.BEGUN])
-    lapsing = Assessment.objects.filter(
+    open_visits = Visit.objects.filter(pair=OuterRef("pk"), state__in=[Visit.State.PLANNED, Visit.State.BEGUN])
+    expiring_assessments = Assessment.objects.filter(
         person=OuterRef("person"), ended_at=None, expires_on__lte=today + ASSESSMENT_WARNING_PERIOD
     )
-    rows = filter_pairs_responsible_for_visit(rows, today).filter(next_due__gte=today).annotate(lapsing=Exists(lapsing))
-    unplanned = Q(next_due__lte=today + VISIT_WARNING_PERIOD) & ~Exists(planned)
-    return rows.filter(unplanned | Q(helper__trained_until__lte=today + TRAINING_WARNING_PERIOD) | Q(lapsing=True))
+    rows = (
+        filter_pairs_responsible_for_visit(rows, today)
+        .filter(next_due__gte=today)
+        .annotate(lapsing=Exists(expiring_assessments))
+    )
+    is_unplanned = Q(next_due__lte=today + VISIT_WARNING_PERIOD) & ~Exists(open_visits)
+    return rows.filter(is_unplanned | Q(helper__trained_until__lte=today + TRAINING_WARNING_PERIOD) | Q(lapsing=True))
 
 
 def filter_pairs_with_reported_problems(rows: QuerySet[Pair]) -> QuerySet[Pair]:
     """Return the pairs whose last visit found a problem that no worker has asked about yet."""
     visits = Visit.objects.filter(pair=OuterRef("pk"), state__in=[Visit.State.ENDED, Visit.State.CONFIRMED])
-    last = visits.order_by("-ended_at", "-pk")
-    rows = rows.annotate(said=Subquery(last.values("outcome")[:1]), asked=Subquery(last.values("asked_at")[:1]))
+    latest_visits = visits.order_by("-ended_at", "-pk")
+    rows = rows.annotate(
+        said=Subquery(latest_visits.values("outcome")[:1]), asked=Subquery(latest_visits.values("asked_at")[:1])
+    )
     return rows.filter(state=Pair.State.ACTIVE, said__in=FOLLOW_UP_OUTCOMES, asked=None)
 
 
 def list_soon_overdue_reasons(pair: Pair, today: date) -> list[str | Promise]:
     """Return the reasons why a care pair's next visit is likely to be late."""
-    said: list[str | Promise] = []
+    reasons: list[str | Promise] = []
     if pair.helper.trained_until <= today + TRAINING_WARNING_PERIOD:
-        said.append(_("帮扶人培训即将到期"))
+        reasons.append(_("帮扶人培训即将到期"))
     if getattr(pair, "lapsing", False):
-        said.append(_("需重新评估"))
-    return said or [_("即将到期，尚未安排走访")]
+        reasons.append(_("需重新评估"))
+    return reasons or [_("即将到期，尚未安排走访")]

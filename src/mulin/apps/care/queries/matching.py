@@ -23,7 +23,7 @@ MAX_RECRUITING_PLACES = 3
 ADDRESS_FIELDS = ("person__household", "person__place__path", "person__place__kind")
 ABSENCE_FIELDS = ("away_from", "away_until")
 
-ProgressCallback = Callable[[int, int], None]  # how many households are told, and of how many
+ProgressCallback = Callable[[int, int], None]  # called with the households done and their total
 
 
 @dataclass(frozen=True)
@@ -32,7 +32,7 @@ class PairingInput:
 
     candidates: pairing.Candidates
     walk: dict[tuple[str, str], int]
-    now: dict[str, str]  # household to the helper of today
+    now: dict[str, str]  # the present helper of each household
     risks: dict[str, int]
     buildings: tuple[str, ...]
     unmeasured: frozenset[str] = frozenset()  # households and helpers whose building is not on the map
@@ -44,44 +44,58 @@ def _parse_code_set(codes: str) -> frozenset[str]:
 
 def list_barred_pairings(people: Iterable[int]) -> set[tuple[str, int]]:
     """Return the (helper uuid, person id) combinations that must not be proposed: banned, or parted before."""
-    keys = list(people)
-    banned = Ban.objects.filter(person__in=keys).values_list("helper__uuid", "person")
-    parted = Pair.objects.filter(person__in=keys, parted=True).values_list("helper__uuid", "person")
-    return {(str(helper), person) for helper, person in banned.union(parted)}
+    person_ids = list(people)
+    banned = Ban.objects.filter(person__in=person_ids).values_list("helper__uuid", "person")
+    parted = Pair.objects.filter(person__in=person_ids, parted=True).values_list("helper__uuid", "person")
+    return {(str(helper_uuid), person_id) for helper_uuid, person_id in banned.union(parted)}
 
 
-def _list_same_household_pairings(helpers: Iterable[Helper], homes: Iterable[Assessment]) -> frozenset[tuple[str, str]]:
+def _list_same_household_pairings(
+    helpers: Iterable[Helper], assessments: Iterable[Assessment]
+) -> frozenset[tuple[str, str]]:
     """Return the helpers and households (by uuid) that are the same person or live together."""
 
     def get_household_key(person: Person) -> tuple[int | None, int | None]:
         return (None, person.pk) if person.household_id is None else (person.household_id, None)
 
-    living = defaultdict(list)
+    helpers_by_household = defaultdict(list)
     for helper in helpers:
-        living[get_household_key(helper.person)].append(str(helper.uuid))
-    return frozenset((helper, str(home.uuid)) for home in homes for helper in living[get_household_key(home.person)])
+        helpers_by_household[get_household_key(helper.person)].append(str(helper.uuid))
+    return frozenset(
+        (helper, str(assessment.uuid))
+        for assessment in assessments
+        for helper in helpers_by_household[get_household_key(assessment.person)]
+    )
 
 
 def build_pairing_input(path: str, now: datetime) -> PairingInput:
     """Build the pairing problem from everybody who needs help under a place path and every helper there."""
-    homes = list(
+    assessments = list(
         Assessment.objects.filter(ended_at=None, person__place_path__startswith=path, person__left_on=None)
         .exclude(person__in=Pair.objects.filter(state=Pair.State.ACTIVE, pinned=True).values("person"))
         .select_related("person__place")
         .only(*ADDRESS_FIELDS, "uuid", "risk", "needs", "dialect", "only_sex", "slots", "expires_on")
         .order_by("pk")
     )
-    agreed = set(
+    consenting_ids = set(
         Consent.objects.filter(
-            purpose=Purpose.CARE, withdrawn_at=None, person__in=[row.person_id for row in homes]
+            purpose=Purpose.CARE, withdrawn_at=None, person__in=[assessment.person_id for assessment in assessments]
         ).values_list("person", flat=True)
     )
+
     today = to_local_date(now)
     # A pair that the engine does not decide on is kept, so it takes up room: elsewhere, lapsed, pinned or a stand-in.
-    decided = [row.person_id for row in homes if row.person_id in agreed and row.expires_on >= today]
-    kept = Counter(
-        Pair.objects.filter(state__in=OPEN).exclude(person__in=decided, last_on=None).values_list("helper", flat=True)
+    decided_ids = [
+        assessment.person_id
+        for assessment in assessments
+        if assessment.person_id in consenting_ids and assessment.expires_on >= today
+    ]
+    kept_pair_counts = Counter(
+        Pair.objects.filter(state__in=OPEN)
+        .exclude(person__in=decided_ids, last_on=None)
+        .values_list("helper", flat=True)
     )
+
     helpers = list(
         Helper.objects.filter(left_at=None, person__place_path__startswith=path, person__left_on=None)
         .select_related("person__place")
@@ -90,67 +104,84 @@ def build_pairing_input(path: str, now: datetime) -> PairingInput:
         )
         .order_by("pk")
     )
-    refs = {row.person_id: str(row.uuid) for row in homes}
-    paired = {
-        refs[person]: str(helper)
-        for person, helper in Pair.objects.filter(state__in=OPEN, person__in=refs, last_on=None)
-        .order_by("state", "pk")  # who is being asked now counts as the helper of today
+
+    home_by_person = {assessment.person_id: str(assessment.uuid) for assessment in assessments}
+    present_helpers = {
+        home_by_person[person_id]: str(helper_uuid)
+        for person_id, helper_uuid in Pair.objects.filter(state__in=OPEN, person__in=home_by_person, last_on=None)
+        .order_by("state", "pk")  # a proposed helper counts as the present one
         .values_list("person", "helper__uuid")
     }
-    away = [
-        str(row.uuid)
-        for row in helpers
-        if row.away_from and row.away_until and row.away_from <= today <= row.away_until
+
+    absent_helpers = [
+        str(helper.uuid)
+        for helper in helpers
+        if helper.away_from and helper.away_until and helper.away_from <= today <= helper.away_until
     ]
     bans = frozenset(
-        [(helper, refs[person]) for helper, person in list_barred_pairings(refs)]
+        [(helper_uuid, home_by_person[person_id]) for helper_uuid, person_id in list_barred_pairings(home_by_person)]
         # An absent helper keeps the present households but is offered no new one.
-        + [(helper, home) for helper in away for home in refs.values() if paired.get(home) != helper]
+        + [
+            (helper_uuid, home)
+            for helper_uuid in absent_helpers
+            for home in home_by_person.values()
+            if present_helpers.get(home) != helper_uuid
+        ]
     )
-    people = [row.person for row in homes] + [row.person for row in helpers]
+
+    people = [row.person for row in assessments] + [row.person for row in helpers]
     buildings = tuple(dict.fromkeys(get_building_path(person.place) for person in people))
-    node = {name: number for number, name in enumerate(buildings)}
-    table = compute_walk_seconds(buildings, buildings, now)
-    asked = [
+    node_by_building = {building: index for index, building in enumerate(buildings)}
+    walk_table = compute_walk_seconds(buildings, buildings, now)
+
+    households = [
         pairing.Household(
-            id=str(row.uuid),
-            node=node[get_building_path(row.person.place)],
-            risk=row.risk,
-            needs=_parse_code_set(row.needs),
-            dialect=row.dialect,
-            only_sex=row.only_sex,
-            slots=_parse_code_set(row.slots),
-            consent=row.person_id in agreed,
-            assessed_until=row.expires_on,
-            helper=paired.get(str(row.uuid)),
+            id=str(assessment.uuid),
+            node=node_by_building[get_building_path(assessment.person.place)],
+            risk=assessment.risk,
+            needs=_parse_code_set(assessment.needs),
+            dialect=assessment.dialect,
+            only_sex=assessment.only_sex,
+            slots=_parse_code_set(assessment.slots),
+            consent=assessment.person_id in consenting_ids,
+            assessed_until=assessment.expires_on,
+            helper=present_helpers.get(str(assessment.uuid)),
         )
-        for row in homes
+        for assessment in assessments
     ]
-    offered = [
+    offers = [
         pairing.Helper(
-            id=str(row.uuid),
-            node=node[get_building_path(row.person.place)],
-            capacity=max(0, row.capacity - kept[row.pk]),
-            skills=_parse_code_set(row.skills),
-            dialects=_parse_code_set(row.dialects),
-            sex=row.sex,
-            trained_until=row.trained_until,
-            slots=_parse_code_set(row.slots),
+            id=str(helper.uuid),
+            node=node_by_building[get_building_path(helper.person.place)],
+            capacity=max(0, helper.capacity - kept_pair_counts[helper.pk]),
+            skills=_parse_code_set(helper.skills),
+            dialects=_parse_code_set(helper.dialects),
+            sex=helper.sex,
+            trained_until=helper.trained_until,
+            slots=_parse_code_set(helper.slots),
         )
-        for row in helpers
+        for helper in helpers
     ]
-    found = pairing.candidates(
-        offered, asked, table, day=today, bans=bans | _list_same_household_pairings(helpers, homes)
+
+    candidates = pairing.candidates(
+        offers, households, walk_table, day=today, bans=bans | _list_same_household_pairings(helpers, assessments)
     )
-    problem = found.problem
-    walks = table.tolist()
-    nodes = {one.id: one.node for one in asked} | {one.id: one.node for one in offered}
+    problem = candidates.problem
+    walk_seconds = walk_table.tolist()
+    node_by_id = {one.id: one.node for one in households} | {one.id: one.node for one in offers}
     edges = zip(problem.rows.tolist(), problem.cols.tolist(), strict=True)
     named = ((problem.households[row], problem.helpers[col]) for row, col in edges)
-    walk = {(home, helper): walks[nodes[home]][nodes[helper]] for home, helper in named}
-    off_map = list_unmapped_buildings(buildings, now)
-    unmeasured = frozenset(name for name, at in nodes.items() if buildings[at] in off_map)
-    return PairingInput(found, walk, paired, {str(row.uuid): row.risk for row in homes}, buildings, unmeasured)
+    walk_by_edge = {(home, helper): walk_seconds[node_by_id[home]][node_by_id[helper]] for home, helper in named}
+    unmapped_buildings = list_unmapped_buildings(buildings, now)
+    unmeasured_ids = frozenset(name for name, at in node_by_id.items() if buildings[at] in unmapped_buildings)
+    return PairingInput(
+        candidates,
+        walk_by_edge,
+        present_helpers,
+        {str(row.uuid): row.risk for row in assessments},
+        buildings,
+        unmeasured_ids,
+    )
 
 
 def _ignore_progress(_done: int, _size: int) -> None:
@@ -161,17 +192,18 @@ def compute_pairing_proposal(
     path: str, now: datetime, *, leaves: Helper | None = None, alive: ProgressCallback = _ignore_progress
 ) -> PairingProposal:
     """Compute a place's provably best pairs; when a helper leaves, change other pairs only if worthwhile."""
-    known = build_pairing_input(path, now)
-    problem = known.candidates.problem
-    gone = str(leaves.uuid) if leaves else ""
+    pairing_input = build_pairing_input(path, now)
+    problem = pairing_input.candidates.problem
+    leaving_uuid = str(leaves.uuid) if leaves else ""
     if leaves is None:
         plan = pairing.solve(problem)
     else:
-        before = pairing.solve(problem, stability=STABILITY_SECONDS)
-        taking_part = {gone} & set(problem.helpers)
-        plan = pairing.repair(problem, before, leave=taking_part, price=REPAIR_PRICE_SECONDS)
-        problem = problem.without(taking_part)
-    return _build_pairing_proposal(known, problem, plan, gone, alive)
+        plan_before = pairing.solve(problem, stability=STABILITY_SECONDS)
+        leaving_helpers = {leaving_uuid} & set(problem.helpers)
+        plan = pairing.repair(problem, plan_before, leave=leaving_helpers, price=REPAIR_PRICE_SECONDS)
+        problem = problem.without(leaving_helpers)
+
+    return _build_pairing_proposal(pairing_input, problem, plan, leaving_uuid, alive)
 
 
 def _compute_mean_walking_time(walks: list[int]) -> int:
@@ -187,58 +219,81 @@ def _clamp_extra_walking_seconds(seconds: int, problem: pairing.Problem) -> int:
 
 
 def _build_pairing_proposal(
-    known: PairingInput, problem: pairing.Problem, plan: pairing.Plan, gone: str, alive: ProgressCallback
+    pairing_input: PairingInput,
+    problem: pairing.Problem,
+    plan: pairing.Plan,
+    leaving_uuid: str,
+    report_progress: ProgressCallback,
 ) -> PairingProposal:
-    risks = known.risks
-    today = known.now
-    unready = {one.household: one.code for one in known.candidates.refused if one.household}
+    risks = pairing_input.risks
+    present_helpers = pairing_input.now
+    refusal_by_home = {
+        refusal.household: refusal.code for refusal in pairing_input.candidates.refused if refusal.household
+    }
     # A household that cannot be paired anew, as with an expired assessment, keeps its present helper.
-    stays = {home: helper for home, helper in today.items() if home in unready and helper != gone}
-    paired = {problem.households[problem.rows[edge]]: problem.helpers[problem.cols[edge]] for edge in plan.edges}
-    after = {**paired, **stays}
-    hand = {**pair_households_with_nearest_helper(problem, known.walk), **stays}
+    kept_helpers = {
+        home: helper for home, helper in present_helpers.items() if home in refusal_by_home and helper != leaving_uuid
+    }
+    planned_helpers = {
+        problem.households[problem.rows[edge]]: problem.helpers[problem.cols[edge]] for edge in plan.edges
+    }
+    proposed_helpers = {**planned_helpers, **kept_helpers}
+    nearest_first_helpers = {**pair_households_with_nearest_helper(problem, pairing_input.walk), **kept_helpers}
+
     lines = []
-    alone = []
-    for done, (home, risk) in enumerate(sorted(risks.items(), key=lambda item: -item[1])):
-        alive(done, len(risks))
-        if home in unready:
-            alone += [] if home in stays else [UnpairedHousehold(home, risk, unready[home])]
+    unpaired_households = []
+    for done_count, (home, risk) in enumerate(sorted(risks.items(), key=lambda item: -item[1])):
+        report_progress(done_count, len(risks))
+        if home in refusal_by_home:
+            unpaired_households += (
+                [] if home in kept_helpers else [UnpairedHousehold(home, risk, refusal_by_home[home])]
+            )
             continue
-        told = pairing.explain(problem, plan, home, most=1)
-        if home not in paired:
-            alone.append(UnpairedHousehold(home, risk, told.reason, dict(known.candidates.counts.get(home, {}))))
+
+        explanation = pairing.explain(problem, plan, home, most=1)
+        if home not in planned_helpers:
+            unpaired_households.append(
+                UnpairedHousehold(home, risk, explanation.reason, dict(pairing_input.candidates.counts.get(home, {})))
+            )
             continue
-        other = told.others[0] if told.others else None
+
+        next_best = explanation.others[0] if explanation.others else None
         lines.append(
             ProposedPair(
                 home=home,
-                helper=paired[home],
+                helper=planned_helpers[home],
                 risk=risk,
-                walk=known.walk[home, paired[home]],
-                stays=today.get(home) == paired[home],
-                other=other.helper if other else "",
-                more=_clamp_extra_walking_seconds(other.more, problem) if other else 0,
-                guessed=not known.unmeasured.isdisjoint((home, paired[home])),
+                walk=pairing_input.walk[home, planned_helpers[home]],
+                stays=present_helpers.get(home) == planned_helpers[home],
+                other=next_best.helper if next_best else "",
+                more=_clamp_extra_walking_seconds(next_best.more, problem) if next_best else 0,
+                guessed=not pairing_input.unmeasured.isdisjoint((home, planned_helpers[home])),
             )
         )
-    every = (after, today, hand)
-    counted = [count_paired_households_by_risk(risks, those) for those in every]
+
+    pairings = (proposed_helpers, present_helpers, nearest_first_helpers)
+    counts_by_risk = [count_paired_households_by_risk(risks, helper_by_home) for helper_by_home in pairings]
     proof = pairing.verify(problem, plan)
     prices = pairing.shadow_prices(problem, plan) if proof.optimal and problem.households else {}
-    best = sorted(prices.items(), key=lambda item: (-item[1], item[0]))[:MAX_RECRUITING_PLACES]
-    everybody = Counter(risks.values())
+    best_prices = sorted(prices.items(), key=lambda item: (-item[1], item[0]))[:MAX_RECRUITING_PLACES]
+    totals_by_risk = Counter(risks.values())
+
     return PairingProposal(
         lines=tuple(lines),
-        alone=tuple(alone),
-        cover=tuple((risk, everybody[risk], *(one[risk] for one in counted)) for risk in counted[0]),
-        walks=tuple(
-            _compute_mean_walking_time([known.walk[pair] for pair in those.items() if pair in known.walk])
-            for those in every
+        alone=tuple(unpaired_households),
+        cover=tuple(
+            (risk, totals_by_risk[risk], *(counts[risk] for counts in counts_by_risk)) for risk in counts_by_risk[0]
         ),
-        chains=tuple(tuple(chain) for chain in group_helper_changes_into_chains(today, after)),
+        walks=tuple(
+            _compute_mean_walking_time(
+                [pairing_input.walk[pair] for pair in helper_by_home.items() if pair in pairing_input.walk]
+            )
+            for helper_by_home in pairings
+        ),
+        chains=tuple(tuple(chain) for chain in group_helper_changes_into_chains(present_helpers, proposed_helpers)),
         proven=proof.optimal,
         gap=proof.gap,
-        refused=dict(Counter(one.code for one in known.candidates.refused if one.helper)),
-        wanted=tuple((known.buildings[node], saved) for node, saved in best if saved > 0),
-        guessed=bool(known.unmeasured),
+        refused=dict(Counter(refusal.code for refusal in pairing_input.candidates.refused if refusal.helper)),
+        wanted=tuple((pairing_input.buildings[node], saved) for node, saved in best_prices if saved > 0),
+        guessed=bool(pairing_input.unmeasured),
     )

@@ -45,26 +45,36 @@ def list_own_helping_pairs(viewer: Viewer) -> list[Pair]:
     """Return the active pairs in which the viewer is the helper."""
     if not viewer.person:
         return []
-    rows = gate.filter_visible(Pair.objects.filter(helper__person__uuid=viewer.person), viewer, "read")
-    return list(rows.filter(state=Pair.State.ACTIVE).select_related("person__place", "helper__person").order_by("pk"))
+    pairs = gate.filter_visible(Pair.objects.filter(helper__person__uuid=viewer.person), viewer, "read")
+    return list(pairs.filter(state=Pair.State.ACTIVE).select_related("person__place", "helper__person").order_by("pk"))
 
 
 def list_helped_households(pairs: Iterable[Pair], day: date) -> list[HelpedHousehold]:
     """Return a helper's pairs with their needs, tips and visits from today on; staff enter earlier visits."""
     pairs = list(pairs)
-    known = load_current_assessments(row.person_id for row in pairs)
-    coming: dict[int, list[Visit]] = {}
-    rows = Visit.objects.filter(pair__in=pairs, state__in=RUNNING)
-    for visit in rows.filter(Q(state=Visit.State.BEGUN) | Q(starts_at__gte=start_of_day(day))).order_by("starts_at"):
-        coming.setdefault(visit.pair_id, []).append(visit)
-    found = []
+    assessments = load_current_assessments(pair.person_id for pair in pairs)
+    visits_by_pair: dict[int, list[Visit]] = {}
+    running_visits = Visit.objects.filter(pair__in=pairs, state__in=RUNNING)
+    for visit in running_visits.filter(Q(state=Visit.State.BEGUN) | Q(starts_at__gte=start_of_day(day))).order_by(
+        "starts_at"
+    ):
+        visits_by_pair.setdefault(visit.pair_id, []).append(visit)
+
+    households = []
     for pair in pairs:
-        stands = known.get(pair.person_id)
+        assessment = assessments.get(pair.person_id)
         needed, tips = (
-            (list_code_labels(stands.needs, NEEDS), list_code_labels(stands.tips, TIPS)) if stands else ([], [])
+            (list_code_labels(assessment.needs, NEEDS), list_code_labels(assessment.tips, TIPS))
+            if assessment
+            else ([], [])
         )
-        found.append(HelpedHousehold(pair, needed, tips, coming.get(pair.pk, []), bool(stands and stands.paused_until)))
-    return found
+        households.append(
+            HelpedHousehold(
+                pair, needed, tips, visits_by_pair.get(pair.pk, []), bool(assessment and assessment.paused_until)
+            )
+        )
+
+    return households
 
 
 def get_need_codes(pair: Pair) -> str:
@@ -74,20 +84,27 @@ def get_need_codes(pair: Pair) -> str:
 
 def list_pairs_awaiting_helper(viewer: Viewer) -> list[tuple[Pair, list[str | Promise]]]:
     """Return the proposed pairs that the viewer must answer as helper, with their needs; show no name or address."""
-    rows = list(gate.filter_visible(Pair.objects.filter(helper_yes_at=None), viewer, "asked").order_by("pk"))
-    known = load_current_assessments(row.person_id for row in rows)
-    return [(row, list_code_labels(known[row.person_id].needs, NEEDS)) for row in rows if row.person_id in known]
+    pairs = list(gate.filter_visible(Pair.objects.filter(helper_yes_at=None), viewer, "asked").order_by("pk"))
+    assessments = load_current_assessments(pair.person_id for pair in pairs)
+    return [
+        (pair, list_code_labels(assessments[pair.person_id].needs, NEEDS))
+        for pair in pairs
+        if pair.person_id in assessments
+    ]
 
 
 def group_own_pairs_by_state(viewer: Viewer, now: datetime) -> dict[str, list[Pair]]:
     """Return the viewer's current and proposed `helpers`, and the recently `ended` pairs, to show without names."""
-    helped = Q(person__uuid=viewer.person)
-    over = (helped | Q(helper__person__uuid=viewer.person)) & Q(
+    is_recipient = Q(person__uuid=viewer.person)
+    ended_recently = (is_recipient | Q(helper__person__uuid=viewer.person)) & Q(
         ended_at__gt=now - RECENT_PERIOD, began_at__isnull=False
     )
-    rows = Pair.objects.filter((helped & Q(state__in=OPEN)) | over).exclude(end=Pair.End.ONCE)
-    found = list(rows.select_related("helper__person", "person").order_by("pk"))
-    return {"helpers": [row for row in found if row.state in OPEN], "ended": [row for row in found if row.ended_at]}
+    own_pairs = Pair.objects.filter((is_recipient & Q(state__in=OPEN)) | ended_recently).exclude(end=Pair.End.ONCE)
+    pairs = list(own_pairs.select_related("helper__person", "person").order_by("pk"))
+    return {
+        "helpers": [pair for pair in pairs if pair.state in OPEN],
+        "ended": [pair for pair in pairs if pair.ended_at],
+    }
 
 
 def group_own_visits_by_state(viewer: Viewer, now: datetime) -> dict[str, list[Visit]]:
@@ -113,12 +130,12 @@ def group_own_visits_by_state(viewer: Viewer, now: datetime) -> dict[str, list[V
 
 def find_pair_by_door_code(viewer: Viewer, code: str) -> Pair | None:
     """Return the viewer's pair whose door card has this code, or None."""
-    typed = code.encode("utf-8", "replace")
+    scanned_code = code.encode("utf-8", "replace")
     return next(
         (
             row
             for row in list_own_helping_pairs(viewer)
-            if hmac.compare_digest(derive_door_code(row.person).encode(), typed)
+            if hmac.compare_digest(derive_door_code(row.person).encode(), scanned_code)
         ),
         None,
     )
@@ -126,11 +143,13 @@ def find_pair_by_door_code(viewer: Viewer, code: str) -> Pair | None:
 
 def find_visit_for_day(pair: Pair, day: date) -> Visit | None:
     """Return a pair's visit that is in progress or planned for a day, or None."""
-    rows = pair.visits.filter(state__in=RUNNING).order_by("state", "starts_at")  # "begun" before "planned"
-    return next((row for row in rows if row.state == Visit.State.BEGUN or to_local_date(row.starts_at) == day), None)
+    visits = pair.visits.filter(state__in=RUNNING).order_by("state", "starts_at")  # "begun" before "planned"
+    return next(
+        (visit for visit in visits if visit.state == Visit.State.BEGUN or to_local_date(visit.starts_at) == day), None
+    )
 
 
 def list_current_helpers(person: Person) -> list[Helper]:
     """Return the helpers in an active pair with a resident."""
-    rows = Helper.objects.filter(pairs__person=person, pairs__state=Pair.State.ACTIVE)
-    return list(rows.select_related("person", "photo").order_by("pairs__pk"))
+    helpers = Helper.objects.filter(pairs__person=person, pairs__state=Pair.State.ACTIVE)
+    return list(helpers.select_related("person", "photo").order_by("pairs__pk"))

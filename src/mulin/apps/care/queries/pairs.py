@@ -29,7 +29,7 @@ ASKED = "asked"
 FAR = "far"
 ALL = "all"
 ALONE = "alone"
-A_WEEK = timedelta(days=7)  # so late, somebody else has to step in for those who should have seen to it
+A_WEEK = timedelta(days=7)  # when a visit is this late, somebody else must step in
 PAIR_RELATIONS = ("person__place", "helper__person")
 RUNNING = (Visit.State.PLANNED, Visit.State.BEGUN)
 
@@ -46,9 +46,9 @@ class PairCounts:
     active: int
     late: int
     asked: int
-    due: int  # within a week, and nothing agreed on
+    due: int  # due within a week, and not planned
     found: int  # the last visit found something, and nobody has asked yet
-    far: int  # since one of the two moved
+    far: int  # living too far apart since one of the two moved
 
 
 def count_managed_pairs(viewer: Viewer, today: date) -> PairCounts:
@@ -57,22 +57,26 @@ def count_managed_pairs(viewer: Viewer, today: date) -> PairCounts:
     def build_count_expression(rows: QuerySet[Pair]) -> Count:
         return Count("pk", filter=Q(pk__in=rows.values("pk")))
 
-    every = Pair.objects.all()
-    numbers = select_managed_pairs(viewer).aggregate(
+    all_pairs = Pair.objects.all()
+    counts = select_managed_pairs(viewer).aggregate(
         active=Count("pk", filter=Q(state=Pair.State.ACTIVE)),
-        late=build_count_expression(filter_overdue_pairs(every, today)),
+        late=build_count_expression(filter_overdue_pairs(all_pairs, today)),
         asked=Count("pk", filter=Q(state=Pair.State.PROPOSED)),
-        due=build_count_expression(filter_unplanned_pairs(every, today)),
-        found=build_count_expression(filter_pairs_with_reported_problems(every)),
-        far=build_count_expression(filter_pairs_living_far_apart(every)),
+        due=build_count_expression(filter_unplanned_pairs(all_pairs, today)),
+        found=build_count_expression(filter_pairs_with_reported_problems(all_pairs)),
+        far=build_count_expression(filter_pairs_living_far_apart(all_pairs)),
     )
-    return PairCounts(**numbers)
+    return PairCounts(**counts)
 
 
 def filter_unplanned_pairs(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
     """Return the pairs whose next visit is late or due within a week, and not yet planned."""
-    planned = Visit.objects.filter(state__in=RUNNING).values("pair")  # read once: SQLite would scan them for each pair
-    return filter_pairs_responsible_for_visit(rows, today).filter(next_due__lte=today + A_WEEK).exclude(pk__in=planned)
+    planned_ids = Visit.objects.filter(state__in=RUNNING).values(
+        "pair"
+    )  # read once: SQLite would scan them for each pair
+    return (
+        filter_pairs_responsible_for_visit(rows, today).filter(next_due__lte=today + A_WEEK).exclude(pk__in=planned_ids)
+    )
 
 
 def filter_pairs_living_far_apart(rows: QuerySet[Pair]) -> QuerySet[Pair]:
@@ -82,39 +86,47 @@ def filter_pairs_living_far_apart(rows: QuerySet[Pair]) -> QuerySet[Pair]:
 
 def select_pairs_for_staff_list(viewer: Viewer, which: str, today: date) -> QuerySet[Pair]:
     """Return the pairs of one of the staff lists, earliest due first."""
-    rows = select_managed_pairs(viewer).select_related(*PAIR_RELATIONS)
+    pairs = select_managed_pairs(viewer).select_related(*PAIR_RELATIONS)
     if which == LATE:
-        return filter_overdue_pairs(rows, today).order_by("next_due", "pk")
+        return filter_overdue_pairs(pairs, today).order_by("next_due", "pk")
     if which == LONG:
-        return filter_overdue_pairs(rows, today - A_WEEK).order_by("next_due", "pk")
+        return filter_overdue_pairs(pairs, today - A_WEEK).order_by("next_due", "pk")
     if which == SOON:
-        return filter_pairs_soon_overdue(rows, today).order_by("next_due", "pk")
+        return filter_pairs_soon_overdue(pairs, today).order_by("next_due", "pk")
+
     if which in {FOUND, FAR}:
         return (
-            filter_pairs_with_reported_problems(rows) if which == FOUND else filter_pairs_living_far_apart(rows)
+            filter_pairs_with_reported_problems(pairs) if which == FOUND else filter_pairs_living_far_apart(pairs)
         ).order_by("next_due", "pk")
+
     if which == ASKED:
-        return rows.filter(state=Pair.State.PROPOSED).order_by("made_at", "pk")
-    return rows.filter(state=Pair.State.ACTIVE).order_by("next_due", "pk")
+        return pairs.filter(state=Pair.State.PROPOSED).order_by("made_at", "pk")
+
+    return pairs.filter(state=Pair.State.ACTIVE).order_by("next_due", "pk")
 
 
 def select_unpaired_assessments(viewer: Viewer) -> QuerySet[Assessment]:
     """Return the assessments of residents who need a helper and have none, highest risk first."""
-    paired = Pair.objects.filter(person=OuterRef("person"), state__in=OPEN)
-    rows = Assessment.objects.filter(
+    open_pairs = Pair.objects.filter(person=OuterRef("person"), state__in=OPEN)
+    assessments = Assessment.objects.filter(
         viewer.build_scope_filter(CARE_PERMISSION, "person__place_path"), ended_at=None, person__left_on=None
     )
-    return rows.exclude(Exists(paired)).select_related("person__place").order_by("-risk", "assessed_on", "pk")
+    return (
+        assessments.exclude(Exists(open_pairs)).select_related("person__place").order_by("-risk", "assessed_on", "pk")
+    )
 
 
 def select_visits_to_confirm(viewer: Viewer) -> QuerySet[Visit]:
     """Return the visits that await confirmation, oldest first, except those that the viewer recorded."""
-    rows = gate.filter_visible(Visit.objects.all(), viewer, "confirm")
-    who = get_actor_uuid(viewer)
-    rows = rows.exclude(recorder=who).exclude(began_by=who)
-    return rows.select_related("pair__person__place", "pair__helper__person").order_by("ended_at", "pk")
+    visits = gate.filter_visible(Visit.objects.all(), viewer, "confirm")
+    actor_uuid = get_actor_uuid(viewer)
+    visits = visits.exclude(recorder=actor_uuid).exclude(began_by=actor_uuid)
+    return visits.select_related("pair__person__place", "pair__helper__person").order_by("ended_at", "pk")
 
 
 def load_current_assessments(people: Iterable[int]) -> dict[int, Assessment]:
     """Return the current needs assessments of these people, by person id."""
-    return {row.person_id: row for row in Assessment.objects.filter(person__in=list(people), ended_at=None)}
+    return {
+        assessment.person_id: assessment
+        for assessment in Assessment.objects.filter(person__in=list(people), ended_at=None)
+    }

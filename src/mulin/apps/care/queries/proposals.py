@@ -59,14 +59,14 @@ class ProposedPairRow:
     next_best: str
 
 
-def _load_assessments_and_helpers(found: PairingProposal) -> tuple[dict[str, Assessment], dict[str, Helper]]:
+def _load_assessments_and_helpers(proposal: PairingProposal) -> tuple[dict[str, Assessment], dict[str, Helper]]:
     homes = (
-        {line.home for line in found.lines}
-        | {one.home for one in found.alone}
-        | {move[0] for one in found.chains for move in one}
+        {line.home for line in proposal.lines}
+        | {one.home for one in proposal.alone}
+        | {move[0] for one in proposal.chains for move in one}
     )
-    helpers = {name for line in found.lines for name in (line.helper, line.other) if name}
-    helpers |= {name for one in found.chains for move in one for name in move[1:] if name}
+    helpers = {name for line in proposal.lines for name in (line.helper, line.other) if name}
+    helpers |= {name for one in proposal.chains for move in one for name in move[1:] if name}
     asked = Assessment.objects.filter(uuid__in=homes).select_related("person__place")
     offered = Helper.objects.filter(uuid__in=helpers).select_related("person")
     return {str(row.uuid): row for row in asked}, {str(row.uuid): row for row in offered}
@@ -78,18 +78,20 @@ def _describe_walking_time(line: ProposedPair) -> str:
     return _("同住一幢楼") if line.walk == SAME_BUILDING_S else _("步行时间未知")
 
 
-def _describe_why_helper_suits(line: ProposedPair, home: Assessment, helper: Helper) -> str:
+def _describe_why_helper_suits(line: ProposedPair, assessment: Assessment, helper: Helper) -> str:
     """Describe why a helper suits a household: the walk, matching and missing skills, and the dialect."""
-    can = [str(NEEDS[code]) for code in split_codes(home.needs) if code in split_codes(helper.skills)]
-    cannot = [str(NEEDS[code]) for code in split_codes(home.needs) if code not in split_codes(helper.skills)]
-    said = [_describe_walking_time(line)]
-    if can:
-        said.append(_("可提供：%(what)s") % {"what": _("、").join(can)})
-    if cannot:
-        said.append(_("暂不能提供：%(what)s") % {"what": _("、").join(cannot)})
-    if home.dialect and home.dialect in split_codes(helper.dialects):
-        said.append(_("会说%(what)s") % {"what": DIALECTS[home.dialect]})
-    return _("；").join(said)
+    met_needs = [str(NEEDS[code]) for code in split_codes(assessment.needs) if code in split_codes(helper.skills)]
+    unmet_needs = [str(NEEDS[code]) for code in split_codes(assessment.needs) if code not in split_codes(helper.skills)]
+
+    reasons = [_describe_walking_time(line)]
+    if met_needs:
+        reasons.append(_("可提供：%(what)s") % {"what": _("、").join(met_needs)})
+    if unmet_needs:
+        reasons.append(_("暂不能提供：%(what)s") % {"what": _("、").join(unmet_needs)})
+    if assessment.dialect and assessment.dialect in split_codes(helper.dialects):
+        reasons.append(_("会说%(what)s") % {"what": DIALECTS[assessment.dialect]})
+
+    return _("；").join(reasons)
 
 
 def _get_person_name(rows: dict[str, Any], ref: str) -> str:
@@ -107,71 +109,78 @@ def _describe_next_best_helper(line: ProposedPair, helpers: dict[str, Helper], *
     return _("可换为%(name)s，总步行时间增加 %(n)s 分钟") % more if line.more else _("可换为%(name)s，效果相同") % more
 
 
-def _describe_why_unpaired(one: UnpairedHousehold, *, guessed: bool) -> str:
-    words = OBSTACLE_LABELS | ({"too_far": _("距离过远或不在同一社区")} if guessed else {})
-    counts = [f"{words[code]} {number}" for code, number in one.counts.items() if code in words and number]
-    reason = str(UNPAIRED_REASONS.get(one.reason, UNPAIRED_REASONS["no_candidates"]))
+def _describe_why_unpaired(household: UnpairedHousehold, *, guessed: bool) -> str:
+    labels = OBSTACLE_LABELS | ({"too_far": _("距离过远或不在同一社区")} if guessed else {})
+    counts = [f"{labels[code]} {number}" for code, number in household.counts.items() if code in labels and number]
+    reason = str(UNPAIRED_REASONS.get(household.reason, UNPAIRED_REASONS["no_candidates"]))
     return (
         _("%(reason)s（%(counts)s）") % {"reason": reason, "counts": _("，").join(counts)}
-        if counts and one.reason == "no_candidates"
+        if counts and household.reason == "no_candidates"
         else reason
     )
 
 
-def _compute_mean_walk_minutes(found: PairingProposal) -> list[int | None]:
+def _compute_mean_walk_minutes(proposal: PairingProposal) -> list[int | None]:
     """Return the mean walks in minutes; None where walks were guessed, or there are no pairs to take a mean of."""
-    counted = [sum(row[column] for row in found.cover) for column in (2, 3, 4)]
+    # Columns 2 to 4 of `cover` count the pairs as proposed, at present and nearest-first, in the order of `walks`.
+    pair_counts = [sum(row[column] for row in proposal.cover) for column in (2, 3, 4)]
     return [
-        round_up_to_minutes(walk) if pairs and not found.guessed else None
-        for walk, pairs in zip(found.walks, counted, strict=True)
+        round_up_to_minutes(walk) if pair_count and not proposal.guessed else None
+        for walk, pair_count in zip(proposal.walks, pair_counts, strict=True)
     ]
 
 
 def _summarise_previous_pairing_run(run: Run) -> tuple[datetime | None, dict[int, str], int | None]:
     """Return the last adopted full pairing run's time, households paired per risk level and mean walk."""
-    rows = Run.objects.filter(place_path=run.place_path, state=Run.State.ADOPTED, left=None, made_at__lt=run.made_at)
-    last = rows.order_by("-made_at").first()
-    if last is None:
+    earlier_runs = Run.objects.filter(
+        place_path=run.place_path, state=Run.State.ADOPTED, left=None, made_at__lt=run.made_at
+    )
+    previous_run = earlier_runs.order_by("-made_at").first()
+    if previous_run is None:
         return None, {}, None
-    found = parse_pairing_proposal(json.loads(last.found))
-    covered = {risk: f"{after}/{every}" for risk, every, after, *_rest in found.cover}
-    return last.made_at, covered, _compute_mean_walk_minutes(found)[0]
+
+    proposal = parse_pairing_proposal(json.loads(previous_run.found))
+    cover_by_risk = {risk: f"{paired_count}/{total}" for risk, total, paired_count, *_rest in proposal.cover}
+    return previous_run.made_at, cover_by_risk, _compute_mean_walk_minutes(proposal)[0]
 
 
 def build_pairing_run_context(run: Run, found: PairingProposal) -> dict[str, Any]:
     """Build the template context of a pairing run's page."""
-    last, then, walked = _summarise_previous_pairing_run(run)
-    homes, helpers = _load_assessments_and_helpers(found)
-    places = {row.path: row for row in Place.objects.filter(path__in=[path for path, _saved in found.wanted])}
-    lines = [
+    previous_made_at, previous_cover, previous_walk = _summarise_previous_pairing_run(run)
+    assessments, helpers = _load_assessments_and_helpers(found)
+    places = {place.path: place for place in Place.objects.filter(path__in=[path for path, _saved in found.wanted])}
+    rows = [
         ProposedPairRow(
             line,
-            homes.get(line.home),
+            assessments.get(line.home),
             helpers.get(line.helper),
-            _describe_why_helper_suits(line, homes[line.home], helpers[line.helper])
-            if line.home in homes and line.helper in helpers
+            _describe_why_helper_suits(line, assessments[line.home], helpers[line.helper])
+            if line.home in assessments and line.helper in helpers
             else str(GONE),
             _describe_next_best_helper(line, helpers, guessed=found.guessed),
         )
         for line in found.lines
     ]
-    after, today, hand = _compute_mean_walk_minutes(found)
-    new = [one for one in lines if not one.line.stays]
-    helped = sum(covered for _risk, _all, covered, *_rest in found.cover)
+    proposed_walk, present_walk, nearest_first_walk = _compute_mean_walk_minutes(found)
+    new_rows = [row for row in rows if not row.line.stays]
+    helped_count = sum(covered for _risk, _all, covered, *_rest in found.cover)
     return {
         "run": run,
         "found": found,
-        "new": new,
-        "stays": helped - len(new),
-        "lapsed": helped - len(lines),
-        "alone": [(homes.get(one.home), _describe_why_unpaired(one, guessed=found.guessed)) for one in found.alone],
-        "last": last,
-        "cover": [(RISK_LABELS[risk], *figures, then.get(risk, "—")) for risk, *figures in found.cover],
-        "walks": {"after": after, "today": today, "hand": hand, "then": walked},
+        "new": new_rows,
+        "stays": helped_count - len(new_rows),
+        "lapsed": helped_count - len(rows),
+        "alone": [
+            (assessments.get(household.home), _describe_why_unpaired(household, guessed=found.guessed))
+            for household in found.alone
+        ],
+        "last": previous_made_at,
+        "cover": [(RISK_LABELS[risk], *figures, previous_cover.get(risk, "—")) for risk, *figures in found.cover],
+        "walks": {"after": proposed_walk, "today": present_walk, "hand": nearest_first_walk, "then": previous_walk},
         "chains": [
             [
                 (
-                    _get_person_name(homes, home),
+                    _get_person_name(assessments, home),
                     _get_person_name(helpers, left) if left else "",
                     _get_person_name(helpers, joins) if joins else "",
                 )
@@ -187,5 +196,5 @@ def build_pairing_run_context(run: Run, found: PairingProposal) -> dict[str, Any
 
 def list_people_in_pairing_run(context: dict[str, Any]) -> Iterable[Any]:
     """Return the uuids of the residents whose needs a pairing run's page shows."""
-    shown = [one.home for one in context["new"]] + [home for home, _why in context["alone"]]
-    return [home.person.uuid for home in shown if home]
+    assessments = [row.home for row in context["new"]] + [assessment for assessment, _why in context["alone"]]
+    return [assessment.person.uuid for assessment in assessments if assessment]

@@ -19,8 +19,8 @@ def _lives_with_younger_adult(person: Person, today: date) -> bool:
     if person.place.kind != Kind.DOOR:
         return False
 
-    others = list_current_residents().filter(place=person.place_id).exclude(pk=person.pk)
-    ages = (compute_age(other, today) for other in others)
+    cohabitants = list_current_residents().filter(place=person.place_id).exclude(pk=person.pk)
+    ages = (compute_age(cohabitant, today) for cohabitant in cohabitants)
     return any(age is not None and ADULT_AGE <= age < FRAIL_AGE for age in ages)
 
 

@@ -31,9 +31,9 @@ class StandInCandidate(NamedTuple):
 
 def filter_pairs_needing_stand_in(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
     """Return the pairs with a visit due during their helper's absence and no agreed stand-in."""
-    covered = Pair.objects.filter(covers__isnull=False, state=Pair.State.ACTIVE).values("covers")
-    away = rows.filter(state=Pair.State.ACTIVE, last_on=None, helper__away_until__gte=today)
-    return away.filter(next_due__lte=F("helper__away_until")).exclude(pk__in=covered)
+    covered_ids = Pair.objects.filter(covers__isnull=False, state=Pair.State.ACTIVE).values("covers")
+    absent_pairs = rows.filter(state=Pair.State.ACTIVE, last_on=None, helper__away_until__gte=today)
+    return absent_pairs.filter(next_due__lte=F("helper__away_until")).exclude(pk__in=covered_ids)
 
 
 def list_stand_in_candidates(pair: Pair, now: datetime) -> list[StandInCandidate]:
@@ -44,32 +44,39 @@ def list_stand_in_candidates(pair: Pair, now: datetime) -> list[StandInCandidate
     """
     person = pair.person
     today = to_local_date(now)
-    first = pair.helper.away_from or today
-    last = pair.helper.away_until or today
-    rows = (
-        Helper.objects.filter(left_at=None, person__left_on=None, trained_until__gte=max(first, today))
+    first_on = pair.helper.away_from or today
+    last_on = pair.helper.away_until or today
+    helpers = (
+        Helper.objects.filter(left_at=None, person__left_on=None, trained_until__gte=max(first_on, today))
         .filter(person__place_path__startswith=get_community_path(person.place_path))
         .exclude(person=person)
-        .exclude(away_from__lte=last, away_until__gte=first)
+        .exclude(away_from__lte=last_on, away_until__gte=first_on)
         .exclude(pk__in=person.care_pairs.filter(state__in=OPEN).values("helper"))
         .annotate(load=Count("pairs", filter=Q(pairs__state__in=OPEN)))
         .filter(load__lte=F("capacity"), load__lt=MAX_CAPACITY)
     )
     if person.household_id:
-        rows = rows.exclude(person__household=person.household_id)
+        helpers = helpers.exclude(person__household=person.household_id)
     if sex := Assessment.objects.filter(person=person, ended_at=None).values_list("only_sex", flat=True).first():
-        rows = rows.filter(sex=sex)
-    barred = {helper for helper, _person in list_barred_pairings([person.pk])}
-    free = list(rows.exclude(uuid__in=barred).select_related("person__place").order_by("pk"))
-    if not free:
+        helpers = helpers.filter(sex=sex)
+
+    barred_uuids = {helper_uuid for helper_uuid, _person in list_barred_pairings([person.pk])}
+    free_helpers = list(helpers.exclude(uuid__in=barred_uuids).select_related("person__place").order_by("pk"))
+    if not free_helpers:
         return []
-    home = get_building_path(person.place)
-    starts = [get_building_path(row.person.place) for row in free]
-    walks = compute_walk_seconds([home], starts, now)[0].tolist()
-    unmeasured = list_unmapped_buildings([home, *starts], now)
-    near = [
-        StandInCandidate(row, int(walk), row.load >= row.capacity, not unmeasured.isdisjoint((home, start)))
-        for row, start, walk in zip(free, starts, walks, strict=True)
+
+    resident_building = get_building_path(person.place)
+    helper_buildings = [get_building_path(helper.person.place) for helper in free_helpers]
+    walks = compute_walk_seconds([resident_building], helper_buildings, now)[0].tolist()
+    unmapped_buildings = list_unmapped_buildings([resident_building, *helper_buildings], now)
+    candidates = [
+        StandInCandidate(
+            helper,
+            int(walk),
+            helper.load >= helper.capacity,
+            not unmapped_buildings.isdisjoint((resident_building, building)),
+        )
+        for helper, building, walk in zip(free_helpers, helper_buildings, walks, strict=True)
         if 0 <= walk < TOO_FAR_S
     ]
-    return sorted(near, key=lambda one: (one.full, one.walk))
+    return sorted(candidates, key=lambda candidate: (candidate.full, candidate.walk))

@@ -47,29 +47,31 @@ def estimate_walk_seconds_between_places(one: str, other: str) -> int:
 
 def list_unmapped_buildings(buildings: Iterable[str], now: datetime) -> frozenset[str]:
     """Return the buildings that are not on the map, for which `compute_walk_seconds` can only estimate."""
-    known = load_walking_map(now)
-    return frozenset(path for path in buildings if not (known and known.is_connected(path)))
+    walking_map = load_walking_map(now)
+    return frozenset(path for path in buildings if not (walking_map and walking_map.is_connected(path)))
 
 
 def compute_walk_seconds(homes: Sequence[str], helpers: Sequence[str], now: datetime) -> NDArray[np.int64]:
     """Return the matrix of an adult's walking seconds to each home from each helper; -1 beyond half an hour."""
     known = load_walking_map(now)
-    placed = {
+    door_numbers = {
         path: number
         for path, number in (known.number if known else {}).items()
         if known and known.doors.edge[number] >= 0
     }
     table = np.full((len(homes), len(helpers)), -1, np.int64)
-    rows, columns = ([at for at, path in enumerate(paths) if path in placed] for paths in (homes, helpers))
+    rows, columns = ([at for at, path in enumerate(paths) if path in door_numbers] for paths in (homes, helpers))
     if known and rows and columns:
         cost = known.memoize("care", lambda: reach.costs(known.net, reach.walkers()["adult"]))
         to, start = (
-            known.doors.take(np.array([placed[paths[at]] for at in those], np.int64))
+            known.doors.take(np.array([door_numbers[paths[at]] for at in those], np.int64))
             for paths, those in ((homes, rows), (helpers, columns))
         )
         table[np.ix_(rows, columns)] = reach.many_to_many(cost, start, to, FARTHEST_S).dense().T
+
     for row, home in enumerate(homes):
         for column, helper in enumerate(helpers):
-            if home not in placed or helper not in placed:
+            if home not in door_numbers or helper not in door_numbers:
                 table[row, column] = estimate_walk_seconds_between_places(home, helper)
+
     return table

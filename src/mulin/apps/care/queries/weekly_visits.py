@@ -40,16 +40,16 @@ class SuggestedVisit:
 
 def list_helper_busy_periods(people: Collection[int], first: datetime, last: datetime) -> list[availability.BusyPeriod]:
     """Return the visits and absences of these people between two moments, for checking availability."""
-    rows = Visit.objects.filter(
+    visits = Visit.objects.filter(
         pair__helper__person__in=people, state__in=RUNNING, starts_at__lt=last, ends_at__gt=first
     )
-    said = rows.values_list("pair__helper__person", "starts_at", "ends_at", "uuid")
-    away = Helper.objects.filter(
+    visit_rows = visits.values_list("pair__helper__person", "starts_at", "ends_at", "uuid")
+    absent_helpers = Helper.objects.filter(
         person__in=people, away_from__lte=to_local_date(last), away_until__gte=to_local_date(first)
     )
-    return [availability.BusyPeriod(person, starts, ends, str(uuid)) for person, starts, ends, uuid in said] + [
+    return [availability.BusyPeriod(person, starts, ends, str(uuid)) for person, starts, ends, uuid in visit_rows] + [
         availability.BusyPeriod(person, start_of_day(since), end_of_day(until), away=True)
-        for person, since, until in away.values_list("person", "away_from", "away_until")
+        for person, since, until in absent_helpers.values_list("person", "away_from", "away_until")
         if since and until
     ]
 
@@ -65,17 +65,18 @@ def select_pairs_needing_visit_planned(viewer: Viewer, today: date) -> QuerySet[
 
 def _build_coming_week_visit_times(today: date) -> dict[str, tuple[Slot, str, datetime]]:
     """Return the visiting hours of the seven days from tomorrow, each with its time-of-week code."""
-    found = {}
-    for number in range(1, WEEK + 1):
-        day = today + timedelta(days=number)
-        free = day.weekday() >= SATURDAY
+    visit_times = {}
+    for day_number in range(1, WEEK + 1):
+        day = today + timedelta(days=day_number)
+        is_weekend = day.weekday() >= SATURDAY
         for code in SLOTS:
-            if (code == "weekend") == free or code == "evening":
+            if (code == "weekend") == is_weekend or code == "evening":
                 for hour in HOURS[code]:
-                    name = f"{number}-{hour}"
-                    at = datetime.combine(day, time(hour), ZONE)
-                    found[name] = (Slot(name, number, hour * 60, hour * 60 + MINUTES), code, at)
-    return found
+                    name = f"{day_number}-{hour}"
+                    starts_at = datetime.combine(day, time(hour), ZONE)
+                    visit_times[name] = (Slot(name, day_number, hour * 60, hour * 60 + MINUTES), code, starts_at)
+
+    return visit_times
 
 
 def suggest_visit_times(pairs: list[Pair], today: date) -> list[SuggestedVisit]:
@@ -105,25 +106,27 @@ def suggest_visit_times(pairs: list[Pair], today: date) -> list[SuggestedVisit]:
         ]
         in_time = [slot for slot in suits if to_local_date(slots[slot][2]) <= last]
         wishes.append(Wish(str(row.helper_id), name, 1, frozenset(in_time or suits), risk=home.risk))
+
     found = []
     for duty in rota(wishes, [slot for slot, _code, _at in slots.values()]).duties:
         row = by_ref[duty.household]
         services = split_codes(known[row.person_id].needs) or list(NEEDS)
         # Successive visits take the resident's needs in turn.
         found.append(SuggestedVisit(row, slots[duty.slot][2], services[before.get(row.pk, 0) % len(services)]))
+
     return sorted(found, key=lambda one: (one.starts_at, one.pair.pk))
 
 
 def select_visits_awaiting_paper_reports(viewer: Viewer, now: datetime) -> QuerySet[Visit]:
     """Return the planned visits whose time has passed and whose paper reports have not been typed in."""
-    rows = Visit.objects.filter(pair__in=select_managed_pairs(viewer), state=Visit.State.PLANNED, ends_at__lte=now)
-    return rows.select_related("pair__person__place", "pair__helper__person").order_by("starts_at", "pk")
+    visits = Visit.objects.filter(pair__in=select_managed_pairs(viewer), state=Visit.State.PLANNED, ends_at__lte=now)
+    return visits.select_related("pair__person__place", "pair__helper__person").order_by("starts_at", "pk")
 
 
 def select_lapsed_visits(viewer: Viewer) -> QuerySet[Visit]:
     """Return the visits that were cancelled because no paper report arrived, latest first."""
-    rows = Visit.objects.filter(pair__in=select_managed_pairs(viewer), state=Visit.State.CANCELLED, lapsed=True)
-    return rows.select_related("pair__person__place", "pair__helper__person").order_by("-starts_at", "pk")
+    visits = Visit.objects.filter(pair__in=select_managed_pairs(viewer), state=Visit.State.CANCELLED, lapsed=True)
+    return visits.select_related("pair__person__place", "pair__helper__person").order_by("-starts_at", "pk")
 
 
 def count_pending_visits(viewer: Viewer, now: datetime) -> tuple[int, int]:
@@ -138,5 +141,5 @@ def count_pending_visits(viewer: Viewer, now: datetime) -> tuple[int, int]:
 
 def select_upcoming_visits(viewer: Viewer, now: datetime) -> QuerySet[Visit]:
     """Return the planned future visits in the viewer's places."""
-    rows = Visit.objects.filter(pair__in=select_managed_pairs(viewer), state=Visit.State.PLANNED, starts_at__gt=now)
-    return rows.select_related("pair__person__place", "pair__helper__person").order_by("starts_at", "pk")
+    visits = Visit.objects.filter(pair__in=select_managed_pairs(viewer), state=Visit.State.PLANNED, starts_at__gt=now)
+    return visits.select_related("pair__person__place", "pair__helper__person").order_by("starts_at", "pk")

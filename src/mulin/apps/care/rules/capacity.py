@@ -26,16 +26,21 @@ def list_pairs_within_capacity(
     >>> [len(list_pairs_within_capacity(some, {1: {10}, 2: {20}}, {1: 1, 2: 1})) for some in (swap[:1], swap)]
     [0, 2]
     """
-    left = list(ready)
+    remaining = list(ready)
     while True:
-        ending = {pair for one in left for pair in one.ends}
-        room = {one.helper: capacity[one.helper] - len(active.get(one.helper, set()) - ending) for one in left}
-        fitting = []
-        for one in left:
-            room[one.helper] -= 1
-            if room[one.helper] >= 0:
-                fitting.append(one)
-        if len(fitting) == len(left):
-            return left
+        ending_ids = {pair_id for candidate in remaining for pair_id in candidate.ends}
+        room_by_helper = {
+            candidate.helper: capacity[candidate.helper] - len(active.get(candidate.helper, set()) - ending_ids)
+            for candidate in remaining
+        }
+        fitting_pairs = []
+        for candidate in remaining:
+            room_by_helper[candidate.helper] -= 1
+            if room_by_helper[candidate.helper] >= 0:
+                fitting_pairs.append(candidate)
+
+        if len(fitting_pairs) == len(remaining):
+            return remaining
+
         # A pair that does not fit ends no other pair either, so the rest must be checked again.
-        left = fitting
+        remaining = fitting_pairs

@@ -75,8 +75,8 @@ def join_codes(codes: Iterable[str], known: dict[str, Text]) -> str:
     >>> join_codes(["errands", "company", "x"], NEEDS)
     'company,errands'
     """
-    wanted = set(codes)
-    return ",".join(code for code in known if code in wanted)
+    chosen_codes = set(codes)
+    return ",".join(code for code in known if code in chosen_codes)
 
 
 def list_code_labels(codes: str, known: dict[str, Text]) -> list[Text]:

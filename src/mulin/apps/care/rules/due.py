@@ -6,7 +6,7 @@ from datetime import date, timedelta
 
 from mulin.apps.care.rules.codes import NOT_MET
 
-FIRST_DAYS = 7  # the first visit comes within a week, whatever the rhythm
+FIRST_DAYS = 7  # the first visit comes within a week, whatever the interval
 
 
 def compute_first_visit_due(began: date, every: int) -> date:

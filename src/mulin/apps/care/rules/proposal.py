@@ -6,7 +6,7 @@ import json
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
-DISPLACES_OTHERS = -1  # instead of seconds: whom she helps would need somebody else
+DISPLACES_OTHERS = -1  # instead of seconds: that helper's household would need somebody else
 
 
 @dataclass(frozen=True)
@@ -20,9 +20,9 @@ class ProposedPair:
     helper: str
     risk: int
     walk: int
-    stays: bool
-    other: str = ""
-    more: int = 0
+    stays: bool  # the household has this helper already
+    other: str = ""  # the next best helper
+    more: int = 0  # the extra walking seconds with that helper
     guessed: bool = False
 
 
@@ -68,12 +68,12 @@ class PairingProposal:
 
 
 def _convert_lists_to_tuples(value: Any) -> Any:
-    return tuple(_convert_lists_to_tuples(one) for one in value) if isinstance(value, list) else value
+    return tuple(_convert_lists_to_tuples(element) for element in value) if isinstance(value, list) else value
 
 
 def parse_pairing_proposal(stored: dict[str, Any]) -> PairingProposal:
     """Build a pairing proposal from its stored JSON data."""
-    given = {name: _convert_lists_to_tuples(value) for name, value in stored.items()}
-    given["lines"] = tuple(ProposedPair(**one) for one in stored["lines"])
-    given["alone"] = tuple(UnpairedHousehold(**one) for one in stored["alone"])
-    return PairingProposal(**given)
+    fields = {name: _convert_lists_to_tuples(value) for name, value in stored.items()}
+    fields["lines"] = tuple(ProposedPair(**line) for line in stored["lines"])
+    fields["alone"] = tuple(UnpairedHousehold(**household) for household in stored["alone"])
+    return PairingProposal(**fields)

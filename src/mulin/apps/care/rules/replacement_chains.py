@@ -15,26 +15,29 @@ def group_helper_changes_into_chains(before: Mapping[str, str], after: Mapping[s
     >>> group_helper_changes_into_chains({"a": "wang"}, {"a": "wang", "c": "li"})
     [[('c', '', 'li')]]
     """
-    moves = {
+    changes = {
         home: (home, before.get(home, ""), after.get(home, ""))
         for home in dict.fromkeys((*before, *after))
         if before.get(home) != after.get(home)
     }
-    makes_room: dict[str, list[str]] = {}
-    for home, left, _joins in moves.values():
-        if left:
-            makes_room.setdefault(left, []).append(home)
-    joined = {joins for _home, _left, joins in moves.values() if joins}
-    found = []
+    homes_by_old_helper: dict[str, list[str]] = {}
+    for home, old_helper, _new_helper in changes.values():
+        if old_helper:
+            homes_by_old_helper.setdefault(old_helper, []).append(home)
+
+    taken_helpers = {new_helper for _home, _old_helper, new_helper in changes.values() if new_helper}
+    chains = []
     # a chain begins with who takes a place that nobody moves into
-    for home in sorted(moves, key=lambda home: (moves[home][1] in joined, home)):
+    for home in sorted(changes, key=lambda home: (changes[home][1] in taken_helpers, home)):
         chain: list[HelperChange] = []
-        here: str | None = home
-        while here is not None and here in moves:
-            move = moves.pop(here)
-            chain.append(move)
-            waiting = [one for one in makes_room.get(move[2], ()) if one in moves]
-            here = waiting[0] if waiting else None
+        current_home: str | None = home
+        while current_home is not None and current_home in changes:
+            change = changes.pop(current_home)
+            chain.append(change)
+            next_homes = [next_home for next_home in homes_by_old_helper.get(change[2], ()) if next_home in changes]
+            current_home = next_homes[0] if next_homes else None
+
         if chain:
-            found.append(chain)
-    return found
+            chains.append(chain)
+
+    return chains

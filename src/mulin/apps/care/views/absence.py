@@ -29,6 +29,7 @@ def serve_absence_form(request: Request, helper: Helper, *, back: str) -> HttpRe
         absence.cancel_helper_absence(helper=helper, by=by, now=now)
         messages.success(request, _("已销假，结对已恢复。"))
         return redirect(back)
+
     initial = {"first_on": helper.away_from or to_local_date(now), "last_on": helper.away_until}
     form = bind_edit_form(partial(AbsenceForm, initial=initial), request)
     if form.is_valid():
@@ -36,6 +37,7 @@ def serve_absence_form(request: Request, helper: Helper, *, back: str) -> HttpRe
             absence.record_helper_absence(helper=helper, by=by, now=now, **form.cleaned_data)
             messages.success(request, _("已请假。社区会通知对方并安排替班。"))
             return redirect(back)
+
     context = {"helper": helper, "form": form, "snapshot": get_form_snapshot(form), "back": back}
     return render(request, "care/away.html", context, status=get_form_status_code(request))
 
@@ -44,6 +46,7 @@ def serve_absence_form(request: Request, helper: Helper, *, back: str) -> HttpRe
 def edit_own_absence(request: Request) -> HttpResponse:
     """Let the signed-in helper record or cancel an absence."""
     viewer = request.viewer
+
     if not viewer.person:
         raise Http404
     helper = gate.get_visible_or_404(

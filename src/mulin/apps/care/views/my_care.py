@@ -35,13 +35,14 @@ def show_own_care(request: Request) -> HttpResponse:
     now = timezone.now()
     if not viewer.person:
         raise Http404
-    helped = queries.list_own_helping_pairs(viewer)
+
+    helping_pairs = queries.list_own_helping_pairs(viewer)
     with log_access(
-        subjects=[row.person.uuid for row in helped], field="care", purpose=ACCESS_PURPOSE, by=viewer, now=now
+        subjects=[pair.person.uuid for pair in helping_pairs], field="care", purpose=ACCESS_PURPOSE, by=viewer, now=now
     ):
         context = {
             "today": to_local_date(now),
-            "helped": queries.list_helped_households(helped, to_local_date(now)),
+            "helped": queries.list_helped_households(helping_pairs, to_local_date(now)),
             "asked": queries.list_pairs_awaiting_helper(viewer),
             **queries.group_own_pairs_by_state(viewer, now),
             "contacts": list_contacts_with_deadlines(Person.objects.get(uuid=viewer.person)),
@@ -55,23 +56,23 @@ def show_own_care(request: Request) -> HttpResponse:
 def _get_own_pair_or_404(request: Request, uuid: UUID) -> Pair:
     """Return a pair that the viewer is in or is asked to join; raise 404 for anybody else."""
     viewer = request.viewer
-    rows = Pair.objects.select_related("person", "helper__person").filter(uuid=uuid)
-    found = gate.filter_visible(rows, viewer, "read").first() or gate.filter_visible(rows, viewer, "asked").first()
-    if found is None and viewer.person:  # she can still answer for a visit after the pair has ended
-        found = rows.filter(person__uuid=viewer.person).first()
-    if found is None or not viewer.person:
+    pairs = Pair.objects.select_related("person", "helper__person").filter(uuid=uuid)
+    pair = gate.filter_visible(pairs, viewer, "read").first() or gate.filter_visible(pairs, viewer, "asked").first()
+    if pair is None and viewer.person:  # a resident can still answer for a visit after the pair has ended
+        pair = pairs.filter(person__uuid=viewer.person).first()
+    if pair is None or not viewer.person:
         raise Http404
-    return found
+    return pair
 
 
 @declare_page_access(signed_in=True, get=False, post=True)
 def submit_own_pair_action(request: Request, uuid: UUID) -> HttpResponse:
     """Handle a resident's or helper's button on their own pair."""
     with refusal_as_message(request, messages.WARNING):
-        said = dispatch_pair_button(
+        message = dispatch_pair_button(
             pair=_get_own_pair_or_404(request, uuid), data=request.POST, by=request.viewer, now=timezone.now()
         )
-        messages.success(request, said)
+        messages.success(request, message)
     return redirect("care:mine")
 
 
@@ -80,17 +81,20 @@ def plan_own_visit(request: Request, uuid: UUID) -> HttpResponse:
     """Let a helper plan the next visit."""
     viewer = request.viewer
     now = timezone.now()
-    pair = next((row for row in queries.list_own_helping_pairs(viewer) if row.uuid == uuid), None)
+    pair = next((pair for pair in queries.list_own_helping_pairs(viewer) if pair.uuid == uuid), None)
     if pair is None:
         raise Http404
+
     with log_access(subjects=[pair.person.uuid], field="care", purpose=ACCESS_PURPOSE, by=viewer, now=now):
         needs = queries.get_need_codes(pair)
+
     form = PlanVisitForm(request.POST or None, needs=needs)
     if form.is_valid():
         with refusal_as_form_error(form):
             visits.plan_visit(pair=pair, by=viewer, now=now, **form.cleaned_data)
             flash_visit_planned(request, form.cleaned_data["starts_at"])
             return redirect("care:mine")
+
     return render(request, "care/plan.html", {"form": form, "pair": pair}, status=get_form_status_code(request))
 
 
@@ -98,11 +102,11 @@ def plan_own_visit(request: Request, uuid: UUID) -> HttpResponse:
 def show_helper_portrait(request: Request, uuid: UUID) -> HttpResponse:
     """Return a helper's portrait to the residents being helped and to care workers."""
     viewer = request.viewer
-    row = gate.get_visible_or_404(Helper.objects.select_related("photo"), viewer, "read", uuid=uuid)
-    data = storage.read_file(row.photo.path) if row.photo else None
-    if data is None:
+    helper = gate.get_visible_or_404(Helper.objects.select_related("photo"), viewer, "read", uuid=uuid)
+    content = storage.read_file(helper.photo.path) if helper.photo else None
+    if content is None:
         raise Http404
-    return HttpResponse(data, content_type="image/jpeg", headers={"Cache-Control": "private, no-store"})
+    return HttpResponse(content, content_type="image/jpeg", headers={"Cache-Control": "private, no-store"})
 
 
 @declare_page_access(signed_in=True, post=True)
@@ -113,17 +117,22 @@ def check_in_at_door(request: Request, code: str) -> HttpResponse:
     pair = queries.find_pair_by_door_code(viewer, code)
     if pair is None:
         raise Http404
+
     visit = queries.find_visit_for_day(pair, to_local_date(now))
     if request.method == "POST":
         with refusal_as_message(request, messages.WARNING):
-            after = visits.record_door_code_scan(
+            scanned_visit = visits.record_door_code_scan(
                 visit=visit, outcome=request.POST.get("outcome", ""), by=viewer, now=now
             )
-            if after.state == Visit.State.BEGUN:
+            if scanned_visit.state == Visit.State.BEGUN:
                 messages.success(request, _("已签到。离开时请再扫一次码。"))
                 return redirect("care:here", code)
-            messages.success(request, describe_danger_advice(after) or _("谢谢您。这次走访经他人核实后计入服务时长。"))
+            messages.success(
+                request, describe_danger_advice(scanned_visit) or _("谢谢您。这次走访经他人核实后计入服务时长。")
+            )
             return redirect("care:mine")
+
         return redirect("care:here", code)
+
     with log_access(subjects=[pair.person.uuid], field="care", purpose=ACCESS_PURPOSE, by=viewer, now=now):
         return render(request, "care/here.html", {"pair": pair, "visit": visit, "outcomes": OUTCOMES})

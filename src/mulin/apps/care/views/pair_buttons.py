@@ -30,20 +30,22 @@ def get_acting_side_of_pair(pair: Pair, data: QueryDict, by: Viewer) -> str:
 
 
 def _get_visit_or_404(pair: Pair, data: QueryDict) -> Visit:
-    found = next((one for one in pair.visits.all() if str(one.uuid) == data.get("visit")), None)
-    if found is None:
+    visit = next((candidate for candidate in pair.visits.all() if str(candidate.uuid) == data.get("visit")), None)
+    if visit is None:
         raise Http404
-    return found
+    return visit
 
 
 def _handle_pair_answer(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
-    yes = data["do"] == "yes"
-    row = pairing.answer_proposed_pair(pair=pair, side=get_acting_side_of_pair(pair, data, by), yes=yes, by=by, now=now)
-    if row.state == Pair.State.ACTIVE:
+    is_yes = data["do"] == "yes"
+    answered_pair = pairing.answer_proposed_pair(
+        pair=pair, side=get_acting_side_of_pair(pair, data, by), yes=is_yes, by=by, now=now
+    )
+    if answered_pair.state == Pair.State.ACTIVE:
         return _("双方已同意，从今天起结对。")
-    if yes and row.helper_yes_at and row.home_yes_at:
+    if is_yes and answered_pair.helper_yes_at and answered_pair.home_yes_at:
         return _("双方已同意。帮扶人目前户数已满，待其中一户有人接替后开始结对。")
-    return _("已提交，等待另一方答复。") if yes else _("已提交，社区将另行安排。")
+    return _("已提交，等待另一方答复。") if is_yes else _("已提交，社区将另行安排。")
 
 
 def _handle_end_pair(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
@@ -59,14 +61,14 @@ def _handle_undo_pair_end(pair: Pair, _data: QueryDict, by: Viewer, now: datetim
 
 def _handle_begin_visit(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
     if not by.can(CARE_PERMISSION, pair.person.place_path):
-        raise Http404  # a helper's own word that she is there is no proof: the code at the door is
+        raise Http404  # a helper's own word is no proof of arrival; the code at the door is
     visits.begin_visit(visit=_get_visit_or_404(pair, data), how=Visit.How.PHONE, by=by, now=now)
     return _("已登记到达。")
 
 
 def _handle_end_visit(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
-    row = visits.end_visit(visit=_get_visit_or_404(pair, data), outcome=data.get("outcome", ""), by=by, now=now)
-    return describe_danger_advice(row) or _("已签退，待他人核实。")
+    visit = visits.end_visit(visit=_get_visit_or_404(pair, data), outcome=data.get("outcome", ""), by=by, now=now)
+    return describe_danger_advice(visit) or _("已签退，待他人核实。")
 
 
 def describe_danger_advice(visit: Visit) -> str:
@@ -119,14 +121,14 @@ BUTTONS: dict[str, Callable[[Pair, QueryDict, Viewer, datetime], str]] = {
 
 def dispatch_pair_button(*, pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
     """Run the handler of the submitted button and return the message to show."""
-    button = BUTTONS.get(data.get("do", ""))
-    if button is None:
+    handler = BUTTONS.get(data.get("do", ""))
+    if handler is None:
         raise Http404
-    return button(pair, data, by, now)
+    return handler(pair, data, by, now)
 
 
 def flash_visit_planned(request: Request, at: datetime) -> None:
     """Show the message that a visit is planned, and other apps' warnings about that day."""
     messages.success(request, _("已预约走访。"))
-    for said in availability.list_booking_remarks(at):
-        messages.warning(request, said)
+    for remark in availability.list_booking_remarks(at):
+        messages.warning(request, remark)

@@ -29,33 +29,40 @@ Kind = Amendment.Kind
 State = Amendment.State
 
 
-def _build_amendment_payload(row: Amendment) -> dict[str, Any]:
-    days = {name: value.isoformat() for name in ("first", "ends_on") if (value := getattr(row, name))}
-    return {"order": row.order, "kind": row.kind, "fen": row.fen, "why": row.why, **days}
+def _build_amendment_payload(amendment: Amendment) -> dict[str, Any]:
+    days = {name: value.isoformat() for name in ("first", "ends_on") if (value := getattr(amendment, name))}
+    return {"order": amendment.order, "kind": amendment.kind, "fen": amendment.fen, "why": amendment.why, **days}
 
 
 def validate_amendment(row: Amendment) -> None:
     """Refuse an amendment that does not fit the current terms of its contract."""
     lease = row.contract
     require(lease.earns, _("只有已签订的租赁合同才能减免或变更。"))
-    later = list(queries.list_contract_instalments(lease, row.first)) if row.first else []
+    instalments = list(queries.list_contract_instalments(lease, row.first)) if row.first else []
     if row.fen or row.kind == Kind.REMISSION:
-        require(later and later[0].day == row.first, _("该合同在所选日期没有应收租金。"))
+        require(instalments and instalments[0].day == row.first, _("该合同在所选日期没有应收租金。"))
+
     if row.kind == Kind.REMISSION:
-        most = sum(one.fen for one in later)
-        require(0 < row.fen <= most, _("自本期起的应收租金合计仅 %(most)s，请核对金额。") % {"most": format_yuan(most)})
+        max_fen = sum(instalment.fen for instalment in instalments)
+        require(
+            0 < row.fen <= max_fen,
+            _("自本期起的应收租金合计仅 %(most)s，请核对金额。") % {"most": format_yuan(max_fen)},
+        )
         return
+
     require(row.fen or row.ends_on, _("请填写新的年租金或新的到期日期。"))
     if row.first:
         require(row.first > queries.get_arrears_due_date(lease), _("历史欠租只能减免，不能变更。"))
+
     if row.ends_on:
-        longest = rent.compute_term_end(lease.starts_on, rent.LONGEST_YEARS)
-        said = _("租期不得超过二十年（《民法典》第 705 条），到期日期最迟为%(day)s。") % {
-            "day": format_full_date(longest)
+        latest_end = rent.compute_term_end(lease.starts_on, rent.LONGEST_YEARS)
+        message = _("租期不得超过二十年（《民法典》第 705 条），到期日期最迟为%(day)s。") % {
+            "day": format_full_date(latest_end)
         }
-        require(row.ends_on <= max(longest, lease.ends_on), said)
+        require(row.ends_on <= max(latest_end, lease.ends_on), message)
         require(row.ends_on >= (row.first or lease.starts_on), _("到期日期须晚于起始日期。"))
         require_no_overlapping_lease(lease, row.ends_on)
+
     terms = replace(lease.terms, ends_on=row.ends_on or lease.ends_on, yearly=row.fen or lease.yearly)
     require(rent.compute_yearly_rent(terms, terms.ends_on) < MOST_FEN, _("按此递增方式计算的租金过高，请核对。"))
 
@@ -73,31 +80,35 @@ def draft_amendment(
     key: str = "",
 ) -> None:
     """Create a draft amendment for a meeting to decide; the contract does not change yet."""
-    with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with books_transaction(contract.books, contract, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
+
         require_actor_not_tenant(contract, by)
         require(not queries.find_pending_amendment(contract), _("该合同已有一项变更待表决，请待其生效或先撤回。"))
+
         order = contract.amendments.aggregate(last=Max("order", default=0))["last"] + 1
         facts = {"first": first if fen else None, "fen": fen, "ends_on": None if kind == Kind.REMISSION else ends_on}
-        row = Amendment(contract=contract, order=order, kind=kind, why=why, **facts)
-        validate_amendment(row)
-        row.save()
-        held.record_row_hashes(contract.thread, "amendment_drafted", [row], **_build_amendment_payload(row))
+        amendment = Amendment(contract=contract, order=order, kind=kind, why=why, **facts)
+        validate_amendment(amendment)
+        amendment.save()
+        locked.record_row_hashes(
+            contract.thread, "amendment_drafted", [amendment], **_build_amendment_payload(amendment)
+        )
 
 
 def withdraw_amendment(*, contract: Contract, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Withdraw a contract's pending amendment. An applied one ends only when its resolution is revoked."""
-    with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
-        if not held.is_replay:
-            require(drop_pending_amendment(held, contract, why), _("没有待表决的变更。"))
+    with books_transaction(contract.books, contract, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
+            require(drop_pending_amendment(locked, contract, why), _("没有待表决的变更。"))
 
 
 def _rebuild_rent_adjustments(lease: Contract) -> None:
     """Recompute and save a lease's `adjustments` and `next_due` from its applied amendments."""
-    applied = lease.amendments.filter(state=State.APPLIED, first__isnull=False).order_by("order")
-    listed = [[row.kind, str(row.first), row.fen] for row in applied]
-    lease.adjustments = json.dumps(listed) if listed else ""
+    applied_amendments = lease.amendments.filter(state=State.APPLIED, first__isnull=False).order_by("order")
+    adjustments = [[amendment.kind, str(amendment.first), amendment.fen] for amendment in applied_amendments]
+    lease.adjustments = json.dumps(adjustments) if adjustments else ""
     lease.next_due = queries.find_next_due_date(lease, queries.get_rent_paid(lease))
     lease.save()
 
@@ -112,16 +123,17 @@ def apply_amendment(held: BooksTransaction, row: Amendment) -> None:
         lease.agreed_until = None
         lease.why = ""
         lease.proposed_on = None
+
     row.save()
     _rebuild_rent_adjustments(lease)
-    was: dict[str, Any] = {"was": row.was.isoformat()} if row.was else {}
+    previous_end: dict[str, Any] = {"was": row.was.isoformat()} if row.was else {}
     held.record_row_hashes(
         lease.thread,
         "amendment_applied",
         [row, lease],
         resolution=row.resolution,
         **_build_amendment_payload(row),
-        **was,
+        **previous_end,
     )
 
 
@@ -131,22 +143,25 @@ def revert_amendment(held: BooksTransaction, row: Amendment) -> None:
     The earlier end date is restored, unless the asset has been leased again for that time.
     """
     lease = row.contract
-    later = row.contract.amendments.filter(state=State.APPLIED, order__gt=row.order)
-    changed: list[Amendment] = []
+    later_amendments = row.contract.amendments.filter(state=State.APPLIED, order__gt=row.order)
+    changed_amendments: list[Amendment] = []
+
     row.state = State.DROPPED
     row.revoked = True
     row.in_force_on = None
     row.save()
-    if row.was and (following := later.exclude(ends_on=None).order_by("order").first()):
+
+    if row.was and (next_amendment := later_amendments.exclude(ends_on=None).order_by("order").first()):
         # A later amendment also set the end date and stays in force; it inherits the date to fall back to.
-        following.was = row.was
-        following.save()
-        changed = [following]
+        next_amendment.was = row.was
+        next_amendment.save()
+        changed_amendments = [next_amendment]
     elif row.was and lease.agreed_until:  # it has been ended early since
         lease.agreed_until = row.was
         lease.ends_on = min(lease.ends_on, row.was)
     elif row.was and not find_overlapping_lease(lease, row.was):
         lease.ends_on = row.was
+
     _rebuild_rent_adjustments(lease)
     facts: dict[str, Any] = {"order": row.order, "resolution": row.resolution, "ends_on": lease.ends_on.isoformat()}
-    held.record_row_hashes(lease.thread, "amendment_revoked", [row, lease, *changed], **facts)
+    held.record_row_hashes(lease.thread, "amendment_revoked", [row, lease, *changed_amendments], **facts)

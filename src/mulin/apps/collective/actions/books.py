@@ -37,10 +37,11 @@ def open_account_books(*, place: Place, kind: str, name: str, by: Viewer, now: d
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)
         group = Group.objects.filter(place=place, kind=kind, name_key=build_name_key(name), ended_on=None).first()
         if group is None:
-            key = f"{place.path}{kind}{Group.objects.filter(place=place, kind=kind).count() + 1}"[-60:]
-            group = create_group(key=key, kind=kind, name=name, place=place, by=by, now=now)
-        if there := Books.objects.filter(group=group).first():
-            return there
+            group_key = f"{place.path}{kind}{Group.objects.filter(place=place, kind=kind).count() + 1}"[-60:]
+            group = create_group(key=group_key, kind=kind, name=name, place=place, by=by, now=now)
+        if existing_books := Books.objects.filter(group=group).first():
+            return existing_books
+
         today = to_local_date(now)
         books = Books(
             group=group,
@@ -49,32 +50,34 @@ def open_account_books(*, place: Place, kind: str, name: str, by: Viewer, now: d
             opened_on=today,
             next_on=rent.get_accounting_period(today, months)[1],
         )
-        held = BooksTransaction(writer, books)
-        books.thread = held.open_thread("books", group.name, "open")
-        held.save_with_entry(books, "books_opened")
+        locked = BooksTransaction(writer, books)
+        books.thread = locked.open_thread("books", group.name, "open")
+        locked.save_with_entry(books, "books_opened")
+
     return books
 
 
 def set_account_posting_interval(*, books: Books, months: int, by: Viewer, now: datetime, key: str = "") -> None:
     """Set whether accounts are posted monthly or quarterly. A period that has ended must still be posted."""
-    with books_transaction(books, by=by, now=now, key=key) as held:
-        if not held.is_replay and months != books.months:
+    with books_transaction(books, by=by, now=now, key=key) as locked:
+        if not locked.is_replay and months != books.months:
             books.months = months
-            books.next_on = rent.get_accounting_period(min(books.next_on, held.today), months)[1]
-            held.save_with_entry(books, "books_changed")
+            books.next_on = rent.get_accounting_period(min(books.next_on, locked.today), months)[1]
+            locked.save_with_entry(books, "books_changed")
 
 
 def record_income_and_spending(
     *, books: Books, sums: Sequence[money.MoneyLineInput], by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Record income and spending in the account books; refuse rent and payouts, which are recorded elsewhere."""
-    with books_transaction(books, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with books_transaction(books, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        require(all(one.kind not in CONTRACT_AND_PAYOUT_KINDS for one in sums), _("租金请在对应的合同中登记。"))
-        if any(one.kind == OPENING for one in sums):
-            there = money.list_unreversed_money_lines(money.list_money_lines(books.thread).filter(kind=OPENING))
-            require(not there, _("建账结余已登记。如有错误，请先冲销。"))
+
+        require(all(line.kind not in CONTRACT_AND_PAYOUT_KINDS for line in sums), _("租金请在对应的合同中登记。"))
+        if any(line.kind == OPENING for line in sums):
+            opening_lines = money.list_unreversed_money_lines(money.list_money_lines(books.thread).filter(kind=OPENING))
+            require(not opening_lines, _("建账结余已登记。如有错误，请先冲销。"))
         money.record_money_lines(books.thread, sums, by=by, now=now)
 
 

@@ -41,8 +41,8 @@ class ContractValidator:
         self.today = today
         self.board = [office.holder_name for office in list_office_holders(books.group, today)]
         self.of: dict[int, list[Contract]] = defaultdict(list)
-        for row in books.contracts.filter(state=State.SIGNED).annotate(asset=F("assets")).select_related("thread"):
-            self.of[row.asset].append(row)
+        for contract in books.contracts.filter(state=State.SIGNED).annotate(asset=F("assets")).select_related("thread"):
+            self.of[contract.asset].append(contract)
 
     def validate_and_reserve(self, row: Contract, assets: Sequence[Asset]) -> None:
         """Refuse an invalid contract; otherwise fill in its derived fields and mark its assets as leased."""
@@ -51,11 +51,15 @@ class ContractValidator:
         require(row.ends_on.year - row.starts_on.year <= LONGEST_LISTED, _("请核对起止日期的年份。"))
         require(rent.compute_yearly_rent(row.terms, row.ends_on) < MOST_FEN, _("按此递增方式计算的租金过高，请核对。"))
         self._validate_legal_basis(row, assets)
-        taken = [] if row.state == State.DROPPED else assets  # an old contract that is listed as ended takes nothing
-        for asset in taken:
-            for other in self.of[asset.pk]:
-                if other.starts_on < row.ends_on and row.starts_on < other.ends_on:
-                    raise Refusal(_describe_lease_overlap(asset, row, other))
+
+        reserved_assets = (
+            [] if row.state == State.DROPPED else assets
+        )  # an old contract that is listed as ended takes nothing
+        for asset in reserved_assets:
+            for other_contract in self.of[asset.pk]:
+                if other_contract.starts_on < row.ends_on and row.starts_on < other_contract.ends_on:
+                    raise Refusal(_describe_lease_overlap(asset, row, other_contract))
+
         kinds = {asset.kind for asset in assets}
         row.books = self.books
         row.place_path = self.books.place_path
@@ -63,27 +67,28 @@ class ContractValidator:
             row.what = truncate_text("、".join(asset.name for asset in assets), 120)
             row.kind = kinds.pop() if len(kinds) == 1 else ""
             row.area = sum(asset.area for asset in assets) if all(asset.area for asset in assets) else 0
-        named = (
+
+        insider_names = (
             name
             for name in self.board
             if len(build_name_key(name)) > 1 and build_name_key(name) in build_name_key(row.tenant)
         )
-        row.insider = row.insider or next(named, "")
-        for asset in taken:
+        row.insider = row.insider or next(insider_names, "")
+        for asset in reserved_assets:
             self.of[asset.pk].append(row)
 
-    def _validate_legal_basis(self, row: Contract, assets: Sequence[Asset]) -> None:
-        if row.ground == Ground.HOUSEHOLDS:
-            farmed = all(asset.kind in {Asset.Kind.LAND, Asset.Kind.POND} for asset in assets)
-            require(farmed and self.books.has_members, _("家庭承包仅适用于村集体的土地和水面。"))
-        elif row.ground == Ground.BEFORE:
-            if (row.signed_on or row.starts_on) > self.books.opened_on:
-                said = _("建账日期为%(day)s，此后签订的合同不能补录。请起草合同，待决议生效后签订。")
-                raise Refusal(said % {"day": format_full_date(self.books.opened_on)})
+    def _validate_legal_basis(self, contract: Contract, assets: Sequence[Asset]) -> None:
+        if contract.ground == Ground.HOUSEHOLDS:
+            is_farmland = all(asset.kind in {Asset.Kind.LAND, Asset.Kind.POND} for asset in assets)
+            require(is_farmland and self.books.has_members, _("家庭承包仅适用于村集体的土地和水面。"))
+        elif contract.ground == Ground.BEFORE:
+            if (contract.signed_on or contract.starts_on) > self.books.opened_on:
+                message = _("建账日期为%(day)s，此后签订的合同不能补录。请起草合同，待决议生效后签订。")
+                raise Refusal(message % {"day": format_full_date(self.books.opened_on)})
         else:
-            said = _("租期不得超过二十年（《民法典》第 705 条），到期日期最迟为%(day)s。")
-            latest = rent.compute_term_end(row.starts_on, rent.LONGEST_YEARS)
-            require(not rent.exceeds_legal_term(row.terms), said % {"day": format_full_date(latest)})
+            message = _("租期不得超过二十年（《民法典》第 705 条），到期日期最迟为%(day)s。")
+            latest_end = rent.compute_term_end(contract.starts_on, rent.LONGEST_YEARS)
+            require(not rent.exceeds_legal_term(contract.terms), message % {"day": format_full_date(latest_end)})
             require(all(asset.state != Asset.State.GONE for asset in assets), _("已处置的资产不能出租。"))
 
 
@@ -112,11 +117,17 @@ def compute_rent_tracking_start(row: Contract, paid_through: date | None, today:
     """Return the day from which an old contract's rent is tracked: the day paid up to, or today if unknown."""
     if paid_through is None:
         return today
+
     since = add_months(paid_through, -row.months - 1) if row.months else None
-    for due in takewhile(lambda one: one.day < paid_through, rent.list_instalments(row.terms, since)):
-        if paid_through < due.until:
-            said = _("“已交至”须为某一期的最后一天，如%(one)s或%(other)s。部分交纳的租金，请在登记合同后另行登记。")
-            raise Refusal(said % {"one": format_full_date(due.day - rent.DAY), "other": format_full_date(due.until)})
+    for instalment in takewhile(
+        lambda instalment: instalment.day < paid_through, rent.list_instalments(row.terms, since)
+    ):
+        if paid_through < instalment.until:
+            message = _("“已交至”须为某一期的最后一天，如%(one)s或%(other)s。部分交纳的租金，请在登记合同后另行登记。")
+            raise Refusal(
+                message
+                % {"one": format_full_date(instalment.day - rent.DAY), "other": format_full_date(instalment.until)}
+            )
     return paid_through
 
 
@@ -125,94 +136,113 @@ def update_next_rent_due_date(row: Contract, paid: dict[date, int]) -> None:
     row.next_due = queries.find_next_due_date(row, paid)
 
 
-def _build_contract_terms_payload(row: Contract) -> dict[str, int | str]:
+def _build_contract_terms_payload(contract: Contract) -> dict[str, int | str]:
     """Return a contract's terms for a register entry, so that anybody can recompute the rent."""
-    days = {name: str(getattr(row, name) or "") for name in ("starts_on", "ends_on", "counts_from")}
+    days = {name: str(getattr(contract, name) or "") for name in ("starts_on", "ends_on", "counts_from")}
     return days | {
-        name: getattr(row, name) for name in ("yearly", "months", "rise", "rise_years", "rise_fen", "arrears")
+        name: getattr(contract, name) for name in ("yearly", "months", "rise", "rise_years", "rise_fen", "arrears")
     }
 
 
 def compute_arrears_before_rent_tracking(row: Contract, arrears: int, today: date) -> int:
     """Return the carried-over rent arrears that predate the tracked periods, so that none is owed twice."""
-    followed = rent.compute_rent_balance(rent.list_instalments(row.terms, row.counts_from), {}, today - rent.DAY).owed
-    said = _(
+    tracked_arrears = rent.compute_rent_balance(
+        rent.list_instalments(row.terms, row.counts_from), {}, today - rent.DAY
+    ).owed
+    message = _(
         "按“已交至”计算，欠租为 %(owed)s，高于所填金额，请核对。如已部分交纳，请将欠租留空，登记合同后再登记该笔租金。"
     )
-    require(not arrears or arrears >= followed, said % {"owed": format_yuan(followed)})
+    require(not arrears or arrears >= tracked_arrears, message % {"owed": format_yuan(tracked_arrears)})
     require(not arrears or (row.counts_from or today) <= today, _("租金已交至今天之后，不应有欠租，请核对。"))
-    return arrears and arrears - followed
+    return arrears and arrears - tracked_arrears
 
 
 def create_contracts(
     *, books: Books, contracts: Sequence[ContractWithAssets], by: Viewer, now: datetime, key: str = ""
 ) -> list[Contract]:
     """Save and number contracts: new ones as drafts, earlier ones and household land contracts as signed."""
-    with books_transaction(books, by=by, now=now, key=key) as held:
-        if held.is_replay:
-            return list(books.contracts.filter(thread__number=held.earlier_result))
-        lettings = ContractValidator(books, held.today)
-        for row, assets in contracts:
-            lettings.validate_and_reserve(row, assets)
-            if row.state != State.DROPPED:
-                row.state = State.DRAFT if row.ground == Ground.RESOLUTION else State.SIGNED
-            row.arrears_on = held.today if row.arrears else None
-            update_next_rent_due_date(row, {})
-        rows = [row for row, _assets in contracts]
-        threads = held.open_threads("contract", ((f"{row.what}的合同", row.state) for row in rows))
-        for row, thread in zip(rows, threads, strict=True):
-            row.thread = thread
-        Contract.objects.bulk_create(rows, batch_size=200)
-        link = Contract.assets.through
-        link.objects.bulk_create(
-            link(contract_id=row.pk, asset_id=asset.pk) for row, assets in contracts for asset in assets
+    with books_transaction(books, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
+            return list(books.contracts.filter(thread__number=locked.earlier_result))
+
+        validator = ContractValidator(books, locked.today)
+        for contract, assets in contracts:
+            validator.validate_and_reserve(contract, assets)
+            if contract.state != State.DROPPED:
+                contract.state = State.DRAFT if contract.ground == Ground.RESOLUTION else State.SIGNED
+            contract.arrears_on = locked.today if contract.arrears else None
+            update_next_rent_due_date(contract, {})
+
+        new_contracts = [contract for contract, _assets in contracts]
+        threads = locked.open_threads(
+            "contract", ((f"{contract.what}的合同", contract.state) for contract in new_contracts)
         )
-        for row in rows:
-            held.record_row_hashes(
-                row.thread,
-                "contract_drafted" if row.state == State.DRAFT else "contract_listed",
-                [row],
-                terms=_build_contract_terms_payload(row),
+        for contract, thread in zip(new_contracts, threads, strict=True):
+            contract.thread = thread
+
+        Contract.objects.bulk_create(new_contracts, batch_size=200)
+        link_model = Contract.assets.through
+        link_model.objects.bulk_create(
+            link_model(contract_id=contract.pk, asset_id=asset.pk) for contract, assets in contracts for asset in assets
+        )
+        for contract in new_contracts:
+            locked.record_row_hashes(
+                contract.thread,
+                "contract_drafted" if contract.state == State.DRAFT else "contract_listed",
+                [contract],
+                terms=_build_contract_terms_payload(contract),
             )
-    return rows
+
+    return new_contracts
 
 
 def is_small_contract(row: Contract, rule: LocalRule) -> bool:
     """Return whether a contract is cheap and short enough for board minutes to replace a resolution."""
-    short = row.ends_on <= rent.compute_term_end(row.starts_on, rule.small_years)
-    return bool(rule.small_fen) and short and sum(due.fen for due in rent.list_instalments(row.terms)) <= rule.small_fen
+    is_short = row.ends_on <= rent.compute_term_end(row.starts_on, rule.small_years)
+    return (
+        bool(rule.small_fen)
+        and is_short
+        and sum(instalment.fen for instalment in rent.list_instalments(row.terms)) <= rule.small_fen
+    )
 
 
-def _has_conflicted_board_member_recused(row: Contract) -> bool:
+def _has_conflicted_board_member_recused(contract: Contract) -> bool:
     """Return whether the board member linked to the tenant declared a conflict on the contract's item."""
-    meeting = Meeting.objects.get(thread__number=row.meeting)
-    seats = [name for name, seat in meetings.load_meeting_state(meeting).seats.items() if row.item in seat.conflicts]
+    meeting = Meeting.objects.get(thread__number=contract.meeting)
+    conflicted_seats = [
+        seat_uuid
+        for seat_uuid, seat in meetings.load_meeting_state(meeting).seats.items()
+        if contract.item in seat.conflicts
+    ]
     return any(
-        build_name_key(one.name) == build_name_key(row.insider) for one in meeting.attendance.filter(uuid__in=seats)
+        build_name_key(attendee.name) == build_name_key(contract.insider)
+        for attendee in meeting.attendance.filter(uuid__in=conflicted_seats)
     )
 
 
 def _require_signing_approval(
-    held: BooksTransaction, row: Contract, minutes: str, minutes_on: date | None, *, aside: bool
+    locked: BooksTransaction, contract: Contract, minutes: str, minutes_on: date | None, *, aside: bool
 ) -> date:
     """Return the day on which a resolution or board minutes approved a contract; refuse if neither did."""
-    if row.in_force_on:
-        since = row.in_force_on
-        aside = bool(row.insider) and _has_conflicted_board_member_recused(row)
+    if contract.in_force_on:
+        approved_on = contract.in_force_on
+        aside = bool(contract.insider) and _has_conflicted_board_member_recused(contract)
     else:
         require(
-            is_small_contract(row, LocalRule.get_in_force(held.today)),
+            is_small_contract(contract, LocalRule.get_in_force(locked.today)),
             _("该合同尚无生效决议，不能签订。请先提交会议表决。"),
         )
-        if not minutes or minutes_on is None or minutes_on > held.today:
+        if not minutes or minutes_on is None or minutes_on > locked.today:
             raise Refusal(_("小额合同须以理事会或业委会纪要为依据，请填写会议日期和纪要名称。"))
-        since = minutes_on
-        row.ground = Ground.MINUTES
-        row.minutes = minutes
-        row.decided_on = minutes_on
-    said = _("%(name)s在本组织任职且为承租方，纪要须载明本人已回避，方可签订合同。")
-    require(aside or not row.insider, said % {"name": row.insider})
-    return since
+
+        approved_on = minutes_on
+        contract.ground = Ground.MINUTES
+        contract.minutes = minutes
+        contract.decided_on = minutes_on
+
+    message = _("%(name)s在本组织任职且为承租方，纪要须载明本人已回避，方可签订合同。")
+    require(aside or not contract.insider, message % {"name": contract.insider})
+    return approved_on
 
 
 def sign_contract(
@@ -230,81 +260,91 @@ def sign_contract(
 ) -> None:
     """Record the signing of a draft contract. The start may be later than drafted; the end stays."""
     row = contract
-    with books_transaction(row.books, row, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with books_transaction(row.books, row, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
+
         require(row.state == State.DRAFT, _("该合同已签订或已作废。"))
         require_actor_not_tenant(row, by)
-        require(signed_on <= held.today, _("签订日期不能晚于今天。"))
+        require(signed_on <= locked.today, _("签订日期不能晚于今天。"))
         require(starts_on >= row.starts_on, _("起始日期不能早于草案中的日期。"))
         row.starts_on = starts_on
-        ContractValidator(held.books, held.today).validate_and_reserve(row, list(row.assets.all()))
-        since = _require_signing_approval(held, row, minutes, minutes_on, aside=aside)
-        said = _("合同不得倒签：签订日期和起始日期均不能早于批准日期（%(day)s）。")
-        require(min(signed_on, starts_on) >= since, said % {"day": format_full_date(since)})
+        ContractValidator(locked.books, locked.today).validate_and_reserve(row, list(row.assets.all()))
+        since = _require_signing_approval(locked, row, minutes, minutes_on, aside=aside)
+        message = _("合同不得倒签：签订日期和起始日期均不能早于批准日期（%(day)s）。")
+        require(min(signed_on, starts_on) >= since, message % {"day": format_full_date(since)})
         row.state = State.SIGNED
         row.signed_on = signed_on
         update_next_rent_due_date(row, {})
-        held.save_with_entry(
+        locked.save_with_entry(
             row, "contract_signed", paper=_attach_signed_copy(row, paper, now), terms=_build_contract_terms_payload(row)
         )
 
 
-def _attach_signed_copy(row: Contract, paper: bytes, now: datetime) -> str:
+def _attach_signed_copy(contract: Contract, paper: bytes, now: datetime) -> str:
     """Attach a contract's signed copy for staff only, as it bears identity numbers; return its hash."""
-    row.paper = attachments.create_attachment(row.thread, paper, role="contract", audience=Attachment.STAFF, now=now)
-    return row.paper.sha256
+    contract.paper = attachments.create_attachment(
+        contract.thread, paper, role="contract", audience=Attachment.STAFF, now=now
+    )
+    return contract.paper.sha256
 
 
 def upload_signed_copy(*, contract: Contract, paper: bytes, by: Viewer, now: datetime, key: str = "") -> None:
     """Attach the signed copy to a contract that was entered without one."""
-    with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
-        if not held.is_replay:
+    with books_transaction(contract.books, contract, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
             require(contract.paper is None, _("合同原件已上传，不能更换。"))
-            held.save_with_entry(contract, "contract_filed", paper=_attach_signed_copy(contract, paper, now))
+            locked.save_with_entry(contract, "contract_filed", paper=_attach_signed_copy(contract, paper, now))
 
 
 def void_contract(*, contract: Contract, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Void a draft, or an old contract that was entered by mistake and has no rent paid."""
     row = contract
-    with books_transaction(row.books, row, by=by, now=now, key=key) as held:
-        if held.is_replay or row.state == State.DROPPED:
+    with books_transaction(row.books, row, by=by, now=now, key=key) as locked:
+        if locked.is_replay or row.state == State.DROPPED:
             return
+
         require(not row.amendments.filter(state=Amendment.State.APPLIED).exists(), _("经会议变更的合同不能作废。"))
         listed = row.ground in {Ground.BEFORE, Ground.HOUSEHOLDS} and not any(queries.get_rent_paid(row).values())
         require(row.state == State.DRAFT or listed, _("已签订或已收取租金的合同不能作废，只能提前终止。"))
-        if listed and (held.today - to_local_date(row.thread.opened_at)).days > law.MISTAKE_DAYS:
+        if listed and (locked.today - to_local_date(row.thread.opened_at)).days > law.MISTAKE_DAYS:
             require_actor_not_tenant(row, by)
+
         row.state = State.DROPPED
         row.why = why
         row.next_due = None
-        drop_pending_amendment(held, row, why)
-        held.save_with_entry(row, "contract_dropped")
+        drop_pending_amendment(locked, row, why)
+        locked.save_with_entry(row, "contract_dropped")
 
 
 def drop_pending_amendment(held: BooksTransaction, row: Contract, why: str) -> bool:
     """Drop a contract's pending amendment; return whether there was one."""
-    pending = queries.find_pending_amendment(row)
-    if pending:
-        pending.state = Amendment.State.DROPPED
-        pending.dropped_why = why[:120]
-        pending.save()
-        held.record_row_hashes(row.thread, "amendment_dropped", [pending], order=pending.order, why=why)
-    return pending is not None
+    amendment = queries.find_pending_amendment(row)
+    if amendment:
+        amendment.state = Amendment.State.DROPPED
+        amendment.dropped_why = why[:120]
+        amendment.save()
+        held.record_row_hashes(row.thread, "amendment_dropped", [amendment], order=amendment.order, why=why)
+    return amendment is not None
 
 
 def find_overlapping_lease(row: Contract, ends_on: date) -> Contract | None:
     """Return another lease of the same assets that would overlap if this contract ran until `ends_on`."""
-    others = Contract.objects.filter(assets__contracts=row, state=State.SIGNED).exclude(pk=row.pk)
-    return others.filter(starts_on__lt=ends_on, ends_on__gt=row.starts_on).order_by("starts_on", "pk").first()
+    other_leases = Contract.objects.filter(assets__contracts=row, state=State.SIGNED).exclude(pk=row.pk)
+    return other_leases.filter(starts_on__lt=ends_on, ends_on__gt=row.starts_on).order_by("starts_on", "pk").first()
 
 
 def require_no_overlapping_lease(row: Contract, ends_on: date) -> None:
     """Refuse an end date that would overlap another lease of the contract's assets."""
-    if rival := find_overlapping_lease(row, ends_on):
-        said = _("该资产自%(day)s起已租给%(tenant)s（%(number)s），租期不能与之重叠。")
+    if rival_lease := find_overlapping_lease(row, ends_on):
+        message = _("该资产自%(day)s起已租给%(tenant)s（%(number)s），租期不能与之重叠。")
         raise Refusal(
-            said % {"day": format_full_date(rival.starts_on), "tenant": rival.tenant, "number": rival.thread.number}
+            message
+            % {
+                "day": format_full_date(rival_lease.starts_on),
+                "tenant": rival_lease.tenant,
+                "number": rival_lease.thread.number,
+            }
         )
 
 
@@ -314,16 +354,17 @@ def terminate_contract(*, contract: Contract, on: date, why: str, by: Viewer, no
     Rent is owed up to that day, and backdating does not forgive rent that has fallen due.
     """
     row = contract
-    with books_transaction(row.books, row, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with books_transaction(row.books, row, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
+
         require_actor_not_tenant(row, by)
         was = row.ends_on
         agreed = queries.get_agreed_end_date(row)
         require(row.state == State.SIGNED and row.starts_on <= on <= agreed and on != was, _("终止日期须在租期内。"))
         # Backdating is limited to a month, so that it cannot make overdue rent disappear.
         require(
-            on > was or on >= rent.get_public_arrears_cutoff(held.today),
+            on > was or on >= rent.get_public_arrears_cutoff(locked.today),
             _("终止日期最多可往前追溯一个月。"),
         )
         require_no_overlapping_lease(row, on)
@@ -332,7 +373,7 @@ def terminate_contract(*, contract: Contract, on: date, why: str, by: Viewer, no
         )
         update_next_rent_due_date(row, queries.get_rent_paid(row))
         verb = "contract_ended" if was == agreed else "end_corrected"
-        held.save_with_entry(row, verb, was=was.isoformat(), ends_on=on.isoformat(), why=why)
+        locked.save_with_entry(row, verb, was=was.isoformat(), ends_on=on.isoformat(), why=why)
 
 
 def require_actor_not_tenant(row: Contract, by: Viewer) -> None:

@@ -31,7 +31,7 @@ NO_STAKES = gettext_lazy("小区业主不设份额。")
 NOT_OWN_STAKE = gettext_lazy("本人的份额和账号须由其他工作人员登记。")
 NO_HOUSEHOLD = gettext_lazy("份额留在户内须先登记户号。")
 CHANGED_ALREADY = gettext_lazy("该份额已终止或已变更，请刷新页面。")
-NON_RESIDENT_SUFFIX = re.compile(r"[ (（]*不在册[)）]?$")  # behind a name: she is not the resident who is called so
+NON_RESIDENT_SUFFIX = re.compile(r"[ (（]*不在册[)）]?$")  # after a name: not the resident of that name
 CARRIED_OVER_FIELDS = (
     "books",
     "place_path",
@@ -63,16 +63,16 @@ class StakeValidator:
         self._before = before
         self.of: dict[int | None, list[Stake]] = defaultdict(list)
         self._named: dict[int, dict[str, list[Stake]]] = {}
-        rows = Stake.objects.exclude(person=None) if people is None else Stake.objects.filter(person__in=people)
-        for row in rows.filter(starts_on__lt=before).order_by("pk"):
-            self.of[row.person_id].append(row)
+        stakes = Stake.objects.exclude(person=None) if people is None else Stake.objects.filter(person__in=people)
+        for stake in stakes.filter(starts_on__lt=before).order_by("pk"):
+            self.of[stake.person_id].append(stake)
 
     def list_namesakes(self, books: Books, name: str) -> list[Stake]:
         """Return the shareholdings (stakes) held under a name in this collective's books."""
         if books.pk not in self._named:
             self._named[books.pk] = defaultdict(list)
-            for row in books.stakes.filter(starts_on__lt=self._before).order_by("pk"):
-                self._named[books.pk][build_name_key(row.name)].append(row)
+            for stake in books.stakes.filter(starts_on__lt=self._before).order_by("pk"):
+                self._named[books.pk][build_name_key(stake.name)].append(stake)
         return self._named[books.pk][build_name_key(name)]
 
     def list_same_member_stakes(self, books: Books, row: Stake) -> list[Stake]:
@@ -80,12 +80,16 @@ class StakeValidator:
 
         Unless both are linked to residents, namesakes are told apart only by different households.
         """
-        found = [one for one in self.of[row.person_id] if one.books_id == books.pk] if row.person_id else []
-        return found or [
-            one
-            for one in self.list_namesakes(books, row.name)
-            if not (one.person_id and row.person_id)
-            and (one.household == row.household or not (one.household and row.household))
+        linked_stakes = (
+            [other_stake for other_stake in self.of[row.person_id] if other_stake.books_id == books.pk]
+            if row.person_id
+            else []
+        )
+        return linked_stakes or [
+            other_stake
+            for other_stake in self.list_namesakes(books, row.name)
+            if not (other_stake.person_id and row.person_id)
+            and (other_stake.household == row.household or not (other_stake.household and row.household))
         ]
 
     def validate_new_stake(self, books: Books, row: Stake) -> None:
@@ -99,29 +103,34 @@ class StakeValidator:
                 not (row.person_id or row.household or row.account),
                 _("集体股不属于个人或农户，不能登记姓名、户号和账号。"),
             )
-        same = [
-            one
-            for one in self.list_same_member_stakes(books, row)
-            if one.ends_on is None or one.ends_on >= row.starts_on
+
+        overlapping_stakes = [
+            other_stake
+            for other_stake in self.list_same_member_stakes(books, row)
+            if other_stake.ends_on is None or other_stake.ends_on >= row.starts_on
         ]
-        require(not same, _("%(name)s在该日期已是成员，不能重复登记。") % {"name": row.name})
+        require(not overlapping_stakes, _("%(name)s在该日期已是成员，不能重复登记。") % {"name": row.name})
         self.list_namesakes(books, row.name).append(row)
         if row.person_id is None:
             return
-        for other in self.of[row.person_id]:
-            if other.ends_on is not None and other.ends_on < row.starts_on:
+
+        for other_stake in self.of[row.person_id]:
+            if other_stake.ends_on is not None and other_stake.ends_on < row.starts_on:
                 continue
-            if get_community_path(other.place_path) != get_community_path(books.place_path):
-                said = _("%(name)s已是%(other)s的成员，不能同时加入%(own)s。请先终止原成员身份，再从次日起登记。")
-                raise Refusal(said % {"name": row.name, "other": other.books.group.title, "own": books.group.title})
+            if get_community_path(other_stake.place_path) != get_community_path(books.place_path):
+                message = _("%(name)s已是%(other)s的成员，不能同时加入%(own)s。请先终止原成员身份，再从次日起登记。")
+                raise Refusal(
+                    message % {"name": row.name, "other": other_stake.books.group.title, "own": books.group.title}
+                )
+
         self.of[row.person_id].append(row)
 
 
-def _require_actor_not_member(row: Stake, by: Viewer) -> None:
+def _require_actor_not_member(stake: Stake, by: Viewer) -> None:
     """Refuse an actor who holds the stake or has the holder's name; staff logins are seldom linked to a resident."""
-    hers = by.person and row.person and str(row.person.uuid) == by.person
+    hers = by.person and stake.person and str(stake.person.uuid) == by.person
     require(
-        not hers and not ((row.pk or not row.person) and build_name_key(row.name) == build_name_key(by.name)),
+        not hers and not ((stake.pk or not stake.person) and build_name_key(stake.name) == build_name_key(by.name)),
         NOT_OWN_STAKE,
     )
 
@@ -132,114 +141,129 @@ def validate_stake_start(row: Stake, was: date, by: Viewer) -> None:
     StakeValidator([row.person_id] if row.person_id else [], before=was).validate_new_stake(row.books, row)
 
 
-def _choose_household_payees(books: Books, rows: Sequence[Stake]) -> None:
+def _choose_household_payees(books: Books, stakes: Sequence[Stake]) -> None:
     """Choose a payee for each new household: the marked member, else one with an account, else the first."""
     payees = households.get_household_payees(books)
-    for row in sorted(rows, key=lambda row: (not row.payee, not row.account)):
-        payee = payees.setdefault(row.household, row) if row.household and not row.kind else payees.get(row.household)
-        row.payee = payee is row
-        if payee and not row.payee:
-            said = _("%(household)s 户的领款人为%(name)s，每户只能登记一个账号。如需更换，请使用“变更银行账号”。")
-            require(row.account in {"", payee.account}, said % {"household": row.household, "name": payee.name})
-            row.account = ""
+    for stake in sorted(stakes, key=lambda stake: (not stake.payee, not stake.account)):
+        payee = (
+            payees.setdefault(stake.household, stake)
+            if stake.household and not stake.kind
+            else payees.get(stake.household)
+        )
+        stake.payee = payee is stake
+        if payee and not stake.payee:
+            message = _("%(household)s 户的领款人为%(name)s，每户只能登记一个账号。如需更换，请使用“变更银行账号”。")
+            require(stake.account in {"", payee.account}, message % {"household": stake.household, "name": payee.name})
+            stake.account = ""
 
 
 def admit_members(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime, key: str = "") -> None:
     """Add people to a collective's list of members."""
-    with books_transaction(books, by=by, now=now, key=key) as held:
-        if held.is_replay or not rows:
+    with books_transaction(books, by=by, now=now, key=key) as locked:
+        if locked.is_replay or not rows:
             return
-        people = Person.objects.filter(pk__in=[row.person_id for row in rows]).order_by("pk")
-        # locked, because another village may be adding her
-        rolls = StakeValidator(list(people.select_for_update(no_key=True).values_list("pk", flat=True)))
-        for row in rows:
-            _require_actor_not_member(row, by)
-            rolls.validate_new_stake(books, row)
+
+        people = Person.objects.filter(pk__in=[stake.person_id for stake in rows]).order_by("pk")
+        # Lock the people, because another village may be admitting them at the same time.
+        validator = StakeValidator(list(people.select_for_update(no_key=True).values_list("pk", flat=True)))
+        for stake in rows:
+            _require_actor_not_member(stake, by)
+            validator.validate_new_stake(books, stake)
+
         _choose_household_payees(books, rows)
         Stake.objects.bulk_create(rows, batch_size=500)
-        held.record_row_hashes(books.thread, "members_admitted", rows)
+        locked.record_row_hashes(books.thread, "members_admitted", rows)
 
 
-def _notify_member(held: BooksTransaction, row: Stake, text: str) -> None:
-    if row.person and row.person.left_on is None:
-        said = f"{held.books.group.name}：{text}如有异议，请到服务台反映。"
-        drafts = [direct_recipients.build_person_addressee(row.person)]
-        about = held.books.thread.number
+def _notify_member(locked: BooksTransaction, stake: Stake, text: str) -> None:
+    if stake.person and stake.person.left_on is None:
+        message = f"{locked.books.group.name}：{text}如有异议，请到服务台反映。"
+        drafts = [direct_recipients.build_person_addressee(stake.person)]
+        about = locked.books.thread.number
         notifications.queue_notifications(
-            app=direct_recipients.APP, about=about, text=said, drafts=drafts, now=held.writer.now
+            app=direct_recipients.APP, about=about, text=message, drafts=drafts, now=locked.writer.now
         )
 
 
-def _create_successor_stake(stake: Stake, last: date, why: str, **changes: Any) -> Stake:
+def _create_successor_stake(stake: Stake, last_day: date, why: str, **changes: Any) -> Stake:
     """End a member's shareholding (stake) on the day `last` and create its successor with the given changes."""
-    same = {name: getattr(stake, name) for name in CARRIED_OVER_FIELDS}
-    new = Stake.objects.create(starts_on=max(last + DAY, stake.starts_on), why=why, **same | changes)
-    stake.ends_on = new.starts_on - DAY
+    carried_values = {name: getattr(stake, name) for name in CARRIED_OVER_FIELDS}
+    successor = Stake.objects.create(
+        starts_on=max(last_day + DAY, stake.starts_on), why=why, **carried_values | changes
+    )
+    stake.ends_on = successor.starts_on - DAY
     stake.ended = law.CHANGED
     stake.ended_why = why
     stake.save()
-    return new
+    return successor
 
 
 def _list_stake_history(stake: Stake) -> list[Stake]:
     """Return all rows of one member's stake, through every change."""
-    rows = Stake.objects.filter(books=stake.books_id, person=stake.person_id).order_by("pk")
-    return list(rows if stake.person_id else rows.filter(name=stake.name, household=stake.household))
+    stakes = Stake.objects.filter(books=stake.books_id, person=stake.person_id).order_by("pk")
+    return list(stakes if stake.person_id else stakes.filter(name=stake.name, household=stake.household))
 
 
-def _notify_other_household_members(held: BooksTransaction, stake: Stake, text: str) -> None:
-    rows = held.books.stakes.filter(household=stake.household, ends_on=None).exclude(household="")
-    for row in rows.exclude(pk=stake.pk).select_related("person").order_by("pk"):
-        _notify_member(held, row, text)
+def _notify_other_household_members(locked: BooksTransaction, stake: Stake, text: str) -> None:
+    household_stakes = locked.books.stakes.filter(household=stake.household, ends_on=None).exclude(household="")
+    for member_stake in household_stakes.exclude(pk=stake.pk).select_related("person").order_by("pk"):
+        _notify_member(locked, member_stake, text)
 
 
 def leave_deceased_stake_to_household(
     *, stake: Stake, on: date, why: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Record a member's death where the charter leaves the stake to the household (死不减), without a vote."""
-    with books_transaction(stake.books, stake, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with books_transaction(stake.books, stake, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
+
         _require_actor_not_member(stake, by)
         require(stake.ends_on is None and not stake.kind, CHANGED_ALREADY)
         require(stake.household, NO_HOUSEHOLD)
-        require(stake.starts_on <= on <= held.today, _("终止日期不能早于份额起始日期，也不能晚于今天。"))
-        new = _create_successor_stake(stake, on, why, kind=Stake.Kind.KEPT, payee=False, account="")
-        held.record_row_hashes(held.books.thread, "stake_kept", [stake, new])
+        require(stake.starts_on <= on <= locked.today, _("终止日期不能早于份额起始日期，也不能晚于今天。"))
+        successor = _create_successor_stake(stake, on, why, kind=Stake.Kind.KEPT, payee=False, account="")
+        locked.record_row_hashes(locked.books.thread, "stake_kept", [stake, successor])
 
 
 def set_member_household(*, stake: Stake, household: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Move a member into or out of a household and notify the member, whose money now has another payee."""
-    with books_transaction(stake.books, stake, by=by, now=now, key=key) as held:
-        if held.is_replay or household == stake.household:
+    with books_transaction(stake.books, stake, by=by, now=now, key=key) as locked:
+        if locked.is_replay or household == stake.household:
             return
+
         _require_actor_not_member(stake, by)
         require(stake.kind != Stake.Kind.COLLECTIVE, _("集体股不属于个人或农户，不能登记姓名、户号和账号。"))
         require(household or stake.kind != Stake.Kind.KEPT, NO_HOUSEHOLD)
-        payee = households.get_household_payees(held.books).get(household)
-        rows = _list_stake_history(stake)
+        payee = households.get_household_payees(locked.books).get(household)
+        stake_history = _list_stake_history(stake)
         if payee:
             _require_actor_not_member(payee, by)
-        for row in rows:
-            row.household = household
-            row.payee = bool(household) and payee is None and not stake.kind
-            row.save()
-        held.record_row_hashes(held.books.thread, "household_changed", rows)
-        _notify_member(held, stake, f"您的分红改由{payee.name}一并领取。" if payee else "您的分红改由本人领取。")
+
+        for version in stake_history:
+            version.household = household
+            version.payee = bool(household) and payee is None and not stake.kind
+            version.save()
+
+        locked.record_row_hashes(locked.books.thread, "household_changed", stake_history)
+        _notify_member(locked, stake, f"您的分红改由{payee.name}一并领取。" if payee else "您的分红改由本人领取。")
 
 
 def change_member_shares(*, stake: Stake, shares: int, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Change a member's shares from tomorrow; never backdated, so that decided payouts are unaffected."""
-    with books_transaction(stake.books, stake, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with books_transaction(stake.books, stake, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
+
         _require_actor_not_member(stake, by)
         require(stake.ends_on is None, CHANGED_ALREADY)
-        held.record_row_hashes(
-            held.books.thread, "stake_changed", [stake, _create_successor_stake(stake, held.today, why, shares=shares)]
+        locked.record_row_hashes(
+            locked.books.thread,
+            "stake_changed",
+            [stake, _create_successor_stake(stake, locked.today, why, shares=shares)],
         )
         _notify_member(
-            held,
+            locked,
             stake,
             f"您的份额已由 {amounts.format_hundredths(stake.shares)} 股变更为 {amounts.format_hundredths(shares)} 股。",
         )
@@ -247,21 +271,23 @@ def change_member_shares(*, stake: Stake, shares: int, why: str, by: Viewer, now
 
 def end_membership(*, stake: Stake, on: date, reason: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """End a membership on a given day, for a reason that the law or the charter allows."""
-    with books_transaction(stake.books, stake, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with books_transaction(stake.books, stake, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
+
         _require_actor_not_member(stake, by)
         law.require_lawful_end_reason(reason, why)
         require(stake.ends_on is None, CHANGED_ALREADY)
-        require(stake.starts_on <= on <= held.today, _("终止日期不能早于份额起始日期，也不能晚于今天。"))
+        require(stake.starts_on <= on <= locked.today, _("终止日期不能早于份额起始日期，也不能晚于今天。"))
+
         stake.ends_on = on
         stake.ended = reason
         stake.ended_why = why
         stake.save()
-        held.record_row_hashes(held.books.thread, "member_ended", [stake])
+        locked.record_row_hashes(locked.books.thread, "member_ended", [stake])
         if reason != "died":
             with translation.override("zh-hans"):
-                _notify_member(held, stake, f"您的成员身份已终止，原因：{law.LAWFUL_END_REASONS[reason]}。")
+                _notify_member(locked, stake, f"您的成员身份已终止，原因：{law.LAWFUL_END_REASONS[reason]}。")
 
 
 def set_bank_account(*, stake: Stake, account: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -269,45 +295,56 @@ def set_bank_account(*, stake: Stake, account: str, by: Viewer, now: datetime, k
 
     The whole household is notified, because changing the account is how its money could be stolen.
     """
-    with books_transaction(stake.books, stake, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with books_transaction(stake.books, stake, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
+
         require(not stake.kind, _("集体股和已故成员的份额不单独登记账号。"))
         takes_over = bool(account and stake.household and stake.ends_on is None and not stake.payee)
         if account == stake.account and not takes_over:
             return
+
         _require_actor_not_member(stake, by)
-        Stake.objects.filter(pk__in=[row.pk for row in _list_stake_history(stake)]).update(account=account)
-        changed = [stake]
+        Stake.objects.filter(pk__in=[version.pk for version in _list_stake_history(stake)]).update(account=account)
+        changed_stakes = [stake]
         if takes_over:
-            changed += held.books.stakes.filter(household=stake.household, payee=True).order_by("pk")
-            for row in changed:
-                row.payee = row is stake
-                row.save(update_fields=["payee"])
-        held.record_row_hashes(held.books.thread, "account_changed", changed)
-        _notify_member(held, stake, f"您的分红账号已变更为尾号 {account[-4:]}。" if account else "您的分红账号已删除。")
+            changed_stakes += locked.books.stakes.filter(household=stake.household, payee=True).order_by("pk")
+            for changed_stake in changed_stakes:
+                changed_stake.payee = changed_stake is stake
+                changed_stake.save(update_fields=["payee"])
+
+        locked.record_row_hashes(locked.books.thread, "account_changed", changed_stakes)
+        _notify_member(
+            locked, stake, f"您的分红账号已变更为尾号 {account[-4:]}。" if account else "您的分红账号已删除。"
+        )
         if stake.payee and account:
-            _notify_other_household_members(held, stake, f"您家的分红改由{stake.name}领取，账号尾号 {account[-4:]}。")
+            _notify_other_household_members(locked, stake, f"您家的分红改由{stake.name}领取，账号尾号 {account[-4:]}。")
 
 
 def delete_mistaken_stakes(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime) -> list[Stake]:
     """Delete stakes entered by mistake; return those kept because they were posted, changed or paid."""
-    with books_transaction(books, by=by, now=now) as held:
-        posted = " ".join(
+    with books_transaction(books, by=by, now=now) as locked:
+        posted_lists = " ".join(
             books.statements.filter(kind="members").exclude(posted_on=None).values_list("content", flat=True)
         )
-        paid = set(books.stakes.exclude(portions=None).values_list("pk", flat=True))
-        earlier = set(books.stakes.exclude(ended="").values_list("name", flat=True))
-        stay = [row for row in rows if row.pk in paid or row.name in earlier or row.uuid.hex in posted]
-        if free := [row for row in rows if row not in stay]:
-            held.record_row_hashes(books.thread, "list_undone", [], free)
-            Stake.objects.filter(pk__in=[row.pk for row in free]).delete()
-    return stay
+        paid_ids = set(books.stakes.exclude(portions=None).values_list("pk", flat=True))
+        changed_names = set(books.stakes.exclude(ended="").values_list("name", flat=True))
+
+        kept_stakes = [
+            stake
+            for stake in rows
+            if stake.pk in paid_ids or stake.name in changed_names or stake.uuid.hex in posted_lists
+        ]
+        if unused_stakes := [stake for stake in rows if stake not in kept_stakes]:
+            locked.record_row_hashes(books.thread, "list_undone", [], unused_stakes)
+            Stake.objects.filter(pk__in=[stake.pk for stake in unused_stakes]).delete()
+
+    return kept_stakes
 
 
 def remove_mistaken_member(*, stake: Stake, by: Viewer, now: datetime) -> None:
     """Remove one member entered by mistake and notify the member, since this needs no lawful reason."""
-    with books_transaction(stake.books, by=by, now=now) as held:
-        stays = delete_mistaken_stakes(books=held.books, rows=[stake], by=by, now=now)
-        require(not stays, _("该成员已公示、已参与分配或变更过份额，不能按误登记删除。"))
-        _notify_member(held, stake, "因登记有误，您已从成员名单中移除。")
+    with books_transaction(stake.books, by=by, now=now) as locked:
+        kept_stakes = delete_mistaken_stakes(books=locked.books, rows=[stake], by=by, now=now)
+        require(not kept_stakes, _("该成员已公示、已参与分配或变更过份额，不能按误登记删除。"))
+        _notify_member(locked, stake, "因登记有误，您已从成员名单中移除。")

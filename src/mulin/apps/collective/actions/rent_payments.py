@@ -37,25 +37,30 @@ def record_rent_payment(
     One transfer is spread over the periods up to `through`; without that date, only if it pays each
     of them exactly.
     """
-    with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with books_transaction(contract.books, contract, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        unpaid = list(
+
+        unpaid_instalments = list(
             rent.list_unpaid_instalments(
                 queries.list_contract_instalments(contract, due), queries.get_rent_paid(contract)
             )
         )
-        listed = [one for one in unpaid if one.day <= (through or date.max)]
-        parts = rent.allocate_to_instalments(listed, fen)
-        most = sum(one.fen for one in listed)
+        chosen_instalments = [
+            instalment for instalment in unpaid_instalments if instalment.day <= (through or date.max)
+        ]
+        parts = rent.allocate_to_instalments(chosen_instalments, fen)
+        max_fen = sum(instalment.fen for instalment in chosen_instalments)
         if through:
             require(through >= due, _("截止期次不能早于租金期次。"))
-            require(fen <= most, _("所选期次的未收租金合计仅 %(left)s。") % {"left": format_yuan(most)})
-        whole = fen <= most and parts == listed[: len(parts)]
-        if not (parts and parts[0].day == due and (through or whole)):
+            require(fen <= max_fen, _("所选期次的未收租金合计仅 %(left)s。") % {"left": format_yuan(max_fen)})
+
+        pays_whole_periods = fen <= max_fen and parts == chosen_instalments[: len(parts)]
+        if not (parts and parts[0].day == due and (through or pays_whole_periods)):
             # Book the whole sum on the chosen due date; an overpayment is then refused with the amount left.
             parts = [rent.Instalment(due, due, fen)]
-        payments = [(contract, one.day, one.fen, on, payer, receipt) for one in parts]
+
+        payments = [(contract, instalment.day, instalment.fen, on, payer, receipt) for instalment in parts]
         record_rent_payments(books=contract.books, payments=payments, by=by, now=now)
         contract.refresh_from_db(fields=["next_due"])
 
@@ -67,38 +72,49 @@ def record_rent_payments(
     *, books: Books, payments: Sequence[RentPayment], by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Record several rent payments in one transaction, each against its own due date."""
-    with books_transaction(books, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with books_transaction(books, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        rows = books.contracts.select_related("thread").in_bulk({one[0].pk for one in payments})
-        paid = queries.get_rent_paid_by_thread(books)
-        sums = []
+
+        locked_contracts = books.contracts.select_related("thread").in_bulk({one[0].pk for one in payments})
+        paid_by_thread = queries.get_rent_paid_by_thread(books)
+
+        lines = []
         for contract, due, fen, on, payer, receipt in payments:
-            row = rows[contract.pk]
-            came = paid[contract.thread_id]
-            require_actor_not_tenant(row, by)
-            _require_within_amount_due(row, came, due, fen)
-            came[due] = came.get(due, 0) + fen
-            other = f"，由{payer}代交" if payer and build_name_key(payer) != build_name_key(row.tenant) else ""
-            old = due == queries.get_arrears_due_date(row)
-            period = "旧账转来的欠租" if old else f"{due.year}年{due.month}月{due.day}日起的租金"
-            what = f"{truncate_text(row.what, 50)}，{period}{other}"
-            line = money.MoneyLineInput(RENT, fen, on, incoming=True, what=what, about=due.isoformat(), receipt=receipt)
-            sums.append((row.thread, line))
-        money.record_money_for_threads(sums, by=by, now=now)
-        for row in rows.values():
-            update_next_rent_due_date(row, paid[row.thread_id])
-            row.save(update_fields=["next_due"])
+            locked_contract = locked_contracts[contract.pk]
+            paid_by_due = paid_by_thread[contract.thread_id]
+            require_actor_not_tenant(locked_contract, by)
+            _require_within_amount_due(locked_contract, paid_by_due, due, fen)
+            paid_by_due[due] = paid_by_due.get(due, 0) + fen
+
+            payer_note = (
+                f"，由{payer}代交" if payer and build_name_key(payer) != build_name_key(locked_contract.tenant) else ""
+            )
+            is_arrears = due == queries.get_arrears_due_date(locked_contract)
+            period = "旧账转来的欠租" if is_arrears else f"{due.year}年{due.month}月{due.day}日起的租金"
+            description = f"{truncate_text(locked_contract.what, 50)}，{period}{payer_note}"
+            line = money.MoneyLineInput(
+                RENT, fen, on, incoming=True, what=description, about=due.isoformat(), receipt=receipt
+            )
+            lines.append((locked_contract.thread, line))
+
+        money.record_money_for_threads(lines, by=by, now=now)
+        for locked_contract in locked_contracts.values():
+            update_next_rent_due_date(locked_contract, paid_by_thread[locked_contract.thread_id])
+            locked_contract.save(update_fields=["next_due"])
 
 
-def _require_within_amount_due(row: Contract, paid: dict[date, int], due: date, fen: int) -> None:
-    whole = next((one.fen for one in queries.list_contract_instalments(row) if one.day == due), None)
-    if whole is None:
+def _require_within_amount_due(contract: Contract, paid: dict[date, int], due: date, fen: int) -> None:
+    due_fen = next(
+        (instalment.fen for instalment in queries.list_contract_instalments(contract) if instalment.day == due), None
+    )
+    if due_fen is None:
         raise Refusal(_("该合同在所选日期没有应收租金。"))
-    left = whole - paid.get(due, 0)
+
+    unpaid_fen = due_fen - paid.get(due, 0)
     twice = _("本期租金已交清，请核对是否重复登记。确属多交的，请计入下一期。")
-    require(left > 0, twice)
-    require(fen <= left, _("本期未收租金仅 %(left)s，超出部分请计入下一期。") % {"left": format_yuan(left)})
+    require(unpaid_fen > 0, twice)
+    require(fen <= unpaid_fen, _("本期未收租金仅 %(left)s，超出部分请计入下一期。") % {"left": format_yuan(unpaid_fen)})
 
 
 def reverse_rent_payment(*, contract: Contract, line: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:

@@ -33,26 +33,32 @@ def list_voting_members(group: str, day: date) -> list[ServingMember]:
 
     A member who comes of age that year and has no recorded birth date must be added by hand.
     """
-    rows = queries.filter_stakes_held_on_day(
+    stakes = queries.filter_stakes_held_on_day(
         Stake.objects.filter(books__group__uuid=group, kind=Stake.Kind.MEMBER), day
     )
-    young = day.year - ADULT
-    grown = rows.exclude(person__birth_date=None, person__birth_year__gte=young).exclude(birth_year__gte=young)
-    grown = grown.exclude(person__birth_date__gt=compute_latest_birth_date(ADULT, day))
-    grown = grown.select_related("person").order_by("pk")
-    return [ServingMember(row.person, row.name) for row in grown]
+
+    cutoff_year = day.year - ADULT
+    adult_stakes = stakes.exclude(person__birth_date=None, person__birth_year__gte=cutoff_year).exclude(
+        birth_year__gte=cutoff_year
+    )
+    adult_stakes = adult_stakes.exclude(person__birth_date__gt=compute_latest_birth_date(ADULT, day))
+    adult_stakes = adult_stakes.select_related("person").order_by("pk")
+    return [ServingMember(stake.person, stake.name) for stake in adult_stakes]
 
 
-def _get_or_open_next_meeting(held: BooksTransaction, codes: tuple[str, ...]) -> Meeting:
+def _get_or_open_next_meeting(locked: BooksTransaction, codes: tuple[str, ...]) -> Meeting:
     """Return a meeting with no notice posted and enough reading time left, or open a new undated one."""
-    group = held.books.group
-    writer = held.writer
-    coming = group.meetings.filter(state__in=[Meeting.State.WANTED, Meeting.State.NOTICED])
-    for row in (
-        coming.exclude(starts_at__lt=writer.now + MATERIAL_READING_PERIOD).select_related("thread").order_by("pk")
+    group = locked.books.group
+    writer = locked.writer
+    coming_meetings = group.meetings.filter(state__in=[Meeting.State.WANTED, Meeting.State.NOTICED])
+    for meeting in (
+        coming_meetings.exclude(starts_at__lt=writer.now + MATERIAL_READING_PERIOD)
+        .select_related("thread")
+        .order_by("pk")
     ):
-        if row.procedure.partition("@")[0] in codes and not meeting_queries.load_meeting_state(row).notices:
-            return row
+        if meeting.procedure.partition("@")[0] in codes and not meeting_queries.load_meeting_state(meeting).notices:
+            return meeting
+
     place = find_community_of_path(group.place_path)
     assert place is not None  # noqa: S101  books are opened only inside one
     title = f"{group.name}：资产和收益"
@@ -62,132 +68,153 @@ def _get_or_open_next_meeting(held: BooksTransaction, codes: tuple[str, ...]) ->
 
 
 def _put_draft_on_agenda(
-    held: BooksTransaction, row: Draft, codes: tuple[str, ...], title: str, purpose: str
+    locked: BooksTransaction, draft: Draft, codes: tuple[str, ...], title: str, purpose: str
 ) -> Meeting:
     """Add or update a draft's agenda item at the next suitable meeting and send its reading material."""
-    meeting = _get_or_open_next_meeting(held, codes)
-    how: dict[str, Any] = {"number": meeting.thread.number, "by": held.writer.by, "now": held.writer.now}
-    words: dict[str, Any] = {"title": title[:120], "about": row.thread.number, "purpose": purpose}
-    motion = f"表决案：{motions.format_draft_motion(row)}" if purpose == "decide" else ""
-    item = meeting.agenda.filter(about=row.thread.number).first()
-    if item is None:
-        item = meetings.add_agenda_item(**words, **how)
-    elif motion in meeting_queries.load_meeting_state(meeting).items[item.order].material:
+    meeting = _get_or_open_next_meeting(locked, codes)
+    action_kwargs: dict[str, Any] = {"number": meeting.thread.number, "by": locked.writer.by, "now": locked.writer.now}
+    item_fields: dict[str, Any] = {"title": title[:120], "about": draft.thread.number, "purpose": purpose}
+    motion = f"表决案：{motions.format_draft_motion(draft)}" if purpose == "decide" else ""
+
+    agenda_item = meeting.agenda.filter(about=draft.thread.number).first()
+    if agenda_item is None:
+        agenda_item = meetings.add_agenda_item(**item_fields, **action_kwargs)
+    elif motion in meeting_queries.load_meeting_state(meeting).items[agenda_item.order].material:
         return meeting
-    elif (item.title, item.purpose) != (words["title"], purpose):
-        meetings.correct_agenda_item(order=item.order, **words, **how)
+    elif (agenda_item.title, agenda_item.purpose) != (item_fields["title"], purpose):
+        meetings.correct_agenda_item(order=agenda_item.order, **item_fields, **action_kwargs)
+
     # The material is stored, so it is written in Chinese whatever language the actor uses.
     with translation.override("zh-hans"):
-        text = _format_meeting_material(row, held.today)
-    meetings.publish_agenda_item_material(order=item.order, text=f"{motion}\n{text}", **how)
+        text = _format_meeting_material(draft, locked.today)
+
+    meetings.publish_agenda_item_material(order=agenda_item.order, text=f"{motion}\n{text}", **action_kwargs)
     return meeting
 
 
-def _format_meeting_material(row: Draft, today: date) -> str:
+def _format_meeting_material(draft: Draft, today: date) -> str:
     """Return a draft's reading material: lease terms with nearby prices, or a plan with two years' accounts."""
-    if isinstance(row, Amendment):
-        return f"原因：{row.why}\n{_format_meeting_material(row.contract, today)}"
-    if isinstance(row, Contract):
-        said = board_text.build_lease_description(board.load_lease_summary(row, today))
-        return "\n".join([row.what, *(f"{name}：{text}" for name, text in said.facts), *said.warnings])
-    lines = [f"{name}：{text}" for name, text in board_text.describe_payout_plan(row)]
+    if isinstance(draft, Amendment):
+        return f"原因：{draft.why}\n{_format_meeting_material(draft.contract, today)}"
+    if isinstance(draft, Contract):
+        description = board_text.build_lease_description(board.load_lease_summary(draft, today))
+        return "\n".join([draft.what, *(f"{name}：{text}" for name, text in description.facts), *description.warnings])
+
+    lines = [f"{name}：{text}" for name, text in board_text.describe_payout_plan(draft)]
     lines.append(
-        households.describe_collective_shares(row.books, today)
-        + households.describe_payout_exclusions(row.books, today)
+        households.describe_collective_shares(draft.books, today)
+        + households.describe_payout_exclusions(draft.books, today)
     )
     for first, last in ((date(today.year - 1, 1, 1), date(today.year - 1, 12, 31)), (date(today.year, 1, 1), today)):
-        sums = board_text.list_account_totals(board.compute_account_summary(row.books, first, last))
-        lines += ["", board_text.format_date_range(first, last), *(f"{name}：{text}" for name, text in sums)]
+        totals = board_text.list_account_totals(board.compute_account_summary(draft.books, first, last))
+        lines += ["", board_text.format_date_range(first, last), *(f"{name}：{text}" for name, text in totals)]
+
     return "\n".join(lines)
 
 
 def propose_draft_to_meeting(*, row: Draft, procedure: str, by: Viewer, now: datetime, key: str = "") -> Meeting:
     """Put a draft contract, amendment or payout on the next meeting's agenda and publish its reading material."""
-    with books_transaction(row.books, row, by=by, now=now, key=key) as held:
-        if held.is_replay:
-            return Meeting.objects.get(thread__number=held.earlier_result)
+    with books_transaction(row.books, row, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
+            return Meeting.objects.get(thread__number=locked.earlier_result)
+
         require(row.state == "draft", translation.gettext("只有草案可以提交会议表决。"))
         require(procedure in motions.list_deciding_procedures(row), translation.gettext("请选择会议类别。"))
         title = row.thread.title
         if isinstance(row, Amendment):
             title += "：减免租金" if row.kind == Amendment.Kind.REMISSION else "：变更"
-        meeting = _put_draft_on_agenda(held, row, (procedure,), title, "decide")
-        held.store_result(meeting.thread.number)
+
+        meeting = _put_draft_on_agenda(locked, row, (procedure,), title, "decide")
+        locked.store_result(meeting.thread.number)
+
     return meeting
 
 
 def put_expiring_contracts_on_agenda(*, now: datetime) -> None:
     """Put each contract that ends within ninety days and has no successor on the next agenda, once."""
     today = to_local_date(now)
-    soon = Contract.objects.filter(
+    expiring_contracts = Contract.objects.filter(
         proposed_on=None, ends_on__range=(today, today + timedelta(days=law.EXPIRY_WARNING_DAYS))
     )
-    if not soon.exists():  # as in nearly every tick
+    if not expiring_contracts.exists():  # as in nearly every tick
         return
-    for row in queries.filter_expiring_leases(soon.filter(books__group__ended_on=None), today).order_by("pk"):
-        with books_transaction(row.books, row, by=SYSTEM, now=now) as held:
-            if row.proposed_on is None:
+
+    for contract in queries.filter_expiring_leases(
+        expiring_contracts.filter(books__group__ended_on=None), today
+    ).order_by("pk"):
+        with books_transaction(contract.books, contract, by=SYSTEM, now=now) as locked:
+            if contract.proposed_on is None:
                 _put_draft_on_agenda(
-                    held, row, motions.list_deciding_procedures(row), f"{row.what}合同即将到期，商议后续安排", "hear"
+                    locked,
+                    contract,
+                    motions.list_deciding_procedures(contract),
+                    f"{contract.what}合同即将到期，商议后续安排",
+                    "hear",
                 )
-                row.proposed_on = held.today
-                held.save_with_entry(row, "contract_ending")
+                contract.proposed_on = locked.today
+                locked.save_with_entry(contract, "contract_ending")
 
 
-def _may_meeting_decide_draft(meeting: Meeting, row: Draft) -> bool:
-    if meeting.procedure.partition("@")[0] not in motions.list_deciding_procedures(row):
+def _may_meeting_decide_draft(meeting: Meeting, draft: Draft) -> bool:
+    if meeting.procedure.partition("@")[0] not in motions.list_deciding_procedures(draft):
         return False
-    if row.books.has_members:
-        return meeting.convenor_id == row.books.group_id
-    return row.books.place_path.startswith(meeting_queries.load_meeting_state(meeting).part)
+    if draft.books.has_members:
+        return meeting.convenor_id == draft.books.group_id
+    return draft.books.place_path.startswith(meeting_queries.load_meeting_state(meeting).part)
 
 
-def _find_why_resolution_not_binding(row: Draft, event: ResolutionTookEffect) -> str:
+def _find_why_resolution_not_binding(draft: Draft, event: ResolutionTookEffect) -> str:
     """Return the code of the reason why a meeting's resolution does not approve a draft, or "" if it does."""
     meeting = Meeting.objects.get(thread__number=event.meeting)
-    if not motions.matches_draft_motion(row, event.text):
+    if not motions.matches_draft_motion(draft, event.text):
         return "motion"
-    if not _may_meeting_decide_draft(meeting, row):
+    if not _may_meeting_decide_draft(meeting, draft):
         return "body"
-    item = meeting_queries.load_meeting_state(meeting).items[event.item]
+
+    agenda_item = meeting_queries.load_meeting_state(meeting).items[event.item]
     # The number of an amendment is its contract's, so only the material shows that it was announced.
-    announced = not isinstance(row, Amendment) or motions.format_draft_motion(row) in item.material
-    return "" if item.about == row.thread.number and announced else "agenda"
+    was_announced = not isinstance(draft, Amendment) or motions.format_draft_motion(draft) in agenda_item.material
+    return "" if agenda_item.about == draft.thread.number and was_announced else "agenda"
 
 
-def _apply_resolution_to_draft(held: BooksTransaction, row: Draft, event: ResolutionTookEffect) -> str:
+def _apply_resolution_to_draft(locked: BooksTransaction, draft: Draft, event: ResolutionTookEffect) -> str:
     """Approve a draft contract, amendment or payout by resolution; return a reason code if impossible, else ""."""
-    if isinstance(row, Amendment):
-        with catch_refusal() as tried:
-            amendments.validate_amendment(row)
-        if tried.refusal:
+    if isinstance(draft, Amendment):
+        with catch_refusal() as caught:
+            amendments.validate_amendment(draft)
+        if caught.refusal:
             return "overtaken"
-    row.resolution = event.number
-    row.meeting = event.meeting
-    row.item = event.item
-    row.revoked = False
-    row.decided_on = to_local_date(event.passed_at)
-    row.in_force_on = held.today
-    if isinstance(row, Amendment):
-        amendments.apply_amendment(held, row)
+
+    draft.resolution = event.number
+    draft.meeting = event.meeting
+    draft.item = event.item
+    draft.revoked = False
+    draft.decided_on = to_local_date(event.passed_at)
+    draft.in_force_on = locked.today
+
+    if isinstance(draft, Amendment):
+        amendments.apply_amendment(locked, draft)
         return ""
-    if isinstance(row, Payout) and not payouts.allocate_payout_portions(held, row):
+    if isinstance(draft, Payout) and not payouts.allocate_payout_portions(locked, draft):
         return "no_stakes"
-    held.save_with_entry(row, "allowed", resolution=event.number, own_motion=True)
+
+    locked.save_with_entry(draft, "allowed", resolution=event.number, own_motion=True)
     return ""
 
 
 def on_resolution_took_effect(event: ResolutionTookEffect) -> None:
     """Approve a draft if the assets' owners passed its exact motion; only note any other resolution about it."""
     for number in event.matters:
-        row = motions.find_undecided_draft(number)
-        if row is None or row.thread.opened_at > event.passed_at:
+        draft = motions.find_undecided_draft(number)
+        if draft is None or draft.thread.opened_at > event.passed_at:
             continue
-        with books_transaction(row.books, row, by=SYSTEM, now=event.at) as held:
-            if row.state == "draft" and (
-                obstacle := _find_why_resolution_not_binding(row, event) or _apply_resolution_to_draft(held, row, event)
+
+        with books_transaction(draft.books, draft, by=SYSTEM, now=event.at) as locked:
+            if draft.state == "draft" and (
+                obstacle := _find_why_resolution_not_binding(draft, event)
+                or _apply_resolution_to_draft(locked, draft, event)
             ):
-                held.record_row_hashes(row.thread, "left_undecided", [], resolution=event.number, obstacle=obstacle)
+                locked.record_row_hashes(draft.thread, "left_undecided", [], resolution=event.number, obstacle=obstacle)
 
 
 def on_resolution_revoked(event: ResolutionRevoked) -> None:
@@ -197,13 +224,14 @@ def on_resolution_revoked(event: ResolutionRevoked) -> None:
     Amendments are reverted.
     """
     for model in (Contract, Payout):
-        for row in model.objects.filter(resolution=event.number).order_by("pk"):
-            with books_transaction(row.books, row, by=SYSTEM, now=event.at) as held:
-                row.revoked = True
-                row.in_force_on = None
-                if isinstance(row, Payout) and row.state == Payout.State.DECIDED:
-                    payouts.stop_revoked_payout(held, row)
-                held.save_with_entry(row, "disallowed", resolution=event.number)
+        for contract_or_payout in model.objects.filter(resolution=event.number).order_by("pk"):
+            with books_transaction(contract_or_payout.books, contract_or_payout, by=SYSTEM, now=event.at) as locked:
+                contract_or_payout.revoked = True
+                contract_or_payout.in_force_on = None
+                if isinstance(contract_or_payout, Payout) and contract_or_payout.state == Payout.State.DECIDED:
+                    payouts.stop_revoked_payout(locked, contract_or_payout)
+                locked.save_with_entry(contract_or_payout, "disallowed", resolution=event.number)
+
     for amendment in Amendment.objects.filter(resolution=event.number).order_by("pk"):
-        with books_transaction(amendment.books, amendment, by=SYSTEM, now=event.at) as held:
-            amendments.revert_amendment(held, amendment)
+        with books_transaction(amendment.books, amendment, by=SYSTEM, now=event.at) as locked:
+            amendments.revert_amendment(locked, amendment)

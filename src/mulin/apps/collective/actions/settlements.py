@@ -31,6 +31,7 @@ def cancel_contract_before_start(
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
+
         require_actor_not_tenant(row, by)
         require(row.state == State.SIGNED and on < row.starts_on, _("合同已起租，请使用“提前终止”。"))
         require((row.signed_on or on) <= on <= held.today, _("解除日期不能早于签订日期，也不能晚于今天。"))
@@ -53,6 +54,7 @@ def set_carried_over_arrears(
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
+
         require_actor_not_tenant(row, by)
         require(row.earns and row.ground == Ground.BEFORE, _("只有建账前签订的合同可以补录旧欠。"))
         require(queries.get_arrears_due_date(row) < held.today, _("租金已交至今天之后，不应有欠租，请核对。"))
@@ -78,17 +80,23 @@ def refund_rent(
     key: str = "",
 ) -> None:
     """Record a refund of overpaid rent, latest period first. Rent that is still due cannot be refunded."""
-    with books_transaction(contract.books, contract, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with books_transaction(contract.books, contract, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
+
         require_actor_not_tenant(contract, by)
-        over = rent.list_overpayments(queries.list_contract_instalments(contract), queries.get_rent_paid(contract))
-        most = sum(one.fen for one in over)
-        require(0 < fen <= most, _("多交的租金仅 %(most)s。减免应收租金须经会议表决。") % {"most": format_yuan(most)})
-        sums = [
+        overpayments = rent.list_overpayments(
+            queries.list_contract_instalments(contract), queries.get_rent_paid(contract)
+        )
+        max_fen = sum(instalment.fen for instalment in overpayments)
+        require(
+            0 < fen <= max_fen, _("多交的租金仅 %(most)s。减免应收租金须经会议表决。") % {"most": format_yuan(max_fen)}
+        )
+
+        lines = [
             money.MoneyLineInput(
-                REFUND, one.fen, on, incoming=False, what=why, about=one.day.isoformat(), receipt=receipt
+                REFUND, instalment.fen, on, incoming=False, what=why, about=instalment.day.isoformat(), receipt=receipt
             )
-            for one in rent.allocate_to_instalments(reversed(over), fen)
+            for instalment in rent.allocate_to_instalments(reversed(overpayments), fen)
         ]
-        money.record_money_lines(contract.thread, sums, by=by, now=now)
+        money.record_money_lines(contract.thread, lines, by=by, now=now)

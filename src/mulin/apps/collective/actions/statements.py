@@ -19,49 +19,53 @@ from mulin.core.records.models import Attachment
 from mulin.core.refusals import require
 
 
-def _get_or_create_statement(held: BooksTransaction, row: Statement, title: str) -> Statement:
+def _get_or_create_statement(locked: BooksTransaction, statement: Statement, title: str) -> Statement:
     """Save a new statement, or return the existing one with identical content."""
-    same = held.books.statements.filter(kind=row.kind, content=row.content, upto=row.upto).first()
-    if same is not None:
-        return same
-    row.books = held.books
-    row.thread = held.open_thread("statement", f"{held.books.group.name}{title}", "made")
-    held.save_with_entry(row, "statement_made", sha256=row.sha256)
-    return row
+    existing_statement = locked.books.statements.filter(
+        kind=statement.kind, content=statement.content, upto=statement.upto
+    ).first()
+    if existing_statement is not None:
+        return existing_statement
+
+    statement.books = locked.books
+    statement.thread = locked.open_thread("statement", f"{locked.books.group.name}{title}", "made")
+    locked.save_with_entry(statement, "statement_made", sha256=statement.sha256)
+    return statement
 
 
 def create_account_statement(*, books: Books, first: date, last: date, by: Viewer, now: datetime) -> Statement:
     """Freeze a statement of a period's accounts, with today's assets and contracts."""
-    with books_transaction(books, by=by, now=now) as held:
-        require(first <= last <= held.today, _("请选择公布期间。"))
-        row = Statement(
+    with books_transaction(books, by=by, now=now) as locked:
+        require(first <= last <= locked.today, _("请选择公布期间。"))
+        statement = Statement(
             kind=Statement.Kind.ACCOUNT,
             first=first,
             last=last,
-            content=canon.to_canonical_json(board.build_public_accounts_content(books, first, last, held.today)),
+            content=canon.to_canonical_json(board.build_public_accounts_content(books, first, last, locked.today)),
             upto=queries.list_money_lines(books).aggregate(upto=Max("pk"))["upto"] or 0,
         )
         return _get_or_create_statement(
-            held, row, f"的账（{first.year}年{first.month}月{first.day}日至{last.month}月{last.day}日）"
+            locked, statement, f"的账（{first.year}年{first.month}月{first.day}日至{last.month}月{last.day}日）"
         )
 
 
 def create_member_statement(*, books: Books, by: Viewer, now: datetime) -> Statement:
     """Freeze today's member list as stake uuids; the names are filled in when the list is printed."""
-    with books_transaction(books, by=by, now=now) as held:
-        rows = list(queries.filter_stakes_held_on_day(books.stakes.all(), held.today).order_by("pk"))
-        require(rows, _("暂无成员。"))
+    with books_transaction(books, by=by, now=now) as locked:
+        stakes = list(queries.filter_stakes_held_on_day(books.stakes.all(), locked.today).order_by("pk"))
+        require(stakes, _("暂无成员。"))
         content = {
-            "day": held.today.isoformat(),
-            "stakes": [row.uuid.hex for row in rows],
-            "shares": sum(row.shares for row in rows),
+            "day": locked.today.isoformat(),
+            "stakes": [stake.uuid.hex for stake in stakes],
+            "shares": sum(stake.shares for stake in stakes),
         }
-        if any(row.kind for row in rows):
-            content["members"] = sum(not row.kind for row in rows)
-        row = Statement(
-            kind=Statement.Kind.MEMBERS, first=held.today, last=held.today, content=canon.to_canonical_json(content)
+        if any(stake.kind for stake in stakes):
+            content["members"] = sum(not stake.kind for stake in stakes)
+
+        statement = Statement(
+            kind=Statement.Kind.MEMBERS, first=locked.today, last=locked.today, content=canon.to_canonical_json(content)
         )
-        return _get_or_create_statement(held, row, "的成员名单")
+        return _get_or_create_statement(locked, statement, "的成员名单")
 
 
 def record_statement_posting(
@@ -70,12 +74,14 @@ def record_statement_posting(
     """Record that a statement was posted, which starts the objection period. Member list photos are private."""
     row = statement
     books = statement.books
-    with books_transaction(books, row, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with books_transaction(books, row, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
+
         require(row.posted_on is None, _("已登记张贴，请勿重复登记。"))
         require(
-            to_local_date(row.thread.opened_at) <= on <= held.today, _("张贴日期不能早于公示生成日期，也不能晚于今天。")
+            to_local_date(row.thread.opened_at) <= on <= locked.today,
+            _("张贴日期不能早于公示生成日期，也不能晚于今天。"),
         )
         account = row.kind == Statement.Kind.ACCOUNT
         audience = Attachment.PUBLIC if account else Attachment.STAFF
@@ -84,7 +90,7 @@ def record_statement_posting(
         row.where = where
         row.objections_on = on + timedelta(days=LocalRule.get_in_force(on).objection_days)
         row.thread.state = "posted"
-        held.save_with_entry(row, "statement_posted", sha256=row.sha256, photo=row.photo.sha256)
+        locked.save_with_entry(row, "statement_posted", sha256=row.sha256, photo=row.photo.sha256)
         posted = books.statements.filter(kind=Statement.Kind.ACCOUNT).exclude(posted_on=None)
         was = books.next_on
         # Periods may be posted out of order: skip every period that a posted statement already covers.
@@ -92,5 +98,6 @@ def record_statement_posting(
             first__lte=rent.get_accounting_period(books.next_on, books.months)[0], last__gte=books.next_on
         ).exists():
             books.next_on = rent.get_accounting_period(books.next_on + rent.DAY, books.months)[1]
+
         if books.next_on != was:
-            held.save_with_entry(books, "books_posted")
+            locked.save_with_entry(books, "books_posted")

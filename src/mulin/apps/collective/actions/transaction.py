@@ -39,24 +39,29 @@ class BooksTransaction(ActionTransaction):
     def open_threads(self, kind: str, faces: Iterable[tuple[str, str]]) -> list[Thread]:
         """Open one public register thread (a numbered log) of the group for each (title, state) pair."""
         group = self.books.group
-        alike = {"kind": kind, "place_path": group.place_path, "holder": group.name, "holder_ref": str(group.uuid)}
-        threads = [Thread(title=title[:200], state=state, public=True, **alike) for title, state in faces]
+        shared_fields = {
+            "kind": kind,
+            "place_path": group.place_path,
+            "holder": group.name,
+            "holder_ref": str(group.uuid),
+        }
+        threads = [Thread(title=title[:200], state=state, public=True, **shared_fields) for title, state in faces]
         if threads:
             self.writer.open_threads(threads, place_code=group.place_path.split("/")[1], year=self.today.year)
             self.store_result(threads[-1].number)
         return threads
 
     def record_row_hashes(
-        self, thread: Thread, verb: str, rows: Iterable[Entered], gone: Iterable[Entered] = (), **more: Any
+        self, thread: Thread, verb: str, rows: Iterable[Entered], gone: Iterable[Entered] = (), **facts: Any
     ) -> None:
         """Write a register entry with the hashes of saved rows; a deleted row (`gone`) gets an empty hash."""
         hashes = {str(row.uuid): row.compute_digest() for row in rows} | {str(row.uuid): "" for row in gone}
-        self.writer.add_entry(thread, verb, {"rows": hashes, **more})
+        self.writer.add_entry(thread, verb, {"rows": hashes, **facts})
 
-    def save_with_entry(self, row: Any, verb: str, **more: Any) -> None:
+    def save_with_entry(self, row: Any, verb: str, **facts: Any) -> None:
         """Save a row that has its own thread, record its hash in the register and update the thread's state."""
         row.save()
-        self.record_row_hashes(row.thread, verb, [row], **more)
+        self.record_row_hashes(row.thread, verb, [row], **facts)
         self.writer.update_thread(row.thread, state=getattr(row, "state", row.thread.state))
 
 
@@ -73,7 +78,7 @@ def books_transaction(
     def require_bookkeeper(held: BooksTransaction) -> None:
         require_permission_at(by, KEEPER_PERMISSION, held.books.place_path)
 
-    with action_transaction(lock_books, require_bookkeeper, by=by, now=now, key=key, default_result="") as held:
+    with action_transaction(lock_books, require_bookkeeper, by=by, now=now, key=key, default_result="") as locked:
         for row in rows:
             row.refresh_from_db()
-        yield held
+        yield locked

@@ -40,6 +40,7 @@ def _build_books_list_actions(request: Request, rule: LocalRule) -> dict[str, Ac
             icon="scale",
             edits=True,
         )
+
     if by.can_somewhere(KEEPER_PERMISSION) and by.can_somewhere("places.edit"):  # it may have to found the group
         places = Place.objects.filter(
             by.build_scope_filter(KEEPER_PERMISSION, "path"), kind__in=bookkeeping.PLACES
@@ -52,6 +53,7 @@ def _build_books_list_actions(request: Request, rule: LocalRule) -> dict[str, Ac
             note=_("建账后，该组织的资产、合同和收支将对居民公开。"),
             icon="plus",
         )
+
     return actions
 
 
@@ -59,7 +61,7 @@ def build_books_listing(request: Request, rule: LocalRule) -> Listing:
     """Build the staff list of account books; overdue rent is counted only where the viewer is bookkeeper."""
     by = request.viewer
     today = timezone.localdate()
-    rows = gate.filter_visible(Books.objects.select_related("thread", "group"), by, "list").annotate(
+    all_books = gate.filter_visible(Books.objects.select_related("thread", "group"), by, "list").annotate(
         running=Count("contracts", filter=Q(contracts__state=Contract.State.SIGNED, contracts__ends_on__gte=today)),
         late=Count("contracts", filter=Q(contracts__next_due__lte=today) & by.build_scope_filter(KEEPER_PERMISSION)),
     )
@@ -71,8 +73,8 @@ def build_books_listing(request: Request, rule: LocalRule) -> Listing:
     labels = {"mine": _("我负责的"), "rent": _("有欠租"), "account": _("账目待公布")}
 
     def build_name_cell(row: Books) -> Cell:
-        name = "desk" if by.can(KEEPER_PERMISSION, row.place_path) else "board"
-        return Cell(row.group.title, reverse(f"collective:{name}", args=[row.thread.number]), row.thread.number)
+        url_name = "desk" if by.can(KEEPER_PERMISSION, row.place_path) else "board"
+        return Cell(row.group.title, reverse(f"collective:{url_name}", args=[row.thread.number]), row.thread.number)
 
     def build_overdue_rent_cell(row: Any) -> Cell:
         href = f"{components.build_account_books_tab_link(row, 'contracts').href}?due=late"
@@ -84,28 +86,28 @@ def build_books_listing(request: Request, rule: LocalRule) -> Listing:
 
     return Listing(
         title=_("集体资产"),
-        rows=rows.order_by("place_path", "pk"),
+        rows=all_books.order_by("place_path", "pk"),
         columns=[
             Column(_("组织名称"), build_name_cell, sort="group__name"),
-            Column(_("社区"), lambda row: get_community_title(row.place_path), sort="place_path"),
+            Column(_("社区"), lambda books: get_community_title(books.place_path), sort="place_path"),
             Column(_("履行中的合同"), "running", sort="running", numeric=True),
             Column(_("欠租合同"), build_overdue_rent_cell, sort="late", numeric=True),
-            Column(_("公布周期"), lambda row: row.get_months_display()),
+            Column(_("公布周期"), lambda books: books.get_months_display()),
             Column(
                 _("本期截止"),
-                lambda row: Cell(row.next_on, tags=((labels["account"], "gold"),) if row.next_on < today else ()),
+                lambda books: Cell(books.next_on, tags=((labels["account"], "gold"),) if books.next_on < today else ()),
                 sort="next_on",
             ),
         ],
         views=[ListTab(_("全部")), *(ListTab(label, f"?only={name}") for name, label in labels.items())],
         filters=[
             SearchFilter(_("组织名称或编号"), ["group__name", "thread__number"], storable=True),
-            ChoiceFilter("kind", _("组织类型"), [(one, one.label) for one in bookkeeping.GROUPS], "group__kind"),
+            ChoiceFilter("kind", _("组织类型"), [(kind, kind.label) for kind in bookkeeping.GROUPS], "group__kind"),
             ChoiceFilter(
                 "only",
                 _("只看"),
                 labels.items(),
-                apply=lambda found, ticked: found.filter(*(conditions[name] for name in ticked)),
+                apply=lambda queryset, ticked_names: queryset.filter(*(conditions[name] for name in ticked_names)),
             ),
         ],
         export=Export(NOBODY),

@@ -120,9 +120,9 @@ def build_form_action(
     """Build a page action that calls `change` with a form or its data, then shows the row it returns."""
 
     def submit_and_redirect(sent: BaseForm) -> str:
-        acting = {"by": request.viewer, "now": timezone.now()}
-        made = change(sent, **acting) if takes_form else change(**sent.cleaned_data, **acting)
-        return get_staff_url(made) if made else ""
+        actor_kwargs = {"by": request.viewer, "now": timezone.now()}
+        changed_row = change(sent, **actor_kwargs) if takes_form else change(**sent.cleaned_data, **actor_kwargs)
+        return get_staff_url(changed_row) if changed_row else ""
 
     return Action(label, submit_and_redirect, form, **options)
 
@@ -131,11 +131,12 @@ def build_propose_to_meeting_action(request: Request, row: motions.Draft | None,
     """Return the action that puts a draft before a meeting, if the viewer may call meetings."""
     if row is None or not request.viewer.can("meeting.call", row.books.place_path):
         return {}
+
     action = build_form_action(
         request,
         _("提交会议表决"),
-        lambda *sent: forms.ProposeForm(*sent, codes=motions.list_deciding_procedures(row)),
-        lambda **data: resolutions.propose_draft_to_meeting(row=row, **data),
+        lambda *form_args: forms.ProposeForm(*form_args, codes=motions.list_deciding_procedures(row)),
+        lambda **kwargs: resolutions.propose_draft_to_meeting(row=row, **kwargs),
         offered=row.state == "draft" and not row.in_force_on,
         note=_("将列入下次会议的议题；如暂无会议，将自动新建。"),
         icon="vote",
@@ -167,15 +168,15 @@ def build_money_cell(fen: int, style: str = "") -> Cell:
 
 def build_contract_state_cell(row: Contract) -> Cell:
     """Return a table cell with a contract's state as of today."""
-    name = row.state
+    state = row.state
     if row.state == Contract.State.SIGNED:
-        name = "ended" if row.ends_on < timezone.localdate() else "running"
+        state = "ended" if row.ends_on < timezone.localdate() else "running"
     elif row.state == Contract.State.DRAFT and row.in_force_on:
-        name = "allowed"
-    word, style = CONTRACT_STATES[name]
-    return Cell(word, style=style)
+        state = "allowed"
+    label, style = CONTRACT_STATES[state]
+    return Cell(label, style=style)
 
 
 def build_payout_state_cell(row: Payout) -> Cell:
-    word, style = PAYOUT_STATES[row.state]
-    return Cell(word, style=style)
+    label, style = PAYOUT_STATES[row.state]
+    return Cell(label, style=style)

@@ -24,22 +24,23 @@ def build_contract_actions(
     request: Request, row: Contract, paid: dict[date, int], lines: list[Money]
 ) -> dict[str, Action]:
     today = timezone.localdate()
-    build = partial(components.build_form_action, request)
-    draft = row.state == Contract.State.DRAFT
-    signed = row.state == Contract.State.SIGNED
-    small = draft and not row.in_force_on and contracts.is_small_contract(row, LocalRule.get_in_force(today))
-    begins = {"starts_on": max(row.starts_on, row.in_force_on or row.starts_on)}
-    listed = signed and row.ground in {Contract.Ground.BEFORE, Contract.Ground.HOUSEHOLDS}
+    build_action = partial(components.build_form_action, request)
+    is_draft = row.state == Contract.State.DRAFT
+    is_signed = row.state == Contract.State.SIGNED
+    is_small = is_draft and not row.in_force_on and contracts.is_small_contract(row, LocalRule.get_in_force(today))
+    sign_initial = {"starts_on": max(row.starts_on, row.in_force_on or row.starts_on)}
+    is_listed = is_signed and row.ground in {Contract.Ground.BEFORE, Contract.Ground.HOUSEHOLDS}
+
     return {
-        "sign": build(
+        "sign": build_action(
             _("登记签订"),
-            partial(contract_forms.SignForm, by_minutes=small, initial=begins),
+            partial(contract_forms.SignForm, by_minutes=is_small, initial=sign_initial),
             partial(contracts.sign_contract, contract=row),
-            offered=draft and (small or row.in_force_on is not None),
+            offered=is_draft and (is_small or row.in_force_on is not None),
             note=_("签订后开始计租。合同原件仅工作人员可见。"),
             icon="handshake",
         ),
-        "rent": build(
+        "rent": build_action(
             _("登记租金"),
             partial(contract_forms.RentForm, contract=row, paid=paid),
             partial(rent_payments.record_rent_payment, contract=row),
@@ -47,7 +48,7 @@ def build_contract_actions(
             note=_("保存后立即公开，不能修改，只能冲销。"),
             icon="piggy-bank",
         ),
-        "counter": build(
+        "counter": build_action(
             _("冲销"),
             partial(MoneyReversalForm, rows=lines),
             partial(rent_payments.reverse_rent_payment, contract=row),
@@ -55,19 +56,19 @@ def build_contract_actions(
             note=_("原记录和冲销原因均公开，该期租金恢复为未收。"),
             icon="undo-2",
         ),
-        "paper": build(
+        "paper": build_action(
             _("上传合同原件"),
             contract_forms.SignedCopyForm,
             partial(contracts.upload_signed_copy, contract=row),
-            offered=signed and row.paper is None,
+            offered=is_signed and row.paper is None,
             note=_("上传后不能更换。"),
             icon="upload",
         ),
-        "drop": build(
+        "drop": build_action(
             _("作废"),
             forms.PublicReasonForm,
             partial(contracts.void_contract, contract=row),
-            offered=draft or (listed and not any(paid.values())),
+            offered=is_draft or (is_listed and not any(paid.values())),
             note=_("原因公开，作废后不能恢复。"),
             icon="trash-2",
         ),
@@ -78,35 +79,37 @@ def build_contract_change_actions(
     request: Request, row: Contract, pending: Amendment | None, ahead: int
 ) -> dict[str, Action]:
     today = timezone.localdate()
-    build = partial(components.build_form_action, request, group=_("变更和更正"))
-    signed = row.state == Contract.State.SIGNED
-    agreed = queries.get_agreed_end_date(row)
-    ended = agreed != row.ends_on
-    amendable = row.earns and pending is None
-    correcting = _("更正前后的日期和原因均公开，租金将重新计算。填写%(day)s即撤销提前终止。") % {
-        "day": board_text.format_full_date(agreed)
+    build_action = partial(components.build_form_action, request, group=_("变更和更正"))
+    is_signed = row.state == Contract.State.SIGNED
+    agreed_end = queries.get_agreed_end_date(row)
+    was_ended_early = agreed_end != row.ends_on
+    is_amendable = row.earns and pending is None
+
+    correction_note = _("更正前后的日期和原因均公开，租金将重新计算。填写%(day)s即撤销提前终止。") % {
+        "day": board_text.format_full_date(agreed_end)
     }
-    by_meeting = _("草案立即公开，经会议表决通过且决议生效后执行。")
+    meeting_note = _("草案立即公开，经会议表决通过且决议生效后执行。")
+
     return {
-        "remit": build(
+        "remit": build_action(
             _("减免租金"),
             partial(contract_forms.RemissionForm, contract=row),
             partial(amendments.draft_amendment, contract=row, kind=Amendment.Kind.REMISSION),
-            offered=amendable and any(queries.list_contract_instalments(row)),
-            note=by_meeting,
+            offered=is_amendable and any(queries.list_contract_instalments(row)),
+            note=meeting_note,
             button=_("保存草案"),
             icon="scale",
         ),
-        "amend": build(
+        "amend": build_action(
             _("变更租金或租期"),
             partial(contract_forms.ChangedTermsForm, contract=row),
             partial(amendments.draft_amendment, contract=row, kind=Amendment.Kind.TERMS),
-            offered=amendable,
-            note=by_meeting,
+            offered=is_amendable,
+            note=meeting_note,
             button=_("保存草案"),
             icon="pencil-line",
         ),
-        "withdraw": build(
+        "withdraw": build_action(
             _("撤回减免或变更"),
             forms.PublicReasonForm,
             partial(amendments.withdraw_amendment, contract=row),
@@ -114,23 +117,25 @@ def build_contract_change_actions(
             note=_("草案和撤回原因均公开。"),
             icon="undo-2",
         ),
-        "end": build(
-            _("更正终止日期") if ended else _("提前终止"),
+        "end": build_action(
+            _("更正终止日期") if was_ended_early else _("提前终止"),
             contract_forms.TerminateContractForm,
             partial(contracts.terminate_contract, contract=row),
-            offered=signed and (ended or row.ends_on >= rent.get_public_arrears_cutoff(today)),
-            note=correcting if ended else _("原因公开。租金计至终止日期，欠租继续保留。"),
+            offered=is_signed and (was_ended_early or row.ends_on >= rent.get_public_arrears_cutoff(today)),
+            note=correction_note if was_ended_early else _("原因公开。租金计至终止日期，欠租继续保留。"),
             icon="circle-x",
         ),
-        "call_off": build(
+        "call_off": build_action(
             _("起租前解除"),
             contract_forms.CancelContractForm,
             partial(settlements.cancel_contract_before_start, contract=row),
-            offered=signed and row.starts_on > rent.get_public_arrears_cutoff(today) and row.starts_on != row.signed_on,
+            offered=is_signed
+            and row.starts_on > rent.get_public_arrears_cutoff(today)
+            and row.starts_on != row.signed_on,
             note=_("原因公开，解除后不能恢复。不再计租，已收租金可退还。"),
             icon="circle-x",
         ),
-        "refund": build(
+        "refund": build_action(
             _("退还租金"),
             partial(contract_forms.RefundForm, initial={"fen": ahead}),
             partial(settlements.refund_rent, contract=row),
@@ -138,7 +143,7 @@ def build_contract_change_actions(
             note=_("将记为支出并公开，原收款记录不变。已记作其他支出的，请先冲销。"),
             icon="undo-2",
         ),
-        "arrears": build(
+        "arrears": build_action(
             _("补录旧欠"),
             partial(contract_forms.ArrearsForm, initial={"fen": row.arrears or None}),
             partial(settlements.set_carried_over_arrears, contract=row),
@@ -157,10 +162,12 @@ def suggest_next_contract_step(row: Contract, actions: dict[str, Action]) -> tup
         return _("有多交的租金，退还后请登记。"), "refund"
     if row.next_due is not None and row.next_due <= today:
         return _("%(day)s到期的租金尚未收齐。") % {"day": board_text.format_full_date(row.next_due)}, "rent"
+
     if queries.filter_expiring_leases(Contract.objects.filter(pk=row.pk), today).exists():
         return _("合同将于%(day)s到期，请确定续租或重新招租。") % {
             "day": board_text.format_full_date(row.ends_on)
         }, build_renewal_link(row)
+
     return "", "rent" if row.next_due else "paper"
 
 

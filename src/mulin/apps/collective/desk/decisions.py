@@ -24,12 +24,12 @@ CHANGES = (
 )
 
 
-def _find_pending_resolution(row: motions.Draft) -> Thread | None:
+def _find_pending_resolution(draft: motions.Draft) -> Thread | None:
     """Return the passed resolution with a draft's exact motion that is not yet in force, or None."""
-    waiting = Entry.objects.filter(thread__kind="resolution", thread__state__in=("passed", "posted"))
-    about = waiting.filter(verb="resolution_passed", payload__contains=row.thread.number)
-    for entry in about.select_related("thread").order_by("-seq"):
-        if motions.matches_draft_motion(row, json.loads(entry.shown_payload)["text"]):
+    pending_entries = Entry.objects.filter(thread__kind="resolution", thread__state__in=("passed", "posted"))
+    entries_about_draft = pending_entries.filter(verb="resolution_passed", payload__contains=draft.thread.number)
+    for entry in entries_about_draft.select_related("thread").order_by("-seq"):
+        if motions.matches_draft_motion(draft, json.loads(entry.shown_payload)["text"]):
             return entry.thread
     return None
 
@@ -37,35 +37,42 @@ def _find_pending_resolution(row: motions.Draft) -> Thread | None:
 def build_meeting_decision_context(thread: Thread, waiting: motions.Draft | None) -> dict[str, Any]:
     """Return the template context for a contract's or payout's agenda items, changes and pending motion."""
     lines = list(parse_entry_rows(thread.entries.filter(verb__in=CHANGES).order_by("seq")))
-    refused = lines[-1] if waiting and lines and lines[-1].verb == "left_undecided" else None
+    refusal_line = lines[-1] if waiting and lines and lines[-1].verb == "left_undecided" else None
     return {
         "items": list(AgendaItem.objects.filter(about=thread.number).select_related("meeting__thread").order_by("pk")),
         "changes": [
             (line.at, entry_text.ENTRY_TITLES[line.verb], entry_text.describe_collective_entry(line)) for line in lines
         ],
         "motion": motions.format_draft_motion(waiting) if waiting else "",
-        "undecided": entry_text.describe_collective_entry(refused) if refused else "",
+        "undecided": entry_text.describe_collective_entry(refusal_line) if refusal_line else "",
     }
 
 
 def get_next_approval_step(row: motions.Draft, items: Sequence[AgendaItem], by: Viewer) -> tuple[str, str | Link]:
     """Return the hint and action for a draft's next step: proposal, meeting or resolution."""
-    calls = by.can("meeting.call", row.books.place_path)
+    may_call_meetings = by.can("meeting.call", row.books.place_path)
     if resolution := _find_pending_resolution(row):
-        name = "deliberation:resolution_desk" if calls else "deliberation:resolution"
-        link = Link(_("查看决议"), reverse(name, args=[resolution.number]), "scale")
+        url_name = "deliberation:resolution_desk" if may_call_meetings else "deliberation:resolution"
+        link = Link(_("查看决议"), reverse(url_name, args=[resolution.number]), "scale")
         if resolution.state == "passed":
             return _("表决已通过，请张贴公示决议。"), link
         return _("决议公示中，期满并确认生效后方可执行。"), link
-    coming = [one for one in items if one.meeting.state in COMING and one.purpose != "hear" and not one.disposition]
-    if coming:
-        meeting = coming[-1].meeting
+
+    coming_items = [
+        agenda_item
+        for agenda_item in items
+        if agenda_item.meeting.state in COMING and agenda_item.purpose != "hear" and not agenda_item.disposition
+    ]
+    if coming_items:
+        meeting = coming_items[-1].meeting
         href = (
             components.get_staff_url(meeting)
-            if calls
+            if may_call_meetings
             else reverse("deliberation:meeting", args=[meeting.thread.number])
         )
         return _("已列入会议议题，等待表决。"), Link(_("查看会议"), href, "vote")
-    if not calls:
+
+    if not may_call_meetings:
         return _("须经会议表决，请由书记提交会议。"), ""
+
     return _("须经会议表决，决议生效后才能执行。"), "propose"

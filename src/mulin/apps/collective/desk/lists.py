@@ -45,20 +45,22 @@ ALL = ListTab(_("全部"))
 
 
 def serve_account_books_tab(
-    request: Request, books: Books, section: str, names: Sequence[str] = (), **parts: Any
+    request: Request, books: Books, section: str, names: Sequence[str] = (), **listing_options: Any
 ) -> HttpResponse:
     """Serve one list tab of a group's books with the named actions; the last is the primary button."""
-    offered = {name: action for name, action in build_bookkeeping_actions(request, books).items() if name in names}
+    offered_actions = {
+        name: action for name, action in build_bookkeeping_actions(request, books).items() if name in names
+    }
     defaults: dict[str, Any] = {
         "title": components.SECTIONS[section],
         "subtitle": books.group.title,
         "parent": Link(books.group.title, components.get_staff_url(books)),
         "export": Export(NOBODY),
-        "actions": offered,
+        "actions": offered_actions,
         "primary": names[-1] if names else "",
     }
     context = {"books": books, "sections": components.list_account_books_tabs(books, section)}
-    return serve_list(request, Listing(**defaults | parts), "collective/section_list.html", context)
+    return serve_list(request, Listing(**defaults | listing_options), "collective/section_list.html", context)
 
 
 def _build_multi_choice_filter(name: str, label: Text, options: dict[str, tuple[Text, Q]]) -> ChoiceFilter:
@@ -66,7 +68,10 @@ def _build_multi_choice_filter(name: str, label: Text, options: dict[str, tuple[
         return rows.filter(reduce(or_, (options[one][1] for one in ticked)))
 
     return ChoiceFilter(
-        name, label, [(value, word) for value, (word, _condition) in options.items()], apply=filter_by_ticked_options
+        name,
+        label,
+        [(value, option_label) for value, (option_label, _condition) in options.items()],
+        apply=filter_by_ticked_options,
     )
 
 
@@ -75,8 +80,9 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
     """List a group's contracts with the rent owed on each."""
     books = components.get_managed_books_or_404(request, number)
     today = timezone.localdate()
-    rows = gate.filter_visible(books.contracts.select_related("thread"), request.viewer, "list").order_by("-pk")
-    paid = queries.get_rent_paid_by_thread(books)
+    contracts = gate.filter_visible(books.contracts.select_related("thread"), request.viewer, "list").order_by("-pk")
+    paid_by_thread = queries.get_rent_paid_by_thread(books)
+
     states = {
         "draft": Q(state="draft", in_force_on=None),
         "allowed": Q(state="draft", in_force_on__isnull=False),
@@ -84,23 +90,24 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
         "ended": Q(state="signed", ends_on__lt=today),
         "dropped": Q(state="dropped"),
     }
-    due: dict[str, tuple[Text, Q]] = {
+    due_options: dict[str, tuple[Text, Q]] = {
         "late": (_("有欠租"), Q(next_due__lte=today)),
         "ending": (
             _("90 天内到期"),
             Q(pk__in=queries.filter_expiring_leases(books.contracts.all(), today).values("pk")),
         ),
     }
+
     return serve_account_books_tab(
         request,
         books,
         "contracts",
         ("earlier", "draft"),
-        rows=rows,
+        rows=contracts,
         columns=[
             Column(
                 _("租赁资产"),
-                lambda row: Cell(row.what, components.get_staff_url(row), row.thread.number),
+                lambda contract: Cell(contract.what, components.get_staff_url(contract), contract.thread.number),
                 sort="what",
             ),
             Column(_("编号"), "thread__number", shown=False),
@@ -110,14 +117,14 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
             Column(_("到期日期"), "ends_on", sort="ends_on"),
             Column(
                 _("年租金"),
-                lambda row: components.build_money_cell(rent.compute_yearly_rent(row.terms, today)),
+                lambda contract: components.build_money_cell(rent.compute_yearly_rent(contract.terms, today)),
                 numeric=True,
             ),
             Column(_("应收日期"), "next_due", sort="next_due"),
             Column(
                 _("欠租"),
-                lambda row: components.build_money_cell(
-                    queries.compute_rent_owed(row, paid[row.thread_id], today), "late"
+                lambda contract: components.build_money_cell(
+                    queries.compute_rent_owed(contract, paid_by_thread[contract.thread_id], today), "late"
                 ),
                 numeric=True,
             ),
@@ -125,15 +132,17 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
         views=[
             ALL,
             ListTab(_("履行中"), "?state=running"),
-            *(ListTab(word, f"?due={name}") for name, (word, _condition) in due.items()),
+            *(ListTab(label, f"?due={name}") for name, (label, _condition) in due_options.items()),
             ListTab(_("草案"), "?state=draft&state=allowed"),
         ],
         filters=[
             SearchFilter(_("资产、承租方或编号"), ["what", "tenant", "thread__number"]),
             _build_multi_choice_filter(
-                "state", _("状态"), {name: (components.CONTRACT_STATES[name][0], q) for name, q in states.items()}
+                "state",
+                _("状态"),
+                {name: (components.CONTRACT_STATES[name][0], condition) for name, condition in states.items()},
             ),
-            _build_multi_choice_filter("due", _("只看"), due),
+            _build_multi_choice_filter("due", _("只看"), due_options),
             DateFilter(_("到期日期"), "ends_on"),
         ],
         links=[Link(_("导入表格"), reverse("imports:contracts"), "upload")],
@@ -141,12 +150,12 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
     )
 
 
-def _build_asset_usage_state_cell(row: Any) -> Cell:
-    if row.missing_on:
+def _build_asset_usage_state_cell(asset: Any) -> Cell:
+    if asset.missing_on:
         return Cell(_("去向待核实"), style=components.WAITING)
-    if row.let:
+    if asset.let:
         return Cell(_("已签合同"), style=components.DOING)
-    return Cell(row.get_state_display(), note=row.note)
+    return Cell(asset.get_state_display(), note=asset.note)
 
 
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
@@ -154,12 +163,16 @@ def list_assets(request: Request, number: str) -> HttpResponse:
     """List a group's assets; selected ones can be leased or given another state."""
     books = components.get_managed_books_or_404(request, number)
     today = timezone.localdate()
-    let = Contract.objects.filter(assets=OuterRef("pk"), state="signed", starts_on__lte=today, ends_on__gte=today)
+    running_leases = Contract.objects.filter(
+        assets=OuterRef("pk"), state="signed", starts_on__lte=today, ends_on__gte=today
+    )
     actions = build_bookkeeping_actions(request, books)
 
     def change_state(ticked: list[Asset]) -> Action:
-        chosen = books.assets.filter(pk__in=[row.pk for row in ticked])
-        return replace(actions["state"], form=partial(actions["state"].form, assets=chosen, initial={"assets": ticked}))
+        chosen_assets = books.assets.filter(pk__in=[asset.pk for asset in ticked])
+        return replace(
+            actions["state"], form=partial(actions["state"].form, assets=chosen_assets, initial={"assets": ticked})
+        )
 
     def draft_contract(ticked: list[Asset]) -> Action:
         return replace(actions["draft"], form=partial(actions["draft"].form, ticked=ticked))
@@ -169,14 +182,18 @@ def list_assets(request: Request, number: str) -> HttpResponse:
         books,
         "assets",
         ("asset",),
-        rows=gate.filter_visible(books.assets.annotate(let=Exists(let)), request.viewer, "list").order_by("pk"),
+        rows=gate.filter_visible(books.assets.annotate(let=Exists(running_leases)), request.viewer, "list").order_by(
+            "pk"
+        ),
         columns=[
-            Column(_("资产名称"), lambda row: Cell(row.name, f"?do=asset&asset={row.uuid}", row.code), sort="name"),
+            Column(
+                _("资产名称"), lambda asset: Cell(asset.name, f"?do=asset&asset={asset.uuid}", asset.code), sort="name"
+            ),
             Column(_("资产编号"), "code", shown=False),
-            Column(_("类别"), lambda row: row.get_kind_display(), sort="kind"),
+            Column(_("类别"), lambda asset: asset.get_kind_display(), sort="kind"),
             Column(_("使用情况"), _build_asset_usage_state_cell, sort="state"),
-            Column(_("面积（平方米）"), lambda row: Decimal(row.area) / 100 or None, sort="area", numeric=True),
-            Column(_("账面价值"), lambda row: components.build_money_cell(row.fen), sort="fen", numeric=True),
+            Column(_("面积（平方米）"), lambda asset: Decimal(asset.area) / 100 or None, sort="area", numeric=True),
+            Column(_("账面价值"), lambda asset: components.build_money_cell(asset.fen), sort="fen", numeric=True),
             Column(_("坐落"), "where"),
             Column(_("保管人"), "keeper"),
         ],
@@ -189,7 +206,7 @@ def list_assets(request: Request, number: str) -> HttpResponse:
                 _("使用情况"),
                 {
                     "contract": (_("已签合同"), Q(let=True)),
-                    **{one.value: (one.label, Q(let=False, state=one)) for one in Asset.State},
+                    **{state.value: (state.label, Q(let=False, state=state)) for state in Asset.State},
                     "missing": (_("去向待核实"), Q(missing_on__isnull=False)),
                 },
             ),
@@ -204,55 +221,57 @@ def list_assets(request: Request, number: str) -> HttpResponse:
     )
 
 
-def _build_money_line_cell(row: Any) -> Cell:
-    word = _("冲销") if row.counters_id else _("已冲销") if row.cancelled else ""
-    href = "" if row.thread.kind == "books" else reverse(f"collective:{row.thread.kind}", args=[row.thread.number])
-    return Cell(row.what or KINDS[row.kind].title, href, tags=((word, ""),) if word else ())
+def _build_money_line_cell(line: Any) -> Cell:
+    word = _("冲销") if line.counters_id else _("已冲销") if line.cancelled else ""
+    href = "" if line.thread.kind == "books" else reverse(f"collective:{line.thread.kind}", args=[line.thread.number])
+    return Cell(line.what or KINDS[line.kind].title, href, tags=((word, ""),) if word else ())
 
 
-def _build_receipt_cell(row: Money) -> Cell:
-    return Cell(_("查看"), reverse("photo", args=[row.receipt.uuid])) if row.receipt else Cell()
+def _build_receipt_cell(line: Money) -> Cell:
+    return Cell(_("查看"), reverse("photo", args=[line.receipt.uuid])) if line.receipt else Cell()
 
 
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def list_transactions(request: Request, number: str) -> HttpResponse:
     """List every money line of a group's account, newest first."""
     books = components.get_managed_books_or_404(request, number)
-    rows = queries.list_money_lines(books).annotate(cancelled=Exists(Money.objects.filter(counters=OuterRef("pk"))))
-    ways: dict[str, tuple[Text, Q]] = {"in": (_("收入"), Q(incoming=True)), "out": (_("支出"), Q(incoming=False))}
+    lines = queries.list_money_lines(books).annotate(cancelled=Exists(Money.objects.filter(counters=OuterRef("pk"))))
+    directions: dict[str, tuple[Text, Q]] = {"in": (_("收入"), Q(incoming=True)), "out": (_("支出"), Q(incoming=False))}
     return serve_account_books_tab(
         request,
         books,
         "money",
         ("counter", "money"),
-        rows=rows.select_related("thread", "receipt").order_by("-day", "-pk"),
+        rows=lines.select_related("thread", "receipt").order_by("-day", "-pk"),
         columns=[
             Column(_("摘要"), _build_money_line_cell),
             Column(_("日期"), "day", sort="day"),
-            Column(_("类别"), lambda row: KINDS[row.kind].title, sort="kind"),
-            Column(_("收入"), lambda row: components.build_money_cell(row.fen if row.incoming else 0), numeric=True),
-            Column(_("支出"), lambda row: components.build_money_cell(0 if row.incoming else row.fen), numeric=True),
+            Column(_("类别"), lambda line: KINDS[line.kind].title, sort="kind"),
+            Column(_("收入"), lambda line: components.build_money_cell(line.fen if line.incoming else 0), numeric=True),
+            Column(_("支出"), lambda line: components.build_money_cell(0 if line.incoming else line.fen), numeric=True),
             Column(_("票据"), _build_receipt_cell, exported=False),
         ],
-        views=[ALL, *(ListTab(word, f"?way={name}") for name, (word, _condition) in ways.items())],
+        views=[ALL, *(ListTab(label, f"?way={name}") for name, (label, _condition) in directions.items())],
         filters=[
             SearchFilter(_("摘要"), ["what"]),
-            _build_multi_choice_filter("way", _("收支"), ways),
+            _build_multi_choice_filter("way", _("收支"), directions),
             ChoiceFilter("kind", _("类别"), [(code, kind.title) for code, kind in KINDS.items()]),
             DateFilter(_("日期"), "day"),
         ],
     )
 
 
-def _build_posting_state_cell(row: Statement) -> Cell:
-    return Cell(_("已张贴"), style=components.DONE) if row.posted_on else Cell(_("待张贴"), style=components.WAITING)
+def _build_posting_state_cell(statement: Statement) -> Cell:
+    return (
+        Cell(_("已张贴"), style=components.DONE) if statement.posted_on else Cell(_("待张贴"), style=components.WAITING)
+    )
 
 
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def list_statements(request: Request, number: str) -> HttpResponse:
     """List the account statements and member lists that were created for public posting."""
     books = components.get_managed_books_or_404(request, number)
-    rows = gate.filter_visible(books.statements.select_related("thread").defer("content"), request.viewer, "list")
+    statements = gate.filter_visible(books.statements.select_related("thread").defer("content"), request.viewer, "list")
     states: dict[str, tuple[Text, Q]] = {
         "made": (_("待张贴"), Q(posted_on=None)),
         "posted": (_("已张贴"), Q(posted_on__isnull=False)),
@@ -262,14 +281,20 @@ def list_statements(request: Request, number: str) -> HttpResponse:
         books,
         "statements",
         ("months", "account"),
-        rows=rows.order_by("-pk"),
+        rows=statements.order_by("-pk"),
         columns=[
             Column(
                 _("公示"),
-                lambda row: Cell(row.get_kind_display(), components.get_staff_url(row), row.thread.number),
+                lambda statement: Cell(
+                    statement.get_kind_display(), components.get_staff_url(statement), statement.thread.number
+                ),
             ),
             Column(_("状态"), _build_posting_state_cell),
-            Column(_("公布期间"), lambda row: board_text.format_date_range(row.first, row.last), sort="last"),
+            Column(
+                _("公布期间"),
+                lambda statement: board_text.format_date_range(statement.first, statement.last),
+                sort="last",
+            ),
             Column(_("张贴日期"), "posted_on", sort="posted_on"),
             Column(_("异议截止"), "objections_on", sort="objections_on"),
         ],
@@ -293,16 +318,18 @@ def list_payouts(request: Request, number: str) -> HttpResponse:
         ("plan",),
         rows=gate.filter_visible(books.payouts.select_related("thread"), request.viewer, "list").order_by("-pk"),
         columns=[
-            Column(_("分配方案"), lambda row: Cell(row.title, components.get_staff_url(row), row.thread.number)),
+            Column(
+                _("分配方案"), lambda payout: Cell(payout.title, components.get_staff_url(payout), payout.thread.number)
+            ),
             Column(_("状态"), components.build_payout_state_cell, sort="state"),
-            Column(_("可分配的收益"), lambda row: components.build_money_cell(row.fen), sort="fen", numeric=True),
-            Column(_("分给成员"), lambda row: components.build_money_cell(row.payable), numeric=True),
-            Column(_("成员人数"), lambda row: row.members or None, numeric=True),
+            Column(_("可分配的收益"), lambda payout: components.build_money_cell(payout.fen), sort="fen", numeric=True),
+            Column(_("分给成员"), lambda payout: components.build_money_cell(payout.payable), numeric=True),
+            Column(_("成员人数"), lambda payout: payout.members or None, numeric=True),
             Column(_("发放日期"), "pay_on", sort="pay_on"),
         ],
         filters=[
             ChoiceFilter(
-                "state", _("状态"), [(name, word) for name, (word, _style) in components.PAYOUT_STATES.items()]
+                "state", _("状态"), [(name, label) for name, (label, _style) in components.PAYOUT_STATES.items()]
             ),
             DateFilter(_("发放日期"), "pay_on"),
         ],

@@ -46,51 +46,57 @@ from mulin.core.workbench import (
 GONE = _("已迁出或去世")
 
 
-def _submit_member_form(books: Books, form: member_forms.MemberForm, **acting: Any) -> None:
-    said = form.cleaned_data
-    outside = (
-        said["outside"] or said["kind"] == Stake.Kind.COLLECTIVE or members.NON_RESIDENT_SUFFIX.search(said["who"])
+def _submit_member_form(books: Books, form: member_forms.MemberForm, **actor_kwargs: Any) -> None:
+    cleaned_data = form.cleaned_data
+    is_non_resident = (
+        cleaned_data["outside"]
+        or cleaned_data["kind"] == Stake.Kind.COLLECTIVE
+        or members.NON_RESIDENT_SUFFIX.search(cleaned_data["who"])
     )
-    person = None if outside else person_lookup.resolve_person_field(form, "who", acting["by"])
-    facts = {name: said[name] for name in ("shares", "starts_on", "why", "kind")}
-    row = Stake(
+    person = None if is_non_resident else person_lookup.resolve_person_field(form, "who", actor_kwargs["by"])
+
+    stake_fields = {name: cleaned_data[name] for name in ("shares", "starts_on", "why", "kind")}
+    stake = Stake(
         person=person,
-        name=person.name if person else clean_place_name(members.NON_RESIDENT_SUFFIX.sub("", said["who"]), 120),
-        birth_year=None if person else said["birth_year"],
-        household=collapse_whitespace(said["household"]),
-        account=said["account"] or "",
-        **facts,
+        name=person.name if person else clean_place_name(members.NON_RESIDENT_SUFFIX.sub("", cleaned_data["who"]), 120),
+        birth_year=None if person else cleaned_data["birth_year"],
+        household=collapse_whitespace(cleaned_data["household"]),
+        account=cleaned_data["account"] or "",
+        **stake_fields,
     )
-    members.admit_members(books=books, rows=[row], key=said["key"], **acting)
+    members.admit_members(books=books, rows=[stake], key=cleaned_data["key"], **actor_kwargs)
 
 
-def _submit_bank_account_form(stake: Stake, *, account: str | None, **acting: Any) -> None:
-    members.set_bank_account(stake=stake, account=account or "", **acting)
+def _submit_bank_account_form(stake: Stake, *, account: str | None, **actor_kwargs: Any) -> None:
+    members.set_bank_account(stake=stake, account=account or "", **actor_kwargs)
 
 
-def _is_stake_of_departed_resident(row: Stake) -> bool:
-    return bool(row.person and row.person.left_on and not row.ends_on and not row.kind)
+def _is_stake_of_departed_resident(stake: Stake) -> bool:
+    return bool(stake.person and stake.person.left_on and not stake.ends_on and not stake.kind)
 
 
-def _describe_membership_end(row: Stake) -> str:
-    return " · ".join(filter(None, (str(law.LAWFUL_END_REASONS.get(row.ended, "")), row.ended_why)))
+def _describe_membership_end(stake: Stake) -> str:
+    return " · ".join(filter(None, (str(law.LAWFUL_END_REASONS.get(stake.ended, "")), stake.ended_why)))
 
 
 def _build_stake_timeline(stakes: QuerySet[Stake]) -> list[TimelineItem]:
-    items = []
-    for row in stakes.select_related("books").order_by("-starts_on", "-pk"):
-        if row.ends_on and row.ended != law.CHANGED:
-            items.append(
-                TimelineItem(row.ends_on, _("终止成员身份"), text=_describe_membership_end(row), icon="log-out")
+    timeline = []
+    for stake in stakes.select_related("books").order_by("-starts_on", "-pk"):
+        if stake.ends_on and stake.ended != law.CHANGED:
+            timeline.append(
+                TimelineItem(stake.ends_on, _("终止成员身份"), text=_describe_membership_end(stake), icon="log-out")
             )
-        why = " · ".join(filter(None, [row.why, str(_("建账时已是成员")) if row.predates_books else ""]))
-        items.append(TimelineItem(row.starts_on, board_text.format_shares(row.shares), text=why, icon="users-round"))
-    return items
+        why = " · ".join(filter(None, [stake.why, str(_("建账时已是成员")) if stake.predates_books else ""]))
+        timeline.append(
+            TimelineItem(stake.starts_on, board_text.format_shares(stake.shares), text=why, icon="users-round")
+        )
+
+    return timeline
 
 
-def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QuerySet[Stake]) -> HttpResponse:
-    build = partial(components.build_form_action, request)
-    holds = stake.ends_on is None
+def _serve_stake_page(request: Request, books: Books, stake: Stake, stakes: QuerySet[Stake]) -> HttpResponse:
+    build_action = partial(components.build_form_action, request)
+    is_current = stake.ends_on is None
     parent = components.build_account_books_tab_link(books, "members")
 
     def remove_member(_form: forms.EmptyForm) -> str:
@@ -98,15 +104,15 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QueryS
         return parent.href
 
     actions = {
-        "change": build(
+        "change": build_action(
             _("变更份额"),
             member_forms.SharesForm,
             partial(members.change_member_shares, stake=stake),
-            offered=holds,
+            offered=is_current,
             note=_("自明天起生效，并通知本人。"),
             icon="pencil-line",
         ),
-        "account": build(
+        "account": build_action(
             _("变更银行账号"),
             member_forms.BankAccountForm,
             partial(_submit_bank_account_form, stake),
@@ -114,30 +120,30 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QueryS
             note=_("有户号的，该成员将成为全户的领款人，并通知全户。留空保存即删除账号。"),
             icon="piggy-bank",
         ),
-        "household": build(
+        "household": build_action(
             _("变更户号"),
             partial(member_forms.HouseholdForm, initial={"household": stake.household}),
-            lambda household, **acting: members.set_member_household(
-                stake=stake, household=collapse_whitespace(household), **acting
+            lambda household, **actor_kwargs: members.set_member_household(
+                stake=stake, household=collapse_whitespace(household), **actor_kwargs
             ),
             offered=stake.kind != Stake.Kind.COLLECTIVE,
             note=_("未发放的分红改由新户领取，并通知本人。"),
             icon="users-round",
             edits=True,
         ),
-        "kept": build(
+        "kept": build_action(
             _("去世，份额留在户内"),
             member_forms.KeepStakeInHouseholdForm,
             partial(members.leave_deceased_stake_to_household, stake=stake),
-            offered=holds and not stake.kind,
+            offered=is_current and not stake.kind,
             note=_("该户照常分红，但该份额不再有表决权。章程规定去世后收回份额的，请使用“终止成员身份”。"),
             icon="users-round",
         ),
-        "end": build(
+        "end": build_action(
             _("终止成员身份"),
             member_forms.EndMembershipForm,
             partial(members.end_membership, stake=stake),
-            offered=holds,
+            offered=is_current,
             note=_("仅可因法律或章程规定的原因终止。除去世外，均会通知本人。"),
             icon="log-out",
         ),
@@ -149,10 +155,10 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QueryS
             icon="trash-2",
         ),
     }
-    hers = (
-        rows.filter(person=stake.person)
+    member_stakes = (
+        stakes.filter(person=stake.person)
         if stake.person
-        else rows.filter(person=None, name=stake.name, household=stake.household)
+        else stakes.filter(person=None, name=stake.name, household=stake.household)
     )
     context = {
         "books": books,
@@ -160,8 +166,8 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QueryS
         "shares": board_text.format_shares(stake.shares),
         "gone": _is_stake_of_departed_resident(stake),
     }
-    family = rows.filter(household=stake.household, ends_on=None).exclude(household="").order_by("pk")
-    context |= {"family": family, "payee": households.get_household_payees(books).get(stake.household)}
+    household_stakes = stakes.filter(household=stake.household, ends_on=None).exclude(household="").order_by("pk")
+    context |= {"family": household_stakes, "payee": households.get_household_payees(books).get(stake.household)}
     record = Record(
         title=stake.name,
         url=f"{parent.href}?stake={stake.uuid}",
@@ -169,7 +175,7 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QueryS
         template="collective/stake.html",
         facts="collective/stake_facts.html",
         dated=stake,
-        context=lambda: context | {"history": _build_stake_timeline(hers)},
+        context=lambda: context | {"history": _build_stake_timeline(member_stakes)},
     )
     return serve_record(request, record, actions, next_step="end" if context["gone"] else "change")
 
@@ -179,18 +185,21 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
     """List a collective's members with their stakes; `?stake=` opens one stake."""
     books = components.get_managed_books_or_404(request, number)
     today = timezone.localdate()
-    rows = gate.filter_visible(books.stakes.select_related("person__place"), request.viewer, "list")
+    stakes = gate.filter_visible(books.stakes.select_related("person__place"), request.viewer, "list")
+
     stake = None
     with suppress(ValueError):
-        stake = rows.filter(uuid=UUID(request.GET.get("stake", ""))).first()
+        stake = stakes.filter(uuid=UUID(request.GET.get("stake", ""))).first()
     if stake:
-        return _serve_stake_page(request, books, stake, rows)
-    whole = queries.filter_stakes_held_on_day(rows, today).aggregate(
+        return _serve_stake_page(request, books, stake, stakes)
+
+    totals = queries.filter_stakes_held_on_day(stakes, today).aggregate(
         members=Count("pk", filter=Q(kind="")), shares=Sum("shares", default=0)
     )
-    total = {"members": whole["members"], "shares": board_text.format_shares(int(whole["shares"]))}
+    subtitle_values = {"members": totals["members"], "shares": board_text.format_shares(int(totals["shares"]))}
+
     payees = households.get_household_payees(books)
-    paid_with = Exists(
+    has_household_account = Exists(
         books.stakes.filter(household=OuterRef("household"), ends_on=None, kind="")
         .exclude(account="")
         .exclude(household="")
@@ -198,10 +207,11 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
     states = {
         "current": (_("现有成员"), Q(ends_on=None) | Q(ends_on__gte=today)),
         "check": (GONE, Q(ends_on=None, person__left_on__isnull=False)),
-        "no_account": (_("未登记账号"), Q(ends_on=None, account="", kind="") & ~paid_with),
+        "no_account": (_("未登记账号"), Q(ends_on=None, account="", kind="") & ~has_household_account),
         "outside": (_("没有居民档案"), Q(ends_on=None, person=None, kind="")),
         "ended": (_("已终止或已变更"), Q(ends_on__lt=today)),
     }
+
     actions = {
         "list": components.build_form_action(
             request,
@@ -228,7 +238,9 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
             (row.kind == Stake.Kind.KEPT, _("已故"), ""),
             (payees.get(row.household) == row, _("领款人"), ""),
         )
-        return Cell(row.name, f"?stake={row.uuid}", tags=tuple((word, tone) for shown, word, tone in tags if shown))
+        return Cell(
+            row.name, f"?stake={row.uuid}", tags=tuple((label, tone) for is_shown, label, tone in tags if is_shown)
+        )
 
     def build_export_disclosure(found: QuerySet[Stake]) -> Disclosure:
         return Disclosure(iter_column_uuids(found, "person__uuid"), "portion", gettext_noop("导出集体成员名册"))
@@ -237,37 +249,43 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
         request,
         books,
         "members",
-        subtitle=_("成员 %(members)s 人，共 %(shares)s。") % total,
-        rows=rows.order_by("household", "person__place_path", "pk"),
+        subtitle=_("成员 %(members)s 人，共 %(shares)s。") % subtitle_values,
+        rows=stakes.order_by("household", "person__place_path", "pk"),
         columns=[
             Column(_("姓名"), build_name_cell, sort="name"),
             Column(_("门牌"), "person__place__title", sort="person__place_path"),
             Column(
                 _("份额"),
-                lambda row: Cell(board_text.format_shares(row.shares), value=Decimal(row.shares) / 100),
+                lambda member_stake: Cell(
+                    board_text.format_shares(member_stake.shares), value=Decimal(member_stake.shares) / 100
+                ),
                 sort="shares",
                 numeric=True,
             ),
             Column(
                 _("起始日期"),
-                lambda row: _("建账时已是成员") if row.starts_on == books.opened_on else row.starts_on,
+                lambda member_stake: (
+                    _("建账时已是成员") if member_stake.starts_on == books.opened_on else member_stake.starts_on
+                ),
                 sort="starts_on",
             ),
             Column(
-                _("终止日期"), lambda row: Cell(row.ends_on or "", note=_describe_membership_end(row)), sort="ends_on"
+                _("终止日期"),
+                lambda member_stake: Cell(member_stake.ends_on or "", note=_describe_membership_end(member_stake)),
+                sort="ends_on",
             ),
             Column(_("依据"), "why"),
             Column(_("户号"), "household", sort="household"),
-            Column(_("账号尾号"), lambda row: row.account[-4:], exported=False),
+            Column(_("账号尾号"), lambda member_stake: member_stake.account[-4:], exported=False),
         ],
-        views=[ALL, *(ListTab(word, f"?state={name}") for name, (word, _condition) in states.items())],
+        views=[ALL, *(ListTab(label, f"?state={name}") for name, (label, _condition) in states.items())],
         filters=[
             SearchFilter(_("姓名或户号"), ["name", "household"]),
             ChoiceFilter(
                 "state",
                 _("状态"),
-                [(name, word) for name, (word, _condition) in states.items()],
-                apply=lambda found, ticked: found.filter(reduce(or_, (states[name][1] for name in ticked))),
+                [(name, label) for name, (label, _condition) in states.items()],
+                apply=lambda queryset, ticked: queryset.filter(reduce(or_, (states[name][1] for name in ticked))),
             ),
         ],
         export=Export(build_export_disclosure),

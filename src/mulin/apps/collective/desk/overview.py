@@ -29,48 +29,59 @@ HISTORY = 20
 OWN_KINDS = {code: kind for code, kind in KINDS.items() if code not in CONTRACT_AND_PAYOUT_KINDS}
 
 
-def _submit_money_form(books: Books, form: MoneyForm, **acting: Any) -> None:
+def _submit_money_form(books: Books, form: MoneyForm, **actor_kwargs: Any) -> None:
     bookkeeping.record_income_and_spending(
-        books=books, sums=[form.build_money_line()], key=form.cleaned_data["key"], **acting
+        books=books, sums=[form.build_money_line()], key=form.cleaned_data["key"], **actor_kwargs
     )
 
 
-def _submit_asset_form(books: Books, *, key: str, by: Any, now: Any, **said: Any) -> None:
-    assets.add_or_update_asset(books=books, said=said, key=key, by=by, now=now)
+def _submit_asset_form(books: Books, *, key: str, by: Any, now: Any, **asset_fields: Any) -> None:
+    assets.add_or_update_asset(books=books, said=asset_fields, key=key, by=by, now=now)
 
 
-def _submit_contract_form(books: Books, form: contract_forms.ContractTermsForm, **acting: Any) -> Contract:
-    row = form.build_contract()
-    said = form.cleaned_data
-    if row.ground == Contract.Ground.BEFORE:
-        row.counts_from = contracts.compute_rent_tracking_start(row, said["paid_through"], to_local_date(acting["now"]))
-        row.arrears = contracts.compute_arrears_before_rent_tracking(
-            row, said["arrears"] or 0, to_local_date(acting["now"])
+def _submit_contract_form(books: Books, form: contract_forms.ContractTermsForm, **actor_kwargs: Any) -> Contract:
+    contract = form.build_contract()
+    cleaned_data = form.cleaned_data
+    if contract.ground == Contract.Ground.BEFORE:
+        contract.counts_from = contracts.compute_rent_tracking_start(
+            contract, cleaned_data["paid_through"], to_local_date(actor_kwargs["now"])
         )
-    return contracts.create_contracts(books=books, contracts=[(row, list(said["assets"]))], key=said["key"], **acting)[
-        0
-    ]
+        contract.arrears = contracts.compute_arrears_before_rent_tracking(
+            contract, cleaned_data["arrears"] or 0, to_local_date(actor_kwargs["now"])
+        )
+
+    return contracts.create_contracts(
+        books=books, contracts=[(contract, list(cleaned_data["assets"]))], key=cleaned_data["key"], **actor_kwargs
+    )[0]
 
 
-def _submit_statement_form(books: Books, form: forms.PeriodForm, **acting: Any) -> Statement:
+def _submit_statement_form(books: Books, form: forms.PeriodForm, **actor_kwargs: Any) -> Statement:
     first, last = form.periods[form.cleaned_data["period"]]
-    return statements.create_account_statement(books=books, first=first, last=last, **acting)
+    return statements.create_account_statement(books=books, first=first, last=last, **actor_kwargs)
 
 
 def _build_initial_from_contract(books: Books, number: str) -> dict[str, Any]:
     """Return initial form data copied from another contract; a renewal starts after a signed one ends."""
-    row = books.contracts.filter(thread__number=number.replace("\x00", "")).first() if number else None
-    if row is None:
+    contract = books.contracts.filter(thread__number=number.replace("\x00", "")).first() if number else None
+    if contract is None:
         return {}
-    same = {name: getattr(row, name) for name in ("tenant", "insider", "months", "found", "starts_on", "ends_on")}
-    same |= {"assets": list(row.assets.all()), "yearly": rent.compute_yearly_rent(row.terms, row.ends_on) or None}
-    if row.rise:
-        same["rise"] = f"每{row.rise_years}年{row.rise / 100:g}%"
-    if row.rise_fen:
-        same["rise"] = f"每{row.rise_years}年{amounts.format_hundredths(row.rise_fen)}元"
-    if row.state == Contract.State.SIGNED:
-        return same | {"starts_on": row.ends_on + rent.DAY, "ends_on": None, "found": "", "because": number}
-    return same | {"yearly": row.yearly, "because": row.because}
+
+    initial = {
+        name: getattr(contract, name) for name in ("tenant", "insider", "months", "found", "starts_on", "ends_on")
+    }
+    initial |= {
+        "assets": list(contract.assets.all()),
+        "yearly": rent.compute_yearly_rent(contract.terms, contract.ends_on) or None,
+    }
+    if contract.rise:
+        initial["rise"] = f"每{contract.rise_years}年{contract.rise / 100:g}%"
+    if contract.rise_fen:
+        initial["rise"] = f"每{contract.rise_years}年{amounts.format_hundredths(contract.rise_fen)}元"
+
+    if contract.state == Contract.State.SIGNED:
+        return initial | {"starts_on": contract.ends_on + rent.DAY, "ends_on": None, "found": "", "because": number}
+
+    return initial | {"yearly": contract.yearly, "because": contract.because}
 
 
 def _build_initial_from_asset(books: Books, uuid: str) -> dict[str, Any]:
@@ -82,129 +93,135 @@ def _build_initial_from_asset(books: Books, uuid: str) -> dict[str, Any]:
 
 def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Action]:
     """Return all page actions on a group's account books by name; each list page offers a subset."""
-    asked = request.GET
-    build = partial(components.build_form_action, request)
-    of_money = _("收支和公示")
-    of_assets = _("资产和合同")
-    lacking = books.assets.exclude(missing_on=None) if asked.get("missing") else books.assets.all()
+    query = request.GET
+    build_action = partial(components.build_form_action, request)
+    money_group = _("收支和公示")
+    assets_group = _("资产和合同")
+    offered_assets = books.assets.exclude(missing_on=None) if query.get("missing") else books.assets.all()
+
     actions = {
-        "money": build(
+        "money": build_action(
             _("登记收支"),
             partial(MoneyForm, kinds=OWN_KINDS),
             partial(_submit_money_form, books),
             takes_form=True,
             note=_("保存后立即公开，不能修改，只能冲销。租金请在对应的合同中登记。"),
             icon="plus",
-            group=of_money,
+            group=money_group,
         ),
-        "counter": build(
+        "counter": build_action(
             _("冲销"),
-            partial(MoneyReversalForm, rows=money.list_money_lines(books.thread), initial={"line": asked.get("line")}),
+            partial(MoneyReversalForm, rows=money.list_money_lines(books.thread), initial={"line": query.get("line")}),
             partial(bookkeeping.reverse_money_line, books=books),
             note=_("原记录和冲销原因均公开。租金请在对应的合同中冲销。"),
             icon="undo-2",
-            group=of_money,
+            group=money_group,
         ),
-        "account": build(
+        "account": build_action(
             _("公布账目"),
             partial(forms.PeriodForm, books=books),
             partial(_submit_statement_form, books),
             takes_form=True,
             note=_("公示生成后不能修改。生成后请打印、张贴并上传照片。"),
             icon="megaphone",
-            group=of_money,
+            group=money_group,
         ),
-        "plan": build(
+        "plan": build_action(
             _("拟订分配方案"),
             forms.PayoutPlanForm,
             partial(payouts.create_payout_plan, books=books),
             note=_("方案立即公开。决议生效后，按表决当天的份额计算每人的金额。"),
             icon="piggy-bank",
-            group=of_money,
+            group=money_group,
         ),
-        "months": build(
+        "months": build_action(
             _("设置公布周期"),
             partial(forms.PostingIntervalForm, initial={"months": books.months}),
             partial(bookkeeping.set_account_posting_interval, books=books),
             note=_("已到期但未公布的账目仍须公布。"),
             button=_("保存"),
             icon="calendar-days",
-            group=of_money,
+            group=money_group,
             edits=True,
         ),
-        "asset": build(
+        "asset": build_action(
             _("登记资产"),
-            partial(forms.AssetForm, initial=_build_initial_from_asset(books, asked.get("asset", ""))),
+            partial(forms.AssetForm, initial=_build_initial_from_asset(books, query.get("asset", ""))),
             partial(_submit_asset_form, books),
             note=_("资产清单对外公开。编号或名称相同的将更新原有资产，留空的项目不变。"),
             icon="plus",
-            group=of_assets,
+            group=assets_group,
         ),
-        "state": build(
+        "state": build_action(
             _("变更资产状态"),
-            partial(forms.AssetStateForm, assets=lacking),
+            partial(forms.AssetStateForm, assets=offered_assets),
             partial(assets.set_asset_state, books=books),
             note=_("状态和说明公开。已处置的，请写明处置方式和依据的决议。"),
             icon="building-2",
-            group=of_assets,
+            group=assets_group,
         ),
-        "draft": build(
+        "draft": build_action(
             _("起草合同"),
-            lambda *sent, ticked=(): contract_forms.DraftContractForm(
-                *sent,
+            lambda *form_args, ticked=(): contract_forms.DraftContractForm(
+                *form_args,
                 books=books,
-                initial={"assets": ticked} | _build_initial_from_contract(books, asked.get("like", "")),
+                initial={"assets": ticked} | _build_initial_from_contract(books, query.get("like", "")),
             ),
             partial(_submit_contract_form, books),
             takes_form=True,
             note=_("草案立即公开，条款不能再修改，决议生效后才能签订。"),
             icon="pencil-line",
-            group=of_assets,
+            group=assets_group,
         ),
-        "earlier": build(
+        "earlier": build_action(
             _("补录已有合同"),
             partial(contract_forms.ExistingContractForm, books=books),
             partial(_submit_contract_form, books),
             takes_form=True,
             note=_("仅用于建账前签订的合同和家庭承包，保存后立即公开。"),
             icon="file-text",
-            group=of_assets,
+            group=assets_group,
         ),
     }
     return {name: action for name, action in actions.items() if name != "plan" or books.has_members}
 
 
 def _suggest_next_bookkeeping_step(books: Books, unposted: Statement | None) -> tuple[str, str | Link]:
-    here = components.get_staff_url(books)
+    books_url = components.get_staff_url(books)
     if unposted:
         return _("公示已生成，请打印、张贴并上传照片。"), Link(
             _("登记张贴"), f"{components.get_staff_url(unposted)}?do=post"
         )
+
     if books.next_on < timezone.localdate():
         return _("上期账目尚未公布。"), "account"
     if books.assets.exclude(missing_on=None).exists():
-        return _("部分资产未列入最新资产表，请核实去向。"), Link(_("核实资产去向"), f"{here}?do=state&missing=1")
+        return _("部分资产未列入最新资产表，请核实去向。"), Link(_("核实资产去向"), f"{books_url}?do=state&missing=1")
     if not books.assets.exists():
         return _("请登记资产，或导入会计的资产表。"), "asset"
+
     return "", "money"
 
 
 def _build_books_context(books: Books) -> dict[str, Any]:
     today = timezone.localdate()
-    rows = books.contracts.select_related("thread")
-    late = list(rows.filter(next_due__lte=today).order_by("next_due", "pk"))
-    paid = queries.get_rent_paid_by_thread(books) if late else {}
-    owed = [(row, queries.compute_rent_owed(row, paid[row.thread_id], today)) for row in late]
+    all_contracts = books.contracts.select_related("thread")
+    overdue_contracts = list(all_contracts.filter(next_due__lte=today).order_by("next_due", "pk"))
+    paid_by_thread = queries.get_rent_paid_by_thread(books) if overdue_contracts else {}
+    owed_rows = [
+        (contract, queries.compute_rent_owed(contract, paid_by_thread[contract.thread_id], today))
+        for contract in overdue_contracts
+    ]
     return {
-        "late": owed[:LISTED],
-        "owed": sum(fen for _row, fen in owed),
+        "late": owed_rows[:LISTED],
+        "owed": sum(fen for _contract, fen in owed_rows),
         "public_by": rent.get_public_arrears_cutoff(today),
-        "ending": queries.filter_expiring_leases(rows, today).order_by("ends_on", "pk")[:LISTED],
-        "drafts": rows.filter(state=Contract.State.DRAFT).order_by("pk")[:LISTED],
+        "ending": queries.filter_expiring_leases(all_contracts, today).order_by("ends_on", "pk")[:LISTED],
+        "drafts": all_contracts.filter(state=Contract.State.DRAFT).order_by("pk")[:LISTED],
         "missing": books.assets.exclude(missing_on=None).order_by("pk")[:LISTED],
         "balance": board.compute_account_summary(books, today, today)["closing"],
         "asset_count": books.assets.count(),
-        "running_count": rows.filter(state=Contract.State.SIGNED, ends_on__gte=today).count(),
+        "running_count": all_contracts.filter(state=Contract.State.SIGNED, ends_on__gte=today).count(),
         "account_owed": books.next_on < today,
         "history": components.build_books_timeline(books.thread, HISTORY),
         "history_limit": HISTORY,
@@ -216,13 +233,13 @@ def _build_books_context(books: Books) -> dict[str, Any]:
 def show_bookkeeping_desk(request: Request, number: str) -> HttpResponse:
     """Show the pending tasks in a group's account books, or the action named by `?do=`."""
     books = components.get_managed_books_or_404(request, number)
-    # A statement that was made again before it hung is superseded by the later one.
-    latest = books.statements.select_related("thread").defer("content").order_by("-pk")
-    newest = (latest.filter(kind=kind).first() for kind in Statement.Kind.values)
-    turn, next_step = _suggest_next_bookkeeping_step(
-        books, next((one for one in newest if one and not one.posted_on), None)
+    # A statement that was made again before it was posted is superseded by the later one.
+    latest_statements = books.statements.select_related("thread").defer("content").order_by("-pk")
+    newest_of_each_kind = (latest_statements.filter(kind=kind).first() for kind in Statement.Kind.values)
+    hint, next_step = _suggest_next_bookkeeping_step(
+        books, next((one for one in newest_of_each_kind if one and not one.posted_on), None)
     )
-    shown = {"books": books, "turn": turn, "sections": components.list_account_books_tabs(books, "desk")}
+    context = {"books": books, "turn": hint, "sections": components.list_account_books_tabs(books, "desk")}
     record = Record(
         title=books.group.title,
         number=number,
@@ -230,7 +247,7 @@ def show_bookkeeping_desk(request: Request, number: str) -> HttpResponse:
         parent=Link(_("集体资产"), reverse("collective:overview")),
         template="collective/desk.html",
         facts="collective/books_facts.html",
-        context=lambda: shown | _build_books_context(books),
+        context=lambda: context | _build_books_context(books),
     )
     links = [
         Link(_("导入会计表格"), reverse("imports:assets"), "upload", _("资产和合同")),

@@ -23,26 +23,28 @@ from mulin.core.workbench import Action
 
 
 def get_payout_or_404(request: Request, number: str) -> Payout:
-    rows = Payout.objects.select_related("thread", "books__thread", "books__group__place")
-    return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
+    queryset = Payout.objects.select_related("thread", "books__thread", "books__group__place")
+    return gate.get_visible_or_404(queryset, request.viewer, "read", thread__number=number)
 
 
 def load_portions_for_export(request: Request, row: Payout) -> tuple[list[Portion], Disclosure]:
     """Return all members' portions of a payout and the access-log record for exporting them; bookkeeper only."""
     gate.require_permission(request.viewer, "keep", row)
-    found = gate.filter_visible(row.portions.select_related("stake__person__place"), request.viewer, "export")
-    if not (portions := list(found.order_by("stake"))):
+    visible_portions = gate.filter_visible(
+        row.portions.select_related("stake__person__place"), request.viewer, "export"
+    )
+    if not (portions := list(visible_portions.order_by("stake"))):
         raise Http404
-    people = [one.stake.person.uuid for one in portions if one.stake.person]
-    return portions, Disclosure(people, "portion", gettext_noop("发放集体收益"))
+    person_uuids = [portion.stake.person.uuid for portion in portions if portion.stake.person]
+    return portions, Disclosure(person_uuids, "portion", gettext_noop("发放集体收益"))
 
 
 def build_payout_actions(
     request: Request, row: Payout, payments: list[households.HouseholdPayment]
 ) -> dict[str, Action]:
-    paid = row.state == Payout.State.PAID or row.unpaid > 0
-    waiting = households.filter_outstanding_payments(row, payments)
-    had = [one for one in payments if row.paid and not one.portions[0].unpaid]
+    is_paid = row.state == Payout.State.PAID or row.unpaid > 0
+    outstanding_payments = households.filter_outstanding_payments(row, payments)
+    made_payments = [payment for payment in payments if row.paid and not payment.portions[0].unpaid]
     return {
         **components.build_propose_to_meeting_action(request, row, "collective/left_out.html"),
         "pay": components.build_form_action(
@@ -58,28 +60,28 @@ def build_payout_actions(
         "pay_part": components.build_form_action(
             request,
             _("登记部分发放"),
-            partial(member_forms.PartlyPaidForm, payments=waiting),
+            partial(member_forms.PartlyPaidForm, payments=outstanding_payments),
             partial(payouts.record_payout_payment, payout=row),
-            offered=len(waiting) > 1,
+            offered=len(outstanding_payments) > 1,
             note=_("仅将已发放的总额记账。未发放的户保留在待办中，姓名不公开。"),
             icon="check",
         ),
         "returned": components.build_form_action(
             request,
             _("登记退回"),
-            partial(member_forms.ReturnedPaymentsForm, payments=had),
+            partial(member_forms.ReturnedPaymentsForm, payments=made_payments),
             partial(payouts.record_returned_payments, payout=row),
-            offered=bool(had),
+            offered=bool(made_payments),
             note=_("将记为收入并公开，不显示具体户名。相关各户恢复为待发放。"),
             icon="undo-2",
         ),
         "withdraw": components.build_form_action(
             request,
-            _("冲销发放") if paid else _("作废"),
+            _("冲销发放") if is_paid else _("作废"),
             forms.PublicReasonForm,
             partial(payouts.withdraw_payout, payout=row),
-            offered=paid or row.state == Payout.State.DRAFT,
-            note=_("原因公开，方案恢复为待发放。") if paid else _("原因公开，作废后不能恢复。"),
+            offered=is_paid or row.state == Payout.State.DRAFT,
+            note=_("原因公开，方案恢复为待发放。") if is_paid else _("原因公开，作废后不能恢复。"),
             icon="undo-2",
         ),
     }
@@ -89,9 +91,9 @@ def build_payout_exclusions_context(request: Request, row: Payout) -> dict[str, 
     residents = gate.filter_visible(
         households.list_non_member_residents(row.books), request.viewer, "list"
     ).select_related("place")
-    members = households.list_members_excluded_from_payout(row.books, timezone.localdate())
+    excluded_members = households.list_members_excluded_from_payout(row.books, timezone.localdate())
     return {
-        "left_out": [(stake, households.describe_member_home(stake), why) for stake, why in members],
+        "left_out": [(stake, households.describe_member_home(stake), why) for stake, why in excluded_members],
         "unlisted": list(residents.order_by("place_path", "pk")),
     }
 
@@ -99,7 +101,7 @@ def build_payout_exclusions_context(request: Request, row: Payout) -> dict[str, 
 @declare_page_access(verb=KEEPER_PERMISSION)
 def download_payout_receipts(request: Request, number: str) -> HttpResponse:
     """Return the PDF of receipt strips on which members sign for their payout."""
-    row = get_payout_or_404(request, number)
-    portions, discloses = load_portions_for_export(request, row)
-    made = paper.build_payout_receipts(row, portions, timezone.localdate())
-    return render_pdf_response("record", made, file=number, place_path=row.books.place_path, discloses=discloses)
+    payout = get_payout_or_404(request, number)
+    portions, discloses = load_portions_for_export(request, payout)
+    receipts = paper.build_payout_receipts(payout, portions, timezone.localdate())
+    return render_pdf_response("record", receipts, file=number, place_path=payout.books.place_path, discloses=discloses)

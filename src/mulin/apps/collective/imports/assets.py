@@ -46,30 +46,34 @@ _UNTICKED = {"", "否", "×", "x", "0", *EMPTY_WORDS}
 
 def read_asset_inventory_columns(draft: ImportDraft) -> None:
     """Read two parts of the state's asset inventory form (清产核资): ticked uses, and quantity or floor area."""
-    keys = [normalize_heading(head) for head in draft.sheet.head]
-    uses = {column: _USES[key] for column, key in enumerate(keys) if key in _USES}
-    if "state" not in draft.mapped and len(set(uses.values())) > 1:
+    headings = [normalize_heading(head) for head in draft.sheet.head]
+    use_by_column = {column: _USES[heading] for column, heading in enumerate(headings) if heading in _USES}
+    if "state" not in draft.mapped and len(set(use_by_column.values())) > 1:
         for line in draft.sheet.lines:
-            ticked = {use for column, use in uses.items() if line.cells[column].text.lower() not in _UNTICKED}
-            draft.set_text(line.number, "state", "、".join(sorted(ticked)))
-        draft.mark_columns_read(*uses)
-    columns = [column for column, key in enumerate(keys) if key in _COUNT_OR_AREA]
-    if "area" not in draft.mapped and columns:
-        _choose_area_column(draft, columns)
-    if draft.mapped.get("area") in columns:
+            ticked_uses = {
+                use for column, use in use_by_column.items() if line.cells[column].text.lower() not in _UNTICKED
+            }
+            draft.set_text(line.number, "state", "、".join(sorted(ticked_uses)))
+        draft.mark_columns_read(*use_by_column)
+
+    area_columns = [column for column, heading in enumerate(headings) if heading in _COUNT_OR_AREA]
+    if "area" not in draft.mapped and area_columns:
+        _choose_area_column(draft, area_columns)
+
+    if draft.mapped.get("area") in area_columns:
         for line in draft.sheet.lines:
             if _is_quantity_not_area(draft, line):
                 draft.set_text(line.number, "area", "")
 
 
 def _choose_area_column(draft: ImportDraft, columns: list[int]) -> None:
-    alike = all(len({line.cells[column].text for column in columns}) == 1 for line in draft.sheet.lines)
+    columns_agree = all(len({line.cells[column].text for column in columns}) == 1 for line in draft.sheet.lines)
     question = ImportQuestion(
         "column:area",
         _("请选择面积所在的列。仅土地、房屋、店面和水面读取面积，其他资产在该列填写的是数量。"),
         (*((str(column), draft.sheet.head[column]) for column in columns), ("none", _("不导入面积"))),
-        preselected=str(columns[0]) if alike else "",
-        evidence="" if alike else _("这几列的数值不一致。"),
+        preselected=str(columns[0]) if columns_agree else "",
+        evidence="" if columns_agree else _("这几列的数值不一致。"),
     )
     if (answer := draft.ask_question(question)).isdecimal():
         draft.mapped["area"] = int(answer)
@@ -80,12 +84,14 @@ def _is_quantity_not_area(draft: ImportDraft, line: SheetRow) -> bool:
     text = draft.get_row_text(line, "area")
     if parsing.find_area_unit(text):
         return False
+
     with suppress(Refusal):
         return (
             text == "1"
             or terms.parse_asset_kind(draft.get_row_text(line, "kind"), draft.get_row_text(line, "name"))
             not in _HAVE_AREA
         )
+
     return False
 
 
@@ -114,6 +120,7 @@ class AssetMatcher:
         self._by_both: dict[tuple[str, str], list[Asset]] = defaultdict(list)
         for asset in (one for one in self.inventory.rows if one.code):
             self._by_both[build_name_key(asset.code), build_name_key(asset.name)].append(asset)
+
         self._unmoved = {asset.pk for row in rows for asset in self._find_exact_matches(row)}
         self._mostly_known = 2 * sum(bool(self.inventory.list_by_name(row.name)) for row in rows) > len(rows)
 
@@ -122,13 +129,15 @@ class AssetMatcher:
 
     def _find_renumbered_assets(self, row: AssetRow) -> list[Asset]:
         """Return same-named assets that had no number, or had another before the form's rows shifted."""
-        taken = bool(self.inventory.list_by_code(row.code))
+        is_code_taken = bool(self.inventory.list_by_code(row.code))
         return [
             asset
             for asset in self.inventory.list_by_name(row.name)
             if asset.pk not in self._unmoved
             and _is_asset_location_compatible(asset, row.where)
-            and (not asset.code or (self._mostly_known and (taken or build_name_key(asset.code) in self._codes)))
+            and (
+                not asset.code or (self._mostly_known and (is_code_taken or build_name_key(asset.code) in self._codes))
+            )
         ]
 
     def _find_renamed_assets(self, row: AssetRow) -> list[Asset]:
@@ -141,6 +150,7 @@ class AssetMatcher:
         """Return the stored asset that a row refers to, or None for a new asset."""
         if row.code not in self.numbers:
             return self.inventory.find_matching_asset(row.code, row.name, row.where)
+
         exact = self._find_exact_matches(row)
         found = [asset for asset in exact if _is_asset_location_compatible(asset, row.where)] or (
             [] if other_list else exact
@@ -161,11 +171,13 @@ class AssetMatcher:
 
     def find_unlisted_assets(self, *, other_list: bool) -> list[Asset]:
         """Return the stored assets that no row of the list refers to."""
-        meant = set()
+        listed_assets = set()
         for row in self.rows:
             with suppress(Refusal):  # reported with its row
-                meant.add(self.find_asset(row, other_list=other_list))
-        return [asset for asset in self.inventory.rows if asset not in meant and asset.state != Asset.State.GONE]
+                listed_assets.add(self.find_asset(row, other_list=other_list))
+        return [
+            asset for asset in self.inventory.rows if asset not in listed_assets and asset.state != Asset.State.GONE
+        ]
 
 
 def _is_asset_location_compatible(asset: Asset, where: str) -> bool:
@@ -175,12 +187,12 @@ def _is_asset_location_compatible(asset: Asset, where: str) -> bool:
 def _build_asset_matchers(
     sheet: Sheet, text_of: Callable[[SheetRow, str], str], owners: OwnerResolver
 ) -> dict[Books, AssetMatcher]:
-    rows: dict[Books, list[AssetRow]] = defaultdict(list)
+    rows_by_books: dict[Books, list[AssetRow]] = defaultdict(list)
     for line in sheet.lines:
         with suppress(Wrong):  # reported with its row
-            listed = AssetRow(line.number, *(text_of(line, code) for code in ("code", "name", "where")))
-            rows[owners.get_owner_books(text_of(line, "owner"))].append(listed)
-    return {books: AssetMatcher(books, some) for books, some in rows.items()}
+            asset_row = AssetRow(line.number, *(text_of(line, code) for code in ("code", "name", "where")))
+            rows_by_books[owners.get_owner_books(text_of(line, "owner"))].append(asset_row)
+    return {books: AssetMatcher(books, asset_rows) for books, asset_rows in rows_by_books.items()}
 
 
 def ask_about_stored_assets(draft: ImportDraft) -> None:
@@ -192,6 +204,7 @@ def ask_about_stored_assets(draft: ImportDraft) -> None:
     if clashes := [clash for one in matchings for clash in one.find_number_clashes()]:
         another = any(one.looks_like_another_list() for one in matchings)
         other_list = draft.ask_question(_build_asset_number_clash_question(clashes, another=another)) == OTHER_LIST
+
     missing = {one: one.find_unlisted_assets(other_list=other_list) for one in matchings if not draft.sheet.partial}
     if lacking := [asset for some in missing.values() for asset in some]:
         stored = sum(asset.state != Asset.State.GONE for one in missing for asset in one.inventory.rows)
@@ -219,11 +232,12 @@ def _build_asset_number_clash_question(clashes: list[tuple[AssetRow, Asset]], *,
     )
 
 
-def _build_unlisted_assets_question(lacking: list[Asset], *, part: bool) -> ImportQuestion:
-    names = _("、").join(asset.name for asset in lacking[:3]) + ("…" if lacking[3:] else "")
+def _build_unlisted_assets_question(unlisted_assets: list[Asset], *, part: bool) -> ImportQuestion:
+    names = _("、").join(asset.name for asset in unlisted_assets[:3]) + ("…" if unlisted_assets[3:] else "")
     return ImportQuestion(
         EXTENT,
-        _("有 %(n)s 项已登记的资产（%(names)s）不在本表中。本表是否为全部资产？") % {"n": len(lacking), "names": names},
+        _("有 %(n)s 项已登记的资产（%(names)s）不在本表中。本表是否为全部资产？")
+        % {"n": len(unlisted_assets), "names": names},
         ((WHOLE, _("是全部，未列出的须核实去向")), (PART, _("只是部分，其余资产不变"))),
         preselected=PART if part else WHOLE,
         evidence=_("这些资产可能登记在另一份清单中。") if part else "",
@@ -239,49 +253,56 @@ class AssetsImport(CollectiveImport):
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row, and note the stored assets that a complete list no longer contains."""
         answers = sheet.answers or {}
-        fields = {one.code: one for one in ASSETS}
+        fields = {field.code: field for field in ASSETS}
 
         def get_cell_text(line: SheetRow, code: str) -> str:
             return fields[code].normalize_cell(line.cells[mapped[code]]).text if code in mapped else ""
 
         self.other_list = answers.get(NUMBERS) == OTHER_LIST
         self.matchings = _build_asset_matchers(sheet, get_cell_text, self.owners)
-        self.strange = {books for books, one in self.matchings.items() if one.looks_like_another_list()}
+        self.strange = {books for books, matcher in self.matchings.items() if matcher.looks_like_another_list()}
         self.rows: dict[Books, list[Asset]] = defaultdict(list)
         self.seen: set[object] = set()
         plan = super().check(sheet, mapped, progress)
+
         self.missing = {
-            books: one.find_unlisted_assets(other_list=self.other_list)
-            for books, one in self.matchings.items()
+            books: matcher.find_unlisted_assets(other_list=self.other_list)
+            for books, matcher in self.matchings.items()
             if not sheet.partial and answers.get(EXTENT) == WHOLE
         }
-        if lacking := [one.name for some in self.missing.values() for one in some]:
-            said = _("有 %(n)s 项原有资产不在本表中：%(names)s。这些资产不会被删除，导入后请核实去向。")
-            names = _("、").join(lacking[:MAX_NAMES_SHOWN]) + ("…" if lacking[MAX_NAMES_SHOWN:] else "")
-            plan.notes.append(said % {"n": len(lacking), "names": names})
+
+        if missing_names := [asset.name for missing_assets in self.missing.values() for asset in missing_assets]:
+            message = _("有 %(n)s 项原有资产不在本表中：%(names)s。这些资产不会被删除，导入后请核实去向。")
+            names = _("、").join(missing_names[:MAX_NAMES_SHOWN]) + ("…" if missing_names[MAX_NAMES_SHOWN:] else "")
+            plan.notes.append(message % {"n": len(missing_names), "names": names})
         return plan
 
     def _find_stored_asset(self, row: ImportRow, books: Books) -> Asset | None:
         """Return the stored asset that a row refers to, flagging a second row for the same asset as an error."""
-        matching = self.matchings[books]
-        listed = AssetRow(row.line, *map(row.text, ("code", "name", "where")))
-        known = row.parse_field("name", None, lambda: matching.find_asset(listed, other_list=self.other_list))
-        by_name = build_name_key(f"{listed.name}@{listed.where}")
-        new = (build_name_key(listed.code), by_name if not listed.code or listed.code in matching.numbers else "")
-        mark = known.pk if known else (books.pk, new)
-        if mark in self.seen:
+        matcher = self.matchings[books]
+        asset_row = AssetRow(row.line, *map(row.text, ("code", "name", "where")))
+        stored_asset = row.parse_field("name", None, lambda: matcher.find_asset(asset_row, other_list=self.other_list))
+
+        name_key = build_name_key(f"{asset_row.name}@{asset_row.where}")
+        new_asset_key = (
+            build_name_key(asset_row.code),
+            name_key if not asset_row.code or asset_row.code in matcher.numbers else "",
+        )
+        identity = stored_asset.pk if stored_asset else (books.pk, new_asset_key)
+        if identity in self.seen:
             row.faults.setdefault("name", _("与前面的行重复。"))
-        self.seen.add(mark)
-        return known
+
+        self.seen.add(identity)
+        return stored_asset
 
     def validate_and_queue_row(self, row: ImportRow, books: Books) -> str:
         """Validate one asset row and queue it for writing; return its outcome."""
-        known = self._find_stored_asset(row, books)
-        said = {
-            code: row.parse_field(code, "", clean_cell_text, row.text(code), most)
-            for code, most in (("code", 40), ("name", 80), ("where", 80), ("keeper", 40))
+        stored_asset = self._find_stored_asset(row, books)
+        texts = {
+            code: row.parse_field(code, "", clean_cell_text, row.text(code), max_length)
+            for code, max_length in (("code", 40), ("name", 80), ("where", 80), ("keeper", 40))
         }
-        facts = said | {
+        values = texts | {
             "kind": parse_optional_cell(row, "kind", "", terms.parse_asset_kind, row.text("name")),
             "state": parse_optional_cell(row, "state", "", terms.parse_asset_state),
             "area": parse_optional_cell(
@@ -293,16 +314,19 @@ class AssetsImport(CollectiveImport):
         }
         if row.faults:
             return ""
-        given = {name: value for name, value in facts.items() if value not in (None, "")}
-        if known is None:
-            self.rows[books].append(Asset(**given))
+
+        filled_values = {name: value for name, value in values.items() if value not in (None, "")}
+        if stored_asset is None:
+            self.rows[books].append(Asset(**filled_values))
             return "new"
-        after = _build_updated_asset(row, known, given)
-        if row.changes and self.other_list and books in self.strange and known.code:
-            why = _("另一份清单中的 %(code)s 号资产与此同名。如为同一项，请单独导入该行；否则请修改名称。")
-            raise Wrong("name", why % {"code": known.code})
+
+        updated_asset = _build_updated_asset(row, stored_asset, filled_values)
+        if row.changes and self.other_list and books in self.strange and stored_asset.code:
+            message = _("另一份清单中的 %(code)s 号资产与此同名。如为同一项，请单独导入该行；否则请修改名称。")
+            raise Wrong("name", message % {"code": stored_asset.code})
         if row.changes:
-            self.rows[books].append(after)
+            self.rows[books].append(updated_asset)
+
         return "changed" if row.changes else "same"
 
     def write(self, journal: ImportJournal) -> None:
@@ -323,21 +347,28 @@ def _parse_amount_in_fen(text: str, unit: str) -> int:
     return parsing.parse_money(text, unit).hundredths
 
 
-def _build_updated_asset(row: ImportRow, known: Asset, given: dict[str, Any]) -> Asset:
+def _build_updated_asset(row: ImportRow, stored_asset: Asset, filled_values: dict[str, Any]) -> Asset:
     """Return a copy of an asset with the row's values, noting each difference for the preview."""
-    after = copy(known)
-    for name, value in given.items():
-        if name != "state" or known.state != Asset.State.GONE or not known.note:  # the keeper's word stands
-            setattr(after, name, value)
+    updated_asset = copy(stored_asset)
+    for name, value in filled_values.items():
+        # A disposal recorded by the bookkeeper stays.
+        if name != "state" or stored_asset.state != Asset.State.GONE or not stored_asset.note:
+            setattr(updated_asset, name, value)
+
     for field in ASSETS:
-        if field.code in given:
+        if field.code in filled_values:
             row.note_change(
-                known.name, field.label, _format_asset_field(known, field.code), _format_asset_field(after, field.code)
+                stored_asset.name,
+                field.label,
+                _format_asset_field(stored_asset, field.code),
+                _format_asset_field(updated_asset, field.code),
             )
-    if known.missing_on:
-        row.note_change(known.name, _("使用情况"), _("最新资产表中未列出"), _("资产仍在，状态不变"))
-        after.missing_on = None
-    return after
+
+    if stored_asset.missing_on:
+        row.note_change(stored_asset.name, _("使用情况"), _("最新资产表中未列出"), _("资产仍在，状态不变"))
+        updated_asset.missing_on = None
+
+    return updated_asset
 
 
 def _format_asset_field(row: Asset, name: str) -> str:

@@ -58,19 +58,21 @@ class OwnerResolver:
         return self._found[text]
 
     def _find_owning_collectives_accounts(self, text: str) -> Books:
-        found = [one for one in self._all if text and one.group.name_key == build_name_key(text)]
-        if not found:
+        candidates = [books for books in self._all if text and books.group.name_key == build_name_key(text)]
+        if not candidates:
             place = self._atlas.find_place_by_name(text) if text else self._community
-            found = [one for one in self._all if place and one.place_path.startswith(place.path)]
+            candidates = [books for books in self._all if place and books.place_path.startswith(place.path)]
             if not text and place is None:
-                found = [one for one in self._all if self._by.can(KEEPER_PERMISSION, one.place_path)]
-        if not found:
+                candidates = [books for books in self._all if self._by.can(KEEPER_PERMISSION, books.place_path)]
+
+        if not candidates:
             raise Wrong("owner", _("该组织尚未建账。请先在“集体资产”中建账，并确保名称一致。"))
-        if len(found) > 1:
+        if len(candidates) > 1:
             raise Wrong("owner", _("无法确定所属组织。请增加“所属组织”列并填写全称，或在下方选择村。"))
-        if self._by.ref != SYSTEM.ref and not self._by.can(KEEPER_PERMISSION, found[0].place_path):
-            raise Wrong("owner", _("您没有%(name)s的登记权限。") % {"name": found[0].group.title})
-        return found[0]
+        if self._by.ref != SYSTEM.ref and not self._by.can(KEEPER_PERMISSION, candidates[0].place_path):
+            raise Wrong("owner", _("您没有%(name)s的登记权限。") % {"name": candidates[0].group.title})
+
+        return candidates[0]
 
 
 class CollectiveImport:

@@ -46,11 +46,11 @@ def serve_event_file(request: Request, number: str, order: int, file: UUID) -> H
     """Serve one of an event's photos or signed sheets."""
     event = queries.get_event_or_404(f"{number}/{order}", request.viewer)
     attachment = next((candidate for candidate in event.files if candidate.uuid == file), None)
-    data = storage.read_file(attachment.path) if attachment else None
-    if attachment is None or data is None:
+    content = storage.read_file(attachment.path) if attachment else None
+    if attachment is None or content is None:
         raise Http404
 
-    response = HttpResponse(data, content_type=attachment.content_type)
+    response = HttpResponse(content, content_type=attachment.content_type)
     patch_cache_control(response, private=True, no_store=True)
     if attachment.content_type == "image/jpeg":
         return response
@@ -61,18 +61,20 @@ def serve_event_file(request: Request, number: str, order: int, file: UUID) -> H
 def download_archive(request: Request, job: UUID) -> HttpResponse:
     """Download the ZIP that a job of the viewer has made."""
     viewer = request.viewer
-    row = gate.get_visible_or_404(Job.objects.filter(kind=archive.JOB, asked_by=viewer.ref), viewer, "read", uuid=job)
-    keys = set(row.asked["events"])
-    events = queries.list_events_by_key(keys, viewer)
+    archive_job = gate.get_visible_or_404(
+        Job.objects.filter(kind=archive.JOB, asked_by=viewer.ref), viewer, "read", uuid=job
+    )
+    event_keys = set(archive_job.asked["events"])
+    events = queries.list_events_by_key(event_keys, viewer)
     file = list_temporary_files(str(job), viewer).last()
     size = storage.get_file_size(file.path) if file else 0
 
     # An event that was deleted since, or that the viewer may no longer see, must not leave in an older file.
-    if file is None or not size or len(events) < len(keys):
+    if file is None or not size or len(events) < len(event_keys):
         messages.warning(request, _("压缩包已过期，请重新打包。"))
         return redirect("worklog:list")
 
     response = StreamingHttpResponse(storage.read_file_chunks(file.path), content_type=file.content_type)
     response["Content-Length"] = size
-    name = f"{archive.get_archive_period(row.asked).name}工作台账.zip"
-    return cast("HttpResponse", mark_as_download(response, name, discloses=_disclose_attendees(events)))
+    file_name = f"{archive.get_archive_period(archive_job.asked).name}工作台账.zip"
+    return cast("HttpResponse", mark_as_download(response, file_name, discloses=_disclose_attendees(events)))

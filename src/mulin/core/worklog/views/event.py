@@ -52,13 +52,13 @@ def _build_event_context(event: Event, viewer: Viewer) -> dict[str, Any]:
 
 def _build_files_action(request: Request, event: Event) -> Action:
     def save_files(form: EventFilesForm) -> None:
-        data = form.cleaned_data
+        cleaned_data = form.cleaned_data
         actions.update_event_files(
             event_key=event.key,
-            removed=data["removed"],
-            needs_photos=not data["no_photos"],
-            needs_sheet=not data["no_sheet"],
-            key=data["key"],
+            removed=cleaned_data["removed"],
+            needs_photos=not cleaned_data["no_photos"],
+            needs_sheet=not cleaned_data["no_sheet"],
+            key=cleaned_data["key"],
             by=request.viewer,
             now=timezone.now(),
         )
@@ -121,7 +121,7 @@ def show_event(request: Request, number: str, order: int) -> HttpResponse:
     if action_name == "files":
         hold_posted_uploads(request)
 
-    added = build_registered_actions(request, event)
+    registered_entries = build_registered_actions(request, event)
     record = Record(
         title=event.title,
         url=event.url,
@@ -131,9 +131,9 @@ def show_event(request: Request, number: str, order: int) -> HttpResponse:
     )
     page_actions = {
         "files": _build_files_action(request, event),
-        **{name: entry for name, entry in added.items() if isinstance(entry, Action)},
+        **{name: entry for name, entry in registered_entries.items() if isinstance(entry, Action)},
         "delete": _build_delete_action(request, event),
     }
-    links = [*_list_event_links(event), *(entry for entry in added.values() if isinstance(entry, Link))]
-    download = Link(_("下载台账"), reverse("worklog:record", args=[number, order]), "download")
-    return serve_record(request, record, page_actions, next_step=download, links=links)
+    links = [*_list_event_links(event), *(entry for entry in registered_entries.values() if isinstance(entry, Link))]
+    download_link = Link(_("下载台账"), reverse("worklog:record", args=[number, order]), "download")
+    return serve_record(request, record, page_actions, next_step=download_link, links=links)

@@ -48,13 +48,13 @@ def _build_file_cell(event: Event, *, present: str, lacking: str, is_lacking: bo
 
 def _build_photos_cell(event: Event) -> Cell:
     count = len(event.photos)
-    present = ngettext("%(n)s 张照片", "%(n)s 张照片", count) % {"n": count} if count else ""
-    return _build_file_cell(event, present=present, lacking=_("缺照片"), is_lacking=event.lacks_photos)
+    present_text = ngettext("%(n)s 张照片", "%(n)s 张照片", count) % {"n": count} if count else ""
+    return _build_file_cell(event, present=present_text, lacking=_("缺照片"), is_lacking=event.lacks_photos)
 
 
 def _build_sheet_cell(event: Event) -> Cell:
-    present = _("已有") if event.sheets else ""
-    return _build_file_cell(event, present=present, lacking=_("缺签到表"), is_lacking=event.lacks_sheet)
+    present_text = _("已有") if event.sheets else ""
+    return _build_file_cell(event, present=present_text, lacking=_("缺签到表"), is_lacking=event.lacks_sheet)
 
 
 def _build_download_cell(event: Event) -> Cell:
@@ -149,25 +149,27 @@ def list_work_log(request: Request) -> HttpResponse:
         empty=_("该时段暂无记录"),
     )
 
-    asked = ListRequest(request, listing)
-    chosen = list(asked.select_rows(events))
-    lacking = _filter_lacking_files(chosen)
+    list_request = ListRequest(request, listing)
+    selected_events = list(list_request.select_rows(events))
+    incomplete_events = _filter_lacking_files(selected_events)
     tabs = [
-        ListTab(_("全部"), asked.build_url("lacking", "sort")),
-        ListTab(_("材料待补"), asked.build_url("sort", lacking="1"), len(lacking)),
+        ListTab(_("全部"), list_request.build_url("lacking", "sort")),
+        ListTab(_("材料待补"), list_request.build_url("sort", lacking="1"), len(incomplete_events)),
     ]
-    listing = replace(listing, views=tabs, actions={"download": _build_download_action(request, chosen, period)})
+    listing = replace(
+        listing, views=tabs, actions={"download": _build_download_action(request, selected_events, period)}
+    )
 
     context = {
         "periods": [
             (
                 PERIOD_LABELS[name],
-                asked.build_url(*PERIOD_PARAMETERS, period=name),
+                list_request.build_url(*PERIOD_PARAMETERS, period=name),
                 get_named_period(name, today) == period,
             )
             for name in SHOWN_PERIODS
         ],
-        "event_count": len(chosen),
-        "attendance": sum(event.headcount for event in chosen),
+        "event_count": len(selected_events),
+        "attendance": sum(event.headcount for event in selected_events),
     }
     return serve_list(request, listing, "worklog/list.html", context)

@@ -48,11 +48,11 @@ def _report_unmatched_names(request: Request, form: WriteupForm) -> None:
 def _save_writeup_form(request: Request, form: WriteupForm) -> str:
     """Save the valid form and return the event's address, unless the same event seems to be recorded already."""
     viewer = request.viewer
-    data = form.cleaned_data
+    cleaned_data = form.cleaned_data
     facts = form.build_facts()
 
-    is_repeated = Once.objects.filter(key=data["key"]).exists()
-    if form.event is None and not data["is_new"] and not is_repeated:
+    is_repeated = Once.objects.filter(key=cleaned_data["key"]).exists()
+    if form.event is None and not cleaned_data["is_new"] and not is_repeated:
         form.duplicates = queries.list_likely_duplicates(facts, viewer)
         require(not form.duplicates, _("已有相似记录，请先确认是否为同一场。"))
 
@@ -60,8 +60,8 @@ def _save_writeup_form(request: Request, form: WriteupForm) -> str:
         facts=facts,
         content=form.build_content(),
         event_key=form.event.key if form.event else "",
-        based_on=data["based_on"],
-        key=data["key"],
+        based_on=cleaned_data["based_on"],
+        key=cleaned_data["key"],
         by=viewer,
         now=timezone.now(),
     )
@@ -69,10 +69,10 @@ def _save_writeup_form(request: Request, form: WriteupForm) -> str:
     return reverse("worklog:event", args=event_key.split("/"))
 
 
-def serve_writeup_form(request: Request, subject: ActionSubject, *, name: str = "", **known: Any) -> HttpResponse:
+def serve_writeup_form(request: Request, subject: ActionSubject, *, name: str = "", **form_kwargs: Any) -> HttpResponse:
     """Show or save the form; its button for listing a group's members only shows it again."""
-    event: Event | None = known.get("event")
-    build_form = partial(WriteupForm, viewer=request.viewer, today=timezone.localdate(), **known)
+    event: Event | None = form_kwargs.get("event")
+    build_form = partial(WriteupForm, viewer=request.viewer, today=timezone.localdate(), **form_kwargs)
     action = Action(
         _("编辑") if event and event.is_held else _("补记"),
         partial(_save_writeup_form, request),
@@ -97,8 +97,8 @@ def serve_writeup_form(request: Request, subject: ActionSubject, *, name: str = 
 def add_writeup(request: Request) -> HttpResponse:
     """Write up an event that was not planned in Mulin; `category`, `group` or `like` in the query fill the form."""
     copied_key = request.GET.get("like", "").replace("\x00", "")
-    copied = queries.get_event_or_404(copied_key, request.viewer) if copied_key else None
+    copied_event = queries.get_event_or_404(copied_key, request.viewer) if copied_key else None
     initial = {name: request.GET[name] for name in ("category", "group") if name in request.GET}
 
     subject = ActionSubject(title=TITLE, url=reverse("worklog:list"))
-    return serve_writeup_form(request, subject, copied=copied, initial=initial)
+    return serve_writeup_form(request, subject, copied=copied_event, initial=initial)
