@@ -38,10 +38,10 @@ def _verify_confirmed_visits() -> Iterator[int | Finding]:
     """Report visits that their own helper confirmed, and helpers recorded at two households at once."""
     confirmed_visits = Visit.objects.filter(state=Visit.State.CONFIRMED)
     yield confirmed_visits.count()
-    busy_until: dict[int, datetime] = {}  # until when each helper was at one
-    person = "pair__helper__person__uuid"
+
+    busy_until: dict[int, datetime] = {}  # by helper
     rows = confirmed_visits.order_by("began_at", "pk").values_list(
-        "uuid", "pair__helper", person, "confirmer", "began_at", "ended_at"
+        "uuid", "pair__helper", "pair__helper__person__uuid", "confirmer", "began_at", "ended_at"
     )
     for visit_uuid, helper_id, helper_uuid, confirmer, began, ended in rows:
         if str(helper_uuid) == confirmer:

@@ -62,17 +62,19 @@ def _select_assessments_current_at_time(at: datetime) -> QuerySet[Assessment]:
 
 
 def _measure_urgent_households_paired(span: MonthRange) -> Iterator[Observation]:
-    helped = {person for person, _path, *_walk in _list_pair_walking_times(span)}
-    before, after = (
-        dict(
-            _select_assessments_current_at_time(at)
-            .filter(risk__gte=URGENT_RISK, **living)
-            .values_list("person", "person__place_path")
-        )
-        for at, living in ((span.start, {"person__left_on": None}), (span.end, {}))
-    )
-    yield from (Observation(path, int(person in helped)) for person, path in after.items())
-    yield from (Observation(path, None, silent=True) for person, path in before.items() if person not in after)
+    def map_urgent_people_to_paths(at: datetime, **filters: None) -> dict[int, str]:
+        assessments = _select_assessments_current_at_time(at).filter(risk__gte=URGENT_RISK, **filters)
+        return dict(assessments.values_list("person", "person__place_path"))
+
+    paired_ids = {person_id for person_id, _path, *_walk in _list_pair_walking_times(span)}
+    urgent_at_start = map_urgent_people_to_paths(span.start, person__left_on=None)
+    urgent_at_end = map_urgent_people_to_paths(span.end)
+
+    for person_id, path in urgent_at_end.items():
+        yield Observation(path, int(person_id in paired_ids))
+    for person_id, path in urgent_at_start.items():
+        if person_id not in urgent_at_end:
+            yield Observation(path, None, silent=True)
 
 
 def _were_visits_on_time(began_on: date, interval: int, visit_days: Iterable[date], span: MonthRange) -> bool:
@@ -100,18 +102,22 @@ def _measure_visits_on_time(span: MonthRange) -> Iterator[Observation]:
     for person_id, at, state in visits.order_by("ended_at").values_list("pair__person", "ended_at", "state"):
         day = to_local_date(at or span.end)
         reported_days[person_id].append(day)
-        confirmed_days[person_id] += [day] if state == Visit.State.CONFIRMED else []
+        if state == Visit.State.CONFIRMED:
+            confirmed_days[person_id].append(day)
 
-    for person_id, path in {person_id: path for person_id, path, *_walk in _list_pair_walking_times(span)}.items():
-        since = to_local_date(first_began_at[person_id])
-        every = interval_by_person.get(person_id, FIRST_DAYS)
-        if compute_first_visit_due(since, every) <= span.last or reported_days[person_id]:
-            good = _were_visits_on_time(since, every, confirmed_days[person_id], span) and (
-                bool(confirmed_days[person_id]) or not reported_days[person_id]
-            )
-            yield Observation(
-                path, int(good), silent=not good and _were_visits_on_time(since, every, reported_days[person_id], span)
-            )
+    path_by_person = {person_id: path for person_id, path, *_walk in _list_pair_walking_times(span)}
+    for person_id, path in path_by_person.items():
+        began_on = to_local_date(first_began_at[person_id])
+        interval = interval_by_person.get(person_id, FIRST_DAYS)
+        if compute_first_visit_due(began_on, interval) > span.last and not reported_days[person_id]:
+            continue
+
+        is_all_unconfirmed = bool(reported_days[person_id]) and not confirmed_days[person_id]
+        is_on_time = (
+            _were_visits_on_time(began_on, interval, confirmed_days[person_id], span) and not is_all_unconfirmed
+        )
+        is_only_reported = not is_on_time and _were_visits_on_time(began_on, interval, reported_days[person_id], span)
+        yield Observation(path, int(is_on_time), silent=is_only_reported)
 
 
 def _measure_walking_times(span: MonthRange) -> Iterator[Observation]:
@@ -153,29 +159,27 @@ def _map_households_to_timely_answer(span: MonthRange) -> dict[str, bool]:
     is_timely_by_path: dict[str, bool] = {}
     for path, asked_at, answered_at in asks.values_list("person__place_path", "asked_at", "answered_at"):
         # An open request that is less than a day old is not late yet, so it does not count.
-        if answered_at is not None or span.end - asked_at > contacts.ANSWER_DEADLINE:
-            is_timely_by_path[path] = (
-                is_timely_by_path.get(path, True)
-                and answered_at is not None
-                and answered_at - asked_at <= contacts.ANSWER_DEADLINE
-            )
+        if answered_at is None and span.end - asked_at <= contacts.ANSWER_DEADLINE:
+            continue
+
+        is_timely = answered_at is not None and answered_at - asked_at <= contacts.ANSWER_DEADLINE
+        is_timely_by_path[path] = is_timely_by_path.get(path, True) and is_timely
     return is_timely_by_path
 
 
 def _count_households_by_answer_speed(span: MonthRange, covered_paths: tuple[str, ...]) -> Counter[Observation]:
     """Count households by whether their contact requests were answered in time.
 
-    A household under one of the `named` place paths that never asked is counted without a result.
+    A household under one of the `covered_paths` that never asked is counted without a result.
     """
     is_timely_by_path = span.memoize("asking", lambda: _map_households_to_timely_answer(span))
     counts = Counter(Observation(path, int(is_timely)) for path, is_timely in is_timely_by_path.items())
     for building, doors in group_doors_by_building(span).items():
         other_doors = [door for door in doors if door not in is_timely_by_path]
-        silent_count = (
-            len(other_doors)
-            if building.startswith(covered_paths)
-            else sum(door.startswith(covered_paths) for door in other_doors)
-        )
+        if building.startswith(covered_paths):
+            silent_count = len(other_doors)
+        else:
+            silent_count = sum(door.startswith(covered_paths) for door in other_doors)
         counts[Observation(building, None, silent=True)] += silent_count
         counts[Observation(building, 0)] += len(other_doors) - silent_count
     return +counts  # unary plus drops the zero counts

@@ -21,14 +21,16 @@ def _list_visit_history(person: Person, viewer: Viewer, most: int) -> Iterator[H
     person_visits = Visit.objects.filter(Q(pair__person=person) | Q(pair__helper__person=person))
     visits = gate.filter_visible(person_visits, viewer, "list").select_related("pair__person", "pair__helper__person")
     for visit in visits.order_by("-starts_at", "-pk")[:most]:
-        helped = visit.pair.person
-        helper = visit.pair.helper.person
-        said = _("%(name)s上门看望") if helped == person else _("看望%(name)s")
-        name = {"name": (helper if helped == person else helped).name}
+        resident = visit.pair.person
+        if resident == person:
+            text = _("%(name)s上门看望") % {"name": visit.pair.helper.person.name}
+        else:
+            text = _("看望%(name)s") % {"name": resident.name}
+
         yield HistoryItem(
             at=visit.starts_at,
             what=gettext_lazy("走访"),
-            text=f"{said % name} · {visit.get_service_display()}",
+            text=f"{text} · {visit.get_service_display()}",
             stands=str(visit.get_state_display()),
             url=reverse("care:pair", args=[visit.pair.uuid]),
         )

@@ -50,8 +50,8 @@ def _refuse_merging_different_people(work: MergeContext) -> None:
     timed_visits = visits.filter(began_at__isnull=False, ended_at__isnull=False).order_by("began_at", "pk")
     spans = timed_visits.values_list("pair__helper", "began_at", "ended_at")
     has_overlap = any(
-        one != other and ended and begins and begins < ended
-        for (one, _began, ended), (other, begins, _ended) in pairwise(spans)
+        helper_id != next_helper_id and ended_at and next_began_at and next_began_at < ended_at
+        for (helper_id, _began_at, ended_at), (next_helper_id, next_began_at, _ended_at) in pairwise(spans)
     )
     require(not has_overlap, _("两份档案在同一时间走访了不同住户，无法合并。请核对是否为两个人，或走访登记有误。"))
 

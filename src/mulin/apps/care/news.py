@@ -23,10 +23,10 @@ def _describe_care_shortfalls(span: NewsPeriod) -> Iterator[str]:
     assessments = Assessment.objects.filter(
         person__place_path__below=span.path, ended_at=None, expires_on__gte=to_local_date(span.until)
     )
+
+    visited_pairs = visits.filter(state=Visit.State.CONFIRMED).values("pair")
     counts = {
-        "户已结对，但本期没有经核实的走访": active_pairs.exclude(
-            pk__in=visits.filter(state=Visit.State.CONFIRMED).values("pair")
-        ).count(),
+        "户已结对，但本期没有经核实的走访": active_pairs.exclude(pk__in=visited_pairs).count(),
         "户需要帮扶，尚未结对": assessments.exclude(person__in=active_pairs.values("person")).count(),
         "次走访经核实未上门": visits.filter(state=Visit.State.DENIED).count(),
     }

@@ -32,7 +32,8 @@ PORTRAIT_PIXELS = 300  # pixels of a face on paper
 def _get_sender_and_phone(person: Person) -> tuple[str, str]:
     """Return the name and the duty phone of a person's community."""
     community: Place | None = find_community_of_path(person.place_path)
-    return community.title if community else _("社区"), choose_duty_phone(community, find_subdistrict())
+    sender = community.title if community else _("社区")
+    return sender, choose_duty_phone(community, find_subdistrict())
 
 
 def has_poor_eyesight(person: int) -> bool:
@@ -67,9 +68,11 @@ def _build_pair_disclosure(pairs: Sequence[Pair], purpose: str) -> Disclosure:
     return Disclosure([person.uuid for pair in pairs for person in (pair.person, pair.helper.person)], "care", purpose)
 
 
-def render_pair_letters(pairs: Sequence[Pair], known: Mapping[int, Assessment], *, today: date) -> HttpResponse:
+def render_pair_letters(pairs: Sequence[Pair], assessments: Mapping[int, Assessment], *, today: date) -> HttpResponse:
     """Render a letter to each side of every pair; the helper's shows the address only once both have agreed."""
-    letters = [letter for pair in pairs for letter in _build_letters_for_pair(pair, known.get(pair.person_id), today)]
+    letters = [
+        letter for pair in pairs for letter in _build_letters_for_pair(pair, assessments.get(pair.person_id), today)
+    ]
     discloses = _build_pair_disclosure(pairs, gettext_noop("打印结对的信"))
     return render_pdf_response(
         "letter", letters, file="letters", place_path=_compute_common_place_path(pairs), discloses=discloses
@@ -155,7 +158,7 @@ def _build_visit_report_form(request: HttpRequest, pair: Pair) -> typeset.Form:
 
 
 def render_door_card(
-    request: HttpRequest, person: Person, named: Sequence[Contact], helpers: Sequence[Helper], *, today: date
+    request: HttpRequest, person: Person, contacts: Sequence[Contact], helpers: Sequence[Helper], *, today: date
 ) -> HttpResponse:
     """Render a resident's door card: contacts, helpers, and the code that a helper scans to check in and out."""
     community, phone = _get_sender_and_phone(person)
@@ -163,7 +166,7 @@ def render_door_card(
         typeset.Face(
             contact.name, str(contact.get_role_display()), [contact.phone, contact.hours], _crop_portrait(contact)
         )
-        for contact in named
+        for contact in contacts
     ]
     for helper in helpers:
         lines = [helper.person.phone or "—", _("、").join(map(str, helper.when))]
@@ -202,9 +205,8 @@ def _crop_portrait(subject: Contact | Helper) -> bytes:
     try:
         with Image.open(BytesIO(content)) as photo:
             jpeg = BytesIO()
-            ImageOps.fit(photo.convert("RGB"), (PORTRAIT_PIXELS, PORTRAIT_PIXELS), centering=(0.5, 0.35)).save(
-                jpeg, "JPEG", quality=85
-            )
+            portrait = ImageOps.fit(photo.convert("RGB"), (PORTRAIT_PIXELS, PORTRAIT_PIXELS), centering=(0.5, 0.35))
+            portrait.save(jpeg, "JPEG", quality=85)
     except OSError:
         return b""
     return jpeg.getvalue()

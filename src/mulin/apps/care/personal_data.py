@@ -38,28 +38,30 @@ def _select_contacts_of_person(person: Person) -> QuerySet[Contact]:
     return Contact.objects.filter(phone=person.phone) if person.phone else Contact.objects.none()
 
 
+def _describe_pair_for_person(pair: Pair, person: Person) -> tuple[str, str]:
+    """Return the label and the text of a pair, as one of its sides sees it."""
+    state = pair.get_state_display()
+    if pair.helper.person_id != person.pk:
+        return _("我的帮扶人"), f"{pair.helper.person.name} {state}"
+
+    # A helper is shown the resident's name only while the pair is active.
+    name_prefix = f"{pair.person.name} " if pair.state == Pair.State.ACTIVE else ""
+    return _("我帮扶的人"), f"{name_prefix}{state}"
+
+
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     section = _("帮扶")
     for assessment in Assessment.objects.filter(person=person).order_by("pk"):
-        words = _("、").join(
-            str(word) for word in (*list_code_labels(assessment.needs, NEEDS), *list_code_labels(assessment.tips, TIPS))
-        )
+        labels = [*list_code_labels(assessment.needs, NEEDS), *list_code_labels(assessment.tips, TIPS)]
+        words = _("、").join(map(str, labels))
         yield PersonalDataRow(assessment.assessed_on, _("帮扶需求"), f"{assessment.risk_label}：{words}", section)
 
     for helper in Helper.objects.filter(person=person):
         yield PersonalDataRow(helper.added_at, _("担任帮扶人"), helper.get_kind_display(), section)
 
     for pair in _select_pairs_of_person(person).select_related("person", "helper__person").order_by("pk"):
-        helps = pair.helper.person_id == person.pk
-        # A helper is shown the resident's name only while the pair is active.
-        other = (
-            ""
-            if helps and pair.state != Pair.State.ACTIVE
-            else f"{(pair.person if helps else pair.helper.person).name} "
-        )
-        yield PersonalDataRow(
-            pair.made_at, _("我帮扶的人") if helps else _("我的帮扶人"), f"{other}{pair.get_state_display()}", section
-        )
+        label, text = _describe_pair_for_person(pair, person)
+        yield PersonalDataRow(pair.made_at, label, text, section)
 
     for visit in Visit.objects.filter(pair__in=_select_pairs_of_person(person)).order_by("pk"):
         text = f"{visit.get_service_display()} · {visit.get_state_display()}"
@@ -111,9 +113,10 @@ def _erase_care_data(person: Person, by: Viewer, now: datetime) -> ErasureResult
 
     pairs = list(_select_pairs_of_person(person))
     visits = Visit.objects.filter(pair__in=pairs)
+    # The notifications to the other side name this person.
     private_notices.delete_notifications_about(
         [*map(notices.build_notice_reference, pairs), *map(notices.build_notice_reference, visits)]
-    )  # the other side was told her name
+    )
     for pair in pairs:
         if pair.state == Pair.State.ACTIVE:
             notices.notify_partner_erased(pair, person.pk, now)

@@ -69,12 +69,9 @@ class PairPolicy(_CarePolicy):
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Filter pairs for a viewer; for the purpose `asked`, a helper's proposed pairs, shown anonymously."""
         if purpose == "asked":
-            own = (
-                Q(helper__person__uuid=viewer.person, state=Pair.State.PROPOSED)
-                if viewer.person
-                else _build_no_rows_filter()
-            )
-            return rows.filter(own)
+            if not viewer.person:
+                return rows.filter(_build_no_rows_filter())
+            return rows.filter(helper__person__uuid=viewer.person, state=Pair.State.PROPOSED)
         return super().visible(rows, viewer, purpose)
 
     def build_own_rows_filter(self, viewer: Viewer) -> Q:

@@ -26,12 +26,10 @@ def _build_ended_before_filter(cutoff: datetime) -> Q:
 
 def _select_expired_assessments(now: datetime, days: int) -> QuerySet[Assessment]:
     # Villages must keep welfare records for thirty years, whatever period is configured.
-    lawful = ~build_village_filter("person__place_path") | _build_ended_before_filter(
-        compute_retention_cutoff(now, THIRTY_YEARS)
-    )
-    return Assessment.objects.filter(_build_ended_before_filter(compute_retention_cutoff(now, days)), lawful).order_by(
-        "pk"
-    )
+    village_cutoff = compute_retention_cutoff(now, THIRTY_YEARS)
+    may_be_deleted = ~build_village_filter("person__place_path") | _build_ended_before_filter(village_cutoff)
+    has_expired = _build_ended_before_filter(compute_retention_cutoff(now, days))
+    return Assessment.objects.filter(has_expired, may_be_deleted).order_by("pk")
 
 
 def _select_expired_pairs(now: datetime, days: int) -> QuerySet[Pair]:

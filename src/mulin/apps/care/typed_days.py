@@ -65,12 +65,12 @@ def _apply_visit_time_correction(visit: Visit, _was: Mapping[str, Any], writer: 
     _validate_and_save_times(visit, now)
 
 
-def update_visit_times(row: Visit, times: tuple[datetime, datetime], ref: str, now: datetime) -> None:
+def update_visit_times(visit: Visit, times: tuple[datetime, datetime], ref: str, now: datetime) -> None:
     """Set a visit's times to those that its time-bank hours were corrected to."""
     for (name, label), value in zip(LABELS.items(), times, strict=True):
-        record_date_correction(row, label, getattr(row, name), value, ref=ref, now=now)
-        setattr(row, name, value)
-    _validate_and_save_times(row, now)
+        record_date_correction(visit, label, getattr(visit, name), value, ref=ref, now=now)
+        setattr(visit, name, value)
+    _validate_and_save_times(visit, now)
 
 
 register(

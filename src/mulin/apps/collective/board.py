@@ -53,16 +53,15 @@ def compute_account_summary(books: Books, first: date, last: date) -> BoardData:
         else:
             fen_by_kind[kind] += int(fen)
 
-    came, went = (
-        [[k, fen_by_kind[k]] for k in KINDS if fen_by_kind[k] and KINDS[k].incoming == way] for way in (True, False)
-    )
+    income = [[kind, fen_by_kind[kind]] for kind in KINDS if fen_by_kind[kind] and KINDS[kind].incoming]
+    spending = [[kind, fen_by_kind[kind]] for kind in KINDS if fen_by_kind[kind] and not KINDS[kind].incoming]
     closing = opening + sum(fen if KINDS[kind].incoming else -fen for kind, fen in fen_by_kind.items())
-    return {"opening": opening, "came": came, "went": went, "closing": closing}
+    return {"opening": opening, "came": income, "went": spending, "closing": closing}
 
 
-def load_comparison_prices(rows: Sequence[Contract], today: date) -> dict[str, list[Price]]:
+def load_comparison_prices(contracts: Sequence[Contract], today: date) -> dict[str, list[Price]]:
     """Return, by asset kind, the prices of running leases to compare these contracts with, in one query."""
-    sized_contracts = [contract for contract in rows if contract.kind and contract.area]
+    sized_contracts = [contract for contract in contracts if contract.kind and contract.area]
     if not sized_contracts:
         return {}
 
@@ -82,56 +81,64 @@ def load_comparison_prices(rows: Sequence[Contract], today: date) -> dict[str, l
 
     prices_by_kind: dict[str, list[Price]] = defaultdict(list)
     for contract_id, kind, path, area, *terms in other_leases.values_list("pk", "kind", "place_path", "area", *TERMS):
-        prices_by_kind[kind].append(
-            (contract_id, get_community_path(path), rent.compute_unit_price(build_rent_terms(*terms), area, today))
-        )
+        price = rent.compute_unit_price(build_rent_terms(*terms), area, today)
+        prices_by_kind[kind].append((contract_id, get_community_path(path), price))
 
     return prices_by_kind
 
 
-def list_comparable_prices(row: Contract, known: Mapping[str, list[Price]]) -> list[Price]:
+def list_comparable_prices(contract: Contract, prices_by_kind: Mapping[str, list[Price]]) -> list[Price]:
     """Return the prices of other leases of the same kind, from the same community if it has enough."""
-    others = [one for one in known.get(row.kind, ()) if one[0] != row.pk] if row.kind and row.area else []
-    home = get_community_path(row.place_path)
-    near = [one for one in others if one[1] == home]
-    return near if len(near) >= MIN_COMPARABLE_LEASES else others
+    if not (contract.kind and contract.area):
+        return []
+
+    other_prices = [
+        (contract_id, community, price)
+        for contract_id, community, price in prices_by_kind.get(contract.kind, ())
+        if contract_id != contract.pk
+    ]
+    own_community = get_community_path(contract.place_path)
+    nearby_prices = [
+        (contract_id, community, price) for contract_id, community, price in other_prices if community == own_community
+    ]
+    return nearby_prices if len(nearby_prices) >= MIN_COMPARABLE_LEASES else other_prices
 
 
 def serialize_lease(
-    row: Contract, paid: Mapping[date, int], known: Mapping[str, list[Price]], today: date
+    contract: Contract, paid: Mapping[date, int], prices_by_kind: Mapping[str, list[Price]], today: date
 ) -> BoardData:
     """Return a contract as the public board shows it, given its payments and the comparison prices."""
-    other_prices = [one[2] for one in list_comparable_prices(row, known)]
-    terms = row.terms
+    other_prices = [price for _contract_id, _community, price in list_comparable_prices(contract, prices_by_kind)]
+    terms = contract.terms
     optional_values = {
-        "rise_fen": row.rise_fen,
-        "arrears": row.arrears,
+        "rise_fen": contract.rise_fen,
+        "arrears": contract.arrears,
         "remitted": sum(adjustment.fen for adjustment in terms.adjustments if adjustment.kind == rent.REMISSION),
-        "called_off_on": str(row.called_off_on or ""),
+        "called_off_on": str(contract.called_off_on or ""),
     }
     return {
         **{name: value for name, value in optional_values.items() if value},
-        **{name: getattr(row, name) for name in (*SHOWN_FIELDS, "months", "rise", "rise_years", "why")},
-        "number": row.thread.number,
-        "starts_on": row.starts_on.isoformat(),
-        "ends_on": row.ends_on.isoformat(),
-        "counts_from": row.counts_from.isoformat() if row.counts_from else "",
+        **{name: getattr(contract, name) for name in (*SHOWN_FIELDS, "months", "rise", "rise_years", "why")},
+        "number": contract.thread.number,
+        "starts_on": contract.starts_on.isoformat(),
+        "ends_on": contract.ends_on.isoformat(),
+        "counts_from": contract.counts_from.isoformat() if contract.counts_from else "",
         "yearly": rent.compute_yearly_rent(terms, today),
-        "price": rent.compute_unit_price(terms, row.area, today) if row.area else None,
+        "price": rent.compute_unit_price(terms, contract.area, today) if contract.area else None,
         "usual": rent.compute_median_price(other_prices),
         "others": len(other_prices),
         "long": rent.is_long_lease(terms),
         "too_long": rent.exceeds_legal_term(terms),
         # Unpaid rent becomes public only a month after its due date.
-        "owed": queries.compute_rent_owed(row, paid, rent.get_public_arrears_cutoff(today)),
+        "owed": queries.compute_rent_owed(contract, paid, rent.get_public_arrears_cutoff(today)),
         "paid": sum(paid.values()),
         "day": today.isoformat(),
     }
 
 
-def load_lease_summary(row: Contract, today: date) -> BoardData:
+def load_lease_summary(contract: Contract, today: date) -> BoardData:
     """Return one contract as the public board shows it, querying its payments and comparison prices."""
-    return serialize_lease(row, queries.get_rent_paid(row), load_comparison_prices([row], today), today)
+    return serialize_lease(contract, queries.get_rent_paid(contract), load_comparison_prices([contract], today), today)
 
 
 def _is_contract_on_public_board(contract: Contract, today: date) -> bool:

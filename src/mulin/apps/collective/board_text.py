@@ -105,15 +105,15 @@ def _describe_price_comparison(lease: BoardData) -> str:
     return _("每平方米每年 %(price)s；附近同类合同 %(n)s 份，中位价 %(usual)s") % message_values
 
 
-def describe_untracked_rent(one: BoardData) -> str:
+def describe_untracked_rent(lease: BoardData) -> str:
     """Describe a lease's rent before tracking began; return "" if it was tracked from the start."""
     message_values = {
-        "since": format_full_date(one["counts_from"] or one["starts_on"]),
-        "sum": format_yuan(one.get("arrears", 0)),
+        "since": format_full_date(lease["counts_from"] or lease["starts_on"]),
+        "sum": format_yuan(lease.get("arrears", 0)),
     }
-    if one.get("arrears"):
+    if lease.get("arrears"):
         return _("%(since)s以前的租金未在此登记，旧账结转欠租 %(sum)s") % message_values
-    if one["counts_from"] > one["starts_on"]:
+    if lease["counts_from"] > lease["starts_on"]:
         return _("%(since)s以前的租金未在此登记，交纳情况以旧账为准") % message_values
 
     return ""
@@ -163,11 +163,10 @@ def _list_lease_warnings(lease: BoardData) -> Iterator[str]:
         yield _("欠租一个月以上。")
 
     if lease["price"] is not None and rent.is_underpriced(lease["price"], lease["usual"]):
-        warning = (
-            _("租期较长，租金偏低：单价仅为附近同类的 %(n)s%%。")
-            if lease["long"]
-            else _("租金偏低：单价仅为附近同类的 %(n)s%%。")
-        )
+        if lease["long"]:
+            warning = _("租期较长，租金偏低：单价仅为附近同类的 %(n)s%%。")
+        else:
+            warning = _("租金偏低：单价仅为附近同类的 %(n)s%%。")
         yield warning % {"n": rent.divide_half_up(100 * lease["price"], lease["usual"])}
 
     if lease["too_long"]:
@@ -179,25 +178,27 @@ def _list_lease_warnings(lease: BoardData) -> Iterator[str]:
         yield warning + (_("表决时本人已回避。") if has_recused else "")
 
 
-def build_lease_description(one: BoardData) -> LeaseDescription:
+def build_lease_description(lease: BoardData) -> LeaseDescription:
     """Turn a lease's data for the public notice board into display text."""
-    number_and_title = (one["number"], one["what"])
-    tenant = _("%(tenant)s（%(found)s）") % {**one, "found": FOUND[one["found"]]} if one["found"] else one["tenant"]
-    term = format_date_range(one["starts_on"], one["ends_on"])
-    if one["ground"] == Ground.HOUSEHOLDS:
-        warnings = [_describe_contract_state(one)] if one["state"] == Contract.State.DROPPED else []
-        return LeaseDescription(*number_and_title, tenant, term, "", "", "", _describe_legal_basis(one), warnings)
+    number_and_title = (lease["number"], lease["what"])
+    tenant = (
+        _("%(tenant)s（%(found)s）") % {**lease, "found": FOUND[lease["found"]]} if lease["found"] else lease["tenant"]
+    )
+    term = format_date_range(lease["starts_on"], lease["ends_on"])
+    if lease["ground"] == Ground.HOUSEHOLDS:
+        warnings = [_describe_contract_state(lease)] if lease["state"] == Contract.State.DROPPED else []
+        return LeaseDescription(*number_and_title, tenant, term, "", "", "", _describe_legal_basis(lease), warnings)
 
-    payment_status = _describe_payment_status(one) if one["state"] == Contract.State.SIGNED else ""
+    payment_status = _describe_payment_status(lease) if lease["state"] == Contract.State.SIGNED else ""
     return LeaseDescription(
         *number_and_title,
         tenant,
         term,
-        _describe_rent(one),
-        _describe_price_comparison(one),
+        _describe_rent(lease),
+        _describe_price_comparison(lease),
         payment_status,
-        _describe_legal_basis(one),
-        list(_list_lease_warnings(one)),
+        _describe_legal_basis(lease),
+        list(_list_lease_warnings(lease)),
     )
 
 
@@ -208,7 +209,9 @@ def _describe_asset_use(asset: BoardData) -> str:
         return _("已签合同")
     if asset["state"] == Asset.State.LET:
         return _("账面为出租，但没有履行中的合同")
-    return " ".join(filter(None, (str(Asset.State(asset["state"]).label) if asset["state"] else "", asset["note"])))
+
+    state = str(Asset.State(asset["state"]).label) if asset["state"] else ""
+    return " ".join(filter(None, (state, asset["note"])))
 
 
 def build_asset_table(board: BoardData) -> tuple[list[str], list[list[str]]]:
@@ -257,17 +260,20 @@ def describe_recent_payouts(board: BoardData) -> Pairs:
     return lines
 
 
-def describe_payout_plan(row: Payout) -> Pairs:
+def describe_payout_plan(payout: Payout) -> Pairs:
     """Return labelled lines for a payout plan: the total, the reserves and the amount left for members."""
-    return [
-        (_("土地补偿费") if row.source else _("可分配收益"), format_yuan(row.fen)),
-        (_("提取公积金"), format_yuan(-row.reserve)),
-        (_("提取公益金"), format_yuan(-row.welfare)),
-        *([(_("集体股分红（留存）"), format_yuan(-row.retained))] if row.retained else []),
-        (_("成员分红"), format_yuan(row.payable)),
-        *([(_("尚未发放"), format_yuan(row.unpaid))] if row.unpaid else []),
-        (_("发放日期"), format_full_date(row.pay_on)),
+    lines = [
+        (_("土地补偿费") if payout.source else _("可分配收益"), format_yuan(payout.fen)),
+        (_("提取公积金"), format_yuan(-payout.reserve)),
+        (_("提取公益金"), format_yuan(-payout.welfare)),
     ]
+    if payout.retained:
+        lines.append((_("集体股分红（留存）"), format_yuan(-payout.retained)))
+    lines.append((_("成员分红"), format_yuan(payout.payable)))
+    if payout.unpaid:
+        lines.append((_("尚未发放"), format_yuan(payout.unpaid)))
+    lines.append((_("发放日期"), format_full_date(payout.pay_on)))
+    return lines
 
 
 def _format_unrounded_payout_amount(fen: int, part: int, whole: int) -> str:
@@ -276,30 +282,30 @@ def _format_unrounded_payout_amount(fen: int, part: int, whole: int) -> str:
     return _("%(n)s 元") % {"n": f"{millionths // 10**6:,}.{millionths % 10**6:06d}{'…' if rest else ''}"}
 
 
-def describe_payout_arithmetic(row: Payout) -> Pairs:
+def describe_payout_arithmetic(payout: Payout) -> Pairs:
     """Return labelled lines showing how a payout's portions add up, without any individual's portion."""
     figures = {
-        "sum": format_yuan(row.shared),
-        "shares": format_shares(row.shares),
-        "each": _format_unrounded_payout_amount(row.shared, 100, row.shares),
+        "sum": format_yuan(payout.shared),
+        "shares": format_shares(payout.shares),
+        "each": _format_unrounded_payout_amount(payout.shared, 100, payout.shares),
     }
     return [
-        (_("份额基准日"), format_full_date(row.decided_on or row.pay_on)),
-        (_("成员人数"), f"{row.members:,}"),
+        (_("份额基准日"), format_full_date(payout.decided_on or payout.pay_on)),
+        (_("成员人数"), f"{payout.members:,}"),
         (_("每股分红"), "{sum} ÷ {shares} = {each}".format(**figures)),
-        (_("各人金额（舍去不足一分的部分）合计"), format_yuan(row.shared - row.odd)),
-        (_("尾差（按舍去部分从多到少，每人补一分）"), format_yuan(row.odd)),
-        (_("合计"), format_yuan(row.shared)),
+        (_("各人金额（舍去不足一分的部分）合计"), format_yuan(payout.shared - payout.odd)),
+        (_("尾差（按舍去部分从多到少，每人补一分）"), format_yuan(payout.odd)),
+        (_("合计"), format_yuan(payout.shared)),
     ]
 
 
-def describe_member_payout_calculation(one: Portion, row: Payout) -> str:
+def describe_member_payout_calculation(portion: Portion, payout: Payout) -> str:
     """Return the calculation of one member's part of a payout, so that a pocket calculator can check it."""
     figures = {
-        "sum": format_yuan(row.shared),
-        "own": format_shares(one.stake.shares),
-        "all": format_shares(row.shares),
-        "exact": _format_unrounded_payout_amount(row.shared, one.stake.shares, row.shares),
-        "gets": format_yuan(one.fen),
+        "sum": format_yuan(payout.shared),
+        "own": format_shares(portion.stake.shares),
+        "all": format_shares(payout.shares),
+        "exact": _format_unrounded_payout_amount(payout.shared, portion.stake.shares, payout.shares),
+        "gets": format_yuan(portion.fen),
     }
     return _("%(sum)s × %(own)s ÷ %(all)s = %(exact)s，实得 %(gets)s") % figures

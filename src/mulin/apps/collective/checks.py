@@ -42,14 +42,15 @@ def _verify_collective_rows() -> Iterator[int | Finding]:
 
     for payout in Payout.objects.iterator():
         portions = list(payout.portions.select_related("stake").order_by("stake"))
-        again = apportion_by_stakes(payout.shared, [portion.stake.shares for portion in portions]) if portions else []
-        if [portion.fen for portion in portions] != again or (
-            hash_payout_portions(portions) if portions else ""
-        ) != payout.proof:
+        shares = [portion.stake.shares for portion in portions]
+        expected_amounts = apportion_by_stakes(payout.shared, shares) if portions else []
+        expected_proof = hash_payout_portions(portions) if portions else ""
+        if [portion.fen for portion in portions] != expected_amounts or expected_proof != payout.proof:
             yield Finding(payout.thread.number, "成员分红金额与重新核算的结果不一致")
 
         net = Money.objects.filter(thread=payout.thread_id).aggregate(net=queries.NET_AMOUNT)["net"] or 0
-        if (-net, sum(portion.fen for portion in portions if portion.unpaid)) != (payout.paid, payout.unpaid):
+        unpaid_fen = sum(portion.fen for portion in portions if portion.unpaid)
+        if -net != payout.paid or unpaid_fen != payout.unpaid:
             yield Finding(payout.thread.number, "已发、未发金额与账目不符")
 
 

@@ -44,14 +44,15 @@ class RentIncreaseField(ParsedTextField):
 
     def describe(self, text: str, value: tuple[int, int, int]) -> str:
         """Return the rent increase in words, or "" if it was typed as the help text shows."""
-        years = value[1]
-        rise = f"{amounts.format_hundredths(value[2])}元" if value[2] else f"{amounts.format_hundredths(value[0])}%"
-        typed_so = parsing.normalize_input(text).replace(" ", "") in {f"每{years}年{rise}", f"每年{rise}"}
-        if typed_so or not (value[0] or value[2]):
+        hundredths, years, fen = value
+        rise = f"{amounts.format_hundredths(fen)}元" if fen else f"{amounts.format_hundredths(hundredths)}%"
+        is_standard_form = parsing.normalize_input(text).replace(" ", "") in {f"每{years}年{rise}", f"每年{rise}"}
+        if is_standard_form or not (hundredths or fen):
             return ""
-        if value[2]:
-            return gettext("每 %(n)s 年递增 %(sum)s") % {"n": years, "sum": board_text.format_yuan(value[2])}
-        return gettext("每 %(n)s 年递增 %(rise)s%%") % {"n": years, "rise": amounts.format_hundredths(value[0])}
+
+        if fen:
+            return gettext("每 %(n)s 年递增 %(sum)s") % {"n": years, "sum": board_text.format_yuan(fen)}
+        return gettext("每 %(n)s 年递增 %(rise)s%%") % {"n": years, "rise": amounts.format_hundredths(hundredths)}
 
 
 def _parse_public_thread_number(text: str) -> str:
@@ -65,11 +66,8 @@ def _parse_public_thread_number(text: str) -> str:
 
 def format_rent_due_choice_label(contract: Contract, due: rent.Instalment) -> str:
     """Return a rent due date and its amount as the label of a choice."""
-    day = (
-        gettext("历史欠租")
-        if due.day == queries.get_arrears_due_date(contract)
-        else board_text.format_full_date(due.day)
-    )
+    is_arrears = due.day == queries.get_arrears_due_date(contract)
+    day = gettext("历史欠租") if is_arrears else board_text.format_full_date(due.day)
     return f"{day} {board_text.format_yuan(due.fen)}"
 
 
@@ -150,8 +148,9 @@ class SignForm(SignedCopyForm):
 
     def __init__(self, *args: Any, by_minutes: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        for name in () if by_minutes else ("minutes_on", "minutes", "aside"):
-            del self.fields[name]
+        if not by_minutes:
+            for name in ("minutes_on", "minutes", "aside"):
+                del self.fields[name]
 
 
 class RentForm(PaymentForm):
@@ -167,22 +166,18 @@ class RentForm(PaymentForm):
 
     def __init__(self, *args: Any, contract: Contract, paid: dict[date, int], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.left = {
-            instalment.day: instalment
-            for instalment in islice(
-                rent.list_unpaid_instalments(queries.list_contract_instalments(contract), paid), DUES_OFFERED
-            )
-        }
+        unpaid_instalments = rent.list_unpaid_instalments(queries.list_contract_instalments(contract), paid)
+        self.left = {instalment.day: instalment for instalment in islice(unpaid_instalments, DUES_OFFERED)}
         due_labels = {
             day.isoformat(): format_rent_due_choice_label(contract, instalment) for day, instalment in self.left.items()
         }
         set_field_choices(self, "through", [("", _("仅本期")), *islice(due_labels.items(), 1, None)])
-        sent_due = self.data.get("due")  # paid since the page was opened: the action says so
-        due_labels |= {
-            str(day): board_text.format_full_date(day)
-            for day in paid
-            if str(day) == sent_due and sent_due not in due_labels
-        }
+
+        # A period that was paid since the page was opened stays valid here, so that the action can say so.
+        sent_due = self.data.get("due")
+        for day in paid:
+            if str(day) == sent_due and sent_due not in due_labels:
+                due_labels[str(day)] = board_text.format_full_date(day)
         set_field_choices(self, "due", due_labels.items())
 
     def clean(self) -> dict[str, Any]:
@@ -233,14 +228,11 @@ class RemissionForm(PublicReasonForm):
     def __init__(self, *args: Any, contract: Contract, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.fields["first"].initial = str(contract.next_due or "")
-        set_field_choices(
-            self,
-            "first",
-            (
-                (str(one.day), format_rent_due_choice_label(contract, one))
-                for one in queries.list_contract_instalments(contract)
-            ),
-        )
+        instalments = queries.list_contract_instalments(contract)
+        choices = [
+            (str(instalment.day), format_rent_due_choice_label(contract, instalment)) for instalment in instalments
+        ]
+        set_field_choices(self, "first", choices)
 
 
 class ChangedTermsForm(RemissionForm):

@@ -94,9 +94,9 @@ def describe_collective_entry(line: EntryData) -> str:
     facts = line.payload
     if line.verb == "left_undecided":
         return UNDECIDED[facts["obstacle"]] % facts
-    return " · ".join(
-        filter(None, (*_list_phrases_describing_changes(line.verb, facts), facts.get("why"), facts.get("resolution")))
-    )
+
+    phrases = [*_list_phrases_describing_changes(line.verb, facts), facts.get("why"), facts.get("resolution")]
+    return " · ".join(filter(None, phrases))
 
 
 def register_entry_text() -> None:

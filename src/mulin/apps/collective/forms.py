@@ -195,10 +195,11 @@ class PeriodForm(forms.Form):
             first, last = rent.get_accounting_period(add_months(today, -periods_back * books.months), books.months)
             self.periods[first.isoformat()] = first, min(last, today)
 
-        owed = rent.get_accounting_period(min(books.next_on, today), books.months)
         # The oldest unposted period is always offered, however far back it lies.
-        self.periods.setdefault(owed[0].isoformat(), owed)
-        kwargs["initial"] = {"period": owed[0].isoformat()}
+        oldest_first, oldest_last = rent.get_accounting_period(min(books.next_on, today), books.months)
+        self.periods.setdefault(oldest_first.isoformat(), (oldest_first, oldest_last))
+        kwargs["initial"] = {"period": oldest_first.isoformat()}
+
         super().__init__(*args, **kwargs)
         set_field_choices(
             self, "period", ((name, board_text.format_date_range(*days)) for name, days in self.periods.items())

@@ -57,28 +57,35 @@ def get_household_payees(books: Books) -> dict[str, Stake]:
     return {stake.household: stake for stake in reversed(ranked_stakes)}
 
 
-def group_payout_portions_by_household(row: Payout, portions: Iterable[Portion]) -> list[HouseholdPayment]:
+def group_payout_portions_by_household(payout: Payout, portions: Iterable[Portion]) -> list[HouseholdPayment]:
     """Group a payout's portions into household payments, omitting the collective's own, which is not paid out."""
     groups: dict[tuple[str, bool], list[Portion]] = defaultdict(list)
     for portion in portions:
         if portion.stake.kind != Stake.Kind.COLLECTIVE and portion.fen:
             groups[portion.stake.household or str(portion.stake.uuid), portion.unpaid].append(portion)
-    payees = get_household_payees(row.books) if any(some[0].stake.household for some in groups.values()) else {}
-    return [HouseholdPayment(payees.get(some[0].stake.household, some[0].stake), some) for some in groups.values()]
+
+    has_households = any(group[0].stake.household for group in groups.values())
+    payees = get_household_payees(payout.books) if has_households else {}
+
+    payments = []
+    for group in groups.values():
+        first_stake = group[0].stake
+        payments.append(HouseholdPayment(payees.get(first_stake.household, first_stake), group))
+    return payments
 
 
-def list_household_payments(row: Payout) -> list[HouseholdPayment]:
+def list_household_payments(payout: Payout) -> list[HouseholdPayment]:
     """Return all household payments of a decided payout plan, in member list order."""
     return group_payout_portions_by_household(
-        row, row.portions.select_related("stake__person__place").order_by("stake")
+        payout, payout.portions.select_related("stake__person__place").order_by("stake")
     )
 
 
-def filter_outstanding_payments(row: Payout, payments: Sequence[HouseholdPayment]) -> list[HouseholdPayment]:
+def filter_outstanding_payments(payout: Payout, payments: Sequence[HouseholdPayment]) -> list[HouseholdPayment]:
     """Return the payments of a plan that are still to be made."""
-    if row.state != Payout.State.DECIDED:
+    if payout.state != Payout.State.DECIDED:
         return []
-    return [payment for payment in payments if payment.portions[0].unpaid or not row.unpaid]
+    return [payment for payment in payments if payment.portions[0].unpaid or not payout.unpaid]
 
 
 def list_members_excluded_from_payout(books: Books, day: date) -> list[tuple[Stake, str]]:
@@ -126,12 +133,15 @@ def describe_payout_exclusions(books: Books, day: date) -> str:
 
 def describe_collective_shares(books: Books, day: date) -> str:
     """Return a sentence about the shares that the collective itself holds, or "" if it holds none."""
-    own = queries.filter_stakes_held_on_day(books.stakes.filter(kind=Stake.Kind.COLLECTIVE), day).aggregate(
-        shares=Sum("shares")
-    )["shares"]
-    return (
-        _("集体股 %(shares)s参加分配，所得留存集体。") % {"shares": board_text.format_shares(int(own))} if own else ""
-    )
+    stakes = queries.filter_stakes_held_on_day(books.stakes.filter(kind=Stake.Kind.COLLECTIVE), day)
+    shares = stakes.aggregate(shares=Sum("shares"))["shares"]
+    if not shares:
+        return ""
+    return _("集体股 %(shares)s参加分配，所得留存集体。") % {"shares": board_text.format_shares(int(shares))}
+
+
+def _build_member_filter(member: ServingMember) -> Q:
+    return Q(person=member.person) if member.person else Q(person=None, name=member.name)
 
 
 def are_in_same_household(group: str, day: date, one: ServingMember, other: ServingMember) -> bool:
@@ -139,5 +149,5 @@ def are_in_same_household(group: str, day: date, one: ServingMember, other: Serv
     stakes = queries.filter_stakes_held_on_day(Stake.objects.filter(books__group__uuid=group), day).exclude(
         household=""
     )
-    first, second = (Q(person=who.person) if who.person else Q(person=None, name=who.name) for who in (one, other))
-    return stakes.filter(first, household__in=stakes.filter(second).values("household")).exists()
+    other_households = stakes.filter(_build_member_filter(other)).values("household")
+    return stakes.filter(_build_member_filter(one), household__in=other_households).exists()

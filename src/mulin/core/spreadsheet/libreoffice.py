@@ -82,7 +82,8 @@ def _write_source(path: Path, data: bytes, target: str) -> list[str]:
     page = html.document_fromstring(markup.strip_xml_declaration(text))
     etree.strip_elements(page, *_LINKING_TAGS, with_tail=False)
     etree.strip_attributes(page, *_LINKING_ATTRIBUTES)
-    path.write_bytes(html.tostring(page, encoding="ascii").replace(b"url(", b"(").replace(b"@import", b""))
+    markup_bytes = html.tostring(page, encoding="ascii")
+    path.write_bytes(markup_bytes.replace(b"url(", b"(").replace(b"@import", b""))  # links in style sheets
     return [f"--infilter={_HTML_FILTERS[target]}"]
 
 

@@ -96,7 +96,11 @@ def _is_html_element_hidden(element: Any) -> bool:
 
 def _read_span_attribute(cell: Any, name: str) -> int:
     text = cell.get(name, "1").strip()
-    return min(int(text), 10_000 if name == "rowspan" else MAX_COLUMNS) if text.isascii() and text.isdigit() else 1
+    if not (text.isascii() and text.isdigit()):
+        return 1
+
+    max_span = 10_000 if name == "rowspan" else MAX_COLUMNS
+    return min(int(text), max_span)
 
 
 def _extract_html_cell_text(cell: Any) -> str:
@@ -134,12 +138,12 @@ def is_excel_2003_xml(start: str) -> bool:
 def open_excel_2003_xml(data: bytes) -> list[SheetSource]:
     """Return the sheets of an Excel 2003 XML workbook."""
     root = etree.fromstring(data, etree.XMLParser(resolve_entities=False, huge_tree=True, recover=True))
-    return [
-        SheetSource(
-            sheet.get(f"{_OFFICE}Name", ""), sheet.find(".//{*}Visible") is not None, _build_xml_sheet_reader(sheet)
-        )
-        for sheet in root.iter(f"{_OFFICE}Worksheet")
-    ]
+    sources = []
+    for sheet in root.iter(f"{_OFFICE}Worksheet"):
+        name = sheet.get(f"{_OFFICE}Name", "")
+        is_hidden = sheet.find(".//{*}Visible") is not None  # only hidden sheets have this element
+        sources.append(SheetSource(name, is_hidden, _build_xml_sheet_reader(sheet)))
+    return sources
 
 
 def _build_xml_sheet_reader(sheet: Any) -> Any:

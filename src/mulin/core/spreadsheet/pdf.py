@@ -76,9 +76,11 @@ def _read_pages(pages: Sequence[Any]) -> Iterator[Block]:
 def _is_scan(page: Any) -> bool:
     """Return whether a page is a picture; text that a scanner laid over it is a guess, and is not trusted."""
     largest_image_area = max((image["width"] * image["height"] for image in page.images), default=0)
-    return bool(largest_image_area and not page.chars) or (
-        2 * largest_image_area > page.width * page.height and not page.edges
-    )
+    if largest_image_area and not page.chars:
+        return True
+
+    is_mostly_image = 2 * largest_image_area > page.width * page.height
+    return is_mostly_image and not page.edges
 
 
 def _read_page(page: Any) -> list[Block]:
@@ -109,19 +111,25 @@ def _is_inside(character: dict[str, Any], box: Box) -> bool:
 
 
 def _read_table(boxes: Sequence[Box], characters: Sequence[dict[str, Any]]) -> DocumentTable:
-    lefts = sorted({box[0] for box in boxes})
-    tops = sorted({box[1] for box in boxes})
+    lefts = sorted({left for left, _top, _right, _bottom in boxes})
+    tops = sorted({top for _left, top, _right, _bottom in boxes})
     characters_by_row = defaultdict(list)
     for character in characters:
-        characters_by_row[bisect_left(tops, (character["top"] + character["bottom"]) / 2)].append(character)
+        centre_y = (character["top"] + character["bottom"]) / 2
+        characters_by_row[bisect_left(tops, centre_y)].append(character)
 
     cells = []
-    for box in sorted(boxes, key=lambda box: (box[1], box[0])):
-        top = bisect_left(tops, box[1]) + 1
-        bottom = bisect_left(tops, box[3])
-        near = (character for row in range(top, bottom + 1) for character in characters_by_row[row])
-        text = _read_cell_text([character for character in near if _is_inside(character, box)], box)
-        cells.append(DocumentCell(top, bisect_left(lefts, box[0]) + 1, bottom, bisect_left(lefts, box[2]), text))
+    for box in sorted(boxes, key=lambda box: (box[1], box[0])):  # by top, then left
+        left, top, right, bottom = box
+        first_row = bisect_left(tops, top) + 1
+        last_row = bisect_left(tops, bottom)
+        first_column = bisect_left(lefts, left) + 1
+        last_column = bisect_left(lefts, right)
+
+        row_characters = (character for row in range(first_row, last_row + 1) for character in characters_by_row[row])
+        text = _read_cell_text([character for character in row_characters if _is_inside(character, box)], box)
+        cells.append(DocumentCell(first_row, first_column, last_row, last_column, text))
+
     return DocumentTable(cells)
 
 
@@ -133,7 +141,8 @@ def _read_cell_text(characters: list[dict[str, Any]], box: Box) -> str:
 
     font_size = max(character["size"] for character in characters)
     text_width = max(character["x1"] for character in characters) - min(character["x0"] for character in characters)
-    is_full = text_width + 2 * font_size >= box[2] - box[0]
+    left, _top, right, _bottom = box
+    is_full = text_width + 2 * font_size >= right - left
     # A number that does not fit moves to the next line whole, and leaves room behind.
     has_moved_number = re.search(r"\D\n\d", text) is not None
     return text.replace("\n", "") if is_full or has_moved_number else text

@@ -63,10 +63,10 @@ def read_spreadsheet(
             _("每次最多导入 %(most)s 行。请拆分为多个文件，或请管理员通过命令行导入。") % {"most": most_rows}
         )
 
-    if heading_start and not any(
-        _MEANINGFUL_TITLE.search(cell.text) for line in top_lines[:heading_start] for cell in line.cells
-    ):
-        notices.append(_("列名位于第 %(line)s 行，已跳过上方的标题。") % {"line": top_lines[heading_start].number})
+    title_lines = top_lines[:heading_start]
+    heading_lines = top_lines[heading_start:]
+    if heading_start and not any(_MEANINGFUL_TITLE.search(cell.text) for line in title_lines for cell in line.cells):
+        notices.append(_("列名位于第 %(line)s 行，已跳过上方的标题。") % {"line": heading_lines[0].number})
 
     if grid.far:
         notices.append(
@@ -74,13 +74,14 @@ def read_spreadsheet(
             % {"line": grid.far, "letter": format_column_letters(MAX_COLUMNS - 1)}
         )
 
-    last_column, overflow = text.join_overflow_cells(grid, top_lines[heading_start:], lines)
+    last_column, overflow = text.join_overflow_cells(grid, heading_lines, lines)
     hidden_columns = grid.hidden_columns
     used_columns = _find_used_columns(lines)
     del grid
 
-    column_names = headings.build_column_names(top_lines[heading_start:], used_columns, hidden_columns)
-    if hidden_names := [f"“{column_names[column]}”" for column in sorted(hidden_columns & used_columns)]:
+    column_names = headings.build_column_names(heading_lines, used_columns, hidden_columns)
+    hidden_names = [f"“{column_names[column]}”" for column in sorted(hidden_columns & used_columns)]
+    if hidden_names:
         message = _("以下隐藏列默认不导入：%(names)s。如需导入，请取消隐藏后重新上传，或手动指定对应的列。")
         notices.append(message % {"names": "、".join(hidden_names)})
 
@@ -88,11 +89,11 @@ def read_spreadsheet(
         column_names.pop()
 
     return Sheet(
-        tuple(column_names),
-        _normalize_row_widths(lines, len(column_names), longest),
-        (*notices, *left_out.values()),
-        "part" in left_out or data_rows.is_section_title(source.name),
-        tuple(totals),
+        head=tuple(column_names),
+        lines=_normalize_row_widths(lines, len(column_names), longest),
+        told=(*notices, *left_out.values()),
+        divided="part" in left_out or data_rows.is_section_title(source.name),
+        totals=tuple(totals),
         title=" ".join(cell.text for line in top_lines[:-1] for cell in line.cells if cell.text),
         name=source.name,
         notes=tuple(notes),
@@ -110,9 +111,10 @@ def list_importable_sheets(data: bytes, *, most_bytes: int = MOST_BYTES) -> tupl
         The file cannot be read.
     """
     try:
-        return (_choose_sheet(_open_sheets(data, most_bytes), "")[0].name,)
-    except WhichSheet as several:
-        return several.names
+        source, _notices = _choose_sheet(_open_sheets(data, most_bytes), "")
+    except WhichSheet as error:
+        return error.names
+    return (source.name,)
 
 
 def extract_all_cell_texts(data: bytes, *, most_bytes: int = MOST_BYTES) -> Iterator[str]:
@@ -197,9 +199,9 @@ def _choose_sheet(sources: Sequence[SheetSource], name: str) -> tuple[SheetSourc
     if not previews:
         raise BadTable(_describe_empty_file(sources))
 
-    candidates = [source for source, grid in previews if _looks_like_list(grid, get_known_headings())] or [
-        source for source, _grid in previews
-    ]
+    candidates = [source for source, grid in previews if _looks_like_list(grid, get_known_headings())]
+    if not candidates:
+        candidates = [source for source, _grid in previews]
 
     names = tuple(source.name for source in candidates)
     if len(candidates) > 1:
@@ -216,7 +218,8 @@ def _choose_sheet(sources: Sequence[SheetSource], name: str) -> tuple[SheetSourc
 def _looks_like_list(grid: RawGrid, known_headings: Collection[str]) -> bool:
     """Return whether a sheet has known column headings with data below them."""
     heading_counts = [headings.count_known_headings(line, known_headings) for line in grid.lines]
-    return max(heading_counts) > 1 and heading_counts.index(max(heading_counts)) + 1 < len(heading_counts)
+    best_count = max(heading_counts)
+    return best_count > 1 and heading_counts.index(best_count) + 1 < len(heading_counts)
 
 
 def _describe_empty_file(sources: Sequence[SheetSource]) -> str:

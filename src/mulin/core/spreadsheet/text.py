@@ -71,7 +71,7 @@ def _read_trailing_csv_cells(text: str, separator: str, lines: Collection[int], 
 
 
 def join_overflow_cells(
-    grid: RawGrid, heads: Sequence[SheetRow], lines: list[SheetRow]
+    grid: RawGrid, heading_lines: Sequence[SheetRow], lines: list[SheetRow]
 ) -> tuple[int, dict[int, SheetCell]]:
     """Join the cells beyond the last heading into the last column, since an unquoted comma may have split them.
 
@@ -79,18 +79,19 @@ def join_overflow_cells(
     unnamed columns, unless the last named column is free text: a spreadsheet adds them when it saves such a
     file again.
     """
-    width = max(len(line.cells) for line in heads)
+    width = max(len(line.cells) for line in heading_lines)
     last_column, last_heading = max(
-        (index, cell.text) for line in heads for index, cell in enumerate(line.cells) if cell.text
+        (index, cell.text) for line in heading_lines for index, cell in enumerate(line.cells) if cell.text
     )
     if grid.read_rest is None:
         return last_column, {}
 
     longer_lines = {line.number: line for line in lines if any(cell.text for cell in line.cells[last_column + 1 :])}
-    if not longer_lines or (
-        normalize_heading(last_heading) not in get_free_text_headings()
-        and all(len(one.cells) <= width for one in longer_lines.values())
-    ):
+    if not longer_lines:
+        return last_column, {}
+
+    is_free_text = normalize_heading(last_heading) in get_free_text_headings()
+    if not is_free_text and all(len(line.cells) <= width for line in longer_lines.values()):
         return last_column, {}
 
     rests = grid.read_rest(longer_lines, last_column)
@@ -119,17 +120,19 @@ def _detect_separator(text: str) -> str:
     if text.partition("\n")[0].strip('\r"') in known_headings:  # one column: a Chinese comma in it is no separator
         return ","
 
-    def score_separator(sign: str) -> tuple[bool, int, int]:
+    def count_headings(row: list[str]) -> int:
+        return sum(0 < len(value) < _LONGEST_HEAD and normalize_heading(value) in known_headings for value in row)
+
+    def score_separator(separator: str) -> tuple[bool, int, int]:
+        reader = csv.reader(io.StringIO(text[:20_000], newline=""), delimiter=separator)
         try:
-            rows = list(islice(csv.reader(io.StringIO(text[:20_000], newline=""), delimiter=sign), 20))
+            rows = list(islice(reader, 20))
         except csv.Error:
             return False, 0, 0
-        found = (
-            sum(0 < len(one) < _LONGEST_HEAD and normalize_heading(one) in known_headings for one in row)
-            for row in rows
-        )
-        counts = [len(row) for row in rows if len(row) > 1]
-        usual = max(set(counts), key=counts.count) if counts else 0
-        return any(count > 1 for count in found), counts.count(usual) if usual else 0, usual
+
+        has_headings = any(count_headings(row) > 1 for row in rows)
+        widths = [len(row) for row in rows if len(row) > 1]
+        usual_width = max(set(widths), key=widths.count, default=0)
+        return has_headings, widths.count(usual_width), usual_width
 
     return max(_SEPARATORS, key=score_separator)

@@ -59,5 +59,7 @@ def normalize_heading(head: str) -> str:
     >>> normalize_heading("2、您的手机号 必填")
     '手机号'
     """
-    words = _UNIT_BEHIND.sub("", " ".join(BRACKETED_TEXT.sub("", strip_heading_hint(head)).split()))
-    return build_name_key(_SIGNS.sub("", _DECORATION.sub("", words)) or head)
+    without_brackets = BRACKETED_TEXT.sub("", strip_heading_hint(head))
+    without_unit = _UNIT_BEHIND.sub("", " ".join(without_brackets.split()))
+    bare_heading = _SIGNS.sub("", _DECORATION.sub("", without_unit))
+    return build_name_key(bare_heading or head)

@@ -82,9 +82,8 @@ def _convert_xls_value(book: xlrd.Book, sheet: xlrd.sheet.Sheet, row: int, colum
     if kind in {xlrd.XL_CELL_NUMBER, xlrd.XL_CELL_DATE}:
         format_key = book.xf_list[sheet.cell_xf_index(row, column)].format_key
         own_format = book.format_map[format_key].format_str if format_key in book.format_map else ""
-        number_format = cells.resolve_number_format(
-            format_key, "" if own_format in {None, "General"} else own_format
-        )  # xlrd has no text for Chinese formats
+        # xlrd has no text for Chinese formats
+        number_format = cells.resolve_number_format(format_key, "" if own_format in {None, "General"} else own_format)
         return cells.build_number_cell(value, number_format, MAC_EPOCH if book.datemode else WINDOWS_EPOCH)
 
     if kind == xlrd.XL_CELL_BOOLEAN:

@@ -36,10 +36,8 @@ class XlsxReader:
         self._names = {name.replace("\\", "/").lower(): name for name in self._zip.namelist()}
         picture_folders = ("xl/media/", "xl\\media\\")
         # A small file may unpack to a huge size, so the declared sizes are checked before anything is read.
-        if (
-            sum(one.file_size for one in self._zip.infolist() if not one.filename.startswith(picture_folders))
-            > most_unpacked
-        ):
+        members = [member for member in self._zip.infolist() if not member.filename.startswith(picture_folders)]
+        if sum(member.file_size for member in members) > most_unpacked:
             raise BadTable(_("该 Excel 文件解压后过大，请另存一份只含名单的文件后重新上传。"))
 
         self._epoch: datetime = WINDOWS_EPOCH
@@ -136,11 +134,8 @@ class XlsxReader:
                 while len(row) < column:
                     row.append(cells.EMPTY)
 
-                row.append(
-                    cells.flag_struck_through(sheet_cell)
-                    if self._struck and cell.get("s") in self._struck
-                    else sheet_cell
-                )
+                is_struck = self._struck and cell.get("s") in self._struck
+                row.append(cells.flag_struck_through(sheet_cell) if is_struck else sheet_cell)
 
             if row:
                 if len(grid.lines) >= most:
@@ -153,7 +148,7 @@ class XlsxReader:
 
     def _read_cell(self, cell: Any, texts: list[SheetCell], formats: list[str]) -> SheetCell:
         kind = cell.get("t", "n")
-        (value, formula) = _read_value_and_formula(cell)
+        value, formula = _read_value_and_formula(cell)
         if kind == "s":
             return texts[int(value)] if value else cells.EMPTY
         if not value:
@@ -162,9 +157,8 @@ class XlsxReader:
 
         if kind == "n":
             style_index = int(cell.get("s") or 0)
-            return cells.build_number_cell(
-                float(value), formats[style_index] if style_index < len(formats) else "General", self._epoch
-            )
+            number_format = formats[style_index] if style_index < len(formats) else "General"
+            return cells.build_number_cell(float(value), number_format, self._epoch)
 
         return self._read_non_numeric_cell(kind, value)
 
@@ -242,5 +236,5 @@ def _parse_column_index(ref: str) -> int:
 def _parse_merged_range(ref: str) -> MergedArea:
     first, _colon, last = ref.partition(":")
     last = last or first
-    rows = [int(one.lstrip("ABCDEFGHIJKLMNOPQRSTUVWXYZ")) for one in (first, last)]
-    return MergedArea(rows[0], _parse_column_index(first), rows[1], _parse_column_index(last))
+    top, bottom = (int(corner.lstrip("ABCDEFGHIJKLMNOPQRSTUVWXYZ")) for corner in (first, last))
+    return MergedArea(top, _parse_column_index(first), bottom, _parse_column_index(last))

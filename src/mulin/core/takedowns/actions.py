@@ -54,11 +54,13 @@ def _find_acting_office(viewer: Viewer, thread: Thread) -> Place:
         return Place.objects.get(path=thread.place_path)
 
     community = find_community_of_path(thread.place_path)
-    office = find_subdistrict() if community is None or viewer.can(policies.OFFICE, thread.place_path) else community
+    if community is not None and not viewer.can(policies.OFFICE, thread.place_path):
+        return community
 
-    if office is None:
+    subdistrict = find_subdistrict()
+    if subdistrict is None:
         raise Http404
-    return office
+    return subdistrict
 
 
 def _record_entry(takedown: Takedown, verb: str, facts: dict[str, Any], *, by: Viewer, now: datetime) -> None:
@@ -252,7 +254,10 @@ def take_down_from_directories(
 
 
 def keep_words_hidden(text: str, earlier_versions: Iterable[str]) -> str:
-    """Return a corrected text with the placeholders back for words that were taken down from its earlier versions."""
+    """Return a corrected text with the placeholders back for words that were taken down from its earlier versions.
+
+    Words that were hidden elsewhere are left alone, or else the writer could test guesses at them.
+    """
     hidden_words = _load_hidden_words("\n".join(earlier_versions))
     # Longest first, so that words inside a longer passage do not break it up.
     for placeholder, words in sorted(hidden_words.items(), key=lambda pair: -len(pair[1])):

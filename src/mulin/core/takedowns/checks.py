@@ -40,7 +40,8 @@ def _verify_takedowns() -> Iterator[int | Finding]:
             yield Finding(f"#{seq}", f"第 {seq} 条隐去的字又露出来了，却没有恢复的记录")
 
     grounds = dict(Takedown.objects.filter(restored_at=None).values_list("pk", "ground"))
-    for number in sorted({number for number, _ground in grounds.items() ^ recorded_grounds.items()}):
+    differences = grounds.items() ^ recorded_grounds.items()
+    for number in sorted({number for number, _ground in differences}):
         yield Finding("隐去记录", f"第 {number} 号隐去记录和台账对不上")
 
 

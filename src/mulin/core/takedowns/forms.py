@@ -32,8 +32,11 @@ def _describe_source(public_text: PublicText) -> str:
         return gettext("公开的原话")
     if public_text.entry is None:
         return gettext("页面文字")
+
     (line,) = parse_entry_rows([public_text.entry])
-    return f"{format_short_date(to_local_date(line.at))} · {describe_entry(public_text.entry.thread.kind, line)[0]}"
+    day = format_short_date(to_local_date(line.at))
+    sentence = describe_entry(public_text.entry.thread.kind, line)[0]
+    return f"{day} · {sentence}"
 
 
 def _render_photo_label(photo: Attachment, position: int) -> str:
@@ -107,7 +110,8 @@ class TakedownForm(TokenForm):
 
     def clean_words(self) -> list[str]:
         """Return the different lines that were typed."""
-        lines = list(dict.fromkeys(line.strip() for line in self.cleaned_data["words"].splitlines() if line.strip()))
+        stripped_lines = (line.strip() for line in self.cleaned_data["words"].splitlines())
+        lines = list(dict.fromkeys(line for line in stripped_lines if line))
         if len(lines) > MOST_LINES:
             raise forms.ValidationError(_("每次最多填写 %(n)s 行。"), params={"n": MOST_LINES})
         return lines

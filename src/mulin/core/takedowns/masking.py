@@ -157,7 +157,7 @@ def _build_words_pattern(words: str) -> str:
 
 
 class Masker:
-    """The replacement of one take-down's words by placeholders, which it records for the way back.
+    """The replacement of one take-down's words by placeholders, which it records so that they can be restored.
 
     `words` are hidden wherever they occur, `whole_texts` only where they are the whole value. `limits` gives the
     greatest length of values that must fit a column.
@@ -173,7 +173,7 @@ class Masker:
         self.placeholders: dict[str, str] = {}
         self._masked_texts: dict[str, str] = {}
         # An earlier placeholder is matched too, only so that the search does not look inside it.
-        patterns = [f"(?:{_build_words_pattern(words)})" for words in self.words] or ["(?!)"]
+        patterns = [f"(?:{_build_words_pattern(words)})" for words in self.words] or ["(?!)"]  # (?!) never matches
         self._pattern = re.compile(f"({'|'.join(patterns)})|{PLACEHOLDER.pattern}", re.IGNORECASE)
 
     @property
@@ -245,8 +245,10 @@ def _find_shortened_copies(text: str, words: str) -> Iterator[tuple[int, int]]:
 
 def _widen_span(text: str, span: tuple[int, int], length: int) -> tuple[int, int]:
     """Return a span of at least the given length around another, never cutting an earlier placeholder in two."""
-    end = min(len(text), max(span[1], span[0] + length))
-    start = max(0, min(span[0], end - length))
+    span_start, span_end = span
+    end = min(len(text), max(span_end, span_start + length))
+    start = max(0, min(span_start, end - length))
+
     for match in PLACEHOLDER.finditer(text):
         if match.start() < end and match.end() > start:
             start = min(start, match.start())
@@ -258,7 +260,8 @@ def _join_overlapping_spans(spans: list[tuple[int, int]]) -> list[tuple[int, int
     joined_spans: list[tuple[int, int]] = []
     for start, end in sorted(spans):
         if joined_spans and start < joined_spans[-1][1]:
-            joined_spans[-1] = (joined_spans[-1][0], max(end, joined_spans[-1][1]))
+            previous_start, previous_end = joined_spans[-1]
+            joined_spans[-1] = (previous_start, max(end, previous_end))
         else:
             joined_spans.append((start, end))
     return joined_spans

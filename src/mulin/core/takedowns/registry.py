@@ -15,7 +15,11 @@ from mulin.core.takedowns.masking import Rewrite
 
 @dataclass(frozen=True)
 class TextChange:
-    """A take-down, restoration or correction, as told to an app that keeps public texts outside any thread."""
+    """A take-down, its restoration or a correction, as told to an app that keeps public texts outside any thread.
+
+    `rewrite` is for a text that is about one of the threads in `numbers`. `rewrite_copy` is for any other text: it
+    changes only quotations. `hidden_files` are the uuids of the attachments that are no longer public.
+    """
 
     numbers: Collection[str]
     place_path: str

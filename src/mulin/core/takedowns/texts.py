@@ -72,8 +72,11 @@ def _find_path_to_thread(model: type[Model], depth: int = DEEPEST_PATH) -> tuple
     if model is Thread:
         return ()
 
+    if not depth:
+        return None
+
     paths = []
-    for field in model._meta.concrete_fields if depth else ():  # noqa: SLF001 - Django's documented options
+    for field in model._meta.concrete_fields:  # noqa: SLF001 - Django's documented options
         if isinstance(field.related_model, type) and not field.null:
             remaining_path = _find_path_to_thread(field.related_model, depth - 1)
             if remaining_path is not None:
@@ -233,17 +236,23 @@ def list_public_texts(stored: ThreadTexts, thread_ids: Collection[int]) -> list[
     decisions = {column.value for column in stored.columns if column.label in decision_labels}
 
     texts: dict[str, PublicText] = {}
-    for entry in (entry for entry in stored.entries if entry.thread_id in thread_ids):
+    entries = [entry for entry in stored.entries if entry.thread_id in thread_ids]
+    for entry in entries:
         for text in iter_entry_texts(entry):
             texts.setdefault(text, PublicText(text, entry.at, entry, is_decision=text in decisions))
-    for column in (column for column in stored.columns if column.thread_id in thread_ids):
+
+    columns = [column for column in stored.columns if column.thread_id in thread_ids]
+    for column in columns:
         for text in iter_typed_texts(column.value):
             is_quote = isinstance(column.row, Sealed)
             if is_quote or text not in texts:
                 texts[text] = PublicText(text, is_quote=is_quote, is_decision=text in decisions)
-    for thread in (thread for thread in stored.threads if thread.pk in thread_ids):
+
+    threads = [thread for thread in stored.threads if thread.pk in thread_ids]
+    for thread in threads:
         for text in _iter_copied_texts(thread):
             texts.setdefault(text, PublicText(text))
+
     return list(texts.values())
 
 

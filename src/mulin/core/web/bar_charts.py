@@ -31,9 +31,10 @@ def render_bar_list(rows: Iterable[tuple[str, int, str]], unit: Callable[[int], 
     True
     """
     bar_rows = list(rows)
-    drawn = zip(bar_rows, compute_bar_widths([figure for _label, figure, _link in bar_rows]), strict=True)
+    widths = compute_bar_widths([figure for _label, figure, _link in bar_rows])
+
     lines = []
-    for (label, figure, link), width in drawn:
+    for (label, figure, link), width in zip(bar_rows, widths, strict=True):
         bar = f'{_BOX}<rect class="chart__bar" x="0" y="3" width="{width}" height="18"/></svg>'
         figure_html = f"<b>{figure} <small>{escape(unit(figure))}</small></b>" if unit else f"<b>{figure}</b>"
         content = f'<span class="bars__label">{escape(str(label))}</span>{bar}{figure_html}'

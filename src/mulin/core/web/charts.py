@@ -28,8 +28,10 @@ def choose_chart_gridline_step(most: int) -> int:
     """
     scale = 1
     while True:
-        for factor in (1, 2, 3, 5) if scale == 1 else (10, 15, 20, 25, 30, 40, 50):
-            if (step := factor * max(scale // 10, 1)) * GRID_LINES >= most:
+        factors = (1, 2, 3, 5) if scale == 1 else (10, 15, 20, 25, 30, 40, 50)
+        for factor in factors:
+            step = factor * max(scale // 10, 1)
+            if step * GRID_LINES >= most:
                 return step
         scale *= 10
 
@@ -54,13 +56,14 @@ def render_trend_chart(
     def compute_line_points(values: Sequence[int]) -> list[tuple[int, int]]:
         return [(x, BOTTOM - scale_to_height(value)) for x, value in zip(bar_centres, values, strict=True)]
 
+    grid_lines = []
+    for index in range(GRID_LINES + 1):
+        line_y = BOTTOM - scale_to_height(index * step)
+        grid_lines.append(("grid" if index else "axis", LEFT, line_y, WIDTH, LEFT - 6, line_y, index * step))
     grid = format_html_join(
         "",
         '<path class="chart__{}" d="M{} {}H{}"/><text x="{}" y="{}" dy="5" text-anchor="end">{}</text>',
-        (
-            ("grid" if index else "axis", LEFT, y, WIDTH, LEFT - 6, y, index * step)
-            for index, y in ((index, BOTTOM - scale_to_height(index * step)) for index in range(GRID_LINES + 1))
-        ),
+        grid_lines,
     )
 
     columns = format_html_join(
@@ -89,13 +92,15 @@ def render_trend_chart(
         '<svg class="chart" viewBox="0 0 {} {}" role="img" aria-label="{}">{}{}'
         '<polyline class="chart__line chart__line--done" points="{}"/><polyline class="chart__line" points="{}"/>'
         "{}{}</svg>",
-        *(WIDTH, HEIGHT, description, grid, columns),
-        *(
-            _format_svg_points(compute_line_points(dashed)),
-            _format_svg_points(compute_line_points(solid)),
-            dots,
-            values,
-        ),
+        WIDTH,
+        HEIGHT,
+        description,
+        grid,
+        columns,
+        _format_svg_points(compute_line_points(dashed)),
+        _format_svg_points(compute_line_points(solid)),
+        dots,
+        values,
     )
 
 
@@ -108,12 +113,21 @@ def render_sparkline(title: Text, values: Sequence[int], *, says: Text) -> SafeS
         (4 + index * (SPARK_WIDTH - 8) // last_index, baseline - value * (SPARK_HEIGHT - 8) // peak)
         for index, value in enumerate(values)
     ]
-    area = [(points[0][0], SPARK_HEIGHT), *points, (points[-1][0], SPARK_HEIGHT)] if points else []
+    area = []
+    if points:
+        first_x, _first_y = points[0]
+        last_x, _last_y = points[-1]
+        area = [(first_x, SPARK_HEIGHT), *points, (last_x, SPARK_HEIGHT)]
 
     return format_html(
         '<svg class="spark" viewBox="0 0 {} {}" role="img" focusable="false"><title>{}</title><desc>{}</desc>'
         '<polygon points="{}"/><polyline points="{}"/>{}</svg>',
-        *(SPARK_WIDTH, SPARK_HEIGHT, title, says, _format_svg_points(area), _format_svg_points(points)),
+        SPARK_WIDTH,
+        SPARK_HEIGHT,
+        title,
+        says,
+        _format_svg_points(area),
+        _format_svg_points(points),
         format_html_join("", '<circle cx="{}" cy="{}" r="3"/>', points[-1:]),
     )
 

@@ -1,6 +1,6 @@
 """Pages that open without a connection: a service worker caches their shell, which holds no personal data.
 
-What was written there lies on the device until it was sent (`portal/static/js/kept.js`).
+What is typed there stays on the device until it is sent (`portal/static/js/kept.js`).
 """
 
 from __future__ import annotations

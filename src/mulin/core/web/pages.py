@@ -84,7 +84,9 @@ def declare_page_access(
     `program` is for endpoints that programs call: the viewer is anonymous whatever cookies are sent, and
     a key says what may be done. As cookies are ignored, no CSRF token is needed.
     """
-    methods = (("GET", "HEAD") if get else ()) + (("POST",) if post else ())
+    get_methods = ("GET", "HEAD") if get else ()
+    post_methods = ("POST",) if post else ()
+    methods = (*get_methods, *post_methods)
     admission = PageAccess(
         everybody=everybody,
         signed_in=signed_in,
@@ -141,5 +143,6 @@ def allow_large_file(megabytes: int, refuse: Callable[[Request], HttpResponse]) 
 
 def may_open_url(path: str, viewer: Viewer) -> bool:
     """Return whether the viewer may open the page at a local URL, so that links to forbidden pages can be hidden."""
-    admission: PageAccess = vars(resolve(urlsplit(path).path).func)["admission"]
+    view = resolve(urlsplit(path).path).func
+    admission: PageAccess = vars(view)["admission"]
     return admission.admits(viewer)

@@ -31,7 +31,8 @@ def refusal_as_form_error(form: BaseForm, field: str | None = None, *, files: st
     elif isinstance(caught.refusal, FieldRefusal):
         form.add_error(caught.refusal.field, caught.why)
     elif caught.refusal:
-        form.add_error(files if files and isinstance(caught.refusal, BadFile) else field, caught.why)
+        is_upload_error = files and isinstance(caught.refusal, BadFile)
+        form.add_error(files if is_upload_error else field, caught.why)
 
 
 def update_form_version(form: BaseForm, version: object, field: str = "based_on") -> None:

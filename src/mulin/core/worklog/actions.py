@@ -63,7 +63,8 @@ def _lock_event(event_key: str, by: Viewer) -> Event:
 
 def _get_or_create_writeup(thread: Thread, order: int, defaults: Mapping[str, str], writer: RegisterWriter) -> Writeup:
     stamp = {"recorded_by": writer.by.ref, "recorded_at": writer.now}
-    return Writeup.objects.get_or_create(thread=thread, order=order, defaults={**defaults, **stamp})[0]
+    writeup, _created = Writeup.objects.get_or_create(thread=thread, order=order, defaults={**defaults, **stamp})
+    return writeup
 
 
 def _save_writeup(writeup: Writeup, token: str, writer: RegisterWriter) -> None:

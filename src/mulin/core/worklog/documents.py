@@ -72,7 +72,8 @@ def list_content_lines(event: Event, details: EventDetails) -> list[str]:
 
 def list_agreed_lines(event: Event, details: EventDetails) -> list[str]:
     """Return what was agreed: the results of the agenda, then the write-up's own lines."""
-    return [*details.results, *(event.writeup.agreed.splitlines() if event.writeup else ())]
+    agreed_lines = event.writeup.agreed.splitlines() if event.writeup else []
+    return [*details.results, *agreed_lines]
 
 
 def format_attendees(event: Event, details: EventDetails) -> str:
@@ -127,11 +128,13 @@ def _add_picture(paragraph: Paragraph, file: Attachment, box: tuple[int, int]) -
         paragraph.add_run("（文件缺失）")
         return
 
+    box_width, box_height = box
     with Image.open(io.BytesIO(content)) as image:
-        scale = min(box[0] / image.width, box[1] / image.height)
+        scale = min(box_width / image.width, box_height / image.height)
         width = Mm(image.width * scale)
         height = Mm(image.height * scale)
-        image.thumbnail((box[0] * PIXELS_PER_MM, box[1] * PIXELS_PER_MM))
+
+        image.thumbnail((box_width * PIXELS_PER_MM, box_height * PIXELS_PER_MM))
         reduced_jpeg = io.BytesIO()
         image.save(reduced_jpeg, "JPEG", quality=85)
 
@@ -171,8 +174,13 @@ def _add_attendance_rows(table: Table, event: Event, details: EventDetails, view
 def _describe_sheets(event: Event) -> str:
     page_count = sum(sheet.content_type == "image/jpeg" for sheet in event.sheets)
     pdf_count = len(event.sheets) - page_count
-    parts = (f"签到表{page_count}页" if page_count else "", f"签到表PDF文件{pdf_count}份（另附）" if pdf_count else "")
-    return "；".join(filter(None, parts))
+
+    parts = []
+    if page_count:
+        parts.append(f"签到表{page_count}页")
+    if pdf_count:
+        parts.append(f"签到表PDF文件{pdf_count}份（另附）")
+    return "；".join(parts)
 
 
 def _add_record_table(document: Document, event: Event, viewer: Viewer) -> None:
@@ -186,9 +194,8 @@ def _add_record_table(document: Document, event: Event, viewer: Viewer) -> None:
     event_form = "、".join(event.counts_as_labels) or str(event.category.label)
     _add_wide_row(table, f"{noun}主题", [event.title])
     _add_double_row(table, ("时间", format_event_time(event)), ("地点", event.room))
-    _add_double_row(
-        table, ("组织单位", event.group.name if event.group else event.place.name), (f"{noun}形式", event_form)
-    )
+    organiser = event.group.name if event.group else event.place.name
+    _add_double_row(table, ("组织单位", organiser), (f"{noun}形式", event_form))
     if notice_lines := list_notice_lines(event, details):
         _add_wide_row(table, "通知", notice_lines)
     _add_attendance_rows(table, event, details, viewer)
@@ -214,7 +221,8 @@ def _add_signature_line(document: Document, event: Event) -> None:
     paragraph = document.add_paragraph(style=word.IN_TABLES)
     paragraph.paragraph_format.space_before = Pt(8)
     paragraph.paragraph_format.tab_stops.add_tab_stop(Mm(104), WD_TAB_ALIGNMENT.LEFT)
-    word.set_run_font(paragraph.add_run(word.clean_document_text(f"记录人：{recorder}\t主持人（签字）：")), FONT, 12)
+    text = word.clean_document_text(f"记录人：{recorder}\t主持人（签字）：")
+    word.set_run_font(paragraph.add_run(text), FONT, 12)
 
 
 def _add_sheet_pages(document: Document, event: Event) -> None:

@@ -88,7 +88,8 @@ class UploadsForm(TokenForm):
         self.fields["key"].required = True
 
         token = self.data.get("key", "").replace("\x00", "")
-        held_counts = Counter(list_temporary_files(token, viewer).values_list("role", flat=True) if token else ())
+        held_roles = list_temporary_files(token, viewer).values_list("role", flat=True) if token else ()
+        held_counts = Counter(held_roles)
         for role, count in held_counts.items():
             if role in self.fields:
                 self.fields[role].help_text = _("已上传 %(n)s 个，无需重复选择") % {"n": count}
@@ -215,25 +216,29 @@ class WriteupForm(UploadsForm):
         if not self.viewer.can_somewhere(PARTY_PERMISSION):
             categories = [code for code in categories if code not in PARTY_CATEGORIES]
             del self.fields["counts_as"]
-        self._set_field_choices("category", (choice for choice in Category.choices if choice[0] in categories))
+        self._set_field_choices("category", [(code, label) for code, label in Category.choices if code in categories])
 
         places = [event.place] if event else list_permitted_places(self.viewer, queries.PERMISSION)
         self.places = {place.path: place for place in places}
-        self._set_field_choices(
-            "place", [("", _("与组织所在社区相同")), *((path, p.title) for path, p in self.places.items())]
-        )
+        place_choices = [(path, place.title) for path, place in self.places.items()]
+        self._set_field_choices("place", [("", _("与组织所在社区相同")), *place_choices])
         if len(self.places) == 1:
             del self.fields["place"]
 
-        groups = [*list_organising_groups(self.viewer), *([event.group] if event and event.group else [])]
+        groups = list(list_organising_groups(self.viewer))
+        if event and event.group:
+            groups.append(event.group)
         self.groups = {str(group.uuid): group for group in groups}
-        self._set_field_choices("group", [("", _("未指定")), *((key, g.title) for key, g in self.groups.items())])
+        group_choices = [(group_uuid, group.title) for group_uuid, group in self.groups.items()]
+        self._set_field_choices("group", [("", _("未指定")), *group_choices])
 
-        durations = sorted({*range(30, 8 * 60 + 1, 30), event.minutes if event and event.minutes else 30})
-        self._set_field_choices(
-            "minutes",
-            [("", _("不记时长")), *((n, _("%(hours)s 小时") % {"hours": f"{round(n / 60, 2):g}"}) for n in durations)],
-        )
+        durations = set(range(30, 8 * 60 + 1, 30))
+        if event and event.minutes:
+            durations.add(event.minutes)
+        duration_choices = [
+            (minutes, _("%(hours)s 小时") % {"hours": f"{round(minutes / 60, 2):g}"}) for minutes in sorted(durations)
+        ]
+        self._set_field_choices("minutes", [("", _("不记时长")), *duration_choices])
 
     def _add_note_fields(self) -> None:
         """Add a text, a tick and an id for each point that is stored or was sent, and spare ones."""
@@ -334,14 +339,19 @@ class WriteupForm(UploadsForm):
         cleaned_data = self.cleaned_data
         group = self.chosen_group
         is_party = cleaned_data.get("category") in PARTY_CATEGORIES
+        is_branch = group is not None and group.kind == GroupKind.BRANCH
 
-        if is_party and not (group and group.kind == GroupKind.BRANCH):
-            branches = [g for g in self.groups.values() if g.kind == GroupKind.BRANCH and g.place_path == place.path]
+        if is_party and not is_branch:
+            branches = [
+                candidate
+                for candidate in self.groups.values()
+                if candidate.kind == GroupKind.BRANCH and candidate.place_path == place.path
+            ]
             if branches and (group or len(branches) > 1):
                 self.add_error("group", _("请选择党支部。"))
             self.chosen_group = group or next(iter(branches), None)
 
-        if not is_party and not (group and group.kind == GroupKind.BRANCH):
+        if not is_party and not is_branch:
             cleaned_data["counts_as"] = []
         if cleaned_data.get("category") == Category.PARTY_MEETING and not cleaned_data.get("counts_as"):
             title = cleaned_data.get("title", "")
@@ -382,7 +392,8 @@ class WriteupForm(UploadsForm):
             Attendee(person.name, person) if person else Attendee(listed_name.label[:120])
             for listed_name, person in self.name_questions.list_people()
         ]
-        return list({attendee.key: attendee for attendee in (*ticked_attendees, *pasted_attendees)}.values())
+        attendees_by_key = {attendee.key: attendee for attendee in (*ticked_attendees, *pasted_attendees)}
+        return list(attendees_by_key.values())
 
     def build_facts(self) -> EventFacts:
         """Return the facts of the valid form that the event's app stores."""
@@ -407,7 +418,9 @@ class WriteupForm(UploadsForm):
     def _list_notes(self) -> Iterator[NoteInput]:
         """Yield the typed points; a new text of several lines is one point per line, unless it is one report."""
         for index in range(self.note_count):
-            text, is_ticked, note_uuid = (self.cleaned_data[f"{name}-{index}"] for name in ("note", "report", "stored"))
+            text = self.cleaned_data[f"note-{index}"]
+            is_ticked = self.cleaned_data[f"report-{index}"]
+            note_uuid = self.cleaned_data[f"stored-{index}"]
             if note_uuid or is_ticked:
                 yield NoteInput(text, is_ticked, note_uuid)
             else:
@@ -418,9 +431,10 @@ class WriteupForm(UploadsForm):
         notes = list(self._list_notes())
         require(len(notes) <= MAX_NOTES, _("主要内容最多 %(n)s 条，请适当合并。") % {"n": MAX_NOTES})
 
-        unchanged = self.initial.get("counts_as", ())
+        # Only party workers are shown the field; for others the stored value stays.
+        counts_as_source = self.cleaned_data if "counts_as" in self.fields else self.initial
         return WriteupInput(
-            counts_as=self.cleaned_data.get("counts_as", ()) if "counts_as" in self.fields else unchanged,
+            counts_as=counts_as_source.get("counts_as", ()),
             notes=notes,
             agreed=self.cleaned_data["agreed"].replace("\r\n", "\n"),
             notified_on=self.cleaned_data.get("notified_on"),

@@ -52,13 +52,9 @@ def _count_bodies(code: str, memberships: Sequence[Membership], day: date) -> in
         if (member.start_unknown or member.starts_on <= day) and (member.ends_on or day) >= day
     ]
     if code == PartyForm.SUBGROUP:
-        return len(
-            {
-                re.sub("[第党小组]", "", convert_chinese_numerals(member.subgroup))
-                for member in members
-                if member.subgroup
-            }
-        )
+        # 第一党小组 and 1组 are the same subgroup.
+        names = [convert_chinese_numerals(member.subgroup) for member in members if member.subgroup]
+        return len({re.sub("[第党小组]", "", name) for name in names})
     if code == PartyForm.COMMITTEE:
         return 0 if 0 < len(members) < COMMITTEE_MIN_MEMBERS else 1
 

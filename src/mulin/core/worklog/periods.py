@@ -85,7 +85,9 @@ def format_day_range(first: date, last: date) -> str:
         return start
     if first.year != last.year:
         return f"{start}至{last.year}年{last.month}月{last.day}日"
-    return f"{start}至{last.day}日" if first.month == last.month else f"{start}至{last.month}月{last.day}日"
+    if first.month != last.month:
+        return f"{start}至{last.month}月{last.day}日"
+    return f"{start}至{last.day}日"
 
 
 def get_period_of_day(day: date, unit: str) -> Period:
@@ -101,14 +103,19 @@ def get_period_of_day(day: date, unit: str) -> Period:
 
 def get_named_period(name: str, today: date) -> Period:
     """Return the period for a key of `PERIOD_LABELS`."""
-    current = get_period_of_day(today, name.removeprefix("last_"))
-    return (current.previous or current) if name.startswith("last_") else current
+    period = get_period_of_day(today, name.removeprefix("last_"))
+    if name.startswith("last_"):
+        return period.previous or period
+    return period
 
 
 def build_period(first: date, last: date) -> Period:
     """Return the period of these days, recognising a whole week, month, quarter or year."""
-    whole_periods = (get_period_of_day(first, unit) for unit in (WEEK, *MONTHS))
-    return next((whole for whole in whole_periods if (whole.first, whole.last) == (first, last)), Period(first, last))
+    for unit in (WEEK, *MONTHS):
+        whole_period = get_period_of_day(first, unit)
+        if (whole_period.first, whole_period.last) == (first, last):
+            return whole_period
+    return Period(first, last)
 
 
 def parse_requested_period(query: Mapping[str, Any], today: date) -> Period:

@@ -113,15 +113,18 @@ def list_absentees(event: Event, details: EventDetails, members: Sequence[Member
 
 
 def _is_likely_same_event(event: Event, facts: EventFacts) -> bool:
-    titles = build_name_key(event.title), build_name_key(facts.title)
-    if titles[0] == titles[1]:
+    event_title = build_name_key(event.title)
+    new_title = build_name_key(facts.title)
+    if event_title == new_title:
         return True
     if event.day != to_local_date(facts.starts_at):
         return False
 
     is_same_slot = event.clock is not None and (event.starts_at, event.category) == (facts.starts_at, facts.category)
-    contains_other = titles[0] in titles[1] or titles[1] in titles[0]
-    return is_same_slot or contains_other or SequenceMatcher(None, *titles).ratio() >= SIMILAR_TITLE_RATIO
+    contains_other = event_title in new_title or new_title in event_title
+    if is_same_slot or contains_other:
+        return True
+    return SequenceMatcher(None, event_title, new_title).ratio() >= SIMILAR_TITLE_RATIO
 
 
 def list_likely_duplicates(facts: EventFacts, viewer: Viewer) -> list[Event]:
@@ -154,9 +157,14 @@ def list_edits(event: Event) -> list[tuple[datetime, str]]:
 
 def compose_group_post(event: Event) -> str:
     """Return the text that tells a chat group of an event, in Chinese and without names."""
-    day_part = ""
-    if event.clock:
-        day_part = "上午" if event.clock.hour < 12 else "下午" if event.clock.hour < 18 else "晚上"
+    if event.clock is None:
+        day_part = ""
+    elif event.clock.hour < 12:
+        day_part = "上午"
+    elif event.clock.hour < 18:
+        day_part = "下午"
+    else:
+        day_part = "晚上"
 
     endings = {Category.PARTY_DAY: "主题党日活动", Category.SERVICE: "志愿服务活动", Category.ACTIVITY: "活动"}
     ending = endings.get(event.category, "")

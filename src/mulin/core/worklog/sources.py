@@ -141,7 +141,7 @@ def format_file_role(kind: str, order: int) -> str:
 
 @dataclass(frozen=True)
 class OpenItem:
-    """An agenda item of a planned meeting that has no result yet; one about a case needs a result."""
+    """An agenda item of a planned meeting that has no result yet; one about a matter needs a result."""
 
     order: int
     title: str
@@ -251,4 +251,8 @@ def get_source_for_category(category: str) -> EventSource:
 
 def build_registered_actions(request: Request, event: Event) -> dict[str, Action | Link]:
     """Return the actions and links that apps add to an event's page, by name."""
-    return {name: entry for build in _action_builders.values() for name, entry in build(request, event).items()}
+    return {
+        name: entry
+        for build_actions in _action_builders.values()
+        for name, entry in build_actions(request, event).items()
+    }

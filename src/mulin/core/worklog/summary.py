@@ -49,7 +49,10 @@ def _describe_events(events: Sequence[Event], verb: str, noun: str) -> list[str]
         clauses = [f"{verb}{noun}1场，主题为“{largest_event.title}”", f"{attendance}人参加"]
     else:
         clauses = [f"{verb}“{largest_event.title}”等{noun}{len(events)}场", f"{attendance}人次参加"]
-    return ["，".join(clauses if attendance else clauses[:1]) + "。"]
+
+    if not attendance:
+        clauses.pop()
+    return ["，".join(clauses) + "。"]
 
 
 def _describe_party_work(events: Sequence[Event]) -> SummaryPart:

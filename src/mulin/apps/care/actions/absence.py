@@ -51,9 +51,10 @@ def record_helper_absence(*, helper: Helper, first_on: date, last_on: date, by: 
         locked_helper.save(update_fields=["away_from", "away_until"])
 
         upcoming_visits = Visit.objects.filter(state=Visit.State.PLANNED, starts_at__gt=now)
-        for visit in upcoming_visits.filter(
+        visits_in_absence = upcoming_visits.filter(
             pair__helper=locked_helper, ends_at__gt=start_of_day(first_on), starts_at__lt=end_of_day(last_on)
-        ):
+        )
+        for visit in visits_in_absence:
             visits.cancel_visit(visit=visit, by=SYSTEM, now=now)
 
         for stand_in_pair in Pair.objects.filter(covers__helper=locked_helper, state__in=OPEN):
@@ -78,7 +79,8 @@ def _shorten_stand_in_period(stand_in_pair: Pair, first_on: date, last_on: date,
     elif (first_on, last_on) != (stand_in_pair.first_on, stand_in_pair.last_on):
         stand_in_pair.first_on = first_on
         stand_in_pair.last_on = last_on
-        stand_in_pair.next_due = stand_in_pair.next_due and max(stand_in_pair.next_due, first_on)
+        if stand_in_pair.next_due:
+            stand_in_pair.next_due = max(stand_in_pair.next_due, first_on)
         stand_in_pair.save(update_fields=["first_on", "last_on", "next_due"])
 
         for visit in stand_in_pair.visits.filter(state=Visit.State.PLANNED, starts_at__gt=now):
@@ -115,7 +117,8 @@ def propose_stand_in(*, pair: Pair, helper: Helper, by: Viewer, now: datetime, e
             if extra or not candidate.full
         }
         require(helper.pk in candidates, _("该帮扶人暂不能替班：户数已满、培训过期、正在请假或与该户不匹配。"))
-        if candidates[helper.pk].full:
+        chosen_candidate = candidates[helper.pk]
+        if chosen_candidate.full:
             # Temporary: ending a pair marked as extra lowers the capacity again.
             helper.capacity += 1
             helper.save(update_fields=["capacity"])
@@ -126,9 +129,9 @@ def propose_stand_in(*, pair: Pair, helper: Helper, by: Viewer, now: datetime, e
             covers=locked_pair,
             first_on=first_on,
             last_on=last_on,
-            walk=candidates[helper.pk].walk,
-            walk_guessed=candidates[helper.pk].guessed,
-            extra=candidates[helper.pk].full,
+            walk=chosen_candidate.walk,
+            walk_guessed=chosen_candidate.guessed,
+            extra=chosen_candidate.full,
             made_at=now,
         )
 
@@ -141,7 +144,10 @@ def cancel_helper_absence(*, helper: Helper, by: Viewer, now: datetime) -> None:
 
 def _end_absence(helper: Helper, now: datetime) -> None:
     """Clear a helper's absence, end the stand-ins and tell both sides that the pairs go on."""
-    if not Helper.objects.filter(pk=helper.pk, away_until__isnull=False).update(away_from=None, away_until=None):
+    updated_count = Helper.objects.filter(pk=helper.pk, away_until__isnull=False).update(
+        away_from=None, away_until=None
+    )
+    if not updated_count:
         return
 
     helper.away_from = helper.away_until = None

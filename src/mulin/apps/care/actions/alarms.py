@@ -35,22 +35,22 @@ def on_contacts_changed(event: ContactsChanged) -> None:
     alarming_contacts = contacts.exclude(finding=Finding.REACHED).exclude(channel=Channel.HELPER)
     for contact in alarming_contacts.select_related("person__place").order_by("at", "pk"):
         findings[contact.person_id].append(contact)
-    list(Person.objects.filter(pk__in=findings).order_by("pk").select_for_update(no_key=True))  # two phones, one alarm
+
+    # Lock the people, so that two simultaneous contacts raise only one alarm.
+    list(Person.objects.filter(pk__in=findings).order_by("pk").select_for_update(no_key=True))
 
     follow_ups = defaultdict[int, list[FollowUp]](list)
     people_follow_ups = FollowUp.objects.filter(Q(pair__person__in=people) | Q(contact__person__in=people))
-    for follow_up in people_follow_ups.filter(kind__in=(*SEARCHES, Kind.HELP)).select_related(
-        "pair__person", "contact__person", "visit"
-    ):
+    urgent_follow_ups = people_follow_ups.filter(kind__in=(*SEARCHES, Kind.HELP))
+    for follow_up in urgent_follow_ups.select_related("pair__person", "contact__person", "visit"):
         follow_ups[follow_up.person.pk].append(follow_up)
 
     for person_id in sorted({*findings, *follow_ups}):
         searches = [follow_up for follow_up in follow_ups[person_id] if follow_up.kind in SEARCHES]
         for follow_up in searches:
             # What a helper reported is ended by a worker, not by the helper's next report.
-            _update_search(
-                follow_up, (last_reached_by_staff if follow_up.pair else last_reached).get(person_id), event.at
-            )
+            reached_times = last_reached_by_staff if follow_up.pair else last_reached
+            _update_search(follow_up, reached_times.get(person_id), event.at)
         _raise_search(findings[person_id], searches, last_reached.get(person_id), event.at)
         _update_calls_for_help(findings[person_id], follow_ups[person_id], event.at)
 

@@ -53,12 +53,17 @@ class HelperOffer:
     sex: str = ""
 
 
-def validate_assessment(person: Person, said: AssessmentInput, today: date) -> None:
+def validate_assessment(person: Person, assessment_input: AssessmentInput, today: date) -> None:
     """Refuse an incomplete or over-long needs assessment, or one of a person who has left."""
     require(person.left_on is None, _("该居民已不在此居住。"))
-    require(join_codes(said.needs, NEEDS), _("请至少选择一项帮扶需求。"))
-    require(said.risk in RISKS and said.every in VISIT_INTERVALS, _("请选择关注等级和走访频次。"))
-    require(today < said.expires_on <= today + MAX_ASSESSMENT_VALIDITY, _("评估有效期最长一年，到期须重新评估。"))
+    require(join_codes(assessment_input.needs, NEEDS), _("请至少选择一项帮扶需求。"))
+    require(
+        assessment_input.risk in RISKS and assessment_input.every in VISIT_INTERVALS, _("请选择关注等级和走访频次。")
+    )
+    require(
+        today < assessment_input.expires_on <= today + MAX_ASSESSMENT_VALIDITY,
+        _("评估有效期最长一年，到期须重新评估。"),
+    )
 
 
 def record_assessment(
@@ -109,24 +114,25 @@ def record_assessments(
             )
             for person, assessment_input in listed
         )
-        for interval in {
-            assessment_input.every for _person, assessment_input in listed
-        }:  # who needs more now is not visited by the old rhythm
+
+        # A shorter interval applies at once, not only after the next visit.
+        for interval in {assessment_input.every for _person, assessment_input in listed}:
             latest_due = today + timedelta(days=interval)
             affected_people = [person for person, assessment_input in listed if assessment_input.every == interval]
-            Pair.objects.filter(person__in=affected_people, state=Pair.State.ACTIVE, next_due__gt=latest_due).update(
-                next_due=latest_due
+            active_pairs = Pair.objects.filter(
+                person__in=affected_people, state=Pair.State.ACTIVE, next_due__gt=latest_due
             )
+            active_pairs.update(next_due=latest_due)
 
     return assessments
 
 
-def validate_helper_offer(person: Person, said: HelperOffer, today: date) -> None:
+def validate_helper_offer(person: Person, offer: HelperOffer, today: date) -> None:
     """Refuse a helper who has left or is untrained, or whose kind or capacity is invalid."""
     require(person.left_on is None, _("该居民已不在此居住。"))
-    require(said.kind in Helper.Kind.values, _("请选择帮扶人身份。"))
-    require(1 <= said.capacity <= MAX_CAPACITY, _("每位帮扶人最多结对三户。"))
-    require(said.trained_until >= today, _("帮扶人须完成培训后才能结对。"))
+    require(offer.kind in Helper.Kind.values, _("请选择帮扶人身份。"))
+    require(1 <= offer.capacity <= MAX_CAPACITY, _("每位帮扶人最多结对三户。"))
+    require(offer.trained_until >= today, _("帮扶人须完成培训后才能结对。"))
 
 
 def enlist_helper(

@@ -96,7 +96,10 @@ def create_contact_request(*, contact: Contact, person: Person, by: Viewer, now:
 
     if contact.pk is None:
         contact = _save_grid_worker_as_contact(contact)
-    return Ask.objects.get_or_create(contact=contact, person=person, answered_at=None, defaults={"asked_at": now})[0]
+    contact_request, _created = Ask.objects.get_or_create(
+        contact=contact, person=person, answered_at=None, defaults={"asked_at": now}
+    )
+    return contact_request
 
 
 def mark_contact_request_answered(*, asked: Ask, by: Viewer, now: datetime) -> None:

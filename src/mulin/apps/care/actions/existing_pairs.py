@@ -23,7 +23,10 @@ DEFAULT_INTERVAL = 30
 
 @dataclass(frozen=True, kw_only=True)
 class ExistingPair:
-    """A helper and the resident whom the helper looks after."""
+    """A helper and the resident in that helper's care.
+
+    `kind`, `every` and `consent_wording` are used only for whichever of the two is not registered with care yet.
+    """
 
     helper: Person
     person: Person
@@ -77,7 +80,9 @@ def _get_or_create_assessment(pair: ExistingPair, by: Viewer, now: datetime) -> 
     if assessment := Assessment.objects.filter(person=pair.person, ended_at=None).first():
         return assessment
 
-    needs = AssessmentInput(["company"], 1, pair.every, to_local_date(now) + FIRST_ASSESSMENT_VALIDITY)
+    needs = AssessmentInput(
+        needs=["company"], risk=1, every=pair.every, expires_on=to_local_date(now) + FIRST_ASSESSMENT_VALIDITY
+    )
     return record_assessment(person=pair.person, said=needs, wording=pair.consent_wording, by=by, now=now)
 
 

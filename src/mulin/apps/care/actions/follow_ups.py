@@ -32,12 +32,12 @@ Result = FollowUp.Result
 KIND_BY_OUTCOME = dict.fromkeys(FOLLOW_UP_OUTCOMES, Kind.FOUND) | {DANGER: Kind.DANGER, NOT_MET: Kind.NOT_MET}
 
 
-def is_involved_in_follow_up(row: FollowUp, by: Viewer) -> bool:
+def is_involved_in_follow_up(follow_up: FollowUp, by: Viewer) -> bool:
     """Return whether a follow-up concerns the actor's own pair, or a denied visit that the actor vouched for."""
-    visit = row.visit
-    vouchers = (visit.began_by, visit.recorder) if visit and row.kind == Kind.DENIED else ()
-    helper_uuids = (row.pair.helper.person.uuid,) if row.pair else ()
-    return is_actor_among_people(by, row.person.uuid, *helper_uuids, *vouchers)
+    visit = follow_up.visit
+    vouchers = (visit.began_by, visit.recorder) if visit and follow_up.kind == Kind.DENIED else ()
+    helper_uuids = (follow_up.pair.helper.person.uuid,) if follow_up.pair else ()
+    return is_actor_among_people(by, follow_up.person.uuid, *helper_uuids, *vouchers)
 
 
 def _list_uninvolved_workers(follow_up: FollowUp, verb: str) -> list[Login]:
@@ -68,21 +68,29 @@ def _list_preferred_assignees(follow_up: FollowUp) -> list[str]:
 def _choose_follow_up_assignee(follow_up: FollowUp) -> Login | None:
     """Return the first preferred worker who still works there, else the nearest colleague."""
     workers = {f"login:{login.uuid}": login for login in _list_uninvolved_workers(follow_up, CARE_PERMISSION)}
-    return next((workers[ref] for ref in (*_list_preferred_assignees(follow_up), *workers) if ref in workers), None)
+    candidate_refs = [*_list_preferred_assignees(follow_up), *workers]
+    return next((workers[ref] for ref in candidate_refs if ref in workers), None)
 
 
-def find_escalation_recipient(row: FollowUp, by: Viewer) -> Login | None:
+def find_escalation_recipient(follow_up: FollowUp, by: Viewer) -> Login | None:
     """Return whom to escalate a follow-up to: the community's secretary, or failing or after that, the office."""
-    heads = _list_uninvolved_workers(row, TRUST)
-    passed = [index for index, one in enumerate(heads) if one == row.owner or by.ref == f"login:{one.uuid}"]
-    return next(iter(heads[max(passed, default=-1) + 1 :]), heads[-1] if heads else row.owner)
+    heads = _list_uninvolved_workers(follow_up, TRUST)
+    if not heads:
+        return follow_up.owner
+
+    # Go one beyond the last head who has had it already, or stay with the highest.
+    next_index = 0
+    for index, head in enumerate(heads):
+        if head == follow_up.owner or by.ref == f"login:{head.uuid}":
+            next_index = index + 1
+    return heads[min(next_index, len(heads) - 1)]
 
 
-def save_assigned_follow_up(row: FollowUp) -> FollowUp:
+def save_assigned_follow_up(follow_up: FollowUp) -> FollowUp:
     """Save a new follow-up in the name of its owner or of a chosen worker, in the caller's transaction."""
-    row.owner = row.owner or _choose_follow_up_assignee(row)
-    row.save()
-    return row
+    follow_up.owner = follow_up.owner or _choose_follow_up_assignee(follow_up)
+    follow_up.save()
+    return follow_up
 
 
 def create_follow_up(kind: str, pair: Pair, now: datetime, visit: Visit | None = None) -> FollowUp:
@@ -101,9 +109,9 @@ def create_follow_up_for_outcome(visit: Visit, now: datetime) -> None:
         create_follow_up(KIND_BY_OUTCOME[visit.outcome], visit.pair, now, visit)
 
 
-def close_obsolete_follow_ups(rows: QuerySet[FollowUp], now: datetime) -> int:
+def close_obsolete_follow_ups(follow_ups: QuerySet[FollowUp], now: datetime) -> int:
     """Close follow-ups whose cause no longer exists and return how many were still open."""
-    return rows.filter(done_at=None).update(done_at=now, done_by=SYSTEM.ref, result=Result.MOOT)
+    return follow_ups.filter(done_at=None).update(done_at=now, done_by=SYSTEM.ref, result=Result.MOOT)
 
 
 def _lock_open_follow_up(follow_up: FollowUp, by: Viewer) -> FollowUp:
@@ -124,21 +132,21 @@ def take_over_follow_up(*, row: FollowUp, by: Viewer, now: datetime) -> None:  #
         row.save(update_fields=["owner"])
 
 
-def close_follow_up(row: FollowUp, result: str, by: Viewer, now: datetime) -> FollowUp:
+def close_follow_up(follow_up: FollowUp, result: str, by: Viewer, now: datetime) -> FollowUp:
     """Lock a follow-up and store its result, in the caller's transaction."""
-    row = _lock_open_follow_up(row, by)
-    row.done_at = now
-    row.done_by = get_actor_uuid(by)
-    row.result = result
-    row.save(update_fields=["done_at", "done_by", "result"])
+    follow_up = _lock_open_follow_up(follow_up, by)
+    follow_up.done_at = now
+    follow_up.done_by = get_actor_uuid(by)
+    follow_up.result = result
+    follow_up.save(update_fields=["done_at", "done_by", "result"])
     if (
-        row.visit
-        and row.kind in {*KIND_BY_OUTCOME.values(), Kind.MISSING}
+        follow_up.visit
+        and follow_up.kind in {*KIND_BY_OUTCOME.values(), Kind.MISSING}
         and result not in {Result.MISSING, Result.ESCALATED}
     ):
-        Visit.objects.filter(pk=row.visit.pk).update(asked_at=now)
+        Visit.objects.filter(pk=follow_up.visit.pk).update(asked_at=now)
 
-    return row
+    return follow_up
 
 
 def record_follow_up_result(*, row: FollowUp, result: str, by: Viewer, now: datetime) -> FollowUp:

@@ -52,15 +52,18 @@ def _get_pair_names(pair: Pair) -> dict[str, str]:
 
 def _get_visit_placeholders(visit: Visit) -> dict[str, str]:
     starts_at = visit.starts_at
-    return _get_pair_names(visit.pair) | {
-        "when": f"{format_short_date(to_local_date(starts_at))} {starts_at.astimezone(ZONE):%H:%M}"
-    }
+    when = f"{format_short_date(to_local_date(starts_at))} {starts_at.astimezone(ZONE):%H:%M}"
+    return _get_pair_names(visit.pair) | {"when": when}
 
 
 def _build_helper_and_resident_messages(row: Pair | Visit, to_home: str, to_helper: str) -> list[PersonalNote]:
-    pair, placeholders = (
-        (row, _get_pair_names(row)) if isinstance(row, Pair) else (row.pair, _get_visit_placeholders(row))
-    )
+    if isinstance(row, Pair):
+        pair = row
+        placeholders = _get_pair_names(row)
+    else:
+        pair = row.pair
+        placeholders = _get_visit_placeholders(row)
+
     texts = ((pair.person, to_home), (pair.helper.person, to_helper))
     return [PersonalNote(person, build_notice_reference(row), text % placeholders) for person, text in texts if text]
 
@@ -82,13 +85,9 @@ def _notify_visits_planned_or_cancelled(visits: Iterable[Visit], by: Viewer, now
         for person, style, other_person in ((resident, TO_HOME, helper), (helper, TO_HELPER, resident)):
             slot = Slot(visit.starts_at, visit.ends_at, other_person.name)
             change = DateChange("visit", None, slot) if on else DateChange("visit", slot, None)
-            notices.append(
-                DateChangeNotice(
-                    direct_recipients.build_person_addressee(person),
-                    AppointmentSubject(build_notice_reference(visit), style),
-                    change,
-                )
-            )
+            addressee = direct_recipients.build_person_addressee(person)
+            subject = AppointmentSubject(build_notice_reference(visit), style)
+            notices.append(DateChangeNotice(addressee, subject, change))
 
     appointments.announce_date_changes(notices, now=now, by=by)
 
@@ -114,7 +113,9 @@ def notify_pairs_begun(pairs: Sequence[Pair], now: datetime) -> None:
             if pair.first_on and pair.last_on:
                 days = {"first": format_short_date(pair.first_on), "last": format_short_date(pair.last_on)}
                 text = _("%(first)s至%(last)s，由%(helper)s替班看望%(name)s。") % (_get_pair_names(pair) | days)
-                people = [pair.person, pair.helper.person, *([pair.covers.helper.person] if pair.covers else [])]
+                people = [pair.person, pair.helper.person]
+                if pair.covers:
+                    people.append(pair.covers.helper.person)
                 notes += [PersonalNote(person, build_notice_reference(pair), text) for person in people]
             else:
                 notes += _build_helper_and_resident_messages(
@@ -133,9 +134,9 @@ def notify_pair_ended(pair: Pair, now: datetime) -> None:
         if pair.began_at is None:
             # The pair never began, so only a side that had said yes is told.
             text = _("上次征求您意见的结对未能安排，感谢您的支持。")
-            notes = _build_helper_and_resident_messages(
-                pair, text if pair.home_yes_at else "", text if pair.helper_yes_at else ""
-            )
+            to_home = text if pair.home_yes_at else ""
+            to_helper = text if pair.helper_yes_at else ""
+            notes = _build_helper_and_resident_messages(pair, to_home, to_helper)
         else:
             notes = _build_helper_and_resident_messages(
                 pair,
@@ -177,16 +178,16 @@ def notify_pair_resumed(pair: Pair, now: datetime) -> None:
 
 def notify_pair_end_undone(pair: Pair, visits: Sequence[Visit], ended_at: datetime, now: datetime) -> int:
     """Send a correction to those already told of a pair's mistaken end, and return how many they are."""
-    retracting.restore_lapsed_notifications(
-        [build_notice_reference(pair), *map(build_notice_reference, visits)], ended_at
-    )
-    _notify_visits_planned_or_cancelled([visit for visit in visits if visit.began_at is None], SYSTEM, now, on=True)
+    references = [build_notice_reference(pair), *map(build_notice_reference, visits)]
+    retracting.restore_lapsed_notifications(references, ended_at)
+    planned_visits = [visit for visit in visits if visit.began_at is None]
+    _notify_visits_planned_or_cancelled(planned_visits, SYSTEM, now, on=True)
+
     with override("zh-hans"):
         text = _("抱歉，刚才社区操作有误。%(helper)s会继续看望%(name)s，已约的走访不变。") % _get_pair_names(pair)
 
-    return retracting.retract_notifications(
-        retracting.list_notifications_created_at(build_notice_reference(pair), ended_at), text=text, now=now
-    )
+    wrong_notifications = retracting.list_notifications_created_at(build_notice_reference(pair), ended_at)
+    return retracting.retract_notifications(wrong_notifications, text=text, now=now)
 
 
 def notify_pair_not_resumed(pair: Pair, stayed: str, now: datetime) -> None:
@@ -202,13 +203,9 @@ def notify_pair_not_resumed(pair: Pair, stayed: str, now: datetime) -> None:
     with override("zh-hans"):
         text = _("抱歉，社区登记有误，%(who)s仍住在本社区。%(helper)s与%(name)s的结对未能恢复，如有需要请联系社区。")
 
-    private_notices.queue_personal_notes(
-        [
-            PersonalNote(person, build_notice_reference(pair), text % (_get_pair_names(pair) | {"who": stayed_name}))
-            for person in people
-        ],
-        now=now,
-    )
+    placeholders = _get_pair_names(pair) | {"who": stayed_name}
+    notes = [PersonalNote(person, build_notice_reference(pair), text % placeholders) for person in people]
+    private_notices.queue_personal_notes(notes, now=now)
 
 
 def notify_helper_absence(pair: Pair, now: datetime, *, changed: bool = False) -> None:
@@ -288,7 +285,5 @@ def notify_partner_erased(pair: Pair, person: int, now: datetime) -> None:
     """Tell the remaining side that a pair has ended, without naming the person whose data is being erased."""
     with override("zh-hans"):
         text = _("您的一个结对已结束，已约的走访已取消。详情请咨询社区。")
-        private_notices.queue_personal_notes(
-            [note for note in _build_helper_and_resident_messages(pair, text, text) if note.person.pk != person],
-            now=now,
-        )
+        notes = _build_helper_and_resident_messages(pair, text, text)
+        private_notices.queue_personal_notes([note for note in notes if note.person.pk != person], now=now)

@@ -80,12 +80,12 @@ def retire_helper(*, helper: Helper, by: Viewer, now: datetime) -> Run | None:
         pairs = list(locked_helper.pairs.filter(state__in=OPEN).select_related("person"))
         community_paths = {get_community_path(pair.person.place_path) for pair in pairs}
         # Households in several communities need a run for the whole sub-district.
-        path = community_paths.pop() if len(community_paths) == 1 else helper.person.place_path.partition("/")[0] + "/"
-        run = (
-            create_pairing_run(path=path, by=by, now=now, leaves=locked_helper)
-            if pairs and by.can(CARE_PERMISSION, path)
-            else None
-        )
+        subdistrict_path = helper.person.place_path.partition("/")[0] + "/"
+        path = community_paths.pop() if len(community_paths) == 1 else subdistrict_path
+        run = None
+        if pairs and by.can(CARE_PERMISSION, path):
+            run = create_pairing_run(path=path, by=by, now=now, leaves=locked_helper)
+
         for pair in pairs:
             close_pair(pair, Pair.End.HELPER, now)
 
@@ -191,8 +191,9 @@ def _on_departure_undone(event: PersonStayed) -> None:
             continue
 
         notices.notify_pair_resumed(pair, event.at)
-        if not follow_ups.close_obsolete_follow_ups(pair.follow_ups.filter(kind=FollowUp.Kind.ENDED), event.at):
-            follow_ups.create_follow_up(FollowUp.Kind.RESUMED, pair, event.at)  # a worker has passed the wrong news on
+        closed_count = follow_ups.close_obsolete_follow_ups(pair.follow_ups.filter(kind=FollowUp.Kind.ENDED), event.at)
+        if not closed_count:  # a worker has already passed the wrong news on
+            follow_ups.create_follow_up(FollowUp.Kind.RESUMED, pair, event.at)
 
         restored_visits = restore_cancelled_visits(pair, event.left_at, event.at)
         notices.notify_visits_planned([visit for visit in restored_visits if visit.began_at is None], SYSTEM, event.at)

@@ -49,10 +49,11 @@ def undo_pair_end(*, pair: Pair, by: Viewer, now: datetime) -> int:
             if visit not in restored_visits:
                 notices.notify_visit_cancelled(visit, by, now)
 
-        if not follow_ups.close_obsolete_follow_ups(locked_pair.follow_ups.filter(kind=FollowUp.Kind.ENDED), now):
-            follow_ups.create_follow_up(
-                FollowUp.Kind.RESUMED, locked_pair, now
-            )  # a worker has passed the wrong news on
+        closed_count = follow_ups.close_obsolete_follow_ups(
+            locked_pair.follow_ups.filter(kind=FollowUp.Kind.ENDED), now
+        )
+        if not closed_count:  # a worker has already passed the wrong news on
+            follow_ups.create_follow_up(FollowUp.Kind.RESUMED, locked_pair, now)
 
     return corrected_count
 
@@ -77,7 +78,7 @@ def _prepare_pair_restore(pair: Pair, ended_at: datetime, now: datetime) -> None
         require(was_extra_stand_in, _("帮扶人已另行结对且户数已满，无法撤销。"))
         # Give back the extra household that the end took from the helper's capacity.
         pair.extra = True
-        helper.capacity = helper.capacity + 1
+        helper.capacity += 1
         helper.save(update_fields=["capacity"])
 
     successors = Q(made_at__gte=ended_at, covers=pair.covers_id) | Q(helper=helper)

@@ -37,9 +37,8 @@ ANSWER_FIELDS = ["helper_yes_at", "home_yes_at"]
 def create_pairing_run(*, path: str, by: Viewer, now: datetime, leaves: Helper | None = None) -> Run:
     """Compute and store the best pairs for everybody under a place path; nobody is asked yet."""
     require_permission_at(by, CARE_PERMISSION, path)
-    return store_pairing_run(
-        path=path, found=compute_pairing_proposal(path, now, leaves=leaves), by=by, now=now, leaves=leaves
-    )
+    proposal = compute_pairing_proposal(path, now, leaves=leaves)
+    return store_pairing_run(path=path, found=proposal, by=by, now=now, leaves=leaves)
 
 
 def store_pairing_run(
@@ -96,12 +95,12 @@ def adopt_pairing_run(*, run: Run, by: Viewer, now: datetime, without: Collectio
         available_helpers = Helper.objects.filter(
             uuid__in=[line.helper for line in chosen_lines], left_at=None, person__left_on=None
         )
-        person_ids = {str(name): person for name, person in assessments.values_list("uuid", "person")}
-        helper_ids = {str(name): key for name, key in available_helpers.values_list("uuid", "pk")}
+        person_ids = {str(uuid): person_id for uuid, person_id in assessments.values_list("uuid", "person")}
+        helper_ids = {str(uuid): helper_id for uuid, helper_id in available_helpers.values_list("uuid", "pk")}
+
+        # The proposal may be older than a parting, or than another proposal.
         pairs_to_replace: dict[int, Pair] = {}
-        barred_pairings = list_barred_pairings(
-            person_ids.values()
-        )  # the proposal may be older than a parting, or than another proposal
+        barred_pairings = list_barred_pairings(person_ids.values())
         open_pairs = Pair.objects.filter(state__in=OPEN, person__in=person_ids.values()).select_related("helper")
         for pair in open_pairs.order_by("state", "pk"):
             barred_pairings.add((str(pair.helper.uuid), pair.person_id))
@@ -132,17 +131,15 @@ def discard_pairing_run(*, run: Run, by: Viewer, now: datetime) -> None:
     """Discard a pairing run without creating its pairs."""
     gate.require_permission(by, CARE_PERMISSION, run)
     with care_transaction(run.place_path, by=by, now=now) as entries:
-        entries.add_entry("pairs_dropped", run=str(_close_pairing_run(run, Run.State.DROPPED, by, now).uuid))
+        dropped_run = _close_pairing_run(run, Run.State.DROPPED, by, now)
+        entries.add_entry("pairs_dropped", run=str(dropped_run.uuid))
 
 
 def require_may_act_for_side(by: Viewer, pair: Pair, side: str) -> None:
     """Raise 404 unless the actor is the given side of a pair, a care worker of the place, or the system."""
-    own = pair.helper.person if side == HELPER else pair.person
-    if (
-        not (by.person and by.person == str(own.uuid))
-        and not by.can(CARE_PERMISSION, pair.person.place_path)
-        and by != SYSTEM
-    ):
+    side_person = pair.helper.person if side == HELPER else pair.person
+    is_that_side = by.person and by.person == str(side_person.uuid)
+    if not (is_that_side or by.can(CARE_PERMISSION, pair.person.place_path) or by == SYSTEM):
         raise Http404
 
 
@@ -174,18 +171,24 @@ def record_pair_agreements(*, willing: Mapping[str, Collection[str]], by: Viewer
     skipped: somebody may have telephoned meanwhile.
     """
     with transaction.atomic():
-        asked = Pair.objects.select_for_update().filter(uuid__in=willing).order_by("pk")
-        keys = [key for key, state in asked.values_list("pk", "state") if state == Pair.State.PROPOSED]
-        people = ("person__place_path", "person__uuid", "helper__person__uuid")
-        signed: dict[str, list[int]] = defaultdict(list)
-        for key, name, path, home, helper in Pair.objects.filter(pk__in=keys).values_list("pk", "uuid", *people):
-            require_permission_at(by, CARE_PERMISSION, path)
-            for side in willing[str(name)]:
-                _forbid_answering_for_partner(by, home if side == HELPER else helper)
-                signed["helper_yes_at" if side == HELPER else "home_yes_at"].append(key)
+        locked_pairs = Pair.objects.select_for_update().filter(uuid__in=willing).order_by("pk")
+        proposed_ids = [
+            pair_id for pair_id, state in locked_pairs.values_list("pk", "state") if state == Pair.State.PROPOSED
+        ]
+        rows = Pair.objects.filter(pk__in=proposed_ids).values_list(
+            "pk", "uuid", "person__place_path", "person__uuid", "helper__person__uuid"
+        )
 
-        for column, pairs in signed.items():
-            Pair.objects.filter(pk__in=pairs, **{column: None}).update(**{column: now})
+        pair_ids_by_column: dict[str, list[int]] = defaultdict(list)
+        for pair_id, pair_uuid, path, resident_uuid, helper_uuid in rows:
+            require_permission_at(by, CARE_PERMISSION, path)
+            for side in willing[str(pair_uuid)]:
+                _forbid_answering_for_partner(by, resident_uuid if side == HELPER else helper_uuid)
+                column = "helper_yes_at" if side == HELPER else "home_yes_at"
+                pair_ids_by_column[column].append(pair_id)
+
+        for column, pair_ids in pair_ids_by_column.items():
+            Pair.objects.filter(pk__in=pair_ids, **{column: None}).update(**{column: now})
 
         return begin_agreed_pairs(now=now)
 
@@ -196,7 +199,9 @@ def _forbid_answering_for_partner(by: Viewer, partner_uuid: UUID) -> None:
 
 
 def _apply_pair_answer(pair: Pair, side: str, by: Viewer, *, yes: bool, now: datetime) -> None:
-    _forbid_answering_for_partner(by, (pair.person if side == HELPER else pair.helper.person).uuid)
+    partner = pair.person if side == HELPER else pair.helper.person
+    _forbid_answering_for_partner(by, partner.uuid)
+
     if not yes:
         # A helper who only declines to stand in may still be proposed to this household later.
         close_pair(pair, Pair.End.DECLINED, now, parted=pair.last_on is None or side == HOME)
@@ -208,10 +213,13 @@ def _apply_pair_answer(pair: Pair, side: str, by: Viewer, *, yes: bool, now: dat
 
 def _list_unpaired_people(run: Run | None) -> frozenset[int]:
     """Return the ids of the residents whom a pairing run left without a helper."""
-    homes = [one.home for one in load_pairing_proposal(run).alone] if run else []
-    return (
-        frozenset(Assessment.objects.filter(uuid__in=homes).values_list("person", flat=True)) if homes else frozenset()
-    )
+    if run is None:
+        return frozenset()
+
+    assessment_uuids = [household.home for household in load_pairing_proposal(run).alone]
+    if not assessment_uuids:
+        return frozenset()
+    return frozenset(Assessment.objects.filter(uuid__in=assessment_uuids).values_list("person", flat=True))
 
 
 def begin_agreed_pairs(*, now: datetime) -> int:
@@ -289,23 +297,27 @@ def _compute_pairs_to_be_replaced(
 
     They are the household's earlier pairs, and a full helper's pairs with households that the run left out.
     """
-    left_out = {
-        run.pk: _list_unpaired_people(run) for run in Run.objects.filter(pk__in={row.run_id for row in ready_pairs})
-    }
-    regular = [pair for pair in open_pairs if pair.last_on is None]
-    load = {helper: len(pairs) for helper, pairs in active_ids_by_helper.items()}
-    found: dict[int, dict[int, str]] = {}
-    for row in ready_pairs:
-        found[row.pk] = {}
-        load[row.helper_id] = load.get(row.helper_id, 0) + 1
-        full = load[row.helper_id] > row.helper.capacity
-        for pair in regular if row.replaces_id or full else ():
-            if row.replaces_id and pair.person_id == row.person_id and pair.pk < row.pk:
-                found[row.pk][pair.pk] = Pair.End.REPLACED
-            elif full and pair.helper_id == row.helper_id and pair.person_id in left_out.get(row.run_id or 0, ()):
-                found[row.pk][pair.pk] = Pair.End.URGENT
+    runs = Run.objects.filter(pk__in={pair.run_id for pair in ready_pairs})
+    unpaired_by_run = {run.pk: _list_unpaired_people(run) for run in runs}
+    regular_pairs = [pair for pair in open_pairs if pair.last_on is None]
+    load_by_helper = {helper_id: len(pair_ids) for helper_id, pair_ids in active_ids_by_helper.items()}
 
-    return found
+    ends_by_pair: dict[int, dict[int, str]] = {}
+    for new_pair in ready_pairs:
+        ends_by_pair[new_pair.pk] = {}
+        load_by_helper[new_pair.helper_id] = load_by_helper.get(new_pair.helper_id, 0) + 1
+        is_full = load_by_helper[new_pair.helper_id] > new_pair.helper.capacity
+        if not (new_pair.replaces_id or is_full):
+            continue
+
+        unpaired_ids = unpaired_by_run.get(new_pair.run_id or 0, ())
+        for old_pair in regular_pairs:
+            if new_pair.replaces_id and old_pair.person_id == new_pair.person_id and old_pair.pk < new_pair.pk:
+                ends_by_pair[new_pair.pk][old_pair.pk] = Pair.End.REPLACED
+            elif is_full and old_pair.helper_id == new_pair.helper_id and old_pair.person_id in unpaired_ids:
+                ends_by_pair[new_pair.pk][old_pair.pk] = Pair.End.URGENT
+
+    return ends_by_pair
 
 
 def close_pair(pair: Pair, end: str, now: datetime, *, parted: bool = False) -> Pair:

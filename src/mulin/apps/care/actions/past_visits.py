@@ -60,7 +60,8 @@ def _validate_past_visit(visit: PastVisit, by: Viewer, now: datetime) -> None:
 def _get_or_create_pair(visit: PastVisit, visitor: Person, by: Viewer, now: datetime) -> Pair:
     """Return the two people's pair; for a single visit, one that has ended at once."""
     pairs = Pair.objects.select_related("person", "helper__person").filter(helper__person=visitor, person=visit.person)
-    if pair := pairs.filter(state=Pair.State.ACTIVE).first() or pairs.exclude(began_at=None).order_by("pk").last():
+    pair = pairs.filter(state=Pair.State.ACTIVE).first() or pairs.exclude(began_at=None).order_by("pk").last()
+    if pair:
         return pair
 
     # A visitor who is no registered helper gets a record that has ended, so that no plan uses it.

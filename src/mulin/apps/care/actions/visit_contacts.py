@@ -16,7 +16,9 @@ FINDINGS = {NOT_MET: Finding.MISSED, DANGER: Finding.NEEDS_HELP}
 def update_visit_contacts(visits: Collection[Visit], now: datetime) -> None:
     """Write the contacts of these visits as they are stored now; only one that has ended and is not denied has any."""
     ended_visits = Visit.objects.filter(pk__in=[visit.pk for visit in visits]).exclude(outcome="")
-    columns = ("uuid", "began_at", "outcome", "pair__person", "pair__helper__person__uuid")
+    rows = ended_visits.exclude(state=Visit.State.DENIED).values_list(
+        "uuid", "began_at", "outcome", "pair__person", "pair__helper__person__uuid"
+    )
     records = [
         ContactRecord(
             person_id=person_id,
@@ -27,9 +29,7 @@ def update_visit_contacts(visits: Collection[Visit], now: datetime) -> None:
             source="care",
             source_uuid=uuid,
         )
-        for uuid, began_at, outcome, person_id, helper_uuid in ended_visits.exclude(
-            state=Visit.State.DENIED
-        ).values_list(*columns)
+        for uuid, began_at, outcome, person_id, helper_uuid in rows
         if began_at
     ]
     replace_contacts([visit.uuid for visit in visits], records, now)

@@ -133,10 +133,10 @@ def end_visit_retroactively(*, visit: Visit, left_at: datetime, outcome: str, by
     return locked_visit
 
 
-def require_no_overlapping_visit(row: Visit, helper: int, began: datetime, ended: datetime) -> None:
+def require_no_overlapping_visit(visit: Visit, helper_id: int, began: datetime, ended: datetime) -> None:
     """Refuse times at which the helper is recorded at another household."""
-    helper_visits = Visit.objects.filter(pair__helper=helper, state__in=[State.BEGUN, State.ENDED, State.CONFIRMED])
-    overlapping_visits = helper_visits.filter(began_at__lt=ended).exclude(ended_at__lte=began).exclude(pk=row.pk)
+    helper_visits = Visit.objects.filter(pair__helper=helper_id, state__in=[State.BEGUN, State.ENDED, State.CONFIRMED])
+    overlapping_visits = helper_visits.filter(began_at__lt=ended).exclude(ended_at__lte=began).exclude(pk=visit.pk)
     require(not overlapping_visits.exists(), _("该时段帮扶人已有另一户的走访记录，请核对。"))
 
 
@@ -254,9 +254,8 @@ def confirm_or_deny_visit(*, visit: Visit, happened: bool, by: Viewer, now: date
         update_visit_contacts([locked_visit], now)
         if happened:
             # A visit entered without its length earns no hours.
-            help_events = (
-                () if locked_visit.unbooked and not locked_visit.minutes else (build_help_given_event(locked_visit),)
-            )
+            earns_hours = not locked_visit.unbooked or locked_visit.minutes
+            help_events = (build_help_given_event(locked_visit),) if earns_hours else ()
             publish_event(HelpConfirmed(help_events, now))
         else:
             _follow_up_denied_visit(locked_visit, now)
@@ -292,7 +291,8 @@ def undo_visit_denial(*, visit: Visit, by: Viewer, now: datetime) -> None:
 
 def on_timebank_hours_reviewed(event: HelpReviewed) -> None:
     """Confirm or deny a visit to match the result of a review of its time-bank hours."""
-    old_state, new_state = (State.DENIED, State.CONFIRMED) if event.happened else (State.CONFIRMED, State.DENIED)
+    old_state = State.DENIED if event.happened else State.CONFIRMED
+    new_state = State.CONFIRMED if event.happened else State.DENIED
     visit = Visit.objects.filter(uuid=event.help, state=old_state).first()
     if visit is None or visit.began_at is None or visit.ended_at is None:
         return
@@ -310,24 +310,24 @@ def on_timebank_hours_reviewed(event: HelpReviewed) -> None:
     update_visit_contacts([visit], event.at)
 
 
-def build_help_given_event(row: Visit) -> HelpGiven:
+def build_help_given_event(visit: Visit) -> HelpGiven:
     """Build the `HelpGiven` record that other apps receive about a confirmed visit."""
-    if row.began_at is None or row.ended_at is None:
+    if visit.began_at is None or visit.ended_at is None:
         raise ValueError("a confirmed visit has begun and ended")
 
     return HelpGiven(
-        help=str(row.uuid),
-        service=row.service,
-        place_path=row.pair.person.place_path,
-        helper=str(row.pair.helper.person.uuid),
-        served=str(row.pair.person.uuid),
-        recorder=row.recorder,
-        confirmer=row.confirmer,
-        planned_at=row.began_at if row.unbooked else row.planned_at,
-        planned_from=row.starts_at,
-        planned_until=row.ends_at,
-        began=row.began_at,
-        ended=row.ended_at,
-        arranger=row.planned_by,
-        unbooked=row.unbooked,
+        help=str(visit.uuid),
+        service=visit.service,
+        place_path=visit.pair.person.place_path,
+        helper=str(visit.pair.helper.person.uuid),
+        served=str(visit.pair.person.uuid),
+        recorder=visit.recorder,
+        confirmer=visit.confirmer,
+        planned_at=visit.began_at if visit.unbooked else visit.planned_at,
+        planned_from=visit.starts_at,
+        planned_until=visit.ends_at,
+        began=visit.began_at,
+        ended=visit.ended_at,
+        arranger=visit.planned_by,
+        unbooked=visit.unbooked,
     )

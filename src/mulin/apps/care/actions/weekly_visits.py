@@ -66,8 +66,7 @@ class VisitSlip:
 
 
 def _has_time_overlap(spans: Sequence[tuple[datetime, datetime]]) -> bool:
-    ordered = sorted(spans)
-    return any(later[0] < earlier[1] for earlier, later in pairwise(ordered))
+    return any(next_start < end for (_start, end), (next_start, _next_end) in pairwise(sorted(spans)))
 
 
 def plan_weekly_visits(*, agreed: Sequence[AgreedVisit], by: Viewer, now: datetime) -> list[Visit]:
@@ -138,27 +137,28 @@ def record_paper_visit_reports(*, slips: Sequence[VisitSlip], by: Viewer, now: d
             _copy_paper_report_to_visit(visit, slip, get_actor_uuid(by), now)
 
         _require_no_overlapping_visit_reports(reports)
-        bulk_save_locked_rows([visit for visit, _slip in reports], SLIP_FIELDS)
-        notices.withdraw_pending_notices([visit for visit, _slip in reports], now)
+        visits = [visit for visit, _slip in reports]
+        bulk_save_locked_rows(visits, SLIP_FIELDS)
+        notices.withdraw_pending_notices(visits, now)
+
         due_by_pair: dict[int, date] = {}
         household_visits = Visit.objects.filter(pair__person__in=person_ids).exclude(state=State.DENIED)
         last_ended_by_person = dict(household_visits.values_list("pair__person").annotate(Max("ended_at")))
-        for visit, _slip in reports:
+        for visit in visits:
             follow_ups.create_follow_up_for_outcome(visit, now)
-            if (
-                visit.ended_at == last_ended_by_person[visit.pair.person_id]
-            ):  # a slip may come in after that of a later visit
+            person_id = visit.pair.person_id
+            if visit.ended_at == last_ended_by_person[person_id]:  # a slip may come in after that of a later visit
                 day = to_local_date(visit.ended_at or now)
                 due_by_pair[visit.pair_id] = compute_next_visit_due(
-                    day, interval_by_person.get(visit.pair.person_id, 7), visit.outcome
+                    day, interval_by_person.get(person_id, 7), visit.outcome
                 )
 
         for day in set(due_by_pair.values()):
             pair_ids = [pair_id for pair_id, due_on in due_by_pair.items() if due_on == day]
             Pair.objects.filter(pk__in=pair_ids, state=Pair.State.ACTIVE).update(next_due=day)
 
-        update_visit_contacts([visit for visit, _slip in reports], now)
-        help_events = [build_help_given_event(visit) for visit, _slip in reports if visit.state == State.CONFIRMED]
+        update_visit_contacts(visits, now)
+        help_events = [build_help_given_event(visit) for visit in visits if visit.state == State.CONFIRMED]
         publish_event(HelpConfirmed(tuple(help_events), now))
 
     return len(help_events)

@@ -81,16 +81,19 @@ def reassign_visit(*, visit: Visit, helper: Person, person: Person, by: Viewer, 
 
 def on_timebank_hours_corrected(event: HelpMoved) -> None:
     """Update a visit to the people or times that its time-bank hours were corrected to."""
-    row = Visit.objects.select_for_update().filter(uuid=event.help).first()
-    if row is not None and row.ended_at and event.times:
-        update_visit_times(row, event.times, event.by, event.at)
-    elif row is not None and row.began_at and row.ended_at:
+    visit = Visit.objects.select_for_update().filter(uuid=event.help).first()
+    if visit is None or visit.ended_at is None:
+        return
+
+    if event.times:
+        update_visit_times(visit, event.times, event.by, event.at)
+    elif visit.began_at:
         require(event.served, _("该记录为上门走访，请填写走访对象。"))
-        right = _get_or_create_pair(
-            row, Person.objects.get(uuid=event.helper), Person.objects.get(uuid=event.served), event.at
-        )
-        require_no_overlapping_visit(row, right.helper_id, row.began_at, row.ended_at)
-        _reassign_past_visit(row, right, event.recorder, event.at)
+        helper = Person.objects.get(uuid=event.helper)
+        resident = Person.objects.get(uuid=event.served)
+        right_pair = _get_or_create_pair(visit, helper, resident, event.at)
+        require_no_overlapping_visit(visit, right_pair.helper_id, visit.began_at, visit.ended_at)
+        _reassign_past_visit(visit, right_pair, event.recorder, event.at)
 
 
 def _get_or_create_pair(visit: Visit, helper: Person, person: Person, now: datetime) -> Pair:

@@ -57,20 +57,19 @@ def edit_helper_absence(request: Request, uuid: UUID) -> HttpResponse:
     """Let staff record or cancel the absence that a helper reported."""
     helper = gate.get_visible_or_404(Helper.objects.select_related("person"), request.viewer, "read", person__uuid=uuid)
     gate.require_permission(request.viewer, CARE_PERMISSION, helper)
-    name = "back" if request.POST.get("do") == "back" else "away"
-    return serve_action(
-        request, build_person_action_page_header(helper.person), build_absence_actions(request, helper)[name], name
-    )
+
+    action_name = "back" if request.POST.get("do") == "back" else "away"
+    subject = build_person_action_page_header(helper.person)
+    action = build_absence_actions(request, helper)[action_name]
+    return serve_action(request, subject, action, action_name)
 
 
 def _describe_stand_in_candidate(candidate: StandInCandidate) -> str:
     walk = _("步行时间未知") if candidate.guessed else _("步行 %(n)s 分钟") % {"n": round_up_to_minutes(candidate.walk)}
-    return " · ".join(
-        map(
-            str,
-            [candidate.helper.person.name, walk, *candidate.helper.when, *([_("户数已满")] if candidate.full else [])],
-        )
-    )
+    parts = [candidate.helper.person.name, walk, *candidate.helper.when]
+    if candidate.full:
+        parts.append(_("户数已满"))
+    return " · ".join(map(str, parts))
 
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)

@@ -59,7 +59,13 @@ def ban_pair_in_advance(request: Request, uuid: UUID) -> HttpResponse:
     def save_ban(form: AdvanceBanForm) -> None:
         cleaned_data = form.cleaned_data
         other_person = resolve_person_field(form, "name", viewer, door=cleaned_data["door"])
-        why = {name: cleaned_data[name] for name in ("side", "reason")}
-        pair_ending.ban_pairing_between_people(one=person, other=other_person, by=viewer, now=timezone.now(), **why)
+        pair_ending.ban_pairing_between_people(
+            one=person,
+            other=other_person,
+            side=cleaned_data["side"],
+            reason=cleaned_data["reason"],
+            by=viewer,
+            now=timezone.now(),
+        )
 
     return serve_action(request, build_person_action_page_header(person), _build_ban_action(save_ban, AdvanceBanForm))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.contrib import messages
@@ -75,8 +75,8 @@ def list_household_contacts(request: Request) -> HttpResponse:
             place=form.place, photo=photo.read() if photo else b"", by=viewer, now=now, **contact_fields
         )
 
-    def build_removal_cell(row: Contact, label: str, **query: str) -> Cell:
-        return Cell(label, href=reverse("care:end_contact", args=[row.uuid], query=query))
+    def build_removal_cell(contact: Contact, label: str, **query: str) -> Cell:
+        return Cell(label, href=reverse("care:end_contact", args=[contact.uuid], query=query))
 
     action = Action(
         _("新增联系人"),
@@ -144,10 +144,11 @@ def list_contact_requests(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     if request.method == "POST":
-        uuid = request.POST.get("ask") or request.GET.get("ask")
-        ask = next((one for one in queries.select_open_contact_requests(viewer) if str(one.uuid) == uuid), None)
-        if ask is not None:
-            actions.mark_contact_request_answered(asked=ask, by=viewer, now=now)
+        request_uuid = request.POST.get("ask") or request.GET.get("ask")
+        open_requests = queries.select_open_contact_requests(viewer)
+        contact_request = next((ask for ask in open_requests if str(ask.uuid) == request_uuid), None)
+        if contact_request is not None:
+            actions.mark_contact_request_answered(asked=contact_request, by=viewer, now=now)
             messages.success(request, _("已登记回电。"))
         return redirect("care:asks")
 
@@ -189,6 +190,11 @@ def request_contact_for_resident(request: Request, uuid: UUID, contact: UUID) ->
     return redirect("care:person", uuid)
 
 
+class _AccessRow(NamedTuple):
+    access: Emergency
+    worker_name: str
+
+
 @declare_page_access(verb=emergency.EMERGENCY, post=True)
 def list_emergency_accesses(request: Request) -> HttpResponse:
     """List emergency accesses, with a form to open one for a resident in danger outside the viewer's place."""
@@ -202,13 +208,13 @@ def list_emergency_accesses(request: Request) -> HttpResponse:
         )
         return reverse("care:opened", args=[access.uuid])
 
-    def attach_worker_names(rows: list[Emergency]) -> list[tuple[Emergency, str]]:
-        known = get_public_actor_names(access.opened_by for access in rows)
-        return [(access, known.get(access.opened_by, "")) for access in rows]
+    def attach_worker_names(accesses: list[Emergency]) -> list[_AccessRow]:
+        names = get_public_actor_names(access.opened_by for access in accesses)
+        return [_AccessRow(access, names.get(access.opened_by, "")) for access in accesses]
 
-    def build_name_cell(line: tuple[Emergency, str]) -> Cell:
-        tags = ((_("待复核"), "gold"),) if line[0].pk in unreviewed_ids else ()
-        return Cell(line[0].person.name, href=reverse("care:opened", args=[line[0].uuid]), tags=tags)
+    def build_name_cell(row: _AccessRow) -> Cell:
+        tags = ((_("待复核"), "gold"),) if row.access.pk in unreviewed_ids else ()
+        return Cell(row.access.person.name, href=reverse("care:opened", args=[row.access.uuid]), tags=tags)
 
     action = Action(
         _("调阅住户"),
@@ -229,9 +235,9 @@ def list_emergency_accesses(request: Request) -> HttpResponse:
         ],
         columns=[
             Column(_("居民"), build_name_cell),
-            Column(_("调阅事由"), lambda line: line[0].get_reason_display()),
-            Column(_("调阅人"), lambda line: line[1]),
-            Column(_("时间"), lambda line: line[0].opened_at, sort="opened_at"),
+            Column(_("调阅事由"), lambda row: row.access.get_reason_display()),
+            Column(_("调阅人"), lambda row: row.worker_name),
+            Column(_("时间"), lambda row: row.access.opened_at, sort="opened_at"),
         ],
         actions={"open": action},
         primary="open",
@@ -262,16 +268,17 @@ def show_emergency_access(request: Request, uuid: UUID) -> HttpResponse:
         log_care_access((helper.person for helper in helpers), viewer, "phone", purpose)
         assessment = load_current_assessments([access.person_id]).get(access.person_id)
         worker_name = get_public_actor_names([access.opened_by]).get(access.opened_by, "")
+
         history = [TimelineItem(access.seen_at, _("已复核"))] if access.seen_at else []
+        history.append(
+            TimelineItem(access.opened_at, _("紧急调阅"), worker_name, access.get_reason_display(), icon="eye")
+        )
         return {
             "row": access,
             "needs": list_code_labels(assessment.needs, NEEDS) if assessment else [],
             "tips": list_code_labels(assessment.tips, TIPS) if assessment else [],
             "helpers": helpers,
-            "history": [
-                *history,
-                TimelineItem(access.opened_at, _("紧急调阅"), worker_name, access.get_reason_display(), icon="eye"),
-            ],
+            "history": history,
         }
 
     action = Action(

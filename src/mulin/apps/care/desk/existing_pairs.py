@@ -40,7 +40,11 @@ class ExistingPairForm(forms.Form):
 
     def __init__(self, *args: Any, helper: Person | None, person: Person | None) -> None:
         super().__init__(*args)
-        known_fields = [*(("helper", "kind") if helper else ()), *(("person", "every", "agreed") if person else ())]
+        known_fields: list[str] = []
+        if helper:
+            known_fields += ["helper", "kind"]
+        if person:
+            known_fields += ["person", "every", "agreed"]
         for name in known_fields:
             del self.fields[name]
 
@@ -59,7 +63,8 @@ def build_existing_pair_action(request: Request, helper: Person | None = None, p
             every=cleaned_data.get("every", DEFAULT_INTERVAL),
             consent_wording=str(CONSENT_WORDING) if cleaned_data.get("agreed") else "",
         )
-        return reverse("care:pair", args=[record_existing_pair(pair=pair, by=viewer, now=timezone.now()).uuid])
+        saved_pair = record_existing_pair(pair=pair, by=viewer, now=timezone.now())
+        return reverse("care:pair", args=[saved_pair.uuid])
 
     return Action(
         _("登记结对"),

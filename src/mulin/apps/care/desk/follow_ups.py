@@ -66,11 +66,11 @@ def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form:
         successor = follow_up_outcomes.report_resident_missing(
             row=row, escalate=result == Result.ESCALATED, by=by, now=now
         )
-        message = _("已登记。该待办仍为紧急，再次查找未果将上报。")
         if successor.kind == FollowUp.Kind.MISSING:
-            message = _("已上报，请立即电话告知%(name)s。") % {
-                "name": successor.owner.display_name if successor.owner else _("街道")
-            }
+            recipient = successor.owner.display_name if successor.owner else _("街道")
+            message = _("已上报，请立即电话告知%(name)s。") % {"name": recipient}
+        else:
+            message = _("已登记。该待办仍为紧急，再次查找未果将上报。")
         messages.warning(request, message)
         return reverse("care:follow_up", args=[successor.uuid])
 
@@ -95,15 +95,15 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
         follow_up_outcomes.report_resident_death(row=follow_up, by=by, now=now, **form.cleaned_data)
         return reverse("people:person", args=[follow_up.person.uuid])
 
+    urgent_note = _("未找到人的，待办保持紧急，第二次未找到即上报。住院或去世的，下一步填写日期。")
+    is_owner = follow_up.owner and by.ref == f"login:{follow_up.owner.uuid}"
     actions = {
         "finish": Action(
             _("登记结果"),
             partial(_save_follow_up_result, request, follow_up, now),
             partial(FollowUpResultForm, kind=follow_up.kind),
             offered=is_open,
-            note=_("未找到人的，待办保持紧急，第二次未找到即上报。住院或去世的，下一步填写日期。")
-            if follow_up.kind in URGENT
-            else "",
+            note=urgent_note if follow_up.kind in URGENT else "",
             success="",
             button=_("保存结果"),
             icon="check",
@@ -112,21 +112,28 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
         "take": Action(
             _("认领"),
             lambda _form: follow_ups.take_over_follow_up(row=follow_up, by=by, now=now),
-            offered=is_open and not (follow_up.owner and by.ref == f"login:{follow_up.owner.uuid}"),
+            offered=is_open and not is_owner,
             note=_("该待办将转到您名下。"),
         ),
     }
 
     if follow_up.kind in URGENT:
+        if follow_up.pair:
+            hospital_note = _("走访将暂停，已安排的走访取消。仅告知帮扶人本人不在家。到期将提醒您询问是否恢复。")
+            hospital_success = _("已登记住院，走访暂停。")
+            death_success = _("已登记去世。请亲自告知帮扶人，并作废邻里卡、注销爱心储蓄卡。")
+        else:
+            hospital_note = _("如有帮扶人，走访将暂停，到期将提醒您询问是否恢复。")
+            hospital_success = _("已登记住院。")
+            death_success = _("已登记去世。")
+
         actions["hospital"] = Action(
             _("登记住院"),
             report_hospital_stay,
             partial(PauseVisitsForm, initial={"until": today + timedelta(days=7)}),
             offered=is_open,
-            note=_("走访将暂停，已安排的走访取消。仅告知帮扶人本人不在家。到期将提醒您询问是否恢复。")
-            if follow_up.pair
-            else _("如有帮扶人，走访将暂停，到期将提醒您询问是否恢复。"),
-            success=_("已登记住院，走访暂停。") if follow_up.pair else _("已登记住院。"),
+            note=hospital_note,
+            success=hospital_success,
         )
         actions["died"] = Action(
             _("登记去世"),
@@ -137,9 +144,7 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
                 "请先向家属或派出所核实。居民档案将登记为迁出或去世，结对和报名随之结束。如登记有误，"
                 "可在居民档案中撤销。"
             ),
-            success=_("已登记去世。请亲自告知帮扶人，并作废邻里卡、注销爱心储蓄卡。")
-            if follow_up.pair
-            else _("已登记去世。"),
+            success=death_success,
         )
 
     if visit is None:

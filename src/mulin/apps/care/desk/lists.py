@@ -74,9 +74,9 @@ def list_helpers(request: Request) -> HttpResponse:
     helpers = helpers.annotate(households=Count("pairs", filter=Q(pairs__state=Pair.State.ACTIVE)))
     helpers = helpers.order_by("person__place_path", "pk")
 
-    def build_name_cell(row: Helper) -> Cell:
-        tags = ((_("请假"), "gold"),) if row.away_until else ()
-        return Cell(row.person.name, href=reverse("care:person", args=[row.person.uuid]), tags=tags)
+    def build_name_cell(helper: Helper) -> Cell:
+        tags = ((_("请假"), "gold"),) if helper.away_until else ()
+        return Cell(helper.person.name, href=reverse("care:person", args=[helper.person.uuid]), tags=tags)
 
     listing = Listing(
         title=gettext_lazy("帮扶人名单"),
@@ -134,9 +134,9 @@ def list_visits(request: Request) -> HttpResponse:
         "-starts_at", "pk"
     )
 
-    def build_name_cell(row: Visit) -> Cell:
-        person = row.pair.person
-        return Cell(person.name, href=reverse("care:pair", args=[row.pair.uuid]), note=person.place)
+    def build_name_cell(visit: Visit) -> Cell:
+        person = visit.pair.person
+        return Cell(person.name, href=reverse("care:pair", args=[visit.pair.uuid]), note=person.place)
 
     listing = Listing(
         title=gettext_lazy("走访记录"),
@@ -185,18 +185,17 @@ def list_visits_to_confirm(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     if request.method == "POST":
-        said = request.POST if "visit" in request.POST else request.GET
-        visit = next(
-            (one for one in pairs.select_visits_to_confirm(viewer) if str(one.uuid) == said.get("visit")), None
-        )
+        params = request.POST if "visit" in request.POST else request.GET
+        pending_visits = pairs.select_visits_to_confirm(viewer)
+        chosen_visit = next((visit for visit in pending_visits if str(visit.uuid) == params.get("visit")), None)
         with refusal_as_message(request, messages.WARNING):
-            if visit is not None:
-                visits.confirm_or_deny_visit(visit=visit, happened=said.get("so") == "yes", by=viewer, now=now)
+            if chosen_visit is not None:
+                visits.confirm_or_deny_visit(visit=chosen_visit, happened=params.get("so") == "yes", by=viewer, now=now)
                 messages.success(request, _("已登记核实结果。"))
         return redirect("care:confirming")
 
-    def build_answer_column(label: str, so: str) -> Column:
-        return Column(label, lambda visit: Cell(label, post=f"{request.path}?visit={visit.uuid}&so={so}"))
+    def build_answer_column(label: str, answer: str) -> Column:
+        return Column(label, lambda visit: Cell(label, post=f"{request.path}?visit={visit.uuid}&so={answer}"))
 
     listing = Listing(
         title=_("走访核实"),

@@ -74,8 +74,11 @@ def _build_visit_due_cell(line: OverviewRow, tab: str, today: date) -> Cell:
 
 def _build_overview_columns(tab: str, today: date) -> list[Column]:
     def build_name_cell(line: OverviewRow) -> Cell:
-        page, uuid = ("person", line.row.person.uuid) if tab == pairs.ALONE else ("pair", line.row.uuid)
-        return Cell(line.row.person.name, href=reverse(f"care:{page}", args=[uuid]))
+        if tab == pairs.ALONE:
+            url = reverse("care:person", args=[line.row.person.uuid])
+        else:
+            url = reverse("care:pair", args=[line.row.uuid])
+        return Cell(line.row.person.name, href=url)
 
     columns = [
         Column(_("帮扶对象"), build_name_cell, sort="person__name"),
@@ -114,13 +117,18 @@ def _list_work_queues(viewer: Viewer, counts: pairs.PairCounts, now: datetime) -
 @declare_page_access(verb=pairs.CARE_PERMISSION, post=True)
 def show_care_overview(request: Request) -> HttpResponse:
     """Show one of the staff lists of pairs, logging access to each listed resident's needs."""
-    if sister := {"helpers": lists.list_helpers, "visits": lists.list_visits}.get(request.GET.get("list", "")):
-        return sister(request)  # they were exported from here before they had pages
+    # These lists were exported from here before they had pages of their own.
+    other_lists = {"helpers": lists.list_helpers, "visits": lists.list_visits}
+    if list_view := other_lists.get(request.GET.get("list", "")):
+        return list_view(request)
+
     viewer = request.viewer
     now = timezone.now()
     today = to_local_date(now)
     tab = request.GET.get("show", "")
-    tab = tab if tab in LISTS else pairs.ALL
+    if tab not in LISTS:
+        tab = pairs.ALL
+
     counts = pairs.count_managed_pairs(viewer, today)
     count_by_tab = {
         pairs.ALL: counts.active,
@@ -135,14 +143,19 @@ def show_care_overview(request: Request) -> HttpResponse:
         assessments = pairs.load_current_assessments(row.person_id for row in rows)
         return [OverviewRow(row, assessments.get(row.person_id)) for row in rows]
 
-    search_fields = ["person__name", "person__place__name", *([] if tab == pairs.ALONE else ["helper__person__name"])]
+    rows: QuerySet[Any]
+    search_fields = ["person__name", "person__place__name"]
+    if tab == pairs.ALONE:
+        rows = pairs.select_unpaired_assessments(viewer)
+    else:
+        rows = pairs.select_pairs_for_staff_list(viewer, tab, today)
+        search_fields.append("helper__person__name")
+
     grids = GridListing(request, pairs.CARE_PERMISSION, "person__place_path")
     columns = _build_overview_columns(tab, today)
     listing = Listing(
         title=gettext_lazy("结对帮扶"),
-        rows=pairs.select_unpaired_assessments(viewer)
-        if tab == pairs.ALONE
-        else pairs.select_pairs_for_staff_list(viewer, tab, today),
+        rows=rows,
         prepare=build_overview_rows,
         views=[
             ListTab(label, "?" if name == pairs.ALL else f"?show={name}", count_by_tab.get(name))

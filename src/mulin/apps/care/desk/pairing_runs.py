@@ -61,8 +61,11 @@ def list_pairing_runs(request: Request) -> HttpResponse:
         place = places.filter(code=form.cleaned_data["place"]).first() or places.first()
         path = place.path if place else ""
         if pairing_job.needs_background_pairing(path):
-            return reverse("jobs:progress", args=[pairing_job.enqueue_pairing_job(path=path, by=viewer, now=now).uuid])
-        return reverse("care:run", args=[pairing.create_pairing_run(path=path, by=viewer, now=now).uuid])
+            job = pairing_job.enqueue_pairing_job(path=path, by=viewer, now=now)
+            return reverse("jobs:progress", args=[job.uuid])
+
+        new_run = pairing.create_pairing_run(path=path, by=viewer, now=now)
+        return reverse("care:run", args=[new_run.uuid])
 
     action = Action(
         _("生成结对方案"),
@@ -108,10 +111,9 @@ def review_pairing_run(request: Request, uuid: UUID) -> HttpResponse:
 
     def adopt_run(form: AdoptRunForm) -> str:
         new_pairs = pairing.adopt_pairing_run(run=run, without=form.cleaned_data["without"] or (), by=viewer, now=now)
+        count = len(new_pairs)
         messages.success(
-            request,
-            ngettext("已采用，%(n)s 对待双方确认。", "已采用，%(n)s 对待双方确认。", len(new_pairs))
-            % {"n": len(new_pairs)},
+            request, ngettext("已采用，%(n)s 对待双方确认。", "已采用，%(n)s 对待双方确认。", count) % {"n": count}
         )
         return reverse("care:desk", query={"show": pairs.ASKED})
 

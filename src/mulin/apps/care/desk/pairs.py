@@ -48,14 +48,20 @@ def _get_pair_or_404(request: Request, uuid: UUID) -> Pair:
     return pair
 
 
-def list_follow_up_history(rows: Iterable[FollowUp]) -> Iterator[TimelineItem]:
+def list_follow_up_history(follow_ups: Iterable[FollowUp]) -> Iterator[TimelineItem]:
     """Yield timeline items for follow-ups: each one's result, then its cause."""
-    for follow_up in rows:
+    for follow_up in follow_ups:
         href = reverse("care:follow_up", args=[follow_up.uuid])
         owner = follow_up.owner.display_name if follow_up.owner else ""
         if follow_up.done_at:
             yield TimelineItem(follow_up.done_at, follow_up.get_result_display())
-        tone = "" if follow_up.done_at else "warm" if follow_up.kind in URGENT else "gold"
+
+        if follow_up.done_at:
+            tone = ""
+        elif follow_up.kind in URGENT:
+            tone = "warm"
+        else:
+            tone = "gold"
         handler_text = _("经办：%(name)s") % {"name": owner} if owner else ""
         yield TimelineItem(
             follow_up.raised_at, follow_up.get_kind_display(), handler_text, href=href, icon="triangle-alert", tone=tone
@@ -252,9 +258,8 @@ def submit_pair_action(request: Request, uuid: UUID) -> HttpResponse:
     """Perform a pair action that has no form fields, on behalf of one side."""
     pair = _get_pair_or_404(request, uuid)
     with refusal_as_message(request, messages.WARNING):
-        messages.success(
-            request, dispatch_pair_button(pair=pair, data=request.POST, by=request.viewer, now=timezone.now())
-        )
+        message = dispatch_pair_button(pair=pair, data=request.POST, by=request.viewer, now=timezone.now())
+        messages.success(request, message)
     return redirect("care:pair", uuid)
 
 

@@ -74,20 +74,25 @@ class VisitLine:
             if self.get_value(column) and not questions.entries:
                 self.form.add_error(self.get_name(column), _("居民档案中没有此人，或填写了多个姓名。"))
 
-        problems = {
-            "person": not self.form.data.get(self.get_name("person"), "").strip() and _("请填写走访对象。"),
-            "day": self.day is None and _("请填写日期。"),
-            "clock": self.get_value("minutes") and not self.get_value("clock") and _("登记服务时长须填写开始时间。"),
-        }
+        problems = {}
+        if not self.form.data.get(self.get_name("person"), "").strip():
+            problems["person"] = _("请填写走访对象。")
+        if self.day is None:
+            problems["day"] = _("请填写日期。")
+        if self.get_value("minutes") and not self.get_value("clock"):
+            problems["clock"] = _("登记服务时长须填写开始时间。")
+
         for column, problem in problems.items():
-            if problem and self.get_name(column) not in self.form.errors:
+            if self.get_name(column) not in self.form.errors:
                 self.form.add_error(self.get_name(column), problem)
+
+    def _find_person(self, column: str) -> Person | None:
+        return next((person for _entry, person in self.people[column].list_people()), None)
 
     def build_visit(self, day: date) -> PastVisit:
         """Return the visit of a valid line."""
-        person, helper = (
-            next((person for _entry, person in questions.list_people()), None) for questions in self.people.values()
-        )
+        person = self._find_person("person")
+        helper = self._find_person("helper")
         return PastVisit(
             person=cast("Person", person),
             helper=helper,
@@ -111,9 +116,10 @@ class PastVisitsForm(TokenForm):
     def clean(self) -> dict[str, Any]:
         """Check every line that has something in it."""
         for line in self.lines:
-            if any(cell.value() for cell in line.cells[:-1]):
+            if any(cell.value() for cell in line.cells[:-1]):  # the last cell, the outcome, is preselected
                 line.add_errors()
-                self.filled_lines += [(line, line.day)] if line.day else []
+                if line.day:
+                    self.filled_lines.append((line, line.day))
 
         if not self.filled_lines and not self.errors:
             self.add_error(None, _("请至少填写一行。"))

@@ -45,22 +45,22 @@ def _get_viewer_and_resident(request: Request, uuid: UUID) -> tuple[Viewer, Pers
     return viewer, gate.get_visible_or_404(people, viewer, "read", uuid=uuid)
 
 
-def build_visit_pause_actions(request: Request, row: Person, stands: Assessment | None) -> dict[str, Action]:
+def build_visit_pause_actions(request: Request, person: Person, assessment: Assessment | None) -> dict[str, Action]:
     """Build the staff actions that pause and resume a resident's visits during an absence from home."""
     by = request.viewer
     now = timezone.now()
-    is_paused = bool(stands and stands.paused_until) and row.left_on is None
+    is_paused = bool(assessment and assessment.paused_until) and person.left_on is None
     return {
         "pause": Action(
             _("延长暂停") if is_paused else _("暂停走访"),
-            lambda form: follow_up_outcomes.pause_visits(person=row, by=by, now=now, **form.cleaned_data),
+            lambda form: follow_up_outcomes.pause_visits(person=person, by=by, now=now, **form.cleaned_data),
             partial(PauseVisitsForm, initial={"until": to_local_date(now) + timedelta(days=7)}),
-            offered=stands is not None and row.left_on is None,
+            offered=assessment is not None and person.left_on is None,
             note=_("走访将暂停，已安排的走访取消。仅告知帮扶人本人不在家。到期将提醒您询问是否恢复。"),
         ),
         "resume": Action(
             _("恢复走访"),
-            lambda _form: follow_up_outcomes.resume_visits(person=row, by=by, now=now),
+            lambda _form: follow_up_outcomes.resume_visits(person=person, by=by, now=now),
             offered=is_paused,
             note=_("双方都会收到通知，三天内须走访一次。如情况有变，请重新评估。"),
             success=_("已恢复走访。"),
@@ -68,39 +68,41 @@ def build_visit_pause_actions(request: Request, row: Person, stands: Assessment 
     }
 
 
-def build_care_recipient_actions(request: Request, row: Person, stands: Assessment | None) -> dict[str, Action]:
+def build_care_recipient_actions(request: Request, person: Person, assessment: Assessment | None) -> dict[str, Action]:
     """Build the staff actions that assess a resident's needs, pause the visits and end the care."""
     by = request.viewer
     now = timezone.now()
-    initial = build_form_initial(stands, ("needs", "tips", "slots")) | {"expires_on": None} if stands else {}
-    initial = {name: value for name, value in initial.items() if value is not None}
+    initial = {}
+    if assessment:
+        stored_values = build_form_initial(assessment, ("needs", "tips", "slots"))
+        initial = {name: value for name, value in stored_values.items() if value is not None and name != "expires_on"}
 
     def build_form(*form_args: Any) -> AssessmentForm:
         return AssessmentForm(
-            *form_args, initial=initial, today=to_local_date(now), agreed=has_consented(row, Purpose.CARE, now=now)
+            *form_args, initial=initial, today=to_local_date(now), agreed=has_consented(person, Purpose.CARE, now=now)
         )
 
     def save_assessment(form: AssessmentForm) -> None:
         wording = str(CONSENT_WORDING) if form.cleaned_data.get("agreed") else ""
-        assessments.record_assessment(person=row, said=form.to_assessment_input(), wording=wording, by=by, now=now)
+        assessments.record_assessment(person=person, said=form.to_assessment_input(), wording=wording, by=by, now=now)
 
     return {
         "assess": Action(
-            _("重新评估") if stands else _("登记帮扶需求"),
+            _("重新评估") if assessment else _("登记帮扶需求"),
             save_assessment,
             build_form,
-            offered=row.left_on is None,
+            offered=person.left_on is None,
             note=_("仅负责帮扶的工作人员、本人及其帮扶人可见。"),
             success=_("已保存。如尚无帮扶人，请生成结对方案。"),
             button=_("保存评估"),
             intro="care/must_report.html",
             edits=True,
         ),
-        **build_visit_pause_actions(request, row, stands),
+        **build_visit_pause_actions(request, person, assessment),
         "manages": Action(
             _("结束帮扶"),
-            lambda _form: pair_ending.record_help_not_needed(person=row, by=by, now=now),
-            offered=stands is not None and row.left_on is None,
+            lambda _form: pair_ending.record_help_not_needed(person=person, by=by, now=now),
+            offered=assessment is not None and person.left_on is None,
             note=_("所有结对将结束，已安排的走访取消，并通知双方。此操作不可撤销，今后如有需要须重新登记。"),
         ),
     }
@@ -111,9 +113,8 @@ def _build_helper_actions(request: Request, person: Person, helper: Helper | Non
     now = timezone.now()
 
     def retire_and_redirect(_form: object) -> str:
-        run = pair_ending.retire_helper(
-            helper=gate.get_visible_or_404(Helper.objects.all(), by, "read", person=person), by=by, now=now
-        )
+        current_helper = gate.get_visible_or_404(Helper.objects.all(), by, "read", person=person)
+        run = pair_ending.retire_helper(helper=current_helper, by=by, now=now)
         messages.success(request, _("已退出帮扶，以下为接替方案。") if run else _("已保存。"))
         return reverse("care:run", args=[run.uuid]) if run else ""
 
@@ -161,7 +162,7 @@ def _list_care_history(person: Person, pairs: list[Pair]) -> Iterator[TimelineIt
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResponse:
     """Show a resident's care record, as recipient and as helper; `action` serves one action at its own URL."""
-    (viewer, person) = _get_viewer_and_resident(request, uuid)
+    viewer, person = _get_viewer_and_resident(request, uuid)
     today = to_local_date(timezone.now())
     assessment = Assessment.objects.filter(person=person, ended_at=None).first()
     helper_record: Helper | None = getattr(person, "helper", None)
@@ -200,7 +201,8 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
     )
     actions = build_care_recipient_actions(request, person, assessment) | _build_helper_actions(request, person, helper)
     if person.left_on is None and (assessment or helper):
-        actions["pair"] = build_existing_pair_action(request, **{"person" if assessment else "helper": person})
+        side = "person" if assessment else "helper"
+        actions["pair"] = build_existing_pair_action(request, **{side: person})
 
     if action == "leave" and helper_record is None:
         raise Http404
@@ -208,9 +210,14 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
         back_url = request.GET.get("back", "")  # set by the round of candidates, so that the worker can go on there
         is_local = back_url.startswith("/desk/") and back_url.isprintable()
         return serve_action(request, replace(record, url=back_url) if is_local else record, actions[action])
-    next_step = (
-        "resume" if assessment and assessment.paused_until else "enlist" if helper and not assessment else "assess"
-    )
+
+    if assessment and assessment.paused_until:
+        next_step = "resume"
+    elif helper and not assessment:
+        next_step = "enlist"
+    else:
+        next_step = "assess"
+
     links = [
         Link(_("设置回避"), reverse("care:apart_from", args=[uuid])),
         Link(_("打印门卡"), reverse("care:door", args=[uuid]), "printer", _("打印")),
@@ -221,7 +228,7 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
 @declare_page_access(verb=CARE_PERMISSION)
 def download_door_card(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a resident's door card, which names the contacts and helpers."""
-    (_viewer, person) = _get_viewer_and_resident(request, uuid)
+    _viewer, person = _get_viewer_and_resident(request, uuid)
     now = timezone.now()
     return paper.render_door_card(
         request,

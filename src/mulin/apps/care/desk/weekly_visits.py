@@ -64,8 +64,9 @@ def enter_signed_pair_agreements(request: Request) -> HttpResponse:
             return redirect("care:answers")
 
     page = Paginator(proposed_pairs, ROWS).get_page(request.GET.get("page"))
-    home, helper = (request.POST.getlist(side) for side in (pairing.HOME, pairing.HELPER))
-    lines = [(pair, str(pair.uuid) in home, str(pair.uuid) in helper) for pair in page]
+    home_ticks = request.POST.getlist(pairing.HOME)
+    helper_ticks = request.POST.getlist(pairing.HELPER)
+    lines = [(pair, str(pair.uuid) in home_ticks, str(pair.uuid) in helper_ticks) for pair in page]
     with log_access(subjects=[pair.person.uuid for pair in page], field="care", purpose=PURPOSE, by=viewer, now=now):
         return render(
             request, "care/answers.html", {"page": page, "lines": lines}, status=get_form_status_code(request)
@@ -77,11 +78,8 @@ def download_all_pair_letters(request: Request) -> HttpResponse:
     """Return one PDF with the letters to both sides of every proposed pair."""
     viewer = request.viewer
     now = timezone.now()
-    printed_pairs = list(
-        pairs.select_pairs_for_staff_list(viewer, pairs.ASKED, to_local_date(now)).select_related(
-            "person__place", "helper__person__place"
-        )[:MAX_PRINTED]
-    )
+    proposed_pairs = pairs.select_pairs_for_staff_list(viewer, pairs.ASKED, to_local_date(now))
+    printed_pairs = list(proposed_pairs.select_related("person__place", "helper__person__place")[:MAX_PRINTED])
     if not printed_pairs:
         messages.warning(request, _("暂无待双方确认的结对。"))
         return redirect("care:answers")
@@ -96,37 +94,31 @@ def plan_coming_week_visits(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     today = to_local_date(now)
-    page = Paginator(weekly_visits_queries.select_pairs_needing_visit_planned(viewer, today), ROWS).get_page(
-        request.GET.get("page")
-    )
+    due_pairs = weekly_visits_queries.select_pairs_needing_visit_planned(viewer, today)
+    page = Paginator(due_pairs, ROWS).get_page(request.GET.get("page"))
     page_pairs = list(page)
     if request.method == "POST":
         with refusal_as_message(request, messages.WARNING):
-            new_visits = weekly_visits.plan_weekly_visits(
-                agreed=_parse_agreed_visits(request.POST, viewer), by=viewer, now=now
-            )
-            messages.success(
-                request,
-                ngettext("已安排 %(n)s 次走访。", "已安排 %(n)s 次走访。", len(new_visits)) % {"n": len(new_visits)},
-            )
+            agreed_visits = _parse_agreed_visits(request.POST, viewer)
+            count = len(weekly_visits.plan_weekly_visits(agreed=agreed_visits, by=viewer, now=now))
+            messages.success(request, ngettext("已安排 %(n)s 次走访。", "已安排 %(n)s 次走访。", count) % {"n": count})
             return redirect("care:week")
 
     person_uuids = [person.uuid for pair in page_pairs for person in (pair.person, pair.helper.person)]
     with log_access(subjects=person_uuids, field="phone", purpose=PURPOSE, by=viewer, now=now):
         suggestions = weekly_visits_queries.suggest_visit_times(page_pairs, today)
 
-    there = {suggestion.pair.pk for suggestion in suggestions}
-    ticked = request.POST.getlist("agreed")
-    values = [
-        f"{suggestion.pair.uuid} {suggestion.starts_at.isoformat()} {suggestion.service}" for suggestion in suggestions
-    ]
+    ticked_values = request.POST.getlist("agreed")
+    lines = []
+    for suggestion in suggestions:
+        value = f"{suggestion.pair.uuid} {suggestion.starts_at.isoformat()} {suggestion.service}"
+        lines.append((suggestion, NEEDS[suggestion.service], value, value in ticked_values))
+
+    suggested_ids = {suggestion.pair.pk for suggestion in suggestions}
     context = {
         "page": page,
-        "found": [
-            (suggestion, NEEDS[suggestion.service], value, value in ticked)
-            for suggestion, value in zip(suggestions, values, strict=True)
-        ],
-        "without": [pair for pair in page_pairs if pair.pk not in there],
+        "found": lines,
+        "without": [pair for pair in page_pairs if pair.pk not in suggested_ids],
         "today": today,
     }
     return render(request, "care/week.html", context, status=get_form_status_code(request))
@@ -143,8 +135,13 @@ def _parse_agreed_visits(post_data: QueryDict, viewer: Viewer) -> list[AgreedVis
         except ValueError:
             continue
 
-    rows = {str(row.uuid): row for row in pairs.select_managed_pairs(viewer).select_related("person", "helper__person")}
-    return [AgreedVisit(rows[pair_uuid], *said) for pair_uuid, said in ticks_by_pair.items() if pair_uuid in rows]
+    managed_pairs = pairs.select_managed_pairs(viewer).select_related("person", "helper__person")
+    pairs_by_uuid = {str(pair.uuid): pair for pair in managed_pairs}
+    return [
+        AgreedVisit(pairs_by_uuid[pair_uuid], starts_at, service)
+        for pair_uuid, (starts_at, service) in ticks_by_pair.items()
+        if pair_uuid in pairs_by_uuid
+    ]
 
 
 @declare_page_access(verb=CARE_PERMISSION)
@@ -174,11 +171,8 @@ def enter_paper_visit_reports(request: Request) -> HttpResponse:
     if request.method == "POST":
         with refusal_as_message(request, messages.WARNING):
             # Both, because a visit may have lapsed while the page was open.
-            slips = [
-                slip
-                for visit in awaited_visits | lapsed_visits
-                if (slip := _parse_paper_visit_report(visit, request.POST))
-            ]
+            parsed_slips = (_parse_paper_visit_report(visit, request.POST) for visit in awaited_visits | lapsed_visits)
+            slips = [slip for slip in parsed_slips if slip]
             weekly_visits.record_paper_visit_reports(slips=slips, by=viewer, now=now)
             messages.success(
                 request, ngettext("已录入 %(n)s 张回条。", "已录入 %(n)s 张回条。", len(slips)) % {"n": len(slips)}

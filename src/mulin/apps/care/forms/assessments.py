@@ -17,9 +17,11 @@ CONSENT_WORDING = _("我同意社区为结对帮扶登记我的帮扶需求，�
 HALF_YEAR = timedelta(days=183)
 
 
-def build_checkbox_field(label: Any, known: dict[str, Text], *, required: bool = False) -> forms.MultipleChoiceField:
+def build_checkbox_field(
+    label: Any, labels_by_code: dict[str, Text], *, required: bool = False
+) -> forms.MultipleChoiceField:
     return forms.MultipleChoiceField(
-        label=label, choices=list(known.items()), required=required, widget=forms.CheckboxSelectMultiple
+        label=label, choices=list(labels_by_code.items()), required=required, widget=forms.CheckboxSelectMultiple
     )
 
 

@@ -65,9 +65,10 @@ class EmergencyAccessForm(CommunityChoicesMixin):
 
         cleaned_data = self.cleaned_data
         place = find_place_by_address(cleaned_data["community"].path, cleaned_data["door"])
-        residents = (
-            list(list_residents_by_name(cleaned_data["name"], place.path)) if place and place.kind == Kind.DOOR else []
-        )
+        residents = []
+        if place and place.kind == Kind.DOOR:
+            residents = list(list_residents_by_name(cleaned_data["name"], place.path))
+
         namesakes = [Namesake(resident, resident.place.title, resident.birth_year, "") for resident in residents]
         person = (
             residents[0]

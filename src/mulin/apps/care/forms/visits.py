@@ -12,6 +12,9 @@ from mulin.apps.care.models.follow_ups import CONSEQUENTIAL, SEARCHES
 from mulin.apps.care.rules.codes import NEEDS, OUTCOMES, split_codes
 from mulin.core.forms.fields import DayField, MomentField
 
+Result = FollowUp.Result
+
+
 MINUTES = [(30, _("半小时")), (60, _("一小时")), (90, _("一个半小时")), (120, _("两小时"))]
 
 
@@ -24,9 +27,10 @@ class PlanVisitForm(forms.Form):
 
     def __init__(self, *args: Any, needs: str = "", **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        wanted = split_codes(needs)
-        order = sorted(NEEDS.items(), key=lambda item: item[0] not in wanted)  # what she needs stands first
-        self.fields["service"].choices = order  # type: ignore[attr-defined]
+        needed_codes = split_codes(needs)
+        # The services that the resident needs come first.
+        codes = sorted(NEEDS, key=lambda code: code not in needed_codes)
+        self.fields["service"].choices = [(code, NEEDS[code]) for code in codes]  # type: ignore[attr-defined]
 
 
 class LateCheckOutForm(forms.Form):
@@ -43,16 +47,19 @@ class FollowUpResultForm(forms.Form):
 
     def __init__(self, *args: Any, kind: str, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        done = FollowUp.Result
-        results = [done.SPOKE, done.WENT, done.FAMILY, done.RESCUE, done.ARRANGED]
-        if kind in {FollowUp.Kind.ENDED, FollowUp.Kind.RESUMED}:
-            results = [done.SPOKE, done.ARRANGED]
-        if kind in SEARCHES:  # it stays urgent until somebody knows where she is
-            results = [done.WENT, done.FAMILY, done.RESCUE]
-        if kind in URGENT:
-            results += [one for one in CONSEQUENTIAL if (one, kind) != (done.MISSING, FollowUp.Kind.MISSING)]
+        if kind in SEARCHES:  # it stays urgent until the resident is found
+            results = [Result.WENT, Result.FAMILY, Result.RESCUE]
+        elif kind in {FollowUp.Kind.ENDED, FollowUp.Kind.RESUMED}:
+            results = [Result.SPOKE, Result.ARRANGED]
+        else:
+            results = [Result.SPOKE, Result.WENT, Result.FAMILY, Result.RESCUE, Result.ARRANGED]
 
-        self.fields["result"].choices = [(one.value, one.label) for one in results]  # type: ignore[attr-defined]
+        if kind in URGENT:
+            results += CONSEQUENTIAL
+            if kind == FollowUp.Kind.MISSING:  # once escalated, a search can only be escalated further
+                results.remove(Result.MISSING)
+
+        self.fields["result"].choices = [(result.value, result.label) for result in results]  # type: ignore[attr-defined]
 
 
 class PauseVisitsForm(forms.Form):

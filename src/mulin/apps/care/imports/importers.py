@@ -49,9 +49,8 @@ _SYNONYMS = {"志愿者": "volunteer", "女性": "f", "男性": "m"}
 
 def _normalize_choice_text(text: str) -> str:
     """Normalise a choice's text for comparison, so that 每周1次 equals 每周一次 and 两户 equals 2."""
-    return build_name_key(
-        re.sub(r"(?<=\d)(?:\.0|户)$", "", convert_chinese_numerals(normalize_input(_SEPARATORS.sub(" ", text))))
-    )
+    normalized_text = convert_chinese_numerals(normalize_input(_SEPARATORS.sub(" ", text)))
+    return build_name_key(re.sub(r"(?<=\d)(?:\.0|户)$", "", normalized_text))
 
 
 class ChoiceParser:
@@ -85,11 +84,13 @@ class ChoiceParser:
         codes: list[Any] = []
         words = _SEPARATORS.sub(" ", text).split()
         while words:
-            longest = next(
-                (n for n in range(len(words), 1, -1) if _normalize_choice_text(" ".join(words[:n])) in self._codes), 1
-            )
-            codes.append(self.parse_choice(" ".join(words[:longest])))
-            del words[:longest]
+            # Take the longest run of words that is a label, or else one word.
+            word_count = len(words)
+            while word_count > 1 and _normalize_choice_text(" ".join(words[:word_count])) not in self._codes:
+                word_count -= 1
+
+            codes.append(self.parse_choice(" ".join(words[:word_count])))
+            del words[:word_count]
 
         return codes
 
@@ -171,7 +172,7 @@ class _CareImport(ABC):
         return row.parse_field(name, [], self._words[name].parse_choices, row.text(name))
 
     def _list_affected_person_ids(self) -> list[int]:
-        return [person.pk for person in (*self._ending, *(person for person, _said in self._rows))]
+        return [person.pk for person in self._ending] + [person.pk for person, _input in self._rows]
 
     @abstractmethod
     def _has_active_record(self, person: Person) -> bool:
@@ -282,12 +283,10 @@ class CareNeedsImport(_CareImport):
         assessment_input = AssessmentInput(needs, risk, every, expires_on, tips, slots)
         stored_values = self._standing.get(person.pk)
         facts = [join_codes(needs, NEEDS), risk, every, join_codes(tips, TIPS), join_codes(slots, SLOTS)]
-        if (
-            stored_values
-            and stored_values[:-1] == facts
-            and (stored_values[-1] == expires_on or not row.text("expires_on"))
-        ):
-            return "same"
+        if stored_values:
+            *stored_facts, stored_expiry = stored_values
+            if stored_facts == facts and (stored_expiry == expires_on or not row.text("expires_on")):
+                return "same"
 
         row.parse_field("expires_on", None, assessments.validate_assessment, person, assessment_input, self._today)
         self._queue_row(person, assessment_input)

@@ -64,7 +64,9 @@ class Visit(models.Model):
     @property
     def minutes(self) -> int:
         """Return the length of the visit in minutes, or 0 if it has not ended."""
-        return int((self.ended_at - self.began_at).total_seconds()) // 60 if self.began_at and self.ended_at else 0
+        if not (self.began_at and self.ended_at):
+            return 0
+        return int((self.ended_at - self.began_at).total_seconds()) // 60
 
     @property
     def to_ask(self) -> bool:

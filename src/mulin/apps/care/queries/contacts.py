@@ -32,38 +32,43 @@ ROLE_ORDER = list(Contact.Role.values)
 
 
 def _select_contacts_serving_place(path: str) -> QuerySet[Contact]:
-    return Contact.objects.filter(place_path__in=list_path_prefixes(path), ends_on=None).select_related(
-        "place", "photo"
-    )
+    contacts = Contact.objects.filter(place_path__in=list_path_prefixes(path), ends_on=None)
+    return contacts.select_related("place", "photo")
 
 
 def list_grid_workers_as_contacts(grids: Iterable[Grid]) -> list[Contact]:
     """Return the neighbourhood grid workers as unsaved contacts, so that one who left disappears at once."""
     today = to_local_date(timezone.now())
-    rows = list(grids)
-    workers = get_grid_worker_names(rows, today)
-    homes = Place.objects.defer("shape").in_bulk({grid.community_id for grid in rows if grid.pk in workers})
-    whole = find_subdistrict() if any(not home.phone for home in homes.values()) else None
-    return [
-        Contact(
-            uuid=grid.uuid,
-            place=(home := homes[grid.community_id]),
-            place_path=home.path,
-            role=Contact.Role.GRID,
-            name=workers[grid.pk],
-            phone=grid.phone or choose_duty_phone(home, whole),
-            starts_on=today,
-            set_by=f"grid:{grid.uuid}",
+    grids = list(grids)
+    worker_names = get_grid_worker_names(grids, today)
+    staffed_grids = [grid for grid in grids if grid.pk in worker_names]
+    communities = Place.objects.defer("shape").in_bulk({grid.community_id for grid in staffed_grids})
+    subdistrict = find_subdistrict() if any(not community.phone for community in communities.values()) else None
+
+    contacts = []
+    for grid in staffed_grids:
+        community = communities[grid.community_id]
+        contacts.append(
+            Contact(
+                uuid=grid.uuid,
+                place=community,
+                place_path=community.path,
+                role=Contact.Role.GRID,
+                name=worker_names[grid.pk],
+                phone=grid.phone or choose_duty_phone(community, subdistrict),
+                starts_on=today,
+                set_by=f"grid:{grid.uuid}",
+            )
         )
-        for grid in rows
-        if grid.pk in workers
-    ]
+    return contacts
 
 
 def find_grid_worker_as_contact(path: str) -> Contact | None:
     """Return the worker of the grid that contains a place path as an unsaved contact, or None."""
     grid = GridMap().find_grid(path)
-    return next(iter(list_grid_workers_as_contacts([grid])), None) if grid else None
+    if not grid:
+        return None
+    return next(iter(list_grid_workers_as_contacts([grid])), None)
 
 
 def _pick_nearest_contact_per_role(contacts: Iterable[Any], path: str) -> list[Any]:
@@ -72,9 +77,9 @@ def _pick_nearest_contact_per_role(contacts: Iterable[Any], path: str) -> list[A
     }
     if worker := find_grid_worker_as_contact(path):
         stored_contact = contact_by_role.get(worker.role)
-        contact_by_role[worker.role] = (
-            stored_contact if stored_contact and stored_contact.name == worker.name else worker
-        )  # hers has hours and a photo
+        # The same person's stored contact is preferred, because it has hours and a photo.
+        if not stored_contact or stored_contact.name != worker.name:
+            contact_by_role[worker.role] = worker
     return sorted(contact_by_role.values(), key=lambda contact: ROLE_ORDER.index(contact.role))
 
 
@@ -97,11 +102,9 @@ def list_contacts_with_deadlines(person: Person) -> list[tuple[Contact, datetime
 def get_contact_or_404(uuid: UUID, person: Person, viewer: Viewer) -> Contact:
     """Return a stored contact, or the worker of the person's grid; raise 404 for any other uuid."""
     worker = find_grid_worker_as_contact(person.place_path)
-    return (
-        worker
-        if worker and worker.uuid == uuid
-        else gate.get_visible_or_404(Contact.objects.all(), viewer, "read", uuid=uuid)
-    )
+    if worker and worker.uuid == uuid:
+        return worker
+    return gate.get_visible_or_404(Contact.objects.all(), viewer, "read", uuid=uuid)
 
 
 def list_grid_workers(community: Place, home: str) -> list[tuple[Contact, str, str, bool]]:
@@ -116,12 +119,12 @@ def list_grid_workers(community: Place, home: str) -> list[tuple[Contact, str, s
     for link in links:
         places_by_grid[link.grid_id].append(link.place)
 
-    found = [
-        (one, get_grid_title(grid), describe_grid_area(places_by_grid[grid.pk]), grid == home_grid)
-        for one in list_grid_workers_as_contacts(grids.values())
-        if (grid := grids[one.uuid])
-    ]
-    return sorted(found, key=lambda row: not row[3])
+    workers = list_grid_workers_as_contacts(grids.values())
+    rows = []
+    for worker in sorted(workers, key=lambda worker: grids[worker.uuid] != home_grid):
+        grid = grids[worker.uuid]
+        rows.append((worker, get_grid_title(grid), describe_grid_area(places_by_grid[grid.pk]), grid == home_grid))
+    return rows
 
 
 def select_community_contacts(within: str) -> QuerySet[Contact]:
@@ -176,27 +179,33 @@ def _suppress_small_count(count: int) -> int | None:
 
 def compute_contact_coverage(places: Iterable[Place], now: datetime) -> list[ContactCoverage]:
     """Return, per community, how many households have a contact who answers; counts below ten are withheld."""
-    doors = _load_doors_by_community()
-    swift = list_promptly_answering_contact_ids(now)
-    named: dict[str, list[tuple[str, bool]]] = defaultdict(list)
-    for pk, path in Contact.objects.filter(ends_on=None).values_list("pk", "place_path"):
-        named[get_community_path(path)].append((path, pk in swift))
+    doors_by_community = _load_doors_by_community()
+    prompt_ids = list_promptly_answering_contact_ids(now)
+    contacts_by_community: dict[str, list[tuple[str, bool]]] = defaultdict(list)
+    for contact_id, path in Contact.objects.filter(ends_on=None).values_list("pk", "place_path"):
+        contacts_by_community[get_community_path(path)].append((path, contact_id in prompt_ids))
 
     grids = GridMap()
-    staffed = get_grid_worker_names(set(grids.by_path.values()), to_local_date(now))
-    found = []
-    for place in places:
-        here = named.get(place.path, [])
-        all_ = doors.get(place.path, [])
-        with_name = sum(
-            any(door.startswith(path) for path, _swift in here)
-            or bool((grid := grids.find_grid(door)) and grid.pk in staffed)
-            for door in all_
-        )
-        quick = sum(any(swift and door.startswith(path) for path, swift in here) for door in all_)
-        found.append(ContactCoverage(place, len(all_), _suppress_small_count(with_name), _suppress_small_count(quick)))
+    worker_names = get_grid_worker_names(set(grids.by_path.values()), to_local_date(now))
 
-    return found
+    def has_grid_worker(door: str) -> bool:
+        grid = grids.find_grid(door)
+        return grid is not None and grid.pk in worker_names
+
+    coverages = []
+    for place in places:
+        contacts = contacts_by_community.get(place.path, [])
+        contact_paths = tuple(path for path, _is_prompt in contacts)
+        prompt_paths = tuple(path for path, is_prompt in contacts if is_prompt)
+
+        doors = doors_by_community.get(place.path, [])
+        named_count = sum(door.startswith(contact_paths) or has_grid_worker(door) for door in doors)
+        prompt_count = sum(door.startswith(prompt_paths) for door in doors)
+        coverages.append(
+            ContactCoverage(place, len(doors), _suppress_small_count(named_count), _suppress_small_count(prompt_count))
+        )
+
+    return coverages
 
 
 def select_open_contact_requests(viewer: Viewer) -> QuerySet[Ask]:

@@ -62,9 +62,9 @@ def _list_same_household_pairings(
     for helper in helpers:
         helpers_by_household[get_household_key(helper.person)].append(str(helper.uuid))
     return frozenset(
-        (helper, str(assessment.uuid))
+        (helper_uuid, str(assessment.uuid))
         for assessment in assessments
-        for helper in helpers_by_household[get_household_key(assessment.person)]
+        for helper_uuid in helpers_by_household[get_household_key(assessment.person)]
     )
 
 
@@ -129,7 +129,7 @@ def build_pairing_input(path: str, now: datetime) -> PairingInput:
         ]
     )
 
-    people = [row.person for row in assessments] + [row.person for row in helpers]
+    people = [assessment.person for assessment in assessments] + [helper.person for helper in helpers]
     buildings = tuple(dict.fromkeys(get_building_path(person.place) for person in people))
     node_by_building = {building: index for index, building in enumerate(buildings)}
     walk_table = compute_walk_seconds(buildings, buildings, now)
@@ -167,21 +167,20 @@ def build_pairing_input(path: str, now: datetime) -> PairingInput:
         offers, households, walk_table, day=today, bans=bans | _list_same_household_pairings(helpers, assessments)
     )
     problem = candidates.problem
+
     walk_seconds = walk_table.tolist()
-    node_by_id = {one.id: one.node for one in households} | {one.id: one.node for one in offers}
-    edges = zip(problem.rows.tolist(), problem.cols.tolist(), strict=True)
-    named = ((problem.households[row], problem.helpers[col]) for row, col in edges)
-    walk_by_edge = {(home, helper): walk_seconds[node_by_id[home]][node_by_id[helper]] for home, helper in named}
+    node_by_id = {household.id: household.node for household in households}
+    node_by_id |= {offer.id: offer.node for offer in offers}
+    walk_by_edge = {}
+    for row, column in zip(problem.rows.tolist(), problem.cols.tolist(), strict=True):
+        home_id = problem.households[row]
+        helper_id = problem.helpers[column]
+        walk_by_edge[home_id, helper_id] = walk_seconds[node_by_id[home_id]][node_by_id[helper_id]]
+
     unmapped_buildings = list_unmapped_buildings(buildings, now)
-    unmeasured_ids = frozenset(name for name, at in node_by_id.items() if buildings[at] in unmapped_buildings)
-    return PairingInput(
-        candidates,
-        walk_by_edge,
-        present_helpers,
-        {str(row.uuid): row.risk for row in assessments},
-        buildings,
-        unmeasured_ids,
-    )
+    unmeasured_ids = frozenset(ref for ref, node in node_by_id.items() if buildings[node] in unmapped_buildings)
+    risks = {str(assessment.uuid): assessment.risk for assessment in assessments}
+    return PairingInput(candidates, walk_by_edge, present_helpers, risks, buildings, unmeasured_ids)
 
 
 def _ignore_progress(_done: int, _size: int) -> None:
@@ -242,12 +241,13 @@ def _build_pairing_proposal(
 
     lines = []
     unpaired_households = []
-    for done_count, (home, risk) in enumerate(sorted(risks.items(), key=lambda item: -item[1])):
+    homes_by_risk = sorted(risks, key=lambda home: -risks[home])
+    for done_count, home in enumerate(homes_by_risk):
+        risk = risks[home]
         report_progress(done_count, len(risks))
         if home in refusal_by_home:
-            unpaired_households += (
-                [] if home in kept_helpers else [UnpairedHousehold(home, risk, refusal_by_home[home])]
-            )
+            if home not in kept_helpers:
+                unpaired_households.append(UnpairedHousehold(home, risk, refusal_by_home[home]))
             continue
 
         explanation = pairing.explain(problem, plan, home, most=1)
@@ -275,7 +275,7 @@ def _build_pairing_proposal(
     counts_by_risk = [count_paired_households_by_risk(risks, helper_by_home) for helper_by_home in pairings]
     proof = pairing.verify(problem, plan)
     prices = pairing.shadow_prices(problem, plan) if proof.optimal and problem.households else {}
-    best_prices = sorted(prices.items(), key=lambda item: (-item[1], item[0]))[:MAX_RECRUITING_PLACES]
+    best_nodes = sorted(prices, key=lambda node: (-prices[node], node))[:MAX_RECRUITING_PLACES]
     totals_by_risk = Counter(risks.values())
 
     return PairingProposal(
@@ -294,6 +294,6 @@ def _build_pairing_proposal(
         proven=proof.optimal,
         gap=proof.gap,
         refused=dict(Counter(refusal.code for refusal in pairing_input.candidates.refused if refusal.helper)),
-        wanted=tuple((pairing_input.buildings[node], saved) for node, saved in best_prices if saved > 0),
+        wanted=tuple((pairing_input.buildings[node], prices[node]) for node in best_nodes if prices[node] > 0),
         guessed=bool(pairing_input.unmeasured),
     )

@@ -63,16 +63,10 @@ def list_helped_households(pairs: Iterable[Pair], day: date) -> list[HelpedHouse
     households = []
     for pair in pairs:
         assessment = assessments.get(pair.person_id)
-        needed, tips = (
-            (list_code_labels(assessment.needs, NEEDS), list_code_labels(assessment.tips, TIPS))
-            if assessment
-            else ([], [])
-        )
-        households.append(
-            HelpedHousehold(
-                pair, needed, tips, visits_by_pair.get(pair.pk, []), bool(assessment and assessment.paused_until)
-            )
-        )
+        needs = list_code_labels(assessment.needs, NEEDS) if assessment else []
+        tips = list_code_labels(assessment.tips, TIPS) if assessment else []
+        is_paused = bool(assessment and assessment.paused_until)
+        households.append(HelpedHousehold(pair, needs, tips, visits_by_pair.get(pair.pk, []), is_paused))
 
     return households
 
@@ -96,9 +90,8 @@ def list_pairs_awaiting_helper(viewer: Viewer) -> list[tuple[Pair, list[str | Pr
 def group_own_pairs_by_state(viewer: Viewer, now: datetime) -> dict[str, list[Pair]]:
     """Return the viewer's current and proposed `helpers`, and the recently `ended` pairs, to show without names."""
     is_recipient = Q(person__uuid=viewer.person)
-    ended_recently = (is_recipient | Q(helper__person__uuid=viewer.person)) & Q(
-        ended_at__gt=now - RECENT_PERIOD, began_at__isnull=False
-    )
+    is_either_side = is_recipient | Q(helper__person__uuid=viewer.person)
+    ended_recently = is_either_side & Q(ended_at__gt=now - RECENT_PERIOD, began_at__isnull=False)
     own_pairs = Pair.objects.filter((is_recipient & Q(state__in=OPEN)) | ended_recently).exclude(end=Pair.End.ONCE)
     pairs = list(own_pairs.select_related("helper__person", "person").order_by("pk"))
     return {
@@ -113,32 +106,32 @@ def group_own_visits_by_state(viewer: Viewer, now: datetime) -> dict[str, list[V
     `recorded` are recently confirmed visits, which the viewer can still deny. `made` are the viewer's recent
     visits as a helper, latest first.
     """
-    state = Visit.State
-    to_me = Q(pair__person__uuid=viewer.person) & (
-        Q(state=state.ENDED)
-        | Q(state=state.PLANNED, starts_at__gte=start_of_day(to_local_date(now)))
-        | Q(state=state.CONFIRMED, confirmed_at__gt=now - RECENT_PERIOD)
+    to_viewer = Q(pair__person__uuid=viewer.person) & (
+        Q(state=Visit.State.ENDED)
+        | Q(state=Visit.State.PLANNED, starts_at__gte=start_of_day(to_local_date(now)))
+        | Q(state=Visit.State.CONFIRMED, confirmed_at__gt=now - RECENT_PERIOD)
     )
-    by_me = Q(pair__helper__person__uuid=viewer.person, ended_at__gt=now - RECENT_PERIOD)
-    rows = gate.filter_visible(Visit.objects.filter(to_me | by_me), viewer, "read")
-    found = list(rows.select_related("pair__helper__person", "pair__person").order_by("starts_at", "pk"))
-    hers = [row for row in found if str(row.pair.person.uuid) == viewer.person]
-    parts = {"coming": state.PLANNED, "to_confirm": state.ENDED, "recorded": state.CONFIRMED}
-    made = [row for row in reversed(found) if row not in hers][:RECENT_VISITS_SHOWN]
-    return {"made": made, **{name: [row for row in hers if row.state == wanted] for name, wanted in parts.items()}}
+    by_viewer = Q(pair__helper__person__uuid=viewer.person, ended_at__gt=now - RECENT_PERIOD)
+    visible_visits = gate.filter_visible(Visit.objects.filter(to_viewer | by_viewer), viewer, "read")
+    visits = list(visible_visits.select_related("pair__helper__person", "pair__person").order_by("starts_at", "pk"))
+
+    received_visits = [visit for visit in visits if str(visit.pair.person.uuid) == viewer.person]
+    made_visits = [visit for visit in reversed(visits) if visit not in received_visits]
+    return {
+        "made": made_visits[:RECENT_VISITS_SHOWN],
+        "coming": [visit for visit in received_visits if visit.state == Visit.State.PLANNED],
+        "to_confirm": [visit for visit in received_visits if visit.state == Visit.State.ENDED],
+        "recorded": [visit for visit in received_visits if visit.state == Visit.State.CONFIRMED],
+    }
 
 
 def find_pair_by_door_code(viewer: Viewer, code: str) -> Pair | None:
     """Return the viewer's pair whose door card has this code, or None."""
     scanned_code = code.encode("utf-8", "replace")
-    return next(
-        (
-            row
-            for row in list_own_helping_pairs(viewer)
-            if hmac.compare_digest(derive_door_code(row.person).encode(), scanned_code)
-        ),
-        None,
-    )
+    for pair in list_own_helping_pairs(viewer):
+        if hmac.compare_digest(derive_door_code(pair.person).encode(), scanned_code):
+            return pair
+    return None
 
 
 def find_visit_for_day(pair: Pair, day: date) -> Visit | None:

@@ -54,8 +54,8 @@ class PairCounts:
 def count_managed_pairs(viewer: Viewer, today: date) -> PairCounts:
     """Count a care worker's pairs by the attention they need, in one query."""
 
-    def build_count_expression(rows: QuerySet[Pair]) -> Count:
-        return Count("pk", filter=Q(pk__in=rows.values("pk")))
+    def build_count_expression(pairs: QuerySet[Pair]) -> Count:
+        return Count("pk", filter=Q(pk__in=pairs.values("pk")))
 
     all_pairs = Pair.objects.all()
     counts = select_managed_pairs(viewer).aggregate(
@@ -87,22 +87,22 @@ def filter_pairs_living_far_apart(rows: QuerySet[Pair]) -> QuerySet[Pair]:
 def select_pairs_for_staff_list(viewer: Viewer, which: str, today: date) -> QuerySet[Pair]:
     """Return the pairs of one of the staff lists, earliest due first."""
     pairs = select_managed_pairs(viewer).select_related(*PAIR_RELATIONS)
-    if which == LATE:
-        return filter_overdue_pairs(pairs, today).order_by("next_due", "pk")
-    if which == LONG:
-        return filter_overdue_pairs(pairs, today - A_WEEK).order_by("next_due", "pk")
-    if which == SOON:
-        return filter_pairs_soon_overdue(pairs, today).order_by("next_due", "pk")
-
-    if which in {FOUND, FAR}:
-        return (
-            filter_pairs_with_reported_problems(pairs) if which == FOUND else filter_pairs_living_far_apart(pairs)
-        ).order_by("next_due", "pk")
-
     if which == ASKED:
         return pairs.filter(state=Pair.State.PROPOSED).order_by("made_at", "pk")
 
-    return pairs.filter(state=Pair.State.ACTIVE).order_by("next_due", "pk")
+    if which == LATE:
+        pairs = filter_overdue_pairs(pairs, today)
+    elif which == LONG:
+        pairs = filter_overdue_pairs(pairs, today - A_WEEK)
+    elif which == SOON:
+        pairs = filter_pairs_soon_overdue(pairs, today)
+    elif which == FOUND:
+        pairs = filter_pairs_with_reported_problems(pairs)
+    elif which == FAR:
+        pairs = filter_pairs_living_far_apart(pairs)
+    else:
+        pairs = pairs.filter(state=Pair.State.ACTIVE)
+    return pairs.order_by("next_due", "pk")
 
 
 def select_unpaired_assessments(viewer: Viewer) -> QuerySet[Assessment]:

@@ -60,16 +60,19 @@ class ProposedPairRow:
 
 
 def _load_assessments_and_helpers(proposal: PairingProposal) -> tuple[dict[str, Assessment], dict[str, Helper]]:
-    homes = (
-        {line.home for line in proposal.lines}
-        | {one.home for one in proposal.alone}
-        | {move[0] for one in proposal.chains for move in one}
+    home_uuids = {line.home for line in proposal.lines} | {household.home for household in proposal.alone}
+    helper_uuids = {uuid for line in proposal.lines for uuid in (line.helper, line.other) if uuid}
+    for chain in proposal.chains:
+        for home, old_helper, new_helper in chain:
+            home_uuids.add(home)
+            helper_uuids.update(uuid for uuid in (old_helper, new_helper) if uuid)
+
+    assessments = Assessment.objects.filter(uuid__in=home_uuids).select_related("person__place")
+    helpers = Helper.objects.filter(uuid__in=helper_uuids).select_related("person")
+    return (
+        {str(assessment.uuid): assessment for assessment in assessments},
+        {str(helper.uuid): helper for helper in helpers},
     )
-    helpers = {name for line in proposal.lines for name in (line.helper, line.other) if name}
-    helpers |= {name for one in proposal.chains for move in one for name in move[1:] if name}
-    asked = Assessment.objects.filter(uuid__in=homes).select_related("person__place")
-    offered = Helper.objects.filter(uuid__in=helpers).select_related("person")
-    return {str(row.uuid): row for row in asked}, {str(row.uuid): row for row in offered}
 
 
 def _describe_walking_time(line: ProposedPair) -> str:
@@ -101,23 +104,24 @@ def _get_person_name(rows: dict[str, Any], ref: str) -> str:
 def _describe_next_best_helper(line: ProposedPair, helpers: dict[str, Helper], *, guessed: bool) -> str:
     if line.other not in helpers:
         return _("无其他人选")
+
+    name = _get_person_name(helpers, line.other)
     if line.more == DISPLACES_OTHERS:
-        return _("可换为%(name)s，但其现有帮扶对象需另行安排") % {"name": _get_person_name(helpers, line.other)}
+        return _("可换为%(name)s，但其现有帮扶对象需另行安排") % {"name": name}
     if guessed:
-        return _("也可换为%(name)s") % {"name": _get_person_name(helpers, line.other)}
-    more = {"name": _get_person_name(helpers, line.other), "n": round_up_to_minutes(line.more)}
-    return _("可换为%(name)s，总步行时间增加 %(n)s 分钟") % more if line.more else _("可换为%(name)s，效果相同") % more
+        return _("也可换为%(name)s") % {"name": name}
+    if line.more:
+        return _("可换为%(name)s，总步行时间增加 %(n)s 分钟") % {"name": name, "n": round_up_to_minutes(line.more)}
+    return _("可换为%(name)s，效果相同") % {"name": name}
 
 
 def _describe_why_unpaired(household: UnpairedHousehold, *, guessed: bool) -> str:
     labels = OBSTACLE_LABELS | ({"too_far": _("距离过远或不在同一社区")} if guessed else {})
     counts = [f"{labels[code]} {number}" for code, number in household.counts.items() if code in labels and number]
     reason = str(UNPAIRED_REASONS.get(household.reason, UNPAIRED_REASONS["no_candidates"]))
-    return (
-        _("%(reason)s（%(counts)s）") % {"reason": reason, "counts": _("，").join(counts)}
-        if counts and household.reason == "no_candidates"
-        else reason
-    )
+    if counts and household.reason == "no_candidates":
+        return _("%(reason)s（%(counts)s）") % {"reason": reason, "counts": _("，").join(counts)}
+    return reason
 
 
 def _compute_mean_walk_minutes(proposal: PairingProposal) -> list[int | None]:
@@ -149,18 +153,23 @@ def build_pairing_run_context(run: Run, found: PairingProposal) -> dict[str, Any
     previous_made_at, previous_cover, previous_walk = _summarise_previous_pairing_run(run)
     assessments, helpers = _load_assessments_and_helpers(found)
     places = {place.path: place for place in Place.objects.filter(path__in=[path for path, _saved in found.wanted])}
-    rows = [
-        ProposedPairRow(
-            line,
-            assessments.get(line.home),
-            helpers.get(line.helper),
-            _describe_why_helper_suits(line, assessments[line.home], helpers[line.helper])
-            if line.home in assessments and line.helper in helpers
-            else str(GONE),
-            _describe_next_best_helper(line, helpers, guessed=found.guessed),
+
+    rows = []
+    for line in found.lines:
+        assessment = assessments.get(line.home)
+        helper = helpers.get(line.helper)
+        why = _describe_why_helper_suits(line, assessment, helper) if assessment and helper else str(GONE)
+        next_best = _describe_next_best_helper(line, helpers, guessed=found.guessed)
+        rows.append(ProposedPairRow(line, assessment, helper, why, next_best))
+
+    def name_change(home: str, old_helper: str, new_helper: str) -> tuple[str, str, str]:
+        return (
+            _get_person_name(assessments, home),
+            _get_person_name(helpers, old_helper) if old_helper else "",
+            _get_person_name(helpers, new_helper) if new_helper else "",
         )
-        for line in found.lines
-    ]
+
+    replacing_chains = [chain for chain in found.chains if any(old_helper for _home, old_helper, _new_helper in chain)]
     proposed_walk, present_walk, nearest_first_walk = _compute_mean_walk_minutes(found)
     new_rows = [row for row in rows if not row.line.stays]
     helped_count = sum(covered for _risk, _all, covered, *_rest in found.cover)
@@ -177,18 +186,7 @@ def build_pairing_run_context(run: Run, found: PairingProposal) -> dict[str, Any
         "last": previous_made_at,
         "cover": [(RISK_LABELS[risk], *figures, previous_cover.get(risk, "—")) for risk, *figures in found.cover],
         "walks": {"after": proposed_walk, "today": present_walk, "hand": nearest_first_walk, "then": previous_walk},
-        "chains": [
-            [
-                (
-                    _get_person_name(assessments, home),
-                    _get_person_name(helpers, left) if left else "",
-                    _get_person_name(helpers, joins) if joins else "",
-                )
-                for home, left, joins in chain
-            ]
-            for chain in found.chains
-            if any(left for _home, left, _joins in chain)
-        ],
+        "chains": [[name_change(*change) for change in chain] for chain in replacing_chains],
         "refused": [(REFUSED[code], number) for code, number in found.refused.items() if code in REFUSED],
         "wanted": [places[path] for path, _saved in found.wanted if path in places],
     }

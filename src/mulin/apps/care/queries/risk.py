@@ -28,7 +28,7 @@ def is_at_risk(person: Person, today: date, *, tried_both_ways: bool) -> bool:
     """Return whether nobody might notice that something has happened to a resident.
 
     That holds for one who is marked as living alone or is registered for care. For a very old or disabled resident it
-    holds if no younger adult lives at her door, or if neither the telephone nor the door was answered.
+    holds if no younger adult lives at the same door, or if neither the telephone nor the door was answered.
     """
     marks = set(Mark.objects.in_force_on(today).filter(person=person).values_list("kind", flat=True))
     if mark_kinds.ALONE in marks or Assessment.objects.filter(person=person, ended_at=None).exists():

@@ -53,21 +53,21 @@ def list_unmapped_buildings(buildings: Iterable[str], now: datetime) -> frozense
 
 def compute_walk_seconds(homes: Sequence[str], helpers: Sequence[str], now: datetime) -> NDArray[np.int64]:
     """Return the matrix of an adult's walking seconds to each home from each helper; -1 beyond half an hour."""
-    known = load_walking_map(now)
-    door_numbers = {
-        path: number
-        for path, number in (known.number if known else {}).items()
-        if known and known.doors.edge[number] >= 0
-    }
+    walking_map = load_walking_map(now)
+    door_numbers: dict[str, int] = {}  # of the buildings that are connected to a road
+    if walking_map:
+        door_numbers = {
+            path: number for path, number in walking_map.number.items() if walking_map.doors.edge[number] >= 0
+        }
+
     table = np.full((len(homes), len(helpers)), -1, np.int64)
-    rows, columns = ([at for at, path in enumerate(paths) if path in door_numbers] for paths in (homes, helpers))
-    if known and rows and columns:
-        cost = known.memoize("care", lambda: reach.costs(known.net, reach.walkers()["adult"]))
-        to, start = (
-            known.doors.take(np.array([door_numbers[paths[at]] for at in those], np.int64))
-            for paths, those in ((homes, rows), (helpers, columns))
-        )
-        table[np.ix_(rows, columns)] = reach.many_to_many(cost, start, to, FARTHEST_S).dense().T
+    rows = [index for index, path in enumerate(homes) if path in door_numbers]
+    columns = [index for index, path in enumerate(helpers) if path in door_numbers]
+    if walking_map and rows and columns:
+        cost = walking_map.memoize("care", lambda: reach.costs(walking_map.net, reach.walkers()["adult"]))
+        home_doors = walking_map.doors.take(np.array([door_numbers[homes[row]] for row in rows], np.int64))
+        helper_doors = walking_map.doors.take(np.array([door_numbers[helpers[column]] for column in columns], np.int64))
+        table[np.ix_(rows, columns)] = reach.many_to_many(cost, helper_doors, home_doors, FARTHEST_S).dense().T
 
     for row, home in enumerate(homes):
         for column, helper in enumerate(helpers):

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta
+from typing import NamedTuple
 
 from django.db.models import Count, Q, QuerySet
 
@@ -47,11 +48,17 @@ def list_helper_busy_periods(people: Collection[int], first: datetime, last: dat
     absent_helpers = Helper.objects.filter(
         person__in=people, away_from__lte=to_local_date(last), away_until__gte=to_local_date(first)
     )
-    return [availability.BusyPeriod(person, starts, ends, str(uuid)) for person, starts, ends, uuid in visit_rows] + [
-        availability.BusyPeriod(person, start_of_day(since), end_of_day(until), away=True)
-        for person, since, until in absent_helpers.values_list("person", "away_from", "away_until")
-        if since and until
+
+    visit_periods = [
+        availability.BusyPeriod(person_id, starts_at, ends_at, str(uuid))
+        for person_id, starts_at, ends_at, uuid in visit_rows
     ]
+    absence_periods = [
+        availability.BusyPeriod(person_id, start_of_day(away_from), end_of_day(away_until), away=True)
+        for person_id, away_from, away_until in absent_helpers.values_list("person", "away_from", "away_until")
+        if away_from and away_until
+    ]
+    return visit_periods + absence_periods
 
 
 def select_pairs_needing_visit_planned(viewer: Viewer, today: date) -> QuerySet[Pair]:
@@ -63,7 +70,13 @@ def select_pairs_needing_visit_planned(viewer: Viewer, today: date) -> QuerySet[
     )
 
 
-def _build_coming_week_visit_times(today: date) -> dict[str, tuple[Slot, str, datetime]]:
+class _VisitTime(NamedTuple):
+    slot: Slot
+    code: str  # of `SLOTS`
+    starts_at: datetime
+
+
+def _build_coming_week_visit_times(today: date) -> dict[str, _VisitTime]:
     """Return the visiting hours of the seven days from tomorrow, each with its time-of-week code."""
     visit_times = {}
     for day_number in range(1, WEEK + 1):
@@ -74,47 +87,56 @@ def _build_coming_week_visit_times(today: date) -> dict[str, tuple[Slot, str, da
                 for hour in HOURS[code]:
                     name = f"{day_number}-{hour}"
                     starts_at = datetime.combine(day, time(hour), ZONE)
-                    visit_times[name] = (Slot(name, day_number, hour * 60, hour * 60 + MINUTES), code, starts_at)
+                    slot = Slot(name, day_number, hour * 60, hour * 60 + MINUTES)
+                    visit_times[name] = _VisitTime(slot, code, starts_at)
 
     return visit_times
 
 
 def suggest_visit_times(pairs: list[Pair], today: date) -> list[SuggestedVisit]:
     """Suggest an hour for each pair that suits both sides, on time if possible, without double-booking a helper."""
-    known = load_current_assessments(row.person_id for row in pairs)
-    slots = _build_coming_week_visit_times(today)
-    pairs = [row for row in pairs if row.person_id in known]
-    counted = Visit.objects.filter(pair__in=pairs).values_list("pair").annotate(n=Count("pk"))
-    before: dict[int, int] = dict(counted.order_by())
+    assessments = load_current_assessments(pair.person_id for pair in pairs)
+    visit_times = _build_coming_week_visit_times(today)
+    pairs = [pair for pair in pairs if pair.person_id in assessments]
+    count_rows = Visit.objects.filter(pair__in=pairs).values_list("pair").annotate(n=Count("pk"))
+    visit_counts: dict[int, int] = dict(count_rows.order_by())
+
     hour = timedelta(minutes=MINUTES)
-    times = [at for _slot, _code, at in slots.values()]
-    taken = availability.list_busy_periods({row.helper.person_id for row in pairs}, min(times), max(times) + hour)
-    by_ref = {str(row.uuid): row for row in pairs}
+    starts = [visit_time.starts_at for visit_time in visit_times.values()]
+    busy_periods = availability.list_busy_periods(
+        {pair.helper.person_id for pair in pairs}, min(starts), max(starts) + hour
+    )
+
+    pairs_by_uuid = {str(pair.uuid): pair for pair in pairs}
     wishes = []
-    for name, row in by_ref.items():
-        home = known[row.person_id]
-        wanted = set(split_codes(home.slots))
-        can = set(split_codes(row.helper.slots))
-        last = max(row.next_due or today, today + timedelta(days=2))
-        suits = [
-            slot
-            for slot, (_slot, code, at) in slots.items()
-            if (not wanted or code in wanted)
-            and (not can or code in can)
-            and row.covers_day(to_local_date(at))
-            and not any(span.starts < at + hour and at < span.ends for span in taken[row.helper.person_id])
+    for pair_uuid, pair in pairs_by_uuid.items():
+        assessment = assessments[pair.person_id]
+        resident_codes = set(split_codes(assessment.slots))
+        helper_codes = set(split_codes(pair.helper.slots))
+        suitable_slots = [
+            slot_name
+            for slot_name, (_slot, code, at) in visit_times.items()
+            if (not resident_codes or code in resident_codes)
+            and (not helper_codes or code in helper_codes)
+            and pair.covers_day(to_local_date(at))
+            and not any(span.starts < at + hour and at < span.ends for span in busy_periods[pair.helper.person_id])
         ]
-        in_time = [slot for slot in suits if to_local_date(slots[slot][2]) <= last]
-        wishes.append(Wish(str(row.helper_id), name, 1, frozenset(in_time or suits), risk=home.risk))
 
-    found = []
-    for duty in rota(wishes, [slot for slot, _code, _at in slots.values()]).duties:
-        row = by_ref[duty.household]
-        services = split_codes(known[row.person_id].needs) or list(NEEDS)
+        last_day = max(pair.next_due or today, today + timedelta(days=2))
+        timely_slots = [name for name in suitable_slots if to_local_date(visit_times[name].starts_at) <= last_day]
+        wishes.append(
+            Wish(str(pair.helper_id), pair_uuid, 1, frozenset(timely_slots or suitable_slots), risk=assessment.risk)
+        )
+
+    suggestions = []
+    for duty in rota(wishes, [visit_time.slot for visit_time in visit_times.values()]).duties:
+        pair = pairs_by_uuid[duty.household]
+        services = split_codes(assessments[pair.person_id].needs) or list(NEEDS)
         # Successive visits take the resident's needs in turn.
-        found.append(SuggestedVisit(row, slots[duty.slot][2], services[before.get(row.pk, 0) % len(services)]))
+        service = services[visit_counts.get(pair.pk, 0) % len(services)]
+        suggestions.append(SuggestedVisit(pair, visit_times[duty.slot].starts_at, service))
 
-    return sorted(found, key=lambda one: (one.starts_at, one.pair.pk))
+    return sorted(suggestions, key=lambda suggestion: (suggestion.starts_at, suggestion.pair.pk))
 
 
 def select_visits_awaiting_paper_reports(viewer: Viewer, now: datetime) -> QuerySet[Visit]:
@@ -131,12 +153,12 @@ def select_lapsed_visits(viewer: Viewer) -> QuerySet[Visit]:
 
 def count_pending_visits(viewer: Viewer, now: datetime) -> tuple[int, int]:
     """Count the visits that await confirmation and those that await a paper report, in one query."""
-    asked, out = (
-        Count("pk", filter=Q(pk__in=rows.values("pk")))
-        for rows in (select_visits_to_confirm(viewer), select_visits_awaiting_paper_reports(viewer, now))
+    unconfirmed_ids = select_visits_to_confirm(viewer).values("pk")
+    unreported_ids = select_visits_awaiting_paper_reports(viewer, now).values("pk")
+    counts = Visit.objects.filter(state__in=[Visit.State.PLANNED, Visit.State.ENDED]).aggregate(
+        asked=Count("pk", filter=Q(pk__in=unconfirmed_ids)), out=Count("pk", filter=Q(pk__in=unreported_ids))
     )
-    found = Visit.objects.filter(state__in=[Visit.State.PLANNED, Visit.State.ENDED]).aggregate(asked=asked, out=out)
-    return found["asked"], found["out"]
+    return counts["asked"], counts["out"]
 
 
 def select_upcoming_visits(viewer: Viewer, now: datetime) -> QuerySet[Visit]:

@@ -12,4 +12,5 @@ def get_actor_uuid(by: Viewer) -> str:
 
 def is_actor_among_people(by: Viewer, *uuids: object) -> bool:
     """Return whether the actor is one of these people or logins."""
-    return bool({get_actor_uuid(by), by.ref.partition(":")[2]} - {""} & {str(one) for one in uuids})
+    actor_uuids = {get_actor_uuid(by), by.ref.partition(":")[2]} - {""}
+    return not actor_uuids.isdisjoint(str(uuid) for uuid in uuids)

@@ -27,14 +27,20 @@ def group_helper_changes_into_chains(before: Mapping[str, str], after: Mapping[s
 
     taken_helpers = {new_helper for _home, _old_helper, new_helper in changes.values() if new_helper}
     chains = []
-    # a chain begins with who takes a place that nobody moves into
-    for home in sorted(changes, key=lambda home: (changes[home][1] in taken_helpers, home)):
+
+    def get_start_order(home: str) -> tuple[bool, str]:
+        """Sort first the households whose helper nobody takes over, since a chain begins there."""
+        _home, old_helper, _new_helper = changes[home]
+        return old_helper in taken_helpers, home
+
+    for home in sorted(changes, key=get_start_order):
         chain: list[HelperChange] = []
         current_home: str | None = home
         while current_home is not None and current_home in changes:
             change = changes.pop(current_home)
             chain.append(change)
-            next_homes = [next_home for next_home in homes_by_old_helper.get(change[2], ()) if next_home in changes]
+            _home, _old_helper, new_helper = change
+            next_homes = [next_home for next_home in homes_by_old_helper.get(new_helper, ()) if next_home in changes]
             current_home = next_homes[0] if next_homes else None
 
         if chain:

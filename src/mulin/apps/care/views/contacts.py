@@ -23,19 +23,27 @@ from mulin.core.web.submit import refusal_as_message
 @declare_page_access(everybody=True)
 def show_community_contacts(request: Request) -> HttpResponse:
     """Show the contacts of a chosen community or the viewer's own, with the viewer's helpers and contacts first."""
-    every = list(list_communities())
+    communities = list(list_communities())
     viewer = request.viewer
-    chosen = next((place for place in every if place.code == request.GET.get("community")), None)
-    chosen = chosen or next((place for place in every if place.path == viewer.home), None)
-    me = Person.objects.filter(uuid=viewer.person).first() if chosen and chosen.path == viewer.home else None
-    contacts = list(queries.select_community_contacts(chosen.path)) if chosen else []
+    community = next((place for place in communities if place.code == request.GET.get("community")), None)
+    if community is None:
+        community = next((place for place in communities if place.path == viewer.home), None)
+
+    is_own_community = community and community.path == viewer.home
+    resident = Person.objects.filter(uuid=viewer.person).first() if is_own_community else None
+    home_path = resident.place_path if resident else ""
+
+    contacts = list(queries.select_community_contacts(community.path)) if community else []
+    if resident:
+        contacts.sort(key=lambda contact: not home_path.startswith(contact.place_path))
+
     context = {
-        "chosen": chosen,
-        "every": every,
-        "helpers": list_current_helpers(me) if me else [],
-        "grids": queries.list_grid_workers(chosen, me.place_path if me else "") if chosen else [],
-        "contacts": sorted(contacts, key=lambda one: not (me and me.place_path.startswith(one.place_path))),
-        "measured": queries.compute_contact_coverage(every, timezone.now()),
+        "chosen": community,
+        "every": communities,
+        "helpers": list_current_helpers(resident) if resident else [],
+        "grids": queries.list_grid_workers(community, home_path) if community else [],
+        "contacts": contacts,
+        "measured": queries.compute_contact_coverage(communities, timezone.now()),
     }
     return render(request, "care/near.html", context)
 

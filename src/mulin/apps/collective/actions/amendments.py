@@ -34,36 +34,34 @@ def _build_amendment_payload(amendment: Amendment) -> dict[str, Any]:
     return {"order": amendment.order, "kind": amendment.kind, "fen": amendment.fen, "why": amendment.why, **days}
 
 
-def validate_amendment(row: Amendment) -> None:
+def validate_amendment(amendment: Amendment) -> None:
     """Refuse an amendment that does not fit the current terms of its contract."""
-    lease = row.contract
+    lease = amendment.contract
     require(lease.earns, _("只有已签订的租赁合同才能减免或变更。"))
-    instalments = list(queries.list_contract_instalments(lease, row.first)) if row.first else []
-    if row.fen or row.kind == Kind.REMISSION:
-        require(instalments and instalments[0].day == row.first, _("该合同在所选日期没有应收租金。"))
+    instalments = list(queries.list_contract_instalments(lease, amendment.first)) if amendment.first else []
+    if amendment.fen or amendment.kind == Kind.REMISSION:
+        require(instalments and instalments[0].day == amendment.first, _("该合同在所选日期没有应收租金。"))
 
-    if row.kind == Kind.REMISSION:
+    if amendment.kind == Kind.REMISSION:
         max_fen = sum(instalment.fen for instalment in instalments)
         require(
-            0 < row.fen <= max_fen,
+            0 < amendment.fen <= max_fen,
             _("自本期起的应收租金合计仅 %(most)s，请核对金额。") % {"most": format_yuan(max_fen)},
         )
         return
 
-    require(row.fen or row.ends_on, _("请填写新的年租金或新的到期日期。"))
-    if row.first:
-        require(row.first > queries.get_arrears_due_date(lease), _("历史欠租只能减免，不能变更。"))
+    require(amendment.fen or amendment.ends_on, _("请填写新的年租金或新的到期日期。"))
+    if amendment.first:
+        require(amendment.first > queries.get_arrears_due_date(lease), _("历史欠租只能减免，不能变更。"))
 
-    if row.ends_on:
+    if amendment.ends_on:
         latest_end = rent.compute_term_end(lease.starts_on, rent.LONGEST_YEARS)
-        message = _("租期不得超过二十年（《民法典》第 705 条），到期日期最迟为%(day)s。") % {
-            "day": format_full_date(latest_end)
-        }
-        require(row.ends_on <= max(latest_end, lease.ends_on), message)
-        require(row.ends_on >= (row.first or lease.starts_on), _("到期日期须晚于起始日期。"))
-        require_no_overlapping_lease(lease, row.ends_on)
+        message = _("租期不得超过二十年（《民法典》第 705 条），到期日期最迟为%(day)s。")
+        require(amendment.ends_on <= max(latest_end, lease.ends_on), message % {"day": format_full_date(latest_end)})
+        require(amendment.ends_on >= (amendment.first or lease.starts_on), _("到期日期须晚于起始日期。"))
+        require_no_overlapping_lease(lease, amendment.ends_on)
 
-    terms = replace(lease.terms, ends_on=row.ends_on or lease.ends_on, yearly=row.fen or lease.yearly)
+    terms = replace(lease.terms, ends_on=amendment.ends_on or lease.ends_on, yearly=amendment.fen or lease.yearly)
     require(rent.compute_yearly_rent(terms, terms.ends_on) < MOST_FEN, _("按此递增方式计算的租金过高，请核对。"))
 
 
@@ -88,8 +86,15 @@ def draft_amendment(
         require(not queries.find_pending_amendment(contract), _("该合同已有一项变更待表决，请待其生效或先撤回。"))
 
         order = contract.amendments.aggregate(last=Max("order", default=0))["last"] + 1
-        facts = {"first": first if fen else None, "fen": fen, "ends_on": None if kind == Kind.REMISSION else ends_on}
-        amendment = Amendment(contract=contract, order=order, kind=kind, why=why, **facts)
+        amendment = Amendment(
+            contract=contract,
+            order=order,
+            kind=kind,
+            why=why,
+            first=first if fen else None,
+            fen=fen,
+            ends_on=None if kind == Kind.REMISSION else ends_on,
+        )
         validate_amendment(amendment)
         amendment.save()
         locked.record_row_hashes(
@@ -113,55 +118,59 @@ def _rebuild_rent_adjustments(lease: Contract) -> None:
     lease.save()
 
 
-def apply_amendment(held: BooksTransaction, row: Amendment) -> None:
+def apply_amendment(locked: BooksTransaction, amendment: Amendment) -> None:
     """Apply a validated amendment to its contract. A new end date replaces any early termination."""
-    lease = row.contract
-    row.state = State.APPLIED
-    if row.ends_on:
-        row.was = lease.ends_on
-        lease.ends_on = row.ends_on
+    lease = amendment.contract
+    amendment.state = State.APPLIED
+    if amendment.ends_on:
+        amendment.was = lease.ends_on
+        lease.ends_on = amendment.ends_on
         lease.agreed_until = None
         lease.why = ""
         lease.proposed_on = None
 
-    row.save()
+    amendment.save()
     _rebuild_rent_adjustments(lease)
-    previous_end: dict[str, Any] = {"was": row.was.isoformat()} if row.was else {}
-    held.record_row_hashes(
+    previous_end: dict[str, Any] = {"was": amendment.was.isoformat()} if amendment.was else {}
+    locked.record_row_hashes(
         lease.thread,
         "amendment_applied",
-        [row, lease],
-        resolution=row.resolution,
-        **_build_amendment_payload(row),
+        [amendment, lease],
+        resolution=amendment.resolution,
+        **_build_amendment_payload(amendment),
         **previous_end,
     )
 
 
-def revert_amendment(held: BooksTransaction, row: Amendment) -> None:
+def revert_amendment(locked: BooksTransaction, amendment: Amendment) -> None:
     """Revert an amendment whose resolution was revoked.
 
     The earlier end date is restored, unless the asset has been leased again for that time.
     """
-    lease = row.contract
-    later_amendments = row.contract.amendments.filter(state=State.APPLIED, order__gt=row.order)
+    lease = amendment.contract
+    later_amendments = amendment.contract.amendments.filter(state=State.APPLIED, order__gt=amendment.order)
     changed_amendments: list[Amendment] = []
 
-    row.state = State.DROPPED
-    row.revoked = True
-    row.in_force_on = None
-    row.save()
+    amendment.state = State.DROPPED
+    amendment.revoked = True
+    amendment.in_force_on = None
+    amendment.save()
 
-    if row.was and (next_amendment := later_amendments.exclude(ends_on=None).order_by("order").first()):
+    if amendment.was and (next_amendment := later_amendments.exclude(ends_on=None).order_by("order").first()):
         # A later amendment also set the end date and stays in force; it inherits the date to fall back to.
-        next_amendment.was = row.was
+        next_amendment.was = amendment.was
         next_amendment.save()
         changed_amendments = [next_amendment]
-    elif row.was and lease.agreed_until:  # it has been ended early since
-        lease.agreed_until = row.was
-        lease.ends_on = min(lease.ends_on, row.was)
-    elif row.was and not find_overlapping_lease(lease, row.was):
-        lease.ends_on = row.was
+    elif amendment.was and lease.agreed_until:  # it has been ended early since
+        lease.agreed_until = amendment.was
+        lease.ends_on = min(lease.ends_on, amendment.was)
+    elif amendment.was and not find_overlapping_lease(lease, amendment.was):
+        lease.ends_on = amendment.was
 
     _rebuild_rent_adjustments(lease)
-    facts: dict[str, Any] = {"order": row.order, "resolution": row.resolution, "ends_on": lease.ends_on.isoformat()}
-    held.record_row_hashes(lease.thread, "amendment_revoked", [row, lease, *changed_amendments], **facts)
+    facts: dict[str, Any] = {
+        "order": amendment.order,
+        "resolution": amendment.resolution,
+        "ends_on": lease.ends_on.isoformat(),
+    }
+    locked.record_row_hashes(lease.thread, "amendment_revoked", [amendment, lease, *changed_amendments], **facts)

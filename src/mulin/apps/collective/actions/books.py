@@ -37,7 +37,8 @@ def open_account_books(*, place: Place, kind: str, name: str, by: Viewer, now: d
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)
         group = Group.objects.filter(place=place, kind=kind, name_key=build_name_key(name), ended_on=None).first()
         if group is None:
-            group_key = f"{place.path}{kind}{Group.objects.filter(place=place, kind=kind).count() + 1}"[-60:]
+            group_number = Group.objects.filter(place=place, kind=kind).count() + 1
+            group_key = f"{place.path}{kind}{group_number}"[-60:]
             group = create_group(key=group_key, kind=kind, name=name, place=place, by=by, now=now)
         if existing_books := Books.objects.filter(group=group).first():
             return existing_books

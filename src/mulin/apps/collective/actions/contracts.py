@@ -44,38 +44,41 @@ class ContractValidator:
         for contract in books.contracts.filter(state=State.SIGNED).annotate(asset=F("assets")).select_related("thread"):
             self.of[contract.asset].append(contract)
 
-    def validate_and_reserve(self, row: Contract, assets: Sequence[Asset]) -> None:
+    def validate_and_reserve(self, contract: Contract, assets: Sequence[Asset]) -> None:
         """Refuse an invalid contract; otherwise fill in its derived fields and mark its assets as leased."""
         require(assets, _("请选择租赁资产。"))
-        require(OLDEST <= row.starts_on < row.ends_on, _("到期日期须晚于起始日期。"))
-        require(row.ends_on.year - row.starts_on.year <= LONGEST_LISTED, _("请核对起止日期的年份。"))
-        require(rent.compute_yearly_rent(row.terms, row.ends_on) < MOST_FEN, _("按此递增方式计算的租金过高，请核对。"))
-        self._validate_legal_basis(row, assets)
+        require(OLDEST <= contract.starts_on < contract.ends_on, _("到期日期须晚于起始日期。"))
+        require(contract.ends_on.year - contract.starts_on.year <= LONGEST_LISTED, _("请核对起止日期的年份。"))
+        require(
+            rent.compute_yearly_rent(contract.terms, contract.ends_on) < MOST_FEN,
+            _("按此递增方式计算的租金过高，请核对。"),
+        )
+        self._validate_legal_basis(contract, assets)
 
         reserved_assets = (
-            [] if row.state == State.DROPPED else assets
+            [] if contract.state == State.DROPPED else assets
         )  # an old contract that is listed as ended takes nothing
         for asset in reserved_assets:
             for other_contract in self.of[asset.pk]:
-                if other_contract.starts_on < row.ends_on and row.starts_on < other_contract.ends_on:
-                    raise Refusal(_describe_lease_overlap(asset, row, other_contract))
+                if other_contract.starts_on < contract.ends_on and contract.starts_on < other_contract.ends_on:
+                    raise Refusal(_describe_lease_overlap(asset, contract, other_contract))
 
         kinds = {asset.kind for asset in assets}
-        row.books = self.books
-        row.place_path = self.books.place_path
-        if row.pk is None:
-            row.what = truncate_text("、".join(asset.name for asset in assets), 120)
-            row.kind = kinds.pop() if len(kinds) == 1 else ""
-            row.area = sum(asset.area for asset in assets) if all(asset.area for asset in assets) else 0
+        contract.books = self.books
+        contract.place_path = self.books.place_path
+        if contract.pk is None:
+            contract.what = truncate_text("、".join(asset.name for asset in assets), 120)
+            contract.kind = kinds.pop() if len(kinds) == 1 else ""
+            contract.area = sum(asset.area for asset in assets) if all(asset.area for asset in assets) else 0
 
+        tenant_key = build_name_key(contract.tenant)
         insider_names = (
-            name
-            for name in self.board
-            if len(build_name_key(name)) > 1 and build_name_key(name) in build_name_key(row.tenant)
+            name for name in self.board if len(build_name_key(name)) > 1 and build_name_key(name) in tenant_key
         )
-        row.insider = row.insider or next(insider_names, "")
+        contract.insider = contract.insider or next(insider_names, "")
+
         for asset in reserved_assets:
-            self.of[asset.pk].append(row)
+            self.of[asset.pk].append(contract)
 
     def _validate_legal_basis(self, contract: Contract, assets: Sequence[Asset]) -> None:
         if contract.ground == Ground.HOUSEHOLDS:
@@ -96,31 +99,30 @@ def truncate_text(text: str, most: int) -> str:
     return text if len(text) <= most else f"{text[: most - 1]}…"
 
 
-def _describe_lease_overlap(asset: Asset, *both: Contract) -> str:
-    named = [
-        _("%(tenant)s（%(first)s至%(last)s）")
-        % {
-            "tenant": f"{one.thread.number} {one.tenant}" if one.pk else one.tenant,
-            "first": format_full_date(one.starts_on),
-            "last": format_full_date(one.ends_on),
-        }
-        for one in both
-    ]
-    return _("“%(asset)s”的两份合同租期重叠：%(one)s和%(other)s。") % {
-        "asset": asset.name,
-        "one": named[0],
-        "other": named[1],
+def _describe_lease(contract: Contract) -> str:
+    return _("%(tenant)s（%(first)s至%(last)s）") % {
+        "tenant": f"{contract.thread.number} {contract.tenant}" if contract.pk else contract.tenant,
+        "first": format_full_date(contract.starts_on),
+        "last": format_full_date(contract.ends_on),
     }
 
 
-def compute_rent_tracking_start(row: Contract, paid_through: date | None, today: date) -> date:
+def _describe_lease_overlap(asset: Asset, contract: Contract, other_contract: Contract) -> str:
+    return _("“%(asset)s”的两份合同租期重叠：%(one)s和%(other)s。") % {
+        "asset": asset.name,
+        "one": _describe_lease(contract),
+        "other": _describe_lease(other_contract),
+    }
+
+
+def compute_rent_tracking_start(contract: Contract, paid_through: date | None, today: date) -> date:
     """Return the day from which an old contract's rent is tracked: the day paid up to, or today if unknown."""
     if paid_through is None:
         return today
 
-    since = add_months(paid_through, -row.months - 1) if row.months else None
+    since = add_months(paid_through, -contract.months - 1) if contract.months else None
     for instalment in takewhile(
-        lambda instalment: instalment.day < paid_through, rent.list_instalments(row.terms, since)
+        lambda instalment: instalment.day < paid_through, rent.list_instalments(contract.terms, since)
     ):
         if paid_through < instalment.until:
             message = _("“已交至”须为某一期的最后一天，如%(one)s或%(other)s。部分交纳的租金，请在登记合同后另行登记。")
@@ -131,30 +133,31 @@ def compute_rent_tracking_start(row: Contract, paid_through: date | None, today:
     return paid_through
 
 
-def update_next_rent_due_date(row: Contract, paid: dict[date, int]) -> None:
+def update_next_rent_due_date(contract: Contract, paid: dict[date, int]) -> None:
     """Set a contract's `next_due` to its first due date not paid in full. The caller saves the row."""
-    row.next_due = queries.find_next_due_date(row, paid)
+    contract.next_due = queries.find_next_due_date(contract, paid)
 
 
 def _build_contract_terms_payload(contract: Contract) -> dict[str, int | str]:
     """Return a contract's terms for a register entry, so that anybody can recompute the rent."""
     days = {name: str(getattr(contract, name) or "") for name in ("starts_on", "ends_on", "counts_from")}
-    return days | {
+    amounts = {
         name: getattr(contract, name) for name in ("yearly", "months", "rise", "rise_years", "rise_fen", "arrears")
     }
+    return days | amounts
 
 
-def compute_arrears_before_rent_tracking(row: Contract, arrears: int, today: date) -> int:
+def compute_arrears_before_rent_tracking(contract: Contract, arrears: int, today: date) -> int:
     """Return the carried-over rent arrears that predate the tracked periods, so that none is owed twice."""
-    tracked_arrears = rent.compute_rent_balance(
-        rent.list_instalments(row.terms, row.counts_from), {}, today - rent.DAY
-    ).owed
+    instalments = rent.list_instalments(contract.terms, contract.counts_from)
+    tracked_arrears = rent.compute_rent_balance(instalments, {}, today - rent.DAY).owed
+
     message = _(
         "按“已交至”计算，欠租为 %(owed)s，高于所填金额，请核对。如已部分交纳，请将欠租留空，登记合同后再登记该笔租金。"
     )
     require(not arrears or arrears >= tracked_arrears, message % {"owed": format_yuan(tracked_arrears)})
-    require(not arrears or (row.counts_from or today) <= today, _("租金已交至今天之后，不应有欠租，请核对。"))
-    return arrears and arrears - tracked_arrears
+    require(not arrears or (contract.counts_from or today) <= today, _("租金已交至今天之后，不应有欠租，请核对。"))
+    return arrears - tracked_arrears if arrears else 0
 
 
 def create_contracts(
@@ -196,13 +199,13 @@ def create_contracts(
     return new_contracts
 
 
-def is_small_contract(row: Contract, rule: LocalRule) -> bool:
+def is_small_contract(contract: Contract, rule: LocalRule) -> bool:
     """Return whether a contract is cheap and short enough for board minutes to replace a resolution."""
-    is_short = row.ends_on <= rent.compute_term_end(row.starts_on, rule.small_years)
+    is_short = contract.ends_on <= rent.compute_term_end(contract.starts_on, rule.small_years)
     return (
         bool(rule.small_fen)
         and is_short
-        and sum(instalment.fen for instalment in rent.list_instalments(row.terms)) <= rule.small_fen
+        and sum(instalment.fen for instalment in rent.list_instalments(contract.terms)) <= rule.small_fen
     )
 
 
@@ -259,25 +262,27 @@ def sign_contract(
     key: str = "",
 ) -> None:
     """Record the signing of a draft contract. The start may be later than drafted; the end stays."""
-    row = contract
-    with books_transaction(row.books, row, by=by, now=now, key=key) as locked:
+    with books_transaction(contract.books, contract, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return
 
-        require(row.state == State.DRAFT, _("该合同已签订或已作废。"))
-        require_actor_not_tenant(row, by)
+        require(contract.state == State.DRAFT, _("该合同已签订或已作废。"))
+        require_actor_not_tenant(contract, by)
         require(signed_on <= locked.today, _("签订日期不能晚于今天。"))
-        require(starts_on >= row.starts_on, _("起始日期不能早于草案中的日期。"))
-        row.starts_on = starts_on
-        ContractValidator(locked.books, locked.today).validate_and_reserve(row, list(row.assets.all()))
-        since = _require_signing_approval(locked, row, minutes, minutes_on, aside=aside)
+        require(starts_on >= contract.starts_on, _("起始日期不能早于草案中的日期。"))
+        contract.starts_on = starts_on
+        ContractValidator(locked.books, locked.today).validate_and_reserve(contract, list(contract.assets.all()))
+
+        approved_on = _require_signing_approval(locked, contract, minutes, minutes_on, aside=aside)
         message = _("合同不得倒签：签订日期和起始日期均不能早于批准日期（%(day)s）。")
-        require(min(signed_on, starts_on) >= since, message % {"day": format_full_date(since)})
-        row.state = State.SIGNED
-        row.signed_on = signed_on
-        update_next_rent_due_date(row, {})
+        require(min(signed_on, starts_on) >= approved_on, message % {"day": format_full_date(approved_on)})
+
+        contract.state = State.SIGNED
+        contract.signed_on = signed_on
+        update_next_rent_due_date(contract, {})
+        paper_hash = _attach_signed_copy(contract, paper, now)
         locked.save_with_entry(
-            row, "contract_signed", paper=_attach_signed_copy(row, paper, now), terms=_build_contract_terms_payload(row)
+            contract, "contract_signed", paper=paper_hash, terms=_build_contract_terms_payload(contract)
         )
 
 
@@ -299,44 +304,48 @@ def upload_signed_copy(*, contract: Contract, paper: bytes, by: Viewer, now: dat
 
 def void_contract(*, contract: Contract, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Void a draft, or an old contract that was entered by mistake and has no rent paid."""
-    row = contract
-    with books_transaction(row.books, row, by=by, now=now, key=key) as locked:
-        if locked.is_replay or row.state == State.DROPPED:
+    with books_transaction(contract.books, contract, by=by, now=now, key=key) as locked:
+        if locked.is_replay or contract.state == State.DROPPED:
             return
 
-        require(not row.amendments.filter(state=Amendment.State.APPLIED).exists(), _("经会议变更的合同不能作废。"))
-        listed = row.ground in {Ground.BEFORE, Ground.HOUSEHOLDS} and not any(queries.get_rent_paid(row).values())
-        require(row.state == State.DRAFT or listed, _("已签订或已收取租金的合同不能作废，只能提前终止。"))
-        if listed and (locked.today - to_local_date(row.thread.opened_at)).days > law.MISTAKE_DAYS:
-            require_actor_not_tenant(row, by)
+        require(not contract.amendments.filter(state=Amendment.State.APPLIED).exists(), _("经会议变更的合同不能作废。"))
+        was_listed = contract.ground in {Ground.BEFORE, Ground.HOUSEHOLDS}
+        is_listed_and_unpaid = was_listed and not any(queries.get_rent_paid(contract).values())
+        require(
+            contract.state == State.DRAFT or is_listed_and_unpaid, _("已签订或已收取租金的合同不能作废，只能提前终止。")
+        )
+        if is_listed_and_unpaid and (locked.today - to_local_date(contract.thread.opened_at)).days > law.MISTAKE_DAYS:
+            require_actor_not_tenant(contract, by)
 
-        row.state = State.DROPPED
-        row.why = why
-        row.next_due = None
-        drop_pending_amendment(locked, row, why)
-        locked.save_with_entry(row, "contract_dropped")
+        contract.state = State.DROPPED
+        contract.why = why
+        contract.next_due = None
+        drop_pending_amendment(locked, contract, why)
+        locked.save_with_entry(contract, "contract_dropped")
 
 
-def drop_pending_amendment(held: BooksTransaction, row: Contract, why: str) -> bool:
+def drop_pending_amendment(locked: BooksTransaction, contract: Contract, why: str) -> bool:
     """Drop a contract's pending amendment; return whether there was one."""
-    amendment = queries.find_pending_amendment(row)
+    amendment = queries.find_pending_amendment(contract)
     if amendment:
         amendment.state = Amendment.State.DROPPED
         amendment.dropped_why = why[:120]
         amendment.save()
-        held.record_row_hashes(row.thread, "amendment_dropped", [amendment], order=amendment.order, why=why)
+        locked.record_row_hashes(contract.thread, "amendment_dropped", [amendment], order=amendment.order, why=why)
     return amendment is not None
 
 
-def find_overlapping_lease(row: Contract, ends_on: date) -> Contract | None:
+def find_overlapping_lease(contract: Contract, ends_on: date) -> Contract | None:
     """Return another lease of the same assets that would overlap if this contract ran until `ends_on`."""
-    other_leases = Contract.objects.filter(assets__contracts=row, state=State.SIGNED).exclude(pk=row.pk)
-    return other_leases.filter(starts_on__lt=ends_on, ends_on__gt=row.starts_on).order_by("starts_on", "pk").first()
+    other_leases = Contract.objects.filter(assets__contracts=contract, state=State.SIGNED).exclude(pk=contract.pk)
+    return (
+        other_leases.filter(starts_on__lt=ends_on, ends_on__gt=contract.starts_on).order_by("starts_on", "pk").first()
+    )
 
 
-def require_no_overlapping_lease(row: Contract, ends_on: date) -> None:
+def require_no_overlapping_lease(contract: Contract, ends_on: date) -> None:
     """Refuse an end date that would overlap another lease of the contract's assets."""
-    if rival_lease := find_overlapping_lease(row, ends_on):
+    if rival_lease := find_overlapping_lease(contract, ends_on):
         message = _("该资产自%(day)s起已租给%(tenant)s（%(number)s），租期不能与之重叠。")
         raise Refusal(
             message
@@ -353,30 +362,37 @@ def terminate_contract(*, contract: Contract, on: date, why: str, by: Viewer, no
 
     Rent is owed up to that day, and backdating does not forgive rent that has fallen due.
     """
-    row = contract
-    with books_transaction(row.books, row, by=by, now=now, key=key) as locked:
+    with books_transaction(contract.books, contract, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return
 
-        require_actor_not_tenant(row, by)
-        was = row.ends_on
-        agreed = queries.get_agreed_end_date(row)
-        require(row.state == State.SIGNED and row.starts_on <= on <= agreed and on != was, _("终止日期须在租期内。"))
-        # Backdating is limited to a month, so that it cannot make overdue rent disappear.
+        require_actor_not_tenant(contract, by)
+        old_end = contract.ends_on
+        agreed_end = queries.get_agreed_end_date(contract)
         require(
-            on > was or on >= rent.get_public_arrears_cutoff(locked.today),
-            _("终止日期最多可往前追溯一个月。"),
+            contract.state == State.SIGNED and contract.starts_on <= on <= agreed_end and on != old_end,
+            _("终止日期须在租期内。"),
         )
-        require_no_overlapping_lease(row, on)
-        row.ends_on, row.why, row.agreed_until = (
-            (on, why if was == agreed else row.why, agreed) if on < agreed else (on, "", None)
-        )
-        update_next_rent_due_date(row, queries.get_rent_paid(row))
-        verb = "contract_ended" if was == agreed else "end_corrected"
-        locked.save_with_entry(row, verb, was=was.isoformat(), ends_on=on.isoformat(), why=why)
+        # Backdating is limited to a month, so that it cannot make overdue rent disappear.
+        require(on > old_end or on >= rent.get_public_arrears_cutoff(locked.today), _("终止日期最多可往前追溯一个月。"))
+        require_no_overlapping_lease(contract, on)
+
+        is_correction = old_end != agreed_end
+        contract.ends_on = on
+        if on < agreed_end:
+            contract.agreed_until = agreed_end
+            if not is_correction:
+                contract.why = why
+        else:
+            contract.agreed_until = None
+            contract.why = ""
+
+        update_next_rent_due_date(contract, queries.get_rent_paid(contract))
+        verb = "end_corrected" if is_correction else "contract_ended"
+        locked.save_with_entry(contract, verb, was=old_end.isoformat(), ends_on=on.isoformat(), why=why)
 
 
-def require_actor_not_tenant(row: Contract, by: Viewer) -> None:
+def require_actor_not_tenant(contract: Contract, by: Viewer) -> None:
     """Refuse an actor whose name is that of the contract's tenant or of the board member behind the tenant."""
-    hers = build_name_key(by.name) in {build_name_key(row.tenant), build_name_key(row.insider)} - {""}
-    require(not hers, _("您是该合同的承租方，须由其他工作人员登记。"))
+    tenant_names = {build_name_key(contract.tenant), build_name_key(contract.insider)} - {""}
+    require(build_name_key(by.name) not in tenant_names, _("您是该合同的承租方，须由其他工作人员登记。"))

@@ -75,81 +75,81 @@ class StakeValidator:
                 self._named[books.pk][build_name_key(stake.name)].append(stake)
         return self._named[books.pk][build_name_key(name)]
 
-    def list_same_member_stakes(self, books: Books, row: Stake) -> list[Stake]:
-        """Return the shareholdings (stakes) in this collective's books that belong to the same member as `row`.
+    def list_same_member_stakes(self, books: Books, stake: Stake) -> list[Stake]:
+        """Return the shareholdings (stakes) in this collective's books that belong to the same member as `stake`.
 
         Unless both are linked to residents, namesakes are told apart only by different households.
         """
         linked_stakes = (
-            [other_stake for other_stake in self.of[row.person_id] if other_stake.books_id == books.pk]
-            if row.person_id
+            [other_stake for other_stake in self.of[stake.person_id] if other_stake.books_id == books.pk]
+            if stake.person_id
             else []
         )
         return linked_stakes or [
             other_stake
-            for other_stake in self.list_namesakes(books, row.name)
-            if not (other_stake.person_id and row.person_id)
-            and (other_stake.household == row.household or not (other_stake.household and row.household))
+            for other_stake in self.list_namesakes(books, stake.name)
+            if not (other_stake.person_id and stake.person_id)
+            and (other_stake.household == stake.household or not (other_stake.household and stake.household))
         ]
 
-    def validate_new_stake(self, books: Books, row: Stake) -> None:
+    def validate_new_stake(self, books: Books, stake: Stake) -> None:
         """Refuse a second shareholding in this collective or another village; hamlet plus own village is allowed."""
         require(books.has_members, NO_STAKES)
-        row.books = books
-        row.place_path = books.place_path
-        require(row.kind != Stake.Kind.KEPT or row.household, NO_HOUSEHOLD)
-        if row.kind == Stake.Kind.COLLECTIVE:
+        stake.books = books
+        stake.place_path = books.place_path
+        require(stake.kind != Stake.Kind.KEPT or stake.household, NO_HOUSEHOLD)
+        if stake.kind == Stake.Kind.COLLECTIVE:
             require(
-                not (row.person_id or row.household or row.account),
+                not (stake.person_id or stake.household or stake.account),
                 _("集体股不属于个人或农户，不能登记姓名、户号和账号。"),
             )
 
         overlapping_stakes = [
             other_stake
-            for other_stake in self.list_same_member_stakes(books, row)
-            if other_stake.ends_on is None or other_stake.ends_on >= row.starts_on
+            for other_stake in self.list_same_member_stakes(books, stake)
+            if other_stake.ends_on is None or other_stake.ends_on >= stake.starts_on
         ]
-        require(not overlapping_stakes, _("%(name)s在该日期已是成员，不能重复登记。") % {"name": row.name})
-        self.list_namesakes(books, row.name).append(row)
-        if row.person_id is None:
+        require(not overlapping_stakes, _("%(name)s在该日期已是成员，不能重复登记。") % {"name": stake.name})
+        self.list_namesakes(books, stake.name).append(stake)
+        if stake.person_id is None:
             return
 
-        for other_stake in self.of[row.person_id]:
-            if other_stake.ends_on is not None and other_stake.ends_on < row.starts_on:
+        for other_stake in self.of[stake.person_id]:
+            if other_stake.ends_on is not None and other_stake.ends_on < stake.starts_on:
                 continue
             if get_community_path(other_stake.place_path) != get_community_path(books.place_path):
                 message = _("%(name)s已是%(other)s的成员，不能同时加入%(own)s。请先终止原成员身份，再从次日起登记。")
                 raise Refusal(
-                    message % {"name": row.name, "other": other_stake.books.group.title, "own": books.group.title}
+                    message % {"name": stake.name, "other": other_stake.books.group.title, "own": books.group.title}
                 )
 
-        self.of[row.person_id].append(row)
+        self.of[stake.person_id].append(stake)
 
 
 def _require_actor_not_member(stake: Stake, by: Viewer) -> None:
     """Refuse an actor who holds the stake or has the holder's name; staff logins are seldom linked to a resident."""
-    hers = by.person and stake.person and str(stake.person.uuid) == by.person
-    require(
-        not hers and not ((stake.pk or not stake.person) and build_name_key(stake.name) == build_name_key(by.name)),
-        NOT_OWN_STAKE,
-    )
+    is_own_stake = by.person and stake.person and str(stake.person.uuid) == by.person
+    require(not is_own_stake, NOT_OWN_STAKE)
+
+    if stake.pk or not stake.person:
+        require(build_name_key(stake.name) != build_name_key(by.name), NOT_OWN_STAKE)
 
 
-def validate_stake_start(row: Stake, was: date, by: Viewer) -> None:
+def validate_stake_start(stake: Stake, old_start: date, by: Viewer) -> None:
     """Check a stake's corrected start date against the member's earlier stakes, as for a new stake."""
-    _require_actor_not_member(row, by)
-    StakeValidator([row.person_id] if row.person_id else [], before=was).validate_new_stake(row.books, row)
+    _require_actor_not_member(stake, by)
+    StakeValidator([stake.person_id] if stake.person_id else [], before=old_start).validate_new_stake(
+        stake.books, stake
+    )
 
 
 def _choose_household_payees(books: Books, stakes: Sequence[Stake]) -> None:
     """Choose a payee for each new household: the marked member, else one with an account, else the first."""
     payees = households.get_household_payees(books)
     for stake in sorted(stakes, key=lambda stake: (not stake.payee, not stake.account)):
-        payee = (
+        if stake.household and not stake.kind:
             payees.setdefault(stake.household, stake)
-            if stake.household and not stake.kind
-            else payees.get(stake.household)
-        )
+        payee = payees.get(stake.household)
         stake.payee = payee is stake
         if payee and not stake.payee:
             message = _("%(household)s 户的领款人为%(name)s，每户只能登记一个账号。如需更换，请使用“变更银行账号”。")
@@ -186,7 +186,7 @@ def _notify_member(locked: BooksTransaction, stake: Stake, text: str) -> None:
 
 
 def _create_successor_stake(stake: Stake, last_day: date, why: str, **changes: Any) -> Stake:
-    """End a member's shareholding (stake) on the day `last` and create its successor with the given changes."""
+    """End a member's shareholding (stake) on the day `last_day` and create its successor with the given changes."""
     carried_values = {name: getattr(stake, name) for name in CARRIED_OVER_FIELDS}
     successor = Stake.objects.create(
         starts_on=max(last_day + DAY, stake.starts_on), why=why, **carried_values | changes
@@ -257,11 +257,8 @@ def change_member_shares(*, stake: Stake, shares: int, why: str, by: Viewer, now
 
         _require_actor_not_member(stake, by)
         require(stake.ends_on is None, CHANGED_ALREADY)
-        locked.record_row_hashes(
-            locked.books.thread,
-            "stake_changed",
-            [stake, _create_successor_stake(stake, locked.today, why, shares=shares)],
-        )
+        successor = _create_successor_stake(stake, locked.today, why, shares=shares)
+        locked.record_row_hashes(locked.books.thread, "stake_changed", [stake, successor])
         _notify_member(
             locked,
             stake,

@@ -76,9 +76,9 @@ def create_payout_plan(
 
 def _notify_payout_recipients(locked: BooksTransaction, payout: Payout, text: str, news: str) -> None:
     """Notify a payout's recipients, omitting amounts because a go-between may read the message aloud."""
-    private_notices.cancel_pending_private_notices(
-        [payout.thread.number], now=locked.writer.now
-    )  # each decision replaces the one before
+    # Each decision replaces the message about the one before.
+    private_notices.cancel_pending_private_notices([payout.thread.number], now=locked.writer.now)
+
     living_portions = payout.portions.filter(stake__person__left_on=None).select_related("stake__person")
     drafts = [
         direct_recipients.build_person_addressee(portion.stake.person)
@@ -92,46 +92,51 @@ def _notify_payout_recipients(locked: BooksTransaction, payout: Payout, text: st
     )
 
 
-def allocate_payout_portions(held: BooksTransaction, row: Payout) -> bool:
+def allocate_payout_portions(locked: BooksTransaction, payout: Payout) -> bool:
     """Divide an approved payout among members; return False if none has shares. The caller saves the payout."""
-    decided_on = row.decided_on or held.today
-    stakes = list(queries.filter_stakes_held_on_day(held.books.stakes.filter(shares__gt=0), decided_on).order_by("pk"))
+    decided_on = payout.decided_on or locked.today
+    stakes = list(
+        queries.filter_stakes_held_on_day(locked.books.stakes.filter(shares__gt=0), decided_on).order_by("pk")
+    )
     if all(stake.kind == Stake.Kind.COLLECTIVE for stake in stakes):
         return False
 
     shares = [stake.shares for stake in stakes]
-    amounts = apportionment.apportion_by_stakes(row.shared, shares)
-    portions = [Portion(payout=row, stake=stake, fen=fen) for stake, fen in zip(stakes, amounts, strict=True)]
+    amounts = apportionment.apportion_by_stakes(payout.shared, shares)
+    portions = [Portion(payout=payout, stake=stake, fen=fen) for stake, fen in zip(stakes, amounts, strict=True)]
     Portion.objects.bulk_create(portions, batch_size=500)
 
     collective_amounts = [portion.fen for portion in portions if portion.stake.kind == Stake.Kind.COLLECTIVE]
-    row.state = State.DECIDED
-    row.members = len(stakes) - len(collective_amounts)
-    row.shares = sum(shares)
-    row.retained = sum(collective_amounts)
-    row.odd = apportionment.count_fen_left_by_rounding(row.shared, shares)
-    row.proof = hash_payout_portions(portions)
+    payout.state = State.DECIDED
+    payout.members = len(stakes) - len(collective_amounts)
+    payout.shares = sum(shares)
+    payout.retained = sum(collective_amounts)
+    payout.odd = apportionment.count_fen_left_by_rounding(payout.shared, shares)
+    payout.proof = hash_payout_portions(portions)
 
     _notify_payout_recipients(
-        held, row, f"“{row.title}”已通过。您可凭邻里卡登录查看金额，也可到服务台查询。", "已通过，金额可到服务台查询"
+        locked,
+        payout,
+        f"“{payout.title}”已通过。您可凭邻里卡登录查看金额，也可到服务台查询。",
+        "已通过，金额可到服务台查询",
     )
     return True
 
 
-def stop_revoked_payout(held: BooksTransaction, row: Payout) -> None:
+def stop_revoked_payout(locked: BooksTransaction, payout: Payout) -> None:
     """Stop further payment of a payout whose resolution was revoked. The caller saves the payout."""
-    if row.paid:
-        row.state = State.PAID
+    if payout.paid:
+        payout.state = State.PAID
         return
 
-    _notify_payout_recipients(held, row, f"“{row.title}”的决议已撤销，暂不发放。", "决议已撤销，暂不发放")
-    row.portions.all().delete()
-    row.state = State.DRAFT
-    row.members = 0
-    row.shares = 0
-    row.odd = 0
-    row.proof = ""
-    row.retained = row.unpaid = 0
+    _notify_payout_recipients(locked, payout, f"“{payout.title}”的决议已撤销，暂不发放。", "决议已撤销，暂不发放")
+    payout.portions.all().delete()
+    payout.state = State.DRAFT
+    payout.members = 0
+    payout.shares = 0
+    payout.odd = 0
+    payout.proof = ""
+    payout.retained = payout.unpaid = 0
 
 
 def _set_unpaid_households(payout: Payout, payments: Sequence[households.HouseholdPayment]) -> None:
@@ -156,69 +161,83 @@ def record_payout_payment(
     key: str = "",
 ) -> None:
     """Record payment to all unpaid households, except those in `without`, as one line of the account."""
-    row = payout
-    with books_transaction(row.books, row, by=by, now=now, key=key) as locked:
+    with books_transaction(payout.books, payout, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return
 
-        require(row.state == State.DECIDED, _("决议生效后才能发放，且不能重复发放。"))
-        since = row.in_force_on or on
-        require(on >= since, _("发放日期不能早于决议生效日期（%(day)s）。") % {"day": format_full_date(since)})
-        waiting = households.filter_outstanding_payments(row, households.list_household_payments(row))
-        left = [one for one in waiting if one.key in without]
-        owed = row.payable - row.paid
-        require(len(left) == len(set(without)), _("名单已有变动，请重新勾选。"))
-        require(not left or len(left) < len(waiting), _("请只勾选未发放的户，不能全选。"))
-        _set_unpaid_households(row, left)
-        line = money.MoneyLineInput(SHARED, owed - row.unpaid, on, incoming=False, what=row.title, receipt=receipt)
-        money.record_money_lines(row.thread, [line], by=by, now=now)
-        row.pay_on = on
-        locked.save_with_entry(row, "payout_paid", **({"unpaid": row.unpaid} if left else {}))
+        require(payout.state == State.DECIDED, _("决议生效后才能发放，且不能重复发放。"))
+        earliest_day = payout.in_force_on or on
+        require(
+            on >= earliest_day, _("发放日期不能早于决议生效日期（%(day)s）。") % {"day": format_full_date(earliest_day)}
+        )
+
+        outstanding_payments = households.filter_outstanding_payments(
+            payout, households.list_household_payments(payout)
+        )
+        skipped_payments = [payment for payment in outstanding_payments if payment.key in without]
+        owed_fen = payout.payable - payout.paid
+        require(len(skipped_payments) == len(set(without)), _("名单已有变动，请重新勾选。"))
+        require(
+            not skipped_payments or len(skipped_payments) < len(outstanding_payments),
+            _("请只勾选未发放的户，不能全选。"),
+        )
+
+        _set_unpaid_households(payout, skipped_payments)
+        line = money.MoneyLineInput(
+            SHARED, owed_fen - payout.unpaid, on, incoming=False, what=payout.title, receipt=receipt
+        )
+        money.record_money_lines(payout.thread, [line], by=by, now=now)
+        payout.pay_on = on
+        locked.save_with_entry(payout, "payout_paid", **({"unpaid": payout.unpaid} if skipped_payments else {}))
 
 
 def record_returned_payments(
     *, payout: Payout, payments: Collection[str], on: date, why: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Record that some households' payments came back, as when a bank rejects an account, and are owed again."""
-    row = payout
-    with books_transaction(row.books, row, by=by, now=now, key=key) as locked:
+    with books_transaction(payout.books, payout, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return
 
-        listed = households.list_household_payments(row) if row.paid else []
-        back = [one for one in listed if one.key in payments and not one.portions[0].unpaid]
-        require(back and len(back) == len(set(payments)), _("只有已发放的款项才能登记退回。"))
-        first = min(line.day for line in money.list_unreversed_money_lines(money.list_money_lines(row.thread)))
-        require(on >= first, _("退回日期不能早于发放日期。"))
-        line = money.MoneyLineInput(RETURNED, sum(one.fen for one in back), on, incoming=True, what=why)
-        money.record_money_lines(row.thread, [line], by=by, now=now)
-        _set_unpaid_households(row, [*back, *(one for one in listed if one.portions[0].unpaid)])
-        if row.revoked:
-            stop_revoked_payout(locked, row)
+        all_payments = households.list_household_payments(payout) if payout.paid else []
+        returned_payments = [
+            payment for payment in all_payments if payment.key in payments and not payment.portions[0].unpaid
+        ]
+        require(returned_payments and len(returned_payments) == len(set(payments)), _("只有已发放的款项才能登记退回。"))
+        paid_lines = money.list_unreversed_money_lines(money.list_money_lines(payout.thread))
+        require(on >= min(line.day for line in paid_lines), _("退回日期不能早于发放日期。"))
 
-        locked.save_with_entry(row, "payout_returned", fen=line.fen, why=why)
+        returned_fen = sum(payment.fen for payment in returned_payments)
+        line = money.MoneyLineInput(RETURNED, returned_fen, on, incoming=True, what=why)
+        money.record_money_lines(payout.thread, [line], by=by, now=now)
+
+        unpaid_payments = [payment for payment in all_payments if payment.portions[0].unpaid]
+        _set_unpaid_households(payout, [*returned_payments, *unpaid_payments])
+        if payout.revoked:
+            stop_revoked_payout(locked, payout)
+
+        locked.save_with_entry(payout, "payout_returned", fen=line.fen, why=why)
 
 
 def withdraw_payout(*, payout: Payout, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Drop an undecided payout plan, or reverse a plan's payments that were recorded by mistake."""
-    row = payout
-    with books_transaction(row.books, row, by=by, now=now, key=key) as locked:
+    with books_transaction(payout.books, payout, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return
 
-        require(row.state in {State.DRAFT, State.PAID} or row.unpaid, _("方案已通过，如不再发放，须先撤销决议。"))
-        if row.state == State.DRAFT:
-            row.state = State.DROPPED
-            row.why = why
-            locked.save_with_entry(row, "payout_dropped")
+        require(payout.state in {State.DRAFT, State.PAID} or payout.unpaid, _("方案已通过，如不再发放，须先撤销决议。"))
+        if payout.state == State.DRAFT:
+            payout.state = State.DROPPED
+            payout.why = why
+            locked.save_with_entry(payout, "payout_dropped")
             return
 
-        for line in money.list_unreversed_money_lines(money.list_money_lines(row.thread)):
-            money.reverse_money_line(row.thread, str(line.uuid), why=why, by=by, now=now)
+        for line in money.list_unreversed_money_lines(money.list_money_lines(payout.thread)):
+            money.reverse_money_line(payout.thread, str(line.uuid), why=why, by=by, now=now)
 
-        _set_unpaid_households(row, [])
-        row.state = State.DECIDED
-        if row.revoked:
-            stop_revoked_payout(locked, row)
+        _set_unpaid_households(payout, [])
+        payout.state = State.DECIDED
+        if payout.revoked:
+            stop_revoked_payout(locked, payout)
 
-        locked.save_with_entry(row, "payout_unpaid")
+        locked.save_with_entry(payout, "payout_unpaid")

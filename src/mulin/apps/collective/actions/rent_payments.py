@@ -41,11 +41,8 @@ def record_rent_payment(
         if locked.is_replay:
             return
 
-        unpaid_instalments = list(
-            rent.list_unpaid_instalments(
-                queries.list_contract_instalments(contract, due), queries.get_rent_paid(contract)
-            )
-        )
+        instalments = queries.list_contract_instalments(contract, due)
+        unpaid_instalments = list(rent.list_unpaid_instalments(instalments, queries.get_rent_paid(contract)))
         chosen_instalments = [
             instalment for instalment in unpaid_instalments if instalment.day <= (through or date.max)
         ]
@@ -76,7 +73,8 @@ def record_rent_payments(
         if locked.is_replay:
             return
 
-        locked_contracts = books.contracts.select_related("thread").in_bulk({one[0].pk for one in payments})
+        contract_ids = {contract.pk for contract, *_details in payments}
+        locked_contracts = books.contracts.select_related("thread").in_bulk(contract_ids)
         paid_by_thread = queries.get_rent_paid_by_thread(books)
 
         lines = []
@@ -112,8 +110,7 @@ def _require_within_amount_due(contract: Contract, paid: dict[date, int], due: d
         raise Refusal(_("该合同在所选日期没有应收租金。"))
 
     unpaid_fen = due_fen - paid.get(due, 0)
-    twice = _("本期租金已交清，请核对是否重复登记。确属多交的，请计入下一期。")
-    require(unpaid_fen > 0, twice)
+    require(unpaid_fen > 0, _("本期租金已交清，请核对是否重复登记。确属多交的，请计入下一期。"))
     require(fen <= unpaid_fen, _("本期未收租金仅 %(left)s，超出部分请计入下一期。") % {"left": format_yuan(unpaid_fen)})
 
 

@@ -51,11 +51,8 @@ def _get_or_open_next_meeting(locked: BooksTransaction, codes: tuple[str, ...]) 
     group = locked.books.group
     writer = locked.writer
     coming_meetings = group.meetings.filter(state__in=[Meeting.State.WANTED, Meeting.State.NOTICED])
-    for meeting in (
-        coming_meetings.exclude(starts_at__lt=writer.now + MATERIAL_READING_PERIOD)
-        .select_related("thread")
-        .order_by("pk")
-    ):
+    timely_meetings = coming_meetings.exclude(starts_at__lt=writer.now + MATERIAL_READING_PERIOD)
+    for meeting in timely_meetings.select_related("thread").order_by("pk"):
         if meeting.procedure.partition("@")[0] in codes and not meeting_queries.load_meeting_state(meeting).notices:
             return meeting
 
@@ -105,7 +102,9 @@ def _format_meeting_material(draft: Draft, today: date) -> str:
         households.describe_collective_shares(draft.books, today)
         + households.describe_payout_exclusions(draft.books, today)
     )
-    for first, last in ((date(today.year - 1, 1, 1), date(today.year - 1, 12, 31)), (date(today.year, 1, 1), today)):
+    last_year = (date(today.year - 1, 1, 1), date(today.year - 1, 12, 31))
+    this_year = (date(today.year, 1, 1), today)
+    for first, last in (last_year, this_year):
         totals = board_text.list_account_totals(board.compute_account_summary(draft.books, first, last))
         lines += ["", board_text.format_date_range(first, last), *(f"{name}：{text}" for name, text in totals)]
 
@@ -210,10 +209,13 @@ def on_resolution_took_effect(event: ResolutionTookEffect) -> None:
             continue
 
         with books_transaction(draft.books, draft, by=SYSTEM, now=event.at) as locked:
-            if draft.state == "draft" and (
-                obstacle := _find_why_resolution_not_binding(draft, event)
-                or _apply_resolution_to_draft(locked, draft, event)
-            ):
+            if draft.state != "draft":
+                continue
+
+            obstacle = _find_why_resolution_not_binding(draft, event)
+            if not obstacle:
+                obstacle = _apply_resolution_to_draft(locked, draft, event)
+            if obstacle:
                 locked.record_row_hashes(draft.thread, "left_undecided", [], resolution=event.number, obstacle=obstacle)
 
 

@@ -27,45 +27,47 @@ def cancel_contract_before_start(
     *, contract: Contract, on: date, why: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Record that a signed contract was cancelled before it began. No rent is due and its assets are free."""
-    row = contract
-    with books_transaction(row.books, row, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with books_transaction(contract.books, contract, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
 
-        require_actor_not_tenant(row, by)
-        require(row.state == State.SIGNED and on < row.starts_on, _("合同已起租，请使用“提前终止”。"))
-        require((row.signed_on or on) <= on <= held.today, _("解除日期不能早于签订日期，也不能晚于今天。"))
+        require_actor_not_tenant(contract, by)
+        require(contract.state == State.SIGNED and on < contract.starts_on, _("合同已起租，请使用“提前终止”。"))
+        require((contract.signed_on or on) <= on <= locked.today, _("解除日期不能早于签订日期，也不能晚于今天。"))
         require(
-            row.starts_on > rent.get_public_arrears_cutoff(held.today), _("起租已超过一个月，减免租金须经会议表决。")
+            contract.starts_on > rent.get_public_arrears_cutoff(locked.today),
+            _("起租已超过一个月，减免租金须经会议表决。"),
         )
-        row.state = State.DROPPED
-        row.why = why
-        row.called_off_on = on
-        row.next_due = None
-        drop_pending_amendment(held, row, why)
-        held.save_with_entry(row, "contract_called_off", on=on.isoformat(), why=why)
+
+        contract.state = State.DROPPED
+        contract.why = why
+        contract.called_off_on = on
+        contract.next_due = None
+        drop_pending_amendment(locked, contract, why)
+        locked.save_with_entry(contract, "contract_called_off", on=on.isoformat(), why=why)
 
 
 def set_carried_over_arrears(
     *, contract: Contract, fen: int, why: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Set a contract's rent arrears from earlier accounts; after a week, lowering them needs a rent waiver."""
-    row = contract
-    with books_transaction(row.books, row, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with books_transaction(contract.books, contract, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
 
-        require_actor_not_tenant(row, by)
-        require(row.earns and row.ground == Ground.BEFORE, _("只有建账前签订的合同可以补录旧欠。"))
-        require(queries.get_arrears_due_date(row) < held.today, _("租金已交至今天之后，不应有欠租，请核对。"))
-        require(fen != row.arrears, _("内容与原来相同，未作修改。"))
-        was = row.arrears
-        row.arrears = fen
-        row.arrears_on = row.arrears_on or held.today
-        fresh = (held.today - row.arrears_on).days <= law.MISTAKE_DAYS
-        require(fen > was or fresh, _("旧欠登记已超过一周，调减须经会议表决减免。"))
-        update_next_rent_due_date(row, queries.get_rent_paid(row))
-        held.save_with_entry(row, "arrears_set", was=was, fen=fen, why=why)
+        require_actor_not_tenant(contract, by)
+        require(contract.earns and contract.ground == Ground.BEFORE, _("只有建账前签订的合同可以补录旧欠。"))
+        require(queries.get_arrears_due_date(contract) < locked.today, _("租金已交至今天之后，不应有欠租，请核对。"))
+        require(fen != contract.arrears, _("内容与原来相同，未作修改。"))
+
+        old_arrears = contract.arrears
+        contract.arrears = fen
+        contract.arrears_on = contract.arrears_on or locked.today
+        is_recent = (locked.today - contract.arrears_on).days <= law.MISTAKE_DAYS
+        require(fen > old_arrears or is_recent, _("旧欠登记已超过一周，调减须经会议表决减免。"))
+
+        update_next_rent_due_date(contract, queries.get_rent_paid(contract))
+        locked.save_with_entry(contract, "arrears_set", was=old_arrears, fen=fen, why=why)
 
 
 def refund_rent(

@@ -72,32 +72,34 @@ def record_statement_posting(
     *, statement: Statement, on: date, where: str, photo: bytes, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Record that a statement was posted, which starts the objection period. Member list photos are private."""
-    row = statement
     books = statement.books
-    with books_transaction(books, row, by=by, now=now, key=key) as locked:
+    with books_transaction(books, statement, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return
 
-        require(row.posted_on is None, _("已登记张贴，请勿重复登记。"))
+        require(statement.posted_on is None, _("已登记张贴，请勿重复登记。"))
         require(
-            to_local_date(row.thread.opened_at) <= on <= locked.today,
+            to_local_date(statement.thread.opened_at) <= on <= locked.today,
             _("张贴日期不能早于公示生成日期，也不能晚于今天。"),
         )
-        account = row.kind == Statement.Kind.ACCOUNT
-        audience = Attachment.PUBLIC if account else Attachment.STAFF
-        row.photo = attachments.create_attachment(row.thread, photo, role="posted", audience=audience, now=now)
-        row.posted_on = on
-        row.where = where
-        row.objections_on = on + timedelta(days=LocalRule.get_in_force(on).objection_days)
-        row.thread.state = "posted"
-        locked.save_with_entry(row, "statement_posted", sha256=row.sha256, photo=row.photo.sha256)
-        posted = books.statements.filter(kind=Statement.Kind.ACCOUNT).exclude(posted_on=None)
-        was = books.next_on
+
+        audience = Attachment.PUBLIC if statement.kind == Statement.Kind.ACCOUNT else Attachment.STAFF
+        statement.photo = attachments.create_attachment(
+            statement.thread, photo, role="posted", audience=audience, now=now
+        )
+        statement.posted_on = on
+        statement.where = where
+        statement.objections_on = on + timedelta(days=LocalRule.get_in_force(on).objection_days)
+        statement.thread.state = "posted"
+        locked.save_with_entry(statement, "statement_posted", sha256=statement.sha256, photo=statement.photo.sha256)
+
+        posted_statements = books.statements.filter(kind=Statement.Kind.ACCOUNT).exclude(posted_on=None)
+        old_next_on = books.next_on
         # Periods may be posted out of order: skip every period that a posted statement already covers.
-        while posted.filter(
+        while posted_statements.filter(
             first__lte=rent.get_accounting_period(books.next_on, books.months)[0], last__gte=books.next_on
         ).exists():
             books.next_on = rent.get_accounting_period(books.next_on + rent.DAY, books.months)[1]
 
-        if books.next_on != was:
+        if books.next_on != old_next_on:
             locked.save_with_entry(books, "books_posted")

@@ -75,8 +75,8 @@ def books_transaction(
         books.refresh_from_db(fields=["months", "next_on"], from_queryset=Books.objects.select_for_update(no_key=True))
         return BooksTransaction(writer, books)
 
-    def require_bookkeeper(held: BooksTransaction) -> None:
-        require_permission_at(by, KEEPER_PERMISSION, held.books.place_path)
+    def require_bookkeeper(locked: BooksTransaction) -> None:
+        require_permission_at(by, KEEPER_PERMISSION, locked.books.place_path)
 
     with action_transaction(lock_books, require_bookkeeper, by=by, now=now, key=key, default_result="") as locked:
         for row in rows:

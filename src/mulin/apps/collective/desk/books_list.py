@@ -72,17 +72,17 @@ def build_books_listing(request: Request, rule: LocalRule) -> Listing:
     }
     labels = {"mine": _("我负责的"), "rent": _("有欠租"), "account": _("账目待公布")}
 
-    def build_name_cell(row: Books) -> Cell:
-        url_name = "desk" if by.can(KEEPER_PERMISSION, row.place_path) else "board"
-        return Cell(row.group.title, reverse(f"collective:{url_name}", args=[row.thread.number]), row.thread.number)
-
-    def build_overdue_rent_cell(row: Any) -> Cell:
-        href = f"{components.build_account_books_tab_link(row, 'contracts').href}?due=late"
-        return (
-            Cell(row.late, href, style="late")
-            if row.late
-            else Cell(0 if by.can(KEEPER_PERMISSION, row.place_path) else "")
+    def build_name_cell(books: Books) -> Cell:
+        url_name = "desk" if by.can(KEEPER_PERMISSION, books.place_path) else "board"
+        return Cell(
+            books.group.title, reverse(f"collective:{url_name}", args=[books.thread.number]), books.thread.number
         )
+
+    def build_overdue_rent_cell(books: Any) -> Cell:
+        href = f"{components.build_account_books_tab_link(books, 'contracts').href}?due=late"
+        if books.late:
+            return Cell(books.late, href, style="late")
+        return Cell(0 if by.can(KEEPER_PERMISSION, books.place_path) else "")
 
     return Listing(
         title=_("集体资产"),

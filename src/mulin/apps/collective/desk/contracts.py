@@ -21,37 +21,39 @@ from mulin.core.workbench import Action, Link
 
 
 def build_contract_actions(
-    request: Request, row: Contract, paid: dict[date, int], lines: list[Money]
+    request: Request, contract: Contract, paid: dict[date, int], lines: list[Money]
 ) -> dict[str, Action]:
     today = timezone.localdate()
     build_action = partial(components.build_form_action, request)
-    is_draft = row.state == Contract.State.DRAFT
-    is_signed = row.state == Contract.State.SIGNED
-    is_small = is_draft and not row.in_force_on and contracts.is_small_contract(row, LocalRule.get_in_force(today))
-    sign_initial = {"starts_on": max(row.starts_on, row.in_force_on or row.starts_on)}
-    is_listed = is_signed and row.ground in {Contract.Ground.BEFORE, Contract.Ground.HOUSEHOLDS}
+    is_draft = contract.state == Contract.State.DRAFT
+    is_signed = contract.state == Contract.State.SIGNED
+    is_small = (
+        is_draft and not contract.in_force_on and contracts.is_small_contract(contract, LocalRule.get_in_force(today))
+    )
+    sign_initial = {"starts_on": max(contract.starts_on, contract.in_force_on or contract.starts_on)}
+    is_listed = is_signed and contract.ground in {Contract.Ground.BEFORE, Contract.Ground.HOUSEHOLDS}
 
     return {
         "sign": build_action(
             _("登记签订"),
             partial(contract_forms.SignForm, by_minutes=is_small, initial=sign_initial),
-            partial(contracts.sign_contract, contract=row),
-            offered=is_draft and (is_small or row.in_force_on is not None),
+            partial(contracts.sign_contract, contract=contract),
+            offered=is_draft and (is_small or contract.in_force_on is not None),
             note=_("签订后开始计租。合同原件仅工作人员可见。"),
             icon="handshake",
         ),
         "rent": build_action(
             _("登记租金"),
-            partial(contract_forms.RentForm, contract=row, paid=paid),
-            partial(rent_payments.record_rent_payment, contract=row),
-            offered=row.next_due is not None,
+            partial(contract_forms.RentForm, contract=contract, paid=paid),
+            partial(rent_payments.record_rent_payment, contract=contract),
+            offered=contract.next_due is not None,
             note=_("保存后立即公开，不能修改，只能冲销。"),
             icon="piggy-bank",
         ),
         "counter": build_action(
             _("冲销"),
             partial(MoneyReversalForm, rows=lines),
-            partial(rent_payments.reverse_rent_payment, contract=row),
+            partial(rent_payments.reverse_rent_payment, contract=contract),
             offered=bool(money.list_unreversed_money_lines(lines)),
             note=_("原记录和冲销原因均公开，该期租金恢复为未收。"),
             icon="undo-2",
@@ -59,15 +61,15 @@ def build_contract_actions(
         "paper": build_action(
             _("上传合同原件"),
             contract_forms.SignedCopyForm,
-            partial(contracts.upload_signed_copy, contract=row),
-            offered=is_signed and row.paper is None,
+            partial(contracts.upload_signed_copy, contract=contract),
+            offered=is_signed and contract.paper is None,
             note=_("上传后不能更换。"),
             icon="upload",
         ),
         "drop": build_action(
             _("作废"),
             forms.PublicReasonForm,
-            partial(contracts.void_contract, contract=row),
+            partial(contracts.void_contract, contract=contract),
             offered=is_draft or (is_listed and not any(paid.values())),
             note=_("原因公开，作废后不能恢复。"),
             icon="trash-2",
@@ -76,14 +78,14 @@ def build_contract_actions(
 
 
 def build_contract_change_actions(
-    request: Request, row: Contract, pending: Amendment | None, ahead: int
+    request: Request, contract: Contract, pending_amendment: Amendment | None, overpaid_fen: int
 ) -> dict[str, Action]:
     today = timezone.localdate()
     build_action = partial(components.build_form_action, request, group=_("变更和更正"))
-    is_signed = row.state == Contract.State.SIGNED
-    agreed_end = queries.get_agreed_end_date(row)
-    was_ended_early = agreed_end != row.ends_on
-    is_amendable = row.earns and pending is None
+    is_signed = contract.state == Contract.State.SIGNED
+    agreed_end = queries.get_agreed_end_date(contract)
+    was_ended_early = agreed_end != contract.ends_on
+    is_amendable = contract.earns and pending_amendment is None
 
     correction_note = _("更正前后的日期和原因均公开，租金将重新计算。填写%(day)s即撤销提前终止。") % {
         "day": board_text.format_full_date(agreed_end)
@@ -93,17 +95,17 @@ def build_contract_change_actions(
     return {
         "remit": build_action(
             _("减免租金"),
-            partial(contract_forms.RemissionForm, contract=row),
-            partial(amendments.draft_amendment, contract=row, kind=Amendment.Kind.REMISSION),
-            offered=is_amendable and any(queries.list_contract_instalments(row)),
+            partial(contract_forms.RemissionForm, contract=contract),
+            partial(amendments.draft_amendment, contract=contract, kind=Amendment.Kind.REMISSION),
+            offered=is_amendable and any(queries.list_contract_instalments(contract)),
             note=meeting_note,
             button=_("保存草案"),
             icon="scale",
         ),
         "amend": build_action(
             _("变更租金或租期"),
-            partial(contract_forms.ChangedTermsForm, contract=row),
-            partial(amendments.draft_amendment, contract=row, kind=Amendment.Kind.TERMS),
+            partial(contract_forms.ChangedTermsForm, contract=contract),
+            partial(amendments.draft_amendment, contract=contract, kind=Amendment.Kind.TERMS),
             offered=is_amendable,
             note=meeting_note,
             button=_("保存草案"),
@@ -112,68 +114,69 @@ def build_contract_change_actions(
         "withdraw": build_action(
             _("撤回减免或变更"),
             forms.PublicReasonForm,
-            partial(amendments.withdraw_amendment, contract=row),
-            offered=pending is not None,
+            partial(amendments.withdraw_amendment, contract=contract),
+            offered=pending_amendment is not None,
             note=_("草案和撤回原因均公开。"),
             icon="undo-2",
         ),
         "end": build_action(
             _("更正终止日期") if was_ended_early else _("提前终止"),
             contract_forms.TerminateContractForm,
-            partial(contracts.terminate_contract, contract=row),
-            offered=is_signed and (was_ended_early or row.ends_on >= rent.get_public_arrears_cutoff(today)),
+            partial(contracts.terminate_contract, contract=contract),
+            offered=is_signed and (was_ended_early or contract.ends_on >= rent.get_public_arrears_cutoff(today)),
             note=correction_note if was_ended_early else _("原因公开。租金计至终止日期，欠租继续保留。"),
             icon="circle-x",
         ),
         "call_off": build_action(
             _("起租前解除"),
             contract_forms.CancelContractForm,
-            partial(settlements.cancel_contract_before_start, contract=row),
+            partial(settlements.cancel_contract_before_start, contract=contract),
             offered=is_signed
-            and row.starts_on > rent.get_public_arrears_cutoff(today)
-            and row.starts_on != row.signed_on,
+            and contract.starts_on > rent.get_public_arrears_cutoff(today)
+            and contract.starts_on != contract.signed_on,
             note=_("原因公开，解除后不能恢复。不再计租，已收租金可退还。"),
             icon="circle-x",
         ),
         "refund": build_action(
             _("退还租金"),
-            partial(contract_forms.RefundForm, initial={"fen": ahead}),
-            partial(settlements.refund_rent, contract=row),
-            offered=ahead > 0,
+            partial(contract_forms.RefundForm, initial={"fen": overpaid_fen}),
+            partial(settlements.refund_rent, contract=contract),
+            offered=overpaid_fen > 0,
             note=_("将记为支出并公开，原收款记录不变。已记作其他支出的，请先冲销。"),
             icon="undo-2",
         ),
         "arrears": build_action(
             _("补录旧欠"),
-            partial(contract_forms.ArrearsForm, initial={"fen": row.arrears or None}),
-            partial(settlements.set_carried_over_arrears, contract=row),
-            offered=row.earns and row.ground == Contract.Ground.BEFORE and queries.get_arrears_due_date(row) < today,
+            partial(contract_forms.ArrearsForm, initial={"fen": contract.arrears or None}),
+            partial(settlements.set_carried_over_arrears, contract=contract),
+            offered=contract.earns
+            and contract.ground == Contract.Ground.BEFORE
+            and queries.get_arrears_due_date(contract) < today,
             note=_("金额和依据均公开。登记满一周后，调减须经会议表决减免。"),
             icon="file-text",
         ),
     }
 
 
-def suggest_next_contract_step(row: Contract, actions: dict[str, Action]) -> tuple[str, str | Link]:
+def suggest_next_contract_step(contract: Contract, actions: dict[str, Action]) -> tuple[str, str | Link]:
     today = timezone.localdate()
     if actions["sign"].offered:
         return _("合同已获批准，签订后请登记并上传原件。"), "sign"
     if actions["refund"].offered:
         return _("有多交的租金，退还后请登记。"), "refund"
-    if row.next_due is not None and row.next_due <= today:
-        return _("%(day)s到期的租金尚未收齐。") % {"day": board_text.format_full_date(row.next_due)}, "rent"
+    if contract.next_due is not None and contract.next_due <= today:
+        return _("%(day)s到期的租金尚未收齐。") % {"day": board_text.format_full_date(contract.next_due)}, "rent"
 
-    if queries.filter_expiring_leases(Contract.objects.filter(pk=row.pk), today).exists():
-        return _("合同将于%(day)s到期，请确定续租或重新招租。") % {
-            "day": board_text.format_full_date(row.ends_on)
-        }, build_renewal_link(row)
+    if queries.filter_expiring_leases(Contract.objects.filter(pk=contract.pk), today).exists():
+        hint = _("合同将于%(day)s到期，请确定续租或重新招租。") % {"day": board_text.format_full_date(contract.ends_on)}
+        return hint, build_renewal_link(contract)
 
-    return "", "rent" if row.next_due else "paper"
+    return "", "rent" if contract.next_due else "paper"
 
 
-def build_renewal_link(row: Contract) -> Link:
+def build_renewal_link(contract: Contract) -> Link:
     return Link(
         _("续签或复制起草"),
-        f"{components.get_staff_url(row.books)}?do=draft&like={row.thread.number}",
+        f"{components.get_staff_url(contract.books)}?do=draft&like={contract.thread.number}",
         "pencil-line",
     )

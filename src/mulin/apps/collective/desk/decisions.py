@@ -34,24 +34,24 @@ def _find_pending_resolution(draft: motions.Draft) -> Thread | None:
     return None
 
 
-def build_meeting_decision_context(thread: Thread, waiting: motions.Draft | None) -> dict[str, Any]:
+def build_meeting_decision_context(thread: Thread, pending_draft: motions.Draft | None) -> dict[str, Any]:
     """Return the template context for a contract's or payout's agenda items, changes and pending motion."""
     lines = list(parse_entry_rows(thread.entries.filter(verb__in=CHANGES).order_by("seq")))
-    refusal_line = lines[-1] if waiting and lines and lines[-1].verb == "left_undecided" else None
+    refusal_line = lines[-1] if pending_draft and lines and lines[-1].verb == "left_undecided" else None
     return {
         "items": list(AgendaItem.objects.filter(about=thread.number).select_related("meeting__thread").order_by("pk")),
         "changes": [
             (line.at, entry_text.ENTRY_TITLES[line.verb], entry_text.describe_collective_entry(line)) for line in lines
         ],
-        "motion": motions.format_draft_motion(waiting) if waiting else "",
+        "motion": motions.format_draft_motion(pending_draft) if pending_draft else "",
         "undecided": entry_text.describe_collective_entry(refusal_line) if refusal_line else "",
     }
 
 
-def get_next_approval_step(row: motions.Draft, items: Sequence[AgendaItem], by: Viewer) -> tuple[str, str | Link]:
+def get_next_approval_step(draft: motions.Draft, items: Sequence[AgendaItem], by: Viewer) -> tuple[str, str | Link]:
     """Return the hint and action for a draft's next step: proposal, meeting or resolution."""
-    may_call_meetings = by.can("meeting.call", row.books.place_path)
-    if resolution := _find_pending_resolution(row):
+    may_call_meetings = by.can("meeting.call", draft.books.place_path)
+    if resolution := _find_pending_resolution(draft):
         url_name = "deliberation:resolution_desk" if may_call_meetings else "deliberation:resolution"
         link = Link(_("查看决议"), reverse(url_name, args=[resolution.number]), "scale")
         if resolution.state == "passed":
@@ -65,11 +65,10 @@ def get_next_approval_step(row: motions.Draft, items: Sequence[AgendaItem], by: 
     ]
     if coming_items:
         meeting = coming_items[-1].meeting
-        href = (
-            components.get_staff_url(meeting)
-            if may_call_meetings
-            else reverse("deliberation:meeting", args=[meeting.thread.number])
-        )
+        if may_call_meetings:
+            href = components.get_staff_url(meeting)
+        else:
+            href = reverse("deliberation:meeting", args=[meeting.thread.number])
         return _("已列入会议议题，等待表决。"), Link(_("查看会议"), href, "vote")
 
     if not may_call_meetings:

@@ -65,7 +65,8 @@ def serve_account_books_tab(
 
 def _build_multi_choice_filter(name: str, label: Text, options: dict[str, tuple[Text, Q]]) -> ChoiceFilter:
     def filter_by_ticked_options(rows: Any, ticked: list[str]) -> Any:
-        return rows.filter(reduce(or_, (options[one][1] for one in ticked)))
+        conditions = {value: condition for value, (_option_label, condition) in options.items()}
+        return rows.filter(reduce(or_, (conditions[value] for value in ticked)))
 
     return ChoiceFilter(
         name,
@@ -222,9 +223,13 @@ def list_assets(request: Request, number: str) -> HttpResponse:
 
 
 def _build_money_line_cell(line: Any) -> Cell:
-    word = _("冲销") if line.counters_id else _("已冲销") if line.cancelled else ""
     href = "" if line.thread.kind == "books" else reverse(f"collective:{line.thread.kind}", args=[line.thread.number])
-    return Cell(line.what or KINDS[line.kind].title, href, tags=((word, ""),) if word else ())
+    text = line.what or KINDS[line.kind].title
+    if line.counters_id:
+        return Cell(text, href, tags=((_("冲销"), ""),))
+    if line.cancelled:
+        return Cell(text, href, tags=((_("已冲销"), ""),))
+    return Cell(text, href, tags=())
 
 
 def _build_receipt_cell(line: Money) -> Cell:

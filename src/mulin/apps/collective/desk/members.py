@@ -155,11 +155,12 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, stakes: Quer
             icon="trash-2",
         ),
     }
-    member_stakes = (
-        stakes.filter(person=stake.person)
-        if stake.person
-        else stakes.filter(person=None, name=stake.name, household=stake.household)
-    )
+
+    if stake.person:
+        member_stakes = stakes.filter(person=stake.person)
+    else:
+        member_stakes = stakes.filter(person=None, name=stake.name, household=stake.household)
+
     context = {
         "books": books,
         "stake": stake,
@@ -232,18 +233,20 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
         ),
     }
 
-    def build_name_cell(row: Stake) -> Cell:
+    def build_name_cell(member_stake: Stake) -> Cell:
         tags = (
-            (_is_stake_of_departed_resident(row), GONE, "warm"),
-            (row.kind == Stake.Kind.KEPT, _("已故"), ""),
-            (payees.get(row.household) == row, _("领款人"), ""),
+            (_is_stake_of_departed_resident(member_stake), GONE, "warm"),
+            (member_stake.kind == Stake.Kind.KEPT, _("已故"), ""),
+            (payees.get(member_stake.household) == member_stake, _("领款人"), ""),
         )
         return Cell(
-            row.name, f"?stake={row.uuid}", tags=tuple((label, tone) for is_shown, label, tone in tags if is_shown)
+            member_stake.name,
+            f"?stake={member_stake.uuid}",
+            tags=tuple((label, tone) for is_shown, label, tone in tags if is_shown),
         )
 
-    def build_export_disclosure(found: QuerySet[Stake]) -> Disclosure:
-        return Disclosure(iter_column_uuids(found, "person__uuid"), "portion", gettext_noop("导出集体成员名册"))
+    def build_export_disclosure(queryset: QuerySet[Stake]) -> Disclosure:
+        return Disclosure(iter_column_uuids(queryset, "person__uuid"), "portion", gettext_noop("导出集体成员名册"))
 
     return serve_account_books_tab(
         request,

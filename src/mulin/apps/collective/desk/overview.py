@@ -43,16 +43,14 @@ def _submit_contract_form(books: Books, form: contract_forms.ContractTermsForm, 
     contract = form.build_contract()
     cleaned_data = form.cleaned_data
     if contract.ground == Contract.Ground.BEFORE:
-        contract.counts_from = contracts.compute_rent_tracking_start(
-            contract, cleaned_data["paid_through"], to_local_date(actor_kwargs["now"])
-        )
-        contract.arrears = contracts.compute_arrears_before_rent_tracking(
-            contract, cleaned_data["arrears"] or 0, to_local_date(actor_kwargs["now"])
-        )
+        today = to_local_date(actor_kwargs["now"])
+        contract.counts_from = contracts.compute_rent_tracking_start(contract, cleaned_data["paid_through"], today)
+        contract.arrears = contracts.compute_arrears_before_rent_tracking(contract, cleaned_data["arrears"] or 0, today)
 
-    return contracts.create_contracts(
+    new_contracts = contracts.create_contracts(
         books=books, contracts=[(contract, list(cleaned_data["assets"]))], key=cleaned_data["key"], **actor_kwargs
-    )[0]
+    )
+    return new_contracts[0]
 
 
 def _submit_statement_form(books: Books, form: forms.PeriodForm, **actor_kwargs: Any) -> Statement:
@@ -86,9 +84,11 @@ def _build_initial_from_contract(books: Books, number: str) -> dict[str, Any]:
 
 def _build_initial_from_asset(books: Books, uuid: str) -> dict[str, Any]:
     """Return initial form data for an asset, which is corrected by resubmitting its code or name."""
-    names = ("name", "code", "kind", "where", "keeper")
-    found = (one for one in books.assets.values("uuid", *names) if str(one["uuid"]) == uuid) if uuid else iter(())
-    return next(found, {})
+    if not uuid:
+        return {}
+
+    rows = books.assets.values("uuid", "name", "code", "kind", "where", "keeper")
+    return next((dict(row) for row in rows if str(row["uuid"]) == uuid), {})
 
 
 def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Action]:
@@ -189,9 +189,8 @@ def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Actio
 def _suggest_next_bookkeeping_step(books: Books, unposted: Statement | None) -> tuple[str, str | Link]:
     books_url = components.get_staff_url(books)
     if unposted:
-        return _("公示已生成，请打印、张贴并上传照片。"), Link(
-            _("登记张贴"), f"{components.get_staff_url(unposted)}?do=post"
-        )
+        link = Link(_("登记张贴"), f"{components.get_staff_url(unposted)}?do=post")
+        return _("公示已生成，请打印、张贴并上传照片。"), link
 
     if books.next_on < timezone.localdate():
         return _("上期账目尚未公布。"), "account"
@@ -236,9 +235,9 @@ def show_bookkeeping_desk(request: Request, number: str) -> HttpResponse:
     # A statement that was made again before it was posted is superseded by the later one.
     latest_statements = books.statements.select_related("thread").defer("content").order_by("-pk")
     newest_of_each_kind = (latest_statements.filter(kind=kind).first() for kind in Statement.Kind.values)
-    hint, next_step = _suggest_next_bookkeeping_step(
-        books, next((one for one in newest_of_each_kind if one and not one.posted_on), None)
-    )
+    unposted = next((statement for statement in newest_of_each_kind if statement and not statement.posted_on), None)
+    hint, next_step = _suggest_next_bookkeeping_step(books, unposted)
+
     context = {"books": books, "turn": hint, "sections": components.list_account_books_tabs(books, "desk")}
     record = Record(
         title=books.group.title,

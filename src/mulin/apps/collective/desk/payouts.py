@@ -27,41 +27,43 @@ def get_payout_or_404(request: Request, number: str) -> Payout:
     return gate.get_visible_or_404(queryset, request.viewer, "read", thread__number=number)
 
 
-def load_portions_for_export(request: Request, row: Payout) -> tuple[list[Portion], Disclosure]:
+def load_portions_for_export(request: Request, payout: Payout) -> tuple[list[Portion], Disclosure]:
     """Return all members' portions of a payout and the access-log record for exporting them; bookkeeper only."""
-    gate.require_permission(request.viewer, "keep", row)
+    gate.require_permission(request.viewer, "keep", payout)
     visible_portions = gate.filter_visible(
-        row.portions.select_related("stake__person__place"), request.viewer, "export"
+        payout.portions.select_related("stake__person__place"), request.viewer, "export"
     )
-    if not (portions := list(visible_portions.order_by("stake"))):
+    portions = list(visible_portions.order_by("stake"))
+    if not portions:
         raise Http404
+
     person_uuids = [portion.stake.person.uuid for portion in portions if portion.stake.person]
     return portions, Disclosure(person_uuids, "portion", gettext_noop("发放集体收益"))
 
 
 def build_payout_actions(
-    request: Request, row: Payout, payments: list[households.HouseholdPayment]
+    request: Request, payout: Payout, payments: list[households.HouseholdPayment]
 ) -> dict[str, Action]:
-    is_paid = row.state == Payout.State.PAID or row.unpaid > 0
-    outstanding_payments = households.filter_outstanding_payments(row, payments)
-    made_payments = [payment for payment in payments if row.paid and not payment.portions[0].unpaid]
+    is_paid = payout.state == Payout.State.PAID or payout.unpaid > 0
+    outstanding_payments = households.filter_outstanding_payments(payout, payments)
+    made_payments = [payment for payment in payments if payout.paid and not payment.portions[0].unpaid]
     return {
-        **components.build_propose_to_meeting_action(request, row, "collective/left_out.html"),
+        **components.build_propose_to_meeting_action(request, payout, "collective/left_out.html"),
         "pay": components.build_form_action(
             request,
-            _("登记补发") if row.unpaid else _("登记发放"),
+            _("登记补发") if payout.unpaid else _("登记发放"),
             forms.PayoutPaymentForm,
-            partial(payouts.record_payout_payment, payout=row),
-            offered=row.state == Payout.State.DECIDED,
+            partial(payouts.record_payout_payment, payout=payout),
+            offered=payout.state == Payout.State.DECIDED,
             note=_("将记账 %(sum)s 并公开，个人金额不公开。如有未发放的户，请使用“登记部分发放”。")
-            % {"sum": board_text.format_yuan(row.payable - row.paid)},
+            % {"sum": board_text.format_yuan(payout.payable - payout.paid)},
             icon="check",
         ),
         "pay_part": components.build_form_action(
             request,
             _("登记部分发放"),
             partial(member_forms.PartlyPaidForm, payments=outstanding_payments),
-            partial(payouts.record_payout_payment, payout=row),
+            partial(payouts.record_payout_payment, payout=payout),
             offered=len(outstanding_payments) > 1,
             note=_("仅将已发放的总额记账。未发放的户保留在待办中，姓名不公开。"),
             icon="check",
@@ -70,7 +72,7 @@ def build_payout_actions(
             request,
             _("登记退回"),
             partial(member_forms.ReturnedPaymentsForm, payments=made_payments),
-            partial(payouts.record_returned_payments, payout=row),
+            partial(payouts.record_returned_payments, payout=payout),
             offered=bool(made_payments),
             note=_("将记为收入并公开，不显示具体户名。相关各户恢复为待发放。"),
             icon="undo-2",
@@ -79,19 +81,19 @@ def build_payout_actions(
             request,
             _("冲销发放") if is_paid else _("作废"),
             forms.PublicReasonForm,
-            partial(payouts.withdraw_payout, payout=row),
-            offered=is_paid or row.state == Payout.State.DRAFT,
+            partial(payouts.withdraw_payout, payout=payout),
+            offered=is_paid or payout.state == Payout.State.DRAFT,
             note=_("原因公开，方案恢复为待发放。") if is_paid else _("原因公开，作废后不能恢复。"),
             icon="undo-2",
         ),
     }
 
 
-def build_payout_exclusions_context(request: Request, row: Payout) -> dict[str, Any]:
+def build_payout_exclusions_context(request: Request, payout: Payout) -> dict[str, Any]:
     residents = gate.filter_visible(
-        households.list_non_member_residents(row.books), request.viewer, "list"
+        households.list_non_member_residents(payout.books), request.viewer, "list"
     ).select_related("place")
-    excluded_members = households.list_members_excluded_from_payout(row.books, timezone.localdate())
+    excluded_members = households.list_members_excluded_from_payout(payout.books, timezone.localdate())
     return {
         "left_out": [(stake, households.describe_member_home(stake), why) for stake, why in excluded_members],
         "unlisted": list(residents.order_by("place_path", "pk")),

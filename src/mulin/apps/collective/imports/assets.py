@@ -85,14 +85,14 @@ def _is_quantity_not_area(draft: ImportDraft, line: SheetRow) -> bool:
     if parsing.find_area_unit(text):
         return False
 
-    with suppress(Refusal):
-        return (
-            text == "1"
-            or terms.parse_asset_kind(draft.get_row_text(line, "kind"), draft.get_row_text(line, "name"))
-            not in _HAVE_AREA
-        )
+    if text == "1":
+        return True
 
-    return False
+    try:
+        kind = terms.parse_asset_kind(draft.get_row_text(line, "kind"), draft.get_row_text(line, "name"))
+    except Refusal:
+        return False
+    return kind not in _HAVE_AREA
 
 
 class AssetRow(NamedTuple):
@@ -118,8 +118,9 @@ class AssetMatcher:
         self._names = {build_name_key(row.name) for row in rows}
         self._codes = {build_name_key(row.code) for row in rows}
         self._by_both: dict[tuple[str, str], list[Asset]] = defaultdict(list)
-        for asset in (one for one in self.inventory.rows if one.code):
-            self._by_both[build_name_key(asset.code), build_name_key(asset.name)].append(asset)
+        for asset in self.inventory.rows:
+            if asset.code:
+                self._by_both[build_name_key(asset.code), build_name_key(asset.name)].append(asset)
 
         self._unmoved = {asset.pk for row in rows for asset in self._find_exact_matches(row)}
         self._mostly_known = 2 * sum(bool(self.inventory.list_by_name(row.name)) for row in rows) > len(rows)
@@ -151,13 +152,15 @@ class AssetMatcher:
         if row.code not in self.numbers:
             return self.inventory.find_matching_asset(row.code, row.name, row.where)
 
-        exact = self._find_exact_matches(row)
-        found = [asset for asset in exact if _is_asset_location_compatible(asset, row.where)] or (
-            [] if other_list else exact
-        )
-        found = found or self._find_renumbered_assets(row) or ([] if other_list else self._find_renamed_assets(row))
-        require(len(found) < 2, _("名称为“%(name)s”的资产有多项，请填写编号。") % {"name": row.name})
-        return found[0] if found else None
+        exact_matches = self._find_exact_matches(row)
+        matches = [asset for asset in exact_matches if _is_asset_location_compatible(asset, row.where)]
+        if other_list:
+            matches = matches or self._find_renumbered_assets(row)
+        else:
+            matches = matches or exact_matches or self._find_renumbered_assets(row) or self._find_renamed_assets(row)
+
+        require(len(matches) < 2, _("名称为“%(name)s”的资产有多项，请填写编号。") % {"name": row.name})
+        return matches[0] if matches else None
 
     def find_number_clashes(self) -> Iterator[tuple[AssetRow, Asset]]:
         """Yield (row, asset) where a row with a new name has the number of a different stored asset."""
@@ -197,23 +200,30 @@ def _build_asset_matchers(
 
 def ask_about_stored_assets(draft: ImportDraft) -> None:
     """Ask whether the list's row numbers are those of the stored assets, and whether it holds all assets."""
-    matchings = _build_asset_matchers(
-        draft.sheet, draft.get_row_text, OwnerResolver(draft.by, draft.community, PlaceIndex(doors=False))
-    ).values()
-    other_list = False
-    if clashes := [clash for one in matchings for clash in one.find_number_clashes()]:
-        another = any(one.looks_like_another_list() for one in matchings)
-        other_list = draft.ask_question(_build_asset_number_clash_question(clashes, another=another)) == OTHER_LIST
+    owners = OwnerResolver(draft.by, draft.community, PlaceIndex(doors=False))
+    matchers = _build_asset_matchers(draft.sheet, draft.get_row_text, owners).values()
 
-    missing = {one: one.find_unlisted_assets(other_list=other_list) for one in matchings if not draft.sheet.partial}
-    if lacking := [asset for some in missing.values() for asset in some]:
-        stored = sum(asset.state != Asset.State.GONE for one in missing for asset in one.inventory.rows)
-        shared_numbers = any(
-            one.inventory.list_by_code(asset.code)[1:] for one, some in missing.items() for asset in some
+    other_list = False
+    if clashes := [clash for matcher in matchers for clash in matcher.find_number_clashes()]:
+        seems_another = any(matcher.looks_like_another_list() for matcher in matchers)
+        other_list = (
+            draft.ask_question(_build_asset_number_clash_question(clashes, another=seems_another)) == OTHER_LIST
         )
-        draft.ask_question(
-            _build_unlisted_assets_question(lacking, part=other_list or shared_numbers or len(lacking) == stored)
-        )
+
+    if draft.sheet.partial:
+        return
+
+    unlisted = [
+        (matcher, asset) for matcher in matchers for asset in matcher.find_unlisted_assets(other_list=other_list)
+    ]
+    if not unlisted:
+        return
+
+    unlisted_assets = [asset for _matcher, asset in unlisted]
+    stored_count = sum(asset.state != Asset.State.GONE for matcher in matchers for asset in matcher.inventory.rows)
+    has_shared_numbers = any(len(matcher.inventory.list_by_code(asset.code)) > 1 for matcher, asset in unlisted)
+    seems_partial = other_list or has_shared_numbers or len(unlisted_assets) == stored_count
+    draft.ask_question(_build_unlisted_assets_question(unlisted_assets, part=seems_partial))
 
 
 def _build_asset_number_clash_question(clashes: list[tuple[AssetRow, Asset]], *, another: bool) -> ImportQuestion:
@@ -371,14 +381,15 @@ def _build_updated_asset(row: ImportRow, stored_asset: Asset, filled_values: dic
     return updated_asset
 
 
-def _format_asset_field(row: Asset, name: str) -> str:
-    value = getattr(row, name)
-    ways: dict[str, Any] = {
+def _format_asset_field(asset: Asset, name: str) -> str:
+    value = getattr(asset, name)
+    if not value:
+        return ""
+
+    formatters: dict[str, Callable[[Any], object]] = {
         "area": amounts.format_area,
         "fen": board_text.format_yuan,
-        "kind": Asset.Kind,
-        "state": Asset.State,
+        "kind": lambda kind: Asset.Kind(kind).label,
+        "state": lambda state: Asset.State(state).label,
     }
-    shown = ways.get(name)
-    said = shown(value) if shown and value else value or ""
-    return str(getattr(said, "label", said))
+    return str(formatters[name](value) if name in formatters else value)

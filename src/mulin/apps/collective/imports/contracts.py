@@ -6,6 +6,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable
 from datetime import date
+from typing import Any
 
 from django.utils.translation import gettext as _
 
@@ -74,9 +75,9 @@ class ContractsImport(CollectiveImport):
             if not row.text(code):
                 row.faults.setdefault(code if code in self.heads else "term", _("不能为空。"))
 
-        return parse_optional_cell(row, "starts_on", date.min, self.day), parse_optional_cell(
-            row, "ends_on", date.min, self.day
-        )
+        starts_on = parse_optional_cell(row, "starts_on", date.min, self.day)
+        ends_on = parse_optional_cell(row, "ends_on", date.min, self.day)
+        return starts_on, ends_on
 
     def _mark_contract_ended(self, row: ImportRow, contract: Contract) -> None:
         """Mark a contract as ended; without an end date, one whose term still runs is recorded as dropped."""
@@ -122,6 +123,22 @@ class ContractsImport(CollectiveImport):
             rise_fen=rise_fen,
         )
 
+    def _require_unchanged(self, stored_contract: Contract, contract: Contract, *, has_same_assets: bool) -> None:
+        """Refuse a row that repeats an earlier row, or that would end or change a stored contract."""
+        require(stored_contract.pk, _("与前面的行重复。"))
+        message_values = {"number": stored_contract.thread.number}
+
+        is_newly_ended = contract.why and not stored_contract.why
+        is_still_running = is_newly_ended and stored_contract.ends_on > min(contract.ends_on, self.today)
+        message = _("该合同已登记为 %(number)s，仍在履行中。如需终止，请在合同页面办理。")
+        require(not is_still_running, message % message_values)
+
+        # `ends_on`, the first of the terms, is not compared once a termination has changed it.
+        term_names = self.TERMS[1:] if stored_contract.why else self.TERMS
+        has_same_terms = all(getattr(stored_contract, name) == getattr(contract, name) for name in term_names)
+        message = _("该合同已登记为 %(number)s，条款与本行不一致。合同不能通过导入修改，请核对，或先作废原合同。")
+        require(has_same_terms and has_same_assets, message % message_values)
+
     def validate_and_queue_row(self, row: ImportRow, books: Books) -> str:
         """Validate one contract row and queue it for writing; return its outcome."""
         if books not in self.lists:
@@ -146,29 +163,10 @@ class ContractsImport(CollectiveImport):
             return "same"
 
         for other_contract in validator.of[leased_assets[0].pk]:
-            if (other_contract.starts_on, build_name_key(other_contract.tenant)) == (
-                contract.starts_on,
-                build_name_key(contract.tenant),
-            ):
-                require(other_contract.pk, _("与前面的行重复。"))
-                is_still_running = (
-                    contract.why
-                    and not other_contract.why
-                    and other_contract.ends_on > min(contract.ends_on, self.today)
-                )
-                message = _("该合同已登记为 %(number)s，仍在履行中。如需终止，请在合同页面办理。")
-                require(not is_still_running, message % {"number": other_contract.thread.number})
-                has_same_terms = all(
-                    getattr(other_contract, name) == getattr(contract, name)
-                    for name in self.TERMS[bool(other_contract.why) :]
-                )
-                message = _(
-                    "该合同已登记为 %(number)s，条款与本行不一致。合同不能通过导入修改，请核对，或先作废原合同。"
-                )
-                require(
-                    has_same_terms and all(other_contract in validator.of[asset.pk] for asset in leased_assets),
-                    message % {"number": other_contract.thread.number},
-                )
+            is_same_tenant = build_name_key(other_contract.tenant) == build_name_key(contract.tenant)
+            if is_same_tenant and other_contract.starts_on == contract.starts_on:
+                has_same_assets = all(other_contract in validator.of[asset.pk] for asset in leased_assets)
+                self._require_unchanged(other_contract, contract, has_same_assets=has_same_assets)
                 return "same"
 
         if contract.ground == Contract.Ground.BEFORE and contract.starts_on < contract.ends_on:
@@ -187,11 +185,16 @@ class ContractsImport(CollectiveImport):
             row.values["arrears"] = arrears
 
         if not row.faults:
-            validator.validate_and_reserve(contract, leased_assets)
-            self.rows[books].append((contract, leased_assets))
-            self.ended |= {identity} if contract.state == Contract.State.DROPPED else set()
+            self._queue_contract(books, contract, leased_assets, identity)
 
         return "new"
+
+    def _queue_contract(self, books: Books, contract: Contract, leased_assets: list[Asset], identity: Any) -> None:
+        _inventory, validator = self.lists[books]
+        validator.validate_and_reserve(contract, leased_assets)
+        self.rows[books].append((contract, leased_assets))
+        if contract.state == Contract.State.DROPPED:
+            self.ended.add(identity)
 
     def write(self, journal: ImportJournal) -> None:
         """Save the validated contracts."""
@@ -222,16 +225,23 @@ def _parse_rent_increase(text: str, head: str) -> tuple[int, int, int]:
 
 def _find_contract_assets(text: str, names: str, inventory: assets.AssetIndex) -> list[Asset]:
     """Find a contract's assets; a name outweighs a row number, which may come from another inventory form."""
-    pairs = (
-        zip(text.split("\n"), names.split("\n"), strict=True) if text.count("\n") == names.count("\n") else [(text, "")]
-    )
-    found: list[Asset] = []
-    for code, name in pairs:
-        called = inventory.list_by_name(name) if code.isdecimal() or inventory.list_by_code(code)[1:] else []
-        called = [asset for asset in called if build_name_key(asset.code) == build_name_key(code)] or called
-        found += called if len(called) == 1 else _parse_asset_list(code, inventory) if code.strip() else []
+    if text.count("\n") == names.count("\n"):
+        codes_and_names = list(zip(text.split("\n"), names.split("\n"), strict=True))
+    else:
+        codes_and_names = [(text, "")]
 
-    return list(dict.fromkeys(found))
+    contract_assets: list[Asset] = []
+    for code, name in codes_and_names:
+        is_code_doubtful = code.isdecimal() or len(inventory.list_by_code(code)) > 1
+        named_assets = inventory.list_by_name(name) if is_code_doubtful else []
+        exact_matches = [asset for asset in named_assets if build_name_key(asset.code) == build_name_key(code)]
+        matches = exact_matches or named_assets
+        if len(matches) == 1:
+            contract_assets += matches
+        elif code.strip():
+            contract_assets += _parse_asset_list(code, inventory)
+
+    return list(dict.fromkeys(contract_assets))
 
 
 def _parse_asset_list(text: str, inventory: assets.AssetIndex) -> list[Asset]:

@@ -27,7 +27,8 @@ from mulin.core.worklog.views.writeup import TITLE, hold_posted_uploads, serve_w
 
 def _build_month_url(event: Event) -> str:
     month = get_period_of_day(event.day, MONTH)
-    return reverse("worklog:list", query={} if month.first <= timezone.localdate() <= month.last else month.query)
+    is_current_month = month.first <= timezone.localdate() <= month.last
+    return reverse("worklog:list", query={} if is_current_month else month.query)
 
 
 def _list_notes_with_reports(event: Event) -> list[tuple[Note, Thread | None]]:
@@ -129,11 +130,15 @@ def show_event(request: Request, number: str, order: int) -> HttpResponse:
         template="worklog/event.html",
         context=partial(_build_event_context, event, viewer),
     )
+
+    registered_actions = {name: entry for name, entry in registered_entries.items() if isinstance(entry, Action)}
     page_actions = {
         "files": _build_files_action(request, event),
-        **{name: entry for name, entry in registered_entries.items() if isinstance(entry, Action)},
+        **registered_actions,
         "delete": _build_delete_action(request, event),
     }
-    links = [*_list_event_links(event), *(entry for entry in registered_entries.values() if isinstance(entry, Link))]
+
+    registered_links = [entry for entry in registered_entries.values() if isinstance(entry, Link)]
+    links = [*_list_event_links(event), *registered_links]
     download_link = Link(_("下载台账"), reverse("worklog:record", args=[number, order]), "download")
     return serve_record(request, record, page_actions, next_step=download_link, links=links)

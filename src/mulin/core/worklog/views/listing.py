@@ -160,15 +160,14 @@ def list_work_log(request: Request) -> HttpResponse:
         listing, views=tabs, actions={"download": _build_download_action(request, selected_events, period)}
     )
 
+    period_links = []
+    for name in SHOWN_PERIODS:
+        url = list_request.build_url(*PERIOD_PARAMETERS, period=name)
+        is_current = get_named_period(name, today) == period
+        period_links.append((PERIOD_LABELS[name], url, is_current))
+
     context = {
-        "periods": [
-            (
-                PERIOD_LABELS[name],
-                list_request.build_url(*PERIOD_PARAMETERS, period=name),
-                get_named_period(name, today) == period,
-            )
-            for name in SHOWN_PERIODS
-        ],
+        "periods": period_links,
         "event_count": len(selected_events),
         "attendance": sum(event.headcount for event in selected_events),
     }
