@@ -46,8 +46,8 @@ def add_months(day: date, months: int) -> date:
     >>> add_months(date(2024, 1, 31), 1).isoformat(), add_months(date(2024, 2, 29), -12).isoformat()
     ('2024-02-29', '2023-02-28')
     """
-    later: date = day + relativedelta(months=months)
-    return later
+    shifted_day: date = day + relativedelta(months=months)
+    return shifted_day
 
 
 def shift_month(day: date, months: int) -> date:

@@ -22,7 +22,7 @@ class VoiceHeard:
 
 @dataclass(frozen=True)
 class MatterOpened:
-    """Event: a staff member opened a matter (a case) from a resident's report."""
+    """Event: a staff member opened a matter from a resident's report."""
 
     number: str
     title: str
@@ -247,7 +247,7 @@ class ResolutionTookEffect:
     matters: tuple[str, ...]
     passed_at: datetime
     at: datetime
-    text: str = ""  # what was resolved: being about a thread is no consent to it
+    text: str = ""  # the resolution's wording, which may also decide against a thread's request
 
 
 @dataclass(frozen=True)

@@ -12,10 +12,10 @@ GC_THRESHOLD = 200_000  # new objects between two collections
 @contextmanager
 def reduce_garbage_collection() -> Iterator[None]:
     """Raise the garbage collector's threshold; tracing a long import's objects would take a fifth of its time."""
-    before = gc.get_threshold()
+    previous_thresholds = gc.get_threshold()
     gc.set_threshold(GC_THRESHOLD)
     try:
         yield
     finally:
-        if before[0] != GC_THRESHOLD:  # else whoever set it sets it back
-            gc.set_threshold(*before)
+        if previous_thresholds[0] != GC_THRESHOLD:  # otherwise an enclosing block raised it, and will restore it
+            gc.set_threshold(*previous_thresholds)

@@ -29,11 +29,11 @@ class Absences:
         >>> Absences({"a": "b", "b": "a"}).find_colleague_at_work("a")
         ''
         """
-        passed = set()
+        visited_refs = set()
         while ref in self.stand_ins:
-            if ref in passed:
+            if ref in visited_refs:
                 return ""
-            passed.add(ref)
+            visited_refs.add(ref)
             ref = self.stand_ins[ref]
         return ref
 
@@ -42,11 +42,14 @@ def load_absences(today: date) -> Absences:
     """Load a day's absences; whoever has lent her role to a colleague is away too."""
     lent_roles = RoleGrant.objects.current(today).exclude(stands_for=None).order_by("pk")
     absences = Absence.objects.filter(starts_on__lte=today, ends_on__gte=today).order_by("pk")
-    pairs = [
+    stand_in_rows = [
         *lent_roles.values_list("stands_for__login__uuid", "login__uuid", "login__is_active"),
         *absences.values_list("login__uuid", "stand_in__uuid", "stand_in__is_active"),
     ]
-    return Absences({f"login:{away}": f"login:{stand_in}" if active else "" for away, stand_in, active in pairs})
+
+    return Absences(
+        {f"login:{away}": f"login:{stand_in}" if active else "" for away, stand_in, active in stand_in_rows}
+    )
 
 
 def _list_staff_holding(grants: QuerySet[RoleGrant]) -> QuerySet[Login]:
@@ -56,8 +59,8 @@ def _list_staff_holding(grants: QuerySet[RoleGrant]) -> QuerySet[Login]:
 
 def list_staff_in_charge_of(viewer: Viewer, today: date) -> QuerySet[Login]:
     """Return the staff whose absence the viewer may record: herself, and those who work where she assigns tasks."""
-    herself = Q(login__uuid__in=parse_ref_uuids([viewer.ref], "login:"))
-    grants = RoleGrant.objects.current(today).filter(herself | viewer.build_scope_filter(ASSIGN, "place__path"))
+    own_grants = Q(login__uuid__in=parse_ref_uuids([viewer.ref], "login:"))
+    grants = RoleGrant.objects.current(today).filter(own_grants | viewer.build_scope_filter(ASSIGN, "place__path"))
     return _list_staff_holding(grants)
 
 
@@ -72,6 +75,8 @@ def list_possible_stand_ins(absent_ids: Iterable[int], today: date) -> QuerySet[
 
 def list_coming_absences(viewer: Viewer, today: date) -> QuerySet[Absence]:
     """Return the present and future absences in which the viewer is away or stands in."""
-    own = parse_ref_uuids([viewer.ref], "login:")
-    absences = Absence.objects.filter(Q(login__uuid__in=own) | Q(stand_in__uuid__in=own), ends_on__gte=today)
+    own_uuids = parse_ref_uuids([viewer.ref], "login:")
+    absences = Absence.objects.filter(
+        Q(login__uuid__in=own_uuids) | Q(stand_in__uuid__in=own_uuids), ends_on__gte=today
+    )
     return absences.select_related("login", "stand_in").order_by("starts_on", "pk")

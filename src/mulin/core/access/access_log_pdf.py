@@ -23,35 +23,38 @@ from mulin.engines import typeset
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 
 PRINTED_PERIOD = timedelta(days=183)
-MOST = 60
+MOST = 60  # headings and paragraphs in one printout
 
 
 def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = True) -> HttpResponse:
     """Render the last half year of a resident's access log by day, with repeats on one day as one line."""
     own_log = Look.objects.filter(subject=person.uuid, at__gte=now - PRINTED_PERIOD)
     # Looks at marks and the purposes of handovers can tell that the resident has a mark.
-    rows = list((own_log if complete else own_log.exclude(field__in=FIELDS)).order_by("-pk")[: MOST * 4])
-    named = get_actor_names_for_data_subject(row.viewer for row in rows)
-    told = get_access_log_field_labels()
+    recent_looks = list((own_log if complete else own_log.exclude(field__in=FIELDS)).order_by("-pk")[: MOST * 4])
+    actor_names = get_actor_names_for_data_subject(row.viewer for row in recent_looks)
+    field_labels = get_access_log_field_labels()
+
     blocks: list[typeset.Heading | typeset.Paragraph] = []
-    given = list(list_data_handovers(person).filter(made_at__gte=now - PRINTED_PERIOD)[:MOST]) if complete else []
-    if given:
-        said = (f"{to_local_date(row.made_at)} {describe_handover(row)}" for row in given)
-        blocks += [typeset.Heading(_("向其他单位提供的记录")), *map(typeset.Paragraph, said)]
-    for day, looks in groupby(rows, key=lambda row: to_local_date(row.at)):
+    handovers = list(list_data_handovers(person).filter(made_at__gte=now - PRINTED_PERIOD)[:MOST]) if complete else []
+    if handovers:
+        handover_lines = (f"{to_local_date(handover.made_at)} {describe_handover(handover)}" for handover in handovers)
+        blocks += [typeset.Heading(_("向其他单位提供的记录")), *map(typeset.Paragraph, handover_lines)]
+
+    for day, days_looks in groupby(recent_looks, key=lambda look: to_local_date(look.at)):
         lines = dict.fromkeys(
             _("%(who)s查看了%(field)s，用途：%(purpose)s")
             % {
-                "who": named.get(row.viewer, _("已删除的账号")),
-                "field": told.get(row.field, row.field),
-                "purpose": _(row.purpose),
+                "who": actor_names.get(look.viewer, _("已删除的账号")),
+                "field": field_labels.get(look.field, look.field),
+                "purpose": _(look.purpose),
             }
-            for row in looks
+            for look in days_looks
         )
         blocks += [
             typeset.Heading(format_english_date(day) if is_english_active() else format_chinese_date(day)),
             *map(typeset.Paragraph, lines),
         ]
+
     if not complete:
         blocks.insert(
             0,
@@ -59,17 +62,21 @@ def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = Tru
                 _("本记录不含身份证号、登记情况的查阅记录和对外提供记录。如有需要，请联系社工另行打印。")
             ),
         )
+
     if not blocks:
         blocks = [typeset.Paragraph(_("近半年没有人查看过您的资料。"))]
-    home = find_community_of_path(person.place_path)
-    whole = find_subdistrict()
-    piece = typeset.LargePrint(
+
+    community = find_community_of_path(person.place_path)
+    subdistrict = find_subdistrict()
+    document = typeset.LargePrint(
         title=_("%(name)s的资料查阅记录") % {"name": person.name},
         blocks=blocks[:MOST],
-        community=home.title if home else _("社区"),
-        phone=choose_duty_phone(home, whole),
+        community=community.title if community else _("社区"),
+        phone=choose_duty_phone(community, subdistrict),
         printed=to_local_date(now),
         english=is_english_active(),
     )
-    discloses = Disclosure([person.uuid], "looks", gettext_noop("打印给本人"))
-    return render_pdf_response("large_print", piece, file="looks", place_path=person.place_path, discloses=discloses)
+    disclosure = Disclosure([person.uuid], "looks", gettext_noop("打印给本人"))
+    return render_pdf_response(
+        "large_print", document, file="looks", place_path=person.place_path, discloses=disclosure
+    )

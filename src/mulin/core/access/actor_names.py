@@ -16,21 +16,21 @@ from mulin.core.i18n.language import choose_localized_name
 
 def parse_ref_uuids(refs: Iterable[str], kind: str) -> list[UUID]:
     """Return the UUIDs of the references that have this prefix, skipping malformed ones."""
-    found = []
+    uuids = []
     for ref in refs:
         if ref.startswith(kind):
             with suppress(ValueError):
-                found.append(UUID(ref.removeprefix(kind)))
-    return found
+                uuids.append(UUID(ref.removeprefix(kind)))
+    return uuids
 
 
 def _query_staff_and_unit_names(
     logins: Iterable[UUID], groups: Iterable[UUID]
 ) -> QuerySet[Login, tuple[UUID, str, str, str]]:
     """Return staff and units in one query: uuid, own name (empty for a unit), and the unit's two names."""
-    rows = Login.objects.filter(uuid__in=logins).exclude(kind=Login.Kind.RESIDENT)
+    named_logins = Login.objects.filter(uuid__in=logins).exclude(kind=Login.Kind.RESIDENT)
     units = Group.objects.filter(uuid__in=groups).values_list("uuid", Value(""), "name", "name_en")
-    return rows.values_list("uuid", "display_name", "group__name", "group__name_en").union(units, all=True)
+    return named_logins.values_list("uuid", "display_name", "group__name", "group__name_en").union(units, all=True)
 
 
 def get_public_actor_names(refs: Iterable[str]) -> dict[str, str]:
@@ -43,17 +43,22 @@ def get_public_actor_names(refs: Iterable[str]) -> dict[str, str]:
             told[f"login:{name}"] = f"{choose_localized_name(*group)} · {shown}" if group[0] else shown
         else:
             told[f"unit:{name}"] = choose_localized_name(*group)
+
     if keys:
         told |= {row.ref: row.name for row in ApiKey.objects.filter(uuid__in=keys)}
+
     return told
 
 
 def get_actor_names_for_data_subject(refs: Iterable[str]) -> dict[str, str]:
     """Return actor names for the person whose data was read; helping neighbours are named too."""
-    wanted = set(refs)
-    told = get_public_actor_names(wanted)
-    rest = Login.objects.filter(uuid__in=parse_ref_uuids(wanted - told.keys(), "login:"))
-    return told | {f"login:{name}": shown for name, shown in rest.values_list("uuid", "display_name")}
+    unique_refs = set(refs)
+    public_names = get_public_actor_names(unique_refs)
+    other_logins = Login.objects.filter(uuid__in=parse_ref_uuids(unique_refs - public_names.keys(), "login:"))
+    return public_names | {
+        f"login:{login_uuid}": display_name
+        for login_uuid, display_name in other_logins.values_list("uuid", "display_name")
+    }
 
 
 def get_access_log_field_labels() -> dict[str, str]:

@@ -40,9 +40,11 @@ class AccessConfig(AppConfig):
         profile.register_profile_section()
         grid_workers.register_tasks()
         retention.register_retention()
+
         appendonly.register_append_only_model(models.Look, gone=models.LookTombstone)
         appendonly.register_append_only_model(models.LookSeal)
         appendonly.register_append_only_model(models.LookTombstone)
+
         checks.register_checks()
         records_entry_text.register(("access",), entry_text.describe_access_entry)
         access_log.register(write_access_log_rows)

@@ -20,84 +20,94 @@ def _verify_access_log() -> Iterator[int | Finding]:
     head = canon.GENESIS
     seq = 0
     last_id = 0
-    heads = {0: canon.GENESIS}
-    removed = _load_access_log_deletion_times()
+    heads_by_seq = {0: canon.GENESIS}
+    deletion_times = _load_access_log_deletion_times()
     for seal in LookSeal.objects.select_related("tombstone").order_by("seq").iterator():
-        where = f"查看记录 {seal.hour:%Y-%m-%d %H}"
+        location = f"查看记录 {seal.hour:%Y-%m-%d %H}"
         seq += 1
         if seal.seq != seq or seal.previous != head:
-            yield Finding(where, f"第 {seal.seq} 次封存接不上前一次")
+            yield Finding(location, f"第 {seal.seq} 次封存接不上前一次")
             seq = seal.seq
-        rows = Look.objects.filter(pk__gt=last_id, pk__lte=seal.last_id).order_by("pk")
-        count, looks = hash_access_log_rows(rows.iterator(chunk_size=2000))
-        tomb = getattr(seal, "tombstone", None)
-        if tomb is not None:
-            yield from _verify_access_log_tombstone(seal, where, still=count, removed=removed.get(seal.seq))
+
+        sealed_looks = Look.objects.filter(pk__gt=last_id, pk__lte=seal.last_id).order_by("pk")
+        count, looks_hash = hash_access_log_rows(sealed_looks.iterator(chunk_size=2000))
+        tombstone = getattr(seal, "tombstone", None)
+        if tombstone is not None:
+            yield from _verify_access_log_tombstone(seal, location, still=count, removed=deletion_times.get(seal.seq))
             count = seal.count
-            looks = tomb.looks
-        text = build_seal_hash_input(seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=seal.count, looks=looks)
+            looks_hash = tombstone.looks
+
+        hash_input = build_seal_hash_input(
+            seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=seal.count, looks=looks_hash
+        )
         if count != seal.count:
-            yield Finding(where, f"这一小时封存时有 {seal.count} 条查看记录，现在有 {count} 条")
-        elif canon.compute_chain_hash(seal.previous, text) != seal.hash:
-            yield Finding(where, "这一小时的查看记录被改动过")
+            yield Finding(location, f"这一小时封存时有 {seal.count} 条查看记录，现在有 {count} 条")
+        elif canon.compute_chain_hash(seal.previous, hash_input) != seal.hash:
+            yield Finding(location, "这一小时的查看记录被改动过")
+
         head = seal.hash
         last_id = seal.last_id
-        heads[seal.seq] = head
+        heads_by_seq[seal.seq] = head
         yield count
+
     chain = Chain.objects.filter(name=CHAIN).first()
     if (chain.seq if chain else 0, chain.head if chain else canon.GENESIS) != (seq, head):
         yield Finding("查看记录", "查看记录的末尾不对，可能被截短")
+
     for day in Day.objects.order_by("date"):
-        printed = json.loads(day.heads).get(CHAIN)
-        if printed and heads.get(printed["seq"]) != printed["head"]:
+        sealed_head = json.loads(day.heads).get(CHAIN)
+        if sealed_head and heads_by_seq.get(sealed_head["seq"]) != sealed_head["head"]:
             yield Finding(day.date.isoformat(), f"{day.date} 封存的查看记录，如今已不是原样")
 
 
 def _verify_access_log_tombstone(
-    seal: LookSeal, where: str, *, still: int, removed: datetime | None
+    seal: LookSeal, location: str, *, still: int, removed: datetime | None
 ) -> Iterator[Finding]:
     """Yield a finding if access log rows marked as deleted still exist, or went unrecorded or too early."""
     if still:
-        yield Finding(where, "这一小时的查看记录已声明到期删除，却还在")
+        yield Finding(location, "这一小时的查看记录已声明到期删除，却还在")
     if removed is None:
-        yield Finding(where, "这一小时的查看记录不在了，台账里没有到期删除的记录")
+        yield Finding(location, "这一小时的查看记录不在了，台账里没有到期删除的记录")
     elif removed < seal.hour + MINIMUM_RETENTION:
-        yield Finding(where, "这一小时的查看记录没有留够六个月就删了")
+        yield Finding(location, "这一小时的查看记录没有留够六个月就删了")
 
 
 def _load_access_log_deletion_times() -> dict[int, datetime]:
     """Return when each seal's access log rows were deleted, according to the register."""
-    told: dict[int, datetime] = {}
-    acts = Entry.objects.filter(thread__kind=KIND, verb="looks.expired").order_by("seq")
-    for at, payload in acts.values_list("at", "payload").iterator():
+    deletion_times: dict[int, datetime] = {}
+    entries = Entry.objects.filter(thread__kind=KIND, verb="looks.expired").order_by("seq")
+    for at, payload in entries.values_list("at", "payload").iterator():
         facts = json.loads(payload)
-        told.update(dict.fromkeys(range(facts["from"], facts["to"] + 1), at))
-    return told
+        deletion_times.update(dict.fromkeys(range(facts["from"], facts["to"] + 1), at))
+    return deletion_times
 
 
 def _verify_role_grants() -> Iterator[int | Finding]:
     """Verify that the role grants in the table are exactly those recorded in the register."""
-    told: dict[str, dict[str, str]] = {}
-    ended: set[str] = set()
-    acts = Entry.objects.filter(thread__kind=KIND, verb__in=["role.granted", "role.ended"]).order_by("seq")
-    for verb, payload in acts.values_list("verb", "payload").iterator():
+    recorded_grants: dict[str, dict[str, str]] = {}
+    ended_uuids: set[str] = set()
+    entries = Entry.objects.filter(thread__kind=KIND, verb__in=["role.granted", "role.ended"]).order_by("seq")
+    for verb, payload in entries.values_list("verb", "payload").iterator():
         refs = json.loads(payload)
         if verb == "role.granted":
-            told[refs["grant"]] = refs
+            recorded_grants[refs["grant"]] = refs
         else:
-            ended.add(refs["grant"])
+            ended_uuids.add(refs["grant"])
+
     for grant in RoleGrant.objects.select_related("login", "place", "stands_for").iterator():
-        said = told.pop(str(grant.uuid), None)
-        where = f"{grant.login.username} {grant.role}"
-        if said is None:
-            yield Finding(where, "这项授权在台账里没有记录")
-        elif said != build_grant_payload(grant):
-            yield Finding(where, "这项授权和台账里记的不一样")
-        elif (grant.ended_at is not None) != (str(grant.uuid) in ended):
-            yield Finding(where, "这项授权是否结束，和台账里记的不一样")
+        recorded_grant = recorded_grants.pop(str(grant.uuid), None)
+        location = f"{grant.login.username} {grant.role}"
+        if recorded_grant is None:
+            yield Finding(location, "这项授权在台账里没有记录")
+        elif recorded_grant != build_grant_payload(grant):
+            yield Finding(location, "这项授权和台账里记的不一样")
+        elif (grant.ended_at is not None) != (str(grant.uuid) in ended_uuids):
+            yield Finding(location, "这项授权是否结束，和台账里记的不一样")
+
         yield 1
-    for name in told:
-        yield Finding(name, "台账里有这项授权，表里却没有了")
+
+    for grant_uuid in recorded_grants:
+        yield Finding(grant_uuid, "台账里有这项授权，表里却没有了")
 
 
 def register_checks() -> None:

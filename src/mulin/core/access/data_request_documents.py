@@ -45,6 +45,7 @@ def build_data_copy_document(person: Person, parts: Sequence[DataCopySection], *
     for part in parts:
         rows.append(("", "", f"【{part.holding.title}】", ""))
         rows += [cells for row in part.rows for cells in _split_into_table_rows(row)]
+
     return typeset.ListSheet(
         title=_("%(name)s的资料副本") % {"name": person.name},
         community=community,
@@ -85,31 +86,34 @@ def build_data_request_answer_letter(
     )
 
 
-def _list_refusal_paragraphs(row: DataRequest, phone: str) -> Iterator[str]:
+def _list_refusal_paragraphs(data_request: DataRequest, phone: str) -> Iterator[str]:
     yield _("您于 %(day)s 提交的“%(kind)s”申请未获同意，理由如下：") % {
-        "day": _format_date(row.asked_at),
-        "kind": row.get_kind_display(),
+        "day": _format_date(data_request.asked_at),
+        "kind": data_request.get_kind_display(),
     }
-    yield row.reason.text if row.reason else ""
+    yield data_request.reason.text if data_request.reason else ""
     yield _("如有异议，您可以拨打 %(phone)s 咨询，也可以向街道办事处或网信部门投诉，或向法院起诉。") % {"phone": phone}
 
 
-def _list_completed_request_paragraphs(row: DataRequest, result: Sequence[ErasureSummary]) -> Iterator[str]:
+def _list_completed_request_paragraphs(data_request: DataRequest, erasures: Sequence[ErasureSummary]) -> Iterator[str]:
     yield _("您于 %(asked)s 提交的“%(kind)s”申请，已于 %(answered)s 办理完毕。") % {
-        "asked": _format_date(row.asked_at),
-        "kind": row.get_kind_display(),
-        "answered": _format_date(row.answered_at),
+        "asked": _format_date(data_request.asked_at),
+        "kind": data_request.get_kind_display(),
+        "answered": _format_date(data_request.answered_at),
     }
-    wrong = Correction.from_request(row)
-    if wrong:
-        yield _("已更正：%(field)s。") % {"field": dict(FIELDS).get(wrong.field, "")}
-    for title, gone, _kept in result:
-        if gone:
-            yield _("%(part)s：已删除 %(n)s 项。") % {"part": title, "n": gone}
-    for title, _gone, kept in result:
-        for number, why in kept:
-            yield _("%(part)s：保留 %(n)s 项，原因：%(why)s") % {"part": title, "n": number, "why": why}
-    if result:
+    correction = Correction.from_request(data_request)
+    if correction:
+        yield _("已更正：%(field)s。") % {"field": dict(FIELDS).get(correction.field, "")}
+
+    for title, erased_count, _retentions in erasures:
+        if erased_count:
+            yield _("%(part)s：已删除 %(n)s 项。") % {"part": title, "n": erased_count}
+
+    for title, _erased_count, retentions in erasures:
+        for retained_count, reason in retentions:
+            yield _("%(part)s：保留 %(n)s 项，原因：%(why)s") % {"part": title, "n": retained_count, "why": reason}
+
+    if erasures:
         yield _("备份中的资料将在几周内到期清除。如使用旧备份恢复系统，我们会按本申请再次删除。")
 
 
@@ -117,7 +121,7 @@ def build_data_copy_json_response(
     person: Person, parts: Sequence[DataCopySection], *, now: datetime, discloses: Disclosure
 ) -> HttpResponse:
     """Return the copy of a person's data as a JSON download, with each row's date, label, text and location."""
-    told = {
+    data_copy = {
         "person": str(person.uuid),
         "made_at": now.isoformat(),
         "parts": [
@@ -138,7 +142,8 @@ def build_data_copy_json_response(
             for part in parts
         ],
     }
-    text = json.dumps(told, ensure_ascii=False, indent=1)
+
+    text = json.dumps(data_copy, ensure_ascii=False, indent=1)
     response = HttpResponse(text, content_type="application/json; charset=utf-8")
     mark_as_download(response, "my-data.json", discloses=discloses)
     response["Cache-Control"] = "no-store"

@@ -31,17 +31,19 @@ class ExportLogMiddleware:
         response = self.get_response(request)
         if response.status_code != HTTPStatus.OK:
             return response
-        declared = find_disclosure(response)
-        if declared is None:
+
+        disclosure = find_disclosure(response)
+        if disclosure is None:
             if _is_download(response):
                 raise ImproperlyConfigured("A download must declare whom it names; see mulin.core.exports.")
         # An anonymous visitor gets personal data only with a receipt, and so only their own.
-        elif declared is not NOBODY and request.method != "HEAD" and request.viewer.ref:
+        elif disclosure is not NOBODY and request.method != "HEAD" and request.viewer.ref:
             write_access_log_rows(
-                subjects=dict.fromkeys(filter(None, declared.people)),
-                field=declared.field,
-                purpose=declared.purpose,
+                subjects=dict.fromkeys(filter(None, disclosure.people)),
+                field=disclosure.field,
+                purpose=disclosure.purpose,
                 by=request.viewer,
                 now=timezone.now(),
             )
+
         return response

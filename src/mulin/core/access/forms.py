@@ -20,8 +20,8 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict, is_community_alone, list_communities
 
 
-def _build_digits_input(**more: str) -> forms.TextInput:
-    return forms.TextInput(attrs={"inputmode": "numeric", "autocomplete": "off", "class": "digits", **more})
+def _build_digits_input(**extra_attrs: str) -> forms.TextInput:
+    return forms.TextInput(attrs={"inputmode": "numeric", "autocomplete": "off", "class": "digits", **extra_attrs})
 
 
 class IdempotentForm(forms.Form):
@@ -82,10 +82,10 @@ class NewPasswordForm(forms.Form):
 
     def clean_again(self) -> str:
         """Check that the two passwords are the same."""
-        again: str = self.cleaned_data["again"]
-        if again != self.cleaned_data.get("password"):
+        repeated_password: str = self.cleaned_data["again"]
+        if repeated_password != self.cleaned_data.get("password"):
             raise forms.ValidationError(_("两次输入的密码不一致。"))
-        return again
+        return repeated_password
 
 
 class ChangePasswordForm(NewPasswordForm):
@@ -149,7 +149,7 @@ class CardSignInForm(NextUrlForm):
 
     def __init__(self, *args: Any, read: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        if read:
+        if read:  # the QR code was scanned, so the card is already known
             del self.fields["number"]
 
 
@@ -187,10 +187,12 @@ class _RoleAtPlaceMixin(PlaceChoicesMixin):
 
     def clean(self) -> dict[str, Any]:
         """Supply the place that was not asked for."""
-        data = super().clean() or {}
+        cleaned_data = super().clean() or {}
         if "place" not in self.fields:
-            data["place"] = find_subdistrict() if data.get("role") == "steward" else list_communities().get()
-        return data
+            cleaned_data["place"] = (
+                find_subdistrict() if cleaned_data.get("role") == "steward" else list_communities().get()
+            )
+        return cleaned_data
 
 
 class StaffLoginForm(_RoleAtPlaceMixin, _LoginForm):
@@ -275,7 +277,7 @@ class StandInForm(forms.Form):
 
     def __init__(self, *args: Any, grants: QuerySet[RoleGrant], colleagues: QuerySet[Login], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        chosen: Any = self.fields
-        chosen["grant"].queryset = grants
-        chosen["login"].queryset = colleagues
-        chosen["grant"].label_from_instance = lambda row: f"{ROLES[row.role].name} · {row.place.title}"
+        fields: Any = self.fields
+        fields["grant"].queryset = grants
+        fields["login"].queryset = colleagues
+        fields["grant"].label_from_instance = lambda grant: f"{ROLES[grant.role].name} · {grant.place.title}"

@@ -42,14 +42,16 @@ def list_grid_worker_candidates(paths: Iterable[str], today: date) -> dict[str, 
         for path in wanted:
             if path.startswith(at):
                 found[path][f"{PREFIX}{login}"] = name
+
     return found
 
 
 def get_grid_worker_names(grids: Iterable[Grid], today: date) -> dict[int, str]:
     """Return each grid's worker's name by grid primary key, omitting those who no longer work there."""
-    staffed = [grid for grid in grids if grid.worker]
-    candidates = list_grid_worker_candidates((grid.place_path for grid in staffed), today)
-    return {grid.pk: name for grid in staffed if (name := candidates[grid.place_path].get(grid.worker))}
+    staffed_grids = [grid for grid in grids if grid.worker]
+    candidates = list_grid_worker_candidates((grid.place_path for grid in staffed_grids), today)
+
+    return {grid.pk: name for grid in staffed_grids if (name := candidates[grid.place_path].get(grid.worker))}
 
 
 def _strip_dashes(text: Func) -> Replace:
@@ -63,6 +65,7 @@ def _list_grids_whose_worker_left(viewer: Viewer, now: datetime) -> QuerySet[Gri
         who=_strip_dashes(Cast("login__uuid", TextField())), home=Cast(OuterRef("place_path"), TextField())
     )
     worker_grants = grants.filter(who=OuterRef("who"), home__startswith=Cast("place__path", TextField()))
+
     rows = Grid.objects.filter(viewer.build_scope_filter(MANAGE)).exclude(worker="")
     return rows.annotate(who=_strip_dashes(Substr("worker", len(PREFIX) + 1)), today=Value(today)).filter(
         ~Exists(worker_grants)

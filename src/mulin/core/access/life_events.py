@@ -35,16 +35,18 @@ def _list_active_resident_logins(_now: datetime) -> QuerySet[Login]:
 
 def _end_cards_and_logins(work: DepartureContext) -> None:
     work.update_rows(_list_active_cards(work.now).filter(person=work.person), revoked_at=work.now)
-    own = _list_active_resident_logins(work.now).filter(person=work.person)
-    for login in own:
+    resident_logins = _list_active_resident_logins(work.now).filter(person=work.person)
+    for login in resident_logins:
         end_sessions(login)
-    work.update_rows(own, is_active=False)
+
+    work.update_rows(resident_logins, is_active=False)
     active_logins = Login.objects.filter(Q(person=work.person) | Q(resident=work.person), is_active=True)
     for login in active_logins.order_by("pk"):
         if work.died:
-            with suppress(LastSteward):  # nobody could open any account again
+            with suppress(LastSteward):  # the last administrator stays, or nobody could manage logins
                 disable_login(login, by=SYSTEM, now=work.now)
                 work.add_undo_note(login.pk)
+
         work.open_vacancy(
             f"login:{login.uuid}",
             "工作账号，请核实是否停用、由谁接手" if login.is_active else "工作账号已停用，请安排别人接手",

@@ -15,8 +15,8 @@ from mulin.core.people.models import Person
 def _disable_duplicate_resident_login(work: MergeContext) -> None:
     """Disable the second of two resident logins; a second login that is a worker's stays enabled."""
     if Login.objects.filter(person=work.kept).exists():
-        second = Login.objects.filter(person=work.other, kind=Login.Kind.RESIDENT, is_active=True)
-        work.update_rows(second, is_active=False)
+        duplicate_login = Login.objects.filter(person=work.other, kind=Login.Kind.RESIDENT, is_active=True)
+        work.update_rows(duplicate_login, is_active=False)
 
 
 def _list_active_card_counts(person: Person) -> Iterator[RecordFigure]:

@@ -121,11 +121,12 @@ class SecondFactor(TOTPDevice):  # type: ignore[misc]
 
     def verify_token(self, token: str) -> bool:
         """Return whether a TOTP code is valid now, also for a device set up under a former secret key."""
+        # The loop sets `self.under`, because the parent class reads the key through `bin_key`.
         for self.under in (None, *map(str, settings.SECRET_KEY_FALLBACKS)):
-            fits = bool(super().verify_token(token))
-            if fits:
+            is_valid = bool(super().verify_token(token))
+            if is_valid:
                 break
-        return fits
+        return is_valid
 
     def get_throttle_factor(self) -> int:
         """Turn off the device's own throttling: the shared rate limits count attempts and tell the user."""
@@ -149,7 +150,7 @@ class CodeSheet(models.Model):
 
     login = models.ForeignKey(Login, on_delete=models.CASCADE, related_name="code_sheets")
     seed = models.CharField(max_length=40)  # useless without the server's secret key
-    used = models.PositiveSmallIntegerField(default=0)
+    used = models.PositiveSmallIntegerField(default=0)  # how many codes have been used
     created_at = models.DateTimeField()
 
     @property
@@ -206,7 +207,7 @@ class TakenTask(models.Model):
     login = models.ForeignKey(Login, on_delete=models.CASCADE, related_name="+")
     at = models.DateTimeField()
     assigned_by = models.ForeignKey(Login, on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
-    acknowledged = models.BooleanField(default=False, db_default=False)  # she has seen the notice of the assignment
+    acknowledged = models.BooleanField(default=False, db_default=False)  # the assignee has seen the notice
 
 
 class Absence(models.Model):
@@ -250,8 +251,8 @@ class Card(models.Model):
     number = models.CharField(max_length=12, unique=True)
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="cards")
     token_mac = models.CharField(max_length=64, unique=True)
-    pin = models.CharField(max_length=160)
-    failures = models.PositiveSmallIntegerField(default=0)
+    pin = models.CharField(max_length=160)  # a slow hash of the PIN's MAC
+    failures = models.PositiveSmallIntegerField(default=0)  # wrong PINs in a row
     locked_at = models.DateTimeField(null=True, blank=True)
     issued_at = models.DateTimeField()
     revoked_at = models.DateTimeField(null=True, blank=True)
@@ -295,6 +296,7 @@ class ApiKey(models.Model):
     revoked_at = models.DateTimeField(null=True, blank=True)
     uses = models.PositiveIntegerField(default=0, db_default=0)
     used_at = models.DateTimeField(null=True, blank=True)
+    # The network address of the last request.
     used_from = models.CharField(max_length=45, blank=True, default="", db_default="")
 
     @property
@@ -319,10 +321,10 @@ class Attempt(models.Model):
 class Look(models.Model):
     """An access log row: who read which sensitive field of whom, when and why. Append-only; its subject can read it."""
 
-    subject = models.UUIDField(db_index=True)
+    subject = models.UUIDField(db_index=True)  # the person or login whose data was read
     field = models.CharField(max_length=40)
     purpose = models.CharField(max_length=120)
-    viewer = models.CharField(max_length=60)
+    viewer = models.CharField(max_length=60)  # the reader's actor reference
     at = models.DateTimeField()
 
 
@@ -336,7 +338,7 @@ class LookSeal(models.Model):
     hour = models.DateTimeField(unique=True)
     last_id = models.PositiveBigIntegerField()
     count = models.PositiveIntegerField()
-    previous = models.CharField(max_length=64)
+    previous = models.CharField(max_length=64)  # the hash of the previous seal
     hash = models.CharField(max_length=64)
 
 
@@ -350,5 +352,5 @@ class LookTombstone(models.Model):
     seal = models.OneToOneField(LookSeal, on_delete=models.PROTECT, related_name="tombstone")
     first_id = models.PositiveBigIntegerField()
     last_id = models.PositiveBigIntegerField()
-    looks = models.CharField(max_length=64)
+    looks = models.CharField(max_length=64)  # the hash of the deleted rows
     at = models.DateTimeField()

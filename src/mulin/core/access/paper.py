@@ -19,10 +19,10 @@ from mulin.engines.typeset.rendering import DocumentKind
 
 def get_letterhead(path: str) -> tuple[str, str]:
     """Return the community name and duty telephone that head a document from a place."""
-    home = find_community_of_path(path)
-    whole = find_subdistrict()
-    name = home.name if home else (whole.name if whole else _("社区"))
-    return name, choose_duty_phone(home, whole)
+    community = find_community_of_path(path)
+    subdistrict = find_subdistrict()
+    name = community.name if community else (subdistrict.name if subdistrict else _("社区"))
+    return name, choose_duty_phone(community, subdistrict)
 
 
 def build_card_document(card: Card, link: str) -> typeset.Card:

@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.access.models import Login
 
-# what is left of a password when digits and signs around it are taken away
+# Common phrases, compared after the digits and signs around a password are stripped.
 PHRASES = frozenset(
     """
     woaini woaininimen woaiwojia woaizhongguo woaibeijing woaiwozijiwoaini wodemima mimajiushimima wangjile
@@ -63,27 +63,38 @@ def is_predictable_password(password: str) -> bool:
     text = _normalize_password(password)
     if not text or text.isdigit() or len(set(text)) < 4:
         return True
-    bare = re.sub(r"[\W_]", "", text)
-    unit = (bare + bare).find(bare, 1)  # the length after which it repeats itself
-    if 0 < unit <= len(bare) // 2 and unit <= 6:
+
+    alphanumeric = re.sub(r"[\W_]", "", text)
+    period = (alphanumeric + alphanumeric).find(alphanumeric, 1)  # the length after which it repeats itself
+    if 0 < period <= len(alphanumeric) // 2 and period <= 6:
         return True
-    if any(bare in row * 2 or bare in row[::-1] * 2 for row in ROWS) or _consists_of_keyboard_runs(bare):
+    if any(alphanumeric in row * 2 or alphanumeric in row[::-1] * 2 for row in ROWS) or _consists_of_keyboard_runs(
+        alphanumeric
+    ):
         return True
-    core = _EDGE.sub("", text)
-    return core in PHRASES or re.sub(r"[\d\W_]", "", core) in PHRASES
+
+    phrase = _EDGE.sub("", text)
+    return phrase in PHRASES or re.sub(r"[\d\W_]", "", phrase) in PHRASES
 
 
 def _consists_of_keyboard_runs(text: str) -> bool:
     """Return whether a text is made only of runs of three or more adjacent keys, such as qwe123asd456."""
     rows = [*ROWS, *(row[::-1] for row in ROWS)]
-    at = 0
-    while at < len(text):
-        run = max(
-            (size for row in rows for size in range(3, len(text) - at + 1) if text[at : at + size] in row), default=0
+    position = 0
+    while position < len(text):
+        longest_run = max(
+            (
+                size
+                for row in rows
+                for size in range(3, len(text) - position + 1)
+                if text[position : position + size] in row
+            ),
+            default=0,
         )
-        if not run:
+        if not longest_run:
             return False
-        at += run
+        position += longest_run
+
     return True
 
 

@@ -31,25 +31,25 @@ def start_pending_sign_in(request: HttpRequest, login: Login, *, onward: str, no
 
 def find_pending_login(request: HttpRequest, *, now: datetime) -> Login | None:
     """Return the half-signed-in login; None after ten minutes, a password change or its being disabled."""
-    kept = request.session.get(KEY)
-    if not kept or now.timestamp() - kept["at"] >= TIMEOUT.total_seconds():
+    pending = request.session.get(KEY)
+    if not pending or now.timestamp() - pending["at"] >= TIMEOUT.total_seconds():
         return None
-    login = Login.objects.select_related("group", "person").filter(uuid=kept["login"], is_active=True).first()
-    if login is None or not constant_time_compare(kept["hash"], login.get_session_auth_hash()):
+    login = Login.objects.select_related("group", "person").filter(uuid=pending["login"], is_active=True).first()
+    if login is None or not constant_time_compare(pending["hash"], login.get_session_auth_hash()):
         return None
     return login
 
 
 def get_pending_next_url(request: HttpRequest) -> str:
     """Return the URL the user wanted before entering the password."""
-    kept = request.session.get(KEY)
-    return str(kept["next"]) if kept else ""
+    pending = request.session.get(KEY)
+    return str(pending["next"]) if pending else ""
 
 
 def clean_redirect_url(request: HttpRequest, target: str) -> str:
     """Return a redirect URL if it is on this host, and "" otherwise."""
-    here = {request.get_host()}
-    return target if url_has_allowed_host_and_scheme(target, here, require_https=request.is_secure()) else ""
+    allowed_hosts = {request.get_host()}
+    return target if url_has_allowed_host_and_scheme(target, allowed_hosts, require_https=request.is_secure()) else ""
 
 
 def register_landing_page(choose: Callable[[Login], str]) -> None:
@@ -60,7 +60,8 @@ def register_landing_page(choose: Callable[[Login], str]) -> None:
 def get_landing_url(login: Login) -> str:
     """Return a login's first page: a registered choice, else `MULIN_LANDING` for its kind, else the home page."""
     for choose in _LANDINGS.values():
-        if address := choose(login):
-            return address
-    chosen: dict[str, str] = getattr(settings, "MULIN_LANDING", {})
-    return chosen.get(login.kind, "/")
+        if url := choose(login):
+            return url
+
+    urls_by_kind: dict[str, str] = getattr(settings, "MULIN_LANDING", {})
+    return urls_by_kind.get(login.kind, "/")

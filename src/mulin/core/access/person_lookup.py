@@ -52,17 +52,21 @@ def find_people_by_typed_text(typed: str, viewer: Viewer, *, within: str = "") -
     """Return the people a typed text may mean (one more than are shown), and whether the match is certain."""
     card = find_scanned_or_typed_card(typed)
     if card is not None:
-        rows = gate.filter_visible(Person.objects.filter(pk=card.person_id), viewer, "search")
-        holder = list(rows.select_related("place"))
-        return holder, bool(holder)
-    name, exact = queries.find_people_by_typed_name(typed, viewer)
-    sure = bool(exact)
-    if not exact and name and build_name_key(name) != build_name_key(typed):  # the name is known, behind another door
-        exact = queries.find_people_by_typed_name(name, viewer)[1]
-    if exact := [one for one in exact if one.place_path.startswith(within)]:
-        return exact, sure
-    found = queries.search_people(typed, viewer=viewer, within=within) if typed.strip() else Person.objects.none()
-    people = list(found[: MOST + 1])
+        visible_people = gate.filter_visible(Person.objects.filter(pk=card.person_id), viewer, "search")
+        holders = list(visible_people.select_related("place"))
+        return holders, bool(holders)
+
+    name, namesakes = queries.find_people_by_typed_name(typed, viewer)
+    is_certain = bool(namesakes)
+    if (
+        not namesakes and name and build_name_key(name) != build_name_key(typed)
+    ):  # the name is known, behind another door
+        namesakes = queries.find_people_by_typed_name(name, viewer)[1]
+    if namesakes := [one for one in namesakes if one.place_path.startswith(within)]:
+        return namesakes, is_certain
+
+    matches = queries.search_people(typed, viewer=viewer, within=within) if typed.strip() else Person.objects.none()
+    people = list(matches[: MOST + 1])
     return people, bool(people and (search.find_card_holder(typed) or phone.parse_phone_search(typed)))
 
 
@@ -76,25 +80,27 @@ def find_people_by_card_or_initials(typed: str, viewer: Viewer, *, home: Place) 
         return find_people_by_typed_text(typed, viewer)
     if not may_be_initials(typed):
         return [], False
-    found = list(queries.search_people(typed, viewer=viewer, within=get_community_path(home.path))[: MOST + 1])
-    there = [person for person in found if home.kind == Kind.DOOR and person.place_id == home.pk]
-    if len(there) == 1:
-        return there, True
-    if len(found) > MOST:
+
+    people = list(queries.search_people(typed, viewer=viewer, within=get_community_path(home.path))[: MOST + 1])
+    people_at_door = [person for person in people if home.kind == Kind.DOOR and person.place_id == home.pk]
+    if len(people_at_door) == 1:
+        return people_at_door, True
+    if len(people) > MOST:
         raise disambiguation.build_too_many_matches_refusal(typed)
-    return found, False
+
+    return people, False
 
 
 def get_person_by_typed_text(typed: str, viewer: Viewer) -> Person:
     """Return the one person a typed text certainly means; refuse otherwise."""
-    found, sure = find_people_by_typed_text(typed, viewer)
-    return found[0] if sure and len(found) == 1 else queries.get_person_by_typed_name(typed, viewer)
+    people, is_certain = find_people_by_typed_text(typed, viewer)
+    return people[0] if is_certain and len(people) == 1 else queries.get_person_by_typed_name(typed, viewer)
 
 
 def resolve_person_field(form: forms.Form, name: str, viewer: Viewer, *, door: str = "") -> Person:
     """Return the person a submitted form field means; if uncertain, the form asks below the field."""
     typed = f"{form.cleaned_data[name]} {door}".strip()
-    found, sure = find_people_by_typed_text(typed, viewer)
-    if not found:
-        return queries.get_person_by_typed_name(typed, viewer)  # which says why
-    return disambiguation.resolve_person_or_ask(form, name, found, sure=sure)
+    people, is_certain = find_people_by_typed_text(typed, viewer)
+    if not people:
+        return queries.get_person_by_typed_name(typed, viewer)  # raises the refusal that explains why
+    return disambiguation.resolve_person_or_ask(form, name, people, sure=is_certain)

@@ -56,9 +56,9 @@ def _list_sign_in_data(person: Person) -> Iterator[PersonalDataRow]:
     where = _("登录")
     login = _find_person_login(person)
     if login is not None:
-        stays = _explain_why_login_is_retained() if _is_staff(login) else ""
+        retention_reason = _explain_why_login_is_retained() if _is_staff(login) else ""
         text = f"{login.display_name} · {login.username} · {login.get_kind_display()}"
-        yield PersonalDataRow(login.created_at, _("账号"), text, where, stays)
+        yield PersonalDataRow(login.created_at, _("账号"), text, where, retention_reason)
         for grant in login.role_grants.select_related("place").order_by("pk"):
             yield PersonalDataRow(
                 grant.starts_on,
@@ -67,6 +67,7 @@ def _list_sign_in_data(person: Person) -> Iterator[PersonalDataRow]:
                 where,
                 _explain_why_role_grant_retained(),
             )
+
         if not _is_staff(login):
             for session in list_login_sessions(login):
                 yield PersonalDataRow(
@@ -74,14 +75,16 @@ def _list_sign_in_data(person: Person) -> Iterator[PersonalDataRow]:
                 )
             for device in TOTPDevice.objects.filter(user=login).order_by("pk"):
                 yield PersonalDataRow(None, _("两步验证"), device.name, where)
-    for work in person.work_logins.order_by("pk"):
+
+    for work_login in person.work_logins.order_by("pk"):
         yield PersonalDataRow(
-            work.created_at,
+            work_login.created_at,
             _("账号"),
-            f"{work.display_name} · {work.username}",
+            f"{work_login.display_name} · {work_login.username}",
             where,
             _explain_why_login_is_retained(),
         )
+
     for card in person.cards.order_by("pk"):
         state = _("已停用") if card.revoked_at else _("在用")
         yield PersonalDataRow(card.issued_at, _("邻里卡"), f"{card.number} · {state}", where)
@@ -101,14 +104,16 @@ def _erase_sign_in_data(person: Person, by: Viewer, now: datetime) -> ErasureRes
     """Delete a resident's cards, sessions and login; a staff login stays, anonymised and unlinked."""
     if person.work_logins.filter(is_active=True).exists():
         raise Refusal(_("该居民仍有工作人员账号，请管理员先停用账号再删除。"))
+
     person.work_logins.update(resident=None, display_name=ERASED_NAME, sentences="")
-    gone = _erase_cards(person, now=now)
-    stays = []
+    erased_count = _erase_cards(person, now=now)
+    retention_reasons = []
     login = _find_person_login(person)
     if login is None:
-        return ErasureResult(gone)
+        return ErasureResult(erased_count)
     if by.ref == f"login:{login.uuid}":
         raise Refusal(_("不能为本人办理删除，请由其他同事办理。"))
+
     if _is_staff(login):
         if login.is_active:
             raise Refusal(_("该居民仍有工作人员账号，请管理员先停用账号再删除。"))
@@ -116,11 +121,14 @@ def _erase_sign_in_data(person: Person, by: Viewer, now: datetime) -> ErasureRes
         login.display_name = ERASED_NAME
         login.sentences = ""
         login.save(update_fields=["person", "display_name", "sentences"])
-        return ErasureResult(gone, ((1, _explain_why_login_is_retained()),))
+        return ErasureResult(erased_count, ((1, _explain_why_login_is_retained()),))
+
     for session in list_login_sessions(login):
         session.delete()
-        gone += 1
-    gone += TOTPDevice.objects.filter(user=login).delete()[0]
+        erased_count += 1
+
+    erased_count += TOTPDevice.objects.filter(user=login).delete()[0]
+
     # The register refers to its role grants, so this login is anonymised instead of deleted.
     if login.role_grants.exists():
         end_sessions(login)
@@ -130,18 +138,19 @@ def _erase_sign_in_data(person: Person, by: Viewer, now: datetime) -> ErasureRes
         login.is_active = False
         login.password = make_password(None)
         login.save()
-        stays = [_explain_why_role_grant_retained()] * login.role_grants.count()
+        retention_reasons = [_explain_why_role_grant_retained()] * login.role_grants.count()
     else:
         login.delete()
-    return ErasureResult(gone + 1, tuple(personal_data.count_retention_reasons(stays)))
+
+    return ErasureResult(erased_count + 1, tuple(personal_data.count_retention_reasons(retention_reasons)))
 
 
 def _erase_cards(person: Person, *, now: datetime) -> int:
-    live = list(person.cards.filter(revoked_at=None))
-    if live:
-        with open_access_register_transaction(person.place_path, by=SYSTEM, now=now) as acts:
-            for card in live:
-                acts.add_entry("card.revoked", card=str(card.uuid))
+    active_cards = list(person.cards.filter(revoked_at=None))
+    if active_cards:
+        with open_access_register_transaction(person.place_path, by=SYSTEM, now=now) as entries:
+            for card in active_cards:
+                entries.add_entry("card.revoked", card=str(card.uuid))
     return Card.objects.filter(person=person).delete()[0]
 
 
@@ -150,18 +159,19 @@ def _explain_why_access_log_retained() -> str:
 
 
 def _list_access_log_data(person: Person) -> Iterator[PersonalDataRow]:
-    stays = _explain_why_access_log_retained()
-    rows = list(Look.objects.filter(subject=person.uuid).order_by("pk"))
-    named = get_actor_names_for_data_subject(row.viewer for row in rows)
-    told = get_access_log_field_labels()
-    for row in rows:
-        who = named.get(row.viewer, _("已删除的账号"))
+    retention_reason = _explain_why_access_log_retained()
+    looks = list(Look.objects.filter(subject=person.uuid).order_by("pk"))
+    actor_names = get_actor_names_for_data_subject(look.viewer for look in looks)
+    field_labels = get_access_log_field_labels()
+
+    for look in looks:
+        reader_name = actor_names.get(look.viewer, _("已删除的账号"))
         text = _("%(who)s查看了%(field)s，用途：%(purpose)s") % {
-            "who": who,
-            "field": told.get(row.field, row.field),
-            "purpose": row.purpose,
+            "who": reader_name,
+            "field": field_labels.get(look.field, look.field),
+            "purpose": look.purpose,
         }
-        yield PersonalDataRow(row.at, _("资料查阅"), text, _("查阅记录"), stays)
+        yield PersonalDataRow(look.at, _("资料查阅"), text, _("查阅记录"), retention_reason)
 
 
 def _preview_access_log_erasure(person: Person) -> Iterator[ErasureOutcome]:
@@ -177,22 +187,24 @@ def _count_retained_access_log(person: Person, by: Viewer, now: datetime) -> Era
 def _list_entries_about_person(person: Person) -> QuerySet[Entry]:
     """Return the register entries made by a person's resident login or on their behalf; they hold no names."""
     login = _find_person_login(person)
-    said = Q(on_behalf_of=str(person.uuid))
+    about_person = Q(on_behalf_of=str(person.uuid))
     if login is not None and not _is_staff(login):
-        said |= Q(actor=f"login:{login.uuid}")
-    return Entry.objects.filter(said).select_related("thread").order_by("seq")
+        about_person |= Q(actor=f"login:{login.uuid}")
+    return Entry.objects.filter(about_person).select_related("thread").order_by("seq")
 
 
 def _list_submitted_files(person: Person) -> list[Attachment]:
     """Return the attachments a person submitted: those named in one of their register entries."""
-    given = {
-        name
-        for line in parse_entry_rows(_list_entries_about_person(person))
-        for name in line.payload.get("photos", ())
-        if isinstance(name, str)
+    file_hashes = {
+        file_hash
+        for entry_data in parse_entry_rows(_list_entries_about_person(person))
+        for file_hash in entry_data.payload.get("photos", ())
+        if isinstance(file_hash, str)
     }
-    threads = {entry.thread_id for entry in _list_entries_about_person(person)}
-    return list(Attachment.objects.filter(thread__in=threads, sha256__in=given).select_related("thread").order_by("pk"))
+    thread_ids = {entry.thread_id for entry in _list_entries_about_person(person)}
+    return list(
+        Attachment.objects.filter(thread__in=thread_ids, sha256__in=file_hashes).select_related("thread").order_by("pk")
+    )
 
 
 def _explain_why_entries_are_retained() -> str:
@@ -205,31 +217,34 @@ def _list_personal_data_in_register(person: Person) -> Iterator[PersonalDataRow]
         yield PersonalDataRow(
             entry.at, _("公开台账记录"), describe_entry(entry.thread.kind, line)[0], entry.thread.number, stays
         )
+
     for file in _list_submitted_files(person):
         yield PersonalDataRow(file.at, _("提交的照片或文件"), file.caption or file.content_type, file.thread.number)
 
 
 def _preview_entry_erasure(person: Person) -> Iterator[ErasureOutcome]:
     entries = _list_entries_about_person(person)
-    naming = entries.filter(thread=OuterRef("thread"), payload__contains=OuterRef("sha256"))
+    entries_naming_file = entries.filter(thread=OuterRef("thread"), payload__contains=OuterRef("sha256"))
     yield ErasureOutcome(entries, _explain_why_entries_are_retained())
-    yield ErasureOutcome(Attachment.objects.filter(Exists(naming), thread__in=entries.values("thread")))
+    yield ErasureOutcome(Attachment.objects.filter(Exists(entries_naming_file), thread__in=entries.values("thread")))
 
 
 def _erase_submitted_files(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    gone = 0
+    erased_count = 0
     for file in _list_submitted_files(person):
         attachments.delete_attachment(file, by=by, now=now)
-        gone += 1
+        erased_count += 1
+
     return ErasureResult(
-        gone, tuple(personal_data.count_retention_reasons(row.stays for row in _list_personal_data_in_register(person)))
+        erased_count,
+        tuple(personal_data.count_retention_reasons(row.stays for row in _list_personal_data_in_register(person))),
     )
 
 
 def _list_people_with_work_login() -> QuerySet[Any, Any]:
     """Return the people who have an active staff or unit login."""
-    working = Login.objects.filter(is_active=True).exclude(kind=Login.Kind.RESIDENT)
-    return working.exclude(person=None, resident=None).values(who=Coalesce("person", "resident"))
+    work_logins = Login.objects.filter(is_active=True).exclude(kind=Login.Kind.RESIDENT)
+    return work_logins.exclude(person=None, resident=None).values(who=Coalesce("person", "resident"))
 
 
 def register_personal_data() -> None:

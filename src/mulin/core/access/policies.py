@@ -20,6 +20,7 @@ class LoginPolicy:
         """Return the viewer's own and managed logins; for the purpose `name`, staff get all active colleagues."""
         if purpose == "name":
             return rows.filter(kind=Login.Kind.STAFF, is_active=True) if viewer.grants else rows.none()
+
         own = viewer.ref.removeprefix("login:") if viewer.ref.startswith("login:") else None
         return rows.filter(
             (Q(uuid=own) if own else Q(pk__in=[]))

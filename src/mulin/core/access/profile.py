@@ -15,7 +15,7 @@ from mulin.core.people.models import DataRequest, Person
 from mulin.core.workbench import Link
 from mulin.core.workbench.action_pages import Text
 
-CARDS = 20
+CARDS = 20  # the most cards shown on the page
 
 
 def get_data_request_labels() -> dict[str, Text]:
@@ -25,23 +25,28 @@ def get_data_request_labels() -> dict[str, Text]:
 
 
 def _build_access_profile_section(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
-    part = profile.ProfileSection()
-    rights = _("授权与权利")
+    section = profile.ProfileSection()
+    rights_heading = _("授权与权利")
     if gate.has_permission(viewer, "card.issue", person):
-        part.context["cards"] = [
+        section.context["cards"] = [
             (card, tokens.format_code_in_groups(card.number)) for card in queries.list_person_cards(person)[:CARDS]
         ]
-        part.folds.append("access/cards.html")
+        section.folds.append("access/cards.html")
         if not person.died:
             url = reverse("access:cards", args=[person.uuid])
-            part.links.append(Link(_("发放或补办邻里卡"), url, "qr-code", _("服务"), frequent=True))
+            section.links.append(Link(_("发放或补办邻里卡"), url, "qr-code", _("服务"), frequent=True))
+
     if gate.has_permission(viewer, "people.edit", person):
         url = reverse("access:rights", args=[person.uuid])
-        part.links += [
-            Link(label, f"{url}?kind={kind}", "file-text", rights) for kind, label in get_data_request_labels().items()
+        section.links += [
+            Link(label, f"{url}?kind={kind}", "file-text", rights_heading)
+            for kind, label in get_data_request_labels().items()
         ]
-    part.links.append(Link(_("打印查阅记录"), reverse("access:looks_sheet_for", args=[person.uuid]), "printer", rights))
-    return part
+
+    section.links.append(
+        Link(_("打印查阅记录"), reverse("access:looks_sheet_for", args=[person.uuid]), "printer", rights_heading)
+    )
+    return section
 
 
 def register_profile_section() -> None:

@@ -20,8 +20,8 @@ def render_qr_svg(text: str, label: str) -> SafeString:
     path = "".join(
         f"M{x + QUIET_ZONE} {y + QUIET_ZONE}h1v1h-1z"
         for y, row in enumerate(code.matrix)
-        for x, dark in enumerate(row)
-        if dark
+        for x, is_dark in enumerate(row)
+        if is_dark
     )
     return format_html(
         '<svg class="qr" role="img" aria-label="{}" viewBox="0 0 {side} {side}" width="{wide}" height="{wide}" '

@@ -16,7 +16,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind, Membership, Office
 from mulin.core.people.models import Person
 
-# The ways to work for a unit. Every judgement asks them, so they are put together once.
+# The four ways to work for a unit. Built once, because every check for a conflict of interest needs them.
 _BY_LOGIN = Login.objects.filter(is_active=True, group__answers=True).values_list("group__uuid")
 _AS_STAFF = Login.objects.filter(
     is_active=True,
@@ -54,8 +54,8 @@ def find_card_holder_id(typed: str) -> int | None:
 
 def is_card_searchable(card: Card) -> bool:
     """Return whether staff can find a person by this card: it is active, or ended with the holder's departure."""
-    since = card.person.left_noted_at
-    return card.revoked_at is None or (since is not None and card.revoked_at >= since)
+    departure_noted_at = card.person.left_noted_at
+    return card.revoked_at is None or (departure_noted_at is not None and card.revoked_at >= departure_noted_at)
 
 
 def find_api_key_by_token(token: str) -> ApiKey | None:
@@ -71,13 +71,13 @@ def find_sign_in_link_by_hmacs(macs: Iterable[str]) -> OneTimeLink | None:
 
 def list_employing_units(people: Iterable[Person], *, since: date) -> set[str]:
     """Return the uuids of the units these people worked for since a day: by login, membership or office."""
-    keys = [one.pk for one in people]
-    of_people = Q(person__in=keys) | Q(resident__in=keys)
-    then = Q(person__in=keys) & (Q(ends_on=None) | Q(ends_on__gte=since))
-    rows = _BY_LOGIN.filter(of_people).union(
-        _AS_STAFF.filter(of_people), _AS_MEMBER.filter(then), _IN_OFFICE.filter(then)
+    person_ids = [person.pk for person in people]
+    of_people = Q(person__in=person_ids) | Q(resident__in=person_ids)
+    served_since = Q(person__in=person_ids) & (Q(ends_on=None) | Q(ends_on__gte=since))
+    unit_rows = _BY_LOGIN.filter(of_people).union(
+        _AS_STAFF.filter(of_people), _AS_MEMBER.filter(served_since), _IN_OFFICE.filter(served_since)
     )
-    return {str(unit) for (unit,) in rows}
+    return {str(unit_uuid) for (unit_uuid,) in unit_rows}
 
 
 def match_units_of_viewer(viewer: Viewer, *, since: OuterRef) -> Q:
@@ -87,31 +87,32 @@ def match_units_of_viewer(viewer: Viewer, *, since: OuterRef) -> Q:
         return signed_in_for
 
     of_person = Q(person__uuid=viewer.person) | Q(resident__uuid=viewer.person)
-    then = Q(person__uuid=viewer.person) & (Q(ends_on=None) | Q(ends_on__gte=since))
+    served_since = Q(person__uuid=viewer.person) & (Q(ends_on=None) | Q(ends_on__gte=since))
     return (
         signed_in_for
         | Q(uuid__in=_BY_LOGIN.filter(of_person))
         | Q(uuid__in=_AS_STAFF.filter(of_person))
-        | Q(uuid__in=_AS_MEMBER.filter(then))
-        | Q(uuid__in=_IN_OFFICE.filter(then))
+        | Q(uuid__in=_AS_MEMBER.filter(served_since))
+        | Q(uuid__in=_IN_OFFICE.filter(served_since))
     )
 
 
 def list_login_actor_references(people: list[Person]) -> set[str]:
     """Return the actor references of these people's logins, including disabled ones."""
-    rows = Login.objects.filter(Q(person__in=people) | Q(person__merged_into__in=people) | Q(resident__in=people))
-    return {f"login:{name}" for name in rows.values_list("uuid", flat=True)}
+    logins = Login.objects.filter(Q(person__in=people) | Q(person__merged_into__in=people) | Q(resident__in=people))
+    return {f"login:{login_uuid}" for login_uuid in logins.values_list("uuid", flat=True)}
 
 
 def list_logins(viewer: Viewer, *, today: date, residents: bool, closed: bool) -> QuerySet[Login]:
     """Return the logins the viewer may see, with their current role grants prefetched."""
-    rows = gate.filter_visible(Login.objects.all(), viewer, "list").filter(is_active=not closed)
+    logins = gate.filter_visible(Login.objects.all(), viewer, "list").filter(is_active=not closed)
     if not residents:
-        rows = rows.exclude(kind=Login.Kind.RESIDENT)
-    present = RoleGrant.objects.current(today).select_related("place").order_by("pk")
+        logins = logins.exclude(kind=Login.Kind.RESIDENT)
+
+    current_grants = RoleGrant.objects.current(today).select_related("place").order_by("pk")
     return (
-        rows.select_related("place", "group", "person")
-        .prefetch_related(Prefetch("role_grants", queryset=present))
+        logins.select_related("place", "group", "person")
+        .prefetch_related(Prefetch("role_grants", queryset=current_grants))
         .order_by("kind", "username")
     )
 
@@ -123,5 +124,5 @@ def list_person_cards(person: Person) -> QuerySet[Card]:
 
 def list_own_access_log(viewer: Viewer) -> QuerySet[Look]:
     """Return the access log rows about the viewer, newest first."""
-    rows = gate.filter_visible(Look.objects.all(), viewer, "list")
-    return rows.filter(subject__in=list_viewer_person_and_login_uuids(viewer)).order_by("-pk")
+    looks = gate.filter_visible(Look.objects.all(), viewer, "list")
+    return looks.filter(subject__in=list_viewer_person_and_login_uuids(viewer)).order_by("-pk")

@@ -25,23 +25,25 @@ def consume_rate_limit_attempt(bucket: str, *, limit: int, window: timedelta, no
     "card:203.0.113.7". The window opens with the first attempt. Call this outside a transaction: a rollback
     would undo the count. Writes no register entry.
     """
-    name = _build_bucket_key(bucket)
-    over = Q(window_ends_at__lte=now)
-    rows = Attempt.objects.filter(Q(bucket=name) & (over | Q(count__lt=limit)))
-    # one statement: the database decides it row by row, also for two processes at the same time
+    bucket_key = _build_bucket_key(bucket)
+    window_is_over = Q(window_ends_at__lte=now)
+    available_counter = Attempt.objects.filter(Q(bucket=bucket_key) & (window_is_over | Q(count__lt=limit)))
+    # One UPDATE both checks and counts, so that concurrent processes cannot exceed the limit.
     changes = {
-        "count": Case(When(over, then=Value(1)), default=F("count") + 1, output_field=IntegerField()),
+        "count": Case(When(window_is_over, then=Value(1)), default=F("count") + 1, output_field=IntegerField()),
         "window_ends_at": Case(
-            When(over, then=Value(now + window)), default=F("window_ends_at"), output_field=DateTimeField()
+            When(window_is_over, then=Value(now + window)), default=F("window_ends_at"), output_field=DateTimeField()
         ),
     }
+
     if limit < 1:
         return False
-    if rows.update(**changes):
+    if available_counter.update(**changes):
         return True
-    # its window is open from the start: of two who come first at once, neither begins the count anew
-    Attempt.objects.bulk_create([Attempt(bucket=name, window_ends_at=now + window)], ignore_conflicts=True)
-    return bool(rows.update(**changes))
+
+    # A new counter starts with its window open, so neither of two concurrent first attempts resets the count.
+    Attempt.objects.bulk_create([Attempt(bucket=bucket_key, window_ends_at=now + window)], ignore_conflicts=True)
+    return bool(available_counter.update(**changes))
 
 
 def refund_rate_limit_attempt(bucket: str) -> None:
@@ -56,8 +58,8 @@ def reset_rate_limit(bucket: str) -> None:
 
 def delete_expired_rate_limits(*, now: datetime) -> int:
     """Delete the rate limit counters whose window has ended, and return how many."""
-    over = Attempt.objects.filter(window_ends_at__lte=now)
-    return over.delete()[0] if over.exists() else 0
+    expired_counters = Attempt.objects.filter(window_ends_at__lte=now)
+    return expired_counters.delete()[0] if expired_counters.exists() else 0
 
 
 def get_client_ip(request: HttpRequest) -> str:

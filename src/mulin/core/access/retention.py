@@ -73,27 +73,42 @@ def register_retention() -> None:
             floor_source=_("网络安全法第二十三条，网络日志至少六个月"),
         )
     )
-    plain = retention.delete_rows
+
+    delete_rows = retention.delete_rows
     retention.register(
         RetentionCategory(
-            "access.attempts", _("密码错误次数"), 1, _LEAST_NEEDED, _list_expired_rate_limit_counters, plain, most=1
+            "access.attempts",
+            _("密码错误次数"),
+            1,
+            _LEAST_NEEDED,
+            _list_expired_rate_limit_counters,
+            delete_rows,
+            most=1,
         )
     )
     retention.register(
-        RetentionCategory("access.links", _("过期的一次性链接"), 30, _LEAST_NEEDED, _list_expired_sign_in_links, plain)
+        RetentionCategory(
+            "access.links", _("过期的一次性链接"), 30, _LEAST_NEEDED, _list_expired_sign_in_links, delete_rows
+        )
     )
     retention.register(
-        RetentionCategory("access.sessions", _("过期的登录状态"), 1, _LEAST_NEEDED, _list_expired_sessions, plain)
+        RetentionCategory("access.sessions", _("过期的登录状态"), 1, _LEAST_NEEDED, _list_expired_sessions, delete_rows)
     )
     retention.register(
-        RetentionCategory("access.cards", _("已停用的邻里卡"), 366, _LEAST_NEEDED, _list_cards_revoked_long_ago, plain)
+        RetentionCategory(
+            "access.cards", _("已停用的邻里卡"), 366, _LEAST_NEEDED, _list_cards_revoked_long_ago, delete_rows
+        )
     )
     retention.register(
-        RetentionCategory("access.tasks", _("待办认领记录"), 90, _LEAST_NEEDED, _list_expired_task_claims, plain)
+        RetentionCategory("access.tasks", _("待办认领记录"), 90, _LEAST_NEEDED, _list_expired_task_claims, delete_rows)
     )
     retention.register(
-        RetentionCategory("access.absences", _("已结束的请假代岗记录"), 30, _LEAST_NEEDED, _list_past_absences, plain)
+        RetentionCategory(
+            "access.absences", _("已结束的请假代岗记录"), 30, _LEAST_NEEDED, _list_past_absences, delete_rows
+        )
     )
     retention.register(
-        RetentionCategory("records.once", _("防重复提交标识"), 30, _LEAST_NEEDED, _list_expired_form_tokens, plain)
+        RetentionCategory(
+            "records.once", _("防重复提交标识"), 30, _LEAST_NEEDED, _list_expired_form_tokens, delete_rows
+        )
     )

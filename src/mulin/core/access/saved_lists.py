@@ -22,4 +22,5 @@ def list_saved_resident_lists(viewer: Viewer) -> list[tuple[str, str]]:
             asked = {part.partition("=")[0] for part in view.query.split("&") if part.partition("=")[2]}
             if asked - _HARMLESS <= {condition.key for condition in selection.conditions}:
                 saved_lists.append((Selection(selection.conditions).to_query().urlencode(), view.name))
+
     return saved_lists

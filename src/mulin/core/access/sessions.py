@@ -31,11 +31,11 @@ DEMO = "demo"
 LINK = "link"
 PASSWORD = "password"  # noqa: S105 - a way of signing in
 BACKEND = "mulin.core.access.backend.LoginBackend"
-LAST_SEEN_REFRESH_SECONDS = 60  # seconds for which the cookie of the last request is not written again
-WARNING = timedelta(days=1)  # the end is announced so long ahead
-WARNING_PART = 8  # of a short session, in its last eighth
+LAST_SEEN_REFRESH_SECONDS = 60  # the last-seen cookie is rewritten at most this often
+WARNING = timedelta(days=1)  # how long before its end a session shows a warning
+WARNING_PART = 8  # a short session shows the warning in its last eighth instead
 
-# (in all, without a request)
+# (total limit, idle limit)
 LIMITS: dict[str, tuple[timedelta, timedelta | None]] = {
     Login.Kind.STAFF: (timedelta(hours=8), timedelta(minutes=30)),
     Login.Kind.UNIT: (timedelta(hours=12), None),
@@ -61,8 +61,8 @@ class SessionMiddleware(DjangoSessionMiddleware):
 
 def get_session_time_limits(kind: str) -> tuple[timedelta, timedelta | None]:
     """Return the total and idle time limits for a kind of login; `MULIN_SESSIONS` may override them."""
-    chosen: dict[str, tuple[timedelta, timedelta | None]] = getattr(settings, "MULIN_SESSIONS", {})
-    return chosen.get(kind) or LIMITS[kind]
+    overrides: dict[str, tuple[timedelta, timedelta | None]] = getattr(settings, "MULIN_SESSIONS", {})
+    return overrides.get(kind) or LIMITS[kind]
 
 
 def start_session(request: HttpRequest, login: Login, *, how: str, factor: SecondFactor | None = None) -> None:
@@ -71,6 +71,7 @@ def start_session(request: HttpRequest, login: Login, *, how: str, factor: Secon
     auth.login(request, login, backend=BACKEND)
     if factor is not None:
         otp_login(request, factor)
+
     request.session[SIGN_IN_METHOD_KEY] = how
     request.session.set_expiry(int(get_session_time_limits(login.kind)[0].total_seconds()))
 
@@ -89,12 +90,15 @@ def sign_in_as_demo_user(request: HttpRequest, login: Login) -> None:
 
 def is_session_expired(request: HttpRequest, login: Login, *, now: datetime) -> bool:
     """Return whether the session has passed its total or idle time limit."""
-    whole, idle = get_session_time_limits(login.kind)
-    since = int(request.session.get(SINCE, 0))
-    moment = now.timestamp()
-    if moment - since >= whole.total_seconds():
+    total_limit, idle_limit = get_session_time_limits(login.kind)
+    signed_in_at = int(request.session.get(SINCE, 0))
+    timestamp = now.timestamp()
+    if timestamp - signed_in_at >= total_limit.total_seconds():
         return True
-    return idle is not None and moment - max(since, _read_last_request_time(request)) >= idle.total_seconds()
+    return (
+        idle_limit is not None
+        and timestamp - max(signed_in_at, _read_last_request_time(request)) >= idle_limit.total_seconds()
+    )
 
 
 def find_imminent_session_end(request: HttpRequest, *, now: datetime) -> datetime | None:
@@ -102,6 +106,7 @@ def find_imminent_session_end(request: HttpRequest, *, now: datetime) -> datetim
     login = getattr(request, "user", None)
     if not isinstance(login, Login) or SINCE not in request.session:
         return None
+
     whole = get_session_time_limits(login.kind)[0]
     end = datetime.fromtimestamp(request.session[SINCE], UTC) + whole
     return end if end - now <= min(WARNING, whole / WARNING_PART) else None
@@ -120,17 +125,19 @@ def is_privileged_session(request: HttpRequest, login: Login) -> bool:
         return False
     if login.kind != Login.Kind.STAFF or settings.MULIN_MODE == "demo":
         return True
-    shown = str(request.session.get(DEVICE_ID_SESSION_KEY, "")).rpartition("/")[2]  # "otp_totp.totpdevice/7"
-    return shown != "" and shown == str(login.factor)
+    verified_device_id = str(request.session.get(DEVICE_ID_SESSION_KEY, "")).rpartition("/")[
+        2
+    ]  # "otp_totp.totpdevice/7"
+    return verified_device_id != "" and verified_device_id == str(login.factor)
 
 
 def _get_last_seen_cookie_name() -> str:
     return "__Host-seen" if settings.SESSION_COOKIE_SECURE else "seen"
 
 
-def _build_last_seen_cookie_values(request: HttpRequest, moment: int) -> list[str]:
+def _build_last_seen_cookie_values(request: HttpRequest, timestamp: int) -> list[str]:
     """Return the session's last-request cookie value, signed with the current and then each former key."""
-    return [f"{moment}.{mac}" for mac in tokens.compute_macs_for_all_keys("seen", request.session.session_key or "")]
+    return [f"{timestamp}.{mac}" for mac in tokens.compute_macs_for_all_keys("seen", request.session.session_key or "")]
 
 
 def _read_last_request_time(request: HttpRequest) -> int:
@@ -139,10 +146,11 @@ def _read_last_request_time(request: HttpRequest) -> int:
         value = Signer(salt="mulin.access.seen").unsign(request.COOKIES.get(_get_last_seen_cookie_name(), ""))
     except BadSignature:
         return 0
-    moment = int(value.partition(".")[0])
+
+    timestamp = int(value.partition(".")[0])
     return (
-        moment
-        if any(constant_time_compare(value, bound) for bound in _build_last_seen_cookie_values(request, moment))
+        timestamp
+        if any(constant_time_compare(value, bound) for bound in _build_last_seen_cookie_values(request, timestamp))
         else 0
     )
 
@@ -156,15 +164,18 @@ def set_last_seen_cookie(request: HttpRequest, response: HttpResponse) -> None:
     """Write the time of this request into the last-seen cookie, for logins with an idle limit."""
     if not request.session.accessed or SINCE not in request.session:
         return
+
     user = request.user
     if not isinstance(user, Login) or get_session_time_limits(user.kind)[1] is None:
         return
-    moment = int(timezone.now().timestamp())
-    if moment - max(_read_last_request_time(request), 0) < LAST_SEEN_REFRESH_SECONDS:
+
+    timestamp = int(timezone.now().timestamp())
+    if timestamp - max(_read_last_request_time(request), 0) < LAST_SEEN_REFRESH_SECONDS:
         return
+
     response.set_cookie(
         _get_last_seen_cookie_name(),
-        Signer(salt="mulin.access.seen").sign(_build_last_seen_cookie_values(request, moment)[0]),
+        Signer(salt="mulin.access.seen").sign(_build_last_seen_cookie_values(request, timestamp)[0]),
         secure=bool(settings.SESSION_COOKIE_SECURE),
         httponly=True,
         samesite="Lax",

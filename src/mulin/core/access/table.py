@@ -20,8 +20,8 @@ def get_role_name(code: str) -> str:
 
 def get_workplace_name(login: Login) -> str:
     """Return the name of the unit or place that a login belongs to."""
-    at = login.group or login.place
-    return at.title if at else ""
+    workplace = login.group or login.place
+    return workplace.title if workplace else ""
 
 
 def describe_login_roles(login: Login) -> list[str]:
@@ -35,21 +35,21 @@ def describe_login_roles(login: Login) -> list[str]:
 def build_login_export_rows(rows: QuerySet[Login]) -> Iterator[tuple[object, ...]]:
     """Yield the heading and one row per login for a spreadsheet."""
     yield "姓名", "登录名", "什么人", "哪里的", "角色", "能不能进门"
-    for row in rows.iterator(chunk_size=500):
-        what = (
-            row.display_name,
-            row.username,
-            row.get_kind_display(),
-            get_workplace_name(row),
-            "、".join(describe_login_roles(row)),
+    for login in rows.iterator(chunk_size=500):
+        cells = (
+            login.display_name,
+            login.username,
+            login.get_kind_display(),
+            get_workplace_name(login),
+            "、".join(describe_login_roles(login)),
         )
-        yield *what, "能" if row.is_active else "停用了"
+        yield *cells, "能" if login.is_active else "停用了"
 
 
 def build_data_request_export_rows(rows: QuerySet[DataRequest]) -> Iterator[tuple[object, ...]]:
     """Yield the heading and one row per data subject request, with its deadline and state."""
     yield "号码", "谁", "要什么", "哪天申请", "哪天前答复", "办得怎样"
-    for row in rows:
-        who = row.person.name if row.person else "已删除"
-        what = row.thread.number, who, row.get_kind_display()
-        yield *what, to_local_date(row.asked_at), row.due_on, row.get_state_display()
+    for data_request in rows:
+        person_name = data_request.person.name if data_request.person else "已删除"
+        cells = data_request.thread.number, person_name, data_request.get_kind_display()
+        yield *cells, to_local_date(data_request.asked_at), data_request.due_on, data_request.get_state_display()

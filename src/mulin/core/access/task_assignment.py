@@ -35,16 +35,16 @@ class Assignee:
     """The person shown as responsible for a task; `name` is empty if nobody is known."""
 
     name: str = ""
-    taken: bool = False  # she claimed the task or was assigned it
-    mine: bool = False  # she is the viewer, and the task is in her name
-    head: bool = False  # she is only responsible by default
+    taken: bool = False  # the assignee claimed the task or was assigned it
+    mine: bool = False  # the assignee is the viewer, and the task is in their name
+    head: bool = False  # the assignee is only responsible by default
     worked: bool = False  # nobody claimed it, and the viewer last worked on it
-    grid: bool = False  # she is responsible as the worker of its grid
-    passed_on: bool = False  # it fell to her because the colleague who had it may not do it or is away
+    grid: bool = False  # the assignee is responsible as the worker of the task's grid
+    passed_on: bool = False  # the colleague who had the task may not do it or is away
     stands_in_for: str = ""  # the name of the absent colleague whose task it is
     assigned_by: str = ""  # the name of whoever assigned it
     is_news: bool = False  # it was assigned to the viewer, who has not acknowledged that yet
-    supervised: bool = False  # she works at a lower level than the viewer, who may assign her tasks
+    supervised: bool = False  # the assignee works at a lower level than the viewer, who may assign them tasks
     ref: str = field(default="", compare=False)
 
 
@@ -91,8 +91,11 @@ def _normalize_login_ref(ref: str) -> str:
 def _load_claims(tasks: Sequence[Task]) -> dict[str, _Claim]:
     """Return the claim on each task that has one, by task hash."""
     claims = TakenTask.objects.filter(mark__in=[compute_task_hash(task) for task in tasks])
-    columns = claims.values_list("mark", "login__uuid", "assigned_by__display_name", "acknowledged")
-    return {mark: _Claim(f"login:{login}", by or "", acknowledged) for mark, login, by, acknowledged in columns}
+    rows = claims.values_list("mark", "login__uuid", "assigned_by__display_name", "acknowledged")
+    return {
+        task_hash: _Claim(f"login:{login_uuid}", assigner_name or "", acknowledged)
+        for task_hash, login_uuid, assigner_name, acknowledged in rows
+    }
 
 
 def _find_last_staff_authors(tasks: Sequence[Task], staff: Container[str]) -> dict[str, str]:
@@ -107,7 +110,7 @@ def _find_last_staff_authors(tasks: Sequence[Task], staff: Container[str]) -> di
 def _supervises(viewer: Viewer, colleague: Viewer) -> bool:
     """Return whether the viewer assigns tasks at a place above all of a colleague's, as the office does."""
     return any(
-        all(len(theirs.path) > len(grant.path) for theirs in colleague.grants)
+        all(len(colleague_grant.path) > len(grant.path) for colleague_grant in colleague.grants)
         for grant in viewer.grants
         if grant.verb == ASSIGN
     )
@@ -136,32 +139,32 @@ class _Roster:
 
     def iter_candidates(self, task: Task, preferred: Iterable[_Candidate]) -> Iterator[_Candidate]:
         """Yield a task's candidates in order; those who are away come last, in case nobody else may do it."""
-        away = []
+        absent_candidates = []
         heads = (_Candidate(ref, _Ground.HEAD) for ref in self.list_heads(task.kind.verb, task.place))
         for group in (preferred, heads):
             for candidate in group:
-                at_work = self.absences.find_colleague_at_work(candidate.ref)
-                if at_work == candidate.ref:
+                working_ref = self.absences.find_colleague_at_work(candidate.ref)
+                if working_ref == candidate.ref:
                     yield candidate
                     continue
 
-                away.append(candidate)
-                if at_work in self.staff.viewers:
-                    yield _Candidate(at_work, candidate.ground, absent=candidate.ref)
-        yield from away
+                absent_candidates.append(candidate)
+                if working_ref in self.staff.viewers:
+                    yield _Candidate(working_ref, candidate.ground, absent=candidate.ref)
+        yield from absent_candidates
 
     def find_permitted(self, pairs: Iterable[tuple[str, Task]]) -> set[tuple[str, str]]:
         """Keep the staff references and tasks where the task is in that person's own list; return them by hash."""
-        own = []
-        asked = []
+        viewer_pairs = []
+        colleague_pairs = []
         for ref, task in pairs:
             if ref == self.viewer.ref:
-                own.append((self.viewer, task))
+                viewer_pairs.append((self.viewer, task))
             else:
-                asked.append((self.staff.viewers[ref], task))
+                colleague_pairs.append((self.staff.viewers[ref], task))
 
-        listed = [*own, *find_listed_tasks(asked, now=self.now)]
-        return {(viewer.ref, compute_task_hash(task)) for viewer, task in listed}
+        permitted_pairs = [*viewer_pairs, *find_listed_tasks(colleague_pairs, now=self.now)]
+        return {(viewer.ref, compute_task_hash(task)) for viewer, task in permitted_pairs}
 
     def choose_candidates(self, preferred: Sequence[tuple[Task, list[_Candidate]]]) -> dict[str, _Candidate]:
         """Return the first permitted candidate of each task that has one, by task hash.
@@ -182,16 +185,17 @@ class _Roster:
                 able = [candidate for candidate in candidates if (candidate.ref, mark) in permitted]
                 if able:
                     chosen[mark] = able[0]
+
         return chosen
 
     def _end_at_viewer(self, candidates: Iterable[_Candidate]) -> list[_Candidate]:
         """Drop the candidates behind the viewer, who is known to be permitted."""
-        kept = []
+        candidates_to_ask = []
         for candidate in candidates:
-            kept.append(candidate)
+            candidates_to_ask.append(candidate)
             if candidate.ref == self.viewer.ref:
                 break
-        return kept
+        return candidates_to_ask
 
     def build_assignee(self, candidate: _Candidate, claim: _Claim | None, *, had_owner: bool) -> Assignee:
         """Describe a task's chosen candidate; `had_owner` means that somebody came before the heads of its place."""
@@ -200,6 +204,7 @@ class _Roster:
         passed_on = ground is _Ground.HEAD and had_owner
         assigned_by = claim.assigned_by if claim and ground is _Ground.CLAIM else ""
         is_unacknowledged = bool(claim and assigned_by and not claim.acknowledged)
+
         return Assignee(
             self.staff.viewers[candidate.ref].name,
             taken=ground is _Ground.CLAIM,
@@ -226,8 +231,8 @@ def _list_preferred_candidates(task: Task, claim: _Claim | None, last_author: st
     grid = grids.find_grid(task.place)
     grid_worker = [_Candidate(_normalize_login_ref(grid.worker), _Ground.GRID)] if grid else []
     last_steps = [_Candidate(ref, _Ground.LAST_STEP) for ref in (arranger, last_author)]
-    others = grid_worker + last_steps if task.kind.grid_first else last_steps + grid_worker
-    return [_Candidate(claimant, _Ground.CLAIM), *others]
+    other_candidates = grid_worker + last_steps if task.kind.grid_first else last_steps + grid_worker
+    return [_Candidate(claimant, _Ground.CLAIM), *other_candidates]
 
 
 def find_task_assignees(
@@ -237,29 +242,34 @@ def find_task_assignees(
 
     `now` is the moment for which the tasks were listed, if not the present one.
     """
-    herself = Assignee(viewer.name, taken=True, mine=True, ref=viewer.ref)
+    viewer_as_assignee = Assignee(viewer.name, taken=True, mine=True, ref=viewer.ref)
     assignees = {
-        compute_task_hash(task): herself if task.kind.whose == "viewer" else Assignee(head=True) for task in tasks
+        compute_task_hash(task): viewer_as_assignee if task.kind.whose == "viewer" else Assignee(head=True)
+        for task in tasks
     }
-    shared = [task for task in tasks if task.kind.whose != "viewer"]
-    if not (shared and viewer.grants):
+    shared_tasks = [task for task in tasks if task.kind.whose != "viewer"]
+    if not (shared_tasks and viewer.grants):
         return assignees
 
     roster = _Roster(viewer, today, now or timezone.now())
-    claims = _load_claims(shared)
-    authors = _find_last_staff_authors(shared, roster.staff.viewers)
+    claims = _load_claims(shared_tasks)
+    authors = _find_last_staff_authors(shared_tasks, roster.staff.viewers)
     grids = GridMap()
-    preferred = []
-    for task in shared:
+    preferred_by_task = []
+    for task in shared_tasks:
         last_author = authors.get(_get_task_thread_number(task), "")
         candidates = _list_preferred_candidates(task, claims.get(compute_task_hash(task)), last_author, grids)
-        preferred.append((task, [candidate for candidate in candidates if candidate.ref in roster.staff.viewers]))
+        preferred_by_task.append(
+            (task, [candidate for candidate in candidates if candidate.ref in roster.staff.viewers])
+        )
 
-    chosen = roster.choose_candidates(preferred)
-    for task, candidates in preferred:
-        mark = compute_task_hash(task)
-        if mark in chosen:
-            assignees[mark] = roster.build_assignee(chosen[mark], claims.get(mark), had_owner=bool(candidates))
+    chosen_by_hash = roster.choose_candidates(preferred_by_task)
+    for task, candidates in preferred_by_task:
+        task_hash = compute_task_hash(task)
+        if task_hash in chosen_by_hash:
+            assignees[task_hash] = roster.build_assignee(
+                chosen_by_hash[task_hash], claims.get(task_hash), had_owner=bool(candidates)
+            )
     return assignees
 
 
@@ -273,6 +283,10 @@ def list_possible_assignees(tasks: Sequence[Task], viewer: Viewer, today: date, 
     """Return the staff who may do every one of these tasks of the viewer's list, the nearest first."""
     roster = _Roster(viewer, today, now)
     refs = dict.fromkeys(ref for task in tasks for ref in roster.list_heads(task.kind.verb, task.place))
-    permitted = roster.find_permitted((ref, task) for ref in refs for task in tasks)
-    marks = [compute_task_hash(task) for task in tasks]
-    return [roster.staff.viewers[ref] for ref in refs if all((ref, mark) in permitted for mark in marks)]
+    permitted_pairs = roster.find_permitted((ref, task) for ref in refs for task in tasks)
+    task_hashes = [compute_task_hash(task) for task in tasks]
+    return [
+        roster.staff.viewers[ref]
+        for ref in refs
+        if all((ref, task_hash) in permitted_pairs for task_hash in task_hashes)
+    ]

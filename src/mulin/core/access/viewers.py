@@ -104,13 +104,14 @@ def _build_request_viewer(request: HttpRequest) -> Viewer:
     now = timezone.now()
     if user.is_authenticated:
         if not sessions.is_session_expired(request, user, now=now):
-            powers = sessions.is_privileged_session(request, user)
+            is_privileged = sessions.is_privileged_session(request, user)
             return build_login_viewer(
-                user, today=to_local_date(now), slips=_get_report_receipts_in_session(request), powers=powers
+                user, today=to_local_date(now), slips=_get_report_receipts_in_session(request), powers=is_privileged
             )
         auth.logout(request)
-    slips = _get_report_receipts_in_session(request)
-    return Viewer(slips=slips) if slips else ANONYMOUS
+
+    receipts = _get_report_receipts_in_session(request)
+    return Viewer(slips=receipts) if receipts else ANONYMOUS
 
 
 def _get_report_receipts_in_session(request: HttpRequest) -> frozenset[str]:
@@ -132,6 +133,7 @@ class ViewerMiddleware:
 
         request.viewer = SimpleLazyObject(load_viewer)  # type: ignore[attr-defined]
         response = self.get_response(request)
-        if response.status_code != HTTPStatus.SERVICE_UNAVAILABLE:  # it would wait for the database a second time
+        # After a database timeout, reading the session would wait again.
+        if response.status_code != HTTPStatus.SERVICE_UNAVAILABLE:
             sessions.set_last_seen_cookie(request, response)
         return response

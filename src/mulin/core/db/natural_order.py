@@ -10,7 +10,7 @@ from django.db.backends.signals import connection_created
 from django.db.models import CharField, Func, TextField
 from django.dispatch import receiver
 
-DIGITS = 12  # to which every number is padded
+DIGITS = 12  # every number is padded to this many digits
 _NUMBER = re.compile(r"[0-9]+")
 
 
@@ -46,7 +46,7 @@ class NaturalOrder(Func):
         return self._compile(compiler, connection, "PAD_NUMBERS(%(expressions)s)")
 
     def as_postgresql(self, compiler: Any, connection: Any, **_context: Any) -> Any:
-        """Compile to two replacements: put noughts before each number, then take away the surplus."""
+        """Compile to two replacements: put zeros before each number, then remove the surplus."""
         padded = rf"regexp_replace(%(expressions)s, '([0-9]+)', '{'0' * DIGITS}\1', 'g')"
         trimmed = rf"regexp_replace({padded}, '0*([0-9]{{{DIGITS}}})', '\1', 'g')"
         return self._compile(compiler, connection, f'{trimmed} COLLATE "C"')

@@ -40,10 +40,12 @@ def hold_cross_server_lock(lock: int) -> Iterator[None]:
     if not supports_multiple_servers() or connection.in_atomic_block:
         yield
         return
+
     with suppress(OperationalError), connection.cursor() as cursor:
         cursor.execute(
             "SELECT pg_advisory_lock(oid::int, %s) FROM pg_namespace WHERE nspname = current_schema()", [lock]
         )
+
     try:
         yield
     finally:

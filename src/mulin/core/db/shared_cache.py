@@ -35,7 +35,7 @@ def listen_for_cache_invalidations() -> None:
 
 def _start_cache_invalidation_listener(connection: Any, **_signal: Any) -> None:
     if connection is connections["default"]:
-        with suppress(connection.Database.Error):  # a standby refuses
+        with suppress(connection.Database.Error):  # a standby server refuses LISTEN
             connection.connection.execute("LISTEN mulin_cache")
             # Not `notifies()`: it would take away those of the practices' switches, which have a handler too.
             connection.connection.add_notify_handler(_on_cache_notification)
@@ -48,8 +48,8 @@ def _on_cache_notification(notification: Any) -> None:
 
 def apply_pending_cache_invalidations(**_signal: Any) -> None:
     """Delete the cached values that other processes have invalidated since the last call."""
-    opened: Any = connections["default"]
-    if supports_multiple_servers() and opened.connection is not None:
-        with suppress(opened.Database.Error):  # the next query finds out that the connection is gone
-            if select([opened.connection.fileno()], [], [], 0)[0]:
-                opened.connection.execute("SELECT 1")  # handlers run when an answer is read
+    database: Any = connections["default"]
+    if supports_multiple_servers() and database.connection is not None:
+        with suppress(database.Database.Error):  # the next query finds out that the connection is gone
+            if select([database.connection.fileno()], [], [], 0)[0]:
+                database.connection.execute("SELECT 1")  # handlers run when an answer is read

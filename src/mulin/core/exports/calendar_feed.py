@@ -24,7 +24,7 @@ from mulin.core.records.models import Entry, Thread
 PAST_EVENTS_PERIOD = timedelta(days=92)  # how long an event stays in the calendars that subscribed
 REFRESH = timedelta(hours=6)  # after which a subscriber should ask again
 ROOM_CHANGED = "place_changed"
-CHUNK = 5000  # numbers in one query
+CHUNK = 5000  # thread numbers in one query
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -54,57 +54,67 @@ class Revision(NamedTuple):
 
 
 def _load_calendar_event_revisions(numbers: Collection[str]) -> dict[str, Revision]:
-    found = {}
-    wanted = sorted(numbers)
-    for start in range(0, len(wanted), CHUNK):
-        rows = Thread.objects.filter(number__in=wanted[start : start + CHUNK])
-        counted = rows.values_list("number", "opened_at", "changed_at").annotate(Count("entries"), Max("entries__at"))
-        for number, opened_at, changed_at, entries, written_at in counted:
-            last = max(opened_at, changed_at, written_at or changed_at)
-            found[number] = Revision(int((last - opened_at).total_seconds()) + entries, last)
-    return found
+    revisions = {}
+    sorted_numbers = sorted(numbers)
+    for start in range(0, len(sorted_numbers), CHUNK):
+        threads = Thread.objects.filter(number__in=sorted_numbers[start : start + CHUNK])
+        rows = threads.values_list("number", "opened_at", "changed_at").annotate(Count("entries"), Max("entries__at"))
+        for number, opened_at, changed_at, entry_count, last_entry_at in rows:
+            last_change = max(opened_at, changed_at, last_entry_at or changed_at)
+            revisions[number] = Revision(int((last_change - opened_at).total_seconds()) + entry_count, last_change)
+
+    return revisions
 
 
 def _load_room_change_times() -> dict[str, list[datetime]]:
-    found = defaultdict(list)
+    times_by_room = defaultdict(list)
     for payload, at in Entry.objects.filter(verb=ROOM_CHANGED).values_list("payload", "at"):
-        found[json.loads(payload).get("place", "-")].append(at)
-    return found
+        times_by_room[json.loads(payload).get("place", "-")].append(at)
+    return times_by_room
 
 
-def _build_ical_event(request: HttpRequest, one: FeedEvent, revision: Revision, room_changes: list[datetime]) -> Event:
+def _build_ical_event(
+    request: HttpRequest, feed_event: FeedEvent, revision: Revision, room_changes: list[datetime]
+) -> Event:
     changed_at = max([revision.changed_at, *room_changes])
-    facts = {
-        "uid": f"{one.uid or one.number}@{request.get_host().partition(':')[0]}",
-        "dtstart": one.starts,
-        "dtend": one.ends,
+    properties = {
+        "uid": f"{feed_event.uid or feed_event.number}@{request.get_host().partition(':')[0]}",
+        "dtstart": feed_event.starts,
+        "dtend": feed_event.ends,
         "dtstamp": changed_at,
         "last-modified": changed_at,
         "sequence": revision.sequence + len(room_changes),
-        "summary": one.summary,
-        "location": one.location,
-        "description": one.description or None,
-        "url": request.build_absolute_uri(one.path),
-        "status": "CANCELLED" if one.cancelled else "CONFIRMED",
+        "summary": feed_event.summary,
+        "location": feed_event.location,
+        "description": feed_event.description or None,
+        "url": request.build_absolute_uri(feed_event.path),
+        "status": "CANCELLED" if feed_event.cancelled else "CONFIRMED",
     }
+
     event = Event()
-    for name, value in facts.items():
+    for name, value in properties.items():
         if value is not None:
             event.add(name, value)
+
     return event
 
 
 def serve_calendar_feed(request: HttpRequest, events: Iterable[FeedEvent], *, title: str, file: str) -> HttpResponse:
     """Return the events as an iCalendar response with the given title and file name."""
-    listed = list(events)
+    feed_events = list(events)
     calendar = Calendar()
-    head = {"prodid": "-//Mulin//meetings//ZH", "version": "2.0", "method": "PUBLISH"}
-    for name, value in (head | {"name": title, "x-wr-calname": title}).items():
+    properties = {"prodid": "-//Mulin//meetings//ZH", "version": "2.0", "method": "PUBLISH"}
+    for name, value in (properties | {"name": title, "x-wr-calname": title}).items():
         calendar.add(name, value)
+
     calendar.add("refresh-interval", REFRESH, parameters={"VALUE": "DURATION"})
-    revisions = _load_calendar_event_revisions({one.number for one in listed})
-    rooms = _load_room_change_times() if any(one.room for one in listed) else {}
-    for one in listed:
-        calendar.add_component(_build_ical_event(request, one, revisions[one.number], rooms.get(one.room, [])))
+
+    revisions = _load_calendar_event_revisions({event.number for event in feed_events})
+    room_changes = _load_room_change_times() if any(event.room for event in feed_events) else {}
+    for event in feed_events:
+        calendar.add_component(
+            _build_ical_event(request, event, revisions[event.number], room_changes.get(event.room, []))
+        )
+
     response = HttpResponse(calendar.to_ical(), content_type="text/calendar; charset=utf-8")
     return mark_as_download(response, file, discloses=NOBODY, inline=True)

@@ -51,8 +51,8 @@ def attach_disclosure(response: AnyResponse, discloses: Disclosure) -> AnyRespon
 
 def find_disclosure(response: HttpResponseBase) -> Disclosure | None:
     """Return a response's declaration of whose personal data it exports, or None for an ordinary page."""
-    found: Disclosure | None = vars(response).get("disclosure")
-    return found
+    disclosure: Disclosure | None = vars(response).get("disclosure")
+    return disclosure
 
 
 def mark_as_download(response: AnyResponse, name: str, *, discloses: Disclosure, inline: bool = False) -> AnyResponse:

@@ -1,4 +1,4 @@
-"""The gaps of a superior's form, which one app finds and another has asked at the doors."""
+"""The empty cells of a higher office's form: one app finds them, and another asks residents for the answers."""
 
 from __future__ import annotations
 

@@ -36,8 +36,9 @@ def build_spreadsheet_response(
     form = form or request.GET.get("save", "")
     if form not in FILE_FORMATS:
         return None
-    kind, write = FILE_FORMATS[form]
+
+    content_type, build_file = FILE_FORMATS[form]
     with translation.override("zh-hans"):
-        response = HttpResponse(write(table()), content_type=kind)
-        name = f"{title}-{to_local_date(timezone.now())}.{form}"
-    return mark_as_download(response, name, discloses=discloses)
+        response = HttpResponse(build_file(table()), content_type=content_type)
+        file_name = f"{title}-{to_local_date(timezone.now())}.{form}"
+    return mark_as_download(response, file_name, discloses=discloses)

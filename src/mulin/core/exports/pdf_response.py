@@ -29,7 +29,7 @@ sees_badly = DeprecatedList(register_large_print_check)
 
 def needs_large_print(person: int | None) -> bool:
     """Return whether letters to the person with this primary key are set in large print."""
-    return person is not None and any(knows(person) for knows in _large_print_checks.values())
+    return person is not None and any(check(person) for check in _large_print_checks.values())
 
 
 def register_theme_provider(dresser: Callable[[str], typeset.Look | None]) -> None:
@@ -54,8 +54,8 @@ def typeset_with_local_theme(
     if kind in KINDS_WITH_RESIDENTS_LINK:
         data = [_make_link_public(piece) for piece in data] if isinstance(data, Sequence) else _make_link_public(data)
 
-    look = find_print_theme(place_path)
-    return typeset.sheet(kind, data, look=look) if look else typeset.sheet(kind, data)
+    theme = find_print_theme(place_path)
+    return typeset.sheet(kind, data, look=theme) if theme else typeset.sheet(kind, data)
 
 
 def render_pdf_response(

@@ -18,8 +18,8 @@ if TYPE_CHECKING:
     from openpyxl.worksheet._write_only import WriteOnlyWorksheet
 
 _FORMULA_PREFIXES = ("=", "+", "-", "@", "\t", "\r", "＝", "＋", "－", "＠")
-_WIDTH_SAMPLE_ROWS = 200  # rows whose cells say how wide a column is
-# characters of a column
+_WIDTH_SAMPLE_ROWS = 200  # rows that are measured to choose the column widths
+# The limits of a column's width, in characters.
 _NARROWEST = 8
 _WIDEST = 48
 _DAY = "yyyy-mm-dd"
@@ -45,13 +45,13 @@ def _format_cell(value: object) -> str:
 def stream_csv(rows: Iterable[Iterable[object]]) -> Iterator[bytes]:
     """Yield rows as CSV lines, after a BOM so that Excel reads Chinese correctly."""
     yield BOM_UTF8
-    out = io.StringIO(newline="")
-    writer = csv.writer(out)
+    buffer = io.StringIO(newline="")
+    writer = csv.writer(buffer)
     for row in rows:
         writer.writerow([escape_formula(_format_cell(cell)) for cell in row])
-        yield out.getvalue().encode("utf-8", "replace")
-        out.seek(0)
-        out.truncate()
+        yield buffer.getvalue().encode("utf-8", "replace")
+        buffer.seek(0)
+        buffer.truncate()
 
 
 def build_csv(rows: Iterable[Iterable[object]]) -> bytes:
@@ -60,7 +60,7 @@ def build_csv(rows: Iterable[Iterable[object]]) -> bytes:
 
 
 def _compute_display_width(text: str) -> int:
-    return sum(2 if unicodedata.east_asian_width(sign) in "WF" else 1 for sign in text)
+    return sum(2 if unicodedata.east_asian_width(character) in "WF" else 1 for character in text)
 
 
 def _build_xlsx_cell(sheet: WriteOnlyWorksheet, value: object) -> object:
@@ -74,12 +74,14 @@ def _build_xlsx_cell(sheet: WriteOnlyWorksheet, value: object) -> object:
         cell = WriteOnlyCell(sheet, localtime(value).replace(tzinfo=None) if isinstance(value, datetime) else value)
         cell.number_format = _MOMENT if moment else _DAY
         return cell
+
     text = ILLEGAL_CHARACTERS_RE.sub("", _format_cell(value))
     if not text or text[0] not in "=#+-.0123456789":
-        return text or None  # nothing, so that it is counted and filtered as an empty cell
+        return text or None  # None makes a truly empty cell, which spreadsheets count and filter as such
+
     cell = WriteOnlyCell(sheet, text)
-    cell.data_type = "s"  # no formula
-    cell.number_format = "@"  # and still text when somebody corrects it: a telephone keeps its nought
+    cell.data_type = "s"  # a string, never a formula
+    cell.number_format = "@"  # it stays text when edited, so a telephone number keeps its leading zero
     return cell
 
 
@@ -98,16 +100,19 @@ def build_xlsx(rows: Iterable[Sequence[object]]) -> bytes:
     from openpyxl import Workbook  # noqa: PLC0415 - slow to load
     from openpyxl.utils import get_column_letter  # noqa: PLC0415
 
-    lines = iter(rows)
-    first = list(islice(lines, _WIDTH_SAMPLE_ROWS))
+    remaining_rows = iter(rows)
+    sample_rows = list(islice(remaining_rows, _WIDTH_SAMPLE_ROWS))
     book = Workbook(write_only=True)
     sheet = book.create_sheet()
     sheet.freeze_panes = "A2"
-    for number, column in enumerate(zip(*first, strict=True), start=1):
-        widest = max(_compute_display_width(_format_cell(value)) for value in column) + 2
-        sheet.column_dimensions[get_column_letter(number)].width = min(max(widest, _NARROWEST), _WIDEST)
-    for number, row in enumerate(chain(first, lines)):
+
+    for number, column in enumerate(zip(*sample_rows, strict=True), start=1):
+        width = max(_compute_display_width(_format_cell(value)) for value in column) + 2
+        sheet.column_dimensions[get_column_letter(number)].width = min(max(width, _NARROWEST), _WIDEST)
+
+    for number, row in enumerate(chain(sample_rows, remaining_rows)):
         sheet.append([_build_xlsx_cell(sheet, value) for value in row] if number else _build_header_cells(sheet, row))
-    out = io.BytesIO()
-    book.save(out)
-    return out.getvalue()
+
+    buffer = io.BytesIO()
+    book.save(buffer)
+    return buffer.getvalue()

@@ -56,11 +56,13 @@ def _set_up_page_and_styles(document: Document) -> None:
     section.bottom_margin = Mm(35)
     section.left_margin = Mm(28)
     section.right_margin = Mm(26)
+
     styles = document.styles
     for name, points in ((IN_TABLES, 12), (SMALL, 10.5)):
         styles.add_style(name, WD_STYLE_TYPE.PARAGRAPH).base_style = styles["Normal"]
         styles[name].paragraph_format.line_spacing_rule = WD_LINE_SPACING.SINGLE
         styles[name].font.size = Pt(points)
+
     for name, (font, points) in SIZES.items():
         style = styles[name]
         style.font.name = LATIN
@@ -68,34 +70,39 @@ def _set_up_page_and_styles(document: Document) -> None:
         style.font.bold = False
         style.font.color.rgb = RGBColor(0, 0, 0)
         fonts = style.element.get_or_add_rPr().get_or_add_rFonts()
-        for part in ("asciiTheme", "hAnsiTheme", "eastAsiaTheme", "cstheme"):
-            fonts.attrib.pop(qn(f"w:{part}"), None)  # a theme's font would win over the one that is named
+        for attribute in ("asciiTheme", "hAnsiTheme", "eastAsiaTheme", "cstheme"):
+            fonts.attrib.pop(qn(f"w:{attribute}"), None)  # a theme's font would win over the one that is named
+
         fonts.set(qn("w:eastAsia"), font)
+
     styles["Normal"].paragraph_format.line_spacing = LINE_SPACING
     styles["Normal"].paragraph_format.space_after = Pt(0)
     heading = styles["Heading 1"].paragraph_format
     heading.space_before = Pt(0)
     heading.space_after = Pt(0)
     heading.first_line_indent = INDENT
+
     title = styles["Title"]
     title.paragraph_format.alignment = CENTER
-    for line in title.element.pPr.findall(qn("w:pBdr")):
-        title.element.pPr.remove(line)
+    for border in title.element.pPr.findall(qn("w:pBdr")):
+        title.element.pPr.remove(border)
+
     for language in styles.element.iter(qn("w:lang")):
         language.set(qn("w:eastAsia"), "zh-CN")  # else every character is marked as a mistake
+
     document.settings.odd_and_even_pages_header_footer = True
     _add_page_number(section.footer.paragraphs[0], WD_ALIGN_PARAGRAPH.RIGHT)
     _add_page_number(section.even_page_footer.paragraphs[0], WD_ALIGN_PARAGRAPH.LEFT)
 
 
-def _add_page_number(foot: Paragraph, side: WD_ALIGN_PARAGRAPH) -> None:
-    foot.alignment = side
-    foot.add_run("— ")
-    number = OxmlElement("w:fldSimple")
-    number.set(qn("w:instr"), "PAGE")
-    number.append(foot.add_run("1")._r)  # noqa: SLF001 - the library has no name for fields
-    foot._p.append(number)  # noqa: SLF001
-    foot.add_run(" —")
+def _add_page_number(footer: Paragraph, alignment: WD_ALIGN_PARAGRAPH) -> None:
+    footer.alignment = alignment
+    footer.add_run("— ")
+    page_field = OxmlElement("w:fldSimple")
+    page_field.set(qn("w:instr"), "PAGE")
+    page_field.append(footer.add_run("1")._r)  # noqa: SLF001 - the library has no name for fields
+    footer._p.append(page_field)  # noqa: SLF001
+    footer.add_run(" —")
 
 
 def add_linked_text(paragraph: Paragraph, cell: DocxCell) -> None:
@@ -118,32 +125,39 @@ def add_table(
     """Add a table with relative column widths, right-aligned figures and a header repeated on each page."""
     if document.element.body[-2].tag == qn("w:tbl"):
         document.add_paragraph(style=SMALL)  # without a line between them two tables become one
+
     table = document.add_table(rows=1 + len(rows), cols=len(heads), style="Table Grid")
     table.autofit = False
     style = SMALL if len(heads) > 5 or small else IN_TABLES
-    wide = [Mm(TEXT_WIDTH * width / sum(widths)) for width in widths]
-    for column, width in zip(table.columns, wide, strict=True):
+    column_widths = [Mm(TEXT_WIDTH * width / sum(widths)) for width in widths]
+    for column, width in zip(table.columns, column_widths, strict=True):
         column.width = width
-    for line, row in zip(table.rows, [[DocxCell(head) for head in heads], *rows], strict=True):
-        line._tr.get_or_add_trPr().append(OxmlElement("w:cantSplit"))  # noqa: SLF001
-        for position, (box, cell) in enumerate(zip(line.cells, row, strict=True)):
-            box.width = wide[position]
-            paragraph = box.paragraphs[0]
+
+    for table_row, row in zip(table.rows, [[DocxCell(head) for head in heads], *rows], strict=True):
+        table_row._tr.get_or_add_trPr().append(OxmlElement("w:cantSplit"))  # noqa: SLF001
+        for position, (table_cell, cell) in enumerate(zip(table_row.cells, row, strict=True)):
+            table_cell.width = column_widths[position]
+            paragraph = table_cell.paragraphs[0]
             paragraph.style = style
             add_linked_text(paragraph, cell)
             if position and (cell.text[:1].isdecimal() or cell.text == "—") and len(cell.text) < 8:
                 paragraph.alignment = WD_ALIGN_PARAGRAPH.RIGHT
             if cell.below:
                 paragraph.add_run(f"\n{cell.below}").font.size = Pt(9)
-    for box in table.rows[0].cells:
-        box.paragraphs[0].paragraph_format.keep_with_next = True
+
+    for table_cell in table.rows[0].cells:
+        table_cell.paragraphs[0].paragraph_format.keep_with_next = True
+
     table.rows[0]._tr.get_or_add_trPr().append(OxmlElement("w:tblHeader"))  # noqa: SLF001
+
     margins = OxmlElement("w:tblCellMar")
     for side in ("left", "right"):
         margin = OxmlElement(f"w:{side}")
         margin.set(qn("w:w"), "60")
         margin.set(qn("w:type"), "dxa")
         margins.append(margin)
+
+    # Word requires the elements in this order.
     table._tbl.tblPr.find(qn("w:tblLook")).addprevious(margins)  # noqa: SLF001 - Word wants its order
 
 

@@ -138,16 +138,18 @@ def describe_edit_conflict(stored: str, sent: str) -> str:
     return message % {"theirs": stored or _("（空）"), "hers": sent or _("（空）")}
 
 
-def _merge_ticked_choices(opened: set[str], stored: list[str], sent: list[str]) -> list[str]:
+def _merge_ticked_choices(opened_hashes: set[str], stored_texts: list[str], sent_texts: list[str]) -> list[str]:
     """Merge a set of ticks choice by choice; two users cannot change one tick in different ways."""
-    kept = [text for text in sent if text in stored or _hash_text(text) not in opened]
-    added = [text for text in stored if text not in sent and _hash_text(text) not in opened]
-    return kept + added
+    kept_ticks = [text for text in sent_texts if text in stored_texts or _hash_text(text) not in opened_hashes]
+    colleagues_ticks = [
+        text for text in stored_texts if text not in sent_texts and _hash_text(text) not in opened_hashes
+    ]
+    return kept_ticks + colleagues_ticks
 
 
-def _build_conflict(field: forms.BoundField, stored: list[str], sent: list[str]) -> ValidationError:
-    stored_text = _describe_texts(field, stored)
-    sent_text = _describe_texts(field, sent)
+def _build_conflict(field: forms.BoundField, stored_texts: list[str], sent_texts: list[str]) -> ValidationError:
+    stored_text = _describe_texts(field, stored_texts)
+    sent_text = _describe_texts(field, sent_texts)
 
     is_long = max(len(stored_text), len(sent_text)) > LONGEST_QUOTED_TEXT
     if is_long and isinstance(field.field.widget, forms.Textarea):
@@ -155,28 +157,28 @@ def _build_conflict(field: forms.BoundField, stored: list[str], sent: list[str])
     return ValidationError(describe_edit_conflict(stored_text, sent_text).replace("\n", " "))
 
 
-def _merge_field(field: forms.BoundField, opened: set[str], data: QueryDict) -> ValidationError | None:
+def _merge_field(field: forms.BoundField, opened_hashes: set[str], data: QueryDict) -> ValidationError | None:
     """Merge a field that a colleague has changed into `data`; return an error if the user changed it too."""
-    stored = _read_stored_texts(field)
-    sent = _read_sent_texts(field, data)
+    stored_texts = _read_stored_texts(field)
+    sent_texts = _read_sent_texts(field, data)
 
     if field.field.show_hidden_initial:
-        data.setlist(field.html_initial_name, stored)
+        data.setlist(field.html_initial_name, stored_texts)
 
     if unshown := _get_unshown_values(field.form).get(field.name):
         stored_value, description = unshown
-        is_settled = sent in ([], [stored_value])
-        return None if is_settled else _build_conflict(field, [description], sent)
+        is_settled = sent_texts in ([], [stored_value])
+        return None if is_settled else _build_conflict(field, [description], sent_texts)
 
     if isinstance(field.field, forms.MultipleChoiceField | forms.ModelMultipleChoiceField):
-        data.setlist(field.html_name, _merge_ticked_choices(opened, stored, sent))
+        data.setlist(field.html_name, _merge_ticked_choices(opened_hashes, stored_texts, sent_texts))
         return None
 
-    if _hash_texts(sent) == opened:
-        data.setlist(field.html_name, stored)
+    if _hash_texts(sent_texts) == opened_hashes:
+        data.setlist(field.html_name, stored_texts)
         return None
 
-    return None if sent == stored else _build_conflict(field, stored, sent)
+    return None if sent_texts == stored_texts else _build_conflict(field, stored_texts, sent_texts)
 
 
 def bind_edit_form(build_form: Callable[..., Form], request: HttpRequest) -> Form:
@@ -190,21 +192,21 @@ def bind_edit_form(build_form: Callable[..., Form], request: HttpRequest) -> For
     if not request.POST.get(SNAPSHOT):
         return build_form(request.POST, request.FILES)
 
-    current = build_form()
+    current_form = build_form()
     snapshot = dict(parse_qsl(request.POST.get(SNAPSHOT, "")))
-    data = request.POST.copy()
+    merged_data = request.POST.copy()
     conflicts = {}
-    for field in _list_merged_fields(current):
-        opened = set(snapshot.get(field.html_name, "").split(".")) - {""}
-        if opened != _hash_stored_value(field) and (conflict := _merge_field(field, opened, data)):
+    for field in _list_merged_fields(current_form):
+        opened_hashes = set(snapshot.get(field.html_name, "").split(".")) - {""}
+        if opened_hashes != _hash_stored_value(field) and (conflict := _merge_field(field, opened_hashes, merged_data)):
             conflicts[field.name] = conflict
 
-    for field in current.hidden_fields():
+    for field in current_form.hidden_fields():
         if field.name in VERSION_FIELDS:
-            data.setlist(field.html_name, _read_stored_texts(field))
-    data[SNAPSHOT] = get_form_snapshot(current)
+            merged_data.setlist(field.html_name, _read_stored_texts(field))
+    merged_data[SNAPSHOT] = get_form_snapshot(current_form)
 
-    form = build_form(data, request.FILES)
+    form = build_form(merged_data, request.FILES)
     visible_names = {field.name for field in form.visible_fields()}
     for name, conflict in conflicts.items():
         form.add_error(name if name in visible_names else None, conflict)

@@ -49,10 +49,11 @@ class ReadbackField(forms.Field):
         """Raise a `ValidationError` from `clean` unless the user has been shown this parsed value."""
         if self.bound is None or not isinstance(text, str) or not text.strip():
             return
+
         reading = self.bound.reading = self.describe(text, value)
         if reading and self.bound.form.data.get(self.bound.reading_name, reading) != reading:
-            said = "%(text)s → %(reading)s"
-            raise forms.ValidationError(said, code=CODE, params={"text": text.strip(), "reading": reading})
+            message = "%(text)s → %(reading)s"
+            raise forms.ValidationError(message, code=CODE, params={"text": text.strip(), "reading": reading})
 
 
 def only_awaits_confirmation(form: forms.BaseForm) -> bool:

@@ -29,22 +29,23 @@ class RecordingInput(forms.FileInput):
         if file := files.get(name):
             file.seek(0)
             return bytes(file.read(attachments.BYTES + 1))
-        if not (kept := data.get(f"{name}_kept")):
+        if not (kept_base64 := data.get(f"{name}_kept")):
             return None
+
         try:
-            return base64.b64decode(kept)
+            return base64.b64decode(kept_base64)
         except ValueError:
             return b""
 
     def get_context(self, name: str, value: Any, attrs: dict[str, Any] | None) -> dict[str, Any]:
         """Add the time limit and the carried-over recording to the widget's context."""
         context = super().get_context(name, value, {"accept": "audio/*", "data-kept": True, **(attrs or {})})
-        kept = base64.b64encode(self.kept).decode() if len(self.kept) <= MAX_REDISPLAYED_BYTES else ""
+        kept_base64 = base64.b64encode(self.kept).decode() if len(self.kept) <= MAX_REDISPLAYED_BYTES else ""
         context["widget"] |= {
             "seconds": audio.MAX_SECONDS,
-            "kept": kept,
+            "kept": kept_base64,
             "send_label": self.send_label,
-            "kept_type": kept and audio_lengths.detect_audio_type(self.kept),
+            "kept_type": kept_base64 and audio_lengths.detect_audio_type(self.kept),
         }
         return context
 
@@ -65,11 +66,11 @@ class RecordingField(forms.FileField):
         if data is None:
             return None
         try:
-            checked = audio.validate_audio_upload(data)
-        except audio.BadSound as bad:
-            raise forms.ValidationError(str(bad), code="sound") from bad
-        self.widget.kept = checked.data
-        return checked
+            recording = audio.validate_audio_upload(data)
+        except audio.BadSound as error:
+            raise forms.ValidationError(str(error), code="sound") from error
+        self.widget.kept = recording.data
+        return recording
 
 
 class TextareaBesideRecording(forms.Textarea):

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from difflib import SequenceMatcher
 
 PHRASE = re.compile(r"[^，。！？；：、\s]+[，。！？；：、\s]*|[，。！？；：、\s]+")
-MIN_LINE_SIMILARITY = 0.4  # below it two lines have so little in common that they are read better one after the other
+MIN_LINE_SIMILARITY = 0.4  # less similar lines are shown one after the other, not merged
 
 
 @dataclass(frozen=True)
@@ -33,18 +33,20 @@ class DiffLine:
 
 def _diff_phrases(before: str, after: str) -> DiffLine | None:
     """Diff two lines phrase by phrase; return None if they are too different to pair."""
-    old = PHRASE.findall(before)
-    new = PHRASE.findall(after)
-    matcher = SequenceMatcher(None, old, new, autojunk=False)
+    old_phrases = PHRASE.findall(before)
+    new_phrases = PHRASE.findall(after)
+    matcher = SequenceMatcher(None, old_phrases, new_phrases, autojunk=False)
     if matcher.ratio() < MIN_LINE_SIMILARITY:
         return None
+
     pieces = []
     for what, i, j, k, n in matcher.get_opcodes():
         if what == "equal":
-            pieces.append(DiffSegment("same", "".join(old[i:j])))
+            pieces.append(DiffSegment("same", "".join(old_phrases[i:j])))
             continue
-        pieces += [DiffSegment("gone", "".join(old[i:j]))] if i < j else []
-        pieces += [DiffSegment("new", "".join(new[k:n]))] if k < n else []
+        pieces += [DiffSegment("gone", "".join(old_phrases[i:j]))] if i < j else []
+        pieces += [DiffSegment("new", "".join(new_phrases[k:n]))] if k < n else []
+
     return DiffLine(tuple(pieces))
 
 
@@ -66,6 +68,7 @@ def diff_texts(before: str, after: str) -> list[DiffLine]:
         if what == "equal":
             lines += _build_whole_line_diffs("same", old[i:j])
             continue
+
         paired = min(j - i, n - k)
         for offset in range(paired):
             line = _diff_phrases(old[i + offset], new[k + offset])
@@ -77,8 +80,10 @@ def diff_texts(before: str, after: str) -> list[DiffLine]:
                     *_build_whole_line_diffs("new", [new[k + offset]]),
                 ]
             )
+
         lines += [
             *_build_whole_line_diffs("gone", old[i + paired : j]),
             *_build_whole_line_diffs("new", new[k + paired : n]),
         ]
+
     return lines

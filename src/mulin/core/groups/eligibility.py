@@ -41,18 +41,21 @@ def require_eligible_for_office(group: Group, person: Person | None, day: date, 
     """Refuse for office a minor, a departed person, a committee member's near kin, or a branch's non-member."""
     if person is None or group.kind not in ELECTED:
         return
-    why = describe_ineligibility_for_office(person, day)
-    require(not why, why)
-    during = Q(starts_on__lte=until or date.max) & (Q(ends_on=None) | Q(ends_on__gte=day))
+
+    ineligibility = describe_ineligibility_for_office(person, day)
+    require(not ineligibility, ineligibility)
+
+    during_term = Q(starts_on__lte=until or date.max) & (Q(ends_on=None) | Q(ends_on__gte=day))
     if group.kind == GroupKind.COMMITTEE:
-        for office in group.offices.filter(during, person__left_on=None).select_related("person"):
-            said = _("%(name)s 与 %(other)s 同户，近亲属不能同时在居（村）委会任职。")
+        for office in group.offices.filter(during_term, person__left_on=None).select_related("person"):
+            message = _("%(name)s 与 %(other)s 同户，近亲属不能同时在居（村）委会任职。")
             require(
                 not are_in_same_household(person, office.person),
-                said % {"name": person.name, "other": office.holder_name},
+                message % {"name": person.name, "other": office.holder_name},
             )
+
     if group.kind == GroupKind.BRANCH:
-        members = group.memberships.filter(during | Q(start_unknown=True, ends_on=None))
+        members = group.memberships.filter(during_term | Q(start_unknown=True, ends_on=None))
         # A branch with no recorded members cannot be checked, so nobody is refused.
-        known = not members.exists() or members.filter(person=person).exists()
-        require(known, _("%(name)s 不在本支部的党员名单上，不能任职。") % {"name": person.name})
+        is_member_or_unknown = not members.exists() or members.filter(person=person).exists()
+        require(is_member_or_unknown, _("%(name)s 不在本支部的党员名单上，不能任职。") % {"name": person.name})

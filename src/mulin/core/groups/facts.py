@@ -15,8 +15,8 @@ MEMBER = facts.FactChoice("party", gettext_lazy("中共党员"), ("中共党员"
 
 
 def _list_party_memberships(reading: facts.FactContext) -> QuerySet[Membership]:
-    rows = filter_memberships_on(Membership.objects.filter(group__kind=GroupKind.BRANCH), reading.day)
-    return gate.filter_visible(rows, reading.viewer, "list")
+    memberships = filter_memberships_on(Membership.objects.filter(group__kind=GroupKind.BRANCH), reading.day)
+    return gate.filter_visible(memberships, reading.viewer, "list")
 
 
 def _load_party_members(reading: facts.FactContext) -> list[int]:

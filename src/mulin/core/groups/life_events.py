@@ -59,24 +59,25 @@ def _list_active_memberships(now: datetime) -> QuerySet[Membership]:
 
 
 def _list_people_to_notify_of_vacancy(group: Group, today: date) -> QuerySet[Person]:
-    found = Q(pk__in=list_office_holders(group, today).values("person"))
+    concerned = Q(pk__in=list_office_holders(group, today).values("person"))
     if group.kind in LEADER_DEPENDENT_KINDS:
-        found |= Q(pk__in=group.memberships.filter(ends_on=None).values("person"))
-    return Person.objects.filter(found, left_on=None).order_by("pk")
+        concerned |= Q(pk__in=group.memberships.filter(ends_on=None).values("person"))
+    return Person.objects.filter(concerned, left_on=None).order_by("pk")
 
 
 def _open_find_successor_task(work: DepartureContext, group: Group, title: str) -> None:
     own = (page for find in _successor_pages.values() if (page := find(group)))
     url, verb = next(own, (reverse("offices", args=[group.uuid]), "places.edit"))
+
     subject = build_office_vacancy_key(group, title)
     work.open_vacancy(subject, f"{group.name} {title}", place_path=group.place_path, url=url, url_verb=verb)
 
 
 def _end_offices_and_memberships(work: DepartureContext) -> None:
-    last = work.day - A_DAY
+    last_day = work.day - A_DAY
     today = to_local_date(work.now)
     for office in _list_active_offices(work.now).filter(person=work.person).select_related("group").order_by("pk"):
-        work.update_rows(Office.objects.filter(pk=office.pk), ends_on=max(last, office.starts_on + A_DAY))
+        work.update_rows(Office.objects.filter(pk=office.pk), ends_on=max(last_day, office.starts_on + A_DAY))
         group = office.group
         if group.ended_on is None and (office.ends_on is None or office.ends_on > today):
             # The newest office's primary key lets an undo recognise successors appointed afterwards.
@@ -88,29 +89,34 @@ def _end_offices_and_memberships(work: DepartureContext) -> None:
                 undone=f"此前通知有误，“{group.name}”的{office.title}没有变动。",
                 subject=build_office_vacancy_key(group, office.title),
             )
-    for row in _list_active_memberships(work.now).filter(person=work.person).select_related("group").order_by("pk"):
-        work.update_rows(Membership.objects.filter(pk=row.pk), ends_on=max(last, row.starts_on))
-        if row.group.kind == GroupKind.DELEGATES:
-            _open_find_successor_task(work, row.group, "")
+
+    for membership in (
+        _list_active_memberships(work.now).filter(person=work.person).select_related("group").order_by("pk")
+    ):
+        work.update_rows(Membership.objects.filter(pk=membership.pk), ends_on=max(last_day, membership.starts_on))
+        if membership.group.kind == GroupKind.DELEGATES:
+            _open_find_successor_task(work, membership.group, "")
 
 
 def _restore_offices_and_memberships(work: DepartureUndoContext) -> None:
     """Restore offices and memberships, except an office with a successor and those of a dissolved group."""
     work.exclude_from_restore(Office.objects.filter(group__ended_on__isnull=False))
     work.exclude_from_restore(Membership.objects.filter(group__ended_on__isnull=False))
-    for key, newest in work.notes:
-        office = Office.objects.filter(pk=key).select_related("group").first()
+    for office_id, newest_office_id in work.notes:
+        office = Office.objects.filter(pk=office_id).select_related("group").first()
         if office is None:
             continue
-        successors = Office.objects.filter(group=office.group, title=office.title, pk__gt=newest)
+
+        successors = Office.objects.filter(group=office.group, title=office.title, pk__gt=newest_office_id)
         successor = successors.exclude(ends_on__lte=to_local_date(work.now)).order_by("pk").first()
         if successor is not None:
-            work.exclude_from_restore(Office.objects.filter(pk=key))
+            work.exclude_from_restore(Office.objects.filter(pk=office_id))
             work.replaced.add(build_office_vacancy_key(office.group, office.title))
-            said = _("%(group)s的%(title)s已由%(name)s接任，原职务未恢复。如需恢复，请重新任命。")
+            message = _("%(group)s的%(title)s已由%(name)s接任，原职务未恢复。如需恢复，请重新任命。")
             work.add_warning(
-                said % {"group": office.group.title, "title": _(office.title), "name": successor.holder_name}
+                message % {"group": office.group.title, "title": _(office.title), "name": successor.holder_name}
             )
+
     work.restore_updated_rows()
 
 

@@ -57,9 +57,9 @@ def _lock_group(group: Group, by: Viewer) -> Group:
     if by != SYSTEM and not may_edit_member_list(by, group):
         raise Http404
 
-    locked = Group.objects.select_for_update(no_key=True).get(pk=group.pk)
-    require(locked.ended_on is None, _("%(name)s 已撤销。") % {"name": locked.title})
-    return locked
+    locked_group = Group.objects.select_for_update(no_key=True).get(pk=group.pk)
+    require(locked_group.ended_on is None, _("%(name)s 已撤销。") % {"name": locked_group.title})
+    return locked_group
 
 
 def _require_past_day(day: date | None, today: date) -> None:
@@ -78,11 +78,13 @@ def add_group_members(
         group = _lock_group(group, by)
         _require_past_day(since, today)
 
-        current = [row.person for row in group.memberships.filter(ends_on=None).select_related("person")]
-        guest_names = {person.name for person in current if person.guest}
-        people = set(current)
+        current_members = [
+            membership.person for membership in group.memberships.filter(ends_on=None).select_related("person")
+        ]
+        guest_names = {person.name for person in current_members if person.guest}
+        people_in_group = set(current_members)
 
-        rows = []
+        new_memberships = []
         for member in members:
             person = member.person
             if isinstance(person, GuestDetails):
@@ -90,12 +92,12 @@ def add_group_members(
                     continue
                 guest_names.add(person.name)
                 person = get_or_create_guest(name=person.name, phone=person.phone, place_path=group.place_path, now=now)
-            if person in people:
+            if person in people_in_group:
                 continue
 
             require_supervisor_independence(group, person, person.name, since or today)
-            people.add(person)
-            rows.append(
+            people_in_group.add(person)
+            new_memberships.append(
                 Membership(
                     group=group,
                     person=person,
@@ -105,9 +107,9 @@ def add_group_members(
                 )
             )
 
-        if rows and group.kind == GroupKind.DELEGATES:
+        if new_memberships and group.kind == GroupKind.DELEGATES:
             fill_vacancy(build_office_vacancy_key(group, ""))
-        return Membership.objects.bulk_create(rows)
+        return Membership.objects.bulk_create(new_memberships)
 
 
 def compute_membership_version(membership: Membership) -> str:
@@ -139,33 +141,33 @@ def update_membership(
 
     with transaction.atomic():
         _lock_group(membership.group, by)
-        row = lock_row_or_404(Membership, "group", "person", pk=membership.pk)
-        if based_on and compute_membership_version(row) != based_on:
+        locked_membership = lock_row_or_404(Membership, "group", "person", pk=membership.pk)
+        if based_on and compute_membership_version(locked_membership) != based_on:
             raise Changed(_("该成员信息已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
 
         _require_past_day(details.ends_on, today)
-        if details.starts_on != row.starts_on:
+        if details.starts_on != locked_membership.starts_on:
             _require_past_day(details.starts_on, today)
         if details.starts_on and details.ends_on:
             require(details.starts_on <= details.ends_on, _("结束日期不能早于开始日期。"))
 
-        if details.ends_on and row.ends_on is None:
-            _require_not_leader(row, today)
-        if details.ends_on is None and row.ends_on:
-            _require_may_rejoin(row, today)
+        if details.ends_on and locked_membership.ends_on is None:
+            _require_not_leader(locked_membership, today)
+        if details.ends_on is None and locked_membership.ends_on:
+            _require_may_rejoin(locked_membership, today)
 
-        if details.status != row.status:
-            row.status_since = today if details.status else None
-        row.starts_on = details.starts_on or min(row.starts_on, details.ends_on or today)
-        row.start_unknown = details.starts_on is None
-        row.ends_on = details.ends_on
-        row.subgroup = collapse_whitespace(details.subgroup)
-        row.status = details.status
-        row.status_until = details.status_until if details.status else None
-        row.lesson_bringer = details.lesson_bringer if details.status else None
-        row.save()
+        if details.status != locked_membership.status:
+            locked_membership.status_since = today if details.status else None
+        locked_membership.starts_on = details.starts_on or min(locked_membership.starts_on, details.ends_on or today)
+        locked_membership.start_unknown = details.starts_on is None
+        locked_membership.ends_on = details.ends_on
+        locked_membership.subgroup = collapse_whitespace(details.subgroup)
+        locked_membership.status = details.status
+        locked_membership.status_until = details.status_until if details.status else None
+        locked_membership.lesson_bringer = details.lesson_bringer if details.status else None
+        locked_membership.save()
 
-    return row
+    return locked_membership
 
 
 def delete_mistaken_membership(*, membership: Membership, by: Viewer, now: datetime) -> None:

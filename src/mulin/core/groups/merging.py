@@ -19,28 +19,30 @@ from mulin.core.people.models import Person
 def _resolve_duplicate_memberships(work: MergeContext) -> None:
     """End the later of two memberships in one group, and likewise keep only one of two equal offices."""
     today = to_local_date(work.now)
-    running = Membership.objects.filter(Q(ends_on=None) | Q(ends_on__gte=today))
-    rows = running.filter(person__in=(work.kept, work.other)).order_by("group", "starts_on", "pk")
-    groups = set[int]()
-    for row in rows:
-        if row.group_id in groups:
+    running_memberships = Membership.objects.filter(Q(ends_on=None) | Q(ends_on__gte=today))
+    memberships = running_memberships.filter(person__in=(work.kept, work.other)).order_by("group", "starts_on", "pk")
+    seen_group_ids = set[int]()
+    for membership in memberships:
+        if membership.group_id in seen_group_ids:
             work.update_rows(
-                Membership.objects.filter(pk=row.pk), ends_on=max(row.starts_on, today - timedelta(days=1))
+                Membership.objects.filter(pk=membership.pk),
+                ends_on=max(membership.starts_on, today - timedelta(days=1)),
             )
-        groups.add(row.group_id)
+        seen_group_ids.add(membership.group_id)
+
     _end_duplicate_term_of_office(work)
 
 
 def _end_duplicate_term_of_office(work: MergeContext) -> None:
     """End the shorter of two terms in one office, and leave it with the record that is merged away."""
     today = to_local_date(work.now)
-    held: dict[tuple[int, str], Office] = {}
-    rows = filter_offices_held_on(Office.objects.filter(person__in=(work.kept, work.other)), today)
-    for row in rows.order_by(F("ends_on").desc(nulls_first=True), "starts_on", "pk"):
-        if held.setdefault((row.group_id, row.title), row).person_id != row.person_id:
-            last = max(row.starts_on + timedelta(days=1), today - timedelta(days=1))
-            work.exclude_from_move(row)
-            work.update_rows(Office.objects.filter(pk=row.pk), ends_on=last, person=work.other)
+    longest_terms: dict[tuple[int, str], Office] = {}
+    offices = filter_offices_held_on(Office.objects.filter(person__in=(work.kept, work.other)), today)
+    for office in offices.order_by(F("ends_on").desc(nulls_first=True), "starts_on", "pk"):
+        if longest_terms.setdefault((office.group_id, office.title), office).person_id != office.person_id:
+            last_day = max(office.starts_on + timedelta(days=1), today - timedelta(days=1))
+            work.exclude_from_move(office)
+            work.update_rows(Office.objects.filter(pk=office.pk), ends_on=last_day, person=work.other)
 
 
 def _count_memberships_and_offices(person: Person) -> Iterator[RecordFigure]:

@@ -41,10 +41,10 @@ class Group(models.Model):
     """An organisation; `answers` says it can be responsible for matters, `level` is its rank in escalation."""
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
-    key = models.CharField(max_length=60, unique=True)
+    key = models.CharField(max_length=60, unique=True)  # a short unique code, such as GH:property
     kind = models.CharField(max_length=12, choices=GroupKind.choices)
     name = models.CharField(max_length=80)
-    name_key = models.CharField(max_length=80, db_index=True)
+    name_key = models.CharField(max_length=80, db_index=True)  # the name, normalised for matching
     name_en = models.CharField(max_length=120, blank=True)
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="groups")
     place_path = models.CharField(max_length=120, db_index=True)
@@ -52,7 +52,7 @@ class Group(models.Model):
     answers = models.BooleanField(default=False)
     level = models.PositiveSmallIntegerField(choices=EscalationLevel.choices, default=EscalationLevel.UNIT)
     phone = models.CharField(max_length=40, blank=True)
-    hours = models.CharField(max_length=80, blank=True)
+    hours = models.CharField(max_length=80, blank=True)  # opening hours, as free text
     ended_on = models.DateField(null=True, blank=True)
 
     def __str__(self) -> str:

@@ -31,25 +31,32 @@ class ServingMember:
         """Compare by person record if both have one, else by name; bracketed notes count if both have one."""
         if self.person and person:
             return self.person.pk == person
+
         mine, other = (build_name_key(one).split("(", 1) for one in (self.name, name))
         return all(a == b for a, b in zip(mine, other, strict=False))
 
 
 def list_serving_members(kind: str, path: str, day: date, until: date | None = None) -> list[ServingMember]:
     """Return everybody, once each, in a community's groups of a kind on a day, or up to `until`."""
-    where = Q(group__kind=kind, group__place_path__startswith=path, starts_on__lte=until or day)
-    where &= Q(ends_on=None) | Q(ends_on__gte=day)
-    offices = Office.objects.filter(where).select_related("person").order_by("pk")
-    noted = {row.person_id: row.holder_name for row in offices if "（" in row.holder_name}
-    found = [
-        ServingMember(row.person, noted.get(row.person_id, row.person.name))
-        for row in Membership.objects.filter(where).select_related("person").order_by("pk")
+    is_serving = Q(group__kind=kind, group__place_path__startswith=path, starts_on__lte=until or day)
+    is_serving &= Q(ends_on=None) | Q(ends_on__gte=day)
+    offices = Office.objects.filter(is_serving).select_related("person").order_by("pk")
+
+    names_with_note = {office.person_id: office.holder_name for office in offices if "（" in office.holder_name}
+    candidates = [
+        ServingMember(membership.person, names_with_note.get(membership.person_id, membership.person.name))
+        for membership in Membership.objects.filter(is_serving).select_related("person").order_by("pk")
     ]
-    found += [ServingMember(row.person, row.holder_name) for row in offices]
+    candidates += [ServingMember(office.person, office.holder_name) for office in offices]
+
     members: list[ServingMember] = []
-    for one in found:
-        if not any(other.is_same_person(one.person.pk if one.person else None, one.name) for other in members):
-            members.append(one)
+    for candidate in candidates:
+        if not any(
+            member.is_same_person(candidate.person.pk if candidate.person else None, candidate.name)
+            for member in members
+        ):
+            members.append(candidate)
+
     return members
 
 
@@ -59,6 +66,7 @@ def require_supervisor_independence(
     """Refuse to put a person, or two people of one household, on both a committee and its supervisory body."""
     if group.kind not in INCOMPATIBLE_KINDS:
         return
+
     for one in list_serving_members(
         INCOMPATIBLE_KINDS[group.kind], get_community_path(group.place_path), day, until or date.max
     ):

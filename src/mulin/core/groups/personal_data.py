@@ -27,12 +27,15 @@ def _format_date_range(starts_on: date, ends_on: date | None) -> str:
 
 
 def _list_membership_personal_data(person: Person) -> Iterator[PersonalDataRow]:
-    for row in person.memberships.select_related("group").order_by("pk"):
-        what = " ".join(filter(None, (row.group.title, row.subgroup, row.get_status_display())))
+    for membership in person.memberships.select_related("group").order_by("pk"):
+        description = " ".join(
+            filter(None, (membership.group.title, membership.subgroup, membership.get_status_display()))
+        )
         yield PersonalDataRow(
-            row.starts_on,
+            membership.starts_on,
             _("参加的组织"),
-            _("%(what)s（%(days)s）") % {"what": what, "days": _format_date_range(row.starts_on, row.ends_on)},
+            _("%(what)s（%(days)s）")
+            % {"what": description, "days": _format_date_range(membership.starts_on, membership.ends_on)},
             _("组织"),
         )
 
@@ -49,16 +52,19 @@ def _describe_why_officer_name_is_kept() -> str:
     return _("现任职务须公示，卸任后可删除姓名")
 
 
-def _get_office_retention_reason(row: Office, today: date) -> str:
-    in_office = row.ends_on is None or row.ends_on > today
+def _get_office_retention_reason(office: Office, today: date) -> str:
+    in_office = office.ends_on is None or office.ends_on > today
     return _describe_why_officer_name_is_kept() if in_office else ""
 
 
 def _list_office_term_personal_data(person: Person, today: date) -> Iterator[PersonalDataRow]:
-    for row in person.offices.select_related("group").order_by("pk"):
-        what = f"{row.group.title} {_(row.title)} {row.holder_name}"
-        text = _("%(what)s（%(days)s）") % {"what": what, "days": _format_date_range(row.starts_on, row.ends_on)}
-        yield PersonalDataRow(row.starts_on, _("职务"), text, _("组织"), _get_office_retention_reason(row, today))
+    for office in person.offices.select_related("group").order_by("pk"):
+        description = f"{office.group.title} {_(office.title)} {office.holder_name}"
+        text = _("%(what)s（%(days)s）") % {
+            "what": description,
+            "days": _format_date_range(office.starts_on, office.ends_on),
+        }
+        yield PersonalDataRow(office.starts_on, _("职务"), text, _("组织"), _get_office_retention_reason(office, today))
 
 
 def _list_office_personal_data_today(person: Person) -> Iterator[PersonalDataRow]:
@@ -74,18 +80,19 @@ def _preview_office_erasure(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _anonymize_past_offices(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
-    gone = 0
-    stays = []
-    for row in person.offices.order_by("pk"):
-        reason = _get_office_retention_reason(row, to_local_date(now))
+    erased_count = 0
+    retention_reasons = []
+    for office in person.offices.order_by("pk"):
+        reason = _get_office_retention_reason(office, to_local_date(now))
         if reason:
-            stays.append(reason)
+            retention_reasons.append(reason)
         else:
-            row.person = None
-            row.holder_name = ERASED_NAME
-            row.save(update_fields=["person", "holder_name"])
-            gone += 1
-    return ErasureResult(gone, tuple(personal_data.count_retention_reasons(stays)))
+            office.person = None
+            office.holder_name = ERASED_NAME
+            office.save(update_fields=["person", "holder_name"])
+            erased_count += 1
+
+    return ErasureResult(erased_count, tuple(personal_data.count_retention_reasons(retention_reasons)))
 
 
 def _list_open_ended_office_holders() -> QuerySet[Any, Any]:

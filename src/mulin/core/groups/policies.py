@@ -28,8 +28,8 @@ class MembershipPolicy:
     """Access to memberships: the member, and staff of the group's place."""
 
     def visible(self, rows: QuerySet[Membership], viewer: Viewer, purpose: str) -> QuerySet[Membership]:  # noqa: ARG002
-        own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
-        return rows.filter(own | viewer.build_scope_filter("people.read", "group__place_path"))
+        own_memberships = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
+        return rows.filter(own_memberships | viewer.build_scope_filter("people.read", "group__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Membership) -> bool:
         """Allow reading as in `visible`; changes need places.edit at the group's place."""

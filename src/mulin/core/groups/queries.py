@@ -32,42 +32,43 @@ def list_units_for_place(path: str) -> list[Group]:
 
     A unit of one compound is left out for another; for a whole community all of its units are returned.
     """
-    home = get_community_path(path)
-    root = path.partition("/")[0] + "/"
-    rows = list_responsible_units().filter(Q(place_path__startswith=home) | Q(place_path=root))
-    near = [group for group in rows if path.startswith(group.place_path) or group.place_path.startswith(path)]
+    community_path = get_community_path(path)
+    street_path = path.partition("/")[0] + "/"
+    units = list_responsible_units().filter(Q(place_path__startswith=community_path) | Q(place_path=street_path))
+    local_units = [group for group in units if path.startswith(group.place_path) or group.place_path.startswith(path)]
     return sorted(
-        near, key=lambda group: (group.place_path == root, _ORDER.get(GroupKind(group.kind), _OTHER), group.pk)
+        local_units,
+        key=lambda group: (group.place_path == street_path, _ORDER.get(GroupKind(group.kind), _OTHER), group.pk),
     )
 
 
 def find_unit_by_name(name: str, place: Place) -> Group | None:
     """Return the responsible unit with exactly this name at a place; None if there is none or several."""
-    key = build_name_key(name)
-    found = [group for group in list_units_for_place(place.path) if group.name_key == key]
-    return found[0] if len(found) == 1 else None
+    name_key = build_name_key(name)
+    units = [group for group in list_units_for_place(place.path) if group.name_key == name_key]
+    return units[0] if len(units) == 1 else None
 
 
 def get_community_committee(place_path: str) -> Group:
     """Return the committee (居委会, 村委会) of the community that contains a place; refuse if none exists."""
-    found = (
+    committee = (
         Group.objects.filter(kind=GroupKind.COMMITTEE, place_path=get_community_path(place_path), ended_on=None)
         .order_by("pk")
         .first()
     )
-    if found is None:
+    if committee is None:
         raise Refusal(_("尚未登记居（村）委会，请先登记。"))
-    return found
+    return committee
 
 
 def get_subdistrict_office() -> Group:
     """Return the sub-district office, which is responsible when no other unit is."""
-    found = Group.objects.filter(kind=GroupKind.OFFICE, ended_on=None).order_by("pk").first()
-    if found is None and is_community_alone():
+    office = Group.objects.filter(kind=GroupKind.OFFICE, ended_on=None).order_by("pk").first()
+    if office is None and is_community_alone():
         raise Refusal(_("该事项须由街道办理。请移交街道后，通过“转外部门”登记。"))
-    if found is None:
+    if office is None:
         raise Refusal(_("尚未登记街道办事处，请先登记。"))
-    return found
+    return office
 
 
 def get_unit_of_last_resort(place_path: str) -> Group:
@@ -77,8 +78,8 @@ def get_unit_of_last_resort(place_path: str) -> Group:
 
 def list_office_holders(group: Group, today: date) -> QuerySet[Office]:
     """Return a group's offices that are held on a day; an office's last day still counts."""
-    rows = Office.objects.filter(group=group)
-    return filter_offices_held_on(rows, today).order_by("starts_on", "pk")
+    offices = Office.objects.filter(group=group)
+    return filter_offices_held_on(offices, today).order_by("starts_on", "pk")
 
 
 def filter_offices_held_on(rows: QuerySet[Office], today: date) -> QuerySet[Office]:
@@ -111,18 +112,20 @@ def list_local_offices(place_path: str, today: date) -> QuerySet[Office]:
 
     Whoever leads an association or a volunteer team decides nothing for the community, and is left out.
     """
-    home = get_community_path(place_path)
-    root = place_path.partition("/")[0] + "/"
-    rows = Office.objects.filter(Q(group__place_path__startswith=home) | Q(group__place_path=root))
-    rows = rows.exclude(group__kind__in=(GroupKind.ASSOCIATION, GroupKind.TEAM))
-    street_last = Case(When(group__place_path=root, then=Value(1)), default=Value(0), output_field=IntegerField())
-    return filter_offices_held_on(rows, today).select_related("group").order_by(street_last, "group__name", "pk")
+    community_path = get_community_path(place_path)
+    street_path = place_path.partition("/")[0] + "/"
+    offices = Office.objects.filter(Q(group__place_path__startswith=community_path) | Q(group__place_path=street_path))
+    offices = offices.exclude(group__kind__in=(GroupKind.ASSOCIATION, GroupKind.TEAM))
+    street_last = Case(
+        When(group__place_path=street_path, then=Value(1)), default=Value(0), output_field=IntegerField()
+    )
+    return filter_offices_held_on(offices, today).select_related("group").order_by(street_last, "group__name", "pk")
 
 
 def filter_memberships_on(rows: QuerySet[Membership], day: date) -> QuerySet[Membership]:
     """Narrow a queryset to the memberships that hold on a day; the last day still counts."""
-    begun = Q(starts_on__lte=day) | Q(start_unknown=True)
-    return rows.filter(begun, Q(ends_on=None) | Q(ends_on__gte=day))
+    has_begun = Q(starts_on__lte=day) | Q(start_unknown=True)
+    return rows.filter(has_begun, Q(ends_on=None) | Q(ends_on__gte=day))
 
 
 def may_see_member_list(viewer: Viewer, group: Group) -> bool:
@@ -132,12 +135,12 @@ def may_see_member_list(viewer: Viewer, group: Group) -> bool:
 
 def list_group_memberships(group: Group, today: date, *, viewer: Viewer) -> QuerySet[Membership]:
     """Return a group's memberships on a day that the viewer may see."""
-    rows = filter_memberships_on(Membership.objects.filter(group=group), today)
-    return gate.filter_visible(rows, viewer, "list").select_related("person").order_by("starts_on", "pk")
+    memberships = filter_memberships_on(Membership.objects.filter(group=group), today)
+    return gate.filter_visible(memberships, viewer, "list").select_related("person").order_by("starts_on", "pk")
 
 
 def list_groups_in_scope(viewer: Viewer, *, verb: str) -> QuerySet[Group]:
     """Return the groups where the viewer has this permission, and street-wide ones, by place and name."""
-    near = viewer.build_scope_filter(verb) | Q(place__kind=PlaceKind.STREET)
-    rows = gate.filter_visible(Group.objects.filter(near, ended_on=None), viewer, "list").select_related("place")
-    return rows.order_by("place_path", "kind", "name", "pk")
+    in_scope = viewer.build_scope_filter(verb) | Q(place__kind=PlaceKind.STREET)
+    groups = gate.filter_visible(Group.objects.filter(in_scope, ended_on=None), viewer, "list").select_related("place")
+    return groups.order_by("place_path", "kind", "name", "pk")

@@ -14,14 +14,23 @@ from mulin.core.places.queries import COMMUNITIES, get_community_title
 def build_group_export_rows(rows: QuerySet[Group]) -> Iterator[tuple[object, ...]]:
     """Yield the heading and one row per group for a spreadsheet."""
     yield "名称", "类别", "社区", "代号", "电话", "办公时间", "英文名", "承接事项"
-    for row in rows.select_related("place").iterator(chunk_size=2000):
-        where = row.place.name if row.place.kind in (Kind.STREET, *COMMUNITIES) else row.place.path
-        answers = "是" if row.answers else "否"
-        yield row.name, row.get_kind_display(), where, row.key, row.phone, row.hours, row.name_en, answers
+    for group in rows.select_related("place").iterator(chunk_size=2000):
+        place_label = group.place.name if group.place.kind in (Kind.STREET, *COMMUNITIES) else group.place.path
+        answers = "是" if group.answers else "否"
+        yield (
+            group.name,
+            group.get_kind_display(),
+            place_label,
+            group.key,
+            group.phone,
+            group.hours,
+            group.name_en,
+            answers,
+        )
 
 
 def build_member_export_rows(rows: QuerySet[Membership]) -> Iterator[tuple[object, ...]]:
     """Yield the heading and one row per member of a group for a spreadsheet."""
     yield "姓名", "社区", "哪天参加"
-    for row in rows:
-        yield row.person.name, get_community_title(row.person.place_path), row.known_starts_on
+    for membership in rows:
+        yield membership.person.name, get_community_title(membership.person.place_path), membership.known_starts_on

@@ -24,8 +24,8 @@ from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import require
 
 
-def _list_office_term_dates(row: Office) -> list[CorrectableDate]:
-    days = list_column_dates(row, starts_on=_("任期第一天"), ends_on=_("任期最后一天"))
+def _list_office_term_dates(office: Office) -> list[CorrectableDate]:
+    days = list_column_dates(office, starts_on=_("任期第一天"), ends_on=_("任期最后一天"))
     return [replace(day, planned=True) for day in days]
 
 
@@ -36,19 +36,21 @@ def _save_corrected_office_term(row: Office, was: Mapping[str, Any], _writer: Re
     day = timedelta(days=1)
     for one in filter(None, (first, last)):
         require_plausible_year(one)
+
     require(last is None or first < last, _("任期结束日期须晚于开始日期。"))
     gained = [(first, was["starts_on"] - day)] if first < was.get("starts_on", first) else []
     gained += [(was["ends_on"] + day, last)] if last and last > was.get("ends_on", last) else []
     for since, until in gained:
         require_supervisor_independence(row.group, row.person, row.holder_name, since, until)
         require_eligible_for_office(row.group, row.person, since, until)
+
     row.save(update_fields=["starts_on", "ends_on"])
 
 
 register(
     Office,
     CorrectableDateSource(
-        may_correct=lambda row, by: by.can("places.edit", row.group.place_path),
+        may_correct=lambda office, by: by.can("places.edit", office.group.place_path),
         list_days=_list_office_term_dates,
         follow=_save_corrected_office_term,
         note=_("任期信息公开，更正记录显示在该组织的页面上。"),

@@ -18,11 +18,13 @@ def delete_unused_groups(*, groups: Sequence[Group], by: Viewer, now: datetime) 
     """Delete the groups that nothing refers to; return the others with the model that refers to each."""
     for path in {group.place_path for group in groups}:
         require_permission_at(by, "places.edit", path)
+
     with transaction.atomic():
-        stay = find_referenced_rows(groups)
-        Group.objects.filter(pk__in=[group.pk for group in groups if group.pk not in stay]).delete()
+        referenced = find_referenced_rows(groups)
+        Group.objects.filter(pk__in=[group.pk for group in groups if group.pk not in referenced]).delete()
         NAMES.invalidate_cache()
-    return stay
+
+    return referenced
 
 
 def reopen_group(*, group: Group, by: Viewer, now: datetime) -> None:  # noqa: ARG001

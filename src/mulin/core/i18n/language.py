@@ -27,23 +27,25 @@ def is_english_active() -> bool:
 
 def format_short_date(day: date, seen_from: date | None = None) -> str:
     """Format a date like 11月24日, with the year if it differs from that of `seen_from` (default: today)."""
-    same = day.year == (seen_from or to_local_time(timezone.now())).year
+    is_same_year = day.year == (seen_from or to_local_time(timezone.now())).year
     if is_english_active():
-        return dateformat.format(day, "j M" if same else "j M Y")
-    return f"{day.month}月{day.day}日" if same else f"{day.year}年{day.month}月{day.day}日"
+        return dateformat.format(day, "j M" if is_same_year else "j M Y")
+    return f"{day.month}月{day.day}日" if is_same_year else f"{day.year}年{day.month}月{day.day}日"
 
 
 def format_deadline(end: date | datetime | None) -> str:
     """Format a deadline as its last day, adding the time only if it expires before that day ends."""
     if not isinstance(end, datetime):
         return format_short_date(end) if end else ""
-    here = to_local_time(end)
+
+    local_end = to_local_time(end)
     # A deadline at midnight leaves no time on that day, so the day before is its last.
-    if here.time() == time.min:
-        return format_short_date(here.date() - timedelta(days=1))
-    if here.time() >= LAST_SECOND:
-        return format_short_date(here.date())
-    return f"{format_short_date(here.date())} {here:%H:%M}"
+    if local_end.time() == time.min:
+        return format_short_date(local_end.date() - timedelta(days=1))
+    if local_end.time() >= LAST_SECOND:
+        return format_short_date(local_end.date())
+
+    return f"{format_short_date(local_end.date())} {local_end:%H:%M}"
 
 
 def choose_localized_name(name: str, english: str) -> str:
@@ -65,14 +67,20 @@ class NameTranslator:
         """Return a name in the active language; English names are loaded together at most once a minute."""
         if not is_english_active():
             return name
-        known: dict[str, str] | None = cache.get(self.key)
-        if known is None:
-            found = defaultdict(set)
+
+        translations: dict[str, str] | None = cache.get(self.key)
+        if translations is None:
+            english_by_chinese = defaultdict(set)
             for chinese, english in self.rows().exclude(name_en="").values_list("name", "name_en"):
-                found[chinese].add(english)
-            known = {chinese: several.pop() for chinese, several in found.items() if len(several) == 1}
-            cache.set(self.key, known, NAME_CACHE_SECONDS)
-        return known.get(name, name)
+                english_by_chinese[chinese].add(english)
+            translations = {
+                chinese: english_names.pop()
+                for chinese, english_names in english_by_chinese.items()
+                if len(english_names) == 1
+            }
+            cache.set(self.key, translations, NAME_CACHE_SECONDS)
+
+        return translations.get(name, name)
 
     def invalidate_cache(self) -> None:
         """Drop the cached translations when the transaction commits."""

@@ -35,8 +35,9 @@ PHRASE_TEMPLATES = (
     gettext_noop("%(group)s换届选举"),
     gettext_noop("商议：%(name)s"),
 )
-DAYS = {"first": r"\d{4}年\d\d?月\d\d?日", "last": r"\d\d?月\d\d?日"}  # the last day is of the first one's year
+DAYS = {"first": r"\d{4}年\d\d?月\d\d?日", "last": r"\d\d?月\d\d?日"}  # the last day is in the same year as the first
 BLANK = re.compile(r"%\\\((\w+)\\\)s")
+# Each template as a regular expression in which every placeholder is a named group.
 PATTERNS = {
     form: re.compile(BLANK.sub(lambda blank: f"(?P<{blank[1]}>{DAYS.get(blank[1], '.+')})", re.escape(form)))
     for form in PHRASE_TEMPLATES
@@ -53,6 +54,7 @@ def register(*phrases: str) -> None:
 def _format_date_placeholders(blanks: dict[str, str]) -> dict[str, str]:
     if "first" not in blanks:
         return {}
+
     first, last = ([int(n) for n in re.findall(r"\d+", blanks.get(name, ""))] for name in DAYS)
     return {"first": format_short_date(date(*first))} | (
         {"last": format_short_date(date(first[0], *last))} if last else {}
@@ -65,6 +67,7 @@ def translate_stored_text(text: str, named: Callable[[str], str] = str) -> str:
         return text
     if text in FIXED_PHRASES or text in _phrases:
         return gettext(text)
+
     for form, pattern in PATTERNS.items():
         if found := pattern.fullmatch(str(text)):
             blanks = found.groupdict()
@@ -74,4 +77,5 @@ def translate_stored_text(text: str, named: Callable[[str], str] = str) -> str:
                 )
             except ValueError:  # no such day: somebody typed it
                 break
+
     return text

@@ -47,12 +47,13 @@ def parse_home_address(text: str, above: Sequence[str]) -> ParsedHome | None:
     >>> parse_home_address("人民路12号", ["百果街道", "桂花社区"])
     ParsedHome(estate='', number='', word='', house='人民路', unit='', door='12')
     """
-    rest = _ABOVE.sub("", normalize_input(text))
+    local_text = _ABOVE.sub("", normalize_input(text))
     for name in above:
-        rest = rest.partition(name)[2].lstrip(" ,-") or rest
-    rest = _ROAD.sub("", rest)
-    key = build_name_key(rest)
-    if named := _NAMED.fullmatch(key):
+        local_text = local_text.partition(name)[2].lstrip(" ,-") or local_text
+
+    local_text = _ROAD.sub("", local_text)
+    name_key = build_name_key(local_text)
+    if named := _NAMED.fullmatch(name_key):
         house, door, ending = named.groups()
         is_named_house = (
             house.endswith(("楼", "公寓", "大厦")) or ending == "号" or not address.has_numbered_entrances(house)
@@ -61,17 +62,26 @@ def parse_home_address(text: str, above: Sequence[str]) -> ParsedHome | None:
             return ParsedHome(
                 "", "", house=house, door="-".join(map(address.normalize_address_number, door.split("-")))
             )
-    written = address.parse_address(rest)
-    if written is None:
+
+    parsed_address = address.parse_address(local_text)
+    if parsed_address is None:
         return None
-    found = _WORD.search(key, len(written.compound))
-    word = found[1] if found else ""
-    if word == "号" and not written.door:  # a house number in a village without groups
-        return None if written.compound else ParsedHome("", "", house=above[-1], door=written.building)
-    if not (word or written.door):
+
+    word_match = _WORD.search(name_key, len(parsed_address.compound))
+    word = word_match[1] if word_match else ""
+    if word == "号" and not parsed_address.door:  # a house number in a village without groups
+        return None if parsed_address.compound else ParsedHome("", "", house=above[-1], door=parsed_address.building)
+    if not (word or parsed_address.door):
         return None
+
     word = GROUP if word.endswith((GROUP, "社")) else _SPELLED.get(word, word)
-    return ParsedHome(written.compound.upper(), written.building, word, unit=written.unit, door=written.door)
+    return ParsedHome(
+        parsed_address.compound.upper(),
+        parsed_address.building,
+        word,
+        unit=parsed_address.unit,
+        door=parsed_address.door,
+    )
 
 
 def build_estate_key(name: str) -> str:
@@ -81,7 +91,7 @@ def build_estate_key(name: str) -> str:
     True
     """
     key = re.sub(
-        rf"{_NUMERAL}+(?=[期区])", lambda found: address.normalize_address_number(found[0]), build_name_key(name)
+        rf"{_NUMERAL}+(?=[期区])", lambda numeral: address.normalize_address_number(numeral[0]), build_name_key(name)
     )
     return re.sub("(?<=..)小区", "", key)
 
@@ -98,10 +108,14 @@ def is_similar_estate_name(one: str, other: str) -> bool:
     """
     if _ENDING.sub("", one) == _ENDING.sub("", other):
         return True
-    edits = [step for step in SequenceMatcher(None, one, other).get_opcodes() if step[0] != "equal"]
+
+    edits = [opcode for opcode in SequenceMatcher(None, one, other).get_opcodes() if opcode[0] != "equal"]
     if len(edits) != 1 or min(len(one), len(other)) < 3:
         return False
-    _kind, start, end, other_start, other_end = edits[0]
-    ours = one[start:end]
-    theirs = other[other_start:other_end]
-    return max(len(ours), len(theirs)) == 1 and not _DISTINGUISHING_CHARACTER.search(ours + theirs)
+
+    _kind, start, end, second_start, second_end = edits[0]
+    first_part = one[start:end]
+    second_part = other[second_start:second_end]
+    return max(len(first_part), len(second_part)) == 1 and not _DISTINGUISHING_CHARACTER.search(
+        first_part + second_part
+    )

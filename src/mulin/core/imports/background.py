@@ -34,43 +34,47 @@ from mulin.core.spreadsheet import read_spreadsheet
 
 IMPORT_JOB = "import.list"
 UNDO_JOB = "import.undo"
-HEARTBEAT_ROWS = 1000  # rows checked between two signs of life
+HEARTBEAT_ROWS = 1000  # rows checked between two heartbeats
 
 
 def run_import_job(work: JobRun) -> None:
     """Validate an uploaded list, then import its valid rows."""
     kind = IMPORT_TYPES[work.facts["list"]]
-    upload = work.facts["upload"]
+    upload_uuid = work.facts["upload"]
     if work.cursor.get("row", 0) < work.facts["rows"]:
         by = _get_requesting_viewer(work, kind)
-        staged = staging.find_staged_upload(UUID(upload), owner=by.ref, now=work.now())
-        if staged is None:
+        staged_upload = staging.find_staged_upload(UUID(upload_uuid), owner=by.ref, now=work.now())
+        if staged_upload is None:
             _finish_import_record(work)
             raise Refusal(_("上传的名单已失效，请重新上传。"))
-        kind = with_coordinate_system(kind, staged.coordinates)
+
+        kind = with_coordinate_system(kind, staged_upload.coordinates)
         sheet = rejected_rows.strip_error_column_and_example_rows(
-            read_spreadsheet(staged.data, sheet=staged.sheet, longest=kind.longest)
+            read_spreadsheet(staged_upload.data, sheet=staged_upload.sheet, longest=kind.longest)
         )
         community = Place.objects.filter(path=work.facts["whose"]).first() if work.facts["whose"] else None
         columns = work.facts["columns"]
-        draft = prepare_import_draft(kind, sheet, columns, by=by, community=community, given=staged.answers)
+        draft = prepare_import_draft(kind, sheet, columns, by=by, community=community, given=staged_upload.answers)
         if draft.open_questions:
             _finish_import_record(work)
             raise Refusal(_("还有问题待确认：%(question)s") % {"question": draft.open_questions[0].text})
+
         if "source" not in work.cursor:
             _validate_whole_list(work, kind, draft)
             _begin_import_record(
                 work,
-                staged,
+                staged_upload,
                 by,
                 remembered_choices.load_remembered_choices(kind.code, sheet.head, by).with_latest_choices(
                     sheet.head, columns, draft
                 ),
             )
+
         _write_rows_in_batches(work, kind, draft)
+
     _finish_import_record(work)
-    if not staging.load_upload_problems(upload):
-        staging.delete_staged_upload(upload)
+    if not staging.load_upload_problems(upload_uuid):
+        staging.delete_staged_upload(upload_uuid)
 
 
 def _get_requesting_viewer(work: JobRun, kind: ImportType) -> Viewer:
@@ -92,13 +96,15 @@ def _validate_whole_list(work: JobRun, kind: ImportType, draft: ImportDraft) -> 
 
     with work.step(size=0):
         pass
+
     sheet = draft.sheet
     problems = []
     if kind.batch and not kind.partly:  # the others are checked when they are written
-        job = kind.make(by=draft.by, now=work.now(), community=draft.community)
-        problems = job.check(sheet, draft.mapped, send_heartbeat).problems
+        importer = kind.make(by=draft.by, now=work.now(), community=draft.community)
+        problems = importer.check(sheet, draft.mapped, send_heartbeat).problems
+
     staging.save_upload_problems(work.facts["upload"], problems)
-    if sheet.lines and len({one.line for one in problems}) == len(sheet.lines):
+    if sheet.lines and len({problem.line for problem in problems}) == len(sheet.lines):
         raise Refusal(_("所有行均有错误，未导入任何数据。"))
 
 
@@ -109,6 +115,7 @@ def _begin_import_record(
     with work.step(done=0, size=work.facts["rows"]) as step:
         if Import.objects.filter(upload=staged.uuid).exists():
             raise Refusal(_("该名单已导入。"))
+
         source = history.create_import_record(
             kind=staged.kind,
             name=staged.name,
@@ -131,51 +138,58 @@ def _finish_import_record(work: JobRun) -> None:
 def _write_rows_in_batches(work: JobRun, kind: ImportType, draft: ImportDraft) -> None:
     """Write the valid rows in batches; rows that have become invalid since the check are skipped and reported."""
     sheet = draft.sheet
-    rows = len(sheet.lines)
-    upload = work.facts["upload"]
-    size = kind.batch or rows
+    row_count = len(sheet.lines)
+    upload_uuid = work.facts["upload"]
+    batch_size = kind.batch or row_count
     source = Import.objects.get(pk=work.cursor["source"])
-    known = staging.load_upload_problems(upload)
-    for start in range(work.cursor.get("row", 0), rows, size):
-        end = min(start + size, rows)
-        part = sheet.slice_rows(start, end)
-        here = {line.number for line in part.lines}
-        told = {name: work.told.get(name, 0) for name in RESULT_LABELS}
-        with work.step(done=end, size=rows, row=end):
+    known_problems = staging.load_upload_problems(upload_uuid)
+
+    for start in range(work.cursor.get("row", 0), row_count, batch_size):
+        end = min(start + batch_size, row_count)
+        batch = sheet.slice_rows(start, end)
+        batch_line_numbers = {line.number for line in batch.lines}
+        earlier_counts = {name: work.told.get(name, 0) for name in RESULT_LABELS}
+        with work.step(done=end, size=row_count, row=end):
             plan = import_list(
                 kind,
-                part,
+                batch,
                 draft.mapped,
                 by=draft.by,
                 now=work.now(),
                 community=draft.community,
                 leave_out=True,
                 whole=sheet,
-                wrong=[one for one in known if one.line in here],
+                wrong=[problem for problem in known_problems if problem.line in batch_line_numbers],
                 source=source,
             )
-            found = {
+
+            batch_counts = {
                 "new": plan.new,
                 "changed": plan.changed,
                 "same": plan.same,
-                "left_out": len({one.line for one in plan.problems}),
+                "left_out": len({problem.line for problem in plan.problems}),
             }
-            work.report_counters(**{name: told[name] + found[name] for name in RESULT_LABELS})
-            known = sorted([*(one for one in known if one.line not in here), *plan.problems], key=lambda one: one.line)
-            staging.save_upload_problems(upload, known)
+            work.report_counters(**{name: earlier_counts[name] + batch_counts[name] for name in RESULT_LABELS})
+
+            known_problems = sorted(
+                [*(problem for problem in known_problems if problem.line not in batch_line_numbers), *plan.problems],
+                key=lambda problem: problem.line,
+            )
+            staging.save_upload_problems(upload_uuid, known_problems)
 
 
 def run_undo_job(work: JobRun) -> None:
     """Undo a long import in batches of a few hundred rows."""
     source = Import.objects.get(uuid=work.facts["import"])
     by = get_viewer_by_ref(work.job.asked_by, today=to_local_date(work.now()))
-    more = True
-    size = source.new + source.changed
-    done = work.cursor.get("row", 0)
-    while more:
-        done = min(done + undoing.CHUNK, size)
-        with work.step(done=done, size=size, row=done):
-            more = undoing.undo_next_batch(source, by=by, now=work.now())
+
+    has_more = True
+    row_count = source.new + source.changed
+    done_count = work.cursor.get("row", 0)
+    while has_more:
+        done_count = min(done_count + undoing.CHUNK, row_count)
+        with work.step(done=done_count, size=row_count, row=done_count):
+            has_more = undoing.undo_next_batch(source, by=by, now=work.now())
 
 
 RESULT_LABELS: dict[str, Text] = {

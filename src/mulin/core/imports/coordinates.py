@@ -39,12 +39,14 @@ def parse_coordinates(lat: str, lon: str, coordinates: str) -> Point | None:
         lat, lon = pair.groups()
         if _is_china_longitude(lat):  # 120.1551,30.2741 as map apps copy it, or the other way round
             lat, lon = lon, lat
+
     if not lat and not lon:
         return None
     if not lat or not lon:
         raise Wrong("lon" if lat else "lat", _("经度和纬度须同时填写。"))
     if _is_china_longitude(lat) and not _is_china_longitude(lon):
         raise Wrong("lat", _("纬度和经度可能填反了：%(lat)s 应为经度。") % {"lat": lat})
+
     north = geometry.parse_degrees(lat, 90)
     east = geometry.parse_degrees(lon, 180)
     return (
@@ -61,24 +63,30 @@ def detect_coordinate_system(heads: tuple[str, ...]) -> str:
     ''
     """
     heads = tuple(head for head in heads if HIDDEN_SUFFIX not in head)
-    of_points = " ".join(head for head in heads if re.search("[经纬]度|坐标", head))
-    maps = {str(source) for name, source in _MAPS.items() if name in of_points}
-    signs = re.sub(r"[^a-z0-9 ]", "", " ".join(heads).lower())
-    return next((str(source) for source in CoordinateSystem if source in signs), maps.pop() if len(maps) == 1 else "")
+    coordinate_headings = " ".join(head for head in heads if re.search("[经纬]度|坐标", head))
+    systems_by_map_name = {str(source) for name, source in _MAPS.items() if name in coordinate_headings}
+    ascii_headings = re.sub(r"[^a-z0-9 ]", "", " ".join(heads).lower())
+
+    return next(
+        (str(source) for source in CoordinateSystem if source in ascii_headings),
+        systems_by_map_name.pop() if len(systems_by_map_name) == 1 else "",
+    )
 
 
 def locate_point_per_coordinate_system(sheet: Sheet, mapped: Mapped) -> dict[CoordinateSystem, str]:
     """Return where a list's first point would lie under each coordinate system; empty if it has no points."""
     if "lat" not in mapped:
         return {}
+
     for line in sheet.lines:
         texts = [line.cells[mapped[code]].text if code in mapped else "" for code in ("lat", "lon")]
         try:
-            found = {source: parse_coordinates(texts[0], texts[1], source) for source in CoordinateSystem}
+            points = {source: parse_coordinates(texts[0], texts[1], source) for source in CoordinateSystem}
         except (Wrong, Refusal):
             continue
-        if all(found.values()):
-            return {source: f"{point[0] / E7:.7f},{point[1] / E7:.7f}" for source, point in found.items() if point}
+        if all(points.values()):
+            return {source: f"{point[0] / E7:.7f},{point[1] / E7:.7f}" for source, point in points.items() if point}
+
     return {}
 
 

@@ -71,20 +71,21 @@ def record_import_batch(source: Import, plan: ImportPlan, journal: ImportJournal
             for one in some
             if one.old is not None
         )
-    above = commonpath(ends) if ends else ""
-    source.place_path = f"{above}/" if above else ""
+
+    common_path = commonpath(ends) if ends else ""
+    source.place_path = f"{common_path}/" if common_path else ""
     source.rows = F("rows") + plan.rows
     source.new = F("new") + plan.new
     source.changed = F("changed") + plan.changed
     source.same = F("same") + plan.same
-    source.left_out = F("left_out") + len({one.line for one in plan.problems})
+    source.left_out = F("left_out") + len({problem.line for problem in plan.problems})
     source.save()
     source.refresh_from_db()
 
 
-def _build_created_row_records(source: Import, some: list[WrittenRow]) -> Iterator[Made]:
-    for model in dict.fromkeys(one.model for one in some if one.old is None):
-        rows = {one.pk: [one.check, ""] for one in some if one.model is model and one.old is None}
+def _build_created_row_records(source: Import, written_rows: list[WrittenRow]) -> Iterator[Made]:
+    for model in dict.fromkeys(one.model for one in written_rows if one.old is None):
+        rows = {one.pk: [one.check, ""] for one in written_rows if one.model is model and one.old is None}
         yield Made(source=source, model=model._meta.label, rows=json.dumps(rows))  # noqa: SLF001
 
 

@@ -25,7 +25,8 @@ from mulin.core.people.residence_models import Dwelling
 from mulin.core.places.models import GridPlace
 
 BATCH = 500
-PATHS = {"place_path": "place_path", "path": "path", "person": "person__place_path"}  # what says where a row belongs
+# Field name → lookup of the row's place path.
+PATHS = {"place_path": "place_path", "path": "path", "person": "person__place_path"}
 OWN_PATHS: dict[type[Model], Any] = {
     Login: Coalesce("place__path", "group__place_path"),
     RoleGrant: "place__path",
@@ -106,6 +107,7 @@ class ImportJournal:
         for model, keys in self._made.items():
             for pk, path, values in fetch_current_rows(model, keys):
                 yield WrittenRow(model, pk, path, compute_row_checksum(values))
+
         for model, rows in self._before.items():
             names = list_tracked_columns(model)
             whose = names.index("person_id") if "person_id" in names else None

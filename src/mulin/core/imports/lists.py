@@ -58,14 +58,14 @@ def prepare_import_draft(
 ) -> ImportDraft:
     """Run an import type's question steps over a list; return the draft to be validated and written."""
     draft = ImportDraft(sheet, kind.fields, mapped, by=by, community=community, given=given, remembered=remembered)
-    first = [
+    first_steps = [
         ask_about_extra_commas,
         *([separate_total_rows] if kind.has_total_rows else []),
         ask_about_ambiguous_columns,
     ]
     draft.run_steps(
         (
-            *first,
+            *first_steps,
             *kind.steps,
             kind.statuses.ask_about_status_words,
             *kind.last_steps,
@@ -102,20 +102,28 @@ def import_list(
             return ImportPlan(rows=len(sheet.lines), questions=draft.open_questions)
         sheet = draft.sheet
         mapped = draft.mapped
+
     with reduce_garbage_collection(), transaction.atomic():
         # Locking the sub-district's row makes imports run one at a time.
         list(Place.objects.select_for_update(no_key=True).filter(kind=PlaceKind.STREET))
-        job = kind.make(by=by, now=now, community=community)
-        if whole is not None and isinstance(job, BatchImporter):
-            job.scan_whole_list(whole, mapped)
-        bad = {one.line for one in wrong}
-        good = replace(sheet, lines=tuple(line for line in sheet.lines if line.number not in bad)) if bad else sheet
-        plan = job.check(good, mapped, progress)
-        plan.rows += len(bad)
-        plan.problems = sorted([*wrong, *plan.problems], key=lambda one: one.line)
+        importer = kind.make(by=by, now=now, community=community)
+        if whole is not None and isinstance(importer, BatchImporter):
+            importer.scan_whole_list(whole, mapped)
+
+        bad_line_numbers = {problem.line for problem in wrong}
+        sheet_to_check = (
+            replace(sheet, lines=tuple(line for line in sheet.lines if line.number not in bad_line_numbers))
+            if bad_line_numbers
+            else sheet
+        )
+
+        plan = importer.check(sheet_to_check, mapped, progress)
+        plan.rows += len(bad_line_numbers)
+        plan.problems = sorted([*wrong, *plan.problems], key=lambda problem: problem.line)
         if leave_out or not plan.problems:
             journal = ImportJournal()
-            job.write(journal)
+            importer.write(journal)
             if source is not None:
                 history.record_import_batch(source, plan, journal)
+
     return plan

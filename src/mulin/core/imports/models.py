@@ -27,14 +27,14 @@ class Import(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     kind = models.CharField(max_length=20)
-    name = models.CharField(max_length=120, blank=True)
-    sheet = models.CharField(max_length=120, blank=True)
+    name = models.CharField(max_length=120, blank=True)  # the file's name
+    sheet = models.CharField(max_length=120, blank=True)  # the worksheet's name
     sha256 = models.CharField(max_length=64, db_index=True)
     place_path = models.CharField(max_length=120, blank=True, db_index=True)
     upload = models.UUIDField(null=True, blank=True)
     by = models.CharField(max_length=60)
     at = models.DateTimeField(db_index=True)
-    rows = models.PositiveIntegerField(default=0)
+    rows = models.PositiveIntegerField(default=0)  # all rows of the list; the next four fields count them by outcome
     new = models.PositiveIntegerField(default=0)
     changed = models.PositiveIntegerField(default=0)
     same = models.PositiveIntegerField(default=0)
@@ -72,7 +72,7 @@ class Changed(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     source = models.ForeignKey(Import, on_delete=models.CASCADE, related_name="changes")
     model = models.CharField(max_length=60)
-    key = models.BigIntegerField()
+    key = models.BigIntegerField()  # the changed row's primary key
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, null=True, related_name="+")
     old = models.TextField()
     new = models.TextField()

@@ -28,49 +28,50 @@ DROP_EARLIER = "imports.drop_earlier"
 
 def list_pending_uploads() -> Iterator[StagedUpload]:
     """List all stored uploads, oldest first."""
-    found = filter(None, staging.load_all_uploads().values())
-    return iter(sorted(found, key=lambda staged: (staged.at, staged.uuid)))
+    uploads = filter(None, staging.load_all_uploads().values())
+    return iter(sorted(uploads, key=lambda upload: (upload.at, upload.uuid)))
 
 
-def _is_person_in_upload(person: Person, staged: StagedUpload) -> bool:
+def _is_person_in_upload(person: Person, upload: StagedUpload) -> bool:
     """Return whether any cell of an upload is the person's name or phone number."""
-    name = build_name_key(person.name)
-    number = extract_phone_digits(person.phone)
+    name_key = build_name_key(person.name)
+    phone_digits = extract_phone_digits(person.phone)
     try:
         return any(
-            build_name_key(text) == name or (bool(number) and extract_phone_digits(text) == number)
-            for text in extract_all_cell_texts(staged.data)
+            build_name_key(text) == name_key or (bool(phone_digits) and extract_phone_digits(text) == phone_digits)
+            for text in extract_all_cell_texts(upload.data)
         )
     except (BadTable, OSError):
         return False
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    for staged in list_pending_uploads():
-        if _is_person_in_upload(person, staged):
-            at = datetime.fromisoformat(staged.at)
-            yield PersonalDataRow(at, _("待导入的名单中含有本人信息"), staged.name or staged.kind, _("导入"))
+    for upload in list_pending_uploads():
+        if _is_person_in_upload(person, upload):
+            uploaded_at = datetime.fromisoformat(upload.at)
+            yield PersonalDataRow(uploaded_at, _("待导入的名单中含有本人信息"), upload.name or upload.kind, _("导入"))
 
 
 def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
     try:
-        listed = any(_is_person_in_upload(person, staged) for staged in list_pending_uploads())
+        is_listed = any(_is_person_in_upload(person, upload) for upload in list_pending_uploads())
     except StorageUnavailable:
-        listed = True  # every upload will go, see `_erase_uploads_naming_person`
-    yield ErasureOutcome(rows=listed)
+        is_listed = True  # every upload will go, see `_erase_uploads_naming_person`
+    yield ErasureOutcome(rows=is_listed)
 
 
 def _erase_uploads_naming_person(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
     """Delete every upload that names the person; the uploader has the file and is told to remove them from it."""
     try:
-        gone = [staged for staged in list_pending_uploads() if _is_person_in_upload(person, staged)]
-        for staged in gone:
-            staging.delete_staged_upload(staged.uuid)
+        uploads = [upload for upload in list_pending_uploads() if _is_person_in_upload(person, upload)]
+        for upload in uploads:
+            staging.delete_staged_upload(upload.uuid)
         staging.delete_orphaned_upload_files(before=now)  # they are unreachable and may name the person
-    except StorageUnavailable:  # the name will be erased by the time the store is back, so all earlier uploads go
+    except StorageUnavailable:  # the name will be gone when storage is back, so all earlier uploads are deleted
         jobs.enqueue_job(DROP_EARLIER, by=SYSTEM, now=now)
         return ErasureResult(0)
-    return ErasureResult(len(gone))
+
+    return ErasureResult(len(uploads))
 
 
 def _run_upload_deletion_job(work: JobRun) -> None:
@@ -82,12 +83,14 @@ def _run_upload_deletion_job(work: JobRun) -> None:
 
 
 def _list_expired_uploads(now: datetime, days: int) -> Sequence[StagedUpload]:
-    return [row for row in list_pending_uploads() if datetime.fromisoformat(row.at) < now - timedelta(days=days)]
+    return [
+        upload for upload in list_pending_uploads() if datetime.fromisoformat(upload.at) < now - timedelta(days=days)
+    ]
 
 
 def _delete_uploads(rows: Sequence[StagedUpload], now: datetime) -> int:  # noqa: ARG001
-    for row in rows:
-        staging.delete_staged_upload(row.uuid)
+    for upload in rows:
+        staging.delete_staged_upload(upload.uuid)
     return len(rows)
 
 

@@ -48,7 +48,8 @@ class PlaceIndex:
         self._houses: dict[tuple[str, str], Place] = {}  # by name: 敬老楼
         self._doors: dict[tuple[str, str], Place] = {}  # by building and code
         self._numbers: dict[tuple[str, str], list[Place]] = defaultdict(list)  # by building and number, whatever unit
-        self._entrances: dict[str, set[str]] = defaultdict(set)  # that a list gives a door registered without one
+        # By door path: the entrances that a list names for a door stored without one.
+        self._entrances: dict[str, set[str]] = defaultdict(set)
         places = Place.objects.defer("shape").order_by("path")
         places = places if doors else places.exclude(kind__in=[Kind.DOOR] if buildings else [Kind.BUILDING, Kind.DOOR])
         self._children: dict[str, dict[str, Place]] = {}  # by code, stored and planned
@@ -62,9 +63,9 @@ class PlaceIndex:
             self._buildings[get_community_path(place.path), place.code].append(place)
             self._houses[get_community_path(place.path), place.name_key] = place
         elif place.kind == Kind.DOOR:
-            building = self.get_parent_path(place.path)
-            self._doors[building, place.code] = place
-            self._numbers[building, place.code.rpartition("-")[2]].append(place)
+            building_path = self.get_parent_path(place.path)
+            self._doors[building_path, place.code] = place
+            self._numbers[building_path, place.code.rpartition("-")[2]].append(place)
         else:
             for key in {place.name_key, build_name_key(place.code), build_name_key(place.path)}:
                 self._named[key].append(place)
@@ -84,15 +85,17 @@ class PlaceIndex:
                 for place in self._list_places_named(short, tuple(COMMUNITIES))
                 if not kinds or place.kind in kinds
             ]
+
         return found[0] if len(found) == 1 else None
 
     def _list_places_named(self, key: str, kinds: tuple[str, ...]) -> list[Place]:
         for ending in ("", "社区", "村", "街道"):  # 桂花新村 is 桂花新村社区, also where a compound bears that name
-            found = [place for place in self._named.get(f"{key}{ending}", []) if not kinds or place.kind in kinds]
-            if len(found) == 2 and {place.kind for place in found} - set(COMMUNITIES) == {Kind.STREET}:
-                return [place for place in found if place.kind != Kind.STREET]  # a community alone names the top too
-            if found:
-                return found
+            places = [place for place in self._named.get(f"{key}{ending}", []) if not kinds or place.kind in kinds]
+            # Where a community is installed alone, the street above it has the same name.
+            if len(places) == 2 and {place.kind for place in places} - set(COMMUNITIES) == {Kind.STREET}:
+                return [place for place in places if place.kind != Kind.STREET]
+            if places:
+                return places
         return []
 
     def get_community(self, text: str, field: str) -> Place:
@@ -115,9 +118,14 @@ class PlaceIndex:
 
     def note_entrance(self, community: Place, text: str) -> None:
         """Remember a door's entrance (单元), so that 3-1-201 and 3-2-201 are not both resolved to 3-201."""
-        houses, written = self._match_address(community, text)
-        if written and written.unit and len(houses) == 1 and (door := self._doors.get((houses[0].path, written.door))):
-            self._entrances[door.path].add(written.unit)
+        houses, parsed_address = self._match_address(community, text)
+        if (
+            parsed_address
+            and parsed_address.unit
+            and len(houses) == 1
+            and (door := self._doors.get((houses[0].path, parsed_address.door)))
+        ):
+            self._entrances[door.path].add(parsed_address.unit)
 
     def resolve_address(self, community: Place, text: str, field: str) -> ResolvedHome:
         """Resolve an address to a door or building; the door may still have to be created.
@@ -127,16 +135,19 @@ class PlaceIndex:
         Wrong
             No address, no such building, or several fit.
         """
-        houses, written = self._match_address(community, text)
-        if written is None:
+        houses, parsed_address = self._match_address(community, text)
+        if parsed_address is None:
             raise Wrong(field, _("无法识别门牌“%(text)s”，请按 3-201 的格式填写。") % {"text": text[:40]})
-        if not houses and (community.path, written.building) in self._buildings:
-            raise Wrong(field, describe_unknown_compound(written))
+        if not houses and (community.path, parsed_address.building) in self._buildings:
+            raise Wrong(field, describe_unknown_compound(parsed_address))
         if not houses:
-            raise Wrong(field, _("%(place)s没有 %(n)s 幢（组）。") % {"place": community.title, "n": written.building})
+            raise Wrong(
+                field, _("%(place)s没有 %(n)s 幢（组）。") % {"place": community.title, "n": parsed_address.building}
+            )
         if len(houses) > 1:
-            raise Wrong(field, _("存在多个 %(n)s 幢，请在前面加上小区名称。") % {"n": written.building})
-        return self._find_door(houses[0], written, field)
+            raise Wrong(field, _("存在多个 %(n)s 幢，请在前面加上小区名称。") % {"n": parsed_address.building})
+
+        return self._find_door(houses[0], parsed_address, field)
 
     def plan_home(self, community: Place, estate: str, name: str, written: address.Address) -> ResolvedHome:
         """Resolve a home in the named estate and building, planning any missing place as an unsaved object."""
@@ -144,22 +155,28 @@ class PlaceIndex:
         if estate:
             is_hamlet = not address.has_numbered_entrances(name) and community.kind == Kind.VILLAGE
             parent = self._get_or_plan_unsaved_place(community, Kind.HAMLET if is_hamlet else Kind.COMPOUND, estate, "")
+
         return self._find_door(
             self._get_or_plan_unsaved_place(parent, Kind.BUILDING, name, written.building), written, "door"
         )
 
     def _get_or_plan_unsaved_place(self, parent: Place, kind: Kind, name: str, code: str) -> Place:
         if parent.path not in self._children:
-            below = (one for one in self.by_path.values() if one.kind != Kind.DOOR and one.path != parent.path)
+            candidates = (
+                child for child in self.by_path.values() if child.kind != Kind.DOOR and child.path != parent.path
+            )
             self._children[parent.path] = {
-                one.code: one for one in below if self.get_parent_path(one.path) == parent.path
+                child.code: child for child in candidates if self.get_parent_path(child.path) == parent.path
             }
+
         children = self._children[parent.path]
-        for one in children.values():
-            if (one.kind == Kind.BUILDING) == (kind == Kind.BUILDING) and one.name_key == build_name_key(name):
-                return one
+        for child in children.values():
+            if (child.kind == Kind.BUILDING) == (kind == Kind.BUILDING) and child.name_key == build_name_key(name):
+                return child
+
         if code in children:
             raise Wrong("door", _("同一上级下已有代号 %(code)s，请更换。") % {"code": code})
+
         code = code or suggest_place_code(name, children)
         place = Place(kind=kind, code=code, path=f"{parent.path}{code}/", name=name, name_key=build_name_key(name))
         children[code] = self.by_path[place.path] = place
@@ -178,42 +195,68 @@ class PlaceIndex:
         """Return the registered buildings that an address may refer to."""
         return self._match_address(community, text)[0]
 
-    def _find_door(self, house: Place, written: address.Address, field: str) -> ResolvedHome:
-        if not written.door:
+    def _find_door(self, house: Place, parsed_address: address.Address, field: str) -> ResolvedHome:
+        if not parsed_address.door:
             return ResolvedHome(house)
-        exact = self._doors.get((house.path, written.code))
-        if exact:
-            return ResolvedHome(exact)
-        near = self._numbers.get((house.path, written.door), []) if address.has_numbered_entrances(house.name) else []
-        if written.unit:
-            near = [door for door in near if door.code == written.door and len(self._entrances[door.path]) < 2]
-        if len(near) > 1:
-            raise Wrong(field, _("%(house)s有多个 %(n)s，请注明单元。") % {"house": house.name, "n": written.door})
-        return ResolvedHome(near[0], entrance=written.unit) if near else ResolvedHome(house, written)
+
+        exact_door = self._doors.get((house.path, parsed_address.code))
+        if exact_door:
+            return ResolvedHome(exact_door)
+
+        same_number_doors = (
+            self._numbers.get((house.path, parsed_address.door), [])
+            if address.has_numbered_entrances(house.name)
+            else []
+        )
+        if parsed_address.unit:
+            same_number_doors = [
+                door
+                for door in same_number_doors
+                if door.code == parsed_address.door and len(self._entrances[door.path]) < 2
+            ]
+        if len(same_number_doors) > 1:
+            raise Wrong(
+                field, _("%(house)s有多个 %(n)s，请注明单元。") % {"house": house.name, "n": parsed_address.door}
+            )
+
+        return (
+            ResolvedHome(same_number_doors[0], entrance=parsed_address.unit)
+            if same_number_doors
+            else ResolvedHome(house, parsed_address)
+        )
 
     def _match_address(self, community: Place, text: str) -> tuple[list[Place], address.Address | None]:
         """Return the buildings that an address may refer to and its parts, parsed as in `places.queries`."""
-        written = address.parse_address(text)
-        houses = self._buildings.get((community.path, written.building), []) if written else []
-        if written and written.compound:
+        parsed_address = address.parse_address(text)
+        houses = self._buildings.get((community.path, parsed_address.building), []) if parsed_address else []
+        if parsed_address and parsed_address.compound:
             houses = [
                 house
                 for house in houses
-                if address.matches_ancestor_names(written.compound, self._list_ancestor_names(house))
+                if address.matches_ancestor_names(parsed_address.compound, self._list_ancestor_names(house))
             ]
-            exact = [
-                one
-                for one in houses
-                if written.compound.endswith(self.by_path[self.get_parent_path(one.path)].name_key)
+            houses_in_compound = [
+                house
+                for house in houses
+                if parsed_address.compound.endswith(self.by_path[self.get_parent_path(house.path)].name_key)
             ]
-            houses = exact or houses
+            houses = houses_in_compound or houses
+
         if houses:
-            return [house for house in houses if address.matches_building_type(text, house.name)] or houses, written
-        named = self._houses.get((community.path, build_name_key(normalize_input(text))))
-        if named:
-            return [named], address.Address(named.code)
-        house = self._houses.get((community.path, written.compound)) if written else None
-        return ([house], written.reinterpret_as_named_building(house.code)) if written and house else ([], written)
+            return [
+                house for house in houses if address.matches_building_type(text, house.name)
+            ] or houses, parsed_address
+
+        named_house = self._houses.get((community.path, build_name_key(normalize_input(text))))
+        if named_house:
+            return [named_house], address.Address(named_house.code)
+
+        house = self._houses.get((community.path, parsed_address.compound)) if parsed_address else None
+        return (
+            ([house], parsed_address.reinterpret_as_named_building(house.code))
+            if parsed_address and house
+            else ([], parsed_address)
+        )
 
     def _list_ancestor_names(self, house: Place) -> list[str]:
         places = [self.by_path[path] for path in list_path_prefixes(house.path)[:-1]]

@@ -85,16 +85,18 @@ class ImportRow:
         """Parse a field with the given function; if that refuses, record the row's error and return the fallback."""
         if code in self.faults:
             return otherwise
+
         try:
             value = clean(*values)
-        except Wrong as wrong:
-            self.faults.setdefault(wrong.field, str(wrong))
+        except Wrong as error:
+            self.faults.setdefault(error.field, str(error))
         except Refusal as refusal:
             self.faults[code] = str(refusal)
         else:
             if value is not None:
                 self.values[code] = value
             return value
+
         return otherwise
 
 
@@ -170,12 +172,16 @@ RowHandler = Callable[[ImportRow], str]
 
 def list_unmapped_required_fields(fields: tuple[ImportField, ...], mapped: Mapped) -> list[str]:
     """List the labels of required fields that have no column."""
-    return [str(one.label) for one in fields if one.required and not {one.code, one.unless} & mapped.keys()]
+    return [
+        str(import_field.label)
+        for import_field in fields
+        if import_field.required and not {import_field.code, import_field.unless} & mapped.keys()
+    ]
 
 
-def _is_intact_phone_number(one: ImportField, row: ImportRow) -> bool:
+def _is_intact_phone_number(import_field: ImportField, row: ImportRow) -> bool:
     """Return whether a phone number stored as a number lost no leading zero: a mobile, or without area code."""
-    return one.code == "phone" and re.fullmatch(r"1[3-9]\d{9}|[2-9]\d{6,7}", row.text("phone")) is not None
+    return import_field.code == "phone" and re.fullmatch(r"1[3-9]\d{9}|[2-9]\d{6,7}", row.text("phone")) is not None
 
 
 def validate_import_rows(
@@ -183,40 +189,55 @@ def validate_import_rows(
 ) -> ImportPlan:
     """Run a validator on each row, which says "new", "changed" or "same" or records errors; return the plan."""
     plan = ImportPlan()
-    labels = {one.code: str(one.label) for one in fields}
-    order = list(labels)
-    present = [one for one in fields if one.code in mapped]
+    labels = {import_field.code: str(import_field.label) for import_field in fields}
+    field_order = list(labels)
+    mapped_fields = [import_field for import_field in fields if import_field.code in mapped]
+
     for line in sheet.lines:
         plan.rows += 1
-        cells = {one.code: one.normalize_cell(line.cells[mapped[one.code]]) for one in present}
+        cells = {
+            import_field.code: import_field.normalize_cell(line.cells[mapped[import_field.code]])
+            for import_field in mapped_fields
+        }
         row = ImportRow({code: cell.text for code, cell in cells.items()}, line.number)
         row.texts.update(sheet.texts.get(line.number, ()))
-        for one in present:
-            if cells[one.code].fault:
-                row.faults[one.code] = cells[one.code].fault
-            elif one.identifier and cells[one.code].number and not _is_intact_phone_number(one, row):
-                row.faults[one.code] = _(
+
+        for import_field in mapped_fields:
+            if cells[import_field.code].fault:
+                row.faults[import_field.code] = cells[import_field.code].fault
+            elif (
+                import_field.identifier
+                and cells[import_field.code].number
+                and not _is_intact_phone_number(import_field, row)
+            ):
+                row.faults[import_field.code] = _(
                     "该单元格为数字格式，开头的 0 会丢失。请将该列设为“文本”格式，重新填写后上传。"
                 )
-            elif REPLACEMENT_CHARACTER in row.text(one.code):
-                row.faults[one.code] = _("部分文字为乱码，请对照原件补全。")
-            elif one.required and not row.texts[one.code] and not row.text(one.unless):
-                row.faults[one.code] = _("不能为空。")
+            elif REPLACEMENT_CHARACTER in row.text(import_field.code):
+                row.faults[import_field.code] = _("部分文字为乱码，请对照原件补全。")
+            elif import_field.required and not row.texts[import_field.code] and not row.text(import_field.unless):
+                row.faults[import_field.code] = _("不能为空。")
+
         row.faults.update(sheet.faults.get(line.number, ()))
+        # The empty field code stands for the row as a whole.
         outcome = row.parse_field("", "", take, row)
         if row.faults:
-            wrong = sorted(row.faults.items(), key=lambda fault: order.index(fault[0]) if fault[0] else -1)
+            sorted_faults = sorted(
+                row.faults.items(), key=lambda fault: field_order.index(fault[0]) if fault[0] else -1
+            )
             # Messages may quote a cell, so identity numbers in them are masked.
             plan.problems += [
-                RowProblem(line.number, labels.get(code, ""), mask_identity_numbers_in_text(what))
-                for code, what in wrong
+                RowProblem(line.number, labels.get(code, ""), mask_identity_numbers_in_text(message))
+                for code, message in sorted_faults
             ]
         else:
             plan.count_outcome(outcome)
             plan.add_changes(row.changes)
             plan.extend_ranges(row)
+
         if plan.rows <= FIRST_ROWS:
             plan.first_rows.append(row)
         if progress:
             progress(plan.rows, len(sheet.lines))
+
     return plan

@@ -17,16 +17,16 @@ class ImportPolicy:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
         """Return the imports that the viewer made, or that lie within the viewer's scope for their type."""
-        wanted = Q(pk__in=[])
+        is_visible = Q(pk__in=[])
         for kind in IMPORT_TYPES.values():
             if viewer.can_somewhere(kind.verb):
-                wanted |= Q(kind=kind.code) & (Q(by=viewer.ref) | viewer.build_scope_filter(kind.verb))
-        return rows.filter(wanted)
+                is_visible |= Q(kind=kind.code) & (Q(by=viewer.ref) | viewer.build_scope_filter(kind.verb))
+        return rows.filter(is_visible)
 
     def may(self, viewer: Viewer, verb: str, row: Import) -> bool:  # noqa: ARG002
         """Return whether the viewer may read or undo an import; both need the same permission."""
-        needed = IMPORT_TYPES[row.kind].verb
-        return viewer.can(needed, row.place_path) or (row.by == viewer.ref and viewer.can_somewhere(needed))
+        import_verb = IMPORT_TYPES[row.kind].verb
+        return viewer.can(import_verb, row.place_path) or (row.by == viewer.ref and viewer.can_somewhere(import_verb))
 
 
 def register_policies() -> None:

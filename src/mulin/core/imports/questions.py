@@ -140,7 +140,7 @@ class ImportDraft:
         self.asked: dict[str, AskedQuestion] = {}
         self._given = given or {}
         self._remembered = remembered or {}
-        self._fields = {one.code: one for one in fields}
+        self._fields = {field.code: field for field in fields}
         self.further: dict[int, tuple[str, Callable[[str], str]]] = {}
         self.tree: list[tuple[str, list[tuple[str, str, int, int]]]] = []  # new buildings, by estate
         self._left_out: list[SheetRow] = []
@@ -161,6 +161,7 @@ class ImportDraft:
         origin, answer = next(valid, (AnswerOrigin.NONE, ""))
         if origin in {AnswerOrigin.RETURNED, AnswerOrigin.REMEMBERED} and answer == question.preselected:
             origin = AnswerOrigin.PRESELECTED
+
         self.asked[question.key] = AskedQuestion(question, answer, origin)
         return answer
 
@@ -193,9 +194,11 @@ class ImportDraft:
 
     def skip_rows(self, lines: Iterable[int]) -> None:
         """Drop rows by line number; they are neither stored nor reported as rejected."""
-        dropped = set(lines)
-        self._left_out += [line for line in self.sheet.lines if line.number in dropped]
-        self.sheet = replace(self.sheet, lines=tuple(line for line in self.sheet.lines if line.number not in dropped))
+        skipped_numbers = set(lines)
+        self._left_out += [line for line in self.sheet.lines if line.number in skipped_numbers]
+        self.sheet = replace(
+            self.sheet, lines=tuple(line for line in self.sheet.lines if line.number not in skipped_numbers)
+        )
 
     def reject_row(self, line: int, code: str, why: str) -> None:
         """Flag a field of a row as invalid, so that the row is rejected with this reason."""
@@ -219,8 +222,8 @@ class ImportDraft:
     @property
     def unread_columns(self) -> list[str]:
         """Return the headings of the columns that no field or step reads."""
-        read = {*self.mapped.values(), *self._also_read}
-        return [name for index, name in enumerate(self.sheet.head) if name and index not in read]
+        read_columns = {*self.mapped.values(), *self._also_read}
+        return [name for index, name in enumerate(self.sheet.head) if name and index not in read_columns]
 
     @property
     def known_answers(self) -> set[str]:
@@ -230,12 +233,12 @@ class ImportDraft:
     @property
     def answers(self) -> dict[str, str]:
         """Return the answers by question key."""
-        return {key: one.answer for key, one in self.asked.items() if one.answer}
+        return {key: asked.answer for key, asked in self.asked.items() if asked.answer}
 
     @property
     def open_questions(self) -> list[ImportQuestion]:
         """Return the unanswered questions."""
-        return [one.question for one in self.asked.values() if not one.answer]
+        return [asked.question for asked in self.asked.values() if not asked.answer]
 
     @property
     def fingerprint(self) -> str:

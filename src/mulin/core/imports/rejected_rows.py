@@ -39,11 +39,12 @@ REASONS_HEADING = "哪里不对"
 CHOICES_PREFIX = "上次导入时的选择（请不要改）："
 DIVIDED = "divided"
 COORDINATES = "coordinates"
-MAX_CELL_LENGTH = 30_000  # that a cell holds
+MAX_CELL_LENGTH = 30_000  # the most characters written into one cell
 EXAMPLE = re.compile(r"例[：:]|(?:例|示例|样例|例如|举例)$|.{1,10}[（(](?:例|示例|样例)[)）]$")
 EXCEL = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 REASONS_COLUMN_WIDTH = 60
-WRITTEN_BY_EXCEL = (b"PK", b"\xd0\xcf\x11\xe0", b"\x09\x08", b"<")  # the old forms and pages come back as XLSX
+# File signatures; old Excel files and web pages are returned as XLSX.
+WRITTEN_BY_EXCEL = (b"PK", b"\xd0\xcf\x11\xe0", b"\x09\x08", b"<")
 
 
 class RejectedRowsFile(NamedTuple):
@@ -62,31 +63,34 @@ def _get_rejection_reason_headings() -> set[str]:
 
 def strip_error_column_and_example_rows(sheet: Sheet) -> Sheet:
     """Return a sheet without the reasons column of an earlier rejection and without example rows."""
-    known = _get_rejection_reason_headings()
+    reason_headings = _get_rejection_reason_headings()
     sheet = _extract_embedded_import_choices(sheet)
-    keep = [index for index, name in enumerate(sheet.head) if build_name_key(name) not in known]
-    examples = dict.fromkeys(line.number for line in sheet.lines if _is_example_row(line))
-    if len(keep) == len(sheet.head) and not examples:
+    kept_columns = [index for index, name in enumerate(sheet.head) if build_name_key(name) not in reason_headings]
+    example_numbers = dict.fromkeys(line.number for line in sheet.lines if _is_example_row(line))
+    if len(kept_columns) == len(sheet.head) and not example_numbers:
         return sheet
-    lines = (line for line in sheet.lines if line.number not in examples)
-    told = [_("第 %(line)s 行为示例，已跳过。") % {"line": number} for number in examples]
+
+    lines = (line for line in sheet.lines if line.number not in example_numbers)
+    notes = [_("第 %(line)s 行为示例，已跳过。") % {"line": number} for number in example_numbers]
     return replace(
         sheet,
-        head=tuple(sheet.head[index] for index in keep),
-        lines=tuple(SheetRow(line.number, tuple(line.cells[index] for index in keep)) for line in lines),
-        told=(*sheet.told, *told),
-        partial=sheet.partial or len(keep) < len(sheet.head),
+        head=tuple(sheet.head[index] for index in kept_columns),
+        lines=tuple(SheetRow(line.number, tuple(line.cells[index] for index in kept_columns)) for line in lines),
+        told=(*sheet.told, *notes),
+        partial=sheet.partial or len(kept_columns) < len(sheet.head),
     )
 
 
 def _extract_embedded_import_choices(sheet: Sheet) -> Sheet:
     """Move the line of earlier import choices out of a re-uploaded sheet's title; ignore a corrupted line."""
-    title, mark, rest = sheet.title.partition(CHOICES_PREFIX)
-    if not mark:
+    title, prefix, choices_json = sheet.title.partition(CHOICES_PREFIX)
+    if not prefix:
         return sheet
+
     choices = {}
     with suppress(ValueError, AttributeError, RecursionError):
-        choices = {key: str(value) for key, value in json.JSONDecoder().raw_decode(rest)[0].items()}
+        choices = {key: str(value) for key, value in json.JSONDecoder().raw_decode(choices_json)[0].items()}
+
     return replace(
         sheet, title=title.strip(), returned=choices, partial=True, divided=sheet.divided or DIVIDED in choices
     )
@@ -96,7 +100,7 @@ def collect_choices_for_rejects_file(
     head: tuple[str, ...], draft: ImportDraft, coordinates: str = ""
 ) -> dict[str, str]:
     """Collect the columns and answers that a file of rejected rows must carry, as its rows alone do not show them."""
-    # Mended rows name other buildings, so creating them is asked anew.
+    # Corrected rows may name other buildings, so the question of creating them is asked again.
     choices = {key: answer for key, answer in draft.answers.items() if not key.startswith((totals.KEY, "buildings:"))}
     if draft.sheet.divided or any(draft.get_raw_text(line, "building") for line in draft.sheet.lines):
         choices[DIVIDED] = "yes"  # so that a door without its building is still refused
@@ -111,8 +115,8 @@ def format_import_choices_line(choices: Mapping[str, str]) -> str:
 
 def find_embedded_coordinate_system(sheet: Sheet) -> str:
     """Return the coordinate system chosen for the list that these rejected rows came from, or ""."""
-    named = sheet.returned.get(COORDINATES, "")
-    return named if named in CoordinateSystem.values else ""
+    system = sheet.returned.get(COORDINATES, "")
+    return system if system in CoordinateSystem.values else ""
 
 
 def _is_example_row(line: SheetRow) -> bool:
@@ -133,55 +137,69 @@ def build_rejected_rows_file(
     `more` are extra columns for answering a question, and `choices` come from `collect_choices_for_rejects_file`.
     Rows that share a merged cell in one of the columns `quantities` are returned together.
     """
-    why: dict[int, list[str]] = defaultdict(list)
-    for one in problems:
-        why[one.line].append(f"{one.column}：{one.what}" if one.column else one.what)
+    reasons_by_line: dict[int, list[str]] = defaultdict(list)
+    for problem in problems:
+        reasons_by_line[problem.line].append(f"{problem.column}：{problem.what}" if problem.column else problem.what)
+
     for group in (
         group
         for column in quantities
         if column < len(sheet.head)
         for group in find_merged_row_groups(sheet.lines, column)
     ):
-        if any(line.number in why for line in group):
+        if any(line.number in reasons_by_line for line in group):
             for line in group:
-                why.setdefault(line.number, [_("与有错误的行共用合并单元格，一并退回。")])
+                reasons_by_line.setdefault(line.number, [_("与有错误的行共用合并单元格，一并退回。")])
+
     if sheet.overflow_head in sheet.head and sheet.overflow and (choices or {}).get(commas.KEY) != commas.JOIN:
         sheet = commas.split_overflow_cells(sheet)
+
     more = [name for name in more if name not in sheet.head]
     head = [*sheet.head, *more, _("哪里不对")]
-    blank = [SheetCell("")] * len(more)
-    rows = [[*line.cells, *blank, SheetCell("；".join(why[line.number]))] for line in sheet.lines if line.number in why]
+    blank_cells = [SheetCell("")] * len(more)
+    rows = [
+        [*line.cells, *blank_cells, SheetCell("；".join(reasons_by_line[line.number]))]
+        for line in sheet.lines
+        if line.number in reasons_by_line
+    ]
+
     # Columns that were only left unread need no line: the same headings recall that (`remembered_choices.py`).
-    carried = format_import_choices_line(choices) if choices and (more or any(choices.values())) else ""
-    above = [text[:MAX_CELL_LENGTH] for text in (sheet.title, carried) if text]
+    choices_line = format_import_choices_line(choices) if choices and (more or any(choices.values())) else ""
+    title_lines = [text[:MAX_CELL_LENGTH] for text in (sheet.title, choices_line) if text]
     if not data.startswith(WRITTEN_BY_EXCEL):
-        return _build_csv_file(data, above, head, rows)
+        return _build_csv_file(data, title_lines, head, rows)
+
     every = [cell for row in rows for cell in row]
     if any(cell.date and _parse_cell_datetime(cell) is None for cell in every) and not any(
         cell.group for cell in every
     ):
-        return _build_csv_file(b"", above, head, rows)  # 3月12日 of a web page: a workbook has no date without a year
-    return _build_xlsx_file(above, head, rows)
+        return _build_csv_file(
+            b"", title_lines, head, rows
+        )  # 3月12日 of a web page: a workbook has no date without a year
+
+    return _build_xlsx_file(title_lines, head, rows)
 
 
 def _build_csv_file(
-    data: bytes, above: Sequence[str], head: Sequence[str], rows: Iterable[Sequence[SheetCell]]
+    data: bytes, title_lines: Sequence[str], head: Sequence[str], rows: Iterable[Sequence[SheetCell]]
 ) -> RejectedRowsFile:
     """Build a CSV file with the separator and encoding of the uploaded file."""
-    encoding, mark = _detect_encoding_and_bom(data)
+    encoding, bom = _detect_encoding_and_bom(data)
     separator = max(",\t;", key=data[:2000].decode(encoding, "replace").count)
-    out = io.StringIO(newline="")
-    writer = csv.writer(out, delimiter=separator)
-    writer.writerows([escape_formula(text), *[""] * (len(head) - 1)] for text in above)
+
+    buffer = io.StringIO(newline="")
+    writer = csv.writer(buffer, delimiter=separator)
+    writer.writerows([escape_formula(text), *[""] * (len(head) - 1)] for text in title_lines)
     writer.writerow(map(escape_formula, head))
     writer.writerows([escape_formula(cell.text) for cell in row] for row in rows)
-    return RejectedRowsFile(mark + out.getvalue().encode(encoding, "replace"), f"text/csv; charset={encoding}", "csv")
+
+    return RejectedRowsFile(bom + buffer.getvalue().encode(encoding, "replace"), f"text/csv; charset={encoding}", "csv")
 
 
 def _detect_encoding_and_bom(data: bytes) -> tuple[str, bytes]:
-    for mark, name in ((BOM_UTF16_LE, "utf-16-le"), (BOM_UTF16_BE, "utf-16-be")):
-        if data.startswith(mark):
-            return name, mark
+    for bom, encoding in ((BOM_UTF16_LE, "utf-16-le"), (BOM_UTF16_BE, "utf-16-be")):
+        if data.startswith(bom):
+            return encoding, bom
     try:
         data.decode("utf-8")
     except UnicodeDecodeError:
@@ -190,7 +208,7 @@ def _detect_encoding_and_bom(data: bytes) -> tuple[str, bytes]:
 
 
 def _build_xlsx_file(
-    above: Sequence[str], head: Sequence[str], rows: Sequence[Sequence[SheetCell]]
+    title_lines: Sequence[str], head: Sequence[str], rows: Sequence[Sequence[SheetCell]]
 ) -> RejectedRowsFile:
     """Build an XLSX file that keeps numbers and dates, and stores text as text, so no cell becomes a formula."""
     from openpyxl import Workbook  # noqa: PLC0415 - slow to load
@@ -199,42 +217,49 @@ def _build_xlsx_file(
     from openpyxl.utils import get_column_letter  # noqa: PLC0415
     from openpyxl.worksheet.cell_range import CellRange, MultiCellRange  # noqa: PLC0415
 
-    struck = cells.flag_struck_through(SheetCell("x")).fault
-    wrapped = Alignment(wrap_text=True, vertical="top")
-    strike = Font(strike=True)
+    struck_fault = cells.flag_struck_through(SheetCell("x")).fault
+    wrapped_alignment = Alignment(wrap_text=True, vertical="top")
+    struck_font = Font(strike=True)
 
     def build_cell(cell: SheetCell, *, wrap: bool = True) -> object:
-        value, form = _get_xlsx_value_and_format(cell, struck=cell.fault == struck)
-        written = WriteOnlyCell(page, value=value)
-        written.number_format = form
+        value, number_format = _get_xlsx_value_and_format(cell, struck=cell.fault == struck_fault)
+        xlsx_cell = WriteOnlyCell(worksheet, value=value)
+        xlsx_cell.number_format = number_format
         if isinstance(value, str):
-            written.data_type = "s"
+            xlsx_cell.data_type = "s"
             if wrap:
-                written.alignment = wrapped
-        if cell.fault == struck:
-            written.font = strike
-        return written
+                xlsx_cell.alignment = wrapped_alignment
+
+        if cell.fault == struck_fault:
+            xlsx_cell.font = struck_font
+
+        return xlsx_cell
 
     book = Workbook(write_only=True)
-    page = book.create_sheet()
-    page.column_dimensions[get_column_letter(len(head))].width = REASONS_COLUMN_WIDTH
-    for text in above:
-        page.append([build_cell(SheetCell(text), wrap=False)])
-    page.append([build_cell(SheetCell(name)) for name in head])
+    worksheet = book.create_sheet()
+    worksheet.column_dimensions[get_column_letter(len(head))].width = REASONS_COLUMN_WIDTH
+
+    for text in title_lines:
+        worksheet.append([build_cell(SheetCell(text), wrap=False)])
+    worksheet.append([build_cell(SheetCell(name)) for name in head])
     for row in rows:
-        page.append([build_cell(cell) for cell in row])
-    areas = _list_merged_areas(rows, len(above) + 2)
-    page.merged_cells = MultiCellRange({CellRange(None, column, top, column, bottom) for column, top, bottom in areas})
-    out = io.BytesIO()
-    book.save(out)
-    return RejectedRowsFile(out.getvalue(), EXCEL, "xlsx")
+        worksheet.append([build_cell(cell) for cell in row])
+
+    areas = _list_merged_areas(rows, len(title_lines) + 2)
+    worksheet.merged_cells = MultiCellRange(
+        {CellRange(None, column, top, column, bottom) for column, top, bottom in areas}
+    )
+
+    buffer = io.BytesIO()
+    book.save(buffer)
+    return RejectedRowsFile(buffer.getvalue(), EXCEL, "xlsx")
 
 
-def _list_merged_areas(rows: Sequence[Sequence[SheetCell]], first: int) -> Iterator[tuple[int, int, int]]:
+def _list_merged_areas(rows: Sequence[Sequence[SheetCell]], first_row: int) -> Iterator[tuple[int, int, int]]:
     """Yield (column, first row, last row) of each merged area, counted from 1; the rows begin at `first`."""
-    for column, below in enumerate(zip(*rows, strict=True), start=1):
-        top = first
-        for group, run in groupby(cell.group for cell in below):
+    for column, column_cells in enumerate(zip(*rows, strict=True), start=1):
+        top = first_row
+        for group, run in groupby(cell.group for cell in column_cells):
             size = len(list(run))
             if group and size > 1:
                 yield column, top, top + size - 1
@@ -252,10 +277,13 @@ def _get_xlsx_value_and_format(cell: SheetCell, *, struck: bool) -> tuple[Any, s
     text = cell.text
     if cell.date and (moment := _parse_cell_datetime(cell)):
         return moment, "m-d" if cell.typed else "yyyy-mm-dd hh:mm:ss" if " " in text else "yyyy-mm-dd"
+
     rounded = cell.fault and not struck and text.isdecimal()
     if cell.number or cell.format or rounded:
         with suppress(ValueError):
             return int(text) if text.isdecimal() else float(text), cell.format or "0"
-    if cell.fault and not struck and text.startswith("="):  # never computed; as a text it would pass for a name
+    if cell.fault and not struck and text.startswith("="):  # an uncomputed formula would pass for a name as text
         text = "#VALUE!"
-    return re.sub(r"[\x00-\x08\x0b\x0c\x0e-\x1f]", lambda sign: f"_x{ord(sign[0]):04X}_", text), "@"
+
+    # XML cannot hold control characters, so a workbook spells them as _xHHHH_.
+    return re.sub(r"[\x00-\x08\x0b\x0c\x0e-\x1f]", lambda match: f"_x{ord(match[0]):04X}_", text), "@"

@@ -33,13 +33,14 @@ class RememberedChoices:
 
     def choose_columns(self, fields: tuple[ImportField, ...], head: tuple[str, ...]) -> dict[str, int]:
         """Return the guessed column mapping, with the user's previous corrections applied."""
-        guessed = {
+        guessed_columns = {
             code: index
             for code, index in guess_column_mapping(fields, head).items()
             if index not in self.columns.values()
         }
-        chosen = {**guessed, **self.columns}
-        return {one.code: index for one in fields if (index := chosen.get(one.code)) is not None}
+        columns = {**guessed_columns, **self.columns}
+
+        return {one.code: index for one in fields if (index := columns.get(one.code)) is not None}
 
     def with_latest_choices(self, head: tuple[str, ...], mapped: Mapped, draft: ImportDraft) -> RememberedChoices:
         """Return the remembered choices updated with an import's columns and answers."""
@@ -54,11 +55,15 @@ class RememberedChoices:
 
     def with_returned_columns(self, sheet: Sheet) -> RememberedChoices:
         """Return the choices with the columns chosen for the list that these rejected rows came from."""
-        named = {key.removeprefix(COLUMN): name for key, name in sheet.returned.items() if key.startswith(COLUMN)}
-        found = {
-            code: sheet.head.index(name) if name else None for code, name in named.items() if name in {"", *sheet.head}
+        headings_by_code = {
+            key.removeprefix(COLUMN): heading for key, heading in sheet.returned.items() if key.startswith(COLUMN)
         }
-        return replace(self, columns=found) if sheet.returned else self
+        columns = {
+            code: sheet.head.index(heading) if heading else None
+            for code, heading in headings_by_code.items()
+            if heading in {"", *sheet.head}
+        }
+        return replace(self, columns=columns) if sheet.returned else self
 
     def export_column_headings(self, head: tuple[str, ...]) -> dict[str, str]:
         """Return the chosen columns by heading, to embed in a file of rejected rows."""

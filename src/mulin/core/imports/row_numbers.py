@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
 _NUMBER = re.compile(r"(\D{0,6})(\d{1,5})")
-LONGEST = 4  # digits of a number that counts rows whatever stands around it
+LONGEST = 4  # a bare number of up to this many digits is always taken for a row number
 
 
 def find_row_numbers(numbers: Iterable[str]) -> set[str]:
@@ -17,11 +17,11 @@ def find_row_numbers(numbers: Iterable[str]) -> set[str]:
     ['012', '7', 'A01', 'A02']
     """
     parts = {text: (found[1], int(found[2])) for text in numbers if (found := _NUMBER.fullmatch(text))}
-    seen = set(parts.values())
+    all_parts = set(parts.values())
     return {
         text
-        for text, (letters, _count) in parts.items()
-        if (not letters and len(text) <= LONGEST) or {(letters, 1), (letters, 2)} <= seen
+        for text, (prefix, _count) in parts.items()
+        if (not prefix and len(text) <= LONGEST) or {(prefix, 1), (prefix, 2)} <= all_parts
     }
 
 
@@ -43,5 +43,5 @@ def compare_names_by_number(listed: Mapping[str, str], stored: Mapping[str, str]
     >>> compare_names_by_number({"1": "甲", "2": "丙", "3": "丁"}, {"1": "甲", "2": "乙"})
     NameAgreement(same=1, different=1)
     """
-    same = [name == stored[number] for number, name in listed.items() if number in stored]
-    return NameAgreement(sum(same), len(same) - sum(same))
+    comparisons = [name == stored[number] for number, name in listed.items() if number in stored]
+    return NameAgreement(sum(comparisons), len(comparisons) - sum(comparisons))

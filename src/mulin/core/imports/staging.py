@@ -34,8 +34,9 @@ class StagedUpload:
     sheet: str = ""
     coordinates: str = ""
     answers: dict[str, str] = field(default_factory=dict)
-    choices: dict[str, str] = field(default_factory=dict)  # what its returned rows take along
-    quantities: list[int] = field(default_factory=list)  # the columns that hold them
+    # The columns and answers that its file of rejected rows carries.
+    choices: dict[str, str] = field(default_factory=dict)
+    quantities: list[int] = field(default_factory=list)  # the columns that hold quantities
     waiting: list[str] = field(default_factory=list)  # its sheets that are still to be imported
     digest: str = ""  # of a workbook whose sheets are all imported
     by_community: bool = False  # some of its sheets are named after communities
@@ -63,11 +64,11 @@ def _format_storage_name(uuid: UUID | str, ending: str) -> str:
 def stage_upload(data: bytes, *, kind: str, owner: str, name: str, now: datetime) -> StagedUpload:
     """Encrypt and store an upload, after deleting uploads older than a day."""
     delete_expired_uploads(now=now)
-    staged = StagedUpload(str(uuid4()), kind, owner, name[:120], now.isoformat())
+    upload = StagedUpload(str(uuid4()), kind, owner, name[:120], now.isoformat())
     # The file is encrypted because lists may hold identity numbers.
-    storage.save_file(_format_storage_name(staged.uuid, "data"), encrypt_file(data))
-    save_upload_metadata(staged)
-    return staged
+    storage.save_file(_format_storage_name(upload.uuid, "data"), encrypt_file(data))
+    save_upload_metadata(upload)
+    return upload
 
 
 def save_upload_metadata(staged: StagedUpload) -> None:
@@ -79,11 +80,11 @@ def save_upload_metadata(staged: StagedUpload) -> None:
 
 def _load_upload_metadata(uuid: UUID | str) -> StagedUpload | None:
     try:
-        staged = StagedUpload(**json.loads(storage.read_file(_format_storage_name(uuid, "json")) or b""))
-        datetime.fromisoformat(staged.at)
+        upload = StagedUpload(**json.loads(storage.read_file(_format_storage_name(uuid, "json")) or b""))
+        datetime.fromisoformat(upload.at)  # raises if the time is malformed
     except (OSError, ValueError, TypeError):
         return None
-    return staged
+    return upload
 
 
 def load_all_uploads() -> dict[str, StagedUpload | None]:
@@ -94,16 +95,17 @@ def load_all_uploads() -> dict[str, StagedUpload | None]:
 
 def find_staged_upload(uuid: UUID, *, owner: str, now: datetime) -> StagedUpload | None:
     """Return an upload if it belongs to the owner, has not expired and can be decrypted."""
-    staged = _load_upload_metadata(uuid)
+    upload = _load_upload_metadata(uuid)
     try:
         head = storage.read_file(_format_storage_name(uuid, "data"), range(FILE_HEAD))
-        if staged is None or head is None:
+        if upload is None or head is None:
             return None
-        find_file_key(head)
+        find_file_key(head)  # raises if no key can decrypt the file
     except (OSError, ValueError, TypeError):
         return None
-    fresh = now - datetime.fromisoformat(staged.at) < UPLOAD_LIFETIME
-    return staged if fresh and owner and staged.owner == owner else None
+
+    is_fresh = now - datetime.fromisoformat(upload.at) < UPLOAD_LIFETIME
+    return upload if is_fresh and owner and upload.owner == owner else None
 
 
 def save_upload_problems(uuid: str, problems: Sequence[RowProblem]) -> None:
@@ -121,7 +123,7 @@ def load_upload_problems(uuid: str) -> list[RowProblem]:
     """Return the validation problems stored for an upload."""
     try:
         data = storage.read_file(_format_storage_name(uuid, "problems"))
-        return [RowProblem(*one) for one in json.loads(decrypt_file(data))] if data else []
+        return [RowProblem(*fields) for fields in json.loads(decrypt_file(data))] if data else []
     except (OSError, ValueError, TypeError):
         return []
 
@@ -137,21 +139,21 @@ def delete_expired_uploads(*, now: datetime) -> int:
 
     Files without a `.json`, left by a process killed between the two writes, expire by their own age.
     """
-    old = [
+    expired_uuids = [
         uuid
-        for uuid, one in load_all_uploads().items()
-        if not one or now - datetime.fromisoformat(one.at) >= UPLOAD_LIFETIME
+        for uuid, upload in load_all_uploads().items()
+        if not upload or now - datetime.fromisoformat(upload.at) >= UPLOAD_LIFETIME
     ]
-    for uuid in old:
+    for uuid in expired_uuids:
         delete_staged_upload(uuid)
-    return len(old) + delete_orphaned_upload_files(before=now - UPLOAD_LIFETIME)
+    return len(expired_uuids) + delete_orphaned_upload_files(before=now - UPLOAD_LIFETIME)
 
 
 def delete_orphaned_upload_files(*, before: datetime) -> int:
     """Delete files that belong to no upload and were written before a given time; return their number."""
     files = storage.list_files(f"{FOLDER}/")
     names = {file.name for file in files}
-    strays = [file for file in files if f"{file.name.rpartition('.')[0]}.json" not in names and file.modified < before]
-    for file in strays:
+    orphans = [file for file in files if f"{file.name.rpartition('.')[0]}.json" not in names and file.modified < before]
+    for file in orphans:
         storage.delete_file(file.name)
-    return len(strays)
+    return len(orphans)

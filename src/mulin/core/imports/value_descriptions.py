@@ -64,6 +64,7 @@ def _format_value_by_type(value: object) -> str | None:
         return _("、").join(filter(None, map(_format_value_by_type, value)))
     if isinstance(value, datetime):
         return f"{localtime(value):%Y-%m-%d %H:%M}"
+
     ways: tuple[tuple[Any, Callable[[Any], object]], ...] = (
         (Choices, lambda one: one.label),
         (bool, lambda one: _("是") if one else _("否")),
@@ -96,6 +97,7 @@ class _ValueFormatter:
             return self._formats[code](value)
         if code == "id_card":
             return _("%(year)s 年生") % {"year": value}
+
         return _format_value_by_type(value)
 
 
@@ -104,14 +106,16 @@ def _assign_values_to_columns(row: ImportRow, columns: Mapping[str, object]) -> 
     values = dict(row.values)
     place = values.get("community")
     if isinstance(place, ResolvedHome):
-        finest = next((code for code in ("door", "building", "compound") if row.text(code)), "community")
-        values[finest] = values.pop("community")
+        finest_code = next((code for code in ("door", "building", "compound") if row.text(code)), "community")
+        values[finest_code] = values.pop("community")
     elif isinstance(place, tuple):  # a message's place, and the words for it
-        spot = next((code for code in ("where", "door") if row.text(code)), "community")
-        values[spot] = values.pop("community")[0]
+        place_code = next((code for code in ("where", "door") if row.text(code)), "community")
+        values[place_code] = values.pop("community")[0]
+
     if isinstance(point := values.get("lat"), tuple):
         lon, lat = map(geometry.format_degrees, point)
         values |= {"lat": lat, "lon": lon} if "lon" in columns else {"lat": f"{lat}, {lon}"}
+
     values.pop("words", None)  # kept word for word
     return values
 
@@ -130,16 +134,18 @@ def _build_parsed_cell_previews(
     draft: ImportDraft, line: SheetRow, row: ImportRow, fields: list[ImportField], formatter: _ValueFormatter
 ) -> Iterator[CellReading]:
     values = _assign_values_to_columns(row, draft.mapped)
-    for one in fields:
-        text = draft.get_raw_text(line, one.code)
-        value = formatter.format_value(one.code, values[one.code]) if one.code in values else None
-        if one.code == "birth_year" and row.text("birth_date"):
+    for field in fields:
+        text = draft.get_raw_text(line, field.code)
+        value = formatter.format_value(field.code, values[field.code]) if field.code in values else None
+        if field.code == "birth_year" and row.text("birth_date"):
             value = row.text("birth_date")
+
         yield CellReading(
-            str(one.label),
+            str(field.label),
             mask_identity_numbers_in_text(text),
-            mask_identity_numbers_in_text(_format_parsed_cell_value(row, one.code, text, value)),
+            mask_identity_numbers_in_text(_format_parsed_cell_value(row, field.code, text, value)),
         )
+
     for column, (label, describe) in sorted(draft.further.items()):
         text = line.cells[column].text
         value = describe(text) or (_("不予导入") if text else "")
@@ -149,22 +155,34 @@ def _build_parsed_cell_previews(
 def _summarize_columns(
     plan: ImportPlan, fields: list[ImportField], formatter: _ValueFormatter
 ) -> Iterator[ColumnSummary]:
-    for one in fields:
-        found = plan.ranges.get(one.code)
-        is_quantity = one.code in formatter.quantities
-        if found and (is_quantity or one.code in YEARS or isinstance(found.least, date)):
-            total = formatter.format_value(one.code, found.total) if is_quantity else ""
-            least, greatest = (formatter.format_value(one.code, value) or "" for value in (found.least, found.greatest))
-            yield ColumnSummary(str(one.label), total or "", least, found.least_line, greatest, found.greatest_line)
+    for field in fields:
+        value_range = plan.ranges.get(field.code)
+        is_quantity = field.code in formatter.quantities
+        if value_range and (is_quantity or field.code in YEARS or isinstance(value_range.least, date)):
+            total = formatter.format_value(field.code, value_range.total) if is_quantity else ""
+            least, greatest = (
+                formatter.format_value(field.code, value) or "" for value in (value_range.least, value_range.greatest)
+            )
+            yield ColumnSummary(
+                str(field.label), total or "", least, value_range.least_line, greatest, value_range.greatest_line
+            )
 
 
 def build_parsed_preview(kind: str, draft: ImportDraft, plan: ImportPlan) -> ParsedPreview:
     """Build the display of how an import's first rows were parsed, with column totals and ranges."""
     formatter = _ValueFormatter(IMPORT_TYPES[kind], draft)
     mapped = draft.mapped
-    fields = [one for one in draft.fields if one.code in mapped or any(row.text(one.code) for row in plan.first_rows)]
-    first = zip(draft.sheet.lines, plan.first_rows, strict=False)
-    rows = [(row.line, list(_build_parsed_cell_previews(draft, line, row, fields, formatter))) for line, row in first]
-    columns = [(draft.sheet.head[mapped[one.code]] if one.code in mapped else "", str(one.label)) for one in fields]
+    fields = [
+        field for field in draft.fields if field.code in mapped or any(row.text(field.code) for row in plan.first_rows)
+    ]
+
+    first_rows = zip(draft.sheet.lines, plan.first_rows, strict=False)
+    rows = [
+        (row.line, list(_build_parsed_cell_previews(draft, line, row, fields, formatter))) for line, row in first_rows
+    ]
+
+    columns = [
+        (draft.sheet.head[mapped[field.code]] if field.code in mapped else "", str(field.label)) for field in fields
+    ]
     columns += [(draft.sheet.head[column], label) for column, (label, _describe) in sorted(draft.further.items())]
     return ParsedPreview(columns, rows, list(_summarize_columns(plan, fields, formatter)))

@@ -33,31 +33,37 @@ def find_community_by_worksheet_name(sheet: str, known: Sequence[Place] | None =
     """Return the single community that a sheet is named after, as in 荷塘村, 荷塘, 2.荷塘村（312人） or its code."""
     key = build_name_key(sheet)
     places = list(list_communities()) if known is None else known
-    bare = key.strip("0123456789、-_")
-    found = [place for place in places if place.name_key in key]
-    found = [place for place in found if not any(place.name_key in one.name_key for one in found if one != place)]
-    for place in () if found else places:
+    unnumbered_key = key.strip("0123456789、-_")
+
+    matches = [place for place in places if place.name_key in key]
+    # Of two names that contain each other, only the longer counts.
+    matches = [
+        place for place in matches if not any(place.name_key in other.name_key for other in matches if other != place)
+    ]
+    for place in () if matches else places:
         short = place.name_key.removesuffix("社区").removesuffix("村")
         if key == build_name_key(place.code) or (
-            len(short) >= MIN_SHORT_NAME_LENGTH and bare.removesuffix("社区").removesuffix("村") == short
+            len(short) >= MIN_SHORT_NAME_LENGTH and unnumbered_key.removesuffix("社区").removesuffix("村") == short
         ):
-            found.append(place)
-    return found[0] if len(found) == 1 else None
+            matches.append(place)
+
+    return matches[0] if len(matches) == 1 else None
 
 
 def list_sheet_choices(names: Sequence[str], *, by: Viewer, verb: str) -> list[SheetChoice]:
     """List a workbook's sheets, each with its community and whether the user may import there."""
-    known = list(list_communities())
-    places = (find_community_by_worksheet_name(name, known) for name in names)
+    communities = list(list_communities())
+    places = (find_community_by_worksheet_name(name, communities) for name in names)
     return [
-        SheetChoice(name, one, one is None or by.can(verb, one.path)) for name, one in zip(names, places, strict=True)
+        SheetChoice(name, place, place is None or by.can(verb, place.path))
+        for name, place in zip(names, places, strict=True)
     ]
 
 
 def queue_worksheets_for_import(upload: staging.StagedUpload, offers: Sequence[SheetChoice]) -> staging.StagedUpload:
     """Return the upload with every sheet that the user may import queued as waiting."""
-    waiting = [one.name for one in offers if one.allowed]
-    by_community = any(one.community for one in offers)
+    waiting = [offer.name for offer in offers if offer.allowed]
+    by_community = any(offer.community for offer in offers)
     return replace(upload, waiting=waiting, digest=history.hash_import_file(upload.data), by_community=by_community)
 
 
@@ -65,14 +71,17 @@ def stage_queued_worksheet_as_upload(
     workbook: staging.StagedUpload, name: str, *, now: datetime
 ) -> staging.StagedUpload:
     """Stage one waiting sheet as its own upload; the workbook's upload is deleted with the last sheet."""
-    one = staging.stage_upload(workbook.data, kind=workbook.kind, owner=workbook.owner, name=workbook.name, now=now)
-    one = replace(one, sheet=name, digest=workbook.digest, by_community=workbook.by_community)
-    staging.save_upload_metadata(one)
-    if waiting := [other for other in workbook.waiting if other != name]:
+    sheet_upload = staging.stage_upload(
+        workbook.data, kind=workbook.kind, owner=workbook.owner, name=workbook.name, now=now
+    )
+    sheet_upload = replace(sheet_upload, sheet=name, digest=workbook.digest, by_community=workbook.by_community)
+    staging.save_upload_metadata(sheet_upload)
+
+    if waiting := [other_name for other_name in workbook.waiting if other_name != name]:
         staging.save_upload_metadata(replace(workbook, waiting=waiting))
     else:
         staging.delete_staged_upload(workbook.uuid)
-    return one
+    return sheet_upload
 
 
 def find_unfinished_workbook(digest: str, *, by: Viewer, now: datetime) -> staging.StagedUpload | None:

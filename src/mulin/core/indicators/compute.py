@@ -33,47 +33,64 @@ from mulin.core.records.models import Entry, Measured
 from mulin.engines import sample
 
 KIND = JOB = "distances"
-RESIDENTS = "residents"  # kept beside the figures: it tells a place that is too small, or that was split
+RESIDENTS = "residents"  # stored beside the indicators, to detect places that are too small or were split
 VILLAGE = "village"
 ENTRY_TEXTS = {"month_kept": _("保存了上月的“四个距离”统计"), "month_recounted": _("因记录有变动，重新统计了上月数据")}
 COLUMNS = [one.attname for one in Measured._meta.fields if one.name not in {"id", "counted_at"}]  # noqa: SLF001
-MOST_MONTHS = 12  # that are made up for after the machine was off
+MOST_MONTHS = 12  # the most months that are caught up after the machine was off
 Cases = list[tuple[Observation, int]]  # each with how often it occurs
 
 
-def _aggregate_indicator_observations(cases: Cases, shape: Aggregation) -> dict[str, int | None]:
-    counted = [(case, times) for case, times in cases if case.good is not None]
-    noted = [(case, times) for case, times in counted if case.noted]
-    found: dict[str, int | None] = {
-        "n": sum(times for _case, times in counted),
-        "good": 0 if shape is Aggregation.MEDIAN else sum(times for case, times in counted if case.good),
-        "silent": sum(times for case, times in cases if case.silent),
-        "noted": sum(times for _case, times in noted),
-        "noted_good": sum(times for case, times in noted if case.good),
-        "rushed": sum(times for case, times in counted if case.rushed),
+def _aggregate_indicator_observations(observations: Cases, shape: Aggregation) -> dict[str, int | None]:
+    counted_observations = [(observation, times) for observation, times in observations if observation.good is not None]
+    noted_observations = [(observation, times) for observation, times in counted_observations if observation.noted]
+    columns: dict[str, int | None] = {
+        "n": sum(times for _observation, times in counted_observations),
+        "good": 0
+        if shape is Aggregation.MEDIAN
+        else sum(times for observation, times in counted_observations if observation.good),
+        "silent": sum(times for observation, times in observations if observation.silent),
+        "noted": sum(times for _observation, times in noted_observations),
+        "noted_good": sum(times for observation, times in noted_observations if observation.good),
+        "rushed": sum(times for observation, times in counted_observations if observation.rushed),
     }
-    each = (case for case, times in counted for _turn in range(times))
-    if counted and shape is Aggregation.MEDIAN:
-        found["value"] = median_high(case.good or 0 for case in each)
-    elif counted and shape is Aggregation.ASKED:
-        weights, chosen, unseen = zip(*((one.weight, bool(one.good), one.unseen) for one in each), strict=True)
+
+    repeated_observations = (observation for observation, times in counted_observations for _turn in range(times))
+    if counted_observations and shape is Aggregation.MEDIAN:
+        columns["value"] = median_high(observation.good or 0 for observation in repeated_observations)
+    elif counted_observations and shape is Aggregation.ASKED:
+        weights, chosen, unseen = zip(
+            *((one.weight, bool(one.good), one.unseen) for one in repeated_observations), strict=True
+        )
         share = sample.share(weights, chosen, unseen)
-        found["value"] = (share.permille + 5) // 10
-        found |= {"low": share.low // 10, "high": -(-share.high // 10)} if share.sure else {}
-    return found
+        columns["value"] = (share.permille + 5) // 10
+        columns |= {"low": share.low // 10, "high": -(-share.high // 10)} if share.sure else {}
+
+    return columns
 
 
-def _group_observations_by_place(cases: Iterable[Observation], top: str, estates: dict[str, str]) -> dict[str, Cases]:
+def _group_observations_by_place(
+    observations: Iterable[Observation], street_path: str, estates: dict[str, str]
+) -> dict[str, Cases]:
     """Group an indicator's observations by sub-district, community, kind of estate and population group."""
-    found: dict[str, Cases] = defaultdict(list, {top: []})
-    alike: dict[tuple[str, ...], Cases] = defaultdict(list)
-    for case, times in Counter(cases).items():
-        alike["/".join(case.path.split("/", 3)[:3]).rstrip("/") + "/", *case.groups].append((case, times))
-    for (compound, *groups), some in alike.items():
-        home = get_community_path(compound)
-        for place in {top, home, estates.get(home) or estates.get(compound) or top, *groups}:
-            found[place] += some
-    return found
+    by_place: dict[str, Cases] = defaultdict(list, {street_path: []})
+    by_compound_and_groups: dict[tuple[str, ...], Cases] = defaultdict(list)
+    for observation, times in Counter(observations).items():
+        by_compound_and_groups[
+            "/".join(observation.path.split("/", 3)[:3]).rstrip("/") + "/", *observation.groups
+        ].append((observation, times))
+
+    for (compound, *groups), compound_observations in by_compound_and_groups.items():
+        community_path = get_community_path(compound)
+        for place in {
+            street_path,
+            community_path,
+            estates.get(community_path) or estates.get(compound) or street_path,
+            *groups,
+        }:
+            by_place[place] += compound_observations
+
+    return by_place
 
 
 def compute_monthly_indicators(
@@ -82,31 +99,42 @@ def compute_monthly_indicators(
     """Return a month's indicator rows, unsaved, from the current records; `between` receives the progress."""
     estates = dict(Place.objects.exclude(estate="").values_list("path", "estate"))
     estates |= dict.fromkeys(Place.objects.filter(kind=Kind.VILLAGE).values_list("path", flat=True), VILLAGE)
-    whole = MonthRange(month, last_day_of_month(month))
-    living = _group_observations_by_place(participation.count_residents_by_compound(whole), top, {})
+
+    whole_month = MonthRange(month, last_day_of_month(month))
+    residents_by_place = _group_observations_by_place(participation.count_residents_by_compound(whole_month), top, {})
     rows = [
-        Measured(month=month, key=RESIDENTS, place=place, first=month, last=whole.last, n=sum(dict(cases).values()))
-        for place, cases in living.items()
+        Measured(
+            month=month,
+            key=RESIDENTS,
+            place=place,
+            first=month,
+            last=whole_month.last,
+            n=sum(dict(observations).values()),
+        )
+        for place, observations in residents_by_place.items()
     ]
-    for done, one in enumerate(indicator_definitions.list_indicators_in_force(month), 1):
-        span = MonthRange(shift_month(month, 1 - one.months), whole.last, memo=whole.memo)
-        if about := one.about(span) if one.about else ("", span.first, span.last):
+
+    for done_count, indicator in enumerate(indicator_definitions.list_indicators_in_force(month), 1):
+        span = MonthRange(shift_month(month, 1 - indicator.months), whole_month.last, memo=whole_month.memo)
+        if about := indicator.about(span) if indicator.about else ("", span.first, span.last):
             same = dict(zip(("number", "first", "last"), about, strict=True))
             places = _group_observations_by_place(
-                one.count(span), top, {} if one.shape is Aggregation.ASKED else estates
+                indicator.count(span), top, {} if indicator.shape is Aggregation.ASKED else estates
             )
             rows += [
                 Measured(
                     month=month,
-                    key=one.key,
-                    version=one.version,
+                    key=indicator.key,
+                    version=indicator.version,
                     place=place,
                     **same,
-                    **_aggregate_indicator_observations(cases, one.shape),
+                    **_aggregate_indicator_observations(observations, indicator.shape),
                 )
-                for place, cases in places.items()
+                for place, observations in places.items()
             ]
-        between(done)
+
+        between(done_count)
+
     return rows
 
 
@@ -115,16 +143,20 @@ def _hash_indicator_rows(rows: Iterable[Measured]) -> str:
     return hashlib.sha256(canon.encode_json_unchecked(lines).encode()).hexdigest()
 
 
-def _store_indicator_rows(rows: Sequence[Measured], top: str, turn: int, now: datetime) -> None:
+def _store_indicator_rows(rows: Sequence[Measured], street_path: str, turn: int, now: datetime) -> None:
     month = rows[0].month
-    with write_place_register_entries(top, kind=KIND, title="四个距离，每月的数", by=SYSTEM, now=now) as acts:
+    with write_place_register_entries(
+        street_path, kind=KIND, title="四个距离，每月的数", by=SYSTEM, now=now
+    ) as entries:
         if Measured.objects.filter(month=month, turn=turn).exists():  # another worker was faster
             return
+
         for row in rows:
             row.turn = turn
             row.counted_at = now
+
         Measured.objects.bulk_create(rows)
-        acts.add_entry(
+        entries.add_entry(
             "month_recounted" if turn else "month_kept", month=str(month), turn=turn, digest=_hash_indicator_rows(rows)
         )
 
@@ -142,6 +174,7 @@ def _index_displayed_indicator_values(rows: Iterable[Measured]) -> dict[str, dic
         sorted(rows, key=lambda row: (row.key, row.turn)), lambda row: (row.key, row.turn)
     ):
         found[key] = {row.place: (row.good, row.n, row.value) for row in some if row.n}
+
     unlike = {
         RESIDENTS,
         *(one.key for one in indicator_definitions.list_indicators_in_force(date.max) if not one.recounted),
@@ -155,28 +188,40 @@ def _was_personal_data_erased_since(at: datetime) -> bool:
 
 def store_monthly_indicators(*, now: datetime, between: Callable[[int], None] = lambda _done: None) -> None:
     """Store the indicators of every ended month not yet stored; if there is none, recount the last month."""
-    top = find_subdistrict()
-    wanted = shift_month(to_local_date(now), -1)
-    last = find_latest_indicator_month(to_local_date(now))
-    if top is None or not Entry.objects.filter(at__lt=MonthRange(wanted, last_day_of_month(wanted)).end).exists():
+    street = find_subdistrict()
+    last_ended_month = shift_month(to_local_date(now), -1)
+    last_stored_month = find_latest_indicator_month(to_local_date(now))
+    if (
+        street is None
+        or not Entry.objects.filter(
+            at__lt=MonthRange(last_ended_month, last_day_of_month(last_ended_month)).end
+        ).exists()
+    ):
         return
-    if last != wanted:
-        for month in (shift_month(wanted, -back) for back in reversed(range(MOST_MONTHS if last else 1))):
-            if last is None or month > last:
-                _store_indicator_rows(compute_monthly_indicators(month, top.path, between), top.path, 0, now)
+
+    if last_stored_month != last_ended_month:
+        for month in (
+            shift_month(last_ended_month, -months_back)
+            for months_back in reversed(range(MOST_MONTHS if last_stored_month else 1))
+        ):
+            if last_stored_month is None or month > last_stored_month:
+                _store_indicator_rows(compute_monthly_indicators(month, street.path, between), street.path, 0, now)
         return
-    kept = list(Measured.objects.filter(month=wanted).order_by("turn"))
-    before = _index_displayed_indicator_values(kept)
-    counted = compute_monthly_indicators(wanted, top.path, between)
-    versions = {(row.key, row.version) for row in kept}
-    changed = {
-        key for key, cells in _index_displayed_indicator_values(counted).items() if before.get(key, cells) != cells
+
+    stored_rows = list(Measured.objects.filter(month=last_ended_month).order_by("turn"))
+    stored_values = _index_displayed_indicator_values(stored_rows)
+    recounted_rows = compute_monthly_indicators(last_ended_month, street.path, between)
+    versions = {(row.key, row.version) for row in stored_rows}
+    changed_keys = {
+        key
+        for key, cells in _index_displayed_indicator_values(recounted_rows).items()
+        if stored_values.get(key, cells) != cells
     }
-    if rows := [row for row in counted if row.key in changed and (row.key, row.version) in versions]:
-        erased = _was_personal_data_erased_since(kept[0].counted_at)
+    if rows := [row for row in recounted_rows if row.key in changed_keys and (row.key, row.version) in versions]:
+        erased = _was_personal_data_erased_since(stored_rows[0].counted_at)
         for row in rows:
             row.erased = erased
-        _store_indicator_rows(rows, top.path, kept[-1].turn + 1, now)
+        _store_indicator_rows(rows, street.path, stored_rows[-1].turn + 1, now)
 
 
 def _run_indicator_job(work: JobRun) -> None:
@@ -192,44 +237,49 @@ def _run_indicator_job(work: JobRun) -> None:
 
 def _verify_indicator_digests() -> Iterator[int | Finding]:
     """Verify that the stored indicator rows match their digests in the register."""
-    said = map(json.loads, Entry.objects.filter(verb__in=ENTRY_TEXTS).values_list("payload", flat=True))
-    digests = {(one["month"], one["turn"]): one["digest"] for one in said}
+    payloads = map(json.loads, Entry.objects.filter(verb__in=ENTRY_TEXTS).values_list("payload", flat=True))
+    digests = {(payload["month"], payload["turn"]): payload["digest"] for payload in payloads}
     rows = Measured.objects.order_by("month", "turn").iterator()
-    for (month, turn), some in groupby(rows, lambda row: (str(row.month), row.turn)):
-        listed = list(some)
-        if digests.pop((month, turn), "") != _hash_indicator_rows(listed):
+    for (month, turn), group in groupby(rows, lambda row: (str(row.month), row.turn)):
+        turn_rows = list(group)
+        if digests.pop((month, turn), "") != _hash_indicator_rows(turn_rows):
             yield Finding(month[:7], f"{month[:7]} 保存的四个距离与台账不一致")
-        yield len(listed)
+        yield len(turn_rows)
+
     for month, _turn in digests:
         yield Finding(month[:7], f"{month[:7]} 保存的四个距离已缺失")
 
 
 def list_indicators_changed_by_recount(now: datetime) -> Iterator[Finding]:
     """Yield last month's stored indicators that a recount changes; corrected records make this normal."""
-    top = find_subdistrict()
+    street = find_subdistrict()
     month = find_latest_indicator_month(to_local_date(now))
-    if top is None or month is None:
+    if street is None or month is None:
         return
-    kept = list(Measured.objects.filter(month=month, turn=0))
-    titles: dict[str, IndicatorDefinition] = {
-        one.key: one for one in indicator_definitions.list_indicators_in_force(month)
+
+    stored_rows = list(Measured.objects.filter(month=month, turn=0))
+    indicators_by_key: dict[str, IndicatorDefinition] = {
+        indicator.key: indicator for indicator in indicator_definitions.list_indicators_in_force(month)
     }
-    why = (
+    reason = (
         "此后有人依法删除了个人信息，或记录有变动"
-        if _was_personal_data_erased_since(kept[0].counted_at)
+        if _was_personal_data_erased_since(stored_rows[0].counted_at)
         else "此后记录有变动"
     )
-    counted = _index_displayed_indicator_values(compute_monthly_indicators(month, top.path))
+    recounted_values = _index_displayed_indicator_values(compute_monthly_indicators(month, street.path))
 
     # A figure that was stored under an earlier definition differs although no record has changed.
-    comparable = [row for row in kept if row.key in titles and row.version == titles[row.key].version]
-    for key, was in _index_displayed_indicator_values(comparable).items():
-        for place in sorted({*was, *counted[key]} if key in counted else ()):
-            pair = [cells.get(place, (0, 0, None)) for cells in (was, counted[key])]
+    comparable_rows = [
+        row for row in stored_rows if row.key in indicators_by_key and row.version == indicators_by_key[row.key].version
+    ]
+    for key, was in _index_displayed_indicator_values(comparable_rows).items():
+        for place in sorted({*was, *recounted_values[key]} if key in recounted_values else ()):
+            pair = [cells.get(place, (0, 0, None)) for cells in (was, recounted_values[key])]
             if pair[0] != pair[1]:
                 then, since = (f"{good}/{n}" if value is None else f"{value}（{n} 个）" for good, n, value in pair)
                 yield Finding(
-                    f"{month:%Y-%m} {place}", f"{titles[key].title}：保存值为 {then}，重新统计为 {since}；{why}"
+                    f"{month:%Y-%m} {place}",
+                    f"{indicators_by_key[key].title}：保存值为 {then}，重新统计为 {since}；{reason}",
                 )
 
 

@@ -22,11 +22,11 @@ from mulin.core.records.rates import MIN_SAMPLE_SIZE, Rate
 from mulin.engines.sample import cover_list
 
 YEAR = 12
-SURVEY_VALID_MONTHS = 15  # months for which a survey stands as this year's: the next one may be a little late
+SURVEY_VALID_MONTHS = 15  # a survey counts as current for this long, because the next one may be a little late
 ESTATES = (VILLAGE, *Estate.values)
 NEWCOMERS = "newcomers"
 LANDLESS = "landless"
-BOUNDARY_CHANGE_DIVISOR = 5  # a place whose residents changed by more than one in so many is another place
+BOUNDARY_CHANGE_DIVISOR = 5  # a place whose population changed by more than a fifth counts as another place
 ADDITIVE_COLUMNS = ("good", "n", "silent", "noted", "noted_good", "rushed")
 
 
@@ -81,22 +81,33 @@ class IndicatorCount:
 
 
 def _sum_monthly_counts(counts: Sequence[IndicatorCount]) -> IndicatorCount:
-    parts: dict[str, list[IndicatorCell]] = defaultdict(list)
-    for one in counts:
-        for place, cell in one.cells.items():
-            parts[place].append(cell)
+    cells_by_place: dict[str, list[IndicatorCell]] = defaultdict(list)
+    for count in counts:
+        for place, cell in count.cells.items():
+            cells_by_place[place].append(cell)
+
     cells = {
         place: IndicatorCell(*map(sum, [*zip(*some, strict=True)][: len(ADDITIVE_COLUMNS)]))
-        for place, some in parts.items()
+        for place, some in cells_by_place.items()
     }
-    last = counts[-1]
-    latest = max(counts, key=lambda one: one.at)
-    return IndicatorCount(last.month, last.version, counts[0].first, last.last, "", latest.at, latest.erased, cells)
+
+    last_month = counts[-1]
+    last_counted = max(counts, key=lambda count: count.at)
+    return IndicatorCount(
+        last_month.month,
+        last_month.version,
+        counts[0].first,
+        last_month.last,
+        "",
+        last_counted.at,
+        last_counted.erased,
+        cells,
+    )
 
 
 def _find_extra_places_to_hide(sizes: dict[str, int], hidden: set[str]) -> set[str]:
     """Return further places to hide, so that subtracting from a total cannot reveal a suppressed small count."""
-    if sizes.get("", 0) >= MIN_SAMPLE_SIZE:  # what is left of the whole is never told, and covers them
+    if sizes.get("", 0) >= MIN_SAMPLE_SIZE:  # the unpublished rest of the total is large enough to cover them
         return set()
     counts = [min(size, MIN_SAMPLE_SIZE - 1) if place in hidden else size for place, size in sizes.items()]
     return {place for place, hide in zip(sizes, cover_list(counts, MIN_SAMPLE_SIZE), strict=True) if hide}
@@ -107,17 +118,21 @@ class IndicatorHistory:
 
     def __init__(self, month: date, wanted: Collection[IndicatorDefinition], *, series: bool = False) -> None:
         self.month = month
-        every = [one.key for one in wanted if one.shape is Aggregation.ASKED]
-        long = [one.key for one in wanted if series or one.shape is Aggregation.SUMMED]
+        every = [indicator.key for indicator in wanted if indicator.shape is Aggregation.ASKED]
+        long = [indicator.key for indicator in wanted if series or indicator.shape is Aggregation.SUMMED]
         rows = Measured.objects.filter(
             Q(key__in=every)
             | Q(key__in=long + [RESIDENTS] * series, month__gt=shift_month(month, -2 * YEAR))
-            | Q(key__in=[RESIDENTS, *(one.key for one in wanted)], month__in=[month, shift_month(month, -YEAR)]),
+            | Q(
+                key__in=[RESIDENTS, *(indicator.key for indicator in wanted)],
+                month__in=[month, shift_month(month, -YEAR)],
+            ),
             month__lte=month,
         )
         cells: dict[tuple[str, date, int], dict[str, IndicatorCell]] = defaultdict(dict)
         for row in rows.values_list("key", "month", "turn", "place", *IndicatorCell._fields):
             cells[row[:3]][row[3]] = IndicatorCell._make(row[4:])
+
         # The days are the same at every place, and reading them is what takes time.
         heads = rows.filter(place=self.top.path).order_by("month", "turn")
         self.counts: dict[str, dict[date, IndicatorCount]] = defaultdict(dict)
@@ -139,22 +154,26 @@ class IndicatorHistory:
     @cached_property
     def top(self) -> Place:
         """Return the sub-district, the root of the place tree."""
-        return min((one for one in self._places if one.kind == Kind.STREET), key=lambda one: one.pk)
+        return min((place for place in self._places if place.kind == Kind.STREET), key=lambda place: place.pk)
 
     @cached_property
     def communities(self) -> list[Place]:
         """Return the communities from north to south, never ranked by result; unmapped ones come last."""
-        found = (one for one in self._places if one.kind in COMMUNITIES)
-        return sorted(found, key=lambda one: (one.lat_e7 is None, -(one.lat_e7 or 0), one.lon_e7 or 0, one.path))
+        communities = (place for place in self._places if place.kind in COMMUNITIES)
+        return sorted(
+            communities, key=lambda place: (place.lat_e7 is None, -(place.lat_e7 or 0), place.lon_e7 or 0, place.path)
+        )
 
     @cached_property
     def _estates(self) -> dict[str, set[str]]:
         """Return the kinds of housing estate in each community."""
-        found = {one.path: set[str]() for one in self.communities}
-        for one in self._places:
-            if one.kind == Kind.COMPOUND:
-                found[get_community_path(one.path)].add(one.estate)
-        return found | {one.path: {VILLAGE} for one in self.communities if one.kind == Kind.VILLAGE}
+        estates_by_community = {place.path: set[str]() for place in self.communities}
+        for place in self._places:
+            if place.kind == Kind.COMPOUND:
+                estates_by_community[get_community_path(place.path)].add(place.estate)
+        return estates_by_community | {
+            place.path: {VILLAGE} for place in self.communities if place.kind == Kind.VILLAGE
+        }
 
     def find_current_count(self, one: IndicatorDefinition, month: date | None = None) -> IndicatorCount | None:
         """Return an indicator's count as of a month, never adding up months of different versions."""
@@ -162,26 +181,36 @@ class IndicatorHistory:
         counts = self.counts[one.key]
         if one.shape is Aggregation.ASKED:
             return next(
-                (counts[at] for at in reversed(counts) if shift_month(month, -SURVEY_VALID_MONTHS) < at <= month), None
+                (
+                    counts[count_month]
+                    for count_month in reversed(counts)
+                    if shift_month(month, -SURVEY_VALID_MONTHS) < count_month <= month
+                ),
+                None,
             )
+
         if one.shape is not Aggregation.SUMMED or month not in counts:
             return counts.get(month)
-        year = [it for at, it in counts.items() if shift_month(month, -YEAR) < at <= month]
-        year = [it for it in year if it.version == counts[month].version]
-        found = _sum_monthly_counts(year)
-        if any(it.again for it in year):
-            found.again = _sum_monthly_counts([it.again or it for it in year])
-        return found
+
+        year_counts = [
+            count for count_month, count in counts.items() if shift_month(month, -YEAR) < count_month <= month
+        ]
+        year_counts = [count for count in year_counts if count.version == counts[month].version]
+        total = _sum_monthly_counts(year_counts)
+        if any(count.again for count in year_counts):
+            total.again = _sum_monthly_counts([count.again or count for count in year_counts])
+
+        return total
 
     def find_previous_count(self, one: IndicatorDefinition, now: IndicatorCount | None) -> IndicatorCount | None:
         """Return an indicator's count of a year earlier, or that of the previous survey."""
         if one.shape is not Aggregation.ASKED:
             return self.find_current_count(one, shift_month(self.month, -YEAR))
-        return next((it for it in reversed(self.counts[one.key].values()) if it is not now), None)
+        return next((count for count in reversed(self.counts[one.key].values()) if count is not now), None)
 
     def _find_population_nearest_month(self, month: date) -> IndicatorCount | None:
         counts = self.counts[RESIDENTS]
-        return counts[min(counts, key=lambda at: abs(at - month))] if counts else None
+        return counts[min(counts, key=lambda count_month: abs(count_month - month))] if counts else None
 
     def has_boundary_changed(self, place: str, one: IndicatorCount, other: IndicatorCount) -> bool:
         """Return whether a place's population changed so much that two counts cannot be compared."""
@@ -192,8 +221,8 @@ class IndicatorHistory:
 
     def compute_suppressed_places(self, one: IndicatorDefinition, count: IndicatorCount) -> set[str]:
         """Return the places whose values are hidden: those under ten people, and others that would reveal them."""
-        top = self.top.path
-        living = self._find_population_nearest_month(count.month)
+        street_path = self.top.path
+        population = self._find_population_nearest_month(count.month)
 
         def count_smallest_respondent_group(good: int, n: int) -> int:
             # Of a survey neither those who said yes nor the others may be few.
@@ -202,50 +231,68 @@ class IndicatorHistory:
         def count_smallest_group_per_place(places: Iterable[str], beside: Iterable[str] = ()) -> dict[str, int]:
             """Return the size of each place's smallest counted group of people; key "" is the rest of the total."""
             cells = {place: count[place] for place in places}
-            named = [*cells.values(), *(count[place] for place in beside)]
+            named_cells = [*cells.values(), *(count[place] for place in beside)]
             rest = count_smallest_respondent_group(
-                count[top].good - sum(it.good for it in named), count[top].n - sum(it.n for it in named)
+                count[street_path].good - sum(cell.good for cell in named_cells),
+                count[street_path].n - sum(cell.n for cell in named_cells),
             )
-            return {place: count_smallest_respondent_group(it.good, it.n) for place, it in cells.items()} | {"": rest}
+            return {place: count_smallest_respondent_group(cell.good, cell.n) for place, cell in cells.items()} | {
+                "": rest
+            }
 
-        found = {
+        hidden_places = {
             place
-            for place, it in count.cells.items()
-            if 0 < count_smallest_respondent_group(it.good, it.n) < MIN_SAMPLE_SIZE
+            for place, cell in count.cells.items()
+            if 0 < count_smallest_respondent_group(cell.good, cell.n) < MIN_SAMPLE_SIZE
         }
-        found |= {
-            place for place in (top, *self._estates) if living and living[place].n < MIN_SAMPLE_SIZE and count[place].n
+        hidden_places |= {
+            place
+            for place in (street_path, *self._estates)
+            if population and population[place].n < MIN_SAMPLE_SIZE and count[place].n
         }
-        if top in found:
+        if street_path in hidden_places:
             return set(count.cells)
+
         if VILLAGE in count.cells:
             villages = [place for place, kinds in self._estates.items() if VILLAGE in kinds]
-            found |= _find_extra_places_to_hide({place: count[place].n for place in villages}, found)
-            found |= _find_extra_places_to_hide(
-                count_smallest_group_per_place((it for it in self._estates if it not in villages), villages), found
+            hidden_places |= _find_extra_places_to_hide({place: count[place].n for place in villages}, hidden_places)
+            hidden_places |= _find_extra_places_to_hide(
+                count_smallest_group_per_place((place for place in self._estates if place not in villages), villages),
+                hidden_places,
             )
-        found |= _find_extra_places_to_hide(count_smallest_group_per_place(self._estates), found - {""})
+        hidden_places |= _find_extra_places_to_hide(count_smallest_group_per_place(self._estates), hidden_places - {""})
+
         for estate in Estate.values:
-            inside = [place for place, kinds in self._estates.items() if kinds == {estate} and place not in found]
-            touching = [place for place, kinds in self._estates.items() if estate in kinds]
-            rests = [abs(count[estate].n - sum(count[place].n for place in some)) for some in (inside, touching)]
-            found |= {estate} if any(0 < rest < MIN_SAMPLE_SIZE for rest in rests) else set()
+            pure_communities = [
+                place for place, kinds in self._estates.items() if kinds == {estate} and place not in hidden_places
+            ]
+            communities_with_estate = [place for place, kinds in self._estates.items() if estate in kinds]
+            remainders = [
+                abs(count[estate].n - sum(count[place].n for place in communities))
+                for communities in (pure_communities, communities_with_estate)
+            ]
+            hidden_places |= {estate} if any(0 < rest < MIN_SAMPLE_SIZE for rest in remainders) else set()
+
         for places in (ESTATES, [NEWCOMERS], [LANDLESS]):
-            found |= _find_extra_places_to_hide(count_smallest_group_per_place(places), found - {""})
-        return found - {""}
+            hidden_places |= _find_extra_places_to_hide(count_smallest_group_per_place(places), hidden_places - {""})
+        return hidden_places - {""}
 
     def list_monthly_counts(self, one: IndicatorDefinition, place: str) -> list[tuple[IndicatorCount, bool]]:
         """Return an indicator's months, latest first, and whether each may be shown; summed ones hide each other."""
         counts = list(reversed(self.counts[one.key].values()))
-        found = {
-            str(it.month)
-            for it in counts
+        hidden_months = {
+            str(count.month)
+            for count in counts
             if place
             in self.compute_suppressed_places(
-                indicator_definitions.find_indicator_definition(one.key, it.version) or one, it
+                indicator_definitions.find_indicator_definition(one.key, count.version) or one, count
             )
         }
+
         if one.shape is Aggregation.SUMMED:
-            for year in (counts[:YEAR], counts[YEAR:]):
-                found |= _find_extra_places_to_hide({str(it.month): it[place].n for it in year}, found)
-        return [(it, str(it.month) not in found) for it in counts]
+            for year_counts in (counts[:YEAR], counts[YEAR:]):
+                hidden_months |= _find_extra_places_to_hide(
+                    {str(count.month): count[place].n for count in year_counts}, hidden_months
+                )
+
+        return [(count, str(count.month) not in hidden_months) for count in counts]

@@ -33,15 +33,15 @@ class Job(models.Model):
     key = models.CharField(max_length=120, unique=True, null=True)  # noqa: DJ001 - null: many jobs without a key
     asked_by = models.CharField(max_length=60, db_index=True)
     language = models.CharField(max_length=10, blank=True)  # the asker's, for a refusal's sentence
-    facts = models.TextField(default="{}")
+    facts = models.TextField(default="{}")  # the job's arguments
     state = models.CharField(max_length=10, choices=State.choices, default=State.WAITING)
-    cursor = models.TextField(default="{}")
-    told = models.TextField(default="{}")
-    done = models.PositiveIntegerField(default=0)
+    cursor = models.TextField(default="{}")  # where to resume
+    told = models.TextField(default="{}")  # the result counters
+    done = models.PositiveIntegerField(default=0)  # progress: `done` of `size`
     size = models.PositiveIntegerField(default=0)
     holder = models.CharField(max_length=32, blank=True)
     lease_until = models.DateTimeField(null=True)
-    taken = models.PositiveIntegerField(default=0)
+    taken = models.PositiveIntegerField(default=0)  # how often a worker has claimed it
     failures = models.PositiveSmallIntegerField(default=0)
     lost = models.PositiveSmallIntegerField(default=0)
     failure = models.CharField(max_length=300, blank=True)

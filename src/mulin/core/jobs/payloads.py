@@ -15,12 +15,12 @@ def _reject_free_text(value: Any) -> None:
         if not _CODE.fullmatch(value):
             raise ValueError("a job keeps ids and figures, no words")
     elif isinstance(value, list | tuple):
-        for one in value:
-            _reject_free_text(one)
+        for element in value:
+            _reject_free_text(element)
     elif isinstance(value, dict):
-        for name, one in value.items():
-            _reject_free_text(name)
-            _reject_free_text(one)
+        for key, element in value.items():
+            _reject_free_text(key)
+            _reject_free_text(element)
 
 
 def serialize_job_data(value: dict[str, Any]) -> str:

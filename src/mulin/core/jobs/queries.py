@@ -25,8 +25,8 @@ def list_visible_jobs(viewer: Viewer, *, state: str = "") -> QuerySet[Job]:
 
 def count_jobs_by_state(viewer: Viewer) -> dict[str, int]:
     """Count the jobs visible to the viewer in each state."""
-    rows = gate.filter_visible(Job.objects.order_by(), viewer, "list").values("state").annotate(n=Count("pk"))
-    return {state.value: 0 for state in State} | {row["state"]: row["n"] for row in rows}
+    counts = gate.filter_visible(Job.objects.order_by(), viewer, "list").values("state").annotate(n=Count("pk"))
+    return {state.value: 0 for state in State} | {row["state"]: row["n"] for row in counts}
 
 
 def list_overdue_jobs(now: datetime) -> QuerySet[Job]:

@@ -18,7 +18,7 @@ from mulin.core.jobs.models import Job, State
 from mulin.core.refusals import Refusal
 
 FINISHED_JOB_RETENTION = timedelta(days=90)
-MAX_LEAD_TIME = timedelta(days=1)  # no job is asked for, and no lease given, further ahead
+MAX_LEAD_TIME = timedelta(days=1)  # no job is scheduled, and no lease given, further ahead
 GRACE = timedelta(minutes=5)
 
 
@@ -44,7 +44,8 @@ def enqueue_job(
     """
     if find_job_type(kind) is None:
         raise LookupError(f"no kind of job is called {kind}")
-    row = Job(
+
+    job = Job(
         kind=kind,
         key=key or None,
         asked_by=by.ref,
@@ -54,24 +55,27 @@ def enqueue_job(
         due_at=at or now,
     )
     if not key:
-        row.save(force_insert=True)
-        return row
-    known = Job.objects.filter(key=key).first()
-    if known is not None:
-        return known
+        job.save(force_insert=True)
+        return job
+
+    existing_job = Job.objects.filter(key=key).first()
+    if existing_job is not None:
+        return existing_job
+
     try:
         with transaction.atomic():
-            row.save(force_insert=True)
-    except IntegrityError:  # another asked with this key in the meantime
+            job.save(force_insert=True)
+    except IntegrityError:  # a concurrent request queued a job with this key
         return Job.objects.get(key=key)
-    return row
+
+    return job
 
 
 def retry_failed_job(job: Job, *, by: Viewer, now: datetime) -> None:
     """Queue a failed job again, to resume after its last finished step."""
     gate.require_permission(by, "retry", job)
-    fresh = {"failures": 0, "lost": 0, "failure": "", "refused": False, "ended_at": None}
-    if not Job.objects.filter(pk=job.pk, state=State.FAILED).update(state=State.WAITING, due_at=now, **fresh):
+    reset_fields = {"failures": 0, "lost": 0, "failure": "", "refused": False, "ended_at": None}
+    if not Job.objects.filter(pk=job.pk, state=State.FAILED).update(state=State.WAITING, due_at=now, **reset_fields):
         raise Refusal(_("该任务正在执行或已完成，无需重试。"))
 
 
@@ -81,11 +85,12 @@ def reset_far_future_jobs(*, now: datetime) -> int:
     Once the clock is right they would wait for the day it showed: those it made due, and those whose worker
     was killed under a lease of that day. A live worker writes a new lease with its next step.
     """
-    late = now + MAX_LEAD_TIME
-    if not Job.objects.filter(Q(due_at__gt=late) | Q(lease_until__gt=late)).exists():
+    horizon = now + MAX_LEAD_TIME
+    if not Job.objects.filter(Q(due_at__gt=horizon) | Q(lease_until__gt=horizon)).exists():
         return 0
-    due = Job.objects.filter(state=State.WAITING, due_at__gt=late).update(due_at=now)
-    return due + Job.objects.filter(state=State.RUNNING, lease_until__gt=late).update(lease_until=now + GRACE)
+
+    due = Job.objects.filter(state=State.WAITING, due_at__gt=horizon).update(due_at=now)
+    return due + Job.objects.filter(state=State.RUNNING, lease_until__gt=horizon).update(lease_until=now + GRACE)
 
 
 def delete_old_jobs(*, now: datetime) -> int:

@@ -34,8 +34,8 @@ def _never_request_worker_stop() -> bool:
 
 def list_claimable_jobs(now: datetime) -> QuerySet[Job]:
     """Return the jobs that a worker may claim: those that are due, and those whose lease has expired."""
-    fallow = Q(state=State.WAITING, due_at__lte=now) | Q(state=State.RUNNING, lease_until__lt=now)
-    return Job.objects.filter(fallow).order_by("due_at", "pk")
+    is_claimable = Q(state=State.WAITING, due_at__lte=now) | Q(state=State.RUNNING, lease_until__lt=now)
+    return Job.objects.filter(is_claimable).order_by("due_at", "pk")
 
 
 def compute_retry_delay(failures: int) -> timedelta:
@@ -53,27 +53,30 @@ def claim_next_job(now: datetime) -> Job | None:
         now
     ).exists():  # asked outside of a transaction: on SQLite the one below stops every other writer
         with transaction.atomic():
-            row = list_claimable_jobs(now).select_for_update(skip_locked=True).first()
-            if row is None:
+            job = list_claimable_jobs(now).select_for_update(skip_locked=True).first()
+            if job is None:
                 return None
-            kind = find_job_type(row.kind)
+
+            kind = find_job_type(job.kind)
             # A claimable job that is still RUNNING has an expired lease: its worker died.
-            row.lost += row.state == State.RUNNING
-            if kind and row.lost >= kind.attempts:
-                row.state = State.FAILED
-                row.ended_at = now
-                row.failure = KILLED
-                row.holder = ""
-                row.save(update_fields=["state", "ended_at", "failure", "holder", "lost"])
-                log.error("job given up", extra={"event": "job.killed", "job": str(row.uuid), "kind": row.kind})
+            job.lost += job.state == State.RUNNING
+            if kind and job.lost >= kind.attempts:
+                job.state = State.FAILED
+                job.ended_at = now
+                job.failure = KILLED
+                job.holder = ""
+                job.save(update_fields=["state", "ended_at", "failure", "holder", "lost"])
+                log.error("job given up", extra={"event": "job.killed", "job": str(job.uuid), "kind": job.kind})
                 continue
-            row.state = State.RUNNING
-            row.holder = secrets.token_hex(16)
-            row.taken += 1
-            row.began_at = row.began_at or now
-            row.lease_until = now + (kind.lease if kind else UNKNOWN_TYPE_LEASE)
-            row.save(update_fields=["state", "holder", "taken", "lost", "began_at", "lease_until"])
-            return row
+
+            job.state = State.RUNNING
+            job.holder = secrets.token_hex(16)
+            job.taken += 1
+            job.began_at = job.began_at or now
+            job.lease_until = now + (kind.lease if kind else UNKNOWN_TYPE_LEASE)
+            job.save(update_fields=["state", "holder", "taken", "lost", "began_at", "lease_until"])
+            return job
+
     return None
 
 
@@ -88,42 +91,45 @@ def run_next_job(
     job = claim_next_job(clock())
     if job is None:
         return None
+
     kind = find_job_type(job.kind)
     work = JobRun(job, clock=clock, lease=kind.lease if kind else UNKNOWN_TYPE_LEASE, stopping=stopping)
-    about = {"job": str(job.uuid), "kind": job.kind}
+    log_fields = {"job": str(job.uuid), "kind": job.kind}
     try:
         if kind is None:
             _mark_job_failed(work, UNKNOWN)
         else:
             with translation.override(job.language or settings.LANGUAGE_CODE):
-                _run_job_and_record_outcome(kind, work, about)
+                _run_job_and_record_outcome(kind, work, log_fields)
     except LostLease:
-        log.warning("lease lost", extra={"event": "job.lost", **about})
+        log.warning("lease lost", extra={"event": "job.lost", **log_fields})
+
     job.refresh_from_db()
     return job
 
 
-def _run_job_and_record_outcome(kind: JobType, work: JobRun, about: dict[str, str]) -> None:
+def _run_job_and_record_outcome(kind: JobType, work: JobRun, log_fields: dict[str, str]) -> None:
     try:
         kind.run(work)
     except Stopped:
         work.update_job_row(state=State.WAITING, holder="", lease_until=None)
     except ForAnotherServer:
-        # an uneven pause, or this worker would always be the first to look again
+        # A random pause, or this worker would always be the first to claim it again.
         _postpone_job(work, timedelta(milliseconds=2000 + secrets.randbelow(3000)))
     except StorageUnavailable as error:  # however long it lasts, it is not the job's fault
-        log.warning("the file store is away: %s", error, extra={"event": "job.waits", **about})
+        log.warning("the file store is away: %s", error, extra={"event": "job.waits", **log_fields})
         _postpone_job(work, STORE_PAUSE)
     except Refusal as refusal:
         _mark_job_failed(work, str(refusal), refused=True)
     except Http404:
         _mark_job_failed(work, Http404.__name__)
     except Exception as error:
-        log.exception("job failed", extra={"event": "job.failed", **about})
+        log.exception("job failed", extra={"event": "job.failed", **log_fields})
         failures = work.job.failures + 1
         if failures >= kind.attempts:
             _mark_job_failed(work, type(error).__name__)
             return
+
         now = work.now()
         work.update_job_row(
             state=State.WAITING,
@@ -138,17 +144,17 @@ def _run_job_and_record_outcome(kind: JobType, work: JobRun, about: dict[str, st
         work.update_job_row(state=State.DONE, ended_at=work.now(), holder="", lease_until=None, **columns)
 
 
-def _postpone_job(work: JobRun, rest: timedelta) -> None:
-    work.update_job_row(state=State.WAITING, holder="", lease_until=None, due_at=work.now() + rest)
+def _postpone_job(work: JobRun, delay: timedelta) -> None:
+    work.update_job_row(state=State.WAITING, holder="", lease_until=None, due_at=work.now() + delay)
 
 
-def _mark_job_failed(work: JobRun, why: str, *, refused: bool = False) -> None:
+def _mark_job_failed(work: JobRun, reason: str, *, refused: bool = False) -> None:
     work.update_job_row(
         state=State.FAILED,
         ended_at=work.now(),
         holder="",
         lease_until=None,
         failures=F("failures") + 1,
-        failure=why[:300],
+        failure=reason[:300],
         refused=refused,
     )

@@ -18,15 +18,17 @@ def show_job_progress(request: Request, uuid: UUID) -> HttpResponse:
     """Show a job's progress on a page that polls until the job ends."""
     viewer = request.viewer
     job = queries.get_job_or_404(uuid, viewer=viewer)
-    onward = kinds.find_job_result_link(job) if job.is_over else None
-    part = request.headers.get("HX-Request") == "true" and not job.is_over
-    found = {
+    result_link = kinds.find_job_result_link(job) if job.is_over else None
+    is_bar_only = request.headers.get("HX-Request") == "true" and not job.is_over
+
+    context = {
         "job": job,
         "title": kinds.get_job_title(job),
         "figures": kinds.list_job_counters(job),
-        "onward": onward if onward and may_open_url(onward[0], viewer) else None,
+        "onward": result_link if result_link and may_open_url(result_link[0], viewer) else None,
     }
-    response = render(request, "jobs/bar.html" if part else "jobs/progress.html", found)
+    response = render(request, "jobs/bar.html" if is_bar_only else "jobs/progress.html", context)
     if request.headers.get("HX-Request") == "true" and job.is_over:
         response["HX-Refresh"] = "true"
+
     return response

@@ -18,7 +18,7 @@ from mulin.core.jobs import payloads
 from mulin.core.jobs.models import Job, State
 
 MAX_WRITE_SECONDS = 0.5  # seconds of writing after which a job lets others write
-YIELD_SECONDS = 0.2  # and for how long: whoever waits for SQLite's one writer looks every tenth of a second
+YIELD_SECONDS = 0.2  # the pause; writers waiting for SQLite retry every tenth of a second
 log = logging.getLogger(__name__)
 
 
@@ -56,7 +56,7 @@ class JobRun:
         self._clock = clock
         self._lease = lease
         self._stopping = stopping
-        self._held = 0.0
+        self._held = 0.0  # seconds of writing since the last pause
 
     def now(self) -> datetime:
         """Return the current time by the worker's clock."""
@@ -88,12 +88,13 @@ class JobRun:
         """
         if self._stopping():
             raise Stopped
+
         step = JobStep(
             self.job.done if done is None else done,
             self.job.size if size is None else size,
             {**self.cursor, **cursor},
         )
-        began = time.monotonic()
+        started_at = time.monotonic()
         with transaction.atomic():
             self._renew_lease()
             yield step
@@ -105,14 +106,15 @@ class JobRun:
                 lost=0,
                 lease_until=self._clock() + self._lease,
             )
+
         self.job.done = step.done
         self.job.size = step.size
         self.cursor = step.cursor
-        self._yield_to_other_writers(time.monotonic() - began)
+        self._yield_to_other_writers(time.monotonic() - started_at)
 
-    def _yield_to_other_writers(self, held: float) -> None:
+    def _yield_to_other_writers(self, write_seconds: float) -> None:
         """Pause between steps on SQLite, so that a page that needs to write does not wait for the whole job."""
-        self._held += held
+        self._held += write_seconds
         if connection.vendor == "sqlite" and self._held >= MAX_WRITE_SECONDS:
             self._held = 0.0
             time.sleep(YIELD_SECONDS)
@@ -133,15 +135,17 @@ class JobRun:
         """
         if self._stopping():
             raise Stopped
-        over = threading.Event()
-        pulse = threading.Thread(target=self._run_lease_heartbeat, args=(over,), name="lease", daemon=True)
+
+        finished = threading.Event()
+        heartbeat = threading.Thread(target=self._run_lease_heartbeat, args=(finished,), name="lease", daemon=True)
         self._renew_lease()
-        pulse.start()
+        heartbeat.start()
         try:
             yield
         finally:
-            over.set()
-            pulse.join()
+            finished.set()
+            heartbeat.join()
+
         self._renew_lease()
 
     def _run_lease_heartbeat(self, over: threading.Event) -> None:
@@ -149,10 +153,11 @@ class JobRun:
             try:
                 self._renew_lease()
             except LostLease:
-                break  # the block hears of it at its end
+                break  # the block finds out when it renews the lease at its end
             except Error:
                 log.warning("the lease could not be renewed", extra={"event": "job.beat", "job": str(self.job.uuid)})
                 connections.close_all()
+
         connections.close_all()
 
     def _renew_lease(self) -> None:
@@ -166,6 +171,6 @@ class JobRun:
         LostLease
             It has it no more.
         """
-        mine = Job.objects.filter(pk=self.job.pk, state=State.RUNNING, holder=self.job.holder)
-        if not mine.update(**columns):
+        leased_job = Job.objects.filter(pk=self.job.pk, state=State.RUNNING, holder=self.job.holder)
+        if not leased_job.update(**columns):
             raise LostLease

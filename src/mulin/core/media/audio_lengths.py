@@ -21,19 +21,20 @@ def detect_audio_type(data: bytes) -> str:
     >>> detect_audio_type(b"#!AMR and so on"), detect_audio_type(b"%PDF-1.7")
     ('audio/amr', '')
     """
-    known = {formats.MP4: "audio/mp4", formats.MP3: "audio/mpeg"}.get(formats.detect_container_format(data[:16]))
-    if known:
-        return known
+    content_type = {formats.MP4: "audio/mp4", formats.MP3: "audio/mpeg"}.get(formats.detect_container_format(data[:16]))
+    if content_type:
+        return content_type
     if data.startswith(b"RIFF") and data[8:12] == b"WAVE":
         return "audio/wav"
-    starts = {
+
+    types_by_signature = {
         b"\x1aE\xdf\xa3": "audio/webm",
         b"OggS": "audio/ogg",
         b"#!AMR": "audio/amr",
         b"\xff\xf1": "audio/aac",
         b"\xff\xf9": "audio/aac",
     }
-    return next((name for start, name in starts.items() if data.startswith(start)), "")
+    return next((audio_type for signature, audio_type in types_by_signature.items() if data.startswith(signature)), "")
 
 
 def _read_big_endian_int(data: bytes, start: int, size: int = 4) -> int:
@@ -41,18 +42,19 @@ def _read_big_endian_int(data: bytes, start: int, size: int = 4) -> int:
 
 
 def _measure_wav_seconds(data: bytes) -> float:
-    (per_second,) = struct.unpack_from("<I", data, data.index(b"fmt ") + 16)
+    (bytes_per_second,) = struct.unpack_from("<I", data, data.index(b"fmt ") + 16)
     start = data.index(b"data") + 8
     (size,) = struct.unpack_from("<I", data, start - 4)
-    return float(min(size, len(data) - start) / per_second)
+    return float(min(size, len(data) - start) / bytes_per_second)
 
 
 def _measure_amr_seconds(data: bytes) -> float:
-    sizes = _AMR_WB_BYTES if data.startswith(b"#!AMR-WB") else _AMR_BYTES
-    at = data.index(b"\n") + 1
+    frame_sizes = _AMR_WB_BYTES if data.startswith(b"#!AMR-WB") else _AMR_BYTES
+    offset = data.index(b"\n") + 1
     frames = 0
-    while at < len(data):
-        at += sizes[data[at] >> 3 & 15]
+    while offset < len(data):
+        # Bits 3 to 6 of a frame's first byte give its mode.
+        offset += frame_sizes[data[offset] >> 3 & 15]
         frames += 1
     return frames / 50
 
@@ -92,15 +94,16 @@ def _measure_aac_seconds(data: bytes) -> float:
 
 
 def _measure_mp3_seconds(data: bytes) -> float:
-    at = 10 + sum(byte << 7 * (3 - n) for n, byte in enumerate(data[6:10])) if data.startswith(b"ID3") else 0
+    offset = 10 + sum(byte << 7 * (3 - n) for n, byte in enumerate(data[6:10])) if data.startswith(b"ID3") else 0
     seconds = 0.0
-    while at + 4 < len(data) and data[at] == 0xFF and 0 < data[at + 2] >> 4 < 15:
-        version = data[at + 1] >> 3 & 3
-        flags = data[at + 2]
+    while offset + 4 < len(data) and data[offset] == 0xFF and 0 < data[offset + 2] >> 4 < 15:
+        version = data[offset + 1] >> 3 & 3
+        flags = data[offset + 2]
         rate = (44100, 48000, 32000)[flags >> 2 & 3] // (4, 4, 2, 1)[version]
         samples, kbits = (1152, _MP3_KBITS) if version == 3 else (576, _MP3_LOW_KBITS)
-        at += samples * 125 * kbits[flags >> 4] // rate + (flags >> 1 & 1)
+        offset += samples * 125 * kbits[flags >> 4] // rate + (flags >> 1 & 1)
         seconds += samples / rate
+
     return seconds
 
 

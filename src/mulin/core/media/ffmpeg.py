@@ -36,11 +36,15 @@ def run_ffmpeg_tool(program: str, *arguments: str | Path, patience: int = TIMEOU
     """
     command = [program, "-v", "error", *map(str, arguments)]
     try:
-        done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, timeout=patience, check=False)  # noqa: S603 - fixed programs, files of our own naming
+        process = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, timeout=patience, check=False)  # noqa: S603 - fixed programs, files of our own naming
     except subprocess.TimeoutExpired as error:
         raise Broken from error
-    if done.returncode < 0 or done.returncode == 255 or b"No space left" in done.stderr:  # not the recording's fault
-        raise OSError(f"{program} ended with {done.returncode}")
-    if done.returncode:
+
+    if (
+        process.returncode < 0 or process.returncode == 255 or b"No space left" in process.stderr
+    ):  # not the recording's fault
+        raise OSError(f"{program} ended with {process.returncode}")
+    if process.returncode:
         raise Broken
-    return done.stdout
+
+    return process.stdout

@@ -39,8 +39,8 @@ def detect_container_format(head: bytes) -> str:
         return "" if head[8:12] in {b"heic", b"heix", b"mif1", b"avif"} else MP4
     if head.startswith(b"ID3") or (len(head) > 1 and head[0] == 0xFF and head[1] & 0xE6 == 0xE2):
         return MP3
-    riff = head.startswith(b"RIFF") and head[8:12] in {b"AVI ", b"WAVE"}
-    return OTHER if riff or head.startswith(_OTHER_SIGNATURES) else ""
+    is_riff = head.startswith(b"RIFF") and head[8:12] in {b"AVI ", b"WAVE"}
+    return OTHER if is_riff or head.startswith(_OTHER_SIGNATURES) else ""
 
 
 class Broken(ValueError):  # noqa: N818 - named by what it is
@@ -52,21 +52,26 @@ def _iter_mp4_boxes(file: IO[bytes], start: int, end: int, depth: int = 0) -> It
     for _count in range(_MOST_BOXES):
         if start + 8 > end:
             return
+
         file.seek(start)
         head = file.read(16)
         size = int.from_bytes(head[:4])
         name = head[4:8]
-        inner = start + 8
-        if size == 1:
+        content_start = start + 8
+        if size == 1:  # the real size follows as 64 bits
             size = int.from_bytes(head[8:])
-            inner = start + 16
-        after = start + size if size else end
-        if not inner <= after <= end or depth > _DEEPEST:
+            content_start = start + 16
+
+        box_end = start + size if size else end
+        if not content_start <= box_end <= end or depth > _DEEPEST:
             raise Broken
-        yield name, start, inner, after
+
+        yield name, start, content_start, box_end
         if name in _CONTAINER_BOXES:
-            yield from _iter_mp4_boxes(file, inner, after, depth + 1)
-        start = after
+            yield from _iter_mp4_boxes(file, content_start, box_end, depth + 1)
+
+        start = box_end
+
     raise Broken
 
 
@@ -86,34 +91,36 @@ def read_mp4_codecs(file: IO[bytes]) -> Mp4Codecs:
     Broken
         It is not whole.
     """
-    found: dict[bytes, set[bytes]] = {b"vide": set(), b"soun": set()}
-    kind = b""
-    indexed = False
-    for name, _start, inner, _after in _iter_mp4_boxes(file, 0, file.seek(0, io.SEEK_END)):
-        indexed |= name == b"moov"
+    codecs_by_track_type: dict[bytes, set[bytes]] = {b"vide": set(), b"soun": set()}
+    track_type = b""
+    has_index = False
+    for name, _start, content_start, _end in _iter_mp4_boxes(file, 0, file.seek(0, io.SEEK_END)):
+        has_index |= name == b"moov"
         if name in {b"hdlr", b"stsd"}:
-            file.seek(inner)
-            said = file.read(16)
+            file.seek(content_start)
+            content = file.read(16)
             if name == b"hdlr":
-                kind = kind or said[8:12]  # QuickTime has a second one further in
-            elif kind in found:
-                found[kind].add(said[12:16])
+                track_type = track_type or content[8:12]  # QuickTime has a second one further in
+            elif track_type in codecs_by_track_type:
+                codecs_by_track_type[track_type].add(content[12:16])
         elif name == b"trak":
-            kind = b""
-    if not indexed:
+            track_type = b""
+
+    if not has_index:
         raise Broken
-    return Mp4Codecs(frozenset(found[b"vide"]), frozenset(found[b"soun"]))
+
+    return Mp4Codecs(frozenset(codecs_by_track_type[b"vide"]), frozenset(codecs_by_track_type[b"soun"]))
 
 
 def blank_mp4_metadata(file: IO[bytes]) -> None:
     """Overwrite an MP4's location and device metadata in place, keeping box sizes so that nothing moves."""
-    for name, start, inner, after in _iter_mp4_boxes(file, 0, file.seek(0, io.SEEK_END)):
+    for name, start, content_start, end in _iter_mp4_boxes(file, 0, file.seek(0, io.SEEK_END)):
         if name in {b"udta", b"meta", b"uuid"}:
             file.seek(start + 4)
             file.write(b"free")
-            file.seek(inner)
-            for at in range(inner, after, 2**20):
-                file.write(bytes(min(2**20, after - at)))
+            file.seek(content_start)
+            for offset in range(content_start, end, 2**20):
+                file.write(bytes(min(2**20, end - offset)))
 
 
 def parse_range_header(size: int, header: str) -> range | None:
@@ -132,12 +139,14 @@ def parse_range_header(size: int, header: str) -> range | None:
     >>> parse_range_header(100, "lines=1-2") is None
     True
     """
-    found = re.fullmatch(r"bytes=([0-9]{0,18})-([0-9]{0,18})", header.strip())
-    if not found or not any(found.groups()):
+    match = re.fullmatch(r"bytes=([0-9]{0,18})-([0-9]{0,18})", header.strip())
+    if not match or not any(match.groups()):
         return None
-    first, last = found.groups()
+
+    first, last = match.groups()
     if not first:
         return range(max(size - int(last), 0), size)
     if last and int(last) < int(first):
         return None
+
     return range(int(first), min(int(last) + 1, size) if last else size)

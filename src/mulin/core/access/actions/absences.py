@@ -46,6 +46,7 @@ def record_absence(
 
     if (overlapping.stand_in, overlapping.starts_on, overlapping.ends_on) == (stand_in, starts_on, ends_on):
         return overlapping
+
     details = {
         "first": format_short_date(overlapping.starts_on),
         "last": format_short_date(overlapping.ends_on),

@@ -22,7 +22,7 @@ from mulin.core.records.writing import format_chain_timestamp
 CHAIN = "access"
 HOUR = timedelta(hours=1)
 MINIMUM_RETENTION = timedelta(days=184)  # six months, the longest they can be: Cybersecurity Law, article 23
-LOCK = 0x6D756C696E  # of this schema, shared by all who look and taken alone by who seals
+LOCK = 0x6D756C696E  # the advisory lock's id: shared while rows are written, exclusive while sealing
 _INSERT = 'INSERT INTO access_look (subject, field, purpose, viewer, "at") VALUES (%s, %s, %s, %s, %s)'
 
 
@@ -43,9 +43,14 @@ def write_access_log_rows(*, subjects: Iterable[UUID], field: str, purpose: str,
     Writes no register entry: the access log has a chain of its own. `purpose` is a fixed phrase
     ("上门前打电话"), never text about the person.
     """
-    key: UUIDField[UUID, UUID] = UUIDField()
-    shared = field, purpose, by.ref, DateTimeField().get_db_prep_save(now, connection)
-    rows = [(key.get_db_prep_save(subject, connection), *shared) for subject in subjects if str(subject) != by.person]
+    uuid_field: UUIDField[UUID, UUID] = UUIDField()
+    common_values = field, purpose, by.ref, DateTimeField().get_db_prep_save(now, connection)
+    rows = [
+        (uuid_field.get_db_prep_save(subject, connection), *common_values)
+        for subject in subjects
+        if str(subject) != by.person
+    ]
+
     if rows:
         with transaction.atomic(savepoint=False), connection.cursor() as cursor:
             _lock_access_log(alone=False)
@@ -63,20 +68,21 @@ def log_access(*, subjects: Iterable[UUID], field: str, purpose: str, by: Viewer
 
 def hash_access_log_rows(looks: Iterable[Look]) -> tuple[int, str]:
     """Return the number of access log rows and the hash over all of them in order."""
-    total = hashlib.sha256()
+    digest = hashlib.sha256()
     count = 0
-    for row in looks:
+    for look in looks:
         line = {
-            "id": row.pk,
-            "subject": str(row.subject),
-            "field": row.field,
-            "purpose": row.purpose,
-            "viewer": row.viewer,
-            "at": format_chain_timestamp(row.at),
+            "id": look.pk,
+            "subject": str(look.subject),
+            "field": look.field,
+            "purpose": look.purpose,
+            "viewer": look.viewer,
+            "at": format_chain_timestamp(look.at),
         }
-        total.update(canon.to_canonical_json(line).encode() + b"\n")
+        digest.update(canon.to_canonical_json(line).encode() + b"\n")
         count += 1
-    return count, total.hexdigest()
+
+    return count, digest.hexdigest()
 
 
 def build_seal_hash_input(*, seq: int, hour: datetime, last_id: int, count: int, looks: str) -> str:
@@ -100,35 +106,41 @@ def seal_access_log_hour(hour: datetime, *, now: datetime) -> LookSeal | None:
     start = truncate_to_hour(hour)
     if start + HOUR > now:
         raise ValueError(f"{start:%Y-%m-%d %H:%M} is not over")
+
     with transaction.atomic():
         _lock_access_log(alone=True)
-        done = LookSeal.objects.filter(hour=start).first()
-        if done is not None:
-            return done
-        before = LookSeal.objects.order_by("-seq").first()
-        rows = Look.objects.filter(pk__gt=before.last_id if before else 0).order_by("pk")
-        later = rows.filter(at__gte=start + HOUR).values_list("pk", flat=True).first()
-        if later is not None:
-            rows = rows.filter(pk__lt=later)
-        last = rows.values_list("pk", flat=True).last()
-        if last is None:
+        existing_seal = LookSeal.objects.filter(hour=start).first()
+        if existing_seal is not None:
+            return existing_seal
+
+        previous_seal = LookSeal.objects.order_by("-seq").first()
+        unsealed_looks = Look.objects.filter(pk__gt=previous_seal.last_id if previous_seal else 0).order_by("pk")
+        first_later_id = unsealed_looks.filter(at__gte=start + HOUR).values_list("pk", flat=True).first()
+        if first_later_id is not None:
+            unsealed_looks = unsealed_looks.filter(pk__lt=first_later_id)
+
+        last_id = unsealed_looks.values_list("pk", flat=True).last()
+        if last_id is None:
             return None
-        count, looks = hash_access_log_rows(rows.iterator(chunk_size=2000))
+
+        count, looks_hash = hash_access_log_rows(unsealed_looks.iterator(chunk_size=2000))
         Chain.objects.get_or_create(name=CHAIN, defaults={"head": canon.GENESIS})
         chain = Chain.objects.select_for_update().get(name=CHAIN)
         seq = chain.seq + 1
-        text = build_seal_hash_input(seq=seq, hour=start, last_id=last, count=count, looks=looks)
+        hash_input = build_seal_hash_input(seq=seq, hour=start, last_id=last_id, count=count, looks=looks_hash)
         seal = LookSeal.objects.create(
             seq=seq,
             hour=start,
-            last_id=last,
+            last_id=last_id,
             count=count,
             previous=chain.head,
-            hash=canon.compute_chain_hash(chain.head, text),
+            hash=canon.compute_chain_hash(chain.head, hash_input),
         )
+
         chain.seq = seq
         chain.head = seal.hash
         chain.save(update_fields=["seq", "head"])
+
     return seal
 
 
@@ -136,18 +148,23 @@ def seal_pending_access_log(*, now: datetime) -> list[LookSeal]:
     """Seal every past hour that has unsealed access log rows; the hourly job, which also catches up."""
     seals: list[LookSeal] = []
     while True:
-        before = LookSeal.objects.order_by("-seq").first()
-        first = Look.objects.filter(pk__gt=before.last_id if before else 0).order_by("pk").first()
-        if first is None:
+        previous_seal = LookSeal.objects.order_by("-seq").first()
+        first_unsealed = (
+            Look.objects.filter(pk__gt=previous_seal.last_id if previous_seal else 0).order_by("pk").first()
+        )
+        if first_unsealed is None:
             return seals
-        hour = truncate_to_hour(first.at)
-        if before:
-            hour = max(hour, before.hour + HOUR)
+
+        hour = truncate_to_hour(first_unsealed.at)
+        if previous_seal:
+            hour = max(hour, previous_seal.hour + HOUR)
         if hour + HOUR > now:
             return seals
+
         seal = seal_access_log_hour(hour, now=now)
         if seal is None:
             return seals
+
         seals.append(seal)
 
 
@@ -165,23 +182,35 @@ def delete_expired_access_log(seals: Sequence[LookSeal], *, now: datetime) -> in
     a register entry records the deletion. A seal that does not match its rows is left alone, with all later
     ones: tampered data is evidence.
     """
-    gone = 0
-    done = []
+    deleted_count = 0
+    deleted_seqs = []
     with transaction.atomic():
         _lock_access_log(alone=True)
         for seal in seals:
-            before = LookSeal.objects.filter(seq=seal.seq - 1).values_list("last_id", flat=True).first() or 0
-            rows = Look.objects.filter(pk__gt=before, pk__lte=seal.last_id).order_by("pk")
-            count, looks = hash_access_log_rows(rows.iterator(chunk_size=2000))
-            text = build_seal_hash_input(seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=count, looks=looks)
-            if canon.compute_chain_hash(seal.previous, text) != seal.hash or now < seal.hour + HOUR + MINIMUM_RETENTION:
+            previous_last_id = LookSeal.objects.filter(seq=seal.seq - 1).values_list("last_id", flat=True).first() or 0
+            sealed_looks = Look.objects.filter(pk__gt=previous_last_id, pk__lte=seal.last_id).order_by("pk")
+            count, looks_hash = hash_access_log_rows(sealed_looks.iterator(chunk_size=2000))
+            hash_input = build_seal_hash_input(
+                seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=count, looks=looks_hash
+            )
+            if (
+                canon.compute_chain_hash(seal.previous, hash_input) != seal.hash
+                or now < seal.hour + HOUR + MINIMUM_RETENTION
+            ):
                 break
-            LookTombstone.objects.create(seal=seal, first_id=before + 1, last_id=seal.last_id, looks=looks, at=now)
-            rows.delete()
-            gone += count
-            done.append(seal.seq)
-        whole = find_subdistrict()
-        if done and whole is not None:
-            with open_access_register_transaction(whole.path, by=SYSTEM, now=now) as acts:
-                acts.add_entry("looks.expired", **{"from": done[0], "to": done[-1], "count": gone})
-    return gone
+
+            LookTombstone.objects.create(
+                seal=seal, first_id=previous_last_id + 1, last_id=seal.last_id, looks=looks_hash, at=now
+            )
+            sealed_looks.delete()
+            deleted_count += count
+            deleted_seqs.append(seal.seq)
+
+        subdistrict = find_subdistrict()
+        if deleted_seqs and subdistrict is not None:
+            with open_access_register_transaction(subdistrict.path, by=SYSTEM, now=now) as entries:
+                entries.add_entry(
+                    "looks.expired", **{"from": deleted_seqs[0], "to": deleted_seqs[-1], "count": deleted_count}
+                )
+
+    return deleted_count

@@ -21,9 +21,9 @@ KIND = "access"
 @contextmanager
 def open_access_register_transaction(path: str, *, by: Viewer, now: datetime) -> Iterator[PlaceEntryWriter]:
     """Open a transaction that writes register entries about logins and roles; one at a time per sub-district."""
-    root = path.partition("/")[0] + "/"
-    with write_place_register_entries(root, kind=KIND, title="登录、授权和发卡", by=by, now=now) as acts:
-        yield acts
+    root_path = path.partition("/")[0] + "/"
+    with write_place_register_entries(root_path, kind=KIND, title="登录、授权和发卡", by=by, now=now) as entries:
+        yield entries
 
 
 def require_permission_or_system(by: Viewer, verb: str, path: str) -> None:
@@ -47,7 +47,7 @@ def require_remaining_administrator(going: QuerySet[RoleGrant], *, now: datetime
         Nobody would.
 
     """
-    stewards = RoleGrant.objects.current(to_local_date(now)).filter(role="steward", login__is_active=True)
-    leaving = stewards.filter(pk__in=going.values("pk"))
-    if leaving.exists() and not stewards.exclude(pk__in=leaving.values("pk")).exists():
+    admin_grants = RoleGrant.objects.current(to_local_date(now)).filter(role="steward", login__is_active=True)
+    ending_admin_grants = admin_grants.filter(pk__in=going.values("pk"))
+    if ending_admin_grants.exists() and not admin_grants.exclude(pk__in=ending_admin_grants.values("pk")).exists():
         raise LastSteward

@@ -37,23 +37,25 @@ def create_api_key(street: Place, *, name: str, scope: str, by: Viewer, now: dat
     name = " ".join(name.split())
     if not name:
         raise BadLogin(_("请填写单位和系统名称。"))
+
     token = tokens.generate_token()
-    with open_access_register_transaction(street.path, by=by, now=now) as acts:
+    with open_access_register_transaction(street.path, by=by, now=now) as entries:
         if claim_form_token(key, now=now) is not None:
             raise ShownOnce
-        row = ApiKey.objects.create(
+        api_key = ApiKey.objects.create(
             name=name[:80], scope=scope, token_mac=tokens.compute_mac("api", token), made_at=now
         )
-        acts.add_entry("key.made", key=str(row.uuid), scope=scope)
-    return IssuedApiKey(row, token)
+        entries.add_entry("key.made", key=str(api_key.uuid), scope=scope)
+
+    return IssuedApiKey(api_key, token)
 
 
 def revoke_api_key(row: ApiKey, street: Place, *, by: Viewer, now: datetime) -> None:
     """Revoke an API key from the next request on; data submitted with it stays."""
     require_permission_or_system(by, "access.manage", street.path)
-    with open_access_register_transaction(street.path, by=by, now=now) as acts:
+    with open_access_register_transaction(street.path, by=by, now=now) as entries:
         if ApiKey.objects.filter(pk=row.pk, revoked_at=None).update(revoked_at=now):
-            acts.add_entry("key.revoked", key=str(row.uuid))
+            entries.add_entry("key.revoked", key=str(row.uuid))
 
 
 def record_api_key_use(row: ApiKey, *, address: str, now: datetime) -> None:

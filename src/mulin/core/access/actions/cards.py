@@ -47,24 +47,28 @@ def issue_neighbour_card(person: Person, *, by: Viewer, now: datetime, pin: str 
     require_permission_or_system(by, "card.issue", person.place_path)
     if person.left_on or person.guest:
         raise Refusal(_("%(name)s不在本辖区居住，无法发放邻里卡。") % {"name": person.name})
-    chosen = tokens.normalize_pin(pin) if pin else tokens.generate_pin()
-    if not tokens.is_well_formed_pin(chosen) or tokens.is_guessable_pin(chosen):
+
+    card_pin = tokens.normalize_pin(pin) if pin else tokens.generate_pin()
+    if not tokens.is_well_formed_pin(card_pin) or tokens.is_guessable_pin(card_pin):
         raise BadPin
+
     token = tokens.generate_token()
     card = Card(
         number=tokens.generate_card_number(), person=person, token_mac=tokens.compute_mac("card", token), issued_at=now
     )
-    card.pin = make_password(_compute_pin_macs(card.uuid, chosen)[0])  # slow on purpose, so before the transaction
-    with open_access_register_transaction(person.place_path, by=by, now=now) as acts:
+    card.pin = make_password(_compute_pin_macs(card.uuid, card_pin)[0])  # slow on purpose, so before the transaction
+
+    with open_access_register_transaction(person.place_path, by=by, now=now) as entries:
         if claim_form_token(key, now=now) is not None:
             # The token and PIN are not stored, so a repeated submission cannot show them again.
             raise ShownOnce
-        for former in Card.objects.filter(person=person, revoked_at=None):
-            _revoke_card_and_sessions(former, now=now)
-            acts.add_entry("card.revoked", card=str(former.uuid))
+        for earlier_card in Card.objects.filter(person=person, revoked_at=None):
+            _revoke_card_and_sessions(earlier_card, now=now)
+            entries.add_entry("card.revoked", card=str(earlier_card.uuid))
         card.save()
-        acts.add_entry("card.issued", card=str(card.uuid))
-    return IssuedCard(card, token, chosen)
+        entries.add_entry("card.issued", card=str(card.uuid))
+
+    return IssuedCard(card, token, card_pin)
 
 
 def _revoke_card_and_sessions(card: Card, *, now: datetime) -> None:
@@ -78,20 +82,20 @@ def _revoke_card_and_sessions(card: Card, *, now: datetime) -> None:
 def revoke_card(card: Card, *, by: Viewer, now: datetime) -> None:
     """Revoke a lost or returned card, and end the sessions of its holder."""
     require_permission_or_system(by, "card.issue", card.person.place_path)
-    with open_access_register_transaction(card.person.place_path, by=by, now=now) as acts:
+    with open_access_register_transaction(card.person.place_path, by=by, now=now) as entries:
         if Card.objects.filter(pk=card.pk, revoked_at=None).exists():
             _revoke_card_and_sessions(card, now=now)
-            acts.add_entry("card.revoked", card=str(card.uuid))
+            entries.add_entry("card.revoked", card=str(card.uuid))
 
 
 def unlock_card(card: Card, *, by: Viewer, now: datetime) -> None:
     """Reset a card's failed PIN attempts, at the counter and for a person the worker knows."""
     require_permission_or_system(by, "card.issue", card.person.place_path)
-    with open_access_register_transaction(card.person.place_path, by=by, now=now) as acts:
+    with open_access_register_transaction(card.person.place_path, by=by, now=now) as entries:
         if Card.objects.filter(pk=card.pk, revoked_at=None, failures__gt=0).update(failures=0, locked_at=None):
             card.failures = 0
             card.locked_at = None
-            acts.add_entry("card.unlocked", card=str(card.uuid))
+            entries.add_entry("card.unlocked", card=str(card.uuid))
 
 
 def sign_in_by_card(card: Card | None, *, pin: str, now: datetime) -> Login:
@@ -108,30 +112,35 @@ def sign_in_by_card(card: Card | None, *, pin: str, now: datetime) -> Login:
         No such card, revoked, closed, or a wrong PIN.
 
     """
-    typed = tokens.normalize_pin(pin)[:20]
+    typed_pin = tokens.normalize_pin(pin)[:20]
     if card is None:
         # Hash anyway, so that an unknown card takes as long as a known one.
-        make_password(typed)
+        make_password(typed_pin)
         raise WrongCard
-    usable = Card.objects.filter(pk=card.pk, revoked_at=None)
-    if not usable.filter(locked_at=None, failures__lt=MAX_PIN_ATTEMPTS).update(failures=F("failures") + 1):
-        make_password(typed)
-        raise CardLocked if usable.exists() else WrongCard
-    if not any(check_password(mac, card.pin) for mac in _compute_pin_macs(card.uuid, typed)):
-        if usable.filter(locked_at=None, failures__gte=MAX_PIN_ATTEMPTS).update(locked_at=now):
+
+    valid_card = Card.objects.filter(pk=card.pk, revoked_at=None)
+    if not valid_card.filter(locked_at=None, failures__lt=MAX_PIN_ATTEMPTS).update(failures=F("failures") + 1):
+        make_password(typed_pin)
+        raise CardLocked if valid_card.exists() else WrongCard
+
+    if not any(check_password(mac, card.pin) for mac in _compute_pin_macs(card.uuid, typed_pin)):
+        if valid_card.filter(locked_at=None, failures__gte=MAX_PIN_ATTEMPTS).update(locked_at=now):
             raise CardLocked
         raise WrongCard
-    if not usable.filter(locked_at=None).update(failures=0):
+
+    if not valid_card.filter(locked_at=None).update(failures=0):
         raise WrongCard
+
     login = get_or_create_resident_login(card.person, now=now)
     if not login.is_active:
         raise WrongCard
+
     return login
 
 
 def get_or_create_resident_login(person: Person, *, now: datetime) -> Login:
     """Return a resident's login, creating it if missing; it has no password, only the card opens it."""
-    login, made = Login.objects.get_or_create(
+    login, created = Login.objects.get_or_create(
         person=person,
         defaults={
             "username": f"person-{person.uuid}",
@@ -141,7 +150,8 @@ def get_or_create_resident_login(person: Person, *, now: datetime) -> Login:
             "created_at": now,
         },
     )
-    if not made and login.kind == Login.Kind.RESIDENT and login.display_name != person.name:
+    if not created and login.kind == Login.Kind.RESIDENT and login.display_name != person.name:
         login.display_name = person.name
         login.save(update_fields=["display_name"])
+
     return login

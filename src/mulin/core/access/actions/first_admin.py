@@ -55,9 +55,12 @@ def create_first_admin_login(macs: Sequence[str], *, name: str, username: str, p
             or not Once.objects.filter(key=KEY).delete()[0]
         ):
             raise BadLogin(_("链接已使用、已过期或不完整。"))
+
         login = create_staff_login(username=username, display_name=name, place=place, by=SYSTEM, now=now)
         grant_role(login, role="steward", place=place, by=SYSTEM, now=now)
         if is_community_alone():  # whoever sets one community up also does its work
             grant_role(login, role="secretary", place=list_communities().get(), by=SYSTEM, now=now)
+
         set_password(login, password=password, by=SYSTEM)
+
     return login

@@ -36,17 +36,20 @@ def compute_grid_edit_fingerprint(grid: Grid) -> str:
 def _validate_and_save_grid(grid: Grid, name: str, places: Collection[Place], now: datetime) -> Grid:
     grid.name = clean_place_name(name, LONGEST_NAME)
     grid.name_key = normalize_grid_name(grid.name)
-    twin = Grid.objects.filter(community=grid.community, name_key=grid.name_key).exclude(pk=grid.pk).first()
-    require(twin is None, _("本社区已有“%(name)s”，请更换名称。") % {"name": twin})
-    home = grid.place_path
+    namesake = Grid.objects.filter(community=grid.community, name_key=grid.name_key).exclude(pk=grid.pk).first()
+    require(namesake is None, _("本社区已有“%(name)s”，请更换名称。") % {"name": namesake})
+
+    community_path = grid.place_path
     require(
-        not grid.worker or grid.worker in list_grid_worker_candidates([home], to_local_date(now))[home],
+        not grid.worker
+        or grid.worker in list_grid_worker_candidates([community_path], to_local_date(now))[community_path],
         _("该同事目前不在本社区工作，请另选他人。"),
     )
     require(
-        all(place.path.startswith(home) and place.path != home for place in places),
+        all(place.path.startswith(community_path) and place.path != community_path for place in places),
         _("网格只能包含本社区的小区、楼栋和门牌。"),
     )
+
     grid.save()
     grid.links.all().delete()
     # A place is in one grid only, so take these places away from any other grid.
@@ -77,6 +80,7 @@ def create_grid(
         earlier = idempotency.claim_form_token(key, now=now)
         if earlier and (made := Grid.objects.filter(uuid=earlier).first()):
             return made
+
         _lock_community(community)
         grid = Grid(
             community=community, place_path=community.path, worker=worker, phone=phones.clean_phone_number(phone)
@@ -100,12 +104,13 @@ def update_grid(
     require_permission_at(by, MANAGE, grid.place_path)
     with transaction.atomic():
         _lock_community(grid.community)
-        row = Grid.objects.filter(pk=grid.pk).first()
-        if row is None or (based_on and compute_grid_edit_fingerprint(row) != based_on):
+        current_grid = Grid.objects.filter(pk=grid.pk).first()
+        if current_grid is None or (based_on and compute_grid_edit_fingerprint(current_grid) != based_on):
             raise Changed(_("该网格已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
-        row.worker = worker
-        row.phone = phones.clean_phone_number(phone, stored=[row.phone])
-        return _validate_and_save_grid(row, name, places, now)
+
+        current_grid.worker = worker
+        current_grid.phone = phones.clean_phone_number(phone, stored=[current_grid.phone])
+        return _validate_and_save_grid(current_grid, name, places, now)
 
 
 def delete_grid(*, grid: Grid, by: Viewer) -> None:

@@ -39,13 +39,14 @@ def list_logins_without_password(by: Viewer) -> QuerySet[Login]:
     A unit's shared login is left out: it signs in by a link.
     """
     managed_grants = RoleGrant.objects.filter(by.build_scope_filter("access.manage", "place__path"))
-    beyond = RoleGrant.objects.filter(login=OuterRef("pk"), ended_at=None).exclude(pk__in=managed_grants)
-    rows = Login.objects.filter(NO_PASSWORD | Q(first_until__isnull=False), ~Exists(beyond), is_active=True)
-    rows = rows.exclude(kind=Login.Kind.RESIDENT).exclude(username__startswith="unit-")
-    rows = rows.annotate(at=Coalesce("place__path", "group__place_path")).filter(
+    unmanaged_grants = RoleGrant.objects.filter(login=OuterRef("pk"), ended_at=None).exclude(pk__in=managed_grants)
+
+    logins = Login.objects.filter(NO_PASSWORD | Q(first_until__isnull=False), ~Exists(unmanaged_grants), is_active=True)
+    logins = logins.exclude(kind=Login.Kind.RESIDENT).exclude(username__startswith="unit-")
+    logins = logins.annotate(at=Coalesce("place__path", "group__place_path")).filter(
         by.build_scope_filter("access.manage", "at")
     )
-    return rows.select_related("place", "group").order_by("at", "kind", "pk")
+    return logins.select_related("place", "group").order_by("at", "kind", "pk")
 
 
 def issue_initial_passwords(
@@ -54,19 +55,23 @@ def issue_initial_passwords(
     """Issue each login a new initial password, shown once; a password chosen in the meantime is kept."""
     for login in logins:
         require_permission_to_manage_login(by, login)
-    firsts = [tokens.generate_initial_password() for _login in logins]
-    hashes = [make_password(first, hasher=_FastPasswordHasher()) for first in firsts]
-    given: list[tuple[Login, str]] = []
+
+    passwords = [tokens.generate_initial_password() for _login in logins]
+    hashes = [make_password(password, hasher=_FastPasswordHasher()) for password in passwords]
+    issued_passwords: list[tuple[Login, str]] = []
     if not logins:
-        return given
-    with open_access_register_transaction(logins[0].home, by=by, now=now) as acts:
+        return issued_passwords
+
+    with open_access_register_transaction(logins[0].home, by=by, now=now) as entries:
         if claim_form_token(key, now=now) is not None:
             raise ShownOnce
-        for login, first, hashed in zip(logins, firsts, hashes, strict=True):
+
+        for login, password, password_hash in zip(logins, passwords, hashes, strict=True):
             # Matching on the old hash skips a login whose owner chose a password since it was loaded.
             unchanged = Login.objects.filter(pk=login.pk, password=login.password)
             login.first_until = now + INITIAL_PASSWORD_LIFETIME
-            if unchanged.update(password=hashed, first_until=login.first_until, epoch=F("epoch") + 1):
-                acts.add_entry("password.first", login=str(login.uuid))
-                given.append((login, first))
-    return given
+            if unchanged.update(password=password_hash, first_until=login.first_until, epoch=F("epoch") + 1):
+                entries.add_entry("password.first", login=str(login.uuid))
+                issued_passwords.append((login, password))
+
+    return issued_passwords

@@ -36,12 +36,12 @@ def clean_username(typed: str) -> str:
         Too short, too long, or signs that are hard to type; or a form kept for residents and units.
 
     """
-    name = unicodedata.normalize("NFKC", "".join(typed.split())).casefold()
-    if not USERNAME.fullmatch(name):
+    username = unicodedata.normalize("NFKC", "".join(typed.split())).casefold()
+    if not USERNAME.fullmatch(username):
         raise BadLogin(_("登录名须为 2 至 40 个字母、数字或汉字，中间可含点和短横线。"))
-    if name.startswith(("person-", "unit-")):
+    if username.startswith(("person-", "unit-")):
         raise BadLogin(_("该登录名为居民和单位账号保留，请更换。"))
-    return name
+    return username
 
 
 def _validate_and_save_login(login: Login) -> Login:
@@ -49,6 +49,7 @@ def _validate_and_save_login(login: Login) -> Login:
         raise BadLogin(_("请填写姓名。"))
     if Login.objects.filter(username=login.username).exists():
         raise BadLogin(_("登录名“%(name)s”已被使用，请更换。") % {"name": login.username})
+
     login.set_unusable_password()
     login.save()
     return login
@@ -66,15 +67,16 @@ def create_staff_login(
 ) -> Login:
     """Create a login for a staff member, without a password or role yet."""
     require_permission_or_system(by, "access.manage", place.path)
-    name = clean_username(username)
-    with open_access_register_transaction(place.path, by=by, now=now) as acts:
+    cleaned_username = clean_username(username)
+    with open_access_register_transaction(place.path, by=by, now=now) as entries:
         if (done := claim_form_token(key, now=now)) is not None:
             return Login.objects.get(uuid=UUID(done))
         if person is not None and Login.objects.filter(person=person).exists():
             raise BadLogin(_("该居民已有账号。"))
+
         login = _validate_and_save_login(
             Login(
-                username=name,
+                username=cleaned_username,
                 display_name=display_name,
                 kind=Login.Kind.STAFF,
                 place=place,
@@ -82,8 +84,9 @@ def create_staff_login(
                 created_at=now,
             )
         )
-        acts.add_entry("login.opened", login=str(login.uuid), kind=login.kind, place=str(place.uuid))
+        entries.add_entry("login.opened", login=str(login.uuid), kind=login.kind, place=str(place.uuid))
         store_form_token_result(key, str(login.uuid))
+
     return login
 
 
@@ -107,16 +110,18 @@ def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, n
         return
     if login.owner is not None and by.ref == f"login:{login.uuid}":
         raise BadLogin(_("此事与您本人有关，请交由同事办理。"))
-    with open_access_register_transaction(login.home, by=by, now=now) as acts:
+
+    with open_access_register_transaction(login.home, by=by, now=now) as entries:
         workers = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)
         if person is not None and workers.filter(Q(person=person) | Q(resident=person)).exists():
             raise BadLogin(_("该居民已有账号。"))
         if login.person is not None:
             end_sessions(login)  # one of them may have been opened with the previous resident's card
+
         login.person = None
         login.resident = person
         login.save(update_fields=["person", "resident"])
-        acts.add_entry("login.linked", login=str(login.uuid))
+        entries.add_entry("login.linked", login=str(login.uuid))
 
 
 def create_unit_login(
@@ -124,15 +129,19 @@ def create_unit_login(
 ) -> Login:
     """Create a personal login for a member of a unit, without a password yet."""
     require_permission_or_system(by, "access.manage", group.place_path)
-    name = clean_username(username)
-    with open_access_register_transaction(group.place_path, by=by, now=now) as acts:
+    cleaned_username = clean_username(username)
+    with open_access_register_transaction(group.place_path, by=by, now=now) as entries:
         if (done := claim_form_token(key, now=now)) is not None:
             return Login.objects.get(uuid=UUID(done))
+
         login = _validate_and_save_login(
-            Login(username=name, display_name=display_name, kind=Login.Kind.UNIT, group=group, created_at=now)
+            Login(
+                username=cleaned_username, display_name=display_name, kind=Login.Kind.UNIT, group=group, created_at=now
+            )
         )
-        acts.add_entry("login.opened", login=str(login.uuid), kind=login.kind, group=str(group.uuid))
+        entries.add_entry("login.opened", login=str(login.uuid), kind=login.kind, group=str(group.uuid))
         store_form_token_result(key, str(login.uuid))
+
     return login
 
 
@@ -146,14 +155,15 @@ def end_sessions(login: Login) -> None:
 def disable_login(login: Login, *, by: Viewer, now: datetime) -> None:
     """Disable a login and end its sessions at once; it cannot sign in until it is enabled again."""
     require_permission_to_manage_login(by, login)
-    with open_access_register_transaction(login.home, by=by, now=now) as acts:
+    with open_access_register_transaction(login.home, by=by, now=now) as entries:
         if not Login.objects.filter(pk=login.pk, is_active=True).exists():
             return
         require_remaining_administrator(login.role_grants.all(), now=now)
+
         Login.objects.filter(pk=login.pk).update(is_active=False)
         login.is_active = False
         end_sessions(login)
-        acts.add_entry("login.closed", login=str(login.uuid))
+        entries.add_entry("login.closed", login=str(login.uuid))
 
 
 def discard_unused_login(login: Login, *, by: Viewer, now: datetime) -> None:
@@ -170,7 +180,7 @@ def discard_unused_login(login: Login, *, by: Viewer, now: datetime) -> None:
 def enable_login(login: Login, *, by: Viewer, now: datetime) -> None:
     """Enable a disabled login again; its old sessions stay invalid."""
     require_permission_to_manage_login(by, login)
-    with open_access_register_transaction(login.home, by=by, now=now) as acts:
+    with open_access_register_transaction(login.home, by=by, now=now) as entries:
         if Login.objects.filter(pk=login.pk, is_active=False).update(is_active=True):
             login.is_active = True
-            acts.add_entry("login.reopened", login=str(login.uuid))
+            entries.add_entry("login.reopened", login=str(login.uuid))

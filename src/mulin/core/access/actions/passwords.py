@@ -45,22 +45,27 @@ def sign_in_by_password(*, username: str, password: str, address: str, now: date
         It fits, but it was a first password and too old.
 
     """
-    name = Login.normalize_username("".join(username.split()).casefold())  # all spellings of a name share its tries
-    here = f"password:{name}@{address}"
-    allowed = rate_limits.consume_rate_limit_attempt(here, limit=TRIES, window=WINDOW, now=now)
+    normalized_name = Login.normalize_username(
+        "".join(username.split()).casefold()
+    )  # all spellings of a name share its tries
+    address_bucket = f"password:{normalized_name}@{address}"
+    allowed = rate_limits.consume_rate_limit_attempt(address_bucket, limit=TRIES, window=WINDOW, now=now)
     if not (
         allowed
         and rate_limits.consume_rate_limit_attempt(
-            f"password-anywhere:{name}", limit=TRIES_ANYWHERE, window=WINDOW, now=now
+            f"password-anywhere:{normalized_name}", limit=TRIES_ANYWHERE, window=WINDOW, now=now
         )
     ):
         raise TooManyTries
-    login = authenticate(username=name, password=password[:LONGEST])
+
+    login = authenticate(username=normalized_name, password=password[:LONGEST])
     if login is None:
         raise WrongPassword
-    rate_limits.reset_rate_limit(here)
+
+    rate_limits.reset_rate_limit(address_bucket)
     if login.first_until is not None and login.first_until <= now:
         raise FirstPasswordExpired
+
     return login
 
 
@@ -79,12 +84,15 @@ def set_password(login: Login, *, password: str, by: Viewer) -> None:
         raise BadLogin(_("居民使用邻里卡登录，无需设置账号密码。"))
     if len(password) > LONGEST:
         raise WeakPassword(_("密码不能超过 %(most)d 个字符。") % {"most": LONGEST})
+
     try:
         password_validation.validate_password(password, login)
     except ValidationError as error:
         raise WeakPassword(" ".join(error.messages)) from error
+
     if login.first_until is not None and login.check_password(password):
         raise WeakPassword(_("新密码不能与初始密码相同。"))
+
     login.set_password(password)
     login.first_until = None
     login.save(update_fields=["password", "first_until"])
@@ -100,14 +108,16 @@ def issue_initial_password(login: Login, *, by: Viewer, now: datetime, key: str 
     require_permission_to_manage_login(by, login)
     if login.kind == Login.Kind.RESIDENT:
         raise BadLogin(_("居民使用邻里卡登录，无需设置账号密码。"))
+
     password = tokens.generate_initial_password()
-    hashed = make_password(password)  # slow on purpose, so before the transaction
-    with open_access_register_transaction(login.home, by=by, now=now) as acts:
+    password_hash = make_password(password)  # slow on purpose, so before the transaction
+    with open_access_register_transaction(login.home, by=by, now=now) as entries:
         if claim_form_token(key, now=now) is not None:
             raise ShownOnce
-        login.password = hashed
+        login.password = password_hash
         login.first_until = now + INITIAL_PASSWORD_LIFETIME
         login.save(update_fields=["password", "first_until"])
         end_sessions(login)
-        acts.add_entry("password.first", login=str(login.uuid))
+        entries.add_entry("password.first", login=str(login.uuid))
+
     return password

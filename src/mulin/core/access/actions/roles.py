@@ -42,24 +42,27 @@ def grant_role(
         raise BadGrant(_("只能为工作人员账号授予角色。"))
     if ends_on is not None and ends_on < start:
         raise BadGrant(_("结束日期不能早于开始日期。"))
-    with open_access_register_transaction(place.path, by=by, now=now) as acts:
+
+    with open_access_register_transaction(place.path, by=by, now=now) as entries:
         if (done := claim_form_token(key, now=now)) is not None:
             return RoleGrant.objects.get(uuid=UUID(done))
         if not Login.objects.filter(pk=login.pk, is_active=True).exists():
             raise BadGrant(_("该账号已停用。"))
         if RoleGrant.objects.current(start).filter(login=login, role=role, place=place).exists():
             raise BadGrant(_("该账号已有此角色。"))
+
         grant = RoleGrant.objects.create(login=login, role=role, place=place, starts_on=start, ends_on=ends_on)
-        acts.add_entry("role.granted", **build_grant_payload(grant))
+        entries.add_entry("role.granted", **build_grant_payload(grant))
         store_form_token_result(key, str(grant.uuid))
+
     return grant
 
 
 def build_grant_payload(grant: RoleGrant) -> dict[str, str]:
     """Return a role grant's register entry payload, which `mulin verify` compares with the table."""
-    away = {"for": str(grant.stands_for.uuid)} if grant.stands_for else {}
+    stand_in_fields = {"for": str(grant.stands_for.uuid)} if grant.stands_for else {}
     return {
-        **away,
+        **stand_in_fields,
         "grant": str(grant.uuid),
         "login": str(grant.login.uuid),
         "role": grant.role,
@@ -73,9 +76,9 @@ def revoke_role(grant: RoleGrant, *, by: Viewer, now: datetime) -> None:
     """Revoke a role grant from the next request on."""
     require_permission_or_system(by, "access.manage", grant.place.path)
     require_permission_to_manage_login(by, grant.login)
-    with open_access_register_transaction(grant.place.path, by=by, now=now) as acts:
-        rows = RoleGrant.objects.filter(pk=grant.pk, ended_at=None)
-        require_remaining_administrator(rows, now=now)
-        if rows.update(ended_at=now):
+    with open_access_register_transaction(grant.place.path, by=by, now=now) as entries:
+        open_grant = RoleGrant.objects.filter(pk=grant.pk, ended_at=None)
+        require_remaining_administrator(open_grant, now=now)
+        if open_grant.update(ended_at=now):
             grant.ended_at = now
-            acts.add_entry("role.ended", grant=str(grant.uuid))
+            entries.add_entry("role.ended", grant=str(grant.uuid))

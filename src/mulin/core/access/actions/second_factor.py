@@ -27,8 +27,8 @@ def start_second_factor_setup(login: Login) -> SecondFactor | None:
         if SecondFactor.objects.filter(user=login, confirmed=True).exists():
             return None
         SecondFactor.objects.filter(user=login, confirmed=False).delete()
-        phone: SecondFactor = SecondFactor.objects.create(user=login, name="totp", confirmed=False)
-        return phone
+        factor: SecondFactor = SecondFactor.objects.create(user=login, name="totp", confirmed=False)
+        return factor
 
 
 def create_code_sheet(login: Login, *, now: datetime) -> CodeSheet:
@@ -40,9 +40,11 @@ def create_code_sheet(login: Login, *, now: datetime) -> CodeSheet:
 
 def _use_printed_code(login: Login, code: str) -> bool:
     """Use up the next code of one of a login's sheets, if that is what was typed; earlier sheets then end."""
-    keys = (settings.SECRET_KEY, *settings.SECRET_KEY_FALLBACKS)
+    secret_keys = (settings.SECRET_KEY, *settings.SECRET_KEY_FALLBACKS)
     for sheet in login.code_sheets.filter(used__lt=CodeSheet.SIZE):
-        if any(constant_time_compare(code, sheet.compute_code(sheet.used + 1, key)) for key in keys):
+        if any(
+            constant_time_compare(code, sheet.compute_code(sheet.used + 1, secret_key)) for secret_key in secret_keys
+        ):
             sheet.used += 1
             sheet.save(update_fields=["used"])
             login.code_sheets.filter(pk__lt=sheet.pk).delete()
@@ -52,10 +54,10 @@ def _use_printed_code(login: Login, code: str) -> bool:
 
 def _confirm_second_factor(factor: SecondFactor, *, by_paper: bool) -> None:
     factor.confirmed = True
-    if by_paper:  # the QR code for an app was on the screen, and must open nothing
+    if by_paper:  # the app's QR code was shown on screen, so its key must stop working
         factor.name = SecondFactor.PAPER_ONLY
         factor.key = secrets.token_hex(20)
-    else:  # nor must a sheet that she looked at and did not choose
+    else:  # a sheet that was shown but not chosen must stop working too
         CodeSheet.objects.filter(login=factor.user).delete()
     factor.save(update_fields=["confirmed", "name", "key"])
 
@@ -76,25 +78,28 @@ def verify_second_factor_code(login: Login, *, code: str, now: datetime) -> Seco
     bucket = f"second:{login.uuid}"
     if not rate_limits.consume_rate_limit_attempt(bucket, limit=TRIES, window=WINDOW, now=now):
         raise TooManyTries
+
     with transaction.atomic():
         # The lock makes a second request with the same code wait, and then find it used.
-        rows = SecondFactor.objects.select_for_update().filter(user=login)
-        phone: SecondFactor | None = rows.order_by("-confirmed", "pk").first()
-        by_paper = phone is not None and _use_printed_code(login, normalize_pin(code))
-        proved = by_paper or (phone is not None and phone.verify_token(normalize_pin(code)))
-        if phone is not None and proved and not phone.confirmed:
-            _confirm_second_factor(phone, by_paper=by_paper)
-    if phone is None or not proved:
+        locked_factors = SecondFactor.objects.select_for_update().filter(user=login)
+        factor: SecondFactor | None = locked_factors.order_by("-confirmed", "pk").first()
+        by_paper = factor is not None and _use_printed_code(login, normalize_pin(code))
+        is_verified = by_paper or (factor is not None and factor.verify_token(normalize_pin(code)))
+        if factor is not None and is_verified and not factor.confirmed:
+            _confirm_second_factor(factor, by_paper=by_paper)
+
+    if factor is None or not is_verified:
         raise WrongCode
+
     rate_limits.reset_rate_limit(bucket)
-    return phone
+    return factor
 
 
 def reset_second_factor(login: Login, *, by: Viewer, now: datetime) -> None:
     """Delete a login's second factor and end its sessions; a new one is set up at the next sign-in."""
     require_permission_to_manage_login(by, login)
-    with open_access_register_transaction(login.home, by=by, now=now) as acts:
+    with open_access_register_transaction(login.home, by=by, now=now) as entries:
         SecondFactor.objects.filter(user=login).delete()
         login.code_sheets.all().delete()
         end_sessions(login)
-        acts.add_entry("second.reset", login=str(login.uuid))
+        entries.add_entry("second.reset", login=str(login.uuid))

@@ -39,14 +39,16 @@ def create_unit_sign_in_link(group: Group, *, by: Viewer, now: datetime, key: st
     require_permission_or_system(by, "card.issue", group.place_path)
     if not group.answers or (group.ended_on is not None and group.ended_on < to_local_date(now)):
         raise BadLogin(_("只能为承办事项的单位生成登录链接。"))
+
     token = tokens.generate_token()
-    with open_access_register_transaction(group.place_path, by=by, now=now) as acts:
+    with open_access_register_transaction(group.place_path, by=by, now=now) as entries:
         if claim_form_token(key, now=now) is not None:
             raise ShownOnce
         link = OneTimeLink.objects.create(
             group=group, token_mac=tokens.compute_mac("link", token), made_at=now, expires_at=now + LINK_LIFETIME
         )
-        acts.add_entry("link.made", link=str(link.uuid), group=str(group.uuid))
+        entries.add_entry("link.made", link=str(link.uuid), group=str(group.uuid))
+
     return IssuedLink(link, token)
 
 
@@ -64,8 +66,9 @@ def redeem_unit_sign_in_link(link: OneTimeLink | None, *, now: datetime) -> Logi
     # One conditional update checks and uses up the link, so only one of two concurrent requests wins.
     if not OneTimeLink.objects.filter(pk=link.pk, used_at=None, expires_at__gt=now).update(used_at=now):
         raise LinkSpent
+
     group = link.group
-    login, _made = Login.objects.get_or_create(
+    login, _created = Login.objects.get_or_create(
         username=f"unit-{group.uuid}",
         defaults={
             "display_name": group.name,
@@ -77,4 +80,5 @@ def redeem_unit_sign_in_link(link: OneTimeLink | None, *, now: datetime) -> Logi
     )
     if not login.is_active:
         raise LinkSpent
+
     return login

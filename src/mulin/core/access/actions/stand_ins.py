@@ -15,7 +15,7 @@ from mulin.core.access.refusals import BadGrant
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 
-MANAGE = "access.manage"  # who opens logins is replaced by another who was given that role for good
+MANAGE = "access.manage"  # a role with this permission cannot be lent, only granted
 LONGEST = timedelta(days=60)
 
 
@@ -47,17 +47,24 @@ def appoint_stand_in(
         raise BadGrant(_("您的角色有效期至 %(day)s，结束日期不能晚于该日。") % {"day": grant.ends_on.isoformat()})
     if not can_lend_role(grant) or login.kind != Login.Kind.STAFF or not login.is_active or login == grant.login:
         raise BadGrant(_("该同事不能代行此角色，请另选他人。"))
-    with open_access_register_transaction(grant.place.path, by=by, now=now) as acts:
+
+    with open_access_register_transaction(grant.place.path, by=by, now=now) as entries:
         if not RoleGrant.objects.current(today).filter(pk=grant.pk).exists():
             raise BadGrant(_("该角色已被移除。"))
-        theirs = RoleGrant.objects.filter(login=login, role=grant.role, place=grant.place, ended_at=None)
-        if any(row.ends_on is None or row.ends_on >= starts_on for row in theirs.filter(starts_on__lte=ends_on)):
+
+        colleagues_grants = RoleGrant.objects.filter(login=login, role=grant.role, place=grant.place, ended_at=None)
+        if any(
+            other.ends_on is None or other.ends_on >= starts_on
+            for other in colleagues_grants.filter(starts_on__lte=ends_on)
+        ):
             raise BadGrant(_("该同事在此期间已有此角色。"))
-        row = RoleGrant.objects.create(
+
+        lent_grant = RoleGrant.objects.create(
             login=login, role=grant.role, place=grant.place, starts_on=starts_on, ends_on=ends_on, stands_for=grant
         )
-        acts.add_entry("role.granted", **build_grant_payload(row))
-    return row
+        entries.add_entry("role.granted", **build_grant_payload(lent_grant))
+
+    return lent_grant
 
 
 def end_stand_in(*, grant: RoleGrant, by: Viewer, now: datetime) -> None:
@@ -65,6 +72,6 @@ def end_stand_in(*, grant: RoleGrant, by: Viewer, now: datetime) -> None:
     if grant.stands_for is None:
         raise Http404
     _require_role_holder_or_admin(grant.stands_for, by)
-    with open_access_register_transaction(grant.place.path, by=by, now=now) as acts:
+    with open_access_register_transaction(grant.place.path, by=by, now=now) as entries:
         if RoleGrant.objects.filter(pk=grant.pk, ended_at=None).update(ended_at=now):
-            acts.add_entry("role.ended", grant=str(grant.uuid))
+            entries.add_entry("role.ended", grant=str(grant.uuid))

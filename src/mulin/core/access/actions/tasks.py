@@ -37,8 +37,10 @@ def _find_shared_tasks(tokens: Collection[str], viewer: Viewer, now: datetime) -
     ]
 
 
-def _save_claims(marks: Collection[str], login: Login, now: datetime, assigned_by: Login | None = None) -> None:
-    claims = [TakenTask(mark=mark, login=login, at=now, assigned_by=assigned_by) for mark in sorted(marks)]
+def _save_claims(task_hashes: Collection[str], login: Login, now: datetime, assigned_by: Login | None = None) -> None:
+    claims = [
+        TakenTask(mark=task_hash, login=login, at=now, assigned_by=assigned_by) for task_hash in sorted(task_hashes)
+    ]
     TakenTask.objects.bulk_create(
         claims,
         update_conflicts=True,
@@ -52,15 +54,15 @@ def claim_or_release_tasks(*, tokens: Collection[str], taking: bool, by: Viewer,
 
     A token is a task type's name and a key, separated by a space.
     """
-    marks = {compute_task_hash(task) for task in _find_shared_tasks(tokens, by, now)}
+    task_hashes = {compute_task_hash(task) for task in _find_shared_tasks(tokens, by, now)}
     login = _get_login(by.ref)
-    require(marks, _("无法认领：该待办可能已办完，或已指定经办人。"))
+    require(task_hashes, _("无法认领：该待办可能已办完，或已指定经办人。"))
 
     if taking:
-        _save_claims(marks, login, now)
+        _save_claims(task_hashes, login, now)
     else:
-        TakenTask.objects.filter(mark__in=marks, login=login).delete()
-    return len(marks)
+        TakenTask.objects.filter(mark__in=task_hashes, login=login).delete()
+    return len(task_hashes)
 
 
 def assign_tasks(*, tokens: Collection[str], assignee: str, by: Viewer, now: datetime) -> int:
@@ -75,16 +77,16 @@ def assign_tasks(*, tokens: Collection[str], assignee: str, by: Viewer, now: dat
         raise Http404
     require(open_tasks, _("无法指派：该待办可能已办完，或须在其详情页更改经办人。"))
 
-    marks = {compute_task_hash(task) for task in open_tasks}
+    task_hashes = {compute_task_hash(task) for task in open_tasks}
     if not assignee:
-        TakenTask.objects.filter(mark__in=marks).delete()
-        return len(marks)
+        TakenTask.objects.filter(mark__in=task_hashes).delete()
+        return len(task_hashes)
 
     colleagues = list_possible_assignees(open_tasks, by, to_local_date(now), now)
     require(assignee in {colleague.ref for colleague in colleagues}, _("该同事无权办理此待办，请另选他人。"))
     assigned_by = None if assignee == by.ref else _get_login(by.ref)
-    _save_claims(marks, _get_login(assignee), now, assigned_by)
-    return len(marks)
+    _save_claims(task_hashes, _get_login(assignee), now, assigned_by)
+    return len(task_hashes)
 
 
 def acknowledge_assigned_tasks(*, by: Viewer) -> None:

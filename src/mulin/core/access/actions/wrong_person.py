@@ -26,22 +26,29 @@ def record_wrong_person_correction(
     itself has no recipient.
     """
     refs = {"was": str(was.uuid) if was else "", "now": str(right.uuid) if right else ""}
-    with open_access_register_transaction(path, by=by, now=now) as acts:
-        acts.add_entry("person.corrected", what=what, **refs)
+    with open_access_register_transaction(path, by=by, now=now) as entries:
+        entries.add_entry("person.corrected", what=what, **refs)
 
 
 def move_consent_to_correct_person(*, consent: Consent, person: Person, by: Viewer, now: datetime) -> Consent:
     """Move a consent to the person who really gave it, and withdraw it from the wrong one."""
     with transaction.atomic():
-        was = consent.person
-        gate.require_permission(by, "people.edit", was)
+        wrong_person = consent.person
+        gate.require_permission(by, "people.edit", wrong_person)
         require(consent.withdrawn_at is None, _("该授权已撤回。"))
-        require(was != person, _("所选居民与原记录相同。"))
+        require(wrong_person != person, _("所选居民与原记录相同。"))
+
         purpose = consent.purpose
         subject = consent.subject
-        moved = record_consent(person=person, purpose=purpose, wording=consent.wording, subject=subject, by=by, now=now)
+        new_consent = record_consent(
+            person=person, purpose=purpose, wording=consent.wording, subject=subject, by=by, now=now
+        )
         Consent.objects.filter(pk=consent.pk).update(withdrawn_at=now)
-        if not queries.has_consented(was, purpose, now=now, subject=subject):  # another consent may still hold
-            publish_event(ConsentWithdrawn(str(was.uuid), purpose, subject, by.ref, now))
-        record_wrong_person_correction(what="consent", was=was, right=person, path=person.place_path, by=by, now=now)
-    return moved
+        if not queries.has_consented(wrong_person, purpose, now=now, subject=subject):  # another consent may still hold
+            publish_event(ConsentWithdrawn(str(wrong_person.uuid), purpose, subject, by.ref, now))
+
+        record_wrong_person_correction(
+            what="consent", was=wrong_person, right=person, path=person.place_path, by=by, now=now
+        )
+
+    return new_consent

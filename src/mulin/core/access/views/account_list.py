@@ -44,8 +44,8 @@ COMMUNITY_AND_ABOVE = (Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE)
 
 def list_managed_places(viewer: Viewer) -> QuerySet[Place]:
     """Return the street and communities whose accounts the viewer manages."""
-    rows = Place.objects.filter(kind__in=COMMUNITY_AND_ABOVE)
-    return rows.filter(viewer.build_scope_filter("access.manage", "path")).order_by("path")
+    places = Place.objects.filter(kind__in=COMMUNITY_AND_ABOVE)
+    return places.filter(viewer.build_scope_filter("access.manage", "path")).order_by("path")
 
 
 def build_account_list_link() -> Link:
@@ -53,8 +53,8 @@ def build_account_list_link() -> Link:
 
 
 def _list_managed_units(viewer: Viewer) -> QuerySet[Group]:
-    rows = Group.objects.filter(answers=True, ended_on=None)
-    return rows.filter(viewer.build_scope_filter("access.manage")).order_by("place_path", "name")
+    units = Group.objects.filter(answers=True, ended_on=None)
+    return units.filter(viewer.build_scope_filter("access.manage")).order_by("place_path", "name")
 
 
 def _describe_roles(login: Login) -> Cell:
@@ -72,9 +72,10 @@ def list_accounts(request: Request) -> HttpResponse:
     """List the accounts with their roles; residents' and disabled accounts only on request."""
     viewer = request.viewer
     today = to_local_date(timezone.now())
-    closed = bool(request.GET.get("closed"))
-    residents = Login.Kind.RESIDENT in request.GET.getlist("kind")
-    holders = RoleGrant.objects.current(today)
+    show_disabled = bool(request.GET.get("closed"))
+    show_residents = Login.Kind.RESIDENT in request.GET.getlist("kind")
+    current_grants = RoleGrant.objects.current(today)
+
     links = [
         Link(_("导入楼栋房屋"), reverse("imports:places"), "upload"),
         Link(_("导入账号"), reverse("imports:logins"), "upload"),
@@ -82,9 +83,10 @@ def list_accounts(request: Request) -> HttpResponse:
         Link(_("接口密钥"), reverse("access:keys"), "key-round"),
         Link(_("新增单位账号"), reverse("access:new_unit"), "plus"),
     ]
+
     listing = Listing(
         title=TITLE,
-        rows=queries.list_logins(viewer, today=today, residents=residents, closed=closed),
+        rows=queries.list_logins(viewer, today=today, residents=show_residents, closed=show_disabled),
         views=[
             ListTab(_("在用")),
             ListTab(pgettext("tab", "居民"), "?kind=resident"),
@@ -97,7 +99,7 @@ def list_accounts(request: Request) -> HttpResponse:
                 "role",
                 _("角色"),
                 [(role.code, role.name) for role in ROLES.values()],
-                apply=lambda rows, codes: rows.filter(pk__in=holders.filter(role__in=codes).values("login")),
+                apply=lambda rows, codes: rows.filter(pk__in=current_grants.filter(role__in=codes).values("login")),
             ),
         ],
         columns=[
@@ -122,8 +124,10 @@ def list_accounts(request: Request) -> HttpResponse:
 
 def render_initial_password_printout(request: Request, login: Login, first: str) -> HttpResponse:
     """Render the printable slip with an initial password, which is shown only this once."""
-    discloses = Disclosure([login.uuid], "login", gettext_noop("打印第一次的密码"))
-    return render_printout(request, "access/first_password.html", {"login": login, "first": first}, discloses=discloses)
+    disclosure = Disclosure([login.uuid], "login", gettext_noop("打印第一次的密码"))
+    return render_printout(
+        request, "access/first_password.html", {"login": login, "first": first}, discloses=disclosure
+    )
 
 
 @declare_page_access(verb="access.manage", post=True)
@@ -131,13 +135,13 @@ def render_initial_password_printout(request: Request, login: Login, first: str)
 def create_account(request: Request, kind: str) -> HttpResponse:
     """Create a staff or unit account, and respond with its initial password."""
     viewer = request.viewer
-    staff = kind == "staff"
+    is_staff = kind == "staff"
     action = Action(
-        _("新增工作人员") if staff else _("新增单位账号"),
+        _("新增工作人员") if is_staff else _("新增单位账号"),
         lambda form: render_initial_password_printout(request, *_create_login_from_form(form, viewer)),
         lambda *sent: (
             StaffLoginForm(*sent, places=list_managed_places(viewer))
-            if staff
+            if is_staff
             else UnitLoginForm(*sent, groups=_list_managed_units(viewer))
         ),
         note=_("初始密码仅在开通后显示一次，请打印并当面交给本人。"),
@@ -148,29 +152,37 @@ def create_account(request: Request, kind: str) -> HttpResponse:
 
 
 def _create_login_from_form(form: StaffLoginForm | UnitLoginForm, viewer: Viewer) -> tuple[Login, str]:
-    data = form.cleaned_data
+    cleaned_data = form.cleaned_data
     now = timezone.now()
+    # Each later step gets its own form token, derived from the form's and cut to the 80 characters stored.
     with write_to_register(by=viewer, now=now):
         if isinstance(form, StaffLoginForm):
             login = actions.create_staff_login(
-                username=data["username"],
-                display_name=data["display_name"],
-                place=data["place"],
+                username=cleaned_data["username"],
+                display_name=cleaned_data["display_name"],
+                place=cleaned_data["place"],
                 by=viewer,
                 now=now,
-                key=data["key"],
+                key=cleaned_data["key"],
             )
             actions.grant_role(
-                login, role=data["role"], place=data["place"], by=viewer, now=now, key=f"{data['key']}.role"[-80:]
+                login,
+                role=cleaned_data["role"],
+                place=cleaned_data["place"],
+                by=viewer,
+                now=now,
+                key=f"{cleaned_data['key']}.role"[-80:],
             )
         else:
             login = actions.create_unit_login(
-                username=data["username"],
-                display_name=data["display_name"],
-                group=data["group"],
+                username=cleaned_data["username"],
+                display_name=cleaned_data["display_name"],
+                group=cleaned_data["group"],
                 by=viewer,
                 now=now,
-                key=data["key"],
+                key=cleaned_data["key"],
             )
-        first = actions.issue_initial_password(login, by=viewer, now=now, key=f"{data['key']}.first"[-80:])
-    return login, first
+
+        password = actions.issue_initial_password(login, by=viewer, now=now, key=f"{cleaned_data['key']}.first"[-80:])
+
+    return login, password

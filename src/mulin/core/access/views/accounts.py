@@ -33,19 +33,19 @@ GRANTS_SHOWN = 50
 
 
 def _get_login(request: Request, uuid: UUID) -> Login:
-    row = gate.get_visible_or_404(
+    login = gate.get_visible_or_404(
         Login.objects.select_related("place", "group", "person__place"), request.viewer, "read", uuid=uuid
     )
-    gate.require_permission(request.viewer, "change", row)
-    return row
+    gate.require_permission(request.viewer, "change", login)
+    return login
 
 
 def _describe_role_grant(grant: RoleGrant) -> str:
     return _("%(role)s（%(place)s）") % {"role": get_role_name(grant.role), "place": grant.place.title}
 
 
-def _list_account_history(row: Login, grants: list[RoleGrant]) -> Iterator[TimelineItem]:
-    yield TimelineItem(to_local_date(row.created_at), _("开通账号"), icon="user-round")
+def _list_account_history(login: Login, grants: list[RoleGrant]) -> Iterator[TimelineItem]:
+    yield TimelineItem(to_local_date(login.created_at), _("开通账号"), icon="user-round")
     for grant in reversed(grants):
         yield TimelineItem(
             grant.starts_on, pgettext("history", "授予角色"), text=_describe_role_grant(grant), icon="key-round"
@@ -59,51 +59,51 @@ def _list_account_history(row: Login, grants: list[RoleGrant]) -> Iterator[Timel
             )
 
 
-def _has_second_factor(row: Login) -> bool:
-    return bool(SecondFactor.objects.filter(user=row, confirmed=True).exists())
+def _has_second_factor(login: Login) -> bool:
+    return bool(SecondFactor.objects.filter(user=login, confirmed=True).exists())
 
 
-def _build_account_context(row: Login) -> dict[str, Any]:
-    grants = list(RoleGrant.objects.filter(login=row).select_related("place").order_by("-pk")[:GRANTS_SHOWN])
+def _build_account_context(login: Login) -> dict[str, Any]:
+    grants = list(RoleGrant.objects.filter(login=login).select_related("place").order_by("-pk")[:GRANTS_SHOWN])
     return {
-        "login": row,
+        "login": login,
         "roles": [(grant, get_role_name(grant.role)) for grant in grants if grant.ended_at is None],
-        "history": sorted(_list_account_history(row, grants), key=lambda item: str(item.at))[::-1],
-        "has_phone": _has_second_factor(row),
-        "has_card": row.person is not None and Card.objects.filter(person=row.person, revoked_at=None).exists(),
+        "history": sorted(_list_account_history(login, grants), key=lambda item: str(item.at))[::-1],
+        "has_phone": _has_second_factor(login),
+        "has_card": login.person is not None and Card.objects.filter(person=login.person, revoked_at=None).exists(),
     }
 
 
-def _build_account_detail_page(row: Login, default_post: str = "") -> Record:
+def _build_account_detail_page(login: Login, default_post: str = "") -> Record:
     return Record(
-        title=row.display_name,
-        url=reverse("access:login", args=[row.uuid]),
+        title=login.display_name,
+        url=reverse("access:login", args=[login.uuid]),
         parent=build_account_list_link(),
         template="access/login.html",
         facts="access/login_facts.html",
-        context=partial(_build_account_context, row),
+        context=partial(_build_account_context, login),
         default_post=default_post,
     )
 
 
-def _build_account_actions(request: Request, row: Login) -> dict[str, Action]:
+def _build_account_actions(request: Request, login: Login) -> dict[str, Action]:
     by = request.viewer
     now = timezone.now()
-    staff = row.kind == Login.Kind.STAFF
+    is_staff = login.kind == Login.Kind.STAFF
 
     def bind_account_action(action: Callable[..., object]) -> Callable[[Any], object]:
-        return lambda form: action(row, by=by, now=now, **form.cleaned_data)
+        return lambda form: action(login, by=by, now=now, **form.cleaned_data)
 
     def link_account_to_resident(form: ResidentLinkForm) -> None:
         person = resolve_person_field(form, "resident", by) if form.cleaned_data["resident"] else None
-        actions.link_login_to_resident(row, person=person, by=by, now=now)
+        actions.link_login_to_resident(login, person=person, by=by, now=now)
 
     return {
         "grant": Action(
             _("授予角色"),
             bind_account_action(actions.grant_role),
             partial(RoleGrantForm, places=list_managed_places(by)),
-            offered=staff,
+            offered=is_staff,
             note=_("立即生效，并记入公开台账。"),
             success=_("角色已授予，立即生效。"),
             icon="key-round",
@@ -111,18 +111,18 @@ def _build_account_actions(request: Request, row: Login) -> dict[str, Action]:
         "resident": Action(
             _("关联居民档案"),
             link_account_to_resident,
-            partial(ResidentLinkForm, initial={"resident": row.owner and row.owner.name}),
-            offered=staff,
+            partial(ResidentLinkForm, initial={"resident": login.owner and login.owner.name}),
+            offered=is_staff,
             note=_("本人也是本辖区居民的，请关联档案。关联后，涉及本人的走访、时长和评价须由同事核实。"),
             button=_("保存"),
         ),
         "password": Action(
             _("重置密码"),
             lambda form: render_initial_password_printout(
-                request, row, str(bind_account_action(actions.issue_initial_password)(form))
+                request, login, str(bind_account_action(actions.issue_initial_password)(form))
             ),
             IdempotentForm,
-            offered=row.kind != Login.Kind.RESIDENT,
+            offered=login.kind != Login.Kind.RESIDENT,
             note=_("当前密码将立即失效，且无法撤销。本人须凭新打印的初始密码登录。"),
             button=_("打印初始密码"),
             success="",
@@ -130,7 +130,7 @@ def _build_account_actions(request: Request, row: Login) -> dict[str, Action]:
         "reset": Action(
             _("重置两步验证"),
             bind_account_action(actions.reset_second_factor),
-            offered=_has_second_factor(row),
+            offered=_has_second_factor(login),
             note=_(
                 "请先核实是本人申请。重置后该账号立即退出，手机验证器、验证码纸和已记住的电脑全部失效，"
                 "下次登录时须重新设置。"
@@ -140,14 +140,14 @@ def _build_account_actions(request: Request, row: Login) -> dict[str, Action]:
         "disable": Action(
             _("停用账号"),
             bind_account_action(actions.disable_login),
-            offered=row.is_active,
+            offered=login.is_active,
             note=_("该账号将立即退出且无法登录，以后可重新开通。"),
             success=_("账号已停用，已退出所有设备。"),
         ),
         "enable": Action(
             _("重新开通"),
             bind_account_action(actions.enable_login),
-            offered=not row.is_active,
+            offered=not login.is_active,
             note=_("开通后本人可重新登录。"),
             success=_("账号已重新开通。"),
         ),
@@ -158,10 +158,10 @@ def _build_account_actions(request: Request, row: Login) -> dict[str, Action]:
 @never_cache
 def show_account(request: Request, login: UUID) -> HttpResponse:
     """Show one account, or serve one of its actions."""
-    row = _get_login(request, login)
-    record = _build_account_detail_page(row, default_post="resident" if "resident" in request.POST else "grant")
+    account = _get_login(request, login)
+    record = _build_account_detail_page(account, default_post="resident" if "resident" in request.POST else "grant")
     return serve_record(
-        request, record, _build_account_actions(request, row), next_step="grant" if row.is_active else "enable"
+        request, record, _build_account_actions(request, account), next_step="grant" if account.is_active else "enable"
     )
 
 
@@ -169,27 +169,32 @@ def show_account(request: Request, login: UUID) -> HttpResponse:
 @never_cache
 def post_account_action(request: Request, login: UUID, what: str) -> HttpResponse:
     """Process an account action posted to the URL it had in earlier releases."""
-    row = _get_login(request, login)
+    account = _get_login(request, login)
     if what == "password" and not IdempotentForm(request.POST).is_valid():
         raise Http404
-    return serve_action(request, _build_account_detail_page(row), _build_account_actions(request, row)[what], what)
+
+    return serve_action(
+        request, _build_account_detail_page(account), _build_account_actions(request, account)[what], what
+    )
 
 
 @declare_page_access(verb="access.manage", post=True)
 def revoke_role_grant(request: Request, grant: UUID) -> HttpResponse:
     """Confirm and revoke a role grant."""
     by = request.viewer
-    row = gate.get_visible_or_404(RoleGrant.objects.select_related("place", "login"), by, "read", uuid=grant)
-    accounts = build_account_list_link()
+    role_grant = gate.get_visible_or_404(RoleGrant.objects.select_related("place", "login"), by, "read", uuid=grant)
+
+    list_link = build_account_list_link()
     subject = (
-        _build_account_detail_page(row.login)
-        if gate.has_permission(by, "change", row.login)
-        else ActionSubject(title=accounts.label, url=accounts.href)
+        _build_account_detail_page(role_grant.login)
+        if gate.has_permission(by, "change", role_grant.login)
+        else ActionSubject(title=list_link.label, url=list_link.href)
     )
+
     action = Action(
         _("移除角色"),
-        lambda _form: actions.revoke_role(row, by=by, now=timezone.now()),
-        note=_("将移除“%(role)s”，立即生效。") % {"role": _describe_role_grant(row)},
+        lambda _form: actions.revoke_role(role_grant, by=by, now=timezone.now()),
+        note=_("将移除“%(role)s”，立即生效。") % {"role": _describe_role_grant(role_grant)},
         success=_("角色已移除，立即生效。"),
     )
     return serve_action(request, subject, action)

@@ -59,10 +59,10 @@ COLUMNS = (
 
 
 def _get_street_or_404() -> Place:
-    found = find_subdistrict()
-    if found is None:
+    street = find_subdistrict()
+    if street is None:
         raise Http404
-    return found
+    return street
 
 
 @declare_page_access(verb="access.manage", post=True)
@@ -70,25 +70,25 @@ def _get_street_or_404() -> Place:
 def list_api_keys(request: Request) -> HttpResponse:
     """List the API keys, with a form to create one."""
     viewer = request.viewer
-    whole = _get_street_or_404()
-    if not viewer.can("access.manage", whole.path):
-        raise Http404  # a key opens the whole street, so only who manages all of it
+    street = _get_street_or_404()
+    if not viewer.can("access.manage", street.path):
+        raise Http404  # a key opens the whole street, so only its administrators manage keys
 
     def create_key_from_form(form: ApiKeyForm) -> HttpResponse:
-        made = actions.create_api_key(whole, by=viewer, now=timezone.now(), **form.cleaned_data)
-        return render_printout(request, "access/key_paper.html", {"made": made}, discloses=NOBODY)
+        issued_key = actions.create_api_key(street, by=viewer, now=timezone.now(), **form.cleaned_data)
+        return render_printout(request, "access/key_paper.html", {"made": issued_key}, discloses=NOBODY)
 
     note = _(
         "密钥仅显示一次，请当面或通过安全渠道交给对方。"
         "区级密钥可读取全部事项的件数（含不公开事项）、每日校验码和备份情况，"
         "无法读取姓名和诉求内容。"
     )
-    rows = gate.filter_visible(ApiKey.objects.all(), viewer, "list")
+    api_keys = gate.filter_visible(ApiKey.objects.all(), viewer, "list")
     listing = Listing(
         title=TITLE,
         subtitle=_("供外部系统代居民提交诉求（Open311），或供区里读取统计数据。读取公开信息无需密钥。"),
         parent=build_account_list_link(),
-        rows=rows.order_by(F("revoked_at").desc(nulls_first=True), "-pk"),
+        rows=api_keys.order_by(F("revoked_at").desc(nulls_first=True), "-pk"),
         filters=[SearchFilter(_("程序"), ["name"], storable=True)],
         columns=COLUMNS,
         export=Export(NOBODY),
@@ -106,11 +106,11 @@ def list_api_keys(request: Request) -> HttpResponse:
 def confirm_api_key_revocation(request: Request, key: UUID) -> HttpResponse:
     """Confirm and revoke an API key."""
     viewer = request.viewer
-    row = gate.get_visible_or_404(ApiKey.objects.all(), viewer, "read", uuid=key)
+    api_key = gate.get_visible_or_404(ApiKey.objects.all(), viewer, "read", uuid=key)
     action = Action(
         _("作废密钥"),
-        lambda _form: actions.revoke_api_key(row, _get_street_or_404(), by=viewer, now=timezone.now()),
+        lambda _form: actions.revoke_api_key(api_key, _get_street_or_404(), by=viewer, now=timezone.now()),
         note=_("作废后，使用该密钥的系统将立即无法提交诉求或读取数据。此操作无法撤销。"),
         success=_("密钥已作废，立即生效。"),
     )
-    return serve_action(request, ActionSubject(title=TITLE, url=reverse("access:keys"), number=row.name), action)
+    return serve_action(request, ActionSubject(title=TITLE, url=reverse("access:keys"), number=api_key.name), action)

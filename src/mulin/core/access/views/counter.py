@@ -39,17 +39,17 @@ def issue_and_print_sign_in_card(request: Request, person: UUID) -> HttpResponse
     holder = get_person_or_404(request.viewer, person, "card.issue")
 
     def issue_card_from_form(form: IssueCardForm) -> HttpResponse:
-        issued = actions.issue_neighbour_card(holder, by=request.viewer, now=timezone.now(), **form.cleaned_data)
+        issued_card = actions.issue_neighbour_card(holder, by=request.viewer, now=timezone.now(), **form.cleaned_data)
         context = {
-            "issued": issued,
+            "issued": issued_card,
             "person": holder,
             "home": find_community_of_path(holder.place_path),
-            "number": tokens.format_code_in_groups(issued.card.number),
-            "pin": f"{issued.pin[:3]} {issued.pin[3:]}",
-            "qr": qr.render_qr_svg(build_card_qr_code_url(request, issued.token), _("邻里卡二维码")),
+            "number": tokens.format_code_in_groups(issued_card.card.number),
+            "pin": f"{issued_card.pin[:3]} {issued_card.pin[3:]}",
+            "qr": qr.render_qr_svg(build_card_qr_code_url(request, issued_card.token), _("邻里卡二维码")),
         }
-        discloses = Disclosure([holder.uuid], "name", gettext_noop("打印邻里卡"))
-        return render_printout(request, "access/card_paper.html", context, discloses=discloses)
+        disclosure = Disclosure([holder.uuid], "name", gettext_noop("打印邻里卡"))
+        return render_printout(request, "access/card_paper.html", context, discloses=disclosure)
 
     note = _("发放新卡后，旧卡立即停用。密码仅显示一次，请当场打印卡和密码。")
     action = Action(_("发放或补办邻里卡"), issue_card_from_form, IssueCardForm, note=note, button=_("发卡"), success="")
@@ -61,23 +61,31 @@ def issue_and_print_sign_in_card(request: Request, person: UUID) -> HttpResponse
 def download_card_pdf(request: Request, card: UUID, what: str) -> HttpResponse:
     """Download a new sign-in card or its PIN letter as PDF, from the secrets that the issuing page posts."""
     viewer = request.viewer
-    row = gate.get_visible_or_404(Card.objects.select_related("person__place"), viewer, "print", uuid=card)
+    issued_card = gate.get_visible_or_404(Card.objects.select_related("person__place"), viewer, "print", uuid=card)
     token = request.POST.get("token", "")
     pin = tokens.normalize_pin(request.POST.get("pin", ""))
     # The secrets are not stored, so the page posts them back; the token proves it is that page.
-    if row.token_mac not in tokens.compute_macs_for_all_keys("card", token) or not tokens.is_well_formed_pin(pin):
+    if issued_card.token_mac not in tokens.compute_macs_for_all_keys("card", token) or not tokens.is_well_formed_pin(
+        pin
+    ):
         raise Http404
-    discloses = Disclosure([row.person.uuid], "address", gettext_noop("打印邻里卡"))
+
+    disclosure = Disclosure([issued_card.person.uuid], "address", gettext_noop("打印邻里卡"))
     if what == "card":
         return paper.render_pdf_or_explain(
             "card",
             "card",
-            paper.build_card_document(row, build_card_qr_code_url(request, token)),
-            row.person.place_path,
-            discloses=discloses,
+            paper.build_card_document(issued_card, build_card_qr_code_url(request, token)),
+            issued_card.person.place_path,
+            discloses=disclosure,
         )
+
     return paper.render_pdf_or_explain(
-        "letter", "letter", paper.build_pin_letter(row, pin), row.person.place_path, discloses=discloses
+        "letter",
+        "letter",
+        paper.build_pin_letter(issued_card, pin),
+        issued_card.person.place_path,
+        discloses=disclosure,
     )
 
 
@@ -86,25 +94,28 @@ def revoke_or_unlock_card(request: Request, card: UUID, what: str) -> HttpRespon
     """Revoke a neighbour card, or unlock it for five more PIN attempts."""
     viewer = request.viewer
     now = timezone.now()
-    row = gate.get_visible_or_404(Card.objects.select_related("person__place"), viewer, "read", uuid=card)
-    gate.require_permission(viewer, "card.issue", row.person)
+    issued_card = gate.get_visible_or_404(Card.objects.select_related("person__place"), viewer, "read", uuid=card)
+    gate.require_permission(viewer, "card.issue", issued_card.person)
     if what == "revoke":
         action = Action(
             _("停用邻里卡"),
-            lambda _form: actions.revoke_card(row, by=viewer, now=now),
+            lambda _form: actions.revoke_card(issued_card, by=viewer, now=now),
             note=_("该卡将立即失效，如需使用须补办新卡。"),
             success=_("邻里卡已停用。"),
         )
     else:
         action = Action(
             _("解锁邻里卡"),
-            lambda _form: actions.unlock_card(row, by=viewer, now=now),
+            lambda _form: actions.unlock_card(issued_card, by=viewer, now=now),
             note=_("请先核实本人身份。解锁后密码不变；如忘记密码，请补办新卡。"),
             success=_("邻里卡已解锁，可再尝试五次。"),
         )
+
     return serve_action(
         request,
-        replace(build_person_action_page_header(row.person), number=tokens.format_code_in_groups(row.number)),
+        replace(
+            build_person_action_page_header(issued_card.person), number=tokens.format_code_in_groups(issued_card.number)
+        ),
         action,
     )
 
@@ -119,13 +130,15 @@ def issue_unit_sign_in_link(request: Request, group: UUID) -> HttpResponse:
         raise Http404
 
     def create_link_from_form(form: IdempotentForm) -> HttpResponse:
-        made = actions.create_unit_sign_in_link(unit, by=viewer, now=timezone.now(), key=form.cleaned_data["key"])
-        address = request.build_absolute_uri(reverse("access:link")) + "?" + urlencode({"t": made.token})
+        issued_link = actions.create_unit_sign_in_link(
+            unit, by=viewer, now=timezone.now(), key=form.cleaned_data["key"]
+        )
+        url = request.build_absolute_uri(reverse("access:link")) + "?" + urlencode({"t": issued_link.token})
         context = {
             "unit": unit,
-            "made": made,
-            "address": address,
-            "qr": qr.render_qr_svg(address, _("登录链接二维码")),
+            "made": issued_link,
+            "address": url,
+            "qr": qr.render_qr_svg(url, _("登录链接二维码")),
         }
         return render_printout(request, "access/link_paper.html", context, discloses=NOBODY)
 

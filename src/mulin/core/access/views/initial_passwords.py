@@ -31,41 +31,61 @@ def print_initial_passwords(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     form = IdempotentForm(request.POST or None)
-    held = RoleGrant.objects.current(to_local_date(now)).select_related("place")
-    rows = list(actions.list_logins_without_password(viewer).prefetch_related(Prefetch("role_grants", held)))
-    new = [row for row in rows if not row.first_until]
-    printed = [row for row in rows if row.first_until]
+
+    current_grants = RoleGrant.objects.current(to_local_date(now)).select_related("place")
+    logins = list(
+        actions.list_logins_without_password(viewer).prefetch_related(Prefetch("role_grants", current_grants))
+    )
+    unprinted_logins = [login for login in logins if not login.first_until]
+    printed_logins = [login for login in logins if login.first_until]
+
     if request.method != "POST":
         places = [
-            (name, list(some))
-            for name, some in groupby(sorted(printed, key=get_workplace_name), key=get_workplace_name)
+            (name, list(workplace_logins))
+            for name, workplace_logins in groupby(
+                sorted(printed_logins, key=get_workplace_name), key=get_workplace_name
+            )
         ]
-        context = {"new": new, "places": places, "form": form, "at_once": actions.BATCH_SIZE, "now": now}
+        context = {"new": unprinted_logins, "places": places, "form": form, "at_once": actions.BATCH_SIZE, "now": now}
         context["again"] = IdempotentForm(auto_id="again-%s")
         return render(request, "access/slips.html", context)
-    again = request.POST.get("again")
-    chosen = [row for row in printed if get_workplace_name(row) == again] if again else new
+
+    reprint_workplace = request.POST.get("again")
+    logins_to_print = (
+        [login for login in printed_logins if get_workplace_name(login) == reprint_workplace]
+        if reprint_workplace
+        else unprinted_logins
+    )
+
     with refusal_as_message(request):
-        if form.is_valid() and chosen:
+        if form.is_valid() and logins_to_print:
             key = form.cleaned_data["key"]
-            given = actions.issue_initial_passwords(chosen[: actions.BATCH_SIZE], by=viewer, now=now, key=key)
-            sheet = [_build_password_printout_context(request, login, first) for login, first in given]
-            discloses = Disclosure([login.uuid for login, _first in given], "login", gettext_noop("打印第一次的密码"))
+            issued_passwords = actions.issue_initial_passwords(
+                logins_to_print[: actions.BATCH_SIZE], by=viewer, now=now, key=key
+            )
+            slips = [_build_password_printout_context(request, login, password) for login, password in issued_passwords]
+            disclosure = Disclosure(
+                [login.uuid for login, _password in issued_passwords], "login", gettext_noop("打印第一次的密码")
+            )
             return render_printout(
                 request,
                 "access/slips_sheet.html",
-                {"slips": sheet, "left": len(chosen) - len(given)},
-                discloses=discloses,
+                {"slips": slips, "left": len(logins_to_print) - len(issued_passwords)},
+                discloses=disclosure,
             )
+
         messages.warning(request, _("没有待打印的密码。如刚才未打印成功，请在下方重新打印。"))
+
     return redirect("access:slips")
 
 
-def _build_password_printout_context(request: Request, login: Login, first: str) -> dict[str, object]:
-    door = request.build_absolute_uri(reverse("access:unit" if login.kind == Login.Kind.UNIT else "access:staff"))
+def _build_password_printout_context(request: Request, login: Login, password: str) -> dict[str, object]:
+    sign_in_url = request.build_absolute_uri(
+        reverse("access:unit" if login.kind == Login.Kind.UNIT else "access:staff")
+    )
     return {
         "login": login,
-        "first": first,
+        "first": password,
         "works": describe_login_roles(login) or [get_workplace_name(login)],
-        "door": door,
+        "door": sign_in_url,
     }

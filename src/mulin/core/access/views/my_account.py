@@ -25,14 +25,21 @@ PAGE = 20
 @declare_page_access(signed_in=True)
 def show_my_access_log(request: Request) -> HttpResponse:
     """Show who read the signed-in user's personal data, when and why, and its handovers to other bodies."""
-    rows = Paginator(queries.list_own_access_log(request.viewer), PAGE).get_page(request.GET.get("page"))
-    named = get_actor_names_for_data_subject(row.viewer for row in rows)
-    told = get_access_log_field_labels()
-    lines = [(row.at, named.get(row.viewer, ""), told.get(row.field, row.field), gettext(row.purpose)) for row in rows]
-    own_handovers = list(list_own_handovers(request.viewer)) if rows.number == 1 else []
-    givers = get_actor_names_for_data_subject(row.made_by for row in own_handovers)
-    handovers = [(row.made_at, givers.get(row.made_by, ""), describe_handover(row)) for row in own_handovers]
-    return render(request, "access/looks.html", {"page": rows, "lines": lines, "handovers": handovers})
+    page = Paginator(queries.list_own_access_log(request.viewer), PAGE).get_page(request.GET.get("page"))
+    actor_names = get_actor_names_for_data_subject(look.viewer for look in page)
+    field_labels = get_access_log_field_labels()
+    lines = [
+        (look.at, actor_names.get(look.viewer, ""), field_labels.get(look.field, look.field), gettext(look.purpose))
+        for look in page
+    ]
+
+    own_handovers = list(list_own_handovers(request.viewer)) if page.number == 1 else []
+    giver_names = get_actor_names_for_data_subject(handover.made_by for handover in own_handovers)
+    handovers = [
+        (handover.made_at, giver_names.get(handover.made_by, ""), describe_handover(handover))
+        for handover in own_handovers
+    ]
+    return render(request, "access/looks.html", {"page": page, "lines": lines, "handovers": handovers})
 
 
 @declare_page_access(signed_in=True)

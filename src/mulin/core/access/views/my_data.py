@@ -27,8 +27,8 @@ Kind = DataRequest.Kind
 
 def _get_viewer_and_resident(request: Request) -> tuple[Viewer, Person]:
     viewer = request.viewer
-    rows = Person.objects.select_related("place", "household")
-    person = rows.filter(uuid=viewer.person).first() if viewer.person else None
+    people = Person.objects.select_related("place", "household")
+    person = people.filter(uuid=viewer.person).first() if viewer.person else None
     if person is None:
         raise Http404
     return viewer, person
@@ -57,8 +57,8 @@ def show_my_data_section(request: Request, name: str) -> HttpResponse:
     if holding is None:
         raise Http404
     rows = personal_data.build_data_copy_section(holding, personal_data.list_records_of_person(person)).rows
-    shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
-    return render(request, "access/my_part.html", {"holding": holding, "page": shown})
+    page = Paginator(rows, ROWS).get_page(request.GET.get("page"))
+    return render(request, "access/my_part.html", {"holding": holding, "page": page})
 
 
 @declare_page_access(signed_in=True)
@@ -68,11 +68,11 @@ def download_my_data(request: Request, form: str) -> HttpResponse:
     _viewer, person = _get_viewer_and_resident(request)
     parts = personal_data.collect_personal_data(person)
     now = timezone.now()
-    discloses = Disclosure([person.uuid], "everything", gettext_noop("打印给本人"))
+    disclosure = Disclosure([person.uuid], "everything", gettext_noop("打印给本人"))
     if form == "json":
-        return data_request_documents.build_data_copy_json_response(person, parts, now=now, discloses=discloses)
-    piece = data_request_documents.build_data_copy_document(person, parts, today=to_local_date(now))
-    return paper.render_pdf_or_explain("my-data", "list", piece, person.place_path, discloses=discloses)
+        return data_request_documents.build_data_copy_json_response(person, parts, now=now, discloses=disclosure)
+    document = data_request_documents.build_data_copy_document(person, parts, today=to_local_date(now))
+    return paper.render_pdf_or_explain("my-data", "list", document, person.place_path, discloses=disclosure)
 
 
 @declare_page_access(signed_in=True, get=False, post=True)
@@ -99,10 +99,11 @@ def request_correction_or_erasure(request: Request, what: str) -> HttpResponse:
     viewer, person = _get_viewer_and_resident(request)
     if what not in _FORMS:
         raise Http404
+
     form = _FORMS[what](request.POST or None)
     if request.method == "POST" and form.is_valid():
         with refusal_as_form_error(form):
-            row = actions.create_data_request(
+            data_request = actions.create_data_request(
                 person=person,
                 kind=what,
                 proof=DataRequest.Proof.CARD,
@@ -113,9 +114,12 @@ def request_correction_or_erasure(request: Request, what: str) -> HttpResponse:
                 by=viewer,
                 now=timezone.now(),
             )
-            said = _("已收到您的申请，编号 %(number)s，我们将在%(day)s前答复您。")
-            messages.success(request, said % {"number": row.thread.number, "day": row.due_on.isoformat()})
+            message = _("已收到您的申请，编号 %(number)s，我们将在%(day)s前答复您。")
+            messages.success(
+                request, message % {"number": data_request.thread.number, "day": data_request.due_on.isoformat()}
+            )
             return redirect("access:me")
+
     plan = personal_data.preview_person_erasure(person) if what == Kind.ERASURE else []
     return render(
         request, "access/ask.html", {"form": form, "what": what, "plan": plan}, status=get_form_status_code(request)

@@ -27,12 +27,13 @@ class SavedViewForm(forms.Form):
 @declare_page_access(signed_in=True, post=True)
 def save_or_delete_list_view(request: Request) -> HttpResponse:
     """Save the list URL in `list` as a named view; with `delete`, delete the user's view of that URL."""
-    found = LIST_ADDRESS.fullmatch(request.GET.get("list", ""))
-    if found is None or not is_valid_path(found["path"]):
+    url_match = LIST_ADDRESS.fullmatch(request.GET.get("list", ""))
+    if url_match is None or not is_valid_path(url_match["path"]):
         raise Http404
+
     by = request.viewer
-    path = found["path"]
-    query = found["query"]
+    path = url_match["path"]
+    query = url_match["query"]
     view = list_saved_views(by, path).filter(query=query).first()
     if "delete" in request.GET:
         if view is None:
@@ -41,10 +42,11 @@ def save_or_delete_list_view(request: Request) -> HttpResponse:
         note = _("仅删除该视图，不影响列表中的记录。")
         action = Action(_("删除视图"), lambda _form: delete(), note=note, success=_("视图已删除。"))
         return serve_action(request, ActionSubject(title=view.name, url=view.url), action)
+
     action = Action(
         _("存为视图"),
         lambda form: create_saved_view(name=form.cleaned_data["name"], path=path, query=query, by=by),
         SavedViewForm,
         note=_("视图仅自己可见，保存筛选条件和排序，不保存查找居民的关键词。"),
     )
-    return serve_action(request, ActionSubject(title=_("返回列表"), url=found[0]), action)
+    return serve_action(request, ActionSubject(title=_("返回列表"), url=url_match[0]), action)

@@ -40,10 +40,10 @@ def _find_new_sheet(request: Request, login: Login) -> CodeSheet | None:
     return login.code_sheets.filter(pk=request.session.get(NEW_SHEET, 0), used=0).first()
 
 
-def _render_sheet(request: Request, sheet: CodeSheet, form: CodeForm, back: str) -> HttpResponse:
+def _render_sheet(request: Request, sheet: CodeSheet, form: CodeForm, back_url: str) -> HttpResponse:
     form.fields["code"].label = _("纸上的第 1 个验证码")
     codes = [tokens.format_code_in_groups(sheet.compute_code(number + 1)) for number in range(CodeSheet.SIZE)]
-    context = {"sheet": sheet, "codes": codes, "form": form, "back": back}
+    context = {"sheet": sheet, "codes": codes, "form": form, "back": back_url}
     response = render_printout(request, "access/code_sheet.html", context, discloses=NOBODY)
     response.status_code = get_form_status_code(request)
     return response
@@ -53,11 +53,11 @@ def _finish_sign_in(request: Request, login: Login, form: SecondFactorCodeForm, 
     """Verify the code and sign in; whoever has few printed codes left is led to printing more."""
     factor = actions.verify_second_factor_code(login, code=form.cleaned_data["code"], now=now)
     sheet = _find_sheet_in_use(login) if factor.name == SecondFactor.PAPER_ONLY else None
-    onward = pending_sign_in.get_pending_next_url(request)
+    next_url = pending_sign_in.get_pending_next_url(request)
     if sheet and sheet.is_running_out:
-        onward = reverse("access:verification")
+        next_url = reverse("access:verification")
 
-    response = complete_sign_in(request, login, how=sessions.PASSWORD, onward=onward, factor=factor)
+    response = complete_sign_in(request, login, how=sessions.PASSWORD, onward=next_url, factor=factor)
     if form.cleaned_data["remember"]:
         remembered_computers.remember_computer(response, login, factor)
     return response
@@ -93,6 +93,7 @@ def ask_second_factor_code(request: Request) -> HttpResponse:
     else:
         context["qr"] = qr.render_qr_svg(factor.config_url, _("验证器绑定二维码"))
         context["secret"] = factor.written_key
+
     return render(request, "access/second.html", context, status=get_form_status_code(request))
 
 
@@ -150,4 +151,5 @@ def confirm_new_code_sheet(request: Request) -> HttpResponse:
                 messages.success(request, _("新验证码纸已启用，旧验证码纸已作废。"))
                 return redirect("access:verification")
             form.add_error("code", _("验证码错误，请输入新验证码纸上的第 1 个。"))
+
     return _render_sheet(request, sheet, form, reverse("access:verification"))

@@ -29,8 +29,8 @@ from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 @never_cache
 def show_sign_in_options(request: Request) -> HttpResponse:
     """Show the three ways to sign in, or the sign-out button to a signed-in user."""
-    onward = pending_sign_in.clean_redirect_url(request, request.GET.get("next", ""))
-    return render(request, "access/door.html", {"onward": onward})
+    next_url = pending_sign_in.clean_redirect_url(request, request.GET.get("next", ""))
+    return render(request, "access/door.html", {"onward": next_url})
 
 
 @declare_page_access(everybody=True, post=True)
@@ -40,13 +40,17 @@ def sign_in_with_password(request: Request, kind: str) -> HttpResponse:
     """Show and process the username and password form for staff and units."""
     form = PasswordSignInForm(request.POST or None, initial={"next": request.GET.get("next", "")})
     if form.is_valid():
-        data = form.cleaned_data
+        cleaned_data = form.cleaned_data
         now = timezone.now()
         with refusal_as_form_error(form):
             login = actions.sign_in_by_password(
-                username=data["username"], password=data["password"], address=get_client_ip(request), now=now
+                username=cleaned_data["username"],
+                password=cleaned_data["password"],
+                address=get_client_ip(request),
+                now=now,
             )
-            return _continue_sign_in(request, login, onward=data["next"], now=now)
+            return _continue_sign_in(request, login, onward=cleaned_data["next"], now=now)
+
     return render(request, "access/password.html", {"form": form, "kind": kind}, status=get_form_status_code(request))
 
 
@@ -55,6 +59,7 @@ def _continue_sign_in(request: Request, login: Login, *, onward: str, now: datet
     if login.first_until is not None:
         pending_sign_in.start_pending_sign_in(request, login, onward=onward, now=now)
         return redirect("access:new_password")
+
     if login.kind == Login.Kind.STAFF:
         factor = SecondFactor.objects.filter(user=login, confirmed=True).first()
         if factor and remembered_computers.is_computer_remembered(request, login, factor):
@@ -64,6 +69,7 @@ def _continue_sign_in(request: Request, login: Login, *, onward: str, now: datet
                 actions.start_second_factor_setup(login)
             pending_sign_in.start_pending_sign_in(request, login, onward=onward, now=now)
             return redirect("access:second")
+
     return complete_sign_in(request, login, how=sessions.PASSWORD, onward=onward)
 
 
@@ -84,12 +90,14 @@ def replace_initial_password(request: Request) -> HttpResponse:
     login = pending_sign_in.find_pending_login(request, now=now)
     if login is None or login.first_until is None:
         return redirect("access:door")
+
     form = NewPasswordForm(request.POST or None)
     if form.is_valid():
         by = build_login_viewer(login, today=to_local_date(now), powers=False)
         with refusal_as_form_error(form, "password"):
             actions.set_password(login, password=form.cleaned_data["password"], by=by)
             return _continue_sign_in(request, login, onward=pending_sign_in.get_pending_next_url(request), now=now)
+
     return render(
         request, "access/new_password.html", {"form": form, "login": login}, status=get_form_status_code(request)
     )
@@ -110,23 +118,25 @@ def change_password(request: Request) -> HttpResponse:
     login = cast("Login", request.user)
     if not login.has_usable_password():
         return redirect("access:door")
+
     form = ChangePasswordForm(request.POST or None)
     if form.is_valid():
-        data = form.cleaned_data
+        cleaned_data = form.cleaned_data
         now = timezone.now()
         try:
             actions.sign_in_by_password(
-                username=login.username, password=data["old"], address=get_client_ip(request), now=now
+                username=login.username, password=cleaned_data["old"], address=get_client_ip(request), now=now
             )
         except WrongPassword:
             form.add_error("old", _("当前密码错误。"))
-        except Refused as refused:
-            form.add_error("old", str(refused))
+        except Refused as refusal:
+            form.add_error("old", str(refusal))
         else:
             with refusal_as_form_error(form, "password"):
-                actions.set_password(login, password=data["password"], by=request.viewer)
+                actions.set_password(login, password=cleaned_data["password"], by=request.viewer)
                 # The new password ended every session of the login; keep this one.
                 auth.update_session_auth_hash(request, login)
                 messages.success(request, _("密码已修改，其他设备已退出登录。"))
                 return redirect("access:door")
+
     return render(request, "access/change_password.html", {"form": form}, status=get_form_status_code(request))

@@ -43,42 +43,50 @@ class StandInRow(NamedTuple):
 
 def _list_roles_lendable_to_stand_in(viewer: Viewer) -> QuerySet[RoleGrant]:
     """Return the viewer's role grants that can be lent to a stand-in."""
-    rows = RoleGrant.objects.current(to_local_date(timezone.now())).filter(stands_for=None, role__in=LENDABLE_ROLES)
-    return rows.filter(login__uuid=viewer.ref.removeprefix("login:")).select_related("place", "login").order_by("pk")
+    grants = RoleGrant.objects.current(to_local_date(timezone.now())).filter(stands_for=None, role__in=LENDABLE_ROLES)
+    return grants.filter(login__uuid=viewer.ref.removeprefix("login:")).select_related("place", "login").order_by("pk")
 
 
 def _list_colleagues(viewer: Viewer) -> QuerySet[Login]:
     """Return the staff of the viewer's sub-district, those of the same place first."""
     root = f"{viewer.grants[0].path.partition('/')[0]}/"
-    working = RoleGrant.objects.filter(place__path__startswith=root, ended_at=None).values("login")
-    rows = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True, pk__in=working)
-    here = RoleGrant.objects.filter(login=OuterRef("pk"), place__path=viewer.grants[0].path, ended_at=None)
-    rows = rows.exclude(uuid=viewer.ref.removeprefix("login:")).annotate(here=Exists(here))
-    return rows.order_by("-here", "place__path", "display_name")
+    working_logins = RoleGrant.objects.filter(place__path__startswith=root, ended_at=None).values("login")
+    colleagues = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True, pk__in=working_logins)
+
+    grants_at_same_place = RoleGrant.objects.filter(
+        login=OuterRef("pk"), place__path=viewer.grants[0].path, ended_at=None
+    )
+    colleagues = colleagues.exclude(uuid=viewer.ref.removeprefix("login:")).annotate(here=Exists(grants_at_same_place))
+    return colleagues.order_by("-here", "place__path", "display_name")
 
 
 def _list_stand_in_rows(viewer: Viewer, today: date) -> list[StandInRow]:
     """Return the absences and lent roles that concern the viewer or the staff in her charge."""
     own_uuid = viewer.ref.removeprefix("login:")
-    in_charge = set(absences.list_staff_in_charge_of(viewer, today).values_list("pk", flat=True))
+    managed_login_ids = set(absences.list_staff_in_charge_of(viewer, today).values_list("pk", flat=True))
     rows = []
 
-    coming = Absence.objects.filter(Q(login__in=in_charge) | Q(stand_in__uuid=own_uuid), ends_on__gte=today)
-    for absence in coming.select_related("login", "stand_in").order_by("pk"):
+    coming_absences = Absence.objects.filter(
+        Q(login__in=managed_login_ids) | Q(stand_in__uuid=own_uuid), ends_on__gte=today
+    )
+    for absence in coming_absences.select_related("login", "stand_in").order_by("pk"):
         names = (absence.login.display_name, absence.stand_in.display_name)
-        end_url = reverse("access:back", args=[absence.uuid]) if absence.login_id in in_charge else ""
+        end_url = reverse("access:back", args=[absence.uuid]) if absence.login_id in managed_login_ids else ""
         rows.append(StandInRow(*names, absence.starts_on, absence.ends_on, Cell(), end_url))
 
-    lent = RoleGrant.objects.filter(Q(stands_for__login__in=in_charge) | Q(login__uuid=own_uuid))
-    lent = lent.filter(ended_at=None, ends_on__gte=today).select_related("login", "place", "stands_for__login")
-    for grant in lent.order_by("pk"):
+    lent_grants = RoleGrant.objects.filter(Q(stands_for__login__in=managed_login_ids) | Q(login__uuid=own_uuid))
+    lent_grants = lent_grants.filter(ended_at=None, ends_on__gte=today).select_related(
+        "login", "place", "stands_for__login"
+    )
+    for grant in lent_grants.order_by("pk"):
         if grant.stands_for is None:
             continue
         lender = grant.stands_for.login
-        role = Cell(ROLES[grant.role].name, note=grant.place.title)
+        role_cell = Cell(ROLES[grant.role].name, note=grant.place.title)
         end_url = reverse("access:back", args=[grant.uuid]) if str(lender.uuid) == own_uuid else ""
         names = (lender.display_name, grant.login.display_name)
-        rows.append(StandInRow(*names, grant.starts_on, grant.ends_on, role, end_url))
+        rows.append(StandInRow(*names, grant.starts_on, grant.ends_on, role_cell, end_url))
+
     return sorted(rows, key=lambda row: row.starts_on)
 
 
@@ -86,16 +94,16 @@ def _build_absence_action(request: Request, now: datetime) -> Action:
     viewer = request.viewer
     today = to_local_date(now)
 
-    def build_form(*data: Any) -> AbsenceForm:
+    def build_form(*args: Any) -> AbsenceForm:
         staff = absences.list_staff_in_charge_of(viewer, today)
         stand_ins = absences.list_possible_stand_ins(staff.values_list("pk", flat=True), today)
-        days = {"starts_on": today, "ends_on": today + USUAL_ABSENCE}
-        return AbsenceForm(*data, staff=staff, stand_ins=stand_ins, initial=days)
+        default_dates = {"starts_on": today, "ends_on": today + USUAL_ABSENCE}
+        return AbsenceForm(*args, staff=staff, stand_ins=stand_ins, initial=default_dates)
 
     def save_absence(form: AbsenceForm) -> None:
         absence = record_absence(**form.cleaned_data, by=viewer, now=now)
-        own_absences = Absence.objects.filter(login=absence.stand_in, ends_on__gte=max(today, absence.starts_on))
-        if own_absences.filter(starts_on__lte=absence.ends_on).exists():
+        stand_in_absences = Absence.objects.filter(login=absence.stand_in, ends_on__gte=max(today, absence.starts_on))
+        if stand_in_absences.filter(starts_on__lte=absence.ends_on).exists():
             warning = _("%(name)s在此期间也有请假，届时待办将转给下一位代岗人；均不在岗的，转给其他有权限的同事。")
             messages.warning(request, warning % {"name": absence.stand_in.display_name})
 
@@ -112,11 +120,11 @@ def _build_absence_action(request: Request, now: datetime) -> Action:
 def _build_role_lending_action(viewer: Viewer, now: datetime) -> Action:
     today = to_local_date(now)
     own_roles = _list_roles_lendable_to_stand_in(viewer)
-    days = {"starts_on": today, "ends_on": today + USUAL_ABSENCE}
+    default_dates = {"starts_on": today, "ends_on": today + USUAL_ABSENCE}
     return Action(
         _("代岗并授予权限"),
         lambda form: actions.appoint_stand_in(by=viewer, now=now, **form.cleaned_data),
-        partial(StandInForm, grants=own_roles, colleagues=_list_colleagues(viewer), initial=days),
+        partial(StandInForm, grants=own_roles, colleagues=_list_colleagues(viewer), initial=default_dates),
         offered=own_roles.exists(),
         note=_("代岗期间，该同事可查看和办理您的工作，到期后权限自动失效。可提前结束。"),
         success=_("已安排代岗。"),
@@ -161,5 +169,6 @@ def end_stand_in_early(request: Request, grant: UUID) -> HttpResponse:
         actions.end_stand_in(grant=lent_role, by=request.viewer, now=timezone.now())
     else:
         end_absence(absence=get_object_or_404(Absence, uuid=grant), by=request.viewer, now=timezone.now())
+
     messages.success(request, _("代岗已结束。"))
     return redirect("access:away")

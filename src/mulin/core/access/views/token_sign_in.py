@@ -26,21 +26,23 @@ from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
 CARD = "access.card"
 LINK = "access.link"
-# wrong ones, of one address: a service centre shares one
+# Wrong attempts allowed from one IP address; everybody at a service centre shares it.
 TRIES = 30
 WINDOW = timedelta(minutes=10)
 
 
-def _move_token_to_session(request: Request, slot: str, purpose: str, view: str) -> HttpResponse | None:
+def _move_token_to_session(request: Request, session_key: str, purpose: str, url_name: str) -> HttpResponse | None:
     """Move a token from the URL into the session and redirect; an empty token clears it."""
     if "t" not in request.GET:
         return None
+
     token = request.GET["t"]
-    request.session.pop(slot, None)
+    request.session.pop(session_key, None)
     if token:
-        request.session[slot] = tokens.compute_macs_for_all_keys(purpose, token)
-    onward = pending_sign_in.clean_redirect_url(request, request.GET.get("next", ""))
-    return redirect(reverse(view) + (f"?{urlencode({'next': onward})}" if onward else ""))
+        request.session[session_key] = tokens.compute_macs_for_all_keys(purpose, token)
+
+    next_url = pending_sign_in.clean_redirect_url(request, request.GET.get("next", ""))
+    return redirect(reverse(url_name) + (f"?{urlencode({'next': next_url})}" if next_url else ""))
 
 
 @declare_page_access(everybody=True, post=True)
@@ -50,22 +52,27 @@ def sign_in_with_card(request: Request) -> HttpResponse:
     """Show and process the sign-in form for a scanned or typed neighbour card and its PIN."""
     if (cleaned := _move_token_to_session(request, CARD, "card", "access:card")) is not None:
         return cleaned
+
     macs = request.session.get(CARD)
     form = CardSignInForm(request.POST or None, read=bool(macs), initial={"next": request.GET.get("next", "")})
     if form.is_valid():
-        data = form.cleaned_data
+        cleaned_data = form.cleaned_data
         now = timezone.now()
         with refusal_as_form_error(form, "pin"):
-            here = f"card:{rate_limits.get_client_ip(request)}"
-            if not rate_limits.consume_rate_limit_attempt(here, limit=TRIES, window=WINDOW, now=now):
+            bucket = f"card:{rate_limits.get_client_ip(request)}"
+            if not rate_limits.consume_rate_limit_attempt(bucket, limit=TRIES, window=WINDOW, now=now):
                 raise TooManyTries
-            shown = queries.find_card_by_token_hmacs(macs) if macs else queries.find_card_by_number(data["number"])
-            login = actions.sign_in_by_card(shown, pin=data["pin"], now=now)
+
+            card = (
+                queries.find_card_by_token_hmacs(macs) if macs else queries.find_card_by_number(cleaned_data["number"])
+            )
+            login = actions.sign_in_by_card(card, pin=cleaned_data["pin"], now=now)
             # Only wrong attempts count: everybody at a service centre shares one IP address.
-            rate_limits.refund_rate_limit_attempt(here)
-            response = complete_sign_in(request, login, how=sessions.CARD, onward=data["next"])
-            request.session[sessions.CARD_SHOWN] = shown and str(shown.uuid)
+            rate_limits.refund_rate_limit_attempt(bucket)
+            response = complete_sign_in(request, login, how=sessions.CARD, onward=cleaned_data["next"])
+            request.session[sessions.CARD_SHOWN] = card and str(card.uuid)
             return response
+
     return render(request, "access/card.html", {"form": form, "read": bool(macs)}, status=get_form_status_code(request))
 
 
@@ -75,13 +82,15 @@ def sign_in_with_link(request: Request) -> HttpResponse:
     """Sign in with a one-time link; only the POST uses it up, so a link preview does no harm."""
     if (cleaned := _move_token_to_session(request, LINK, "link", "access:link")) is not None:
         return cleaned
+
     macs = request.session.get(LINK)
-    shown = queries.find_sign_in_link_by_hmacs(macs) if macs else None
+    link = queries.find_sign_in_link_by_hmacs(macs) if macs else None
     now = timezone.now()
-    with catch_refusal() as tried:
+    with catch_refusal() as attempt:
         if request.method == "POST":
-            login = actions.redeem_unit_sign_in_link(shown, now=now)
+            login = actions.redeem_unit_sign_in_link(link, now=now)
             return complete_sign_in(request, login, how=sessions.LINK, onward="")
-    fresh = shown is not None and shown.used_at is None and shown.expires_at > now
-    context = {"link": shown if fresh else None, "refusal": tried.why}
+
+    is_usable = link is not None and link.used_at is None and link.expires_at > now
+    context = {"link": link if is_usable else None, "refusal": attempt.why}
     return render(request, "access/link.html", context, status=get_form_status_code(request))

@@ -45,7 +45,7 @@ def serve_record_reassignment_page(
     form: type[CorrectPersonForm] = CorrectPersonForm,
     instead: Link | None = None,
 ) -> HttpResponse:
-    """Serve the form that moves a record filed under the wrong person; `instead` links elsewhere if nobody's."""
+    """Serve the form that moves a record filed under the wrong person; `instead` links to another remedy."""
 
     def reassign_to_chosen_person(sent: forms.Form) -> None:
         person = resolve_person_field(sent, "who", request.viewer)
@@ -70,14 +70,14 @@ def reassign_consent_to_right_person(request: Request, uuid: UUID) -> HttpRespon
     """Reassign a consent to the person who really gave it."""
     viewer = request.viewer
     now = timezone.now()
-    row = gate.get_visible_or_404(Consent.objects.select_related("person__place"), viewer, "read", uuid=uuid)
-    gate.require_permission(viewer, "people.edit", row.person)
+    consent = gate.get_visible_or_404(Consent.objects.select_related("person__place"), viewer, "read", uuid=uuid)
+    gate.require_permission(viewer, "people.edit", consent.person)
     return serve_record_reassignment_page(
         request,
-        ActionSubject(title=row.person.name, url=reverse("people:person", args=[row.person.uuid])),
+        ActionSubject(title=consent.person.name, url=reverse("people:person", args=[consent.person.uuid])),
         _("更正授权人"),
-        what=f"{row.get_purpose_display()}：{row.wording}",
-        was=f"{row.person.name} · {row.person.place.title}",
+        what=f"{consent.get_purpose_display()}：{consent.wording}",
+        was=f"{consent.person.name} · {consent.person.place.title}",
         then=[_("原登记人视为未授权，依据该授权的公开或登记立即停止。"), _("授权自现在起记在更正后的居民名下。")],
-        move=lambda person, _form: move_consent_to_correct_person(consent=row, person=person, by=viewer, now=now),
+        move=lambda person, _form: move_consent_to_correct_person(consent=consent, person=person, by=viewer, now=now),
     )

@@ -31,11 +31,12 @@ class ColumnMappingForm(forms.Form):
         self, *args: Any, wanted: tuple[ImportField, ...], head: tuple[str, ...], communities: Any, **kwargs: Any
     ) -> None:
         super().__init__(*args, **kwargs)
-        self.chosen = "mapped" in self.data  # somebody looked at the columns
+        self.chosen = "mapped" in self.data  # the user has reviewed the columns
         columns = [("", _("无此列")), *((str(index), name) for index, name in enumerate(head) if name)]
-        for one in wanted:
-            required = one.required and not self.data.get(one.unless)
-            self.fields[one.code] = forms.ChoiceField(label=one.label, choices=columns, required=required)
+        for field in wanted:
+            required = field.required and not self.data.get(field.unless)
+            self.fields[field.code] = forms.ChoiceField(label=field.label, choices=columns, required=required)
+
         self.fields["whose"] = forms.ModelChoiceField(
             label=_("默认社区（未填写社区的行）"),
             queryset=communities,
@@ -47,19 +48,20 @@ class ColumnMappingForm(forms.Form):
     @staticmethod
     def build_form_data(wanted: tuple[ImportField, ...], mapped: Mapped) -> dict[str, str]:
         """Build the form data that represents a column mapping."""
-        return {one.code: str(mapped.get(one.code, "")) for one in wanted}
+        return {field.code: str(mapped.get(field.code, "")) for field in wanted}
 
     def clean(self) -> dict[str, Any]:
         """Refuse a column that is mapped to two fields."""
-        data = super().clean() or {}
-        taken: dict[str, str] = {}
-        for code, column in list(data.items()):
+        cleaned_data = super().clean() or {}
+        codes_by_column: dict[str, str] = {}
+        for code, column in list(cleaned_data.items()):
             if code == "whose" or not column:
                 continue
-            if column in taken:
+            if column in codes_by_column:
                 self.add_error(code, _("该列已对应其他字段。"))
-            taken[column] = code
-        return data
+            codes_by_column[column] = code
+
+        return cleaned_data
 
     def get_column_mapping(self) -> dict[str, int]:
         """Return the chosen column index of each field."""
@@ -80,7 +82,7 @@ class QuestionsForm(forms.Form):
 
     def __init__(self, draft: ImportDraft) -> None:
         super().__init__()
-        origins = {
+        origin_notes = {
             AnswerOrigin.REMEMBERED: gettext("已沿用您上次导入同类表格时的选择，可修改。"),
             AnswerOrigin.RETURNED: gettext("已沿用这些行退回前的选择，可修改。"),
         }
@@ -89,6 +91,6 @@ class QuestionsForm(forms.Form):
                 label=question.text,
                 choices=question.choices,
                 initial=None if origin is AnswerOrigin.DEFAULT else answer,
-                help_text=f"{question.evidence} {origins.get(origin, '')}".strip(),
+                help_text=f"{question.evidence} {origin_notes.get(origin, '')}".strip(),
                 widget=forms.RadioSelect,
             )

@@ -51,16 +51,16 @@ MAX_INLINE_UNDO_ROWS = 500
 COLUMNS = (
     Column(
         gettext_lazy("文件"),
-        lambda row: Cell(row.name or IMPORT_TYPES[row.kind].title, reverse("imports:one", args=[row.uuid])),
+        lambda source: Cell(source.name or IMPORT_TYPES[source.kind].title, reverse("imports:one", args=[source.uuid])),
     ),
-    Column(gettext_lazy("类别"), lambda row: IMPORT_TYPES[row.kind].title),
+    Column(gettext_lazy("类别"), lambda source: IMPORT_TYPES[source.kind].title),
     Column(gettext_lazy("导入时间"), "at", sort="at"),
     Column(gettext_lazy("经办人"), "importer"),
     Column(gettext_lazy("新增行"), "new", sort="new", numeric=True),
     Column(gettext_lazy("修改行"), "changed", sort="changed", numeric=True),
     Column(gettext_lazy("未变行"), "same", numeric=True),
     Column(gettext_lazy("退回行"), "left_out", sort="left_out", numeric=True),
-    Column(gettext_lazy("状态"), lambda row: row.get_state_display()),
+    Column(gettext_lazy("状态"), lambda source: source.get_state_display()),
 )
 _next_steps: Registry[str, Callable[[Viewer], Link | None]] = Registry()
 
@@ -77,6 +77,7 @@ def list_past_imports(request: Request) -> HttpResponse:
     kinds = [kind for kind in list_import_types() if viewer.can_somewhere(kind.verb)]
     if not kinds:
         raise Http404
+
     listing = Listing(
         title=TITLE,
         rows=gate.filter_visible(Import.objects.order_by("-at", "-pk"), viewer, "list"),
@@ -91,14 +92,14 @@ def list_past_imports(request: Request) -> HttpResponse:
         export=Export(NOBODY),
         empty=_("暂无导入记录"),
     )
-    offered = [kind for kind in kinds if get_feature_switches().is_enabled_for(f"imports:{kind.code}", viewer)]
-    return serve_list(request, listing, "imports/past.html", {"kinds": offered})
+    enabled_kinds = [kind for kind in kinds if get_feature_switches().is_enabled_for(f"imports:{kind.code}", viewer)]
+    return serve_list(request, listing, "imports/past.html", {"kinds": enabled_kinds})
 
 
 def _attach_importer_names(rows: list[Import]) -> list[Import]:
-    called = get_public_actor_names(row.by for row in rows)
-    for row in rows:
-        vars(row)["importer"] = called.get(row.by, "")
+    actor_names = get_public_actor_names(source.by for source in rows)
+    for source in rows:
+        vars(source)["importer"] = actor_names.get(source.by, "")
     return rows
 
 
@@ -106,12 +107,12 @@ def _build_import_context(source: Import, request: Request) -> dict[str, Any]:
     viewer = request.viewer
     now = timezone.now()
     problems = _list_rejected_row_problems(source, viewer)
-    called = get_public_actor_names([source.by, source.undone_by])
+    actor_names = get_public_actor_names([source.by, source.undone_by])
     return {
         "import": source,
         "kind": IMPORT_TYPES[source.kind],
-        "who": called.get(source.by, ""),
-        "undone_by": called.get(source.undone_by, ""),
+        "who": actor_names.get(source.by, ""),
+        "undone_by": actor_names.get(source.undone_by, ""),
         "problems": problems,
         "page": Paginator(problems, PAGE_SIZE).get_page(request.GET.get("page")),
         "undoable": _is_undoable(source),
@@ -123,8 +124,8 @@ def _build_import_context(source: Import, request: Request) -> dict[str, Any]:
 
 
 def _is_undoable(source: Import) -> bool:
-    stored = source.state in {Import.State.DONE, Import.State.PARTLY}
-    return stored and (source.made.exists() or source.changes.exists())
+    is_stored = source.state in {Import.State.DONE, Import.State.PARTLY}
+    return is_stored and (source.made.exists() or source.changes.exists())
 
 
 @declare_page_access(signed_in=True, post=True)
@@ -148,8 +149,8 @@ def show_import(request: Request, uuid: UUID) -> HttpResponse:
         success="",
         icon="undo-2",
     )
-    again = Link(_("继续导入"), reverse(f"imports:{source.kind}"), "upload")
-    return serve_record(request, record, {"undo": action}, links=[again])
+    upload_link = Link(_("继续导入"), reverse(f"imports:{source.kind}"), "upload")
+    return serve_record(request, record, {"undo": action}, links=[upload_link])
 
 
 def _list_rejected_row_problems(source: Import, viewer: Viewer) -> list[RowProblem]:
@@ -178,4 +179,5 @@ def _undo_now_or_in_background(source: Import, by: Viewer) -> str:
                 return reverse("jobs:progress", args=[job.uuid])
     else:
         undoing.undo_whole_import(source, by=by, now=now)
+
     return reverse("imports:one", args=[source.uuid])

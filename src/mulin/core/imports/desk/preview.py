@@ -44,25 +44,32 @@ from mulin.core.web.submit import get_form_status_code, refusal_as_message
 MOST_COLUMN_OFFERS = 20
 PAGE_SIZE = 100
 MAP_EDIT_PERMISSION = "map.edit"
-MAP_RADIUS_METRES = 800  # metres shown round a point, so that the other maps' places for it are in the picture too
-MAX_INLINE_ROWS = 500  # rows that are checked and written while one waits; more are brought in in the background
+MAP_RADIUS_METRES = 800  # wide enough to show where the other coordinate systems would put the point
+MAX_INLINE_ROWS = 500  # longer lists are imported in the background
 
 
 @declare_page_access(signed_in=True, post=True)
 def preview_upload(request: Request, uuid: UUID) -> HttpResponse:
     """Preview what an uploaded list would do; a POST imports its valid rows."""
-    there = Import.objects.filter(upload=uuid, by=request.viewer.ref).first()
-    if there is not None:  # pressed twice, or the browser's way back
-        return show_import(request, there.uuid) if request.method == "GET" else redirect("imports:one", there.uuid)
+    finished_import = Import.objects.filter(upload=uuid, by=request.viewer.ref).first()
+    if finished_import is not None:  # a double click, or the browser's back button
+        return (
+            show_import(request, finished_import.uuid)
+            if request.method == "GET"
+            else redirect("imports:one", finished_import.uuid)
+        )
+
     upload, kind = get_own_upload_or_404(request, uuid)
     if request.method == "POST" and {"instead", "sheet", "coordinates"} & request.POST.keys():
         return _update_upload_options(request, upload)
+
     try:
         sheet = rejected_rows.strip_error_column_and_example_rows(
             read_spreadsheet(upload.data, sheet=upload.sheet, longest=kind.longest)
         )
-    except WhichSheet as which:
-        return _choose_worksheets_to_import(request, upload, kind, which.names)
+    except WhichSheet as error:
+        return _choose_worksheets_to_import(request, upload, kind, error.names)
+
     if (
         kind.points
         and not upload.coordinates
@@ -71,6 +78,7 @@ def preview_upload(request: Request, uuid: UUID) -> HttpResponse:
         upload = replace(upload, coordinates=told)
         kind = with_coordinate_system(kind, told)
         staging.save_upload_metadata(upload)
+
     return _preview_or_import_worksheet(request, upload, kind, sheet)
 
 
@@ -78,17 +86,25 @@ def _choose_worksheets_to_import(
     request: Request, upload: staging.StagedUpload, kind: ImportType, names: tuple[str, ...]
 ) -> HttpResponse:
     """Offer the sheets of a workbook, or go on to the next sheet when all are being imported."""
-    offers = workbooks.list_sheet_choices(names, by=request.viewer, verb=kind.verb)
-    wanted = request.POST.get("next_sheet")
+    sheet_choices = workbooks.list_sheet_choices(names, by=request.viewer, verb=kind.verb)
+    next_sheet = request.POST.get("next_sheet")
     if "all_sheets" in request.POST:
-        upload = workbooks.queue_worksheets_for_import(upload, offers)
-        wanted = next(iter(upload.waiting), None)
-    if wanted in upload.waiting:
+        upload = workbooks.queue_worksheets_for_import(upload, sheet_choices)
+        next_sheet = next(iter(upload.waiting), None)
+
+    if next_sheet in upload.waiting:
         return redirect(
-            "imports:staged", workbooks.stage_queued_worksheet_as_upload(upload, wanted, now=timezone.now()).uuid
+            "imports:staged", workbooks.stage_queued_worksheet_as_upload(upload, next_sheet, now=timezone.now()).uuid
         )
-    barred = [one.name for one in offers if not one.allowed]
-    context = {"upload": upload, "kind": kind, "names": names, "barred": barred, "allowed": len(barred) < len(names)}
+
+    barred_names = [choice.name for choice in sheet_choices if not choice.allowed]
+    context = {
+        "upload": upload,
+        "kind": kind,
+        "names": names,
+        "barred": barred_names,
+        "allowed": len(barred_names) < len(names),
+    }
     return render(request, "imports/which.html", context)
 
 
@@ -96,25 +112,29 @@ def _preview_or_import_worksheet(
     request: Request, upload: staging.StagedUpload, kind: ImportType, sheet: Sheet
 ) -> HttpResponse:
     """Render the parsed list, or store it if the posted form leaves no question open."""
-    last = remembered_choices.load_remembered_choices(kind.code, sheet.head, request.viewer).with_returned_columns(
-        sheet
-    )
-    form = _build_mapping_form(request, upload, kind, sheet, last)
-    draft = _apply_posted_answers(request, upload, sheet, form, last) if form.is_valid() else None
+    last_choices = remembered_choices.load_remembered_choices(
+        kind.code, sheet.head, request.viewer
+    ).with_returned_columns(sheet)
+    form = _build_mapping_form(request, upload, kind, sheet, last_choices)
+    draft = _apply_posted_answers(request, upload, sheet, form, last_choices) if form.is_valid() else None
+
     plan = None
     if draft and request.method == "POST":
         if _needs_preview_again(request, draft):
             return redirect(f"{request.path}?{urlencode(form.as_query())}")
+
         if not draft.open_questions:
-            chosen = last.with_latest_choices(sheet.head, form.get_column_mapping(), draft)
+            choices = last_choices.with_latest_choices(sheet.head, form.get_column_mapping(), draft)
             _save_choices_with_upload(upload, sheet, draft)
             if len(draft.sheet.lines) > MAX_INLINE_ROWS or kind.partly:
                 return _queue_import_job(request, upload, form, draft)
-            plan, source = _store_valid_rows(request, upload, kind, draft, chosen)
+            plan, source = _store_valid_rows(request, upload, kind, draft, choices)
             if source is not None:
                 return redirect("imports:one", source.uuid)
+
     if draft and plan is None:
         plan = _build_preview_plan(kind, draft)
+
     context = {"upload": upload, "kind": kind, "form": form, "plan": plan, "draft": draft}
     context |= _build_preview_context(
         request, upload, kind, draft.sheet if draft else sheet, draft.mapped if draft else {}
@@ -127,11 +147,13 @@ def _preview_or_import_worksheet(
             if (url := kind.offer_column(heading, request.viewer, request.path))
         ]
         context["readings"] = build_parsed_preview(kind.code, draft, plan)
-    context["doubts"] = [] if form.chosen else _list_fields_with_ambiguous_columns(kind, sheet, last)
+
+    context["doubts"] = [] if form.chosen else _list_fields_with_ambiguous_columns(kind, sheet, last_choices)
     if draft and plan and not context["doubts"]:
         awaits_map = context.get("maps") and not upload.coordinates
         context |= {"asks": bool(draft.asked), "can_store": plan.good and not (draft.open_questions or awaits_map)}
-    context["remembered"] = not form.chosen and bool(last.columns)
+
+    context["remembered"] = not form.chosen and bool(last_choices.columns)
     context |= _paginate_problems(request, plan.problems if plan else staging.load_upload_problems(upload.uuid))
     return render(request, "imports/staged.html", context, status=get_form_status_code(request))
 
@@ -151,12 +173,13 @@ def _update_upload_options(request: Request, upload: staging.StagedUpload) -> Ht
     kind = IMPORT_TYPES.get(request.POST.get("instead", upload.kind))
     if kind is not None and request.viewer.can_somewhere(kind.verb):
         sheet = request.POST.get("sheet", upload.sheet)[:120]
-        asked = request.POST.get("coordinates", "")
-        coordinates = asked if asked in CoordinateSystem else upload.coordinates
+        posted_system = request.POST.get("coordinates", "")
+        coordinates = posted_system if posted_system in CoordinateSystem else upload.coordinates
         answers = upload.answers if (kind.code, sheet) == (upload.kind, upload.sheet) else {}
         staging.save_upload_metadata(
             replace(upload, kind=kind.code, sheet=sheet, coordinates=coordinates, answers=answers)
         )
+
     return redirect("imports:staged", upload.uuid)
 
 
@@ -165,30 +188,32 @@ def _apply_posted_answers(
     upload: staging.StagedUpload,
     sheet: Sheet,
     form: ColumnMappingForm,
-    last: remembered_choices.RememberedChoices,
+    last_choices: remembered_choices.RememberedChoices,
 ) -> ImportDraft:
     """Run the import's questions with the posted answers, saving these with the upload."""
-    ask = partial(
+    prepare_draft = partial(
         prepare_import_draft,
         IMPORT_TYPES[upload.kind],
         sheet,
         form.get_column_mapping(),
         by=request.viewer,
         community=form.get_default_community(),
-        remembered=last.answers,
+        remembered=last_choices.answers,
     )
-    given = upload.answers
-    draft = ask(given=given)
+    answers = upload.answers
+    draft = prepare_draft(given=answers)
+
     while True:  # an answer may bring up another question, which the same form may answer
         questions = [one.question for one in draft.asked.values()]
         posted = {
             one.key: value for one in questions if (value := one.find_choice(request.POST.get(one.field_name, "")))
         }
-        if posted.items() <= given.items():
+        if posted.items() <= answers.items():
             return draft
-        given = given | posted
-        staging.save_upload_metadata(replace(upload, answers=given))
-        draft = ask(given=given)
+
+        answers = answers | posted
+        staging.save_upload_metadata(replace(upload, answers=answers))
+        draft = prepare_draft(given=answers)
 
 
 def _needs_preview_again(request: Request, draft: ImportDraft) -> bool:
@@ -208,20 +233,20 @@ def _build_mapping_form(
     upload: staging.StagedUpload,
     kind: ImportType,
     sheet: Sheet,
-    last: remembered_choices.RememberedChoices,
+    last_choices: remembered_choices.RememberedChoices,
 ) -> ColumnMappingForm:
     own = list_communities().filter(request.viewer.build_scope_filter(kind.verb, "path"))
     given: Any = request.POST if request.method == "POST" else request.GET if request.GET.get("mapped") else None
     if given is None:
-        given = ColumnMappingForm.build_form_data(kind.fields, last.choose_columns(kind.fields, sheet.head))
+        given = ColumnMappingForm.build_form_data(kind.fields, last_choices.choose_columns(kind.fields, sheet.head))
         given["whose"] = workbooks.choose_default_community(upload, list(own.values_list("code", flat=True)))
     return ColumnMappingForm(given, wanted=kind.fields, head=sheet.head, communities=own)
 
 
 def _build_preview_plan(kind: ImportType, draft: ImportDraft) -> ImportPlan:
     """Validate a list for the preview; only the first rows of a long one, unless it has quantities to total."""
-    job = kind.make(by=draft.by, now=timezone.now(), community=draft.community)
-    return job.check(
+    importer = kind.make(by=draft.by, now=timezone.now(), community=draft.community)
+    return importer.check(
         draft.sheet if kind.previews_all_rows else draft.sheet.slice_rows(0, MAX_INLINE_ROWS), draft.mapped
     )
 
@@ -229,7 +254,7 @@ def _build_preview_plan(kind: ImportType, draft: ImportDraft) -> ImportPlan:
 def _build_preview_context(
     request: Request, upload: staging.StagedUpload, kind: ImportType, sheet: Sheet, mapped: Mapped
 ) -> dict[str, Any]:
-    other = suggest_import_type(kind, sheet.head)
+    better_kind = suggest_import_type(kind, sheet.head)
     return {
         "rows": len(sheet.lines),
         "tree_columns": [_("楼栋或组"), _("单元"), _("门牌数"), _("名单行数")],
@@ -238,7 +263,7 @@ def _build_preview_context(
         "earlier": history.find_previous_import(upload.data, kind.code, upload.sheet),
         "workbook": upload.digest
         and workbooks.find_unfinished_workbook(upload.digest, by=request.viewer, now=timezone.now()),
-        "other": other if other and request.viewer.can_somewhere(other.verb) else None,
+        "other": better_kind if better_kind and request.viewer.can_somewhere(better_kind.verb) else None,
         "maps": _build_map_previews(request, sheet, mapped) if kind.points else [],
     }
 
@@ -259,20 +284,20 @@ def _build_map_previews(request: Request, sheet: Sheet, mapped: Mapped) -> list[
 
 
 def _list_fields_with_ambiguous_columns(
-    kind: ImportType, sheet: Sheet, last: remembered_choices.RememberedChoices
+    kind: ImportType, sheet: Sheet, last_choices: remembered_choices.RememberedChoices
 ) -> list[tuple[Any, tuple[str, ...]]]:
     """List the fields that several columns could hold and that no remembered choice settles."""
-    labels = {one.code: one.label for one in kind.fields}
+    labels = {field.code: field.label for field in kind.fields}
     return [
         (labels[code], names)
         for code, names in find_ambiguous_fields(kind.fields, sheet.head).items()
-        if code not in last.columns
+        if code not in last_choices.columns
     ]
 
 
 def _paginate_problems(request: Request, problems: list[Any]) -> dict[str, Any]:
     page = Paginator(problems, PAGE_SIZE).get_page(request.GET.get("page"))
-    return {"problems": problems, "left_out": len({one.line for one in problems}), "page": page}
+    return {"problems": problems, "left_out": len({problem.line for problem in problems}), "page": page}
 
 
 def _store_valid_rows(
@@ -285,12 +310,13 @@ def _store_valid_rows(
     """Revalidate and store the valid rows exactly once; no import results if none is valid or the write is refused."""
     by = request.viewer
     now = timezone.now()
-    key = f"import:{upload.uuid}"
+    token = f"import:{upload.uuid}"
     with refusal_as_message(request):
         with transaction.atomic():
-            earlier = idempotency.claim_form_token(key, now=now)
-            if earlier is not None:
-                return None, Import.objects.get(uuid=earlier)
+            earlier_uuid = idempotency.claim_form_token(token, now=now)
+            if earlier_uuid is not None:
+                return None, Import.objects.get(uuid=earlier_uuid)
+
             source = history.create_import_record(
                 kind=kind.code,
                 name=upload.name,
@@ -311,18 +337,22 @@ def _store_valid_rows(
                 leave_out=True,
                 source=source,
             )
-            if plan.rows == len({one.line for one in plan.problems}):
+            if plan.rows == len({problem.line for problem in plan.problems}):
                 # No row is valid: roll back the `Import` row and the idempotency claim, so that the user can try
                 # again.
                 transaction.set_rollback(True)
                 return plan, None
+
             history.mark_import_done(source)
-            idempotency.store_form_token_result(key, str(source.uuid))
+            idempotency.store_form_token_result(token, str(source.uuid))
+
         if plan.problems:
             staging.save_upload_problems(upload.uuid, plan.problems)
         else:
             staging.delete_staged_upload(upload.uuid)
+
         return plan, source
+
     return None, None
 
 
@@ -331,20 +361,23 @@ def _queue_import_job(
 ) -> HttpResponse:
     """Queue a long list for import in the background; a double submission creates only one job."""
     now = timezone.now()
-    place = form.get_default_community()
-    pressed = "".join(sign for sign in request.POST.get("key", "")[:32] if sign.isascii() and sign.isalnum())
+    community = form.get_default_community()
+    click_key = "".join(
+        character for character in request.POST.get("key", "")[:32] if character.isascii() and character.isalnum()
+    )
     with transaction.atomic():
         job = jobs.enqueue_job(
             IMPORT_JOB,
             by=request.viewer,
             now=now,
-            key=f"{IMPORT_JOB}:{upload.uuid}:{pressed}",
+            key=f"{IMPORT_JOB}:{upload.uuid}:{click_key}",
             facts={
                 "upload": upload.uuid,
                 "list": upload.kind,
                 "rows": len(draft.sheet.lines),
                 "columns": form.get_column_mapping(),
-                "whose": place.path if place else "",
+                "whose": community.path if community else "",
             },
         )
+
     return redirect("jobs:progress", job.uuid)

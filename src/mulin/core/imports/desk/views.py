@@ -40,9 +40,10 @@ def build_upload_view(kind: ImportType) -> View:
 
 def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
     viewer = request.viewer
-    may = viewer.can_somewhere(kind.verb)
-    if request.method == "POST" and not may:
+    may_import = viewer.can_somewhere(kind.verb)
+    if request.method == "POST" and not may_import:
         raise Http404
+
     form = UploadForm(request.POST or None, request.FILES or None)
     if form.is_valid():
         file = form.cleaned_data["file"]
@@ -51,10 +52,11 @@ def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
             read_spreadsheet(data, longest=kind.longest)
         except WhichSheet:
             return _stage_upload_and_redirect(request, kind, data, file.name)
-        except BadTable as bad:
-            form.add_error("file", str(bad))
+        except BadTable as error:
+            form.add_error("file", str(error))
         else:
             return _stage_upload_and_redirect(request, kind, data, file.name)
+
     context = {
         "form": form,
         "kind": kind,
@@ -66,7 +68,7 @@ def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
         ],
         "template_url": _get_template_url(kind),
         "columns": hints.list_column_hints(kind),
-        "roles": [] if may else [str(role.name) for role in ROLES.values() if kind.verb in role.verbs],
+        "roles": [] if may_import else [str(role.name) for role in ROLES.values() if kind.verb in role.verbs],
     }
     return render(request, "imports/upload.html", context, status=get_form_status_code(request))
 
@@ -122,16 +124,16 @@ def download_import_template(request: Request, kind: str) -> HttpResponse:  # no
 def get_own_upload_or_404(request: Request, uuid: UUID) -> tuple[staging.StagedUpload, ImportType]:
     """Return the user's own staged upload and its import type, or raise Http404."""
     viewer = request.viewer
-    staged = staging.find_staged_upload(uuid, owner=viewer.ref, now=timezone.now())
-    if staged is None or not viewer.can_somewhere(IMPORT_TYPES[staged.kind].verb):
+    upload = staging.find_staged_upload(uuid, owner=viewer.ref, now=timezone.now())
+    if upload is None or not viewer.can_somewhere(IMPORT_TYPES[upload.kind].verb):
         raise Http404
-    return staged, with_coordinate_system(IMPORT_TYPES[staged.kind], staged.coordinates)
+    return upload, with_coordinate_system(IMPORT_TYPES[upload.kind], upload.coordinates)
 
 
 def _list_extra_columns_errors_request(kind: ImportType, problems: Sequence[RowProblem]) -> list[str]:
     """List the columns, absent from the blank template, that the error messages ask the user to fill in."""
-    labels = (str(one.label) for one in kind.fields if not one.offered)
-    return [label for label in labels if any(f"“{label}”" in one.what for one in problems)]
+    labels = (str(field.label) for field in kind.fields if not field.offered)
+    return [label for label in labels if any(f"“{label}”" in problem.what for problem in problems)]
 
 
 @declare_page_access(signed_in=True)

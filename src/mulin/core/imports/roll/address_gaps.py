@@ -52,22 +52,24 @@ def _lacks_building(draft: ImportDraft, line: SheetRow) -> bool:
     if not draft.get_row_text(line, "unit"):
         return re.fullmatch(r"\d{3,4}室?|.单元.*", door) is not None
 
-    written = address.parse_address(door)
-    return not (written and written.door)
+    parsed_address = address.parse_address(door)
+    return not (parsed_address and parsed_address.door)
 
 
 def _list_address_like_columns(draft: ImportDraft) -> list[int]:
     """Return the unread columns whose heading or cells look like part of a resident's own address."""
-    unread = set(draft.unread_columns)
+    unread_headings = set(draft.unread_columns)
     columns = []
     for column, heading in enumerate(draft.sheet.head):
-        core = find_core_heading(heading)
-        if heading not in unread or (core and core.word == "户籍地址"):
+        core_heading = find_core_heading(heading)
+        if heading not in unread_headings or (core_heading and core_heading.word == "户籍地址"):
             continue
 
         texts = [text for line in draft.sheet.lines[:SAMPLED_ROWS] if (text := line.cells[column].text)]
         is_named_so = _PLACE_HEADING.search(normalize_heading(heading)) and re.search(r"\d", "".join(texts))
-        if (is_named_so and not (core and core.word == "电话")) or any(map(_PLACE_TEXT.fullmatch, texts)):
+        if (is_named_so and not (core_heading and core_heading.word == "电话")) or any(
+            map(_PLACE_TEXT.fullmatch, texts)
+        ):
             columns.append(column)
     return columns
 
@@ -87,14 +89,16 @@ def _ask_for_door_column(draft: ImportDraft) -> None:
         return
 
     has_buildings = _has_values(draft, "building")
-    no_door = _("没有门牌，新增居民只登记到楼栋") if has_buildings else _("不导入门牌，新增居民只登记到社区（村）")
+    no_door_label = (
+        _("没有门牌，新增居民只登记到楼栋") if has_buildings else _("不导入门牌，新增居民只登记到社区（村）")
+    )
 
     if columns:
-        question = ImportQuestion("", _("未识别到门牌列，请选择门牌所在的列。"), ((NONE, no_door),))
+        question = ImportQuestion("", _("未识别到门牌列，请选择门牌所在的列。"), ((NONE, no_door_label),))
         ask_to_choose_column(draft, draft.get_field("door"), columns, question)
         return
 
-    choices = ((NONE, no_door), (BACK, _("退回这些行，修改后再导入")))
+    choices = ((NONE, no_door_label), (BACK, _("退回这些行，修改后再导入")))
     question = ImportQuestion("door:none", _("该名单没有门牌，是否继续导入？"), choices, default=NONE)
     if draft.ask_question(question) == BACK:
         for line in draft.sheet.lines:
@@ -110,46 +114,46 @@ def _ask_for_building_column(draft: ImportDraft) -> None:
 
 def ask_about_rows_without_door(draft: ImportDraft) -> None:
     """Ask about the rows that name no door, in a list whose other rows do."""
-    lines = [line.number for line in draft.sheet.lines if not draft.get_row_text(line, "door")]
-    if len(lines) in {0, len(draft.sheet.lines)}:
+    line_numbers = [line.number for line in draft.sheet.lines if not draft.get_row_text(line, "door")]
+    if len(line_numbers) in {0, len(draft.sheet.lines)}:
         return
 
     choices = [(NONE, _("继续导入，新增居民不登记门牌")), (BACK, _("退回这些行，修改后再导入"))]
     if not draft.sheet.partial:  # rows that were sent back no longer stand below their neighbours
         choices.insert(0, (ABOVE, _("与上一行为同一户，沿用其门牌")))
-    text = _("%(lines)s未填写门牌，如何处理？") % {"lines": format_line_numbers(lines)}
+    text = _("%(lines)s未填写门牌，如何处理？") % {"lines": format_line_numbers(line_numbers)}
     answer = draft.ask_question(ImportQuestion("door:empty", text, tuple(choices), default=NONE, remember=False))
 
     if answer == ABOVE:
-        _copy_addresses_from_above(draft, lines)
+        _copy_addresses_from_above(draft, line_numbers)
     elif answer == BACK:
-        for number in lines:
+        for number in line_numbers:
             draft.reject_row(number, "door", _("请填写门牌。"))
     else:
-        draft.add_note(_("%(lines)s未填写门牌，新增居民将没有门牌。") % {"lines": format_line_numbers(lines)})
+        draft.add_note(_("%(lines)s未填写门牌，新增居民将没有门牌。") % {"lines": format_line_numbers(line_numbers)})
 
 
 def _copy_addresses_from_above(draft: ImportDraft, numbers: Sequence[int]) -> None:
-    wanted = set(numbers)
-    above: dict[str, str] = {}
+    numbers_without_door = set(numbers)
+    address_above: dict[str, str] = {}
     for line in draft.all_lines:
-        own = {code: draft.get_row_text(line, code) for code in ADDRESS_FIELDS}
-        is_same_house = all(text in {"", above.get(code)} for code, text in own.items())
-        if line.number not in wanted:
-            above = own
-        elif above.get("door") and is_same_house:
-            for code, text in above.items():
+        own_address = {code: draft.get_row_text(line, code) for code in ADDRESS_FIELDS}
+        is_same_house = all(text in {"", address_above.get(code)} for code, text in own_address.items())
+        if line.number not in numbers_without_door:
+            address_above = own_address
+        elif address_above.get("door") and is_same_house:
+            for code, text in address_above.items():
                 draft.set_text(line.number, code, text)
         else:
             draft.reject_row(line.number, "door", _("请填写门牌。"))
-            above = {}
+            address_above = {}
 
 
 def ask_about_short_addresses(draft: ImportDraft) -> None:
     """Ask about newcomers whose address ends at the building, or lacks the entrance that others in it have."""
-    roomless = [line for line in draft.sheet.lines if _BUILDING_ALONE.search(draft.get_row_text(line, "door"))]
+    rows_without_room = [line for line in draft.sheet.lines if _BUILDING_ALONE.search(draft.get_row_text(line, "door"))]
     text = _("%(lines)s的住址缺少房号，如何处理？")
-    _ask_about_missing_part(draft, roomless, "door:room", text, _("请填写门牌。"))
+    _ask_about_missing_part(draft, rows_without_room, "door:room", text, _("请填写门牌。"))
 
     text = _("%(lines)s的住址缺少单元，而同一幢的其他行已填写，如何处理？")
     _ask_about_missing_part(draft, _list_rows_without_entrance(draft), "door:entrance", text, _("请填写单元。"))
@@ -161,22 +165,22 @@ def _list_rows_without_entrance(draft: ImportDraft) -> list[SheetRow]:
     for line in draft.sheet.lines:
         rows_by_cells[tuple(draft.get_row_text(line, code) for code in ADDRESS_FIELDS)].append(line)
 
-    with_entrances = set()
+    buildings_with_entrances = set()
     rows_by_building: dict[tuple[str, ...], list[SheetRow]] = defaultdict(list)
     for cells, lines in rows_by_cells.items():
         row = ImportRow(dict(zip(ADDRESS_FIELDS, cells, strict=True)))
-        written = None
+        parsed_address = None
         with suppress(Wrong):  # reported when the row is checked
-            written = address.parse_address(join_address_cells(row))
-        if written is None or not written.door:
+            parsed_address = address.parse_address(join_address_cells(row))
+        if parsed_address is None or not parsed_address.door:
             continue
 
-        building = (row.text("community"), written.compound, written.building)
-        if written.unit:
-            with_entrances.add(building)
+        building = (row.text("community"), parsed_address.compound, parsed_address.building)
+        if parsed_address.unit:
+            buildings_with_entrances.add(building)
         else:
             rows_by_building[building] += lines
-    return [line for building in with_entrances for line in rows_by_building[building]]
+    return [line for building in buildings_with_entrances for line in rows_by_building[building]]
 
 
 def _ask_about_missing_part(draft: ImportDraft, lines: Sequence[SheetRow], key: str, text: str, advice: str) -> None:

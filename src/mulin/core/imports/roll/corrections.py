@@ -51,8 +51,8 @@ class NewerCorrections:
         self._kept: list[str] = []
         self._handed_over: list[str] = []
         for batch in split_into_batches([] if self.takes_list else sorted(person_ids)):
-            for row in FormerValue.objects.filter(person__in=batch).order_by("pk"):
-                self._history[row.person_id].append(row)
+            for former_value in FormerValue.objects.filter(person__in=batch).order_by("pk"):
+                self._history[former_value.person_id].append(former_value)
 
     def keeps_stored_value(self, person_id: int, field: str, listed: object, who: str, label: object) -> bool:
         """Return whether the record keeps its value although the list gives another, and note that for the user."""
@@ -71,10 +71,10 @@ class NewerCorrections:
 
     def list_notes(self) -> Iterator[str]:
         """Yield the messages that say what was not taken from the list."""
-        kept = list(dict.fromkeys(self._kept))
-        if kept:
+        kept_values = list(dict.fromkeys(self._kept))
+        if kept_values:
             text = _("%(n)s 处内容已在档案中修改过，未按名单更新：%(names)s。")
-            yield text % {"n": len(kept), "names": _join_first_names(kept)}
+            yield text % {"n": len(kept_values), "names": _join_first_names(kept_values)}
         if self._handed_over:
             text = _("%(n)s 人的档案已转至其他社区，本次跳过：%(names)s。如已迁回，请联系该社区转回档案。")
             yield text % {"n": len(self._handed_over), "names": _join_first_names(self._handed_over)}

@@ -17,19 +17,21 @@ def fill_ditto_marks(draft: ImportDraft) -> None:
 
     A ditto below a gap is an error. So is one in a re-uploaded file of rejected rows, which were not adjacent.
     """
-    filled: set[int] = set()
+    filled_numbers: set[int] = set()
     for code in (code for code in ADDRESS_FIELDS if code in draft.mapped):
-        above: dict[int, str] = {}  # by the number of the line below
+        text_above: dict[int, str] = {}  # by the number of the line below
         for line in draft.all_lines:
             text = draft.get_row_text(line, code)
             if _DITTO.fullmatch(text):
-                text = "" if draft.sheet.partial else above.get(line.number, "")
+                text = "" if draft.sheet.partial else text_above.get(line.number, "")
                 if text:
                     draft.set_text(line.number, code, text)
-                    filled.add(line.number)
+                    filled_numbers.add(line.number)
                 else:
                     draft.reject_row(line.number, code, _("无法确定“同上”指哪一行，请填写完整。"))
-            above = {line.number + 1: text}
-    if filled:
-        said = _("%(n)s 行的住址为“同上”（首次出现在第 %(line)s 行），已按上一行读取。")
-        draft.add_note(said % {"n": len(filled), "line": min(filled)})
+
+            text_above = {line.number + 1: text}
+
+    if filled_numbers:
+        message = _("%(n)s 行的住址为“同上”（首次出现在第 %(line)s 行），已按上一行读取。")
+        draft.add_note(message % {"n": len(filled_numbers), "line": min(filled_numbers)})

@@ -69,14 +69,14 @@ def _read_use_column(draft: ImportDraft, column: int) -> None:
 
 def _read_phone_column(draft: ImportDraft, column: int) -> dict[str, str]:
     phones = {}
-    unreadable = []
+    unreadable_words = []
     for word in list_distinct_values(draft, column):
         try:
             phones[word] = "" if word.lower() in EMPTY_WORDS else parse_imported_phone(word)
         except Refusal:
-            unreadable.append(word)
+            unreadable_words.append(word)
 
-    ask_about_dropped_values(draft, column, unreadable)
+    ask_about_dropped_values(draft, column, unreadable_words)
     draft.add_preview_column(column, _("房东电话"), lambda text: phones.get(text, ""))
     return phones
 
@@ -89,9 +89,9 @@ def _read_owner_columns(draft: ImportDraft, finder: FactColumnFinder, column: in
 
     words = [word for word in list_distinct_values(draft, column) if word.lower() not in _NO_OWNER]
     owners = {word: split_off_phone(word) for word in words}
-    unreadable = [word for word, (name, _phone) in owners.items() if not _may_be_owner_name(name)]
-    owners = {word: owner for word, owner in owners.items() if word not in unreadable}
-    ask_about_dropped_values(draft, column, unreadable)
+    unreadable_words = [word for word, (name, _phone) in owners.items() if not _may_be_owner_name(name)]
+    owners = {word: owner for word, owner in owners.items() if word not in unreadable_words}
+    ask_about_dropped_values(draft, column, unreadable_words)
 
     for line in draft.sheet.lines:
         if owner := owners.get(line.cells[column].text):
@@ -99,6 +99,7 @@ def _read_owner_columns(draft: ImportDraft, finder: FactColumnFinder, column: in
             listed_phone = phones.get(line.cells[phone_columns[0]].text, "") if phone_columns else ""
             draft.set_text(line.number, OWNER, name)
             draft.set_text(line.number, OWNER_PHONE, listed_phone or phone)
+
     draft.add_preview_column(column, str(OWNER_NAME.label), lambda text: owners.get(text, ("",))[0])
 
 

@@ -48,7 +48,7 @@ class DwellingChanges:
     @property
     def homes(self) -> list[ResolvedHome]:
         """The homes that must exist before the changes are written."""
-        return [listed.home for listed in self._changes.values()]
+        return [listed_dwelling.home for listed_dwelling in self._changes.values()]
 
     def accept_row(self, row: ImportRow, home: ResolvedHome) -> bool:
         """Take a valid row's use and owner, and return whether they change anything."""
@@ -57,41 +57,51 @@ class DwellingChanges:
             return False
 
         title = f"{home.place.title}{home.door.code if home.door else ''}"
-        stored = self._stored.get(home.path) or Dwelling()
-        listed = self._changes.pop(home.path, None) or _ListedDwelling(home)
-        before = (listed.use, listed.owner)
+        stored_dwelling = self._stored.get(home.path) or Dwelling()
+        listed_dwelling = self._changes.pop(home.path, None) or _ListedDwelling(home)
+        values_before = (listed_dwelling.use, listed_dwelling.owner)
 
-        self._accept_use(row, title, stored, listed)
-        self._accept_owner(row, title, stored, listed)
-        if listed.use or listed.owner:
-            self._changes[home.path] = listed
-        return before != (listed.use, listed.owner)
+        self._accept_use(row, title, stored_dwelling, listed_dwelling)
+        self._accept_owner(row, title, stored_dwelling, listed_dwelling)
+        if listed_dwelling.use or listed_dwelling.owner:
+            self._changes[home.path] = listed_dwelling
+        return values_before != (listed_dwelling.use, listed_dwelling.owner)
 
-    def _keeps_stored_value(self, stored: Dwelling, value: object, title: str, label: str) -> bool:
-        is_kept = bool(value and stored.corrected_by_hand and not self._corrections.takes_list)
+    def _keeps_stored_value(self, stored_dwelling: Dwelling, value: object, title: str, label: str) -> bool:
+        is_kept = bool(value and stored_dwelling.corrected_by_hand and not self._corrections.takes_list)
         if is_kept:
             self._corrections.note_kept_value(title, label)
         return is_kept
 
-    def _accept_use(self, row: ImportRow, title: str, stored: Dwelling, listed: _ListedDwelling) -> None:
+    def _accept_use(
+        self, row: ImportRow, title: str, stored_dwelling: Dwelling, listed_dwelling: _ListedDwelling
+    ) -> None:
         use = row.text(USE)
-        if use in {"", stored.use, listed.use} or self._keeps_stored_value(stored, stored.use, title, _("房屋使用")):
+        if use in {"", stored_dwelling.use, listed_dwelling.use} or self._keeps_stored_value(
+            stored_dwelling, stored_dwelling.use, title, _("房屋使用")
+        ):
             return
 
-        listed.use = use
-        if stored.use:
-            row.note_change(title, _("房屋使用"), stored.get_use_display(), DoorUse(use).label)
+        listed_dwelling.use = use
+        if stored_dwelling.use:
+            row.note_change(title, _("房屋使用"), stored_dwelling.get_use_display(), DoorUse(use).label)
 
-    def _accept_owner(self, row: ImportRow, title: str, stored: Dwelling, listed: _ListedDwelling) -> None:
+    def _accept_owner(
+        self, row: ImportRow, title: str, stored_dwelling: Dwelling, listed_dwelling: _ListedDwelling
+    ) -> None:
         owner = GuestDetails(row.text(OWNER), row.text(OWNER_PHONE))
-        if not owner.name or (listed.owner and listed.owner.phone) or _is_stored_owner(owner, stored.owner):
+        if (
+            not owner.name
+            or (listed_dwelling.owner and listed_dwelling.owner.phone)
+            or _is_stored_owner(owner, stored_dwelling.owner)
+        ):
             return
 
-        if not self._keeps_stored_value(stored, stored.owner, title, _("房东")):
-            listed.owner = owner
-            if stored.owner:
-                old = f"{stored.owner.name} {mask_phone(stored.owner.phone)}"
-                row.note_change(title, _("房东"), old, f"{owner.name} {owner.phone}")
+        if not self._keeps_stored_value(stored_dwelling, stored_dwelling.owner, title, _("房东")):
+            listed_dwelling.owner = owner
+            if stored_dwelling.owner:
+                old_owner = f"{stored_dwelling.owner.name} {mask_phone(stored_dwelling.owner.phone)}"
+                row.note_change(title, _("房东"), old_owner, f"{owner.name} {owner.phone}")
 
     def write(self, journal: ImportJournal, *, by: Viewer, now: datetime) -> None:
         """Save the uses and owners; the doors must already exist."""
@@ -99,17 +109,20 @@ class DwellingChanges:
             journal.track_changes(Dwelling, [self._stored[path].pk for path in paths if path in self._stored])
             plain_uses = []
             for door in Place.objects.filter(path__in=paths):
-                listed = self._changes[door.path]
-                if door.path not in self._stored and listed.owner is None:
-                    plain_uses.append(Dwelling(door=door, use=listed.use or ""))
+                listed_dwelling = self._changes[door.path]
+                if door.path not in self._stored and listed_dwelling.owner is None:
+                    plain_uses.append(Dwelling(door=door, use=listed_dwelling.use or ""))
                     continue
-                dwelling = update_dwelling(door=door, use=listed.use, owner=listed.owner, by_hand=False, by=by, now=now)
+                dwelling = update_dwelling(
+                    door=door, use=listed_dwelling.use, owner=listed_dwelling.owner, by_hand=False, by=by, now=now
+                )
                 journal.track_created([dwelling])
+
             journal.track_created(Dwelling.objects.bulk_create(plain_uses))
 
 
-def _is_stored_owner(listed: GuestDetails, stored: Person | None) -> bool:
-    if stored is None or stored.name_key != build_name_key(listed.name):
+def _is_stored_owner(listed_owner: GuestDetails, stored_owner: Person | None) -> bool:
+    if stored_owner is None or stored_owner.name_key != build_name_key(listed_owner.name):
         return False
-    keeps_own_phone = bool(stored.phone) and not stored.guest
-    return keeps_own_phone or extract_phone_digits(listed.phone) in {"", extract_phone_digits(stored.phone)}
+    keeps_own_phone = bool(stored_owner.phone) and not stored_owner.guest
+    return keeps_own_phone or extract_phone_digits(listed_owner.phone) in {"", extract_phone_digits(stored_owner.phone)}

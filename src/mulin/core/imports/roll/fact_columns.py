@@ -21,7 +21,7 @@ from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 SKIP = "none"
 READ = "read"
-# about one column; more unknown words share one question
+# The limits for questions about one column's unknown words; beyond them, all words share one question.
 MOST_QUESTIONS = 6
 LONGEST_WORD = 20
 
@@ -41,14 +41,15 @@ class FactColumnFinder:
 
     def has_more(self) -> bool:
         """Return whether any column is not yet assigned to an import field or a resident attribute."""
-        taken = {*self._taken, *self._draft.mapped.values()}
-        return any(name and column not in taken for column, name in enumerate(self._draft.sheet.head))
+        taken_columns = {*self._taken, *self._draft.mapped.values()}
+        return any(name and column not in taken_columns for column, name in enumerate(self._draft.sheet.head))
 
     def claim_fact_columns(self, fact: Fact, *, several: bool = False) -> list[int]:
         """Claim a resident attribute's likeliest non-empty column, or with `several` all about the row's person."""
         draft = self._draft
         spellings = [key for key in self._heads.keys if key.startswith("是否") and find_fact_by_heading(key, [fact])]
         field = ImportField(fact.key, fact.headings[0], (*fact.headings, *spellings), others=RELATIVES, personal=True)
+
         owners = {
             column: ColumnOwner.UNSURE
             if owner is ColumnOwner.OWN and self._may_describe_emergency_contact(fact, column)
@@ -62,6 +63,7 @@ class FactColumnFinder:
                 :1
             ]
             own = [column for column in unsure if self._confirm_column_describes_resident(column, owners[column])]
+
         found = own if several else own[:1]
         self._taken.update(found)
         return found
@@ -74,22 +76,32 @@ class FactColumnFinder:
     def claim_column_beside(self, column: int, headings: Iterable[str]) -> list[int]:
         """Claim a column with one of these headings that follows the name of a relative or an owner, and so is hers."""
         keys = {normalize_heading(heading) for heading in headings}
-        following = range(column + 1, min(column + 3, len(self._heads.keys)))
-        return self._claim_free_columns(at for at in following if self._heads.keys[at] in keys)
+        next_columns = range(column + 1, min(column + 3, len(self._heads.keys)))
+        return self._claim_free_columns(
+            next_column for next_column in next_columns if self._heads.keys[next_column] in keys
+        )
 
     def _claim_free_columns(self, columns: Iterable[int]) -> list[int]:
-        taken = {*self._taken, *self._draft.mapped.values()}
+        taken_columns = {*self._taken, *self._draft.mapped.values()}
         lines = self._draft.sheet.lines
-        claimed = [at for at in columns if at not in taken and any(line.cells[at].text for line in lines)]
-        self._taken.update(claimed)
-        return claimed
+        claimed_columns = [
+            column
+            for column in columns
+            if column not in taken_columns and any(line.cells[column].text for line in lines)
+        ]
+        self._taken.update(claimed_columns)
+        return claimed_columns
 
     def _may_describe_emergency_contact(self, fact: Fact, column: int) -> bool:
         """Return whether a sex or relation column closely follows an emergency contact and may be about them."""
         if fact.key not in {"sex", "relation"} or "户主" in self._heads.keys[column]:
             return False
-        near = range(max(self._draft.mapped["name"] + 1, column - 3), column)
-        return any(is_contact_role(role) for at, role in self._heads.people.roles.items() if at in near)
+        preceding_columns = range(max(self._draft.mapped["name"] + 1, column - 3), column)
+        return any(
+            is_contact_role(role)
+            for role_column, role in self._heads.people.roles.items()
+            if role_column in preceding_columns
+        )
 
     def _confirm_column_describes_resident(self, column: int, owner: ColumnOwner) -> bool:
         head = self._draft.sheet.head
@@ -109,16 +121,24 @@ def ask_about_unknown_values(
     draft: ImportDraft, column: int, words: Sequence[str], choices: Iterable[tuple[str, str]]
 ) -> dict[str, str]:
     """Ask what a column's unrecognised values mean and return the answers; too many share one question."""
-    head = draft.sheet.head[column]
-    offered = (*choices, (SKIP, _("不导入此单元格")))
+    heading = draft.sheet.head[column]
+    offered_choices = (*choices, (SKIP, _("不导入此单元格")))
     # A question quotes its value, so long texts and texts with numbers to be masked share one question too.
     is_askable = all(len(word) <= LONGEST_WORD and mask_identity_numbers_in_text(word) == word for word in words)
-    if len(offered) == 1 or len(words) > MOST_QUESTIONS or not is_askable or head not in draft.unread_columns:
+    if (
+        len(offered_choices) == 1
+        or len(words) > MOST_QUESTIONS
+        or not is_askable
+        or heading not in draft.unread_columns
+    ):
         ask_about_dropped_values(draft, column, words)
         return {}
+
     text = _("“%(column)s”中的“%(word)s”对应哪一项？")
     questions = {
-        word: ImportQuestion(f"word:{head}:{word}", text % {"column": head, "word": word}, offered, default=SKIP)
+        word: ImportQuestion(
+            f"word:{heading}:{word}", text % {"column": heading, "word": word}, offered_choices, default=SKIP
+        )
         for word in words
     }
     return {word: answer for word, question in questions.items() if (answer := draft.ask_question(question)) != SKIP}

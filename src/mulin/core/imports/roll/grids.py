@@ -57,12 +57,14 @@ def _get_management_grid_name(names: dict[str, str], word: str) -> str:
     return names.get(word, "")
 
 
-def _clean_management_grid_name(word: str, homes: list[str]) -> str:
+def _clean_management_grid_name(word: str, community_names: list[str]) -> str:
     """Strip a leading community name from a management grid's name, and expand a bare number."""
     name = collapse_whitespace(word)
     name = next(
-        (rest for home in homes if (rest := name.removeprefix(home).strip(" -—·")) not in {name, "", "网格"}), name
+        (rest for home in community_names if (rest := name.removeprefix(home).strip(" -—·")) not in {name, "", "网格"}),
+        name,
     )
+
     key = normalize_grid_name(name)
     return f"第{key}网格" if key.isdecimal() and "网格" not in name else name
 
@@ -72,9 +74,9 @@ class GridAssignments:
 
     def __init__(self) -> None:
         self._known = GridMap()
-        self._homes: dict[str, tuple[str, int]] = {}
-        self._news: set[str] = set()
-        self._pending: tuple[str, str] | None = None
+        self._homes: dict[str, tuple[str, int]] = {}  # by home path: the grid's name, and the line that first gave it
+        self._news: set[str] = set()  # the paths of the communities in which a grid changes
+        self._pending: tuple[str, str] | None = None  # the person's name and the home path of the row being checked
 
     def check(self, row: ImportRow, who: str, path: str, *, gone: bool) -> None:
         """Refuse a second management grid for one flat; only accepted rows of people who have not left count."""
@@ -82,9 +84,13 @@ class GridAssignments:
         self._pending = None
         if not name or gone or path == get_community_path(path):
             return
-        first, line = self._homes.get(path, (name, row.line))
-        if normalize_grid_name(first) != normalize_grid_name(name):
-            raise Wrong("door", _("同一门牌在第 %(line)s 行属于%(grid)s，请核对网格。") % {"line": line, "grid": first})
+
+        first_name, first_line = self._homes.get(path, (name, row.line))
+        if normalize_grid_name(first_name) != normalize_grid_name(name):
+            raise Wrong(
+                "door",
+                _("同一门牌在第 %(line)s 行属于%(grid)s，请核对网格。") % {"line": first_line, "grid": first_name},
+            )
         self._pending = who, path
 
     def accept_row_grid(self, row: ImportRow, outcome: str) -> str:
@@ -93,15 +99,18 @@ class GridAssignments:
         self._pending = None
         if pending is None or not outcome or row.faults:
             return outcome
+
         (who, path) = pending
         name = row.text(GRID)
         self._homes.setdefault(path, (name, row.line))
         grid = self._known.find_grid(path)
         if grid and grid.name_key == normalize_grid_name(name):
             return outcome
+
         self._news.add(get_community_path(path))
         if grid or outcome != "new":
             row.note_change(who, _("网格"), grid and get_grid_title(grid), name)
+
         return "changed" if outcome == "same" else outcome
 
     def write(self, journal: ImportJournal, *, by: Viewer) -> None:

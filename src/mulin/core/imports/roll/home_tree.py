@@ -48,23 +48,29 @@ def plan_places_for_new_addresses(draft: ImportDraft) -> None:
     """Ask about unclear addresses, and give each row in a new building its position in the place tree."""
     if draft.open_questions or not {"door", "building"} & draft.mapped.keys():
         return
-    atlas = PlaceIndex(doors=False, buildings=True)
-    _infer_row_communities(draft, atlas)
-    _ask_if_worksheet_names_estate(draft, atlas)
-    if draft.community and not _may_create_places(draft, draft.community) and not atlas.has_buildings(draft.community):
-        said = _("%(place)s尚无楼栋。请由社区书记或街道办导入该名单，系统将按住址自动创建楼栋。")
-        draft.add_note(said % {"place": draft.community.title})
-    for community, homes in _collect_unregistered_homes(draft, atlas).items():
-        _CommunityPlanner(draft, atlas, community, homes).plan_new_places()
+
+    place_index = PlaceIndex(doors=False, buildings=True)
+    _infer_row_communities(draft, place_index)
+    _ask_if_worksheet_names_estate(draft, place_index)
+    if (
+        draft.community
+        and not _may_create_places(draft, draft.community)
+        and not place_index.has_buildings(draft.community)
+    ):
+        message = _("%(place)s尚无楼栋。请由社区书记或街道办导入该名单，系统将按住址自动创建楼栋。")
+        draft.add_note(message % {"place": draft.community.title})
+
+    for community, homes in _collect_unregistered_homes(draft, place_index).items():
+        _CommunityPlanner(draft, place_index, community, homes).plan_new_places()
 
 
 def _may_create_places(draft: ImportDraft, community: Place) -> bool:
     return draft.by.ref == SYSTEM.ref or draft.by.can("places.edit", community.path)
 
 
-def _infer_row_communities(draft: ImportDraft, atlas: PlaceIndex) -> None:
+def _infer_row_communities(draft: ImportDraft, place_index: PlaceIndex) -> None:
     """Give each row without a community the one that its address names in full."""
-    names = [place.name for place in atlas.by_path.values() if place.kind in COMMUNITIES]
+    names = [place.name for place in place_index.by_path.values() if place.kind in COMMUNITIES]
     for line in draft.sheet.lines if draft.community is None else ():
         if not draft.get_row_text(line, "community"):
             text = draft.get_row_text(line, "door")
@@ -74,73 +80,88 @@ def _infer_row_communities(draft: ImportDraft, atlas: PlaceIndex) -> None:
                 draft.set_text(line.number, "community", longest)
 
 
-def _ask_if_worksheet_names_estate(draft: ImportDraft, atlas: PlaceIndex) -> None:
+def _ask_if_worksheet_names_estate(draft: ImportDraft, place_index: PlaceIndex) -> None:
     """Ask whether a sheet named after an estate applies to its rows that name no estate."""
     name = collapse_whitespace(draft.sheet.name)
-    if "compound" in draft.mapped or not _ESTATE.fullmatch(name) or atlas.find_place_by_name(name, COMMUNITIES):
+    if "compound" in draft.mapped or not _ESTATE.fullmatch(name) or place_index.find_place_by_name(name, COMMUNITIES):
         return
+
     doors = {line.number: address.parse_address(draft.get_row_text(line, "door")) for line in draft.sheet.lines}
-    bare = [line for line, door in doors.items() if "building" in draft.mapped or (door and not door.compound)]
-    if not bare:
+    lines_without_estate = [
+        line for line, door in doors.items() if "building" in draft.mapped or (door and not door.compound)
+    ]
+    if not lines_without_estate:
         return
+
     text = _("工作表名为“%(name)s”。未填写小区的行是否都属于该小区？") % {"name": name}
     if (
         draft.ask_question(ImportQuestion(f"sheet:{name}", text, (("yes", _("是")), ("no", _("不是"))), default="no"))
         == "yes"
     ):
-        for line in bare:
+        for line in lines_without_estate:
             draft.set_text(line, "compound", name)
 
 
-def _collect_unregistered_homes(draft: ImportDraft, atlas: PlaceIndex) -> dict[Place, Homes]:
-    found: dict[Place, Homes] = defaultdict(dict)
-    read: dict[tuple[str, ...], tuple[Place | None, ParsedHome | None]] = {}
+def _collect_unregistered_homes(draft: ImportDraft, place_index: PlaceIndex) -> dict[Place, Homes]:
+    homes_by_community: dict[Place, Homes] = defaultdict(dict)
+    parsed_by_cells: dict[tuple[str, ...], tuple[Place | None, ParsedHome | None]] = {}
     for line in draft.sheet.lines:
         cells = tuple(draft.get_row_text(line, code) for code in ADDRESS_FIELDS)
-        if cells not in read:
-            read[cells] = None, None
+        if cells not in parsed_by_cells:
+            parsed_by_cells[cells] = None, None
             with suppress(Wrong):  # reported when the row is checked
-                read[cells] = _parse_unregistered_address(
-                    draft, atlas, ImportRow(dict(zip(ADDRESS_FIELDS, cells, strict=True)))
+                parsed_by_cells[cells] = _parse_unregistered_address(
+                    draft, place_index, ImportRow(dict(zip(ADDRESS_FIELDS, cells, strict=True)))
                 )
-        community, home = read[cells]
+
+        community, home = parsed_by_cells[cells]
         if community and home:
-            found[community][line.number] = home
-    return found
+            homes_by_community[community][line.number] = home
+
+    return homes_by_community
 
 
 def _parse_unregistered_address(
-    draft: ImportDraft, atlas: PlaceIndex, row: ImportRow
+    draft: ImportDraft, place_index: PlaceIndex, row: ImportRow
 ) -> tuple[Place | None, ParsedHome | None]:
-    named = row.text("community")
-    community = atlas.get_community(named, "community") if named else draft.community
+    community_name = row.text("community")
+    community = place_index.get_community(community_name, "community") if community_name else draft.community
     if community is None or community.kind not in COMMUNITIES or not _may_create_places(draft, community):
         return None, None
+
     if row.text("building").isdecimal():
         is_group = GROUP in normalize_heading(draft.sheet.head[draft.mapped["building"]]).replace("楼栋或组", "")
         row.texts["building"] += GROUP if is_group else "" if row.text("door") else "幢"
+
     text = join_address_cells(row)
-    houses = atlas.find_buildings(community, text)
-    if len(houses) == 1 and _is_certain_building_match(atlas, houses[0], text):
+    houses = place_index.find_buildings(community, text)
+    if len(houses) == 1 and _is_certain_building_match(place_index, houses[0], text):
         return None, None
-    home = parse_home_address(text, [atlas.by_path[atlas.get_parent_path(community.path)].name, community.name])
+
+    home = parse_home_address(
+        text, [place_index.by_path[place_index.get_parent_path(community.path)].name, community.name]
+    )
     if home is None or len(home.estate + home.house) > LONGEST_ESTATE or len(home.unit + home.door) >= LONGEST_CODE:
         return None, None
     if len(houses) > 1 and not (home.estate or home.house):  # validation asks the user to name the estate
         return None, None
+
     is_bare_number = home.house == community.name
     if is_bare_number and (community.kind != Kind.VILLAGE or "building" in draft.mapped or draft.sheet.divided):
         return None, None
+
     return community, home
 
 
-def _is_certain_building_match(atlas: PlaceIndex, house: Place, text: str) -> bool:
+def _is_certain_building_match(place_index: PlaceIndex, house: Place, text: str) -> bool:
     """Return whether a single matching building is certain: 3组 is not 3幢, and 桂花园 need not be 桂花园二期."""
-    written = address.parse_address(text)
-    above = atlas.by_path[atlas.get_parent_path(house.path)]
-    part = _PART.search(above.name_key) if above.kind not in COMMUNITIES else None
-    leaves_out_part = bool(part and written and written.compound and part[0] not in written.compound)
-    return address.matches_building_type(text, house.name) and not leaves_out_part
+    parsed_address = address.parse_address(text)
+    parent = place_index.by_path[place_index.get_parent_path(house.path)]
+    phase = _PART.search(parent.name_key) if parent.kind not in COMMUNITIES else None
+    leaves_out_phase = bool(
+        phase and parsed_address and parsed_address.compound and phase[0] not in parsed_address.compound
+    )
+    return address.matches_building_type(text, house.name) and not leaves_out_phase
 
 
 class _CommunityPlanner:
@@ -150,81 +171,112 @@ class _CommunityPlanner:
         self._draft = draft
         self._community = community
         self._homes = homes
-        below = [one for one in atlas.by_path.values() if get_community_path(one.path) == community.path != one.path]
-        self._estates = {one.path: one.name for one in below if one.kind != Kind.BUILDING}
+        places_below = [
+            place for place in atlas.by_path.values() if get_community_path(place.path) == community.path != place.path
+        ]
+        self._estates = {place.path: place.name for place in places_below if place.kind != Kind.BUILDING}
         self._buildings: dict[tuple[str, str], str] = {}  # names, by estate and by number or name
-        for one in below:
-            if one.kind == Kind.BUILDING:
-                estate = self._estates.get(atlas.get_parent_path(one.path), "")
-                self._buildings[estate, one.code] = self._buildings[estate, one.name_key] = one.name
+        for place in places_below:
+            if place.kind == Kind.BUILDING:
+                estate = self._estates.get(atlas.get_parent_path(place.path), "")
+                self._buildings[estate, place.code] = self._buildings[estate, place.name_key] = place.name
 
     def plan_new_places(self) -> None:
         """Ask about the community's new estates and buildings, and apply the answers to the rows."""
         self._unify_estate_names()
         self._ask_about_missing_estates()
+
         names = self._choose_building_names()
-        new = {key: name for key, name in names.items() if key not in self._buildings}
-        creates = bool(new) and self._ask_to_create_buildings(new)
+        new_buildings = {key: name for key, name in names.items() if key not in self._buildings}
+        may_create = bool(new_buildings) and self._ask_to_create_buildings(new_buildings)
         entrances = {(_get_building_key(home), home.door) for home in self._homes.values() if home.unit}
-        planned: dict[tuple[str, str], list[ParsedHome]] = defaultdict(list)
+        homes_by_building: dict[tuple[str, str], list[ParsedHome]] = defaultdict(list)
+
         for line, home in self._homes.items():
             key = _get_building_key(home)
             name = names[_get_building_key(home)]
-            if key in new and not creates:
+            if key in new_buildings and not may_create:
                 continue
+
             if home.word and not address.matches_building_type(f"1{home.word}", name):
-                said = _("此处的 %(n)s 已登记为“%(name)s”。如为另一地点，请在前面加上小区或自然村名称。")
-                self._draft.reject_row(line, "door", said % {"n": home.number, "name": name})
-            elif not home.unit and (key, home.door) in entrances and key in new:
-                said = _("%(house)s的 %(n)s 在其他行填写了单元，本行未填写，请注明单元。")
-                self._draft.reject_row(line, "door", said % {"house": name, "n": home.door})
+                message = _("此处的 %(n)s 已登记为“%(name)s”。如为另一地点，请在前面加上小区或自然村名称。")
+                self._draft.reject_row(line, "door", message % {"n": home.number, "name": name})
+            elif not home.unit and (key, home.door) in entrances and key in new_buildings:
+                message = _("%(house)s的 %(n)s 在其他行填写了单元，本行未填写，请注明单元。")
+                self._draft.reject_row(line, "door", message % {"house": name, "n": home.door})
             else:
                 self._draft.set_text(line, PLANNED, json.dumps([home.estate, home.number, name, home.unit, home.door]))
-                planned[key].append(home)
-        self._add_new_buildings_to_preview(names, {key: homes for key, homes in planned.items() if key in new})
+                homes_by_building[key].append(home)
 
-    def _ask_for_community(self, name: str, text: str, choices: list[tuple[str, str]], **more: str) -> str:
-        said = _("%(place)s：%(text)s") % {"place": self._community.title, "text": text}
-        return self._draft.ask_question(ImportQuestion(f"{name}:{self._community.code}", said, tuple(choices), **more))  # type: ignore[arg-type]
+        self._add_new_buildings_to_preview(
+            names, {key: homes for key, homes in homes_by_building.items() if key in new_buildings}
+        )
+
+    def _ask_for_community(self, name: str, text: str, choices: list[tuple[str, str]], **options: str) -> str:
+        question_text = _("%(place)s：%(text)s") % {"place": self._community.title, "text": text}
+        return self._draft.ask_question(
+            ImportQuestion(f"{name}:{self._community.code}", question_text, tuple(choices), **options)
+        )  # type: ignore[arg-type]
 
     def _unify_estate_names(self) -> None:
         """Give each estate one name: the registered one, or else the most frequent spelling."""
-        listed = [name for name, _n in Counter(home.estate for home in self._homes.values()).most_common() if name]
-        known = list(self._estates.values())
+        listed_names = [
+            name for name, _count in Counter(home.estate for home in self._homes.values()).most_common() if name
+        ]
+        registered_names = list(self._estates.values())
         names: dict[str, str] = {}
-        for name in (*known, *listed):
+        for name in (*registered_names, *listed_names):
             names.setdefault(build_estate_key(name), name)
-        written = set(map(build_estate_key, listed))
-        for first, second in combinations(list(names)[:MOST_COMPARED], 2):
-            if second in written and names[second] not in known and names[first] != names[second]:
-                if not is_similar_estate_name(first, second):
+
+        listed_keys = set(map(build_estate_key, listed_names))
+        for first_key, second_key in combinations(list(names)[:MOST_COMPARED], 2):
+            if (
+                second_key in listed_keys
+                and names[second_key] not in registered_names
+                and names[first_key] != names[second_key]
+            ):
+                if not is_similar_estate_name(first_key, second_key):
                     continue
-                text = _("“%(one)s”和“%(other)s”是否为同一地点？") % {"one": names[first], "other": names[second]}
-                choices = [("same", _("是，统一为“%(name)s”") % {"name": names[first]}), ("other", _("否，是两个地点"))]
-                pair = "|".join(sorted((first, second)))
+
+                text = _("“%(one)s”和“%(other)s”是否为同一地点？") % {
+                    "one": names[first_key],
+                    "other": names[second_key],
+                }
+                choices = [
+                    ("same", _("是，统一为“%(name)s”") % {"name": names[first_key]}),
+                    ("other", _("否，是两个地点")),
+                ]
+                pair = "|".join(sorted((first_key, second_key)))
                 if (
                     self._ask_for_community(f"same:{pair}", text, choices, default="other" if self._buildings else "")
                     == "same"
                 ):
-                    names[second] = names[first]
+                    names[second_key] = names[first_key]
+
         for line, home in self._homes.items():
             if home.estate:
-                estate = home.estate if home.estate in known else names[build_estate_key(home.estate)]
+                estate = home.estate if home.estate in registered_names else names[build_estate_key(home.estate)]
                 self._homes[line] = home._replace(estate=estate)
 
     def _ask_about_missing_estates(self) -> None:
         """Ask which estate the rows without one belong to, if other rows do name an estate."""
-        having: dict[tuple[bool, str], set[str]] = defaultdict(set)
+        # The empty number collects the estates of all buildings, or of all village groups.
+        estates_by_number: dict[tuple[bool, str], set[str]] = defaultdict(set)
         for home in self._homes.values():
             if home.estate:
-                having[home.is_group, home.number].add(home.estate)
-                having[home.is_group, ""].add(home.estate)
-        bare: dict[tuple[tuple[str, ...], bool], list[int]] = defaultdict(list)
+                estates_by_number[home.is_group, home.number].add(home.estate)
+                estates_by_number[home.is_group, ""].add(home.estate)
+
+        lines_by_candidates: dict[tuple[tuple[str, ...], bool], list[int]] = defaultdict(list)
         for line, home in self._homes.items():
-            if home.number and not home.estate and having[home.is_group, ""]:
-                same = having[home.is_group, home.number]
-                bare[tuple(sorted(same or having[home.is_group, ""])), bool(same)].append(line)
-        for (estates, is_taken), lines in bare.items():
+            if home.number and not home.estate and estates_by_number[home.is_group, ""]:
+                estates_with_number = estates_by_number[home.is_group, home.number]
+                lines_by_candidates[
+                    tuple(sorted(estates_with_number or estates_by_number[home.is_group, ""])),
+                    bool(estates_with_number),
+                ].append(line)
+
+        for (estates, is_taken), lines in lines_by_candidates.items():
             text = _("%(n)s 行未填写小区或自然村（首次出现在第 %(line)s 行），请选择其所在位置。")
             choices = [(name, name) for name in estates] + [(NONE, _("都不是，直接登记在社区（村）下"))] * (
                 not is_taken
@@ -244,17 +296,18 @@ class _CommunityPlanner:
 
     def _choose_building_names(self) -> dict[tuple[str, str], str]:
         """Name each building as registered or as most rows do; a bare 3-12 may mean a building or a village group."""
-        words: dict[tuple[str, str], Counter[str]] = defaultdict(Counter)
-        flats = set()
+        words_by_building: dict[tuple[str, str], Counter[str]] = defaultdict(Counter)
+        buildings_with_flats = set()
         for home in self._homes.values():
-            words[_get_building_key(home)].update([home.word] if home.word else [])
+            words_by_building[_get_building_key(home)].update([home.word] if home.word else [])
             if len(home.door) > 2:
-                flats.add(_get_building_key(home))
+                buildings_with_flats.add(_get_building_key(home))
+
         names = {}
-        for key, said in words.items():
+        for key, said in words_by_building.items():
             if key in self._buildings or not key[1].isascii():
                 names[key] = self._buildings.get(key, key[1])
-            elif said or key in flats or self._community.kind != Kind.VILLAGE:
+            elif said or key in buildings_with_flats or self._community.kind != Kind.VILLAGE:
                 names[key] = key[1] + (said.most_common(1)[0][0] if said else "幢")
             else:
                 text = _("3-12 这类门牌中，前面的数字表示组还是楼栋？")
@@ -263,17 +316,19 @@ class _CommunityPlanner:
                     == "group"
                 )
                 names[key] = key[1] + (GROUP if is_group else "幢")
+
         return names
 
-    def _ask_to_create_buildings(self, new: dict[tuple[str, str], str]) -> bool:
-        some = [estate + name for (estate, _number), name in new.items()]
-        named = _("、").join(sorted(some, key=build_natural_sort_key)[:MAX_NAMES_SHOWN]) + "…" * (
-            len(some) > MAX_NAMES_SHOWN
+    def _ask_to_create_buildings(self, new_buildings: dict[tuple[str, str], str]) -> bool:
+        full_names = [estate + name for (estate, _number), name in new_buildings.items()]
+        shown_names = _("、").join(sorted(full_names, key=build_natural_sort_key)[:MAX_NAMES_SHOWN]) + "…" * (
+            len(full_names) > MAX_NAMES_SHOWN
         )
+
         text = _("%(place)s尚无以下楼栋（组、路），是否按名单新建？%(names)s")
         question = ImportQuestion(
             f"buildings:{self._community.code}",
-            text % {"place": self._community.title, "names": named},
+            text % {"place": self._community.title, "names": shown_names},
             (("create", _("按名单新建")), (BACK, _("退回这些行"))),
             preselected=BACK if self._buildings else "create",
             remember=False,
@@ -281,15 +336,16 @@ class _CommunityPlanner:
         return self._draft.ask_question(question) == "create"
 
     def _add_new_buildings_to_preview(
-        self, names: dict[tuple[str, str], str], planned: dict[tuple[str, str], list[ParsedHome]]
+        self, names: dict[tuple[str, str], str], homes_by_building: dict[tuple[str, str], list[ParsedHome]]
     ) -> None:
-        by_estate: dict[str, list[tuple[str, str, int, int]]] = defaultdict(list)
-        for key in sorted(planned, key=lambda key: (key[0], build_natural_sort_key(key[1]))):
-            homes = planned[key]
+        rows_by_estate: dict[str, list[tuple[str, str, int, int]]] = defaultdict(list)
+        for key in sorted(homes_by_building, key=lambda key: (key[0], build_natural_sort_key(key[1]))):
+            homes = homes_by_building[key]
             units = _("、").join(sorted({home.unit for home in homes if home.unit}, key=build_natural_sort_key))
             doors = {(home.unit, home.door) for home in homes if home.door}
-            by_estate[key[0]].append((names[key], units, len(doors), len(homes)))
-        for estate, rows in by_estate.items():
+            rows_by_estate[key[0]].append((names[key], units, len(doors), len(homes)))
+
+        for estate, rows in rows_by_estate.items():
             self._draft.tree.append((" · ".join(filter(None, [self._community.title, estate])), rows))
 
 

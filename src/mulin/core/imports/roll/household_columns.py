@@ -29,9 +29,11 @@ SPLIT = "split"
 
 def _read_household_numbers(draft: ImportDraft, column: int) -> None:
     words = [word for word in list_distinct_values(draft, column) if word.lower() not in EMPTY_WORDS]
-    unreadable = [word for word in words if len(word) > LONGEST_NUMBER or mask_identity_numbers_in_text(word) != word]
-    numbers = {word: word.removesuffix(".0") for word in words if word not in unreadable}
-    ask_about_dropped_values(draft, column, unreadable)
+    unreadable_words = [
+        word for word in words if len(word) > LONGEST_NUMBER or mask_identity_numbers_in_text(word) != word
+    ]
+    numbers = {word: word.removesuffix(".0") for word in words if word not in unreadable_words}
+    ask_about_dropped_values(draft, column, unreadable_words)
 
     # A 户号 often stands only in its household's first row.
     for lines in _group_lines_by_door(draft):

@@ -61,8 +61,8 @@ class HouseholdAssignments:
         if not (key.number or key.head):
             return False
 
-        is_news = known is not None and self._differs_from_record(key, known)
-        if known and is_news:
+        is_changed = known is not None and self._differs_from_record(key, known)
+        if known and is_changed:
             if self._corrections.keeps_stored_value(known.pk, former_values.HOUSEHOLD, key, who, _("所属户")):
                 return False
             old_number = self._stored.get(known.pk, (None, ""))[1]
@@ -71,12 +71,12 @@ class HouseholdAssignments:
         self._lines[key].append(row.line)
         if known:
             self._known_ids[row.line] = known.pk
-        if is_news or known is None or known.path != path:
+        if is_changed or known is None or known.path != path:
             self._changed_paths.add(path)
-        return is_news
+        return is_changed
 
-    def _differs_from_record(self, key: _HouseholdKey, known: RegisteredPerson) -> bool:
-        household_id, number = self._stored.get(known.pk, (None, None))
+    def _differs_from_record(self, key: _HouseholdKey, resident: RegisteredPerson) -> bool:
+        household_id, number = self._stored.get(resident.pk, (None, None))
         if household_id is None:
             return False
         return key.number != number if key.number else self._keys.setdefault(household_id, key) != key
@@ -157,14 +157,15 @@ def _save_doors(doors: Collection[_Door], journal: ImportJournal, new_ids: Colle
     journal.track_changes(Household, [household.pk for household in renumbered if household.pk in lasting_ids])
     Household.objects.bulk_update(renumbered, ["number"], batch_size=BATCH)
 
-    moved = []
+    moved_people = []
     left_household_ids = set()
     for door in doors:
         for person, household in door.household_of.items():
             if household and household.pk != person.household_id:
                 left_household_ids.add(person.household_id)
                 person.household = household
-                moved.append(person)
-    journal.track_changes(Person, [person.pk for person in moved if person.pk not in new_ids])
-    Person.objects.bulk_update(moved, ["household"], batch_size=BATCH)
+                moved_people.append(person)
+
+    journal.track_changes(Person, [person.pk for person in moved_people if person.pk not in new_ids])
+    Person.objects.bulk_update(moved_people, ["household"], batch_size=BATCH)
     reviews.review_households(left_household_ids, now, reasons=())

@@ -18,36 +18,44 @@ def match_resident_by_identity_number(
 ) -> MatchResult:
     """Match a row to a resident by identity number first, then by name, door, birth year and phone number."""
     holders = [
-        residents.numbered[key] for key in further.holders.get(row.text(NUMBER), ()) if key in residents.numbered
+        residents.numbered[person_id]
+        for person_id in further.holders.get(row.text(NUMBER), ())
+        if person_id in residents.numbered
     ]
     if holders:
-        nearest = max(
+        best_holder = max(
             holders,
-            key=lambda one: (one.name == said.name, one.path == said.path, not _is_in_other_community(one, said)),
+            key=lambda candidate: (
+                candidate.name == said.name,
+                candidate.path == said.path,
+                not _is_in_other_community(candidate, said),
+            ),
         )
-        return _confirm_identity_number_match(nearest, residents.get_display_name(nearest), said, gone=gone)
-    answer = residents.match_row(said, gone=gone)
+        return _confirm_identity_number_match(best_holder, residents.get_display_name(best_holder), said, gone=gone)
+
+    match = residents.match_row(said, gone=gone)
     # A resident registered under a different number is never the row's person, however well the rest fits.
-    if answer.person and further.has_another_number(row, answer.person.pk):
-        if said.same is False or answer.person.pk < 0:
+    if match.person and further.has_another_number(row, match.person.pk):
+        if said.same is False or match.person.pk < 0:
             return MatchResult()
         text = _("与%(name)s已登记的身份证号不一致。如为另一人，请在“同一位”列填“不是”；如登记有误，请在其档案中更正。")
-        raise Wrong("id_card", text % {"name": residents.get_display_name(answer.person)})
-    possible = tuple(one for one in answer.ask if not further.has_another_number(row, one.pk))
-    return MatchResult(answer.person, possible, answer.why if possible else None)
+        raise Wrong("id_card", text % {"name": residents.get_display_name(match.person)})
+
+    candidates = tuple(candidate for candidate in match.ask if not further.has_another_number(row, candidate.pk))
+    return MatchResult(match.person, candidates, match.why if candidates else None)
 
 
-def _is_in_other_community(one: RegisteredPerson, said: PersonInRow) -> bool:
-    return get_community_path(one.path) != get_community_path(said.path)
+def _is_in_other_community(resident: RegisteredPerson, listed_person: PersonInRow) -> bool:
+    return get_community_path(resident.path) != get_community_path(listed_person.path)
 
 
 def _confirm_identity_number_match(
-    holder: RegisteredPerson, name: str, said: PersonInRow, *, gone: bool
+    holder: RegisteredPerson, name: str, listed_person: PersonInRow, *, gone: bool
 ) -> MatchResult:
     """Accept a match by identity number, or ask first if the name differs or the person left or moved away."""
-    if said.same is False or (holder.name != said.name and not said.same):
+    if listed_person.same is False or (holder.name != listed_person.name and not listed_person.same):
         text = _("该身份证号已登记在%(name)s名下。如为同一人，请在“同一位”列填“是”，将按名单更新；否则请核对号码。")
         raise Wrong("id_card", text % {"name": name})
-    if said.same or gone or not (holder.left or _is_in_other_community(holder, said)):
+    if listed_person.same or gone or not (holder.left or _is_in_other_community(holder, listed_person)):
         return MatchResult(holder)
     return MatchResult(ask=(holder,), why=MatchDoubt.LEFT if holder.left else MatchDoubt.MOVED)

@@ -64,7 +64,7 @@ class ImportedMark(NamedTuple):
 
 def load_imported_resident_marks(text: str) -> list[ImportedMark]:
     """Deserialise the resident's status tags (marks, such as living alone) attached to an import row."""
-    return [ImportedMark(*one) for one in json.loads(text or "[]")]
+    return [ImportedMark(*fields) for fields in json.loads(text or "[]")]
 
 
 def _parse_optional_day(text: str) -> date | None:
@@ -94,8 +94,10 @@ def _parse_resident_mark_details(name: str, text: str) -> ImportedMark:
                 said = said._replace(starts_on=first.isoformat(), ends_on=last.isoformat())
             except Refusal:
                 details.append(part)
+
     if said.ends_on and said.ends_on < said.starts_on:
         raise Refusal(text)
+
     return said._replace(value=_clean_resident_mark_value("，".join(details)))
 
 
@@ -111,18 +113,19 @@ def _get_resident_mark_name(fact: Fact) -> str:
 def _parse_resident_mark_yes_no(fact: Fact, text: str) -> ImportedMark | None:
     """Parse a cell of a resident status tag's yes/no column, such as 是, √, 否, 是（二级）, 二级 or 已取消."""
     name = _get_resident_mark_name(fact)
-    found = _ASIDE.fullmatch(text)
-    if found is None:
+    match = _ASIDE.fullmatch(text)
+    if match is None:
         raise Refusal(text)
     if fact.key == "mark.disabled" and "级" in text and _GRADE.fullmatch(text):
         return ImportedMark(name, holds=True, value=text)
     if _ENDED.fullmatch(text):
         return ImportedMark(name, holds=False)
-    holds = fact.parse(found["name"])
+
+    holds = fact.parse(match["name"])
     return (
         None
         if holds is None
-        else _parse_resident_mark_details(name, found["aside"] or "")
+        else _parse_resident_mark_details(name, match["aside"] or "")
         if holds
         else ImportedMark(name, holds=False)
     )
@@ -143,36 +146,40 @@ def _parse_resident_mark_column(
     draft: ImportDraft, fact: Fact, flags: Sequence[Fact], column: int
 ) -> dict[str, list[ImportedMark]]:
     """Map each distinct text of a column to the resident status tags (marks) that it states."""
-    read = defaultdict[str, list[ImportedMark]](list)
-    unknown = dict[str, None]()
+    marks_by_text = defaultdict[str, list[ImportedMark]](list)
+    unknown_texts = dict[str, None]()
     cells_with_unknown = []
-    owner = next((one for one in flags if f"{one.key}.detail" == fact.key), fact)
+    parent_flag = next((flag for flag in flags if f"{flag.key}.detail" == fact.key), fact)
     for word in list_distinct_values(draft, column):
         if fact.type is FactType.TEXT and word.lower() in EMPTY_WORDS | {"否", "0"}:
             continue
-        for item in _ITEM.findall(word) if fact.key == "mark" else [word]:
+
+        for mark_text in _ITEM.findall(word) if fact.key == "mark" else [word]:
             try:
                 if fact.key == "mark":
-                    read[word].append(_parse_one_resident_mark(flags, item.strip()))
+                    marks_by_text[word].append(_parse_one_resident_mark(flags, mark_text.strip()))
                 elif fact.type is FactType.YES_NO:
-                    read[word] += filter(None, [_parse_resident_mark_yes_no(fact, item)])
-                elif owner is not fact:
-                    read[word].append(_parse_resident_mark_detail_cell(owner, item))
+                    marks_by_text[word] += filter(None, [_parse_resident_mark_yes_no(fact, mark_text)])
+                elif parent_flag is not fact:
+                    marks_by_text[word].append(_parse_resident_mark_detail_cell(parent_flag, mark_text))
                 else:
-                    read[word] += _parse_column_value(fact, item)
+                    marks_by_text[word] += _parse_column_value(fact, mark_text)
             except Refusal:
-                unknown[item.strip()] = None
+                unknown_texts[mark_text.strip()] = None
                 cells_with_unknown.append(word)
+
     if fact.type is not FactType.YES_NO:
-        ask_about_dropped_values(draft, column, list(unknown), cells_with_unknown)
-        return read
+        ask_about_dropped_values(draft, column, list(unknown_texts), cells_with_unknown)
+        return marks_by_text
+
     choices = ((YES, _("是“%(mark)s”") % {"mark": fact.label}), (NO, _("不是“%(mark)s”") % {"mark": fact.label}))
-    for word, answer in ask_about_unknown_values(draft, column, list(unknown), choices).items():
+    for word, answer in ask_about_unknown_values(draft, column, list(unknown_texts), choices).items():
         detail = ""
         with suppress(Refusal):
             detail = _clean_resident_mark_value(word) if answer == YES else ""
-        read[word] = [ImportedMark(_get_resident_mark_name(fact), answer == YES, detail)]
-    return read
+        marks_by_text[word] = [ImportedMark(_get_resident_mark_name(fact), answer == YES, detail)]
+
+    return marks_by_text
 
 
 def _parse_column_value(fact: Fact, text: str) -> list[ImportedMark]:
@@ -182,6 +189,7 @@ def _parse_column_value(fact: Fact, text: str) -> list[ImportedMark]:
     if fact.key == CONTACT:
         name, phone = split_off_phone(value)
         values = {_get_resident_mark_name(fact): name, BUILTIN_COLUMNS[mark_kinds.CONTACT_PHONE].name: phone}
+
     return [
         ImportedMark(name, holds=True, value=_clean_resident_mark_value(value))
         for name, value in values.items()
@@ -193,11 +201,22 @@ def _claim_mark_columns(finder: FactColumnFinder, fact: Fact, contact_columns: S
     """Claim the columns of a tag or a roll column; one that is about somebody else by its very name is the row's."""
     if fact.key == CONTACT:
         columns = finder.claim_columns_named(fact.headings)
-        return [*columns, *(at for column in columns for at in finder.claim_column_beside(column, CONTACT_RELATIONS))]
+        return [
+            *columns,
+            *(
+                next_column
+                for column in columns
+                for next_column in finder.claim_column_beside(column, CONTACT_RELATIONS)
+            ),
+        ]
     if fact.key == CONTACT_PHONE:
         columns = finder.claim_columns_named(fact.headings)
-        beside = (at for column in contact_columns[:1] for at in finder.claim_column_beside(column, vocabulary.PHONE))
-        return (columns or list(beside))[:1]
+        columns_beside = (
+            next_column
+            for column in contact_columns[:1]
+            for next_column in finder.claim_column_beside(column, vocabulary.PHONE)
+        )
+        return (columns or list(columns_beside))[:1]
     if fact.key == REMARK or re.search(RELATIVES, fact.headings[0]):
         return finder.claim_columns_named(fact.headings)
 
@@ -214,7 +233,7 @@ def _parse_resident_mark_detail_cell(flag: Fact, text: str) -> ImportedMark:
 
 
 def _describe_resident_marks_in_cell(labels: dict[str, str], read: dict[str, list[ImportedMark]], text: str) -> str:
-    return _("、").join(describe_imported_resident_mark(one, labels[one.name]) for one in read.get(text, ()))
+    return _("、").join(describe_imported_resident_mark(mark, labels[mark.name]) for mark in read.get(text, ()))
 
 
 def describe_imported_resident_mark(said: ImportedMark, label: str) -> str:
@@ -226,41 +245,51 @@ def describe_imported_resident_mark(said: ImportedMark, label: str) -> str:
     return " ".join(filter(None, (label, said.value, since, until)))
 
 
-def _merge_row_resident_marks(said: Sequence[ImportedMark]) -> Iterator[ImportedMark]:
+def _merge_row_resident_marks(marks: Sequence[ImportedMark]) -> Iterator[ImportedMark]:
     """Merge a row's values into one per status tag, dropping a tag that one column affirms and another denies."""
-    for name in dict.fromkeys(one.name for one in said):
-        some = [one for one in said if one.name == name]
-        if len({one.holds for one in some}) == 1:
-            value = " ".join(dict.fromkeys(one.value for one in some if one.value))[:LONGEST_VALUE]
-            yield next((one for one in some if one.starts_on or one.ends_on), some[0])._replace(value=value)
+    for name in dict.fromkeys(mark.name for mark in marks):
+        same_marks = [mark for mark in marks if mark.name == name]
+        if len({mark.holds for mark in same_marks}) == 1:
+            value = " ".join(dict.fromkeys(mark.value for mark in same_marks if mark.value))[:LONGEST_VALUE]
+            yield next((mark for mark in same_marks if mark.starts_on or mark.ends_on), same_marks[0])._replace(
+                value=value
+            )
 
 
 def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, catalogue: Sequence[Fact]) -> list[int]:
     """Read all columns of residents' status tags; return the line numbers of those tagged as newcomers."""
-    wanted = [fact for fact in catalogue if fact.key.partition(".")[0] in {"mark", NEWCOMER}]
-    flags = [fact for fact in wanted if fact.type is FactType.YES_NO]
-    labels = {_get_resident_mark_name(fact): str(fact.label) for fact in wanted}
-    columns = {}
-    claimed: dict[str, list[int]] = {}
-    for fact in wanted:
-        claimed[fact.key] = _claim_mark_columns(finder, fact, claimed.get(CONTACT, ()))
-        for column in claimed[fact.key]:
-            read = _parse_resident_mark_column(draft, fact, flags, column)
-            if any(read.values()):
-                columns[column] = read
+    mark_facts = [fact for fact in catalogue if fact.key.partition(".")[0] in {"mark", NEWCOMER}]
+    flags = [fact for fact in mark_facts if fact.type is FactType.YES_NO]
+    labels = {_get_resident_mark_name(fact): str(fact.label) for fact in mark_facts}
+
+    marks_by_column = {}
+    columns_by_fact: dict[str, list[int]] = {}
+    for fact in mark_facts:
+        columns_by_fact[fact.key] = _claim_mark_columns(finder, fact, columns_by_fact.get(CONTACT, ()))
+        for column in columns_by_fact[fact.key]:
+            marks_by_text = _parse_resident_mark_column(draft, fact, flags, column)
+            if any(marks_by_text.values()):
+                marks_by_column[column] = marks_by_text
                 draft.add_preview_column(
-                    column, str(fact.label), partial(_describe_resident_marks_in_cell, labels, read)
+                    column, str(fact.label), partial(_describe_resident_marks_in_cell, labels, marks_by_text)
                 )
-    newcomers = []
-    contradicting = []
-    for line in draft.sheet.lines if columns else ():
-        found = [one for column, read in columns.items() for one in read.get(line.cells[column].text, ())]
+
+    newcomer_lines = []
+    contradicting_lines = []
+    for line in draft.sheet.lines if marks_by_column else ():
+        found = [
+            one
+            for column, marks_by_text in marks_by_column.items()
+            for one in marks_by_text.get(line.cells[column].text, ())
+        ]
         said = list(_merge_row_resident_marks(found))
-        contradicting += [line.number] * (len(said) < len({one.name for one in found}))
-        newcomers += [line.number] * any(one.name == NEWCOMER and one.holds for one in said)
+        contradicting_lines += [line.number] * (len(said) < len({one.name for one in found}))
+        newcomer_lines += [line.number] * any(one.name == NEWCOMER and one.holds for one in said)
         if marks := [one for one in said if one.name != NEWCOMER]:
             draft.set_text(line.number, MARKS, json.dumps(marks, ensure_ascii=False))
-    if contradicting:
+
+    if contradicting_lines:
         text = _("%(n)s 行中同一标签在不同列分别填了“是”和“否”（首次出现在第 %(line)s 行），该标签不导入，也不修改。")
-        draft.add_note(text % {"n": len(contradicting), "line": contradicting[0]})
-    return newcomers
+        draft.add_note(text % {"n": len(contradicting_lines), "line": contradicting_lines[0]})
+
+    return newcomer_lines

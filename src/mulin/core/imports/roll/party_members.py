@@ -58,11 +58,11 @@ def offer_branch_membership(draft: ImportDraft) -> None:
         return
 
     heading = draft.sheet.head[column]
-    facts = {"column": heading, "n": len(lines)}
+    placeholders = {"column": heading, "n": len(lines)}
     branches = _list_editable_branches(draft.by)
     if not branches:
         note = _("“%(column)s”中有 %(n)s 名党员，该列不导入。社区书记可在党支部页面上传同一名单，将其添加为成员。")
-        draft.add_note(note % facts)
+        draft.add_note(note % placeholders)
         return
 
     choices = [(str(branch.uuid), str(branch.title)) for branch in branches]
@@ -70,7 +70,7 @@ def offer_branch_membership(draft: ImportDraft) -> None:
         choices.insert(0, (OWN_BRANCH, _("各自所在社区的党支部")))
     question = ImportQuestion(
         f"branch:{heading}",
-        _("“%(column)s”中有 %(n)s 名党员，添加到哪个党支部？该列的其他内容不导入。") % facts,
+        _("“%(column)s”中有 %(n)s 名党员，添加到哪个党支部？该列的其他内容不导入。") % placeholders,
         (*choices, (SKIP, _("不添加"))),
         default=SKIP,
         remember=False,
@@ -106,10 +106,10 @@ class BranchMemberships:
         if answer != OWN_BRANCH:
             return next((branch for branch in self._branches if str(branch.uuid) == answer), None)
 
-        local = [branch for branch in self._branches if branch.place_path == get_community_path(home_path)]
-        if len(local) != 1:
+        local_branches = [branch for branch in self._branches if branch.place_path == get_community_path(home_path)]
+        if len(local_branches) != 1:
             raise Wrong("name", _("该党员所在社区没有党支部或有多个党支部。请选择“不添加”，再到党支部页面添加。"))
-        return local[0]
+        return local_branches[0]
 
     def write(self, journal: ImportJournal, joining: Sequence[tuple[int, Group]], now: datetime) -> None:
         """Add people, given by their keys, to their branches."""
@@ -122,8 +122,8 @@ class BranchMemberships:
             journal.track_created(member_actions.add_group_members(group=branch, members=members, by=self._by, now=now))
 
 
-def _delete_imported_membership(row: Membership, *, by: Viewer, now: datetime) -> None:
-    member_actions.delete_mistaken_membership(membership=row, by=by, now=now)
+def _delete_imported_membership(membership: Membership, *, by: Viewer, now: datetime) -> None:
+    member_actions.delete_mistaken_membership(membership=membership, by=by, now=now)
 
 
 def register_membership_undo() -> None:

@@ -70,29 +70,32 @@ def list_resident_warnings(sheet: Sheet, mapped: Mapped) -> list[str]:
 def _warn_of_decimal_door_numbers(sheet: Sheet, mapped: Mapped) -> list[str]:
     """Warn that door 3.10 may have become 3.1, unless a trailing zero shows that the column was kept as text."""
     doors = {line.number: line.cells[mapped["door"]].text for line in sheet.lines} if "door" in mapped else {}
-    decimal = {line: door for line, door in doors.items() if re.fullmatch(r"\d+\.\d{1,2}", door)}
-    if not decimal or any(re.fullmatch(r"\d+\.\d*0", door) for door in doors.values()):
+    decimal_doors = {line: door for line, door in doors.items() if re.fullmatch(r"\d+\.\d{1,2}", door)}
+    if not decimal_doors or any(re.fullmatch(r"\d+\.\d*0", door) for door in doors.values()):
         return []
-    said = _(
+
+    message = _(
         "门牌被填成了小数（第 %(line)s 行的 %(door)s）。表格软件会去掉末尾的 0（3.10 变为 3.1），"
         "导致两户合为一户。请核对原件，建议按 3-10 的格式填写。"
     )
-    return [said % {"line": min(decimal), "door": decimal[min(decimal)]}]
+    return [message % {"line": min(decimal_doors), "door": decimal_doors[min(decimal_doors)]}]
 
 
 def _warn_of_masked_phones(sheet: Sheet, mapped: Mapped) -> list[str]:
     """Warn that masked phone numbers are ignored, so new residents will have none."""
     if "phone" not in mapped:
         return []
+
     lines = [line.number for line in sheet.lines if phones.is_masked_phone(line.cells[mapped["phone"]].text)]
     if not lines:
         return []
-    said = ngettext(
+
+    message = ngettext(
         "%(n)s 行的电话含星号（首次出现在第 %(line)s 行），未导入：已有居民的电话不变，新增居民的电话留空。",
         "%(n)s 行的电话含星号（首次出现在第 %(line)s 行），未导入：已有居民的电话不变，新增居民的电话留空。",
         len(lines),
     )
-    return [said % {"n": len(lines), "line": lines[0]}]
+    return [message % {"n": len(lines), "line": lines[0]}]
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,11 +111,11 @@ class _Departure:
 class _PendingResident:
     """A resident to be written, with the future home; values that the list omits stay unchanged."""
 
-    said: ImportedPerson
+    said: ImportedPerson  # the person as the row describes them
     home: ResolvedHome
-    known: RegisteredPerson | None = None
+    known: RegisteredPerson | None = None  # the registered resident whom the row matched
     leaving: _Departure | None = None
-    news: DetailChanges = NO_CHANGES
+    news: DetailChanges = NO_CHANGES  # changes to the resident's further details
     branch: Group | None = None
     line: int = 0
 
@@ -130,7 +133,7 @@ class PeopleImport:
         self._reader = PersonRowParser(by=by, now=now, community=community, verb="people.edit")
         self._rows: list[_PendingResident] = []
         self._leaving: dict[int, _Departure] = {}
-        self._taken: set[int] = set()
+        self._taken: set[int] = set()  # the keys of the people who already have a row
         self._undated = 0  # rows that say somebody is gone, but not since when
         self._others: ImportedListIndex | None = None
         self._foreign_numbers: set[str] = set()
@@ -149,46 +152,54 @@ class PeopleImport:
         self._undated = 0
         if self._others is None:
             self.scan_whole_list(sheet, mapped)
+
         # The index of residents is large: it lives for the check only, so that writing can use its memory.
-        further = StoredDetails(sheet, by=self._by, now=self._now)
-        numbered = {key for keys in further.holders.values() for key in keys}
-        residents = ResidentIndex(self._others or EMPTY_LIST_INDEX, numbered)
+        stored_details = StoredDetails(sheet, by=self._by, now=self._now)
+        id_number_holders = {person_id for person_ids in stored_details.holders.values() for person_id in person_ids}
+        residents = ResidentIndex(self._others or EMPTY_LIST_INDEX, id_number_holders)
         names = {build_name_key(line.cells[mapped["name"]].text) for line in sheet.lines}
-        named = numbered.union(residents.find_ids_by_name(names))
-        further.load_people(named)
-        self._corrections = NewerCorrections(sheet, named)
+        candidate_ids = id_number_holders.union(residents.find_ids_by_name(names))
+        stored_details.load_people(candidate_ids)
+
+        self._corrections = NewerCorrections(sheet, candidate_ids)
         self._dwellings = DwellingChanges(self._corrections)
-        self._households = HouseholdAssignments(self._corrections, named)
+        self._households = HouseholdAssignments(self._corrections, candidate_ids)
         self._foreign_numbers = residents.find_foreign_numbers(self._reader.numbered)
         self._grids = GridAssignments()
-        take = partial(self._plan_row, residents, further)
+
+        plan_row = partial(self._plan_row, residents, stored_details)
         plan = validate_import_rows(
-            sheet, PEOPLE, mapped, lambda row: self._grids.accept_row_grid(row, take(row)), progress
+            sheet, PEOPLE, mapped, lambda row: self._grids.accept_row_grid(row, plan_row(row)), progress
         )
-        further.log_sensitive_access()
+
+        stored_details.log_sensitive_access()
         plan.notes += self._corrections.list_notes()
         if self._undated:
-            said = _("%(n)s 行未填写迁出或去世日期，已记为不详。确认日期后请在居民档案中更正。")
-            plan.notes.append(said % {"n": self._undated})
-        for name in further.foreign_kinds:
+            message = _("%(n)s 行未填写迁出或去世日期，已记为不详。确认日期后请在居民档案中更正。")
+            plan.notes.append(message % {"n": self._undated})
+
+        for name in stored_details.foreign_kinds:
             plan.notes.append(_("标签“%(name)s”为其他社区自设，未启用该标签的社区不导入此项。") % {"name": name})
+
         return plan
 
     def _read_row_person(self, row: ImportRow) -> ImportedPerson | None:
-        someone = self._reader.parse_person(row)
-        if someone and self._foreign_numbers and someone.said.number in self._foreign_numbers:
-            return replace(someone, number="")
-        return someone
+        imported_person = self._reader.parse_person(row)
+        if imported_person and self._foreign_numbers and imported_person.said.number in self._foreign_numbers:
+            return replace(imported_person, number="")
+        return imported_person
 
     def _plan_row(self, residents: ResidentIndex, further: StoredDetails, row: ImportRow) -> str:
         if row.text(NO_RESIDENT):
             return self._plan_empty_flat(row)
 
-        someone = self._read_row_person(row)
-        if someone is None:
+        imported_person = self._read_row_person(row)
+        if imported_person is None:
             return ""
-        outcome = self._plan_resident_row_import(residents, further, row, someone)
-        changes_dwelling = not row.faults and not row.text(ENDED) and self._dwellings.accept_row(row, someone.home)
+        outcome = self._plan_resident_row_import(residents, further, row, imported_person)
+        changes_dwelling = (
+            not row.faults and not row.text(ENDED) and self._dwellings.accept_row(row, imported_person.home)
+        )
         return "changed" if changes_dwelling and outcome == "same" else outcome
 
     def _plan_empty_flat(self, row: ImportRow) -> str:
@@ -204,98 +215,128 @@ class PeopleImport:
         return "changed" if home.door is None else "new"
 
     def _plan_resident_row_import(
-        self, residents: ResidentIndex, further: StoredDetails, row: ImportRow, someone: ImportedPerson
+        self, residents: ResidentIndex, stored_details: StoredDetails, row: ImportRow, imported_person: ImportedPerson
     ) -> str:
-        listed = self._others or EMPTY_LIST_INDEX
-        said = someone.said
-        if (said.year, said.phone, said.path) == (None, "", get_community_path(said.path)) and listed.is_repeated_row(
-            said
-        ):
-            raise Wrong("name", _("名单中有多位%(name)s，请填写出生年份、门牌或电话以区分。") % {"name": someone.name})
-        leaving = self._read_move_out_or_death(row)
-        further.require_unique_number(row)
-        answer = match_resident_by_identity_number(residents, further, row, said, gone=leaving is not None)
-        if answer.why is MatchDoubt.UNASKED and answer.ask[0].pk in self._taken:  # that person has another row
-            answer = MatchResult()
-        known = answer.person
-        if (known and known.pk in self._taken) or (
-            answer.why is MatchDoubt.SEVERAL and all(one.pk < 0 for one in answer.ask)
+        list_index = self._others or EMPTY_LIST_INDEX
+        listed_person = imported_person.said
+        if (listed_person.year, listed_person.phone, listed_person.path) == (
+            None,
+            "",
+            get_community_path(listed_person.path),
+        ) and list_index.is_repeated_row(listed_person):
+            raise Wrong(
+                "name", _("名单中有多位%(name)s，请填写出生年份、门牌或电话以区分。") % {"name": imported_person.name}
+            )
+
+        departure = self._read_move_out_or_death(row)
+        stored_details.require_unique_number(row)
+        match = match_resident_by_identity_number(
+            residents, stored_details, row, listed_person, gone=departure is not None
+        )
+        if match.why is MatchDoubt.UNASKED and match.ask[0].pk in self._taken:  # that person has another row
+            match = MatchResult()
+
+        resident = match.person
+        if (resident and resident.pk in self._taken) or (
+            match.why is MatchDoubt.SEVERAL and all(one.pk < 0 for one in match.ask)
         ):
             raise Wrong("name", _("与前面的行重复。如为另一人，请填写出生年份或电话，并在“同一位”列填“不是”。"))
-        if answer.ask:
-            raise Wrong("name", residents.format_match_question(answer, someone.name, self._reader))
-        if known and known.former:
-            known = residents.get_surviving_record(known)
-            if not self._reader.may_edit_at(known.path):
-                self._corrections.note_handed_over(someone.name)
+        if match.ask:
+            raise Wrong("name", residents.format_match_question(match, imported_person.name, self._reader))
+
+        if resident and resident.former:
+            resident = residents.get_surviving_record(resident)
+            if not self._reader.may_edit_at(resident.path):
+                self._corrections.note_handed_over(imported_person.name)
                 return "same"
-        _require_unambiguous_entrance(someone.home, residents)
-        is_exacter = known is not None and known.path.startswith(someone.home.path)
+
+        _require_unambiguous_entrance(imported_person.home, residents)
+        is_record_more_exact = resident is not None and resident.path.startswith(imported_person.home.path)
         self._grids.check(
-            row, someone.name, known.path if known and is_exacter else someone.home.path, gone=bool(leaving)
+            row,
+            imported_person.name,
+            resident.path if resident and is_record_more_exact else imported_person.home.path,
+            gone=bool(departure),
         )
-        if known is None:
-            return self._plan_new_resident(residents, further, row, someone, leaving)
-        if not self._reader.may_edit_at(known.path):
-            elsewhere = _(
+
+        if resident is None:
+            return self._plan_new_resident(residents, stored_details, row, imported_person, departure)
+        if not self._reader.may_edit_at(resident.path):
+            message = _(
                 "该居民已登记在其他社区，您无权修改。如已迁入，请联系该社区转移档案；如两处均有居住，"
                 "请先填“不是”完成登记，再请街道办合并档案。"
             )
-            raise Wrong("community", elsewhere)
-        self._taken.add(known.pk)
-        if leaving:
-            return self._plan_move_out_or_death(row, residents.get_surviving_record(known), someone.name, leaving)
+            raise Wrong("community", message)
 
-        someone = self._keep_newer_values(row, someone, known, residents)
-        outcome = self._plan_resident_update(residents, further, row, someone, known)
-        changes_household = self._households.accept_row(row, someone.name, someone.home.path, known)
+        self._taken.add(resident.pk)
+        if departure:
+            return self._plan_move_out_or_death(
+                row, residents.get_surviving_record(resident), imported_person.name, departure
+            )
+
+        imported_person = self._keep_newer_values(row, imported_person, resident, residents)
+        outcome = self._plan_resident_update(residents, stored_details, row, imported_person, resident)
+        changes_household = self._households.accept_row(row, imported_person.name, imported_person.home.path, resident)
         return "changed" if changes_household else outcome
 
     def _plan_new_resident(
         self,
         residents: ResidentIndex,
-        further: StoredDetails,
+        stored_details: StoredDetails,
         row: ImportRow,
-        someone: ImportedPerson,
-        leaving: _Departure | None,
+        imported_person: ImportedPerson,
+        departure: _Departure | None,
     ) -> str:
         # New people get negative keys, so that later rows of the same list can be matched against them.
-        key = -1 - len(self._taken)
-        home = someone.home
-        news = further.compute_detail_changes(row, key, someone.name, home.path, self._corrections)
-        branch = None if leaving else self._branches.find_branch(row, home.path, None)
+        temporary_id = -1 - len(self._taken)
+        home = imported_person.home
+        detail_changes = stored_details.compute_detail_changes(
+            row, temporary_id, imported_person.name, home.path, self._corrections
+        )
+        branch = None if departure else self._branches.find_branch(row, home.path, None)
 
-        self._taken.add(key)
-        residents.add_resident(RegisteredPerson(key, *someone.said[:5]))
-        self._rows.append(_PendingResident(someone, home, leaving=leaving, news=news, branch=branch, line=row.line))
-        self._households.accept_row(row, someone.name, home.path, None)
+        self._taken.add(temporary_id)
+        residents.add_resident(RegisteredPerson(temporary_id, *imported_person.said[:5]))
+        self._rows.append(
+            _PendingResident(
+                imported_person, home, leaving=departure, news=detail_changes, branch=branch, line=row.line
+            )
+        )
+        self._households.accept_row(row, imported_person.name, home.path, None)
         return "new"
 
     def _keep_newer_values(
-        self, row: ImportRow, someone: ImportedPerson, known: RegisteredPerson, residents: ResidentIndex
+        self, row: ImportRow, imported_person: ImportedPerson, resident: RegisteredPerson, residents: ResidentIndex
     ) -> ImportedPerson:
         """Return a row's person without the name, door, telephone or year that the record has replaced since."""
-        listed = someone.said
-        keeps = partial(self._corrections.keeps_stored_value, known.pk, who=someone.name)
+        listed_person = imported_person.said
+        keeps_stored = partial(self._corrections.keeps_stored_value, resident.pk, who=imported_person.name)
 
-        if listed.name != known.name and keeps(former_values.NAME, listed.name, label=_("姓名")):
-            someone = replace(someone, name=residents.get_display_name(known))
-        if listed.phone not in {"", known.phone} and keeps("phone", listed.phone, label=_("电话")):
-            someone = replace(someone, phone="")
-        if listed.year not in {None, known.year} and keeps(former_values.YEAR, listed.year, label=_("出生年份")):
-            someone = replace(someone, birth_year=None)
+        if listed_person.name != resident.name and keeps_stored(
+            former_values.NAME, listed_person.name, label=_("姓名")
+        ):
+            imported_person = replace(imported_person, name=residents.get_display_name(resident))
+        if listed_person.phone not in {"", resident.phone} and keeps_stored(
+            "phone", listed_person.phone, label=_("电话")
+        ):
+            imported_person = replace(imported_person, phone="")
+        if listed_person.year not in {None, resident.year} and keeps_stored(
+            former_values.YEAR, listed_person.year, label=_("出生年份")
+        ):
+            imported_person = replace(imported_person, birth_year=None)
 
-        is_other_home = not known.path.startswith(listed.path) and not known.left
-        if is_other_home and keeps(former_values.HOME, listed.path, label=_("门牌")):
-            someone = replace(someone, home=ResolvedHome(self._reader.atlas.by_path[known.path]))
+        is_other_home = not resident.path.startswith(listed_person.path) and not resident.left
+        if is_other_home and keeps_stored(former_values.HOME, listed_person.path, label=_("门牌")):
+            imported_person = replace(imported_person, home=ResolvedHome(self._reader.atlas.by_path[resident.path]))
             for code in ("relation", household_columns.NUMBER, household_columns.HEAD):  # they are of the former home
                 row.texts.pop(code, None)
-        return someone
+        return imported_person
 
     def _read_move_out_or_death(self, row: ImportRow) -> _Departure | None:
         """Read whether and when a row says that the resident left or died."""
         if not row.text(ENDED):
             return None
+
         today = to_local_date(self._now)
         died = is_death_remark(row.text(ENDED_WORDS))
         try:
@@ -303,82 +344,105 @@ class PeopleImport:
         except Refusal:
             self._undated += 1
             return _Departure(today, day_unknown=True, died=died)
+
         if not date(1900, 1, 1) <= day <= today:
             raise Wrong("name", _("迁出或去世日期“%(text)s”有误，请核对。") % {"text": row.text(ENDED_ON)[:20]})
+
         return _Departure(day, day_unknown=False, died=died)
 
-    def _plan_move_out_or_death(self, row: ImportRow, known: RegisteredPerson, name: str, leaving: _Departure) -> str:
+    def _plan_move_out_or_death(
+        self, row: ImportRow, resident: RegisteredPerson, name: str, departure: _Departure
+    ) -> str:
         """Queue a registered resident's departure, changing nothing else in the record."""
-        if known.left:
+        if resident.left:
             return "same"
-        self._reader.require_edit_at(known.path)
-        door = self._reader.atlas.by_path[known.path].title
-        row.note_change(name, _("门牌"), door, _("已去世") if leaving.died else _("已迁出或去世"))
-        self._leaving[known.pk] = leaving
+
+        self._reader.require_edit_at(resident.path)
+        door = self._reader.atlas.by_path[resident.path].title
+        row.note_change(name, _("门牌"), door, _("已去世") if departure.died else _("已迁出或去世"))
+        self._leaving[resident.pk] = departure
         return "changed"
 
     def _plan_resident_update(
         self,
         residents: ResidentIndex,
-        further: StoredDetails,
+        stored_details: StoredDetails,
         row: ImportRow,
-        someone: ImportedPerson,
-        known: RegisteredPerson,
+        imported_person: ImportedPerson,
+        resident: RegisteredPerson,
     ) -> str:
-        said = someone.said
-        home = someone.home
-        record = residents.get_surviving_record(known)
-        if known.path.startswith(home.path):  # no news, or less exact than what is known
+        listed_person = imported_person.said
+        home = imported_person.home
+        record = residents.get_surviving_record(resident)
+        if resident.path.startswith(home.path):  # no news, or less exact than what is known
             home = ResolvedHome(self._reader.atlas.by_path[record.path])
-        news = further.compute_detail_changes(row, record.pk, someone.name, home.path, self._corrections)
+
+        detail_changes = stored_details.compute_detail_changes(
+            row, record.pk, imported_person.name, home.path, self._corrections
+        )
         branch = self._branches.find_branch(row, home.path, record.pk)
         if branch:
-            row.note_change(someone.name, _("党支部"), "", branch.title)
-        if _is_resident_unchanged(said, home, record) or (
-            record != known and _is_resident_unchanged(said, someone.home, known)
+            row.note_change(imported_person.name, _("党支部"), "", branch.title)
+
+        if _is_resident_unchanged(listed_person, home, record) or (
+            record != resident and _is_resident_unchanged(listed_person, imported_person.home, resident)
         ):
-            if not news and not branch:
+            if not detail_changes and not branch:
                 return "same"
             self._reader.require_edit_at(record.path)
             # The row may have matched a merged duplicate, whose door and phone must not replace the survivor's.
             home = ResolvedHome(self._reader.atlas.by_path[record.path])
-            self._rows.append(_PendingResident(ImportedPerson("", home), home, record, news=news, branch=branch))
+            self._rows.append(
+                _PendingResident(ImportedPerson("", home), home, record, news=detail_changes, branch=branch)
+            )
             return "changed"
+
         self._reader.require_edit_at(record.path)  # the resident may have a second home here
-        known = record
-        self._note_resident_changes(row, someone, home, known, residents.get_display_name(known))
-        self._rows.append(_PendingResident(someone, home, known, news=news, branch=branch))
+        resident = record
+        self._note_resident_changes(row, imported_person, home, resident, residents.get_display_name(resident))
+        self._rows.append(_PendingResident(imported_person, home, resident, news=detail_changes, branch=branch))
         return "changed"
 
     def _note_resident_changes(
-        self, row: ImportRow, someone: ImportedPerson, home: ResolvedHome, known: RegisteredPerson, name: str
+        self, row: ImportRow, imported_person: ImportedPerson, home: ResolvedHome, resident: RegisteredPerson, name: str
     ) -> None:
         """Note a resident's changed name, door, phone number and birth year for the preview."""
-        labels = {one.code: one.label for one in PEOPLE}
-        who = someone.name
-        place = self._reader.atlas.by_path[known.path]
-        new = f"{home.place.title}{home.door.code if home.door else ''}"
-        if known.name != someone.said.name:
-            row.note_change(who, labels["name"], name, who)
-        if known.path != home.path or known.left:
-            row.note_change(who, labels["door"], _("已迁出或去世") if known.left else place.title, new)
-        if someone.phone and known.phone != someone.said.phone:
-            row.note_change(who, labels["phone"], phones.mask_phone(known.phone), someone.phone)
-        row.note_change(who, labels["birth_year"], known.year, someone.birth_year or known.year)
+        labels = {field.code: field.label for field in PEOPLE}
+        listed_name = imported_person.name
+        old_place = self._reader.atlas.by_path[resident.path]
+        new_door = f"{home.place.title}{home.door.code if home.door else ''}"
+
+        if resident.name != imported_person.said.name:
+            row.note_change(listed_name, labels["name"], name, listed_name)
+        if resident.path != home.path or resident.left:
+            row.note_change(
+                listed_name, labels["door"], _("已迁出或去世") if resident.left else old_place.title, new_door
+            )
+        if imported_person.phone and resident.phone != imported_person.said.phone:
+            row.note_change(listed_name, labels["phone"], phones.mask_phone(resident.phone), imported_person.phone)
+
+        row.note_change(listed_name, labels["birth_year"], resident.year, imported_person.birth_year or resident.year)
 
     def write(self, journal: ImportJournal) -> None:
         """Save the validated residents, all or none."""
         with transaction.atomic(savepoint=False):
             journal.track_changes(Person, [*self._leaving, *(row.known.pk for row in self._rows if row.known)])
             for pk, person in Person.objects.in_bulk(self._leaving).items():
-                gone = self._leaving[pk]
+                departure = self._leaving[pk]
                 record_departure(
-                    person=person, on=gone.day, day_unknown=gone.day_unknown, died=gone.died, by=self._by, now=self._now
+                    person=person,
+                    on=departure.day,
+                    day_unknown=departure.day_unknown,
+                    died=departure.died,
+                    by=self._by,
+                    now=self._now,
                 )
+
             homes = [*(row.home for row in self._rows), *self._dwellings.homes]
             if planned := self._reader.atlas.list_planned_places(homes):
                 bulk_create_places(rows=planned, by=self._by, now=self._now)
                 journal.track_created(planned)
+
             new_ids: dict[int, int] = {}
             for start in range(0, len(self._rows), WRITE_BATCH_SIZE):
                 some = self._rows[start : start + WRITE_BATCH_SIZE]
@@ -397,6 +461,7 @@ class PeopleImport:
                     journal.track_created(
                         save_imported_id_numbers_and_marks(numbers=numbers, marks=marks, by=self._by, now=self._now)
                     )
+
             self._households.write(journal, new_ids, self._now)
             resident_paths = {row.home.path for row in self._rows}
             self._create_doors([home for home in self._dwellings.homes if home.path not in resident_paths], journal)
@@ -404,8 +469,8 @@ class PeopleImport:
             self._grids.write(journal, by=self._by)
 
     def _create_doors(self, homes: Sequence[ResolvedHome], journal: ImportJournal) -> dict[str, Place]:
-        wanted = [(home.place, home.door) for home in homes if home.door is not None]
-        doors = bulk_create_doors(wanted=wanted, by=self._by, now=self._now)
+        new_doors = [(home.place, home.door) for home in homes if home.door is not None]
+        doors = bulk_create_doors(wanted=new_doors, by=self._by, now=self._now)
         journal.track_created(doors.values())
         return doors
 
@@ -413,11 +478,11 @@ class PeopleImport:
 def _require_unambiguous_entrance(home: ResolvedHome, residents: ResidentIndex) -> None:
     """Refuse to take address 3-2-201 for the registered flat 3-201 if it has residents, none in the list."""
     if home.entrance not in {"", "1"} and residents.has_only_unlisted_residents(home.path):
-        said = _(
+        message = _(
             "已登记的%(door)s没有单元，且有其他居民居住。如为同一户，请去掉单元；如为另一户，"
             "请先在“楼栋房屋”中新增带单元的门牌。"
         )
-        raise Wrong("door", said % {"door": home.place.title})
+        raise Wrong("door", message % {"door": home.place.title})
 
 
 def _build_person_to_register(row: _PendingResident, doors: dict[str, Place]) -> PersonToRegister:
@@ -436,8 +501,8 @@ def _build_person_to_register(row: _PendingResident, doors: dict[str, Place]) ->
     )
 
 
-def _is_resident_unchanged(said: PersonInRow, home: ResolvedHome, known: RegisteredPerson) -> bool:
+def _is_resident_unchanged(listed_person: PersonInRow, home: ResolvedHome, resident: RegisteredPerson) -> bool:
     """Return whether a row adds nothing to a resident's record; a mere row number does not count."""
-    number = "" if is_mere_row_counter(said.number) else said.number
-    told = (said.year or known.year, said.phone or known.phone, number or known.number)
-    return (said.name, home.path, *told, False) == (known.name, known.path, *known[3:7])
+    number = "" if is_mere_row_counter(listed_person.number) else listed_person.number
+    told = (listed_person.year or resident.year, listed_person.phone or resident.phone, number or resident.number)
+    return (listed_person.name, home.path, *told, False) == (resident.name, resident.path, *resident[3:7])

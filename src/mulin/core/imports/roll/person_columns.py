@@ -84,7 +84,7 @@ class PersonRowParser:
         self.atlas = PlaceIndex()
         self._homes: dict[tuple[str, ...], ResolvedHome] = {}  # by the cells that name them: a household shares one
         self._by_building = False  # the list has buildings in a column of their own, or as headings
-        self._by_floor = False  # it has floors in a column of their own
+        self._by_floor = False  # the list has floors in a column of their own
         self.numbered: dict[str, dict[str, str]] = defaultdict(dict)  # the list's names, by community and number
 
     def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> ImportedListIndex:
@@ -101,14 +101,17 @@ class PersonRowParser:
             if said not in where:
                 place = self.atlas.find_place_by_name(said, tuple(COMMUNITIES))
                 where[said] = place.path if place else said
+
             name = build_name_key(sheet.texts.get(line.number, {}).get("name", line.cells[mapped["name"]].text))
             names.append(f"{where[said]}{name}")
             if "source_key" in mapped:
                 self.numbered[where[said]][
                     collapse_whitespace(line.cells[mapped["source_key"]].text).removesuffix(".0")
                 ] = name
+
         if self.atlas.has_doors_without_entrance:
             self._collect_building_entrances(sheet, mapped)
+
         telling = [mapped[code] for code in ("door", "building", "birth_year", "id_card") if code in mapped]
         bare = not any(line.cells[index].text for line in sheet.lines for index in telling)
         listed = ImportedListIndex(names, bare=bare)
@@ -124,13 +127,16 @@ class PersonRowParser:
                 someone = self.parse_person(ImportRow({code: cell.text for code, cell in cells.items()} | planned))
                 if someone is not None:
                     listed.add(someone.said)
+
         return listed
 
     def _collect_building_entrances(self, sheet: Sheet, mapped: Mapped) -> None:
-        fields = [one for one in PEOPLE if one.code in ADDRESS_FIELDS and one.code in mapped]
-        columns = ([line.cells[mapped[one.code]] for line in sheet.lines] for one in fields)
+        fields = [field for field in PEOPLE if field.code in ADDRESS_FIELDS and field.code in mapped]
+        columns = ([line.cells[mapped[field.code]] for line in sheet.lines] for field in fields)
         for cells in dict.fromkeys(zip(*columns, strict=True)):
-            row = ImportRow({one.code: one.normalize_cell(cell).text for one, cell in zip(fields, cells, strict=True)})
+            row = ImportRow(
+                {field.code: field.normalize_cell(cell).text for field, cell in zip(fields, cells, strict=True)}
+            )
             with suppress(Wrong):  # reported when its row is read
                 door = join_address_cells(row)
                 if (written := address.parse_address(door)) and written.unit:
@@ -145,11 +151,12 @@ class PersonRowParser:
             "id_card", None, _derive_birth_year_from_id, row.text("id_card") or row.text(NUMBER), year, self._now
         )
         number = row.parse_field("source_key", "", _parse_external_record_number, row.text("source_key"))
-        same = row.parse_field("same", None, _parse_same_person_flag, row.text("same"))
+        is_same_person = row.parse_field("same", None, _parse_same_person_flag, row.text("same"))
         home = self.parse_home(row)
         if row.faults or home is None:
             return None
-        return ImportedPerson(name, home, phone, year, number, same, _get_birth_date(row))
+
+        return ImportedPerson(name, home, phone, year, number, is_same_person, _get_birth_date(row))
 
     def parse_home(self, row: ImportRow) -> ResolvedHome | None:
         """Parse the home that a row names; on an error, record it in the row and return None."""
@@ -165,14 +172,14 @@ class PersonRowParser:
             raise Wrong("community", _("该居民登记在其他社区，如有变动请联系该社区修改。"))
 
     def _get_cached_home(self, row: ImportRow) -> ResolvedHome:
-        written = tuple(map(row.text, (*ADDRESS_FIELDS, PLANNED)))
-        if written not in self._homes:
-            self._homes[written] = self._resolve_row_home(row)
-        return self._homes[written]
+        address_texts = tuple(map(row.text, (*ADDRESS_FIELDS, PLANNED)))
+        if address_texts not in self._homes:
+            self._homes[address_texts] = self._resolve_row_home(row)
+        return self._homes[address_texts]
 
     def _get_row_community(self, row: ImportRow) -> Place:
-        named = row.text("community")
-        community = self.atlas.get_community(named, "community") if named else self._community
+        community_name = row.text("community")
+        community = self.atlas.get_community(community_name, "community") if community_name else self._community
         if community is None:
             raise Wrong("community", _("请填写所属社区（村）。"))
         return community
@@ -180,19 +187,22 @@ class PersonRowParser:
     def _resolve_row_home(self, row: ImportRow) -> ResolvedHome:
         door = join_address_cells(row)
         if self._by_building and not row.text("building") and _BARE_DOOR.fullmatch(door):
-            said = _("只有房号“%(door)s”，缺少楼栋。如楼栋只写在首行或小标题中，请在每行补全。")
-            raise Wrong("building", said % {"door": door[:20]})
+            message = _("只有房号“%(door)s”，缺少楼栋。如楼栋只写在首行或小标题中，请在每行补全。")
+            raise Wrong("building", message % {"door": door[:20]})
         if self._by_floor and (bare := _BARE_DOOR.fullmatch(row.text("door"))) and len(bare[1]) < 3:
-            said = _("房号“%(door)s”缺少楼层，不同楼层会被合为一户。请填写完整，例如 201。")
-            raise Wrong("door", said % {"door": bare[0]})
+            message = _("房号“%(door)s”缺少楼层，不同楼层会被合为一户。请填写完整，例如 201。")
+            raise Wrong("door", message % {"door": bare[0]})
+
         community = self._get_row_community(row)
         if row.text(PLANNED):
             estate, number, name, unit, code = json.loads(row.text(PLANNED))
             home = self.atlas.plan_home(community, estate, name, address.Address(number, code, unit))
         else:
             home = self.atlas.resolve_address(community, door, "door") if door else ResolvedHome(community)
+
         if not self.may_edit_at(home.path):
             raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": community.title})
+
         return home
 
 
@@ -216,6 +226,7 @@ def _parse_person_name(text: str) -> str:
         raise Wrong("name", _("姓名中含星号，请对照原件补全。"))
     if _MOBILE.search(text):
         raise Wrong("name", _("姓名中含电话号码，请移至电话列。"))
+
     return clean_place_name(text, LONGEST_NAME)
 
 
@@ -226,27 +237,28 @@ def _parse_birth_year(text: str, now: datetime) -> int | None:
     if _MOBILE.fullmatch(phones.extract_phone_digits(text)):
         raise Wrong("birth_year", _("“%(text)s”疑似电话号码，不是出生年份，请检查是否填错列。") % {"text": text[:20]})
     if re.match(r"1905[-/]", text):  # day 1944 of a spreadsheet's calendar is 27 April 1905
-        said = _("内容被表格软件转成了日期（%(date)s）。请将该列设为“文本”格式后重新填写。")
-        raise Wrong("birth_year", said % {"date": text})
+        message = _("内容被表格软件转成了日期（%(date)s）。请将该列设为“文本”格式后重新填写。")
+        raise Wrong("birth_year", message % {"date": text})
     return clean_birth_year(parsing.parse_birth_year(text), now)
 
 
 def _derive_birth_year_from_id(text: str, year: int | None, now: datetime) -> int | None:
     """Return the birth year in an identity number, refusing a row that states a different year."""
-    found = _CARD.fullmatch(normalise_identity_number(text)) if text else None
-    if found is None:  # empty, or partly hidden by stars
+    match = _CARD.fullmatch(normalise_identity_number(text)) if text else None
+    if match is None:  # empty, or partly hidden by stars
         return year
-    born = clean_birth_year(int(found[1] or f"19{found[2]}"), now)
-    if year and born != year:
+    # An old number of 15 digits gives only the last two digits of the year.
+    birth_year = clean_birth_year(int(match[1] or f"19{match[2]}"), now)
+    if year and birth_year != year:
         raise Wrong("birth_year", _("出生年份与身份证号不一致。"))
-    return born
+    return birth_year
 
 
 def _parse_external_record_number(text: str) -> str:
-    kept = collapse_whitespace(text)
-    if len(kept) > 80:
+    number = collapse_whitespace(text)
+    if len(number) > 80:
         raise Wrong("source_key", _("编号不能超过 80 个字。"))
-    return kept
+    return number
 
 
 def _parse_same_person_flag(text: str) -> bool | None:
@@ -259,11 +271,11 @@ def _parse_same_person_flag(text: str) -> bool | None:
 
 def join_address_cells(row: ImportRow) -> str:
     """Join a row's estate, building, entrance and door cells into one address."""
-    above = [row.text(code) for code in ("compound", "building", "unit") if row.text(code)]
+    parts_before_door = [row.text(code) for code in ("compound", "building", "unit") if row.text(code)]
     door = row.text("door")
-    date = _DATE.fullmatch(door)
-    if date:
-        guess = f"{int(date[1])}-{int(date[2])}"
+    date_match = _DATE.fullmatch(door)
+    if date_match:
+        guess = f"{int(date_match[1])}-{int(date_match[2])}"
         raise Wrong(
             "door",
             _("门牌被 Excel 转成了日期（原值可能是 %(guess)s）。请将该列设为“文本”格式后重新填写。") % {"guess": guess},
@@ -271,30 +283,31 @@ def join_address_cells(row: ImportRow) -> str:
     if row.text("unit") and not row.text("building"):
         return _join_entrance_without_building(row)
 
-    written = address.parse_address(door) if row.text("building") else None
+    parsed_address = address.parse_address(door) if row.text("building") else None
     if (
-        written
-        and written.door
-        and written.building == address.normalize_address_number(re.sub(r"\D", "", row.text("building")) or "0")
+        parsed_address
+        and parsed_address.door
+        and parsed_address.building == address.normalize_address_number(re.sub(r"\D", "", row.text("building")) or "0")
     ):
-        above = above[:1] if row.text("compound") else []  # the door names its building already
+        parts_before_door = parts_before_door[:1] if row.text("compound") else []  # the door names its building already
+
     text = ""
-    for part in (*above, door):
-        apart = text[-1:].isascii() and text[-1:].isalnum() and part[:1].isascii() and part[:1].isalnum()
-        text += f"-{part}" if apart else part
+    for part in (*parts_before_door, door):
+        needs_dash = text[-1:].isascii() and text[-1:].isalnum() and part[:1].isascii() and part[:1].isalnum()
+        text += f"-{part}" if needs_dash else part
     return text
 
 
 def _join_entrance_without_building(row: ImportRow) -> str:
     """Return the address of a row whose door cell names the building; the entrance must never pass for it."""
-    written = address.parse_address(row.text("door"))
-    if written is None or not written.door:
+    parsed_address = address.parse_address(row.text("door"))
+    if parsed_address is None or not parsed_address.door:
         raise Wrong("building", _("已填写单元，但缺少楼栋，请补充。"))
 
-    compound = "" if written.compound else row.text("compound")
+    compound = "" if parsed_address.compound else row.text("compound")
     entrance = address.normalize_address_number(row.text("unit").removesuffix("单元"))
-    if written.unit:
+    if parsed_address.unit:
         return compound + row.text("door")
-    if written.building == entrance and "-" in row.text("door"):  # 2-701 may be entrance and room
+    if parsed_address.building == entrance and "-" in row.text("door"):  # 2-701 may be entrance and room
         raise Wrong("building", _("已填写单元，但缺少楼栋，请补充。"))
-    return f"{compound}{written.compound}{written.building}-{entrance}-{written.door}"
+    return f"{compound}{parsed_address.compound}{parsed_address.building}-{entrance}-{parsed_address.door}"

@@ -56,6 +56,7 @@ def read_personal_details(draft: ImportDraft) -> None:
     """Read everything a residents' list says beyond name, door, phone number and birth year."""
     if "name" not in draft.mapped:
         return
+
     viewer = get_viewer_for_resident_lookups(draft.by)
     finder = FactColumnFinder(draft)
     for fact in facts.list_detail_facts():
@@ -64,10 +65,12 @@ def read_personal_details(draft: ImportDraft) -> None:
         if not fact.verb or viewer.can_somewhere(fact.verb):
             for column in finder.claim_fact_columns(fact, several=fact.key in _HUKOU_KEYS):
                 _read_fact_column(draft, fact, column)
+
     if finder.has_more():
         read_dwelling_columns(draft, finder)
         for line in read_resident_mark_columns(draft, finder, facts.list_facts(viewer, internal=True)):
             draft.set_text(line, "hukou_kind", HukouKind.NEWCOMER.value)
+
     read_household_columns(draft, finder)
     if "birth_year" in draft.mapped:
         _read_birth_dates(draft)
@@ -77,28 +80,33 @@ def read_personal_details(draft: ImportDraft) -> None:
 
 def _read_fact_column(draft: ImportDraft, fact: Fact, column: int) -> None:
     if fact.key in _HUKOU_KEYS:  # lists mix the two questions under any of their headings
-        both = facts.get_facts(_HUKOU_KEYS).values()
-        fact = replace(fact, choices=tuple(choice for part in both for choice in part.choices))
+        hukou_facts = facts.get_facts(_HUKOU_KEYS).values()
+        fact = replace(fact, choices=tuple(choice for hukou_fact in hukou_facts for choice in hukou_fact.choices))
 
     values = dict[str, str]()
-    unknown = []
-    name = fact.column
-    longest = get_column_length(name) if fact.type is facts.FactType.TEXT else LONGEST_CELL
+    unknown_words = []
+    field_name = fact.column
+    max_length = get_column_length(field_name) if fact.type is facts.FactType.TEXT else LONGEST_CELL
     for word in list_distinct_values(draft, column):
         try:
             values[word] = (
-                "" if word in {"无", "暂无"} else clean_unencrypted_text(str(fact.parse(word) or ""), longest)
+                "" if word in {"无", "暂无"} else clean_unencrypted_text(str(fact.parse(word) or ""), max_length)
             )
         except Refusal:
-            unknown.append(word)
-    choices = [(one.code, str(one.label)) for one in fact.choices] if len(fact.choices) <= MOST_CHOICES else []
-    values |= ask_about_unknown_values(draft, column, unknown, choices)
+            unknown_words.append(word)
+
+    choices = [(choice.code, str(choice.label)) for choice in fact.choices] if len(fact.choices) <= MOST_CHOICES else []
+    values |= ask_about_unknown_values(draft, column, unknown_words, choices)
+
     for line in draft.sheet.lines:
         if value := values.get(line.cells[column].text):
             if fact.key in _HUKOU_KEYS:
-                name = "hukou_area" if value in HukouArea.values else "hukou_kind"
-            earlier = draft.get_row_text(line, name)
-            draft.set_text(line.number, name, min(value, earlier, key=_HUKOU_ORDER.index) if earlier else value)
+                field_name = "hukou_area" if value in HukouArea.values else "hukou_kind"
+            earlier_value = draft.get_row_text(line, field_name)
+            draft.set_text(
+                line.number, field_name, min(value, earlier_value, key=_HUKOU_ORDER.index) if earlier_value else value
+            )
+
     draft.add_preview_column(column, str(fact.label), partial(_describe_fact_cell, fact, values))
 
 
@@ -110,16 +118,18 @@ def _read_birth_dates(draft: ImportDraft) -> None:
     """Read birth dates; of a lunar date or a date without a day, only the year is kept."""
     column = draft.mapped["birth_year"]
     days = dict[str, date]()
-    head = draft.sheet.head[column]
+    heading = draft.sheet.head[column]
     for word in list_distinct_values(draft, column):
         with suppress(Refusal):
             days[word] = parsing.parse_typed_date(word)
+
     # A spreadsheet stores 1940年10月 as its first day.
-    only_months = all(day.day == 1 for day in days.values()) and (len(days) > 2 or not re.search("日|时间", head))
-    if days and (only_months or _LUNAR.search(head)):
-        said = _("“%(column)s”为农历或只填到月份，仅导入出生年份。")
-        draft.add_note(said % {"column": head})
+    only_months = all(day.day == 1 for day in days.values()) and (len(days) > 2 or not re.search("日|时间", heading))
+    if days and (only_months or _LUNAR.search(heading)):
+        message = _("“%(column)s”为农历或只填到月份，仅导入出生年份。")
+        draft.add_note(message % {"column": heading})
         return
+
     for line in draft.sheet.lines:
         if day := days.get(line.cells[column].text):
             draft.set_text(line.number, "birth_date", day.isoformat())
@@ -133,8 +143,10 @@ def _read_row_identity_number(draft: ImportDraft, line: SheetRow) -> str:
             draft.set_text(line.number, "source_key", "")
             if not draft.get_row_text(line, "id_card"):
                 return key
+
     if not (text := draft.get_row_text(line, "id_card")) or line.cells[draft.mapped["id_card"]].fault:  # it goes back
         return ""
+
     if (
         line.cells[draft.mapped["id_card"]].number
         and len(normalise_identity_number(text)) == LENGTH
@@ -142,63 +154,70 @@ def _read_row_identity_number(draft: ImportDraft, line: SheetRow) -> str:
     ):
         # Every eleventh of these has the right check digit by chance.
         raise Refusal(_("身份证号被表格软件当作数字，末尾几位已丢失。请将该列设为“文本”格式后重新填写。"))
+
     return parse_identity_number(text)
 
 
 def _read_identity_numbers(draft: ImportDraft) -> dict[int, str]:
     """Return the valid identity numbers by line; report masked ones and ask about invalid ones."""
     numbers = dict[int, str]()
-    masked = []
-    wrong = dict[int, str]()
+    masked_lines = []
+    errors_by_line = dict[int, str]()
     if not {"id_card", "source_key"} & draft.mapped.keys():
         return numbers
+
     for line in draft.sheet.lines:
-        with catch_refusal() as tried:
+        with catch_refusal() as attempt:
             if number := _read_row_identity_number(draft, line):
                 numbers[line.number] = number
                 draft.set_text(line.number, NUMBER, number)
-        if tried.refusal and is_masked_identity_number(draft.get_row_text(line, "id_card")):
-            masked.append(line.number)
-        elif tried.refusal:
-            wrong[line.number] = tried.why
+        if attempt.refusal and is_masked_identity_number(draft.get_row_text(line, "id_card")):
+            masked_lines.append(line.number)
+        elif attempt.refusal:
+            errors_by_line[line.number] = attempt.why
+
     if numbers:
         draft.add_note(_("%(n)s 个身份证号将加密保存。如非工作必需，请勿导入该列。") % {"n": len(numbers)})
-    if masked:
-        said = _("%(n)s 行的身份证号不完整（部分被遮盖，首次出现在第 %(line)s 行），不导入；已登记的号码不变。")
-        draft.add_note(said % {"n": len(masked), "line": masked[0]})
-    if wrong:
-        _ask_about_invalid_identity_numbers(draft, wrong)
+    if masked_lines:
+        message = _("%(n)s 行的身份证号不完整（部分被遮盖，首次出现在第 %(line)s 行），不导入；已登记的号码不变。")
+        draft.add_note(message % {"n": len(masked_lines), "line": masked_lines[0]})
+    if errors_by_line:
+        _ask_about_invalid_identity_numbers(draft, errors_by_line)
+
     return numbers
 
 
-def _ask_about_invalid_identity_numbers(draft: ImportDraft, wrong: dict[int, str]) -> None:
-    said = _("%(n)s 行的身份证号无法登记，首次出现在第 %(line)s 行：%(why)s这些行如何处理？")
-    text = said % {"n": len(wrong), "line": min(wrong), "why": wrong[min(wrong)]}
+def _ask_about_invalid_identity_numbers(draft: ImportDraft, errors_by_line: dict[int, str]) -> None:
+    message = _("%(n)s 行的身份证号无法登记，首次出现在第 %(line)s 行：%(why)s这些行如何处理？")
+    text = message % {"n": len(errors_by_line), "line": min(errors_by_line), "why": errors_by_line[min(errors_by_line)]}
     choices = ((WITHOUT, _("继续导入，不保存这些号码")), (BACK, _("退回这些行，修改后再导入")))
     if draft.ask_question(ImportQuestion("id_card:wrong", text, choices, default=WITHOUT, remember=False)) == BACK:
-        for at, why in wrong.items():
-            draft.reject_row(at, "id_card", why)
+        for line_number, error in errors_by_line.items():
+            draft.reject_row(line_number, "id_card", error)
 
 
 def _ask_about_identity_number_conflicts(draft: ImportDraft, numbers: dict[int, str]) -> None:
     """Ask about rows whose birth date or sex contradicts their identity number; another year is always refused."""
-    differing = {}
+    values_by_line = {}
     for line in draft.sheet.lines:
         if number := numbers.get(line.number):
-            given = {
+            number_values = {
                 "birth_date": extract_birth_date(number).isoformat(),
                 "sex": parse_sex_from_identity_number(number),
             }
-            if any(draft.get_row_text(line, name) not in {"", value} for name, value in given.items()):
-                differing[line.number] = given
-    if not differing:
+            if any(draft.get_row_text(line, name) not in {"", value} for name, value in number_values.items()):
+                values_by_line[line.number] = number_values
+
+    if not values_by_line:
         return
-    said = _("%(n)s 行的出生日期或性别与身份证号不一致（首次出现在第 %(line)s 行），以哪个为准？")
+
+    message = _("%(n)s 行的出生日期或性别与身份证号不一致（首次出现在第 %(line)s 行），以哪个为准？")
     choices = ((BY_NUMBER, _("以身份证号为准")), (BY_LIST, _("以名单为准")), (BACK, _("退回这些行，修改后再导入")))
-    text = said % {"n": len(differing), "line": min(differing)}
+    text = message % {"n": len(values_by_line), "line": min(values_by_line)}
     answer = draft.ask_question(ImportQuestion("id_card:differs", text, choices, default=BY_NUMBER, remember=False))
-    for at, given in differing.items():
+
+    for line_number, number_values in values_by_line.items():
         if answer == BACK:
-            draft.reject_row(at, "birth_year", _("出生日期或性别与身份证号不一致。"))
-        for name, value in given.items() if answer == BY_NUMBER else ():
-            draft.set_text(at, name, value)
+            draft.reject_row(line_number, "birth_year", _("出生日期或性别与身份证号不一致。"))
+        for name, value in number_values.items() if answer == BY_NUMBER else ():
+            draft.set_text(line_number, name, value)

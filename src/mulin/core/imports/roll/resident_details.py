@@ -57,31 +57,41 @@ class StoredDetails:
         self._reader = get_viewer_for_resident_lookups(by)
         self._now = now
         self._today = to_local_date(now)
-        texts = [sheet.texts.get(line.number, {}) for line in sheet.lines]
+
+        texts_by_row = [sheet.texts.get(line.number, {}) for line in sheet.lines]
         self._facts = {fact.column: fact for fact in facts.list_detail_facts()}
-        compared = {*self._facts, NUMBER, MARKS}
-        self.is_empty = not any(compared & one.keys() for one in texts)
-        numbers = {one[NUMBER] for one in texts if NUMBER in one}
+        compared_codes = {*self._facts, NUMBER, MARKS}
+        self.is_empty = not any(compared_codes & texts.keys() for texts in texts_by_row)
+        numbers = {texts[NUMBER] for texts in texts_by_row if NUMBER in texts}
         self.holders = find_people_by_identity_numbers(numbers, viewer=self._reader) if numbers else {}
-        self._kinds = list_visible_resident_mark_kinds(self._reader) if any(MARKS in one for one in texts) else []
+        self._kinds = (
+            list_visible_resident_mark_kinds(self._reader) if any(MARKS in texts for texts in texts_by_row) else []
+        )
+
         self._people: dict[int, Person] = {}
         self._numbers: dict[int, str] = {}  # also of the new people of this list, by their negative keys
         self._marks: dict[int, list[Mark]] = defaultdict(list)
         self.foreign_kinds: dict[str, None] = {}  # names of kinds that the community of some row does not keep
-        self._lines: dict[str, int] = {}
+        self._lines: dict[str, int] = {}  # the first line of each identity number
+        # By access log field: the people whose stored values the preview may show.
         self._shown: dict[str, list[Person]] = defaultdict(list)
 
     def load_people(self, keys: Collection[int]) -> None:
         """Load people's stored details, unless they are already loaded or the list has none to compare."""
-        wanted = [] if self.is_empty else [key for key in keys if key > 0 and key not in self._people]
-        for some in split_into_batches(wanted):
-            rows = Person.objects.filter(pk__in=some).only("uuid", "place_path", "birth_year", *self._facts)
-            self._people |= {person.pk: person for person in rows}
+        missing_ids = (
+            []
+            if self.is_empty
+            else [person_id for person_id in keys if person_id > 0 and person_id not in self._people]
+        )
+        for batch in split_into_batches(missing_ids):
+            people = Person.objects.filter(pk__in=batch).only("uuid", "place_path", "birth_year", *self._facts)
+            self._people |= {person.pk: person for person in people}
+
             for row in IdentityNumber.objects.filter(
-                self._reader.build_scope_filter(SENSITIVE, "person__place_path"), person__in=some
+                self._reader.build_scope_filter(SENSITIVE, "person__place_path"), person__in=batch
             ):
                 self._numbers[row.person_id] = encryption.decrypt_identity_number(row) or ""
-            for mark in Mark.objects.filter(person__in=some).order_by("pk") if self._kinds else ():
+            for mark in Mark.objects.filter(person__in=batch).order_by("pk") if self._kinds else ():
                 self._marks[mark.person_id].append(mark)
 
     def require_unique_number(self, row: ImportRow) -> None:
@@ -102,49 +112,56 @@ class StoredDetails:
         """Return what a row adds to a person's stored details; a negative `key` means a new person."""
         if self.is_empty:
             return DetailChanges()
+
         self.load_people([key])
         person = self._people.get(key)
-        may = self._reader.can(SENSITIVE, path)
-        number = row.text(NUMBER) if may and not self._numbers.get(key) else ""
-        particulars = tuple(self._compare_personal_details(row, person, who, corrections, may=may))
-        marks = tuple(self._compare_resident_marks(row, person, who, path, corrections)) if may else ()
+        may_see_sensitive = self._reader.can(SENSITIVE, path)
+        number = row.text(NUMBER) if may_see_sensitive and not self._numbers.get(key) else ""
+        particulars = tuple(self._compare_personal_details(row, person, who, corrections, may=may_see_sensitive))
+        marks = tuple(self._compare_resident_marks(row, person, who, path, corrections)) if may_see_sensitive else ()
         if number and person:
             row.note_change(who, _("身份证号"), "", _("加密保存"))
         if number:
             self._numbers[key] = number
+
         return DetailChanges(particulars, number, marks)
 
     def _compare_personal_details(
-        self, row: ImportRow, person: Person | None, who: str, corrections: NewerCorrections, *, may: bool
+        self, row: ImportRow, person: Person | None, person_name: str, corrections: NewerCorrections, *, may: bool
     ) -> Iterator[tuple[str, str | date]]:
-        said: dict[str, str | date] = {
+        listed_values: dict[str, str | date] = {
             name: date.fromisoformat(row.text(name)) if fact.type is facts.FactType.DAY else row.text(name)
             for name, fact in self._facts.items()
             if row.text(name) and (may or not fact.verb)
         }
-        stored = self._numbers.get(person.pk, "") if person else ""
-        number = row.text(NUMBER) or stored
-        given: dict[str, str | date] = (
+
+        stored_number = self._numbers.get(person.pk, "") if person else ""
+        number = row.text(NUMBER) or stored_number
+        number_values: dict[str, str | date] = (
             {"birth_date": extract_birth_date(number), "sex": parse_sex_from_identity_number(number)} if number else {}
         )
         # A number that is on record was compared with the record then; somebody may have kept another day on purpose.
-        said = said if stored else given | said
-        for name, value in said.items():
-            old = getattr(person, name, None) or None
-            if value == old:
+        listed_values = listed_values if stored_number else number_values | listed_values
+
+        for name, value in listed_values.items():
+            old_value = getattr(person, name, None) or None
+            if value == old_value:
                 continue
+
             field = former_values.BIRTH if name == "birth_date" else name
-            if person and corrections.keeps_stored_value(person.pk, field, value, who, self._facts[name].label):
+            if person and corrections.keeps_stored_value(person.pk, field, value, person_name, self._facts[name].label):
                 continue
-            if not row.text(NUMBER) and value != given.get(name, value):
+            if not row.text(NUMBER) and value != number_values.get(name, value):
                 raise Wrong("birth_year", _("出生日期或性别与已登记的身份证号不一致，请核对。"))
             if name == "birth_date" and isinstance(value, date):
                 self._check_birth_date(row, value)
+
             if person:
                 fact = self._facts[name]
-                row.note_change(who, fact.label, old and fact.describe(old), fact.describe(value))
-                if old and fact.sensitive:
+                row.note_change(person_name, fact.label, old_value and fact.describe(old_value), fact.describe(value))
+                if old_value and fact.sensitive:
                     self._shown[fact.logged_as].append(person)
+
             yield name, value
 
     def _check_birth_date(self, row: ImportRow, day: date) -> None:
@@ -154,46 +171,57 @@ class StoredDetails:
             raise Wrong("birth_year" if row.text("birth_year") else "id_card", str(refusal)) from refusal
 
     def _compare_resident_marks(
-        self, row: ImportRow, person: Person | None, who: str, path: str, corrections: NewerCorrections
+        self, row: ImportRow, person: Person | None, person_name: str, path: str, corrections: NewerCorrections
     ) -> Iterator[Mark]:
-        for said in load_imported_resident_marks(row.text(MARKS)):
-            kind = next((one for one in self._kinds if one.name == said.name and path.startswith(one.place_path)), None)
+        for imported_mark in load_imported_resident_marks(row.text(MARKS)):
+            kind = next(
+                (one for one in self._kinds if one.name == imported_mark.name and path.startswith(one.place_path)), None
+            )
             if kind is None:
-                self.foreign_kinds[said.name] = None
+                self.foreign_kinds[imported_mark.name] = None
                 continue
-            hers = [mark for mark in self._marks.get(person.pk, ()) if mark.kind == kind.code] if person else []
-            running = next((mark for mark in hers if (mark.ends_on or self._today) >= self._today), None)
-            mark = self._build_resident_mark(said, kind, running)
+
+            stored_marks = [mark for mark in self._marks.get(person.pk, ()) if mark.kind == kind.code] if person else []
+            current_mark = next((mark for mark in stored_marks if (mark.ends_on or self._today) >= self._today), None)
+            mark = self._build_resident_mark(imported_mark, kind, current_mark)
             if mark is None or any(
-                _get_resident_mark_value_and_dates(mark) == _get_resident_mark_value_and_dates(one) for one in hers
+                _get_resident_mark_value_and_dates(mark) == _get_resident_mark_value_and_dates(one)
+                for one in stored_marks
             ):
                 continue
+
             field = former_values.get_mark_field(kind.code)
-            if person and corrections.keeps_stored_value(person.pk, field, mark.value, who, kind.title):
+            if person and corrections.keeps_stored_value(person.pk, field, mark.value, person_name, kind.title):
                 continue
+
             set_resident_mark_reviewed(mark, kind, self._by, self._today)
             if person:
                 row.note_change(
-                    who,
+                    person_name,
                     _("标签"),
-                    running and _describe_resident_mark(running, kind),
+                    current_mark and _describe_resident_mark(current_mark, kind),
                     _describe_resident_mark(mark, kind),
                 )
-                self._shown["marks"] += [person] * bool(running)
+                self._shown["marks"] += [person] * bool(current_mark)
+
             yield mark
 
-    def _build_resident_mark(self, said: ImportedMark, kind: MarkKind, running: Mark | None) -> Mark | None:
+    def _build_resident_mark(
+        self, imported_mark: ImportedMark, kind: MarkKind, current_mark: Mark | None
+    ) -> Mark | None:
         """Return a resident's status tag (mark) updated from the list, or a new one; unlisted values are kept."""
-        if running is None and not said.holds:
+        if current_mark is None and not imported_mark.holds:
             return None
-        mark = copy(running) if running else Mark(kind=kind.code)
-        mark.value = said.value or mark.value
-        mark.starts_on = date.fromisoformat(said.starts_on) if said.starts_on else mark.starts_on
-        mark.ends_on = date.fromisoformat(said.ends_on) if said.ends_on else mark.ends_on
-        if not said.holds:
+
+        mark = copy(current_mark) if current_mark else Mark(kind=kind.code)
+        mark.value = imported_mark.value or mark.value
+        mark.starts_on = date.fromisoformat(imported_mark.starts_on) if imported_mark.starts_on else mark.starts_on
+        mark.ends_on = date.fromisoformat(imported_mark.ends_on) if imported_mark.ends_on else mark.ends_on
+        if not imported_mark.holds:
             mark.ends_on = self._today - timedelta(days=1)
         if mark.starts_on and mark.ends_on and mark.ends_on < mark.starts_on:
             mark.starts_on = None
+
         return mark
 
     def log_sensitive_access(self) -> None:
@@ -216,8 +244,8 @@ def _describe_resident_mark(mark: Mark, kind: MarkKind) -> str:
 def attach_identity_numbers_and_marks(news: Sequence[tuple[int, DetailChanges]]) -> tuple[dict[int, str], list[Mark]]:
     """Attach new identity numbers and status tags to their residents, once these have primary keys."""
     marks = []
-    for key, one in news:
-        for mark in one.marks:
-            mark.person_id = key
+    for person_id, changes in news:
+        for mark in changes.marks:
+            mark.person_id = person_id
             marks.append(mark)
-    return {key: one.number for key, one in news if one.number}, marks
+    return {person_id: changes.number for person_id, changes in news if changes.number}, marks

@@ -35,7 +35,8 @@ class ResidentIndex:
         self._candidates = CandidateIndex(listed)
         self._names: dict[int, str] = {}  # where a name is written otherwise than it is compared
         self._records: dict[int, RegisteredPerson] = {}
-        users: dict[str, list[str]] = defaultdict(list)  # names by telephone
+
+        names_by_phone: dict[str, list[str]] = defaultdict(list)  # names by telephone
         for values in Person.objects.order_by("pk").values_list(*COLUMNS).iterator(chunk_size=5000):
             person = build_registered_person(values)
             self.add_resident(person)
@@ -43,10 +44,11 @@ class ResidentIndex:
             if person.pk in numbered:
                 self.numbered[person.pk] = person
             if person.phone:
-                users[person.phone].append(person.name)
+                names_by_phone[person.phone].append(person.name)
             if values[1] != person.name:
                 self._names[person.pk] = values[1]
-        self._shared_phones = {phone for phone, names in users.items() if is_institution_phone(names)}
+
+        self._shared_phones = {phone for phone, names in names_by_phone.items() if is_institution_phone(names)}
 
         for entry in (*list_merged_entries(Person.records.all()), *list_former_entries(Person.objects.all())):
             self.add_resident(entry)
@@ -67,17 +69,19 @@ class ResidentIndex:
     def match_row(self, row: PersonInRow, *, gone: bool = False) -> MatchResult:
         """Match a row to a resident; if the row says that the person has left, departed residents match too."""
         row = row._replace(shared_phone=True) if row.phone in self._shared_phones else row
-        known = self._candidates.list_candidates(row)
+        candidates = self._candidates.list_candidates(row)
         if gone:
-            by_record = {person._replace(left=False): person for person in known}
-            answer = match_row_to_person(row, by_record, self._listed)
-            return replace(answer, person=by_record[answer.person]) if answer.person else answer
-        answer = match_row_to_person(row, known, self._listed)
-        if len(answer.ask) > 1 and all(
-            person.name != row.name for person in answer.ask
+            candidates_as_present = {person._replace(left=False): person for person in candidates}
+            match = match_row_to_person(row, candidates_as_present, self._listed)
+            return replace(match, person=candidates_as_present[match.person]) if match.person else match
+
+        match = match_row_to_person(row, candidates, self._listed)
+        if len(match.ask) > 1 and all(
+            person.name != row.name for person in match.ask
         ):  # facts that fit several tell nobody
-            return match_row_to_person(row._replace(shared_phone=True), known, self._listed)
-        return answer
+            return match_row_to_person(row._replace(shared_phone=True), candidates, self._listed)
+
+        return match
 
     def find_foreign_numbers(self, listed: Mapping[str, Mapping[str, str]]) -> set[str]:
         """Return the row numbers not to be matched to stored residents, as they seem to be from another list.
@@ -94,12 +98,13 @@ class ResidentIndex:
             }
             agreement = compare_names_by_number(counted, stored)
             foreign |= counted.keys() if agreement.is_another_list else stored.keys() if agreement.same == 1 else set()
+
         return foreign
 
     def has_only_unlisted_residents(self, path: str) -> bool:
         """Return whether a door already had residents and none of them appears in the list."""
-        there = [person for person in self._candidates.list_at_door(path) if person.pk > 0 and not person.left]
-        return bool(there) and not any(map(self._listed.has_name, there))
+        residents = [person for person in self._candidates.list_at_door(path) if person.pk > 0 and not person.left]
+        return bool(residents) and not any(map(self._listed.has_name, residents))
 
     def get_display_name(self, person: RegisteredPerson) -> str:
         """Return a resident's name as written, rather than normalised."""
@@ -107,13 +112,14 @@ class ResidentIndex:
 
     def format_match_question(self, answer: MatchResult, name: str, reader: PersonRowParser) -> str:
         """Format the message that asks the user to settle an uncertain match, and says how to answer."""
-        who = _("；").join(self._describe_candidate(person, reader) for person in answer.ask[:5])
-        params = {"name": name, "who": who}
+        descriptions = _("；").join(self._describe_candidate(person, reader) for person in answer.ask[:5])
+        params = {"name": name, "who": descriptions}
         if answer.why is MatchDoubt.UNASKED:
-            fits = _(
+            message = _(
                 "本行填了“不是”，但与已登记的%(who)s一致。如为同一人，请改填“是”；如确为另一人，请在“居民档案”中登记。"
             )
-            return fits % params
+            return message % params
+
         if len(answer.ask) > 1:
             return (
                 _(
@@ -122,6 +128,7 @@ class ResidentIndex:
                 )
                 % params
             )
+
         is_own = reader.may_edit_at(self.get_surviving_record(answer.ask[0]).path)
         deaths = Departure.objects.filter(person=answer.ask[0].pk, died=True)
         if answer.why is MatchDoubt.LEFT and is_own and deaths.exists():
@@ -129,7 +136,8 @@ class ResidentIndex:
                 "%(who)s已登记为去世，请删除此行。如为另一人，请在“同一位”列填“不是”；如登记有误，请在档案中撤销。"
             )
             return text % params
-        asked = {
+
+        doubt_text = {
             MatchDoubt.SEVERAL: _("已有%(who)s的档案。"),
             MatchDoubt.MOVED: _("已有%(who)s的档案，但门牌不同。"),
             MatchDoubt.PHONE: _("已有%(who)s的档案，但电话不同。"),
@@ -140,9 +148,10 @@ class ResidentIndex:
             MatchDoubt.ELSEWHERE: _("其他社区已登记%(who)s，电话或出生日期相同。"),
         }[answer.why or MatchDoubt.MOVED]
         if answer.ask[0].pk < 0:
-            asked = _("前面的行中已有%(who)s。")
-        how = _("%(asked)s如为同一人，请在“同一位”列填“是”，将按名单更新；如为另一人，请填“不是”。")
-        return how % {"asked": asked % params}
+            doubt_text = _("前面的行中已有%(who)s。")
+
+        advice = _("%(asked)s如为同一人，请在“同一位”列填“是”，将按名单更新；如为另一人，请填“不是”。")
+        return advice % {"asked": doubt_text % params}
 
     def _describe_candidate(self, person: RegisteredPerson, reader: PersonRowParser) -> str:
         """Describe a resident by name, with door, birth year and masked phone if the user may see them."""
@@ -150,7 +159,8 @@ class ResidentIndex:
         person = self.get_surviving_record(person) if person.former else person
         if not reader.may_edit_at(person.path):
             return name
+
         place = reader.atlas.by_path.get(person.path)
-        born = _("%(year)s 年生") % {"year": person.year} if person.year else ""
-        facts = [place.title if place else "", born, phones.mask_phone(person.phone)]
-        return f"{name}（{_('，').join(fact for fact in facts if fact)}）"
+        birth_text = _("%(year)s 年生") % {"year": person.year} if person.year else ""
+        details = [place.title if place else "", birth_text, phones.mask_phone(person.phone)]
+        return f"{name}（{_('，').join(detail for detail in details if detail)}）"

@@ -50,8 +50,8 @@ def _revert_management_grid_assignment(row: Any, old: Values, by: Viewer, _now: 
 
 
 def _remove_imported_dwellings(rows: Sequence[Dwelling], by: Viewer, now: datetime) -> dict[int, str]:
-    for row in rows:
-        restore_dwelling(dwelling=row, values=None, by=by, now=now)
+    for dwelling in rows:
+        restore_dwelling(dwelling=dwelling, values=None, by=by, now=now)
     return {}
 
 

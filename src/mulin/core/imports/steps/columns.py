@@ -30,10 +30,11 @@ _FORMER_HOME = re.compile(f"(?:{FORMER_HOMES})(?:所在)?(?:地|[住地]?址)")
 def ask_about_ambiguous_columns(draft: ImportDraft) -> None:
     """Settle the column of each field whose headings leave more than one possibility."""
     heads = analyze_headings(draft.sheet.head)
-    guessed = guess_column_mapping(draft.fields, draft.sheet.head)
+    guessed_columns = guess_column_mapping(draft.fields, draft.sheet.head)
     for field in draft.fields:
-        if draft.mapped.get(field.code) != guessed.get(field.code):
+        if draft.mapped.get(field.code) != guessed_columns.get(field.code):
             continue
+
         if field.person:
             _ask_which_person_to_import(draft, heads, field)
         elif field.personal and "name" in draft.mapped:
@@ -50,13 +51,14 @@ def ask_to_choose_column(
     """Offer columns, each with its first value as an example, and map the field to the chosen one."""
     head = draft.sheet.head
     choices = list(question.choices)
-    for at, column in enumerate(columns):
+    for position, column in enumerate(columns):
         example = next((text for line in draft.sheet.lines if (text := line.cells[column].text)), "")
         label = _("使用“%(column)s”（例如 %(example)s）") % {
             "column": head[column],
             "example": mask_identity_numbers_in_text(example)[:20],
         }
-        choices.insert(at, (head[column], label))
+        choices.insert(position, (head[column], label))
+
     answer = draft.ask_question(replace(question, key=f"column:{field.code}", choices=tuple(choices)))
     if answer == NONE:
         draft.mapped.pop(field.code, None)
@@ -66,10 +68,12 @@ def ask_to_choose_column(
 
 def _filter_available_columns(draft: ImportDraft, field: ImportField, columns: Sequence[int]) -> list[int]:
     """Keep the columns that are not empty and not mapped to another field."""
-    taken = {column for code, column in draft.mapped.items() if code != field.code}
+    taken_columns = {column for code, column in draft.mapped.items() if code != field.code}
     lines = draft.sheet.lines
     return [
-        one for one in columns if one not in taken and any(field.normalize_cell(line.cells[one]).text for line in lines)
+        column
+        for column in columns
+        if column not in taken_columns and any(field.normalize_cell(line.cells[column]).text for line in lines)
     ]
 
 
@@ -79,7 +83,10 @@ def _has_different_column_values(draft: ImportDraft, field: ImportField, chosen:
         (field.normalize_cell(line.cells[chosen]).text, field.normalize_cell(line.cells[other]).text)
         for line in draft.sheet.lines
     )
-    return any(text and text not in mine and not (mine and text.startswith(mine)) for mine, text in pairs)
+    return any(
+        other_text and other_text not in chosen_text and not (chosen_text and other_text.startswith(chosen_text))
+        for chosen_text, other_text in pairs
+    )
 
 
 def _has_person_names(draft: ImportDraft, column: int) -> bool:
@@ -88,101 +95,130 @@ def _has_person_names(draft: ImportDraft, column: int) -> bool:
 
 
 def _ask_which_person_to_import(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> None:
-    chosen = draft.mapped.get(field.code)
-    if chosen is None:
+    chosen_column = draft.mapped.get(field.code)
+    if chosen_column is None:
         return
-    named = [column for column, role in heads.people.roles.items() if column != chosen and not is_contact_role(role)]
-    named = [column for column in named if _has_person_names(draft, column)]
-    others = [
-        column
-        for column in _filter_available_columns(draft, field, named)
-        if _has_different_column_values(draft, field, chosen, column)
+
+    name_columns = [
+        column for column, role in heads.people.roles.items() if column != chosen_column and not is_contact_role(role)
     ]
-    if others:
-        name = draft.sheet.head[chosen]
+    name_columns = [column for column in name_columns if _has_person_names(draft, column)]
+    other_columns = [
+        column
+        for column in _filter_available_columns(draft, field, name_columns)
+        if _has_different_column_values(draft, field, chosen_column, column)
+    ]
+    if other_columns:
+        heading = draft.sheet.head[chosen_column]
         text = _("每行包含多人，但只能登记一人。请选择要登记的人员所在的列。")
         evidence = _("根据列名判断，每行的登记对象为“%(column)s”。如需登记其他人员，请再次导入并选择相应的列。") % {
-            "column": name
+            "column": heading
         }
         ask_to_choose_column(
-            draft, field, [chosen, *others], ImportQuestion("", text, (), preselected=name, evidence=evidence)
+            draft,
+            field,
+            [chosen_column, *other_columns],
+            ImportQuestion("", text, (), preselected=heading, evidence=evidence),
         )
 
 
 def _ask_which_column_holds_field(draft: ImportDraft, field: ImportField, columns: Sequence[int]) -> None:
-    chosen = draft.mapped[field.code]
+    chosen_column = draft.mapped[field.code]
     head = draft.sheet.head
-    others = [
-        one
-        for one in _filter_available_columns(draft, field, columns)
-        if one != chosen and _has_different_column_values(draft, field, chosen, one)
+    other_columns = [
+        column
+        for column in _filter_available_columns(draft, field, columns)
+        if column != chosen_column and _has_different_column_values(draft, field, chosen_column, column)
     ]
-    if not others or field.either:
+    if not other_columns or field.either:
         return
+
     # Beside 现住址, a plain 住址 is often the one on the identity card.
-    outdated = _ANY_HOME.fullmatch(normalize_heading(head[chosen])) and any(
-        _CURRENT_HOME.match(head[one]) for one in others
+    may_be_outdated = _ANY_HOME.fullmatch(normalize_heading(head[chosen_column])) and any(
+        _CURRENT_HOME.match(head[column]) for column in other_columns
     )
     text = _("有多列可能是“%(field)s”，且内容不同，请选择一列。") % {"field": field.label}
     ask_to_choose_column(
-        draft, field, [chosen, *others], ImportQuestion("", text, (), default="" if outdated else head[chosen])
+        draft,
+        field,
+        [chosen_column, *other_columns],
+        ImportQuestion("", text, (), default="" if may_be_outdated else head[chosen_column]),
     )
 
 
 def _ask_about_address_column(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> bool:
     """Ask when the only address is a household number or a former address; return False if a real one exists."""
-    chosen = draft.mapped.get(field.code)
+    chosen_column = draft.mapped.get(field.code)
     head = draft.sheet.head
-    former = _filter_available_columns(
+    former_home_columns = _filter_available_columns(
         draft, field, [column for column, key in enumerate(heads.keys) if _FORMER_HOME.fullmatch(key)]
     )
-    none = ((NONE, _("不导入门牌，新增居民只登记到社区（村）")),)
-    if chosen is None:
-        if former and field.others:
-            text = _("名单中没有现住址，只有“%(column)s”。是否将其作为现住址？") % {"column": head[former[0]]}
-            ask_to_choose_column(draft, field, former, ImportQuestion("", text, none, default=NONE))
+    no_door_choices = ((NONE, _("不导入门牌，新增居民只登记到社区（村）")),)
+    if chosen_column is None:
+        if former_home_columns and field.others:
+            text = _("名单中没有现住址，只有“%(column)s”。是否将其作为现住址？") % {
+                "column": head[former_home_columns[0]]
+            }
+            ask_to_choose_column(
+                draft, field, former_home_columns, ImportQuestion("", text, no_door_choices, default=NONE)
+            )
         return True
-    numbers = heads.keys[chosen] == "户号" and "building" not in draft.mapped and not draft.sheet.divided
-    texts = {field.normalize_cell(line.cells[chosen]).text for line in draft.sheet.lines} - {""} if numbers else set()
+
+    numbers = heads.keys[chosen_column] == "户号" and "building" not in draft.mapped and not draft.sheet.divided
+    texts = (
+        {field.normalize_cell(line.cells[chosen_column]).text for line in draft.sheet.lines} - {""}
+        if numbers
+        else set()
+    )
     if not texts or not all(map(str.isdecimal, texts)):
         return False
-    text = _("“%(column)s”只有一个数字，疑似户编号而非门牌。请选择门牌所在的列。") % {"column": head[chosen]}
-    ask_to_choose_column(draft, field, [*former, chosen], ImportQuestion("", text, none))
+
+    text = _("“%(column)s”只有一个数字，疑似户编号而非门牌。请选择门牌所在的列。") % {"column": head[chosen_column]}
+    ask_to_choose_column(draft, field, [*former_home_columns, chosen_column], ImportQuestion("", text, no_door_choices))
     return True
 
 
-def _list_rivals_before_name(heads: SheetHeadings, field: ImportField, chosen: int, subject: int) -> list[int]:
+def _list_rivals_before_name(
+    heads: SheetHeadings, field: ImportField, chosen_column: int, name_column: int
+) -> list[int]:
     """Return the like columns that stand before the name, if the chosen one does: there the order says little."""
-    if chosen > subject:
+    if chosen_column > name_column:
         return []
-    return [column for column in range(subject) if heads.keys[column] in field.keys]
+    return [column for column in range(name_column) if heads.keys[column] in field.keys]
 
 
 def _ask_whom_column_describes(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> None:
     """Map a personal field to the column about the row's person, asking if it may be somebody else's."""
-    subject = draft.mapped["name"]
-    owners = heads.find_column_owners(field, subject)
-    taken = {column for code, column in draft.mapped.items() if code != field.code}
-    own = [column for column, owner in owners.items() if owner is ColumnOwner.OWN and column not in taken]
-    if own and (field.code in draft.mapped or len(heads.find_personal_columns(field, subject)) == 1):
-        draft.mapped[field.code] = draft.mapped[field.code] if draft.mapped.get(field.code) in own else own[0]
-        rivals = _list_rivals_before_name(heads, field, draft.mapped[field.code], subject)
-        _ask_which_column_holds_field(draft, field, list(dict.fromkeys([*own, *rivals])))
-    elif not own:
+    name_column = draft.mapped["name"]
+    owners = heads.find_column_owners(field, name_column)
+    taken_columns = {column for code, column in draft.mapped.items() if code != field.code}
+    own_columns = [
+        column for column, owner in owners.items() if owner is ColumnOwner.OWN and column not in taken_columns
+    ]
+    if own_columns and (field.code in draft.mapped or len(heads.find_personal_columns(field, name_column)) == 1):
+        draft.mapped[field.code] = (
+            draft.mapped[field.code] if draft.mapped.get(field.code) in own_columns else own_columns[0]
+        )
+        rival_columns = _list_rivals_before_name(heads, field, draft.mapped[field.code], name_column)
+        _ask_which_column_holds_field(draft, field, list(dict.fromkeys([*own_columns, *rival_columns])))
+    elif not own_columns:
         if draft.mapped.get(field.code) in owners:
             del draft.mapped[field.code]
-        unsure = _filter_available_columns(
+
+        doubtful_columns = _filter_available_columns(
             draft, field, [column for column, owner in owners.items() if owner is not ColumnOwner.OTHER]
         )
-        neighbour = heads.people.find_preceding_name_column(unsure[0]) if unsure else None
-        if neighbour is not None and not _has_person_names(draft, neighbour):
-            draft.mapped[field.code] = unsure[0]  # nobody else stands in any row
-        elif unsure:
+        preceding_name_column = (
+            heads.people.find_preceding_name_column(doubtful_columns[0]) if doubtful_columns else None
+        )
+        if preceding_name_column is not None and not _has_person_names(draft, preceding_name_column):
+            draft.mapped[field.code] = doubtful_columns[0]  # nobody else stands in any row
+        elif doubtful_columns:
             ask_to_choose_column(
                 draft,
                 field,
-                unsure,
-                _build_column_ownership_question(draft, heads, field, unsure[0], owners[unsure[0]]),
+                doubtful_columns,
+                _build_column_ownership_question(draft, heads, field, doubtful_columns[0], owners[doubtful_columns[0]]),
             )
 
 
@@ -190,19 +226,26 @@ def _build_column_ownership_question(
     draft: ImportDraft, heads: SheetHeadings, field: ImportField, column: int, owner: ColumnOwner
 ) -> ImportQuestion:
     head = draft.sheet.head
-    subject = draft.mapped["name"]
-    other = heads.people.find_preceding_name_column(column) or 0
-    facts = {"column": head[column], "subject": head[subject], "other": head[other], "field": field.label}
-    text = _("“%(column)s”位于“%(other)s”之后，可能是后者的信息。该列是否为“%(subject)s”的%(field)s？") % facts
+    name_column = draft.mapped["name"]
+    other_name_column = heads.people.find_preceding_name_column(column) or 0
+    placeholders = {
+        "column": head[column],
+        "subject": head[name_column],
+        "other": head[other_name_column],
+        "field": field.label,
+    }
+    text = _("“%(column)s”位于“%(other)s”之后，可能是后者的信息。该列是否为“%(subject)s”的%(field)s？") % placeholders
     question = ImportQuestion("", text, ((NONE, _("否，属于他人，不导入")),))
-    shared = _is_value_repeated_per_other_person(draft, column, subject, other)
-    if shared is False:
-        evidence = _("“%(other)s”相同的各行，该列内容不同。") % facts
+
+    is_repeated = _is_value_repeated_per_other_person(draft, column, name_column, other_name_column)
+    if is_repeated is False:
+        evidence = _("“%(other)s”相同的各行，该列内容不同。") % placeholders
         return replace(question, preselected=head[column], evidence=evidence)
     if owner is ColumnOwner.EARLIER:
-        return replace(question, preselected=NONE, evidence=_("“%(subject)s”位于该列之后。") % facts)
-    if shared and field.code in {"birth_year", "id_card"}:
-        return replace(question, evidence=_("“%(other)s”相同的各行，该列内容也相同。") % facts)
+        return replace(question, preselected=NONE, evidence=_("“%(subject)s”位于该列之后。") % placeholders)
+    if is_repeated and field.code in {"birth_year", "id_card"}:
+        return replace(question, evidence=_("“%(other)s”相同的各行，该列内容也相同。") % placeholders)
+
     return replace(question, default=head[column] if owner is ColumnOwner.LIKELY else "")
 
 

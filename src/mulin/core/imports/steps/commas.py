@@ -23,17 +23,19 @@ def ask_about_extra_commas(draft: ImportDraft) -> None:
     lines = [line for line in sheet.lines if line.number in sheet.overflow]
     if not lines or sheet.overflow_head not in sheet.head:
         return
+
     column = sheet.head.index(sheet.overflow_head)
-    fields = {index: code for code, index in draft.mapped.items()}
-    chosen = max(fields, default=0) > column  # somebody reads one of the cells behind it as a column of its own
-    answer = APART if chosen else draft.ask_question(_build_extra_csv_commas_question(draft, lines, column))
+    codes_by_column = {index: code for code, index in draft.mapped.items()}
+    reads_later_column = max(codes_by_column, default=0) > column  # a later cell is mapped as a column of its own
+    answer = APART if reads_later_column else draft.ask_question(_build_extra_csv_commas_question(draft, lines, column))
     if answer == APART:
         draft.sheet = split_overflow_cells(sheet)
     else:
         draft.sheet = replace(sheet, head=(*sheet.head[: column + 1], *[""] * (len(sheet.head) - column - 1)))
+
     for line in lines if answer == BACK else ():
         said = _("本行的单元格多于列名，可能是内容中含逗号。请核对各项内容是否在对应的列。")
-        draft.reject_row(line.number, fields.get(column, ""), said)
+        draft.reject_row(line.number, codes_by_column.get(column, ""), said)
 
 
 def split_overflow_cells(sheet: Sheet) -> Sheet:
@@ -49,18 +51,18 @@ def _replace_cell(line: SheetRow, column: int, cell: SheetCell | None) -> SheetR
 
 
 def _build_extra_csv_commas_question(draft: ImportDraft, lines: list[SheetRow], column: int) -> ImportQuestion:
-    facts = {
+    placeholders = {
         "lines": format_line_numbers([line.number for line in lines]),
         "column": draft.sheet.overflow_head,
         "whole": lines[0].cells[column].text[:EXAMPLE_LENGTH],
         "first": draft.sheet.overflow[lines[0].number].text[:EXAMPLE_LENGTH],
     }
     choices = (
-        (JOIN, _("连同逗号均归入“%(column)s”：%(whole)s") % facts),
-        (APART, _("忽略多出的内容，“%(column)s”仅取：%(first)s") % facts),
+        (JOIN, _("连同逗号均归入“%(column)s”：%(whole)s") % placeholders),
+        (APART, _("忽略多出的内容，“%(column)s”仅取：%(first)s") % placeholders),
         (BACK, _("逗号在前面的列中，退回这些行")),
     )
-    text = _("%(lines)s的单元格多于列名，可能是“%(column)s”中含逗号且未加引号。多出的内容如何处理？") % facts
-    harmless = column not in draft.mapped.values() and not FREE_TEXT & draft.mapped.keys()
+    text = _("%(lines)s的单元格多于列名，可能是“%(column)s”中含逗号且未加引号。多出的内容如何处理？") % placeholders
+    is_harmless = column not in draft.mapped.values() and not FREE_TEXT & draft.mapped.keys()
     # Not remembered: in the next file the commas may stand in another column.
-    return ImportQuestion(KEY, text, choices, default=JOIN if harmless else "", remember=False)
+    return ImportQuestion(KEY, text, choices, default=JOIN if is_harmless else "", remember=False)

@@ -24,16 +24,16 @@ def ask_about_dropped_values(draft: ImportDraft, column: int, words: Sequence[st
         return
 
     heading = draft.sheet.head[column]
-    quoted = _("、").join(mask_identity_numbers_in_text(word)[:LONGEST_QUOTE] for word in words[:MOST_QUOTED])
-    facts = {"column": heading, "n": len(words), "words": quoted}
-    text = _("“%(column)s”中有 %(n)s 种内容无法导入：%(words)s。这些行如何处理？") % facts
+    quoted_words = _("、").join(mask_identity_numbers_in_text(word)[:LONGEST_QUOTE] for word in words[:MOST_QUOTED])
+    placeholders = {"column": heading, "n": len(words), "words": quoted_words}
+    text = _("“%(column)s”中有 %(n)s 种内容无法导入：%(words)s。这些行如何处理？") % placeholders
     choices = ((DROP, _("继续导入，忽略这些内容")), (BACK, _("退回这些行，修改后再导入")))
 
     if draft.ask_question(ImportQuestion(f"dropped:{heading}", text, choices, default=DROP, remember=False)) != BACK:
-        draft.add_note(_("“%(column)s”中有 %(n)s 种内容没有对应选项，不导入：%(words)s。") % facts)
+        draft.add_note(_("“%(column)s”中有 %(n)s 种内容没有对应选项，不导入：%(words)s。") % placeholders)
         return
 
-    dropped = set(cells or words)
+    dropped_texts = set(cells or words)
     for line in draft.sheet.lines:
-        if line.cells[column].text in dropped:
+        if line.cells[column].text in dropped_texts:
             draft.reject_row(line.number, "", _("“%(column)s”的内容无法导入，请修改。") % {"column": heading})

@@ -129,20 +129,20 @@ class StatusVocabulary:
     @cached_property
     def _words(self) -> re.Pattern[str]:
         """A pattern that matches the words of every ended status, with one named group for each."""
-        return re.compile("|".join(f"(?P<e{index}>{one.words})" for index, one in enumerate(self.endings)))
+        return re.compile("|".join(f"(?P<e{index}>{ending.words})" for index, ending in enumerate(self.endings)))
 
     def is_active_status(self, word: str) -> bool:
         """Return whether a whole cell of a status column says that the record has not ended."""
-        bare = word.removeprefix("未")
+        unnegated_word = word.removeprefix("未")
         return bool(
             re.fullmatch(f"正常|有效|normal|active|{self.harmless}", word)
-            or (bare != word and self.match_status_word(bare))
+            or (unnegated_word != word and self.match_status_word(unnegated_word))
         )
 
     def match_status_word(self, word: str) -> EndedStatus | None:
         """Return the ended status that a word names exactly, if any."""
-        found = self._words.fullmatch(word) or self._words.fullmatch(word.removeprefix("已"))
-        return self._get_matched_status(found) if found else None
+        match = self._words.fullmatch(word) or self._words.fullmatch(word.removeprefix("已"))
+        return self._get_matched_status(match) if match else None
 
     def search_remark(self, remark: str) -> tuple[str, EndedStatus] | None:
         """Return the first word in a remark that says the row's own record has ended, with its status."""
@@ -173,29 +173,37 @@ class StatusVocabulary:
                 clauses.append(before + match[0] + _DESTINATION.sub("", after))
                 matches.append(match)
             subject = clause if len(clause) <= LONGEST_SUBJECT and not match else ""  # 老伴，2020年去世
+
         return ("，".join(clauses), self._get_matched_status(matches[0])) if matches else None
 
-    def _get_matched_status(self, found: re.Match[str]) -> EndedStatus:
-        return self.endings[int(str(found.lastgroup)[1:])]
+    def _get_matched_status(self, match: re.Match[str]) -> EndedStatus:
+        # The groups of `_words` are named e0, e1 and so on, after the index of their ending.
+        return self.endings[int(str(match.lastgroup)[1:])]
 
     def ask_about_status_words(self, draft: ImportDraft) -> None:
         """Ask about each status word in a list and apply the answers, which may drop rows."""
         columns = sorted(_find_status_columns(draft, self), key=lambda column: column.sort)
         groups = list(_group_rows_by_status(draft, self, columns))
         answers = [(group, draft.ask_question(_build_status_question(draft, self, group))) for group in groups]
-        read = [one for one in columns if one.sort < StatusColumnType.NAME]
-        read += [group.column for group in groups if _is_remark_heading(draft.sheet.head[group.column.position])]
-        draft.mark_columns_read(*(column.position for column in read))
-        skipped = {line for group, answer in answers if answer == SKIP for line in group.cells}
+
+        read_columns = [column for column in columns if column.sort < StatusColumnType.NAME]
+        read_columns += [
+            group.column for group in groups if _is_remark_heading(draft.sheet.head[group.column.position])
+        ]
+        draft.mark_columns_read(*(column.position for column in read_columns))
+
+        skipped_lines = {line for group, answer in answers if answer == SKIP for line in group.cells}
         for group, answer in reversed(answers):  # so that the word of a state column is the one that stays
             for line in group.cells:
                 _apply_status_answer(draft, self, group, answer, line)
-        for column in (one for one in columns if one.sort is StatusColumnType.DAY):
+
+        for column in (column for column in columns if column.sort is StatusColumnType.DAY):
             draft.mark_columns_read(column.position)
             for row in draft.sheet.lines:
                 if text := row.cells[column.position].text:
                     draft.set_text(row.number, ENDED_ON, text)
-        skip_declined_rows(draft, skipped)
+
+        skip_declined_rows(draft, skipped_lines)
 
 
 class StatusColumnType(IntEnum):
@@ -228,22 +236,23 @@ class StatusGroup:
     cells: dict[int, str] = field(default_factory=dict)
 
 
-def _find_status_columns(draft: ImportDraft, words: StatusVocabulary) -> Iterator[StatusColumn]:
-    fields = {index: code for code, index in draft.mapped.items()}
+def _find_status_columns(draft: ImportDraft, vocabulary: StatusVocabulary) -> Iterator[StatusColumn]:
+    codes_by_column = {index: code for code, index in draft.mapped.items()}
     for index, head in enumerate(draft.sheet.head):
         key = normalize_heading(head)
-        if index in fields:
-            if sort := {words.name_field: (StatusColumnType.NAME,), words.state_field: (StatusColumnType.STATE,)}.get(
-                fields[index]
-            ):
+        if index in codes_by_column:
+            if sort := {
+                vocabulary.name_field: (StatusColumnType.NAME,),
+                vocabulary.state_field: (StatusColumnType.STATE,),
+            }.get(codes_by_column[index]):
                 yield StatusColumn(index, *sort)
-        elif _is_heading_about_something_else(key, words):
+        elif _is_heading_about_something_else(key, vocabulary):
             continue
         elif _STATE_HEAD.fullmatch(key):
             yield StatusColumn(index, StatusColumnType.STATE)
-        elif column := _parse_status_heading(index, key, words):
+        elif column := _parse_status_heading(index, key, vocabulary):
             yield column
-        elif _is_remark_heading(head) or (words.about_people and HIDDEN_SUFFIX not in head):
+        elif _is_remark_heading(head) or (vocabulary.about_people and HIDDEN_SUFFIX not in head):
             yield StatusColumn(index, StatusColumnType.REMARK)
 
 
@@ -252,22 +261,24 @@ def _is_remark_heading(heading: str) -> bool:
     return bool(_REMARK_HEAD.fullmatch(key)) or key in _REMARK_HEADS
 
 
-def _is_heading_about_something_else(key: str, words: StatusVocabulary) -> bool:
+def _is_heading_about_something_else(key: str, vocabulary: StatusVocabulary) -> bool:
     """Return whether a heading is about something other than the row itself, such as a spouse or a benefit."""
     about = re.fullmatch(r"(.+?)(?:状态|现状|状况|情况|类别|类型|是否.+)", key)
-    return about is not None and re.search(f"{words.other_heads}|{words.others_before}", about[1]) is not None
+    return about is not None and re.search(f"{vocabulary.other_heads}|{vocabulary.others_before}", about[1]) is not None
 
 
-def _parse_status_heading(index: int, key: str, words: StatusVocabulary) -> StatusColumn | None:
+def _parse_status_heading(index: int, key: str, vocabulary: StatusVocabulary) -> StatusColumn | None:
     """Recognise a column whose heading itself contains the status word, such as 是否注销 or 注销日期."""
-    asked = re.sub(r"^.{0,4}?是否(?:已经?|仍然?|还)?|标[志记识]$", "", key)
-    if ending := words.match_status_word(asked):
+    status_word = re.sub(r"^.{0,4}?是否(?:已经?|仍然?|还)?|标[志记识]$", "", key)
+    if ending := vocabulary.match_status_word(status_word):
         return StatusColumn(index, StatusColumnType.FLAG, ending)
-    if asked != key and re.fullmatch(words.exists, asked) and words.is_active_status(asked):
-        return StatusColumn(index, StatusColumnType.NEGATED_FLAG, words.endings[0])
+    if status_word != key and re.fullmatch(vocabulary.exists, status_word) and vocabulary.is_active_status(status_word):
+        return StatusColumn(index, StatusColumnType.NEGATED_FLAG, vocabulary.endings[0])
+
     found = re.fullmatch(r"(?:实际)?(.+?)的?(?:(日期|日子|时间|年月|年份)|原因|方式|地点?)", key)
-    if found and key not in get_known_headings() and (ending := words.match_status_word(found[1])):
+    if found and key not in get_known_headings() and (ending := vocabulary.match_status_word(found[1])):
         return StatusColumn(index, StatusColumnType.DAY if found[2] else StatusColumnType.DETAIL, ending)
+
     return None
 
 
@@ -278,17 +289,21 @@ def _read_status_word(
     key = build_name_key(text)
     if not key or text.lower() in EMPTY_WORDS:
         return None
+
     if column.sort in {StatusColumnType.NAME, StatusColumnType.REMARK}:
         return words.search_remark(
             "，".join(BRACKETED_TEXT.findall(text)) if column.sort is StatusColumnType.NAME else text
         )
+
     if column.sort is StatusColumnType.NEGATED_FLAG:
         return (
             None if key in YES or words.is_active_status(key) else ("否", column.ending) if key in NO else (key, None)
         )
+
     if column.sort is not StatusColumnType.STATE:
         if key in NO or words.is_active_status(key):
             return None
+
         said_so = (
             column.sort is not StatusColumnType.FLAG
             or key in YES
@@ -296,32 +311,34 @@ def _read_status_word(
             or re.match(r"是|(?:19|20)\d\d", key)
         )
         return ("是", column.ending) if said_so else (key, None)
+
     return _read_status_column_cell(words, text)
 
 
-def _read_status_column_cell(words: StatusVocabulary, text: str) -> tuple[str, EndedStatus | None] | None:
+def _read_status_column_cell(vocabulary: StatusVocabulary, text: str) -> tuple[str, EndedStatus | None] | None:
     key = build_name_key(text)
-    found = None if words.is_active_status(key) else words.search_remark(text)
+    found = None if vocabulary.is_active_status(key) else vocabulary.search_remark(text)
     if found is None:
-        return None if words.is_active_status(build_name_key(BRACKETED_TEXT.sub("", text))) else (key, None)
+        return None if vocabulary.is_active_status(build_name_key(BRACKETED_TEXT.sub("", text))) else (key, None)
     return (key, found[1]) if len(key) <= LONGEST_WORD and key.isalpha() else found
 
 
 def _group_rows_by_status(
-    draft: ImportDraft, words: StatusVocabulary, columns: Sequence[StatusColumn]
+    draft: ImportDraft, vocabulary: StatusVocabulary, columns: Sequence[StatusColumn]
 ) -> Iterator[StatusGroup]:
     """Yield the rows to ask about, by word; a row that one column marks as ended is skipped in later ones."""
-    ended: set[int] = set()
+    ended_lines: set[int] = set()
     for column in columns:
-        read = cache(partial(_read_status_word, words, column))
-        cells: dict[tuple[str, EndedStatus | None], dict[int, str]] = defaultdict(dict)
+        read_status = cache(partial(_read_status_word, vocabulary, column))
+        cells_by_status: dict[tuple[str, EndedStatus | None], dict[int, str]] = defaultdict(dict)
         for line in draft.sheet.lines:
             text = line.cells[column.position].text
-            if text and line.number not in ended and (found := read(text)):
-                cells[found][line.number] = text
-        groups = [StatusGroup(column, word, ending, rows) for (word, ending), rows in cells.items()]
-        ended.update(line for group in groups if group.ending for line in group.cells)
-        yield from _merge_rare_status_words([group for group in groups if group.ending], mixed=words.about_people)
+            if text and line.number not in ended_lines and (found := read_status(text)):
+                cells_by_status[found][line.number] = text
+
+        groups = [StatusGroup(column, word, ending, rows) for (word, ending), rows in cells_by_status.items()]
+        ended_lines.update(line for group in groups if group.ending for line in group.cells)
+        yield from _merge_rare_status_words([group for group in groups if group.ending], mixed=vocabulary.about_people)
         yield from _merge_rare_status_words([group for group in groups if not group.ending])
 
 
@@ -330,83 +347,96 @@ def _merge_rare_status_words(groups: list[StatusGroup], *, mixed: bool = False) 
 
     With `mixed`, words of one status may still need different answers, so the merged rows cannot come in as ended.
     """
-    most = MOST_REMARKS if mixed else MOST_UNKNOWN
-    if len(groups) <= most + 1 or (
+    limit = MOST_REMARKS if mixed else MOST_UNKNOWN
+    if len(groups) <= limit + 1 or (
         groups[0].column.sort is not StatusColumnType.STATE and groups[0].ending and not mixed
     ):
         yield from groups
         return
+
     by_size = sorted(groups, key=lambda group: -len(group.cells))
-    yield from by_size[:most]
-    rare: dict[EndedStatus | None, list[StatusGroup]] = defaultdict(list)
-    for group in by_size[most:]:
-        rare[group.ending].append(group)
-    for ending, some in rare.items():
+    yield from by_size[:limit]
+    rare_groups_by_ending: dict[EndedStatus | None, list[StatusGroup]] = defaultdict(list)
+    for group in by_size[limit:]:
+        rare_groups_by_ending[group.ending].append(group)
+
+    for ending, rare_groups in rare_groups_by_ending.items():
         # Named by all its words, so that the answer is not remembered for other ones.
-        name = hashlib.sha256("\0".join(sorted(group.word for group in some)).encode()).hexdigest()[:8]
-        cells = dict(sorted(cell for group in some for cell in group.cells.items()))
-        shared = replace(ending, label="", default=BACK, default_elsewhere=BACK) if ending and mixed else ending
-        yield StatusGroup(some[0].column, name, shared, cells) if some[1:] else some[0]
+        digest = hashlib.sha256("\0".join(sorted(group.word for group in rare_groups)).encode()).hexdigest()[:8]
+        cells = dict(sorted(cell for group in rare_groups for cell in group.cells.items()))
+        shared_ending = replace(ending, label="", default=BACK, default_elsewhere=BACK) if ending and mixed else ending
+        yield StatusGroup(rare_groups[0].column, digest, shared_ending, cells) if rare_groups[1:] else rare_groups[0]
 
 
 def format_line_numbers(lines: Sequence[int]) -> str:
     """Format line numbers for a message: the first few, and the total if there are more."""
-    first = _("第 %(line)s 行") % {"line": _("、").join(map(str, lines[:MAX_EXAMPLES]))}
-    return _("%(lines)s 等 %(count)s 行") % {"lines": first, "count": len(lines)} if lines[MAX_EXAMPLES:] else first
+    first_lines = _("第 %(line)s 行") % {"line": _("、").join(map(str, lines[:MAX_EXAMPLES]))}
+    return (
+        _("%(lines)s 等 %(count)s 行") % {"lines": first_lines, "count": len(lines)}
+        if lines[MAX_EXAMPLES:]
+        else first_lines
+    )
 
 
 def _quote_cell(text: str) -> str:
     return mask_identity_numbers_in_text(collapse_whitespace(text))[: 2 * MAX_QUOTE_LENGTH]
 
 
-def _build_status_question(draft: ImportDraft, words: StatusVocabulary, group: StatusGroup) -> ImportQuestion:
+def _build_status_question(draft: ImportDraft, vocabulary: StatusVocabulary, group: StatusGroup) -> ImportQuestion:
     head = draft.sheet.head[group.column.position]
     ending = group.ending
     texts = list(dict.fromkeys(_quote_cell(text) for text in group.cells.values()))
-    quoted = "".join(_("“%(text)s”") % {"text": text} for text in texts[:MAX_EXAMPLES]) + (
+    quotes = "".join(_("“%(text)s”") % {"text": text} for text in texts[:MAX_EXAMPLES]) + (
         "…" if texts[MAX_EXAMPLES:] else ""
     )
-    facts = {"column": head, "words": quoted, "lines": format_line_numbers(list(group.cells))}
+    placeholders = {"column": head, "words": quotes, "lines": format_line_numbers(list(group.cells))}
+
     if ending is None:
         text = _("“%(column)s”的内容为%(words)s（%(lines)s），无法识别其含义。这些行如何处理？")
-        default = BACK if draft.mapped.get(words.state_field) == group.column.position else ""
+        default = BACK if draft.mapped.get(vocabulary.state_field) == group.column.position else ""
     else:
         text = _("“%(column)s”的内容为%(words)s（%(lines)s）。这些行如何处理？")
         default = ending.default if group.column.sort is StatusColumnType.STATE else ending.default_elsewhere
-    labels = {one.code: str(one.label) for one in words.endings if one.label}
+
+    labels = {status.code: str(status.label) for status in vocabulary.endings if status.label}
     choices = {
         code: label for code, label in labels.items() if ending is None or (ending.label and code == ending.code)
     }
     choices |= {SKIP: _("不导入"), KEEP: _("忽略该内容，继续导入")}
     choices |= {BACK: _("先退回，核对后再导入")} if default == BACK else {}
+
     return ImportQuestion(
-        f"state:{head}:{group.word[: MAX_QUOTE_LENGTH * 2]}", text % facts, tuple(choices.items()), default=default
+        f"state:{head}:{group.word[: MAX_QUOTE_LENGTH * 2]}",
+        text % placeholders,
+        tuple(choices.items()),
+        default=default,
     )
 
 
 def _apply_status_answer(
-    draft: ImportDraft, words: StatusVocabulary, group: StatusGroup, answer: str, line: int
+    draft: ImportDraft, vocabulary: StatusVocabulary, group: StatusGroup, answer: str, line: int
 ) -> None:
     column = group.column
     text = group.cells[line]
-    if draft.mapped.get(words.state_field) == column.position and answer in {KEEP, BACK, ""}:
-        draft.set_text(line, words.state_field, "")
+    if draft.mapped.get(vocabulary.state_field) == column.position and answer in {KEEP, BACK, ""}:
+        draft.set_text(line, vocabulary.state_field, "")
+
     if answer == BACK:
         said = _("本行填有“%(text)s”。请核对“%(column)s”，并在重新上传时选择处理方式。")
-        shown = next((aside for aside in BRACKETED_TEXT.findall(text) if words.search_remark(aside)), "")
+        shown = next((aside for aside in BRACKETED_TEXT.findall(text) if vocabulary.search_remark(aside)), "")
         facts = {
             "text": (shown if column.sort is StatusColumnType.NAME else text)[:MAX_QUOTE_LENGTH],
             "column": draft.sheet.head[column.position],
         }
-        draft.reject_row(line, words.state_field or words.name_field, said % facts)
+        draft.reject_row(line, vocabulary.state_field or vocabulary.name_field, said % facts)
     elif answer not in {KEEP, SKIP, ""}:
         draft.set_text(line, ENDED, answer)
         draft.set_text(line, ENDED_WORDS, text)
-        if words.state_field:
-            draft.set_text(line, words.state_field, answer)
+        if vocabulary.state_field:
+            draft.set_text(line, vocabulary.state_field, answer)
         if column.sort is StatusColumnType.NAME:
-            name = BRACKETED_TEXT.sub(lambda aside: "" if words.search_remark(aside[1]) else aside[0], text)
-            draft.set_text(line, words.name_field, name.strip())
+            name = BRACKETED_TEXT.sub(lambda aside: "" if vocabulary.search_remark(aside[1]) else aside[0], text)
+            draft.set_text(line, vocabulary.name_field, name.strip())
 
 
 def skip_declined_rows(draft: ImportDraft, lines: set[int]) -> None:

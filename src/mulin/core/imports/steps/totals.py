@@ -24,13 +24,13 @@ _ROWS_COUNTED = re.compile(r"(?<![\d.,男女])(\d{1,6})\s*[人名条家项份处
 
 def separate_total_rows(draft: ImportDraft) -> None:
     """Treat every row labelled as a total (合计) as one, whatever else it holds; no asset or shop has that name."""
-    more = {line.number: line for line in draft.sheet.lines if is_labelled_total(line)}
-    if more:
-        lines = tuple(line for line in draft.sheet.lines if line.number not in more)
-        totals = tuple(sorted([*draft.sheet.totals, *more.values()], key=lambda line: line.number))
+    labelled_totals = {line.number: line for line in draft.sheet.lines if is_labelled_total(line)}
+    if labelled_totals:
+        lines = tuple(line for line in draft.sheet.lines if line.number not in labelled_totals)
+        totals = tuple(sorted([*draft.sheet.totals, *labelled_totals.values()], key=lambda line: line.number))
         draft.sheet = replace(draft.sheet, lines=lines, totals=totals)
-        named = _("、").join(_("第 %(line)s 行") % {"line": number} for number in list(more)[:10])
-        draft.add_note(_("已跳过合计行：%(lines)s。") % {"lines": named})
+        line_labels = _("、").join(_("第 %(line)s 行") % {"line": number} for number in list(labelled_totals)[:10])
+        draft.add_note(_("已跳过合计行：%(lines)s。") % {"lines": line_labels})
 
 
 class CandidateSums:
@@ -38,22 +38,26 @@ class CandidateSums:
 
     def __init__(self, values: Mapping[int, int], totals: Sequence[SheetRow], slack: int = 0) -> None:
         numbers = list(values)
-        running = [0, *accumulate(values.values())]
-        self.whole = running[-1]
+        running_sums = [0, *accumulate(values.values())]
+        self.whole = running_sums[-1]
         self._slack = slack
-        self._above = {total.number: running[bisect_left(numbers, total.number)] for total in totals}
-        self._marks = [0, *self._above.values(), self.whole]
-        self._part = {number: above - self._marks[at] for at, (number, above) in enumerate(self._above.items())}
+        # By total row: the sum of all rows above it.
+        self._above = {total.number: running_sums[bisect_left(numbers, total.number)] for total in totals}
+        self._marks = [0, *self._above.values(), self.whole]  # the running sums at which a section begins or ends
+        # By total row: the sum since the previous total.
+        self._part = {
+            number: sum_above - self._marks[index] for index, (number, sum_above) in enumerate(self._above.items())
+        }
 
     def matches_total(self, total: SheetRow, written: int) -> bool:
         """Return whether a written total equals one of the candidate sums."""
-        here = self._above[total.number]
+        sum_above = self._above[total.number]
         if not written:
             return not self._part[total.number]
         return (
             abs(written - self.whole) <= self._slack
-            or self._is_section_boundary(here - written)
-            or self._is_section_boundary(here + written)
+            or self._is_section_boundary(sum_above - written)
+            or self._is_section_boundary(sum_above + written)
         )
 
     def get_expected_total(self, total: SheetRow) -> int:
@@ -61,18 +65,19 @@ class CandidateSums:
         return self._part[total.number] if any("小计" in cell.text for cell in total.cells) else self.whole
 
     def _is_section_boundary(self, value: int) -> bool:
-        at = bisect_left(self._marks, value - self._slack)
-        return at < len(self._marks) and self._marks[at] <= value + self._slack
+        index = bisect_left(self._marks, value - self._slack)
+        return index < len(self._marks) and self._marks[index] <= value + self._slack
 
 
 def ask_about_wrong_totals(draft: ImportDraft) -> None:
     """Ask the user to confirm each total that is not the sum of its rows."""
     if not draft.sheet.totals:
         return
+
     for code, column, measure in list_quantity_columns(draft):
         head = draft.sheet.head[column]
-        unit = draft.asked.get(f"unit:{head}")
-        if unit is None or unit.answer:
+        unit_question = draft.asked.get(f"unit:{head}")
+        if unit_question is None or unit_question.answer:
             _ask_to_confirm_mismatched_totals(draft, head, list(_compare_column_totals(draft, code, measure)))
     _ask_to_confirm_mismatched_totals(draft, "rows", list(_compare_row_counts(draft)))
 
@@ -89,40 +94,48 @@ def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> I
     """Yield a message for each total of a column that differs from the sum of its rows."""
     column = draft.mapped[code]
     values = dict[int, int]()
-    rounded = 0
-    unread = 0
-    groups = set()
+    rounded_count = 0
+    unreadable_count = 0
+    seen_merged_groups = set()
     for line in draft.all_lines:
         text = draft.get_row_text(line, code)
         cell = line.cells[column]
-        if cell.group and cell.group in groups:
+        if cell.group and cell.group in seen_merged_groups:
             continue
-        groups.add(cell.group)
+
+        seen_merged_groups.add(cell.group)
         if not text and cell.text[:1].isdecimal():  # a column of areas and numbers of things
             return
+
         try:
             quantity = measure.read(
                 text or ("1" if code == "count" else "0"), draft.get_row_text(line, format_measurement_unit_key(code))
             )
         except Refusal:
-            unread += bool(text)
+            unreadable_count += bool(text)
             continue
+
         values[line.number] = quantity.hundredths
-        rounded = rounded + quantity.rounded
-    if unread and not values:  # each of these rows goes back with its reason
+        rounded_count = rounded_count + quantity.rounded
+
+    if unreadable_count and not values:  # each of these rows goes back with its reason
         return
-    sums = CandidateSums(values, draft.sheet.totals, slack=rounded // 2 + bool(rounded))
+
+    # Each rounded figure may be off by half a hundredth.
+    sums = CandidateSums(values, draft.sheet.totals, slack=rounded_count // 2 + bool(rounded_count))
     for total in draft.sheet.totals:
         readings = _parse_possible_total_values(draft, total, code, measure)
-        if readings and not any(sums.matches_total(total, written) for written in readings):
-            written = readings[0]
-            added = sums.get_expected_total(total)
-            said = _("第 %(line)s 行“%(column)s”的合计为 %(written)s，各行相加为 %(added)s，相差 %(gap)s。")
-            figures = {"written": written, "added": added, "gap": abs(written - added)}
-            said %= {"line": total.number, "column": draft.sheet.head[column]} | {
+        if readings and not any(sums.matches_total(total, written_total) for written_total in readings):
+            written_total = readings[0]
+            row_sum = sums.get_expected_total(total)
+            message = _("第 %(line)s 行“%(column)s”的合计为 %(written)s，各行相加为 %(added)s，相差 %(gap)s。")
+            figures = {"written": written_total, "added": row_sum, "gap": abs(written_total - row_sum)}
+            message %= {"line": total.number, "column": draft.sheet.head[column]} | {
                 name: measure.show(value) for name, value in figures.items()
             }
-            yield said + (_("有 %(n)s 个单元格无法识别，未计入。") % {"n": unread} if unread else "")
+            yield message + (
+                _("有 %(n)s 个单元格无法识别，未计入。") % {"n": unreadable_count} if unreadable_count else ""
+            )
 
 
 def _parse_possible_total_values(draft: ImportDraft, total: SheetRow, code: str, measure: Measure) -> list[int]:
@@ -136,6 +149,7 @@ def _parse_possible_total_values(draft: ImportDraft, total: SheetRow, code: str,
     for one in units if text else ():
         with suppress(Refusal):
             found.append(measure.read(text, one).hundredths)
+
     return found
 
 
@@ -149,6 +163,7 @@ def _compare_row_counts(draft: ImportDraft) -> Iterator[str]:
     }
     if not any(counts.values()):
         return
+
     rows = CandidateSums({line.number: 1 for line in lines}, totals)
     every = [rows]
     for column in range(len(draft.sheet.head)):
@@ -158,6 +173,7 @@ def _compare_row_counts(draft: ImportDraft) -> Iterator[str]:
         every.append(
             CandidateSums({number: 1 for number, cell in cells if cell.text and cell.group in {0, number}}, totals)
         )
+
     for total in totals:
         if counts[total.number] and not any(
             sums.matches_total(total, n) for n in counts[total.number] for sums in every

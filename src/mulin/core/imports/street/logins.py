@@ -33,7 +33,7 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped
 
-UNIT = "unit"  # stands in the column of roles, and is none
+UNIT = "unit"  # may stand in the role column, but is not a role
 COMMUNITY_ROLES = frozenset({"worker", "secretary"})  # an empty cell must not open the whole street to them
 OWN_BODIES = frozenset({GroupKind.COMMITTEE, GroupKind.BRANCH, GroupKind.OFFICE})
 _ROLE_SYNONYMS = {
@@ -66,11 +66,13 @@ def get_role_labels() -> dict[str, str]:
 
 @cache
 def _build_role_lookup() -> dict[str, str]:
-    words = {word: code for code, some in _ROLE_SYNONYMS.items() for word in some}
+    codes_by_word = {word: code for code, synonyms in _ROLE_SYNONYMS.items() for word in synonyms}
     for language, _name in settings.LANGUAGES:
         with translation.override(language):
-            words |= {build_name_key(word): code for code, name in get_role_labels().items() for word in (code, name)}
-    return words
+            codes_by_word |= {
+                build_name_key(word): code for code, name in get_role_labels().items() for word in (code, name)
+            }
+    return codes_by_word
 
 
 def is_role_name(text: str) -> bool:
@@ -83,14 +85,17 @@ def _parse_roles(text: str) -> list[str]:
     codes = {word: _build_role_lookup().get(build_name_key(word), "") for word in words}
     if "secretary" in codes.values():
         codes = {word: code for word, code in codes.items() if build_name_key(word) not in _DIRECTOR}
-    found = list(codes.values())
-    if not found or not all(found):
-        unknown = [_("无法识别“%(word)s”。") % {"word": word} for word, code in codes.items() if not code]
-        allowed = _("角色只能填写：%(roles)s。") % {"roles": _("、").join(get_role_labels().values())}
-        raise Wrong("role", " ".join([*unknown, allowed]))
-    if UNIT in found and len(set(found)) > 1:
+
+    role_codes = list(codes.values())
+    if not role_codes or not all(role_codes):
+        unknown_messages = [_("无法识别“%(word)s”。") % {"word": word} for word, code in codes.items() if not code]
+        allowed_message = _("角色只能填写：%(roles)s。") % {"roles": _("、").join(get_role_labels().values())}
+        raise Wrong("role", " ".join([*unknown_messages, allowed_message]))
+
+    if UNIT in role_codes and len(set(role_codes)) > 1:
         raise Wrong("role", _("只能为工作人员账号授予角色。"))
-    return list(dict.fromkeys(found))
+
+    return list(dict.fromkeys(role_codes))
 
 
 @dataclass
@@ -121,95 +126,121 @@ class LoginsImport:
         """Validate every row, and add a note about roles that cover the whole sub-district."""
         logins = Login.objects.exclude(kind=Login.Kind.RESIDENT).select_related("place", "group")
         self._people = {
-            one.username: _Account(one.display_name, one.username, one.group or one.place, set(), one) for one in logins
+            login.username: _Account(login.display_name, login.username, login.group or login.place, set(), login)
+            for login in logins
         }
-        held = RoleGrant.objects.current(to_local_date(self._now))
-        for username, role, path in held.values_list("login__username", "role", "place__path"):
+
+        current_grants = RoleGrant.objects.current(to_local_date(self._now))
+        for username, role, path in current_grants.values_list("login__username", "role", "place__path"):
             if username in self._people:
                 self._people[username].roles.add((role, path))
+
         self._wanted = []
         self._closing = {}
         plan = validate_import_rows(sheet, LOGINS, mapped, self._plan_account_row, progress)
-        wide = Counter(
+
+        street_wide_counts = Counter(
             get_role_name(role)
-            for _who, roles, at in self._wanted
+            for _account, roles, workplace in self._wanted
             for role in roles
-            if isinstance(at, Place) and at.kind == Kind.STREET
+            if isinstance(workplace, Place) and workplace.kind == Kind.STREET
         )
-        if wide:
-            told = _("、").join(f"{name} {count}" for name, count in wide.items())
-            plan.notes.append(_("以下角色的权限覆盖所有社区，请核对：%(roles)s。") % {"roles": told})
+        if street_wide_counts:
+            role_summary = _("、").join(f"{name} {count}" for name, count in street_wide_counts.items())
+            plan.notes.append(_("以下角色的权限覆盖所有社区，请核对：%(roles)s。") % {"roles": role_summary})
+
         return plan
 
     def _plan_account_row(self, row: ImportRow) -> str:
         name = row.parse_field("name", "", clean_place_name, row.text("name"), 120)
         roles: list[str] = row.parse_field("role", [], _parse_roles, row.text("role"))
-        typed = row.parse_field("username", "", clean_username, row.text("username")) if row.text("username") else ""
-        at = row.parse_field(
+        username = row.parse_field("username", "", clean_username, row.text("username")) if row.text("username") else ""
+        workplace = row.parse_field(
             "community", None, self._resolve_unit if UNIT in roles else self._resolve_workplace, row, roles
         )
-        if row.faults or at is None:
+        if row.faults or workplace is None:
             return ""
-        who = self._find_existing_account(name, typed, at, ended=bool(row.text(ENDED)))
+
+        account = self._find_existing_account(name, username, workplace, ended=bool(row.text(ENDED)))
         # The user needs the permission both at the new workplace and at the account's current one.
-        paths = [_get_place_path(at), *([_get_place_path(who.home)] if who and who.home else [])]
+        paths = [_get_place_path(workplace), *([_get_place_path(account.home)] if account and account.home else [])]
         if self._by.ref != SYSTEM.ref and not all(self._by.can("access.manage", path) for path in paths):
-            raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": at.title})
+            raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": workplace.title})
         if row.text(ENDED):
-            return self._plan_account_disabling(row, who)
-        outcome = "changed" if who and who.login else "new"
-        adding = [role for role in roles if role != UNIT and not (who and (role, _get_place_path(at)) in who.roles)]
-        if who is not None and not adding:
+            return self._plan_account_disabling(row, account)
+
+        outcome = "changed" if account and account.login else "new"
+        new_roles = [
+            role
+            for role in roles
+            if role != UNIT and not (account and (role, _get_place_path(workplace)) in account.roles)
+        ]
+        if account is not None and not new_roles:
             return "same"
-        who = who or _Account(name, typed or _derive_username(name), at, set())
-        if self._people.setdefault(who.username, who) is not who:
+
+        account = account or _Account(name, username or _derive_username(name), workplace, set())
+        if self._people.setdefault(account.username, account) is not account:
             raise Wrong("username", _("已有同名人员%(name)s，请填写登录名以区分。") % {"name": name})
-        who.roles |= {(role, _get_place_path(at)) for role in adding}
-        self._wanted.append((who, adding, at))
-        given = _("、").join(get_role_labels()[role] for role in adding or roles)
-        row.note_change(name, _("角色"), "", _("%(role)s（%(place)s）") % {"role": given, "place": at.title})
+
+        account.roles |= {(role, _get_place_path(workplace)) for role in new_roles}
+        self._wanted.append((account, new_roles, workplace))
+        role_labels = _("、").join(get_role_labels()[role] for role in new_roles or roles)
+        row.note_change(
+            name, _("角色"), "", _("%(role)s（%(place)s）") % {"role": role_labels, "place": workplace.title}
+        )
         return outcome
 
-    def _plan_account_disabling(self, row: ImportRow, who: _Account | None) -> str:
+    def _plan_account_disabling(self, row: ImportRow, account: _Account | None) -> str:
         """Queue an account for disabling; refuse administrators and accounts outside the user's scope."""
-        if who is None or who.login is None or not who.login.is_active or who.login.pk in self._closing:
+        if account is None or account.login is None or not account.login.is_active or account.login.pk in self._closing:
             return "same"
+
         manages_all = self._by.ref == SYSTEM.ref or all(
-            self._by.can("access.manage", path) for _role, path in who.roles
+            self._by.can("access.manage", path) for _role, path in account.roles
         )
-        if not manages_all or any(role == "steward" for role, _path in who.roles):
+        if not manages_all or any(role == "steward" for role, _path in account.roles):
             raise Wrong("name", _("该账号不能通过导入停用，请在账号页面操作。"))
-        row.note_change(who.name, _("登录名"), who.username, _("已停用"))
-        self._closing[who.login.pk] = who.login
+
+        row.note_change(account.name, _("登录名"), account.username, _("已停用"))
+        self._closing[account.login.pk] = account.login
         return "changed"
 
-    def _find_existing_account(self, name: str, typed: str, at: Place | Group, *, ended: bool) -> _Account | None:
+    def _find_existing_account(
+        self, name: str, username: str, workplace: Place | Group, *, ended: bool
+    ) -> _Account | None:
         """Find an account by username, or else by name and workplace, so that namesakes are never confused."""
-        if typed:
-            who = self._people.get(typed)
-            other_kind = who and (isinstance(at, Group) or isinstance(who.home, Group)) and who.home != at
-            if who and (build_name_key(who.name) != build_name_key(name) or other_kind):
-                raise Wrong("username", _("登录名“%(name)s”已被使用，请更换。") % {"name": typed})
+        if username:
+            account = self._people.get(username)
+            is_other_unit = (
+                account
+                and (isinstance(workplace, Group) or isinstance(account.home, Group))
+                and account.home != workplace
+            )
+            if account and (build_name_key(account.name) != build_name_key(name) or is_other_unit):
+                raise Wrong("username", _("登录名“%(name)s”已被使用，请更换。") % {"name": username})
         else:
-            there = [
-                one
-                for one in self._people.values()
-                if one.home == at and build_name_key(one.name) == build_name_key(name)
+            namesakes = [
+                namesake
+                for namesake in self._people.values()
+                if namesake.home == workplace and build_name_key(namesake.name) == build_name_key(name)
             ]
-            there = [one for one in there if one.login is None or one.login.is_active]
-            if len(there) > 1:
+            namesakes = [namesake for namesake in namesakes if namesake.login is None or namesake.login.is_active]
+            if len(namesakes) > 1:
                 raise Wrong("username", _("已有同名人员%(name)s，请填写登录名以区分。") % {"name": name})
-            who = there[0] if there else None
-        if who and who.login and not who.login.is_active and not ended:
+
+            account = namesakes[0] if namesakes else None
+
+        if account and account.login and not account.login.is_active and not ended:
             raise Wrong("username", _("该账号已停用。"))
-        return who
+
+        return account
 
     def _find_groups_by_name(self, text: str) -> list[Group]:
         key = build_name_key(text)
         return [
-            one
-            for one in self._groups
-            if key and key in {one.name_key, build_name_key(one.key), build_name_key(one.name_en)}
+            group
+            for group in self._groups
+            if key and key in {group.name_key, build_name_key(group.key), build_name_key(group.name_en)}
         ]
 
     def _resolve_workplace(self, row: ImportRow, roles: list[str]) -> Place:
@@ -222,20 +253,21 @@ class LoginsImport:
             return streets[0]
         if not text:
             raise Wrong("community", _("请填写所属社区。"))
-        bodies = {one.place for one in self._find_groups_by_name(text) if one.kind in OWN_BODIES}
+
+        body_places = {group.place for group in self._find_groups_by_name(text) if group.kind in OWN_BODIES}
         found = self._atlas.find_place_by_name(text, (Kind.STREET, *COMMUNITIES)) or (
-            bodies.pop() if len(bodies) == 1 else None
+            body_places.pop() if len(body_places) == 1 else None
         )
         return found or self._atlas.get_community(text, "community")
 
     def _resolve_unit(self, row: ImportRow, _roles: list[str]) -> Group:
-        found = [one for one in self._find_groups_by_name(row.text("group") or row.text("community")) if one.answers]
-        if len(found) > 1 and row.text("group") and row.text("community"):
-            here = self._atlas.get_community(row.text("community"), "community")
-            found = [one for one in found if one.place_path.startswith(here.path)]
-        if len(found) != 1:
+        units = [unit for unit in self._find_groups_by_name(row.text("group") or row.text("community")) if unit.answers]
+        if len(units) > 1 and row.text("group") and row.text("community"):
+            community = self._atlas.get_community(row.text("community"), "community")
+            units = [unit for unit in units if unit.place_path.startswith(community.path)]
+        if len(units) != 1:
             raise Wrong("group", _("请填写已登记且承接事项的单位；如有同名单位，请同时填写所属社区。"))
-        return found[0]
+        return units[0]
 
     def write(self, journal: ImportJournal) -> None:
         """Create and disable the accounts and grant their roles; passwords are printed afterwards."""
@@ -246,25 +278,31 @@ class LoginsImport:
             journal.track_changes(Login, self._closing)
             for login in self._closing.values():
                 actions.disable_login(login, by=by, now=now)
-            for who, roles, at in self._wanted:
-                if who.login is None:
-                    who.login = self._create_account(who, at)
-                    journal.track_created([who.login])
-                if isinstance(at, Place):
-                    grants += [actions.grant_role(who.login, role=role, place=at, by=by, now=now) for role in roles]
+
+            for account, roles, workplace in self._wanted:
+                if account.login is None:
+                    account.login = self._create_account(account, workplace)
+                    journal.track_created([account.login])
+                if isinstance(workplace, Place):
+                    grants += [
+                        actions.grant_role(account.login, role=role, place=workplace, by=by, now=now) for role in roles
+                    ]
+
         journal.track_created(grants)
 
-    def _create_account(self, who: _Account, at: Place | Group) -> Login:
-        name = who.name
+    def _create_account(self, account: _Account, workplace: Place | Group) -> Login:
+        name = account.name
         by = self._by
         now = self._now
-        if isinstance(at, Group):
-            return actions.create_unit_login(username=who.username, display_name=name, group=at, by=by, now=now)
-        return actions.create_staff_login(username=who.username, display_name=name, place=at, by=by, now=now)
+        if isinstance(workplace, Group):
+            return actions.create_unit_login(
+                username=account.username, display_name=name, group=workplace, by=by, now=now
+            )
+        return actions.create_staff_login(username=account.username, display_name=name, place=workplace, by=by, now=now)
 
 
-def _get_place_path(at: Place | Group) -> str:
-    return at.path if isinstance(at, Place) else at.place_path
+def _get_place_path(workplace: Place | Group) -> str:
+    return workplace.path if isinstance(workplace, Place) else workplace.place_path
 
 
 def _derive_username(name: str) -> str:

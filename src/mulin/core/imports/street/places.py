@@ -47,24 +47,24 @@ _KINDS = {build_name_key(text): kind for kind in Kind for text in (kind.value, s
 def _parse_place_kind(text: str) -> Kind | None:
     kind = _KINDS.get(build_name_key(text))
     if kind is None:
-        labels = _("、").join(str(one.label) for one in Kind)
+        labels = _("、").join(str(other_kind.label) for other_kind in Kind)
         raise Wrong("kind", _("类别只能填写：%(kinds)s。") % {"kinds": labels})
     return kind
 
 
-def _is_place_code_match_accidental(known: Place, name: str) -> bool:
+def _is_place_code_match_accidental(stored_place: Place, name: str) -> bool:
     """Return whether a row shares a known place's code only because two lists both number their rows from 1.
 
     The code of a building or door is its number, so a new name is another place only if it has another number.
     """
-    old = known.name_key
-    new = build_name_key(name, LONGEST_NAME)
-    if old == new or not find_row_numbers([known.code]):
+    old_key = stored_place.name_key
+    new_key = build_name_key(name, LONGEST_NAME)
+    if old_key == new_key or not find_row_numbers([stored_place.code]):
         return False
-    if known.kind not in {Kind.BUILDING, Kind.DOOR}:
-        return old not in new and new not in old
-    numbers = [int(number) for number in re.findall(r"\d{1,9}", new)]
-    return bool(numbers) and int(known.code) not in numbers
+    if stored_place.kind not in {Kind.BUILDING, Kind.DOOR}:
+        return old_key not in new_key and new_key not in old_key
+    numbers = [int(number) for number in re.findall(r"\d{1,9}", new_key)]
+    return bool(numbers) and int(stored_place.code) not in numbers
 
 
 class PlacesImport:
@@ -101,17 +101,24 @@ class PlacesImport:
         if text:
             place = self._atlas.by_path.get(text.strip("/").upper() + "/") or self._atlas.find_place_by_name(text)
             if place is None and "/" in text:
-                roots = [path for path, row in self._atlas.by_path.items() if row.kind == Kind.STREET]
-                tails = (f"{root}{text.strip('/').upper()}/" for root in roots)
-                place = next((self._atlas.by_path[tail] for tail in tails if tail in self._atlas.by_path), None)
+                street_paths = [
+                    path for path, candidate in self._atlas.by_path.items() if candidate.kind == Kind.STREET
+                ]
+                full_paths = (f"{root}{text.strip('/').upper()}/" for root in street_paths)
+                place = next(
+                    (self._atlas.by_path[full_path] for full_path in full_paths if full_path in self._atlas.by_path),
+                    None,
+                )
             if place is None:
                 raise Wrong("parent", _("地点“%(text)s”不存在或有重名，可按 GH/3 的格式填写。") % {"text": text[:40]})
             return place
+
         if kind == Kind.STREET:
             return None
         if kind in COMMUNITIES:
-            streets = [row for row in self._atlas.by_path.values() if row.kind == Kind.STREET]
+            streets = [candidate for candidate in self._atlas.by_path.values() if candidate.kind == Kind.STREET]
             return streets[0] if len(streets) == 1 else None
+
         return self._community
 
     def _resolve_valid_parent(self, kind: Kind, text: str) -> Place | None:
@@ -131,61 +138,73 @@ class PlacesImport:
             parent = row.parse_field(
                 "parent", None, self._resolve_valid_parent, kind, normalize_input(row.text("parent"))
             )
+
         if row.faults or kind is None:
             return ""
-        above = parent.path if parent else ""
-        path = f"{above}{code}/"
-        self._validate_place_path(kind, code, above, path)
-        before = self._atlas.by_path.get(path)
-        if before is not None and _is_place_code_match_accidental(before, name):
-            said = _("代号 %(code)s 已被%(name)s使用。如已更名，请在“楼栋房屋”中修改；如为另一地点，请更换代号。")
-            raise Wrong("code", said % {"code": code, "name": before.title})
+
+        parent_path = parent.path if parent else ""
+        path = f"{parent_path}{code}/"
+        self._validate_place_path(kind, code, parent_path, path)
+        stored_place = self._atlas.by_path.get(path)
+        if stored_place is not None and _is_place_code_match_accidental(stored_place, name):
+            message = _("代号 %(code)s 已被%(name)s使用。如已更名，请在“楼栋房屋”中修改；如为另一地点，请更换代号。")
+            raise Wrong("code", message % {"code": code, "name": stored_place.title})
+
         phone = row.parse_field(
-            "phone", "", phones.clean_phone_number, row.text("phone"), [before.phone] if before else []
+            "phone", "", phones.clean_phone_number, row.text("phone"), [stored_place.phone] if stored_place else []
         )
         if row.faults:
             return ""
-        if parent and kind == Kind.DOOR and not (before and before.name == name):
+        if parent and kind == Kind.DOOR and not (stored_place and stored_place.name == name):
             name = derive_door_name(name, code, parent.name, parent.code)
+
         place = Place(
             kind=kind,
             code=code,
             path=path,
             name=name,
             name_key=build_name_key(name, LONGEST_NAME),
-            name_en=collapse_whitespace(row.text("name_en"))[:120] or (before.name_en if before else ""),
-            phone=phone or (before.phone if before else ""),
-            lat_e7=lat if lat is not None else before.lat_e7 if before else None,
-            lon_e7=lon if lon is not None else before.lon_e7 if before else None,
+            name_en=collapse_whitespace(row.text("name_en"))[:120] or (stored_place.name_en if stored_place else ""),
+            phone=phone or (stored_place.phone if stored_place else ""),
+            lat_e7=lat if lat is not None else stored_place.lat_e7 if stored_place else None,
+            lon_e7=lon if lon is not None else stored_place.lon_e7 if stored_place else None,
         )
-        return self._queue_place(place, before)
+        return self._queue_place(place, stored_place)
 
-    def _validate_place_path(self, kind: Kind, code: str, above: str, path: str) -> None:
+    def _validate_place_path(self, kind: Kind, code: str, parent_path: str, path: str) -> None:
         if len(path) > LONGEST_PATH:
             raise Wrong("parent", _("地点层级过多。"))
         if path in self._seen:
             raise Wrong("code", _("与前面的行重复。"))
-        before = self._atlas.by_path.get(path)
-        if self._by.ref != SYSTEM.ref and not self._by.can("places.edit", path if before else above or path):
+
+        stored_place = self._atlas.by_path.get(path)
+        if self._by.ref != SYSTEM.ref and not self._by.can(
+            "places.edit", path if stored_place else parent_path or path
+        ):
             raise Wrong("parent", _("您没有此处的登记权限。"))
-        if before is not None and before.kind != kind:
-            kinds = {"code": code, "kind": before.get_kind_display()}
-            raise Wrong("kind", _("代号 %(code)s 已登记为%(kind)s。") % kinds)
-        if before is None and kind in COMMUNITIES:
-            taken = [row for row in self._atlas.by_path.values() if row.kind in COMMUNITIES and row.code == code]
-            if taken:
+        if stored_place is not None and stored_place.kind != kind:
+            placeholders = {"code": code, "kind": stored_place.get_kind_display()}
+            raise Wrong("kind", _("代号 %(code)s 已登记为%(kind)s。") % placeholders)
+
+        if stored_place is None and kind in COMMUNITIES:
+            same_code_communities = [
+                place for place in self._atlas.by_path.values() if place.kind in COMMUNITIES and place.code == code
+            ]
+            if same_code_communities:
                 raise Wrong("code", _("代号 %(code)s 已被其他社区使用。") % {"code": code})
 
-    def _queue_place(self, row: Place, before: Place | None) -> str:
-        self._seen.add(row.path)
-        if before is None:
-            self._new.append(row)
-            self._atlas.add_place(row)
+    def _queue_place(self, place: Place, stored_place: Place | None) -> str:
+        self._seen.add(place.path)
+        if stored_place is None:
+            self._new.append(place)
+            self._atlas.add_place(place)
             return "new"
+
         columns = ("name", "name_en", "phone", "lat_e7", "lon_e7")
-        if all(getattr(row, name) == getattr(before, name) for name in columns):
+        if all(getattr(place, name) == getattr(stored_place, name) for name in columns):
             return "same"
-        self._changed.append((before, row))
+
+        self._changed.append((stored_place, place))
         return "changed"
 
     def write(self, journal: ImportJournal) -> None:

@@ -27,12 +27,21 @@ def _remove_imported_places(rows: Sequence[Place], by: Viewer, now: datetime) ->
 
 
 def _revert_place(row: Place, old: Values, by: Viewer, now: datetime) -> None:
-    was = {
+    old_values = {
         name: old.get(name, getattr(row, name)) for name in ("name", "name_en", "phone", "lat_e7", "lon_e7", "shape")
     }
-    rename_place(place=row, name=was["name"], name_en=was["name_en"], phone=was["phone"], by=by, now=now)
+    rename_place(
+        place=row, name=old_values["name"], name_en=old_values["name_en"], phone=old_values["phone"], by=by, now=now
+    )
     if {"lat_e7", "lon_e7", "shape"} & old.keys():
-        set_place_location(place=row, lat_e7=was["lat_e7"], lon_e7=was["lon_e7"], shape=was["shape"], by=by, now=now)
+        set_place_location(
+            place=row,
+            lat_e7=old_values["lat_e7"],
+            lon_e7=old_values["lon_e7"],
+            shape=old_values["shape"],
+            by=by,
+            now=now,
+        )
 
 
 def _remove_imported_groups(rows: Sequence[Group], by: Viewer, now: datetime) -> dict[int, str]:
@@ -40,8 +49,8 @@ def _remove_imported_groups(rows: Sequence[Group], by: Viewer, now: datetime) ->
 
 
 def _revert_group(row: Group, old: Values, by: Viewer, now: datetime) -> None:
-    was = {name: old.get(name, getattr(row, name)) for name in ("name", "name_en", "phone", "hours", "answers")}
-    update_group(group=row, by=by, now=now, **was)
+    old_values = {name: old.get(name, getattr(row, name)) for name in ("name", "name_en", "phone", "hours", "answers")}
+    update_group(group=row, by=by, now=now, **old_values)
     if "ended_on" in old:
         reopen_group(group=row, by=by, now=now)
 

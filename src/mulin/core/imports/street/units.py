@@ -62,7 +62,7 @@ class _PendingUnit:
     phone: str
     hours: str
     answers: bool
-    known: Group | None
+    known: Group | None  # the stored unit that the row updates
     ended: bool = False
 
 
@@ -91,30 +91,33 @@ class UnitsImport:
         self._rows = []
         self._ending = []
         self._seen = set()
+
         lines = reversed(sheet.lines) if "key" in mapped else ()  # of two rows with one code, the first has it
-        names = {
+        names_by_code = {
             collapse_whitespace(line.cells[mapped["key"]].text): build_name_key(line.cells[mapped["name"]].text)
             for line in lines
         }
-        self._listed_names = set(names.values())
-        self._row_numbers = find_row_numbers(names)
-        stored = {key: group.name_key for key, group in self._by_key.items() if key in self._row_numbers}
-        self._another_list = compare_names_by_number(names, stored).is_another_list
+        self._listed_names = set(names_by_code.values())
+        self._row_numbers = find_row_numbers(names_by_code)
+        stored_names = {key: group.name_key for key, group in self._by_key.items() if key in self._row_numbers}
+        self._another_list = compare_names_by_number(names_by_code, stored_names).is_another_list
+
         return validate_import_rows(sheet, UNITS, mapped, self._plan_unit_row_import, progress)
 
     def _resolve_unit_place(self, text: str) -> Place:
         if text:
-            found = self._atlas.find_place_by_name(text)
-            if found is None or found.kind in {PlaceKind.BUILDING, PlaceKind.DOOR}:
+            named_place = self._atlas.find_place_by_name(text)
+            if named_place is None or named_place.kind in {PlaceKind.BUILDING, PlaceKind.DOOR}:
                 raise Wrong("community", _("未找到社区、小区或街道“%(text)s”。") % {"text": text[:40]})
-            place = found
+            place = named_place
         elif self._community is not None:
             place = self._community
         else:
-            streets = [row for row in self._atlas.by_path.values() if row.kind == PlaceKind.STREET]
+            streets = [candidate for candidate in self._atlas.by_path.values() if candidate.kind == PlaceKind.STREET]
             if len(streets) != 1:
                 raise Wrong("community", _("请填写所属社区。"))
             place = streets[0]
+
         return place
 
     def _require_edit_permission(self, place: Place) -> None:
@@ -133,115 +136,141 @@ class UnitsImport:
             return ""
         if key in self._row_numbers and not self._is_row_number_unit_code(key, name, phone, place):
             key = ""
-        known = self._find_existing_unit(key, name, kind, place)
-        key = known.key if known else key or f"{place.code}:{build_name_key(name)}"[:LONGEST_KEY]
-        if key in self._seen or (known is None and key in self._by_key):
+
+        stored_unit = self._find_existing_unit(key, name, kind, place)
+        key = stored_unit.key if stored_unit else key or f"{place.code}:{build_name_key(name)}"[:LONGEST_KEY]
+        if key in self._seen or (stored_unit is None and key in self._by_key):
             raise Wrong("name", _("与前面的行重复。") if key in self._seen else _("代号已存在，请更换。"))
+
         self._seen.add(key)
         if answers is None:
-            answers = known.answers if known else kind in RESPONSIBLE_KINDS
-        hours = collapse_whitespace(row.text("hours"))[:80] or (known.hours if known else "")
-        name_en = collapse_whitespace(row.text("name_en"))[:LONGEST_ENGLISH] or (known.name_en if known else "")
-        unit = _PendingUnit(
-            key, kind, name, name_en, place, phone or (known.phone if known else ""), hours, answers, known
+            answers = stored_unit.answers if stored_unit else kind in RESPONSIBLE_KINDS
+
+        hours = collapse_whitespace(row.text("hours"))[:80] or (stored_unit.hours if stored_unit else "")
+        name_en = collapse_whitespace(row.text("name_en"))[:LONGEST_ENGLISH] or (
+            stored_unit.name_en if stored_unit else ""
         )
-        if known is None:
+        unit = _PendingUnit(
+            key,
+            kind,
+            name,
+            name_en,
+            place,
+            phone or (stored_unit.phone if stored_unit else ""),
+            hours,
+            answers,
+            stored_unit,
+        )
+        if stored_unit is None:
             self._require_edit_permission(place)
             self._rows.append(replace(unit, ended=bool(row.text(ENDED))))
             return "new"
+
         if row.text(ENDED):
-            return self._plan_unit_dissolution(row, known, place)
-        old = (known.name, known.name_en, known.phone, known.hours, known.answers)
-        if old == (unit.name, unit.name_en, unit.phone, unit.hours, unit.answers):
+            return self._plan_unit_dissolution(row, stored_unit, place)
+
+        stored_values = (
+            stored_unit.name,
+            stored_unit.name_en,
+            stored_unit.phone,
+            stored_unit.hours,
+            stored_unit.answers,
+        )
+        if stored_values == (unit.name, unit.name_en, unit.phone, unit.hours, unit.answers):
             return "same"
+
         self._require_edit_permission(place)
         self._rows.append(unit)
         return "changed"
 
-    def _plan_unit_dissolution(self, row: ImportRow, known: Group, place: Place) -> str:
+    def _plan_unit_dissolution(self, row: ImportRow, unit: Group, place: Place) -> str:
         """Queue a unit's dissolution; refuse one with members or officers, since that could not be undone."""
-        if known.ended_on:
+        if unit.ended_on:
             return "same"
+
         self._require_edit_permission(place)
-        if known.memberships.filter(ends_on=None).exists() or known.offices.filter(ends_on=None).exists():
-            raise Wrong("name", _("%(name)s仍有成员或任职人员，请在“单位与组织”中撤销。") % {"name": known.title})
-        row.note_change(known.title, _("单位"), "", _("已撤销"))
-        self._ending.append(known)
+        if unit.memberships.filter(ends_on=None).exists() or unit.offices.filter(ends_on=None).exists():
+            raise Wrong("name", _("%(name)s仍有成员或任职人员，请在“单位与组织”中撤销。") % {"name": unit.title})
+
+        row.note_change(unit.title, _("单位"), "", _("已撤销"))
+        self._ending.append(unit)
         return "changed"
 
     def _is_row_number_unit_code(self, key: str, name: str, phone: str, place: Place) -> bool:
         """Return whether a row number is really this unit's code; if not, the unit is matched by place and name."""
         holder = self._by_key.get(key)
-        wanted = build_name_key(name, LONGEST_NAME)
-        if (place.path, wanted) in self._by_name or self._another_list:
+        name_key = build_name_key(name, LONGEST_NAME)
+        if (place.path, name_key) in self._by_name or self._another_list:
             return False
         if holder is None:
             return True
         if holder.name_key in self._listed_names:  # the rows were numbered anew
             return False
-        if holder.name_key == wanted or (phone and phone == holder.phone):
+        if holder.name_key == name_key or (phone and phone == holder.phone):
             return True
-        said = _("代号 %(key)s 已被%(name)s使用。如已更名，请在“单位与组织”中修改；如为另一单位，请将代号留空。")
-        raise Wrong("key", said % {"key": key, "name": holder.title})
+
+        message = _("代号 %(key)s 已被%(name)s使用。如已更名，请在“单位与组织”中修改；如为另一单位，请将代号留空。")
+        raise Wrong("key", message % {"key": key, "name": holder.title})
 
     def _find_existing_unit(self, key: str, name: str, kind: GroupKind, place: Place) -> Group | None:
-        known = self._by_key.get(key) if key else self._by_name.get((place.path, build_name_key(name, LONGEST_NAME)))
-        if known is not None and (known.kind != kind or known.place_path != place.path):
-            where = {"where": known.place_path, "name": known.title}
-            raise Wrong("key", _("该代号已被%(where)s的%(name)s使用。") % where)
-        return known
+        unit = self._by_key.get(key) if key else self._by_name.get((place.path, build_name_key(name, LONGEST_NAME)))
+        if unit is not None and (unit.kind != kind or unit.place_path != place.path):
+            placeholders = {"where": unit.place_path, "name": unit.title}
+            raise Wrong("key", _("该代号已被%(where)s的%(name)s使用。") % placeholders)
+        return unit
 
     def write(self, journal: ImportJournal) -> None:
         """Save the validated units, all or none."""
         with transaction.atomic():
             journal.track_changes(
-                Group, [group.pk for group in (*self._ending, *(row.known for row in self._rows)) if group]
+                Group, [group.pk for group in (*self._ending, *(unit.known for unit in self._rows)) if group]
             )
             for group in self._ending:
                 dissolve_group(group=group, by=self._by, now=self._now)
-            for row in self._rows:
-                if row.known is not None:
+
+            for unit in self._rows:
+                if unit.known is not None:
                     update_group(
-                        group=row.known,
-                        name=row.name,
-                        name_en=row.name_en,
-                        phone=row.phone,
-                        hours=row.hours,
-                        answers=row.answers,
+                        group=unit.known,
+                        name=unit.name,
+                        name_en=unit.name_en,
+                        phone=unit.phone,
+                        hours=unit.hours,
+                        answers=unit.answers,
                         by=self._by,
                         now=self._now,
                     )
                 else:
-                    made = create_group(
-                        key=row.key,
-                        kind=row.kind,
-                        name=row.name,
-                        name_en=row.name_en,
-                        place=row.place,
-                        phone=row.phone,
-                        hours=row.hours,
-                        answers=row.answers,
+                    new_group = create_group(
+                        key=unit.key,
+                        kind=unit.kind,
+                        name=unit.name,
+                        name_en=unit.name_en,
+                        place=unit.place,
+                        phone=unit.phone,
+                        hours=unit.hours,
+                        answers=unit.answers,
                         by=self._by,
                         now=self._now,
                     )
                     journal.track_created(
-                        [dissolve_group(group=made, by=self._by, now=self._now) if row.ended else made]
+                        [dissolve_group(group=new_group, by=self._by, now=self._now) if unit.ended else new_group]
                     )
 
 
 def _parse_unit_kind(text: str) -> GroupKind | None:
     kind = _KINDS.get(build_name_key(text))
     if kind is None:
-        labels = _("、").join(str(one.label) for one in GroupKind)
+        labels = _("、").join(str(other_kind.label) for other_kind in GroupKind)
         raise Wrong("kind", _("类别只能填写：%(kinds)s。") % {"kinds": labels})
     return kind
 
 
 def _parse_unit_code(text: str) -> str:
-    kept = collapse_whitespace(text)
-    if len(kept) > LONGEST_KEY:
+    code = collapse_whitespace(text)
+    if len(code) > LONGEST_KEY:
         raise Wrong("key", _("代号不能超过 %(most)s 个字。") % {"most": LONGEST_KEY})
-    return kept
+    return code
 
 
 def _parse_handles_matters_flag(text: str) -> bool | None:

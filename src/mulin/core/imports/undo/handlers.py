@@ -17,10 +17,10 @@ from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry
 
 _MODEL_LABEL = re.compile(r"\w+\.\w+")
-IMPORT_MODELS = ("imports.Changed", "imports.Import")  # that a list named somebody or a place is no use of them
+IMPORT_MODELS = ("imports.Changed", "imports.Import")  # references from these do not count as a use of a row
 
 
-def _reject_unsupported_revert(*_what: object) -> None:
+def _reject_unsupported_revert(*_args: object) -> None:
     """Raise for models that imports never change, such as reports, contracts, stakes and roles."""
     raise NotImplementedError
 
@@ -69,12 +69,12 @@ def build_row_by_row_undo(act: Callable[..., object]) -> Callable[..., dict[int,
     """Wrap a one-row action as a function that undoes imported rows; rows that the action refuses stay."""
 
     def remove_each_row(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
-        stay: dict[int, str] = {}
+        reasons_by_pk: dict[int, str] = {}
         for row in rows:
             try:
                 act(row, by=by, now=now)
             except Refusal as refusal:
-                stay[row.pk] = str(refusal)
-        return stay
+                reasons_by_pk[row.pk] = str(refusal)
+        return reasons_by_pk
 
     return remove_each_row

@@ -49,17 +49,17 @@ def _format_stored_value(detail: Fact | None, value: Value) -> object:
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     details = {fact.column: fact for fact in list_detail_facts()}
     labels = {**LABELS, **{column: fact.label for column, fact in details.items()}}
-    for one in _list_import_changes_to_person(person).select_related("source").order_by("pk"):
-        old = json.loads(one.old)
-        new = json.loads(one.new)
-        said = [
+    for change in _list_import_changes_to_person(person).select_related("source").order_by("pk"):
+        old = json.loads(change.old)
+        new = json.loads(change.new)
+        descriptions = [
             f"{labels[name]}：{_format_stored_value(details.get(name), old[name])}"
             f" → {_format_stored_value(details.get(name), new[name])}"
             for name in old
             if name in labels
         ]
-        text = "；".join(said) or "；".join(f"{old[name]} → {new[name]}" for name in old)
-        yield PersonalDataRow(one.source.at, _("档案经名单导入更新，原内容保留以备撤销"), text, _("导入"))
+        text = "；".join(descriptions) or "；".join(f"{old[name]} → {new[name]}" for name in old)
+        yield PersonalDataRow(change.source.at, _("档案经名单导入更新，原内容保留以备撤销"), text, _("导入"))
 
 
 def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
@@ -90,13 +90,14 @@ def _list_expired_imports(now: datetime, days: int) -> QuerySet[Import]:
 
 def get_undo_period_days(now: datetime) -> int:
     """Return the number of days for which an import can be undone."""
-    kept = retention.find_retention_category(UNDO_RETENTION_KEY)
-    return retention.get_retention_days(kept, on=now.date()) if kept else MONTH
+    category = retention.find_retention_category(UNDO_RETENTION_KEY)
+    return retention.get_retention_days(category, on=now.date()) if category else MONTH
 
 
 def register_import_undo_data() -> None:
     """Register the old values kept for undoing imports with person merging, personal data and retention."""
-    merging.register("imports", MergeRules(stays=("imports.Changed.person",)))  # it is undone on the row it was made on
+    # A change is undone on the record it was made on.
+    merging.register("imports", MergeRules(stays=("imports.Changed.person",)))
     title = gettext_lazy("经导入更新的档案")
     personal_data.register(
         "imports-changes",
@@ -107,13 +108,21 @@ def register_import_undo_data() -> None:
         covers=["imports.Changed"],
         rank=31,
     )
-    ground = gettext_lazy("原内容仅用于撤销导入")
-    retention.register(
-        RetentionCategory(UNDO_RETENTION_KEY, title, MONTH, ground, _list_imports_past_undo_period, _delete_undo_data)
-    )
-    ground = gettext_lazy("用于查询名单的导入记录")
+
+    justification = gettext_lazy("原内容仅用于撤销导入")
     retention.register(
         RetentionCategory(
-            "imports.list", gettext_lazy("已导入的名单"), YEAR, ground, _list_expired_imports, retention.delete_rows
+            UNDO_RETENTION_KEY, title, MONTH, justification, _list_imports_past_undo_period, _delete_undo_data
+        )
+    )
+    justification = gettext_lazy("用于查询名单的导入记录")
+    retention.register(
+        RetentionCategory(
+            "imports.list",
+            gettext_lazy("已导入的名单"),
+            YEAR,
+            justification,
+            _list_expired_imports,
+            retention.delete_rows,
         )
     )

@@ -30,7 +30,7 @@ from mulin.core.refusals import Refusal
 CHUNK = 500
 MAX_REASON_LENGTH = 200
 UNDOABLE_STATES = (Import.State.DONE, Import.State.PARTLY)
-# columns that say one thing: when one of them was changed since, none goes back
+# Columns that belong together: if one was edited after the import, none of them is restored.
 LINKED_COLUMNS = (
     {"name", "name_key"},
     {"birth_year", "birth_date"},
@@ -50,40 +50,47 @@ def begin_import_undo(source: Import, *, by: Viewer, now: datetime) -> bool:
     """Mark an import as being undone; return False if that has already begun or finished."""
     if by.ref != SYSTEM.ref:
         gate.require_permission(by, "undo", source)
+
     with transaction.atomic():
-        row = Import.objects.select_for_update().get(pk=source.pk)
-        if row.state == Import.State.WRITING:
+        locked_import = Import.objects.select_for_update().get(pk=source.pk)
+        if locked_import.state == Import.State.WRITING:
             raise Refusal(_("该名单正在导入，请在完成后撤销。"))
-        if row.state not in UNDOABLE_STATES:
+        if locked_import.state not in UNDOABLE_STATES:
             return False
-        row.state = Import.State.UNDOING
-        row.undone_by = by.ref
-        row.undone_at = now
-        row.save(update_fields=["state", "undone_by", "undone_at"])
-        row.made.update(tried=False)
-        row.changes.update(why="")
+
+        locked_import.state = Import.State.UNDOING
+        locked_import.undone_by = by.ref
+        locked_import.undone_at = now
+        locked_import.save(update_fields=["state", "undone_by", "undone_at"])
+        locked_import.made.update(tried=False)
+        locked_import.changes.update(why="")
+
     return True
 
 
 def undo_next_batch(source: Import, *, by: Viewer, now: datetime) -> bool:
     """Revert the next batch of an import's rows; when none is left, set the final state and return False."""
     with transaction.atomic():
-        row = Import.objects.select_for_update().get(pk=source.pk)
-        if row.state != Import.State.UNDOING:
+        locked_import = Import.objects.select_for_update().get(pk=source.pk)
+        if locked_import.state != Import.State.UNDOING:
             return False
-        changes = list(row.changes.filter(why="").order_by("-pk")[:CHUNK])
+
+        changes = list(locked_import.changes.filter(why="").order_by("-pk")[:CHUNK])
         if changes:
             _revert_changed_rows(changes, by, now)
             return True
-        made = row.made.filter(tried=False).order_by("-pk").first()
-        if made is not None:
-            _remove_batch_of_imported_rows(made, by, now)
+
+        created_batch = locked_import.made.filter(tried=False).order_by("-pk").first()
+        if created_batch is not None:
+            _remove_batch_of_imported_rows(created_batch, by, now)
             return True
-        left = row.made.exists() or row.changes.exists()
-        row.state = Import.State.PARTLY if left else Import.State.UNDONE
-        row.save(update_fields=["state"])
+
+        has_unreverted_rows = locked_import.made.exists() or locked_import.changes.exists()
+        locked_import.state = Import.State.PARTLY if has_unreverted_rows else Import.State.UNDONE
+        locked_import.save(update_fields=["state"])
         vacuum.optimize_fts_tables()
         transaction.on_commit(vacuum.checkpoint_database_wal, robust=True)
+
     return False
 
 
@@ -97,61 +104,71 @@ def undo_whole_import(source: Import, *, by: Viewer, now: datetime) -> Import:
 
 
 def _revert_changed_rows(changes: Sequence[Changed], by: Viewer, now: datetime) -> None:
-    for label, some in groupby(changes, key=lambda one: one.model):
-        mine = list(some)
+    for label, group in groupby(changes, key=lambda change: change.model):
+        model_changes = list(group)
         model = apps.get_model(label)
-        rows = model._base_manager.select_for_update().in_bulk([one.key for one in mine])  # noqa: SLF001
-        for one in mine:
-            row = rows.get(one.key)
-            why = _revert_changed_row(row, one, by, now) if row is not None else ""
-            if why:
-                one.why = why[:MAX_REASON_LENGTH]
-                one.save(update_fields=["why"])
+        rows = model._base_manager.select_for_update().in_bulk([change.key for change in model_changes])  # noqa: SLF001
+        for change in model_changes:
+            row = rows.get(change.key)
+            reason = _revert_changed_row(row, change, by, now) if row is not None else ""
+            if reason:
+                change.why = reason[:MAX_REASON_LENGTH]
+                change.save(update_fields=["why"])
             else:
-                one.delete()
+                change.delete()
 
 
-def _revert_changed_row(row: Model, one: Changed, by: Viewer, now: datetime) -> str:
+def _revert_changed_row(row: Model, change: Changed, by: Viewer, now: datetime) -> str:
     """Restore a row's old values where the imported ones still stand; return the reason if any remain."""
-    old = json.loads(one.old)
-    new = json.loads(one.new)
+    old = json.loads(change.old)
+    new = json.loads(change.new)
     # A column that somebody changed after the import keeps its newer value.
-    since = {name for name in new if to_json_value(getattr(row, name)) != new[name]}
-    for group in LINKED_COLUMNS:
-        since |= group & new.keys() if group & since else set()
-    back: Values = {
+    edited_columns = {name for name in new if to_json_value(getattr(row, name)) != new[name]}
+    for linked_columns in LINKED_COLUMNS:
+        edited_columns |= linked_columns & new.keys() if linked_columns & edited_columns else set()
+
+    old_values: Values = {
         name: row._meta.get_field(name).to_python(old[name])  # type: ignore[union-attr]  # noqa: SLF001
         for name in old
-        if name not in since
+        if name not in edited_columns
     }
     try:
-        if back:
+        if old_values:
             with transaction.atomic():
-                get_undo_handler(one.model).restore(row, back, by, now)
+                get_undo_handler(change.model).restore(row, old_values, by, now)
     except Http404:
         return _("您没有此处的登记权限")
     except Refusal as refusal:
         return str(refusal)
-    return _("导入后已被修改") if since else ""
+
+    return _("导入后已被修改") if edited_columns else ""
 
 
-def _remove_batch_of_imported_rows(made: Made, by: Viewer, now: datetime) -> None:
-    listed: dict[int, list[str]] = {int(key): said for key, said in json.loads(made.rows).items()}
-    model = apps.get_model(made.model)
-    rows = model._base_manager.in_bulk(list(listed))  # noqa: SLF001
-    stay = {} if get_undo_handler(made.model).checks_itself else _find_rows_edited_since_import(rows, listed)
-    free = [row for key, row in rows.items() if key not in stay]
-    stay |= _remove_permitted_rows(made.model, free, by, now)
-    if (made.model, made.source.kind) == DOORS_OF_RESIDENT_IMPORT:
-        stay = {key: why for key, why in stay.items() if rows[key].kind != "door"}
-    if not stay:
-        made.delete()
-        return
-    made.rows = json.dumps(
-        {key: [listed[key][0], why[:MAX_REASON_LENGTH]] for key, why in stay.items()}, ensure_ascii=False
+def _remove_batch_of_imported_rows(batch: Made, by: Viewer, now: datetime) -> None:
+    recorded_rows: dict[int, list[str]] = {
+        int(pk): checksum_and_reason for pk, checksum_and_reason in json.loads(batch.rows).items()
+    }
+    model = apps.get_model(batch.model)
+    rows = model._base_manager.in_bulk(list(recorded_rows))  # noqa: SLF001
+
+    reasons_by_pk = (
+        {} if get_undo_handler(batch.model).checks_itself else _find_rows_edited_since_import(rows, recorded_rows)
     )
-    made.tried = True
-    made.save(update_fields=["rows", "tried"])
+    removable_rows = [row for pk, row in rows.items() if pk not in reasons_by_pk]
+    reasons_by_pk |= _remove_permitted_rows(batch.model, removable_rows, by, now)
+    if (batch.model, batch.source.kind) == DOORS_OF_RESIDENT_IMPORT:
+        reasons_by_pk = {pk: reason for pk, reason in reasons_by_pk.items() if rows[pk].kind != "door"}
+
+    if not reasons_by_pk:
+        batch.delete()
+        return
+
+    batch.rows = json.dumps(
+        {pk: [recorded_rows[pk][0], reason[:MAX_REASON_LENGTH]] for pk, reason in reasons_by_pk.items()},
+        ensure_ascii=False,
+    )
+    batch.tried = True
+    batch.save(update_fields=["rows", "tried"])
 
 
 DOORS_OF_RESIDENT_IMPORT = (
@@ -160,9 +177,9 @@ DOORS_OF_RESIDENT_IMPORT = (
 )  # made on the way for residents; a resident who stays keeps the door
 
 
-def _find_rows_edited_since_import(rows: dict[int, Any], listed: dict[int, list[str]]) -> dict[int, str]:
+def _find_rows_edited_since_import(rows: dict[int, Any], recorded_rows: dict[int, list[str]]) -> dict[int, str]:
     """Return the created rows that somebody has changed since the import, each with a message."""
-    return {key: _("导入后已被修改") for key, row in rows.items() if listed[key][0] not in _list_row_checksums(row)}
+    return {pk: _("导入后已被修改") for pk, row in rows.items() if recorded_rows[pk][0] not in _list_row_checksums(row)}
 
 
 # The columns that the check of a person covered before the roll had more. Such imports can still be undone.
@@ -187,27 +204,33 @@ def _remove_permitted_rows(label: str, rows: list[Any], by: Viewer, now: datetim
     """Remove rows, halving the batch to isolate those the user may not remove; return the rows that stay."""
     if not rows:
         return {}
+
     try:
         with transaction.atomic():
-            stay = get_undo_handler(label).remove(rows, by, now)
+            reasons_by_pk = get_undo_handler(label).remove(rows, by, now)
     except Http404:
         if len(rows) == 1:
             return {rows[0].pk: _("您没有此处的登记权限")}
         half = len(rows) // 2
         return _remove_permitted_rows(label, rows[:half], by, now) | _remove_permitted_rows(label, rows[half:], by, now)
-    return {key: describe_row_in_use(why) for key, why in stay.items()}
+
+    return {pk: describe_row_in_use(reason) for pk, reason in reasons_by_pk.items()}
 
 
 def list_unreverted_rows(source: Import, most: int = 100) -> Iterator[UnrevertedRow]:
     """Yield the rows that an undo could not revert, under their current names, with the reasons."""
-    found: dict[str, dict[int, str]] = {}
-    for made in source.made.filter(tried=True).order_by("pk")[:most]:
-        found.setdefault(made.model, {}).update({int(key): why for key, (_check, why) in json.loads(made.rows).items()})
-    for one in source.changes.exclude(why="").order_by("pk")[:most]:
-        found.setdefault(one.model, {})[one.key] = one.why
-    left = most
-    for label, whys in found.items():
-        keys = list(whys)[:left]
-        left -= len(keys)
-        for key, row in apps.get_model(label)._base_manager.in_bulk(keys).items():  # noqa: SLF001
-            yield UnrevertedRow(str(getattr(row, "person", None) or getattr(row, "login", row)), whys[key])
+    reasons_by_model: dict[str, dict[int, str]] = {}
+    for batch in source.made.filter(tried=True).order_by("pk")[:most]:
+        reasons_by_model.setdefault(batch.model, {}).update(
+            {int(pk): reason for pk, (_check, reason) in json.loads(batch.rows).items()}
+        )
+
+    for change in source.changes.exclude(why="").order_by("pk")[:most]:
+        reasons_by_model.setdefault(change.model, {})[change.key] = change.why
+
+    remaining_count = most
+    for label, reasons_by_pk in reasons_by_model.items():
+        pks = list(reasons_by_pk)[:remaining_count]
+        remaining_count -= len(pks)
+        for pk, row in apps.get_model(label)._base_manager.in_bulk(pks).items():  # noqa: SLF001
+            yield UnrevertedRow(str(getattr(row, "person", None) or getattr(row, "login", row)), reasons_by_pk[pk])

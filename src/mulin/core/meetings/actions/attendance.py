@@ -54,7 +54,7 @@ def sign_in_attendee(
     AlreadyThere
         The person is signed in and has not left; the exception carries the seat.
     """
-    one = SignInLine(
+    line = SignInLine(
         person=person,
         office=office,
         unit=unit,
@@ -66,11 +66,11 @@ def sign_in_attendee(
         at=at,
         act=act,
     )
-    with meeting_transaction(number, by=by, now=now, key=key, act=act) as held:
-        door = SignInBatch(held, [one])
-        row = door.assign_seat(one, again=held.is_replay, proxy=proxy)
-        door.save()
-        return row
+    with meeting_transaction(number, by=by, now=now, key=key, act=act) as locked:
+        batch = SignInBatch(locked, [line])
+        attendance = batch.assign_seat(line, again=locked.is_replay, proxy=proxy)
+        batch.save()
+        return attendance
 
 
 def record_sign_in_sheet(
@@ -80,82 +80,92 @@ def record_sign_in_sheet(
 
     A refused line does not hold up the others. A line whose `act` was done before changes nothing.
     """
-    with meeting_transaction(number, by=by, now=now) as held:
-        door = SignInBatch(held, lines)
-        before = held.state
-        found = [_record_attendance_sheet_line(door, one) for one in lines]
-        door.save()
-        held.is_unchanged = held.state is before
-        return found
+    with meeting_transaction(number, by=by, now=now) as locked:
+        batch = SignInBatch(locked, lines)
+        state_before = locked.state
+        outcomes = [_record_attendance_sheet_line(batch, line) for line in lines]
+        batch.save()
+        locked.is_unchanged = locked.state is state_before
+        return outcomes
 
 
-def _record_attendance_sheet_line(door: SignInBatch, one: SignInLine) -> Attendance | Refusal:
-    found: Attendance | Refusal
+def _record_attendance_sheet_line(batch: SignInBatch, line: SignInLine) -> Attendance | Refusal:
+    outcome: Attendance | Refusal
     try:
-        with _claim_idempotency_token(door.held, one.act) as again:
-            found = row = door.assign_seat(one, again=again)
-    except AlreadyThere as there:
-        if isinstance(there, Namesake):
-            return there
-        found = there
-        row = there.seat
+        with _claim_idempotency_token(batch.held, line.act) as is_replay:
+            outcome = attendance = batch.assign_seat(line, again=is_replay)
+    except AlreadyThere as error:
+        if isinstance(error, Namesake):
+            return error
+        outcome = error
+        attendance = error.seat
     except Refusal as refusal:
         return refusal
-    if one.went:
+
+    if line.went:
         try:
             # Leaving is a second action of the same line, so it gets a token derived from the line's.
-            with _claim_idempotency_token(door.held, uuid.uuid5(one.act, "went") if one.act else None) as again:
-                if not again:
-                    door.apply_seat_event(row, "signed_out", left_at=one.went.isoformat())
+            with _claim_idempotency_token(batch.held, uuid.uuid5(line.act, "went") if line.act else None) as is_replay:
+                if not is_replay:
+                    batch.apply_seat_event(attendance, "signed_out", left_at=line.went.isoformat())
         except Refusal as refusal:
             return refusal
-    return found
+
+    return outcome
 
 
 @contextmanager
-def _claim_idempotency_token(held: MeetingTransaction, act: uuid.UUID | None) -> Iterator[bool]:
+def _claim_idempotency_token(locked: MeetingTransaction, act: uuid.UUID | None) -> Iterator[bool]:
     """Yield whether an action sent by a device was already applied; a refused one may be sent again."""
     if act is None:
         yield False
         return
     # The savepoint rolls the claim back if the line is refused.
     with transaction.atomic():
-        yield idempotency.claim_form_token(format_action_token(act), now=held.writer.now) is not None
-        idempotency.store_form_token_result(format_action_token(act), held.meeting.thread.number)
+        yield idempotency.claim_form_token(format_action_token(act), now=locked.writer.now) is not None
+        idempotency.store_form_token_result(format_action_token(act), locked.meeting.thread.number)
 
 
 def reassign_meeting_sign_in(*, number: str, seat: uuid.UUID, person: Person, by: Viewer, now: datetime) -> Attendance:
     """Reassign a sign-in to the right person; the speeches and votes recorded for it stay with it."""
-    with meeting_transaction(number, by=by, now=now) as held:
-        row = Attendance.objects.select_related("person").filter(meeting=held.meeting, uuid=seat).first()
-        if row is None:
+    with meeting_transaction(number, by=by, now=now) as locked:
+        attendance = Attendance.objects.select_related("person").filter(meeting=locked.meeting, uuid=seat).first()
+        if attendance is None:
             raise Http404
-        taken = held.state.seats[str(seat)]
-        procedure = held.state.procedure
-        if taken.office or taken.unit or taken.listed or (procedure and procedure.eligible == "households"):
+
+        seat_state = locked.state.seats[str(seat)]
+        procedure = locked.state.procedure
+        if (
+            seat_state.office
+            or seat_state.unit
+            or seat_state.listed
+            or (procedure and procedure.eligible == "households")
+        ):
             raise Refusal(_("该签到按职务、单位、名单或户登记，不能直接更正。请删除后重新签到。"))
-        if row.person == person:
+        if attendance.person == person:
             raise Refusal(_("所选居民与原记录相同。"))
-        if Attendance.objects.filter(meeting=held.meeting, person=person).exists():
+        if Attendance.objects.filter(meeting=locked.meeting, person=person).exists():
             raise Refusal(_("%(name)s 已签到。") % {"name": person.name})
-        eligibility.require_voting_eligibility(held, person, row.capacity)
+
+        eligibility.require_voting_eligibility(locked, person, attendance.capacity)
         record_wrong_person_correction(
-            what="seat", was=row.person, right=person, path=held.meeting.place_path, by=by, now=now
+            what="seat", was=attendance.person, right=person, path=locked.meeting.place_path, by=by, now=now
         )
-        row.person = person
-        row.name = person.name
-        row.save(update_fields=["person", "name"])
-    return row
+        attendance.person = person
+        attendance.name = person.name
+        attendance.save(update_fields=["person", "name"])
+
+    return attendance
 
 
 def _record_attendance_event(
     number: str, verb: str, seat: uuid.UUID, by: Viewer, now: datetime, **token: Any
 ) -> Attendance:
     fact = token.pop("fact")
-    with meeting_transaction(number, by=by, now=now, **token) as held:
-        if not held.is_replay:
-            held.apply_entry(verb, {"seat": str(seat), **fact})
-        return require_attendance_row(held.meeting.attendance.filter(uuid=seat).first())
+    with meeting_transaction(number, by=by, now=now, **token) as locked:
+        if not locked.is_replay:
+            locked.apply_entry(verb, {"seat": str(seat), **fact})
+        return require_attendance_row(locked.meeting.attendance.filter(uuid=seat).first())
 
 
 def sign_out_attendee(
