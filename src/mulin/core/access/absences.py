@@ -47,9 +47,11 @@ def load_absences(today: date) -> Absences:
         *absences.values_list("login__uuid", "stand_in__uuid", "stand_in__is_active"),
     ]
 
-    return Absences(
-        {f"login:{away}": f"login:{stand_in}" if active else "" for away, stand_in, active in stand_in_rows}
-    )
+    stand_ins = {
+        f"login:{absent_uuid}": f"login:{stand_in_uuid}" if stand_in_is_active else ""
+        for absent_uuid, stand_in_uuid, stand_in_is_active in stand_in_rows
+    }
+    return Absences(stand_ins)
 
 
 def _list_staff_holding(grants: QuerySet[RoleGrant]) -> QuerySet[Login]:
@@ -68,9 +70,8 @@ def list_possible_stand_ins(absent_ids: Iterable[int], today: date) -> QuerySet[
     """Return the staff who hold a role where one of these logins works, or above it."""
     grants = RoleGrant.objects.current(today)
     paths = grants.filter(login__in=absent_ids).values_list("place__path", flat=True)
-    return _list_staff_holding(
-        grants.filter(place__path__in={top for path in paths for top in list_path_prefixes(path)})
-    )
+    enclosing_paths = {prefix for path in paths for prefix in list_path_prefixes(path)}
+    return _list_staff_holding(grants.filter(place__path__in=enclosing_paths))
 
 
 def list_coming_absences(viewer: Viewer, today: date) -> QuerySet[Absence]:

@@ -30,8 +30,9 @@ def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = Tru
     """Render the last half year of a resident's access log by day, with repeats on one day as one line."""
     own_log = Look.objects.filter(subject=person.uuid, at__gte=now - PRINTED_PERIOD)
     # Looks at marks and the purposes of handovers can tell that the resident has a mark.
-    recent_looks = list((own_log if complete else own_log.exclude(field__in=FIELDS)).order_by("-pk")[: MOST * 4])
-    actor_names = get_actor_names_for_data_subject(row.viewer for row in recent_looks)
+    printable_log = own_log if complete else own_log.exclude(field__in=FIELDS)
+    recent_looks = list(printable_log.order_by("-pk")[: MOST * 4])
+    actor_names = get_actor_names_for_data_subject(look.viewer for look in recent_looks)
     field_labels = get_access_log_field_labels()
 
     blocks: list[typeset.Heading | typeset.Paragraph] = []
@@ -50,18 +51,12 @@ def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = Tru
             }
             for look in days_looks
         )
-        blocks += [
-            typeset.Heading(format_english_date(day) if is_english_active() else format_chinese_date(day)),
-            *map(typeset.Paragraph, lines),
-        ]
+        heading = format_english_date(day) if is_english_active() else format_chinese_date(day)
+        blocks += [typeset.Heading(heading), *map(typeset.Paragraph, lines)]
 
     if not complete:
-        blocks.insert(
-            0,
-            typeset.Paragraph(
-                _("本记录不含身份证号、登记情况的查阅记录和对外提供记录。如有需要，请联系社工另行打印。")
-            ),
-        )
+        notice = _("本记录不含身份证号、登记情况的查阅记录和对外提供记录。如有需要，请联系社工另行打印。")
+        blocks.insert(0, typeset.Paragraph(notice))
 
     if not blocks:
         blocks = [typeset.Paragraph(_("近半年没有人查看过您的资料。"))]

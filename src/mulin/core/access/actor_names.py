@@ -35,19 +35,25 @@ def _query_staff_and_unit_names(
 
 def get_public_actor_names(refs: Iterable[str]) -> dict[str, str]:
     """Return public names by actor reference, in two queries at most; residents are left out."""
-    wanted = set(refs)
-    logins, units, keys = (parse_ref_uuids(wanted, kind) for kind in ("login:", "unit:", "key:"))
-    told = {"system": _("系统"), "scrutineer": _("监票人")}
-    for name, shown, *group in _query_staff_and_unit_names(logins, units) if logins or units else ():
-        if shown:
-            told[f"login:{name}"] = f"{choose_localized_name(*group)} · {shown}" if group[0] else shown
-        else:
-            told[f"unit:{name}"] = choose_localized_name(*group)
+    unique_refs = set(refs)
+    login_uuids = parse_ref_uuids(unique_refs, "login:")
+    unit_uuids = parse_ref_uuids(unique_refs, "unit:")
+    key_uuids = parse_ref_uuids(unique_refs, "key:")
 
-    if keys:
-        told |= {row.ref: row.name for row in ApiKey.objects.filter(uuid__in=keys)}
+    names = {"system": _("系统"), "scrutineer": _("监票人")}
+    if login_uuids or unit_uuids:
+        for actor_uuid, own_name, unit_name, unit_name_en in _query_staff_and_unit_names(login_uuids, unit_uuids):
+            if not own_name:
+                names[f"unit:{actor_uuid}"] = choose_localized_name(unit_name, unit_name_en)
+            elif unit_name:
+                names[f"login:{actor_uuid}"] = f"{choose_localized_name(unit_name, unit_name_en)} · {own_name}"
+            else:
+                names[f"login:{actor_uuid}"] = own_name
 
-    return told
+    if key_uuids:
+        names |= {api_key.ref: api_key.name for api_key in ApiKey.objects.filter(uuid__in=key_uuids)}
+
+    return names
 
 
 def get_actor_names_for_data_subject(refs: Iterable[str]) -> dict[str, str]:

@@ -14,7 +14,7 @@ _COLUMNS = (  # all of the login's columns; of related rows, only those that a `
     *("person__merged_into", "resident__merged_into"),
 )
 _ROWS = Login.objects.select_related("person", "resident", "group").only(*_COLUMNS)
-_LOGINS = _ROWS.annotate(factor=Subquery(_CONFIRMED_DEVICE))  # type: ignore[no-redef]  # asked already, then
+_LOGINS = _ROWS.annotate(factor=Subquery(_CONFIRMED_DEVICE))  # type: ignore[no-redef]  # preloads `Login.factor`
 
 
 class LoginBackend(ModelBackend):

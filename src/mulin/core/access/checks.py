@@ -33,7 +33,9 @@ def _verify_access_log() -> Iterator[int | Finding]:
         count, looks_hash = hash_access_log_rows(sealed_looks.iterator(chunk_size=2000))
         tombstone = getattr(seal, "tombstone", None)
         if tombstone is not None:
-            yield from _verify_access_log_tombstone(seal, location, still=count, removed=deletion_times.get(seal.seq))
+            yield from _verify_access_log_tombstone(
+                seal, location, remaining_count=count, deleted_at=deletion_times.get(seal.seq)
+            )
             count = seal.count
             looks_hash = tombstone.looks
 
@@ -51,7 +53,8 @@ def _verify_access_log() -> Iterator[int | Finding]:
         yield count
 
     chain = Chain.objects.filter(name=CHAIN).first()
-    if (chain.seq if chain else 0, chain.head if chain else canon.GENESIS) != (seq, head):
+    stored_end = (chain.seq, chain.head) if chain else (0, canon.GENESIS)
+    if stored_end != (seq, head):
         yield Finding("查看记录", "查看记录的末尾不对，可能被截短")
 
     for day in Day.objects.order_by("date"):
@@ -61,14 +64,14 @@ def _verify_access_log() -> Iterator[int | Finding]:
 
 
 def _verify_access_log_tombstone(
-    seal: LookSeal, location: str, *, still: int, removed: datetime | None
+    seal: LookSeal, location: str, *, remaining_count: int, deleted_at: datetime | None
 ) -> Iterator[Finding]:
     """Yield a finding if access log rows marked as deleted still exist, or went unrecorded or too early."""
-    if still:
+    if remaining_count:
         yield Finding(location, "这一小时的查看记录已声明到期删除，却还在")
-    if removed is None:
+    if deleted_at is None:
         yield Finding(location, "这一小时的查看记录不在了，台账里没有到期删除的记录")
-    elif removed < seal.hour + MINIMUM_RETENTION:
+    elif deleted_at < seal.hour + MINIMUM_RETENTION:
         yield Finding(location, "这一小时的查看记录没有留够六个月就删了")
 
 

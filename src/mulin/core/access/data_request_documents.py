@@ -27,15 +27,18 @@ MAX_CELL_CHARACTERS = 1200  # characters of one cell; longer words run on in the
 def _format_date(when: date | datetime | None) -> str:
     if when is None:
         return ""
-    return (to_local_date(when) if isinstance(when, datetime) else when).isoformat()
+    day = to_local_date(when) if isinstance(when, datetime) else when
+    return day.isoformat()
 
 
 def _split_into_table_rows(row: PersonalDataRow) -> Iterator[tuple[str, str, str, str]]:
-    pieces = [
-        row.text[start : start + MAX_CELL_CHARACTERS] for start in range(0, len(row.text), MAX_CELL_CHARACTERS)
-    ] or [""]
-    for number, piece in enumerate(pieces):
-        yield (_format_date(row.when), row.what, piece, row.where) if number == 0 else ("", "", piece, "")
+    starts = range(0, len(row.text), MAX_CELL_CHARACTERS)
+    pieces = [row.text[start : start + MAX_CELL_CHARACTERS] for start in starts]
+    first_piece, *later_pieces = pieces or [""]
+
+    yield _format_date(row.when), row.what, first_piece, row.where
+    for piece in later_pieces:
+        yield "", "", piece, ""
 
 
 def build_data_copy_document(person: Person, parts: Sequence[DataCopySection], *, today: date) -> typeset.ListSheet:
@@ -64,24 +67,27 @@ def build_data_copy_document(person: Person, parts: Sequence[DataCopySection], *
 
 
 def build_data_request_answer_letter(
-    row: DataRequest, result: Sequence[ErasureSummary], *, today: date
+    data_request: DataRequest, erasures: Sequence[ErasureSummary], *, today: date
 ) -> typeset.Letter:
     """Build the letter that answers a data request: what was done and kept, or why refused and how to appeal."""
-    community, phone = get_letterhead(row.place_path)
-    person = row.person
+    community, phone = get_letterhead(data_request.place_path)
+    person = data_request.person
     name = person.name if person else _("居民")
+    if data_request.reason:
+        paragraphs = _list_refusal_paragraphs(data_request, phone)
+    else:
+        paragraphs = _list_completed_request_paragraphs(data_request, erasures)
+
     return typeset.Letter(
         sender=community,
         phone=phone,
         recipient=[name, person.place.title if person else community],
         day=today,
         greeting=_("%(name)s：") % {"name": name},
-        subject=_("您的资料申请 %(number)s") % {"number": row.thread.number},
-        paragraphs=list(
-            _list_refusal_paragraphs(row, phone) if row.reason else _list_completed_request_paragraphs(row, result)
-        ),
+        subject=_("您的资料申请 %(number)s") % {"number": data_request.thread.number},
+        paragraphs=list(paragraphs),
         signature=[community],
-        large=needs_large_print(row.person_id),
+        large=needs_large_print(data_request.person_id),
         english=is_english_active(),
     )
 

@@ -36,8 +36,10 @@ class ExportLogMiddleware:
         if disclosure is None:
             if _is_download(response):
                 raise ImproperlyConfigured("A download must declare whom it names; see mulin.core.exports.")
+            return response
+
         # An anonymous visitor gets personal data only with a receipt, and so only their own.
-        elif disclosure is not NOBODY and request.method != "HEAD" and request.viewer.ref:
+        if disclosure is not NOBODY and request.method != "HEAD" and request.viewer.ref:
             write_access_log_rows(
                 subjects=dict.fromkeys(filter(None, disclosure.people)),
                 field=disclosure.field,

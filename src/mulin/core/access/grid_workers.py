@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable
 from datetime import date, datetime
+from typing import NamedTuple
 from uuid import UUID
 
 from django.db.models import Exists, Func, OuterRef, QuerySet, TextField, Value
@@ -24,6 +25,12 @@ WORK = "people.edit"
 PREFIX = "login:"
 
 
+class _Candidate(NamedTuple):
+    grant_path: str
+    login_uuid: UUID
+    name: str
+
+
 def _list_grid_worker_grants(today: date) -> QuerySet[RoleGrant]:
     roles = [code for code, role in ROLES.items() if WORK in role.verbs]
     return RoleGrant.objects.current(today).filter(role__in=roles, login__kind=Login.Kind.STAFF, login__is_active=True)
@@ -31,19 +38,21 @@ def _list_grid_worker_grants(today: date) -> QuerySet[RoleGrant]:
 
 def list_grid_worker_candidates(paths: Iterable[str], today: date) -> dict[str, dict[str, str]]:
     """Return each community's current workers as names by reference, its own staff before the office's."""
-    wanted = set(paths)
-    found = defaultdict[str, dict[str, str]](dict)
-    rows = (
-        _list_grid_worker_grants(today).values_list("place__path", "login__uuid", "login__display_name")
-        if wanted
-        else []
-    )
-    for at, login, name in sorted(rows, key=lambda row: (-len(row[0]), row[2], row[1])):
-        for path in wanted:
-            if path.startswith(at):
-                found[path][f"{PREFIX}{login}"] = name
+    community_paths = set(paths)
+    names_by_community = defaultdict[str, dict[str, str]](dict)
+    if not community_paths:
+        return names_by_community
 
-    return found
+    rows = _list_grid_worker_grants(today).values_list("place__path", "login__uuid", "login__display_name")
+    candidates = [_Candidate(*row) for row in rows]
+    candidates.sort(key=lambda candidate: (-len(candidate.grant_path), candidate.name, candidate.login_uuid))
+
+    for candidate in candidates:
+        for path in community_paths:
+            if path.startswith(candidate.grant_path):
+                names_by_community[path][f"{PREFIX}{candidate.login_uuid}"] = candidate.name
+
+    return names_by_community
 
 
 def get_grid_worker_names(grids: Iterable[Grid], today: date) -> dict[int, str]:
@@ -51,7 +60,12 @@ def get_grid_worker_names(grids: Iterable[Grid], today: date) -> dict[int, str]:
     staffed_grids = [grid for grid in grids if grid.worker]
     candidates = list_grid_worker_candidates((grid.place_path for grid in staffed_grids), today)
 
-    return {grid.pk: name for grid in staffed_grids if (name := candidates[grid.place_path].get(grid.worker))}
+    names: dict[int, str] = {}
+    for grid in staffed_grids:
+        name = candidates[grid.place_path].get(grid.worker)
+        if name:
+            names[grid.pk] = name
+    return names
 
 
 def _strip_dashes(text: Func) -> Replace:
@@ -66,10 +80,9 @@ def _list_grids_whose_worker_left(viewer: Viewer, now: datetime) -> QuerySet[Gri
     )
     worker_grants = grants.filter(who=OuterRef("who"), home__startswith=Cast("place__path", TextField()))
 
-    rows = Grid.objects.filter(viewer.build_scope_filter(MANAGE)).exclude(worker="")
-    return rows.annotate(who=_strip_dashes(Substr("worker", len(PREFIX) + 1)), today=Value(today)).filter(
-        ~Exists(worker_grants)
-    )
+    grids = Grid.objects.filter(viewer.build_scope_filter(MANAGE)).exclude(worker="")
+    worker_uuid = _strip_dashes(Substr("worker", len(PREFIX) + 1))
+    return grids.annotate(who=worker_uuid, today=Value(today)).filter(~Exists(worker_grants))
 
 
 def register_tasks() -> None:

@@ -79,13 +79,16 @@ class Login(AbstractBaseUser):
     def owner(self) -> Person | None:
         """The resident behind the login, following a merge to the kept record."""
         person = self.person or self.resident
-        return person and (person.merged_into or person)
+        if person is None:
+            return None
+        return person.merged_into or person
 
     @cached_property
     def factor(self) -> int | None:
         """The primary key of the confirmed TOTP device, which a verified session also stores."""
-        found: int | None = SecondFactor.objects.filter(user=self, confirmed=True).values_list("pk", flat=True).first()
-        return found
+        factors = SecondFactor.objects.filter(user=self, confirmed=True)
+        factor_id: int | None = factors.values_list("pk", flat=True).first()
+        return factor_id
 
     def get_session_auth_hash(self) -> str:
         """Return the hash a session needs to stay valid; it changes with the password and with `epoch`."""
@@ -174,12 +177,11 @@ class RoleGrantQuerySet(models.QuerySet["RoleGrant"]):
 
     def current(self, today: date) -> RoleGrantQuerySet:
         """Return the grants valid on a day and not revoked; a stand-in's also needs the original to stand."""
-        rows = self.filter(starts_on__lte=today, ended_at=None).filter(
-            models.Q(ends_on=None) | models.Q(ends_on__gte=today)
-        )
-        return rows.filter(
-            models.Q(stands_for=None) | models.Q(stands_for__ended_at=None, stands_for__login__is_active=True)
-        )
+        not_expired = models.Q(ends_on=None) | models.Q(ends_on__gte=today)
+        grants = self.filter(starts_on__lte=today, ended_at=None).filter(not_expired)
+
+        original_is_valid = models.Q(stands_for__ended_at=None, stands_for__login__is_active=True)
+        return grants.filter(models.Q(stands_for=None) | original_is_valid)
 
 
 class RoleGrant(models.Model):

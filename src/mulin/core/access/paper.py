@@ -21,7 +21,12 @@ def get_letterhead(path: str) -> tuple[str, str]:
     """Return the community name and duty telephone that head a document from a place."""
     community = find_community_of_path(path)
     subdistrict = find_subdistrict()
-    name = community.name if community else (subdistrict.name if subdistrict else _("社区"))
+    if community:
+        name = community.name
+    elif subdistrict:
+        name = subdistrict.name
+    else:
+        name = _("社区")
     return name, choose_duty_phone(community, subdistrict)
 
 

@@ -82,15 +82,9 @@ def _consists_of_keyboard_runs(text: str) -> bool:
     rows = [*ROWS, *(row[::-1] for row in ROWS)]
     position = 0
     while position < len(text):
-        longest_run = max(
-            (
-                size
-                for row in rows
-                for size in range(3, len(text) - position + 1)
-                if text[position : position + size] in row
-            ),
-            default=0,
-        )
+        sizes = range(3, len(text) - position + 1)
+        run_sizes = [size for row in rows for size in sizes if text[position : position + size] in row]
+        longest_run = max(run_sizes, default=0)
         if not longest_run:
             return False
         position += longest_run

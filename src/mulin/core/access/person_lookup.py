@@ -41,11 +41,9 @@ def may_be_initials(typed: str) -> bool:
 
 def name_matches_typed_text(name: str, typed: str) -> bool:
     """Return whether a name contains the typed text or begins with these initials."""
-    return (
-        matches_pinyin_initials(name, typed)
-        if may_be_initials(typed)
-        else build_name_key(typed) in build_name_key(name)
-    )
+    if may_be_initials(typed):
+        return matches_pinyin_initials(name, typed)
+    return build_name_key(typed) in build_name_key(name)
 
 
 def find_people_by_typed_text(typed: str, viewer: Viewer, *, within: str = "") -> tuple[list[Person], bool]:
@@ -58,16 +56,18 @@ def find_people_by_typed_text(typed: str, viewer: Viewer, *, within: str = "") -
 
     name, namesakes = queries.find_people_by_typed_name(typed, viewer)
     is_certain = bool(namesakes)
-    if (
-        not namesakes and name and build_name_key(name) != build_name_key(typed)
-    ):  # the name is known, behind another door
-        namesakes = queries.find_people_by_typed_name(name, viewer)[1]
-    if namesakes := [one for one in namesakes if one.place_path.startswith(within)]:
+    if not namesakes and name and build_name_key(name) != build_name_key(typed):
+        # Nobody of that name lives at the typed door, so offer those who live elsewhere.
+        _name, namesakes = queries.find_people_by_typed_name(name, viewer)
+    namesakes = [person for person in namesakes if person.place_path.startswith(within)]
+    if namesakes:
         return namesakes, is_certain
 
     matches = queries.search_people(typed, viewer=viewer, within=within) if typed.strip() else Person.objects.none()
     people = list(matches[: MOST + 1])
-    return people, bool(people and (search.find_card_holder(typed) or phone.parse_phone_search(typed)))
+    if not people:
+        return people, False
+    return people, bool(search.find_card_holder(typed) or phone.parse_phone_search(typed))
 
 
 def find_people_by_card_or_initials(typed: str, viewer: Viewer, *, home: Place) -> tuple[list[Person], bool]:

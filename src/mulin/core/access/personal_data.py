@@ -37,7 +37,8 @@ def _find_person_login(person: Person) -> Login | None:
 
 def list_login_sessions(login: Login) -> list[Session]:
     """Return the sessions in which a login is signed in."""
-    return [row for row in Session.objects.order_by("pk") if row.get_decoded().get("_auth_user_id") == str(login.pk)]
+    sessions = Session.objects.order_by("pk")
+    return [session for session in sessions if session.get_decoded().get("_auth_user_id") == str(login.pk)]
 
 
 def _is_staff(login: Login) -> bool:
@@ -127,7 +128,8 @@ def _erase_sign_in_data(person: Person, by: Viewer, now: datetime) -> ErasureRes
         session.delete()
         erased_count += 1
 
-    erased_count += TOTPDevice.objects.filter(user=login).delete()[0]
+    deleted_devices, _counts_by_model = TOTPDevice.objects.filter(user=login).delete()
+    erased_count += deleted_devices
 
     # The register refers to its role grants, so this login is anonymised instead of deleted.
     if login.role_grants.exists():
@@ -179,9 +181,8 @@ def _preview_access_log_erasure(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _count_retained_access_log(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
-    return ErasureResult(
-        0, tuple(personal_data.count_retention_reasons(row.stays for row in _list_access_log_data(person)))
-    )
+    reasons = (row.stays for row in _list_access_log_data(person))
+    return ErasureResult(0, tuple(personal_data.count_retention_reasons(reasons)))
 
 
 def _list_entries_about_person(person: Person) -> QuerySet[Entry]:
@@ -212,11 +213,11 @@ def _explain_why_entries_are_retained() -> str:
 
 
 def _list_personal_data_in_register(person: Person) -> Iterator[PersonalDataRow]:
-    stays = _explain_why_entries_are_retained()
-    for entry, line in zip(rows := list(_list_entries_about_person(person)), parse_entry_rows(rows), strict=True):
-        yield PersonalDataRow(
-            entry.at, _("公开台账记录"), describe_entry(entry.thread.kind, line)[0], entry.thread.number, stays
-        )
+    retention_reason = _explain_why_entries_are_retained()
+    entries = list(_list_entries_about_person(person))
+    for entry, entry_data in zip(entries, parse_entry_rows(entries), strict=True):
+        sentence, _detail = describe_entry(entry.thread.kind, entry_data)
+        yield PersonalDataRow(entry.at, _("公开台账记录"), sentence, entry.thread.number, retention_reason)
 
     for file in _list_submitted_files(person):
         yield PersonalDataRow(file.at, _("提交的照片或文件"), file.caption or file.content_type, file.thread.number)
@@ -235,10 +236,8 @@ def _erase_submitted_files(person: Person, by: Viewer, now: datetime) -> Erasure
         attachments.delete_attachment(file, by=by, now=now)
         erased_count += 1
 
-    return ErasureResult(
-        erased_count,
-        tuple(personal_data.count_retention_reasons(row.stays for row in _list_personal_data_in_register(person))),
-    )
+    reasons = (row.stays for row in _list_personal_data_in_register(person))
+    return ErasureResult(erased_count, tuple(personal_data.count_retention_reasons(reasons)))
 
 
 def _list_people_with_work_login() -> QuerySet[Any, Any]:

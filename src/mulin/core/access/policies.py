@@ -21,13 +21,12 @@ class LoginPolicy:
         if purpose == "name":
             return rows.filter(kind=Login.Kind.STAFF, is_active=True) if viewer.grants else rows.none()
 
-        own = viewer.ref.removeprefix("login:") if viewer.ref.startswith("login:") else None
-        return rows.filter(
-            (Q(uuid=own) if own else Q(pk__in=[]))
-            | Q(kind=Login.Kind.STAFF) & viewer.build_scope_filter("access.manage", "place__path")
-            | Q(kind=Login.Kind.UNIT) & viewer.build_scope_filter("access.manage", "group__place_path")
-            | Q(kind=Login.Kind.RESIDENT) & viewer.build_scope_filter("access.manage", "person__place_path")
-        )
+        own_uuid = viewer.ref.removeprefix("login:") if viewer.ref.startswith("login:") else None
+        own_login = Q(uuid=own_uuid) if own_uuid else Q(pk__in=[])
+        staff = Q(kind=Login.Kind.STAFF) & viewer.build_scope_filter("access.manage", "place__path")
+        units = Q(kind=Login.Kind.UNIT) & viewer.build_scope_filter("access.manage", "group__place_path")
+        residents = Q(kind=Login.Kind.RESIDENT) & viewer.build_scope_filter("access.manage", "person__place_path")
+        return rows.filter(own_login | staff | units | residents)
 
     def may(self, viewer: Viewer, verb: str, row: Login) -> bool:
         """Allow an administrator anything, and the login's owner only to read."""
@@ -36,7 +35,9 @@ class LoginPolicy:
 
 def list_viewer_person_and_login_uuids(viewer: Viewer) -> list[UUID]:
     """Return the uuids under which the access log knows the viewer: as a resident and as a login."""
-    return [*filter(None, [parse_uuid(viewer.person)]), *parse_ref_uuids([viewer.ref], "login:")]
+    person_uuid = parse_uuid(viewer.person)
+    login_uuids = parse_ref_uuids([viewer.ref], "login:")
+    return [person_uuid, *login_uuids] if person_uuid else login_uuids
 
 
 class AccessLogPolicy:

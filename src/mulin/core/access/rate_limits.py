@@ -14,8 +14,8 @@ from mulin.core.access.models import Attempt
 
 def _build_bucket_key(bucket: str) -> str:
     """Return a bucket's stored name: its kind in clear and its subject as a MAC, so no name or IP is kept."""
-    kind, _, whom = bucket.partition(":")
-    return f"{kind[:40]}:{tokens.compute_mac('bucket', whom)}"
+    kind, _colon, subject = bucket.partition(":")
+    return f"{kind[:40]}:{tokens.compute_mac('bucket', subject)}"
 
 
 def consume_rate_limit_attempt(bucket: str, *, limit: int, window: timedelta, now: datetime) -> bool:

@@ -53,10 +53,9 @@ def _list_past_absences(now: datetime, days: int) -> QuerySet[Absence]:
 
 
 def _list_expired_form_tokens(now: datetime, days: int) -> QuerySet[Once]:
-    # a demo's marks stay: by them its tour finds the stories, and a real installation knows and refuses it
-    return (
-        Once.objects.filter(at__lt=compute_retention_cutoff(now, days)).exclude(key__startswith="demo:").order_by("pk")
-    )
+    expired_tokens = Once.objects.filter(at__lt=compute_retention_cutoff(now, days))
+    # Demo markers stay: the tour finds its stories by them, and a real installation uses them to refuse demo data.
+    return expired_tokens.exclude(key__startswith="demo:").order_by("pk")
 
 
 def register_retention() -> None:

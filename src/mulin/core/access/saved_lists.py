@@ -14,13 +14,18 @@ _HARMLESS = {"sort", "page", "on", "also", "age_from", "age_to"}  # other parame
 
 def list_saved_resident_lists(viewer: Viewer) -> list[tuple[str, str]]:
     """Return (query, name) of the viewer's saved resident lists that filter only on resident data fields."""
-    rows = SavedView.objects.filter(path=reverse("people:list"), login__uuid=viewer.ref.removeprefix("login:"))
+    views = SavedView.objects.filter(path=reverse("people:list"), login__uuid=viewer.ref.removeprefix("login:"))
+    if not viewer.ref.startswith("login:"):
+        return []
+
     saved_lists = []
-    for view in rows.order_by("name") if viewer.ref.startswith("login:") else ():
+    for view in views.order_by("name"):
         with catch_refusal():
             selection = Selection.from_query(view.query)
-            asked = {part.partition("=")[0] for part in view.query.split("&") if part.partition("=")[2]}
-            if asked - _HARMLESS <= {condition.key for condition in selection.conditions}:
-                saved_lists.append((Selection(selection.conditions).to_query().urlencode(), view.name))
+            parameters = (parameter.partition("=") for parameter in view.query.split("&"))
+            filter_keys = {key for key, _equals, value in parameters if value} - _HARMLESS
+            if filter_keys <= {condition.key for condition in selection.conditions}:
+                query = Selection(selection.conditions).to_query().urlencode()
+                saved_lists.append((query, view.name))
 
     return saved_lists

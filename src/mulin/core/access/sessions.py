@@ -73,7 +73,8 @@ def start_session(request: HttpRequest, login: Login, *, how: str, factor: Secon
         otp_login(request, factor)
 
     request.session[SIGN_IN_METHOD_KEY] = how
-    request.session.set_expiry(int(get_session_time_limits(login.kind)[0].total_seconds()))
+    total_limit, _idle_limit = get_session_time_limits(login.kind)
+    request.session.set_expiry(int(total_limit.total_seconds()))
 
 
 def on_user_logged_in(request: HttpRequest, **_: Any) -> None:
@@ -95,10 +96,11 @@ def is_session_expired(request: HttpRequest, login: Login, *, now: datetime) -> 
     timestamp = now.timestamp()
     if timestamp - signed_in_at >= total_limit.total_seconds():
         return True
-    return (
-        idle_limit is not None
-        and timestamp - max(signed_in_at, _read_last_request_time(request)) >= idle_limit.total_seconds()
-    )
+    if idle_limit is None:
+        return False
+
+    last_active_at = max(signed_in_at, _read_last_request_time(request))
+    return timestamp - last_active_at >= idle_limit.total_seconds()
 
 
 def find_imminent_session_end(request: HttpRequest, *, now: datetime) -> datetime | None:
@@ -107,16 +109,23 @@ def find_imminent_session_end(request: HttpRequest, *, now: datetime) -> datetim
     if not isinstance(login, Login) or SINCE not in request.session:
         return None
 
-    whole = get_session_time_limits(login.kind)[0]
-    end = datetime.fromtimestamp(request.session[SINCE], UTC) + whole
-    return end if end - now <= min(WARNING, whole / WARNING_PART) else None
+    total_limit, _idle_limit = get_session_time_limits(login.kind)
+    ends_at = datetime.fromtimestamp(request.session[SINCE], UTC) + total_limit
+    warning_period = min(WARNING, total_limit / WARNING_PART)
+    return ends_at if ends_at - now <= warning_period else None
 
 
 def get_idle_timeout_seconds(request: HttpRequest) -> int:
     """Return how many idle seconds the session is sure to survive; 0 if it has no idle limit."""
     login = getattr(request, "user", None)
-    idle = get_session_time_limits(login.kind)[1] if isinstance(login, Login) else None
-    return max(int(idle.total_seconds()) - LAST_SEEN_REFRESH_SECONDS, LAST_SEEN_REFRESH_SECONDS) if idle else 0
+    if not isinstance(login, Login):
+        return 0
+
+    _total_limit, idle_limit = get_session_time_limits(login.kind)
+    if not idle_limit:
+        return 0
+    # The last-seen cookie may be up to one refresh interval behind.
+    return max(int(idle_limit.total_seconds()) - LAST_SEEN_REFRESH_SECONDS, LAST_SEEN_REFRESH_SECONDS)
 
 
 def is_privileged_session(request: HttpRequest, login: Login) -> bool:
@@ -148,11 +157,9 @@ def _read_last_request_time(request: HttpRequest) -> int:
         return 0
 
     timestamp = int(value.partition(".")[0])
-    return (
-        timestamp
-        if any(constant_time_compare(value, bound) for bound in _build_last_seen_cookie_values(request, timestamp))
-        else 0
-    )
+    valid_values = _build_last_seen_cookie_values(request, timestamp)
+    is_for_this_session = any(constant_time_compare(value, valid_value) for valid_value in valid_values)
+    return timestamp if is_for_this_session else 0
 
 
 def has_served_staff(request: HttpRequest) -> bool:
@@ -166,7 +173,10 @@ def set_last_seen_cookie(request: HttpRequest, response: HttpResponse) -> None:
         return
 
     user = request.user
-    if not isinstance(user, Login) or get_session_time_limits(user.kind)[1] is None:
+    if not isinstance(user, Login):
+        return
+    _total_limit, idle_limit = get_session_time_limits(user.kind)
+    if idle_limit is None:
         return
 
     timestamp = int(timezone.now().timestamp())

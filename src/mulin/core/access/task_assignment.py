@@ -171,22 +171,27 @@ class _Roster:
 
         The first candidate nearly always may, so the others are asked about only where she may not.
         """
-        chosen: dict[str, _Candidate] = {}
+        chosen_by_hash: dict[str, _Candidate] = {}
+        # Two passes: each task's first candidate, then the rest for the tasks that still have nobody.
         for start, stop in ((0, 1), (1, None)):
-            waiting = [
-                (task, mark, self._end_at_viewer(islice(self.iter_candidates(task, first), start, stop)))
-                for task, first in preferred
-                if (mark := compute_task_hash(task)) not in chosen
-            ]
-            permitted = self.find_permitted(
-                (candidate.ref, task) for task, _mark, candidates in waiting for candidate in candidates
-            )
-            for _task, mark, candidates in waiting:
-                able = [candidate for candidate in candidates if (candidate.ref, mark) in permitted]
-                if able:
-                    chosen[mark] = able[0]
+            undecided_tasks: list[tuple[Task, str, list[_Candidate]]] = []
+            for task, preferred_candidates in preferred:
+                task_hash = compute_task_hash(task)
+                if task_hash not in chosen_by_hash:
+                    candidates_in_pass = islice(self.iter_candidates(task, preferred_candidates), start, stop)
+                    undecided_tasks.append((task, task_hash, self._end_at_viewer(candidates_in_pass)))
 
-        return chosen
+            permitted_pairs = self.find_permitted(
+                (candidate.ref, task) for task, _hash, candidates in undecided_tasks for candidate in candidates
+            )
+            for _task, task_hash, candidates in undecided_tasks:
+                permitted_candidates = [
+                    candidate for candidate in candidates if (candidate.ref, task_hash) in permitted_pairs
+                ]
+                if permitted_candidates:
+                    chosen_by_hash[task_hash] = permitted_candidates[0]
+
+        return chosen_by_hash
 
     def _end_at_viewer(self, candidates: Iterable[_Candidate]) -> list[_Candidate]:
         """Drop the candidates behind the viewer, who is known to be permitted."""

@@ -81,14 +81,19 @@ def is_guessable_pin(pin: str) -> bool:
     >>> [is_guessable_pin(pin) for pin in ("123456", "112233", "121212", "520520", "198803", "880317", "472905")]
     [True, True, True, True, True, True, False]
     """
-    digits = [int(sign) for sign in pin]
+    digits = [int(digit) for digit in pin]
+    has_few_digits = len(set(digits)) < 3
     steps = {(after - before) % 10 for before, after in pairwise(digits)}
-    halves = pin[:3] == pin[3:] or pin == pin[::-1] or all(pin[at] == pin[at + 1] for at in (0, 2, 4))
-    month_first = pin[:4] if pin[:2] not in {"19", "20"} else ""
-    dates = (pin[2:], month_first)  # YYMMDD and MMDDYY
-    birthday = any(1 <= int(text[:2]) <= 12 and 1 <= int(text[2:]) <= 31 for text in dates if text)
-    year = pin[:2] in {"19", "20"} and 1 <= int(pin[4:]) <= 12  # YYYYMM
-    return len(set(digits)) < 3 or steps in ({1}, {9}) or halves or birthday or year
+    is_run = steps in ({1}, {9})  # counting up or down
+    is_repeat = pin[:3] == pin[3:] or pin == pin[::-1] or all(pin[index] == pin[index + 1] for index in (0, 2, 4))
+
+    starts_with_century = pin[:2] in {"19", "20"}
+    month_first = "" if starts_with_century else pin[:4]
+    month_days = (pin[2:], month_first)  # YYMMDD and MMDDYY
+    is_birthday = any(1 <= int(text[:2]) <= 12 and 1 <= int(text[2:]) <= 31 for text in month_days if text)
+    is_year_and_month = starts_with_century and 1 <= int(pin[4:]) <= 12  # YYYYMM
+
+    return has_few_digits or is_run or is_repeat or is_birthday or is_year_and_month
 
 
 def is_well_formed_pin(text: str) -> bool:

@@ -21,7 +21,10 @@ class Below(Lookup):  # type: ignore[type-arg]
     def as_sql(self, compiler: Any, connection: Any) -> tuple[str, Any]:
         """Compile the path-prefix lookup to SQL: a byte range on SQLite below the street level, otherwise LIKE."""
         path = self.rhs
-        if connection.vendor != "sqlite" or not isinstance(path, str) or path.count("/") < 2 or path[-1] != "/":
+        is_below_street = isinstance(path, str) and path.count("/") >= 2 and path[-1] == "/"
+        if connection.vendor != "sqlite" or not is_below_street:
             return StartsWith(self.lhs, path).as_sql(compiler, connection)
+
         column, parameters = self.process_lhs(compiler, connection)
-        return f"({column} >= %s AND {column} < %s)", (*parameters, path, *parameters, path[:-1] + chr(ord("/") + 1))
+        upper_bound = path[:-1] + chr(ord("/") + 1)  # the first text that sorts after every path with this prefix
+        return f"({column} >= %s AND {column} < %s)", (*parameters, path, *parameters, upper_bound)

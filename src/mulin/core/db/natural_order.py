@@ -15,7 +15,7 @@ _NUMBER = re.compile(r"[0-9]+")
 
 
 def pad_numbers(text: str) -> str:
-    """Return a text with noughts before each number, so that it sorts in natural order.
+    """Return a text with zeros before each number, so that it sorts in natural order.
 
     >>> sorted(["10幢", "2幢1001", "2幢201"], key=pad_numbers)
     ['2幢201', '2幢1001', '10幢']

@@ -61,7 +61,8 @@ def _load_calendar_event_revisions(numbers: Collection[str]) -> dict[str, Revisi
         rows = threads.values_list("number", "opened_at", "changed_at").annotate(Count("entries"), Max("entries__at"))
         for number, opened_at, changed_at, entry_count, last_entry_at in rows:
             last_change = max(opened_at, changed_at, last_entry_at or changed_at)
-            revisions[number] = Revision(int((last_change - opened_at).total_seconds()) + entry_count, last_change)
+            seconds_since_opening = int((last_change - opened_at).total_seconds())
+            revisions[number] = Revision(seconds_since_opening + entry_count, last_change)
 
     return revisions
 
@@ -69,7 +70,8 @@ def _load_calendar_event_revisions(numbers: Collection[str]) -> dict[str, Revisi
 def _load_room_change_times() -> dict[str, list[datetime]]:
     times_by_room = defaultdict(list)
     for payload, at in Entry.objects.filter(verb=ROOM_CHANGED).values_list("payload", "at"):
-        times_by_room[json.loads(payload).get("place", "-")].append(at)
+        room_uuid = json.loads(payload).get("place", "-")
+        times_by_room[room_uuid].append(at)
     return times_by_room
 
 
@@ -77,8 +79,9 @@ def _build_ical_event(
     request: HttpRequest, feed_event: FeedEvent, revision: Revision, room_changes: list[datetime]
 ) -> Event:
     changed_at = max([revision.changed_at, *room_changes])
+    host = request.get_host().partition(":")[0]
     properties = {
-        "uid": f"{feed_event.uid or feed_event.number}@{request.get_host().partition(':')[0]}",
+        "uid": f"{feed_event.uid or feed_event.number}@{host}",
         "dtstart": feed_event.starts,
         "dtend": feed_event.ends,
         "dtstamp": changed_at,
@@ -112,9 +115,8 @@ def serve_calendar_feed(request: HttpRequest, events: Iterable[FeedEvent], *, ti
     revisions = _load_calendar_event_revisions({event.number for event in feed_events})
     room_changes = _load_room_change_times() if any(event.room for event in feed_events) else {}
     for event in feed_events:
-        calendar.add_component(
-            _build_ical_event(request, event, revisions[event.number], room_changes.get(event.room, []))
-        )
+        ical_event = _build_ical_event(request, event, revisions[event.number], room_changes.get(event.room, []))
+        calendar.add_component(ical_event)
 
     response = HttpResponse(calendar.to_ical(), content_type="text/calendar; charset=utf-8")
     return mark_as_download(response, file, discloses=NOBODY, inline=True)

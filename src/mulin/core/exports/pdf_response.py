@@ -39,7 +39,14 @@ def register_theme_provider(dresser: Callable[[str], typeset.Look | None]) -> No
 
 def find_print_theme(path: str) -> typeset.Look | None:
     """Return the colours and logo for documents printed for a place, or None to use Mulin's default theme."""
-    return next((found for dresser in _theme_providers.values() if path and (found := dresser(path))), None)
+    if not path:
+        return None
+
+    for provider in _theme_providers.values():
+        theme = provider(path)
+        if theme:
+            return theme
+    return None
 
 
 def _make_link_public(piece: Any) -> Any:

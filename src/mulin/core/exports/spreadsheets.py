@@ -69,10 +69,13 @@ def _build_xlsx_cell(sheet: WriteOnlyWorksheet, value: object) -> object:
 
     if isinstance(value, int | Decimal) and not isinstance(value, bool):
         return value
+    if isinstance(value, datetime):
+        cell = WriteOnlyCell(sheet, localtime(value).replace(tzinfo=None))
+        cell.number_format = _MOMENT
+        return cell
     if isinstance(value, date):
-        moment = isinstance(value, datetime)
-        cell = WriteOnlyCell(sheet, localtime(value).replace(tzinfo=None) if isinstance(value, datetime) else value)
-        cell.number_format = _MOMENT if moment else _DAY
+        cell = WriteOnlyCell(sheet, value)
+        cell.number_format = _DAY
         return cell
 
     text = ILLEGAL_CHARACTERS_RE.sub("", _format_cell(value))
@@ -111,7 +114,10 @@ def build_xlsx(rows: Iterable[Sequence[object]]) -> bytes:
         sheet.column_dimensions[get_column_letter(number)].width = min(max(width, _NARROWEST), _WIDEST)
 
     for number, row in enumerate(chain(sample_rows, remaining_rows)):
-        sheet.append([_build_xlsx_cell(sheet, value) for value in row] if number else _build_header_cells(sheet, row))
+        if number == 0:
+            sheet.append(_build_header_cells(sheet, row))
+        else:
+            sheet.append([_build_xlsx_cell(sheet, value) for value in row])
 
     buffer = io.BytesIO()
     book.save(buffer)

@@ -140,7 +140,8 @@ def add_table(
             paragraph = table_cell.paragraphs[0]
             paragraph.style = style
             add_linked_text(paragraph, cell)
-            if position and (cell.text[:1].isdecimal() or cell.text == "—") and len(cell.text) < 8:
+            is_figure = (cell.text[:1].isdecimal() or cell.text == "—") and len(cell.text) < 8
+            if position > 0 and is_figure:
                 paragraph.alignment = WD_ALIGN_PARAGRAPH.RIGHT
             if cell.below:
                 paragraph.add_run(f"\n{cell.below}").font.size = Pt(9)
@@ -158,7 +159,7 @@ def add_table(
         margins.append(margin)
 
     # Word requires the elements in this order.
-    table._tbl.tblPr.find(qn("w:tblLook")).addprevious(margins)  # noqa: SLF001 - Word wants its order
+    table._tbl.tblPr.find(qn("w:tblLook")).addprevious(margins)  # noqa: SLF001
 
 
 def add_body_paragraph(document: Document, words: str) -> None:

@@ -103,8 +103,9 @@ def _get_unshown_values(form: forms.BaseForm) -> Mapping[str, tuple[str, str]]:
 
 
 def _hash_stored_value(field: forms.BoundField) -> set[str]:
-    if unshown := _get_unshown_values(field.form).get(field.name):
-        stored_value, _description = unshown
+    unshown_value = _get_unshown_values(field.form).get(field.name)
+    if unshown_value:
+        stored_value, _description = unshown_value
         return _hash_texts([stored_value])
     return _hash_texts(_read_stored_texts(field))
 
@@ -165,8 +166,9 @@ def _merge_field(field: forms.BoundField, opened_hashes: set[str], data: QueryDi
     if field.field.show_hidden_initial:
         data.setlist(field.html_initial_name, stored_texts)
 
-    if unshown := _get_unshown_values(field.form).get(field.name):
-        stored_value, description = unshown
+    unshown_value = _get_unshown_values(field.form).get(field.name)
+    if unshown_value:
+        stored_value, description = unshown_value
         is_settled = sent_texts in ([], [stored_value])
         return None if is_settled else _build_conflict(field, [description], sent_texts)
 
@@ -198,7 +200,10 @@ def bind_edit_form(build_form: Callable[..., Form], request: HttpRequest) -> For
     conflicts = {}
     for field in _list_merged_fields(current_form):
         opened_hashes = set(snapshot.get(field.html_name, "").split(".")) - {""}
-        if opened_hashes != _hash_stored_value(field) and (conflict := _merge_field(field, opened_hashes, merged_data)):
+        if opened_hashes == _hash_stored_value(field):
+            continue
+        conflict = _merge_field(field, opened_hashes, merged_data)
+        if conflict:
             conflicts[field.name] = conflict
 
     for field in current_form.hidden_fields():

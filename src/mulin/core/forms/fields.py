@@ -22,7 +22,7 @@ from mulin.core.forms.readback import ReadbackField
 from mulin.core.parsing import amounts, phones
 from mulin.core.refusals import Refusal
 
-DAWN = time(5)  # a wheel with AM and PM makes it easy to choose an earlier hour by mistake
+DAWN = time(5)  # an earlier hour is probably AM chosen by mistake for PM in the picker
 _PLAIN_FIGURE = r"[\d,]+(?:\.\d{1,2})? ?"
 _PLAIN_SUM = re.compile(rf"¥? ?{_PLAIN_FIGURE}(?:元|块|yuan)?")
 _PLAIN_AREA = re.compile(rf"{_PLAIN_FIGURE}(?:平方米|平米|平方|平|m2|亩)?")
@@ -97,7 +97,8 @@ class _ParsedField(forms.Field):
     def prepare_value(self, value: Any) -> Any:
         """Return the parsed value for the widget, or the text as typed if it cannot be parsed."""
         try:
-            return super().prepare_value(self.to_python(value) if isinstance(value, str) else value)
+            parsed_value = self.to_python(value) if isinstance(value, str) else value
+            return super().prepare_value(parsed_value)
         except forms.ValidationError:
             return value
 
@@ -134,16 +135,25 @@ class _TimeReadbackField(_ParsedField, ReadbackField):
 
     def clean(self, value: Any) -> Any:
         """Return the cleaned time, once the user has been shown how it was parsed."""
-        read = super().clean(value)
-        self.require_confirmation(value, read)
-        return read
+        parsed_value = super().clean(value)
+        self.require_confirmation(value, parsed_value)
+        return parsed_value
 
     def describe(self, text: str, value: time | datetime) -> str:
         """Return the time in 24-hour form for confirmation, or "" if no confirmation is needed."""
-        at, day = (value.time(), f"{value:%Y-%m-%d} ") if isinstance(value, datetime) else (value, "")
-        if self.doubts_the_night and time() < at < DAWN and self.bound and self.has_changed(self.bound.initial, text):
-            return day + _("凌晨 %(time)s（不是下午）") % {"time": f"{at:%H:%M}"}
-        return "" if at == time() or _PLAIN_CLOCK.fullmatch(parsing.normalize_for_parsing(text)) else f"{day}{at:%H:%M}"
+        if isinstance(value, datetime):
+            clock = value.time()
+            day_prefix = f"{value:%Y-%m-%d} "
+        else:
+            clock = value
+            day_prefix = ""
+
+        is_doubtful = self.doubts_the_night and time() < clock < DAWN
+        if is_doubtful and self.bound and self.has_changed(self.bound.initial, text):
+            return day_prefix + _("凌晨 %(time)s（不是下午）") % {"time": f"{clock:%H:%M}"}
+        if clock == time() or _PLAIN_CLOCK.fullmatch(parsing.normalize_for_parsing(text)):
+            return ""
+        return f"{day_prefix}{clock:%H:%M}"
 
     @property
     def doubts_the_night(self) -> bool:
@@ -199,10 +209,11 @@ class ParsedTextField(ReadbackField, forms.CharField):
         text = super().clean(value)
         if not text:
             return self.empty
+
         with refusal_as_validation_error():
-            read = self.read(text)
-        self.require_confirmation(text, read)
-        return read
+            parsed_value = self.read(text)
+        self.require_confirmation(text, parsed_value)
+        return parsed_value
 
 
 class _HundredthsField(ParsedTextField):
@@ -226,7 +237,9 @@ class AmountField(_HundredthsField):
 
     def read(self, text: str) -> int:
         """Parse a typed sum of yuan into fen."""
-        return 0 if self.allow_zero and not parsing.parse_money(text).hundredths else amounts.parse_amount(text)
+        if self.allow_zero and not parsing.parse_money(text).hundredths:
+            return 0
+        return amounts.parse_amount(text)
 
     def describe(self, text: str, value: int) -> str:
         """Return the sum in digits for confirmation, or "" if it was typed in plain digits."""
@@ -237,8 +250,8 @@ class AreaField(_HundredthsField):
     """An area field in hundredths of a square metre; a bare number is in `unit`, or refused if that is empty."""
 
     def __init__(self, *, unit: str = "平方米", required: bool = False, empty: int | None = 0, **kwargs: Any) -> None:
-        box = forms.TextInput(attrs={"inputmode": "decimal"} if unit else {})
-        super().__init__(required=required, empty=empty, widget=box, **kwargs)
+        widget = forms.TextInput(attrs={"inputmode": "decimal"} if unit else {})
+        super().__init__(required=required, empty=empty, widget=widget, **kwargs)
         self.unit = unit
 
     def read(self, text: str) -> int:
@@ -254,12 +267,14 @@ class AreaField(_HundredthsField):
         """Return the area in square metres (and mu, if typed so) for confirmation; "" for plain input."""
         if _PLAIN_AREA.fullmatch(parsing.normalize_for_parsing(text)):
             return ""
+
         figures = {
             "metres": amounts.format_hundredths(value),
             "mu": amounts.format_hundredths(round(value / parsing.AREA_UNITS["亩"])),
         }
         if parsing.parse_area(text, self.unit).own_unit == "亩":
             return _("%(metres)s 平方米（%(mu)s 亩）") % figures
+
         return _("%(n)s 平方米") % {"n": figures["metres"]}
 
 
@@ -267,10 +282,9 @@ class PhoneField(ParsedTextField):
     """A telephone field that normalises the number; `autocomplete` is "tel" for the visitor's own number."""
 
     def __init__(self, *, required: bool = False, autocomplete: str = "off", **kwargs: Any) -> None:
-        box = forms.TextInput(attrs={"inputmode": "tel", "autocomplete": autocomplete})
-        super().__init__(
-            required=required, max_length=40, empty="", **{"label": gettext_lazy("电话"), "widget": box, **kwargs}
-        )
+        widget = forms.TextInput(attrs={"inputmode": "tel", "autocomplete": autocomplete})
+        options: dict[str, Any] = {"label": gettext_lazy("电话"), "widget": widget, **kwargs}
+        super().__init__(required=required, max_length=40, empty="", **options)
 
     def read(self, text: str) -> str:
         """Normalise a telephone number; the field's initial number is accepted even if invalid."""
@@ -294,11 +308,11 @@ class TokenForm(forms.Form):
 
     def focus_first_error(self) -> None:
         """Move the autofocus to the first field with an error, for keyboard users."""
-        wrong = next((name for name in self.fields if name in self.errors), None)
-        if wrong:
+        first_invalid_name = next((name for name in self.fields if name in self.errors), None)
+        if first_invalid_name:
             for field in self.fields.values():
                 field.widget.attrs.pop("autofocus", None)
-            self.fields[wrong].widget.attrs["autofocus"] = True
+            self.fields[first_invalid_name].widget.attrs["autofocus"] = True
 
 
 class TickedKeysField(forms.MultipleChoiceField):

@@ -50,12 +50,20 @@ class ReadbackField(forms.Field):
         if self.bound is None or not isinstance(text, str) or not text.strip():
             return
 
-        reading = self.bound.reading = self.describe(text, value)
-        if reading and self.bound.form.data.get(self.bound.reading_name, reading) != reading:
+        reading = self.describe(text, value)
+        self.bound.reading = reading
+        if not reading:
+            return
+
+        # A form without the hidden input comes from a program, and counts as confirmed.
+        shown_reading = self.bound.form.data.get(self.bound.reading_name, reading)
+        if shown_reading != reading:
             message = "%(text)s → %(reading)s"
             raise forms.ValidationError(message, code=CODE, params={"text": text.strip(), "reading": reading})
 
 
 def only_awaits_confirmation(form: forms.BaseForm) -> bool:
     """Return whether a form's only errors are parsed values that await confirmation."""
-    return bool(form.errors) and all(error.code == CODE for found in form.errors.as_data().values() for error in found)
+    if not form.errors:
+        return False
+    return all(error.code == CODE for field_errors in form.errors.as_data().values() for error in field_errors)

@@ -26,10 +26,13 @@ class RecordingInput(forms.FileInput):
 
     def value_from_datadict(self, data: Mapping[str, Any], files: Any, name: str) -> bytes | None:
         """Return the bytes of a newly uploaded recording, or else of the one carried over."""
-        if file := files.get(name):
+        file = files.get(name)
+        if file:
             file.seek(0)
-            return bytes(file.read(attachments.BYTES + 1))
-        if not (kept_base64 := data.get(f"{name}_kept")):
+            return bytes(file.read(attachments.BYTES + 1))  # one byte more shows that the file is too large
+
+        kept_base64 = data.get(f"{name}_kept")
+        if not kept_base64:
             return None
 
         try:
@@ -45,7 +48,7 @@ class RecordingInput(forms.FileInput):
             "seconds": audio.MAX_SECONDS,
             "kept": kept_base64,
             "send_label": self.send_label,
-            "kept_type": kept_base64 and audio_lengths.detect_audio_type(self.kept),
+            "kept_type": audio_lengths.detect_audio_type(self.kept) if kept_base64 else "",
         }
         return context
 

@@ -40,12 +40,16 @@ def _diff_phrases(before: str, after: str) -> DiffLine | None:
         return None
 
     pieces = []
-    for what, i, j, k, n in matcher.get_opcodes():
-        if what == "equal":
-            pieces.append(DiffSegment("same", "".join(old_phrases[i:j])))
+    for operation, old_start, old_end, new_start, new_end in matcher.get_opcodes():
+        old_text = "".join(old_phrases[old_start:old_end])
+        if operation == "equal":
+            pieces.append(DiffSegment("same", old_text))
             continue
-        pieces += [DiffSegment("gone", "".join(old_phrases[i:j]))] if i < j else []
-        pieces += [DiffSegment("new", "".join(new_phrases[k:n]))] if k < n else []
+
+        if old_start < old_end:
+            pieces.append(DiffSegment("gone", old_text))
+        if new_start < new_end:
+            pieces.append(DiffSegment("new", "".join(new_phrases[new_start:new_end])))
 
     return DiffLine(tuple(pieces))
 
@@ -61,29 +65,28 @@ def diff_texts(before: str, after: str) -> list[DiffLine]:
     >>> [[(piece.kind, piece.text) for piece in line.pieces] for line in lines]
     [[('gone', '灯坏了两个月，'), ('new', '灯坏了三个月，'), ('same', '换好了。')]]
     """
-    old = before.splitlines()
-    new = after.splitlines()
+    old_lines = before.splitlines()
+    new_lines = after.splitlines()
+    matcher = SequenceMatcher(None, old_lines, new_lines, autojunk=False)
+
     lines: list[DiffLine] = []
-    for what, i, j, k, n in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
-        if what == "equal":
-            lines += _build_whole_line_diffs("same", old[i:j])
+    for operation, old_start, old_end, new_start, new_end in matcher.get_opcodes():
+        old_block = old_lines[old_start:old_end]
+        new_block = new_lines[new_start:new_end]
+        if operation == "equal":
+            lines += _build_whole_line_diffs("same", old_block)
             continue
 
-        paired = min(j - i, n - k)
-        for offset in range(paired):
-            line = _diff_phrases(old[i + offset], new[k + offset])
-            lines += (
-                [line]
-                if line
-                else [
-                    *_build_whole_line_diffs("gone", [old[i + offset]]),
-                    *_build_whole_line_diffs("new", [new[k + offset]]),
-                ]
-            )
+        for old_line, new_line in zip(old_block, new_block, strict=False):
+            merged_line = _diff_phrases(old_line, new_line)
+            if merged_line:
+                lines.append(merged_line)
+            else:
+                lines += _build_whole_line_diffs("gone", [old_line])
+                lines += _build_whole_line_diffs("new", [new_line])
 
-        lines += [
-            *_build_whole_line_diffs("gone", old[i + paired : j]),
-            *_build_whole_line_diffs("new", new[k + paired : n]),
-        ]
+        paired_count = min(len(old_block), len(new_block))
+        lines += _build_whole_line_diffs("gone", old_block[paired_count:])
+        lines += _build_whole_line_diffs("new", new_block[paired_count:])
 
     return lines

@@ -59,34 +59,41 @@ def create_group(
 ) -> Group:
     """Create a group; units and committees are by default responsible for matters. Writes no register entry."""
     require_permission_at(by, "places.edit", place.path)
-    kept = clean_place_name(name, LONGEST_NAME)
-    short = collapse_whitespace(key)
+    cleaned_name = clean_place_name(name, LONGEST_NAME)
+    cleaned_key = collapse_whitespace(key)
     if kind not in GroupKind.values:
         raise Refusal(_("组织类别无效。"))
-    if not short or len(short) > LONGEST_KEY:
+    if not cleaned_key or len(cleaned_key) > LONGEST_KEY:
         raise Refusal(_("请填写组织代号，最多 60 个字符，如 GH:property。"))
-    taken = Refusal(_("代号 %(code)s 已存在。") % {"code": short})
-    if Group.objects.filter(key=short).exists():
-        raise taken
+
+    key_taken = Refusal(_("代号 %(code)s 已存在。") % {"code": cleaned_key})
+    if Group.objects.filter(key=cleaned_key).exists():
+        raise key_taken
+
+    if answers is None:
+        answers = GroupKind(kind) in RESPONSIBLE_KINDS
+    if level is None:
+        level = LEVELS.get(GroupKind(kind), EscalationLevel.UNIT)
+
     try:
         with transaction.atomic():
             NAMES.invalidate_cache()
             return Group.objects.create(
-                key=short,
+                key=cleaned_key,
                 kind=kind,
-                name=kept,
-                name_key=build_name_key(kept, LONGEST_NAME),
+                name=cleaned_name,
+                name_key=build_name_key(cleaned_name, LONGEST_NAME),
                 place=place,
                 place_path=place.path,
                 parent=parent,
                 name_en=collapse_whitespace(name_en)[:LONGEST_ENGLISH],
-                answers=GroupKind(kind) in RESPONSIBLE_KINDS if answers is None else answers,
-                level=LEVELS.get(GroupKind(kind), EscalationLevel.UNIT) if level is None else level,
+                answers=answers,
+                level=level,
                 phone=collapse_whitespace(phone)[:40],
                 hours=collapse_whitespace(hours)[:80],
             )
-    except IntegrityError as raced:  # somebody took the key in this very moment
-        raise taken from raced
+    except IntegrityError as error:  # a concurrent request took the key since the check above
+        raise key_taken from error
 
 
 def compute_group_version(group: Group) -> str:
@@ -108,20 +115,24 @@ def update_group(
 ) -> Group:
     """Update a group's names, telephone, hours and whether it takes on matters. Writes no register entry."""
     require_permission_at(by, "places.edit", group.place_path)
-    kept = clean_place_name(name, LONGEST_NAME)
+    cleaned_name = clean_place_name(name, LONGEST_NAME)
     with transaction.atomic():
-        row = Group.objects.select_for_update(no_key=True).get(pk=group.pk)
-        if based_on and compute_group_version(row) != based_on:
+        locked_group = Group.objects.select_for_update(no_key=True).get(pk=group.pk)
+        if based_on and compute_group_version(locked_group) != based_on:
             raise Changed(_("该组织已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
-        row.name = kept
-        row.name_key = build_name_key(kept, LONGEST_NAME)
-        row.name_en = collapse_whitespace(name_en)[:LONGEST_ENGLISH]
-        row.phone = collapse_whitespace(phone)[:40]
-        row.hours = collapse_whitespace(hours)[:80]
-        row.answers = row.answers if answers is None else answers
+
+        locked_group.name = cleaned_name
+        locked_group.name_key = build_name_key(cleaned_name, LONGEST_NAME)
+        locked_group.name_en = collapse_whitespace(name_en)[:LONGEST_ENGLISH]
+        locked_group.phone = collapse_whitespace(phone)[:40]
+        locked_group.hours = collapse_whitespace(hours)[:80]
+        if answers is not None:
+            locked_group.answers = answers
+
         NAMES.invalidate_cache()
-        row.save(update_fields=["name", "name_key", "name_en", "phone", "hours", "answers"])
-    return row
+        locked_group.save(update_fields=["name", "name_key", "name_en", "phone", "hours", "answers"])
+
+    return locked_group
 
 
 def dissolve_group(*, group: Group, by: Viewer, now: datetime, on: date | None = None) -> Group:
@@ -130,16 +141,18 @@ def dissolve_group(*, group: Group, by: Viewer, now: datetime, on: date | None =
     day = on or to_local_date(now)
     require_plausible_year(day)
     with transaction.atomic():
-        row = Group.objects.select_for_update(no_key=True).get(pk=group.pk)
-        if row.ended_on is not None:
-            raise Refusal(_("%(name)s 已撤销。") % {"name": row.title})
-        row.ended_on = day
-        row.save(update_fields=["ended_on"])
-        Membership.objects.filter(group=row, ends_on=None, starts_on__lte=day).update(ends_on=day)
-        Office.objects.filter(group=row, ends_on=None, starts_on__lt=day).update(ends_on=day)
-        for title in {"", *row.offices.values_list("title", flat=True)}:
-            fill_vacancy(build_office_vacancy_key(row, title))
-    return row
+        locked_group = Group.objects.select_for_update(no_key=True).get(pk=group.pk)
+        if locked_group.ended_on is not None:
+            raise Refusal(_("%(name)s 已撤销。") % {"name": locked_group.title})
+
+        locked_group.ended_on = day
+        locked_group.save(update_fields=["ended_on"])
+        Membership.objects.filter(group=locked_group, ends_on=None, starts_on__lte=day).update(ends_on=day)
+        Office.objects.filter(group=locked_group, ends_on=None, starts_on__lt=day).update(ends_on=day)
+        for title in {"", *locked_group.offices.values_list("title", flat=True)}:
+            fill_vacancy(build_office_vacancy_key(locked_group, title))
+
+    return locked_group
 
 
 def add_group_member(*, group: Group, person: Person, by: Viewer, now: datetime, on: date | None = None) -> Membership:
@@ -148,14 +161,18 @@ def add_group_member(*, group: Group, person: Person, by: Viewer, now: datetime,
     day = on or to_local_date(now)
     require_plausible_year(day)
     with transaction.atomic():
-        row = Group.objects.select_for_update(no_key=True).get(pk=group.pk)
-        if row.ended_on is not None:
-            raise Refusal(_("%(name)s 已撤销。") % {"name": row.title})
-        require_supervisor_independence(row, person, person.name, day)
-        standing = Membership.objects.filter(group=row, person=person, ends_on=None).first()
-        if standing is None and row.kind == GroupKind.DELEGATES:
-            fill_vacancy(build_office_vacancy_key(row, ""))
-        return standing or Membership.objects.create(group=row, person=person, starts_on=day)
+        locked_group = Group.objects.select_for_update(no_key=True).get(pk=group.pk)
+        if locked_group.ended_on is not None:
+            raise Refusal(_("%(name)s 已撤销。") % {"name": locked_group.title})
+        require_supervisor_independence(locked_group, person, person.name, day)
+
+        existing_membership = Membership.objects.filter(group=locked_group, person=person, ends_on=None).first()
+        if existing_membership is not None:
+            return existing_membership
+
+        if locked_group.kind == GroupKind.DELEGATES:
+            fill_vacancy(build_office_vacancy_key(locked_group, ""))
+        return Membership.objects.create(group=locked_group, person=person, starts_on=day)
 
 
 def end_group_membership(
@@ -165,14 +182,16 @@ def end_group_membership(
     require_permission_at(by, "places.edit", group.place_path)
     day = on or to_local_date(now)
     with transaction.atomic():
-        row = Membership.objects.select_for_update().filter(group=group, person=person, ends_on=None).first()
-        if row is None:
+        membership = Membership.objects.select_for_update().filter(group=group, person=person, ends_on=None).first()
+        if membership is None:
             raise Refusal(_("%(name)s 目前不是该组织的成员。") % {"name": person.name})
-        if day < row.starts_on:
+        if day < membership.starts_on:
             raise Refusal(_("结束日期不能早于开始日期。"))
-        row.ends_on = day
-        row.save(update_fields=["ends_on"])
-    return row
+
+        membership.ends_on = day
+        membership.save(update_fields=["ends_on"])
+
+    return membership
 
 
 def appoint_to_office(
@@ -194,24 +213,29 @@ def appoint_to_office(
     after the name.
     """
     require_permission_at(by, "places.edit", group.place_path)
-    office = collapse_whitespace(title)
+    cleaned_title = collapse_whitespace(title)
     name = person.name if person else clean_place_name(holder_name, 120)
-    name = f"{name}（{note}）"[:120] if note else name
-    if not office or len(office) > LONGEST_TITLE:
+    if note:
+        name = f"{name}（{note}）"[:120]
+    if not cleaned_title or len(cleaned_title) > LONGEST_TITLE:
         raise Refusal(_("请填写职务，最多 40 个字。"))
+
     require_plausible_year(starts_on)
     if ends_on is not None:
         require_plausible_year(ends_on)
         if ends_on <= starts_on:
             raise Refusal(_("任期结束日期须晚于开始日期。"))
+
     if group.ended_on is not None and starts_on > group.ended_on:
         raise Refusal(_("%(name)s 已撤销。") % {"name": group.title})
+
     require_supervisor_independence(group, person, name, starts_on, ends_on)
     require_eligible_for_office(group, person, starts_on, ends_on)
     if ends_on is None or ends_on >= to_local_date(now):
-        fill_vacancy(build_office_vacancy_key(group, office))
+        fill_vacancy(build_office_vacancy_key(group, cleaned_title))
+
     return Office.objects.create(
-        group=group, title=office, person=person, holder_name=name, starts_on=starts_on, ends_on=ends_on
+        group=group, title=cleaned_title, person=person, holder_name=name, starts_on=starts_on, ends_on=ends_on
     )
 
 
@@ -221,14 +245,16 @@ def end_office_term(*, office: Office, by: Viewer, now: datetime, on: date | Non
     day = on or to_local_date(now)
     require_plausible_year(day)
     with transaction.atomic():
-        row = Office.objects.select_for_update(of=("self",)).select_related("group").get(pk=office.pk)
-        if day <= row.starts_on:
+        locked_office = Office.objects.select_for_update(of=("self",)).select_related("group").get(pk=office.pk)
+        if day <= locked_office.starts_on:
             raise Refusal(_("任期结束日期须晚于开始日期。"))
-        if row.ends_on is not None and row.ends_on <= day:
+        if locked_office.ends_on is not None and locked_office.ends_on <= day:
             raise Refusal(_("该任期已结束。"))
-        row.ends_on = day
-        row.save(update_fields=["ends_on"])
-    return row
+
+        locked_office.ends_on = day
+        locked_office.save(update_fields=["ends_on"])
+
+    return locked_office
 
 
 def appoint_unless_terms_overlap(
@@ -244,28 +270,40 @@ def appoint_unless_terms_overlap(
 ) -> Office:
     """Appoint a person to an office, refusing a term that overlaps one they already have in that office."""
     with transaction.atomic():
-        row = Group.objects.select_for_update(no_key=True).get(pk=group.pk)
-        given = appoint_to_office(
-            group=row, title=title, starts_on=starts_on, ends_on=ends_on, person=person, holder_name=holder_name,
-            by=by, now=now,
-        )  # fmt: skip
+        locked_group = Group.objects.select_for_update(no_key=True).get(pk=group.pk)
+        new_office = appoint_to_office(
+            group=locked_group,
+            title=title,
+            starts_on=starts_on,
+            ends_on=ends_on,
+            person=person,
+            holder_name=holder_name,
+            by=by,
+            now=now,
+        )
+
         # This also catches a form that was submitted twice. The refusal rolls the new row back.
-        others = Office.objects.filter(group=row, title=given.title, starts_on__lt=ends_on or date.max)
-        for other in others.exclude(pk=given.pk).exclude(ends_on__lte=starts_on):
-            if ServingMember(person, given.holder_name).is_same_person(other.person_id, other.holder_name):
-                why = _("%(name)s 在此期间已担任%(title)s。如需连任，请先结束上一任期。")
-                raise Refusal(why % {"name": given.holder_name, "title": given.title})
-    return given
+        same_offices = Office.objects.filter(
+            group=locked_group, title=new_office.title, starts_on__lt=ends_on or date.max
+        )
+        for other_office in same_offices.exclude(pk=new_office.pk).exclude(ends_on__lte=starts_on):
+            if ServingMember(person, new_office.holder_name).is_same_person(
+                other_office.person_id, other_office.holder_name
+            ):
+                message = _("%(name)s 在此期间已担任%(title)s。如需连任，请先结束上一任期。")
+                raise Refusal(message % {"name": new_office.holder_name, "title": new_office.title})
+
+    return new_office
 
 
 def delete_mistaken_office(*, office: Office, by: Viewer, now: datetime) -> None:
     """Delete a term of office entered by mistake; one begun before today or referred to can only be ended."""
     require_permission_at(by, "places.edit", office.group.place_path)
     with transaction.atomic():
-        used = any(
+        is_referenced = any(
             Office.objects.filter(pk=office.pk, **{f"{relation.name}__isnull": False}).exists()
             for relation in Office._meta.related_objects  # noqa: SLF001 - Django's documented way
         )
-        if used or office.starts_on < to_local_date(now):
+        if is_referenced or office.starts_on < to_local_date(now):
             raise Refusal(_("该任期已开始或已被其他记录引用，只能结束，不能删除。"))
         Office.objects.filter(pk=office.pk).delete()

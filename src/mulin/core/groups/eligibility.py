@@ -26,15 +26,19 @@ def describe_ineligibility_for_office(person: Person | None, day: date) -> str:
     return ""
 
 
-def are_in_same_household(one: Person | None, other: Person | None) -> bool:
+def are_in_same_household(person: Person | None, other: Person | None) -> bool:
     """Return whether two people are in one household, which stands in for near kinship."""
-    return bool(one and other and one != other and one.household_id and one.household_id == other.household_id)
+    if not person or not other or person == other:
+        return False
+    return bool(person.household_id) and person.household_id == other.household_id
 
 
-def are_living_together(one: Person | None, other: Person | None) -> bool:
+def are_living_together(person: Person | None, other: Person | None) -> bool:
     """Return whether two people are in one household or live at the same door."""
-    door = one and other and one != other and one.place_id == other.place_id and one.place.kind == PlaceKind.DOOR
-    return bool(door) or are_in_same_household(one, other)
+    if not person or not other or person == other:
+        return False
+    share_door = person.place_id == other.place_id and person.place.kind == PlaceKind.DOOR
+    return share_door or are_in_same_household(person, other)
 
 
 def require_eligible_for_office(group: Group, person: Person | None, day: date, until: date | None = None) -> None:

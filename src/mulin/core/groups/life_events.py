@@ -45,17 +45,18 @@ def _list_active_offices(now: datetime) -> QuerySet[Office]:
     An office lasts at least until the day after its first; `filter_offices_held_on` omits a departed holder sooner.
     """
     today = to_local_date(now)
-    rows = Office.objects.filter(Q(ends_on=None) | Q(ends_on__gte=today))
-    dated = rows.filter(ends_on__isnull=False, person__left_on__isnull=False).values_list("pk", "starts_on", "ends_on")
-    return rows.exclude(pk__in=[pk for pk, first, last in dated if last == first + A_DAY])
+    offices = Office.objects.filter(Q(ends_on=None) | Q(ends_on__gte=today))
+    offices_of_departed = offices.filter(ends_on__isnull=False, person__left_on__isnull=False)
+    terms = offices_of_departed.values_list("pk", "starts_on", "ends_on")
+    shortest_term_ids = [office_id for office_id, starts_on, ends_on in terms if ends_on == starts_on + A_DAY]
+    return offices.exclude(pk__in=shortest_term_ids)
 
 
 def _list_active_memberships(now: datetime) -> QuerySet[Membership]:
-    dead = Departure.objects.filter(died=True).values("person")
-    rows = Membership.objects.filter(
-        Q(ends_on=None) | Q(ends_on__gt=to_local_date(now), starts_on__lte=to_local_date(now))
-    )
-    return rows.filter(~Q(group__kind__in=OUTLAST_A_MOVE) | Q(person__in=dead))
+    today = to_local_date(now)
+    deceased = Departure.objects.filter(died=True).values("person")
+    memberships = Membership.objects.filter(Q(ends_on=None) | Q(ends_on__gt=today, starts_on__lte=today))
+    return memberships.filter(~Q(group__kind__in=OUTLAST_A_MOVE) | Q(person__in=deceased))
 
 
 def _list_people_to_notify_of_vacancy(group: Group, today: date) -> QuerySet[Person]:
@@ -66,8 +67,9 @@ def _list_people_to_notify_of_vacancy(group: Group, today: date) -> QuerySet[Per
 
 
 def _open_find_successor_task(work: DepartureContext, group: Group, title: str) -> None:
-    own = (page for find in _successor_pages.values() if (page := find(group)))
-    url, verb = next(own, (reverse("offices", args=[group.uuid]), "places.edit"))
+    app_pages = (find_page(group) for find_page in _successor_pages.values())
+    default_page = (reverse("offices", args=[group.uuid]), "places.edit")
+    url, verb = next((page for page in app_pages if page), default_page)
 
     subject = build_office_vacancy_key(group, title)
     work.open_vacancy(subject, f"{group.name} {title}", place_path=group.place_path, url=url, url_verb=verb)

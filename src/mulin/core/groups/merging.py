@@ -39,7 +39,8 @@ def _end_duplicate_term_of_office(work: MergeContext) -> None:
     longest_terms: dict[tuple[int, str], Office] = {}
     offices = filter_offices_held_on(Office.objects.filter(person__in=(work.kept, work.other)), today)
     for office in offices.order_by(F("ends_on").desc(nulls_first=True), "starts_on", "pk"):
-        if longest_terms.setdefault((office.group_id, office.title), office).person_id != office.person_id:
+        longest_term = longest_terms.setdefault((office.group_id, office.title), office)
+        if longest_term.person_id != office.person_id:
             last_day = max(office.starts_on + timedelta(days=1), today - timedelta(days=1))
             work.exclude_from_move(office)
             work.update_rows(Office.objects.filter(pk=office.pk), ends_on=last_day, person=work.other)

@@ -32,8 +32,10 @@ class ServingMember:
         if self.person and person:
             return self.person.pk == person
 
-        mine, other = (build_name_key(one).split("(", 1) for one in (self.name, name))
-        return all(a == b for a, b in zip(mine, other, strict=False))
+        # Each list holds the name and, if there is one, the note.
+        own_parts = build_name_key(self.name).split("(", 1)
+        other_parts = build_name_key(name).split("(", 1)
+        return all(own_part == other_part for own_part, other_part in zip(own_parts, other_parts, strict=False))
 
 
 def list_serving_members(kind: str, path: str, day: date, until: date | None = None) -> list[ServingMember]:
@@ -51,10 +53,8 @@ def list_serving_members(kind: str, path: str, day: date, until: date | None = N
 
     members: list[ServingMember] = []
     for candidate in candidates:
-        if not any(
-            member.is_same_person(candidate.person.pk if candidate.person else None, candidate.name)
-            for member in members
-        ):
+        person_id = candidate.person.pk if candidate.person else None
+        if not any(member.is_same_person(person_id, candidate.name) for member in members):
             members.append(candidate)
 
     return members
@@ -67,15 +67,19 @@ def require_supervisor_independence(
     if group.kind not in INCOMPATIBLE_KINDS:
         return
 
-    for one in list_serving_members(
-        INCOMPATIBLE_KINDS[group.kind], get_community_path(group.place_path), day, until or date.max
-    ):
-        facts = {"name": name, "other": one.name}
+    community_path = get_community_path(group.place_path)
+    other_body = list_serving_members(INCOMPATIBLE_KINDS[group.kind], community_path, day, until or date.max)
+    person_id = person.pk if person else None
+    household_id = person.household_id if person else None
+
+    for member in other_body:
+        names = {"name": name, "other": member.name}
         require(
-            not one.is_same_person(person.pk if person else None, name),
-            _("%(name)s 不能同时在居（村）委会和监督委员会任职。") % facts,
+            not member.is_same_person(person_id, name),
+            _("%(name)s 不能同时在居（村）委会和监督委员会任职。") % names,
         )
+        shares_household = household_id and member.person and member.person.household_id == household_id
         require(
-            not (person and one.person and person.household_id and person.household_id == one.person.household_id),
-            _("%(name)s 与 %(other)s 同户，居（村）委会成员的近亲属不能在监督委员会任职。") % facts,
+            not shares_household,
+            _("%(name)s 与 %(other)s 同户，居（村）委会成员的近亲属不能在监督委员会任职。") % names,
         )

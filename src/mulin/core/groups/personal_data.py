@@ -31,13 +31,9 @@ def _list_membership_personal_data(person: Person) -> Iterator[PersonalDataRow]:
         description = " ".join(
             filter(None, (membership.group.title, membership.subgroup, membership.get_status_display()))
         )
-        yield PersonalDataRow(
-            membership.starts_on,
-            _("参加的组织"),
-            _("%(what)s（%(days)s）")
-            % {"what": description, "days": _format_date_range(membership.starts_on, membership.ends_on)},
-            _("组织"),
-        )
+        days = _format_date_range(membership.starts_on, membership.ends_on)
+        text = _("%(what)s（%(days)s）") % {"what": description, "days": days}
+        yield PersonalDataRow(membership.starts_on, _("参加的组织"), text, _("组织"))
 
 
 def _preview_membership_erasure(person: Person) -> Iterator[ErasureOutcome]:

@@ -130,7 +130,8 @@ def filter_memberships_on(rows: QuerySet[Membership], day: date) -> QuerySet[Mem
 
 def may_see_member_list(viewer: Viewer, group: Group) -> bool:
     """Return whether the viewer may open a group's member list; a branch's is for those who do its party work."""
-    return viewer.can("meeting.call" if group.kind == GroupKind.BRANCH else "people.read", group.place_path)
+    verb = "meeting.call" if group.kind == GroupKind.BRANCH else "people.read"
+    return viewer.can(verb, group.place_path)
 
 
 def list_group_memberships(group: Group, today: date, *, viewer: Viewer) -> QuerySet[Membership]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
-from datetime import timedelta
+from datetime import date, timedelta
 from operator import attrgetter
 from typing import Any
 
@@ -31,16 +31,20 @@ def _list_office_term_dates(office: Office) -> list[CorrectableDate]:
 
 def _save_corrected_office_term(row: Office, was: Mapping[str, Any], _writer: RegisterWriter) -> None:
     """Validate and save an office's corrected dates; days added to the term are checked like a new term."""
-    first = row.starts_on
-    last = row.ends_on
-    day = timedelta(days=1)
-    for one in filter(None, (first, last)):
-        require_plausible_year(one)
+    starts_on = row.starts_on
+    ends_on = row.ends_on
+    for day in filter(None, (starts_on, ends_on)):
+        require_plausible_year(day)
+    require(ends_on is None or starts_on < ends_on, _("任期结束日期须晚于开始日期。"))
 
-    require(last is None or first < last, _("任期结束日期须晚于开始日期。"))
-    gained = [(first, was["starts_on"] - day)] if first < was.get("starts_on", first) else []
-    gained += [(was["ends_on"] + day, last)] if last and last > was.get("ends_on", last) else []
-    for since, until in gained:
+    one_day = timedelta(days=1)
+    added_periods: list[tuple[date, date]] = []
+    if starts_on < was.get("starts_on", starts_on):
+        added_periods.append((starts_on, was["starts_on"] - one_day))
+    if ends_on and ends_on > was.get("ends_on", ends_on):
+        added_periods.append((was["ends_on"] + one_day, ends_on))
+
+    for since, until in added_periods:
         require_supervisor_independence(row.group, row.person, row.holder_name, since, until)
         require_eligible_for_office(row.group, row.person, since, until)
 

@@ -27,7 +27,8 @@ def is_english_active() -> bool:
 
 def format_short_date(day: date, seen_from: date | None = None) -> str:
     """Format a date like 11月24日, with the year if it differs from that of `seen_from` (default: today)."""
-    is_same_year = day.year == (seen_from or to_local_time(timezone.now())).year
+    reference_day = seen_from or to_local_time(timezone.now())
+    is_same_year = day.year == reference_day.year
     if is_english_active():
         return dateformat.format(day, "j M" if is_same_year else "j M Y")
     return f"{day.month}月{day.day}日" if is_same_year else f"{day.year}年{day.month}月{day.day}日"
@@ -50,7 +51,7 @@ def format_deadline(end: date | datetime | None) -> str:
 
 def choose_localized_name(name: str, english: str) -> str:
     """Return the English name if English is active and there is one, otherwise the Chinese name."""
-    return (english if is_english_active() else "") or name
+    return english if is_english_active() and english else name
 
 
 class NameTranslator:

@@ -12,5 +12,9 @@ def format_chinese_numeral(n: int) -> str:
     ['一', '十', '十二', '二十', '三十五']
     """
     tens, ones = divmod(n, 10)
-    head = "" if not tens else "十" if tens == 1 else f"{DIGITS[tens]}十"
-    return head + (DIGITS[ones] if ones or not tens else "")
+    if tens == 0:
+        return DIGITS[ones]
+
+    tens_text = "十" if tens == 1 else f"{DIGITS[tens]}十"
+    ones_text = DIGITS[ones] if ones else ""
+    return tens_text + ones_text

@@ -55,10 +55,14 @@ def _format_date_placeholders(blanks: dict[str, str]) -> dict[str, str]:
     if "first" not in blanks:
         return {}
 
-    first, last = ([int(n) for n in re.findall(r"\d+", blanks.get(name, ""))] for name in DAYS)
-    return {"first": format_short_date(date(*first))} | (
-        {"last": format_short_date(date(first[0], *last))} if last else {}
-    )
+    first_parts = [int(digits) for digits in re.findall(r"\d+", blanks["first"])]  # year, month, day
+    last_parts = [int(digits) for digits in re.findall(r"\d+", blanks.get("last", ""))]  # month, day
+
+    dates = {"first": format_short_date(date(*first_parts))}
+    if last_parts:
+        year = first_parts[0]
+        dates["last"] = format_short_date(date(year, *last_parts))
+    return dates
 
 
 def translate_stored_text(text: str, named: Callable[[str], str] = str) -> str:
@@ -68,14 +72,16 @@ def translate_stored_text(text: str, named: Callable[[str], str] = str) -> str:
     if text in FIXED_PHRASES or text in _phrases:
         return gettext(text)
 
-    for form, pattern in PATTERNS.items():
-        if found := pattern.fullmatch(str(text)):
-            blanks = found.groupdict()
-            try:
-                return gettext(form) % (
-                    {name: named(words) for name, words in blanks.items()} | _format_date_placeholders(blanks)
-                )
-            except ValueError:  # no such day: somebody typed it
-                break
+    for template, pattern in PATTERNS.items():
+        match = pattern.fullmatch(str(text))
+        if not match:
+            continue
+
+        blanks = match.groupdict()
+        try:
+            values = {name: named(words) for name, words in blanks.items()}
+            return gettext(template) % (values | _format_date_placeholders(blanks))
+        except ValueError:  # an impossible date, so a person typed this text
+            break
 
     return text

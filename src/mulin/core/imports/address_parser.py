@@ -53,15 +53,15 @@ def parse_home_address(text: str, above: Sequence[str]) -> ParsedHome | None:
 
     local_text = _ROAD.sub("", local_text)
     name_key = build_name_key(local_text)
-    if named := _NAMED.fullmatch(name_key):
-        house, door, ending = named.groups()
+    house_match = _NAMED.fullmatch(name_key)
+    if house_match:
+        house, door, ending = house_match.groups()
         is_named_house = (
             house.endswith(("楼", "公寓", "大厦")) or ending == "号" or not address.has_numbered_entrances(house)
         )
         if is_named_house and not _WORD.search(house) and not house.isascii() and house != "第":
-            return ParsedHome(
-                "", "", house=house, door="-".join(map(address.normalize_address_number, door.split("-")))
-            )
+            door_numbers = map(address.normalize_address_number, door.split("-"))
+            return ParsedHome("", "", house=house, door="-".join(door_numbers))
 
     parsed_address = address.parse_address(local_text)
     if parsed_address is None:
@@ -96,7 +96,7 @@ def build_estate_key(name: str) -> str:
     return re.sub("(?<=..)小区", "", key)
 
 
-def is_similar_estate_name(one: str, other: str) -> bool:
+def is_similar_estate_name(first: str, second: str) -> bool:
     """Return whether two estate keys differ only in their ending or in one insignificant character.
 
     >>> is_similar_estate_name("桂花园", "桂花苑")
@@ -106,16 +106,16 @@ def is_similar_estate_name(one: str, other: str) -> bool:
     >>> is_similar_estate_name("桂花园1期", "桂花园2期")
     False
     """
-    if _ENDING.sub("", one) == _ENDING.sub("", other):
+    if _ENDING.sub("", first) == _ENDING.sub("", second):
         return True
 
-    edits = [opcode for opcode in SequenceMatcher(None, one, other).get_opcodes() if opcode[0] != "equal"]
-    if len(edits) != 1 or min(len(one), len(other)) < 3:
+    edits = [opcode for opcode in SequenceMatcher(None, first, second).get_opcodes() if opcode[0] != "equal"]
+    if len(edits) != 1 or min(len(first), len(second)) < 3:
         return False
 
     _kind, start, end, second_start, second_end = edits[0]
-    first_part = one[start:end]
-    second_part = other[second_start:second_end]
+    first_part = first[start:end]
+    second_part = second[second_start:second_end]
     return max(len(first_part), len(second_part)) == 1 and not _DISTINGUISHING_CHARACTER.search(
         first_part + second_part
     )

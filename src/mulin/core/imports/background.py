@@ -49,9 +49,8 @@ def run_import_job(work: JobRun) -> None:
             raise Refusal(_("上传的名单已失效，请重新上传。"))
 
         kind = with_coordinate_system(kind, staged_upload.coordinates)
-        sheet = rejected_rows.strip_error_column_and_example_rows(
-            read_spreadsheet(staged_upload.data, sheet=staged_upload.sheet, longest=kind.longest)
-        )
+        raw_sheet = read_spreadsheet(staged_upload.data, sheet=staged_upload.sheet, longest=kind.longest)
+        sheet = rejected_rows.strip_error_column_and_example_rows(raw_sheet)
         community = Place.objects.filter(path=work.facts["whose"]).first() if work.facts["whose"] else None
         columns = work.facts["columns"]
         draft = prepare_import_draft(kind, sheet, columns, by=by, community=community, given=staged_upload.answers)
@@ -61,14 +60,9 @@ def run_import_job(work: JobRun) -> None:
 
         if "source" not in work.cursor:
             _validate_whole_list(work, kind, draft)
-            _begin_import_record(
-                work,
-                staged_upload,
-                by,
-                remembered_choices.load_remembered_choices(kind.code, sheet.head, by).with_latest_choices(
-                    sheet.head, columns, draft
-                ),
-            )
+            last_choices = remembered_choices.load_remembered_choices(kind.code, sheet.head, by)
+            choices = last_choices.with_latest_choices(sheet.head, columns, draft)
+            _begin_import_record(work, staged_upload, by, choices)
 
         _write_rows_in_batches(work, kind, draft)
 
@@ -171,10 +165,8 @@ def _write_rows_in_batches(work: JobRun, kind: ImportType, draft: ImportDraft) -
             }
             work.report_counters(**{name: earlier_counts[name] + batch_counts[name] for name in RESULT_LABELS})
 
-            known_problems = sorted(
-                [*(problem for problem in known_problems if problem.line not in batch_line_numbers), *plan.problems],
-                key=lambda problem: problem.line,
-            )
+            other_problems = [problem for problem in known_problems if problem.line not in batch_line_numbers]
+            known_problems = sorted([*other_problems, *plan.problems], key=lambda problem: problem.line)
             staging.save_upload_problems(upload_uuid, known_problems)
 
 

@@ -30,7 +30,7 @@ def parse_coordinates(lat: str, lon: str, coordinates: str) -> Point | None:
     Raises
     ------
     Wrong
-        One of them is missing, none, or the two stand in each other's column.
+        One of them is missing, or the two are swapped.
     """
     lat = normalize_input(lat)
     lon = normalize_input(lon)
@@ -49,9 +49,9 @@ def parse_coordinates(lat: str, lon: str, coordinates: str) -> Point | None:
 
     north = geometry.parse_degrees(lat, 90)
     east = geometry.parse_degrees(lon, 180)
-    return (
-        convert_to_wgs84(east, north, coordinates) if north or east else None
-    )  # exports write 0, 0 where they know none
+    if not north and not east:
+        return None  # exports write 0, 0 for an unknown location
+    return convert_to_wgs84(east, north, coordinates)
 
 
 def detect_coordinate_system(heads: tuple[str, ...]) -> str:
@@ -67,10 +67,10 @@ def detect_coordinate_system(heads: tuple[str, ...]) -> str:
     systems_by_map_name = {str(source) for name, source in _MAPS.items() if name in coordinate_headings}
     ascii_headings = re.sub(r"[^a-z0-9 ]", "", " ".join(heads).lower())
 
-    return next(
-        (str(source) for source in CoordinateSystem if source in ascii_headings),
-        systems_by_map_name.pop() if len(systems_by_map_name) == 1 else "",
-    )
+    for source in CoordinateSystem:
+        if source in ascii_headings:
+            return str(source)
+    return systems_by_map_name.pop() if len(systems_by_map_name) == 1 else ""
 
 
 def locate_point_per_coordinate_system(sheet: Sheet, mapped: Mapped) -> dict[CoordinateSystem, str]:
@@ -79,9 +79,9 @@ def locate_point_per_coordinate_system(sheet: Sheet, mapped: Mapped) -> dict[Coo
         return {}
 
     for line in sheet.lines:
-        texts = [line.cells[mapped[code]].text if code in mapped else "" for code in ("lat", "lon")]
+        lat, lon = (line.cells[mapped[code]].text if code in mapped else "" for code in ("lat", "lon"))
         try:
-            points = {source: parse_coordinates(texts[0], texts[1], source) for source in CoordinateSystem}
+            points = {source: parse_coordinates(lat, lon, source) for source in CoordinateSystem}
         except (Wrong, Refusal):
             continue
         if all(points.values()):

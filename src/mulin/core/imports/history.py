@@ -53,26 +53,27 @@ def create_import_record(
 
 def record_import_batch(source: Import, plan: ImportPlan, journal: ImportJournal) -> None:
     """Record the rows that a batch of an import created and changed; call it in the batch's transaction."""
-    ends = [source.place_path] if source.place_path else []  # the first and the last path: what they share, all share
-    wrote = journal.list_written_rows()
-    while some := list(islice(wrote, CHUNK)):
-        paths = [*ends, *(one.path for one in some)]
-        ends = [min(paths), max(paths)]
-        Made.objects.bulk_create(_build_created_row_records(source, some))
+    # Only the lowest and the highest path are kept: the prefix that these two share, all paths share.
+    outer_paths = [source.place_path] if source.place_path else []
+    written_rows = journal.list_written_rows()
+    while chunk := list(islice(written_rows, CHUNK)):
+        paths = [*outer_paths, *(row.path for row in chunk)]
+        outer_paths = [min(paths), max(paths)]
+        Made.objects.bulk_create(_build_created_row_records(source, chunk))
         Changed.objects.bulk_create(
             Changed(
                 source=source,
-                model=one.model._meta.label,  # noqa: SLF001 - Django's documented options
-                key=one.pk,
-                person_id=one.person,
-                old=json.dumps(one.old, ensure_ascii=False),
-                new=json.dumps(one.new, ensure_ascii=False),
+                model=row.model._meta.label,  # noqa: SLF001 - Django's documented options
+                key=row.pk,
+                person_id=row.person,
+                old=json.dumps(row.old, ensure_ascii=False),
+                new=json.dumps(row.new, ensure_ascii=False),
             )
-            for one in some
-            if one.old is not None
+            for row in chunk
+            if row.old is not None
         )
 
-    common_path = commonpath(ends) if ends else ""
+    common_path = commonpath(outer_paths) if outer_paths else ""
     source.place_path = f"{common_path}/" if common_path else ""
     source.rows = F("rows") + plan.rows
     source.new = F("new") + plan.new
@@ -84,9 +85,10 @@ def record_import_batch(source: Import, plan: ImportPlan, journal: ImportJournal
 
 
 def _build_created_row_records(source: Import, written_rows: list[WrittenRow]) -> Iterator[Made]:
-    for model in dict.fromkeys(one.model for one in written_rows if one.old is None):
-        rows = {one.pk: [one.check, ""] for one in written_rows if one.model is model and one.old is None}
-        yield Made(source=source, model=model._meta.label, rows=json.dumps(rows))  # noqa: SLF001
+    created_rows = [row for row in written_rows if row.old is None]
+    for model in dict.fromkeys(row.model for row in created_rows):
+        checksums = {row.pk: [row.check, ""] for row in created_rows if row.model is model}
+        yield Made(source=source, model=model._meta.label, rows=json.dumps(checksums))  # noqa: SLF001
 
 
 def mark_import_done(source: Import) -> None:
@@ -97,7 +99,5 @@ def mark_import_done(source: Import) -> None:
 
 def find_previous_import(data: bytes, kind: str, sheet: str = "") -> Import | None:
     """Return the last import of the same file and sheet that was not undone."""
-    there = Import.objects.filter(sha256=hash_import_file(data), kind=kind, sheet=sheet[:120]).exclude(
-        state=Import.State.UNDONE
-    )
-    return there.order_by("-at").first()
+    same_file = Import.objects.filter(sha256=hash_import_file(data), kind=kind, sheet=sheet[:120])
+    return same_file.exclude(state=Import.State.UNDONE).order_by("-at").first()

@@ -56,12 +56,14 @@ class WrittenRow:
 
 def list_tracked_columns(model: type[Model]) -> list[str]:
     """List the model columns that the journal tracks: all but the primary key and the uuid."""
-    return [one.attname for one in model._meta.concrete_fields if not one.primary_key and one.name != "uuid"]  # noqa: SLF001 - Django's documented options
+    fields = model._meta.concrete_fields  # noqa: SLF001 - Django's documented options
+    return [field.attname for field in fields if not field.primary_key and field.name != "uuid"]
 
 
 def compute_row_checksum(values: Iterable[Any]) -> str:
     """Return a four-digit hex checksum that detects a changed row but is too short to reveal its content."""
-    return f"{crc32(repr(list(map(to_json_value, values))).encode()) & 0xFFFF:04x}"
+    text = repr([to_json_value(value) for value in values])
+    return f"{crc32(text.encode()) & 0xFFFF:04x}"
 
 
 def to_json_value(value: Any) -> Any:
@@ -73,12 +75,14 @@ def to_json_value(value: Any) -> Any:
 
 def fetch_current_rows(model: type[Model], keys: Iterable[int]) -> Iterator[tuple[int, str, tuple[Any, ...]]]:
     """Yield the primary key, place path and current values of the rows with the given keys."""
-    rest = iter(keys)
-    names = list_tracked_columns(model)
-    known = {one.name for one in model._meta.concrete_fields}  # noqa: SLF001
-    where = OWN_PATHS.get(model) or next(path for name, path in PATHS.items() if name in known)
-    while some := list(islice(rest, BATCH)):
-        for pk, path, *values in model._default_manager.filter(pk__in=some).values_list("pk", where, *names):  # noqa: SLF001
+    columns = list_tracked_columns(model)
+    field_names = {field.name for field in model._meta.concrete_fields}  # noqa: SLF001
+    path_lookup = OWN_PATHS.get(model) or next(lookup for name, lookup in PATHS.items() if name in field_names)
+
+    remaining_keys = iter(keys)
+    while batch := list(islice(remaining_keys, BATCH)):
+        rows = model._default_manager.filter(pk__in=batch)  # noqa: SLF001
+        for pk, path, *values in rows.values_list("pk", path_lookup, *columns):
             yield pk, str(path), tuple(values)
 
 
@@ -91,10 +95,10 @@ class ImportJournal:
 
     def track_changes(self, model: type[Model], keys: Iterable[int]) -> None:
         """Remember the current values of rows that are about to be changed."""
-        known = self._before.setdefault(model, {})
-        known.update(
-            (pk, values) for pk, _path, values in fetch_current_rows(model, [key for key in keys if key not in known])
-        )
+        values_by_pk = self._before.setdefault(model, {})
+        untracked_keys = [key for key in keys if key not in values_by_pk]
+        for pk, _path, values in fetch_current_rows(model, untracked_keys):
+            values_by_pk[pk] = values
 
     def track_created(self, rows: Iterable[Model]) -> None:
         """Record rows as newly created, except those already tracked as changing."""
@@ -108,12 +112,20 @@ class ImportJournal:
             for pk, path, values in fetch_current_rows(model, keys):
                 yield WrittenRow(model, pk, path, compute_row_checksum(values))
 
-        for model, rows in self._before.items():
-            names = list_tracked_columns(model)
-            whose = names.index("person_id") if "person_id" in names else None
-            for pk, path, values in fetch_current_rows(model, rows):
-                changed = [n for n, old in enumerate(rows[pk]) if old != values[n]]
-                if changed:
-                    old, new = ({names[n]: to_json_value(side[n]) for n in changed} for side in (rows[pk], values))
-                    person = pk if model is Person else None if whose is None else values[whose]
-                    yield WrittenRow(model, pk, path, compute_row_checksum(values), person, old, new)
+        for model, values_by_pk in self._before.items():
+            columns = list_tracked_columns(model)
+            person_index = columns.index("person_id") if "person_id" in columns else None
+            for pk, path, values in fetch_current_rows(model, values_by_pk):
+                old_values = values_by_pk[pk]
+                changed_indexes = [index for index, old_value in enumerate(old_values) if old_value != values[index]]
+                if not changed_indexes:
+                    continue
+
+                old = {columns[index]: to_json_value(old_values[index]) for index in changed_indexes}
+                new = {columns[index]: to_json_value(values[index]) for index in changed_indexes}
+                person_id: int | None = None
+                if model is Person:
+                    person_id = pk
+                elif person_index is not None:
+                    person_id = values[person_index]
+                yield WrittenRow(model, pk, path, compute_row_checksum(values), person_id, old, new)

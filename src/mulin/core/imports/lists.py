@@ -32,18 +32,22 @@ COMMON_STEPS = (ask_about_measurement_units, ask_about_wrong_totals, resolve_qua
 
 def with_coordinate_system(kind: ImportType, coordinates: str) -> ImportType:
     """Return the import type set up to read its points in the given coordinate system."""
-    return replace(kind, make=partial(kind.make, coordinates=coordinates)) if kind.points and coordinates else kind
+    if not kind.points or not coordinates:
+        return kind
+    return replace(kind, make=partial(kind.make, coordinates=coordinates))
 
 
 def suggest_import_type(kind: ImportType, head: tuple[str, ...]) -> ImportType | None:
     """Return a different import type if the headings clearly fit it better than the chosen one."""
-    found = {code: guess_column_mapping(one.fields, head) for code, one in IMPORT_TYPES.items()}
+    mappings = {code: guess_column_mapping(import_type.fields, head) for code, import_type in IMPORT_TYPES.items()}
 
-    def count_matched_fields(one: ImportType) -> int:
-        return len(found[one.code]) if not list_unmapped_required_fields(one.fields, found[one.code]) else 0
+    def count_matched_fields(import_type: ImportType) -> int:
+        mapping = mappings[import_type.code]
+        return 0 if list_unmapped_required_fields(import_type.fields, mapping) else len(mapping)
 
-    best = max(list_import_types(), key=count_matched_fields)
-    return best if count_matched_fields(best) > max(count_matched_fields(kind), len(found[kind.code])) else None
+    best_kind = max(list_import_types(), key=count_matched_fields)
+    count_to_beat = max(count_matched_fields(kind), len(mappings[kind.code]))
+    return best_kind if count_matched_fields(best_kind) > count_to_beat else None
 
 
 def prepare_import_draft(
@@ -111,11 +115,10 @@ def import_list(
             importer.scan_whole_list(whole, mapped)
 
         bad_line_numbers = {problem.line for problem in wrong}
-        sheet_to_check = (
-            replace(sheet, lines=tuple(line for line in sheet.lines if line.number not in bad_line_numbers))
-            if bad_line_numbers
-            else sheet
-        )
+        sheet_to_check = sheet
+        if bad_line_numbers:
+            good_lines = tuple(line for line in sheet.lines if line.number not in bad_line_numbers)
+            sheet_to_check = replace(sheet, lines=good_lines)
 
         plan = importer.check(sheet_to_check, mapped, progress)
         plan.rows += len(bad_line_numbers)

@@ -76,9 +76,10 @@ def _erase_uploads_naming_person(person: Person, by: Viewer, now: datetime) -> E
 
 def _run_upload_deletion_job(work: JobRun) -> None:
     with work.keep_lease_alive():
-        _delete_uploads(
-            [row for row in list_pending_uploads() if datetime.fromisoformat(row.at) <= work.job.asked_at], work.now()
-        )
+        earlier_uploads = [
+            upload for upload in list_pending_uploads() if datetime.fromisoformat(upload.at) <= work.job.asked_at
+        ]
+        _delete_uploads(earlier_uploads, work.now())
         staging.delete_orphaned_upload_files(before=work.job.asked_at)
 
 

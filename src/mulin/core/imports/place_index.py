@@ -50,9 +50,12 @@ class PlaceIndex:
         self._numbers: dict[tuple[str, str], list[Place]] = defaultdict(list)  # by building and number, whatever unit
         # By door path: the entrances that a list names for a door stored without one.
         self._entrances: dict[str, set[str]] = defaultdict(set)
-        places = Place.objects.defer("shape").order_by("path")
-        places = places if doors else places.exclude(kind__in=[Kind.DOOR] if buildings else [Kind.BUILDING, Kind.DOOR])
         self._children: dict[str, dict[str, Place]] = {}  # by code, stored and planned
+
+        places = Place.objects.defer("shape").order_by("path")
+        if not doors:
+            skipped_kinds = [Kind.DOOR] if buildings else [Kind.BUILDING, Kind.DOOR]
+            places = places.exclude(kind__in=skipped_kinds)
         for place in places.iterator(chunk_size=5000):
             self.add_place(place)
 
@@ -78,15 +81,14 @@ class PlaceIndex:
     def find_place_by_name(self, text: str, kinds: tuple[str, ...] = ()) -> Place | None:
         """Find a place by code, path, name or its committee's name; return None if none or several match."""
         key = build_name_key(text.strip("/") + "/") if "/" in text else build_name_key(text)
-        found = self._list_places_named(key, kinds)
-        if not found and (short := _COMMITTEE.sub("", key)) != key:
-            found = [
-                place
-                for place in self._list_places_named(short, tuple(COMMUNITIES))
-                if not kinds or place.kind in kinds
-            ]
+        places = self._list_places_named(key, kinds)
+        if not places:
+            community_key = _COMMITTEE.sub("", key)
+            if community_key != key:
+                communities = self._list_places_named(community_key, tuple(COMMUNITIES))
+                places = [place for place in communities if not kinds or place.kind in kinds]
 
-        return found[0] if len(found) == 1 else None
+        return places[0] if len(places) == 1 else None
 
     def _list_places_named(self, key: str, kinds: tuple[str, ...]) -> list[Place]:
         for ending in ("", "社区", "村", "街道"):  # 桂花新村 is 桂花新村社区, also where a compound bears that name
@@ -119,13 +121,10 @@ class PlaceIndex:
     def note_entrance(self, community: Place, text: str) -> None:
         """Remember a door's entrance (单元), so that 3-1-201 and 3-2-201 are not both resolved to 3-201."""
         houses, parsed_address = self._match_address(community, text)
-        if (
-            parsed_address
-            and parsed_address.unit
-            and len(houses) == 1
-            and (door := self._doors.get((houses[0].path, parsed_address.door)))
-        ):
-            self._entrances[door.path].add(parsed_address.unit)
+        if parsed_address and parsed_address.unit and len(houses) == 1:
+            door = self._doors.get((houses[0].path, parsed_address.door))
+            if door:
+                self._entrances[door.path].add(parsed_address.unit)
 
     def resolve_address(self, community: Place, text: str, field: str) -> ResolvedHome:
         """Resolve an address to a door or building; the door may still have to be created.
@@ -149,16 +148,15 @@ class PlaceIndex:
 
         return self._find_door(houses[0], parsed_address, field)
 
-    def plan_home(self, community: Place, estate: str, name: str, written: address.Address) -> ResolvedHome:
+    def plan_home(self, community: Place, estate: str, name: str, parsed_address: address.Address) -> ResolvedHome:
         """Resolve a home in the named estate and building, planning any missing place as an unsaved object."""
         parent = community
         if estate:
             is_hamlet = not address.has_numbered_entrances(name) and community.kind == Kind.VILLAGE
             parent = self._get_or_plan_unsaved_place(community, Kind.HAMLET if is_hamlet else Kind.COMPOUND, estate, "")
 
-        return self._find_door(
-            self._get_or_plan_unsaved_place(parent, Kind.BUILDING, name, written.building), written, "door"
-        )
+        building = self._get_or_plan_unsaved_place(parent, Kind.BUILDING, name, parsed_address.building)
+        return self._find_door(building, parsed_address, "door")
 
     def _get_or_plan_unsaved_place(self, parent: Place, kind: Kind, name: str, code: str) -> Place:
         if parent.path not in self._children:
@@ -203,11 +201,9 @@ class PlaceIndex:
         if exact_door:
             return ResolvedHome(exact_door)
 
-        same_number_doors = (
-            self._numbers.get((house.path, parsed_address.door), [])
-            if address.has_numbered_entrances(house.name)
-            else []
-        )
+        same_number_doors: list[Place] = []
+        if address.has_numbered_entrances(house.name):
+            same_number_doors = self._numbers.get((house.path, parsed_address.door), [])
         if parsed_address.unit:
             same_number_doors = [
                 door
@@ -219,11 +215,9 @@ class PlaceIndex:
                 field, _("%(house)s有多个 %(n)s，请注明单元。") % {"house": house.name, "n": parsed_address.door}
             )
 
-        return (
-            ResolvedHome(same_number_doors[0], entrance=parsed_address.unit)
-            if same_number_doors
-            else ResolvedHome(house, parsed_address)
-        )
+        if same_number_doors:
+            return ResolvedHome(same_number_doors[0], entrance=parsed_address.unit)
+        return ResolvedHome(house, parsed_address)
 
     def _match_address(self, community: Place, text: str) -> tuple[list[Place], address.Address | None]:
         """Return the buildings that an address may refer to and its parts, parsed as in `places.queries`."""
@@ -243,20 +237,18 @@ class PlaceIndex:
             houses = houses_in_compound or houses
 
         if houses:
-            return [
-                house for house in houses if address.matches_building_type(text, house.name)
-            ] or houses, parsed_address
+            houses_of_type = [house for house in houses if address.matches_building_type(text, house.name)]
+            return houses_of_type or houses, parsed_address
 
         named_house = self._houses.get((community.path, build_name_key(normalize_input(text))))
         if named_house:
             return [named_house], address.Address(named_house.code)
 
-        house = self._houses.get((community.path, parsed_address.compound)) if parsed_address else None
-        return (
-            ([house], parsed_address.reinterpret_as_named_building(house.code))
-            if parsed_address and house
-            else ([], parsed_address)
-        )
+        if parsed_address:
+            named_house = self._houses.get((community.path, parsed_address.compound))
+            if named_house:
+                return [named_house], parsed_address.reinterpret_as_named_building(named_house.code)
+        return [], parsed_address
 
     def _list_ancestor_names(self, house: Place) -> list[str]:
         places = [self.by_path[path] for path in list_path_prefixes(house.path)[:-1]]

@@ -78,8 +78,9 @@ class ImportRow:
     def note_change(self, who: str, what: object, old: object, new: object) -> None:
         """Note for the preview that a value will change; equal values are ignored."""
         if old != new:
-            before, after = ("" if one is None else str(one) for one in (old, new))
-            self.changes.append(ValueChange(self.line, who, str(what), before, after))
+            old_text = "" if old is None else str(old)
+            new_text = "" if new is None else str(new)
+            self.changes.append(ValueChange(self.line, who, str(what), old_text, new_text))
 
     def parse_field(self, code: str, otherwise: T, clean: Callable[..., T], *values: object) -> T:
         """Parse a field with the given function; if that refuses, record the row's error and return the fallback."""
@@ -203,32 +204,26 @@ def validate_import_rows(
         row.texts.update(sheet.texts.get(line.number, ()))
 
         for import_field in mapped_fields:
-            if cells[import_field.code].fault:
-                row.faults[import_field.code] = cells[import_field.code].fault
-            elif (
-                import_field.identifier
-                and cells[import_field.code].number
-                and not _is_intact_phone_number(import_field, row)
-            ):
-                row.faults[import_field.code] = _(
-                    "该单元格为数字格式，开头的 0 会丢失。请将该列设为“文本”格式，重新填写后上传。"
-                )
-            elif REPLACEMENT_CHARACTER in row.text(import_field.code):
-                row.faults[import_field.code] = _("部分文字为乱码，请对照原件补全。")
-            elif import_field.required and not row.texts[import_field.code] and not row.text(import_field.unless):
-                row.faults[import_field.code] = _("不能为空。")
+            code = import_field.code
+            cell = cells[code]
+            if cell.fault:
+                row.faults[code] = cell.fault
+            elif import_field.identifier and cell.number and not _is_intact_phone_number(import_field, row):
+                row.faults[code] = _("该单元格为数字格式，开头的 0 会丢失。请将该列设为“文本”格式，重新填写后上传。")
+            elif REPLACEMENT_CHARACTER in row.text(code):
+                row.faults[code] = _("部分文字为乱码，请对照原件补全。")
+            elif import_field.required and not row.texts[code] and not row.text(import_field.unless):
+                row.faults[code] = _("不能为空。")
 
         row.faults.update(sheet.faults.get(line.number, ()))
         # The empty field code stands for the row as a whole.
         outcome = row.parse_field("", "", take, row)
         if row.faults:
-            sorted_faults = sorted(
-                row.faults.items(), key=lambda fault: field_order.index(fault[0]) if fault[0] else -1
-            )
+            faulty_codes = sorted(row.faults, key=lambda code: field_order.index(code) if code else -1)
             # Messages may quote a cell, so identity numbers in them are masked.
             plan.problems += [
-                RowProblem(line.number, labels.get(code, ""), mask_identity_numbers_in_text(message))
-                for code, message in sorted_faults
+                RowProblem(line.number, labels.get(code, ""), mask_identity_numbers_in_text(row.faults[code]))
+                for code in faulty_codes
             ]
         else:
             plan.count_outcome(outcome)

@@ -15,7 +15,7 @@ from mulin.core.parsing import amounts
 from mulin.core.spreadsheet import SheetRow
 from mulin.core.spreadsheet.import_field import ImportField
 
-# fen
+# 万 and 亿 yuan, in fen.
 WAN = 10**4 * 100
 YI = 10**8 * 100
 
@@ -50,12 +50,14 @@ class QuantityField(ImportField):
 
 def format_money_with_scale(fen: int) -> str:
     """Format fen as yuan, adding 万 or 亿 for large sums so that nobody has to count zeros."""
-    exact = _("%(n)s 元") % {"n": amounts.format_hundredths(fen)}
+    exact_text = _("%(n)s 元") % {"n": amounts.format_hundredths(fen)}
     if fen < 10 * WAN or get_language() == "en":
-        return exact
+        return exact_text
+
     size, unit = (YI, "亿元") if fen >= YI else (WAN, "万元")
-    rounded = (fen * 100 + size // 2) // size
-    return f"{exact}（{'' if rounded * size == fen * 100 else '≈'}{amounts.format_hundredths(rounded)} {unit}）"
+    rounded_hundredths = (fen * 100 + size // 2) // size
+    approximately = "" if rounded_hundredths * size == fen * 100 else "≈"
+    return f"{exact_text}（{approximately}{amounts.format_hundredths(rounded_hundredths)} {unit}）"
 
 
 def append_column_measurement_unit(text: str, unit: str) -> str:

@@ -157,8 +157,9 @@ class ImportDraft:
             (AnswerOrigin.PRESELECTED, question.preselected),
             (AnswerOrigin.DEFAULT, question.default),
         )
-        valid = ((origin, value) for origin, text in candidates if (value := question.find_choice(text)))
-        origin, answer = next(valid, (AnswerOrigin.NONE, ""))
+        matches = ((origin, question.find_choice(text)) for origin, text in candidates)
+        valid_answers = ((origin, value) for origin, value in matches if value)
+        origin, answer = next(valid_answers, (AnswerOrigin.NONE, ""))
         if origin in {AnswerOrigin.RETURNED, AnswerOrigin.REMEMBERED} and answer == question.preselected:
             origin = AnswerOrigin.PRESELECTED
 
@@ -177,7 +178,10 @@ class ImportDraft:
         """Return the text that validation will see: the value set by a step, or else the normalised cell."""
         if code in self._texts.get(line.number, ()):
             return self._texts[line.number][code]
-        return self._fields[code].normalize_cell(line.cells[self.mapped[code]]).text if code in self.mapped else ""
+        if code not in self.mapped:
+            return ""
+        cell = line.cells[self.mapped[code]]
+        return self._fields[code].normalize_cell(cell).text
 
     def mark_columns_read(self, *columns: int) -> None:
         """Mark columns as read by a step, although no field is mapped to them."""

@@ -89,7 +89,8 @@ def _extract_embedded_import_choices(sheet: Sheet) -> Sheet:
 
     choices = {}
     with suppress(ValueError, AttributeError, RecursionError):
-        choices = {key: str(value) for key, value in json.JSONDecoder().raw_decode(choices_json)[0].items()}
+        stored_choices, _end = json.JSONDecoder().raw_decode(choices_json)
+        choices = {key: str(value) for key, value in stored_choices.items()}
 
     return replace(
         sheet, title=title.strip(), returned=choices, partial=True, divided=sheet.divided or DIVIDED in choices
@@ -120,7 +121,8 @@ def find_embedded_coordinate_system(sheet: Sheet) -> str:
 
 
 def _is_example_row(line: SheetRow) -> bool:
-    return EXAMPLE.match(next((cell.text for cell in line.cells if cell.text), "")) is not None
+    first_text = next((cell.text for cell in line.cells if cell.text), "")
+    return EXAMPLE.match(first_text) is not None
 
 
 def build_rejected_rows_file(
@@ -141,12 +143,13 @@ def build_rejected_rows_file(
     for problem in problems:
         reasons_by_line[problem.line].append(f"{problem.column}：{problem.what}" if problem.column else problem.what)
 
-    for group in (
+    merged_groups = (
         group
         for column in quantities
         if column < len(sheet.head)
         for group in find_merged_row_groups(sheet.lines, column)
-    ):
+    )
+    for group in merged_groups:
         if any(line.number in reasons_by_line for line in group):
             for line in group:
                 reasons_by_line.setdefault(line.number, [_("与有错误的行共用合并单元格，一并退回。")])
@@ -169,13 +172,11 @@ def build_rejected_rows_file(
     if not data.startswith(WRITTEN_BY_EXCEL):
         return _build_csv_file(data, title_lines, head, rows)
 
-    every = [cell for row in rows for cell in row]
-    if any(cell.date and _parse_cell_datetime(cell) is None for cell in every) and not any(
-        cell.group for cell in every
-    ):
-        return _build_csv_file(
-            b"", title_lines, head, rows
-        )  # 3月12日 of a web page: a workbook has no date without a year
+    all_cells = [cell for row in rows for cell in row]
+    has_date_without_year = any(cell.date and _parse_cell_datetime(cell) is None for cell in all_cells)
+    if has_date_without_year and not any(cell.group for cell in all_cells):
+        # A web page may say 3月12日, which a workbook cannot store as a date.
+        return _build_csv_file(b"", title_lines, head, rows)
 
     return _build_xlsx_file(title_lines, head, rows)
 
@@ -193,7 +194,8 @@ def _build_csv_file(
     writer.writerow(map(escape_formula, head))
     writer.writerows([escape_formula(cell.text) for cell in row] for row in rows)
 
-    return RejectedRowsFile(bom + buffer.getvalue().encode(encoding, "replace"), f"text/csv; charset={encoding}", "csv")
+    content = bom + buffer.getvalue().encode(encoding, "replace")
+    return RejectedRowsFile(content, f"text/csv; charset={encoding}", "csv")
 
 
 def _detect_encoding_and_bom(data: bytes) -> tuple[str, bytes]:
@@ -275,13 +277,17 @@ def _parse_cell_datetime(cell: SheetCell) -> datetime | None:
 def _get_xlsx_value_and_format(cell: SheetCell, *, struck: bool) -> tuple[Any, str]:
     """Return the value and number format that reproduce a cell in a workbook."""
     text = cell.text
-    if cell.date and (moment := _parse_cell_datetime(cell)):
-        return moment, "m-d" if cell.typed else "yyyy-mm-dd hh:mm:ss" if " " in text else "yyyy-mm-dd"
+    moment = _parse_cell_datetime(cell) if cell.date else None
+    if moment:
+        if cell.typed:
+            return moment, "m-d"
+        return moment, ("yyyy-mm-dd hh:mm:ss" if " " in text else "yyyy-mm-dd")
 
-    rounded = cell.fault and not struck and text.isdecimal()
-    if cell.number or cell.format or rounded:
+    is_rounded = cell.fault and not struck and text.isdecimal()
+    if cell.number or cell.format or is_rounded:
         with suppress(ValueError):
-            return int(text) if text.isdecimal() else float(text), cell.format or "0"
+            number = int(text) if text.isdecimal() else float(text)
+            return number, cell.format or "0"
     if cell.fault and not struck and text.startswith("="):  # an uncomputed formula would pass for a name as text
         text = "#VALUE!"
 

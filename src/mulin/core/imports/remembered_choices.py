@@ -40,18 +40,30 @@ class RememberedChoices:
         }
         columns = {**guessed_columns, **self.columns}
 
-        return {one.code: index for one in fields if (index := columns.get(one.code)) is not None}
+        mapping = {}
+        for import_field in fields:
+            index = columns.get(import_field.code)
+            if index is not None:
+                mapping[import_field.code] = index
+        return mapping
 
     def with_latest_choices(self, head: tuple[str, ...], mapped: Mapped, draft: ImportDraft) -> RememberedChoices:
         """Return the remembered choices updated with an import's columns and answers."""
-        guessed = guess_column_mapping(draft.fields, head)
-        unsure = find_ambiguous_fields(draft.fields, head)
-        codes = [one.code for one in draft.fields]
-        columns = {code: mapped.get(code) for code in codes if code in unsure or mapped.get(code) != guessed.get(code)}
-        given = [one for one in draft.asked.values() if one.origin is AnswerOrigin.GIVEN and one.question.remember]
-        return RememberedChoices(
-            self.headings, columns, self.answers | {one.question.memory_key: one.answer for one in given}
-        )
+        guessed_columns = guess_column_mapping(draft.fields, head)
+        ambiguous_fields = find_ambiguous_fields(draft.fields, head)
+        codes = [import_field.code for import_field in draft.fields]
+        columns = {
+            code: mapped.get(code)
+            for code in codes
+            if code in ambiguous_fields or mapped.get(code) != guessed_columns.get(code)
+        }
+
+        new_answers = {
+            asked.question.memory_key: asked.answer
+            for asked in draft.asked.values()
+            if asked.origin is AnswerOrigin.GIVEN and asked.question.remember
+        }
+        return RememberedChoices(self.headings, columns, self.answers | new_answers)
 
     def with_returned_columns(self, sheet: Sheet) -> RememberedChoices:
         """Return the choices with the columns chosen for the list that these rejected rows came from."""

@@ -16,7 +16,12 @@ def find_row_numbers(numbers: Iterable[str]) -> set[str]:
     >>> sorted(find_row_numbers(["7", "012", "A01", "A02", "B17", "20230017"]))
     ['012', '7', 'A01', 'A02']
     """
-    parts = {text: (found[1], int(found[2])) for text in numbers if (found := _NUMBER.fullmatch(text))}
+    parts: dict[str, tuple[str, int]] = {}
+    for text in numbers:
+        match = _NUMBER.fullmatch(text)
+        if match:
+            parts[text] = (match[1], int(match[2]))
+
     all_parts = set(parts.values())
     return {
         text

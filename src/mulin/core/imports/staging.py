@@ -71,16 +71,17 @@ def stage_upload(data: bytes, *, kind: str, owner: str, name: str, now: datetime
     return upload
 
 
-def save_upload_metadata(staged: StagedUpload) -> None:
+def save_upload_metadata(upload: StagedUpload) -> None:
     """Save an upload's metadata, such as the chosen sheet and the answers so far."""
     storage.save_file(
-        _format_storage_name(staged.uuid, "json"), json.dumps(asdict(staged), ensure_ascii=False).encode()
+        _format_storage_name(upload.uuid, "json"), json.dumps(asdict(upload), ensure_ascii=False).encode()
     )
 
 
 def _load_upload_metadata(uuid: UUID | str) -> StagedUpload | None:
     try:
-        upload = StagedUpload(**json.loads(storage.read_file(_format_storage_name(uuid, "json")) or b""))
+        metadata = json.loads(storage.read_file(_format_storage_name(uuid, "json")) or b"")
+        upload = StagedUpload(**metadata)
         datetime.fromisoformat(upload.at)  # raises if the time is malformed
     except (OSError, ValueError, TypeError):
         return None
@@ -112,9 +113,8 @@ def save_upload_problems(uuid: str, problems: Sequence[RowProblem]) -> None:
     """Store an upload's validation problems beside it; an empty list deletes the stored ones."""
     name = _format_storage_name(uuid, "problems")
     if problems:
-        storage.save_file(
-            name, encrypt_file(json.dumps([astuple(one) for one in problems], ensure_ascii=False).encode())
-        )
+        text = json.dumps([astuple(problem) for problem in problems], ensure_ascii=False)
+        storage.save_file(name, encrypt_file(text.encode()))
     else:
         storage.delete_file(name)
 

@@ -65,16 +65,17 @@ def _format_value_by_type(value: object) -> str | None:
     if isinstance(value, datetime):
         return f"{localtime(value):%Y-%m-%d %H:%M}"
 
-    ways: tuple[tuple[Any, Callable[[Any], object]], ...] = (
-        (Choices, lambda one: one.label),
-        (bool, lambda one: _("是") if one else _("否")),
+    formatters: tuple[tuple[Any, Callable[[Any], object]], ...] = (
+        (Choices, lambda choice: choice.label),
+        (bool, lambda flag: _("是") if flag else _("否")),
         (str | int | date, str),
         (ResolvedHome, lambda home: f"{home.place.title} {home.door.code}" if home.door else home.place.title),
         (opening_hours.OpeningHours, opening_hours.describe_opening_hours),
     )
-    found = next((way(value) for types, way in ways if isinstance(value, types)), None)
-    found = getattr(value, "title", None) or getattr(value, "name", None) if found is None else found
-    return None if found is None else str(found)
+    text = next((formatter(value) for types, formatter in formatters if isinstance(value, types)), None)
+    if text is None:
+        text = getattr(value, "title", None) or getattr(value, "name", None)
+    return None if text is None else str(text)
 
 
 class _ValueFormatter:
@@ -112,7 +113,8 @@ def _assign_values_to_columns(row: ImportRow, columns: Mapping[str, object]) -> 
         place_code = next((code for code in ("where", "door") if row.text(code)), "community")
         values[place_code] = values.pop("community")[0]
 
-    if isinstance(point := values.get("lat"), tuple):
+    point = values.get("lat")
+    if isinstance(point, tuple):
         lon, lat = map(geometry.format_degrees, point)
         values |= {"lat": lat, "lon": lon} if "lon" in columns else {"lat": f"{lat}, {lon}"}
 

@@ -40,12 +40,13 @@ def find_community_by_worksheet_name(sheet: str, known: Sequence[Place] | None =
     matches = [
         place for place in matches if not any(place.name_key in other.name_key for other in matches if other != place)
     ]
-    for place in () if matches else places:
-        short = place.name_key.removesuffix("社区").removesuffix("村")
-        if key == build_name_key(place.code) or (
-            len(short) >= MIN_SHORT_NAME_LENGTH and unnumbered_key.removesuffix("社区").removesuffix("村") == short
-        ):
-            matches.append(place)
+    if not matches:
+        short_key = unnumbered_key.removesuffix("社区").removesuffix("村")
+        for place in places:
+            short_name = place.name_key.removesuffix("社区").removesuffix("村")
+            has_short_name = len(short_name) >= MIN_SHORT_NAME_LENGTH and short_key == short_name
+            if key == build_name_key(place.code) or has_short_name:
+                matches.append(place)
 
     return matches[0] if len(matches) == 1 else None
 
@@ -77,8 +78,9 @@ def stage_queued_worksheet_as_upload(
     sheet_upload = replace(sheet_upload, sheet=name, digest=workbook.digest, by_community=workbook.by_community)
     staging.save_upload_metadata(sheet_upload)
 
-    if waiting := [other_name for other_name in workbook.waiting if other_name != name]:
-        staging.save_upload_metadata(replace(workbook, waiting=waiting))
+    waiting_names = [other_name for other_name in workbook.waiting if other_name != name]
+    if waiting_names:
+        staging.save_upload_metadata(replace(workbook, waiting=waiting_names))
     else:
         staging.delete_staged_upload(workbook.uuid)
     return sheet_upload
@@ -86,12 +88,22 @@ def stage_queued_worksheet_as_upload(
 
 def find_unfinished_workbook(digest: str, *, by: Viewer, now: datetime) -> staging.StagedUpload | None:
     """Return the user's latest upload of a file that still has sheets waiting to be imported."""
-    found = [one for one in list_pending_uploads() if one.waiting and (one.digest, one.owner) == (digest, by.ref)]
-    return found[-1] if found and now - datetime.fromisoformat(found[-1].at) < staging.UPLOAD_LIFETIME else None
+    uploads = [
+        upload
+        for upload in list_pending_uploads()
+        if upload.waiting and (upload.digest, upload.owner) == (digest, by.ref)
+    ]
+    if not uploads:
+        return None
+
+    latest_upload = uploads[-1]
+    is_fresh = now - datetime.fromisoformat(latest_upload.at) < staging.UPLOAD_LIFETIME
+    return latest_upload if is_fresh else None
 
 
-def choose_default_community(upload: staging.StagedUpload, own: Sequence[str]) -> str:
+def choose_default_community(upload: staging.StagedUpload, own_codes: Sequence[str]) -> str:
     """Return the default community's code for rows that name none, from `own`; "" if the user must choose."""
-    if place := find_community_by_worksheet_name(upload.sheet) if upload.sheet else None:
-        return place.code if place.code in own else ""
-    return own[0] if len(own) == 1 and not upload.by_community else ""
+    place = find_community_by_worksheet_name(upload.sheet) if upload.sheet else None
+    if place:
+        return place.code if place.code in own_codes else ""
+    return own_codes[0] if len(own_codes) == 1 and not upload.by_community else ""

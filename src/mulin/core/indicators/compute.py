@@ -36,7 +36,7 @@ KIND = JOB = "distances"
 RESIDENTS = "residents"  # stored beside the indicators, to detect places that are too small or were split
 VILLAGE = "village"
 ENTRY_TEXTS = {"month_kept": _("保存了上月的“四个距离”统计"), "month_recounted": _("因记录有变动，重新统计了上月数据")}
-COLUMNS = [one.attname for one in Measured._meta.fields if one.name not in {"id", "counted_at"}]  # noqa: SLF001
+COLUMNS = [field.attname for field in Measured._meta.fields if field.name not in {"id", "counted_at"}]  # noqa: SLF001
 MOST_MONTHS = 12  # the most months that are caught up after the machine was off
 Cases = list[tuple[Observation, int]]  # each with how often it occurs
 
@@ -59,12 +59,15 @@ def _aggregate_indicator_observations(observations: Cases, shape: Aggregation) -
     if counted_observations and shape is Aggregation.MEDIAN:
         columns["value"] = median_high(observation.good or 0 for observation in repeated_observations)
     elif counted_observations and shape is Aggregation.ASKED:
-        weights, chosen, unseen = zip(
-            *((one.weight, bool(one.good), one.unseen) for one in repeated_observations), strict=True
+        answers = (
+            (observation.weight, bool(observation.good), observation.unseen) for observation in repeated_observations
         )
+        weights, chosen, unseen = zip(*answers, strict=True)
         share = sample.share(weights, chosen, unseen)
         columns["value"] = (share.permille + 5) // 10
-        columns |= {"low": share.low // 10, "high": -(-share.high // 10)} if share.sure else {}
+        if share.sure:
+            # From permille to percent, widening the interval: the lower bound rounds down, the upper one up.
+            columns |= {"low": share.low // 10, "high": -(-share.high // 10)}
 
     return columns
 
@@ -76,18 +79,13 @@ def _group_observations_by_place(
     by_place: dict[str, Cases] = defaultdict(list, {street_path: []})
     by_compound_and_groups: dict[tuple[str, ...], Cases] = defaultdict(list)
     for observation, times in Counter(observations).items():
-        by_compound_and_groups[
-            "/".join(observation.path.split("/", 3)[:3]).rstrip("/") + "/", *observation.groups
-        ].append((observation, times))
+        compound = "/".join(observation.path.split("/", 3)[:3]).rstrip("/") + "/"
+        by_compound_and_groups[compound, *observation.groups].append((observation, times))
 
     for (compound, *groups), compound_observations in by_compound_and_groups.items():
         community_path = get_community_path(compound)
-        for place in {
-            street_path,
-            community_path,
-            estates.get(community_path) or estates.get(compound) or street_path,
-            *groups,
-        }:
+        estate = estates.get(community_path) or estates.get(compound) or street_path
+        for place in {street_path, community_path, estate, *groups}:
             by_place[place] += compound_observations
 
     return by_place
@@ -116,21 +114,23 @@ def compute_monthly_indicators(
 
     for done_count, indicator in enumerate(indicator_definitions.list_indicators_in_force(month), 1):
         span = MonthRange(shift_month(month, 1 - indicator.months), whole_month.last, memo=whole_month.memo)
-        if about := indicator.about(span) if indicator.about else ("", span.first, span.last):
-            same = dict(zip(("number", "first", "last"), about, strict=True))
-            places = _group_observations_by_place(
-                indicator.count(span), top, {} if indicator.shape is Aggregation.ASKED else estates
-            )
+        about = indicator.about(span) if indicator.about else ("", span.first, span.last)
+        if about:
+            number, first_day, last_day = about
+            estates_to_group_by = {} if indicator.shape is Aggregation.ASKED else estates
+            observations_by_place = _group_observations_by_place(indicator.count(span), top, estates_to_group_by)
             rows += [
                 Measured(
                     month=month,
                     key=indicator.key,
                     version=indicator.version,
                     place=place,
-                    **same,
+                    number=number,
+                    first=first_day,
+                    last=last_day,
                     **_aggregate_indicator_observations(observations, indicator.shape),
                 )
-                for place, observations in places.items()
+                for place, observations in observations_by_place.items()
             ]
 
         between(done_count)
@@ -163,23 +163,21 @@ def _store_indicator_rows(rows: Sequence[Measured], street_path: str, turn: int,
 
 def find_latest_indicator_month(today: date) -> date | None:
     """Return the latest past month with stored indicators, or None."""
-    found: date | None = Measured.objects.filter(month__lt=shift_month(today, 0)).aggregate(last=Max("month"))["last"]
-    return found
+    past_rows = Measured.objects.filter(month__lt=shift_month(today, 0))
+    latest_month: date | None = past_rows.aggregate(last=Max("month"))["last"]
+    return latest_month
 
 
 def _index_displayed_indicator_values(rows: Iterable[Measured]) -> dict[str, dict[str, tuple[int, int, int | None]]]:
     """Return the displayed indicator values by indicator and place, taking the latest recount of each."""
-    found = {}
-    for (key, _turn), some in groupby(
-        sorted(rows, key=lambda row: (row.key, row.turn)), lambda row: (row.key, row.turn)
-    ):
-        found[key] = {row.place: (row.good, row.n, row.value) for row in some if row.n}
+    values_by_key = {}
+    sorted_rows = sorted(rows, key=lambda row: (row.key, row.turn))
+    for (key, _turn), turn_rows in groupby(sorted_rows, lambda row: (row.key, row.turn)):
+        values_by_key[key] = {row.place: (row.good, row.n, row.value) for row in turn_rows if row.n}
 
-    unlike = {
-        RESIDENTS,
-        *(one.key for one in indicator_definitions.list_indicators_in_force(date.max) if not one.recounted),
-    }
-    return {key: cells for key, cells in found.items() if key not in unlike}
+    indicators = indicator_definitions.list_indicators_in_force(date.max)
+    never_recounted_keys = {RESIDENTS, *(indicator.key for indicator in indicators if not indicator.recounted)}
+    return {key: cells for key, cells in values_by_key.items() if key not in never_recounted_keys}
 
 
 def _was_personal_data_erased_since(at: datetime) -> bool:
@@ -200,10 +198,9 @@ def store_monthly_indicators(*, now: datetime, between: Callable[[int], None] = 
         return
 
     if last_stored_month != last_ended_month:
-        for month in (
-            shift_month(last_ended_month, -months_back)
-            for months_back in reversed(range(MOST_MONTHS if last_stored_month else 1))
-        ):
+        month_count = MOST_MONTHS if last_stored_month else 1
+        for months_back in reversed(range(month_count)):
+            month = shift_month(last_ended_month, -months_back)
             if last_stored_month is None or month > last_stored_month:
                 _store_indicator_rows(compute_monthly_indicators(month, street.path, between), street.path, 0, now)
         return
@@ -212,16 +209,16 @@ def store_monthly_indicators(*, now: datetime, between: Callable[[int], None] = 
     stored_values = _index_displayed_indicator_values(stored_rows)
     recounted_rows = compute_monthly_indicators(last_ended_month, street.path, between)
     versions = {(row.key, row.version) for row in stored_rows}
-    changed_keys = {
-        key
-        for key, cells in _index_displayed_indicator_values(recounted_rows).items()
-        if stored_values.get(key, cells) != cells
-    }
-    if rows := [row for row in recounted_rows if row.key in changed_keys and (row.key, row.version) in versions]:
-        erased = _was_personal_data_erased_since(stored_rows[0].counted_at)
-        for row in rows:
-            row.erased = erased
-        _store_indicator_rows(rows, street.path, stored_rows[-1].turn + 1, now)
+    recounted_values = _index_displayed_indicator_values(recounted_rows)
+    changed_keys = {key for key, cells in recounted_values.items() if stored_values.get(key, cells) != cells}
+    changed_rows = [row for row in recounted_rows if row.key in changed_keys and (row.key, row.version) in versions]
+    if not changed_rows:
+        return
+
+    was_erased = _was_personal_data_erased_since(stored_rows[0].counted_at)
+    for row in changed_rows:
+        row.erased = was_erased
+    _store_indicator_rows(changed_rows, street.path, stored_rows[-1].turn + 1, now)
 
 
 def _run_indicator_job(work: JobRun) -> None:
@@ -272,15 +269,25 @@ def list_indicators_changed_by_recount(now: datetime) -> Iterator[Finding]:
     comparable_rows = [
         row for row in stored_rows if row.key in indicators_by_key and row.version == indicators_by_key[row.key].version
     ]
-    for key, was in _index_displayed_indicator_values(comparable_rows).items():
-        for place in sorted({*was, *recounted_values[key]} if key in recounted_values else ()):
-            pair = [cells.get(place, (0, 0, None)) for cells in (was, recounted_values[key])]
-            if pair[0] != pair[1]:
-                then, since = (f"{good}/{n}" if value is None else f"{value}（{n} 个）" for good, n, value in pair)
+    for key, stored_cells in _index_displayed_indicator_values(comparable_rows).items():
+        if key not in recounted_values:
+            continue
+
+        recounted_cells = recounted_values[key]
+        for place in sorted({*stored_cells, *recounted_cells}):
+            stored_cell = stored_cells.get(place, (0, 0, None))
+            recounted_cell = recounted_cells.get(place, (0, 0, None))
+            if stored_cell != recounted_cell:
+                title = indicators_by_key[key].title
+                stored_text = _format_indicator_cell(*stored_cell)
+                recounted_text = _format_indicator_cell(*recounted_cell)
                 yield Finding(
-                    f"{month:%Y-%m} {place}",
-                    f"{indicators_by_key[key].title}：保存值为 {then}，重新统计为 {since}；{reason}",
+                    f"{month:%Y-%m} {place}", f"{title}：保存值为 {stored_text}，重新统计为 {recounted_text}；{reason}"
                 )
+
+
+def _format_indicator_cell(good: int, total: int, value: int | None) -> str:
+    return f"{good}/{total}" if value is None else f"{value}（{total} 个）"
 
 
 def register_indicator_job() -> None:

@@ -57,9 +57,14 @@ class IndicatorCell(NamedTuple):
 
     def compare_significantly(self, other: IndicatorCell) -> int:
         """Return 1 or -1 if this value is significantly above or below the other, otherwise 0."""
-        mine = self.interval
-        theirs = other.interval
-        return (mine[0] > theirs[1]) - (mine[1] < theirs[0]) if mine and theirs else 0
+        own_interval = self.interval
+        other_interval = other.interval
+        if not own_interval or not other_interval:
+            return 0
+
+        own_low, own_high = own_interval
+        other_low, other_high = other_interval
+        return (own_low > other_high) - (own_high < other_low)
 
 
 @dataclass
@@ -86,10 +91,10 @@ def _sum_monthly_counts(counts: Sequence[IndicatorCount]) -> IndicatorCount:
         for place, cell in count.cells.items():
             cells_by_place[place].append(cell)
 
-    cells = {
-        place: IndicatorCell(*map(sum, [*zip(*some, strict=True)][: len(ADDITIVE_COLUMNS)]))
-        for place, some in cells_by_place.items()
-    }
+    cells = {}
+    for place, place_cells in cells_by_place.items():
+        columns = list(zip(*place_cells, strict=True))
+        cells[place] = IndicatorCell(*map(sum, columns[: len(ADDITIVE_COLUMNS)]))
 
     last_month = counts[-1]
     last_counted = max(counts, key=lambda count: count.at)
@@ -118,29 +123,33 @@ class IndicatorHistory:
 
     def __init__(self, month: date, wanted: Collection[IndicatorDefinition], *, series: bool = False) -> None:
         self.month = month
-        every = [indicator.key for indicator in wanted if indicator.shape is Aggregation.ASKED]
-        long = [indicator.key for indicator in wanted if series or indicator.shape is Aggregation.SUMMED]
+        survey_keys = [indicator.key for indicator in wanted if indicator.shape is Aggregation.ASKED]
+        two_year_keys = [indicator.key for indicator in wanted if series or indicator.shape is Aggregation.SUMMED]
+        if series:
+            two_year_keys.append(RESIDENTS)
+        all_keys = [RESIDENTS, *(indicator.key for indicator in wanted)]
         rows = Measured.objects.filter(
-            Q(key__in=every)
-            | Q(key__in=long + [RESIDENTS] * series, month__gt=shift_month(month, -2 * YEAR))
-            | Q(
-                key__in=[RESIDENTS, *(indicator.key for indicator in wanted)],
-                month__in=[month, shift_month(month, -YEAR)],
-            ),
+            Q(key__in=survey_keys)
+            | Q(key__in=two_year_keys, month__gt=shift_month(month, -2 * YEAR))
+            | Q(key__in=all_keys, month__in=[month, shift_month(month, -YEAR)]),
             month__lte=month,
         )
+
         cells: dict[tuple[str, date, int], dict[str, IndicatorCell]] = defaultdict(dict)
-        for row in rows.values_list("key", "month", "turn", "place", *IndicatorCell._fields):
-            cells[row[:3]][row[3]] = IndicatorCell._make(row[4:])
+        cell_rows = rows.values_list("key", "month", "turn", "place", *IndicatorCell._fields)
+        for key, row_month, turn, place, *values in cell_rows:
+            cells[key, row_month, turn][place] = IndicatorCell._make(values)
 
         # The days are the same at every place, and reading them is what takes time.
-        heads = rows.filter(place=self.top.path).order_by("month", "turn")
-        self.counts: dict[str, dict[date, IndicatorCount]] = defaultdict(dict)
-        for head in heads.values_list(
+        street_rows = rows.filter(place=self.top.path).order_by("month", "turn")
+        heads = street_rows.values_list(
             "month", "version", "first", "last", "number", "counted_at", "erased", "key", "turn"
-        ):
-            key, turn = head[7:]
-            count = IndicatorCount(*head[:7], cells[key, head[0], turn])
+        )
+        self.counts: dict[str, dict[date, IndicatorCount]] = defaultdict(dict)
+        for row_month, version, first, last, number, counted_at, erased, key, turn in heads:
+            count = IndicatorCount(
+                row_month, version, first, last, number, counted_at, erased, cells[key, row_month, turn]
+            )
             if turn:
                 self.counts[key][count.month].again = count
             else:
@@ -175,21 +184,16 @@ class IndicatorHistory:
             place.path: {VILLAGE} for place in self.communities if place.kind == Kind.VILLAGE
         }
 
-    def find_current_count(self, one: IndicatorDefinition, month: date | None = None) -> IndicatorCount | None:
+    def find_current_count(self, indicator: IndicatorDefinition, month: date | None = None) -> IndicatorCount | None:
         """Return an indicator's count as of a month, never adding up months of different versions."""
         month = month or self.month
-        counts = self.counts[one.key]
-        if one.shape is Aggregation.ASKED:
-            return next(
-                (
-                    counts[count_month]
-                    for count_month in reversed(counts)
-                    if shift_month(month, -SURVEY_VALID_MONTHS) < count_month <= month
-                ),
-                None,
-            )
+        counts = self.counts[indicator.key]
+        if indicator.shape is Aggregation.ASKED:
+            oldest_month = shift_month(month, -SURVEY_VALID_MONTHS)
+            valid_months = (count_month for count_month in reversed(counts) if oldest_month < count_month <= month)
+            return next((counts[count_month] for count_month in valid_months), None)
 
-        if one.shape is not Aggregation.SUMMED or month not in counts:
+        if indicator.shape is not Aggregation.SUMMED or month not in counts:
             return counts.get(month)
 
         year_counts = [
@@ -202,31 +206,40 @@ class IndicatorHistory:
 
         return total
 
-    def find_previous_count(self, one: IndicatorDefinition, now: IndicatorCount | None) -> IndicatorCount | None:
+    def find_previous_count(
+        self, indicator: IndicatorDefinition, current_count: IndicatorCount | None
+    ) -> IndicatorCount | None:
         """Return an indicator's count of a year earlier, or that of the previous survey."""
-        if one.shape is not Aggregation.ASKED:
-            return self.find_current_count(one, shift_month(self.month, -YEAR))
-        return next((count for count in reversed(self.counts[one.key].values()) if count is not now), None)
+        if indicator.shape is not Aggregation.ASKED:
+            return self.find_current_count(indicator, shift_month(self.month, -YEAR))
+        return next(
+            (count for count in reversed(self.counts[indicator.key].values()) if count is not current_count), None
+        )
 
     def _find_population_nearest_month(self, month: date) -> IndicatorCount | None:
         counts = self.counts[RESIDENTS]
         return counts[min(counts, key=lambda count_month: abs(count_month - month))] if counts else None
 
-    def has_boundary_changed(self, place: str, one: IndicatorCount, other: IndicatorCount) -> bool:
+    def has_boundary_changed(self, place: str, count: IndicatorCount, other_count: IndicatorCount) -> bool:
         """Return whether a place's population changed so much that two counts cannot be compared."""
-        sizes = sorted(
-            living[place].n for it in (one, other) if (living := self._find_population_nearest_month(it.month))
-        )
-        return bool(sizes) and (sizes[1] - sizes[0]) * BOUNDARY_CHANGE_DIVISOR > sizes[1]
+        populations = (self._find_population_nearest_month(month) for month in (count.month, other_count.month))
+        sizes = sorted(population[place].n for population in populations if population)
+        if not sizes:
+            return False
 
-    def compute_suppressed_places(self, one: IndicatorDefinition, count: IndicatorCount) -> set[str]:
+        smaller, larger = sizes
+        return (larger - smaller) * BOUNDARY_CHANGE_DIVISOR > larger
+
+    def compute_suppressed_places(self, indicator: IndicatorDefinition, count: IndicatorCount) -> set[str]:
         """Return the places whose values are hidden: those under ten people, and others that would reveal them."""
         street_path = self.top.path
         population = self._find_population_nearest_month(count.month)
 
-        def count_smallest_respondent_group(good: int, n: int) -> int:
-            # Of a survey neither those who said yes nor the others may be few.
-            return min(part for part in (good, n - good) if part) if n and one.shape is Aggregation.ASKED else n
+        def count_smallest_respondent_group(good: int, total: int) -> int:
+            if not total or indicator.shape is not Aggregation.ASKED:
+                return total
+            # In a survey, both those who said yes and the others must be enough.
+            return min(part for part in (good, total - good) if part)
 
         def count_smallest_group_per_place(places: Iterable[str], beside: Iterable[str] = ()) -> dict[str, int]:
             """Return the size of each place's smallest counted group of people; key "" is the rest of the total."""
@@ -236,9 +249,8 @@ class IndicatorHistory:
                 count[street_path].good - sum(cell.good for cell in named_cells),
                 count[street_path].n - sum(cell.n for cell in named_cells),
             )
-            return {place: count_smallest_respondent_group(cell.good, cell.n) for place, cell in cells.items()} | {
-                "": rest
-            }
+            sizes = {place: count_smallest_respondent_group(cell.good, cell.n) for place, cell in cells.items()}
+            return sizes | {"": rest}
 
         hidden_places = {
             place
@@ -271,28 +283,25 @@ class IndicatorHistory:
                 abs(count[estate].n - sum(count[place].n for place in communities))
                 for communities in (pure_communities, communities_with_estate)
             ]
-            hidden_places |= {estate} if any(0 < rest < MIN_SAMPLE_SIZE for rest in remainders) else set()
+            if any(0 < remainder < MIN_SAMPLE_SIZE for remainder in remainders):
+                hidden_places.add(estate)
 
         for places in (ESTATES, [NEWCOMERS], [LANDLESS]):
             hidden_places |= _find_extra_places_to_hide(count_smallest_group_per_place(places), hidden_places - {""})
         return hidden_places - {""}
 
-    def list_monthly_counts(self, one: IndicatorDefinition, place: str) -> list[tuple[IndicatorCount, bool]]:
+    def list_monthly_counts(self, indicator: IndicatorDefinition, place: str) -> list[tuple[IndicatorCount, bool]]:
         """Return an indicator's months, latest first, and whether each may be shown; summed ones hide each other."""
-        counts = list(reversed(self.counts[one.key].values()))
-        hidden_months = {
-            str(count.month)
-            for count in counts
-            if place
-            in self.compute_suppressed_places(
-                indicator_definitions.find_indicator_definition(one.key, count.version) or one, count
-            )
-        }
+        counts = list(reversed(self.counts[indicator.key].values()))
+        hidden_months: set[str] = set()
+        for count in counts:
+            definition = indicator_definitions.find_indicator_definition(indicator.key, count.version) or indicator
+            if place in self.compute_suppressed_places(definition, count):
+                hidden_months.add(str(count.month))
 
-        if one.shape is Aggregation.SUMMED:
+        if indicator.shape is Aggregation.SUMMED:
             for year_counts in (counts[:YEAR], counts[YEAR:]):
-                hidden_months |= _find_extra_places_to_hide(
-                    {str(count.month): count[place].n for count in year_counts}, hidden_months
-                )
+                sizes = {str(count.month): count[place].n for count in year_counts}
+                hidden_months |= _find_extra_places_to_hide(sizes, hidden_months)
 
         return [(count, str(count.month) not in hidden_months) for count in counts]

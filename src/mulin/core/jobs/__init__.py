@@ -5,14 +5,14 @@ is one transaction that holds the proof of the lease, the effect, and how far it
 where its last finished step ended, and no step counts twice.
 
     jobs.register("people.list", run, title=_("导入居民名单"))          # in AppConfig.ready
-    jobs.ask("people.list", by=viewer, now=now, key=token, facts={"upload": str(uuid)})
+    jobs.enqueue_job("people.list", by=viewer, now=now, key=token, facts={"upload": str(uuid)})
 
     def run(work: JobRun) -> None:
         for start in range(work.cursor.get("row", 0), len(rows), 200):
             with work.step(done=start + 200, size=len(rows), row=start + 200):
                 write(rows[start : start + 200])
 
-What cannot be cut into steps and is safe to do again (a check, a backup) is done inside `with work.held():`.
+What has no steps and is safe to repeat (a check, a backup) is done inside `with work.keep_lease_alive():`.
 
 Jobs write no register entry: what happened is said by the actions that a step calls.
 """

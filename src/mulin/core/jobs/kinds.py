@@ -75,8 +75,9 @@ def get_job_title(job: Job) -> Text:
 def list_job_counters(job: Job) -> list[tuple[Text, Any]]:
     """Return the counters that a job reported, with their labels."""
     kind = find_job_type(job.kind)
-    told = json.loads(job.told)
-    return [(word, told[name]) for name, word in (kind.tells if kind else {}).items() if name in told]
+    counters = json.loads(job.told)
+    labels = kind.tells if kind else {}
+    return [(label, counters[name]) for name, label in labels.items() if name in counters]
 
 
 def find_job_result_link(job: Job) -> tuple[str, Text] | None:

@@ -38,9 +38,9 @@ def enqueue_job(
     Raises
     ------
     LookupError
-        Nobody can do this kind.
+        No job type of this name is registered.
     ValueError
-        The facts hold words.
+        The arguments contain free text.
     """
     if find_job_type(kind) is None:
         raise LookupError(f"no kind of job is called {kind}")
@@ -89,15 +89,17 @@ def reset_far_future_jobs(*, now: datetime) -> int:
     if not Job.objects.filter(Q(due_at__gt=horizon) | Q(lease_until__gt=horizon)).exists():
         return 0
 
-    due = Job.objects.filter(state=State.WAITING, due_at__gt=horizon).update(due_at=now)
-    return due + Job.objects.filter(state=State.RUNNING, lease_until__gt=horizon).update(lease_until=now + GRACE)
+    waiting_count = Job.objects.filter(state=State.WAITING, due_at__gt=horizon).update(due_at=now)
+    running_count = Job.objects.filter(state=State.RUNNING, lease_until__gt=horizon).update(lease_until=now + GRACE)
+    return waiting_count + running_count
 
 
 def delete_old_jobs(*, now: datetime) -> int:
     """Delete jobs that ended more than 90 days ago, and return how many."""
-    if not Job.objects.filter(ended_at__lt=now - FINISHED_JOB_RETENTION).exists():
+    cutoff = now - FINISHED_JOB_RETENTION
+    if not Job.objects.filter(ended_at__lt=cutoff).exists():
         return 0
-    gone, _each = Job.objects.filter(
-        state__in=[State.DONE, State.FAILED], ended_at__lt=now - FINISHED_JOB_RETENTION
-    ).delete()
-    return gone
+
+    old_jobs = Job.objects.filter(state__in=[State.DONE, State.FAILED], ended_at__lt=cutoff)
+    deleted_count, _counts_by_model = old_jobs.delete()
+    return deleted_count

@@ -49,9 +49,8 @@ def compute_retry_delay(failures: int) -> timedelta:
 
 def claim_next_job(now: datetime) -> Job | None:
     """Claim the next runnable job, or return None; a job whose worker died too often is failed instead."""
-    while list_claimable_jobs(
-        now
-    ).exists():  # asked outside of a transaction: on SQLite the one below stops every other writer
+    # Checked outside a transaction, because on SQLite the one below stops every other writer.
+    while list_claimable_jobs(now).exists():
         with transaction.atomic():
             job = list_claimable_jobs(now).select_for_update(skip_locked=True).first()
             if job is None:
@@ -59,7 +58,8 @@ def claim_next_job(now: datetime) -> Job | None:
 
             kind = find_job_type(job.kind)
             # A claimable job that is still RUNNING has an expired lease: its worker died.
-            job.lost += job.state == State.RUNNING
+            if job.state == State.RUNNING:
+                job.lost += 1
             if kind and job.lost >= kind.attempts:
                 job.state = State.FAILED
                 job.ended_at = now

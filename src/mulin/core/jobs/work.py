@@ -169,7 +169,7 @@ class JobRun:
         Raises
         ------
         LostLease
-            It has it no more.
+            Another worker has taken the job.
         """
         leased_job = Job.objects.filter(pk=self.job.pk, state=State.RUNNING, holder=self.job.holder)
         if not leased_job.update(**columns):

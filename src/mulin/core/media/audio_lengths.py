@@ -60,48 +60,75 @@ def _measure_amr_seconds(data: bytes) -> float:
 
 
 def _measure_mp4_seconds(data: bytes) -> float:
-    at = data.index(b"mdhd")
-    wide = data[at + 4] == 1
-    per_second = _read_big_endian_int(data, at + (24 if wide else 16))
-    length = _read_big_endian_int(data, at + 28, 8) if wide else _read_big_endian_int(data, at + 20)
-    if b"mvex" in data and (at := data.rfind(b"tfdt")) > 0:  # Safari writes fragments: where the last one begins
-        length = _read_big_endian_int(data, at + 8, 8 if data[at + 4] else 4)
-    return length / per_second
+    header_offset = data.index(b"mdhd")
+    is_64_bit = data[header_offset + 4] == 1
+    if is_64_bit:
+        ticks_per_second = _read_big_endian_int(data, header_offset + 24)
+        ticks = _read_big_endian_int(data, header_offset + 28, 8)
+    else:
+        ticks_per_second = _read_big_endian_int(data, header_offset + 16)
+        ticks = _read_big_endian_int(data, header_offset + 20)
+
+    if b"mvex" in data:  # Safari writes fragments, so take the time at which the last one begins
+        fragment_offset = data.rfind(b"tfdt")
+        if fragment_offset > 0:
+            ticks = _read_big_endian_int(data, fragment_offset + 8, 8 if data[fragment_offset + 4] else 4)
+    return ticks / ticks_per_second
 
 
 def _measure_ogg_seconds(data: bytes) -> float:
     (samples,) = struct.unpack_from("<q", data, data.rindex(b"OggS\0") + 6)
-    rate = 48000 if b"OpusHead" in data[:100] else struct.unpack_from("<I", data, data.index(b"\x01vorbis") + 12)[0]
+    if b"OpusHead" in data[:100]:
+        rate = 48000
+    else:
+        (rate,) = struct.unpack_from("<I", data, data.index(b"\x01vorbis") + 12)
     return float(samples / rate)
 
 
 def _measure_webm_seconds(data: bytes) -> float:
     head = data[: data.index(_CLUSTER)]
-    for mark, form in ((b"D\x89\x88", ">d"), (b"D\x89\x84", ">f")):
-        if mark in head and (length := struct.unpack_from(form, head, head.index(mark) + 3)[0]) > 0:
-            return float(length / 1000)
-    at = data.rindex(_CLUSTER) + 4  # Chrome writes no duration: where the last cluster begins
-    at += 9 - data[at].bit_length()
-    return _read_big_endian_int(data, at + 2, data[at + 1] & 7) / 1000 if data[at] == 0xE7 else 0
+    # The Duration element, as a float of eight or of four bytes.
+    for marker, number_format in ((b"D\x89\x88", ">d"), (b"D\x89\x84", ">f")):
+        if marker in head:
+            (milliseconds,) = struct.unpack_from(number_format, head, head.index(marker) + 3)
+            if milliseconds > 0:
+                return float(milliseconds / 1000)
+
+    # Chrome writes no duration, so take the time at which the last cluster begins.
+    offset = data.rindex(_CLUSTER) + 4
+    offset += 9 - data[offset].bit_length()  # skip the cluster's size, whose leading zeros give its length
+    if data[offset] != 0xE7:  # the Timestamp element
+        return 0
+    return _read_big_endian_int(data, offset + 2, data[offset + 1] & 7) / 1000
 
 
 def _measure_aac_seconds(data: bytes) -> float:
-    at = frames = 0
-    while data[at : at + 1] == b"\xff" and (size := _read_big_endian_int(data, at + 3, 3) >> 5 & 0x1FFF):
-        at += size
+    offset = 0
+    frames = 0
+    while data[offset : offset + 1] == b"\xff":
+        frame_size = _read_big_endian_int(data, offset + 3, 3) >> 5 & 0x1FFF
+        if not frame_size:
+            break
+        offset += frame_size
         frames += 1
-    return frames * 1024 / _AAC_RATES[data[2] >> 2 & 15]
+
+    sample_rate = _AAC_RATES[data[2] >> 2 & 15]
+    return frames * 1024 / sample_rate  # a frame holds 1024 samples
 
 
 def _measure_mp3_seconds(data: bytes) -> float:
-    offset = 10 + sum(byte << 7 * (3 - n) for n, byte in enumerate(data[6:10])) if data.startswith(b"ID3") else 0
+    offset = 0
+    if data.startswith(b"ID3"):  # skip the tag, whose size is written in four bytes of seven bits
+        offset = 10 + sum(byte << 7 * (3 - index) for index, byte in enumerate(data[6:10]))
+
     seconds = 0.0
     while offset + 4 < len(data) and data[offset] == 0xFF and 0 < data[offset + 2] >> 4 < 15:
         version = data[offset + 1] >> 3 & 3
         flags = data[offset + 2]
         rate = (44100, 48000, 32000)[flags >> 2 & 3] // (4, 4, 2, 1)[version]
         samples, kbits = (1152, _MP3_KBITS) if version == 3 else (576, _MP3_LOW_KBITS)
-        offset += samples * 125 * kbits[flags >> 4] // rate + (flags >> 1 & 1)
+        padding = flags >> 1 & 1
+        offset += samples * 125 * kbits[flags >> 4] // rate + padding  # 125 bytes are one kilobit
         seconds += samples / rate
 
     return seconds

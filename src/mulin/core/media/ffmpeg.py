@@ -30,7 +30,7 @@ def run_ffmpeg_tool(program: str, *arguments: str | Path, patience: int = TIMEOU
     Raises
     ------
     Broken
-        It cannot read the file, or not in time.
+        The program cannot read the file, or timed out.
     OSError
         It was killed, or the disk is full.
     """

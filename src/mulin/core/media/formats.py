@@ -89,7 +89,7 @@ def read_mp4_codecs(file: IO[bytes]) -> Mp4Codecs:
     Raises
     ------
     Broken
-        It is not whole.
+        The file is truncated or has no index.
     """
     codecs_by_track_type: dict[bytes, set[bytes]] = {b"vide": set(), b"soun": set()}
     track_type = b""

@@ -170,9 +170,13 @@ def seal_pending_access_log(*, now: datetime) -> list[LookSeal]:
 
 def list_expired_access_log_seals(*, now: datetime, days: int) -> QuerySet[LookSeal]:
     """Return the hourly seals of the access log that are older than `days`, from the oldest on without a gap."""
-    young = Look.objects.filter(at__gte=now - timedelta(days=days)).order_by("pk").values_list("pk", flat=True).first()
-    rows = LookSeal.objects.filter(hour__lt=now - timedelta(days=days) - HOUR, tombstone=None)
-    return (rows if young is None else rows.filter(last_id__lt=young)).order_by("seq")
+    cutoff = now - timedelta(days=days)
+    first_retained_id = Look.objects.filter(at__gte=cutoff).order_by("pk").values_list("pk", flat=True).first()
+
+    seals = LookSeal.objects.filter(hour__lt=cutoff - HOUR, tombstone=None)
+    if first_retained_id is not None:
+        seals = seals.filter(last_id__lt=first_retained_id)
+    return seals.order_by("seq")
 
 
 def delete_expired_access_log(seals: Sequence[LookSeal], *, now: datetime) -> int:

@@ -38,16 +38,16 @@ def require_permission_to_manage_login(by: Viewer, login: Login) -> None:
         require_permission_or_system(by, "access.manage", path)
 
 
-def require_remaining_administrator(going: QuerySet[RoleGrant], *, now: datetime) -> None:
+def require_remaining_administrator(ending_grants: QuerySet[RoleGrant], *, now: datetime) -> None:
     """Refuse to end these role grants if no active administrator would remain.
 
     Raises
     ------
     LastSteward
-        Nobody would.
+        No active administrator would remain.
 
     """
     admin_grants = RoleGrant.objects.current(to_local_date(now)).filter(role="steward", login__is_active=True)
-    ending_admin_grants = admin_grants.filter(pk__in=going.values("pk"))
+    ending_admin_grants = admin_grants.filter(pk__in=ending_grants.values("pk"))
     if ending_admin_grants.exists() and not admin_grants.exclude(pk__in=ending_admin_grants.values("pk")).exists():
         raise LastSteward

@@ -50,14 +50,14 @@ def create_api_key(street: Place, *, name: str, scope: str, by: Viewer, now: dat
     return IssuedApiKey(api_key, token)
 
 
-def revoke_api_key(row: ApiKey, street: Place, *, by: Viewer, now: datetime) -> None:
+def revoke_api_key(api_key: ApiKey, street: Place, *, by: Viewer, now: datetime) -> None:
     """Revoke an API key from the next request on; data submitted with it stays."""
     require_permission_or_system(by, "access.manage", street.path)
     with open_access_register_transaction(street.path, by=by, now=now) as entries:
-        if ApiKey.objects.filter(pk=row.pk, revoked_at=None).update(revoked_at=now):
-            entries.add_entry("key.revoked", key=str(row.uuid))
+        if ApiKey.objects.filter(pk=api_key.pk, revoked_at=None).update(revoked_at=now):
+            entries.add_entry("key.revoked", key=str(api_key.uuid))
 
 
-def record_api_key_use(row: ApiKey, *, address: str, now: datetime) -> None:
+def record_api_key_use(api_key: ApiKey, *, address: str, now: datetime) -> None:
     """Count a request made with an API key, and store its time and network address."""
-    ApiKey.objects.filter(pk=row.pk).update(uses=F("uses") + 1, used_at=now, used_from=address[:45])
+    ApiKey.objects.filter(pk=api_key.pk).update(uses=F("uses") + 1, used_at=now, used_from=address[:45])

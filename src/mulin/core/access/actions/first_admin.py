@@ -49,6 +49,7 @@ def create_first_admin_login(macs: Sequence[str], *, name: str, username: str, p
     """
     with transaction.atomic():
         place = find_subdistrict()
+        # Deleting the row uses the link up; of two concurrent requests, only one finds a row to delete.
         if (
             place is None
             or not is_first_admin_link_valid(macs, now=now)

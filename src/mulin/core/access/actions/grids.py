@@ -27,10 +27,9 @@ LONGEST_NAME = 40
 
 def compute_grid_edit_fingerprint(grid: Grid) -> str:
     """Return a fingerprint of a grid and its places, used to detect concurrent edits."""
-    places = sorted(grid.links.values_list("place__path", flat=True))
-    return hashlib.sha256(canon.to_canonical_json([grid.name, grid.worker, grid.phone, places]).encode()).hexdigest()[
-        :16
-    ]
+    place_paths = sorted(grid.links.values_list("place__path", flat=True))
+    content = canon.to_canonical_json([grid.name, grid.worker, grid.phone, place_paths])
+    return hashlib.sha256(content.encode()).hexdigest()[:16]
 
 
 def _validate_and_save_grid(grid: Grid, name: str, places: Collection[Place], now: datetime) -> Grid:
@@ -77,9 +76,10 @@ def create_grid(
     require_permission_at(by, MANAGE, community.path)
     require(community.kind in COMMUNITIES, _("请选择具体的社区或村。"))
     with transaction.atomic():
-        earlier = idempotency.claim_form_token(key, now=now)
-        if earlier and (made := Grid.objects.filter(uuid=earlier).first()):
-            return made
+        earlier_uuid = idempotency.claim_form_token(key, now=now)
+        earlier_grid = Grid.objects.filter(uuid=earlier_uuid).first() if earlier_uuid else None
+        if earlier_grid:
+            return earlier_grid
 
         _lock_community(community)
         grid = Grid(

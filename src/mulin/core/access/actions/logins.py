@@ -69,8 +69,9 @@ def create_staff_login(
     require_permission_or_system(by, "access.manage", place.path)
     cleaned_username = clean_username(username)
     with open_access_register_transaction(place.path, by=by, now=now) as entries:
-        if (done := claim_form_token(key, now=now)) is not None:
-            return Login.objects.get(uuid=UUID(done))
+        earlier_uuid = claim_form_token(key, now=now)
+        if earlier_uuid is not None:
+            return Login.objects.get(uuid=UUID(earlier_uuid))
         if person is not None and Login.objects.filter(person=person).exists():
             raise BadLogin(_("该居民已有账号。"))
 
@@ -131,8 +132,9 @@ def create_unit_login(
     require_permission_or_system(by, "access.manage", group.place_path)
     cleaned_username = clean_username(username)
     with open_access_register_transaction(group.place_path, by=by, now=now) as entries:
-        if (done := claim_form_token(key, now=now)) is not None:
-            return Login.objects.get(uuid=UUID(done))
+        earlier_uuid = claim_form_token(key, now=now)
+        if earlier_uuid is not None:
+            return Login.objects.get(uuid=UUID(earlier_uuid))
 
         login = _validate_and_save_login(
             Login(

@@ -40,22 +40,19 @@ def sign_in_by_password(*, username: str, password: str, address: str, now: date
     TooManyTries
         The eleventh try in a quarter of an hour, also a right one.
     WrongPassword
-        Name, password or both do not fit, or the login is closed.
+        The name or the password is wrong, or the login is disabled.
     FirstPasswordExpired
-        It fits, but it was a first password and too old.
+        The password is correct, but it is an initial password that has expired.
 
     """
     normalized_name = Login.normalize_username(
         "".join(username.split()).casefold()
     )  # all spellings of a name share its tries
     address_bucket = f"password:{normalized_name}@{address}"
-    allowed = rate_limits.consume_rate_limit_attempt(address_bucket, limit=TRIES, window=WINDOW, now=now)
-    if not (
-        allowed
-        and rate_limits.consume_rate_limit_attempt(
-            f"password-anywhere:{normalized_name}", limit=TRIES_ANYWHERE, window=WINDOW, now=now
-        )
-    ):
+    if not rate_limits.consume_rate_limit_attempt(address_bucket, limit=TRIES, window=WINDOW, now=now):
+        raise TooManyTries
+    login_bucket = f"password-anywhere:{normalized_name}"
+    if not rate_limits.consume_rate_limit_attempt(login_bucket, limit=TRIES_ANYWHERE, window=WINDOW, now=now):
         raise TooManyTries
 
     login = authenticate(username=normalized_name, password=password[:LONGEST])

@@ -44,8 +44,9 @@ def grant_role(
         raise BadGrant(_("结束日期不能早于开始日期。"))
 
     with open_access_register_transaction(place.path, by=by, now=now) as entries:
-        if (done := claim_form_token(key, now=now)) is not None:
-            return RoleGrant.objects.get(uuid=UUID(done))
+        earlier_uuid = claim_form_token(key, now=now)
+        if earlier_uuid is not None:
+            return RoleGrant.objects.get(uuid=UUID(earlier_uuid))
         if not Login.objects.filter(pk=login.pk, is_active=True).exists():
             raise BadGrant(_("该账号已停用。"))
         if RoleGrant.objects.current(start).filter(login=login, role=role, place=place).exists():

@@ -26,7 +26,10 @@ def create_saved_view(*, name: str, path: str, query: str, by: Viewer) -> SavedV
     login = get_object_or_404(Login, uuid__in=parse_ref_uuids([by.ref], "login:"))
     if list_saved_views(by, path).exclude(name=name).count() >= MOST_VIEWS:
         raise Refusal(_("每个列表最多保存 %(n)s 个视图，请先删除不再使用的视图。") % {"n": MOST_VIEWS})
-    return SavedView.objects.update_or_create(login=login, path=path, name=name, defaults={"query": query})[0]
+    saved_view, _created = SavedView.objects.update_or_create(
+        login=login, path=path, name=name, defaults={"query": query}
+    )
+    return saved_view
 
 
 def delete_saved_view(*, uuid: UUID, path: str, by: Viewer) -> None:

@@ -34,7 +34,7 @@ def create_unit_sign_in_link(group: Group, *, by: Viewer, now: datetime, key: st
     Raises
     ------
     BadLogin
-        The group is no unit that answers, or has ended.
+        The group is not a unit that handles matters, or it has ended.
     """
     require_permission_or_system(by, "card.issue", group.place_path)
     if not group.answers or (group.ended_on is not None and group.ended_on < to_local_date(now)):

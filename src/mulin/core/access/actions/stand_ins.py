@@ -37,7 +37,7 @@ def appoint_stand_in(
     Raises
     ------
     BadGrant
-        Days that cannot be, a role that is not handed over, or somebody who has it anyway.
+        The dates are invalid, the role cannot be lent, or the colleague already has it.
     """
     _require_role_holder_or_admin(grant, by)
     today = to_local_date(now)

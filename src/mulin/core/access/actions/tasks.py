@@ -25,15 +25,20 @@ def _get_login(ref: str) -> Login:
 
 def _find_shared_tasks(tokens: Collection[str], viewer: Viewer, now: datetime) -> list[tasks.Task]:
     """Return those of the named tasks that are still in the viewer's list and open to any colleague."""
-    wanted = {tuple(token.partition(" ")[::2]) for token in tokens}
-    if not viewer.grants or not all(kind for kind, _key in wanted):
+    requested_tasks: set[tuple[str, str]] = set()
+    for token in tokens:
+        kind, _space, task_key = token.partition(" ")
+        requested_tasks.add((kind, task_key))
+
+    kinds = {kind for kind, _key in requested_tasks}
+    if not viewer.grants or not all(kinds):
         raise Http404
 
     return [
         task
-        for kind in {kind for kind, _key in wanted}
+        for kind in kinds
         for task in tasks.list_open_tasks(viewer, now=now, only=kind)
-        if (kind, task.key) in wanted and task.kind.whose == "anyone"
+        if (kind, task.key) in requested_tasks and task.kind.whose == "anyone"
     ]
 
 

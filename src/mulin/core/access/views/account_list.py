@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from django.db.models import QuerySet
 from django.db.models.functions import Coalesce
 from django.http import HttpResponse
@@ -58,8 +60,9 @@ def _list_managed_units(viewer: Viewer) -> QuerySet[Group]:
 
 
 def _describe_roles(login: Login) -> Cell:
-    if held := describe_login_roles(login):
-        return Cell(_("、").join(held))
+    role_descriptions = describe_login_roles(login)
+    if role_descriptions:
+        return Cell(_("、").join(role_descriptions))
     return Cell(_("暂无角色") if login.kind == Login.Kind.STAFF else login.get_kind_display(), style="soft")
 
 
@@ -122,11 +125,11 @@ def list_accounts(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def render_initial_password_printout(request: Request, login: Login, first: str) -> HttpResponse:
+def render_initial_password_printout(request: Request, login: Login, password: str) -> HttpResponse:
     """Render the printable slip with an initial password, which is shown only this once."""
     disclosure = Disclosure([login.uuid], "login", gettext_noop("打印第一次的密码"))
     return render_printout(
-        request, "access/first_password.html", {"login": login, "first": first}, discloses=disclosure
+        request, "access/first_password.html", {"login": login, "first": password}, discloses=disclosure
     )
 
 
@@ -136,14 +139,20 @@ def create_account(request: Request, kind: str) -> HttpResponse:
     """Create a staff or unit account, and respond with its initial password."""
     viewer = request.viewer
     is_staff = kind == "staff"
+
+    def build_form(*args: Any) -> StaffLoginForm | UnitLoginForm:
+        if is_staff:
+            return StaffLoginForm(*args, places=list_managed_places(viewer))
+        return UnitLoginForm(*args, groups=_list_managed_units(viewer))
+
+    def create_and_print(form: StaffLoginForm | UnitLoginForm) -> HttpResponse:
+        login, password = _create_login_from_form(form, viewer)
+        return render_initial_password_printout(request, login, password)
+
     action = Action(
         _("新增工作人员") if is_staff else _("新增单位账号"),
-        lambda form: render_initial_password_printout(request, *_create_login_from_form(form, viewer)),
-        lambda *sent: (
-            StaffLoginForm(*sent, places=list_managed_places(viewer))
-            if is_staff
-            else UnitLoginForm(*sent, groups=_list_managed_units(viewer))
-        ),
+        create_and_print,
+        build_form,
         note=_("初始密码仅在开通后显示一次，请打印并当面交给本人。"),
         button=_("开通"),
         success="",

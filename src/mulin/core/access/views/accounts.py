@@ -65,10 +65,11 @@ def _has_second_factor(login: Login) -> bool:
 
 def _build_account_context(login: Login) -> dict[str, Any]:
     grants = list(RoleGrant.objects.filter(login=login).select_related("place").order_by("-pk")[:GRANTS_SHOWN])
+    history = sorted(_list_account_history(login, grants), key=lambda event: str(event.at))
     return {
         "login": login,
         "roles": [(grant, get_role_name(grant.role)) for grant in grants if grant.ended_at is None],
-        "history": sorted(_list_account_history(login, grants), key=lambda item: str(item.at))[::-1],
+        "history": history[::-1],
         "has_phone": _has_second_factor(login),
         "has_card": login.person is not None and Card.objects.filter(person=login.person, revoked_at=None).exists(),
     }
@@ -98,6 +99,10 @@ def _build_account_actions(request: Request, login: Login) -> dict[str, Action]:
         person = resolve_person_field(form, "resident", by) if form.cleaned_data["resident"] else None
         actions.link_login_to_resident(login, person=person, by=by, now=now)
 
+    def reset_and_print_password(form: IdempotentForm) -> HttpResponse:
+        password = actions.issue_initial_password(login, by=by, now=now, **form.cleaned_data)
+        return render_initial_password_printout(request, login, password)
+
     return {
         "grant": Action(
             _("授予角色"),
@@ -118,9 +123,7 @@ def _build_account_actions(request: Request, login: Login) -> dict[str, Action]:
         ),
         "password": Action(
             _("重置密码"),
-            lambda form: render_initial_password_printout(
-                request, login, str(bind_account_action(actions.issue_initial_password)(form))
-            ),
+            reset_and_print_password,
             IdempotentForm,
             offered=login.kind != Login.Kind.RESIDENT,
             note=_("当前密码将立即失效，且无法撤销。本人须凭新打印的初始密码登录。"),
@@ -173,9 +176,9 @@ def post_account_action(request: Request, login: UUID, what: str) -> HttpRespons
     if what == "password" and not IdempotentForm(request.POST).is_valid():
         raise Http404
 
-    return serve_action(
-        request, _build_account_detail_page(account), _build_account_actions(request, account)[what], what
-    )
+    record = _build_account_detail_page(account)
+    action = _build_account_actions(request, account)[what]
+    return serve_action(request, record, action, what)
 
 
 @declare_page_access(verb="access.manage", post=True)

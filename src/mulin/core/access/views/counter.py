@@ -111,13 +111,9 @@ def revoke_or_unlock_card(request: Request, card: UUID, what: str) -> HttpRespon
             success=_("邻里卡已解锁，可再尝试五次。"),
         )
 
-    return serve_action(
-        request,
-        replace(
-            build_person_action_page_header(issued_card.person), number=tokens.format_code_in_groups(issued_card.number)
-        ),
-        action,
-    )
+    card_number = tokens.format_code_in_groups(issued_card.number)
+    subject = replace(build_person_action_page_header(issued_card.person), number=card_number)
+    return serve_action(request, subject, action)
 
 
 @declare_page_access(verb="card.issue", post=True)
@@ -146,6 +142,5 @@ def issue_unit_sign_in_link(request: Request, group: UUID) -> HttpResponse:
     subject = ActionSubject(
         title=unit.title, url=reverse("group", args=[group]), parent=Link(_("单位与组织"), reverse("groups"))
     )
-    return serve_action(
-        request, subject, Action(_("生成登录链接"), create_link_from_form, IdempotentForm, note=note, success="")
-    )
+    action = Action(_("生成登录链接"), create_link_from_form, IdempotentForm, note=note, success="")
+    return serve_action(request, subject, action)

@@ -145,13 +145,10 @@ def add_data_request(request: Request, uuid: UUID) -> HttpResponse:
         Kind.ERASURE: _("登记后将列出要删除和保留的资料，请向本人宣读后再删除。"),
     }
 
-    delegates = [
-        (str(delegate.uuid), delegate.name)
-        for delegate in queries.list_delegates(person, RIGHTS, on=to_local_date(now))
-    ]
-    form_factory = partial(
-        CorrectionRequestForm if kind == Kind.CORRECTION else DataRequestForm, kind=kind, delegates=delegates
-    )
+    delegates = queries.list_delegates(person, RIGHTS, on=to_local_date(now))
+    delegate_choices = [(str(delegate.uuid), delegate.name) for delegate in delegates]
+    form_class = CorrectionRequestForm if kind == Kind.CORRECTION else DataRequestForm
+    form_factory = partial(form_class, kind=kind, delegates=delegate_choices)
     action = Action(
         get_data_request_labels()[kind],
         create_request_from_form,
@@ -204,16 +201,9 @@ def _list_data_request_history(data_request: DataRequest) -> list[TimelineItem]:
 
     reason = data_request.reason.text if data_request.reason else ""
     icon = "x" if data_request.state == State.REFUSED else "check"
-    return [
-        TimelineItem(
-            data_request.answered_at,
-            data_request.status,
-            actor_names.get(data_request.answered_by, ""),
-            reason,
-            icon=icon,
-        ),
-        asked_item,
-    ]
+    answerer = actor_names.get(data_request.answered_by, "")
+    answered_item = TimelineItem(data_request.answered_at, data_request.status, answerer, reason, icon=icon)
+    return [answered_item, asked_item]
 
 
 def _build_data_request_detail_page(data_request: DataRequest, viewer: Viewer, now: datetime) -> Record:
@@ -250,6 +240,11 @@ def _build_data_request_actions(data_request: DataRequest, viewer: Viewer, now: 
     is_open = data_request.state == State.OPEN and data_request.person is not None
     correction = Correction.from_request(data_request)
     is_manual_correction = correction is not None and correction.field == "other"
+    if is_manual_correction:
+        correction_note = _("请先在对应页面修改该项内容，再回到本页确认。")
+    else:
+        correction_note = _("请先核对证件。确认后立即更正，更正前后的内容均密封留存。")
+
     request_actions = {
         "give": Action(
             _("交付副本"),
@@ -262,9 +257,7 @@ def _build_data_request_actions(data_request: DataRequest, viewer: Viewer, now: 
             _("更正资料"),
             lambda _form: actions.grant_correction_request(request=data_request, by=viewer, now=now),
             offered=is_open and data_request.kind == Kind.CORRECTION,
-            note=_("请先在对应页面修改该项内容，再回到本页确认。")
-            if is_manual_correction
-            else _("请先核对证件。确认后立即更正，更正前后的内容均密封留存。"),
+            note=correction_note,
             success=_("已更正，可打印答复交给本人。"),
         ),
         "refuse": Action(
@@ -301,20 +294,15 @@ def _list_answer_document_links(data_request: DataRequest, viewer: Viewer, now: 
             Link(_("下载数据文件"), reverse("access:copy_json", args=[data_request.uuid]), "download"),
         ]
 
-    return (
-        [Link(_("打印答复"), reverse("access:answer_pdf", args=[data_request.uuid]), "printer")]
-        if _has_answer_letter(data_request)
-        else []
-    )
+    if _has_answer_letter(data_request):
+        return [Link(_("打印答复"), reverse("access:answer_pdf", args=[data_request.uuid]), "printer")]
+    return []
 
 
 def _has_answer_letter(data_request: DataRequest) -> bool:
-    forgotten = data_request.reason is not None and not data_request.reason.text
-    return not (
-        data_request.state == State.OPEN
-        or forgotten
-        or (data_request.kind == Kind.COPY and data_request.state == State.DONE)
-    )
+    is_reason_erased = data_request.reason is not None and not data_request.reason.text
+    is_granted_copy = data_request.kind == Kind.COPY and data_request.state == State.DONE
+    return not (data_request.state == State.OPEN or is_reason_erased or is_granted_copy)
 
 
 @declare_page_access(verb="people.edit", post=True)
@@ -329,13 +317,8 @@ def show_data_request(request: Request, uuid: UUID) -> HttpResponse:
     granting_action = {Kind.COPY: "give", Kind.CORRECTION: "correct", Kind.ERASURE: "erase"}[Kind(data_request.kind)]
     record = _build_data_request_detail_page(data_request, viewer, now)
     request_actions = _build_data_request_actions(data_request, viewer, now)
-    return serve_record(
-        request,
-        record,
-        request_actions,
-        next_step=document_links[0] if document_links else granting_action,
-        links=document_links,
-    )
+    next_step = document_links[0] if document_links else granting_action
+    return serve_record(request, record, request_actions, next_step=next_step, links=document_links)
 
 
 @declare_page_access(verb="people.edit", post=True)

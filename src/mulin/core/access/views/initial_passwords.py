@@ -40,22 +40,17 @@ def print_initial_passwords(request: Request) -> HttpResponse:
     printed_logins = [login for login in logins if login.first_until]
 
     if request.method != "POST":
-        places = [
-            (name, list(workplace_logins))
-            for name, workplace_logins in groupby(
-                sorted(printed_logins, key=get_workplace_name), key=get_workplace_name
-            )
-        ]
+        by_workplace = groupby(sorted(printed_logins, key=get_workplace_name), key=get_workplace_name)
+        places = [(name, list(workplace_logins)) for name, workplace_logins in by_workplace]
         context = {"new": unprinted_logins, "places": places, "form": form, "at_once": actions.BATCH_SIZE, "now": now}
         context["again"] = IdempotentForm(auto_id="again-%s")
         return render(request, "access/slips.html", context)
 
     reprint_workplace = request.POST.get("again")
-    logins_to_print = (
-        [login for login in printed_logins if get_workplace_name(login) == reprint_workplace]
-        if reprint_workplace
-        else unprinted_logins
-    )
+    if reprint_workplace:
+        logins_to_print = [login for login in printed_logins if get_workplace_name(login) == reprint_workplace]
+    else:
+        logins_to_print = unprinted_logins
 
     with refusal_as_message(request):
         if form.is_valid() and logins_to_print:
@@ -80,9 +75,8 @@ def print_initial_passwords(request: Request) -> HttpResponse:
 
 
 def _build_password_printout_context(request: Request, login: Login, password: str) -> dict[str, object]:
-    sign_in_url = request.build_absolute_uri(
-        reverse("access:unit" if login.kind == Login.Kind.UNIT else "access:staff")
-    )
+    url_name = "access:unit" if login.kind == Login.Kind.UNIT else "access:staff"
+    sign_in_url = request.build_absolute_uri(reverse(url_name))
     return {
         "login": login,
         "first": password,

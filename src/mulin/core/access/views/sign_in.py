@@ -78,7 +78,8 @@ def complete_sign_in(
 ) -> HttpResponse:
     """Start the session and redirect to the requested page if it is local, or else the landing page."""
     sessions.start_session(request, login, how=how, factor=factor)
-    return redirect(pending_sign_in.clean_redirect_url(request, onward) or pending_sign_in.get_landing_url(login))
+    local_url = pending_sign_in.clean_redirect_url(request, onward)
+    return redirect(local_url or pending_sign_in.get_landing_url(login))
 
 
 @declare_page_access(everybody=True, post=True)

@@ -49,13 +49,12 @@ def _list_roles_lendable_to_stand_in(viewer: Viewer) -> QuerySet[RoleGrant]:
 
 def _list_colleagues(viewer: Viewer) -> QuerySet[Login]:
     """Return the staff of the viewer's sub-district, those of the same place first."""
-    root = f"{viewer.grants[0].path.partition('/')[0]}/"
+    own_path = viewer.grants[0].path
+    root = f"{own_path.partition('/')[0]}/"
     working_logins = RoleGrant.objects.filter(place__path__startswith=root, ended_at=None).values("login")
     colleagues = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True, pk__in=working_logins)
 
-    grants_at_same_place = RoleGrant.objects.filter(
-        login=OuterRef("pk"), place__path=viewer.grants[0].path, ended_at=None
-    )
+    grants_at_same_place = RoleGrant.objects.filter(login=OuterRef("pk"), place__path=own_path, ended_at=None)
     colleagues = colleagues.exclude(uuid=viewer.ref.removeprefix("login:")).annotate(here=Exists(grants_at_same_place))
     return colleagues.order_by("-here", "place__path", "display_name")
 
@@ -165,7 +164,8 @@ def list_stand_ins(request: Request) -> HttpResponse:
 def end_stand_in_early(request: Request, grant: UUID) -> HttpResponse:
     """End the lent role or the absence with this uuid before its last day; the called action checks the permission."""
     lent_roles = RoleGrant.objects.select_related("place", "login", "stands_for__login", "stands_for__place")
-    if lent_role := lent_roles.filter(uuid=grant).first():
+    lent_role = lent_roles.filter(uuid=grant).first()
+    if lent_role:
         actions.end_stand_in(grant=lent_role, by=request.viewer, now=timezone.now())
     else:
         end_absence(absence=get_object_or_404(Absence, uuid=grant), by=request.viewer, now=timezone.now())

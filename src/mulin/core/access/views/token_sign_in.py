@@ -42,7 +42,8 @@ def _move_token_to_session(request: Request, session_key: str, purpose: str, url
         request.session[session_key] = tokens.compute_macs_for_all_keys(purpose, token)
 
     next_url = pending_sign_in.clean_redirect_url(request, request.GET.get("next", ""))
-    return redirect(reverse(url_name) + (f"?{urlencode({'next': next_url})}" if next_url else ""))
+    query_string = f"?{urlencode({'next': next_url})}" if next_url else ""
+    return redirect(reverse(url_name) + query_string)
 
 
 @declare_page_access(everybody=True, post=True)
@@ -50,8 +51,9 @@ def _move_token_to_session(request: Request, session_key: str, purpose: str, url
 @never_cache
 def sign_in_with_card(request: Request) -> HttpResponse:
     """Show and process the sign-in form for a scanned or typed neighbour card and its PIN."""
-    if (cleaned := _move_token_to_session(request, CARD, "card", "access:card")) is not None:
-        return cleaned
+    clean_url_redirect = _move_token_to_session(request, CARD, "card", "access:card")
+    if clean_url_redirect is not None:
+        return clean_url_redirect
 
     macs = request.session.get(CARD)
     form = CardSignInForm(request.POST or None, read=bool(macs), initial={"next": request.GET.get("next", "")})
@@ -70,7 +72,7 @@ def sign_in_with_card(request: Request) -> HttpResponse:
             # Only wrong attempts count: everybody at a service centre shares one IP address.
             rate_limits.refund_rate_limit_attempt(bucket)
             response = complete_sign_in(request, login, how=sessions.CARD, onward=cleaned_data["next"])
-            request.session[sessions.CARD_SHOWN] = card and str(card.uuid)
+            request.session[sessions.CARD_SHOWN] = str(card.uuid) if card else None
             return response
 
     return render(request, "access/card.html", {"form": form, "read": bool(macs)}, status=get_form_status_code(request))
@@ -80,8 +82,9 @@ def sign_in_with_card(request: Request) -> HttpResponse:
 @never_cache
 def sign_in_with_link(request: Request) -> HttpResponse:
     """Sign in with a one-time link; only the POST uses it up, so a link preview does no harm."""
-    if (cleaned := _move_token_to_session(request, LINK, "link", "access:link")) is not None:
-        return cleaned
+    clean_url_redirect = _move_token_to_session(request, LINK, "link", "access:link")
+    if clean_url_redirect is not None:
+        return clean_url_redirect
 
     macs = request.session.get(LINK)
     link = queries.find_sign_in_link_by_hmacs(macs) if macs else None

@@ -108,6 +108,7 @@ def _build_import_context(source: Import, request: Request) -> dict[str, Any]:
     now = timezone.now()
     problems = _list_rejected_row_problems(source, viewer)
     actor_names = get_public_actor_names([source.by, source.undone_by])
+    next_step_links = (find_link(viewer) for find_link in _next_steps.values())
     return {
         "import": source,
         "kind": IMPORT_TYPES[source.kind],
@@ -117,7 +118,7 @@ def _build_import_context(source: Import, request: Request) -> dict[str, Any]:
         "page": Paginator(problems, PAGE_SIZE).get_page(request.GET.get("page")),
         "undoable": _is_undoable(source),
         "workbook": source.sheet and workbooks.find_unfinished_workbook(source.sha256, by=viewer, now=now),
-        "next_steps": [link for find_link in _next_steps.values() if (link := find_link(viewer))],
+        "next_steps": [link for link in next_step_links if link],
         "days": undo_values.get_undo_period_days(now),
         "stays": list(undoing.list_unreverted_rows(source)) if source.state == Import.State.PARTLY else [],
     }
@@ -155,7 +156,9 @@ def show_import(request: Request, uuid: UUID) -> HttpResponse:
 
 def _list_rejected_row_problems(source: Import, viewer: Viewer) -> list[RowProblem]:
     """Return an import's problems, to its uploader only and while the uploaded file is still kept."""
-    if source.upload is None or staging.find_staged_upload(source.upload, owner=viewer.ref, now=timezone.now()) is None:
+    if source.upload is None:
+        return []
+    if staging.find_staged_upload(source.upload, owner=viewer.ref, now=timezone.now()) is None:
         return []
     return staging.load_upload_problems(str(source.upload))
 

@@ -70,14 +70,12 @@ def preview_upload(request: Request, uuid: UUID) -> HttpResponse:
     except WhichSheet as error:
         return _choose_worksheets_to_import(request, upload, kind, error.names)
 
-    if (
-        kind.points
-        and not upload.coordinates
-        and (told := detect_coordinate_system(sheet.head) or rejected_rows.find_embedded_coordinate_system(sheet))
-    ):
-        upload = replace(upload, coordinates=told)
-        kind = with_coordinate_system(kind, told)
-        staging.save_upload_metadata(upload)
+    if kind.points and not upload.coordinates:
+        coordinates = detect_coordinate_system(sheet.head) or rejected_rows.find_embedded_coordinate_system(sheet)
+        if coordinates:
+            upload = replace(upload, coordinates=coordinates)
+            kind = with_coordinate_system(kind, coordinates)
+            staging.save_upload_metadata(upload)
 
     return _preview_or_import_worksheet(request, upload, kind, sheet)
 
@@ -93,9 +91,8 @@ def _choose_worksheets_to_import(
         next_sheet = next(iter(upload.waiting), None)
 
     if next_sheet in upload.waiting:
-        return redirect(
-            "imports:staged", workbooks.stage_queued_worksheet_as_upload(upload, next_sheet, now=timezone.now()).uuid
-        )
+        sheet_upload = workbooks.stage_queued_worksheet_as_upload(upload, next_sheet, now=timezone.now())
+        return redirect("imports:staged", sheet_upload.uuid)
 
     barred_names = [choice.name for choice in sheet_choices if not choice.allowed]
     context = {
@@ -112,9 +109,8 @@ def _preview_or_import_worksheet(
     request: Request, upload: staging.StagedUpload, kind: ImportType, sheet: Sheet
 ) -> HttpResponse:
     """Render the parsed list, or store it if the posted form leaves no question open."""
-    last_choices = remembered_choices.load_remembered_choices(
-        kind.code, sheet.head, request.viewer
-    ).with_returned_columns(sheet)
+    last_choices = remembered_choices.load_remembered_choices(kind.code, sheet.head, request.viewer)
+    last_choices = last_choices.with_returned_columns(sheet)
     form = _build_mapping_form(request, upload, kind, sheet, last_choices)
     draft = _apply_posted_answers(request, upload, sheet, form, last_choices) if form.is_valid() else None
 
@@ -136,16 +132,11 @@ def _preview_or_import_worksheet(
         plan = _build_preview_plan(kind, draft)
 
     context = {"upload": upload, "kind": kind, "form": form, "plan": plan, "draft": draft}
-    context |= _build_preview_context(
-        request, upload, kind, draft.sheet if draft else sheet, draft.mapped if draft else {}
-    )
+    shown_sheet = draft.sheet if draft else sheet
+    context |= _build_preview_context(request, upload, kind, shown_sheet, draft.mapped if draft else {})
     if draft and plan:
         context |= {"questions": QuestionsForm(draft), "unused": draft.unread_columns, "checked": plan.rows}
-        context["column_offers"] = [
-            (heading, url)
-            for heading in draft.unread_columns[:MOST_COLUMN_OFFERS]
-            if (url := kind.offer_column(heading, request.viewer, request.path))
-        ]
+        context["column_offers"] = _list_column_offers(request, kind, draft)
         context["readings"] = build_parsed_preview(kind.code, draft, plan)
 
     context["doubts"] = [] if form.chosen else _list_fields_with_ambiguous_columns(kind, sheet, last_choices)
@@ -156,6 +147,16 @@ def _preview_or_import_worksheet(
     context["remembered"] = not form.chosen and bool(last_choices.columns)
     context |= _paginate_problems(request, plan.problems if plan else staging.load_upload_problems(upload.uuid))
     return render(request, "imports/staged.html", context, status=get_form_status_code(request))
+
+
+def _list_column_offers(request: Request, kind: ImportType, draft: ImportDraft) -> list[tuple[str, str]]:
+    """Return the heading and URL of each unread column for which the import type offers a link."""
+    offers = []
+    for heading in draft.unread_columns[:MOST_COLUMN_OFFERS]:
+        url = kind.offer_column(heading, request.viewer, request.path)
+        if url:
+            offers.append((heading, url))
+    return offers
 
 
 def _save_choices_with_upload(upload: staging.StagedUpload, sheet: Sheet, draft: ImportDraft) -> None:
@@ -204,28 +205,33 @@ def _apply_posted_answers(
     draft = prepare_draft(given=answers)
 
     while True:  # an answer may bring up another question, which the same form may answer
-        questions = [one.question for one in draft.asked.values()]
-        posted = {
-            one.key: value for one in questions if (value := one.find_choice(request.POST.get(one.field_name, "")))
-        }
-        if posted.items() <= answers.items():
+        posted_answers = {}
+        for asked_question in draft.asked.values():
+            question = asked_question.question
+            choice = question.find_choice(request.POST.get(question.field_name, ""))
+            if choice:
+                posted_answers[question.key] = choice
+        if posted_answers.items() <= answers.items():
             return draft
 
-        answers = answers | posted
+        answers = answers | posted_answers
         staging.save_upload_metadata(replace(upload, answers=answers))
         draft = prepare_draft(given=answers)
 
 
 def _needs_preview_again(request: Request, draft: ImportDraft) -> bool:
     """Return whether to show the preview again, so that only what the user has seen and confirmed is stored."""
-    pressed = request.POST.get("do", "")
-    if pressed == "store" and any(one.origin is AnswerOrigin.DEFAULT for one in draft.asked.values()):
+    button = request.POST.get("do", "")
+    if button != "store":
+        return button == "check"
+
+    if any(question.origin is AnswerOrigin.DEFAULT for question in draft.asked.values()):
         messages.warning(request, _("还有问题待确认，尚未导入。"))
-    elif pressed == "store" and request.POST.get("shown") != draft.fingerprint:
+        return True
+    if request.POST.get("shown") != draft.fingerprint:
         messages.warning(request, _("选项已更改，尚未导入。请核对新的预览后再导入。"))
-    else:
-        return pressed == "check"
-    return True
+        return True
+    return False
 
 
 def _build_mapping_form(
@@ -235,20 +241,27 @@ def _build_mapping_form(
     sheet: Sheet,
     last_choices: remembered_choices.RememberedChoices,
 ) -> ColumnMappingForm:
-    own = list_communities().filter(request.viewer.build_scope_filter(kind.verb, "path"))
-    given: Any = request.POST if request.method == "POST" else request.GET if request.GET.get("mapped") else None
-    if given is None:
-        given = ColumnMappingForm.build_form_data(kind.fields, last_choices.choose_columns(kind.fields, sheet.head))
-        given["whose"] = workbooks.choose_default_community(upload, list(own.values_list("code", flat=True)))
-    return ColumnMappingForm(given, wanted=kind.fields, head=sheet.head, communities=own)
+    communities = list_communities().filter(request.viewer.build_scope_filter(kind.verb, "path"))
+
+    form_data: Any
+    if request.method == "POST":
+        form_data = request.POST
+    elif request.GET.get("mapped"):
+        form_data = request.GET
+    else:
+        columns = last_choices.choose_columns(kind.fields, sheet.head)
+        form_data = ColumnMappingForm.build_form_data(kind.fields, columns)
+        community_codes = list(communities.values_list("code", flat=True))
+        form_data["whose"] = workbooks.choose_default_community(upload, community_codes)
+
+    return ColumnMappingForm(form_data, wanted=kind.fields, head=sheet.head, communities=communities)
 
 
 def _build_preview_plan(kind: ImportType, draft: ImportDraft) -> ImportPlan:
     """Validate a list for the preview; only the first rows of a long one, unless it has quantities to total."""
     importer = kind.make(by=draft.by, now=timezone.now(), community=draft.community)
-    return importer.check(
-        draft.sheet if kind.previews_all_rows else draft.sheet.slice_rows(0, MAX_INLINE_ROWS), draft.mapped
-    )
+    sheet = draft.sheet if kind.previews_all_rows else draft.sheet.slice_rows(0, MAX_INLINE_ROWS)
+    return importer.check(sheet, draft.mapped)
 
 
 def _build_preview_context(
@@ -270,17 +283,16 @@ def _build_preview_context(
 
 def _build_map_previews(request: Request, sheet: Sheet, mapped: Mapped) -> list[tuple[CoordinateSystem, str]]:
     """Link to a map of the list's first point under each coordinate system, if a base map is available."""
-    where = locate_point_per_coordinate_system(sheet, mapped)
-    drawn = request.viewer.can_somewhere(MAP_EDIT_PERMISSION) and load_walking_map(timezone.now()) is not None
-    return [
-        (
-            source,
-            f"{reverse('nearby:map')}?{urlencode({'at': at, 'half': MAP_RADIUS_METRES, 'points': at})}"
-            if drawn
-            else "",
-        )
-        for source, at in where.items()
-    ]
+    points = locate_point_per_coordinate_system(sheet, mapped)
+    has_map = request.viewer.can_somewhere(MAP_EDIT_PERMISSION) and load_walking_map(timezone.now()) is not None
+    if not has_map:
+        return [(source, "") for source in points]
+
+    previews = []
+    for source, point in points.items():
+        query = urlencode({"at": point, "half": MAP_RADIUS_METRES, "points": point})
+        previews.append((source, f"{reverse('nearby:map')}?{query}"))
+    return previews
 
 
 def _list_fields_with_ambiguous_columns(

@@ -57,15 +57,16 @@ def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
         else:
             return _stage_upload_and_redirect(request, kind, data, file.name)
 
+    offered_kinds = [
+        other_kind
+        for other_kind in list_import_types()
+        if may_open_url(reverse(f"imports:{other_kind.code}"), viewer)
+        and get_feature_switches().is_enabled_for(f"imports:{other_kind.code}", viewer)
+    ]
     context = {
         "form": form,
         "kind": kind,
-        "kinds": [
-            other
-            for other in list_import_types()
-            if may_open_url(reverse(f"imports:{other.code}"), viewer)
-            and get_feature_switches().is_enabled_for(f"imports:{other.code}", viewer)
-        ],
+        "kinds": offered_kinds,
         "template_url": _get_template_url(kind),
         "columns": hints.list_column_hints(kind),
         "roles": [] if may_import else [str(role.name) for role in ROLES.values() if kind.verb in role.verbs],
@@ -74,11 +75,8 @@ def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
 
 
 def _stage_upload_and_redirect(request: Request, kind: ImportType, data: bytes, name: str | None) -> HttpResponse:
-    owner = request.viewer.ref
-    now = timezone.now()
-    return redirect(
-        "imports:staged", staging.stage_upload(data, kind=kind.code, owner=owner, name=name or "", now=now).uuid
-    )
+    upload = staging.stage_upload(data, kind=kind.code, owner=request.viewer.ref, name=name or "", now=timezone.now())
+    return redirect("imports:staged", upload.uuid)
 
 
 def _get_template_url(kind: ImportType) -> str:

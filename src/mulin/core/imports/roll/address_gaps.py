@@ -65,11 +65,10 @@ def _list_address_like_columns(draft: ImportDraft) -> list[int]:
         if heading not in unread_headings or (core_heading and core_heading.word == "户籍地址"):
             continue
 
-        texts = [text for line in draft.sheet.lines[:SAMPLED_ROWS] if (text := line.cells[column].text)]
-        is_named_so = _PLACE_HEADING.search(normalize_heading(heading)) and re.search(r"\d", "".join(texts))
-        if (is_named_so and not (core_heading and core_heading.word == "电话")) or any(
-            map(_PLACE_TEXT.fullmatch, texts)
-        ):
+        texts = [line.cells[column].text for line in draft.sheet.lines[:SAMPLED_ROWS] if line.cells[column].text]
+        has_address_heading = _PLACE_HEADING.search(normalize_heading(heading)) and re.search(r"\d", "".join(texts))
+        is_phone_column = core_heading and core_heading.word == "电话"
+        if (has_address_heading and not is_phone_column) or any(map(_PLACE_TEXT.fullmatch, texts)):
             columns.append(column)
     return columns
 
@@ -106,7 +105,8 @@ def _ask_for_door_column(draft: ImportDraft) -> None:
 
 
 def _ask_for_building_column(draft: ImportDraft) -> None:
-    if columns := _list_address_like_columns(draft):
+    columns = _list_address_like_columns(draft)
+    if columns:
         text = _("名单中有单元或房号，但未识别到楼栋列，请选择楼栋所在的列。")
         question = ImportQuestion("", text, ((NONE, _("都不是")),))
         ask_to_choose_column(draft, draft.get_field("building"), columns, question)

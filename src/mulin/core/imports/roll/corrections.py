@@ -81,4 +81,5 @@ class NewerCorrections:
 
 
 def _join_first_names(names: Sequence[str]) -> str:
-    return _("、").join(names[:MOST_NAMED]) + "…" * (len(names) > MOST_NAMED)
+    ellipsis = "…" if len(names) > MOST_NAMED else ""
+    return _("、").join(names[:MOST_NAMED]) + ellipsis

@@ -50,18 +50,24 @@ def _parse_door_use(text: str) -> str:
 
 def _read_use_column(draft: ImportDraft, column: int) -> None:
     words = [word for word in list_distinct_values(draft, column) if word.lower() not in EMPTY_WORDS]
-    uses = {word: use for word in words if (use := _parse_door_use(word))}
+    parsed_uses = {word: _parse_door_use(word) for word in words}
+    uses = {word: use for word, use in parsed_uses.items() if use}
+    unknown_words = [word for word in words if word not in uses]
     choices = [(choice.code, str(choice.label)) for choice in DOOR_USE.choices]
-    uses |= ask_about_unknown_values(draft, column, [word for word in words if word not in uses], choices)
+    uses |= ask_about_unknown_values(draft, column, unknown_words, choices)
 
     lines_by_door = defaultdict(list)
     for line in draft.sheet.lines:
         lines_by_door[read_address_texts(draft, line)].append(line)
     for lines in lines_by_door.values():
-        stated = [uses[line.cells[column].text] for line in lines if line.cells[column].text in uses]
+        stated_uses = [uses[line.cells[column].text] for line in lines if line.cells[column].text in uses]
+        if not stated_uses:
+            continue
+
         # Where an owner's row says 自住 and a tenant's 租住, part of the flat is let.
-        for line in lines if stated else ():
-            draft.set_text(line.number, USE, DoorUse.LET.value if DoorUse.LET in stated else stated[0])
+        door_use = DoorUse.LET.value if DoorUse.LET in stated_uses else stated_uses[0]
+        for line in lines:
+            draft.set_text(line.number, USE, door_use)
 
     labels = {word: DOOR_USE.describe(use) for word, use in uses.items()}
     draft.add_preview_column(column, str(DOOR_USE.label), lambda text: labels.get(text, ""))
@@ -82,9 +88,9 @@ def _read_phone_column(draft: ImportDraft, column: int) -> dict[str, str]:
 
 
 def _read_owner_columns(draft: ImportDraft, finder: FactColumnFinder, column: int) -> None:
-    phone_columns = finder.claim_columns_named(OWNER_PHONE_HEADINGS) or finder.claim_column_beside(
-        column, vocabulary.PHONE
-    )
+    phone_columns = finder.claim_columns_named(OWNER_PHONE_HEADINGS)
+    if not phone_columns:
+        phone_columns = finder.claim_column_beside(column, vocabulary.PHONE)
     phones = _read_phone_column(draft, phone_columns[0]) if phone_columns else {}
 
     words = [word for word in list_distinct_values(draft, column) if word.lower() not in _NO_OWNER]
@@ -94,13 +100,15 @@ def _read_owner_columns(draft: ImportDraft, finder: FactColumnFinder, column: in
     ask_about_dropped_values(draft, column, unreadable_words)
 
     for line in draft.sheet.lines:
-        if owner := owners.get(line.cells[column].text):
+        owner = owners.get(line.cells[column].text)
+        if owner:
             name, phone = owner
             listed_phone = phones.get(line.cells[phone_columns[0]].text, "") if phone_columns else ""
             draft.set_text(line.number, OWNER, name)
             draft.set_text(line.number, OWNER_PHONE, listed_phone or phone)
 
-    draft.add_preview_column(column, str(OWNER_NAME.label), lambda text: owners.get(text, ("",))[0])
+    owner_names = {word: owner_name for word, (owner_name, _phone) in owners.items()}
+    draft.add_preview_column(column, str(OWNER_NAME.label), lambda text: owner_names.get(text, ""))
 
 
 def _may_be_owner_name(text: str) -> bool:
@@ -127,8 +135,9 @@ def read_rows_of_empty_flats(draft: ImportDraft) -> None:
     count = 0
     for line in draft.sheet.lines:
         name = draft.get_row_text(line, "name")
-        named_use = _parse_door_use(name) if name in _WORDS_FOR_NOBODY else ""
-        use = named_use or (draft.get_row_text(line, USE) if name.lower() in EMPTY_WORDS | {""} else "")
+        use = _parse_door_use(name) if name in _WORDS_FOR_NOBODY else ""
+        if not use and name.lower() in EMPTY_WORDS | {""}:
+            use = draft.get_row_text(line, USE)
         if use and draft.get_row_text(line, "door") and not _has_personal_data(draft, line):
             draft.set_text(line.number, "name", DOOR_USE.describe(use))
             draft.set_text(line.number, USE, use)

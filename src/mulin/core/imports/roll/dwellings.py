@@ -77,9 +77,9 @@ class DwellingChanges:
         self, row: ImportRow, title: str, stored_dwelling: Dwelling, listed_dwelling: _ListedDwelling
     ) -> None:
         use = row.text(USE)
-        if use in {"", stored_dwelling.use, listed_dwelling.use} or self._keeps_stored_value(
-            stored_dwelling, stored_dwelling.use, title, _("房屋使用")
-        ):
+        if use in {"", stored_dwelling.use, listed_dwelling.use}:
+            return
+        if self._keeps_stored_value(stored_dwelling, stored_dwelling.use, title, _("房屋使用")):
             return
 
         listed_dwelling.use = use

@@ -50,23 +50,23 @@ class FactColumnFinder:
         spellings = [key for key in self._heads.keys if key.startswith("是否") and find_fact_by_heading(key, [fact])]
         field = ImportField(fact.key, fact.headings[0], (*fact.headings, *spellings), others=RELATIVES, personal=True)
 
-        owners = {
-            column: ColumnOwner.UNSURE
-            if owner is ColumnOwner.OWN and self._may_describe_emergency_contact(fact, column)
-            else owner
-            for column, owner in self._heads.find_column_owners(field, draft.mapped["name"]).items()
-            if column not in self._taken and any(line.cells[column].text for line in draft.sheet.lines)
-        }
-        own = [column for column, owner in owners.items() if owner is ColumnOwner.OWN]
-        if not own:
-            unsure = [column for column, owner in owners.items() if owner in {ColumnOwner.LIKELY, ColumnOwner.UNSURE}][
-                :1
-            ]
-            own = [column for column in unsure if self._confirm_column_describes_resident(column, owners[column])]
+        owners: dict[int, ColumnOwner] = {}
+        for column, owner in self._heads.find_column_owners(field, draft.mapped["name"]).items():
+            if column in self._taken or not any(line.cells[column].text for line in draft.sheet.lines):
+                continue
+            is_doubtful = owner is ColumnOwner.OWN and self._may_describe_emergency_contact(fact, column)
+            owners[column] = ColumnOwner.UNSURE if is_doubtful else owner
 
-        found = own if several else own[:1]
-        self._taken.update(found)
-        return found
+        own_columns = [column for column, owner in owners.items() if owner is ColumnOwner.OWN]
+        if not own_columns:
+            doubtful_owners = {ColumnOwner.LIKELY, ColumnOwner.UNSURE}
+            candidate = next((column for column, owner in owners.items() if owner in doubtful_owners), None)
+            if candidate is not None and self._confirm_column_describes_resident(candidate, owners[candidate]):
+                own_columns = [candidate]
+
+        claimed_columns = own_columns if several else own_columns[:1]
+        self._taken.update(claimed_columns)
+        return claimed_columns
 
     def claim_columns_named(self, headings: Iterable[str]) -> list[int]:
         """Claim the non-empty columns with exactly one of these headings, whoever they are about."""
@@ -141,7 +141,8 @@ def ask_about_unknown_values(
         )
         for word in words
     }
-    return {word: answer for word, question in questions.items() if (answer := draft.ask_question(question)) != SKIP}
+    answers = {word: draft.ask_question(question) for word, question in questions.items()}
+    return {word: answer for word, answer in answers.items() if answer != SKIP}
 
 
 def read_address_texts(draft: ImportDraft, line: SheetRow) -> tuple[str, ...]:

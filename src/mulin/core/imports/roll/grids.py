@@ -35,22 +35,36 @@ def read_management_grid_column(draft: ImportDraft) -> None:
     finder = FactColumnFinder(draft)
     fact = facts.get_facts([GRID])[GRID]
     # A grid belongs to the row's door, so a plain heading is read whoever is named before it.
-    for column in finder.claim_columns_named(fact.headings)[:1] or finder.claim_fact_columns(fact):
-        words = [word for word in list_distinct_values(draft, column) if word.lower() not in NO_GRID]
-        unread = [word for word in words if len(word) > LONGEST_NAME or mask_identity_numbers_in_text(word) != word]
-        homes = sorted(list_communities().values_list("name", flat=True), key=len, reverse=True)
-        names = {
-            word: name for word in words if word not in unread and (name := _clean_management_grid_name(word, homes))
-        }
-        ask_about_dropped_values(draft, column, unread)
+    columns = finder.claim_columns_named(fact.headings)[:1] or finder.claim_fact_columns(fact)
+    for column in columns:
+        names_by_word = _parse_grid_names(draft, column)
         for line in draft.sheet.lines:
-            if name := names.get(line.cells[column].text, ""):
+            name = names_by_word.get(line.cells[column].text, "")
+            if name:
                 draft.set_text(line.number, GRID, name)
-        draft.add_preview_column(column, _("网格"), partial(_get_management_grid_name, names))
-        if some := list(dict.fromkeys(names.values())):
-            said = _("将按“%(column)s”把楼栋和门牌划入网格，不存在的网格将新建：%(names)s。没有门牌的行不划分。")
-            named = _("、").join(some[:MAX_NAMES_SHOWN]) + "…" * (len(some) > MAX_NAMES_SHOWN)
-            draft.add_note(said % {"column": draft.sheet.head[column], "names": named})
+        draft.add_preview_column(column, _("网格"), partial(_get_management_grid_name, names_by_word))
+
+        grid_names = list(dict.fromkeys(names_by_word.values()))
+        if grid_names:
+            message = _("将按“%(column)s”把楼栋和门牌划入网格，不存在的网格将新建：%(names)s。没有门牌的行不划分。")
+            ellipsis = "…" if len(grid_names) > MAX_NAMES_SHOWN else ""
+            shown_names = _("、").join(grid_names[:MAX_NAMES_SHOWN]) + ellipsis
+            draft.add_note(message % {"column": draft.sheet.head[column], "names": shown_names})
+
+
+def _parse_grid_names(draft: ImportDraft, column: int) -> dict[str, str]:
+    """Return the grid name for each word of a column, and ask about the words that cannot be stored."""
+    words = [word for word in list_distinct_values(draft, column) if word.lower() not in NO_GRID]
+    unreadable_words = [
+        word for word in words if len(word) > LONGEST_NAME or mask_identity_numbers_in_text(word) != word
+    ]
+    community_names = sorted(list_communities().values_list("name", flat=True), key=len, reverse=True)
+    cleaned_names = {
+        word: _clean_management_grid_name(word, community_names) for word in words if word not in unreadable_words
+    }
+
+    ask_about_dropped_values(draft, column, unreadable_words)
+    return {word: name for word, name in cleaned_names.items() if name}
 
 
 def _get_management_grid_name(names: dict[str, str], word: str) -> str:
@@ -60,10 +74,11 @@ def _get_management_grid_name(names: dict[str, str], word: str) -> str:
 def _clean_management_grid_name(word: str, community_names: list[str]) -> str:
     """Strip a leading community name from a management grid's name, and expand a bare number."""
     name = collapse_whitespace(word)
-    name = next(
-        (rest for home in community_names if (rest := name.removeprefix(home).strip(" -—·")) not in {name, "", "网格"}),
-        name,
-    )
+    for community_name in community_names:
+        short_name = name.removeprefix(community_name).strip(" -—·")
+        if short_name not in {name, "", "网格"}:
+            name = short_name
+            break
 
     key = normalize_grid_name(name)
     return f"第{key}网格" if key.isdecimal() and "网格" not in name else name
@@ -100,7 +115,7 @@ class GridAssignments:
         if pending is None or not outcome or row.faults:
             return outcome
 
-        (who, path) = pending
+        who, path = pending
         name = row.text(GRID)
         self._homes.setdefault(path, (name, row.line))
         grid = self._known.find_grid(path)
@@ -115,11 +130,12 @@ class GridAssignments:
 
     def write(self, journal: ImportJournal, *, by: Viewer) -> None:
         """Save the grids and their homes; the doors must already exist."""
-        if names := {
-            path: name for path, (name, _line) in self._homes.items() if get_community_path(path) in self._news
-        }:
-            done = assign_homes_to_grids(names=names, by=by)
-            journal.track_created(done.grids)
-            journal.track_created(GridPlace.objects.bulk_create(done.links))
-            journal.track_changes(GridPlace, [link.pk for link in done.moved])
-            GridPlace.objects.bulk_update(done.moved, ["grid"])
+        names = {path: name for path, (name, _line) in self._homes.items() if get_community_path(path) in self._news}
+        if not names:
+            return
+
+        assignment = assign_homes_to_grids(names=names, by=by)
+        journal.track_created(assignment.grids)
+        journal.track_created(GridPlace.objects.bulk_create(assignment.links))
+        journal.track_changes(GridPlace, [link.pk for link in assignment.moved])
+        GridPlace.objects.bulk_update(assignment.moved, ["grid"])

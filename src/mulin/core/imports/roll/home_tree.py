@@ -70,14 +70,17 @@ def _may_create_places(draft: ImportDraft, community: Place) -> bool:
 
 def _infer_row_communities(draft: ImportDraft, place_index: PlaceIndex) -> None:
     """Give each row without a community the one that its address names in full."""
+    if draft.community is not None:
+        return
+
     names = [place.name for place in place_index.by_path.values() if place.kind in COMMUNITIES]
-    for line in draft.sheet.lines if draft.community is None else ():
+    for line in draft.sheet.lines:
         if not draft.get_row_text(line, "community"):
             text = draft.get_row_text(line, "door")
-            found = [name for name in names if name in text]
-            longest = max(found, key=len, default="")
-            if found and all(name in longest for name in found):
-                draft.set_text(line.number, "community", longest)
+            mentioned_names = [name for name in names if name in text]
+            longest_name = max(mentioned_names, key=len, default="")
+            if mentioned_names and all(name in longest_name for name in mentioned_names):
+                draft.set_text(line.number, "community", longest_name)
 
 
 def _ask_if_worksheet_names_estate(draft: ImportDraft, place_index: PlaceIndex) -> None:
@@ -94,10 +97,8 @@ def _ask_if_worksheet_names_estate(draft: ImportDraft, place_index: PlaceIndex) 
         return
 
     text = _("工作表名为“%(name)s”。未填写小区的行是否都属于该小区？") % {"name": name}
-    if (
-        draft.ask_question(ImportQuestion(f"sheet:{name}", text, (("yes", _("是")), ("no", _("不是"))), default="no"))
-        == "yes"
-    ):
+    question = ImportQuestion(f"sheet:{name}", text, (("yes", _("是")), ("no", _("不是"))), default="no")
+    if draft.ask_question(question) == "yes":
         for line in lines_without_estate:
             draft.set_text(line, "compound", name)
 
@@ -110,9 +111,8 @@ def _collect_unregistered_homes(draft: ImportDraft, place_index: PlaceIndex) -> 
         if cells not in parsed_by_cells:
             parsed_by_cells[cells] = None, None
             with suppress(Wrong):  # reported when the row is checked
-                parsed_by_cells[cells] = _parse_unregistered_address(
-                    draft, place_index, ImportRow(dict(zip(ADDRESS_FIELDS, cells, strict=True)))
-                )
+                row = ImportRow(dict(zip(ADDRESS_FIELDS, cells, strict=True)))
+                parsed_by_cells[cells] = _parse_unregistered_address(draft, place_index, row)
 
         community, home = parsed_by_cells[cells]
         if community and home:
@@ -130,17 +130,19 @@ def _parse_unregistered_address(
         return None, None
 
     if row.text("building").isdecimal():
-        is_group = GROUP in normalize_heading(draft.sheet.head[draft.mapped["building"]]).replace("楼栋或组", "")
-        row.texts["building"] += GROUP if is_group else "" if row.text("door") else "幢"
+        heading = normalize_heading(draft.sheet.head[draft.mapped["building"]])
+        if GROUP in heading.replace("楼栋或组", ""):
+            row.texts["building"] += GROUP
+        elif not row.text("door"):
+            row.texts["building"] += "幢"
 
     text = join_address_cells(row)
     houses = place_index.find_buildings(community, text)
     if len(houses) == 1 and _is_certain_building_match(place_index, houses[0], text):
         return None, None
 
-    home = parse_home_address(
-        text, [place_index.by_path[place_index.get_parent_path(community.path)].name, community.name]
-    )
+    street = place_index.by_path[place_index.get_parent_path(community.path)]
+    home = parse_home_address(text, [street.name, community.name])
     if home is None or len(home.estate + home.house) > LONGEST_ESTATE or len(home.unit + home.door) >= LONGEST_CODE:
         return None, None
     if len(houses) > 1 and not (home.estate or home.house):  # validation asks the user to name the estate
@@ -194,7 +196,7 @@ class _CommunityPlanner:
 
         for line, home in self._homes.items():
             key = _get_building_key(home)
-            name = names[_get_building_key(home)]
+            name = names[key]
             if key in new_buildings and not may_create:
                 continue
 
@@ -214,9 +216,9 @@ class _CommunityPlanner:
 
     def _ask_for_community(self, name: str, text: str, choices: list[tuple[str, str]], **options: str) -> str:
         question_text = _("%(place)s：%(text)s") % {"place": self._community.title, "text": text}
-        return self._draft.ask_question(
-            ImportQuestion(f"{name}:{self._community.code}", question_text, tuple(choices), **options)
-        )  # type: ignore[arg-type]
+        key = f"{name}:{self._community.code}"
+        question = ImportQuestion(key, question_text, tuple(choices), **options)  # type: ignore[arg-type]
+        return self._draft.ask_question(question)
 
     def _unify_estate_names(self) -> None:
         """Give each estate one name: the registered one, or else the most frequent spelling."""
@@ -247,10 +249,8 @@ class _CommunityPlanner:
                     ("other", _("否，是两个地点")),
                 ]
                 pair = "|".join(sorted((first_key, second_key)))
-                if (
-                    self._ask_for_community(f"same:{pair}", text, choices, default="other" if self._buildings else "")
-                    == "same"
-                ):
+                default = "other" if self._buildings else ""
+                if self._ask_for_community(f"same:{pair}", text, choices, default=default) == "same":
                     names[second_key] = names[first_key]
 
         for line, home in self._homes.items():
@@ -271,21 +271,23 @@ class _CommunityPlanner:
         for line, home in self._homes.items():
             if home.number and not home.estate and estates_by_number[home.is_group, ""]:
                 estates_with_number = estates_by_number[home.is_group, home.number]
-                lines_by_candidates[
-                    tuple(sorted(estates_with_number or estates_by_number[home.is_group, ""])),
-                    bool(estates_with_number),
-                ].append(line)
+                candidates = estates_with_number or estates_by_number[home.is_group, ""]
+                lines_by_candidates[tuple(sorted(candidates)), bool(estates_with_number)].append(line)
 
         for (estates, is_taken), lines in lines_by_candidates.items():
             text = _("%(n)s 行未填写小区或自然村（首次出现在第 %(line)s 行），请选择其所在位置。")
-            choices = [(name, name) for name in estates] + [(NONE, _("都不是，直接登记在社区（村）下"))] * (
-                not is_taken
-            )
+            choices = [(name, name) for name in estates]
+            if is_taken:  # an estate already has a building of this number
+                default = estates[0] if len(estates) == 1 else BACK
+            else:
+                choices.append((NONE, _("都不是，直接登记在社区（村）下")))
+                default = NONE
+
             answer = self._ask_for_community(
                 f"estate:{'|'.join(estates)}:{int(is_taken)}",
                 text % {"n": len(lines), "line": lines[0]},
                 [*choices, (BACK, _("退回这些行"))],
-                default=NONE if not is_taken else estates[0] if len(estates) == 1 else BACK,
+                default=default,
             )
             for line in lines:
                 if answer == BACK:
@@ -304,26 +306,27 @@ class _CommunityPlanner:
                 buildings_with_flats.add(_get_building_key(home))
 
         names = {}
-        for key, said in words_by_building.items():
-            if key in self._buildings or not key[1].isascii():
-                names[key] = self._buildings.get(key, key[1])
-            elif said or key in buildings_with_flats or self._community.kind != Kind.VILLAGE:
-                names[key] = key[1] + (said.most_common(1)[0][0] if said else "幢")
+        for key, word_counts in words_by_building.items():
+            _estate, number = key
+            if key in self._buildings or not number.isascii():
+                names[key] = self._buildings.get(key, number)
+            elif word_counts:
+                commonest_word, _count = word_counts.most_common(1)[0]
+                names[key] = number + commonest_word
+            elif key in buildings_with_flats or self._community.kind != Kind.VILLAGE:
+                names[key] = number + "幢"
             else:
                 text = _("3-12 这类门牌中，前面的数字表示组还是楼栋？")
-                is_group = (
-                    self._ask_for_community("word", text, [("group", "3组12号"), ("block", "3幢12")], default="group")
-                    == "group"
-                )
-                names[key] = key[1] + (GROUP if is_group else "幢")
+                choices = [("group", "3组12号"), ("block", "3幢12")]
+                answer = self._ask_for_community("word", text, choices, default="group")
+                names[key] = number + (GROUP if answer == "group" else "幢")
 
         return names
 
     def _ask_to_create_buildings(self, new_buildings: dict[tuple[str, str], str]) -> bool:
         full_names = [estate + name for (estate, _number), name in new_buildings.items()]
-        shown_names = _("、").join(sorted(full_names, key=build_natural_sort_key)[:MAX_NAMES_SHOWN]) + "…" * (
-            len(full_names) > MAX_NAMES_SHOWN
-        )
+        ellipsis = "…" if len(full_names) > MAX_NAMES_SHOWN else ""
+        shown_names = _("、").join(sorted(full_names, key=build_natural_sort_key)[:MAX_NAMES_SHOWN]) + ellipsis
 
         text = _("%(place)s尚无以下楼栋（组、路），是否按名单新建？%(names)s")
         question = ImportQuestion(
@@ -340,10 +343,11 @@ class _CommunityPlanner:
     ) -> None:
         rows_by_estate: dict[str, list[tuple[str, str, int, int]]] = defaultdict(list)
         for key in sorted(homes_by_building, key=lambda key: (key[0], build_natural_sort_key(key[1]))):
+            estate, _number = key
             homes = homes_by_building[key]
             units = _("、").join(sorted({home.unit for home in homes if home.unit}, key=build_natural_sort_key))
             doors = {(home.unit, home.door) for home in homes if home.door}
-            rows_by_estate[key[0]].append((names[key], units, len(doors), len(homes)))
+            rows_by_estate[estate].append((names[key], units, len(doors), len(homes)))
 
         for estate, rows in rows_by_estate.items():
             self._draft.tree.append((" · ".join(filter(None, [self._community.title, estate])), rows))

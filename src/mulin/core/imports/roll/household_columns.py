@@ -40,7 +40,11 @@ def _read_household_numbers(draft: ImportDraft, column: int) -> None:
         number = ""
         for line in lines:
             starts_household = draft.get_row_text(line, "relation") == Relation.HEAD
-            number = numbers.get(line.cells[column].text) or ("" if starts_household else number)
+            listed_number = numbers.get(line.cells[column].text)
+            if listed_number:
+                number = listed_number
+            elif starts_household:
+                number = ""
             draft.set_text(line.number, NUMBER, number)
     draft.add_preview_column(column, str(HOUSEHOLD_NUMBER.label), lambda text: numbers.get(text, ""))
 
@@ -48,7 +52,8 @@ def _read_household_numbers(draft: ImportDraft, column: int) -> None:
 def _group_lines_by_door(draft: ImportDraft) -> Iterator[list[SheetRow]]:
     """Yield each run of neighbouring rows with the same address."""
     for address, lines in groupby(draft.sheet.lines, key=partial(read_address_texts, draft)):
-        if address[-1]:
+        door = address[-1]
+        if door:
             yield list(lines)
 
 
@@ -72,16 +77,21 @@ def _ask_to_split_by_heads(draft: ImportDraft) -> None:
 
     head_name = ""
     for line in chain.from_iterable(shared_doors):
-        head_name = draft.get_row_text(line, "name") if is_head(line) else head_name
+        if is_head(line):
+            head_name = draft.get_row_text(line, "name")
         draft.set_text(line.number, HEAD, head_name)
 
 
 def read_household_columns(draft: ImportDraft, finder: FactColumnFinder) -> None:
     """Give each row the 户号 of its household, or at a door with several heads the name of its own."""
-    if columns := finder.claim_columns_named(HOUSEHOLD_NUMBER.headings):
-        _read_household_numbers(draft, columns[0])
-    elif columns := finder.claim_columns_named(vocabulary.HEAD_NAME):
-        _read_head_names(draft, columns[0])
+    number_columns = finder.claim_columns_named(HOUSEHOLD_NUMBER.headings)
+    if number_columns:
+        _read_household_numbers(draft, number_columns[0])
+        return
+
+    head_columns = finder.claim_columns_named(vocabulary.HEAD_NAME)
+    if head_columns:
+        _read_head_names(draft, head_columns[0])
     else:
         _ask_to_split_by_heads(draft)
 

@@ -65,7 +65,7 @@ class HouseholdAssignments:
         if known and is_changed:
             if self._corrections.keeps_stored_value(known.pk, former_values.HOUSEHOLD, key, who, _("所属户")):
                 return False
-            old_number = self._stored.get(known.pk, (None, ""))[1]
+            _household_id, old_number = self._stored.get(known.pk, (None, ""))
             row.note_change(who, _("户号") if key.number else _("户主"), old_number or "", key.number or row.text(HEAD))
 
         self._lines[key].append(row.line)
@@ -79,7 +79,10 @@ class HouseholdAssignments:
         household_id, number = self._stored.get(resident.pk, (None, None))
         if household_id is None:
             return False
-        return key.number != number if key.number else self._keys.setdefault(household_id, key) != key
+        if key.number:
+            return key.number != number
+        first_key = self._keys.setdefault(household_id, key)
+        return first_key != key
 
     def write(self, journal: ImportJournal, new_ids: Mapping[int, int], now: datetime) -> None:
         """Put the residents into their households; `new_ids` are the keys of the new ones, by line."""
@@ -123,18 +126,26 @@ class _Door:
         self.assigned.append(household)
 
     def _find_household(self, key: _HouseholdKey, members: Sequence[Person]) -> Household | None:
-        if key.number and (numbered := [household for household in self.households if household.number == key.number]):
-            return numbered[0]
+        if key.number:
+            for household in self.households:
+                if household.number == key.number:
+                    return household
 
         head = next((person for person in self.household_of if person.name_key == key.head), members[0])
-        present = self.household_of[head]
-        others = [p for p, household in self.household_of.items() if household is present and p not in (head, *members)]
-        if present is None or not others:
-            return present
+        current_household = self.household_of[head]
+        other_members = [
+            person
+            for person, household in self.household_of.items()
+            if household is current_household and person not in (head, *members)
+        ]
+        if current_household is None or not other_members:
+            return current_household
 
-        is_anothers = any(person.relation == Relation.HEAD for person in others) and head.relation == Relation.HEAD
-        is_taken = present.number if key.number else present in self.assigned
-        return None if is_anothers or is_taken else present
+        has_another_head = (
+            any(person.relation == Relation.HEAD for person in other_members) and head.relation == Relation.HEAD
+        )
+        is_taken = current_household.number if key.number else current_household in self.assigned
+        return None if has_another_head or is_taken else current_household
 
 
 def _load_doors(paths: Sequence[str]) -> dict[str, _Door]:

@@ -14,34 +14,36 @@ from mulin.core.places.queries import get_community_path
 
 
 def match_resident_by_identity_number(
-    residents: ResidentIndex, further: StoredDetails, row: ImportRow, said: PersonInRow, *, gone: bool
+    residents: ResidentIndex, stored_details: StoredDetails, row: ImportRow, listed_person: PersonInRow, *, gone: bool
 ) -> MatchResult:
     """Match a row to a resident by identity number first, then by name, door, birth year and phone number."""
     holders = [
         residents.numbered[person_id]
-        for person_id in further.holders.get(row.text(NUMBER), ())
+        for person_id in stored_details.holders.get(row.text(NUMBER), ())
         if person_id in residents.numbered
     ]
     if holders:
         best_holder = max(
             holders,
             key=lambda candidate: (
-                candidate.name == said.name,
-                candidate.path == said.path,
-                not _is_in_other_community(candidate, said),
+                candidate.name == listed_person.name,
+                candidate.path == listed_person.path,
+                not _is_in_other_community(candidate, listed_person),
             ),
         )
-        return _confirm_identity_number_match(best_holder, residents.get_display_name(best_holder), said, gone=gone)
+        return _confirm_identity_number_match(
+            best_holder, residents.get_display_name(best_holder), listed_person, gone=gone
+        )
 
-    match = residents.match_row(said, gone=gone)
+    match = residents.match_row(listed_person, gone=gone)
     # A resident registered under a different number is never the row's person, however well the rest fits.
-    if match.person and further.has_another_number(row, match.person.pk):
-        if said.same is False or match.person.pk < 0:
+    if match.person and stored_details.has_another_number(row, match.person.pk):
+        if listed_person.same is False or match.person.pk < 0:
             return MatchResult()
         text = _("与%(name)s已登记的身份证号不一致。如为另一人，请在“同一位”列填“不是”；如登记有误，请在其档案中更正。")
         raise Wrong("id_card", text % {"name": residents.get_display_name(match.person)})
 
-    candidates = tuple(candidate for candidate in match.ask if not further.has_another_number(row, candidate.pk))
+    candidates = tuple(candidate for candidate in match.ask if not stored_details.has_another_number(row, candidate.pk))
     return MatchResult(match.person, candidates, match.why if candidates else None)
 
 

@@ -41,7 +41,9 @@ def build_add_column_url(heading: str, viewer: Viewer, back: str) -> str:
         require_no_forbidden_topic(heading)
         require_mark_not_duplicating_field(heading)
     is_known = facts.find_fact_by_heading(heading, facts.list_facts(viewer, internal=True))
-    return "" if attempt.refusal or is_known else reverse("people:add_column", query={"name": heading, "back": back})
+    if attempt.refusal or is_known:
+        return ""
+    return reverse("people:add_column", query={"name": heading, "back": back})
 
 
 PEOPLE = ImportType(

@@ -75,30 +75,37 @@ def _parse_optional_day(text: str) -> date | None:
 
 def _parse_resident_mark_details(name: str, text: str) -> ImportedMark:
     """Parse the bracketed text after a resident's status tag: a detail, dates, or a note that it has ended."""
-    said = ImportedMark(name, holds=True)
+    mark = ImportedMark(name, holds=True)
     details = []
-    for part in filter(None, map(str.strip, re.split("[;；,，]", text))):
-        until = re.fullmatch(r"(?:有效期)?(?:至|到|截至|截止到?)(.+)|(.+?)(?:为?止|到期|取消|退出|停发|结束)", part)
-        since = re.fullmatch(r"[自从]?(.+?)(?:起|开始|纳入)", part)
-        if until and (day := _parse_optional_day(until[1] or until[2])):
-            said = said._replace(ends_on=day.isoformat())
-        elif since and (day := _parse_optional_day(since[1])):
-            said = said._replace(starts_on=day.isoformat())
+    parts = [part.strip() for part in re.split("[;；,，]", text)]
+    for part in filter(None, parts):
+        until_match = re.fullmatch(
+            r"(?:有效期)?(?:至|到|截至|截止到?)(.+)|(.+?)(?:为?止|到期|取消|退出|停发|结束)", part
+        )
+        since_match = re.fullmatch(r"[自从]?(.+?)(?:起|开始|纳入)", part)
+        ends_on = _parse_optional_day(until_match[1] or until_match[2]) if until_match else None
+        if ends_on:
+            mark = mark._replace(ends_on=ends_on.isoformat())
+            continue
+
+        starts_on = _parse_optional_day(since_match[1]) if since_match else None
+        if starts_on:
+            mark = mark._replace(starts_on=starts_on.isoformat())
         elif _ENDED.fullmatch(part):
-            said = said._replace(holds=False)
-        elif until or _UNSURE.search(part) or _ENDED.search(part):
+            mark = mark._replace(holds=False)
+        elif until_match or _UNSURE.search(part) or _ENDED.search(part):
             raise Refusal(part)
         else:
             try:
-                first, last = parsing.parse_date_range(part)
-                said = said._replace(starts_on=first.isoformat(), ends_on=last.isoformat())
+                first_day, last_day = parsing.parse_date_range(part)
+                mark = mark._replace(starts_on=first_day.isoformat(), ends_on=last_day.isoformat())
             except Refusal:
                 details.append(part)
 
-    if said.ends_on and said.ends_on < said.starts_on:
+    if mark.ends_on and mark.ends_on < mark.starts_on:
         raise Refusal(text)
 
-    return said._replace(value=_clean_resident_mark_value("，".join(details)))
+    return mark._replace(value=_clean_resident_mark_value("，".join(details)))
 
 
 def _clean_resident_mark_value(text: str) -> str:
@@ -122,23 +129,27 @@ def _parse_resident_mark_yes_no(fact: Fact, text: str) -> ImportedMark | None:
         return ImportedMark(name, holds=False)
 
     holds = fact.parse(match["name"])
-    return (
-        None
-        if holds is None
-        else _parse_resident_mark_details(name, match["aside"] or "")
-        if holds
-        else ImportedMark(name, holds=False)
-    )
+    if holds is None:
+        return None
+    if not holds:
+        return ImportedMark(name, holds=False)
+    return _parse_resident_mark_details(name, match["aside"] or "")
 
 
 def _parse_one_resident_mark(flags: Sequence[Fact], text: str) -> ImportedMark:
     """Parse one of a cell's resident status tags: 独居, 残疾（二级）, 二级残疾 or 独居（至2026-03-31）, say."""
-    found = _ASIDE.fullmatch(text)
-    word = found["name"] if found else ""
-    if found and (fact := facts.find_fact_by_heading(word, flags)):
-        return _parse_resident_mark_details(_get_resident_mark_name(fact), found["aside"] or "")
-    if "残" in text and _GRADE.fullmatch(text) and (fact := facts.find_fact_by_heading("残疾", flags)):
-        return ImportedMark(_get_resident_mark_name(fact), holds=True, value=text.replace("残疾", "").replace("残", ""))
+    match = _ASIDE.fullmatch(text)
+    if match:
+        fact = facts.find_fact_by_heading(match["name"], flags)
+        if fact:
+            return _parse_resident_mark_details(_get_resident_mark_name(fact), match["aside"] or "")
+
+    if "残" in text and _GRADE.fullmatch(text):
+        fact = facts.find_fact_by_heading("残疾", flags)
+        if fact:
+            grade = text.replace("残疾", "").replace("残", "")
+            return ImportedMark(_get_resident_mark_name(fact), holds=True, value=grade)
+
     raise Refusal(text)
 
 
@@ -154,7 +165,8 @@ def _parse_resident_mark_column(
         if fact.type is FactType.TEXT and word.lower() in EMPTY_WORDS | {"否", "0"}:
             continue
 
-        for mark_text in _ITEM.findall(word) if fact.key == "mark" else [word]:
+        mark_texts = _ITEM.findall(word) if fact.key == "mark" else [word]
+        for mark_text in mark_texts:
             try:
                 if fact.key == "mark":
                     marks_by_text[word].append(_parse_one_resident_mark(flags, mark_text.strip()))
@@ -227,8 +239,9 @@ def _claim_mark_columns(finder: FactColumnFinder, fact: Fact, contact_columns: S
 def _parse_resident_mark_detail_cell(flag: Fact, text: str) -> ImportedMark:
     """Parse a cell that details a resident's status tag, such as a disability grade, or holds a plain yes."""
     with suppress(Refusal):
-        if text != "1" and (said := _parse_resident_mark_yes_no(flag, text)):  # 1 is a grade here
-            return said
+        mark = _parse_resident_mark_yes_no(flag, text) if text != "1" else None  # 1 is a grade here
+        if mark:
+            return mark
     return _parse_resident_mark_details(_get_resident_mark_name(flag), text)
 
 
@@ -236,13 +249,13 @@ def _describe_resident_marks_in_cell(labels: dict[str, str], read: dict[str, lis
     return _("、").join(describe_imported_resident_mark(mark, labels[mark.name]) for mark in read.get(text, ()))
 
 
-def describe_imported_resident_mark(said: ImportedMark, label: str) -> str:
+def describe_imported_resident_mark(mark: ImportedMark, label: str) -> str:
     """Describe a resident's imported status tag (mark) with its label, detail and dates."""
-    if not said.holds:
+    if not mark.holds:
         return _("不是“%(mark)s”") % {"mark": label}
-    since = said.starts_on and _("%(day)s 起") % {"day": said.starts_on}
-    until = said.ends_on and _("至 %(day)s") % {"day": said.ends_on}
-    return " ".join(filter(None, (label, said.value, since, until)))
+    since = _("%(day)s 起") % {"day": mark.starts_on} if mark.starts_on else ""
+    until = _("至 %(day)s") % {"day": mark.ends_on} if mark.ends_on else ""
+    return " ".join(filter(None, (label, mark.value, since, until)))
 
 
 def _merge_row_resident_marks(marks: Sequence[ImportedMark]) -> Iterator[ImportedMark]:
@@ -251,9 +264,8 @@ def _merge_row_resident_marks(marks: Sequence[ImportedMark]) -> Iterator[Importe
         same_marks = [mark for mark in marks if mark.name == name]
         if len({mark.holds for mark in same_marks}) == 1:
             value = " ".join(dict.fromkeys(mark.value for mark in same_marks if mark.value))[:LONGEST_VALUE]
-            yield next((mark for mark in same_marks if mark.starts_on or mark.ends_on), same_marks[0])._replace(
-                value=value
-            )
+            dated_marks = (mark for mark in same_marks if mark.starts_on or mark.ends_on)
+            yield next(dated_marks, same_marks[0])._replace(value=value)
 
 
 def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, catalogue: Sequence[Fact]) -> list[int]:
@@ -274,18 +286,25 @@ def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, cat
                     column, str(fact.label), partial(_describe_resident_marks_in_cell, labels, marks_by_text)
                 )
 
-    newcomer_lines = []
-    contradicting_lines = []
-    for line in draft.sheet.lines if marks_by_column else ():
-        found = [
-            one
+    newcomer_lines: list[int] = []
+    contradicting_lines: list[int] = []
+    if not marks_by_column:
+        return newcomer_lines
+
+    for line in draft.sheet.lines:
+        stated_marks = [
+            mark
             for column, marks_by_text in marks_by_column.items()
-            for one in marks_by_text.get(line.cells[column].text, ())
+            for mark in marks_by_text.get(line.cells[column].text, ())
         ]
-        said = list(_merge_row_resident_marks(found))
-        contradicting_lines += [line.number] * (len(said) < len({one.name for one in found}))
-        newcomer_lines += [line.number] * any(one.name == NEWCOMER and one.holds for one in said)
-        if marks := [one for one in said if one.name != NEWCOMER]:
+        merged_marks = list(_merge_row_resident_marks(stated_marks))
+        if len(merged_marks) < len({mark.name for mark in stated_marks}):
+            contradicting_lines.append(line.number)
+        if any(mark.name == NEWCOMER and mark.holds for mark in merged_marks):
+            newcomer_lines.append(line.number)
+
+        marks = [mark for mark in merged_marks if mark.name != NEWCOMER]
+        if marks:
             draft.set_text(line.number, MARKS, json.dumps(marks, ensure_ascii=False))
 
     if contradicting_lines:

@@ -78,7 +78,8 @@ def _warn_of_decimal_door_numbers(sheet: Sheet, mapped: Mapped) -> list[str]:
         "门牌被填成了小数（第 %(line)s 行的 %(door)s）。表格软件会去掉末尾的 0（3.10 变为 3.1），"
         "导致两户合为一户。请核对原件，建议按 3-10 的格式填写。"
     )
-    return [message % {"line": min(decimal_doors), "door": decimal_doors[min(decimal_doors)]}]
+    first_line = min(decimal_doors)
+    return [message % {"line": first_line, "door": decimal_doors[first_line]}]
 
 
 def _warn_of_masked_phones(sheet: Sheet, mapped: Mapped) -> list[str]:
@@ -219,11 +220,12 @@ class PeopleImport:
     ) -> str:
         list_index = self._others or EMPTY_LIST_INDEX
         listed_person = imported_person.said
-        if (listed_person.year, listed_person.phone, listed_person.path) == (
-            None,
-            "",
-            get_community_path(listed_person.path),
-        ) and list_index.is_repeated_row(listed_person):
+        has_only_name = (
+            listed_person.year is None
+            and listed_person.phone == ""
+            and listed_person.path == get_community_path(listed_person.path)
+        )
+        if has_only_name and list_index.is_repeated_row(listed_person):
             raise Wrong(
                 "name", _("名单中有多位%(name)s，请填写出生年份、门牌或电话以区分。") % {"name": imported_person.name}
             )
@@ -237,9 +239,9 @@ class PeopleImport:
             match = MatchResult()
 
         resident = match.person
-        if (resident and resident.pk in self._taken) or (
-            match.why is MatchDoubt.SEVERAL and all(one.pk < 0 for one in match.ask)
-        ):
+        # A negative key belongs to a new person from an earlier row.
+        matches_only_earlier_rows = match.why is MatchDoubt.SEVERAL and all(candidate.pk < 0 for candidate in match.ask)
+        if (resident and resident.pk in self._taken) or matches_only_earlier_rows:
             raise Wrong("name", _("与前面的行重复。如为另一人，请填写出生年份或电话，并在“同一位”列填“不是”。"))
         if match.ask:
             raise Wrong("name", residents.format_match_question(match, imported_person.name, self._reader))
@@ -252,12 +254,8 @@ class PeopleImport:
 
         _require_unambiguous_entrance(imported_person.home, residents)
         is_record_more_exact = resident is not None and resident.path.startswith(imported_person.home.path)
-        self._grids.check(
-            row,
-            imported_person.name,
-            resident.path if resident and is_record_more_exact else imported_person.home.path,
-            gone=bool(departure),
-        )
+        home_path = resident.path if resident and is_record_more_exact else imported_person.home.path
+        self._grids.check(row, imported_person.name, home_path, gone=bool(departure))
 
         if resident is None:
             return self._plan_new_resident(residents, stored_details, row, imported_person, departure)
@@ -384,9 +382,10 @@ class PeopleImport:
         if branch:
             row.note_change(imported_person.name, _("党支部"), "", branch.title)
 
-        if _is_resident_unchanged(listed_person, home, record) or (
+        is_unchanged = _is_resident_unchanged(listed_person, home, record) or (
             record != resident and _is_resident_unchanged(listed_person, imported_person.home, resident)
-        ):
+        )
+        if is_unchanged:
             if not detail_changes and not branch:
                 return "same"
             self._reader.require_edit_at(record.path)
@@ -398,9 +397,8 @@ class PeopleImport:
             return "changed"
 
         self._reader.require_edit_at(record.path)  # the resident may have a second home here
-        resident = record
-        self._note_resident_changes(row, imported_person, home, resident, residents.get_display_name(resident))
-        self._rows.append(_PendingResident(imported_person, home, resident, news=detail_changes, branch=branch))
+        self._note_resident_changes(row, imported_person, home, record, residents.get_display_name(record))
+        self._rows.append(_PendingResident(imported_person, home, record, news=detail_changes, branch=branch))
         return "changed"
 
     def _note_resident_changes(
@@ -439,34 +437,44 @@ class PeopleImport:
                 )
 
             homes = [*(row.home for row in self._rows), *self._dwellings.homes]
-            if planned := self._reader.atlas.list_planned_places(homes):
-                bulk_create_places(rows=planned, by=self._by, now=self._now)
-                journal.track_created(planned)
+            planned_places = self._reader.atlas.list_planned_places(homes)
+            if planned_places:
+                bulk_create_places(rows=planned_places, by=self._by, now=self._now)
+                journal.track_created(planned_places)
 
             new_ids: dict[int, int] = {}
             for start in range(0, len(self._rows), WRITE_BATCH_SIZE):
-                some = self._rows[start : start + WRITE_BATCH_SIZE]
-                doors = self._create_doors([row.home for row in some], journal)
-                listed = [_build_person_to_register(row, doors) for row in some]
-                new = bulk_register_people(listed=listed, by=self._by, now=self._now)
-                journal.track_created(new)
-                keys = (person.pk for person in new)
-                news = [(row.known.pk if row.known else next(keys), row.news) for row in some]
-                new_ids |= {row.line: key for (key, _news), row in zip(news, some, strict=True) if not row.known}
-                joining = [(key, row.branch) for (key, _news), row in zip(news, some, strict=True) if row.branch]
-                self._branches.write(journal, joining, self._now)
-                numbers, marks = attach_identity_numbers_and_marks(news)
-                if numbers or marks:
-                    journal.track_changes(Mark, [mark.pk for mark in marks if mark.pk])
-                    journal.track_created(
-                        save_imported_id_numbers_and_marks(numbers=numbers, marks=marks, by=self._by, now=self._now)
-                    )
+                new_ids |= self._write_batch(self._rows[start : start + WRITE_BATCH_SIZE], journal)
 
             self._households.write(journal, new_ids, self._now)
             resident_paths = {row.home.path for row in self._rows}
             self._create_doors([home for home in self._dwellings.homes if home.path not in resident_paths], journal)
             self._dwellings.write(journal, by=self._by, now=self._now)
             self._grids.write(journal, by=self._by)
+
+    def _write_batch(self, rows: Sequence[_PendingResident], journal: ImportJournal) -> dict[int, int]:
+        """Save some residents with their branches, numbers and marks; return the new ones' keys by line."""
+        doors = self._create_doors([row.home for row in rows], journal)
+        people_to_register = [_build_person_to_register(row, doors) for row in rows]
+        new_people = bulk_register_people(listed=people_to_register, by=self._by, now=self._now)
+        journal.track_created(new_people)
+
+        # The new people come back in the order of their rows.
+        unassigned_ids = (person.pk for person in new_people)
+        rows_with_ids = [(row, row.known.pk if row.known else next(unassigned_ids)) for row in rows]
+
+        joining = [(person_id, row.branch) for row, person_id in rows_with_ids if row.branch]
+        self._branches.write(journal, joining, self._now)
+
+        detail_changes = [(person_id, row.news) for row, person_id in rows_with_ids]
+        numbers, marks = attach_identity_numbers_and_marks(detail_changes)
+        if numbers or marks:
+            journal.track_changes(Mark, [mark.pk for mark in marks if mark.pk])
+            journal.track_created(
+                save_imported_id_numbers_and_marks(numbers=numbers, marks=marks, by=self._by, now=self._now)
+            )
+
+        return {row.line: person_id for row, person_id in rows_with_ids if not row.known}
 
     def _create_doors(self, homes: Sequence[ResolvedHome], journal: ImportJournal) -> dict[str, Place]:
         new_doors = [(home.place, home.door) for home in homes if home.door is not None]
@@ -486,13 +494,15 @@ def _require_unambiguous_entrance(home: ResolvedHome, residents: ResidentIndex) 
 
 
 def _build_person_to_register(row: _PendingResident, doors: dict[str, Place]) -> PersonToRegister:
+    imported_person = row.said
+    has_new_name = row.known is None or row.known.name != imported_person.said.name
     return PersonToRegister(
-        name=row.said.name if row.known is None or row.known.name != row.said.said.name else "",
+        name=imported_person.name if has_new_name else "",
         place=doors[row.home.path] if row.home.door is not None else row.home.place,
-        phone=row.said.phone,
-        birth_year=row.said.birth_year,
-        source_key=row.said.number,
-        source_list=get_community_path(row.said.home.path),
+        phone=imported_person.phone,
+        birth_year=imported_person.birth_year,
+        source_key=imported_person.number,
+        source_list=get_community_path(imported_person.home.path),
         known=row.known.pk if row.known else None,
         left_on=row.leaving.day if row.leaving else None,
         left_day_unknown=bool(row.leaving and row.leaving.day_unknown),
@@ -504,5 +514,11 @@ def _build_person_to_register(row: _PendingResident, doors: dict[str, Place]) ->
 def _is_resident_unchanged(listed_person: PersonInRow, home: ResolvedHome, resident: RegisteredPerson) -> bool:
     """Return whether a row adds nothing to a resident's record; a mere row number does not count."""
     number = "" if is_mere_row_counter(listed_person.number) else listed_person.number
-    told = (listed_person.year or resident.year, listed_person.phone or resident.phone, number or resident.number)
-    return (listed_person.name, home.path, *told, False) == (resident.name, resident.path, *resident[3:7])
+    return (
+        listed_person.name == resident.name
+        and home.path == resident.path
+        and (listed_person.year or resident.year) == resident.year
+        and (listed_person.phone or resident.phone) == resident.phone
+        and (number or resident.number) == resident.number
+        and not resident.left
+    )

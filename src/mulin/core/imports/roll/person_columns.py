@@ -27,7 +27,7 @@ from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.queries import COMMUNITIES, get_community_path
-from mulin.core.spreadsheet import Sheet
+from mulin.core.spreadsheet import Sheet, SheetRow
 from mulin.core.spreadsheet.fields import Mapped, list_unmapped_headings
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
@@ -89,46 +89,43 @@ class PersonRowParser:
 
     def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> ImportedListIndex:
         """Collect everybody in the whole list, with doors and phone numbers for names that occur more than once."""
-        where = {"": self._community.path if self._community else ""}
-        names = []
-        in_column = "building" in mapped and any(line.cells[mapped["building"]].text for line in sheet.lines)
-        unread = [normalize_heading(head) for head in list_unmapped_headings(sheet, mapped)]
-        self._by_building = in_column or sheet.divided or any(map(_OF_BUILDINGS.fullmatch, unread))
-        self._by_floor = bool({"楼层", "层", "层数"} & set(unread))
-        for line in sheet.lines:
-            said = line.cells[mapped["community"]].text if "community" in mapped else ""
-            said = sheet.texts.get(line.number, {}).get("community", said)
-            if said not in where:
-                place = self.atlas.find_place_by_name(said, tuple(COMMUNITIES))
-                where[said] = place.path if place else said
+        has_building_column = "building" in mapped and any(line.cells[mapped["building"]].text for line in sheet.lines)
+        unread_headings = [normalize_heading(head) for head in list_unmapped_headings(sheet, mapped)]
+        self._by_building = has_building_column or sheet.divided or any(map(_OF_BUILDINGS.fullmatch, unread_headings))
+        self._by_floor = bool({"楼层", "层", "层数"} & set(unread_headings))
 
-            name = build_name_key(sheet.texts.get(line.number, {}).get("name", line.cells[mapped["name"]].text))
-            names.append(f"{where[said]}{name}")
+        paths_by_community_text = {"": self._community.path if self._community else ""}
+        names = []  # each prefixed with its community's path
+        for line in sheet.lines:
+            step_texts = sheet.texts.get(line.number, {})
+            community_text = line.cells[mapped["community"]].text if "community" in mapped else ""
+            community_text = step_texts.get("community", community_text)
+            if community_text not in paths_by_community_text:
+                place = self.atlas.find_place_by_name(community_text, tuple(COMMUNITIES))
+                paths_by_community_text[community_text] = place.path if place else community_text
+            community_path = paths_by_community_text[community_text]
+
+            name = build_name_key(step_texts.get("name", line.cells[mapped["name"]].text))
+            names.append(f"{community_path}{name}")
             if "source_key" in mapped:
-                self.numbered[where[said]][
-                    collapse_whitespace(line.cells[mapped["source_key"]].text).removesuffix(".0")
-                ] = name
+                number = collapse_whitespace(line.cells[mapped["source_key"]].text).removesuffix(".0")
+                self.numbered[community_path][number] = name
 
         if self.atlas.has_doors_without_entrance:
             self._collect_building_entrances(sheet, mapped)
 
-        telling = [mapped[code] for code in ("door", "building", "birth_year", "id_card") if code in mapped]
-        bare = not any(line.cells[index].text for line in sheet.lines for index in telling)
-        listed = ImportedListIndex(names, bare=bare)
-        often = Counter(names)
-        for name, line in zip(names, sheet.lines, strict=True):
-            if often[name] > 1:
-                cells = {
-                    one.code: one.normalize_cell(line.cells[mapped[one.code]]) for one in PEOPLE if one.code in mapped
-                }
-                planned = {
-                    k: text for k, text in sheet.texts.get(line.number, {}).items() if k in {*ADDRESS_FIELDS, PLANNED}
-                }
-                someone = self.parse_person(ImportRow({code: cell.text for code, cell in cells.items()} | planned))
-                if someone is not None:
-                    listed.add(someone.said)
+        identifying_columns = [mapped[code] for code in ("door", "building", "birth_year", "id_card") if code in mapped]
+        has_only_names = not any(line.cells[column].text for line in sheet.lines for column in identifying_columns)
+        list_index = ImportedListIndex(names, bare=has_only_names)
 
-        return listed
+        name_counts = Counter(names)
+        for name, line in zip(names, sheet.lines, strict=True):
+            if name_counts[name] > 1:
+                person = self.parse_person(_build_row_for_scan(sheet, mapped, line))
+                if person is not None:
+                    list_index.add(person.said)
+
+        return list_index
 
     def _collect_building_entrances(self, sheet: Sheet, mapped: Mapped) -> None:
         fields = [field for field in PEOPLE if field.code in ADDRESS_FIELDS and field.code in mapped]
@@ -139,7 +136,8 @@ class PersonRowParser:
             )
             with suppress(Wrong):  # reported when its row is read
                 door = join_address_cells(row)
-                if (written := address.parse_address(door)) and written.unit:
+                parsed_address = address.parse_address(door)
+                if parsed_address and parsed_address.unit:
                     self.atlas.note_entrance(self._get_row_community(row), door)
 
     def parse_person(self, row: ImportRow) -> ImportedPerson | None:
@@ -147,9 +145,8 @@ class PersonRowParser:
         name = row.parse_field("name", "", _parse_person_name, row.text("name"))
         phone = row.parse_field("phone", "", phones.parse_imported_phone, row.text("phone"))
         year = row.parse_field("birth_year", None, _parse_birth_year, row.text("birth_year"), self._now)
-        year = row.parse_field(
-            "id_card", None, _derive_birth_year_from_id, row.text("id_card") or row.text(NUMBER), year, self._now
-        )
+        identity_number = row.text("id_card") or row.text(NUMBER)
+        year = row.parse_field("id_card", None, _derive_birth_year_from_id, identity_number, year, self._now)
         number = row.parse_field("source_key", "", _parse_external_record_number, row.text("source_key"))
         is_same_person = row.parse_field("same", None, _parse_same_person_flag, row.text("same"))
         home = self.parse_home(row)
@@ -189,9 +186,10 @@ class PersonRowParser:
         if self._by_building and not row.text("building") and _BARE_DOOR.fullmatch(door):
             message = _("只有房号“%(door)s”，缺少楼栋。如楼栋只写在首行或小标题中，请在每行补全。")
             raise Wrong("building", message % {"door": door[:20]})
-        if self._by_floor and (bare := _BARE_DOOR.fullmatch(row.text("door"))) and len(bare[1]) < 3:
+        bare_door = _BARE_DOOR.fullmatch(row.text("door")) if self._by_floor else None
+        if bare_door and len(bare_door[1]) < 3:
             message = _("房号“%(door)s”缺少楼层，不同楼层会被合为一户。请填写完整，例如 201。")
-            raise Wrong("door", message % {"door": bare[0]})
+            raise Wrong("door", message % {"door": bare_door[0]})
 
         community = self._get_row_community(row)
         if row.text(PLANNED):
@@ -206,10 +204,22 @@ class PersonRowParser:
         return home
 
 
+def _build_row_for_scan(sheet: Sheet, mapped: Mapped, line: SheetRow) -> ImportRow:
+    """Build a row from a line's cells and from the address that the import's steps gave it."""
+    cell_texts = {
+        field.code: field.normalize_cell(line.cells[mapped[field.code]]).text
+        for field in PEOPLE
+        if field.code in mapped
+    }
+    step_texts = sheet.texts.get(line.number, {})
+    address_texts = {code: text for code, text in step_texts.items() if code in {*ADDRESS_FIELDS, PLANNED}}
+    return ImportRow(cell_texts | address_texts)
+
+
 def _get_birth_date(row: ImportRow) -> date | None:
     """Return the birth date that the steps of a residents' import have read, from its column or identity number."""
-    if text := row.text("birth_date"):
-        return date.fromisoformat(text)
+    if row.text("birth_date"):
+        return date.fromisoformat(row.text("birth_date"))
     return extract_birth_date(row.text(NUMBER)) if row.text(NUMBER) else None
 
 
@@ -284,12 +294,10 @@ def join_address_cells(row: ImportRow) -> str:
         return _join_entrance_without_building(row)
 
     parsed_address = address.parse_address(door) if row.text("building") else None
-    if (
-        parsed_address
-        and parsed_address.door
-        and parsed_address.building == address.normalize_address_number(re.sub(r"\D", "", row.text("building")) or "0")
-    ):
-        parts_before_door = parts_before_door[:1] if row.text("compound") else []  # the door names its building already
+    if parsed_address and parsed_address.door:
+        building_number = address.normalize_address_number(re.sub(r"\D", "", row.text("building")) or "0")
+        if parsed_address.building == building_number:  # the door names its building already
+            parts_before_door = parts_before_door[:1] if row.text("compound") else []
 
     text = ""
     for part in (*parts_before_door, door):

@@ -99,13 +99,16 @@ def _read_fact_column(draft: ImportDraft, fact: Fact, column: int) -> None:
     values |= ask_about_unknown_values(draft, column, unknown_words, choices)
 
     for line in draft.sheet.lines:
-        if value := values.get(line.cells[column].text):
-            if fact.key in _HUKOU_KEYS:
-                field_name = "hukou_area" if value in HukouArea.values else "hukou_kind"
-            earlier_value = draft.get_row_text(line, field_name)
-            draft.set_text(
-                line.number, field_name, min(value, earlier_value, key=_HUKOU_ORDER.index) if earlier_value else value
-            )
+        value = values.get(line.cells[column].text)
+        if not value:
+            continue
+
+        if fact.key in _HUKOU_KEYS:
+            field_name = "hukou_area" if value in HukouArea.values else "hukou_kind"
+        earlier_value = draft.get_row_text(line, field_name)
+        if earlier_value:
+            value = min(value, earlier_value, key=_HUKOU_ORDER.index)
+        draft.set_text(line.number, field_name, value)
 
     draft.add_preview_column(column, str(fact.label), partial(_describe_fact_cell, fact, values))
 
@@ -131,27 +134,29 @@ def _read_birth_dates(draft: ImportDraft) -> None:
         return
 
     for line in draft.sheet.lines:
-        if day := days.get(line.cells[column].text):
-            draft.set_text(line.number, "birth_date", day.isoformat())
+        birth_date = days.get(line.cells[column].text)
+        if birth_date:
+            draft.set_text(line.number, "birth_date", birth_date.isoformat())
 
 
 def _read_row_identity_number(draft: ImportDraft, line: SheetRow) -> str:
     """Return a row's valid identity number, moving one out of the 编号 column, which is stored unencrypted."""
-    if len(key := draft.get_row_text(line, "source_key")) >= LENGTH:
+    source_key = draft.get_row_text(line, "source_key")
+    if len(source_key) >= LENGTH:
         with suppress(Refusal):
-            key = parse_identity_number(key)
+            number = parse_identity_number(source_key)
             draft.set_text(line.number, "source_key", "")
             if not draft.get_row_text(line, "id_card"):
-                return key
+                return number
 
-    if not (text := draft.get_row_text(line, "id_card")) or line.cells[draft.mapped["id_card"]].fault:  # it goes back
+    text = draft.get_row_text(line, "id_card")
+    if not text:
+        return ""
+    cell = line.cells[draft.mapped["id_card"]]
+    if cell.fault:  # the row is rejected anyway
         return ""
 
-    if (
-        line.cells[draft.mapped["id_card"]].number
-        and len(normalise_identity_number(text)) == LENGTH
-        and text.endswith("000")
-    ):
+    if cell.number and len(normalise_identity_number(text)) == LENGTH and text.endswith("000"):
         # Every eleventh of these has the right check digit by chance.
         raise Refusal(_("身份证号被表格软件当作数字，末尾几位已丢失。请将该列设为“文本”格式后重新填写。"))
 
@@ -168,7 +173,8 @@ def _read_identity_numbers(draft: ImportDraft) -> dict[int, str]:
 
     for line in draft.sheet.lines:
         with catch_refusal() as attempt:
-            if number := _read_row_identity_number(draft, line):
+            number = _read_row_identity_number(draft, line)
+            if number:
                 numbers[line.number] = number
                 draft.set_text(line.number, NUMBER, number)
         if attempt.refusal and is_masked_identity_number(draft.get_row_text(line, "id_card")):
@@ -200,13 +206,16 @@ def _ask_about_identity_number_conflicts(draft: ImportDraft, numbers: dict[int, 
     """Ask about rows whose birth date or sex contradicts their identity number; another year is always refused."""
     values_by_line = {}
     for line in draft.sheet.lines:
-        if number := numbers.get(line.number):
-            number_values = {
-                "birth_date": extract_birth_date(number).isoformat(),
-                "sex": parse_sex_from_identity_number(number),
-            }
-            if any(draft.get_row_text(line, name) not in {"", value} for name, value in number_values.items()):
-                values_by_line[line.number] = number_values
+        number = numbers.get(line.number)
+        if not number:
+            continue
+
+        number_values = {
+            "birth_date": extract_birth_date(number).isoformat(),
+            "sex": parse_sex_from_identity_number(number),
+        }
+        if any(draft.get_row_text(line, name) not in {"", value} for name, value in number_values.items()):
+            values_by_line[line.number] = number_values
 
     if not values_by_line:
         return
@@ -219,5 +228,6 @@ def _ask_about_identity_number_conflicts(draft: ImportDraft, numbers: dict[int, 
     for line_number, number_values in values_by_line.items():
         if answer == BACK:
             draft.reject_row(line_number, "birth_year", _("出生日期或性别与身份证号不一致。"))
-        for name, value in number_values.items() if answer == BY_NUMBER else ():
-            draft.set_text(line_number, name, value)
+        elif answer == BY_NUMBER:
+            for name, value in number_values.items():
+                draft.set_text(line_number, name, value)

@@ -87,17 +87,23 @@ class StoredDetails:
             people = Person.objects.filter(pk__in=batch).only("uuid", "place_path", "birth_year", *self._facts)
             self._people |= {person.pk: person for person in people}
 
-            for row in IdentityNumber.objects.filter(
-                self._reader.build_scope_filter(SENSITIVE, "person__place_path"), person__in=batch
-            ):
-                self._numbers[row.person_id] = encryption.decrypt_identity_number(row) or ""
-            for mark in Mark.objects.filter(person__in=batch).order_by("pk") if self._kinds else ():
-                self._marks[mark.person_id].append(mark)
+            scope = self._reader.build_scope_filter(SENSITIVE, "person__place_path")
+            for stored_number in IdentityNumber.objects.filter(scope, person__in=batch):
+                self._numbers[stored_number.person_id] = encryption.decrypt_identity_number(stored_number) or ""
+
+            if self._kinds:
+                for mark in Mark.objects.filter(person__in=batch).order_by("pk"):
+                    self._marks[mark.person_id].append(mark)
 
     def require_unique_number(self, row: ImportRow) -> None:
         """Refuse an identity number that an earlier row already has."""
-        if (number := row.text(NUMBER)) and (first := self._lines.setdefault(number, row.line)) != row.line:
-            raise Wrong("id_card", _("身份证号与第 %(line)s 行重复，请核对。") % {"line": first})
+        number = row.text(NUMBER)
+        if not number:
+            return
+
+        first_line = self._lines.setdefault(number, row.line)
+        if first_line != row.line:
+            raise Wrong("id_card", _("身份证号与第 %(line)s 行重复，请核对。") % {"line": first_line})
 
     def has_another_number(self, row: ImportRow, key: int) -> bool:
         """Return whether the row and the person both have an identity number and the two differ."""
@@ -141,7 +147,8 @@ class StoredDetails:
             {"birth_date": extract_birth_date(number), "sex": parse_sex_from_identity_number(number)} if number else {}
         )
         # A number that is on record was compared with the record then; somebody may have kept another day on purpose.
-        listed_values = listed_values if stored_number else number_values | listed_values
+        if not stored_number:
+            listed_values = number_values | listed_values
 
         for name, value in listed_values.items():
             old_value = getattr(person, name, None) or None
@@ -174,9 +181,10 @@ class StoredDetails:
         self, row: ImportRow, person: Person | None, person_name: str, path: str, corrections: NewerCorrections
     ) -> Iterator[Mark]:
         for imported_mark in load_imported_resident_marks(row.text(MARKS)):
-            kind = next(
-                (one for one in self._kinds if one.name == imported_mark.name and path.startswith(one.place_path)), None
+            matching_kinds = (
+                kind for kind in self._kinds if kind.name == imported_mark.name and path.startswith(kind.place_path)
             )
+            kind = next(matching_kinds, None)
             if kind is None:
                 self.foreign_kinds[imported_mark.name] = None
                 continue
@@ -184,10 +192,9 @@ class StoredDetails:
             stored_marks = [mark for mark in self._marks.get(person.pk, ()) if mark.kind == kind.code] if person else []
             current_mark = next((mark for mark in stored_marks if (mark.ends_on or self._today) >= self._today), None)
             mark = self._build_resident_mark(imported_mark, kind, current_mark)
-            if mark is None or any(
-                _get_resident_mark_value_and_dates(mark) == _get_resident_mark_value_and_dates(one)
-                for one in stored_marks
-            ):
+            if mark is None:
+                continue
+            if _get_resident_mark_value_and_dates(mark) in map(_get_resident_mark_value_and_dates, stored_marks):
                 continue
 
             field = former_values.get_mark_field(kind.code)
@@ -202,7 +209,7 @@ class StoredDetails:
                     current_mark and _describe_resident_mark(current_mark, kind),
                     _describe_resident_mark(mark, kind),
                 )
-                self._shown["marks"] += [person] * bool(current_mark)
+                self._shown["marks"] += [person] if current_mark else []
 
             yield mark
 

@@ -45,8 +45,9 @@ class ResidentIndex:
                 self.numbered[person.pk] = person
             if person.phone:
                 names_by_phone[person.phone].append(person.name)
-            if values[1] != person.name:
-                self._names[person.pk] = values[1]
+            written_name = values[1]
+            if written_name != person.name:
+                self._names[person.pk] = written_name
 
         self._shared_phones = {phone for phone, names in names_by_phone.items() if is_institution_phone(names)}
 
@@ -68,7 +69,8 @@ class ResidentIndex:
 
     def match_row(self, row: PersonInRow, *, gone: bool = False) -> MatchResult:
         """Match a row to a resident; if the row says that the person has left, departed residents match too."""
-        row = row._replace(shared_phone=True) if row.phone in self._shared_phones else row
+        if row.phone in self._shared_phones:
+            row = row._replace(shared_phone=True)
         candidates = self._candidates.list_candidates(row)
         if gone:
             candidates_as_present = {person._replace(left=False): person for person in candidates}
@@ -76,9 +78,8 @@ class ResidentIndex:
             return replace(match, person=candidates_as_present[match.person]) if match.person else match
 
         match = match_row_to_person(row, candidates, self._listed)
-        if len(match.ask) > 1 and all(
-            person.name != row.name for person in match.ask
-        ):  # facts that fit several tell nobody
+        # A telephone that fits several people of other names identifies nobody.
+        if len(match.ask) > 1 and all(person.name != row.name for person in match.ask):
             return match_row_to_person(row._replace(shared_phone=True), candidates, self._listed)
 
         return match
@@ -88,18 +89,23 @@ class ResidentIndex:
 
         `listed` holds names by community and number. One name that agrees does not show that it is the same list.
         """
-        foreign: set[str] = set()
+        foreign_numbers: set[str] = set()
         for path, names in listed.items():
-            counted = {f"{path}#{number}": names[number] for number in find_row_numbers(names)}
-            stored = {
-                number: name if any(person.name == name for person in there) else there[0].name
-                for number, name in counted.items()
-                if (there := self._candidates.list_by_number(number))
-            }
-            agreement = compare_names_by_number(counted, stored)
-            foreign |= counted.keys() if agreement.is_another_list else stored.keys() if agreement.same == 1 else set()
+            listed_names = {f"{path}#{number}": names[number] for number in find_row_numbers(names)}
+            stored_names: dict[str, str] = {}
+            for number, name in listed_names.items():
+                holders = self._candidates.list_by_number(number)
+                if holders:
+                    has_same_name = any(person.name == name for person in holders)
+                    stored_names[number] = name if has_same_name else holders[0].name
 
-        return foreign
+            agreement = compare_names_by_number(listed_names, stored_names)
+            if agreement.is_another_list:
+                foreign_numbers.update(listed_names)
+            elif agreement.same == 1:
+                foreign_numbers.update(stored_names)
+
+        return foreign_numbers
 
     def has_only_unlisted_residents(self, path: str) -> bool:
         """Return whether a door already had residents and none of them appears in the list."""
@@ -121,13 +127,11 @@ class ResidentIndex:
             return message % params
 
         if len(answer.ask) > 1:
-            return (
-                _(
-                    "无法确定是哪位%(name)s，已登记的有：%(who)s。请填写出生年份、门牌或电话；如都不是，"
-                    "请在“同一位”列填“不是”。"
-                )
-                % params
+            text = _(
+                "无法确定是哪位%(name)s，已登记的有：%(who)s。请填写出生年份、门牌或电话；如都不是，"
+                "请在“同一位”列填“不是”。"
             )
+            return text % params
 
         is_own = reader.may_edit_at(self.get_surviving_record(answer.ask[0]).path)
         deaths = Departure.objects.filter(person=answer.ask[0].pk, died=True)
@@ -156,7 +160,8 @@ class ResidentIndex:
     def _describe_candidate(self, person: RegisteredPerson, reader: PersonRowParser) -> str:
         """Describe a resident by name, with door, birth year and masked phone if the user may see them."""
         name = self.get_display_name(person)
-        person = self.get_surviving_record(person) if person.former else person
+        if person.former:
+            person = self.get_surviving_record(person)
         if not reader.may_edit_at(person.path):
             return name
 

@@ -69,9 +69,8 @@ def _normalize_measurement_unit(word: str, measure: Measure) -> str:
 
 def _quote_match_in_context(text: str, match: re.Match[str]) -> str:
     before = text[max(match.start() - QUOTE_CONTEXT_LENGTH, 0) : match.start()]
-    return (
-        before.rstrip().rpartition(" ")[2] + text[match.start() : match.end() + QUOTE_CONTEXT_LENGTH].partition(" ")[0]
-    )
+    after = text[match.start() : match.end() + QUOTE_CONTEXT_LENGTH]
+    return before.rstrip().rpartition(" ")[2] + after.partition(" ")[0]
 
 
 def _collect_measurement_units_from_text(
@@ -122,15 +121,15 @@ def _infer_unit_from_number_format(form: str, measure_name: str) -> str:
 
     point = re.search(r'(?:[!\\]\.|"\.")(0+)', form)
     commas = re.search(r"0(,+)(?![#0,])", form)
-    divisor = 10 ** ((len(point[1]) if point else 0) + 3 * (len(commas[1]) if commas else 0))
+    hidden_digits = len(point[1]) if point else 0
+    hidden_digits += 3 * len(commas[1]) if commas else 0
+    divisor = 10**hidden_digits
+
     unit_match = re.search("[万千亿]|元", form)
-    size = (
-        parsing.MONEY_UNITS[_normalize_measurement_unit(unit_match[0], MONEY)]
-        if unit_match
-        else divisor
-        if divisor > 1
-        else 0
-    )
+    if unit_match:
+        size = parsing.MONEY_UNITS[_normalize_measurement_unit(unit_match[0], MONEY)]
+    else:
+        size = divisor if divisor > 1 else 0
     return next((unit for unit, yuan in parsing.MONEY_UNITS.items() if yuan * divisor == size), "")
 
 
@@ -146,12 +145,14 @@ def _collect_row_measurement_units(
     ]
     for line in bare_lines:
         columns_by_unit: dict[str, int | None] = {}
-        if form := line.cells[column].format:
-            columns_by_unit[_infer_unit_from_number_format(form, measure.name)] = None
+        number_format = line.cells[column].format
+        if number_format:
+            columns_by_unit[_infer_unit_from_number_format(number_format, measure.name)] = None
 
         for unit_column in unit_columns:
             text = line.cells[unit_column].text.removeprefix("人民币").removesuffix("/年")
-            if _MENTION[measure.name].fullmatch(text) and (unit := _normalize_measurement_unit(text, measure)):
+            unit = _normalize_measurement_unit(text, measure) if _MENTION[measure.name].fullmatch(text) else ""
+            if unit:
                 columns_by_unit[unit] = unit_column
             elif measure is MONEY and not evidence.hints and _MENTION[measure.name].match(text):
                 evidence.hints.append(
@@ -181,8 +182,9 @@ def _collect_measurement_unit_remarks(
     unread_headings = set(draft.unread_columns)
     for column, head in enumerate(draft.sheet.head):
         texts = (line.cells[column].text for line in bare_lines if head in unread_headings)
-        if found := next(filter(_STRAY_UNIT.fullmatch, texts), ""):
-            evidence.hints.append(_("“%(column)s”列的内容为“%(text)s”。") % {"column": head, "text": found})
+        remark = next(filter(_STRAY_UNIT.fullmatch, texts), "")
+        if remark:
+            evidence.hints.append(_("“%(column)s”列的内容为“%(text)s”。") % {"column": head, "text": remark})
 
 
 def _collect_conflicting_measurement_units(
@@ -208,7 +210,8 @@ def _gather_measurement_unit_clues(
     evidence = UnitEvidence()
     title = sheet.title
     for head in sheet.head:  # a head that is merged over two rows stands in the title too
-        title = title.replace(head, " ") if len(head) > 3 and _MENTION[measure.name].search(head) else title
+        if len(head) > 3 and _MENTION[measure.name].search(head):
+            title = title.replace(head, " ")
 
     unit_headings = [head for head in sheet.head if _UNIT_LINE.match(head)]  # written behind the last head
     _collect_measurement_units_from_text(sheet.head[column], code, measure, "head", evidence)
@@ -237,7 +240,8 @@ def _preselect_measurement_unit(evidence: UnitEvidence, measure: Measure, row_co
     ):
         return (column_units | row_units).pop()
     # One line above a list of land and buildings cannot name the unit of both.
-    return BY_ROW if row_units and (not column_units or (measure is AREA and not evidence.in_head)) else ""
+    column_unit_may_not_apply = measure is AREA and not evidence.in_head
+    return BY_ROW if row_units and (not column_units or column_unit_may_not_apply) else ""
 
 
 def _list_measurement_unit_choices(
@@ -274,7 +278,8 @@ def _build_measurement_unit_question(
     )
 
     statements = [*evidence.clear.values(), *evidence.rows_say.values()]
-    if preselected := _preselect_measurement_unit(evidence, measure, len(bare_lines)):
+    preselected = _preselect_measurement_unit(evidence, measure, len(bare_lines))
+    if preselected:
         return replace(question, preselected=preselected, evidence="".join(statements))
 
     quotes = "".join(list(dict.fromkeys((*statements, *evidence.hints)))[:MOST_QUOTES])

@@ -6,7 +6,6 @@ A column that the user chose is never asked about; only fields that still have t
 from __future__ import annotations
 
 import re
-from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
 
@@ -39,10 +38,10 @@ def ask_about_ambiguous_columns(draft: ImportDraft) -> None:
             _ask_which_person_to_import(draft, heads, field)
         elif field.personal and "name" in draft.mapped:
             _ask_whom_column_describes(draft, heads, field)
-        elif (
-            not (field.code == "door" and _ask_about_address_column(draft, heads, field)) and field.code in draft.mapped
-        ):
-            _ask_which_column_holds_field(draft, field, heads.find_columns_named(field, field.keys))
+        else:
+            is_settled = field.code == "door" and _ask_about_address_column(draft, heads, field)
+            if not is_settled and field.code in draft.mapped:
+                _ask_which_column_holds_field(draft, field, heads.find_columns_named(field, field.keys))
 
 
 def ask_to_choose_column(
@@ -52,7 +51,8 @@ def ask_to_choose_column(
     head = draft.sheet.head
     choices = list(question.choices)
     for position, column in enumerate(columns):
-        example = next((text for line in draft.sheet.lines if (text := line.cells[column].text)), "")
+        texts = (line.cells[column].text for line in draft.sheet.lines)
+        example = next(filter(None, texts), "")
         label = _("使用“%(column)s”（例如 %(example)s）") % {
             "column": head[column],
             "example": mask_identity_numbers_in_text(example)[:20],
@@ -91,7 +91,8 @@ def _has_different_column_values(draft: ImportDraft, field: ImportField, chosen:
 
 def _has_person_names(draft: ImportDraft, column: int) -> bool:
     """Return whether a column such as 配偶 (spouse) holds names, rather than only yes, no or blanks."""
-    return any(len(text := line.cells[column].text) > 1 and text not in _NO_NAMES for line in draft.sheet.lines)
+    texts = (line.cells[column].text for line in draft.sheet.lines)
+    return any(len(text) > 1 and text not in _NO_NAMES for text in texts)
 
 
 def _ask_which_person_to_import(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> None:
@@ -138,12 +139,8 @@ def _ask_which_column_holds_field(draft: ImportDraft, field: ImportField, column
         _CURRENT_HOME.match(head[column]) for column in other_columns
     )
     text = _("有多列可能是“%(field)s”，且内容不同，请选择一列。") % {"field": field.label}
-    ask_to_choose_column(
-        draft,
-        field,
-        [chosen_column, *other_columns],
-        ImportQuestion("", text, (), default="" if may_be_outdated else head[chosen_column]),
-    )
+    question = ImportQuestion("", text, (), default="" if may_be_outdated else head[chosen_column])
+    ask_to_choose_column(draft, field, [chosen_column, *other_columns], question)
 
 
 def _ask_about_address_column(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> bool:
@@ -164,12 +161,13 @@ def _ask_about_address_column(draft: ImportDraft, heads: SheetHeadings, field: I
             )
         return True
 
-    numbers = heads.keys[chosen_column] == "户号" and "building" not in draft.mapped and not draft.sheet.divided
-    texts = (
-        {field.normalize_cell(line.cells[chosen_column]).text for line in draft.sheet.lines} - {""}
-        if numbers
-        else set()
+    is_household_number = (
+        heads.keys[chosen_column] == "户号" and "building" not in draft.mapped and not draft.sheet.divided
     )
+    if not is_household_number:
+        return False
+
+    texts = {field.normalize_cell(line.cells[chosen_column]).text for line in draft.sheet.lines} - {""}
     if not texts or not all(map(str.isdecimal, texts)):
         return False
 
@@ -196,9 +194,8 @@ def _ask_whom_column_describes(draft: ImportDraft, heads: SheetHeadings, field: 
         column for column, owner in owners.items() if owner is ColumnOwner.OWN and column not in taken_columns
     ]
     if own_columns and (field.code in draft.mapped or len(heads.find_personal_columns(field, name_column)) == 1):
-        draft.mapped[field.code] = (
-            draft.mapped[field.code] if draft.mapped.get(field.code) in own_columns else own_columns[0]
-        )
+        if draft.mapped.get(field.code) not in own_columns:
+            draft.mapped[field.code] = own_columns[0]
         rival_columns = _list_rivals_before_name(heads, field, draft.mapped[field.code], name_column)
         _ask_which_column_holds_field(draft, field, list(dict.fromkeys([*own_columns, *rival_columns])))
     elif not own_columns:
@@ -251,11 +248,22 @@ def _build_column_ownership_question(
 
 def _is_value_repeated_per_other_person(draft: ImportDraft, column: int, subject: int, other: int) -> bool | None:
     """Return whether import rows naming the same other person repeat a column's value; None if unknown."""
-    first: dict[str, tuple[str, str]] = {}
-    same = Counter[bool]()
+    first_rows: dict[str, tuple[str, str]] = {}  # the name and the value in each other person's first row
+    repeated_count = 0
+    differing_count = 0
     for line in draft.sheet.lines:
-        beside, name, value = (line.cells[index].text for index in (other, subject, column))
-        if beside and value:
-            first_name, first_value = first.setdefault(beside, (name, value))
-            same[value == first_value] += name != first_name
-    return same[True] > same[False] if same.total() else None
+        other_name, name, value = (line.cells[index].text for index in (other, subject, column))
+        if not other_name or not value:
+            continue
+
+        first_name, first_value = first_rows.setdefault(other_name, (name, value))
+        if name == first_name:
+            continue
+        if value == first_value:
+            repeated_count += 1
+        else:
+            differing_count += 1
+
+    if not repeated_count and not differing_count:
+        return None
+    return repeated_count > differing_count

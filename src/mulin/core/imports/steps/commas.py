@@ -31,11 +31,13 @@ def ask_about_extra_commas(draft: ImportDraft) -> None:
     if answer == APART:
         draft.sheet = split_overflow_cells(sheet)
     else:
-        draft.sheet = replace(sheet, head=(*sheet.head[: column + 1], *[""] * (len(sheet.head) - column - 1)))
+        blank_headings = [""] * (len(sheet.head) - column - 1)
+        draft.sheet = replace(sheet, head=(*sheet.head[: column + 1], *blank_headings))
 
-    for line in lines if answer == BACK else ():
-        said = _("本行的单元格多于列名，可能是内容中含逗号。请核对各项内容是否在对应的列。")
-        draft.reject_row(line.number, codes_by_column.get(column, ""), said)
+    if answer == BACK:
+        message = _("本行的单元格多于列名，可能是内容中含逗号。请核对各项内容是否在对应的列。")
+        for line in lines:
+            draft.reject_row(line.number, codes_by_column.get(column, ""), message)
 
 
 def split_overflow_cells(sheet: Sheet) -> Sheet:

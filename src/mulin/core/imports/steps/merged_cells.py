@@ -28,7 +28,8 @@ def resolve_quantities_in_merged_cells(draft: ImportDraft) -> None:
         groups = [
             group for group in find_merged_row_groups(draft.all_lines, column) if draft.get_row_text(group[0], code)
         ]
-        if join_rows := fields[code].join_rows:
+        join_rows = fields[code].join_rows
+        if join_rows:
             groups = join_rows(draft, groups)
 
         for group in groups:

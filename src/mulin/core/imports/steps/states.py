@@ -153,11 +153,12 @@ class StatusVocabulary:
 
         subject = ""
         for clause in filter(None, map(str.strip, _CLAUSES.split(remark))):
-            if found := self._words.search(clause):
-                before = clause[: found.start()]
-                about_other = re.search(self.others_before, subject + before) or re.search(self.others, clause)
-                if not about_other and not _NEGATED_OR_HYPOTHETICAL.search(before):
-                    return found[0], self._get_matched_status(found)
+            match = self._words.search(clause)
+            if match:
+                before = clause[: match.start()]
+                is_about_other = re.search(self.others_before, subject + before) or re.search(self.others, clause)
+                if not is_about_other and not _NEGATED_OR_HYPOTHETICAL.search(before):
+                    return match[0], self._get_matched_status(match)
             subject = clause if len(clause) <= LONGEST_SUBJECT else ""  # 老伴，2020年去世
         return None
 
@@ -167,7 +168,8 @@ class StatusVocabulary:
         matches = []
         subject = ""
         for clause in filter(None, map(str.strip, _CLAUSES.split(remark))):
-            if match := self._words.search(clause):
+            match = self._words.search(clause)
+            if match:
                 before = _DAY_OR_FILLER.sub("", subject + clause[: match.start()])
                 after = "" if match[0][-1] in "至往到去" else _DAY_OR_FILLER.sub("", clause[match.end() :])
                 clauses.append(before + match[0] + _DESTINATION.sub("", after))
@@ -197,10 +199,12 @@ class StatusVocabulary:
             for line in group.cells:
                 _apply_status_answer(draft, self, group, answer, line)
 
-        for column in (column for column in columns if column.sort is StatusColumnType.DAY):
+        day_columns = [column for column in columns if column.sort is StatusColumnType.DAY]
+        for column in day_columns:
             draft.mark_columns_read(column.position)
             for row in draft.sheet.lines:
-                if text := row.cells[column.position].text:
+                text = row.cells[column.position].text
+                if text:
                     draft.set_text(row.number, ENDED_ON, text)
 
         skip_declined_rows(draft, skipped_lines)
@@ -241,11 +245,10 @@ def _find_status_columns(draft: ImportDraft, vocabulary: StatusVocabulary) -> It
     for index, head in enumerate(draft.sheet.head):
         key = normalize_heading(head)
         if index in codes_by_column:
-            if sort := {
-                vocabulary.name_field: (StatusColumnType.NAME,),
-                vocabulary.state_field: (StatusColumnType.STATE,),
-            }.get(codes_by_column[index]):
-                yield StatusColumn(index, *sort)
+            if codes_by_column[index] == vocabulary.state_field:
+                yield StatusColumn(index, StatusColumnType.STATE)
+            elif codes_by_column[index] == vocabulary.name_field:
+                yield StatusColumn(index, StatusColumnType.NAME)
         elif _is_heading_about_something_else(key, vocabulary):
             continue
         elif _STATE_HEAD.fullmatch(key):
@@ -263,23 +266,31 @@ def _is_remark_heading(heading: str) -> bool:
 
 def _is_heading_about_something_else(key: str, vocabulary: StatusVocabulary) -> bool:
     """Return whether a heading is about something other than the row itself, such as a spouse or a benefit."""
-    about = re.fullmatch(r"(.+?)(?:状态|现状|状况|情况|类别|类型|是否.+)", key)
-    return about is not None and re.search(f"{vocabulary.other_heads}|{vocabulary.others_before}", about[1]) is not None
+    match = re.fullmatch(r"(.+?)(?:状态|现状|状况|情况|类别|类型|是否.+)", key)
+    if match is None:
+        return False
+    subject = match[1]
+    return re.search(f"{vocabulary.other_heads}|{vocabulary.others_before}", subject) is not None
 
 
 def _parse_status_heading(index: int, key: str, vocabulary: StatusVocabulary) -> StatusColumn | None:
     """Recognise a column whose heading itself contains the status word, such as 是否注销 or 注销日期."""
     status_word = re.sub(r"^.{0,4}?是否(?:已经?|仍然?|还)?|标[志记识]$", "", key)
-    if ending := vocabulary.match_status_word(status_word):
+    ending = vocabulary.match_status_word(status_word)
+    if ending:
         return StatusColumn(index, StatusColumnType.FLAG, ending)
     if status_word != key and re.fullmatch(vocabulary.exists, status_word) and vocabulary.is_active_status(status_word):
         return StatusColumn(index, StatusColumnType.NEGATED_FLAG, vocabulary.endings[0])
 
-    found = re.fullmatch(r"(?:实际)?(.+?)的?(?:(日期|日子|时间|年月|年份)|原因|方式|地点?)", key)
-    if found and key not in get_known_headings() and (ending := vocabulary.match_status_word(found[1])):
-        return StatusColumn(index, StatusColumnType.DAY if found[2] else StatusColumnType.DETAIL, ending)
+    match = re.fullmatch(r"(?:实际)?(.+?)的?(?:(日期|日子|时间|年月|年份)|原因|方式|地点?)", key)
+    if not match or key in get_known_headings():
+        return None
 
-    return None
+    ending = vocabulary.match_status_word(match[1])
+    if not ending:
+        return None
+    column_type = StatusColumnType.DAY if match[2] else StatusColumnType.DETAIL
+    return StatusColumn(index, column_type, ending)
 
 
 def _read_status_word(
@@ -290,37 +301,47 @@ def _read_status_word(
     if not key or text.lower() in EMPTY_WORDS:
         return None
 
-    if column.sort in {StatusColumnType.NAME, StatusColumnType.REMARK}:
-        return words.search_remark(
-            "，".join(BRACKETED_TEXT.findall(text)) if column.sort is StatusColumnType.NAME else text
-        )
+    if column.sort is StatusColumnType.NAME:
+        return words.search_remark("，".join(BRACKETED_TEXT.findall(text)))
+    if column.sort is StatusColumnType.REMARK:
+        return words.search_remark(text)
+    if column.sort is StatusColumnType.STATE:
+        return _read_status_column_cell(words, text)
+    return _read_flag_column_cell(words, column, text)
 
+
+def _read_flag_column_cell(
+    vocabulary: StatusVocabulary, column: StatusColumn, text: str
+) -> tuple[str, EndedStatus | None] | None:
+    """Read a cell of a column whose heading names the status, such as 是否在世 or 注销日期."""
+    key = build_name_key(text)
     if column.sort is StatusColumnType.NEGATED_FLAG:
-        return (
-            None if key in YES or words.is_active_status(key) else ("否", column.ending) if key in NO else (key, None)
-        )
-
-    if column.sort is not StatusColumnType.STATE:
-        if key in NO or words.is_active_status(key):
+        if key in YES or vocabulary.is_active_status(key):
             return None
+        return ("否", column.ending) if key in NO else (key, None)
 
-        said_so = (
-            column.sort is not StatusColumnType.FLAG
-            or key in YES
-            or words.search_remark(text)
-            or re.match(r"是|(?:19|20)\d\d", key)
-        )
-        return ("是", column.ending) if said_so else (key, None)
+    if key in NO or vocabulary.is_active_status(key):
+        return None
 
-    return _read_status_column_cell(words, text)
+    confirms_ending = (
+        column.sort is not StatusColumnType.FLAG
+        or key in YES
+        or vocabulary.search_remark(text)
+        or re.match(r"是|(?:19|20)\d\d", key)
+    )
+    return ("是", column.ending) if confirms_ending else (key, None)
 
 
 def _read_status_column_cell(vocabulary: StatusVocabulary, text: str) -> tuple[str, EndedStatus | None] | None:
     key = build_name_key(text)
-    found = None if vocabulary.is_active_status(key) else vocabulary.search_remark(text)
-    if found is None:
-        return None if vocabulary.is_active_status(build_name_key(BRACKETED_TEXT.sub("", text))) else (key, None)
-    return (key, found[1]) if len(key) <= LONGEST_WORD and key.isalpha() else found
+    remark = None if vocabulary.is_active_status(key) else vocabulary.search_remark(text)
+    if remark is None:
+        key_without_brackets = build_name_key(BRACKETED_TEXT.sub("", text))
+        return None if vocabulary.is_active_status(key_without_brackets) else (key, None)
+
+    _word, ending = remark
+    is_single_word = len(key) <= LONGEST_WORD and key.isalpha()
+    return (key, ending) if is_single_word else remark
 
 
 def _group_rows_by_status(
@@ -333,8 +354,9 @@ def _group_rows_by_status(
         cells_by_status: dict[tuple[str, EndedStatus | None], dict[int, str]] = defaultdict(dict)
         for line in draft.sheet.lines:
             text = line.cells[column.position].text
-            if text and line.number not in ended_lines and (found := read_status(text)):
-                cells_by_status[found][line.number] = text
+            status = read_status(text) if text and line.number not in ended_lines else None
+            if status:
+                cells_by_status[status][line.number] = text
 
         groups = [StatusGroup(column, word, ending, rows) for (word, ending), rows in cells_by_status.items()]
         ended_lines.update(line for group in groups if group.ending for line in group.cells)
@@ -348,9 +370,10 @@ def _merge_rare_status_words(groups: list[StatusGroup], *, mixed: bool = False) 
     With `mixed`, words of one status may still need different answers, so the merged rows cannot come in as ended.
     """
     limit = MOST_REMARKS if mixed else MOST_UNKNOWN
-    if len(groups) <= limit + 1 or (
-        groups[0].column.sort is not StatusColumnType.STATE and groups[0].ending and not mixed
-    ):
+    if len(groups) <= limit + 1:
+        yield from groups
+        return
+    if groups[0].column.sort is not StatusColumnType.STATE and groups[0].ending and not mixed:
         yield from groups
         return
 
@@ -362,20 +385,22 @@ def _merge_rare_status_words(groups: list[StatusGroup], *, mixed: bool = False) 
 
     for ending, rare_groups in rare_groups_by_ending.items():
         # Named by all its words, so that the answer is not remembered for other ones.
-        digest = hashlib.sha256("\0".join(sorted(group.word for group in rare_groups)).encode()).hexdigest()[:8]
+        all_words = "\0".join(sorted(group.word for group in rare_groups))
+        digest = hashlib.sha256(all_words.encode()).hexdigest()[:8]
         cells = dict(sorted(cell for group in rare_groups for cell in group.cells.items()))
         shared_ending = replace(ending, label="", default=BACK, default_elsewhere=BACK) if ending and mixed else ending
-        yield StatusGroup(rare_groups[0].column, digest, shared_ending, cells) if rare_groups[1:] else rare_groups[0]
+        if len(rare_groups) > 1:
+            yield StatusGroup(rare_groups[0].column, digest, shared_ending, cells)
+        else:
+            yield rare_groups[0]
 
 
 def format_line_numbers(lines: Sequence[int]) -> str:
     """Format line numbers for a message: the first few, and the total if there are more."""
     first_lines = _("第 %(line)s 行") % {"line": _("、").join(map(str, lines[:MAX_EXAMPLES]))}
-    return (
-        _("%(lines)s 等 %(count)s 行") % {"lines": first_lines, "count": len(lines)}
-        if lines[MAX_EXAMPLES:]
-        else first_lines
-    )
+    if len(lines) <= MAX_EXAMPLES:
+        return first_lines
+    return _("%(lines)s 等 %(count)s 行") % {"lines": first_lines, "count": len(lines)}
 
 
 def _quote_cell(text: str) -> str:
@@ -386,9 +411,9 @@ def _build_status_question(draft: ImportDraft, vocabulary: StatusVocabulary, gro
     head = draft.sheet.head[group.column.position]
     ending = group.ending
     texts = list(dict.fromkeys(_quote_cell(text) for text in group.cells.values()))
-    quotes = "".join(_("“%(text)s”") % {"text": text} for text in texts[:MAX_EXAMPLES]) + (
-        "…" if texts[MAX_EXAMPLES:] else ""
-    )
+    quotes = "".join(_("“%(text)s”") % {"text": text} for text in texts[:MAX_EXAMPLES])
+    if len(texts) > MAX_EXAMPLES:
+        quotes += "…"
     placeholders = {"column": head, "words": quotes, "lines": format_line_numbers(list(group.cells))}
 
     if ending is None:
@@ -403,7 +428,8 @@ def _build_status_question(draft: ImportDraft, vocabulary: StatusVocabulary, gro
         code: label for code, label in labels.items() if ending is None or (ending.label and code == ending.code)
     }
     choices |= {SKIP: _("不导入"), KEEP: _("忽略该内容，继续导入")}
-    choices |= {BACK: _("先退回，核对后再导入")} if default == BACK else {}
+    if default == BACK:
+        choices[BACK] = _("先退回，核对后再导入")
 
     return ImportQuestion(
         f"state:{head}:{group.word[: MAX_QUOTE_LENGTH * 2]}",
@@ -422,13 +448,11 @@ def _apply_status_answer(
         draft.set_text(line, vocabulary.state_field, "")
 
     if answer == BACK:
-        said = _("本行填有“%(text)s”。请核对“%(column)s”，并在重新上传时选择处理方式。")
-        shown = next((aside for aside in BRACKETED_TEXT.findall(text) if vocabulary.search_remark(aside)), "")
-        facts = {
-            "text": (shown if column.sort is StatusColumnType.NAME else text)[:MAX_QUOTE_LENGTH],
-            "column": draft.sheet.head[column.position],
-        }
-        draft.reject_row(line, vocabulary.state_field or vocabulary.name_field, said % facts)
+        message = _("本行填有“%(text)s”。请核对“%(column)s”，并在重新上传时选择处理方式。")
+        status_aside = next((aside for aside in BRACKETED_TEXT.findall(text) if vocabulary.search_remark(aside)), "")
+        quote = status_aside if column.sort is StatusColumnType.NAME else text
+        placeholders = {"text": quote[:MAX_QUOTE_LENGTH], "column": draft.sheet.head[column.position]}
+        draft.reject_row(line, vocabulary.state_field or vocabulary.name_field, message % placeholders)
     elif answer not in {KEEP, SKIP, ""}:
         draft.set_text(line, ENDED, answer)
         draft.set_text(line, ENDED_WORDS, text)

@@ -84,7 +84,8 @@ def ask_about_wrong_totals(draft: ImportDraft) -> None:
 
 def _ask_to_confirm_mismatched_totals(draft: ImportDraft, name: str, differences: Sequence[str]) -> None:
     if differences:
-        text = "".join(differences[:MAX_DIFFERENCES_SHOWN]) + ("…" if differences[MAX_DIFFERENCES_SHOWN:] else "")
+        ellipsis = "…" if len(differences) > MAX_DIFFERENCES_SHOWN else ""
+        text = "".join(differences[:MAX_DIFFERENCES_SHOWN]) + ellipsis
         advice = _("可能有行填错、遗漏或被隐藏。如需更正，请修改文件后重新上传。")
         choices = (("rows", _("已核对，按各行数据导入")),)
         draft.ask_question(ImportQuestion(f"{KEY}{name}", text, choices, evidence=advice, remember=False))
@@ -107,10 +108,10 @@ def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> I
         if not text and cell.text[:1].isdecimal():  # a column of areas and numbers of things
             return
 
+        empty_value = "1" if code == "count" else "0"
+        unit = draft.get_row_text(line, format_measurement_unit_key(code))
         try:
-            quantity = measure.read(
-                text or ("1" if code == "count" else "0"), draft.get_row_text(line, format_measurement_unit_key(code))
-            )
+            quantity = measure.read(text or empty_value, unit)
         except Refusal:
             unreadable_count += bool(text)
             continue
@@ -129,28 +130,37 @@ def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> I
             written_total = readings[0]
             row_sum = sums.get_expected_total(total)
             message = _("第 %(line)s 行“%(column)s”的合计为 %(written)s，各行相加为 %(added)s，相差 %(gap)s。")
-            figures = {"written": written_total, "added": row_sum, "gap": abs(written_total - row_sum)}
-            message %= {"line": total.number, "column": draft.sheet.head[column]} | {
-                name: measure.show(value) for name, value in figures.items()
+            message %= {
+                "line": total.number,
+                "column": draft.sheet.head[column],
+                "written": measure.show(written_total),
+                "added": measure.show(row_sum),
+                "gap": measure.show(abs(written_total - row_sum)),
             }
-            yield message + (
-                _("有 %(n)s 个单元格无法识别，未计入。") % {"n": unreadable_count} if unreadable_count else ""
-            )
+            if unreadable_count:
+                message += _("有 %(n)s 个单元格无法识别，未计入。") % {"n": unreadable_count}
+            yield message
 
 
 def _parse_possible_total_values(draft: ImportDraft, total: SheetRow, code: str, measure: Measure) -> list[int]:
     """Return a total's possible values: in its column's or its label's unit, or else in every unit."""
     column = draft.mapped[code]
-    found = []
     text = total.cells[column].text.lstrip("共计") if column < len(total.cells) else ""
     label = next(cell.text for cell in total.cells if cell.text)
-    unit = draft.get_row_text(total, format_measurement_unit_key(code))
-    units = [unit, *(one for one in measure.units if one in label)] if unit else measure.units or [""]
-    for one in units if text else ():
-        with suppress(Refusal):
-            found.append(measure.read(text, one).hundredths)
+    column_unit = draft.get_row_text(total, format_measurement_unit_key(code))
+    if not text:
+        return []
 
-    return found
+    if column_unit:
+        units = [column_unit, *(unit for unit in measure.units if unit in label)]
+    else:
+        units = list(measure.units) or [""]
+
+    values = []
+    for unit in units:
+        with suppress(Refusal):
+            values.append(measure.read(text, unit).hundredths)
+    return values
 
 
 def _compare_row_counts(draft: ImportDraft) -> Iterator[str]:
@@ -164,23 +174,25 @@ def _compare_row_counts(draft: ImportDraft) -> Iterator[str]:
     if not any(counts.values()):
         return
 
-    rows = CandidateSums({line.number: 1 for line in lines}, totals)
-    every = [rows]
+    row_counts = CandidateSums({line.number: 1 for line in lines}, totals)
+    candidates = [row_counts]
     for column in range(len(draft.sheet.head)):
         cells = [(line.number, line.cells[column]) for line in lines]
-        figures = ((number, cell.text.rstrip("人名条家项份处")) for number, cell in cells if cell.group in {0, number})
-        every.append(CandidateSums({n: int(text) for n, text in figures if text.isdecimal() and len(text) < 7}, totals))
-        every.append(
-            CandidateSums({number: 1 for number, cell in cells if cell.text and cell.group in {0, number}}, totals)
-        )
+        # A merged cell counts only in its first row.
+        own_texts = {number: cell.text for number, cell in cells if cell.group in {0, number}}
+        figures = {number: text.rstrip("人名条家项份处") for number, text in own_texts.items()}
+        numbers = {number: int(text) for number, text in figures.items() if text.isdecimal() and len(text) < 7}
+        candidates.append(CandidateSums(numbers, totals))
+        candidates.append(CandidateSums({number: 1 for number, text in own_texts.items() if text}, totals))
 
     for total in totals:
-        if counts[total.number] and not any(
-            sums.matches_total(total, n) for n in counts[total.number] for sums in every
+        written_counts = counts[total.number]
+        if written_counts and not any(
+            sums.matches_total(total, count) for count in written_counts for sums in candidates
         ):
-            said = _("第 %(line)s 行的合计为 %(written)s，名单实有 %(added)s 行。")
-            yield said % {
+            message = _("第 %(line)s 行的合计为 %(written)s，名单实有 %(added)s 行。")
+            yield message % {
                 "line": total.number,
-                "written": counts[total.number][0],
-                "added": rows.get_expected_total(total),
+                "written": written_counts[0],
+                "added": row_counts.get_expected_total(total),
             }

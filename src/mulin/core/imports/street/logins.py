@@ -53,9 +53,8 @@ _ROLE_SYNONYMS = {
     "office": ("街道办事处",),
     "steward": ("系统管理员",),
 }
-_DIRECTOR = frozenset(
-    {"主任", "居委会主任", "村委会主任", "村主任"}
-)  # most secretaries are this too; alone it is unclear
+# Most secretaries also hold one of these titles; alone, such a title names no role.
+_DIRECTOR = frozenset({"主任", "居委会主任", "村委会主任", "村主任"})
 _STREET = frozenset({"街道", "全街道", "街道办", "街道办事处"})
 
 
@@ -163,18 +162,17 @@ class LoginsImport:
 
         account = self._find_existing_account(name, username, workplace, ended=bool(row.text(ENDED)))
         # The user needs the permission both at the new workplace and at the account's current one.
-        paths = [_get_place_path(workplace), *([_get_place_path(account.home)] if account and account.home else [])]
+        paths = [_get_place_path(workplace)]
+        if account and account.home:
+            paths.append(_get_place_path(account.home))
         if self._by.ref != SYSTEM.ref and not all(self._by.can("access.manage", path) for path in paths):
             raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": workplace.title})
         if row.text(ENDED):
             return self._plan_account_disabling(row, account)
 
         outcome = "changed" if account and account.login else "new"
-        new_roles = [
-            role
-            for role in roles
-            if role != UNIT and not (account and (role, _get_place_path(workplace)) in account.roles)
-        ]
+        current_roles = account.roles if account else set()
+        new_roles = [role for role in roles if role != UNIT and (role, _get_place_path(workplace)) not in current_roles]
         if account is not None and not new_roles:
             return "same"
 
@@ -249,16 +247,19 @@ class LoginsImport:
         streets = [place for place in self._atlas.by_path.values() if place.kind == Kind.STREET]
         if not text and self._community and not {"office", "steward"} & set(roles):
             return self._community
-        if len(streets) == 1 and (build_name_key(text) in _STREET or not (text or COMMUNITY_ROLES & set(roles))):
+        means_street = build_name_key(text) in _STREET or (not text and not COMMUNITY_ROLES & set(roles))
+        if len(streets) == 1 and means_street:
             return streets[0]
         if not text:
             raise Wrong("community", _("请填写所属社区。"))
 
         body_places = {group.place for group in self._find_groups_by_name(text) if group.kind in OWN_BODIES}
-        found = self._atlas.find_place_by_name(text, (Kind.STREET, *COMMUNITIES)) or (
-            body_places.pop() if len(body_places) == 1 else None
-        )
-        return found or self._atlas.get_community(text, "community")
+        place = self._atlas.find_place_by_name(text, (Kind.STREET, *COMMUNITIES))
+        if place:
+            return place
+        if len(body_places) == 1:
+            return body_places.pop()
+        return self._atlas.get_community(text, "community")
 
     def _resolve_unit(self, row: ImportRow, _roles: list[str]) -> Group:
         units = [unit for unit in self._find_groups_by_name(row.text("group") or row.text("community")) if unit.answers]

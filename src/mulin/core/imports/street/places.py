@@ -158,6 +158,7 @@ class PlacesImport:
         if parent and kind == Kind.DOOR and not (stored_place and stored_place.name == name):
             name = derive_door_name(name, code, parent.name, parent.code)
 
+        stored_lat, stored_lon = (stored_place.lat_e7, stored_place.lon_e7) if stored_place else (None, None)
         place = Place(
             kind=kind,
             code=code,
@@ -166,8 +167,8 @@ class PlacesImport:
             name_key=build_name_key(name, LONGEST_NAME),
             name_en=collapse_whitespace(row.text("name_en"))[:120] or (stored_place.name_en if stored_place else ""),
             phone=phone or (stored_place.phone if stored_place else ""),
-            lat_e7=lat if lat is not None else stored_place.lat_e7 if stored_place else None,
-            lon_e7=lon if lon is not None else stored_place.lon_e7 if stored_place else None,
+            lat_e7=stored_lat if lat is None else lat,
+            lon_e7=stored_lon if lon is None else lon,
         )
         return self._queue_place(place, stored_place)
 
@@ -178,9 +179,8 @@ class PlacesImport:
             raise Wrong("code", _("与前面的行重复。"))
 
         stored_place = self._atlas.by_path.get(path)
-        if self._by.ref != SYSTEM.ref and not self._by.can(
-            "places.edit", path if stored_place else parent_path or path
-        ):
+        edited_path = path if stored_place or not parent_path else parent_path
+        if self._by.ref != SYSTEM.ref and not self._by.can("places.edit", edited_path):
             raise Wrong("parent", _("您没有此处的登记权限。"))
         if stored_place is not None and stored_place.kind != kind:
             placeholders = {"code": code, "kind": stored_place.get_kind_display()}

@@ -138,7 +138,10 @@ class UnitsImport:
             key = ""
 
         stored_unit = self._find_existing_unit(key, name, kind, place)
-        key = stored_unit.key if stored_unit else key or f"{place.code}:{build_name_key(name)}"[:LONGEST_KEY]
+        if stored_unit:
+            key = stored_unit.key
+        elif not key:
+            key = f"{place.code}:{build_name_key(name)}"[:LONGEST_KEY]
         if key in self._seen or (stored_unit is None and key in self._by_key):
             raise Wrong("name", _("与前面的行重复。") if key in self._seen else _("代号已存在，请更换。"))
 
@@ -150,17 +153,8 @@ class UnitsImport:
         name_en = collapse_whitespace(row.text("name_en"))[:LONGEST_ENGLISH] or (
             stored_unit.name_en if stored_unit else ""
         )
-        unit = _PendingUnit(
-            key,
-            kind,
-            name,
-            name_en,
-            place,
-            phone or (stored_unit.phone if stored_unit else ""),
-            hours,
-            answers,
-            stored_unit,
-        )
+        phone = phone or (stored_unit.phone if stored_unit else "")
+        unit = _PendingUnit(key, kind, name, name_en, place, phone, hours, answers, stored_unit)
         if stored_unit is None:
             self._require_edit_permission(place)
             self._rows.append(replace(unit, ended=bool(row.text(ENDED))))
@@ -222,9 +216,8 @@ class UnitsImport:
     def write(self, journal: ImportJournal) -> None:
         """Save the validated units, all or none."""
         with transaction.atomic():
-            journal.track_changes(
-                Group, [group.pk for group in (*self._ending, *(unit.known for unit in self._rows)) if group]
-            )
+            updated_groups = [unit.known for unit in self._rows if unit.known]
+            journal.track_changes(Group, [group.pk for group in (*self._ending, *updated_groups)])
             for group in self._ending:
                 dissolve_group(group=group, by=self._by, now=self._now)
 
@@ -253,9 +246,9 @@ class UnitsImport:
                         by=self._by,
                         now=self._now,
                     )
-                    journal.track_created(
-                        [dissolve_group(group=new_group, by=self._by, now=self._now) if unit.ended else new_group]
-                    )
+                    if unit.ended:
+                        new_group = dissolve_group(group=new_group, by=self._by, now=self._now)
+                    journal.track_created([new_group])
 
 
 def _parse_unit_kind(text: str) -> GroupKind | None:
@@ -274,7 +267,9 @@ def _parse_unit_code(text: str) -> str:
 
 
 def _parse_handles_matters_flag(text: str) -> bool | None:
-    said = build_name_key(text)
-    if said and said not in _YES | _NO:
+    answer = build_name_key(text)
+    if not answer:
+        return None
+    if answer not in _YES | _NO:
         raise Wrong("answers", _("“承接事项”请填“是”或“否”。"))
-    return said in _YES if said else None
+    return answer in _YES

@@ -71,11 +71,10 @@ def _erase_persons_import_undo_data(person: Person, by: Viewer, now: datetime) -
 
 
 def _list_imports_past_undo_period(now: datetime, days: int) -> QuerySet[Import]:
-    wrote = (Exists(model.objects.filter(source=OuterRef("pk"))) for model in (Made, Changed))
-    made, changed = wrote
-    return Import.objects.filter(Q(made) | Q(changed), at__lt=retention.compute_retention_cutoff(now, days)).order_by(
-        "pk"
-    )
+    created_rows = Exists(Made.objects.filter(source=OuterRef("pk")))
+    changed_rows = Exists(Changed.objects.filter(source=OuterRef("pk")))
+    cutoff = retention.compute_retention_cutoff(now, days)
+    return Import.objects.filter(Q(created_rows) | Q(changed_rows), at__lt=cutoff).order_by("pk")
 
 
 def _delete_undo_data(rows: Sequence[Import], now: datetime) -> int:  # noqa: ARG001

@@ -125,7 +125,8 @@ def _revert_changed_row(row: Model, change: Changed, by: Viewer, now: datetime) 
     # A column that somebody changed after the import keeps its newer value.
     edited_columns = {name for name in new if to_json_value(getattr(row, name)) != new[name]}
     for linked_columns in LINKED_COLUMNS:
-        edited_columns |= linked_columns & new.keys() if linked_columns & edited_columns else set()
+        if linked_columns & edited_columns:
+            edited_columns |= linked_columns & new.keys()
 
     old_values: Values = {
         name: row._meta.get_field(name).to_python(old[name])  # type: ignore[union-attr]  # noqa: SLF001
@@ -171,10 +172,8 @@ def _remove_batch_of_imported_rows(batch: Made, by: Viewer, now: datetime) -> No
     batch.save(update_fields=["rows", "tried"])
 
 
-DOORS_OF_RESIDENT_IMPORT = (
-    "places.Place",
-    "people",
-)  # made on the way for residents; a resident who stays keeps the door
+# The model and type of import for doors created along with residents; a resident who stays keeps the door.
+DOORS_OF_RESIDENT_IMPORT = ("places.Place", "people")
 
 
 def _find_rows_edited_since_import(rows: dict[int, Any], recorded_rows: dict[int, list[str]]) -> dict[int, str]:
@@ -221,9 +220,8 @@ def list_unreverted_rows(source: Import, most: int = 100) -> Iterator[Unreverted
     """Yield the rows that an undo could not revert, under their current names, with the reasons."""
     reasons_by_model: dict[str, dict[int, str]] = {}
     for batch in source.made.filter(tried=True).order_by("pk")[:most]:
-        reasons_by_model.setdefault(batch.model, {}).update(
-            {int(pk): reason for pk, (_check, reason) in json.loads(batch.rows).items()}
-        )
+        batch_reasons = {int(pk): reason for pk, (_checksum, reason) in json.loads(batch.rows).items()}
+        reasons_by_model.setdefault(batch.model, {}).update(batch_reasons)
 
     for change in source.changes.exclude(why="").order_by("pk")[:most]:
         reasons_by_model.setdefault(change.model, {})[change.key] = change.why
@@ -233,4 +231,5 @@ def list_unreverted_rows(source: Import, most: int = 100) -> Iterator[Unreverted
         pks = list(reasons_by_pk)[:remaining_count]
         remaining_count -= len(pks)
         for pk, row in apps.get_model(label)._base_manager.in_bulk(pks).items():  # noqa: SLF001
-            yield UnrevertedRow(str(getattr(row, "person", None) or getattr(row, "login", row)), reasons_by_pk[pk])
+            subject = getattr(row, "person", None) or getattr(row, "login", row)
+            yield UnrevertedRow(str(subject), reasons_by_pk[pk])

@@ -93,7 +93,8 @@ def _record_attendance_sheet_line(batch: SignInBatch, line: SignInLine) -> Atten
     outcome: Attendance | Refusal
     try:
         with _claim_idempotency_token(batch.held, line.act) as is_replay:
-            outcome = attendance = batch.assign_seat(line, again=is_replay)
+            attendance = batch.assign_seat(line, again=is_replay)
+            outcome = attendance
     except AlreadyThere as error:
         if isinstance(error, Namesake):
             return error
@@ -105,7 +106,8 @@ def _record_attendance_sheet_line(batch: SignInBatch, line: SignInLine) -> Atten
     if line.went:
         try:
             # Leaving is a second action of the same line, so it gets a token derived from the line's.
-            with _claim_idempotency_token(batch.held, uuid.uuid5(line.act, "went") if line.act else None) as is_replay:
+            leaving_token = uuid.uuid5(line.act, "went") if line.act else None
+            with _claim_idempotency_token(batch.held, leaving_token) as is_replay:
                 if not is_replay:
                     batch.apply_seat_event(attendance, "signed_out", left_at=line.went.isoformat())
         except Refusal as refusal:
